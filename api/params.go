@@ -80,7 +80,7 @@ func (q *queryString) number(name string, absent, least, most int) int {
 	return n
 }
 
-// hash is nil if the parameter is not given, as are agent and instant.
+// hash is nil if the parameter is not given, as are agent and span.
 func (q *queryString) hash(name string) *assertion.Hash {
 	if !q.Has(name) {
 		return nil
@@ -132,61 +132,55 @@ func (c *call) hashInPath() assertion.Hash {
 	return hash
 }
 
-// instant reads a time: unix seconds, or RFC 3339, whose fraction is cut off.
-func (q *queryString) instant(name string) *uint64 {
+// span reads a time, which is nil if it is wrong.
+func (q *queryString) span(name string) *unixtime.Span {
 	if !q.Has(name) {
 		return nil
 	}
-	text := q.Get(name)
-	if seconds, err := strconv.ParseUint(text, 10, 63); err == nil {
-		return &seconds
-	}
 	// A plus sign of a zone that was not percent-encoded arrives as a space.
-	at, err := time.Parse(time.RFC3339, strings.ReplaceAll(text, " ", "+"))
-	if err != nil || at.Unix() < 0 {
-		q.refuse(fault.Invalid(name, fmt.Sprintf("%.40q is no time", text), "give unix seconds, or RFC 3339 as in 2026-01-31T00:00:00Z"))
+	s, err := unixtime.ParseParameter(strings.ReplaceAll(q.Get(name), " ", "+"), q.now)
+	if err == nil {
+		_, err = s.Timestamp() // which refuses a time before 1970
 	}
-	seconds := uint64(at.Unix())
-	return &seconds
+	if err != nil {
+		q.refuse(fault.Invalid(name, err.Error(), "give "+unixtime.ParameterForms))
+		return nil
+	}
+	return &s
 }
 
-// end reads the time up to which something counts: an instant, or a date, which means the end of
-// that day. Present says that the day is not over, so that the time is now.
+// end reads the time up to which something counts. A date or a month means its end. Present says that
+// it is not over, so that the time is now.
 func (q *queryString) end(name string) (at *uint64, present bool) {
-	if !q.Has(name) {
+	s := q.span(name)
+	if s == nil {
 		return nil, false
 	}
-	if day, ok := unixtime.ParseDay(q.Get(name), q.now); ok {
-		return &day.End, day.Open
-	}
-	return q.instant(name), false
+	end, present, _ := s.End() // span has refused a time before 1970
+	return &end, present
 }
 
 // asOf reads as_of, nil if it is not given.
 func (q *queryString) asOf() *uint64 { return q.answerTime("as_of") }
 
-// answerTime is end for the time of an answer, which may be a day in the future.
+// answerTime is end for the time of an answer, which may be a day or a month in the future.
 func (q *queryString) answerTime(name string) *uint64 {
-	if !q.Has(name) {
+	s := q.span(name)
+	if s == nil {
 		return nil
 	}
-	if day, ok := unixtime.ParseDay(q.Get(name), q.now); ok {
-		return new(day.AsOf())
-	}
-	return q.instant(name)
+	at, _ := s.AsOf() // span has refused a time before 1970
+	return &at
 }
 
-// start reads the time at which a period begins, which must be given. A date means the start of that day.
+// start reads the time at which a period begins, which must be given. A date or a month means its beginning.
 func (q *queryString) start(name string) uint64 {
-	if day, ok := unixtime.ParseDay(q.Get(name), q.now); ok {
-		return day.Start
-	}
-	at := q.instant(name)
-	if at == nil {
-		q.refuse(missing(name, "give a time: a date, unix seconds, or RFC 3339"))
+	s := q.span(name)
+	if s == nil {
+		q.refuse(missing(name, "give a time: "+unixtime.ParameterForms))
 		return 0
 	}
-	return *at
+	return s.Start()
 }
 
 func (q *queryString) flag(name string, absent bool) bool {

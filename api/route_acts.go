@@ -30,7 +30,7 @@ func actsRoute() route {
 			{in: inQuery, name: "by", schema: text, example: "root", description: "Only acts of the API key, person or node with this id or name."},
 			{in: inQuery, name: "kind", schema: `{"type":"string","enum":` + string(topics) + `}`, example: assertion.ActAPIKey, description: "Only acts of this kind."},
 			{in: inQuery, name: "subject", schema: text, description: "Only acts on this subject, predicate, id, hash or node, or on those with this prefix if it ends in `*`."},
-			{in: inQuery, name: "since", schema: text, description: "Only acts from this time on: Unix seconds, RFC 3339, or a date in UTC."},
+			{in: inQuery, name: "since", schema: text, description: "Only acts from this time on: Unix seconds, RFC 3339, or a date or a month in UTC."},
 			{in: inQuery, name: "until", schema: text, description: "Only acts up to this time. " + endForms},
 			cursorParam(),
 		}, listParams(), consistencyParams()),

@@ -34,7 +34,7 @@ func parseFeed(c *call) changes.FeedRequest {
 
 func sinceParam() paramDoc {
 	return paramDoc{in: inQuery, name: "since", schema: `{"type":"string"}`,
-		description: "Unix seconds or RFC 3339: starts with what was committed at or after then. Instead of `after`."}
+		description: "Unix seconds, RFC 3339, a date or a month: starts with what was committed at or after then. Instead of `after`."}
 }
 
 // since reads the time at which a feed starts, nil if none is given.
@@ -42,7 +42,10 @@ func (q *queryString) since() *uint64 {
 	if q.Has("since") && q.Has("after") {
 		q.refuse(fault.Invalid("since", "after says where to start too", "give since for the first request, and after alone to continue"))
 	}
-	return q.instant("since")
+	if !q.Has("since") {
+		return nil
+	}
+	return new(q.start("since"))
 }
 
 // position reads the position after which a feed continues.
@@ -62,7 +65,7 @@ func diffRoute() route {
 		params: slices.Concat([]paramDoc{
 			{in: inQuery, name: "subject", schema: nameSchema, example: "Semaglutide", description: "Exact, or a prefix with `*`; by default all."},
 			{in: inQuery, name: "predicate", schema: nameSchema, example: "nausea_rate", description: "One predicate; by default all."},
-			{in: inQuery, name: "from", schema: `{"type":"string"}`, example: "2026-01-01T00:00:00Z", description: "Unix seconds, RFC 3339, or a date, which means the start of that day in UTC. It is required, unless `import` is given."},
+			{in: inQuery, name: "from", schema: `{"type":"string"}`, example: "2026-01-01T00:00:00Z", description: "Unix seconds, RFC 3339, or a date or a month, which means its start in UTC. It is required, unless `import` is given."},
 			{in: inQuery, name: "to", schema: `{"type":"string"}`, example: "2026-02-01T00:00:00Z", description: endForms + " With `axis=as_of`, a later day is kept. By default now."},
 			{in: inQuery, name: "axis", schema: `{"type":"string","enum":["known_at","as_of"],"default":"known_at"}`, example: "known_at",
 				description: "known_at compares what was known, as_of what was claimed by then, as known now."},

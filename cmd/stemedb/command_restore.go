@@ -41,7 +41,7 @@ of signing keys that this cluster's backups in the same folder know, unless --sk
 		Example: "  stemedb restore /srv/backups/stemedb-backup-20260102-030405 --data-dir /var/lib/stemedb",
 		RunE: withSettings(func(cmd *cobra.Command, args []string, s *settings.Server) (err error) {
 			if toTime != "" {
-				if r.Target.Time, err = unixtime.Parse(toTime); err != nil {
+				if r.Target.Time, err = restorePoint(toTime); err != nil {
 					return fmt.Errorf("--to-time: %w", err)
 				}
 			}
@@ -62,11 +62,21 @@ of signing keys that this cluster's backups in the same folder know, unless --sk
 	settings.AddFlags(cmd.Flags())
 	cmd.Flags().BoolVar(&r.Replace, "force", false, "rename a data directory that is not empty")
 	cmd.Flags().Uint64Var(&r.Target.Index, "to-index", 0, "restore up to this log index")
-	cmd.Flags().StringVar(&toTime, "to-time", "", "restore up to this commit time: unix seconds or RFC 3339")
+	cmd.Flags().StringVar(&toTime, "to-time", "", "restore up to this commit time: "+unixtime.Forms+"; a year, month or date means its end in UTC")
 	cmd.Flags().BoolVar(&r.SkipKeyChanges, "skip-key-changes", false, "do not apply later revocations and successions of signing keys")
 	addErasuresFrom(cmd, &erasuresFrom)
 	cmd.MarkFlagsMutuallyExclusive("to-index", "to-time")
 	return cmd
+}
+
+// restorePoint reads the time up to which a restore applies the log.
+func restorePoint(text string) (uint64, error) {
+	span, err := unixtime.Parse(text, time.Now())
+	if err != nil {
+		return 0, err
+	}
+	at, _, err := span.End()
+	return at, err
 }
 
 // offline is the configuration for work on a data directory without a server: it

@@ -61,6 +61,10 @@ var actTexts = map[string]string{
 func auditPage(v *visit) (*page, error) {
 	query := client.ActsQuery{By: v.Param("by"), Kind: v.Param("kind"), Subject: v.Param("subject"), Since: v.Param("since"), Until: v.Param("until")}
 	view := &auditView{Filtered: query != client.ActsQuery{}}
+	var err error
+	if query.Since, query.Until, err = v.period(); err != nil {
+		return nil, err
+	}
 	query.Cursor, query.Limit, query.Consistency = v.Param("cursor"), actsPerPage, v.consistency()
 	got, err := v.api.Acts(v.ctx, query)
 	if err != nil {

@@ -53,7 +53,11 @@ func (v *visit) decisionRow(d *v1.PastDecision, back string) decisionRow {
 func decisionsPage(v *visit) (*page, error) {
 	together, _ := strconv.ParseUint(v.Param("together"), 10, 53)
 	param := func(name string) string { return strings.TrimSpace(v.Param(name)) }
-	query := client.HistoryQuery{Query: v.list(rowsPerPage), By: param("by"), Since: param("since"), Until: param("until"), LogIndex: together}
+	since, until, err := v.period()
+	if err != nil {
+		return nil, err
+	}
+	query := client.HistoryQuery{Query: v.list(rowsPerPage), By: param("by"), Since: since, Until: until, LogIndex: together}
 	filter := v.questionFilter()
 	query.Subject, query.Predicate = filter.Subject, filter.Predicate
 	// Where the filters select questions, one row could not stand for all that were decided with it.
@@ -63,7 +67,7 @@ func decisionsPage(v *visit) (*page, error) {
 		return nil, err
 	}
 	here := v.With("decided", "", "on", "", "about", "", "how", "", "left", "", "place", "")
-	view := &decisionsView{Filtered: together != 0 || cmp.Or(query.Subject, query.Predicate, query.By, query.Since, query.Until) != ""}
+	view := &decisionsView{Filtered: together != 0 || cmp.Or(query.Subject, query.Predicate, query.By, since, param("until")) != ""}
 	for i := range found.Decisions {
 		row := v.decisionRow(&found.Decisions[i], here)
 		row.Collapsed = query.Grouped && row.Together > 1

@@ -6,12 +6,12 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/rowlabel"
+	"github.com/stemedb/stemedb/internal/unixtime"
 )
 
 type questionView struct {
@@ -113,12 +113,13 @@ func (v *visit) askedQuestion() (client.Query, error) {
 	return query, nil
 }
 
-// TimeInput is the type of input that can hold a time parameter without changing it.
-func (v *visit) TimeInput(name string) string {
-	if _, err := time.Parse(time.DateOnly, v.Param(name)); err != nil && v.Param(name) != "" {
-		return "text"
+// period reads the parameters since and until, in the form in which the API takes them.
+func (v *visit) period() (since, until string, _ error) {
+	since, until, err := unixtime.ResolvePeriod(strings.TrimSpace(v.Param("since")), strings.TrimSpace(v.Param("until")), v.now)
+	if err != nil {
+		return "", "", badRequest("The date cannot be read (%v).", err)
 	}
-	return "date"
+	return since, until, nil
 }
 
 func (view *questionView) fill(v *visit, query client.Query, found *v1.AnswerResponse) {

@@ -68,7 +68,7 @@ func testTimes(t *testing.T, c *client.Client) {
 	const claim = question + `,"source":"roll","value":`
 	for field, want := range map[string]string{
 		`"time":"1931-05-02"`: "valid_from", `"time":"1969-12-31T23:00:00Z"`: "before 1970", `"time":"60000d"`: "before 1970",
-		`"time":2019`: "give a date", `"time":"20190502"`: "give a date",
+		`"time":19`: "give a date", `"time":1931`: "before 1970", `"time":"02052019"`: "write a date",
 		`"valid_from":"spring"`: "no time", `"valid_from":"2001","valid_until":"2001"`: "later than",
 	} {
 		agent.Refused(`state {`+claim+`"Ness",`+field+`}`, "Nothing was stored", want)
@@ -80,7 +80,9 @@ func testTimes(t *testing.T, c *client.Client) {
 	agent.Call(`ask {`+question+`,"as_of":"2099-07-01"}`, "keeper = Runa (single_source")
 	agent.Call(`ask {`+question+`,"known_at":"1975-01-01"}`, "nothing (none)")
 	agent.Refused(`ask {`+question+`,"as_of":"1920-01-01"}`, "before 1970")
-	agent.Refused(`ask {`+question+`,"as_of":"1990"}`, "give a date")
+	agent.Refused(`ask {`+question+`,"as_of":"90"}`, "give a date")
+	agent.Call(`ask {`+question+`,"as_of":"1983"}`, "keeper = Orla (single_source")
+	agent.Call(`ask {`+question+`,"as_of":"1984"}`, "keeper = Piet (single_source")
 }
 
 func testNewKey(t *testing.T, c *client.Client) {

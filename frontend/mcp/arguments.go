@@ -38,18 +38,22 @@ func (a arguments) instant(name string) (*uint64, error) {
 	if a.text(name) == "" {
 		return nil, nil
 	}
-	at, err := unixtime.ParsePast(a.text(name), time.Now())
+	span, err := unixtime.Parse(a.text(name), time.Now())
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
-	return &at, nil
+	return new(span.LocalStart()), nil
 }
 
-// refuseBareYears refuses times such as 2024 and 20240131, which as unix seconds would lie in 1970.
-func (a arguments) refuseBareYears(names ...string) error {
-	const secondsOf1970 = 365 * 24 * 60 * 60
+// refuseSmallNumbers refuses numbers such as 3 and 100, which as unix seconds would lie in 1970.
+func (a arguments) refuseSmallNumbers(names ...string) error {
 	for _, name := range names {
-		if n, err := strconv.ParseUint(a.text(name), 10, 64); err == nil && n < secondsOf1970 {
+		n, err := strconv.ParseUint(a.text(name), 10, 64)
+		if err != nil {
+			continue
+		}
+		const secondsOf1970 = 365 * 24 * 60 * 60
+		if span, err := unixtime.Parse(a.text(name), time.Now()); err == nil && n < secondsOf1970 && span.Start() == n {
 			return fmt.Errorf("%s: %d would be read as unix seconds, in 1970; give a date such as 2026-01-31", name, n)
 		}
 	}

@@ -67,7 +67,7 @@ func (t tool) answer(ctx context.Context, config Config, raw json.RawMessage) (t
 	}
 	args, err := decodeArguments(t.params, raw)
 	if err == nil && !t.v01 {
-		err = args.refuseBareYears("as_of", "known_at")
+		err = args.refuseSmallNumbers("as_of", "known_at")
 	}
 	if err != nil {
 		return t.explain(err), true

@@ -211,7 +211,7 @@ func givenTime(args arguments) (_ *uint64, zone chat.Zone, _ error) {
 	if text == "" {
 		return nil, zone, nil
 	}
-	if err := args.refuseBareYears("time"); err != nil {
+	if err := args.refuseSmallNumbers("time"); err != nil {
 		return nil, zone, err
 	}
 	if isTimeOfDay(text) {
@@ -219,7 +219,7 @@ func givenTime(args arguments) (_ *uint64, zone chat.Zone, _ error) {
 		written, zone, _ = chat.ParseTime(text)
 		text = written.Format(time.RFC3339)
 	}
-	at, err := unixtime.ParseMoment(text, time.Now())
+	at, err := unixtime.Read(text, time.Now(), unixtime.Span.LocalTimestamp)
 	if errors.Is(err, unixtime.ErrBefore1970) {
 		return nil, zone, fmt.Errorf("time: %w; leave it out, and say when the value held with valid_from and valid_until", err)
 	} else if err != nil {
@@ -242,11 +242,11 @@ func addPeriod(metadata map[string]any, args arguments) error {
 		if text == "" {
 			continue
 		}
-		at := assertion.ValidityBound(text)
-		if at == nil {
-			return fmt.Errorf("%s: %.40q is no time; give a year, a month (2026-01), a date or RFC 3339", name, text)
+		bound, err := unixtime.ParseBound(text, time.Now())
+		if err != nil {
+			return fmt.Errorf("%s: %w", name, err)
 		}
-		metadata[name], bounds = text, append(bounds, *at)
+		metadata[name], bounds = bound, append(bounds, *assertion.ValidityBound(bound))
 	}
 	if len(bounds) == 2 && bounds[0] >= bounds[1] {
 		return errors.New("valid_until: must be later than valid_from, because it is the first moment at which the value no longer holds")

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -65,16 +66,24 @@ func (c *call) searchRequest(ctx context.Context) (s client.Search, err error) {
 	if !slices.Contains([]string{"", "stored", "stated"}, c.args.text("time")) {
 		return s, errors.New("time: give stored or stated, which says what since and until bound")
 	}
-	for name, bound := range map[string]**uint64{"since": &s.Since, "until": &s.Until} {
-		if day, ok := unixtime.ParseDay(c.args.text(name), time.Now()); ok { // as the node reads it
-			*bound = new(map[string]uint64{"since": day.Start, "until": day.AsOf()}[name])
-		} else if *bound, err = c.args.instant(name); err != nil {
-			return s, err
-		} else if *bound != nil {
-			c.args[name] = timeText(**bound) // the next page must have the same filter
-		}
+	if s.Since, err = c.searchBound("since", func(span unixtime.Span) (uint64, error) { return span.Start(), nil }); err != nil {
+		return s, err
 	}
-	return s, nil
+	s.Until, err = c.searchBound("until", unixtime.Span.AsOf)
+	return s, err
+}
+
+// searchBound reads an end of the period to search in, as the node does. It is nil if it was left out.
+func (c *call) searchBound(name string, choose func(unixtime.Span) (uint64, error)) (*uint64, error) {
+	if c.args.text(name) == "" {
+		return nil, nil
+	}
+	at, err := unixtime.Read(c.args.text(name), time.Now(), choose)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	c.args[name] = timeText(at) // the next page must have the same filter
+	return &at, nil
 }
 
 func (c *call) listClaims(ctx context.Context, s client.Search) (string, error) {

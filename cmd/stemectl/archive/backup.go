@@ -386,7 +386,7 @@ interrupted backups are removed once they are a day old.`,
 	}
 	p.add(cmd)
 	cmd.Flags().IntVar(&keep, "keep", 7, "number of full backups to keep for each cluster")
-	cmd.Flags().DurationVar(&within, "keep-within", 0, "also keep all backups that are younger than this")
+	shell.LengthFlag(cmd, &within, "keep-within", 0, "also keep all backups that are younger than this")
 	cmd.Flags().BoolVar(&dry, "dry-run", false, "check the backups, but only list what would be removed")
 	return cmd
 }

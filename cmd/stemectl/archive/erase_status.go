@@ -39,9 +39,9 @@ func (s *eraseStatus) addFlags(cmd *cobra.Command) {
 	flags.StringVar(&s.backups.dir, "backup-dir", "", "folder or s3://BUCKET/PREFIX of the backups that you take yourself: an erasure adds a new one, --status lists the old ones")
 	s.backups.addEncryption(cmd)
 	// The defaults are those of the supplied timer.
-	flags.DurationVar(&s.retention.Interval, "backup-interval", 24*time.Hour, "how often you take a full backup into --backup-dir and prune it")
+	shell.LengthFlag(cmd, &s.retention.Interval, "backup-interval", 24*time.Hour, "how often you take a full backup into --backup-dir and prune it")
 	flags.IntVar(&s.retention.Full, "keep", 7, "the --keep with which you prune --backup-dir")
-	flags.DurationVar(&s.retention.Within, "keep-within", 720*time.Hour, "the --keep-within with which you prune --backup-dir")
+	shell.LengthFlag(cmd, &s.retention.Within, "keep-within", 720*time.Hour, "the --keep-within with which you prune --backup-dir")
 }
 
 // wanted reports whether the command is to run instead of erasing.

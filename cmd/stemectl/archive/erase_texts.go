@@ -3,14 +3,13 @@ package archive
 import (
 	"errors"
 	"fmt"
-	"strconv"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/internal/unixtime"
 )
 
 // eraseTexts is the part of `erase` that selects old texts.
@@ -22,7 +21,7 @@ type eraseTexts struct {
 func (t *eraseTexts) addFlags(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.BoolVar(&t.wanted, "texts", false, "erase the passages of old texts and the claims that were extracted from them, and block nothing")
-	flags.StringVar(&t.age, "older-than", "", "with --texts: how long ago a passage must have been stored, such as 90d or 12h")
+	flags.StringVar(&t.age, "older-than", "", "with --texts: how long ago a passage must have been stored, such as 90d, or the time before which, such as 2024-06")
 	flags.StringVar(&t.prefix, "prefix", "", "with --texts: only the texts under this prefix, such as support/")
 	for _, other := range []string{"list", "blocks", "lift", "status", "rewrite"} {
 		cmd.MarkFlagsMutuallyExclusive("texts", other)
@@ -35,12 +34,12 @@ func (t *eraseTexts) addTo(cmd *cobra.Command, request *v1.EraseRequest, named b
 	if !t.wanted {
 		return shell.Required(!hasPrefix && !cmd.Flags().Changed("older-than"), "--older-than and --prefix select texts: add --texts")
 	}
-	age := parseAge(t.age)
+	age := ageOf(t.age, time.Now())
 	switch {
 	case named:
 		return shell.Usage(errors.New("--texts erases nothing else: leave out HASH, --subject and --source, and narrow it with --prefix"))
 	case age < time.Second:
-		return shell.Usage(errors.New("--texts needs --older-than with an age of at least a second, such as 90d or 12h"))
+		return shell.Usage(errors.New("--texts needs --older-than with an age of at least a second, such as 90d or 12h, or with a time in the past, such as 2024-06-30"))
 	case hasPrefix && t.prefix == "": // as from a variable that is not set
 		return shell.Usage(errors.New("--prefix is empty: leave it out to erase old texts everywhere"))
 	}
@@ -51,13 +50,18 @@ func (t *eraseTexts) addTo(cmd *cobra.Command, request *v1.EraseRequest, named b
 	return nil
 }
 
-// parseAge reads whole days, or a duration with units. It is 0 for anything else.
-func parseAge(text string) time.Duration {
-	if number, inDays := strings.CutSuffix(text, "d"); inDays {
-		if days, err := strconv.ParseUint(number, 10, 16); err == nil {
-			return time.Duration(days) * 24 * time.Hour
-		}
+// ageOf reads a length, or a time as its distance from now. It is 0 for anything else.
+func ageOf(text string, now time.Time) time.Duration {
+	if age, err := unixtime.ParseLength(text, now); err == nil {
+		return age
 	}
-	age, _ := time.ParseDuration(text)
-	return age
+	span, err := unixtime.Parse(text, now)
+	if err != nil {
+		return 0
+	}
+	start := time.Unix(int64(span.Start()), 0).UTC()
+	if start.Year() == 1970 { // a number such as 90 lacks its unit
+		return 0
+	}
+	return now.Sub(start)
 }

@@ -2,12 +2,14 @@ package archive
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io"
 	"maps"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -25,7 +27,7 @@ import (
 func ExportCommand(a *shell.App) *cobra.Command {
 	var f shell.ReadFlags
 	var q client.ExportQuery
-	var format, lens, signatureFile string
+	var format, lens, signatureFile, since string
 	var answers, noAliases bool
 	var table read.Output
 	cmd := &cobra.Command{
@@ -64,13 +66,16 @@ format, it has a row for each value of each answer. A read-only API key is enoug
 			if err != nil {
 				return err
 			}
+			if q.Since, err = indexBefore(cmd.Context(), c, since); err != nil {
+				return err
+			}
 			if format == "ndjson" && !answers {
 				return exportSigned(a, cmd, c, q, path, signatureFile)
 			}
 			if err := shell.Required(signatureFile == "", "--signature is for signed exports; nodes do not sign tables"); err != nil {
 				return err
 			}
-			if err := shell.Required(q.Since == 0, "--since is for signed exports; stemectl answer diff shows which answers changed"); err != nil {
+			if err := shell.Required(since == "" || since == "0", "--since is for signed exports; stemectl answer diff shows which answers changed"); err != nil {
 				return err
 			}
 			rows := tableExport{client: c, ofAnswers: answers, query: client.Query{
@@ -91,13 +96,26 @@ format, it has a row for each value of each answer. A read-only API key is enoug
 	flags := cmd.Flags()
 	flags.StringVar(&q.Subject, "subject", "", "only claims on this subject (a trailing * makes it a prefix), and related records")
 	flags.StringVar(&q.Predicate, "predicate", "", "only claims on this predicate, and related records")
-	flags.Uint64Var(&q.Since, "since", 0, "only what was committed after this log index, such as that of an earlier export")
+	flags.StringVar(&since, "since", "", "only what was committed after this log index, such as that of an earlier export, or from a time on that is no plain number, such as 2024-01")
 	flags.StringVar(&format, "format", "", "csv, ndjson or xlsx (default: by the file's extension, else ndjson)")
 	flags.StringVar(&signatureFile, "signature", "", "file for the node's signature (default: FILE"+signatureSuffix+")")
 	flags.BoolVar(&answers, "answers", false, "write resolved answers instead of claims")
 	flags.StringVar(&lens, "lens", "", shell.LensUsage+"; implies --answers")
 	flags.BoolVar(&noAliases, "no-aliases", false, "in a table, do not include claims that were made under an alias")
 	return cmd
+}
+
+// indexBefore reads --since. A number is a log index, and anything else a time.
+func indexBefore(ctx context.Context, c *client.Client, since string) (uint64, error) {
+	if index, err := strconv.ParseUint(cmp.Or(since, "0"), 10, 64); err == nil {
+		return index, nil
+	}
+	before, err := shell.StartOfFeed(ctx, c, "", since)
+	if err != nil || before == "" {
+		return 0, err
+	}
+	position, err := v1.ParsePosition(before)
+	return position.Index, err
 }
 
 func formatOf(path string) string {

@@ -21,7 +21,6 @@ import (
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/index/scope"
-	"github.com/stemedb/stemedb/internal/unixtime"
 	"github.com/stemedb/stemedb/node/recovery"
 )
 
@@ -64,8 +63,8 @@ backups, unless you give --skip-key-changes. The exit code is 6 if some records 
 		Example: "  stemectl restore backups/stemedb-backup-20260102-030405",
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			if toTime != "" {
-				if r.request.Target.Time, err = unixtime.Parse(toTime); err != nil {
-					return shell.Usage(fmt.Errorf("--to-time: %w", err))
+				if r.request.Target.Time, _, err = shell.EndTime("to-time", toTime); err != nil {
+					return err
 				}
 			}
 			if r.request.Keys, err = from.keys(); err != nil {
@@ -81,7 +80,7 @@ backups, unless you give --skip-key-changes. The exit code is 6 if some records 
 	cmd.Flags().BoolVar(&r.withKeys, "with-keys", false, "add the API keys of the backup that the cluster does not know, and later revisions of those that it knows")
 	cmd.Flags().BoolVar(&r.request.SkipKeyChanges, "skip-key-changes", false, "do not add later revocations and successions of signing keys")
 	cmd.Flags().Uint64Var(&r.request.Target.Index, "to-index", 0, "restore up to this log index")
-	cmd.Flags().StringVar(&toTime, "to-time", "", "restore up to this commit time: unix seconds or RFC 3339")
+	cmd.Flags().StringVar(&toTime, "to-time", "", "restore up to this commit time: "+shell.EndForms)
 	cmd.MarkFlagsMutuallyExclusive("to-index", "to-time")
 	return cmd
 }

@@ -80,7 +80,7 @@ func (f *importFlags) declare(flags *pflag.FlagSet) {
 	flags.StringVar(&m.ConfidenceColumn, "confidence-column", "", "column of the confidence")
 	flags.Float64Var(&m.Confidence, "confidence", 1, "confidence of every row; without it, a source that was imported before keeps its own")
 	flags.StringVar(&m.TimestampColumn, "timestamp-column", "", "column of the date or time")
-	flags.StringVar(&m.Timestamp, "timestamp", "", "time of every row (default: the file's modification time at its first import)")
+	flags.StringVar(&m.Timestamp, "timestamp", "", "time of every row, such as 2024, 2024-06-30 or yesterday (default: the file's modification time at its first import)")
 	flags.StringVar(&m.ValidFromColumn, "valid-from-column", "", "column of the date from which a row's values hold")
 	flags.StringVar(&m.ValidFrom, "valid-from", "", "date from which the values of every row hold")
 	flags.StringVar(&m.ValidUntilColumn, "valid-until-column", "", "column of the date from which a row's values no longer hold")

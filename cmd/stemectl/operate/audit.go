@@ -2,12 +2,9 @@ package operate
 
 import (
 	"cmp"
-	"fmt"
 	"io"
 	"slices"
-	"strconv"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -15,7 +12,6 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/internal/unixtime"
 )
 
 func AuditCommand(a *shell.App) *cobra.Command {
@@ -30,9 +26,9 @@ The kinds are ` + kindsOfActs() + `.
 Acts that the log cannot take yet wait on the node that recorded them, and only that node lists
 them. Without a leader, add --consistency local.`,
 		Example: "  stemectl audit\n  stemectl audit --kind api_key --since 2026-01-01\n  stemectl audit --by alice --subject 'sales/*'",
-		RunE: func(cmd *cobra.Command, _ []string) error {
+		RunE: func(cmd *cobra.Command, _ []string) (err error) {
 			q.Consistency = f.Consistency()
-			if err := resolvePeriod(&q); err != nil {
+			if q.Since, q.Until, err = shell.Period(q.Since, q.Until); err != nil {
 				return err
 			}
 			return shell.Call(a, cmd, (*client.Client).Acts, q, func(w io.Writer, got *v1.ActsResponse) {
@@ -49,36 +45,11 @@ them. Without a leader, add --consistency local.`,
 	flags.StringVar(&q.By, "by", "", "only acts of the API key, person or node with this id or name")
 	flags.StringVar(&q.Kind, "kind", "", "only acts of this kind, such as api_key, member or backup")
 	flags.StringVar(&q.Subject, "subject", "", "only acts on this subject, predicate, id, hash or node; a trailing * makes it a prefix")
-	flags.StringVar(&q.Since, "since", "", "only acts from this time on: "+shell.PastTimes)
-	flags.StringVar(&q.Until, "until", "", "only acts up to this time, in the same forms; a date includes that day")
+	flags.StringVar(&q.Since, "since", "", "only acts from this time on: "+shell.TimeForms)
+	flags.StringVar(&q.Until, "until", "", "only acts up to this time, in the same forms; a year, month or date is included")
 	flags.IntVar(&q.Limit, "limit", 0, "maximum number of entries (1 to 1000)")
 	shell.AddCursor(cmd, &q.Cursor)
 	return cmd
-}
-
-// resolvePeriod turns ages and words such as today into seconds. It leaves dates to the node, so
-// that a day begins and ends in UTC, as the times of acts are printed.
-func resolvePeriod(q *client.ActsQuery) error {
-	now := time.Now()
-	if _, isDate := unixtime.ParseDay(q.Since, now); q.Since != "" && !isDate {
-		at, err := shell.PastTime("since", q.Since)
-		if err != nil {
-			return err
-		}
-		q.Since = strconv.FormatUint(at, 10)
-	}
-	if q.Until == "" {
-		return nil
-	}
-	at, present, err := unixtime.ParseEnd(q.Until, now)
-	if err != nil {
-		return shell.Usage(fmt.Errorf("--until: %w", err))
-	}
-	q.Until = ""
-	if !present {
-		q.Until = strconv.FormatUint(at, 10)
-	}
-	return nil
 }
 
 // kindsOfActs lists the kinds in lines that fit a terminal.

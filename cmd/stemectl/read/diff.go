@@ -7,7 +7,6 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -16,7 +15,6 @@ import (
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/frontend/rowlabel"
-	"github.com/stemedb/stemedb/internal/unixtime"
 )
 
 func DiffCommand(a *shell.App) *cobra.Command {
@@ -37,22 +35,20 @@ func DiffCommand(a *shell.App) *cobra.Command {
 				}
 				return diffOfImport(a, cmd, q, imported)
 			}
-			if err := shell.Required(from != "", "--from is missing: give "+shell.PastTimes); err != nil {
+			if err := shell.Required(from != "", "--from is missing: give "+shell.TimeForms); err != nil {
 				return err
 			}
-			begin, err := shell.PastTime("from", from)
+			start, err := shell.Time("from", from)
 			if err != nil {
 				return err
 			}
-			if day, ok := unixtime.ParseDay(from, time.Now()); ok { // in UTC, like --to
-				begin = day.Start
-			}
-			end, present, err := unixtime.ParseEnd(cmp.Or(to, "now"), time.Now())
+			begin := start.Start()
+			end, present, err := shell.EndTime("to", cmp.Or(to, "now"))
 			if asOf {
-				end, err = unixtime.ParseAsOf(cmp.Or(to, "now"), time.Now())
+				end, err = shell.AsOf("to", cmp.Or(to, "now"))
 			}
 			if err != nil {
-				return shell.Usage(fmt.Errorf("--to: %w", err))
+				return err
 			}
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.DiffResponse, error) {
 				page := func(q client.Query) (*v1.DiffResponse, error) {
@@ -72,8 +68,8 @@ func DiffCommand(a *shell.App) *cobra.Command {
 	flags := cmd.Flags()
 	flags.StringVar(&subject, "subject", "", "subject, or prefix with * (default: all)")
 	flags.StringVar(&predicate, "predicate", "", "one predicate (default: all)")
-	flags.StringVar(&from, "from", "", shell.PastTimes)
-	flags.StringVar(&to, "to", "", "end of the period, in the same forms as --from; a date includes that day in UTC (default: now)")
+	flags.StringVar(&from, "from", "", shell.TimeForms)
+	flags.StringVar(&to, "to", "", "end of the period, in the same forms as --from; a year, month or date is included (default: now)")
 	flags.StringVar(&imported, "import", "", "id of an import or a load: show what it changed, instead of a period")
 	flags.StringVar(&lens, "lens", "", shell.LensUsage)
 	flags.BoolVar(&asOf, "by-timestamp", false, "compare by the claims' own timestamps instead of when they were stored")

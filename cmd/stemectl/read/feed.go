@@ -32,7 +32,7 @@ func FeedCommand(a *shell.App) *cobra.Command {
 	}
 	f.Add(cmd)
 	cmd.Flags().StringVar(&after, "after", "", "position to continue after (default: the beginning)")
-	cmd.Flags().StringVar(&since, "since", "", "time to start at: "+shell.PastTimes)
+	cmd.Flags().StringVar(&since, "since", "", "time to start at: "+shell.TimeForms)
 	cmd.Flags().IntVar(&limit, "limit", 0, "maximum number of changes (1 to 1000)")
 	return cmd
 }

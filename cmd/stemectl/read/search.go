@@ -48,8 +48,8 @@ Without words, list the questions that match the filters.`,
 	flags := cmd.Flags()
 	flags.StringVar(&f.Agent, "agent", "", "only questions with a claim by the agent with this id or name")
 	flags.StringVar(&f.Class, "class", "", "only questions with a claim of this source class")
-	flags.StringVar(&f.since, "since", "", "only questions with a claim stored at this time or later: "+shell.PastTimes)
-	flags.StringVar(&f.until, "until", "", "only questions with a claim stored at this time or earlier")
+	flags.StringVar(&f.since, "since", "", "only questions with a claim stored at this time or later: "+shell.TimeForms)
+	flags.StringVar(&f.until, "until", "", "only questions with a claim stored at this time or earlier; a year, month or date is included")
 	flags.StringSliceVar(&f.status, "status", nil, "any of Unanimous, Agreed, Contested and Settled")
 	flags.StringVar(&f.vector, "vector", "", "a JSON array of numbers, or a file with one (- is standard input)")
 	flags.Float64Var(&f.minSimilarity, "min-similarity", 0, "minimum cosine similarity of a match by vector or by meaning")
@@ -71,10 +71,10 @@ func (f *searchFlags) search(cmd *cobra.Command, text string) (s client.Search, 
 	if cmd.Flags().Changed("min-similarity") {
 		s.MinSimilarity = &f.minSimilarity
 	}
-	if s.Since, err = timeBound("since", f.since); err != nil {
+	if s.Since, err = timeBound("since", f.since, shell.PastTime); err != nil {
 		return s, err
 	}
-	if s.Until, err = timeBound("until", f.until); err != nil {
+	if s.Until, err = timeBound("until", f.until, shell.AsOf); err != nil {
 		return s, err
 	}
 	if f.vector != "" {
@@ -84,11 +84,11 @@ func (f *searchFlags) search(cmd *cobra.Command, text string) (s client.Search, 
 }
 
 // timeBound is nil for an empty text.
-func timeBound(flag, text string) (*uint64, error) {
+func timeBound(flag, text string, read func(flag, text string) (uint64, error)) (*uint64, error) {
 	if text == "" {
 		return nil, nil
 	}
-	at, err := shell.PastTime(flag, text)
+	at, err := read(flag, text)
 	return &at, err
 }
 

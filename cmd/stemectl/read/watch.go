@@ -79,7 +79,7 @@ the posts are signed as Standard Webhooks specifies.`,
 	flags.StringVar(&q.Predicate, "predicate", "", "claims on this predicate")
 	flags.StringVar(&after, "after", "", "position to continue after (default: now)")
 	flags.StringVar(&q.ClusterID, "cluster-id", "", shell.ClusterIDUsage)
-	flags.StringVar(&since, "since", "", "time to start at: "+shell.PastTimes)
+	flags.StringVar(&since, "since", "", "time to start at: "+shell.TimeForms)
 	flags.StringVar(&q.Lens, "lens", "", "report only changes of the answer under this lens; \"default\" follows the standing rules, as --webhook does without a lens")
 	flags.StringVar(&relay.URL, "webhook", "", "post each change of an answer to this URL")
 	flags.StringVar(&secretFile, "webhook-secret-file", "", "file with the whsec_ secrets that sign the posts (default: those in "+webhookSecretVariable+")")

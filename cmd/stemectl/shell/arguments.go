@@ -6,8 +6,6 @@ import (
 	"os"
 
 	"github.com/spf13/cobra"
-
-	"github.com/stemedb/stemedb/internal/unixtime"
 )
 
 // Required marks a wrong combination of flags.
@@ -16,15 +14,6 @@ func Required(ok bool, what string) error {
 		return nil
 	}
 	return Usage(errors.New(what))
-}
-
-// ParseTime reads a time of the command line.
-func ParseTime(text string) (uint64, error) {
-	t, err := unixtime.Parse(text)
-	if err != nil {
-		return 0, Usage(err)
-	}
-	return t, nil
 }
 
 // ReadInput reads up to most bytes of a file, or of the standard input for -.

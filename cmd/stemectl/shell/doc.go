@@ -4,7 +4,7 @@
 //   - app.go: the root command, and the App that holds its flags and connects to the cluster.
 //   - private_node.go: the node that --data-dir starts or joins.
 //   - flags.go and node_keys.go: groups of flags, such as those that select claims.
-//   - arguments.go, short_hashes.go, past_times.go, spellings.go and agent_names.go: reading the
+//   - arguments.go, short_hashes.go, times.go, spellings.go and agent_names.go: reading the
 //     hashes, times and names on the command line.
 //   - files.go and signing_key.go: output files and signing keys.
 //   - request.go: sending a request to the cluster, or to each node, and showing the response.

@@ -51,7 +51,7 @@ type SelectFlags struct {
 
 // Past adds the flags that choose a past state.
 func (f *SelectFlags) Past(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&f.asOf, "as-of", "", "answer for this time, past or future, from the claims that were made by then or hold then: "+endTimes)
+	cmd.Flags().StringVar(&f.asOf, "as-of", "", "answer for this time, past or future, from the claims that were made by then or hold then: "+EndForms)
 	cmd.Flags().StringVar(&f.knownAt, "known-at", "", "only what was committed by this time, in the same forms as --as-of")
 }
 
@@ -197,13 +197,13 @@ type SignFlags struct {
 func (f *SignFlags) Add(cmd *cobra.Command) {
 	f.cmd = cmd
 	cmd.Flags().StringVar(&f.key, "key", "", KeyUsage)
-	cmd.Flags().StringVar(&f.Timestamp, "timestamp", "", "unix seconds or RFC 3339 (default: now)")
+	cmd.Flags().StringVar(&f.Timestamp, "timestamp", "", "time of the record: "+TimeForms+" (default: now)")
 }
 
 func (f *SignFlags) Read() (key assertion.PrivateKey, timestamp uint64, err error) {
 	timestamp = uint64(time.Now().Unix())
 	if f.Timestamp != "" {
-		if timestamp, err = ParseTime(f.Timestamp); err != nil {
+		if timestamp, err = Timestamp("timestamp", f.Timestamp); err != nil {
 			return nil, 0, err
 		}
 	}

@@ -41,8 +41,8 @@ func (f *claimFlags) add(cmd *cobra.Command) {
 	flags.StringVar(&f.parent, "parent", "", "hash of the claim whose stage this one changes")
 	flags.StringSliceVar(&f.derived, "derived-from", nil, "hashes of the claims that this one was concluded from")
 	shell.HashFlag(cmd, v1.HashOfClaim, "parent", "derived-from")
-	flags.StringVar(&f.timestamp, "timestamp", "", "unix seconds or RFC 3339 (default: now)")
-	flags.StringVar(&f.validFrom, "valid-from", "", "start of the time for which the claim is valid: a year, month, date or RFC 3339 time")
+	flags.StringVar(&f.timestamp, "timestamp", "", "when the source made the claim: "+shell.TimeForms+" (default: now)")
+	flags.StringVar(&f.validFrom, "valid-from", "", "start of the time for which the claim is valid, in the same forms as --timestamp")
 	flags.StringVar(&f.validUntil, "valid-until", "", "end of the time for which the claim is valid, exclusive")
 	flags.BoolVar(&f.denies, "denies", false, "state that this value is not the answer")
 	flags.StringVar(&f.file, "file", "", "take the claim from a JSON file instead, - for standard input")
@@ -90,7 +90,7 @@ func (f *claimFlags) claim(cmd *cobra.Command) (*assertion.Assertion, error) {
 		b.DerivedFrom(shell.Hash(text))
 	}
 	if f.timestamp != "" {
-		t, err := shell.ParseTime(f.timestamp)
+		t, err := shell.Timestamp("timestamp", f.timestamp)
 		if err != nil {
 			return nil, err
 		}
@@ -121,25 +121,26 @@ func (f *claimFlags) qualified() (json.RawMessage, error) {
 		all[name] = raw
 		return err
 	}
-	var err error
-	if f.validFrom != "" {
-		err = set(assertion.MetaValidFrom, f.validFrom)
-	}
-	if f.validUntil != "" {
-		err = errors.Join(err, set(assertion.MetaValidUntil, f.validUntil))
+	for _, b := range []struct{ flag, name, text string }{
+		{"valid-from", assertion.MetaValidFrom, f.validFrom}, {"valid-until", assertion.MetaValidUntil, f.validUntil},
+	} {
+		if b.text == "" {
+			continue
+		}
+		bound, err := shell.Bound(b.flag, b.text)
+		if err != nil {
+			return nil, err
+		}
+		if err := set(b.name, bound); err != nil {
+			return nil, err
+		}
 	}
 	if f.denies {
-		err = errors.Join(err, set(assertion.MetaDenies, true))
+		if err := set(assertion.MetaDenies, true); err != nil {
+			return nil, err
+		}
 	}
-	if err != nil {
-		return nil, err
-	}
-	raw, err := json.Marshal(all)
-	a := assertion.Assertion{SourceMetadata: raw}
-	if q := a.Qualifiers(); (f.validFrom != "") != (q.From != nil) || (f.validUntil != "") != (q.Until != nil) {
-		return nil, shell.Usage(errors.New("--valid-from, --valid-until: give a year, a month (2024-03), a date or an RFC 3339 time"))
-	}
-	return raw, err
+	return json.Marshal(all)
 }
 
 func (f *claimFlags) fromFile(cmd *cobra.Command) (*assertion.Assertion, error) {

@@ -21,7 +21,10 @@ func DecisionsCommand(a *shell.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "decisions", Short: "List the settled questions and their decisions",
 		Example: "  stemectl decisions\n  stemectl decisions --history --by Ada --since 2026-01-01\n  stemectl decisions report",
-		RunE: func(cmd *cobra.Command, _ []string) error {
+		RunE: func(cmd *cobra.Command, _ []string) (err error) {
+			if q.Since, _, err = shell.Period(q.Since, ""); err != nil {
+				return err
+			}
 			if history || q.Subject+q.Predicate+q.By+q.Since != "" {
 				return decisionHistory(a, cmd, q)
 			}
@@ -33,7 +36,7 @@ func DecisionsCommand(a *shell.App) *cobra.Command {
 	cmd.Flags().StringVar(&q.Subject, "subject", "", "only the history of this subject, or of a prefix that ends in *")
 	cmd.Flags().StringVar(&q.Predicate, "predicate", "", "only the history of this predicate")
 	cmd.Flags().StringVar(&q.By, "by", "", "only what this person or API key decided; a part of the name is enough")
-	cmd.Flags().StringVar(&q.Since, "since", "", "only what was decided from this date or time on")
+	cmd.Flags().StringVar(&q.Since, "since", "", "only what was decided from this time on: "+shell.TimeForms)
 	cmd.AddCommand(decisionReportCommand(a), acceptRuleCommand(a))
 	return cmd
 }

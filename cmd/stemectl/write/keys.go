@@ -14,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/internal/cli"
+	"github.com/stemedb/stemedb/internal/unixtime"
 )
 
 func KeysCommand(a *shell.App) *cobra.Command {
@@ -112,26 +113,37 @@ func keyRow(w io.Writer, k v1.Key) {
 type apiKeyFlags struct {
 	name, agent, subjects string
 	roles                 []string
-	expires               time.Duration
+	expires               string
 	rate, quota           uint64
 }
 
 func (f *apiKeyFlags) add(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.name, "name", "", "name that identifies the API key in lists")
 	cmd.Flags().StringSliceVar(&f.roles, "role", nil, "read-only, write, reviewer, auditor, backup or admin; a job needs write,reviewer")
-	cmd.Flags().DurationVar(&f.expires, "expires-in", 0, "how long the API key is valid, such as 720h (default: no expiry)")
+	cmd.Flags().StringVar(&f.expires, "expires-in", "never", "how long the API key is valid, such as 30d, or the time at which it expires, such as 2030-06-30")
 	cmd.Flags().Uint64Var(&f.quota, "quota", 0, "units per hour, also for claims that exceed their agent's quota (default: the cluster's quota)")
 	cmd.Flags().Uint64Var(&f.rate, "rate", 0, "requests per second across the cluster (default: unlimited)")
 }
 
+// expiresAt is 0 for a key that does not expire. A year, a month or a date means its end.
 func (f *apiKeyFlags) expiresAt() (uint64, error) {
+	now := time.Now()
+	valid, err := unixtime.ParseLength(f.expires, now)
 	switch {
-	case f.expires < 0:
-		return 0, shell.Usage(fmt.Errorf("--expires-in %v is in the past", f.expires))
-	case f.expires == 0:
+	case f.expires == "never" || err == nil && valid == 0:
 		return 0, nil
+	case err == nil:
+		return uint64(now.Add(valid).Unix()), nil
 	}
-	return uint64(time.Now().Add(f.expires).Unix()), nil
+	span, err := shell.Time("expires-in", f.expires)
+	if err != nil {
+		return 0, err
+	}
+	at := span.Last()
+	if at <= now.Unix() {
+		return 0, shell.Usage(fmt.Errorf("--expires-in %s is in the past: give a length such as 30d, or a later date", f.expires))
+	}
+	return uint64(at), nil
 }
 
 func createAPIKeyCommand(a *shell.App) *cobra.Command {
@@ -224,7 +236,7 @@ func rotateAPIKeyCommand(a *shell.App) *cobra.Command {
 			}, func(w io.Writer, k *v1.KeySecret) { sayRotatedAPIKey(w, k, overlap) }, secretTable)
 		},
 	}
-	cmd.Flags().DurationVar(&overlap, "overlap", time.Hour, "how long the old secret remains valid; use 0 after a leak. Another rotation ends the overlap")
+	shell.LengthFlag(cmd, &overlap, "overlap", time.Hour, "how long the old secret remains valid; use 0 after a leak. Another rotation ends the overlap")
 	return cmd
 }
 

@@ -195,7 +195,7 @@ successors signed, and what it retracted comes back. Repeat the command with ano
 	cmd.Flags().StringVar(&keyFile, "key", "", "file with the signing key that revokes itself")
 	cmd.Flags().StringVar(&from, "from", "", "hash of the first void record; any but a claim needs all 64 digits")
 	cmd.Flags().StringVar(&req.After, "after", "", "last position in the log that is not void, as INDEX.OFFSET or INDEX")
-	cmd.Flags().StringVar(&since, "since", "", "void what was committed at or after this time: "+shell.PastTimes)
+	cmd.Flags().StringVar(&since, "since", "", "void what was committed at or after this time: "+shell.TimeForms)
 	cmd.Flags().BoolVar(&req.DryRun, "dry-run", false, "show which records and answers would change, and change nothing")
 	cmd.MarkFlagsMutuallyExclusive("key", "from", "after", "since")
 	cmd.MarkFlagsMutuallyExclusive("key", "dry-run")

@@ -1,6 +1,7 @@
 package write
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -12,9 +13,8 @@ import (
 )
 
 func WorkCommand() *cobra.Command {
-	var agent string
+	var agent, clock string
 	var bits int
-	var at uint64
 	cmd := &cobra.Command{
 		Use: "work", Short: "Compute a proof of work and print it as HTTP headers",
 		Long: `Compute a proof of work and print it as HTTP headers. This is for clients that do not use an SDK;
@@ -27,6 +27,10 @@ assert and import compute their own. A proof is valid for one request within 5 m
 			}
 			if bits < 0 || bits > assertion.MaxWorkBits {
 				return shell.Usage(fmt.Errorf("--bits %d: 0 to %d are possible", bits, assertion.MaxWorkBits))
+			}
+			at, err := shell.Timestamp("time", cmp.Or(clock, "now"))
+			if err != nil {
+				return err
 			}
 			if at == 0 {
 				at = uint64(time.Now().Unix())
@@ -42,6 +46,6 @@ assert and import compute their own. A proof is valid for one request within 5 m
 	cmd.Flags().StringVar(&agent, "agent", "", "agent id, from work.agent_id in the node's refusal (required)")
 	shell.HashFlag(cmd, v1.HashOfAgent, "agent")
 	cmd.Flags().IntVar(&bits, "bits", 16, "number of leading zero bits that the node's refusal asks for")
-	cmd.Flags().Uint64Var(&at, "time", 0, "the cluster's time in unix seconds, from work.time in the refusal (default: this machine's)")
+	cmd.Flags().StringVar(&clock, "time", "", "the cluster's time, from work.time in the refusal (default: this machine's)")
 	return cmd
 }

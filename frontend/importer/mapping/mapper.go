@@ -2,6 +2,7 @@ package mapping
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"regexp"
 	"strconv"
@@ -12,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/frontend/literal"
+	"github.com/stemedb/stemedb/internal/unixtime"
 )
 
 // Mapper is a mapping that has been checked and compiled.
@@ -66,22 +68,34 @@ func NewMapper(m Mapping) (*Mapper, error) {
 	return c, nil
 }
 
-// fixedTimestamp reads the time for all rows. As in every other flag, a number
-// that is not a date counts as unix seconds.
+// fixedTimestamp reads the time for all rows like a cell, or else like the time in any other flag. In that case it
+// writes the result into the mapping, because a word such as today will mean another time in the next run.
 func (c *Mapper) fixedTimestamp() (uint64, error) {
 	text := strings.TrimSpace(c.mapping.Timestamp)
-	var survey table.DateSurvey
-	survey.Add(1, text)
-	detected, _ := survey.Format() // if it is ambiguous, parsing fails below
-	moment, err := table.ParseTime(text, cmp.Or(c.mapping.DateFormat, detected), c.zone)
-	if seconds, notSeconds := strconv.ParseInt(text, 10, 64); err != nil && notSeconds == nil {
-		moment, err = time.Unix(seconds, 0), nil
+	moment, asCell := table.ParseTime(text, c.formatOf(text), c.zone)
+	if asCell == nil {
+		return c.claimTime(text, moment)
 	}
-	if err != nil {
+	span, err := unixtime.Parse(text, c.present())
+	if errors.Is(err, unixtime.ErrUnknownForm) {
+		return 0, asCell
+	} else if err != nil {
 		return 0, err
 	}
-	return c.claimTime(text, moment)
+	c.mapping.Timestamp = span.String()
+	return c.claimTime(text, span.In(c.zone))
 }
+
+// formatOf returns the date format for a time that the mapping gives for all rows.
+func (c *Mapper) formatOf(text string) table.DateFormat {
+	var survey table.DateSurvey
+	survey.Add(1, text)
+	detected, _ := survey.Format() // if it is ambiguous, parsing fails
+	return cmp.Or(c.mapping.DateFormat, detected)
+}
+
+// present is the time at which the import began, in the mapping's time zone.
+func (c *Mapper) present() time.Time { return time.Unix(int64(c.now), 0).In(c.zone) }
 
 func (c *Mapper) parseTimestamp(text string, format table.DateFormat) (uint64, error) {
 	moment, err := table.ParseTime(text, format, c.zone)

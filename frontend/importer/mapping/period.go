@@ -13,6 +13,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/internal/unixtime"
 )
 
 // bound is the beginning or the end of the time for which a claim holds. The zero value is none.
@@ -51,24 +52,33 @@ func (c *Mapper) parseBound(text string, format table.DateFormat) (bound, error)
 
 // readFixedPeriod reads the bounds that the mapping gives for all rows.
 func (c *Mapper) readFixedPeriod() (err error) {
-	read := func(flag, text string) (b bound) {
-		text = table.CleanName(text)
-		if text == "" || err != nil {
-			return b
-		}
-		var survey table.DateSurvey
-		survey.Add(1, text)
-		detected, _ := survey.Format() // if it is ambiguous, parsing fails
-		if b, err = c.parseBound(text, cmp.Or(c.mapping.DateFormat, detected)); err != nil {
-			err = fmt.Errorf("%s: %w", flag, err)
-		}
-		return b
+	if c.from, err = c.fixedBound(&c.mapping.ValidFrom); err != nil {
+		return fmt.Errorf("--valid-from: %w", err)
 	}
-	c.from, c.until = read("--valid-from", c.mapping.ValidFrom), read("--valid-until", c.mapping.ValidUntil)
-	if err != nil {
-		return err
+	if c.until, err = c.fixedBound(&c.mapping.ValidUntil); err != nil {
+		return fmt.Errorf("--valid-until: %w", err)
 	}
 	return checkPeriod(c.from, c.until)
+}
+
+// fixedBound reads a bound of the mapping in the way in which fixedTimestamp reads its time.
+func (c *Mapper) fixedBound(given *string) (bound, error) {
+	text := table.CleanName(*given)
+	if text == "" {
+		return bound{}, nil
+	}
+	b, asCell := c.parseBound(text, c.formatOf(text))
+	if asCell == nil {
+		return b, nil
+	}
+	resolved, err := unixtime.ParseBound(text, c.present())
+	if errors.Is(err, unixtime.ErrUnknownForm) {
+		return b, asCell
+	} else if err != nil {
+		return b, err
+	}
+	*given = resolved
+	return c.parseBound(resolved, "")
 }
 
 func checkPeriod(from, until bound) error {

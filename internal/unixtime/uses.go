@@ -1,0 +1,66 @@
+package unixtime
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// Read parses a text and chooses one of its seconds, as in Read(text, now, Span.AsOf).
+func Read(text string, now time.Time, choose func(Span) (uint64, error)) (uint64, error) {
+	s, err := Parse(text, now)
+	if err != nil {
+		return 0, err
+	}
+	return choose(s)
+}
+
+// ParseBound reads a bound of a period of validity, and returns it as the metadata of a claim must have it. A text
+// that is in such a form stays as it is, so that it gives the same claim as ever.
+func ParseBound(text string, now time.Time) (string, error) {
+	if assertion.ValidityBound(text) != nil {
+		return text, nil
+	}
+	digits := strings.TrimSpace(text)
+	if len(digits) < 4 && onlyDigits.MatchString(digits) { // a bound may lie before 1970
+		return "", fmt.Errorf("%s may be a year or unix seconds: write %04[1]s for the year, or @%[1]s for seconds", digits)
+	}
+	s, err := Parse(text, now)
+	if err != nil {
+		return "", err
+	}
+	if assertion.ValidityBound(s.String()) == nil {
+		return "", fmt.Errorf("%.40q is not within the years 1 to 9999", text)
+	}
+	return s.String(), nil
+}
+
+// ResolvePeriod turns the ends of a period, as a person has typed them, into parameters of the HTTP API. An end is
+// empty if it was not given, and so is an until that is not over, since the node's clock may differ.
+func ResolvePeriod(since, until string, now time.Time) (start, end string, _ error) {
+	if since != "" {
+		s, err := Parse(since, now)
+		if err != nil {
+			return "", "", fmt.Errorf("since: %w", err)
+		}
+		start = strconv.FormatUint(s.Start(), 10)
+	}
+	if until == "" {
+		return start, "", nil
+	}
+	s, err := Parse(until, now)
+	if err != nil {
+		return "", "", fmt.Errorf("until: %w", err)
+	}
+	last, present, err := s.End()
+	if err != nil {
+		return "", "", fmt.Errorf("until: %w", err)
+	}
+	if !present {
+		end = strconv.FormatUint(last, 10)
+	}
+	return start, end, nil
+}
