@@ -54,6 +54,7 @@ func newRoot() (*cobra.Command, *shell.App) {
 	version.Hidden = true // the help has --version
 	root.AddCommand(version)
 	below(root, "predicate").Aliases, below(root, "subjects").Aliases, below(root, "imports").Aliases = []string{"predicates"}, []string{"subject"}, []string{"editions"}
+	shell.PrintsSecrets(keys, below(root, "signing-keys"), below(root, "console"), below(root, "mcp"), below(root, "debug"), below(cluster, "debug"))
 	t.usePathsInHelp()
 	addHints(root)
 	return root, a

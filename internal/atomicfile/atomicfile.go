@@ -4,8 +4,10 @@ package atomicfile
 import (
 	"errors"
 	"io"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"strconv"
 )
 
 // WriteBytes is Write for content that is already in memory.
@@ -23,7 +25,34 @@ func Write(path string, fill func(io.Writer) error) error {
 	if err != nil {
 		return err
 	}
-	if err = fill(file); err == nil {
+	return finish(file, path, fill)
+}
+
+// WriteDocument is Write for a file that holds no secret, such as a table. A new file gets the mode that the
+// umask allows, and one that is replaced keeps its mode.
+func WriteDocument(path string, fill func(io.Writer) error) error {
+	before, err := os.Stat(path)
+	replaces := err == nil && before.Mode().IsRegular()
+	mode := os.FileMode(0o666)
+	if replaces {
+		mode = before.Mode().Perm()
+	}
+	file, err := os.OpenFile(path+".partial-"+strconv.FormatUint(uint64(rand.Uint32()), 10), os.O_RDWR|os.O_CREATE|os.O_EXCL, mode)
+	if err != nil {
+		return err
+	}
+	return finish(file, path, func(w io.Writer) error {
+		if replaces { // the umask may have taken something away
+			_ = file.Chmod(mode) // a file system without modes refuses that, and has none to keep
+		}
+		return fill(w)
+	})
+}
+
+// finish fills a temporary file and renames it to path, or removes it.
+func finish(file *os.File, path string, fill func(io.Writer) error) error {
+	err := fill(file)
+	if err == nil {
 		err = file.Sync()
 	}
 	err = errors.Join(err, file.Close())

@@ -54,7 +54,7 @@ var importSuffixes = regexp.MustCompile(`(\.refused(-\d+)?)?\.\w+(\.gz|\.zip)?$`
 // create overwrites only a file that the user has named, since somebody may be correcting an earlier one.
 func (r *refusalFile) create() (*os.File, error) {
 	if r.chosen != "" {
-		return os.OpenFile(r.chosen, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
+		return os.OpenFile(r.chosen, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o666)
 	}
 	stem := importSuffixes.ReplaceAllString(r.input, "")
 	if r.input == "-" || strings.HasPrefix(r.input, "/dev/") {
@@ -62,7 +62,7 @@ func (r *refusalFile) create() (*os.File, error) {
 	}
 	name := fmt.Sprintf("%s.refused.%s", stem, r.plan.RefusalFormat())
 	for n := 2; ; n++ {
-		file, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+		file, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
 		if err == nil {
 			return file, nil
 		}
@@ -103,7 +103,7 @@ func (r *refusalFile) finish(w io.Writer, flags *pflag.FlagSet, edition bool) er
 	if err != nil {
 		return err
 	}
-	if err := os.WriteFile(r.name()+".yaml", []byte(mapping), 0o600); err != nil {
+	if err := os.WriteFile(r.name()+".yaml", []byte(mapping), 0o666); err != nil {
 		return err
 	}
 	command := fmt.Sprintf("stemectl import %s --mapping %s", shell.Argument(r.name()), shell.Argument(r.name()+".yaml"))

@@ -118,21 +118,17 @@ func writeOutputs(outputs []output) (err error) {
 	return err
 }
 
-// write replaces the file once the new one is complete. Whoever could read the old one can read that too.
+// write replaces the file once the new one is complete.
 func (o output) write() error {
 	if !shell.IsTerminal(o.command.ErrOrStderr()) { // a terminal gets one line, once the file is written
 		o.command.PrintErrln("writing", o.path)
 	}
-	before, missing := os.Stat(o.path)
-	err := os.MkdirAll(filepath.Dir(o.path), 0o750)
+	err := os.MkdirAll(filepath.Dir(o.path), 0o777)
 	if err == nil {
 		err = o.command.RunE(o.command, []string{o.path})
 	}
 	if err != nil {
 		return fmt.Errorf("the load is complete, but the output %s stays as it was: %w", o.path, err)
-	}
-	if missing == nil {
-		return os.Chmod(o.path, before.Mode().Perm())
 	}
 	return nil
 }

@@ -149,7 +149,7 @@ func saveProof(ctx context.Context, c *client.Client, answer *v1.AnswerResponse,
 	if err != nil {
 		return err
 	}
-	return os.WriteFile(path, file, 0o600)
+	return os.WriteFile(path, file, 0o666)
 }
 
 // answerBeside returns the answer that heads the table of another read of the same question. It is

@@ -14,8 +14,16 @@ import (
 	"github.com/stemedb/stemedb/internal/localnode"
 )
 
-// WriteOutput fills a file, whole or not at all, or the standard output for -.
+// WriteOutput fills a file, whole or not at all, or the standard output for -. The file follows the umask.
 func WriteOutput(cmd *cobra.Command, path string, fill func(io.Writer) error) error {
+	if path == "-" {
+		return fill(cmd.OutOrStdout())
+	}
+	return atomicfile.WriteDocument(path, fill)
+}
+
+// WritePrivateOutput is WriteOutput for a file that only its owner may read.
+func WritePrivateOutput(cmd *cobra.Command, path string, fill func(io.Writer) error) error {
 	if path == "-" {
 		return fill(cmd.OutOrStdout())
 	}

@@ -47,6 +47,20 @@ func (a *App) WritesFile(cmd *cobra.Command, formats ...string) *cobra.Command {
 	return cmd
 }
 
+// printsSecrets is the annotation of a command whose output may contain a secret.
+const printsSecrets = "stemectl-prints-secrets"
+
+// PrintsSecrets marks commands, and those below them, so that only its owner can read a file with their output.
+func PrintsSecrets(commands ...*cobra.Command) {
+	for _, cmd := range commands {
+		if cmd.Annotations == nil {
+			cmd.Annotations = map[string]string{}
+		}
+		cmd.Annotations[printsSecrets] = "true"
+		PrintsSecrets(cmd.Commands()...)
+	}
+}
+
 // OutputFile returns the file that -o names for a command. One that another command runs has none.
 func (a *App) OutputFile(cmd *cobra.Command) string {
 	if cmd != a.running {
@@ -161,10 +175,13 @@ func (a *App) redirect(cmd *cobra.Command, run func() error) (failure error) {
 		return out.finish(cmd.ErrOrStderr())
 	}
 	var err error
-	if a.file == "" {
+	switch {
+	case a.file == "":
 		err = fill(cmd.OutOrStdout())
-	} else {
+	case cmd.Annotations[printsSecrets] != "":
 		err = atomicfile.Write(a.file, fill)
+	default:
+		err = atomicfile.WriteDocument(a.file, fill)
 	}
 	if err == nil || errors.Is(err, failure) {
 		return failure
