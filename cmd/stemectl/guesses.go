@@ -3,14 +3,19 @@ package main
 import (
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/archive"
+	"github.com/stemedb/stemedb/cmd/stemectl/read"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/internal/cli"
+	"github.com/stemedb/stemedb/node/backup"
 )
 
 // grammar holds the words that users of other programs try. A phrase is carried out, so it must have only
@@ -21,10 +26,13 @@ var grammar = cli.Grammar{
 		"log": "history", "blame": "history", "trace": "history", "grep": "search", "list": "names list", "ls": "names list",
 		"add": "assert", "set": "assert", "put": "assert", "write": "assert",
 		"resolve": "settle", "decide": "settle", "merge": "alias", "link": "alias",
-		"info": "status", "stats": "status",
+		"info": "status", "stats": "status", "changes": "answer diff",
 
 		"sources": "source list", "source add": "source register", "source remove": "source retract",
-		"claims": "claim list", "claim add": "assert", "claim remove": "retract", "claim retract": "retract",
+		"assert add": "assert", "assert list": "claim list", "settle add": "settle", "settle list": "decisions", "settle show": "decisions",
+		"table list": "table", "table show": "table", "load list": "imports",
+		"source info": "source show",
+		"claims":      "claim list", "claim add": "assert", "claim remove": "retract", "claim retract": "retract",
 		"predicates": "predicate list", "predicate add": "predicate set", "predicate remove": "predicate set --remove",
 		"subjects show": "ask", "names show": "ask", "answer show": "ask", "answer list": "table", "answers": "table",
 		"alias list": "aliases", "alias add": "alias", "alias remove": "alias --remove", "aliases add": "alias", "aliases remove": "alias --remove",
@@ -38,15 +46,33 @@ var grammar = cli.Grammar{
 	}),
 	Flags: map[string][]string{
 		"-m": {"--reason"}, "--message": {"--reason"}, "-y": {"--yes"}, "-n": {"--limit"}, "-f": {"--file"},
-		"--format": {"--output"}, "--out": {"--output"}, "--since": {"--from"}, "--until": {"--to"}, "--at": {"--as-of"},
+		"--format": {"--output"}, "--out": {"--output"},
+		"--since": {"--from", "--valid-from"}, "--until": {"--to", "--valid-until", "--to-time", "--expires-in"}, "--from": {"--since"}, "--to": {"--until", "--to-time"},
+		"--at": timeFlags, "--on": timeFlags, "--date": timeFlags, "--time": timeFlags, "--when": timeFlags, "--year": timeFlags,
+		"--as-of": timeFlags, "--asof": timeFlags, "--valid-to": {"--valid-until"},
+		"--expires": {"--expires-in"}, "--expires-at": {"--expires-in"}, "--expiry": {"--expires-in"}, "--ttl": {"--expires-in"},
 		"--columns": {"--show"}, "--filter": {"--where"}, "--match": {"--contains"}, "--name": {"--contains"}, "--search": {"--contains"},
 		"--prefix": {"--subjects", "--subject"}, "--source-class": {"--class"}, "--restore": {"--undo"}, "--delete": {"--remove"}, "--server": {"--url"},
 	},
+	Corrections: corrections,
+	Shapes:      shapes,
+	Secrets:     []string{"--api-key"},
+	IsUsage:     func(err error) bool { return shell.ExitCode(err) == shell.ExitUsage },
+}
+
+// timeFlags say for which time a command reads, writes or restores.
+var timeFlags = []string{"--as-of", "--timestamp", "--to-time"}
+
+// readers are the commands that change nothing, and take a name. Only they take a word such as list for one.
+var readers = []string{
+	"ask", "search", "disputes", "history", "claim list", "claim show", "claim trace", "claim watch",
+	"answer describe", "answer find", "answer follow", "answer diff", "answer verdicts", "answer constraints", "answer skeptic",
+	"answer layered", "answer decisions", "names list", "names concept", "names pairs row", "source list", "source show", "source impact",
 }
 
 // hints are the unknown words for which an error suggests a command.
 var hints = map[string]string{
-	"ask":                 "read cat lookup question",
+	"ask":                 "read cat lookup question about inspect who what",
 	"search":              "recall",
 	"table":               "select sql count dump download tables",
 	"assert":              "insert create new update edit correct store remember state",
@@ -66,6 +92,8 @@ var hints = map[string]string{
 	"backup export":       "dump",
 	"backup prune":        "remove rm delete clean cleanup purge expire rotate",
 	"backup restore":      "recover",
+	"cluster join":        "add-node",
+	"console":             "ui web gui open dashboard browse",
 	"keys show":           "whoami",
 	"keys create":         "login token",
 }
@@ -106,8 +134,8 @@ var undoneBy = map[string]string{
 	"claim supersede": "retract", "claim quarantine": "claim quarantine approve", "keys endorse": "keys endorse",
 }
 
-// addHints lets the errors for unknown commands name the right ones.
-func addHints(root *cobra.Command) {
+// addHints lets the errors for unknown commands and wrong arguments name the right ones.
+func addHints(root *cobra.Command, a *shell.App) {
 	for path, words := range hints {
 		cmd := below(root, path)
 		cmd.SuggestFor = append(cmd.SuggestFor, strings.Fields(words)...)
@@ -116,33 +144,94 @@ func addHints(root *cobra.Command) {
 		cmd, verbs := below(root, opposite), verbsFor(grammar.Phrases, below(root, path).Name())
 		cmd.SuggestFor = append(cmd.SuggestFor, negated(append(verbs, strings.Fields(hints[path])...)...)...)
 	}
-	advise(below(root, "load"), func(file string) string {
-		if !slices.Contains([]string{".csv", ".tsv", ".xlsx", ".parquet", ".ndjson", ".jsonl"}, strings.ToLower(filepath.Ext(file))) {
+	for _, cmd := range everywhere(root, readers...) {
+		cli.TakesAnyWord(cmd)
+	}
+	for _, cmd := range everywhere(root, "table", "backup export") {
+		run := cmd.RunE
+		cmd.RunE = func(cmd *cobra.Command, args []string) error {
+			if len(args) == 1 {
+				if err := read.CheckFileName(a, cmd, args[0]); err != nil {
+					return err
+				}
+			}
+			return run(cmd, args)
+		}
+	}
+	advise(below(root, "load"), func(file string, _ error) string {
+		if !isTable(file) {
 			return ""
 		}
-		return "load takes a job file; for a table or an export, run stemectl import"
+		return "load takes a job file; for a table or an export, run stemectl import " + shell.Argument(file) + a.Where()
 	})
-	for _, path := range []string{"restore", "backup restore"} {
-		advise(below(root, path), func(folder string) string {
-			backups, _ := filepath.Glob(filepath.Join(folder, "stemedb-backup-*"))
-			if len(backups) == 0 {
-				return ""
-			}
-			return "this is a folder of backups; name one, as in stemectl backup restore " + shell.Argument(slices.Max(backups))
-		})
+	advise(below(root, "import"), func(file string, _ error) string {
+		if extension := filepath.Ext(file); extension == ".yaml" || extension == ".yml" {
+			return "for a job file, run stemectl load " + shell.Argument(file) + a.Where()
+		}
+		if isBackup(file) {
+			return "for a backup, run stemectl backup restore " + shell.Argument(file) + a.Where()
+		}
+		return ""
+	})
+	for _, cmd := range everywhere(root, "backup restore") {
+		advise(cmd, func(path string, err error) string { return aboutRestore(a, cmd, path, err) })
 	}
 }
 
+func isTable(file string) bool {
+	return slices.Contains([]string{".csv", ".tsv", ".xlsx", ".parquet", ".ndjson", ".jsonl"}, strings.ToLower(filepath.Ext(file)))
+}
+
+const backupPrefix = "stemedb-backup-"
+
+func isBackup(path string) bool { return strings.HasPrefix(filepath.Base(path), backupPrefix) }
+
+// aboutRestore gives the command line for a restore that has failed.
+func aboutRestore(a *shell.App, cmd *cobra.Command, path string, err error) string {
+	flags := shell.FlagsAsGiven(cmd.Flags(), "url", "identity", "with-keys", "skip-key-changes", "to-index", "to-time") + a.Where()
+	if errors.Is(err, archive.ErrNotConfirmed) || isBackup(path) && errors.Is(err, client.ErrUnreachable) {
+		return fmt.Sprintf("to add what the running database lacks, run\n  stemectl backup restore %s%s --yes\n"+
+			"to get the database back exactly as it was, stop the node and run\n  stemedb restore %[1]s --data-dir FOLDER --force", shell.Argument(path), flags)
+	}
+	if isTable(path) {
+		return "restore takes a backup; for a table or an export, run stemectl import " + shell.Argument(path) + a.Where()
+	}
+	pattern, problem := filepath.Join(path, backupPrefix+"*"), "this is a folder of backups; name one"
+	if _, missing := os.Stat(path); missing != nil && filepath.Base(path) == path {
+		pattern, problem = filepath.Join(backup.DefaultFolder, backupPrefix+"*"), "give the path of a backup"
+		if isBackup(path) {
+			pattern = filepath.Join(backup.DefaultFolder, path)
+		}
+	}
+	backups, _ := filepath.Glob(pattern)
+	if len(backups) == 0 {
+		return ""
+	}
+	return problem + ", as in stemectl backup restore " + shell.Argument(slices.Max(backups)) + flags
+}
+
 // advise adds to the errors of a command what there is to say about its argument.
-func advise(cmd *cobra.Command, about func(arg string) string) {
+func advise(cmd *cobra.Command, about func(arg string, err error) string) {
 	run := cmd.RunE
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		err := run(cmd, args)
-		if advice := about(args[0]); err != nil && advice != "" {
+		if err == nil {
+			return nil
+		}
+		if advice := about(args[0], err); advice != "" {
 			return fmt.Errorf("%w\n%s", err, advice)
 		}
 		return err
 	}
+}
+
+// everywhere returns the commands at some paths, and their hidden twins without a noun.
+func everywhere(root *cobra.Command, paths ...string) []*cobra.Command {
+	var summaries []string
+	for _, path := range paths {
+		summaries = append(summaries, below(root, path).Short)
+	}
+	return slices.DeleteFunc(cli.Tree(root), func(cmd *cobra.Command) bool { return !slices.Contains(summaries, cmd.Short) })
 }
 
 // below returns the command at a path such as "backup create".

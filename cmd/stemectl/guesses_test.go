@@ -24,7 +24,7 @@ type guess struct {
 
 // firstGuesses are what users of gh, git, kubectl or psql try without reading the help. They run in this
 // order. One that fails must name the right command. $HASH is the last hash that a write has printed, and
-// $IMPORT the last import.
+// $IMPORT the last import, and $BACKUP the last backup in the default folder.
 var firstGuesses = []guess{
 	// Writing.
 	{`assert Everest height 8849 --source survey`, 0, `Created your signing key .*default.pem(?s).*created`},
@@ -39,8 +39,8 @@ var firstGuesses = []guess{
 	{`claim add Lhotse height 8516 --source survey`, 0, `created`},
 	{`source add atlas --class Expert --uri https://example.com/atlas`, 0, `created`},
 	{`predicate add height --type number --unit m`, 0, `created`},
-	{`insert Makalu height 8485`, 2, `\n  stemectl assert\n`},
-	{`update Everest height 8850`, 2, `\n  stemectl assert\n`},
+	{`insert Makalu height 8485`, 2, `\n  stemectl assert Makalu height 8485\n`},
+	{`update Everest height 8850`, 2, `\n  stemectl assert Everest height 8850 --source SOURCE\n  stemectl settle Everest height 8850 --reason TEXT\n`},
 	{`assert Everest height=8849`, 2, `stemectl assert SUBJECT PREDICATE VALUE`},
 
 	// Reading.
@@ -70,7 +70,7 @@ var firstGuesses = []guess{
 	{`status`, 0, `1 of 1 alive(?s).*claims +10\n.*subjects +4\n`},
 	{`table --contains SEA`, 0, `subject,height\nDead Sea,-430.5\n`},
 	{`table --contains hot --json`, 0, `^{"height":8516,"subject":"Lhotse"}\n`},
-	{`get Everest`, 2, `Did you mean this\?\n  stemectl ask$`},
+	{`get Everest`, 2, `Did you mean this\?\n  stemectl ask Everest$`},
 	{`get sources`, 2, `Did you mean this\?\n  stemectl source list$`},
 	{`select '*' from claims`, 2, `\n  stemectl table\n`},
 
@@ -85,8 +85,8 @@ var firstGuesses = []guess{
 	{`decisions K2 height`, 0, `REASON\n[^\n]*as on the map\n$`},
 	{`reopen K2 height --reason doubt`, 0, `created`},
 	{`decisions rm "Dead Sea" height -m doubt`, 0, `created`},
-	{`settle K2 height 8611`, 2, `stemectl settle SUBJECT PREDICATE VALUE --reason TEXT`},
-	{`accept K2 height 8611`, 2, `\n  stemectl settle\n`},
+	{`settle K2 height 8611`, 2, `\n  stemectl settle K2 height 8611 --reason TEXT$`},
+	{`accept K2 height 8611`, 2, `\n  stemectl settle K2 height 8611 --reason TEXT\n`},
 
 	// Taking back.
 	{`retract K2 climbed`, 0, `^retracted +[0-9a-f]{12}: K2 climbed true\n$`},
@@ -99,10 +99,10 @@ var firstGuesses = []guess{
 	{`history $HASH`, 0, `retracted.*\n.*restored.*\n.*retracted .*swapped digits\n.*claimed`},
 	{`source remove atlas -m outdated`, 0, `created`},
 	{`predicate remove height`, 0, `created`},
-	{`retract --source survey`, 2, `stemectl source retract SOURCE`},
-	{`delete Everest height`, 2, `\n  stemectl retract\n  stemectl claim erase\n`},
-	{`undo`, 2, `\n  stemectl retract\n(?s).*stemectl source imports undo\n`},
-	{`revert $HASH`, 2, `\n  stemectl retract\n`},
+	{`retract --source survey`, 2, `\n  stemectl source retract survey --reason TEXT$`},
+	{`delete Everest height`, 2, `\n  stemectl retract Everest height\n  stemectl claim erase --subject Everest --reason TEXT\n`},
+	{`undo`, 2, `\n  stemectl source imports undo last\n  stemectl retract SUBJECT PREDICATE\n`},
+	{`revert $HASH`, 2, `\n  stemectl retract [0-9a-f]{12}\n`},
 
 	// Importing.
 	{`import huts.csv`, 2, `^stemectl import huts.csv --subject-column hut --value-columns beds,open --object-type auto --source NAME\n`},
@@ -113,9 +113,9 @@ var firstGuesses = []guess{
 	{`imports list`, 0, `huts.csv +guide`},
 	{`import undo $IMPORT`, 0, `removed claims +6`},
 	{`retract Alp beds --source club`, 0, `retracted .* Alp beds 40`},
-	{`import list`, 1, `Did you mean this\?\n  stemectl imports$`},
-	{`load huts.csv`, 1, `run stemectl import`},
-	{`copy huts from huts.csv`, 2, `\n  stemectl import\n`},
+	{`import list`, 0, `huts.csv +guide`},
+	{`load huts.csv`, 1, `run stemectl import huts.csv$`},
+	{`copy huts from huts.csv`, 2, `\n  stemectl import FILE\n`},
 
 	// Exporting.
 	{`table -o all.csv`, 0, `all.csv: \nEverest,,Nepal`},
@@ -137,7 +137,7 @@ var firstGuesses = []guess{
 	{`unalias Chhogori K2`, 0, `created`},
 	{`alias list`, 0, `SINCE\nSagarmatha +Everest +\S+\n$`},
 	{`list aliases`, 0, `Sagarmatha`},
-	{`rename Everest Sagarmatha`, 2, `\n  stemectl names alias\n`},
+	{`rename Everest Sagarmatha`, 2, `\n  stemectl names alias Everest Sagarmatha\n`},
 
 	// Backing up.
 	{`backup create`, 0, `backups/stemedb-backup-`},
@@ -154,8 +154,8 @@ var firstGuesses = []guess{
 // traps run after firstGuesses. They must not do what a looser reading would.
 var traps = []guess{
 	// What was valid in version 0.3 means the same.
-	{`alias remove Everest`, 0, `"remove" is taken as a name(?s).*created`},
-	{`alias remove Everest --remove`, 0, `^status +created`},
+	{`alias -- remove Everest`, 0, `created`},
+	{`alias --remove -- remove Everest`, 0, `^status +created`},
 	{`backup`, 0, `Usage:`},
 	{`table --subject '*hot*'`, 0, `--contains finds any part`},
 	{`conflicts --limit 1`, 0, `found`},
@@ -164,10 +164,10 @@ var traps = []guess{
 	{`--limit 1 query --subject K2 --predicate name --decay none -o=json`, 0, `"value": "2"`},
 
 	// A mistake changes nothing.
-	{`join node2 Everest`, 2, `\n  stemectl names alias\n(?s).*stemectl cluster join\n`},
+	{`join node2 Everest`, 2, `\n  stemectl names alias node2 Everest\n(?s).*stemectl cluster join`},
 	{`set predicate height number`, 2, `expects NAME, but got 2`},
-	{`gold show Everest height`, 2, `a part of the label is missing`},
-	{`epoch list`, 2, `only declares epochs`},
+	{`gold show Everest height`, 2, `nothing was done`},
+	{`epoch list`, 2, `nothing was done(?s).*stemectl claim epoch -- list$`},
 	{`table -f json`, 2, `unknown shorthand flag`},
 	{`backup craete`, 2, `\n  stemectl backup create\n`},
 	{`assert Nowhere height 1 -o missing/out.json`, 1, `--output`},
@@ -214,9 +214,9 @@ var traps = []guess{
 	{`settle Roquefort milk Sheep -m label`, 0, `^status +created`},
 	{`undecide Roquefort milk`, 2, `stemectl reopen SUBJECT PREDICATE --reason TEXT`},
 	{`unresolve Roquefort milk -m doubt`, 0, `created`},
-	{`unset Roquefort milk`, 2, `\n  stemectl retract\n`},
-	{`unimport huts.csv`, 2, `\n  stemectl source imports undo\n`},
-	{`deregister blog`, 2, `\n  stemectl source retract\n`},
+	{`unset Roquefort milk`, 2, `\n  stemectl retract Roquefort milk\n`},
+	{`unimport huts.csv`, 2, `\n  stemectl source imports undo huts.csv\n`},
+	{`deregister blog`, 2, `\n  stemectl source retract blog\n`},
 	{`source retract blog`, 2, `stemectl source retract SOURCE --reason TEXT`},
 	{`alias "Peak XV" Sagarmatha`, 0, `"Peak XV" is now shown as "Everest".* stemectl names alias 'Peak XV' Sagarmatha --remove\n`},
 	{`demerge "Peak XV" Sagarmatha`, 0, `^status +created`},
@@ -264,6 +264,7 @@ func TestFirstGuesses(t *testing.T) {
 	for name, text := range map[string]string{
 		"huts.csv":    "row_id,hut,beds,open\n1,Alp,40,true\n2,Bergli,12,false\n3,Cima,7,true\n",
 		"long.csv":    "subject,predicate,value,source,remark\nAlp,keeper,Ines,club,new\nCima,keeper,Urs,club,\n",
+		"lakes.csv":   "lake,depth\nBaikal,1642\nGarda,346\n",
 		"odd.csv":     "hut,\"beds, all\"\nAlp,40\nCima,7\n",
 		"nested.json": `{"data":{"huts":[{"name":"Alp","beds":40},{"name":"Cima","beds":7}]}}`,
 	} {
@@ -271,14 +272,17 @@ func TestFirstGuesses(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	last := map[string]string{}
+	last, backupPath := map[string]string{}, regexp.MustCompile(`(?m)^backups/stemedb-backup-\S+`)
 	remembered, inFile := regexp.MustCompile(`(?m)^(hash|import) +([0-9a-f]{12})`), regexp.MustCompile(`^(\w+\.\w+): `)
-	for _, g := range slices.Concat(firstGuesses, traps) {
+	for _, g := range slices.Concat(firstGuesses, traps, everydayGuesses) {
 		got, exit := inProcess(t, clitest.Words(os.Expand(g.line, func(name string) string { return last[name] }))...)
 		for _, found := range remembered.FindAllStringSubmatch(got, -1) {
 			if found[1] == "import" || strings.HasPrefix(g.line, "assert") {
 				last[strings.ToUpper(found[1])] = found[2]
 			}
+		}
+		if path := backupPath.FindString(got); path != "" && exit == 0 {
+			last["BACKUP"] = path
 		}
 		if file := inFile.FindStringSubmatch(g.want); file != nil {
 			content, err := os.ReadFile(file[1])
@@ -291,6 +295,8 @@ func TestFirstGuesses(t *testing.T) {
 			t.Errorf("stemectl %s\nends with %d, want %d and %#q:\n%.1500s", g.line, exit, g.exit, g.want, got)
 		}
 	}
+	t.Run("times", checkTimeFlags)
+	t.Run("file modes", checkFileModes)
 	for _, line := range []string{"status", "history", "aliases", "version", "metrics", "backups", "health", "debug dump", "mcp install cursor"} {
 		if got, exit := inProcess(t, append(strings.Fields(line), "--json", "-o", "out.json")...); exit != 0 {
 			t.Errorf("%s --json ends with %d: %s", line, exit, got)

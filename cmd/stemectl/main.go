@@ -1,8 +1,8 @@
 // Command stemectl is the command line client and administration tool of
 // StemeDB.
 //
-// This package only lists the commands, in root.go, and the other words for them, in guesses.go. They are
-// declared in the packages read, write, imports, archive, agents and operate, and what they share is in
+// This package only lists the commands, in root.go, the other words for them, in guesses.go, and the right
+// lines for guesses that fail, in corrections.go. They are declared in the packages read, write, imports, archive, agents and operate, and what they share is in
 // shell. Each command is in the file that is named like it, with its flags and help: `stemectl skeptic` in
 // read/skeptic.go, and `stemectl log-level` in operate/log_level.go. internal/cli checks their arguments.
 //

@@ -53,10 +53,11 @@ func newRoot() (*cobra.Command, *shell.App) {
 	version := cli.VersionCommand("stemectl")
 	version.Hidden = true // the help has --version
 	root.AddCommand(version)
+	below(root, "lenses").Aliases = []string{"lens"}
 	below(root, "predicate").Aliases, below(root, "subjects").Aliases, below(root, "imports").Aliases = []string{"predicates"}, []string{"subject"}, []string{"editions"}
 	shell.PrintsSecrets(keys, below(root, "signing-keys"), below(root, "console"), below(root, "mcp"), below(root, "debug"), below(cluster, "debug"))
 	t.usePathsInHelp()
-	addHints(root)
+	addHints(root, a)
 	return root, a
 }
 

@@ -4,7 +4,8 @@
 //
 // A command declares its arguments only in its Use line. NAME is required, [NAME] is
 // optional, and [NAME...] may be repeated. Flags may follow the arguments. With [FlagArguments], an
-// argument and a flag are two ways to say the same. A [Grammar] reads what people guess.
+// argument and a flag are two ways to say the same. A [Grammar] reads what people guess, and gives
+// the right command line for what it cannot carry out.
 package cli
 
 import (
@@ -245,11 +246,34 @@ func checkSubcommand(cmd *cobra.Command, args []string) error {
 	if !cmd.HasSubCommands() || len(args) == 0 || len(argumentNames(cmd)) > 0 && !isCommandWord(cmd, args[0]) {
 		return nil
 	}
-	var suggested string
-	if paths := suggestions(cmd, args[0]); paths != nil {
-		suggested = "\n\nDid you mean this?\n  " + strings.Join(paths, "\n  ")
+	return &unknownCommand{parent: cmd, word: args[0], meant: suggestions(cmd, args[0])}
+}
+
+// unknownCommand is the UsageError for a word that is no subcommand.
+type unknownCommand struct {
+	parent *cobra.Command
+	word   string
+	meant  []*cobra.Command
+}
+
+func (e *unknownCommand) Error() string { return e.Unwrap().Error() }
+
+func (e *unknownCommand) Unwrap() error { return e.suggesting((*cobra.Command).CommandPath) }
+
+// suggesting returns the error with a line for each command that may be meant.
+func (e *unknownCommand) suggesting(line func(*cobra.Command) string) error {
+	if len(e.meant) == 0 {
+		return e.with("")
 	}
-	return UsageError(fmt.Sprintf("unknown command %q for %q%s\n\nRun \"%[2]s --help\" for a list of commands.", args[0], cmd.CommandPath(), suggested))
+	var lines []string
+	for _, cmd := range e.meant {
+		lines = append(lines, line(cmd))
+	}
+	return e.with(didYouMean(lines...))
+}
+
+func (e *unknownCommand) with(advice string) error {
+	return UsageError(fmt.Sprintf("unknown command %q for %q%s\n\nRun \"%[2]s --help\" for a list of commands.", e.word, e.parent.CommandPath(), advice))
 }
 
 // isCommandWord reports whether a word after a command is more likely meant as a subcommand than as a name.
@@ -259,23 +283,23 @@ func isCommandWord(cmd *cobra.Command, word string) bool {
 
 // suggestions returns the commands that a word after a command may mean: those below it that are known by
 // this word, or else by a similar one, or else the commands of this name elsewhere.
-func suggestions(cmd *cobra.Command, word string) []string {
-	var named, similar, elsewhere []string
+func suggestions(cmd *cobra.Command, word string) []*cobra.Command {
+	var named, similar, elsewhere []*cobra.Command
 	for _, other := range Visible(cmd.Root())[1:] {
 		parent := other.Parent()
 		parent.SuggestionsMinimumDistance = 2
 		switch below := parent == cmd || !cmd.HasParent(); {
 		case below && (other.Name() == word || slices.Contains(other.SuggestFor, strings.ToLower(word))):
-			named = append(named, other.CommandPath())
+			named = append(named, other)
 		case below && slices.Contains(parent.SuggestionsFor(word), other.Name()):
-			similar = append(similar, other.CommandPath())
+			similar = append(similar, other)
 		case other.Name() == word:
-			elsewhere = append(elsewhere, other.CommandPath())
+			elsewhere = append(elsewhere, other)
 		}
 	}
-	for _, paths := range [][]string{named, similar} {
-		if paths != nil {
-			return paths
+	for _, commands := range [][]*cobra.Command{named, similar} {
+		if commands != nil {
+			return commands
 		}
 	}
 	return elsewhere

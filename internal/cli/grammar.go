@@ -3,7 +3,9 @@ package cli
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -15,13 +17,22 @@ import (
 // Grammar reads command lines as people guess them. It takes a negative number for an argument, gives
 // every noun the usual verbs, also in front of it, and knows other words for commands and flags.
 //
-// It rephrases only what is no command as it stands, so a valid command line never changes its meaning.
+// It rephrases only what is no command as it stands, so a valid command line never changes its meaning. But a
+// first argument such as list or undo is not stored as a name, unless -- precedes it: see [TakesAnyWord].
 type Grammar struct {
 	// Phrases say what a word means, or a command and the word after it. That word may be a usual verb,
 	// which stands for its synonyms too. A meaning is a command, and may end in flags.
 	Phrases map[string]string
 	// Flags lists what may be meant by a flag that a command does not have. The first that it has is taken.
 	Flags map[string][]string
+	// Corrections give the right command lines for guesses that fail.
+	Corrections []Correction
+	// Shapes say what an argument of some name, such as FILE, looks like.
+	Shapes map[string]*regexp.Regexp
+	// Secrets are the flags that no suggested command line repeats.
+	Secrets []string
+	// IsUsage reports whether a command's own error is a fault of the command line. It may be nil.
+	IsUsage func(error) bool
 }
 
 // usualVerbs maps the verbs of other programs to the four that phrases are written with.
@@ -35,39 +46,101 @@ var usualVerbs = map[string]string{
 // IsVerb reports whether a word is one of the usual verbs.
 func IsVerb(word string) bool { return usualVerbs[word] != "" }
 
-// Run is Execute for a command line that may be a guess. If an argument is refused that could also
-// have been meant in another way, the error names that command.
-func (g Grammar) Run(ctx context.Context, root *cobra.Command, args []string) error {
-	line, doubtful, other := g.read(root, args)
-	root.SetArgs(append([]string{}, line...)) // nil would mean the arguments of the process
-	err := Execute(ctx, root)
-	if err != nil && other != "" && strings.Contains(strings.ToLower(err.Error()), strings.ToLower(doubtful)) {
-		return fmt.Errorf("%w\n\nDid you mean this?\n  %s", err, other)
-	}
-	return err
+// IsCommandLike reports whether a first argument is more likely meant as a subcommand than as a name.
+func IsCommandLike(word string) bool {
+	return IsVerb(word) || slices.Contains([]string{"help", "undo", "revert", "rollback", "del", "edit", "update", "rename"}, word)
 }
 
-// read returns the line to execute. If it has a second reading, other is that command, and doubtful the
-// argument on which they differ.
-func (g Grammar) read(root *cobra.Command, args []string) (line []string, doubtful, other string) {
+// anyWord is the annotation of a command whose first argument may be any word.
+const anyWord = "cli-any-word"
+
+// TakesAnyWord marks a command that changes nothing. All others refuse a first argument that IsCommandLike.
+func TakesAnyWord(cmd *cobra.Command) {
+	if cmd.Annotations == nil {
+		cmd.Annotations = map[string]string{}
+	}
+	cmd.Annotations[anyWord] = "true"
+}
+
+// Run is Execute for a command line that may be a guess. If it fails, the error gives the command lines that may
+// have been meant.
+func (g Grammar) Run(ctx context.Context, root *cobra.Command, args []string) error {
 	typed, ok := g.split(root, nil, args)
 	if !ok {
-		return args, "", ""
+		root.SetArgs(args)
+		return Execute(ctx, root)
 	}
-	if meant := g.rephrase(root, typed); meant != nil && !g.isMeant(typed, *meant) {
-		if len(typed.args) > 0 && meant.fits() {
-			doubtful, other = typed.args[0], meant.cmd.CommandPath()
-		}
-	} else if meant != nil {
-		// Only that command knows which flags take a value.
-		if again, ok := g.split(root, meant.cmd, args); ok {
-			typed = *cmp.Or(g.rephrase(root, again), &typed)
-		}
+	line, other := g.read(typed, args)
+	if line.asksForHelp() {
+		line.flags, line.args = []string{"--help"}, nil
+	} else if err := g.refuse(typed, line); err != nil {
+		return err
 	}
-	if checkSubcommand(typed.cmd, typed.args) != nil { // as are help and completion, which Execute adds
-		return args, "", ""
+	if checkSubcommand(line.cmd, line.args) == nil { // unlike for help and completion, which Execute adds
+		args = slices.Concat(line.path, line.flags, []string{"--"}, line.args)
 	}
-	return slices.Concat(typed.path, typed.flags, []string{"--"}, typed.args), doubtful, other
+	root.SetArgs(append([]string{}, args...)) // nil would mean the arguments of the process
+	if err := Execute(ctx, root); err != nil {
+		return g.advise(err, typed, other)
+	}
+	return nil
+}
+
+// read returns the line to execute, and a second reading of it if there is one.
+func (g Grammar) read(typed parsedLine, args []string) (line parsedLine, other *parsedLine) {
+	meant := g.rephrase(typed.cmd.Root(), typed)
+	switch {
+	case meant == nil || typed.isEscaped():
+		return typed, nil
+	case !g.isMeant(typed, *meant):
+		return typed, meant
+	}
+	// Only that command knows which flags take a value.
+	again, ok := g.split(typed.cmd.Root(), meant.cmd, args)
+	if !ok {
+		return typed, nil
+	}
+	return *cmp.Or(g.rephrase(typed.cmd.Root(), again), &typed), nil
+}
+
+// refuse stops a line that would run, but probably not do what was meant.
+func (g Grammar) refuse(typed, line parsedLine) error {
+	if slices.Contains(typed.flags, "--help") || slices.Contains(typed.flags, "-h") {
+		return nil
+	}
+	if advice := g.correct(typed, func(c Correction) bool { return c.Refuse }); advice != "" && typed.escaped == 0 {
+		return UsageError("nothing was done, because that may be meant in another way" + advice)
+	}
+	if !line.beginsWithVerb() || !line.fits() {
+		return nil
+	}
+	advice := g.correct(typed, func(c Correction) bool { return c.Error == "" })
+	literal := slices.Concat([]string{AsShown(line.cmd).CommandPath()}, g.flagWords(line.cmd, typed.given), line.implied, []string{"--"})
+	for _, arg := range line.args {
+		literal = append(literal, Quote(arg))
+	}
+	return UsageError(fmt.Sprintf("nothing was done, because %q looks like a command, but %q would take it as a name%s\n\nIf it is a name, put -- before it:\n  %s",
+		line.args[0], AsShown(line.cmd).CommandPath(), advice, strings.Join(literal, " ")))
+}
+
+// advise adds to an error the command lines that may have been meant.
+func (g Grammar) advise(err error, typed parsedLine, other *parsedLine) error {
+	var advice string
+	if errors.As(err, new(UsageError)) || g.IsUsage != nil && g.IsUsage(err) {
+		advice = g.correct(typed, func(c Correction) bool { return strings.Contains(err.Error(), c.Error) })
+	}
+	unknown, isUnknown := errors.AsType[*unknownCommand](err)
+	switch {
+	case isUnknown && advice != "":
+		return unknown.with(advice)
+	case isUnknown && len(typed.args) > 0 && typed.args[0] == unknown.word:
+		return unknown.suggesting(func(cmd *cobra.Command) string { return g.complete(cmd, typed.args[1:], typed.given) })
+	case advice != "":
+		return fmt.Errorf("%w%s", err, advice)
+	case other != nil && other.fits() && len(typed.args) > 0 && strings.Contains(strings.ToLower(err.Error()), strings.ToLower(typed.args[0])):
+		return fmt.Errorf("%w%s", err, didYouMean(strings.Join(append([]string{g.complete(other.cmd, other.args, typed.given)}, other.implied...), " ")))
+	}
+	return err
 }
 
 // parsedLine is a command line in its parts.
@@ -77,6 +150,32 @@ type parsedLine struct {
 	path, args, flags []string
 	// foreign says that cmd lacks one of the flags.
 	foreign bool
+	// given are the flags with their values, and implied those that a phrase has added.
+	given   []givenFlag
+	implied []string
+	// escaped counts the arguments after --.
+	escaped int
+}
+
+// isEscaped reports whether -- precedes the first argument.
+func (r parsedLine) isEscaped() bool { return r.escaped > 0 && r.escaped >= len(r.args) }
+
+// beginsWithVerb reports whether the command would store or create something that is named like a subcommand.
+func (r parsedLine) beginsWithVerb() bool {
+	names := argumentNames(r.cmd)
+	if len(r.args) == 0 || len(names) == 0 || r.isEscaped() || r.cmd.Annotations[anyWord] != "" || !IsCommandLike(r.args[0]) {
+		return false
+	}
+	_, err := os.Stat(r.args[0])
+	return err != nil || !pathName.MatchString(names[0])
+}
+
+// pathName matches the names of arguments that are files or folders. One that exists is surely meant.
+var pathName = regexp.MustCompile(`FILE|DIR|FOLDER`)
+
+func (r parsedLine) asksForHelp() bool {
+	takesNoName := len(argumentNames(r.cmd)) == 0 || r.cmd.HasSubCommands()
+	return r.cmd.HasParent() && slices.Equal(r.args, []string{"help"}) && !r.isEscaped() && (takesNoName || r.beginsWithVerb())
 }
 
 // take adds words: to the path as long as they name subcommands, and then to the arguments.
@@ -105,7 +204,7 @@ func (g Grammar) split(root, of *cobra.Command, args []string) (r parsedLine, ok
 	for i := 0; i < len(args); i++ {
 		switch arg := args[i]; {
 		case arg == "--":
-			r.args = append(r.args, args[i+1:]...)
+			r.args, r.escaped = append(r.args, args[i+1:]...), len(args)-i-1
 			return r, true
 		case len(arg) < 2 || arg[0] != '-' || negativeNumber.MatchString(arg):
 			r = *r.take(arg)
@@ -133,7 +232,7 @@ func (g Grammar) split(root, of *cobra.Command, args []string) (r parsedLine, ok
 			default:
 				r.flags = append(r.flags, name)
 			}
-			r.foreign = r.foreign || flag == nil
+			r.foreign, r.given = r.foreign || flag == nil, append(r.given, givenFlag{name, value})
 		}
 	}
 	return r, true
@@ -169,6 +268,8 @@ func (g Grammar) isMeant(typed, other parsedLine) bool {
 	switch {
 	case len(typed.args) == 0: // a plural lists, and a noun alone prints its help
 		return typed.path[len(typed.path)-1] != typed.cmd.Name() || typed.foreign && !typed.cmd.Runnable()
+	case typed.beginsWithVerb() && typed.fits(): // with further arguments, the verb may be a name, so refuse asks
+		return len(typed.args) == 1
 	case typed.cmd.Annotations[flagArguments] != "" && IsVerb(typed.args[0]):
 		return true
 	case typed.fits():
@@ -183,11 +284,11 @@ func (g Grammar) rephrase(root *cobra.Command, r parsedLine) *parsedLine {
 	if len(words) == 0 {
 		return nil
 	}
-	start := parsedLine{cmd: root, flags: r.flags}
+	start := parsedLine{cmd: root, flags: r.flags, escaped: r.escaped}
 	if meant := g.withVerb(start, r); meant != nil {
 		return meant
 	}
-	if verb := usualVerbs[words[0]]; verb != "" && len(words) > 1 { // list sources
+	if verb := usualVerbs[words[0]]; verb != "" && len(words) > 1+r.escaped { // list sources
 		if verb == "show" && len(words) == 2 {
 			verb = "list"
 		}
@@ -233,7 +334,7 @@ func (g Grammar) phrase(r parsedLine, phrase string, args []string) *parsedLine 
 	}
 	for word := range strings.FieldsSeq(meaning) {
 		if word[0] == '-' {
-			r.flags = append(slices.Clip(r.flags), word)
+			r.flags, r.implied = append(slices.Clip(r.flags), word), append(slices.Clip(r.implied), word)
 		} else {
 			r = *r.take(word)
 		}

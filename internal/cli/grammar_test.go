@@ -3,6 +3,7 @@ package cli
 import (
 	"fmt"
 	"io"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -34,6 +35,10 @@ func library(got *string) *cobra.Command {
 	loans.AddCommand(command("overdue", ""))
 	root.AddCommand(book, loans, command("link A B", ""), command("get ID", ""), command("open FILE", ""),
 		FlagArguments(command("rate", "", "title", "stars", "reason"), "title", "stars"))
+	find := command("find WORD", "")
+	TakesAnyWord(find)
+	root.AddCommand(find)
+	root.PersistentFlags().String("token", "", "")
 	root.SetOut(io.Discard)
 	return root
 }
@@ -42,6 +47,13 @@ func TestGrammar(t *testing.T) {
 	g := Grammar{
 		Phrases: map[string]string{"book": "book register", "books": "book list", "book add": "book register", "link remove": "link --undo", "score": "rate"},
 		Flags:   map[string][]string{"-m": {"--note", "--reason"}, "-f": {"--file"}},
+		Shapes:  map[string]*regexp.Regexp{"FILE": regexp.MustCompile(`\.txt$`), "NUMBER": regexp.MustCompile(`^\d+$`)},
+		Secrets: []string{"--token"},
+		Corrections: []Correction{
+			{Typed: "rate FIRST SECOND NUMBER", Meant: []string{"rate FIRST+SECOND NUMBER"}},
+			{Typed: "praise|love TITLE --because=WHY", Meant: []string{"rate TITLE STARS --reason WHY"}, Note: "Five is best."},
+			{Typed: "score all NUMBER", Refuse: true, Meant: []string{"rate TITLE NUMBER"}},
+		},
 	}
 	for _, tc := range []struct{ line, want string }{
 		// Arguments stand for the flags that are not given.
@@ -76,17 +88,35 @@ func TestGrammar(t *testing.T) {
 		{"book --title Emma", "book register [] title=Emma"},
 
 		// What is valid as it stands is not rephrased.
-		{"link remove a", "link [remove a]"},
+		{"link -- remove a", "link [remove a]"},
+		{"score -- list 4", "rate [list 4] stars=4 title=list"},
+		{"rate --title list", "rate [] title=list"},
+		{"find list", "find [list]"},
 		{"link --undo a remove", "link [a remove] undo=true"},
 		{"book", ""},
 		{"help book", ""},
 		{"get books", "there is no \"books\"\n\nDid you mean this?\n  lib book list"},
 
+		// A verb is not stored as a name.
+		{"link remove a", "put -- before it:\n  lib link -- remove a"},
+		{"score undo 4 -m dull", "put -- before it:\n  lib rate --reason dull -- undo 4"},
+		{"link rm list b", "put -- before it:\n  lib link --undo -- list b"},
+		{"rate help", ""},
+
+		// An error gives the whole line, without secrets.
+		{"rtae it's 4 -m dull --token t --odd x", "Did you mean this?\n  lib rate 'it'\\''s' 4 --reason dull\n"},
+		{"opne Emma", "Did you mean this?\n  lib open FILE\n"},
+		{"opne a.txt", "Did you mean this?\n  lib open a.txt\n"},
+		{"rate Jane Eyre 4 -o json", "Did you mean this?\n  lib rate 'Jane Eyre' 4 --output json"},
+		{"praise Emma --because wit", "Did you mean this?\n  lib rate Emma STARS --reason wit\nFive is best."},
+		{"love --stars 5 --because wit", "Did you mean this?\n  lib rate TITLE 5 --reason wit\n"},
+		{"score all 5", "nothing was done"},
+
 		// A mistyped command does not become an argument.
 		{"book lsit", "Did you mean this?\n  lib book list\n"},
 		{"loans overdu", "Did you mean this?\n  lib loans overdue\n"},
 		{"loans delete", `unknown command "delete"`},
-		{"overdu --undo", "Did you mean this?\n  lib loans overdue\n"},
+		{"overdu --undo", "Did you mean this?\n  lib loans overdue --undo\n"},
 		{"book rate", "Did you mean this?\n  lib rate\n"},
 	} {
 		var got string

@@ -34,8 +34,10 @@ func (t *eraseTexts) addTo(cmd *cobra.Command, request *v1.EraseRequest, named b
 	if !t.wanted {
 		return shell.Required(!hasPrefix && !cmd.Flags().Changed("older-than"), "--older-than and --prefix select texts: add --texts")
 	}
-	age := ageOf(t.age, time.Now())
+	age, err := ageOf(t.age, time.Now())
 	switch {
+	case err != nil:
+		return shell.Usage(fmt.Errorf("--older-than: %w", err))
 	case named:
 		return shell.Usage(errors.New("--texts erases nothing else: leave out HASH, --subject and --source, and narrow it with --prefix"))
 	case age < time.Second:
@@ -50,18 +52,20 @@ func (t *eraseTexts) addTo(cmd *cobra.Command, request *v1.EraseRequest, named b
 	return nil
 }
 
-// ageOf reads a length, or a time as its distance from now. It is 0 for anything else.
-func ageOf(text string, now time.Time) time.Duration {
+// ageOf reads a length, or a time as its distance from now. It is 0 for a text that resembles neither.
+func ageOf(text string, now time.Time) (time.Duration, error) {
 	if age, err := unixtime.ParseLength(text, now); err == nil {
-		return age
+		return age, nil
 	}
 	span, err := unixtime.Parse(text, now)
-	if err != nil {
-		return 0
+	if errors.Is(err, unixtime.ErrUnknownForm) {
+		return 0, nil
+	} else if err != nil {
+		return 0, err
 	}
 	start := time.Unix(int64(span.Start()), 0).UTC()
 	if start.Year() == 1970 { // a number such as 90 lacks its unit
-		return 0
+		return 0, nil
 	}
-	return now.Sub(start)
+	return now.Sub(start), nil
 }

@@ -173,6 +173,9 @@ func (r *restoreRun) askForConsent(cmd *cobra.Command, state *fsm.FSM, into *v1.
 	return confirm(cmd, "Add what is missing?")
 }
 
+// ErrNotConfirmed means that the question of a command was not answered with yes.
+var ErrNotConfirmed = errors.New("nothing was changed: answer yes, or give --yes, to go ahead")
+
 // confirm asks a question, and fails unless the answer is yes.
 func confirm(cmd *cobra.Command, question string) error {
 	fmt.Fprint(cmd.ErrOrStderr(), question+" Type yes: ")
@@ -181,7 +184,7 @@ func confirm(cmd *cobra.Command, question string) error {
 		return err
 	}
 	if strings.TrimSpace(answer) != "yes" {
-		return errors.New("nothing was changed: answer yes, or give --yes, to go ahead")
+		return ErrNotConfirmed
 	}
 	return nil
 }

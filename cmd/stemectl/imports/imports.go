@@ -77,14 +77,6 @@ func countSources(w io.Writer, made *v1.Import) int {
 	return n
 }
 
-// FindImport returns the import that the first digits of an id name.
-func FindImport(ctx context.Context, c *client.Client, digits string) (*v1.Import, error) {
-	if len(digits) < importer.MinIDDigits {
-		return nil, shell.Usage(fmt.Errorf("%q: give at least %d digits of an id that stemectl source imports lists", digits, importer.MinIDDigits))
-	}
-	return importer.Find(ctx, c, digits)
-}
-
 func undoCommand(a *shell.App) *cobra.Command {
 	var keyring string
 	var asAdmin bool
@@ -93,8 +85,13 @@ func undoCommand(a *shell.App) *cobra.Command {
 		Long: `Take the claims that an import added out of the answers, and bring back those that it retracted.
 A load is undone as a whole, with its aliases and descriptions. The history keeps everything,
 and you can import the file again afterwards. Editions of a source are undone newest first.
-You need the keyring that signed the import, or --as-admin.`,
-		Example: `  stemectl imports undo 5f0c91ab27d3`,
+You need the keyring that signed the import, or --as-admin.
+
+IMPORT is an id that "stemectl imports" lists. With the word last, the name of a file or the name of a
+source, it is the newest such import that is not undone yet.`,
+		Example: `  stemectl imports undo last
+  stemectl imports undo prices.csv
+  stemectl imports undo 5f0c91ab27d3`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			keys, err := client.OpenKeyring(keyring)
 			if err != nil {
@@ -102,7 +99,7 @@ You need the keyring that signed the import, or --as-admin.`,
 			}
 			var made *v1.Import
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*importer.Undone, error) {
-				if made, err = FindImport(ctx, c, args[0]); err != nil {
+				if made, err = read.FindImport(ctx, c, args[0]); err != nil {
 					return nil, err
 				}
 				undone, err := rows.Undo(ctx, c, made.ID, keys, asAdmin)

@@ -59,6 +59,9 @@ The subject may be the label of a row of matched records. If several rows have i
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (got *v1.AnswerResponse, err error) {
 				q.Receipt = q.Receipt || proofFile != ""
 				got, shared, err = answerOrLabel(ctx, cmd, c, q)
+				if err == nil && got.Verdict == v1.VerdictNone && len(got.DidYouMean) == 0 && got.Label == "" {
+					err = explainEmpty(a, cmd, q)
+				}
 				if err == nil && proofFile != "" && len(shared.Rows) > 0 {
 					err = errors.New(shared.Note)
 				}
@@ -125,6 +128,8 @@ func askAbout(a *shell.App, cmd *cobra.Command, q client.Query) error {
 	case searchable && errors.Is(err, client.Code(v1.CodeOutOfScope)): // words do not begin with the prefix of an API key
 	case err != nil:
 		return err
+	case got.Totals.Answers+got.Totals.Narrower+len(got.Aliases) == 0 && cmd.Flags().NArg() > 0 && asCondition(a, name) != "":
+		return shell.Usage(errors.New(asCondition(a, name)))
 	case !searchable || got.Totals.Answers+got.Totals.Narrower+len(got.Aliases) > 0:
 		return a.Show(cmd, got, func(w io.Writer) {
 			for i := range got.ReferredBy {
@@ -138,7 +143,7 @@ func askAbout(a *shell.App, cmd *cobra.Command, q client.Query) error {
 	} else {
 		fmt.Fprintf(cmd.ErrOrStderr(), "there is no subject %.80q, so this is stemectl search for those words\n", name)
 	}
-	return shell.Call(a, cmd, (*client.Client).Search, search, hitTable)
+	return showSearch(a, cmd, search)
 }
 
 // searchedWith are the flags of ask that a search obeys.

@@ -33,7 +33,12 @@ func DescribeCommand(a *shell.App) *cobra.Command {
 				return err
 			}
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.DescribeResponse, error) {
-				return c.Describe(ctx, args[0], q)
+				got, err := c.Describe(ctx, args[0], q)
+				if err == nil && got.Totals.Answers+got.Totals.Narrower == 0 {
+					q.Subject = args[0]
+					err = explainEmpty(a, cmd, q)
+				}
+				return got, err
 			}, entityTable)
 		},
 	}

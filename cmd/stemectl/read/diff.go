@@ -13,7 +13,6 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/frontend/rowlabel"
 )
 
@@ -57,10 +56,16 @@ func DiffCommand(a *shell.App) *cobra.Command {
 					}
 					return c.Diff(ctx, q, begin, end, asOf)
 				}
+				var got *v1.DiffResponse
 				if q.OnlyChanged {
-					return changedAnswers(q, page)
+					got, err = changedAnswers(q, page)
+				} else {
+					got, err = page(q)
 				}
-				return page(q)
+				if err == nil && len(got.Questions) == 0 {
+					err = explainEmpty(a, cmd, q)
+				}
+				return got, err
 			}, func(w io.Writer, got *v1.DiffResponse) { printDiff(w, got, q.OnlyChanged) })
 		},
 	}
@@ -78,10 +83,10 @@ func DiffCommand(a *shell.App) *cobra.Command {
 	return cmd
 }
 
-// diffOfImport shows what the import has changed whose id begins with some digits.
-func diffOfImport(a *shell.App, cmd *cobra.Command, q client.Query, digits string) error {
+// diffOfImport shows what an import has changed.
+func diffOfImport(a *shell.App, cmd *cobra.Command, q client.Query, name string) error {
 	return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.DiffResponse, error) {
-		made, err := importer.Find(ctx, c, digits)
+		made, err := FindImport(ctx, c, name)
 		if err != nil {
 			return nil, err
 		}

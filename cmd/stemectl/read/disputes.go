@@ -89,6 +89,11 @@ func listDisputes(a *shell.App, cmd *cobra.Command, q client.Query, wait time.Du
 		if err != nil {
 			return nil, err
 		}
+		if got.Total == 0 {
+			if err := explainEmpty(a, cmd, q); err != nil {
+				return nil, err
+			}
+		}
 		report = a.RecentReport(cmd)
 		tests, err = testsFor(ctx, c, q, report.Candidates)
 		return got, err

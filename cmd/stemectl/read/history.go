@@ -57,7 +57,13 @@ To see how answers have changed in a period, run "stemectl diff".`,
 			if err != nil {
 				return err
 			}
-			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*history, error) { return readHistory(ctx, c, q) }, printHistory)
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*history, error) {
+				h, err := readHistory(ctx, c, q)
+				if err == nil && len(h.Events) == 0 {
+					err = explainEmpty(a, cmd, q)
+				}
+				return h, err
+			}, printHistory)
 		},
 	}
 	f.AddQuestions(cmd)

@@ -34,6 +34,11 @@ resolve that question to one answer and give the reason for it.`,
 			if err != nil {
 				return err
 			}
+			if len(answer.Assertions) == 0 {
+				if err := explainEmpty(a, cmd, q); err != nil {
+					return err
+				}
+			}
 			for next := answer.NextCursor; all && next != ""; {
 				q.Cursor = next
 				page, err := c.Query(cmd.Context(), q)

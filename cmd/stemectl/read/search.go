@@ -1,6 +1,7 @@
 package read
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -41,7 +42,7 @@ Without words, list the questions that match the filters.`,
 				return err
 			}
 			s.ByValue = f.by == "value" || f.by == "" && a.Output != "json" // programs count on one hit for each question
-			return shell.Call(a, cmd, (*client.Client).Search, s, hitTable)
+			return showSearch(a, cmd, s)
 		},
 	}
 	f.AddQuestions(cmd)
@@ -57,6 +58,16 @@ Without words, list the questions that match the filters.`,
 	flags.IntVar(&f.Limit, "limit", 0, "maximum number of hits (1 to 1000, default 20)")
 	shell.HashFlag(cmd, v1.HashOfAgent, "agent")
 	return cmd
+}
+
+func showSearch(a *shell.App, cmd *cobra.Command, s client.Search) error {
+	return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.SearchResponse, error) {
+		got, err := c.Search(ctx, s)
+		if err == nil {
+			explainSearch(a, cmd, s.Text, got.Total)
+		}
+		return got, err
+	}, hitTable)
 }
 
 func (f *searchFlags) search(cmd *cobra.Command, text string) (s client.Search, err error) {

@@ -20,7 +20,13 @@ func SubjectsCommand(a *shell.App) *cobra.Command {
 		Example: "  stemectl subjects --prefix Sema",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.SubjectsResponse, error) {
-				return c.Subjects(ctx, prefix, f.Query())
+				got, err := c.Subjects(ctx, prefix, f.Query())
+				if err == nil && len(got.Subjects) == 0 {
+					q := f.Query()
+					q.Subject = prefix
+					err = explainEmpty(a, cmd, q)
+				}
+				return got, err
 			}, func(w io.Writer, got *v1.SubjectsResponse) {
 				shell.Headings(w, "SUBJECT", shell.Text("PREDICATES"))
 				for _, s := range got.Subjects {

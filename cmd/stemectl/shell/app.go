@@ -173,15 +173,8 @@ func (a *App) WithNouns(text string) string {
 	})
 }
 
-var plainArgument = regexp.MustCompile(`^[\w./:,-]+$`)
-
 // Argument quotes a path or URL for a POSIX shell.
-func Argument(text string) string {
-	if plainArgument.MatchString(text) {
-		return text
-	}
-	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
-}
+func Argument(text string) string { return cli.Quote(text) }
 
 // FlagsAsGiven returns those of some flags that were given, for a command that is printed as advice.
 func FlagsAsGiven(flags *pflag.FlagSet, names ...string) (line string) {

@@ -3,7 +3,6 @@ package write
 import (
 	"context"
 	"errors"
-	"fmt"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -12,7 +11,6 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/internal/cli"
 	"github.com/stemedb/stemedb/internal/spelling"
 )
 
@@ -35,9 +33,6 @@ of that predicate equal, and CANONICAL is the one that is shown.`,
 			// The spaces may be the very difference that the alias bridges.
 			if name, canonical := strings.TrimSpace(args[0]), strings.TrimSpace(args[1]); !remove && spelling.Key(name) != spelling.Key(canonical) {
 				alias.Name, alias.Canonical = name, canonical
-			}
-			if cli.IsVerb(args[0]) && !remove {
-				fmt.Fprintf(cmd.ErrOrStderr(), "warning: %q is taken as a name; if you did not mean that, add --remove to undo it, and see stemectl names aliases\n", args[0])
 			}
 			return setAlias(a, cmd, alias)
 		},

@@ -9,7 +9,6 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/internal/cli"
 )
 
 func EpochCommand(a *shell.App) *cobra.Command {
@@ -20,9 +19,6 @@ func EpochCommand(a *shell.App) *cobra.Command {
 		Example: `  stemectl epoch "guideline 2025" --key me.pem
   stemectl epoch "guideline 2026" --key me.pem --supersedes 9c1f27d5a3e8`,
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
-			if cli.IsVerb(args[0]) && !cmd.Flags().Changed("key") && !shell.HasSigningKey("") {
-				return shell.Usage(fmt.Errorf("this command only declares epochs; to declare one that is named %q, give --key", args[0]))
-			}
 			e := &assertion.Epoch{Name: args[0], Supersedes: shell.OptionalHash(supersedes)}
 			if e.Supersedes != nil {
 				if e.SupersessionType, err = assertion.ParseSupersessionType(kind); err != nil {

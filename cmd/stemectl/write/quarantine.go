@@ -10,7 +10,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/cmd/stemectl/imports"
+	"github.com/stemedb/stemedb/cmd/stemectl/read"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer"
 )
@@ -118,7 +118,7 @@ func reviewImport(a *shell.App, cmd *cobra.Command, id, participle string, revie
 		Reviewed int `json:"reviewed"`
 	}
 	return shell.FetchAndTell(a, cmd, func(ctx context.Context, c *client.Client) (*result, error) {
-		made, err := imports.FindImport(ctx, c, id)
+		made, err := read.FindImport(ctx, c, id)
 		if err != nil {
 			return nil, err
 		}

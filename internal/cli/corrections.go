@@ -1,0 +1,207 @@
+package cli
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+)
+
+// Correction gives the right command lines for a guess that cannot be carried out.
+type Correction struct {
+	// Typed is the guess, such as "source prefer|trust SOURCE --for=PREDICATE". A word may have alternatives. A name in
+	// capitals stands for an argument, and NAME... for all that remain. Arguments at the end may be missing, unless
+	// the grammar has a Shape for their name. A flag must be present. A command under a noun also matches by the name of its hidden twin.
+	Typed string
+	// Meant are the command lines, without the program's name. Names are replaced by the arguments of the guess, or by
+	// its flags of that name, and A+B joins two with a space. The other flags of the guess follow where they are valid.
+	Meant []string
+	// Note follows the lines, and says how they differ.
+	Note string
+	// Error, if set, must be part of the error with which the guess has failed.
+	Error string
+	// Refuse stops a guess that would otherwise run, and do something else than was meant.
+	Refuse bool
+}
+
+// givenFlag is a flag as it was typed. Its value is empty if it had none.
+type givenFlag struct{ name, value string }
+
+var placeholder = regexp.MustCompile(`^[A-Z][A-Z+]*(\.\.\.)?$`)
+
+// correct returns the advice of the first eligible correction that matches a line, or "".
+func (g Grammar) correct(typed parsedLine, eligible func(Correction) bool) string {
+	words, short := slices.Concat(typed.path, typed.args), typed.withoutNoun()
+	for _, c := range g.Corrections {
+		values, ok := g.match(c.Typed, words, typed.given)
+		if !ok && short != nil {
+			values, ok = g.match(c.Typed, short, typed.given)
+		}
+		if !ok || !eligible(c) {
+			continue
+		}
+		// A flag that the pattern names is replaced by what the correction makes of it.
+		parts := strings.FieldsFunc(c.Typed, func(r rune) bool { return strings.ContainsRune(" |=", r) })
+		flags := slices.DeleteFunc(slices.Clone(typed.given), func(f givenFlag) bool { return slices.Contains(parts, f.name) })
+		var lines []string
+		for _, meant := range c.Meant {
+			lines = append(lines, g.fill(typed.cmd.Root(), meant, values, flags))
+		}
+		return strings.TrimSuffix(didYouMean(lines...)+"\n"+c.Note, "\n")
+	}
+	return ""
+}
+
+// withoutNoun returns the words of a line with the hidden twin of its command, or nil if that has none.
+func (r parsedLine) withoutNoun() []string {
+	if len(r.path) < 2 {
+		return nil
+	}
+	root := r.cmd.Root()
+	shown := parsedLine{cmd: root}.take(r.path[:2]...).cmd
+	for _, twin := range root.Commands() {
+		if twin.Hidden && twin.Short == shown.Short {
+			return slices.Concat([]string{twin.Name()}, r.path[2:], r.args)
+		}
+	}
+	return nil
+}
+
+func didYouMean(lines ...string) string {
+	return "\n\nDid you mean this?\n  " + strings.Join(lines, "\n  ")
+}
+
+// match compares a line with the pattern of a correction, and returns the values of its names.
+func (g Grammar) match(pattern string, words []string, flags []givenFlag) (values map[string]string, ok bool) {
+	values = map[string]string{}
+	for part := range strings.FieldsSeq(pattern) {
+		switch shape := g.Shapes[part]; {
+		case part[0] == '-':
+			names, name, _ := strings.Cut(part, "=")
+			i := slices.IndexFunc(flags, func(f givenFlag) bool { return slices.Contains(strings.Split(names, "|"), f.name) })
+			if i < 0 || g.Shapes[name] != nil && !g.Shapes[name].MatchString(flags[i].value) {
+				return nil, false
+			}
+			values[name] = flags[i].value
+		case !placeholder.MatchString(part):
+			if len(words) == 0 || !slices.Contains(strings.Split(part, "|"), strings.ToLower(words[0])) {
+				return nil, false
+			}
+			words = words[1:]
+		case strings.HasSuffix(part, "..."):
+			values[strings.TrimSuffix(part, "...")], words = strings.Join(words, " "), nil
+		case shape != nil && (len(words) == 0 || !shape.MatchString(words[0])):
+			return nil, false
+		case len(words) > 0:
+			values[part], words = words[0], words[1:]
+		}
+	}
+	return values, len(words) == 0
+}
+
+// fill writes a command line with the values and the flags of a guess.
+func (g Grammar) fill(root *cobra.Command, template string, values map[string]string, flags []givenFlag) string {
+	words := strings.Fields(template)
+	cmd := parsedLine{cmd: root}.take(words...).cmd
+	flags = g.validFlags(cmd, flags, words)
+	line := []string{root.Name()}
+	for i, word := range words {
+		if !placeholder.MatchString(word) {
+			line = append(line, word)
+			continue
+		}
+		var parts []string
+		for name := range strings.SplitSeq(word, "+") {
+			part := values[name]
+			at := slices.IndexFunc(flags, func(f givenFlag) bool { return f.name == words[i-1] || f.name == "--"+strings.ToLower(name) })
+			if part == "" && at >= 0 {
+				part = flags[at].value
+				flags = slices.Delete(flags, at, at+1)
+			}
+			if part == "" {
+				part = name
+			}
+			parts = append(parts, part)
+		}
+		line = append(line, Quote(strings.Join(parts, " ")))
+	}
+	flags = slices.DeleteFunc(flags, func(f givenFlag) bool { return slices.Contains(words, f.name) })
+	return strings.Join(append(line, g.flagWords(cmd, flags)...), " ")
+}
+
+// validFlags returns the flags that a command has, by their long names, and those that are named like one of
+// some placeholders. It leaves out the secret ones.
+func (g Grammar) validFlags(cmd *cobra.Command, flags []givenFlag, placeholders []string) (valid []givenFlag) {
+	for _, given := range flags {
+		switch flag, _ := g.flag(cmd, given.name); {
+		case slices.Contains(g.Secrets, given.name):
+		case flag != nil:
+			valid = append(valid, givenFlag{"--" + flag.Name, given.value})
+		case slices.Contains(placeholders, strings.ToUpper(strings.TrimPrefix(given.name, "--"))):
+			valid = append(valid, given)
+		}
+	}
+	return valid
+}
+
+// flagWords writes those of some flags that a command has.
+func (g Grammar) flagWords(cmd *cobra.Command, flags []givenFlag) (words []string) {
+	for _, given := range g.validFlags(cmd, flags, nil) {
+		switch flag, _ := g.flag(cmd, given.name); {
+		case flag.NoOptDefVal == "":
+			words = append(words, given.name, Quote(given.value))
+		case given.value == "false":
+			words = append(words, given.name+"=false")
+		default:
+			words = append(words, given.name)
+		}
+	}
+	return words
+}
+
+// complete writes the line of a command with the arguments and the flags of a guess. If the arguments do not suit
+// the command, or some are missing, their names stand in for them.
+func (g Grammar) complete(cmd *cobra.Command, args []string, flags []givenFlag) string {
+	cmd = AsShown(cmd)
+	names := argumentNames(cmd)
+	suits := len(args) <= len(names) || takes(cmd, len(args))
+	if suits && len(args) > 0 {
+		shape := g.Shapes[strings.Trim(names[0], "[].")]
+		suits = shape == nil || shape.MatchString(args[0])
+	}
+	if !suits {
+		args = nil
+	}
+	line := []string{cmd.CommandPath()}
+	for _, arg := range args {
+		line = append(line, Quote(arg))
+	}
+	for _, name := range names[min(len(args), len(names)):] {
+		if name[0] != '[' {
+			line = append(line, name)
+		}
+	}
+	return strings.Join(append(line, g.flagWords(cmd, flags)...), " ")
+}
+
+// AsShown returns the command under the path at which the help shows it. A hidden command has such a twin if a
+// visible one has the same summary.
+func AsShown(cmd *cobra.Command) *cobra.Command {
+	visible := Visible(cmd.Root())
+	i := slices.IndexFunc(visible, func(other *cobra.Command) bool { return other.Short == cmd.Short })
+	if i < 0 || slices.Contains(visible, cmd) {
+		return cmd
+	}
+	return visible[i]
+}
+
+var plainArgument = regexp.MustCompile(`^[\w./:,-]+$`)
+
+// Quote writes an argument for a POSIX shell.
+func Quote(text string) string {
+	if plainArgument.MatchString(text) {
+		return text
+	}
+	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
+}
