@@ -170,7 +170,7 @@ func (n *node) search(ctx context.Context, l layout, c conversation) ([][]string
 // ask searches once the node has indexed and embedded everything.
 func (n *node) ask(ctx context.Context, text string) (*v1.SearchResponse, error) {
 	for range timing.NowAndTicks(ctx, time.Second) {
-		got, err := n.db.Search(ctx, client.Search{Text: text, ByValue: true, Limit: results})
+		got, err := n.db.Search(ctx, client.Search{Text: text, Recall: true, Limit: results})
 		if err != nil || got.SearchIndex >= got.Index && !strings.Contains(fmt.Sprint(got.Warnings), "wait for their embedding") {
 			return got, err
 		}
