@@ -16,6 +16,7 @@ const (
 	contextTokens = 1000
 	// shortestFact is the size of a short line in bytes.
 	shortestFact  = 20
+	pagingAdvice  = ` Add "context":false to page through the hits.`
 	oldSearchNote = "Note: repeats and the assistant's words are not set apart; ask the user to upgrade the node to version 0.5."
 )
 
@@ -55,7 +56,7 @@ func (c *call) giveContext(ctx context.Context, s client.Search) (string, error)
 	}
 	got.Context.Notes = append(got.Context.Notes, c.notes...)
 	namePassages(got.Context)
-	return cutToBudget(got.Context, budget), nil
+	return cutToBudget(got.Context, budget, pagingAdvice), nil
 }
 
 // namePassages puts its subject before each passage, since an agent needs that to forget one.
@@ -69,10 +70,20 @@ func namePassages(c *v1.Context) {
 	}
 }
 
-// cutToBudget prints the lines of a context that fit into some bytes, as v1.Context describes.
-func cutToBudget(c *v1.Context, budget int) string {
+// cutToBudget prints the lines of a context that fit into some bytes, as v1.Context describes. The advice follows
+// the count of what is left out. The SDKs cut in the same way, which sdk/conformance/client/budgets.json checks.
+func cutToBudget(c *v1.Context, budget int, advice string) string {
 	taken, opened := map[*v1.ContextLine]bool{}, map[string]bool{}
-	left := budget - len(contextText(c, taken))
+	for _, section := range c.Sections {
+		for i := range section.Lines {
+			taken[&section.Lines[i]] = true
+		}
+	}
+	if whole := contextText(c, taken, advice); len(whole) <= budget {
+		return whole
+	}
+	clear(taken)
+	left := budget - len(contextText(c, taken, advice))
 	for _, withinShare := range []bool{true, false} {
 		for _, section := range c.Sections {
 			keptBack := 0.0
@@ -93,10 +104,10 @@ func cutToBudget(c *v1.Context, budget int) string {
 			}
 		}
 	}
-	return contextText(c, taken)
+	return contextText(c, taken, advice)
 }
 
-func contextText(c *v1.Context, taken map[*v1.ContextLine]bool) string {
+func contextText(c *v1.Context, taken map[*v1.ContextLine]bool, advice string) string {
 	printed := append([]string{}, c.Notes...)
 	var leftOut []string
 	for _, section := range c.Sections {
@@ -115,7 +126,7 @@ func contextText(c *v1.Context, taken map[*v1.ContextLine]bool) string {
 		}
 	}
 	if len(leftOut) > 0 {
-		printed = append(printed, "Left out: "+strings.Join(leftOut, ", ")+`. Add "context":false to page through the hits.`)
+		printed = append(printed, "Left out: "+strings.Join(leftOut, ", ")+"."+advice)
 	}
 	return strings.Join(printed, "\n")
 }

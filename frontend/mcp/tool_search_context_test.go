@@ -1,9 +1,11 @@
 package mcp
 
 import (
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"strings"
 	"testing"
 
@@ -21,19 +23,31 @@ func TestAContextIsCutToItsBudget(t *testing.T) {
 		{Name: "quotations", Heading: "Said:", Share: 1, Lines: []v1.ContextLine{{Text: strings.Repeat("long ", 500)}, {Text: "short"}}, Total: 2},
 	}}
 	for _, budget := range []int{200, 700, 1500} {
-		text := cutToBudget(c, budget)
+		text := cutToBudget(c, budget, pagingAdvice)
 		if len(text) > budget || len(text) < budget-30 || !strings.Contains(text, "Said:\nshort\nLeft out: ") || !strings.HasPrefix(text, "Facts:\nshelf holds = 0\n") {
 			t.Errorf("%d bytes give %d:\n%s", budget, len(text), text)
 		}
 	}
 }
 
-func TestTheBestLineMayExceedItsShare(t *testing.T) {
-	best := strings.Repeat("long ", 150)
-	lines := []v1.ContextLine{{Text: best}, {Text: strings.Repeat("other ", 80)}}
-	text := cutToBudget(&v1.Context{Sections: []v1.ContextSection{{Name: "facts", Share: 0.6, Lines: lines, Total: 2}}}, 1000)
-	if !strings.HasPrefix(text, best) || len(text) > 1000 {
-		t.Error(text)
+func TestBudgetConformance(t *testing.T) {
+	var cases []struct {
+		Name    string
+		Context v1.Context
+		Budget  int
+		Block   []string
+	}
+	text, err := os.ReadFile("../../sdk/conformance/client/budgets.json")
+	if err == nil {
+		err = json.Unmarshal(text, &cases)
+	}
+	if len(cases) == 0 {
+		t.Fatalf("no cases: %v", err)
+	}
+	for _, c := range cases {
+		if got, want := cutToBudget(&c.Context, c.Budget, ""), strings.Join(c.Block, "\n"); got != want {
+			t.Errorf("%s: got\n%s\nwant\n%s", c.Name, got, want)
+		}
 	}
 }
 

@@ -16,6 +16,7 @@ from stemedb import (
     verify_export,
     verify_receipt,
 )
+from stemedb._budget import cut_to_budget
 from stemedb.entries import ENTRY_TYPES
 from stemedb.keys import verify_signature
 from stemedb.work import find_nonce
@@ -119,3 +120,8 @@ def assert_matches(got: Any, expected: object) -> None:
             assert_matches(*pair)
     else:
         assert got == expected
+
+
+@cases("client/budgets.json")
+def test_budgets(case: Case) -> None:
+    assert cut_to_budget(case["context"], case["budget"], len).split("\n") == case["block"]

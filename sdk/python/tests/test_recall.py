@@ -3,8 +3,8 @@ from datetime import date
 import pytest
 
 from fake_node import Answer, FakeNodes, problem
-from stemedb import AgentKeyWarning, Claim, InvalidError, Key, Memory, types
-from stemedb._budget import cut_to_budget, estimate_tokens
+from stemedb import AgentKeyWarning, Claim, InvalidError, Key, Memory
+from stemedb._budget import estimate_tokens
 
 MAY_8 = 1_683_547_200
 
@@ -101,11 +101,3 @@ def test_recall_filters_by_agent_and_time(url: str, name: str) -> None:
     assert "no agent has the name" in memory.context("pier", agent="nobody")
     with pytest.raises(TypeError, match="sorce"):
         memory.recall("pier", sorce="map")  # type: ignore[call-arg]
-
-
-def test_the_best_line_may_exceed_its_share() -> None:
-    best = "long " * 150
-    lines: list[types.ContextLine] = [{"text": best}, {"text": "other " * 80}]
-    facts = types.ContextSection(name="facts", heading="", share=0.6, lines=lines, total=2)
-    block = cut_to_budget({"notes": [], "sections": [facts]}, 1000, len)
-    assert block == f"{best}\nLeft out: 1 of 2 facts."
