@@ -85,6 +85,7 @@ func (w *write) assertBatch(lines []Line) (*v1.BatchResponse, error) {
 	if !w.NoHints {
 		w.warnBatch(index, claims, indexes, results)
 		w.hintBatch(index, claims, indexes, results)
+		w.addOverruled(index, claims, indexes, results)
 	}
 	return &v1.BatchResponse{Results: results, Index: index}, nil
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/internal/tracing"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/find"
+	"github.com/stemedb/stemedb/query/texts"
 )
 
 // readForHints calls look with this node's current state, to add hints to the response to a
@@ -31,6 +32,7 @@ func (w *write) readForHintsAt(index uint64, look func(query.Reader) error) {
 
 // addHints adds to the response to one claim what its author may want to know.
 func (w *write) addHints(claim *assertion.Assertion, answer *v1.AssertResponse) {
+	mayOverrule := texts.StatedByMemory(claim)
 	w.readForHints(func(r query.Reader) (err error) {
 		if answer.Status == v1.StatusExists {
 			if _, answer.Hint, err = r.Existing(claim, answer.Hash); err != nil {
@@ -40,6 +42,11 @@ func (w *write) addHints(claim *assertion.Assertion, answer *v1.AssertResponse) 
 		var several bool
 		if answer.OwnClaims, several, err = r.OwnClaims(claim, answer.Index, w.corrected); err != nil || answer.Status != v1.StatusCreated {
 			return err
+		}
+		if !mayOverrule {
+			if mayOverrule, err = texts.ContradictsAssistant(r, answer.OwnClaims); err != nil {
+				return err
+			}
 		}
 		if several {
 			replaced, err := r.Replaced(answer.Index, claim)
@@ -52,6 +59,34 @@ func (w *write) addHints(claim *assertion.Assertion, answer *v1.AssertResponse) 
 		answer.Warnings = warnings[claim]
 		return err
 	})
+	if mayOverrule {
+		answer.Overruled = w.readOverruled(answer.Index, claim)[claim]
+	}
+}
+
+// addOverruled adds to the results of a batch the claims from an assistant that those of a memory take the place
+// of. indexes are those of claims in results.
+func (w *write) addOverruled(index uint64, claims []*assertion.Assertion, indexes []int, results []v1.BatchResult) {
+	if !slices.ContainsFunc(claims, texts.StatedByMemory) {
+		return
+	}
+	overruled := w.readOverruled(index, claims...)
+	for i, claim := range claims {
+		results[indexes[i]].Overruled = overruled[claim]
+	}
+}
+
+// readOverruled returns the claims from an assistant that some claims take the place of. It waits until this node
+// has applied their write, which has the given log index.
+func (w *write) readOverruled(index uint64, claims ...*assertion.Assertion) (overruled map[*assertion.Assertion][]v1.OwnClaim) {
+	if w.staged() { // no state has them yet
+		return nil
+	}
+	w.readForHintsAt(index, func(r query.Reader) (err error) {
+		overruled, err = texts.Overruled(r, claims)
+		return err
+	})
+	return overruled
 }
 
 // warnStillJoined says in the response to the removal of an alias which others still join its names.

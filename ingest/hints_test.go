@@ -166,3 +166,30 @@ func TestADescriptionWarnsOfAPreferredSourceWithoutClaims(t *testing.T) {
 	}
 	w.called("write predicate", "read local 2")
 }
+
+func TestTheResponseNamesTheAssistantsClaimsThatAreOverruled(t *testing.T) {
+	metadata := func(fields string) func(*assertion.Assertion) {
+		return func(a *assertion.Assertion) { a.SourceMetadata = []byte(fields) }
+	}
+	ofMemory := metadata(`{"agent":"ann"}`)
+	slip := says("ann", "sky", "green", metadata(`{"stemedb:role":"assistant","text":"`+assertion.TextID(assertion.Hash{2})+`"}`),
+		fromSource(2), func(a *assertion.Assertion) { a.DerivedFrom = []assertion.Hash{{3}} })
+	for name, c := range map[string]struct {
+		claim *assertion.Assertion
+		want  int
+	}{
+		"a memory's other value":         {says("ann", "sky", "blue", aSecondLater, ofMemory), 1},
+		"a memory's equal value":         {says("ann", "sky", "green", aSecondLater, ofMemory), 1},
+		"another value without an agent": {says("ann", "sky", "blue", aSecondLater), 1},
+		"another agent's value":          {says("bob", "sky", "blue", aSecondLater, ofMemory), 0},
+		"a quarantined value":            {says("ann", "sky", "spam", aSecondLater, ofMemory), 0},
+	} {
+		w := newWatched(t)
+		w.holds(slip)
+		answer, err := w.Assert(t.Context(), ingest.Request{}, text(t, c.claim))
+		w.must(err)
+		if len(answer.Overruled) != c.want || c.want > 0 && answer.Overruled[0].Hash != slip.ContentHash() {
+			t.Errorf("%s: %+v", name, answer)
+		}
+	}
+}

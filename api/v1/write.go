@@ -38,6 +38,9 @@ type AssertResponse struct {
 	// Replaced are the values that stop counting, because a signer of this claim gave them for the
 	// same source before. What a list replaces is named with its first claim.
 	Replaced []OwnClaim `json:"replaced,omitempty" constraint:"maxItems=10"`
+	// Overruled are the signer's claims from an assistant's words that this one takes the place of.
+	// They count until the signer supersedes them, which a memory does at once.
+	Overruled []OwnClaim `json:"overruled,omitempty"`
 	// Warnings are present if the claim introduces a name that resembles one in use, if an alias
 	// may do more or less than was meant, or if the names of a removed alias are still joined.
 	Warnings []NameWarning `json:"warnings,omitempty"`
@@ -144,6 +147,9 @@ type BatchResult struct {
 	// Replaced are the values that stop counting, because a signer of this claim gave them for the
 	// same source before. What a list replaces is named with its first claim.
 	Replaced []OwnClaim `json:"replaced,omitempty" constraint:"maxItems=10"`
+	// Overruled are the signer's claims from an assistant's words that this one takes the place of.
+	// They count until the signer supersedes them, which a memory does at once.
+	Overruled []OwnClaim `json:"overruled,omitempty"`
 	// Warnings are present if the claim introduces a name that resembles one in use, or if one of the
 	// first ten aliases of a batch may do more or less than was meant.
 	Warnings []NameWarning `json:"warnings,omitempty"`

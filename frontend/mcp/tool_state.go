@@ -71,6 +71,9 @@ func (c *call) storeAll(ctx context.Context, drafts []draft) (reports []string, 
 	c.budget /= len(drafts)
 	for i, d := range drafts {
 		stored, err := c.store(ctx, d)
+		if err == nil {
+			err = c.replaceOverruled(ctx, d.claim, stored)
+		}
 		if err != nil {
 			return reports, err
 		}
@@ -105,9 +108,28 @@ func (c *call) store(ctx context.Context, d draft) (stored *v1.AssertResponse, e
 		if stored == nil {
 			stored = got
 		}
-		stored.OwnClaims = got.OwnClaims
+		stored.OwnClaims, stored.Overruled = got.OwnClaims, got.Overruled
 	}
 	return stored, nil
+}
+
+// replaceOverruled supersedes the claims from an assistant's words that the node has named in its answer to a claim.
+func (c *call) replaceOverruled(ctx context.Context, claim *assertion.Assertion, stored *v1.AssertResponse) error {
+	var hashes []assertion.Hash
+	for _, old := range stored.Overruled {
+		hashes = append(hashes, old.Hash)
+	}
+	supersessions, err := client.SupersedeBy(c.Key, claim, "", hashes...)
+	if err != nil {
+		return err
+	}
+	for _, s := range supersessions {
+		if _, err := c.Client.Supersede(ctx, s); err != nil {
+			return fmt.Errorf("the claim is stored, but the assistant's claim %s still counts: %w", hashText(s.Superseded), err)
+		}
+	}
+	stored.OwnClaims = slices.DeleteFunc(stored.OwnClaims, func(own v1.OwnClaim) bool { return slices.Contains(hashes, own.Hash) })
+	return nil
 }
 
 // report says what became of a claim, and what its author should know. The budget never
@@ -138,6 +160,9 @@ func (c *call) report(ctx context.Context, d draft, stored *v1.AssertResponse, l
 	if len(stored.Replaced) > 0 {
 		lines = append(lines, "It replaces what this source said before: "+enumerate(stored.Replaced, 0, c.budget/2, own)+
 			". If they hold together, state them all in one call.")
+	}
+	if len(stored.Overruled) > 0 {
+		lines = append(lines, "It replaces what the assistant had said: "+enumerate(stored.Overruled, 0, c.budget/2, own)+".")
 	}
 	if last && len(stored.OwnClaims) > 0 {
 		lines = append(lines, "Your own claims still count against it: "+enumerate(stored.OwnClaims, 0, c.budget/2, own)+

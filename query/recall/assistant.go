@@ -65,7 +65,7 @@ func nameAssistant(r query.Reader, values []v1.AnswerValue) ([]v1.AnswerValue, e
 func setAssistantApart(r query.Reader, hit *v1.SearchHit) error {
 	var answers []*v1.Answer
 	if !assertion.IsPassage(hit.Predicate) {
-		if err := reviseFact(r, hit); err != nil {
+		if err := nameAssistantInMatch(r, hit); err != nil {
 			return err
 		}
 		answers = append(answers, hit.Answer)
@@ -93,28 +93,12 @@ func setAssistantApart(r query.Reader, hit *v1.SearchHit) error {
 	return nil
 }
 
-// reviseFact drops the overruled rivals from a hit on a fact. If the search has found one of them, that becomes
-// a previous value.
-func reviseFact(r query.Reader, hit *v1.SearchHit) error {
-	dropped, err := dropOverruled(r, hit.Answer)
-	if err != nil {
-		return err
-	}
-	hit.Status, hit.ConflictScore = hit.Answer.Status, hit.Answer.ConflictScore
+// nameAssistantInMatch applies nameAssistant to the value of a fact that a search has matched.
+func nameAssistantInMatch(r query.Reader, hit *v1.SearchHit) error {
 	if hit.Value == nil {
 		return nil
 	}
-	if hit.Standing == "against" && hasValue(dropped, hit.Value.Value) {
-		hit.Standing = "previously"
-		hit.Answer.Previously = slices.Concat([]v1.AnswerValue{*hit.Value}, hit.Answer.Previously)
-	}
-	value := *hit.Value
-	for _, shown := range hit.Answer.Shown {
-		if len(dropped) > 0 && shown.Value == value.Value {
-			value.Verdict, value.Dissent = shown.Verdict, shown.Dissent
-		}
-	}
-	named, err := nameAssistant(r, []v1.AnswerValue{value})
+	named, err := nameAssistant(r, []v1.AnswerValue{*hit.Value})
 	if err != nil {
 		return err
 	}

@@ -10,15 +10,19 @@ import (
 	"github.com/stemedb/stemedb/internal/chat"
 	"github.com/stemedb/stemedb/query/find"
 	"github.com/stemedb/stemedb/query/recall"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
+	"github.com/stemedb/stemedb/tests/testkit/scenario"
 )
 
 // reply stores a message of the assistant with a claim from it.
-func (m *memory) reply(daysAgo uint64, text, predicate, value string) {
+func (m *memory) reply(daysAgo uint64, text, predicate, value string) *assertion.Assertion {
 	m.t.Helper()
-	m.Put(querytest.Extracted(m.chat(daysAgo, "assistant: "+text)[0], m.scope+"user", predicate, value, func(a *assertion.Assertion) {
+	claim := querytest.Extracted(m.chat(daysAgo, "assistant: "+text)[0], m.scope+"user", predicate, value, func(a *assertion.Assertion) {
 		a.Confidence, a.SourceMetadata = 0.36, fmt.Appendf(nil, `{"source":"chat",%q:%q}`, chat.MetaRole, chat.Assistant)
-	}))
+	})
+	m.Put(claim)
+	return claim
 }
 
 func (m *memory) hits(text string) []v1.SearchHit {
@@ -26,10 +30,10 @@ func (m *memory) hits(text string) []v1.SearchHit {
 	return m.read(recall.Recall, find.SearchRequest{Text: text, Limit: 10}).Hits
 }
 
-func TestAStatedClaimOverrulesTheAssistantsEarlierValue(t *testing.T) {
+func TestTheAssistantsValueIsARivalUntilItIsReplaced(t *testing.T) {
 	m := newMemory(t, "ann/")
 	m.say(9, "My flight is LH1, by the window near Mara.", "flight", "LH1")
-	m.reply(5, "I have moved your flight to LH2.", "flight", "LH2")
+	rebooked := m.reply(5, "I have moved your flight to LH2.", "flight", "LH2")
 	m.chat(4, "assistant: Enjoy flight LH2 with its famous pretzels.")
 	m.Write(fmt.Sprintf("ticket: ann/user flight LH1 at=%d", -8*day))
 	if line := sectionOf(m.context("flight", 30), "facts").Lines[0].Text; !strings.Contains(line, "against: LH2 according to the assistant") {
@@ -39,9 +43,14 @@ func TestAStatedClaimOverrulesTheAssistantsEarlierValue(t *testing.T) {
 		t.Errorf("the rival is %+v", rival)
 	}
 
-	m.Write("form: ann/user flight LH1")
+	stated := &assertion.Assertion{Subject: "ann/user", Predicate: "flight", Object: assertion.Text("LH1"), Confidence: 1,
+		SourceClass: assertion.Expert, SourceHash: assertion.Hash{7}, Timestamp: scenario.Start}
+	stated.Sign(claimtest.Key("owner"), scenario.Start)
+	replacement := querytest.Supersede(rebooked, assertion.Replaces, scenario.Start)
+	replacement.By = new(stated.ContentHash())
+	m.Put(stated, replacement)
 	c := m.context("flight", 30)
-	checkLines(t, c, "facts", "user flight = LH1 (from ")
+	checkLines(t, c, "facts", "user flight = LH1 (changed; from ")
 	if all := querytest.AsJSON(c); strings.Contains(all, "disputed") || strings.Count(all, "outdated; now: user flight = LH1") != 2 {
 		t.Error(all)
 	}

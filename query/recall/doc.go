@@ -9,7 +9,7 @@
 //     store (survey.go).
 //   - Which facts a context has, in which order and in which words (facts.go, fact_line.go), and which
 //     passages follow them (quotations.go, latest.go).
-//   - How the assistant's claims are set apart (assistant.go), and when they are no rivals any more (overruled.go).
+//   - How the assistant's claims are set apart (assistant.go).
 //
 // # Invariants
 //

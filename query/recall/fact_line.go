@@ -48,9 +48,6 @@ func (w wording) factLine(a *v1.Answer, detailed bool) (string, error) {
 	if err := dropNewerOfAssistant(w.Reader, a); err != nil {
 		return "", err
 	}
-	if _, err := dropOverruled(w.Reader, a); err != nil {
-		return "", err
-	}
 	var notes []string
 	if mark := verdictMarks[a.Verdict]; mark != "" {
 		notes = append(notes, mark)

@@ -7,7 +7,6 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/chat"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/find"
 )
@@ -56,10 +55,10 @@ func (m *marker) mark(answer *v1.Answer, drawn []v1.Drawn) ([]v1.Drawn, error) {
 	if p == nil {
 		return drawn, err
 	}
-	if err := reviseDrawn(m.Reader, p, answer, drawn); err != nil {
-		return nil, err
-	}
 	named, err := m.named(p, drawn)
+	if len(named) == 0 {
+		return drawn, err
+	}
 	return query.MarkByWorst(answer, append(drawn, named...)), err
 }
 
@@ -172,12 +171,9 @@ func (m *marker) standing(hash assertion.Hash) (*v1.Drawn, error) {
 	if err != nil {
 		return nil, err
 	}
-	err = reviseStanding(m.Reader, &now, func(dropped []v1.AnswerValue) bool {
-		return hasValue(dropped, claim.Object) && chat.ByAssistant(&claim.Assertion)
-	})
 	now.Repeated = true
 	m.standings[hash] = &now
-	return &now, err
+	return &now, nil
 }
 
 // misleads reports whether a passage that names a value needs a mark. One that was said after a change does

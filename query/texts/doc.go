@@ -7,6 +7,7 @@
 // under the id of a stored message replace it (conversation_edits.go), and bring back no erased value (extract_erased.go).
 //
 // A claim that is drawn from the assistant never confirms or withdraws what a person said (extract_assistant.go).
+// A person's later word replaces it, whether that is extracted or stated directly (Overruled).
 //
 // Forgetting is planned only here: clients check, sign and send the records in the order of forget_records.go.
 //

@@ -186,8 +186,11 @@ func (x *extraction) draftItem(item prose.Item, quoted []int) (err error) {
 		x.note("the further value of %s joins only this agent's own claims, and there are none; describe the predicate as having many values", x.questionText(q))
 	}
 	for i, c := range stated {
-		if !c.assistant {
-			drafts[i].Replaces = append(drafts[i].Replaces, x.overruled(h, c)...)
+		if c.assistant {
+			continue
+		}
+		for _, old := range h.withdrawOverruled(x.agent, c) {
+			drafts[i].Replaces = append(drafts[i].Replaces, old.Hash)
 		}
 	}
 	x.out.Claims, h.claims = append(x.out.Claims, drafts...), append(h.claims, stated...)

@@ -78,15 +78,15 @@ func (h *history) overrules(person, assistant *datedClaim) bool {
 	return true
 }
 
-// overruled withdraws the agent's claims from the assistant that a person's later claim replaces, and returns them.
-func (x *extraction) overruled(h *history, person *datedClaim) (replaces []assertion.Hash) {
-	for _, old := range h.standingOf(x.agent) {
+// withdrawOverruled marks as gone an agent's claims from the assistant that a person's later claim replaces, and returns them.
+func (h *history) withdrawOverruled(agent assertion.AgentID, person *datedClaim) (overruled []*datedClaim) {
+	for _, old := range h.standingOf(agent) {
 		if old.assistant && old.compare(person) < 0 && h.overrules(person, old) {
 			old.gone = true
-			replaces = append(replaces, old.Hash)
+			overruled = append(overruled, old)
 		}
 	}
-	return replaces
+	return overruled
 }
 
 // assistantJoinsList reports whether values from the assistant hold together with the agent's earlier ones. They

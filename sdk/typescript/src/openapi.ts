@@ -2497,6 +2497,8 @@ export interface components {
             index: number;
             /** @description The source has too many claims to read them all, so `scopes` is a lower bound. */
             more_scopes?: boolean;
+            /** @description The signer's claims from an assistant's words that this one takes the place of. They count until the signer supersedes them, which a memory does at once. */
+            overruled?: components["schemas"]["OwnClaim"][];
             /** @description Other claims that a signer of this one has made on the question, which state another value and still count. The newest comes first. */
             own_claims?: components["schemas"]["OwnClaim"][];
             /** @description The values that stop counting, because a signer of this claim gave them for the same source before. What a list replaces is named with its first claim. */
@@ -2774,6 +2776,8 @@ export interface components {
             hint?: string;
             /** @description The claim's line in NDJSON, or its place in an array, from 1. */
             line: number;
+            /** @description The signer's claims from an assistant's words that this one takes the place of. They count until the signer supersedes them, which a memory does at once. */
+            overruled?: components["schemas"]["OwnClaim"][];
             /** @description The values that stop counting, because a signer of this claim gave them for the same source before. What a list replaces is named with its first claim. */
             replaced?: components["schemas"]["OwnClaim"][];
             /** @enum {string} */

@@ -124,16 +124,36 @@ class AsyncMemory:
     ) -> Remembered:
         """Sign and store that `source` gives this value, or all values of a list.
 
-        This replaces what this agent said before for that source. What others said stays. If the
-        answer's `status` is quarantined, a claim is hidden until somebody reviews it.
+        This replaces what this agent said before for that source, and a value that it has drawn
+        from the assistant's words. What others said stays. If the answer's `status` is
+        quarantined, a claim is hidden until somebody reviews it.
         """
         listed = isinstance(value, list | tuple)
         values = cast(Sequence[Value], value if listed else [value])
         names = await self._names(subject, predicate, source)
         claims = [each.sign(self.key) for each in await self._next_claims(names, values, options)]
-        if not listed:
-            return await self._remembered(await self._inside.assert_claim(claims[0]), names)
-        return await self._remembered(_as_one(await self._inside.assert_batch(claims)), names)
+        if listed:
+            batch = await self._inside.assert_batch(claims)
+            answer = _as_one(batch)
+            for claim, result in zip(claims, batch["results"], strict=True):
+                await self._replace_overruled(claim, result.get("overruled", []), answer, names)
+        else:
+            answer = cast(Remembered, await self._inside.assert_claim(claims[0]))
+            await self._replace_overruled(claims[0], answer.get("overruled", []), answer, names)
+        return await self._remembered(answer, names)
+
+    async def _replace_overruled(
+        self, claim: Claim, overruled: list[types.OwnClaim], answer: Remembered, names: _Names
+    ) -> None:
+        """Supersede the claims from the assistant that the node has named for a stored claim."""
+        for old in overruled:
+            await self._inside.submit(
+                Supersession(old["hash"], "Replaces", claim.hash).sign(self.key)
+            )
+            value = _show(self._scope.shown_value(old["object"]))
+            names.notes.append(f"this replaces {value}, which the assistant had said")
+            if old in answer.get("own_claims", ()):
+                answer["own_claims"].remove(old)
 
     async def correct(
         self,
@@ -407,7 +427,7 @@ def _as_one(batch: types.BatchResponse) -> Remembered:
     status = next(s for s in ("quarantined", "created", "cosigned", "exists") if s in statuses)
     answer: dict[str, Any] = {**results[0], "status": status, "index": batch["index"]}
     del answer["line"]
-    for name in ("findings", "replaced"):
+    for name in ("findings", "replaced", "overruled"):
         if merged := [each for result in results for each in cast(Any, result).get(name, ())]:
             answer[name] = merged
     return cast(Remembered, {**answer, "results": results})

@@ -112,8 +112,8 @@ export class Memory {
 
   /**
    * Signs and stores that `source` gives this value, or all values of a list. This replaces what this agent said before
-   * for that source. What others said stays. If the status of the answer is `quarantined`, a claim is hidden until
-   * somebody reviews it.
+   * for that source, and a value that it has drawn from the assistant's words. What others said stays. If the status
+   * of the answer is `quarantined`, a claim is hidden until somebody reviews it.
    */
   async remember(
     subject: string,
@@ -125,8 +125,23 @@ export class Memory {
     const names = await this.#names(subject, predicate, source);
     const claims = await this.#nextClaims(names, Array.isArray(value) ? value : [value as Value], options);
     const named = claims.map((claim) => withSourceName(claim, names));
-    if (Array.isArray(value)) return this.#remembered(asOne(await this.#inside.assertBatch(named)), names);
-    return this.#remembered(await this.#inside.assert(named[0] as SignedClaim), names);
+    const answer: Remembered = Array.isArray(value)
+      ? asOne(await this.#inside.assertBatch(named))
+      : await this.#inside.assert(named[0] as SignedClaim);
+    await this.#replaceOverruled(answer, names);
+    return this.#remembered(answer, names);
+  }
+
+  /** Supersedes the claims from the assistant that the node has named in its answer. */
+  async #replaceOverruled(answer: Remembered, names: Names): Promise<void> {
+    const key = await this.key();
+    for (const { hash: by, overruled = [] } of answer.results ?? [answer]) {
+      for (const { hash: superseded, object } of overruled) {
+        await this.#inside.supersede(await signSupersession(key, { superseded, by, type: "Replaces" }));
+        names.notes.push(`this replaces ${show(this.#scope.shownValue(object))}, which the assistant had said`);
+        if (answer.own_claims) answer.own_claims = answer.own_claims.filter(({ hash }) => hash !== superseded);
+      }
+    }
   }
 
   /** Replaces everything that this agent has said on the question. If that is nothing, `notes` says so. */
@@ -375,9 +390,10 @@ function asOne({ results, index }: Schemas["BatchResponse"]): Remembered {
   const statuses = ["quarantined", "created", "cosigned"] as const;
   const status = statuses.find((wanted) => results.some(({ status }) => status === wanted)) ?? "exists";
   const answer: Remembered = { hash, status, index, results, ...(warnings && { warnings }), ...(hint && { hint }) };
-  for (const { findings, replaced } of results) {
+  for (const { findings, replaced, overruled } of results) {
     if (findings) answer.findings = [...(answer.findings ?? []), ...findings];
     if (replaced) answer.replaced = [...(answer.replaced ?? []), ...replaced];
+    if (overruled) answer.overruled = [...(answer.overruled ?? []), ...overruled];
   }
   return answer;
 }
