@@ -18,7 +18,7 @@ func TestWrongCommandLinesAreExplained(t *testing.T) {
 		"skeptic":                    "a question needs --subject and --predicate",
 		"layered --subject a":        "a question needs --subject and --predicate",
 		"query --subjet a":           `Run "stemectl query --help"`,
-		"query --as-of 01/06/2024":   "a date (2026-01-31)",
+		"query --as-of 01/06/2024":   "write 2024-06-01 or 2024-01-06",
 		"settle --object {48}":       `such as '{"Number":48}'`,
 		"cluster member":             "Did you mean this?\n  stemectl cluster members\n\n",
 		"members":                    "stemectl cluster members",

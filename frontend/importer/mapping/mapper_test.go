@@ -57,19 +57,19 @@ func TestNormalize(t *testing.T) {
 func TestMappingsSayWhatIsMissing(t *testing.T) {
 	good := flightsMapping()
 	for want, breakIt := range map[string]func(*Mapping){
-		"no subject column":     func(m *Mapping) { m.SubjectColumn = "" },
-		"neither value columns": func(m *Mapping) { m.ValueColumns = nil },
-		"both value columns":    func(m *Mapping) { m.ObjectColumn = "x" },
-		"source for all":        func(m *Mapping) { m.SourceColumn = "" },
-		"timestamp for all":     func(m *Mapping) { m.Timestamp = "" },
-		"null pattern":          func(m *Mapping) { m.NullPattern = "(" },
-		"normalisation":         func(m *Mapping) { m.Normalize = []string{"("} },
-		"object type":           func(m *Mapping) { m.ObjectType = "date" },
-		"--timezone":            func(m *Mapping) { m.Timezone = "Mars" },
-		"--date-format":         func(m *Mapping) { m.Timestamp = "01/02/2024" },
-		"--encoding":            func(m *Mapping) { m.File.Encoding = "morse" },
-		"options for gate":      func(m *Mapping) { m.Columns = map[string]ColumnOptions{"gate": {}} },
-		"RFC 3339":              func(m *Mapping) { m.Timestamp = "yesterday" },
+		"no subject column":        func(m *Mapping) { m.SubjectColumn = "" },
+		"neither value columns":    func(m *Mapping) { m.ValueColumns = nil },
+		"both value columns":       func(m *Mapping) { m.ObjectColumn = "x" },
+		"source for all":           func(m *Mapping) { m.SourceColumn = "" },
+		"timestamp for all":        func(m *Mapping) { m.Timestamp = "" },
+		"null pattern":             func(m *Mapping) { m.NullPattern = "(" },
+		"normalisation":            func(m *Mapping) { m.Normalize = []string{"("} },
+		"object type":              func(m *Mapping) { m.ObjectType = "date" },
+		"--timezone":               func(m *Mapping) { m.Timezone = "Mars" },
+		"2024-02-01 or 2024-01-02": func(m *Mapping) { m.Timestamp = "01/02/2024" },
+		"--encoding":               func(m *Mapping) { m.File.Encoding = "morse" },
+		"options for gate":         func(m *Mapping) { m.Columns = map[string]ColumnOptions{"gate": {}} },
+		"RFC 3339":                 func(m *Mapping) { m.Timestamp = "soon" },
 	} {
 		m := good
 		breakIt(&m)
