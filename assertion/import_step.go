@@ -15,6 +15,9 @@ const ImportFormat uint16 = 5
 // PositionFormat is the command format from which on an edition may have a Position.
 const PositionFormat uint16 = 6
 
+// RepeatedFormat is the command format from which on a step may have the action ImportRepeated.
+const RepeatedFormat uint16 = 7
+
 // The limits of an ImportStep. An edition can withdraw MaxStepClaims × MaxEditionSteps claims.
 const (
 	MaxStepClaims   = 2500
@@ -32,6 +35,9 @@ const (
 	ImportAdded ImportAction = "added"
 	// ImportRestored brings back claims that an edition or an undo has withdrawn.
 	ImportRestored ImportAction = "restored"
+	// ImportRepeated notes claims that the import has found stored already. They do not fade either,
+	// but undoing the step leaves them in the answers.
+	ImportRepeated ImportAction = "repeated"
 	// ImportGone lists claims that the file no longer has. They count until an edition names the step.
 	ImportGone ImportAction = "gone"
 	// ImportEdition says that the signer's claims on the source are now all that the source states.
@@ -49,8 +55,8 @@ type ImportStep struct {
 	// Import is the id of the import, which the importer chooses at random.
 	Import Hash         `json:"import"`
 	Source Hash         `json:"source_hash"`
-	Action ImportAction `json:"action" constraint:"enum=added|restored|gone|edition|undo"`
-	// Hashes name claims for the actions added, restored and gone. An edition names the steps whose
+	Action ImportAction `json:"action" constraint:"enum=added|restored|repeated|gone|edition|undo"`
+	// Hashes name claims for the actions added, restored, repeated and gone. An edition names the steps whose
 	// claims it withdraws, and an undo the step that it reverses.
 	Hashes []Hash `json:"hashes,omitempty" constraint:"maxItems=assertion.MaxStepClaims"`
 	// Timestamp is the date of an edition, or else when the step was made, in Unix seconds.
@@ -130,13 +136,13 @@ func (s *ImportStep) Validate() error {
 	}
 	least, most := 0, MaxStepClaims
 	switch s.Action {
-	case ImportAdded, ImportRestored, ImportGone:
+	case ImportAdded, ImportRestored, ImportRepeated, ImportGone:
 	case ImportEdition:
 		most = MaxEditionSteps
 	case ImportUndo:
 		least, most = 1, 1
 	default:
-		return fault("action", quoted(string(s.Action))+" is unknown", "use added, restored, gone, edition or undo")
+		return fault("action", quoted(string(s.Action))+" is unknown", "use added, restored, repeated, gone, edition or undo")
 	}
 	switch {
 	case len(s.Hashes) < least || len(s.Hashes) > most:

@@ -136,6 +136,9 @@ const optionsFormat uint16 = 5
 func FormatOf(e Entry) uint16 {
 	switch e := e.(type) {
 	case *ImportStep:
+		if e.Action == ImportRepeated {
+			return RepeatedFormat
+		}
 		if e.Team != "" {
 			return TeamFormat
 		}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/effects"
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
@@ -126,7 +127,7 @@ func (v *View) visibilityChangesOf(claim assertion.Hash) (out []assertion.Record
 
 // WalkWithdrawnOrRestored visits the claims that a step may have withdrawn or restored.
 func (v *View) WalkWithdrawnOrRestored(step *assertion.ImportStep, visit func(*assertion.Claim)) error {
-	if step.Action == assertion.ImportAdded || step.Action == assertion.ImportGone {
+	if effects.OnlyLists(step) {
 		return nil
 	}
 	return v.WalkListed(step, visit)

@@ -90,7 +90,7 @@ func (b *Batch) judgeAction(e *assertion.ImportStep) (cluster.Outcome, error) {
 	switch e.Action {
 	case assertion.ImportGone, assertion.ImportRestored:
 		return b.judgeListed(e)
-	case assertion.ImportAdded:
+	case assertion.ImportAdded, assertion.ImportRepeated:
 		return cluster.Created, nil
 	}
 	latest, err := b.precedingEdition(e)
@@ -184,7 +184,7 @@ func (b *Batch) walkListedClaims(step recordedStep, visit func(s *storedClaim, o
 func (b *Batch) applyStep(step recordedStep) error {
 	err := b.noteRecorded(step.Entry.Import)
 	switch step.Entry.Action {
-	case assertion.ImportAdded:
+	case assertion.ImportAdded, assertion.ImportRepeated:
 		return err
 	case assertion.ImportEdition:
 		err = errors.Join(err, b.activateEdition(step))
@@ -242,11 +242,11 @@ type listCursor struct{ List, Claim int }
 func (b *Batch) changeVisibilityFrom(step recordedStep, at *listCursor, left *int) (done bool, err error) {
 	of := &step
 	switch step.Entry.Action {
-	case assertion.ImportGone:
+	case assertion.ImportGone, assertion.ImportRepeated:
 		return true, nil
 	case assertion.ImportUndo:
 		of, err = b.namedStep(step.Entry, step.Entry.Hashes[0])
-		if of == nil {
+		if of == nil || of.Entry.Action == assertion.ImportRepeated {
 			return true, err
 		}
 	}

@@ -11,8 +11,8 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// A claim is imported while one of its signers has an edition that covers it, or a step that lists it as added or
-// restored, which is neither undone nor void. By default such a claim does not fade (assertion.HearsayDecay).
+// A claim is imported while one of its signers has an edition that covers it, or a step that lists it as added,
+// restored or repeated, which is neither undone nor void. By default such a claim does not fade (assertion.HearsayDecay).
 // Nothing stored leads from a claim to its step, so a reader looks through the steps that came after the claim
 // on its source. An importer sends one after each batch, so that is usually a short way.
 
@@ -29,11 +29,11 @@ type stepList struct {
 	agent        assertion.AgentID
 	team         string
 	edition      bool
-	// claims has the first 8 bytes of the hashes of those that it adds or restores, sorted.
+	// claims has the first 8 bytes of the hashes of those that it adds, restores or repeats, sorted.
 	claims []uint64
 }
 
-// lists reports whether the step adds or restores a claim that its signer has signed.
+// lists reports whether the step adds, restores or repeats a claim that its signer has signed.
 func (l *stepList) lists(c *assertion.Claim) bool {
 	_, found := slices.BinarySearch(l.claims, binary.BigEndian.Uint64(c.Hash[:]))
 	return found && strings.HasPrefix(c.Subject, l.team) && c.HasVoice(l.agent)
@@ -87,7 +87,7 @@ func (v *View) listOf(s seq) (*stepList, error) {
 		return nil, v.db.checkCorruption(fmt.Errorf("%w: entry %x is a %s", ErrCorrupt, s, found.Entry.Kind()))
 	}
 	list := &stepList{commit: found.Commit, hash: step.Hash(), source: step.Source, agent: step.AgentID, team: step.Team, edition: step.Action == assertion.ImportEdition}
-	if step.Action == assertion.ImportAdded || step.Action == assertion.ImportRestored {
+	if step.Action == assertion.ImportAdded || step.Action == assertion.ImportRestored || step.Action == assertion.ImportRepeated {
 		list.claims = make([]uint64, len(step.Hashes))
 		for i, h := range step.Hashes {
 			list.claims[i] = binary.BigEndian.Uint64(h[:])

@@ -11,6 +11,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/effects"
 )
 
 // KeyChangeWalk is a walk over what differs between two histories of keys. It goes in bounded chunks,
@@ -251,7 +252,7 @@ func (s *keyChangeChunk) signedEntry(at seq) error {
 			return err
 		}
 	}
-	if step, ok := e.Entry.(*assertion.ImportStep); ok && (step.Action == assertion.ImportAdded || step.Action == assertion.ImportGone) {
+	if step, ok := e.Entry.(*assertion.ImportStep); ok && effects.OnlyLists(step) {
 		return nil // it takes effect only through an undo or an edition
 	}
 	affected, err := s.view.affectedBy(e.Entry)

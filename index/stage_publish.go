@@ -11,6 +11,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/effects"
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
@@ -202,7 +203,7 @@ func (p *publisher) store(e assertion.Entry, record []byte, h assertion.Hash, ad
 	}
 	if step, ok := e.(*assertion.ImportStep); ok {
 		p.budget -= costPerKey * len(step.Hashes)
-		if step.Action != assertion.ImportAdded && step.Action != assertion.ImportGone {
+		if !effects.OnlyLists(step) {
 			p.Cursor.Step, p.Cursor.InStep = c.Position, listCursor{}
 		}
 	}

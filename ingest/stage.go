@@ -11,6 +11,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/index/effects"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/query"
@@ -161,9 +162,7 @@ func (w *write) stageForSteps(steps []*assertion.ImportStep) (publishes bool, er
 		w.importRef = &assertion.Membership{Import: stage.ID, Staged: true, Holder: w.holder()}
 		return slices.ContainsFunc(steps, func(s *assertion.ImportStep) bool { return s.Last }), nil
 	}
-	if !slices.ContainsFunc(steps, func(s *assertion.ImportStep) bool {
-		return s.Action != assertion.ImportAdded && s.Action != assertion.ImportGone
-	}) {
+	if !slices.ContainsFunc(steps, func(s *assertion.ImportStep) bool { return !effects.OnlyLists(s) }) {
 		return false, nil
 	}
 	w.importRef = &assertion.Membership{Import: assertion.NewStageID(), Staged: true, Holder: w.holder()}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/stemedb/stemedb/api/receipt"
+	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
@@ -95,6 +96,46 @@ func TestAnImportKeepsOnlyItsOwnClaimsFromFading(t *testing.T) {
 	for flat, want := range map[string]string{"loft": "800", "attic": "500"} {
 		if got := onEveryPath(t, f, flat, query.ParsedDefaultLens); got.Text != want {
 			t.Errorf("the %s costs %s, want %s", flat, got.Text, want)
+		}
+	}
+}
+
+func TestAnImportThatRepeatsAClaimKeepsItFromFadingUntilItIsUndone(t *testing.T) {
+	hearsay := func(a *assertion.Assertion) { a.SourceClass = assertion.Anecdotal }
+	for _, bystanders := range []int{0, 40, query.SampledForSources + 1} { // claims, sums and prepared claims
+		f, old := querytest.Empty(t), querytest.Rent("loft", 700, "crm", now-1e8, hearsay)
+		f.Options.At = now + 1000
+		claims := []assertion.Entry{old, querytest.Rent("loft", 800, "chat", now-1e6, hearsay)}
+		for i := range bystanders {
+			claims = append(claims, querytest.Rent("loft", float64(i), fmt.Sprint("post ", i), now-2e8, hearsay))
+		}
+		f.Write(claims...)
+		expect := func(when, rent string, ages bool) {
+			t.Helper()
+			existing := querytest.Run(f, func(r query.Reader, a *assertion.Assertion) (*v1.Existing, error) {
+				existing, _, err := r.Existing(a, a.ContentHash())
+				return existing, err
+			}, old)
+			if got := onEveryPath(t, f, "loft", query.ParsedDefaultLens); got.Text != rent || existing.Ages != ages || existing.Withdrawn {
+				t.Errorf("%s, beside %d others: the rent is %s, and the claim is %+v", when, bystanders, got.Text, existing)
+			}
+		}
+		f.Store.RaiseFormat(t, assertion.RepeatedFormat-1)
+		expect("in the earlier format", "800", false)
+		f.Store.RaiseFormat(t, assertion.RepeatedFormat)
+		expect("before the import", "800", true)
+		step := querytest.Importing(old, func(s *assertion.ImportStep) { s.Action = assertion.ImportRepeated })
+		if assertion.FormatOf(step) != assertion.RepeatedFormat {
+			t.Errorf("the step needs format %d", assertion.FormatOf(step))
+		}
+		f.Write(step)
+		expect("after the import", "700", false)
+		imported := f.Store.Clock - 1
+		f.Write(querytest.Undo(step))
+		expect("after the undo", "800", true)
+		f.Options.Consistency.KnownAt = &imported
+		if got := querytest.Run(f, query.Reader.Answer, query.AnswerRequest{Ask: querytest.Ask("loft", "rent"), Lens: query.ParsedDefaultLens}); got.Text != "700" {
+			t.Errorf("as it was known before the undo, the rent is %s", got.Text)
 		}
 	}
 }

@@ -138,6 +138,7 @@ func (r Reader) summary(id assertion.Hash, only *assertion.Hash) (out v1.Import,
 			if idx < len(out.Sources) {
 				out.Sources[idx].Edition, out.Sources[idx].Team = new(v1.FromImportStep(&step)), e.Team
 			}
+		case assertion.ImportRepeated:
 		default:
 			out.Added += len(e.Hashes)
 		}
@@ -270,6 +271,7 @@ func (r Reader) Existing(a *assertion.Assertion, h assertion.Hash) (existing *v1
 	existing = &v1.Existing{LogIndex: claim.Commit.Index,
 		Alone: claim.Void || !slices.ContainsFunc(assertion.Signers(&claim.Assertion), func(key assertion.AgentID) bool { return !slices.Contains(own, key) })}
 	if !claim.Superseded {
+		existing.Ages = claim.SourceClass.Hearsay() && !claim.Imported && r.View.Format() >= assertion.RepeatedFormat
 		existing.Outdated, err = r.outdated(a)
 		return existing, "", err
 	}

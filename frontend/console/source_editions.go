@@ -76,7 +76,7 @@ func (v *visit) editionChanges(source assertion.Hash, row editionRow) (*editionC
 			if row.Edition != nil && slices.Contains(row.Edition.Hashes, step.Hash) {
 				gone = append(gone, first(changesShown-len(gone), step.Hashes)...)
 			}
-		case assertion.ImportEdition, assertion.ImportUndo:
+		case assertion.ImportRepeated, assertion.ImportEdition, assertion.ImportUndo:
 		}
 		if len(added) >= min(changesShown, row.Added) && len(gone) >= min(changesShown, row.Withdrawn) {
 			break

@@ -171,7 +171,7 @@ func (r *stepWriter) noteSource(name string, by signer) {
 	}
 }
 
-// actionOn returns how a claim is to be recorded, "" if it was there before the import.
+// actionOn returns how a claim is to be recorded, or "" if the import changes nothing about it.
 func (r *stepWriter) actionOn(result *v1.BatchResult) assertion.ImportAction {
 	was := result.Existing
 	switch {
@@ -185,6 +185,8 @@ func (r *stepWriter) actionOn(result *v1.BatchResult) assertion.ImportAction {
 		return assertion.ImportAdded
 	case was.LogIndex > r.Start && !r.listed[*result.Hash]: // an interrupted run or a repeated request has stored it
 		return assertion.ImportAdded
+	case was.Ages && !r.staged: // an edition repeats its claims without listing them
+		return assertion.ImportRepeated
 	}
 	return ""
 }

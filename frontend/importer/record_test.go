@@ -121,6 +121,9 @@ func TestWhichClaimsAnImportLists(t *testing.T) {
 		{v1.StatusExists, &v1.Existing{LogIndex: 11}, listed, ""},
 		{v1.StatusExists, &v1.Existing{Withdrawn: true}, listed, assertion.ImportRestored},
 		{v1.StatusCosigned, &v1.Existing{}, other, ""},
+		{v1.StatusCosigned, &v1.Existing{Ages: true}, other, assertion.ImportRepeated},
+		{v1.StatusExists, &v1.Existing{LogIndex: 10, Alone: true, Ages: true}, other, assertion.ImportRepeated},
+		{v1.StatusExists, &v1.Existing{LogIndex: 11, Ages: true}, other, assertion.ImportAdded},
 		{v1.StatusCosigned, &v1.Existing{Alone: true}, other, assertion.ImportAdded},
 	} {
 		if got := r.actionOn(&v1.BatchResult{Status: tc.status, Existing: tc.was, Hash: &tc.hash}); got != tc.want {

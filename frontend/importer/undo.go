@@ -206,6 +206,8 @@ func (u *undoing) readSteps(ctx context.Context) error {
 			for _, h := range step.Hashes {
 				u.listed[h] = true
 			}
+		case assertion.ImportRepeated:
+			one.claims = 0
 		case assertion.ImportGone:
 			gone[step.Hash] = len(step.Hashes)
 			continue

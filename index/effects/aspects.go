@@ -70,10 +70,16 @@ func (a Aspect) Kinds() []assertion.Kind {
 
 // ChangedBy reports whether an entry may change one of the aspects.
 func (a Aspect) ChangedBy(e assertion.Entry) bool {
-	if step, ok := e.(*assertion.ImportStep); ok && (step.Action == assertion.ImportAdded || step.Action == assertion.ImportGone) {
-		return a&Imports != 0 && step.Action == assertion.ImportAdded // its list takes effect only through an undo or an edition
+	if step, ok := e.(*assertion.ImportStep); ok && OnlyLists(step) {
+		return a&Imports != 0 && step.Action != assertion.ImportGone
 	}
 	return a.includes(e.Kind())
+}
+
+// OnlyLists reports whether a step lists claims without withdrawing or restoring any. An undo or an edition
+// that names the step may do that.
+func OnlyLists(step *assertion.ImportStep) bool {
+	return step.Action == assertion.ImportAdded || step.Action == assertion.ImportRepeated || step.Action == assertion.ImportGone
 }
 
 // Date is the time from which a Dated event counts in reads with as_of.

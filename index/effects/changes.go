@@ -137,7 +137,7 @@ func (c *Changes) addClaim(v View, h assertion.Hash) error {
 // addStep adds the claims that a step withdraws or restores, or keeps from fading. An edition, and its undoing, may
 // bear on other claims of its source too.
 func (c *Changes) addStep(v View, step *assertion.ImportStep) (err error) {
-	if step.Action == assertion.ImportAdded {
+	if step.Action == assertion.ImportAdded || step.Action == assertion.ImportRepeated {
 		return v.WalkListed(step, c.touchHearsay)
 	}
 	done := step

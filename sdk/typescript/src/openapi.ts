@@ -3571,6 +3571,8 @@ export interface components {
         };
         /** @description What the cluster knows of a claim that a batch sent again. */
         Existing: {
+            /** @description It is hearsay which loses weight with age until a step of an import lists it as repeated. It is not set before command format 7, which such a step needs. */
+            ages?: boolean;
             /** @description No other key's signature of it counts, as when a successor states what was void. */
             alone?: boolean;
             /** @description Where the claim was first stored. */
@@ -3987,7 +3989,7 @@ export interface components {
         /** @description A step of an import in an answer, as it was signed. */
         ImportStep: {
             /** @enum {string} */
-            action: "added" | "restored" | "gone" | "edition" | "undo";
+            action: "added" | "restored" | "repeated" | "gone" | "edition" | "undo";
             /** @description The number of questions that an edition answers for the first time. */
             added?: number;
             agent_id: components["schemas"]["AgentID"];
@@ -4000,7 +4002,7 @@ export interface components {
             /** @description Names the imported file for people. It is not signed, so that an erasure can remove it. */
             file?: string;
             hash: components["schemas"]["Hash"];
-            /** @description Name claims for the actions added, restored and gone. An edition names the steps whose claims it withdraws, and an undo the step that it reverses. */
+            /** @description Name claims for the actions added, restored, repeated and gone. An edition names the steps whose claims it withdraws, and an undo the step that it reverses. */
             hashes?: components["schemas"]["Hash"][];
             /** @description The id of the import, which the importer chooses at random. */
             import: components["schemas"]["Hash"];
@@ -4024,7 +4026,7 @@ export interface components {
         /** @description A signed record of what an import did to the claims of one source. An import consists of all steps that have its id. */
         ImportStepContent: {
             /** @enum {string} */
-            action: "added" | "restored" | "gone" | "edition" | "undo";
+            action: "added" | "restored" | "repeated" | "gone" | "edition" | "undo";
             /** @description The number of questions that an edition answers for the first time. */
             added?: number;
             agent_id: components["schemas"]["AgentID"];
@@ -4032,7 +4034,7 @@ export interface components {
             changed?: number;
             /** @description Names the imported file for people. It is not signed, so that an erasure can remove it. */
             file?: string;
-            /** @description Name claims for the actions added, restored and gone. An edition names the steps whose claims it withdraws, and an undo the step that it reverses. */
+            /** @description Name claims for the actions added, restored, repeated and gone. An edition names the steps whose claims it withdraws, and an undo the step that it reverses. */
             hashes?: components["schemas"]["Hash"][];
             /** @description The id of the import, which the importer chooses at random. */
             import: components["schemas"]["Hash"];

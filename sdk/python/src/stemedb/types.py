@@ -173,6 +173,7 @@ class Existing(TypedDict):
     withdrawn: NotRequired[bool]
     alone: NotRequired[bool]
     outdated: NotRequired[bool]
+    ages: NotRequired[bool]
 
 
 class Finding(TypedDict):
@@ -216,7 +217,7 @@ ImportStep = TypedDict(
         "hash": Hash,
         "import": Hash,
         "source_hash": Hash,
-        "action": Literal["added", "restored", "gone", "edition", "undo"],
+        "action": Literal["added", "restored", "repeated", "gone", "edition", "undo"],
         "hashes": NotRequired[list[Hash]],
         "timestamp": int,
         "last": NotRequired[bool],
@@ -241,7 +242,7 @@ ImportStepContent = TypedDict(
     {
         "import": Hash,
         "source_hash": Hash,
-        "action": Literal["added", "restored", "gone", "edition", "undo"],
+        "action": Literal["added", "restored", "repeated", "gone", "edition", "undo"],
         "hashes": NotRequired[list[Hash]],
         "timestamp": int,
         "last": NotRequired[bool],
