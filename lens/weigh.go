@@ -20,6 +20,7 @@ func Weigh(subject, predicate string, claims []*assertion.Claim, at uint64, g Gr
 
 // weigh fills in an input from the statements that hold at its time, newest first.
 func (in *Input) weigh(timely []statement) {
+	timely = in.withoutInterim(timely)
 	current := in.unreplaced(timely)
 	if len(in.Rules.Editions) > 0 && in.renews() {
 		timely = in.renew(timely, current)

@@ -37,6 +37,8 @@ type speakerState struct {
 	newest          *entry // of those that hold
 	entries         int32
 	denies, hasList bool
+	// announces says that one of its entries is an announcement.
+	announces bool
 	// hasRows says that it may have rows of one file under different names or periods. last is the entry that
 	// scanEntries saw last.
 	hasRows bool
@@ -170,6 +172,7 @@ func (b *bundler) scanEntries() {
 		if last := speaker.last; last != nil && (last.timestamp == e.timestamp || last.edited || e.edited) {
 			speaker.hasRows = speaker.hasRows || questionOf(last.claim) != questionOf(e.claim) || e.edited && (last.from != e.from || last.until != e.until)
 		}
+		speaker.announces = speaker.announces || e.isAnnouncement()
 		speaker.last, b.also = e, b.also || e.listed && assertion.IsAlso(e.claim.List())
 		speaker.entries, speaker.denies, speaker.hasList = speaker.entries+1, speaker.denies || e.denies, speaker.hasList || e.listed
 	}
@@ -179,7 +182,7 @@ func (b *bundler) scanEntries() {
 func (b *bundler) needsOwnStatement(e *entry) bool {
 	source, speaker := &b.sources[e.source], &b.speakers[e.speaker]
 	return b.also || source.copies || b.changes && (source.shared || len(b.preferred) > 0 && slices.Contains(b.preferred, e.claim.SourceHash)) ||
-		speaker.hasList || speaker.hasRows || speaker.denies && speaker.entries > 1
+		speaker.hasList || speaker.hasRows || (speaker.denies || speaker.announces) && speaker.entries > 1
 }
 
 // isCurrent reports whether no newer entry of its speaker has replaced or repeated one. It must be

@@ -55,6 +55,7 @@ func (l *ledger) at(now uint64) state {
 			valid = append(valid, e)
 		}
 	}
+	valid = withoutInterim(valid)
 	s := state{tolerance: l.tolerance, changes: l.changes}
 	for _, e := range valid {
 		replaced := slices.ContainsFunc(valid, func(later entry) bool {
@@ -65,6 +66,18 @@ func (l *ledger) at(now uint64) state {
 		}
 	}
 	return s
+}
+
+// withoutInterim leaves out what an agent has said without a period while its last word was an announcement
+// that had not begun. The claims hold now, and the oldest comes first.
+func withoutInterim(claims []entry) (kept []entry) {
+	begins := map[string]uint64{}
+	for _, e := range claims {
+		if e.denies || e.from != 0 || e.until != 0 || e.made >= begins[e.agent] {
+			kept, begins[e.agent] = append(kept, e), e.from
+		}
+	}
+	return kept
 }
 
 func (s state) where(keep func(entry) bool) []entry {
