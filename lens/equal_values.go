@@ -44,7 +44,9 @@ func (r *Rules) joinerWith(ties *tieTable, g Grouping, version int) func([]asser
 					readings[value] = reader.Span(value)
 				}
 			}
-			j.joinNear(g.Tolerance, centres, readings)
+			j.joinNear(g.Tolerance, centres, func(value assertion.ObjectValue) (point, bool) {
+				return pointOf(value, readings[value], reader, version)
+			})
 		}
 		if version < RulesV3 {
 			j.joinRanges(readings)
@@ -123,18 +125,19 @@ func (j *valueJoiner) joinConversions(reader *measure.Reader) {
 }
 
 // joinNear joins numbers that are near to one of some centres, or else to a stronger number.
-func (j *valueJoiner) joinNear(t Tolerance, centres []float64, readings map[assertion.ObjectValue]measure.Reading) {
-	var points []scale.Point
+func (j *valueJoiner) joinNear(t Tolerance, centres []point, locate func(assertion.ObjectValue) (point, bool)) {
+	byUnit := map[measure.WrittenUnit][]scale.Point{}
 	for i := range j.candidates {
-		object := j.candidates[i].Object
-		if number, ok := pointOf(object, readings[object]); ok {
-			points = append(points, scale.Point{At: number, Rank: i})
+		if p, ok := locate(j.candidates[i].Object); ok {
+			byUnit[p.unit] = append(byUnit[p.unit], scale.Point{At: p.at, Rank: i})
 		}
 	}
 	for _, centre := range centres {
-		points = j.joinAround(centre, t, points)
+		byUnit[centre.unit] = j.joinAround(centre.at, t, byUnit[centre.unit])
 	}
-	scale.JoinNear(points, t.near, j.joinRanks)
+	for _, points := range byUnit {
+		scale.JoinNear(points, t.near, j.joinRanks)
+	}
 	if centres == nil {
 		j.chooseRepresentatives(false)
 	}

@@ -65,7 +65,7 @@ type Rules struct {
 	Speakers map[assertion.Hash]assertion.AgentID
 
 	// centres are the numbers that take in those within the tolerance before any other does.
-	centres []float64
+	centres []point
 }
 
 // Decision is a settlement: the value that a reviewer has settled a question on, at a log index. It has nothing to

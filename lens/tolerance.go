@@ -31,12 +31,28 @@ func (r *Rules) tolerance(g Grouping) Tolerance {
 	return g.Tolerance
 }
 
-// pointOf returns the number that a tolerance measures in a value.
-func pointOf(value assertion.ObjectValue, r measure.Reading) (number float64, ok bool) {
-	if r.Type == assertion.TypeNumber {
-		return r.Low, r.Low == r.High && r.Unit == ""
+// point is the number that a tolerance measures in a value. Only those in the same unit can be near to each other,
+// because a tolerance has no unit of its own.
+type point struct {
+	at   float64
+	unit measure.WrittenUnit
+}
+
+func (t Tolerance) reaches(centre, p point) bool {
+	return centre.unit == p.unit && t.near(centre.at, p.at)
+}
+
+// pointOf returns the point of a value, which a reader has read as r.
+func pointOf(value assertion.ObjectValue, r measure.Reading, reader *measure.Reader, version int) (p point, ok bool) {
+	switch {
+	case r.Type != assertion.TypeNumber:
+		p.at, ok = value.Number()
+	case r.Unit == "":
+		p.at, ok = r.Low, r.Low == r.High
+	case version >= RulesV5:
+		p.at, p.unit, ok = reader.Written(value)
 	}
-	return value.Number()
+	return p, ok
 }
 
 // joinAround lets the numbers that are near to a centre count for the one that is closest to it. It returns the others.
@@ -129,20 +145,34 @@ func (in *Input) moveCentres(l Lens, recount Recount) (moved bool, err error) {
 
 // missedCentres returns the numbers among some shown values. It returns nil if every number that is near to
 // one of them counts for such a one, and no other number does.
-func (in *Input) missedCentres(shown []Value) (centres []float64) {
+func (in *Input) missedCentres(shown []Value) (centres []point) {
 	t, reader := in.Rules.tolerance(in.Grouping), in.Rules.reader(in.Version)
-	centreOf := map[assertion.ObjectValue]float64{}
+	locate := func(value assertion.ObjectValue) (point, bool) {
+		return pointOf(value, reader.Span(value), reader, in.Version)
+	}
+	centresOf := map[assertion.ObjectValue][]point{}
 	for _, v := range shown[:min(len(shown), maxCentres)] {
-		if centre, ok := pointOf(v.Object, reader.Span(v.Object)); ok {
-			centres, centreOf[in.countsAs(v.Object)] = append(centres, centre), centre
+		centre, ok := locate(v.Object)
+		if !ok {
+			continue
 		}
+		root, own := in.countsAs(v.Object), []point{centre}
+		if centre.unit != (measure.WrittenUnit{}) { // "6 weeks" is also the centre of the days, if a source writes "42 days"
+			for _, spelling := range append([]assertion.ObjectValue{root}, in.Tally.Others[root]...) {
+				if p, ok := locate(spelling); ok && !slices.Contains(own, p) && reader.Read(spelling) == reader.Read(v.Object) {
+					own = append(own, p)
+				}
+			}
+		}
+		centres, centresOf[root] = append(centres, own...), own
 	}
 	misplaced := func(value, countsFor assertion.ObjectValue) bool {
-		number, ok := pointOf(value, reader.Span(value))
-		if centre, isShown := centreOf[countsFor]; isShown {
-			return ok && !t.near(centre, number)
+		p, ok := locate(value)
+		reaches := func(centre point) bool { return t.reaches(centre, p) }
+		if own, isShown := centresOf[countsFor]; isShown {
+			return ok && slices.ContainsFunc(own, func(centre point) bool { return centre.unit == p.unit }) && !slices.ContainsFunc(own, reaches)
 		}
-		return ok && slices.ContainsFunc(centres, func(centre float64) bool { return t.near(centre, number) })
+		return ok && slices.ContainsFunc(centres, reaches)
 	}
 	for i := 0; centres != nil && i < len(in.Tally.Values); i++ {
 		root := in.Tally.Values[i].Object

@@ -29,6 +29,30 @@ func TestAToleranceIsMeasuredFromThePreferredValue(t *testing.T) {
 	}
 }
 
+func TestWithoutADescribedUnitAToleranceIsInTheWrittenOne(t *testing.T) {
+	for _, c := range []struct{ fields, claims, today, before string }{
+		{`"tolerance":"1"`, "a: 41 days|b: 41 days|c: 42 days", "41 days; confirmed", "41 days; disputed"},
+		{`"tolerance":"1"`, "a: 41 days|b: 41 days|c: 43 days", "41 days; disputed", "41 days; disputed"},
+		{`"tolerance":"1"`, "a: 15%|b: 15%|c: 16%", "15%; confirmed", "15%; disputed"},
+		{`"tolerance":"1"`, "a: 200 g|b: 200 g|c: 1 kg", "200 g; disputed", "200 g; disputed"},
+		{`"tolerance":"1"`, "a: 41 days|b: 41 days|c: 41", "41 days; disputed", "41 days; disputed"},
+		{`"tolerance":"2%"`, "a: 100 EUR|b: 100 EUR|c: €101", "100 EUR; confirmed", "100 EUR; disputed"},
+		{`"tolerance":"2%"`, "a: 100 EUR|b: 100 EUR|c: 101 USD", "100 EUR; disputed", "100 EUR; disputed"},
+		{`"tolerance":"1"`, "a: 5 EUR/kg|b: 5 EUR/kg|c: 9 EUR/kg", "5 EUR/kg; disputed", "5 EUR/kg; disputed"},
+		{`"tolerance":"2%"`, "a: 20 °C|b: 20 °C|c: 22 °C", "20 °C; disputed", "20 °C; disputed"},
+		{`"type":"number","unit":"mg","tolerance":"1"`, "a: 5 mL|b: 5 mL|c: 6 mL", "5 mL; disputed", "5 mL; disputed"},
+	} {
+		if today, before := todayAndBefore(t, "skeptic", described(t, c.fields), c.claims); today != c.today || before != c.before {
+			t.Errorf("%s {%s}: %q and before %q, want %q and %q", c.claims, c.fields, today, before, c.today, c.before)
+		}
+	}
+	for _, claims := range []string{"a: 42 days|w: 43 days|x: 43 days|y: 44 days", "a: 6 weeks|u: 42 days|v: 42 days|w: 43 days|x: 43 days|y: 43 days|z: 43 days|s: 44 days"} {
+		if today, _ := todayAndBefore(t, "skeptic", preferring(t, `"tolerance":"1"`, "a"), claims); strings.Contains(today, "confirmed") {
+			t.Errorf("%s: %s", claims, today)
+		}
+	}
+}
+
 func TestGroupingAroundADecidedNumberLeavesTheAnswerOfTheEvidence(t *testing.T) {
 	rules, claims := described(t, within1), story(t, "u: 16|v: 16|w: 16|x: 17|y: 17")
 	rules.Decision = &lens.Decision{Value: assertion.Number(15), Index: 100}

@@ -5,6 +5,8 @@ import (
 	"math"
 	"strconv"
 	"strings"
+
+	"github.com/stemedb/stemedb/assertion"
 )
 
 // Tolerance is how far two numbers may lie apart and still count as one value.
@@ -39,4 +41,26 @@ func (t Tolerance) String() string {
 // Near reports whether b lies within the tolerance of a.
 func (t Tolerance) Near(a, b float64) bool {
 	return math.Abs(a-b) <= max(t.Absolute, t.Relative*max(math.Abs(a), math.Abs(b)))
+}
+
+// WrittenUnit identifies the unit or the currency in which an amount is written. Its zero value is that of plain
+// numbers, and of those in the unit of a description.
+type WrittenUnit struct {
+	base string
+	unit unit
+}
+
+// Written returns the number of an amount such as "41 days" in its own unit, which is where a tolerance applies if
+// no description gives a unit. It reports false for other values, among them ranges and prices for a quantity.
+func (r *Reader) Written(v assertion.ObjectValue) (number float64, in WrittenUnit, ok bool) {
+	p := parser{Reader: r}
+	reading := p.value(v)
+	if r.hasUnit || reading.Unit == "" || reading.Low != reading.High {
+		return 0, in, false
+	}
+	if p.money {
+		return reading.Low, WrittenUnit{base: reading.Unit}, !strings.Contains(reading.Unit, "/")
+	}
+	number, ok = convert(reading.Low, p.target, p.written)
+	return number, WrittenUnit{reading.Unit, p.written}, ok
 }
