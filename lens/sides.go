@@ -13,6 +13,9 @@ type Sides struct {
 	For, Against iter.Seq[Testimony]
 	// Stated says that a claim on the question counts, and Known that one says more than "unknown".
 	Stated, Known bool
+	// LeastSupport is a weight, without ageing, that the voices of For have at least. It is taken from the
+	// tally, and may be 0 if that does not tell.
+	LeastSupport float64
 }
 
 // Testimony is a claim on one of the Sides. A claim with several signers may have several.
@@ -54,7 +57,34 @@ func (in *Input) Sides(v assertion.DecidedValue, whole []assertion.DecidedValue)
 		}
 	}
 	sides.For, sides.Against = in.testimonies(pro), in.testimonies(against)
+	if len(pro) > 0 && !v.Denied && !in.Rules.Agents {
+		sides.LeastSupport = d.supportOfGroup(pro[0].value)
+	}
 	return sides
+}
+
+// supportOfGroup returns the stated support of a value of the tally, if all that counts for it supports the decision.
+func (d *sideSorter) supportOfGroup(value assertion.ObjectValue) float64 {
+	for i := range d.in.statements {
+		if s := &d.in.statements[i]; s.value == value && !s.denies && d.bearingOf(s) != supports {
+			return 0
+		}
+	}
+	return d.in.statedSupport(value)
+}
+
+// StatedSupport returns the weight, without ageing, of the voices that count for a value. An input from sums can tell that too.
+func (in *Input) StatedSupport(value assertion.ObjectValue) float64 {
+	return in.statedSupport(in.countsAs(value))
+}
+
+func (in *Input) statedSupport(root assertion.ObjectValue) float64 {
+	for i := range in.Tally.Values {
+		if v := &in.Tally.Values[i]; v.Object == root {
+			return v.Stated()
+		}
+	}
+	return 0
 }
 
 func (in *Input) testimonies(statements []*statement) iter.Seq[Testimony] {

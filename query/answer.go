@@ -175,6 +175,9 @@ func (r Reader) AnswerFrom(a Ask, q *QuestionInput, resolution *lens.Resolution)
 		}
 	}
 	out.Reason = j.ReasonNaming(func(v lens.Value) []string { return sourceNames(out, v) })
+	if out.Reason, err = r.completeReason(out.Reason, q, j, names); err != nil {
+		return nil, err
+	}
 	if r.MissesTruth(resolution) && out.Reason != "" {
 		out.Reason += " No reliability has been learnt yet, so the truth lens answers like consensus."
 	}

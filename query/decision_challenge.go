@@ -1,6 +1,7 @@
 package query
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"iter"
@@ -80,13 +81,15 @@ func supportUpTo(enough float64, testimonies iter.Seq[lens.Testimony], weigh fun
 	return support
 }
 
+// halfOf returns a little more than half of a support, because sums of the same weights differ with their order.
+func halfOf(support float64) float64 { return support * (1 + 1e-9) / 2 }
+
 // hasLostHalf reports whether a decided value has at most half of its earlier support. A source that has repeated
 // the value since the decision has at least its earlier weight, so saying it less surely takes nothing away. The
 // order of the log tells what came later, because a copy keeps that order but not the times.
 func (then *earlierState) hasLostHalf(now lens.Sides, decided assertion.Position) bool {
-	const rounding = 1e-9 // sums of the same weights differ with their order
-	half := then.support * (1 + rounding) / 2
-	return half > 0 && half >= supportUpTo(half, now.For, func(c *assertion.Claim) float64 {
+	half := halfOf(then.support)
+	return half > 0 && half >= now.LeastSupport && half >= supportUpTo(half, now.For, func(c *assertion.Claim) float64 {
 		if c.Commit.Compare(decided) > 0 {
 			return max(weightOf(c), then.weights[c.NamedSource()])
 		}
@@ -98,14 +101,15 @@ func (then *earlierState) hasLostHalf(now lens.Sides, decided assertion.Position
 // one of them challenges the decision, so the reason may then lack a further ground.
 const enoughRivals = 1000
 
-// compare notes in a ruling how the sides of its value differ from what they were.
-func (then *earlierState) compare(in *lens.Input, now lens.Sides, decided assertion.Position, ruling *assertion.Ruling) {
+// compare notes in a ruling how the sides of its value differ from what they were. It returns the
+// strongest of the contrary claims that challenge the value, or nil if none does.
+func (then *earlierState) compare(in *lens.Input, now lens.Sides, decided assertion.Position, ruling *assertion.Ruling) (challenger *assertion.Claim) {
 	ruling.Compared = true
 	ruling.Weakened = then.hasLostHalf(now, decided)
 	ruling.Abandoned = then.stated && !now.Stated || then.known && !now.Known
 	same, compared := in.Equality(), 0
 	for testimony := range now.Against {
-		if compared >= enoughRivals && (ruling.Opposed || ruling.Changed || ruling.Repeated) {
+		if compared >= enoughRivals && challenger != nil {
 			break
 		}
 		compared++
@@ -124,8 +128,22 @@ func (then *earlierState) compare(in *lens.Input, now lens.Sides, decided assert
 			ruling.Changed = true
 		case testimony.Date > lastSaid && in.Changes():
 			ruling.Repeated = true
+		default:
+			continue
+		}
+		if challenger == nil || strongestFirst(c, challenger) < 0 {
+			challenger = c
 		}
 	}
+	return challenger
+}
+
+// strongestFirst orders claims by their weight, and then by nothing that depends on their dates.
+func strongestFirst(a, b *assertion.Claim) int {
+	if order := cmp.Or(cmp.Compare(weightOf(b), weightOf(a)), bytes.Compare(a.SourceHash[:], b.SourceHash[:])); order != 0 {
+		return order
+	}
+	return a.Object.Compare(b.Object)
 }
 
 // noteChallenges marks the rulings of a question with the grounds on which they are challenged. Those do not
@@ -150,7 +168,9 @@ func (r Reader) noteChallenges(a Ask, q *QuestionInput, names []string, values [
 			continue
 		}
 		sides := now.Sides(v.DecidedValue, wholeAnswer(v.by.Entry))
-		then.compare(now.Input, sides, v.by.Commit.Position, ruling)
+		if c := then.compare(now.Input, sides, v.by.Commit.Position, ruling); c != nil {
+			q.challengers = append(q.challengers, challenger{v.Value, c})
+		}
 		if !listed {
 			r.completeByBasis(now, sides, v, ruling)
 		}
@@ -205,13 +225,21 @@ func (r Reader) wholeQuestion(a Ask, q *QuestionInput, names []string) (_ presen
 		return whole, err
 	}
 	tooLarge, err := r.exceedsScan(questions)
-	if err != nil || tooLarge && unfiltered {
+	if err != nil {
 		return whole, err
 	}
 	whole.ask.EverySource = !tooLarge
 	var again QuestionInput
-	err = r.loadSupport(&again, whole.ask, questions, rules, lens.NeedsTally)
-	whole.Input = &again.Input
+	read := false
+	switch {
+	case !tooLarge || !unfiltered:
+		read, err = true, r.loadSupport(&again, whole.ask, questions, rules, lens.NeedsTally)
+	case q.Truncated && len(questions) == 1 && whole.ask.Filter.AsOf == nil: // the sums know the claims that the scan has left out
+		read, err = r.withoutScan(&again, whole.ask, questions[0], rules, lens.NeedsTally)
+	}
+	if read {
+		whole.Input = &again.Input
+	}
 	return whole, err
 }
 
@@ -290,9 +318,15 @@ func hasMoreThan(n uint64, testimonies iter.Seq[lens.Testimony]) bool {
 // compareCounts does what can be done for a question whose claims cannot all be read. The lens then also
 // takes any contrary claim that was stored after the decision for a challenge.
 func (r Reader) compareCounts(now presentQuestion, v decidedValue, ruling *assertion.Ruling) {
-	if basis, at := r.countedBasis(v); basis != nil && !now.Truncated {
-		ruling.Opposed = now.hasMoreRivals(v, basis, at)
-		ruling.Dropped = basis.Sourced[at] && !now.Says(nil, v.DecidedValue)
+	basis, at := r.countedBasis(v)
+	if basis == nil || now.Truncated {
+		return
+	}
+	ruling.Opposed = now.hasMoreRivals(v, basis, at)
+	ruling.Dropped = basis.Sourced[at] && !now.Says(nil, v.DecidedValue)
+	if basis.State != nil && !v.Denied && !ruling.Dropped && !now.ask.Grouping.Any() {
+		half := halfOf(basis.State.Values[at].Support)
+		ruling.Weakened = half > 0 && half >= now.StatedSupport(v.Value)
 	}
 }
 

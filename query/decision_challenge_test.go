@@ -2,6 +2,7 @@ package query_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -252,6 +253,69 @@ func TestADecisionOnALargeQuestionFindsItsStateInTheLog(t *testing.T) {
 		d.retracts(crowd[0].(*assertion.Assertion))
 		d.expects("Liege", v1.VerdictChallenged, halfGone)
 	})
+}
+
+func TestAReasonNamesTheSourceThatChallengesADecision(t *testing.T) {
+	d := newDesk(t, assertion.DecisionStateFormat)
+	for _, name := range []string{"advert", "blog", "lease"} {
+		d.Write(&assertion.Source{Hash: query.SourceHash(name), Title: name})
+	}
+	d.states("advert", "owner", "Ghent", ofClass(assertion.Regulatory))
+	d.decides("Liege")
+	d.states("blog", "owner", "Namur", ofClass(assertion.Anecdotal))
+	d.expects("Liege", v1.VerdictChallenged, `The decision is challenged by "blog", which says "Namur".`)
+	d.says("lease", "not Liege")
+	d.expects("Liege", v1.VerdictChallenged, `The decision is challenged by "lease", which denies "Liege".`)
+}
+
+// crowdedView makes every question look as if it had more claims than a scan reads.
+type crowdedView struct{ query.View }
+
+func (crowdedView) HasMoreThan(string, string, int) (bool, error) { return true, nil }
+
+// crowdedAnswer reads only 20 claims if it has to scan.
+func (d *desk) crowdedAnswer() *v1.AnswerResponse {
+	d.Options.At = d.Store.Clock
+	a := querytest.Ask("loft", "city")
+	a.Scan = 20
+	return querytest.Run(d.Fixture, query.Reader.Answer, query.AnswerRequest{Ask: a, Lens: query.ParsedDefaultLens})
+}
+
+func TestADecisionOnTooManyClaimsIsChallengedByTheLossOfHalfItsSupport(t *testing.T) {
+	for _, laterClaim := range []bool{false, true} { // after which the answer is from a scan that is cut short
+		d := newDesk(t, assertion.DecisionStateFormat)
+		d.Wrap = func(v query.View) query.View { return crowdedView{v} }
+		lease := d.says("lease", "Liege")
+		d.says("map", "Liege")
+		for i := range 40 {
+			d.says(fmt.Sprint("post ", i), "Ghent")
+		}
+		d.decides("Liege")
+		if laterClaim {
+			d.says("atlas", "unknown")
+		}
+		if got := d.crowdedAnswer(); got.Verdict != v1.VerdictSettled || !strings.Contains(got.Reason, "too many claims to compare") {
+			t.Errorf("%s: %s", got.Verdict, got.Reason)
+		}
+		d.retracts(lease)
+		if got := d.crowdedAnswer(); got.Verdict != v1.VerdictChallenged || !strings.Contains(got.Reason, halfGone) {
+			t.Errorf("after the retraction, %s: %s", got.Verdict, got.Reason)
+		}
+	}
+}
+
+func TestAReasonSaysThatTooManyClaimsCannotBeCheckedForGuesses(t *testing.T) {
+	d := newDesk(t, assertion.DecisionStateFormat)
+	for i := range query.SampledForSources + 1 {
+		d.states(fmt.Sprint("post ", i), "owner", "Ghent", func(a *assertion.Assertion) {
+			a.SourceClass, a.Confidence, a.Timestamp = assertion.Anecdotal, 1, a.Timestamp-2e8
+		})
+	}
+	d.states("chat", "owner", "Liege", func(a *assertion.Assertion) { a.SourceClass, a.Confidence = assertion.Anecdotal, 0.1 })
+	d.Wrap = func(v query.View) query.View { return crowdedView{v} }
+	if got := d.crowdedAnswer(); got.Text != "Liege" || !strings.Contains(got.Reason, "whether recent guesses have decided") {
+		t.Errorf("%s: %s", got.Text, got.Reason)
+	}
 }
 
 func BenchmarkADecidedQuestionOf20000Claims(b *testing.B) {

@@ -62,8 +62,12 @@ func (r Reader) basisIn(now presentQuestion, s *assertion.Settlement) (basis *as
 			basis.Against = append(basis.Against, now.VoicesAgainst(v, s.Named()))
 		}
 	}
-	if now.hasEveryClaim() && r.View.Format() >= assertion.DecisionStateFormat {
+	switch {
+	case r.View.Format() < assertion.DecisionStateFormat:
+	case now.hasEveryClaim():
 		basis.State = stateIn(now.Input, s)
+	case !now.Truncated:
+		basis.State = stateInSums(now.Input, s)
 	}
 	basis.Lapsed, err = r.lapsedCitations(now.Input, now.names, s.Evidence)
 	return basis, err
@@ -79,7 +83,7 @@ func stateIn(in *lens.Input, s *assertion.Settlement) *assertion.DecisionState {
 		sides := in.Sides(v, s.Named())
 		state.Stated, state.Known = sides.Stated, sides.Known
 		state.Values = append(state.Values, assertion.ValueState{
-			Support: math.Round(supportOf(sides.For)*1e12) / 1e12, For: strongestOfEachSource(sides.For), Against: newestOfEachRival(sides.Against),
+			Support: roundedSupport(supportOf(sides.For)), For: strongestOfEachSource(sides.For), Against: newestOfEachRival(sides.Against),
 		})
 		if !state.Listed || state.Claims() > assertion.MaxStateClaims {
 			state.Unlist()
@@ -87,6 +91,22 @@ func stateIn(in *lens.Input, s *assertion.Settlement) *assertion.DecisionState {
 	}
 	return state
 }
+
+// stateInSums returns the state of a new decision on a question that has too many claims to be read.
+func stateInSums(in *lens.Input, s *assertion.Settlement) *assertion.DecisionState {
+	state := &assertion.DecisionState{At: in.At, Within: commonPrefix(s.Subject, in.Tally.Subject), Stated: len(in.Tally.Values) > 0}
+	state.Known = slices.ContainsFunc(in.Tally.Values, func(v assertion.ValueTally) bool { return !in.Rules.IsUnknown(v.Object) })
+	for _, v := range s.Named() {
+		var one assertion.ValueState
+		if !v.Denied { // a question with denials has no sums
+			one.Support = roundedSupport(in.StatedSupport(v.Value))
+		}
+		state.Values = append(state.Values, one)
+	}
+	return state
+}
+
+func roundedSupport(support float64) float64 { return math.Round(support*1e12) / 1e12 }
 
 // commonPrefix returns the characters that two names begin with.
 func commonPrefix(a, b string) string {

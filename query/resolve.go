@@ -25,6 +25,10 @@ type QuestionInput struct {
 	written []assertion.ValueTally
 	// listed says that the claims were not scanned, but taken from the index's short list for the question.
 	listed bool
+	// challengers has a claim for each decided value that a source has begun to contradict.
+	challengers []challenger
+	// guessesUnchecked says that guesses may be ahead by ageing, and that the claims are too many to tell.
+	guessesUnchecked bool
 }
 
 // explain completes the explanation of an answer: with the voices if the reader wants them, and with
@@ -123,6 +127,7 @@ func (r Reader) Input(a Ask, needs lens.Needs) (q QuestionInput, err error) {
 	err = q.AdaptTo(q.Lens, func(rules lens.Rules, claims bool) (lens.Input, error) {
 		if claims { // a scan that is certain to be cut short would be thrown away
 			if tooLarge, err := r.exceedsScan(questions); tooLarge || err != nil {
+				q.guessesUnchecked = true
 				return lens.Input{Truncated: true}, err
 			}
 		}
