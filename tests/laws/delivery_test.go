@@ -50,7 +50,8 @@ func (r *run) stemectl(arguments ...string) string {
 
 func (r *run) try(ctx context.Context, arguments ...string) (string, error) {
 	root, a := shell.NewRoot()
-	root.AddCommand(imports.LoadCommand(a), imports.ImportCommand(a), imports.ImportsCommand(a), imports.PairsCommand(a), write.AssertCommand(a), write.SettleCommand(a), read.TableCommand(a))
+	root.AddCommand(imports.LoadCommand(a), imports.ImportCommand(a), imports.ImportsCommand(a), imports.PairsCommand(a), write.AssertCommand(a), write.SettleCommand(a),
+		write.ReopenCommand(a), write.RetractCommand(a), read.TableCommand(a))
 	var out, notes strings.Builder
 	root.SetOut(&out)
 	root.SetErr(&notes)
@@ -134,17 +135,35 @@ func (d *delivery) importFile(w *world, s source, flags ...string) {
 
 func (d *delivery) stateNotes(w *world) {
 	for i, n := range w.notes {
-		name := fmt.Sprint("note", i)
-		_, key := d.key(name)
-		d.stemectl("assert", "--key", key, "--source", d.prefix+name, "--class", "Expert", "--timestamp", n.date+"T00:00:00Z",
-			"--subject", d.prefix+n.subject, "--predicate", d.prefix+n.predicate, "--text", n.value, fmt.Sprint("--denies=", n.denies))
+		d.state(n, noteName(i), noteName(i))
 	}
+}
+
+// noteName is that of the source and the key of a world's note.
+func noteName(i int) string { return fmt.Sprint("note", i) }
+
+// state stores a note on a source, with the key that has the name of signer.
+func (d *delivery) state(n note, source, signer string) {
+	_, key := d.key(signer)
+	arguments := []string{"assert", "--key", key, "--source", d.prefix + source, "--class", "Expert", "--timestamp", n.date + "T00:00:00Z",
+		"--subject", d.prefix + n.subject, "--predicate", d.prefix + n.predicate, "--text", n.value, fmt.Sprint("--denies=", n.denies)}
+	if n.from != "" {
+		arguments = append(arguments, "--valid-from", n.from)
+	}
+	if n.until != "" {
+		arguments = append(arguments, "--valid-until", n.until)
+	}
+	d.stemectl(arguments...)
 }
 
 func (d *delivery) decide(w *world) {
 	for _, one := range w.decisions {
-		d.stemectl("settle", "--subject", d.prefix+one.subject, "--predicate", d.prefix+one.predicate, "--object", fmt.Sprintf(`{"Text":%q}`, one.value), "--reason", "checked")
+		d.settle(one)
 	}
+}
+
+func (d *delivery) settle(one decision) {
+	d.stemectl("settle", "--subject", d.prefix+one.subject, "--predicate", d.prefix+one.predicate, "--object", fmt.Sprintf(`{"Text":%q}`, one.value), "--reason", "checked")
 }
 
 // table is what stemectl table prints, without the prefix.

@@ -3,7 +3,8 @@
 //
 //   - No accidents. Every way of running one job gives the same table, byte for byte. The same
 //     statements give the same answers whichever tool stores them.
-//   - No side effects. Changing one cell of one source changes no other cell of the table.
+//   - No side effects. Changing one cell of one source changes no other cell of the table. Nor does
+//     a decision, a retraction, a revocation or a new rule change a cell that it is not about (events_test.go).
 //   - A calm verdict hides nothing. Nobody contradicts a confirmed or single_source answer, and a
 //     settled one has met no new rival.
 //
@@ -22,8 +23,8 @@
 // A confirmed value agrees with every claim that counts, a settled one has no ground for a challenge, and a
 // challenged one has.
 //
-// To extend the first test, add a row to one of three tables: predicates for a kind of value or a rule, ways
-// for a way to run a job, or tools for a way to store claims.
+// To extend the first test, add a row to one of four tables: predicates for a kind of value or a rule, ways
+// for a way to run a job, tools for a way to store claims, or laterEvents for what happens after a job.
 //
 //	go test ./tests/laws -runs 1000 -timeout 30m
 //

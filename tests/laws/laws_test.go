@@ -125,6 +125,7 @@ var ways = []way{
 		d.keys = "job"
 		d.load(w, w.sources...)
 	}},
+	{"after claims, decisions, rules and keys that no longer count", deliverAfterStrays},
 }
 
 func (r *run) checkJob(w *world, other way) {
@@ -141,6 +142,10 @@ func (r *run) checkJob(w *world, other way) {
 		r.Errorf("an accident: run %s, the job gives\n%s\ninstead of\n%s", other.name, got, want)
 	}
 
+	if r.oneIn(3) {
+		plain.checkEvent(w, want)
+		return
+	}
 	edited, q, added := r.edit(w)
 	failed := r.Failed()
 	defer func() {
@@ -149,12 +154,7 @@ func (r *run) checkJob(w *world, other way) {
 		}
 	}()
 	plain.load(edited, edited.sources...)
-	before, after := r.cells(want), r.cells(plain.table(w))
-	delete(before, q)
-	delete(after, q)
-	if diff := cmp.Diff(before, after); diff != "" {
-		r.Errorf("a side effect of changing %v (-before +after):\n%s", q, diff)
-	}
+	r.checkSideEffects(fmt.Sprint("changing ", q), only(q), want, plain.table(w))
 	answers := plain.answers()
 	r.checkVerdicts(edited, answers)
 	r.checkChallenge(edited, q, added, answers[q])

@@ -94,7 +94,17 @@ type note struct {
 	question
 	value, date string
 	denies      bool
+	period
 }
+
+// period is the time for which a note holds. An empty bound is open.
+type period struct{ from, until string }
+
+// Most notes are made before June 2023, so one of the current periods was announced.
+var (
+	currentPeriods = []period{{}, {}, {from: "2020"}, {until: "2999"}, {from: "2023-06", until: "2999"}}
+	otherPeriods   = []period{{from: "2020", until: "2021"}, {from: "2999"}}
+)
 
 type decision struct {
 	question
@@ -156,7 +166,7 @@ func (d dice) world(dated bool) *world {
 	for i := range d.IntN(3) {
 		p := pick(d, w.predicates...)
 		if dated {
-			w.notes = append(w.notes, note{question{pick(d, subjects...), p.name}, d.spelling(p), fmt.Sprintf("2023-0%d-01", i+1), d.oneIn(2)})
+			w.notes = append(w.notes, note{question{pick(d, subjects...), p.name}, d.spelling(p), fmt.Sprintf("2023-0%d-01", i+1), d.oneIn(2), d.period()})
 		}
 	}
 	p := w.predicates[0]
@@ -165,6 +175,8 @@ func (d dice) world(dated bool) *world {
 	}
 	return w
 }
+
+func (d dice) period() period { return pick(d, slices.Concat(currentPeriods, otherPeriods)...) }
 
 func (d dice) date() string { return pick(d, "2016-05-01", "2024-05-01", "2024-05-01", "2024-06-01") }
 
@@ -232,6 +244,24 @@ func (d dice) earlier(w *world) *world {
 	return w
 }
 
+// otherRules draws other tolerances and other preferred sources.
+func (d dice) otherRules(w *world) *world {
+	w = w.clone()
+	w.predicates = slices.Clone(w.predicates)
+	for i := range w.predicates {
+		p := &w.predicates[i]
+		p.description = strings.Replace(p.description, "tolerance: 1", pick(d, "tolerance: 0.1", "tolerance: 60"), 1)
+	}
+	w.prefer = []string{pick(d, w.sources...).name}
+	return w
+}
+
+// note draws one on a subject that has a row.
+func (d dice) note(w *world, during period) note {
+	p, r := pick(d, w.predicates...), pick(d, pick(d, w.sources...).rows...)
+	return note{question{mainName(r.subject), p.name}, d.spelling(p), pick(d, "2023-04-01", "2025-01-01"), d.oneIn(3), during}
+}
+
 // edit changes, fills or empties one cell of one source. It returns the values that are new there.
 func (d dice) edit(w *world) (edited *world, q question, added []string) {
 	edited = w.clone()
@@ -280,7 +310,7 @@ func (w *world) stated(subject string, p predicate) (given [][]int, denied []int
 	}
 	for _, n := range w.notes {
 		switch {
-		case n.question != question{subject, p.name}:
+		case n.question != question{subject, p.name}, slices.Contains(otherPeriods, n.period):
 		case n.denies:
 			denials = append(denials, n.value)
 		default:
