@@ -113,11 +113,14 @@ var (
 	today    = datesOfARun(time.Now())
 	hash     = regexp.MustCompile(`\b([0-9a-f]{64}|[0-9a-f]{12})\b(  )?`)
 	keyID    = regexp.MustCompile(`\b([0-9a-f]{32}|[0-9a-f]{16})\b(  | |$)`)
+	namedKey = regexp.MustCompile(`\([0-9a-f]{16}\)`)
 	moment   = regexp.MustCompile(today + `[T ]\d\d:\d\d(:\d\d)?Z?(  )?`)
 	date     = regexp.MustCompile(today + `(  )?`)
-	position = regexp.MustCompile(`(log index |^index +|^leaves +|checkpoint of |as leaf |after position )\d+`)
+	position = regexp.MustCompile(`(log index |^index +|^leaves +|checkpoint of |as leaf |after position |since the last check, by |"index":)\d+`)
 	secret   = regexp.MustCompile(`stemedb_[0-9a-f]{16}_[0-9a-f]{64}`)
-	erasure  = regexp.MustCompile(`([Ee]rasure +)[a-z2-7]{16}\b`)
+	erasure  = regexp.MustCompile(`([Ee]rasure +|erasure is recorded as )[a-z2-7]{16}\b`)
+	backup   = regexp.MustCompile(`stemedb-backup-\d{8}-\d{6}`)
+	size     = regexp.MustCompile(`^(Backed up .*\()[\d.]+ [kM]?B\)`)
 )
 
 // rename puts a name in the place of each match. One that ends a column keeps its width, so that tables stay aligned.
@@ -135,6 +138,9 @@ func normalise(output string) string {
 	for _, line := range strings.Split(output, "\n") {
 		line = secret.ReplaceAllString(line, "<secret>")
 		line = erasure.ReplaceAllString(line, "$1<id>")
+		line = namedKey.ReplaceAllString(line, "(<id>)")
+		line = backup.ReplaceAllString(line, "stemedb-backup-<time>")
+		line = size.ReplaceAllString(line, "$1<size>)")
 		if !strings.Contains(line, "towns/") { // the ids of matched records are the same in every run
 			line = rename(line, keyID, "<id>")
 		}
