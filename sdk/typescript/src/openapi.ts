@@ -6761,7 +6761,7 @@ export interface operations {
     goldLabels: {
         parameters: {
             query?: {
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -7228,9 +7228,9 @@ export interface operations {
                  * @example true
                  */
                 receipt?: boolean;
-                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present for today. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present for the current one. */
                 as_of?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -7427,9 +7427,9 @@ export interface operations {
     assertion: {
         parameters: {
             query?: {
-                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present for today. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present for the current one. */
                 as_of?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -7481,9 +7481,9 @@ export interface operations {
                 kind?: "api_key" | "signing_key" | "member" | "leadership" | "cluster" | "node" | "predicate" | "source" | "alias" | "label" | "seeds" | "decision" | "review" | "overruling" | "breaker" | "export" | "backup" | "restore" | "erasure" | "sign_in";
                 /** @description Only acts on this subject, predicate, id, hash or node, or on those with this prefix if it ends in `*`. */
                 subject?: string;
-                /** @description Only acts from this time on: Unix seconds, RFC 3339, or a date in UTC. */
+                /** @description Only acts from this time on: Unix seconds, RFC 3339, or a date or a month in UTC. */
                 since?: string;
-                /** @description Only acts up to this time. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
+                /** @description Only acts up to this time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
                 until?: string;
                 /** @description `next_cursor` of the page before. */
                 cursor?: string;
@@ -8057,7 +8057,7 @@ export interface operations {
                 newest_row?: string;
                 /** @description Lists the aliases that hold for only this predicate, or with `*` for any one predicate. Without it, only those that hold for all are listed. */
                 predicate?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -8165,7 +8165,7 @@ export interface operations {
     concept: {
         parameters: {
             query?: {
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -8352,9 +8352,9 @@ export interface operations {
                  * @example true
                  */
                 aliases?: boolean;
-                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present for today. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present for the current one. */
                 as_of?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -8529,9 +8529,9 @@ export interface operations {
                 predicate?: string;
                 /** @description A part of `by` or `authority`, in any letter case. */
                 by?: string;
-                /** @description Only those stored from then on: Unix seconds, RFC 3339, or a date. */
+                /** @description Only those stored from then on: Unix seconds, RFC 3339, a date or a month. */
                 since?: string;
-                /** @description Only those stored by then. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
+                /** @description Only those stored by then. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
                 until?: string;
                 /** @description Only those of this log entry. */
                 log_index?: number;
@@ -8706,12 +8706,12 @@ export interface operations {
                  */
                 predicate?: string;
                 /**
-                 * @description Unix seconds, RFC 3339, or a date, which means the start of that day in UTC. It is required, unless `import` is given.
+                 * @description Unix seconds, RFC 3339, or a date or a month, which means its start in UTC. It is required, unless `import` is given.
                  * @example 2026-01-01T00:00:00Z
                  */
                 from?: string;
                 /**
-                 * @description Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. With `axis=as_of`, a later day is kept. By default now.
+                 * @description Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. With `axis=as_of`, a later day is kept. By default now.
                  * @example 2026-02-01T00:00:00Z
                  */
                 to?: string;
@@ -8900,9 +8900,9 @@ export interface operations {
     readEpoch: {
         parameters: {
             query?: {
-                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present for today. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present for the current one. */
                 as_of?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -9066,7 +9066,7 @@ export interface operations {
                  * @example 0
                  */
                 after?: string;
-                /** @description Unix seconds or RFC 3339: starts with what was committed at or after then. Instead of `after`. */
+                /** @description Unix seconds, RFC 3339, a date or a month: starts with what was committed at or after then. Instead of `after`. */
                 since?: string;
                 /**
                  * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
@@ -9182,9 +9182,9 @@ export interface operations {
                  * @example sources
                  */
                 voices?: "sources" | "agents";
-                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present for today. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present for the current one. */
                 as_of?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
@@ -9297,9 +9297,9 @@ export interface operations {
                  * @example sources
                  */
                 voices?: "sources" | "agents";
-                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present for today. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present for the current one. */
                 as_of?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
@@ -9886,9 +9886,9 @@ export interface operations {
                  * @example true
                  */
                 receipt?: boolean;
-                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present for today. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present for the current one. */
                 as_of?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -10307,9 +10307,9 @@ export interface operations {
                  * @example true
                  */
                 receipt?: boolean;
-                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present for today. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present for the current one. */
                 as_of?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
@@ -10413,9 +10413,9 @@ export interface operations {
                 predicate?: string;
                 /** @description What is ranked. With value, each hit names the value that matched, and a question with many values has a hit for each one that matches. recall is value for a memory: repeats of a passage fold into the newest, the assistant's passages come last, and a passage that names an outdated value is marked. context gives lines for a prompt instead of hits, and takes no predicate, status or cursor. */
                 by?: "question" | "value" | "recall" | "context";
-                /** @description Unix seconds, RFC 3339 or a date: questions with a claim stored then or later. */
+                /** @description Unix seconds, RFC 3339, a date or a month: questions with a claim stored then or later. */
                 since?: string;
-                /** @description Unix seconds, RFC 3339 or a date: questions with a claim stored then or earlier. */
+                /** @description Unix seconds, RFC 3339, a date or a month: questions with a claim stored then or earlier. */
                 until?: string;
                 /** @description What since and until bound. With stated, that is the claim's own timestamp, such as the time of a message. */
                 time?: "stored" | "stated";
@@ -10481,9 +10481,9 @@ export interface operations {
                 predicate?: string;
                 /** @description What is ranked. With value, each hit names the value that matched, and a question with many values has a hit for each one that matches. recall is value for a memory: repeats of a passage fold into the newest, the assistant's passages come last, and a passage that names an outdated value is marked. context gives lines for a prompt instead of hits, and takes no predicate, status or cursor. */
                 by?: "question" | "value" | "recall" | "context";
-                /** @description Unix seconds, RFC 3339 or a date: questions with a claim stored then or later. */
+                /** @description Unix seconds, RFC 3339, a date or a month: questions with a claim stored then or later. */
                 since?: string;
-                /** @description Unix seconds, RFC 3339 or a date: questions with a claim stored then or earlier. */
+                /** @description Unix seconds, RFC 3339, a date or a month: questions with a claim stored then or earlier. */
                 until?: string;
                 /** @description What since and until bound. With stated, that is the claim's own timestamp, such as the time of a message. */
                 time?: "stored" | "stated";
@@ -10660,9 +10660,9 @@ export interface operations {
                  * @example true
                  */
                 receipt?: boolean;
-                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present for today. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present for the current one. */
                 as_of?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
@@ -10765,7 +10765,7 @@ export interface operations {
                 limit?: number;
                 /** @description `next_cursor` of the page before. */
                 cursor?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -10841,7 +10841,7 @@ export interface operations {
     source: {
         parameters: {
             query?: {
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -11168,9 +11168,9 @@ export interface operations {
                  * @example sources
                  */
                 voices?: "sources" | "agents";
-                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present for today. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present for the current one. */
                 as_of?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
@@ -11444,9 +11444,9 @@ export interface operations {
                  * @example sources
                  */
                 voices?: "sources" | "agents";
-                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present for today. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present for the current one. */
                 as_of?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -11582,9 +11582,9 @@ export interface operations {
                  * @example 8
                  */
                 depth?: number;
-                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present for today. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present for the current one. */
                 as_of?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -11711,9 +11711,9 @@ export interface operations {
                  * @example nausea_rate
                  */
                 predicate?: string;
-                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present for today. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present for the current one. */
                 as_of?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -11847,7 +11847,7 @@ export interface operations {
                  * @example 0
                  */
                 after?: string;
-                /** @description Unix seconds or RFC 3339: starts with what was committed at or after then. Instead of `after`. */
+                /** @description Unix seconds, RFC 3339, a date or a month: starts with what was committed at or after then. Instead of `after`. */
                 since?: string;
                 /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
                 cluster_id?: string;
