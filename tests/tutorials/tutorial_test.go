@@ -120,6 +120,7 @@ var (
 	secret   = regexp.MustCompile(`stemedb_[0-9a-f]{16}_[0-9a-f]{64}`)
 	erasure  = regexp.MustCompile(`([Ee]rasure +|erasure is recorded as )[a-z2-7]{16}\b`)
 	backup   = regexp.MustCompile(`stemedb-backup-\d{8}-\d{6}`)
+	restored = regexp.MustCompile(`^Added \d+ records from the backup`) // they include what the node has learnt in the background
 	size     = regexp.MustCompile(`^(Backed up .*\()[\d.]+ [kM]?B\)`)
 )
 
@@ -140,6 +141,7 @@ func normalise(output string) string {
 		line = erasure.ReplaceAllString(line, "$1<id>")
 		line = namedKey.ReplaceAllString(line, "(<id>)")
 		line = backup.ReplaceAllString(line, "stemedb-backup-<time>")
+		line = restored.ReplaceAllString(line, "Added <n> records from the backup")
 		line = size.ReplaceAllString(line, "$1<size>)")
 		if !strings.Contains(line, "towns/") { // the ids of matched records are the same in every run
 			line = rename(line, keyID, "<id>")
