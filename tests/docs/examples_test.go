@@ -55,3 +55,54 @@ func TestTheManualHasOneWordForOneThing(t *testing.T) {
 		}
 	}
 }
+
+var (
+	consoleBlock = regexp.MustCompile("(?ms)^```console$.*?^```")
+	typedCommand = regexp.MustCompile(`(?m)^\$ ((?:.*\\\n)*.*)`)
+)
+
+// typedCommands returns the commands of the console blocks of the README and the manual, by page.
+func typedCommands(t *testing.T) map[string][]string {
+	t.Helper()
+	commands := map[string][]string{}
+	for _, page := range files(t, func(p string) bool { return p == "README.md" || isPage(p) && strings.HasPrefix(p, "docs/") }) {
+		for _, block := range consoleBlock.FindAllString(read(t, page), -1) {
+			for _, m := range typedCommand.FindAllStringSubmatch(block, -1) {
+				commands[page] = append(commands[page], m[1])
+			}
+		}
+	}
+	if len(commands) == 0 {
+		t.Fatal("no page has a console block")
+	}
+	return commands
+}
+
+func TestExamplesShowTheirWholeOutput(t *testing.T) {
+	hiding := regexp.MustCompile(`/dev/null|2>&1|(?:^|[|;&(])\s*(?:sed|grep|head|tail|cut|awk)\b`)
+	for page, commands := range typedCommands(t) {
+		for _, command := range commands {
+			if found := hiding.FindString(command); found != "" {
+				t.Errorf("%s hides output with %q; choose an example that can be shown whole: %s", page, found, command)
+			}
+		}
+	}
+}
+
+// Older names such as "stemectl alias" still work, but a reader does not find them in the help.
+func TestExamplesNameCommandsAsTheHelpDoes(t *testing.T) {
+	reference := read(t, "docs/reference/cli.md")
+	called := regexp.MustCompile(`\bstemectl [a-z][a-z-]*`)
+	for page, commands := range typedCommands(t) {
+		for _, command := range commands {
+			if strings.Contains(command, "# exits with") { // it may show the error for a wrong guess
+				continue
+			}
+			for _, name := range called.FindAllString(command, -1) {
+				if !strings.Contains(reference, "\n### "+name+"\n") {
+					t.Errorf("%s runs %q, which the help lists under another name: %s", page, name, command)
+				}
+			}
+		}
+	}
+}
