@@ -22,7 +22,7 @@ type ExportQuery struct {
 	Consistency Consistency
 }
 
-// Export opens an export, the lines that docs/use/export.md describes; the caller
+// Export opens an export, the lines that docs/reference/export-format.md describes; the caller
 // reads it to its end and closes it. Whether it is whole shows its last line.
 func (c *Client) Export(ctx context.Context, q ExportQuery) (io.ReadCloser, error) {
 	v := c.values(Query{Subject: q.Subject, Predicate: q.Predicate, Consistency: q.Consistency})

@@ -17,5 +17,5 @@
 //   - A record whose hash or signature is wrong is never handed on.
 //
 // It never talks to a node, decides what is exported, or changes a record.
-// docs/use/export.md describes the format for other languages.
+// docs/reference/export-format.md describes the format for other languages.
 package export

@@ -12,7 +12,7 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
-// example is the export that docs/use/export.md shows.
+// example is the export that docs/reference/export-format.md shows.
 func example(t *testing.T) []byte {
 	t.Helper()
 	var out bytes.Buffer
@@ -46,14 +46,14 @@ func example(t *testing.T) []byte {
 // The page's example is a real export, so that a reader in another language can
 // be tested against it.
 func TestTheDocumentedExampleHolds(t *testing.T) {
-	page, err := os.ReadFile("../../docs/use/export.md")
+	page, err := os.ReadFile("../../docs/reference/export-format.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	_, rest, _ := strings.Cut(string(page), "```json\n")
 	shown, _, _ := strings.Cut(rest, "```")
 	if want := string(example(t)); shown != want {
-		t.Errorf("docs/use/export.md does not show\n%s", want)
+		t.Errorf("docs/reference/export-format.md does not show\n%s", want)
 	}
 	if _, err := verify([]byte(shown)); err != nil {
 		t.Error(err)

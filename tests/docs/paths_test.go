@@ -43,7 +43,7 @@ func TestReleasedPathsLeadToAPage(t *testing.T) {
 	}
 }
 
-// The page on imports of version 0.3 was split. Links to its sections lead to a row that names their new page.
+// The page on imports of version 0.3 was split. Links to its sections lead to the task, or to a row that names their new page.
 func TestReleasedSectionsOfImports(t *testing.T) {
 	page := read(t, "docs/use/import.md")
 	for section := range strings.FieldsSeq(`mapping nested-records computed-columns files types lists dates refusals

@@ -213,6 +213,9 @@ func run(t *testing.T, steps []step, dir, url string, env ...string) []string {
 	return outputs
 }
 
+// listingGuides are the guides whose examples show all subjects, imports or disputes, and so need an empty node.
+var listingGuides = []string{findPage, "docs/use/import.md", "docs/use/jobs.md", "docs/use/matching.md", "docs/use/export.md"}
+
 // pagesByNode finds all pages with examples, and says which of them share a node.
 func pagesByNode(t *testing.T) map[string][]string {
 	t.Helper()
@@ -231,7 +234,7 @@ func pagesByNode(t *testing.T) map[string][]string {
 		}
 		node := "shared"
 		switch folder := filepath.Dir(path); {
-		case folder == "docs/start" || path == findPage: // they list all that a node holds
+		case folder == "docs/start" || slices.Contains(listingGuides, path): // they list all that a node holds
 			node = strings.TrimSuffix(filepath.Base(path), ".md")
 		case folder == "docs/operate" || folder == "docs/runbooks":
 			node = secured

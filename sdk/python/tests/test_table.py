@@ -163,7 +163,7 @@ def test_exact_csv(db: Client, key: Key, name: str, tmp_path: Path) -> None:
 
 def test_a_job_reaches_sqlite_and_duckdb(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
-    section = MANUAL.read_text().split("### Into SQLite and DuckDB")[1]
+    section = MANUAL.read_text().split("### Load the table into SQLite or DuckDB")[1]
     job, commands = re.findall(r"```\w+\n(.*?)```", section, re.DOTALL)[:2]
     mapping = "{subject_column: code, value_columns: [name, population, area]}"
     Path("job.yaml").write_text(f"sources: {{atlas: {{file: a.csv, mapping: {mapping}}}}}\n{job}")

@@ -1,4 +1,4 @@
-"""Offline verification of exports (docs/use/export.md), in constant memory."""
+"""Offline verification of exports (docs/reference/export-format.md), in constant memory."""
 
 import json
 import os

@@ -1,0 +1,6 @@
+source: directory
+subject_column: Office Name
+value_columns: [country, phone]
+fields:
+  country: {from: Land, lookup: {Norway: "NO", Peru: PE}}
+  phone: {from: Tel, normalize: '^tel\. (.+)=$1'}

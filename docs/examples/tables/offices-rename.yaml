@@ -1,0 +1,5 @@
+source: directory
+subject_column: Office Name
+value_columns: [country]
+fields:
+  country: {from: Land}

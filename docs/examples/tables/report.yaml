@@ -1,0 +1,6 @@
+source: harvest report
+subject_column: orchard
+value_columns: [tonnes]
+object_type: number
+skip:
+  - {column: orchard, if: '^Total$'}
