@@ -8,6 +8,6 @@
 // Each page is typed into one shell, in a folder of its own that has bin and docs/examples. Nodes
 // are shared to save time: the pages in docs/operate and docs/runbooks get one that requires API
 // keys, and the others one that does not. So a page must store all that it reads, under subjects
-// and predicates that no other page uses. Only the pages in docs/start and docs/use/find.md
-// get a node each.
+// and predicates that no other page uses. Only the pages in docs/start and the guides in
+// listingGuides get a node each.
 package tutorials
