@@ -8,9 +8,9 @@ import (
 	"testing"
 )
 
-// The examples in docs/use/answers.md are what the default lens makes of them.
+// The examples in docs/reference/answers.md are what the default lens makes of them.
 func TestAnswersPage(t *testing.T) {
-	page, err := os.ReadFile("../docs/use/answers.md")
+	page, err := os.ReadFile("../docs/reference/answers.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -72,7 +72,7 @@ func near(t *testing.T, what string, got, want float64) {
 	}
 }
 
-// nausea is the question of docs/use/lenses.md. Six voices, three values; the six
+// nausea is the question of docs/reference/lenses.md. Six voices, three values; the six
 // lenses come to three different winners. By the definitions:
 //
 //	               value  confidence × decay                 class (weight)

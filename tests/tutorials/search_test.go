@@ -7,9 +7,9 @@ import (
 	"fmt"
 	"os"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -25,23 +25,22 @@ func TestSevenQuestions(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	section, _, _ := strings.Cut(string(page), "\n## Describe")
+	introduction, _, _ := strings.Cut(string(page), "\n## ") // which loads the data
 	nodes, err := localcluster.Temporary(t.Context(), 1, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer nodes.Close()
 	dir, node := checkout(t), nodes.URLs()[0]
-	outputs := run(t, append(parse(section), step{command: "echo $MORNING"}), dir, node)
-	morning := strings.TrimSpace(outputs[len(outputs)-1])
+	run(t, parse(introduction), dir, node)
 
 	var rows [][]string
-	for line := range strings.Lines(strings.NewReplacer("$MORNING", morning, "`", "").Replace(section)) {
+	for line := range strings.Lines(strings.ReplaceAll(string(page), "`", "")) {
 		if strings.HasPrefix(line, "| Wh") {
 			rows = append(rows, strings.Split(strings.Trim(line, "| \n"), " | "))
 		}
 	}
-	bySDK := askBySDK(t, node, morning)
+	bySDK := askBySDK(t, node)
 	if len(rows) != len(bySDK) {
 		t.Fatalf("the table has %d questions, want %d", len(rows), len(bySDK))
 	}
@@ -57,15 +56,13 @@ func TestSevenQuestions(t *testing.T) {
 }
 
 // askBySDK returns the responses to the questions of the table, as JSON.
-func askBySDK(t *testing.T, node, morning string) []string {
+func askBySDK(t *testing.T, node string) []string {
 	c, err := client.New([]string{node})
 	if err != nil {
 		t.Fatal(err)
 	}
-	since, err := strconv.ParseUint(morning, 10, 64)
-	if err != nil {
-		t.Fatal(err)
-	}
+	july := time.Date(2025, time.July, 1, 0, 0, 0, 0, time.UTC)
+	startOfJuly, endOfJuly := uint64(july.Unix()), uint64(july.AddDate(0, 1, 0).Unix()-1)
 	asJSON := func(response any, failed error) string {
 		body, err := json.Marshal(response)
 		if err := errors.Join(failed, err); err != nil {
@@ -78,17 +75,17 @@ func askBySDK(t *testing.T, node, morning string) []string {
 		asJSON(c.Describe(ctx, "Ozempic", client.Query{})),
 		asJSON(c.Find(ctx, client.FindQuery{Where: obesity})),
 		asJSON(c.Find(ctx, client.FindQuery{Where: obesity, Sort: "nausea_rate", Query: client.Query{Limit: 1}})),
-		asJSON(c.Find(ctx, client.FindQuery{Where: []string{"affects:shop", "exploited:true"}})),
+		asJSON(c.Find(ctx, client.FindQuery{Where: []string{"treats:obesity", "price>200"}})),
 		asJSON(c.Find(ctx, client.FindQuery{Where: []string{"price<200"}})),
 		asJSON(c.Query(ctx, client.Query{Source: new(client.SourceHash("trial"))})),
-		asJSON(c.Changes(ctx, client.Query{}, since)),
+		asJSON(c.Diff(ctx, client.Query{}, startOfJuly, endOfJuly, true)),
 	}
 }
 
 // gist reduces a response to its names and leading values, as the table shows them.
 func gist(t *testing.T, body string) string {
-	// normalise has replaced the hashes, and takes a fraction of twelve digits for one too.
-	body = strings.NewReplacer(".<hash>", ".0", "<hash>", assertion.Hash{}.String()).Replace(body)
+	// normalise has replaced the hashes and log indexes, and takes a fraction of twelve digits for one too.
+	body = strings.NewReplacer(".<hash>", ".0", "<hash>", assertion.Hash{}.String(), "<n>", "0").Replace(body)
 	var response struct {
 		Answers               []v1.Answer
 		Matches               []v1.FindMatch

@@ -177,6 +177,13 @@ func checkout(t *testing.T) string {
 // failing matches a command that a page shows for its error, with the exit code in a comment.
 var failing = regexp.MustCompile(`(?s)^(.*\S) +# exits with (\d+)$`)
 
+// Trust is computed in the background. A person does not type fast enough to notice, but the test has to repeat
+// a "keys trust" that ends in this comment until the agent has been judged.
+var onceJudged = regexp.MustCompile(`^(.*\S) +# once the label counts$`)
+
+// truthTiming matches the notices that appear only if a command is faster than the leader's learning.
+var truthTiming = regexp.MustCompile(`(?m)^(waiting up to \w+ for the truth model|note: reliability was learnt at log index).*\n`)
+
 // run runs the commands in one shell in a checkout and returns what each prints on a terminal. The
 // node at url takes the place of the default one.
 func run(t *testing.T, steps []step, dir, url string, env ...string) []string {
@@ -186,6 +193,7 @@ func run(t *testing.T, steps []step, dir, url string, env ...string) []string {
 	for i, s := range steps {
 		command := strings.ReplaceAll(s.command, defaultURL, url)
 		command = failing.ReplaceAllString(command, `ended=0; $1 || ended=$$?; test $$ended = $2`)
+		command = onceJudged.ReplaceAllString(command, `while [[ $$($1) == *" 0 right, 0 wrong"* ]]; do sleep 0.1; done; $1`)
 		fmt.Fprintf(&script, "printf -- '"+strings.ReplaceAll(mark, "\n", `\n`)+"'\n%s\n", i, command)
 	}
 	fmt.Fprintf(&script, "printf -- '"+strings.ReplaceAll(mark, "\n", `\n`)+"'\n", len(steps))
@@ -208,13 +216,17 @@ func run(t *testing.T, steps []step, dir, url string, env ...string) []string {
 		if !found {
 			t.Fatalf("step %d did not end:\n%s", i, screen)
 		}
+		output = truthTiming.ReplaceAllString(output, "")
 		outputs[i] = normalise(strings.NewReplacer(dir, "~", url, defaultURL).Replace(output))
 	}
 	return outputs
 }
 
-// listingGuides are the guides whose examples show all subjects, imports or disputes, and so need an empty node.
-var listingGuides = []string{findPage, "docs/use/import.md", "docs/use/jobs.md", "docs/use/matching.md", "docs/use/export.md"}
+// listingGuides are the guides whose examples show all subjects, imports or disputes, or what was learnt
+// from them, and so need an empty node.
+var listingGuides = []string{
+	findPage, "docs/use/import.md", "docs/use/jobs.md", "docs/use/matching.md", "docs/use/export.md", "docs/use/review.md", "docs/use/truth.md",
+}
 
 // pagesByNode finds all pages with examples, and says which of them share a node.
 func pagesByNode(t *testing.T) map[string][]string {
