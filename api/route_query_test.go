@@ -24,7 +24,7 @@ const (
 	question = "subject=Semaglutide&predicate=nausea_rate"
 )
 
-// nausea stores the six claims that docs/use/lenses.md works through.
+// nausea stores the six claims that docs/reference/lenses.md works through.
 func nausea(f *fixture) {
 	f.t.Helper()
 	for _, c := range []struct {

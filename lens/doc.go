@@ -31,5 +31,5 @@
 //   - Shares and conflict scores are between 0 and 1.
 //
 // The package does no I/O, reads no clock (Input.At is the time), and keeps no state.
-// docs/use/answers.md explains the rules, and docs/use/lenses.md has the formulas.
+// docs/reference/answers.md has the rules, and docs/reference/lenses.md has the formulas.
 package lens

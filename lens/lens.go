@@ -169,7 +169,7 @@ var ErrUnknownLens = errors.New("unknown lens")
 // ErrNotForQuestion means that a lens cannot answer questions of this kind.
 var ErrNotForQuestion = errors.New("the lens does not answer this question")
 
-// All returns every lens in the order of docs/use/lenses.md.
+// All returns every lens in the order of docs/reference/lenses.md.
 func All() []Lens {
 	return []Lens{recency{}, consensus{}, confidence{}, authority{}, votes{}, trust{}, truth{}, layered{}, skeptic{}, constraints{},
 		epoch{recency{}}}

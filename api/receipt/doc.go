@@ -8,5 +8,5 @@
 // index, their stages, which epochs are superseded, and the trust and truth
 // scores; for these a receipt is the word of the node that signed it.
 //
-// The package does no I/O and reads no clock. docs/use/receipts.md has the format.
+// The package does no I/O and reads no clock. docs/reference/receipts.md has the format.
 package receipt

@@ -4,6 +4,6 @@
 // The leader of a cluster computes Scores in the background from the state at
 // one log index and replicates them as one entry; every node reads the same
 // ones, and answers cite their hash. Everything here is a pure function: no
-// clock, no map order, no I/O. docs/use/trust.md has the formulas with worked
+// clock, no map order, no I/O. docs/reference/trust.md has the formulas with worked
 // examples.
 package trust
