@@ -2,7 +2,6 @@ package archive
 
 import (
 	"context"
-	"fmt"
 	"io"
 
 	"github.com/spf13/cobra"
@@ -43,8 +42,7 @@ func liftBlocks(a *shell.App, cmd *cobra.Command, request v1.LiftRequest) error 
 		return c.LiftBlocks(ctx, request)
 	}, func(w io.Writer, got *v1.LiftResponse) { sayLifted(w, got, a.Where()) }, func(w io.Writer, got *v1.LiftResponse) {
 		if got.Subjects+got.Prefixes+got.Values == 0 {
-			shell.Row(w, fmt.Sprintf("No block matches. %s --blocks lists them, and %s approve lifts that of a rejection.",
-				a.HintedCommand(cmd, "claim erase", "erase"), a.HintedCommand(cmd, "claim quarantine", "quarantine")))
+			shell.Row(w, shell.Hint(w, "No block matches. stemectl erase --blocks lists them, and stemectl quarantine approve lifts that of a rejection."))
 			return
 		}
 		shell.Row(w, "lifted subjects", got.Subjects)

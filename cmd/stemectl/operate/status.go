@@ -43,7 +43,7 @@ func StatusCommand(a *shell.App) *cobra.Command {
 					err = nil
 				}
 				return s, err
-			}, func(w io.Writer, s *status) { s.say(w, a) }, func(w io.Writer, s *status) { s.print(w, a, cmd) })
+			}, func(w io.Writer, s *status) { s.say(w, a) }, func(w io.Writer, s *status) { s.print(w, a) })
 		},
 	}
 }
@@ -57,7 +57,7 @@ func isTroubled(c *v1.Cluster) bool {
 	return c.Leader == "" || slices.ContainsFunc(c.Members, func(m v1.Member) bool { return m.State != "alive" || doctor.Problem(m) != "" })
 }
 
-func (s *status) print(w io.Writer, a *shell.App, cmd *cobra.Command) {
+func (s *status) print(w io.Writer, a *shell.App) {
 	if a.DataDir != "" {
 		shell.Row(w, "folder", a.DataDir)
 	} else if s.Cluster != nil {
@@ -70,7 +70,7 @@ func (s *status) print(w io.Writer, a *shell.App, cmd *cobra.Command) {
 		shell.Row(w, "nodes", fmt.Sprintf("%d of %d alive", alive, len(s.Cluster.Members)))
 		shell.Row(w, "leader", shell.OrNone(s.Cluster.Leader))
 		if isTroubled(s.Cluster) {
-			shell.Row(w, "warning", "something is wrong: run "+a.HintedCommand(cmd, "cluster doctor", "doctor"))
+			shell.Row(w, "warning", shell.Hint(w, "something is wrong: run stemectl doctor"))
 		}
 	}
 	if s.Cluster != nil {

@@ -22,13 +22,13 @@ func (a *App) Tell(cmd *cobra.Command, answer any, summary, details func(w io.Wr
 	if !a.ForPeople(cmd) {
 		return a.Show(cmd, answer, details)
 	}
-	out := cmd.OutOrStdout()
-	err := Align(out, summary)
-	if err != nil || !a.Verbose {
-		return err
+	screen := a.Screen(cmd)
+	summary(screen)
+	if a.Verbose {
+		Row(screen)
+		details(screen)
 	}
-	fmt.Fprintln(out)
-	return Align(out, details)
+	return screen.Flush()
 }
 
 // Say prints a sentence on a line of its own. Control characters in users' text are escaped.

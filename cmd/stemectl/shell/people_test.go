@@ -61,10 +61,19 @@ func TestOnlyAPersonGetsTheSummary(t *testing.T) {
 				if forPeople, brief := c.app.ForPeople(cmd), c.app.Brief(cmd); forPeople != c.forPeople || brief != c.brief {
 					t.Errorf("ForPeople is %v, and Brief is %v", forPeople, brief)
 				}
-				if command := c.app.HintedCommand(cmd, "cluster doctor", "doctor"); command != c.wantCommand {
-					t.Errorf("a hint names %q, want %q", command, c.wantCommand)
+				c.app.CommandPaths = map[string]string{"doctor": "cluster doctor"}
+				checkHint := func(w io.Writer) {
+					if command := Hint(w, "stemectl doctor"); command != c.wantCommand {
+						t.Errorf("a hint names %q, want %q", command, c.wantCommand)
+					}
 				}
-				err := c.app.Tell(cmd, "created", func(w io.Writer) { Say(w, "Stored %s.", "\x1b[2J") }, func(w io.Writer) { Row(w, "status", "created") })
+				err := c.app.Tell(cmd, "created", func(w io.Writer) {
+					checkHint(w)
+					Say(w, "Stored %s.", "\x1b[2J")
+				}, func(w io.Writer) {
+					checkHint(w)
+					Row(w, "status", "created")
+				})
 				if err != nil {
 					t.Error(err)
 				}

@@ -30,15 +30,6 @@ func CallAndTell[Q, T any](a *App, cmd *cobra.Command, method func(*client.Clien
 	return FetchAndTell(a, cmd, func(ctx context.Context, c *client.Client) (*T, error) { return method(c, ctx, q) }, summary, details)
 }
 
-// HintedCommand names a command in a table that both people and programs get. People get the name that the
-// help shows, and programs the one that they have always got.
-func (a *App) HintedCommand(cmd *cobra.Command, inHelp, inPipes string) string {
-	if a.ForPeople(cmd) {
-		return "stemectl " + inHelp
-	}
-	return "stemectl " + inPipes
-}
-
 // AsSentence gives a message a capital letter and a full stop. The message must not begin with a name.
 func AsSentence(message string) string {
 	first, size := utf8.DecodeRuneInString(message)

@@ -36,9 +36,7 @@ func decisionReportCommand(a *shell.App) *cobra.Command {
 					return err == nil && report.Learning, err
 				})
 				return report, err
-			}, func(w io.Writer, report *v1.DecisionReport) {
-				printDecisionReport(w, report, all, a.HintedCommand(cmd, "answer decisions accept", "decisions accept"))
-			})
+			}, func(w io.Writer, report *v1.DecisionReport) { printDecisionReport(w, report, all) })
 		},
 	}
 	decisionLimitFlag(cmd, &q)
@@ -47,8 +45,7 @@ func decisionReportCommand(a *shell.App) *cobra.Command {
 	return cmd
 }
 
-// printDecisionReport takes the name of the command that accepts an offer.
-func printDecisionReport(w io.Writer, report *v1.DecisionReport, all bool, accept string) {
+func printDecisionReport(w io.Writer, report *v1.DecisionReport, all bool) {
 	sources := report.Sources
 	if !all {
 		sources = sources[:min(len(sources), listedSources)]
@@ -65,7 +62,7 @@ func printDecisionReport(w io.Writer, report *v1.DecisionReport, all bool, accep
 	for i := range report.Offers {
 		shell.Row(w)
 		printOffer(w, "On offer", &report.Offers[i])
-		shell.Row(w, "To accept it, run: "+accept+" "+report.Offers[i].ID)
+		shell.Row(w, shell.Hint(w, "To accept it, run: stemectl decisions accept ")+report.Offers[i].ID)
 	}
 	for _, c := range report.Candidates {
 		shell.Row(w)

@@ -260,7 +260,7 @@ identity provider and the rules allow it, and API keys that they created stay va
 		Example: "  stemectl keys sign-out lee@example.com",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return shell.CallAndTell(a, cmd, (*client.Client).SignOutPerson, args[0], saySignedOut, func(w io.Writer, got *v1.SignOutResponse) {
-				last := "none in the last 12 hours; check the address with: " + a.HintedCommand(cmd, "cluster audit", "audit") + " --kind sign_in"
+				last := shell.Hint(w, "none in the last 12 hours; check the address with: stemectl audit --kind sign_in")
 				if got.LastSignInAt != 0 {
 					last = shell.Moment(got.LastSignInAt)
 				}

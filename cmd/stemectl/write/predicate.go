@@ -80,8 +80,8 @@ func predicateListCommand(a *shell.App) *cobra.Command {
 					shell.Row(w, shell.Shorten(p.Name, 40), values, kind, subjects, strings.Join(slices.Sorted(maps.Keys(p.Types)), " "), strings.Join(misfits, "; "), p.Authority)
 				}
 				if sampled > 0 {
-					shell.Row(w, fmt.Sprintf("+ only the newest %d claims were looked at; %s counts all subjects, and %s checks all values",
-						sampled, a.HintedCommand(cmd, "answer describe", "describe"), a.HintedCommand(cmd, "names lint", "lint")))
+					shell.Say(w, "+ only the newest %d claims were looked at; %s", sampled,
+						shell.Hint(w, "stemectl describe counts all subjects, and stemectl lint checks all values"))
 				}
 				if answer.Next != "" {
 					shell.Row(w, "more: --after "+answer.Next)

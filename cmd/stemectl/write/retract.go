@@ -79,9 +79,7 @@ keyring of the import, or an admin API key. To retract all that a source says, s
 					return nil, err
 				}
 				return &retracted{Claims: []v1.Assertion{claim.Assertion}}, r.send(ctx, c, claim)
-			}, func(w io.Writer, done *retracted) { r.say(w, done, a.Where()) }, func(w io.Writer, done *retracted) {
-				r.print(w, done, a.HintedCommand(cmd, "answer reopen", "reopen"))
-			})
+			}, func(w io.Writer, done *retracted) { r.say(w, done, a.Where()) }, r.print)
 		},
 	}
 	flags := cmd.Flags()
@@ -182,7 +180,7 @@ func (r *retraction) send(ctx context.Context, c *client.Client, claim *v1.Asser
 	return err
 }
 
-func (r *retraction) print(w io.Writer, done *retracted, reopen string) {
+func (r *retraction) print(w io.Writer, done *retracted) {
 	label := "retracted"
 	if r.undo {
 		label = "restored"
@@ -191,7 +189,7 @@ func (r *retraction) print(w io.Writer, done *retracted, reopen string) {
 		claim := &done.Claims[i]
 		shell.Row(w, label, fmt.Sprintf("%s: %s %s %s", claim.Hash.Short(), claim.Subject, claim.Predicate, shell.Value(&claim.Object)))
 	}
-	printStillStated(w, done.StillStated, reopen)
+	printStillStated(w, done.StillStated, shell.Hint(w, "stemectl reopen"))
 	if len(done.Texts) > 0 {
 		shell.Row(w, "still stated", "by the stored texts "+strings.Join(done.Texts, ", "))
 	}
