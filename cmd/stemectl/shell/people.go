@@ -9,8 +9,9 @@ import (
 
 // ForPeople reports whether a person reads the result: the standard output is a terminal, and neither --json nor
 // --output asks for something else. What goes to a pipe or a file is read by programs, and keeps its format.
+// A command that writes the file of --output itself still reports on the standard output.
 func (a *App) ForPeople(cmd *cobra.Command) bool {
-	return a.Output == "table" && a.format == "" && a.file == "" && !Redirected(cmd)
+	return a.Output == "table" && a.format == "" && !Redirected(cmd)
 }
 
 // Brief reports whether a person reads the result, and has not asked for the details with --verbose.

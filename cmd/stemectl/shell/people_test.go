@@ -52,7 +52,8 @@ func TestOnlyAPersonGetsTheSummary(t *testing.T) {
 		{"a terminal with --verbose", App{Output: "table", Verbose: true}, true, true, false, summary + "\n" + details, "stemectl cluster doctor"},
 		{"a terminal with --json", App{Output: "json"}, true, false, false, "\"created\"\n", "stemectl doctor"},
 		{"a terminal with -o csv", App{Output: "table", format: "csv"}, true, false, false, "status\tcreated\n", "stemectl doctor"},
-		{"a terminal with -o FILE", App{Output: "table", file: "out.txt"}, true, false, false, details, "stemectl doctor"},
+		{"a terminal with -o FILE", App{Output: "table", format: "table", file: "out.txt"}, true, false, false, details, "stemectl doctor"},
+		{"a terminal with the command's own file", App{Output: "table", file: "all.ndjson"}, true, true, true, summary, "stemectl cluster doctor"},
 		{"a pipe", App{Output: "table"}, false, false, false, details, "stemectl doctor"},
 		{"a pipe with --verbose", App{Output: "table", Verbose: true}, false, false, false, details, "stemectl doctor"},
 	} {
