@@ -124,12 +124,16 @@ func askAbout(a *shell.App, cmd *cobra.Command, q client.Query) error {
 			return a.Show(cmd, got, func(w io.Writer) { printLabelledRows(w, found) })
 		}
 	}
+	if err == nil && got.Totals.Answers+got.Totals.Narrower+len(got.Aliases) == 0 && cmd.Flags().NArg() > 0 {
+		advice := nameCheck{a, cmd, c, q.Consistency}.asCondition(cmd.Context(), name)
+		if advice != "" {
+			return shell.Usage(errors.New(advice))
+		}
+	}
 	switch {
 	case searchable && errors.Is(err, client.Code(v1.CodeOutOfScope)): // words do not begin with the prefix of an API key
 	case err != nil:
 		return err
-	case got.Totals.Answers+got.Totals.Narrower+len(got.Aliases) == 0 && cmd.Flags().NArg() > 0 && asCondition(a, name) != "":
-		return shell.Usage(errors.New(asCondition(a, name)))
 	case !searchable || got.Totals.Answers+got.Totals.Narrower+len(got.Aliases) > 0:
 		return a.Show(cmd, got, func(w io.Writer) {
 			for i := range got.ReferredBy {

@@ -21,6 +21,8 @@ import (
 var (
 	// condition leaves out addresses, which are common as subjects and may contain an equals sign.
 	condition = regexp.MustCompile(`^[^<>=!~?/]+([<>!]=|[<>=~]) *[^ <>=~][^<>]*$`)
+	// likeAName is a condition that may be a name too, such as cn=alice. The group is its predicate.
+	likeAName = regexp.MustCompile(`^([^<>=!~]*[^<>=!~ ])[=~]\S`)
 	statement = regexp.MustCompile(`(?is)^\s*select\s.*\bfrom\b|^\s*select\s+\*`)
 	where     = regexp.MustCompile(`(?is)\swhere\s+([^;]+?)\s*(order\s+by\s.*|limit\s.*)?;?\s*$`)
 	and       = regexp.MustCompile(`(?i)\s+and\s+`)
@@ -70,6 +72,19 @@ func (n nameCheck) claimed(ctx context.Context, q client.Query) bool {
 	return err == nil && len(got.Assertions) > 0
 }
 
+// asCondition takes a text that may also be a name for a condition only if some claim has its predicate.
+func (n nameCheck) asCondition(ctx context.Context, text string) string {
+	advice := asCondition(n.app, text)
+	if advice == "" || statement.MatchString(text) {
+		return advice
+	}
+	parts := likeAName.FindStringSubmatch(text)
+	if parts != nil && !n.claimed(ctx, client.Query{Predicate: parts[1]}) {
+		return ""
+	}
+	return advice
+}
+
 // explainEmpty is for a read that has found nothing. If its subject or its predicate is unknown, it says on standard
 // error what to run instead. It refuses a condition that was given as an argument in place of a subject.
 func explainEmpty(a *shell.App, cmd *cobra.Command, q client.Query) error {
@@ -87,7 +102,7 @@ func explainEmpty(a *shell.App, cmd *cobra.Command, q client.Query) error {
 	if name == "" || n.claimed(ctx, client.Query{Subject: q.Subject}) {
 		note = n.aboutPredicate(ctx, name, q.Predicate)
 	} else {
-		advice := asCondition(a, strings.TrimSpace(name+" "+q.Predicate))
+		advice := n.asCondition(ctx, strings.TrimSpace(name+" "+q.Predicate))
 		if advice != "" && cmd.Flags().NArg() > 0 {
 			return shell.Usage(errors.New(advice))
 		}
@@ -163,10 +178,8 @@ func CheckFileName(a *shell.App, cmd *cobra.Command, name string) error {
 	if _, err := os.Lstat(name); err == nil || name == "" || name == "-" || cmd.Flags().Changed("format") {
 		return nil
 	}
-	if advice := asCondition(a, name); advice != "" && !slices.Contains(Formats(), extensionOf(name)) {
-		return shell.Usage(errors.New(advice))
-	}
-	if filepath.Ext(name) != "" || filepath.Base(name) != name {
+	isPath := filepath.Ext(name) != "" || filepath.Base(name) != name
+	if slices.Contains(Formats(), extensionOf(name)) || isPath && asCondition(a, name) == "" {
 		return nil
 	}
 	c, err := a.Client()
@@ -176,6 +189,12 @@ func CheckFileName(a *shell.App, cmd *cobra.Command, name string) error {
 	defer c.Close()
 	n := nameCheck{app: a, cmd: cmd, c: c}
 	n.consistency.Level = "local" // which is enough for advice
+	if advice := n.asCondition(cmd.Context(), name); advice != "" {
+		return shell.Usage(errors.New(advice))
+	}
+	if isPath {
+		return nil
+	}
 	quoted := shell.Argument(name)
 	const refusal = "the argument is the file to write, but %.80q is a %s; for its answers, run\n  stemectl table %s %s%s\nFor a file of that name, write ./%[4]s"
 	switch {
