@@ -142,6 +142,7 @@ var everydayGuesses = []guess{
 	{`keys create ingest --role write`, 2, `\n  stemectl keys create --name ingest --role write\n`},
 	{`apikey create ingest`, 2, `\n  stemectl keys create --name ingest --role ROLE\n`},
 	{`keys create --name ingest --role write --expires 2099`, 0, `secret`},
+	{`keys create --name brief --role write --expires-in 3600`, 2, `for seconds, write 3600s`},
 	{`keys list`, 0, `until 2099-12-31`},
 	{`node add`, 2, `stemectl cluster join`},
 	{`ui`, 2, `\n  stemectl console\n`},

@@ -143,6 +143,9 @@ func (f *apiKeyFlags) expiresAt() (uint64, error) {
 	if at <= now.Unix() {
 		return 0, shell.Usage(fmt.Errorf("--expires-in %s is in the past: give a length such as 30d, or a later date", f.expires))
 	}
+	if len(f.expires) == len("3600") && at > now.AddDate(100, 0, 0).Unix() {
+		return 0, shell.Usage(fmt.Errorf("--expires-in %s would be the year %[1]s: for seconds, write %[1]ss", f.expires))
+	}
 	return uint64(at), nil
 }
 
