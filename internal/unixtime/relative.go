@@ -31,12 +31,26 @@ func relative(text string, now time.Time) (Span, bool) {
 
 // ParseLength reads how long something lasts, such as 90m, 7d or "6 months". Months and years are counted back from now.
 func ParseLength(text string, now time.Time) (time.Duration, error) {
+	if err := refuseCapitalM(text); err != nil {
+		return 0, err
+	}
 	now = now.UTC() // where every day has 24 hours
 	begin, ok := shift(now, strings.ToLower(strings.TrimSpace(text)), -1)
 	if !ok {
 		return 0, fmt.Errorf(`%.40q is no length of time: write it like 90m, 12h, 30d or "6 months"`, text)
 	}
 	return now.Sub(begin), nil
+}
+
+var capitalM = regexp.MustCompile(`(\d+)M\b`)
+
+// refuseCapitalM refuses a length such as 6M, which many programs read as months, while 6m is minutes.
+func refuseCapitalM(text string) error {
+	parts := capitalM.FindStringSubmatch(text)
+	if parts == nil {
+		return nil
+	}
+	return fmt.Errorf("%.40q may be months or minutes: write %smo or %[2]smin", text, parts[1])
 }
 
 var counted = regexp.MustCompile(`^(?:(\d{1,5}) ?|an? |one )([a-z]+)$`)

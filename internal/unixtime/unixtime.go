@@ -61,6 +61,9 @@ func parse(text string, now time.Time) (Span, error) {
 	if s, ok := written(text, otherLayouts); ok {
 		return s, nil
 	}
+	if err := refuseCapitalM(text); err != nil {
+		return Span{}, err
+	}
 	if s, ok := relative(strings.ToLower(text), now); ok {
 		return s, nil
 	}

@@ -133,9 +133,17 @@ func TestParseLength(t *testing.T) {
 			t.Errorf("%q is %v (%v), want %v", text, got, err, want)
 		}
 	}
-	for _, text := range []string{"", "90", "-90d", "-1h", "2024-06"} {
+	for _, text := range []string{"", "90", "-90d", "-1h", "2024-06", "6M"} {
 		if got, err := ParseLength(text, now); err == nil {
 			t.Errorf("%q was read as %v", text, got)
+		}
+	}
+}
+
+func TestACapitalMIsNeitherMinutesNorMonths(t *testing.T) {
+	for _, text := range []string{"6M", "6M ago", "in 6M"} {
+		if got, err := Parse(text, now); err == nil || !strings.Contains(err.Error(), "write 6mo or 6min") {
+			t.Errorf("%q was read as %v (%v)", text, got, err)
 		}
 	}
 }
