@@ -19,6 +19,7 @@ import (
 	"github.com/stemedb/stemedb/frontend/importer/rows"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/frontend/rowlabel"
+	"github.com/stemedb/stemedb/internal/bookkeeping"
 )
 
 func ImportsCommand(a *shell.App) *cobra.Command {
@@ -50,10 +51,7 @@ func printImports(w io.Writer, got *v1.ImportsResponse) {
 	shell.Headings(w, "IMPORT", "STORED", shell.Text("FILE"), shell.Text("SOURCE"), "EDITION", "ADDED", "WITHDRAWN", "STATE")
 	for i := range got.Imports {
 		made := &got.Imports[i]
-		source, edition := made.Sources[0].Name, "–"
-		if n := countSources(w, made); n > 1 {
-			source = table.Count(n, "source")
-		}
+		source, edition := sourcesCell(w, made), "–"
 		if e := made.Sources[0].Edition; e != nil {
 			edition = shell.Day(e.Timestamp)
 		}
@@ -66,15 +64,20 @@ func printImports(w io.Writer, got *v1.ImportsResponse) {
 	shell.More(w, got.NextCursor)
 }
 
-// countSources counts the sources of an import. A person does not get those in which a job keeps its matches.
-func countSources(w io.Writer, made *v1.Import) int {
-	n := made.SourceCount
+// sourcesCell names the source of an import, or counts several. A person does not get the internal ones.
+func sourcesCell(w io.Writer, made *v1.Import) string {
+	name, count := "–", made.SourceCount
 	for _, source := range made.Sources {
-		if shell.OnScreen(w) && strings.HasPrefix(source.Name, assertion.MatchesOf) {
-			n--
+		if shell.OnScreen(w) && bookkeeping.IsSource(source.Name) {
+			count--
+		} else {
+			name = source.Name
 		}
 	}
-	return n
+	if count > 1 {
+		return table.Count(count, "source")
+	}
+	return name
 }
 
 func undoCommand(a *shell.App) *cobra.Command {

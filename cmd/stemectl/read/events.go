@@ -9,6 +9,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/internal/bookkeeping"
 )
 
 // describeEvent tells a person what has happened, in a word, and to what.
@@ -111,4 +112,16 @@ func claimValue(c *v1.Assertion) string {
 		return "not " + shell.Value(&c.Object)
 	}
 	return shell.Value(&c.Object)
+}
+
+// isBookkeeping reports whether an event is one of StemeDB's own notes, which a person gets only with --verbose:
+// a claim of an internal source, or a step that only holds the settings of an import or marks its end.
+func isBookkeeping(e *v1.Event) bool {
+	if step := e.ImportStep; step != nil {
+		return step.Action == assertion.ImportAdded && len(step.Hashes) == 0
+	}
+	if e.Source != nil {
+		return bookkeeping.IsSource(e.Source.Title)
+	}
+	return e.Assertion != nil && assertion.IsMatching(e.Assertion.Predicate)
 }

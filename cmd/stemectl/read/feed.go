@@ -11,6 +11,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
 func FeedCommand(a *shell.App) *cobra.Command {
@@ -60,10 +61,18 @@ func printFeed(w io.Writer, got *v1.FeedResponse) {
 // showFeed prints the feed for a person. next has the flags that continue it.
 func showFeed(w io.Writer, got *v1.FeedResponse, next string) {
 	shell.Headings(w, shell.Detail("POSITION"), "TIME", "EVENT", shell.Text("WHAT"))
+	hidden := 0
 	for i := range got.Events {
 		e := &got.Events[i]
+		if isBookkeeping(e) && !shell.Detailed(w) {
+			hidden++
+			continue
+		}
 		verb, what := describeEvent(e)
 		shell.Row(w, e.Position, shell.Moment(e.CommittedAt), verb, what)
+	}
+	if hidden > 0 {
+		shell.Say(w, "Not listed: %s, which --verbose shows.", table.Count(hidden, "internal record"))
 	}
 	switch {
 	case got.More:

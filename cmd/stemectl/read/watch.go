@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/cmd/stemectl/webhook"
@@ -111,6 +112,9 @@ func showChanges(a *shell.App, cmd *cobra.Command, c *client.Client, after strin
 	for change, err := range c.Watch(cmd.Context(), after, q) {
 		if err != nil {
 			return err
+		}
+		if change.Resolution == nil && isBookkeeping(change.Event) && !a.Verbose && !assertion.IsMatching(q.Predicate) {
+			continue
 		}
 		screen := a.Screen(cmd)
 		if a.Verbose {
