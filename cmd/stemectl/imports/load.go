@@ -223,7 +223,8 @@ func printLoad(w io.Writer, r *job.Report, where string) {
 func printJobWarnings(w io.Writer, r *job.Report) {
 	for _, other := range r.OtherRules {
 		rules := &assertion.Predicate{Values: assertion.ValuesOne, Prefer: other.Prefer, Lens: other.Lens}
-		shell.Row(w, "standing rule that stays, but that the job lacks: "+table.Name(other.Predicate)+": "+descriptionKeys(rules))
+		rule := table.Name(other.Predicate) + ": " + descriptionKeys(rules)
+		shell.Remark(w, "standing rule that stays, but that the job lacks: "+rule, "The job does not list this standing rule, which stays in force: "+rule)
 	}
 	for _, warning := range r.Warnings {
 		shell.Row(w, "warning: "+shell.Hint(w, warning))

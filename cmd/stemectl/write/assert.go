@@ -85,7 +85,7 @@ signing key that signed the original, or an admin API key.`,
 			}, summary.say, func(w io.Writer, stored *v1.AssertResponse) {
 				shell.PrintStored(w, stored)
 				for _, rival := range summary.rivals {
-					shell.Row(w, "differs from", rival)
+					shell.Row(w, "differs from", fmt.Sprintf("%s by %s (%s)", rival.value, rival.source, rival.day))
 				}
 				if len(summary.rivals) > 0 {
 					shell.Row(w, "", "each source counts; stemectl ask weighs them, and stemectl retract takes a claim back")
@@ -103,12 +103,15 @@ signing key that signed the original, or an admin API key.`,
 	return cmd
 }
 
+// rival is a claim with another value from another source, as it is printed.
+type rival struct{ value, source, day string }
+
 // bySource parts the signer's other claims into those that cite the claim's source, and descriptions of those
 // that the signer has only entered for other sources. One that cannot be read stays among the first.
-func bySource(ctx context.Context, c *client.Client, claim *assertion.Assertion, signed []v1.OwnClaim) (own []v1.OwnClaim, rivals []string) {
+func bySource(ctx context.Context, c *client.Client, claim *assertion.Assertion, signed []v1.OwnClaim) (own []v1.OwnClaim, rivals []rival) {
 	for _, one := range signed {
 		if other, err := c.Get(ctx, one.Hash, client.Consistency{}); err == nil && other.SourceHash != claim.SourceHash {
-			rivals = append(rivals, fmt.Sprintf("%s by %s (%s)", shell.Value(&one.Object), shell.Shorten(shell.SourceOf(other), 80), shell.Day(one.Timestamp)))
+			rivals = append(rivals, rival{shell.Value(&one.Object), shell.Shorten(shell.SourceOf(other), 80), shell.Day(one.Timestamp)})
 		} else {
 			own = append(own, one)
 		}

@@ -25,7 +25,7 @@ type assertSummary struct {
 	// corrected are the claims that --corrects has named.
 	corrected []assertion.Hash
 	// rivals describe the signer's claims with other values from other sources.
-	rivals []string
+	rivals []rival
 	where  string
 }
 
@@ -75,8 +75,8 @@ func (s *assertSummary) sayOtherClaims(w io.Writer, stored *v1.AssertResponse) {
 	for _, own := range stored.OwnClaims {
 		shell.Say(w, "You also say %s (%s). To take that back, run: stemectl retract %s%s", shell.Value(&own.Object), shell.Day(own.Timestamp), own.Hash.Short(), s.where)
 	}
-	if len(s.rivals) > 0 {
-		shell.Say(w, "It differs from %s. Each source counts.", series.Join(s.rivals, "and"))
+	for _, other := range s.rivals {
+		shell.Say(w, "The source %s still says %s (%s).", series.Quote(other.source), other.value, other.day)
 	}
 	if max(len(stored.Replaced), len(stored.OwnClaims)+len(s.rivals)) == v1.MaxOwnClaims {
 		shell.Say(w, "There may be more such claims. To list them all, run: stemectl claim list %s %s%s", shell.Argument(s.claim.Subject), shell.Argument(s.claim.Predicate), s.where)
@@ -201,7 +201,7 @@ func quarantineSummary(w io.Writer, got *v1.QuarantineResponse, state string, na
 	if len(got.Claims) == 0 {
 		shell.Say(w, "No claim in quarantine is %s.", state)
 	} else {
-		shell.Row(w, "CLAIM", "STATEMENT", "SIGNERS", "FINDINGS", "REVIEW")
+		shell.Headings(w, "CLAIM", shell.Text("STATEMENT"), "SIGNERS", shell.Text("FINDINGS"), "REVIEW")
 	}
 	for i := range got.Claims {
 		c := &got.Claims[i]
