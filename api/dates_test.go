@@ -49,3 +49,15 @@ func TestAFutureDateAppliesItsPeriods(t *testing.T) {
 		}
 	}
 }
+
+func TestADiffByTimestampsIncludesItsFirstDay(t *testing.T) {
+	f := newFixture(t)
+	const firstOfJuly = 1751328000 // 2025, at midnight
+	f.put(signed(claim(func(a *assertion.Assertion) { a.Subject, a.Timestamp = "ferry", firstOfJuly }), "x"))
+	for from, want := range map[string]int{"2025-07": 1, "2025-07-01": 1, "2025-07-02": 0, "2025-07-01T00:00:00Z": 0} {
+		got := read[v1.DiffResponse](t, f.get("/v1/diff?axis=as_of&to=2025-07&from="+from), http.StatusOK).Questions
+		if len(got) != want {
+			t.Errorf("the diff from %s has %d questions, want %d", from, len(got), want)
+		}
+	}
+}

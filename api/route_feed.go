@@ -99,6 +99,9 @@ func parseDiff(q *queryString, now uint64) changes.DiffRequest {
 		d.To, d.ToPresent = *to, false
 	}
 	if q.Get("axis") == changes.AxisAsOf {
+		if from := q.span("from"); from != nil {
+			d.From = from.Before()
+		}
 		if to := q.answerTime("to"); to != nil {
 			d.To = *to
 		}

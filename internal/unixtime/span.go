@@ -90,6 +90,16 @@ func (s Span) Start() uint64 {
 	return uint64(max(s.first, 0))
 }
 
+// Before is the time with whose state a period is compared. For a day, a month or a year, that is the second before
+// its start, so that a claim which is dated with the first day counts as a change.
+func (s Span) Before() uint64 {
+	start := s.Start()
+	if s.unit < day || start == 0 {
+		return start
+	}
+	return start - 1
+}
+
 // LocalStart is Start for a use in which a date begins at local midnight too.
 func (s Span) LocalStart() uint64 { return uint64(max(s.In(s.now.Location()).Unix(), 0)) }
 

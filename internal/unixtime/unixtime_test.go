@@ -175,3 +175,18 @@ func FuzzParse(f *testing.F) {
 		}
 	})
 }
+
+func TestAPeriodIsComparedWithTheStateBeforeItsFirstDay(t *testing.T) {
+	for text, want := range map[string]string{
+		"2024":                 "2023-12-31T23:59:59Z",
+		"2024-07":              "2024-06-30T23:59:59Z",
+		"2024-07-02":           "2024-07-01T23:59:59Z",
+		"2024-07-02T00:00:00Z": "2024-07-02T00:00:00Z",
+		"1970":                 "1970-01-01T00:00:00Z",
+	} {
+		span, err := Parse(text, time.Unix(1_800_000_000, 0))
+		if got := utc(span.Before()); err != nil || got != want {
+			t.Errorf("%s: %s (%v), want %s", text, got, err, want)
+		}
+	}
+}

@@ -44,6 +44,7 @@ func DiffCommand(a *shell.App) *cobra.Command {
 			begin := start.Start()
 			end, present, err := shell.EndTime("to", cmp.Or(to, "now"))
 			if asOf {
+				begin = start.Before()
 				end, err = shell.AsOf("to", cmp.Or(to, "now"))
 			}
 			if err != nil {
