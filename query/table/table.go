@@ -383,6 +383,18 @@ func (t *Table) namedPredicates() []string {
 	return query.Union(named, []string{t.req.Sort, t.req.VerdictOn})
 }
 
+// rulesNote says how many cells standing rules decide, and in how many of them they overrule the other sources.
+func rulesNote(ruled, outvoted int) string {
+	note := fmt.Sprintf("standing rules decide %d cells", ruled)
+	if ruled == 1 {
+		note = "a standing rule decides 1 cell"
+	}
+	if outvoted > 0 {
+		note += fmt.Sprintf("; the preferred source is outvoted in %d", outvoted)
+	}
+	return note
+}
+
 func (t *Table) addNotes() error {
 	t.noteMisfits()
 	if t.unlearnt {
@@ -392,7 +404,7 @@ func (t *Table) addNotes() error {
 		t.end.Notes = append(t.end.Notes, fmt.Sprintf("tied cells hold the first of their values, and have the verdict tied: %d", t.tied))
 	}
 	if t.ruled > 0 {
-		t.end.Notes = append(t.end.Notes, fmt.Sprintf("cells from a source that a standing rule prefers: %d, of which it is outvoted in %d", t.ruled, t.outvoted))
+		t.end.Notes = append(t.end.Notes, rulesNote(t.ruled, t.outvoted))
 	}
 	if t.challenged > 0 {
 		t.end.Notes = append(t.end.Notes, fmt.Sprintf("cells that hold a decision which needs another look, and have the verdict challenged: %d", t.challenged))

@@ -3,6 +3,7 @@ package read
 import (
 	"fmt"
 	"io"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -110,6 +111,11 @@ func writeTable(cmd *cobra.Command, c *client.Client, o Output, q client.TableQu
 func tableNotes(end *v1.TableEnd, q client.TableQuery) []string {
 	if end.Total == 0 && q.Subject != "" && q.Contains == "" {
 		return append(end.Notes, "--subject is the beginning of a name; --contains finds any part of one")
+	}
+	for _, shown := range q.Show {
+		if end.Total == 0 && strings.Contains(shown, ",") {
+			return append(end.Notes, "--show takes one predicate; repeat it for several, as in --show height --show country")
+		}
 	}
 	return end.Notes
 }

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"syscall"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/internal/cli"
@@ -63,6 +64,9 @@ func NotStarted(err error) error {
 func WithAdvice(err error) error {
 	if errors.Is(err, client.ErrUnreachable) && errors.Is(err, syscall.ECONNREFUSED) {
 		return fmt.Errorf("%w\nno node listens there: start one with \"stemedb serve\", or give its address with --url or STEMEDB_URL, or a folder with --data-dir", err)
+	}
+	if refusal, ok := errors.AsType[*client.Error](err); ok && refusal.Code == v1.CodeAPIKeyMissing {
+		return fmt.Errorf("%w\nset STEMEDB_API_KEY to the secret of your API key, or give it with --api-key", err)
 	}
 	return err
 }

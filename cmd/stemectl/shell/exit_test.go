@@ -48,3 +48,11 @@ func TestAMissingNodeIsExplained(t *testing.T) {
 		t.Errorf("a broken connection gets the advice %q", got)
 	}
 }
+
+func TestAMissingAPIKeyIsExplainedForTheCommandLine(t *testing.T) {
+	refusal := new(client.Error)
+	refusal.Code = "api_key_missing"
+	if got := WithAdvice(refusal).Error(); !strings.Contains(got, "STEMEDB_API_KEY") {
+		t.Errorf("no advice in %q", got)
+	}
+}

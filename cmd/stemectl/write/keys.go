@@ -106,7 +106,11 @@ func keyRow(w io.Writer, k v1.Key) {
 	if k.LastUsedAt != 0 {
 		used = shell.Moment(k.LastUsedAt)
 	}
-	shell.Row(w, k.ID, k.Name, k.Roles(), state, agent, k.SubjectPrefix+"*", k.RatePerSecond, used)
+	rate := fmt.Sprint(k.RatePerSecond)
+	if k.RatePerSecond == 0 && shell.OnScreen(w) {
+		rate = "unlimited"
+	}
+	shell.Row(w, k.ID, k.Name, k.Roles(), state, agent, k.SubjectPrefix+"*", rate, used)
 }
 
 // apiKeyFlags say what an API key may do.
