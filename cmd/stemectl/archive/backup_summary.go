@@ -25,7 +25,7 @@ func sizeText(bytes int64) string {
 }
 
 func sayBackup(w io.Writer, done backup.Taken) {
-	size := sizeText(int64(done.TotalBytes))
+	size := sizeText(done.TotalBytes)
 	if done.Kind == backup.Log {
 		shell.Say(w, "Backed up the new entries of the log to %s (%s).", done.Path, size)
 		return
@@ -51,7 +51,7 @@ func sayBackups(w io.Writer, all []listed) {
 	shell.Row(w, []any{"BACKUP", "KIND", "STATE OF", "CLAIMS", "SIZE", "CLUSTER"}[:columns]...)
 	for _, f := range all {
 		if m := f.Metadata; m != nil {
-			shell.Row(w, []any{path.Base(f.Path), m.Kind, shell.Moment(m.CommittedAt), m.AssertionCount, sizeText(int64(m.TotalBytes)), shell.Shorten(m.ClusterID, 12)}[:columns]...)
+			shell.Row(w, []any{path.Base(f.Path), m.Kind, shell.Moment(m.CommittedAt), m.AssertionCount, sizeText(m.TotalBytes), shell.Shorten(m.ClusterID, 12)}[:columns]...)
 		}
 	}
 	for _, f := range all {

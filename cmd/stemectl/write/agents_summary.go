@@ -43,7 +43,7 @@ func sayTrust(w io.Writer, got *v1.TrustResponse, agent string) {
 }
 
 func sayAdmission(w io.Writer, s *v1.AdmissionStatus) {
-	shell.Say(w, "The agent is in the tier %s, with a trust of %.2f and %s.", s.Tier, s.Trust, table.Count(int(s.Assertions), "claim"))
+	shell.Say(w, "The agent is in the tier %s, with a trust of %.2f and %s.", s.Tier, s.Trust, table.Count(s.Assertions, "claim"))
 	if s.Quota == nil {
 		shell.Say(w, "It has no quota.")
 	} else {
