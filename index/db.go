@@ -84,6 +84,7 @@ type DB struct {
 	importedParts importedParts
 	aliases       newestAliases
 	summaries     summaries
+	newestOrders  newestOrders
 
 	// writable ends when the file system has refused a flush for good.
 	writable context.Context

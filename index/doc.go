@@ -50,8 +50,9 @@
 //   - Passes, in which a view keeps its iterators open for a reader of many subjects (pass.go), reads
 //     claims ahead (pass_ahead.go), and holds all aliases once it has looked up many (pass_aliases.go).
 //   - In-memory summaries of data that has no index of its own in Pebble: the sources of matched
-//     records, the aliases that leave a prefix and the predicates of decisions (summaries.go). No
-//     result depends on whether one is kept.
+//     records, the aliases that leave a prefix and the predicates of decisions (summaries.go), and the
+//     newest claims of large questions that were decided (claims_since.go). No result depends on
+//     whether one is kept.
 //   - Filters of the stored hashes and questions, at two bytes for each (key_filter.go), and a cache
 //     of recently written support. They save the writer most of its reads (batch_reads.go). The
 //     hints in the response to a write (own_claims_cache.go) also come from that cache, and on a

@@ -3,7 +3,6 @@ package index
 import (
 	"errors"
 	"fmt"
-	"math"
 	"slices"
 	"testing"
 
@@ -123,29 +122,4 @@ func TestNarrowerSubjects(t *testing.T) {
 	expect(t, printed(v.Narrower("drug:oral", "dose", false, 9)), "[drug:oral:child] false")
 	past, _, err := s.viewAt(1).Narrower("drug", "dose", false, 9)
 	expect(t, printed(slices.Contains(past, "drug:hidden"), err), "true")
-}
-
-func TestClaimsSinceAPositionAreCounted(t *testing.T) {
-	s := newLedger(t)
-	for i, age := range []uint64{0, 30, 10, 20} {
-		s.store(stating(ann, "a", "p", fmt.Sprint(i), func(a *assertion.Assertion) { a.Timestamp = shelfTime - age }))
-	}
-	s.store(stating(ann, "a", "q", "1"))
-	v, first := s.viewAt(0), assertion.Position{Index: 1}
-	expect(t, printed(v.CountSince("a", "p", first, math.MaxUint64, 9)), "3")
-	expect(t, printed(v.CountSince("a", "p", first, math.MaxUint64, 2)), "2")
-	expect(t, printed(v.CountSince("a", "p", first, shelfTime-20, 9)), "2")
-	expect(t, printed(s.viewAt(2).CountSince("a", "p", first, math.MaxUint64, 9)), "1")
-}
-
-func TestQuestionsWithSeveralValuesAreListed(t *testing.T) {
-	s := newLedger(t)
-	for _, subject := range []string{"a", "b/1", "b/2", "c"} {
-		s.store(stating(ann, subject, "p", "1"), stating(bob, subject, "p", "2"), stating(ann, subject, "q", "1"))
-	}
-	s.store(supersede(bob, stating(bob, "a", "p", "2"), assertion.Retracts, shelfTime))
-	v := s.viewAt(0)
-	expect(t, printed(v.SeveralValues("", 9)), "[{b/1 p} {b/2 p} {c p}]")
-	expect(t, printed(v.SeveralValues("b/", 9)), "[{b/1 p} {b/2 p}]")
-	expect(t, printed(v.SeveralValues("b/", 1)), "[{b/1 p}]")
 }

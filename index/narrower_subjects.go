@@ -2,13 +2,9 @@ package index
 
 import (
 	"bytes"
-	"encoding/binary"
 	"errors"
-	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
-
-	"github.com/stemedb/stemedb/assertion"
 )
 
 // maxNarrower bounds the subjects that Narrower looks at.
@@ -61,33 +57,4 @@ func (v *View) Narrower(subject, predicate string, past bool, limit int) (subjec
 		ok = it.SeekGE(questionStateKey(append(name, 1)))
 	}
 	return subjects, false, nil
-}
-
-// CountSince counts the claims on a question that were committed after a position in the log and have
-// a timestamp up to until, as far as the view knows them. It stops at most, and looks at the newest claims by their own time.
-func (v *View) CountSince(subject, predicate string, after assertion.Position, until uint64, most int) (n int, err error) {
-	prefix, past := key(spaceQuestion, question(subject, predicate)), newSeq(after)
-	newest := binary.BigEndian.AppendUint64(slices.Clip(prefix), ^until)
-	it, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: newest, UpperBound: upperBound(prefix)})
-	if err != nil {
-		return 0, v.db.checkCorruption(err)
-	}
-	for ok, looked := it.First(), 0; ok && n < most && looked < maxNarrower; ok, looked = it.Next(), looked+1 {
-		var o orderKey
-		if o, err = orderAtEnd(it.Key()); err != nil {
-			break
-		}
-		s := o.seq()
-		if bytes.Compare(s[:], past[:]) <= 0 {
-			continue
-		}
-		known, unread := v.knewClaim(s)
-		if err = unread; err != nil {
-			break
-		}
-		if known {
-			n++
-		}
-	}
-	return n, v.db.checkCorruption(errors.Join(err, it.Error(), it.Close()))
 }
