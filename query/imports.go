@@ -7,6 +7,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/bookkeeping"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/paging"
@@ -108,6 +109,7 @@ func (r Reader) summary(id assertion.Hash, only *assertion.Hash) (out v1.Import,
 		out.State = v1.ImportComplete
 	}
 	indexes, gone, standing, undone := map[assertion.Hash]int{}, map[assertion.Hash]int{}, 0, 0
+	var parts []importPart // in the order of indexes
 	walked := r.View.ImportSteps(id, only, assertion.Position{}, func(step recordedStep) bool {
 		e := step.Entry
 		if len(indexes) == 0 {
@@ -120,6 +122,7 @@ func (r Reader) summary(id assertion.Hash, only *assertion.Hash) (out v1.Import,
 		if !known {
 			idx = len(indexes)
 			indexes[e.Source] = idx
+			parts = append(parts, importPart{source: e.Source})
 			if idx < v1.MaxImportSources {
 				out.Sources = append(out.Sources, v1.ImportSource{SourceHash: e.Source, AgentID: e.AgentID, Team: e.Team})
 			}
@@ -133,32 +136,57 @@ func (r Reader) summary(id assertion.Hash, only *assertion.Hash) (out v1.Import,
 			return true
 		case assertion.ImportEdition:
 			for _, h := range e.Hashes {
-				out.Withdrawn += gone[h]
+				parts[idx].withdrawn += gone[h]
 			}
 			if idx < len(out.Sources) {
 				out.Sources[idx].Edition, out.Sources[idx].Team = new(v1.FromImportStep(&step)), e.Team
 			}
 		case assertion.ImportRepeated:
 		default:
-			out.Added += len(e.Hashes)
+			parts[idx].added += len(e.Hashes)
 		}
 		standing++
 		return true
 	})
-	out.SourceCount = len(indexes)
 	if undone > 0 {
 		out.State = v1.ImportUndone
 		if undone < standing {
 			out.State = v1.ImportPartlyUndone
 		}
 	}
-	for i := 0; i < len(out.Sources) && err == nil; i++ {
-		out.Sources[i].Name, err = r.sourceName(out.Sources[i].SourceHash, nil)
-	}
+	err = cmp.Or(err, r.addParts(&out, parts))
 	if r.Scope == "" || len(out.Sources) > 0 && out.Sources[0].Team == r.Scope {
 		settings = collector.Text()
 	}
 	return out, settings, cmp.Or(walked, err)
+}
+
+// importPart counts what an import has done to one source.
+type importPart struct {
+	source           assertion.Hash
+	added, withdrawn int
+}
+
+// addParts sets the counts of an import, and the names of the sources that it lists, which are those of the first parts.
+func (r Reader) addParts(out *v1.Import, parts []importPart) error {
+	out.SourceCount = len(parts)
+	for i, part := range parts {
+		name, err := r.sourceName(part.source, nil)
+		if err != nil {
+			return err
+		}
+		if i < len(out.Sources) {
+			out.Sources[i].Name = name
+		}
+		out.Added += part.added
+		out.Withdrawn += part.withdrawn
+		if bookkeeping.IsSource(name) {
+			out.Internal.SourceCount++
+			out.Internal.Added += part.added
+			out.Internal.Withdrawn += part.withdrawn
+		}
+	}
+	return nil
 }
 
 // ImportRequest asks for a page of the steps of an import.

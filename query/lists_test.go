@@ -107,6 +107,32 @@ func TestAnImportIsSummedUpFromItsSteps(t *testing.T) {
 	}
 }
 
+func TestAnImportCountsItsInternalSourcesBeyondThoseThatItLists(t *testing.T) {
+	f := querytest.Empty(t)
+	step := func(source assertion.Hash, action assertion.ImportAction, hashes ...assertion.Hash) assertion.Hash {
+		s := &assertion.ImportStep{Import: assertion.Hash{1}, Source: source, Action: action, Hashes: hashes, Timestamp: f.Store.Clock}
+		s.Sign(claimtest.Key("owner"))
+		f.Write(s)
+		return s.Hash()
+	}
+	const lists = v1.MaxImportSources
+	for i := range lists {
+		for _, name := range []string{fmt.Sprint("list", i), fmt.Sprint(assertion.MatchesOf, "list", i)} {
+			kept, gone := querytest.Says("loft", "colour", "red", name), querytest.Says("barn", "colour", "red", name)
+			f.Write(kept, gone, &assertion.Source{Hash: kept.SourceHash, Title: name})
+			step(kept.SourceHash, assertion.ImportAdded, kept.ContentHash())
+			step(kept.SourceHash, assertion.ImportEdition, step(kept.SourceHash, assertion.ImportGone, gone.ContentHash()))
+		}
+	}
+	got := querytest.Run(f, query.Reader.Imports, query.ImportsRequest{Limit: 1}).Imports[0]
+	if got.Added != 2*lists || got.Withdrawn != 2*lists || got.SourceCount != 2*lists || len(got.Sources) != lists {
+		t.Errorf("the import is %+v", got)
+	}
+	if want := (v1.ImportCounts{Added: lists, Withdrawn: lists, SourceCount: lists}); got.Internal != want {
+		t.Errorf("its internal counts are %+v, want %+v", got.Internal, want)
+	}
+}
+
 func TestSubjectsArePagedWithoutThoseOfPassages(t *testing.T) {
 	f := querytest.Empty(t)
 	for _, subject := range []string{"a", "b", "u", "v", "w"} {

@@ -104,6 +104,7 @@ func bodies() []any {
 		v1.HeldBackup{},
 		v1.Hop{},
 		v1.ImpactResponse{},
+		v1.ImportCounts{},
 		v1.ImportRecordsResponse{},
 		v1.ImportRecord{},
 		v1.ImportResponse{},

@@ -52,7 +52,17 @@ type Import struct {
 	Sources []ImportSource `json:"sources" constraint:"maxItems=MaxImportSources"`
 	// SourceCount is the number of all of its sources.
 	SourceCount int `json:"source_count" constraint:"minimum=0"`
+	// Internal is the part of the counts that belongs to internal sources, in which a job keeps its notes on matched
+	// records. It is absent if there are none, and until the import has steps.
+	Internal ImportCounts `json:"internal,omitzero"`
 	Commit
+}
+
+// ImportCounts are the counts of an import for some of its sources.
+type ImportCounts struct {
+	Added       int `json:"added" constraint:"minimum=0"`
+	Withdrawn   int `json:"withdrawn" constraint:"minimum=0"`
+	SourceCount int `json:"source_count" constraint:"minimum=0"`
 }
 
 // ImportSource is one source of an import.

@@ -80,11 +80,7 @@ func importedPage(v *visit) (*page, error) {
 	for _, source := range made.Sources {
 		internal[source.SourceHash] = bookkeeping.IsSource(source.Name)
 	}
-	shown := []v1.Import{*made}
-	if err := v.subtractInternalSources(shown); err != nil {
-		return nil, err
-	}
-	made = &shown[0]
+	made = new(bookkeeping.ShownImport(*made))
 	view := importedView{importRow: importRow{made}, Claims: map[assertion.Hash]int{}}
 	var added, gone []assertion.Hash
 	edited := false

@@ -1,10 +1,12 @@
 package pages
 
 import (
+	"fmt"
 	"net/http"
 	"strings"
 	"testing"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 )
@@ -34,6 +36,9 @@ func TestNoPageShowsOrCountsAnInternalSource(t *testing.T) {
 	s.must(nil, err)
 	b.open("/console/source/" + internal.String()).status(http.StatusNotFound)
 	b.open("/console/claim/" + found.Assertions[0].Hash.String()).status(http.StatusNotFound)
+	for _, path := range []string{"/console/sources?predicate=", "/console/table?show=name&show=", "/console/predicate?name="} {
+		b.open(path + assertion.RecordPredicate).status(http.StatusNotFound)
+	}
 
 	check := func(p *page) {
 		if strings.Contains(p.raw, assertion.MatchesOf) || strings.Contains(p.raw, internal.String()) {
@@ -49,4 +54,19 @@ func TestNoPageShowsOrCountsAnInternalSource(t *testing.T) {
 	} {
 		check(b.open(path).status(http.StatusOK))
 	}
+}
+
+func TestAnImportWithManySourcesIsCountedWithoutTheInternalOnes(t *testing.T) {
+	s := start(t, 1)
+	var sources []jobSource
+	for i := range v1.MaxImportSources + 1 { // so that the API lists only internal ones
+		record := fmt.Sprintf("list%d:1", i)
+		sources = append(sources, jobSource{name: fmt.Sprint(assertion.MatchesOf, "list", i), rows: [][]string{{record, assertion.RecordPredicate, "1 0 r v -"}}})
+	}
+	load := s.load("lists.yaml", append(sources, jobSource{"atlas", 1, [][]string{{"atlas:1", "name", "Cedar", "height", "120"}}})...)
+
+	b := s.signIn(rootKey)
+	b.counted("/").in("imports").shows("2 claims added", "from 1 source")
+	b.open("/console/imports").in("imports").shows("1 source").lacks("Only matches")
+	b.open("/console/imports/"+load.String()).shows("2 added", "1 source").lacks("only matched records", assertion.MatchesOf)
 }

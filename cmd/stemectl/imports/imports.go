@@ -36,8 +36,14 @@ func ImportsCommand(a *shell.App) *cobra.Command {
 				of = new(client.SourceHash(table.CleanName(source)))
 			}
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.ImportsResponse, error) {
-				return c.Imports(ctx, of, cursor, limit)
-			}, printImports)
+				got, err := c.Imports(ctx, of, cursor, limit)
+				if err == nil && a.Output == "json" { // which keeps the fields of version 0.4
+					for i := range got.Imports {
+						got.Imports[i].Internal = v1.ImportCounts{}
+					}
+				}
+				return got, err
+			}, func(w io.Writer, got *v1.ImportsResponse) { printImports(w, got, shell.OnScreen(w) && of == nil) })
 		},
 	}
 	cmd.Flags().StringVar(&source, "source", "", "list only the imports of the source with this name")
@@ -47,15 +53,18 @@ func ImportsCommand(a *shell.App) *cobra.Command {
 	return cmd
 }
 
-func printImports(w io.Writer, got *v1.ImportsResponse) {
+func printImports(w io.Writer, got *v1.ImportsResponse, hideInternal bool) {
 	shell.Headings(w, "IMPORT", "STORED", shell.Text("FILE"), shell.Text("SOURCE"), "EDITION", "ADDED", "WITHDRAWN", "STATE")
 	for i := range got.Imports {
 		made := &got.Imports[i]
-		source, edition := sourcesCell(w, made), "–"
+		edition := "–"
 		if e := made.Sources[0].Edition; e != nil {
 			edition = shell.Day(e.Timestamp)
 		}
-		shell.Row(w, made.ID.Short(), shell.Moment(made.CommittedAt), made.File, source, edition,
+		if hideInternal {
+			made = new(bookkeeping.ShownImport(*made))
+		}
+		shell.Row(w, made.ID.Short(), shell.Moment(made.CommittedAt), made.File, sourcesCell(made), edition,
 			made.Added, made.Withdrawn, strings.ReplaceAll(made.State, "_", " "))
 	}
 	if len(got.Imports) == 0 {
@@ -64,20 +73,15 @@ func printImports(w io.Writer, got *v1.ImportsResponse) {
 	shell.More(w, got.NextCursor)
 }
 
-// sourcesCell names the source of an import, or counts several. A person does not get the internal ones.
-func sourcesCell(w io.Writer, made *v1.Import) string {
-	name, count := "–", made.SourceCount
-	for _, source := range made.Sources {
-		if shell.OnScreen(w) && bookkeeping.IsSource(source.Name) {
-			count--
-		} else {
-			name = source.Name
-		}
+// sourcesCell names the source of an import, or counts several.
+func sourcesCell(made *v1.Import) string {
+	switch {
+	case made.SourceCount == 0:
+		return "–"
+	case made.SourceCount == 1 && len(made.Sources) == 1:
+		return made.Sources[0].Name
 	}
-	if count > 1 {
-		return table.Count(count, "source")
-	}
-	return name
+	return table.Count(made.SourceCount, "source")
 }
 
 func undoCommand(a *shell.App) *cobra.Command {

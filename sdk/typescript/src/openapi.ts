@@ -3929,6 +3929,8 @@ export interface components {
             /** @description The name that the importer gave for it. */
             file: string;
             id: components["schemas"]["Hash"];
+            /** @description The part of the counts that belongs to internal sources, in which a job keeps its notes on matched records. It is absent if there are none, and until the import has steps. */
+            internal?: components["schemas"]["ImportCounts"];
             /** @description The log index of the commit. */
             log_index: number;
             /** @description The number of all of its sources. */
@@ -3941,6 +3943,12 @@ export interface components {
              */
             state: "complete" | "interrupted" | "partly_undone" | "undone" | "staged" | "publishing";
             /** @description Counts the claims that its editions have withdrawn. */
+            withdrawn: number;
+        };
+        /** @description The counts of an import for some of its sources. */
+        ImportCounts: {
+            added: number;
+            source_count: number;
             withdrawn: number;
         };
         /** @description A claim of a plain import, or an alias, a description or an edition of a load. */

@@ -211,6 +211,12 @@ class HeldBackup(TypedDict):
     gone_at: NotRequired[int]
 
 
+class ImportCounts(TypedDict):
+    added: int
+    withdrawn: int
+    source_count: int
+
+
 ImportStep = TypedDict(
     "ImportStep",
     {
@@ -2478,6 +2484,7 @@ class Import(TypedDict):
     withdrawn: int
     sources: list[ImportSource]
     source_count: int
+    internal: NotRequired[ImportCounts]
     log_index: int
     committed_at: int
 
