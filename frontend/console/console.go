@@ -162,7 +162,7 @@ func (c *Console) routes() map[string]http.Handler {
 		"GET /console/proof":       c.page(downloadProof),
 		"GET /console/check":       c.page(checkPage),
 		"POST /console/check":      c.page(c.checkProof),
-		"GET /console/state/names": c.page(completeNames),
+		"GET /console/state/names": c.page(completeField),
 		"GET /console/state/near":  c.page(nearQuestions),
 
 		"GET /console/sign-in":       c.public(c.signInPage),

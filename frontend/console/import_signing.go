@@ -96,7 +96,25 @@ func prepareImport(v *visit, view importView) (*page, error) {
 	case err != nil:
 		return nil, err
 	}
-	return v.sendJSON(toSign)
+	return v.sendJSON(preparedImport{toSign, resolvedTimes(view.Form, view.Plan.GivenMapping())})
+}
+
+type preparedImport struct {
+	*importer.ToSign
+	// Times replace fields of the form when the import is run. A moment later, "3 days ago" would give other claims
+	// than those that were signed.
+	Times map[string]string `json:"times"`
+}
+
+// resolvedTimes has the times that were typed into a form, as the importer has read them into a mapping.
+func resolvedTimes(form *importForm, read mapping.Mapping) map[string]string {
+	times := map[string]string{}
+	for field, resolved := range map[string]string{"timestamp": read.Timestamp, "valid_from": read.ValidFrom, "valid_until": read.ValidUntil} {
+		if form.Get(field) != "" && resolved != "" {
+			times[field] = resolved
+		}
+	}
+	return times
 }
 
 func (v *visit) sendJSON(answer any) (*page, error) {

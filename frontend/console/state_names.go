@@ -50,13 +50,17 @@ func (c *completer) add(name string, hash *assertion.Hash) {
 
 func (c *completer) full() bool { return len(c.found) >= completions }
 
-// completeNames answers the script with names for the field that the parameter "field" names.
-func completeNames(v *visit) (*page, error) {
+// completeField answers the script about the field that the parameter "field" names: with the names in use, or
+// with the time that the date stands for.
+func completeField(v *visit) (*page, error) {
+	if v.Param("field") == "date" {
+		return answerDate(v)
+	}
 	complete := map[string]func(*completer) error{
 		"subject": v.completeSubject, "predicate": v.completePredicate, "source": v.completeSource,
 	}[v.Param("field")]
 	if complete == nil {
-		return nil, badRequest("The field must be subject, predicate or source.")
+		return nil, badRequest("The field must be subject, predicate, source or date.")
 	}
 	c := &completer{typed: v.Param(v.Param("field")), found: []completion{}}
 	if err := complete(c); err != nil && !unaskable(err) {

@@ -2,7 +2,7 @@
 import { type Key, reference, type Schemas, signClaim, signVote, type Value } from "stemedb";
 import { confirmNewQuestion, sourceInUse } from "./names.js";
 import { noteForNextPage } from "./notes.js";
-import { api } from "./session.js";
+import { api, SignedOut } from "./session.js";
 
 type Form = Record<string, string | undefined>;
 
@@ -30,6 +30,7 @@ export const actions: Record<string, Action> = {
   async claim(key, form) {
     const { value = "", type, quote, source_class, confidence, date } = form;
     const typed = typedValue(value, type);
+    const dated = date ? await readDate(date) : undefined;
     if (form.exact === undefined) await confirmNewQuestion();
     const source_hash = await sourceInUse();
     const { subjects, predicates, sources } = await api.spellings({
@@ -50,7 +51,7 @@ export const actions: Record<string, Action> = {
       source_metadata: { source, quote: quote || undefined },
       confidence: confidence ? Number(confidence) : 0.8,
       // Going back to a value within a second would repeat an outdated claim, to no effect.
-      timestamp: date ? startOfDay(date) : nextSecond("claim"),
+      timestamp: dated ?? nextSecond("claim"),
     });
     const { hash, replaced = [], warnings = [], hint } = await api.assert(claim);
     noteForNextPage([
@@ -79,10 +80,15 @@ function nextSecond(purpose: string): number {
   return second;
 }
 
-/** Midnight UTC, as pages show dates. East of Greenwich that can still be ahead for today, which then means now. */
-function startOfDay(date: string): Date {
-  if (new Date(`${date}T00:00`) > new Date()) throw new Error("the date is in the future");
-  return new Date(Math.min(Date.parse(date), Date.now()));
+/** Has the node read a time, so that the form takes whatever the command line takes. Returns unix seconds. */
+async function readDate(date: string): Promise<number> {
+  const query = new URLSearchParams({ field: "date", date, utc_offset: String(-new Date().getTimezoneOffset()) });
+  const response = await fetch(`/console/state/names?${query}`);
+  if (response.redirected || response.status === 401) throw new SignedOut();
+  if (!response.ok) throw new Error(`the node could not read the date (status ${response.status}); try again`);
+  const { timestamp, problem }: { timestamp: number; problem?: string } = await response.json();
+  if (problem) throw new Error(problem);
+  return timestamp;
 }
 
 function typedValue(text: string, type: string | undefined): Value {

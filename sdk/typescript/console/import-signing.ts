@@ -24,6 +24,8 @@ interface ToSign {
   sources: { name: string; agent?: string; hashes: string[] }[];
   journal_name?: string;
   journal?: unknown;
+  /** The form's times as the node has read them, since "3 days ago" is another time in the next request. */
+  times?: Record<string, string>;
 }
 
 interface Line {
@@ -69,7 +71,9 @@ export class ImportKeys {
   async import(form: FormData, listener: Listener): Promise<{ summary: Summary; error?: string }> {
     listener.progress("Signing…", 0);
     form.set("keys", this.describe());
-    const { sources, journal_name, journal }: ToSign = await (await post("/console/import/prepare", form)).json();
+    const prepared = await post("/console/import/prepare", form);
+    const { sources, journal_name, journal, times = {} }: ToSign = await prepared.json();
+    for (const [field, time] of Object.entries(times)) form.set(field, time);
     form.set("signatures", await this.#signClaims(sources, listener));
     keepJournal(journal_name, journal);
     form.set("keys", this.describe());

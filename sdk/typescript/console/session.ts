@@ -6,6 +6,9 @@ import { currentKey, makeKey } from "./key.js";
 /** The part of the API that takes the session cookie. */
 export const api = new Client(`${location.origin}/console/api`);
 
+/** The node has answered with the form for signing in. */
+export class SignedOut extends Error {}
+
 /**
  * Runs a write with the visitor's key, and explains in `output` if the write fails. A visitor who has no key is offered
  * one, after which `retry` is called.
@@ -20,7 +23,7 @@ export async function withKey(
     if (key) await write(key);
     else offerKey(output, retry);
   } catch (error) {
-    if (error instanceof ApiError && error.status === 401) {
+    if (error instanceof SignedOut || (error instanceof ApiError && error.status === 401)) {
       sayProblem(output, "Your session has ended. ", link("/console/sign-in", "Sign in"), ", then try again.");
     } else {
       sayProblem(output, sentence(error));

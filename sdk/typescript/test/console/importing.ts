@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { setTimeout } from "node:timers/promises";
 import { sourceHash } from "stemedb";
 import { questionPage, type Scenarios } from "./site.js";
 
@@ -37,6 +38,26 @@ export const importing: Scenarios = {
     await visitor.sees("output", "0 created, 240 existed");
     const { assertions } = await site.db.query({ source_hash: sourceHash("<b>Register</b>"), limit: 1000 });
     assert.equal(assertions.length, 240);
+  },
+
+  async "the date of all rows may be a distance from now, however long signing takes"(t, site) {
+    const visitor = await site.visitor(t);
+    const { page } = visitor;
+    await visitor.makeKey();
+    await visitor.open("/console/import");
+    const buffer = Buffer.from("buoy,depth,source\nEast buoy,4,Buoy list\n");
+    await page.setInputFiles("[name=file]", { name: "buoys.csv", mimeType: "text/csv", buffer });
+    await visitor.sees("#import-claims", "East buoy");
+    await visitor.fill({ timestamp: "3 days ago" });
+    await page.keyboard.press("Tab");
+    await page.route("**/console/import/run", async (route) => {
+      await setTimeout(1100); // so that the node reads the form in a later second
+      await route.continue();
+    });
+    await visitor.click(page.locator("[data-import-start]"));
+    await visitor.sees("output", "1 created");
+    const [claim] = (await site.db.query({ subject: "East buoy" })).assertions;
+    assert.equal(Math.round((Date.now() / 1000 - (claim?.timestamp ?? 0)) / 3600), 72);
   },
 
   async "an administrator's import vouches for its file, unless told not to"(t, site) {

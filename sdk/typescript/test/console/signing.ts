@@ -23,8 +23,12 @@ export function signing(place: string): Scenarios {
         value: "7.5",
         source: "Lead line",
         source_class: "Expert",
-        date: "2024-05-06",
+        date: "03/04/2020",
       });
+      await visitor.click("Sign and state");
+      await visitor.sees("output.problem", "write 2020-04-03 or 2020-03-04");
+      assert.deepEqual(await site.values(subject), []);
+      await visitor.fill({ date: "2024-05" });
       await visitor.follow("Sign and state");
       await visitor.sees("#signatures", "Cleo Checker");
       const [claim] = (await site.db.query({ subject, agent_id: agentId })).assertions;
@@ -32,7 +36,7 @@ export function signing(place: string): Scenarios {
       assert.ok(visitor.page.url().endsWith(await verifyClaim(claim)));
       assert.deepEqual(
         [claim.source_hash, claim.source_class, claim.timestamp],
-        [sourceHash("Lead line"), "Expert", Date.parse("2024-05-06") / 1000],
+        [sourceHash("Lead line"), "Expert", Date.parse("2024-05-01") / 1000],
       );
 
       for (const weight of [1, 0, 1]) {
