@@ -175,7 +175,7 @@ func TestEveryCorrectionGivesValidLines(t *testing.T) {
 func TestNoCommandThatWritesTakesAVerbForAName(t *testing.T) {
 	t.Chdir(t.TempDir())
 	var taken string
-	root := rootCommand()
+	root, a := newRoot()
 	root.PersistentPreRunE = nil
 	root.SetOut(new(strings.Builder))
 	for _, cmd := range cli.Tree(root) {
@@ -184,7 +184,7 @@ func TestNoCommandThatWritesTakesAVerbForAName(t *testing.T) {
 			cmd.RunE = func(_ *cobra.Command, args []string) error { taken = strings.Join(args, " "); return nil }
 		}
 	}
-	reading := everywhere(root, readers...)
+	reading := everywhere(root, a, readers...)
 	for _, cmd := range cli.Tree(root) {
 		arguments := len(strings.Fields(cmd.Use)) - 1
 		if arguments == 0 || !cmd.Runnable() || slices.Contains(reading, cmd) {

@@ -144,10 +144,10 @@ func addHints(root *cobra.Command, a *shell.App) {
 		cmd, verbs := below(root, opposite), verbsFor(grammar.Phrases, below(root, path).Name())
 		cmd.SuggestFor = append(cmd.SuggestFor, negated(append(verbs, strings.Fields(hints[path])...)...)...)
 	}
-	for _, cmd := range everywhere(root, readers...) {
+	for _, cmd := range everywhere(root, a, readers...) {
 		cli.TakesAnyWord(cmd)
 	}
-	for _, cmd := range everywhere(root, "table", "backup export") {
+	for _, cmd := range everywhere(root, a, "table", "backup export") {
 		run := cmd.RunE
 		cmd.RunE = func(cmd *cobra.Command, args []string) error {
 			if len(args) == 1 {
@@ -173,7 +173,7 @@ func addHints(root *cobra.Command, a *shell.App) {
 		}
 		return ""
 	})
-	for _, cmd := range everywhere(root, "backup restore") {
+	for _, cmd := range everywhere(root, a, "backup restore") {
 		advise(cmd, func(path string, err error) string { return aboutRestore(a, cmd, path, err) })
 	}
 }
@@ -226,12 +226,18 @@ func advise(cmd *cobra.Command, about func(arg string, err error) string) {
 }
 
 // everywhere returns the commands at some paths, and their hidden twins without a noun.
-func everywhere(root *cobra.Command, paths ...string) []*cobra.Command {
-	var summaries []string
+func everywhere(root *cobra.Command, a *shell.App, paths ...string) (commands []*cobra.Command) {
 	for _, path := range paths {
-		summaries = append(summaries, below(root, path).Short)
+		shown := below(root, path)
+		commands = append(commands, shown)
+		for name, withNoun := range a.CommandPaths {
+			rest, isBelow := strings.CutPrefix(path+" ", withNoun+" ")
+			if isBelow && below(root, name+" "+rest) != shown { // an alias leads to the same command
+				commands = append(commands, below(root, name+" "+rest))
+			}
+		}
 	}
-	return slices.DeleteFunc(cli.Tree(root), func(cmd *cobra.Command) bool { return !slices.Contains(summaries, cmd.Short) })
+	return commands
 }
 
 // below returns the command at a path such as "backup create".

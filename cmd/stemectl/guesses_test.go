@@ -316,6 +316,18 @@ func TestEveryPhraseMeansACommand(t *testing.T) {
 	}
 }
 
+func TestATwinIsFoundByItsPath(t *testing.T) {
+	root, a := newRoot()
+	below(root, "status").Short = below(root, "names pairs row").Short
+	var got []string
+	for _, cmd := range everywhere(root, a, "names pairs row", "claim list", "source list") {
+		got = append(got, strings.TrimPrefix(cmd.CommandPath(), "stemectl "))
+	}
+	if want := []string{"names pairs row", "pairs row", "claim list", "query", "source list"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestOnlyAWriteCreatesTheFolder(t *testing.T) {
 	t.Chdir(t.TempDir())
 	if err := os.WriteFile("stemedb", []byte("#!/bin/sh\nexit 1\n"), 0o700); err != nil {

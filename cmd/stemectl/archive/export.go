@@ -138,7 +138,7 @@ func exportSigned(a *shell.App, cmd *cobra.Command, c *client.Client, q client.E
 	defer body.Close()
 	var x *checkedExport
 	in := proof.SplitExport(body)
-	err = shell.WritePrivateOutput(cmd, path, func(w io.Writer) (err error) {
+	err = shell.WriteOutput(cmd, path, atomicfile.Write, func(w io.Writer) (err error) {
 		// The signatures of the records are those that the cluster has verified.
 		if x, err = readExport(cmd, io.TeeReader(in, w), true); err == nil && in.Signature != "" {
 			err = x.checkSignature(in.Signature, new(shell.NodeKeyFlags))

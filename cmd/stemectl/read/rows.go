@@ -13,6 +13,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/internal/atomicfile"
 	"github.com/stemedb/stemedb/internal/sheet"
 )
 
@@ -90,7 +91,7 @@ func (o Output) Write(cmd *cobra.Command, columns []v1.TableColumn, fill func(*R
 	}
 	rows, toTerminal := 0, o.Path == "-" && !shell.Redirected(cmd)
 	var out sheet.Writer
-	err := shell.WriteOutput(cmd, o.Path, func(w io.Writer) error {
+	err := shell.WriteOutput(cmd, o.Path, atomicfile.WriteDocument, func(w io.Writer) error {
 		end := func() error { return nil }
 		if o.Format == "json" {
 			array := &arrayWriter{to: w, before: "[\n"}

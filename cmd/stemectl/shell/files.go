@@ -10,24 +10,16 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/internal/atomicfile"
 	"github.com/stemedb/stemedb/internal/localnode"
 )
 
-// WriteOutput fills a file, whole or not at all, or the standard output for -. The file follows the umask.
-func WriteOutput(cmd *cobra.Command, path string, fill func(io.Writer) error) error {
+// WriteOutput fills the standard output for -, or else a file. write is the function of atomicfile that gives
+// the file its mode.
+func WriteOutput(cmd *cobra.Command, path string, write func(string, func(io.Writer) error) error, fill func(io.Writer) error) error {
 	if path == "-" {
 		return fill(cmd.OutOrStdout())
 	}
-	return atomicfile.WriteDocument(path, fill)
-}
-
-// WritePrivateOutput is WriteOutput for a file that only its owner may read.
-func WritePrivateOutput(cmd *cobra.Command, path string, fill func(io.Writer) error) error {
-	if path == "-" {
-		return fill(cmd.OutOrStdout())
-	}
-	return atomicfile.Write(path, fill)
+	return write(path, fill)
 }
 
 func DefaultKeyring() string {

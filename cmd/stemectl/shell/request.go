@@ -14,15 +14,7 @@ import (
 
 // Fetch asks the cluster and shows the answer.
 func Fetch[T any](a *App, cmd *cobra.Command, ask func(context.Context, *client.Client) (*T, error), table func(io.Writer, *T)) error {
-	c, err := a.Client()
-	if err != nil {
-		return err
-	}
-	answer, err := ask(cmd.Context(), c)
-	if err != nil {
-		return err
-	}
-	return a.Show(cmd, answer, func(w io.Writer) { table(w, answer) })
+	return FetchAndTell(a, cmd, ask, nil, table)
 }
 
 // Call is Fetch for a method of the client that takes one argument.

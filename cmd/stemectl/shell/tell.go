@@ -12,7 +12,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 )
 
-// FetchAndTell is Fetch for a result that a person gets as a summary.
+// FetchAndTell asks the cluster, and gives a person the summary of the answer. If that is nil, everybody gets the details.
 func FetchAndTell[T any](a *App, cmd *cobra.Command, ask func(context.Context, *client.Client) (*T, error), summary, details func(io.Writer, *T)) error {
 	c, err := a.Client()
 	if err != nil {
@@ -22,7 +22,11 @@ func FetchAndTell[T any](a *App, cmd *cobra.Command, ask func(context.Context, *
 	if err != nil {
 		return err
 	}
-	return a.Tell(cmd, answer, func(w io.Writer) { summary(w, answer) }, func(w io.Writer) { details(w, answer) })
+	printDetails := func(w io.Writer) { details(w, answer) }
+	if summary == nil {
+		return a.Show(cmd, answer, printDetails)
+	}
+	return a.Tell(cmd, answer, func(w io.Writer) { summary(w, answer) }, printDetails)
 }
 
 // CallAndTell is FetchAndTell for a method of the client that takes one argument.
