@@ -1214,7 +1214,7 @@ export interface paths {
         };
         /**
          * Everything signed, as a file that verifies offline
-         * @description Streams the claims with all signatures, and what else answers rest on, at one log index, as NDJSON: a header, records, a trailer with counts and hashes. An answer that ends without a trailer is not whole. Claims that the content defence hides are left out, but not hidden transitions of exported claims, which are in effect. docs/use/export.md has the format. With authentication on: the role admin.
+         * @description Streams the claims with all signatures, and what else answers rest on, at one log index, as NDJSON: a header, records, a trailer with counts and hashes. An answer that ends without a trailer is not whole. Claims that the content defence hides are left out, but not hidden transitions of exported claims, which are in effect. docs/reference/export-format.md has the format. With authentication on: the role admin.
          */
         get: operations["export"];
         put?: never;

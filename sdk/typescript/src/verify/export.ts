@@ -1,4 +1,4 @@
-// Reads and verifies exports (docs/use/export.md) line by line, in constant memory.
+// Reads and verifies exports (docs/reference/export-format.md) line by line, in constant memory.
 import { blake3 } from "@noble/hashes/blake3.js";
 import { bytesToHex, concatBytes, hexToBytes, utf8ToBytes } from "@noble/hashes/utils.js";
 import { messageOf, VerificationError } from "../errors.js";
