@@ -56,6 +56,9 @@ func newRoot() (*cobra.Command, *shell.App) {
 	below(root, "lenses").Aliases = []string{"lens"}
 	below(root, "predicate").Aliases, below(root, "subjects").Aliases, below(root, "imports").Aliases = []string{"predicates"}, []string{"subject"}, []string{"editions"}
 	shell.PrintsSecrets(keys, below(root, "signing-keys"), below(root, "console"), below(root, "mcp"), below(root, "debug"), below(cluster, "debug"))
+	for _, undo := range everywhere(root, a, "source imports undo") {
+		undo.PostRunE = func(cmd *cobra.Command, _ []string) error { return imports.TellOfChallenged(a, cmd) }
+	}
 	t.usePathsInHelp()
 	addHints(root, a)
 	return root, a

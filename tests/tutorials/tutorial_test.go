@@ -121,7 +121,7 @@ var (
 	erasure  = regexp.MustCompile(`([Ee]rasure +|erasure is recorded as )[a-z2-7]{16}\b`)
 	backup   = regexp.MustCompile(`stemedb-backup-\d{8}-\d{6}`)
 	restored = regexp.MustCompile(`^Added \d+ records from the backup`) // they include what the node has learnt in the background
-	size     = regexp.MustCompile(`^(Backed up .*\()[\d.]+ [kM]?B\)`)
+	size     = regexp.MustCompile(`^(Backed up .*\()[\d.]+ [KM]iB\)`)
 )
 
 // rename puts a name in the place of each match. One that ends a column keeps its width, so that tables stay aligned.

@@ -95,7 +95,7 @@ func importMemory(a *shell.App, cmd *cobra.Command, claims []*assertion.Assertio
 	if err != nil {
 		return err
 	}
-	return shell.ImportEnding(counts[v1.StatusRefused], counts[v1.StatusQuarantined])
+	return a.ImportEnding(cmd, counts[v1.StatusRefused], counts[v1.StatusQuarantined])
 }
 
 // sayImported leaves refused and quarantined claims to the error that ends the command.

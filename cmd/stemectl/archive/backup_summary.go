@@ -12,14 +12,14 @@ import (
 	"github.com/stemedb/stemedb/node/backup"
 )
 
-// sizeText is a number of bytes, rounded for a person.
+// sizeText is a number of bytes, rounded for a person, in the units of the console.
 func sizeText(bytes int64) string {
-	if bytes < 1000 {
+	if bytes < 1024 {
 		return table.Count(int(bytes), "byte")
 	}
-	size, units := float64(bytes)/1000, []string{"kB", "MB", "GB", "TB"}
-	for size >= 999.95 && len(units) > 1 {
-		size, units = size/1000, units[1:]
+	size, units := float64(bytes)/1024, []string{"KiB", "MiB", "GiB", "TiB"}
+	for size >= 1023.95 && len(units) > 1 {
+		size, units = size/1024, units[1:]
 	}
 	return fmt.Sprintf("%.1f %s", size, units[0])
 }

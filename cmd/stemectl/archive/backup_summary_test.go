@@ -8,7 +8,7 @@ import (
 )
 
 func TestASizeIsRounded(t *testing.T) {
-	for bytes, want := range map[int64]string{1: "1 byte", 999: "999 bytes", 1250: "1.2 kB", 999_999: "1.0 MB", 5e15: "5000.0 TB"} {
+	for bytes, want := range map[int64]string{1: "1 byte", 1023: "1023 bytes", 1250: "1.2 KiB", 1<<20 - 1: "1.0 MiB", 5000 << 40: "5000.0 TiB"} {
 		if got := sizeText(bytes); got != want {
 			t.Errorf("%d bytes are %q, want %q", bytes, got, want)
 		}

@@ -117,15 +117,13 @@ func (f *eraseFlags) erase(a *shell.App, cmd *cobra.Command, hashes []string) er
 		}
 		f.request.Sources = append(f.request.Sources, hash)
 	}
-	f.command = cmd.CommandPath() + a.Where()
-	if a.ForPeople(cmd) {
-		f.command = "stemectl claim erase" + a.Where()
-	}
-	f.listCommand = cmd.Root().Name() + " claim list" + a.Where()
+	path, where := cmd.CommandPath(), a.WhereForPrograms()
 	preview, details := f.print, f.print
 	if a.ForPeople(cmd) {
+		path, where = "stemectl claim erase", a.Where()
 		preview, details = f.say, f.printCounts // the summary has the names
 	}
+	f.command, f.listCommand = path+where, cmd.Root().Name()+" claim list"+where
 	return shell.FetchAndTell(a, cmd, func(ctx context.Context, c *client.Client) (*v1.EraseResponse, error) {
 		f.warnOfReplies(cmd, c)
 		var err error
@@ -192,7 +190,12 @@ func (f *eraseFlags) printCounts(w io.Writer, e *v1.EraseResponse) {
 	}
 }
 
-// printNames lists the subjects that lose claims, and the names and rows that stay.
+const samePersonHint = "If one of these names means the same person, add it with --subject."
+
+// similarNames returns the names that an erasure keeps, without the keys of the matched rows, which come first.
+func similarNames(e *v1.EraseResponse) []string { return e.Kept[min(len(e.Rows), len(e.Kept)):] }
+
+// printNames lists for a program the subjects that lose claims, and the names and rows that stay.
 func (f *eraseFlags) printNames(w io.Writer, e *v1.EraseResponse) {
 	column := func(title string, names []string) {
 		for _, name := range names {
@@ -202,10 +205,10 @@ func (f *eraseFlags) printNames(w io.Writer, e *v1.EraseResponse) {
 	}
 	column("everything on", e.Subjects)
 	column("some claims on", e.Affected)
-	names := e.Kept[min(len(e.Rows), len(e.Kept)):] // the keys of the rows come first
+	names := similarNames(e)
 	column("NOT erased", names)
 	if len(names) > 0 {
-		shell.Row(w, "If one of these names means the same person, add it with --subject.")
+		shell.Row(w, samePersonHint)
 	}
 	f.printRows(w, e)
 }

@@ -5,8 +5,11 @@ import (
 	"io"
 	"maps"
 	"slices"
+	"strconv"
+	"strings"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/internal/series"
@@ -27,7 +30,60 @@ func (f *eraseFlags) say(w io.Writer, e *v1.EraseResponse) {
 	if e.ID != "" {
 		shell.Say(w, "The erasure is recorded as %s.", e.ID)
 	}
-	f.printNames(w, e)
+	if e.Claims > 0 || len(e.Entries) > 0 {
+		sayNames(w, "That includes everything on", e.Subjects)
+		sayNames(w, "It includes some claims on", e.Affected)
+	}
+	if similar := similarNames(e); len(similar) > 0 {
+		sayNames(w, "Similar names are NOT erased:", similar)
+		shell.Say(w, samePersonHint)
+	}
+	f.printRows(w, e)
+}
+
+// namesInASentence is how many names a sentence takes. More are listed below it.
+const namesInASentence = 4
+
+// sayNames ends a sentence with some names, and says nothing if there are none.
+func sayNames(w io.Writer, beginning string, names []string) {
+	if len(names) > namesInASentence {
+		shell.Say(w, "%s:", strings.TrimSuffix(beginning, ":"))
+		for _, name := range names {
+			shell.Say(w, "  %s", name)
+		}
+		return
+	}
+	var quoted []string
+	for _, name := range names {
+		quoted = append(quoted, strconv.Quote(name))
+	}
+	if len(quoted) > 0 {
+		shell.Say(w, "%s %s.", beginning, series.Join(quoted, "and"))
+	}
+}
+
+// entryNouns are the manual's words for the kinds of entries, in the singular and the plural.
+var entryNouns = map[string][2]string{
+	assertion.KindAct.String():          {"audit entry", "audit entries"},
+	assertion.KindAlias.String():        {"alias", "aliases"},
+	assertion.KindDecision.String():     {"review", "reviews"},
+	assertion.KindEpoch.String():        {"epoch", "epochs"},
+	assertion.KindLabel.String():        {"gold label", "gold labels"},
+	assertion.KindSettlement.String():   {"decision", "decisions"},
+	assertion.KindSource.String():       {"description of a source", "descriptions of sources"},
+	assertion.KindSupersession.String(): {"retraction or replacement", "retractions or replacements"},
+	assertion.KindVote.String():         {"vote", "votes"},
+}
+
+func entriesText(kind string, count int) string {
+	nouns, known := entryNouns[kind]
+	switch {
+	case !known:
+		return table.Count(count, strings.ReplaceAll(kind, "_", " ")+" record")
+	case count == 1:
+		return "1 " + nouns[0]
+	}
+	return fmt.Sprintf("%d %s", count, nouns[1])
 }
 
 func (f *eraseFlags) erasedText(e *v1.EraseResponse) string {
@@ -37,8 +93,14 @@ func (f *eraseFlags) erasedText(e *v1.EraseResponse) string {
 	} else if e.Mentions > 0 {
 		parts[0] += fmt.Sprintf(" (%d of them on other subjects)", e.Mentions)
 	}
+	audit := assertion.KindAct.String()
 	for _, kind := range slices.Sorted(maps.Keys(e.Entries)) {
-		parts = append(parts, table.Count(e.Entries[kind], kind+" record"))
+		if kind != audit {
+			parts = append(parts, entriesText(kind, e.Entries[kind]))
+		}
+	}
+	if count := e.Entries[audit]; count > 0 { // these entries stay, and are only blanked
+		parts = append(parts, "details of "+entriesText(audit, count))
 	}
 	return series.Join(parts, "and")
 }

@@ -151,7 +151,7 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) (err er
 	if err := a.Show(cmd, result, report); err != nil {
 		return err
 	}
-	return importOutcome(result.Summary)
+	return importOutcome(a, cmd, result.Summary)
 }
 
 // plan reads the input. An edition that the cluster is known to have is left unread, unless the user is to see its first claims.
@@ -269,7 +269,7 @@ func (f *importFlags) send(a *shell.App, cmd *cobra.Command, plan *mapping.Plan,
 		return nil, shell.Usage(fmt.Errorf("%w; to import it all the same, give its mapping in the command", err))
 	}
 	remarks.finish(a.Where())
-	err = errors.Join(err, refusals.finish(stderr, cmd.Flags(), f.isEdition))
+	err = errors.Join(err, refusals.finish(stderr, shell.FlagsAsGiven(cmd.Flags(), "keyring")+a.Where(), f.isEdition))
 	if err != nil && summary.Staged {
 		return nil, err
 	} else if err != nil {
@@ -326,8 +326,8 @@ func (r *importResult) print(w io.Writer) {
 }
 
 // importOutcome is the error that decides the exit code of an import that went through.
-func importOutcome(s importer.Summary) error {
-	if err := shell.ImportEnding(s.Refused, s.Quarantined); err != nil || s.Outdated == 0 {
+func importOutcome(a *shell.App, cmd *cobra.Command, s importer.Summary) error {
+	if err := a.ImportEnding(cmd, s.Refused, s.Quarantined); err != nil || s.Outdated == 0 {
 		return err
 	}
 	return fmt.Errorf("%w: this file was imported before, and later imports have replaced %d of its values; if the source has gone back to it, "+

@@ -41,10 +41,10 @@ func previewPlan(a *shell.App, cmd *cobra.Command, plan *mapping.Plan) error {
 		shell.Remark(w, fmt.Sprintf("dry run, nothing was stored: %s, %s, %d refused", claims, nulls, plan.Refused),
 			fmt.Sprintf("This was a dry run, so nothing was stored. The file has %s and %s, and %d would be refused.", claims, nulls, plan.Refused))
 	})
-	if err == nil && plan.Refused > 0 {
-		return fmt.Errorf("%w: %d", shell.ErrPartial, plan.Refused)
+	if err != nil {
+		return err
 	}
-	return err
+	return a.ImportEnding(cmd, plan.Refused, 0)
 }
 
 func printFirstClaims(w io.Writer, plan *mapping.Plan) {

@@ -10,8 +10,6 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/spf13/pflag"
-
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
 )
@@ -81,7 +79,7 @@ func (r *refusalFile) name() string {
 }
 
 // finish writes a mapping next to the file, and says how to import it.
-func (r *refusalFile) finish(w io.Writer, flags *pflag.FlagSet, edition bool) error {
+func (r *refusalFile) finish(w io.Writer, flags string, edition bool) error {
 	if r.file == nil {
 		return nil
 	}
@@ -107,7 +105,7 @@ func (r *refusalFile) finish(w io.Writer, flags *pflag.FlagSet, edition bool) er
 		return err
 	}
 	command := fmt.Sprintf("stemectl import %s --mapping %s", shell.Argument(r.name()), shell.Argument(r.name()+".yaml"))
-	command += shell.FlagsAsGiven(flags, "keyring", "url", "ca", "data-dir")
+	command += flags
 	fmt.Fprintf(w, "all refusals are in %s; correct them there, then run:\n  %s\n", r.name(), command)
 	return nil
 }

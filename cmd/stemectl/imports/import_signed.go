@@ -79,7 +79,7 @@ func (f *importFlags) signed(a *shell.App, cmd *cobra.Command, in *table.File) e
 	}); err != nil {
 		return err
 	}
-	return shell.ImportEnding(summary.Refused, summary.Quarantined)
+	return a.ImportEnding(cmd, summary.Refused, summary.Quarantined)
 }
 
 func previewExport(a *shell.App, cmd *cobra.Command, file io.Reader) error {

@@ -159,9 +159,7 @@ func (f *importFlags) load(a *shell.App, cmd *cobra.Command, path string, o job.
 	} else if err != nil {
 		return err
 	}
-	if report.Challenged, err = countChallenged(cmd.Context(), c); err != nil { // the load itself has succeeded
-		fmt.Fprintf(cmd.ErrOrStderr(), "warning: the challenged decisions could not be counted: %v\n", err)
-	}
+	report.Challenged = challengedOrWarn(cmd, c)
 	if f.dryRun {
 		outputs = nil
 	}
@@ -169,7 +167,7 @@ func (f *importFlags) load(a *shell.App, cmd *cobra.Command, path string, o job.
 		summary := loadSummary{Report: report, guesses: guesses}
 		err = summary.show(a, cmd, c, func() error { return writeOutputs(outputs) })
 	} else {
-		err = a.Show(cmd, report, func(w io.Writer) { printLoad(w, report, a.Where()) })
+		err = a.Show(cmd, report, func(w io.Writer) { printLoad(w, report, a.WhereIn(w)) })
 		if err == nil {
 			err = writeOutputs(outputs)
 		}
@@ -178,7 +176,7 @@ func (f *importFlags) load(a *shell.App, cmd *cobra.Command, path string, o job.
 	for _, s := range report.Sources {
 		all.Refused, all.Quarantined = all.Refused+s.Refused, all.Quarantined+s.Quarantined
 	}
-	return cmp.Or(err, importOutcome(all))
+	return cmp.Or(err, importOutcome(a, cmd, all))
 }
 
 func printLoad(w io.Writer, r *job.Report, where string) {

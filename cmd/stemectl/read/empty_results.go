@@ -149,22 +149,35 @@ func (n nameCheck) aboutSubject(ctx context.Context, name, predicate, ifConditio
 
 // aboutUnknown is the note for a name that the database does not know.
 func aboutUnknown(a *shell.App, cmd *cobra.Command, name string) string {
+	if note := aboutMisplaced(a, cmd, name); note != "" {
+		return note
+	}
+	if cmd.Name() == "search" || cmd.Name() == "ask" && cmd.Flags().NArg() != 2 {
+		return fmt.Sprintf("nothing matches %.80q; to see the subjects, run stemectl names list%s", name, a.Where())
+	}
+	return fmt.Sprintf("no claim has the subject %.80q; to look for it, run stemectl search %s%s", name, shell.Argument(name), a.Where())
+}
+
+// aboutMisplaced is the note for a name that looks like a file or a command. It is empty for any other.
+func aboutMisplaced(a *shell.App, cmd *cobra.Command, name string) string {
 	quoted, there := shell.Argument(name), a.Where()
 	switch {
 	case slices.Contains(Formats(), extensionOf(name)):
 		return fmt.Sprintf("%.80q is taken as a name; to read that file, run stemectl import %s%s, and to write it, give -o %[2]s", name, quoted, there)
 	case cli.IsCommandLike(name) || name == "all":
 		return fmt.Sprintf("%q is taken as a name; stemectl table%s shows all answers, and %s --help explains this command", name, there, cli.AsShown(cmd).CommandPath())
-	case cmd.Name() == "search" || cmd.Name() == "ask" && cmd.Flags().NArg() != 2:
-		return fmt.Sprintf("nothing matches %.80q; to see the subjects, run stemectl names list%s", name, there)
 	}
-	return fmt.Sprintf("no claim has the subject %.80q; to look for it, run stemectl search %s%s", name, quoted, there)
+	return ""
 }
 
 // explainSearch says what to run if the words of a search are a condition, or if they have found nothing.
 func explainSearch(a *shell.App, cmd *cobra.Command, words string, found int) {
 	note := asCondition(a, words)
-	if note == "" && found == 0 && words != "" {
+	switch {
+	case note != "" || found > 0 || words == "":
+	case a.ForPeople(cmd): // whose result says that nothing matches
+		note = aboutMisplaced(a, cmd, words)
+	default:
 		note = aboutUnknown(a, cmd, words)
 	}
 	if note != "" {

@@ -67,7 +67,20 @@ func showSearch(a *shell.App, cmd *cobra.Command, s client.Search) error {
 			explainSearch(a, cmd, s.Text, got.Total)
 		}
 		return got, err
-	}, hitTable)
+	}, func(w io.Writer, got *v1.SearchResponse) {
+		if got.Total > 0 || s.Text == "" || !shell.OnScreen(w) {
+			hitTable(w, got)
+			return
+		}
+		shell.Say(w, "Nothing matches %.80q. To see the subjects, run: %s", s.Text, shell.Command(w, "names list"))
+		printWarnings(w, got)
+	})
+}
+
+func printWarnings(w io.Writer, got *v1.SearchResponse) {
+	for _, warning := range got.Warnings {
+		shell.Row(w, "note: "+warning)
+	}
 }
 
 func (f *searchFlags) search(cmd *cobra.Command, text string) (s client.Search, err error) {
@@ -193,8 +206,6 @@ func hitTable(w io.Writer, got *v1.SearchResponse) {
 	} else {
 		shell.Remark(w, fmt.Sprintf("%d found", got.Total), foundText(len(got.Hits), got.Total, "result"))
 	}
-	for _, warning := range got.Warnings {
-		shell.Row(w, "note: "+warning)
-	}
+	printWarnings(w, got)
 	shell.More(w, got.NextCursor)
 }

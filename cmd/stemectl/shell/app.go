@@ -35,11 +35,13 @@ type App struct {
 	Verbose bool
 	// DataDir, if set, is the folder of a private node, which takes the place of URLs.
 	DataDir string
-	private *privateNode
-	running *cobra.Command
-	timeout time.Duration
-	cancel  context.CancelFunc // ends the bound on the command
-	OnWait  func(reason error)
+	// clusterFlags are the flags that have named a cluster, before a client file has filled them.
+	clusterFlags string
+	private      *privateNode
+	running      *cobra.Command
+	timeout      time.Duration
+	cancel       context.CancelFunc // ends the bound on the command
+	OnWait       func(reason error)
 	// CommandPaths says where the help shows a command, by the name that it has without a noun.
 	CommandPaths map[string]string
 }
@@ -113,6 +115,7 @@ func (a *App) check() error {
 	if err := a.chooseOutput(a.running); err != nil {
 		return err
 	}
+	a.clusterFlags = clusterAsGiven(a.running.Root().PersistentFlags())
 	if err := a.useClientFile(); err != nil {
 		return err
 	}
@@ -153,12 +156,34 @@ func (a *App) Client() (*client.Client, error) {
 	return c, nil
 }
 
-// Where is what a command that is printed as advice needs to reach the same private node, if any.
-func (a *App) Where() string {
+// Where is what a command that is printed as advice needs to reach the same database: the flags that have named it,
+// and no secret. What the environment has named is left to the environment.
+func (a *App) Where() string { return cmp.Or(a.WhereForPrograms(), a.clusterFlags) }
+
+// WhereForPrograms is Where for a piped standard output, which names only a private node.
+func (a *App) WhereForPrograms() string {
 	if a.DataDir == "" {
 		return ""
 	}
 	return " --data-dir " + Argument(a.DataDir)
+}
+
+// WhereIn is Where or WhereForPrograms, for a printer that writes for both kinds of readers.
+func (a *App) WhereIn(w io.Writer) string {
+	if OnScreen(w) {
+		return a.Where()
+	}
+	return a.WhereForPrograms()
+}
+
+// clusterAsGiven returns the flags that name a cluster. The client refuses an address with a password or
+// parameters, so a placeholder stands for it.
+func clusterAsGiven(flags *pflag.FlagSet) string {
+	urls := FlagsAsGiven(flags, "url")
+	if strings.ContainsAny(urls, "@?#") {
+		urls = " --url URL"
+	}
+	return urls + FlagsAsGiven(flags, "ca", clientFileFlag)
 }
 
 var namedCommand = regexp.MustCompile(`stemectl [a-z-]+`)

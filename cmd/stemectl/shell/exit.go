@@ -6,6 +6,8 @@ import (
 	"net/http"
 	"syscall"
 
+	"github.com/spf13/cobra"
+
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
@@ -43,13 +45,26 @@ var ErrNoClaim = errors.New("there is no such claim of yours")
 // errQuarantined means that some claims of an import are left out of answers until they are reviewed.
 var errQuarantined = errors.New("some claims were quarantined")
 
-// ImportEnding is the error with which an import ends that has gone through, or nil.
-func ImportEnding(refused, quarantined int) error {
+// toldError is a known error in other words.
+type toldError struct {
+	error
+	sentence string
+}
+
+func (e toldError) Error() string { return e.sentence }
+func (e toldError) Unwrap() error { return e.error }
+
+// ImportEnding is the error with which an import ends that has gone through, or nil. A person gets sentences.
+func (a *App) ImportEnding(cmd *cobra.Command, refused, quarantined int) error {
 	var errs []error
-	if refused > 0 {
+	if refused > 0 && a.ForPeople(cmd) { // whose summary has the count
+		errs = append(errs, toldError{ErrPartial, "a part of the input was refused"})
+	} else if refused > 0 {
 		errs = append(errs, fmt.Errorf("%w: %d", ErrPartial, refused))
 	}
-	if quarantined > 0 {
+	if quarantined > 0 && a.ForPeople(cmd) {
+		errs = append(errs, toldError{errQuarantined, "answers leave out the claims in quarantine until they are approved; to list them, run: stemectl claim quarantine list" + a.Where()})
+	} else if quarantined > 0 {
 		errs = append(errs, fmt.Errorf("%w: %d; answers leave them out until they are approved: see stemectl claim quarantine list", errQuarantined, quarantined))
 	}
 	return errors.Join(errs...)

@@ -1,6 +1,7 @@
 package shell
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"os"
@@ -79,10 +80,19 @@ type Detail string
 // empty columns nor the headings of an empty table.
 func Headings(w io.Writer, headings ...any) {
 	Row(w, headings...)
-	if s, ok := w.(*Screen); ok {
-		s.lines[len(s.lines)-1].headings = headings
+	s, ok := w.(*Screen)
+	if !ok {
+		return
+	}
+	line := &s.lines[len(s.lines)-1]
+	line.headings = headings
+	for i, cell := range line.cells {
+		line.cells[i] = cmp.Or(glossaryHeadings[cell], cell)
 	}
 }
+
+// glossaryHeadings are the words of the manual, which a person gets for the headings that programs know.
+var glossaryHeadings = map[string]string{"ENTITIES": "SUBJECTS", "WITHDRAWN": "RETRACTED"}
 
 // Paragraph is Row for a long text after a label. A person gets it in as many lines as it needs.
 func Paragraph(w io.Writer, label, text string) {

@@ -20,11 +20,14 @@ func endorsementSummary(e *assertion.Endorsement) summaryFunc {
 
 // sayTrust takes the agent's id and name.
 func sayTrust(w io.Writer, got *v1.TrustResponse, agent string) {
-	on := ""
-	if got.Predicate != "" {
-		on = " on " + nameText(got.Predicate)
+	switch {
+	case got.Predicate != "":
+		shell.Say(w, "The agent %s has a trust of %.2f on %s (%s).", agent, got.Trust, nameText(got.Predicate), got.Basis)
+	case got.Right+got.Wrong > 0: // the gold labels are its basis, and are counted below
+		shell.Say(w, "The agent %s has an overall trust of %.2f.", agent, got.Trust)
+	default:
+		shell.Say(w, "The agent %s has a trust of %.2f (%s).", agent, got.Trust, got.Basis)
 	}
-	shell.Say(w, "The agent %s has a trust of %.2f%s (%s).", agent, got.Trust, on, got.Basis)
 	if key := got.Key; key != nil && key.Revocation != nil {
 		shell.Say(w, "Its signing key is %s.", revokedText(*key))
 	}

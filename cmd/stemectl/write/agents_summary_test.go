@@ -19,3 +19,11 @@ func TestAResetSaysWhetherThereWasAnythingToClear(t *testing.T) {
 		}
 	}
 }
+
+func TestTheOverallTrustNamesNoOtherPredicates(t *testing.T) {
+	var out strings.Builder
+	sayTrust(&out, &v1.TrustResponse{Trust: 0.67, Right: 1, Basis: "1 of 1 gold labels right, on other predicates"}, "scout")
+	if want := "The agent scout has an overall trust of 0.67.\nGold labels confirm 1 of its claims, and contradict 0.\n"; out.String() != want {
+		t.Errorf("got %q, want %q", out.String(), want)
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -81,6 +82,9 @@ signing key that signed the original, or an admin API key.`,
 				if err == nil && (a.ForPeople(cmd) || !asIn03 && a.Output != "json") {
 					stored.OwnClaims, summary.rivals = bySource(ctx, c, claim, stored.OwnClaims)
 				}
+				if len(summary.rivals) > 0 && a.ForPeople(cmd) {
+					markAgreeing(ctx, c, claim, stored.Hash, summary.rivals)
+				}
 				return stored, err
 			}, summary.say, func(w io.Writer, stored *v1.AssertResponse) {
 				shell.PrintStored(w, stored)
@@ -104,19 +108,44 @@ signing key that signed the original, or an admin API key.`,
 }
 
 // rival is a claim with another value from another source, as it is printed.
-type rival struct{ value, source, day string }
+type rival struct {
+	value, source, day string
+	hash               assertion.Hash
+	// agrees says that the answer counts it as the same value, as within a tolerance.
+	agrees bool
+}
 
 // bySource parts the signer's other claims into those that cite the claim's source, and descriptions of those
 // that the signer has only entered for other sources. One that cannot be read stays among the first.
 func bySource(ctx context.Context, c *client.Client, claim *assertion.Assertion, signed []v1.OwnClaim) (own []v1.OwnClaim, rivals []rival) {
 	for _, one := range signed {
 		if other, err := c.Get(ctx, one.Hash, client.Consistency{}); err == nil && other.SourceHash != claim.SourceHash {
-			rivals = append(rivals, rival{shell.Value(&one.Object), shell.Shorten(shell.SourceOf(other), 80), shell.Day(one.Timestamp)})
+			rivals = append(rivals, rival{value: shell.Value(&one.Object), source: shell.Shorten(shell.SourceOf(other), 80), day: shell.Day(one.Timestamp), hash: one.Hash})
 		} else {
 			own = append(own, one)
 		}
 	}
 	return own, rivals
+}
+
+// markAgreeing marks the rivals that the answer counts for the same value as the claim with a hash. If the answer
+// cannot be read, or does not list that claim, they all stay rivals.
+func markAgreeing(ctx context.Context, c *client.Client, claim *assertion.Assertion, hash assertion.Hash, rivals []rival) {
+	answer, err := c.Answer(ctx, client.Query{Subject: claim.Subject, Predicate: claim.Predicate})
+	if err != nil {
+		return
+	}
+	for _, value := range slices.Concat(answer.Shown, answer.Against, answer.Compatible) {
+		backing := map[assertion.Hash]bool{}
+		for _, source := range value.Sources {
+			backing[source.Claim] = true
+		}
+		for i := range rivals {
+			if backing[hash] && backing[rivals[i].hash] {
+				rivals[i].agrees = true
+			}
+		}
+	}
 }
 
 // corrected signs, with the first key, that a claim takes the place of others.

@@ -76,7 +76,9 @@ func (s *assertSummary) sayOtherClaims(w io.Writer, stored *v1.AssertResponse) {
 		shell.Say(w, "You also say %s (%s). To take that back, run: stemectl retract %s%s", shell.Value(&own.Object), shell.Day(own.Timestamp), own.Hash.Short(), s.where)
 	}
 	for _, other := range s.rivals {
-		shell.Say(w, "The source %s still says %s (%s).", series.Quote(other.source), other.value, other.day)
+		if !other.agrees {
+			shell.Say(w, "The source %s still says %s (%s).", series.Quote(other.source), other.value, other.day)
+		}
 	}
 	if max(len(stored.Replaced), len(stored.OwnClaims)+len(s.rivals)) == v1.MaxOwnClaims {
 		shell.Say(w, "There may be more such claims. To list them all, run: stemectl claim list %s %s%s", shell.Argument(s.claim.Subject), shell.Argument(s.claim.Predicate), s.where)

@@ -59,7 +59,7 @@ With SOURCE, show that one with each of its predicates.`,
 }
 
 func printSourceReport(w io.Writer, report *v1.SourceReport, byPredicate bool) {
-	shell.Row(w, "SOURCE", "ENTITIES", "CLAIMS", "PREDICATES", "EDITION", "AGREES", "RELIABILITY", "COPIES")
+	shell.Headings(w, "SOURCE", "ENTITIES", "CLAIMS", "PREDICATES", "EDITION", "AGREES", "RELIABILITY", "COPIES")
 	for _, s := range report.Sources {
 		name, reliability := shell.Shorten(s.Name, shell.CellWidth), reliabilityText(s.SourceFigures)
 		edition := "–"
