@@ -2,6 +2,7 @@ package main
 
 import (
 	"regexp"
+	"slices"
 
 	"github.com/stemedb/stemedb/internal/cli"
 )
@@ -35,6 +36,7 @@ const (
 	lensNote     = "A lens is the default for one predicate at a time; stemectl answer lenses lists the lenses."
 	undoNote     = "stemectl source imports lists the imports, and stemectl history the latest claims and decisions."
 	unitNote     = "Once a predicate has a unit, values in other units are converted. Setting it replaces the predicate's description."
+	backupNote   = "A backup is named by the path that stemectl backup create has printed."
 	asClaimNote  = "To store these words as a claim, run stemectl assert with them."
 )
 
@@ -47,8 +49,42 @@ const (
 )
 
 // corrections are the guesses that get the right command lines in their error. The first that matches is taken.
-var corrections = []cli.Correction{
+var corrections = slices.Concat(comparisons(), others)
+
+// comparisons correct the conditions whose operator is a word or a flag.
+func comparisons() (list []cli.Correction) {
+	for _, c := range []struct{ words, operator, value string }{
+		{"gt|above|over|exceeds", ">", "NUMBER"}, {"greater|more|higher|larger than", ">", "NUMBER"},
+		{"lt|below|under", "<", "NUMBER"}, {"less|lower|smaller than", "<", "NUMBER"},
+		{"ge|gte", ">=", "NUMBER"}, {"at least", ">=", "NUMBER"}, {"le|lte", "<=", "NUMBER"}, {"at most", "<=", "NUMBER"},
+		{"eq|equals|is", "=", "VALUE"},
+	} {
+		typed, condition := c.words+" "+c.value, "PREDICATE+"+c.operator+"+"+c.value
+		meant := []string{"answer find " + condition, "table --where " + condition}
+		list = append(list,
+			cli.Correction{Typed: "find PREDICATE " + typed, Refuse: true, Meant: meant}, // which would look for three predicates
+			cli.Correction{Typed: queries + " PREDICATE " + typed, Meant: meant},
+			cli.Correction{Typed: queries + "|find where PREDICATE " + typed, Meant: meant},
+			cli.Correction{Typed: queries + "|find " + typed + " --where|--filter=PREDICATE", Meant: meant})
+	}
+	for _, c := range []struct{ flags, operator string }{{"--gt|--above|--over", ">"}, {"--lt|--below|--under", "<"}, {"--min", ">="}, {"--max", "<="}} {
+		condition := "PREDICATE+" + c.operator + "+NUMBER"
+		meant := []string{"answer find " + condition, "table --where " + condition}
+		list = append(list,
+			cli.Correction{Typed: queries + "|find|search PREDICATE " + c.flags + "=NUMBER", Error: "unknown flag", Meant: meant},
+			cli.Correction{Typed: queries + "|find|search REST... " + c.flags, Error: "unknown flag", Meant: meant})
+	}
+	return list
+}
+
+var others = []cli.Correction{
 	// Preferring and doubting a source.
+	{Typed: prefers + " SOURCE --for|--on=PREDICATE", Meant: []string{preferSource}},
+	{Typed: "source|sources " + prefers + " SOURCE NUMBER", Meant: []string{preferSource}, Note: preferNote},
+	{Typed: prefers + " SOURCE NUMBER", Meant: []string{preferSource}, Note: preferNote},
+	{Typed: "source|sources promote|boost|pin|priority|weight|primary|default SOURCE REST...", Meant: []string{preferSource}, Note: preferNote},
+	{Typed: states + " SUBJECT PREDICATE VALUE --prefer|--preferred|--trusted|--priority", Meant: []string{"assert SUBJECT PREDICATE VALUE --source SOURCE", preferSource},
+		Note: "The first stores the claim, and the second prefers its source on that predicate."},
 	{Typed: "source|sources " + prefers + " SOURCE for|on PREDICATE", Meant: []string{preferSource}},
 	{Typed: "source|sources " + prefers + " SOURCE over OTHER", Meant: []string{preferSource}, Note: preferNote},
 	{Typed: "source|sources " + prefers + " SOURCE PREDICATE", Meant: []string{preferSource}, Note: preferNote},
@@ -56,7 +92,7 @@ var corrections = []cli.Correction{
 	{Typed: prefers + " SOURCE for|on PREDICATE", Meant: []string{preferSource}},
 	{Typed: prefers + " SOURCE over OTHER", Meant: []string{preferSource}, Note: preferNote},
 	{Typed: prefers + " SOURCE PREDICATE", Meant: []string{preferSource}, Note: preferNote},
-	{Typed: "settle|resolve|decide|ask SUBJECT PREDICATE --prefer|--source|--trust=SOURCE", Error: "unknown flag",
+	{Typed: "settle|resolve|decide|ask SUBJECT PREDICATE --prefer|--prefer-source|--source|--trust=SOURCE", Error: "unknown flag",
 		Meant: []string{preferSource, "settle SUBJECT PREDICATE VALUE --reason TEXT"}, Note: "The first is a rule for all subjects. The second decides this one question."},
 	{Typed: "source|sources set|update|edit|add|register SOURCE --prefer|--preferred|--priority|--trust|--weight", Meant: []string{preferSource}, Note: preferNote},
 	{Typed: "table|disputes --prefer=SOURCE", Meant: []string{preferSource}, Note: preferNote},
@@ -74,13 +110,17 @@ var corrections = []cli.Correction{
 	{Typed: undoes + "|retract|" + deletes + " import|load IMPORT", Meant: []string{"source imports undo IMPORT"}},
 	{Typed: undoes + "|retract|" + deletes + " import|load", Meant: []string{undoLast}, Note: undoNote},
 	{Typed: undoes + "|retract|" + deletes + " last|last-import import|load", Meant: []string{undoLast}, Note: undoNote},
-	{Typed: "import|imports|load FILE --undo|--revert|--rollback", Meant: []string{"source imports undo FILE"}},
+	{Typed: "import|imports|load FILE --undo|--revert|--rollback|--remove|--delete", Meant: []string{"source imports undo FILE"}},
 	{Typed: "import|imports|load --undo|--revert|--rollback=IMPORT", Meant: []string{"source imports undo IMPORT"}},
 	{Typed: "import|imports|load --undo|--revert|--rollback", Meant: []string{undoLast}, Note: undoNote},
 	{Typed: "import|imports|load|source " + undoes + "|" + deletes + " IMPORT", Error: "unknown command", Meant: []string{"source imports undo IMPORT"}},
 	{Typed: "import|imports|load " + undoes + " IMPORT", Error: "but got", Meant: []string{"source imports undo IMPORT"}},
 	{Typed: "import|imports|load " + undoes + "|" + deletes, Meant: []string{undoLast}, Note: undoNote},
 	{Typed: "source|sources " + undoes + " REST...", Meant: []string{undoLast}, Note: undoNote},
+	{Typed: undoes + "|retract|" + deletes + " --import|--file=IMPORT", Meant: []string{"source imports undo IMPORT"}},
+	{Typed: "retract|" + deletes + " --last|--latest", Meant: []string{undoLast, "retract HASH"}, Note: undoNote},
+	{Typed: "retract|" + deletes + " last|latest", Meant: []string{undoLast, "retract HASH"}, Note: undoNote},
+	{Typed: "cancel|abort import|load", Meant: []string{undoLast}, Note: undoNote},
 	{Typed: "unimport|unload", Meant: []string{undoLast}, Note: undoNote},
 	{Typed: undoes + " settle|decision SUBJECT PREDICATE", Meant: []string{"answer reopen SUBJECT PREDICATE --reason TEXT"}},
 	{Typed: "settle " + undoes + "|" + deletes + " SUBJECT PREDICATE", Meant: []string{"answer reopen SUBJECT PREDICATE --reason TEXT"}},
@@ -99,14 +139,20 @@ var corrections = []cli.Correction{
 	{Typed: deletes + " SUBJECT PREDICATE VALUE", Meant: []string{"retract SUBJECT PREDICATE VALUE"}},
 	{Typed: "assert " + undoes + "|" + deletes + " SUBJECT PREDICATE", Meant: []string{"retract SUBJECT PREDICATE"}},
 	{Typed: "retract list|ls|show SUBJECT", Meant: []string{"claim list --include retracted"}},
+	{Typed: "retract SUBJECT PREDICATE --all|--force|--yes|-y", Meant: []string{"retract SUBJECT PREDICATE", "retract SUBJECT PREDICATE --source SOURCE"},
+		Note: "The first retracts all your own claims on the question, and the second all of one source."},
 	{Typed: "retract SUBJECT", Error: "name a claim", Meant: []string{"retract SUBJECT PREDICATE", "claim erase --subject SUBJECT --reason TEXT"}, Note: deletingNote},
 	{Typed: "erase NOHASH", Meant: []string{"claim erase --subject NOHASH --reason TEXT"}},
+	{Typed: "erase NOHASH PREDICATE", Meant: []string{"claim list NOHASH PREDICATE", "claim erase HASH --reason TEXT", "retract NOHASH PREDICATE"},
+		Note: "The first shows the hashes of the claims, which the second removes for good. A retraction can be undone."},
 
 	// Units, dates, sources and values of several words.
 	{Typed: "set unit PREDICATE UNIT", Refuse: true, Meant: []string{setUnit}, Note: asClaimNote},
 	{Typed: "set PREDICATE unit UNIT", Refuse: true, Meant: []string{setUnit}, Note: asClaimNote},
 	{Typed: "unit|units PREDICATE UNIT", Meant: []string{setUnit}},
 	{Typed: states + " SUBJECT PREDICATE VALUE --unit|--units=UNIT", Meant: []string{"assert SUBJECT PREDICATE VALUE+UNIT", setUnit}, Note: unitNote},
+	{Typed: "ask|get|show SUBJECT PREDICATE --unit|--units|--in=UNIT", Meant: []string{setUnit, "ask SUBJECT PREDICATE"}, Note: unitNote},
+	{Typed: "table --unit|--units=UNIT", Meant: []string{setUnit}, Note: unitNote},
 	{Typed: states + " SUBJECT PREDICATE VALUE --from|--by=SOURCE", Meant: []string{"assert SUBJECT PREDICATE VALUE --source SOURCE"}},
 	{Typed: states + " SUBJECT PREDICATE VALUE on|at|in DATE", Meant: []string{"assert SUBJECT PREDICATE VALUE --timestamp DATE"}},
 	{Typed: states + " SUBJECT PREDICATE VALUE from|by|source SOURCE...", Error: "but got", Meant: []string{"assert SUBJECT PREDICATE VALUE --source SOURCE"}},
@@ -143,7 +189,13 @@ var corrections = []cli.Correction{
 
 	// Reading.
 	{Typed: queries + "|find PREDICATE OPERATOR VALUE", Meant: []string{"answer find PREDICATE+OPERATOR+VALUE", "table --where PREDICATE+OPERATOR+VALUE"}},
+	{Typed: queries + "|find OPERATOR VALUE --where|--filter=PREDICATE", Meant: []string{"answer find PREDICATE+OPERATOR+VALUE", "table --where PREDICATE+OPERATOR+VALUE"}},
 	{Typed: queries + " --where|--filter=CONDITION", Error: "unknown flag", Meant: []string{"answer find CONDITION", "table --where CONDITION"}},
+	{Typed: queries + "|find|search --value|--object=VALUE", Error: "unknown flag", Meant: []string{"search VALUE", "answer find PREDICATE+=+VALUE"}},
+	{Typed: "list|ls|show values|claims|facts SUBJECT PREDICATE", Error: "but got", Meant: []string{"claim list SUBJECT PREDICATE"}},
+	{Typed: "ask|get|show SUBJECT PREDICATE --before|--until=TIME", Error: "unknown flag", Meant: []string{"ask SUBJECT PREDICATE --as-of TIME"},
+		Note: "A year, a month or a date means its end."},
+	{Typed: "list|ls all|everything", Refuse: true, Meant: []string{"table", "claim list", "names list"}, Note: "They show the answers, the claims and the subjects."},
 	{Typed: "filter|where CONDITION...", Meant: []string{"answer find CONDITION", "table --where CONDITION"}},
 	{Typed: "history|log|claims|query SUBJECT PREDICATE --since|--from|--after=TIME", Error: "unknown flag", Meant: []string{"answer diff --from TIME", "claim feed --since TIME"},
 		Note: "The first shows the answers that have changed, and the second all that was stored."},
@@ -159,5 +211,8 @@ var corrections = []cli.Correction{
 	// Running.
 	{Typed: "key|keys|apikey|apikeys|api-key|api-keys|token|user|users create|add|new NAME", Meant: []string{"keys create --name NAME --role ROLE"}, Note: "ROLE is read-only, write, reviewer, auditor, backup or admin."},
 	{Typed: "create|add|new key|apikey|api-key|token|user NAME ROLE", Meant: []string{"keys create --name NAME --role ROLE"}, Note: "ROLE is read-only, write, reviewer, auditor, backup or admin."},
-	{Typed: "restore", Error: "but got none", Meant: []string{"backup list", "backup restore BACKUP"}, Note: "BACKUP is the path that stemectl backup create has printed."},
+	{Typed: "restore", Error: "but got none", Meant: []string{"backup list", "backup restore BACKUP"}, Note: backupNote},
+	{Typed: "restore --last|--latest|--newest", Meant: []string{"backup list", "backup restore BACKUP"}, Note: backupNote},
+	{Typed: "restore --from|--file|--dir|--backup=BACKUP", Meant: []string{"backup restore BACKUP"}, Note: backupNote},
+	{Typed: "backup|backups load|import|apply|revert|rollback BACKUP", Meant: []string{"backup restore BACKUP"}, Note: backupNote},
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -49,7 +50,7 @@ var grammar = cli.Grammar{
 		"--format": {"--output"}, "--out": {"--output"},
 		"--since": {"--from", "--valid-from"}, "--until": {"--to", "--valid-until", "--to-time", "--expires-in"}, "--from": {"--since"}, "--to": {"--until", "--to-time"},
 		"--at": timeFlags, "--on": timeFlags, "--date": timeFlags, "--time": timeFlags, "--when": timeFlags, "--year": timeFlags,
-		"--as-of": timeFlags, "--asof": timeFlags, "--valid-to": {"--valid-until"},
+		"--dated": timeFlags, "--day": timeFlags, "--published": {"--timestamp"}, "--as-of": timeFlags, "--asof": timeFlags, "--valid-to": {"--valid-until"},
 		"--expires": {"--expires-in"}, "--expires-at": {"--expires-in"}, "--expiry": {"--expires-in"}, "--ttl": {"--expires-in"},
 		"--columns": {"--show"}, "--filter": {"--where"}, "--match": {"--contains"}, "--name": {"--contains"}, "--search": {"--contains"},
 		"--prefix": {"--subjects", "--subject"}, "--source-class": {"--class"}, "--restore": {"--undo"}, "--delete": {"--remove"}, "--server": {"--url"},
@@ -158,13 +159,17 @@ func addHints(root *cobra.Command, a *shell.App) {
 			return run(cmd, args)
 		}
 	}
+	checkDatedQuestions(below(root, "ask"), a)
 	advise(below(root, "load"), func(file string, _ error) string {
 		if !isTable(file) {
 			return ""
 		}
 		return "load takes a job file; for a table or an export, run stemectl import " + shell.Argument(file) + a.Where()
 	})
-	advise(below(root, "import"), func(file string, _ error) string {
+	advise(below(root, "import"), func(file string, err error) string {
+		if errors.Is(err, os.ErrNotExist) && slices.Contains([]string{"cancel", "abort", "back", "last"}, file) {
+			return "to take the last import back, run stemectl " + undoLast + a.Where()
+		}
 		if extension := filepath.Ext(file); extension == ".yaml" || extension == ".yml" {
 			return "for a job file, run stemectl load " + shell.Argument(file) + a.Where()
 		}
@@ -175,6 +180,29 @@ func addHints(root *cobra.Command, a *shell.App) {
 	})
 	for _, cmd := range everywhere(root, a, "backup restore") {
 		advise(cmd, func(path string, err error) string { return aboutRestore(a, cmd, path, err) })
+	}
+}
+
+// datedQuestion matches the words after a subject and a predicate that lead to a date.
+var datedQuestion = regexp.MustCompile(`^(in|on|at|for|as of)?$`)
+
+// checkDatedQuestions is for a question with a date among its words, which ask would search for and answer for today.
+// A person gets the right line instead, and a program gets it as a note.
+func checkDatedQuestions(ask *cobra.Command, a *shell.App) {
+	run := ask.RunE
+	ask.RunE = func(cmd *cobra.Command, args []string) error {
+		last := len(args) - 1
+		if last < 2 || !shapes["DATE"].MatchString(args[last]) || !datedQuestion.MatchString(strings.Join(args[2:last], " ")) {
+			return run(cmd, args)
+		}
+		question := shell.Argument(args[0]) + " " + shell.Argument(args[1])
+		advice := fmt.Sprintf("for the answer at that time, or to search for these words, run\n  stemectl ask %s --as-of %s%s\n  stemectl search %[1]s %[2]s%[3]s",
+			question, args[last], a.Where())
+		if a.ForPeople(cmd) {
+			return shell.Usage(errors.New(advice))
+		}
+		cmd.PrintErrln("note:", advice)
+		return run(cmd, args)
 	}
 }
 

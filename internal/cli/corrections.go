@@ -15,7 +15,8 @@ type Correction struct {
 	// the grammar has a Shape for their name. A flag must be present. A command under a noun also matches by the name of its hidden twin.
 	Typed string
 	// Meant are the command lines, without the program's name. Names are replaced by the arguments of the guess, or by
-	// its flags of that name, and A+B joins two with a space. The other flags of the guess follow where they are valid.
+	// its flags of that name, and A+B joins two with a space, as A+>+B does with an operator between them. The other
+	// flags of the guess follow where they are valid.
 	Meant []string
 	// Note follows the lines, and says how they differ.
 	Note string
@@ -28,7 +29,7 @@ type Correction struct {
 // givenFlag is a flag as it was typed. Its value is empty if it had none.
 type givenFlag struct{ name, value string }
 
-var placeholder = regexp.MustCompile(`^[A-Z][A-Z+]*(\.\.\.)?$`)
+var placeholder = regexp.MustCompile(`^[A-Z][A-Z+<>=]*(\.\.\.)?$`)
 
 // correct returns the advice of the first eligible correction that matches a line, or "".
 func (g Grammar) correct(typed parsedLine, eligible func(Correction) bool) string {

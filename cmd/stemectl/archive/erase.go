@@ -98,17 +98,17 @@ that were extracted from them. The full procedure is in docs/runbooks/erasure.md
 }
 
 func (f *eraseFlags) erase(a *shell.App, cmd *cobra.Command, hashes []string) error {
-	if !f.request.DryRun {
-		if err := shell.NeedReason(cmd, &f.request.Reason, "give the legal ground or a ticket number with --reason"); err != nil {
-			return err
-		}
-	}
 	for _, text := range hashes {
 		hash, err := a.ExpandHash(cmd, v1.HashOfClaim, text)
 		if err != nil {
 			return err
 		}
 		f.request.Hashes = append(f.request.Hashes, hash)
+	}
+	if !f.request.DryRun {
+		if err := shell.NeedReason(cmd, &f.request.Reason, "give the legal ground or a ticket number with --reason"); err != nil {
+			return err
+		}
 	}
 	for _, text := range f.sources {
 		hash, err := a.SourceArg(cmd, text)
