@@ -9,23 +9,12 @@ import (
 
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/internal/bytesize"
 	"github.com/stemedb/stemedb/node/backup"
 )
 
-// sizeText is a number of bytes, rounded for a person, in the units of the console.
-func sizeText(bytes int64) string {
-	if bytes < 1024 {
-		return table.Count(int(bytes), "byte")
-	}
-	size, units := float64(bytes)/1024, []string{"KiB", "MiB", "GiB", "TiB"}
-	for size >= 1023.95 && len(units) > 1 {
-		size, units = size/1024, units[1:]
-	}
-	return fmt.Sprintf("%.1f %s", size, units[0])
-}
-
 func sayBackup(w io.Writer, done backup.Taken) {
-	size := sizeText(done.TotalBytes)
+	size := bytesize.Text(done.TotalBytes)
 	if done.Kind == backup.Log {
 		shell.Say(w, "Backed up the new entries of the log to %s (%s).", done.Path, size)
 		return
@@ -51,7 +40,7 @@ func sayBackups(w io.Writer, all []listed) {
 	shell.Row(w, []any{"BACKUP", "KIND", "STATE OF", "CLAIMS", "SIZE", "CLUSTER"}[:columns]...)
 	for _, f := range all {
 		if m := f.Metadata; m != nil {
-			shell.Row(w, []any{path.Base(f.Path), m.Kind, shell.Moment(m.CommittedAt), m.AssertionCount, sizeText(m.TotalBytes), shell.Shorten(m.ClusterID, 12)}[:columns]...)
+			shell.Row(w, []any{path.Base(f.Path), m.Kind, shell.Moment(m.CommittedAt), m.AssertionCount, bytesize.Text(m.TotalBytes), shell.Shorten(m.ClusterID, 12)}[:columns]...)
 		}
 	}
 	for _, f := range all {

@@ -7,14 +7,6 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 )
 
-func TestASizeIsRounded(t *testing.T) {
-	for bytes, want := range map[int64]string{1: "1 byte", 1023: "1023 bytes", 1250: "1.2 KiB", 1<<20 - 1: "1.0 MiB", 5000 << 40: "5000.0 TiB"} {
-		if got := sizeText(bytes); got != want {
-			t.Errorf("%d bytes are %q, want %q", bytes, got, want)
-		}
-	}
-}
-
 func TestARestoreSaysWhatItHasLeftOut(t *testing.T) {
 	var out strings.Builder
 	restored{Added: 1, Existing: 5, Diverged: 2, LeftOut: 1, Refused: 3, Refusals: []v1.RestoreRefusal{{Code: "erased", Detail: "it was erased"}}}.say(&out)

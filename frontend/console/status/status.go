@@ -3,10 +3,12 @@ package status
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/frontend/doctor"
+	"github.com/stemedb/stemedb/internal/bytesize"
 )
 
 // Node is a member with what it has reported.
@@ -97,12 +99,5 @@ func BackupsOf(seen []doctor.Sighting, now time.Time) (b Backups) {
 	return b
 }
 
-func byteSize(n float64) string {
-	for _, unit := range []string{"KiB", "MiB", "GiB"} {
-		n /= 1024
-		if n < 1024 {
-			return fmt.Sprintf("%.1f\u00a0%s", n, unit)
-		}
-	}
-	return fmt.Sprintf("%.1f\u00a0TiB", n/1024)
-}
+// byteSize keeps the number and its unit on one line.
+func byteSize(n float64) string { return strings.ReplaceAll(bytesize.Text(int64(n)), " ", "\u00a0") }

@@ -1,0 +1,2 @@
+// Package bytesize writes a number of bytes for a person, so that the command line and the console use the same units.
+package bytesize
