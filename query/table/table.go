@@ -395,22 +395,31 @@ func rulesNote(ruled, outvoted int) string {
 	return note
 }
 
+// cellsNote says something of a number of cells.
+func cellsNote(n int, ofOne, ofSeveral string) string {
+	if n == 1 {
+		return "1 cell " + ofOne
+	}
+	return fmt.Sprintf("%d cells %s", n, ofSeveral)
+}
+
 func (t *Table) addNotes() error {
 	t.noteMisfits()
 	if t.unlearnt {
 		t.end.Notes = append(t.end.Notes, "no reliability has been learnt yet, so the truth lens answers like consensus")
 	}
 	if t.tied > 0 && !t.req.Answers {
-		t.end.Notes = append(t.end.Notes, fmt.Sprintf("tied cells hold the first of their values, and have the verdict tied: %d", t.tied))
+		t.end.Notes = append(t.end.Notes, cellsNote(t.tied, "is tied, and holds the first of its values", "are tied, and hold the first of their values"))
 	}
 	if t.ruled > 0 {
 		t.end.Notes = append(t.end.Notes, rulesNote(t.ruled, t.outvoted))
 	}
 	if t.challenged > 0 {
-		t.end.Notes = append(t.end.Notes, fmt.Sprintf("cells that hold a decision which needs another look, and have the verdict challenged: %d", t.challenged))
+		t.end.Notes = append(t.end.Notes, cellsNote(t.challenged, "is challenged, so its decision needs another look", "are challenged, so their decisions need another look"))
 	}
 	if t.truncated > 0 {
-		t.end.Notes = append(t.end.Notes, fmt.Sprintf("cells that rest on only the newest %d of their claims: %d", v1.MaxScannedClaims, t.truncated))
+		newest := fmt.Sprintf(" on only the newest %d claims", v1.MaxScannedClaims)
+		t.end.Notes = append(t.end.Notes, cellsNote(t.truncated, "rests"+newest, "rest"+newest))
 	}
 	for _, predicate := range t.namedPredicates() {
 		if predicate == "" || t.filled[predicate] {
