@@ -77,7 +77,7 @@ func AddGroup(parent *cobra.Command, heading string, commands ...*cobra.Command)
 func Execute(ctx context.Context, root *cobra.Command) error {
 	root.SilenceUsage, root.SilenceErrors = true, true
 	root.SetVersionTemplate("{{.Version}}\n")
-	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error { return flagError(cmd, err.Error()) })
+	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error { return flagError(cmd, explainValue(err)) })
 	root.InitDefaultHelpCmd()
 	root.InitDefaultCompletionCmd()
 	for _, cmd := range Tree(root) {
@@ -151,7 +151,7 @@ func FillFlags(cmd *cobra.Command, args []string, names ...string) error {
 	}
 	for i := range min(len(args), len(free)) {
 		if err := cmd.Flags().Set(free[i], args[i]); err != nil {
-			return flagError(cmd, err.Error())
+			return flagError(cmd, explainValue(err))
 		}
 	}
 	return nil

@@ -10,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/api"
 	"github.com/stemedb/stemedb/cmd/stemedb/otlp"
 	"github.com/stemedb/stemedb/guard/defense"
+	"github.com/stemedb/stemedb/internal/cli"
 	"github.com/stemedb/stemedb/node"
 )
 
@@ -204,8 +205,8 @@ func setTrustedProxies(s *Server, v string) error {
 
 func ratio(field func(*Server) *float64) func(*Server, string) error {
 	return func(s *Server, v string) error {
-		f, err := strconv.ParseFloat(v, 64)
-		if err == nil && !(f >= 0 && f <= 1) {
+		f, err := cli.ParseShare(v)
+		if err == nil && f < 0 {
 			err = errors.New("0 to 1 is possible")
 		}
 		*field(s) = f

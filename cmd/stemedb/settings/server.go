@@ -23,6 +23,7 @@ import (
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/guard/defense"
 	"github.com/stemedb/stemedb/internal/certs"
+	"github.com/stemedb/stemedb/internal/cli"
 	"github.com/stemedb/stemedb/internal/tracing"
 	"github.com/stemedb/stemedb/node"
 	"github.com/stemedb/stemedb/node/backup"
@@ -106,6 +107,14 @@ type Server struct {
 	meter, admission, breakers *bool
 }
 
+// inPlainWords replaces the wording of Go's parsers by what a kind of setting takes.
+func inPlainWords(err error, kind Kind) error {
+	if advice := cli.Advice(err, (&flagValue{kind: kind}).Type()); advice != "" {
+		return errors.New(advice)
+	}
+	return err
+}
+
 // Build makes the typed form and checks it. The error names every setting that
 // is wrong, with its origin.
 func Build(effective []Effective) (*Server, error) {
@@ -117,7 +126,7 @@ func Build(effective []Effective) (*Server, error) {
 			err = checkPath(e.Value)
 		}
 		if err != nil {
-			errs = append(errs, fmt.Errorf("%s is %q (from %s), which is not a valid %s: %w", e.Name, e.Display(), e.From, e.Kind, err))
+			errs = append(errs, fmt.Errorf("%s is %q (from %s), which is not a valid %s: %w", e.Name, e.Display(), e.From, e.Kind, inPlainWords(err, e.Kind)))
 		}
 	}
 	if err := errors.Join(errs...); err != nil {
