@@ -1,18 +1,24 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"log/slog"
 	"os/signal"
+	"slices"
+	"strings"
 	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/stemedb/stemedb/cmd/stemedb/settings"
+	"github.com/stemedb/stemedb/internal/cli"
 	"github.com/stemedb/stemedb/internal/exitcode"
 	"github.com/stemedb/stemedb/internal/unixtime"
 	"github.com/stemedb/stemedb/internal/version"
+	"github.com/stemedb/stemedb/node/backup"
 	"github.com/stemedb/stemedb/node/recovery"
 )
 
@@ -26,7 +32,8 @@ func restoreCommand() *cobra.Command {
 id and this node as its only member. The other nodes start with new data directories and join it. It
 takes the flags of "stemedb serve" and needs --data-dir and the addresses that the node will have.
 
-BACKUP is the folder of a backup, or s3://BUCKET/PREFIX/NAME. An encrypted backup needs
+BACKUP is the folder of a backup, or s3://BUCKET/PREFIX/NAME. It may also be a folder with only one
+backup, or with one full backup and its log backups. An encrypted backup needs
 --backup-age-identity-file. With --to-index or --to-time, the log backups in the same folder are
 applied up to that point. If BACKUP is a log backup, the full backup that it continues must be in
 the same folder.
@@ -53,10 +60,14 @@ of signing keys that this cluster's backups in the same folder know, unless --sk
 				return &exitcode.Error{Code: exitError, Err: err}
 			}
 			out, err := recovery.Restore(ctx, offline(cmd, s), r)
+			if several, ok := errors.AsType[*backup.SeveralError](err); ok {
+				flags := givenFlags(cmd, func(string) bool { return true })
+				err = fmt.Errorf("%w\nfor the newest, run\n  stemedb restore %s%s", err, cli.Quote(several.Newest()), flags)
+			}
 			if err != nil {
 				return &exitcode.Error{Code: exitError, Err: err}
 			}
-			return printRestored(cmd, out)
+			return printRestored(cmd, out, onTerminal())
 		}),
 	}
 	settings.AddFlags(cmd.Flags())
@@ -88,8 +99,47 @@ func offline(cmd *cobra.Command, s *settings.Server) recovery.Config {
 	return config.Offline()
 }
 
-func printRestored(cmd *cobra.Command, r recovery.Restored) error {
+// givenFlags repeats some of the flags of a command, for a line that is printed as advice. It leaves out secrets.
+func givenFlags(cmd *cobra.Command, wanted func(name string) bool) (line string) {
+	cmd.Flags().Visit(func(flag *pflag.Flag) {
+		name, text := " --"+flag.Name, flag.Value.String()
+		switch list, isList := flag.Value.(pflag.SliceValue); {
+		case !wanted(flag.Name):
+		case slices.ContainsFunc(settings.All(), func(s settings.Setting) bool { return s.Name == flag.Name && s.Secret }):
+			line += name + " SECRET"
+		case isList:
+			for _, item := range list.GetSlice() {
+				line += name + " " + cli.Quote(item)
+			}
+		case flag.NoOptDefVal != "":
+			line += strings.TrimSuffix(name+"="+text, "="+flag.NoOptDefVal)
+		default:
+			line += name + " " + cli.Quote(text)
+		}
+	})
+	return line
+}
+
+// isForServe reports whether the restored node needs a flag of the restore. It does not need the key to the backups.
+func isForServe(flag string) bool {
+	isSetting := slices.ContainsFunc(settings.All(), func(s settings.Setting) bool { return s.Name == flag })
+	return flag == settings.ConfigFlag || isSetting && flag != "backup-age-identity-file"
+}
+
+func printRestored(cmd *cobra.Command, r recovery.Restored, forPeople bool) error {
 	out := cmd.OutOrStdout()
+	next := "start this node first, then the others, each with a new data directory: they join it. Keep the old ones"
+	if forPeople {
+		next = "Any other nodes join this one afterwards, each with a new data directory. Keep their old ones.\n" +
+			"To start this node, run: stemedb serve" + givenFlags(cmd, isForServe)
+		claims := "claims"
+		if r.Assertions == 1 {
+			claims = "claim"
+		}
+		if _, err := fmt.Fprintf(out, "Restored %d %s. This node is now the only member of a new cluster.\n\n", r.Assertions, claims); err != nil {
+			return err
+		}
+	}
 	for _, path := range r.Backups {
 		if _, err := fmt.Fprintf(out, "backup      %s\n", path); err != nil {
 			return err
@@ -114,7 +164,7 @@ func printRestored(cmd *cobra.Command, r recovery.Restored) error {
 		_, err = fmt.Fprintf(out, "replaced    %s\n", r.Replaced)
 	}
 	if err == nil {
-		_, err = fmt.Fprintln(out, "\nstart this node first, then the others, each with a new data directory: they join it. Keep the old ones")
+		_, err = fmt.Fprintln(out, "\n"+next)
 	}
 	return err
 }

@@ -33,7 +33,7 @@ var (
 
 // RestoreRequest says what to restore.
 type RestoreRequest struct {
-	// Path is the folder of a backup, or s3://BUCKET/PREFIX/NAME.
+	// Path is the folder of a backup, or s3://BUCKET/PREFIX/NAME, or a store with only one; see backup.Choose.
 	Path string
 	// Keys open an encrypted backup.
 	Keys backup.Keys
@@ -110,6 +110,9 @@ func Restore(ctx context.Context, cfg Config, r RestoreRequest) (out Restored, e
 				return out, err
 			}
 		}
+	}
+	if err := r.chooseBackup(ctx); err != nil {
+		return out, err
 	}
 	plan, err := checkedPlan(ctx, r)
 	if err != nil {
@@ -317,6 +320,9 @@ func BackupState(ctx context.Context, dir string, r RestoreRequest) (*fsm.FSM, [
 	if r.Progress == nil {
 		r.Progress = func(string) {}
 	}
+	if err := r.chooseBackup(ctx); err != nil {
+		return nil, nil, err
+	}
 	plan, err := checkedPlan(ctx, r)
 	if err != nil {
 		return nil, nil, err
@@ -342,6 +348,19 @@ func BackupState(ctx context.Context, dir string, r RestoreRequest) (*fsm.FSM, [
 		return nil, nil, errors.Join(err, state.Close())
 	}
 	return state, changes, nil
+}
+
+// chooseBackup replaces the path of a store by that of its backup, and says which that is.
+func (r *RestoreRequest) chooseBackup(ctx context.Context) error {
+	path, err := backup.Choose(ctx, r.Path, r.Keys)
+	if err != nil {
+		return err
+	}
+	if path != r.Path {
+		r.Progress("Using the backup " + path + ".")
+	}
+	r.Path = path
+	return nil
 }
 
 // checkedPlan is the plan of a restore, of which every byte was checked.
