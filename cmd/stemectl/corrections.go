@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"slices"
 
+	"github.com/stemedb/stemedb/cmd/stemectl/read"
 	"github.com/stemedb/stemedb/internal/cli"
 )
 
@@ -14,7 +15,7 @@ var shapes = map[string]*regexp.Regexp{
 	"NOHASH":   regexp.MustCompile(`[^0-9a-fA-F]`),
 	"IMPORT":   regexp.MustCompile(`^[0-9a-f]{6,64}$|\.[A-Za-z]\w{1,6}$|^last$`),
 	"NUMBER":   regexp.MustCompile(`^-?\d[\d.,]*$`),
-	"DATE":     regexp.MustCompile(`^(19|20)\d\d(-\d\d){0,2}$|^(today|yesterday)$`),
+	"DATE":     read.DateWord,
 	"OPERATOR": regexp.MustCompile(`^([<>!]=?|=|~)$`),
 }
 
@@ -150,7 +151,6 @@ var others = []cli.Correction{
 	{Typed: "set unit PREDICATE UNIT", Refuse: true, Meant: []string{setUnit}, Note: asClaimNote},
 	{Typed: "set PREDICATE unit UNIT", Refuse: true, Meant: []string{setUnit}, Note: asClaimNote},
 	{Typed: "unit|units PREDICATE UNIT", Meant: []string{setUnit}},
-	{Typed: states + " SUBJECT PREDICATE VALUE --unit|--units=UNIT", Meant: []string{"assert SUBJECT PREDICATE VALUE+UNIT", setUnit}, Note: unitNote},
 	{Typed: "ask|get|show SUBJECT PREDICATE --unit|--units|--in=UNIT", Meant: []string{setUnit, "ask SUBJECT PREDICATE"}, Note: unitNote},
 	{Typed: "table --unit|--units=UNIT", Meant: []string{setUnit}, Note: unitNote},
 	{Typed: states + " SUBJECT PREDICATE VALUE --from|--by=SOURCE", Meant: []string{"assert SUBJECT PREDICATE VALUE --source SOURCE"}},

@@ -21,7 +21,11 @@ func TestWrongCommandLinesAreExplained(t *testing.T) {
 		"query --as-of 01/06/2024":   "write 2024-06-01 or 2024-01-06",
 		"settle --object {48}":       `such as '{"Number":48}'`,
 		"cluster member":             "Did you mean this?\n  stemectl cluster members\n\n",
-		"members":                    "stemectl cluster members",
+		"erase 40b0e8ce4901 --url http://127.0.0.1:1": "with --reason",
+		"assert a b 1 --confidence 80":                "write 80% or 0.8",
+		"query --limit ten":                           `--limit cannot be "ten": give a whole number`,
+		"assert a b tall --unit m":                    "--unit needs a bare number",
+		"members":                                     "stemectl cluster members",
 	} {
 		root := rootCommand()
 		root.SetArgs(strings.Fields(line))

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -54,6 +53,7 @@ var grammar = cli.Grammar{
 		"--expires": {"--expires-in"}, "--expires-at": {"--expires-in"}, "--expiry": {"--expires-in"}, "--ttl": {"--expires-in"},
 		"--columns": {"--show"}, "--filter": {"--where"}, "--match": {"--contains"}, "--name": {"--contains"}, "--search": {"--contains"},
 		"--prefix": {"--subjects", "--subject"}, "--source-class": {"--class"}, "--restore": {"--undo"}, "--delete": {"--remove"}, "--server": {"--url"},
+		"--units": {"--unit"},
 	},
 	Corrections: corrections,
 	Shapes:      shapes,
@@ -159,7 +159,6 @@ func addHints(root *cobra.Command, a *shell.App) {
 			return run(cmd, args)
 		}
 	}
-	checkDatedQuestions(below(root, "ask"), a)
 	advise(below(root, "load"), func(file string, _ error) string {
 		if !isTable(file) {
 			return ""
@@ -183,29 +182,6 @@ func addHints(root *cobra.Command, a *shell.App) {
 	}
 }
 
-// datedQuestion matches the words after a subject and a predicate that lead to a date.
-var datedQuestion = regexp.MustCompile(`^(in|on|at|for|as of)?$`)
-
-// checkDatedQuestions is for a question with a date among its words, which ask would search for and answer for today.
-// A person gets the right line instead, and a program gets it as a note.
-func checkDatedQuestions(ask *cobra.Command, a *shell.App) {
-	run := ask.RunE
-	ask.RunE = func(cmd *cobra.Command, args []string) error {
-		last := len(args) - 1
-		if last < 2 || !shapes["DATE"].MatchString(args[last]) || !datedQuestion.MatchString(strings.Join(args[2:last], " ")) {
-			return run(cmd, args)
-		}
-		question := shell.Argument(args[0]) + " " + shell.Argument(args[1])
-		advice := fmt.Sprintf("for the answer at that time, or to search for these words, run\n  stemectl ask %s --as-of %s%s\n  stemectl search %[1]s %[2]s%[3]s",
-			question, args[last], a.Where())
-		if a.ForPeople(cmd) {
-			return shell.Usage(errors.New(advice))
-		}
-		cmd.PrintErrln("note:", advice)
-		return run(cmd, args)
-	}
-}
-
 func isTable(file string) bool {
 	return slices.Contains([]string{".csv", ".tsv", ".xlsx", ".parquet", ".ndjson", ".jsonl"}, strings.ToLower(filepath.Ext(file)))
 }
@@ -224,18 +200,21 @@ func aboutRestore(a *shell.App, cmd *cobra.Command, path string, err error) stri
 	if isTable(path) {
 		return "restore takes a backup; for a table or an export, run stemectl import " + shell.Argument(path) + a.Where()
 	}
-	pattern, problem := filepath.Join(path, backupPrefix+"*"), "this is a folder of backups; name one"
-	if _, missing := os.Stat(path); missing != nil && filepath.Base(path) == path {
-		pattern, problem = filepath.Join(backup.DefaultFolder, backupPrefix+"*"), "give the path of a backup"
-		if isBackup(path) {
-			pattern = filepath.Join(backup.DefaultFolder, path)
-		}
+	if several, ok := errors.AsType[*backup.SeveralError](err); ok {
+		return "for the newest, run\n  stemectl backup restore " + shell.Argument(several.Newest()) + flags
 	}
-	backups, _ := filepath.Glob(pattern)
+	if _, missing := os.Stat(path); missing == nil || filepath.Base(path) != path {
+		return ""
+	}
+	pattern := backupPrefix + "*"
+	if isBackup(path) {
+		pattern = path
+	}
+	backups, _ := filepath.Glob(filepath.Join(backup.DefaultFolder, pattern))
 	if len(backups) == 0 {
 		return ""
 	}
-	return problem + ", as in stemectl backup restore " + shell.Argument(slices.Max(backups)) + flags
+	return "give the path of a backup, as in stemectl backup restore " + shell.Argument(slices.Max(backups)) + flags
 }
 
 // advise adds to the errors of a command what there is to say about its argument.

@@ -146,7 +146,9 @@ var firstGuesses = []guess{
 	{`backups`, 0, `stemedb-backup-`},
 	{`backup ls nightly`, 0, `stemedb-backup-`},
 	{`backup create -o db.bak`, 2, `stemectl backup create --dir FOLDER`},
-	{`restore nightly`, 1, `stemectl backup restore nightly/stemedb-backup-`},
+	{`restore nightly --yes`, 0, `Using the backup nightly/stemedb-backup-`},
+	{`backup nightly`, 0, `nightly/stemedb-backup-`},
+	{`restore nightly`, 1, `holds 2 backups(?s).*\n  stemectl backup restore nightly/stemedb-backup-`},
 	{`snapshot`, 2, `\n  stemectl backup create\n`},
 	{`backup rm old`, 2, `\n  stemectl backup prune\n`},
 }
@@ -264,6 +266,7 @@ func TestFirstGuesses(t *testing.T) {
 	for name, text := range map[string]string{
 		"huts.csv":    "row_id,hut,beds,open\n1,Alp,40,true\n2,Bergli,12,false\n3,Cima,7,true\n",
 		"long.csv":    "subject,predicate,value,source,remark\nAlp,keeper,Ines,club,new\nCima,keeper,Urs,club,\n",
+		"peaks.csv":   "peak,climbers\nCholatse,12\n",
 		"lakes.csv":   "lake,depth\nBaikal,1642\nGarda,346\n",
 		"odd.csv":     "hut,\"beds, all\"\nAlp,40\nCima,7\n",
 		"nested.json": `{"data":{"huts":[{"name":"Alp","beds":40},{"name":"Cima","beds":7}]}}`,

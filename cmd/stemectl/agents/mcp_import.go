@@ -98,14 +98,19 @@ func importMemory(a *shell.App, cmd *cobra.Command, claims []*assertion.Assertio
 	return a.ImportEnding(cmd, counts[v1.StatusRefused], counts[v1.StatusQuarantined])
 }
 
-// sayImported leaves refused and quarantined claims to the error that ends the command.
 func sayImported(w io.Writer, counts map[v1.Status]int) {
 	added, known := counts[v1.StatusCreated]+counts[v1.StatusCosigned], counts[v1.StatusExists]
 	if known == 0 {
 		shell.Say(w, "Imported %s.", table.Count(added, "claim"))
-		return
+	} else {
+		shell.Say(w, "Imported %s, and skipped %d that the memory had already.", table.Count(added, "new claim"), known)
 	}
-	shell.Say(w, "Imported %s, and skipped %d that the memory had already.", table.Count(added, "new claim"), known)
+	if refused := counts[v1.StatusRefused]; refused > 0 {
+		shell.Say(w, "The cluster has refused %s.", table.Count(refused, "claim"))
+	}
+	if quarantined := counts[v1.StatusQuarantined]; quarantined > 0 {
+		shell.Say(w, "The cluster has put %s in quarantine.", table.Count(quarantined, "claim"))
+	}
 }
 
 // notYetStated leaves out what an earlier import has stored, even if it was retracted since.

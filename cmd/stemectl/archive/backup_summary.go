@@ -114,6 +114,7 @@ func (d restored) say(w io.Writer) {
 	} else {
 		shell.Say(w, "Added %s from the backup. The cluster had %d already.", table.Count(d.Added, "record"), d.Existing-d.Diverged)
 	}
+	shell.Say(w, "Records are the claims and all that is stored with them, such as sources and decisions.")
 	if d.Diverged > 0 {
 		shell.Say(w, "Left out %s of decisions and aliases, because the cluster keeps its own.", table.Count(d.Diverged, "record"))
 	}

@@ -97,7 +97,19 @@ that were extracted from them. The full procedure is in docs/runbooks/erasure.md
 	return cmd
 }
 
+func (f *eraseFlags) needReason(cmd *cobra.Command) error {
+	if f.request.DryRun {
+		return nil
+	}
+	return shell.NeedReason(cmd, &f.request.Reason, "give the legal ground or a ticket number with --reason")
+}
+
 func (f *eraseFlags) erase(a *shell.App, cmd *cobra.Command, hashes []string) error {
+	if !shell.OnTerminal(cmd) { // a person is asked for it only once the hashes are known to be right
+		if err := f.needReason(cmd); err != nil {
+			return err
+		}
+	}
 	for _, text := range hashes {
 		hash, err := a.ExpandHash(cmd, v1.HashOfClaim, text)
 		if err != nil {
@@ -105,10 +117,8 @@ func (f *eraseFlags) erase(a *shell.App, cmd *cobra.Command, hashes []string) er
 		}
 		f.request.Hashes = append(f.request.Hashes, hash)
 	}
-	if !f.request.DryRun {
-		if err := shell.NeedReason(cmd, &f.request.Reason, "give the legal ground or a ticket number with --reason"); err != nil {
-			return err
-		}
+	if err := f.needReason(cmd); err != nil {
+		return err
 	}
 	for _, text := range f.sources {
 		hash, err := a.SourceArg(cmd, text)

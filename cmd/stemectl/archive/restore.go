@@ -49,6 +49,8 @@ func RestoreCommand(a *shell.App) *cobra.Command {
 command needs an admin API key. To create a new cluster from a backup, use "stemedb restore" on a
 stopped node instead.
 
+BACKUP may also be a folder with only one backup, or with one full backup and its log backups.
+
 Where only the newest entry counts (sources and their status, gold labels, seeds, reviews), the
 cluster keeps its own. The history of an alias, or of the decisions on a question, is added only if
 the cluster has none or just its beginning. Added records are committed now, so queries about past
@@ -182,6 +184,9 @@ func confirm(cmd *cobra.Command, question string) error {
 	answer, err := bufio.NewReader(cmd.InOrStdin()).ReadString('\n')
 	if err != nil && !errors.Is(err, io.EOF) {
 		return err
+	}
+	if err != nil || !shell.OnTerminal(cmd) { // no echo has ended the line
+		fmt.Fprintln(cmd.ErrOrStderr())
 	}
 	if strings.TrimSpace(answer) != "yes" {
 		return ErrNotConfirmed

@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/frontend/importer/basis"
 	"github.com/stemedb/stemedb/frontend/importer/compare"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
+	"github.com/stemedb/stemedb/internal/cli"
 )
 
 const (
@@ -78,7 +79,7 @@ func (f *importFlags) declare(flags *pflag.FlagSet) {
 	flags.StringVar(&m.SourceClassColumn, "class-column", "", "column of the source class")
 	flags.StringVar(&m.SourceClass, "class", "Anecdotal", "source class of every row; without it, a source that was imported before keeps its own")
 	flags.StringVar(&m.ConfidenceColumn, "confidence-column", "", "column of the confidence")
-	flags.Float64Var(&m.Confidence, "confidence", 1, "confidence of every row; without it, a source that was imported before keeps its own")
+	cli.ShareFlag(flags, &m.Confidence, "confidence", 1, "confidence of every row; without it, a source that was imported before keeps its own")
 	flags.StringVar(&m.TimestampColumn, "timestamp-column", "", "column of the date or time")
 	flags.StringVar(&m.Timestamp, "timestamp", "", "time of every row, such as 2024, 2024-06-30 or yesterday (default: the file's modification time at its first import)")
 	flags.StringVar(&m.ValidFromColumn, "valid-from-column", "", "column of the date from which a row's values hold")

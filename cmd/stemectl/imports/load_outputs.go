@@ -20,6 +20,7 @@ import (
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer/job"
 	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/internal/cli"
 	"github.com/stemedb/stemedb/query/find"
 )
 
@@ -65,15 +66,11 @@ func (o output) setFlags(options map[string][]string) error {
 		}
 		for _, value := range options[key] {
 			if o.command.Flags().Set(flag.Name, value) != nil {
-				return fmt.Errorf("%s cannot be %.60q: give %s", key, value, kindsOfFlags[flag.Value.Type()])
+				return fmt.Errorf("%s cannot be %.60q: give %s", key, value, cli.Expected(flag.Value.Type()))
 			}
 		}
 	}
 	return o.command.PreRunE(o.command, []string{o.path})
-}
-
-var kindsOfFlags = map[string]string{
-	"bool": "true or false", "int": "a whole number", "uint64": "a whole number", "float64": "a number", "duration": "a time such as 30s",
 }
 
 // checkPath makes sure that the file, and any folder that it lacks, can be made.

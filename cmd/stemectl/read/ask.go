@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -124,7 +125,13 @@ func askAbout(a *shell.App, cmd *cobra.Command, q client.Query) error {
 			return a.Show(cmd, got, func(w io.Writer) { printLabelledRows(w, found) })
 		}
 	}
-	if err == nil && got.Totals.Answers+got.Totals.Narrower+len(got.Aliases) == 0 && cmd.Flags().NArg() > 0 {
+	isUnknown := err == nil && got.Totals.Answers+got.Totals.Narrower+len(got.Aliases) == 0
+	if isUnknown || errors.Is(err, client.Code(v1.CodeOutOfScope)) {
+		if err := checkDatedQuestion(a, cmd); err != nil {
+			return err
+		}
+	}
+	if isUnknown && cmd.Flags().NArg() > 0 {
 		advice := nameCheck{a, cmd, c, q.Consistency}.asCondition(cmd.Context(), name)
 		if advice != "" {
 			return shell.Usage(errors.New(advice))
@@ -134,7 +141,7 @@ func askAbout(a *shell.App, cmd *cobra.Command, q client.Query) error {
 	case searchable && errors.Is(err, client.Code(v1.CodeOutOfScope)): // words do not begin with the prefix of an API key
 	case err != nil:
 		return err
-	case !searchable || got.Totals.Answers+got.Totals.Narrower+len(got.Aliases) > 0:
+	case !searchable || !isUnknown:
 		return a.Show(cmd, got, func(w io.Writer) {
 			for i := range got.ReferredBy {
 				got.ReferredBy[i].Status = "" // which is not in the words of verdicts
@@ -148,6 +155,33 @@ func askAbout(a *shell.App, cmd *cobra.Command, q client.Query) error {
 		fmt.Fprintf(cmd.ErrOrStderr(), "there is no subject %.80q, so this is stemectl search for those words\n", name)
 	}
 	return showSearch(a, cmd, search)
+}
+
+// DateWord matches an argument that is surely meant as a date.
+var DateWord = regexp.MustCompile(`^(19|20)\d\d(-\d\d){0,2}$|^(today|yesterday)$`)
+
+var (
+	// beforeDate matches the words between a predicate and the date of a question.
+	beforeDate  = regexp.MustCompile(`^(?i)(in|on|at|for|as of)?$`)
+	preposition = regexp.MustCompile(`^(?i)(in|on|at|for|as|of|by|from|to|since|until|till|before|after|during|around|about)$`)
+)
+
+// checkDatedQuestion is for arguments that name no subject, and look like a question with a date. A search for
+// them would answer for today, so a person gets the right line instead, and a program gets it as a note.
+func checkDatedQuestion(a *shell.App, cmd *cobra.Command) error {
+	args := cmd.Flags().Args()
+	last := len(args) - 1
+	if last < 2 || !DateWord.MatchString(args[last]) || preposition.MatchString(args[1]) || !beforeDate.MatchString(strings.Join(args[2:last], " ")) {
+		return nil
+	}
+	question := shell.Argument(args[0]) + " " + shell.Argument(args[1])
+	advice := fmt.Sprintf("for the answer at that time, or to search for these words, run\n  stemectl ask %s --as-of %s%s\n  stemectl search %[1]s %[2]s%[3]s",
+		question, args[last], a.Where())
+	if a.ForPeople(cmd) {
+		return shell.Usage(errors.New(advice))
+	}
+	cmd.PrintErrln("note:", advice)
+	return nil
 }
 
 // searchedWith are the flags of ask that a search obeys.

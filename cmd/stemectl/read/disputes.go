@@ -80,6 +80,7 @@ func DisputesCommand(a *shell.App) *cobra.Command {
 func listDisputes(a *shell.App, cmd *cobra.Command, q client.Query, wait time.Duration) error {
 	var report *v1.DecisionReport
 	var tests ruleTests
+	var open int
 	err := shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.ConflictsResponse, error) {
 		var got *v1.ConflictsResponse
 		err := shell.AwaitTruth(cmd, wait, func() (_ bool, err error) {
@@ -94,11 +95,17 @@ func listDisputes(a *shell.App, cmd *cobra.Command, q client.Query, wait time.Du
 				return nil, err
 			}
 		}
+		open = got.Total
+		if a.ForPeople(cmd) && got.Total > 0 && !q.OmitSettled && !q.Outvoted {
+			if open, err = countOpen(ctx, c, q); err != nil {
+				return nil, err
+			}
+		}
 		report = a.RecentReport(cmd)
 		tests, err = testsFor(ctx, c, q, report.Candidates)
 		return got, err
 	}, func(w io.Writer, got *v1.ConflictsResponse) {
-		conflictTable(w, got, tests)
+		conflictTable(w, got, tests, open)
 		if q.Predicate != "" && q.OmitSettled && !q.Outvoted && got.Total > 1 {
 			shell.Remark(w, "to believe a source on all of them, and in its later editions: stemectl predicate set PREDICATE --prefer SOURCE",
 				"To believe one source on all of them, run: "+shell.Command(w, "names predicate set "+shell.Argument(q.Predicate)+" --prefer SOURCE"))
@@ -112,6 +119,31 @@ func listDisputes(a *shell.App, cmd *cobra.Command, q client.Query, wait time.Du
 	}
 	shell.MentionRules(cmd, report)
 	return nil
+}
+
+// countOpen returns how many disputes a query would find with --open.
+func countOpen(ctx context.Context, c *client.Client, q client.Query) (int, error) {
+	q.OmitSettled, q.Sort, q.Cursor, q.Limit = true, v1.SortByDissent, "", 1
+	got, err := c.Conflicts(ctx, q)
+	if err != nil {
+		return 0, err
+	}
+	return got.Total, nil
+}
+
+// openText follows the count of disputes, unless all of them are open.
+func openText(open, total int) string {
+	switch {
+	case open >= total:
+		return ""
+	case total == 1:
+		return " It is not open, because a decision or a standing rule answers it."
+	case open == 0:
+		return " None is open, because decisions or standing rules answer them."
+	case open == 1:
+		return " 1 is open, and decisions or standing rules answer the rest."
+	}
+	return fmt.Sprintf(" %d are open, and decisions or standing rules answer the rest.", open)
 }
 
 // ruleTests are the questions that come first, because they test a candidate for a standing rule.
@@ -143,7 +175,7 @@ func namesFile(cmd *cobra.Command, arg string) bool {
 	return !cmd.HasParent() || arg == "-" || slices.Contains(Formats(), extensionOf(arg))
 }
 
-func conflictTable(w io.Writer, got *v1.ConflictsResponse, tests ruleTests) {
+func conflictTable(w io.Writer, got *v1.ConflictsResponse, tests ruleTests, open int) {
 	questions := slices.Clone(tests.questions)
 	for _, q := range got.Questions {
 		if !slices.ContainsFunc(tests.questions, func(t v1.ContestedQuestion) bool { return t.Subject == q.Subject && t.Predicate == q.Predicate }) {
@@ -157,7 +189,7 @@ func conflictTable(w io.Writer, got *v1.ConflictsResponse, tests ruleTests) {
 		a := orEmpty(q.Answer)
 		shell.Row(w, subjectCell(w, q.Subject, q.Label), q.Predicate, answerText(a, shell.CellWidth), verdictCell(a), shell.Percent(a.Dissent), q.Voices, rivalsCell(a))
 	}
-	shell.Remark(w, fmt.Sprintf("%d found", got.Total), foundText(len(questions), got.Total, "dispute"))
+	shell.Remark(w, fmt.Sprintf("%d found", got.Total), foundText(len(questions), got.Total, "dispute")+openText(open, got.Total))
 	doubted := "truth model disagrees with the first %d"
 	if n := len(tests.questions); n > 0 {
 		first := fmt.Sprintf("%d questions", n)

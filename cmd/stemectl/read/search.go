@@ -14,6 +14,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/internal/cli"
 )
 
 type searchFlags struct {
@@ -53,7 +54,7 @@ Without words, list the questions that match the filters.`,
 	flags.StringVar(&f.until, "until", "", "only questions with a claim stored at this time or earlier; a year, month or date is included")
 	flags.StringSliceVar(&f.status, "status", nil, "any of Unanimous, Agreed, Contested and Settled")
 	flags.StringVar(&f.vector, "vector", "", "a JSON array of numbers, or a file with one (- is standard input)")
-	flags.Float64Var(&f.minSimilarity, "min-similarity", 0, "minimum cosine similarity of a match by vector or by meaning")
+	cli.ShareFlag(flags, &f.minSimilarity, "min-similarity", 0, "minimum cosine similarity of a match by vector or by meaning")
 	flags.StringVar(&f.by, "by", "", "rank by value or by question (default: value, but question with --output json)")
 	flags.IntVar(&f.Limit, "limit", 0, "maximum number of hits (1 to 1000, default 20)")
 	shell.HashFlag(cmd, v1.HashOfAgent, "agent")

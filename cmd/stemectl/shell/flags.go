@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/literal"
+	"github.com/stemedb/stemedb/internal/cli"
 )
 
 // ReadFlags are the consistency of a read.
@@ -65,7 +66,7 @@ func (f *SelectFlags) Add(cmd *cobra.Command) {
 	flags.StringVar(&f.Class, "class", "", "only claims of this source class")
 	flags.StringVar(&f.Agent, "agent", "", "only claims signed by the agent with this id or name")
 	f.addSource(cmd, "only claims")
-	flags.Float64Var(&f.minConfidence, "min-confidence", 0, "only claims with at least this confidence")
+	cli.ShareFlag(flags, &f.minConfidence, "min-confidence", 0, "only claims with at least this confidence")
 	flags.IntVar(&f.Limit, "limit", 0, "maximum number of claims or values (1 to 1000)")
 	f.Past(cmd)
 	flags.StringVar(&f.include, "include", "", "also include claims that are superseded, retracted or both (separated by a comma)")

@@ -43,12 +43,16 @@ func Prompt(cmd *cobra.Command, question string) (string, error) {
 	answer := make(chan string, 1)
 	go func() { // a read cannot be cancelled, so this one may end only with the process
 		line, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n')
-		answer <- strings.TrimSpace(line)
+		answer <- line
 	}()
 	select {
 	case line := <-answer:
-		return line, nil
+		if !strings.HasSuffix(line, "\n") { // the input has ended, so no echo has ended the line
+			fmt.Fprintln(cmd.ErrOrStderr())
+		}
+		return strings.TrimSpace(line), nil
 	case <-cmd.Context().Done():
+		fmt.Fprintln(cmd.ErrOrStderr())
 		return "", cmd.Context().Err()
 	}
 }

@@ -72,7 +72,7 @@ signing key that signed the original, or an admin API key.`,
 			if err != nil {
 				return err
 			}
-			summary := &assertSummary{claim: claim, isOwnWord: ownWord, corrected: shell.Hashes(corrects), where: a.Where()}
+			summary := &assertSummary{claim: claim, isOwnWord: ownWord, isDated: f.timestamp != "", corrected: shell.Hashes(corrects), where: a.Where()}
 			return storeAndPrint(a, cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
 				if f.file != "" {
 					return c.Correct(ctx, claim, others...)

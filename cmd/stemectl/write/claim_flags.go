@@ -13,12 +13,13 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/literal"
+	"github.com/stemedb/stemedb/internal/cli"
 )
 
 // claimFlags describe one claim on the command line.
 type claimFlags struct {
 	valueFlags
-	subject, predicate                 string
+	subject, predicate, unit           string
 	confidence                         float64
 	class, source, metadata, lifecycle string
 	parent                             string
@@ -33,7 +34,8 @@ func (f *claimFlags) add(cmd *cobra.Command) {
 	flags.StringVar(&f.subject, "subject", "", "what the claim is about")
 	flags.StringVar(&f.predicate, "predicate", "", "the property of the subject that the claim states")
 	f.valueFlags.add(cmd, "the value that the claim states")
-	flags.Float64Var(&f.confidence, "confidence", 1, "how sure the author is, 0 to 1")
+	flags.StringVar(&f.unit, "unit", "", `unit of a value that is a bare number: 454 --unit km2 is the same as "454 km2"`)
+	cli.ShareFlag(flags, &f.confidence, "confidence", 1, "how sure the author is, 0 to 1 or a percentage")
 	flags.StringVar(&f.class, "class", "Anecdotal", "source class: Regulatory, Clinical, Observational, Expert, Community, Anecdotal")
 	flags.StringVar(&f.source, "source", "", "name or URL of the source, which readers see; its BLAKE3 hash is the source_hash")
 	flags.StringVar(&f.metadata, "metadata", "", "JSON object that describes the source")
@@ -47,12 +49,35 @@ func (f *claimFlags) add(cmd *cobra.Command) {
 	flags.BoolVar(&f.denies, "denies", false, "state that this value is not the answer")
 	flags.StringVar(&f.file, "file", "", "take the claim from a JSON file instead, - for standard input")
 	cmd.MarkFlagsMutuallyExclusive(append([]string{"file"}, valueFlagNames...)...)
+	cmd.MarkFlagsMutuallyExclusive("file", "unit")
+}
+
+// addUnit writes --unit after the value.
+func (f *claimFlags) addUnit(cmd *cobra.Command) error {
+	if !cmd.Flags().Changed("unit") {
+		return nil
+	}
+	unit := strings.TrimSpace(f.unit)
+	if unit == "" {
+		return shell.Usage(errors.New("--unit is empty: give a unit such as km2, or leave it out"))
+	}
+	const needsNumber = "--unit needs a bare number as the VALUE, as in 454 --unit km2"
+	for i, text := range f.written {
+		if _, err := literal.Number(text); err != nil {
+			return shell.Usage(fmt.Errorf("%s, but %w", needsNumber, err))
+		}
+		f.written[i] = text + " " + unit
+	}
+	return shell.Required(len(f.written) > 0, needsNumber)
 }
 
 // claim makes the unsigned, normalised claim that the flags describe.
 func (f *claimFlags) claim(cmd *cobra.Command) (*assertion.Assertion, error) {
 	if f.file != "" {
 		return f.fromFile(cmd)
+	}
+	if err := f.addUnit(cmd); err != nil {
+		return nil, err
 	}
 	object, err := f.one(cmd)
 	if err != nil {

@@ -22,6 +22,8 @@ type assertSummary struct {
 	// source is empty for a claim from a file. isOwnWord says that the signer is the source.
 	source    string
 	isOwnWord bool
+	// isDated says that the date was given, and is not just the present.
+	isDated bool
 	// corrected are the claims that --corrects has named.
 	corrected []assertion.Hash
 	// rivals describe the signer's claims with other values from other sources.
@@ -34,6 +36,10 @@ func (s *assertSummary) say(w io.Writer, stored *v1.AssertResponse) {
 	if s.source != "" && !s.isOwnWord {
 		what += " from " + series.Quote(s.source)
 	}
+	dated := ""
+	if s.isDated {
+		dated = ", dated " + shell.Day(s.claim.Timestamp)
+	}
 	switch stored.Status {
 	case v1.StatusQuarantined:
 		shell.Say(w, "%s is in quarantine, so answers leave it out (claim %s).", what, hash)
@@ -45,7 +51,7 @@ func (s *assertSummary) say(w io.Writer, stored *v1.AssertResponse) {
 	case v1.StatusCosigned:
 		shell.Say(w, "Added your signature to %s, which was stored already (claim %s).", what, hash)
 	default:
-		shell.Say(w, "Stored %s (claim %s).", what, hash)
+		shell.Say(w, "Stored %s%s (claim %s).", what, dated, hash)
 	}
 	if stored.Hint != "" {
 		shell.Say(w, "It was retracted or replaced, and does not count. To bring it back, run: stemectl retract %s --undo%s", hash, s.where)

@@ -7,6 +7,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/internal/cli"
 )
 
 func EndorseCommand(a *shell.App) *cobra.Command {
@@ -28,6 +29,6 @@ func EndorseCommand(a *shell.App) *cobra.Command {
 		},
 	}
 	f.Add(cmd)
-	cmd.Flags().Float64Var(&weight, "weight", 1, "strength of the endorsement, 0 to 1; 0 retracts it")
+	cli.ShareFlag(cmd.Flags(), &weight, "weight", 1, "strength of the endorsement, 0 to 1 or a percentage; 0 retracts it")
 	return cmd
 }

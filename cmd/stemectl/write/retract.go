@@ -68,7 +68,7 @@ keyring of the import, or an admin API key. To retract all that a source says, s
 			}
 			return shell.FetchAndTell(a, cmd, func(ctx context.Context, c *client.Client) (*retracted, error) {
 				if !byHash {
-					return r.question(ctx, c)
+					return r.question(ctx, c, r.line(cmd)+a.Where())
 				}
 				hash, err := a.ExpandHash(cmd, v1.HashOfClaim, args[0])
 				if err != nil {
@@ -94,8 +94,32 @@ keyring of the import, or an admin API key. To retract all that a source says, s
 	return cmd
 }
 
-// question retracts the chosen claims on a question.
-func (r *retraction) question(ctx context.Context, c *client.Client) (*retracted, error) {
+// line is the command as it was given, without its source and its signing key.
+func (r *retraction) line(cmd *cobra.Command) string {
+	line := "stemectl retract"
+	for _, arg := range append([]string{r.request.Subject, r.request.Predicate}, r.written...) {
+		line += " " + shell.Argument(arg)
+	}
+	return line + shell.FlagsAsGiven(cmd.Flags(), slices.Concat(valueFlagNames[1:], []string{"type", "reason"})...)
+}
+
+// adviseOnSources gives the line of the command for each source that still states a value.
+func adviseOnSources(line string, stated []v1.StillStated) string {
+	var lines []string
+	for _, s := range stated {
+		withSource := line + " --source " + shell.Argument(s.Source)
+		if !s.AgentID.IsZero() && !slices.Contains(lines, withSource) {
+			lines = append(lines, withSource)
+		}
+	}
+	if len(lines) == 0 {
+		return "stemectl history lists the claims"
+	}
+	return "to retract a claim that was imported, or that somebody else has stored, name its source:\n  " + strings.Join(lines, "\n  ")
+}
+
+// question retracts the chosen claims on a question. If there are none, the error repeats the command's line.
+func (r *retraction) question(ctx context.Context, c *client.Client, line string) (*retracted, error) {
 	r.request.AgentID = assertion.AgentOf(r.key)
 	plan, err := forgetting.Prepare(ctx, c, "", r.request)
 	if err != nil {
@@ -114,8 +138,8 @@ func (r *retraction) question(ctx context.Context, c *client.Client) (*retracted
 	}
 	var others strings.Builder
 	printStillStated(&others, done.StillStated, "stemectl answer reopen")
-	return nil, fmt.Errorf("%w: nothing was retracted\n%sstemectl history lists the claims; to retract those of another signer, add --source NAME",
-		shell.ErrNoClaim, strings.ReplaceAll(others.String(), "\t", ": "))
+	return nil, fmt.Errorf("%w: nothing was retracted\n%s%s",
+		shell.ErrNoClaim, strings.ReplaceAll(others.String(), "\t", ": "), adviseOnSources(line, done.StillStated))
 }
 
 // ownClaims carries out the node's plan.

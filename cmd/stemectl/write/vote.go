@@ -7,6 +7,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/internal/cli"
 )
 
 func VoteCommand(a *shell.App) *cobra.Command {
@@ -28,6 +29,6 @@ func VoteCommand(a *shell.App) *cobra.Command {
 		},
 	}
 	f.Add(cmd)
-	cmd.Flags().Float64Var(&weight, "weight", 1, "strength of the vote, 0 to 1")
+	cli.ShareFlag(cmd.Flags(), &weight, "weight", 1, "strength of the vote, 0 to 1 or a percentage")
 	return cmd
 }
