@@ -39,16 +39,13 @@ func (w *write) addHints(claim *assertion.Assertion, answer *v1.AssertResponse) 
 				return err
 			}
 		}
-		var several bool
-		if answer.OwnClaims, several, err = r.OwnClaims(claim, answer.Index, w.corrected); err != nil || answer.Status != v1.StatusCreated {
+		own, err := r.OwnClaims(claim, answer.Index, w.corrected)
+		answer.OwnClaims = own.Claims
+		if err != nil || answer.Status != v1.StatusCreated {
 			return err
 		}
-		if !mayOverrule {
-			if mayOverrule, err = texts.ContradictsAssistant(r, answer.OwnClaims); err != nil {
-				return err
-			}
-		}
-		if several {
+		mayOverrule = mayOverrule || own.ByAssistant // MCP does not name its agent in a claim that has a time
+		if own.Several {
 			replaced, err := r.Replaced(answer.Index, claim)
 			if err != nil {
 				return err

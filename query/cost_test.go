@@ -44,7 +44,7 @@ func TestCostOfWarnings(t *testing.T) {
 					return testing.AllocsPerRun(5, func() {
 						for _, index := range []uint64{r.Index(), math.MaxUint64} {
 							_, replacedErr := r.Replaced(index, written...)
-							_, _, ownErr := r.OwnClaims(written[1], index, nil)
+							_, ownErr := r.OwnClaims(written[1], index, nil)
 							_, _, existingErr := r.Existing(claims[0], claims[0].ContentHash())
 							err = errors.Join(err, replacedErr, ownErr, existingErr)
 						}

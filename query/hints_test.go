@@ -69,9 +69,9 @@ func TestAWriteIsToldWhatItReplacesAndWhatStillCounts(t *testing.T) {
 			}
 			check := func(r query.Reader) error {
 				replaced, err := r.Replaced(index, c.written...)
-				own, _, ownErr := r.OwnClaims(last, index, nil)
-				if values(replaced[last]) != c.replaced || values(own) != c.own {
-					t.Errorf("at index %d of %d: it replaces %q and leaves %q, want %q and %q", r.Index(), index, values(replaced[last]), values(own), c.replaced, c.own)
+				own, ownErr := r.OwnClaims(last, index, nil)
+				if values(replaced[last]) != c.replaced || values(own.Claims) != c.own {
+					t.Errorf("at index %d of %d: it replaces %q and leaves %q, want %q and %q", r.Index(), index, values(replaced[last]), values(own.Claims), c.replaced, c.own)
 				}
 				return errors.Join(err, ownErr)
 			}

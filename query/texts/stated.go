@@ -21,21 +21,6 @@ func StatedByMemory(claim *assertion.Assertion) bool {
 	return bytes.Contains(claim.SourceMetadata, []byte(`"agent":`)) && isStated(claim)
 }
 
-// ContradictsAssistant reports whether one of the own claims that a new claim contradicts was drawn from the
-// assistant. It is then worth asking Overruled too. MCP does not name its agent in a claim that has a time.
-func ContradictsAssistant(r query.Reader, own []v1.OwnClaim) (bool, error) {
-	for _, each := range own {
-		claim, err := r.View.Get(each.Hash)
-		if err != nil {
-			return false, err
-		}
-		if chat.ByAssistant(&claim.Assertion) {
-			return true, nil
-		}
-	}
-	return false, nil
-}
-
 // Overruled returns, for each of some claims that were just stored, the claims from the assistant that it takes the
 // place of. Only those of its own signer are named, since nobody else may replace them, and each is named once.
 func Overruled(r query.Reader, stated []*assertion.Assertion) (map[*assertion.Assertion][]v1.OwnClaim, error) {
