@@ -16,6 +16,7 @@ var shapes = map[string]*regexp.Regexp{
 	"IMPORT":   regexp.MustCompile(`^[0-9a-f]{6,64}$|\.[A-Za-z]\w{1,6}$|^last$`),
 	"NUMBER":   regexp.MustCompile(`^-?\d[\d.,]*$`),
 	"DATE":     read.DateWord,
+	"MEASURE":  regexp.MustCompile(`^(%|°[CF]|[kcm]?m[23²³]?|ha|[km]?g|t|m?[lL]|ft|mi|lbs?|oz|m?s|min|h|k?Wh?|[kMGT]i?B|km/h|mph|EUR|USD|GBP|(day|week|month|year)s?)$`),
 	"OPERATOR": regexp.MustCompile(`^([<>!]=?|=|~)$`),
 }
 
@@ -64,8 +65,8 @@ func comparisons() (list []cli.Correction) {
 		meant := []string{"answer find " + condition, "table --where " + condition}
 		list = append(list,
 			cli.Correction{Typed: "find PREDICATE " + typed, Refuse: true, Meant: meant}, // which would look for three predicates
-			cli.Correction{Typed: queries + " PREDICATE " + typed, Meant: meant},
-			cli.Correction{Typed: queries + "|find where PREDICATE " + typed, Meant: meant},
+			cli.Correction{Typed: queries + " PREDICATE " + typed, CarryOut: true, Meant: meant},
+			cli.Correction{Typed: queries + "|find where PREDICATE " + typed, CarryOut: true, Meant: meant},
 			cli.Correction{Typed: queries + "|find " + typed + " --where|--filter=PREDICATE", Meant: meant})
 	}
 	for _, c := range []struct{ flags, operator string }{{"--gt|--above|--over", ">"}, {"--lt|--below|--under", "<"}, {"--min", ">="}, {"--max", "<="}} {
@@ -129,7 +130,8 @@ var others = []cli.Correction{
 	{Typed: undoes + " alias|merge NAME CANONICAL", Meant: []string{"names alias NAME CANONICAL --remove"}},
 	{Typed: "alias|merge " + undoes + "|" + deletes + " NAME CANONICAL", Meant: []string{"names alias NAME CANONICAL --remove"}, Note: "stemectl names aliases lists the names that are joined."},
 	{Typed: "retract " + undoes + " HASH", Meant: []string{"retract HASH --undo"}},
-	{Typed: undoes, Meant: []string{undoLast, "retract SUBJECT PREDICATE", "answer reopen SUBJECT PREDICATE --reason TEXT"}, Note: undoNote},
+	{Typed: undoes, Meant: []string{undoLast, "retract SUBJECT PREDICATE", "retract HASH --undo", "answer reopen SUBJECT PREDICATE --reason TEXT"},
+		Note: "They take back an import, a claim, a retraction and a decision. " + undoNote},
 	{Typed: undoes + " SUBJECT PREDICATE", Meant: []string{"retract SUBJECT PREDICATE", "answer reopen SUBJECT PREDICATE --reason TEXT"}, Note: undoNote},
 
 	// Deleting.
@@ -154,6 +156,7 @@ var others = []cli.Correction{
 	{Typed: "ask|get|show SUBJECT PREDICATE --unit|--units|--in=UNIT", Meant: []string{setUnit, "ask SUBJECT PREDICATE"}, Note: unitNote},
 	{Typed: "table --unit|--units=UNIT", Meant: []string{setUnit}, Note: unitNote},
 	{Typed: states + " SUBJECT PREDICATE VALUE --from|--by=SOURCE", Meant: []string{"assert SUBJECT PREDICATE VALUE --source SOURCE"}},
+	{Typed: states + " SUBJECT PREDICATE NUMBER MEASURE", CarryOut: true, Meant: []string{"assert SUBJECT PREDICATE NUMBER+MEASURE"}},
 	{Typed: states + " SUBJECT PREDICATE VALUE on|at|in DATE", Meant: []string{"assert SUBJECT PREDICATE VALUE --timestamp DATE"}},
 	{Typed: states + " SUBJECT PREDICATE VALUE from|by|source SOURCE...", Error: "but got", Meant: []string{"assert SUBJECT PREDICATE VALUE --source SOURCE"}},
 	{Typed: states + " SUBJECT PREDICATE is|=|to VALUE...", Error: "but got", Meant: []string{"assert SUBJECT PREDICATE VALUE"}},
@@ -188,18 +191,19 @@ var others = []cli.Correction{
 	{Typed: "lens|lenses set|use|default LENS PREDICATE", Meant: []string{setLens}, Note: lensNote},
 
 	// Reading.
-	{Typed: queries + "|find PREDICATE OPERATOR VALUE", Meant: []string{"answer find PREDICATE+OPERATOR+VALUE", "table --where PREDICATE+OPERATOR+VALUE"}},
+	{Typed: queries + "|find PREDICATE OPERATOR VALUE", CarryOut: true, Meant: []string{"answer find PREDICATE+OPERATOR+VALUE", "table --where PREDICATE+OPERATOR+VALUE"}},
 	{Typed: queries + "|find OPERATOR VALUE --where|--filter=PREDICATE", Meant: []string{"answer find PREDICATE+OPERATOR+VALUE", "table --where PREDICATE+OPERATOR+VALUE"}},
-	{Typed: queries + " --where|--filter=CONDITION", Error: "unknown flag", Meant: []string{"answer find CONDITION", "table --where CONDITION"}},
+	{Typed: queries + " --where|--filter=CONDITION", Error: "unknown flag", CarryOut: true, Meant: []string{"answer find CONDITION", "table --where CONDITION"}},
 	{Typed: queries + "|find|search --value|--object=VALUE", Error: "unknown flag", Meant: []string{"search VALUE", "answer find PREDICATE+=+VALUE"}},
-	{Typed: "list|ls|show values|claims|facts SUBJECT PREDICATE", Error: "but got", Meant: []string{"claim list SUBJECT PREDICATE"}},
+	{Typed: "list|ls|show values|claims|facts SUBJECT PREDICATE", Error: "but got", CarryOut: true, Meant: []string{"claim list SUBJECT PREDICATE"}},
 	{Typed: "ask|get|show SUBJECT PREDICATE --before|--until=TIME", Error: "unknown flag", Meant: []string{"ask SUBJECT PREDICATE --as-of TIME"},
 		Note: "A year, a month or a date means its end."},
 	{Typed: "list|ls all|everything", Refuse: true, Meant: []string{"table", "claim list", "names list"}, Note: "They show the answers, the claims and the subjects."},
 	{Typed: "filter|where CONDITION...", Meant: []string{"answer find CONDITION", "table --where CONDITION"}},
+	{Typed: "history|log --since|--from|--after=TIME", Error: "unknown flag", CarryOut: true, Meant: []string{"claim feed --since TIME"}},
 	{Typed: "history|log|claims|query SUBJECT PREDICATE --since|--from|--after=TIME", Error: "unknown flag", Meant: []string{"answer diff --from TIME", "claim feed --since TIME"},
 		Note: "The first shows the answers that have changed, and the second all that was stored."},
-	{Typed: "diff|changes|changed|recent DATE", Meant: []string{"answer diff --from DATE"}},
+	{Typed: "diff|changes|changed|recent DATE", CarryOut: true, Meant: []string{"answer diff --from DATE"}},
 	{Typed: "diff|changes|changed|recent", Error: "--from is missing", Meant: []string{"answer diff --from yesterday", "answer diff --import last"}},
 	{Typed: "diff|changes|changed|recent SUBJECT", Error: "--from is missing", Meant: []string{"answer diff SUBJECT --from yesterday", "history SUBJECT"}},
 	{Typed: "count REST...", Meant: []string{"status", "answer verdicts"}, Note: "The first counts claims and subjects, and the second the answers of each predicate."},

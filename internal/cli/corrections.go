@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -24,6 +25,9 @@ type Correction struct {
 	Error string
 	// Refuse stops a guess that would otherwise run, and do something else than was meant.
 	Refuse bool
+	// CarryOut runs the first of Meant in place of a guess that is no valid line. It is for guesses that only read,
+	// or that can have no other meaning.
+	CarryOut bool
 }
 
 // givenFlag is a flag as it was typed. Its value is empty if it had none.
@@ -33,25 +37,86 @@ var placeholder = regexp.MustCompile(`^[A-Z][A-Z+<>=]*(\.\.\.)?$`)
 
 // correct returns the advice of the first eligible correction that matches a line, or "".
 func (g Grammar) correct(typed parsedLine, eligible func(Correction) bool) string {
-	words, short := slices.Concat(typed.path, typed.args), typed.withoutNoun()
 	for _, c := range g.Corrections {
-		values, ok := g.match(c.Typed, words, typed.given)
-		if !ok && short != nil {
-			values, ok = g.match(c.Typed, short, typed.given)
-		}
+		values, ok := g.matchLine(c, typed)
 		if !ok || !eligible(c) {
 			continue
 		}
-		// A flag that the pattern names is replaced by what the correction makes of it.
-		parts := strings.FieldsFunc(c.Typed, func(r rune) bool { return strings.ContainsRune(" |=", r) })
-		flags := slices.DeleteFunc(slices.Clone(typed.given), func(f givenFlag) bool { return slices.Contains(parts, f.name) })
 		var lines []string
 		for _, meant := range c.Meant {
-			lines = append(lines, g.fill(typed.cmd.Root(), meant, values, flags))
+			lines = append(lines, g.fill(typed.cmd.Root(), meant, values, c.otherFlags(typed)))
 		}
 		return strings.TrimSuffix(didYouMean(lines...)+"\n"+c.Note, "\n")
 	}
 	return ""
+}
+
+// matchLine compares a line with a correction, also under the name of its command's hidden twin.
+func (g Grammar) matchLine(c Correction, typed parsedLine) (values map[string]string, ok bool) {
+	values, ok = g.match(c.Typed, slices.Concat(typed.path, typed.args), typed.given)
+	if short := typed.withoutNoun(); !ok && short != nil {
+		return g.match(c.Typed, short, typed.given)
+	}
+	return values, ok
+}
+
+// otherFlags returns the flags of a line that the pattern does not name. Those that it names are part of Meant.
+func (c Correction) otherFlags(typed parsedLine) []givenFlag {
+	parts := strings.FieldsFunc(c.Typed, func(r rune) bool { return strings.ContainsRune(" |=", r) })
+	return slices.DeleteFunc(slices.Clone(typed.given), func(f givenFlag) bool { return slices.Contains(parts, f.name) })
+}
+
+// carriedOut returns the line that runs in place of a guess, and the same as a person would type it. The line is nil if
+// the guess lacks a part of it, or has an argument or a flag that it would not use.
+func (g Grammar) carriedOut(typed parsedLine) (line *parsedLine, shown string) {
+	root := typed.cmd.Root()
+	for _, c := range g.Corrections {
+		if !c.CarryOut || typed.escaped > 0 {
+			continue
+		}
+		values, ok := g.matchLine(c, typed)
+		if !ok {
+			continue
+		}
+		args, complete := expand(c.Meant[0], values)
+		cmd := parsedLine{cmd: root}.take(args...).cmd
+		for _, given := range c.otherFlags(typed) {
+			args = append(args, g.asWord(cmd, given))
+		}
+		if meant, ok := g.split(root, nil, args); ok && complete && g.runs(meant, meant.given) && !meant.beginsWithVerb() {
+			return &meant, g.fill(root, c.Meant[0], values, c.otherFlags(typed))
+		}
+	}
+	return nil, ""
+}
+
+// asWord writes a flag and its value as one argument.
+func (g Grammar) asWord(cmd *cobra.Command, given givenFlag) string {
+	flag, _ := g.flag(cmd, given.name)
+	isAttached := len(given.name) > 2 && given.name[1] != '-' // as in -ojson
+	if given.value == "" && (flag == nil || flag.NoOptDefVal != "" || isAttached) {
+		return given.name
+	}
+	return given.name + "=" + given.value
+}
+
+// expand returns the words of a template. complete says that it has used all values, and has lacked none.
+func expand(template string, values map[string]string) (words []string, complete bool) {
+	unused, complete := maps.Clone(values), true
+	for word := range strings.FieldsSeq(template) {
+		if placeholder.MatchString(word) {
+			parts := strings.Split(word, "+")
+			for i, name := range parts {
+				if placeholder.MatchString(name) { // and no operator
+					parts[i], complete = values[name], complete && values[name] != ""
+					delete(unused, name)
+				}
+			}
+			word = strings.Join(parts, " ")
+		}
+		words = append(words, word)
+	}
+	return words, complete && len(unused) == 0
 }
 
 // withoutNoun returns the words of a line with the hidden twin of its command, or nil if that has none.

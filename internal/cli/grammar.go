@@ -75,6 +75,11 @@ func (g Grammar) Run(ctx context.Context, root *cobra.Command, args []string) er
 		line.flags, line.args = []string{"--help"}, nil
 	} else if err := g.refuse(typed, line); err != nil {
 		return err
+	} else if !g.runs(line, typed.given) {
+		if meant, shown := g.carriedOut(typed); meant != nil {
+			root.PrintErrln("Taken as:", shown)
+			line = *meant
+		}
 	}
 	if checkSubcommand(line.cmd, line.args) == nil { // unlike for help and completion, which Execute adds
 		args = slices.Concat(line.path, line.flags, []string{"--"}, line.args)
@@ -193,6 +198,14 @@ func (r parsedLine) take(words ...string) *parsedLine {
 
 func (r parsedLine) fits() bool {
 	return r.cmd.Runnable() && checkSubcommand(r.cmd, r.args) == nil && takes(r.cmd, len(r.args))
+}
+
+// runs reports whether the command of a line takes its arguments, and some flags.
+func (g Grammar) runs(line parsedLine, flags []givenFlag) bool {
+	return line.fits() && !slices.ContainsFunc(flags, func(given givenFlag) bool {
+		flag, _ := g.flag(line.cmd, given.name)
+		return flag == nil && !g.namesArgument(line.cmd, given.name)
+	})
 }
 
 var negativeNumber = regexp.MustCompile(`^-\.?\d`)

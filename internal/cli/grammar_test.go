@@ -40,6 +40,7 @@ func library(got *string) *cobra.Command {
 	root.AddCommand(find)
 	root.PersistentFlags().String("token", "", "")
 	root.SetOut(io.Discard)
+	root.SetErr(io.Discard)
 	return root
 }
 
@@ -50,6 +51,9 @@ func TestGrammar(t *testing.T) {
 		Shapes:  map[string]*regexp.Regexp{"FILE": regexp.MustCompile(`\.txt$`), "NUMBER": regexp.MustCompile(`^\d+$`)},
 		Secrets: []string{"--token"},
 		Corrections: []Correction{
+			{Typed: "rate TITLE NUMBER stars", CarryOut: true, Meant: []string{"rate TITLE NUMBER"}},
+			{Typed: "give NUMBER to TITLE EXTRA", CarryOut: true, Meant: []string{"rate TITLE NUMBER"}},
+			{Typed: "rate|mark --stars=NUMBER", CarryOut: true, Meant: []string{"rate any NUMBER"}},
 			{Typed: "rate FIRST SECOND NUMBER", Meant: []string{"rate FIRST+SECOND NUMBER"}},
 			{Typed: "praise|love TITLE --because=WHY", Meant: []string{"rate TITLE STARS --reason WHY"}, Note: "Five is best."},
 			{Typed: "score all NUMBER", Refuse: true, Meant: []string{"rate TITLE NUMBER"}},
@@ -63,6 +67,16 @@ func TestGrammar(t *testing.T) {
 		{"rate Emma 4 5", "expects [TITLE] [STARS], but got 3"},
 		{"open --file a.txt", "open [a.txt]"},
 		{"open -f=a.txt", "open [a.txt]"},
+
+		// A guess is carried out only if it is no valid line, and all of it is used.
+		{"rate Emma 4 stars", "rate [Emma 4] stars=4 title=Emma"},
+		{"-ojson give 4 to Emma --reason= --token=s --undo", "rate [Emma 4] output=json reason= stars=4 title=Emma token=s undo=true"},
+		{"give 4 to Emma --loudly", "unknown"},
+		{"give 4 to Emma twice", "unknown command"},
+		{"give 4 to", "unknown command"},
+		{"give 4 to list", "unknown command"},
+		{"mark --stars 4", "rate [any 4] stars=4 title=any"},
+		{"--stars 4 rate", "rate [] stars=4"},
 
 		// Flags keep their values, and a negative number is none.
 		{"rate Emma -4.5 --undo", "rate [Emma -4.5] stars=-4.5 title=Emma undo=true"},
