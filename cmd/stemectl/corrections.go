@@ -10,15 +10,21 @@ import (
 
 // shapes tell the arguments apart that corrections and suggestions depend on.
 var shapes = map[string]*regexp.Regexp{
-	"FILE":     regexp.MustCompile(`\.[A-Za-z]\w{1,6}$`),
-	"HASH":     regexp.MustCompile(`^[0-9a-f]{6,64}$`),
-	"NOHASH":   regexp.MustCompile(`[^0-9a-fA-F]`),
-	"IMPORT":   regexp.MustCompile(`^[0-9a-f]{6,64}$|\.[A-Za-z]\w{1,6}$|^last$`),
-	"NUMBER":   regexp.MustCompile(`^-?\d[\d.,]*$`),
-	"DATE":     read.DateWord,
-	"MEASURE":  regexp.MustCompile(`^(%|°[CF]|[kcm]?m[23²³]?|ha|[km]?g|t|m?[lL]|ft|mi|lbs?|oz|m?s|min|h|k?Wh?|[kMGT]i?B|km/h|mph|EUR|USD|GBP|(day|week|month|year)s?)$`),
-	"OPERATOR": regexp.MustCompile(`^([<>!]=?|=|~)$`),
+	"FILE":       regexp.MustCompile(`\.[A-Za-z]\w{1,6}$`),
+	"HASH":       regexp.MustCompile(`^[0-9a-f]{6,64}$`),
+	"NOHASH":     regexp.MustCompile(`[^0-9a-fA-F]`),
+	"IMPORT":     regexp.MustCompile(`^[0-9a-f]{6,64}$|\.[A-Za-z]\w{1,6}$|^last$`),
+	"COLUMN":     plainName,
+	"NEXTCOLUMN": plainName,
+	"LASTCOLUMN": plainName,
+	"NUMBER":     regexp.MustCompile(`^-?\d[\d.,]*$`),
+	"DATE":       read.DateWord,
+	"MEASURE":    regexp.MustCompile(`^(%|°[CF]|[kcm]?m[23²³]?|ha|[km]?g|t|m?[lL]|ft|mi|lbs?|oz|m?s|min|h|k?Wh?|[kMGT]i?B|km/h|mph|EUR|USD|GBP|(day|week|month|year)s?)$`),
+	"OPERATOR":   regexp.MustCompile(`^([<>!]=?|=|~)$`),
 }
+
+// plainName is neither a file nor a part of a condition.
+var plainName = regexp.MustCompile(`^\pL[\pL\d_ -]*$`)
 
 // Alternatives that several corrections share.
 const (
@@ -167,6 +173,7 @@ var others = []cli.Correction{
 	{Typed: "settle|resolve|decide SUBJECT PREDICATE NUMBER UNIT", Error: "but got 4", Meant: []string{"settle SUBJECT PREDICATE NUMBER+UNIT --reason TEXT"}},
 
 	// Changing and deciding.
+	{Typed: changes + " SUBJECT PREDICATE VALUE --source=SOURCE", CarryOut: true, Meant: []string{"assert SUBJECT PREDICATE VALUE --source SOURCE"}},
 	{Typed: changes + " SUBJECT PREDICATE VALUE", Meant: []string{"assert SUBJECT PREDICATE VALUE --source SOURCE", "settle SUBJECT PREDICATE VALUE --reason TEXT"},
 		Note: "A new claim stands beside those of other sources. A decision overrules them all."},
 	{Typed: "accept|choose|pick|close SUBJECT PREDICATE VALUE", Meant: []string{"settle SUBJECT PREDICATE VALUE --reason TEXT"}},
@@ -209,6 +216,9 @@ var others = []cli.Correction{
 	{Typed: "count REST...", Meant: []string{"status", "answer verdicts"}, Note: "The first counts claims and subjects, and the second the answers of each predicate."},
 	{Typed: "table|export excel|xlsx|xls", Refuse: true, Meant: []string{"table -o answers.xlsx"}, Note: "That word alone would be the name of the file."},
 	{Typed: "table|export csv|json|ndjson|parquet|sql", Refuse: true, Meant: []string{"table -o answers.csv"}, Note: "That word alone would be the name of the file. The extension chooses the format."},
+	{Typed: "table COLUMN NEXTCOLUMN", Error: "but got", Meant: []string{"table --show COLUMN --show NEXTCOLUMN", "ask COLUMN NEXTCOLUMN"},
+		Note: "The first is for two predicates, and the second for a subject and a predicate."},
+	{Typed: "table COLUMN NEXTCOLUMN LASTCOLUMN", Error: "but got", Meant: []string{"table --show COLUMN --show NEXTCOLUMN --show LASTCOLUMN"}},
 	{Typed: "table|export REST... --excel|--xlsx", Meant: []string{"table -o answers.xlsx"}},
 	{Typed: "table|export REST... --csv", Meant: []string{"table -o answers.csv"}},
 

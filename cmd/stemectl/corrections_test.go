@@ -46,7 +46,9 @@ var everydayGuesses = []guess{
 	{`assert Nuptse height is 7861`, 2, `\n  stemectl assert Nuptse height 7861$`},
 	{`assert Nuptse height 7861 --from survey`, 2, `\n  stemectl assert Nuptse height 7861 --source survey$`},
 	{`asert Nuptse height 7861 --source survey --api-key secret`, 2, `\n  stemectl assert Nuptse height 7861 --source survey\n`},
-	{`change Nuptse height 7862 --source survey`, 2, `\n  stemectl assert Nuptse height 7862 --source survey\n`},
+	{`change Nuptse height 7862`, 2, `\n  stemectl assert Nuptse height 7862 --source SOURCE\n`},
+	{`correct Pumori ridge "7 km" --source "a map"`, 0, `Taken as: stemectl assert Pumori ridge '7 km' --source 'a map'\n`},
+	{`table height ridge`, 2, `\n  stemectl table --show height --show ridge\n`},
 
 	// Sources and lenses.
 	{`source prefer survey`, 2, `\n  stemectl names predicate set PREDICATE --prefer survey\n`},

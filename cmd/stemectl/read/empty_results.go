@@ -85,6 +85,16 @@ func (n nameCheck) asCondition(ctx context.Context, text string) string {
 	return advice
 }
 
+// refuseCondition refuses a person's search for a condition on a predicate that is in use, since the words of
+// a condition find rows that do not meet it.
+func (n nameCheck) refuseCondition(ctx context.Context, words string) error {
+	advice, operator := asCondition(n.app, words), strings.IndexAny(words, "<>=!~")
+	if advice == "" || operator < 1 || !n.app.ForPeople(n.cmd) || !n.claimed(ctx, client.Query{Predicate: strings.TrimSpace(words[:operator])}) {
+		return nil
+	}
+	return shell.Usage(errors.New(advice))
+}
+
 // explainEmpty is for a read that has found nothing. If its subject or its predicate is unknown, it says on standard
 // error what to run instead. It refuses a condition that was given as an argument in place of a subject.
 func explainEmpty(a *shell.App, cmd *cobra.Command, q client.Query) error {

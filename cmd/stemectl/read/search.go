@@ -63,6 +63,10 @@ Without words, list the questions that match the filters.`,
 
 func showSearch(a *shell.App, cmd *cobra.Command, s client.Search) error {
 	return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.SearchResponse, error) {
+		check := nameCheck{a, cmd, c, s.Consistency}
+		if err := check.refuseCondition(ctx, s.Text); err != nil {
+			return nil, err
+		}
 		got, err := c.Search(ctx, s)
 		if err == nil {
 			explainSearch(a, cmd, s.Text, got.Total)
