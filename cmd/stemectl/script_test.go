@@ -36,7 +36,7 @@ func rootCommand() *cobra.Command {
 // its own.
 func TestScripts(t *testing.T) { runScripts(t, "testdata") }
 
-// TestTheOtherCommandsOnATerminal continues testdata/terminal_writes.txtar.
+// TestTheOtherCommandsOnATerminal runs the long scripts that try each command on a terminal.
 func TestTheOtherCommandsOnATerminal(t *testing.T) {
 	suite.System(t, suite.Slow)
 	runScripts(t, "testdata/terminal")
