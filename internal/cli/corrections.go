@@ -38,8 +38,11 @@ var placeholder = regexp.MustCompile(`^[A-Z][A-Z+<>=]*(\.\.\.)?$`)
 // correct returns the advice of the first eligible correction that matches a line, or "".
 func (g Grammar) correct(typed parsedLine, eligible func(Correction) bool) string {
 	for _, c := range g.Corrections {
+		if !eligible(c) {
+			continue
+		}
 		values, ok := g.matchLine(c, typed)
-		if !ok || !eligible(c) {
+		if !ok {
 			continue
 		}
 		var lines []string
