@@ -193,7 +193,7 @@ func isBackup(path string) bool { return strings.HasPrefix(filepath.Base(path), 
 
 // aboutRestore gives the command line for a restore that has failed.
 func aboutRestore(a *shell.App, cmd *cobra.Command, path string, err error) string {
-	flags := shell.FlagsAsGiven(cmd.Flags(), "identity", "with-keys", "skip-key-changes", "to-index", "to-time") + a.Where()
+	flags := cli.FlagsAsGiven(cmd.Flags(), "identity", "with-keys", "skip-key-changes", "to-index", "to-time") + a.Where()
 	if errors.Is(err, archive.ErrNotConfirmed) || isBackup(path) && errors.Is(err, client.ErrUnreachable) {
 		return fmt.Sprintf("to add what the running database lacks, run\n  stemectl backup restore %s%s --yes\n"+
 			"to get the database back exactly as it was, stop the node and run\n  stemedb restore %[1]s --data-dir FOLDER --force", shell.Argument(path), flags)

@@ -6,7 +6,6 @@ import (
 	"log/slog"
 	"os/signal"
 	"slices"
-	"strings"
 	"syscall"
 	"time"
 
@@ -102,19 +101,12 @@ func offline(cmd *cobra.Command, s *settings.Server) recovery.Config {
 // givenFlags repeats some of the flags of a command, for a line that is printed as advice. It leaves out secrets.
 func givenFlags(cmd *cobra.Command, wanted func(name string) bool) (line string) {
 	cmd.Flags().Visit(func(flag *pflag.Flag) {
-		name, text := " --"+flag.Name, flag.Value.String()
-		switch list, isList := flag.Value.(pflag.SliceValue); {
+		switch {
 		case !wanted(flag.Name):
 		case slices.ContainsFunc(settings.All(), func(s settings.Setting) bool { return s.Name == flag.Name && s.Secret }):
-			line += name + " SECRET"
-		case isList:
-			for _, item := range list.GetSlice() {
-				line += name + " " + cli.Quote(item)
-			}
-		case flag.NoOptDefVal != "":
-			line += strings.TrimSuffix(name+"="+text, "="+flag.NoOptDefVal)
+			line += " --" + flag.Name + " SECRET"
 		default:
-			line += name + " " + cli.Quote(text)
+			line += cli.FlagsAsGiven(cmd.Flags(), flag.Name)
 		}
 	})
 	return line

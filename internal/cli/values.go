@@ -92,3 +92,25 @@ func explainValue(err error) string {
 	}
 	return fmt.Sprintf("--%s cannot be %.60q: %s", flag.Name, invalid.GetValue(), advice)
 }
+
+// FlagsAsGiven returns those of some flags that were given, for a command that is printed as advice.
+func FlagsAsGiven(flags *pflag.FlagSet, names ...string) (line string) {
+	for _, name := range names {
+		flag := flags.Lookup(name)
+		text := flag.Value.String()
+		switch list, isList := flag.Value.(pflag.SliceValue); {
+		case !flag.Changed:
+		case flag.NoOptDefVal != "":
+			line += strings.TrimSuffix(" --"+name+"="+text, "="+flag.NoOptDefVal)
+		case flag.Value.Type() == "stringArray":
+			for _, item := range list.GetSlice() {
+				line += " --" + name + " " + Quote(item)
+			}
+		case isList: // which prints as CSV in brackets
+			line += " --" + name + " " + Quote(text[1:len(text)-1])
+		default:
+			line += " --" + name + " " + Quote(text)
+		}
+	}
+	return line
+}

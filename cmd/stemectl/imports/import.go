@@ -20,6 +20,7 @@ import (
 	"github.com/stemedb/stemedb/frontend/importer/job"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/internal/cli"
 )
 
 func ImportCommand(a *shell.App) *cobra.Command {
@@ -269,7 +270,7 @@ func (f *importFlags) send(a *shell.App, cmd *cobra.Command, plan *mapping.Plan,
 		return nil, shell.Usage(fmt.Errorf("%w; to import it all the same, give its mapping in the command", err))
 	}
 	remarks.finish(a.Where())
-	err = errors.Join(err, refusals.finish(stderr, shell.FlagsAsGiven(cmd.Flags(), "keyring")+a.Where(), f.isEdition))
+	err = errors.Join(err, refusals.finish(stderr, cli.FlagsAsGiven(cmd.Flags(), "keyring")+a.Where(), f.isEdition))
 	if err != nil && summary.Staged {
 		return nil, err
 	} else if err != nil {

@@ -15,6 +15,7 @@ import (
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/settings"
 	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/internal/cli"
 )
 
 // lastMapping proposes to read a file as its source was last read.
@@ -213,9 +214,9 @@ func (l *lastMapping) commandLine(p *proposal) (string, error) {
 		switch {
 		case inMapping && !complete:
 		case proposed.Changed(flag.Name):
-			command += shell.FlagsAsGiven(proposed, flag.Name)
+			command += cli.FlagsAsGiven(proposed, flag.Name)
 		case l.given[flag.Name] && isRepeated(flag.Name):
-			command += shell.FlagsAsGiven(l.cmd.Flags(), flag.Name)
+			command += cli.FlagsAsGiven(l.cmd.Flags(), flag.Name)
 		}
 	})
 	return command, nil

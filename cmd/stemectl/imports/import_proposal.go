@@ -19,6 +19,7 @@ import (
 	"github.com/stemedb/stemedb/frontend/importer/advice"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/internal/cli"
 )
 
 // lookupTime bounds the search for the stored subjects, without which a proposal is merely less certain.
@@ -252,7 +253,7 @@ func (f *importFlags) commandLine(flags *pflag.FlagSet, path string) string {
 			names = append(names, flag.Name)
 		}
 	})
-	command := "stemectl import " + shell.Argument(path) + shell.FlagsAsGiven(flags, names...)
+	command := "stemectl import " + shell.Argument(path) + cli.FlagsAsGiven(flags, names...)
 	if !f.hasSource() { // the name of the file will not do: a renamed copy would count as a second source
 		command += " --source NAME"
 	}

@@ -179,11 +179,11 @@ func (a *App) WhereIn(w io.Writer) string {
 // clusterAsGiven returns the flags that name a cluster. The client refuses an address with a password or
 // parameters, so a placeholder stands for it.
 func clusterAsGiven(flags *pflag.FlagSet) string {
-	urls := FlagsAsGiven(flags, "url")
+	urls := cli.FlagsAsGiven(flags, "url")
 	if strings.ContainsAny(urls, "@?#") {
 		urls = " --url URL"
 	}
-	return urls + FlagsAsGiven(flags, "ca", clientFileFlag)
+	return urls + cli.FlagsAsGiven(flags, "ca", clientFileFlag)
 }
 
 var namedCommand = regexp.MustCompile(`stemectl [a-z-]+`)
@@ -200,28 +200,6 @@ func (a *App) WithNouns(text string) string {
 
 // Argument quotes a path or URL for a POSIX shell.
 func Argument(text string) string { return cli.Quote(text) }
-
-// FlagsAsGiven returns those of some flags that were given, for a command that is printed as advice.
-func FlagsAsGiven(flags *pflag.FlagSet, names ...string) (line string) {
-	for _, name := range names {
-		flag := flags.Lookup(name)
-		text := flag.Value.String()
-		switch list, isList := flag.Value.(pflag.SliceValue); {
-		case !flag.Changed:
-		case flag.NoOptDefVal != "":
-			line += strings.TrimSuffix(" --"+name+"="+text, "="+flag.NoOptDefVal)
-		case flag.Value.Type() == "stringArray":
-			for _, item := range list.GetSlice() {
-				line += " --" + name + " " + Argument(item)
-			}
-		case isList: // which prints as CSV in brackets
-			line += " --" + name + " " + Argument(text[1:len(text)-1])
-		default:
-			line += " --" + name + " " + Argument(text)
-		}
-	}
-	return line
-}
 
 // waitNotice says what a command waits for: at once, and then every ten seconds at most, or
 // every other second if it is the progress of a private node.

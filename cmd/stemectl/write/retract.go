@@ -16,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/forgetting"
+	"github.com/stemedb/stemedb/internal/cli"
 )
 
 // retraction is one call of the command.
@@ -100,7 +101,7 @@ func (r *retraction) line(cmd *cobra.Command) string {
 	for _, arg := range append([]string{r.request.Subject, r.request.Predicate}, r.written...) {
 		line += " " + shell.Argument(arg)
 	}
-	return line + shell.FlagsAsGiven(cmd.Flags(), slices.Concat(valueFlagNames[1:], []string{"type", "reason"})...)
+	return line + cli.FlagsAsGiven(cmd.Flags(), slices.Concat(valueFlagNames[1:], []string{"type", "reason"})...)
 }
 
 // adviseOnSources gives the line of the command for each source that still states a value.
