@@ -253,7 +253,8 @@ func (l *ledger) any() (i uint64, ok bool) {
 	for n := range len(l.words) {
 		at := (from + n) % len(l.words)
 		if w := l.words[at]; w != 0 {
-			return uint64(at*64 + bits.TrailingZeros64(w)), true
+			first := mathrand.IntN(64)
+			return uint64(at*64 + (first+bits.TrailingZeros64(bits.RotateLeft64(w, -first)))%64), true
 		}
 	}
 	return 0, false

@@ -6,91 +6,198 @@ import (
 	"cmp"
 	"context"
 	"crypto/tls"
-	"crypto/x509"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"net/http"
+	"net/http/httputil"
 	"net/url"
-
-	"github.com/stemedb/stemedb/client"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
 )
 
-// lean gives a client, which only one worker may use, a transport that leaves the processors to the
-// nodes. It has one connection and no goroutines. With discard, it receives each successful answer to
-// its last byte and hands on an empty one, since decoding takes half as long as answering.
-func lean(roots *x509.CertPool, discard bool) client.Option {
-	return func(c *client.Client) {
-		client.WithHTTPClient(&http.Client{
-			Transport:     &leanTransport{roots: roots, discard: discard},
-			CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
-		})(c)
+const (
+	// leanPatience is how long a lean connection waits for an answer before the SDK takes over.
+	leanPatience = 10 * time.Second
+	// longestLeanAnswer bounds the body of an answer.
+	longestLeanAnswer = 64 << 20
+)
+
+var (
+	// errAskTheSDK says that a request is to be repeated through the SDK. That waits, proves work or turns to
+	// another node as an application would, or else says what is wrong.
+	errAskTheSDK = errors.New("the request has to go through the SDK")
+	// These answers are final, because a second attempt could hide them.
+	errNotFound    = errors.New("status 404")
+	errServerFault = errors.New("status 500")
+)
+
+// leanConn is one worker's connection to one node. It writes requests and reads answers with little more
+// than the system calls, because the SDK and net/http take half as much processor time for a small request
+// as the node does, and both may share a machine.
+type leanConn struct {
+	ctx     context.Context // its end breaks off any request
+	to      *url.URL
+	options *Options
+
+	conn    net.Conn // nil until the first request, and after a failure
+	answers *bufio.Reader
+	buffer  []byte // holds the request, and then the body of its answer
+	unwatch func() bool
+}
+
+func newLeanConn(ctx context.Context, node string, o *Options) (*leanConn, error) {
+	to, err := url.Parse(strings.TrimRight(node, "/"))
+	if err != nil {
+		return nil, err
 	}
+	return &leanConn{ctx: ctx, to: to, options: o}, nil
 }
 
-type leanTransport struct {
-	roots   *x509.CertPool
-	discard bool
-
-	host   string // that conn leads to; empty without one
-	conn   net.Conn
-	stream *bufio.ReadWriter
+// send posts a JSON body to a path, or gets the path if body is nil. It returns the body of a successful
+// answer, which is valid until the next call. A nil leanConn leaves every request to the SDK.
+func (c *leanConn) send(path string, body []byte) ([]byte, error) {
+	if c == nil {
+		return nil, errAskTheSDK
+	}
+	status, err := c.exchange(path, body)
+	switch {
+	case err != nil:
+		c.close()
+		return nil, fmt.Errorf("%w: %w", errAskTheSDK, err)
+	case status/100 == 2:
+		return c.buffer, nil
+	case status == http.StatusNotFound:
+		return nil, fmt.Errorf("%s answered with %w: %.300s", c.to, errNotFound, c.buffer)
+	case status == http.StatusInternalServerError:
+		return nil, fmt.Errorf("%s answered with %w: %.300s", c.to, errServerFault, c.buffer)
+	}
+	return nil, fmt.Errorf("%w: status %d", errAskTheSDK, status)
 }
 
-// RoundTrip implements http.RoundTripper.
-func (t *leanTransport) RoundTrip(request *http.Request) (*http.Response, error) {
-	if t.host != request.URL.Host {
-		t.CloseIdleConnections()
-		if err := t.connect(request.Context(), request.URL); err != nil {
-			return nil, err
+func (c *leanConn) exchange(path string, body []byte) (status int, err error) {
+	if c.conn == nil {
+		if err := c.connect(); err != nil {
+			return 0, err
 		}
 	}
-	conn := t.conn
-	stop := context.AfterFunc(request.Context(), func() { conn.Close() })
-	response, err := t.exchange(request)
-	if !stop() || err != nil || response.Close {
-		t.CloseIdleConnections()
+	if err := c.conn.SetDeadline(time.Now().Add(leanPatience)); err != nil {
+		return 0, err
 	}
-	return response, err
-}
-
-func (t *leanTransport) connect(ctx context.Context, to *url.URL) (err error) {
-	dial := new(net.Dialer).DialContext
-	if to.Scheme == "https" {
-		dial = (&tls.Dialer{Config: &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: t.roots}}).DialContext
+	c.buffer = c.appendRequest(c.buffer[:0], path, body)
+	if _, err := c.conn.Write(c.buffer); err != nil {
+		return 0, err
 	}
-	if t.conn, err = dial(ctx, "tcp", net.JoinHostPort(to.Hostname(), cmp.Or(to.Port(), to.Scheme))); err == nil {
-		t.host, t.stream = to.Host, bufio.NewReadWriter(bufio.NewReaderSize(t.conn, 16<<10), bufio.NewWriter(t.conn))
-	}
-	return err
-}
-
-// exchange returns when the whole answer has arrived.
-func (t *leanTransport) exchange(request *http.Request) (*http.Response, error) {
-	if err := errors.Join(request.Write(t.stream.Writer), t.stream.Flush()); err != nil {
-		return nil, err
-	}
-	response, err := http.ReadResponse(t.stream.Reader, request)
+	head, err := readHead(c.answers)
 	if err != nil {
-		return nil, err
+		return 0, err
 	}
-	body := []byte("{}")
-	if t.discard && response.StatusCode == http.StatusOK {
-		_, err = io.Copy(io.Discard, response.Body)
-	} else {
-		body, err = io.ReadAll(response.Body)
+	if c.buffer, err = head.readBody(c.answers, c.buffer[:0]); err != nil {
+		return 0, err
 	}
-	if err != nil {
-		return nil, err
+	if head.last {
+		c.close()
 	}
-	response.Body, response.ContentLength = io.NopCloser(bytes.NewReader(body)), int64(len(body))
-	return response, nil
+	return head.status, nil
 }
 
-// CloseIdleConnections is called when the client is closed.
-func (t *leanTransport) CloseIdleConnections() {
-	if t.host != "" {
-		t.conn.Close()
-		t.host = ""
+func (c *leanConn) connect() error {
+	dialer := &net.Dialer{Timeout: leanPatience}
+	dial := dialer.DialContext
+	if c.to.Scheme == "https" {
+		dial = (&tls.Dialer{NetDialer: dialer, Config: &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: c.options.RootCAs}}).DialContext
 	}
+	conn, err := dial(c.ctx, "tcp", net.JoinHostPort(c.to.Hostname(), cmp.Or(c.to.Port(), c.to.Scheme)))
+	if err != nil {
+		return err
+	}
+	c.conn, c.answers = conn, bufio.NewReaderSize(conn, 16<<10)
+	c.unwatch = context.AfterFunc(c.ctx, func() { conn.Close() })
+	return nil
+}
+
+func (c *leanConn) close() {
+	if c != nil && c.conn != nil {
+		c.unwatch()
+		c.conn.Close()
+		c.conn = nil
+	}
+}
+
+func (c *leanConn) appendRequest(b []byte, path string, body []byte) []byte {
+	add := func(parts ...string) {
+		for _, part := range parts {
+			b = append(b, part...)
+		}
+	}
+	method := http.MethodGet
+	if body != nil {
+		method = http.MethodPost
+	}
+	add(method, " ", c.to.EscapedPath(), path, " HTTP/1.1\r\nHost: ", c.to.Host, "\r\nUser-Agent: load-test\r\n")
+	if c.options.APIKey != "" {
+		add("X-API-Key: ", c.options.APIKey, "\r\n")
+	}
+	if body != nil {
+		add("Content-Type: application/json\r\nContent-Length: ", strconv.Itoa(len(body)), "\r\n")
+	}
+	add("\r\n")
+	return append(b, body...)
+}
+
+// answerHead is what matters of the status line and the headers of an answer.
+type answerHead struct {
+	status  int
+	length  int // -1 if it is not given
+	chunked bool
+	last    bool // the server closes the connection after it
+}
+
+func readHead(from *bufio.Reader) (head answerHead, err error) {
+	line, err := from.ReadSlice('\n')
+	if err != nil {
+		return head, err
+	}
+	rest, isHTTP := bytes.CutPrefix(line, []byte("HTTP/1.1 "))
+	if head.status, err = strconv.Atoi(string(rest[:min(3, len(rest))])); err != nil || !isHTTP {
+		return head, fmt.Errorf("%.80q is no status line of HTTP/1.1", line)
+	}
+	for head.length = -1; err == nil; {
+		if line, err = from.ReadSlice('\n'); len(line) <= len("\r\n") {
+			break
+		}
+		name, value, _ := bytes.Cut(line, []byte(":"))
+		switch value = bytes.TrimSpace(value); {
+		case bytes.EqualFold(name, []byte("Content-Length")):
+			head.length, err = strconv.Atoi(string(value))
+		case bytes.EqualFold(name, []byte("Transfer-Encoding")):
+			head.chunked = true
+		case bytes.EqualFold(name, []byte("Connection")):
+			head.last = bytes.EqualFold(value, []byte("close"))
+		}
+	}
+	return head, err
+}
+
+// readBody reads the body that follows the head to its last byte, into an empty buffer.
+func (h answerHead) readBody(from *bufio.Reader, buffer []byte) ([]byte, error) {
+	if h.chunked { // as a proxy may send it
+		body, err := io.ReadAll(io.LimitReader(httputil.NewChunkedReader(from), longestLeanAnswer))
+		if err != nil {
+			return nil, err
+		}
+		if end, err := from.ReadSlice('\n'); err != nil || string(end) != "\r\n" {
+			return nil, errors.New("a chunked answer does not end after its last chunk")
+		}
+		return body, nil
+	}
+	if h.length < 0 || h.length > longestLeanAnswer {
+		return nil, fmt.Errorf("an answer has no length, or one above %d bytes", longestLeanAnswer)
+	}
+	buffer = slices.Grow(buffer, h.length)[:h.length]
+	_, err := io.ReadFull(from, buffer)
+	return buffer, err
 }

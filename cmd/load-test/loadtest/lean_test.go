@@ -5,26 +5,34 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/http/httptest"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
-
-	v1 "github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/client"
 )
 
-func TestALeanClientHidesNoFailure(t *testing.T) {
+func TestALeanConnectionHidesNoFailure(t *testing.T) {
 	ctx, giveUp := context.WithCancel(t.Context())
 	defer giveUp()
+	long := strings.Repeat("long ", 10_000)
 	var connections sync.Map
-	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	server := httptest.NewTLSServer(http.StripPrefix("/below", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		connections.Store(r.RemoteAddr, true)
 		switch r.URL.Path {
-		case "/refused":
-			w.WriteHeader(http.StatusNotFound)
-			fmt.Fprintf(w, `{"code":%q}`, v1.CodeAssertionNotFound)
+		case "/echo":
+			body, _ := io.ReadAll(r.Body)
+			fmt.Fprintf(w, "%s %s %s %s", r.Method, r.Header.Get("X-API-Key"), r.Header.Get("Content-Type"), body)
+		case "/chunked":
+			fmt.Fprint(w, long)
+		case "/long":
+			w.Header().Set("Content-Length", strconv.Itoa(len(long)))
+			fmt.Fprint(w, long)
+		case "/last":
+			w.Header().Set("Connection", "close")
+			fmt.Fprint(w, "bye")
 		case "/cut":
 			w.Header().Set("Content-Length", "100")
 			fmt.Fprint(w, "half")
@@ -33,30 +41,43 @@ func TestALeanClientHidesNoFailure(t *testing.T) {
 			<-r.Context().Done()
 			panic(http.ErrAbortHandler) // or an empty answer could still reach the client
 		default:
-			fmt.Fprint(w, strings.Repeat("long ", 10_000))
+			status, _ := strconv.Atoi(r.URL.Path[1:])
+			http.Error(w, "no", status)
 		}
-	}))
+	})))
 	defer server.Close()
-	roots := x509.NewCertPool()
-	roots.AddCert(server.Certificate())
-	c, err := client.New([]string{server.URL}, lean(roots, true))
+	o := &Options{APIKey: "secret", RootCAs: x509.NewCertPool()}
+	o.RootCAs.AddCert(server.Certificate())
+	c, err := newLeanConn(ctx, server.URL+"/below/", o)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer c.Close()
+	defer c.close()
 	for _, step := range []struct {
 		path        string
+		sent        []byte
+		want        string
 		fault       error
 		connections int
 	}{
-		{"/", nil, 1}, {"/refused", client.Code(v1.CodeAssertionNotFound), 1}, {"/", nil, 1},
-		{"/cut", client.ErrUnreachable, 1}, {"/", nil, 2}, {"/hung", client.ErrUnreachable, 2},
+		{"/echo", nil, "GET secret  ", nil, 1},
+		{"/echo", []byte("{}"), "POST secret application/json {}", nil, 1},
+		{"/chunked", nil, long, nil, 1},
+		{"/long", nil, long, nil, 1},
+		{"/404", nil, "", errNotFound, 1},
+		{"/429", nil, "", errAskTheSDK, 1},
+		{"/503", nil, "", errAskTheSDK, 1},
+		{"/500", nil, "", errServerFault, 1},
+		{"/last", nil, "bye", nil, 1},
+		{"/cut", nil, "", errAskTheSDK, 2},
+		{"/long", nil, long, nil, 3},
+		{"/hung", nil, "", errAskTheSDK, 3},
 	} {
-		body, err := c.Document(ctx, 0, step.path)
+		body, err := c.send(step.path, step.sent)
 		opened := 0
 		connections.Range(func(_, _ any) bool { opened++; return true })
-		if !errors.Is(err, step.fault) || err == nil && string(body) != "{}" || opened != step.connections {
-			t.Errorf("%s: %.20q, %v, %d connections so far", step.path, body, err, opened)
+		if !errors.Is(err, step.fault) || string(body) != step.want || opened != step.connections {
+			t.Errorf("%s: %.40q, %v, %d connections so far", step.path, body, err, opened)
 		}
 	}
 }

@@ -41,17 +41,37 @@ func (n *nodes) close() {
 	}
 }
 
-// clients makes one client for each worker. They begin at different nodes, and
-// each goes to another when its own does not answer.
-func (n *nodes) clients(workers int, options ...client.Option) ([]*client.Client, error) {
-	clients := make([]*client.Client, workers)
-	for w := range clients {
-		var err error
-		if clients[w], err = client.New(n.urls, slices.Concat(n.options, options, []client.Option{client.StartAt(w)})...); err != nil {
+// worker is how one of the concurrent senders reaches the nodes.
+type worker struct {
+	sdk *client.Client
+	// lean, unless it is nil, is tried first for single claims and for reads.
+	lean *leanConn
+	// index is the highest log index that its writes were answered with.
+	index uint64
+}
+
+// workers makes some workers. They begin at different nodes, and each goes to another when its own
+// does not answer.
+func (n *nodes) workers(ctx context.Context, count int, lean bool, o *Options) ([]*worker, error) {
+	workers := make([]*worker, count)
+	for i := range workers {
+		sdk, err := client.New(n.urls, slices.Concat(n.options, []client.Option{client.StartAt(i)})...)
+		if err != nil {
 			return nil, err
 		}
+		workers[i] = &worker{sdk: sdk}
+		if lean {
+			if workers[i].lean, err = newLeanConn(ctx, n.urls[i%len(n.urls)], o); err != nil {
+				return nil, err
+			}
+		}
 	}
-	return clients, nil
+	return workers, nil
+}
+
+func (w *worker) close() {
+	w.lean.close()
+	w.sdk.Close()
 }
 
 // describe asks every node what it is.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"runtime"
 	"runtime/debug"
 	"slices"
@@ -28,6 +29,8 @@ const (
 	catchUpWithin = 5 * time.Minute
 	// mostGarbage is the heap at which this program collects garbage even during a phase.
 	mostGarbage = 2 << 30
+	// requestsOfAProcessor is how many lean requests a second leave half of a slow processor idle.
+	requestsOfAProcessor = 3000
 	// scrapeEvery is how often rounds read the nodes' memory: as often as a monitor would, since
 	// each reading holds up some requests.
 	scrapeEvery = 15 * time.Second
@@ -103,7 +106,7 @@ func (s *scenario) inRounds(ctx context.Context, phases []phasePlan, settled tim
 			if err := s.readyFor(ctx, p.write, settled); err != nil {
 				return fmt.Errorf("before %s: %w", p.name, err)
 			}
-			withoutCollector(func() { s.phase(ctx, p) })
+			withoutCollector(func() { s.onFewProcessors(func() { s.phase(ctx, p) }) })
 			if p.write {
 				settled = time.Now().Add(s.plan.settle)
 			}
@@ -129,15 +132,13 @@ func (s *scenario) readyFor(ctx context.Context, write bool, settled time.Time) 
 	if err := s.nodes.caughtUp(ctx, s.plan.calm); err != nil {
 		return err
 	}
-	for _, clients := range [][]*client.Client{s.writers, s.readers} {
-		for worker, c := range clients {
-			_, err := c.Live(ctx, worker%len(s.nodes.urls))
-			if err != nil { // the node may have closed an idle connection
-				_, err = c.Live(ctx, worker%len(s.nodes.urls))
-			}
-			if err != nil {
-				return err
-			}
+	for _, w := range slices.Concat(s.writers, s.readers) {
+		_, err := w.lean.send("/livez", nil)
+		if err != nil { // the node may have closed an idle connection
+			_, err = w.lean.send("/livez", nil)
+		}
+		if err != nil {
+			return fmt.Errorf("open a connection to %s: %w", w.lean.to, err)
 		}
 	}
 	return nil
@@ -149,6 +150,16 @@ func withoutCollector(measure func()) {
 	runtime.GC()
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(min(debug.SetMemoryLimit(-1), mostGarbage)))
 	defer debug.SetGCPercent(debug.SetGCPercent(-1))
+	measure()
+}
+
+// onFewProcessors measures with no more processors than the rates need. Go wakes any further one for each
+// request, only to find that it has nothing to do, and so takes time from nodes on the same machine.
+func (s *scenario) onFewProcessors(measure func()) {
+	if s.plan.rate > 0 && s.plan.readRate > 0 && s.options.Batch == 1 && s.supply.method == signedBefore {
+		needed := int(math.Ceil((s.plan.rate + s.plan.readRate) / requestsOfAProcessor))
+		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(min(needed, runtime.GOMAXPROCS(0))))
+	}
 	measure()
 }
 

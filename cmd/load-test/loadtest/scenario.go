@@ -41,7 +41,7 @@ type scenario struct {
 	supply           *supply
 	ledger           ledger
 	quarantined      atomic.Uint64 // of the acknowledged claims
-	writers, readers []*client.Client
+	writers, readers []*worker
 	result           *Result
 }
 
@@ -64,8 +64,8 @@ func (s *scenario) run(ctx context.Context) (*Result, error) {
 		return nil, err
 	}
 	index := uint64(0)
-	for _, c := range s.writers {
-		index = max(index, c.SeenIndex())
+	for _, w := range s.writers {
+		index = max(index, w.index, w.sdk.SeenIndex())
 	}
 	s.result.Verification = s.nodes.verify(ctx, s.corpus, &s.ledger, index, s.name == Failover, s.progress)
 	s.result.Quarantined = s.quarantined.Load()
@@ -81,14 +81,11 @@ func (s *scenario) prepare(ctx context.Context) (err error) {
 	if s.corpus, err = newCorpus(s.options.Agents, s.options.ValueBytes, s.name == Hotspot); err != nil {
 		return err
 	}
-	var writing, reading []client.Option
-	if s.plan.rounds > 0 {
-		writing, reading = append(writing, lean(s.options.RootCAs, false)), append(reading, lean(s.options.RootCAs, true))
-	}
-	if s.writers, err = s.nodes.clients(s.plan.concurrency, writing...); err != nil {
+	lean := s.plan.rounds > 0 || s.name == Sustained
+	if s.writers, err = s.nodes.workers(ctx, s.plan.concurrency, lean, s.options); err != nil {
 		return err
 	}
-	if s.readers, err = s.nodes.clients(s.plan.readers, reading...); err != nil {
+	if s.readers, err = s.nodes.workers(ctx, s.plan.readers, lean, s.options); err != nil {
 		return err
 	}
 	if err := s.introduce(ctx); err != nil {
@@ -101,15 +98,15 @@ func (s *scenario) prepare(ctx context.Context) (err error) {
 
 func (s *scenario) close() {
 	s.supply.stop()
-	for _, c := range append(s.writers, s.readers...) {
-		c.Close()
+	for _, w := range append(s.writers, s.readers...) {
+		w.close()
 	}
 }
 
 // introduce lets agents that owe a proof of work do it before the clock starts.
 func (s *scenario) introduce(ctx context.Context) error {
 	for _, key := range s.corpus.keys {
-		status, err := s.writers[0].AdmissionStatus(ctx, assertion.AgentOf(key))
+		status, err := s.writers[0].sdk.AdmissionStatus(ctx, assertion.AgentOf(key))
 		if err != nil {
 			return err
 		}
@@ -125,7 +122,7 @@ func (s *scenario) introduce(ctx context.Context) error {
 			}
 			claims = append(claims, claim)
 		}
-		answer, err := s.writers[0].AssertBatch(ctx, claims)
+		answer, err := s.writers[0].sdk.AssertBatch(ctx, claims)
 		if err != nil {
 			return err
 		}
@@ -291,80 +288,6 @@ func (s *scenario) half(elapsed time.Duration) bool {
 	}
 	half := operations * uint64(s.options.Batch) / 2
 	return half > 0 && s.ledger.acknowledged() >= half || s.plan.duration > 0 && elapsed >= s.plan.duration/2
-}
-
-// write sends the next request. The wait for its signature counts too.
-func (s *scenario) write(ctx context.Context, c *client.Client) error {
-	r, err := s.supply.take(ctx)
-	if err != nil {
-		return err
-	}
-	if len(r.hashes) == 1 {
-		answer, err := c.AssertJSON(ctx, r.body)
-		if err != nil {
-			return err
-		}
-		return s.acknowledge(r, 0, &answer.Hash, answer.Status)
-	}
-	answer, err := c.AssertNDJSON(ctx, r.body)
-	if err != nil {
-		return err
-	}
-	if len(answer.Results) != len(r.hashes) {
-		return fmt.Errorf("%d results for %d claims", len(answer.Results), len(r.hashes))
-	}
-	var faults []error
-	for i, result := range answer.Results {
-		if result.Status == v1.StatusRefused {
-			faults = append(faults, fmt.Errorf("claim %d was refused: %s: %s", r.first+uint64(i), result.Code, result.Detail))
-			continue
-		}
-		faults = append(faults, s.acknowledge(r, i, result.Hash, result.Status))
-	}
-	return errors.Join(faults...)
-}
-
-// acknowledge notes that a claim is acknowledged.
-func (s *scenario) acknowledge(r request, i int, hash *assertion.Hash, status v1.Status) error {
-	if hash == nil || *hash != r.hashes[i] {
-		return fmt.Errorf("claim %s was answered with another hash, status %s", r.hashes[i], status)
-	}
-	s.ledger.acknowledge(r.first + uint64(i))
-	if status == v1.StatusQuarantined {
-		s.quarantined.Add(1)
-	}
-	return nil
-}
-
-// read asks for a claim, for the values of a question, or for the claims on a
-// subject, in turn.
-func (s *scenario) read(ctx context.Context, c *client.Client, k uint64) error {
-	i, ok := s.ledger.any()
-	if !ok {
-		i = k // nothing is there yet, which is an answer too
-	}
-	want := s.options.consistency()
-	subject, predicate := s.corpus.question(i)
-	switch k % 3 {
-	case 0:
-		if !ok {
-			break
-		}
-		claim, err := s.corpus.claim(i)
-		if err != nil {
-			return err
-		}
-		_, err = c.Get(ctx, claim.ContentHash(), want)
-		if errors.Is(err, client.Code(v1.CodeAssertionNotFound)) && want.Level != "linearizable" {
-			return nil // the node may be behind
-		}
-		return err
-	case 1:
-		_, err := c.Skeptic(ctx, client.Query{Subject: subject, Predicate: predicate, Consistency: want})
-		return err
-	}
-	_, err := c.Query(ctx, client.Query{Subject: subject, Limit: 10, Consistency: want})
-	return err
 }
 
 // watch shows how far the phase is.
