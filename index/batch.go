@@ -188,14 +188,20 @@ func (b *Batch) commitToPebble() error {
 	claimsBefore, size := b.db.writer.head.count, all.Len()
 	b.db.journal.Load().record(all)
 	b.db.changes.record(b.db.writer.changed, b.db.writer.head.applied.Index, b.head.applied.Index, b.invalidatesCaches)
+	writes := all.Reader() // a large batch gives its bytes away when it is committed
 	if err := all.Commit(pebble.NoSync); err != nil {
 		return fmt.Errorf("commit to the index: %w", b.db.checkCorruption(err))
 	}
 	b.db.writer.head, b.db.writer.questions = b.head, len(b.questionStates)
-	if err := b.db.snapshots.publish(b.db.db, b.head); err != nil {
+	commit := b.db.commits.Load() + 1
+	if err := b.db.claims.observe(writes, commit); err != nil {
+		return fmt.Errorf("commit to the index: %w", err)
+	}
+	err := b.db.snapshots.publish(b.db.db, b.head, commit)
+	b.db.commits.Store(commit)
+	if err != nil {
 		return fmt.Errorf("commit to the index: %w", b.db.checkCorruption(err))
 	}
-	b.db.commits.Add(1)
 	b.db.writer.support.trim(b.head.applied.Index)
 	for _, filter := range [...]*keyFilter{b.db.hashes, b.db.questions} {
 		if err := filter.load(b.db.db, claimsBefore, b.head.count); err != nil {

@@ -37,8 +37,9 @@ func (corruption) Unwrap() error { return cluster.ErrFailed }
 type Options struct {
 	// FS is the file system; nil is the machine's. An error of it that wraps cluster.ErrDisk is final.
 	FS vfs.FS
-	// CacheBytes is the memory for caches, 128 MiB by default: an eighth, up to 1 GiB,
-	// for what was written recently, the rest for blocks. Memtables take additional memory.
+	// CacheBytes is the memory for caches, 128 MiB by default: an eighth, up to 1 GiB, for the support
+	// that was written recently, a quarter, up to 256 MiB, for claims, and the rest for blocks.
+	// Memtables take additional memory.
 	CacheBytes int64
 	// MemTableBytes is how much is written before it is flushed to a sorted
 	// table, 64 MiB by default. It bounds what a restart replays from the log.
@@ -75,6 +76,7 @@ type DB struct {
 	keys      atomic.Pointer[assertion.KeyHistory] // the last that was read
 
 	hashes, questions *keyFilter
+	claims            *claimCache
 
 	missingCompositions sync.Map // a question's id → *missingComposition
 	rankings            rankings
@@ -119,11 +121,11 @@ func Open(dir string, o Options) (*DB, error) {
 	if o.Logger == nil {
 		o.Logger = slog.Default()
 	}
-	supportBytes := min(o.CacheBytes/8, maxGenerationBytes)
+	supportBytes, claimBytes := min(o.CacheBytes/8, maxGenerationBytes), min(o.CacheBytes/4, maxClaimCacheBytes)
 	// Pebble takes the memory of its memtables out of the block cache, and when there
 	// are fewer, blocks take it: the sum bounds the memory of both.
-	cache := o.CacheBytes - supportBytes + usualMemTables*int64(o.MemTableBytes)
-	d := &DB{options: o, cache: pebble.NewCache(cache), files: &pacedFS{FS: o.FS}}
+	cache := o.CacheBytes - supportBytes - claimBytes + usualMemTables*int64(o.MemTableBytes)
+	d := &DB{options: o, cache: pebble.NewCache(cache), claims: newClaimCache(claimBytes), files: &pacedFS{FS: o.FS}}
 	d.snapshots.unused = make(chan struct{}, 1)
 	d.writable, d.refuse = context.WithCancelCause(context.Background())
 	d.files.background = backgroundPace{written: d.written.Load, busy: pace.NewGauge().Busy, behind: d.behind}
@@ -149,7 +151,7 @@ func Open(dir string, o Options) (*DB, error) {
 		return nil, errors.Join(fmt.Errorf("open the index in %s: %w", dir, err), d.Close())
 	}
 	d.writer.hasPendingCopies = true // the last process may have left derived claims to look at
-	if err := d.snapshots.publish(db, d.writer.head); err != nil {
+	if err := d.snapshots.publish(db, d.writer.head, 0); err != nil {
 		return nil, errors.Join(fmt.Errorf("open the index in %s: %w", dir, err), d.Close())
 	}
 	return d, nil

@@ -236,7 +236,7 @@ func (a *readAheadBuffer) predicatesOf(subject string, limit int) (predicates []
 // ahead, the states of all those are read in their order.
 func (v *View) stateOf(k []byte) ([]byte, error) {
 	if v.pass == nil {
-		return v.db.get(v.snapshot, k)
+		return v.rememberedState(k)
 	}
 	a := v.pass.ahead
 	q, known := a.find(k[2:])
@@ -255,6 +255,21 @@ func (v *View) stateOf(k []byte) ([]byte, error) {
 		return nil, pebble.ErrNotFound
 	}
 	return q.state, nil
+}
+
+// rememberedState is stateOf without a pass. One answer looks at the state of its question several times.
+func (v *View) rememberedState(k []byte) ([]byte, error) {
+	if _, fixed := v.snapshot.(*numberedSnapshot); !fixed {
+		return v.db.get(v.snapshot, k)
+	}
+	if !bytes.Equal(k, v.lastState.key) {
+		raw, err := v.db.get(v.snapshot, k)
+		if err != nil {
+			return nil, err
+		}
+		v.lastState.key, v.lastState.value = k, raw
+	}
+	return v.lastState.value, nil
 }
 
 func (v *View) seekState(k []byte) ([]byte, error) {

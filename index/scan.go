@@ -205,7 +205,7 @@ func (it *Iterator) load(s seq) (*storedClaim, error) {
 	if it.filter.Agent != nil && it.view.known == nil && it.view.Keys().Alone(*it.filter.Agent) {
 		signer = it.filter.Agent[:]
 	}
-	return it.view.db.loadContaining(it.view.snapshot, s, signer)
+	return it.view.storedContaining(s, signer)
 }
 
 func (it *Iterator) order() (orderKey, error) {

@@ -9,7 +9,7 @@ import (
 
 // sharedSnapshot is the state after one commit. All reads of that state use the same Pebble snapshot.
 type sharedSnapshot struct {
-	snapshot *pebble.Snapshot
+	snapshot *numberedSnapshot
 	head     *head
 	// users counts the reads, and one more while this is the newest snapshot. It never rises from 0.
 	users atomic.Int64
@@ -61,9 +61,9 @@ func (s *sharedSnapshots) isNewest(h *head) bool {
 	return newest != nil && newest.head == h
 }
 
-// publish shows later reads what has been written to db. Only the writer may call it.
-func (s *sharedSnapshots) publish(db *pebble.DB, h *head) error {
-	next := &sharedSnapshot{snapshot: db.NewSnapshot(), head: h}
+// publish shows later reads what so many commits have written to db. Only the writer may call it.
+func (s *sharedSnapshots) publish(db *pebble.DB, h *head, commits uint64) error {
+	next := &sharedSnapshot{snapshot: &numberedSnapshot{db.NewSnapshot(), commits}, head: h}
 	next.users.Store(1)
 	s.replaceNewest(next)
 	return s.closeUnused()

@@ -37,6 +37,13 @@ type storedClaim struct {
 	record []byte
 }
 
+// claimRoom lets a claim with one signature, as most have, take one allocation.
+type claimRoom struct {
+	storedClaim
+	signature [1]assertion.Signature
+	commit    [1]assertion.Commit
+}
+
 // The flags of a stored claim.
 const (
 	flagSuperseded = 1 << iota
@@ -146,11 +153,7 @@ func decodeStored(q seq, b []byte) (*storedClaim, error) { return decodeStoredOn
 
 // decodeStoredOn is decodeStored for a claim that is expected to have some names. It shares them if it does.
 func decodeStoredOn(subject, predicate string, q seq, b []byte) (*storedClaim, error) {
-	room := new(struct { // most claims have one signature, and so take one allocation
-		storedClaim
-		signature [1]assertion.Signature
-		commit    [1]assertion.Commit
-	})
+	room := new(claimRoom)
 	s := &room.storedClaim
 	s.claim.Subject, s.claim.Predicate, s.claim.Signatures, s.claim.SignatureCommits = subject, predicate, room.signature[:0], room.commit[:0]
 	record, err := s.decodeHead(q, b, true)

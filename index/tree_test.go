@@ -223,7 +223,7 @@ func TestEditedRecordsFailTheAudit(t *testing.T) {
 				return nil
 			})(db))
 			succeed(t, c.edit(db))
-			succeed(t, db.snapshots.publish(db.db, db.writer.head)) // most edits go past the writer
+			succeed(t, db.snapshots.publish(db.db, db.writer.head, db.Commits())) // most edits go past the writer
 			if _, report := audit(t, db); (report.Faults == 0) != (c.want == "") || !strings.Contains(strings.Join(report.First, "\n"), c.want) {
 				t.Errorf("found %q, want %q", report.First, c.want)
 			}

@@ -28,6 +28,8 @@ type View struct {
 	// end, unless it is 0, is the first log index that a view of the past does not know.
 	end uint64
 	sourceMemos
+	// lastState is the state of the question that was looked up last.
+	lastState struct{ key, value []byte }
 	// pass is nil until a reader of many subjects asks for one, and forkGroup until then or the first Fork (pass.go).
 	pass      *pass
 	forkGroup *forkGroup
@@ -165,7 +167,7 @@ func (v *View) Get(h assertion.Hash) (*assertion.Claim, error) {
 	return c, err
 }
 
-func (v *View) stored(s seq) (*storedClaim, error) { return v.db.load(v.snapshot, s) }
+func (v *View) stored(s seq) (*storedClaim, error) { return v.storedContaining(s, nil) }
 
 // load returns a claim that an index entry points to, as it was known; nil if
 // it was not.

@@ -318,7 +318,7 @@ func limitSettings(d node.Config) []Setting {
 				s.Node.CacheBytes, err = strconv.ParseInt(v, 10, 64)
 				return err
 			},
-			Help: "Memory for the index's caches. An eighth, up to 1 GiB, holds recently written keys, and the rest holds blocks."},
+			Help: "Memory for the index's caches. An eighth, up to 1 GiB, holds recently written keys. A quarter, up to 256 MiB, holds recently used claims, and the rest holds blocks."},
 		{Name: "memtable-bytes", Default: strconv.FormatUint(d.MemTableBytes, 10), Kind: Bytes, set: unsigned(func(s *Server) *uint64 { return &s.Node.MemTableBytes }),
 			Help: "Data that the index buffers before writing it to disk. This bounds what a restart replays."},
 		{Name: "disk-timeout", Default: d.DiskTimeout.String(), Kind: Duration, set: duration(func(s *Server) *time.Duration { return &s.Node.DiskTimeout }),
