@@ -2,7 +2,6 @@ package api
 
 import (
 	"bytes"
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"strconv"
@@ -34,9 +33,7 @@ func (s *Server) release(buffer *bytes.Buffer) {
 func (s *Server) answer(c *call, status int, media string, body any) error {
 	buffer := s.buffer()
 	defer s.release(buffer)
-	encoder := json.NewEncoder(buffer)
-	encoder.SetEscapeHTML(false)
-	if err := encoder.Encode(body); err != nil {
+	if err := encodeAnswer(buffer, body); err != nil {
 		return fmt.Errorf("encode the answer: %w", err)
 	}
 	send(c, status, media, buffer.Bytes())

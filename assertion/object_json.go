@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"math"
+	"strings"
 )
 
 // MarshalJSON writes {"type":"Number","value":96.7}. A number that is not
@@ -12,17 +13,36 @@ func (v ObjectValue) MarshalJSON() ([]byte, error) {
 	if err := v.validateForJSON(); err != nil {
 		return nil, err
 	}
+	b := make([]byte, 0, len(v.text)+48)
+	b = append(b, `{"type":"`...)
+	b = append(b, v.kind.String()...)
+	b = append(b, `","value":`...)
+	if (v.kind == KindText || v.kind == KindReference) && needsNoEscape(v.text) {
+		return append(append(append(b, '"'), v.text...), '"', '}'), nil
+	}
 	value, err := v.jsonValue()
 	if err != nil {
 		return nil, fmt.Errorf("encode the object: %w", err)
 	}
-	b := make([]byte, 0, len(value)+32)
-	b = append(b, `{"type":"`...)
-	b = append(b, v.kind.String()...)
-	b = append(b, `","value":`...)
-	b = append(b, value...)
-	return append(b, '}'), nil
+	return append(append(b, value...), '}'), nil
 }
+
+// needsNoEscape reports whether a text is ASCII that json.Marshal would only put between quotes.
+func needsNoEscape(s string) bool {
+	for i := range len(s) {
+		if !unescaped[s[i]] {
+			return false
+		}
+	}
+	return true
+}
+
+var unescaped = func() (table [256]bool) {
+	for c := ' '; c <= '~'; c++ {
+		table[c] = !strings.ContainsRune(`"\<>&`, c)
+	}
+	return table
+}()
 
 func (v ObjectValue) validateForJSON() error {
 	if v.kind < KindText || v.kind > KindReference {

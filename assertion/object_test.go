@@ -114,3 +114,17 @@ func TestValuesCompareAsTheirCanonicalBytes(t *testing.T) {
 		}
 	})
 }
+
+func TestATextIsWrittenAsTheStandardLibraryWritesIt(t *testing.T) {
+	for c := range 256 {
+		text := "a" + string([]byte{byte(c)}) + "z"
+		quoted, err := json.Marshal(text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		got, err := Text(text).MarshalJSON()
+		if want := `{"type":"Text","value":` + string(quoted) + "}"; err != nil || string(got) != want {
+			t.Errorf("got %s, %v, want %s", got, err, want)
+		}
+	}
+}
