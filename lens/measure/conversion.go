@@ -33,6 +33,9 @@ func (r *Reader) quantity(v assertion.ObjectValue) (q quantity, ok bool) {
 		}
 		return quantity{Reading: p.value(v), written: r.unit, number: number, step: stepOf(number)}, true
 	}
+	if text, _ := v.Text(); len(text) > maxText { // it is no quantity, and reading it would fold all of it
+		return q, false
+	}
 	q.Reading = p.value(v)
 	if q.Type != assertion.TypeNumber || q.Low != q.High || !p.hasTarget {
 		return q, false

@@ -21,24 +21,12 @@ import (
 func Fold(v assertion.ObjectValue) string { return foldText(spelling(v)) }
 
 func foldText(s string) string {
-	changes := len(s) > 0 && (s[0] == ' ' || s[len(s)-1] == ' ')
-	for i := range len(s) {
-		c := s[i]
-		if c >= utf8.RuneSelf {
-			if folded, ok := foldEach(s); ok {
-				return folded
-			}
-			return foldUnicode(s)
+	if !isASCII(s) {
+		if folded, ok := foldEach(s); ok {
+			return folded
 		}
-		changes = changes || 'A' <= c && c <= 'Z' || '\t' <= c && c <= '\r' || c == ' ' && s[i-1] == ' '
+		return foldUnicode(s)
 	}
-	if !changes {
-		return s
-	}
-	return foldASCII(s)
-}
-
-func foldASCII(s string) string {
 	b := append(make([]byte, 0, 512), s...)
 	n, wasSpace := 0, 1 // a number, because a branch on spaces cannot be predicted
 	for _, c := range b {
@@ -50,7 +38,18 @@ func foldASCII(s string) string {
 		b[n] = c
 		n, wasSpace = n+1-(isSpace&wasSpace), isSpace
 	}
-	return string(b[:max(0, n-wasSpace)])
+	if b = b[:max(0, n-wasSpace)]; string(b) == s {
+		return s
+	}
+	return string(b)
+}
+
+func isASCII(s string) bool {
+	var all byte
+	for i := range len(s) {
+		all |= s[i]
+	}
+	return all < utf8.RuneSelf
 }
 
 // foldedASCII maps letters to lower case, and white space to a space.
