@@ -31,7 +31,7 @@ func (n *Node) Read(ctx context.Context, c cluster.Consistency) (*index.View, er
 	if err := n.oldDataErr(); err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, n.cfg.ReadTimeout)
+	ctx, cancel := timing.Timeout(ctx, n.cfg.ReadTimeout)
 	defer cancel()
 	ctx, span := tracing.Start(ctx, n.tracer, "consistency")
 	if span.IsRecording() {
@@ -54,7 +54,7 @@ func (n *Node) ReadAccess(ctx context.Context) (*index.View, error) {
 	if err := n.checkServing(); err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, n.cfg.ReadTimeout)
+	ctx, cancel := timing.Timeout(ctx, n.cfg.ReadTimeout)
 	defer cancel()
 	return n.readAt(ctx, cluster.Consistency{Level: cluster.Local})
 }
