@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/guard/limits"
 	"github.com/stemedb/stemedb/index/erasure"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/spacing"
 	"github.com/stemedb/stemedb/internal/tracing"
 	"github.com/stemedb/stemedb/lens/trust"
 	"github.com/stemedb/stemedb/query"
@@ -58,7 +59,7 @@ type Store interface {
 	WaitApplied(ctx context.Context, index uint64) error
 }
 
-// Config is what a Writer is made of. Only Inspector and Tracer may be nil.
+// Config is what a Writer is made of. Only Inspector, Crowded and Tracer may be nil.
 type Config struct {
 	Store Store
 	Open  query.Opener[View]
@@ -67,6 +68,8 @@ type Config struct {
 	// Inspector judges claims before they are proposed, given the Trust in their signers.
 	Inspector Inspector
 	Trust     func(context.Context) (*trust.Scores, error)
+	// Crowded reports whether reads are competing with other work for the node's processors.
+	Crowded func() bool
 	// AcceptV1 admits signatures of version 1, which do not cover the object.
 	AcceptV1 bool
 	// Now is the clock that timestamps are checked against, in unix seconds.
@@ -82,6 +85,7 @@ type Config struct {
 // Writer takes writes. It is safe for concurrent use.
 type Writer struct {
 	config   Config
+	gate     gate
 	verifier verifier
 	metrics  metrics
 	blocks   atomic.Pointer[erasure.Blocks] // see blocksIn
@@ -93,7 +97,11 @@ type Writer struct {
 // New returns a Writer.
 func New(config Config) *Writer {
 	config.Tracer = tracing.OrNone(config.Tracer)
+	if config.Crowded == nil {
+		config.Crowded = func() bool { return false }
+	}
 	w := &Writer{config: config, metrics: newMetrics(), historyLock: make(chan struct{}, 1)}
+	w.gate.spacer.Policy = spacing.Processors(config.Crowded)
 	w.verifier.check = func(claims []*assertion.Assertion) []error { return assertion.VerifyBatch(claims, w.verification()) }
 	return w
 }

@@ -10,7 +10,7 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/node/spacing"
+	"github.com/stemedb/stemedb/internal/spacing"
 )
 
 // One log entry holds at most this much. The bounds keep a proposal small
@@ -255,7 +255,7 @@ func evenShare(queued, previous int) int {
 
 func (b *batcher) run() {
 	defer b.idle.Done()
-	var spacer spacing.Spacer
+	spacer := spacing.Spacer{Policy: spacing.Syncs}
 	for {
 		group, closed := b.next()
 		if len(group) == 0 {

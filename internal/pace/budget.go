@@ -56,8 +56,8 @@ type Budget struct {
 	mu       sync.Mutex
 	seen     Load
 	lookedAt time.Time
-	// These say when clients were last active, their writes were a stream, and the node was busy.
-	activeAt, streamAt, busyAt time.Time
+	// These say when clients were last active, their writes were a stream, their reads were one, and the node was busy.
+	activeAt, streamAt, readsAt, busyAt time.Time
 	// workedAt says when a worker of each rank last ended a slice.
 	workedAt [ranks]time.Time
 	// spentUntil is when the slices so far have been paid for, and the next one may begin.
@@ -96,6 +96,17 @@ func (b *Budget) Idle() bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return !lately(b.activeAt)
+}
+
+// Crowded reports whether a stream of reads has to share a node that is short of processor time.
+func (b *Budget) Crowded() bool {
+	if b == nil {
+		return false
+	}
+	b.look()
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return lately(b.readsAt) && lately(b.busyAt)
 }
 
 // charge enters a slice that has just ended, and returns how long its worker must pause.
@@ -138,6 +149,9 @@ func (b *Budget) look() {
 	loading := load.Loading || load.Pending >= loadFrom
 	if loading || writes >= enough {
 		b.streamAt = now
+	}
+	if reads >= enough {
+		b.readsAt = now
 	}
 	if loading || reads+writes >= enough {
 		b.activeAt = now

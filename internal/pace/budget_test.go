@@ -205,3 +205,21 @@ func TestWithoutABudgetNothingGivesWay(t *testing.T) {
 		}
 	})
 }
+
+func TestOnlyReadsOnABusyNodeAreCrowded(t *testing.T) {
+	for name, c := range map[string]struct {
+		clients
+		want bool
+	}{
+		"reads on a busy node":  {clients{reads: 100, busy: true}, true},
+		"processors to spare":   {clients{reads: 1000, writes: 1000}, false},
+		"too few reads":         {clients{reads: 90, writes: 1000, busy: true}, false},
+		"writes on a busy node": {clients{writes: 1000, busy: true}, false},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			if got := c.budget(2).Crowded(); got != c.want {
+				t.Errorf("%s: crowded is %t", name, got)
+			}
+		})
+	}
+}

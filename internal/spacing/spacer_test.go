@@ -23,7 +23,7 @@ type model struct {
 }
 
 func newModel(commit time.Duration, coarse bool) *model {
-	return &model{spacer: new(Spacer), commit: commit, coarse: coarse, random: rand.New(rand.NewPCG(1, 2))}
+	return &model{spacer: &Spacer{Policy: Syncs}, commit: commit, coarse: coarse, random: rand.New(rand.NewPCG(1, 2))}
 }
 
 type outcome struct {
@@ -61,7 +61,7 @@ func (m *model) run(t *testing.T, arrivals []time.Duration, think, length time.D
 			continue
 		}
 		due := m.spacer.Next(Commit{Began: epoch.Add(began), Claims: size, Overlapped: overlapped})
-		if due.Sub(epoch.Add(began)) > interval {
+		if due.Sub(epoch.Add(began)) > m.spacer.Policy.Interval {
 			t.Fatalf("a commit is due %v after the one before it", due.Sub(epoch.Add(began)))
 		}
 		if !due.After(epoch.Add(m.now)) {
@@ -173,7 +173,7 @@ func TestAChangeOfTheLoadIsNoticed(t *testing.T) {
 	}
 
 	m = spaced()
-	m.closedLoop(t, 4, 100*us, trialLength)
+	m.closedLoop(t, 4, 100*us, Syncs.Trial)
 	if o := m.closedLoop(t, 4, 100*us, 5*time.Second); o.waits > o.commits/100 {
 		t.Errorf("clients that took over waited after %d of %d commits", o.waits, o.commits)
 	}
@@ -183,5 +183,29 @@ func TestAChangeOfTheLoadIsNoticed(t *testing.T) {
 	m.now += time.Second
 	if o := m.openLoop(t, 1000, true, time.Second); o.waits < 300 {
 		t.Errorf("after failed trials and a pause, only %d commits were followed by a wait", o.waits)
+	}
+}
+
+func TestSlackCarriesATrialOverAStall(t *testing.T) {
+	for slack, wantSpaced := range map[time.Duration]bool{0: false, 40 * ms: true} {
+		s := Spacer{Policy: Processors(nil)}
+		s.Policy.Slack = slack
+		now := time.Unix(1_700_000_000, 0)
+		for s.Next(Commit{Began: now, Claims: 1, Overlapped: true}).IsZero() {
+			now = now.Add(ms)
+		}
+		if due := s.Next(Commit{Began: now.Add(60 * ms), Claims: 20, Overlapped: true}); due.IsZero() == wantSpaced {
+			t.Errorf("with a slack of %v, the next commit is due at %v", slack, due)
+		}
+	}
+}
+
+func TestNoTrialBeginsUnlessItIsWanted(t *testing.T) {
+	for _, wanted := range []bool{false, true} {
+		m := newModel(300*us, false)
+		m.spacer.Policy.Wanted = func() bool { return wanted }
+		if o := m.openLoop(t, 1000, false, 3*time.Second); (o.waits > 0) != wanted {
+			t.Errorf("wanted: %t, and %d of %d commits were followed by a wait", wanted, o.waits, o.commits)
+		}
 	}
 }

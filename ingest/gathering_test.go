@@ -1,0 +1,125 @@
+package ingest
+
+import (
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stemedb/stemedb/internal/spacing"
+)
+
+// gateRun counts what has passed a gate, on the clock of a synctest bubble.
+type gateRun struct {
+	gate    gate
+	crowded atomic.Bool
+	active  atomic.Int64
+
+	mu              sync.Mutex
+	writes, delayed int
+	longest         time.Duration
+	moments         map[time.Time]bool // at which writes went on
+}
+
+func newGateRun(crowded bool) *gateRun {
+	r := &gateRun{moments: map[time.Time]bool{}}
+	r.crowded.Store(crowded)
+	r.gate.spacer.Policy = spacing.Processors(r.crowded.Load)
+	return r
+}
+
+// write passes the gate, and then takes 2 ms.
+func (r *gateRun) write() {
+	defer r.active.Add(-1)
+	arrived := time.Now()
+	r.gate.pass(r.active.Add(1) > 1)
+	waited := time.Since(arrived)
+	r.mu.Lock()
+	r.writes, r.longest, r.moments[time.Now()] = r.writes+1, max(r.longest, waited), true
+	if waited > 0 {
+		r.delayed++
+	}
+	r.mu.Unlock()
+	time.Sleep(2 * time.Millisecond)
+}
+
+// steadily sends writes whether or not the earlier ones were answered.
+func (r *gateRun) steadily(every, length time.Duration) {
+	var writers sync.WaitGroup
+	for range length / every {
+		writers.Go(r.write)
+		time.Sleep(every)
+	}
+	writers.Wait()
+}
+
+// inTurn lets each of some clients wait for its answer before it writes again.
+func (r *gateRun) inTurn(clients int, length time.Duration) {
+	var writers sync.WaitGroup
+	for range clients {
+		writers.Go(func() {
+			for end := time.Now().Add(length); time.Now().Before(end); {
+				r.write()
+			}
+		})
+		time.Sleep(100 * time.Microsecond)
+	}
+	writers.Wait()
+}
+
+func TestSteadyWritesOnACrowdedNodeGoInGroups(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newGateRun(true)
+		r.steadily(time.Millisecond, 5*time.Second)
+		if r.writes != 5000 || len(r.moments) > 600 || r.longest > r.gate.spacer.Policy.Interval {
+			t.Errorf("%d writes went on at %d moments, after up to %v", r.writes, len(r.moments), r.longest)
+		}
+	})
+}
+
+func TestSomeWritesNeverWaitAtTheGate(t *testing.T) {
+	for name, c := range map[string]struct {
+		crowded bool
+		load    func(*gateRun)
+	}{
+		"with processors to spare": {false, func(r *gateRun) { r.steadily(time.Millisecond, 3*time.Second) }},
+		"a lone writer":            {true, func(r *gateRun) { r.inTurn(1, 3*time.Second) }},
+		"few writes":               {true, func(r *gateRun) { r.steadily(5*time.Millisecond, 5*time.Second) }},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			r := newGateRun(c.crowded)
+			c.load(r)
+			if r.delayed > 0 || r.writes < 1000 {
+				t.Errorf("%s: %d of %d writes waited", name, r.delayed, r.writes)
+			}
+		})
+	}
+}
+
+func TestClientsThatWaitForTheirAnswersKeepTheirRateAtTheGate(t *testing.T) {
+	for _, clients := range []int{2, 4, 16} {
+		synctest.Test(t, func(t *testing.T) {
+			free, crowded := newGateRun(false), newGateRun(true)
+			free.inTurn(clients, 10*time.Second)
+			crowded.inTurn(clients, 10*time.Second)
+			if crowded.writes < free.writes*97/100 {
+				t.Errorf("%d clients wrote %d claims, and %d through an open gate", clients, crowded.writes, free.writes)
+			}
+		})
+	}
+}
+
+func TestTheGateOpensOnceTheNodeIsNoLongerCrowded(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newGateRun(true)
+		r.steadily(2*time.Millisecond/3, time.Second)
+		r.crowded.Store(false)
+		r.steadily(2*time.Millisecond/3, r.gate.spacer.Policy.Trial)
+		before := r.delayed
+		r.steadily(2*time.Millisecond/3, time.Second)
+		if before == 0 || r.delayed > before {
+			t.Errorf("%d writes waited at first, and %d more afterwards", before, r.delayed-before)
+		}
+	})
+}
