@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -61,6 +62,15 @@ func (f *FSM) Copy(bytesPerSecond int64) (*Copy, error) {
 // FlushAhead flushes what was applied while entries go on being applied: they wait
 // for the rest only.
 func (f *FSM) FlushAhead(bytesPerSecond int64) error {
+	return f.flushWith(func(db *index.DB) error { return db.FlushAhead(bytesPerSecond) })
+}
+
+// FlushGently is that of index.DB, for a flush that is due but that nobody waits for.
+func (f *FSM) FlushGently(ctx context.Context) error {
+	return f.flushWith(func(db *index.DB) error { return db.FlushGently(ctx) })
+}
+
+func (f *FSM) flushWith(flush func(*index.DB) error) error {
 	if err := f.usable(); err != nil {
 		return err
 	}
@@ -70,7 +80,7 @@ func (f *FSM) FlushAhead(bytesPerSecond int64) error {
 	if db == nil {
 		return index.ErrClosed
 	}
-	if err := db.FlushAhead(bytesPerSecond); !errors.Is(err, index.ErrClosed) {
+	if err := flush(db); !errors.Is(err, index.ErrClosed) {
 		return err
 	}
 	return f.usable() // the database may just have been replaced by one that is flushed

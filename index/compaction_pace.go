@@ -18,7 +18,8 @@ const (
 	backlogLevels = 8
 	// paceWindow is how often the load is looked at while tables are written.
 	paceWindow = 200 * time.Millisecond
-	// compaction is how Pebble labels the tables that a compaction writes.
+	// These are how Pebble labels the tables that a flush and a compaction write.
+	flush      vfs.DiskWriteCategory = "pebble-memtable-flush"
 	compaction vfs.DiskWriteCategory = "pebble-compaction"
 )
 

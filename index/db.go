@@ -221,6 +221,11 @@ func (d *DB) Close() error {
 // that are lost.
 func (d *DB) Flush() error {
 	defer d.files.background.hurry()()
+	return d.awaitFlush(context.Background())
+}
+
+// awaitFlush begins a flush and waits for its end, or for that of ctx.
+func (d *DB) awaitFlush(ctx context.Context) error {
 	flushed, err := d.db.AsyncFlush()
 	if err != nil {
 		return fmt.Errorf("flush the index: %w", d.checkCorruption(err))
@@ -230,7 +235,23 @@ func (d *DB) Flush() error {
 		return nil
 	case <-d.writable.Done():
 		return fmt.Errorf("flush the index: %w", context.Cause(d.writable))
+	case <-ctx.Done():
+		return fmt.Errorf("flush the index: %w", context.Cause(ctx))
 	}
+}
+
+// FlushGently leaves a later Flush little to do, if that would take a processor from requests. It gives way to
+// them as any flush in the background does. If they leave enough room, it does nothing. ErrClosed if the index was closed.
+func (d *DB) FlushGently(ctx context.Context) error {
+	shared, err := d.snapshots.acquire() // so that Close waits
+	if err != nil {
+		return err
+	}
+	defer d.snapshots.release(shared)
+	if !d.files.background.yields(flush, time.Now()) {
+		return nil
+	}
+	return d.awaitFlush(ctx)
 }
 
 // FlushAhead is Flush while others go on writing, so that a Checkpoint right after

@@ -2,6 +2,7 @@ package index
 
 import (
 	"errors"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -107,4 +108,33 @@ func TestPacedFiles(t *testing.T) {
 	if err := f.Close(); err != nil {
 		t.Fatal(err)
 	}
+}
+
+func TestAGentleFlushIsMadeOnlyBesideRequests(t *testing.T) {
+	for busy, want := range map[bool]int64{false: 0, true: 1} {
+		db, err := Open("index", Options{FS: vfs.NewMem()})
+		succeed(t, err)
+		var hurried atomic.Bool
+		db.files.background.busy = func() bool { return busy }
+		db.files.FS = creationWatcher{db.files.FS, func() { hurried.Store(db.files.background.awaited.Load() > 0) }}
+		fill(t, db, 0, 300, 100, plain)
+		succeed(t, db.FlushGently(t.Context()))
+		if got := db.Metrics().Flush.Count; got != want || hurried.Load() {
+			t.Errorf("busy: %t: %d flushes, want %d; hurried: %t", busy, got, want, hurried.Load())
+		}
+		succeed(t, db.Close())
+		if err := db.FlushGently(t.Context()); !errors.Is(err, ErrClosed) {
+			t.Errorf("after the close: %v", err)
+		}
+	}
+}
+
+type creationWatcher struct {
+	vfs.FS
+	created func()
+}
+
+func (w creationWatcher) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
+	w.created()
+	return w.FS.Create(name, category)
 }

@@ -68,6 +68,10 @@ func (n *Node) snapshotIfDue() error {
 	if !due || n.fsm.Replaying() || n.followerNeedsNewest(last) {
 		return nil
 	}
+	// The flushes of a snapshot run at full speed, which a busy node cannot afford for a whole memtable.
+	if err := n.fsm.FlushGently(n.ctx); err != nil {
+		return err
+	}
 	if err := n.takeSnapshot(n.ctx); !errors.Is(err, raft.ErrNothingNewToSnapshot) {
 		return err
 	}
