@@ -17,7 +17,7 @@ func (v *View) committed() bool {
 	if counter, ok := reader.(keyCounter); ok {
 		reader = counter.Reader
 	}
-	_, ok := reader.(*pebble.Snapshot)
+	_, ok := reader.(*numberedSnapshot)
 	return ok
 }
 

@@ -240,8 +240,8 @@ func (d *DB) awaitFlush(ctx context.Context) error {
 	}
 }
 
-// FlushGently leaves a later Flush little to do, if that would take a processor from requests. It gives way to
-// them as any flush in the background does. If they leave enough room, it does nothing. ErrClosed if the index was closed.
+// FlushGently flushes at the pace of background work if the node is busy, so that a later Flush has little
+// to do. Otherwise it does nothing. ErrClosed if the index was closed.
 func (d *DB) FlushGently(ctx context.Context) error {
 	shared, err := d.snapshots.acquire() // so that Close waits
 	if err != nil {

@@ -57,6 +57,8 @@
 //     of recently written support. They save the writer most of its reads (batch_reads.go). The
 //     hints in the response to a write (own_claims_cache.go) also come from that cache, and on a
 //     question with many claims from the keys of its sums (own_claims_walk.go).
+//   - A cache of the claims that were read recently, from which each view gets only its own state of a
+//     claim (claim_cache.go).
 //   - How flushes and compactions write (table_buffer.go), and how fast they run while requests are
 //     served (flush_pace.go, compaction_pace.go).
 //
@@ -67,8 +69,8 @@
 //   - Whatever stores a record adds a leaf, and no leaf changes. The leaves do not depend on how
 //     the log was split into batches.
 //   - Once the index is open, every write goes through a Batch. The answers from memory
-//     (batch_reads.go, used_kinds.go) and the journal of a Rewrite would miss any other write.
-//     Nothing that is stored depends on the contents of the filters or the cache.
+//     (batch_reads.go, used_kinds.go, claim_cache.go) and the journal of a Rewrite would miss any other
+//     write. Nothing that is stored depends on the contents of the filters or the caches.
 //   - Pebble's write-ahead log is off, because the raft log serves as one: what a crash takes from
 //     the memtable is applied again. Flush makes everything that was applied durable.
 //   - The sums equal assertion.Count over the visible claims within a relative error of 1e-9, also

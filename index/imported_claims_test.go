@@ -150,3 +150,12 @@ func TestSumsKeepTheWeightOfImportedSources(t *testing.T) {
 		t.Errorf("%d results are kept, want one for each way of counting", len(s.db.importedParts.kept))
 	}
 }
+
+func TestAViewKeepsTheListOfAnImportForLaterOnes(t *testing.T) {
+	s, post := newLedger(t), stating(ann, "a", "p", "1", ofClass(assertion.Anecdotal))
+	s.store(post, importStep(ann, 1, assertion.ImportAdded, 50, post))
+	v := s.viewAt(0)
+	if !isImportedIn(t, v, post) || len(v.db.stepLists.kept) != 1 {
+		t.Errorf("%d lists are kept after the claim was read", len(v.db.stepLists.kept))
+	}
+}

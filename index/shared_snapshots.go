@@ -61,9 +61,9 @@ func (s *sharedSnapshots) isNewest(h *head) bool {
 	return newest != nil && newest.head == h
 }
 
-// publish shows later reads what so many commits have written to db. Only the writer may call it.
-func (s *sharedSnapshots) publish(db *pebble.DB, h *head, commits uint64) error {
-	next := &sharedSnapshot{snapshot: &numberedSnapshot{db.NewSnapshot(), commits}, head: h}
+// publish shows later reads the state after the commit with the given number. Only the writer may call it.
+func (s *sharedSnapshots) publish(db *pebble.DB, h *head, commit uint64) error {
+	next := &sharedSnapshot{snapshot: &numberedSnapshot{db.NewSnapshot(), commit}, head: h}
 	next.users.Store(1)
 	s.replaceNewest(next)
 	return s.closeUnused()
