@@ -72,6 +72,9 @@ func (n *Node) snapshotIfDue() error {
 	if err := n.fsm.FlushGently(n.ctx); err != nil {
 		return err
 	}
+	if newest, _, err := n.newestSnapshot(); err != nil || newest != last || n.followerNeedsNewest(last) {
+		return err // much can happen during that flush, such as a purge
+	}
 	if err := n.takeSnapshot(n.ctx); !errors.Is(err, raft.ErrNothingNewToSnapshot) {
 		return err
 	}
