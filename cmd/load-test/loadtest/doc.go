@@ -15,17 +15,21 @@
 //     it could not send within 10 s of the end are reported as unsent.
 //   - Requests go to all nodes in turn through the Go SDK, whose retries are part of
 //     the latency. Percentiles cover successful requests and are exact to three digits.
+//   - In rounds and in the scenario sustained, single claims and reads first try a lean connection
+//     (lean.go), which takes less processor time from nodes on the same machine. It sends the SDK's
+//     requests, and receives the answers to reads without decoding them. If the node is unreachable or
+//     turns a request away, the SDK repeats it, and the latency covers both.
 //   - Claims are new in each run: 1,000 subjects, with 20 claims of 5 different texts
 //     for each question. Up to 100,000 are signed, and any proofs of work are made,
 //     before the clock starts.
 //   - Reads alternate between a claim by its hash, the skeptic's answer to a question,
-//     and ten claims on a subject.
+//     and ten claims on a subject. Each is about a claim that is chosen at random.
 //   - With Options.Rounds, the scenario concurrent repeats its three phases, and each latency is
 //     the median of those of the rounds. The scenario readers always runs in rounds, and its
 //     lone reader reads as often as each of the many. In rounds the tester keeps out of the
 //     way. Before each phase it signs, waits until the nodes have caught up, and opens its
-//     connections. During it, it sends punctually, collects no garbage, and receives the answers
-//     to reads without decoding them.
+//     connections. During it, it sends punctually, collects no garbage, and uses no more
+//     processors than the rates need.
 //   - Memory is flat if the median resident size in the last quarter of a run is at most
 //     15 % or 64 MiB, whichever is more, above that in the second quarter. New nodes fill
 //     their caches for half an hour or more, so runs of less than 55 minutes tolerate

@@ -13,15 +13,20 @@ import (
 	"net/http"
 	"net/http/httputil"
 	"net/url"
+	"os"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
 )
 
 const (
 	// leanPatience is how long a lean connection waits for an answer before the SDK takes over.
 	leanPatience = 10 * time.Second
+	// leanRest is for how long the SDK then gets all requests, since it avoids a node that hangs.
+	leanRest = time.Minute
 	// longestLeanAnswer bounds the body of an answer.
 	longestLeanAnswer = 64 << 20
 )
@@ -29,9 +34,9 @@ const (
 var (
 	// errAskTheSDK says that a request is to be repeated through the SDK. That waits, proves work or turns to
 	// another node as an application would, or else says what is wrong.
-	errAskTheSDK = errors.New("the request has to go through the SDK")
+	errAskTheSDK = errors.New("the lean request failed")
 	// These answers are final, because a second attempt could hide them.
-	errNotFound    = errors.New("status 404")
+	errNotFound    = errors.New(v1.CodeAssertionNotFound)
 	errServerFault = errors.New("status 500")
 )
 
@@ -47,6 +52,9 @@ type leanConn struct {
 	answers *bufio.Reader
 	buffer  []byte // holds the request, and then the body of its answer
 	unwatch func() bool
+
+	patience   time.Duration
+	restsUntil time.Time
 }
 
 func newLeanConn(ctx context.Context, node string, o *Options) (*leanConn, error) {
@@ -54,23 +62,26 @@ func newLeanConn(ctx context.Context, node string, o *Options) (*leanConn, error
 	if err != nil {
 		return nil, err
 	}
-	return &leanConn{ctx: ctx, to: to, options: o}, nil
+	return &leanConn{ctx: ctx, to: to, options: o, patience: leanPatience}, nil
 }
 
 // send posts a JSON body to a path, or gets the path if body is nil. It returns the body of a successful
 // answer, which is valid until the next call. A nil leanConn leaves every request to the SDK.
 func (c *leanConn) send(path string, body []byte) ([]byte, error) {
-	if c == nil {
+	if c == nil || time.Now().Before(c.restsUntil) {
 		return nil, errAskTheSDK
 	}
 	status, err := c.exchange(path, body)
 	switch {
 	case err != nil:
 		c.close()
+		if errors.Is(err, os.ErrDeadlineExceeded) || errors.Is(err, context.DeadlineExceeded) {
+			c.restsUntil = time.Now().Add(leanRest)
+		}
 		return nil, fmt.Errorf("%w: %w", errAskTheSDK, err)
 	case status/100 == 2:
 		return c.buffer, nil
-	case status == http.StatusNotFound:
+	case status == http.StatusNotFound && bytes.Contains(c.buffer, []byte(`"`+v1.CodeAssertionNotFound+`"`)):
 		return nil, fmt.Errorf("%s answered with %w: %.300s", c.to, errNotFound, c.buffer)
 	case status == http.StatusInternalServerError:
 		return nil, fmt.Errorf("%s answered with %w: %.300s", c.to, errServerFault, c.buffer)
@@ -84,7 +95,7 @@ func (c *leanConn) exchange(path string, body []byte) (status int, err error) {
 			return 0, err
 		}
 	}
-	if err := c.conn.SetDeadline(time.Now().Add(leanPatience)); err != nil {
+	if err := c.conn.SetDeadline(time.Now().Add(c.patience)); err != nil {
 		return 0, err
 	}
 	c.buffer = c.appendRequest(c.buffer[:0], path, body)
@@ -105,7 +116,7 @@ func (c *leanConn) exchange(path string, body []byte) (status int, err error) {
 }
 
 func (c *leanConn) connect() error {
-	dialer := &net.Dialer{Timeout: leanPatience}
+	dialer := &net.Dialer{Timeout: c.patience}
 	dial := dialer.DialContext
 	if c.to.Scheme == "https" {
 		dial = (&tls.Dialer{NetDialer: dialer, Config: &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: c.options.RootCAs}}).DialContext
@@ -166,11 +177,13 @@ func readHead(from *bufio.Reader) (head answerHead, err error) {
 		return head, fmt.Errorf("%.80q is no status line of HTTP/1.1", line)
 	}
 	for head.length = -1; err == nil; {
-		if line, err = from.ReadSlice('\n'); len(line) <= len("\r\n") {
+		line, err = from.ReadSlice('\n')
+		if len(line) <= len("\r\n") {
 			break
 		}
 		name, value, _ := bytes.Cut(line, []byte(":"))
-		switch value = bytes.TrimSpace(value); {
+		value = bytes.TrimSpace(value)
+		switch {
 		case bytes.EqualFold(name, []byte("Content-Length")):
 			head.length, err = strconv.Atoi(string(value))
 		case bytes.EqualFold(name, []byte("Transfer-Encoding")):

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 )
 
 func TestALeanConnectionHidesNoFailure(t *testing.T) {
@@ -30,6 +31,8 @@ func TestALeanConnectionHidesNoFailure(t *testing.T) {
 		case "/long":
 			w.Header().Set("Content-Length", strconv.Itoa(len(long)))
 			fmt.Fprint(w, long)
+		case "/no-claim":
+			http.Error(w, `{"code":"assertion_not_found"}`, http.StatusNotFound)
 		case "/last":
 			w.Header().Set("Connection", "close")
 			fmt.Fprint(w, "bye")
@@ -64,7 +67,8 @@ func TestALeanConnectionHidesNoFailure(t *testing.T) {
 		{"/echo", []byte("{}"), "POST secret application/json {}", nil, 1},
 		{"/chunked", nil, long, nil, 1},
 		{"/long", nil, long, nil, 1},
-		{"/404", nil, "", errNotFound, 1},
+		{"/no-claim", nil, "", errNotFound, 1},
+		{"/404", nil, "", errAskTheSDK, 1},
 		{"/429", nil, "", errAskTheSDK, 1},
 		{"/503", nil, "", errAskTheSDK, 1},
 		{"/500", nil, "", errServerFault, 1},
@@ -79,5 +83,30 @@ func TestALeanConnectionHidesNoFailure(t *testing.T) {
 		if !errors.Is(err, step.fault) || string(body) != step.want || opened != step.connections {
 			t.Errorf("%s: %.40q, %v, %d connections so far", step.path, body, err, opened)
 		}
+	}
+}
+
+func TestALeanConnectionLeavesANodeThatHangsToTheSDK(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/hung" {
+			<-r.Context().Done()
+		}
+	}))
+	defer server.Close()
+	c, err := newLeanConn(t.Context(), server.URL, &Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.close()
+	c.patience = 10 * time.Millisecond
+	for _, path := range []string{"/hung", "/"} {
+		if _, err := c.send(path, nil); !errors.Is(err, errAskTheSDK) {
+			t.Errorf("%s: %v", path, err)
+		}
+		c.patience = leanPatience
+	}
+	c.restsUntil = time.Now()
+	if _, err := c.send("/", nil); err != nil {
+		t.Errorf("after its rest: %v", err)
 	}
 }

@@ -18,7 +18,8 @@ func requestsOf(t *testing.T, c *corpus, lean bool, turnedAway int) (seen []stri
 	n := serveNode(t, func(w http.ResponseWriter, r *http.Request) {
 		mu.Lock()
 		defer mu.Unlock()
-		if turnedAway--; turnedAway >= 0 {
+		turnedAway--
+		if turnedAway >= 0 {
 			w.WriteHeader(http.StatusServiceUnavailable)
 			return
 		}
