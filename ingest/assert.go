@@ -13,7 +13,7 @@ import (
 func (w *Writer) Assert(ctx context.Context, req Request, body []byte) (*v1.AssertResponse, error) {
 	w.verifier.enter()
 	defer w.verifier.leave()
-	w.gate.pass(w.verifier.requests.Load() > 1)
+	w.gate.pass(ctx, w.config.Tracer, w.verifier.requests.Load() > 1)
 	return w.begin(ctx, req).assert(body)
 }
 

@@ -1,10 +1,14 @@
 package ingest
 
 import (
+	"context"
 	"sync"
 	"time"
 
+	"go.opentelemetry.io/otel/trace"
+
 	"github.com/stemedb/stemedb/internal/spacing"
+	"github.com/stemedb/stemedb/internal/tracing"
 )
 
 // gate gathers single claims that arrive steadily while a node is short of processor time for its reads. It
@@ -25,13 +29,15 @@ type waitingGroup struct {
 
 // pass returns when a claim may go on, which is within the interval of the spacer. overlapped says that
 // other writes are under way.
-func (g *gate) pass(overlapped bool) {
+func (g *gate) pass(ctx context.Context, tracer trace.Tracer, overlapped bool) {
 	group, wait := g.arrive(overlapped)
 	if group == nil {
 		return
 	}
+	_, span := tracing.Start(ctx, tracer, "gather")
+	defer span.End()
 	if wait > 0 {
-		time.Sleep(wait) // which even a stop can wait for
+		time.Sleep(wait) // too short to delay a shutdown
 		g.open(group)
 	}
 	<-group.opened

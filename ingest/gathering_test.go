@@ -1,6 +1,7 @@
 package ingest
 
 import (
+	"context"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -8,6 +9,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/internal/spacing"
+	"github.com/stemedb/stemedb/internal/tracing"
 )
 
 // gateRun counts what has passed a gate, on the clock of a synctest bubble.
@@ -33,7 +35,7 @@ func newGateRun(crowded bool) *gateRun {
 func (r *gateRun) write() {
 	defer r.active.Add(-1)
 	arrived := time.Now()
-	r.gate.pass(r.active.Add(1) > 1)
+	r.gate.pass(context.Background(), tracing.OrNone(nil), r.active.Add(1) > 1)
 	waited := time.Since(arrived)
 	r.mu.Lock()
 	r.writes, r.longest, r.moments[time.Now()] = r.writes+1, max(r.longest, waited), true

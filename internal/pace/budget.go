@@ -98,12 +98,13 @@ func (b *Budget) Idle() bool {
 	return !lately(b.activeAt)
 }
 
-// Crowded reports whether a stream of reads has to share a node that is short of processor time.
+// Crowded reports whether a stream of reads has to share a node that is short of processor time. Writes
+// wait for the answer, so it is that of the last look, and the next one is taken in the background.
 func (b *Budget) Crowded() bool {
 	if b == nil {
 		return false
 	}
-	b.look()
+	go b.look()
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return lately(b.readsAt) && lately(b.busyAt)

@@ -217,7 +217,10 @@ func TestOnlyReadsOnABusyNodeAreCrowded(t *testing.T) {
 		"writes on a busy node": {clients{writes: 1000, busy: true}, false},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			if got := c.budget(2).Crowded(); got != c.want {
+			b := c.budget(2)
+			b.Crowded() // starts a look
+			synctest.Wait()
+			if got := b.Crowded(); got != c.want {
 				t.Errorf("%s: crowded is %t", name, got)
 			}
 		})
