@@ -1,9 +1,13 @@
-// Package spacing decides whether the group commit leaves time between two commits.
+// Package spacing decides whether writes are held back briefly, so that more of them go on together.
 //
 // On a fast disk, a commit ends before the next write arrives, so a thousand writes a second take
 // nearly a thousand syncs, and as many batches of the index. With 2 ms from one commit to the next they
 // take half as many, and reads get the processor time. That only pays if the writes come whether or
 // not the earlier ones were answered. Clients that wait for each answer would just be slowed down.
+//
+// Writes are spaced in two places, each with its own Policy. The group commit uses Syncs. The gate in
+// package ingest uses Processors, which keeps groups 20 ms apart while reads lack processor time. A
+// commit is whatever such a place lets through at once.
 //
 // A node cannot see which kind its clients are, so a Spacer tries it out. It first observes the rate
 // of writes without any delay. If commits are frequent and small, and writes sometimes overlap, it
@@ -15,9 +19,10 @@
 //
 //   - Writes that never overlap are never delayed. When the other writers leave, the last one is
 //     delayed at most twelve more times.
-//   - The next commit is due at most 2 ms after the last one began.
-//   - A trial ends once it has cost three times the square root of the writes that it should have had.
-//     That is about 20 writes of fast clients that wait for their answers, and 5 % of a whole trial.
+//   - The next commit is due at most one interval after the last one began.
+//   - A trial ends once it has cost three times the square root of the writes that it should have had, beyond
+//     those of the Policy's slack. With Syncs, that is about 20 writes of fast clients that wait for their
+//     answers, and 5 % of a whole trial.
 //
 // # What it must never do
 //

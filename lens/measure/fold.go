@@ -38,7 +38,8 @@ func foldText(s string) string {
 		b[n] = c
 		n, wasSpace = n+1-(isSpace&wasSpace), isSpace
 	}
-	if b = b[:max(0, n-wasSpace)]; string(b) == s {
+	b = b[:max(0, n-wasSpace)]
+	if string(b) == s {
 		return s
 	}
 	return string(b)
