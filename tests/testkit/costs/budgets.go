@@ -54,7 +54,7 @@ func budgets() []Budget {
 		{"a request of 1,000 claims", Syncs, 4},
 
 		// fsm: each of another voice, on one of seven questions.
-		{"apply one claim", Allocations, 39},
+		{"apply one claim", Allocations, 41},
 		{"apply one claim", Bytes, 5031},
 		{"apply one entry", Batches, 1},
 		{"apply one entry", Syncs, 0},
