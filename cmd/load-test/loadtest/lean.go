@@ -173,10 +173,12 @@ func readHead(from *bufio.Reader) (head answerHead, err error) {
 		return head, err
 	}
 	rest, isHTTP := bytes.CutPrefix(line, []byte("HTTP/1.1 "))
-	if head.status, err = strconv.Atoi(string(rest[:min(3, len(rest))])); err != nil || !isHTTP {
+	head.status, err = strconv.Atoi(string(rest[:min(3, len(rest))]))
+	if err != nil || !isHTTP {
 		return head, fmt.Errorf("%.80q is no status line of HTTP/1.1", line)
 	}
-	for head.length = -1; err == nil; {
+	head.length = -1
+	for err == nil {
 		line, err = from.ReadSlice('\n')
 		if len(line) <= len("\r\n") {
 			break
