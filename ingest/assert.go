@@ -6,6 +6,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/tracing"
 )
 
 // Assert stores one claim, given as JSON, together with the supersessions that it brings. Its
@@ -13,7 +14,6 @@ import (
 func (w *Writer) Assert(ctx context.Context, req Request, body []byte) (*v1.AssertResponse, error) {
 	w.verifier.enter()
 	defer w.verifier.leave()
-	w.gate.pass(ctx, w.config.Tracer, w.verifier.requests.Load() > 1)
 	return w.begin(ctx, req).assert(body)
 }
 
@@ -28,7 +28,7 @@ func (w *write) assert(body []byte) (*v1.AssertResponse, error) {
 	if err := w.mayStore(claim); err != nil {
 		return nil, err
 	}
-	if err := w.traceVerification(func() error { return w.verifier.verify(claim)[0] }); err != nil {
+	if err := w.verifySingle(claim); err != nil {
 		return nil, err
 	}
 	w.noteSourceName(claim, body)
@@ -49,4 +49,16 @@ func (w *write) assert(body []byte) (*v1.AssertResponse, error) {
 		}
 	}
 	return w.put(claim)
+}
+
+// verifySingle verifies the signatures of a claim that came by itself, with its group if the gate holds it back.
+func (w *write) verifySingle(claim *assertion.Assertion) error {
+	group := w.gate.arrive(w.verifier.requests.Load() > 1)
+	if group == nil {
+		return w.traceVerification(func() error { return w.verifier.verify(claim)[0] })
+	}
+	_, span := tracing.Start(w.ctx, w.config.Tracer, "gather")
+	defer span.End()
+	w.gathering = &group.gathering
+	return group.pass(claim)
 }

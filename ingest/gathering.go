@@ -1,69 +1,68 @@
 package ingest
 
 import (
-	"context"
 	"sync"
 	"time"
 
-	"go.opentelemetry.io/otel/trace"
-
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/spacing"
-	"github.com/stemedb/stemedb/internal/tracing"
 )
 
-// gate gathers single claims that arrive steadily while a node is short of processor time for its reads. It
-// lets them through in groups, which share a check of their signatures and a log entry, and find the code in
-// the processor's caches. That nearly halves what a claim costs, and most reads then meet no write at all.
+// groupPatience is how long after the gate has opened the claims of a group wait for each other, to share a log
+// entry. It is only used up if one of them is refused or slow.
+const groupPatience = 10 * time.Millisecond
+
+// gate gathers single claims that arrive steadily while a node is short of processor time. It lets them
+// through in groups, which share a check of their signatures and a log entry, and find the code in the
+// processor's caches. That nearly halves what a claim costs, and most reads then meet no write at all.
 // Package spacing decides when that pays. At all other times the gate is open.
 type gate struct {
+	check func([]*assertion.Assertion) []error
+
 	mu      sync.Mutex
 	spacer  spacing.Spacer
 	opensAt time.Time
 	waiting *waitingGroup // nil if nobody waits
 }
 
+// waitingGroup is the claims that go through the gate together.
 type waitingGroup struct {
-	claims int
-	opened chan struct{}
+	gathering cluster.Gathering // final once the gate has opened
+	verifier  verifier
+	opened    chan struct{}
 }
 
-// pass returns when a claim may go on, which is within the interval of the spacer. overlapped says that
-// other writes are under way.
-func (g *gate) pass(ctx context.Context, tracer trace.Tracer, overlapped bool) {
-	group, wait := g.arrive(overlapped)
-	if group == nil {
-		return
-	}
-	_, span := tracing.Start(ctx, tracer, "gather")
-	defer span.End()
-	if wait > 0 {
-		time.Sleep(wait) // too short to delay a shutdown
-		g.open(group)
-	}
-	<-group.opened
-}
-
-// arrive returns the group that a claim has to wait with, if any. The first of a group is told when to open the gate.
-func (g *gate) arrive(overlapped bool) (_ *waitingGroup, wait time.Duration) {
+// arrive returns the group that a claim has to wait with, or nil if it may go on. overlapped says that other
+// writes are under way.
+func (g *gate) arrive(overlapped bool) *waitingGroup {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if g.waiting != nil {
-		g.waiting.claims++
-		return g.waiting, 0
+	if g.waiting == nil {
+		now := time.Now()
+		if !now.Before(g.opensAt) {
+			g.opensAt = g.spacer.Next(spacing.Commit{Began: now, Claims: 1, Overlapped: overlapped})
+			return nil
+		}
+		g.waiting = &waitingGroup{verifier: verifier{check: g.check}, opened: make(chan struct{})}
+		time.AfterFunc(g.opensAt.Sub(now), g.open) // too soon to delay a shutdown
 	}
-	now := time.Now()
-	if !now.Before(g.opensAt) {
-		g.opensAt = g.spacer.Next(spacing.Commit{Began: now, Claims: 1, Overlapped: overlapped})
-		return nil, 0
-	}
-	g.waiting = &waitingGroup{claims: 1, opened: make(chan struct{})}
-	return g.waiting, g.opensAt.Sub(now)
+	g.waiting.gathering.Writes++
+	return g.waiting
 }
 
-func (g *gate) open(group *waitingGroup) {
+func (g *gate) open() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.waiting = nil
+	group, now := g.waiting, time.Now()
+	claims := group.gathering.Writes
+	g.waiting, g.opensAt = nil, g.spacer.Next(spacing.Commit{Began: now, Claims: claims, Overlapped: claims > 1})
+	group.gathering.Until = now.Add(groupPatience)
 	close(group.opened)
-	g.opensAt = g.spacer.Next(spacing.Commit{Began: time.Now(), Claims: group.claims, Overlapped: group.claims > 1})
+}
+
+// pass waits until the gate opens, which is within the interval of the spacer, and verifies the signatures of a
+// claim together with those of the others.
+func (g *waitingGroup) pass(claim *assertion.Assertion) error {
+	return g.verifier.share(func() { <-g.opened }, claim)[0]
 }

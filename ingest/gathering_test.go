@@ -1,15 +1,15 @@
 package ingest
 
 import (
-	"context"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/spacing"
-	"github.com/stemedb/stemedb/internal/tracing"
 )
 
 // gateRun counts what has passed a gate, on the clock of a synctest bubble.
@@ -22,12 +22,19 @@ type gateRun struct {
 	writes, delayed int
 	longest         time.Duration
 	moments         map[time.Time]bool // at which writes went on
+	checks          []int              // how many claims shared each check of signatures at the gate
 }
 
 func newGateRun(crowded bool) *gateRun {
 	r := &gateRun{moments: map[time.Time]bool{}}
 	r.crowded.Store(crowded)
 	r.gate.spacer.Policy = spacing.Processors(r.crowded.Load)
+	r.gate.check = func(claims []*assertion.Assertion) []error {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.checks = append(r.checks, len(claims))
+		return make([]error, len(claims))
+	}
 	return r
 }
 
@@ -35,7 +42,9 @@ func newGateRun(crowded bool) *gateRun {
 func (r *gateRun) write() {
 	defer r.active.Add(-1)
 	arrived := time.Now()
-	r.gate.pass(context.Background(), tracing.OrNone(nil), r.active.Add(1) > 1)
+	if group := r.gate.arrive(r.active.Add(1) > 1); group != nil {
+		_ = group.pass(new(assertion.Assertion)) // check refuses none
+	}
 	waited := time.Since(arrived)
 	r.mu.Lock()
 	r.writes, r.longest, r.moments[time.Now()] = r.writes+1, max(r.longest, waited), true
@@ -78,6 +87,22 @@ func TestSteadyWritesOnACrowdedNodeGoInGroups(t *testing.T) {
 			t.Errorf("%d writes went on at %d moments, after up to %v", r.writes, len(r.moments), r.longest)
 		}
 	})
+}
+
+func TestAGroupSharesAsFewChecksOfSignaturesAsItCan(t *testing.T) {
+	for every, want := range map[time.Duration]struct{ checks, largest int }{
+		time.Millisecond:      {50, 20},
+		time.Millisecond / 10: {200, maxSharedClaims},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			r := newGateRun(true)
+			r.steadily(every, time.Second)
+			// A claim that arrives just as the gate opens can fall into either group.
+			if len(r.checks) > want.checks || slices.Max(r.checks) < want.largest || slices.Max(r.checks) > want.largest+1 {
+				t.Errorf("claims that came every %v were checked in batches of %v", every, r.checks)
+			}
+		})
+	}
 }
 
 func TestSomeWritesNeverWaitAtTheGate(t *testing.T) {

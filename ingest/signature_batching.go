@@ -40,9 +40,14 @@ func (v *verifier) verify(claims ...*assertion.Assertion) []error {
 	if v.requests.Load() < 2 || len(claims) >= maxSharedClaims {
 		return v.check(claims)
 	}
+	return v.share(runtime.Gosched, claims...)
+}
+
+// share verifies claims in one batch with those that join it while its first request waits.
+func (v *verifier) share(wait func(), claims ...*assertion.Assertion) []error {
 	batch, at, first := v.join(claims)
 	if first {
-		runtime.Gosched()
+		wait()
 		v.finish(batch)
 	}
 	<-batch.closed

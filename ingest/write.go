@@ -76,6 +76,9 @@ func (w *write) propose(entries []assertion.Entry, results []limits.EntryResult)
 		return 0, nil
 	}
 	ctx := w.waitContext()
+	if w.gathering != nil {
+		ctx = cluster.WithGathering(ctx, w.gathering)
+	}
 	written, err := w.config.Store.Write(ctx, w.Caller, sent...)
 	switch {
 	case err != nil && ctx.Err() != nil && !fault.FromCluster(err):

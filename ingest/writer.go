@@ -68,7 +68,7 @@ type Config struct {
 	// Inspector judges claims before they are proposed, given the Trust in their signers.
 	Inspector Inspector
 	Trust     func(context.Context) (*trust.Scores, error)
-	// Crowded reports whether reads are competing with other work for the node's processors.
+	// Crowded reports whether the node lacks processor time for its reads or its background work.
 	Crowded func() bool
 	// AcceptV1 admits signatures of version 1, which do not cover the object.
 	AcceptV1 bool
@@ -101,8 +101,8 @@ func New(config Config) *Writer {
 		config.Crowded = func() bool { return false }
 	}
 	w := &Writer{config: config, metrics: newMetrics(), historyLock: make(chan struct{}, 1)}
-	w.gate.spacer.Policy = spacing.Processors(config.Crowded)
 	w.verifier.check = func(claims []*assertion.Assertion) []error { return assertion.VerifyBatch(claims, w.verification()) }
+	w.gate.check, w.gate.spacer.Policy = w.verifier.check, spacing.Processors(config.Crowded)
 	return w
 }
 
@@ -158,6 +158,8 @@ type write struct {
 	// corrected is the claim of the request with the supersessions that it brings, nil if it
 	// brings none.
 	corrected *assertion.Correction
+	// gathering is the group that the gate has put the claim in, or nil.
+	gathering *cluster.Gathering
 	// batchSubjects has the subjects of the claims in a restricted key's batch, which later lines may name as parents.
 	batchSubjects map[assertion.Hash]string
 	// sourceNames are the sources that claims of the request give as text.

@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -29,10 +30,11 @@ type writeRequest struct {
 	span              trace.Span // of the write
 	records           [][]byte
 	bytes             int
-	done              chan writeReply // buffered: the batcher never waits for a reader
-	taken             bool            // guarded by batcher.mu: part of a group, out of the queue
-	allowedOnLowSpace bool            // written even if little space is free
-	follows           bool            // an earlier part of the write is stored
+	done              chan writeReply    // buffered: the batcher never waits for a reader
+	taken             bool               // guarded by batcher.mu: part of a group, out of the queue
+	allowedOnLowSpace bool               // written even if little space is free
+	gathering         *cluster.Gathering // nil unless other writes are about to arrive with it
+	follows           bool               // an earlier part of the write is stored
 
 	abandoned atomic.Bool // its caller has stopped waiting
 	leftOut   bool        // set by commit: the reply for the group has no results for it
@@ -67,7 +69,8 @@ func splitWrite(caller cluster.Caller, span trace.Span, records [][]byte) []*wri
 
 // batcher is the group commit: while one group is being committed, the
 // requests that arrive queue for the next. A group shares one sync on each node. The next one
-// begins at once, unless writes arrive steadily from several clients (package spacing).
+// begins at once, unless writes arrive steadily from several clients (package spacing), or the
+// rest of a cluster.Gathering is about to arrive.
 type batcher struct {
 	// commit proposes or forwards one group and returns when its outcome is
 	// known or known to be unknown. It is called by one goroutine at a time.
@@ -147,6 +150,7 @@ func (b *batcher) submit(ctx context.Context, req *writeRequest) writeReply {
 	if ctx.Err() != nil {
 		return notProposed(ctx)
 	}
+	req.gathering = cluster.GatheringOf(ctx)
 	if err := b.enqueue(req); err != nil {
 		return writeReply{err: err}
 	}
@@ -186,8 +190,40 @@ func (b *batcher) enqueue(req *writeRequest) error {
 	}
 	b.queue = append(b.queue, req)
 	b.claims += len(req.records)
-	b.signal()
+	if len(b.queue) == 1 || b.incomplete() == nil {
+		b.signal()
+	}
 	return nil
+}
+
+// incomplete returns the gathering whose other writes the queue waits for, or nil. It never
+// holds up a write that is not part of it. The caller holds mu.
+func (b *batcher) incomplete() *cluster.Gathering {
+	if len(b.queue) == 0 || b.closed {
+		return nil
+	}
+	g := b.queue[0].gathering
+	if g == nil || len(b.queue) >= g.Writes || slices.ContainsFunc(b.queue, func(req *writeRequest) bool { return req.gathering != g }) {
+		return nil
+	}
+	return g
+}
+
+// awaitGathering returns once the queue has no reason to wait, or its time is up.
+func (b *batcher) awaitGathering() {
+	for {
+		b.mu.Lock()
+		g := b.incomplete()
+		b.mu.Unlock()
+		if g == nil {
+			return
+		}
+		select {
+		case <-b.wake:
+		case <-time.After(time.Until(g.Until)):
+			return
+		}
+	}
 }
 
 // withdraw takes a request back out of the queue; false means that it is part
@@ -257,6 +293,7 @@ func (b *batcher) run() {
 	defer b.idle.Done()
 	spacer := spacing.Spacer{Policy: spacing.Syncs}
 	for {
+		b.awaitGathering()
 		group, closed := b.next()
 		if len(group) == 0 {
 			if closed {

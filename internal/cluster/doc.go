@@ -3,7 +3,7 @@
 //
 // # What it owns
 //
-//   - The outcome of each entry of a write (write.go).
+//   - The outcome of each entry of a write (write.go), and the hint that several writes belong together (gathering.go).
 //   - The consistency that a read can ask for, and the state that it was served from (read.go).
 //   - How a member is catching up (transfer.go).
 //   - What nodes tell each other about their health (health.go).
