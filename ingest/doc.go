@@ -8,8 +8,8 @@
 //  3. Inspect a claim with the content defence.
 //  4. Propose it to the cluster, and report the outcome.
 //
-// While reads lack processor time, single claims that arrive steadily first wait for each other for up
-// to 20 ms, because these steps are much cheaper for a group (gathering.go).
+// While the node lacks processor time, single claims that arrive steadily wait for each other for up to 20 ms
+// before their signatures are checked, because the remaining steps are much cheaper for a group (gathering.go).
 //
 // Erasing (erase.go), restoring (restore.go) and signing a person out (sign_out.go) are for
 // administrators, and skip steps 2 and 3. The rules for copying a history of decisions or aliases

@@ -18,6 +18,8 @@ const (
 	calm = 5 * LookEvery
 	// While clients are active, all workers together get these parts of the node's processors.
 	spareShare, scarceShare = 1.0 / 4, 1.0 / 16
+	// A stream of writes that lasts so long is no burst, after which the node could catch up.
+	lasting = 10 * time.Second
 	// Patience is for how long work is postponed at most.
 	Patience = time.Minute
 )
@@ -58,6 +60,8 @@ type Budget struct {
 	lookedAt time.Time
 	// These say when clients were last active, their writes were a stream, their reads were one, and the node was busy.
 	activeAt, streamAt, readsAt, busyAt time.Time
+	// streamBegan is when the latest stream of writes was first seen.
+	streamBegan time.Time
 	// workedAt says when a worker of each rank last ended a slice.
 	workedAt [ranks]time.Time
 	// spentUntil is when the slices so far have been paid for, and the next one may begin.
@@ -98,8 +102,9 @@ func (b *Budget) Idle() bool {
 	return !lately(b.activeAt)
 }
 
-// Crowded reports whether a stream of reads has to share a node that is short of processor time. Writes
-// wait for the answer, so it is that of the last look, and the next one is taken in the background.
+// Crowded reports whether the node is short of processor time for work that cannot wait any longer: a stream of
+// reads, or the background work of a lasting stream of writes. Writes wait for the answer, so it is that of the
+// last look, and the next one is taken in the background.
 func (b *Budget) Crowded() bool {
 	if b == nil {
 		return false
@@ -107,7 +112,7 @@ func (b *Budget) Crowded() bool {
 	go b.look()
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return lately(b.readsAt) && lately(b.busyAt)
+	return lately(b.busyAt) && (lately(b.readsAt) || lately(b.streamAt) && b.streamAt.Sub(b.streamBegan) >= lasting)
 }
 
 // charge enters a slice that has just ended, and returns how long its worker must pause.
@@ -149,6 +154,9 @@ func (b *Budget) look() {
 	enough := activeFrom * uint64(since/LookEvery) // which is out of reach at the first look
 	loading := load.Loading || load.Pending >= loadFrom
 	if loading || writes >= enough {
+		if b.lookedAt.Sub(b.streamAt) >= calm { // looks can be far apart without a gap in the stream
+			b.streamBegan = now
+		}
 		b.streamAt = now
 	}
 	if reads >= enough {

@@ -206,7 +206,7 @@ func TestWithoutABudgetNothingGivesWay(t *testing.T) {
 	})
 }
 
-func TestOnlyReadsOnABusyNodeAreCrowded(t *testing.T) {
+func TestReadsOnABusyNodeAreCrowdedAtOnce(t *testing.T) {
 	for name, c := range map[string]struct {
 		clients
 		want bool
@@ -225,4 +225,50 @@ func TestOnlyReadsOnABusyNodeAreCrowded(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestWritesCrowdABusyNodeOnlyIfTheyLast(t *testing.T) {
+	for name, c := range map[string]struct {
+		clients
+		after, askEvery time.Duration
+		want            bool
+	}{
+		"a burst":                    {clients{writes: 1000, busy: true}, lasting - time.Second, LookEvery, false},
+		"a lasting stream":           {clients{writes: 1000, busy: true}, lasting + time.Second, LookEvery, true},
+		"one that is seldom watched": {clients{writes: 1000, busy: true}, lasting + time.Second, time.Second, true},
+		"processors to spare":        {clients{writes: 1000}, 2 * lasting, LookEvery, false},
+		"too few writes":             {clients{writes: 90, busy: true}, 2 * lasting, LookEvery, false},
+		"a stream that has ended":    {clients{writes: 1000, busy: true, until: 2 * lasting}, 2*lasting + time.Second, LookEvery, false},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			b := c.budget(2)
+			b.look()
+			for range c.after / c.askEvery {
+				time.Sleep(c.askEvery)
+				b.look()
+			}
+			if got := b.Crowded(); got != c.want {
+				t.Errorf("%s: crowded is %t", name, got)
+			}
+		})
+	}
+}
+
+func TestBurstsOfWritesDoNotAddUp(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var load Load
+		b := NewBudget(func() Load { return load })
+		b.busy = func() bool { return true }
+		for step := range 5 * lasting / LookEvery {
+			time.Sleep(LookEvery)
+			if step*LookEvery%lasting < lasting-time.Second {
+				load.Writes += 100
+			}
+			b.look()
+			if b.Crowded() {
+				t.Fatalf("the node is crowded after %v", step*LookEvery)
+			}
+			synctest.Wait()
+		}
+	})
 }

@@ -6,7 +6,7 @@
 // not the earlier ones were answered. Clients that wait for each answer would just be slowed down.
 //
 // Writes are spaced in two places, each with its own Policy. The group commit uses Syncs. The gate in
-// package ingest uses Processors, which keeps groups 20 ms apart while reads lack processor time. A
+// package ingest uses Processors, which keeps groups 20 ms apart while the node lacks processor time. A
 // commit is whatever such a place lets through at once.
 //
 // A node cannot see which kind its clients are, so a Spacer tries it out. It first observes the rate

@@ -47,7 +47,7 @@ type Policy struct {
 // Syncs is the Policy by which writes share the syncs of the log.
 var Syncs = Policy{Interval: 2 * time.Millisecond, Frequent: 1400 * time.Microsecond, Trial: 4 * time.Second}
 
-// Processors returns the Policy by which writes leave processor time to reads, while crowded reports true.
+// Processors returns the Policy by which writes leave processor time to other work, while crowded reports true.
 func Processors(crowded func() bool) Policy {
 	return Policy{
 		Interval: 20 * time.Millisecond, Frequent: 4 * time.Millisecond, Observation: 200 * time.Millisecond,
