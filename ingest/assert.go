@@ -6,6 +6,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/tracing"
 )
 
@@ -28,7 +29,11 @@ func (w *write) assert(body []byte) (*v1.AssertResponse, error) {
 	if err := w.mayStore(claim); err != nil {
 		return nil, err
 	}
-	if err := w.verifySingle(claim); err != nil {
+	err = w.verifySingle(claim)
+	if w.gathering.Queued != nil {
+		defer w.gathering.Queued() // the others need not wait for a claim that is refused
+	}
+	if err != nil {
 		return nil, err
 	}
 	w.noteSourceName(claim, body)
@@ -58,7 +63,8 @@ func (w *write) verifySingle(claim *assertion.Assertion) error {
 		return w.traceVerification(func() error { return w.verifier.verify(claim)[0] })
 	}
 	_, span := tracing.Start(w.ctx, w.config.Tracer, "gather")
-	defer span.End()
-	w.gathering = &group.gathering
-	return group.pass(claim)
+	w.gathering = group.gathering()
+	err := group.pass(claim)
+	fault.EndSpan(span, err)
+	return err
 }

@@ -3,6 +3,8 @@ package ingest_test
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -13,24 +15,30 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
-// gatheringStore takes 2 ms for a write, and counts the writes of each gathering.
+// gatheringStore waits for each gathering as the group commit does, and then takes 2 ms.
 type gatheringStore struct {
 	ingest.Store
 	mu     sync.Mutex
-	writes map[*cluster.Gathering]int
+	writes map[<-chan struct{}]int // of each gathering
+	waited time.Duration           // in all
 }
 
 func (s *gatheringStore) Write(ctx context.Context, _ cluster.Caller, entries ...assertion.Entry) (cluster.WriteResult, error) {
-	s.mu.Lock()
-	s.writes[cluster.GatheringOf(ctx)]++
-	s.mu.Unlock()
+	if g, queued := cluster.GatheringOf(ctx), time.Now(); g.Complete != nil {
+		g.Queued()
+		<-g.Complete
+		s.mu.Lock()
+		s.writes[g.Complete]++
+		s.waited += time.Since(queued)
+		s.mu.Unlock()
+	}
 	time.Sleep(2 * time.Millisecond)
 	return cluster.WriteResult{Results: []cluster.Result{{Hash: entries[0].(*assertion.Assertion).ContentHash(), Outcome: cluster.Created}}}, nil
 }
 
-func TestGatheredClaimsAreJudgedOneByOneAndReachTheStoreTogether(t *testing.T) {
+func TestAForgedClaimNeitherFailsNorDelaysItsGroup(t *testing.T) {
 	const claims, forgedEvery = 400, 7
-	store := &gatheringStore{writes: map[*cluster.Gathering]int{}}
+	store := &gatheringStore{writes: map[<-chan struct{}]int{}}
 	f := newFixture(t, func(c *ingest.Config) { store.Store, c.Store, c.Crowded = c.Store, store, func() bool { return true } })
 	synctest.Test(t, func(t *testing.T) {
 		var writers sync.WaitGroup
@@ -50,13 +58,8 @@ func TestGatheredClaimsAreJudgedOneByOneAndReachTheStoreTogether(t *testing.T) {
 		}
 		writers.Wait()
 	})
-	delete(store.writes, nil)
-	if len(store.writes) < 5 {
-		t.Errorf("the store saw %d gatherings", len(store.writes))
-	}
-	for g, written := range store.writes {
-		if refused := g.Writes - written; refused < g.Writes/forgedEvery || refused > g.Writes/forgedEvery+1 || g.Until.IsZero() {
-			t.Errorf("the store got %d writes of %+v", written, *g)
-		}
+	sizes := slices.Sorted(maps.Values(store.writes))
+	if len(sizes) < 5 || sizes[len(sizes)/2] < 16 || store.waited > 0 {
+		t.Errorf("the store saw groups of %v claims, which waited for %v", sizes, store.waited)
 	}
 }

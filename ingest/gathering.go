@@ -2,6 +2,7 @@ package ingest
 
 import (
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -10,7 +11,7 @@ import (
 )
 
 // groupPatience is how long after the gate has opened the claims of a group wait for each other, to share a log
-// entry. It is only used up if one of them is refused or slow.
+// entry. It is only used up if one of them is slow.
 const groupPatience = 10 * time.Millisecond
 
 // gate gathers single claims that arrive steadily while a node is short of processor time. It lets them
@@ -28,9 +29,19 @@ type gate struct {
 
 // waitingGroup is the claims that go through the gate together.
 type waitingGroup struct {
-	gathering cluster.Gathering // final once the gate has opened
-	verifier  verifier
-	opened    chan struct{}
+	verifier verifier
+	opened   chan struct{}
+	// missing counts the claims that are neither refused nor in the queue of the group commit.
+	missing atomic.Int64
+	// waitOver is closed by endWait, once none is missing or groupPatience has passed.
+	waitOver chan struct{}
+	endWait  func()
+}
+
+func newWaitingGroup(check func([]*assertion.Assertion) []error) *waitingGroup {
+	g := &waitingGroup{verifier: verifier{check: check}, opened: make(chan struct{}), waitOver: make(chan struct{})}
+	g.endWait = sync.OnceFunc(func() { close(g.waitOver) })
+	return g
 }
 
 // arrive returns the group that a claim has to wait with, or nil if it may go on. overlapped says that other
@@ -44,10 +55,10 @@ func (g *gate) arrive(overlapped bool) *waitingGroup {
 			g.opensAt = g.spacer.Next(spacing.Commit{Began: now, Claims: 1, Overlapped: overlapped})
 			return nil
 		}
-		g.waiting = &waitingGroup{verifier: verifier{check: g.check}, opened: make(chan struct{})}
+		g.waiting = newWaitingGroup(g.check)
 		time.AfterFunc(g.opensAt.Sub(now), g.open) // too soon to delay a shutdown
 	}
-	g.waiting.gathering.Writes++
+	g.waiting.missing.Add(1)
 	return g.waiting
 }
 
@@ -55,9 +66,9 @@ func (g *gate) open() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	group, now := g.waiting, time.Now()
-	claims := group.gathering.Writes
+	claims := int(group.missing.Load())
 	g.waiting, g.opensAt = nil, g.spacer.Next(spacing.Commit{Began: now, Claims: claims, Overlapped: claims > 1})
-	group.gathering.Until = now.Add(groupPatience)
+	time.AfterFunc(groupPatience, group.endWait)
 	close(group.opened)
 }
 
@@ -65,4 +76,13 @@ func (g *gate) open() {
 // claim together with those of the others.
 func (g *waitingGroup) pass(claim *assertion.Assertion) error {
 	return g.verifier.share(func() { <-g.opened }, claim)[0]
+}
+
+// gathering returns the hint for one claim of the group. Its Queued must also be called if the claim is refused.
+func (g *waitingGroup) gathering() cluster.Gathering {
+	return cluster.Gathering{Complete: g.waitOver, Queued: sync.OnceFunc(func() {
+		if g.missing.Add(-1) == 0 {
+			g.endWait()
+		}
+	})}
 }

@@ -105,6 +105,23 @@ func TestAGroupSharesAsFewChecksOfSignaturesAsItCan(t *testing.T) {
 	}
 }
 
+func TestAGroupStopsWaitingForASlowClaim(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := &newGateRun(true).gate
+		g.opensAt = time.Now().Add(time.Millisecond)
+		group, slow := g.arrive(true), g.arrive(true)
+		<-group.opened
+		opened, quick := time.Now(), group.gathering()
+		quick.Queued()
+		quick.Queued() // which must not count for the other
+		<-quick.Complete
+		if waited := time.Since(opened); slow != group || waited != groupPatience {
+			t.Errorf("the quick claim waited for %v", waited)
+		}
+		slow.gathering().Queued()
+	})
+}
+
 func TestSomeWritesNeverWaitAtTheGate(t *testing.T) {
 	for name, c := range map[string]struct {
 		crowded bool

@@ -76,7 +76,7 @@ func (w *write) propose(entries []assertion.Entry, results []limits.EntryResult)
 		return 0, nil
 	}
 	ctx := w.waitContext()
-	if w.gathering != nil {
+	if w.gathering.Complete != nil {
 		ctx = cluster.WithGathering(ctx, w.gathering)
 	}
 	written, err := w.config.Store.Write(ctx, w.Caller, sent...)

@@ -158,8 +158,8 @@ type write struct {
 	// corrected is the claim of the request with the supersessions that it brings, nil if it
 	// brings none.
 	corrected *assertion.Correction
-	// gathering is the group that the gate has put the claim in, or nil.
-	gathering *cluster.Gathering
+	// gathering is zero unless the gate has put the claim into a group.
+	gathering cluster.Gathering
 	// batchSubjects has the subjects of the claims in a restricted key's batch, which later lines may name as parents.
 	batchSubjects map[assertion.Hash]string
 	// sourceNames are the sources that claims of the request give as text.

@@ -1,14 +1,54 @@
 package node
 
 import (
+	"context"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
+
+// gatheringOf is complete when some writes are queued, or after a time.
+func gatheringOf(t *testing.T, writes int32, patience time.Duration) cluster.Gathering {
+	ctx, complete := context.WithTimeout(t.Context(), patience)
+	t.Cleanup(complete)
+	var queued atomic.Int32
+	return cluster.Gathering{Complete: ctx.Done(), Queued: func() {
+		if queued.Add(1) == writes {
+			complete()
+		}
+	}}
+}
+
+func TestGatheredWritesShareALogEntryOnEveryNode(t *testing.T) {
+	t.Parallel()
+	const writes = 5
+	c := startCluster(t, 3, nil)
+	c.leader()
+	for i, n := range c.nodes {
+		ctx := cluster.WithGathering(t.Context(), gatheringOf(t, writes, time.Minute))
+		indexes := make([]uint64, writes)
+		var writers sync.WaitGroup
+		for j := range writes {
+			writers.Go(func() {
+				result, err := n.Write(ctx, cluster.Caller{}, claimtest.Claim(i*writes+j))
+				if err != nil {
+					t.Error(err)
+				}
+				indexes[j] = result.Index
+			})
+		}
+		writers.Wait()
+		if slices.Min(indexes) != slices.Max(indexes) {
+			t.Errorf("the writes to %s are in the log entries %v", n.id, indexes)
+		}
+	}
+}
 
 func TestGatheredWritesShareACommit(t *testing.T) {
 	const ms = time.Millisecond
@@ -22,7 +62,7 @@ func TestGatheredWritesShareACommit(t *testing.T) {
 		"aaaa":           {{3 * ms, 4}},
 		"aaa":            {{10 * ms, 3}},
 		"aa..........aa": {{10 * ms, 2}, {12 * ms, 1}, {13 * ms, 1}},
-		"aax":            {{2 * ms, 3}},
+		"aaxaa":          {{2 * ms, 3}, {4 * ms, 2}},
 		"xaaaa":          {{0, 1}, {4 * ms, 4}},
 		"aab":            {{2 * ms, 3}},
 		"aaaabbbb":       {{3 * ms, 4}, {7 * ms, 4}},
@@ -35,7 +75,7 @@ func TestGatheredWritesShareACommit(t *testing.T) {
 				commits = append(commits, commit{time.Since(start), len(group)})
 				return stored(1, group)
 			})
-			gatherings := map[rune]*cluster.Gathering{'a': {Writes: 4, Until: start.Add(10 * ms)}, 'b': {Writes: 4, Until: start.Add(10 * ms)}}
+			gatherings := map[rune]cluster.Gathering{'a': gatheringOf(t, 4, 10*ms), 'b': gatheringOf(t, 4, 10*ms)}
 			var writers sync.WaitGroup
 			for i, arrival := range arrivals {
 				switch arrival {

@@ -30,11 +30,11 @@ type writeRequest struct {
 	span              trace.Span // of the write
 	records           [][]byte
 	bytes             int
-	done              chan writeReply    // buffered: the batcher never waits for a reader
-	taken             bool               // guarded by batcher.mu: part of a group, out of the queue
-	allowedOnLowSpace bool               // written even if little space is free
-	gathering         *cluster.Gathering // nil unless other writes are about to arrive with it
-	follows           bool               // an earlier part of the write is stored
+	done              chan writeReply   // buffered: the batcher never waits for a reader
+	taken             bool              // guarded by batcher.mu: part of a group, out of the queue
+	allowedOnLowSpace bool              // written even if little space is free
+	gathering         cluster.Gathering // zero unless other writes are about to arrive with it
+	follows           bool              // an earlier part of the write is stored
 
 	abandoned atomic.Bool // its caller has stopped waiting
 	leftOut   bool        // set by commit: the reply for the group has no results for it
@@ -190,37 +190,40 @@ func (b *batcher) enqueue(req *writeRequest) error {
 	}
 	b.queue = append(b.queue, req)
 	b.claims += len(req.records)
-	if len(b.queue) == 1 || b.incomplete() == nil {
+	if req.gathering.Queued != nil {
+		req.gathering.Queued()
+	}
+	if len(b.queue) == 1 || b.gathering() == nil {
 		b.signal()
 	}
 	return nil
 }
 
-// incomplete returns the gathering whose other writes the queue waits for, or nil. It never
-// holds up a write that is not part of it. The caller holds mu.
-func (b *batcher) incomplete() *cluster.Gathering {
+// gathering returns the channel that the queue waits for, which is nil unless all its writes belong to the
+// same gathering. The caller holds mu.
+func (b *batcher) gathering() <-chan struct{} {
 	if len(b.queue) == 0 || b.closed {
 		return nil
 	}
-	g := b.queue[0].gathering
-	if g == nil || len(b.queue) >= g.Writes || slices.ContainsFunc(b.queue, func(req *writeRequest) bool { return req.gathering != g }) {
+	complete := b.queue[0].gathering.Complete
+	if complete == nil || slices.ContainsFunc(b.queue, func(req *writeRequest) bool { return req.gathering.Complete != complete }) {
 		return nil
 	}
-	return g
+	return complete
 }
 
-// awaitGathering returns once the queue has no reason to wait, or its time is up.
+// awaitGathering returns once the queue has no reason to wait.
 func (b *batcher) awaitGathering() {
 	for {
 		b.mu.Lock()
-		g := b.incomplete()
+		complete := b.gathering()
 		b.mu.Unlock()
-		if g == nil {
+		if complete == nil {
 			return
 		}
 		select {
 		case <-b.wake:
-		case <-time.After(time.Until(g.Until)):
+		case <-complete:
 			return
 		}
 	}

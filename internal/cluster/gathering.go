@@ -1,28 +1,25 @@
 package cluster
 
-import (
-	"context"
-	"time"
-)
+import "context"
 
-// Gathering says that a write is one of several that were let go at the same moment, and that should share a
-// log entry. It is only a hint, so some of them may never be written.
+// Gathering tells the group commit that a write is one of several that were released at the same moment, and that
+// should share a log entry. It is only a hint. The zero value is that of a write that came by itself.
 type Gathering struct {
-	// Writes is how many there are.
-	Writes int
-	// Until is when the first of them stops waiting for the others.
-	Until time.Time
+	// Queued is called once this write is in the queue. Further calls do nothing.
+	Queued func()
+	// Complete is the same channel for all the writes. It is closed when no other is worth waiting for.
+	Complete <-chan struct{}
 }
 
 type gatheringKey struct{}
 
 // WithGathering returns the context for a write that is part of a gathering.
-func WithGathering(ctx context.Context, g *Gathering) context.Context {
+func WithGathering(ctx context.Context, g Gathering) context.Context {
 	return context.WithValue(ctx, gatheringKey{}, g)
 }
 
-// GatheringOf returns the gathering of a write, which is the same pointer for all its writes, or nil.
-func GatheringOf(ctx context.Context) *Gathering {
-	g, _ := ctx.Value(gatheringKey{}).(*Gathering)
+// GatheringOf returns what WithGathering has put into a context.
+func GatheringOf(ctx context.Context) Gathering {
+	g, _ := ctx.Value(gatheringKey{}).(Gathering)
 	return g
 }

@@ -18,7 +18,7 @@ const (
 	calm = 5 * LookEvery
 	// While clients are active, all workers together get these parts of the node's processors.
 	spareShare, scarceShare = 1.0 / 4, 1.0 / 16
-	// A stream of writes that lasts so long is no burst, after which the node could catch up.
+	// Writes that last this long are not a burst, so the node cannot count on catching up afterwards.
 	lasting = 10 * time.Second
 	// Patience is for how long work is postponed at most.
 	Patience = time.Minute
@@ -154,7 +154,8 @@ func (b *Budget) look() {
 	enough := activeFrom * uint64(since/LookEvery) // which is out of reach at the first look
 	loading := load.Loading || load.Pending >= loadFrom
 	if loading || writes >= enough {
-		if b.lookedAt.Sub(b.streamAt) >= calm { // looks can be far apart without a gap in the stream
+		// Looks can be far apart, so only the count of writes says whether the stream went on between them.
+		if b.lookedAt.Sub(b.streamAt) >= calm || since >= calm && writes < enough {
 			b.streamBegan = now
 		}
 		b.streamAt = now

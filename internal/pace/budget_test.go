@@ -254,19 +254,31 @@ func TestWritesCrowdABusyNodeOnlyIfTheyLast(t *testing.T) {
 	}
 }
 
+func TestALoadAfterAnUnwatchedPauseIsANewStream(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := clients{loading: true, busy: true}.budget(2)
+		b.look()
+		time.Sleep(time.Hour)
+		b.look()
+		if b.Crowded() {
+			t.Error("two loads that are an hour apart count as one")
+		}
+	})
+}
+
 func TestBurstsOfWritesDoNotAddUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var load Load
 		b := NewBudget(func() Load { return load })
 		b.busy = func() bool { return true }
-		for step := range 5 * lasting / LookEvery {
+		for passed := time.Duration(0); passed < 5*lasting; passed += LookEvery {
 			time.Sleep(LookEvery)
-			if step*LookEvery%lasting < lasting-time.Second {
+			if passed%lasting < lasting-time.Second {
 				load.Writes += 100
 			}
 			b.look()
 			if b.Crowded() {
-				t.Fatalf("the node is crowded after %v", step*LookEvery)
+				t.Fatalf("the node is crowded after %v", passed)
 			}
 			synctest.Wait()
 		}

@@ -5,7 +5,7 @@
 //     It cannot tell who uses that time, so work must not rest merely because the Gauge is busy.
 //   - A Budget is the time that a node gives to what it derives from its log: the search index, the list
 //     of disputes, the tree of proofs and the truth model. It has the only rules by which they give way.
-//     Each piece of such work is a Worker. It also tells writes when to leave room (Crowded).
+//     Each piece of such work is a Worker. The Budget also says when writes should be gathered (Crowded).
 //   - A Pacer slows the writing of the index's tables, but never stops it. Those cannot share the
 //     Budget, because writes stall if they fall behind.
 //
