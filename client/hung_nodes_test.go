@@ -75,12 +75,17 @@ func (w *network) dial(_ context.Context, _, address string) (net.Conn, error) {
 	n.calls++
 	w.mu.Unlock()
 	near, far := net.Pipe()
-	if n.server != nil {
-		n.conns <- far
-	} else { // what is sent to it fills buffers
+	if n.server == nil { // what is sent to it fills buffers
 		go func() { _, _ = io.Copy(io.Discard, far) }()
+		return near, nil
 	}
-	return near, nil
+	// net/http finishes a dial after its request has ended, so the node may be closed by now.
+	select {
+	case n.conns <- far:
+		return near, nil
+	case <-n.closed:
+		return nil, net.ErrClosed
+	}
 }
 
 // calls is how many connections a node has taken.
