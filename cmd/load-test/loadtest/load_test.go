@@ -192,6 +192,27 @@ func TestSeriesHasNoHoles(t *testing.T) {
 	}
 }
 
+func TestProgressCountsSlowAndEmptyWindows(t *testing.T) {
+	r := NewRecorder(time.Second)
+	start := time.Unix(0, 0)
+	r.begin(start)
+	for _, step := range []struct {
+		at, latency time.Duration
+		slow        int
+	}{
+		{500 * time.Millisecond, 199 * time.Millisecond, 0},
+		{1500 * time.Millisecond, 201 * time.Millisecond, 0}, // its window is still open
+		{2500 * time.Millisecond, time.Millisecond, 1},
+		{4500 * time.Millisecond, time.Millisecond, 2}, // nothing ended in the window before
+	} {
+		now := start.Add(step.at)
+		r.success(now, step.latency)
+		if got := r.glance(now).slowWindows; got != step.slow {
+			t.Errorf("%d slow windows after %v, want %d", got, step.at, step.slow)
+		}
+	}
+}
+
 // A moment at the end is no window: one slow operation would be its p99.
 func TestAShortRestIsPartOfTheLastWindow(t *testing.T) {
 	r := NewRecorder(time.Second)

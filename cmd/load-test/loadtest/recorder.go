@@ -180,12 +180,13 @@ type glance struct {
 	done, failed uint64
 	p99          float64 // of everything so far, ms
 	longest      time.Duration
+	slowWindows  int // of those that are closed
 }
 
 func (r *Recorder) glance(now time.Time) glance {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	g := glance{done: uint64(r.all.TotalCount()), failed: r.failed, longest: r.longest}
+	g := glance{done: uint64(r.all.TotalCount()), failed: r.failed, longest: r.longest, slowWindows: len(r.windows) - goodWindows(r.windows)}
 	if !r.start.IsZero() {
 		g.longest = max(g.longest, now.Sub(r.last)) // a stall shows while it lasts
 	}

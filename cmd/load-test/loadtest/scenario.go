@@ -310,6 +310,9 @@ func (s *scenario) watch(phase string, writes, reads *Recorder) (stop func()) {
 			batch := uint64(s.options.Batch)
 			line += fmt.Sprintf("; %d claims, %.0f/s, p99 %.1f ms, longest gap %d ms, %d failed",
 				g.done*batch, float64((g.done-before.done)*batch)/now.Sub(last).Seconds(), g.p99, g.longest.Milliseconds(), g.failed)
+			if s.name == Sustained && g.slowWindows > 0 { // the p99 of a long run hides them
+				line += fmt.Sprintf(", slow windows: %d", g.slowWindows)
+			}
 			before, last = g, now
 		}
 		if reads != nil {

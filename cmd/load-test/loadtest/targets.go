@@ -115,15 +115,19 @@ func judgeLatency(name string, ms float64, m *Measurement) Target {
 	return t
 }
 
-// judgeWindows counts the windows whose p99 is within the limit. A window in which no operation
+// goodWindows counts the windows whose p99 is within the limit. A window in which no operation
 // ended is not one of them.
-func judgeWindows(m *Measurement) Target {
-	good := 0
-	for _, w := range m.Series {
+func goodWindows(series []Window) (good int) {
+	for _, w := range series {
 		if w.P99 > 0 && w.P99 < latencyLimitMS {
 			good++
 		}
 	}
+	return good
+}
+
+func judgeWindows(m *Measurement) Target {
+	good := goodWindows(m.Series)
 	percent := float64(100*good) / float64(max(len(m.Series), 1))
 	t := atLeast(fmt.Sprintf("share of windows with a p99 below %g ms", latencyLimitMS), percent, goodWindowsPercent, "%")
 	t.Note = fmt.Sprintf("%d of %d windows of %g s", good, len(m.Series), m.WindowSeconds)
