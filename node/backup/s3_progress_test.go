@@ -53,8 +53,12 @@ func withBucket(t *testing.T, handler http.HandlerFunc, test func(*testing.T, *b
 		}
 		b.network.DialContext = func(context.Context, string, string) (net.Conn, error) {
 			near, far := net.Pipe()
-			listener.conns <- far
-			return near, nil
+			select {
+			case listener.conns <- far:
+				return near, nil
+			case <-listener.closed: // net/http finishes a dial after its request has ended
+				return nil, net.ErrClosed
+			}
 		}
 		defer b.network.CloseIdleConnections()
 		test(t, b)
