@@ -252,6 +252,9 @@ func (f *FSM) Close() error {
 // SnapshotStore is the store that raft must use with this FSM.
 func (f *FSM) SnapshotStore() raft.SnapshotStore { return f.snapshots }
 
+// SnapshotFolder is where the store keeps its snapshots.
+func (f *FSM) SnapshotFolder() string { return f.snapshots.dir }
+
 // View opens a view of the newest applied state; close it.
 func (f *FSM) View() (*index.View, error) {
 	if err := f.serving(); err != nil {

@@ -82,9 +82,14 @@ func (n *Node) removable(first, wanted uint64) uint64 {
 	return n.followers.Removable(first, wanted, n.keptLogLimits())
 }
 
-func (n *Node) keptLogLimits() catchup.Limits {
+// diskFilling reports whether space is too short to keep anything that could be removed.
+func (n *Node) diskFilling() bool {
 	space := n.disk.View()
-	limits := catchup.Limits{LogBytes: n.cfg.LogBytes, DiskFilling: space.Size > 0 && space.Free/2 < n.cfg.MinFreeDisk}
+	return space.Size > 0 && space.Free/2 < n.cfg.MinFreeDisk
+}
+
+func (n *Node) keptLogLimits() catchup.Limits {
+	limits := catchup.Limits{LogBytes: n.cfg.LogBytes, DiskFilling: n.diskFilling()}
 	if taken, err := n.fsm.SnapshotStore().List(); err == nil && len(taken) > 0 {
 		limits.SnapshotBytes = uint64(taken[0].Size)
 	}

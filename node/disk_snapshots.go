@@ -14,6 +14,8 @@ import (
 
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/openfiles"
+	"github.com/stemedb/stemedb/node/disk"
 	"github.com/stemedb/stemedb/node/raftlog"
 	"github.com/stemedb/stemedb/transport"
 )
@@ -75,10 +77,21 @@ func (n *Node) snapshotIfDue() error {
 	if newest, _, err := n.newestSnapshot(); err != nil || newest != last || n.followerNeedsNewest(last) {
 		return err // much can happen during that flush, such as a purge
 	}
-	if err := n.takeSnapshot(n.ctx); !errors.Is(err, raft.ErrNothingNewToSnapshot) {
+	if err := n.takeRoutineSnapshot(); !errors.Is(err, raft.ErrNothingNewToSnapshot) {
 		return err
 	}
 	return nil
+}
+
+// takeRoutineSnapshot takes a snapshot that nobody waits for. It replaces the oldest snapshot and part of
+// the log, whose space is freed slowly unless the disk is filling up.
+func (n *Node) takeRoutineSnapshot() error {
+	take := func() error { return n.takeSnapshot(n.ctx) }
+	if n.diskFilling() {
+		return take()
+	}
+	folders := []string{n.logs.SegmentFolder(), n.fsm.SnapshotFolder()}
+	return disk.FreeSlowly(n.ctx, folders, openfiles.OfProcess().Removed, take)
 }
 
 // followerNeedsNewest reports whether a follower is to go on from the newest snapshot, whose last

@@ -5,7 +5,7 @@
 //
 // # Invariants
 //
-//   - For a limit of 256 or more, the shares together leave at least an eighth of it, for the log,
+//   - For a limit of 256 or more, the shares together leave a reserve of at least an eighth, for the log,
 //     snapshots, search and the connections that the node opens itself.
 //   - Only the share of HTTP keeps growing with the limit. The setting http-max-connections bounds that one.
 //

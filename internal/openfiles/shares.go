@@ -6,6 +6,7 @@ const (
 	mostIndexFiles   = 1000
 	mostPeers        = 1024
 	mostGossip       = 256
+	mostRemoved      = 256
 	// unlimited stands for a limit that is unknown, or too high to matter.
 	unlimited = 1 << 30
 )
@@ -18,6 +19,8 @@ type Shares struct {
 	Index, Audit int
 	// Peers, Gossip and HTTP are for the connections that the three ports accept.
 	Peers, Gossip, HTTP int
+	// Removed is for the files that a snapshot has replaced, while they are freed. It is a part of the reserve.
+	Removed int
 }
 
 // OfProcess divides the limit of this process.
@@ -26,11 +29,12 @@ func OfProcess() Shares { return Divide(processLimit()) }
 // Divide divides a limit. HTTP gets what the others and the reserve leave, but at least a sixteenth.
 func Divide(limit int) Shares {
 	s := Shares{
-		Limit:  limit,
-		Index:  min(max(limit/4, leastPebbleFiles), mostIndexFiles),
-		Audit:  leastPebbleFiles,
-		Peers:  min(limit/8, mostPeers),
-		Gossip: min(limit/32, mostGossip),
+		Limit:   limit,
+		Index:   min(max(limit/4, leastPebbleFiles), mostIndexFiles),
+		Audit:   leastPebbleFiles,
+		Peers:   min(limit/8, mostPeers),
+		Gossip:  min(limit/32, mostGossip),
+		Removed: min(limit/32, mostRemoved),
 	}
 	reserve := limit / 5
 	s.HTTP = max(limit-reserve-s.Index-s.Audit-s.Peers-s.Gossip, limit/16, 1)

@@ -14,8 +14,8 @@ func TestTheSharesLeaveAReserve(t *testing.T) {
 
 func TestUsualLimits(t *testing.T) {
 	for _, want := range []Shares{
-		{Limit: 1024, Index: 256, Audit: 74, Peers: 128, Gossip: 32, HTTP: 330},
-		{Limit: 65536, Index: 1000, Audit: 74, Peers: 1024, Gossip: 256, HTTP: 50075},
+		{Limit: 1024, Index: 256, Audit: 74, Peers: 128, Gossip: 32, HTTP: 330, Removed: 32},
+		{Limit: 65536, Index: 1000, Audit: 74, Peers: 1024, Gossip: 256, HTTP: 50075, Removed: 256},
 	} {
 		if got := Divide(want.Limit); got != want {
 			t.Errorf("got %+v, want %+v", got, want)

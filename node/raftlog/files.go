@@ -14,6 +14,9 @@ import (
 func boltPath(dir string) string { return filepath.Join(dir, "raft.db") }
 func walPath(dir string) string  { return filepath.Join(dir, "raft-wal") }
 
+// SegmentFolder is where a WAL log has its segments. A Bolt log has no such folder.
+func (s *Store) SegmentFolder() string { return walPath(s.dir) }
+
 // Files are the names of everything in a data directory that belongs to the log, whatever
 // its kind.
 func Files() []string {
