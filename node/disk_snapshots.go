@@ -15,7 +15,6 @@ import (
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/openfiles"
-	"github.com/stemedb/stemedb/node/disk"
 	"github.com/stemedb/stemedb/node/raftlog"
 	"github.com/stemedb/stemedb/transport"
 )
@@ -37,6 +36,7 @@ func (n *Node) newestSnapshot() (index, term uint64, err error) {
 // entries go. The nodes look at different times, so that they do not take theirs
 // all at once.
 func (n *Node) takeSnapshots() {
+	defer n.freer.FreeAll()
 	for {
 		interval, take := n.cfg.SnapshotInterval, n.snapshotIfDue
 		select {
@@ -84,14 +84,15 @@ func (n *Node) snapshotIfDue() error {
 }
 
 // takeRoutineSnapshot takes a snapshot that nobody waits for. It replaces the oldest snapshot and part of
-// the log, whose space is freed slowly unless the disk is filling up.
+// the log, and leaves it to freeReplacedFiles to free their space.
 func (n *Node) takeRoutineSnapshot() error {
-	take := func() error { return n.takeSnapshot(n.ctx) }
-	if n.diskFilling() {
-		return take()
-	}
 	folders := []string{n.logs.SegmentFolder(), n.fsm.SnapshotFolder()}
-	return disk.FreeSlowly(n.ctx, folders, openfiles.OfProcess().Removed, take)
+	return n.freer.Remove(folders, openfiles.OfProcess().Removed, func() error { return n.takeSnapshot(n.ctx) })
+}
+
+// freeReplacedFiles frees them slowly, unless their space is needed.
+func (n *Node) freeReplacedFiles() {
+	n.freer.Run(n.ctx, func() bool { return n.diskFilling() || n.DiskTrouble() != nil })
 }
 
 // followerNeedsNewest reports whether a follower is to go on from the newest snapshot, whose last

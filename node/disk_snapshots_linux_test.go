@@ -7,6 +7,9 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 // keepsRemoved reports whether this process has a file open that was removed from a folder.
@@ -20,57 +23,60 @@ func keepsRemoved(folder string) bool {
 	return false
 }
 
-// nodeWithLargeSnapshot returns a node whose next snapshot replaces one that takes long to free, and the folder of that one.
-func nodeWithLargeSnapshot(t *testing.T, free uint64) (*Node, string) {
+// enlargeOldestSnapshot adds two files that take no space, and returns its folder. The first is so large
+// that the second is freed only at the very end.
+func enlargeOldestSnapshot(t *testing.T, n *Node) string {
 	t.Helper()
-	disk := new(testDisk)
-	disk.free.Store(free)
-	n := startCluster(t, 1, func(_ int, cfg *Config) {
-		cfg.SnapshotInterval, cfg.disk, cfg.MinFreeDisk = time.Hour, disk, minFree
-	}).nodes[0]
-	writeAndSnapshot(t, n, 0)
-	writeAndSnapshot(t, n, 10)
-	write(t, n, 20, 1)
 	taken, err := n.fsm.SnapshotStore().List()
 	if err != nil || len(taken) != 2 {
 		t.Fatalf("%d snapshots, %v", len(taken), err)
 	}
 	oldest := filepath.Join(n.fsm.SnapshotFolder(), taken[1].ID)
-	for _, name := range []string{"900001.sst", "900002.sst"} {
+	for name, size := range map[string]int64{"900001.sst": 100 << 30, "900002.sst": 1 << 20} {
 		path := filepath.Join(oldest, name)
-		if err := errors.Join(os.WriteFile(path, nil, 0o600), os.Truncate(path, 1<<30)); err != nil {
+		if err := errors.Join(os.WriteFile(path, nil, 0o600), os.Truncate(path, size)); err != nil {
 			t.Fatal(err)
 		}
 	}
-	return n, oldest
+	return oldest
 }
 
-func TestARoutineSnapshotFreesSpaceSlowly(t *testing.T) {
+func TestWhatARoutineSnapshotReplacesStaysOpenUntil(t *testing.T) {
 	t.Parallel()
-	for name, tc := range map[string]struct {
-		free   uint64
-		slowly bool
-	}{
-		"with room":                {2 * minFree, true},
-		"unless the disk runs low": {2*minFree - 1, false},
+	for name, end := range map[string]func(*testing.T, *Node, *testDisk, string){
+		"the disk runs low": func(t *testing.T, _ *Node, d *testDisk, oldest string) {
+			d.free.Store(2*minFree - 1)
+			waitFor(t, func() bool { return !keepsRemoved(oldest) })
+		},
+		"erased content is purged": func(t *testing.T, n *Node, _ *testDisk, _ string) {
+			erasure := &assertion.Erasure{ID: "erasure", Reason: "on request", Claims: write(t, n, 100, 1)}
+			result, err := n.Write(t.Context(), cluster.Caller{}, erasure)
+			if err != nil {
+				t.Fatal(err)
+			}
+			waitFor(t, func() bool { return n.fsm.Purged() && firstEntry(t, n) > result.Index })
+		},
+		"the node stops": func(_ *testing.T, n *Node, _ *testDisk, _ string) {
+			n.cancel()
+			n.loops.Wait()
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			n, oldest := nodeWithLargeSnapshot(t, tc.free)
-			done := make(chan error, 1)
-			go func() { done <- n.takeRoutineSnapshot() }()
-			waitFor(t, func() bool {
-				_, err := os.Stat(oldest)
-				return errors.Is(err, os.ErrNotExist)
-			})
-			if kept := keepsRemoved(oldest); kept != tc.slowly {
-				t.Errorf("removed files are kept open: %t", kept)
+			disk := new(testDisk)
+			disk.free.Store(100 * minFree)
+			n := startCluster(t, 1, func(_ int, cfg *Config) {
+				cfg.SnapshotInterval, cfg.disk, cfg.MinFreeDisk = time.Hour, disk, minFree
+			}).nodes[0]
+			writeAndSnapshot(t, n, 0)
+			writeAndSnapshot(t, n, 10)
+			write(t, n, 20, 1)
+			oldest := enlargeOldestSnapshot(t, n)
+			if err := n.takeRoutineSnapshot(); err != nil || !keepsRemoved(oldest) {
+				t.Fatalf("%v; removed files are open: %t", err, keepsRemoved(oldest))
 			}
-			write(t, n, 30, 1)
-			if tc.slowly {
-				n.cancel()
-			}
-			if err := <-done; err != nil && !tc.slowly || keepsRemoved(oldest) {
-				t.Errorf("%v; removed files are still open: %t", err, keepsRemoved(oldest))
+			end(t, n, disk, oldest)
+			if keepsRemoved(oldest) {
+				t.Error("removed files are still open")
 			}
 		})
 	}

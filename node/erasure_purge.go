@@ -132,6 +132,7 @@ func (p *purge) advance() {
 		err := p.files.Check()
 		if err == nil {
 			err = step.run(p.ctx)
+			p.freer.FreeAll() // a removed file can be read while it is open
 		}
 		if p.ctx.Err() != nil {
 			return

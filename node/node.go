@@ -57,6 +57,7 @@ type Node struct {
 	lock          io.Closer
 	files         *disk.Files
 	disk          *disk.Watch
+	freer         disk.Freer // of what routine snapshots replace
 	logs          *raftlog.Store
 	committed     *raftlog.Committed
 	fsm           *fsm.FSM
@@ -387,6 +388,7 @@ func (n *Node) run() {
 	n.loops.Go(n.watchClock)
 	n.loops.Go(n.watchSyncs)
 	n.loops.Go(n.takeSnapshots)
+	n.loops.Go(n.freeReplacedFiles)
 	n.loops.Go(n.watchKeptLog)
 	n.loops.Go(n.scrub)
 	n.loops.Go(n.keepPurged)

@@ -12,7 +12,7 @@
 //     called.
 //   - Files, which notices that the data directory was emptied, moved or replaced under the node, and
 //     a file system for Pebble that then leaves the replacement alone.
-//   - FreeSlowly, which keeps the removal of many large files from holding up the disk.
+//   - Freer, which keeps the removal of many large files from holding up the disk.
 //
 // # Invariants
 //
@@ -21,7 +21,7 @@
 //   - Trouble ends only when no write hangs or is refused, and a probe that began after the trouble
 //     was last seen has succeeded (TestAProbeThatFailsOrHangsIsTrouble).
 //   - Reasons name no path, because clients read them (TestTheFailureOfAProbeNamesNoPath).
-//   - Only the package's own goroutines, Run, Confirm, Wait, FreeSlowly and the looks of Files
+//   - Only the package's own goroutines, Run, Confirm, Wait, a Freer and the looks of Files
 //     ever wait for the disk.
 //
 // # Hazards
