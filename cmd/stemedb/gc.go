@@ -9,10 +9,10 @@ import (
 )
 
 // Most of a large heap is the index's blocks and memtables, which the collector does not look
-// into, so half of Go's default headroom is enough. A small heap would then be collected many
-// times a second, and requests wait during each collection, so it gets up to leastGarbage.
+// into, so under a third of Go's default headroom is enough. A small heap would then be collected
+// many times a second, and requests wait during each collection, so it gets up to leastGarbage.
 const (
-	leastGarbagePercent = 50
+	leastGarbagePercent = 30
 	mostGarbagePercent  = 300
 	leastGarbage        = 256 << 20
 )
