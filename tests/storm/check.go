@@ -86,6 +86,25 @@ func (s *storm) holdsAll(ctx context.Context, n *node, upTo, count uint64) error
 	return errors.Join(errs...)
 }
 
+// membersHoldAll is holdsAll for every member of a cluster that has counted so many claims. A write
+// whose client has given up may still be stored after that. The members are then read again.
+func (s *storm) membersHoldAll(ctx context.Context, count uint64) error {
+	for {
+		var errs []error
+		for _, n := range s.members() {
+			errs = append(errs, s.holdsAll(ctx, n, math.MaxUint64, count))
+		}
+		after, err := s.converge(ctx)
+		if err != nil {
+			return errors.Join(append(errs, err)...)
+		}
+		if after <= count {
+			return errors.Join(errs...)
+		}
+		count = after
+	}
+}
+
 // acked are the claims that were acknowledged up to a log index, by subject.
 func (s *storm) acked(upTo uint64) map[string]history.Set {
 	sets := map[string]history.Set{}
@@ -109,10 +128,7 @@ func (s *storm) verify(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	errs := []error{s.net.err(), s.load.failures(), s.load.h.Check(judgeTime)}
-	for _, n := range s.members() {
-		errs = append(errs, s.holdsAll(ctx, n, math.MaxUint64, count))
-	}
+	errs := []error{s.net.err(), s.load.failures(), s.load.h.Check(judgeTime), s.membersHoldAll(ctx, count)}
 	if last := len(s.work.taken) - 1; last >= 0 {
 		errs = append(errs, s.restored(ctx, s.work.taken[last]))
 	}

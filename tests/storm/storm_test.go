@@ -1,7 +1,9 @@
 package storm
 
 import (
+	"context"
 	"errors"
+	"math"
 	"slices"
 	"testing"
 	"time"
@@ -76,6 +78,22 @@ func TestTheStormNoticesWhatIsLostStaleOrOutOfOrder(t *testing.T) {
 	if err := s.weather(t.Context(), []Event{{Fault: "transfer", Node: 1, Writes: 10}}); err != nil {
 		t.Fatal(err)
 	}
+	t.Run("a write that is stored after the claims were counted is not doubled", func(t *testing.T) {
+		count, err := s.converge(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := s.until(t.Context(), "a late write", func(ctx context.Context) error { return s.load.probe(ctx, s.node(1)) }); err != nil {
+			t.Fatal(err)
+		}
+		if err := s.holdsAll(t.Context(), s.node(1), math.MaxUint64, count); !errors.Is(err, ErrDoubled) {
+			t.Errorf("with a count that is too low: got %v, want %v", err, ErrDoubled)
+		}
+		if err := s.membersHoldAll(t.Context(), count); err != nil {
+			t.Error(err)
+		}
+	})
+
 	last, _ := s.load.h.Last()
 	s.load.h.Wrote(0, s.load.subject(1_000_000), 0, time.Now(), history.Created, last.Index)
 
