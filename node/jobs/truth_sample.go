@@ -22,6 +22,9 @@ const (
 	maxOffered = 256
 	// sampledTogether is how many questions are listed and read at once.
 	sampledTogether = 1024
+	// readsPerFork is after how many reads a fork is renewed. A fork keeps its memtable after that was flushed, and the
+	// cache of blocks shrinks by as much. On a busy node learning is slow, so a few thousand reads can outlast two flushes.
+	readsPerFork = 256
 )
 
 // sampler chooses what is learnt from. Where there are many claims it takes whole questions,
@@ -30,7 +33,7 @@ type sampler struct {
 	view    *index.View
 	builder *truth.Builder
 	step    func() error
-	// fork reads faster than the view, but keeps memory in use. It is renewed after some uses.
+	// fork reads faster than the view, but keeps memory in use. uses counts its reads.
 	fork *index.View
 	uses int
 	// unread is the first error in reading the rules of a predicate.
@@ -88,9 +91,9 @@ func (s *sampler) begin(most int) error {
 // use makes sure that there is a fork for some more reads.
 func (s *sampler) use(reads int) (err error) {
 	s.uses += reads
-	if s.fork == nil || s.uses > 4*sampledTogether {
+	if s.fork == nil || s.uses > readsPerFork {
 		err = s.close()
-		s.fork, s.uses = s.view.Fork().(*index.View), 0 //nolint:forcetypeassert // as Fork promises
+		s.fork, s.uses = s.view.Fork().(*index.View), reads //nolint:forcetypeassert // as Fork promises
 	}
 	return err
 }

@@ -1,12 +1,16 @@
 package jobs
 
 import (
+	"errors"
 	"fmt"
+	"maps"
 	"math"
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/lens/truth"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
@@ -85,6 +89,25 @@ func TestNothingIsLearntDuringARecount(t *testing.T) {
 	h.write(succession)
 	if due, err := l.due(h.view(), true); due || err != nil {
 		t.Errorf("with %d jobs: due %v, %v", h.view().Work().Jobs, due, err)
+	}
+}
+
+func TestASampleDoesNotKeepOneForkForLong(t *testing.T) {
+	h := newHistory(t)
+	const hills = 4 * readsPerFork
+	for i := range hills {
+		h.says("first", fmt.Sprint("hill ", i), "area", saying{"1 ha"})
+	}
+	for name, most := range map[string]int{"all claims": hills, "a sample": hills / 6} {
+		steps := map[*index.View]int{}
+		s := &sampler{view: h.view()}
+		s.step = func() error { steps[s.fork]++; return nil }
+		if err := errors.Join(s.collect(most), s.close()); err != nil {
+			t.Fatal(err)
+		}
+		if longest := slices.Max(slices.Collect(maps.Values(steps))); len(steps) < 2 || longest > 2*readsPerFork {
+			t.Errorf("%s: %d forks were used, one of them for %d steps", name, len(steps), longest)
+		}
 	}
 }
 
