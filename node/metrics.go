@@ -202,7 +202,7 @@ var (
 	descReadAmp = prometheus.NewDesc("stemedb_index_read_amplification",
 		"Sorted runs that a point read of the local index may have to look at.", nil, nil)
 	descMemTable = prometheus.NewDesc("stemedb_index_memtable_bytes",
-		"Bytes of memory that the memtables of the local index take.", nil, nil)
+		"Bytes of memory that the memtables of the local index take, including flushed ones that are still held.", nil, nil)
 	descCommits = prometheus.NewDesc("stemedb_index_commits_total",
 		"Batches committed to the local index since the node started: each holds the log entries that raft handed over at once.", nil, nil)
 	descFlushes = prometheus.NewDesc("stemedb_index_flushes_total",
@@ -237,7 +237,7 @@ func (n *Node) collectIndex(ch chan<- prometheus.Metric) {
 	}
 	gauge(descDisk, float64(index.DiskSpaceUsage()))
 	gauge(descReadAmp, float64(index.ReadAmp()))
-	gauge(descMemTable, float64(index.MemTable.Size))
+	gauge(descMemTable, float64(index.MemTable.Size+index.MemTable.ZombieSize))
 	counter(descCommits, float64(n.fsm.Commits()))
 	counter(descFlushes, float64(index.Flush.Count))
 	counter(descCompactions, float64(index.Compact.Count))
