@@ -100,6 +100,22 @@ func TestAListFollowsLoadsThatAreNoLargerThanWhatItHasHandled(t *testing.T) {
 	}
 }
 
+func TestALoadThatKeepsOvertakingTheListIsLoggedOnce(t *testing.T) {
+	c := withHouses(t)
+	for i := range 3 {
+		c.writeFlats(fmt.Sprint("load ", i), 60)
+		clear(c.resolved)
+		for len(c.resolved) < 10 {
+			c.advance()
+		}
+	}
+	c.catchUp()
+	if n := strings.Count(c.log.String(), "starts from the beginning"); n != 1 {
+		t.Errorf("it is logged %d times: %q", n, c.log)
+	}
+	c.checkAgainstNew("after the load")
+}
+
 func TestClaimsCountAsHandledBeforeTheListIsLevel(t *testing.T) {
 	c := withHouses(t)
 	c.Engine.Limits.Backlog = 100

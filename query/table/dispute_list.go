@@ -283,9 +283,10 @@ func (s *disputeState) sweepIsShorter(r query.Reader) bool {
 	return waiting > handled
 }
 
-// startAgain is restart, and logs its reason if that discards any work.
+// startAgain is restart, and logs its reason if that discards any work. A load overtakes an unfinished
+// sweep again and again, which is no news.
 func (s *disputeState) startAgain(r query.Reader, reason string) {
-	if s.known != nil && s.ledger.entries.Len() > 0 {
+	if s.known != nil && s.ledger.entries.Len() > 0 && (s.swept || !s.sweepIsShorter(r)) {
 		r.Engine.Logger.Info("the list of conflicts starts from the beginning", "reason", reason)
 	}
 	s.restart(r)
