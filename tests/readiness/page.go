@@ -169,7 +169,8 @@ func quickReference(archive []entry, folder string) string {
 }
 
 func areaStatus(area string, archive []entry, folder string) (status, verified string) {
-	verified = "never"
+	const unknown = "no report" // older reports are removed, so there may have been such a run
+	verified = unknown
 	newest := map[string]bool{}
 	for _, e := range archive {
 		for row, green := range e.green {
@@ -181,7 +182,7 @@ func areaStatus(area string, archive []entry, folder string) (status, verified s
 		for _, r := range rowsOf(area) {
 			all = all && e.green[r.Name]
 		}
-		if all && verified == "never" {
+		if all && verified == unknown {
 			verified = fmt.Sprintf("[%s](%s/%s)", e.date, folder, e.file)
 		}
 	}

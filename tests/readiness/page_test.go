@@ -127,14 +127,14 @@ func TestQuickReference(t *testing.T) {
 		reports []*Report
 		want    string
 	}{
-		"nothing has run":          {nil, "| Crash recovery | not run | never |"},
+		"nothing has run":          {nil, "| Crash recovery | not run | no report |"},
 		"all green":                {[]*Report{all()}, "| Crash recovery | green | " + at5 + " |"},
 		"then one red":             {[]*Report{all(), reportOf(6, []string{"restart"})}, "| Crash recovery | red: restart; the other rows are green | " + at5 + " |"},
 		"then only others":         {[]*Report{all(), reportOf(6, nil, "port")}, "| Crash recovery | green | " + at5 + " |"},
 		"then one red, alone":      {[]*Report{all(), reportOf(6, []string{"restart"}, "restart")}, "| Crash recovery | red: restart; the other rows are green | " + at5 + " |"},
-		"a red one repaired alone": {[]*Report{reportOf(5, []string{"restart"}), reportOf(6, nil, "restart")}, "| Crash recovery | green | never |"},
+		"a red one repaired alone": {[]*Report{reportOf(5, []string{"restart"}), reportOf(6, nil, "restart")}, "| Crash recovery | green | no report |"},
 		"green again":              {[]*Report{reportOf(5, []string{"restart"}), reportOf(6, nil)}, "| Crash recovery | green | " + at6 + " |"},
-		"a part of it":             {[]*Report{reportOf(5, nil, "backup-drill")}, "| Backup and restore | not run: backup-damage | never |"},
+		"a part of it":             {[]*Report{reportOf(5, nil, "backup-drill")}, "| Backup and restore | not run: backup-damage | no report |"},
 		"no hour":                  {[]*Report{all()}, "There is no report of the hour-long run."},
 		"the hour": {[]*Report{hourOf(3), hourOf(4), all()},
 			"[2026-03-04](results/2026-03-04-load-hour-102030.md). The hour of 1,000 writes a second on one node is green."},
