@@ -158,9 +158,9 @@ func visibilityChangedSince(view *index.View, since, enough uint64) (bool, error
 }
 
 // learnFrom learns from the claims that a view shows, or from a sample if there are more than most.
-// It calls step between small pieces of the work.
-func learnFrom(view *index.View, most int, step func() error) (model *truth.Model, err error) {
-	s := &sampler{view: view, step: step}
+// It calls pause between small pieces of the work.
+func learnFrom(view *index.View, most int, pause func() error) (model *truth.Model, err error) {
+	s := &sampler{view: view, pause: pause}
 	defer func() { err = errors.Join(err, s.close()) }()
 	if err := s.collect(most); err != nil {
 		return nil, err
@@ -168,7 +168,7 @@ func learnFrom(view *index.View, most int, step func() error) (model *truth.Mode
 	var stopped error
 	s.builder.Pause = func() {
 		if stopped == nil {
-			stopped = step()
+			stopped = s.step()
 		}
 	}
 	model, err = s.builder.Learn(view.Applied().Index, view.Applied().CommittedAt)

@@ -22,9 +22,9 @@ const (
 	maxOffered = 256
 	// sampledTogether is how many questions are listed and read at once.
 	sampledTogether = 1024
-	// readsPerFork is after how many reads a fork is renewed. A fork keeps its memtable after that was flushed, and the
-	// cache of blocks shrinks by as much. On a busy node learning is slow, so a few thousand reads can outlast two flushes.
-	readsPerFork = 256
+	// stepsPerFork is after how many steps a fork is renewed. A fork keeps its memtable after that was flushed, and the
+	// cache of blocks shrinks by as much. On a busy node learning is slow, so a few thousand steps can outlast two flushes.
+	stepsPerFork = 256
 )
 
 // sampler chooses what is learnt from. Where there are many claims it takes whole questions,
@@ -32,10 +32,11 @@ const (
 type sampler struct {
 	view    *index.View
 	builder *truth.Builder
-	step    func() error
-	// fork reads faster than the view, but keeps memory in use. uses counts its reads.
-	fork *index.View
-	uses int
+	// pause is called at each step, and may let other work run.
+	pause func() error
+	// fork reads faster than the view, but keeps memory in use. It was made so many steps ago.
+	fork  *index.View
+	steps int
 	// unread is the first error in reading the rules of a predicate.
 	unread error
 
@@ -55,7 +56,7 @@ func (s *sampler) collect(most int) (err error) {
 	if s.view.Count() <= uint64(most) {
 		it := s.view.Scan(assertion.Filter{})
 		for err == nil && it.Next() && s.builder.Add(it.Claim()) {
-			err = cmp.Or(s.use(1), s.step())
+			err = s.step()
 		}
 		return cmp.Or(errors.Join(err, it.Close()), s.unread)
 	}
@@ -85,16 +86,20 @@ func (s *sampler) begin(most int) error {
 		}
 		return rules
 	}
-	return cmp.Or(err, s.use(0))
+	return cmp.Or(err, s.renewFork())
 }
 
-// use makes sure that there is a fork for some more reads.
-func (s *sampler) use(reads int) (err error) {
-	s.uses += reads
-	if s.fork == nil || s.uses > readsPerFork {
-		err = s.close()
-		s.fork, s.uses = s.view.Fork().(*index.View), reads //nolint:forcetypeassert // as Fork promises
+// step comes between small pieces of the work.
+func (s *sampler) step() (err error) {
+	if s.steps++; s.steps > stepsPerFork {
+		err = s.renewFork()
 	}
+	return cmp.Or(err, s.pause())
+}
+
+func (s *sampler) renewFork() error {
+	err := s.close()
+	s.fork, s.steps = s.view.Fork().(*index.View), 0 //nolint:forcetypeassert // as Fork promises
 	return err
 }
 
@@ -224,9 +229,6 @@ func (s *sampler) offer(t *sourceCursor, size int) (more bool, err error) {
 
 // take passes on the claims on some questions while there is room, except where there is nothing to compare.
 func (s *sampler) take(offered []assertion.Question) error {
-	if err := s.use(len(offered)); err != nil {
-		return err
-	}
 	var wanted [][]assertion.Question
 	for _, q := range offered {
 		rules := s.builder.RulesOf(q.Predicate)

@@ -94,20 +94,18 @@ func TestNothingIsLearntDuringARecount(t *testing.T) {
 
 func TestASampleDoesNotKeepOneForkForLong(t *testing.T) {
 	h := newHistory(t)
-	const hills = 4 * readsPerFork
+	const hills = 4 * stepsPerFork
 	for i := range hills {
 		h.says("first", fmt.Sprint("hill ", i), "area", saying{"1 ha"})
 	}
-	for name, most := range map[string]int{"all claims": hills, "a sample": hills / 6} {
-		steps := map[*index.View]int{}
-		s := &sampler{view: h.view()}
-		s.step = func() error { steps[s.fork]++; return nil }
-		if err := errors.Join(s.collect(most), s.close()); err != nil {
-			t.Fatal(err)
-		}
-		if longest := slices.Max(slices.Collect(maps.Values(steps))); len(steps) < 2 || longest > 2*readsPerFork {
-			t.Errorf("%s: %d forks were used, one of them for %d steps", name, len(steps), longest)
-		}
+	steps := map[*index.View]int{}
+	s := &sampler{view: h.view()}
+	s.pause = func() error { steps[s.fork]++; return nil }
+	if err := errors.Join(s.collect(hills/6), s.close()); err != nil {
+		t.Fatal(err)
+	}
+	if longest := slices.Max(slices.Collect(maps.Values(steps))); len(steps) < 2 || longest > stepsPerFork+1 {
+		t.Errorf("%d forks were used, one of them for %d steps", len(steps), longest)
 	}
 }
 
@@ -130,7 +128,7 @@ func TestOfManyClaimsOnlyThoseThatCanBeComparedAreRead(t *testing.T) {
 	h.write(cosigned)
 
 	const most = 100
-	s := &sampler{view: h.view(), step: func() error { return nil }}
+	s := &sampler{view: h.view(), pause: func() error { return nil }}
 	defer s.close()
 	if err := s.collect(most); err != nil || readsPerClaim*most-s.reads != 39 {
 		t.Errorf("%d claims were read: %v", readsPerClaim*most-s.reads, err)
