@@ -250,6 +250,9 @@ func (s *disputeState) update(r query.Reader, rerank bool, enough func() bool) (
 	return fmt.Errorf("update the list of conflicts: %w", err)
 }
 
+// overtaken is the reason to rebuild that a large load gives.
+const overtaken = "more claims are waiting than it has handled"
+
 // reasonToRebuild says why the log does not lead from the list's last state to that of a Reader, or is the longer
 // way there. It is empty if the log is to be followed, or if there is no list yet.
 func (s *disputeState) reasonToRebuild(r query.Reader, basis disputeBasis) string {
@@ -263,7 +266,7 @@ func (s *disputeState) reasonToRebuild(r query.Reader, basis disputeBasis) strin
 	case r.At < s.at:
 		return "the clock was set back"
 	case s.sweepIsShorter(r):
-		return "more claims are waiting than it has handled"
+		return overtaken
 	}
 	return ""
 }
@@ -284,9 +287,9 @@ func (s *disputeState) sweepIsShorter(r query.Reader) bool {
 }
 
 // startAgain is restart, and logs its reason if that discards any work. A load overtakes an unfinished
-// sweep again and again, which is no news.
+// sweep again and again, so that is not logged.
 func (s *disputeState) startAgain(r query.Reader, reason string) {
-	if s.known != nil && s.ledger.entries.Len() > 0 && (s.swept || !s.sweepIsShorter(r)) {
+	if s.known != nil && s.ledger.entries.Len() > 0 && (s.swept || reason != overtaken) {
 		r.Engine.Logger.Info("the list of conflicts starts from the beginning", "reason", reason)
 	}
 	s.restart(r)
