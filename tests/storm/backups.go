@@ -150,5 +150,10 @@ func (s *storm) restored(ctx context.Context, b taken) (err error) {
 	if err != nil {
 		return err
 	}
-	return s.holdsAll(ctx, &node{Node: n, db: db}, b.Index, max(b.AssertionCount, now.AssertionsCount))
+	restored := &node{Node: n, db: db}
+	shown, err := s.holdsAll(ctx, restored, b.Index)
+	if err != nil {
+		return err
+	}
+	return countsWhatItShows(restored, max(b.AssertionCount, now.AssertionsCount), shown)
 }

@@ -58,19 +58,20 @@ func (s *storm) converge(ctx context.Context) (count uint64, err error) {
 }
 
 // holdsAll reads every claim from a node and compares with what was acknowledged up to a log index.
-func (s *storm) holdsAll(ctx context.Context, n *node, upTo, count uint64) error {
+// It returns how many claims the node shows.
+func (s *storm) holdsAll(ctx context.Context, n *node, upTo uint64) (uint64, error) {
 	total, err := s.bulk.heldBy(ctx, n, upTo)
 	there, errs := map[string]history.Set{}, []error{err}
 	for claim, err := range n.db.All(ctx, client.Query{Subject: s.load.name + "*", Limit: 1000}) {
 		if err != nil {
-			return fmt.Errorf("read all claims from %s: %w", n.Name, err)
+			return 0, fmt.Errorf("read all claims from %s: %w", n.Name, err)
 		}
 		bit, err := bitOf(claim)
 		if err != nil {
-			return err
+			return 0, err
 		}
 		if there[claim.Subject].Holds(bit) {
-			return fmt.Errorf("%w: %s shows claim %b of %s twice", ErrDoubled, n.Name, bit, claim.Subject)
+			return 0, fmt.Errorf("%w: %s shows claim %b of %s twice", ErrDoubled, n.Name, bit, claim.Subject)
 		}
 		there[claim.Subject] |= bit
 		total++
@@ -80,26 +81,37 @@ func (s *storm) holdsAll(ctx context.Context, n *node, upTo, count uint64) error
 			errs = append(errs, fmt.Errorf("%w: %s shows %b of %s, acknowledged are %b", ErrLost, n.Name, there[subject], subject, due))
 		}
 	}
-	if err == nil && total != count {
-		errs = append(errs, fmt.Errorf("%w: %s counts %d claims and shows %d", ErrDoubled, n.Name, count, total))
+	return total, errors.Join(errs...)
+}
+
+// countsWhatItShows compares the number of claims that a node reports with the number that was read from it.
+func countsWhatItShows(n *node, count, shown uint64) error {
+	if count != shown {
+		return fmt.Errorf("%w: %s counts %d claims and shows %d", ErrDoubled, n.Name, count, shown)
 	}
-	return errors.Join(errs...)
+	return nil
 }
 
 // membersHoldAll is holdsAll for every member of a cluster that has counted so many claims. A write
 // whose client has given up may still be stored after that. The members are then read again.
 func (s *storm) membersHoldAll(ctx context.Context, count uint64) error {
 	for {
-		var errs []error
+		var errs, miscounts []error
 		for _, n := range s.members() {
-			errs = append(errs, s.holdsAll(ctx, n, math.MaxUint64, count))
+			shown, err := s.holdsAll(ctx, n, math.MaxUint64)
+			errs, miscounts = append(errs, err), append(miscounts, countsWhatItShows(n, count, shown))
+		}
+		if err := errors.Join(errs...); err != nil {
+			return err
 		}
 		after, err := s.converge(ctx)
-		if err != nil {
-			return errors.Join(append(errs, err)...)
-		}
-		if after <= count {
-			return errors.Join(errs...)
+		switch {
+		case err != nil:
+			return err
+		case after < count:
+			return fmt.Errorf("%w: the nodes counted %d claims, and later %d", ErrLost, count, after)
+		case after == count:
+			return errors.Join(miscounts...)
 		}
 		count = after
 	}

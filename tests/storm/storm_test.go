@@ -86,11 +86,13 @@ func TestTheStormNoticesWhatIsLostStaleOrOutOfOrder(t *testing.T) {
 		if err := s.until(t.Context(), "a late write", func(ctx context.Context) error { return s.load.probe(ctx, s.node(1)) }); err != nil {
 			t.Fatal(err)
 		}
-		if err := s.holdsAll(t.Context(), s.node(1), math.MaxUint64, count); !errors.Is(err, ErrDoubled) {
-			t.Errorf("with a count that is too low: got %v, want %v", err, ErrDoubled)
-		}
 		if err := s.membersHoldAll(t.Context(), count); err != nil {
 			t.Error(err)
+		}
+	})
+	t.Run("a count that falls is a loss", func(t *testing.T) {
+		if err := s.membersHoldAll(t.Context(), math.MaxUint64); !errors.Is(err, ErrLost) {
+			t.Errorf("got %v, want %v", err, ErrLost)
 		}
 	})
 
