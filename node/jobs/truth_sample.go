@@ -91,7 +91,8 @@ func (s *sampler) begin(most int) error {
 
 // step comes between small pieces of the work.
 func (s *sampler) step() (err error) {
-	if s.steps++; s.steps > stepsPerFork {
+	s.steps++
+	if s.steps > stepsPerFork {
 		err = s.renewFork()
 	}
 	return cmp.Or(err, s.pause())
