@@ -45,7 +45,7 @@ const (
 	undoNote     = "stemectl source imports lists the imports, and stemectl history the latest claims and decisions."
 	unitNote     = "Once a predicate has a unit, values in other units are converted. Setting it replaces the predicate's description."
 	backupNote   = "A backup is named by the path that stemectl backup create has printed."
-	asClaimNote  = "To store these words as a claim, run stemectl assert with them."
+	asClaimNote  = "As they stand, these words are a claim, which stemectl assert also stores."
 )
 
 const (
@@ -214,8 +214,8 @@ var others = []cli.Correction{
 	{Typed: "diff|changes|changed|recent", Error: "--from is missing", Meant: []string{"answer diff --from yesterday", "answer diff --import last"}},
 	{Typed: "diff|changes|changed|recent SUBJECT", Error: "--from is missing", Meant: []string{"answer diff SUBJECT --from yesterday", "history SUBJECT"}},
 	{Typed: "count REST...", Meant: []string{"status", "answer verdicts"}, Note: "The first counts claims and subjects, and the second the answers of each predicate."},
-	{Typed: "table|export excel|xlsx|xls", Refuse: true, Meant: []string{"table -o answers.xlsx"}, Note: "That word alone would be the name of the file."},
-	{Typed: "table|export csv|json|ndjson|parquet|sql", Refuse: true, Meant: []string{"table -o answers.csv"}, Note: "That word alone would be the name of the file. The extension chooses the format."},
+	{Typed: "table|export excel|xlsx|xls", Refuse: true, Meant: []string{"table -o answers.xlsx"}, Note: "That word alone is the name of the file."},
+	{Typed: "table|export csv|json|ndjson|parquet|sql", Refuse: true, Meant: []string{"table -o answers.csv"}, Note: "That word alone is the name of the file. The extension chooses the format."},
 	{Typed: "table COLUMN NEXTCOLUMN", Error: "but got", Meant: []string{"table --show COLUMN --show NEXTCOLUMN", "ask COLUMN NEXTCOLUMN"},
 		Note: "The first is for two predicates, and the second for a subject and a predicate."},
 	{Typed: "table COLUMN NEXTCOLUMN LASTCOLUMN", Error: "but got", Meant: []string{"table --show COLUMN --show NEXTCOLUMN --show LASTCOLUMN"}},

@@ -2,13 +2,9 @@ package main
 
 import (
 	"os"
-	"slices"
 	"strings"
 	"testing"
 
-	"github.com/spf13/cobra"
-
-	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/internal/cli"
 )
 
@@ -108,24 +104,24 @@ var everydayGuesses = []guess{
 	{`keys generate new`, 2, `nothing was done`},
 	{`table list`, 0, `subject,`},
 
-	// Questions that would find nothing.
-	{`query "height > 8000"`, 2, `\n  stemectl answer find 'height > 8000'\n  stemectl table --where 'height > 8000'$`},
+	// Questions that would find nothing. Their output is not on a terminal, so the advice is a note.
+	{`query "height > 8000"`, 0, `\n  stemectl answer find 'height > 8000'\n  stemectl table --where 'height > 8000'\n`},
 	{`answer find 'height > 8000'`, 0, `Lhotse`},
 	{`query height ">" 8000`, 0, `Lhotse`},
 	{`query --where "height>8000"`, 0, `Lhotse`},
-	{`claim list "SELECT * FROM claims WHERE height > 8000 AND country = 'Nepal'"`, 2, `\n  stemectl answer find 'height > 8000' 'country = Nepal'\n`},
-	{`query "select * from claims"`, 2, `does not read SQL(?s).*\n  stemectl table\n`},
-	{`ask "height>8000"`, 2, `stemectl answer find 'height>8000'`},
-	{`table "height>8000"`, 2, `stemectl table --where 'height>8000'`},
-	{`disputes country=Nepal`, 2, `stemectl answer find 'country=Nepal'`},
-	{`names list "height > 8000"`, 2, `stemectl answer find`},
+	{`claim list "SELECT * FROM claims WHERE height > 8000 AND country = 'Nepal'"`, 0, `\n  stemectl answer find 'height > 8000' 'country = Nepal'\n`},
+	{`query "select * from claims"`, 0, `does not read SQL(?s).*\n  stemectl table\n`},
+	{`ask "height>8000"`, 0, `stemectl answer find 'height>8000'`},
+	{`table "height>8000"`, 0, `stemectl table --where 'height>8000'`},
+	{`disputes country=Nepal`, 0, `stemectl answer find 'country=Nepal'`},
+	{`names list "height > 8000"`, 0, `stemectl answer find`},
 	{`search "height > 8000"`, 0, `note: .*\n  stemectl answer find 'height > 8000'`},
 	{`query --subject "height > 8000"`, 0, `note: .*\n  stemectl answer find`},
 	{`assert "E=mc2" author Einstein --source map`, 0, `created`},
 	{`disputes "E=mc2"`, 0, `^0 found`},
 	{`ask cn=alice,ou=staff mail`, 0, `verdict +none`},
 	{`ask sku=4711`, 0, `0 found`},
-	{`ask country=Nepal`, 2, `stemectl answer find 'country=Nepal'`},
+	{`ask country=Nepal`, 0, `stemectl answer find 'country=Nepal'`},
 	{`export day=monday.out`, 0, `content digest`},
 	{`disputes height`, 0, `run stemectl disputes --predicate height\n`},
 	{`names list height`, 0, `run stemectl table --show height\n`},
@@ -136,8 +132,8 @@ var everydayGuesses = []guess{
 	{`query all`, 0, `stemectl table shows all`},
 	{`history Atlantis`, 0, `run stemectl search Atlantis\n`},
 	{`search xylophone`, 0, `run stemectl names list\n`},
-	{`table Nuptse`, 2, `\n  stemectl table --subject Nuptse\n`},
-	{`export height`, 2, `\n  stemectl table --show height\n`},
+	{`table Nuptse`, 0, `\n  stemectl table --subject Nuptse\n`},
+	{`export height`, 0, `\n  stemectl table --show height\n`},
 	{`table everything`, 0, `taken as the file to write`},
 
 	// Other everyday tasks.
@@ -210,36 +206,6 @@ func TestEveryCorrectionGivesValidLines(t *testing.T) {
 			}
 			if err != nil || !cmd.Runnable() || cli.AsShown(cmd) != cmd {
 				t.Errorf("%q gives %q, which is not a line as the help shows it: %v", c.Typed, line, err)
-			}
-		}
-	}
-}
-
-// TestNoCommandThatWritesTakesAVerbForAName runs commands that do nothing but note their first argument.
-func TestNoCommandThatWritesTakesAVerbForAName(t *testing.T) {
-	t.Chdir(t.TempDir())
-	var taken string
-	root, a := newRoot()
-	root.PersistentPreRunE = nil
-	root.SetOut(new(strings.Builder))
-	for _, cmd := range cli.Tree(root) {
-		if cmd.Runnable() {
-			cmd.PreRunE, cmd.PostRun = nil, nil
-			cmd.RunE = func(_ *cobra.Command, args []string) error { taken = strings.Join(args, " "); return nil }
-		}
-	}
-	reading := everywhere(root, a, readers...)
-	for _, cmd := range cli.Tree(root) {
-		arguments := len(strings.Fields(cmd.Use)) - 1
-		if arguments == 0 || !cmd.Runnable() || slices.Contains(reading, cmd) {
-			continue
-		}
-		for _, verb := range []string{"list", "show", "rm", "add", "undo"} {
-			line := slices.Concat(strings.Fields(cmd.CommandPath())[1:], []string{verb}, slices.Repeat([]string{"x"}, arguments-1))
-			taken = ""
-			err := grammar.Run(t.Context(), root, line)
-			if strings.HasPrefix(taken, verb) || err != nil && shell.ExitCode(err) != shell.ExitUsage {
-				t.Errorf("%s runs with the arguments %q (%v)", line, taken, err)
 			}
 		}
 	}

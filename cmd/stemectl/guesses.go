@@ -29,10 +29,7 @@ var grammar = cli.Grammar{
 		"info": "status", "stats": "status", "changes": "answer diff",
 
 		"sources": "source list", "source add": "source register", "source remove": "source retract",
-		"assert add": "assert", "assert list": "claim list", "settle add": "settle", "settle list": "decisions", "settle show": "decisions",
-		"table list": "table", "table show": "table", "load list": "imports",
-		"source info": "source show",
-		"claims":      "claim list", "claim add": "assert", "claim remove": "retract", "claim retract": "retract",
+		"claims": "claim list", "claim add": "assert", "claim remove": "retract", "claim retract": "retract",
 		"predicates": "predicate list", "predicate add": "predicate set", "predicate remove": "predicate set --remove",
 		"subjects show": "ask", "names show": "ask", "answer show": "ask", "answer list": "table", "answers": "table",
 		"alias list": "aliases", "alias add": "alias", "alias remove": "alias --remove", "aliases add": "alias", "aliases remove": "alias --remove",
@@ -44,6 +41,11 @@ var grammar = cli.Grammar{
 		"backup": "backup create", "backups": "backup list", "backup add": "backup create", "backup check": "backup verify",
 		"nodes": "cluster members", "cluster list": "cluster members", "cluster add": "cluster join",
 	}),
+	Guesses: map[string]string{
+		"assert add": "assert", "assert list": "claim list", "settle add": "settle", "settle list": "decisions", "settle show": "decisions",
+		"table list": "table", "table show": "table", "load list": "imports",
+		"source info": "source show", "sources info": "source show", "lens list": "lenses",
+	},
 	Flags: map[string][]string{
 		"-m": {"--reason"}, "--message": {"--reason"}, "-y": {"--yes"}, "-n": {"--limit"}, "-f": {"--file"},
 		"--format": {"--output"}, "--out": {"--output"},
@@ -60,12 +62,20 @@ var grammar = cli.Grammar{
 	Shapes:      shapes,
 	Secrets:     []string{"--api-key"},
 	IsUsage:     func(err error) bool { return shell.ExitCode(err) == shell.ExitUsage },
+
+	IsTyped:          cli.Typed,
+	RefusedInScripts: joinsTheNameList,
+}
+
+// joinsTheNameList is true of `names alias list NAME`, which looks like a read, but would merge NAME with a subject called list.
+func joinsTheNameList(cmd *cobra.Command, args, flags []string) bool {
+	return cmd.Name() == "alias" && args[0] == "list" && !slices.Contains(flags, "--remove")
 }
 
 // timeFlags say for which time a command reads, writes or restores.
 var timeFlags = []string{"--as-of", "--timestamp", "--to-time"}
 
-// readers are the commands that change nothing, and take a name. Only they take a word such as list for one.
+// readers are the commands that change nothing, and take a name. On a terminal, only they take a word such as list for one.
 var readers = []string{
 	"ask", "search", "disputes", "history", "claim list", "claim show", "claim trace", "claim watch",
 	"answer describe", "answer find", "answer follow", "answer diff", "answer verdicts", "answer constraints", "answer skeptic",

@@ -2,12 +2,15 @@ package main
 
 import (
 	"encoding/json"
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/spf13/cobra"
 
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/internal/cli"
@@ -237,14 +240,22 @@ var traps = []guess{
 	{`import huts.csv --yes`, 2, `in place of NAME`},
 }
 
-// inProcess runs a command line as main does, and returns all that it prints.
+// grammarFor returns the grammar as it reads a line that a person has typed, or one of a script.
+func grammarFor(typed bool) cli.Grammar {
+	g := grammar
+	g.IsTyped = func(*cobra.Command) bool { return typed }
+	return g
+}
+
+// inProcess runs a command line as main does, and returns all that it prints. The grammar takes the line as typed,
+// and the command prints as into a pipe.
 func inProcess(t *testing.T, args ...string) (string, int) {
 	root, a := newRoot()
 	var out strings.Builder
 	root.SetIn(strings.NewReader(""))
 	root.SetOut(&out)
 	root.SetErr(&out)
-	err := grammar.Run(t.Context(), root, args)
+	err := grammarFor(true).Run(t.Context(), root, args)
 	if err != nil {
 		out.WriteString(err.Error())
 	}
@@ -311,7 +322,9 @@ func TestFirstGuesses(t *testing.T) {
 
 func TestEveryPhraseMeansACommand(t *testing.T) {
 	root := rootCommand()
-	for phrase, meaning := range grammar.Phrases {
+	phrases := maps.Clone(grammar.Phrases)
+	maps.Copy(phrases, grammar.Guesses)
+	for phrase, meaning := range phrases {
 		path, flag, _ := strings.Cut(meaning, " --")
 		if cmd := below(root, path); !cmd.Runnable() || flag != "" && cmd.Flag(flag) == nil {
 			t.Errorf("%q means %q, which cannot be run", phrase, meaning)

@@ -24,7 +24,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	testscript.Main(m, map[string]func(){"stemectl": main, "terminal": terminal.Main})
+	testscript.Main(m, map[string]func(){"stemectl": main, "terminal": terminal.Main, "typed": terminal.Typed})
 }
 
 func rootCommand() *cobra.Command {

@@ -23,7 +23,7 @@ type Correction struct {
 	Note string
 	// Error, if set, must be part of the error with which the guess has failed.
 	Error string
-	// Refuse stops a guess that would otherwise run, and do something else than was meant.
+	// Refuse stops a typed guess that would otherwise run, and do something else than was meant. A script gets a note.
 	Refuse bool
 	// CarryOut runs the first of Meant in place of a guess that is no valid line. It is for guesses that only read,
 	// or that can have no other meaning.

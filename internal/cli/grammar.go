@@ -12,17 +12,21 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+	"golang.org/x/term"
 )
 
 // Grammar reads command lines as people guess them. It takes a negative number for an argument, gives
 // every noun the usual verbs, also in front of it, and knows other words for commands and flags.
 //
-// It rephrases only what is no command as it stands, so a valid command line never changes its meaning. But a
-// first argument such as list or undo is not stored as a name, unless -- precedes it: see [TakesAnyWord].
+// A line that runs in a script never changes its meaning, and is not refused for what an argument looks like. Only in
+// a line that was [Typed] is a first argument such as list or undo not stored as a name: see [TakesAnyWord].
 type Grammar struct {
 	// Phrases say what a word means, or a command and the word after it. That word may be a usual verb,
 	// which stands for its synonyms too. A meaning is a command, and may end in flags.
 	Phrases map[string]string
+	// Guesses are phrases of two words, each of which may also be a name. In a script, they apply only to a line
+	// that would not run otherwise. A new phrase belongs here if it would change the meaning of a line that runs.
+	Guesses map[string]string
 	// Flags lists what may be meant by a flag that a command does not have. The first that it has is taken.
 	Flags map[string][]string
 	// Corrections give the right command lines for guesses that fail.
@@ -33,6 +37,25 @@ type Grammar struct {
 	Secrets []string
 	// IsUsage reports whether a command's own error is a fault of the command line. It may be nil.
 	IsUsage func(error) bool
+	// IsTyped reports whether a person has typed the line. Programs set it to [Typed].
+	IsTyped func(*cobra.Command) bool
+	// RefusedInScripts reports whether a line that begins with a verb is refused in a script too. It may be nil.
+	RefusedInScripts func(cmd *cobra.Command, args, flags []string) bool
+
+	// literal turns off the readings that are meant for a person.
+	literal bool
+}
+
+// Typed reports whether a person has probably typed the command line, which is so if the standard input, output and
+// error are all terminals. Only such a line may be refused because it may be meant in another way.
+func Typed(cmd *cobra.Command) bool {
+	for _, stream := range []any{cmd.InOrStdin(), cmd.OutOrStdout(), cmd.ErrOrStderr()} {
+		file, ok := stream.(*os.File)
+		if !ok || !term.IsTerminal(int(file.Fd())) {
+			return false
+		}
+	}
+	return true
 }
 
 // usualVerbs maps the verbs of other programs to the four that phrases are written with.
@@ -54,7 +77,7 @@ func IsCommandLike(word string) bool {
 // anyWord is the annotation of a command whose first argument may be any word.
 const anyWord = "cli-any-word"
 
-// TakesAnyWord marks a command that changes nothing. All others refuse a first argument that IsCommandLike.
+// TakesAnyWord marks a command that changes nothing. All others refuse a typed first argument that IsCommandLike.
 func TakesAnyWord(cmd *cobra.Command) {
 	if cmd.Annotations == nil {
 		cmd.Annotations = map[string]string{}
@@ -70,8 +93,9 @@ func (g Grammar) Run(ctx context.Context, root *cobra.Command, args []string) er
 		root.SetArgs(args)
 		return Execute(ctx, root)
 	}
-	line, other := g.read(typed, args)
-	if line.asksForHelp() {
+	g.literal = !g.IsTyped(root)
+	line, other := g.choose(typed, args)
+	if g.asksForHelp(line) {
 		line.flags, line.args = []string{"--help"}, nil
 	} else if err := g.refuse(typed, line); err != nil {
 		return err
@@ -91,11 +115,27 @@ func (g Grammar) Run(ctx context.Context, root *cobra.Command, args []string) er
 	return nil
 }
 
-// read returns the line to execute, and a second reading of it if there is one.
+// choose returns the line to execute, and a second reading of it if there is one. A script gets the literal reading
+// if that runs, and otherwise the same as a person.
+func (g Grammar) choose(typed parsedLine, args []string) (line parsedLine, other *parsedLine) {
+	forPerson := g
+	forPerson.literal = false
+	guessed, other := forPerson.read(typed, args)
+	line, _ = g.read(typed, args)
+	if !g.runs(line, typed.given) {
+		return guessed, other
+	}
+	if guessed.cmd != line.cmd {
+		return line, &guessed
+	}
+	return line, other
+}
+
+// read returns what a line means, and a second reading of it if there is one.
 func (g Grammar) read(typed parsedLine, args []string) (line parsedLine, other *parsedLine) {
 	meant := g.rephrase(typed.cmd.Root(), typed)
 	switch {
-	case meant == nil || typed.isEscaped():
+	case meant == nil || typed.isEscaped() && typed.fits():
 		return typed, nil
 	case !g.isMeant(typed, *meant):
 		return typed, meant
@@ -108,15 +148,18 @@ func (g Grammar) read(typed parsedLine, args []string) (line parsedLine, other *
 	return *cmp.Or(g.rephrase(typed.cmd.Root(), again), &typed), nil
 }
 
-// refuse stops a line that would run, but probably not do what was meant.
+// refuse stops a typed line that would run, but probably not do what was meant. A script gets at most a note.
 func (g Grammar) refuse(typed, line parsedLine) error {
 	if slices.Contains(typed.flags, "--help") || slices.Contains(typed.flags, "-h") {
 		return nil
 	}
 	if advice := g.correct(typed, func(c Correction) bool { return c.Refuse }); advice != "" && typed.escaped == 0 {
-		return UsageError("nothing was done, because that may be meant in another way" + advice)
+		if !g.literal || !g.runs(line, typed.given) {
+			return UsageError("nothing was done, because that may be meant in another way" + advice)
+		}
+		line.cmd.PrintErrln("note: this line runs as it stands, but may be meant in another way" + advice)
 	}
-	if !line.beginsWithVerb() || !line.fits() {
+	if !line.fits() || !g.doubts(line) {
 		return nil
 	}
 	advice := g.correct(typed, func(c Correction) bool { return c.Error == "" })
@@ -128,12 +171,28 @@ func (g Grammar) refuse(typed, line parsedLine) error {
 		line.args[0], AsShown(line.cmd).CommandPath(), advice, strings.Join(literal, " ")))
 }
 
+// doubts reports whether the first argument of a line is taken for a verb, although the command would take it as a name.
+func (g Grammar) doubts(line parsedLine) bool {
+	if !line.beginsWithVerb() {
+		return false
+	}
+	return !g.literal || g.RefusedInScripts != nil && g.RefusedInScripts(line.cmd, line.args, line.flags)
+}
+
+func (g Grammar) asksForHelp(line parsedLine) bool {
+	takesNoName := len(argumentNames(line.cmd)) == 0 || line.cmd.HasSubCommands()
+	return line.cmd.HasParent() && slices.Equal(line.args, []string{"help"}) && !line.isEscaped() && (takesNoName || g.doubts(line))
+}
+
 // advise adds to an error the command lines that may have been meant.
 func (g Grammar) advise(err error, typed parsedLine, other *parsedLine) error {
 	var advice string
-	if errors.As(err, new(UsageError)) || g.IsUsage != nil && g.IsUsage(err) {
+	isUsage := errors.As(err, new(UsageError)) || g.IsUsage != nil && g.IsUsage(err)
+	if isUsage {
 		advice = g.correct(typed, func(c Correction) bool { return strings.Contains(err.Error(), c.Error) })
 	}
+	namesFirstArgument := len(typed.args) > 0 && strings.Contains(strings.ToLower(err.Error()), strings.ToLower(typed.args[0]))
+	hasOnlyVerb := len(typed.args) == 1 && typed.beginsWithVerb()
 	unknown, isUnknown := errors.AsType[*unknownCommand](err)
 	switch {
 	case isUnknown && advice != "":
@@ -142,7 +201,7 @@ func (g Grammar) advise(err error, typed parsedLine, other *parsedLine) error {
 		return unknown.suggesting(func(cmd *cobra.Command) string { return g.complete(cmd, typed.args[1:], typed.given) })
 	case advice != "":
 		return fmt.Errorf("%w%s", err, advice)
-	case other != nil && other.fits() && len(typed.args) > 0 && strings.Contains(strings.ToLower(err.Error()), strings.ToLower(typed.args[0])):
+	case other != nil && other.fits() && (namesFirstArgument || isUsage && hasOnlyVerb):
 		return fmt.Errorf("%w%s", err, didYouMean(strings.Join(append([]string{g.complete(other.cmd, other.args, typed.given)}, other.implied...), " ")))
 	}
 	return err
@@ -177,11 +236,6 @@ func (r parsedLine) beginsWithVerb() bool {
 
 // pathName matches the names of arguments that are files or folders. One that exists is surely meant.
 var pathName = regexp.MustCompile(`FILE|DIR|FOLDER`)
-
-func (r parsedLine) asksForHelp() bool {
-	takesNoName := len(argumentNames(r.cmd)) == 0 || r.cmd.HasSubCommands()
-	return r.cmd.HasParent() && slices.Equal(r.args, []string{"help"}) && !r.isEscaped() && (takesNoName || r.beginsWithVerb())
-}
 
 // take adds words: to the path as long as they name subcommands, and then to the arguments.
 func (r parsedLine) take(words ...string) *parsedLine {
@@ -281,7 +335,7 @@ func (g Grammar) isMeant(typed, other parsedLine) bool {
 	switch {
 	case len(typed.args) == 0: // a plural lists, and a noun alone prints its help
 		return typed.path[len(typed.path)-1] != typed.cmd.Name() || typed.foreign && !typed.cmd.Runnable()
-	case typed.beginsWithVerb() && typed.fits(): // with further arguments, the verb may be a name, so refuse asks
+	case !g.literal && typed.beginsWithVerb() && typed.fits(): // with further arguments, the verb may be a name, so refuse asks
 		return len(typed.args) == 1
 	case typed.cmd.Annotations[flagArguments] != "" && IsVerb(typed.args[0]):
 		return true
@@ -316,7 +370,7 @@ func (g Grammar) rephrase(root *cobra.Command, r parsedLine) *parsedLine {
 	if len(r.path) > 1 || mistyped {
 		return nil
 	}
-	return g.phrase(start, words[0], words[1:])
+	return start.meaning(g.Phrases[words[0]], words[1:])
 }
 
 // withVerb rephrases a command whose first argument is a verb.
@@ -325,7 +379,11 @@ func (g Grammar) withVerb(start, r parsedLine) *parsedLine {
 		return nil
 	}
 	verb, rest := cmp.Or(usualVerbs[r.args[0]], r.args[0]), r.args[1:]
-	if meant := g.phrase(start, r.cmd.Name()+" "+verb, rest); meant != nil {
+	guess := g.Guesses[r.path[len(r.path)-1]+" "+verb]
+	if guess != "" && g.literal {
+		return nil
+	}
+	if meant := start.meaning(cmp.Or(guess, g.Phrases[r.cmd.Name()+" "+verb]), rest); meant != nil {
 		return meant
 	}
 	r.args = nil
@@ -339,10 +397,9 @@ func (g Grammar) withVerb(start, r parsedLine) *parsedLine {
 	return nil
 }
 
-// phrase returns the meaning of a phrase with some arguments, or nil if it has none.
-func (g Grammar) phrase(r parsedLine, phrase string, args []string) *parsedLine {
-	meaning, known := g.Phrases[phrase]
-	if !known {
+// meaning returns the line for the meaning of a phrase with some arguments, or nil if the meaning is empty.
+func (r parsedLine) meaning(meaning string, args []string) *parsedLine {
+	if meaning == "" {
 		return nil
 	}
 	for word := range strings.FieldsSeq(meaning) {

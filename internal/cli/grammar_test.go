@@ -3,10 +3,12 @@ package cli
 import (
 	"fmt"
 	"io"
+	"os"
 	"regexp"
 	"strings"
 	"testing"
 
+	"github.com/creack/pty"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 )
@@ -50,6 +52,7 @@ func TestGrammar(t *testing.T) {
 		Flags:   map[string][]string{"-m": {"--note", "--reason"}, "-f": {"--file"}},
 		Shapes:  map[string]*regexp.Regexp{"FILE": regexp.MustCompile(`\.txt$`), "NUMBER": regexp.MustCompile(`^\d+$`)},
 		Secrets: []string{"--token"},
+		IsTyped: func(*cobra.Command) bool { return true },
 		Corrections: []Correction{
 			{Typed: "rate TITLE NUMBER stars", CarryOut: true, Meant: []string{"rate TITLE NUMBER"}},
 			{Typed: "give NUMBER to TITLE EXTRA", CarryOut: true, Meant: []string{"rate TITLE NUMBER"}},
@@ -104,6 +107,7 @@ func TestGrammar(t *testing.T) {
 		// What is valid as it stands is not rephrased.
 		{"link -- remove a", "link [remove a]"},
 		{"score -- list 4", "rate [list 4] stars=4 title=list"},
+		{"book -- Emma", "book register [Emma] title=Emma"},
 		{"rate --title list", "rate [] title=list"},
 		{"find list", "find [list]"},
 		{"link --undo a remove", "link [a remove] undo=true"},
@@ -138,6 +142,66 @@ func TestGrammar(t *testing.T) {
 			t.Errorf("%s: %v, want %q", tc.line, err, tc.want)
 		} else if err == nil && got != tc.want {
 			t.Errorf("%s ran %q, want %q", tc.line, got, tc.want)
+		}
+	}
+}
+
+func TestGrammarInAScript(t *testing.T) {
+	g := Grammar{
+		Phrases:          map[string]string{"link remove": "link --undo", "add": "rate"},
+		Guesses:          map[string]string{"rate add": "rate", "rate list": "book list"},
+		Corrections:      []Correction{{Typed: "rate all REST...", Refuse: true, Meant: []string{"book list"}}},
+		IsTyped:          Typed,
+		RefusedInScripts: func(cmd *cobra.Command, args, _ []string) bool { return cmd.Name() == "link" && args[0] == "list" },
+	}
+	for _, tc := range []struct{ line, want string }{
+		// A line that runs is taken as it stands.
+		{"link remove a", "link [remove a]"},
+		{"rate list", "rate [list] title=list"},
+		{"rate add 4", "rate [add 4] stars=4 title=add"},
+		{"add rate 4", "rate [rate 4] stars=4 title=rate"},
+		{"rate help", "rate [help] title=help"},
+		{"rate all 4", "rate [all 4] stars=4 title=all"},
+
+		// One that would not run is read as a person's.
+		{"link remove a b", "link [a b] undo=true"},
+		{"rate add list 4", "rate [list 4] stars=4 title=list"},
+		{"loans list", "loans []"},
+		{"rate all 4 5", "nothing was done"},
+
+		{"link list a", "nothing was done"},
+		{"link -- list a", "link [list a]"},
+	} {
+		var got string
+		if err := g.Run(t.Context(), library(&got), strings.Fields(tc.line)); err != nil {
+			got, _, _ = strings.Cut(err.Error(), ",")
+		}
+		if got != tc.want {
+			t.Errorf("%s gives %q, want %q", tc.line, got, tc.want)
+		}
+	}
+}
+
+func TestALineIsTypedOnlyIfNothingIsRedirected(t *testing.T) {
+	ours, terminal, err := pty.Open()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer ours.Close()
+	defer terminal.Close()
+	null, err := os.Open(os.DevNull)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer null.Close()
+	streams := []*os.File{terminal, null}
+	for redirected := range 8 {
+		cmd := &cobra.Command{}
+		cmd.SetIn(streams[redirected&1])
+		cmd.SetOut(streams[redirected>>1&1])
+		cmd.SetErr(streams[redirected>>2])
+		if got := Typed(cmd); got != (redirected == 0) {
+			t.Errorf("with the streams %03b redirected, Typed is %v", redirected, got)
 		}
 	}
 }

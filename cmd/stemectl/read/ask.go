@@ -131,7 +131,7 @@ func askAbout(a *shell.App, cmd *cobra.Command, q client.Query) error {
 			return err
 		}
 	}
-	if isUnknown && cmd.Flags().NArg() > 0 {
+	if isUnknown && cmd.Flags().NArg() > 0 && mayRefuse(a, cmd) { // a script gets the search's note
 		advice := nameCheck{a, cmd, c, q.Consistency}.asCondition(cmd.Context(), name)
 		if advice != "" {
 			return shell.Usage(errors.New(advice))
@@ -177,11 +177,7 @@ func checkDatedQuestion(a *shell.App, cmd *cobra.Command) error {
 	question := shell.Argument(args[0]) + " " + shell.Argument(args[1])
 	advice := fmt.Sprintf("for the answer at that time, or to search for these words, run\n  stemectl ask %s --as-of %s%s\n  stemectl search %[1]s %[2]s%[3]s",
 		question, args[last], a.Where())
-	if a.ForPeople(cmd) {
-		return shell.Usage(errors.New(advice))
-	}
-	cmd.PrintErrln("note:", advice)
-	return nil
+	return refuseOrNote(a, cmd, advice)
 }
 
 // searchedWith are the flags of ask that a search obeys.

@@ -55,6 +55,18 @@ func asCondition(a *shell.App, text string) string {
 	return ""
 }
 
+// mayRefuse reports whether a read may be refused because it was probably meant in another way. A script's must run.
+func mayRefuse(a *shell.App, cmd *cobra.Command) bool { return cli.Typed(cmd) && a.ForPeople(cmd) }
+
+// refuseOrNote gives advice on such a read: as an error to a person, and as a note to a script.
+func refuseOrNote(a *shell.App, cmd *cobra.Command, advice string) error {
+	if mayRefuse(a, cmd) {
+		return shell.Usage(errors.New(advice))
+	}
+	cmd.PrintErrln("note:", advice)
+	return nil
+}
+
 // nameCheck finds out what the names are with which a read has found nothing.
 type nameCheck struct {
 	app *shell.App
@@ -89,14 +101,14 @@ func (n nameCheck) asCondition(ctx context.Context, text string) string {
 // a condition find rows that do not meet it.
 func (n nameCheck) refuseCondition(ctx context.Context, words string) error {
 	advice, operator := asCondition(n.app, words), strings.IndexAny(words, "<>=!~")
-	if advice == "" || operator < 1 || !n.app.ForPeople(n.cmd) || !n.claimed(ctx, client.Query{Predicate: strings.TrimSpace(words[:operator])}) {
+	if advice == "" || operator < 1 || !mayRefuse(n.app, n.cmd) || !n.claimed(ctx, client.Query{Predicate: strings.TrimSpace(words[:operator])}) {
 		return nil
 	}
 	return shell.Usage(errors.New(advice))
 }
 
 // explainEmpty is for a read that has found nothing. If its subject or its predicate is unknown, it says on standard
-// error what to run instead. It refuses a condition that was given as an argument in place of a subject.
+// error what to run instead. It refuses a condition that a person has typed in place of a subject.
 func explainEmpty(a *shell.App, cmd *cobra.Command, q client.Query) error {
 	if q.Subject+q.Predicate == "" || q.Cursor != "" || !cmd.HasParent() { // a job has no use for advice
 		return nil
@@ -114,7 +126,7 @@ func explainEmpty(a *shell.App, cmd *cobra.Command, q client.Query) error {
 	} else {
 		advice := n.asCondition(ctx, strings.TrimSpace(name+" "+q.Predicate))
 		if advice != "" && cmd.Flags().NArg() > 0 {
-			return shell.Usage(errors.New(advice))
+			return refuseOrNote(a, cmd, advice)
 		}
 		note = n.aboutSubject(ctx, name, q.Predicate, advice)
 	}
@@ -196,7 +208,7 @@ func explainSearch(a *shell.App, cmd *cobra.Command, words string, found int) {
 }
 
 // CheckFileName is for the argument FILE of a command that writes all answers or claims. Without an extension or a
-// format, it may be meant to select some of them. It is refused if it is a condition, a subject or a predicate.
+// format, it may be meant to select some of them. A person's is refused if it is a condition, a subject or a predicate.
 func CheckFileName(a *shell.App, cmd *cobra.Command, name string) error {
 	if _, err := os.Lstat(name); err == nil || name == "" || name == "-" || cmd.Flags().Changed("format") {
 		return nil
@@ -213,18 +225,18 @@ func CheckFileName(a *shell.App, cmd *cobra.Command, name string) error {
 	n := nameCheck{app: a, cmd: cmd, c: c}
 	n.consistency.Level = "local" // which is enough for advice
 	if advice := n.asCondition(cmd.Context(), name); advice != "" {
-		return shell.Usage(errors.New(advice))
+		return refuseOrNote(a, cmd, advice)
 	}
 	if isPath {
 		return nil
 	}
 	quoted := shell.Argument(name)
-	const refusal = "the argument is the file to write, but %.80q is a %s; for its answers, run\n  stemectl table %s %s%s\nFor a file of that name, write ./%[4]s"
+	const advice = "the argument is the file to write, but %.80q is a %s; for its answers, run\n  stemectl table %s %s%s\nFor a file of that name, write ./%[4]s"
 	switch {
 	case n.claimed(cmd.Context(), client.Query{Subject: name}):
-		return shell.Usage(fmt.Errorf(refusal, name, "subject", "--subject", quoted, a.Where()))
+		return refuseOrNote(a, cmd, fmt.Sprintf(advice, name, "subject", "--subject", quoted, a.Where()))
 	case n.claimed(cmd.Context(), client.Query{Predicate: name}):
-		return shell.Usage(fmt.Errorf(refusal, name, "predicate", "--show", quoted, a.Where()))
+		return refuseOrNote(a, cmd, fmt.Sprintf(advice, name, "predicate", "--show", quoted, a.Where()))
 	}
 	fmt.Fprintf(cmd.ErrOrStderr(), "note: %.80q is taken as the file to write; to select subjects, run stemectl table --contains %s%s\n", name, quoted, a.Where())
 	return nil

@@ -20,13 +20,19 @@ const (
 
 // Run runs a command with its standard output and standard error on a terminal. The standard input stays what the
 // caller has set. The error is that of cmd.Wait, unless the terminal has failed.
-func Run(cmd *exec.Cmd) (screen string, err error) {
+func Run(cmd *exec.Cmd) (screen string, err error) { return run(cmd, false) }
+
+// run is Run, with the standard input on the terminal too if the command is typed.
+func run(cmd *exec.Cmd, typed bool) (screen string, err error) {
 	ours, theirs, err := pty.Open()
 	if err != nil {
 		return "", fmt.Errorf("open a pseudo-terminal: %w", err)
 	}
 	defer ours.Close()
 	cmd.Stdout, cmd.Stderr = theirs, theirs
+	if typed {
+		cmd.Stdin = theirs
+	}
 	err = pty.Setsize(ours, &pty.Winsize{Cols: Columns, Rows: rows})
 	if err == nil {
 		err = cmd.Start()
@@ -58,10 +64,16 @@ func Screen(written string) string {
 
 // Main is a program that runs its arguments on a terminal, prints the screen and ends with their exit code.
 // Scripts of tests call it as "exec terminal PROGRAM ARGUMENT...".
-func Main() {
+func Main() { runArguments(false) }
+
+// Typed is Main with the standard input on the terminal too, as for a line that a person has typed. Nobody answers
+// a prompt there. Scripts of tests call it as "exec typed PROGRAM ARGUMENT...".
+func Typed() { runArguments(true) }
+
+func runArguments(typed bool) {
 	cmd := exec.Command(os.Args[1], os.Args[2:]...)
 	cmd.Stdin = os.Stdin
-	screen, err := Run(cmd)
+	screen, err := run(cmd, typed)
 	fmt.Print(screen)
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
 		os.Exit(exit.ExitCode())
