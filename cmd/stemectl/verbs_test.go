@@ -24,6 +24,15 @@ var verbsOf04 = map[string]string{
 	"answer gold": "list ls show get view describe add create new set remove rm delete",
 }
 
+// verbsOf05 are the verbs with which a command cannot run if they are its only argument. Version 0.5 gave them a meaning.
+var verbsOf05 = map[string]string{
+	"assert": "list ls",
+	"settle": "list ls show get view describe",
+	"import": "list ls undo",
+	"load":   "list ls undo",
+	"answer": "list ls show get view describe", // of pairs, which reads a file
+}
+
 // idleTree is the tree of commands, each of which does nothing but note how it was called.
 type idleTree struct {
 	root    *cobra.Command
@@ -118,7 +127,8 @@ func TestAVerbAsTheFirstArgument(t *testing.T) {
 			for _, args := range argumentLists(cmd, verb) {
 				tried++
 				wasVerb := slices.Contains(wereVerbs, verb)
-				inScript := !wasVerb && (cmd.Name() != "alias" || verb != "list")
+				isLoneVerb := len(args) == 1 && slices.Contains(strings.Fields(verbsOf05[cmd.Name()]), verb)
+				inScript := !wasVerb && !isLoneVerb && (cmd.Name() != "alias" || verb != "list")
 				if got := tree.runsAsWritten(t, false, cmd, path, args); got != inScript {
 					t.Errorf("in a script, %s %s takes a name: %v, want %v", path, args, got, inScript)
 				}

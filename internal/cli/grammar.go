@@ -125,10 +125,13 @@ func (g Grammar) choose(typed parsedLine, args []string) (line parsedLine, other
 	if !g.runs(line, typed.given) {
 		return guessed, other
 	}
-	if guessed.cmd != line.cmd {
-		return line, &guessed
+	switch {
+	case guessed.cmd == line.cmd:
+		return line, other
+	case line.failsAsName():
+		return guessed, other
 	}
-	return line, other
+	return line, &guessed
 }
 
 // read returns what a line means, and a second reading of it if there is one.
@@ -187,12 +190,10 @@ func (g Grammar) asksForHelp(line parsedLine) bool {
 // advise adds to an error the command lines that may have been meant.
 func (g Grammar) advise(err error, typed parsedLine, other *parsedLine) error {
 	var advice string
-	isUsage := errors.As(err, new(UsageError)) || g.IsUsage != nil && g.IsUsage(err)
-	if isUsage {
+	if errors.As(err, new(UsageError)) || g.IsUsage != nil && g.IsUsage(err) {
 		advice = g.correct(typed, func(c Correction) bool { return strings.Contains(err.Error(), c.Error) })
 	}
 	namesFirstArgument := len(typed.args) > 0 && strings.Contains(strings.ToLower(err.Error()), strings.ToLower(typed.args[0]))
-	hasOnlyVerb := len(typed.args) == 1 && typed.beginsWithVerb()
 	unknown, isUnknown := errors.AsType[*unknownCommand](err)
 	switch {
 	case isUnknown && advice != "":
@@ -201,7 +202,7 @@ func (g Grammar) advise(err error, typed parsedLine, other *parsedLine) error {
 		return unknown.suggesting(func(cmd *cobra.Command) string { return g.complete(cmd, typed.args[1:], typed.given) })
 	case advice != "":
 		return fmt.Errorf("%w%s", err, advice)
-	case other != nil && other.fits() && (namesFirstArgument || isUsage && hasOnlyVerb):
+	case other != nil && other.fits() && namesFirstArgument:
 		return fmt.Errorf("%w%s", err, didYouMean(strings.Join(append([]string{g.complete(other.cmd, other.args, typed.given)}, other.implied...), " ")))
 	}
 	return err
@@ -232,6 +233,19 @@ func (r parsedLine) beginsWithVerb() bool {
 	}
 	_, err := os.Stat(r.args[0])
 	return err != nil || !pathName.MatchString(names[0])
+}
+
+// failsAsName reports whether the only argument is a verb with which the command cannot run. That is so if it names
+// a required file that does not exist, or a subject without a predicate, as in `import list` and `assert list`.
+func (r parsedLine) failsAsName() bool {
+	if len(r.args) != 1 || !r.beginsWithVerb() {
+		return false
+	}
+	flags := strings.Fields(r.cmd.Annotations[flagArguments])
+	if len(flags) < 2 {
+		return argumentNames(r.cmd)[0] == "FILE"
+	}
+	return !slices.ContainsFunc(r.given, func(given givenFlag) bool { return given.name == "--"+flags[1] })
 }
 
 // pathName matches the names of arguments that are files or folders. One that exists is surely meant.
