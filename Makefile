@@ -47,12 +47,9 @@ SIGNING_KEY ?=
 MAINTAINER  ?= The StemeDB authors
 SOURCE_DATE_EPOCH ?= $(shell git log -1 --no-show-signature --format=%ct 2>/dev/null || echo 0)
 
-# Pinned, so that a new release of a linter cannot turn an old commit red.
-GOLANGCI_VERSION := v2.15.0
-GOLANGCI         := .cache/golangci-lint-$(GOLANGCI_VERSION)/golangci-lint
-ACTIONLINT_VERSION := v1.7.12
-ACTIONLINT         := .cache/actionlint-$(ACTIONLINT_VERSION)/actionlint
-
+# What scripts/tool.sh installs in pinned versions. Each is a link into the user's cache.
+TOOLS        := $(addprefix .cache/,actionlint etcd golangci-lint sdk-python site-tools)
+GOLANGCI     := .cache/golangci-lint/golangci-lint
 NPM          := npm --prefix sdk/typescript
 NODE_MODULES := sdk/typescript/node_modules/.package-lock.json
 DISPLAY_DIR  := tests/dashboards/display
@@ -155,14 +152,14 @@ sdk-typescript-types: build $(NODE_MODULES) ## Generate the TypeScript SDK's typ
 console-script: $(NODE_MODULES) ## Bundle the console's script from sdk/typescript
 	$(NPM) run bundle
 
-test-sdk-python: build $(PYTHON_TOOLS)/installed ## The Python part of test-sdk
+test-sdk-python: build $(PYTHON_TOOLS) ## The Python part of test-sdk
 	$(WITH_PYTHON) scripts/python-types.sh --check
 	$(WITH_PYTHON) cd sdk/python && ruff format --check && ruff check && mypy && pytest -q
 
-test-sdk-openapi: build $(PYTHON_TOOLS)/installed ## Test /openapi.json with a generated Python client and schemathesis
+test-sdk-openapi: build $(PYTHON_TOOLS) ## Test /openapi.json with a generated Python client and schemathesis
 	$(WITH_PYTHON) cd tests/openapi && ruff format --check && ruff check && mypy && pytest -q
 
-sdk-python-types: $(PYTHON_TOOLS)/installed ## Generate the Python SDK's types from api/schemas.json
+sdk-python-types: $(PYTHON_TOOLS) ## Generate the Python SDK's types from api/schemas.json
 	$(WITH_PYTHON) scripts/python-types.sh
 
 test-race: export GOGC := 300
@@ -217,11 +214,8 @@ datasets: ## Fetch the public data of the benchmarks into .cache/data, and deriv
 # DuckDB is installed only if there are airports for it.
 DUCKDB := $(if $(wildcard $(DATA)/airportsdata.csv.gz),$(PYTHON_TOOLS))
 
-bench-peers: .cache/etcd $(DUCKDB:=/installed) ## Compare with etcd, the newest release, rqlite (RQLITE) and DuckDB (DATA); BINARY= is another server; ARGS=-h lists options
-	$(GO) run ./tests/bench peers -etcd .cache/etcd -rqlite '$(RQLITE)' -binary '$(BINARY)' -data '$(DATA)' -python '$(DUCKDB:%=$(CURDIR)/%/bin/python)' $(ARGS)
-
-.cache/etcd: $(wildcard tests/bench/etcd/*)
-	$(GO) build -C tests/bench/etcd -o $(CURDIR)/$@ .
+bench-peers: .cache/etcd $(DUCKDB) ## Compare with etcd, the newest release, rqlite (RQLITE) and DuckDB (DATA); BINARY= is another server; ARGS=-h lists options
+	$(GO) run ./tests/bench peers -etcd .cache/etcd/etcd -rqlite '$(RQLITE)' -binary '$(BINARY)' -data '$(DATA)' -python '$(DUCKDB:%=$(CURDIR)/%/bin/python)' $(ARGS)
 
 load-test: ## Load a three-node cluster for about 7 minutes; dated results in uat/production-readiness/results
 	scripts/run-load-test.sh
@@ -238,7 +232,7 @@ bench-reads: ## Answer one question by skeptic, consensus, layered with 1,000 an
 bench-cliffs: ## Answer a question of 20,000 claims while it is written to: plain, with a denial, an alias, periods and so on
 	$(GO) test -run '^$$' -bench '^BenchmarkLargeQuestion$$' -benchtime 200x -count 5 ./query
 
-bench-table: $(PYTHON_TOOLS)/installed ## Time the table of the airports in the folder DATA beside DuckDB
+bench-table: $(PYTHON_TOOLS) ## Time the table of the airports in the folder DATA beside DuckDB
 	$(GO) run ./tests/bench table -data '$(DATA)' -python $(CURDIR)/$(PYTHON_TOOLS)/bin/python $(ARGS)
 
 bench-heavy: ## Time probes and small questions while one key sends 128 heavy reads at once; ARGS=-h lists options
@@ -277,16 +271,16 @@ compat: ## Check that programs written against the released versions keep workin
 	scripts/compat.sh
 
 # actionlint would use shellcheck and pyflakes in whatever version is installed, so they are switched off.
-lint: $(GOLANGCI) $(ACTIONLINT) ## Run actionlint, golangci-lint with the checks of go vet, and the check for steps hidden in conditions
+lint: .cache/golangci-lint .cache/actionlint ## Run actionlint, golangci-lint with the checks of go vet, and the check for steps hidden in conditions
 	$(GO) run ./tests/unfold .
-	$(ACTIONLINT) -shellcheck= -pyflakes= .github/workflows/*.yml
+	.cache/actionlint/actionlint -shellcheck= -pyflakes= .github/workflows/*.yml
 	$(GOLANGCI) run ./...
 	cd deploy/packaging && $(GO) mod tidy -diff && ../../$(GOLANGCI) run ./...
 
 vuln: ## Look for known vulnerabilities that the code reaches
 	scripts/govulncheck.sh
 
-fmt: $(GOLANGCI) ## Format the code, and move steps that are hidden in conditions onto their own lines
+fmt: .cache/golangci-lint ## Format the code, and move steps that are hidden in conditions onto their own lines
 	$(GO) run ./tests/unfold -w .
 	$(GOLANGCI) fmt ./...
 
@@ -294,7 +288,7 @@ docs: ## Check the documentation: links, settings, targets, and the examples by 
 	$(GO) test -timeout 30m ./tests/docs ./tests/tutorials ./tests/operations
 	$(GO) test -run 'Doc|Page|OpenSSL' ./api ./assertion ./cmd/stemedb/settings
 
-site: $(SITE_TOOLS)/installed ## Build the manual as a searchable website in .cache/site/html; needs Python 3.11+
+site: $(SITE_TOOLS) ## Build the manual as a searchable website in .cache/site/html; needs Python 3.11+
 	$(SITE_TOOLS)/bin/python docs/site/build.py .cache/site
 	@echo 'To read it, run: python3 -m http.server --bind 127.0.0.1 --directory .cache/site/html'
 
@@ -313,27 +307,15 @@ dist: $(NODE_MODULES) ## Build a release into dist/: archives, .deb, .rpm, image
 test-dist: $(NODE_MODULES) ## Build a release for this machine and install each part of it in a container; needs a Docker engine
 	scripts/test-dist.sh
 
-clean: ## Remove what was built and cached here
+clean: ## Remove what was built here; the tools in ~/.cache/stemedb stay
 	rm -rf bin dist .cache
 
-$(GOLANGCI):
-	GOBIN=$(CURDIR)/$(dir $(GOLANGCI)) $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@$(GOLANGCI_VERSION)
-
-$(ACTIONLINT):
-	GOBIN=$(CURDIR)/$(dir $(ACTIONLINT)) $(GO) install github.com/rhysd/actionlint/cmd/actionlint@$(ACTIONLINT_VERSION)
+.PHONY: $(TOOLS)
+$(TOOLS):
+	@scripts/tool.sh $(@F)
 
 $(NODE_MODULES): sdk/typescript/package-lock.json
 	$(NPM) ci --ignore-scripts --include=dev --no-audit --no-fund
 
 $(DISPLAY_DIR)/node_modules/.package-lock.json: $(DISPLAY_DIR)/package-lock.json
 	npm --prefix $(DISPLAY_DIR) ci --ignore-scripts --include=dev --no-audit --no-fund
-
-$(SITE_TOOLS)/installed: docs/site/requirements.txt
-	python3 -m venv --clear $(SITE_TOOLS)
-	$(SITE_TOOLS)/bin/pip install --quiet --no-compile --disable-pip-version-check -r $<
-	touch $@
-
-$(PYTHON_TOOLS)/installed: sdk/python/requirements-dev.txt
-	python3 -m venv --clear $(PYTHON_TOOLS)
-	$(PYTHON_TOOLS)/bin/pip install --quiet --no-compile --disable-pip-version-check -r $<
-	touch $@

@@ -5,14 +5,13 @@
 set -euo pipefail
 
 cd "$(dirname "$0")/.."
-# shellcheck source=scripts/apidiff.sh
-. scripts/apidiff.sh
+scripts/tool.sh apidiff
 
 status=0
 for record in api/testdata/released/*/*.export; do
   package=$(basename "$record" .export | tr - /)
   # apidiff ends with 0 whatever it finds.
-  changes=$("$apidiff" -incompatible "$record" "github.com/stemedb/stemedb/$package")
+  changes=$(.cache/apidiff/apidiff -incompatible "$record" "github.com/stemedb/stemedb/$package")
   if [ -n "$changes" ]; then
     printf '%s is not what was released in %s:\n%s\n' "$package" "$(basename "$(dirname "$record")")" "$changes" >&2
     status=1

@@ -5,7 +5,8 @@
 set -euo pipefail
 
 cd "$(dirname "$0")/.."
-cache=.cache/debian
+# shellcheck source=scripts/cached.sh
+. scripts/cached.sh
 libraries=(libc6 libgcc-s1)
 declare -A packages=(
   [haproxy]="haproxy=2.6.* liblua5.3-0 libopentracing1 libopentracing-c-wrapper0 libpcre2-8-0 libssl3 libsystemd0
@@ -14,19 +15,26 @@ declare -A packages=(
   [prometheus]="prometheus=2.42.*"
   [alertmanager]="prometheus-alertmanager=0.25.*"
 )
-updated=
-for program in "${!packages[@]}"; do
-  [ -e "$cache/$program/.complete" ] && continue
-  # Lists may be missing or old: they are fetched once, when a package is wanted.
-  [ -n "$updated" ] || { apt-get update -qq && updated=yes; }
-  rm -rf "$cache/$program"
-  mkdir -p "$cache/$program/root" "$cache/$program/packages"
+updated=$(mktemp)
+trap 'rm -f "$updated"' EXIT
+
+unpack() { # packages, folder
+  # The lists may be missing or old, so they are fetched before the first package.
+  if [ ! -s "$updated" ]; then
+    apt-get update -qq
+    echo yes >"$updated"
+  fi
+  cd "$2"
   # shellcheck disable=SC2086 # words
-  (cd "$cache/$program/packages" && apt-get download -qq -o APT::Sandbox::User=root ${packages[$program]} "${libraries[@]}")
-  for package in "$cache/$program"/packages/*.deb; do
-    dpkg-deb -x "$package" "$cache/$program/root"
+  apt-get download -qq -o APT::Sandbox::User=root $1
+  for package in *.deb; do
+    dpkg-deb -x "$package" root
   done
-  rm -rf "$cache/$program"/root/usr/share/{doc,man}
-  touch "$cache/$program/.complete"
+  rm -rf ./*.deb root/usr/share/{doc,man}
+}
+
+for program in "${!packages[@]}"; do
+  wanted="${packages[$program]} ${libraries[*]}"
+  cached "debian/$program" "$wanted" unpack "$wanted"
 done
-"$cache/prometheus/root/usr/bin/promtool" --version 2>&1 | head -1
+.cache/debian/prometheus/root/usr/bin/promtool --version 2>&1 | head -1

@@ -1,22 +1,15 @@
 #!/usr/bin/env bash
-# Looks for known vulnerabilities that the module can reach, by govulncheck at a
-# pinned version. Fails on findings. Where the database of vulnerabilities cannot
-# be reached it says so and ends with 0: nothing was checked then.
+# Looks for known vulnerabilities that the module can reach, and fails on findings. Where the
+# database of vulnerabilities cannot be reached, it says so and ends with 0 without building the tool.
 set -euo pipefail
 
 cd "$(dirname "$0")/.."
-version=v1.9.0
-tool=$PWD/.cache/govulncheck-$version/govulncheck
-[ -x "$tool" ] || GOBIN=$(dirname "$tool") go install "golang.org/x/vuln/cmd/govulncheck@$version"
+database=https://vuln.go.dev
 
-output=$(mktemp)
-trap 'rm -f "$output"' EXIT
-status=0
-"$tool" ./... >"$output" 2>&1 || status=$?
-cat "$output"
-# 3 is findings; 1 any error, of which only this one may pass.
-if [ "$status" -eq 1 ] && grep -q '^govulncheck: fetching vulnerabilities: .*\(no such host\|dial tcp\|TLS handshake timeout\|i/o timeout\|connection refused\|network is unreachable\|proxyconnect\|deadline exceeded\)' "$output"; then
-  echo "SKIPPED: the vulnerability database cannot be reached, so that nothing was checked" >&2
+# Any answer will do. If it is an error, govulncheck gets it too, and fails.
+if ! reason=$(curl --silent --show-error --head --max-time 20 --output /dev/null "$database/index/db.json" 2>&1); then
+  echo "SKIPPED: the vulnerability database cannot be reached, so nothing was checked ($reason)" >&2
   exit 0
 fi
-exit "$status"
+scripts/tool.sh govulncheck
+.cache/govulncheck/govulncheck -db "$database" ./...

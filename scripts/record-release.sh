@@ -10,8 +10,7 @@ port=${PORT:-18180}
 
 [ $# -eq 2 ] || { echo "usage: $0 VERSION COMMIT" >&2; exit 2; }
 cd "$(dirname "$0")/.."
-# shellcheck source=scripts/apidiff.sh
-. scripts/apidiff.sh
+scripts/tool.sh apidiff
 root=$PWD
 record=$root/api/testdata/released/$1
 source=$(mktemp -d)
@@ -22,7 +21,7 @@ mkdir -p "$record"
 
 cd "$source"
 for package in $released_packages; do
-  "$apidiff" -w "$record/${package//\//-}.export" "github.com/stemedb/stemedb/$package"
+  "$root/.cache/apidiff/apidiff" -w "$record/${package//\//-}.export" "github.com/stemedb/stemedb/$package"
 done
 go build -buildvcs=false -o bin/ ./cmd/...
 bin/stemedb dev --nodes 1 --base-port "$port" >node.log 2>&1 &

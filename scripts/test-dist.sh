@@ -5,23 +5,23 @@
 set -euo pipefail
 
 cd "$(dirname "$0")/.."
+# shellcheck source=scripts/cached.sh
+. scripts/cached.sh
 packages=systemd,curl,man-db,rpm,kubernetes-client
-name=debian-$(cksum <<<"$packages" | cut -d' ' -f1)
-root=.cache/$name.tar
-export DEBIAN_IMAGE=stemedb-test/$name
+DEBIAN_IMAGE=stemedb-test/debian-$(cksum <<<"$packages" | cut -d' ' -f1)
+export DEBIAN_IMAGE
 
-missing=()
-[ -e "$root" ] || command -v mmdebstrap >/dev/null || missing+=(mmdebstrap)
-command -v gpg-agent >/dev/null || missing+=(gpg gpg-agent)
-if [ "${#missing[@]}" -gt 0 ]; then
+apt_install() {
   apt-get update -qq
-  apt-get install -y -qq --no-install-recommends "${missing[@]}"
-fi
-if [ ! -e "$root" ]; then
-  mkdir -p .cache
-  mmdebstrap --quiet --mode=unshare --variant=apt --format=tar --include="$packages" bookworm "$root.partial"
-  mv "$root.partial" "$root"
-fi
-docker image inspect "$DEBIAN_IMAGE" >/dev/null 2>&1 || docker import "$root" "$DEBIAN_IMAGE" >/dev/null
+  apt-get install -y -qq --no-install-recommends "$@"
+}
+bootstrap() { # folder
+  command -v mmdebstrap >/dev/null || apt_install mmdebstrap
+  mmdebstrap --quiet --mode=unshare --variant=apt --format=tar --include="$packages" bookworm >"$1/root.tar"
+}
+
+command -v gpg-agent >/dev/null || apt_install gpg gpg-agent
+cached debian-image "bookworm $packages" bootstrap
+docker image inspect "$DEBIAN_IMAGE" >/dev/null 2>&1 || docker import .cache/debian-image/root.tar "$DEBIAN_IMAGE" >/dev/null
 
 go -C deploy/packaging test -vet=off -count=1 -timeout 20m "$@" ./...

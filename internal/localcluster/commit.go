@@ -16,7 +16,7 @@ var ErrNoHistory = errors.New("not in the history of this checkout, which may be
 
 // BuildCommit is Build for the module as it was at an earlier commit, so that
 // tests can run current nodes with older nodes and their data. The program
-// is kept in the checkout's folder .cache.
+// is kept in the user's cache, which all clones share.
 func BuildCommit(ctx context.Context, commit, mainPackage string) (string, error) {
 	fail := func(err error) (string, error) {
 		return "", fmt.Errorf("build %s of commit %s: %w", mainPackage, commit, err)
@@ -34,7 +34,11 @@ func BuildCommit(ctx context.Context, commit, mainPackage string) (string, error
 	if err != nil {
 		return fail(errors.Join(ErrNoHistory, err))
 	}
-	dir := filepath.Join(root, ".cache", "commits", string(bytes.TrimSpace(id)))
+	cache, err := os.UserCacheDir()
+	if err != nil {
+		return fail(err)
+	}
+	dir := filepath.Join(cache, "stemedb", "commits", string(bytes.TrimSpace(id)))
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return fail(err)
 	}
@@ -54,7 +58,7 @@ func BuildCommit(ctx context.Context, commit, mainPackage string) (string, error
 	}
 	archive := filepath.Join(source, ".tar")
 	build := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-ldflags=-w", "-o", program+".new", "./"+mainPackage)
-	build.Dir, build.Env = source, append(os.Environ(), "GOWORK=off")
+	build.Dir, build.Env = source, append(os.Environ(), "GOWORK=off", "CGO_ENABLED=0")
 	for _, cmd := range []*exec.Cmd{
 		git("archive", "--output="+archive, commit),
 		exec.CommandContext(ctx, "tar", "-xf", archive, "-C", source),

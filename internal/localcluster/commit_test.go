@@ -34,9 +34,10 @@ func TestBuildCommit(t *testing.T) {
 		run("git", "-c", "user.name=n", "-c", "user.email=e", "-c", "commit.gpgsign=false", "commit", "-q", "-m", says)
 		return run("git", "rev-parse", "HEAD")
 	}
+	t.Setenv("GOCACHE", run("go", "env", "GOCACHE")) // which would move with the user's cache
+	t.Setenv("XDG_CACHE_HOME", t.TempDir())
 	run("git", "init", "-q")
 	write("go.mod", "module example.com/say\n")
-	write(".gitignore", ".cache\n")
 	first := commit("then")
 	commit("now")
 
@@ -57,5 +58,13 @@ func TestBuildCommit(t *testing.T) {
 	}
 	if program, err := BuildCommit(t.Context(), first, "cmd/none"); err == nil || errors.Is(err, ErrNoHistory) {
 		t.Errorf("a package that the commit lacks: %s, %v", program, err)
+	}
+
+	clone := t.TempDir()
+	run("git", "clone", "-q", root, clone)
+	t.Chdir(clone)
+	t.Setenv("GOFLAGS", "-toolexec=false") // so that building would fail
+	if _, err := BuildCommit(t.Context(), first, "cmd/say"); err != nil {
+		t.Errorf("another clone does not find the program: %v", err)
 	}
 }

@@ -34,7 +34,7 @@ type sdkReply struct {
 func (n *node) startSDKs() {
 	const python, sources, built = "../../.cache/sdk-python/", "../../sdk/python/src", "../../sdk/typescript/dist"
 	for _, s := range []struct{ name, needs, code, program, script string }{
-		{"python", python + "installed", sources, python + "bin/python", "testdata/ask.py"},
+		{"python", python + ".complete", sources, python + "bin/python", "testdata/ask.py"},
 		{"typescript", built + "/index.js", built, "node", "testdata/ask.mjs"},
 	} {
 		if _, err := os.Stat(s.needs); err != nil {

@@ -175,13 +175,13 @@ func (s *Server) Drop() {
 	}
 }
 
-// Program returns the path of the server's program, which it builds once for all tests of this clone.
+// Program returns the path of the server's program, which it builds once into the user's cache.
 func Program(ctx context.Context) (string, error) {
-	out, err := exec.CommandContext(ctx, "go", "env", "GOMOD").Output()
+	cache, err := os.UserCacheDir()
 	if err != nil {
-		return "", fmt.Errorf("find the module: %w", err)
+		return "", fmt.Errorf("find a folder for versitygw: %w", err)
 	}
-	dir := filepath.Join(filepath.Dir(strings.TrimSpace(string(out))), ".cache", "versitygw-"+version)
+	dir := filepath.Join(cache, "stemedb", "versitygw-"+version)
 	program := filepath.Join(dir, "versitygw")
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return "", err
