@@ -60,6 +60,7 @@ WITH_PYTHON  := export PATH="$(CURDIR)/$(PYTHON_TOOLS)/bin:$$PATH";
 MODULE   := github.com/stemedb/stemedb
 COMMANDS := stemedb stemectl pharma-ingest load-test
 LDFLAGS  := -s -w -X $(MODULE)/internal/version.number=$(VERSION) -X $(MODULE)/internal/version.commit=$(COMMIT)
+BUILD    := GO=$(GO) scripts/compile.sh -ldflags '$(LDFLAGS)' -o bin/
 
 # Packages with goroutines of their own: what the race detector is for. The longest first.
 CONCURRENT := ./node/... ./api ./ingest ./query ./query/changes ./query/find ./query/table ./index/search ./index/search/segments ./frontend/mcp ./api/export ./guard/auth ./guard/limits ./internal/heavyread ./internal/demand ./client/... ./fsm/... ./sync/... ./transport/...
@@ -87,8 +88,8 @@ LIMITS := api[.].*[.](authorize|admit|finishCharge)$$|ingest[.].*[.]inspect$$|st
 BENCH_CLIENT := BenchmarkWritesUnderLimits|http[.].*persistConn
 
 .DEFAULT_GOAL := help
-.PHONY: help build build-tests up up-docker demo test test-system test-sdk test-sdk-typescript test-console sdk-typescript-types
-.PHONY: console-script test-sdk-python test-sdk-openapi sdk-python-types test-random test-race test-cluster test-docker storm fuzz
+.PHONY: help build build-tests up up-docker demo test test-essential test-system test-sdk test-sdk-typescript test-console sdk-typescript-types
+.PHONY: console-script test-sdk-python test-sdk-openapi sdk-python-types test-random test-race test-race-rest test-cluster test-docker storm fuzz
 .PHONY: bench bench-all bench-growth bench-scale bench-keys bench-editions bench-peers load-test readiness readiness-hour bench-reads bench-cliffs bench-table bench-heavy bench-console screenshots bench-search bench-recall bench-match bench-limits costs
 .PHONY: test-kubernetes test-dashboards dashboard-tools datasets mutants test-jobs lens-bench compat lint vuln fmt docs site schemas rules image dist test-dist clean
 
@@ -97,7 +98,7 @@ help: ## List the targets
 
 build: ## Build the static binaries into bin/
 	@mkdir -p bin
-	$(GO) build -ldflags '$(LDFLAGS)' -o bin/ $(addprefix ./cmd/,$(COMMANDS))
+	$(BUILD) $(addprefix ./cmd/,$(COMMANDS))
 
 up: build ## Run three nodes on loopback until Ctrl-C (HTTP 18180, 18190, 18200)
 	bin/stemedb dev
@@ -106,14 +107,22 @@ up-docker: image ## Run docker-compose.yml: three nodes, HAProxy, Prometheus (ht
 	scripts/compose-secrets.sh
 	if docker compose version >/dev/null 2>&1; then docker compose up -d; else docker-compose up -d; fi
 
-demo: build ## Real claims into a real cluster: answers, a killed leader, nothing lost
-	scripts/demo.sh
+demo: ## Real claims into a real cluster: answers, a killed leader, nothing lost
+	@echo 'The first run downloads and compiles about 1,000 packages, which can take ten minutes on two slow cores.'
+	@echo 'Later runs take less than a minute.'
+	@$(BUILD) ./cmd/stemedb ./cmd/stemectl ./cmd/pharma-ingest ./tests/demo
+	bin/demo --bin bin
 
 # -vet=off: make lint has the checks of go vet, and each run of them analyses every dependency once more.
 # GOGC: the linker and the tests have small heaps, which Go would collect many times a second.
-test test-system: export GOGC := 300
-test: ## Run the tests that need only Go, with real three-node clusters, in a few minutes
+test test-essential test-system lint compat build-tests: export GOGC := 300
+test: ## Run the tests that need only Go, with real three-node clusters
+	@echo 'The first run compiles everything, and needs about half an hour of processor time. Later runs need half of that at most.'
+	@GO=$(GO) scripts/compile.sh ./cmd/stemedb ./cmd/stemectl
 	$(GO) run ./tests/runner -vet=off -timeout 15m -p 4 -parallel 3 $(LONG) ./...
+
+test-essential: ## Run the examples of the manual, and the tests against the newest release
+	$(GO) run ./tests/runner -essential -vet=off -timeout 20m -p 3 -parallel 3 ./tests/operations ./...
 
 test-system: ## Run the other Go tests: old releases, other servers, storms and whatever takes long
 	$(GO) run ./tests/runner -system -vet=off -timeout 45m -p 3 -parallel 3 $(LONG) ./...

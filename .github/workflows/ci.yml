@@ -5,19 +5,25 @@ on:
   push:
     branches: [main]
   pull_request:
+  workflow_call:
+    inputs:
+      all:
+        description: Run the slow checks too.
+        type: boolean
+        default: false
 
 permissions:
   contents: read
 
 # A new push to a pull request ends the run for the last one. Every push to main is checked.
 concurrency:
-  group: ci-${{ github.event.pull_request.number || github.sha }}
+  group: ci-${{ github.workflow }}-${{ github.event.pull_request.number || github.sha }}
   cancel-in-progress: true
 
 jobs:
   ci:
     runs-on: ubuntu-24.04
-    timeout-minutes: 180
+    timeout-minutes: 240
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -32,15 +38,17 @@ jobs:
       # the runner's devices and cgroups. It is given no token. A job with `container:` would get the
       # runner's Docker engine, whose ports and paths the tests cannot reach.
       - name: Run .ci/run on Debian 12
+        env:
+          CI_ARGUMENTS: ${{ inputs.all && '--all' || '' }}
         run: |
           docker run --rm --init --privileged --cgroupns host \
             --volume /dev:/dev --volume /tmp --volume /var/tmp \
             --volume "$(go env GOROOT):/usr/local/go:ro" \
             --volume "$GITHUB_WORKSPACE:/src" --workdir /src \
-            --env DEBIAN_FRONTEND=noninteractive \
+            --env DEBIAN_FRONTEND=noninteractive --env CI_ARGUMENTS \
             node:20-bookworm bash -euc '
               apt-get update -qq
               apt-get install -y -qq python3-venv
               git config --global --add safe.directory /src
-              PATH=/usr/local/go/bin:$PATH exec .ci/run
+              PATH=/usr/local/go/bin:$PATH exec .ci/run $CI_ARGUMENTS
             '

@@ -1,4 +1,4 @@
-# Looks for failures with a new seed and by fuzzing, every night. The log says how to repeat a failure.
+# Runs the slow checks every night, and looks for failures with a new seed and by fuzzing. The log says how to repeat a failure.
 name: Nightly
 
 on:
@@ -10,6 +10,11 @@ permissions:
   contents: read
 
 jobs:
+  all-checks:
+    uses: ./.github/workflows/ci.yml
+    with:
+      all: true
+
   test-random:
     runs-on: ubuntu-24.04
     timeout-minutes: 120

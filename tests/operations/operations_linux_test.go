@@ -91,7 +91,7 @@ func TestTheFirstStartTakesFourCommands(t *testing.T) {
 }
 
 func TestThePageCanBeFollowed(t *testing.T) {
-	suite.System(t, suite.Slow)
+	suite.Essential(t, suite.Slow)
 	// Linux answers on all of 127.0.0.0/8, so the nodes can keep the ports of the page.
 	network := fmt.Sprintf("127.%d.%d.", 1+rand.IntN(254), rand.IntN(256))
 	local := strings.NewReplacer("10.0.0.", network, "/etc/", "etc/", "/var/", "var/", "stemedb setup", "stemedb setup --settings-dir etc/stemedb")

@@ -43,18 +43,22 @@ func run(args []string, out io.Writer) error {
 	return errors.Join(readErr, waitErr)
 }
 
+// marks maps the runner's flags to the call that marks the tests which they select.
+var marks = map[string]string{"-essential": "suite.Essential", "-system": "suite.System"}
+
 // goTestArguments turns the runner's arguments into those of the go command.
 func goTestArguments(args []string) ([]string, error) {
-	if len(args) == 0 || args[0] != "-system" {
-		return slices.Concat([]string{"test", "-json", "-short"}, args), nil
-	}
 	first := slices.IndexFunc(args, func(arg string) bool { return strings.HasPrefix(arg, "./") })
 	if first < 0 {
 		return nil, errors.New("name the packages after the flags, with paths that begin with ./")
 	}
-	packages, tests, err := findSystemTests(args[first:])
+	mark := marks[args[0]]
+	packages, tests, err := findTests(args[first:], mark)
 	if err != nil {
 		return nil, err
+	}
+	if mark == "" {
+		return slices.Concat([]string{"test", "-json", "-short"}, args[:first], packages), nil
 	}
 	only := "-run=^(" + strings.Join(tests, "|") + ")$"
 	return slices.Concat([]string{"test", "-json", only}, args[1:first], packages), nil

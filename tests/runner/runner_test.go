@@ -12,7 +12,7 @@ func inModule(t *testing.T, tests map[string]string) {
 	t.Helper()
 	files := map[string]string{
 		"go.mod":         "module sample\n\ngo 1.26\n",
-		"suite/suite.go": "package suite\nimport \"testing\"\nfunc System(t *testing.T) { if testing.Short() { t.Skip(\"it takes long\") } }\n",
+		"suite/suite.go": "package suite\nimport \"testing\"\nfunc System(t *testing.T) { if testing.Short() { t.Skip(\"it takes long\") } }\nvar Essential = System\n",
 	}
 	for name, body := range tests {
 		files[name+"/a_test.go"] = "package " + name + "\nimport (\"testing\"; \"sample/suite\")\nvar _ = suite.System\n" + body
@@ -40,21 +40,28 @@ func expect(t *testing.T, output string, wanted, unwanted []string) {
 	}
 }
 
-func TestEachTestRunsInOneOfTheTwoTargets(t *testing.T) {
+func TestEachTestRunsInOneTarget(t *testing.T) {
 	inModule(t, map[string]string{
-		"both":  `func TestQuick(t *testing.T) { t.Log("chatter") }; func TestLong(t *testing.T) { suite.System(t) }; func TestLonger(t *testing.T) { suite.System(t) }`,
-		"quick": `func TestLongName(t *testing.T) {}; func TestTool(t *testing.T) { t.Log("first"); t.Skip("no strace") }`,
+		"both":   `func TestQuick(t *testing.T) { t.Log("chatter") }; func TestLong(t *testing.T) { suite.System(t) }; func TestLonger(t *testing.T) { suite.System(t) }`,
+		"quick":  `func TestLongName(t *testing.T) {}; func TestTool(t *testing.T) { t.Log("first"); t.Skip("no strace") }`,
+		"manual": `func TestMain(m *testing.M) { m.Run() }; func TestPage(t *testing.T) { suite.Essential(t) }`,
+		"fuzzed": `func FuzzInput(f *testing.F) { f.Fuzz(func(*testing.T, string) {}) }`,
+		"unused": `func BenchmarkOnly(b *testing.B) { neverCompiled() }`,
 	})
-	var quick, system strings.Builder
+	var quick, essential, system strings.Builder
 	if err := run([]string{"-vet=off", "./..."}, &quick); err != nil {
 		t.Fatal(err, &quick)
 	}
-	expect(t, quick.String(), []string{"ok    sample/both ", "ok    sample/quick ", "2 tests passed and 3 were skipped",
-		"Skipped: it takes long\n  sample/both: TestLong, TestLonger\n", "Skipped: no strace\n  sample/quick: TestTool\n"}, []string{"chatter", "failed", "sample/suite"})
+	expect(t, quick.String(), []string{"ok    sample/both ", "ok    sample/quick ", "ok    sample/fuzzed ", "3 tests passed and 3 were skipped",
+		"Skipped: it takes long\n  sample/both: TestLong, TestLonger\n", "Skipped: no strace\n  sample/quick: TestTool\n"}, []string{"chatter", "failed", "sample/suite", "sample/manual"})
+	if err := run([]string{"-essential", "-vet=off", "./..."}, &essential); err != nil {
+		t.Fatal(err, &essential)
+	}
+	expect(t, essential.String(), []string{"ok    sample/manual ", "1 tests passed and 0 were skipped"}, []string{"sample/both"})
 	if err := run([]string{"-system", "-vet=off", "./..."}, &system); err != nil {
 		t.Fatal(err, &system)
 	}
-	expect(t, system.String(), []string{"ok    sample/both ", "2 tests passed and 0 were skipped"}, []string{"sample/quick"})
+	expect(t, system.String(), []string{"ok    sample/both ", "2 tests passed and 0 were skipped"}, []string{"sample/quick", "sample/manual"})
 }
 
 func TestEveryKindOfFailureIsShown(t *testing.T) {
@@ -73,7 +80,7 @@ func TestEveryKindOfFailureIsShown(t *testing.T) {
 
 func TestASystemTestMustBeMarkedInItsOwnFunction(t *testing.T) {
 	inModule(t, map[string]string{"hidden": `func start(t *testing.T) { suite.System(t) }; func TestLong(t *testing.T) { start(t) }`})
-	if _, _, err := findSystemTests([]string{"./..."}); err == nil || !strings.Contains(err.Error(), "outside a test function") {
+	if _, _, err := findTests([]string{"./..."}, ""); err == nil || !strings.Contains(err.Error(), "outside a test function") {
 		t.Errorf("got %v", err)
 	}
 }

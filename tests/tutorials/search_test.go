@@ -20,7 +20,7 @@ import (
 
 // Every row of the table in docs/use/find.md gives its answer by stemectl, HTTP and the SDK.
 func TestSevenQuestions(t *testing.T) {
-	suite.System(t, suite.Slow)
+	suite.Essential(t, suite.Slow)
 	page, err := os.ReadFile(root + findPage)
 	if err != nil {
 		t.Fatal(err)

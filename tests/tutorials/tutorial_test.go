@@ -260,7 +260,7 @@ func pagesByNode(t *testing.T) map[string][]string {
 const secured = "secured"
 
 func TestTutorials(t *testing.T) {
-	suite.System(t, suite.Slow)
+	suite.Essential(t, suite.Slow)
 	for name, pages := range pagesByNode(t) {
 		t.Run(name, func(t *testing.T) {
 			settings, env := map[string]string{"truth-interval": "200ms", "trust-interval": "200ms"}, []string(nil)

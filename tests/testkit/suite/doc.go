@@ -1,12 +1,16 @@
 // Package suite says which target runs a test, and what happens to a test that lacks a tool.
 //
-// `make test` runs every test unless it begins with System, and `make test-system` runs those that do:
+// Each test runs in one of three targets. `make test-system` runs those that begin with System,
+// `make test-essential` those that begin with Essential, and `make test` all others:
 //
-//	func TestARollingUpgradeAndTheWayBack(t *testing.T) {
+//	func TestTheDataOfOlderReleasesOpens(t *testing.T) {
 //		suite.System(t, suite.OldReleases)
 //
+// Every run of CI includes the essential tests, which are the manual's examples and the checks against
+// the newest release. Only `.ci/run --all` includes the system tests.
+//
 // The call belongs into the test function itself, because tests/runner looks for it there. A plain
-// `go test` runs both kinds, and `go test -short` leaves out the system tests.
+// `go test` runs all kinds, and `go test -short` leaves out the system tests and the essential ones.
 //
 // A test that cannot run without a program, a privilege or the git history calls Missing instead of
 // skipping itself. That fails in CI, so that a green run has not left anything out.

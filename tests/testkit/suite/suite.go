@@ -25,6 +25,14 @@ func System(t testing.TB, why Reason) {
 	}
 }
 
+// Essential is System for the few tests that every run of CI includes, in `make test-essential`.
+func Essential(t testing.TB, why Reason) {
+	t.Helper()
+	if testing.Short() {
+		t.Skipf("%s, so make test-essential runs it", why)
+	}
+}
+
 // OnlyInSystemTests fails a test that `make test` runs. Helpers that build other programs call it, so
 // that `make test` stays quick.
 func OnlyInSystemTests(t testing.TB, why Reason) {
