@@ -43,19 +43,13 @@ func (n *Node) write(ctx context.Context, caller cluster.Caller, entries ...asse
 	if erased := n.fsm.ErasedResults(entries); len(erased) > 0 {
 		return n.writeUnerased(ctx, caller, entries, erased)
 	}
-	records, format := make([][]byte, len(entries)), n.fsm.Format()
+	format := n.fsm.Format()
 	if err := n.floor.Check(format); err != nil {
 		return cluster.WriteResult{}, err
 	}
-	for i, e := range entries {
-		if needs := assertion.FormatOf(e); needs > format { // what the log says, every member understands
-			return cluster.WriteResult{}, fmt.Errorf("%w: this %s needs format %d, the cluster writes %d", cluster.ErrFormat, sentKind(e), needs, format)
-		}
-		record, err := assertion.AppendEntry(nil, e)
-		if err != nil {
-			return cluster.WriteResult{}, fmt.Errorf("encode entry %d, a %s: %w", i, e.Kind(), err)
-		}
-		records[i] = record
+	records, err := encodeEntries(entries, format)
+	if err != nil {
+		return cluster.WriteResult{}, err
 	}
 	ctx, span := tracing.Start(ctx, n.tracer, "write")
 	if span.IsRecording() {
@@ -67,6 +61,22 @@ func (n *Node) write(ctx context.Context, caller cluster.Caller, entries ...asse
 	}
 	endSpan(span, err)
 	return result, err
+}
+
+// encodeEntries returns the records of entries, or ErrFormat if the given command format cannot hold one of them.
+func encodeEntries(entries []assertion.Entry, format uint16) ([][]byte, error) {
+	records := make([][]byte, len(entries))
+	for i, e := range entries {
+		if needs := assertion.FormatOf(e); needs > format { // what the log says, every member understands
+			return nil, fmt.Errorf("%w: this %s needs format %d, the cluster writes %d", cluster.ErrFormat, sentKind(e), needs, format)
+		}
+		record, err := assertion.AppendEntry(nil, e)
+		if err != nil {
+			return nil, fmt.Errorf("encode entry %d, a %s: %w", i, e.Kind(), err)
+		}
+		records[i] = record
+	}
+	return records, nil
 }
 
 // sentKind is the kind of an entry as its sender knows it, without the admission around it.
