@@ -7,6 +7,7 @@ import (
 	"context"
 	"fmt"
 	"os/exec"
+	"slices"
 
 	"github.com/stemedb/stemedb/internal/localcluster"
 )
@@ -28,13 +29,22 @@ var (
 	V03 = Release{"0.3", 5, "b754cb28ce306115219f65bc0378e5cce6205c3a"}
 	// V04 is version 0.4.
 	V04 = Release{"0.4", 6, "0ecbe1ae128e0d9f604a65fcfdf51a68e7fa6f04"}
+	// V05 is version 0.5.
+	V05 = Release{"0.5", 7, "f63052c2ea0146d4928c6a3a9c69b161738be8b4"}
 
 	// Released lists every released version, oldest first. The current version opens the data of each.
-	Released = []Release{V01, V02, V03, V04}
+	Released = []Release{V01, V02, V03, V04, V05}
 	// Previous is the newest released version. Rolling upgrades and going back are supported
 	// between it and the current version.
-	Previous = V04
+	Previous = V05
+	// Older lists the released versions before Previous, oldest first.
+	Older = Released[:len(Released)-1]
 )
+
+// Since reports whether r is the given release or a later one. Their formats cannot tell, because a release may add none.
+func (r Release) Since(first Release) bool {
+	return slices.Index(Released, r) >= slices.Index(Released, first)
+}
 
 // Build returns the path of one of the release's programs, such as stemectl. If the checkout
 // lacks the release's commit, the error is localcluster.ErrNoHistory.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/internal/version"
+	"github.com/stemedb/stemedb/node/floor"
 )
 
 // find returns the first group of each match of an expression in a file of the repository.
@@ -47,6 +48,12 @@ func TestTheManualListsTheVersions(t *testing.T) {
 	}
 	if newest := Released[len(Released)-1]; Previous != newest {
 		t.Errorf("Previous is %s, but the newest released version is %s", Previous.Name, newest.Name)
+	}
+}
+
+func TestTheFloorIsTheFormatOfThePreviousVersion(t *testing.T) {
+	if int(floor.Format) != Previous.CommandFormat {
+		t.Errorf("the floor is format %d, but version %s writes format %d", floor.Format, Previous.Name, Previous.CommandFormat)
 	}
 }
 
