@@ -18,14 +18,14 @@ import (
 type desk struct {
 	*querytest.Fixture
 	tracker *table.Tracker
-	// older says that its decisions have no basis, like those of version 0.3.
-	older bool
+	// format says what its decisions lack: those of version 0.4 have no state, and those of 0.3 no basis either.
+	format uint16
 }
 
 func newDesk(t *testing.T, format uint16) *desk {
 	f := querytest.Empty(t)
 	f.Store.RaiseFormat(t, format)
-	return &desk{f, table.NewTracker(f.Engine), format < assertion.ItemizedFormat}
+	return &desk{f, table.NewTracker(f.Engine), format}
 }
 
 func (d *desk) says(source, city string) *assertion.Assertion {
@@ -51,15 +51,19 @@ func (d *desk) decides(city string, cited ...*assertion.Assertion) {
 	for _, a := range cited {
 		s.Evidence = append(s.Evidence, a.ContentHash())
 	}
-	if d.older {
+	if d.format < assertion.ItemizedFormat {
 		d.Write(s)
 		return
 	}
 	d.Options.At = d.Store.Clock
-	d.Write(querytest.Run(d.Fixture, func(r query.Reader, s *assertion.Settlement) (*assertion.Settlement, error) {
+	s = querytest.Run(d.Fixture, func(r query.Reader, s *assertion.Settlement) (*assertion.Settlement, error) {
 		s, _, _, err := r.WithBasis(*s)
 		return s, err
-	}, s))
+	}, s)
+	if d.format < assertion.DecisionStateFormat {
+		s = s.WithoutState()
+	}
+	d.Write(s)
 }
 
 // expects checks the answer, its receipt, the answer from sums, and the queue.

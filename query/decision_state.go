@@ -63,7 +63,6 @@ func (r Reader) basisIn(now presentQuestion, s *assertion.Settlement) (basis *as
 		}
 	}
 	switch {
-	case r.View.Format() < assertion.DecisionStateFormat:
 	case now.hasEveryClaim():
 		basis.State = stateIn(now.Input, s)
 	case !now.Truncated:

@@ -299,7 +299,7 @@ func (r Reader) Existing(a *assertion.Assertion, h assertion.Hash) (existing *v1
 	existing = &v1.Existing{LogIndex: claim.Commit.Index,
 		Alone: claim.Void || !slices.ContainsFunc(assertion.Signers(&claim.Assertion), func(key assertion.AgentID) bool { return !slices.Contains(own, key) })}
 	if !claim.Superseded {
-		existing.Ages = claim.SourceClass.Hearsay() && !claim.Imported && r.View.Format() >= assertion.RepeatedFormat
+		existing.Ages = claim.SourceClass.Hearsay() && !claim.Imported
 		existing.Outdated, err = r.outdated(a)
 		return existing, "", err
 	}

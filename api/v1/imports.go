@@ -135,6 +135,5 @@ type Existing struct {
 	// Outdated says that its signer has since given another value for the same source.
 	Outdated bool `json:"outdated,omitempty"`
 	// Ages says that it is hearsay which loses weight with age until a step of an import lists it as repeated.
-	// It is not set before command format 7, which such a step needs.
 	Ages bool `json:"ages,omitempty"`
 }

@@ -13,7 +13,7 @@ import (
 )
 
 // Format is the oldest command format that a node serves.
-const Format uint16 = 6
+const Format uint16 = 7
 
 // Patience is how long a node with old data leaves an election to the voters of an older version.
 const Patience = 10 * time.Second

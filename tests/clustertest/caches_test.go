@@ -23,7 +23,7 @@ func TestDisputesAndProofsContinueAfterARestart(t *testing.T) {
 	c := New(t, Options{Nodes: 1, Settings: map[string]string{"meter-enabled": "false", "admission-enabled": "false"}})
 	n, ctx := c.Nodes[0], t.Context()
 	current, disputes := n.Binary, filepath.Join(n.DataDir, datadir.DisputesFile)
-	n.Binary = BinaryOf(t, versions.V04, "stemedb") // so that the cluster begins with a format that lets it go back
+	n.Binary = BinaryOf(t, versions.Previous, "stemedb") // so that the cluster begins with a format that lets it go back
 	c.do(c.Cluster.Start())
 	c.WaitReady()
 	c.become(n, current)
@@ -72,7 +72,7 @@ func TestDisputesAndProofsContinueAfterARestart(t *testing.T) {
 	check("after a crash", from, 151, continues)
 
 	c.Stop(n)
-	n.Binary = BinaryOf(t, versions.V04, "stemedb")
+	n.Binary = BinaryOf(t, versions.Previous, "stemedb")
 	c.Restart(n)
 	dispute("attic", "cellar")
 	_, err := c.Client().Erase(ctx, v1.EraseRequest{Subjects: []string{person}, Reason: "a test"})
@@ -84,8 +84,10 @@ func TestDisputesAndProofsContinueAfterARestart(t *testing.T) {
 	}
 	from, n.Binary = len(c.Log(n)), current
 	c.Restart(n)
-	check("after version 0.4 has written and erased", from, 152, continues)
+	check("after the previous version has written and erased", from, 152, continues)
 
+	dispute("shed")
+	check("after another dispute", from, 153, continues)
 	c.Stop(n)
 	if again, _ := os.ReadFile(disputes); bytes.Equal(again, saved) {
 		t.Error("a stop has not saved the list")
@@ -93,5 +95,5 @@ func TestDisputesAndProofsContinueAfterARestart(t *testing.T) {
 	c.do(os.Truncate(disputes, 100))
 	from = len(c.Log(n))
 	c.Restart(n)
-	check("with a damaged file", from, 152, "the file is damaged")
+	check("with a damaged file", from, 153, "the file is damaged")
 }

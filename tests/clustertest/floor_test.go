@@ -47,69 +47,78 @@ func (c *Cluster) waitRefusal(n *Node, text string) {
 	})
 }
 
-// A cluster of each released version is stopped as a whole. A majority of its nodes comes back with
-// the current version, and the last member later.
-func TestStoppedClustersOfTheReleasedVersions(t *testing.T) {
+func TestAStoppedClusterOfTheNewestRelease(t *testing.T) {
 	suite.System(t, suite.OldReleases)
 	t.Parallel()
-	for _, release := range versions.Released {
-		t.Run(release.Name, func(t *testing.T) {
-			c := New(t, Options{Settings: withKeys("meter-enabled", "false", "admission-enabled", "false")})
-			current, majority, absent := c.Nodes[0].Binary, c.Nodes[:2], c.Nodes[2]
-			c.startReleased(release)
-			story(t, c.Client())
-			hashes := c.Write(0, 20)
-			c.WaitEqual()
-			// The old stemectl asks both versions.
-			read := func(n *Node) (all content, status, winner string) {
-				t.Helper()
-				run, file := c.ctlOf(BinaryOf(t, release, "stemectl"), n), filepath.Join(t.TempDir(), "all.ndjson")
-				run("export", file)
-				var answer v1.QueryResponse
-				c.do(json.Unmarshal([]byte(run("query", "--subject", "Aspirin", "--predicate", "dose", "--lens", "consensus", "-o", "json")), &answer))
-				if answer.Resolution == nil || answer.Resolution.Winner == nil {
-					t.Fatalf("%s names no winner", n.Name)
-				}
-				return records(t, file), answer.Resolution.Status, answer.Resolution.Winner.Object.String()
-			}
-			want, wantStatus, wantWinner := read(absent)
-			mustBeTheSame := func(n *Node) {
-				t.Helper()
-				got, status, winner := read(n)
-				if diff := cmp.Diff(want.records, got.records); diff != "" || status != wantStatus || winner != wantWinner {
-					t.Errorf("%s answers %s (%s) instead of %s (%s); records (-%s +current):\n%s", n.Name, winner, status, wantWinner, wantStatus, release.Name, diff)
-				}
-				c.MustHold(n, client.Consistency{}, hashes)
-			}
-			c.KillAll()
+	upgradeStoppedCluster(t, versions.Previous)
+}
 
-			c.startWith(current, majority...)
-			c.WaitReady()
-			for _, n := range majority {
-				mustBeTheSame(n)
-				if format := c.MustStatus(n).CommandFormat.Current; format != int(floor.Format) {
-					t.Errorf("%s writes the command format %d, want %d", n.Name, format, floor.Format)
-				}
-			}
-
-			if release.CommandFormat < int(floor.Format) {
-				from := len(c.Log(absent))
-				c.do(absent.Start())
-				c.WaitFor(absent.Name+" ends", func() bool { return !absent.Running() })
-				c.WaitLog(absent, from, "upgrade this node")
-			}
-			c.startWith(current, absent)
-			c.WaitReady()
-			mustBeTheSame(absent)
-
-			// In a cluster that version 0.1 founded, this member was known only by its name.
-			c.Kill(absent)
-			c.do(os.RemoveAll(absent.DataDir))
-			c.Restart(absent)
-			c.waitVoters(absent, 3)
-			mustBeTheSame(absent)
-		})
+func TestStoppedClustersOfOlderReleases(t *testing.T) {
+	suite.System(t, suite.OldReleases)
+	t.Parallel()
+	for _, release := range versions.Older {
+		t.Run(release.Name, func(t *testing.T) { upgradeStoppedCluster(t, release) })
 	}
+}
+
+// upgradeStoppedCluster stops a cluster of a released version as a whole. A majority of its nodes comes
+// back with the current version, and the last member later.
+func upgradeStoppedCluster(t *testing.T, release versions.Release) {
+	t.Helper()
+	c := New(t, Options{Settings: withKeys("meter-enabled", "false", "admission-enabled", "false")})
+	current, majority, absent := c.Nodes[0].Binary, c.Nodes[:2], c.Nodes[2]
+	c.startReleased(release)
+	story(t, c.Client())
+	hashes := c.Write(0, 20)
+	c.WaitEqual()
+	// The old stemectl asks both versions.
+	read := func(n *Node) (all content, status, winner string) {
+		t.Helper()
+		run, file := c.ctlOf(BinaryOf(t, release, "stemectl"), n), filepath.Join(t.TempDir(), "all.ndjson")
+		run("export", file)
+		var answer v1.QueryResponse
+		c.do(json.Unmarshal([]byte(run("query", "--subject", "Aspirin", "--predicate", "dose", "--lens", "consensus", "-o", "json")), &answer))
+		if answer.Resolution == nil || answer.Resolution.Winner == nil {
+			t.Fatalf("%s names no winner", n.Name)
+		}
+		return records(t, file), answer.Resolution.Status, answer.Resolution.Winner.Object.String()
+	}
+	want, wantStatus, wantWinner := read(absent)
+	mustBeTheSame := func(n *Node) {
+		t.Helper()
+		got, status, winner := read(n)
+		if diff := cmp.Diff(want.records, got.records); diff != "" || status != wantStatus || winner != wantWinner {
+			t.Errorf("%s answers %s (%s) instead of %s (%s); records (-%s +current):\n%s", n.Name, winner, status, wantWinner, wantStatus, release.Name, diff)
+		}
+		c.MustHold(n, client.Consistency{}, hashes)
+	}
+	c.KillAll()
+
+	c.startWith(current, majority...)
+	c.WaitReady()
+	for _, n := range majority {
+		mustBeTheSame(n)
+		if format := c.MustStatus(n).CommandFormat.Current; format != int(floor.Format) {
+			t.Errorf("%s writes the command format %d, want %d", n.Name, format, floor.Format)
+		}
+	}
+
+	if release.CommandFormat < int(floor.Format) {
+		from := len(c.Log(absent))
+		c.do(absent.Start())
+		c.WaitFor(absent.Name+" ends", func() bool { return !absent.Running() })
+		c.WaitLog(absent, from, "upgrade this node")
+	}
+	c.startWith(current, absent)
+	c.WaitReady()
+	mustBeTheSame(absent)
+
+	// In a cluster that version 0.1 founded, this member was known only by its name.
+	c.Kill(absent)
+	c.do(os.RemoveAll(absent.DataDir))
+	c.Restart(absent)
+	c.waitVoters(absent, 3)
+	mustBeTheSame(absent)
 }
 
 // Without a majority the format cannot be raised, so the node that is left serves nothing until it is recovered.
@@ -135,24 +144,31 @@ func TestRecoveringANodeWithOldData(t *testing.T) {
 	c.MustHold(n, client.Consistency{}, hashes)
 }
 
-// startUnraised starts a cluster of version 0.4 that still writes the format of 0.3. It returns the
-// programs of 0.4 and of the current version.
-func startUnraised(t *testing.T) (c *Cluster, v04, current string) {
+// aroundTheFloor returns the last release whose format is below the floor, and the release after it.
+func aroundTheFloor() (below, at versions.Release) {
+	i := slices.IndexFunc(versions.Released, func(r versions.Release) bool { return r.CommandFormat >= int(floor.Format) })
+	return versions.Released[i-1], versions.Released[i]
+}
+
+// startUnraised starts a cluster of the release that brought the floor's format, while it still writes the
+// format of the release before. It returns the program that runs, and that of the current version.
+func startUnraised(t *testing.T) (c *Cluster, released, current string) {
 	t.Helper()
+	below, at := aroundTheFloor()
 	c = New(t, Options{Settings: withKeys("format-raise-after", "0")})
-	v04, current = BinaryOf(t, versions.V04, "stemedb"), c.Nodes[0].Binary
-	c.startReleased(versions.V03)
+	released, current = BinaryOf(t, at, "stemedb"), c.Nodes[0].Binary
+	c.startReleased(below)
 	c.KillAll()
-	c.startWith(v04, c.Nodes...)
+	c.startWith(released, c.Nodes...)
 	c.WaitReady()
-	return c, v04, current
+	return c, released, current
 }
 
 func TestARollingUpgradeAsksForTheFormatToBeRaised(t *testing.T) {
 	suite.System(t, suite.OldReleases)
 	t.Parallel()
 	const remedy = "`stemectl cluster raise-format`"
-	c, v04, current := startUnraised(t)
+	c, released, current := startUnraised(t)
 	upgraded, old := c.Nodes[0], c.Nodes[1:]
 	hashes := c.Write(0, 5)
 
@@ -186,9 +202,10 @@ func TestARollingUpgradeAsksForTheFormatToBeRaised(t *testing.T) {
 	}
 	hashes = append(hashes, c.Write(5, 5)...)
 
-	c.become(upgraded, v04)
+	c.become(upgraded, released)
 	c.MustHold(upgraded, client.Consistency{}, hashes)
-	c.waitFormat(upgraded, versions.V03.CommandFormat, versions.V04.CommandFormat)
+	below, at := aroundTheFloor()
+	c.waitFormat(upgraded, below.CommandFormat, at.CommandFormat)
 
 	c.Stop(upgraded)
 	c.startWith(current, upgraded)
@@ -200,7 +217,7 @@ func TestARollingUpgradeAsksForTheFormatToBeRaised(t *testing.T) {
 		return slices.Contains(c.acts(upgraded, client.ActsQuery{}), "root cluster raise_format")
 	})
 
-	c.become(upgraded, v04)
+	c.become(upgraded, released)
 	c.MustHold(upgraded, client.Consistency{}, hashes)
 }
 
@@ -208,7 +225,7 @@ func TestARollingUpgradeAsksForTheFormatToBeRaised(t *testing.T) {
 func TestAnUpgradedNodeBringsAnOlderVoterUpToDateAndLetsItLead(t *testing.T) {
 	suite.System(t, suite.OldReleases)
 	t.Parallel()
-	c, v04, current := startUnraised(t)
+	c, released, current := startUnraised(t)
 	behind := c.Followers()[0]
 	upgraded := c.Leader()
 	c.Kill(behind)
@@ -217,7 +234,7 @@ func TestAnUpgradedNodeBringsAnOlderVoterUpToDateAndLetsItLead(t *testing.T) {
 		c.Kill(n)
 	}
 
-	c.startWith(v04, behind)
+	c.startWith(released, behind)
 	c.WaitFor("the older voter answers", func() bool { return c.Status(behind) != nil })
 	c.startWith(current, upgraded)
 	c.WaitFor("the older voter leads", func() bool {
@@ -225,7 +242,8 @@ func TestAnUpgradedNodeBringsAnOlderVoterUpToDateAndLetsItLead(t *testing.T) {
 		return status != nil && status.Leader == behind.Name
 	})
 	c.MustHold(behind, client.Consistency{}, hashes)
-	if format := c.MustStatus(behind).CommandFormat.Current; format != versions.V03.CommandFormat {
+	below, _ := aroundTheFloor()
+	if format := c.MustStatus(behind).CommandFormat.Current; format != below.CommandFormat {
 		t.Errorf("the command format was raised to %d", format)
 	}
 }
@@ -260,6 +278,6 @@ func TestAnOlderNonVoterHoldsTheFormatBack(t *testing.T) {
 	if acts := c.acts(leader, client.ActsQuery{}); !slices.Contains(acts, leader.Name+" cluster raise_format") {
 		t.Errorf("the acts do not say who has raised the format: %q", acts)
 	}
-	c.Restart(replica) // version 0.4 understands the new format
+	c.Restart(replica) // its version understands the new format
 	c.MustHold(replica, client.Consistency{}, hashes)
 }

@@ -3571,7 +3571,7 @@ export interface components {
         };
         /** @description What the cluster knows of a claim that a batch sent again. */
         Existing: {
-            /** @description It is hearsay which loses weight with age until a step of an import lists it as repeated. It is not set before command format 7, which such a step needs. */
+            /** @description It is hearsay which loses weight with age until a step of an import lists it as repeated. */
             ages?: boolean;
             /** @description No other key's signature of it counts, as when a successor states what was void. */
             alone?: boolean;
