@@ -19,19 +19,45 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/versions"
 )
 
-// The server and the stemectl of each released version write a data directory, an export, a
-// receipt, a full backup, a log backup and keys, and from 0.3 on a checkpoint of the history. From
-// 0.4 on, the data includes a matched job and a chat. The current programs open all of them directly.
-func TestDataOfTheReleasedVersions(t *testing.T) {
+func TestDataOfTheNewestRelease(t *testing.T) {
+	suite.System(t, suite.OldReleases)
+	eachLogStore(t, func(t *testing.T, settings map[string]string) { openDataOf(t, versions.Previous, settings) })
+}
+
+func TestDataOfOlderReleases(t *testing.T) {
 	suite.System(t, suite.OldReleases)
 	t.Parallel()
-	for _, release := range versions.Released {
+	for _, release := range versions.Older {
 		t.Run(release.Name, func(t *testing.T) {
 			eachLogStore(t, func(t *testing.T, settings map[string]string) { openDataOf(t, release, settings) })
 		})
 	}
 }
 
+// oldData is what a released version has stored with its own stemectl.
+type oldData interface {
+	// mustHold fails the test unless a node shows all of it as it was written.
+	mustHold(where string, u ctlUser)
+	// mustGoOn fails the test unless a user can continue the work.
+	mustGoOn(where string, u ctlUser)
+}
+
+// addWhatLaterVersionsAdded stores the kinds of data that came after version 0.3, as far as a release has them.
+func addWhatLaterVersionsAdded(release versions.Release, u ctlUser, name string) (added []oldData) {
+	u.c.t.Helper()
+	if release.Since(versions.V04) {
+		added = append(added, addWhat04Added(u, name))
+	}
+	if release.Since(versions.V05) {
+		added = append(added, addWhat05Added(u, name))
+	}
+	return added
+}
+
+// openDataOf lets the server and the stemectl of a release write a data directory, an export, a
+// receipt, a full backup, a log backup and keys, and from 0.3 on a checkpoint of the history. From
+// 0.4 on, the data includes a matched job and a chat, and from 0.5 on remembered mappings, aliases
+// for one predicate and an audit of reads. The current programs open all of them directly.
 func openDataOf(t *testing.T, release versions.Release, settings map[string]string) {
 	t.Helper()
 	oldServer, oldCtl, ctl := BinaryOf(t, release, "stemedb"), BinaryOf(t, release, "stemectl"), Binary(t, "stemectl")
@@ -58,24 +84,26 @@ func openDataOf(t *testing.T, release versions.Release, settings map[string]stri
 		run(c, program, "export", file(name))
 		return records(t, file(name))
 	}
-	since03 := release.CommandFormat >= versions.V03.CommandFormat
-	since04 := release.CommandFormat >= versions.V04.CommandFormat
+	since03 := release.Since(versions.V03)
 	var added []addedBy03
-	var jobsAndChats []addedBy04
+	var later []oldData
 	add := func(name string) {
 		t.Helper()
 		if since03 {
 			added = append(added, c.addWhat03Added(c.ctlOf(oldCtl, n), c.Client(), name))
 		}
-		if since04 {
-			jobsAndChats = append(jobsAndChats, addWhat04Added(ctlUser{c, oldCtl, n}, name))
-		}
+		later = append(later, addWhatLaterVersionsAdded(release, ctlUser{c, oldCtl, n}, name)...)
 	}
 
 	start(c)
 	story(t, c.Client())
 	hashes := c.Write(0, 100)
 	add("in-snapshot")
+	var reads auditedReads
+	if release.Since(versions.V05) {
+		reads = auditARead(ctlUser{c, oldCtl, n})
+		c.become(n, oldServer) // a node that is killed may lose the newest records of its audit
+	}
 	reader := c.newKey(c.Client(), v1.KeyRequest{Role: assertion.RoleReadOnly})
 	run(c, oldCtl, "keys", "generate", file("old.pem"))
 	must(c, n, "snapshot", n.Name)
@@ -108,13 +136,13 @@ func openDataOf(t *testing.T, release versions.Release, settings map[string]stri
 		for _, a := range added {
 			a.mustHold(what, c.Client())
 		}
-		for _, a := range jobsAndChats {
+		for _, a := range later {
 			a.mustHold(what, ctlUser{c, ctl, c.Nodes[0]})
 		}
 	}
 	mustGoOn := func(c *Cluster, what string) {
 		t.Helper()
-		for _, a := range jobsAndChats {
+		for _, a := range later {
 			a.mustGoOn(what, ctlUser{c, ctl, c.Nodes[0]})
 		}
 	}
@@ -145,6 +173,7 @@ func openDataOf(t *testing.T, release versions.Release, settings map[string]stri
 	n.Binary, n.Settings["log-store"] = current, "" // it keeps the log that it finds
 	c.Restart(n)
 	mustHaveAll(c, "data-directory")
+	reads.mustGoOn("data-directory", ctlUser{c, ctl, n})
 	c.do(os.WriteFile(file("keys.json"), []byte(run(c, ctl, "cluster", "keys", "-o", "json")), 0o600))
 	run(c, ctl, "verify-receipt", file("answer.json"), "--keys", file("keys.json"))
 	newcomer := c.Add()
@@ -155,7 +184,7 @@ func openDataOf(t *testing.T, release versions.Release, settings map[string]stri
 	for _, a := range added {
 		a.mustHold("the new node", c.Client(newcomer))
 	}
-	for _, a := range jobsAndChats {
+	for _, a := range later {
 		a.mustHold("the new node", ctlUser{c, ctl, newcomer})
 	}
 	mustGoOn(c, "data-directory")
