@@ -129,7 +129,7 @@ func (c *cluster) searchAll(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// awaitDisputes lets every node of StemeDB list its disputes. Version 0.4 does that so slowly by itself that it seems idle.
+// awaitDisputes lets every node of StemeDB list its disputes. A node may do that so slowly by itself that it seems idle.
 func (c *cluster) awaitDisputes(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()

@@ -76,16 +76,16 @@ func TestGoalsAreJudgedByRatiosOfMedians(t *testing.T) {
 	}
 }
 
-func TestGoalsThatAskForAGain(t *testing.T) {
+func TestALossAgainstTheBaselineMissesItsGoal(t *testing.T) {
 	for _, c := range []struct {
 		metric metric
 		own    float64 // where the baseline has 100
 		want   string
 	}{
-		{concurrentReads, 50, "met"},
-		{concurrentReads, 51, "**missed**"},
-		{airportsListedBoth, 85, "met"},
-		{airportsListedBoth, 86, "**missed**"},
+		{concurrentReads, 100, "met"},
+		{concurrentReads, 101, "**missed**"},
+		{airportsListedBoth, 100, "met"},
+		{airportsListedBoth, 101, "**missed**"},
 	} {
 		r := report{systems: []system{{name: nameBaseline}, {name: nameStemeDB}}}
 		r.add(nameBaseline, c.metric, 100)
