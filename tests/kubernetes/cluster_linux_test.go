@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/internal/localcluster"
 	"github.com/stemedb/stemedb/internal/version"
 	"github.com/stemedb/stemedb/tests/testkit/s3test"
@@ -77,12 +78,12 @@ func gatherFiles(ctx context.Context, t *testing.T) string {
 	put("bin/writer", built(localcluster.Build(ctx, "tests/kubernetes/writer")))
 	for _, name := range []string{"stemedb", "stemectl"} {
 		put("bin/"+name, built(localcluster.Build(ctx, "cmd/"+name)))
-		put("0.4/bin/"+name, built(versions.V04.Build(ctx, name)))
+		put("previous/bin/"+name, built(versions.Previous.Build(ctx, name)))
 	}
-	for _, name := range []string{"kustomization.yaml", "stemedb.yaml", "backup.yaml"} {
-		text, err := versions.V04.ReadFile(ctx, "deploy/kubernetes/"+name)
+	for _, name := range []string{"kustomization.yaml", "stemedb.yaml"} {
+		text, err := versions.Previous.ReadFile(ctx, "deploy/kubernetes/"+name)
 		must(t, err)
-		put("0.4/manifests/"+name, string(text))
+		put("previous/manifests/"+name, string(text))
 	}
 	giveAway(t, dir)
 	return dir
@@ -112,7 +113,9 @@ type cluster struct {
 func (c *cluster) environment(home string) []string {
 	return []string{
 		"PATH=" + filepath.Join(c.dir, "bin") + ":/usr/sbin:/usr/bin:/sbin:/bin",
-		"WORK=" + c.dir, "HOME=" + home, "KUBECONFIG=" + filepath.Join(home, "kubeconfig"), "THIS_VERSION=" + version.Number(),
+		"WORK=" + c.dir, "HOME=" + home, "KUBECONFIG=" + filepath.Join(home, "kubeconfig"),
+		"THIS_VERSION=" + version.Number(), fmt.Sprint("THIS_FORMAT=", fsm.FormatVersion),
+		"PREVIOUS_VERSION=" + versions.Previous.Name + ".0", fmt.Sprint("PREVIOUS_FORMAT=", versions.Previous.CommandFormat),
 	}
 }
 

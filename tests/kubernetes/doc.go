@@ -2,9 +2,9 @@
 // caches answers for 30 seconds. `make test-kubernetes` runs it, as root on Debian 12. Without that
 // target, it only checks that the page and the test agree.
 //
-// Two sessions run side by side, each in a shell and a namespace of its own. One installs a cluster, and
-// the other begins with the manifests and the programs of 0.4, which it leaves as docs/operate/upgrading.md
-// says. A session runs the page's commands section by section. Meanwhile the program in writer uses the Go SDK
+// Two sessions run side by side, each in a shell and a namespace of its own. One installs this version, and
+// the other begins with the manifests and the programs of the newest release, and upgrades from there.
+// A session runs the page's commands section by section. Meanwhile the program in writer uses the Go SDK
 // at its defaults, and no write may fail, except that it is stopped for the restore and while the test takes
 // the majority away. Every section ends with `stemectl cluster wait` and a count of the claims.
 //

@@ -8,14 +8,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stemedb/stemedb/internal/version"
 )
 
-const (
-	manual    = "../../docs/operate/kubernetes.md"
-	upgrading = "../../docs/operate/upgrading.md"
-)
+const manual = "../../docs/operate/kubernetes.md"
 
-// sessions are the sections of the page that each session follows, by its namespace.
+// sessions are the sections of the page that each session follows, by its namespace. Only one may follow
+// "connect", which listens on a fixed port.
 var sessions = map[string][]string{
 	"db": {
 		"your_shell", "the_image_and_the_manifests", "first_start", "connect",
@@ -23,7 +23,7 @@ var sessions = map[string][]string{
 		"upgrade", "replace_a_volume", "back_up", "a_backup_right_now", "restore",
 	},
 	"old": {
-		"your_shell", "the_image_and_the_manifests", "a_certificate_with_both_names", "new_pods", "https_for_all_clients",
+		"your_shell", "the_image_and_the_manifests", "first_start", "upgrade",
 		"replace_a_volume", "renew_the_certificate", "replace_the_authority_and_the_gossip_key", "finish_the_rotation",
 		"without_a_majority",
 	},
@@ -45,15 +45,11 @@ func read(t *testing.T, path string) string {
 	return string(text)
 }
 
-// sections returns the commands of the page, and those for leaving the manifests of 0.4, by the headings above them.
+// sections returns the commands of the page by the headings above them.
 func sections(t *testing.T) map[string]string {
 	t.Helper()
-	_, fromOldManifests, found := strings.Cut(read(t, upgrading), "\n## From the Kubernetes manifests")
-	if !found {
-		t.Fatalf("%s has no section on Kubernetes", upgrading)
-	}
 	commands, section := map[string]string{}, ""
-	for _, match := range headingOrBlock.FindAllStringSubmatch(read(t, manual)+fromOldManifests, -1) {
+	for _, match := range headingOrBlock.FindAllStringSubmatch(read(t, manual), -1) {
 		heading, language, block := match[1], match[2], match[3]
 		if heading != "" {
 			section = strings.ReplaceAll(strings.ToLower(heading), " ", "_")
@@ -65,7 +61,7 @@ func sections(t *testing.T) map[string]string {
 	return commands
 }
 
-// script is what the shell of a session runs. It changes nothing of the page but the namespace.
+// script is what the shell of a session runs. It changes nothing of the page but the namespace and the version.
 func script(t *testing.T, namespace string) string {
 	t.Helper()
 	var out strings.Builder
@@ -75,7 +71,10 @@ func script(t *testing.T, namespace string) string {
 		fmt.Fprintf(&out, "begin %[1]s\n%[2]send %[1]s $?\n", section, commands[section])
 	}
 	out.WriteString("finish\n")
-	return strings.Replace(out.String(), "\nnamespace=db\n", "\nnamespace="+namespace+"\n", 1)
+	return strings.NewReplacer(
+		"\nnamespace=db\n", "\nnamespace="+namespace+"\n",
+		"\nversion="+version.Number()+"\n", "\nversion=$first_version\n",
+	).Replace(out.String())
 }
 
 func TestEverySectionIsFollowedAndChecked(t *testing.T) {
@@ -94,6 +93,16 @@ func TestEverySectionIsFollowedAndChecked(t *testing.T) {
 	for _, hook := range regexp.MustCompile(`(?m)^(?:before|after)_(\w+)\(\)`).FindAllStringSubmatch(checks, -1) {
 		if !slices.Contains(onPage, hook[1]) {
 			t.Errorf("testdata/checks.sh has %s, but the page has no such section", hook[0])
+		}
+	}
+}
+
+func TestEachSessionHasItsNamespaceAndItsVersion(t *testing.T) {
+	for namespace := range sessions {
+		for _, line := range []string{"namespace=" + namespace, "version=$first_version"} {
+			if !strings.Contains(script(t, namespace), "\n"+line+"\n") {
+				t.Errorf("the script of the session %s has no line %s", namespace, line)
+			}
 		}
 	}
 }

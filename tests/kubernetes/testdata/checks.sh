@@ -17,7 +17,7 @@ end() { # SECTION STATUS
   expect "the status of $1" "$2" 0
   "after_$1"
   [ -n "$pod_count" ] || return 0
-  admin cluster wait
+  stemectl cluster wait
   expect "the members" "$(members)" "$(seq -f 'stemedb-%g:voter' 0 $((pod_count - 1)) | xargs)"
   expect "restarts of containers" "$(of_pods '.status.containerStatuses[0].restartCount' | sort -u)" 0
   [ -n "$writer" ] || return 0
@@ -62,10 +62,8 @@ eventually() {
 # The page's commands wait without a limit, which a test cannot do.
 kubectl() { timeout 10m kubectl "$@"; }
 
-# admin is stemectl with the admin key. The pods of 0.4 have no client file.
-admin() { kubectl exec stemedb-0 -- stemectl "$@" ${key_of_04:+--api-key "$key_of_04"}; }
-members() { admin cluster members | awk '$3 ~ /voter/ {print $1 ":" $3}' | sort | xargs; }
-status() { admin cluster status | awk -v name="$1" '$1 == name {print $2}'; }
+members() { stemectl cluster members | awk '$3 ~ /voter/ {print $1 ":" $3}' | sort | xargs; }
+status() { stemectl cluster status | awk -v name="$1" '$1 == name {print $2}'; }
 of_pods() { kubectl get pods -l app.kubernetes.io/name=stemedb -o "jsonpath={range .items[*]}{$1}{'\n'}{end}"; }
 volumes() { kubectl get pvc -l app.kubernetes.io/name=stemedb -o name | wc -l; }
 url() { echo "https://stemedb-$1.$namespace.svc:18180"; } # api or all
@@ -77,7 +75,7 @@ complaints() { { stemectl doctor || true; } | awk '$1 ~ /^(warn|fail)$/ && $2 !=
 
 # claims counts those of the cluster. The read before it makes the node catch up.
 claims() {
-  admin query --subject nothing > /dev/null
+  stemectl query --subject nothing > /dev/null
   status assertions
 }
 
@@ -109,16 +107,28 @@ stop_writer() {
 # use_key FILE lets the writer use a new API key, with a quota that lasts for the whole test.
 use_key() {
   app_key=$(awk '$1 == "secret" {print $2}' "$1")
-  admin keys update "$(awk '$1 == "id" {print $2}' "$1")" --quota 100000000 > /dev/null
+  stemectl keys update "$(awk '$1 == "id" {print $2}' "$1")" --quota 100000000 > /dev/null
 }
 
 after_your_shell() {
   expect "the namespace" "$(kubectl config view --minify -o 'jsonpath={..namespace}')" "$namespace"
 }
 
-before_the_image_and_the_manifests() { download_release "$THIS_VERSION" "$WORK"; }
+# The session "old" installs the previous release with that release's own programs.
+from_previous() { [ "$namespace" = old ]; }
+
+before_the_image_and_the_manifests() {
+  local release=$WORK
+  first_version=$THIS_VERSION
+  if from_previous; then
+    release=$WORK/previous
+    first_version=$PREVIOUS_VERSION
+  fi
+  PATH=$release/bin:$PATH
+  download_release "$first_version" "$release"
+}
 after_the_image_and_the_manifests() {
-  says "image: registry.example.com/stemedb:$THIS_VERSION" kubectl kustomize .
+  says "image: registry.example.com/stemedb:$first_version" kubectl kustomize .
 }
 
 after_first_start() {
@@ -173,13 +183,35 @@ after_if_pods_were_scaled_away() {
   expect "failures that doctor finds" "$(complaints | grep ^fail || true)" ""
 }
 
-# The next release has the same programs. The other session upgrades from older ones.
+# A session that began with this version goes to a next release, which has the same programs.
 before_upgrade() {
   version=$THIS_VERSION.next
+  if from_previous; then
+    version=$THIS_VERSION
+    stemectl keys create --name app --role write > app-key.txt
+    use_key app-key.txt
+    start_writer "$(url api)"
+  fi
+  PATH=$WORK/bin:$PATH
   download_release "$version" "$WORK"
+  old_cluster=$(status cluster)
 }
 after_upgrade() {
   expect "the images" "$(of_pods '.spec.containers[0].image' | sort -u)" "registry.example.com/stemedb:$version"
+  expect "the cluster" "$(status cluster)" "$old_cluster"
+  from_previous || return 0
+  # The cluster keeps its command format. If this version has a newer one, doctor says so until it is raised.
+  local warning=
+  if [ "$THIS_FORMAT" -gt "$PREVIOUS_FORMAT" ]; then warning="warn format"; fi
+  eventually doctor_finds "$PREVIOUS_FORMAT" "$warning"
+  stemectl cluster raise-format
+  eventually doctor_finds "$THIS_FORMAT" ""
+}
+doctor_finds() { # FORMAT COMPLAINTS
+  local found
+  found=$(complaints)
+  echo "doctor complains of: ${found:-nothing}"
+  [ "$(awk 'NF {print $1, $2}' <<< "$found")" = "$2" ] && says "writes command format $1\b" stemectl doctor
 }
 
 volume_of() { kubectl get pvc "data-$1" -o 'jsonpath={.spec.volumeName}'; }
@@ -244,48 +276,3 @@ before_without_a_majority() {
   eventually says '^200$' ask -o /dev/null -w '%{http_code}' "$(url all)/v1/query?subject=nothing&consistency=local"
 }
 after_without_a_majority() { start_writer "$(url api)"; }
-
-# This installs version 0.4 as its own manual says, in another folder.
-before_a_certificate_with_both_names() {
-  key_of_04=$(openssl rand -hex 32)
-  kubectl create namespace "$namespace"
-  mkdir 0.4
-  cd 0.4
-  download_release 0.4.0-dev "$WORK/0.4"
-  "$WORK/0.4/bin/stemedb" certs ca --out ca
-  "$WORK/0.4/bin/stemedb" certs node --ca ca --name node --host=stemedb-{0,1,2}.stemedb --out node
-  kubectl create secret generic stemedb --from-file ca/ca.pem --from-file node/node.pem --from-file node/node-key.pem \
-    --from-literal "root-api-key=$key_of_04" --from-literal "gossip-key=$(openssl rand -hex 32)"
-  skopeo copy oci-archive:stemedb_0.4.0-dev_linux_amd64.oci.tar docker://registry.example.com/stemedb:0.4.0-dev
-  tar -xzf stemedb_0.4.0-dev_kustomize.tar.gz
-  sed -i 's|newName: stemedb|newName: registry.example.com/stemedb|; s|# - backup.yaml|- backup.yaml|' stemedb/kustomization.yaml
-  kubectl apply -k stemedb
-  kubectl rollout status statefulset stemedb
-  cd ..
-  cp -r 0.4/ca .
-  pod_count=3
-  admin cluster wait
-  admin keys create --name app --role write > app-key.txt
-  use_key app-key.txt
-  start_writer "http://stemedb-api.$namespace.svc:18180" ca/ca.pem
-  old_cluster=$(status cluster)
-}
-after_a_certificate_with_both_names() {
-  old_file 'node\.pem' | cmp - cluster/secret/node.pem
-}
-
-before_new_pods() { start_writer "http://stemedb-api.$namespace.svc:18180,$(url all)"; }
-after_new_pods() {
-  unset key_of_04
-  expect "the cluster" "$(status cluster)" "$old_cluster"
-  expect "the images" "$(of_pods '.spec.containers[0].image' | sort -u)" "registry.example.com/stemedb:$THIS_VERSION"
-  expect "members with full names" "$(stemectl cluster members | grep -c "\.$namespace\.svc\.cluster\.local:18182")" 3
-}
-
-before_https_for_all_clients() { start_writer "$(url api),$(url all)"; }
-after_https_for_all_clients() {
-  start_writer "$(url api)"
-  expect "the CronJobs" "$(kubectl get cronjobs -o name)" ""
-  expect "what doctor complains of" "$(complaints)" ""
-}
-
