@@ -182,7 +182,7 @@ func TestAnOldRivalThatTheReviewerHasNotSeenChallengesADecision(t *testing.T) {
 	} {
 		for _, c := range []struct{ decided, rival string }{{"Liege", "Ghent"}, {"Liege", "not Liege"}, {"not Ghent", "Ghent"}} {
 			eachFormat(t, name+", "+c.rival+" against "+c.decided, func(d *desk) {
-				if d.older && (name == "its source is reinstated" || name == "under another name") {
+				if d.format < assertion.ItemizedFormat && (name == "its source is reinstated" || name == "under another name") {
 					return // a copy could not tell these
 				}
 				d.says("lease", "Liege")
