@@ -54,6 +54,7 @@ func TestDisputesAndProofsContinueAfterARestart(t *testing.T) {
 		}
 	}
 	const continues = "continuing the saved list of conflicts"
+	const rebuilds = "it was made by another version"
 
 	flats := []string{person}
 	for i := range 149 {
@@ -72,8 +73,9 @@ func TestDisputesAndProofsContinueAfterARestart(t *testing.T) {
 	check("after a crash", from, 151, continues)
 
 	c.Stop(n)
-	n.Binary = BinaryOf(t, versions.Previous, "stemedb")
+	from, n.Binary = len(c.Log(n)), BinaryOf(t, versions.Previous, "stemedb")
 	c.Restart(n)
+	check("after going back", from, 151, rebuilds)
 	dispute("attic", "cellar")
 	_, err := c.Client().Erase(ctx, v1.EraseRequest{Subjects: []string{person}, Reason: "a test"})
 	c.do(err)
@@ -84,16 +86,19 @@ func TestDisputesAndProofsContinueAfterARestart(t *testing.T) {
 	}
 	from, n.Binary = len(c.Log(n)), current
 	c.Restart(n)
-	check("after the previous version has written and erased", from, 152, continues)
+	check("after the previous version has written and erased", from, 152, rebuilds)
 
-	dispute("shed")
-	check("after another dispute", from, 153, continues)
 	c.Stop(n)
 	if again, _ := os.ReadFile(disputes); bytes.Equal(again, saved) {
 		t.Error("a stop has not saved the list")
 	}
+	from = len(c.Log(n))
+	c.Restart(n)
+	check("after a stop", from, 152, continues)
+
+	c.Stop(n)
 	c.do(os.Truncate(disputes, 100))
 	from = len(c.Log(n))
 	c.Restart(n)
-	check("with a damaged file", from, 153, "the file is damaged")
+	check("with a damaged file", from, 152, "the file is damaged")
 }
