@@ -14,7 +14,7 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/stemedb/stemedb/fsm"
-	"github.com/stemedb/stemedb/internal/ownname"
+	"github.com/stemedb/stemedb/internal/network"
 	"github.com/stemedb/stemedb/node/backup"
 	"github.com/stemedb/stemedb/node/datadir"
 	"github.com/stemedb/stemedb/node/disk"
@@ -208,11 +208,11 @@ type Config struct {
 
 	// Now is the clock; nil means time.Now.
 	Now func() time.Time
+	// Network is how the node reaches the others and is reached by them; nil means the real one.
+	Network network.Network
 
 	// disk stands in for the disk of the data directory in tests; nil is that one.
 	disk disk.Disk
-	// network stands in for DNS and the addresses of this machine in tests.
-	network ownname.Network
 	// logSegmentBytes is the size of a WAL log's segments in tests; see raftlog.Options.
 	logSegmentBytes int
 	// beforeAppend lets tests stall or fail an append to the log.

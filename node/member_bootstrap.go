@@ -236,13 +236,13 @@ func findExistingCluster(ctx context.Context, cfg *Config) (string, error) {
 	if len(cfg.Join) == 0 {
 		return "", nil
 	}
-	t, err := transport.Listen(transport.Config{Addr: cfg.ClusterAddr, Advertise: cfg.AdvertiseHost, TLS: cfg.TLS, Logger: cfg.Logger})
+	t, err := transport.Listen(transport.Config{Addr: cfg.ClusterAddr, Advertise: cfg.AdvertiseHost, TLS: cfg.TLS, Network: cfg.Network, Logger: cfg.Logger})
 	if err != nil {
 		return "", fmt.Errorf("listen for the other nodes: %w", err)
 	}
 	there := ""
 	for _, join := range cfg.Join {
-		for _, address := range resolve(ctx, join) {
+		for _, address := range resolve(ctx, cfg.Network, join) {
 			if address == t.Addr() || there != "" {
 				continue
 			}

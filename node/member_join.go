@@ -16,6 +16,7 @@ import (
 
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/network"
 	"github.com/stemedb/stemedb/sync/gossip"
 	"github.com/stemedb/stemedb/transport"
 )
@@ -121,7 +122,7 @@ func (n *Node) candidates() []string {
 // joinAddresses are the configured ones, this node's own left out.
 func (n *Node) joinAddresses(ctx context.Context) (addresses []string) {
 	for _, join := range n.cfg.Join {
-		for _, address := range resolve(ctx, join) {
+		for _, address := range resolve(ctx, n.cfg.Network, join) {
 			if address != n.address {
 				addresses = append(addresses, address)
 			}
@@ -132,7 +133,7 @@ func (n *Node) joinAddresses(ctx context.Context) (addresses []string) {
 
 // resolve turns a join entry into addresses: a name stands for every address
 // that it resolves to, so that one DNS name can stand for the whole cluster.
-func resolve(ctx context.Context, join string) []string {
+func resolve(ctx context.Context, on network.Network, join string) []string {
 	host, port, err := net.SplitHostPort(join)
 	if err != nil {
 		host, port = strings.Trim(join, "[]"), strconv.Itoa(DefaultClusterPort)
@@ -142,7 +143,7 @@ func resolve(ctx context.Context, join string) []string {
 	}
 	ctx, cancel := context.WithTimeout(ctx, helloTimeout)
 	defer cancel()
-	ips, err := net.DefaultResolver.LookupHost(ctx, host)
+	ips, err := on.LookUp(ctx, host)
 	if err != nil || len(ips) < 2 {
 		// One address or none: keep the name, so that later dials resolve anew.
 		return []string{net.JoinHostPort(host, port)}

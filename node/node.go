@@ -18,6 +18,7 @@ import (
 
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/index/erasure"
+	"github.com/stemedb/stemedb/internal/network"
 	"github.com/stemedb/stemedb/internal/tracing"
 	"github.com/stemedb/stemedb/node/acts"
 	"github.com/stemedb/stemedb/node/catchup"
@@ -141,6 +142,7 @@ func Start(ctx context.Context, cfg Config) (*Node, error) {
 	if cfg.Now == nil {
 		cfg.Now = time.Now
 	}
+	cfg.Network = network.OrSystem(cfg.Network)
 	if err := restoreFirst(ctx, &cfg); err != nil {
 		return nil, err
 	}
@@ -239,7 +241,7 @@ func (n *Node) open() (err error) {
 		return fmt.Errorf("the data directory is that of cluster %s and calls itself %s: a recovery was interrupted; run `stemedb recover` again", stored, who.ClusterID)
 	}
 	n.transport, err = transport.Listen(transport.Config{
-		Addr: cfg.ClusterAddr, Alone: cfg.Alone, Advertise: cfg.AdvertiseHost, TLS: cfg.TLS, Logger: n.log,
+		Addr: cfg.ClusterAddr, Alone: cfg.Alone, Advertise: cfg.AdvertiseHost, TLS: cfg.TLS, Network: cfg.Network, Logger: n.log,
 		ClusterID: n.ClusterID, Member: n.knownMemberID, Unnamed: func() bool { return !n.floor.Reached() },
 	})
 	if err != nil {
@@ -361,7 +363,7 @@ func (n *Node) startSync() (err error) {
 	n.gossip, err = gossip.Start(gossip.Config{
 		NodeID: n.id, BindAddr: n.cfg.GossipAddr, Alone: n.cfg.Alone, AdvertiseAddr: host, Meta: n.announced, Logger: n.log,
 		Key: n.cfg.GossipKey, SecondaryKeys: n.cfg.GossipSecondaryKeys,
-		Shared: n.cfg.Shared, Now: n.cfg.Now, Network: n.cfg.network,
+		Shared: n.cfg.Shared, Now: n.cfg.Now, Network: n.cfg.Network,
 		OnReport: func(r gossip.Report) {
 			n.progress.note(r)
 			n.roster.Reported(r.Of(), r.Standing)

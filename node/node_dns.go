@@ -30,7 +30,7 @@ func (c *Config) awaitNames(ctx context.Context) (bound []boundName, err error) 
 	defer cancel()
 	for _, setting := range []*string{&c.ClusterAddr, &c.GossipAddr} {
 		host, port, _ := net.SplitHostPort(*setting) // Validate has looked at it
-		name := ownname.New(host, c.network)
+		name := ownname.New(host, c.Network)
 		if name == nil || c.Alone {
 			continue
 		}
@@ -41,7 +41,7 @@ func (c *Config) awaitNames(ctx context.Context) (bound []boundName, err error) 
 		*setting = net.JoinHostPort(address.String(), port)
 		bound = append(bound, boundName{name, address})
 	}
-	if name := ownname.New(c.AdvertiseHost, c.network); name != nil {
+	if name := ownname.New(c.AdvertiseHost, c.Network); name != nil {
 		_, err = awaitName(ctx, name, false, c.Logger)
 	}
 	return bound, err

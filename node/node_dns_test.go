@@ -10,8 +10,22 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/stemedb/stemedb/internal/network"
 	"github.com/stemedb/stemedb/internal/ownname"
 )
+
+// scriptedNames is a network of which only the names and the machine's addresses are used.
+type scriptedNames struct {
+	network.Network
+	lookUp func(ctx context.Context, host string) ([]string, error)
+	has    func(netip.Addr) bool
+}
+
+func (s scriptedNames) LookUp(ctx context.Context, host string) ([]string, error) {
+	return s.lookUp(ctx, host)
+}
+
+func (s scriptedNames) Has(address netip.Addr) bool { return s.has(address) }
 
 // A node may start before DNS knows its name.
 func TestANodeWaitsForItsOwnName(t *testing.T) {
@@ -38,7 +52,8 @@ func TestANodeWaitsForItsOwnName(t *testing.T) {
 				}
 				cfg := DefaultConfig()
 				cfg.AdvertiseHost = "db1.internal"
-				cfg.network.LookUp, cfg.Logger = lookUp, slog.New(slog.DiscardHandler)
+				cfg.Network = scriptedNames{lookUp: lookUp, has: netip.Addr.IsLoopback}
+				cfg.Logger = slog.New(slog.DiscardHandler)
 				_, err := cfg.awaitNames(t.Context())
 				if c.ok && err != nil || !c.ok && (!errors.Is(err, errUnknown) || !strings.Contains(err.Error(), "db1.internal")) {
 					t.Errorf("after %v: %v", time.Since(began), err)
@@ -64,9 +79,9 @@ func TestANodeListensWhereItsNameLeads(t *testing.T) {
 		stage := func() int { return int(time.Since(began) / (10 * time.Second)) }
 		cfg := DefaultConfig()
 		cfg.ClusterAddr, cfg.Logger = "db1.internal:18182", slog.New(slog.DiscardHandler)
-		cfg.network = ownname.Network{
-			LookUp: func(context.Context, string) ([]string, error) { return []string{stages[stage()].name}, nil },
-			Has:    func(address netip.Addr) bool { return address.String() == stages[stage()].machine },
+		cfg.Network = scriptedNames{
+			lookUp: func(context.Context, string) ([]string, error) { return []string{stages[stage()].name}, nil },
+			has:    func(address netip.Addr) bool { return address.String() == stages[stage()].machine },
 		}
 		bound, err := cfg.awaitNames(t.Context())
 		if err != nil || len(bound) != 1 || cfg.ClusterAddr != "192.0.2.2:18182" {

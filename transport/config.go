@@ -7,6 +7,8 @@ import (
 	"log/slog"
 	"net"
 	"time"
+
+	"github.com/stemedb/stemedb/internal/network"
 )
 
 const (
@@ -70,6 +72,8 @@ type Config struct {
 	// Unnamed tells whether raft connections that name no member are taken, as they
 	// come from versions that cannot; nil always does.
 	Unnamed func() bool
+	// Network opens the port and the connections; nil means the real one.
+	Network network.Network
 	// Logger receives refused connections and failures; nil means
 	// slog.Default().
 	Logger *slog.Logger

@@ -23,8 +23,7 @@ func (t *Transport) dial(ctx context.Context, addr string, kind byte) (net.Conn,
 	if err := t.usable(); err != nil {
 		return nil, err
 	}
-	dialer := net.Dialer{Timeout: dialTimeout}
-	raw, err := dialer.DialContext(ctx, "tcp", addr)
+	raw, err := t.cfg.Network.Dial(ctx, addr, dialTimeout)
 	if err != nil {
 		return nil, err
 	}

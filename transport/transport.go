@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/stemedb/stemedb/internal/network"
 	"github.com/stemedb/stemedb/internal/openfiles"
 	"github.com/stemedb/stemedb/internal/timing"
 )
@@ -48,6 +49,7 @@ func Listen(c Config) (*Transport, error) {
 	if c.Logger == nil {
 		c.Logger = slog.Default()
 	}
+	c.Network = network.OrSystem(c.Network)
 	codec, err := newCodec()
 	if err != nil {
 		return nil, err
@@ -57,7 +59,7 @@ func Listen(c Config) (*Transport, error) {
 		conns: map[net.Conn]struct{}{}, mostAccepted: openfiles.OfProcess().Peers,
 	}
 	if !c.Alone {
-		if t.listener, err = net.Listen("tcp", c.Addr); err != nil {
+		if t.listener, err = c.Network.Listen(c.Addr); err != nil {
 			return nil, fmt.Errorf("listen for nodes on %s: %w: is another process using the port?", c.Addr, err)
 		}
 		if t.addr, err = advertised(c.Advertise, t.listener.Addr()); err != nil {
@@ -255,10 +257,15 @@ func (c *ownedConn) Close() error {
 	return c.Conn.Close()
 }
 
+// keptAlive is a TCP connection, real or simulated.
+type keptAlive interface {
+	SetKeepAliveConfig(net.KeepAliveConfig) error
+}
+
 // keepAlive lets the kernel find out about a peer that vanished, for
 // connections whose protocol (raft's) has no sign of life of its own.
 func keepAlive(conn net.Conn) {
-	if tcp, ok := conn.(*net.TCPConn); ok {
+	if tcp, ok := conn.(keptAlive); ok {
 		_ = tcp.SetKeepAliveConfig(net.KeepAliveConfig{Enable: true, Idle: 5 * time.Second, Interval: 2 * time.Second, Count: 3})
 	}
 }

@@ -3,10 +3,11 @@ package ownname
 import (
 	"context"
 	"fmt"
-	"net"
 	"net/netip"
 	"slices"
 	"time"
+
+	"github.com/stemedb/stemedb/internal/network"
 )
 
 const (
@@ -19,46 +20,23 @@ const (
 	staleFor = time.Minute
 )
 
-// Network is what a Name asks of the machine. The zero value is the real one.
-type Network struct {
-	// LookUp returns the addresses of a name.
-	LookUp func(ctx context.Context, host string) ([]string, error)
-	// Has reports whether this machine has an address.
-	Has func(netip.Addr) bool
-}
-
 // Name is a name of this machine, with the address that was last chosen for it. It is for use by
 // one goroutine.
 type Name struct {
 	host    string
-	network Network
+	network network.Network
 	current netip.Addr
 	away    time.Time // since when the name has led only to addresses that this machine lacks
 }
 
 // New returns nil if host is empty or an IP address, since there is nothing to follow then.
-func New(host string, network Network) *Name {
+// A nil network is the real one.
+func New(host string, on network.Network) *Name {
 	_, err := netip.ParseAddr(host)
 	if host == "" || err == nil {
 		return nil
 	}
-	if network.LookUp == nil {
-		network.LookUp = net.DefaultResolver.LookupHost
-	}
-	if network.Has == nil {
-		network.Has = canListenAt
-	}
-	return &Name{host: host, network: network}
-}
-
-// canListenAt also knows addresses that no interface lists, such as all of 127.0.0.0/8.
-func canListenAt(address netip.Addr) bool {
-	socket, err := net.ListenUDP("udp", net.UDPAddrFromAddrPort(netip.AddrPortFrom(address, 0)))
-	if err != nil {
-		return false
-	}
-	_ = socket.Close()
-	return true
+	return &Name{host: host, network: network.OrSystem(on)}
 }
 
 // Host is the name.

@@ -9,15 +9,36 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/stemedb/stemedb/internal/network"
 )
+
+// step is what DNS answers and which addresses the machine has, some time after the step before.
+type step struct {
+	after       time.Duration
+	answer, has string // addresses, separated by spaces
+	want        string // empty for an error
+}
+
+// machine is a network that is as the current step says.
+type machine struct {
+	network.Network
+	now *step
+}
+
+func (m machine) LookUp(context.Context, string) ([]string, error) {
+	if m.now.answer == "" {
+		return nil, errors.New("no such host")
+	}
+	return strings.Fields(m.now.answer), nil
+}
+
+func (m machine) Has(address netip.Addr) bool {
+	return slices.Contains(strings.Fields(m.now.has), address.String())
+}
 
 func TestWhichAddressANameStandsFor(t *testing.T) {
 	const a, b, c = "192.0.2.1", "192.0.2.2", "2001:db8::1"
-	type step struct {
-		after       time.Duration
-		answer, has string // addresses, separated by spaces
-		want        string // empty for an error
-	}
 	for name, steps := range map[string][]step{
 		"the machine moves before its name": {{0, a, b, a}, {0, b, b, b}},
 		"the name moves before the machine": {{0, a, a, a}, {0, b, a, a}, {0, b, b, b}},
@@ -36,15 +57,7 @@ func TestWhichAddressANameStandsFor(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				var now step
-				own := New("db1", Network{
-					LookUp: func(context.Context, string) ([]string, error) {
-						if now.answer == "" {
-							return nil, errors.New("no such host")
-						}
-						return strings.Fields(now.answer), nil
-					},
-					Has: func(address netip.Addr) bool { return slices.Contains(strings.Fields(now.has), address.String()) },
-				})
+				own := New("db1", machine{now: &now})
 				for i := range steps {
 					now = steps[i]
 					time.Sleep(now.after)
@@ -60,14 +73,14 @@ func TestWhichAddressANameStandsFor(t *testing.T) {
 
 func TestOnlyNamesAreFollowed(t *testing.T) {
 	for _, host := range []string{"", "0.0.0.0", "127.0.0.1", "::1"} {
-		if New(host, Network{}) != nil {
+		if New(host, nil) != nil {
 			t.Errorf("%q is taken for a name", host)
 		}
 	}
 }
 
 func TestLocalhostIsThisMachine(t *testing.T) {
-	own := New("localhost", Network{})
+	own := New("localhost", nil)
 	if own.Local() {
 		t.Error("the name is local before it was looked up")
 	}

@@ -36,12 +36,12 @@ func (g *Gossip) open(host string) error {
 	}
 	mc.Transport = noNetwork{}
 	if !g.config.Alone {
-		network, err := listenForStreams(g.ctx, g.bindHost, g.bindPort, mc.Logger)
+		port, err := listenForStreams(g.ctx, g.config.Network, g.bindHost, g.bindPort, mc.Logger)
 		if err != nil {
 			return fmt.Errorf("open the gossip port %s: %w", g.config.BindAddr, err)
 		}
-		g.bindPort = network.GetAutoBindPort() // the system may have chosen it
-		mc.Transport = network
+		g.bindPort = port.GetAutoBindPort() // the system may have chosen it
+		mc.Transport = port
 	}
 	mc.BindPort, mc.AdvertisePort = g.bindPort, g.bindPort
 	list, err := memberlist.Create(mc)
@@ -93,8 +93,8 @@ func (g *Gossip) follow(name *ownname.Name) {
 // moveTo replaces the endpoint unless it is open and advertises host. If it did, it returns the
 // members that the old one knew.
 func (g *Gossip) moveTo(host string) ([]Member, error) {
-	g.changing.Lock()
-	defer g.changing.Unlock()
+	g.changing <- struct{}{}
+	defer func() { <-g.changing }()
 	old := g.endpoint.Load()
 	if g.left || old.host == host && !g.portClosed {
 		return nil, nil

@@ -7,16 +7,18 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/stemedb/stemedb/internal/network"
 	"github.com/stemedb/stemedb/tests/testkit/wait"
 )
 
 // movingName is the DNS entry of a node in a test. While it is empty, lookups fail.
 type movingName struct {
+	network.System
 	address atomic.Value
 	lookups atomic.Int32
 }
 
-func (n *movingName) lookUp(context.Context, string) ([]string, error) {
+func (n *movingName) LookUp(context.Context, string) ([]string, error) {
 	defer n.lookups.Add(1)
 	address := n.address.Load().(string)
 	if address == "" {
@@ -31,7 +33,10 @@ func startNamed(t *testing.T, id string) (*peer, *movingName) {
 	t.Helper()
 	name := new(movingName)
 	name.address.Store("127.0.0.2")
-	return start(t, id, "c", func(c *Config) { c.AdvertiseAddr, c.Network.LookUp = id, name.lookUp }), name
+	return start(t, id, "c", func(c *Config) {
+		c.AdvertiseAddr = id
+		c.Network = name
+	}), name
 }
 
 func (p *peer) knowsAt(other *peer, host string) bool {

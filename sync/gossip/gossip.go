@@ -17,7 +17,7 @@ import (
 	"github.com/hashicorp/memberlist"
 	"golang.org/x/sync/singleflight"
 
-	"github.com/stemedb/stemedb/internal/ownname"
+	"github.com/stemedb/stemedb/internal/network"
 )
 
 const (
@@ -45,8 +45,8 @@ type Config struct {
 	// AdvertiseAddr is the host that the others use: an address, or a name, which is
 	// followed when it gets a new address.
 	AdvertiseAddr string
-	// Network looks names up; the zero value is the real one.
-	Network ownname.Network
+	// Network looks names up and opens the port; nil means the real one.
+	Network network.Network
 	// Key, 16, 24 or 32 bytes, encrypts and authenticates all messages (AES-GCM).
 	Key []byte
 	// SecondaryKeys are accepted from other nodes too, but never used for sending.
@@ -81,8 +81,9 @@ type Gossip struct {
 	exchanges singleflight.Group // by address
 
 	// changing is held while the node changes its metadata, moves or leaves, because memberlist
-	// takes one such change at a time.
-	changing   sync.Mutex
+	// takes one such change at a time. Its holder waits for the network, so it is a channel: a wait for
+	// a mutex would stop a simulated clock.
+	changing   chan struct{}
 	bindHost   string
 	bindPort   int
 	portClosed bool // the endpoint is shut down, and the next one is not open yet
@@ -106,9 +107,11 @@ func Start(c Config) (*Gossip, error) {
 	if c.Now == nil {
 		c.Now = time.Now
 	}
+	c.Network = network.OrSystem(c.Network)
 	g := &Gossip{
 		config: c, log: c.Logger.With("component", "gossip"), meta: c.Meta, shares: sharesOf(c.Shared),
 		members: map[string]Member{}, leaving: map[string]bool{}, refused: map[string]string{},
+		changing: make(chan struct{}, 1),
 	}
 	var err error
 	if g.encoded, err = c.Meta.encode(); err != nil {
@@ -248,8 +251,8 @@ func (g *Gossip) SetMeta(m Meta) error {
 		return err
 	}
 	defer g.calls.Done()
-	g.changing.Lock()
-	defer g.changing.Unlock()
+	g.changing <- struct{}{}
+	defer func() { <-g.changing }()
 	g.mu.Lock()
 	joined := g.meta.ClusterID == "" && m.ClusterID != ""
 	g.meta, g.encoded = m, encoded
@@ -291,8 +294,8 @@ func (g *Gossip) Leave(timeout time.Duration) {
 		return
 	}
 	defer g.calls.Done()
-	g.changing.Lock()
-	defer g.changing.Unlock()
+	g.changing <- struct{}{}
+	defer func() { <-g.changing }()
 	g.left = true
 	if !g.portClosed {
 		g.leave(timeout)

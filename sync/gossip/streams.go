@@ -9,6 +9,7 @@ import (
 
 	"github.com/hashicorp/memberlist"
 
+	"github.com/stemedb/stemedb/internal/network"
 	"github.com/stemedb/stemedb/internal/openfiles"
 )
 
@@ -23,8 +24,9 @@ const (
 // exchange. Joining sends all shared data in both directions, and memberlist's fixed limit would keep
 // a node behind a slow link out for ever once that data has grown.
 type streams struct {
-	*memberlist.NetTransport
+	network.GossipPort
 
+	network  network.Network
 	accepted chan net.Conn
 	open     chan struct{}   // holds one for each accepted connection that is open
 	ctx      context.Context // its end closes all connections
@@ -35,16 +37,15 @@ type streams struct {
 }
 
 // listenForStreams opens the gossip port. Connections end with ctx.
-func listenForStreams(ctx context.Context, host string, port int, logger *log.Logger) (*streams, error) {
-	config := &memberlist.NetTransportConfig{BindAddrs: []string{host}, BindPort: port, Logger: logger}
-	network, err := memberlist.NewNetTransport(config)
+func listenForStreams(ctx context.Context, on network.Network, host string, port int, logger *log.Logger) (*streams, error) {
+	opened, err := on.ListenForGossip(host, port, logger)
 	for attempt := 1; err != nil && port == 0 && attempt < portAttempts; attempt++ {
-		network, err = memberlist.NewNetTransport(config)
+		opened, err = on.ListenForGossip(host, port, logger)
 	}
 	if err != nil {
 		return nil, err
 	}
-	s := &streams{NetTransport: network, accepted: make(chan net.Conn), stopped: make(chan struct{})}
+	s := &streams{GossipPort: opened, network: on, accepted: make(chan net.Conn), stopped: make(chan struct{})}
 	s.open = make(chan struct{}, openfiles.OfProcess().Gossip)
 	s.ctx, s.cancel = context.WithCancel(ctx)
 	s.passing.Go(s.passOn)
@@ -55,7 +56,7 @@ func listenForStreams(ctx context.Context, host string, port int, logger *log.Lo
 func (s *streams) passOn() {
 	for {
 		select {
-		case conn := <-s.NetTransport.StreamCh():
+		case conn := <-s.GossipPort.StreamCh():
 			s.pass(conn)
 		case <-s.stopped:
 			return
@@ -84,8 +85,7 @@ func (s *streams) StreamCh() <-chan net.Conn { return s.accepted }
 
 // DialAddressTimeout implements memberlist.NodeAwareTransport.
 func (s *streams) DialAddressTimeout(to memberlist.Address, timeout time.Duration) (net.Conn, error) {
-	dialer := net.Dialer{Timeout: timeout}
-	conn, err := dialer.DialContext(s.ctx, "tcp", to.Addr)
+	conn, err := s.network.Dial(s.ctx, to.Addr, timeout)
 	if err != nil {
 		return nil, err
 	}
@@ -95,7 +95,7 @@ func (s *streams) DialAddressTimeout(to memberlist.Address, timeout time.Duratio
 // Shutdown implements memberlist.Transport.
 func (s *streams) Shutdown() error {
 	s.cancel()
-	err := s.NetTransport.Shutdown() // waits until its last connection is taken
+	err := s.GossipPort.Shutdown() // waits until its last connection is taken
 	s.stopOnce.Do(func() { close(s.stopped) })
 	s.passing.Wait()
 	return err
