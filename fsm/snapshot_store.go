@@ -73,12 +73,23 @@ func (s *SnapshotStore) Create(version raft.SnapshotVersion, index, term uint64,
 	if version != raft.SnapshotVersionMax {
 		return nil, fmt.Errorf("snapshot version %d is not supported", version)
 	}
-	id := fmt.Sprintf("%d-%d-%d", term, index, time.Now().UnixNano())
+	id := s.newID(term, index)
 	k := &snapshotSink{store: s, dir: s.fs.PathJoin(s.dir, id+tmpSuffix)}
 	k.meta.Meta = raft.SnapshotMeta{
 		Version: version, ID: id, Index: index, Term: term, Configuration: configuration, ConfigurationIndex: configurationIndex,
 	}
 	return k, nil
+}
+
+// newID names a snapshot by its last entry and the time. A coarse or simulated clock may not have moved
+// since the last snapshot of that entry.
+func (s *SnapshotStore) newID(term, index uint64) string {
+	for stamp := time.Now().UnixNano(); ; stamp++ {
+		id := fmt.Sprintf("%d-%d-%d", term, index, stamp)
+		if _, err := s.fs.Stat(s.fs.PathJoin(s.dir, id)); err != nil {
+			return id
+		}
+	}
 }
 
 // List implements raft.SnapshotStore: the newest first. A folder whose
