@@ -55,18 +55,24 @@ func segmentHead(k Kind, number int) []byte {
 	return binary.BigEndian.AppendUint32(b, uint32(number))
 }
 
-// coders are made once: each holds about a megabyte.
-var coders = sync.OnceValues(func() (*zstd.Encoder, *zstd.Decoder) {
-	e, err := zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1), zstd.WithEncoderCRC(false))
-	if err != nil {
-		panic(err) // the options are constants
-	}
-	d, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(maxFrameBytes))
-	if err != nil {
-		panic(err)
-	}
-	return e, d
-})
+// Coders hold about a megabyte, so they are used again. They are kept in pools, and not for ever, because
+// they have channels, which cannot pass from one test in simulated time to the next.
+var (
+	encoders = sync.Pool{New: func() any {
+		e, err := zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1), zstd.WithEncoderCRC(false))
+		if err != nil {
+			panic(err) // the options are constants
+		}
+		return e
+	}}
+	decoders = sync.Pool{New: func() any {
+		d, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(maxFrameBytes))
+		if err != nil {
+			panic(err)
+		}
+		return d
+	}}
+)
 
 func frameSum(head []byte, number int, lengths, stored []byte) [sumLen]byte {
 	h := blake3.New()
@@ -98,7 +104,8 @@ func (e *segmentEncoder) begin(k Kind, number int) {
 
 // add appends a frame.
 func (e *segmentEncoder) add(content []byte) {
-	encoder, _ := coders()
+	encoder := encoders.Get().(*zstd.Encoder)
+	defer encoders.Put(encoder)
 	e.stored = encoder.EncodeAll(content, e.stored[:0])
 	e.append(len(content), e.stored)
 	e.frames++
@@ -143,7 +150,8 @@ func readSegment(k Kind, number int, file []byte, take func(content []byte)) err
 	if string(file[:headLen]) != string(head) {
 		return damaged("is not the segment that its name says")
 	}
-	_, decoder := coders()
+	decoder := decoders.Get().(*zstd.Decoder)
+	defer decoders.Put(decoder)
 	var plain []byte
 	rest := file[headLen:]
 	for frame := 0; ; frame++ {
