@@ -8,15 +8,35 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/localcluster"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
+
+// putOnRealPorts gives a node ports of this machine, which are reserved until the benchmark ends.
+func putOnRealPorts(b *testing.B, cfg *Config) {
+	b.Helper()
+	blocks, err := localcluster.ReserveBlocks(1)
+	if err != nil {
+		b.Fatal(err)
+	}
+	ports := blocks[0]
+	b.Cleanup(func() {
+		if err := ports.Release(); err != nil {
+			b.Error(err)
+		}
+	})
+	cfg.Network = nil
+	cfg.AdvertiseHost = ""
+	cfg.ClusterAddr = fmt.Sprintf("127.0.0.1:%d", ports.ClusterPort())
+	cfg.GossipAddr = fmt.Sprintf("127.0.0.1:%d", ports.GossipPort())
+}
 
 // BenchmarkAssert writes verified claims through the leader of three nodes in
 // this process, on real disks and ports, without HTTP.
 func BenchmarkAssert(b *testing.B) {
 	for _, callers := range []int{1, 16, 100} {
 		b.Run(fmt.Sprintf("callers=%d", callers), func(b *testing.B) {
-			c := startCluster(b, 3, nil)
+			c := startCluster(b, 3, func(_ int, cfg *Config) { putOnRealPorts(b, cfg) })
 			leader := c.leader()
 			key := claimtest.Key(0)
 			claims := make([]*assertion.Assertion, b.N)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/tests/testkit/sim"
 	"github.com/stemedb/stemedb/transport"
 )
 
@@ -72,69 +73,73 @@ func (c *testCluster) mustKeepTime(from int) {
 func TestTheFirstLeadersClockIsWrong(t *testing.T) {
 	for name, ahead := range map[string]time.Duration{"ahead": time.Hour, "behind": -time.Hour} {
 		t.Run(name, func(t *testing.T) {
-			c, _ := startSkewed(t, ahead, 0, 0) // the first node forms the cluster
-			c.mustKeepTime(0)
-			waitFor(t, func() bool { return c.leader() != c.nodes[0] })
-			c.mustKeepTime(100)
+			sim.Run(t, func(t *testing.T) {
+				c, _ := startSkewed(t, ahead, 0, 0) // the first node forms the cluster
+				c.mustKeepTime(0)
+				waitFor(t, func() bool { return c.leader() != c.nodes[0] })
+				c.mustKeepTime(100)
+			})
 		})
 	}
 }
 
 func TestALeaderWhoseClockTurnsWrongHandsOver(t *testing.T) {
-	c, skews := startSkewed(t, 0, 0, 0)
-	wrong := c.leader()
-	clockFar := func(far bool) {
-		t.Helper()
-		waitFor(t, func() bool { return wrong.clocks.far.Load() == far })
-		told := false
-		for _, check := range wrong.Ready(t.Context()).Checks {
-			told = told || check.Name == "clock" && check.OK && strings.Contains(check.Detail, "1h0m0s ahead")
-		}
-		if told != far {
-			t.Errorf("the clock is far off: %v, and readiness tells it: %v", far, told)
-		}
-	}
-	waitFor(t, func() bool { // the others' clocks are known
-		_, a := wrong.clocks.ahead(c.nodes[(c.number(wrong)+1)%3].member, time.Now())
-		_, b := wrong.clocks.ahead(c.nodes[(c.number(wrong)+2)%3].member, time.Now())
-		return a && b
-	})
-
-	skews[c.number(wrong)].Store(int64(time.Hour))
-	c.mustKeepTime(0)
-	waitFor(t, func() bool { return c.leader() != wrong })
-	clockFar(true)
-	c.mustKeepTime(100)
-	waitFor(t, func() bool { // the others have looked since
-		for _, n := range c.nodes {
-			if n.checkMemberClock(wrong.member) == nil {
-				return false
+	sim.Run(t, func(t *testing.T) {
+		c, skews := startSkewed(t, 0, 0, 0)
+		wrong := c.leader()
+		clockFar := func(far bool) {
+			t.Helper()
+			waitFor(t, func() bool { return wrong.clocks.far.Load() == far })
+			told := false
+			for _, check := range wrong.Ready(t.Context()).Checks {
+				told = told || check.Name == "clock" && check.OK && strings.Contains(check.Detail, "1h0m0s ahead")
+			}
+			if told != far {
+				t.Errorf("the clock is far off: %v, and readiness tells it: %v", far, told)
 			}
 		}
-		return true
+		waitFor(t, func() bool { // the others' clocks are known
+			_, a := wrong.clocks.ahead(c.nodes[(c.number(wrong)+1)%3].member, time.Now())
+			_, b := wrong.clocks.ahead(c.nodes[(c.number(wrong)+2)%3].member, time.Now())
+			return a && b
+		})
+
+		skews[c.number(wrong)].Store(int64(time.Hour))
+		c.mustKeepTime(0)
+		waitFor(t, func() bool { return c.leader() != wrong })
+		clockFar(true)
+		c.mustKeepTime(100)
+		waitFor(t, func() bool { // the others have looked since
+			for _, n := range c.nodes {
+				if n.checkMemberClock(wrong.member) == nil {
+					return false
+				}
+			}
+			return true
+		})
+		if _, err := c.leader().ChangeMembers(t.Context(), MemberRequest{Action: transport.ActionTransfer, NodeID: wrong.id}); !errors.Is(err, cluster.ErrMembership) || !strings.Contains(err.Error(), "clock") {
+			t.Errorf("a transfer to a node whose clock is wrong: %v, want ErrMembership", err)
+		}
+
+		// It leaves elections to the others.
+		patience := func(want time.Duration) {
+			t.Helper()
+			waitFor(t, func() bool { return wrong.raft.ReloadableConfig().HeartbeatTimeout == want })
+		}
+		patience(clockDeference * wrong.cfg.HeartbeatTimeout)
+		// A voter whose log is shorter cannot be elected, and the leader also writes by itself.
+		leader := c.leader()
+		last := leader.raft.LastIndex()
+		c.waitEqual()
+		c.halt(c.number(leader))
+		write(t, wrong, 200, 2)
+		if c.leader() == wrong && leader.raft.LastIndex() == last {
+			t.Error("the node whose clock is wrong leads, and another could")
+		}
+		c.mustKeepTime(300)
+
+		skews[c.number(wrong)].Store(0)
+		clockFar(false)
+		patience(wrong.cfg.HeartbeatTimeout)
 	})
-	if _, err := c.leader().ChangeMembers(t.Context(), MemberRequest{Action: transport.ActionTransfer, NodeID: wrong.id}); !errors.Is(err, cluster.ErrMembership) || !strings.Contains(err.Error(), "clock") {
-		t.Errorf("a transfer to a node whose clock is wrong: %v, want ErrMembership", err)
-	}
-
-	// It leaves elections to the others.
-	patience := func(want time.Duration) {
-		t.Helper()
-		waitFor(t, func() bool { return wrong.raft.ReloadableConfig().HeartbeatTimeout == want })
-	}
-	patience(clockDeference * wrong.cfg.HeartbeatTimeout)
-	// A voter whose log is shorter cannot be elected, and the leader also writes by itself.
-	leader := c.leader()
-	last := leader.raft.LastIndex()
-	c.waitEqual()
-	c.halt(c.number(leader))
-	write(t, wrong, 200, 2)
-	if c.leader() == wrong && leader.raft.LastIndex() == last {
-		t.Error("the node whose clock is wrong leads, and another could")
-	}
-	c.mustKeepTime(300)
-
-	skews[c.number(wrong)].Store(0)
-	clockFar(false)
-	patience(wrong.cfg.HeartbeatTimeout)
 }

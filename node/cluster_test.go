@@ -15,22 +15,29 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/internal/localcluster"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/sim"
 )
 
-// testCluster is a set of nodes in this process, on real ports and disks.
+// testCluster is a set of nodes in this process, on a network in memory and real disks. Tests run it in
+// simulated time (sim.Run).
 type testCluster struct {
 	t       testing.TB
+	network *sim.Network
 	configs []Config
 	nodes   []*Node // nil where the node is down
+}
+
+// newCluster has room for a number of nodes, which have no settings yet.
+func newCluster(t testing.TB, size int) *testCluster {
+	return &testCluster{t: t, network: sim.NewNetwork(), nodes: make([]*Node, size)}
 }
 
 // startCluster starts a new cluster of the given size and waits until every
 // node is ready. tweak, if not nil, changes each node's settings.
 func startCluster(t testing.TB, size int, tweak func(i int, c *Config)) *testCluster {
 	t.Helper()
-	c := &testCluster{t: t, nodes: make([]*Node, size)}
+	c := newCluster(t, size)
 	for i := range size {
 		c.configs = append(c.configs, c.config(i, size, tweak))
 	}
@@ -49,14 +56,12 @@ func startCluster(t testing.TB, size int, tweak func(i int, c *Config)) *testClu
 
 func (c *testCluster) config(i, expect int, tweak func(int, *Config)) Config {
 	c.t.Helper()
-	ports := reservePorts(c.t)
 	cfg := DefaultConfig()
 	cfg.NodeID = fmt.Sprintf("n%d", i)
 	cfg.DataDir = filepath.Join(c.t.TempDir(), cfg.NodeID)
-	cfg.ClusterAddr = fmt.Sprintf("127.0.0.1:%d", ports.ClusterPort())
-	cfg.GossipAddr = fmt.Sprintf("127.0.0.1:%d", ports.GossipPort())
+	c.putOnNewHost(&cfg, cfg.NodeID)
 	cfg.BootstrapExpect = expect
-	// A standstill of the machine is to elect no other leader.
+	// A leader outlasts the short stalls that tests cause on purpose.
 	cfg.HeartbeatTimeout, cfg.ElectionTimeout, cfg.LeaderLease = 2*time.Second, 2*time.Second, 2*time.Second
 	cfg.Stabilization = 200 * time.Millisecond
 	cfg.CommitInterval = 25 * time.Millisecond // an idle cluster takes less processor time than with the default
@@ -68,6 +73,15 @@ func (c *testCluster) config(i, expect int, tweak func(int, *Config)) Config {
 		tweak(i, &cfg)
 	}
 	return cfg
+}
+
+// putOnNewHost lets a node listen on a new host, and be called by its name.
+func (c *testCluster) putOnNewHost(cfg *Config, name string) {
+	host := c.network.AddHost(name)
+	cfg.Network = host
+	cfg.AdvertiseHost = name
+	cfg.ClusterAddr = net.JoinHostPort(name, "18182")
+	cfg.GossipAddr = net.JoinHostPort(host.Address().String(), "18183")
 }
 
 // testLog writes log lines only in verbose runs.
@@ -217,22 +231,6 @@ func (c *testCluster) waitEqual() assertion.Hash {
 	return states[0].digest
 }
 
-// reservePorts reserves a node's ports until the test ends: a node that is down
-// finds them free when it starts again.
-func reservePorts(t testing.TB) *localcluster.Block {
-	t.Helper()
-	blocks, err := localcluster.ReserveBlocks(1)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := blocks[0].Release(); err != nil {
-			t.Error(err)
-		}
-	})
-	return blocks[0]
-}
-
 // write stores claims i..i+count-1 through a node and returns their hashes.
 func write(t testing.TB, n *Node, from, count int) []assertion.Hash {
 	t.Helper()
@@ -274,12 +272,4 @@ func mustHold(t testing.TB, n *Node, c cluster.Consistency, hashes []assertion.H
 			t.Fatalf("node %s, at index %d: claim %s: %v", n.id, view.Applied().Index, h, err)
 		}
 	}
-}
-
-func portOf(address string) string {
-	_, port, err := net.SplitHostPort(address)
-	if err != nil {
-		panic(err)
-	}
-	return port
 }

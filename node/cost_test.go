@@ -17,6 +17,7 @@ import (
 	"github.com/stemedb/stemedb/node/raftlog"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/costs"
+	"github.com/stemedb/stemedb/tests/testkit/sim"
 )
 
 // syncsPerCommit is how often bbolt waits for the disk at each commit: for the
@@ -73,7 +74,6 @@ func costRecord(t *testing.T, key ed25519.PrivateKey, i int) []byte {
 // claims, by how they arrive.
 func TestCostOfTheLog(t *testing.T) {
 	const claims = 1000
-	n := countedNode(t)
 	key := claimtest.Key(0)
 	made := 0
 	records := func(count int) (out [][]byte) {
@@ -95,48 +95,51 @@ func TestCostOfTheLog(t *testing.T) {
 		{"a request of 1,000 claims", 1, false},
 	} {
 		t.Run(c.operation, func(t *testing.T) {
-			var requests []*writeRequest
-			for range c.requests {
-				requests = append(requests, splitWrite(cluster.Caller{}, tracing.None(), records(claims/c.requests))...)
-			}
-			first := splitWrite(cluster.Caller{}, tracing.None(), records(1))[0]
-			gate := make(chan struct{})
-			b := newBatcher(2*claims, func(group []*writeRequest) writeReply {
-				<-gate
-				return n.commitGroup(group)
-			})
-			defer b.close()
-			var wg sync.WaitGroup
-			var mu sync.Mutex
-			entries := map[uint64]bool{}
-			submit := func(req *writeRequest) {
-				reply := b.submit(t.Context(), req)
-				if reply.err != nil {
-					t.Error(reply.err)
+			sim.Run(t, func(t *testing.T) {
+				n := countedNode(t)
+				var requests []*writeRequest
+				for range c.requests {
+					requests = append(requests, splitWrite(cluster.Caller{}, tracing.None(), records(claims/c.requests))...)
 				}
-				mu.Lock()
-				defer mu.Unlock()
-				entries[reply.index] = true
-			}
-			if !c.waiting {
-				close(gate)
-				before := logSyncs(t, n)
+				first := splitWrite(cluster.Caller{}, tracing.None(), records(1))[0]
+				gate := make(chan struct{})
+				b := newBatcher(2*claims, func(group []*writeRequest) writeReply {
+					<-gate
+					return n.commitGroup(group)
+				})
+				defer b.close()
+				var wg sync.WaitGroup
+				var mu sync.Mutex
+				entries := map[uint64]bool{}
+				submit := func(req *writeRequest) {
+					reply := b.submit(t.Context(), req)
+					if reply.err != nil {
+						t.Error(reply.err)
+					}
+					mu.Lock()
+					defer mu.Unlock()
+					entries[reply.index] = true
+				}
+				if !c.waiting {
+					close(gate)
+					before := logSyncs(t, n)
+					for _, req := range requests {
+						submit(req)
+					}
+					checkBudget(t, c.operation, entries, logSyncs(t, n)-before)
+					return
+				}
+				wg.Go(func() { b.submit(t.Context(), first) })
+				waitFor(t, func() bool { b.mu.Lock(); defer b.mu.Unlock(); return first.taken })
 				for _, req := range requests {
-					submit(req)
+					wg.Go(func() { submit(req) })
 				}
-				checkBudget(t, c.operation, entries, logSyncs(t, n)-before)
-				return
-			}
-			wg.Go(func() { b.submit(t.Context(), first) })
-			waitFor(t, func() bool { b.mu.Lock(); defer b.mu.Unlock(); return first.taken })
-			for _, req := range requests {
-				wg.Go(func() { submit(req) })
-			}
-			waitFor(t, func() bool { b.mu.Lock(); defer b.mu.Unlock(); return len(b.queue) == len(requests) })
-			before := logSyncs(t, n)
-			close(gate)
-			wg.Wait()
-			checkBudget(t, c.operation, entries, logSyncs(t, n)-before-syncsPerCommit)
+				waitFor(t, func() bool { b.mu.Lock(); defer b.mu.Unlock(); return len(b.queue) == len(requests) })
+				before := logSyncs(t, n)
+				close(gate)
+				wg.Wait()
+				checkBudget(t, c.operation, entries, logSyncs(t, n)-before-syncsPerCommit)
+			})
 		})
 	}
 }

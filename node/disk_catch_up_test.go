@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node/catchup"
 	"github.com/stemedb/stemedb/tests/testkit/logtest"
+	"github.com/stemedb/stemedb/tests/testkit/sim"
 )
 
 func firstEntry(t *testing.T, n *Node) uint64 {
@@ -36,7 +37,6 @@ func writeAndSnapshot(t *testing.T, n *Node, from int) {
 }
 
 func TestTheLogIsKeptWhileASnapshotIsOnItsWay(t *testing.T) {
-	t.Parallel()
 	for name, end := range map[string]func(*Node, *testDisk, *catchup.Snapshot){
 		"until the follower has caught up": func(n *Node, _ *testDisk, snapshot *catchup.Snapshot) {
 			n.followers.EndSnapshot("slow", snapshot, nil)
@@ -46,21 +46,23 @@ func TestTheLogIsKeptWhileASnapshotIsOnItsWay(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			logtest.EachKind(t, func(t *testing.T, kind string) {
-				disk := new(testDisk)
-				disk.free.Store(10 * minFree)
-				n := startCluster(t, 1, func(_ int, cfg *Config) {
-					cfg.LogStore, cfg.TrailingLogs, cfg.SnapshotInterval, cfg.disk, cfg.MinFreeDisk = kind, 1, time.Hour, disk, minFree
-				}).nodes[0]
-				writeAndSnapshot(t, n, 0)
-				sent := n.raft.LastIndex()
-				snapshot := n.followers.BeginSnapshot("slow", &raft.InstallSnapshotRequest{LastLogIndex: sent}, strings.NewReader(""), time.Now())
-				writeAndSnapshot(t, n, 10)
-				writeAndSnapshot(t, n, 20)
-				if first := firstEntry(t, n); first != sent {
-					t.Fatalf("the log begins with entry %d, and the snapshot on its way ends with %d", first, sent)
-				}
-				end(n, disk, snapshot)
-				waitFor(t, func() bool { return firstEntry(t, n) == n.raft.LastIndex() })
+				sim.Run(t, func(t *testing.T) {
+					disk := new(testDisk)
+					disk.free.Store(10 * minFree)
+					n := startCluster(t, 1, func(_ int, cfg *Config) {
+						cfg.LogStore, cfg.TrailingLogs, cfg.SnapshotInterval, cfg.disk, cfg.MinFreeDisk = kind, 1, time.Hour, disk, minFree
+					}).nodes[0]
+					writeAndSnapshot(t, n, 0)
+					sent := n.raft.LastIndex()
+					snapshot := n.followers.BeginSnapshot("slow", &raft.InstallSnapshotRequest{LastLogIndex: sent}, strings.NewReader(""), time.Now())
+					writeAndSnapshot(t, n, 10)
+					writeAndSnapshot(t, n, 20)
+					if first := firstEntry(t, n); first != sent {
+						t.Fatalf("the log begins with entry %d, and the snapshot on its way ends with %d", first, sent)
+					}
+					end(n, disk, snapshot)
+					waitFor(t, func() bool { return firstEntry(t, n) == n.raft.LastIndex() })
+				})
 			})
 		})
 	}
@@ -68,95 +70,99 @@ func TestTheLogIsKeptWhileASnapshotIsOnItsWay(t *testing.T) {
 
 // Raft could not go on after the snapshot once it has taken another, since its last entry is not in the log.
 func TestNoSnapshotIsTakenWhileAFollowerNeedsTheNewest(t *testing.T) {
-	t.Parallel()
-	n := startCluster(t, 1, func(_ int, cfg *Config) {
-		cfg.TrailingLogs, cfg.SnapshotThreshold, cfg.SnapshotInterval = 0, 1, time.Hour
-	}).nodes[0]
-	writeAndSnapshot(t, n, 0)
-	sent, _, _ := n.newestSnapshot()
-	snapshot := n.followers.BeginSnapshot("slow", &raft.InstallSnapshotRequest{LastLogIndex: sent}, strings.NewReader(""), time.Now())
-	write(t, n, 10, 1)
-	for _, needed := range []bool{true, false} {
-		if err := n.snapshotIfDue(); err != nil {
-			t.Fatal(err)
+	sim.Run(t, func(t *testing.T) {
+		n := startCluster(t, 1, func(_ int, cfg *Config) {
+			cfg.TrailingLogs, cfg.SnapshotThreshold, cfg.SnapshotInterval = 0, 1, time.Hour
+		}).nodes[0]
+		writeAndSnapshot(t, n, 0)
+		sent, _, _ := n.newestSnapshot()
+		snapshot := n.followers.BeginSnapshot("slow", &raft.InstallSnapshotRequest{LastLogIndex: sent}, strings.NewReader(""), time.Now())
+		write(t, n, 10, 1)
+		for _, needed := range []bool{true, false} {
+			if err := n.snapshotIfDue(); err != nil {
+				t.Fatal(err)
+			}
+			if newest, _, _ := n.newestSnapshot(); (newest == sent) != needed {
+				t.Errorf("needed: %t; the newest snapshot is %d, and %d was sent", needed, newest, sent)
+			}
+			n.followers.EndSnapshot("slow", snapshot, io.ErrUnexpectedEOF)
 		}
-		if newest, _, _ := n.newestSnapshot(); (newest == sent) != needed {
-			t.Errorf("needed: %t; the newest snapshot is %d, and %d was sent", needed, newest, sent)
-		}
-		n.followers.EndSnapshot("slow", snapshot, io.ErrUnexpectedEOF)
-	}
+	})
 }
 
 func TestAFollowerWithoutRoomIsSentNoSnapshotUntilItHasSome(t *testing.T) {
-	t.Parallel()
-	disks := testDisks{new(testDisk), new(testDisk), new(testDisk)}
-	c := startCluster(t, 3, func(i int, cfg *Config) {
-		disks[i].free.Store(1 << 30)
-		cfg.TrailingLogs, cfg.SnapshotInterval, cfg.disk, cfg.MinFreeDisk = 1, time.Hour, disks[i], minFree
-	})
-	leader, away := c.leader(), c.number(c.follower())
-	c.halt(away)
-	writeAndSnapshot(t, leader, 0)
-	hashes := write(t, leader, 10, 10)
-	waitFor(t, func() bool {
-		return leader.takeSnapshot(t.Context()) == nil && firstEntry(t, leader) == leader.raft.LastIndex()
-	})
-	disks[away].free.Store(minFree + 10)
-	c.start(away)
-	waitFor(t, func() bool {
-		transfers := leader.Transfers()
-		return len(transfers) == 1 && transfers[0].Member == c.nodes[away].id && strings.Contains(transfers[0].Problem, catchup.ErrNoRoom.Error())
-	})
+	sim.Run(t, func(t *testing.T) {
+		disks := testDisks{new(testDisk), new(testDisk), new(testDisk)}
+		c := startCluster(t, 3, func(i int, cfg *Config) {
+			disks[i].free.Store(1 << 30)
+			cfg.TrailingLogs, cfg.SnapshotInterval, cfg.disk, cfg.MinFreeDisk = 1, time.Hour, disks[i], minFree
+		})
+		leader, away := c.leader(), c.number(c.follower())
+		c.halt(away)
+		writeAndSnapshot(t, leader, 0)
+		hashes := write(t, leader, 10, 10)
+		waitFor(t, func() bool {
+			return leader.takeSnapshot(t.Context()) == nil && firstEntry(t, leader) == leader.raft.LastIndex()
+		})
+		disks[away].free.Store(minFree + 10)
+		c.start(away)
+		waitFor(t, func() bool {
+			transfers := leader.Transfers()
+			return len(transfers) == 1 && transfers[0].Member == c.nodes[away].id && strings.Contains(transfers[0].Problem, catchup.ErrNoRoom.Error())
+		})
 
-	// A leader of version 0.4 does not ask first.
-	meta, stream := newestSnapshot(t, leader)
-	defer stream.Close()
-	request := &raft.InstallSnapshotRequest{Term: leader.raft.CurrentTerm(), LastLogIndex: meta.Index, LastLogTerm: meta.Term, Size: meta.Size}
-	answer := make(chan raft.RPCResponse, 1)
-	if !c.nodes[away].snapshotGuard.interceptRPC(raft.RPC{Command: request, Reader: stream, RespChan: answer}) {
-		t.Fatal("the follower takes a snapshot for which it has no room")
-	}
-	if err := (<-answer).Error; !errors.Is(err, catchup.ErrNoRoom) {
-		t.Errorf("the follower answers %v", err)
-	}
+		// A leader of version 0.4 does not ask first.
+		meta, stream := newestSnapshot(t, leader)
+		defer stream.Close()
+		request := &raft.InstallSnapshotRequest{Term: leader.raft.CurrentTerm(), LastLogIndex: meta.Index, LastLogTerm: meta.Term, Size: meta.Size}
+		answer := make(chan raft.RPCResponse, 1)
+		if !c.nodes[away].snapshotGuard.interceptRPC(raft.RPC{Command: request, Reader: stream, RespChan: answer}) {
+			t.Fatal("the follower takes a snapshot for which it has no room")
+		}
+		if err := (<-answer).Error; !errors.Is(err, catchup.ErrNoRoom) {
+			t.Errorf("the follower answers %v", err)
+		}
 
-	disks[away].free.Store(1 << 30)
-	c.waitEqual()
-	mustHold(t, c.nodes[away], cluster.Consistency{Level: cluster.Local}, hashes)
-	waitFor(t, func() bool { return len(leader.Transfers()) == 0 })
+		disks[away].free.Store(1 << 30)
+		c.waitEqual()
+		mustHold(t, c.nodes[away], cluster.Consistency{Level: cluster.Local}, hashes)
+		waitFor(t, func() bool { return len(leader.Transfers()) == 0 })
+	})
 }
 
 func TestAPurgeEndsATransferAndKeepsNoLogForIt(t *testing.T) {
-	t.Parallel()
-	n := startCluster(t, 1, func(_ int, cfg *Config) { cfg.TrailingLogs, cfg.SnapshotInterval = 1, time.Hour }).nodes[0]
-	erased := write(t, n, 100, 1)
-	writeAndSnapshot(t, n, 0)
-	meta, stream := newestSnapshot(t, n)
-	defer stream.Close()
-	snapshot := n.followers.BeginSnapshot("slow", &raft.InstallSnapshotRequest{LastLogIndex: meta.Index, Size: meta.Size}, stream, time.Now())
-	result, err := n.Write(t.Context(), cluster.Caller{}, &assertion.Erasure{ID: "erasure", Reason: "on request", Claims: erased})
-	if err != nil {
-		t.Fatal(err)
-	}
-	waitFor(t, func() bool {
-		_, err := snapshot.Read(make([]byte, 1))
-		return errors.Is(err, catchup.ErrAborted) && strings.Contains(err.Error(), "erased content")
+	sim.Run(t, func(t *testing.T) {
+		n := startCluster(t, 1, func(_ int, cfg *Config) { cfg.TrailingLogs, cfg.SnapshotInterval = 1, time.Hour }).nodes[0]
+		erased := write(t, n, 100, 1)
+		writeAndSnapshot(t, n, 0)
+		meta, stream := newestSnapshot(t, n)
+		defer stream.Close()
+		snapshot := n.followers.BeginSnapshot("slow", &raft.InstallSnapshotRequest{LastLogIndex: meta.Index, Size: meta.Size}, stream, time.Now())
+		result, err := n.Write(t.Context(), cluster.Caller{}, &assertion.Erasure{ID: "erasure", Reason: "on request", Claims: erased})
+		if err != nil {
+			t.Fatal(err)
+		}
+		waitFor(t, func() bool {
+			_, err := snapshot.Read(make([]byte, 1))
+			return errors.Is(err, catchup.ErrAborted) && strings.Contains(err.Error(), "erased content")
+		})
+		stream.Close() // as raft does
+		waitFor(t, func() bool { return n.fsm.Purged() && firstEntry(t, n) > result.Index })
 	})
-	stream.Close() // as raft does
-	waitFor(t, func() bool { return n.fsm.Purged() && firstEntry(t, n) > result.Index })
 }
 
 func TestHandOversToAnAbsentVoterDoNotStopWrites(t *testing.T) {
-	t.Parallel()
-	c := startCluster(t, 3, nil)
-	leader, absent := c.leader(), c.follower()
-	c.halt(c.number(absent))
-	waitFor(t, func() bool { return !leader.answersHeartbeats(absent.member) })
-	for i := range 3 {
-		write(t, leader, i, 1)
-		if _, err := leader.transfer(t.Context(), MemberRequest{NodeID: absent.id, Force: true}); !errors.Is(err, cluster.ErrMembership) {
-			t.Fatalf("attempt %d ended with %v", i, err)
+	sim.Run(t, func(t *testing.T) {
+		c := startCluster(t, 3, nil)
+		leader, absent := c.leader(), c.follower()
+		c.halt(c.number(absent))
+		waitFor(t, func() bool { return !leader.answersHeartbeats(absent.member) })
+		for i := range 3 {
+			write(t, leader, i, 1)
+			if _, err := leader.transfer(t.Context(), MemberRequest{NodeID: absent.id, Force: true}); !errors.Is(err, cluster.ErrMembership) {
+				t.Fatalf("attempt %d ended with %v", i, err)
+			}
 		}
-	}
-	write(t, leader, 10, 1)
+		write(t, leader, 10, 1)
+	})
 }

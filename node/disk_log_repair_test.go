@@ -19,6 +19,7 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node/raftlog"
 	"github.com/stemedb/stemedb/tests/testkit/logtest"
+	"github.com/stemedb/stemedb/tests/testkit/sim"
 	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
@@ -298,32 +299,33 @@ func TestARepairedLogHasWhatTheStateLacks(t *testing.T) {
 
 // The only voter has nobody who could send what its log has lost: it does not go on.
 func TestTheOnlyVoterDoesNotGoOnWithoutWhatItAcknowledged(t *testing.T) {
-	t.Parallel()
 	logtest.EachKind(t, func(t *testing.T, kind string) {
-		c := startCluster(t, 1, func(_ int, cfg *Config) { cfg.LogStore, cfg.logSegmentBytes = kind, logtest.SmallSegment })
-		write(t, c.leader(), 0, 1)
-		if err := c.nodes[0].fsm.FlushAhead(0); err != nil {
-			t.Fatal(err)
-		}
-		// As after a crash: the state has not reached the disk.
-		state := t.TempDir()
-		if err := os.CopyFS(state, os.DirFS(c.configs[0].statePath())); err != nil {
-			t.Fatal(err)
-		}
-		write(t, c.leader(), 1, 1)
-		write(t, c.leader(), 2, 1)
-		c.halt(0)
-		if err := errors.Join(os.RemoveAll(c.configs[0].statePath()), os.CopyFS(c.configs[0].statePath(), os.DirFS(state))); err != nil {
-			t.Fatal(err)
-		}
-		damageEntry(t, &c.configs[0], "subject-1")
-		n, err := Start(t.Context(), c.configs[0])
-		if err == nil {
-			c.nodes[0] = n
-		}
-		if !errors.Is(err, raftlog.ErrDamaged) || !strings.Contains(err.Error(), "no other node has") {
-			t.Errorf("the node starts: %v", err)
-		}
+		sim.Run(t, func(t *testing.T) {
+			c := startCluster(t, 1, func(_ int, cfg *Config) { cfg.LogStore, cfg.logSegmentBytes = kind, logtest.SmallSegment })
+			write(t, c.leader(), 0, 1)
+			if err := c.nodes[0].fsm.FlushAhead(0); err != nil {
+				t.Fatal(err)
+			}
+			// As after a crash: the state has not reached the disk.
+			state := t.TempDir()
+			if err := os.CopyFS(state, os.DirFS(c.configs[0].statePath())); err != nil {
+				t.Fatal(err)
+			}
+			write(t, c.leader(), 1, 1)
+			write(t, c.leader(), 2, 1)
+			c.halt(0)
+			if err := errors.Join(os.RemoveAll(c.configs[0].statePath()), os.CopyFS(c.configs[0].statePath(), os.DirFS(state))); err != nil {
+				t.Fatal(err)
+			}
+			damageEntry(t, &c.configs[0], "subject-1")
+			n, err := Start(t.Context(), c.configs[0])
+			if err == nil {
+				c.nodes[0] = n
+			}
+			if !errors.Is(err, raftlog.ErrDamaged) || !strings.Contains(err.Error(), "no other node has") {
+				t.Errorf("the node starts: %v", err)
+			}
+		})
 	})
 }
 
@@ -344,88 +346,89 @@ func flipAfter(text string, bytesOn int) func([]byte) []byte {
 // A node whose disk has damaged its log while it was down comes back with everything: as
 // the member that it was, or as another one if nothing of the log can be read.
 func TestANodeWithADamagedLogComesBack(t *testing.T) {
-	suite.System(t, suite.Slow)
-	t.Parallel()
 	logtest.EachKind(t, func(t *testing.T, kind string) {
-		c := startCluster(t, 3, func(_ int, cfg *Config) { cfg.LogStore, cfg.logSegmentBytes = kind, logtest.SmallSegment })
-		var hashes []assertion.Hash
-		for _, damage := range []struct {
-			name    string
-			another bool // member
-			change  func([]byte) []byte
-		}{
-			{"entries", false, flipAfter("subject-", 0)},
-			{"the vote", false, flipAfter("LastVoteCand", 12)},
-			{"all files", true, func(content []byte) []byte { clear(content); return content }},
-		} {
-			i := slices.IndexFunc(c.nodes, func(n *Node) bool { // an election needs the vote of only one follower
-				vote, _ := n.logs.Get([]byte("LastVoteCand"))
-				return n != c.leader() && len(vote) > 0
-			})
-			if i < 0 {
-				t.Fatalf("%s: no follower has a vote", damage.name)
+		sim.Run(t, func(t *testing.T) {
+			c := startCluster(t, 3, func(_ int, cfg *Config) { cfg.LogStore, cfg.logSegmentBytes = kind, logtest.SmallSegment })
+			var hashes []assertion.Hash
+			for _, damage := range []struct {
+				name    string
+				another bool // member
+				change  func([]byte) []byte
+			}{
+				{"entries", false, flipAfter("subject-", 0)},
+				{"the vote", false, flipAfter("LastVoteCand", 12)},
+				{"all files", true, func(content []byte) []byte { clear(content); return content }},
+			} {
+				i := slices.IndexFunc(c.nodes, func(n *Node) bool { // an election needs the vote of only one follower
+					vote, _ := n.logs.Get([]byte("LastVoteCand"))
+					return n != c.leader() && len(vote) > 0
+				})
+				if i < 0 {
+					t.Fatalf("%s: no follower has a vote", damage.name)
+				}
+				for range 20 {
+					hashes = append(hashes, write(t, c.leader(), len(hashes), 10)...)
+				}
+				c.waitEqual()
+				member := c.nodes[i].member
+				c.halt(i)
+				changeFiles(t, logtest.Files(t, c.configs[i].DataDir), damage.change)
+				hashes = append(hashes, write(t, c.leader(), len(hashes), 1)...)
+				c.start(i)
+				c.waitReady()
+				c.waitEqual()
+				mustHold(t, c.nodes[i], cluster.Consistency{Level: cluster.Linearizable}, hashes)
+				if got := c.nodes[i].member; (got != member) != damage.another {
+					t.Errorf("%s: the member %s has become %s", damage.name, member, got)
+				}
+				waitFor(t, func() bool { return c.nodes[i].logDeficit() == nil })
 			}
-			for range 20 {
-				hashes = append(hashes, write(t, c.leader(), len(hashes), 10)...)
-			}
-			c.waitEqual()
-			member := c.nodes[i].member
-			c.halt(i)
-			changeFiles(t, logtest.Files(t, c.configs[i].DataDir), damage.change)
-			hashes = append(hashes, write(t, c.leader(), len(hashes), 1)...)
-			c.start(i)
-			c.waitReady()
-			c.waitEqual()
-			mustHold(t, c.nodes[i], cluster.Consistency{Level: cluster.Linearizable}, hashes)
-			if got := c.nodes[i].member; (got != member) != damage.another {
-				t.Errorf("%s: the member %s has become %s", damage.name, member, got)
-			}
-			waitFor(t, func() bool { return c.nodes[i].logDeficit() == nil })
-		}
+		})
 	})
 }
 
 // A leader that meets a damaged entry which its snapshot holds sends the snapshot instead.
 // For another one it starts over.
 func TestADamagedEntryIsNeverSent(t *testing.T) {
-	t.Parallel()
-	c := startCluster(t, 1, nil)
-	write(t, c.leader(), 0, 10)
-	n := c.nodes[0]
-	if err := n.takeSnapshot(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	begins, _, err := n.newestSnapshot()
-	if err != nil {
-		t.Fatal(err)
-	}
-	write(t, n, 10, 10)
-	changeFiles(t, logtest.Files(t, c.configs[0].DataDir), flipAfter("subject-", 0))
-	read := func(index uint64) (err error) {
-		done := make(chan struct{})
-		go func() { // one of raft's
-			defer close(done)
-			err = errors.New("the goroutine has ended")
-			err = logForRaft{n.logs, n}.GetLog(index, new(raft.Log))
-		}()
-		<-done
-		return err
-	}
-	damaged := func(from, to uint64) uint64 {
-		for at := from; at <= to; at++ {
-			if errors.Is(n.logs.GetLog(at, new(raft.Log)), raftlog.ErrDamaged) {
-				return at
-			}
+	sim.Run(t, func(t *testing.T) {
+		c := startCluster(t, 1, nil)
+		write(t, c.leader(), 0, 10)
+		n := c.nodes[0]
+		if err := n.takeSnapshot(t.Context()); err != nil {
+			t.Fatal(err)
 		}
-		t.Fatalf("no entry from %d to %d is damaged", from, to)
-		return 0
-	}
-	if err := read(damaged(1, begins)); !errors.Is(err, raft.ErrLogNotFound) || n.Err() != nil {
-		t.Errorf("an entry that the snapshot holds: %v, %v", err, n.Err())
-	}
-	if err := read(damaged(begins+1, n.raft.LastIndex())); err == nil || errors.Is(err, raft.ErrLogNotFound) || !errors.Is(n.Err(), ErrStartOver) {
-		t.Errorf("an entry that it does not hold: %v, %v", err, n.Err())
-	}
+		begins, _, err := n.newestSnapshot()
+		if err != nil {
+			t.Fatal(err)
+		}
+		write(t, n, 10, 10)
+		changeFiles(t, logtest.Files(t, c.configs[0].DataDir), flipAfter("subject-", 0))
+		read := func(index uint64) (err error) {
+			done := make(chan struct{})
+			go func() { // one of raft's
+				defer close(done)
+				err = errors.New("the goroutine has ended")
+				err = logForRaft{n.logs, n}.GetLog(index, new(raft.Log))
+			}()
+			<-done
+			return err
+		}
+		damaged := func(from, to uint64) uint64 {
+			for at := from; at <= to; at++ {
+				if errors.Is(n.logs.GetLog(at, new(raft.Log)), raftlog.ErrDamaged) {
+					return at
+				}
+			}
+			t.Fatalf("no entry from %d to %d is damaged", from, to)
+			return 0
+		}
+		if err := read(damaged(1, begins)); !errors.Is(err, raft.ErrLogNotFound) || n.Err() != nil {
+			t.Errorf("an entry that the snapshot holds: %v, %v", err, n.Err())
+		}
+		if err := read(damaged(begins+1, n.raft.LastIndex())); err == nil || errors.Is(err, raft.ErrLogNotFound) || !errors.Is(n.Err(), ErrStartOver) {
+			t.Errorf("an entry that it does not hold: %v, %v", err, n.Err())
+		}
+	})
 }
 
 // The only segment of a log still holds removed entries, and damage to those hides all later ones.

@@ -15,11 +15,11 @@ import (
 	"github.com/stemedb/stemedb/node/raftlog"
 	"github.com/stemedb/stemedb/node/recovery"
 	"github.com/stemedb/stemedb/tests/testkit/logtest"
+	"github.com/stemedb/stemedb/tests/testkit/sim"
 	"github.com/stemedb/stemedb/tests/testkit/strays"
 )
 
 func TestANodeWithoutPeersRecoversInPlace(t *testing.T) {
-	t.Parallel()
 	putBack := func(cfg *Config, older, name string) error {
 		path := filepath.Join(cfg.DataDir, name)
 		return errors.Join(os.RemoveAll(path), os.CopyFS(path, os.DirFS(filepath.Join(older, name))))
@@ -41,64 +41,65 @@ func TestANodeWithoutPeersRecoversInPlace(t *testing.T) {
 	} {
 		for _, private := range []bool{true, false} {
 			t.Run(fmt.Sprintf("%s, private %v", name, private), func(t *testing.T) {
-				t.Parallel()
-				c := startCluster(t, 1, func(_ int, cfg *Config) { // each start waits for an election, which a single node cannot lose
-					cfg.HeartbeatTimeout, cfg.ElectionTimeout, cfg.LeaderLease = 200*time.Millisecond, 200*time.Millisecond, 200*time.Millisecond
-					cfg.Alone, cfg.Join, cfg.LogStore, cfg.logSegmentBytes = private, nil, tc.kind, 64<<10
-				})
-				cfg, was, older := &c.configs[0], c.leader().ClusterID(), t.TempDir()
-				hashes := write(t, c.leader(), 0, 1)
-				c.halt(0)
-				if err := os.CopyFS(older, os.DirFS(cfg.DataDir)); err != nil {
-					t.Fatal(err)
-				}
-				c.start(0)
-				for i := 1; i < 4; i++ {
-					hashes = append(hashes, write(t, c.leader(), i, 1)...)
-				}
-				c.halt(0)
-				if err := tc.damage(t, cfg, older); err != nil {
-					t.Fatal(err)
-				}
-				if foreign := ownfiles.Foreign(cfg.DataDir); foreign != nil {
-					t.Errorf("the node's own files count as foreign: %v", foreign)
-				}
-				foreign := strays.Plant(t, cfg.DataDir)
-
-				var warnings []string
-				cfg.OnRecovery = func(string) error { return errors.New("killed") }
-				_, err := Start(t.Context(), *cfg)
-				if want := map[bool]string{true: "killed", false: "`stemedb recover --data-dir " + cfg.DataDir + " --yes`"}[private]; err == nil || !strings.Contains(err.Error(), want) {
-					t.Fatalf("the first start: %v, want %s", err, want)
-				}
-				cfg.OnRecovery = func(warning string) error { warnings = append(warnings, warning); return nil }
-				if !private {
-					r, err := recovery.Recover(cfg.Offline(), true)
-					warnings = append(warnings, r.Warning)
-					if err != nil || !r.LogLost {
-						t.Fatalf("%+v, %v", r, err)
-					}
-				}
-				hashes = hashes[:tc.keeps]
-				for round := range 2 {
-					c.start(0)
-					c.waitReady()
-					mustHold(t, c.leader(), cluster.Consistency{}, hashes)
-					if is := c.leader().ClusterID(); is == was {
-						t.Errorf("the cluster is still %s", is)
-					}
-					hashes = append(hashes, write(t, c.leader(), 10+round, 1)...)
+				sim.Run(t, func(t *testing.T) {
+					c := startCluster(t, 1, func(_ int, cfg *Config) { // each start waits for an election, which a single node cannot lose
+						cfg.HeartbeatTimeout, cfg.ElectionTimeout, cfg.LeaderLease = 200*time.Millisecond, 200*time.Millisecond, 200*time.Millisecond
+						cfg.Alone, cfg.Join, cfg.LogStore, cfg.logSegmentBytes = private, nil, tc.kind, 64<<10
+					})
+					cfg, was, older := &c.configs[0], c.leader().ClusterID(), t.TempDir()
+					hashes := write(t, c.leader(), 0, 1)
 					c.halt(0)
-				}
-				kept, _ := recovery.DamagedLogs(cfg.DataDir)
-				asides, _ := identity.Asides(cfg.DataDir)
-				if len(kept) != 1 || asides != nil || len(warnings) != 1 || !strings.Contains(warnings[0], filepath.Base(kept[0])) {
-					t.Fatalf("kept are %v, set aside %v, and the warnings are %q", kept, asides, warnings)
-				}
-				if kind, err := raftlog.KindOf(kept[0]); kind != tc.kind {
-					t.Errorf("the kept log is of the kind %q, %v", kind, err)
-				}
-				foreign.MustRemain(t)
+					if err := os.CopyFS(older, os.DirFS(cfg.DataDir)); err != nil {
+						t.Fatal(err)
+					}
+					c.start(0)
+					for i := 1; i < 4; i++ {
+						hashes = append(hashes, write(t, c.leader(), i, 1)...)
+					}
+					c.halt(0)
+					if err := tc.damage(t, cfg, older); err != nil {
+						t.Fatal(err)
+					}
+					if foreign := ownfiles.Foreign(cfg.DataDir); foreign != nil {
+						t.Errorf("the node's own files count as foreign: %v", foreign)
+					}
+					foreign := strays.Plant(t, cfg.DataDir)
+
+					var warnings []string
+					cfg.OnRecovery = func(string) error { return errors.New("killed") }
+					_, err := Start(t.Context(), *cfg)
+					if want := map[bool]string{true: "killed", false: "`stemedb recover --data-dir " + cfg.DataDir + " --yes`"}[private]; err == nil || !strings.Contains(err.Error(), want) {
+						t.Fatalf("the first start: %v, want %s", err, want)
+					}
+					cfg.OnRecovery = func(warning string) error { warnings = append(warnings, warning); return nil }
+					if !private {
+						r, err := recovery.Recover(cfg.Offline(), true)
+						warnings = append(warnings, r.Warning)
+						if err != nil || !r.LogLost {
+							t.Fatalf("%+v, %v", r, err)
+						}
+					}
+					hashes = hashes[:tc.keeps]
+					for round := range 2 {
+						c.start(0)
+						c.waitReady()
+						mustHold(t, c.leader(), cluster.Consistency{}, hashes)
+						if is := c.leader().ClusterID(); is == was {
+							t.Errorf("the cluster is still %s", is)
+						}
+						hashes = append(hashes, write(t, c.leader(), 10+round, 1)...)
+						c.halt(0)
+					}
+					kept, _ := recovery.DamagedLogs(cfg.DataDir)
+					asides, _ := identity.Asides(cfg.DataDir)
+					if len(kept) != 1 || asides != nil || len(warnings) != 1 || !strings.Contains(warnings[0], filepath.Base(kept[0])) {
+						t.Fatalf("kept are %v, set aside %v, and the warnings are %q", kept, asides, warnings)
+					}
+					if kind, err := raftlog.KindOf(kept[0]); kind != tc.kind {
+						t.Errorf("the kept log is of the kind %q, %v", kind, err)
+					}
+					foreign.MustRemain(t)
+				})
 			})
 		}
 	}

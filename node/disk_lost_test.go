@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/node/disk"
 	"github.com/stemedb/stemedb/node/raftlog"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/sim"
 )
 
 // filesBelow has the size and the time of the last change of everything in a directory.
@@ -37,7 +38,6 @@ func (c *testCluster) stopLost(n *Node) {
 }
 
 func TestANodeThatLosesItsFilesTakesNoMoreWrites(t *testing.T) {
-	t.Parallel()
 	remove := func(pattern string) func(string) error {
 		return func(dir string) error {
 			paths, err := filepath.Glob(filepath.Join(dir, pattern))
@@ -63,80 +63,83 @@ func TestANodeThatLosesItsFilesTakesNoMoreWrites(t *testing.T) {
 		"no state":           {raftlog.WAL, remove("state"), false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			c := startCluster(t, 1, func(_ int, cfg *Config) { cfg.LogStore = tc.store })
-			n, dir := c.nodes[0], c.configs[0].DataDir
-			hashes := write(t, n, 0, 3)
-			if err := tc.lose(dir); err != nil {
-				t.Fatal(err)
-			}
-			before := filesBelow(dir)
-			if _, err := n.Write(t.Context(), cluster.Caller{}, claimtest.Claim(100)); !errors.Is(err, disk.ErrLost) {
-				t.Errorf("the very next write: %v", err)
-			}
-			if r := n.Ready(t.Context()); r.Ready || !strings.Contains(n.DiskTrouble().Error(), "emptied, moved or replaced") {
-				t.Errorf("readiness: %+v", r)
-			}
-			n.requestRestart(errors.New("a table is missing"))
-			if n.Err() != nil {
-				t.Errorf("it would start again in the replacement: %v", n.Err())
-			}
-			c.stopLost(n)
-			if !tc.whole {
-				return
-			}
-			if after := filesBelow(dir); !maps.Equal(before, after) {
-				t.Errorf("the replacement has changed from %v to %v", before, after)
-			}
-			if err := errors.Join(os.RemoveAll(dir), os.Rename(dir+".own", dir)); err != nil {
-				t.Fatal(err)
-			}
-			c.start(0)
-			c.waitReady()
-			mustHold(t, c.nodes[0], cluster.Consistency{}, hashes)
+			sim.Run(t, func(t *testing.T) {
+				c := startCluster(t, 1, func(_ int, cfg *Config) { cfg.LogStore = tc.store })
+				n, dir := c.nodes[0], c.configs[0].DataDir
+				hashes := write(t, n, 0, 3)
+				if err := tc.lose(dir); err != nil {
+					t.Fatal(err)
+				}
+				before := filesBelow(dir)
+				if _, err := n.Write(t.Context(), cluster.Caller{}, claimtest.Claim(100)); !errors.Is(err, disk.ErrLost) {
+					t.Errorf("the very next write: %v", err)
+				}
+				if r := n.Ready(t.Context()); r.Ready || !strings.Contains(n.DiskTrouble().Error(), "emptied, moved or replaced") {
+					t.Errorf("readiness: %+v", r)
+				}
+				n.requestRestart(errors.New("a table is missing"))
+				if n.Err() != nil {
+					t.Errorf("it would start again in the replacement: %v", n.Err())
+				}
+				c.stopLost(n)
+				if !tc.whole {
+					return
+				}
+				if after := filesBelow(dir); !maps.Equal(before, after) {
+					t.Errorf("the replacement has changed from %v to %v", before, after)
+				}
+				if err := errors.Join(os.RemoveAll(dir), os.Rename(dir+".own", dir)); err != nil {
+					t.Fatal(err)
+				}
+				c.start(0)
+				c.waitReady()
+				mustHold(t, c.nodes[0], cluster.Consistency{}, hashes)
+			})
 		})
 	}
 }
 
 func TestALeaderThatLosesItsFilesIsSucceeded(t *testing.T) {
-	t.Parallel()
-	c := startCluster(t, 3, nil)
-	lost, other := c.leader(), c.follower()
-	hashes, dir := write(t, lost, 0, 3), lost.cfg.DataDir
-	if err := os.Rename(dir, dir+".own"); err != nil {
-		t.Fatal(err)
-	}
-	waitFor(t, func() bool {
-		return !lost.Ready(t.Context()).Ready && c.leaderOrNil() != nil && c.leaderOrNil() != lost
+	sim.Run(t, func(t *testing.T) {
+		c := startCluster(t, 3, nil)
+		lost, other := c.leader(), c.follower()
+		hashes, dir := write(t, lost, 0, 3), lost.cfg.DataDir
+		if err := os.Rename(dir, dir+".own"); err != nil {
+			t.Fatal(err)
+		}
+		waitFor(t, func() bool {
+			return !lost.Ready(t.Context()).Ready && c.leaderOrNil() != nil && c.leaderOrNil() != lost
+		})
+		mustHold(t, other, cluster.Consistency{}, append(hashes, write(t, other, 10, 3)...))
+		c.stopLost(lost)
 	})
-	mustHold(t, other, cluster.Consistency{}, append(hashes, write(t, other, 10, 3)...))
-	c.stopLost(lost)
 }
 
 // cp keeps the identity of the files that it writes into.
 func TestANodeNoticesAnOlderCopyInItsOpenLog(t *testing.T) {
-	t.Parallel()
-	for store, pattern := range map[string]string{raftlog.WAL: "raft-wal/*.wal", raftlog.Bolt: "raft.db"} {
-		c := startCluster(t, 1, func(_ int, cfg *Config) { cfg.LogStore = store })
-		n := c.nodes[0]
-		write(t, n, 0, 1)
-		paths, err := filepath.Glob(filepath.Join(c.configs[0].DataDir, pattern))
-		if err != nil || len(paths) != 1 {
-			t.Fatal(paths, err)
+	sim.Run(t, func(t *testing.T) {
+		for store, pattern := range map[string]string{raftlog.WAL: "raft-wal/*.wal", raftlog.Bolt: "raft.db"} {
+			c := startCluster(t, 1, func(_ int, cfg *Config) { cfg.LogStore = store })
+			n := c.nodes[0]
+			write(t, n, 0, 1)
+			paths, err := filepath.Glob(filepath.Join(c.configs[0].DataDir, pattern))
+			if err != nil || len(paths) != 1 {
+				t.Fatal(paths, err)
+			}
+			older, err := os.ReadFile(paths[0])
+			write(t, n, 1, 1)
+			file, failed := os.OpenFile(paths[0], os.O_WRONLY, 0)
+			err = errors.Join(err, failed)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if _, err := file.Write(older); errors.Join(err, file.Close()) != nil {
+				t.Fatal(err)
+			}
+			if _, err := n.Write(t.Context(), cluster.Caller{}, claimtest.Claim(100)); !errors.Is(err, disk.ErrLost) {
+				t.Errorf("%s: the next write: %v", store, err)
+			}
+			c.stopLost(n)
 		}
-		older, err := os.ReadFile(paths[0])
-		write(t, n, 1, 1)
-		file, failed := os.OpenFile(paths[0], os.O_WRONLY, 0)
-		err = errors.Join(err, failed)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if _, err := file.Write(older); errors.Join(err, file.Close()) != nil {
-			t.Fatal(err)
-		}
-		if _, err := n.Write(t.Context(), cluster.Caller{}, claimtest.Claim(100)); !errors.Is(err, disk.ErrLost) {
-			t.Errorf("%s: the next write: %v", store, err)
-		}
-		c.stopLost(n)
-	}
+	})
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/tests/testkit/sim"
 )
 
 // keepsRemoved reports whether this process has a file open that was removed from a folder.
@@ -42,7 +43,6 @@ func enlargeOldestSnapshot(t *testing.T, n *Node) string {
 }
 
 func TestWhatARoutineSnapshotReplacesStaysOpenUntil(t *testing.T) {
-	t.Parallel()
 	for name, end := range map[string]func(*testing.T, *Node, *testDisk, string){
 		"the disk runs low": func(t *testing.T, _ *Node, d *testDisk, oldest string) {
 			d.free.Store(2*minFree - 1)
@@ -62,22 +62,24 @@ func TestWhatARoutineSnapshotReplacesStaysOpenUntil(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			disk := new(testDisk)
-			disk.free.Store(100 * minFree)
-			n := startCluster(t, 1, func(_ int, cfg *Config) {
-				cfg.SnapshotInterval, cfg.disk, cfg.MinFreeDisk = time.Hour, disk, minFree
-			}).nodes[0]
-			writeAndSnapshot(t, n, 0)
-			writeAndSnapshot(t, n, 10)
-			write(t, n, 20, 1)
-			oldest := enlargeOldestSnapshot(t, n)
-			if err := n.takeRoutineSnapshot(); err != nil || !keepsRemoved(oldest) {
-				t.Fatalf("%v; removed files are open: %t", err, keepsRemoved(oldest))
-			}
-			end(t, n, disk, oldest)
-			if keepsRemoved(oldest) {
-				t.Error("removed files are still open")
-			}
+			sim.Run(t, func(t *testing.T) {
+				disk := new(testDisk)
+				disk.free.Store(100 * minFree)
+				n := startCluster(t, 1, func(_ int, cfg *Config) {
+					cfg.SnapshotInterval, cfg.disk, cfg.MinFreeDisk = time.Hour, disk, minFree
+				}).nodes[0]
+				writeAndSnapshot(t, n, 0)
+				writeAndSnapshot(t, n, 10)
+				write(t, n, 20, 1)
+				oldest := enlargeOldestSnapshot(t, n)
+				if err := n.takeRoutineSnapshot(); err != nil || !keepsRemoved(oldest) {
+					t.Fatalf("%v; removed files are open: %t", err, keepsRemoved(oldest))
+				}
+				end(t, n, disk, oldest)
+				if keepsRemoved(oldest) {
+					t.Error("removed files are still open")
+				}
+			})
 		})
 	}
 }

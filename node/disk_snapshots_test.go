@@ -10,29 +10,31 @@ import (
 
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/tests/testkit/logtest"
+	"github.com/stemedb/stemedb/tests/testkit/sim"
 )
 
 // The settings that count entries allow the whole log here; only its bytes make
 // snapshots due.
 func TestTheLogStaysWithinItsBytes(t *testing.T) {
-	t.Parallel()
 	logtest.EachKind(t, func(t *testing.T, kind string) {
-		const bytes = 256 << 10
-		c := startCluster(t, 1, func(_ int, cfg *Config) {
-			cfg.LogStore, cfg.logSegmentBytes = kind, 32<<10
-			cfg.SnapshotInterval, cfg.LogBytes = 20*time.Millisecond, bytes
+		sim.Run(t, func(t *testing.T) {
+			const bytes = 256 << 10
+			c := startCluster(t, 1, func(_ int, cfg *Config) {
+				cfg.LogStore, cfg.logSegmentBytes = kind, 32<<10
+				cfg.SnapshotInterval, cfg.LogBytes = 20*time.Millisecond, bytes
+			})
+			hashes := write(t, c.nodes[0], 0, 400)
+			for i := 400; i < 3000; i += 100 {
+				hashes = append(hashes, write(t, c.nodes[0], i, 100)...)
+			}
+			waitFor(t, func() bool {
+				return logBytes(t, c.nodes[0]) <= bytes*3/2 // pages of the store's own weigh much in so small a log
+			})
+			if first, err := c.nodes[0].logs.FirstIndex(); err != nil || first <= 1 {
+				t.Errorf("the log begins at entry %d (%v): none was let go", first, err)
+			}
+			mustHold(t, c.nodes[0], cluster.Consistency{}, hashes)
 		})
-		hashes := write(t, c.nodes[0], 0, 400)
-		for i := 400; i < 3000; i += 100 {
-			hashes = append(hashes, write(t, c.nodes[0], i, 100)...)
-		}
-		waitFor(t, func() bool {
-			return logBytes(t, c.nodes[0]) <= bytes*3/2 // pages of the store's own weigh much in so small a log
-		})
-		if first, err := c.nodes[0].logs.FirstIndex(); err != nil || first <= 1 {
-			t.Errorf("the log begins at entry %d (%v): none was let go", first, err)
-		}
-		mustHold(t, c.nodes[0], cluster.Consistency{}, hashes)
 	})
 }
 
@@ -58,81 +60,84 @@ func logBytes(t *testing.T, n *Node) (used float64) {
 }
 
 func TestASnapshotIsInstalledOnlyIfItBringsSomething(t *testing.T) {
-	t.Parallel()
-	c := startCluster(t, 1, nil)
-	n := c.nodes[0]
-	write(t, n, 0, 10)
-	write(t, n, 10, 10)
-	applied, term := n.fsm.AppliedIndex(), n.raft.CurrentTerm()
-	for name, r := range map[string]struct {
-		leader, index, term uint64
-		want                installVerdict
-	}{
-		"newer than everything here":              {term, applied + 10, term, installIt},
-		"its last entry is in the log":            {term, applied - 1, term, haveIt},
-		"applied here, of another history":        {term, applied - 1, term + 1, tooOld},
-		"just what is applied, but of other term": {term, applied, term + 1, installIt},
-		"of a leader of the past, for raft":       {term - 1, applied - 1, term, installIt},
-	} {
-		got := n.judgeInstall(&raft.InstallSnapshotRequest{Term: r.leader, LastLogIndex: r.index, LastLogTerm: r.term})
-		if got != r.want {
-			t.Errorf("%s: verdict %d, want %d", name, got, r.want)
+	sim.Run(t, func(t *testing.T) {
+		c := startCluster(t, 1, nil)
+		n := c.nodes[0]
+		write(t, n, 0, 10)
+		write(t, n, 10, 10)
+		applied, term := n.fsm.AppliedIndex(), n.raft.CurrentTerm()
+		for name, r := range map[string]struct {
+			leader, index, term uint64
+			want                installVerdict
+		}{
+			"newer than everything here":              {term, applied + 10, term, installIt},
+			"its last entry is in the log":            {term, applied - 1, term, haveIt},
+			"applied here, of another history":        {term, applied - 1, term + 1, tooOld},
+			"just what is applied, but of other term": {term, applied, term + 1, installIt},
+			"of a leader of the past, for raft":       {term - 1, applied - 1, term, installIt},
+		} {
+			got := n.judgeInstall(&raft.InstallSnapshotRequest{Term: r.leader, LastLogIndex: r.index, LastLogTerm: r.term})
+			if got != r.want {
+				t.Errorf("%s: verdict %d, want %d", name, got, r.want)
+			}
 		}
-	}
+	})
 }
 
 // A snapshot that was long under way reaches a follower that has more by now.
 func TestALateSnapshotUndoesNothing(t *testing.T) {
-	t.Parallel()
-	c := startCluster(t, 3, nil)
-	leader := c.leader()
-	hashes := write(t, leader, 0, 10)
-	if err := leader.takeSnapshot(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	old, stream := newestSnapshot(t, leader)
-	defer stream.Close()
-	hashes = append(hashes, write(t, leader, 10, 10)...)
-	c.waitEqual()
-	f := c.follower()
-	applied := f.fsm.AppliedIndex()
-	if !sendSnapshot(t, leader, f, old, stream) {
-		t.Error("the leader is not told that it can go on after the snapshot")
-	}
-	mustHold(t, f, cluster.Consistency{Level: cluster.Local, MinIndex: applied}, hashes)
-	if last := f.raft.LastIndex(); last < applied {
-		t.Errorf("the follower's log ends with entry %d, it had %d", last, applied)
-	}
+	sim.Run(t, func(t *testing.T) {
+		c := startCluster(t, 3, nil)
+		leader := c.leader()
+		hashes := write(t, leader, 0, 10)
+		if err := leader.takeSnapshot(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		old, stream := newestSnapshot(t, leader)
+		defer stream.Close()
+		hashes = append(hashes, write(t, leader, 10, 10)...)
+		c.waitEqual()
+		f := c.follower()
+		applied := f.fsm.AppliedIndex()
+		if !sendSnapshot(t, leader, f, old, stream) {
+			t.Error("the leader is not told that it can go on after the snapshot")
+		}
+		mustHold(t, f, cluster.Consistency{Level: cluster.Local, MinIndex: applied}, hashes)
+		if last := f.raft.LastIndex(); last < applied {
+			t.Errorf("the follower's log ends with entry %d, it had %d", last, applied)
+		}
+	})
 }
 
 // A follower whose log begins after the snapshot that it is sent cannot go on from
 // there. The leader notices and takes a newer one.
 func TestALeaderTakesANewerSnapshotForAFollowerThatHasMore(t *testing.T) {
-	t.Parallel()
-	c := startCluster(t, 3, func(_ int, cfg *Config) { cfg.TrailingLogs, cfg.SnapshotInterval = 1, time.Hour })
-	leader, f := c.leader(), c.follower()
-	write(t, leader, 0, 10)
-	if err := leader.takeSnapshot(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	old, stream := newestSnapshot(t, leader)
-	defer stream.Close()
-	write(t, leader, 10, 10)
-	c.waitEqual()
-	if err := f.takeSnapshot(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	applied := f.fsm.AppliedIndex()
-	if sendSnapshot(t, leader, f, old, stream) {
-		t.Error("the leader is told that it can go on after the snapshot")
-	}
-	waitFor(t, func() bool {
-		taken, err := leader.fsm.SnapshotStore().List()
-		return err == nil && taken[0].Index > old.Index
+	sim.Run(t, func(t *testing.T) {
+		c := startCluster(t, 3, func(_ int, cfg *Config) { cfg.TrailingLogs, cfg.SnapshotInterval = 1, time.Hour })
+		leader, f := c.leader(), c.follower()
+		write(t, leader, 0, 10)
+		if err := leader.takeSnapshot(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		old, stream := newestSnapshot(t, leader)
+		defer stream.Close()
+		write(t, leader, 10, 10)
+		c.waitEqual()
+		if err := f.takeSnapshot(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		applied := f.fsm.AppliedIndex()
+		if sendSnapshot(t, leader, f, old, stream) {
+			t.Error("the leader is told that it can go on after the snapshot")
+		}
+		waitFor(t, func() bool {
+			taken, err := leader.fsm.SnapshotStore().List()
+			return err == nil && taken[0].Index > old.Index
+		})
+		if now := f.fsm.AppliedIndex(); now < applied {
+			t.Errorf("the follower went back from entry %d to %d", applied, now)
+		}
 	})
-	if now := f.fsm.AppliedIndex(); now < applied {
-		t.Errorf("the follower went back from entry %d to %d", applied, now)
-	}
 }
 
 func newestSnapshot(t *testing.T, of *Node) (*raft.SnapshotMeta, io.ReadCloser) {

@@ -12,7 +12,7 @@ import (
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node/identity"
-	"github.com/stemedb/stemedb/tests/testkit/suite"
+	"github.com/stemedb/stemedb/tests/testkit/sim"
 )
 
 // changeFiles changes the contents of files and keeps what else they are: snapshots
@@ -54,8 +54,6 @@ func half(content []byte) []byte { return content[:len(content)/2] }
 // A member whose state alone is damaged keeps its vote, wherever the state comes from:
 // the others elect a leader that needs it.
 func TestADamagedStateDoesNotCostTheVote(t *testing.T) {
-	suite.System(t, suite.Slow)
-	t.Parallel()
 	for name, damage := range map[string]func(t *testing.T, state string){
 		"the state": func(t *testing.T, state string) {
 			for _, path := range globbed(t, filepath.Join(state, "db-*", "*.sst")) {
@@ -88,117 +86,121 @@ func TestADamagedStateDoesNotCostTheVote(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			c := startCluster(t, 3, func(_ int, cfg *Config) { cfg.TrailingLogs = 5 })
-			var hashes []assertion.Hash
-			more := func() {
-				for range 10 {
-					hashes = append(hashes, write(t, c.leader(), len(hashes), 10)...)
+			sim.Run(t, func(t *testing.T) {
+				c := startCluster(t, 3, func(_ int, cfg *Config) { cfg.TrailingLogs = 5 })
+				var hashes []assertion.Hash
+				more := func() {
+					for range 10 {
+						hashes = append(hashes, write(t, c.leader(), len(hashes), 10)...)
+					}
+					c.waitEqual()
 				}
-				c.waitEqual()
-			}
-			more()
-			for _, n := range c.nodes {
-				if err := n.takeSnapshot(t.Context()); err != nil {
-					t.Fatal(err)
+				more()
+				for _, n := range c.nodes {
+					if err := n.takeSnapshot(t.Context()); err != nil {
+						t.Fatal(err)
+					}
 				}
-			}
-			more()
-			damaged := c.number(c.follower())
-			member := c.nodes[damaged].member
-			for i := range c.nodes {
-				c.halt(i)
-			}
-			damage(t, c.configs[damaged].statePath())
-			other := (damaged + 1) % 3
-			c.start(damaged)
-			c.start(other)
-			for c.nodes[damaged].Err() != nil || c.nodes[damaged].fsm.Incomplete() != nil {
-				<-c.nodes[damaged].Failure()
-				if err := c.nodes[damaged].Err(); !errors.Is(err, ErrStartOver) {
-					t.Fatal(err)
+				more()
+				damaged := c.number(c.follower())
+				member := c.nodes[damaged].member
+				for i := range c.nodes {
+					c.halt(i)
 				}
-				c.halt(damaged)
+				damage(t, c.configs[damaged].statePath())
+				other := (damaged + 1) % 3
 				c.start(damaged)
-			}
-			c.leader() // two rounds of an election can outlast the write's time
-			hashes = append(hashes, write(t, c.nodes[other], len(hashes), 10)...)
-			waitFor(t, func() bool { return c.nodes[damaged].Ready(t.Context()).Ready })
-			mustHold(t, c.nodes[damaged], cluster.Consistency{Level: cluster.Linearizable}, hashes)
-			if got := c.nodes[damaged].member; got != member {
-				t.Errorf("the member %s has become %s", member, got)
-			}
+				c.start(other)
+				for c.nodes[damaged].Err() != nil || c.nodes[damaged].fsm.Incomplete() != nil {
+					<-c.nodes[damaged].Failure()
+					if err := c.nodes[damaged].Err(); !errors.Is(err, ErrStartOver) {
+						t.Fatal(err)
+					}
+					c.halt(damaged)
+					c.start(damaged)
+				}
+				c.leader() // two rounds of an election can outlast the write's time
+				hashes = append(hashes, write(t, c.nodes[other], len(hashes), 10)...)
+				waitFor(t, func() bool { return c.nodes[damaged].Ready(t.Context()).Ready })
+				mustHold(t, c.nodes[damaged], cluster.Consistency{Level: cluster.Linearizable}, hashes)
+				if got := c.nodes[damaged].member; got != member {
+					t.Errorf("the member %s has become %s", member, got)
+				}
+			})
 		})
 	}
 }
 
 // Damage that a reader meets ends the node, and the next start builds the state anew.
 func TestARunningNodeThatMeetsADamagedStateStartsOver(t *testing.T) {
-	t.Parallel()
-	c := startCluster(t, 1, nil)
-	hashes := write(t, c.leader(), 0, 100)
-	n := c.nodes[0]
-	if err := n.fsm.FlushAhead(0); err != nil {
-		t.Fatal(err)
-	}
-	changeFiles(t, globbed(t, filepath.Join(c.configs[0].statePath(), "db-*", "*.sst")), func(content []byte) []byte {
-		clear(content[:len(content)/2])
-		return content
-	})
-	view, err := n.fsm.View()
-	for _, h := range hashes {
-		if err == nil {
-			_, err = view.Get(h)
+	sim.Run(t, func(t *testing.T) {
+		c := startCluster(t, 1, nil)
+		hashes := write(t, c.leader(), 0, 100)
+		n := c.nodes[0]
+		if err := n.fsm.FlushAhead(0); err != nil {
+			t.Fatal(err)
 		}
-	}
-	if view != nil {
-		_ = view.Close()
-	}
-	if !errors.Is(err, index.ErrCorrupt) {
-		t.Fatalf("the damage is not noticed: %v", err)
-	}
-	<-n.Failure()
-	if !errors.Is(n.Err(), ErrStartOver) {
-		t.Fatalf("the node ends with %v", n.Err())
-	}
-	c.halt(0)
-	c.start(0)
-	c.waitReady()
-	mustHold(t, c.nodes[0], cluster.Consistency{Level: cluster.Linearizable}, hashes)
+		changeFiles(t, globbed(t, filepath.Join(c.configs[0].statePath(), "db-*", "*.sst")), func(content []byte) []byte {
+			clear(content[:len(content)/2])
+			return content
+		})
+		view, err := n.fsm.View()
+		for _, h := range hashes {
+			if err == nil {
+				_, err = view.Get(h)
+			}
+		}
+		if view != nil {
+			_ = view.Close()
+		}
+		if !errors.Is(err, index.ErrCorrupt) {
+			t.Fatalf("the damage is not noticed: %v", err)
+		}
+		<-n.Failure()
+		if !errors.Is(n.Err(), ErrStartOver) {
+			t.Fatalf("the node ends with %v", n.Err())
+		}
+		c.halt(0)
+		c.start(0)
+		c.waitReady()
+		mustHold(t, c.nodes[0], cluster.Consistency{Level: cluster.Linearizable}, hashes)
+	})
 }
 
 // The small files beside the log and the state cost nothing but what they say.
 func TestDamagedSmallFilesCostNothing(t *testing.T) {
-	t.Parallel()
-	c := startCluster(t, 1, nil)
-	hashes := write(t, c.leader(), 0, 10)
-	member := c.nodes[0].member
-	cfg := &c.configs[0]
-	cfg.NodeID = "" // the data tells it
-	session := assertion.SessionRef{ExpiresAt: 1 << 40}
-	if err := c.nodes[0].SignOut(t.Context(), "ada", session); err != nil {
-		t.Fatal(err)
-	}
-	c.halt(0)
-	small := []string{filepath.Join(cfg.DataDir, identity.FileName), cfg.keyPath(), filepath.Join(cfg.DataDir, "committed"), filepath.Join(cfg.DataDir, signOutsFile)}
-	changeFiles(t, small, func(content []byte) []byte {
-		for i := range content {
-			content[i] ^= 0x95
+	sim.Run(t, func(t *testing.T) {
+		c := startCluster(t, 1, nil)
+		hashes := write(t, c.leader(), 0, 10)
+		member := c.nodes[0].member
+		cfg := &c.configs[0]
+		cfg.NodeID = "" // the data tells it
+		session := assertion.SessionRef{ExpiresAt: 1 << 40}
+		if err := c.nodes[0].SignOut(t.Context(), "ada", session); err != nil {
+			t.Fatal(err)
 		}
-		return content
+		c.halt(0)
+		small := []string{filepath.Join(cfg.DataDir, identity.FileName), cfg.keyPath(), filepath.Join(cfg.DataDir, "committed"), filepath.Join(cfg.DataDir, signOutsFile)}
+		changeFiles(t, small, func(content []byte) []byte {
+			for i := range content {
+				content[i] ^= 0x95
+			}
+			return content
+		})
+		c.start(0)
+		c.waitReady()
+		c.halt(0)
+		changeFiles(t, []string{filepath.Join(cfg.statePath(), "MEMBER")}, func(content []byte) []byte { clear(content); return content })
+		c.start(0)
+		c.waitReady()
+		mustHold(t, c.nodes[0], cluster.Consistency{Level: cluster.Linearizable}, hashes)
+		if ended, err := c.nodes[0].SignedOut("ada", session); !ended || err != nil {
+			t.Errorf("a sign-out that was in the log is lost: %v", err)
+		}
+		if got := c.nodes[0]; got.member != member || got.id != "n0" {
+			t.Errorf("the member %s has become %s of the node %s", member, got.member, got.id)
+		}
 	})
-	c.start(0)
-	c.waitReady()
-	c.halt(0)
-	changeFiles(t, []string{filepath.Join(cfg.statePath(), "MEMBER")}, func(content []byte) []byte { clear(content); return content })
-	c.start(0)
-	c.waitReady()
-	mustHold(t, c.nodes[0], cluster.Consistency{Level: cluster.Linearizable}, hashes)
-	if ended, err := c.nodes[0].SignedOut("ada", session); !ended || err != nil {
-		t.Errorf("a sign-out that was in the log is lost: %v", err)
-	}
-	if got := c.nodes[0]; got.member != member || got.id != "n0" {
-		t.Errorf("the member %s has become %s of the node %s", member, got.member, got.id)
-	}
 }
 
 // The nodes of a cluster flush far from each other, and in the bounds that the

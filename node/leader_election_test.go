@@ -7,6 +7,7 @@ import (
 
 	"github.com/hashicorp/raft"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/tests/testkit/sim"
 )
 
 // patient lets raft on this node wait a minute for the leader.
@@ -20,48 +21,52 @@ func patient(t *testing.T, n *Node) {
 }
 
 func TestALeaderThatEndedIsSucceededBeforeRaftMissesIt(t *testing.T) {
-	c := startCluster(t, 3, nil)
-	leader := c.leader()
-	hashes := write(t, leader, 0, 20)
-	for _, n := range c.up() {
-		patient(t, n)
-	}
-	c.halt(c.number(leader))
-	// Of a minute's patience waitFor has half.
-	waitFor(t, func() bool {
-		successor := c.leaderOrNil()
-		return successor != nil && successor.appliedTerm.Load() == successor.raft.CurrentTerm()
+	sim.Run(t, func(t *testing.T) {
+		c := startCluster(t, 3, nil)
+		leader := c.leader()
+		hashes := write(t, leader, 0, 20)
+		for _, n := range c.up() {
+			patient(t, n)
+		}
+		c.halt(c.number(leader))
+		// Of a minute's patience waitFor has half.
+		waitFor(t, func() bool {
+			successor := c.leaderOrNil()
+			return successor != nil && successor.appliedTerm.Load() == successor.raft.CurrentTerm()
+		})
+		hashes = append(hashes, write(t, c.leader(), 100, 5)...)
+		for _, n := range c.up() {
+			mustHold(t, n, cluster.Consistency{}, hashes)
+		}
 	})
-	hashes = append(hashes, write(t, c.leader(), 100, 5)...)
-	for _, n := range c.up() {
-		mustHold(t, n, cluster.Consistency{}, hashes)
-	}
 }
 
 func TestALeaderThatLivesIsNotSucceeded(t *testing.T) {
-	c := startCluster(t, 3, nil)
-	leader, follower := c.leader(), c.follower()
-	server := raft.Server{ID: raft.ServerID(leader.member), Address: raft.ServerAddress(leader.address)}
-	term := leader.raft.CurrentTerm()
-	follower.campaignIfLeaderDied(t.Context(), server, errors.New("the connection was cut"))
-	write(t, follower, 0, 1)
-	c.waitEqual()
-	if now := follower.raft.CurrentTerm(); now != term || !leader.leads() {
-		t.Errorf("term %d became %d, the leader leads: %v", term, now, leader.leads())
-	}
-	var others []candidate
-	var lives bool
-	waitFor(t, func() bool { // on a slow machine a heartbeat may come late
-		others, lives = follower.pollVoters(t.Context(), server)
-		return lives && len(others) == 1 && !others[0].silent && others[0].last == follower.raft.LastIndex()
-	})
-	for _, n := range c.up() {
-		patient(t, n) // or the poll meets their election
-	}
-	c.halt(c.number(leader))
-	waitFor(t, func() bool {
-		others, lives = follower.pollVoters(t.Context(), server)
-		return !lives && len(others) == 1 && others[0].silent
+	sim.Run(t, func(t *testing.T) {
+		c := startCluster(t, 3, nil)
+		leader, follower := c.leader(), c.follower()
+		server := raft.Server{ID: raft.ServerID(leader.member), Address: raft.ServerAddress(leader.address)}
+		term := leader.raft.CurrentTerm()
+		follower.campaignIfLeaderDied(t.Context(), server, errors.New("the connection was cut"))
+		write(t, follower, 0, 1)
+		c.waitEqual()
+		if now := follower.raft.CurrentTerm(); now != term || !leader.leads() {
+			t.Errorf("term %d became %d, the leader leads: %v", term, now, leader.leads())
+		}
+		var others []candidate
+		var lives bool
+		waitFor(t, func() bool { // on a slow machine a heartbeat may come late
+			others, lives = follower.pollVoters(t.Context(), server)
+			return lives && len(others) == 1 && !others[0].silent && others[0].last == follower.raft.LastIndex()
+		})
+		for _, n := range c.up() {
+			patient(t, n) // or the poll meets their election
+		}
+		c.halt(c.number(leader))
+		waitFor(t, func() bool {
+			others, lives = follower.pollVoters(t.Context(), server)
+			return !lives && len(others) == 1 && others[0].silent
+		})
 	})
 }
 

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/node/raftlog"
+	"github.com/stemedb/stemedb/tests/testkit/sim"
 	"github.com/stemedb/stemedb/transport"
 )
 
@@ -64,23 +65,24 @@ func TestAPromiseHoldsUntilItsProposerHasFoundedNothing(t *testing.T) {
 // A node whose data was set aside knows that there was a cluster: an empty one in its
 // place would answer that nothing was ever written.
 func TestANodeWithoutItsDataFoundsNoOtherCluster(t *testing.T) {
-	t.Parallel()
-	c := startCluster(t, 1, nil)
-	write(t, c.leader(), 0, 1)
-	c.halt(0)
-	if err := (&partialDataError{reason: "for the test"}).setAside(&c.configs[0]); err != nil {
-		t.Fatal(err)
-	}
-	c.start(0)
-	n := c.nodes[0]
-	if err := n.bootstrap(nil); err == nil || n.hasState() {
-		t.Errorf("it has founded a cluster: %v", err)
-	}
-	// While it founds one, the others must not take that for a cluster of older versions.
-	n.founding.Store(true)
-	if hello, err := (rpcHandler{n}).Hello(t.Context(), transport.HelloRequest{}); err != nil || !hello.HasState || !hello.MemberIDs {
-		t.Errorf("while it founds a cluster it says %+v, %v", hello, err)
-	}
+	sim.Run(t, func(t *testing.T) {
+		c := startCluster(t, 1, nil)
+		write(t, c.leader(), 0, 1)
+		c.halt(0)
+		if err := (&partialDataError{reason: "for the test"}).setAside(&c.configs[0]); err != nil {
+			t.Fatal(err)
+		}
+		c.start(0)
+		n := c.nodes[0]
+		if err := n.bootstrap(nil); err == nil || n.hasState() {
+			t.Errorf("it has founded a cluster: %v", err)
+		}
+		// While it founds one, the others must not take that for a cluster of older versions.
+		n.founding.Store(true)
+		if hello, err := (rpcHandler{n}).Hello(t.Context(), transport.HelloRequest{}); err != nil || !hello.HasState || !hello.MemberIDs {
+			t.Errorf("while it founds a cluster it says %+v, %v", hello, err)
+		}
+	})
 }
 
 // A proposer that comes back without its data does not inherit what was promised to the
@@ -125,12 +127,13 @@ func TestAPromiseIsMadeToAMemberAndNotToItsName(t *testing.T) {
 
 // The promise reaches the others with the proposer's id.
 func TestANodeIsPromisedToTheMemberThatAsks(t *testing.T) {
-	t.Parallel()
-	c := startCluster(t, 3, nil)
-	founder := c.nodes[0].member
-	for _, n := range c.nodes {
-		if to := n.promised.promisedTo(); to != founder {
-			t.Errorf("%s is promised to %q, want %s", n.id, to, founder)
+	sim.Run(t, func(t *testing.T) {
+		c := startCluster(t, 3, nil)
+		founder := c.nodes[0].member
+		for _, n := range c.nodes {
+			if to := n.promised.promisedTo(); to != founder {
+				t.Errorf("%s is promised to %q, want %s", n.id, to, founder)
+			}
 		}
-	}
+	})
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/stemedb/stemedb/node/raftlog"
 	"github.com/stemedb/stemedb/node/recovery"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/sim"
 	"github.com/stemedb/stemedb/transport"
 )
 
@@ -109,116 +110,121 @@ func (c *testCluster) mustBeRebuilt(i int, only assertion.Hash) {
 // A node whose applied entries the cluster does not have notices it by their term, at the
 // first entry that is to be cut.
 func TestAHistoryThatWasCutIsNoticedByTerm(t *testing.T) {
-	t.Parallel()
-	c := startCluster(t, 3, nil)
-	hashes := write(t, c.leader(), 0, 20)
-	c.waitEqual()
-	odd := c.number(c.leader())
-	c.halt(odd)
-	hashes = append(hashes, write(t, c.up()[0], 100, 5)...) // of a new leader
-	only := c.pretend(odd, 900)
-	c.start(odd)
-	c.mustBeRebuilt(odd, only)
-	c.waitReady()
-	c.waitEqual()
-	mustHold(t, c.nodes[odd], cluster.Consistency{}, hashes)
+	sim.Run(t, func(t *testing.T) {
+		c := startCluster(t, 3, nil)
+		hashes := write(t, c.leader(), 0, 20)
+		c.waitEqual()
+		odd := c.number(c.leader())
+		c.halt(odd)
+		hashes = append(hashes, write(t, c.up()[0], 100, 5)...) // of a new leader
+		only := c.pretend(odd, 900)
+		c.start(odd)
+		c.mustBeRebuilt(odd, only)
+		c.waitReady()
+		c.waitEqual()
+		mustHold(t, c.nodes[odd], cluster.Consistency{}, hashes)
+	})
 }
 
 // Where the terms are the same, as when two nodes led in one, the states tell.
 func TestAHistoryThatWasCutIsNoticedByItsDigest(t *testing.T) {
-	t.Parallel()
-	c := startCluster(t, 3, nil)
-	write(t, c.leader(), 0, 20)
-	c.waitEqual()
-	odd := c.number(c.follower())
-	c.halt(odd)
-	hashes := write(t, c.leader(), 100, 1)
-	only := c.pretend(odd, 900)
-	c.start(odd)
-	c.mustBeRebuilt(odd, only)
-	c.waitReady()
-	c.waitEqual()
-	mustHold(t, c.nodes[odd], cluster.Consistency{}, hashes)
+	sim.Run(t, func(t *testing.T) {
+		c := startCluster(t, 3, nil)
+		write(t, c.leader(), 0, 20)
+		c.waitEqual()
+		odd := c.number(c.follower())
+		c.halt(odd)
+		hashes := write(t, c.leader(), 100, 1)
+		only := c.pretend(odd, 900)
+		c.start(odd)
+		c.mustBeRebuilt(odd, only)
+		c.waitReady()
+		c.waitEqual()
+		mustHold(t, c.nodes[odd], cluster.Consistency{}, hashes)
+	})
 }
 
 // Where the others are no majority without it, it neither answers nor gives up what it
 // has: it says who has what, and waits.
 func TestAHistoryThatWasCutIsKeptUntilAMajorityHasAnother(t *testing.T) {
-	t.Parallel()
-	c := startCluster(t, 3, nil)
-	write(t, c.leader(), 0, 20)
-	c.waitEqual()
-	odd := c.number(c.leader())
-	c.halt(odd)
-	other := c.leader()
-	write(t, other, 100, 5)
-	c.waitEqual()
-	missing := c.number(c.follower())
-	c.halt(missing)
-	only := c.pretend(odd, 900)
-	c.start(odd)
-	n := c.nodes[odd]
-	waitFor(t, func() bool { // not before the two agree on a leader
-		h := n.divergence.err()
-		return h != nil && strings.Contains(h.Error(), "these do: "+other.id+".")
+	sim.Run(t, func(t *testing.T) {
+		c := startCluster(t, 3, nil)
+		write(t, c.leader(), 0, 20)
+		c.waitEqual()
+		odd := c.number(c.leader())
+		c.halt(odd)
+		other := c.leader()
+		write(t, other, 100, 5)
+		c.waitEqual()
+		missing := c.number(c.follower())
+		c.halt(missing)
+		only := c.pretend(odd, 900)
+		c.start(odd)
+		n := c.nodes[odd]
+		waitFor(t, func() bool { // not before the two agree on a leader
+			h := n.divergence.err()
+			return h != nil && strings.Contains(h.Error(), "these do: "+other.id+".")
+		})
+		if _, err := n.Read(t.Context(), cluster.Consistency{Level: cluster.Local}); !errors.Is(err, cluster.ErrDiverged) {
+			t.Errorf("a read: %v", err)
+		}
+		if _, err := n.Write(t.Context(), cluster.Caller{}, claimtest.Claim(901)); !errors.Is(err, cluster.ErrDiverged) {
+			t.Errorf("a write: %v", err)
+		}
+		if r := n.Ready(t.Context()); r.Ready || n.Health().Status != "diverged" || n.leads() {
+			t.Errorf("%+v, %+v", r, n.Health())
+		}
+		c.start(missing)
+		c.mustBeRebuilt(odd, only)
+		c.waitReady()
+		c.waitEqual()
 	})
-	if _, err := n.Read(t.Context(), cluster.Consistency{Level: cluster.Local}); !errors.Is(err, cluster.ErrDiverged) {
-		t.Errorf("a read: %v", err)
-	}
-	if _, err := n.Write(t.Context(), cluster.Caller{}, claimtest.Claim(901)); !errors.Is(err, cluster.ErrDiverged) {
-		t.Errorf("a write: %v", err)
-	}
-	if r := n.Ready(t.Context()); r.Ready || n.Health().Status != "diverged" || n.leads() {
-		t.Errorf("%+v, %+v", r, n.Health())
-	}
-	c.start(missing)
-	c.mustBeRebuilt(odd, only)
-	c.waitReady()
-	c.waitEqual()
 }
 
 // A leader that has another state than the others is told to stop. If the next leader
 // says that nothing is wrong, it serves again.
 func TestALeaderWithAnotherHistoryHandsOver(t *testing.T) {
-	t.Parallel()
-	c := startCluster(t, 3, nil)
-	hashes := write(t, c.leader(), 0, 20)
-	c.waitEqual()
-	n := c.leader()
-	last := n.lastLogPosition()
-	n.markDiverged(identity.Divergence{Index: last.Index, Term: last.Term, Reason: "somebody says so"})
-	waitFor(t, func() bool {
-		leader := c.leaderOrNil()
-		return leader != nil && leader != n && n.divergence.err() == nil
+	sim.Run(t, func(t *testing.T) {
+		c := startCluster(t, 3, nil)
+		hashes := write(t, c.leader(), 0, 20)
+		c.waitEqual()
+		n := c.leader()
+		last := n.lastLogPosition()
+		n.markDiverged(identity.Divergence{Index: last.Index, Term: last.Term, Reason: "somebody says so"})
+		waitFor(t, func() bool {
+			leader := c.leaderOrNil()
+			return leader != nil && leader != n && n.divergence.err() == nil
+		})
+		c.waitReady()
+		mustHold(t, n, cluster.Consistency{}, hashes)
 	})
-	c.waitReady()
-	mustHold(t, n, cluster.Consistency{}, hashes)
 }
 
 // Of two voters neither is a majority: an operator says which of them counts.
 func TestOfTwoHistoriesAnOperatorChooses(t *testing.T) {
-	t.Parallel()
-	c := startCluster(t, 2, nil)
-	write(t, c.leader(), 0, 20)
-	c.waitEqual()
-	c.halt(0)
-	c.halt(1)
-	only := []assertion.Hash{c.pretend(0, 900), c.pretend(1, 901)}
-	c.start(0)
-	c.start(1)
-	waitFor(t, func() bool { return c.leaderOrNil() != nil })
-	odd := c.number(c.follower())
-	waitFor(t, func() bool {
-		err := c.nodes[odd].divergence.err()
-		return err != nil && strings.Contains(err.Error(), "these do: "+c.leader().id+".")
+	sim.Run(t, func(t *testing.T) {
+		c := startCluster(t, 2, nil)
+		write(t, c.leader(), 0, 20)
+		c.waitEqual()
+		c.halt(0)
+		c.halt(1)
+		only := []assertion.Hash{c.pretend(0, 900), c.pretend(1, 901)}
+		c.start(0)
+		c.start(1)
+		waitFor(t, func() bool { return c.leaderOrNil() != nil })
+		odd := c.number(c.follower())
+		waitFor(t, func() bool {
+			err := c.nodes[odd].divergence.err()
+			return err != nil && strings.Contains(err.Error(), "these do: "+c.leader().id+".")
+		})
+		change(t, c.leader(), transport.ActionDemote, c.nodes[odd].id)
+		c.mustBeRebuilt(odd, only[odd])
+		waitFor(t, func() bool { // the leader has not heard of it at first
+			_, err := c.leader().ChangeMembers(t.Context(), MemberRequest{Action: transport.ActionPromote, NodeID: c.nodes[odd].id})
+			return err == nil
+		})
+		c.waitReady()
+		c.waitEqual()
+		mustHold(t, c.nodes[odd], cluster.Consistency{Level: cluster.Local}, only[1-odd:2-odd])
 	})
-	change(t, c.leader(), transport.ActionDemote, c.nodes[odd].id)
-	c.mustBeRebuilt(odd, only[odd])
-	waitFor(t, func() bool { // the leader has not heard of it at first
-		_, err := c.leader().ChangeMembers(t.Context(), MemberRequest{Action: transport.ActionPromote, NodeID: c.nodes[odd].id})
-		return err == nil
-	})
-	c.waitReady()
-	c.waitEqual()
-	mustHold(t, c.nodes[odd], cluster.Consistency{Level: cluster.Local}, only[1-odd:2-odd])
 }

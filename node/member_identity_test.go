@@ -14,7 +14,7 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
-	"github.com/stemedb/stemedb/tests/testkit/suite"
+	"github.com/stemedb/stemedb/tests/testkit/sim"
 	"github.com/stemedb/stemedb/transport"
 )
 
@@ -72,64 +72,67 @@ func mustAllHold(c *testCluster, hashes []assertion.Hash) {
 }
 
 func TestANodeThatLostItsDiskComesBackByItself(t *testing.T) {
-	t.Parallel()
-	c := startCluster(t, 3, nil)
-	hashes := write(t, c.leader(), 0, 10)
-	lost := c.number(c.follower())
-	was := c.nodes[lost].member
-	c.halt(lost)
-	c.empty(lost)
-	hashes = append(hashes, write(t, c.leader(), 10, 10)...)
-	c.start(lost)
-	c.waitReady()
-	if is := c.nodes[lost].member; is == was || identity.NameOf(is) != identity.NameOf(was) {
-		t.Errorf("the node with the new disk is the member %s, it was %s", is, was)
-	}
-	// The autopilot may still see the member that it was as dead.
-	if _, err := c.leader().removeMember(t.Context(), raft.ServerID(was), MemberRequest{NodeID: identity.NameOf(was)}); err != nil {
-		t.Fatal(err)
-	}
-	mustAllHold(c, hashes)
-	if members := c.leader().names(); len(members) != 3 {
-		t.Errorf("the members are %v", members)
-	}
+	sim.Run(t, func(t *testing.T) {
+		c := startCluster(t, 3, nil)
+		hashes := write(t, c.leader(), 0, 10)
+		lost := c.number(c.follower())
+		was := c.nodes[lost].member
+		c.halt(lost)
+		c.empty(lost)
+		hashes = append(hashes, write(t, c.leader(), 10, 10)...)
+		c.start(lost)
+		c.waitReady()
+		if is := c.nodes[lost].member; is == was || identity.NameOf(is) != identity.NameOf(was) {
+			t.Errorf("the node with the new disk is the member %s, it was %s", is, was)
+		}
+		// The autopilot may still see the member that it was as dead.
+		if _, err := c.leader().removeMember(t.Context(), raft.ServerID(was), MemberRequest{NodeID: identity.NameOf(was)}); err != nil {
+			t.Fatal(err)
+		}
+		mustAllHold(c, hashes)
+		if members := c.leader().names(); len(members) != 3 {
+			t.Errorf("the members are %v", members)
+		}
+	})
 }
 
 // One node is away, another loses its disk, the third, which alone has what was
 // acknowledged meanwhile, goes away as well: the two that are there must not go on.
 func TestANodeThatLostItsDiskDoesNotElect(t *testing.T) {
-	suite.System(t, suite.Slow)
-	t.Parallel()
-	c := startCluster(t, 3, nil)
-	keeper := c.number(c.leader())
-	away, lost := (keeper+1)%3, (keeper+2)%3
-	c.halt(away)
-	hashes := write(t, c.nodes[keeper], 0, 10)
-	c.halt(lost)
-	c.empty(lost)
-	c.halt(keeper)
-	c.start(away)
-	c.start(lost)
-	c.standsInVain(away, lost)
-	c.start(keeper)
-	c.waitReady()
-	mustAllHold(c, hashes)
+	sim.Run(t, func(t *testing.T) {
+		c := startCluster(t, 3, nil)
+		keeper := c.number(c.leader())
+		away, lost := (keeper+1)%3, (keeper+2)%3
+		c.halt(away)
+		hashes := write(t, c.nodes[keeper], 0, 10)
+		c.halt(lost)
+		c.empty(lost)
+		c.halt(keeper)
+		c.start(away)
+		c.start(lost)
+		c.standsInVain(away, lost)
+		c.start(keeper)
+		c.waitReady()
+		mustAllHold(c, hashes)
+	})
 }
 
 func TestAnOlderCopyOfADiskDoesNotElect(t *testing.T) {
-	suite.System(t, suite.Slow)
-	t.Parallel()
 	t.Run("that starts first", func(t *testing.T) { // and has spoken with nobody when it is asked for its vote
-		olderCopyDoesNotElect(t, func(c *testCluster, older, away int) {
-			c.start(older)
-			waitFor(t, c.nodes[older].gate.hasAskedPeers)
-			c.start(away)
+		sim.Run(t, func(t *testing.T) {
+			olderCopyDoesNotElect(t, func(c *testCluster, older, away int) {
+				c.start(older)
+				waitFor(t, c.nodes[older].gate.hasAskedPeers)
+				c.start(away)
+			})
 		})
 	})
 	t.Run("that starts last", func(t *testing.T) {
-		olderCopyDoesNotElect(t, func(c *testCluster, older, away int) {
-			c.start(away)
-			c.start(older)
+		sim.Run(t, func(t *testing.T) {
+			olderCopyDoesNotElect(t, func(c *testCluster, older, away int) {
+				c.start(away)
+				c.start(older)
+			})
 		})
 	})
 }
@@ -167,172 +170,175 @@ func olderCopyDoesNotElect(t *testing.T, start func(c *testCluster, older, away 
 // The limit of what others remember (docs/design/guarantees.md): the only one who heard of what an
 // older copy lacks is away too. The rest goes on without it, and it keeps what it has.
 func TestAnOlderCopyThatNobodyRemembersIsNotRecognised(t *testing.T) {
-	t.Parallel()
-	c := startCluster(t, 3, nil)
-	keeper := c.number(c.leader())
-	away, older := (keeper+1)%3, (keeper+2)%3
-	write(t, c.nodes[keeper], 0, 5)
-	c.waitEqual()
-	c.halt(older)
-	restore := c.copyData(older)
-	c.halt(away)
-	c.start(older)
-	acknowledged := write(t, c.nodes[keeper], 5, 10)
-	c.halt(keeper)
-	c.halt(older)
-	restore()
-	c.start(away)
-	c.start(older)
-	hashes := write(t, c.nodes[away], 100, 5)
-	view, err := c.nodes[away].Read(t.Context(), cluster.Consistency{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := view.Get(acknowledged[9]); !errors.Is(err, cluster.ErrNotFound) {
-		t.Errorf("a claim that none of the two has: %v", err)
-	}
-	view.Close()
-	c.start(keeper)
-	c.mustBeRebuilt(keeper, acknowledged[9])
-	c.waitReady()
-	mustAllHold(c, hashes)
+	sim.Run(t, func(t *testing.T) {
+		c := startCluster(t, 3, nil)
+		keeper := c.number(c.leader())
+		away, older := (keeper+1)%3, (keeper+2)%3
+		write(t, c.nodes[keeper], 0, 5)
+		c.waitEqual()
+		c.halt(older)
+		restore := c.copyData(older)
+		c.halt(away)
+		c.start(older)
+		acknowledged := write(t, c.nodes[keeper], 5, 10)
+		c.halt(keeper)
+		c.halt(older)
+		restore()
+		c.start(away)
+		c.start(older)
+		hashes := write(t, c.nodes[away], 100, 5)
+		view, err := c.nodes[away].Read(t.Context(), cluster.Consistency{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := view.Get(acknowledged[9]); !errors.Is(err, cluster.ErrNotFound) {
+			t.Errorf("a claim that none of the two has: %v", err)
+		}
+		view.Close()
+		c.start(keeper)
+		c.mustBeRebuilt(keeper, acknowledged[9])
+		c.waitReady()
+		mustAllHold(c, hashes)
+	})
 }
 
 func TestALogThatIsLostAloneIsNoMember(t *testing.T) {
-	t.Parallel()
-	c := startCluster(t, 3, nil)
-	hashes := write(t, c.leader(), 0, 10)
-	lost := c.number(c.follower())
-	was := c.nodes[lost].member
-	c.halt(lost)
-	if err := os.RemoveAll(filepath.Join(c.configs[lost].DataDir, "raft-wal")); err != nil {
-		t.Fatal(err)
-	}
-	c.start(lost)
-	c.waitReady()
-	if c.nodes[lost].member == was {
-		t.Errorf("without its log the node is still the member %s", was)
-	}
-	mustAllHold(c, hashes)
+	sim.Run(t, func(t *testing.T) {
+		c := startCluster(t, 3, nil)
+		hashes := write(t, c.leader(), 0, 10)
+		lost := c.number(c.follower())
+		was := c.nodes[lost].member
+		c.halt(lost)
+		if err := os.RemoveAll(filepath.Join(c.configs[lost].DataDir, "raft-wal")); err != nil {
+			t.Fatal(err)
+		}
+		c.start(lost)
+		c.waitReady()
+		if c.nodes[lost].member == was {
+			t.Errorf("without its log the node is still the member %s", was)
+		}
+		mustAllHold(c, hashes)
+	})
 }
 
 func TestAllNodesComeBackAtOtherAddresses(t *testing.T) {
-	t.Parallel()
-	c := startCluster(t, 3, nil)
-	hashes := write(t, c.leader(), 0, 10)
-	for i := range c.nodes {
-		c.halt(i)
-	}
-	var join []string
-	for i := range c.configs {
-		ports := reservePorts(t)
-		c.configs[i].ClusterAddr = fmt.Sprintf("127.0.0.1:%d", ports.ClusterPort())
-		c.configs[i].GossipAddr = fmt.Sprintf("127.0.0.1:%d", ports.GossipPort())
-		join = append(join, c.configs[i].ClusterAddr)
-	}
-	for i := range c.configs {
-		c.configs[i].Join = join
-		c.start(i)
-	}
-	c.waitReady()
-	mustAllHold(c, hashes)
-	write(t, c.follower(), 10, 5)
+	sim.Run(t, func(t *testing.T) {
+		c := startCluster(t, 3, nil)
+		hashes := write(t, c.leader(), 0, 10)
+		for i := range c.nodes {
+			c.halt(i)
+		}
+		var join []string
+		for i := range c.configs {
+			c.putOnNewHost(&c.configs[i], fmt.Sprintf("moved%d", i))
+			join = append(join, c.configs[i].ClusterAddr)
+		}
+		for i := range c.configs {
+			c.configs[i].Join = join
+			c.start(i)
+		}
+		c.waitReady()
+		mustAllHold(c, hashes)
+		write(t, c.follower(), 10, 5)
+	})
 }
 
 func TestOfTwoProcessesOfOneMemberTheLaterStops(t *testing.T) {
-	t.Parallel()
-	c := startCluster(t, 3, nil)
-	i := c.number(c.follower())
-	cfg := c.configs[i]
-	cfg.DataDir = t.TempDir()
-	c.halt(i)
-	if err := os.CopyFS(cfg.DataDir, os.DirFS(c.configs[i].DataDir)); err != nil {
-		t.Fatal(err)
-	}
-	c.start(i)
-	c.waitReady()
-	original := c.nodes[i]
-	ports := reservePorts(t)
-	cfg.ClusterAddr = fmt.Sprintf("127.0.0.1:%d", ports.ClusterPort())
-	cfg.GossipAddr = fmt.Sprintf("127.0.0.1:%d", ports.GossipPort())
-	twin, err := Start(t.Context(), cfg)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer twin.Stop(t.Context())
-	<-twin.Failure()
-	if err := twin.Err(); !errors.Is(err, ErrTwin) {
-		t.Errorf("the copy ends with %v", err)
-	}
-	if err := original.Err(); err != nil {
-		t.Errorf("the original ends with %v", err)
-	}
-	c.waitReady()
-	write(t, original, 0, 5)
+	sim.Run(t, func(t *testing.T) {
+		c := startCluster(t, 3, nil)
+		i := c.number(c.follower())
+		cfg := c.configs[i]
+		cfg.DataDir = t.TempDir()
+		c.halt(i)
+		if err := os.CopyFS(cfg.DataDir, os.DirFS(c.configs[i].DataDir)); err != nil {
+			t.Fatal(err)
+		}
+		c.start(i)
+		c.waitReady()
+		original := c.nodes[i]
+		c.putOnNewHost(&cfg, "twin")
+		twin, err := Start(t.Context(), cfg)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer twin.Stop(t.Context())
+		<-twin.Failure()
+		if err := twin.Err(); !errors.Is(err, ErrTwin) {
+			t.Errorf("the copy ends with %v", err)
+		}
+		if err := original.Err(); err != nil {
+			t.Errorf("the original ends with %v", err)
+		}
+		c.waitReady()
+		write(t, original, 0, 5)
+	})
 }
 
 // The autopilot decides by a picture that is some seconds old.
 func TestAMemberThatWasRemovedIsNotPromoted(t *testing.T) {
-	t.Parallel()
-	c := startCluster(t, 3, nil)
-	leader, gone := c.leader(), c.follower()
-	server, err := leader.memberNamed(gone.id)
-	if err != nil {
-		t.Fatal(err)
-	}
-	change(t, leader, transport.ActionRemove, gone.id)
-	if err := (guardedRaft{leader.raft, leader}).AddVoter(server.ID, server.Address, 0, 0).Error(); err == nil {
-		t.Error("a member that was removed became a voter")
-	}
-	if err := (guardedRaft{leader.raft, leader}).DemoteVoter(server.ID, 0, 0).Error(); err == nil {
-		t.Error("a member that was removed became a non-voter")
-	}
-	if _, err := leader.memberNamed(gone.id); !errors.Is(err, cluster.ErrNoMember) {
-		t.Errorf("after its removal the member is there: %v", err)
-	}
+	sim.Run(t, func(t *testing.T) {
+		c := startCluster(t, 3, nil)
+		leader, gone := c.leader(), c.follower()
+		server, err := leader.memberNamed(gone.id)
+		if err != nil {
+			t.Fatal(err)
+		}
+		change(t, leader, transport.ActionRemove, gone.id)
+		if err := (guardedRaft{leader.raft, leader}).AddVoter(server.ID, server.Address, 0, 0).Error(); err == nil {
+			t.Error("a member that was removed became a voter")
+		}
+		if err := (guardedRaft{leader.raft, leader}).DemoteVoter(server.ID, 0, 0).Error(); err == nil {
+			t.Error("a member that was removed became a non-voter")
+		}
+		if _, err := leader.memberNamed(gone.id); !errors.Is(err, cluster.ErrNoMember) {
+			t.Errorf("after its removal the member is there: %v", err)
+		}
+	})
 }
 
 // The leader writes the newcomer into its log, sends it that, and dies before a
 // majority has it: the next leader knows nothing of it.
 func TestANewcomerWhoseLeaderDiesWhileItJoinsAsksAgain(t *testing.T) {
-	suite.System(t, suite.Slow)
-	const steadfast = 6 * time.Second // for which a leader goes on without its followers
-	tweak := func(_ int, cfg *Config) {
-		cfg.HeartbeatTimeout, cfg.ElectionTimeout, cfg.LeaderLease = steadfast, steadfast, steadfast
-	}
-	c := startCluster(t, 3, tweak)
-	write(t, c.leader(), 0, 5)
-	c.waitEqual()
-	leader := c.number(c.leader())
-	followers := []int{(leader + 1) % 3, (leader + 2) % 3}
-	for _, i := range followers {
-		c.halt(i)
-	}
-	n := c.add(func(cfg *Config) { tweak(0, cfg) })
-	waitFor(t, func() bool { _, member := c.nodes[leader].server(n.member); return member })
-	c.halt(leader)
-	for _, i := range followers {
-		c.start(i)
-	}
-	waitFor(t, func() bool { return c.suffrageOf(n.id) == "voter" })
-	c.start(leader)
-	c.waitReady()
-	write(t, n, 5, 5)
-	c.waitEqual()
+	sim.Run(t, func(t *testing.T) {
+		const steadfast = 6 * time.Second // for which a leader goes on without its followers
+		tweak := func(_ int, cfg *Config) {
+			cfg.HeartbeatTimeout, cfg.ElectionTimeout, cfg.LeaderLease = steadfast, steadfast, steadfast
+		}
+		c := startCluster(t, 3, tweak)
+		write(t, c.leader(), 0, 5)
+		c.waitEqual()
+		leader := c.number(c.leader())
+		followers := []int{(leader + 1) % 3, (leader + 2) % 3}
+		for _, i := range followers {
+			c.halt(i)
+		}
+		n := c.add(func(cfg *Config) { tweak(0, cfg) })
+		waitFor(t, func() bool { _, member := c.nodes[leader].server(n.member); return member })
+		c.halt(leader)
+		for _, i := range followers {
+			c.start(i)
+		}
+		waitFor(t, func() bool { return c.suffrageOf(n.id) == "voter" })
+		c.start(leader)
+		c.waitReady()
+		write(t, n, 5, 5)
+		c.waitEqual()
+	})
 }
 
 func TestANodeThatIsBehindDoesNotCallTheFormatTooLow(t *testing.T) {
-	t.Parallel()
-	c := startCluster(t, 3, nil)
-	write(t, c.leader(), 0, 1)
-	for i := range c.nodes {
-		c.halt(i)
-	}
-	c.empty(0)
-	c.configs[0].ReadTimeout = 50 * time.Millisecond
-	c.start(0)
-	revocation := &assertion.Revocation{AgentID: claimtest.Agent(0), Timestamp: 1, After: &assertion.LogPoint{}}
-	if _, err := c.nodes[0].Write(t.Context(), cluster.Caller{}, revocation); !errors.Is(err, cluster.ErrNoLeader) {
-		t.Fatalf("got %v, want an error after which a client tries another node", err)
-	}
+	sim.Run(t, func(t *testing.T) {
+		c := startCluster(t, 3, nil)
+		write(t, c.leader(), 0, 1)
+		for i := range c.nodes {
+			c.halt(i)
+		}
+		c.empty(0)
+		c.configs[0].ReadTimeout = 50 * time.Millisecond
+		c.start(0)
+		revocation := &assertion.Revocation{AgentID: claimtest.Agent(0), Timestamp: 1, After: &assertion.LogPoint{}}
+		if _, err := c.nodes[0].Write(t.Context(), cluster.Caller{}, revocation); !errors.Is(err, cluster.ErrNoLeader) {
+			t.Fatalf("got %v, want an error after which a client tries another node", err)
+		}
+	})
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/tests/testkit/sim"
 )
 
 // listsOwnKey reads on a node, and reports whether the state has the key that the node signs with.
@@ -28,23 +29,25 @@ func listsOwnKey(t *testing.T, n *Node, c cluster.Consistency) bool {
 }
 
 func TestAReadyNodeHasRegisteredItsKey(t *testing.T) {
-	t.Parallel()
-	for _, n := range startCluster(t, 3, nil).up() {
-		if !listsOwnKey(t, n, cluster.Consistency{Level: cluster.Local}) {
-			t.Errorf("%s is ready, and its key is not listed", n.id)
+	sim.Run(t, func(t *testing.T) {
+		for _, n := range startCluster(t, 3, nil).up() {
+			if !listsOwnKey(t, n, cluster.Consistency{Level: cluster.Local}) {
+				t.Errorf("%s is ready, and its key is not listed", n.id)
+			}
 		}
-	}
+	})
 }
 
 // A node answers reads before it is ready, and so before it has registered its key by itself.
 func TestAReceiptRegistersTheKeyThatSignsIt(t *testing.T) {
-	t.Parallel()
-	n := startCluster(t, 3, nil).follower()
-	n.key = ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
-	if listsOwnKey(t, n, cluster.Consistency{}) {
-		t.Fatal("a read without a receipt has registered the key")
-	}
-	if !listsOwnKey(t, n, cluster.Consistency{Level: cluster.Local, Receipt: true}) {
-		t.Error("the state of a receipt does not list the key that signs it")
-	}
+	sim.Run(t, func(t *testing.T) {
+		n := startCluster(t, 3, nil).follower()
+		n.key = ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
+		if listsOwnKey(t, n, cluster.Consistency{}) {
+			t.Fatal("a read without a receipt has registered the key")
+		}
+		if !listsOwnKey(t, n, cluster.Consistency{Level: cluster.Local, Receipt: true}) {
+			t.Error("the state of a receipt does not list the key that signs it")
+		}
+	})
 }

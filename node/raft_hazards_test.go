@@ -17,6 +17,7 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/sync/gossip"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/sim"
 )
 
 // neverFuture is a raft future of a cluster that has lost its quorum: it does
@@ -58,74 +59,80 @@ func TestOnlyWhatWasCertainlyNotProposedIsRetried(t *testing.T) {
 }
 
 func TestWithoutQuorumNothingHangsAndNothingIsInvented(t *testing.T) {
-	c := startCluster(t, 3, func(_ int, cfg *Config) { cfg.ReadTimeout, cfg.WriteTimeout = time.Second, time.Second })
-	hashes := write(t, c.leader(), 0, 5)
-	leader := c.leader()
-	mustHold(t, leader, cluster.Consistency{Level: cluster.Bounded, MaxStale: time.Hour}, hashes)
-	for i, n := range c.nodes {
-		if n != leader {
-			c.halt(i)
+	sim.Run(t, func(t *testing.T) {
+		c := startCluster(t, 3, func(_ int, cfg *Config) { cfg.ReadTimeout, cfg.WriteTimeout = time.Second, time.Second })
+		hashes := write(t, c.leader(), 0, 5)
+		leader := c.leader()
+		mustHold(t, leader, cluster.Consistency{Level: cluster.Bounded, MaxStale: time.Hour}, hashes)
+		for i, n := range c.nodes {
+			if n != leader {
+				c.halt(i)
+			}
 		}
-	}
-	before, _, count := leader.fsm.Current()
-	_, err := leader.Write(t.Context(), cluster.Caller{}, claimtest.Claim(99))
-	if !errors.Is(err, cluster.ErrOutcomeUnknown) && !errors.Is(err, cluster.ErrNoLeader) {
-		t.Errorf("a write without quorum: %v, want ErrOutcomeUnknown or ErrNoLeader", err)
-	}
-	if after, _, now := leader.fsm.Current(); after != before || now != count {
-		t.Errorf("without quorum the state moved from %d/%d to %d/%d", before, count, after, now)
-	}
-	if _, err := leader.Read(t.Context(), cluster.Consistency{}); !errors.Is(err, cluster.ErrNoLeader) {
-		t.Errorf("a linearizable read without quorum: %v, want ErrNoLeader", err)
-	}
-	if said := noLeader(noLeader(raft.ErrNotLeader)).Error(); said != cluster.ErrNoLeader.Error()+": "+raft.ErrNotLeader.Error() {
-		t.Errorf("the lack of a leader is not named exactly once: %s", said)
-	}
-	if _, err := leader.Read(t.Context(), cluster.Consistency{Level: cluster.Bounded, MaxStale: time.Nanosecond}); !errors.Is(err, cluster.ErrTooStale) {
-		t.Errorf("a tightly bounded read without quorum: %v, want ErrTooStale", err)
-	}
-	mustHold(t, leader, cluster.Consistency{Level: cluster.Bounded, MaxStale: time.Hour}, hashes)
-	mustHold(t, leader, cluster.Consistency{Level: cluster.Local}, hashes)
-	waitFor(t, func() bool { h := leader.Health(); return h.Status == "no_leader" && h.Role != "leader" })
+		before, _, count := leader.fsm.Current()
+		_, err := leader.Write(t.Context(), cluster.Caller{}, claimtest.Claim(99))
+		if !errors.Is(err, cluster.ErrOutcomeUnknown) && !errors.Is(err, cluster.ErrNoLeader) {
+			t.Errorf("a write without quorum: %v, want ErrOutcomeUnknown or ErrNoLeader", err)
+		}
+		if after, _, now := leader.fsm.Current(); after != before || now != count {
+			t.Errorf("without quorum the state moved from %d/%d to %d/%d", before, count, after, now)
+		}
+		if _, err := leader.Read(t.Context(), cluster.Consistency{}); !errors.Is(err, cluster.ErrNoLeader) {
+			t.Errorf("a linearizable read without quorum: %v, want ErrNoLeader", err)
+		}
+		if said := noLeader(noLeader(raft.ErrNotLeader)).Error(); said != cluster.ErrNoLeader.Error()+": "+raft.ErrNotLeader.Error() {
+			t.Errorf("the lack of a leader is not named exactly once: %s", said)
+		}
+		if _, err := leader.Read(t.Context(), cluster.Consistency{Level: cluster.Bounded, MaxStale: time.Nanosecond}); !errors.Is(err, cluster.ErrTooStale) {
+			t.Errorf("a tightly bounded read without quorum: %v, want ErrTooStale", err)
+		}
+		mustHold(t, leader, cluster.Consistency{Level: cluster.Bounded, MaxStale: time.Hour}, hashes)
+		mustHold(t, leader, cluster.Consistency{Level: cluster.Local}, hashes)
+		waitFor(t, func() bool { h := leader.Health(); return h.Status == "no_leader" && h.Role != "leader" })
+	})
 }
 
 func TestANewLeaderServesNoReadBeforeItsFirstEntryIsApplied(t *testing.T) {
-	t.Parallel()
-	c := startCluster(t, 3, nil)
-	leader := c.leader()
-	term := leader.appliedTerm.Swap(0) // as if the entry were still on its way
-	ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
-	defer cancel()
-	if index, err := leader.leaderReadIndex(ctx); err == nil {
-		t.Errorf("a leader that has not applied an entry of its term gave the read index %d", index)
-	}
-	leader.appliedTerm.Store(term)
-	leader.leaderWatch.notify()
-	if _, err := leader.leaderReadIndex(t.Context()); err != nil {
-		t.Errorf("read index of an established leader: %v", err)
-	}
+	sim.Run(t, func(t *testing.T) {
+		c := startCluster(t, 3, nil)
+		leader := c.leader()
+		term := leader.appliedTerm.Swap(0) // as if the entry were still on its way
+		ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
+		defer cancel()
+		if index, err := leader.leaderReadIndex(ctx); err == nil {
+			t.Errorf("a leader that has not applied an entry of its term gave the read index %d", index)
+		}
+		leader.appliedTerm.Store(term)
+		leader.leaderWatch.notify()
+		if _, err := leader.leaderReadIndex(t.Context()); err != nil {
+			t.Errorf("read index of an established leader: %v", err)
+		}
+	})
 }
 
 func TestReadsWaitForTheStateNotForTheQueue(t *testing.T) {
-	t.Parallel()
-	c := startCluster(t, 3, nil)
-	for i := range 30 { // raft.AppliedIndex runs ahead of the FSM; a read must not
-		hashes := write(t, c.follower(), 10*i, 3)
-		mustHold(t, c.follower(), cluster.Consistency{}, hashes)
-	}
+	sim.Run(t, func(t *testing.T) {
+		c := startCluster(t, 3, nil)
+		for i := range 30 { // raft.AppliedIndex runs ahead of the FSM; a read must not
+			hashes := write(t, c.follower(), 10*i, 3)
+			mustHold(t, c.follower(), cluster.Consistency{}, hashes)
+		}
+	})
 }
 
 func TestMinIndexWaitsForTheLocalApply(t *testing.T) {
-	c := startCluster(t, 3, func(_ int, cfg *Config) { cfg.ReadTimeout = 2 * time.Second })
-	f := c.follower()
-	result, err := c.leader().Write(t.Context(), cluster.Caller{}, claimtest.Claim(1))
-	if err != nil {
-		t.Fatal(err)
-	}
-	mustHold(t, f, cluster.Consistency{Level: cluster.Local, MinIndex: result.Index}, []assertion.Hash{result.Results[0].Hash})
-	if _, err := f.Read(t.Context(), cluster.Consistency{Level: cluster.Local, MinIndex: result.Index + 1000}); !errors.Is(err, cluster.ErrMinIndex) {
-		t.Errorf("an index that never comes: %v, want ErrMinIndex", err)
-	}
+	sim.Run(t, func(t *testing.T) {
+		c := startCluster(t, 3, func(_ int, cfg *Config) { cfg.ReadTimeout = 2 * time.Second })
+		f := c.follower()
+		result, err := c.leader().Write(t.Context(), cluster.Caller{}, claimtest.Claim(1))
+		if err != nil {
+			t.Fatal(err)
+		}
+		mustHold(t, f, cluster.Consistency{Level: cluster.Local, MinIndex: result.Index}, []assertion.Hash{result.Results[0].Hash})
+		if _, err := f.Read(t.Context(), cluster.Consistency{Level: cluster.Local, MinIndex: result.Index + 1000}); !errors.Is(err, cluster.ErrMinIndex) {
+			t.Errorf("an index that never comes: %v, want ErrMinIndex", err)
+		}
+	})
 }
 
 func TestOneRoundServesEveryReadThatBeganBeforeIt(t *testing.T) {

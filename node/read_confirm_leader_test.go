@@ -13,6 +13,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/tests/testkit/sim"
 	"github.com/stemedb/stemedb/transport"
 )
 
@@ -178,93 +179,97 @@ func TestTheVotersThatAnswerSoonestAreAsked(t *testing.T) {
 
 // In a cluster of three the question of a follower needs no round.
 func TestAFollowerConfirmsItsOwnReadIndex(t *testing.T) {
-	t.Parallel()
-	c := startCluster(t, 3, nil)
-	leader, follower := c.leader(), c.follower()
-	written := write(t, follower, 0, 5)
-	mustHold(t, leader, cluster.Consistency{}, written)
-	leader.confirmer.ask = func(context.Context, raft.Server) (uint64, error) { return 0, transport.ErrUnreachable }
-	mustHold(t, follower, cluster.Consistency{}, written) // its own term is enough
+	sim.Run(t, func(t *testing.T) {
+		c := startCluster(t, 3, nil)
+		leader, follower := c.leader(), c.follower()
+		written := write(t, follower, 0, 5)
+		mustHold(t, leader, cluster.Consistency{}, written)
+		leader.confirmer.ask = func(context.Context, raft.Server) (uint64, error) { return 0, transport.ErrUnreachable }
+		mustHold(t, follower, cluster.Consistency{}, written) // its own term is enough
 
-	term := leader.raft.CurrentTerm()
-	for name, w := range map[string]struct {
-		node    *Node
-		witness string
-		term    uint64
-		want    bool
-	}{
-		"a voter in the leader's term": {leader, follower.member, term, true},
-		"one of an earlier term":       {leader, follower.member, term - 1, false},
-		"one of a later term":          {leader, follower.member, term + 1, false},
-		"one that does not say":        {leader, "", 0, false},
-		"the leader itself":            {leader, leader.member, term, false},
-		"a stranger":                   {leader, "stranger", term, false},
-		"asked of a follower":          {follower, leader.member, term, false},
-	} {
-		if index, ok := w.node.readIndexConfirmedBy(raft.ServerID(w.witness), w.term); ok != w.want {
-			t.Errorf("%s: read index %d, %v, want %v", name, index, ok, w.want)
+		term := leader.raft.CurrentTerm()
+		for name, w := range map[string]struct {
+			node    *Node
+			witness string
+			term    uint64
+			want    bool
+		}{
+			"a voter in the leader's term": {leader, follower.member, term, true},
+			"one of an earlier term":       {leader, follower.member, term - 1, false},
+			"one of a later term":          {leader, follower.member, term + 1, false},
+			"one that does not say":        {leader, "", 0, false},
+			"the leader itself":            {leader, leader.member, term, false},
+			"a stranger":                   {leader, "stranger", term, false},
+			"asked of a follower":          {follower, leader.member, term, false},
+		} {
+			if index, ok := w.node.readIndexConfirmedBy(raft.ServerID(w.witness), w.term); ok != w.want {
+				t.Errorf("%s: read index %d, %v, want %v", name, index, ok, w.want)
+			}
 		}
-	}
-	// While the leader has not applied an entry of its term, its commit index may
-	// be behind what was acknowledged.
-	leader.appliedTerm.Store(term - 1)
-	if index, ok := leader.readIndexConfirmedBy(raft.ServerID(follower.member), term); ok {
-		t.Errorf("a leader that has not begun its term gave the read index %d", index)
-	}
-	leader.appliedTerm.Store(term)
+		// While the leader has not applied an entry of its term, its commit index may
+		// be behind what was acknowledged.
+		leader.appliedTerm.Store(term - 1)
+		if index, ok := leader.readIndexConfirmedBy(raft.ServerID(follower.member), term); ok {
+			t.Errorf("a leader that has not begun its term gave the read index %d", index)
+		}
+		leader.appliedTerm.Store(term)
+	})
 }
 
 // A voter that could not be asked once is asked again while another is silent:
 // their leader has its majority.
 func TestOneFaultAndASilentVoterFailNoRead(t *testing.T) {
-	t.Parallel()
-	c := startCluster(t, 3, nil)
-	leader, follower := c.leader(), c.follower()
-	written := write(t, leader, 0, 5)
-	sound, faults := leader.confirmer.ask, atomic.Int32{}
-	leader.confirmer.ask = func(ctx context.Context, voter raft.Server) (uint64, error) {
-		if string(voter.ID) != follower.member {
-			<-ctx.Done()
-			return 0, ctx.Err()
+	sim.Run(t, func(t *testing.T) {
+		c := startCluster(t, 3, nil)
+		leader, follower := c.leader(), c.follower()
+		written := write(t, leader, 0, 5)
+		sound, faults := leader.confirmer.ask, atomic.Int32{}
+		leader.confirmer.ask = func(ctx context.Context, voter raft.Server) (uint64, error) {
+			if string(voter.ID) != follower.member {
+				<-ctx.Done()
+				return 0, ctx.Err()
+			}
+			if faults.Add(1) == 1 {
+				return 0, transport.ErrUnreachable
+			}
+			return sound(ctx, voter)
 		}
-		if faults.Add(1) == 1 {
-			return 0, transport.ErrUnreachable
+		mustHold(t, leader, cluster.Consistency{}, written)
+		if faults.Load() < 2 {
+			t.Errorf("the voter was asked %d times", faults.Load())
 		}
-		return sound(ctx, voter)
-	}
-	mustHold(t, leader, cluster.Consistency{}, written)
-	if faults.Load() < 2 {
-		t.Errorf("the voter was asked %d times", faults.Load())
-	}
+	})
 }
 
 // With five voters a follower and the leader are no majority.
 func TestOneFollowerOfFiveVotersCannotConfirmAReadIndex(t *testing.T) {
-	t.Parallel()
-	c := startCluster(t, 5, nil)
-	leader, follower := c.leader(), c.follower()
-	written := write(t, leader, 0, 5)
-	if index, ok := leader.readIndexConfirmedBy(raft.ServerID(follower.member), leader.raft.CurrentTerm()); ok {
-		t.Errorf("one voter of five was enough for the read index %d", index)
-	}
-	mustHold(t, follower, cluster.Consistency{}, written)
+	sim.Run(t, func(t *testing.T) {
+		c := startCluster(t, 5, nil)
+		leader, follower := c.leader(), c.follower()
+		written := write(t, leader, 0, 5)
+		if index, ok := leader.readIndexConfirmedBy(raft.ServerID(follower.member), leader.raft.CurrentTerm()); ok {
+			t.Errorf("one voter of five was enough for the read index %d", index)
+		}
+		mustHold(t, follower, cluster.Consistency{}, written)
+	})
 }
 
 func TestATermIsToldOnlyToThoseWhoMeanThisNode(t *testing.T) {
-	t.Parallel()
-	c := startCluster(t, 1, nil)
-	n := c.nodes[0]
-	for name, test := range map[string]struct {
-		request transport.TermRequest
-		want    error
-	}{
-		"this node":       {transport.TermRequest{ClusterID: n.ClusterID(), NodeID: n.member}, nil},
-		"another node":    {transport.TermRequest{ClusterID: n.ClusterID(), NodeID: "other"}, transport.ErrRefused},
-		"another cluster": {transport.TermRequest{ClusterID: "0123", NodeID: n.member}, transport.ErrWrongCluster},
-	} {
-		response, err := n.client.Term(t.Context(), n.address, test.request)
-		if !errors.Is(err, test.want) || (err == nil) != (response.Term == n.raft.CurrentTerm()) {
-			t.Errorf("%s: term %d, %v, want %v", name, response.Term, err, test.want)
+	sim.Run(t, func(t *testing.T) {
+		c := startCluster(t, 1, nil)
+		n := c.nodes[0]
+		for name, test := range map[string]struct {
+			request transport.TermRequest
+			want    error
+		}{
+			"this node":       {transport.TermRequest{ClusterID: n.ClusterID(), NodeID: n.member}, nil},
+			"another node":    {transport.TermRequest{ClusterID: n.ClusterID(), NodeID: "other"}, transport.ErrRefused},
+			"another cluster": {transport.TermRequest{ClusterID: "0123", NodeID: n.member}, transport.ErrWrongCluster},
+		} {
+			response, err := n.client.Term(t.Context(), n.address, test.request)
+			if !errors.Is(err, test.want) || (err == nil) != (response.Term == n.raft.CurrentTerm()) {
+				t.Errorf("%s: term %d, %v, want %v", name, response.Term, err, test.want)
+			}
 		}
-	}
+	})
 }

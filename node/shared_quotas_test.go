@@ -4,11 +4,10 @@ import (
 	"testing"
 	"time"
 
-	"go.uber.org/goleak"
-
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/limits"
 	"github.com/stemedb/stemedb/sync/gossip"
+	"github.com/stemedb/stemedb/tests/testkit/sim"
 )
 
 // frozen is something shared at one time, so that no hour ends during a test.
@@ -24,70 +23,69 @@ func (f frozen) Merge(_ time.Time, message []byte) error {
 }
 
 func TestUsageAndBreakersAreSharedByAllNodes(t *testing.T) {
-	// memberlist does not wait for a probe that is under way; it ends by itself.
-	defer goleak.VerifyNone(t, goleak.IgnoreCurrent(), goleak.IgnoreTopFunction("github.com/hashicorp/memberlist.(*Memberlist).probeNode"))
-	now := time.Unix(500_000*3600, 0)
-	meters, breakers := make([]*limits.Meter, 4), make([]*limits.Breakers, 4)
-	share := func(i int, cfg *Config) {
-		meters[i], breakers[i] = limits.NewMeter(), limits.NewBreakers()
-		cfg.Shared = map[byte]gossip.Shared{1: frozen{meters[i], now}, 2: frozen{breakers[i], now}}
-	}
-	c := startCluster(t, 3, share)
-	defer c.stop()
-	p, q := limits.AgentPrincipal(assertion.AgentID{1}), limits.KeyPrincipal("q")
+	sim.Run(t, func(t *testing.T) {
+		now := time.Unix(500_000*3600, 0)
+		meters, breakers := make([]*limits.Meter, 4), make([]*limits.Breakers, 4)
+		share := func(i int, cfg *Config) {
+			meters[i], breakers[i] = limits.NewMeter(), limits.NewBreakers()
+			cfg.Shared = map[byte]gossip.Shared{1: frozen{meters[i], now}, 2: frozen{breakers[i], now}}
+		}
+		c := startCluster(t, 3, share)
+		p, q := limits.AgentPrincipal(assertion.AgentID{1}), limits.KeyPrincipal("q")
 
-	meters[0].Charge(p, 100, 1000, now)
-	meters[1].Charge(p, 30, 1000, now)
-	waitFor(t, func() bool {
-		for _, m := range meters[:3] {
-			if m.Quota(p, 1000, now).Remaining != 870 {
-				return false
-			}
-		}
-		return true
-	})
-
-	state := func(i int, p limits.Principal) limits.BreakerState {
-		for _, b := range breakers[i].List(now) {
-			if b.Principal == p {
-				return b.State
-			}
-		}
-		return limits.Closed
-	}
-	for _, who := range []limits.Principal{p, q} {
-		for range 3 {
-			breakers[0].Failure(who, limits.InvalidSignature, now)
-		}
-		for range 2 {
-			breakers[1].Failure(who, limits.BadWork, now)
-		}
-	}
-	everywhere := func(nodes int, who limits.Principal, want limits.BreakerState) {
-		t.Helper()
+		meters[0].Charge(p, 100, 1000, now)
+		meters[1].Charge(p, 30, 1000, now)
 		waitFor(t, func() bool {
-			for i := range nodes {
-				if state(i, who) != want {
+			for _, m := range meters[:3] {
+				if m.Quota(p, 1000, now).Remaining != 870 {
 					return false
 				}
 			}
 			return true
 		})
-	}
-	everywhere(3, p, limits.Open)
-	everywhere(3, q, limits.Open)
-	if !breakers[2].Reset(p, now) {
-		t.Error("there was nothing to reset")
-	}
-	everywhere(3, p, limits.Closed)
 
-	// Who joins later learns what was told before.
-	c.add(func(cfg *Config) {
-		cfg.BootstrapExpect = 3
-		share(3, cfg)
+		state := func(i int, p limits.Principal) limits.BreakerState {
+			for _, b := range breakers[i].List(now) {
+				if b.Principal == p {
+					return b.State
+				}
+			}
+			return limits.Closed
+		}
+		for _, who := range []limits.Principal{p, q} {
+			for range 3 {
+				breakers[0].Failure(who, limits.InvalidSignature, now)
+			}
+			for range 2 {
+				breakers[1].Failure(who, limits.BadWork, now)
+			}
+		}
+		everywhere := func(nodes int, who limits.Principal, want limits.BreakerState) {
+			t.Helper()
+			waitFor(t, func() bool {
+				for i := range nodes {
+					if state(i, who) != want {
+						return false
+					}
+				}
+				return true
+			})
+		}
+		everywhere(3, p, limits.Open)
+		everywhere(3, q, limits.Open)
+		if !breakers[2].Reset(p, now) {
+			t.Error("there was nothing to reset")
+		}
+		everywhere(3, p, limits.Closed)
+
+		// Who joins later learns what was told before.
+		c.add(func(cfg *Config) {
+			cfg.BootstrapExpect = 3
+			share(3, cfg)
+		})
+		c.waitReady()
+		everywhere(4, q, limits.Open)
+		everywhere(4, p, limits.Closed)
+		waitFor(t, func() bool { return meters[3].Quota(p, 1000, now).Remaining == 870 })
 	})
-	c.waitReady()
-	everywhere(4, q, limits.Open)
-	everywhere(4, p, limits.Closed)
-	waitFor(t, func() bool { return meters[3].Quota(p, 1000, now).Remaining == 870 })
 }

@@ -7,34 +7,36 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/stemedb/stemedb/node/health"
+	"github.com/stemedb/stemedb/tests/testkit/sim"
 )
 
 // If the leader were lost, these two followers could not elect another.
 func TestNoVoterMayBeLostWhileTheFollowersDoNotReachEachOther(t *testing.T) {
-	t.Parallel()
-	c := startCluster(t, 3, nil)
-	leader, one := c.leader(), c.follower()
-	other := c.nodes[3-c.number(leader)-c.number(one)]
-	tolerates := func(voters int) bool {
-		verdict, err := leader.autopilotReport()
-		return err == nil && verdict.Autopilot.FailureTolerance == voters && verdict.Autopilot.Healthy == (voters == 1)
-	}
-	callAt := func(address string) {
-		one.addresses.mu.Lock()
-		defer one.addresses.mu.Unlock()
-		if one.addresses.at == nil {
-			one.addresses.at = map[raft.ServerID]string{}
+	sim.Run(t, func(t *testing.T) {
+		c := startCluster(t, 3, nil)
+		leader, one := c.leader(), c.follower()
+		other := c.nodes[3-c.number(leader)-c.number(one)]
+		tolerates := func(voters int) bool {
+			verdict, err := leader.autopilotReport()
+			return err == nil && verdict.Autopilot.FailureTolerance == voters && verdict.Autopilot.Healthy == (voters == 1)
 		}
-		one.addresses.at[raft.ServerID(other.member)] = address
-	}
-	waitFor(t, func() bool { return tolerates(1) })
-	waitFor(t, func() bool {
-		callAt(one.address) // again and again, since discovery corrects it
-		return strings.HasPrefix(one.lag.selfReport().Problem, health.CannotReach+other.id) && tolerates(0)
+		callAt := func(address string) {
+			one.addresses.mu.Lock()
+			defer one.addresses.mu.Unlock()
+			if one.addresses.at == nil {
+				one.addresses.at = map[raft.ServerID]string{}
+			}
+			one.addresses.at[raft.ServerID(other.member)] = address
+		}
+		waitFor(t, func() bool { return tolerates(1) })
+		waitFor(t, func() bool {
+			callAt(one.address) // again and again, since discovery corrects it
+			return strings.HasPrefix(one.lag.selfReport().Problem, health.CannotReach+other.id) && tolerates(0)
+		})
+		if !one.Ready(t.Context()).Ready {
+			t.Error("the follower answers reads, and is not ready")
+		}
+		callAt(other.address)
+		waitFor(t, func() bool { return tolerates(1) })
 	})
-	if !one.Ready(t.Context()).Ready {
-		t.Error("the follower answers reads, and is not ready")
-	}
-	callAt(other.address)
-	waitFor(t, func() bool { return tolerates(1) })
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/tracing"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/sim"
 )
 
 func recorder() (*tracetest.SpanRecorder, trace.Tracer) {
@@ -59,32 +60,34 @@ func TestSpanOfAGroup(t *testing.T) {
 
 // The span of a group tells when a quorum had its entry. What nobody traces makes no span.
 func TestSpansOfAWrite(t *testing.T) {
-	spans, tracer := recorder()
-	c := startCluster(t, 1, func(_ int, cfg *Config) { cfg.Tracer = tracer })
-	n := c.leader()
-	if _, err := n.Write(t.Context(), cluster.Caller{}, claimtest.Claim(0)); err != nil {
-		t.Fatal(err)
-	}
-	if len(spans.Ended()) != 0 {
-		t.Errorf("%d spans without a trace", len(spans.Ended()))
-	}
-	ctx, root := tracer.Start(t.Context(), "root")
-	if _, err := n.Write(ctx, cluster.Caller{}, claimtest.Claim(1)); err != nil {
-		t.Fatal(err)
-	}
-	root.End()
-	got := map[string]sdktrace.ReadOnlySpan{}
-	for _, s := range spans.Ended() {
-		got[s.Name()] = s
-	}
-	for name, parent := range map[string]string{"write": "root", "group commit": "write"} {
-		s, within := got[name], got[parent]
-		if s == nil || s.Parent().SpanID() != within.SpanContext().SpanID() || s.StartTime().Before(within.StartTime()) || s.EndTime().After(within.EndTime()) {
-			t.Fatalf("%s does not lie in %s; there are %d spans", name, parent, len(got))
+	sim.Run(t, func(t *testing.T) {
+		spans, tracer := recorder()
+		c := startCluster(t, 1, func(_ int, cfg *Config) { cfg.Tracer = tracer })
+		n := c.leader()
+		if _, err := n.Write(t.Context(), cluster.Caller{}, claimtest.Claim(0)); err != nil {
+			t.Fatal(err)
 		}
-	}
-	group := got["group commit"]
-	if events := group.Events(); len(events) != 1 || events[0].Name != "committed" || events[0].Time.Before(group.StartTime()) || events[0].Time.After(group.EndTime()) {
-		t.Errorf("events %v", events)
-	}
+		if len(spans.Ended()) != 0 {
+			t.Errorf("%d spans without a trace", len(spans.Ended()))
+		}
+		ctx, root := tracer.Start(t.Context(), "root")
+		if _, err := n.Write(ctx, cluster.Caller{}, claimtest.Claim(1)); err != nil {
+			t.Fatal(err)
+		}
+		root.End()
+		got := map[string]sdktrace.ReadOnlySpan{}
+		for _, s := range spans.Ended() {
+			got[s.Name()] = s
+		}
+		for name, parent := range map[string]string{"write": "root", "group commit": "write"} {
+			s, within := got[name], got[parent]
+			if s == nil || s.Parent().SpanID() != within.SpanContext().SpanID() || s.StartTime().Before(within.StartTime()) || s.EndTime().After(within.EndTime()) {
+				t.Fatalf("%s does not lie in %s; there are %d spans", name, parent, len(got))
+			}
+		}
+		group := got["group commit"]
+		if events := group.Events(); len(events) != 1 || events[0].Name != "committed" || events[0].Time.Before(group.StartTime()) || events[0].Time.After(group.EndTime()) {
+			t.Errorf("events %v", events)
+		}
+	})
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/sim"
 )
 
 // gatheringOf is complete when some writes are queued, or after a time.
@@ -26,28 +27,29 @@ func gatheringOf(t *testing.T, writes int32, patience time.Duration) cluster.Gat
 }
 
 func TestGatheredWritesShareALogEntryOnEveryNode(t *testing.T) {
-	t.Parallel()
-	const writes = 5
-	c := startCluster(t, 3, nil)
-	c.leader()
-	for i, n := range c.nodes {
-		ctx := cluster.WithGathering(t.Context(), gatheringOf(t, writes, time.Minute))
-		indexes := make([]uint64, writes)
-		var writers sync.WaitGroup
-		for j := range writes {
-			writers.Go(func() {
-				result, err := n.Write(ctx, cluster.Caller{}, claimtest.Claim(i*writes+j))
-				if err != nil {
-					t.Error(err)
-				}
-				indexes[j] = result.Index
-			})
+	sim.Run(t, func(t *testing.T) {
+		const writes = 5
+		c := startCluster(t, 3, nil)
+		c.leader()
+		for i, n := range c.nodes {
+			ctx := cluster.WithGathering(t.Context(), gatheringOf(t, writes, time.Minute))
+			indexes := make([]uint64, writes)
+			var writers sync.WaitGroup
+			for j := range writes {
+				writers.Go(func() {
+					result, err := n.Write(ctx, cluster.Caller{}, claimtest.Claim(i*writes+j))
+					if err != nil {
+						t.Error(err)
+					}
+					indexes[j] = result.Index
+				})
+			}
+			writers.Wait()
+			if slices.Min(indexes) != slices.Max(indexes) {
+				t.Errorf("the writes to %s are in the log entries %v", n.id, indexes)
+			}
 		}
-		writers.Wait()
-		if slices.Min(indexes) != slices.Max(indexes) {
-			t.Errorf("the writes to %s are in the log entries %v", n.id, indexes)
-		}
-	}
+	})
 }
 
 func TestGatheredWritesShareACommit(t *testing.T) {

@@ -15,6 +15,7 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/tracing"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/sim"
 )
 
 // partsOf splits a write of count records. Each begins with its number divided by maxGroupClaims.
@@ -151,42 +152,43 @@ func TestARequestThatWasGivenUpIsLeftOutOfItsGroup(t *testing.T) {
 }
 
 func TestALargeWriteKeepsItsOrderAcrossAChangeOfLeader(t *testing.T) {
-	t.Parallel()
-	var appends atomic.Int32
-	var failing atomic.Pointer[Node]
-	c := startCluster(t, 3, func(_ int, cfg *Config) {
-		id := cfg.NodeID
-		cfg.beforeAppend = func() error {
-			if n := failing.Load(); n != nil && n.id == id && appends.Add(1) == 2 {
-				return errors.New("the leader loses the second part, and steps down")
+	sim.Run(t, func(t *testing.T) {
+		var appends atomic.Int32
+		var failing atomic.Pointer[Node]
+		c := startCluster(t, 3, func(_ int, cfg *Config) {
+			id := cfg.NodeID
+			cfg.beforeAppend = func() error {
+				if n := failing.Load(); n != nil && n.id == id && appends.Add(1) == 2 {
+					return errors.New("the leader loses the second part, and steps down")
+				}
+				return nil
 			}
-			return nil
+		})
+		entries := make([]assertion.Entry, 3*maxGroupClaims+1)
+		for i := range entries {
+			entries[i] = claimtest.Claim(i)
+		}
+		follower := c.follower()
+		write(t, follower, len(entries), 1)
+		failing.Store(c.leader())
+		var result cluster.WriteResult
+		waitFor(t, func() bool {
+			var err error
+			result, err = follower.Write(t.Context(), cluster.Caller{}, entries...)
+			return err == nil
+		})
+		view, err := follower.Read(t.Context(), cluster.Consistency{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer view.Close()
+		events, _, err := view.Records(assertion.Position{}, 2*len(entries))
+		if err != nil {
+			t.Fatal(err)
+		}
+		events = slices.DeleteFunc(events, func(e assertion.Event) bool { return e.Kind != assertion.KindAssertion })[1:]
+		if !slices.EqualFunc(events, result.Results, func(e assertion.Event, r cluster.Result) bool { return e.Claim.Hash == r.Hash }) || len(events) != len(entries) {
+			t.Errorf("the log has %d claims, which are not the %d of the write in their order", len(events), len(entries))
 		}
 	})
-	entries := make([]assertion.Entry, 3*maxGroupClaims+1)
-	for i := range entries {
-		entries[i] = claimtest.Claim(i)
-	}
-	follower := c.follower()
-	write(t, follower, len(entries), 1)
-	failing.Store(c.leader())
-	var result cluster.WriteResult
-	waitFor(t, func() bool {
-		var err error
-		result, err = follower.Write(t.Context(), cluster.Caller{}, entries...)
-		return err == nil
-	})
-	view, err := follower.Read(t.Context(), cluster.Consistency{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer view.Close()
-	events, _, err := view.Records(assertion.Position{}, 2*len(entries))
-	if err != nil {
-		t.Fatal(err)
-	}
-	events = slices.DeleteFunc(events, func(e assertion.Event) bool { return e.Kind != assertion.KindAssertion })[1:]
-	if !slices.EqualFunc(events, result.Results, func(e assertion.Event, r cluster.Result) bool { return e.Claim.Hash == r.Hash }) || len(events) != len(entries) {
-		t.Errorf("the log has %d claims, which are not the %d of the write in their order", len(events), len(entries))
-	}
 }
