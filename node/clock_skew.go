@@ -13,6 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/network"
 	"github.com/stemedb/stemedb/internal/timing"
 	"github.com/stemedb/stemedb/node/identity"
 )
@@ -85,7 +86,7 @@ type peerClocks struct {
 	far atomic.Bool
 	// checkedInTerm is the newest term that this leader began with a look at the clocks.
 	checkedInTerm atomic.Uint64
-	checking      sync.Mutex
+	checking      network.Mutex
 
 	mu       sync.Mutex
 	readings map[string]clockReading // by member

@@ -93,8 +93,8 @@ func (g *Gossip) follow(name *ownname.Name) {
 // moveTo replaces the endpoint unless it is open and advertises host. If it did, it returns the
 // members that the old one knew.
 func (g *Gossip) moveTo(host string) ([]Member, error) {
-	g.changing <- struct{}{}
-	defer func() { <-g.changing }()
+	g.changing.Lock()
+	defer g.changing.Unlock()
 	old := g.endpoint.Load()
 	if g.left || old.host == host && !g.portClosed {
 		return nil, nil

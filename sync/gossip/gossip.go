@@ -81,9 +81,8 @@ type Gossip struct {
 	exchanges singleflight.Group // by address
 
 	// changing is held while the node changes its metadata, moves or leaves, because memberlist
-	// takes one such change at a time. Its holder waits for the network, so it is a channel: a wait for
-	// a mutex would stop a simulated clock.
-	changing   chan struct{}
+	// takes one such change at a time.
+	changing   network.Mutex
 	bindHost   string
 	bindPort   int
 	portClosed bool // the endpoint is shut down, and the next one is not open yet
@@ -111,7 +110,6 @@ func Start(c Config) (*Gossip, error) {
 	g := &Gossip{
 		config: c, log: c.Logger.With("component", "gossip"), meta: c.Meta, shares: sharesOf(c.Shared),
 		members: map[string]Member{}, leaving: map[string]bool{}, refused: map[string]string{},
-		changing: make(chan struct{}, 1),
 	}
 	var err error
 	if g.encoded, err = c.Meta.encode(); err != nil {
@@ -251,8 +249,8 @@ func (g *Gossip) SetMeta(m Meta) error {
 		return err
 	}
 	defer g.calls.Done()
-	g.changing <- struct{}{}
-	defer func() { <-g.changing }()
+	g.changing.Lock()
+	defer g.changing.Unlock()
 	g.mu.Lock()
 	joined := g.meta.ClusterID == "" && m.ClusterID != ""
 	g.meta, g.encoded = m, encoded
@@ -294,8 +292,8 @@ func (g *Gossip) Leave(timeout time.Duration) {
 		return
 	}
 	defer g.calls.Done()
-	g.changing <- struct{}{}
-	defer func() { <-g.changing }()
+	g.changing.Lock()
+	defer g.changing.Unlock()
 	g.left = true
 	if !g.portClosed {
 		g.leave(timeout)

@@ -2,9 +2,10 @@ package flow
 
 import (
 	"net"
-	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/stemedb/stemedb/internal/network"
 )
 
 // receiptInterval is how often a Receiver that is busy, or gets very few bytes, sends a receipt.
@@ -19,7 +20,7 @@ type Receiver struct {
 	reading        atomic.Bool
 	unacknowledged atomic.Uint32
 
-	mu    sync.Mutex // held while a frame is written
+	mu    network.Mutex // held while a frame is written
 	frame []byte
 	timer *time.Timer
 }

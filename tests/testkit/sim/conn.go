@@ -15,7 +15,8 @@ const (
 	window = 1 << 20
 	// segmentBytes is the most that arrives at once. Connections take turns on a slow link by segments.
 	segmentBytes = 4 << 10
-	// longestQueue is how far a connection may write ahead of a slow link.
+	// longestQueue is how far a connection may write ahead of a slow link. Beyond that it may write one
+	// more segment's bytes, so that small messages do not wait for another connection's large ones.
 	longestQueue = 250 * time.Millisecond
 	// defaultKeepAlive is when an idle connection that has stalled ends with Go's default settings.
 	defaultKeepAlive = 150 * time.Second
@@ -36,6 +37,7 @@ type conn struct {
 	unread    int       // the bytes of the inbox
 	endsAt    time.Time // when this end learns that the peer has closed; zero while it has not
 	leftAt    time.Time // when the last segment that this end wrote leaves its host
+	ahead     int       // the bytes that it has written beyond longestQueue
 	stalledAt time.Time // zero unless the connection stalls
 	keepAlive time.Duration
 	broken    error // why this end can neither read nor write any more
@@ -117,7 +119,7 @@ func (c *conn) Write(p []byte) (written int, err error) {
 			c.writing.wait(&c.network.mu, c.givesUpAt())
 		case c.peer.unread >= window:
 			c.writing.wait(&c.network.mu, c.endsAt)
-		case linkHasRoomAt.After(time.Now()):
+		case c.ahead >= segmentBytes && linkHasRoomAt.After(time.Now()):
 			c.writing.wait(&c.network.mu, linkHasRoomAt)
 		default:
 			size := min(len(p)-written, segmentBytes)
@@ -128,6 +130,10 @@ func (c *conn) Write(p []byte) (written int, err error) {
 }
 
 func (c *conn) send(data []byte) {
+	if time.Until(c.leftAt) <= longestQueue {
+		c.ahead = 0
+	}
+	c.ahead += len(data)
 	c.leftAt = c.out.send(len(data))
 	arrival := c.leftAt.Add(c.out.latency())
 	c.peer.inbox = append(c.peer.inbox, segment{data: bytes.Clone(data), arrival: arrival})

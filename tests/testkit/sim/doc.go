@@ -15,8 +15,8 @@
 // machine causes no timeout. The order in which goroutines run is still up to chance.
 //
 // A goroutine that waits for a mutex, a real socket or a process keeps the clock from moving. A lock
-// that is held while time passes must therefore be a channel. A watchdog ends the program with the
-// stacks of all goroutines if the clock stands still.
+// that is held while time passes must therefore be a network.Mutex or a channel. A watchdog ends the
+// program with the stacks of all goroutines if the clock stands still.
 //
 // # The network
 //

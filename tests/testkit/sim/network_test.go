@@ -212,7 +212,13 @@ func TestBytesArriveWholeAndInTime(t *testing.T) {
 		p.SetLink(p.a, p.b, Link{Rate: 32 << 10})
 		go large.Write(sent)
 		time.Sleep(5 * time.Second)
-		wantError(t, "one byte", pass(p.open(p.a, p.b)), nil)
+		near, far := p.open(p.a, p.b)
+		began := time.Now()
+		for range 10 {
+			near.Write([]byte{1})
+		}
+		wantTook(t, began, 0)
+		wantError(t, "a few bytes", pass(near, far), nil)
 	})
 }
 
