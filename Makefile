@@ -34,6 +34,9 @@ KINDS    ?=
 BINARY   ?=
 # The claims of each signing key that a storm changes; 0 is a few thousand.
 KEY_CLAIMS ?= 0
+# What make simulate runs, with SEED and NODES as above: how many states of each size, and how often each.
+STATES   ?= 100
+REPEAT   ?= 1
 # The public data that make datasets fetches, and its parts: see tests/bench/datasets/README.md.
 DATASETS ?= $(firstword $(wildcard .cache/data ../shared/data) .cache/data)
 DATA     ?= $(DATASETS)/airports
@@ -192,6 +195,11 @@ test-kubernetes: ## Follow docs/operate/kubernetes.md on a Kubernetes of its own
 
 storm: ## Break a cluster in random ways under load: SEED= FAULTS= NODES=3,5 STORE=boltdb,wal KINDS=kill,loss,… KEY_CLAIMS= BINARY=
 	$(GO) run ./tests/storm/cmd -seed '$(SEED)' -faults '$(FAULTS)' -nodes '$(NODES)' -store '$(STORE)' -kinds '$(KINDS)' -key-claims '$(KEY_CLAIMS)' -binary '$(BINARY)'
+
+.PHONY: simulate
+simulate: export GOGC := 300
+simulate: ## Report the random states of the network in which service does not return, in simulated time: SEED= STATES=100 NODES=3,5 REPEAT=1 ARGS=-logs
+	$(GO) test -C tests/simulation -vet=off -timeout 0 -run '^TestRandomStates$$' -seed '$(SEED)' -states '$(STATES)' -nodes '$(NODES)' -repeat '$(REPEAT)' $(ARGS)
 
 mutants: ## Count how many of COUNT=100 small mistakes the tests of their own package notice: SEED= PACKAGES= ONLY= CHECKOUT=
 	$(GO) run ./tests/mutants -count '$(COUNT)' -seed '$(or $(SEED),0)' -only '$(ONLY)' -checkout '$(CHECKOUT)' $(PACKAGES)

@@ -119,6 +119,8 @@
 //   - A node writes its promise to disk before it tells any other node. Raft receives no message
 //     until this node is a member or has promised to found a cluster, and until it has asked the
 //     others once what they remember of it.
+//   - The node listens, dials and looks names up only through Config.Network, and a lock that it holds
+//     while it waits for other nodes is a network.Mutex or a channel. Tests in simulated time rely on both.
 //   - A log entry that raftlog finds damaged is neither sent nor taken for the end of the log. If
 //     the log is cut off at the damage, the member lacks the rest and must catch up before it votes.
 //   - A snapshot from the leader is installed only if it brings something new. Otherwise raft would
