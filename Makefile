@@ -92,7 +92,7 @@ BENCH_CLIENT := BenchmarkWritesUnderLimits|http[.].*persistConn
 
 .DEFAULT_GOAL := help
 .PHONY: help build build-tests up up-docker demo test test-essential test-system test-sdk test-sdk-typescript test-console sdk-typescript-types
-.PHONY: console-script test-sdk-python test-sdk-openapi sdk-python-types test-random test-race test-race-rest test-cluster test-docker storm fuzz
+.PHONY: console-script test-sdk-python test-sdk-openapi sdk-python-types test-random test-race test-race-rest test-cluster test-docker storm simulate fuzz
 .PHONY: bench bench-all bench-growth bench-scale bench-keys bench-editions bench-peers load-test readiness readiness-hour bench-reads bench-cliffs bench-table bench-heavy bench-console screenshots bench-search bench-recall bench-match bench-limits costs
 .PHONY: test-kubernetes test-dashboards dashboard-tools datasets mutants test-jobs lens-bench compat lint vuln fmt docs site schemas rules image dist test-dist clean
 
@@ -196,7 +196,6 @@ test-kubernetes: ## Follow docs/operate/kubernetes.md on a Kubernetes of its own
 storm: ## Break a cluster in random ways under load: SEED= FAULTS= NODES=3,5 STORE=boltdb,wal KINDS=kill,loss,… KEY_CLAIMS= BINARY=
 	$(GO) run ./tests/storm/cmd -seed '$(SEED)' -faults '$(FAULTS)' -nodes '$(NODES)' -store '$(STORE)' -kinds '$(KINDS)' -key-claims '$(KEY_CLAIMS)' -binary '$(BINARY)'
 
-.PHONY: simulate
 simulate: export GOGC := 300
 simulate: ## Report the random states of the network in which service does not return, in simulated time: SEED= STATES=100 NODES=3,5 REPEAT=1 ARGS=-logs
 	$(GO) test -C tests/simulation -vet=off -timeout 0 -run '^TestRandomStates$$' -seed '$(SEED)' -states '$(STATES)' -nodes '$(NODES)' -repeat '$(REPEAT)' $(ARGS)

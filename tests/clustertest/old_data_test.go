@@ -20,7 +20,7 @@ import (
 )
 
 func TestDataOfTheNewestRelease(t *testing.T) {
-	suite.System(t, suite.OldReleases)
+	suite.Essential(t, suite.OldReleases)
 	eachLogStore(t, func(t *testing.T, settings map[string]string) { openDataOf(t, versions.Previous, settings) })
 }
 

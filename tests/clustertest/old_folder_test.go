@@ -21,7 +21,7 @@ import (
 )
 
 func TestAPrivateFolderOfTheNewestRelease(t *testing.T) {
-	suite.System(t, suite.OldReleases)
+	suite.Essential(t, suite.OldReleases)
 	t.Parallel()
 	openFolderOf(t, versions.Previous)
 }

@@ -29,7 +29,7 @@ import (
 // The second upgrade needs a format to raise. While the current version has no newer one than the
 // previous version, it goes to the build with the next format instead.
 func TestARollingUpgradeAndTheWayBack(t *testing.T) {
-	suite.System(t, suite.OldReleases)
+	suite.Essential(t, suite.OldReleases)
 	t.Parallel()
 	previous, oldFormat := BinaryOf(t, versions.Previous, "stemedb"), versions.Previous.CommandFormat
 	c := New(t, Options{Settings: withKeys()})
