@@ -111,7 +111,7 @@ up-docker: image ## Run docker-compose.yml: three nodes, HAProxy, Prometheus (ht
 	if docker compose version >/dev/null 2>&1; then docker compose up -d; else docker-compose up -d; fi
 
 demo: ## Real claims into a real cluster: answers, a killed leader, nothing lost
-	@echo 'The first run downloads and compiles about 1,000 packages, which can take ten minutes on two slow cores.'
+	@echo 'The first run downloads and compiles about 1,000 packages, which can take eleven minutes on two slow cores.'
 	@echo 'Later runs take less than a minute.'
 	@$(BUILD) ./cmd/stemedb ./cmd/stemectl ./cmd/pharma-ingest ./tests/demo
 	bin/demo --bin bin
