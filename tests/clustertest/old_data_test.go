@@ -84,7 +84,7 @@ func openDataOf(t *testing.T, release versions.Release, settings map[string]stri
 		run(c, program, "export", file(name))
 		return records(t, file(name))
 	}
-	since03 := release.Since(versions.V03)
+	since03, since05 := release.Since(versions.V03), release.Since(versions.V05)
 	var added []addedBy03
 	var later []oldData
 	add := func(name string) {
@@ -100,7 +100,7 @@ func openDataOf(t *testing.T, release versions.Release, settings map[string]stri
 	hashes := c.Write(0, 100)
 	add("in-snapshot")
 	var reads auditedReads
-	if release.Since(versions.V05) {
+	if since05 {
 		reads = auditARead(ctlUser{c, oldCtl, n})
 		c.become(n, oldServer) // a node that is killed may lose the newest records of its audit
 	}
@@ -173,7 +173,9 @@ func openDataOf(t *testing.T, release versions.Release, settings map[string]stri
 	n.Binary, n.Settings["log-store"] = current, "" // it keeps the log that it finds
 	c.Restart(n)
 	mustHaveAll(c, "data-directory")
-	reads.mustGoOn("data-directory", ctlUser{c, ctl, n})
+	if since05 {
+		reads.mustGoOn("data-directory", ctlUser{c, ctl, n})
+	}
 	c.do(os.WriteFile(file("keys.json"), []byte(run(c, ctl, "cluster", "keys", "-o", "json")), 0o600))
 	run(c, ctl, "verify-receipt", file("answer.json"), "--keys", file("keys.json"))
 	newcomer := c.Add()
