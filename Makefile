@@ -65,8 +65,10 @@ COMMANDS := stemedb stemectl pharma-ingest load-test
 LDFLAGS  := -s -w -X $(MODULE)/internal/version.number=$(VERSION) -X $(MODULE)/internal/version.commit=$(COMMIT)
 BUILD    := GO=$(GO) scripts/compile.sh -ldflags '$(LDFLAGS)' -o bin/
 
-# Packages with goroutines of their own: what the race detector is for. The longest first.
-CONCURRENT := ./node/... ./api ./ingest ./query ./query/changes ./query/find ./query/table ./index/search ./index/search/segments ./frontend/mcp ./api/export ./guard/auth ./guard/limits ./internal/heavyread ./internal/demand ./client/... ./fsm/... ./sync/... ./transport/...
+# Packages with goroutines of their own: what the race detector is for. The longest first. Every run of CI
+# repeats only the tests of those that accept, replicate and apply a write.
+RACY_CLUSTER := ./node/... ./fsm/... ./ingest ./sync/... ./transport/... ./guard/auth ./guard/limits ./internal/heavyread ./internal/demand
+RACY_OTHERS  := ./api ./query ./query/changes ./query/find ./query/table ./index/search ./index/search/segments ./frontend/mcp ./api/export ./client/...
 # The index starts no goroutine. These are its tests that read beside the writer.
 INDEX_READERS := TestViewsHaveTheHead|TestSignersOfAClaim|TestOwnClaimsAreReadDuringWrites
 # These tests are about sizes, costs or many random inputs, and not about goroutines. The race detector makes
@@ -76,6 +78,7 @@ BULKY := $(BULKY)|TestEveryWayOfCounting|TestVerdictsAgreeWithTheTable|TestTable
 BULKY := $(BULKY)|TestFindCoversMoreCandidates|TestDiffsOfASubjectAPrefix|TestAnOpenLogReturnsNoDamage|TestNoReadShowsAPart
 BULKY := $(BULKY)|TestEveryRouteKeepsItsDocument|TestKnownAnswersNeverChange|TestReleasedRoutes|TestLintComparesAllPredicates|TestFindCountsEveryMatch
 BULKY := $(BULKY)|TestTheDocumentNamesOnlyLoopback|TestDocumentLosesNothing|TestDefaultsAndExamplesAreAccepted
+RACE  := -vet=off -race -timeout 30m -p 3 -skip '$(BULKY)'
 # go test starts packages in this order. Long tests that mostly wait come first, beside the longest
 # of those that compute, so that the processor has work from the start and none is left alone at the end.
 LONG       := ./tests/clustertest ./node ./tests/operations ./fsm ./tests/storm ./index ./tests/pages ./sync/gossip
@@ -174,14 +177,20 @@ test-sdk-openapi: build $(PYTHON_TOOLS) ## Test /openapi.json with a generated P
 sdk-python-types: $(PYTHON_TOOLS) ## Generate the Python SDK's types from api/schemas.json
 	$(WITH_PYTHON) scripts/python-types.sh
 
-test-race: export GOGC := 300
-test-race: ## Run the tests of concurrent packages under the race detector
-	CGO_ENABLED=1 RAPID_CHECKS=10 $(GO) test -vet=off -race -timeout 30m -p 3 -skip '$(BULKY)' $(CONCURRENT)
-	CGO_ENABLED=1 $(GO) test -vet=off -race -run '$(INDEX_READERS)|TestGoroutinesThatShareAnInput' ./index ./lens
+test-race test-race-rest: export GOGC := 300
+test-race test-race-rest: export CGO_ENABLED := 1
+test-race test-race-rest: export RAPID_CHECKS := 10
+test-race: ## Run the tests of the packages that make a cluster under the race detector
+	$(GO) run ./tests/runner $(RACE) $(RACY_CLUSTER)
 
-build-tests: ## Compile the packages of test, test-system and test-race ahead of time, without linking them
+test-race-rest: ## Run their system tests under the race detector, and the other packages with goroutines
+	$(GO) run ./tests/runner -system $(RACE) $(RACY_CLUSTER) $(RACY_OTHERS)
+	$(GO) run ./tests/runner $(RACE) $(RACY_OTHERS)
+	$(GO) test -vet=off -race -run '$(INDEX_READERS)|TestGoroutinesThatShareAnInput' ./index ./lens
+
+build-tests: ## Compile the packages of all tests and of test-race ahead of time, without linking them
 	$(GO) list -export -test ./... >/dev/null
-	CGO_ENABLED=1 $(GO) list -export -test -race $(CONCURRENT) >/dev/null
+	CGO_ENABLED=1 $(GO) list -export -test -race $(RACY_CLUSTER) >/dev/null
 
 test-cluster: ## Run the whole-cluster tests alone
 	$(GO) test -count=1 -timeout 20m -parallel 3 $(CLUSTER)

@@ -48,7 +48,7 @@ func (c *Cluster) waitRefusal(n *Node, text string) {
 }
 
 func TestAStoppedClusterOfTheNewestRelease(t *testing.T) {
-	suite.System(t, suite.OldReleases)
+	suite.Essential(t, suite.OldReleases)
 	t.Parallel()
 	upgradeStoppedCluster(t, versions.Previous)
 }
