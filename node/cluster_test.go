@@ -30,6 +30,7 @@ type testCluster struct {
 
 // newCluster has room for a number of nodes, which have no settings yet.
 func newCluster(t testing.TB, size int) *testCluster {
+	t.Helper()
 	return &testCluster{t: t, network: sim.NewNetwork(), nodes: make([]*Node, size)}
 }
 
