@@ -28,8 +28,8 @@ var verbsOf04 = map[string]string{
 var verbsOf05 = map[string]string{
 	"assert": "list ls",
 	"settle": "list ls show get view describe",
-	"import": "list ls undo",
-	"load":   "list ls undo",
+	"import": "list ls",
+	"load":   "list ls",
 	"answer": "list ls show get view describe", // of pairs, which reads a file
 }
 

@@ -125,11 +125,13 @@ func (g Grammar) choose(typed parsedLine, args []string) (line parsedLine, other
 	if !g.runs(line, typed.given) {
 		return guessed, other
 	}
+	// Where the verb would only be left out, as in `assert add`, the flags must have given all the arguments.
+	isVerb := line.failsAsName() && (guessed.cmd != line.cmd || line.openArguments() == 0)
 	switch {
+	case isVerb && g.runs(guessed, typed.given):
+		return guessed, other
 	case guessed.cmd == line.cmd:
 		return line, other
-	case line.failsAsName():
-		return guessed, other
 	}
 	return line, &guessed
 }
@@ -235,17 +237,31 @@ func (r parsedLine) beginsWithVerb() bool {
 	return err != nil || !pathName.MatchString(names[0])
 }
 
-// failsAsName reports whether the only argument is a verb with which the command cannot run. That is so if it names
-// a required file that does not exist, or a subject without a predicate, as in `import list` and `assert list`.
+// failsAsName reports whether the only argument is a verb that does not complete the command, as in `assert list`,
+// or names a required file that does not exist, as in `import list`.
 func (r parsedLine) failsAsName() bool {
 	if len(r.args) != 1 || !r.beginsWithVerb() {
 		return false
 	}
-	flags := strings.Fields(r.cmd.Annotations[flagArguments])
-	if len(flags) < 2 {
+	if r.cmd.Annotations[flagArguments] == "" {
 		return argumentNames(r.cmd)[0] == "FILE"
 	}
-	return !slices.ContainsFunc(r.given, func(given givenFlag) bool { return given.name == "--"+flags[1] })
+	return r.openArguments() != 1
+}
+
+// exclusiveFlags is the annotation in which cobra lists the flags that exclude each other, such as --value and --number.
+const exclusiveFlags = "cobra_annotation_mutually_exclusive"
+
+// openArguments counts the arguments of [FlagArguments] that the line does not give by a flag.
+func (r parsedLine) openArguments() int {
+	open := 0
+	for name := range strings.FieldsSeq(r.cmd.Annotations[flagArguments]) {
+		ways := strings.Fields(name + " " + strings.Join(r.cmd.Flag(name).Annotations[exclusiveFlags], " "))
+		if !slices.ContainsFunc(r.given, func(given givenFlag) bool { return slices.Contains(ways, strings.TrimPrefix(given.name, "--")) }) {
+			open++
+		}
+	}
+	return open
 }
 
 // pathName matches the names of arguments that are files or folders. One that exists is surely meant.

@@ -157,7 +157,7 @@ func TestGrammarInAScript(t *testing.T) {
 	for _, tc := range []struct{ line, want string }{
 		// A line that runs is taken as it stands.
 		{"link remove a", "link [remove a]"},
-		{"rate list", "rate [list] title=list"},
+		{"rate list --stars 4", "rate [list] stars=4 title=list"},
 		{"rate add 4", "rate [add 4] stars=4 title=add"},
 		{"add rate 4", "rate [rate 4] stars=4 title=rate"},
 		{"rate help", "rate [help] title=help"},
@@ -166,6 +166,8 @@ func TestGrammarInAScript(t *testing.T) {
 		// One that would not run is read as a person's.
 		{"link remove a b", "link [a b] undo=true"},
 		{"rate add list 4", "rate [list 4] stars=4 title=list"},
+		{"rate list", "book list []"},
+		{"rate add --title a --stars 4", "rate [] stars=4 title=a"},
 		{"loans list", "loans []"},
 		{"rate all 4 5", "nothing was done"},
 
