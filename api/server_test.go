@@ -76,6 +76,17 @@ func TestStoreErrors(t *testing.T) {
 	}
 }
 
+// Only the operator can raise the format, so clients are not told to try again.
+func TestAWriteThatNeedsANewerFormatIsAConflict(t *testing.T) {
+	f := newFixture(t)
+	f.store.assertErr = fmt.Errorf("context: %w", cluster.ErrFormat)
+	w := f.assert(text(t, signed(claim(), "x")))
+	refused(t, w, http.StatusConflict, v1.CodeFormatTooLow)
+	if retry := w.Header().Get("Retry-After"); retry != "" {
+		t.Errorf("Retry-After is %q", retry)
+	}
+}
+
 // A write that a time-out cuts off, without a word of the store on what became
 // of it, must not look as if it had not happened.
 func TestTimeOutOfAWriteIsAnUnknownOutcome(t *testing.T) {
