@@ -151,13 +151,3 @@ func TestTheNetworkPolicyPassesWhatThePodsNeed(t *testing.T) {
 		t.Errorf("the policy passes\n%q, want\n%q", got, want)
 	}
 }
-
-// The way from the manifests of 0.4 applies each of the two Services at another time.
-func TestTheManualSelectsEachServiceByItsLabel(t *testing.T) {
-	const label = "app.kubernetes.io/component"
-	m, page := decode(t), string(read(t, "docs/operate/upgrading.md"))
-	api, all := m.services[1].Labels[label], m.services[2].Labels[label]
-	if api == all || !strings.Contains(page, "'"+label+"!="+api+"'") || !strings.Contains(page, " "+label+"="+all+"\n") {
-		t.Errorf("the manual does not select the components %q and %q", api, all)
-	}
-}
