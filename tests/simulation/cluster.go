@@ -9,7 +9,6 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/node"
 	"github.com/stemedb/stemedb/tests/testkit/sim"
 	"github.com/stemedb/stemedb/tests/testkit/wait"
@@ -83,7 +82,8 @@ func (c *testCluster) ready(ctx context.Context) bool {
 	for _, m := range c.members {
 		health := m.Health()
 		votes := health.Role == "leader" || health.Role == "follower"
-		if !m.Ready(ctx).Ready || !votes || health.Leader != leader || m.Format().Current != fsm.FormatVersion {
+		format := m.Format()
+		if !m.Ready(ctx).Ready || !votes || health.Leader != leader || format.Current != format.Possible {
 			return false
 		}
 	}
