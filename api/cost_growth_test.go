@@ -225,8 +225,9 @@ func TestCostOfSmallReadsDoesNotGrow(t *testing.T) {
 				}
 				onMany := func() costs.Work { return many.measure(route, read, w) }
 				if read.most == 0 {
-					onFew := few.measure(route, read, w)
-					costs.CheckGrowth(t, operation, onFew, costs.MeasureAgainIfGrown(onFew, onMany))
+					onFew := func() costs.Work { return few.measure(route, read, w) }
+					before, after := costs.MeasureAgainIfGrown(onFew, onMany)
+					costs.CheckGrowth(t, operation, before, after)
 					continue
 				}
 				work := onMany()

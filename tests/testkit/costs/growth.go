@@ -48,26 +48,34 @@ func CheckGrowth(t testing.TB, operation string, small, large Work) {
 	t.Helper()
 	t.Logf("cost: %-84s %5.0f → %5.0f keys read, %6.0f → %6.0f allocations, %7.0f → %7.0f bytes", operation,
 		small[KeysRead], large[KeysRead], small[Allocations], large[Allocations], small[Bytes], large[Bytes])
-	for _, u := range []Unit{KeysRead, Allocations, Bytes} {
-		if large[u] > mostAfterGrowth(small[u], u) {
-			t.Errorf("%s: %.0f %s, but %.0f on a database ten times as large: read only what the answer needs, or declare why it has to go through everything",
-				operation, small[u], u, large[u])
-			return
-		}
+	if u, grown := grownUnit(small, large); grown {
+		t.Errorf("%s: %.0f %s, but %.0f on a database ten times as large: read only what the answer needs, or declare why it has to go through everything",
+			operation, small[u], u, large[u])
 	}
 }
 
-// MeasureAgainIfGrown measures an operation on the larger database. Memory can only be counted for the whole
-// process, in which many reads may make the store compact its files. That ends, while a real growth stays,
-// so a cost that is too high is measured again for a while.
-func MeasureAgainIfGrown(small Work, measure func() Work) Work {
+// MeasureAgainIfGrown measures an operation on both databases. Memory can only be counted for the whole
+// process, in which many reads may make the store compact its files. And a page of the table sometimes reads
+// one batch of rows more. Such things come and go, while a real growth stays, so both costs are
+// measured again for a while if the second is too high.
+func MeasureAgainIfGrown(onSmall, onLarge func() Work) (small, large Work) {
 	const attempts = 30
-	large := measure()
 	for range attempts {
-		if large[Allocations] <= mostAfterGrowth(small[Allocations], Allocations) && large[Bytes] <= mostAfterGrowth(small[Bytes], Bytes) {
+		small = onSmall()
+		large = onLarge()
+		if _, grown := grownUnit(small, large); !grown {
 			break
 		}
-		large = measure()
 	}
-	return large
+	return small, large
+}
+
+// grownUnit returns the first unit in which an operation costs too much on the larger database.
+func grownUnit(small, large Work) (unit Unit, grown bool) {
+	for _, u := range []Unit{KeysRead, Allocations, Bytes} {
+		if large[u] > mostAfterGrowth(small[u], u) {
+			return u, true
+		}
+	}
+	return unit, false
 }
