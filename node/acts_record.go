@@ -5,53 +5,53 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/node/acts"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/transport"
 )
 
-// actLog is the node as package acts sees it.
-type actLog struct{ *Node }
+// actLog is the log as package acts sees it.
+type actLog struct {
+	fsm *fsm.FSM
 
-func (l actLog) HasLeader() bool { return l.knownLeader() != "" }
-
-func (l actLog) View() (*index.View, error) { return l.fsm.View() }
-
-func (l actLog) Append(ctx context.Context, caller cluster.Caller, entries ...assertion.Entry) (cluster.WriteResult, error) {
-	return l.write(ctx, caller, entries...)
+	consensus *consensusState
+	committer interface {
+		write(ctx context.Context, caller cluster.Caller, entries ...assertion.Entry) (cluster.WriteResult, error)
+	}
+	reader interface {
+		Read(ctx context.Context, c cluster.Consistency) (*index.View, error)
+	}
 }
 
-func (n *Node) openActs() (err error) {
-	n.acts, err = acts.Open(acts.Config{Log: actLog{n}, Node: n.id, Dir: n.cfg.DataDir, Files: n.files, Now: n.cfg.Now, Logger: n.log})
-	return err
+func (l *actLog) HasLeader() bool { return l.consensus.knownLeader() != "" }
+
+func (l *actLog) View() (*index.View, error) { return l.fsm.View() }
+
+func (l *actLog) Read(ctx context.Context, c cluster.Consistency) (*index.View, error) {
+	return l.reader.Read(ctx, c)
 }
 
-// RecordAct records an administrative act that is no entry of the log. It needs no leader: the
-// act then waits on this node.
-func (n *Node) RecordAct(ctx context.Context, caller cluster.Caller, act assertion.Act) {
-	n.acts.Record(ctx, caller, act)
+func (l *actLog) Append(ctx context.Context, caller cluster.Caller, entries ...assertion.Entry) (cluster.WriteResult, error) {
+	return l.committer.write(ctx, caller, entries...)
 }
-
-// WaitingActs are those that this node has recorded and the log has not taken yet, oldest first.
-func (n *Node) WaitingActs() []assertion.Act { return n.acts.Waiting() }
 
 // keepPublishingActs writes the waiting acts to the log as soon as it can take them.
-func (n *Node) keepPublishingActs() {
-	ticker := time.NewTicker(n.cfg.SyncInterval)
+func (w *writer) keepPublishingActs() {
+	ticker := time.NewTicker(w.cfg.SyncInterval)
 	defer ticker.Stop()
 	for {
-		changed := n.leaderWatch.changed()
-		ctx, cancel := context.WithTimeout(n.ctx, n.cfg.WriteTimeout)
-		if err := n.acts.Publish(ctx); err != nil && n.ctx.Err() == nil {
-			n.log.Debug("administrative acts still wait for the log", "reason", err)
+		changed := w.leaderWatch.changed()
+		ctx, cancel := context.WithTimeout(w.ctx, w.cfg.WriteTimeout)
+		if err := w.acts.Publish(ctx); err != nil && w.ctx.Err() == nil {
+			w.log.Debug("administrative acts still wait for the log", "reason", err)
 		}
 		cancel()
 		select {
 		case <-changed:
 		case <-ticker.C:
-		case <-n.ctx.Done():
+		case <-w.ctx.Done():
 			return
 		}
 	}

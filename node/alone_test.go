@@ -21,7 +21,7 @@ func TestANodeThatWasAloneGrowsIntoACluster(t *testing.T) {
 		c.configs[0] = ordinary
 		c.start(0)
 		wait.For(t, "the configuration has the node's new address", func() bool {
-			return string(c.nodes[0].servers()[0].Address) == ordinary.ClusterAddr
+			return string(c.nodes[0].consensus.servers()[0].Address) == ordinary.ClusterAddr
 		})
 		second := c.add(nil)
 		c.waitReady()

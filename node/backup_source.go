@@ -4,10 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"time"
 
+	"github.com/stemedb/stemedb/fsm"
+	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node/backup"
+	"github.com/stemedb/stemedb/node/raftlog"
 	"github.com/stemedb/stemedb/node/recovery"
 )
 
@@ -27,7 +31,24 @@ type BackupRequest struct {
 type Backup struct {
 	*recovery.Content
 
-	node *Node
+	source *backupSource
+}
+
+// backupSource prepares backups of the running node, one at a time.
+type backupSource struct {
+	*nodeInfo
+	logs *raftlog.Store
+	fsm  *fsm.FSM
+
+	reader interface {
+		Read(ctx context.Context, c cluster.Consistency) (*index.View, error)
+	}
+	purger interface {
+		awaitRewrite(ctx context.Context) error
+	}
+
+	// Its own state.
+	backingUp atomic.Bool
 }
 
 // Backup prepares a backup of this node at one log index. A node takes one at a
@@ -35,22 +56,22 @@ type Backup struct {
 //
 // Errors: those of Read; ErrOverloaded while another backup is being taken;
 // ErrLogGap, ErrLogUnchanged for a log backup.
-func (n *Node) Backup(ctx context.Context, r BackupRequest) (*Backup, error) {
-	if !n.backingUp.CompareAndSwap(false, true) {
+func (s *backupSource) Backup(ctx context.Context, r BackupRequest) (*Backup, error) {
+	if !s.backingUp.CompareAndSwap(false, true) {
 		return nil, fmt.Errorf("%w: this node is taking another backup", cluster.ErrOverloaded)
 	}
-	began := n.cfg.Now().UTC().Truncate(time.Second)
-	content, err := n.backupContent(ctx, r)
+	began := s.cfg.Now().UTC().Truncate(time.Second)
+	content, err := s.backupContent(ctx, r)
 	if err != nil {
-		n.backingUp.Store(false)
+		s.backingUp.Store(false)
 		return nil, err
 	}
-	content.Head.Node, content.Head.SoftwareVersion, content.Head.Timestamp = n.id, n.cfg.Version, began
-	return &Backup{content, n}, nil
+	content.Head.Node, content.Head.SoftwareVersion, content.Head.Timestamp = s.id, s.cfg.Version, began
+	return &Backup{content, s}, nil
 }
 
-func (n *Node) backupContent(ctx context.Context, r BackupRequest) (*recovery.Content, error) {
-	view, err := n.Read(ctx, r.Consistency)
+func (s *backupSource) backupContent(ctx context.Context, r BackupRequest) (*recovery.Content, error) {
+	view, err := s.reader.Read(ctx, r.Consistency)
 	if err != nil {
 		return nil, err
 	}
@@ -59,12 +80,12 @@ func (n *Node) backupContent(ctx context.Context, r BackupRequest) (*recovery.Co
 		return nil, fmt.Errorf("%w: this node is not part of a cluster yet", cluster.ErrNoLeader)
 	}
 	if r.Kind == backup.Log {
-		return recovery.OfLog(n.logs, view, r.After, r.AfterTerm)
+		return recovery.OfLog(s.logs, view, r.After, r.AfterTerm)
 	}
-	if err := errors.Join(view.Close(), n.awaitRewrite(ctx)); err != nil {
+	if err := errors.Join(view.Close(), s.purger.awaitRewrite(ctx)); err != nil {
 		return nil, err
 	}
-	state, err := n.fsm.Copy(n.cfg.BackupRate) // at the view's index, or after it
+	state, err := s.fsm.Copy(s.cfg.BackupRate) // at the view's index, or after it
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", cluster.ErrFailed, err)
 	}
@@ -73,12 +94,12 @@ func (n *Node) backupContent(ctx context.Context, r BackupRequest) (*recovery.Co
 
 // WriteTo writes the backup into a sink, no faster than the node may be read.
 func (b *Backup) WriteTo(ctx context.Context, sink backup.Sink) (*backup.Metadata, error) {
-	return b.Content.WriteTo(ctx, sink, backup.Options{Rate: b.node.cfg.BackupRate})
+	return b.Content.WriteTo(ctx, sink, backup.Options{Rate: b.source.cfg.BackupRate})
 }
 
 // Close ends the backup.
 func (b *Backup) Close() error {
 	err := b.Content.Close()
-	b.node.backingUp.Store(false)
+	b.source.backingUp.Store(false)
 	return err
 }

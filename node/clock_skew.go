@@ -10,12 +10,12 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
-	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/network"
-	"github.com/stemedb/stemedb/internal/timing"
 	"github.com/stemedb/stemedb/node/identity"
+	"github.com/stemedb/stemedb/transport"
 )
 
 const (
@@ -81,7 +81,7 @@ func judgeClocks(voters int, clocks []time.Duration, logTime func() time.Duratio
 
 // peerClocks is what this node knows of the others' clocks.
 type peerClocks struct {
-	// far says that this node's clock is far from the cluster's time, as watchClock
+	// far says that this node's clock is far from the cluster's time, as compareClocks
 	// has found.
 	far atomic.Bool
 	// checkedInTerm is the newest term that this leader began with a look at the clocks.
@@ -117,32 +117,56 @@ func (c *peerClocks) ahead(id string, now time.Time) (ahead time.Duration, known
 	return r.clock.Add(time.Since(r.at)).Sub(now), true
 }
 
+// clusterClock compares the voters' clocks, and gives the time by which commands are dated.
+//
+// The log's time never goes back. One entry dated by a clock that is ahead would freeze it until real time has
+// caught up. Meanwhile no past state would become final, and proofs of work would look too old. Such an entry
+// cannot be corrected later, because all nodes, including older versions, must compute the same state from the
+// same log. So before its first command a leader checks its clock, and if that is far off it dates commands by
+// the cluster's time. It does not refuse them, since a wrong clock alone must not cost the quorum.
+type clusterClock struct {
+	*nodeInfo
+	fsm *fsm.FSM
+
+	consensus *consensusState
+	peers     *peerDirectory
+	syncs     interface {
+		hear(hello transport.HelloResponse, asked time.Time)
+	}
+	lag interface {
+		noteCall(id string, reached bool, began time.Time)
+	}
+
+	// Its own state.
+	clocks peerClocks
+}
+
 // judgeClock judges this node's clock, which says now.
-func (n *Node) judgeClock(now time.Time) clockVerdict {
+func (c *clusterClock) judgeClock(now time.Time) clockVerdict {
 	voters, known := 0, []time.Duration(nil)
-	for _, s := range n.servers() {
+	for _, s := range c.consensus.servers() {
 		if s.Suffrage != raft.Voter {
 			continue
 		}
 		voters++
-		if string(s.ID) == n.member {
+		if string(s.ID) == c.member {
 			known = append(known, 0)
-		} else if ahead, ok := n.clocks.ahead(string(s.ID), now); ok {
+		} else if ahead, ok := c.clocks.ahead(string(s.ID), now); ok {
 			known = append(known, ahead)
 		}
 	}
-	return judgeClocks(voters, known, func() time.Duration { return time.Unix(int64(n.committedAt()), 0).Sub(now) })
+	return judgeClocks(voters, known, func() time.Duration { return time.Unix(int64(c.committedAt()), 0).Sub(now) })
 }
 
 // unixNow is the clock of commands: whole unix seconds.
-func (n *Node) unixNow() uint64 { return uint64(max(n.commonTime().Unix(), 0)) }
+func (c *clusterClock) unixNow() uint64 { return uint64(max(c.commonTime().Unix(), 0)) }
 
 // commonTime is the time by which the log is written and read: that of this node's
 // clock, or of the cluster if that is far from it.
-func (n *Node) commonTime() time.Time {
-	n.checkClocksOnce()
-	now := n.cfg.Now()
-	if v := n.judgeClock(now); v.far() {
+func (c *clusterClock) commonTime() time.Time {
+	c.checkClocksOnce()
+	now := c.cfg.Now()
+	if v := c.judgeClock(now); v.far() {
 		return now.Add(-v.ahead)
 	}
 	return now
@@ -150,23 +174,23 @@ func (n *Node) commonTime() time.Time {
 
 // checkClocksOnce makes a new leader ask for the others' clocks before it writes its first command, because a
 // wrong date would stay in the log.
-func (n *Node) checkClocksOnce() {
-	term := n.raft.CurrentTerm()
-	if n.clocks.checkedInTerm.Load() == term || n.raft.State() != raft.Leader {
+func (c *clusterClock) checkClocksOnce() {
+	term := c.consensus.CurrentTerm()
+	if c.clocks.checkedInTerm.Load() == term || c.consensus.State() != raft.Leader {
 		return
 	}
-	n.clocks.checking.Lock()
-	defer n.clocks.checking.Unlock()
-	agreed := func() bool { return n.judgeClock(n.cfg.Now()).majority }
-	if n.clocks.checkedInTerm.Load() != term && !agreed() {
-		n.askClocks(agreed)
+	c.clocks.checking.Lock()
+	defer c.clocks.checking.Unlock()
+	agreed := func() bool { return c.judgeClock(c.cfg.Now()).majority }
+	if c.clocks.checkedInTerm.Load() != term && !agreed() {
+		c.askClocks(agreed)
 	}
-	n.clocks.checkedInTerm.Store(term)
+	c.clocks.checkedInTerm.Store(term)
 }
 
 // committedAt is the log's newest time as this node has applied it, unix seconds.
-func (n *Node) committedAt() uint64 {
-	view, err := n.fsm.View()
+func (c *clusterClock) committedAt() uint64 {
+	view, err := c.fsm.View()
 	if err != nil {
 		return 0
 	}
@@ -176,49 +200,41 @@ func (n *Node) committedAt() uint64 {
 
 // LogTime is the time that the next entry of the log is given, as far as this node
 // knows, unix seconds: proofs of work are checked against it.
-func (n *Node) LogTime() uint64 { return max(n.committedAt(), n.unixNow()) }
+func (c *clusterClock) LogTime() uint64 { return max(c.committedAt(), c.unixNow()) }
 
-// watchClock compares this node's clock with the other voters'. While it is far off,
-// the node leaves the leadership to a voter whose clock is right.
-func (n *Node) watchClock() {
-	var yielded time.Time
-	for range timing.NowAndTicks(n.ctx, clockInterval) {
-		n.askClocks(func() bool { return false })
-		v := n.judgeClock(n.cfg.Now())
-		if v.far() != n.clocks.far.Load() {
-			n.clockVerdictChanged(v)
-		}
-		if v.far() && v.majority && n.leads() && time.Since(yielded) >= yieldPause {
-			n.yieldToRightClock()
-			yielded = time.Now()
-		}
-		n.timeouts.deferElections(v.far() && v.majority && !n.leads())
+// compareClocks asks all other voters for their clocks, and judges this node's by them.
+func (c *clusterClock) compareClocks() clockVerdict {
+	c.askClocks(func() bool { return false })
+	v := c.judgeClock(c.cfg.Now())
+	if v.far() != c.clocks.far.Load() {
+		c.clockVerdictChanged(v)
 	}
+	return v
 }
 
 // askClocks asks the other voters for their clocks, until all have answered or enough
 // is known. The answers also tell how long their syncs take, and that they can be reached.
-func (n *Node) askClocks(enough func() bool) {
-	ctx, cancel := context.WithTimeout(n.ctx, clockPatience)
+func (c *clusterClock) askClocks(enough func() bool) {
+	ctx, cancel := context.WithTimeout(c.ctx, clockPatience)
 	defer cancel()
 	var asked sync.WaitGroup
-	for _, s := range n.servers() {
-		if s.Suffrage != raft.Voter || string(s.ID) == n.member {
+	for _, s := range c.consensus.servers() {
+		if s.Suffrage != raft.Voter || string(s.ID) == c.member {
 			continue
 		}
 		asked.Go(func() {
 			began := time.Now()
-			hello, err := n.client.Hello(ctx, n.addressOf(s), n.greeting())
+			hello, err := c.peers.hello(ctx, c.peers.addressOf(s))
 			took := time.Since(began)
 			if !errors.Is(err, context.Canceled) { // else enough was known before it answered
-				n.lag.noteCall(string(s.ID), err == nil && hello.Of() == string(s.ID), began)
+				c.lag.noteCall(string(s.ID), err == nil && hello.Of() == string(s.ID), began)
 			}
 			// This process may have been stopped for a while, whatever the context says.
 			if err != nil || hello.Of() != string(s.ID) || hello.Clock == 0 || took > clockPatience {
 				return
 			}
-			n.syncs.hear(hello, began)
-			n.clocks.note(hello.Of(), clockReading{clock: time.UnixMilli(hello.Clock), at: began.Add(took / 2)})
+			c.syncs.hear(hello, began)
+			c.clocks.note(hello.Of(), clockReading{clock: time.UnixMilli(hello.Clock), at: began.Add(took / 2)})
 			if enough() {
 				cancel()
 			}
@@ -229,12 +245,12 @@ func (n *Node) askClocks(enough func() bool) {
 
 // clockVerdictChanged tells when this node's clock begins to be far off, and when it is right
 // again.
-func (n *Node) clockVerdictChanged(v clockVerdict) {
-	n.clocks.far.Store(v.far())
+func (c *clusterClock) clockVerdictChanged(v clockVerdict) {
+	c.clocks.far.Store(v.far())
 	if v.far() {
-		n.log.Warn(v.trouble())
+		c.log.Warn(v.trouble())
 	} else {
-		n.log.Info("this node's clock agrees with the other voters' again")
+		c.log.Info("this node's clock agrees with the other voters' again")
 	}
 }
 
@@ -253,46 +269,21 @@ func (v clockVerdict) trouble() string {
 	return fmt.Sprintf("this node's clock is %s that of the majority: run NTP on its machine; meanwhile it leads only if no other voter can, and writes the majority's time to the log", off)
 }
 
-// yieldToRightClock hands the leadership to a voter whose clock is right, unless only
-// one could take it whose disk is worse.
-func (n *Node) yieldToRightClock() {
-	successor, found := n.bestSuccessor()
-	if !found || n.gossipByID()[string(successor.ID)].Disk > n.diskState() {
-		return
-	}
-	if ahead, known := n.clockOf(string(successor.ID)); known && !isFar(ahead) {
-		n.handOver(successor, "this node's clock is far from that of the majority")
-	}
-}
-
 // clockOf is by how much a node's clock is ahead of the cluster's time.
-func (n *Node) clockOf(id string) (ahead time.Duration, known bool) {
-	now := n.cfg.Now()
-	v := n.judgeClock(now)
-	if id == n.member {
+func (c *clusterClock) clockOf(id string) (ahead time.Duration, known bool) {
+	now := c.cfg.Now()
+	v := c.judgeClock(now)
+	if id == c.member {
 		return v.ahead, true
 	}
-	ahead, known = n.clocks.ahead(id, now)
+	ahead, known = c.clocks.ahead(id, now)
 	return ahead + v.ahead, known
 }
 
 // checkMemberClock refuses to make a member the leader if its clock is known to be far off.
-func (n *Node) checkMemberClock(id string) error {
-	if ahead, known := n.clockOf(id); known && isFar(ahead) {
+func (c *clusterClock) checkMemberClock(id string) error {
+	if ahead, known := c.clockOf(id); known && isFar(ahead) {
 		return fmt.Errorf("%w: the clock of %s is %v from the cluster's time: run NTP there, or choose another node", cluster.ErrMembership, identity.NameOf(id), ahead.Abs().Round(time.Second))
 	}
 	return nil
-}
-
-var (
-	descClockAhead = prometheus.NewDesc("stemedb_clock_ahead_seconds",
-		"By how much this node's clock is ahead of the cluster's time, the median of the voters' clocks; negative if it is behind.", nil, nil)
-	descClockFar = prometheus.NewDesc("stemedb_clock_far",
-		"1 while this node's clock is more than 10 s from the cluster's time, else 0. It then leads only if no other voter can.", nil, nil)
-)
-
-func (n *Node) collectClock(ch chan<- prometheus.Metric) {
-	v := n.judgeClock(n.cfg.Now())
-	ch <- prometheus.MustNewConstMetric(descClockAhead, prometheus.GaugeValue, v.ahead.Seconds())
-	ch <- prometheus.MustNewConstMetric(descClockFar, prometheus.GaugeValue, indicator(v.far()))
 }

@@ -64,7 +64,7 @@ func (c *testCluster) mustKeepTime(from int) {
 	c.t.Helper()
 	for i, n := range c.up() {
 		write(c.t, n, from+10*i, 2)
-		if off := time.Until(time.Unix(int64(n.committedAt()), 0)); off.Abs() > clockBound {
+		if off := time.Until(time.Unix(int64(n.clock.committedAt()), 0)); off.Abs() > clockBound {
 			c.t.Errorf("written through %s, the log's time is %v from the true one", n.id, off)
 		}
 	}
@@ -89,7 +89,7 @@ func TestALeaderWhoseClockTurnsWrongHandsOver(t *testing.T) {
 		wrong := c.leader()
 		clockFar := func(far bool) {
 			t.Helper()
-			waitFor(t, func() bool { return wrong.clocks.far.Load() == far })
+			waitFor(t, func() bool { return wrong.clock.clocks.far.Load() == far })
 			told := false
 			for _, check := range wrong.Ready(t.Context()).Checks {
 				told = told || check.Name == "clock" && check.OK && strings.Contains(check.Detail, "1h0m0s ahead")
@@ -99,8 +99,8 @@ func TestALeaderWhoseClockTurnsWrongHandsOver(t *testing.T) {
 			}
 		}
 		waitFor(t, func() bool { // the others' clocks are known
-			_, a := wrong.clocks.ahead(c.nodes[(c.number(wrong)+1)%3].member, time.Now())
-			_, b := wrong.clocks.ahead(c.nodes[(c.number(wrong)+2)%3].member, time.Now())
+			_, a := wrong.clock.clocks.ahead(c.nodes[(c.number(wrong)+1)%3].member, time.Now())
+			_, b := wrong.clock.clocks.ahead(c.nodes[(c.number(wrong)+2)%3].member, time.Now())
 			return a && b
 		})
 
@@ -111,7 +111,7 @@ func TestALeaderWhoseClockTurnsWrongHandsOver(t *testing.T) {
 		c.mustKeepTime(100)
 		waitFor(t, func() bool { // the others have looked since
 			for _, n := range c.nodes {
-				if n.checkMemberClock(wrong.member) == nil {
+				if n.clock.checkMemberClock(wrong.member) == nil {
 					return false
 				}
 			}

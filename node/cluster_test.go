@@ -111,7 +111,7 @@ func (c *testCluster) halt(i int) {
 	n := c.nodes[i]
 	c.nodes[i] = nil
 	n.stopOnce.Do(func() {
-		n.stopping.Store(true)
+		n.life.stopping.Store(true)
 		n.raft.Shutdown()
 		if err := n.close(); err != nil {
 			c.t.Logf("halt node %d: %v", i, err)
@@ -151,15 +151,15 @@ func (c *testCluster) waitReady() {
 	c.t.Helper()
 	waitFor(c.t, func() bool {
 		leader := c.leaderOrNil()
-		if leader == nil || leader.appliedTerm.Load() != leader.raft.CurrentTerm() {
+		if leader == nil || leader.consensus.appliedTerm.Load() != leader.raft.CurrentTerm() {
 			return false
 		}
 		for _, n := range c.up() {
-			self, member := n.server(n.member)
+			self, member := n.consensus.server(n.member)
 			if !n.Ready(c.t.Context()).Ready || n.Health().Leader != leader.id || !member || self.Suffrage != 0 {
 				return false
 			}
-			if n.fsm.Format() != fsm.FormatVersion {
+			if n.storage.fsm.Format() != fsm.FormatVersion {
 				return false
 			}
 		}
@@ -169,7 +169,7 @@ func (c *testCluster) waitReady() {
 
 func (c *testCluster) leaderOrNil() *Node {
 	for _, n := range c.up() {
-		if n.leads() {
+		if n.consensus.leads() {
 			return n
 		}
 	}
@@ -216,7 +216,7 @@ func (c *testCluster) waitEqual() assertion.Hash {
 	waitFor(c.t, func() bool {
 		states = states[:0]
 		for _, n := range c.up() {
-			at, digest, count := n.fsm.Current()
+			at, digest, count := n.storage.fsm.Current()
 			states = append(states, state{at, count, digest})
 			if at != states[0].index || n.raft.CommitIndex() != n.raft.LastIndex() {
 				return false

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/timing"
 	"github.com/stemedb/stemedb/node/datadir"
@@ -32,6 +33,18 @@ const (
 
 // signOuts are those that this node has taken and its state does not hold yet.
 type signOuts struct {
+	*nodeInfo
+	fsm *fsm.FSM
+
+	consensus *consensusState
+	reader    interface {
+		WaitApplied(ctx context.Context, index uint64) error
+	}
+	writer interface {
+		Write(ctx context.Context, caller cluster.Caller, entries ...assertion.Entry) (cluster.WriteResult, error)
+	}
+
+	// Its own state.
 	path       string
 	files      *disk.Files
 	saving     sync.Mutex    // held while the file is written
@@ -42,10 +55,8 @@ type signOuts struct {
 }
 
 // loadSignOuts reads what earlier processes could not write to the log.
-func (n *Node) loadSignOuts() error {
-	s := &n.signOuts
-	s.files = n.files
-	s.path, s.publishing, s.pending = filepath.Join(n.cfg.DataDir, signOutsFile), make(chan struct{}, 1), map[string]*assertion.SignOut{}
+func (s *signOuts) loadSignOuts() error {
+	s.path, s.publishing, s.pending = filepath.Join(s.cfg.DataDir, signOutsFile), make(chan struct{}, 1), map[string]*assertion.SignOut{}
 	raw, err := os.ReadFile(s.path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -55,12 +66,12 @@ func (n *Node) loadSignOuts() error {
 	}
 	var stored []assertion.SignOut
 	if err := json.Unmarshal(raw, &stored); err != nil {
-		n.log.Error("the disk has damaged the sign-outs that wait for the log: copies of their cookies are valid until they expire, unless you rotate the API keys",
+		s.log.Error("the disk has damaged the sign-outs that wait for the log: copies of their cookies are valid until they expire, unless you rotate the API keys",
 			"kept", s.path+identity.DamagedSuffix, "error", err)
 		return os.Rename(s.path, s.path+identity.DamagedSuffix)
 	}
 	for i := range stored {
-		s.add(&stored[i], n.cfg.Now())
+		s.add(&stored[i], s.cfg.Now())
 	}
 	return nil
 }
@@ -116,16 +127,16 @@ func (s *signOuts) save() error {
 // SignOut ends a console session: on this node at once and durably, and on the others as soon
 // as the log can take it, which is normally before SignOut returns. After an error the
 // session has ended only until this node restarts.
-func (n *Node) SignOut(ctx context.Context, who string, session assertion.SessionRef) error {
-	if replicated, err := n.signedOutInLog(who, session); err == nil && replicated {
+func (s *signOuts) SignOut(ctx context.Context, who string, session assertion.SessionRef) error {
+	if replicated, err := s.signedOutInLog(who, session); err == nil && replicated {
 		return nil
 	}
-	n.signOuts.add(&assertion.SignOut{Identity: who, Sessions: []assertion.SessionRef{session}}, n.cfg.Now())
-	unsaved := n.signOuts.save()
+	s.add(&assertion.SignOut{Identity: who, Sessions: []assertion.SessionRef{session}}, s.cfg.Now())
+	unsaved := s.save()
 	ctx, cancel := context.WithTimeout(ctx, signOutPatience)
 	defer cancel()
-	if err := n.publishSignOuts(ctx); err != nil {
-		n.log.InfoContext(ctx, "a sign-out holds on this node only, until the log can take it", "identity", who, "reason", err)
+	if err := s.publishSignOuts(ctx); err != nil {
+		s.log.InfoContext(ctx, "a sign-out holds on this node only, until the log can take it", "identity", who, "reason", err)
 		return unsaved
 	}
 	return nil
@@ -133,15 +144,15 @@ func (n *Node) SignOut(ctx context.Context, who string, session assertion.Sessio
 
 // SignedOut reports whether a console session has ended, as far as this node knows.
 // Errors: ErrFailed if the state is damaged.
-func (n *Node) SignedOut(who string, session assertion.SessionRef) (bool, error) {
-	if n.signOuts.ends(who, session) { // first, because a sign-out moves from here to the state
+func (s *signOuts) SignedOut(who string, session assertion.SessionRef) (bool, error) {
+	if s.ends(who, session) { // first, because a sign-out moves from here to the state
 		return true, nil
 	}
-	return n.signedOutInLog(who, session)
+	return s.signedOutInLog(who, session)
 }
 
-func (n *Node) signedOutInLog(who string, session assertion.SessionRef) (bool, error) {
-	view, err := n.fsm.View()
+func (s *signOuts) signedOutInLog(who string, session assertion.SessionRef) (bool, error) {
+	view, err := s.fsm.View()
 	if err != nil {
 		return false, fmt.Errorf("%w: %w", cluster.ErrFailed, err)
 	}
@@ -151,8 +162,7 @@ func (n *Node) signedOutInLog(who string, session assertion.SessionRef) (bool, e
 
 // publishSignOuts writes the pending sign-outs to the log. Those who sign out while it does
 // so share the next write.
-func (n *Node) publishSignOuts(ctx context.Context) error {
-	s := &n.signOuts
+func (s *signOuts) publishSignOuts(ctx context.Context) error {
 	select {
 	case s.publishing <- struct{}{}:
 		defer func() { <-s.publishing }()
@@ -163,32 +173,32 @@ func (n *Node) publishSignOuts(ctx context.Context) error {
 	if len(pending) == 0 {
 		return nil
 	}
-	if n.knownLeader() == "" {
+	if s.consensus.knownLeader() == "" {
 		return cluster.ErrNoLeader
 	}
 	entries := make([]assertion.Entry, len(pending))
 	for i, e := range pending {
 		entries[i] = e
 	}
-	result, err := n.Write(ctx, cluster.Caller{}, entries...)
+	result, err := s.writer.Write(ctx, cluster.Caller{}, entries...)
 	if err == nil {
-		err = n.WaitApplied(ctx, result.Index)
+		err = s.reader.WaitApplied(ctx, result.Index)
 	}
 	if err != nil {
 		return err
 	}
 	s.forget(pending)
 	if err := s.save(); err != nil {
-		n.log.Warn("sign-outs that are in the log stay in their file too; the next start writes them again", "error", err)
+		s.log.Warn("sign-outs that are in the log stay in their file too; the next start writes them again", "error", err)
 	}
 	return nil
 }
 
 // keepPublishingSignOuts tries again what SignOut could not write to the log.
-func (n *Node) keepPublishingSignOuts() {
-	for range timing.Ticks(n.ctx, n.cfg.SyncInterval) {
-		if err := n.publishSignOuts(n.ctx); err != nil && n.ctx.Err() == nil {
-			n.log.Debug("sign-outs still wait for the log", "reason", err)
+func (s *signOuts) keepPublishingSignOuts() {
+	for range timing.Ticks(s.ctx, s.cfg.SyncInterval) {
+		if err := s.publishSignOuts(s.ctx); err != nil && s.ctx.Err() == nil {
+			s.log.Debug("sign-outs still wait for the log", "reason", err)
 		}
 	}
 }

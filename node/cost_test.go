@@ -105,7 +105,7 @@ func TestCostOfTheLog(t *testing.T) {
 				gate := make(chan struct{})
 				b := newBatcher(2*claims, func(group []*writeRequest) writeReply {
 					<-gate
-					return n.commitGroup(group)
+					return n.committer.commitGroup(group)
 				})
 				defer b.close()
 				var wg sync.WaitGroup

@@ -18,7 +18,7 @@ import (
 
 func firstEntry(t *testing.T, n *Node) uint64 {
 	t.Helper()
-	first, _, err := n.logs.Bounds()
+	first, _, err := n.storage.logs.Bounds()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -31,7 +31,7 @@ func writeAndSnapshot(t *testing.T, n *Node, from int) {
 	for i := range 5 {
 		write(t, n, from+i, 1)
 	}
-	if err := n.takeSnapshot(t.Context()); err != nil {
+	if err := n.snapshots.takeSnapshot(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -75,14 +75,14 @@ func TestNoSnapshotIsTakenWhileAFollowerNeedsTheNewest(t *testing.T) {
 			cfg.TrailingLogs, cfg.SnapshotThreshold, cfg.SnapshotInterval = 0, 1, time.Hour
 		}).nodes[0]
 		writeAndSnapshot(t, n, 0)
-		sent, _, _ := n.newestSnapshot()
+		sent, _, _ := n.storage.newestSnapshot()
 		snapshot := n.followers.BeginSnapshot("slow", &raft.InstallSnapshotRequest{LastLogIndex: sent}, strings.NewReader(""), time.Now())
 		write(t, n, 10, 1)
 		for _, needed := range []bool{true, false} {
-			if err := n.snapshotIfDue(); err != nil {
+			if err := n.snapshots.snapshotIfDue(); err != nil {
 				t.Fatal(err)
 			}
-			if newest, _, _ := n.newestSnapshot(); (newest == sent) != needed {
+			if newest, _, _ := n.storage.newestSnapshot(); (newest == sent) != needed {
 				t.Errorf("needed: %t; the newest snapshot is %d, and %d was sent", needed, newest, sent)
 			}
 			n.followers.EndSnapshot("slow", snapshot, io.ErrUnexpectedEOF)
@@ -102,12 +102,12 @@ func TestAFollowerWithoutRoomIsSentNoSnapshotUntilItHasSome(t *testing.T) {
 		writeAndSnapshot(t, leader, 0)
 		hashes := write(t, leader, 10, 10)
 		waitFor(t, func() bool {
-			return leader.takeSnapshot(t.Context()) == nil && firstEntry(t, leader) == leader.raft.LastIndex()
+			return leader.snapshots.takeSnapshot(t.Context()) == nil && firstEntry(t, leader) == leader.raft.LastIndex()
 		})
 		disks[away].free.Store(minFree + 10)
 		c.start(away)
 		waitFor(t, func() bool {
-			transfers := leader.Transfers()
+			transfers := leader.keptLog.Transfers()
 			return len(transfers) == 1 && transfers[0].Member == c.nodes[away].id && strings.Contains(transfers[0].Problem, catchup.ErrNoRoom.Error())
 		})
 
@@ -126,7 +126,7 @@ func TestAFollowerWithoutRoomIsSentNoSnapshotUntilItHasSome(t *testing.T) {
 		disks[away].free.Store(1 << 30)
 		c.waitEqual()
 		mustHold(t, c.nodes[away], cluster.Consistency{Level: cluster.Local}, hashes)
-		waitFor(t, func() bool { return len(leader.Transfers()) == 0 })
+		waitFor(t, func() bool { return len(leader.keptLog.Transfers()) == 0 })
 	})
 }
 
@@ -147,7 +147,7 @@ func TestAPurgeEndsATransferAndKeepsNoLogForIt(t *testing.T) {
 			return errors.Is(err, catchup.ErrAborted) && strings.Contains(err.Error(), "erased content")
 		})
 		stream.Close() // as raft does
-		waitFor(t, func() bool { return n.fsm.Purged() && firstEntry(t, n) > result.Index })
+		waitFor(t, func() bool { return n.storage.fsm.Purged() && firstEntry(t, n) > result.Index })
 	})
 }
 
@@ -156,10 +156,10 @@ func TestHandOversToAnAbsentVoterDoNotStopWrites(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		leader, absent := c.leader(), c.follower()
 		c.halt(c.number(absent))
-		waitFor(t, func() bool { return !leader.answersHeartbeats(absent.member) })
+		waitFor(t, func() bool { return !leader.peers.answersHeartbeats(absent.member) })
 		for i := range 3 {
 			write(t, leader, i, 1)
-			if _, err := leader.transfer(t.Context(), MemberRequest{NodeID: absent.id, Force: true}); !errors.Is(err, cluster.ErrMembership) {
+			if _, err := leader.handover.transfer(t.Context(), MemberRequest{NodeID: absent.id, Force: true}); !errors.Is(err, cluster.ErrMembership) {
 				t.Fatalf("attempt %d ended with %v", i, err)
 			}
 		}

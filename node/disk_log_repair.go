@@ -10,6 +10,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/node/raftlog"
 	"github.com/stemedb/stemedb/node/recovery"
 )
@@ -47,14 +48,29 @@ func (e *logInspection) lose(from, to uint64, damage error) {
 	}
 }
 
+// logRepair repairs the raft log once, before raft starts.
+//
+// A damaged entry is neither sent nor taken for the end of the log. If the log is cut off at the damage, the
+// member lacks the rest and must catch up before it votes.
+type logRepair struct {
+	*nodeInfo
+	logs *raftlog.Store
+	fsm  *fsm.FSM
+
+	storage interface {
+		newestSnapshot() (index, term uint64, err error)
+	}
+	gate interface{ recordLogDeficit(d logDeficit) error }
+}
+
 // examineLog reads the entries that raft is about to read. The state is open.
-func (n *Node) examineLog() (e *logInspection, err error) {
-	e = &logInspection{applied: n.fsm.AppliedIndex()}
-	_, e.members = n.fsm.Configuration()
-	if e.snapshotIndex, _, err = n.newestSnapshot(); err != nil {
+func (r *logRepair) examineLog() (e *logInspection, err error) {
+	e = &logInspection{applied: r.fsm.AppliedIndex()}
+	_, e.members = r.fsm.Configuration()
+	if e.snapshotIndex, _, err = r.storage.newestSnapshot(); err != nil {
 		return nil, err
 	}
-	if e.first, e.last, err = n.logs.Bounds(); err != nil {
+	if e.first, e.last, err = r.logs.Bounds(); err != nil {
 		return nil, fmt.Errorf("read the raft log: %w", err)
 	}
 	if e.first > 0 {
@@ -62,7 +78,7 @@ func (n *Node) examineLog() (e *logInspection, err error) {
 	}
 	for at := min(max(e.snapshotIndex+1, e.first), e.last); at <= e.last && at > 0; at++ { // raft reads the last one in any case
 		var entry raft.Log
-		err := n.logs.GetLog(at, &entry)
+		err := r.logs.GetLog(at, &entry)
 		if errors.Is(err, raftlog.ErrDamaged) {
 			e.lose(at, at, err)
 			continue
@@ -76,65 +92,65 @@ func (n *Node) examineLog() (e *logInspection, err error) {
 		}
 		e.members = raft.DecodeConfiguration(entry.Data)
 		if at <= e.applied { // an earlier version did not keep it in the state
-			n.fsm.StoreConfiguration(at, e.members)
+			r.fsm.StoreConfiguration(at, e.members)
 		}
 	}
-	past, err := n.logs.Past()
+	past, err := r.logs.Past()
 	if err != nil {
 		return nil, err
 	}
-	n.examineEnd(e, past)
+	r.examineEnd(e, past)
 	return e, nil
 }
 
 // examineEnd finds out whether the log went on once.
-func (n *Node) examineEnd(e *logInspection, past raftlog.Past) {
+func (r *logRepair) examineEnd(e *logInspection, past raftlog.Past) {
 	has := max(e.last, e.snapshotIndex)
 	e.formerLast, e.mayBeTruncated = max(has, past.Last), past.Behind
 	if past.Torn && e.applied > has { // the last append was not interrupted: it was applied, as far as it went
 		e.formerLast, e.mayBeTruncated = max(e.formerLast, e.applied), true
 	}
-	if e.last > 0 && e.applied <= has && !n.cfg.NoFsync {
+	if e.last > 0 && e.applied <= has && !r.cfg.NoFsync {
 		e.formerLast = max(e.formerLast, past.Committed)
 	}
 	e.lose(has+1, e.formerLast, fmt.Errorf("%w: it ends with entry %d, and had %d", raftlog.ErrDamaged, has, e.formerLast))
 }
 
 // repairLog makes the log one that raft can go on with.
-func (n *Node) repairLog() error {
-	e, err := n.examineLog()
+func (r *logRepair) repairLog() error {
+	e, err := r.examineLog()
 	if err != nil {
 		return err
 	}
-	if n.cfg.Alone && e.damage != nil {
+	if r.cfg.Alone && e.damage != nil {
 		return &partialDataError{reason: firstLine(e.damage), peers: len(e.members.Servers) > 1}
 	}
 	if e.firstLostUnapplied > 0 {
-		if alone, err := n.votesAlone(e.members); alone || err != nil {
+		if alone, err := r.votesAlone(e.members); alone || err != nil {
 			return errors.Join(err, fmt.Errorf("entries from %d on, which no other node has, cannot be read: %w: restore the newest backup into another data directory and keep this one, "+
-				"or go on without them: `stemedb recover --data-dir %s --yes`", e.firstLostUnapplied, e.damage, n.cfg.DataDir))
+				"or go on without them: `stemedb recover --data-dir %s --yes`", e.firstLostUnapplied, e.damage, r.cfg.DataDir))
 		}
 	}
 	if e.damage != nil {
-		n.countDamage(damagedLog)
+		r.metrics.countDamage(damagedLog)
 	}
-	if err := n.repairVote(e.end.Term); err != nil {
+	if err := r.repairVote(e.end.Term); err != nil {
 		return err
 	}
 	if e.lastLostApplied > 0 {
-		if err := n.beginAfterState(e); err != nil {
+		if err := r.beginAfterState(e); err != nil {
 			return err
 		}
 	}
 	if e.firstLostUnapplied > 0 {
-		err = n.cutLog(e)
+		err = r.cutLog(e)
 	} else if e.mayBeTruncated {
-		err = n.recordLogDeficit(logDeficit{Position: e.end, Leader: true, Why: "the disk may have lost the last write to the raft log"})
+		err = r.gate.recordLogDeficit(logDeficit{Position: e.end, Leader: true, Why: "the disk may have lost the last write to the raft log"})
 	}
 	if err != nil {
 		return err
 	}
-	return n.logs.DropRemoved() // last, because only the recorded deficit remembers the loss after it
+	return r.logs.DropRemoved() // last, because only the recorded deficit remembers the loss after it
 }
 
 func firstLine(err error) string {
@@ -144,11 +160,11 @@ func firstLine(err error) string {
 
 // beginAfterState makes a snapshot of the state what the log begins after, so that the
 // entries which are lost are not needed.
-func (n *Node) beginAfterState(e *logInspection) error {
-	if at, _ := n.fsm.Configuration(); at == 0 {
+func (r *logRepair) beginAfterState(e *logInspection) error {
+	if at, _ := r.fsm.Configuration(); at == 0 {
 		return &partialDataError{reason: fmt.Sprintf("entries up to %d of the raft log are lost, and no other part says who the members are: %v", e.lastLostApplied, e.damage)}
 	}
-	if err := n.fsm.StoreSnapshot(); err != nil {
+	if err := r.fsm.StoreSnapshot(); err != nil {
 		return err
 	}
 	gone := e.lastLostApplied
@@ -156,18 +172,18 @@ func (n *Node) beginAfterState(e *logInspection) error {
 		gone = e.last
 	}
 	if e.first > 0 && gone >= e.first {
-		if err := n.logs.DeleteRange(e.first, gone); err != nil {
+		if err := r.logs.DeleteRange(e.first, gone); err != nil {
 			return fmt.Errorf("remove damaged entries from the raft log: %w", err)
 		}
 	}
-	n.log.Warn("the raft log begins anew after a snapshot of the state, which holds the entries that are lost", "lost_up_to", e.lastLostApplied, "snapshot", e.applied, "error", e.damage)
+	r.log.Warn("the raft log begins anew after a snapshot of the state, which holds the entries that are lost", "lost_up_to", e.lastLostApplied, "snapshot", e.applied, "error", e.damage)
 	return nil
 }
 
 // votesAlone tells whether this member is the only voter: nobody else can lead.
-func (n *Node) votesAlone(members raft.Configuration) (bool, error) {
-	own, err := n.logs.Member()
-	own = cmp.Or(own, n.id)
+func (r *logRepair) votesAlone(members raft.Configuration) (bool, error) {
+	own, err := r.logs.Member()
+	own = cmp.Or(own, r.id)
 	for _, s := range members.Servers {
 		if s.Suffrage == raft.Voter && string(s.ID) != own {
 			return false, err
@@ -177,37 +193,37 @@ func (n *Node) votesAlone(members raft.Configuration) (bool, error) {
 }
 
 // cutLog cuts the log off where it is damaged. What it was is kept.
-func (n *Node) cutLog(e *logInspection) error {
-	kept := filepath.Join(n.cfg.DataDir, recovery.DamagedLogPrefix+time.Now().UTC().Format("20060102T150405.000Z"))
-	if err := n.logs.CopyTo(kept); err != nil {
+func (r *logRepair) cutLog(e *logInspection) error {
+	kept := filepath.Join(r.cfg.DataDir, recovery.DamagedLogPrefix+time.Now().UTC().Format("20060102T150405.000Z"))
+	if err := r.logs.CopyTo(kept); err != nil {
 		return err
 	}
 	why := fmt.Sprintf("the disk has damaged its log from entry %d on; what is left of it is in %s", e.firstLostUnapplied, kept)
-	if err := n.recordLogDeficit(logDeficit{Position: logPosition{e.end.Term, e.formerLast}, Leader: true, Why: why}); err != nil {
+	if err := r.gate.recordLogDeficit(logDeficit{Position: logPosition{e.end.Term, e.formerLast}, Leader: true, Why: why}); err != nil {
 		return err
 	}
 	if from := max(e.firstLostUnapplied, e.first); from <= e.last {
-		if err := n.logs.DeleteRange(from, e.last); err != nil {
+		if err := r.logs.DeleteRange(from, e.last); err != nil {
 			return fmt.Errorf("cut the raft log off where it is damaged: %w", err)
 		}
 	}
-	n.log.Error("the raft log was cut off where the disk has damaged it", "from", e.firstLostUnapplied, "to", e.formerLast, "kept", kept, "error", e.damage)
+	r.log.Error("the raft log was cut off where the disk has damaged it", "from", e.firstLostUnapplied, "to", e.formerLast, "kept", kept, "error", e.damage)
 	return nil
 }
 
 // repairVote makes this member go on in a term in which it has not voted if the disk has
 // damaged its term or vote, or may have lost the last one. last is the term of the log's
 // last entry.
-func (n *Node) repairVote(last uint64) error {
-	term, damage, err := n.logs.RepairVote(last)
+func (r *logRepair) repairVote(last uint64) error {
+	term, damage, err := r.logs.RepairVote(last)
 	if damage != nil {
-		n.countDamage(damagedLog)
+		r.metrics.countDamage(damagedLog)
 	}
 	if errors.Is(err, raftlog.ErrDamaged) {
 		return &partialDataError{reason: err.Error()}
 	}
 	if term > 0 {
-		n.log.Warn("the disk has damaged raft's term or vote, or may have: the node goes on in a later term", "term", term, "error", damage)
+		r.log.Warn("the disk has damaged raft's term or vote, or may have: the node goes on in a later term", "term", term, "error", damage)
 	}
 	return err
 }

@@ -60,26 +60,22 @@ func opened(t *testing.T, cfg Config) (*Node, error) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	n := &Node{id: "n1", cfg: cfg, log: cfg.Logger, metrics: m}
-	n.disk = n.watchDisk()
-	if err = n.openLog(); err == nil {
-		err = n.openState()
-	}
-	if err == nil {
-		err = errors.Join(n.loadLogDeficit(), n.repairLog())
-	}
+	n := newNode(cfg, m)
+	n.id = "n1"
+	n.log = cfg.Logger
+	err = n.openStores()
 	t.Cleanup(func() { _ = n.closeFiles() })
 	return n, err
 }
 
 func (n *Node) closeFiles() (err error) {
-	if n.logs != nil {
-		err = n.logs.Close()
+	if n.storage.logs != nil {
+		err = n.storage.logs.Close()
 	}
-	if n.fsm != nil {
-		err = errors.Join(err, n.fsm.Close())
+	if n.storage.fsm != nil {
+		err = errors.Join(err, n.storage.fsm.Close())
 	}
-	n.logs, n.fsm = nil, nil
+	n.storage.logs, n.storage.fsm = nil, nil
 	return err
 }
 
@@ -131,11 +127,11 @@ func TestADamagedLogIsNeverAShortOne(t *testing.T) {
 					if err != nil {
 						t.Fatalf("%s: %v", what, err)
 					}
-					last, err := n.logs.LastIndex()
+					last, err := n.storage.logs.LastIndex()
 					if err != nil {
 						t.Fatal(err)
 					}
-					logtest.MustBe(t, n.logs, model[:last])
+					logtest.MustBe(t, n.storage.logs, model[:last])
 					switch short := last < uint64(len(model)); {
 					case n.gate.deficit != nil:
 						cut++
@@ -146,9 +142,9 @@ func TestADamagedLogIsNeverAShortOne(t *testing.T) {
 					default:
 						t.Errorf("%s: the log ends with entry %d, and nothing is owed", what, last)
 					}
-					term, err := n.logs.GetUint64([]byte(raftlog.KeyTerm))
-					votedIn, err2 := n.logs.GetUint64([]byte(raftlog.KeyVoteTerm))
-					vote, err3 := n.logs.Get([]byte(raftlog.KeyVote))
+					term, err := n.storage.logs.GetUint64([]byte(raftlog.KeyTerm))
+					votedIn, err2 := n.storage.logs.GetUint64([]byte(raftlog.KeyVoteTerm))
+					vote, err3 := n.storage.logs.Get([]byte(raftlog.KeyVote))
 					err = errors.Join(err, err2, err3)
 					if err != nil || term < 5 || term == 5 && (votedIn != 5 || string(vote) != "n3") {
 						t.Errorf("%s: the term is %d, the vote of %d for %s, %v", what, term, votedIn, vote, err)
@@ -278,14 +274,14 @@ func TestARepairedLogHasWhatTheStateLacks(t *testing.T) {
 				}
 				for _, want := range model {
 					var got raft.Log
-					if err := n.logs.GetLog(want.Index, &got); err != nil || !logtest.Same(&got, want) {
+					if err := n.storage.logs.GetLog(want.Index, &got); err != nil || !logtest.Same(&got, want) {
 						t.Errorf("entry %d: %+v, %v", want.Index, got, err)
 					}
 				}
-				if first, end, err := n.logs.Bounds(); err != nil || first != c.first || end != c.last {
+				if first, end, err := n.storage.logs.Bounds(); err != nil || first != c.first || end != c.last {
 					t.Errorf("the log has entries %d to %d, %v; want %d to %d", first, end, err, c.first, c.last)
 				}
-				taken, err := n.fsm.SnapshotStore().List()
+				taken, err := n.storage.fsm.SnapshotStore().List()
 				if c.covered == 0 && len(taken) == 0 {
 					return
 				}
@@ -303,7 +299,7 @@ func TestTheOnlyVoterDoesNotGoOnWithoutWhatItAcknowledged(t *testing.T) {
 		sim.Run(t, func(t *testing.T) {
 			c := startCluster(t, 1, func(_ int, cfg *Config) { cfg.LogStore, cfg.logSegmentBytes = kind, logtest.SmallSegment })
 			write(t, c.leader(), 0, 1)
-			if err := c.nodes[0].fsm.FlushAhead(0); err != nil {
+			if err := c.nodes[0].storage.fsm.FlushAhead(0); err != nil {
 				t.Fatal(err)
 			}
 			// As after a crash: the state has not reached the disk.
@@ -360,7 +356,7 @@ func TestANodeWithADamagedLogComesBack(t *testing.T) {
 				{"all files", true, func(content []byte) []byte { clear(content); return content }},
 			} {
 				i := slices.IndexFunc(c.nodes, func(n *Node) bool { // an election needs the vote of only one follower
-					vote, _ := n.logs.Get([]byte("LastVoteCand"))
+					vote, _ := n.storage.logs.Get([]byte("LastVoteCand"))
 					return n != c.leader() && len(vote) > 0
 				})
 				if i < 0 {
@@ -381,7 +377,7 @@ func TestANodeWithADamagedLogComesBack(t *testing.T) {
 				if got := c.nodes[i].member; (got != member) != damage.another {
 					t.Errorf("%s: the member %s has become %s", damage.name, member, got)
 				}
-				waitFor(t, func() bool { return c.nodes[i].logDeficit() == nil })
+				waitFor(t, func() bool { return c.nodes[i].gate.logDeficit() == nil })
 			}
 		})
 	})
@@ -394,10 +390,10 @@ func TestADamagedEntryIsNeverSent(t *testing.T) {
 		c := startCluster(t, 1, nil)
 		write(t, c.leader(), 0, 10)
 		n := c.nodes[0]
-		if err := n.takeSnapshot(t.Context()); err != nil {
+		if err := n.snapshots.takeSnapshot(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		begins, _, err := n.newestSnapshot()
+		begins, _, err := n.storage.newestSnapshot()
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -408,14 +404,14 @@ func TestADamagedEntryIsNeverSent(t *testing.T) {
 			go func() { // one of raft's
 				defer close(done)
 				err = errors.New("the goroutine has ended")
-				err = logForRaft{n.logs, n}.GetLog(index, new(raft.Log))
+				err = n.raftLog.GetLog(index, new(raft.Log))
 			}()
 			<-done
 			return err
 		}
 		damaged := func(from, to uint64) uint64 {
 			for at := from; at <= to; at++ {
-				if errors.Is(n.logs.GetLog(at, new(raft.Log)), raftlog.ErrDamaged) {
+				if errors.Is(n.storage.logs.GetLog(at, new(raft.Log)), raftlog.ErrDamaged) {
 					return at
 				}
 			}
@@ -469,7 +465,7 @@ func TestDamageAmongRemovedEntriesLeavesADeficit(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if last, err := n.logs.LastIndex(); last != 0 || err != nil {
+	if last, err := n.storage.logs.LastIndex(); last != 0 || err != nil {
 		t.Errorf("raft will look for entry %d: %v", last, err)
 	}
 	if deficit := n.gate.deficit; deficit == nil || deficit.Position.Index != 60 {

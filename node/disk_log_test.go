@@ -26,13 +26,13 @@ func TestRaftNeverMeetsAStableStoreThatFails(t *testing.T) {
 func raftMeetsNoFailure(t *testing.T, kind string) {
 	t.Helper()
 	dir := t.TempDir()
-	n := &Node{disk: disk.New(disk.Config{
+	watch := disk.New(disk.Config{
 		Disk: disk.Below(dir), Timeout: time.Second, ByProgram: raftlog.ByProgram, OnTrouble: func(error) {}, OnLowSpace: func(bool, uint64) {},
-	})}
+	})
 	var refusal atomic.Pointer[error]
 	var attempts atomic.Int32
 	store, err := raftlog.Open(dir, raftlog.Options{Kind: kind, NoSync: true, Write: func(what string, write func() error) error {
-		return n.disk.Run(what, func() error {
+		return watch.Run(what, func() error {
 			if refused := refusal.Load(); refused != nil {
 				attempts.Add(1)
 				return *refused
@@ -43,8 +43,8 @@ func raftMeetsNoFailure(t *testing.T, kind string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	n.disk.Start()
-	log := logForRaft{store, n}
+	watch.Start()
+	log := &logForRaft{Store: store, disk: watch}
 	if err := log.SetUint64([]byte("term"), 1); err != nil {
 		t.Fatal(err)
 	}
@@ -68,13 +68,13 @@ func raftMeetsNoFailure(t *testing.T, kind string) {
 		}()
 		waitFor(t, func() bool { return attempts.Load() > before })
 	}
-	n.disk.Stop()
+	watch.Stop()
 	for range refusals {
 		if <-ended {
 			t.Error("the stable store has returned an error to raft")
 		}
 	}
-	n.disk.Wait()
+	watch.Wait()
 	refusal.Store(nil)
 	if err := store.StoreLog(&raft.Log{Index: 1, Term: 1}); err != nil {
 		t.Errorf("a log entry after the stop: %v", err)

@@ -64,23 +64,23 @@ func (l *partialDataError) setAside(cfg *Config) error {
 
 // hasPeers tells whether a node that has opened only in part knows of other members. Its state
 // may be older than its last change of members, so one that it has heard of since counts too.
-func (n *Node) hasPeers() bool {
-	if n.fsm == nil {
-		n.fsm, _ = fsm.Open(n.cfg.statePath(), n.cfg.Offline().State) // a damaged state tells nothing
+func (st *storage) hasPeers() bool {
+	if st.fsm == nil {
+		st.fsm, _ = fsm.Open(st.cfg.statePath(), st.cfg.Offline().State) // a damaged state tells nothing
 	}
 	var changed uint64
 	var members raft.Configuration
-	if n.fsm != nil {
-		changed, members = n.fsm.Configuration()
+	if st.fsm != nil {
+		changed, members = st.fsm.Configuration()
 	}
-	remembered, _ := recovery.Memories(n.cfg.DataDir) // nor does a damaged file
+	remembered, _ := recovery.Memories(st.cfg.DataDir) // nor does a damaged file
 	for id, other := range remembered {
-		if identity.NameOf(id) != n.id && other.TipIndex > changed {
+		if identity.NameOf(id) != st.id && other.TipIndex > changed {
 			return true
 		}
 	}
 	if len(members.Servers) == 0 {
-		return len(n.cfg.Join) > 0 || n.cfg.BootstrapExpect > 1
+		return len(st.cfg.Join) > 0 || st.cfg.BootstrapExpect > 1
 	}
-	return slices.ContainsFunc(members.Servers, func(s raft.Server) bool { return identity.NameOf(s.ID) != n.id })
+	return slices.ContainsFunc(members.Servers, func(s raft.Server) bool { return identity.NameOf(s.ID) != st.id })
 }

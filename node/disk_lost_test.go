@@ -77,7 +77,7 @@ func TestANodeThatLosesItsFilesTakesNoMoreWrites(t *testing.T) {
 				if r := n.Ready(t.Context()); r.Ready || !strings.Contains(n.DiskTrouble().Error(), "emptied, moved or replaced") {
 					t.Errorf("readiness: %+v", r)
 				}
-				n.requestRestart(errors.New("a table is missing"))
+				n.life.requestRestart(errors.New("a table is missing"))
 				if n.Err() != nil {
 					t.Errorf("it would start again in the replacement: %v", n.Err())
 				}

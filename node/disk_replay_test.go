@@ -105,15 +105,15 @@ func TestAKilledNodeKeepsWhatItServedBeforeItIsApplied(t *testing.T) {
 				t.Error(err)
 			}
 		}()
-		applied, last := n.fsm.AppliedIndex(), n.lastLogPosition()
+		applied, last := n.storage.fsm.AppliedIndex(), n.consensus.lastLogPosition()
 		if applied+2 > last.Index {
 			t.Fatalf("%d is applied, and the log ends at %v", applied, last)
 		}
 		other := &raft.InstallSnapshotRequest{Term: last.Term + 1, LastLogIndex: last.Index + 5, LastLogTerm: last.Term + 1}
-		if verdict := n.judgeInstall(other); verdict != tooOld {
+		if verdict := n.snapshotGuard.judgeInstall(other); verdict != tooOld {
 			t.Errorf("the verdict on a snapshot that may have another history is %d", verdict)
 		}
-		if err := (logForRaft{n.logs, n}).DeleteRange(applied+2, last.Index); !errors.Is(err, cluster.ErrDiverged) {
+		if err := n.raftLog.DeleteRange(applied+2, last.Index); !errors.Is(err, cluster.ErrDiverged) {
 			t.Errorf("entries that it had served are cut off: %v", err)
 		}
 	})
@@ -178,7 +178,7 @@ func TestANodeThatAnEarlierVersionServedWaitsForALeader(t *testing.T) {
 		}
 		c.start(0)
 		waitFor(t, c.nodes[0].gate.hasAskedPeers)
-		if err := c.nodes[0].recovering(); !errors.Is(err, errUnknownCommit) {
+		if err := c.nodes[0].replayer.recovering(); !errors.Is(err, errUnknownCommit) {
 			t.Errorf("without a leader it is recovering: %v", err)
 		}
 		c.start(1)

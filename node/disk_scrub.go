@@ -26,58 +26,63 @@ const (
 	scrubbedAtOnce = 1024
 )
 
+// scrubber reads all of the node's data about once a day, to find damage early.
+type scrubber struct {
+	*nodeInfo
+	logs *raftlog.Store
+	fsm  *fsm.FSM
+
+	snapshots interface {
+		takeSnapshot(ctx context.Context) error
+	}
+	storage interface {
+		damagedSnapshots() <-chan struct{}
+		restartIfEntryNeeded(entry uint64, damage error) bool
+	}
+}
+
 // scrub is the loop behind that. It begins at once, and does not rest, where damage was
 // met in a snapshot: somebody waits for that.
-func (n *Node) scrub() {
+func (s *scrubber) scrub() {
 	for {
 		rest := scrubRest
 		select {
 		case <-time.After(scrubInterval/2 + rand.N(scrubInterval)):
-		case <-n.scrubNow:
+		case <-s.storage.damagedSnapshots():
 			rest = 0
-		case <-n.ctx.Done():
+		case <-s.ctx.Done():
 			return
 		}
 		began := time.Now()
-		if err := n.scrubOnce(n.ctx, rest); err != nil && n.ctx.Err() == nil {
-			n.log.Warn("the data was not read to its end", "error", err)
+		if err := s.scrubOnce(s.ctx, rest); err != nil && s.ctx.Err() == nil {
+			s.log.Warn("the data was not read to its end", "error", err)
 			continue
 		}
-		n.log.Info("all data was read", "took", time.Since(began).Round(time.Second).String())
-	}
-}
-
-// snapshotDamaged notes that a snapshot is damaged. It returns at once.
-func (n *Node) snapshotDamaged(err error) {
-	n.countDamage(damagedSnapshot)
-	n.log.Error("the disk has damaged a snapshot: the node takes another one if its state is whole", "error", err)
-	select {
-	case n.scrubNow <- struct{}{}:
-	default:
+		s.log.Info("all data was read", "took", time.Since(began).Round(time.Second).String())
 	}
 }
 
 // scrubOnce reads the state, the newest snapshot and the log. Damage in the state or the
 // log makes the node start over, which repairs them; a damaged snapshot is replaced.
-func (n *Node) scrubOnce(ctx context.Context, rest int) error {
-	err := n.fsm.Verify(ctx, rest)
+func (s *scrubber) scrubOnce(ctx context.Context, rest int) error {
+	err := s.fsm.Verify(ctx, rest)
 	if errors.Is(err, fsm.ErrDamagedSnapshot) {
-		err = n.takeSnapshot(ctx)
+		err = s.snapshots.takeSnapshot(ctx)
 	}
 	if err != nil {
 		return err
 	}
-	first, last, err := n.logs.Bounds()
+	first, last, err := s.logs.Bounds()
 	if err != nil {
 		return fmt.Errorf("read the raft log: %w", err)
 	}
 	began := time.Now()
 	for at := first; at <= last && at > 0; at++ {
-		err := n.logs.GetLog(at, new(raft.Log))
-		if first, _, gone := n.logs.Bounds(); err != nil && gone == nil && at < first { // a snapshot let it go
+		err := s.logs.GetLog(at, new(raft.Log))
+		if first, _, gone := s.logs.Bounds(); err != nil && gone == nil && at < first { // a snapshot let it go
 			continue
 		}
-		if err != nil && (!errors.Is(err, raftlog.ErrDamaged) || n.restartIfEntryNeeded(at, err)) {
+		if err != nil && (!errors.Is(err, raftlog.ErrDamaged) || s.storage.restartIfEntryNeeded(at, err)) {
 			return err
 		}
 		if at%scrubbedAtOnce != 0 {

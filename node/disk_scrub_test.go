@@ -26,7 +26,7 @@ func TestADamagedSnapshotIsReplaced(t *testing.T) {
 			hashes = append(hashes, write(t, c.leader(), len(hashes), 10)...)
 		}
 		for _, n := range c.up() {
-			if err := n.takeSnapshot(t.Context()); err != nil {
+			if err := n.snapshots.takeSnapshot(t.Context()); err != nil {
 				t.Fatal(err)
 			}
 			for _, path := range globbed(t, filepath.Join(n.cfg.statePath(), "snapshots", "*", "*.sst")) {
@@ -76,14 +76,14 @@ func TestAScrubFindsWhatNobodyReads(t *testing.T) {
 				c.waitEqual()
 				i := c.number(c.follower())
 				n := c.nodes[i]
-				if err := n.fsm.FlushAhead(0); err != nil {
+				if err := n.storage.fsm.FlushAhead(0); err != nil {
 					t.Fatal(err)
 				}
-				if err := n.scrubOnce(t.Context(), 0); err != nil {
+				if err := n.scrubber.scrubOnce(t.Context(), 0); err != nil {
 					t.Fatalf("before any damage: %v", err)
 				}
 				damage(t, &c.configs[i])
-				if err := n.scrubOnce(t.Context(), 0); err == nil {
+				if err := n.scrubber.scrubOnce(t.Context(), 0); err == nil {
 					t.Fatal("the damage is not noticed")
 				}
 				<-n.Failure()

@@ -28,11 +28,11 @@ func keepsRemoved(folder string) bool {
 // that the second is freed only at the very end.
 func enlargeOldestSnapshot(t *testing.T, n *Node) string {
 	t.Helper()
-	taken, err := n.fsm.SnapshotStore().List()
+	taken, err := n.storage.fsm.SnapshotStore().List()
 	if err != nil || len(taken) != 2 {
 		t.Fatalf("%d snapshots, %v", len(taken), err)
 	}
-	oldest := filepath.Join(n.fsm.SnapshotFolder(), taken[1].ID)
+	oldest := filepath.Join(n.storage.fsm.SnapshotFolder(), taken[1].ID)
 	for name, size := range map[string]int64{"900001.sst": 100 << 30, "900002.sst": 1 << 20} {
 		path := filepath.Join(oldest, name)
 		if err := errors.Join(os.WriteFile(path, nil, 0o600), os.Truncate(path, size)); err != nil {
@@ -54,7 +54,7 @@ func TestWhatARoutineSnapshotReplacesStaysOpenUntil(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			waitFor(t, func() bool { return n.fsm.Purged() && firstEntry(t, n) > result.Index })
+			waitFor(t, func() bool { return n.storage.fsm.Purged() && firstEntry(t, n) > result.Index })
 		},
 		"the node stops": func(_ *testing.T, n *Node, _ *testDisk, _ string) {
 			n.cancel()
@@ -72,7 +72,7 @@ func TestWhatARoutineSnapshotReplacesStaysOpenUntil(t *testing.T) {
 				writeAndSnapshot(t, n, 10)
 				write(t, n, 20, 1)
 				oldest := enlargeOldestSnapshot(t, n)
-				if err := n.takeRoutineSnapshot(); err != nil || !keepsRemoved(oldest) {
+				if err := n.snapshots.takeRoutineSnapshot(); err != nil || !keepsRemoved(oldest) {
 					t.Fatalf("%v; removed files are open: %t", err, keepsRemoved(oldest))
 				}
 				end(t, n, disk, oldest)

@@ -30,7 +30,7 @@ func TestTheLogStaysWithinItsBytes(t *testing.T) {
 			waitFor(t, func() bool {
 				return logBytes(t, c.nodes[0]) <= bytes*3/2 // pages of the store's own weigh much in so small a log
 			})
-			if first, err := c.nodes[0].logs.FirstIndex(); err != nil || first <= 1 {
+			if first, err := c.nodes[0].storage.logs.FirstIndex(); err != nil || first <= 1 {
 				t.Errorf("the log begins at entry %d (%v): none was let go", first, err)
 			}
 			mustHold(t, c.nodes[0], cluster.Consistency{}, hashes)
@@ -42,7 +42,7 @@ func TestTheLogStaysWithinItsBytes(t *testing.T) {
 func logBytes(t *testing.T, n *Node) (used float64) {
 	t.Helper()
 	metrics := prometheus.NewRegistry()
-	metrics.MustRegister(n.logs)
+	metrics.MustRegister(n.storage.logs)
 	families, err := metrics.Gather()
 	if err != nil {
 		t.Fatal(err)
@@ -65,7 +65,7 @@ func TestASnapshotIsInstalledOnlyIfItBringsSomething(t *testing.T) {
 		n := c.nodes[0]
 		write(t, n, 0, 10)
 		write(t, n, 10, 10)
-		applied, term := n.fsm.AppliedIndex(), n.raft.CurrentTerm()
+		applied, term := n.storage.fsm.AppliedIndex(), n.raft.CurrentTerm()
 		for name, r := range map[string]struct {
 			leader, index, term uint64
 			want                installVerdict
@@ -76,7 +76,7 @@ func TestASnapshotIsInstalledOnlyIfItBringsSomething(t *testing.T) {
 			"just what is applied, but of other term": {term, applied, term + 1, installIt},
 			"of a leader of the past, for raft":       {term - 1, applied - 1, term, installIt},
 		} {
-			got := n.judgeInstall(&raft.InstallSnapshotRequest{Term: r.leader, LastLogIndex: r.index, LastLogTerm: r.term})
+			got := n.snapshotGuard.judgeInstall(&raft.InstallSnapshotRequest{Term: r.leader, LastLogIndex: r.index, LastLogTerm: r.term})
 			if got != r.want {
 				t.Errorf("%s: verdict %d, want %d", name, got, r.want)
 			}
@@ -90,7 +90,7 @@ func TestALateSnapshotUndoesNothing(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		leader := c.leader()
 		hashes := write(t, leader, 0, 10)
-		if err := leader.takeSnapshot(t.Context()); err != nil {
+		if err := leader.snapshots.takeSnapshot(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 		old, stream := newestSnapshot(t, leader)
@@ -98,7 +98,7 @@ func TestALateSnapshotUndoesNothing(t *testing.T) {
 		hashes = append(hashes, write(t, leader, 10, 10)...)
 		c.waitEqual()
 		f := c.follower()
-		applied := f.fsm.AppliedIndex()
+		applied := f.storage.fsm.AppliedIndex()
 		if !sendSnapshot(t, leader, f, old, stream) {
 			t.Error("the leader is not told that it can go on after the snapshot")
 		}
@@ -116,25 +116,25 @@ func TestALeaderTakesANewerSnapshotForAFollowerThatHasMore(t *testing.T) {
 		c := startCluster(t, 3, func(_ int, cfg *Config) { cfg.TrailingLogs, cfg.SnapshotInterval = 1, time.Hour })
 		leader, f := c.leader(), c.follower()
 		write(t, leader, 0, 10)
-		if err := leader.takeSnapshot(t.Context()); err != nil {
+		if err := leader.snapshots.takeSnapshot(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 		old, stream := newestSnapshot(t, leader)
 		defer stream.Close()
 		write(t, leader, 10, 10)
 		c.waitEqual()
-		if err := f.takeSnapshot(t.Context()); err != nil {
+		if err := f.snapshots.takeSnapshot(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		applied := f.fsm.AppliedIndex()
+		applied := f.storage.fsm.AppliedIndex()
 		if sendSnapshot(t, leader, f, old, stream) {
 			t.Error("the leader is told that it can go on after the snapshot")
 		}
 		waitFor(t, func() bool {
-			taken, err := leader.fsm.SnapshotStore().List()
+			taken, err := leader.storage.fsm.SnapshotStore().List()
 			return err == nil && taken[0].Index > old.Index
 		})
-		if now := f.fsm.AppliedIndex(); now < applied {
+		if now := f.storage.fsm.AppliedIndex(); now < applied {
 			t.Errorf("the follower went back from entry %d to %d", applied, now)
 		}
 	})
@@ -142,11 +142,11 @@ func TestALeaderTakesANewerSnapshotForAFollowerThatHasMore(t *testing.T) {
 
 func newestSnapshot(t *testing.T, of *Node) (*raft.SnapshotMeta, io.ReadCloser) {
 	t.Helper()
-	taken, err := of.fsm.SnapshotStore().List()
+	taken, err := of.storage.fsm.SnapshotStore().List()
 	if err != nil || len(taken) == 0 {
 		t.Fatalf("the snapshots are %v (%v)", taken, err)
 	}
-	meta, stream, err := of.fsm.SnapshotStore().Open(taken[0].ID)
+	meta, stream, err := of.storage.fsm.SnapshotStore().Open(taken[0].ID)
 	if err != nil {
 		t.Fatal(err)
 	}

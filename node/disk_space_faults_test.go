@@ -101,7 +101,7 @@ func (c *testCluster) seen(n *Node, disk uint8) {
 	c.t.Helper()
 	waitFor(c.t, func() bool {
 		for _, other := range c.nodes {
-			if other != n && other.gossipByID()[n.member].Disk != disk {
+			if other != n && other.peers.gossipByID()[n.member].Disk != disk {
 				return false
 			}
 		}
@@ -157,7 +157,7 @@ func TestALeaderWhoseDiskHangsOrFailsIsSucceeded(t *testing.T) {
 					t.Errorf("the node takes itself for the leader: %+v", h)
 				}
 				c.seen(ill, gossip.DiskUnavailable)
-				ill.campaignIfLeaderDied(t.Context(), raft.Server{ID: "nobody"}, nil) // it stands for no election
+				ill.election.campaignIfLeaderDied(t.Context(), raft.Server{ID: "nobody"}, nil) // it stands for no election
 				if ill.raft.State() == raft.Leader {
 					t.Error("the node leads again")
 				}
@@ -184,7 +184,7 @@ func TestALeaderWithLittleSpaceHandsOver(t *testing.T) {
 		})
 		c.seen(low, gossip.DiskLow)
 		write(t, low, 0, 5) // through the new leader
-		if !errors.Is(low.DiskTrouble(), cluster.ErrDiskSpace) || low.disk.Err() != nil {
+		if !errors.Is(low.DiskTrouble(), cluster.ErrDiskSpace) || low.storage.disk.Err() != nil {
 			t.Errorf("its disk: %v", low.DiskTrouble())
 		}
 		leader := c.leader()
@@ -192,12 +192,12 @@ func TestALeaderWithLittleSpaceHandsOver(t *testing.T) {
 			t.Errorf("a transfer to a node with little space: %v, want ErrMembership", err)
 		}
 		for _, n := range c.nodes { // whoever leads, the successor is one with space
-			successor, found := n.bestSuccessor()
+			successor, found := n.handover.bestSuccessor()
 			if !found || string(successor.ID) == low.member || string(successor.ID) == n.member {
 				t.Errorf("the heir of %s is %s", n.id, successor.ID)
 			}
 		}
-		if _, err := leader.promote(t.Context(), MemberRequest{NodeID: low.id}); err != nil {
+		if _, err := leader.membership.promote(t.Context(), MemberRequest{NodeID: low.id}); err != nil {
 			t.Errorf("a promotion of what is a voter: %v", err)
 		}
 		waitFor(t, func() bool { // a new leader refuses until it has heard from the third node
@@ -319,7 +319,7 @@ func TestOneVoterAwayAndOneLowOnSpaceStopWrites(t *testing.T) {
 func gathered(t *testing.T, n *Node) map[string]float64 {
 	t.Helper()
 	registry := prometheus.NewRegistry()
-	registry.MustRegister(n)
+	registry.MustRegister(&n.collector)
 	families, err := registry.Gather()
 	if err != nil {
 		t.Fatal(err)
@@ -338,10 +338,10 @@ func TestALeaderThatCannotHandOverRefusesWrites(t *testing.T) {
 	sim.Run(t, func(t *testing.T) {
 		c, _ := startOnDisks(t, 3)
 		leader := c.leader()
-		waitFor(t, func() bool { _, found := leader.bestSuccessor(); return found })
+		waitFor(t, func() bool { _, found := leader.handover.bestSuccessor(); return found })
 		low := disk.View{Low: true}
 		for failures := range maxHandOvers + 1 {
-			_, handOver, refusal := leader.judgeSpace(low, failures)
+			_, handOver, refusal := leader.handoverWatch.judgeSpace(low, failures)
 			if errors.Is(refusal, cluster.ErrDiskSpace) != (failures == maxHandOvers) || !handOver {
 				t.Errorf("after %d attempts in vain: %v, it tries again: %v", failures, refusal, handOver)
 			}
@@ -412,9 +412,9 @@ func TestAStopOnAFullDiskEnds(t *testing.T) {
 		c, disks := startOnDisks(t, 1)
 		n := c.nodes[0]
 		disks[0].set(nil, true)
-		waitFor(t, func() bool { return n.disk.Err() != nil })
+		waitFor(t, func() bool { return n.storage.disk.Err() != nil })
 		refused := make(chan error, 1)
-		n.loops.Go(func() { refused <- n.disk.Run("a write", func() error { return syscall.ENOSPC }) })
+		n.loops.Go(func() { refused <- n.storage.disk.Run("a write", func() error { return syscall.ENOSPC }) })
 		c.nodes[0] = nil
 		ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 		defer cancel()
@@ -444,7 +444,7 @@ func TestALeaderWhoseDiskHangsPreparesItsStopAllTheSame(t *testing.T) {
 		})
 		waitFor(t, n.waitsForLog)
 		n.PrepareStop(t.Context()) // which has no end of its own
-		if !n.stopping.Load() {
+		if !n.life.stopping.Load() {
 			t.Error("it is not stopping")
 		}
 		abandon()
@@ -457,7 +457,7 @@ func TestALeaderWhoseDiskHangsPreparesItsStopAllTheSame(t *testing.T) {
 func holdLog(n *Node) (let func()) {
 	released := make(chan struct{})
 	wait := func() error {
-		return n.disk.Run("a write to the raft log", func() error {
+		return n.storage.disk.Run("a write to the raft log", func() error {
 			<-released
 			return nil
 		})
@@ -468,4 +468,4 @@ func holdLog(n *Node) (let func()) {
 
 // waitsForLog tells whether a write to the raft log is held up: the probes of a disk
 // that does not hang take no time.
-func (n *Node) waitsForLog() bool { return n.disk.View().Waiting > 50*time.Millisecond }
+func (n *Node) waitsForLog() bool { return n.storage.disk.View().Waiting > 50*time.Millisecond }

@@ -5,16 +5,12 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"io"
 	"math/bits"
 	"strconv"
 	"strings"
 
-	"github.com/hashicorp/raft"
-
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/index"
-	"github.com/stemedb/stemedb/transport"
 )
 
 // What a member has promised is in its log. If the disk has damaged only the state, the
@@ -22,85 +18,36 @@ import (
 // and the log, or of a snapshot that it has the leader send. It does not lead meanwhile.
 
 // openState opens the state, and builds it anew if it is damaged. The log is open.
-func (n *Node) openState() error {
-	memTable, firstFlush := staggeredFlushSizes(n.cfg.MemTableBytes, n.id)
+func (st *storage) openState() error {
+	memTable, firstFlush := staggeredFlushSizes(st.cfg.MemTableBytes, st.id)
 	options := fsm.Options{
-		FS: n.files.HoldingFS(), Logger: n.log, CacheBytes: n.cfg.CacheBytes, MemTableBytes: memTable, FirstFlushBytes: firstFlush, OnFatal: n.stateFailed, OnDamagedSnapshot: n.snapshotDamaged,
+		FS: st.files.HoldingFS(), Logger: st.log, CacheBytes: st.cfg.CacheBytes, MemTableBytes: memTable, FirstFlushBytes: firstFlush, OnFatal: st.stateFailed, OnDamagedSnapshot: st.snapshotDamaged,
 	}
-	dir := n.cfg.statePath()
-	first, _, err := n.logs.Bounds()
+	dir := st.cfg.statePath()
+	first, _, err := st.logs.Bounds()
 	if err != nil {
 		return fmt.Errorf("look at the raft log: %w", err)
 	}
-	n.fsm, err = fsm.Open(dir, options)
+	st.fsm, err = fsm.Open(dir, options)
 	if errors.Is(err, index.ErrCorrupt) {
-		n.countDamage(damagedState)
-		n.log.Error("the disk has damaged the state: it is built anew of a snapshot and the log", "error", err)
+		st.metrics.countDamage(damagedState)
+		st.log.Error("the disk has damaged the state: it is built anew of a snapshot and the log", "error", err)
 		complete, failed := fsm.Rebuild(dir, options, first)
 		if failed != nil {
 			return fmt.Errorf("build the state in %s anew: %w", dir, failed)
 		}
 		options.Incomplete = !complete
 		if !complete {
-			n.log.Error("the log does not lead on from a snapshot that is whole: the state comes from the leader")
+			st.log.Error("the log does not lead on from a snapshot that is whole: the state comes from the leader")
 		}
-		if !complete && n.cfg.Alone {
+		if !complete && st.cfg.Alone {
 			return fmt.Errorf("the state in %s and its snapshots are damaged: restore a backup into another folder, and keep this one: %w", dir, err)
 		}
-		n.fsm, err = fsm.Open(dir, options)
+		st.fsm, err = fsm.Open(dir, options)
 	}
 	if err != nil {
 		return fmt.Errorf("open the state in %s: %w", dir, err)
 	}
-	return nil
-}
-
-// wantsSnapshot refuses entries while there is no state that they could be applied to, as
-// if the log had none: the leader sends a snapshot instead. Heartbeats pass.
-func (n *Node) wantsSnapshot(call raft.RPC) bool {
-	r, ok := call.Command.(*raft.AppendEntriesRequest)
-	if !ok || n.fsm.Incomplete() == nil || r.Term < n.raft.CurrentTerm() || r.PrevLogEntry == 0 && len(r.Entries) == 0 {
-		return false
-	}
-	if err := n.Err(); err != nil { // one has come
-		transport.RefuseRaft(call, err)
-		return true
-	}
-	call.Respond(&raft.AppendEntriesResponse{Term: r.Term}, nil)
-	return true
-}
-
-// judgeState judges a snapshot that is to replace a damaged state.
-func (n *Node) judgeState(request *raft.InstallSnapshotRequest) installVerdict {
-	begins, _, err := n.newestSnapshot()
-	if err != nil || request.LastLogIndex < begins {
-		return tooOld
-	}
-	var entry raft.Log
-	if request.LastLogIndex == begins || n.logs.GetLog(request.LastLogIndex, &entry) == nil && entry.Term == request.LastLogTerm {
-		return storeIt
-	}
-	return installIt
-}
-
-// storeState stores a snapshot for the next start, and starts over: raft would install it
-// and empty the log.
-func (n *Node) storeState(request *raft.InstallSnapshotRequest, content io.Reader) error {
-	sink, err := n.fsm.SnapshotStore().Create(request.SnapshotVersion, request.LastLogIndex, request.LastLogTerm, raft.DecodeConfiguration(request.Configuration), request.ConfigurationIndex, nil)
-	if err != nil {
-		return err
-	}
-	received, err := io.Copy(sink, content)
-	if err == nil && received != request.Size {
-		err = fmt.Errorf("a snapshot of %d bytes ends after %d", request.Size, received)
-	}
-	if err != nil {
-		return errors.Join(err, sink.Cancel())
-	}
-	if err := sink.Close(); err != nil {
-		return err
-	}
-	n.requestRestart(fmt.Errorf("%w: a snapshot up to entry %d has come", fsm.ErrIncomplete, request.LastLogIndex))
 	return nil
 }
 
@@ -125,3 +72,21 @@ func staggeredFlushSizes(memTableBytes uint64, id string) (size, firstFlush uint
 
 // goldenRatio is 2^64 over the golden ratio.
 const goldenRatio = 0x9e3779b97f4a7c15
+
+// floorState is the node's state as package floor sees it.
+type floorState struct{ fsm *fsm.FSM }
+
+func (s floorState) Format() uint16 { return s.fsm.Format() }
+
+// DataFormat relies on the order in which a new cluster begins: it gets its format first, and then its name.
+func (s floorState) DataFormat() uint16 {
+	view, err := s.fsm.View()
+	if err != nil { // the state is being replaced, or has failed
+		return 0
+	}
+	defer view.Close()
+	if view.ClusterID() == "" {
+		return 0
+	}
+	return view.Format()
+}

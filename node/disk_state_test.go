@@ -97,7 +97,7 @@ func TestADamagedStateDoesNotCostTheVote(t *testing.T) {
 				}
 				more()
 				for _, n := range c.nodes {
-					if err := n.takeSnapshot(t.Context()); err != nil {
+					if err := n.snapshots.takeSnapshot(t.Context()); err != nil {
 						t.Fatal(err)
 					}
 				}
@@ -111,7 +111,7 @@ func TestADamagedStateDoesNotCostTheVote(t *testing.T) {
 				other := (damaged + 1) % 3
 				c.start(damaged)
 				c.start(other)
-				for c.nodes[damaged].Err() != nil || c.nodes[damaged].fsm.Incomplete() != nil {
+				for c.nodes[damaged].Err() != nil || c.nodes[damaged].storage.fsm.Incomplete() != nil {
 					<-c.nodes[damaged].Failure()
 					if err := c.nodes[damaged].Err(); !errors.Is(err, ErrStartOver) {
 						t.Fatal(err)
@@ -137,14 +137,14 @@ func TestARunningNodeThatMeetsADamagedStateStartsOver(t *testing.T) {
 		c := startCluster(t, 1, nil)
 		hashes := write(t, c.leader(), 0, 100)
 		n := c.nodes[0]
-		if err := n.fsm.FlushAhead(0); err != nil {
+		if err := n.storage.fsm.FlushAhead(0); err != nil {
 			t.Fatal(err)
 		}
 		changeFiles(t, globbed(t, filepath.Join(c.configs[0].statePath(), "db-*", "*.sst")), func(content []byte) []byte {
 			clear(content[:len(content)/2])
 			return content
 		})
-		view, err := n.fsm.View()
+		view, err := n.storage.fsm.View()
 		for _, h := range hashes {
 			if err == nil {
 				_, err = view.Get(h)

@@ -4,14 +4,18 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/hashicorp/raft"
 
 	"github.com/stemedb/stemedb/fsm"
+	"github.com/stemedb/stemedb/index/erasure"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/ownfiles"
-	"github.com/stemedb/stemedb/internal/timing"
+	"github.com/stemedb/stemedb/node/acts"
+	"github.com/stemedb/stemedb/node/catchup"
+	"github.com/stemedb/stemedb/node/disk"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/node/raftlog"
 	"github.com/stemedb/stemedb/node/recovery"
@@ -51,9 +55,51 @@ type purgeStep struct {
 	retryAt  time.Time
 }
 
+// purger removes erased content from this node's files.
+//
+// It drops log entries only when a snapshot covers them and a later entry is committed. The node votes and
+// serves throughout.
+type purger struct {
+	*nodeInfo
+	files        *disk.Files
+	disk         *disk.Watch
+	logs         *raftlog.Store
+	fsm          *fsm.FSM
+	identityFile *identity.File
+	followers    *catchup.Followers
+	acts         *acts.Recorder
+
+	consensus  *consensusState
+	peers      *peerDirectory
+	life       interface{ requestRestart(reason error) }
+	divergence interface{ err() error }
+	proposer   interface {
+		commitEmpty(ctx context.Context) (index uint64, err error)
+	}
+	storage interface {
+		DiskTrouble() error
+		PurgeIndex() uint64
+		newestSnapshot() (index, term uint64, err error)
+	}
+	replayer interface {
+		checkLogComplete() error
+		clearHeardErasure()
+		newestHeardErasure() uint64
+	}
+	snapshots interface {
+		freeAllReplaced()
+		takeSnapshot(ctx context.Context) error
+	}
+
+	// Its own state.
+	purging purgeProgress
+	erasing erasure.Progress
+}
+
 // purge is the work that one erasure, or several in a row, leave to this node.
 type purge struct {
-	*Node
+	*purger
+
 	index    uint64
 	erasures recovery.Erasures
 	// generation is that of the rewritten database, 0 before there is one.
@@ -64,29 +110,29 @@ type purge struct {
 
 // keepPurged purges after each erasure, at each start, and after a snapshot was installed,
 // which may come from a leader that had not purged yet.
-func (n *Node) keepPurged() {
+func (p *purger) keepPurged() {
 	current, seen := &purge{}, uint64(0)
-	for n.tick(n.ctx) {
-		if n.disk.Err() != nil {
+	for p.tick(p.ctx) {
+		if p.disk.Err() != nil {
 			continue
 		}
-		n.clearHeardErasure()
+		p.replayer.clearHeardErasure()
 		before := seen
-		seen = n.PurgeIndex()
+		seen = p.storage.PurgeIndex()
 		if seen == 0 || seen != before { // erasures in a row share one purge
 			continue
 		}
-		if !n.purging.isFor(seen, n.fsm.Generation()) {
-			if n.Erasing() {
+		if !p.purging.isFor(seen, p.fsm.Generation()) {
+			if p.Erasing() {
 				continue
 			}
-			next, err := n.newPurge()
+			next, err := p.newPurge()
 			if err != nil {
-				n.log.Warn("the erasures cannot be read", "error", err)
+				p.log.Warn("the erasures cannot be read", "error", err)
 				continue
 			}
 			current = next
-			n.purging.begin(current.index, current.steps())
+			p.purging.begin(current.index, current.steps())
 		}
 		current.advance()
 	}
@@ -94,24 +140,24 @@ func (n *Node) keepPurged() {
 
 // Erasing reports whether further parts of an erasure are expected. Purging before they have come would
 // have to be repeated.
-func (n *Node) Erasing() bool {
-	view, err := n.fsm.View()
+func (p *purger) Erasing() bool {
+	view, err := p.fsm.View()
 	if err != nil {
 		return false
 	}
 	defer view.Close()
-	underWay, err := n.erasing.UnderWay(view, time.Now())
+	underWay, err := p.erasing.UnderWay(view, time.Now())
 	return underWay && err == nil
 }
 
-func (n *Node) newPurge() (*purge, error) {
-	view, err := n.fsm.View()
+func (p *purger) newPurge() (*purge, error) {
+	view, err := p.fsm.View()
 	if err != nil {
 		return nil, err
 	}
 	index, indexErr := view.PurgeIndex()
 	erasures, err := recovery.ErasuresOf(view, 0)
-	return &purge{Node: n, index: index, erasures: erasures}, errors.Join(indexErr, err, view.Close())
+	return &purge{purger: p, index: index, erasures: erasures}, errors.Join(indexErr, err, view.Close())
 }
 
 func (p *purge) steps() []purgeStep {
@@ -132,7 +178,7 @@ func (p *purge) advance() {
 		err := p.files.Check()
 		if err == nil {
 			err = step.run(p.ctx)
-			p.freer.FreeAll() // a removed file can be read while it is open
+			p.snapshots.freeAllReplaced() // a removed file can be read while it is open
 		}
 		if p.ctx.Err() != nil {
 			return
@@ -181,12 +227,16 @@ func (p *purge) rewriteState(ctx context.Context) error {
 // whileDiskIsFine ends a copy, and so frees its space, when the disk runs low or fails.
 func (p *purge) whileDiskIsFine(ctx context.Context) (context.Context, func()) {
 	ctx, cancel := context.WithCancelCause(ctx)
-	p.loops.Go(func() {
-		if p.waitUntil(ctx, func() bool { return p.DiskTrouble() != nil }) {
-			cancel(p.DiskTrouble())
+	var watch sync.WaitGroup
+	watch.Go(func() {
+		if p.waitUntil(ctx, func() bool { return p.storage.DiskTrouble() != nil }) {
+			cancel(p.storage.DiskTrouble())
 		}
 	})
-	return ctx, func() { cancel(nil) }
+	return ctx, func() {
+		cancel(nil)
+		watch.Wait()
+	}
 }
 
 // spaceForCopy keeps a purge from filling the disks of all nodes at once.
@@ -206,7 +256,7 @@ func (p *purge) replaceSnapshots(ctx context.Context) error {
 		return errPurgeWaits
 	}
 	if p.snapshottedAt.IsZero() && !p.fsm.Purged() {
-		err := p.takeSnapshot(ctx)
+		err := p.snapshots.takeSnapshot(ctx)
 		if errors.Is(err, raft.ErrNothingNewToSnapshot) {
 			err = p.fsm.RenewSnapshot()
 		}
@@ -239,10 +289,10 @@ func (p *purge) rewriteLog(ctx context.Context) error {
 	if err := p.commitSuccessor(ctx); err != nil {
 		return err
 	}
-	if p.snapshottedAt.IsZero() || errors.Join(p.checkLogComplete(), p.divergence.err()) != nil {
+	if p.snapshottedAt.IsZero() || errors.Join(p.replayer.checkLogComplete(), p.divergence.err()) != nil {
 		return errPurgeWaits
 	}
-	covered, _, err := p.newestSnapshot()
+	covered, _, err := p.storage.newestSnapshot()
 	if err != nil || covered < p.index {
 		return errors.Join(err, errors.New("no snapshot covers the erasure"))
 	}
@@ -253,12 +303,12 @@ func (p *purge) rewriteLog(ctx context.Context) error {
 		p.log.Warn("removing a damaged raft log that may hold erased content", "folder", folder)
 		err = errors.Join(err, ownfiles.RemoveAll(ownfiles.Disk{}, folder))
 	}
-	err = errors.Join(err, p.DiskTrouble())
+	err = errors.Join(err, p.storage.DiskTrouble())
 	if err != nil {
 		return err
 	}
 	if err = p.logs.Purge(ctx, p.index); errors.Is(err, raftlog.ErrReopen) {
-		p.requestRestart(err)
+		p.life.requestRestart(err)
 	}
 	if err != nil {
 		return err
@@ -273,12 +323,12 @@ func (p *purge) commitSuccessor(ctx context.Context) error {
 	if p.fsm.AppliedIndex() > p.index {
 		return nil
 	}
-	if !p.leads() {
+	if !p.consensus.leads() {
 		return fmt.Errorf("%w for the leader", errPurgeWaits)
 	}
 	ctx, cancel := context.WithTimeout(ctx, p.cfg.WriteTimeout)
 	defer cancel()
-	_, err := p.commitEmpty(ctx)
+	_, err := p.proposer.commitEmpty(ctx)
 	return err
 }
 
@@ -288,9 +338,9 @@ func (p *purge) awaitFollowers(ctx context.Context, index uint64) {
 	ctx, cancel := context.WithTimeout(ctx, purgePatience)
 	defer cancel()
 	p.waitUntil(ctx, func() bool {
-		for _, r := range p.reports() {
+		for _, r := range p.peers.reports() {
 			if r.index < index && r.age < purgePatience {
-				return !p.leads()
+				return !p.consensus.leads()
 			}
 		}
 		return true
@@ -298,7 +348,7 @@ func (p *purge) awaitFollowers(ctx context.Context, index uint64) {
 }
 
 func (p *purge) rewriteSetAside(ctx context.Context) error {
-	if err := p.DiskTrouble(); err != nil {
+	if err := p.storage.DiskTrouble(); err != nil {
 		return err
 	}
 	request := recovery.PurgeRequest{Erasures: p.erasures, CheckSpace: p.spaceForCopy, DiscardDamaged: p.cfg.Alone}
@@ -325,26 +375,13 @@ func (p *purge) awaitSearch(ctx context.Context) error {
 
 // awaitRewrite lets a full backup wait for files without erased content. If the rewrite is
 // blocked, a backup with that content is better than none; its manifest says so.
-func (n *Node) awaitRewrite(ctx context.Context) error {
-	due := n.PurgeIndex()
-	if n.waitUntil(ctx, func() bool {
-		_, purged, err := n.fsm.PurgeIndexes()
-		return err != nil || purged >= due || n.purging.blocked(stepState)
+func (p *purger) awaitRewrite(ctx context.Context) error {
+	due := p.storage.PurgeIndex()
+	if p.waitUntil(ctx, func() bool {
+		_, purged, err := p.fsm.PurgeIndexes()
+		return err != nil || purged >= due || p.purging.blocked(stepState)
 	}) {
 		return nil
 	}
 	return fmt.Errorf("%w: this node is still rewriting its files after an erasure", cluster.ErrOverloaded)
 }
-
-// waitUntil polls a condition; false means that ctx ended first.
-func (n *Node) waitUntil(ctx context.Context, condition func() bool) bool {
-	for !condition() {
-		if !n.tick(ctx) {
-			return false
-		}
-	}
-	return true
-}
-
-// tick waits for one SyncInterval; false means that ctx ended first.
-func (n *Node) tick(ctx context.Context) bool { return timing.Sleep(ctx, n.cfg.SyncInterval) == nil }

@@ -3,7 +3,6 @@ package node
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -79,20 +78,13 @@ func (p *purgeProgress) isFor(index, generation uint64) bool {
 	return p.index == index && (p.generation == 0 || p.generation == generation)
 }
 
-// PurgeIndex is the last applied log entry that calls for a purge; 0 if there is none, or
-// no state to tell.
-func (n *Node) PurgeIndex() uint64 {
-	due, _, _ := n.fsm.PurgeIndexes()
-	return due
-}
-
 // purgeReport is this node's own progress.
-func (n *Node) purgeReport() *transport.PurgeReport {
-	report := &transport.PurgeReport{Index: max(n.PurgeIndex(), n.heardErasure.Load())}
-	p := &n.purging
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	for _, step := range p.left {
+func (p *purger) purgeReport() *transport.PurgeReport {
+	report := &transport.PurgeReport{Index: max(p.storage.PurgeIndex(), p.replayer.newestHeardErasure())}
+	progress := &p.purging
+	progress.mu.Lock()
+	defer progress.mu.Unlock()
+	for _, step := range progress.left {
 		report.Blocked = report.Blocked || step.failures >= blockedAfter
 		if step.err == nil {
 			report.Remaining = append(report.Remaining, step.name)
@@ -102,63 +94,32 @@ func (n *Node) purgeReport() *transport.PurgeReport {
 			report.Remaining = append(report.Remaining, step.name+": "+reason)
 		}
 	}
-	if report.Index > 0 && len(p.left) == 0 && (p.index != report.Index || p.generation != n.fsm.Generation()) {
+	if report.Index > 0 && len(progress.left) == 0 && (progress.index != report.Index || progress.generation != p.fsm.Generation()) {
 		report.Remaining = []string{"all files: not checked yet"}
 	}
 	return report
 }
 
 // Purging reports whether this node's files may hold erased content that it is still able to remove.
-func (n *Node) Purging() bool {
-	report := n.purgeReport()
-	return len(report.Remaining) > 0 && !report.Blocked && n.DiskTrouble() == nil
+func (p *purger) Purging() bool {
+	report := p.purgeReport()
+	return len(report.Remaining) > 0 && !report.Blocked && p.storage.DiskTrouble() == nil
 }
 
 // answerPurge reports the progress, after starting the purge over if again is set.
-func (n *Node) answerPurge(again bool) MemberResponse {
+func (p *purger) answerPurge(again bool) MemberResponse {
 	if again {
-		n.purging.begin(0, nil)
+		p.purging.begin(0, nil)
 	}
-	return MemberResponse{NodeID: n.id, Purge: n.purgeReport()}
-}
-
-// noteRemoteErasure notes the newest erasure that another member has applied. No read is
-// answered from a state before it. Only the discovery calls it.
-func (n *Node) noteRemoteErasure(p peer) {
-	if p.ClusterID == n.ClusterID() && p.PurgeIndex > n.heardErasure.Load() {
-		n.heardErasure.Store(p.PurgeIndex)
-	}
-}
-
-// clearHeardErasure forgets what was heard once a leader proves that this node has all
-// that was committed by then. A member with another history may have told of an erasure
-// that will never come.
-func (n *Node) clearHeardErasure() {
-	heard := n.heardErasure.Load()
-	if heard == 0 || heard <= n.PurgeIndex() {
-		return
-	}
-	ctx, cancel := context.WithTimeout(n.ctx, purgePatience)
-	defer cancel()
-	if committed, err := n.reads.wait(ctx); err == nil && n.fsm.WaitApplied(ctx, committed) == nil {
-		n.heardErasure.CompareAndSwap(heard, 0)
-	}
+	return MemberResponse{NodeID: p.id, Purge: p.purgeReport()}
 }
 
 // announcedErasure is what this node tells the others for noteRemoteErasure.
-func (n *Node) announcedErasure() uint64 {
-	if n.divergence.err() != nil {
+func (p *purger) announcedErasure() uint64 {
+	if p.divergence.err() != nil {
 		return 0
 	}
-	return n.PurgeIndex()
-}
-
-// missedErasure wraps ErrRecovering while a node that has just started lacks an erasure.
-func (n *Node) missedErasure() error {
-	if at := n.heardErasure.Load(); !n.recovered.Load() && at > n.fsm.AppliedIndex() {
-		return fmt.Errorf("%w: it has yet to apply the erasure at log index %d", cluster.ErrRecovering, at)
-	}
-	return nil
+	return p.storage.PurgeIndex()
 }
 
 // PurgeStatus says where erased content may still be.
@@ -174,20 +135,20 @@ type PurgeStatus struct {
 
 // PurgeStatus asks every member and the store of scheduled backups. With again, the members
 // check all their files once more, and repeat at once what has failed. Errors: those of Read.
-func (n *Node) PurgeStatus(ctx context.Context, again bool) (PurgeStatus, error) {
-	erased, err := n.lastErasure(ctx)
+func (s *memberSurvey) PurgeStatus(ctx context.Context, again bool) (PurgeStatus, error) {
+	erased, err := s.lastErasure(ctx)
 	if err != nil {
 		return PurgeStatus{}, err
 	}
 	status := PurgeStatus{Erased: erased, Nodes: map[string]*transport.PurgeReport{}}
 	var asking sync.WaitGroup
 	var mu sync.Mutex
-	for _, server := range n.servers() {
+	for _, server := range s.consensus.servers() {
 		asking.Go(func() {
 			ctx, cancel := context.WithTimeout(ctx, helloTimeout)
 			defer cancel()
 			name := identity.NameOf(server.ID)
-			answer, err := n.atMember(ctx, MemberRequest{ClusterID: erased.ClusterID, Action: transport.ActionPurge, NodeID: name, Force: again})
+			answer, err := s.actions.atMember(ctx, MemberRequest{ClusterID: erased.ClusterID, Action: transport.ActionPurge, NodeID: name, Force: again})
 			if err != nil || answer.NodeID != name {
 				answer.Purge = nil
 			}
@@ -196,19 +157,19 @@ func (n *Node) PurgeStatus(ctx context.Context, again bool) (PurgeStatus, error)
 			status.Nodes[name] = answer.Purge
 		})
 	}
-	if plan := n.cfg.Backups; plan.Store != nil {
-		ctx, cancel := context.WithTimeout(ctx, n.cfg.ReadTimeout)
+	if plan := s.cfg.Backups; plan.Store != nil {
+		ctx, cancel := context.WithTimeout(ctx, s.cfg.ReadTimeout)
 		defer cancel()
 		all, err := backup.List(ctx, plan.Store)
 		retention := backup.Retention{Interval: plan.Interval, Full: plan.Keep, Within: plan.KeepWithin}
-		status.Store, status.StoreErr, status.Backups = plan.Store.Path(""), err, backup.Holding(all, erased, retention, n.cfg.Now())
+		status.Store, status.StoreErr, status.Backups = plan.Store.Path(""), err, backup.Holding(all, erased, retention, s.cfg.Now())
 	}
 	asking.Wait()
 	return status, nil
 }
 
-func (n *Node) lastErasure(ctx context.Context) (backup.Erased, error) {
-	view, err := n.Read(ctx, cluster.Consistency{})
+func (s *memberSurvey) lastErasure(ctx context.Context) (backup.Erased, error) {
+	view, err := s.reader.Read(ctx, cluster.Consistency{})
 	if err != nil {
 		return backup.Erased{}, err
 	}

@@ -8,30 +8,51 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/stemedb/stemedb/node/disk"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/transport"
 )
+
+// fastElection replaces a leader whose process has ended, without waiting for raft's heartbeat timeout.
+//
+// A follower acts only if its connection to the leader has ended, it neither hears from the leader nor can dial
+// it, and a majority of the voters reports the same. Of those with the longest log, the one with the smallest
+// id stands for election. A voter whose clock is right is preferred.
+type fastElection struct {
+	*nodeInfo
+	disk        *disk.Watch
+	client      *transport.Client
+	raftNet     *transport.RaftTransport
+	leaderWatch *broadcast
+
+	consensus  *consensusState
+	peers      *peerDirectory
+	life       interface{ isStopping() bool }
+	divergence interface{ err() error }
+	gate       interface{ checkTermKnown() error }
+	clock      interface{ checkMemberClock(id string) error }
+}
 
 // watchLeaderProcess makes a follower stand for election as soon as the leader's
 // process has visibly ended, without waiting for raft's heartbeat timeout, which
 // is there for what cannot be seen: a leader that hangs, or is cut off. It holds
 // a connection to the leader; the operating system ends that together with the
 // process.
-func (n *Node) watchLeaderProcess() {
-	for n.ctx.Err() == nil {
-		changed := n.leaderWatch.changed()
-		if address, id, found := n.leadsAt(); found {
-			ctx, done := n.whileLeads(n.ctx, id)
-			err := n.client.Watch(ctx, address)
-			if ctx.Err() == nil && !errors.Is(err, transport.ErrUnreachable) && n.disk.Err() == nil {
-				n.campaignIfLeaderDied(ctx, raft.Server{ID: id, Address: raft.ServerAddress(address)}, err)
+func (e *fastElection) watchLeaderProcess() {
+	for e.ctx.Err() == nil {
+		changed := e.leaderWatch.changed()
+		if address, id, found := e.consensus.leadsAt(); found {
+			ctx, done := e.consensus.whileLeads(e.ctx, id)
+			err := e.client.Watch(ctx, address)
+			if ctx.Err() == nil && !errors.Is(err, transport.ErrUnreachable) && e.disk.Err() == nil {
+				e.campaignIfLeaderDied(ctx, raft.Server{ID: id, Address: raft.ServerAddress(address)}, err)
 			}
 			done()
 		}
 		select {
 		case <-changed:
-		case <-time.After(n.cfg.HeartbeatTimeout): // raft may have found the old leader again, of which it gives no news
-		case <-n.ctx.Done():
+		case <-time.After(e.cfg.HeartbeatTimeout): // raft may have found the old leader again, of which it gives no news
+		case <-e.ctx.Done():
 		}
 	}
 }
@@ -39,9 +60,9 @@ func (n *Node) watchLeaderProcess() {
 // campaignIfLeaderDied makes this node a candidate after its connection to the leader has ended. It does nothing
 // if the leader turns out to be alive, if another node takes over, or if another one is better suited. ctx ends
 // when there is a new leader.
-func (n *Node) campaignIfLeaderDied(ctx context.Context, leader raft.Server, cause error) {
-	silence := n.silenceLimit()
-	deadline := time.After(n.cfg.HeartbeatTimeout) // from there on raft sees to it
+func (e *fastElection) campaignIfLeaderDied(ctx context.Context, leader raft.Server, cause error) {
+	silence := e.silenceLimit()
+	deadline := time.After(e.cfg.HeartbeatTimeout) // from there on raft sees to it
 	for {
 		select {
 		case <-time.After(silence):
@@ -50,14 +71,14 @@ func (n *Node) campaignIfLeaderDied(ctx context.Context, leader raft.Server, cau
 		case <-ctx.Done():
 			return
 		}
-		if n.disk.Err() != nil || n.checkTermKnown() != nil || n.divergence.err() != nil || n.stopping.Load() || n.raft.State() != raft.Follower || n.leaderSilence() < silence {
+		if e.disk.Err() != nil || e.gate.checkTermKnown() != nil || e.divergence.err() != nil || e.life.isStopping() || e.consensus.State() != raft.Follower || e.leaderSilence() < silence {
 			return // this node is not to lead, or it was the connection that broke, not the leader
 		}
-		own := candidate{id: n.member, last: n.raft.LastIndex(), silent: true, wrong: n.checkMemberClock(n.member) != nil}
-		others, lives := n.pollVoters(ctx, leader)
-		switch shouldStand(own, others, lives, n.servers()) {
+		own := candidate{id: e.member, last: e.consensus.LastIndex(), silent: true, wrong: e.clock.checkMemberClock(e.member) != nil}
+		others, lives := e.pollVoters(ctx, leader)
+		switch shouldStand(own, others, lives, e.consensus.servers()) {
 		case yes:
-			n.campaign(leader, cause)
+			e.campaign(leader, cause)
 			return
 		case no:
 			return
@@ -68,14 +89,14 @@ func (n *Node) campaignIfLeaderDied(ctx context.Context, leader raft.Server, cau
 
 // silenceLimit is how long a follower must have heard nothing from the leader before it acts. Raft's heartbeats
 // come at least every fifth of the timeout.
-func (n *Node) silenceLimit() time.Duration { return 3 * n.cfg.HeartbeatTimeout / 10 }
+func (e *fastElection) silenceLimit() time.Duration { return 3 * e.cfg.HeartbeatTimeout / 10 }
 
 // leaderSilence is for how long this node has heard nothing of a leader.
-func (n *Node) leaderSilence() time.Duration {
-	if n.leads() {
+func (e *fastElection) leaderSilence() time.Duration {
+	if e.consensus.leads() {
 		return 0
 	}
-	return min(time.Since(n.raft.LastContact()), time.Since(n.raftNet.LastHeartbeat()))
+	return min(time.Since(e.consensus.LastContact()), time.Since(e.raftNet.LastHeartbeat()))
 }
 
 // candidate is what a voter says when the leader has ended.
@@ -101,17 +122,17 @@ func (c candidate) before(other candidate) bool {
 
 // pollVoters asks the other voters whether they still hear the leader, and checks whether the leader's process
 // answers after all.
-func (n *Node) pollVoters(ctx context.Context, leader raft.Server) (others []candidate, lives bool) {
-	ctx, cancel := context.WithTimeout(ctx, n.silenceLimit())
+func (e *fastElection) pollVoters(ctx context.Context, leader raft.Server) (others []candidate, lives bool) {
+	ctx, cancel := context.WithTimeout(ctx, e.silenceLimit())
 	defer cancel()
 	var mu sync.Mutex
 	var all sync.WaitGroup
-	for _, server := range n.servers() {
-		if server.Suffrage != raft.Voter || string(server.ID) == n.member {
+	for _, server := range e.consensus.servers() {
+		if server.Suffrage != raft.Voter || string(server.ID) == e.member {
 			continue
 		}
 		all.Go(func() {
-			answer, err := n.client.Hello(ctx, n.addressOf(server), n.greeting())
+			answer, err := e.peers.hello(ctx, e.peers.addressOf(server))
 			mu.Lock()
 			defer mu.Unlock()
 			switch {
@@ -121,8 +142,8 @@ func (n *Node) pollVoters(ctx context.Context, leader raft.Server) (others []can
 			case err == nil && answer.Of() == string(server.ID):
 				others = append(others, candidate{
 					id: answer.Of(), last: answer.LastLog,
-					silent: answer.LeaderID != string(leader.ID) || time.Duration(answer.LeaderSilence)*time.Millisecond >= n.silenceLimit(),
-					wrong:  n.checkMemberClock(answer.Of()) != nil,
+					silent: answer.LeaderID != string(leader.ID) || time.Duration(answer.LeaderSilence)*time.Millisecond >= e.silenceLimit(),
+					wrong:  e.clock.checkMemberClock(answer.Of()) != nil,
 				})
 			}
 		})
@@ -172,10 +193,10 @@ func shouldStand(own candidate, others []candidate, lives bool, config []raft.Se
 
 // campaign makes raft stand for election at once. It does so by sending this node the message with which a leader
 // hands over to its successor.
-func (n *Node) campaign(leader raft.Server, cause error) {
-	n.log.Info("the leader's process has ended: standing for election", "leader", identity.NameOf(leader.ID), "error", cause)
-	self := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(n.member), Addr: []byte(n.address)}
-	if err := n.raftNet.TimeoutNow(raft.ServerID(n.member), raft.ServerAddress(n.address), &raft.TimeoutNowRequest{RPCHeader: self}, &raft.TimeoutNowResponse{}); err != nil {
-		n.log.Warn("no election before raft's heartbeat timeout", "error", err)
+func (e *fastElection) campaign(leader raft.Server, cause error) {
+	e.log.Info("the leader's process has ended: standing for election", "leader", identity.NameOf(leader.ID), "error", cause)
+	self := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(e.member), Addr: []byte(e.address)}
+	if err := e.raftNet.TimeoutNow(raft.ServerID(e.member), raft.ServerAddress(e.address), &raft.TimeoutNowRequest{RPCHeader: self}, &raft.TimeoutNowResponse{}); err != nil {
+		e.log.Warn("no election before raft's heartbeat timeout", "error", err)
 	}
 }

@@ -32,7 +32,7 @@ func TestALeaderThatEndedIsSucceededBeforeRaftMissesIt(t *testing.T) {
 		// Of a minute's patience waitFor has half.
 		waitFor(t, func() bool {
 			successor := c.leaderOrNil()
-			return successor != nil && successor.appliedTerm.Load() == successor.raft.CurrentTerm()
+			return successor != nil && successor.consensus.appliedTerm.Load() == successor.raft.CurrentTerm()
 		})
 		hashes = append(hashes, write(t, c.leader(), 100, 5)...)
 		for _, n := range c.up() {
@@ -47,16 +47,16 @@ func TestALeaderThatLivesIsNotSucceeded(t *testing.T) {
 		leader, follower := c.leader(), c.follower()
 		server := raft.Server{ID: raft.ServerID(leader.member), Address: raft.ServerAddress(leader.address)}
 		term := leader.raft.CurrentTerm()
-		follower.campaignIfLeaderDied(t.Context(), server, errors.New("the connection was cut"))
+		follower.election.campaignIfLeaderDied(t.Context(), server, errors.New("the connection was cut"))
 		write(t, follower, 0, 1)
 		c.waitEqual()
-		if now := follower.raft.CurrentTerm(); now != term || !leader.leads() {
-			t.Errorf("term %d became %d, the leader leads: %v", term, now, leader.leads())
+		if now := follower.raft.CurrentTerm(); now != term || !leader.consensus.leads() {
+			t.Errorf("term %d became %d, the leader leads: %v", term, now, leader.consensus.leads())
 		}
 		var others []candidate
 		var lives bool
 		waitFor(t, func() bool { // on a slow machine a heartbeat may come late
-			others, lives = follower.pollVoters(t.Context(), server)
+			others, lives = follower.election.pollVoters(t.Context(), server)
 			return lives && len(others) == 1 && !others[0].silent && others[0].last == follower.raft.LastIndex()
 		})
 		for _, n := range c.up() {
@@ -64,7 +64,7 @@ func TestALeaderThatLivesIsNotSucceeded(t *testing.T) {
 		}
 		c.halt(c.number(leader))
 		waitFor(t, func() bool {
-			others, lives = follower.pollVoters(t.Context(), server)
+			others, lives = follower.election.pollVoters(t.Context(), server)
 			return !lives && len(others) == 1 && others[0].silent
 		})
 	})

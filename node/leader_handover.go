@@ -9,54 +9,85 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/node/acts"
+	"github.com/stemedb/stemedb/node/catchup"
+	"github.com/stemedb/stemedb/node/disk"
 	"github.com/stemedb/stemedb/node/identity"
+	"github.com/stemedb/stemedb/node/syncspeed"
 	"github.com/stemedb/stemedb/sync/gossip"
 	"github.com/stemedb/stemedb/transport"
 )
 
+// handover chooses a successor and passes the leadership to it.
+type handover struct {
+	*nodeInfo
+	disk        *disk.Watch
+	raft        *raft.Raft
+	followers   *catchup.Followers
+	ownSyncs    *syncspeed.Meter
+	voterSyncs  *syncspeed.Judge
+	acts        *acts.Recorder
+	leaderWatch *broadcast
+
+	consensus *consensusState
+	peers     *peerDirectory
+	timeouts  interface {
+		allowForTransfer(limit time.Duration) (restore func())
+	}
+	clock   interface{ checkMemberClock(id string) error }
+	changes interface {
+		acquire(ctx context.Context) (unlock func(), err error)
+	}
+	termStart interface{ beginTerm(ctx context.Context) }
+	health    interface {
+		awaitReport(ctx context.Context, req MemberRequest)
+		caughtUp(id string) error
+	}
+}
+
 // transfer hands the leadership to a voter, to the one that is furthest along if
 // none is named. Writes wait meanwhile.
-func (n *Node) transfer(ctx context.Context, req MemberRequest) (MemberResponse, error) {
-	if req.NodeID == n.id {
-		return MemberResponse{NodeID: n.id, Index: n.raft.CommitIndex()}, nil
+func (h *handover) transfer(ctx context.Context, req MemberRequest) (MemberResponse, error) {
+	if req.NodeID == h.id {
+		return MemberResponse{NodeID: h.id, Index: h.consensus.CommitIndex()}, nil
 	}
-	unlock, err := n.changes.acquire(ctx) // the target must not be demoted or removed meanwhile
+	unlock, err := h.changes.acquire(ctx) // the target must not be demoted or removed meanwhile
 	if err != nil {
 		return MemberResponse{}, err
 	}
 	defer unlock()
-	if n.raft.State() != raft.Leader {
-		return MemberResponse{}, fmt.Errorf("%w: %w", cluster.ErrNoLeader, n.notLeader())
+	if h.consensus.State() != raft.Leader {
+		return MemberResponse{}, fmt.Errorf("%w: %w", cluster.ErrNoLeader, h.consensus.notLeader())
 	}
-	n.awaitReport(ctx, req)
-	target, err := n.transferTarget(req)
+	h.health.awaitReport(ctx, req)
+	target, err := h.transferTarget(req)
 	if err != nil {
 		return MemberResponse{}, err
 	}
-	leads := func() bool { return n.raft.State() == raft.Leader }
-	term := n.raft.CurrentTerm()
-	err = n.passLeadership(ctx, target)
+	leads := func() bool { return h.consensus.State() == raft.Leader }
+	term := h.consensus.CurrentTerm()
+	err = h.passLeadership(ctx, target)
 	if errors.Is(err, raft.ErrNotLeader) { // it has not begun
 		return MemberResponse{}, fmt.Errorf("%w: %w", cluster.ErrNoLeader, err)
 	}
 	if err != nil && leads() {
 		// Raft refuses proposals for a moment longer. This waits until it takes one, or steps down.
-		n.beginTerm(ctx)
+		h.termStart.beginTerm(ctx)
 		if leads() { // raft gives up after an election timeout: the target may have won since
 			return MemberResponse{}, fmt.Errorf("%w: the leadership was not handed to %s: %w", cluster.ErrMembership, identity.NameOf(target.ID), err)
 		}
 	}
 	for {
-		changed := n.leaderWatch.changed()
-		_, now := n.raft.LeaderWithID()
+		changed := h.leaderWatch.changed()
+		_, now := h.consensus.LeaderWithID()
 		switch {
-		case leads() && n.raft.CurrentTerm() > term:
-			return MemberResponse{}, fmt.Errorf("%w: the leadership was not handed to %s: node %s leads again", cluster.ErrMembership, identity.NameOf(target.ID), n.id)
-		case now == "" || string(now) == n.member: // not known yet
+		case leads() && h.consensus.CurrentTerm() > term:
+			return MemberResponse{}, fmt.Errorf("%w: the leadership was not handed to %s: node %s leads again", cluster.ErrMembership, identity.NameOf(target.ID), h.id)
+		case now == "" || string(now) == h.member: // not known yet
 		case req.NodeID != "" && now != target.ID:
 			return MemberResponse{}, fmt.Errorf("%w: node %s leads now, not %s", cluster.ErrMembership, identity.NameOf(now), identity.NameOf(target.ID))
 		default:
-			return MemberResponse{NodeID: identity.NameOf(now), Index: n.raft.CommitIndex(), Changed: true}, nil
+			return MemberResponse{NodeID: identity.NameOf(now), Index: h.consensus.CommitIndex(), Changed: true}, nil
 		}
 		if !awaitLeaderChange(ctx, changed) {
 			return MemberResponse{}, fmt.Errorf("%w: no new leader is known yet: %w", cluster.ErrOutcomeUnknown, context.Cause(ctx))
@@ -65,46 +96,46 @@ func (n *Node) transfer(ctx context.Context, req MemberRequest) (MemberResponse,
 }
 
 // passLeadership asks raft for a transfer, and waits for its answer.
-func (n *Node) passLeadership(ctx context.Context, target raft.Server) error {
-	if err := n.followers.MayHandOver(target.ID); err != nil {
+func (h *handover) passLeadership(ctx context.Context, target raft.Server) error {
+	if err := h.followers.MayHandOver(target.ID); err != nil {
 		return err
 	}
-	restore := n.timeouts.allowForTransfer(n.transferLimit(target))
+	restore := h.timeouts.allowForTransfer(h.transferLimit(target))
 	defer restore()
-	err := await(ctx, n.raft.LeadershipTransferToServer(target.ID, target.Address))
+	err := await(ctx, h.raft.LeadershipTransferToServer(target.ID, target.Address))
 	if err != nil {
-		n.followers.HandOverFailed(target.ID)
+		h.followers.HandOverFailed(target.ID)
 	}
 	return err
 }
 
 // transferLimit is how long raft may take to bring a voter up to date and tell it to stand for
 // election. Writes wait meanwhile, so it is only as long as that voter's link and disk require.
-func (n *Node) transferLimit(target raft.Server) time.Duration {
-	sync, roundTrip := n.syncs.voters.Last(string(target.ID))
-	return n.cfg.ElectionTimeout + tripsPerTransfer*roundTrip + 2*sync
+func (h *handover) transferLimit(target raft.Server) time.Duration {
+	sync, roundTrip := h.voterSyncs.Last(string(target.ID))
+	return h.cfg.ElectionTimeout + tripsPerTransfer*roundTrip + 2*sync
 }
 
 // transferTarget is the voter that a transfer leads to.
-func (n *Node) transferTarget(req MemberRequest) (raft.Server, error) {
+func (h *handover) transferTarget(req MemberRequest) (raft.Server, error) {
 	if req.NodeID == "" {
-		target, found := n.bestSuccessor()
+		target, found := h.bestSuccessor()
 		if !found {
 			return raft.Server{}, fmt.Errorf("%w: no other voter answers", cluster.ErrMembership)
 		}
 		return target, nil
 	}
-	target, err := n.memberNamed(req.NodeID)
+	target, err := h.consensus.memberNamed(req.NodeID)
 	if err != nil {
 		return raft.Server{}, err
 	}
 	if target.Suffrage != raft.Voter {
 		return raft.Server{}, fmt.Errorf("%w: %s is a non-voter: promote it first", cluster.ErrMembership, req.NodeID)
 	}
-	if err := n.caughtUp(string(target.ID)); err != nil && !req.Force {
+	if err := h.health.caughtUp(string(target.ID)); err != nil && !req.Force {
 		return raft.Server{}, err
 	}
-	if err := errors.Join(n.checkMemberDisk(string(target.ID)), n.checkMemberClock(string(target.ID))); err != nil && !req.Force {
+	if err := errors.Join(h.peers.checkMemberDisk(string(target.ID)), h.clock.checkMemberClock(string(target.ID))); err != nil && !req.Force {
 		return raft.Server{}, err
 	}
 	return target, nil
@@ -113,19 +144,19 @@ func (n *Node) transferTarget(req MemberRequest) (raft.Server, error) {
 // bestSuccessor is the voter that should lead after this node: alive, its disk not in
 // trouble, if possible with space on it, then with a clock that is right, then with a
 // disk that is not slow, and further along than the others of that kind.
-func (n *Node) bestSuccessor() (successor raft.Server, found bool) {
-	seen, least, best := n.gossipByID(), 0, uint64(0)
-	for id, peer := range n.reports() { // of the live ones
-		server, member := n.server(id)
+func (h *handover) bestSuccessor() (successor raft.Server, found bool) {
+	seen, least, best := h.peers.gossipByID(), 0, uint64(0)
+	for id, peer := range h.peers.reports() { // of the live ones
+		server, member := h.consensus.server(id)
 		disk := seen[id].Disk
 		if !member || server.Suffrage != raft.Voter || disk >= gossip.DiskUnavailable {
 			continue
 		}
 		faults := 4 * int(disk)
-		if n.checkMemberClock(id) != nil {
+		if h.clock.checkMemberClock(id) != nil {
 			faults += 2
 		}
-		if n.syncs.voters.Slow(time.Now(), id, otherVoters(n.servers(), n.member)) {
+		if h.voterSyncs.Slow(time.Now(), id, otherVoters(h.consensus.servers(), h.member)) {
 			faults++
 		}
 		if !found || faults < least || faults == least && peer.index > best {
@@ -137,18 +168,45 @@ func (n *Node) bestSuccessor() (successor raft.Server, found bool) {
 
 // handOver hands the leadership over, for the reason given, and tells whether the successor
 // leads now.
-func (n *Node) handOver(successor raft.Server, why string) bool {
+func (h *handover) handOver(successor raft.Server, why string) bool {
 	// This node stores its vote before it hears who has won.
-	ctx, cancel := context.WithTimeout(n.ctx, n.cfg.WriteTimeout+syncsPerVote*n.syncs.own.Typical(time.Now()))
+	ctx, cancel := context.WithTimeout(h.ctx, h.cfg.WriteTimeout+syncsPerVote*h.ownSyncs.Typical(time.Now()))
 	defer cancel()
 	req := MemberRequest{Action: transport.ActionTransfer, NodeID: identity.NameOf(successor.ID)}
-	if _, err := n.transfer(ctx, req); err != nil {
-		n.log.Warn(why+", and the leadership was not handed over", "heir", identity.NameOf(successor.ID), "error", err)
+	if _, err := h.transfer(ctx, req); err != nil {
+		h.log.Warn(why+", and the leadership was not handed over", "heir", identity.NameOf(successor.ID), "error", err)
 		return false
 	}
-	n.log.Warn(why+": the leadership was handed over", "heir", identity.NameOf(successor.ID))
+	h.log.Warn(why+": the leadership was handed over", "heir", identity.NameOf(successor.ID))
 	act := memberAct(req)
 	act.Detail = why
-	n.acts.Record(ctx, cluster.Caller{}, act)
+	h.acts.Record(ctx, cluster.Caller{}, act)
 	return true
+}
+
+// handOverBeforeStop passes the leadership on if this node has it, and waits only as long as that should take.
+func (h *handover) handOverBeforeStop(ctx context.Context) {
+	if !h.consensus.leads() {
+		return
+	}
+	successor, found := h.bestSuccessor()
+	if !found {
+		return
+	}
+	// Raft keeps to its own limit unless its main loop hangs with the disk. It begins after the
+	// append that is under way.
+	ctx, cancel := context.WithTimeout(ctx, h.transferLimit(successor)+2*h.ownSyncs.Typical(time.Now()))
+	defer cancel()
+	ctx, unguard := h.disk.Guard(ctx)
+	defer unguard()
+	began := time.Now()
+	err := h.passLeadership(ctx, successor)
+	if err != nil {
+		h.log.Warn("leadership was not handed over; the others elect a leader when this node is gone", "error", err)
+		return
+	}
+	for changed := h.leaderWatch.changed(); h.consensus.leads() && awaitLeaderChange(ctx, changed); {
+		changed = h.leaderWatch.changed()
+	}
+	h.log.Info("leadership handed over", "took", time.Since(began).Round(time.Millisecond).String())
 }

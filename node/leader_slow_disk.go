@@ -44,30 +44,30 @@ func (s *syncTimes) hear(hello transport.HelloResponse, asked time.Time) {
 type measuredDisk struct {
 	disk.Disk
 
-	syncs *syncTimes
+	measure func(kind syncspeed.Kind, began time.Time)
 }
 
 // Probe implements disk.Disk.
 func (d measuredDisk) Probe(bytes int) error {
-	defer d.syncs.measure(syncspeed.Probe, time.Now())
+	defer d.measure(syncspeed.Probe, time.Now())
 	return d.Disk.Probe(bytes)
 }
 
 // watchSyncs gives elections the time that the voters' disks and links need, and makes a leader hand over whose
 // disk stays far slower than that of another voter. The reports arrive with the voters' clocks.
-func (n *Node) watchSyncs() {
-	for range timing.Ticks(n.ctx, syncsInterval) {
+func (w *handoverWatch) watchSyncs() {
+	for range timing.Ticks(w.ctx, syncsInterval) {
 		now := time.Now()
-		own, others := n.syncs.own.Typical(now), otherVoters(n.servers(), n.member)
-		n.timeouts.allowForVotes(n.syncs.voters.QuorumSync(now, own, others), n.syncs.voters.LongestTrip(now, others))
-		if !n.leads() {
-			n.syncs.voters.Reset()
+		own, others := w.ownSyncs.Typical(now), otherVoters(w.consensus.servers(), w.member)
+		w.timeouts.allowForVotes(w.voterSyncs.QuorumSync(now, own, others), w.voterSyncs.LongestTrip(now, others))
+		if !w.consensus.leads() {
+			w.voterSyncs.Reset()
 			continue
 		}
-		for _, id := range n.syncs.voters.Successors(now, own, others) {
-			successor, err := n.transferTarget(MemberRequest{NodeID: identity.NameOf(id)})
+		for _, id := range w.voterSyncs.Successors(now, own, others) {
+			successor, err := w.handover.transferTarget(MemberRequest{NodeID: identity.NameOf(id)})
 			if err == nil {
-				n.yieldToFasterDisk(successor, own)
+				w.yieldToFasterDisk(successor, own)
 				break
 			}
 		}
@@ -77,23 +77,23 @@ func (n *Node) watchSyncs() {
 // yieldToFasterDisk hands over. An attempt that causes an election counts, whoever wins it. It counts
 // from the moment that this node steps down, since its disk may keep it from hearing the result for
 // longer than the next leader's patience lasts.
-func (n *Node) yieldToFasterDisk(successor raft.Server, own time.Duration) {
-	term := n.raft.CurrentTerm()
-	attempt, ended := context.WithCancel(n.ctx)
+func (w *handoverWatch) yieldToFasterDisk(successor raft.Server, own time.Duration) {
+	term := w.consensus.CurrentTerm()
+	attempt, ended := context.WithCancel(w.ctx)
 	var watch sync.WaitGroup
 	watch.Go(func() {
-		for n.leadsIn(term) == nil && attempt.Err() == nil {
+		for w.consensus.leadsIn(term) == nil && attempt.Err() == nil {
 			_ = timing.Sleep(attempt, routeRetry) // the loop looks at the context
 		}
-		if n.leadsIn(term) != nil {
-			n.syncs.voters.HandedOver(time.Now())
+		if w.consensus.leadsIn(term) != nil {
+			w.voterSyncs.HandedOver(time.Now())
 		}
 	})
-	its, _ := n.syncs.voters.Last(string(successor.ID))
-	n.handOver(successor, fmt.Sprintf("this node's syncs take %v, and those of %s %v", own.Round(time.Millisecond), identity.NameOf(successor.ID), its.Round(time.Microsecond)))
+	its, _ := w.voterSyncs.Last(string(successor.ID))
+	w.handover.handOver(successor, fmt.Sprintf("this node's syncs take %v, and those of %s %v", own.Round(time.Millisecond), identity.NameOf(successor.ID), its.Round(time.Microsecond)))
 	ended()
 	watch.Wait()
-	n.syncs.voters.Reset()
+	w.voterSyncs.Reset()
 }
 
 // otherVoters are the ids of all voters but one.

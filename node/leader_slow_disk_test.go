@@ -50,8 +50,8 @@ func TestALeaderWithSlowSyncsHandsOverOnce(t *testing.T) {
 		waitFor(t, func() bool { return successor.syncs.report().SinceHandover > 0 })
 		// If it stops, it passes over the slow voter.
 		waitFor(t, func() bool {
-			next, found := successor.bestSuccessor()
-			return found && string(next.ID) != slow.member && successor.syncs.voters.Slow(time.Now(), slow.member, otherVoters(successor.servers(), successor.member))
+			next, found := successor.handover.bestSuccessor()
+			return found && string(next.ID) != slow.member && successor.syncs.voters.Slow(time.Now(), slow.member, otherVoters(successor.consensus.servers(), successor.member))
 		})
 	})
 }

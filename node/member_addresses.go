@@ -1,10 +1,7 @@
 package node
 
 import (
-	"context"
 	"errors"
-	"fmt"
-	"slices"
 	"sync"
 	"time"
 
@@ -35,25 +32,17 @@ func (p *memberAddresses) note(peers []peer) {
 }
 
 // reachedAt is where a member is reached.
-func (n *Node) reachedAt(id raft.ServerID, configured raft.ServerAddress) raft.ServerAddress {
-	n.addresses.mu.Lock()
-	defer n.addresses.mu.Unlock()
-	if at, known := n.addresses.at[id]; known {
+func (d *peerDirectory) reachedAt(id raft.ServerID, configured raft.ServerAddress) raft.ServerAddress {
+	d.addresses.mu.Lock()
+	defer d.addresses.mu.Unlock()
+	if at, known := d.addresses.at[id]; known {
 		return raft.ServerAddress(at)
 	}
 	return configured
 }
 
-// moved is transport.RaftRules.Moved.
-func (n *Node) moved(id raft.ServerID, from raft.ServerAddress) bool {
-	r := n.running.Load()
-	return r != nil && slices.ContainsFunc(r.GetConfiguration().Configuration().Servers, func(s raft.Server) bool {
-		return s.ID == id && s.Address != from
-	})
-}
-
 // addressOf is where a server is reached.
-func (n *Node) addressOf(s raft.Server) string { return string(n.reachedAt(s.ID, s.Address)) }
+func (d *peerDirectory) addressOf(s raft.Server) string { return string(d.reachedAt(s.ID, s.Address)) }
 
 // twinMemory is for how long a process counts as running after it was heard from.
 const twinMemory = 3 * joinedInterval
@@ -98,16 +87,3 @@ func (p *memberProcesses) note(r transport.HelloRequest, now time.Time) (twin st
 
 // ErrTwin means that another process runs the same member.
 var ErrTwin = errors.New("another process runs the same member of the cluster")
-
-// stopIfDuplicate ends this process if another one runs as the same member and has done so for longer. Each would
-// otherwise cast votes and acknowledge entries that the other does not know of.
-func (n *Node) stopIfDuplicate(ctx context.Context, at string) {
-	hello, err := n.client.Hello(ctx, at, n.greeting())
-	if err != nil || hello.Of() != n.member || hello.Process == n.process || hello.Process == 0 {
-		return // it is gone, or another member is there now
-	}
-	own := uint64(time.Since(n.started).Milliseconds())
-	if own < hello.Uptime || own == hello.Uptime && n.process < hello.Process {
-		n.fail(fmt.Errorf("%w: %s at %s, started before this one at %s, from the same data: stop one of the two; to have both, give this one a name and a data directory of its own", ErrTwin, n.id, at, n.address))
-	}
-}

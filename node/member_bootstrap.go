@@ -11,10 +11,12 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
 
+	"github.com/stemedb/stemedb/node/floor"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/node/raftlog"
 	"github.com/stemedb/stemedb/node/recovery"
@@ -115,59 +117,86 @@ func (p *bootstrapPromise) expire(peers []peer, now time.Time) error {
 	return nil
 }
 
+// founder founds a new cluster, or promises this node to another one that does.
+//
+// A cluster is founded only if BootstrapExpect nodes see each other, none of them has state, and each has
+// recorded that it will found a cluster only with this node. A node writes that promise to disk before it tells
+// any other node.
+type founder struct {
+	*nodeInfo
+	floor  *floor.Gate
+	client *transport.Client
+	raft   *raft.Raft
+
+	consensus *consensusState
+	timeouts  interface{ lookForLeader() }
+	gate      interface{ admit() }
+	promised  interface {
+		give(proposer string, now time.Time, others ...string) (holder string, ok bool, err error)
+		release(proposer string) error
+	}
+	identity interface {
+		checkHasClusterData() error
+		nonVoter() bool
+	}
+
+	// Its own state.
+	founding atomic.Bool // this node is writing the configuration of a new cluster
+}
+
 // bootstrap forms a new cluster if this node is the one to do it: enough nodes
 // see each other, none has state, this one has the smallest name among those of them
 // that can ask all others, and every one of them promises itself.
-func (n *Node) bootstrap(peers []peer) error {
-	if err := n.checkHasClusterData(); err != nil { // an empty cluster would take the place of that one
+func (f *founder) bootstrap(peers []peer) error {
+	if err := f.identity.checkHasClusterData(); err != nil { // an empty cluster would take the place of that one
 		return err
 	}
-	if err := n.leftToRestore(); err != nil {
-		return fmt.Errorf("no cluster was found at %v: waiting for one (%w)", n.cfg.Join, err)
+	if err := f.leftToRestore(); err != nil {
+		return fmt.Errorf("no cluster was found at %v: waiting for one (%w)", f.cfg.Join, err)
 	}
-	if n.cfg.BootstrapExpect == 0 {
-		return fmt.Errorf("no cluster was found at %v: waiting for one (bootstrap-expect is 0)", n.cfg.Join)
+	if f.cfg.BootstrapExpect == 0 {
+		return fmt.Errorf("no cluster was found at %v: waiting for one (bootstrap-expect is 0)", f.cfg.Join)
 	}
-	if n.nonVoter() {
-		return fmt.Errorf("no cluster was found at %v: waiting for one (a non-voter forms none)", n.cfg.Join)
+	if f.identity.nonVoter() {
+		return fmt.Errorf("no cluster was found at %v: waiting for one (a non-voter forms none)", f.cfg.Join)
 	}
-	members := []raft.Server{{Suffrage: raft.Voter, ID: raft.ServerID(n.member), Address: raft.ServerAddress(n.address)}}
+	members := []raft.Server{{Suffrage: raft.Voter, ID: raft.ServerID(f.member), Address: raft.ServerAddress(f.address)}}
 	for _, p := range peers {
 		if p.NonVoter {
 			continue
 		}
 		members = append(members, raft.Server{Suffrage: raft.Voter, ID: raft.ServerID(p.Of()), Address: raft.ServerAddress(p.ClusterAddr)})
 	}
-	if len(members) < n.cfg.BootstrapExpect {
-		return fmt.Errorf("%d of the %d nodes that are to form the cluster see each other: waiting for the others", len(members), n.cfg.BootstrapExpect)
+	if len(members) < f.cfg.BootstrapExpect {
+		return fmt.Errorf("%d of the %d nodes that are to form the cluster see each other: waiting for the others", len(members), f.cfg.BootstrapExpect)
 	}
 	slices.SortFunc(members, func(a, b raft.Server) int { return strings.Compare(identity.NameOf(a.ID), identity.NameOf(b.ID)) })
-	members = members[:n.cfg.BootstrapExpect]
-	if string(members[0].ID) != n.member {
+	members = members[:f.cfg.BootstrapExpect]
+	if string(members[0].ID) != f.member {
 		return nil // another node's turn
 	}
-	return n.formCluster(members, peers)
+	return f.formCluster(members, peers)
 }
 
 // leftToRestore says why this node has no part in forming an empty cluster: a node is
 // to found it with a backup. nil if none is.
-func (n *Node) leftToRestore() error {
-	if n.cfg.RestoreFrom == "" {
+func (f *founder) leftToRestore() error {
+	if f.cfg.RestoreFrom == "" {
 		return nil
 	}
-	return fmt.Errorf("restore-from is set: only the first start of node %s, with an empty data directory, forms one, by restoring %s", cmp.Or(n.cfg.RestoreNode, n.id), n.cfg.RestoreFrom)
+	return fmt.Errorf("restore-from is set: only the first start of node %s, with an empty data directory, forms one, by restoring %s", cmp.Or(f.cfg.RestoreNode, f.id), f.cfg.RestoreFrom)
 }
 
-func (n *Node) formCluster(members []raft.Server, peers []peer) error {
-	began := n.cfg.Now()
-	n.founding.Store(true)
-	defer n.founding.Store(false)
-	if holder, ok, err := n.promised.give(n.member, began); err != nil {
+func (f *founder) formCluster(members []raft.Server, peers []peer) error {
+	began := f.cfg.Now()
+	f.founding.Store(true)
+	defer f.founding.Store(false)
+	if holder, ok, err := f.promised.give(f.member, began); err != nil {
 		return err
 	} else if !ok {
 		return fmt.Errorf("this node is promised to %s, which is forming the cluster: start that node", identity.NameOf(holder))
 	}
-	ctx, cancel := context.WithTimeout(n.ctx, promiseTTL/3)
+	ctx, cancel := context.WithTimeout(f.ctx, promiseTTL/3)
 	defer cancel()
 	for _, member := range members[1:] {
 		at := slices.IndexFunc(peers, func(p peer) bool { return p.Of() == string(member.ID) })
@@ -177,20 +206,20 @@ func (n *Node) formCluster(members []raft.Server, peers []peer) error {
 				others = append(others, string(other.ID))
 			}
 		}
-		_, err := n.client.Grant(ctx, peers[at].address, transport.GrantRequest{Proposer: n.id, Member: string(member.ID), ProposerID: n.memberID(), Others: others})
+		_, err := f.client.Grant(ctx, peers[at].address, transport.GrantRequest{Proposer: f.id, Member: string(member.ID), ProposerID: f.memberID(), Others: others})
 		if err != nil {
-			return errors.Join(fmt.Errorf("node %s does not promise itself: %w", identity.NameOf(member.ID), err), n.promised.release(n.member))
+			return errors.Join(fmt.Errorf("node %s does not promise itself: %w", identity.NameOf(member.ID), err), f.promised.release(f.member))
 		}
 	}
-	if n.cfg.Now().Sub(began) > promiseTTL/2 {
-		return errors.Join(fmt.Errorf("the other nodes took longer than %v to promise themselves", promiseTTL/2), n.promised.release(n.member))
+	if f.cfg.Now().Sub(began) > promiseTTL/2 {
+		return errors.Join(fmt.Errorf("the other nodes took longer than %v to promise themselves", promiseTTL/2), f.promised.release(f.member))
 	}
-	if err := n.raft.BootstrapCluster(raft.Configuration{Servers: members}).Error(); err != nil {
+	if err := f.raft.BootstrapCluster(raft.Configuration{Servers: members}).Error(); err != nil {
 		return fmt.Errorf("bootstrap the cluster: %w", err)
 	}
-	n.gate.admit()
-	n.log.Info("bootstrapped a new cluster", "members", members)
-	n.timeouts.lookForLeader() // there is none, so this node stands for election at once
+	f.gate.admit()
+	f.log.Info("bootstrapped a new cluster", "members", members)
+	f.timeouts.lookForLeader() // there is none, so this node stands for election at once
 	return nil
 }
 
@@ -256,3 +285,38 @@ func findExistingCluster(ctx context.Context, cfg *Config) (string, error) {
 	}
 	return there, t.Close()
 }
+
+// hasMemberIDs tells whether members may have ids that are not their names. Version 0.1 knows no
+// such ids, and may still be a member of a cluster that is below the floor and has none.
+func (f *founder) hasMemberIDs() bool {
+	if f.floor.Reached() || f.founding.Load() && f.member != f.id { // it will be one of the founders
+		return true
+	}
+	for _, server := range f.consensus.servers() {
+		if string(server.ID) != identity.NameOf(server.ID) {
+			return true
+		}
+	}
+	return false
+}
+
+// grant promises this node to a proposer (see bootstrapPromise).
+func (f *founder) grant(req transport.GrantRequest) (transport.GrantResponse, error) {
+	switch {
+	case req.Member != f.member:
+		return transport.GrantResponse{}, fmt.Errorf("%w: this is node %s, not %s", transport.ErrRefused, f.member, req.Member)
+	case f.consensus.hasState():
+		return transport.GrantResponse{}, fmt.Errorf("%w: node %s belongs to a cluster already", transport.ErrRefused, f.id)
+	}
+	if err := f.leftToRestore(); err != nil {
+		return transport.GrantResponse{}, fmt.Errorf("%w: node %s: %w", transport.ErrRefused, f.id, err)
+	}
+	holder, ok, err := f.promised.give(req.Of(), f.cfg.Now(), req.Others...)
+	if err != nil || !ok {
+		return transport.GrantResponse{}, fmt.Errorf("%w: node %s is promised to %s (%w)", transport.ErrRefused, f.id, identity.NameOf(holder), err)
+	}
+	f.gate.admit()
+	return transport.GrantResponse{}, nil
+}
+
+func (f *founder) isFounding() bool { return f.founding.Load() }

@@ -74,12 +74,12 @@ func TestANodeWithoutItsDataFoundsNoOtherCluster(t *testing.T) {
 		}
 		c.start(0)
 		n := c.nodes[0]
-		if err := n.bootstrap(nil); err == nil || n.hasState() {
+		if err := n.founder.bootstrap(nil); err == nil || n.consensus.hasState() {
 			t.Errorf("it has founded a cluster: %v", err)
 		}
 		// While it founds one, the others must not take that for a cluster of older versions.
-		n.founding.Store(true)
-		if hello, err := (rpcHandler{n}).Hello(t.Context(), transport.HelloRequest{}); err != nil || !hello.HasState || !hello.MemberIDs {
+		n.founder.founding.Store(true)
+		if hello, err := n.rpc.Hello(t.Context(), transport.HelloRequest{}); err != nil || !hello.HasState || !hello.MemberIDs {
 			t.Errorf("while it founds a cluster it says %+v, %v", hello, err)
 		}
 	})

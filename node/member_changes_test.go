@@ -86,10 +86,13 @@ func TestADemotedNodeStaysANonVoterUntilItIsPromoted(t *testing.T) {
 		c.halt(i)
 		c.start(i) // it has kept that it was demoted
 		follower = c.nodes[i]
-		waitFor(t, func() bool { return follower.Ready(t.Context()).Ready && follower.role() == "non-voter" })
+		waitFor(t, func() bool { return follower.Ready(t.Context()).Ready && follower.status.role() == "non-voter" })
 		// Another leader does not promote it either.
 		change(t, leader, transport.ActionTransfer, "")
-		waitFor(t, func() bool { l := c.leaderOrNil(); return l != nil && l != leader && l.autopilotDelegate.Load() != nil })
+		waitFor(t, func() bool {
+			l := c.leaderOrNil()
+			return l != nil && l != leader && l.autopilot.autopilotDelegate.Load() != nil
+		})
 		waitFor(t, func() bool {
 			for _, s := range change(t, leader, transport.ActionAutopilot, "").Autopilot.Servers {
 				if s.NodeID == follower.id {
@@ -102,7 +105,7 @@ func TestADemotedNodeStaysANonVoterUntilItIsPromoted(t *testing.T) {
 			t.Error("the demoted node votes again")
 		}
 		change(t, follower, transport.ActionPromote, follower.id)
-		waitFor(t, func() bool { return c.suffrageOf(follower.id) == "voter" && follower.role() == "follower" })
+		waitFor(t, func() bool { return c.suffrageOf(follower.id) == "voter" && follower.status.role() == "follower" })
 		write(t, follower, 0, 5)
 		c.waitEqual()
 	})
@@ -171,7 +174,7 @@ func TestTheGuardsOfALeader(t *testing.T) {
 		dead := c.follower()
 		c.halt(c.number(dead))
 		waitFor(t, func() bool {
-			for _, s := range leader.memberStates() {
+			for _, s := range leader.peers.memberStates() {
 				if s.id == dead.member {
 					return !s.live
 				}
@@ -201,7 +204,7 @@ func TestATransferIsBegunByTheLeaderAlone(t *testing.T) {
 				continue
 			}
 			for _, successor := range []string{"", leader.id} {
-				if done, err := n.transfer(t.Context(), MemberRequest{NodeID: successor}); !errors.Is(err, cluster.ErrNoLeader) {
+				if done, err := n.handover.transfer(t.Context(), MemberRequest{NodeID: successor}); !errors.Is(err, cluster.ErrNoLeader) {
 					t.Errorf("a transfer to %q by the follower %s: %+v, %v", successor, n.id, done, err)
 				}
 			}
@@ -224,7 +227,7 @@ func TestADeadNodeIsRemovedInTimeAndNotBelowTheSmallestQuorum(t *testing.T) {
 		var leader *Node
 		waitFor(t, func() bool { // it has been dead for long enough, and the autopilot has looked again
 			leader = c.leader()
-			p := leader.autopilotDelegate.Load()
+			p := leader.autopilot.autopilotDelegate.Load()
 			if p == nil {
 				return false
 			}
@@ -234,7 +237,7 @@ func TestADeadNodeIsRemovedInTimeAndNotBelowTheSmallestQuorum(t *testing.T) {
 					failed = append(failed, id)
 				}
 			}
-			m, known := leader.gossipByID()[third.member]
+			m, known := leader.peers.gossipByID()[third.member]
 			return len(failed) == 1 && known && m.State != "alive" && time.Since(m.Since) > 4*c.configs[0].DeadAfter
 		})
 		if c.suffrageOf(third.id) != "voter" {

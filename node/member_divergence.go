@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"strings"
 	"sync"
@@ -11,11 +10,11 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/timing"
 	"github.com/stemedb/stemedb/node/identity"
+	"github.com/stemedb/stemedb/sync/convergence"
 	"github.com/stemedb/stemedb/transport"
 )
 
@@ -27,6 +26,10 @@ import (
 
 // divergenceState records whether this node's history differs from the cluster's.
 type divergenceState struct {
+	*nodeInfo
+	leaderWatch *broadcast
+
+	// Its own state.
 	differs atomic.Bool // something was found; every read and write asks, and needs no lock for that
 
 	mu    sync.Mutex
@@ -69,68 +72,76 @@ func (h *divergenceState) wait(what string) (news bool) {
 	return news
 }
 
-// checkServing returns why this node serves nothing although it runs: it was removed, or its history differs from
-// the cluster's. Otherwise it returns nil.
-func (n *Node) checkServing() error { return errors.Join(n.removal.err(), n.divergence.err()) }
-
 // markDiverged makes the node stop answering and leading. The first reason stays, unless only
 // the states were compared: entries say more.
-func (n *Node) markDiverged(d identity.Divergence) {
-	if known := n.divergence.get(); known.Index != 0 && (known.Term != 0 || d.Term == 0) {
+func (h *divergenceState) markDiverged(d identity.Divergence) {
+	if known := h.get(); known.Index != 0 && (known.Term != 0 || d.Term == 0) {
 		return
 	}
-	n.divergence.set(d)
-	n.cfg.Logger.Error("this node has another history than the cluster: it answers nothing any more and keeps its data", "index", d.Index, "term", d.Term, "reason", d.Reason)
-	n.leaderWatch.notify()
+	h.set(d)
+	h.cfg.Logger.Error("this node has another history than the cluster: it answers nothing any more and keeps its data", "index", d.Index, "term", d.Term, "reason", d.Reason)
+	h.leaderWatch.notify()
 }
 
 // clearDiverged makes it answer again: its history is that of the cluster.
-func (n *Node) clearDiverged() {
-	n.divergence.set(identity.Divergence{})
-	n.cfg.Logger.Info("this node's history is that of the cluster after all")
-	n.leaderWatch.notify()
+func (h *divergenceState) clearDiverged() {
+	h.set(identity.Divergence{})
+	h.cfg.Logger.Info("this node's history is that of the cluster after all")
+	h.leaderWatch.notify()
 }
 
-// stateFailed takes the error with which the state machine has failed.
-func (n *Node) stateFailed(err error) {
-	if other := (*fsm.Contradiction)(nil); errors.As(err, &other) {
-		n.markDiverged(identity.Divergence{Index: other.Index, Term: other.Own, Reason: other.Error()})
-		return
-	}
-	n.fail(err)
-}
+// historyCheck finds out whether this node's history is the cluster's, and whose history counts if it is not.
+//
+// A node whose history differs answers nothing. Its data may be the last copy, so it is set aside and never
+// removed, and only once a majority has the leader's history.
+type historyCheck struct {
+	*nodeInfo
+	fsm     *fsm.FSM
+	client  *transport.Client
+	tracker *convergence.Tracker
 
-// checkTruncation refuses that raft removes entries from the end of the log that this node has
-// served: it would do that for a leader with another history. After a kill they need not
-// be applied yet.
-func (n *Node) checkTruncation(from uint64) error {
-	if from > max(n.fsm.AppliedIndex(), n.committed.Last()) {
-		return nil
+	consensus *consensusState
+	peers     *peerDirectory
+	storage   interface {
+		sharesHistory(other transport.HistoryRequest) (same, known bool, err error)
 	}
-	var entry raft.Log
-	if err := n.logs.GetLog(from, &entry); err != nil {
-		return fmt.Errorf("look at the entry that is to be removed: %w", err)
+	handover interface {
+		transfer(ctx context.Context, req MemberRequest) (MemberResponse, error)
 	}
-	n.markDiverged(identity.Divergence{Index: from, Term: entry.Term, Reason: fmt.Sprintf("the leader's log has another entry %d than the one of term %d that this node has served", from, entry.Term)})
-	return fmt.Errorf("entry %d was served and stays in the log: %w", from, cluster.ErrDiverged)
+	life interface {
+		Err() error
+		requestRestart(reason error)
+	}
+	divergence interface {
+		clearDiverged()
+		get() identity.Divergence
+		markDiverged(d identity.Divergence)
+		set(d identity.Divergence)
+		wait(what string) (news bool)
+	}
+	identity interface {
+		ClusterID() string
+		changeIdentity(change func(*identity.Identity)) error
+		sameCluster(id string) error
+	}
 }
 
 // compareStates looks whether this node's state is another one than that of the others
 // at the same log index.
-func (n *Node) compareStates() {
+func (c *historyCheck) compareStates() {
 	var voters []string
-	for _, s := range n.servers() {
+	for _, s := range c.consensus.servers() {
 		if s.Suffrage == raft.Voter {
 			voters = append(voters, identity.NameOf(s.ID))
 		}
 	}
-	_, leader := n.raft.LeaderWithID()
-	at, agrees := n.tracker.Status().Compare(n.id, identity.NameOf(leader), voters)
-	switch known := n.divergence.get(); {
+	_, leader := c.consensus.LeaderWithID()
+	at, agrees := c.tracker.Status().Compare(c.id, identity.NameOf(leader), voters)
+	switch known := c.divergence.get(); {
 	case at != 0:
-		n.markDiverged(identity.Divergence{Index: at, Reason: fmt.Sprintf("after entry %d its state was not the one that the committed log leads to", at)})
+		c.divergence.markDiverged(identity.Divergence{Index: at, Reason: fmt.Sprintf("after entry %d its state was not the one that the committed log leads to", at)})
 	case agrees && known.Index != 0 && known.Term == 0: // it was the leader's that was another one
-		n.clearDiverged()
+		c.divergence.clearDiverged()
 	}
 }
 
@@ -138,15 +149,15 @@ func (n *Node) compareStates() {
 const historyPause = time.Second
 
 // resolveDivergences resolves divergences until the node stops.
-func (n *Node) resolveDivergences() {
-	for range timing.NowAndTicks(n.ctx, historyPause) {
-		found := n.divergence.get()
-		if err := n.changeIdentity(func(i *identity.Identity) { i.Diverged = found }); err != nil {
-			n.log.Warn("what this node knows of its history was not kept", "error", err)
+func (c *historyCheck) resolveDivergences() {
+	for range timing.NowAndTicks(c.ctx, historyPause) {
+		found := c.divergence.get()
+		if err := c.identity.changeIdentity(func(i *identity.Identity) { i.Diverged = found }); err != nil {
+			c.log.Warn("what this node knows of its history was not kept", "error", err)
 		}
-		if found.Index != 0 && n.Err() == nil {
-			if what := n.resolveDivergence(found); what != "" && n.divergence.wait(what) {
-				n.log.Warn("this node has another history than the cluster", "waits", what)
+		if found.Index != 0 && c.life.Err() == nil {
+			if what := c.resolveDivergence(found); what != "" && c.divergence.wait(what) {
+				c.log.Warn("this node has another history than the cluster", "waits", what)
 			}
 		}
 	}
@@ -154,31 +165,31 @@ func (n *Node) resolveDivergences() {
 
 // resolveDivergence finds out whose history counts, and acts on it. It returns for what it
 // waits, "" if for nothing.
-func (n *Node) resolveDivergence(found identity.Divergence) string {
-	ctx, cancel := context.WithTimeout(n.ctx, n.cfg.WriteTimeout)
+func (c *historyCheck) resolveDivergence(found identity.Divergence) string {
+	ctx, cancel := context.WithTimeout(c.ctx, c.cfg.WriteTimeout)
 	defer cancel()
-	if n.raft.State() == raft.Leader {
-		if _, err := n.transfer(ctx, MemberRequest{Action: transport.ActionTransfer}); err != nil {
+	if c.consensus.State() == raft.Leader {
+		if _, err := c.handover.transfer(ctx, MemberRequest{Action: transport.ActionTransfer}); err != nil {
 			return fmt.Sprintf("for a voter that can lead in its place (%v)", err)
 		}
 	}
-	address, leader, known := n.leadsAt()
+	address, leader, known := c.consensus.leadsAt()
 	if !known {
 		return "for a leader, whose history counts"
 	}
-	question := transport.HistoryRequest{ClusterID: n.ClusterID(), MemberID: n.member, Index: found.Index, Term: found.Term}
+	question := transport.HistoryRequest{ClusterID: c.identity.ClusterID(), MemberID: c.member, Index: found.Index, Term: found.Term}
 	if found.Term == 0 { // the newest state, which the leader remembers
-		applied, digest, _ := n.fsm.Current()
+		applied, digest, _ := c.fsm.Current()
 		question.Index, question.Digest = applied, digest[:]
 	}
-	answer, err := n.client.History(ctx, address, question)
+	answer, err := c.client.History(ctx, address, question)
 	switch {
 	case err != nil:
 		return fmt.Sprintf("for an answer of the leader %s, whose history counts (%v)", identity.NameOf(leader), err)
 	case answer.Same:
-		n.clearDiverged()
-		if err := n.fsm.Failed(); err != nil {
-			n.requestRestart(fmt.Errorf("its state was closed for a history that is that of the cluster after all: %w", err))
+		c.divergence.clearDiverged()
+		if err := c.fsm.Failed(); err != nil {
+			c.life.requestRestart(fmt.Errorf("its state was closed for a history that is that of the cluster after all: %w", err))
 		}
 		return ""
 	case answer.Wait != "":
@@ -186,66 +197,46 @@ func (n *Node) resolveDivergence(found identity.Divergence) string {
 	}
 	found.Confirmed = true
 	found.Reason += fmt.Sprintf(". The history of the leader %s counts, which a majority has", identity.NameOf(leader))
-	if err := n.changeIdentity(func(i *identity.Identity) { i.Diverged = found }); err != nil {
+	if err := c.identity.changeIdentity(func(i *identity.Identity) { i.Diverged = found }); err != nil {
 		return fmt.Sprintf("until its disk can be written (%v)", err)
 	}
-	n.divergence.set(found)
-	n.requestRestart(fmt.Errorf("%w: %s", cluster.ErrDiverged, found.Reason))
+	c.divergence.set(found)
+	c.life.requestRestart(fmt.Errorf("%w: %s", cluster.ErrDiverged, found.Reason))
 	return ""
 }
 
-// History implements transport.Handler.
-func (h rpcHandler) History(_ context.Context, req transport.HistoryRequest) (resp transport.HistoryResponse, err error) {
-	n := h.n
-	if err := n.sameCluster(req.ClusterID); err != nil {
+// answerHistory tells another member whether its history is that of this leader.
+func (c *historyCheck) answerHistory(req transport.HistoryRequest) (resp transport.HistoryResponse, err error) {
+	if err := c.identity.sameCluster(req.ClusterID); err != nil {
 		return resp, err
 	}
-	if !n.leads() {
-		return resp, n.notLeader()
+	if !c.consensus.leads() {
+		return resp, c.consensus.notLeader()
 	}
-	same, known, err := n.sharesHistory(req)
+	same, known, err := c.storage.sharesHistory(req)
 	switch {
 	case err != nil:
 		return resp, err
 	case !known:
-		resp.Wait = fmt.Sprintf("until the leader %s, which has applied the log up to entry %d, can tell what the cluster has at entry %d", n.id, n.fsm.AppliedIndex(), req.Index)
+		resp.Wait = fmt.Sprintf("until the leader %s, which has applied the log up to entry %d, can tell what the cluster has at entry %d", c.id, c.fsm.AppliedIndex(), req.Index)
 	case same:
 		resp.Same = true
 	default:
-		resp.Wait = n.lacksMajority(req.MemberID)
+		resp.Wait = c.lacksMajority(req.MemberID)
 	}
 	return resp, nil
 }
 
-// sharesHistory tells whether this node has what another node has at an index, if that
-// is known.
-func (n *Node) sharesHistory(other transport.HistoryRequest) (same, known bool, err error) {
-	if n.fsm.AppliedIndex() < other.Index {
-		return false, false, nil
-	}
-	if other.Term == 0 {
-		digest, known := n.fsm.DigestAt(other.Index)
-		return known && len(other.Digest) == len(digest) && digest == assertion.Hash(other.Digest), known, nil
-	}
-	var entry raft.Log
-	if n.logs.GetLog(other.Index, &entry) == nil {
-		return entry.Term == other.Term, true, nil
-	}
-	lowest, highest, err := n.fsm.TermsAt(other.Index) // a snapshot has taken its place
-	within := lowest <= other.Term && other.Term <= highest
-	return within, !within || lowest == highest, err
-}
-
 // lacksMajority says what is missing for a majority of the voters that have this leader's
 // state and answer, one member left out; "" if nothing is.
-func (n *Node) lacksMajority(except string) string {
-	agrees := map[string]bool{n.id: true}
-	for _, p := range n.tracker.Status().Peers {
+func (c *historyCheck) lacksMajority(except string) string {
+	agrees := map[string]bool{c.id: true}
+	for _, p := range c.tracker.Status().Peers {
 		agrees[p.NodeID] = p.ComparedAt > 0 && p.DigestAgrees
 	}
 	voters := 0
 	var have []string
-	for _, s := range n.memberStates() {
+	for _, s := range c.peers.memberStates() {
 		if !s.voter {
 			continue
 		}
@@ -257,5 +248,5 @@ func (n *Node) lacksMajority(except string) string {
 	if len(have) > voters/2 {
 		return ""
 	}
-	return fmt.Sprintf("until more than half of the %d voters have the history of the leader %s and answer; these do: %s. If too few are left, docs/runbooks/divergence.md says how to choose", voters, n.id, strings.Join(have, ", "))
+	return fmt.Sprintf("until more than half of the %d voters have the history of the leader %s and answer; these do: %s. If too few are left, docs/runbooks/divergence.md says how to choose", voters, c.id, strings.Join(have, ", "))
 }

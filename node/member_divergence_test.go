@@ -171,7 +171,7 @@ func TestAHistoryThatWasCutIsKeptUntilAMajorityHasAnother(t *testing.T) {
 		if _, err := n.Write(t.Context(), cluster.Caller{}, claimtest.Claim(901)); !errors.Is(err, cluster.ErrDiverged) {
 			t.Errorf("a write: %v", err)
 		}
-		if r := n.Ready(t.Context()); r.Ready || n.Health().Status != "diverged" || n.leads() {
+		if r := n.Ready(t.Context()); r.Ready || n.Health().Status != "diverged" || n.consensus.leads() {
 			t.Errorf("%+v, %+v", r, n.Health())
 		}
 		c.start(missing)
@@ -189,8 +189,8 @@ func TestALeaderWithAnotherHistoryHandsOver(t *testing.T) {
 		hashes := write(t, c.leader(), 0, 20)
 		c.waitEqual()
 		n := c.leader()
-		last := n.lastLogPosition()
-		n.markDiverged(identity.Divergence{Index: last.Index, Term: last.Term, Reason: "somebody says so"})
+		last := n.consensus.lastLogPosition()
+		n.divergence.markDiverged(identity.Divergence{Index: last.Index, Term: last.Term, Reason: "somebody says so"})
 		waitFor(t, func() bool {
 			leader := c.leaderOrNil()
 			return leader != nil && leader != n && n.divergence.err() == nil

@@ -1,36 +1,64 @@
 package node
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
 
+	"github.com/stemedb/stemedb/fsm"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/node/disk"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/node/raftlog"
 	"github.com/stemedb/stemedb/transport"
 )
 
+// identityKeeper knows which member of which cluster this node is, and whether it is meant to vote.
+//
+// Votes and acknowledgements belong to a member id, which is stored in the log and is lost with it. Raft and
+// the nodes use ids, and people see names. A node that returns with an empty disk, or with parts of different
+// copies, is a newcomer with the same name.
+type identityKeeper struct {
+	*nodeInfo
+	files        *disk.Files
+	logs         *raftlog.Store
+	fsm          *fsm.FSM
+	identityFile *identity.File
+
+	consensus *consensusState
+	promised  interface {
+		load(logs raft.StableStore, now time.Time) error
+		promisedTo() string
+	}
+
+	// Its own state.
+	memberKnown atomic.Bool // nodeInfo.member is set
+	fresh       bool        // the log held nothing when the process started
+	clusterID   atomic.Pointer[string]
+}
+
 // findMember learns which member the data directory holds, or makes the id of a new
-// one. n.fresh says that the log holds nothing, not even a promise.
-func (n *Node) findMember() error {
-	known, err := n.logs.Member()
+// one. The field fresh says that the log holds nothing, not even a promise.
+func (k *identityKeeper) findMember() error {
+	known, err := k.logs.Member()
 	if err != nil {
 		return err
 	}
-	term, err := n.logs.GetUint64([]byte(raftlog.KeyTerm))
+	term, err := k.logs.GetUint64([]byte(raftlog.KeyTerm))
 	if err != nil {
 		return fmt.Errorf("read raft's term: %w", err)
 	}
-	last, err := n.logs.LastIndex()
+	last, err := k.logs.LastIndex()
 	if err != nil {
 		return fmt.Errorf("read the raft log: %w", err)
 	}
-	applied := n.fsm.AppliedIndex()
-	snapshots, err := n.fsm.SnapshotStore().List()
+	applied := k.fsm.AppliedIndex()
+	snapshots, err := k.fsm.SnapshotStore().List()
 	if err != nil {
 		return fmt.Errorf("look for snapshots: %w", err)
 	}
@@ -38,150 +66,177 @@ func (n *Node) findMember() error {
 	if len(snapshots) > 0 {
 		reach = max(reach, snapshots[0].Index)
 	}
-	if err := n.promised.load(n.logs, n.cfg.Now()); err != nil {
+	if err := k.promised.load(k.logs, k.cfg.Now()); err != nil {
 		return err
 	}
-	n.fresh = last == 0 && term == 0 && n.promised.promisedTo() == ""
+	k.fresh = last == 0 && term == 0 && k.promised.promisedTo() == ""
 	switch {
-	case n.fresh && applied > 0:
+	case k.fresh && applied > 0:
 		return &partialDataError{reason: "the raft log is lost: it is empty, and the state has entries up to " + fmt.Sprint(applied)}
-	case n.fresh && n.cfg.Alone && n.identityFile.Get().ClusterID != "" && n.hadEntries():
+	case k.fresh && k.cfg.Alone && k.identityFile.Get().ClusterID != "" && k.hadEntries():
 		return &partialDataError{reason: "the raft log is lost"}
 	case applied > reach:
 		return &partialDataError{reason: fmt.Sprintf("the raft log is older than the state: it ends at %d, and the state has entries up to %d", reach, applied)}
-	case n.fresh:
-		n.member = identity.NewMember(n.id)
-		err = n.identityFile.Change(func(i *identity.Identity) { i.Newcomer = true })
+	case k.fresh:
+		k.member = identity.NewMember(k.id)
+		err = k.identityFile.Change(func(i *identity.Identity) { i.Newcomer = true })
 	case known != "":
-		n.member = known
+		k.member = known
 	default:
-		n.member = n.id
+		k.member = k.id
 	}
-	if err != nil || known == n.member {
-		return errors.Join(err, n.matchState())
+	if err != nil || known == k.member {
+		return errors.Join(err, k.matchState())
 	}
-	if err := n.logs.Set([]byte(raftlog.KeyMember), []byte(n.member)); err != nil {
+	if err := k.logs.Set([]byte(raftlog.KeyMember), []byte(k.member)); err != nil {
 		return fmt.Errorf("keep the member's id: %w", err)
 	}
-	return n.matchState()
+	return k.matchState()
 }
 
 // hadEntries tells whether the log of this data directory is known to have had entries.
-func (n *Node) hadEntries() bool {
-	past, err := n.logs.Past()
+func (k *identityKeeper) hadEntries() bool {
+	past, err := k.logs.Past()
 	return err == nil && past.Committed > 0
 }
 
 // matchState refuses a state that belongs to another log.
-func (n *Node) matchState() error {
-	whose, err := identity.StateOwner(n.cfg.DataDir)
+func (k *identityKeeper) matchState() error {
+	whose, err := identity.StateOwner(k.cfg.DataDir)
 	switch {
 	case err != nil:
 		return err
-	case whose == n.member:
+	case whose == k.member:
 		return nil
-	case whose != "" && n.fsm.AppliedIndex() > 0:
-		return &partialDataError{reason: fmt.Sprintf("the raft log is that of the member %s, the state that of %s: they come from different copies", n.member, whose)}
+	case whose != "" && k.fsm.AppliedIndex() > 0:
+		return &partialDataError{reason: fmt.Sprintf("the raft log is that of the member %s, the state that of %s: they come from different copies", k.member, whose)}
 	}
-	return identity.SetStateOwner(n.cfg.DataDir, n.member)
-}
-
-// hasMemberIDs tells whether members may have ids that are not their names. Version 0.1 knows no
-// such ids, and may still be a member of a cluster that is below the floor and has none.
-func (n *Node) hasMemberIDs() bool {
-	if n.floor.Reached() || n.founding.Load() && n.member != n.id { // it will be one of the founders
-		return true
-	}
-	for _, server := range n.servers() {
-		if string(server.ID) != identity.NameOf(server.ID) {
-			return true
-		}
-	}
-	return false
+	return identity.SetStateOwner(k.cfg.DataDir, k.member)
 }
 
 // knownMemberID is this node's member id, or "" while that is not known yet. Any goroutine may call it.
-func (n *Node) knownMemberID() string {
-	if !n.memberKnown.Load() {
+func (k *identityKeeper) knownMemberID() string {
+	if !k.memberKnown.Load() {
 		return ""
 	}
-	return n.member
-}
-
-// memberID is this node's id among the members as it travels: empty if it is the name.
-func (n *Node) memberID() string {
-	if n.member == n.id {
-		return ""
-	}
-	return n.member
-}
-
-// leadsAt is the address and id of the leader, as far as this node knows one that is
-// not itself.
-func (n *Node) leadsAt() (address string, id raft.ServerID, found bool) {
-	at, id := n.raft.LeaderWithID()
-	return string(at), id, at != "" && string(id) != n.member
+	return k.member
 }
 
 // isNewcomer tells whether this node was never a member, as far as it has seen.
-func (n *Node) isNewcomer() bool { return n.identityFile.Get().Newcomer }
+func (k *identityKeeper) isNewcomer() bool { return k.identityFile.Get().Newcomer }
 
 // checkHasClusterData returns an error if this node belongs to a cluster but has none of its data. The error says
 // what the node waits for.
-func (n *Node) checkHasClusterData() error {
-	id := n.ClusterID()
-	if id == "" || n.hasState() {
+func (k *identityKeeper) checkHasClusterData() error {
+	id := k.ClusterID()
+	if id == "" || k.consensus.hasState() {
 		return nil
 	}
 	err := fmt.Errorf("this node belongs to the cluster %s and has no data of it: waiting for a member of that cluster", id)
-	folders, failed := identity.Asides(n.cfg.DataDir)
+	folders, failed := identity.Asides(k.cfg.DataDir)
 	if failed != nil || len(folders) == 0 {
 		return err
 	}
-	newest := filepath.Join(n.cfg.DataDir, folders[len(folders)-1])
+	newest := filepath.Join(k.cfg.DataDir, folders[len(folders)-1])
 	return fmt.Errorf("%w. If none is left, make a new cluster of what this node had: `stemedb recover --data-dir %s`", err, newest)
 }
 
-// goneTimeout is how long the member before a newcomer of the same name has to show
-// that it lives.
-const goneTimeout = 2 * time.Second
-
-// removeFormerMember removes the members that have the same name as a newcomer. A node that has lost its disk
-// returns under a new member id, and its former one will never answer again. The removal is refused while the
-// former member answers, or if the others would have no quorum.
-func (n *Node) removeFormerMember(ctx context.Context, newcomer transport.JoinRequest) error {
-	for _, s := range n.servers() {
-		if identity.NameOf(s.ID) != newcomer.NodeID || string(s.ID) == newcomer.Of() {
-			continue
-		}
-		if at := n.addressOf(s); n.memberAnswers(ctx, s, at) {
-			return fmt.Errorf("%w: the node %s answers at %s: give the one at %s a name of its own", transport.ErrRefused, newcomer.NodeID, at, newcomer.ClusterAddr)
-		}
-		if err := quorumGuard(without(n.memberStates(), string(s.ID)), "replacing "+newcomer.NodeID+", whose data is gone,", false); err != nil {
-			return fmt.Errorf("%w: %w", transport.ErrRefused, err)
-		}
-		index, err := n.reconfigure(ctx, MemberRequest{Action: transport.ActionRemove, NodeID: newcomer.NodeID}, func() raft.IndexFuture { return n.raft.RemoveServer(s.ID, 0, timeLeft(ctx)) })
-		if err != nil {
+// changeIdentity stores a change of the identity of a node that runs.
+func (k *identityKeeper) changeIdentity(change func(*identity.Identity)) error {
+	who := k.identityFile.Get()
+	changed := who
+	change(&changed)
+	if changed != who { // else the disk, which may hang, is not touched
+		if err := k.files.Check(); err != nil {
 			return err
 		}
-		n.log.Warn("a node came back without its data: the member that it was is removed, and it joins anew", "node", newcomer.NodeID, "index", index)
+	}
+	return k.identityFile.Change(change)
+}
+
+// greeting is how this node introduces itself.
+func (k *identityKeeper) greeting() transport.HelloRequest {
+	return transport.HelloRequest{NodeID: k.id, ClusterID: k.ClusterID(), MemberID: k.memberID(), Process: k.process, ClusterAddr: k.address}
+}
+
+// checkAlone refuses data with which a node that talks to no other one could never lead.
+func (k *identityKeeper) checkAlone() error {
+	if !k.cfg.Alone {
+		return nil
+	}
+	if slices.ContainsFunc(k.consensus.servers(), func(s raft.Server) bool { return string(s.ID) != k.member }) {
+		return errHasPeers
+	}
+	return k.checkHasClusterData()
+}
+
+// recordHold records on this node's disk that it was demoted, or is released. Leaders of version 0.2
+// name no index.
+func (k *identityKeeper) recordHold(req MemberRequest) (MemberResponse, error) {
+	on := req.Action == transport.ActionHold
+	if !on && k.cfg.NonVoter {
+		return MemberResponse{}, fmt.Errorf("%w: %s: %w", cluster.ErrMembership, k.id, errReadReplica)
+	}
+	err := k.changeIdentity(func(i *identity.Identity) {
+		if req.Index == 0 || req.Index >= i.HeldAt { // else the request has arrived late
+			i.Held, i.HeldAt = on, req.Index
+		}
+		k.updateHold(i)
+	})
+	if err != nil {
+		return MemberResponse{}, fmt.Errorf("%w: %w", cluster.ErrMembership, err)
+	}
+	return MemberResponse{NodeID: k.id, Changed: true}, nil
+}
+
+// updateHold ends a hold once this node has been promoted after its demotion. A hold without an
+// index gets one as soon as the node has seen the demotion.
+func (k *identityKeeper) updateHold(i *identity.Identity) {
+	if !i.Held {
+		return
+	}
+	committed := k.consensus.CommitIndex() // read first, so that the configuration is at least as new
+	self, member := k.consensus.server(k.member)
+	switch {
+	case !member:
+	case i.HeldAt == 0 && self.Suffrage != raft.Voter:
+		i.HeldAt = k.consensus.LastIndex()
+	case i.HeldAt > 0 && i.HeldAt <= committed && self.Suffrage == raft.Voter:
+		i.Held, i.HeldAt = false, 0
+	}
+}
+
+// nonVoter tells whether this node is not to become a voter.
+func (k *identityKeeper) nonVoter() bool { return k.cfg.NonVoter || k.identityFile.Get().Held }
+
+// ClusterID names the cluster that this node belongs to; "" before it belongs
+// to one.
+func (k *identityKeeper) ClusterID() string {
+	if id := k.clusterID.Load(); id != nil {
+		return *id
+	}
+	id := k.storedClusterID()
+	if id != "" {
+		k.clusterID.Store(&id)
+	}
+	return id
+}
+
+// storedClusterID is the cluster's name as this node's state has it.
+func (k *identityKeeper) storedClusterID() string {
+	view, err := k.fsm.View()
+	if err != nil {
+		return ""
+	}
+	defer view.Close()
+	return view.ClusterID()
+}
+
+// sameCluster refuses a node of another cluster. One of the two may not have
+// a cluster yet.
+func (k *identityKeeper) sameCluster(id string) error {
+	if own := k.ClusterID(); own != "" && id != "" && id != own {
+		return fmt.Errorf("%w: this node belongs to cluster %s, the request to %s", transport.ErrWrongCluster, own, id)
 	}
 	return nil
-}
-
-// memberAnswers tells whether a member answers at an address.
-func (n *Node) memberAnswers(ctx context.Context, s raft.Server, at string) bool {
-	_, err := n.greetMember(ctx, s, at)
-	return err == nil
-}
-
-// greetMember says hello to a member at an address, and makes sure that it is that member which answers.
-func (n *Node) greetMember(ctx context.Context, s raft.Server, at string) (transport.HelloResponse, error) {
-	ctx, cancel := context.WithTimeout(ctx, goneTimeout)
-	defer cancel()
-	hello, err := n.client.Hello(ctx, at, n.greeting())
-	if err == nil && hello.Of() != string(s.ID) {
-		err = fmt.Errorf("the node at %s is %s, not %s", at, hello.Of(), s.ID)
-	}
-	return hello, err
 }

@@ -49,7 +49,7 @@ func (c *testCluster) standsInVain(i, voter int) {
 	c.t.Helper()
 	n, other := c.nodes[i], c.nodes[voter]
 	waitFor(c.t, func() bool { return n.raft.State() == raft.Candidate && other.gate.hasAskedPeers() })
-	own := n.lastLogPosition()
+	own := n.consensus.lastLogPosition()
 	request := &raft.RequestVoteRequest{
 		RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(n.member), Addr: []byte(n.address)},
 		Term:      n.raft.CurrentTerm() + 100, LastLogIndex: own.Index, LastLogTerm: own.Term, LeadershipTransfer: true,
@@ -58,7 +58,7 @@ func (c *testCluster) standsInVain(i, voter int) {
 	if err := n.raftNet.RequestVote(raft.ServerID(other.member), raft.ServerAddress(other.address), request, vote); err == nil || vote.Granted {
 		c.t.Errorf("%s, which has less than it promised, answers a candidate %+v, %v", other.id, vote, err)
 	}
-	if n.leads() || other.leads() {
+	if n.consensus.leads() || other.consensus.leads() {
 		c.t.Errorf("a leader was elected without the node that has the last claims")
 	}
 }
@@ -86,11 +86,11 @@ func TestANodeThatLostItsDiskComesBackByItself(t *testing.T) {
 			t.Errorf("the node with the new disk is the member %s, it was %s", is, was)
 		}
 		// The autopilot may still see the member that it was as dead.
-		if _, err := c.leader().removeMember(t.Context(), raft.ServerID(was), MemberRequest{NodeID: identity.NameOf(was)}); err != nil {
+		if _, err := c.leader().membership.removeMember(t.Context(), raft.ServerID(was), MemberRequest{NodeID: identity.NameOf(was)}); err != nil {
 			t.Fatal(err)
 		}
 		mustAllHold(c, hashes)
-		if members := c.leader().names(); len(members) != 3 {
+		if members := c.leader().consensus.names(); len(members) != 3 {
 			t.Errorf("the members are %v", members)
 		}
 	})
@@ -149,7 +149,7 @@ func olderCopyDoesNotElect(t *testing.T, start func(c *testCluster, older, away 
 	c.start(older)
 	c.waitReady()
 	waitFor(t, func() bool { // the others have heard of the process that is to be forgotten
-		m := c.nodes[away].progress.of(c.nodes[older].member)
+		m := c.nodes[away].progress.remembered(c.nodes[older].member)
 		return m != nil && m.Process == c.nodes[older].process
 	})
 	c.halt(away)
@@ -159,12 +159,12 @@ func olderCopyDoesNotElect(t *testing.T, start func(c *testCluster, older, away 
 	c.halt(keeper)
 	start(c, older, away)
 	c.standsInVain(away, older)
-	waitFor(t, func() bool { return c.nodes[older].logDeficit() != nil })
+	waitFor(t, func() bool { return c.nodes[older].gate.logDeficit() != nil })
 	c.answersNothing(older, "an older copy")
 	c.start(keeper)
 	c.waitReady()
 	mustAllHold(c, hashes)
-	waitFor(t, func() bool { return c.nodes[older].logDeficit() == nil })
+	waitFor(t, func() bool { return c.nodes[older].gate.logDeficit() == nil })
 }
 
 // The limit of what others remember (docs/design/guarantees.md): the only one who heard of what an
@@ -279,18 +279,18 @@ func TestAMemberThatWasRemovedIsNotPromoted(t *testing.T) {
 	sim.Run(t, func(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		leader, gone := c.leader(), c.follower()
-		server, err := leader.memberNamed(gone.id)
+		server, err := leader.consensus.memberNamed(gone.id)
 		if err != nil {
 			t.Fatal(err)
 		}
 		change(t, leader, transport.ActionRemove, gone.id)
-		if err := (guardedRaft{leader.raft, leader}).AddVoter(server.ID, server.Address, 0, 0).Error(); err == nil {
+		if err := (guardedRaft{leader.raft, &leader.membership}).AddVoter(server.ID, server.Address, 0, 0).Error(); err == nil {
 			t.Error("a member that was removed became a voter")
 		}
-		if err := (guardedRaft{leader.raft, leader}).DemoteVoter(server.ID, 0, 0).Error(); err == nil {
+		if err := (guardedRaft{leader.raft, &leader.membership}).DemoteVoter(server.ID, 0, 0).Error(); err == nil {
 			t.Error("a member that was removed became a non-voter")
 		}
-		if _, err := leader.memberNamed(gone.id); !errors.Is(err, cluster.ErrNoMember) {
+		if _, err := leader.consensus.memberNamed(gone.id); !errors.Is(err, cluster.ErrNoMember) {
 			t.Errorf("after its removal the member is there: %v", err)
 		}
 	})
@@ -313,7 +313,7 @@ func TestANewcomerWhoseLeaderDiesWhileItJoinsAsksAgain(t *testing.T) {
 			c.halt(i)
 		}
 		n := c.add(func(cfg *Config) { tweak(0, cfg) })
-		waitFor(t, func() bool { _, member := c.nodes[leader].server(n.member); return member })
+		waitFor(t, func() bool { _, member := c.nodes[leader].consensus.server(n.member); return member })
 		c.halt(leader)
 		for _, i := range followers {
 			c.start(i)

@@ -10,9 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
-
-	"github.com/hashicorp/raft"
 
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/internal/cluster"
@@ -38,37 +37,77 @@ type peer struct {
 	transport.HelloResponse
 }
 
+// discovery keeps greeting the other nodes, and acts on their answers. One command line therefore serves the
+// first start, a restart and scaling up: a node with state resumes, and one without joins or founds a cluster.
+// It also finds out that this node was removed, or runs twice.
+type discovery struct {
+	*nodeInfo
+	client      *transport.Client
+	gossip      *gossip.Gossip
+	leaderWatch *broadcast
+
+	consensus *consensusState
+	peers     *peerDirectory
+	life      interface{ fail(err error) }
+	promised  interface {
+		expire(peers []peer, now time.Time) error
+	}
+	progress   interface{ compareRememberedProgress(p peer) error }
+	replayer   interface{ noteRemoteErasure(p peer) }
+	membership interface{ correctOwnAddress() error }
+	founder    interface{ bootstrap(peers []peer) error }
+	removal    interface {
+		clear() bool
+		err() error
+		set(reason string) bool
+	}
+	identity interface {
+		ClusterID() string
+		isNewcomer() bool
+	}
+	gate interface {
+		admit()
+		calledByUnknown() <-chan struct{}
+		markAskedPeers()
+		meet(member string)
+	}
+
+	// Its own state.
+	joined    atomic.Bool            // the leader has added this node since it started
+	obstacles atomic.Pointer[string] // what kept this node from the others when it last tried
+}
+
 // discover runs as long as the node does: it finds the other nodes, keeps the
 // gossip connected, and brings this node into the raft configuration, by
 // joining or, once, by bootstrapping.
-func (n *Node) discover() {
+func (d *discovery) discover() {
 	complaints := map[string]string{}
 	for {
 		var unheard error
-		candidates := n.candidates()
-		peers := n.greet(n.ctx, candidates, complaints, func(p peer) {
-			n.noteRemoteErasure(p)
-			if err := n.compareRememberedProgress(p); err != nil {
+		candidates := d.candidates()
+		peers := d.greet(d.ctx, candidates, complaints, func(p peer) {
+			d.replayer.noteRemoteErasure(p)
+			if err := d.progress.compareRememberedProgress(p); err != nil {
 				unheard = errors.Join(unheard, err)
 			} else {
-				n.gate.meet(p.Of())
+				d.gate.meet(p.Of())
 			}
 		})
-		n.addresses.note(peers)
+		d.peers.noteAddresses(peers)
 		if unheard != nil {
-			n.logOnce(complaints, "recall", unheard)
+			d.logOnce(complaints, "recall", unheard)
 		} else {
-			n.gate.markAskedPeers()
+			d.gate.markAskedPeers()
 		}
-		n.noteMembership(peers)
-		if err := n.promised.expire(peers, n.cfg.Now()); err != nil {
-			n.logOnce(complaints, "promise", err)
+		d.noteMembership(peers)
+		if err := d.promised.expire(peers, d.cfg.Now()); err != nil {
+			d.logOnce(complaints, "promise", err)
 		}
-		silent := n.connectGossip(peers)
-		done, err := n.ensureMembership(peers)
-		n.noteObstacles(candidates, complaints, silent, err)
+		silent := d.connectGossip(peers)
+		done, err := d.ensureMembership(peers)
+		d.noteObstacles(candidates, complaints, silent, err)
 		if err != nil {
-			n.logOnce(complaints, "enter", err)
+			d.logOnce(complaints, "enter", err)
 		}
 		pause := seekInterval
 		if done {
@@ -76,40 +115,40 @@ func (n *Node) discover() {
 		}
 		select {
 		case <-time.After(pause):
-		case <-n.gate.unknownCaller:
-		case <-n.ctx.Done():
+		case <-d.gate.calledByUnknown():
+		case <-d.ctx.Done():
 			return
 		}
 	}
 }
 
 // logOnce logs a trouble once, until it changes.
-func (n *Node) logOnce(seen map[string]string, key string, err error) {
+func (d *discovery) logOnce(seen map[string]string, key string, err error) {
 	if text := err.Error(); seen != nil && seen[key] != text {
 		seen[key] = text
-		n.log.Warn("not yet part of a healthy cluster", "error", err)
+		d.log.Warn("not yet part of a healthy cluster", "error", err)
 	}
 }
 
 // candidates are the addresses at which other nodes may be: the configured
 // ones, the members of the raft configuration, and what gossip knows.
-func (n *Node) candidates() []string {
-	if n.cfg.Alone {
+func (d *discovery) candidates() []string {
+	if d.cfg.Alone {
 		return nil
 	}
 	found := map[string]bool{}
-	for _, address := range n.joinAddresses(n.ctx) {
+	for _, address := range d.joinAddresses(d.ctx) {
 		found[address] = true
 	}
-	for _, server := range n.servers() {
-		found[string(server.Address)], found[n.addressOf(server)] = true, true
+	for _, server := range d.consensus.servers() {
+		found[string(server.Address)], found[d.peers.addressOf(server)] = true, true
 	}
-	for _, member := range n.gossip.Members() {
+	for _, member := range d.gossip.Members() {
 		if member.State == gossip.Alive {
 			found[member.ClusterAddr] = true
 		}
 	}
-	delete(found, n.address)
+	delete(found, d.address)
 	delete(found, "")
 	list := make([]string, 0, len(found))
 	for address := range found {
@@ -120,10 +159,10 @@ func (n *Node) candidates() []string {
 }
 
 // joinAddresses are the configured ones, this node's own left out.
-func (n *Node) joinAddresses(ctx context.Context) (addresses []string) {
-	for _, join := range n.cfg.Join {
-		for _, address := range resolve(ctx, n.cfg.Network, join) {
-			if address != n.address {
+func (d *discovery) joinAddresses(ctx context.Context) (addresses []string) {
+	for _, join := range d.cfg.Join {
+		for _, address := range resolve(ctx, d.cfg.Network, join) {
+			if address != d.address {
 				addresses = append(addresses, address)
 			}
 		}
@@ -158,7 +197,7 @@ func resolve(ctx context.Context, on network.Network, join string) []string {
 // greet asks every address who is there, and calls met, if it is not nil, as soon as one
 // has answered, one after the other. Nodes of another cluster, and this node itself under
 // another name, are left out.
-func (n *Node) greet(ctx context.Context, addresses []string, complaints map[string]string, met func(peer)) []peer {
+func (d *discovery) greet(ctx context.Context, addresses []string, complaints map[string]string, met func(peer)) []peer {
 	ctx, cancel := context.WithTimeout(ctx, helloTimeout)
 	defer cancel()
 	var mu sync.Mutex
@@ -167,11 +206,11 @@ func (n *Node) greet(ctx context.Context, addresses []string, complaints map[str
 	var twins []string
 	for _, address := range addresses {
 		wg.Go(func() {
-			hello, err := n.client.Hello(ctx, address, n.greeting())
+			hello, err := d.peers.hello(ctx, address)
 			if err == nil && hello.ClusterAddr != address {
 				// The name may have led to another node when it was dialled, and a connection that
 				// is in use would stay with that node for ever.
-				n.client.ResolveAgain(address)
+				d.client.ResolveAgain(address)
 			}
 			mu.Lock()
 			defer mu.Unlock()
@@ -181,16 +220,16 @@ func (n *Node) greet(ctx context.Context, addresses []string, complaints map[str
 					err = dial.Err // the rest only repeats the address
 				}
 				if ctx.Err() == nil || !errors.Is(err, context.Canceled) {
-					n.logOnce(complaints, address, fmt.Errorf("cannot reach the node at %s: %w", address, err))
+					d.logOnce(complaints, address, fmt.Errorf("cannot reach the node at %s: %w", address, err))
 				}
-			case hello.Of() == n.member && hello.Process != n.process && hello.Process != 0:
+			case hello.Of() == d.member && hello.Process != d.process && hello.Process != 0:
 				twins = append(twins, address)
-			case hello.NodeID == n.id && hello.ClusterAddr != n.address:
-				n.logOnce(complaints, address, fmt.Errorf("the node at %s calls itself %q too: give every node a name of its own", address, n.id))
-			case hello.NodeID == n.id:
+			case hello.NodeID == d.id && hello.ClusterAddr != d.address:
+				d.logOnce(complaints, address, fmt.Errorf("the node at %s calls itself %q too: give every node a name of its own", address, d.id))
+			case hello.NodeID == d.id:
 				delete(complaints, address)
-			case n.ClusterID() != "" && hello.ClusterID != "" && hello.ClusterID != n.ClusterID():
-				n.logOnce(complaints, address, fmt.Errorf("%w: %s at %s belongs to cluster %s, this node to %s: each keeps its data; docs/runbooks/quorum-lost.md says how to make one cluster of two", transport.ErrWrongCluster, hello.NodeID, address, hello.ClusterID, n.ClusterID()))
+			case d.identity.ClusterID() != "" && hello.ClusterID != "" && hello.ClusterID != d.identity.ClusterID():
+				d.logOnce(complaints, address, fmt.Errorf("%w: %s at %s belongs to cluster %s, this node to %s: each keeps its data; docs/runbooks/quorum-lost.md says how to make one cluster of two", transport.ErrWrongCluster, hello.NodeID, address, hello.ClusterID, d.identity.ClusterID()))
 			default:
 				delete(complaints, address)
 				p := peer{address: address, HelloResponse: hello}
@@ -206,7 +245,7 @@ func (n *Node) greet(ctx context.Context, addresses []string, complaints map[str
 	}
 	wg.Wait()
 	for _, at := range twins {
-		n.stopIfDuplicate(ctx, at)
+		d.stopIfDuplicate(ctx, at)
 	}
 	peers := make([]peer, 0, len(byID))
 	for _, p := range byID {
@@ -216,16 +255,11 @@ func (n *Node) greet(ctx context.Context, addresses []string, complaints map[str
 	return peers
 }
 
-// greeting is how this node introduces itself.
-func (n *Node) greeting() transport.HelloRequest {
-	return transport.HelloRequest{NodeID: n.id, ClusterID: n.ClusterID(), MemberID: n.memberID(), Process: n.process, ClusterAddr: n.address}
-}
-
 // connectGossip joins the gossip of every greeted node that gossip does not
 // know as alive.
-func (n *Node) connectGossip(peers []peer) error {
+func (d *discovery) connectGossip(peers []peer) error {
 	alive := map[string]bool{}
-	for _, member := range n.gossip.Members() {
+	for _, member := range d.gossip.Members() {
 		alive[member.NodeID] = member.State == gossip.Alive
 	}
 	var missing []string
@@ -237,10 +271,10 @@ func (n *Node) connectGossip(peers []peer) error {
 	if len(missing) == 0 {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(n.ctx, joinedInterval) // a longer exchange goes on by itself
+	ctx, cancel := context.WithTimeout(d.ctx, joinedInterval) // a longer exchange goes on by itself
 	defer cancel()
-	if _, err := n.gossip.Join(ctx, missing); err != nil && n.ctx.Err() == nil {
-		n.log.Debug("gossip join", "addresses", missing, "error", err)
+	if _, err := d.gossip.Join(ctx, missing); err != nil && d.ctx.Err() == nil {
+		d.log.Debug("gossip join", "addresses", missing, "error", err)
 		return fmt.Errorf("gossip with %s fails, which a closed port or another gossip key can cause: %w", strings.Join(missing, ", "), err)
 	}
 	return nil
@@ -248,79 +282,54 @@ func (n *Node) connectGossip(peers []peer) error {
 
 // ensureMembership makes this node a member at its present address. Whether it becomes a
 // voter is for the leader's autopilot. It reports whether nothing is left to do.
-func (n *Node) ensureMembership(peers []peer) (done bool, err error) {
-	if err := n.removal.err(); err != nil {
+func (d *discovery) ensureMembership(peers []peer) (done bool, err error) {
+	if err := d.removal.err(); err != nil {
 		return false, err
 	}
-	self, member := n.server(n.member)
+	self, member := d.consensus.server(d.member)
 	switch {
-	case member && (string(self.Address) == n.address || n.cfg.Alone):
+	case member && (string(self.Address) == d.address || d.cfg.Alone):
 		return true, nil
-	case member && n.leads():
-		return false, n.correctOwnAddress()
+	case member && d.consensus.leads():
+		return false, d.membership.correctOwnAddress()
 	case member:
-		return false, n.askToJoin(peers)
-	case n.hasState() && len(n.servers()) > 0 && !n.isNewcomer():
-		if _, leader := n.raft.LeaderWithID(); leader != "" {
+		return false, d.askToJoin(peers)
+	case d.consensus.hasState() && len(d.consensus.servers()) > 0 && !d.identity.isNewcomer():
+		if _, leader := d.consensus.LeaderWithID(); leader != "" {
 			return false, nil // the log that it is catching up with leads to its own entry
 		}
-		return false, fmt.Errorf("the cluster's configuration, as far as this node has it, does not hold node %q: it was removed, or has not caught up", n.id)
+		return false, fmt.Errorf("the cluster's configuration, as far as this node has it, does not hold node %q: it was removed, or has not caught up", d.id)
 	}
 	if slices.ContainsFunc(peers, func(p peer) bool { return p.ClusterID != "" || p.HasState }) {
-		return false, n.askToJoin(peers)
+		return false, d.askToJoin(peers)
 	}
-	return false, n.bootstrap(peers)
-}
-
-// correctOwnAddress puts the leader's present address into the configuration, which it cannot ask
-// another node to do.
-func (n *Node) correctOwnAddress() error {
-	ctx, cancel := context.WithTimeout(n.ctx, n.cfg.WriteTimeout)
-	defer cancel()
-	unlock, err := n.lockMembers(ctx)
-	if err != nil {
-		return err
-	}
-	defer unlock()
-	_, _, err = n.addServer(ctx, MemberRequest{}, n.member, n.address)
-	return err
-}
-
-// checkAlone refuses data with which a node that talks to no other one could never lead.
-func (n *Node) checkAlone() error {
-	if !n.cfg.Alone {
-		return nil
-	}
-	if slices.ContainsFunc(n.servers(), func(s raft.Server) bool { return string(s.ID) != n.member }) {
-		return errHasPeers
-	}
-	return n.checkHasClusterData()
+	return false, d.founder.bootstrap(peers)
 }
 
 // askToJoin asks the leader to add this node, or to correct its address.
-func (n *Node) askToJoin(peers []peer) error {
-	if err := n.mayAskToJoin(peers); err != nil {
+func (d *discovery) askToJoin(peers []peer) error {
+	if err := d.mayAskToJoin(peers); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(n.ctx, n.cfg.WriteTimeout)
+	ctx, cancel := context.WithTimeout(d.ctx, d.cfg.WriteTimeout)
 	defer cancel()
 	request := transport.JoinRequest{
-		NodeID: n.id, MemberID: n.memberID(), ClusterAddr: n.address, ClusterID: n.ClusterID(), CommandFormat: fsm.FormatVersion, Empty: !n.hasState(),
+		NodeID: d.id, MemberID: d.memberID(), ClusterAddr: d.address, ClusterID: d.identity.ClusterID(), CommandFormat: fsm.FormatVersion, Empty: !d.consensus.hasState(),
 	}
-	if n.isNewcomer() {
+	if d.identity.isNewcomer() {
 		request.ClusterID = "" // it was never a member: what it has is a beginning
 	}
 	errs := []error{cluster.ErrNoLeader}
 	for _, p := range peers {
 		address := p.LeaderAddr
-		if address == "" || address == n.address {
+		if address == "" || address == d.address {
 			address = p.address
 		}
-		response, err := n.client.Join(ctx, address, request)
+		response, err := d.client.Join(ctx, address, request)
 		if err == nil {
-			n.gate.admit()
-			if !n.joined.Swap(true) {
-				n.log.Info("the cluster knows this node", "cluster", response.ClusterID, "index", response.Index)
+			d.gate.admit()
+			if !d.joined.Swap(true) {
+				d.log.Info("the cluster knows this node", "cluster", response.ClusterID, "index", response.Index)
 			}
 			return nil
 		}
@@ -331,8 +340,8 @@ func (n *Node) askToJoin(peers []peer) error {
 
 // mayAskToJoin says why an empty node does not ask to join yet, if so. A leader of version 0.1 knows
 // members by name, and would take it for the member whose data it has lost.
-func (n *Node) mayAskToJoin(peers []peer) error {
-	if n.hasState() || n.joined.Load() {
+func (d *discovery) mayAskToJoin(peers []peer) error {
+	if d.consensus.hasState() || d.joined.Load() {
 		return nil
 	}
 	for _, p := range peers {
@@ -343,23 +352,40 @@ func (n *Node) mayAskToJoin(peers []peer) error {
 	return nil
 }
 
-// servers is the newest raft configuration that this node has.
-func (n *Node) servers() []raft.Server {
-	future := n.raft.GetConfiguration()
-	if future.Error() != nil {
-		return nil
+// stopIfDuplicate ends this process if another one runs as the same member and has done so for longer. Each would
+// otherwise cast votes and acknowledge entries that the other does not know of.
+func (d *discovery) stopIfDuplicate(ctx context.Context, at string) {
+	hello, err := d.peers.hello(ctx, at)
+	if err != nil || hello.Of() != d.member || hello.Process == d.process || hello.Process == 0 {
+		return // it is gone, or another member is there now
 	}
-	return future.Configuration().Servers
+	own := uint64(time.Since(d.started).Milliseconds())
+	if own < hello.Uptime || own == hello.Uptime && d.process < hello.Process {
+		d.life.fail(fmt.Errorf("%w: %s at %s, started before this one at %s, from the same data: stop one of the two; to have both, give this one a name and a data directory of its own", ErrTwin, d.id, at, d.address))
+	}
 }
 
-func (n *Node) server(id string) (raft.Server, bool) {
-	for _, server := range n.servers() {
-		if string(server.ID) == id {
-			return server, true
+// noteObstacles keeps what went wrong in a round of discover: with the greeting of each address, and afterwards.
+func (d *discovery) noteObstacles(addresses []string, complaints map[string]string, errs ...error) {
+	var found []string
+	for _, address := range addresses {
+		if complaint := complaints[address]; complaint != "" {
+			found = append(found, complaint)
 		}
 	}
-	return raft.Server{}, false
+	for _, err := range errs {
+		if err != nil {
+			found = append(found, err.Error())
+		}
+	}
+	text := strings.Join(strings.Fields(strings.Join(found, "; ")), " ")
+	d.obstacles.Store(&text)
 }
 
-// hasState tells whether the raft log or a snapshot holds anything.
-func (n *Node) hasState() bool { return n.raft.LastIndex() > 0 }
+// lastObstacles says what kept this node from the others when it last tried, or "" if nothing did.
+func (d *discovery) lastObstacles() string {
+	if obstacles := d.obstacles.Load(); obstacles != nil {
+		return *obstacles
+	}
+	return ""
+}

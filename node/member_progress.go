@@ -140,12 +140,28 @@ func replaceFile(path string, content []byte) error {
 	return nil
 }
 
+// progressKeeper remembers how far the other members had come, and compares what they remember of this member
+// with what it had when it started.
+type progressKeeper struct {
+	*nodeInfo
+	files   *disk.Files
+	logs    *raftlog.Store
+	raftNet *transport.RaftTransport
+
+	consensus *consensusState
+	gate      interface{ recordLogDeficit(d logDeficit) error }
+
+	// Its own state.
+	others  progressStore
+	atStart startState
+}
+
 // keepSavingProgress writes the progressStore to disk until the node stops. If the disk hangs, only this loop
 // waits.
-func (n *Node) keepSavingProgress() {
-	for range timing.NowAndTicks(n.ctx, n.cfg.SyncInterval) {
-		if err := n.progress.save(n.memberSet(), n.files); err != nil && n.files.Lost() == nil {
-			n.log.Warn("how far the other members are was not kept", "error", err)
+func (k *progressKeeper) keepSavingProgress() {
+	for range timing.NowAndTicks(k.ctx, k.cfg.SyncInterval) {
+		if err := k.others.save(k.consensus.memberSet(), k.files); err != nil && k.files.Lost() == nil {
+			k.log.Warn("how far the other members are was not kept", "error", err)
 		}
 	}
 }
@@ -153,31 +169,31 @@ func (n *Node) keepSavingProgress() {
 // compareRememberedProgress compares what another node remembers of this member with what it had when this
 // process started. It returns an error if the answer was not kept, and is called again
 // then.
-func (n *Node) compareRememberedProgress(p peer) error {
+func (k *progressKeeper) compareRememberedProgress(p peer) error {
 	m := p.Remembers
-	if m == nil || m.Process == n.process {
+	if m == nil || m.Process == k.process {
 		return nil
 	}
-	older, then := m.Starts >= n.atStart.starts.Load(), logPosition{m.TipTerm, m.TipIndex}
-	if !older && !n.atStart.logPosition.less(then) {
+	older, then := m.Starts >= k.atStart.starts.Load(), logPosition{m.TipTerm, m.TipIndex}
+	if !older && !k.atStart.logPosition.less(then) {
 		return nil
 	}
-	if err := n.raftNet.EnterTerm(n.ctx, m.Term+1); err != nil {
+	if err := k.raftNet.EnterTerm(k.ctx, m.Term+1); err != nil {
 		return fmt.Errorf("enter a term that this member has not voted in: %w", err)
 	}
-	if !older && !n.lastLogPosition().less(then) {
+	if !older && !k.consensus.lastLogPosition().less(then) {
 		return nil // it has caught up since
 	}
-	why := fmt.Sprintf("%s remembers that it had come to %v, and its disk had %v when it started", p.NodeID, then, n.atStart.logPosition)
+	why := fmt.Sprintf("%s remembers that it had come to %v, and its disk had %v when it started", p.NodeID, then, k.atStart.logPosition)
 	if older {
 		why = fmt.Sprintf("%s remembers a later start of it: its disk is an older copy", p.NodeID)
 	}
 	// The other node may not have heard of the last that this one had.
-	if err := n.recordLogDeficit(logDeficit{Position: then, Leader: true, Why: why}); err != nil {
+	if err := k.gate.recordLogDeficit(logDeficit{Position: then, Leader: true, Why: why}); err != nil {
 		return err
 	}
 	if older { // what is remembered from now on is of this process
-		return n.countStart(m.Starts + 1)
+		return k.countStart(m.Starts + 1)
 	}
 	return nil
 }
@@ -190,10 +206,35 @@ type startState struct {
 }
 
 // countStart keeps the number of this process.
-func (n *Node) countStart(number uint64) error {
-	if err := n.logs.SetUint64([]byte(raftlog.KeyStarts), number); err != nil {
+func (k *progressKeeper) countStart(number uint64) error {
+	if err := k.logs.SetUint64([]byte(raftlog.KeyStarts), number); err != nil {
 		return fmt.Errorf("count the start: %w", err)
 	}
-	n.atStart.starts.Store(number)
+	k.atStart.starts.Store(number)
 	return nil
 }
+
+// loadStartState reads where this member's log ended and what it remembers of the others, and counts the start.
+func (k *progressKeeper) loadStartState() error {
+	k.atStart.logPosition = k.consensus.lastLogPosition()
+	starts, err := k.logs.GetUint64([]byte(raftlog.KeyStarts))
+	if err != nil {
+		return fmt.Errorf("read the number of starts: %w", err)
+	}
+	if err := k.countStart(starts + 1); err != nil {
+		return err
+	}
+	if err := k.others.load(k.cfg.DataDir); err != nil {
+		k.log.Warn("what this node remembers of others is lost", "error", err)
+	}
+	return nil
+}
+
+// starts is how often this member has been started, this time included.
+func (k *progressKeeper) starts() uint64 { return k.atStart.starts.Load() }
+
+// noteReport takes what another member says of itself.
+func (k *progressKeeper) noteReport(r gossip.Report) { k.others.note(r) }
+
+// remembered is how far another member had come, or nil if that is not known.
+func (k *progressKeeper) remembered(id string) *memberProgress { return k.others.of(id) }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+	autopilot "github.com/hashicorp/raft-autopilot"
 
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node/identity"
@@ -20,35 +21,35 @@ import (
 // later leader could act on.
 
 // promote makes a non-voter a voter now.
-func (n *Node) promote(ctx context.Context, req MemberRequest) (MemberResponse, error) {
-	server, unlock, err := n.lockMember(ctx, req.NodeID)
+func (m *membership) promote(ctx context.Context, req MemberRequest) (MemberResponse, error) {
+	server, unlock, err := m.changes.lockMember(ctx, req.NodeID)
 	if err != nil {
 		return MemberResponse{}, err
 	}
 	defer unlock()
 	if server.Suffrage == raft.Voter {
-		index, err := n.commitEmpty(ctx)                              // proves that this configuration is the newest
-		if err == nil && n.gossipByID()[string(server.ID)].NonVoter { // a hold of version 0.2 may be left over
-			_ = n.releaseHold(ctx, server, index) // it is a voter in any case
+		index, err := m.proposer.commitEmpty(ctx)                           // proves that this configuration is the newest
+		if err == nil && m.peers.gossipByID()[string(server.ID)].NonVoter { // a hold of version 0.2 may be left over
+			_ = m.releaseHold(ctx, server, index) // it is a voter in any case
 		}
 		return MemberResponse{NodeID: req.NodeID, Index: index}, err
 	}
-	n.awaitReport(ctx, req)
-	if err := n.caughtUp(string(server.ID)); err != nil && !req.Force {
+	m.health.awaitReport(ctx, req)
+	if err := m.health.caughtUp(string(server.ID)); err != nil && !req.Force {
 		return MemberResponse{}, err
 	}
-	if err := n.checkMemberDisk(string(server.ID)); err != nil && !req.Force {
+	if err := m.peers.checkMemberDisk(string(server.ID)); err != nil && !req.Force {
 		return MemberResponse{}, err
 	}
-	if err := quorumGuard(withSuffrage(n.memberStates(), string(server.ID), true), "promoting "+req.NodeID, req.Force); err != nil {
+	if err := quorumGuard(withSuffrage(m.peers.memberStates(), string(server.ID), true), "promoting "+req.NodeID, req.Force); err != nil {
 		return MemberResponse{}, err
 	}
-	if err := n.mayBePromoted(ctx, server); err != nil && !req.Force {
+	if err := m.mayBePromoted(ctx, server); err != nil && !req.Force {
 		return MemberResponse{}, fmt.Errorf("%w: %s cannot become a voter: %s", cluster.ErrMembership, req.NodeID, err.Error())
 	}
-	index, err := n.reconfigure(ctx, req, func() raft.IndexFuture { return n.raft.AddVoter(server.ID, server.Address, 0, timeLeft(ctx)) })
+	index, err := m.changes.reconfigure(ctx, req, func() raft.IndexFuture { return m.raft.AddVoter(server.ID, server.Address, 0, timeLeft(ctx)) })
 	if err == nil {
-		delete(n.changes.unnotified, server.ID)
+		m.changes.forgetDemotion(server.ID)
 	}
 	return MemberResponse{NodeID: req.NodeID, Index: index, Changed: err == nil}, err
 }
@@ -56,8 +57,8 @@ func (n *Node) promote(ctx context.Context, req MemberRequest) (MemberResponse, 
 var errReadReplica = errors.New("it is a read replica by its setting non-voter: start it without")
 
 // mayBePromoted asks a member whether its settings let it vote.
-func (n *Node) mayBePromoted(ctx context.Context, server raft.Server) error {
-	says, err := n.askSuffrage(ctx, server)
+func (m *membership) mayBePromoted(ctx context.Context, server raft.Server) error {
+	says, err := m.askSuffrage(ctx, server)
 	if err != nil {
 		return err
 	}
@@ -68,42 +69,42 @@ func (n *Node) mayBePromoted(ctx context.Context, server raft.Server) error {
 }
 
 // releaseHold ends a member's hold, unless that is from after the given log index.
-func (n *Node) releaseHold(ctx context.Context, server raft.Server, index uint64) error {
-	_, err := n.requestAction(ctx, n.addressOf(server), MemberRequest{ClusterID: n.ClusterID(), Action: transport.ActionRelease, Index: index})
+func (m *membership) releaseHold(ctx context.Context, server raft.Server, index uint64) error {
+	_, err := m.peers.requestAction(ctx, m.peers.addressOf(server), MemberRequest{ClusterID: m.identity.ClusterID(), Action: transport.ActionRelease, Index: index})
 	return err
 }
 
 // askSuffrage asks a member now whether it is to vote. What gossip says of that may be out of date.
-func (n *Node) askSuffrage(ctx context.Context, server raft.Server) (transport.HelloResponse, error) {
-	if string(server.ID) == n.member {
-		return transport.HelloResponse{NonVoter: n.nonVoter(), ReadReplica: n.cfg.NonVoter}, nil
+func (m *membership) askSuffrage(ctx context.Context, server raft.Server) (transport.HelloResponse, error) {
+	if string(server.ID) == m.member {
+		return transport.HelloResponse{NonVoter: m.identity.nonVoter(), ReadReplica: m.cfg.NonVoter}, nil
 	}
-	return n.greetMember(ctx, server, n.addressOf(server))
+	return m.peers.greetMember(ctx, server, m.peers.addressOf(server))
 }
 
 // demote makes a voter a non-voter that stays one until it is promoted.
-func (n *Node) demote(ctx context.Context, req MemberRequest) (MemberResponse, error) {
-	server, unlock, err := n.lockMember(ctx, req.NodeID)
+func (m *membership) demote(ctx context.Context, req MemberRequest) (MemberResponse, error) {
+	server, unlock, err := m.changes.lockMember(ctx, req.NodeID)
 	if err != nil {
 		return MemberResponse{}, err
 	}
 	defer unlock()
-	if err := quorumGuard(withSuffrage(n.memberStates(), string(server.ID), false), "demoting "+req.NodeID, req.Force); err != nil {
+	if err := quorumGuard(withSuffrage(m.peers.memberStates(), string(server.ID), false), "demoting "+req.NodeID, req.Force); err != nil {
 		return MemberResponse{}, err
 	}
-	if err := n.refuseSelfRemoval(req); err != nil {
+	if err := m.refuseSelfRemoval(req); err != nil {
 		return MemberResponse{}, err
 	}
 	response := MemberResponse{NodeID: req.NodeID, Changed: server.Suffrage == raft.Voter}
 	if response.Changed {
-		response.Index, err = n.reconfigure(ctx, req, func() raft.IndexFuture { return n.raft.DemoteVoter(server.ID, 0, timeLeft(ctx)) })
+		response.Index, err = m.changes.reconfigure(ctx, req, func() raft.IndexFuture { return m.raft.DemoteVoter(server.ID, 0, timeLeft(ctx)) })
 	} else {
-		response.Index, err = n.commitEmpty(ctx) // proves that this configuration is the newest
+		response.Index, err = m.proposer.commitEmpty(ctx) // proves that this configuration is the newest
 	}
 	if err != nil {
 		return MemberResponse{}, err
 	}
-	if err := n.tellHold(ctx, server, response.Index); err != nil && !req.Force {
+	if err := m.tellHold(ctx, server, response.Index); err != nil && !req.Force {
 		// The cause is not wrapped: it must not make this look like a request that changed nothing.
 		return MemberResponse{}, fmt.Errorf("%w: %s is a non-voter now, but was not told to stay one: repeat this when it answers; a node that is gone is removed, not demoted: %s", cluster.ErrOutcomeUnknown, req.NodeID, err.Error())
 	}
@@ -112,58 +113,19 @@ func (n *Node) demote(ctx context.Context, req MemberRequest) (MemberResponse, e
 
 // tellHold tells a member that it was demoted at a log index. If that fails, this leader's
 // autopilot tells it later, instead of promoting it. The members are locked.
-func (n *Node) tellHold(ctx context.Context, server raft.Server, index uint64) (err error) {
-	req := MemberRequest{ClusterID: n.ClusterID(), Action: transport.ActionHold, NodeID: identity.NameOf(server.ID), Index: index}
-	if string(server.ID) == n.member {
-		_, err = n.recordHold(req)
+func (m *membership) tellHold(ctx context.Context, server raft.Server, index uint64) (err error) {
+	req := MemberRequest{ClusterID: m.identity.ClusterID(), Action: transport.ActionHold, NodeID: identity.NameOf(server.ID), Index: index}
+	if string(server.ID) == m.member {
+		_, err = m.identity.recordHold(req)
 	} else {
-		_, err = n.requestAction(ctx, n.addressOf(server), req)
+		_, err = m.peers.requestAction(ctx, m.peers.addressOf(server), req)
 	}
-	delete(n.changes.unnotified, server.ID)
+	m.changes.forgetDemotion(server.ID)
 	if err != nil {
-		n.changes.unnotified[server.ID] = index
+		m.changes.rememberDemotion(server.ID, index)
 	}
 	return err
 }
-
-// recordHold records on this node's disk that it was demoted, or is released. Leaders of version 0.2
-// name no index.
-func (n *Node) recordHold(req MemberRequest) (MemberResponse, error) {
-	on := req.Action == transport.ActionHold
-	if !on && n.cfg.NonVoter {
-		return MemberResponse{}, fmt.Errorf("%w: %s: %w", cluster.ErrMembership, n.id, errReadReplica)
-	}
-	err := n.changeIdentity(func(i *identity.Identity) {
-		if req.Index == 0 || req.Index >= i.HeldAt { // else the request has arrived late
-			i.Held, i.HeldAt = on, req.Index
-		}
-		n.updateHold(i)
-	})
-	if err != nil {
-		return MemberResponse{}, fmt.Errorf("%w: %w", cluster.ErrMembership, err)
-	}
-	return MemberResponse{NodeID: n.id, Changed: true}, nil
-}
-
-// updateHold ends a hold once this node has been promoted after its demotion. A hold without an
-// index gets one as soon as the node has seen the demotion.
-func (n *Node) updateHold(i *identity.Identity) {
-	if !i.Held {
-		return
-	}
-	committed := n.raft.CommitIndex() // read first, so that the configuration is at least as new
-	self, member := n.server(n.member)
-	switch {
-	case !member:
-	case i.HeldAt == 0 && self.Suffrage != raft.Voter:
-		i.HeldAt = n.raft.LastIndex()
-	case i.HeldAt > 0 && i.HeldAt <= committed && self.Suffrage == raft.Voter:
-		i.Held, i.HeldAt = false, 0
-	}
-}
-
-// nonVoter tells whether this node is not to become a voter.
-func (n *Node) nonVoter() bool { return n.cfg.NonVoter || n.identityFile.Get().Held }
 
 // guardedRaft is the raft that the autopilot is given. The autopilot decides by gossip, and by a view of the
 // members that may be some seconds old. So each of its changes is checked again here, with the members locked,
@@ -171,19 +133,21 @@ func (n *Node) nonVoter() bool { return n.cfg.NonVoter || n.identityFile.Get().H
 type guardedRaft struct {
 	*raft.Raft
 
-	n *Node
+	members *membership
 }
+
+func (m *membership) guardedRaft() autopilot.Raft { return guardedRaft{m.raft, m} }
 
 // AddVoter makes a non-voter a voter, unless it is a read replica or was demoted.
 func (r guardedRaft) AddVoter(id raft.ServerID, _ raft.ServerAddress, _ uint64, _ time.Duration) raft.IndexFuture {
 	return r.change(id, raft.Nonvoter, func(ctx context.Context, s raft.Server, says transport.HelloResponse) (uint64, error) {
-		if index, untold := r.n.changes.unnotified[id]; untold {
-			return 0, errors.Join(fmt.Errorf("%s was demoted while it was away", identity.NameOf(id)), r.n.tellHold(ctx, s, index))
+		if index, untold := r.members.changes.unnotifiedDemotion(id); untold {
+			return 0, errors.Join(fmt.Errorf("%s was demoted while it was away", identity.NameOf(id)), r.members.tellHold(ctx, s, index))
 		}
 		if says.NonVoter {
 			return 0, fmt.Errorf("%s stays a non-voter: it has just been demoted, or started as a read replica", identity.NameOf(id))
 		}
-		return r.n.reconfigure(ctx, MemberRequest{Action: transport.ActionPromote, NodeID: string(id)}, func() raft.IndexFuture { return r.Raft.AddVoter(id, s.Address, 0, timeLeft(ctx)) })
+		return r.members.changes.reconfigure(ctx, MemberRequest{Action: transport.ActionPromote, NodeID: string(id)}, func() raft.IndexFuture { return r.Raft.AddVoter(id, s.Address, 0, timeLeft(ctx)) })
 	})
 }
 
@@ -193,26 +157,26 @@ func (r guardedRaft) DemoteVoter(id raft.ServerID, _ uint64, _ time.Duration) ra
 		if !says.ReadReplica {
 			return 0, fmt.Errorf("%s stays a voter: it has just been promoted", identity.NameOf(id))
 		}
-		if err := quorumGuard(withSuffrage(r.n.memberStates(), string(id), false), "demoting "+identity.NameOf(id), false); err != nil {
+		if err := quorumGuard(withSuffrage(r.members.peers.memberStates(), string(id), false), "demoting "+identity.NameOf(id), false); err != nil {
 			return 0, err
 		}
-		return r.n.reconfigure(ctx, MemberRequest{Action: transport.ActionDemote, NodeID: string(id)}, func() raft.IndexFuture { return r.Raft.DemoteVoter(id, 0, timeLeft(ctx)) })
+		return r.members.changes.reconfigure(ctx, MemberRequest{Action: transport.ActionDemote, NodeID: string(id)}, func() raft.IndexFuture { return r.Raft.DemoteVoter(id, 0, timeLeft(ctx)) })
 	})
 }
 
 func (r guardedRaft) change(id raft.ServerID, from raft.ServerSuffrage, do func(context.Context, raft.Server, transport.HelloResponse) (uint64, error)) raft.IndexFuture {
-	ctx, cancel := context.WithTimeout(r.n.ctx, r.n.cfg.WriteTimeout)
+	ctx, cancel := context.WithTimeout(r.members.ctx, r.members.cfg.WriteTimeout)
 	defer cancel()
-	unlock, err := r.n.lockMembers(ctx)
+	unlock, err := r.members.changes.lockMembers(ctx)
 	if err != nil {
 		return completedFuture{err: err}
 	}
 	defer unlock()
-	server, member := r.n.server(string(id))
+	server, member := r.members.consensus.server(string(id))
 	if !member || server.Suffrage != from {
 		return completedFuture{err: fmt.Errorf("%s is no %v any more: the members have changed", identity.NameOf(id), from)}
 	}
-	says, err := r.n.askSuffrage(ctx, server)
+	says, err := r.members.askSuffrage(ctx, server)
 	if err != nil {
 		return completedFuture{err: err}
 	}

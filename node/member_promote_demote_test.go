@@ -18,7 +18,7 @@ import (
 // may do on gossip that is out of date.
 func (c *testCluster) autopilotTries(n *Node) {
 	leader := c.leader()
-	steady := guardedRaft{leader.raft, leader}
+	steady := guardedRaft{leader.raft, &leader.membership}
 	_ = steady.DemoteVoter(raft.ServerID(n.member), 0, 0).Error()
 	_ = steady.AddVoter(raft.ServerID(n.member), raft.ServerAddress(n.address), 0, 0).Error()
 }
@@ -33,7 +33,7 @@ func TestARefusedDemotionNeverHappensLater(t *testing.T) {
 			c.waitReady()
 			leader, target := c.leader(), c.follower()
 			// A node that was promoted in an earlier round ends its hold with its next report.
-			waitFor(t, func() bool { return leader.caughtUp(target.member) == nil && !target.nonVoter() })
+			waitFor(t, func() bool { return leader.health.caughtUp(target.member) == nil && !target.identity.nonVoter() })
 			var transfer sync.WaitGroup
 			transfer.Go(func() {
 				_, _ = leader.ChangeMembers(t.Context(), MemberRequest{Action: transport.ActionTransfer, NodeID: target.id})
@@ -45,9 +45,9 @@ func TestARefusedDemotionNeverHappensLater(t *testing.T) {
 			switch suffrage := c.suffrageOf(target.id); {
 			case err == nil && suffrage == "nonvoter":
 				change(t, leader, transport.ActionPromote, target.id)
-			case (errors.Is(err, cluster.ErrMembership) || errors.Is(err, cluster.ErrQuorumAtRisk)) && suffrage == "voter" && !target.nonVoter():
+			case (errors.Is(err, cluster.ErrMembership) || errors.Is(err, cluster.ErrQuorumAtRisk)) && suffrage == "voter" && !target.identity.nonVoter():
 			default:
-				t.Fatalf("round %d: the demotion answered %v, and %s is a %s (held: %t)", round, err, target.id, suffrage, target.nonVoter())
+				t.Fatalf("round %d: the demotion answered %v, and %s is a %s (held: %t)", round, err, target.id, suffrage, target.identity.nonVoter())
 			}
 			before := c.leader().raft.LastIndex()
 			c.autopilotTries(target)
@@ -62,7 +62,7 @@ func configurationsAfter(t *testing.T, n *Node, index uint64) (count int) {
 	t.Helper()
 	for index++; index <= n.raft.LastIndex(); index++ {
 		var entry raft.Log
-		if err := n.logs.GetLog(index, &entry); err != nil {
+		if err := n.storage.logs.GetLog(index, &entry); err != nil {
 			t.Fatal(err)
 		}
 		if entry.Type == raft.LogConfiguration {
@@ -79,17 +79,17 @@ func TestAHoldThatArrivesLateChangesNothing(t *testing.T) {
 		first := change(t, leader, transport.ActionDemote, n.id)
 		late := MemberRequest{Action: transport.ActionHold, Index: first.Index}
 		promoted := change(t, leader, transport.ActionPromote, n.id)
-		if _, err := n.recordHold(late); err != nil {
+		if _, err := n.identity.recordHold(late); err != nil {
 			t.Fatal(err)
 		}
 		c.autopilotTries(n)
-		waitFor(t, func() bool { return !n.nonVoter() })
+		waitFor(t, func() bool { return !n.identity.nonVoter() })
 		if changed := configurationsAfter(t, leader, promoted.Index); changed > 0 {
 			t.Errorf("a hold from before the promotion led to %d changes of the members", changed)
 		}
 
 		second := change(t, leader, transport.ActionDemote, n.id)
-		if _, err := n.recordHold(late); err != nil {
+		if _, err := n.identity.recordHold(late); err != nil {
 			t.Fatal(err)
 		}
 		c.autopilotTries(n)
@@ -105,12 +105,12 @@ func TestAHoldWithoutAnIndexEndsWithAPromotion(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		leader, n := c.leader(), c.follower()
 		change(t, leader, transport.ActionDemote, n.id)
-		if _, err := n.recordHold(MemberRequest{Action: transport.ActionHold}); err != nil {
+		if _, err := n.identity.recordHold(MemberRequest{Action: transport.ActionHold}); err != nil {
 			t.Fatal(err)
 		}
 		waitFor(t, func() bool { return n.identityFile.Get().HeldAt > 0 })
 		change(t, leader, transport.ActionPromote, n.id)
-		waitFor(t, func() bool { return !n.nonVoter() })
+		waitFor(t, func() bool { return !n.identity.nonVoter() })
 	})
 }
 
@@ -124,7 +124,7 @@ func TestANodeThatWasDemotedWhileAwayStaysANonVoter(t *testing.T) {
 			t.Fatalf("demoting a node that is down: %v", err)
 		}
 		c.start(away)
-		waitFor(t, c.nodes[away].nonVoter)
+		waitFor(t, c.nodes[away].identity.nonVoter)
 		if got := c.suffrageOf(name); got != "nonvoter" {
 			t.Errorf("the node is a %s", got)
 		}

@@ -1,63 +1,12 @@
 package node
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
-	"time"
-
-	"github.com/hashicorp/raft"
 
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node/identity"
-	"github.com/stemedb/stemedb/sync/gossip"
 )
-
-// contactReports is how many report intervals a member may stay silent, and
-// contactLimit at least for how long, until it counts as not answering.
-const (
-	contactReports = 8
-	contactLimit   = 2 * time.Second
-)
-
-// memberReports is what members have reported last, by their ids.
-type memberReports map[string]memberReport
-
-type memberReport struct {
-	index, term, commit uint64
-	lag, age            time.Duration
-	byIndex             bool // the lag follows from the index, since the member measures none
-}
-
-func (n *Node) reports() memberReports {
-	now := n.cfg.Now()
-	heard := memberReports{}
-	ids := map[string]string{}
-	for _, m := range n.gossip.Members() {
-		ids[m.NodeID] = m.Of()
-	}
-	for _, p := range n.tracker.Status().Peers {
-		id := cmp.Or(ids[p.NodeID], p.NodeID)
-		heard[id] = memberReport{index: p.Index, term: p.Term, lag: time.Duration(p.LagSeconds * float64(time.Second)), commit: p.CommitIndex, byIndex: p.ByIndex, age: now.Sub(p.LastReport)}
-	}
-	return heard
-}
-
-func (n *Node) contactLimit() time.Duration {
-	return max(contactLimit, contactReports*n.cfg.SyncInterval, n.cfg.HeartbeatTimeout)
-}
-
-// answersHeartbeats tells whether a member answers this leader's heartbeats.
-func (n *Node) answersHeartbeats(id string) bool { return id == n.member || n.roster.InContact(id) }
-
-// gossipByID is what gossip knows, by the members' ids.
-func (n *Node) gossipByID() map[string]gossip.Member {
-	seen := map[string]gossip.Member{}
-	for _, m := range n.gossip.Members() {
-		seen[m.Of()] = m
-	}
-	return seen
-}
 
 // memberState is one member as the guards of membership changes see it.
 type memberState struct {
@@ -107,14 +56,4 @@ func withSuffrage(members []memberState, id string, voter bool) []memberState {
 		}
 	}
 	return changed
-}
-
-// memberStates are the members as this leader sees them.
-func (n *Node) memberStates() []memberState {
-	var all []memberState
-	for _, s := range n.servers() {
-		id := string(s.ID)
-		all = append(all, memberState{id: id, voter: s.Suffrage == raft.Voter, live: n.answersHeartbeats(id), leader: id == n.member})
-	}
-	return all
 }

@@ -14,7 +14,7 @@ import (
 // members only. So a node that was removed and added again does not believe one
 // that has heard of the removal only.
 
-// removalState records whether this node was removed from the cluster.
+// removalState records whether this node was removed from the cluster. It then serves nothing.
 type removalState struct{ reason atomic.Pointer[string] }
 
 // err wraps ErrRemoved, nil while the node was not removed.
@@ -25,19 +25,15 @@ func (r *removalState) err() error {
 	return nil
 }
 
-// committedConfig is the log index of the newest configuration that this node
-// knows to be committed, and whether a node is in it; 0 if it knows none.
-func (n *Node) committedConfig(id string) (index uint64, member bool) {
-	index, config := n.fsm.Configuration()
-	for _, server := range config.Servers {
-		member = member || string(server.ID) == id
-	}
-	return index, member
-}
+// set records the removal, and reports whether it is news.
+func (r *removalState) set(reason string) bool { return r.reason.Swap(&reason) == nil }
+
+// clear records that the node is a member, and reports whether it had been removed.
+func (r *removalState) clear() bool { return r.reason.Swap(nil) != nil }
 
 // noteMembership takes what the other nodes know of this one's membership.
-func (n *Node) noteMembership(peers []peer) {
-	own := n.ClusterID()
+func (d *discovery) noteMembership(peers []peer) {
+	own := d.identity.ClusterID()
 	var newest peer
 	for _, p := range peers {
 		if p.ClusterID == own && p.ConfigIndex > newest.ConfigIndex {
@@ -47,20 +43,20 @@ func (n *Node) noteMembership(peers []peer) {
 	if own == "" || newest.ConfigIndex == 0 {
 		return
 	}
-	config, _ := n.committedConfig(n.member)
-	_, leader := n.raft.LeaderWithID()
+	config, _ := d.consensus.committedConfig(d.member)
+	_, leader := d.consensus.LeaderWithID()
 	switch {
-	case n.isNewcomer(): // it was never a member that could be removed
+	case d.identity.isNewcomer(): // it was never a member that could be removed
 	case newest.Member || leader != "":
-		if n.removal.reason.Swap(nil) != nil {
-			n.log.Info("this node is a member of the cluster again", "config_index", newest.ConfigIndex)
+		if d.removal.clear() {
+			d.log.Info("this node is a member of the cluster again", "config_index", newest.ConfigIndex)
 		}
-	case newest.ConfigIndex >= config && n.hasState():
+	case newest.ConfigIndex >= config && d.consensus.hasState():
 		reason := fmt.Sprintf("node %s is not in its configuration of log index %d, as %s says. It serves nothing and does not join by itself. To add it anew: `stemectl cluster join %s --cluster-addr %s`",
-			n.id, newest.ConfigIndex, newest.NodeID, n.id, n.address)
-		if n.removal.reason.Swap(&reason) == nil {
-			n.log.Error("this node was removed from the cluster", "reason", reason)
-			n.leaderWatch.notify() // nobody waits for a leader any more
+			d.id, newest.ConfigIndex, newest.NodeID, d.id, d.address)
+		if d.removal.set(reason) {
+			d.log.Error("this node was removed from the cluster", "reason", reason)
+			d.leaderWatch.notify() // nobody waits for a leader any more
 		}
 	}
 }

@@ -5,15 +5,14 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"strconv"
 	"sync"
-	"time"
 
 	"github.com/hashicorp/raft"
 
+	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/node/floor"
 	"github.com/stemedb/stemedb/node/raftlog"
-	"github.com/stemedb/stemedb/transport"
 )
 
 // Raft is safe as long as a voter remembers its votes and the entries that it has acknowledged. But a disk can
@@ -70,8 +69,22 @@ var (
 	errLogDeficit = errors.New("this member has less than it promised, and takes no part in elections")
 )
 
-// raftGate says what raft may hear and ask.
+// raftGate decides which messages raft may receive and send.
+//
+// Raft receives no message until this node is a member or has promised to found a cluster, and until it has
+// asked the others once what they remember of it. A member that has less than they remember neither votes nor
+// leads until it has caught up.
 type raftGate struct {
+	*nodeInfo
+	logs  *raftlog.Store
+	fsm   *fsm.FSM
+	floor *floor.Gate
+
+	consensus  *consensusState
+	peers      *peerDirectory
+	divergence interface{ err() error }
+
+	// Its own state.
 	mu         sync.Mutex
 	open       bool // raft runs, and this node is a member or has promised itself to a founding
 	firstStart bool // the member was created by this process, so it cannot have lost acknowledged entries
@@ -115,10 +128,10 @@ func (g *raftGate) hasAskedPeers() bool {
 
 // recordLogDeficit stores on disk that this member has lost entries which it had acknowledged. It may be called
 // before raft has started.
-func (n *Node) recordLogDeficit(d logDeficit) error {
-	n.gate.mu.Lock()
-	defer n.gate.mu.Unlock()
-	if old := n.gate.deficit; old != nil {
+func (g *raftGate) recordLogDeficit(d logDeficit) error {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if old := g.deficit; old != nil {
 		if !old.Position.less(d.Position) && (old.Leader || !d.Leader) {
 			return nil
 		}
@@ -131,17 +144,17 @@ func (n *Node) recordLogDeficit(d logDeficit) error {
 	if err != nil {
 		return fmt.Errorf("encode what this member owes: %w", err)
 	}
-	if err := n.logs.Set([]byte(raftlog.KeyOwes), raw); err != nil {
+	if err := g.logs.Set([]byte(raftlog.KeyOwes), raw); err != nil {
 		return fmt.Errorf("keep what this member owes: %w", err)
 	}
-	n.gate.deficit = &d
-	n.log.Error(cluster.ErrRecovering.Error(), "reason", d.err())
+	g.deficit = &d
+	g.log.Error(cluster.ErrRecovering.Error(), "reason", d.err())
 	return nil
 }
 
 // loadLogDeficit reads the deficit that an earlier process of this member has recorded.
-func (n *Node) loadLogDeficit() error {
-	raw, err := n.logs.Get([]byte(raftlog.KeyOwes))
+func (g *raftGate) loadLogDeficit() error {
+	raw, err := g.logs.Get([]byte(raftlog.KeyOwes))
 	if err != nil {
 		return fmt.Errorf("read what this member owes: %w", err)
 	}
@@ -152,117 +165,89 @@ func (n *Node) loadLogDeficit() error {
 	if err := json.Unmarshal(raw, d); err != nil {
 		return fmt.Errorf("read what this member owes: %w", err)
 	}
-	n.gate.deficit = d
+	g.deficit = d
 	return nil
 }
 
 // logDeficit returns what this member's log lacks, or nil. The deficit is cleared once the log has caught up.
-func (n *Node) logDeficit() *logDeficit {
-	n.gate.mu.Lock()
-	deficit := n.gate.deficit
-	n.gate.mu.Unlock()
+func (g *raftGate) logDeficit() *logDeficit {
+	g.mu.Lock()
+	deficit := g.deficit
+	g.mu.Unlock()
 	if deficit == nil {
 		return nil
 	}
-	if n.lastLogPosition().less(deficit.Position) || deficit.Leader && !n.hasWhatIsCommitted() {
+	if g.consensus.lastLogPosition().less(deficit.Position) || deficit.Leader && !g.hasWhatIsCommitted() {
 		return deficit
 	}
-	n.gate.mu.Lock()
-	defer n.gate.mu.Unlock()
-	if n.gate.deficit != deficit {
-		return n.gate.deficit
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.deficit != deficit {
+		return g.deficit
 	}
-	if err := n.logs.Set([]byte(raftlog.KeyOwes), nil); err != nil {
-		n.log.Warn("it was not kept that this member has caught up", "error", err)
+	if err := g.logs.Set([]byte(raftlog.KeyOwes), nil); err != nil {
+		g.log.Warn("it was not kept that this member has caught up", "error", err)
 		return deficit
 	}
-	n.gate.deficit = nil
-	n.log.Info("this member has caught up with what it promised", "owed", deficit.Position.String())
+	g.deficit = nil
+	g.log.Info("this member has caught up with what it promised", "owed", deficit.Position.String())
 	return nil
 }
 
 // hasWhatIsCommitted tells whether the log holds everything that the leader of its
 // term knew to be committed after this process had started.
-func (n *Node) hasWhatIsCommitted() bool {
-	if n.leads() && n.appliedTerm.Load() == n.raft.CurrentTerm() {
+func (g *raftGate) hasWhatIsCommitted() bool {
+	if g.consensus.leads() && g.consensus.termApplied() == g.consensus.CurrentTerm() {
 		return true
 	}
-	_, leader := n.raft.LeaderWithID()
-	r, heard := n.reports()[string(leader)]
-	if leader == "" || string(leader) == n.member || !heard || r.term != n.raft.CurrentTerm() || n.raft.CommitIndex() < r.commit {
+	_, leader := g.consensus.LeaderWithID()
+	r, heard := g.peers.reports()[string(leader)]
+	if leader == "" || string(leader) == g.member || !heard || r.term != g.consensus.CurrentTerm() || g.consensus.CommitIndex() < r.commit {
 		return false
 	}
-	return n.termAt(r.commit) == r.term // before that the leader does not know what is committed
+	return g.termAt(r.commit) == r.term // before that the leader does not know what is committed
 }
 
 // termAt is the term of an entry of this node's log, 0 if it is not there.
-func (n *Node) termAt(index uint64) uint64 {
+func (g *raftGate) termAt(index uint64) uint64 {
 	var entry raft.Log
-	if err := n.logs.GetLog(index, &entry); err == nil {
+	if err := g.logs.GetLog(index, &entry); err == nil {
 		return entry.Term
 	}
-	if last := n.lastLogPosition(); last.Index == index { // that of a snapshot
+	if last := g.consensus.lastLogPosition(); last.Index == index { // that of a snapshot
 		return last.Term
 	}
 	return 0
 }
 
-// lastLogPosition is where this node's log ends, snapshots included.
-func (n *Node) lastLogPosition() logPosition {
-	log, snapshot := n.logAndSnapshotPositions()
-	if log.Index < snapshot.Index {
-		return snapshot
-	}
-	return log
-}
-
-// logAndSnapshotPositions are the ends of the log and of the newest snapshot, as raft knows them.
-func (n *Node) logAndSnapshotPositions() (log, snapshot logPosition) {
-	stats := n.raft.Stats()
-	number := func(key string) uint64 {
-		v, _ := strconv.ParseUint(stats[key], 10, 64) // raft wrote it
-		return v
-	}
-	return logPosition{number("last_log_term"), number("last_log_index")}, logPosition{number("last_snapshot_term"), number("last_snapshot_index")}
-}
-
-// interceptRPC answers a call instead of raft if raft must not see it (checkRPC).
-func (n *Node) interceptRPC(call raft.RPC) bool {
-	if err := n.checkRPC(call.Command); err != nil {
-		transport.RefuseRaft(call, err)
-		return true
-	}
-	return n.snapshotGuard.interceptRPC(call)
-}
-
 // checkRPC returns why a call of another member is refused, or nil.
-func (n *Node) checkRPC(request any) error {
+func (g *raftGate) checkRPC(request any) error {
 	var from string
 	if r, ok := request.(raft.WithRPCHeader); ok {
 		from = string(r.GetRPCHeader().ID)
 	}
-	if err := n.gate.mayTalkTo(from); err != nil {
+	if err := g.mayTalkTo(from); err != nil {
 		return err
 	}
 	switch r := request.(type) {
 	case *raft.AppendEntriesRequest, *raft.InstallSnapshotRequest:
 		return nil
 	case *raft.RequestVoteRequest:
-		if err := n.mayVote(); err != nil {
+		if err := g.mayVote(); err != nil {
 			return err
 		}
-		return n.checkRepeatedVote(r)
+		return g.checkRepeatedVote(r)
 	case *raft.TimeoutNowRequest:
 		// The request has no term, so a late one looks like a new one. It would depose a
 		// leader, and make a candidate ignore the leader of its term.
-		if state := n.raft.State(); state != raft.Follower {
+		if state := g.consensus.State(); state != raft.Follower {
 			return fmt.Errorf("only a follower can be told to stand for election, and this node is in the state %v", state)
 		}
-		if err := n.floor.MayLead(); err != nil {
+		if err := g.floor.MayLead(); err != nil {
 			return err
 		}
 	}
-	return n.mayVote()
+	return g.mayVote()
 }
 
 // mayTalkTo says why raft does not talk with a member yet, if so: that one may remember
@@ -284,8 +269,8 @@ func (g *raftGate) mayTalkTo(with string) error {
 }
 
 // mayVote says why this member takes no part in elections, if so.
-func (n *Node) mayVote() error {
-	if d := n.logDeficit(); d != nil {
+func (g *raftGate) mayVote() error {
+	if d := g.logDeficit(); d != nil {
 		return d.err()
 	}
 	return nil
@@ -293,60 +278,41 @@ func (n *Node) mayVote() error {
 
 // checkTermKnown returns an error while this member may have forgotten a higher term, and so must not confirm a
 // leader.
-func (n *Node) checkTermKnown() error { return errors.Join(n.gate.mayTalkTo(""), n.mayVote()) }
+func (g *raftGate) checkTermKnown() error { return errors.Join(g.mayTalkTo(""), g.mayVote()) }
 
 // checkRepeatedVote refuses a candidate whom raft would grant the vote unseen, because it seems to have
 // it already. A candidate asks only once in a term, so this is another one: raft remembers the
 // vote by an address, which may have passed to another member, and in two writes, between which
 // a crash leaves an earlier candidate under the new term (hashicorp/raft issue 661).
-func (n *Node) checkRepeatedVote(r *raft.RequestVoteRequest) error {
-	voted, err := n.logs.GetUint64([]byte(raftlog.KeyVoteTerm))
+func (g *raftGate) checkRepeatedVote(r *raft.RequestVoteRequest) error {
+	voted, err := g.logs.GetUint64([]byte(raftlog.KeyVoteTerm))
 	if err != nil || voted != r.Term {
 		return err
 	}
-	candidate, err := n.logs.Get([]byte(raftlog.KeyVote))
+	candidate, err := g.logs.Get([]byte(raftlog.KeyVote))
 	if err == nil && bytes.Equal(candidate, r.Addr) {
 		err = fmt.Errorf("this member has voted in term %d already", voted)
 	}
 	return err
 }
 
-// longestBatchWindow bounds what batching can add to a write, when the faster follower stalls.
-const longestBatchWindow = 10 * time.Millisecond
-
-// rules are raft's.
-func (n *Node) rules(log raft.LogStore) transport.RaftRules {
-	return transport.RaftRules{
-		Address: n.reachedAt, Moved: n.moved, Hear: n.interceptRPC, Term: n.currentTerm, CommitIndex: n.commitIndex,
-		Replicates: n.replicates, Entry: n.entryReader(log), Appended: n.followers.Appended,
-		ElectionTimeout: n.electionTimeout,
-		BatchWindow:     min(n.cfg.CommitInterval, longestBatchWindow),
-		Say: func(to raft.ServerID, _ any) error {
-			return errors.Join(n.gate.mayTalkTo(string(to)), n.mayVote(), n.floor.MayLead(), n.fsm.Incomplete(), n.divergence.err())
-		},
-	}
+// mayAskForVote is transport.RaftRules.Say.
+func (g *raftGate) mayAskForVote(to raft.ServerID, _ any) error {
+	return errors.Join(g.mayTalkTo(string(to)), g.mayVote(), g.floor.MayLead(), g.fsm.Incomplete(), g.divergence.err())
 }
 
-// currentTerm is transport.RaftRules.Term.
-func (n *Node) currentTerm() uint64 {
-	if r := n.running.Load(); r != nil {
-		return r.CurrentTerm()
-	}
-	return 0
-}
+// calledByUnknown has an element when a member calls that has not yet said what it remembers of this one.
+func (g *raftGate) calledByUnknown() <-chan struct{} { return g.unknownCaller }
 
-// electionTimeout is transport.RaftRules.ElectionTimeout.
-func (n *Node) electionTimeout() time.Duration {
-	if r := n.running.Load(); r != nil {
-		return r.ReloadableConfig().ElectionTimeout
+// raftStarted lets raft hear the others if the node is a member already. fresh says that its log was empty.
+func (g *raftGate) raftStarted(fresh bool) error {
+	g.meet(g.member) // it tells itself to stand for election
+	g.firstStart = fresh && g.member != g.id
+	if err := g.loadLogDeficit(); err != nil {
+		return err
 	}
-	return n.cfg.ElectionTimeout
-}
-
-// commitIndex is transport.RaftRules.CommitIndex.
-func (n *Node) commitIndex() uint64 {
-	if r := n.running.Load(); r != nil {
-		return r.CommitIndex()
+	if !fresh {
+		g.admit()
 	}
-	return 0
+	return nil
 }

@@ -1,11 +1,18 @@
 package node
 
 import (
+	"time"
+
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/stemedb/stemedb/fsm"
+	"github.com/stemedb/stemedb/node/acts"
+	"github.com/stemedb/stemedb/node/disk"
 	"github.com/stemedb/stemedb/node/identity"
+	"github.com/stemedb/stemedb/node/jobs"
 	"github.com/stemedb/stemedb/node/raftlog"
 	"github.com/stemedb/stemedb/sync/gossip"
+	"github.com/stemedb/stemedb/transport"
 )
 
 // metrics are the node's own; raft, sync and HTTP register theirs beside the
@@ -28,7 +35,7 @@ const (
 )
 
 // countDamage counts that the disk has damaged a part of the data.
-func (n *Node) countDamage(part string) { n.metrics.damages.WithLabelValues(part).Inc() }
+func (m *metrics) countDamage(part string) { m.damages.WithLabelValues(part).Inc() }
 
 func newMetrics(registerer prometheus.Registerer) (*metrics, error) {
 	m := &metrics{
@@ -121,69 +128,92 @@ var (
 		"For how long the oldest write to the raft log, or probe of the disk, has been under way; 0 if none is.", nil, nil)
 )
 
+// collector reads the node's gauges when Prometheus scrapes them.
+type collector struct {
+	*nodeInfo
+	disk    *disk.Watch
+	logs    *raftlog.Store
+	fsm     *fsm.FSM
+	acts    *acts.Recorder
+	backups *jobs.Backups
+
+	consensus  *consensusState
+	peers      *peerDirectory
+	divergence interface{ err() error }
+	clock      interface {
+		judgeClock(now time.Time) clockVerdict
+	}
+	space  interface{ refusesForSpace() error }
+	purger interface{ purgeReport() *transport.PurgeReport }
+	health interface {
+		liveVoters() (live, voters int)
+		membersHealth() []memberHealth
+	}
+}
+
 // Describe implements prometheus.Collector for what is read at scrape time.
-func (n *Node) Describe(ch chan<- *prometheus.Desc) {
+func (c *collector) Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{descAssertions, descPending, descActsWaiting, descActsLost, descNodes, descInfo, descIsLeader, descApplied, descCommit, descTerm, descFormat,
 		descVoters, descVotersAlive, descDigestAgrees, descDiskFree, descDiskSize, descDiskLow, descDiskWritesRefused, descDiskMinFree, descDiskUnavailable, descDiskWaiting, descAside,
 		descClockAhead, descClockFar, descPurgePending, descMemberHealthy, descSnapshotSize, descSnapshotSent, descCatchUpFailing} {
 		ch <- d
 	}
-	n.logs.Describe(ch)
-	n.backups.Describe(ch)
+	c.logs.Describe(ch)
+	c.backups.Describe(ch)
 	describeIndex(ch)
 }
 
 // Collect implements prometheus.Collector.
-func (n *Node) Collect(ch chan<- prometheus.Metric) {
-	waiting, lost := n.acts.Counts()
+func (c *collector) Collect(ch chan<- prometheus.Metric) {
+	waiting, lost := c.acts.Counts()
 	ch <- prometheus.MustNewConstMetric(descActsWaiting, prometheus.GaugeValue, float64(waiting))
 	ch <- prometheus.MustNewConstMetric(descActsLost, prometheus.CounterValue, float64(lost))
 	gauge := func(d *prometheus.Desc, v float64, labels ...string) {
 		ch <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v, labels...)
 	}
-	applied, _, count := n.fsm.Current()
-	gauge(descInfo, 1, n.id)
+	applied, _, count := c.fsm.Current()
+	gauge(descInfo, 1, c.id)
 	gauge(descAssertions, float64(count))
 	gauge(descApplied, float64(applied))
-	if view, err := n.fsm.View(); err == nil {
+	if view, err := c.fsm.View(); err == nil {
 		gauge(descPending, float64(view.Pending()))
 		_ = view.Close() // of a snapshot in memory: nothing is lost
 	}
-	gauge(descCommit, float64(n.raft.CommitIndex()))
-	gauge(descTerm, float64(n.raft.CurrentTerm()))
-	gauge(descFormat, float64(n.fsm.Format()))
-	gauge(descIsLeader, indicator(n.leads()))
-	gauge(descDigestAgrees, indicator(n.divergence.err() == nil))
-	space := n.disk.View()
+	gauge(descCommit, float64(c.consensus.CommitIndex()))
+	gauge(descTerm, float64(c.consensus.CurrentTerm()))
+	gauge(descFormat, float64(c.fsm.Format()))
+	gauge(descIsLeader, indicator(c.consensus.leads()))
+	gauge(descDigestAgrees, indicator(c.divergence.err() == nil))
+	space := c.disk.View()
 	if space.Size > 0 {
 		gauge(descDiskFree, float64(space.Free))
 		gauge(descDiskSize, float64(space.Size))
 	}
 	gauge(descDiskLow, indicator(space.Low))
-	gauge(descDiskWritesRefused, indicator(n.refusesForSpace() != nil))
-	gauge(descDiskMinFree, float64(n.cfg.MinFreeDisk))
+	gauge(descDiskWritesRefused, indicator(c.space.refusesForSpace() != nil))
+	gauge(descDiskMinFree, float64(c.cfg.MinFreeDisk))
 	gauge(descDiskUnavailable, indicator(space.Trouble != nil))
 	gauge(descDiskWaiting, space.Waiting.Seconds())
-	if folders, err := identity.Asides(n.cfg.DataDir); err == nil {
+	if folders, err := identity.Asides(c.cfg.DataDir); err == nil {
 		gauge(descAside, float64(len(folders)))
 	}
-	n.backups.Collect(ch)
-	n.collectClock(ch)
-	n.collectMembers(ch)
+	c.backups.Collect(ch)
+	c.collectClock(ch)
+	c.collectMembers(ch)
 	states := map[gossip.State]int{gossip.Alive: 0, gossip.Dead: 0, gossip.Left: 0}
-	for _, member := range n.gossipByID() {
+	for _, member := range c.peers.gossipByID() {
 		states[member.State]++
 	}
-	live, voters := n.liveVoters()
+	live, voters := c.health.liveVoters()
 	gauge(descVoters, float64(voters))
 	gauge(descVotersAlive, float64(live))
 	for state, number := range states {
 		gauge(descNodes, float64(number), string(state))
 	}
 	if space.Trouble == nil { // a look at the files may hang like the disk
-		n.logs.Collect(ch)
-		n.collectIndex(ch)
-		gauge(descPurgePending, indicator(len(n.purgeReport().Remaining) > 0))
+		c.logs.Collect(ch)
+		c.collectIndex(ch)
+		gauge(descPurgePending, indicator(len(c.purger.purgeReport().Remaining) > 0))
 	}
 }
 
@@ -224,24 +254,37 @@ func describeIndex(ch chan<- *prometheus.Desc) {
 }
 
 // collectIndex reads the index at scrape time.
-func (n *Node) collectIndex(ch chan<- prometheus.Metric) {
+func (c *collector) collectIndex(ch chan<- prometheus.Metric) {
 	gauge := func(d *prometheus.Desc, v float64) {
 		ch <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v)
 	}
 	counter := func(d *prometheus.Desc, v float64, labels ...string) {
 		ch <- prometheus.MustNewConstMetric(d, prometheus.CounterValue, v, labels...)
 	}
-	index := n.fsm.Metrics()
+	index := c.fsm.Metrics()
 	if index == nil { // a snapshot is being installed
 		return
 	}
 	gauge(descDisk, float64(index.DiskSpaceUsage()))
 	gauge(descReadAmp, float64(index.ReadAmp()))
 	gauge(descMemTable, float64(index.MemTable.Size+index.MemTable.ZombieSize))
-	counter(descCommits, float64(n.fsm.Commits()))
+	counter(descCommits, float64(c.fsm.Commits()))
 	counter(descFlushes, float64(index.Flush.Count))
 	counter(descCompactions, float64(index.Compact.Count))
 	gauge(descDebt, float64(index.Compact.EstimatedDebt))
 	counter(descCache, float64(index.BlockCache.Hits), "hit")
 	counter(descCache, float64(index.BlockCache.Misses), "miss")
+}
+
+var (
+	descClockAhead = prometheus.NewDesc("stemedb_clock_ahead_seconds",
+		"By how much this node's clock is ahead of the cluster's time, the median of the voters' clocks; negative if it is behind.", nil, nil)
+	descClockFar = prometheus.NewDesc("stemedb_clock_far",
+		"1 while this node's clock is more than 10 s from the cluster's time, else 0. It then leads only if no other voter can.", nil, nil)
+)
+
+func (c *collector) collectClock(ch chan<- prometheus.Metric) {
+	v := c.clock.judgeClock(c.cfg.Now())
+	ch <- prometheus.MustNewConstMetric(descClockAhead, prometheus.GaugeValue, v.ahead.Seconds())
+	ch <- prometheus.MustNewConstMetric(descClockFar, prometheus.GaugeValue, indicator(v.far()))
 }

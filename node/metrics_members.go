@@ -19,9 +19,9 @@ var (
 		"1 while the leader fails to bring a member up to date, as when its disk has no room for a snapshot, else 0.", []string{"peer"}, nil)
 )
 
-func (n *Node) collectMembers(ch chan<- prometheus.Metric) {
-	members := map[string]memberHealth{n.id: {}} // a node that has not joined yet is not healthy
-	for _, m := range n.membersHealth() {
+func (c *collector) collectMembers(ch chan<- prometheus.Metric) {
+	members := map[string]memberHealth{c.id: {}} // a node that has not joined yet is not healthy
+	for _, m := range c.health.membersHealth() {
 		members[identity.NameOf(m.id)] = m
 	}
 	for name, m := range members {
@@ -32,7 +32,7 @@ func (n *Node) collectMembers(ch chan<- prometheus.Metric) {
 		gauge := func(d *prometheus.Desc, v float64) {
 			ch <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v, name)
 		}
-		gauge(descMemberHealthy, indicator(m.Problem(n.lag.limit) == ""))
+		gauge(descMemberHealthy, indicator(m.Problem(c.lagLimit()) == ""))
 		gauge(descSnapshotSize, float64(transfer.Size))
 		gauge(descSnapshotSent, float64(transfer.Sent))
 		gauge(descCatchUpFailing, indicator(transfer.Problem != ""))

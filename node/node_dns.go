@@ -85,6 +85,6 @@ func (b boundName) awaitMove(ctx context.Context) error {
 // every interface has no such name, and only its gossip has to follow.
 func (n *Node) followName(name boundName) {
 	if moved := name.awaitMove(n.ctx); moved != nil {
-		n.requestRestart(moved)
+		n.life.requestRestart(moved)
 	}
 }

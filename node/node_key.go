@@ -9,15 +9,15 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
-	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/timing"
 	"github.com/stemedb/stemedb/node/datadir"
+	"github.com/stemedb/stemedb/node/floor"
 	"github.com/stemedb/stemedb/node/identity"
 )
 
@@ -52,57 +52,46 @@ func signingKey(cfg *Config) (ed25519.PrivateKey, error) {
 	return ed25519.NewKeyFromSeed(seed), datadir.WriteFile(path, append(hex.AppendEncode(nil, seed), '\n'))
 }
 
-// Sign signs a message with the node's key and names the key.
-func (n *Node) Sign(message []byte) (key assertion.AgentID, signature assertion.SignatureBytes) {
-	return assertion.AgentOf(n.key), assertion.SignatureBytes(ed25519.Sign(n.key, message))
+// keyRegistrar sees to it that the log has the node's public key.
+type keyRegistrar struct {
+	*nodeInfo
+	floor       *floor.Gate
+	leaderWatch *broadcast
+
+	identity interface{ ClusterID() string }
+	replayer interface{ hasCaughtUp() bool }
+	reader   interface {
+		viewWithOwnKey(ctx context.Context, want uint64) (*index.View, error)
+	}
+
+	// Its own state.
+	keyRegistered atomic.Bool
 }
 
 // registerKey writes the node's public key to the log, unless it is there. The node is
 // not ready until then, so that the list of a ready cluster is complete.
-func (n *Node) registerKey() {
-	for !n.recovered.Load() || n.ClusterID() == "" {
-		if !awaitLeaderChange(n.ctx, n.leaderWatch.changed()) {
+func (k *keyRegistrar) registerKey() {
+	for !k.replayer.hasCaughtUp() || k.identity.ClusterID() == "" {
+		if !awaitLeaderChange(k.ctx, k.leaderWatch.changed()) {
 			return
 		}
 	}
 	for pause := routeRetry; ; pause = min(2*pause, time.Second) {
-		view, err := n.viewWithOwnKey(n.ctx, 0)
+		view, err := k.reader.viewWithOwnKey(k.ctx, 0)
 		if err == nil {
 			err = view.Close()
 		}
 		if err == nil {
-			n.keyRegistered.Store(true)
+			k.keyRegistered.Store(true)
 			return
 		}
-		if !errors.Is(err, cluster.ErrNoLeader) && n.floor.Reached() && n.ctx.Err() == nil {
-			n.log.Warn("the key for receipts is not registered yet", "error", err)
+		if !errors.Is(err, cluster.ErrNoLeader) && k.floor.Reached() && k.ctx.Err() == nil {
+			k.log.Warn("the key for receipts is not registered yet", "error", err)
 		}
-		if timing.Sleep(n.ctx, pause) != nil {
+		if timing.Sleep(k.ctx, pause) != nil {
 			return
 		}
 	}
 }
 
-// viewWithOwnKey is viewAt for a state that lists the node's key. It writes the key if it
-// has to: a node answers reads before it is ready, and a receipt by a key that the
-// cluster does not list looks forged.
-func (n *Node) viewWithOwnKey(ctx context.Context, want uint64) (*index.View, error) {
-	view, err := n.viewAt(ctx, want)
-	if err != nil {
-		return nil, err
-	}
-	own := assertion.NodeKey{NodeID: n.id, Key: assertion.AgentOf(n.key)}
-	keys, err := view.NodeKeys()
-	if slices.ContainsFunc(keys, func(k assertion.Recorded[*assertion.NodeKey]) bool { return *k.Entry == own }) {
-		return view, nil
-	}
-	if err := errors.Join(err, view.Close()); err != nil {
-		return nil, err
-	}
-	result, err := n.Write(ctx, cluster.Caller{}, &own)
-	if err != nil {
-		return nil, fmt.Errorf("register this node's key for receipts: %w", err)
-	}
-	n.log.Info("registered the key for receipts", "key", own.Key)
-	return n.viewAt(ctx, result.Index)
-}
+func (k *keyRegistrar) isRegistered() bool { return k.keyRegistered.Load() }

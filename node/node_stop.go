@@ -13,30 +13,8 @@ import (
 // voter, while requests are still served: those under way are forwarded to the
 // new leader. Call it before the HTTP server drains.
 func (n *Node) PrepareStop(ctx context.Context) {
-	n.stopping.Store(true)
-	if !n.leads() {
-		return
-	}
-	successor, found := n.bestSuccessor()
-	if !found {
-		return
-	}
-	// Raft keeps to its own limit unless its main loop hangs with the disk. It begins after the
-	// append that is under way.
-	ctx, cancel := context.WithTimeout(ctx, n.transferLimit(successor)+2*n.syncs.own.Typical(time.Now()))
-	defer cancel()
-	ctx, unguard := n.disk.Guard(ctx)
-	defer unguard()
-	began := time.Now()
-	err := n.passLeadership(ctx, successor)
-	if err != nil {
-		n.log.Warn("leadership was not handed over; the others elect a leader when this node is gone", "error", err)
-		return
-	}
-	for changed := n.leaderWatch.changed(); n.leads() && awaitLeaderChange(ctx, changed); {
-		changed = n.leaderWatch.changed()
-	}
-	n.log.Info("leadership handed over", "took", time.Since(began).Round(time.Millisecond).String())
+	n.life.beginStop()
+	n.handover.handOverBeforeStop(ctx)
 }
 
 // Stop ends the node: leadership is handed over, waiting writes are finished,
@@ -57,9 +35,9 @@ func (n *Node) Stop(ctx context.Context) error {
 // steps for ever: what it holds up is left to the end of the process.
 func (n *Node) close() error {
 	var err error
-	if n.batcher != nil {
+	if n.committer.batcher != nil {
 		impatient := time.AfterFunc(n.cfg.WriteTimeout, n.cancel) // a large record gets longer than that
-		n.batcher.close()
+		n.committer.batcher.close()
 		impatient.Stop()
 	}
 	if n.gossip != nil {
@@ -71,54 +49,14 @@ func (n *Node) close() error {
 	n.cancel()
 	rest := make(chan error, 1)
 	go func() { rest <- n.closeRest() }()
-	return errors.Join(err, n.awaitDisk(rest))
-}
-
-// awaitDisk waits for the rest of a stop. Once the disk is in trouble that has a
-// bound: for a while trouble may pass, then refused writes are not repeated any
-// more, and a while later the rest is left.
-func (n *Node) awaitDisk(rest <-chan error) error {
-	if n.disk == nil {
-		return <-rest
-	}
-	for {
-		well, unguard := n.disk.Guard(context.Background())
-		select {
-		case err := <-rest:
-			unguard()
-			return err
-		case <-well.Done():
-			unguard()
-		}
-		if n.files.Lost() != nil { // that does not pass
-			n.disk.Stop()
-		}
-		for range 2 {
-			select {
-			case err := <-rest:
-				return err
-			case <-time.After(hungStop):
-			}
-			if n.disk.Err() == nil {
-				break
-			}
-			if n.disk.Stopped() {
-				return fmt.Errorf("stopped without closing the raft log and the state: %w", n.disk.Err())
-			}
-			n.disk.Stop()
-		}
-	}
+	return errors.Join(err, n.storage.awaitDisk(rest))
 }
 
 // closeRest ends what may wait for the disk. The disk is watched until all files
 // are closed.
 func (n *Node) closeRest() error {
 	var errs []error
-	step := func(what string, err error) {
-		if err != nil {
-			errs = append(errs, fmt.Errorf("%s: %w", what, err))
-		}
-	}
+	step := func(what string, err error) { errs = append(errs, stepError(what, err)) }
 	var stopped raft.Future
 	if n.raft != nil {
 		n.loops.Wait()
@@ -131,34 +69,23 @@ func (n *Node) closeRest() error {
 	if stopped != nil {
 		step("stop raft", stopped.Error())
 	}
-	if n.reads != nil {
-		n.reads.drain()
-	}
+	n.readRounds.drain()
 	if n.transport != nil {
 		step("stop the transport", n.transport.Close())
 	}
-	if n.snapshotGuard != nil {
-		n.snapshotGuard.drains.Wait()
+	n.snapshotGuard.drains.Wait()
+	errs = append(errs, n.storage.closeStores())
+	if n.cfg.Registerer != nil && n.committer.batcher != nil {
+		n.cfg.Registerer.Unregister(&n.collector)
 	}
-	if n.fsm != nil {
-		step("close the state", n.fsm.Close())
-	}
-	if n.logs != nil {
-		step("close the raft log", n.logs.Close())
-	}
-	if n.committed != nil {
-		step("close the record of what is committed", n.committed.Close())
-	}
-	if n.disk != nil {
-		n.disk.Stop()
-		n.disk.Wait()
-	}
-	if n.cfg.Registerer != nil && n.batcher != nil {
-		n.cfg.Registerer.Unregister(n)
-	}
-	n.files.Close()
-	if n.lock != nil {
-		step("unlock the data directory", n.lock.Close())
-	}
+	step("unlock the data directory", n.storage.unlockDirectory())
 	return errors.Join(errs...)
+}
+
+// stepError says which step of a stop has failed. It returns nil if err is nil.
+func stepError(what string, err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("%s: %w", what, err)
 }

@@ -94,7 +94,7 @@ func TestANodeAwayPastTruncationCatchesUpFromASnapshot(t *testing.T) {
 			hashes = append(hashes, write(t, c.leader(), 1000+10*i, 2)...)
 		}
 		waitFor(t, func() bool {
-			first, err := c.leader().logs.FirstIndex()
+			first, err := c.leader().storage.logs.FirstIndex()
 			return err == nil && first > 40
 		})
 		c.start(away)
@@ -105,7 +105,7 @@ func TestANodeAwayPastTruncationCatchesUpFromASnapshot(t *testing.T) {
 		// The monotonic wrapper: no entry from before the gap is left, or raft would
 		// take the old first index for the log's beginning and ask for the snapshot
 		// again and again.
-		first, err := c.nodes[away].logs.FirstIndex()
+		first, err := c.nodes[away].storage.logs.FirstIndex()
 		if err != nil || first != 0 && first <= 12 { // 0: the log is empty
 			t.Errorf("after the snapshot the log begins at %d (%v): entries from before it are still there", first, err)
 		}
@@ -120,7 +120,7 @@ func TestStopHandsLeadershipOver(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 		defer cancel()
 		leader.PrepareStop(ctx)
-		if leader.leads() {
+		if leader.consensus.leads() {
 			t.Fatal("the node still leads after PrepareStop")
 		}
 		if leader.Ready(ctx).Ready {
@@ -134,7 +134,7 @@ func TestStopHandsLeadershipOver(t *testing.T) {
 		}
 		c.nodes[stopped] = nil
 		mustHold(t, c.follower(), cluster.Consistency{}, hashes)
-		if servers := c.leader().servers(); len(servers) != 3 {
+		if servers := c.leader().consensus.servers(); len(servers) != 3 {
 			t.Errorf("the raft configuration has %d servers after a stop, want 3", len(servers))
 		}
 	})
@@ -172,7 +172,7 @@ func TestNodesOfAnotherClusterAreRefused(t *testing.T) {
 		if !errors.Is(err, transport.ErrWrongCluster) {
 			t.Errorf("join: %v, want ErrWrongCluster", err)
 		}
-		_, err = own.client.Join(t.Context(), a.nodes[0].address, transport.JoinRequest{NodeID: "old", ClusterAddr: own.address, CommandFormat: a.nodes[0].fsm.Format() - 1})
+		_, err = own.client.Join(t.Context(), a.nodes[0].address, transport.JoinRequest{NodeID: "old", ClusterAddr: own.address, CommandFormat: a.nodes[0].storage.fsm.Format() - 1})
 		if !errors.Is(err, transport.ErrRefused) || !strings.Contains(err.Error(), "command format") {
 			t.Errorf("join of a version that is too old: %v, want ErrRefused", err)
 		}
@@ -184,7 +184,7 @@ func TestNodesOfAnotherClusterAreRefused(t *testing.T) {
 		if !errors.Is(err, transport.ErrWrongCluster) {
 			t.Errorf("read index: %v, want ErrWrongCluster", err)
 		}
-		if _, _, count := a.nodes[0].fsm.Current(); count != 0 {
+		if _, _, count := a.nodes[0].storage.fsm.Current(); count != 0 {
 			t.Errorf("the refused write left %d claims", count)
 		}
 	})

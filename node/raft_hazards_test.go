@@ -69,12 +69,12 @@ func TestWithoutQuorumNothingHangsAndNothingIsInvented(t *testing.T) {
 				c.halt(i)
 			}
 		}
-		before, _, count := leader.fsm.Current()
+		before, _, count := leader.storage.fsm.Current()
 		_, err := leader.Write(t.Context(), cluster.Caller{}, claimtest.Claim(99))
 		if !errors.Is(err, cluster.ErrOutcomeUnknown) && !errors.Is(err, cluster.ErrNoLeader) {
 			t.Errorf("a write without quorum: %v, want ErrOutcomeUnknown or ErrNoLeader", err)
 		}
-		if after, _, now := leader.fsm.Current(); after != before || now != count {
+		if after, _, now := leader.storage.fsm.Current(); after != before || now != count {
 			t.Errorf("without quorum the state moved from %d/%d to %d/%d", before, count, after, now)
 		}
 		if _, err := leader.Read(t.Context(), cluster.Consistency{}); !errors.Is(err, cluster.ErrNoLeader) {
@@ -96,15 +96,15 @@ func TestANewLeaderServesNoReadBeforeItsFirstEntryIsApplied(t *testing.T) {
 	sim.Run(t, func(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		leader := c.leader()
-		term := leader.appliedTerm.Swap(0) // as if the entry were still on its way
+		term := leader.consensus.appliedTerm.Swap(0) // as if the entry were still on its way
 		ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
 		defer cancel()
-		if index, err := leader.leaderReadIndex(ctx); err == nil {
+		if index, err := leader.readIndex.leaderReadIndex(ctx); err == nil {
 			t.Errorf("a leader that has not applied an entry of its term gave the read index %d", index)
 		}
-		leader.appliedTerm.Store(term)
+		leader.consensus.appliedTerm.Store(term)
 		leader.leaderWatch.notify()
-		if _, err := leader.leaderReadIndex(t.Context()); err != nil {
+		if _, err := leader.readIndex.leaderReadIndex(t.Context()); err != nil {
 			t.Errorf("read index of an established leader: %v", err)
 		}
 	})

@@ -48,10 +48,10 @@ func TestSlowFollowersDoNotCostTheLeaderItsLease(t *testing.T) {
 			written <- err
 		}()
 		waitFor(t, func() bool {
-			return !leader.leads() || follower.raftNet.LastHeartbeat().Sub(follower.raft.LastContact()) > lease+lease/4
+			return !leader.consensus.leads() || follower.raftNet.LastHeartbeat().Sub(follower.raft.LastContact()) > lease+lease/4
 		})
 		release()
-		if err := <-written; err != nil || !leader.leads() || leader.raft.CurrentTerm() != term {
+		if err := <-written; err != nil || !leader.consensus.leads() || leader.raft.CurrentTerm() != term {
 			t.Errorf("the write: %v; the leader of term %d is a %v in term %d", err, term, leader.raft.State(), leader.raft.CurrentTerm())
 		}
 	})
@@ -63,7 +63,7 @@ func TestALateOrderToStandForElectionDeposesNoLeader(t *testing.T) {
 		leader, earlier := c.leader(), c.follower()
 		order := &raft.TimeoutNowRequest{RPCHeader: headerOf(earlier)}
 		err := earlier.raftNet.TimeoutNow(raft.ServerID(leader.member), raft.ServerAddress(leader.address), order, new(raft.TimeoutNowResponse))
-		if err == nil || !leader.leads() {
+		if err == nil || !leader.consensus.leads() {
 			t.Errorf("the order was answered with %v, and the leader is a %v", err, leader.raft.State())
 		}
 	})
@@ -84,7 +84,7 @@ func TestARebuiltNodeAppliesNoEntryThatWasNeverCommitted(t *testing.T) {
 		}
 		more(10)
 		for _, n := range c.nodes {
-			if err := n.takeSnapshot(t.Context()); err != nil {
+			if err := n.snapshots.takeSnapshot(t.Context()); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -109,7 +109,7 @@ func TestAVoteIsGivenOnceInATerm(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		c.waitEqual()
 		first, second, voter := c.nodes[0], c.nodes[1], c.nodes[2]
-		own := voter.lastLogPosition()
+		own := voter.consensus.lastLogPosition()
 		request := raft.RequestVoteRequest{RPCHeader: headerOf(first), Term: own.Term + 10, LastLogIndex: own.Index + 100, LastLogTerm: own.Term, LeadershipTransfer: true}
 		for _, candidate := range []*Node{first, second} {
 			request.ID = []byte(candidate.member)
@@ -130,21 +130,21 @@ func TestAppendsThatASnapshotCoversCanBeRepeated(t *testing.T) {
 		leader, follower := c.leader(), c.follower()
 		write(t, leader, 0, 1)
 		c.waitEqual()
-		if err := follower.takeSnapshot(t.Context()); err != nil {
+		if err := follower.snapshots.takeSnapshot(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		_, snapshot := follower.logAndSnapshotPositions()
+		_, snapshot := follower.consensus.logAndSnapshotPositions()
 		write(t, leader, 1, 1)
 		c.waitEqual()
 		entries := make([]*raft.Log, snapshot.Index+2)
 		for i := range entries[1:] {
 			entries[i+1] = new(raft.Log)
-			if err := leader.logs.GetLog(uint64(i+1), entries[i+1]); err != nil {
+			if err := leader.storage.logs.GetLog(uint64(i+1), entries[i+1]); err != nil {
 				t.Fatal(err)
 			}
 		}
 		again := &raft.InstallSnapshotRequest{Term: snapshot.Term, LastLogIndex: snapshot.Index, LastLogTerm: snapshot.Term}
-		if verdict := follower.judgeInstall(again); verdict != haveIt {
+		if verdict := follower.snapshotGuard.judgeInstall(again); verdict != haveIt {
 			t.Errorf("the leader sends the same snapshot, and the verdict is %d", verdict)
 		}
 		at := snapshot.Index
@@ -174,12 +174,12 @@ func TestAServedEntryRightAfterTheSnapshotIsNotCut(t *testing.T) {
 	sim.Run(t, func(t *testing.T) {
 		c := startCluster(t, 1, func(_ int, cfg *Config) { cfg.TrailingLogs = 0 })
 		n := c.leader()
-		if err := n.takeSnapshot(t.Context()); err != nil {
+		if err := n.snapshots.takeSnapshot(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 		write(t, n, 0, 1)
-		_, snapshot := n.logAndSnapshotPositions()
-		if err := (logForRaft{n.logs, n}).DeleteRange(snapshot.Index+1, n.raft.LastIndex()+10); !errors.Is(err, cluster.ErrDiverged) {
+		_, snapshot := n.consensus.logAndSnapshotPositions()
+		if err := n.raftLog.DeleteRange(snapshot.Index+1, n.raft.LastIndex()+10); !errors.Is(err, cluster.ErrDiverged) {
 			t.Errorf("removing the served entries: %v", err)
 		}
 	})
@@ -196,7 +196,7 @@ func TestASnapshotThatEndsWithinAnUncommittedTailIsFollowedByAppends(t *testing.
 		hashes = append(hashes, write(t, c.leader(), 5, 5)...)
 		c.waitEqual()
 		for _, n := range c.up() {
-			if err := n.takeSnapshot(t.Context()); err != nil {
+			if err := n.snapshots.takeSnapshot(t.Context()); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -215,10 +215,10 @@ func TestALogThatASnapshotHasReplacedIsDroppedAtTheStart(t *testing.T) {
 					cfg.HeartbeatTimeout, cfg.ElectionTimeout, cfg.LeaderLease = 100*time.Millisecond, 100*time.Millisecond, 100*time.Millisecond
 				})
 				hashes := write(t, c.leader(), 0, 5)
-				if err := c.leader().takeSnapshot(t.Context()); err != nil {
+				if err := c.leader().snapshots.takeSnapshot(t.Context()); err != nil {
 					t.Fatal(err)
 				}
-				_, snapshot := c.leader().logAndSnapshotPositions()
+				_, snapshot := c.leader().consensus.logAndSnapshotPositions()
 				c.halt(0)
 				logs, err := raftlog.Open(c.configs[0].DataDir, c.configs[0].logOptions(""))
 				if err != nil {
@@ -232,7 +232,7 @@ func TestALogThatASnapshotHasReplacedIsDroppedAtTheStart(t *testing.T) {
 					t.Fatal(err)
 				}
 				c.start(0)
-				if first, _, err := c.nodes[0].logs.Bounds(); err != nil || first != 0 && first <= snapshot.Index {
+				if first, _, err := c.nodes[0].storage.logs.Bounds(); err != nil || first != 0 && first <= snapshot.Index {
 					t.Fatalf("the log begins at %d (%v), and the snapshot ends at %d", first, err, snapshot.Index)
 				}
 				mustAllHold(c, append(hashes, write(t, c.leader(), 5, 5)...))
@@ -249,7 +249,7 @@ func TestALeaderThatIsStuckInATransferStartsOver(t *testing.T) {
 		flag := reflect.ValueOf(stuck.raft).Elem().FieldByName("leaderState").FieldByName("leadershipTransferInProgress")
 		atomic.StoreInt32((*int32)(flag.Addr().UnsafePointer()), 1)
 		waitFor(t, func() bool {
-			if leader.leads() {
+			if leader.consensus.leads() {
 				_ = leader.raft.LeadershipTransferToServer(raft.ServerID(stuck.member), raft.ServerAddress(stuck.address)).Error()
 			}
 			return errors.Is(stuck.Err(), ErrStartOver)
@@ -273,7 +273,9 @@ func (c *testCluster) deposeWith(uncommitted int) (old int) {
 	last := leader.raft.LastIndex()
 	var proposals sync.WaitGroup
 	for range uncommitted {
-		proposals.Go(func() { leader.raft.Apply(fsm.EncodeWrite(fsm.FormatVersion, leader.unixNow(), [][]byte{record}), 0) })
+		proposals.Go(func() {
+			leader.raft.Apply(fsm.EncodeWrite(fsm.FormatVersion, leader.clock.unixNow(), [][]byte{record}), 0)
+		})
 	}
 	proposals.Wait()
 	waitFor(c.t, func() bool { return leader.raft.LastIndex() >= last+uint64(uncommitted) })
@@ -300,6 +302,6 @@ func (c *testCluster) catchUp(i int) {
 			c.start(i)
 			return false
 		}
-		return n.fsm.AppliedIndex() >= c.leader().fsm.AppliedIndex() && n.Ready(c.t.Context()).Ready
+		return n.storage.fsm.AppliedIndex() >= c.leader().storage.fsm.AppliedIndex() && n.Ready(c.t.Context()).Ready
 	})
 }

@@ -2,18 +2,65 @@ package node
 
 import (
 	"context"
+	"crypto/ed25519"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"go.opentelemetry.io/otel/attribute"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/timing"
 	"github.com/stemedb/stemedb/internal/tracing"
+	"github.com/stemedb/stemedb/node/disk"
+	"github.com/stemedb/stemedb/node/floor"
+	"github.com/stemedb/stemedb/node/health"
 )
+
+// reader opens views of the state that are as fresh as their callers ask.
+//
+// A linearizable read on any node uses a read index that it shares with concurrent reads, a read with bounded
+// staleness uses a remembered one, and a local read uses none. With min_index a client reads its own writes. A
+// read writes only if it needs the node's key in the log, or needs the log's time to move on.
+type reader struct {
+	*nodeInfo
+	disk  *disk.Watch
+	fsm   *fsm.FSM
+	floor *floor.Gate
+	key   ed25519.PrivateKey
+
+	consensus *consensusState
+	storage   interface{ oldDataErr() error }
+	writer    interface {
+		Write(ctx context.Context, caller cluster.Caller, entries ...assertion.Entry) (cluster.WriteResult, error)
+	}
+	readIndex interface {
+		soleMemberReadIndex() (index uint64, sole bool)
+		soleVoterReadIndex() (uint64, bool)
+	}
+	readRounds interface {
+		remembered(maxStale time.Duration) (uint64, bool)
+		wait(ctx context.Context) (uint64, error)
+	}
+	replayer interface {
+		checkLogComplete() error
+		newestHeardErasure() uint64
+		recovering() error
+	}
+	lag interface {
+		behind() error
+		measured() health.Reading
+		refusal(ctx context.Context) error
+	}
+	clock interface {
+		commonTime() time.Time
+		unixNow() uint64
+	}
+}
 
 // Read returns a view of the state that satisfies c. The caller closes it.
 //
@@ -24,25 +71,25 @@ import (
 // ErrDisk if this node is cut off for its disk, ErrMinIndex if the wanted
 // index was not applied in time, ErrBeyondLog if After is not committed, ErrFutureState if KnownAt lies ahead, ErrRemoved,
 // ErrDiverged, ErrFailed if the state is damaged; those of Write if KnownAt or Receipt needs an entry.
-func (n *Node) Read(ctx context.Context, c cluster.Consistency) (*index.View, error) {
-	if err := n.checkServing(); err != nil {
+func (r *reader) Read(ctx context.Context, c cluster.Consistency) (*index.View, error) {
+	if err := r.consensus.checkServing(); err != nil {
 		return nil, err
 	}
-	if err := n.oldDataErr(); err != nil {
+	if err := r.storage.oldDataErr(); err != nil {
 		return nil, err
 	}
-	ctx, cancel := timing.Timeout(ctx, n.cfg.ReadTimeout)
+	ctx, cancel := timing.Timeout(ctx, r.cfg.ReadTimeout)
 	defer cancel()
-	ctx, span := tracing.Start(ctx, n.tracer, "consistency")
+	ctx, span := tracing.Start(ctx, r.tracer, "consistency")
 	if span.IsRecording() {
-		span.SetAttributes(attribute.String("stemedb.node", n.id), attribute.String("stemedb.consistency", c.Level.String()))
+		span.SetAttributes(attribute.String("stemedb.node", r.id), attribute.String("stemedb.consistency", c.Level.String()))
 	}
-	view, err := n.readAt(ctx, c)
+	view, err := r.readAt(ctx, c)
 	endSpan(span, err)
 	if err != nil {
 		return nil, err
 	}
-	if err := n.floor.Check(view.Format()); err != nil { // the state was empty when the read began
+	if err := r.floor.Check(view.Format()); err != nil { // the state was empty when the read began
 		return nil, errors.Join(err, view.Close())
 	}
 	return view, nil
@@ -50,56 +97,56 @@ func (n *Node) Read(ctx context.Context, c cluster.Consistency) (*index.View, er
 
 // ReadAccess is a Local read that also works below the floor. It is only for finding out who may
 // make a request, because requests about the cluster need an API key there too.
-func (n *Node) ReadAccess(ctx context.Context) (*index.View, error) {
-	if err := n.checkServing(); err != nil {
+func (r *reader) ReadAccess(ctx context.Context) (*index.View, error) {
+	if err := r.consensus.checkServing(); err != nil {
 		return nil, err
 	}
-	ctx, cancel := timing.Timeout(ctx, n.cfg.ReadTimeout)
+	ctx, cancel := timing.Timeout(ctx, r.cfg.ReadTimeout)
 	defer cancel()
-	return n.readAt(ctx, cluster.Consistency{Level: cluster.Local})
+	return r.readAt(ctx, cluster.Consistency{Level: cluster.Local})
 }
 
 // readAt is Read in its time and span.
-func (n *Node) readAt(ctx context.Context, c cluster.Consistency) (*index.View, error) {
-	want, err := n.freshIndex(ctx, c)
+func (r *reader) readAt(ctx context.Context, c cluster.Consistency) (*index.View, error) {
+	want, err := r.freshIndex(ctx, c)
 	if err != nil {
 		return nil, err
 	}
-	if err := n.checkCommitted(ctx, c.After, want); err != nil {
+	if err := r.checkCommitted(ctx, c.After, want); err != nil {
 		return nil, err
 	}
-	if want > n.fsm.AppliedIndex() {
-		if needed, sole := n.soleMemberReadIndex(); sole {
+	if want > r.fsm.AppliedIndex() {
+		if needed, sole := r.readIndex.soleMemberReadIndex(); sole {
 			want = min(want, max(needed, c.After))
 		}
 	}
-	open := n.viewAt
+	open := r.viewAt
 	if c.Receipt {
-		open = n.viewWithOwnKey
+		open = r.viewWithOwnKey
 	}
-	view, err := open(ctx, max(want, c.MinIndex, n.heardErasure.Load()))
+	view, err := open(ctx, max(want, c.MinIndex, r.replayer.newestHeardErasure()))
 	if errors.Is(err, cluster.ErrMinIndex) && c.Level == cluster.Linearizable {
 		// A reader may be waiting for the next entry, whose index it can know.
-		if end := n.fsm.AppliedIndex(); end >= want && c.MinIndex > end+1 {
+		if end := r.fsm.AppliedIndex(); end >= want && c.MinIndex > end+1 {
 			return nil, fmt.Errorf("%w: the log ends at %d, the read wants %d", cluster.ErrMinIndexBeyondLog, end, c.MinIndex)
 		}
 	}
 	if err != nil || c.KnownAt == nil {
 		return view, err
 	}
-	ctx, span := tracing.Start(ctx, n.tracer, "known state")
-	view, err = n.readKnown(ctx, view, *c.KnownAt)
+	ctx, span := tracing.Start(ctx, r.tracer, "known state")
+	view, err = r.readKnown(ctx, view, *c.KnownAt)
 	endSpan(span, err)
 	return view, err
 }
 
 // checkCommitted tells a log index that this node has yet to apply from one that the
 // cluster does not have. It asks the leader only about an index above a known one.
-func (n *Node) checkCommitted(ctx context.Context, index, known uint64) error {
-	if index <= max(known, n.fsm.AppliedIndex()) {
+func (r *reader) checkCommitted(ctx context.Context, index, known uint64) error {
+	if index <= max(known, r.fsm.AppliedIndex()) {
 		return nil
 	}
-	end, err := n.freshIndex(ctx, cluster.Consistency{})
+	end, err := r.freshIndex(ctx, cluster.Consistency{})
 	if err == nil && index > end {
 		return fmt.Errorf("%w: it has the index %d, and the log ends at %d", cluster.ErrBeyondLog, index, end)
 	}
@@ -107,19 +154,19 @@ func (n *Node) checkCommitted(ctx context.Context, index, known uint64) error {
 }
 
 // viewAt opens a view once this node has applied a log index.
-func (n *Node) viewAt(ctx context.Context, want uint64) (*index.View, error) {
-	if want > n.fsm.AppliedIndex() {
-		wait, span := tracing.Start(ctx, n.tracer, "wait for apply")
-		err := n.fsm.WaitApplied(wait, want)
+func (r *reader) viewAt(ctx context.Context, want uint64) (*index.View, error) {
+	if want > r.fsm.AppliedIndex() {
+		wait, span := tracing.Start(ctx, r.tracer, "wait for apply")
+		err := r.fsm.WaitApplied(wait, want)
 		endSpan(span, err)
 		if err != nil {
-			if n.fsm.Failed() != nil {
-				return nil, fmt.Errorf("%w: %w", cluster.ErrFailed, n.fsm.Failed())
+			if r.fsm.Failed() != nil {
+				return nil, fmt.Errorf("%w: %w", cluster.ErrFailed, r.fsm.Failed())
 			}
-			return nil, fmt.Errorf("%w: it has applied %d, the read wants %d (%w)", cluster.ErrMinIndex, n.fsm.AppliedIndex(), want, err)
+			return nil, fmt.Errorf("%w: it has applied %d, the read wants %d (%w)", cluster.ErrMinIndex, r.fsm.AppliedIndex(), want, err)
 		}
 	}
-	view, err := n.fsm.View()
+	view, err := r.fsm.View()
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", cluster.ErrFailed, err)
 	}
@@ -129,11 +176,11 @@ func (n *Node) viewAt(ctx context.Context, want uint64) (*index.View, error) {
 // Signers returns who has signed an entry, as far as this node has applied the
 // log; nobody if it is not there. ErrRecovering as for Read, ErrFailed if the state
 // is damaged.
-func (n *Node) Signers(e assertion.Entry) ([]assertion.AgentID, error) {
-	if err := n.recovering(); err != nil {
+func (r *reader) Signers(e assertion.Entry) ([]assertion.AgentID, error) {
+	if err := r.replayer.recovering(); err != nil {
 		return nil, err
 	}
-	signers, err := n.fsm.Signers(e)
+	signers, err := r.fsm.Signers(e)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", cluster.ErrFailed, err)
 	}
@@ -142,8 +189,8 @@ func (n *Node) Signers(e assertion.Entry) ([]assertion.AgentID, error) {
 
 // WaitApplied waits until this node has applied a log index. ErrMinIndex if ctx
 // ends first, ErrFailed if the state is damaged.
-func (n *Node) WaitApplied(ctx context.Context, index uint64) error {
-	view, err := n.viewAt(ctx, index)
+func (r *reader) WaitApplied(ctx context.Context, index uint64) error {
+	view, err := r.viewAt(ctx, index)
 	if err != nil {
 		return err
 	}
@@ -151,36 +198,36 @@ func (n *Node) WaitApplied(ctx context.Context, index uint64) error {
 }
 
 // freshIndex returns the log index that proves the wanted freshness.
-func (n *Node) freshIndex(ctx context.Context, c cluster.Consistency) (uint64, error) {
-	if c.Level == cluster.Local || n.cfg.NoReadIndex {
-		return 0, n.recovering()
+func (r *reader) freshIndex(ctx context.Context, c cluster.Consistency) (uint64, error) {
+	if c.Level == cluster.Local || r.cfg.NoReadIndex {
+		return 0, r.replayer.recovering()
 	}
-	if err := n.checkLogComplete(); err != nil {
+	if err := r.replayer.checkLogComplete(); err != nil {
 		return 0, err
 	}
-	if err := n.disk.Err(); err != nil { // this node is cut off from the leader
+	if err := r.disk.Err(); err != nil { // this node is cut off from the leader
 		return 0, err
 	}
-	ctx, span := tracing.Start(ctx, n.tracer, "read index")
-	index, err := n.provenIndex(ctx, c)
+	ctx, span := tracing.Start(ctx, r.tracer, "read index")
+	index, err := r.provenIndex(ctx, c)
 	endSpan(span, err)
 	return index, err
 }
 
-func (n *Node) provenIndex(ctx context.Context, c cluster.Consistency) (uint64, error) {
-	if index, ok := n.soleVoterReadIndex(); ok {
+func (r *reader) provenIndex(ctx context.Context, c cluster.Consistency) (uint64, error) {
+	if index, ok := r.readIndex.soleVoterReadIndex(); ok {
 		return index, nil
 	}
 	if c.Level != cluster.Bounded {
-		return n.newReadIndex(ctx)
+		return r.newReadIndex(ctx)
 	}
-	if own := n.lag.reads.Read(); own.Proven && own.Lag < c.MaxStale {
+	if own := r.lag.measured(); own.Proven && own.Lag < c.MaxStale {
 		return 0, nil // what is applied is fresh enough
 	}
-	if index, ok := n.reads.remembered(c.MaxStale); ok && (index <= n.fsm.AppliedIndex() || n.Behind() == nil) {
+	if index, ok := r.readRounds.remembered(c.MaxStale); ok && (index <= r.fsm.AppliedIndex() || r.lag.behind() == nil) {
 		return index, nil
 	}
-	index, err := n.newReadIndex(ctx)
+	index, err := r.newReadIndex(ctx)
 	if err != nil {
 		return 0, errors.Join(cluster.ErrTooStale, err)
 	}
@@ -188,11 +235,11 @@ func (n *Node) provenIndex(ctx context.Context, c cluster.Consistency) (uint64, 
 }
 
 // newReadIndex waits for the next round, unless this node is too far behind to use its result.
-func (n *Node) newReadIndex(ctx context.Context) (uint64, error) {
-	if err := n.lag.refusal(ctx); err != nil {
+func (r *reader) newReadIndex(ctx context.Context) (uint64, error) {
+	if err := r.lag.refusal(ctx); err != nil {
 		return 0, err
 	}
-	return n.reads.wait(ctx)
+	return r.readRounds.wait(ctx)
 }
 
 // maxAhead is how far a past state may lie ahead of the node's clock: the
@@ -203,25 +250,25 @@ const maxAhead = 2
 // known then is final only when the log's time has passed it, since an entry
 // may still be committed at that very second; if the log stands still, an entry
 // that only says what time it is moves it on.
-func (n *Node) readKnown(ctx context.Context, view *index.View, at uint64) (*index.View, error) {
+func (r *reader) readKnown(ctx context.Context, view *index.View, at uint64) (*index.View, error) {
 	ticked := false
 	for view.Applied().CommittedAt <= at {
 		closed := view.Close()
 		if closed != nil {
 			return nil, closed
 		}
-		if now := n.unixNow(); at >= now+maxAhead {
+		if now := r.clock.unixNow(); at >= now+maxAhead {
 			return nil, fmt.Errorf("%w: %d, and it is %d", cluster.ErrFutureState, at, now)
 		}
-		if err := n.waitForSecond(ctx, at, ticked); err != nil {
+		if err := r.waitForSecond(ctx, at, ticked); err != nil {
 			return nil, err
 		}
 		ticked = true
-		result, err := n.Write(ctx, cluster.Caller{}, &assertion.Clock{})
+		result, err := r.writer.Write(ctx, cluster.Caller{}, &assertion.Clock{})
 		if err != nil {
 			return nil, err
 		}
-		if view, err = n.viewAt(ctx, result.Index); err != nil {
+		if view, err = r.viewAt(ctx, result.Index); err != nil {
 			return nil, err
 		}
 	}
@@ -231,8 +278,8 @@ func (n *Node) readKnown(ctx context.Context, view *index.View, at uint64) (*ind
 
 // waitForSecond waits until the second at is over, as this node knows the time. With again it waits a little in
 // any case, because the leader's clock has turned out to be behind.
-func (n *Node) waitForSecond(ctx context.Context, at uint64, again bool) error {
-	left := time.Unix(int64(at)+1, 0).Sub(n.commonTime())
+func (r *reader) waitForSecond(ctx context.Context, at uint64, again bool) error {
+	left := time.Unix(int64(at)+1, 0).Sub(r.clock.commonTime())
 	if again {
 		left = max(left, 10*routeRetry)
 	}
@@ -243,4 +290,28 @@ func (n *Node) waitForSecond(ctx context.Context, at uint64, again bool) error {
 		return fmt.Errorf("%w: the second %d has not passed at the leader yet (%w)", cluster.ErrFutureState, at, err)
 	}
 	return nil
+}
+
+// viewWithOwnKey is viewAt for a state that lists the node's key. It writes the key if it
+// has to: a node answers reads before it is ready, and a receipt by a key that the
+// cluster does not list looks forged.
+func (r *reader) viewWithOwnKey(ctx context.Context, want uint64) (*index.View, error) {
+	view, err := r.viewAt(ctx, want)
+	if err != nil {
+		return nil, err
+	}
+	own := assertion.NodeKey{NodeID: r.id, Key: assertion.AgentOf(r.key)}
+	keys, err := view.NodeKeys()
+	if slices.ContainsFunc(keys, func(k assertion.Recorded[*assertion.NodeKey]) bool { return *k.Entry == own }) {
+		return view, nil
+	}
+	if err := errors.Join(err, view.Close()); err != nil {
+		return nil, err
+	}
+	result, err := r.writer.Write(ctx, cluster.Caller{}, &own)
+	if err != nil {
+		return nil, fmt.Errorf("register this node's key for receipts: %w", err)
+	}
+	r.log.Info("registered the key for receipts", "key", own.Key)
+	return r.viewAt(ctx, result.Index)
 }

@@ -170,12 +170,12 @@ func votersToAsk(servers []raft.Server, self raft.ServerID) (others []raft.Serve
 }
 
 // newLeadershipCheck returns the check of this node's leadership.
-func (n *Node) newLeadershipCheck() *leadershipCheck {
+func (ri *readIndexSource) newLeadershipCheck() *leadershipCheck {
 	return &leadershipCheck{
-		timeout:  min(n.cfg.HeartbeatTimeout, n.cfg.ReadTimeout/4),
+		timeout:  min(ri.cfg.HeartbeatTimeout, ri.cfg.ReadTimeout/4),
 		slowness: map[raft.ServerID]time.Duration{},
 		ask: func(ctx context.Context, voter raft.Server) (uint64, error) {
-			response, err := n.client.Term(ctx, n.addressOf(voter), transport.TermRequest{ClusterID: n.ClusterID(), NodeID: string(voter.ID)})
+			response, err := ri.client.Term(ctx, ri.peers.addressOf(voter), transport.TermRequest{ClusterID: ri.identity.ClusterID(), NodeID: string(voter.ID)})
 			return response.Term, err
 		},
 	}

@@ -184,7 +184,7 @@ func TestAFollowerConfirmsItsOwnReadIndex(t *testing.T) {
 		leader, follower := c.leader(), c.follower()
 		written := write(t, follower, 0, 5)
 		mustHold(t, leader, cluster.Consistency{}, written)
-		leader.confirmer.ask = func(context.Context, raft.Server) (uint64, error) { return 0, transport.ErrUnreachable }
+		leader.readIndex.confirmer.ask = func(context.Context, raft.Server) (uint64, error) { return 0, transport.ErrUnreachable }
 		mustHold(t, follower, cluster.Consistency{}, written) // its own term is enough
 
 		term := leader.raft.CurrentTerm()
@@ -202,17 +202,17 @@ func TestAFollowerConfirmsItsOwnReadIndex(t *testing.T) {
 			"a stranger":                   {leader, "stranger", term, false},
 			"asked of a follower":          {follower, leader.member, term, false},
 		} {
-			if index, ok := w.node.readIndexConfirmedBy(raft.ServerID(w.witness), w.term); ok != w.want {
+			if index, ok := w.node.readIndex.readIndexConfirmedBy(raft.ServerID(w.witness), w.term); ok != w.want {
 				t.Errorf("%s: read index %d, %v, want %v", name, index, ok, w.want)
 			}
 		}
 		// While the leader has not applied an entry of its term, its commit index may
 		// be behind what was acknowledged.
-		leader.appliedTerm.Store(term - 1)
-		if index, ok := leader.readIndexConfirmedBy(raft.ServerID(follower.member), term); ok {
+		leader.consensus.appliedTerm.Store(term - 1)
+		if index, ok := leader.readIndex.readIndexConfirmedBy(raft.ServerID(follower.member), term); ok {
 			t.Errorf("a leader that has not begun its term gave the read index %d", index)
 		}
-		leader.appliedTerm.Store(term)
+		leader.consensus.appliedTerm.Store(term)
 	})
 }
 
@@ -223,8 +223,8 @@ func TestOneFaultAndASilentVoterFailNoRead(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		leader, follower := c.leader(), c.follower()
 		written := write(t, leader, 0, 5)
-		sound, faults := leader.confirmer.ask, atomic.Int32{}
-		leader.confirmer.ask = func(ctx context.Context, voter raft.Server) (uint64, error) {
+		sound, faults := leader.readIndex.confirmer.ask, atomic.Int32{}
+		leader.readIndex.confirmer.ask = func(ctx context.Context, voter raft.Server) (uint64, error) {
 			if string(voter.ID) != follower.member {
 				<-ctx.Done()
 				return 0, ctx.Err()
@@ -247,7 +247,7 @@ func TestOneFollowerOfFiveVotersCannotConfirmAReadIndex(t *testing.T) {
 		c := startCluster(t, 5, nil)
 		leader, follower := c.leader(), c.follower()
 		written := write(t, leader, 0, 5)
-		if index, ok := leader.readIndexConfirmedBy(raft.ServerID(follower.member), leader.raft.CurrentTerm()); ok {
+		if index, ok := leader.readIndex.readIndexConfirmedBy(raft.ServerID(follower.member), leader.raft.CurrentTerm()); ok {
 			t.Errorf("one voter of five was enough for the read index %d", index)
 		}
 		mustHold(t, follower, cluster.Consistency{}, written)

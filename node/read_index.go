@@ -13,6 +13,7 @@ import (
 
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/tracing"
+	"github.com/stemedb/stemedb/node/disk"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/transport"
 )
@@ -106,25 +107,49 @@ func (r *readIndexer) remembered(maxStale time.Duration) (uint64, bool) {
 // drain waits for the goroutine of a running round.
 func (r *readIndexer) drain() { r.stop.Wait() }
 
+// readIndexSource gets a read index: from this node if it leads, and otherwise from the leader.
+//
+// A read index is taken in this order: the leader's own entry of this term has been applied; the commit index
+// is read; a majority is seen in this term after the read began (leadershipCheck); the term is still the same
+// here; the local state has reached the index. Any other order can serve a stale read. A follower counts as
+// seen if it reads its own term after the read began and sends it with its request.
+type readIndexSource struct {
+	*nodeInfo
+	disk        *disk.Watch
+	client      *transport.Client
+	raftNet     *transport.RaftTransport
+	leaderWatch *broadcast
+
+	consensus *consensusState
+	peers     *peerDirectory
+	removal   interface{ err() error }
+	identity  interface{ ClusterID() string }
+	gate      interface{ checkTermKnown() error }
+	raftLog   interface{ lastMemberChange() uint64 }
+
+	// Its own state.
+	confirmer *leadershipCheck
+}
+
 // fetchReadIndex is one round: from this node if it leads, else from the
 // leader. While nothing is known of a leader it waits for news, up to the read
 // time-out.
-func (n *Node) fetchReadIndex(parent trace.SpanContext) (index uint64, err error) {
-	ctx, cancel := context.WithTimeout(n.ctx, n.cfg.ReadTimeout)
+func (ri *readIndexSource) fetchReadIndex(parent trace.SpanContext) (index uint64, err error) {
+	ctx, cancel := context.WithTimeout(ri.ctx, ri.cfg.ReadTimeout)
 	defer cancel()
-	ctx, unguard := n.disk.Guard(ctx)
+	ctx, unguard := ri.disk.Guard(ctx)
 	defer unguard()
 	if parent.IsSampled() {
 		var span trace.Span
-		ctx, span = n.tracer.Start(trace.ContextWithSpanContext(ctx, parent), "read index round")
+		ctx, span = ri.tracer.Start(trace.ContextWithSpanContext(ctx, parent), "read index round")
 		defer func() { endSpan(span, err) }()
 	}
 	for {
-		changed := n.leaderWatch.changed()
-		if err := errors.Join(n.removal.err(), n.disk.Err()); err != nil {
+		changed := ri.leaderWatch.changed()
+		if err := errors.Join(ri.removal.err(), ri.disk.Err()); err != nil {
 			return 0, err
 		}
-		index, err := n.tryReadIndex(ctx, false)
+		index, err := ri.tryReadIndex(ctx, nil)
 		if err == nil {
 			return index, nil
 		}
@@ -142,31 +167,37 @@ func noLeader(cause error) error {
 	return fmt.Errorf("%w: %w", cluster.ErrNoLeader, cause)
 }
 
-// tryReadIndex asks once. A renewal serves no client.
-func (n *Node) tryReadIndex(ctx context.Context, renewal bool) (uint64, error) {
-	if n.raft.State() == raft.Leader {
-		return n.leaderReadIndex(ctx)
+// renewer asks for a read index to measure its lag, and exchanges reports with the leader as it does so.
+type renewer interface {
+	selfReport() cluster.SelfReport
+	noteView(leader string, answer transport.ReadIndexResponse)
+}
+
+// tryReadIndex asks once. renewal is nil if the read index is for clients.
+func (ri *readIndexSource) tryReadIndex(ctx context.Context, renewal renewer) (uint64, error) {
+	if ri.consensus.State() == raft.Leader {
+		return ri.leaderReadIndex(ctx)
 	}
-	address, id, found := n.leadsAt()
+	address, id, found := ri.consensus.leadsAt()
 	if !found {
 		return 0, cluster.ErrNoLeader
 	}
-	ctx, done := n.whileLeads(ctx, id)
+	ctx, done := ri.consensus.whileLeads(ctx, id)
 	defer done()
-	request := transport.ReadIndexRequest{ClusterID: n.ClusterID(), NodeID: n.member, Term: n.confirmingTerm(), Renewal: renewal}
-	if renewal {
-		request.Standing = n.lag.selfReport()
+	request := transport.ReadIndexRequest{ClusterID: ri.identity.ClusterID(), NodeID: ri.member, Term: ri.confirmingTerm(), Renewal: renewal != nil}
+	if renewal != nil {
+		request.Standing = renewal.selfReport()
 	}
 	if parent, ok := tracing.Sampled(ctx); ok {
 		request.TraceParent = tracing.Parent(parent)
 	}
-	response, err := n.client.ReadIndex(ctx, address, request)
+	response, err := ri.client.ReadIndex(ctx, address, request)
 	if err != nil {
 		return 0, fmt.Errorf("ask the leader %s: %w", identity.NameOf(id), err)
 	}
-	n.noteCommit(response.CommitTerm, response.Index)
-	if renewal {
-		n.lag.noteView(string(id), response)
+	ri.noteCommit(response.CommitTerm, response.Index)
+	if renewal != nil {
+		renewal.noteView(string(id), response)
 	}
 	return response.Index, nil
 }
@@ -174,39 +205,39 @@ func (n *Node) tryReadIndex(ctx context.Context, renewal bool) (uint64, error) {
 // noteCommit lets a follower apply a read index at once, instead of after the leader's next
 // append. The leader of a term has all that was committed in or before it, so an entry of that
 // term at the index is the committed one.
-func (n *Node) noteCommit(term, index uint64) {
-	if term != n.raft.CurrentTerm() || index <= n.raft.CommitIndex() || index > n.raft.LastIndex() {
+func (ri *readIndexSource) noteCommit(term, index uint64) {
+	if term != ri.consensus.CurrentTerm() || index <= ri.consensus.CommitIndex() || index > ri.consensus.LastIndex() {
 		return
 	}
-	address, id := n.raft.LeaderWithID()
-	if id != "" && string(id) != n.member { // raft ignores the note if the term has changed since
-		n.raftNet.NoteCommit(raft.Server{ID: id, Address: address}, term, index)
+	address, id := ri.consensus.LeaderWithID()
+	if id != "" && string(id) != ri.member { // raft ignores the note if the term has changed since
+		ri.raftNet.NoteCommit(raft.Server{ID: id, Address: address}, term, index)
 	}
 }
 
 // confirmingTerm is the term that this node sends with its request for a read index, by which it confirms the
 // leader. It sends none while it may have forgotten a higher one.
-func (n *Node) confirmingTerm() uint64 {
-	if n.checkTermKnown() != nil {
+func (ri *readIndexSource) confirmingTerm() uint64 {
+	if ri.gate.checkTermKnown() != nil {
 		return 0
 	}
-	return n.raft.CurrentTerm()
+	return ri.consensus.CurrentTerm()
 }
 
 // leaderReadIndex follows the order that makes a read index safe: an entry of
 // this term has been applied here (so the commit index is of this term), then
 // the commit index, then a majority confirms the leadership, still in the same
 // term.
-func (n *Node) leaderReadIndex(ctx context.Context) (uint64, error) {
-	term, err := n.waitTermApplied(ctx)
+func (ri *readIndexSource) leaderReadIndex(ctx context.Context) (uint64, error) {
+	term, err := ri.consensus.waitTermApplied(ctx)
 	if err != nil {
 		return 0, err
 	}
-	index := n.raft.CommitIndex()
-	if err := n.confirmer.confirm(ctx, term, raft.ServerID(n.member), n.servers()); err != nil {
+	index := ri.consensus.CommitIndex()
+	if err := ri.confirmer.confirm(ctx, term, raft.ServerID(ri.member), ri.consensus.servers()); err != nil {
 		return 0, fmt.Errorf("confirm the leadership: %w", err)
 	}
-	if now := n.raft.CurrentTerm(); now != term {
+	if now := ri.consensus.CurrentTerm(); now != term {
 		return 0, fmt.Errorf("%w: the term changed from %d to %d", raft.ErrLeadershipLost, term, now)
 	}
 	return index, nil
@@ -216,29 +247,29 @@ func (n *Node) leaderReadIndex(ctx context.Context) (uint64, error) {
 // leadership (see leadershipCheck): it was in this leader's term after its reads
 // began, and the two are a majority. It reports false if that is not so, and a
 // round is needed.
-func (n *Node) readIndexConfirmedBy(witness raft.ServerID, term uint64) (uint64, bool) {
-	if n.raft.State() != raft.Leader || n.appliedTerm.Load() != term || n.disk.Err() != nil {
+func (ri *readIndexSource) readIndexConfirmedBy(witness raft.ServerID, term uint64) (uint64, bool) {
+	if ri.consensus.State() != raft.Leader || ri.consensus.termApplied() != term || ri.disk.Err() != nil {
 		return 0, false
 	}
-	index := n.raft.CommitIndex()
-	others, missing := votersToAsk(n.servers(), raft.ServerID(n.member))
+	index := ri.consensus.CommitIndex()
+	others, missing := votersToAsk(ri.consensus.servers(), raft.ServerID(ri.member))
 	if missing > 1 || !slices.ContainsFunc(others, func(s raft.Server) bool { return s.ID == witness }) {
 		return 0, false
 	}
-	return index, n.raft.CurrentTerm() == term
+	return index, ri.consensus.CurrentTerm() == term
 }
 
 // soleVoterReadIndex is the read index of a leader that is the only voter, in the order of
 // leaderReadIndex. It has nobody to ask, so the read need not wait for a round's goroutine to get
 // a processor, and then again for its own. It reports false if a round is needed.
-func (n *Node) soleVoterReadIndex() (uint64, bool) {
-	term := n.raft.CurrentTerm()
-	if n.raft.State() != raft.Leader || n.appliedTerm.Load() != term {
+func (ri *readIndexSource) soleVoterReadIndex() (uint64, bool) {
+	term := ri.consensus.CurrentTerm()
+	if ri.consensus.State() != raft.Leader || ri.consensus.termApplied() != term {
 		return 0, false
 	}
-	index := n.raft.CommitIndex()
-	_, missing := votersToAsk(n.servers(), raft.ServerID(n.member))
-	return index, missing == 0 && n.raft.CurrentTerm() == term
+	index := ri.consensus.CommitIndex()
+	_, missing := votersToAsk(ri.consensus.servers(), raft.ServerID(ri.member))
+	return index, missing == 0 && ri.consensus.CurrentTerm() == term
 }
 
 // soleMemberReadIndex is what a cluster's only member must have applied to answer a read. It reports false
@@ -248,32 +279,13 @@ func (n *Node) soleVoterReadIndex() (uint64, bool) {
 // exceptions are the entries of earlier terms, and those from when there was another member. The first
 // entry of this term follows the former, and the last change of members the latter. Raft stores and
 // announces a change before it sends anything to a newcomer.
-func (n *Node) soleMemberReadIndex() (index uint64, sole bool) {
-	if n.raft.State() != raft.Leader || n.appliedTerm.Load() != n.raft.CurrentTerm() {
+func (ri *readIndexSource) soleMemberReadIndex() (index uint64, sole bool) {
+	if ri.consensus.State() != raft.Leader || ri.consensus.termApplied() != ri.consensus.CurrentTerm() {
 		return 0, false
 	}
-	servers := n.servers()
-	if len(servers) != 1 || servers[0].ID != raft.ServerID(n.member) {
+	servers := ri.consensus.servers()
+	if len(servers) != 1 || servers[0].ID != raft.ServerID(ri.member) {
 		return 0, false
 	}
-	return n.membersChanged.Load(), true
-}
-
-// waitTermApplied waits until this node, as leader, has applied its own first
-// entry of the current term, and returns that term.
-func (n *Node) waitTermApplied(ctx context.Context) (uint64, error) {
-	for {
-		changed := n.leaderWatch.changed()
-		if n.raft.State() != raft.Leader {
-			return 0, raft.ErrNotLeader
-		}
-		if term := n.raft.CurrentTerm(); term == n.appliedTerm.Load() {
-			return term, nil
-		}
-		select {
-		case <-changed:
-		case <-ctx.Done():
-			return 0, fmt.Errorf("%w: the new leader's first entry is not applied yet (%w)", cluster.ErrNoLeader, context.Cause(ctx))
-		}
-	}
+	return ri.raftLog.lastMemberChange(), true
 }

@@ -15,8 +15,8 @@ func TestTheOnlyVoterReadsWithoutARound(t *testing.T) {
 	sim.Run(t, func(t *testing.T) {
 		n := startCluster(t, 1, nil).leader()
 		hashes := write(t, n, 0, 3)
-		applied := n.fsm.AppliedIndex()
-		if index, ok := n.soleVoterReadIndex(); !ok || index < applied {
+		applied := n.storage.fsm.AppliedIndex()
+		if index, ok := n.readIndex.soleVoterReadIndex(); !ok || index < applied {
 			t.Errorf("the read index is %d (%t), and %d is applied", index, ok, applied)
 		}
 		mustHold(t, n, cluster.Consistency{Level: cluster.Linearizable}, hashes)
@@ -37,11 +37,11 @@ func TestAFollowerReadsWithoutWaitingForTheNextAppend(t *testing.T) {
 			if now := c.leader(); now != leader { // a transfer that fails is tried again
 				_ = now.raft.LeadershipTransferToServer(raft.ServerID(leader.member), raft.ServerAddress(leader.address)).Error()
 			}
-			return leader.leads()
+			return leader.consensus.leads()
 		})
 		follower := c.follower()
 		for _, n := range []*Node{leader, follower} {
-			if _, ok := n.soleVoterReadIndex(); ok {
+			if _, ok := n.readIndex.soleVoterReadIndex(); ok {
 				t.Errorf("%s, one of three voters, would read without asking another", n.id)
 			}
 		}

@@ -42,7 +42,7 @@ func (h *heldApplier) hold() (release func()) {
 func commitUnapplied(t *testing.T, n *Node) {
 	t.Helper()
 	last := n.raft.LastIndex()
-	n.raft.Apply(fsm.EncodeTermStart(n.unixNow(), n.id), 0)
+	n.raft.Apply(fsm.EncodeTermStart(n.clock.unixNow(), n.id), 0)
 	waitFor(t, func() bool { return n.raft.CommitIndex() > last })
 }
 
@@ -102,7 +102,9 @@ func TestALeaderWaitsForWhatAnotherMemberMayHaveApplied(t *testing.T) {
 		defer release()
 		changeMembers := func(change func() raft.IndexFuture, members int) {
 			change()
-			waitFor(t, func() bool { return len(n.servers()) == members && n.raft.CommitIndex() == n.raft.LastIndex() })
+			waitFor(t, func() bool {
+				return len(n.consensus.servers()) == members && n.raft.CommitIndex() == n.raft.LastIndex()
+			})
 		}
 
 		changeMembers(func() raft.IndexFuture {

@@ -25,16 +25,16 @@ func TestARecoveredNodeWaitsForNobody(t *testing.T) {
 		hashes := write(t, c.leader(), 0, 5)
 		left := c.nodes[0]
 		gone := c.nodes[1]
-		if gone.leads() {
+		if gone.consensus.leads() {
 			gone = c.nodes[2]
 		}
 		if _, err := c.leader().ChangeMembers(t.Context(), MemberRequest{Action: transport.ActionDemote, NodeID: gone.id}); err != nil {
 			t.Fatal(err)
 		}
 		c.waitEqual()
-		owed := left.lastLogPosition()
+		owed := left.consensus.lastLogPosition()
 		owed.Index += 10
-		if err := left.recordLogDeficit(logDeficit{Position: owed, Leader: true, Why: "the test says so"}); err != nil {
+		if err := left.gate.recordLogDeficit(logDeficit{Position: owed, Leader: true, Why: "the test says so"}); err != nil {
 			t.Fatal(err)
 		}
 		for i := range c.nodes {
@@ -51,7 +51,7 @@ func TestARecoveredNodeWaitsForNobody(t *testing.T) {
 		if is.member != left.member {
 			t.Errorf("the recovered member is %s, it was %s", is.member, left.member)
 		}
-		if _, members := is.fsm.Configuration(); len(members.Servers) != 1 {
+		if _, members := is.storage.fsm.Configuration(); len(members.Servers) != 1 {
 			t.Errorf("its state says that the members are %v", members.Servers)
 		}
 	})
@@ -63,7 +63,7 @@ func TestARecoverySaysWhatTheOthersHold(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		write(t, c.leader(), 0, 5)
 		c.waitEqual()
-		ids, own := []string{c.nodes[0].member, c.nodes[1].member, c.nodes[2].member}, c.nodes[0].lastLogPosition()
+		ids, own := []string{c.nodes[0].member, c.nodes[1].member, c.nodes[2].member}, c.nodes[0].consensus.lastLogPosition()
 		for i := range c.nodes {
 			c.halt(i)
 		}

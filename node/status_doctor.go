@@ -5,20 +5,41 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/transport"
 )
 
+// memberSurvey fetches reports from the members for an operator: those for the doctor, and those on a purge.
+type memberSurvey struct {
+	*nodeInfo
+	client *transport.Client
+
+	consensus *consensusState
+	peers     *peerDirectory
+	identity  interface{ ClusterID() string }
+	reader    interface {
+		Read(ctx context.Context, c cluster.Consistency) (*index.View, error)
+	}
+	actions interface {
+		atMember(ctx context.Context, req MemberRequest) (MemberResponse, error)
+	}
+
+	// Its own state.
+	examine func(context.Context) ([]byte, error) // calls Config.Examine
+}
+
 // Examine returns what Config.Examine says on the member of a name, which may be this node.
 // It asks over the node port, and needs no leader.
-func (n *Node) Examine(ctx context.Context, name string) ([]byte, error) {
-	if name == n.id {
-		return n.examineSelf(ctx)
+func (s *memberSurvey) Examine(ctx context.Context, name string) ([]byte, error) {
+	if name == s.id {
+		return s.examineSelf(ctx)
 	}
-	server, err := n.memberNamed(name)
+	server, err := s.consensus.memberNamed(name)
 	if err != nil {
 		return nil, err
 	}
-	answer, err := n.client.Examine(ctx, n.addressOf(server), transport.ExamineRequest{ClusterID: n.ClusterID(), NodeID: name})
+	answer, err := s.client.Examine(ctx, s.peers.addressOf(server), transport.ExamineRequest{ClusterID: s.identity.ClusterID(), NodeID: name})
 	if remote, ok := errors.AsType[*transport.RemoteError](err); ok && remote.Code == transport.CodeUnknownMethod {
 		return nil, errors.New("it runs an older version, which does not report to other nodes")
 	}
@@ -26,20 +47,20 @@ func (n *Node) Examine(ctx context.Context, name string) ([]byte, error) {
 }
 
 // Examine implements transport.Handler.
-func (h rpcHandler) Examine(ctx context.Context, req transport.ExamineRequest) (transport.ExamineResponse, error) {
-	if err := h.n.sameCluster(req.ClusterID); err != nil {
+func (h *rpcHandler) Examine(ctx context.Context, req transport.ExamineRequest) (transport.ExamineResponse, error) {
+	if err := h.identity.sameCluster(req.ClusterID); err != nil {
 		return transport.ExamineResponse{}, err
 	}
-	if req.NodeID != h.n.id {
-		return transport.ExamineResponse{}, fmt.Errorf("%w: this is node %s, not %s", transport.ErrRefused, h.n.id, req.NodeID)
+	if req.NodeID != h.id {
+		return transport.ExamineResponse{}, fmt.Errorf("%w: this is node %s, not %s", transport.ErrRefused, h.id, req.NodeID)
 	}
-	report, err := h.n.examineSelf(ctx)
+	report, err := h.survey.examineSelf(ctx)
 	return transport.ExamineResponse{Report: report}, err
 }
 
-func (n *Node) examineSelf(ctx context.Context) ([]byte, error) {
-	if n.cfg.Examine == nil {
-		return nil, fmt.Errorf("%w: node %s makes no reports", transport.ErrRefused, n.id)
+func (s *memberSurvey) examineSelf(ctx context.Context) ([]byte, error) {
+	if s.cfg.Examine == nil {
+		return nil, fmt.Errorf("%w: node %s makes no reports", transport.ErrRefused, s.id)
 	}
-	return n.cfg.Examine(ctx, n)
+	return s.examine(ctx)
 }

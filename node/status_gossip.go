@@ -3,103 +3,112 @@ package node
 import (
 	"maps"
 	"slices"
-	"time"
 
+	"github.com/stemedb/stemedb/fsm"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/timing"
+	"github.com/stemedb/stemedb/node/disk"
+	"github.com/stemedb/stemedb/node/health"
 	"github.com/stemedb/stemedb/node/identity"
+	"github.com/stemedb/stemedb/sync/convergence"
 	"github.com/stemedb/stemedb/sync/gossip"
 )
 
+// reporter tells the other nodes by gossip what this one is and how far it has come. With each report it lets
+// the parts that follow the node's progress look at it.
+type reporter struct {
+	*nodeInfo
+	files   *disk.Files
+	fsm     *fsm.FSM
+	gossip  *gossip.Gossip
+	tracker *convergence.Tracker
+	roster  *health.Roster
+
+	consensus *consensusState
+	storage   interface{ diskState() uint8 }
+	progress  interface{ starts() uint64 }
+	lag       interface{ selfReport() cluster.SelfReport }
+	history   interface{ compareStates() }
+	identity  interface {
+		ClusterID() string
+		changeIdentity(change func(*identity.Identity)) error
+		nonVoter() bool
+		updateHold(i *identity.Identity)
+	}
+	replayer interface {
+		caughtUpAt() uint64
+		hasCaughtUp() bool
+		notServing() error
+		noteRecovery(applied, commit uint64)
+	}
+
+	// Its own state.
+	announced gossip.Meta // what gossip says of this node; only the report loop uses it
+}
+
 // report tells the other nodes how far this one is, and keeps the local view
 // of them current, until the node stops.
-func (n *Node) report() {
-	for range timing.NowAndTicks(n.ctx, n.cfg.SyncInterval) {
-		n.reportOnce()
+func (r *reporter) report() {
+	for range timing.NowAndTicks(r.ctx, r.cfg.SyncInterval) {
+		r.reportOnce()
 	}
 }
 
-func (n *Node) reportOnce() {
-	applied, digest, _ := n.fsm.Current()
-	commit := n.raft.CommitIndex()
-	standing := n.lag.selfReport()
-	n.tracker.Local(applied, commit)
-	n.tracker.OwnLag(n.id, standing.Lag)
-	n.roster.Keep(n.memberSet())
+func (r *reporter) reportOnce() {
+	applied, digest, _ := r.fsm.Current()
+	commit := r.consensus.CommitIndex()
+	standing := r.lag.selfReport()
+	r.tracker.Local(applied, commit)
+	r.tracker.OwnLag(r.id, standing.Lag)
+	r.roster.Keep(r.consensus.memberSet())
 	var live []string
-	configured := n.configured()
-	own := n.lastLogPosition()
-	for _, member := range n.gossip.Members() {
-		if member.State == gossip.Alive && member.NodeID != n.id && (configured[member.NodeID] || len(configured) == 0) {
+	configured := r.consensus.configured()
+	own := r.consensus.lastLogPosition()
+	for _, member := range r.gossip.Members() {
+		if member.State == gossip.Alive && member.NodeID != r.id && (configured[member.NodeID] || len(configured) == 0) {
 			live = append(live, member.NodeID)
 		}
 	}
-	n.tracker.SetLive(live)
+	r.tracker.SetLive(live)
 	if len(configured) > 0 {
-		n.tracker.SetMembers(slices.Collect(maps.Keys(configured)))
+		r.tracker.SetMembers(slices.Collect(maps.Keys(configured)))
 	}
-	n.gossip.Publish(gossip.Report{
-		NodeID: n.id, Index: applied, Term: n.raft.CurrentTerm(), Digest: digest,
-		CommitIndex: commit, SentAtMillis: n.cfg.Now().UnixMilli(),
-		MemberID: n.memberID(), Starts: n.atStart.starts.Load(), Process: n.process, TipTerm: own.Term, TipIndex: own.Index,
+	r.gossip.Publish(gossip.Report{
+		NodeID: r.id, Index: applied, Term: r.consensus.CurrentTerm(), Digest: digest,
+		CommitIndex: commit, SentAtMillis: r.cfg.Now().UnixMilli(),
+		MemberID: r.memberID(), Starts: r.progress.starts(), Process: r.process, TipTerm: own.Term, TipIndex: own.Index,
 		Standing: standing,
 	})
-	n.compareStates()
-	n.announce()
-	n.noteRecovery(applied, commit)
+	r.history.compareStates()
+	r.announce()
+	r.replayer.noteRecovery(applied, commit)
 }
 
 // announce puts what this node is into its gossip, and the cluster's id into its
 // identity, as soon as either changes.
-func (n *Node) announce() {
-	_, member := n.committedConfig(n.member)
-	if err := n.changeIdentity(func(i *identity.Identity) {
-		i.ClusterID, i.Newcomer = n.ClusterID(), i.Newcomer && !member
-		n.updateHold(i)
-	}); err != nil && n.files.Lost() == nil {
-		n.log.Warn("the cluster's id was not kept beside the node's", "error", err)
+func (r *reporter) announce() {
+	_, member := r.consensus.committedConfig(r.member)
+	if err := r.identity.changeIdentity(func(i *identity.Identity) {
+		i.ClusterID, i.Newcomer = r.identity.ClusterID(), i.Newcomer && !member
+		r.identity.updateHold(i)
+	}); err != nil && r.files.Lost() == nil {
+		r.log.Warn("the cluster's id was not kept beside the node's", "error", err)
 	}
-	meta := n.meta()
-	if meta == n.announced {
+	meta := r.meta()
+	if meta == r.announced {
 		return
 	}
-	if err := n.gossip.SetMeta(meta); err != nil {
-		n.log.Warn("gossip metadata was not updated", "error", err)
+	if err := r.gossip.SetMeta(meta); err != nil {
+		r.log.Warn("gossip metadata was not updated", "error", err)
 		return
 	}
-	n.announced = meta
+	r.announced = meta
 }
 
-// noteRecovery logs once what this process had to replay: the entries between
-// the index that it found on disk and the first commit index that it reached.
-func (n *Node) noteRecovery(applied, commit uint64) {
-	if n.recovered.Load() || commit == 0 || applied < commit {
-		return
+func (r *reporter) meta() gossip.Meta {
+	return gossip.Meta{
+		NodeID: r.id, MemberID: r.memberID(), ClusterID: r.identity.ClusterID(), ClusterAddr: r.address, HTTPAddr: r.cfg.HTTPAdvertise,
+		Version: r.cfg.Version, CommandFormat: fsm.FormatVersion, NonVoter: r.identity.nonVoter(), Disk: r.storage.diskState(),
+		Recovering: r.replayer.notServing() != nil, Search: r.searchState(),
 	}
-	if _, leader := n.raft.LeaderWithID(); leader == "" {
-		return
-	}
-	n.recoveredAt.Store(applied)
-	n.recovered.Store(true)
-	stats := n.fsm.MarkRecovered()
-	n.log.Info("recovered", "replayed_first", stats.First, "replayed_last", stats.Last,
-		"replayed", stats.Applied, "skipped", stats.Skipped, "applied", applied,
-		"took", time.Since(n.started).Round(time.Millisecond).String())
-}
-
-// configured are the names of the members, none before this node knows one.
-func (n *Node) configured() map[string]bool {
-	configured := map[string]bool{}
-	for _, server := range n.servers() {
-		configured[identity.NameOf(server.ID)] = true
-	}
-	return configured
-}
-
-// memberSet are the members' ids, none before this node knows one.
-func (n *Node) memberSet() map[string]bool {
-	members := map[string]bool{}
-	for _, server := range n.servers() {
-		members[string(server.ID)] = true
-	}
-	return members
 }

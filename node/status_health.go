@@ -5,11 +5,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/hashicorp/raft"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/node/disk"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/sync/convergence"
 	"github.com/stemedb/stemedb/sync/gossip"
@@ -77,12 +80,53 @@ type Cluster struct {
 	Format     Format
 }
 
+// statusView puts together health, readiness and the list of members from what the other parts say of
+// themselves. It has no state.
+type statusView struct {
+	*nodeInfo
+	disk    *disk.Watch
+	fsm     *fsm.FSM
+	gossip  *gossip.Gossip
+	tracker *convergence.Tracker
+
+	consensus  *consensusState
+	divergence interface{ err() error }
+	removal    interface{ err() error }
+	lag        interface{ unready() error }
+	health     interface{ membersHealth() []memberHealth }
+	clock      interface {
+		judgeClock(now time.Time) clockVerdict
+	}
+	keyRegistrar interface{ isRegistered() bool }
+	format       interface{ Format() Format }
+	discovery    interface{ lastObstacles() string }
+	reporter     interface{ searchState() uint8 }
+	life         interface {
+		Err() error
+		isStopping() bool
+	}
+	storage interface {
+		diskState() uint8
+		oldDataErr() error
+	}
+	identity interface {
+		ClusterID() string
+		checkHasClusterData() error
+		isNewcomer() bool
+	}
+	replayer interface {
+		hasCaughtUp() bool
+		notServing() error
+		recovering() error
+	}
+}
+
 // Ready tells whether this node should receive requests: its state is sound,
 // its command format is not below the floor, it has caught up once since it started,
 // its disk is not in trouble, it is a member
 // of a cluster that lists its key, its history is the cluster's, and its lag is within the limit.
 // So it stays ready through an election, but not for long without a leader.
-func (n *Node) Ready(context.Context) Readiness {
+func (v *statusView) Ready(context.Context) Readiness {
 	var r Readiness
 	add := func(name string, ok bool, format string, args ...any) {
 		detail := ""
@@ -91,29 +135,29 @@ func (n *Node) Ready(context.Context) Readiness {
 		}
 		r.Checks = append(r.Checks, Check{Name: name, OK: ok, Detail: detail})
 	}
-	failed := n.Err()
+	failed := v.life.Err()
 	add("recovered", failed == nil, "the node has failed: %v", failed)
-	tooOld := n.oldDataErr()
+	tooOld := v.storage.oldDataErr()
 	add("command format", tooOld == nil, "%v", tooOld)
-	if recovering := n.recovering(); recovering != nil {
+	if recovering := v.replayer.recovering(); recovering != nil {
 		add("caught up", false, "%v", recovering)
 	} else {
-		add("caught up", n.recovered.Load(), "%s", n.awaitedSinceStart())
+		add("caught up", v.replayer.hasCaughtUp(), "%s", v.awaitedSinceStart())
 	}
-	add("accepting", !n.stopping.Load(), "the node is stopping")
-	trouble := n.disk.Err()
+	add("accepting", !v.life.isStopping(), "the node is stopping")
+	trouble := v.disk.Err()
 	add("disk", trouble == nil, "%v", trouble)
-	removed := n.removal.err()
+	removed := v.removal.err()
 	add("in the cluster", removed == nil, "%v", removed)
-	_, member := n.server(n.member)
-	add("member", member && n.ClusterID() != "", "%v", cmp.Or(n.checkHasClusterData(), errors.New("the node is not part of a cluster yet")))
-	add("node key", n.keyRegistered.Load(), "the node has not seen its key for receipts in the log yet: that takes a leader, and the node must have caught up with it")
-	r.Checks = append(r.Checks, Check{Name: "clock", OK: true, Detail: n.judgeClock(n.cfg.Now()).trouble()}) // it serves all the same
-	diverged := n.divergence.err()
+	_, member := v.consensus.server(v.member)
+	add("member", member && v.identity.ClusterID() != "", "%v", cmp.Or(v.identity.checkHasClusterData(), errors.New("the node is not part of a cluster yet")))
+	add("node key", v.keyRegistrar.isRegistered(), "the node has not seen its key for receipts in the log yet: that takes a leader, and the node must have caught up with it")
+	r.Checks = append(r.Checks, Check{Name: "clock", OK: true, Detail: v.clock.judgeClock(v.cfg.Now()).trouble()}) // it serves all the same
+	diverged := v.divergence.err()
 	add("digest", diverged == nil, "%v", diverged)
-	lagging := n.lag.unready()
+	lagging := v.lag.unready()
 	add("lag", lagging == nil, "%v", lagging)
-	r.Checks = n.withPeers(r.Checks)
+	r.Checks = v.withPeers(r.Checks)
 	r.Ready = true
 	for _, check := range r.Checks {
 		r.Ready = r.Ready && check.OK
@@ -122,8 +166,8 @@ func (n *Node) Ready(context.Context) Readiness {
 }
 
 // awaitedSinceStart says why a node has not caught up since it started.
-func (n *Node) awaitedSinceStart() string {
-	leader := n.knownLeader()
+func (v *statusView) awaitedSinceStart() string {
+	leader := v.consensus.knownLeader()
 	if leader == "" {
 		return "the node has not heard of a leader since it started"
 	}
@@ -132,9 +176,9 @@ func (n *Node) awaitedSinceStart() string {
 
 // entriesBehind is how many committed entries this node has not applied, by the highest
 // commit index that it has heard of.
-func (n *Node) entriesBehind(status convergence.Status) (applied, behind uint64) {
-	applied = n.fsm.AppliedIndex()
-	commit := n.raft.CommitIndex()
+func (v *statusView) entriesBehind(status convergence.Status) (applied, behind uint64) {
+	applied = v.fsm.AppliedIndex()
+	commit := v.consensus.CommitIndex()
 	for _, peer := range status.Peers {
 		commit = max(commit, peer.CommitIndex)
 	}
@@ -145,41 +189,41 @@ func (n *Node) entriesBehind(status convergence.Status) (applied, behind uint64)
 }
 
 // Health is the node's own state in short; it never waits.
-func (n *Node) Health() Health {
-	applied, _, count := n.fsm.Current()
-	leader := n.knownLeader()
-	h := Health{Status: "ok", NodeID: n.id, Leader: leader, Role: n.role(), Index: applied, Assertions: count}
+func (v *statusView) Health() Health {
+	applied, _, count := v.fsm.Current()
+	leader := v.consensus.knownLeader()
+	h := Health{Status: "ok", NodeID: v.id, Leader: leader, Role: v.role(), Index: applied, Assertions: count}
 	switch {
-	case n.Err() != nil:
+	case v.life.Err() != nil:
 		h.Status = "failed"
-	case n.stopping.Load():
+	case v.life.isStopping():
 		h.Status = "stopping"
-	case n.removal.err() != nil:
+	case v.removal.err() != nil:
 		h.Status = "removed"
-	case n.divergence.err() != nil:
+	case v.divergence.err() != nil:
 		h.Status = "diverged"
-	case leader == "" && n.isNewcomer(): // it has nothing to recover
+	case leader == "" && v.identity.isNewcomer(): // it has nothing to recover
 		h.Status = "no_leader"
-	case n.notServing() != nil:
+	case v.replayer.notServing() != nil:
 		h.Status = "recovering"
 	case leader == "":
 		h.Status = "no_leader"
-	case n.lag.unready() != nil: // so that no watch takes its index for the present
+	case v.lag.unready() != nil: // so that no watch takes its index for the present
 		h.Status = "recovering"
 	}
 	return h
 }
 
-func (n *Node) role() string {
-	self, member := n.server(n.member)
+func (v *statusView) role() string {
+	self, member := v.consensus.server(v.member)
 	switch {
 	case !member:
 		return "outsider"
 	case self.Suffrage != raft.Voter:
 		return "non-voter"
-	case n.leads():
+	case v.consensus.leads():
 		return "leader"
-	case n.raft.State() == raft.Candidate:
+	case v.consensus.State() == raft.Candidate:
 		return "candidate"
 	default:
 		return "follower"
@@ -195,15 +239,15 @@ func suffrage(voter bool) string {
 }
 
 // Cluster is the cluster as this node sees it; it never waits.
-func (n *Node) Cluster() Cluster {
-	applied, digest, count := n.fsm.Current()
-	leader := n.knownLeader()
-	status := n.tracker.Status()
+func (v *statusView) Cluster() Cluster {
+	applied, digest, count := v.fsm.Current()
+	leader := v.consensus.knownLeader()
+	status := v.tracker.Status()
 	c := Cluster{
-		ClusterID: n.ClusterID(), NodeID: n.id, Leader: leader, Term: n.raft.CurrentTerm(),
-		CommitIndex: n.raft.CommitIndex(), AppliedIndex: applied, Assertions: count, Digest: digest, Converged: status.Converged, Format: n.Format(),
+		ClusterID: v.identity.ClusterID(), NodeID: v.id, Leader: leader, Term: v.consensus.CurrentTerm(),
+		CommitIndex: v.consensus.CommitIndex(), AppliedIndex: applied, Assertions: count, Digest: digest, Converged: status.Converged, Format: v.format.Format(),
 	}
-	if err := n.notServing(); err != nil {
+	if err := v.replayer.notServing(); err != nil {
 		c.Recovering = err.Error()
 	}
 	members := map[string]*Member{}
@@ -215,13 +259,13 @@ func (n *Node) Cluster() Cluster {
 		}
 		return members[id]
 	}
-	for _, server := range n.servers() {
+	for _, server := range v.consensus.servers() {
 		m := entry(identity.NameOf(server.ID))
 		m.ClusterAddr = string(server.Address)
 		m.Suffrage = suffrage(server.Suffrage == raft.Voter)
 		m.Leader = identity.NameOf(server.ID) == leader
 	}
-	for _, seen := range n.gossip.Members() {
+	for _, seen := range v.gossip.Members() {
 		if _, member := members[seen.NodeID]; !member && seen.State != gossip.Alive {
 			continue // long gone, and not part of the cluster
 		}
@@ -237,12 +281,12 @@ func (n *Node) Cluster() Cluster {
 			m.AppliedIndex, m.LagEntries, m.LagSeconds, m.DigestAgrees = peer.Index, peer.LagEntries, peer.LagSeconds, peer.DigestAgrees
 		}
 	}
-	for _, judged := range n.membersHealth() {
+	for _, judged := range v.health.membersHealth() {
 		m := members[identity.NameOf(judged.id)]
 		if m == nil {
 			continue // it has joined just now
 		}
-		m.Problem, m.Transfer = judged.Problem(n.lag.limit), judged.transfer
+		m.Problem, m.Transfer = judged.Problem(v.lagLimit()), judged.transfer
 		if judged.Standing.Measured {
 			m.LagSeconds = judged.Standing.Lag.Seconds()
 		}
@@ -250,10 +294,10 @@ func (n *Node) Cluster() Cluster {
 			m.Reachable = new(judged.Answers)
 		}
 	}
-	if self := members[n.id]; self != nil {
-		_, behind := n.entriesBehind(status)
-		self.Disk, self.Recovering, self.Search = diskName(n.diskState()), c.Recovering != "", searchName(n.searchState())
-		self.AppliedIndex, self.LagEntries, self.DigestAgrees = applied, behind, n.divergence.err() == nil
+	if self := members[v.id]; self != nil {
+		_, behind := v.entriesBehind(status)
+		self.Disk, self.Recovering, self.Search = diskName(v.storage.diskState()), c.Recovering != "", searchName(v.reporter.searchState())
+		self.AppliedIndex, self.LagEntries, self.DigestAgrees = applied, behind, v.divergence.err() == nil
 	}
 	for _, id := range order {
 		c.Members = append(c.Members, *members[id])

@@ -8,8 +8,11 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/timing"
+	"github.com/stemedb/stemedb/node/disk"
+	"github.com/stemedb/stemedb/node/floor"
 	"github.com/stemedb/stemedb/node/health"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/transport"
@@ -19,10 +22,26 @@ import (
 const renewRetry = 100 * time.Millisecond
 
 // lagWatch keeps the node's measure of its own lag current, by asking for a read index about once
-// a second. That writes nothing to the log.
+// a second. That writes nothing to the log. The lag is the age of the newest read index that the node has
+// applied. Beyond a limit the node is not ready, and refuses reads that need a new one.
 type lagWatch struct {
-	n     *Node
-	limit time.Duration
+	*nodeInfo
+	disk        *disk.Watch
+	fsm         *fsm.FSM
+	floor       *floor.Gate
+	roster      *health.Roster
+	leaderWatch *broadcast
+
+	consensus *consensusState
+	life      interface{ isStopping() bool }
+	removal   interface{ err() error }
+	replayer  interface{ recovering() error }
+	readIndex interface {
+		soleVoterReadIndex() (uint64, bool)
+		tryReadIndex(ctx context.Context, renewal renewer) (uint64, error)
+	}
+
+	// Its own state.
 	reads *health.Meter
 	// commits measures a leader in the same way, by how soon the end of its log is committed. A
 	// leader whose entries reach nobody still hands out read indexes, which all nodes have applied.
@@ -34,27 +53,23 @@ type lagWatch struct {
 	missing bool
 }
 
-func newLagWatch(n *Node) *lagWatch {
-	limit := health.Limit(n.cfg.HeartbeatTimeout, n.cfg.ElectionTimeout)
-	return &lagWatch{
-		n: n, limit: limit,
-		reads:   health.NewMeter(health.MeterConfig{Limit: limit, Timeout: n.cfg.ReadTimeout, Applied: n.fsm.AppliedIndex, Now: time.Now}),
-		commits: health.NewMeter(health.MeterConfig{Limit: limit, Timeout: limit, Applied: n.raft.CommitIndex, Now: time.Now}),
-	}
+// startMeters begins to measure. The lag counts from now until a read index has been applied.
+func (w *lagWatch) startMeters() {
+	limit := w.lagLimit()
+	w.reads = health.NewMeter(health.MeterConfig{Limit: limit, Timeout: w.cfg.ReadTimeout, Applied: w.fsm.AppliedIndex, Now: time.Now})
+	w.commits = health.NewMeter(health.MeterConfig{Limit: limit, Timeout: limit, Applied: w.consensus.CommitIndex, Now: time.Now})
 }
 
-// Behind returns nil while this node's lag is within the limit, and otherwise an error that wraps
-// ErrBehind, and also ErrNoLeader if the node knows no leader. It never waits.
-func (n *Node) Behind() error { return n.lag.behind() }
+// measured is the lag as the renewals have shown it, without the exceptions that read makes for a sole voter.
+func (w *lagWatch) measured() health.Reading { return w.reads.Read() }
 
 // run renews the read index until the node stops.
 func (w *lagWatch) run() {
-	n := w.n
-	if n.cfg.Alone {
+	if w.cfg.Alone {
 		return
 	}
-	for n.ctx.Err() == nil {
-		changed := n.leaderWatch.changed()
+	for w.ctx.Err() == nil {
+		changed := w.leaderWatch.changed()
 		asked := time.Now()
 		w.commits.Obtained(asked, w.toCommit())
 		troubled := w.selfReport().Problem != ""
@@ -65,39 +80,38 @@ func (w *lagWatch) run() {
 			w.awaitRenewal(asked, troubled)
 			continue
 		}
-		if n.knownLeader() == "" {
+		if w.consensus.knownLeader() == "" {
 			w.leaderless.Store(new(time.Now()))
 		}
 		select {
 		case <-changed:
 		case <-time.After(renewRetry):
-		case <-n.ctx.Done():
+		case <-w.ctx.Done():
 		}
 	}
 }
 
 // renew makes one attempt to get a read index.
 func (w *lagWatch) renew() (uint64, error) {
-	n := w.n
-	if err := errors.Join(n.removal.err(), n.disk.Err()); err != nil {
+	if err := errors.Join(w.removal.err(), w.disk.Err()); err != nil {
 		return 0, err
 	}
-	ctx, cancel := context.WithTimeout(n.ctx, min(n.cfg.ReadTimeout, w.limit))
+	ctx, cancel := context.WithTimeout(w.ctx, min(w.cfg.ReadTimeout, w.lagLimit()))
 	defer cancel()
-	return n.tryReadIndex(ctx, true)
+	return w.readIndex.tryReadIndex(ctx, w)
 }
 
 // toCommit is the end of the log if this node leads, and otherwise 0.
 func (w *lagWatch) toCommit() uint64 {
-	if !w.n.leads() {
+	if !w.consensus.leads() {
 		return 0
 	}
-	return w.n.raft.LastIndex()
+	return w.consensus.LastIndex()
 }
 
 // noteView takes what the leader has said of the members in its answer to a renewal.
 func (w *lagWatch) noteView(leader string, answer transport.ReadIndexResponse) {
-	w.n.roster.Relayed(leader, answer.Members)
+	w.roster.Relayed(leader, answer.Members)
 	w.missing = slices.ContainsFunc(answer.Members, func(m cluster.MemberHealth) bool { return !m.Reachable })
 }
 
@@ -107,13 +121,13 @@ func (w *lagWatch) noteView(leader string, answer transport.ReadIndexResponse) {
 func (w *lagWatch) awaitRenewal(asked time.Time, troubled bool) {
 	interval := health.RenewInterval
 	if w.missing {
-		interval = min(interval, w.n.cfg.SyncInterval)
+		interval = min(interval, w.cfg.SyncInterval)
 	}
-	ctx, cancel := context.WithDeadline(w.n.ctx, asked.Add(interval))
+	ctx, cancel := context.WithDeadline(w.ctx, asked.Add(interval))
 	defer cancel()
 	for {
 		index, pending := w.reads.Awaited()
-		if !pending || w.n.fsm.WaitApplied(ctx, index) != nil {
+		if !pending || w.fsm.WaitApplied(ctx, index) != nil {
 			break
 		}
 	}
@@ -125,22 +139,22 @@ func (w *lagWatch) awaitRenewal(asked time.Time, troubled bool) {
 
 // selfReport is what this node tells the others of itself.
 func (w *lagWatch) selfReport() cluster.SelfReport {
-	n, reading := w.n, w.read()
+	reading := w.read()
 	standing := cluster.SelfReport{Measured: true, Lag: reading.Lag}
 	switch {
-	case n.stopping.Load():
+	case w.life.isStopping():
 		standing.Problem = health.Stopping
-	case n.disk.Err() != nil:
+	case w.disk.Err() != nil:
 		standing.Problem = health.DiskTrouble
-	case n.checkServing() != nil:
+	case w.consensus.checkServing() != nil:
 		standing.Problem = health.Barred
-	case n.floor.HasOldData():
+	case w.floor.HasOldData():
 		standing.Problem = health.OldFormat
-	case n.recovering() != nil:
+	case w.replayer.recovering() != nil:
 		standing.Problem = health.Recovering
 	case reading.Behind || !reading.Proven:
 		standing.Problem = health.Behind
-	case !n.cfg.Alone && n.leads() && w.commits.Read().Behind:
+	case !w.cfg.Alone && w.consensus.leads() && w.commits.Read().Behind:
 		standing.Problem = health.CannotCommit
 	default:
 		if cut := w.links.Cut(time.Now()); len(cut) > 0 {
@@ -152,10 +166,9 @@ func (w *lagWatch) selfReport() cluster.SelfReport {
 
 // noteCall takes the outcome of a call to another voter. A read replica need not reach them.
 func (w *lagWatch) noteCall(id string, reached bool, began time.Time) {
-	n := w.n
-	_, leader := n.raft.LeaderWithID()
-	view, _ := n.roster.LeadersView(string(leader), id)
-	cut := !reached && view.Reachable && id != string(leader) && !n.cfg.NonVoter
+	_, leader := w.consensus.LeaderWithID()
+	view, _ := w.roster.LeadersView(string(leader), id)
+	cut := !reached && view.Reachable && id != string(leader) && !w.cfg.NonVoter
 	w.links.Note(id, cut, began, time.Now())
 }
 
@@ -172,14 +185,14 @@ func (w *lagWatch) unready() error {
 
 // read returns the node's measure. A node that runs alone has nobody to lag behind.
 func (w *lagWatch) read() health.Reading {
-	if w.n.cfg.Alone {
+	if w.cfg.Alone {
 		return health.Reading{Proven: true}
 	}
 	reading := w.reads.Read()
 	if reading.Proven && !reading.Behind {
 		return reading
 	}
-	if _, sole := w.n.soleVoterReadIndex(); sole { // it has only just started, or was suspended
+	if _, sole := w.readIndex.soleVoterReadIndex(); sole { // it has only just started, or was suspended
 		return health.Reading{Proven: true}
 	}
 	return reading
@@ -191,11 +204,11 @@ func (w *lagWatch) behind() error {
 		return nil
 	}
 	lag := reading.Lag.Round(100 * time.Millisecond)
-	if w.n.knownLeader() == "" {
+	if w.consensus.knownLeader() == "" {
 		return fmt.Errorf("%w, or this node is cut off from it; %w: nothing has confirmed its data for %v", cluster.ErrNoLeader, cluster.ErrBehind, lag)
 	}
 	if !reading.Proven { // its data may be far older than its process
-		return fmt.Errorf("%w: it has not caught up with the leader since it started %v ago", cluster.ErrBehind, time.Since(w.n.started).Round(time.Second))
+		return fmt.Errorf("%w: it has not caught up with the leader since it started %v ago", cluster.ErrBehind, time.Since(w.started).Round(time.Second))
 	}
 	return fmt.Errorf("%w: its data may be %v old, and it does not catch up with the leader in time for a read", cluster.ErrBehind, lag)
 }

@@ -26,7 +26,7 @@ func TestOnlyARenewalGetsTheLeadersView(t *testing.T) {
 	sim.Run(t, func(t *testing.T) {
 		leader := startCluster(t, 1, nil).leader()
 		for renewal, members := range map[bool]int{false: 0, true: 1} {
-			answer, err := rpcHandler{leader}.ReadIndex(t.Context(), transport.ReadIndexRequest{NodeID: "replica", Renewal: renewal})
+			answer, err := leader.rpc.ReadIndex(t.Context(), transport.ReadIndexRequest{NodeID: "replica", Renewal: renewal})
 			if err != nil || len(answer.Members) != members {
 				t.Errorf("with renewal %v: %+v, %v", renewal, answer, err)
 			}

@@ -17,16 +17,16 @@ func TestNoVoterMayBeLostWhileTheFollowersDoNotReachEachOther(t *testing.T) {
 		leader, one := c.leader(), c.follower()
 		other := c.nodes[3-c.number(leader)-c.number(one)]
 		tolerates := func(voters int) bool {
-			verdict, err := leader.autopilotReport()
+			verdict, err := leader.autopilot.autopilotReport()
 			return err == nil && verdict.Autopilot.FailureTolerance == voters && verdict.Autopilot.Healthy == (voters == 1)
 		}
 		callAt := func(address string) {
-			one.addresses.mu.Lock()
-			defer one.addresses.mu.Unlock()
-			if one.addresses.at == nil {
-				one.addresses.at = map[raft.ServerID]string{}
+			one.peers.addresses.mu.Lock()
+			defer one.peers.addresses.mu.Unlock()
+			if one.peers.addresses.at == nil {
+				one.peers.addresses.at = map[raft.ServerID]string{}
 			}
-			one.addresses.at[raft.ServerID(other.member)] = address
+			one.peers.addresses.at[raft.ServerID(other.member)] = address
 		}
 		waitFor(t, func() bool { return tolerates(1) })
 		waitFor(t, func() bool {

@@ -2,6 +2,8 @@ package node
 
 import (
 	"cmp"
+	"context"
+	"fmt"
 	"strings"
 	"time"
 
@@ -52,30 +54,43 @@ type memberHealth struct {
 	transfer *cluster.Transfer
 }
 
+// memberJudge says which members the cluster can count on. The leader judges the quorum by its heartbeats, and
+// each member by its lag. It changes nothing.
+type memberJudge struct {
+	*nodeInfo
+	roster *health.Roster
+
+	consensus *consensusState
+	peers     *peerDirectory
+	storage   interface{ diskState() uint8 }
+	keptLog   interface{ Transfers() []cluster.Transfer }
+	lag       interface{ selfReport() cluster.SelfReport }
+}
+
 // membersHealth judges the members. The leader goes by its own heartbeats, and a follower by what
 // the leader has told it. Gossip fills in only where there is no leader, or one of version 0.4.
-func (n *Node) membersHealth() []memberHealth {
-	_, leaderID := n.raft.LeaderWithID()
+func (j *memberJudge) membersHealth() []memberHealth {
+	_, leaderID := j.consensus.LeaderWithID()
 	leader := string(leaderID)
-	seen, heard, transfers := n.gossipByID(), n.reports(), n.Transfers()
+	seen, heard, transfers := j.peers.gossipByID(), j.peers.reports(), j.keptLog.Transfers()
 	var all []memberHealth
-	for _, server := range n.servers() {
+	for _, server := range j.consensus.servers() {
 		id := string(server.ID)
-		relayed, _ := n.roster.LeadersView(leader, id)
+		relayed, _ := j.roster.LeadersView(leader, id)
 		m := memberHealth{id: id, transfer: cmp.Or(transferTo(id, transfers), relayed.Transfer)}
 		m.Voter, m.Leader = server.Suffrage == raft.Voter, id == leader
-		if id == n.member {
+		if id == j.member {
 			m.Answers, m.byRaft = true, true
-			m.Standing, m.DiskLow = n.lag.selfReport(), n.diskState() == gossip.DiskLow
+			m.Standing, m.DiskLow = j.lag.selfReport(), j.storage.diskState() == gossip.DiskLow
 			all = append(all, m)
 			continue
 		}
-		m.Answers, m.byRaft = n.reachable(leader, id)
+		m.Answers, m.byRaft = j.reachable(leader, id)
 		if !m.byRaft {
 			m.Answers = seen[id].State == gossip.Alive
 		}
-		m.Standing, m.DiskLow = n.roster.Standing(leader, id), seen[id].Disk == gossip.DiskLow
-		if r := heard[id]; r.byIndex && r.age < n.contactLimit() {
+		m.Standing, m.DiskLow = j.roster.Standing(leader, id), seen[id].Disk == gossip.DiskLow
+		if r := heard[id]; r.byIndex && r.age < j.contactLimit() {
 			m.Standing = reportOfOlderMember(seen[id].Meta, r.lag)
 		}
 		all = append(all, m)
@@ -95,17 +110,17 @@ func transferTo(id string, transfers []cluster.Transfer) *cluster.Transfer {
 }
 
 // reachable tells whether another member is in contact by Raft, as far as this node knows.
-func (n *Node) reachable(leader, id string) (reachable, known bool) {
+func (j *memberJudge) reachable(leader, id string) (reachable, known bool) {
 	switch leader {
-	case n.member:
-		return n.roster.InContact(id), true
+	case j.member:
+		return j.roster.InContact(id), true
 	case id:
 		return true, true
 	case "":
-		answered := n.roster.InContact(id)
+		answered := j.roster.InContact(id)
 		return answered, answered
 	default:
-		member, known := n.roster.LeadersView(leader, id)
+		member, known := j.roster.LeadersView(leader, id)
 		return member.Reachable, known
 	}
 }
@@ -124,9 +139,9 @@ func reportOfOlderMember(meta gossip.Meta, lag time.Duration) cluster.SelfReport
 }
 
 // leadersView is what a leader tells a member that renews its read index.
-func (n *Node) leadersView() []cluster.MemberHealth {
+func (j *memberJudge) leadersView() []cluster.MemberHealth {
 	var view []cluster.MemberHealth
-	for _, m := range n.membersHealth() {
+	for _, m := range j.membersHealth() {
 		view = append(view, cluster.MemberHealth{ID: m.id, Reachable: m.Answers, Standing: m.Standing, Transfer: m.transfer})
 	}
 	return view
@@ -134,9 +149,9 @@ func (n *Node) leadersView() []cluster.MemberHealth {
 
 // liveVoters counts the voters, and those of them that take part. A leader steps down when it
 // loses contact with a majority, so at least that many do while there is one.
-func (n *Node) liveVoters() (live, voters int) {
-	seen := n.gossipByID()
-	for _, m := range n.membersHealth() {
+func (j *memberJudge) liveVoters() (live, voters int) {
+	seen := j.peers.gossipByID()
+	for _, m := range j.membersHealth() {
 		if !m.Voter {
 			continue
 		}
@@ -145,8 +160,36 @@ func (n *Node) liveVoters() (live, voters int) {
 			live++
 		}
 	}
-	if voters > 0 && n.knownLeader() != "" {
+	if voters > 0 && j.consensus.knownLeader() != "" {
 		live = max(live, voters/2+1)
 	}
 	return live, voters
+}
+
+// awaitReport gives the member that a request names time to report that it is healthy. The leader
+// learns that up to two renewals after the member itself has become ready.
+func (j *memberJudge) awaitReport(ctx context.Context, req MemberRequest) {
+	server, err := j.consensus.memberNamed(req.NodeID)
+	if err != nil || req.Force {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, 3*health.RenewInterval)
+	defer cancel()
+	id := string(server.ID)
+	j.waitUntil(ctx, func() bool { return !j.peers.answersHeartbeats(id) || j.caughtUp(id) == nil })
+}
+
+// caughtUp says why a member does not answer or is behind, if so. checkMemberDisk judges its space.
+func (j *memberJudge) caughtUp(id string) error {
+	problem := health.Unreachable
+	for _, m := range j.membersHealth() {
+		if m.id == id {
+			m.DiskLow = false
+			problem = m.Problem(j.lagLimit())
+		}
+	}
+	if problem == "" {
+		return nil
+	}
+	return fmt.Errorf("%w: %s %s: wait until `stemectl cluster members` shows no problem with it", cluster.ErrMembership, identity.NameOf(id), problem)
 }

@@ -4,11 +4,11 @@ import "github.com/stemedb/stemedb/sync/gossip"
 
 // searchState says whether this node answers searches. An index that is still behind what the node had
 // when it caught up would leave out hits, and so does not count.
-func (n *Node) searchState() uint8 {
+func (r *reporter) searchState() uint8 {
 	switch {
-	case n.cfg.Searches == nil:
+	case r.cfg.Searches == nil:
 		return gossip.SearchOff
-	case n.recovered.Load() && n.cfg.Searches(n.recoveredAt.Load()):
+	case r.replayer.hasCaughtUp() && r.cfg.Searches(r.replayer.caughtUpAt()):
 		return gossip.SearchReady
 	}
 	return gossip.SearchBuilding

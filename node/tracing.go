@@ -17,13 +17,13 @@ import (
 // groupSpan begins the span of a group commit. One group serves several requests: the
 // span lies beneath the first of them that is traced, and each of the others links to
 // it, as it does to them. Nothing of a trace enters the log.
-func (n *Node) groupSpan(ctx context.Context, group []*writeRequest, entries int) (context.Context, trace.Span) {
+func (c *committer) groupSpan(ctx context.Context, group []*writeRequest, entries int) (context.Context, trace.Span) {
 	traced := func(req *writeRequest) bool { return req.span.SpanContext().IsSampled() }
 	first := slices.IndexFunc(group, traced)
 	if first < 0 {
 		return ctx, tracing.None()
 	}
-	ctx, span := n.tracer.Start(trace.ContextWithSpan(ctx, group[first].span), "group commit", trace.WithAttributes(attribute.String("stemedb.node", n.id),
+	ctx, span := c.tracer.Start(trace.ContextWithSpan(ctx, group[first].span), "group commit", trace.WithAttributes(attribute.String("stemedb.node", c.id),
 		attribute.Int("stemedb.group.requests", len(group)), attribute.Int("stemedb.group.entries", entries)))
 	for _, req := range group[first+1:] {
 		if traced(req) {
@@ -67,13 +67,13 @@ func noteCommitted(ctx context.Context, answer any) any {
 }
 
 // startRPCSpan begins the span of what this node does for another one, in the trace that the other has sent.
-func (n *Node) startRPCSpan(ctx context.Context, name, parent string) (context.Context, trace.Span) {
+func (h *rpcHandler) startRPCSpan(ctx context.Context, name, parent string) (context.Context, trace.Span) {
 	remote, ok := tracing.ParseParent(parent)
 	if !ok {
 		return ctx, tracing.None()
 	}
-	return n.tracer.Start(trace.ContextWithRemoteSpanContext(ctx, remote), name,
-		trace.WithSpanKind(trace.SpanKindServer), trace.WithAttributes(attribute.String("stemedb.node", n.id)))
+	return h.tracer.Start(trace.ContextWithRemoteSpanContext(ctx, remote), name,
+		trace.WithSpanKind(trace.SpanKindServer), trace.WithAttributes(attribute.String("stemedb.node", h.id)))
 }
 
 // endSpan ends a span. A failure is told by what it means, never by its own words:

@@ -24,13 +24,13 @@ func recorder() (*tracetest.SpanRecorder, trace.Tracer) {
 // to each other, and a forwarded group names it.
 func TestSpanOfAGroup(t *testing.T) {
 	spans, tracer := recorder()
-	n := &Node{id: "n1", tracer: tracer}
+	c := &committer{nodeInfo: &nodeInfo{id: "n1", tracer: tracer}}
 	group := []*writeRequest{{span: tracing.None()}}
 	for _, id := range []string{"first", "second", "third"} {
 		_, span := tracer.Start(t.Context(), id)
 		group = append(group, &writeRequest{caller: cluster.Caller{RequestID: id}, span: span})
 	}
-	ctx, span := n.groupSpan(t.Context(), group, 4)
+	ctx, span := c.groupSpan(t.Context(), group, 4)
 	callers := traceForwarding(ctx, group, "n2")
 	endSpan(span, errors.New("gone"))
 	if parent, ok := tracing.ParseParent(callers[0].TraceParent); !ok || parent.SpanID() != span.SpanContext().SpanID() || callers[3].RequestID != "third" {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -14,6 +15,7 @@ import (
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/timing"
+	"github.com/stemedb/stemedb/node/acts"
 	"github.com/stemedb/stemedb/node/floor"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/sync/gossip"
@@ -61,11 +63,36 @@ func (w *formatWait) note(current, possible uint16) (since time.Time, news bool)
 	return w.since, news
 }
 
+// formatRaiser raises the command format when every member understands a higher one, either on an operator's
+// request or after a configured time. No member is admitted that does not understand it. Nodes can therefore be
+// upgraded one at a time under load, and can go back until then.
+type formatRaiser struct {
+	*nodeInfo
+	fsm         *fsm.FSM
+	floor       *floor.Gate
+	gossip      *gossip.Gossip
+	acts        *acts.Recorder
+	leaderWatch *broadcast
+
+	consensus *consensusState
+	clock     interface{ unixNow() uint64 }
+	proposer  interface {
+		propose(ctx context.Context, command []byte) (*fsm.Response, error)
+	}
+	changes interface {
+		lockMembers(ctx context.Context) (unlock func(), err error)
+	}
+
+	// Its own state.
+	proposedFormat atomic.Uint32 // highest that this node proposed as leader
+	formatWait     formatWait
+}
+
 // Format tells of the command format as this node sees it.
-func (n *Node) Format() Format {
-	f := Format{Current: n.fsm.Format(), Possible: commonFormat(n.servers(), n.gossip.Members())}
-	if since, _ := n.formatWait.note(f.Current, f.Possible); !since.IsZero() && n.cfg.FormatRaiseAfter > 0 {
-		f.Raised = since.Add(n.cfg.FormatRaiseAfter)
+func (r *formatRaiser) Format() Format {
+	f := Format{Current: r.fsm.Format(), Possible: commonFormat(r.consensus.servers(), r.gossip.Members())}
+	if since, _ := r.formatWait.note(f.Current, f.Possible); !since.IsZero() && r.cfg.FormatRaiseAfter > 0 {
+		f.Raised = since.Add(r.cfg.FormatRaiseAfter)
 	}
 	return f
 }
@@ -73,51 +100,51 @@ func (n *Node) Format() Format {
 // followFormat raises the command format, as leader, when every member has
 // understood a higher one for long enough. The operator's word comes through
 // raiseFormat.
-func (n *Node) followFormat() {
-	for range timing.NowAndTicks(n.ctx, n.cfg.SyncInterval) {
-		if err := n.raiseDueFormat(); err != nil && n.ctx.Err() == nil {
-			n.log.Warn("the command format was not raised; it is tried again", "error", err)
+func (r *formatRaiser) followFormat() {
+	for range timing.NowAndTicks(r.ctx, r.cfg.SyncInterval) {
+		if err := r.raiseDueFormat(); err != nil && r.ctx.Err() == nil {
+			r.log.Warn("the command format was not raised; it is tried again", "error", err)
 		}
 	}
 }
 
-func (n *Node) raiseDueFormat() error {
-	if !n.floor.Reached() { // leadToFloor comes first
+func (r *formatRaiser) raiseDueFormat() error {
+	if !r.floor.Reached() { // leadToFloor comes first
 		return nil
 	}
-	current, possible := n.fsm.Format(), commonFormat(n.servers(), n.gossip.Members())
-	since, news := n.formatWait.note(current, possible)
-	after := n.cfg.FormatRaiseAfter
-	if news && n.leads() {
+	current, possible := r.fsm.Format(), commonFormat(r.consensus.servers(), r.gossip.Members())
+	since, news := r.formatWait.note(current, possible)
+	after := r.cfg.FormatRaiseAfter
+	if news && r.consensus.leads() {
 		when := "never by itself"
 		if after > 0 {
 			when = since.Add(after).UTC().Format(time.RFC3339)
 		}
-		n.log.Info("every member understands a newer command format: until it is raised, nodes may go back to the version before; `stemectl cluster raise-format` raises it now",
+		r.log.Info("every member understands a newer command format: until it is raised, nodes may go back to the version before; `stemectl cluster raise-format` raises it now",
 			"from", current, "to", possible, "raised", when)
 	}
-	if since.IsZero() || after == 0 || time.Since(since) < after || !n.leads() {
+	if since.IsZero() || after == 0 || time.Since(since) < after || !r.consensus.leads() {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(n.ctx, n.cfg.WriteTimeout)
+	ctx, cancel := context.WithTimeout(r.ctx, r.cfg.WriteTimeout)
 	defer cancel()
-	_, err := n.raiseFormat(ctx, MemberRequest{Action: transport.ActionRaiseFormat})
+	_, err := r.raiseFormat(ctx, MemberRequest{Action: transport.ActionRaiseFormat})
 	return err
 }
 
 // raiseFormat makes the cluster write the highest command format that every member
 // understands.
-func (n *Node) raiseFormat(ctx context.Context, req MemberRequest) (MemberResponse, error) {
-	unlock, err := n.lockMembers(ctx)
+func (r *formatRaiser) raiseFormat(ctx context.Context, req MemberRequest) (MemberResponse, error) {
+	unlock, err := r.changes.lockMembers(ctx)
 	if err != nil {
 		return MemberResponse{}, err
 	}
 	defer unlock()
-	servers, members := n.servers(), n.gossip.Members()
-	response, to := MemberResponse{NodeID: n.id, Index: n.fsm.AppliedIndex()}, commonFormat(servers, members)
+	servers, members := r.consensus.servers(), r.gossip.Members()
+	response, to := MemberResponse{NodeID: r.id, Index: r.fsm.AppliedIndex()}, commonFormat(servers, members)
 	switch {
-	case to > n.fsm.Format() && floor.Serves(to):
-		applied, err := n.recordFormat(ctx, req, to)
+	case to > r.fsm.Format() && floor.Serves(to):
+		applied, err := r.recordFormat(ctx, req, to)
 		if err != nil {
 			return response, err
 		}
@@ -125,7 +152,7 @@ func (n *Node) raiseFormat(ctx context.Context, req MemberRequest) (MemberRespon
 		response.Detail = fmt.Sprintf("the cluster writes command format %d: versions that do not understand it cannot be members any more", to)
 	case to < fsm.FormatVersion:
 		return response, fmt.Errorf("%w: the cluster writes command format %d, and not every member is known to understand %d: upgrade or start these, or remove them: %s",
-			cluster.ErrMembership, n.fsm.Format(), fsm.FormatVersion, strings.Join(outdatedServers(servers, members), ", "))
+			cluster.ErrMembership, r.fsm.Format(), fsm.FormatVersion, strings.Join(outdatedServers(servers, members), ", "))
 	default:
 		response.Detail = fmt.Sprintf("the cluster writes command format %d, the newest that its nodes understand", to)
 	}
@@ -133,44 +160,44 @@ func (n *Node) raiseFormat(ctx context.Context, req MemberRequest) (MemberRespon
 }
 
 // recordFormat raises the format, and records who has asked for that. The members are locked.
-func (n *Node) recordFormat(ctx context.Context, req MemberRequest, to uint16) (*fsm.Response, error) {
-	from := n.fsm.Format()
+func (r *formatRaiser) recordFormat(ctx context.Context, req MemberRequest, to uint16) (*fsm.Response, error) {
+	from := r.fsm.Format()
 	what := memberAct(req)
 	what.Detail = fmt.Sprintf("from %d to %d", from, to)
-	act, err := n.acts.Complete(callerOf(req), what)
+	act, err := r.acts.Complete(callerOf(req), what)
 	if err != nil {
 		return nil, err
 	}
-	applied, err := n.writeFormat(ctx, to, act)
+	applied, err := r.writeFormat(ctx, to, act)
 	if err != nil {
 		return nil, err
 	}
-	n.log.Info("the cluster writes a new command format; versions that do not understand it cannot be members any more", "from", from, "to", to)
+	r.log.Info("the cluster writes a new command format; versions that do not understand it cannot be members any more", "from", from, "to", to)
 	return applied, nil
 }
 
 // writeFormat raises the format together with the act that says so, if there is one.
-func (n *Node) writeFormat(ctx context.Context, to uint16, act *assertion.Act) (*fsm.Response, error) {
-	n.proposedFormat.Store(max(n.proposedFormat.Load(), uint32(to))) // it may be in the log even if this fails
+func (r *formatRaiser) writeFormat(ctx context.Context, to uint16, act *assertion.Act) (*fsm.Response, error) {
+	r.proposedFormat.Store(max(r.proposedFormat.Load(), uint32(to))) // it may be in the log even if this fails
 	if act != nil {
-		return n.propose(ctx, fsm.EncodeFormatWithAct(n.unixNow(), to, act))
+		return r.proposer.propose(ctx, fsm.EncodeFormatWithAct(r.clock.unixNow(), to, act))
 	}
-	return n.propose(ctx, fsm.EncodeFormat(n.unixNow(), to))
+	return r.proposer.propose(ctx, fsm.EncodeFormat(r.clock.unixNow(), to))
 }
 
 // foundingFormat is the command format that a new cluster begins with: the highest
 // that all its founders understand, but none below the floor.
-func (n *Node) foundingFormat(ctx context.Context) uint16 {
+func (r *formatRaiser) foundingFormat(ctx context.Context) uint16 {
 	ctx, cancel := context.WithTimeout(ctx, foundersPatience)
 	defer cancel()
 	for {
-		changed := n.leaderWatch.changed() // also when gossip hears of a member
-		servers, members := n.servers(), n.gossip.Members()
+		changed := r.leaderWatch.changed() // also when gossip hears of a member
+		servers, members := r.consensus.servers(), r.gossip.Members()
 		if format := commonFormat(servers, members); format != 0 {
 			return max(format, floor.Format)
 		}
 		if !awaitLeaderChange(ctx, changed) {
-			n.log.Warn("the new cluster begins with the oldest command format that this version serves: it is not known which ones these founders understand", "nodes", outdatedServers(servers, members))
+			r.log.Warn("the new cluster begins with the oldest command format that this version serves: it is not known which ones these founders understand", "nodes", outdatedServers(servers, members))
 			return floor.Format
 		}
 	}
@@ -179,8 +206,8 @@ func (n *Node) foundingFormat(ctx context.Context) uint16 {
 // requiredFormat is the command format that a new member has to understand: the highest that may be
 // in the log, or soon will be. The members are locked, so what this leader's predecessors committed
 // has been applied; what it proposed itself is remembered.
-func (n *Node) requiredFormat() uint16 {
-	return max(n.fsm.Format(), uint16(n.proposedFormat.Load()), floor.Format)
+func (r *formatRaiser) requiredFormat() uint16 {
+	return max(r.fsm.Format(), uint16(r.proposedFormat.Load()), floor.Format)
 }
 
 // commonFormat is the highest command format that every server of a configuration

@@ -9,7 +9,7 @@ import (
 
 // writeUnerased writes the entries that have no result in erased. Proposing the others
 // would put erased content back into every node's log.
-func (n *Node) writeUnerased(
+func (c *committer) writeUnerased(
 	ctx context.Context, caller cluster.Caller, entries []assertion.Entry, erased map[int]cluster.Result,
 ) (written cluster.WriteResult, err error) {
 	var rest []assertion.Entry
@@ -18,9 +18,9 @@ func (n *Node) writeUnerased(
 			rest = append(rest, e)
 		}
 	}
-	written.Index = n.fsm.AppliedIndex()
+	written.Index = c.fsm.AppliedIndex()
 	if len(rest) > 0 {
-		if written, err = n.write(ctx, caller, rest...); err != nil {
+		if written, err = c.write(ctx, caller, rest...); err != nil {
 			return written, err
 		}
 	}

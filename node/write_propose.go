@@ -12,9 +12,21 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
+// proposer appends commands to the log of a leader.
+//
+// A command is reported as done only after raft has committed its entry, the leader has synced it, and the
+// leader's state machine has returned its outcome.
+type proposer struct {
+	*nodeInfo
+	fsm  *fsm.FSM
+	raft *raft.Raft
+
+	clock interface{ unixNow() uint64 }
+}
+
 // proposeGroup writes one group to the log as its leader.
-func (n *Node) proposeGroup(ctx context.Context, records [][]byte) (writeReply, error) {
-	response, err := n.propose(ctx, fsm.EncodeWrite(n.fsm.Format(), n.unixNow(), records))
+func (p *proposer) proposeGroup(ctx context.Context, records [][]byte) (writeReply, error) {
+	response, err := p.propose(ctx, fsm.EncodeWrite(p.fsm.Format(), p.clock.unixNow(), records))
 	if err != nil {
 		return writeReply{}, err
 	}
@@ -26,8 +38,8 @@ func (n *Node) proposeGroup(ctx context.Context, records [][]byte) (writeReply, 
 
 // propose appends one command and waits until the FSM has applied it, ctx
 // ends, or leadership is lost. ErrNoLeader means that it was not appended.
-func (n *Node) propose(ctx context.Context, command []byte) (*fsm.Response, error) {
-	future := n.raft.Apply(command, timeLeft(ctx))
+func (p *proposer) propose(ctx context.Context, command []byte) (*fsm.Response, error) {
+	future := p.raft.Apply(command, timeLeft(ctx))
 	if err := await(ctx, future); err != nil {
 		return nil, proposalError(err)
 	}
@@ -44,8 +56,8 @@ func (n *Node) propose(ctx context.Context, command []byte) (*fsm.Response, erro
 
 // commitEmpty commits an entry that changes no record, and returns its index. Success proves that
 // this node led when the entry was committed, and that it has applied everything before it.
-func (n *Node) commitEmpty(ctx context.Context) (index uint64, err error) {
-	response, err := n.propose(ctx, fsm.EncodeTermStart(n.unixNow(), n.id))
+func (p *proposer) commitEmpty(ctx context.Context) (index uint64, err error) {
+	response, err := p.propose(ctx, fsm.EncodeTermStart(p.clock.unixNow(), p.id))
 	if err != nil {
 		return 0, err
 	}

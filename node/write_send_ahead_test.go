@@ -48,10 +48,10 @@ func TestAnEntrySentAheadCountsOnlyAfterTheLeadersSync(t *testing.T) {
 					t.Fatalf("entry %d is committed, and the leader has synced %d", committed, synced)
 				}
 				release()
-				waitFor(t, func() bool { return leader.fsm.AppliedIndex() > synced })
+				waitFor(t, func() bool { return leader.storage.fsm.AppliedIndex() > synced })
 				mustHold(t, leader, cluster.Consistency{Level: cluster.Linearizable}, write(t, c.leader(), 1, 1))
 				c.waitEqual()
-				if err := errors.Join(leader.checkLogComplete(), leader.divergence.err()); err != nil {
+				if err := errors.Join(leader.replayer.checkLogComplete(), leader.divergence.err()); err != nil {
 					t.Errorf("the first leader is not well: %v", err)
 				}
 			})

@@ -24,12 +24,12 @@ const (
 // keepSlicing finishes the jobs that records have left, until ctx ends. The leader runs it, and one
 // that is new carries on where the state says. Only one slice is under way at a time, so other
 // writes never wait for more than one.
-func (n *Node) keepSlicing(ctx context.Context) {
+func (w *writer) keepSlicing(ctx context.Context) {
 	var failing bool
-	for n.fsm.WaitJob(ctx) == nil {
-		err := n.proposeSlice(ctx)
+	for w.fsm.WaitJob(ctx) == nil {
+		err := w.proposeSlice(ctx)
 		if err != nil && !failing && ctx.Err() == nil && !errors.Is(err, cluster.ErrNoLeader) && !errors.Is(err, cluster.ErrStopping) {
-			n.log.Warn("the work that a record has left is held up; it is tried again", "jobs", n.fsm.Jobs(), "error", err)
+			w.log.Warn("the work that a record has left is held up; it is tried again", "jobs", w.fsm.Jobs(), "error", err)
 		}
 		failing = err != nil
 		if failing {
@@ -38,28 +38,28 @@ func (n *Node) keepSlicing(ctx context.Context) {
 	}
 }
 
-func (n *Node) proposeSlice(ctx context.Context) error {
-	if n.stopping.Load() {
+func (w *writer) proposeSlice(ctx context.Context) error {
+	if w.life.isStopping() {
 		return cluster.ErrStopping
 	}
-	if err := errors.Join(n.checkServing(), n.disk.Err(), n.refusesForSpace()); err != nil {
+	if err := errors.Join(w.consensus.checkServing(), w.disk.Err(), w.space.refusesForSpace()); err != nil {
 		return err
 	}
 	// Without a deadline, slices cannot pile up behind a quorum that is slow.
-	_, err := n.propose(ctx, fsm.EncodeSlice(n.unixNow(), index.SliceSteps))
+	_, err := w.proposer.propose(ctx, fsm.EncodeSlice(w.clock.unixNow(), index.SliceSteps))
 	return err
 }
 
 // awaitJobs waits a moment for the background jobs that the entries of a write may have started.
-func (n *Node) awaitJobs(ctx context.Context, entries []assertion.Entry, written uint64) {
+func (w *writer) awaitJobs(ctx context.Context, entries []assertion.Entry, written uint64) {
 	if !slices.ContainsFunc(entries, index.LeavesJob) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, jobPatience)
 	defer cancel()
-	for n.fsm.WaitApplied(ctx, written) == nil {
-		written = n.fsm.AppliedIndex() + 1
-		if n.fsm.Jobs() == 0 {
+	for w.fsm.WaitApplied(ctx, written) == nil {
+		written = w.fsm.AppliedIndex() + 1
+		if w.fsm.Jobs() == 0 {
 			return
 		}
 	}

@@ -18,7 +18,7 @@ func TestARevocationLetsOthersWriteAndANewLeaderFinishesIt(t *testing.T) {
 		c := startCluster(t, 3, func(_ int, cfg *Config) {
 			id := cfg.NodeID
 			cfg.beforeAppend = func() error {
-				if n := dying.Load(); n != nil && n.id == id && n.fsm.Jobs() > 0 && slices.Add(1) > 1 {
+				if n := dying.Load(); n != nil && n.id == id && n.storage.fsm.Jobs() > 0 && slices.Add(1) > 1 {
 					return errors.New("the leader loses its disk after the first slice")
 				}
 				return nil
@@ -43,7 +43,7 @@ func TestARevocationLetsOthersWriteAndANewLeaderFinishesIt(t *testing.T) {
 			_, err := follower.Write(t.Context(), cluster.Caller{}, other)
 			return err == nil
 		})
-		waitFor(t, func() bool { return c.up()[0].fsm.Jobs()+c.up()[1].fsm.Jobs() == 0 })
+		waitFor(t, func() bool { return c.up()[0].storage.fsm.Jobs()+c.up()[1].storage.fsm.Jobs() == 0 })
 		c.waitEqual()
 		view, err := follower.Read(t.Context(), cluster.Consistency{})
 		if err != nil {

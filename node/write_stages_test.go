@@ -28,7 +28,7 @@ func TestTheLeaderDiscardsAStageThatNobodyContinues(t *testing.T) {
 			want  cluster.StageState
 		}{{index.StageLifetime / 2, cluster.Open}, {index.StageLifetime + 1, cluster.Discarded}} {
 			ahead.Store(step.later)
-			if err := leader.discardAbandoned(t.Context()); err != nil {
+			if err := leader.writer.discardAbandoned(t.Context()); err != nil {
 				t.Fatal(err)
 			}
 			view, err := leader.Read(t.Context(), cluster.Consistency{})

@@ -82,7 +82,7 @@ func (c *testCluster) ready(ctx context.Context) bool {
 	for _, m := range c.members {
 		health := m.Health()
 		votes := health.Role == "leader" || health.Role == "follower"
-		format := m.Format()
+		format := m.Cluster().Format
 		if !m.Ready(ctx).Ready || !votes || health.Leader != leader || format.Current != format.Possible {
 			return false
 		}
