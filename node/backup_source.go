@@ -66,7 +66,9 @@ func (s *backupSource) Backup(ctx context.Context, r BackupRequest) (*Backup, er
 		s.backingUp.Store(false)
 		return nil, err
 	}
-	content.Head.Node, content.Head.SoftwareVersion, content.Head.Timestamp = s.id, s.cfg.Version, began
+	content.Head.Node = s.id
+	content.Head.SoftwareVersion = s.cfg.Version
+	content.Head.Timestamp = began
 	return &Backup{content, s}, nil
 }
 

@@ -60,7 +60,8 @@ func judgeClocks(voters int, clocks []time.Duration, logTime func() time.Duratio
 		return clockVerdict{}
 	}
 	clocks = slices.Sorted(slices.Values(clocks))
-	median, near := clocks[(len(clocks)-1)/2], 0
+	median := clocks[(len(clocks)-1)/2]
+	near := 0
 	for _, c := range clocks {
 		if (c - median).Abs() <= clockBound {
 			near++
@@ -143,7 +144,8 @@ type clusterClock struct {
 
 // judgeClock judges this node's clock, which says now.
 func (c *clusterClock) judgeClock(now time.Time) clockVerdict {
-	voters, known := 0, []time.Duration(nil)
+	voters := 0
+	var known []time.Duration
 	for _, s := range c.consensus.servers() {
 		if s.Suffrage != raft.Voter {
 			continue

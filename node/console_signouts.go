@@ -56,7 +56,9 @@ type signOuts struct {
 
 // loadSignOuts reads what earlier processes could not write to the log.
 func (s *signOuts) loadSignOuts() error {
-	s.path, s.publishing, s.pending = filepath.Join(s.cfg.DataDir, signOutsFile), make(chan struct{}, 1), map[string]*assertion.SignOut{}
+	s.path = filepath.Join(s.cfg.DataDir, signOutsFile)
+	s.publishing = make(chan struct{}, 1)
+	s.pending = map[string]*assertion.SignOut{}
 	raw, err := os.ReadFile(s.path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil

@@ -106,9 +106,11 @@ func (r *logRepair) examineLog() (e *logInspection, err error) {
 // examineEnd finds out whether the log went on once.
 func (r *logRepair) examineEnd(e *logInspection, past raftlog.Past) {
 	has := max(e.last, e.snapshotIndex)
-	e.formerLast, e.mayBeTruncated = max(has, past.Last), past.Behind
+	e.formerLast = max(has, past.Last)
+	e.mayBeTruncated = past.Behind
 	if past.Torn && e.applied > has { // the last append was not interrupted: it was applied, as far as it went
-		e.formerLast, e.mayBeTruncated = max(e.formerLast, e.applied), true
+		e.formerLast = max(e.formerLast, e.applied)
+		e.mayBeTruncated = true
 	}
 	if e.last > 0 && e.applied <= has && !r.cfg.NoFsync {
 		e.formerLast = max(e.formerLast, past.Committed)

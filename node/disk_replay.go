@@ -75,7 +75,8 @@ func (r *replayer) planReplay() error {
 	if err != nil {
 		return fmt.Errorf("look at the raft log: %w", err)
 	}
-	applied, served := r.fsm.AppliedIndex(), r.committed.Last()
+	applied := r.fsm.AppliedIndex()
+	served := r.committed.Last()
 	if r.identity.isNewcomer() {
 		r.markNotRecovered(errNothingYet)
 		return nil

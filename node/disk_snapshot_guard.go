@@ -158,7 +158,9 @@ func (t *snapshotGuard) skipSnapshotted(call raft.RPC) {
 		same = within && known && err == nil // in doubt, raft decides
 	}
 	if same {
-		r.PrevLogEntry, r.PrevLogTerm, r.Entries = 0, 0, r.Entries[held:]
+		r.PrevLogEntry = 0
+		r.PrevLogTerm = 0
+		r.Entries = r.Entries[held:]
 	}
 }
 

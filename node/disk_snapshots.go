@@ -58,7 +58,8 @@ func (s *snapshotter) run() { runAll(s.takeSnapshots, s.freeReplacedFiles, s.wat
 func (s *snapshotter) takeSnapshots() {
 	defer s.freer.FreeAll()
 	for {
-		interval, take := s.cfg.SnapshotInterval, s.snapshotIfDue
+		interval := s.cfg.SnapshotInterval
+		take := s.snapshotIfDue
 		select {
 		case <-time.After(interval + rand.N(interval)):
 		case index := <-s.snapshotGuard.refusedAsOutdated():
@@ -133,7 +134,8 @@ func (s *snapshotter) takeSnapshot(ctx context.Context) error {
 // logBounds says whether the entries after the last snapshot, which ends with one,
 // make another one due, and how many stay after it.
 func (s *snapshotter) logBounds(last uint64) (due bool, trailing uint64, err error) {
-	due, trailing = s.consensus.LastIndex() >= last+s.cfg.SnapshotThreshold, s.cfg.TrailingLogs
+	due = s.consensus.LastIndex() >= last+s.cfg.SnapshotThreshold
+	trailing = s.cfg.TrailingLogs
 	if s.cfg.LogBytes == 0 {
 		return due, trailing, nil
 	}

@@ -93,7 +93,9 @@ func (c *Config) logOptions(kind string) raftlog.Options {
 // openLog opens the raft log. Its writes pass through the disk watch.
 func (st *storage) openLog() (err error) {
 	o := st.cfg.logOptions(st.cfg.LogStore)
-	o.CompactPercent, o.Write, o.AppendSeconds = st.cfg.LogCompactPercent, st.disk.Run, st.metrics.appendSeconds
+	o.CompactPercent = st.cfg.LogCompactPercent
+	o.Write = st.disk.Run
+	o.AppendSeconds = st.metrics.appendSeconds
 	o.Holder = st.files
 	st.logs, err = raftlog.Open(st.cfg.DataDir, o)
 	if errors.Is(err, raftlog.ErrDamaged) {

@@ -111,7 +111,8 @@ type purge struct {
 // keepPurged purges after each erasure, at each start, and after a snapshot was installed,
 // which may come from a leader that had not purged yet.
 func (p *purger) keepPurged() {
-	current, seen := &purge{}, uint64(0)
+	current := &purge{}
+	seen := uint64(0)
 	for p.tick(p.ctx) {
 		if p.disk.Err() != nil {
 			continue
@@ -241,7 +242,8 @@ func (p *purge) whileDiskIsFine(ctx context.Context) (context.Context, func()) {
 
 // spaceForCopy keeps a purge from filling the disks of all nodes at once.
 func (p *purge) spaceForCopy(state *fsm.FSM) error {
-	space, needed := p.disk.View(), p.cfg.MinFreeDisk
+	space := p.disk.View()
+	needed := p.cfg.MinFreeDisk
 	if metrics := state.Metrics(); metrics != nil {
 		needed += metrics.DiskSpaceUsage()
 	}

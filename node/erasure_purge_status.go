@@ -33,7 +33,9 @@ type purgeProgress struct {
 func (p *purgeProgress) begin(index uint64, steps []purgeStep) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.index, p.generation, p.left = index, 0, steps
+	p.index = index
+	p.generation = 0
+	p.left = steps
 }
 
 func (p *purgeProgress) due() []purgeStep {
@@ -56,11 +58,13 @@ func (p *purgeProgress) note(name string, err error, generation uint64) (failure
 	case err == nil:
 		p.left = slices.Delete(p.left, i, i+1)
 	case errors.Is(err, errPurgeWaits):
-		step.err, step.failures = err, 0
+		step.err = err
+		step.failures = 0
 	default:
 		step.retryAt = time.Now().Add(min(time.Second<<min(step.failures, 8), longestPurgePause))
 		failures = step.failures + 1
-		step.err, step.failures = err, failures
+		step.err = err
+		step.failures = failures
 	}
 	return failures, len(p.left)
 }
@@ -162,7 +166,9 @@ func (s *memberSurvey) PurgeStatus(ctx context.Context, again bool) (PurgeStatus
 		defer cancel()
 		all, err := backup.List(ctx, plan.Store)
 		retention := backup.Retention{Interval: plan.Interval, Full: plan.Keep, Within: plan.KeepWithin}
-		status.Store, status.StoreErr, status.Backups = plan.Store.Path(""), err, backup.Holding(all, erased, retention, s.cfg.Now())
+		status.Store = plan.Store.Path("")
+		status.StoreErr = err
+		status.Backups = backup.Holding(all, erased, retention, s.cfg.Now())
 	}
 	asking.Wait()
 	return status, nil

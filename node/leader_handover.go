@@ -145,7 +145,9 @@ func (h *handover) transferTarget(req MemberRequest) (raft.Server, error) {
 // trouble, if possible with space on it, then with a clock that is right, then with a
 // disk that is not slow, and further along than the others of that kind.
 func (h *handover) bestSuccessor() (successor raft.Server, found bool) {
-	seen, least, best := h.peers.gossipByID(), 0, uint64(0)
+	seen := h.peers.gossipByID()
+	least := 0
+	best := uint64(0)
 	for id, peer := range h.peers.reports() { // of the live ones
 		server, member := h.consensus.server(id)
 		disk := seen[id].Disk
@@ -160,7 +162,10 @@ func (h *handover) bestSuccessor() (successor raft.Server, found bool) {
 			faults++
 		}
 		if !found || faults < least || faults == least && peer.index > best {
-			successor, least, best, found = server, faults, peer.index, true
+			successor = server
+			least = faults
+			best = peer.index
+			found = true
 		}
 	}
 	return successor, found

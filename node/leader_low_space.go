@@ -76,7 +76,8 @@ func (w *handoverWatch) judgeSpace(own disk.View, failures int) (successor raft.
 // are alive and have room are no majority: each commit would need one that is
 // low. Voters that are merely gone are no reason.
 func (w *handoverWatch) tooFewWithSpace(seen map[string]gossip.Member) error {
-	voters, withSpace := 0, 0
+	voters := 0
+	withSpace := 0
 	var low []string
 	for _, s := range w.consensus.servers() {
 		if s.Suffrage != raft.Voter {

@@ -58,7 +58,8 @@ func (d measuredDisk) Probe(bytes int) error {
 func (w *handoverWatch) watchSyncs() {
 	for range timing.Ticks(w.ctx, syncsInterval) {
 		now := time.Now()
-		own, others := w.ownSyncs.Typical(now), otherVoters(w.consensus.servers(), w.member)
+		own := w.ownSyncs.Typical(now)
+		others := otherVoters(w.consensus.servers(), w.member)
 		w.timeouts.allowForVotes(w.voterSyncs.QuorumSync(now, own, others), w.voterSyncs.LongestTrip(now, others))
 		if !w.consensus.leads() {
 			w.voterSyncs.Reset()

@@ -78,7 +78,8 @@ func (t *raftTimeouts) change(set func()) {
 }
 
 func (t *raftTimeouts) wanted() (heartbeat, election time.Duration) {
-	heartbeat, election = t.heartbeat, max(t.heartbeat, t.election, t.vote, t.transfer)
+	heartbeat = t.heartbeat
+	election = max(t.heartbeat, t.election, t.vote, t.transfer)
 	if t.deferred {
 		return clockDeference * heartbeat, clockDeference * election
 	}

@@ -97,7 +97,8 @@ func (p *autopilotDelegate) FetchServerStats(context.Context, map[raft.ServerID]
 	for _, m := range p.health.membersHealth() {
 		verdict := &autopilot.ServerStats{}
 		if m.Problem(p.lagLimit()) == "" {
-			verdict.LastTerm, verdict.LastIndex = p.consensus.CurrentTerm(), p.consensus.LastIndex()
+			verdict.LastTerm = p.consensus.CurrentTerm()
+			verdict.LastIndex = p.consensus.LastIndex()
 		}
 		stats[raft.ServerID(m.id)] = verdict
 	}
@@ -143,7 +144,8 @@ func (p *autopilotDelegate) nodeType(id string, seen map[string]gossip.Member) a
 
 // GetNodeTypes implements autopilot.Promoter.
 func (p *autopilotDelegate) GetNodeTypes(_ *autopilot.Config, s *autopilot.State) map[raft.ServerID]autopilot.NodeType {
-	seen, types := p.peers.gossipByID(), map[raft.ServerID]autopilot.NodeType{}
+	seen := p.peers.gossipByID()
+	types := map[raft.ServerID]autopilot.NodeType{}
 	for id := range s.Servers {
 		types[id] = p.nodeType(string(id), seen)
 	}
@@ -155,7 +157,8 @@ func (p *autopilotDelegate) GetNodeTypes(_ *autopilot.Config, s *autopilot.State
 // an election, where the library would not wait. A voter that was started as a
 // non-voter becomes one, if it answers and the rest keeps a quorum.
 func (p *autopilotDelegate) CalculatePromotionsAndDemotions(c *autopilot.Config, s *autopilot.State) (changes autopilot.RaftChanges) {
-	now, members := time.Now(), p.peers.memberStates()
+	now := time.Now()
+	members := p.peers.memberStates()
 	for id, server := range s.Servers {
 		replica := server.Server.NodeType == readReplica
 		switch {
@@ -207,7 +210,9 @@ func (a *autopilotRunner) autopilotReport() (MemberResponse, error) {
 	if p == nil {
 		return MemberResponse{}, fmt.Errorf("%w: the new leader is not at work yet", cluster.ErrNoLeader)
 	}
-	state, seen, heard := p.run.GetState(), a.peers.gossipByID(), a.peers.reports()
+	state := p.run.GetState()
+	seen := a.peers.gossipByID()
+	heard := a.peers.reports()
 	out := &Autopilot{Leader: a.id, Stabilization: int64(a.cfg.Stabilization), DeadAfter: int64(a.cfg.DeadAfter), MinQuorum: a.cfg.MinQuorum}
 	var members []health.Member
 	for _, m := range a.health.membersHealth() {

@@ -52,7 +52,8 @@ func (p *bootstrapPromise) load(logs raft.StableStore, now time.Time) error {
 		return fmt.Errorf("read the promise: %w", err)
 	}
 	if ids := strings.Fields(string(stored)); len(ids) > 0 {
-		p.proposer, p.others = ids[0], ids[1:]
+		p.proposer = ids[0]
+		p.others = ids[1:]
 	}
 	p.until = now.Add(promiseTTL)
 	return nil
@@ -72,7 +73,8 @@ func (p *bootstrapPromise) keep(proposer string, others ...string) error {
 			return fmt.Errorf("keep the promise to %q: %w", proposer, err)
 		}
 	}
-	p.proposer, p.others = proposer, others
+	p.proposer = proposer
+	p.others = others
 	return nil
 }
 

@@ -60,7 +60,9 @@ func (c *memberChanges) lockMembers(ctx context.Context) (unlock func(), err err
 		return nil, err
 	}
 	if c.term != term {
-		c.term, c.unnotified, c.pending = term, map[raft.ServerID]uint64{}, false
+		c.term = term
+		c.unnotified = map[raft.ServerID]uint64{}
+		c.pending = false
 	}
 	if c.pending {
 		_, err := c.proposer.commitEmpty(ctx)

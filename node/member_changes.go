@@ -64,7 +64,9 @@ func (m *membership) addServer(ctx context.Context, req MemberRequest, id, addre
 	if member && known.Suffrage == raft.Voter {
 		add = m.raft.AddVoter
 	}
-	req.Action, req.NodeID, req.ClusterAddr = transport.ActionJoin, id, address
+	req.Action = transport.ActionJoin
+	req.NodeID = id
+	req.ClusterAddr = address
 	index, err = m.changes.reconfigure(ctx, req, func() raft.IndexFuture { return add(raft.ServerID(id), raft.ServerAddress(address), 0, timeLeft(ctx)) })
 	if err == nil {
 		m.log.Info("node joined", "node", identity.NameOf(id), "address", address, "voter", member && known.Suffrage == raft.Voter)

@@ -60,7 +60,8 @@ func (h *divergenceState) get() identity.Divergence {
 func (h *divergenceState) set(d identity.Divergence) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.found, h.waits = d, "for the leader to say whose history counts"
+	h.found = d
+	h.waits = "for the leader to say whose history counts"
 	h.differs.Store(d.Index != 0)
 }
 
@@ -68,7 +69,8 @@ func (h *divergenceState) set(d identity.Divergence) {
 func (h *divergenceState) wait(what string) (news bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	news, h.waits = h.waits != what, what
+	news = h.waits != what
+	h.waits = what
 	return news
 }
 
@@ -180,7 +182,8 @@ func (c *historyCheck) resolveDivergence(found identity.Divergence) string {
 	question := transport.HistoryRequest{ClusterID: c.identity.ClusterID(), MemberID: c.member, Index: found.Index, Term: found.Term}
 	if found.Term == 0 { // the newest state, which the leader remembers
 		applied, digest, _ := c.fsm.Current()
-		question.Index, question.Digest = applied, digest[:]
+		question.Index = applied
+		question.Digest = digest[:]
 	}
 	answer, err := c.client.History(ctx, address, question)
 	switch {

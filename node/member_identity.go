@@ -179,7 +179,8 @@ func (k *identityKeeper) recordHold(req MemberRequest) (MemberResponse, error) {
 	}
 	err := k.changeIdentity(func(i *identity.Identity) {
 		if req.Index == 0 || req.Index >= i.HeldAt { // else the request has arrived late
-			i.Held, i.HeldAt = on, req.Index
+			i.Held = on
+			i.HeldAt = req.Index
 		}
 		k.updateHold(i)
 	})
@@ -202,7 +203,8 @@ func (k *identityKeeper) updateHold(i *identity.Identity) {
 	case i.HeldAt == 0 && self.Suffrage != raft.Voter:
 		i.HeldAt = k.consensus.LastIndex()
 	case i.HeldAt > 0 && i.HeldAt <= committed && self.Suffrage == raft.Voter:
-		i.Held, i.HeldAt = false, 0
+		i.Held = false
+		i.HeldAt = 0
 	}
 }
 

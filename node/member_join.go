@@ -141,7 +141,8 @@ func (d *discovery) candidates() []string {
 		found[address] = true
 	}
 	for _, server := range d.consensus.servers() {
-		found[string(server.Address)], found[d.peers.addressOf(server)] = true, true
+		found[string(server.Address)] = true
+		found[d.peers.addressOf(server)] = true
 	}
 	for _, member := range d.gossip.Members() {
 		if member.State == gossip.Alive {
@@ -175,7 +176,8 @@ func (d *discovery) joinAddresses(ctx context.Context) (addresses []string) {
 func resolve(ctx context.Context, on network.Network, join string) []string {
 	host, port, err := net.SplitHostPort(join)
 	if err != nil {
-		host, port = strings.Trim(join, "[]"), strconv.Itoa(DefaultClusterPort)
+		host = strings.Trim(join, "[]")
+		port = strconv.Itoa(DefaultClusterPort)
 	}
 	if net.ParseIP(host) != nil {
 		return []string{net.JoinHostPort(host, port)}

@@ -71,7 +71,8 @@ func (m *progressStore) note(r gossip.Report) {
 		}
 		m.urgent = true
 	}
-	m.members[id], m.changed = now, true
+	m.members[id] = now
+	m.changed = true
 }
 
 // of is what is remembered of a member; nil if nothing is.
@@ -99,7 +100,8 @@ func (m *progressStore) save(members map[string]bool, files *disk.Files) error {
 	if err != nil {
 		m.mu.Lock()
 		defer m.mu.Unlock()
-		m.changed, m.urgent = true, true
+		m.changed = true
+		m.urgent = true
 		return err
 	}
 	return nil
@@ -124,7 +126,9 @@ func (m *progressStore) due(members map[string]bool) (raw []byte, write func(str
 	if m.urgent {
 		write = datadir.WriteFile
 	}
-	m.changed, m.urgent, m.written = false, false, time.Now()
+	m.changed = false
+	m.urgent = false
+	m.written = time.Now()
 	return raw, write, nil
 }
 
@@ -174,7 +178,8 @@ func (k *progressKeeper) compareRememberedProgress(p peer) error {
 	if m == nil || m.Process == k.process {
 		return nil
 	}
-	older, then := m.Starts >= k.atStart.starts.Load(), logPosition{m.TipTerm, m.TipIndex}
+	older := m.Starts >= k.atStart.starts.Load()
+	then := logPosition{m.TipTerm, m.TipIndex}
 	if !older && !k.atStart.logPosition.less(then) {
 		return nil
 	}

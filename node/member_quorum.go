@@ -21,15 +21,18 @@ type memberState struct {
 // the members as they would be. No voter at all is refused even where force is
 // set.
 func quorumGuard(after []memberState, what string, force bool) error {
-	voters, live := 0, 0
+	voters := 0
+	live := 0
 	var dead []string
 	for _, s := range after {
 		switch {
 		case !s.voter:
 		case s.live:
-			voters, live = voters+1, live+1
+			voters++
+			live++
 		default:
-			voters, dead = voters+1, append(dead, identity.NameOf(s.id))
+			voters++
+			dead = append(dead, identity.NameOf(s.id))
 		}
 	}
 	need := voters/2 + 1

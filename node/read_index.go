@@ -77,8 +77,10 @@ func (r *readIndexer) run() {
 			r.mu.Unlock()
 			return
 		}
-		readers, parent := r.waiting, r.parent
-		r.waiting, r.parent = nil, trace.SpanContext{}
+		readers := r.waiting
+		parent := r.parent
+		r.waiting = nil
+		r.parent = trace.SpanContext{}
 		r.mu.Unlock()
 
 		started := time.Now()

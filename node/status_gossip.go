@@ -89,7 +89,8 @@ func (r *reporter) reportOnce() {
 func (r *reporter) announce() {
 	_, member := r.consensus.committedConfig(r.member)
 	if err := r.identity.changeIdentity(func(i *identity.Identity) {
-		i.ClusterID, i.Newcomer = r.identity.ClusterID(), i.Newcomer && !member
+		i.ClusterID = r.identity.ClusterID()
+		i.Newcomer = i.Newcomer && !member
 		r.identity.updateHold(i)
 	}); err != nil && r.files.Lost() == nil {
 		r.log.Warn("the cluster's id was not kept beside the node's", "error", err)

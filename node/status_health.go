@@ -270,15 +270,23 @@ func (v *statusView) Cluster() Cluster {
 			continue // long gone, and not part of the cluster
 		}
 		m := entry(seen.NodeID)
-		m.HTTPAddr, m.GossipAddr, m.Version, m.State = seen.HTTPAddr, seen.GossipAddr, seen.Version, string(seen.State)
-		m.Disk, m.Recovering, m.Search = diskName(seen.Disk), seen.Recovering, searchName(seen.Search)
+		m.HTTPAddr = seen.HTTPAddr
+		m.GossipAddr = seen.GossipAddr
+		m.Version = seen.Version
+		m.State = string(seen.State)
+		m.Disk = diskName(seen.Disk)
+		m.Recovering = seen.Recovering
+		m.Search = searchName(seen.Search)
 		if m.ClusterAddr == "" {
 			m.ClusterAddr = seen.ClusterAddr
 		}
 	}
 	for _, peer := range status.Peers {
 		if m := members[peer.NodeID]; m != nil {
-			m.AppliedIndex, m.LagEntries, m.LagSeconds, m.DigestAgrees = peer.Index, peer.LagEntries, peer.LagSeconds, peer.DigestAgrees
+			m.AppliedIndex = peer.Index
+			m.LagEntries = peer.LagEntries
+			m.LagSeconds = peer.LagSeconds
+			m.DigestAgrees = peer.DigestAgrees
 		}
 	}
 	for _, judged := range v.health.membersHealth() {
@@ -286,7 +294,8 @@ func (v *statusView) Cluster() Cluster {
 		if m == nil {
 			continue // it has joined just now
 		}
-		m.Problem, m.Transfer = judged.Problem(v.lagLimit()), judged.transfer
+		m.Problem = judged.Problem(v.lagLimit())
+		m.Transfer = judged.transfer
 		if judged.Standing.Measured {
 			m.LagSeconds = judged.Standing.Lag.Seconds()
 		}
@@ -296,8 +305,12 @@ func (v *statusView) Cluster() Cluster {
 	}
 	if self := members[v.id]; self != nil {
 		_, behind := v.entriesBehind(status)
-		self.Disk, self.Recovering, self.Search = diskName(v.storage.diskState()), c.Recovering != "", searchName(v.reporter.searchState())
-		self.AppliedIndex, self.LagEntries, self.DigestAgrees = applied, behind, v.divergence.err() == nil
+		self.Disk = diskName(v.storage.diskState())
+		self.Recovering = c.Recovering != ""
+		self.Search = searchName(v.reporter.searchState())
+		self.AppliedIndex = applied
+		self.LagEntries = behind
+		self.DigestAgrees = v.divergence.err() == nil
 	}
 	for _, id := range order {
 		c.Members = append(c.Members, *members[id])

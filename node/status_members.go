@@ -72,16 +72,21 @@ type memberJudge struct {
 func (j *memberJudge) membersHealth() []memberHealth {
 	_, leaderID := j.consensus.LeaderWithID()
 	leader := string(leaderID)
-	seen, heard, transfers := j.peers.gossipByID(), j.peers.reports(), j.keptLog.Transfers()
+	seen := j.peers.gossipByID()
+	heard := j.peers.reports()
+	transfers := j.keptLog.Transfers()
 	var all []memberHealth
 	for _, server := range j.consensus.servers() {
 		id := string(server.ID)
 		relayed, _ := j.roster.LeadersView(leader, id)
 		m := memberHealth{id: id, transfer: cmp.Or(transferTo(id, transfers), relayed.Transfer)}
-		m.Voter, m.Leader = server.Suffrage == raft.Voter, id == leader
+		m.Voter = server.Suffrage == raft.Voter
+		m.Leader = id == leader
 		if id == j.member {
-			m.Answers, m.byRaft = true, true
-			m.Standing, m.DiskLow = j.lag.selfReport(), j.storage.diskState() == gossip.DiskLow
+			m.Answers = true
+			m.byRaft = true
+			m.Standing = j.lag.selfReport()
+			m.DiskLow = j.storage.diskState() == gossip.DiskLow
 			all = append(all, m)
 			continue
 		}
@@ -89,7 +94,8 @@ func (j *memberJudge) membersHealth() []memberHealth {
 		if !m.byRaft {
 			m.Answers = seen[id].State == gossip.Alive
 		}
-		m.Standing, m.DiskLow = j.roster.Standing(leader, id), seen[id].Disk == gossip.DiskLow
+		m.Standing = j.roster.Standing(leader, id)
+		m.DiskLow = seen[id].Disk == gossip.DiskLow
 		if r := heard[id]; r.byIndex && r.age < j.contactLimit() {
 			m.Standing = reportOfOlderMember(seen[id].Meta, r.lag)
 		}

@@ -53,12 +53,14 @@ func (w *formatWait) note(current, possible uint16) (since time.Time, news bool)
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if possible <= current {
-		w.possible, w.since = 0, time.Time{}
+		w.possible = 0
+		w.since = time.Time{}
 		return w.since, false
 	}
 	news = possible != w.possible
 	if news {
-		w.possible, w.since = possible, time.Now()
+		w.possible = possible
+		w.since = time.Now()
 	}
 	return w.since, news
 }
@@ -112,7 +114,8 @@ func (r *formatRaiser) raiseDueFormat() error {
 	if !r.floor.Reached() { // leadToFloor comes first
 		return nil
 	}
-	current, possible := r.fsm.Format(), commonFormat(r.consensus.servers(), r.gossip.Members())
+	current := r.fsm.Format()
+	possible := commonFormat(r.consensus.servers(), r.gossip.Members())
 	since, news := r.formatWait.note(current, possible)
 	after := r.cfg.FormatRaiseAfter
 	if news && r.consensus.leads() {
@@ -140,15 +143,18 @@ func (r *formatRaiser) raiseFormat(ctx context.Context, req MemberRequest) (Memb
 		return MemberResponse{}, err
 	}
 	defer unlock()
-	servers, members := r.consensus.servers(), r.gossip.Members()
-	response, to := MemberResponse{NodeID: r.id, Index: r.fsm.AppliedIndex()}, commonFormat(servers, members)
+	servers := r.consensus.servers()
+	members := r.gossip.Members()
+	response := MemberResponse{NodeID: r.id, Index: r.fsm.AppliedIndex()}
+	to := commonFormat(servers, members)
 	switch {
 	case to > r.fsm.Format() && floor.Serves(to):
 		applied, err := r.recordFormat(ctx, req, to)
 		if err != nil {
 			return response, err
 		}
-		response.Index, response.Changed = applied.Index, true
+		response.Index = applied.Index
+		response.Changed = true
 		response.Detail = fmt.Sprintf("the cluster writes command format %d: versions that do not understand it cannot be members any more", to)
 	case to < fsm.FormatVersion:
 		return response, fmt.Errorf("%w: the cluster writes command format %d, and not every member is known to understand %d: upgrade or start these, or remove them: %s",
@@ -192,7 +198,8 @@ func (r *formatRaiser) foundingFormat(ctx context.Context) uint16 {
 	defer cancel()
 	for {
 		changed := r.leaderWatch.changed() // also when gossip hears of a member
-		servers, members := r.consensus.servers(), r.gossip.Members()
+		servers := r.consensus.servers()
+		members := r.gossip.Members()
 		if format := commonFormat(servers, members); format != 0 {
 			return max(format, floor.Format)
 		}

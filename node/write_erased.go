@@ -28,7 +28,8 @@ func (c *committer) writeUnerased(
 	for i := range results {
 		var refused bool
 		if results[i], refused = erased[i]; !refused {
-			results[i], written.Results = written.Results[0], written.Results[1:]
+			results[i] = written.Results[0]
+			written.Results = written.Results[1:]
 		}
 	}
 	return cluster.WriteResult{Index: written.Index, Results: results}, nil

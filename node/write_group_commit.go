@@ -260,7 +260,8 @@ func (b *batcher) signal() {
 func (b *batcher) next() (group []*writeRequest, closed bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	claims, bytes := 0, 0
+	claims := 0
+	bytes := 0
 	for most := evenShare(len(b.queue), b.previous); len(group) < most; {
 		req := b.queue[len(group)]
 		if len(group) > 0 && (claims+len(req.records) > maxGroupClaims || bytes+req.bytes > maxGroupBytes || req.allowedOnLowSpace != group[0].allowedOnLowSpace) {
@@ -325,11 +326,13 @@ func (b *batcher) hasQueue() bool {
 // left out. A caller that has given up may have repeated its write at another node and gone on, and
 // the old request would then overwrite what it has written since.
 func stillWanted(group []*writeRequest) (wanted []*writeRequest, records [][]byte) {
-	wanted, records = make([]*writeRequest, 0, len(group)), make([][]byte, 0, recordsIn(group))
+	wanted = make([]*writeRequest, 0, len(group))
+	records = make([][]byte, 0, recordsIn(group))
 	for _, req := range group {
 		req.leftOut = req.abandoned.Load()
 		if !req.leftOut {
-			wanted, records = append(wanted, req), append(records, req.records...)
+			wanted = append(wanted, req)
+			records = append(records, req.records...)
 		}
 	}
 	return wanted, records
