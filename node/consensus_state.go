@@ -35,6 +35,7 @@ type raftReader interface {
 // nothing in raft can be changed through it. A part that acts on raft has a *raft.Raft as well.
 type consensusState struct {
 	*nodeInfo
+	raftReader  // nil until raft has started
 	disk        *disk.Watch
 	fsm         *fsm.FSM
 	leaderWatch *broadcast
@@ -43,8 +44,7 @@ type consensusState struct {
 	removal    interface{ err() error }
 
 	// Its own state.
-	raftReader                            // nil until raft has started
-	running     atomic.Pointer[raft.Raft] // the same raft, for callbacks, which raft may make while it starts
+	running     atomic.Pointer[raft.Raft] // raft for callbacks, which it may make while it starts
 	appliedTerm atomic.Uint64             // newest term that this node leads or led and whose first entry it applied
 }
 

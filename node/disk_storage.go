@@ -264,6 +264,9 @@ func (st *storage) sharesHistory(other transport.HistoryRequest) (same, known bo
 	return within, !within || lowest == highest, err
 }
 
+// hungStop is how long a stop waits for what a disk in trouble holds up.
+const hungStop = 2 * time.Second
+
 // awaitDisk waits for the rest of a stop. Once the disk is in trouble that has a
 // bound: for a while trouble may pass, then refused writes are not repeated any
 // more, and a while later the rest is left.

@@ -14,7 +14,6 @@ import (
 	"github.com/stemedb/stemedb/node/disk"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/node/syncspeed"
-	"github.com/stemedb/stemedb/sync/gossip"
 	"github.com/stemedb/stemedb/transport"
 )
 
@@ -141,34 +140,20 @@ func (h *handover) transferTarget(req MemberRequest) (raft.Server, error) {
 	return target, nil
 }
 
-// bestSuccessor is the voter that should lead after this node: alive, its disk not in
-// trouble, if possible with space on it, then with a clock that is right, then with a
-// disk that is not slow, and further along than the others of that kind.
+// bestSuccessor is the live voter that should lead after this node.
 func (h *handover) bestSuccessor() (successor raft.Server, found bool) {
 	seen := h.peers.gossipByID()
-	least := 0
-	best := uint64(0)
-	for id, peer := range h.peers.reports() { // of the live ones
-		server, member := h.consensus.server(id)
-		disk := seen[id].Disk
-		if !member || server.Suffrage != raft.Voter || disk >= gossip.DiskUnavailable {
-			continue
-		}
-		faults := 4 * int(disk)
-		if h.clock.checkMemberClock(id) != nil {
-			faults += 2
-		}
-		if h.voterSyncs.Slow(time.Now(), id, otherVoters(h.consensus.servers(), h.member)) {
-			faults++
-		}
-		if !found || faults < least || faults == least && peer.index > best {
-			successor = server
-			least = faults
-			best = peer.index
-			found = true
+	others := otherVoters(h.consensus.servers(), h.member)
+	var live []possibleSuccessor
+	for id, report := range h.peers.reports() {
+		if server, member := h.consensus.server(id); member {
+			live = append(live, possibleSuccessor{
+				server: server, applied: report.index, disk: seen[id].Disk,
+				wrongClock: h.clock.checkMemberClock(id) != nil, slowSyncs: h.voterSyncs.Slow(time.Now(), id, others),
+			})
 		}
 	}
-	return successor, found
+	return chooseSuccessor(live)
 }
 
 // handOver hands the leadership over, for the reason given, and tells whether the successor

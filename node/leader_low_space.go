@@ -19,8 +19,6 @@ const (
 	// handOverPause is the pause between two attempts of a leader that is low on
 	// space to hand over.
 	handOverPause = time.Second
-	// hungStop is how long a stop waits for what a disk in trouble holds up.
-	hungStop = 2 * time.Second
 	// maxHandOvers is how often a leader that is low on space fails to hand over
 	// until it refuses writes; it goes on trying.
 	maxHandOvers = 3
@@ -57,38 +55,66 @@ func (w *handoverWatch) judgeSpace(own disk.View, failures int) (successor raft.
 		return successor, false, nil
 	}
 	seen := w.peers.gossipByID()
-	refusal = w.tooFewWithSpace(seen)
-	if refusal != nil || !own.Low {
-		return successor, false, refusal
+	space := spaceOfVoters{leader: w.id, own: own, minFree: w.cfg.MinFreeDisk, failedHandOvers: failures}
+	for _, s := range w.consensus.servers() {
+		if s.Suffrage == raft.Voter {
+			space.voters = append(space.voters, voterSpace{identity.NameOf(s.ID), w.voterDisk(string(s.ID), seen)})
+		}
 	}
-	refusal = fmt.Errorf("%w: the leader %s has %d bytes free, at least %d are wanted", cluster.ErrDiskSpace, w.id, own.Free, w.cfg.MinFreeDisk)
-	successor, found := w.handover.bestSuccessor()
-	if !found || seen[string(successor.ID)].Disk != gossip.DiskOK {
-		return successor, false, fmt.Errorf("%w, and no voter with more room can lead", refusal)
+	if own.Low {
+		if best, found := w.handover.bestSuccessor(); found && seen[string(best.ID)].Disk == gossip.DiskOK {
+			successor = best
+			space.successor = identity.NameOf(best.ID)
+		}
 	}
-	if failures >= maxHandOvers {
-		return successor, true, fmt.Errorf("%w, and the leadership could not be handed to %s", refusal, identity.NameOf(successor.ID))
+	handOver, refusal = space.decide()
+	return successor, handOver, refusal
+}
+
+// spaceOfVoters is what a leader knows of the space for writes.
+type spaceOfVoters struct {
+	leader          string
+	own             disk.View
+	minFree         uint64
+	voters          []voterSpace // the leader included
+	successor       string       // a voter with room that could lead, or ""
+	failedHandOvers int          // in a row
+}
+
+type voterSpace struct {
+	name string
+	disk uint8 // gossip.DiskOK, DiskLow or DiskUnavailable
+}
+
+// decide says whether the leader hands over, and what it refuses writes with.
+func (s spaceOfVoters) decide() (handOver bool, refusal error) {
+	refusal = s.tooFewWithSpace()
+	if refusal != nil || !s.own.Low {
+		return false, refusal
 	}
-	return successor, true, nil
+	refusal = fmt.Errorf("%w: the leader %s has %d bytes free, at least %d are wanted", cluster.ErrDiskSpace, s.leader, s.own.Free, s.minFree)
+	if s.successor == "" {
+		return false, fmt.Errorf("%w, and no voter with more room can lead", refusal)
+	}
+	if s.failedHandOvers >= maxHandOvers {
+		return true, fmt.Errorf("%w, and the leadership could not be handed to %s", refusal, s.successor)
+	}
+	return true, nil
 }
 
 // tooFewWithSpace wraps ErrDiskSpace if some voters are low on space and those that
 // are alive and have room are no majority: each commit would need one that is
 // low. Voters that are merely gone are no reason.
-func (w *handoverWatch) tooFewWithSpace(seen map[string]gossip.Member) error {
-	voters := 0
+func (s spaceOfVoters) tooFewWithSpace() error {
+	voters := len(s.voters)
 	withSpace := 0
 	var low []string
-	for _, s := range w.consensus.servers() {
-		if s.Suffrage != raft.Voter {
-			continue
-		}
-		voters++
-		switch w.voterDisk(string(s.ID), seen) {
+	for _, voter := range s.voters {
+		switch voter.disk {
 		case gossip.DiskOK:
 			withSpace++
 		case gossip.DiskLow:
-			low = append(low, identity.NameOf(s.ID))
+			low = append(low, voter.name)
 		}
 	}
 	if len(low) == 0 || withSpace >= voters/2+1 {

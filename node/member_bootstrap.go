@@ -146,47 +146,60 @@ type founder struct {
 	founding atomic.Bool // this node is writing the configuration of a new cluster
 }
 
-// bootstrap forms a new cluster if this node is the one to do it: enough nodes
-// see each other, none has state, this one has the smallest name among those of them
-// that can ask all others, and every one of them promises itself.
+// bootstrap forms a new cluster if this node is the one to do it, and every other founder promises itself.
+// None of the peers has state.
 func (f *founder) bootstrap(peers []peer) error {
 	if err := f.identity.checkHasClusterData(); err != nil { // an empty cluster would take the place of that one
 		return err
 	}
-	if err := f.leftToRestore(); err != nil {
-		return fmt.Errorf("no cluster was found at %v: waiting for one (%w)", f.cfg.Join, err)
-	}
-	if f.cfg.BootstrapExpect == 0 {
-		return fmt.Errorf("no cluster was found at %v: waiting for one (bootstrap-expect is 0)", f.cfg.Join)
-	}
+	self := raft.Server{Suffrage: raft.Voter, ID: raft.ServerID(f.member), Address: raft.ServerAddress(f.address)}
 	if f.identity.nonVoter() {
-		return fmt.Errorf("no cluster was found at %v: waiting for one (a non-voter forms none)", f.cfg.Join)
+		self.Suffrage = raft.Nonvoter
 	}
-	members := []raft.Server{{Suffrage: raft.Voter, ID: raft.ServerID(f.member), Address: raft.ServerAddress(f.address)}}
+	members, err := chooseFounders(&f.cfg, self, peers)
+	if err != nil || members == nil {
+		return err
+	}
+	return f.formCluster(members, peers)
+}
+
+// chooseFounders returns the members of the cluster that self is to found: the BootstrapExpect voters with the
+// smallest names, of which it must be the first. It returns none if that is another node's turn. An error says
+// what the node waits for.
+func chooseFounders(cfg *Config, self raft.Server, peers []peer) ([]raft.Server, error) {
+	if err := leftToRestore(cfg, identity.NameOf(self.ID)); err != nil {
+		return nil, fmt.Errorf("no cluster was found at %v: waiting for one (%w)", cfg.Join, err)
+	}
+	if cfg.BootstrapExpect == 0 {
+		return nil, fmt.Errorf("no cluster was found at %v: waiting for one (bootstrap-expect is 0)", cfg.Join)
+	}
+	if self.Suffrage != raft.Voter {
+		return nil, fmt.Errorf("no cluster was found at %v: waiting for one (a non-voter forms none)", cfg.Join)
+	}
+	members := []raft.Server{self}
 	for _, p := range peers {
 		if p.NonVoter {
 			continue
 		}
 		members = append(members, raft.Server{Suffrage: raft.Voter, ID: raft.ServerID(p.Of()), Address: raft.ServerAddress(p.ClusterAddr)})
 	}
-	if len(members) < f.cfg.BootstrapExpect {
-		return fmt.Errorf("%d of the %d nodes that are to form the cluster see each other: waiting for the others", len(members), f.cfg.BootstrapExpect)
+	if len(members) < cfg.BootstrapExpect {
+		return nil, fmt.Errorf("%d of the %d nodes that are to form the cluster see each other: waiting for the others", len(members), cfg.BootstrapExpect)
 	}
 	slices.SortFunc(members, func(a, b raft.Server) int { return strings.Compare(identity.NameOf(a.ID), identity.NameOf(b.ID)) })
-	members = members[:f.cfg.BootstrapExpect]
-	if string(members[0].ID) != f.member {
-		return nil // another node's turn
+	if members[0].ID != self.ID {
+		return nil, nil
 	}
-	return f.formCluster(members, peers)
+	return members[:cfg.BootstrapExpect], nil
 }
 
 // leftToRestore says why this node has no part in forming an empty cluster: a node is
 // to found it with a backup. nil if none is.
-func (f *founder) leftToRestore() error {
-	if f.cfg.RestoreFrom == "" {
+func leftToRestore(cfg *Config, name string) error {
+	if cfg.RestoreFrom == "" {
 		return nil
 	}
-	return fmt.Errorf("restore-from is set: only the first start of node %s, with an empty data directory, forms one, by restoring %s", cmp.Or(f.cfg.RestoreNode, f.id), f.cfg.RestoreFrom)
+	return fmt.Errorf("restore-from is set: only the first start of node %s, with an empty data directory, forms one, by restoring %s", cmp.Or(cfg.RestoreNode, name), cfg.RestoreFrom)
 }
 
 func (f *founder) formCluster(members []raft.Server, peers []peer) error {
@@ -310,7 +323,7 @@ func (f *founder) grant(req transport.GrantRequest) (transport.GrantResponse, er
 	case f.consensus.hasState():
 		return transport.GrantResponse{}, fmt.Errorf("%w: node %s belongs to a cluster already", transport.ErrRefused, f.id)
 	}
-	if err := f.leftToRestore(); err != nil {
+	if err := leftToRestore(&f.cfg, f.id); err != nil {
 		return transport.GrantResponse{}, fmt.Errorf("%w: node %s: %w", transport.ErrRefused, f.id, err)
 	}
 	holder, ok, err := f.promised.give(req.Of(), f.cfg.Now(), req.Others...)

@@ -43,6 +43,7 @@ func TestAReceiptRegistersTheKeyThatSignsIt(t *testing.T) {
 	sim.Run(t, func(t *testing.T) {
 		n := startCluster(t, 3, nil).follower()
 		n.key = ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
+		n.reader.key = n.key
 		if listsOwnKey(t, n, cluster.Consistency{}) {
 			t.Fatal("a read without a receipt has registered the key")
 		}
