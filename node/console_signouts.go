@@ -31,7 +31,7 @@ const (
 	signOutPatience = 2 * time.Second
 )
 
-// signOuts are those that this node has taken and its state does not hold yet.
+// signOuts ends console sessions, and remembers those that have ended here until the log has them.
 type signOuts struct {
 	*nodeInfo
 	fsm *fsm.FSM

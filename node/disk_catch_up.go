@@ -1,8 +1,6 @@
 package node
 
 import (
-	"time"
-
 	"github.com/hashicorp/raft"
 
 	"github.com/stemedb/stemedb/fsm"
@@ -11,17 +9,7 @@ import (
 	"github.com/stemedb/stemedb/node/raftlog"
 )
 
-// This file connects package catchup, which has the rules for followers that are behind, to raft,
-// the log and the disk.
-
-const (
-	// keptLogInterval is how often a node looks whether it still has a reason to keep entries.
-	keptLogInterval = time.Second
-	// roomTimeout bounds the question for a follower's room, which may have to open a connection.
-	roomTimeout = 5 * time.Second
-)
-
-// keptLog says which entries a leader keeps for followers that are behind.
+// keptLog says which entries a leader keeps for followers that are behind. Package catchup has the rules.
 type keptLog struct {
 	*nodeInfo
 	logs      *raftlog.Store

@@ -63,6 +63,7 @@ func opened(t *testing.T, cfg Config) (*Node, error) {
 	n := newNode(cfg, m)
 	n.id = "n1"
 	n.log = cfg.Logger
+	n.wireToDirectory()
 	err = n.openStores()
 	t.Cleanup(func() { _ = n.closeFiles() })
 	return n, err

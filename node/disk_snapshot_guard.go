@@ -53,8 +53,8 @@ type snapshotGuard struct {
 	}
 
 	// Its own state.
-	outdated chan uint64
-	drains   sync.WaitGroup
+	outdated chan uint64    // the indexes of snapshots that a follower has refused because it has more
+	drains   sync.WaitGroup // the goroutines that read snapshots which raft is not given
 }
 
 // InstallSnapshot implements raft.Transport. Raft sends the newest snapshot at each attempt.
@@ -75,6 +75,9 @@ func (t *snapshotGuard) InstallSnapshot(id raft.ServerID, target raft.ServerAddr
 	}
 	return nil
 }
+
+// roomTimeout bounds the question for a follower's room, which may have to open a connection.
+const roomTimeout = 5 * time.Second
 
 // sendSnapshot first asks the follower for its room. It would refuse a snapshot that is too large
 // by itself, but only after reading all of it.

@@ -171,6 +171,9 @@ func (s *snapshotter) renewSnapshot(outdated uint64) error {
 	return nil
 }
 
+// keptLogInterval is how often a node looks whether it still has a reason to keep entries.
+const keptLogInterval = time.Second
+
 // watchKeptLog removes the entries that were kept for a follower once it has them or is given up.
 // It also ends this node's transfers when another one leads.
 func (s *snapshotter) watchKeptLog() {

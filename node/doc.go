@@ -4,7 +4,8 @@
 // # The parts
 //
 // A part may call those to its left and those in the rows below it. The one exception is that the
-// reader may call the writer, since a few reads need an entry in the log.
+// reader may call the writer, since a few reads need an entry in the log. A caller may also pass a
+// callback down, as lagWatch does when it renews a read index.
 //
 //	status       memberSurvey  reporter  statusView  collector  rpcHandler
 //	    ↓
@@ -30,7 +31,8 @@
 // groups: the stores and services that it uses, the other parts that it calls, and its own state.
 // Another part is named by an interface with only the methods that are called, and under the name that
 // it has in Node. Only consensusState and peerDirectory are passed whole, because nearly all parts
-// ask them questions. No part reads the fields of another, and none has a pointer to Node. A part that
+// ask them questions. Where parts share something that another one has made, such as the stores of
+// storage or the meters of syncTimes, Node hands it to each of them. No part calls Node. A part that
 // works in the background starts its own goroutines, and waits for them when the node stops.
 //
 // Node only opens the parts from the disk upwards (node_open.go), connects them (node_wiring.go), passes

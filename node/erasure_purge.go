@@ -45,7 +45,8 @@ const (
 
 var errPurgeWaits = errors.New("waiting")
 
-// purgeStep is one kind of file. Each can be repeated, and costs little once it is done.
+// purgeStep is one kind of file. Each can be repeated, and costs little once it is done. A step runs
+// even if an earlier one has failed, so it checks what it needs and otherwise returns errPurgeWaits.
 type purgeStep struct {
 	name string
 	run  func(context.Context) error
@@ -92,8 +93,8 @@ type purger struct {
 	}
 
 	// Its own state.
-	purging purgeProgress
-	erasing erasure.Progress
+	purging purgeProgress    // the steps that are left of removing content from the files
+	erasing erasure.Progress // whether further log entries of an erasure are expected
 }
 
 // purge is the work that one erasure, or several in a row, leave to this node.

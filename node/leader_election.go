@@ -29,7 +29,7 @@ type fastElection struct {
 	peers      *peerDirectory
 	life       interface{ isStopping() bool }
 	divergence interface{ err() error }
-	gate       interface{ checkTermKnown() error }
+	gate       interface{ mayConfirmLeader() error }
 	clock      interface{ checkMemberClock(id string) error }
 }
 
@@ -71,7 +71,7 @@ func (e *fastElection) campaignIfLeaderDied(ctx context.Context, leader raft.Ser
 		case <-ctx.Done():
 			return
 		}
-		if e.disk.Err() != nil || e.gate.checkTermKnown() != nil || e.divergence.err() != nil || e.life.isStopping() || e.consensus.State() != raft.Follower || e.leaderSilence() < silence {
+		if e.disk.Err() != nil || e.gate.mayConfirmLeader() != nil || e.divergence.err() != nil || e.life.isStopping() || e.consensus.State() != raft.Follower || e.leaderSilence() < silence {
 			return // this node is not to lead, or it was the connection that broke, not the leader
 		}
 		own := candidate{id: e.member, last: e.consensus.LastIndex(), silent: true, wrong: e.clock.checkMemberClock(e.member) != nil}

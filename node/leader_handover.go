@@ -17,7 +17,9 @@ import (
 	"github.com/stemedb/stemedb/transport"
 )
 
-// handover chooses a successor and passes the leadership to it.
+// handover chooses a successor and passes the leadership to it. A voter that is named, by an operator or
+// by handoverWatch, is checked by transferTarget, and otherwise chooseSuccessor picks one. A new reason why a node
+// should not lead belongs in both.
 type handover struct {
 	*nodeInfo
 	disk        *disk.Watch
@@ -35,7 +37,7 @@ type handover struct {
 	}
 	clock   interface{ checkMemberClock(id string) error }
 	changes interface {
-		acquire(ctx context.Context) (unlock func(), err error)
+		lockUnchecked(ctx context.Context) (unlock func(), err error)
 	}
 	termStart interface{ beginTerm(ctx context.Context) }
 	health    interface {
@@ -50,7 +52,7 @@ func (h *handover) transfer(ctx context.Context, req MemberRequest) (MemberRespo
 	if req.NodeID == h.id {
 		return MemberResponse{NodeID: h.id, Index: h.consensus.CommitIndex()}, nil
 	}
-	unlock, err := h.changes.acquire(ctx) // the target must not be demoted or removed meanwhile
+	unlock, err := h.changes.lockUnchecked(ctx) // the target must not be demoted or removed meanwhile
 	if err != nil {
 		return MemberResponse{}, err
 	}
@@ -156,9 +158,9 @@ func (h *handover) bestSuccessor() (successor raft.Server, found bool) {
 	return chooseSuccessor(live)
 }
 
-// handOver hands the leadership over, for the reason given, and tells whether the successor
+// transferBecause hands the leadership over, for the reason given, and tells whether the successor
 // leads now.
-func (h *handover) handOver(successor raft.Server, why string) bool {
+func (h *handover) transferBecause(successor raft.Server, why string) bool {
 	// This node stores its vote before it hears who has won.
 	ctx, cancel := context.WithTimeout(h.ctx, h.cfg.WriteTimeout+syncsPerVote*h.ownSyncs.Typical(time.Now()))
 	defer cancel()

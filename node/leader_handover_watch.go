@@ -33,7 +33,7 @@ type handoverWatch struct {
 	}
 	handover interface {
 		bestSuccessor() (successor raft.Server, found bool)
-		handOver(successor raft.Server, why string) bool
+		transferBecause(successor raft.Server, why string) bool
 		transferTarget(req MemberRequest) (raft.Server, error)
 	}
 }
@@ -63,6 +63,6 @@ func (w *handoverWatch) yieldToRightClock() {
 		return
 	}
 	if ahead, known := w.clock.clockOf(string(successor.ID)); known && !isFar(ahead) {
-		w.handover.handOver(successor, "this node's clock is far from that of the majority")
+		w.handover.transferBecause(successor, "this node's clock is far from that of the majority")
 	}
 }

@@ -39,7 +39,7 @@ func (w *handoverWatch) watchSpace() {
 			failures = 0
 		case time.Since(tried) >= handOverPause:
 			failures++
-			if w.handover.handOver(successor, "little space is free") {
+			if w.handover.transferBecause(successor, "little space is free") {
 				failures = 0
 			}
 			tried = time.Now()

@@ -91,7 +91,7 @@ func (w *handoverWatch) yieldToFasterDisk(successor raft.Server, own time.Durati
 		}
 	})
 	its, _ := w.voterSyncs.Last(string(successor.ID))
-	w.handover.handOver(successor, fmt.Sprintf("this node's syncs take %v, and those of %s %v", own.Round(time.Millisecond), identity.NameOf(successor.ID), its.Round(time.Microsecond)))
+	w.handover.transferBecause(successor, fmt.Sprintf("this node's syncs take %v, and those of %s %v", own.Round(time.Millisecond), identity.NameOf(successor.ID), its.Round(time.Microsecond)))
 	ended()
 	watch.Wait()
 	w.voterSyncs.Reset()

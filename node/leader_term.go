@@ -27,8 +27,8 @@ type termWatch struct {
 	}
 	autopilot interface{ runAutopilot(ctx context.Context) }
 	writer    interface {
-		keepDiscarding(ctx context.Context)
-		keepSlicing(ctx context.Context)
+		keepDiscardingStages(ctx context.Context)
+		keepFinishingJobs(ctx context.Context)
 	}
 
 	// Its own state.
@@ -65,8 +65,8 @@ func (w *termWatch) watchLeader() {
 					if !w.floorUpgrade.leadToFloor(ctx) {
 						return
 					}
-					begun.Go(func() { w.writer.keepSlicing(ctx) })
-					begun.Go(func() { w.writer.keepDiscarding(ctx) })
+					begun.Go(func() { w.writer.keepFinishingJobs(ctx) })
+					begun.Go(func() { w.writer.keepDiscardingStages(ctx) })
 					w.backups.Run(ctx)
 				})
 			}

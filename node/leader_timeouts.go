@@ -19,17 +19,17 @@ const (
 	tripsPerTransfer = 6
 )
 
-// raftTimeouts owns the timeouts of a running raft, which are longer than the settings for three
-// reasons. It is safe for concurrent use.
+// raftTimeouts owns the timeouts of a running raft, which are longer than the settings for the three
+// reasons in its last fields. Each has one caller, which overwrites it. It is safe for concurrent use.
 type raftTimeouts struct {
 	raft                reloadableRaft
 	log                 *slog.Logger
 	heartbeat, election time.Duration // the settings
 
 	mu       sync.Mutex
-	deferred bool
-	vote     time.Duration
-	transfer time.Duration
+	deferred bool          // this node's clock is wrong, so the others should stand for election first
+	vote     time.Duration // how long a vote takes with the voters' disks and links
+	transfer time.Duration // how long the handover that is under way may take
 }
 
 type reloadableRaft interface {
@@ -54,9 +54,9 @@ func (t *raftTimeouts) allowForTransfer(limit time.Duration) (restore func()) {
 	return func() { t.change(func() { t.transfer = 0 }) }
 }
 
-// lookForLeader makes raft look at once whether it has heard a leader, which it does when its
+// checkLeaderContactNow makes raft look at once whether it has heard a leader, which it does when its
 // heartbeat timeout becomes shorter.
-func (t *raftTimeouts) lookForLeader() {
+func (t *raftTimeouts) checkLeaderContactNow() {
 	t.change(func() { t.heartbeat++ })
 	t.change(func() { t.heartbeat-- })
 }

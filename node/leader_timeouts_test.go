@@ -36,7 +36,7 @@ func TestTheReasonsForLongerTimeoutsDoNotUndoEachOther(t *testing.T) {
 		{"distant voters", func() { timeouts.allowForVotes(0, s) }, 3 * s, 15 * s},
 		{"fast disks again", func() { timeouts.allowForVotes(0, 0) }, 3 * s, 6 * s},
 		{"a right clock", func() { timeouts.deferElections(false) }, s, 2 * s},
-		{"a look for a leader", timeouts.lookForLeader, s, 2 * s},
+		{"a look for a leader", timeouts.checkLeaderContactNow, s, 2 * s},
 	} {
 		step.do()
 		want := raft.ReloadableConfig{TrailingLogs: 7, HeartbeatTimeout: step.heartbeat, ElectionTimeout: step.election}

@@ -52,7 +52,7 @@ type actionRouter struct {
 	}
 	identity interface {
 		ClusterID() string
-		recordHold(req MemberRequest) (MemberResponse, error)
+		recordDemotion(req MemberRequest) (MemberResponse, error)
 	}
 	membership interface {
 		admit(ctx context.Context, req MemberRequest) (MemberResponse, error)
@@ -139,7 +139,7 @@ func (r *actionRouter) performAction(ctx context.Context, req MemberRequest) (re
 	case transport.ActionPurge:
 		return r.purger.answerPurge(req.Force), nil
 	case transport.ActionHold, transport.ActionRelease:
-		return r.identity.recordHold(req)
+		return r.identity.recordDemotion(req)
 	}
 	if !r.consensus.leads() {
 		return MemberResponse{}, fmt.Errorf("%w: %w", cluster.ErrNoLeader, r.consensus.notLeader())

@@ -123,7 +123,7 @@ func (p *bootstrapPromise) expire(peers []peer, now time.Time) error {
 //
 // A cluster is founded only if BootstrapExpect nodes see each other, none of them has state, and each has
 // recorded that it will found a cluster only with this node. A node writes that promise to disk before it tells
-// any other node.
+// any other node. Only a restore makes a cluster in another way, before the node opens (restoreFirst).
 type founder struct {
 	*nodeInfo
 	floor  *floor.Gate
@@ -131,8 +131,8 @@ type founder struct {
 	raft   *raft.Raft
 
 	consensus *consensusState
-	timeouts  interface{ lookForLeader() }
-	gate      interface{ admit() }
+	timeouts  interface{ checkLeaderContactNow() }
+	gate      interface{ letRaftHear() }
 	promised  interface {
 		give(proposer string, now time.Time, others ...string) (holder string, ok bool, err error)
 		release(proposer string) error
@@ -232,9 +232,9 @@ func (f *founder) formCluster(members []raft.Server, peers []peer) error {
 	if err := f.raft.BootstrapCluster(raft.Configuration{Servers: members}).Error(); err != nil {
 		return fmt.Errorf("bootstrap the cluster: %w", err)
 	}
-	f.gate.admit()
+	f.gate.letRaftHear()
 	f.log.Info("bootstrapped a new cluster", "members", members)
-	f.timeouts.lookForLeader() // there is none, so this node stands for election at once
+	f.timeouts.checkLeaderContactNow() // there is none, so this node stands for election at once
 	return nil
 }
 
@@ -301,9 +301,9 @@ func findExistingCluster(ctx context.Context, cfg *Config) (string, error) {
 	return there, t.Close()
 }
 
-// hasMemberIDs tells whether members may have ids that are not their names. Version 0.1 knows no
+// clusterTakesMemberIDs tells whether members may have ids that are not their names. Version 0.1 knows no
 // such ids, and may still be a member of a cluster that is below the floor and has none.
-func (f *founder) hasMemberIDs() bool {
+func (f *founder) clusterTakesMemberIDs() bool {
 	if f.floor.Reached() || f.founding.Load() && f.member != f.id { // it will be one of the founders
 		return true
 	}
@@ -330,7 +330,7 @@ func (f *founder) grant(req transport.GrantRequest) (transport.GrantResponse, er
 	if err != nil || !ok {
 		return transport.GrantResponse{}, fmt.Errorf("%w: node %s is promised to %s (%w)", transport.ErrRefused, f.id, identity.NameOf(holder), err)
 	}
-	f.gate.admit()
+	f.gate.letRaftHear()
 	return transport.GrantResponse{}, nil
 }
 

@@ -40,7 +40,8 @@ type memberChanges struct {
 	pending bool
 }
 
-func (c *memberChanges) acquire(ctx context.Context) (unlock func(), err error) {
+// lockUnchecked only takes the lock. Unlike lockMembers, it does not wait for anything to be committed.
+func (c *memberChanges) lockUnchecked(ctx context.Context) (unlock func(), err error) {
 	select {
 	case c.lock <- struct{}{}:
 		return func() { <-c.lock }, nil
@@ -56,7 +57,7 @@ func (c *memberChanges) lockMembers(ctx context.Context) (unlock func(), err err
 	if err != nil {
 		return nil, noLeader(err)
 	}
-	if unlock, err = c.acquire(ctx); err != nil {
+	if unlock, err = c.lockUnchecked(ctx); err != nil {
 		return nil, err
 	}
 	if c.term != term {

@@ -30,7 +30,7 @@ type membership struct {
 	identity interface {
 		ClusterID() string
 		nonVoter() bool
-		recordHold(req MemberRequest) (MemberResponse, error)
+		recordDemotion(req MemberRequest) (MemberResponse, error)
 		sameCluster(id string) error
 	}
 	health interface {

@@ -34,7 +34,7 @@ type divergenceState struct {
 
 	mu    sync.Mutex
 	found identity.Divergence
-	waits string // for what, while it differs
+	waits string // what the node is waiting for, in words that follow "it waits"
 }
 
 // err wraps ErrDiverged, nil while nothing is known against this node's history.
@@ -56,7 +56,7 @@ func (h *divergenceState) get() identity.Divergence {
 	return h.found
 }
 
-// set notes a divergence, or that there is none.
+// set stores a divergence, or that there is none. Unlike markDiverged, it neither logs nor wakes anybody.
 func (h *divergenceState) set(d identity.Divergence) {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -170,9 +170,9 @@ func (k *identityKeeper) checkAlone() error {
 	return k.checkHasClusterData()
 }
 
-// recordHold records on this node's disk that it was demoted, or is released. Leaders of version 0.2
+// recordDemotion records on this node's disk that it was demoted, or is released. Leaders of version 0.2
 // name no index.
-func (k *identityKeeper) recordHold(req MemberRequest) (MemberResponse, error) {
+func (k *identityKeeper) recordDemotion(req MemberRequest) (MemberResponse, error) {
 	on := req.Action == transport.ActionHold
 	if !on && k.cfg.NonVoter {
 		return MemberResponse{}, fmt.Errorf("%w: %s: %w", cluster.ErrMembership, k.id, errReadReplica)
@@ -182,7 +182,7 @@ func (k *identityKeeper) recordHold(req MemberRequest) (MemberResponse, error) {
 			i.Held = on
 			i.HeldAt = req.Index
 		}
-		k.updateHold(i)
+		k.endDemotionIfPromoted(i)
 	})
 	if err != nil {
 		return MemberResponse{}, fmt.Errorf("%w: %w", cluster.ErrMembership, err)
@@ -190,9 +190,9 @@ func (k *identityKeeper) recordHold(req MemberRequest) (MemberResponse, error) {
 	return MemberResponse{NodeID: k.id, Changed: true}, nil
 }
 
-// updateHold ends a hold once this node has been promoted after its demotion. A hold without an
+// endDemotionIfPromoted ends a hold once this node has been promoted after its demotion. A hold without an
 // index gets one as soon as the node has seen the demotion.
-func (k *identityKeeper) updateHold(i *identity.Identity) {
+func (k *identityKeeper) endDemotionIfPromoted(i *identity.Identity) {
 	if !i.Held {
 		return
 	}

@@ -66,7 +66,7 @@ type discovery struct {
 		isNewcomer() bool
 	}
 	gate interface {
-		admit()
+		letRaftHear()
 		calledByUnknown() <-chan struct{}
 		markAskedPeers()
 		meet(member string)
@@ -329,7 +329,7 @@ func (d *discovery) askToJoin(peers []peer) error {
 		}
 		response, err := d.client.Join(ctx, address, request)
 		if err == nil {
-			d.gate.admit()
+			d.gate.letRaftHear()
 			if !d.joined.Swap(true) {
 				d.log.Info("the cluster knows this node", "cluster", response.ClusterID, "index", response.Index)
 			}

@@ -116,7 +116,7 @@ func (m *membership) demote(ctx context.Context, req MemberRequest) (MemberRespo
 func (m *membership) tellHold(ctx context.Context, server raft.Server, index uint64) (err error) {
 	req := MemberRequest{ClusterID: m.identity.ClusterID(), Action: transport.ActionHold, NodeID: identity.NameOf(server.ID), Index: index}
 	if string(server.ID) == m.member {
-		_, err = m.identity.recordHold(req)
+		_, err = m.identity.recordDemotion(req)
 	} else {
 		_, err = m.peers.requestAction(ctx, m.peers.addressOf(server), req)
 	}

@@ -79,7 +79,7 @@ func TestAHoldThatArrivesLateChangesNothing(t *testing.T) {
 		first := change(t, leader, transport.ActionDemote, n.id)
 		late := MemberRequest{Action: transport.ActionHold, Index: first.Index}
 		promoted := change(t, leader, transport.ActionPromote, n.id)
-		if _, err := n.identity.recordHold(late); err != nil {
+		if _, err := n.identity.recordDemotion(late); err != nil {
 			t.Fatal(err)
 		}
 		c.autopilotTries(n)
@@ -89,7 +89,7 @@ func TestAHoldThatArrivesLateChangesNothing(t *testing.T) {
 		}
 
 		second := change(t, leader, transport.ActionDemote, n.id)
-		if _, err := n.identity.recordHold(late); err != nil {
+		if _, err := n.identity.recordDemotion(late); err != nil {
 			t.Fatal(err)
 		}
 		c.autopilotTries(n)
@@ -105,7 +105,7 @@ func TestAHoldWithoutAnIndexEndsWithAPromotion(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		leader, n := c.leader(), c.follower()
 		change(t, leader, transport.ActionDemote, n.id)
-		if _, err := n.identity.recordHold(MemberRequest{Action: transport.ActionHold}); err != nil {
+		if _, err := n.identity.recordDemotion(MemberRequest{Action: transport.ActionHold}); err != nil {
 			t.Fatal(err)
 		}
 		waitFor(t, func() bool { return n.identityFile.Get().HeldAt > 0 })

@@ -96,8 +96,8 @@ type raftGate struct {
 	unknownCaller chan struct{}
 }
 
-// admit lets raft hear the others.
-func (g *raftGate) admit() {
+// letRaftHear lets raft hear the others.
+func (g *raftGate) letRaftHear() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.open = true
@@ -276,9 +276,9 @@ func (g *raftGate) mayVote() error {
 	return nil
 }
 
-// checkTermKnown returns an error while this member may have forgotten a higher term, and so must not confirm a
+// mayConfirmLeader returns an error while this member may have forgotten a higher term, and so must not confirm a
 // leader.
-func (g *raftGate) checkTermKnown() error { return errors.Join(g.mayTalkTo(""), g.mayVote()) }
+func (g *raftGate) mayConfirmLeader() error { return errors.Join(g.mayTalkTo(""), g.mayVote()) }
 
 // checkRepeatedVote refuses a candidate whom raft would grant the vote unseen, because it seems to have
 // it already. A candidate asks only once in a term, so this is another one: raft remembers the
@@ -312,7 +312,7 @@ func (g *raftGate) raftStarted(fresh bool) error {
 		return err
 	}
 	if !fresh {
-		g.admit()
+		g.letRaftHear()
 	}
 	return nil
 }

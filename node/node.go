@@ -52,8 +52,8 @@ type Node struct {
 	raftLog  logForRaft
 
 	// State: how fresh it is, and its snapshots.
-	readIndex     readIndexSource
-	readRounds    readIndexer
+	readIndex     readIndexSource // gets one read index
+	readRounds    readIndexer     // lets concurrent reads share it
 	replayer      replayer
 	snapshotGuard snapshotGuard
 	snapshots     snapshotter

@@ -11,7 +11,7 @@ import (
 	"github.com/stemedb/stemedb/node/disk"
 )
 
-// This file has what the layers above call. The method of each part describes the details and the errors.
+// This file has what the layers above call. Where a comment is short, the part's method has the details.
 
 // ID is the node's name.
 func (n *Node) ID() string { return n.id }
@@ -41,6 +41,14 @@ func (n *Node) WaitingActs() []assertion.Act { return n.acts.Waiting() }
 func (n *Node) Behind() error { return n.lag.behind() }
 
 // Read returns a view of the state that satisfies c. The caller closes it.
+//
+// Errors: ErrNoLeader or ErrTooStale if freshness could not be proved in time, ErrBehind at once
+// if this node is too far behind to try,
+// ErrRecovering if a Local one may be older than what this node has served, or if it has
+// less than it promised or data of a command format below the floor,
+// ErrDisk if this node is cut off for its disk, ErrMinIndex if the wanted
+// index was not applied in time, ErrBeyondLog if After is not committed, ErrFutureState if KnownAt lies ahead, ErrRemoved,
+// ErrDiverged, ErrFailed if the state is damaged; those of Write if KnownAt or Receipt needs an entry.
 func (n *Node) Read(ctx context.Context, c cluster.Consistency) (*index.View, error) {
 	return n.reader.Read(ctx, c)
 }
@@ -56,7 +64,14 @@ func (n *Node) WaitApplied(ctx context.Context, index uint64) error {
 	return n.reader.WaitApplied(ctx, index)
 }
 
-// Write makes verified entries durable on a quorum, in their order, and returns their outcomes.
+// Write makes entries durable on a quorum and returns their outcomes. They must
+// be normalised, validated and, where they are signed, verified. Each has its own
+// outcome. They may end in several commands, but always reach the log in their
+// order. Each administrative entry gets an audit record (an assertion.Act) that names the caller.
+//
+// Errors: ErrNoLeader, ErrOverloaded, ErrStopping, ErrRemoved, ErrDiverged, ErrDisk, ErrDiskSpace,
+// ErrFormat, those of Read (nothing was proposed),
+// ErrOutcomeUnknown (the entries may have taken effect up to some point; repeat the call).
 func (n *Node) Write(ctx context.Context, caller cluster.Caller, entries ...assertion.Entry) (cluster.WriteResult, error) {
 	return n.writer.Write(ctx, caller, entries...)
 }

@@ -19,7 +19,7 @@ type nodeInfo struct {
 	id      string // the node's name
 	member  string // its id among the members of the cluster (see findMember)
 	address string // node-to-node address that the others use
-	process uint64 // a random number
+	process uint64 // a random number that tells this process from other ones of the same member
 	started time.Time
 	ctx     context.Context // ends when the node stops
 

@@ -46,7 +46,7 @@ func (n *Node) open() (err error) {
 	if err := n.storage.lockDirectory(); err != nil {
 		return err
 	}
-	n.life = lifecycle{nodeInfo: n.nodeInfo, files: n.storage.files, failed: make(chan struct{})}
+	n.wireToDirectory()
 	if n.identityFile, err = identity.Open(cfg.DataDir, cfg.NodeID, cfg.Logger); err != nil {
 		return err
 	}
@@ -63,15 +63,16 @@ func (n *Node) open() (err error) {
 	if n.key, err = signingKey(cfg); err != nil {
 		return err
 	}
+	// These come before the log, because a recovery of the log needs a sound file of acts to record itself in.
+	n.acts, err = acts.Open(acts.Config{Log: &n.actLog, Node: n.id, Dir: cfg.DataDir, Files: n.storage.files, Now: cfg.Now, Logger: n.log})
+	if err := errors.Join(n.signOuts.loadSignOuts(), err); err != nil {
+		return err
+	}
 	if err := n.openStores(); err != nil {
 		return err
 	}
 	if who.ClusterID != "" {
 		n.identity.clusterID.Store(&who.ClusterID)
-	}
-	n.acts, err = acts.Open(acts.Config{Log: &n.actLog, Node: n.id, Dir: cfg.DataDir, Files: n.storage.files, Now: cfg.Now, Logger: n.log})
-	if err := errors.Join(n.signOuts.loadSignOuts(), err); err != nil {
-		return err
 	}
 	if stored := n.identity.storedClusterID(); stored != "" && who.ClusterID != "" && stored != who.ClusterID {
 		return fmt.Errorf("the data directory is that of cluster %s and calls itself %s: a recovery was interrupted; run `stemedb recover` again", stored, who.ClusterID)

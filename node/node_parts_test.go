@@ -54,7 +54,8 @@ func TestEachPartIsWiredOnlyToPartsBelowIt(t *testing.T) {
 				}
 				other := slices.IndexFunc(parts, func(p reflect.StructField) bool { return p.Name == field.Name })
 				_, service := reflect.TypeFor[services]().FieldByName(field.Name)
-				if (other >= 0 || service) && value.IsNil() {
+				_, store := reflect.TypeFor[storage]().FieldByName(field.Name)
+				if (other >= 0 || service || store) && value.IsNil() {
 					t.Errorf("%s is not given %s", part.Name, field.Name)
 				}
 				if other > rank && (part.Name != "reader" || field.Name != "writer") {

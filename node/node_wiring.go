@@ -31,6 +31,12 @@ func newNode(cfg Config, m *metrics) *Node {
 	return n
 }
 
+// wireToDirectory wires the parts that are used before the log and the state are open.
+func (n *Node) wireToDirectory() {
+	n.life = lifecycle{nodeInfo: n.nodeInfo, files: n.storage.files, failed: make(chan struct{})}
+	n.signOuts = signOuts{nodeInfo: n.nodeInfo, files: n.storage.files, consensus: &n.consensus, reader: &n.reader, writer: &n.writer}
+}
+
 // wireToStores wires the parts that need only the open log and state.
 func (n *Node) wireToStores() {
 	n.consensus = consensusState{
@@ -49,10 +55,7 @@ func (n *Node) wireToStores() {
 		nodeInfo: n.nodeInfo, logs: n.storage.logs, fsm: n.storage.fsm, storage: &n.storage, gate: &n.gate,
 	}
 	n.actLog = actLog{fsm: n.storage.fsm, consensus: &n.consensus, committer: &n.committer, reader: &n.reader}
-	n.signOuts = signOuts{
-		nodeInfo: n.nodeInfo, fsm: n.storage.fsm, consensus: &n.consensus, reader: &n.reader, writer: &n.writer,
-		files: n.storage.files,
-	}
+	n.signOuts.fsm = n.storage.fsm
 }
 
 // wireToTransport wires the parts that are needed once the node listens and knows its member id.

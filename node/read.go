@@ -54,7 +54,7 @@ type reader struct {
 	lag interface {
 		behind() error
 		measured() health.Reading
-		refusal(ctx context.Context) error
+		behindForRead(ctx context.Context) error
 	}
 	clock interface {
 		commonTime() time.Time
@@ -62,15 +62,7 @@ type reader struct {
 	}
 }
 
-// Read returns a view of the state that satisfies c. The caller closes it.
-//
-// Errors: ErrNoLeader or ErrTooStale if freshness could not be proved in time, ErrBehind at once
-// if this node is too far behind to try,
-// ErrRecovering if a Local one may be older than what this node has served, or if it has
-// less than it promised or data of a command format below the floor,
-// ErrDisk if this node is cut off for its disk, ErrMinIndex if the wanted
-// index was not applied in time, ErrBeyondLog if After is not committed, ErrFutureState if KnownAt lies ahead, ErrRemoved,
-// ErrDiverged, ErrFailed if the state is damaged; those of Write if KnownAt or Receipt needs an entry.
+// Read is Node.Read, which lists the errors.
 func (r *reader) Read(ctx context.Context, c cluster.Consistency) (*index.View, error) {
 	if err := r.consensus.checkServing(); err != nil {
 		return nil, err
@@ -236,7 +228,7 @@ func (r *reader) provenIndex(ctx context.Context, c cluster.Consistency) (uint64
 
 // newReadIndex waits for the next round, unless this node is too far behind to use its result.
 func (r *reader) newReadIndex(ctx context.Context) (uint64, error) {
-	if err := r.lag.refusal(ctx); err != nil {
+	if err := r.lag.behindForRead(ctx); err != nil {
 		return 0, err
 	}
 	return r.readRounds.wait(ctx)

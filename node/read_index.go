@@ -115,6 +115,7 @@ func (r *readIndexer) drain() { r.stop.Wait() }
 // is read; a majority is seen in this term after the read began (leadershipCheck); the term is still the same
 // here; the local state has reached the index. Any other order can serve a stale read. A follower counts as
 // seen if it reads its own term after the read began and sends it with its request.
+// A leader without any other member need not reach its commit index (soleMemberReadIndex).
 type readIndexSource struct {
 	*nodeInfo
 	disk        *disk.Watch
@@ -126,7 +127,7 @@ type readIndexSource struct {
 	peers     *peerDirectory
 	removal   interface{ err() error }
 	identity  interface{ ClusterID() string }
-	gate      interface{ checkTermKnown() error }
+	gate      interface{ mayConfirmLeader() error }
 	raftLog   interface{ lastMemberChange() uint64 }
 
 	// Its own state.
@@ -220,7 +221,7 @@ func (ri *readIndexSource) noteCommit(term, index uint64) {
 // confirmingTerm is the term that this node sends with its request for a read index, by which it confirms the
 // leader. It sends none while it may have forgotten a higher one.
 func (ri *readIndexSource) confirmingTerm() uint64 {
-	if ri.gate.checkTermKnown() != nil {
+	if ri.gate.mayConfirmLeader() != nil {
 		return 0
 	}
 	return ri.consensus.CurrentTerm()

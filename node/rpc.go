@@ -28,7 +28,7 @@ type rpcHandler struct {
 	consensus *consensusState
 	syncs     interface{ report() transport.Syncs }
 	storage   interface{ snapshotRoom() *uint64 }
-	gate      interface{ checkTermKnown() error }
+	gate      interface{ mayConfirmLeader() error }
 	progress  interface {
 		remembered(id string) *memberProgress
 	}
@@ -66,7 +66,7 @@ type rpcHandler struct {
 	}
 	founder interface {
 		grant(req transport.GrantRequest) (transport.GrantResponse, error)
-		hasMemberIDs() bool
+		clusterTakesMemberIDs() bool
 		isFounding() bool
 	}
 
@@ -84,7 +84,7 @@ func (h *rpcHandler) Hello(_ context.Context, req transport.HelloRequest) (trans
 		RaftState: h.consensus.State().String(), CommandFormat: fsm.FormatVersion, Floor: floor.Format, Version: h.cfg.Version,
 		NonVoter: h.identity.nonVoter(), ReadReplica: h.cfg.NonVoter, ConfigIndex: config, Member: member,
 		LastLog: h.consensus.LastIndex(), LeaderSilence: uint32(min(h.election.leaderSilence().Milliseconds(), math.MaxUint32)),
-		MemberID: h.memberID(), MemberIDs: h.founder.hasMemberIDs(), Remembers: h.progress.remembered(req.Of()),
+		MemberID: h.memberID(), MemberIDs: h.founder.clusterTakesMemberIDs(), Remembers: h.progress.remembered(req.Of()),
 		Process: h.process, Uptime: uint64(time.Since(h.started).Milliseconds()), Twin: h.processes.note(req, time.Now()),
 		Clock: h.cfg.Now().UnixMilli(), PurgeIndex: h.purger.announcedErasure(), Room: h.storage.snapshotRoom(), Syncs: h.syncs.report(),
 	}, nil
@@ -155,7 +155,7 @@ func (h *rpcHandler) Term(_ context.Context, req transport.TermRequest) (transpo
 	if req.NodeID != h.member {
 		return transport.TermResponse{}, fmt.Errorf("%w: this is node %s, not %s", transport.ErrRefused, h.member, req.NodeID)
 	}
-	if err := h.gate.checkTermKnown(); err != nil {
+	if err := h.gate.mayConfirmLeader(); err != nil {
 		return transport.TermResponse{}, fmt.Errorf("%w: %w", transport.ErrRefused, err)
 	}
 	return transport.TermResponse{Term: h.consensus.CurrentTerm()}, nil

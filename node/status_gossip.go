@@ -33,7 +33,7 @@ type reporter struct {
 		ClusterID() string
 		changeIdentity(change func(*identity.Identity)) error
 		nonVoter() bool
-		updateHold(i *identity.Identity)
+		endDemotionIfPromoted(i *identity.Identity)
 	}
 	replayer interface {
 		caughtUpAt() uint64
@@ -91,7 +91,7 @@ func (r *reporter) announce() {
 	if err := r.identity.changeIdentity(func(i *identity.Identity) {
 		i.ClusterID = r.identity.ClusterID()
 		i.Newcomer = i.Newcomer && !member
-		r.identity.updateHold(i)
+		r.identity.endDemotionIfPromoted(i)
 	}); err != nil && r.files.Lost() == nil {
 		r.log.Warn("the cluster's id was not kept beside the node's", "error", err)
 	}

@@ -93,7 +93,7 @@ type statusView struct {
 	consensus  *consensusState
 	divergence interface{ err() error }
 	removal    interface{ err() error }
-	lag        interface{ unready() error }
+	lag        interface{ behindOrUnproven() error }
 	health     interface{ membersHealth() []memberHealth }
 	clock      interface {
 		judgeClock(now time.Time) clockVerdict
@@ -156,7 +156,7 @@ func (v *statusView) Ready(context.Context) Readiness {
 	r.Checks = append(r.Checks, Check{Name: "clock", OK: true, Detail: v.clock.judgeClock(v.cfg.Now()).trouble()}) // it serves all the same
 	diverged := v.divergence.err()
 	add("digest", diverged == nil, "%v", diverged)
-	lagging := v.lag.unready()
+	lagging := v.lag.behindOrUnproven()
 	add("lag", lagging == nil, "%v", lagging)
 	r.Checks = v.withPeers(r.Checks)
 	r.Ready = true
@@ -209,7 +209,7 @@ func (v *statusView) Health() Health {
 		h.Status = "recovering"
 	case leader == "":
 		h.Status = "no_leader"
-	case v.lag.unready() != nil: // so that no watch takes its index for the present
+	case v.lag.behindOrUnproven() != nil: // so that no watch takes its index for the present
 		h.Status = "recovering"
 	}
 	return h

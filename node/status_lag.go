@@ -172,8 +172,8 @@ func (w *lagWatch) noteCall(id string, reached bool, began time.Time) {
 	w.links.Note(id, cut, began, time.Now())
 }
 
-// unready says why this node's lag keeps it from being ready, if it does.
-func (w *lagWatch) unready() error {
+// behindOrUnproven says why this node's lag keeps it from being ready, if it does.
+func (w *lagWatch) behindOrUnproven() error {
 	if err := w.behind(); err != nil {
 		return err
 	}
@@ -213,9 +213,9 @@ func (w *lagWatch) behind() error {
 	return fmt.Errorf("%w: its data may be %v old, and it does not catch up with the leader in time for a read", cluster.ErrBehind, lag)
 }
 
-// refusal is behind for a read. A node that has only just found a leader gives the renewal that
+// behindForRead is behind for a read. A node that has only just found a leader gives the renewal that
 // is under way a moment, so that a read which follows the first write of a term is answered.
-func (w *lagWatch) refusal(ctx context.Context) error {
+func (w *lagWatch) behindForRead(ctx context.Context) error {
 	for {
 		err := w.behind()
 		if err == nil || errors.Is(err, cluster.ErrNoLeader) {

@@ -37,14 +37,7 @@ type writer struct {
 	}
 }
 
-// Write makes entries durable on a quorum and returns their outcomes. They must
-// be normalised, validated and, where they are signed, verified. Each has its own
-// outcome. They may end in several commands, but always reach the log in their
-// order. Each administrative entry gets an audit record (an assertion.Act) that names the caller.
-//
-// Errors: ErrNoLeader, ErrOverloaded, ErrStopping, ErrRemoved, ErrDiverged, ErrDisk, ErrDiskSpace,
-// ErrFormat, those of Read (nothing was proposed),
-// ErrOutcomeUnknown (the entries may have taken effect up to some point; repeat the call).
+// Write is Node.Write, which lists the errors.
 func (w *writer) Write(ctx context.Context, caller cluster.Caller, entries ...assertion.Entry) (cluster.WriteResult, error) {
 	var needed uint16
 	for _, e := range entries {

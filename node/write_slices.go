@@ -21,10 +21,10 @@ const (
 	jobPatience = time.Second
 )
 
-// keepSlicing finishes the jobs that records have left, until ctx ends. The leader runs it, and one
+// keepFinishingJobs finishes the jobs that records have left, until ctx ends. The leader runs it, and one
 // that is new carries on where the state says. Only one slice is under way at a time, so other
 // writes never wait for more than one.
-func (w *writer) keepSlicing(ctx context.Context) {
+func (w *writer) keepFinishingJobs(ctx context.Context) {
 	var failing bool
 	for w.fsm.WaitJob(ctx) == nil {
 		err := w.proposeSlice(ctx)

@@ -13,8 +13,8 @@ import (
 // stageWatch is how often a leader looks for abandoned stages.
 const stageWatch = time.Minute
 
-// keepDiscarding removes what clients have staged and then abandoned, until ctx ends. The leader runs it.
-func (w *writer) keepDiscarding(ctx context.Context) {
+// keepDiscardingStages removes what clients have staged and then abandoned, until ctx ends. The leader runs it.
+func (w *writer) keepDiscardingStages(ctx context.Context) {
 	for more := true; more; more = timing.Sleep(ctx, stageWatch) == nil {
 		if err := w.discardAbandoned(ctx); err != nil && ctx.Err() == nil {
 			w.log.Warn("abandoned stages could not be discarded; that is tried again", "error", err)
