@@ -21,7 +21,7 @@ export RAPID_SEED := 1
 COUNT    ?= 100
 CHECKOUT ?= .
 ONLY     ?=
-MUTATED  := lens query $(addprefix query/,lint records changes find texts table) index api/proof ingest fsm node \
+MUTATED  := lens query $(addprefix query/,lint records changes find texts table disputes) index api/proof ingest fsm node \
   frontend/importer $(addprefix frontend/importer/,table mapping compare rows match job delivery exports advice basis spill sealed yamlfile)
 PACKAGES ?= $(patsubst $(CHECKOUT)/%,%,$(wildcard $(addprefix $(CHECKOUT)/,$(MUTATED))))
 
@@ -68,7 +68,7 @@ BUILD    := GO=$(GO) scripts/compile.sh -ldflags '$(LDFLAGS)' -o bin/
 # Packages with goroutines of their own: what the race detector is for. The longest first. Every run of CI
 # repeats only the tests of those that accept, replicate and apply a write.
 RACY_CLUSTER := ./node/... ./fsm/... ./ingest ./sync/... ./transport/... ./guard/auth ./guard/limits ./internal/heavyread ./internal/demand
-RACY_OTHERS  := ./api ./query ./query/changes ./query/find ./query/table ./index/search ./index/search/segments ./frontend/mcp ./api/export ./client/... ./tests/testkit/sim
+RACY_OTHERS  := ./api ./query ./query/changes ./query/find ./query/table ./query/disputes ./index/search ./index/search/segments ./frontend/mcp ./api/export ./client/... ./tests/testkit/sim
 # The index starts no goroutine. These are its tests that read beside the writer.
 INDEX_READERS := TestViewsHaveTheHead|TestSignersOfAClaim|TestOwnClaimsAreReadDuringWrites
 # These tests are about sizes, costs or many random inputs, and not about goroutines. The race detector makes

@@ -14,20 +14,20 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/query"
-	"github.com/stemedb/stemedb/query/table"
+	"github.com/stemedb/stemedb/query/disputes"
 )
 
 // readRoute completes the route of a read. parse makes the request from the parameters, and a function of
 // query or of one of its parts answers it from a state that is as fresh as the client demands.
 // A mistake of the client is reported before anything waits.
 func readRoute[Request, Response any](parse func(*call) Request, answer func(query.Reader, Request) (Response, error), r route) route {
-	return readRouteWithTracker(parse, func(_ *table.Tracker, reader query.Reader, request Request) (Response, error) {
+	return readRouteWithTracker(parse, func(_ *disputes.Tracker, reader query.Reader, request Request) (Response, error) {
 		return answer(reader, request)
 	}, r)
 }
 
-// readRouteWithTracker is like readRoute, but also passes answer the server's table.Tracker.
-func readRouteWithTracker[Request, Response any](parse func(*call) Request, answer func(*table.Tracker, query.Reader, Request) (Response, error), r route) route {
+// readRouteWithTracker is like readRoute, but also passes answer the server's disputes.Tracker.
+func readRouteWithTracker[Request, Response any](parse func(*call) Request, answer func(*disputes.Tracker, query.Reader, Request) (Response, error), r route) route {
 	r.method = cmp.Or(r.method, http.MethodGet)
 	r.params = append(r.params, consistencyParams()...)
 	r.codes = append(r.codes, readCodes()...)

@@ -8,11 +8,11 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
-	"github.com/stemedb/stemedb/query/table"
+	"github.com/stemedb/stemedb/query/disputes"
 )
 
 func conflictsRoute() route {
-	return readRouteWithTracker(parseConflicts, (*table.Tracker).Conflicts, route{
+	return readRouteWithTracker(parseConflicts, (*disputes.Tracker).Conflicts, route{
 		path: "/v1/conflicts", access: auth.Read, scope: optionalPrefix, endpoint: "conflicts",
 		id: "conflicts", tag: tagAnswers, summary: "The questions on which sources disagree",
 		description: "Every question whose status is Agreed or Contested, or whose decision is challenged, once, under the main names of its subject and predicate, with its answer. The read waits until the list has caught up with the log.",
@@ -32,10 +32,10 @@ func conflictsRoute() route {
 }
 
 func recurringRoute() route {
-	parse := func(c *call) table.RecurringRequest {
-		return table.RecurringRequest{Filter: c.query.selection(), Limit: c.query.limit()}
+	parse := func(c *call) disputes.RecurringRequest {
+		return disputes.RecurringRequest{Filter: c.query.selection(), Limit: c.query.limit()}
 	}
-	return readRouteWithTracker(parse, (*table.Tracker).Recurring, route{
+	return readRouteWithTracker(parse, (*disputes.Tracker).Recurring, route{
 		path: "/v1/conflicts/recurring", access: auth.Read, scope: optionalPrefix, endpoint: "conflicts",
 		id: "recurring", tag: tagAnswers, summary: "The pairs of values that recur in disputes",
 		description: "Counts in how many waiting disputes each two values stand against each other. POST /v1/concepts/aliases makes two values equal, and the canonical one is shown.",
@@ -54,12 +54,12 @@ func disputeParams() []paramDoc {
 	}
 }
 
-func parseConflicts(c *call) table.ConflictsRequest {
+func parseConflicts(c *call) disputes.ConflictsRequest {
 	q := &c.query
 	order := cmp.Or(q.Get("sort"), v1.SortByConflict)
 	if order != v1.SortByConflict && order != v1.SortByDissent && order != v1.SortByTruth {
 		q.refuse(fault.Invalid("sort", "not an order of conflicts", "use conflict_score, dissent or truth"))
 	}
-	return table.ConflictsRequest{Filter: q.selection(), Verdicts: q.verdicts(), Outvoted: q.flag("outvoted", false), OmitSettled: !q.flag("settled", true), ByDissent: order != v1.SortByConflict,
+	return disputes.ConflictsRequest{Filter: q.selection(), Verdicts: q.verdicts(), Outvoted: q.flag("outvoted", false), OmitSettled: !q.flag("settled", true), ByDissent: order != v1.SortByConflict,
 		ByTruth: order == v1.SortByTruth, Limit: q.limit(), Cursor: q.Get("cursor")}
 }

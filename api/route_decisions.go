@@ -8,7 +8,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/query"
-	"github.com/stemedb/stemedb/query/table"
+	"github.com/stemedb/stemedb/query/disputes"
 )
 
 func settleRoute() route {
@@ -109,9 +109,9 @@ func parseDecisionHistory(c *call) query.DecisionHistoryRequest {
 }
 
 func decisionPreviewRoute() route {
-	parse := func(c *call) table.DecisionPreviewRequest {
+	parse := func(c *call) disputes.DecisionPreviewRequest {
 		q := &c.query
-		req := table.DecisionPreviewRequest{Filter: q.selection(), Limit: q.number("limit", assertion.MaxSettlements, 1, assertion.MaxSettlements)}
+		req := disputes.DecisionPreviewRequest{Filter: q.selection(), Limit: q.number("limit", assertion.MaxSettlements, 1, assertion.MaxSettlements)}
 		if prefer := q.hash("prefer"); prefer != nil {
 			req.Prefer = *prefer
 		} else {
@@ -119,7 +119,7 @@ func decisionPreviewRoute() route {
 		}
 		return req
 	}
-	return readRouteWithTracker(parse, (*table.Tracker).DecisionPreview, route{
+	return readRouteWithTracker(parse, (*disputes.Tracker).DecisionPreview, route{
 		path: "/v1/decisions/preview", access: auth.Read, scope: conflictsRoute().scope, endpoint: "conflicts",
 		id: "decisionPreview", tag: tagKnowledge, summary: "What preferring a source would decide",
 		description: "Proposes to settle each disputed or tied question on the value that a source gives, and says which are left out and why. Nothing is stored: send the decisions to POST /v1/decisions/batch.",

@@ -16,7 +16,7 @@ import (
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/query"
-	"github.com/stemedb/stemedb/query/table"
+	"github.com/stemedb/stemedb/query/disputes"
 )
 
 func sourceReportRoute() route {
@@ -47,7 +47,7 @@ func (s *Server) sourceReport(c *call) error {
 	if c.query.Has("predicate") && c.query.Get("predicate") == "" {
 		c.query.refuse(fault.Invalid("predicate", "empty", "name one, or leave the parameter out"))
 	}
-	request := table.SourceReportRequest{Prefix: c.subjectPrefix(), Predicate: norm.NFC.String(c.query.Get("predicate")), Source: selected.Source,
+	request := disputes.SourceReportRequest{Prefix: c.subjectPrefix(), Predicate: norm.NFC.String(c.query.Get("predicate")), Source: selected.Source,
 		Sort: c.query.Get("sort"), Window: paging.Window{Offset: c.query.offset(), Limit: c.query.number("limit", 0, 1, math.MaxInt32)}, Wait: c.query.wait()}
 	if c.query.Has("sort") && !slices.Contains(v1.SourceOrders(), request.Sort) {
 		c.query.refuse(fault.Invalid("sort", "not an order of sources", "use one of "+strings.Join(v1.SourceOrders(), ", ")))

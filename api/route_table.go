@@ -119,7 +119,7 @@ func (s *Server) table(c *call) error {
 	request.Strict, request.IDs = c.query.flag("strict", false), c.query.flag("ids", false)
 	request.Typed = request.Strict || !request.Answers
 	return s.serveLongRead(c, func(r query.Reader) (func() error, error) {
-		rows, err := s.tracker.Table(r, request)
+		rows, err := s.tracker.Tables().Table(r, request)
 		if err == nil {
 			err = rows.AwaitNeeds()
 		}

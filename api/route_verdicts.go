@@ -10,11 +10,11 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
-	"github.com/stemedb/stemedb/query/table"
+	"github.com/stemedb/stemedb/query/disputes"
 )
 
 func verdictsRoute() route {
-	return readRouteWithTracker(parseVerdicts, (*table.Tracker).Verdicts, route{
+	return readRouteWithTracker(parseVerdicts, (*disputes.Tracker).Verdicts, route{
 		path: "/v1/verdicts", access: auth.Read, scope: optionalPrefix, endpoint: "verdicts",
 		id: "verdicts", tag: tagAnswers, summary: "How many answers have each verdict, in total and by predicate",
 		description: "Counts the cells of /v1/table. The counts of all subjects are kept with the list of conflicts, and the read waits until they have caught up with the log. " +
@@ -25,8 +25,8 @@ func verdictsRoute() route {
 	})
 }
 
-func parseVerdicts(c *call) table.VerdictsRequest {
-	return table.VerdictsRequest{Prefix: c.subjectPrefix(), Window: c.query.window(), Wait: c.query.wait()}
+func parseVerdicts(c *call) disputes.VerdictsRequest {
+	return disputes.VerdictsRequest{Prefix: c.subjectPrefix(), Window: c.query.window(), Wait: c.query.wait()}
 }
 
 func verdictParam(description string) paramDoc {

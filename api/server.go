@@ -25,8 +25,8 @@ import (
 	"github.com/stemedb/stemedb/internal/tracing"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/changes"
+	"github.com/stemedb/stemedb/query/disputes"
 	"github.com/stemedb/stemedb/query/prover"
-	"github.com/stemedb/stemedb/query/table"
 )
 
 // The time-outs and bounds of HTTPServer. A client that is slower than these
@@ -58,7 +58,7 @@ type Server struct {
 	engine     *query.Engine
 	budget     *pace.Budget
 	batchLines atomic.Int64 // the lines of the batches that are being stored
-	tracker    *table.Tracker
+	tracker    *disputes.Tracker
 	diffLists  changes.ListCache
 	prover     *prover.Prover
 	writer     *ingest.Writer
@@ -103,7 +103,7 @@ func New(config Config) (*Server, error) {
 	s.engine = query.New(func(ctx context.Context, c cluster.Consistency) (query.View, error) { return s.open(ctx, c) }, s.sign, s.tracer)
 	s.engine.UseLogger(config.Logger)
 	s.engine.AgeByClass = config.AgeByClass
-	s.tracker = table.NewTracker(s.engine)
+	s.tracker = disputes.NewTracker(s.engine)
 	s.prover = prover.New(s.sign)
 	s.draining, s.drain = context.WithCancel(context.Background())
 	s.writer = ingest.New(ingest.Config{

@@ -9,7 +9,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/query"
-	"github.com/stemedb/stemedb/query/table"
+	"github.com/stemedb/stemedb/query/disputes"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
 )
@@ -17,7 +17,7 @@ import (
 // desk decides on the city of a flat, in a cluster of some command format.
 type desk struct {
 	*querytest.Fixture
-	tracker *table.Tracker
+	tracker *disputes.Tracker
 	// format says what its decisions lack: those of version 0.4 have no state, and those of 0.3 no basis either.
 	format uint16
 }
@@ -25,7 +25,7 @@ type desk struct {
 func newDesk(t *testing.T, format uint16) *desk {
 	f := querytest.Empty(t)
 	f.Store.RaiseFormat(t, format)
-	return &desk{f, table.NewTracker(f.Engine), format}
+	return &desk{f, disputes.NewTracker(f.Engine), format}
 }
 
 func (d *desk) says(source, city string) *assertion.Assertion {
@@ -83,7 +83,7 @@ func (d *desk) expects(text, verdict, reason string) {
 	if _, err := receipt.Verify(got.Receipt); err != nil {
 		d.Fatal(err)
 	}
-	queue := querytest.Run(d.Fixture, d.tracker.Conflicts, table.ConflictsRequest{Verdicts: v1.WaitingVerdicts(), Limit: 10})
+	queue := querytest.Run(d.Fixture, d.tracker.Conflicts, disputes.ConflictsRequest{Verdicts: v1.WaitingVerdicts(), Limit: 10})
 	if waits := queue.Total > 0; waits == (verdict == v1.VerdictSettled) {
 		d.Fatalf("the verdict is %s, and the queue has %d questions", verdict, queue.Total)
 	}

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/query/table"
+	"github.com/stemedb/stemedb/query/disputes"
 )
 
 // maxVetted bounds the sources whose effect on the open questions one report works out.
@@ -14,7 +14,7 @@ const maxVetted = 10
 
 // vetRules looks at what rules with enough wins would do to the open questions. It returns those that may be
 // offered, the one that promises the most right answers first. The others become candidates or notes of the report.
-func vetRules(t *table.Tracker, b *scoreboard, worthy []v1.RuleScore, out *v1.DecisionReport) (passed []v1.RuleScore, _ error) {
+func vetRules(t *disputes.Tracker, b *scoreboard, worthy []v1.RuleScore, out *v1.DecisionReport) (passed []v1.RuleScore, _ error) {
 	worthy = withBestRules(worthy, out)
 	room, promise := maxVettingCost, map[rule]float64{}
 	for i, s := range worthy {

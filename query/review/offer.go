@@ -9,7 +9,7 @@ import (
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
-	"github.com/stemedb/stemedb/query/table"
+	"github.com/stemedb/stemedb/query/disputes"
 )
 
 const (
@@ -22,7 +22,7 @@ const (
 )
 
 // offer adds the offers of some rules to a report. A lens is offered for the predicates that have a decision or a dispute.
-func offer(t *table.Tracker, b *scoreboard, worthy []v1.RuleScore, preview bool, out *v1.DecisionReport) error {
+func offer(t *disputes.Tracker, b *scoreboard, worthy []v1.RuleScore, preview bool, out *v1.DecisionReport) error {
 	disputes, err := t.Disputes(b.r)
 	if err != nil {
 		return err

@@ -13,7 +13,7 @@ import (
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
-	"github.com/stemedb/stemedb/query/table"
+	"github.com/stemedb/stemedb/query/disputes"
 )
 
 const (
@@ -84,7 +84,7 @@ func (o overturns) contests() []contest {
 }
 
 // questionsFor returns the open questions that a rule may change: first up to most of the disputes, which it also counts.
-func questionsFor(t *table.Tracker, r query.Reader, x rule, most int) (questions []assertion.Question, disputes int, err error) {
+func questionsFor(t *disputes.Tracker, r query.Reader, x rule, most int) (questions []assertion.Question, disputes int, err error) {
 	if x.lens != "" {
 		questions, err = t.UnsettledDisputes(r, assertion.Filter{})
 		return shuffled(questions, most), len(questions), err
@@ -104,7 +104,7 @@ func questionsFor(t *table.Tracker, r query.Reader, x rule, most int) (questions
 }
 
 // findOverturns answers the open questions with and without a rule, until the cost reaches room, which must be above 0.
-func findOverturns(t *table.Tracker, r query.Reader, x rule, room int) (overturns, error) {
+func findOverturns(t *disputes.Tracker, r query.Reader, x rule, room int) (overturns, error) {
 	out := overturns{examined: 1}
 	questions, disputes, err := questionsFor(t, r, x, room/answerCost+2) // more than the room is enough for
 	if err != nil {

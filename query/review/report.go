@@ -10,7 +10,7 @@ import (
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
-	"github.com/stemedb/stemedb/query/table"
+	"github.com/stemedb/stemedb/query/disputes"
 )
 
 // DefaultDecisions and MaxDecisions are the usual and the largest Request.Limit.
@@ -35,7 +35,7 @@ type Request struct {
 }
 
 // Report scores the lenses and sources on the decisions that stand, and offers the best as rules.
-func Report(t *table.Tracker, r query.Reader, req Request) (*v1.DecisionReport, error) {
+func Report(t *disputes.Tracker, r query.Reader, req Request) (*v1.DecisionReport, error) {
 	out := &v1.DecisionReport{Lenses: []v1.RuleScore{}, Sources: []v1.RuleScore{}, Offers: []v1.RuleOffer{}, Index: r.Index()}
 	b, err := score(r, req.Limit, out)
 	if err != nil {

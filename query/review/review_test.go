@@ -10,7 +10,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/query"
-	"github.com/stemedb/stemedb/query/table"
+	"github.com/stemedb/stemedb/query/disputes"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
 	"github.com/stemedb/stemedb/tests/testkit/suite"
@@ -18,12 +18,12 @@ import (
 
 type desk struct {
 	*querytest.Fixture
-	tracker *table.Tracker
+	tracker *disputes.Tracker
 }
 
 func newDesk(t *testing.T) desk {
 	f := querytest.Empty(t)
-	return desk{f, table.NewTracker(f.Engine)}
+	return desk{f, disputes.NewTracker(f.Engine)}
 }
 
 // state writes claims in the form of querytest.ClaimOf. Their sources are registered under their names.
@@ -317,7 +317,7 @@ func TestDecisionsFromTheQueueLeadToTheTruthLens(t *testing.T) {
 		t.Errorf("without a model: %s", querytest.AsJSON(report))
 	}
 	d.LearnTruth()
-	for _, q := range querytest.Run(d.Fixture, d.tracker.Conflicts, table.ConflictsRequest{Filter: assertion.Filter{Predicate: "gate"}, ByDissent: true, ByTruth: true, Limit: 5}).Questions {
+	for _, q := range querytest.Run(d.Fixture, d.tracker.Conflicts, disputes.ConflictsRequest{Filter: assertion.Filter{Predicate: "gate"}, ByDissent: true, ByTruth: true, Limit: 5}).Questions {
 		d.settle(q.Subject, q.Predicate, "right")
 	}
 	report := d.report()

@@ -11,11 +11,13 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/demand"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/find"
 	"github.com/stemedb/stemedb/query/label"
+	"github.com/stemedb/stemedb/query/pass"
 )
 
 // TableRequest asks for a row for each entity that FindRequest selects. Show are the columns, and
@@ -47,8 +49,7 @@ type TableRequest struct {
 // Table is a request that was found valid. It can be written once, while its Reader is valid.
 type Table struct {
 	r          query.Reader
-	disputes   *disputeList
-	starts     *listingStarts
+	maker      *Maker
 	req        TableRequest
 	conditions []*find.Condition
 	columns    map[string]*tableColumn
@@ -61,7 +62,7 @@ type Table struct {
 	// likely is the column in which the last row was found to have an answer.
 	likely atomic.Pointer[string]
 	// candidates, unless nil, has every entity with one of the wanted verdicts.
-	candidates *entitySet
+	candidates EntitySet
 	// tied, challenged and truncated count such cells among the rows that were sent.
 	tied, challenged, truncated int
 	// ruled counts those whose value is a preferred source's, and outvoted those of them that the evidence is against.
@@ -71,14 +72,14 @@ type Table struct {
 }
 
 // Table checks a request, so that mistakes are reported before anything is sent.
-func (t *Tracker) Table(r query.Reader, req TableRequest) (*Table, error) {
+func (m *Maker) Table(r query.Reader, req TableRequest) (*Table, error) {
 	req.Scan = v1.MaxScannedClaims // as for a question that is asked by itself
 	req.WithSources, req.Terse, req.Show = true, !req.Answers, query.Union(nil, req.Show)
 	retracted, err := r.View.HasRetractedSources()
 	if err != nil {
 		return nil, err
 	}
-	table := &Table{r: r, disputes: &t.disputes, starts: &t.starts, req: req, columns: map[string]*tableColumn{}, filled: map[string]bool{}, unanswered: map[string]bool{}}
+	table := &Table{r: r, maker: m, req: req, columns: map[string]*tableColumn{}, filled: map[string]bool{}, unanswered: map[string]bool{}}
 	table.plain = !retracted && r.KnownAt == nil && !query.Narrowed(req.Filter) && req.Lens.Name() == query.DefaultLens
 	for _, text := range req.Where {
 		c, err := find.ParseCondition(r, text)
@@ -94,6 +95,18 @@ func (t *Tracker) Table(r query.Reader, req TableRequest) (*Table, error) {
 		}
 	}
 	return table, nil
+}
+
+// AwaitNeeds makes a private node build what Write will need, while the client can still be shown the progress.
+func (t *Table) AwaitNeeds() error {
+	if len(t.req.Entities) > 0 && demand.Gates(t.r.Ctx, demand.Search) { // for names that are like an unknown one
+		notes := t.end.Notes
+		if _, err := t.entities(); err != nil {
+			return err
+		}
+		t.end.Notes = notes
+	}
+	return t.r.NeedTruthFor(t.req.Lens, t.req.Show)
 }
 
 // Write sends the header, the rows and the end. It may take longer than other reads, so it has a
@@ -124,7 +137,7 @@ func (t *Table) Write(ctx context.Context, send func(v1.TableLine) error) error 
 	if selects {
 		entities = t.page(entities)
 	}
-	err = inOrderAhead(t.r, entities, len(t.columns), t.shown(), t.row, func(name string, row tableRow) error {
+	err = pass.InOrderAhead(t.r, entities, len(t.columns), t.shown(), t.row, func(name string, row tableRow) error {
 		if len(row.cells) == 0 && !selects {
 			return nil
 		}
@@ -169,7 +182,7 @@ func (t *Table) Write(ctx context.Context, send func(v1.TableLine) error) error 
 
 // page returns a walk over the entities on the page, in the order that Find gives them. The walk
 // also counts those on all pages.
-func (t *Table) page(entities entityWalk) entityWalk {
+func (t *Table) page(entities pass.Walk) pass.Walk {
 	return func(visit func(string) error) error {
 		end := math.MaxInt
 		if t.req.Window.Limit > 0 {
@@ -178,7 +191,7 @@ func (t *Table) page(entities entityWalk) entityWalk {
 		if t.req.Sort != "" {
 			return t.sorted(entities, end, visit)
 		}
-		err := inOrderAhead(t.r, entities, 1, t.tested(), t.match, func(name string, m tableMatch) error {
+		err := pass.InOrderAhead(t.r, entities, 1, t.tested(), t.match, func(name string, m tableMatch) error {
 			if !m.matches {
 				return nil
 			}
@@ -203,13 +216,13 @@ func (t *Table) page(entities entityWalk) entityWalk {
 var errPageFull = errors.New("the page is full")
 
 // sorted visits the matches from the page's offset up to end.
-func (t *Table) sorted(entities entityWalk, end int, visit func(string) error) error {
+func (t *Table) sorted(entities pass.Walk, end int, visit func(string) error) error {
 	_, description, err := t.r.PredicateNames(t.req.Sort)
 	if err != nil {
 		return err
 	}
 	order := find.NewRanking(find.ScalesOf(description), t.req.Descending, end)
-	err = inOrderAhead(t.r, entities, 1, t.tested(), t.match, func(name string, m tableMatch) error {
+	err = pass.InOrderAhead(t.r, entities, 1, t.tested(), t.match, func(name string, m tableMatch) error {
 		if m.matches {
 			order.Add(name, m.sortedBy)
 		}
@@ -230,16 +243,16 @@ type tableMatch struct {
 }
 
 // tested is what match is likely to read of an entity.
-func (t *Table) tested() readAheadPlan {
+func (t *Table) tested() pass.ReadAheadPlan {
 	if len(t.req.Verdicts) > 0 { // which few have
-		return readAheadPlan{}
+		return pass.ReadAheadPlan{}
 	}
-	tested := readAheadPlan{ask: t.req.Ask}
+	tested := pass.ReadAheadPlan{Ask: t.req.Ask}
 	for _, c := range t.conditions {
-		tested.predicates = append(tested.predicates, c.Predicate)
+		tested.Predicates = append(tested.Predicates, c.Predicate)
 	}
 	if t.req.Sort != "" {
-		tested.predicates = append(tested.predicates, t.req.Sort)
+		tested.Predicates = append(tested.Predicates, t.req.Sort)
 	}
 	return tested
 }
@@ -247,16 +260,16 @@ func (t *Table) tested() readAheadPlan {
 // match gives a row to an entity that meets the conditions or, without any, has an answer in a column.
 func (t *Table) match(r query.Reader, name string) (m tableMatch, err error) {
 	if t.candidates != nil {
-		if candidate, err := t.candidates.has(r.View, name); !candidate || err != nil {
+		if candidate, err := t.candidates.Has(r.View, name); !candidate || err != nil {
 			return m, err
 		}
 	}
 	held := func(predicate string) ([]assertion.ObjectValue, error) {
-		if kept, err := withoutAgentName(r, t.req.Filter.Subject, name, []string{predicate}); err != nil || len(kept) == 0 {
+		if kept, err := pass.WithoutAgentName(r, t.req.Filter.Subject, name, []string{predicate}); err != nil || len(kept) == 0 {
 			return nil, err
 		}
 		a := t.req.About(name, predicate)
-		if err := readAhead(r, a, []string{predicate}); err != nil {
+		if err := pass.ReadAhead(r, a, []string{predicate}); err != nil {
 			return nil, err
 		}
 		q, err := find.ToTest(r, a, t.req.Lens)
@@ -311,10 +324,10 @@ func (t *Table) hasVerdict(r query.Reader, name string) (_ bool, err error) {
 	if t.req.VerdictOn == "" {
 		predicates, err = t.columnsOf(r, name)
 	} else {
-		predicates, err = withoutAgentName(r, t.req.Filter.Subject, name, []string{t.req.VerdictOn})
+		predicates, err = pass.WithoutAgentName(r, t.req.Filter.Subject, name, []string{t.req.VerdictOn})
 	}
 	if err == nil {
-		err = readAhead(r, t.req.About(name, ""), predicates)
+		err = pass.ReadAhead(r, t.req.About(name, ""), predicates)
 	}
 	for i := 0; i < len(predicates) && err == nil; i++ {
 		var resolution *lens.Resolution
@@ -340,17 +353,20 @@ type tableRow struct {
 	unlearnt                    bool
 }
 
+// everyPredicate stands for all that an entity has, in what is read ahead.
+var everyPredicate = []string{""}
+
 // shown is what a row reads.
-func (t *Table) shown() readAheadPlan {
+func (t *Table) shown() pass.ReadAheadPlan {
 	if len(t.req.Show) > 0 {
-		return readAheadPlan{t.req.Ask, t.req.Show}
+		return pass.ReadAheadPlan{Ask: t.req.Ask, Predicates: t.req.Show}
 	}
-	return readAheadPlan{t.req.Ask, everyPredicate}
+	return pass.ReadAheadPlan{Ask: t.req.Ask, Predicates: everyPredicate}
 }
 
 // row answers the columns of an entity.
 func (t *Table) row(r query.Reader, name string) (row tableRow, err error) {
-	if err := readAhead(r, t.req.About(name, ""), t.shown().predicates); err != nil { // in case the batch was too large
+	if err := pass.ReadAhead(r, t.req.About(name, ""), t.shown().Predicates); err != nil { // in case the batch was too large
 		return row, err
 	}
 	predicates, err := t.columnsOf(r, name)

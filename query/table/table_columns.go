@@ -16,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/find"
+	"github.com/stemedb/stemedb/query/pass"
 )
 
 // probedClaims is how many claims with a predicate are looked at to see whether it is a column.
@@ -26,7 +27,7 @@ var errAllColumns = errors.New("every predicate is a column")
 
 // header chooses the columns. They do not depend on conditions or pages. The sample has entities
 // that show what a row would be like.
-func (t *Table) header(entities entityWalk) (_ *v1.TableHeader, sample entityWalk, err error) {
+func (t *Table) header(entities pass.Walk) (_ *v1.TableHeader, sample pass.Walk, err error) {
 	names := t.req.Show
 	if len(names) == 0 {
 		names, err = t.answeredPredicates(entities, t.hasWholePrefix())
@@ -57,12 +58,12 @@ func (t *Table) hasWholePrefix() bool {
 // answeredPredicates returns, sorted, the predicates that have an answer for any entity. It resolves
 // a predicate only until it has found one. In a long table, it stops when no predicate is left. If the
 // entities are all those of the prefix, it also looks for the remaining predicates among their claims.
-func (t *Table) answeredPredicates(entities entityWalk, wholePrefix bool) ([]string, error) {
+func (t *Table) answeredPredicates(entities pass.Walk, wholePrefix bool) ([]string, error) {
 	var taken sync.Map // what the batches have found so far
 	answered, seen := map[string]bool{}, 0
 	var open []string // may have an answer, but none is found yet
 	listed := false
-	err := inOrder(t.r, entities, 1, func(r query.Reader, name string) (found []string, err error) {
+	err := pass.InOrder(t.r, entities, 1, func(r query.Reader, name string) (found []string, err error) {
 		predicates, err := t.predicatesOf(r, name)
 		for _, predicate := range predicates {
 			if _, known := taken.Load(predicate); known {
@@ -81,7 +82,7 @@ func (t *Table) answeredPredicates(entities entityWalk, wholePrefix bool) ([]str
 			answered[predicate] = true
 		}
 		seen++
-		if !listed && (seen == firstBatch || seen == batchEntities) {
+		if !listed && (seen == pass.FirstBatch || seen == pass.BatchEntities) {
 			// Listing the predicates should not cost much more than the entities so far.
 			open, listed, err = t.possiblePredicates(min(4*seen, v1.MaxLimit))
 			if err == nil && wholePrefix {
@@ -117,7 +118,7 @@ func (t *Table) possiblePredicates(limit int) (_ []string, listed bool, _ error)
 
 // probe returns those of some predicates that stay open.
 func (t *Table) probe(predicates []string, answered map[string]bool) (_ []string, err error) {
-	r := forked(t.r)
+	r := pass.Fork(t.r)
 	defer func() { err = cmp.Or(err, r.View.Close()) }()
 	decided, err := r.View.DecidedPredicates()
 	if err != nil {
@@ -184,7 +185,7 @@ func (t *Table) answeredBy(r query.Reader, c *assertion.Claim, predicate string)
 // predicatesOf returns the predicates that may have an answer for an entity.
 func (t *Table) predicatesOf(r query.Reader, name string) ([]string, error) {
 	if len(t.req.Show) > 0 {
-		return withoutAgentName(r, t.req.Filter.Subject, name, t.req.Show)
+		return pass.WithoutAgentName(r, t.req.Filter.Subject, name, t.req.Show)
 	}
 	a := t.req.About(name, "")
 	stated, complete, err := r.StatedPredicates(a)
@@ -207,7 +208,7 @@ func (t *Table) predicatesOf(r query.Reader, name string) ([]string, error) {
 			stated[i] = names[0]
 		}
 	}
-	return withoutAgentName(r, t.req.Filter.Subject, name, query.SortedSet(append(stated, settled...)))
+	return pass.WithoutAgentName(r, t.req.Filter.Subject, name, query.SortedSet(append(stated, settled...)))
 }
 
 // isAnswered reports whether a question has an answer. Most need not be resolved for that.
@@ -218,7 +219,7 @@ func (t *Table) isAnswered(r query.Reader, name, predicate string) (bool, error)
 		}
 	}
 	a := t.req.About(name, predicate)
-	if err := readAhead(r, a, []string{predicate}); err != nil {
+	if err := pass.ReadAhead(r, a, []string{predicate}); err != nil {
 		return false, err
 	}
 	_, resolution, err := r.ResolveOneOfMany(a, t.req.Lens)

@@ -10,10 +10,11 @@ import (
 	"github.com/stemedb/stemedb/internal/spelling"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/label"
+	"github.com/stemedb/stemedb/query/pass"
 )
 
 // containing narrows a walk to the entities that have a name or a label with all words of the request's Contains in it.
-func (t *Table) containing(entities entityWalk) entityWalk {
+func (t *Table) containing(entities pass.Walk) pass.Walk {
 	words := strings.Fields(folded(t.req.Contains))
 	if len(words) == 0 {
 		return entities
@@ -32,7 +33,7 @@ func (t *Table) containing(entities entityWalk) entityWalk {
 	}
 	noted := false // the entities are walked more than once
 	return func(visit func(string) error) error {
-		err := inOrder(t.r, entities, 1, underAnyName, func(entity string, found bool) error {
+		err := pass.InOrder(t.r, entities, 1, underAnyName, func(entity string, found bool) error {
 			if !found {
 				return nil
 			}

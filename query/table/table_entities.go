@@ -10,13 +10,14 @@ import (
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/find"
+	"github.com/stemedb/stemedb/query/pass"
 )
 
 // maxChosenEntities bounds the names that are held to merge several prefixes.
 const maxChosenEntities = 100_000
 
 // entities returns a walk over those that the table is about. It notes the chosen names that select nothing.
-func (t *Table) entities() (entityWalk, error) {
+func (t *Table) entities() (pass.Walk, error) {
 	if len(t.req.Entities) == 0 {
 		return t.walkOf(t.req.Ask, t.req.Exact)
 	}
@@ -84,36 +85,16 @@ func (t *Table) noteUnknown(written string, a query.Ask, suggest bool) error {
 	return nil
 }
 
-// walkOf is tableEntities that remembers where a listing starts.
-func (t *Table) walkOf(a query.Ask, exact bool) (entityWalk, error) {
-	if exact {
-		return tableEntities(t.r, a, true)
-	}
-	l := &listing{r: t.r, a: a, starts: t.starts, pairs: slices.ContainsFunc(t.namedPredicates(), assertion.IsReserved)}
-	return l.walk, nil
-}
-
-// tableEntities returns a walk over the entities that have a name which the filter of a selects.
-// Some of them may have no answer.
-func tableEntities(r query.Reader, a query.Ask, exact bool) (entityWalk, error) {
+// walkOf returns a walk over the entities that have a name which the filter of a selects.
+func (t *Table) walkOf(a query.Ask, exact bool) (pass.Walk, error) {
 	if !exact {
-		l := &listing{r: r, a: a, pairs: true}
-		return l.walk, nil
+		pairs := slices.ContainsFunc(t.namedPredicates(), assertion.IsReserved)
+		return pass.Entities(t.r, a, pairs, &t.maker.starts), nil
 	}
-	mainName, err := find.MainNames(r, a)
+	mainName, err := find.MainNames(t.r, a)
 	if err != nil {
 		return nil, err
 	}
 	name, err := mainName(a.Filter.Subject)
 	return func(visit func(string) error) error { return visit(name) }, err
-}
-
-// withoutAgentName returns the predicates of an entity that a table or report has. An agent's name is
-// among them only if the subject or prefix that was asked for is one of agents.
-func withoutAgentName(r query.Reader, asked, entity string, predicates []string) ([]string, error) {
-	if !assertion.IsAgentName(entity, assertion.AgentNamePredicate) || strings.HasPrefix(asked, assertion.AgentSubjectPrefix) {
-		return predicates, nil
-	}
-	names, _, err := r.PredicateNames(assertion.AgentNamePredicate)
-	return slices.DeleteFunc(slices.Clone(predicates), func(p string) bool { return slices.Contains(names, p) }), err
 }

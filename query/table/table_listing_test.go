@@ -45,7 +45,7 @@ func TestAPageRemembersWhereItsRowsBeginUntilThatMayChange(t *testing.T) {
 	} {
 		f.Write(c.entry)
 		listed.Store(0)
-		got := f.table(req).rows[0].Subject
+		got := f.table(req).Rows[0].Subject
 		if remembered := listed.Load() < records/2; got != c.first || remembered != c.remembered {
 			t.Errorf("%s: the first row is %q after listing %d aliases, want %q", c.name, got, listed.Load(), c.first)
 		}
@@ -72,7 +72,7 @@ func TestColumnsOfLateEntities(t *testing.T) {
 	f.Write(entries...)
 	var req table.TableRequest
 	req.Filter = query.Under("t/", "")
-	if got, want := f.table(req).columns, []string{"aliased", "decided", "late", "main name", "rent"}; !slices.Equal(got, want) {
+	if got, want := f.table(req).Columns, []string{"aliased", "decided", "late", "main name", "rent"}; !slices.Equal(got, want) {
 		t.Errorf("the columns are %q, want %q", got, want)
 	}
 }
@@ -92,7 +92,7 @@ func TestColumnsBeyondReservedPredicates(t *testing.T) {
 	f.Write(append(entries, says("t/z", "zip"))...)
 	var req table.TableRequest
 	req.Filter = query.Under("t/", "")
-	if got := f.table(req).columns; len(got) != 72 {
+	if got := f.table(req).Columns; len(got) != 72 {
 		t.Errorf("there are %d columns, want 72 with zip: %q", len(got), got)
 	}
 }

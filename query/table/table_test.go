@@ -11,42 +11,34 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/disputes"
 	"github.com/stemedb/stemedb/query/table"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
+	"github.com/stemedb/stemedb/tests/testkit/scenario"
+	"github.com/stemedb/stemedb/tests/testkit/tabletest"
 )
 
-type written struct {
-	v1.TableEnd
-	columns []string
-	rows    []v1.TableRow
+const now = querytest.Now
+
+// fixture makes its tables as a server does.
+type fixture struct {
+	*querytest.Fixture
+	tables *table.Maker
 }
 
-func (f *fixture) table(req table.TableRequest) (got written) {
+func newFixture(t *testing.T) *fixture { return tracking(querytest.New(t)) }
+
+func tracking(f *querytest.Fixture) *fixture {
+	return &fixture{f, disputes.NewTracker(f.Engine).Tables()}
+}
+
+func (f *fixture) table(req table.TableRequest) tabletest.Written {
 	f.Helper()
-	req.Aliases, req.Lens = true, f.Lens("skeptic")
-	err := f.Engine.With(f.Context(), f.Options, func(r query.Reader) error {
-		t, err := f.tracker.Table(r, req)
-		if err != nil {
-			return err
-		}
-		return t.Write(f.Context(), func(line v1.TableLine) error {
-			switch {
-			case line.Header != nil:
-				for _, c := range line.Header.Columns {
-					got.columns = append(got.columns, c.Predicate)
-				}
-			case line.Row != nil:
-				got.rows = append(got.rows, *line.Row)
-			default:
-				got.TableEnd = *line.End
-			}
-			return nil
-		})
-	})
-	if err != nil {
-		f.Fatal(err)
-	}
-	return got
+	return tabletest.Read(f.Fixture, f.tables, req)
+}
+
+func TestScenarios(t *testing.T) {
+	scenario.Run(t, map[string]scenario.Command{"table": tabletest.Command})
 }
 
 // A table reads ahead, and counts most rows without resolving them. Neither may show.
@@ -65,11 +57,11 @@ func TestTableAgreesWithSingleAnswers(t *testing.T) {
 			}
 			whole := f.table(req)
 			req.Window.Limit = 1
-			if f.table(req).Total != len(whole.rows) {
-				t.Fatalf("seed %d, step %d: a total of %d for %d rows", seed, step, f.table(req).Total, len(whole.rows))
+			if f.table(req).Total != len(whole.Rows) {
+				t.Fatalf("seed %d, step %d: a total of %d for %d rows", seed, step, f.table(req).Total, len(whole.Rows))
 			}
-			for _, row := range whole.rows {
-				for _, predicate := range whole.columns {
+			for _, row := range whole.Rows {
+				for _, predicate := range whole.Columns {
 					a := querytest.Ask(row.Subject, predicate)
 					a.Filter.AsOf = req.Filter.AsOf
 					alone := querytest.Run(f.Fixture, query.Reader.Answer, query.AnswerRequest{Ask: a, Lens: f.Lens("skeptic")}).Answer
@@ -93,9 +85,9 @@ func TestTableFindsColumnsAndClaimsBeyondWhatItReadsAhead(t *testing.T) {
 	}
 	f.Write(entries...)
 	got := f.table(table.TableRequest{Answers: true})
-	at := slices.IndexFunc(got.rows, func(row v1.TableRow) bool { return row.Subject == "flat 007" })
-	if voices := got.rows[at].Cells["rent"].Answer.Voices; voices != 101 || !slices.Contains(got.columns, "keeper") || got.rows[got.Total-1].Subject != "zoo" {
-		t.Errorf("%d voices, the columns %q and %d rows", voices, got.columns, got.Total)
+	at := slices.IndexFunc(got.Rows, func(row v1.TableRow) bool { return row.Subject == "flat 007" })
+	if voices := got.Rows[at].Cells["rent"].Answer.Voices; voices != 101 || !slices.Contains(got.Columns, "keeper") || got.Rows[got.Total-1].Subject != "zoo" {
+		t.Errorf("%d voices, the columns %q and %d rows", voices, got.Columns, got.Total)
 	}
 }
 
@@ -140,7 +132,7 @@ func TestATableOfMatchedRecordsHasEachRowOnce(t *testing.T) {
 	rowsUnder := func(prefix string) (names []string) {
 		var req table.TableRequest
 		req.Filter = query.Under(prefix, "")
-		for _, row := range f.table(req).rows {
+		for _, row := range f.table(req).Rows {
 			names = append(names, row.Subject)
 		}
 		return names
@@ -155,15 +147,15 @@ func TestATableOfMatchedRecordsHasEachRowOnce(t *testing.T) {
 	}
 	var page table.TableRequest
 	page.Window.Offset, page.Window.Limit = pairs, 1
-	if got := f.table(page); got.Total != pairs+2 || got.rows[0].Subject != want[pairs] || got.rows[0].Cells["rent"].Verdict != v1.VerdictConfirmed {
-		t.Errorf("the page has %s of %d rows", querytest.AsJSON(got.rows), got.Total)
+	if got := f.table(page); got.Total != pairs+2 || got.Rows[0].Subject != want[pairs] || got.Rows[0].Cells["rent"].Verdict != v1.VerdictConfirmed {
+		t.Errorf("the page has %s of %d rows", querytest.AsJSON(got.Rows), got.Total)
 	}
 }
 
 func TestEachRowOfATableCountsAsAReadThatBackgroundWorkGivesWayTo(t *testing.T) {
 	f := tracking(querytest.Empty(t))
 	f.Lakes(300)
-	if rows, reads := len(f.table(table.TableRequest{}).rows), f.Engine.Reads(); rows != 300 || reads < 300 {
+	if rows, reads := len(f.table(table.TableRequest{}).Rows), f.Engine.Reads(); rows != 300 || reads < 300 {
 		t.Errorf("%d rows have counted as %d reads", rows, reads)
 	}
 }

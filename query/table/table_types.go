@@ -16,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/lens/measure"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/pass"
 )
 
 const (
@@ -131,7 +132,7 @@ func (t *Table) noteMisfits() {
 // schema completes the columns, so that they do not vanish with their values. A selection without any
 // answer has the columns of the whole table, and that has every predicate with a described type. It also
 // returns a sample of the entities that the columns are taken from.
-func (t *Table) schema(names []string, entities entityWalk) (_ []string, sample entityWalk, err error) {
+func (t *Table) schema(names []string, entities pass.Walk) (_ []string, sample pass.Walk, err error) {
 	whole := t.req.Ask
 	whole.Filter.Subject, whole.Filter.SubjectPrefix = t.r.Scope, t.r.Scope != ""
 	sample = func(visit func(string) error) error {
@@ -175,7 +176,7 @@ func (t *Table) schema(names []string, entities entityWalk) (_ []string, sample 
 }
 
 // visitFirst visits up to sampledEntities, and counts them.
-func visitFirst(entities entityWalk, visit func(string) error) (n int, err error) {
+func visitFirst(entities pass.Walk, visit func(string) error) (n int, err error) {
 	err = entities(func(name string) error {
 		n++
 		if n > sampledEntities {
@@ -190,12 +191,12 @@ func visitFirst(entities entityWalk, visit func(string) error) (n int, err error
 }
 
 // inferTypes gives the undescribed columns of a table without rows the types that they have in a sample.
-func (t *Table) inferTypes(header *v1.TableHeader, sample entityWalk) error {
+func (t *Table) inferTypes(header *v1.TableHeader, sample pass.Walk) error {
 	if !t.req.Typed || !slices.ContainsFunc(header.Columns, func(c v1.TableColumn) bool { return c.Type == "" }) {
 		return nil
 	}
 	first := true
-	return inOrder(t.r, sample, len(t.columns), t.row, func(_ string, row tableRow) error {
+	return pass.InOrder(t.r, sample, len(t.columns), t.row, func(_ string, row tableRow) error {
 		for i, c := range header.Columns {
 			value := row.cells[c.Predicate].Value
 			if t.columns[c.Predicate].Type == "" && len(row.cells) > 0 {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/query/table"
+	"github.com/stemedb/stemedb/query/disputes"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
 )
 
@@ -50,7 +50,7 @@ func (d desk) next(tests bool) (next []assertion.Question) {
 			}
 		}
 	}
-	req := table.ConflictsRequest{Verdicts: v1.WaitingVerdicts(), ByDissent: true, Limit: decidedTogether}
+	req := disputes.ConflictsRequest{Verdicts: v1.WaitingVerdicts(), ByDissent: true, Limit: decidedTogether}
 	for _, c := range querytest.Run(d.Fixture, d.tracker.Conflicts, req).Questions {
 		q := assertion.Question{Subject: c.Subject, Predicate: c.Predicate}
 		if len(next) < decidedTogether && !slices.Contains(next, q) {

@@ -10,8 +10,8 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/disputes"
 	"github.com/stemedb/stemedb/query/review"
-	"github.com/stemedb/stemedb/query/table"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
 	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
@@ -25,7 +25,7 @@ const reviewed = 22
 type desk struct {
 	*querytest.Fixture
 	*Dataset
-	tracker *table.Tracker
+	tracker *disputes.Tracker
 }
 
 func newDesk(t *testing.T, d *Dataset) desk {
@@ -41,12 +41,12 @@ func newDesk(t *testing.T, d *Dataset) desk {
 		f.Write(some...)
 	}
 	f.LearnTruth()
-	return desk{f, d, table.NewTracker(f.Engine)}
+	return desk{f, d, disputes.NewTracker(f.Engine)}
 }
 
 // head is the first questions of the queue that have a known answer.
 func (d desk) head(byTruth bool) (head []assertion.Question) {
-	req := table.ConflictsRequest{Verdicts: v1.WaitingVerdicts(), ByDissent: true, ByTruth: byTruth, Limit: 5 * reviewed}
+	req := disputes.ConflictsRequest{Verdicts: v1.WaitingVerdicts(), ByDissent: true, ByTruth: byTruth, Limit: 5 * reviewed}
 	for _, c := range querytest.Run(d.Fixture, d.tracker.Conflicts, req).Questions {
 		q := assertion.Question{Subject: c.Subject, Predicate: c.Predicate}
 		if _, known := d.Gold[q]; known && len(head) < reviewed {

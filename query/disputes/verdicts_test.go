@@ -1,0 +1,105 @@
+package disputes_test
+
+import (
+	"encoding/json"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/disputes"
+	"github.com/stemedb/stemedb/query/table"
+	"github.com/stemedb/stemedb/tests/testkit/querytest"
+	"github.com/stemedb/stemedb/tests/testkit/tabletest"
+)
+
+// verdicts returns the counts above 0 by "predicate verdict". Those of all predicates have none.
+func (f *fixture) verdicts(prefix string) map[string]int {
+	f.Helper()
+	got, flat := querytest.Run(f.Fixture, f.tracker.Verdicts, disputes.VerdictsRequest{Prefix: prefix, Window: paging.Window{Limit: 100}}), map[string]int{}
+	for _, p := range append(got.Predicates, v1.PredicateVerdicts{Counts: got.Counts}) {
+		var counts map[string]int
+		if err := json.Unmarshal([]byte(querytest.AsJSON(p.Counts)), &counts); err != nil {
+			f.Fatal(err)
+		}
+		for verdict, n := range counts {
+			if n != 0 && verdict != "open" {
+				flat[p.Predicate+" "+verdict] = n
+			}
+		}
+	}
+	if got.Entities > 0 {
+		flat["entities"] = got.Entities
+	}
+	for _, q := range got.MostDisputed {
+		flat[q.Subject+" "+q.Predicate+" is open"] = 1
+	}
+	if got.Counts.Open != len(got.MostDisputed) { // no test has more than ten
+		f.Fatalf("%d questions are open, and these are named: %v", got.Counts.Open, got.MostDisputed)
+	}
+	return flat
+}
+
+func verdictsOf(t tabletest.Written) map[string]int {
+	counts := map[string]int{}
+	for _, row := range t.Rows {
+		counts["entities"]++
+		for predicate, cell := range row.Cells {
+			if cell.Verdict == v1.VerdictDisputed || cell.Verdict == v1.VerdictTied || cell.Verdict == v1.VerdictChallenged {
+				counts[row.Subject+" "+predicate+" is open"] = 1
+			}
+			for _, name := range []string{predicate + " " + cell.Verdict, predicate + " total", " " + cell.Verdict, " total"} {
+				counts[name]++
+			}
+		}
+	}
+	return counts
+}
+
+func TestVerdictsAgreeWithTheTable(t *testing.T) {
+	flats, predicates := []string{"a", "b", "c"}, []string{"rent", "price"}
+	for seed := range uint64(40) {
+		f, random := newFixture(t), rand.New(rand.NewPCG(seed, 3))
+		if seed%3 > 0 {
+			f.useInlineLists()
+		}
+		if seed >= 20 {
+			f.LowerLimits(1 + int(seed%5))
+		}
+		var claims []*assertion.Assertion
+		for step := range 40 {
+			f.Write(querytest.RandomChange(random, f.Store.Clock, flats, predicates, &claims))
+			if step%16 == 0 { // a decision needs no claim
+				f.Write(&assertion.Settlement{Subject: flats[random.IntN(3)], Predicate: predicates[random.IntN(2)], Value: new(assertion.Reference("Lyon")), Reason: "a test"})
+			}
+			f.Options.At = f.Store.Clock
+			for range seed % 4 {
+				f.advance()
+			}
+			if random.IntN(2) == 0 {
+				continue
+			}
+			var req table.TableRequest
+			if want, got, anew := verdictsOf(f.table(req)), f.verdicts(""), f.restarted().verdicts(""); !maps.Equal(got, want) || !maps.Equal(anew, want) {
+				t.Fatalf("seed %d, step %d: the table has %v, the counts are %v, and after a restart %v", seed, step, want, got, anew)
+			}
+			verdict := v1.CellVerdicts()[step%7]
+			if seed%2 == 0 {
+				want := slices.DeleteFunc(f.table(req).Rows, func(row v1.TableRow) bool {
+					return !slices.ContainsFunc(slices.Collect(maps.Values(row.Cells)), func(c v1.TableCell) bool { return c.Verdict == verdict })
+				})
+				if got := f.table(table.TableRequest{Verdicts: []string{verdict}}).Rows; len(got) != len(want) || len(got) > 0 && querytest.AsJSON(got) != querytest.AsJSON(want) {
+					t.Fatalf("seed %d, step %d: the rows with the verdict %s are %v, want %v", seed, step, verdict, got, want)
+				}
+			}
+			req.Filter = query.Under("b", "")
+			if want, got := verdictsOf(f.table(req)), f.verdicts("b"); !maps.Equal(got, want) {
+				t.Fatalf("seed %d, step %d: the table of a prefix has %v, the counts are %v", seed, step, want, got)
+			}
+		}
+	}
+}

@@ -1,0 +1,2 @@
+// Package tabletest reads resolved tables for the tests of query/table and query/disputes.
+package tabletest
