@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"maps"
 
-	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/index/tail"
 	"github.com/stemedb/stemedb/internal/cachefile"
 	"github.com/stemedb/stemedb/internal/continuity"
 	"github.com/stemedb/stemedb/lens"
@@ -20,21 +18,12 @@ const cacheFormat = 4
 // only by their names and so cannot be saved. The file therefore has the last progress up to which none
 // of them is left, and a list that is loaded finds them again from there.
 type listProgress struct {
-	read             tail.Position
-	passed           uint64
-	leapFrom, leapTo uint64
-	// sweptTo is the position of a claim on one of the last subjects that the sweep has reached.
-	sweptTo assertion.Position
-	swept   bool
-	// renaming says that names were waiting for the end of the log.
-	renaming bool
+	log   logProgress
+	sweep sweepProgress
 }
 
 func (s *disputeState) progress() listProgress {
-	if s.rest != nil {
-		return s.beforeRest
-	}
-	return listProgress{s.read, s.passed, s.leap.from, s.leap.to, s.sweptTo, s.swept, len(s.renamed)+len(s.described) > 0}
+	return listProgress{s.log.progress(), s.sweep.sweepProgress}
 }
 
 // savedList is a list on its way into the file, or on its way back.
@@ -57,16 +46,13 @@ type savedList struct {
 // the first read. The file is loaded when the list is first needed, and the caller has it saved.
 func (t *Tracker) UseCache(path, version string) cachefile.Cache {
 	key := fmt.Sprintf("disputes %d, version %s, age by class %t", cacheFormat, version, t.engine.AgeByClass)
-	t.disputes.file = &cachefile.File{Path: path, Key: key}
+	t.disputes.file.use(&cachefile.File{Path: path, Key: key})
 	return &t.disputes
 }
 
 // Unsaved implements cachefile.Cache. It counts questions.
-func (l *disputeList) Unsaved() (changed, total uint64) { return l.unsaved.Load(), l.size.Load() }
-
-func (s *disputeState) noteUnsaved(questions uint64) {
-	s.unsaved.Add(questions)
-	s.size.Store(uint64(s.ledger.entries.Len()))
+func (l *disputeList) Unsaved() (changed, total uint64) {
+	return l.file.unsaved.Load(), l.file.size.Load()
 }
 
 // Save implements cachefile.Cache. Reads wait only while the list is frozen, not while it is written.
@@ -76,30 +62,26 @@ func (l *disputeList) Save(ctx context.Context) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	frozen, changed := l.freeze(), l.unsaved.Load()
+	frozen, changed := l.freeze(), l.file.unsaved.Load()
 	<-l.lock
 	if frozen == nil {
 		return nil
 	}
-	if err := l.file.Save(frozen.encode); err != nil {
-		return err
-	}
-	l.unsaved.Add(-changed)
-	return nil
+	return l.file.save(frozen, changed)
 }
 
 // freeze returns a copy of the list for saving. It returns nil if what is in the file is worth more, and
 // while erasures are being read, since the file cannot say which of them are left.
 func (s *disputeState) freeze() *savedList {
-	if s.known == nil || s.erased != nil || s.loaded != nil && s.behind() {
+	if s.known == nil || s.erasures.reading() || s.file.loaded != nil && s.behind() {
 		return nil
 	}
-	s.loaded = nil
+	s.file.dropLoaded()
 	if len(s.stale) == 0 {
-		s.finished = s.progress()
+		s.file.noteResolved(s.progress())
 	}
 	ledger := &verdictLedger{ledgerTables: s.ledger.freeze(), answers: s.ledger.answers.Freeze(), predicates: make([]ledgerPredicate, len(s.ledger.predicates))}
-	return &savedList{seen: s.seen, basis: s.basis, at: s.at, needs: s.needs, listProgress: s.finished, ledger: ledger, known: maps.Clone(s.known)}
+	return &savedList{seen: s.file.seen, basis: s.basis, at: s.at, needs: s.needs, listProgress: s.file.resolvedTo, ledger: ledger, known: maps.Clone(s.known)}
 }
 
 // restore puts the list from the file in the place of this one, as soon as the node's state has reached
@@ -108,25 +90,14 @@ func (s *disputeState) freeze() *savedList {
 //
 // It reports false if it has begun and has to be called again.
 func (s *disputeState) restore(r query.Reader, enough func() bool) (done bool, err error) {
-	if s.file != nil && !s.opened {
-		s.opened = true
-		s.load(r)
+	justAccepted, err := s.file.check(r)
+	if err != nil || !s.file.restoring() {
+		return err == nil, err
 	}
-	l := s.loaded
-	if l == nil || !l.accepted && l.seen.AheadOf(r.View) {
-		return true, nil
-	}
-	if !l.accepted {
-		l.accepted, err = l.seen.ContinuedBy(r.View)
-		if err != nil {
-			return false, err
-		}
-		if !l.accepted {
-			s.discard(r, "it was made from other data than the node has")
-			return true, nil
-		}
+	if justAccepted {
 		s.index = max(s.index, r.Index()) // so that no read with an older state goes on with it
 	}
+	l := s.file.loaded
 	for {
 		more, err := l.readNames(r)
 		switch {
@@ -140,34 +111,17 @@ func (s *disputeState) restore(r query.Reader, enough func() bool) (done bool, e
 	}
 }
 
-func (s *disputeState) load(r query.Reader) {
-	l := new(savedList)
-	found, err := s.file.Load(l.decode)
-	if err != nil {
-		s.discard(r, err.Error())
-	} else if found {
-		s.loaded = l
-	}
-}
-
-func (s *disputeState) discard(r query.Reader, reason string) {
-	s.loaded = nil
-	r.Engine.Logger.Info("the saved list of conflicts cannot be used, so it is built again", "file", s.file.Path, "reason", reason)
-}
-
 // adopt continues from a list whose names have been read.
 func (s *disputeState) adopt(r query.Reader, l *savedList) error {
-	last, err := r.View.EntryAt(l.sweptTo)
+	sweep, err := l.sweep.resume(r)
 	if err != nil {
 		return err
 	}
 	s.restart(r)
-	s.seen, s.basis, s.index, s.at, s.needs = l.seen, l.basis, l.seen.Seen.Index, l.at, l.needs
-	s.read, s.passed, s.leap.from, s.leap.to, s.sweptTo, s.swept = l.read, l.passed, l.leapFrom, l.leapTo, l.sweptTo, l.swept
-	s.ledger, s.known, s.nextChangeAt, s.loaded = l.ledger, l.known, 0, nil
-	if claim, ok := last.(*assertion.Assertion); ok && !s.swept {
-		s.subjects = r.View.SubjectCursor(claim.Subject)
-	}
+	s.log = l.log.resume()
+	s.sweep = sweep
+	s.basis, s.index, s.at, s.needs = l.basis, l.seen.Seen.Index, l.at, l.needs
+	s.ledger, s.known, s.nextChangeAt = l.ledger, l.known, 0
 	lost := false
 	for n, d := range s.known {
 		if d.names != nil {
@@ -175,23 +129,22 @@ func (s *disputeState) adopt(r query.Reader, l *savedList) error {
 		}
 		// All of its linked records were erased. If it had others, only a sweep can find it.
 		e := s.ledger.entries.At(n)
-		lost = lost || e.flags&crowded != 0
+		lost = lost || e.flags&partlyLinked != 0
 		e.flags = e.flags&^watched | dirty
 		s.ledger.set(n, e)
 		delete(s.known, n)
 	}
 	if lost {
-		s.subjects, s.sweptTo, s.swept = "", assertion.Position{}, false
+		s.sweep = subjectSweep{}
 		r.Engine.Logger.Info("the list of conflicts goes through all questions, because one with many claims was erased after it was saved")
 	}
 	s.markDirtyDisputes()
-	if l.renaming {
+	if l.log.namesPending {
 		s.markRenamable()
 	}
-	s.search.underWay = s.ledger.dirty > 0
-	s.finished = s.progress()
-	s.unsaved.Store(0)
-	s.noteUnsaved(0)
+	s.erasures = erasureSearch{searching: s.ledger.dirty > 0}
+	s.file.noteResolved(s.progress())
+	s.file.noteAdopted()
 	r.Engine.Logger.Info("continuing the saved list of conflicts", "index", s.index, "questions", s.ledger.entries.Len())
 	return nil
 }
@@ -204,27 +157,4 @@ func (s *disputeState) markRenamable() {
 			s.ledger.markDirty(n)
 		}
 	}
-}
-
-// markOf describes a state that questions are about to be read from, if the list is to be saved.
-func (s *disputeState) markOf(r query.Reader) (continuity.Mark, error) {
-	if s.file == nil || s.seen.Seen == r.View.Applied() {
-		return s.seen, nil
-	}
-	var mark continuity.Mark
-	mark.Note(r.View)
-	err := mark.NoteLeaf(r.View)
-	return mark, err
-}
-
-// noteSwept remembers by a position that the sweep has reached the last of some subjects.
-func (s *disputeState) noteSwept(r query.Reader, subjects []string) error {
-	if s.file == nil || len(subjects) == 0 {
-		return nil
-	}
-	claims, _, err := r.View.Page(assertion.Filter{Subject: subjects[len(subjects)-1]}, "", 1)
-	if err == nil && len(claims) > 0 {
-		s.sweptTo = claims[0].Commit.Position
-	}
-	return err
 }

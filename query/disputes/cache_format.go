@@ -59,30 +59,30 @@ func decodePosition(d *cachefile.Decoder) assertion.Position {
 }
 
 func (p *listProgress) encode(e *cachefile.Encoder) {
-	encodePosition(e, p.read.After)
-	e.Bool(p.read.Again != nil)
-	if p.read.Again != nil {
-		encodePosition(e, *p.read.Again)
+	encodePosition(e, p.log.read.After)
+	e.Bool(p.log.read.Again != nil)
+	if p.log.read.Again != nil {
+		encodePosition(e, *p.log.read.Again)
 	}
-	e.Uint(p.passed)
-	e.Uint(p.leapFrom)
-	e.Uint(p.leapTo)
-	encodePosition(e, p.sweptTo)
-	e.Bool(p.swept)
-	e.Bool(p.renaming)
+	e.Uint(p.log.handledClaims)
+	e.Uint(p.log.unseenStates.from)
+	e.Uint(p.log.unseenStates.to)
+	encodePosition(e, p.sweep.reached)
+	e.Bool(p.sweep.done)
+	e.Bool(p.log.namesPending)
 }
 
 func (p *listProgress) decode(d *cachefile.Decoder) {
-	p.read.After = decodePosition(d)
+	p.log.read.After = decodePosition(d)
 	if d.Bool() {
-		p.read.Again = new(decodePosition(d))
+		p.log.read.Again = new(decodePosition(d))
 	}
-	p.passed = d.Uint()
-	p.leapFrom = d.Uint()
-	p.leapTo = d.Uint()
-	p.sweptTo = decodePosition(d)
-	p.swept = d.Bool()
-	p.renaming = d.Bool()
+	p.log.handledClaims = d.Uint()
+	p.log.unseenStates.from = d.Uint()
+	p.log.unseenStates.to = d.Uint()
+	p.sweep.reached = decodePosition(d)
+	p.sweep.done = d.Bool()
+	p.log.namesPending = d.Bool()
 }
 
 // encode leaves out the counts, which follow from the entries.

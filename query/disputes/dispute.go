@@ -151,7 +151,7 @@ func (v dependencyRecorder) Claims(f assertion.Filter, most, scan int) (claims [
 func resolveDispute(r query.Reader, subjects, predicates []string, sets sourceSets) (q resolvedQuestion, err error) {
 	d := &dispute{Question: assertion.Question{Subject: subjects[0], Predicate: predicates[0]}, names: subjects, rankedAt: r.At, changesAt: query.Forever}
 	q = resolvedQuestion{dispute: d, predicates: predicates}
-	q.stated, err = outline(r, d, predicates)
+	q.stated, err = findStated(r, d, predicates)
 	if q.stated.Subject == "" || err != nil {
 		return q, err
 	}
@@ -221,7 +221,7 @@ func disputesInScope(r query.Reader, all []*dispute) ([]*dispute, error) {
 	}
 	var own disputeState
 	own.restart(r)
-	if err = own.markSubjects(r, query.SortedSet(parted)); err == nil {
+	if err = own.stale.markSubjects(r, query.SortedSet(parted)); err == nil {
 		err = own.resolveStale(r, func() bool { return false })
 	}
 	outside := func(name string) bool { return !r.Sees(name) }
@@ -229,9 +229,9 @@ func disputesInScope(r query.Reader, all []*dispute) ([]*dispute, error) {
 	return append(all, own.listed()...), cmp.Or(err, r.Ctx.Err())
 }
 
-// outline returns a pair of a question's names that has a claim or a decision. It is empty if there
+// findStated returns a pair of a question's names that has a claim or a decision. It is empty if there
 // is none, and so no answer. It also finds when the period of a claim next begins or ends.
-func outline(r query.Reader, d *dispute, predicates []string) (stated assertion.Question, _ error) {
+func findStated(r query.Reader, d *dispute, predicates []string) (stated assertion.Question, _ error) {
 	if assertion.IsReserved(d.Predicate) {
 		return stated, nil
 	}

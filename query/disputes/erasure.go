@@ -15,11 +15,16 @@ import (
 // linksPerStep bounds the links that one step of a search goes through.
 const linksPerStep = 16 << 10
 
-// dirtySearch is how far the search for the names of dirty entries has come.
-type dirtySearch struct {
-	underWay bool
-	next     assertion.Position
+// erasureSearch finds the questions that erasures have touched. The zero value has nothing to do.
+type erasureSearch struct {
+	// erased is nil unless erasures are being read.
+	erased *erasedLinks
+	// searching says that the names of dirty entries are being looked for, and next is the link to continue with.
+	searching bool
+	next      assertion.Position
 }
+
+func (s *erasureSearch) reading() bool { return s.erased != nil }
 
 // erasedLinks collects what erased records were linked to.
 type erasedLinks struct {
@@ -32,47 +37,35 @@ type erasedLinks struct {
 	entities, predicates, sharing map[uint32]bool
 }
 
-func newErasedLinks(ledger *verdictLedger, since assertion.Position) *erasedLinks {
-	return &erasedLinks{ledger: ledger, since: since, after: since, entities: map[uint32]bool{}, predicates: map[uint32]bool{}, sharing: map[uint32]bool{}}
+// begin starts reading the erasures after a position.
+func (s *erasureSearch) begin(ledger *verdictLedger, since assertion.Position) {
+	s.erased = &erasedLinks{ledger: ledger, since: since, after: since, entities: map[uint32]bool{}, predicates: map[uint32]bool{}, sharing: map[uint32]bool{}}
 }
 
-// readErasure marks what the next erasure has touched, and after the last begins the search. All of them
+// readNext marks what the next erasure has touched, and after the last begins the search. All of them
 // must be read before any question is resolved in a state that has them.
-func (s *disputeState) readErasure(r query.Reader) error {
+func (s *erasureSearch) readNext(r query.Reader) (searchBegun bool, _ error) {
 	erased := s.erased
 	events, more, err := r.View.Feed(erased.after, 1, assertion.KindErasure)
 	if err != nil {
-		return err
+		return false, err
 	}
 	for _, e := range events {
 		if err := erased.add(r.View, e.Entry.(*assertion.Erasure)); err != nil {
-			return err
+			return false, err
 		}
 		erased.after = e.Commit.Position
 	}
 	if more {
-		return nil
+		return false, nil
 	}
 	s.erased = nil
 	if erased.after == erased.since { // erased content was only refused again
-		return nil
+		return false, nil
 	}
-	erased.markRest()
-	s.markDirtyDisputes()
-	s.search = dirtySearch{underWay: true}
-	clear(s.sourceSets)
-	s.noteUnsaved(1 + uint64(s.ledger.entries.Len())) // the next start should not have to do this again
-	return nil
-}
-
-// markDirtyDisputes marks the disputes with a dirty entry as stale. The search would miss a crowded
-// question that has no linked record left.
-func (s *disputeState) markDirtyDisputes() {
-	for n, d := range s.known {
-		if s.ledger.entries.At(n).flags&dirty != 0 {
-			s.stale[d.Question] = true
-		}
-	}
+	erased.markUnlinked()
+	*s = erasureSearch{searching: true}
+	return true, nil
 }
 
 func (e *erasedLinks) add(view query.View, erasure *assertion.Erasure) error {
@@ -102,7 +95,7 @@ func (e *erasedLinks) add(view query.View, erasure *assertion.Erasure) error {
 			return err
 		}
 		if left == nil || left.Kind() == assertion.KindTombstone {
-			e.flags |= fragile
+			e.flags |= usesUnlinked
 		}
 	}
 	return nil
@@ -110,7 +103,7 @@ func (e *erasedLinks) add(view query.View, erasure *assertion.Erasure) error {
 
 func (e *erasedLinks) addClaim(at assertion.Position) {
 	if !e.addRecord(at) {
-		e.flags |= crowded
+		e.flags |= partlyLinked
 	}
 }
 
@@ -129,8 +122,8 @@ func (e *erasedLinks) addRecord(at assertion.Position) bool {
 	return len(entries) > 0
 }
 
-// markRest marks the entries that no link leads to directly.
-func (e *erasedLinks) markRest() {
+// markUnlinked marks the entries that no link leads to directly.
+func (e *erasedLinks) markUnlinked() {
 	if e.flags == 0 && len(e.entities)+len(e.predicates)+len(e.sharing) == 0 {
 		return
 	}
@@ -142,21 +135,21 @@ func (e *erasedLinks) markRest() {
 	}
 }
 
-// searchDirty marks the next questions with a dirty entry as stale. It is called when no question is
+// search marks the next questions with a dirty entry as stale. It is called when no question is
 // stale, so whatever is still dirty at the end of the links has no record left.
-func (s *disputeState) searchDirty(r query.Reader) error {
-	l, found := s.ledger, map[uint32]bool{}
+func (s *erasureSearch) search(r query.Reader, l *verdictLedger, known map[uint32]*dispute, stale staleSet) error {
+	found := map[uint32]bool{}
 	if l.dirty > 0 {
-		next, more, err := nameEntries(r, &l.records, s.search.next,
+		next, more, err := nameEntries(r, &l.records, s.next,
 			func(n uint32) bool { return l.entries.At(n).flags&dirty != 0 && !found[n] },
 			func(n uint32, q assertion.Question) error {
-				found[n], s.stale[q] = true, true
+				found[n], stale[q] = true, true
 				return nil
 			})
 		if err != nil {
 			return err
 		}
-		s.search.next = next
+		s.next = next
 		if more || len(found) > 0 {
 			return nil
 		}
@@ -164,10 +157,10 @@ func (s *disputeState) searchDirty(r query.Reader) error {
 	for n := uint32(0); l.dirty > 0; n++ {
 		if l.entries.At(n).flags&dirty != 0 {
 			l.clear(n)
-			delete(s.known, n)
+			delete(known, n)
 		}
 	}
 	l.forgetUnusedNames()
-	s.search = dirtySearch{}
+	*s = erasureSearch{}
 	return nil
 }

@@ -32,10 +32,10 @@ const (
 	shared
 	// watched says that the list has a dispute under the entry's number.
 	watched
-	// crowded says that the question has so many claims that some may not be linked.
-	crowded
-	// fragile says that the answer rests on other records that are not linked, such as votes.
-	fragile
+	// partlyLinked says that the question has so many claims that some may not be linked.
+	partlyLinked
+	// usesUnlinked says that the answer rests on other records that are not linked, such as votes.
+	usesUnlinked
 )
 
 // ledgerTables are the large parts of a verdictLedger. They hold no names: a question finds its entry
@@ -213,7 +213,7 @@ func (l *verdictLedger) replace(view query.View, q resolvedQuestion, known map[u
 		}
 		if p.Question == q.stated {
 			e.verdict = q.countedVerdict()
-			e.flags |= flagIf(q.watched || !complete, watched) | flagIf(!complete, crowded) | flagIf(q.fragile(), fragile)
+			e.flags |= flagIf(q.watched || !complete, watched) | flagIf(!complete, partlyLinked) | flagIf(q.usesUnlinked(), usesUnlinked)
 		}
 		if e.flags&watched != 0 {
 			known[n] = q.dispute
@@ -237,7 +237,7 @@ func (q resolvedQuestion) countedVerdict() uint8 {
 	return uint8(indexInTally(q.verdict, q.ruled) + 1)
 }
 
-func (q resolvedQuestion) fragile() bool {
+func (q resolvedQuestion) usesUnlinked() bool {
 	return q.needs&(needsOpinions|needsLearning) != 0 || len(q.names) >= assertion.MaxEntityNames
 }
 

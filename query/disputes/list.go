@@ -5,25 +5,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
-	"math"
 	"runtime/debug"
-	"slices"
 	"sync/atomic"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/index/effects"
-	"github.com/stemedb/stemedb/index/tail"
-	"github.com/stemedb/stemedb/internal/cachefile"
 	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/internal/continuity"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
-	"github.com/stemedb/stemedb/query/changes"
-	"github.com/stemedb/stemedb/query/find"
 )
 
 const (
@@ -38,67 +29,43 @@ const (
 )
 
 // disputeList knows the questions on which sources disagree, and counts the verdicts on all. It
-// follows the log: AdvanceDisputes keeps it close, and the read that needs it does the rest. That
+// follows the log: AdvanceDisputes keeps it close, and the read that needs it does what remains. That
 // work is done in small steps, so whatever one has done before its time ran out is there for the next.
 type disputeList struct {
-	lock chan struct{} // holds an element while the rest is in use
+	lock chan struct{} // holds an element while the state is in use
 	disputeState
 }
 
+// disputeState has the disputes and the counts. Its log, sweep and erasures find the questions that are
+// stale, and it resolves those. None of its parts knows another.
 type disputeState struct {
+	log      logPosition
+	sweep    subjectSweep
+	erasures erasureSearch
+	file     listFile
+
 	// basis is that of the last state. The list starts again if it cannot follow a change of it.
 	basis disputeBasis
 	// index and at are those of the last read that worked on the list.
 	index, at uint64
-	// leap is where index last moved on while the list was level with the leap before. The list has seen no
-	// state in between, so an edition there need not name the claims that came with it.
-	leap struct{ from, to uint64 }
-	// read is how far the log was followed. The questions from before the start are found by going
-	// through all subjects, which has reached the cursor subjects.
-	read     tail.Position
-	subjects string
-	swept    bool
-	// passed estimates how many claims the list need not read from the log any more. If the list has started
-	// during a publication, this includes the hidden claims, so the list follows them instead of starting again.
-	passed uint64
-	// rest, unless it is nil, has further claims that the last event bears on. beforeRest is the progress before that event.
-	rest       *changes.Remainder
-	beforeRest listProgress
-	// stale are the questions that have yet to be resolved, under any of their names.
-	stale map[assertion.Question]bool
-	// renamed and described are the names and predicates of the events that were followed since the list was
-	// last at the end of the log. They bear on all known questions, which are gone through only there.
-	renamed, described map[string]bool
-	// queue has those of them that are next, sorted. Sorting them all can take longer than a step may.
-	queue []assertion.Question
+	// advanced says that AdvanceDisputes has run since the last first page.
+	advanced bool
+
+	stale staleSet
+	// queue has the stale questions that are next, sorted. Sorting them all can take longer than a step may.
+	// queuedAt is the progress when the queue was made.
+	queue    []assertion.Question
+	queuedAt listProgress
+	// resolved counts the questions that were resolved. It may be read without the lock.
+	resolved atomic.Uint64
+
 	// known has the disputes by the numbers of their entries in the ledger. None of them changes before nextChangeAt.
 	known        map[uint32]*dispute
 	nextChangeAt uint64
 	ledger       *verdictLedger
 	sourceSets   sourceSets
-	// erased is nil unless erasures are being read, and search comes after that (erasure.go).
-	erased *erasedLinks
-	search dirtySearch
 	// needs are those of the lenses that have resolved its questions.
 	needs lens.Needs
-	// resolved counts the questions that were resolved. It may be read without the lock.
-	resolved atomic.Uint64
-	// advanced says that AdvanceDisputes has run since the last first page.
-	advanced bool
-
-	// The rest is for the file, which is nil unless UseCache was called (cache.go). opened says
-	// that it was read, and loaded is its list until that is adopted or discarded.
-	file   *cachefile.File
-	opened bool
-	loaded *savedList
-	// seen marks the state at index, and sweptTo is as in progress.
-	seen    continuity.Mark
-	sweptTo assertion.Position
-	// queued is the progress when the queue was made. It becomes finished once the queue is empty.
-	queued, finished listProgress
-	// unsaved counts the questions that have changed since the last save, and size all of them. They may
-	// be read without the lock.
-	unsaved, size atomic.Uint64
 }
 
 type disputeBasis struct {
@@ -187,8 +154,7 @@ func (s *disputeState) timeFor(at uint64) uint64 {
 
 // behind reports whether work remains for the state that the list was last used with.
 func (s *disputeState) behind() bool {
-	restoring := s.loaded != nil && s.loaded.accepted
-	return restoring || !s.swept || s.erased != nil || s.search.underWay || s.rest != nil || len(s.stale) > 0 || s.read.After.Compare(assertion.EndOf(s.index)) < 0
+	return s.file.restoring() || !s.sweep.done || s.erasures.reading() || s.erasures.searching || len(s.stale) > 0 || s.log.behind(s.index)
 }
 
 // listed returns the disputes in no order.
@@ -214,7 +180,7 @@ func (s *disputeState) update(r query.Reader, rerank bool, enough func() bool) (
 		return err
 	}
 	r.At = s.timeFor(r.At) // a list that was just loaded has a time of its own
-	seen, err := s.markOf(r)
+	seen, err := s.file.markOf(r)
 	if err != nil {
 		return err
 	}
@@ -225,20 +191,16 @@ func (s *disputeState) update(r query.Reader, rerank bool, enough func() bool) (
 	if basis.aliased, err = r.View.HasAliases(); err != nil {
 		return err
 	}
-	switch obstacle := s.reasonToRebuild(r, basis); {
-	case s.known == nil || obstacle != "":
-		s.startAgain(r, obstacle)
+	switch reason := s.reasonToRebuild(r, basis); {
+	case s.known == nil || reason != "":
+		s.startAgain(r, reason)
 		s.index = r.Index() // the sweep finds what has been published so far, so its events need not be followed
-	case basis.purged != s.basis.purged && s.erased == nil:
-		s.erased = newErasedLinks(s.ledger, assertion.EndOf(s.index))
+	case basis.purged != s.basis.purged && !s.erasures.reading():
+		s.erasures.begin(s.ledger, assertion.EndOf(s.index))
 	}
-	if s.read.After.Compare(assertion.EndOf(s.leap.to)) >= 0 {
-		s.leap.from, s.leap.to = s.index, r.Index()
-	}
-	if resumed, back := s.read.Resumed(r.View); back {
-		s.read, s.leap.from, s.leap.to = resumed, resumed.After.Index, r.Index()
-	}
-	s.basis, s.seen, s.index, s.at = basis, seen, r.Index(), r.At
+	s.log.noteState(r, s.index)
+	s.file.noteState(seen)
+	s.basis, s.index, s.at = basis, r.Index(), r.At
 	s.expire(rerank)
 	if err = s.catchUp(r, enough); err == nil {
 		return nil
@@ -250,8 +212,8 @@ func (s *disputeState) update(r query.Reader, rerank bool, enough func() bool) (
 	return fmt.Errorf("update the list of conflicts: %w", err)
 }
 
-// overtaken is the reason to rebuild that a large load gives.
-const overtaken = "more claims are waiting than it has handled"
+// backlogTooLong is the reason to rebuild that a large load gives.
+const backlogTooLong = "more claims are waiting than it has handled"
 
 // reasonToRebuild says why the log does not lead from the list's last state to that of a Reader, or is the longer
 // way there. It is empty if the log is to be followed, or if there is no list yet.
@@ -266,7 +228,7 @@ func (s *disputeState) reasonToRebuild(r query.Reader, basis disputeBasis) strin
 	case r.At < s.at:
 		return "the clock was set back"
 	case s.sweepIsShorter(r):
-		return overtaken
+		return backlogTooLong
 	}
 	return ""
 }
@@ -275,13 +237,13 @@ func (s *disputeState) reasonToRebuild(r query.Reader, basis disputeBasis) strin
 // sweep is then the shorter way. It resolves each question once, whereas the log brings it up again for every
 // source, and for a description that comes after its claims.
 func (s *disputeState) sweepIsShorter(r query.Reader) bool {
-	waiting := max(r.View.Count(), s.passed) - s.passed
+	waiting := max(r.View.Count(), s.log.handledClaims) - s.log.handledClaims
 	if r.Publishing() || waiting <= uint64(r.Engine.Limits.Backlog) {
 		return false
 	}
 	handled := uint64(s.ledger.records.Len())
-	if s.swept { // it has also been through the claims that it does not link, such as passages
-		handled = max(handled, s.passed)
+	if s.sweep.done { // it has also been through the claims that it does not link, such as passages
+		handled = max(handled, s.log.handledClaims)
 	}
 	return waiting > handled
 }
@@ -289,7 +251,7 @@ func (s *disputeState) sweepIsShorter(r query.Reader) bool {
 // startAgain is restart, and logs its reason if that discards any work. A load overtakes an unfinished
 // sweep again and again, so that is not logged.
 func (s *disputeState) startAgain(r query.Reader, reason string) {
-	if s.known != nil && s.ledger.entries.Len() > 0 && (s.swept || reason != overtaken) {
+	if s.known != nil && s.ledger.entries.Len() > 0 && (s.sweep.done || reason != backlogTooLong) {
 		r.Engine.Logger.Info("the list of conflicts starts from the beginning", "reason", reason)
 	}
 	s.restart(r)
@@ -302,12 +264,16 @@ func failureOfList(r query.Reader, err error) bool {
 }
 
 func (s *disputeState) restart(r query.Reader) {
-	s.read, s.subjects, s.swept, s.queue, s.ledger = tail.At(assertion.EndOf(r.Index()), r.View.Horizon()), "", false, nil, newVerdictLedger()
-	s.stale, s.known = map[assertion.Question]bool{}, map[uint32]*dispute{}
-	s.leap.to, s.renamed, s.described = 0, map[string]bool{}, map[string]bool{}
-	s.nextChangeAt, s.sourceSets, s.search, s.sweptTo = query.Forever, sourceSets{}, dirtySearch{}, assertion.Position{}
-	s.rest, s.erased, s.passed = nil, nil, r.View.Count()
-	s.finished = s.progress()
+	s.log = endOfLog(r)
+	s.sweep = subjectSweep{}
+	s.erasures = erasureSearch{}
+	s.stale = staleSet{}
+	s.queue = nil
+	s.known = map[uint32]*dispute{}
+	s.nextChangeAt = query.Forever
+	s.ledger = newVerdictLedger()
+	s.sourceSets = sourceSets{}
+	s.file.noteResolved(s.progress())
 }
 
 // expire marks the questions that time has changed.
@@ -343,19 +309,19 @@ func (s *disputeState) expire(rerank bool) {
 }
 
 func (s *disputeState) catchUp(r query.Reader, enough func() bool) (err error) {
-	for end := assertion.EndOf(r.Index()); err == nil; {
+	for err == nil {
 		switch err = r.Ctx.Err(); {
 		case err != nil:
-		case s.erased != nil:
+		case s.erasures.reading():
 			err = s.readErasure(r)
-		case len(s.stale) < r.Engine.Limits.Stale && (s.rest != nil || s.read.After.Compare(end) < 0):
+		case len(s.stale) < r.Engine.Limits.Stale && s.log.behind(r.Index()):
 			err = s.followOrRestart(r)
 		case len(s.stale) > 0:
 			err = s.resolveStale(r, enough)
-		case s.search.underWay:
-			err = s.searchDirty(r)
-		case !s.swept:
-			err = s.sweep(r)
+		case s.erasures.searching:
+			err = s.erasures.search(r, s.ledger, s.known, s.stale)
+		case !s.sweep.done:
+			err = s.sweep.step(r, s.stale, s.file.inUse())
 		default:
 			return nil
 		}
@@ -364,41 +330,6 @@ func (s *disputeState) catchUp(r query.Reader, enough func() bool) (err error) {
 		}
 	}
 	return err
-}
-
-// sweep marks the questions of the next subjects, and after the last those that have only a decision.
-func (s *disputeState) sweep(r query.Reader) error {
-	subjects, next, err := r.View.Subjects("", s.subjects, r.Engine.Limits.Events)
-	if err == nil {
-		err = s.markSubjects(r, subjects)
-	}
-	if err == nil && next == "" {
-		err = (&changes.Touched{Reader: r, Questions: s.stale, Everything: true}).AddDecisions()
-	}
-	if err == nil {
-		err = s.noteSwept(r, subjects)
-	}
-	if err == nil {
-		s.subjects, s.swept = next, next == ""
-	}
-	return err
-}
-
-func (s *disputeState) markSubjects(r query.Reader, subjects []string) error {
-	for _, subject := range subjects {
-		predicates, err := r.View.Predicates(subject, math.MaxInt)
-		if err != nil {
-			return err
-		}
-		settled, err := find.SettledPredicates(r, query.Ask{}.About(subject, ""))
-		if err != nil {
-			return err
-		}
-		for _, predicate := range append(predicates, settled...) {
-			s.stale[assertion.Question{Subject: subject, Predicate: predicate}] = true
-		}
-	}
-	return nil
 }
 
 // followOrRestart starts the list again if it fails on an event. Trying that event again might fail
@@ -410,110 +341,35 @@ func (s *disputeState) followOrRestart(r query.Reader) (err error) {
 		}
 		if failureOfList(r, err) {
 			r.Engine.Logger.Warn("the list of conflicts could not follow the log and is built again",
-				"after", v1.FormatPosition(s.read.After), "error", err.Error())
+				"after", v1.FormatPosition(s.log.read.After), "error", err.Error())
 			s.restart(r)
 			err = nil
 		}
 	}()
-	if s.rest != nil {
-		return s.followRest(r)
+	allStale, err := s.log.follow(r, s.needs, s.known, s.stale)
+	if allStale {
+		s.startAgain(r, "an entry of the log may bear on any answer")
 	}
-	return s.follow(r)
+	return err
 }
 
-// followRest marks the next chunk of the questions that one event bears on.
-func (s *disputeState) followRest(r query.Reader) error {
-	t := changes.Touched{Reader: r, Questions: s.stale}
-	if err := t.Continue(s.rest); err != nil {
-		return err
+// readErasure reads the next erasure. After the last, it marks the disputes that they have touched.
+func (s *disputeState) readErasure(r query.Reader) error {
+	searchBegun, err := s.erasures.readNext(r)
+	if searchBegun {
+		s.markDirtyDisputes()
+		clear(s.sourceSets)
+		s.file.noteUnsaved(1+uint64(s.ledger.entries.Len()), s.ledger) // the next start should not have to do this again
 	}
-	s.rest = t.Remainder()
-	return nil
+	return err
 }
 
-// follow marks the questions that the next events bear on. If one may bear on any, the list starts again.
-func (s *disputeState) follow(r query.Reader) error {
-	wanted := effects.Answers
-	if s.needs&needsOpinions != 0 {
-		wanted |= effects.Opinions
-	}
-	followed := wanted
-	if s.needs&needsLearning != 0 {
-		followed |= effects.Trust
-	}
-	page, err := r.Engine.Tail.Next(r.View, tail.Follower{Name: "disputes", Wanted: followed}, s.read, r.Engine.Limits.Events)
-	if err != nil {
-		return err
-	}
-	t := changes.Touched{Reader: r, Wanted: wanted, Renews: changes.Renewing(r.Engine, nil), Questions: s.stale}
-	if slices.ContainsFunc(page.Items, func(item cluster.FeedItem) bool {
-		return item.Event != nil && effects.Trust.ChangedBy(item.Event.Entry)
-	}) {
-		for _, d := range s.known {
-			if d.needs&needsLearning != 0 {
-				s.stale[d.Question] = true
-			}
-		}
-	}
-	before, read, more := s.progress(), page.End(), page.More
-	for _, item := range page.Items {
-		if item.Event == nil {
-			s.stale[item.Question] = true
-			s.passed++
-			continue
-		}
-		t.Since = 0
-		if item.Position.Index <= s.leap.to {
-			t.Since = s.leap.from
-		}
-		if err := t.Event(item.Event); err != nil {
-			return err
-		}
-		if t.Everything {
-			s.startAgain(r, "an entry of the log may bear on any answer")
-			return nil
-		}
-		if t.Unread != "" || t.Records >= r.Engine.Limits.Stale {
-			read, more = page.Through(item), true
-			break
-		}
-	}
-	if err := s.markRenamed(&t, more); err != nil {
-		return err
-	}
-	s.read, s.rest, s.beforeRest = read, t.Remainder(), before
-	if !more && !r.Publishing() {
-		s.passed = r.View.Count()
-	}
-	return nil
-}
-
-// markRenamed marks the questions whose subject, predicate or values have gained or lost a name.
-// While there are more events, it marks only the subjects, since a load may bring an alias for every record.
-func (s *disputeState) markRenamed(t *changes.Touched, more bool) error {
-	names := query.SortedSet(slices.Concat(t.Entities...))
-	for _, name := range names {
-		s.renamed[name] = true
-	}
-	for _, predicate := range t.Predicates {
-		s.described[predicate] = true
-	}
-	if err := s.markSubjects(t.Reader, names); err != nil || more || len(s.renamed)+len(s.described) == 0 {
-		return err
-	}
-	var filter nameFilter
-	for name := range s.renamed {
-		filter.add(name)
-	}
-	for _, d := range s.known {
-		if s.renamed[d.Subject] || s.described[d.Predicate] || d.values&filter != 0 {
+// markDirtyDisputes marks the disputes with a dirty entry as stale. The search would miss a partly linked
+// question that has no linked record left.
+func (s *disputeState) markDirtyDisputes() {
+	for n, d := range s.known {
+		if s.ledger.entries.At(n).flags&dirty != 0 {
 			s.stale[d.Question] = true
 		}
 	}
-	t.Predicates = slices.Collect(maps.Keys(s.described))
-	if err := t.AddDecisions(); err != nil {
-		return err
-	}
-	s.renamed, s.described = map[string]bool{}, map[string]bool{}
-	return nil
 }

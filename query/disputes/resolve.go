@@ -3,16 +3,38 @@ package disputes
 import (
 	"cmp"
 	"maps"
+	"math"
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/find"
 )
 
 // resolvedTogether bounds the questions of the list whose claims are read at once.
 const resolvedTogether = 256
+
+// staleSet has the questions that have yet to be resolved, under any of their names.
+type staleSet map[assertion.Question]bool
+
+func (s staleSet) markSubjects(r query.Reader, subjects []string) error {
+	for _, subject := range subjects {
+		predicates, err := r.View.Predicates(subject, math.MaxInt)
+		if err != nil {
+			return err
+		}
+		settled, err := find.SettledPredicates(r, query.Ask{}.About(subject, ""))
+		if err != nil {
+			return err
+		}
+		for _, predicate := range append(predicates, settled...) {
+			s[assertion.Question{Subject: subject, Predicate: predicate}] = true
+		}
+	}
+	return nil
+}
 
 // staleQuestion is a marked question with all names of its subject and of its predicate, the main ones first.
 type staleQuestion struct {
@@ -31,7 +53,7 @@ func (s *disputeState) resolveStale(r query.Reader, enough func() bool) error {
 	}
 	if len(s.queue) == 0 {
 		s.queue = slices.SortedFunc(maps.Keys(s.stale), assertion.Question.Compare)
-		s.queued = s.progress()
+		s.queuedAt = s.progress()
 	}
 	planner, done := stalePlanner{r: r, retracted: retracted, predicates: map[string]stalePredicate{}}, map[assertion.Question]bool{}
 	for size := 1; len(s.queue) > 0; size = min(2*size, resolvedTogether) { // a short step reads little in vain
@@ -49,9 +71,10 @@ func (s *disputeState) resolveStale(r query.Reader, enough func() bool) error {
 			}
 		}
 	}
-	s.queue, s.finished = nil, s.queued
+	s.queue = nil
+	s.file.noteResolved(s.queuedAt)
 	if len(s.stale) == 0 {
-		s.stale = map[assertion.Question]bool{} // an emptied map keeps its memory
+		s.stale = staleSet{} // an emptied map keeps its memory
 	}
 	return nil
 }
@@ -68,7 +91,7 @@ func (s *disputeState) resolve(r query.Reader, q *staleQuestion, done map[assert
 			return err
 		}
 		s.resolved.Add(1)
-		s.noteUnsaved(1)
+		s.file.noteUnsaved(1, s.ledger)
 		if len(subjects) > 1 || len(q.predicates) > 1 {
 			done[main] = true
 		}
@@ -117,7 +140,7 @@ type stalePredicate struct {
 
 // plan finds the names of those among some sorted questions that are still stale, and announces the
 // claims that will be read for them.
-func (p *stalePlanner) plan(questions []assertion.Question, stale map[assertion.Question]bool) ([]staleQuestion, error) {
+func (p *stalePlanner) plan(questions []assertion.Question, stale staleSet) ([]staleQuestion, error) {
 	page := make([]staleQuestion, len(questions))
 	var ahead []assertion.Question
 	var subject string

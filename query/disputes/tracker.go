@@ -13,7 +13,7 @@ type Tracker struct {
 	engine   *query.Engine
 	disputes disputeList
 	tables   *table.Maker
-	censuses recount.Keeper[datedFigures[answerCounts]]
+	counts   recount.Keeper[datedFigures[answerCounts]]
 	reports  recount.Keeper[datedFigures[v1.SourceReport]]
 }
 
@@ -29,6 +29,6 @@ func (t *Tracker) Tables() *table.Maker { return t.tables }
 
 // StopCounting ends the counts that reads have left running in the background, and waits for them.
 func (t *Tracker) StopCounting() {
-	t.censuses.Close()
+	t.counts.Close()
 	t.reports.Close()
 }

@@ -41,14 +41,14 @@ func (t *Tracker) Verdicts(r query.Reader, req VerdictsRequest) (out *v1.Verdict
 	}
 	prefix := cmp.Or(req.Prefix, r.Scope)
 	if req.Wait == nil || r.KnownAt != nil {
-		err = t.census(r, prefix, func(r query.Reader, c answerCounts) (err error) {
+		err = t.countAnswers(r, prefix, func(r query.Reader, c answerCounts) (err error) {
 			out, err = req.respond(r, c)
 			return err
 		})
 		return out, err
 	}
-	kept := backgroundCount[answerCounts]{&t.censuses, prefix, prefix == "", func(r query.Reader) (found answerCounts, size int, err error) {
-		err = t.census(r, prefix, func(_ query.Reader, c answerCounts) error { found = c; return nil })
+	kept := backgroundCount[answerCounts]{&t.counts, prefix, prefix == "", func(r query.Reader) (found answerCounts, size int, err error) {
+		err = t.countAnswers(r, prefix, func(_ query.Reader, c answerCounts) error { found = c; return nil })
 		return found, len(found.counts), err
 	}}
 	c, index, fresh, err := kept.within(r, *req.Wait)
@@ -61,8 +61,8 @@ func (t *Tracker) Verdicts(r query.Reader, req VerdictsRequest) (out *v1.Verdict
 	return out, err
 }
 
-// census passes on the counts of the subjects with a prefix, and a Reader of the state that they are of.
-func (t *Tracker) census(r query.Reader, prefix string, use func(query.Reader, answerCounts) error) error {
+// countAnswers passes on the counts of the subjects with a prefix, and a Reader of the state that they are of.
+func (t *Tracker) countAnswers(r query.Reader, prefix string, use func(query.Reader, answerCounts) error) error {
 	if prefix == "" && r.KnownAt == nil {
 		return withDisputes(r, &t.disputes, true, func(s *disputeState) answerCounts {
 			c := answerCounts{counts: s.ledger.counts(), entities: s.ledger.entities}
