@@ -34,7 +34,8 @@ func (k backgroundCount[T]) within(r query.Reader, wait time.Duration) (figures 
 	if err != nil {
 		return figures, 0, fresh, err
 	}
-	engine, options := r.Engine, query.Options{Consistency: cluster.Consistency{Level: cluster.Local}, At: r.At, Scope: r.Scope}
+	engine := r.Engine
+	options := query.Options{Consistency: cluster.Consistency{Level: cluster.Local}, At: r.At, Scope: r.Scope}
 	sender := r.Throttle.Detached() // the request is over before a long count is
 	r.Throttle.Yield()
 	request := recount.Request[datedFigures[T]]{
@@ -44,7 +45,9 @@ func (k backgroundCount[T]) within(r query.Reader, wait time.Duration) (figures 
 			options.Throttle = sender.Detached()
 			defer options.Throttle.End()
 			err = engine.With(ctx, options, func(r query.Reader) (err error) {
-				r.Background, out.Index, out.Value.at = true, r.Index(), r.At
+				r.Background = true
+				out.Index = r.Index()
+				out.Value.at = r.At
 				out.Value.figures, out.Size, err = k.count(r)
 				return err
 			})

@@ -62,7 +62,8 @@ func (l *disputeList) Save(ctx context.Context) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	frozen, changed := l.freeze(), l.file.unsaved.Load()
+	frozen := l.freeze()
+	changed := l.file.unsaved.Load()
 	<-l.lock
 	if frozen == nil {
 		return nil
@@ -120,8 +121,13 @@ func (s *disputeState) adopt(r query.Reader, l *savedList) error {
 	s.restart(r)
 	s.log = l.log.resume()
 	s.sweep = sweep
-	s.basis, s.index, s.at, s.needs = l.basis, l.seen.Seen.Index, l.at, l.needs
-	s.ledger, s.known, s.nextChangeAt = l.ledger, l.known, 0
+	s.basis = l.basis
+	s.index = l.seen.Seen.Index
+	s.at = l.at
+	s.needs = l.needs
+	s.ledger = l.ledger
+	s.known = l.known
+	s.nextChangeAt = 0
 	lost := false
 	for n, d := range s.known {
 		if d.names != nil {
@@ -151,7 +157,8 @@ func (s *disputeState) adopt(r query.Reader, l *savedList) error {
 
 // markRenamable marks every question that markRenamed might have marked for names that were not saved.
 func (s *disputeState) markRenamable() {
-	settled, challenged := uint8(indexInTally(lens.Settled, false)+1), uint8(indexInTally(lens.Challenged, false)+1)
+	settled := uint8(indexInTally(lens.Settled, false) + 1)
+	challenged := uint8(indexInTally(lens.Challenged, false) + 1)
 	for n := range s.ledger.entries.Len() {
 		if e := s.ledger.entries.At(n); e.flags&watched != 0 || e.verdict == settled || e.verdict == challenged {
 			s.ledger.markDirty(n)

@@ -106,7 +106,8 @@ func (l *verdictLedger) encode(e *cachefile.Encoder) {
 
 func decodeLedger(d *cachefile.Decoder) *verdictLedger {
 	l := newVerdictLedger()
-	entities, predicates := uint32(d.Uint()), uint32(d.Uint())
+	entities := uint32(d.Uint())
+	predicates := uint32(d.Uint())
 	for range entities {
 		l.answers.Append(0)
 	}
@@ -116,7 +117,8 @@ func decodeLedger(d *cachefile.Decoder) *verdictLedger {
 		entry.entity += uint32(d.Int())
 		entry.predicate = uint32(d.Uint())
 		packed := d.Uint()
-		entry.flags, entry.verdict = entryFlags(packed>>4), uint8(packed&15)
+		entry.flags = entryFlags(packed >> 4)
+		entry.verdict = uint8(packed & 15)
 		if entry.entity >= entities || entry.predicate >= predicates || int(entry.verdict) > len(countedVerdicts) {
 			d.Fail()
 			return l

@@ -10,7 +10,9 @@ import (
 // reads the record and, unless that was erased, passes on its names. It returns where to continue.
 func nameEntries(r query.Reader, records *compact.Links, from assertion.Position, wanted func(entry uint32) bool,
 	named func(entry uint32, q assertion.Question) error) (next assertion.Position, more bool, _ error) {
-	links, reads, last := 0, 0, from
+	links := 0
+	reads := 0
+	last := from
 	for at, n := range records.From(from) {
 		if at != last && (links >= linksPerStep || reads >= r.Engine.Limits.Claims) {
 			return at, true, nil
@@ -78,7 +80,8 @@ func (l *savedList) readMarks(r query.Reader, named func(entry uint32, q asserti
 		return err
 	}
 	l.naming.marks += limit
-	l.naming.nextMark, l.naming.marksDone = next, next == "" || l.naming.marks == most
+	l.naming.nextMark = next
+	l.naming.marksDone = next == "" || l.naming.marks == most
 	return nil
 }
 
@@ -91,7 +94,8 @@ func (l *savedList) lacksName(n uint32) bool {
 func (l *savedList) nameEntry(r query.Reader, n uint32, q assertion.Question, descriptions map[string]*assertion.Recorded[*assertion.Predicate]) (err error) {
 	e := l.ledger.entries.At(n)
 	if p := &l.ledger.predicates[e.predicate]; p.name == "" {
-		p.name, l.ledger.numbers[q.Predicate] = q.Predicate, e.predicate
+		p.name = q.Predicate
+		l.ledger.numbers[q.Predicate] = e.predicate
 	}
 	if e.flags&watched == 0 || l.known[n].names != nil {
 		return nil
@@ -110,7 +114,8 @@ func (l *savedList) nameEntry(r query.Reader, n uint32, q assertion.Question, de
 // nameDispute gives a dispute its main names. These may come from aliases and a description that are newer
 // than the file. The log will tell of those unless they are erased first, so they are linked too.
 func (l *savedList) nameDispute(r query.Reader, n uint32, subject string, description *assertion.Recorded[*assertion.Predicate]) error {
-	e, names := l.ledger.entries.At(n), []string{subject}
+	e := l.ledger.entries.At(n)
+	names := []string{subject}
 	if e.flags&joined != 0 {
 		_, joins, err := r.View.Aliases(subject)
 		if err != nil {
@@ -125,7 +130,9 @@ func (l *savedList) nameDispute(r query.Reader, n uint32, subject string, descri
 		}
 	}
 	d := l.known[n]
-	d.names, d.Subject, d.Predicate = names, names[0], l.ledger.predicates[e.predicate].name
+	d.names = names
+	d.Subject = names[0]
+	d.Predicate = l.ledger.predicates[e.predicate].name
 	if description != nil {
 		d.Predicate = description.Entry.Name
 		l.ledger.descriptions.Add(description.Commit.Position, e.predicate)

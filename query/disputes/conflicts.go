@@ -212,7 +212,8 @@ func contested(r query.Reader, disputed assertion.Question) (*v1.ContestedQuesti
 		ConflictScore: answer.ConflictScore, Disagreement: resolution.Conflict.Disagreement, Status: answer.Status,
 	}
 	if leading := resolution.Winner; leading != nil {
-		out.Leading, out.Share = leading.Object, leading.Share
+		out.Leading = leading.Object
+		out.Share = leading.Share
 	}
 	if out.Label, err = label.Of(r, disputed.Subject); err != nil {
 		return nil, err

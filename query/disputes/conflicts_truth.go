@@ -23,7 +23,8 @@ type truthDisagreement struct {
 // findDoubted notes the disputes on which the truth model disagrees with the answer, so that they come first.
 func (req *ConflictsRequest) findDoubted(r query.Reader, disputes []*dispute, out *v1.ConflictsResponse) error {
 	state, err := r.TruthState()
-	out.Learning, out.Notes = state.Learning, state.Notes
+	out.Learning = state.Learning
+	out.Notes = state.Notes
 	if err != nil || state.Model == nil {
 		return err
 	}

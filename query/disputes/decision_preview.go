@@ -34,7 +34,8 @@ func (t *Tracker) DecisionPreview(r query.Reader, req DecisionPreviewRequest) (o
 		slices.SortFunc(disputes, func(a, b *dispute) int { return a.Question.Compare(b.Question) })
 		out = &v1.DecisionPreviewResponse{Proposals: []v1.Proposal{}, LeftOut: []v1.LeftOut{}, Total: len(disputes), Index: r.Index()}
 		// Half of what a request may have leaves room for the last proposal and the reason.
-		room, resolved := assertion.MaxSettlementsBytes/2, 0
+		room := assertion.MaxSettlementsBytes / 2
+		resolved := 0
 		for i, d := range disputes {
 			if len(out.Proposals) == req.Limit || room <= 0 || resolved == maxPreviewed {
 				out.Unexamined = len(disputes) - i
@@ -57,7 +58,8 @@ func (t *Tracker) DecisionPreview(r query.Reader, req DecisionPreviewRequest) (o
 				leaveOut(out, d.Question, why)
 				continue
 			}
-			out.Proposals, room = append(out.Proposals, *proposal), room-paging.JSONSize(proposal)
+			out.Proposals = append(out.Proposals, *proposal)
+			room = room - paging.JSONSize(proposal)
 		}
 		return nil
 	})
@@ -67,7 +69,8 @@ func (t *Tracker) DecisionPreview(r query.Reader, req DecisionPreviewRequest) (o
 func leaveOut(out *v1.DecisionPreviewResponse, q assertion.Question, why string) {
 	i := slices.IndexFunc(out.LeftOut, func(l v1.LeftOut) bool { return l.Why == why })
 	if i < 0 {
-		i, out.LeftOut = len(out.LeftOut), append(out.LeftOut, v1.LeftOut{Why: why})
+		i = len(out.LeftOut)
+		out.LeftOut = append(out.LeftOut, v1.LeftOut{Why: why})
 	}
 	if left := &out.LeftOut[i]; len(left.Questions) < maxNamedLeftOut {
 		left.Questions = append(left.Questions, v1.LeftOutQuestion{Subject: q.Subject, Predicate: q.Predicate})
@@ -87,7 +90,9 @@ func propose(r query.Reader, d *dispute, source assertion.Hash) (_ *v1.Proposal,
 		return nil, v1.LeftOutLarge, err
 	}
 	j := resolution.Judgement
-	p, given, why := &v1.Proposal{Over: []string{}}, 0, v1.LeftOutSilent
+	p := &v1.Proposal{Over: []string{}}
+	given := 0
+	why = v1.LeftOutSilent
 	for i, v := range slices.Concat(j.Shown, j.Rivals) {
 		var evidence []assertion.Hash
 		for _, c := range q.Behind(v, len(q.Stated)) {
@@ -103,7 +108,8 @@ func propose(r query.Reader, d *dispute, source assertion.Hash) (_ *v1.Proposal,
 		default:
 			given++
 			p.Decision = assertion.ConditionalSettlement{Subject: d.Subject, Predicate: d.Predicate, Value: &v.Object, Evidence: evidence}
-			p.Text, p.Changes = q.Rules.Words(v), i > 0 || len(j.Shown) > 1
+			p.Text = q.Rules.Words(v)
+			p.Changes = i > 0 || len(j.Shown) > 1
 		}
 	}
 	switch {

@@ -160,7 +160,8 @@ func resolveDispute(r query.Reader, subjects, predicates []string, sets sourceSe
 	err = judgeDispute(r, d, sets)
 	q.used = read.records
 	if d.listed || read.several { // an alias can only join or part two names
-		d.values, q.used = read.filter, append(q.used, read.aliases...)
+		d.values = read.filter
+		q.used = append(q.used, read.aliases...)
 		d.watched = d.watched || d.values != 0
 	}
 	return q, cmp.Or(err, read.err)
@@ -174,10 +175,13 @@ func judgeDispute(r query.Reader, d *dispute, sets sourceSets) error {
 	if err != nil {
 		return err
 	}
-	j, status := resolution.Judgement, resolution.Conflict.Status
-	d.verdict, d.listed = j.Verdict, status == lens.Agreed || status == lens.Contested || j.Verdict == lens.Challenged
+	j := resolution.Judgement
+	status := resolution.Conflict.Status
+	d.verdict = j.Verdict
+	d.listed = status == lens.Agreed || status == lens.Contested || j.Verdict == lens.Challenged
 	if p := j.Preferred; p != nil {
-		d.ruled, d.outvoted = !p.Divided && j.Verdict != lens.Challenged, p.Outvoted
+		d.ruled = !p.Divided && j.Verdict != lens.Challenged
+		d.outvoted = p.Outvoted
 	}
 	// What a lens has learnt may bring another of several values to the top.
 	d.needs = q.Lens.Needs()
@@ -188,8 +192,10 @@ func judgeDispute(r query.Reader, d *dispute, sets sourceSets) error {
 		return nil
 	}
 	// Claims that are minutes apart differ a little in age, and that must not come before the gap.
-	d.dissent, d.score = math.Round(j.Dissent*1e4)/1e4, math.Round(resolution.Conflict.Score*1e12)/1e12
-	d.gap, d.settled = gapOf(j, q.Rules.Description), j.Verdict == lens.Settled
+	d.dissent = math.Round(j.Dissent*1e4) / 1e4
+	d.score = math.Round(resolution.Conflict.Score*1e12) / 1e12
+	d.gap = gapOf(j, q.Rules.Description)
+	d.settled = j.Verdict == lens.Settled
 	if !q.Truncated && len(q.Stated) > 0 && len(q.Stated) <= query.SampledForSources {
 		d.sources = sets.of(q.Stated)
 	}
@@ -208,7 +214,9 @@ func disputesInScope(r query.Reader, all []*dispute) ([]*dispute, error) {
 	}
 	var parted []string
 	for _, a := range aliases {
-		if name, other := a.Entry.Name, a.Entry.Canonical; r.Sees(name) != r.Sees(other) {
+		name := a.Entry.Name
+		other := a.Entry.Canonical
+		if r.Sees(name) != r.Sees(other) {
 			if r.Sees(other) {
 				name = other
 			}
@@ -282,7 +290,9 @@ func gapOf(j *lens.Judgement, description *assertion.Predicate) (gap float64) {
 		if rival.Type != shown.Type || rival.Unit != shown.Unit || v.Verdict != "" && v.Verdict != lens.Tied {
 			continue
 		}
-		if low, high := min(shown.High, rival.High), max(shown.Low, rival.Low); low < high {
+		low := min(shown.High, rival.High)
+		high := max(shown.Low, rival.Low)
+		if low < high {
 			larger := max(math.Abs(low), math.Abs(high))
 			gap = max(gap, high/larger-low/larger)
 		}

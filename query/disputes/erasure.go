@@ -143,7 +143,8 @@ func (s *erasureSearch) search(r query.Reader, l *verdictLedger, known map[uint3
 		next, more, err := nameEntries(r, &l.records, s.next,
 			func(n uint32) bool { return l.entries.At(n).flags&dirty != 0 && !found[n] },
 			func(n uint32, q assertion.Question) error {
-				found[n], stale[q] = true, true
+				found[n] = true
+				stale[q] = true
 				return nil
 			})
 		if err != nil {

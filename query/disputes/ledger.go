@@ -124,7 +124,8 @@ func (l *verdictLedger) count(e ledgerEntry, by int) {
 // clear takes an entry out of the counts.
 func (l *verdictLedger) clear(n uint32) {
 	e := l.entries.At(n)
-	e.verdict, e.flags = 0, e.flags&joined
+	e.verdict = 0
+	e.flags = e.flags & joined
 	l.set(n, e)
 }
 
@@ -264,7 +265,8 @@ func (l *verdictLedger) readPairs(view query.View, q resolvedQuestion) (pairs []
 	complete = true
 	for _, subject := range q.names {
 		for _, predicate := range q.predicates {
-			p, linked = statedPair{Question: assertion.Question{Subject: subject, Predicate: predicate}}, 0
+			p = statedPair{Question: assertion.Question{Subject: subject, Predicate: predicate}}
+			linked = 0
 			all, err := view.WalkQuestion(subject, predicate, visit)
 			if err != nil {
 				return nil, false, err
@@ -331,7 +333,8 @@ func (l *verdictLedger) enterLoneSubject(view query.View, subject string, pairs 
 	if !found {
 		entity = l.answers.Append(0)
 	}
-	l.last.subject, l.last.entity = subject, entity
+	l.last.subject = subject
+	l.last.entity = entity
 	return entity, nil
 }
 
@@ -351,7 +354,8 @@ func (t *ledgerTables) loneEntity(view query.View, subject string) (entity uint3
 	err = view.WalkSubject(subject, func(at assertion.Position) bool {
 		if n, ok := t.records.First(at); ok {
 			e := t.entries.At(n)
-			entity, found = e.entity, e.flags&joined == 0
+			entity = e.entity
+			found = e.flags&joined == 0
 		}
 		return !found
 	})

@@ -91,7 +91,8 @@ func (t *Tracker) AdvanceDisputes(ctx context.Context, at uint64, enough func() 
 		if index < list.index || index == list.index && !list.behind() {
 			return nil
 		}
-		r.At, list.advanced = list.timeFor(at), true
+		r.At = list.timeFor(at)
+		list.advanced = true
 		err := list.update(r, false, enough)
 		more = list.behind()
 		return err
@@ -200,7 +201,9 @@ func (s *disputeState) update(r query.Reader, rerank bool, enough func() bool) (
 	}
 	s.log.noteState(r, s.index)
 	s.file.noteState(seen)
-	s.basis, s.index, s.at = basis, r.Index(), r.At
+	s.basis = basis
+	s.index = r.Index()
+	s.at = r.At
 	s.expire(rerank)
 	if err = s.catchUp(r, enough); err == nil {
 		return nil

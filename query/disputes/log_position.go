@@ -111,7 +111,9 @@ func (p *logPosition) follow(r query.Reader, needs lens.Needs, known map[uint32]
 			}
 		}
 	}
-	before, read, more := p.progress(), page.End(), page.More
+	before := p.progress()
+	read := page.End()
+	more := page.More
 	for _, item := range page.Items {
 		if item.Event == nil {
 			stale[item.Question] = true
@@ -129,14 +131,17 @@ func (p *logPosition) follow(r query.Reader, needs lens.Needs, known map[uint32]
 			return true, nil
 		}
 		if t.Unread != "" || t.Records >= r.Engine.Limits.Stale {
-			read, more = page.Through(item), true
+			read = page.Through(item)
+			more = true
 			break
 		}
 	}
 	if err := p.markRenamed(&t, more, known, stale); err != nil {
 		return false, err
 	}
-	p.read, p.unfinishedEvent, p.beforeEvent = read, t.Remainder(), before
+	p.read = read
+	p.unfinishedEvent = t.Remainder()
+	p.beforeEvent = before
 	if !more && !r.Publishing() {
 		p.handledClaims = r.View.Count()
 	}
@@ -169,6 +174,7 @@ func (p *logPosition) markRenamed(t *changes.Touched, more bool, known map[uint3
 	if err := t.AddDecisions(); err != nil {
 		return err
 	}
-	p.renamed, p.described = map[string]bool{}, map[string]bool{}
+	p.renamed = map[string]bool{}
+	p.described = map[string]bool{}
 	return nil
 }

@@ -16,7 +16,8 @@ const (
 	// maxPaired bounds the values of one dispute that are paired with each other, the strongest first.
 	maxPaired = 6
 	// maxPairSubjects bounds the examples of a pair, and maxPairRunes the text of a value that is no name.
-	maxPairSubjects, maxPairRunes = 3, 200
+	maxPairSubjects = 3
+	maxPairRunes    = 200
 )
 
 // RecurringRequest asks for the pairs of values that recur in the waiting disputes.
@@ -46,7 +47,8 @@ func (t *Tracker) Recurring(r query.Reader, req RecurringRequest) (out *v1.Recur
 		slices.SortStableFunc(pairs, func(a, b v1.RecurringPair) int {
 			return cmp.Or(cmp.Compare(b.Count, a.Count), slices.Compare(a.Values, b.Values), slices.Compare(a.Predicates, b.Predicates))
 		})
-		out.Total, out.Pairs = len(pairs), append([]v1.RecurringPair{}, paging.First(pairs, req.Limit)...)
+		out.Total = len(pairs)
+		out.Pairs = append([]v1.RecurringPair{}, paging.First(pairs, req.Limit)...)
 		return nil
 	})
 	return out, err
@@ -87,7 +89,8 @@ func (t *pairTally) count(q assertion.Question, a, b pairValue) {
 	}
 	key := [4]string{a.folded, b.folded, cmp.Or(a.obstacle, b.obstacle), q.Predicate}
 	if _, known := t.at[key]; !known {
-		t.at[key], t.pairs = len(t.pairs), append(t.pairs, v1.RecurringPair{Values: []string{a.text, b.text}, Predicates: []string{q.Predicate}, Obstacle: key[2]})
+		t.at[key] = len(t.pairs)
+		t.pairs = append(t.pairs, v1.RecurringPair{Values: []string{a.text, b.text}, Predicates: []string{q.Predicate}, Obstacle: key[2]})
 	}
 	p := &t.pairs[t.at[key]]
 	for i, text := range []string{a.text, b.text} {

@@ -55,7 +55,8 @@ func (s *disputeState) resolveStale(r query.Reader, enough func() bool) error {
 		s.queue = slices.SortedFunc(maps.Keys(s.stale), assertion.Question.Compare)
 		s.queuedAt = s.progress()
 	}
-	planner, done := stalePlanner{r: r, retracted: retracted, predicates: map[string]stalePredicate{}}, map[assertion.Question]bool{}
+	planner := stalePlanner{r: r, retracted: retracted, predicates: map[string]stalePredicate{}}
+	done := map[assertion.Question]bool{}
 	for size := 1; len(s.queue) > 0; size = min(2*size, resolvedTogether) { // a short step reads little in vain
 		page, err := planner.plan(paging.First(s.queue, size), s.stale)
 		if err != nil {
@@ -157,7 +158,9 @@ func (p *stalePlanner) plan(questions []assertion.Question, stale staleSet) ([]s
 			subject = q.Subject
 			subjects, decided, err = p.entity(subject)
 		}
-		q.subjects, q.predicates, q.description = subjects, predicate.names, predicate.description
+		q.subjects = subjects
+		q.predicates = predicate.names
+		q.description = predicate.description
 		if err == nil && predicate.ordinary && !decided && !p.retracted {
 			q.lone, err = p.loneClaim(q)
 		}

@@ -59,7 +59,8 @@ func (t *Tracker) SourceReport(ctx context.Context, r query.Reader, req SourceRe
 		return *all, size, nil
 	}}
 	all, index, fresh, err := kept.within(r, *req.Wait)
-	all.Index, all.Freshness = index, fresh
+	all.Index = index
+	all.Freshness = fresh
 	return req.page(all), err
 }
 
@@ -76,7 +77,8 @@ func (req SourceReportRequest) page(report v1.SourceReport) *v1.SourceReport {
 	if req.Window.Limit == 0 {
 		req.Window.Limit = len(selected)
 	}
-	report.Sources, report.NextCursor = []v1.SourceSummary{}, req.Window.Next(len(selected))
+	report.Sources = []v1.SourceSummary{}
+	report.NextCursor = req.Window.Next(len(selected))
 	for _, s := range paging.InWindow(req.Window, selected) {
 		report.Sources = append(report.Sources, *s)
 	}
@@ -181,7 +183,8 @@ func modelForReport(r query.Reader, out *v1.SourceReport) (*truth.Model, error) 
 
 // summarize completes the figures of a source. With onePredicate, its reliability is the one there.
 func (s *sourceTally) summarize(model *truth.Model, onePredicate bool) {
-	s.Predicates, s.FewCompared = make([]v1.SourcePredicate, 0, len(s.predicates)), s.Compared < truth.MinVoices
+	s.Predicates = make([]v1.SourcePredicate, 0, len(s.predicates))
+	s.FewCompared = s.Compared < truth.MinVoices
 	if len(s.signers) == 0 {
 		return
 	}
@@ -198,7 +201,8 @@ func (s *sourceTally) summarize(model *truth.Model, onePredicate bool) {
 		p.Agreement = agreementOf(p.SourceFigures)
 		s.Predicates = append(s.Predicates, p)
 	}
-	s.Signer, s.Agreement = &s.signer, agreementOf(s.SourceFigures)
+	s.Signer = &s.signer
+	s.Agreement = agreementOf(s.SourceFigures)
 	if onePredicate && len(s.Predicates) == 1 {
 		s.Reliability = s.Predicates[0].Reliability
 	} else if known && s.Compared > 0 {

@@ -117,7 +117,8 @@ const stancesPerBatch = 32
 
 // stancesOn reads the questions of an entity as answers do: the one that a names, or else all.
 func stancesOn(r query.Reader, a query.Ask, prefix string) (e entityStances, err error) {
-	predicates, complete := []string{a.Filter.Predicate}, true
+	predicates := []string{a.Filter.Predicate}
+	complete := true
 	if a.Filter.Predicate == "" {
 		if predicates, complete, err = r.StatedPredicates(a); err != nil {
 			return e, err
@@ -170,10 +171,12 @@ func (t *sourcesTally) source(r query.Reader, hash assertion.Hash, metadata json
 	if own, err := r.Inside.HasAgent(step.AgentID); !own || err != nil {
 		return s, err
 	}
-	s.signer, s.Edition = r.View.Keys().Voice(step.AgentID), &v1.SourceEdition{Timestamp: step.Timestamp}
+	s.signer = r.View.Keys().Voice(step.AgentID)
+	s.Edition = &v1.SourceEdition{Timestamp: step.Timestamp}
 	own, err := r.Inside.HasImport(step.Import)
 	if own {
-		s.Edition.Import, s.Edition.File = &step.Import, step.File
+		s.Edition.Import = &step.Import
+		s.Edition.File = step.File
 	}
 	return s, err
 }

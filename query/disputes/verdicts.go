@@ -56,7 +56,8 @@ func (t *Tracker) Verdicts(r query.Reader, req VerdictsRequest) (out *v1.Verdict
 		return nil, err
 	}
 	if out, err = req.respond(r, c); err == nil {
-		out.Index, out.Freshness = index, fresh
+		out.Index = index
+		out.Freshness = fresh
 	}
 	return out, err
 }
@@ -152,7 +153,8 @@ func (t *Tracker) WithVerdicts(r query.Reader, verdicts []string) (found table.E
 
 // respond adds up the counts under the main names of their predicates.
 func (req VerdictsRequest) respond(r query.Reader, c answerCounts) (*v1.VerdictsResponse, error) {
-	joined, total := predicateCounts{}, verdictTally{}
+	joined := predicateCounts{}
+	total := verdictTally{}
 	for predicate, tally := range c.counts {
 		names, _, err := r.PredicateNames(predicate)
 		if err != nil {

@@ -91,10 +91,13 @@ func (l *listing) begin() (err error) {
 // walkInside visits the main names that have the prefix, some at a time. It moves the start past the names
 // that come before the first of them, as the records of a matched table may come before its rows.
 func (l *listing) walkInside(visit func([]string) error) error {
-	view, after := l.r.View, l.start.after
-	subjects, decided := &nameList{read: view.SubjectsAfter, after: after}, &nameList{read: view.DecidedSubjects, after: after}
+	view := l.r.View
+	after := l.start.after
+	subjects := &nameList{read: view.SubjectsAfter, after: after}
+	decided := &nameList{read: view.DecidedSubjects, after: after}
 	aliases := &nameList{read: view.AliasNames, after: after, ended: !l.a.Aliases}
-	for size, begun := FirstBatch, false; !subjects.done() || !decided.done() || !aliases.done(); size = min(2*size, v1.MaxLimit) {
+	begun := false
+	for size := FirstBatch; !subjects.done() || !decided.done() || !aliases.done(); size = min(2*size, v1.MaxLimit) {
 		var ends []string // of the lists that go on
 		for _, list := range []*nameList{subjects, decided, aliases} {
 			if err := cmp.Or(l.r.Ctx.Err(), list.fill(l.a.Filter.Subject, size)); err != nil {
@@ -104,7 +107,8 @@ func (l *listing) walkInside(visit func([]string) error) error {
 				ends = append(ends, list.after)
 			}
 		}
-		claimed, settled := subjects.take(ends), decided.take(ends)
+		claimed := subjects.take(ends)
+		settled := decided.take(ends)
 		names := query.SortedSet(slices.Concat(claimed, settled, aliases.take(ends)))
 		main, err := l.mainNames(names, claimed, settled)
 		if err != nil {
@@ -207,7 +211,8 @@ func (l *nameList) take(ends []string) (due []string) {
 	if len(ends) > 0 {
 		n, _ = slices.BinarySearch(l.held, slices.Min(ends)+"\x00")
 	}
-	due, l.held = l.held[:n], l.held[n:]
+	due = l.held[:n]
+	l.held = l.held[n:]
 	return due
 }
 

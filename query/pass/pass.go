@@ -98,14 +98,17 @@ func InOrderAhead[T any](r query.Reader, entities Walk, width int, ahead ReadAhe
 	// advance starts a batch, and uses the oldest ones until no more than most are left.
 	advance := func(most int) (err error) {
 		if len(names) > 0 {
-			b, fork := &batch[T]{names: names, done: make(chan struct{})}, Fork(r)
-			names, running = nil, append(running, b)
+			b := &batch[T]{names: names, done: make(chan struct{})}
+			fork := Fork(r)
+			names = nil
+			running = append(running, b)
 			go b.run(fork, ahead, work)
 		}
 		for len(running) > most && err == nil {
 			b := running[0]
 			<-b.done
-			running, err = slices.Delete(running, 0, 1), b.err
+			running = slices.Delete(running, 0, 1)
+			err = b.err
 			for i := 0; i < len(b.names) && err == nil; i++ {
 				err = use(b.names[i], b.results[i])
 			}

@@ -96,7 +96,8 @@ func (all *Starts) get(l *listing) (*listingStart, error) {
 		return nil, nil
 	}
 	at := assertion.EndOf(start.index)
-	for left, more := start.saved, !start.final && start.index < l.r.Index(); more; {
+	left := start.saved
+	for more := !start.final && start.index < l.r.Index(); more; {
 		if left <= 0 {
 			return nil, nil
 		}
@@ -126,7 +127,8 @@ func (all *Starts) put(l *listing) error {
 	if !usable {
 		return err
 	}
-	start.index, start.final = l.r.Index(), key.known < l.r.View.Applied().CommittedAt
+	start.index = l.r.Index()
+	start.final = key.known < l.r.View.Applied().CommittedAt
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	for other := range all.held {

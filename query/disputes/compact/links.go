@@ -78,7 +78,8 @@ func (l *Links) Add(at assertion.Position, n uint32) {
 	default:
 		full := &l.leaves[i]
 		upper := slices.Clone(full.words[leafLen/2:])
-		full.words, full.generation = slices.Clone(full.words[:leafLen/2]), l.generation
+		full.words = slices.Clone(full.words[:leafLen/2])
+		full.generation = l.generation
 		l.insertLeaf(i+1, high, upper)
 		l.Add(at, n)
 	}
@@ -91,7 +92,8 @@ func (l *Links) insertLeaf(i int, high uint32, words []uint64) {
 func (l *Links) insertWord(f *leaf, idx int, word uint64) {
 	if f.generation != l.generation || len(f.words) == cap(f.words) {
 		room := make([]uint64, 0, min(len(f.words)+leafGrowth, leafLen))
-		f.words, f.generation = append(room, f.words...), l.generation
+		f.words = append(room, f.words...)
+		f.generation = l.generation
 	}
 	f.words = slices.Insert(f.words, idx, word)
 	f.first = f.words[0]

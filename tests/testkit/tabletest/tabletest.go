@@ -25,7 +25,8 @@ type Written struct {
 // Read returns a table by the lens skeptic, with aliases.
 func Read(f *querytest.Fixture, tables *table.Maker, req table.TableRequest) (got Written) {
 	f.Helper()
-	req.Aliases, req.Lens = true, f.Lens("skeptic")
+	req.Aliases = true
+	req.Lens = f.Lens("skeptic")
 	err := f.Engine.With(f.Context(), f.Options, func(r query.Reader) error {
 		t, err := tables.Table(r, req)
 		if err != nil {
@@ -58,7 +59,11 @@ func Command(c *scenario.Call) (any, error) {
 		Exact: c.Flag("exact"), Entities: c.Texts("entity"), Verdicts: c.Texts("verdict"), VerdictOn: c.Text("verdict_on"),
 		NoTotal: c.Flag("no-total"), Sources: c.Flag("sources"), Answers: c.Flag("answers"), Typed: c.Flag("typed"), Strict: c.Flag("strict"),
 	}
-	req.Ask, req.Lens, req.Where, req.Show, req.Window = c.Ask(), c.Lens(), c.Texts("where"), c.Texts("show"), c.Window(0)
+	req.Ask = c.Ask()
+	req.Lens = c.Lens()
+	req.Where = c.Texts("where")
+	req.Show = c.Texts("show")
+	req.Window = c.Window(0)
 	req.Sort, req.Descending = strings.CutPrefix(c.Text("sort"), "-")
 	req.Contains = c.Text("contains")
 	onlyNames := c.Flag("names")
@@ -88,7 +93,8 @@ func Command(c *scenario.Call) (any, error) {
 				}
 				lines = append(lines, fmt.Sprintf("columns %v by %s at %d", columns, line.Header.Lens, line.Header.Index))
 			default:
-				lines, names = append(lines, printRow(c, line.Row)), append(names, line.Row.Subject)
+				lines = append(lines, printRow(c, line.Row))
+				names = append(names, line.Row.Subject)
 			}
 			return nil
 		})
