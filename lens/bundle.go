@@ -8,53 +8,61 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// bundle is a group of alike statements that the rules treat as one (weigh_bundles.go). They share a value, a
+// bundle is a group of similar statements that the rules treat as one (weigh_bundles.go). They share a value, a
 // source class and whether they deny. The statement that represents them has the newest of their claims.
 type bundle struct {
 	members   []member // newest first, by their own dates
 	strongest *entry
-	// surest has the highest stated confidence, and leastSure is the lowest.
-	surest    *entry
-	leastSure float64
+	// mostConfident has the highest stated confidence, and leastConfidence is the lowest.
+	mostConfident   *entry
+	leastConfidence float64
 	// tally is that of the members alone, once it has been counted.
 	tally *assertion.ValueTally
 	// lastIndex is the highest log index of the members.
 	lastIndex uint64
-	varied    bool // their reports differ in more than their own dates
+	// mixed says that the members differ in their confidence, the start of their period or the origin of their
+	// date, or that an edition has renewed one. Their order by date then does not tell which of them pass a test.
+	mixed bool
 }
 
+// member is one statement in a bundle.
 type member struct {
 	*entry
-	left  float64
-	since uint64
+	agedConfidence float64
+	since          uint64 // as in a statement
 }
 
-// of returns the statement for some members, of which there must be at least one.
-func (s statement) of(members []member) statement {
-	b := &bundle{members: members, surest: members[0].entry, leastSure: members[0].confidence}
-	first, newest, strongest := members[0].entry, members[0].entry, members[0]
+// withMembers returns the statement for a bundle of members, of which there must be at least one.
+func (s statement) withMembers(members []member) statement {
+	b := &bundle{members: members, mostConfident: members[0].entry, leastConfidence: members[0].confidence}
+	first := members[0].entry
+	newest := members[0].entry
+	strongest := members[0]
 	for _, m := range members {
 		if m.newestFirst(newest) < 0 {
 			newest = m.entry
 		}
-		if m.left >= strongest.left*(1-1e-6) { // what is weaker by more cannot be equal after rounding
+		if m.agedConfidence >= strongest.agedConfidence*(1-1e-6) { // what is weaker by more cannot be equal after rounding
 			order := 0
-			if m.left != strongest.left {
-				order = compareSums(strongest.left, m.left)
+			if m.agedConfidence != strongest.agedConfidence {
+				order = compareSums(strongest.agedConfidence, m.agedConfidence)
 			}
 			if order < 0 || order == 0 && m.newestFirst(strongest.entry) < 0 {
 				strongest = m
 			}
 		}
-		if m.confidence > b.surest.confidence {
-			b.surest = m.entry
+		if m.confidence > b.mostConfident.confidence {
+			b.mostConfident = m.entry
 		}
-		b.leastSure = min(b.leastSure, m.confidence)
+		b.leastConfidence = min(b.leastConfidence, m.confidence)
 		b.lastIndex = max(b.lastIndex, m.at.Index)
-		b.varied = b.varied || m.confidence != first.confidence || m.from != first.from || m.dating != first.dating || m.renewal > 0
+		b.mixed = b.mixed || m.confidence != first.confidence || m.from != first.from || m.dating != first.dating || m.renewal > 0
 	}
 	b.strongest = strongest.entry
-	s.claim, s.agent, s.origin, s.bundle = newest.claim, newest.signer, newest.claim.SourceHash, b
+	s.claim = newest.claim
+	s.agent = newest.signer
+	s.origin = newest.claim.SourceHash
+	s.bundle = b
 	return s
 }
 
@@ -69,7 +77,7 @@ func (s *statement) lastIndex() uint64 {
 // confidences returns the lowest and the highest confidence of the claims that a statement stands for.
 func (s *statement) confidences() (least, most float64) {
 	if s.bundle != nil {
-		return s.bundle.leastSure, s.bundle.surest.confidence
+		return s.bundle.leastConfidence, s.bundle.mostConfident.confidence
 	}
 	return s.claim.Confidence, s.claim.Confidence
 }
@@ -85,11 +93,11 @@ func (s *statement) appendMembers(list []statement, keep func(member) bool) []st
 	if len(kept) == 0 {
 		return list
 	}
-	return append(list, s.of(kept))
+	return append(list, s.withMembers(kept))
 }
 
-// each yields the statements that some stand for.
-func each(statements []statement) iter.Seq[statement] {
+// singleStatements yields some statements, with each bundle replaced by a statement for each of its members.
+func singleStatements(statements []statement) iter.Seq[statement] {
 	return func(yield func(statement) bool) {
 		for _, s := range statements {
 			if s.bundle == nil {
@@ -99,7 +107,7 @@ func each(statements []statement) iter.Seq[statement] {
 				continue
 			}
 			for _, m := range s.bundle.members {
-				if !yield(s.only(m)) {
+				if !yield(s.ofMember(m)) {
 					return
 				}
 			}
@@ -107,27 +115,31 @@ func each(statements []statement) iter.Seq[statement] {
 	}
 }
 
-// unbundle returns the statements that some stand for, newest first.
+// unbundle returns the singleStatements of a list, newest first.
 func (in *Input) unbundle(statements []statement) []statement {
 	if in.prepared == nil {
 		return statements
 	}
-	return slices.SortedStableFunc(each(statements), newestStatementFirst)
+	return slices.SortedStableFunc(singleStatements(statements), newestStatementFirst)
 }
 
-// only returns the statement of one member of a bundle.
-func (s statement) only(m member) statement {
-	s.claim, s.agent, s.origin, s.since, s.bundle = m.claim, m.signer, m.claim.SourceHash, m.since, nil
+// ofMember returns the statement of one member of a bundle.
+func (s statement) ofMember(m member) statement {
+	s.claim = m.claim
+	s.agent = m.signer
+	s.origin = m.claim.SourceHash
+	s.since = m.since
+	s.bundle = nil
 	s.renewal = m.renewal
 	return s
 }
 
-// divide adds the members of a bundle that pass a test to one list, and the others to another. If a
+// partition adds the members of a bundle that pass a test to one list, and the others to another. If a
 // member passes, so must an older one that is like it.
-func (s *statement) divide(passed, failed []statement, test func(member) bool) (_, _ []statement) {
+func (s *statement) partition(passed, failed []statement, test func(member) bool) (_, _ []statement) {
 	members := s.bundle.members
 	cut := sort.Search(len(members), func(i int) bool { return test(members[i]) })
-	for i := 0; s.bundle.varied && i < len(members); i++ {
+	for i := 0; s.bundle.mixed && i < len(members); i++ {
 		if test(members[i]) != (i >= cut) {
 			return s.appendMembers(passed, test), s.appendMembers(failed, func(m member) bool { return !test(m) })
 		}
@@ -138,7 +150,7 @@ func (s *statement) divide(passed, failed []statement, test func(member) bool) (
 	case len(members):
 		return passed, append(failed, *s)
 	}
-	return append(passed, s.of(members[cut:])), append(failed, s.of(members[:cut]))
+	return append(passed, s.withMembers(members[cut:])), append(failed, s.withMembers(members[:cut]))
 }
 
 // withSourcesOf returns those of some statements whose source has made one of others.
@@ -179,10 +191,10 @@ func (s *statement) appendStrongest(list []statement, sources int, order memberO
 		return append(list, *s)
 	}
 	if sources >= len(s.bundle.members) {
-		return slices.AppendSeq(list, each([]statement{*s}))
+		return slices.AppendSeq(list, singleStatements([]statement{*s}))
 	}
 	stronger := func(later, earlier member) bool {
-		return later.left > earlier.left || later.left == earlier.left && order != nil && order(later.entry, earlier.entry)
+		return later.agedConfidence > earlier.agedConfidence || later.agedConfidence == earlier.agedConfidence && order != nil && order(later.entry, earlier.entry)
 	}
 	var best []member
 	for _, m := range s.bundle.members {
@@ -199,7 +211,7 @@ func (s *statement) appendStrongest(list []statement, sources int, order memberO
 		best = best[:min(len(best), sources)]
 	}
 	for _, m := range best {
-		list = append(list, s.only(m))
+		list = append(list, s.ofMember(m))
 	}
 	return list
 }
@@ -214,7 +226,9 @@ func (in *Input) tallyBundles(statements []statement, denials bool) *assertion.T
 			at, known := indexes[s.value]
 			if !known {
 				at = len(byValue)
-				indexes[s.value], byValue, t.Values = at, append(byValue, nil), append(t.Values, assertion.ValueTally{Object: s.value})
+				indexes[s.value] = at
+				byValue = append(byValue, nil)
+				t.Values = append(t.Values, assertion.ValueTally{Object: s.value})
 			}
 			byValue[at] = append(byValue[at], s)
 		}
@@ -232,34 +246,37 @@ func (in *Input) tallyBundles(statements []statement, denials bool) *assertion.T
 // voiceCounter counts the voices of one value after another.
 type voiceCounter struct {
 	in Input // a copy, so that no input has to live on the heap
-	// heard and signed have, for each voice and each agent, how many voices or keys had been counted
-	// when it last was. A figure from before the current value says that this value lacks it.
-	heard, signed []int32
-	voices, keys  int32
-	strengths     []strength // of the current value
-	// foreign numbers the origins of copies that are not among the sources.
-	foreign map[assertion.Hash]int32
+	// voices and keys count on across all values. voiceCountedAt and agentCountedAt have the count at which each
+	// voice and agent was last added. If that is from before the current value, it has yet to be counted for this one.
+	voiceCountedAt, agentCountedAt []int32
+	voices, keys                   int32
+	strengths                      []strength // of the current value
+	// otherOrigins numbers the origins of copies that are not among the sources.
+	otherOrigins map[assertion.Hash]int32
 }
 
 func (in *Input) newVoiceCounter() *voiceCounter {
 	p := in.prepared
-	return &voiceCounter{in: *in, heard: make([]int32, max(p.sources, p.speakers)+len(p.derived)), signed: make([]int32, p.agents)}
+	return &voiceCounter{in: *in, voiceCountedAt: make([]int32, max(p.sources, p.speakers)+len(p.derived)), agentCountedAt: make([]int32, p.agents)}
 }
 
 func (c *voiceCounter) count(v *assertion.ValueTally, statements []*statement) {
 	if alone := statements[0].bundle; alone != nil && len(statements) == 1 {
 		if alone.tally == nil {
 			alone.tally = new(assertion.ValueTally)
-			c.countAnew(alone.tally, statements)
+			c.countUncached(alone.tally, statements)
 		}
-		v.Tiers, v.Keys = alone.tally.Tiers, alone.tally.Keys
+		v.Tiers = alone.tally.Tiers
+		v.Keys = alone.tally.Keys
 		return
 	}
-	c.countAnew(v, statements)
+	c.countUncached(v, statements)
 }
 
-func (c *voiceCounter) countAnew(v *assertion.ValueTally, statements []*statement) {
-	voicesBefore, keysBefore, most := c.voices, c.keys, 0
+func (c *voiceCounter) countUncached(v *assertion.ValueTally, statements []*statement) {
+	voicesBefore := c.voices
+	keysBefore := c.keys
+	most := 0
 	for _, s := range statements {
 		most++
 		if s.bundle != nil {
@@ -268,20 +285,21 @@ func (c *voiceCounter) countAnew(v *assertion.ValueTally, statements []*statemen
 	}
 	c.strengths = slices.Grow(c.strengths[:0], most)
 	add := func(source, speaker, agent int32, own strength) {
-		if c.signed[agent] <= keysBefore {
+		if c.agentCountedAt[agent] <= keysBefore {
 			c.keys++
-			c.signed[agent] = c.keys
+			c.agentCountedAt[agent] = c.keys
 		}
-		voice := &c.heard[source]
+		voice := &c.voiceCountedAt[source]
 		if c.in.Rules.Agents {
-			voice = &c.heard[speaker]
+			voice = &c.voiceCountedAt[speaker]
 		}
 		if *voice > voicesBefore {
 			c.strengths[*voice-voicesBefore-1].raise(own)
 			return
 		}
 		c.voices++
-		*voice, c.strengths = c.voices, append(c.strengths, own)
+		*voice = c.voices
+		c.strengths = append(c.strengths, own)
 	}
 	for _, s := range statements {
 		tier := &v.Tiers[s.claim.SourceClass]
@@ -292,7 +310,7 @@ func (c *voiceCounter) countAnew(v *assertion.ValueTally, statements []*statemen
 			continue
 		}
 		for _, m := range s.bundle.members {
-			add(m.source, m.speaker, m.agent, strength{m.class, m.left, m.confidence})
+			add(m.source, m.speaker, m.agent, strength{m.class, m.agedConfidence, m.confidence})
 		}
 	}
 	v.Keys = uint64(c.keys - keysBefore)
@@ -307,7 +325,7 @@ func (c *voiceCounter) numbersOf(s *statement) (origin, speaker, agent int32) {
 	defer p.numbers.RUnlock()
 	origin, known := p.numbers.sources[s.origin]
 	if !known || int(origin) >= p.sources {
-		origin = int32(p.sources) + number(&c.foreign, s.origin)
+		origin = int32(p.sources) + number(&c.otherOrigins, s.origin)
 	}
 	agent = p.numbers.agents[s.agent]
 	return origin, p.numbers.speakers[[2]int32{p.numbers.sources[s.claim.NamedSource()], agent}], agent

@@ -44,7 +44,7 @@ func (in *Input) Says(source *assertion.Hash, v assertion.DecidedValue) bool {
 		if s.denies != v.Denied || !inGroup && (source == nil || !same(s.claim.Object, v.Value)) {
 			continue
 		}
-		for one := range each([]statement{s}) {
+		for one := range singleStatements([]statement{s}) {
 			if source == nil || one.claim.RestsOn(*source) {
 				return true
 			}

@@ -49,7 +49,7 @@ func (in Input) leadsByGuesses(ahead, behind []statement) bool {
 	}
 	var both []statement
 	for i, statements := range [][]statement{ahead, behind} {
-		for s := range each(statements) {
+		for s := range singleStatements(statements) {
 			s.value, s.denies = assertion.Boolean(i == 0), false
 			both = append(both, s)
 		}
@@ -148,7 +148,7 @@ func newGuessCheck(in Input, l Lens) *guessCheck {
 	in.Tally, in.Rules.Decay, in.Claims = &tally, new(assertion.NoDecay()), slices.Clip(in.Claims)
 	for _, s := range in.statements {
 		if s.bundle != nil && !s.denies { // its strongest claim need not be the surest
-			s.claim = s.bundle.surest.claim
+			s.claim = s.bundle.mostConfident.claim
 			in.Claims = append(in.Claims, s.counted())
 		}
 	}
@@ -231,7 +231,7 @@ func (g *guessCheck) needsGuesses(own, rival assertion.ObjectValue, result conte
 	if g.contested > maxContested {
 		return false
 	}
-	statements := slices.Collect(each(slices.Concat(g.byValue[own], g.byValue[rival])))
+	statements := slices.Collect(singleStatements(slices.Concat(g.byValue[own], g.byValue[rival])))
 	g.contested += len(statements)
 	voices := map[voiceID]strength{}
 	for i := range statements {

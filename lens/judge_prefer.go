@@ -66,7 +66,7 @@ func (in *Input) firstPreferred(statements []statement) (_ *preferredAnswer, vet
 		return nil, nil
 	}
 	said, reader := make([][]statement, len(sources)), in.Rules.reader(in.Version)
-	for s := range each(statements) {
+	for s := range singleStatements(statements) {
 		if i := slices.Index(sources, in.sourceOf(s.claim)); i >= 0 && in.speaksFor(&s) && !in.Rules.IsUnknown(s.claim.Object) && reader.Fits(s.claim.Object) {
 			said[i] = append(said[i], s)
 		}

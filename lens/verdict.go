@@ -208,7 +208,7 @@ func (j *judge) sources(s shownValue, voices uint64) int {
 		return int(min(voices, math.MaxInt32))
 	}
 	origins := map[assertion.Hash]bool{}
-	for one := range each(j.statementsOn(s.Object, s.denied)) {
+	for one := range singleStatements(j.statementsOn(s.Object, s.denied)) {
 		origins[one.origin] = true
 	}
 	return len(origins)

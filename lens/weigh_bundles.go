@@ -75,7 +75,7 @@ func (b *bundles) add(m member, kinds int) {
 // appendTo adds a statement for each bundle to a list, which it leaves sorted, newest first.
 func (b *bundles) appendTo(statements []statement) []statement {
 	for _, members := range b.members {
-		statements = append(statements, statement{value: members[0].claim.Object, denies: members[0].denies}.of(members))
+		statements = append(statements, statement{value: members[0].claim.Object, denies: members[0].denies}.withMembers(members))
 	}
 	slices.SortStableFunc(statements, newestStatementFirst)
 	return statements
@@ -93,7 +93,7 @@ func (in *Input) bundled() (timely []statement) {
 	b.scanEntries()
 	decay := in.Rules.ageing(in.Version)
 	weighed := func(e *entry) member {
-		return member{entry: e, left: e.confidence * decay.For(e.class, e.imported).Left(e.class, 1, e.effective, in.At)}
+		return member{entry: e, agedConfidence: e.confidence * decay.For(e.class, e.imported).Left(e.class, 1, e.effective, in.At)}
 	}
 	renews := in.renews()
 	var replaced, past []*entry

@@ -66,7 +66,7 @@ func repetition(edition *assertion.Recorded[*assertion.ImportStep], c *assertion
 // with several signers may come several times.
 func (in *Input) Current() iter.Seq[*assertion.Claim] {
 	return func(yield func(*assertion.Claim) bool) {
-		for s := range each(in.statements) {
+		for s := range singleStatements(in.statements) {
 			if !s.denies && !yield(s.claim) {
 				return
 			}

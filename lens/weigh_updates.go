@@ -162,7 +162,7 @@ func (in *Input) overtake(statements []statement, by func(*update) bool, ends fu
 		clear(tested)
 		switch s := &statements[i]; {
 		case s.bundle != nil:
-			older, kept = s.divide(older, kept, func(m member) bool { return overtaken(s, in.recencyOfStatement(m.entry, m.since)) })
+			older, kept = s.partition(older, kept, func(m member) bool { return overtaken(s, in.recencyOfStatement(m.entry, m.since)) })
 		case overtaken(s, in.recencyOf(s)):
 			older = append(older, *s)
 		default:
