@@ -73,7 +73,11 @@ of the user that starts it.`,
 }
 
 func useLocalNode(cmd *cobra.Command, dataDir string) error {
-	ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
+	// The signals stay caught to the end. A caller may send one and also close the input, and this process must
+	// wait for the node whichever it notices first.
+	signalled, release := signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
+	defer release()
+	ctx, stop := context.WithCancel(signalled)
 	defer stop()
 	go func() { // a read cannot be cancelled, so this one may end only with the process
 		_, _ = io.Copy(io.Discard, cmd.InOrStdin())

@@ -44,6 +44,19 @@ def state(memory: Memory, number: int) -> str:
     return memory.remember("Kiln", f"probe {number}", number, "log")["status"]
 
 
+def test_the_last_user_waits_for_the_node_despite_a_late_signal(folder: Path) -> None:
+    command = [str(STEMEDB), "local", "--data-dir", str(folder)]
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as user:
+        assert user.stdin is not None
+        assert user.stdout is not None
+        assert user.stdout.readline().startswith(b"{")
+        user.stdin.close()
+        while user.poll() is None:
+            user.terminate()
+            os.sched_yield()
+    assert not runs(folder)
+
+
 def test_memories_share_a_node_that_stops_with_the_last(folder: Path) -> None:
     with Memory(path=folder, agent="ada") as ada:
         with Memory(path=str(folder), agent="bob") as bob:
