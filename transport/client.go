@@ -14,7 +14,7 @@ import (
 // Client calls other nodes by their node-to-node address. Its methods may be
 // used by many goroutines; calls to one address share one connection, which is
 // opened by the first of them and again after it broke. Large requests have a
-// second one, so that the small ones do not wait behind them.
+// second one, so that the small ones do not wait behind them. If that cannot be opened, they use the first.
 //
 // Their errors: what the remote handler answered, as a *RemoteError;
 // ErrUnreachable if the handler certainly has not seen the request;
@@ -147,7 +147,10 @@ func (c *Client) roundTrip(ctx context.Context, addr string, method uint8, body 
 	for redialled := false; ; redialled = true {
 		conn, fresh, err := c.connect(ctx, route{addr: addr, bulk: len(body) > smallMessage})
 		if err != nil {
-			return nil, fmt.Errorf("%w: %w", errNotSent, err)
+			conn = c.established(route{addr: addr}) // better than none, even for a large request
+			if conn == nil || conn.broken() || ctx.Err() != nil {
+				return nil, fmt.Errorf("%w: %w", errNotSent, err)
+			}
 		}
 		answer, err := conn.roundTrip(ctx, method, body)
 		if !errors.Is(err, errNotSent) || fresh || redialled || ctx.Err() != nil {

@@ -23,7 +23,7 @@ func (t *Transport) dial(ctx context.Context, addr string, kind byte) (net.Conn,
 	if err := t.usable(); err != nil {
 		return nil, err
 	}
-	raw, err := t.cfg.Network.Dial(ctx, addr, dialTimeout)
+	raw, err := t.connect(ctx, addr)
 	if err != nil {
 		return nil, err
 	}

@@ -116,6 +116,8 @@ type HelloResponse struct {
 	Syncs Syncs `cbor:"50,keyasint"`
 	// Floor is the oldest command format that it serves. It is 0 up to version 0.4.
 	Floor uint16 `cbor:"51,keyasint,omitempty"`
+	// Links is nil up to version 0.5.
+	Links *cluster.LinkReport `cbor:"70,keyasint,omitempty"`
 }
 
 // Of is the answering node's id among the members.

@@ -172,12 +172,16 @@ func (r *RaftTransport) SendAhead(entry *raft.Log) { r.appends.sendAhead(entry) 
 // get every entry and commit index at once, instead of in batches.
 func (r *RaftTransport) Hurry() { r.appends.pace.hurry(time.Now()) }
 
+// sendAppend sends a large append like a small one if no connection can be opened for it, but heartbeats still
+// pass on those that are open.
 func (r *RaftTransport) sendAppend(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
-	network := r.NetworkTransport
 	if sizeOf(args.Entries...) > smallMessage {
-		network = r.bulk
+		err := r.bulk.AppendEntries(id, r.to(id, target), args, resp)
+		if !errors.Is(err, ErrUnreachable) || r.contacts.of(id).absent {
+			return err
+		}
 	}
-	return network.AppendEntries(id, r.to(id, target), args, resp)
+	return r.NetworkTransport.AppendEntries(id, r.to(id, target), args, resp)
 }
 
 // RequestVote implements raft.Transport.

@@ -44,6 +44,7 @@ func (r *RaftTransport) AppendEntriesPipeline(id raft.ServerID, target raft.Serv
 	r.appends.take(id)
 	inner, err := r.bulk.AppendEntriesPipeline(id, r.to(id, target))
 	if err != nil {
+		r.distances.note(id, 0) // or each append would wait for another dial, while an open connection may work
 		return nil, err
 	}
 	p := &pipeline{AppendPipeline: inner, member: id, rules: &r.rules, answers: make(chan raft.AppendFuture), closed: make(chan struct{})}

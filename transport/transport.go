@@ -29,6 +29,8 @@ type Transport struct {
 	client   *Client
 	handler  atomic.Pointer[Handler]
 
+	lastAddresses lastAddresses
+
 	ctx    context.Context // ends with Close
 	cancel context.CancelFunc
 	wg     sync.WaitGroup // every goroutine of the package

@@ -24,3 +24,12 @@ type MemberHealth struct {
 	// Transfer is nil unless the leader is bringing the member up to date.
 	Transfer *Transfer `cbor:"4,keyasint,omitempty"`
 }
+
+// LinkReport says with which voters a node can open new connections, by their ids. Field numbers are part of the
+// protocol.
+type LinkReport struct {
+	// Failing are those to which its last attempt to connect has failed.
+	Failing []string `cbor:"1,keyasint,omitempty"`
+	// Linked are those that it can call and that can call it, as far as it knows.
+	Linked []string `cbor:"2,keyasint,omitempty"`
+}

@@ -1,0 +1,107 @@
+package transport
+
+import (
+	"context"
+	"errors"
+	"net"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/network"
+	"github.com/stemedb/stemedb/tests/testkit/wait"
+)
+
+// brokenNetwork is loopback with a resolver that a test sets, and with a switch that refuses new connections.
+type brokenNetwork struct {
+	network.System
+
+	resolver atomic.Pointer[resolver]
+	refuses  atomic.Bool
+}
+
+type resolver func(context.Context) ([]string, error)
+
+func (b *brokenNetwork) resolveBy(r resolver) { b.resolver.Store(&r) }
+
+func (b *brokenNetwork) LookUp(ctx context.Context, _ string) ([]string, error) {
+	return (*b.resolver.Load())(ctx)
+}
+
+func (b *brokenNetwork) Dial(ctx context.Context, addr string, timeout time.Duration) (net.Conn, error) {
+	if b.refuses.Load() {
+		return nil, errors.New("refused")
+	}
+	host, port, _ := net.SplitHostPort(addr)
+	if net.ParseIP(host) == nil {
+		found, err := b.LookUp(ctx, host)
+		if err != nil {
+			return nil, err
+		}
+		host = found[0]
+	}
+	if host != "127.0.0.1" {
+		return nil, errDialledElsewhere
+	}
+	return b.System.Dial(ctx, net.JoinHostPort(host, port), timeout)
+}
+
+var errDialledElsewhere = errors.New("dialled another address")
+
+func answersAll() *node {
+	return &node{
+		hello: func(context.Context, HelloRequest) (HelloResponse, error) { return HelloResponse{NodeID: "b"}, nil },
+		forward: func(context.Context, ForwardRequest) (cluster.WriteResult, error) {
+			return cluster.WriteResult{Index: 7}, nil
+		},
+	}
+}
+
+func TestANameIsDialledAtItsLastAddressUntilItHasAnother(t *testing.T) {
+	_, port, _ := net.SplitHostPort(listen(t, Config{}, answersAll()).Addr())
+	on := new(brokenNetwork)
+	client := listen(t, Config{Network: on}, nil).Client()
+	probe := func() error {
+		_, _, err := client.Probe(t.Context(), "b:"+port, HelloRequest{})
+		return err
+	}
+	fails := func(context.Context) ([]string, error) { return nil, errors.New("server misbehaving") }
+	on.resolveBy(fails)
+	if err := probe(); !errors.Is(err, ErrUnreachable) {
+		t.Fatalf("a name that has never had an address: %v", err)
+	}
+	for i, r := range []resolver{
+		func(context.Context) ([]string, error) { return []string{"127.0.0.1"}, nil },
+		fails,
+		func(ctx context.Context) ([]string, error) { <-ctx.Done(); return nil, ctx.Err() },
+	} {
+		on.resolveBy(r)
+		if err := probe(); err != nil {
+			t.Fatalf("resolver %d: %v", i, err)
+		}
+	}
+	on.resolveBy(func(context.Context) ([]string, error) {
+		time.Sleep(2 * lookUpPatience)
+		return []string{"127.0.0.2"}, nil
+	})
+	wait.For(t, "a slow resolver's answer counts", func() bool { return errors.Is(probe(), errDialledElsewhere) })
+}
+
+func TestWithoutNewConnectionsAProbeFailsAndCallsUseTheOpenOne(t *testing.T) {
+	addr := listen(t, Config{}, answersAll()).Addr()
+	on := new(brokenNetwork)
+	client := listen(t, Config{Network: on}, nil).Client()
+	if _, err := client.Hello(t.Context(), addr, HelloRequest{}); err != nil {
+		t.Fatal(err)
+	}
+	on.refuses.Store(true)
+	if _, _, err := client.Probe(t.Context(), addr, HelloRequest{}); !errors.Is(err, ErrUnreachable) {
+		t.Errorf("the probe: %v", err)
+	}
+	for _, size := range []int{1, smallMessage, 1 << 20} {
+		if got, err := client.Forward(t.Context(), addr, ForwardRequest{Records: [][]byte{make([]byte, size)}}); err != nil || got.Index != 7 {
+			t.Errorf("a request of %d bytes: %+v, %v", size, got, err)
+		}
+	}
+}
