@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -134,8 +133,8 @@ type clusterClock struct {
 	syncs     interface {
 		hear(hello transport.HelloResponse, asked time.Time)
 	}
-	lag interface {
-		noteCall(id string, reached bool, began time.Time)
+	links interface {
+		hear(hello transport.HelloResponse)
 	}
 
 	// Its own state.
@@ -215,7 +214,7 @@ func (c *clusterClock) compareClocks() clockVerdict {
 }
 
 // askClocks asks the other voters for their clocks, until all have answered or enough
-// is known. The answers also tell how long their syncs take, and that they can be reached.
+// is known. The answers also tell how long their syncs take, and whom they can call.
 func (c *clusterClock) askClocks(enough func() bool) {
 	ctx, cancel := context.WithTimeout(c.ctx, clockPatience)
 	defer cancel()
@@ -228,13 +227,11 @@ func (c *clusterClock) askClocks(enough func() bool) {
 			began := time.Now()
 			hello, err := c.peers.hello(ctx, c.peers.addressOf(s))
 			took := time.Since(began)
-			if !errors.Is(err, context.Canceled) { // else enough was known before it answered
-				c.lag.noteCall(string(s.ID), err == nil && hello.Of() == string(s.ID), began)
-			}
 			// This process may have been stopped for a while, whatever the context says.
 			if err != nil || hello.Of() != string(s.ID) || hello.Clock == 0 || took > clockPatience {
 				return
 			}
+			c.links.hear(hello)
 			c.syncs.hear(hello, began)
 			c.clocks.note(hello.Of(), clockReading{clock: time.UnixMilli(hello.Clock), at: began.Add(took / 2)})
 			if enough() {

@@ -13,11 +13,11 @@
 //	    ↓
 //	membership   membership  autopilotRunner  founder  discovery  historyCheck
 //	    ↓
-//	leadership   memberChanges  formatRaiser  termStarter  handover  handoverWatch  fastElection  floorUpgrade
+//	leadership   memberChanges  formatRaiser  termStarter  handover  handoverWatch  isolationWatch  fastElection  floorUpgrade
 //	    ↓
 //	requests     proposer  spaceGate  committer  reader  actLog  writer  keyRegistrar  signOuts
 //	    ↓
-//	health       lagWatch  memberJudge  clusterClock
+//	health       linkWatch  lagWatch  memberJudge  clusterClock
 //	    ↓
 //	state        readIndexSource  readIndexer  replayer  snapshotGuard  snapshotter  scrubber
 //	    ↓

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"time"
 
 	"github.com/hashicorp/raft"
 
@@ -94,6 +95,8 @@ type raftGate struct {
 	deficit    *logDeficit
 	// unknownCaller has an element when a member calls that was not met.
 	unknownCaller chan struct{}
+	// deferredUntil is the time before which this node asks for no votes. It still gives its own.
+	deferredUntil time.Time
 }
 
 // letRaftHear lets raft hear the others.
@@ -298,7 +301,23 @@ func (g *raftGate) checkRepeatedVote(r *raft.RequestVoteRequest) error {
 
 // mayAskForVote is transport.RaftRules.Say.
 func (g *raftGate) mayAskForVote(to raft.ServerID, _ any) error {
-	return errors.Join(g.mayTalkTo(string(to)), g.mayVote(), g.floor.MayLead(), g.fsm.Incomplete(), g.divergence.err())
+	return errors.Join(g.mayTalkTo(string(to)), g.mayVote(), g.floor.MayLead(), g.fsm.Incomplete(), g.divergence.err(), g.checkDeferred())
+}
+
+// deferCandidacy keeps this node from standing for election before a time.
+func (g *raftGate) deferCandidacy(until time.Time) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.deferredUntil = until
+}
+
+func (g *raftGate) checkDeferred() error {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if time.Now().Before(g.deferredUntil) {
+		return errIsolated
+	}
+	return nil
 }
 
 // calledByUnknown has an element when a member calls that has not yet said what it remembers of this one.

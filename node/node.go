@@ -60,6 +60,7 @@ type Node struct {
 	scrubber      scrubber
 
 	// Health and time.
+	links  linkWatch
 	lag    lagWatch
 	health memberJudge
 	clock  clusterClock
@@ -80,6 +81,7 @@ type Node struct {
 	termStart     termStarter
 	handover      handover
 	handoverWatch handoverWatch
+	isolation     isolationWatch
 	election      fastElection
 	floorUpgrade  floorUpgrade
 
@@ -192,7 +194,9 @@ func (n *Node) run() {
 	n.loops.Go(n.replayer.replay)
 	n.loops.Go(n.snapshots.run)
 	n.loops.Go(n.scrubber.scrub)
+	n.loops.Go(n.links.run)
 	n.loops.Go(n.lag.run)
+	n.loops.Go(n.isolation.run)
 	n.loops.Go(n.writer.keepPublishingActs)
 	n.loops.Go(n.keyRegistrar.registerKey)
 	n.loops.Go(n.signOuts.keepPublishingSignOuts)

@@ -121,17 +121,21 @@ func (n *Node) wireObservers() {
 	n.scrubber = scrubber{
 		nodeInfo: n.nodeInfo, logs: n.storage.logs, fsm: n.storage.fsm, snapshots: &n.snapshots, storage: &n.storage,
 	}
+	n.links = linkWatch{
+		nodeInfo: n.nodeInfo, client: n.client, roster: n.roster, consensus: &n.consensus, peers: &n.peers,
+		identity: &n.identity, voters: map[string]voterLink{},
+	}
 	n.lag = lagWatch{
 		nodeInfo: n.nodeInfo, disk: n.storage.disk, fsm: n.storage.fsm, floor: n.storage.floor, roster: n.roster,
 		leaderWatch: n.leaderWatch, consensus: &n.consensus, life: &n.life, removal: &n.removal, replayer: &n.replayer,
-		readIndex: &n.readIndex,
+		links: &n.links, readIndex: &n.readIndex,
 	}
 	n.health = memberJudge{
 		nodeInfo: n.nodeInfo, roster: n.roster, consensus: &n.consensus, peers: &n.peers, storage: &n.storage,
 		keptLog: &n.keptLog, lag: &n.lag,
 	}
 	n.clock = clusterClock{
-		nodeInfo: n.nodeInfo, fsm: n.storage.fsm, consensus: &n.consensus, peers: &n.peers, syncs: &n.syncs, lag: &n.lag,
+		nodeInfo: n.nodeInfo, fsm: n.storage.fsm, consensus: &n.consensus, peers: &n.peers, syncs: &n.syncs, links: &n.links,
 	}
 	n.readIndex.confirmer = n.readIndex.newLeadershipCheck()
 	n.readRounds.round = n.readIndex.fetchReadIndex
@@ -169,6 +173,7 @@ func (n *Node) wireLeadership() {
 	n.format = formatRaiser{
 		nodeInfo: n.nodeInfo, fsm: n.storage.fsm, floor: n.storage.floor, gossip: n.gossip, acts: n.acts,
 		leaderWatch: n.leaderWatch, consensus: &n.consensus, clock: &n.clock, proposer: &n.proposer, changes: &n.changes,
+		peers: &n.peers,
 	}
 	n.termStart = termStarter{
 		nodeInfo: n.nodeInfo, fsm: n.storage.fsm, leaderWatch: n.leaderWatch, consensus: &n.consensus, clock: &n.clock,
@@ -183,6 +188,9 @@ func (n *Node) wireLeadership() {
 		nodeInfo: n.nodeInfo, disk: n.storage.disk, ownSyncs: &n.syncs.own, voterSyncs: &n.syncs.voters,
 		consensus: &n.consensus, peers: &n.peers, storage: &n.storage, space: &n.space, timeouts: &n.timeouts, clock: &n.clock,
 		handover: &n.handover,
+	}
+	n.isolation = isolationWatch{
+		nodeInfo: n.nodeInfo, consensus: &n.consensus, silence: &n.silence, gate: &n.gate, health: &n.health, links: &n.links,
 	}
 	n.election = fastElection{
 		nodeInfo: n.nodeInfo, disk: n.storage.disk, client: n.client, raftNet: n.raftNet, leaderWatch: n.leaderWatch,
@@ -271,6 +279,6 @@ func (n *Node) wireStatus() {
 		storage: &n.storage, gate: &n.gate, progress: &n.progress, readIndex: &n.readIndex, readRounds: &n.readRounds,
 		health: &n.health, committer: &n.committer, writer: &n.writer, election: &n.election, membership: &n.membership,
 		history: &n.history, purger: &n.purger, actions: &n.actions, survey: &n.survey, identity: &n.identity,
-		founder: &n.founder,
+		founder: &n.founder, links: &n.links,
 	}
 }

@@ -25,6 +25,7 @@ type rpcHandler struct {
 	gossip  *gossip.Gossip
 	roster  *health.Roster
 
+	links     interface{ reach() health.Reach }
 	consensus *consensusState
 	syncs     interface{ report() transport.Syncs }
 	storage   interface{ snapshotRoom() *uint64 }
@@ -87,6 +88,7 @@ func (h *rpcHandler) Hello(_ context.Context, req transport.HelloRequest) (trans
 		MemberID: h.memberID(), MemberIDs: h.founder.clusterTakesMemberIDs(), Remembers: h.progress.remembered(req.Of()),
 		Process: h.process, Uptime: uint64(time.Since(h.started).Milliseconds()), Twin: h.processes.note(req, time.Now()),
 		Clock: h.cfg.Now().UnixMilli(), PurgeIndex: h.purger.announcedErasure(), Room: h.storage.snapshotRoom(), Syncs: h.syncs.report(),
+		Links: new(h.links.reach().Report()),
 	}, nil
 }
 

@@ -92,8 +92,9 @@ func TestWhatANodeSaysOfItsHealth(t *testing.T) {
 			n.lag.reads.Obtained(time.Now(), 0)
 		}, "ok", "", health.CannotCommit},
 		{"cut off from another voter", "n2", func(n *Node) {
+			n.links.voters["n3"] = voterLink{failing: true}
 			for range 3 {
-				n.lag.links.Note("n3", true, time.Now().Add(-time.Minute), time.Now())
+				n.links.faults.Note("n3", true, time.Now().Add(-time.Minute), time.Now())
 			}
 		}, "ok", "", health.CannotReach + "n3"},
 	} {

@@ -14,7 +14,6 @@ import (
 	"github.com/stemedb/stemedb/node/disk"
 	"github.com/stemedb/stemedb/node/floor"
 	"github.com/stemedb/stemedb/node/health"
-	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/transport"
 )
 
@@ -36,6 +35,7 @@ type lagWatch struct {
 	life      interface{ isStopping() bool }
 	removal   interface{ err() error }
 	replayer  interface{ recovering() error }
+	links     interface{ problem() string }
 	readIndex interface {
 		soleVoterReadIndex() (uint64, bool)
 		tryReadIndex(ctx context.Context, renewal renewer) (uint64, error)
@@ -46,7 +46,6 @@ type lagWatch struct {
 	// commits measures a leader in the same way, by how soon the end of its log is committed. A
 	// leader whose entries reach nobody still hands out read indexes, which all nodes have applied.
 	commits *health.Meter
-	links   health.Links
 	// leaderless is when a renewal last found no leader.
 	leaderless atomic.Pointer[time.Time]
 	// missing says that the leader's view lacks a member. Only run uses it.
@@ -157,19 +156,9 @@ func (w *lagWatch) selfReport() cluster.SelfReport {
 	case !w.cfg.Alone && w.consensus.leads() && w.commits.Read().Behind:
 		standing.Problem = health.CannotCommit
 	default:
-		if cut := w.links.Cut(time.Now()); len(cut) > 0 {
-			standing.Problem = health.CannotReach + identity.NameOf(cut[0])
-		}
+		standing.Problem = w.links.problem()
 	}
 	return standing
-}
-
-// noteCall takes the outcome of a call to another voter. A read replica need not reach them.
-func (w *lagWatch) noteCall(id string, reached bool, began time.Time) {
-	_, leader := w.consensus.LeaderWithID()
-	view, _ := w.roster.LeadersView(string(leader), id)
-	cut := !reached && view.Reachable && id != string(leader) && !w.cfg.NonVoter
-	w.links.Note(id, cut, began, time.Now())
 }
 
 // behindOrUnproven says why this node's lag keeps it from being ready, if it does.

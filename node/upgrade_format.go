@@ -77,6 +77,7 @@ type formatRaiser struct {
 	leaderWatch *broadcast
 
 	consensus *consensusState
+	peers     *peerDirectory
 	clock     interface{ unixNow() uint64 }
 	proposer  interface {
 		propose(ctx context.Context, command []byte) (*fsm.Response, error)
@@ -103,8 +104,10 @@ func (r *formatRaiser) Format() Format {
 // understood a higher one for long enough. The operator's word comes through
 // raiseFormat.
 func (r *formatRaiser) followFormat() {
+	var logged string
 	for range timing.NowAndTicks(r.ctx, r.cfg.SyncInterval) {
-		if err := r.raiseDueFormat(); err != nil && r.ctx.Err() == nil {
+		if err := r.raiseDueFormat(); err != nil && r.ctx.Err() == nil && err.Error() != logged {
+			logged = err.Error()
 			r.log.Warn("the command format was not raised; it is tried again", "error", err)
 		}
 	}
@@ -131,8 +134,26 @@ func (r *formatRaiser) raiseDueFormat() error {
 	}
 	ctx, cancel := context.WithTimeout(r.ctx, r.cfg.WriteTimeout)
 	defer cancel()
+	if err := r.checkAllUnderstand(ctx, possible); err != nil {
+		return err
+	}
 	_, err := r.raiseFormat(ctx, MemberRequest{Action: transport.ActionRaiseFormat})
 	return err
+}
+
+// checkAllUnderstand asks every member now. Gossip remembers what one understood before it was stopped, but it
+// may have been stopped in order to go back to the previous version.
+func (r *formatRaiser) checkAllUnderstand(ctx context.Context, format uint16) error {
+	for _, server := range r.consensus.servers() {
+		if string(server.ID) == r.member {
+			continue
+		}
+		hello, err := r.peers.greetMember(ctx, server, r.peers.addressOf(server))
+		if err != nil || hello.CommandFormat < format {
+			return fmt.Errorf("%s does not answer that it understands format %d: start it with this version, or remove it", identity.NameOf(server.ID), format)
+		}
+	}
+	return nil
 }
 
 // raiseFormat makes the cluster write the highest command format that every member

@@ -6,7 +6,8 @@
 //
 // A Roster keeps what a node knows of the other members: who answers Raft's messages, and what
 // each reports of itself. Member.Problem and Judge turn that into the verdict on the cluster.
-// Links adds what the leader cannot see, which is whether its followers reach each other.
+// Reach adds what heartbeats do not show, which is whether the voters can open new connections to each other.
+// Links tells a fault of those that lasts from one that passes.
 //
 // # Invariants
 //

@@ -26,8 +26,8 @@ type failures struct {
 	count       int
 }
 
-// Note takes the outcome of an attempt to call a voter. cut says that it has failed although the
-// leader reaches that voter.
+// Note takes the outcome of an attempt to connect to a voter. cut says that the link is broken by this
+// member's fault (Reach.AtFault), although the leader reaches that voter.
 func (l *Links) Note(id string, cut bool, began, ended time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -9,17 +9,18 @@ import (
 // Why the cluster cannot count on a member. Each completes a sentence that begins with the
 // member's name.
 const (
-	Unreachable  = "does not answer"
-	Unreported   = "has not reported how far it is"
-	Behind       = "has not caught up with the leader"
-	Recovering   = "is recovering"
-	OldFormat    = "serves no data until the command format is raised; its /readyz says how"
-	Stopping     = "is stopping"
-	Barred       = "was removed, or has another history than the cluster"
-	DiskTrouble  = "has a disk that hangs or fails"
-	DiskLow      = "is low on disk space"
-	CannotCommit = "leads, but cannot commit writes"
-	CannotReach  = "could not take part in an election, because it cannot reach the node-to-node port of "
+	Unreachable    = "does not answer"
+	Unreported     = "has not reported how far it is"
+	Behind         = "has not caught up with the leader"
+	Recovering     = "is recovering"
+	OldFormat      = "serves no data until the command format is raised; its /readyz says how"
+	Stopping       = "is stopping"
+	Barred         = "was removed, or has another history than the cluster"
+	DiskTrouble    = "has a disk that hangs or fails"
+	DiskLow        = "is low on disk space"
+	CannotCommit   = "leads, but cannot commit writes"
+	CannotReach    = "could not take part in an election, because it cannot reach the node-to-node port of "
+	CannotBeCalled = "could not take part in an election, because its node-to-node port cannot be reached by "
 )
 
 // Member is what is known of one member.
@@ -70,4 +71,24 @@ func Judge(members []Member, limit time.Duration) (healthy bool, tolerance int) 
 		return false, 0
 	}
 	return healthy, max(healthyVoters-(voters/2+1), 0)
+}
+
+// ServesMajority reports whether the leader commits its writes, and a majority of the voters says that it gets
+// read indexes in time.
+func ServesMajority(members []Member, limit time.Duration) bool {
+	voters := 0
+	served := 0
+	for _, m := range members {
+		if m.Leader && m.Standing.Problem == CannotCommit {
+			return false
+		}
+		if !m.Voter {
+			continue
+		}
+		voters++
+		if m.Standing.Measured && m.Standing.Problem != Behind && m.Standing.Lag <= limit {
+			served++
+		}
+	}
+	return served > voters/2
 }

@@ -83,6 +83,30 @@ func TestTheFormatIsRaisedAfterAStatedTime(t *testing.T) {
 	c.waitFormat(n, newestFormat+1, newestFormat+1)
 }
 
+// The others remember that the stopped node understood the new format.
+func TestTheFormatIsNotRaisedWhileANodeIsStoppedToGoBack(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
+	t.Parallel()
+	next := Binary(t, "stemedb", "-tags=stemedb_next_format")
+	c := Start(t, Options{})
+	back := c.Nodes[2]
+	previous := back.Binary
+	for _, n := range c.Nodes {
+		n.Settings["format-raise-after"] = "20s"
+		c.become(n, next)
+	}
+	for _, n := range c.Nodes {
+		c.waitFormat(n, newestFormat, newestFormat+1)
+	}
+	c.Stop(back)
+	c.WaitFor("the leader says whom it waits for", func() bool {
+		return strings.Contains(c.Log(c.Leader()), back.Name+" does not answer that it understands")
+	})
+	back.Binary = previous
+	c.Restart(back)
+	c.waitFormat(back, newestFormat, newestFormat)
+}
+
 // A node of either version is demoted and promoted by a leader of the other.
 func TestNodesOfTwoVersionsDemoteAndPromoteEachOther(t *testing.T) {
 	suite.System(t, suite.OldReleases)

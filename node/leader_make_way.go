@@ -1,0 +1,74 @@
+package node
+
+import (
+	"errors"
+	"time"
+
+	"github.com/stemedb/stemedb/internal/timing"
+	"github.com/stemedb/stemedb/node/health"
+)
+
+const (
+	// isolationInterval is how often a node looks whether it is isolated.
+	isolationInterval = 250 * time.Millisecond
+	// isolationPatience is how long a leader must have been isolated before it makes way. It spans several probes.
+	isolationPatience = 4 * time.Second
+	// A leader that makes way is silent for as long as silentElections take. An isolated node stands for election
+	// after all when the others have not found a leader for as long as deferredElections take.
+	silentElections   = 3
+	deferredElections = 10
+)
+
+var errIsolated = errors.New("this node and a majority cannot connect to each other, so it leaves the election to the others")
+
+// isolationWatch keeps a node that is isolated (see health.Reach) out of the way of a majority that is not.
+//
+// It acts only on the word of another voter that is linked with a majority without this node. Slowness alone
+// therefore costs no leader, and neither does a fault that all nodes share. Whatever it does ends by itself after
+// a few election timeouts, because a silent node cannot tell when the fault is over.
+type isolationWatch struct {
+	*nodeInfo
+
+	consensus *consensusState
+	silence   interface{ makeWay(duration time.Duration) }
+	gate      interface{ deferCandidacy(until time.Time) }
+	health    interface{ membersHealth() []memberHealth }
+	links     interface {
+		anotherKnowsLeader() bool
+		reach() health.Reach
+	}
+}
+
+// run watches until the node stops.
+func (w *isolationWatch) run() {
+	if w.cfg.Alone {
+		return
+	}
+	lastLinked := time.Now()
+	for range timing.Ticks(w.ctx, isolationInterval) {
+		reach := w.links.reach()
+		if !reach.Isolated() {
+			lastLinked = time.Now()
+			w.gate.deferCandidacy(time.Time{})
+			continue
+		}
+		if !reach.OthersAreMajority() {
+			continue
+		}
+		election := w.cfg.HeartbeatTimeout + w.consensus.electionTimeout()
+		if w.links.anotherKnowsLeader() {
+			w.gate.deferCandidacy(time.Now().Add(deferredElections * election))
+		}
+		if w.consensus.leads() && time.Since(lastLinked) >= isolationPatience && !w.servesMajority() {
+			w.silence.makeWay(silentElections * election)
+		}
+	}
+}
+
+func (w *isolationWatch) servesMajority() bool {
+	var members []health.Member
+	for _, m := range w.health.membersHealth() {
+		members = append(members, m.Member)
+	}
+	return health.ServesMajority(members, w.lagLimit())
+}
