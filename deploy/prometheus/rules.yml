@@ -49,6 +49,19 @@ groups:
           summary: "Voters are gone but were never removed from the cluster: {{ $value }}"
           runbook: docs/runbooks/voters-gone.md
 
+      # This also covers a voter that works on its open connections, but could not take part in an election.
+      - alert: StemedbMemberUnhealthy
+        expr: |
+          max by (peer) (
+            stemedb_cluster_member_healthy{job="stemedb"}
+            and on (instance) stemedb_cluster_is_leader{job="stemedb"} == 1
+          ) == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The cluster cannot count on {{ $labels.peer }}"
+          runbook: docs/runbooks/member-unhealthy.md
+
       # The age of the newest read index that a node has applied. Beyond read-timeout, which is
       # 5 s by default, its default reads fail, and it is soon not ready.
       # A node's own measure comes first, because to a node that is cut off all others seem

@@ -118,6 +118,25 @@ tests:
             exp_annotations:
               summary: "2 voters are alive: the cluster cannot lose one more"
               runbook: docs/runbooks/quorum-at-risk.md
+  - name: the leader's word on a member's health counts
+    interval: 15s
+    input_series:
+      - {series: 'stemedb_cluster_is_leader{instance="a", job="stemedb"}', values: '1x30'}
+      - {series: 'stemedb_cluster_is_leader{instance="b", job="stemedb"}', values: '0x30'}
+      - {series: 'stemedb_cluster_member_healthy{instance="a", job="stemedb", peer="n2"}', values: '1x3 0x15 1x10'}
+      - {series: 'stemedb_cluster_member_healthy{instance="a", job="stemedb", peer="n3"}', values: '1x30'}
+      - {series: 'stemedb_cluster_member_healthy{instance="b", job="stemedb", peer="n2"}', values: '1x30'}
+      - {series: 'stemedb_cluster_member_healthy{instance="b", job="stemedb", peer="n3"}', values: '0x30'}
+    alert_rule_test:
+      - {eval_time: 2m, alertname: StemedbMemberUnhealthy}
+      - eval_time: 4m
+        alertname: StemedbMemberUnhealthy
+        exp_alerts:
+          - exp_labels: {severity: warning, peer: n2}
+            exp_annotations:
+              summary: "The cluster cannot count on n2"
+              runbook: docs/runbooks/member-unhealthy.md
+      - {eval_time: 6m, alertname: StemedbMemberUnhealthy}
   - name: one of five voters was scaled away
     interval: 15s
     input_series:

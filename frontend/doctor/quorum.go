@@ -147,6 +147,9 @@ func (d *Diagnosis) quorum(c *v1.Cluster, views []*v1.Cluster, silent []string) 
 	case live < need:
 		verdict, fix = Fail, "start the missing voters; if they are gone for good, docs/runbooks/quorum-lost.md"
 		notes = "; the cluster waits. " + holdings(views)
+	case notes != "":
+		verdict = Fail
+		fix = "stop no voter until `stemectl cluster wait` succeeds; docs/runbooks/member-unhealthy.md"
 	case spare == 0 && live-len(silent) > need:
 		verdict, fix = Warn, "stop no voter until `stemectl cluster wait` succeeds"
 	case spare == 0:
