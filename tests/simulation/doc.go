@@ -4,7 +4,8 @@
 // A State gives some links and some resolvers a fault that lasts. Draw makes one from a seed. Try starts
 // a new cluster with the settings of production, puts it into the state, and sends a small write, a
 // default read and a large write, one after the other, to the nodes of a majority. Service has returned
-// if each of them has succeeded at one of those nodes within a minute of the fault.
+// if each of them has succeeded at one of those nodes within 30 seconds of the fault. Try then checks that what
+// the nodes say of their health is true, and that no acknowledged write is lost (promises.go).
 //
 // # Invariants
 //

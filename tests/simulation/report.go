@@ -15,6 +15,7 @@ func Report(seed uint64, s State, o Outcome) string {
 // Summary counts outcomes. The zero value is ready.
 type Summary struct {
 	runs     int
+	broken   int // runs in which service returned, but another promise was broken
 	unserved []Request
 	slowest  time.Duration // of the runs in which service returned
 }
@@ -22,6 +23,9 @@ type Summary struct {
 // Add counts an outcome.
 func (s *Summary) Add(o Outcome) {
 	s.runs++
+	if o.Broken != "" {
+		s.broken++
+	}
 	if o.Unserved == "" {
 		s.slowest = max(s.slowest, o.Took)
 	} else {
@@ -29,8 +33,8 @@ func (s *Summary) Add(o Outcome) {
 	}
 }
 
-// Failed reports whether service did not return in some run.
-func (s *Summary) Failed() bool { return len(s.unserved) > 0 }
+// Failed reports whether a promise was broken in some run.
+func (s *Summary) Failed() bool { return len(s.unserved) > 0 || s.broken > 0 }
 
 // String implements fmt.Stringer.
 func (s *Summary) String() string {
@@ -46,6 +50,9 @@ func (s *Summary) String() string {
 		if counts[r] > 0 {
 			text += fmt.Sprintf("; no %s in %d", r, counts[r])
 		}
+	}
+	if s.broken > 0 {
+		text += fmt.Sprintf("; another promise was broken in %d", s.broken)
 	}
 	return text
 }

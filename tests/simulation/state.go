@@ -39,7 +39,26 @@ type State struct {
 	// large messages. LargeWriteAfter sends it one just after they begin.
 	LargeWriteBefore bool
 	LargeWriteAfter  bool
+	// Busy lets every node take a small write each second.
+	Busy bool
+	// Replica adds a read replica, whose links are sound.
+	Replica bool
+	// Change is made to the members as the faults begin.
+	Change Change
+	// Next, if not nil, has the Majority, Links and Resolvers that replace these once service has returned.
+	Next *State
+	// Victim ends at last, if the cluster says that it may lose a voter.
+	Victim Role
 }
+
+// Change is a change of the members that leaves a majority which can connect freely. The zero value is none.
+type Change string
+
+// The changes.
+const (
+	Join   Change = "a new voter with sound links joins"
+	Remove Change = "the last voter outside the majority is removed"
+)
 
 // String describes the state, with a line for each fact.
 func (s State) String() string {
@@ -66,6 +85,18 @@ func (s State) String() string {
 	}
 	if s.LargeWriteAfter {
 		lines = append(lines, "the leader gets a large write as the faults begin")
+	}
+	if s.Busy {
+		lines = append(lines, "every node gets a write each second")
+	}
+	if s.Replica {
+		lines = append(lines, "there is a read replica")
+	}
+	if s.Change != "" {
+		lines = append(lines, string(s.Change))
+	}
+	if s.Next != nil {
+		lines = append(lines, "then "+s.Next.String())
 	}
 	return strings.Join(lines, "\n")
 }
@@ -109,9 +140,28 @@ var (
 // Draw returns the state of a seed, for a cluster of at least three nodes.
 func Draw(seed uint64, nodes int) State {
 	d := drawing{random: rand.New(rand.NewPCG(seed, uint64(nodes)))}
-	d.State = State{Nodes: nodes, Links: map[Direction]sim.Link{}, Resolvers: map[Role]sim.RequestFault{}}
 	d.LargeWriteBefore = d.oneIn(2)
 	d.LargeWriteAfter = d.oneIn(2)
+	d.drawFaults(nodes)
+	d.Busy = d.oneIn(3)
+	d.Replica = d.oneIn(10)
+	d.Victim = pick(d.random, []Role{Leader, Role(d.random.IntN(nodes))})
+	switch d.random.IntN(10) {
+	case 0:
+		d.Change = pick(d.random, []Change{Join, Remove})
+	case 1:
+		next := drawing{random: d.random}
+		next.drawFaults(nodes)
+		d.Next = &next.State
+	}
+	return d.State
+}
+
+// drawFaults chooses a majority, and at least one fault that leaves it free to connect.
+func (d *drawing) drawFaults(nodes int) {
+	d.Nodes = nodes
+	d.Links = map[Direction]sim.Link{}
+	d.Resolvers = map[Role]sim.RequestFault{}
 	for _, i := range d.random.Perm(nodes)[:nodes/2+1] {
 		d.Majority = append(d.Majority, Role(i))
 	}
@@ -124,7 +174,6 @@ func Draw(seed uint64, nodes int) State {
 			}
 		}
 	}
-	return d.State
 }
 
 // drawing is a state while it is drawn.

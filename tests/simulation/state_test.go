@@ -83,7 +83,7 @@ func TestAReportHasTheStateAndTheCommand(t *testing.T) {
     follower 2 → leader: a delay of 1s
     the leader gets a large write as the faults begin
   Outcome:
-    no default read succeeded within 1m0s
+    no default read succeeded within 30s
     a line about a node
   To repeat it: make simulate SEED=7 STATES=1 NODES=3 REPEAT=10
 `

@@ -19,7 +19,7 @@ import (
 
 const (
 	// Patience is how long after the beginning of the faults service must have returned.
-	Patience = time.Minute
+	Patience = 30 * time.Second
 	// runningTime is how long a cluster runs before the faults, so that its periodic work has opened its connections.
 	runningTime = 2 * time.Second
 	// noticeTime is how long the faults last before the first request. Without it, a request could
@@ -48,14 +48,22 @@ var requests = []Request{SmallWrite, Read, LargeWrite}
 type Outcome struct {
 	// Unserved is the first request that did not succeed in time. It is empty if service returned.
 	Unserved Request
+	// Broken says which other promise the cluster has broken, if any.
+	Broken string
 	// Took is the simulated time from the beginning of the faults to the end of the last request.
 	Took time.Duration
 	// Nodes has a line for each node after an outage: what it says of itself, and how it last answered.
 	Nodes []string
 }
 
+// Failed reports whether the cluster has broken a promise.
+func (o Outcome) Failed() bool { return o.Unserved != "" || o.Broken != "" }
+
 // String describes the outcome, with a line for each fact.
 func (o Outcome) String() string {
+	if o.Broken != "" {
+		return o.Broken + "\n" + strings.Join(o.Nodes, "\n")
+	}
 	if o.Unserved == "" {
 		return fmt.Sprintf("service returned within %v", o.Took.Round(time.Millisecond))
 	}
@@ -67,19 +75,61 @@ func (o Outcome) String() string {
 func Try(t *testing.T, s State, log io.Writer) (outcome Outcome) {
 	t.Helper()
 	sim.Run(t, func(t *testing.T) {
-		c := startCluster(t, s.Nodes, log)
+		c := startCluster(t, s, log)
 		c.warmUp(t, s)
 		c.enter(s)
-		ctx, cancel := context.WithTimeout(t.Context(), Patience)
-		var writing sync.WaitGroup
-		if s.LargeWriteAfter {
-			write := c.prepare(LargeWrite)
-			writing.Go(func() { _ = write(ctx, c.members[Leader].Node) }) // the leader need not be in the majority
+		if s.Change == Join {
+			c.add(t, "newcomer")
 		}
-		outcome = c.awaitService(ctx, s.Majority)
+		ctx, cancel := context.WithCancel(t.Context())
+		var clients sync.WaitGroup
+		c.startClients(ctx, &clients, s)
+		outcome = c.judge(ctx, s)
 		cancel()
-		writing.Wait()
+		clients.Wait()
 	})
+	return outcome
+}
+
+// startClients sends the requests that belong to a state. They may fail, since they also go to broken nodes.
+func (c *testCluster) startClients(ctx context.Context, clients *sync.WaitGroup, s State) {
+	if s.LargeWriteAfter {
+		clients.Go(func() { _ = c.prepare(LargeWrite)(ctx, c.members[Leader].Node) })
+	}
+	if s.Change == Remove {
+		clients.Go(func() { c.remove(ctx, s) })
+	}
+	if !s.Busy {
+		return
+	}
+	for _, m := range c.members {
+		clients.Go(func() {
+			for range timing.NowAndTicks(ctx, time.Second) {
+				_ = c.prepare(SmallWrite)(ctx, m.Node)
+			}
+		})
+	}
+}
+
+// judge checks the promises in a state that has just begun, and in those that follow it.
+func (c *testCluster) judge(ctx context.Context, s State) Outcome {
+	outcome := c.awaitService(ctx, s.Majority)
+	if outcome.Failed() {
+		return outcome
+	}
+	if s.Next != nil {
+		next := *s.Next
+		next.Victim = s.Victim
+		c.enter(next)
+		later := c.judge(ctx, next)
+		later.Took = max(later.Took, outcome.Took)
+		return later
+	}
+	time.Sleep(healthDelay - outcome.Took)
+	if broken, failures := c.checkHealthAndWrites(ctx, s); broken != "" {
+		outcome.Broken = broken
+		outcome.Nodes = c.describe(failures)
+	}
 	return outcome
 }
 
@@ -100,8 +150,10 @@ func (c *testCluster) warmUp(t *testing.T, s State) {
 	time.Sleep(runningTime)
 }
 
-// awaitService tries each kind of request until it succeeds or ctx ends.
+// awaitService tries each kind of request until it succeeds or the Patience is over.
 func (c *testCluster) awaitService(ctx context.Context, through []Role) Outcome {
+	ctx, cancel := context.WithTimeout(ctx, Patience)
+	defer cancel()
 	began := time.Now()
 	time.Sleep(noticeTime)
 	for _, r := range requests {
@@ -125,14 +177,24 @@ func (c *testCluster) prepare(r Request) sender {
 	if r == LargeWrite {
 		count = largeClaims
 	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
 	var entries []assertion.Entry
 	for _, claim := range claimtest.Claims(c.claims, count) {
 		entries = append(entries, claim)
 	}
 	c.claims += count
 	return func(ctx context.Context, n *node.Node) error {
-		_, err := n.Write(ctx, cluster.Caller{}, entries...)
-		return err
+		written, err := n.Write(ctx, cluster.Caller{}, entries...)
+		if err != nil {
+			return err
+		}
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		for _, result := range written.Results {
+			c.acknowledged = append(c.acknowledged, result.Hash)
+		}
+		return nil
 	}
 }
 
@@ -144,10 +206,10 @@ func read(ctx context.Context, n *node.Node) error {
 	return view.Close()
 }
 
-// repeat sends a request to each of some nodes again and again, until one has served it or ctx ends. It
-// returns the last failure of each node, by Role.
+// repeat sends a request to each of some nodes again and again, until one has served it, ctx ends or the
+// Patience is over. It returns the last failure of each node, by Role.
 func (c *testCluster) repeat(ctx context.Context, through []Role, send sender) (served bool, failures []error) {
-	ctx, cancel := context.WithCancel(ctx)
+	ctx, cancel := context.WithTimeout(ctx, Patience)
 	defer cancel()
 	failures = make([]error, len(c.members))
 	successes := make(chan struct{}, len(through))
@@ -178,7 +240,7 @@ func (c *testCluster) describe(failures []error) []string {
 	for r, m := range c.members {
 		health := m.Health()
 		line := fmt.Sprintf("%v (%s) is now a %s with status %s", Role(r), m.ID(), health.Role, health.Status)
-		if failures[r] != nil {
+		if failures != nil && failures[r] != nil {
 			line += ", and answered: " + failures[r].Error()
 		}
 		lines = append(lines, line)
