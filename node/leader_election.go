@@ -29,8 +29,11 @@ type fastElection struct {
 	peers      *peerDirectory
 	life       interface{ isStopping() bool }
 	divergence interface{ err() error }
-	gate       interface{ mayConfirmLeader() error }
-	clock      interface{ checkMemberClock(id string) error }
+	gate       interface {
+		checkDeferred() error
+		mayConfirmLeader() error
+	}
+	clock interface{ checkMemberClock(id string) error }
 }
 
 // watchLeaderProcess makes a follower stand for election as soon as the leader's
@@ -73,6 +76,9 @@ func (e *fastElection) campaignIfLeaderDied(ctx context.Context, leader raft.Ser
 		}
 		if e.disk.Err() != nil || e.gate.mayConfirmLeader() != nil || e.divergence.err() != nil || e.life.isStopping() || e.consensus.State() != raft.Follower || e.leaderSilence() < silence {
 			return // this node is not to lead, or it was the connection that broke, not the leader
+		}
+		if e.gate.checkDeferred() != nil {
+			return
 		}
 		own := candidate{id: e.member, last: e.consensus.LastIndex(), silent: true, wrong: e.clock.checkMemberClock(e.member) != nil}
 		others, lives := e.pollVoters(ctx, leader)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -12,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/node/acts"
 	"github.com/stemedb/stemedb/node/catchup"
 	"github.com/stemedb/stemedb/node/disk"
+	"github.com/stemedb/stemedb/node/health"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/node/syncspeed"
 	"github.com/stemedb/stemedb/transport"
@@ -32,6 +34,7 @@ type handover struct {
 
 	consensus *consensusState
 	peers     *peerDirectory
+	links     interface{ reach() health.Reach }
 	timeouts  interface {
 		allowForTransfer(limit time.Duration) (restore func())
 	}
@@ -146,11 +149,12 @@ func (h *handover) transferTarget(req MemberRequest) (raft.Server, error) {
 func (h *handover) bestSuccessor() (successor raft.Server, found bool) {
 	seen := h.peers.gossipByID()
 	others := otherVoters(h.consensus.servers(), h.member)
+	linked := h.links.reach().Report().Linked
 	var live []possibleSuccessor
 	for id, report := range h.peers.reports() {
 		if server, member := h.consensus.server(id); member {
 			live = append(live, possibleSuccessor{
-				server: server, applied: report.index, disk: seen[id].Disk,
+				server: server, applied: report.index, disk: seen[id].Disk, unlinked: !slices.Contains(linked, id),
 				wrongClock: h.clock.checkMemberClock(id) != nil, slowSyncs: h.voterSyncs.Slow(time.Now(), id, others),
 			})
 		}

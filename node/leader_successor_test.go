@@ -28,7 +28,8 @@ func TestWhoSucceedsALeader(t *testing.T) {
 		{"the one that has applied most", []possibleSuccessor{{server: a, applied: 8}, {server: b, applied: 9}}, "b"},
 		{"a fast disk before that", []possibleSuccessor{{server: a, applied: 8}, {server: b, applied: 9, slowSyncs: true}}, "a"},
 		{"a right clock before that", []possibleSuccessor{{server: a, slowSyncs: true}, {server: b, applied: 9, wrongClock: true}}, "a"},
-		{"free space before all", []possibleSuccessor{{server: a, slowSyncs: true, wrongClock: true}, {server: b, applied: 9, disk: gossip.DiskLow}}, "a"},
+		{"a link before all", []possibleSuccessor{{server: a, slowSyncs: true, wrongClock: true, disk: gossip.DiskLow}, {server: b, applied: 9, unlinked: true}}, "a"},
+		{"free space before a right clock", []possibleSuccessor{{server: a, slowSyncs: true, wrongClock: true}, {server: b, applied: 9, disk: gossip.DiskLow}}, "a"},
 	} {
 		for range 2 {
 			if got, found := chooseSuccessor(c.members); got.ID != c.want || found != (c.want != "") {

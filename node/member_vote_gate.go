@@ -300,8 +300,14 @@ func (g *raftGate) checkRepeatedVote(r *raft.RequestVoteRequest) error {
 }
 
 // mayAskForVote is transport.RaftRules.Say.
-func (g *raftGate) mayAskForVote(to raft.ServerID, _ any) error {
-	return errors.Join(g.mayTalkTo(string(to)), g.mayVote(), g.floor.MayLead(), g.fsm.Incomplete(), g.divergence.err(), g.checkDeferred())
+func (g *raftGate) mayAskForVote(to raft.ServerID, request any) error {
+	// A node that is handed the leadership skips the pre-vote. It has deposed the leader, and must go on.
+	if _, preVote := request.(*raft.RequestPreVoteRequest); preVote {
+		if err := g.checkDeferred(); err != nil {
+			return err
+		}
+	}
+	return errors.Join(g.mayTalkTo(string(to)), g.mayVote(), g.floor.MayLead(), g.fsm.Incomplete(), g.divergence.err())
 }
 
 // deferCandidacy keeps this node from standing for election before a time.

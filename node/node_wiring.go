@@ -183,6 +183,7 @@ func (n *Node) wireLeadership() {
 		nodeInfo: n.nodeInfo, disk: n.storage.disk, raft: n.raft, followers: n.followers, ownSyncs: &n.syncs.own,
 		voterSyncs: &n.syncs.voters, acts: n.acts, leaderWatch: n.leaderWatch, consensus: &n.consensus, peers: &n.peers,
 		timeouts: &n.timeouts, clock: &n.clock, changes: &n.changes, termStart: &n.termStart, health: &n.health,
+		links: &n.links,
 	}
 	n.handoverWatch = handoverWatch{
 		nodeInfo: n.nodeInfo, disk: n.storage.disk, ownSyncs: &n.syncs.own, voterSyncs: &n.syncs.voters,

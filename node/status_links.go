@@ -99,7 +99,9 @@ func (w *linkWatch) probe(id string) {
 	if err != nil && !failedBefore && w.ctx.Err() == nil {
 		w.log.Warn("a new connection to a voter has failed", "voter", identity.NameOf(id), "error", err)
 	}
-	w.faults.Note(id, w.leaderReaches(id) && w.reach().AtFault(id), began, time.Now())
+	if atFault := w.reach().AtFault(id); !atFault || w.leaderReaches(id) { // so a fault outlasts an election
+		w.faults.Note(id, atFault, began, time.Now())
+	}
 }
 
 // leaderReaches reports whether a voter leads or answers the leader. Any other counts as unhealthy anyway.

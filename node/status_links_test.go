@@ -1,8 +1,10 @@
 package node
 
 import (
+	"errors"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/hashicorp/raft"
 
@@ -38,5 +40,20 @@ func TestNoVoterMayBeLostWhileTheFollowersDoNotReachEachOther(t *testing.T) {
 		}
 		callAt(other.address)
 		waitFor(t, func() bool { return tolerates(1) })
+	})
+}
+
+func TestANodeThatLeavesElectionsToOthersStillTakesAHandover(t *testing.T) {
+	sim.Run(t, func(t *testing.T) {
+		n := startCluster(t, 3, nil).follower()
+		n.gate.deferCandidacy(time.Now().Add(time.Hour))
+		self := raft.ServerID(n.member)
+		if err := n.gate.mayAskForVote(self, &raft.RequestPreVoteRequest{}); !errors.Is(err, errIsolated) {
+			t.Errorf("standing for election by itself: %v", err)
+		}
+		if err := n.gate.mayAskForVote(self, &raft.RequestVoteRequest{LeadershipTransfer: true}); err != nil {
+			t.Errorf("after a handover: %v", err)
+		}
+		waitFor(t, func() bool { return n.gate.checkDeferred() == nil }) // since it is not isolated
 	})
 }

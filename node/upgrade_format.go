@@ -106,7 +106,10 @@ func (r *formatRaiser) Format() Format {
 func (r *formatRaiser) followFormat() {
 	var logged string
 	for range timing.NowAndTicks(r.ctx, r.cfg.SyncInterval) {
-		if err := r.raiseDueFormat(); err != nil && r.ctx.Err() == nil && err.Error() != logged {
+		err := r.raiseDueFormat()
+		if err == nil {
+			logged = ""
+		} else if r.ctx.Err() == nil && err.Error() != logged {
 			logged = err.Error()
 			r.log.Warn("the command format was not raised; it is tried again", "error", err)
 		}

@@ -215,7 +215,7 @@ func (c *Client) open(ctx context.Context, to route) (net.Conn, error) {
 		return c.t.dial(ctx, to.addr, protoRPC)
 	}
 	began := time.Now()
-	stream, err := c.t.dial(ctx, to.addr, protoRPCBulk)
+	stream, err := c.t.dialBulk(ctx, to.addr, protoRPCBulk)
 	switch {
 	case errors.Is(err, errUnknownKind):
 		return c.t.dial(ctx, to.addr, protoRPC)

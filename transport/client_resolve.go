@@ -13,6 +13,7 @@ func (c *Client) ResolveAgain(addr string) {
 	if _, err := netip.ParseAddrPort(addr); err == nil {
 		return
 	}
+	c.t.lastAddresses.forget(addr)
 	for _, bulk := range []bool{false, true} {
 		if conn := c.established(route{addr: addr, bulk: bulk}); conn != nil {
 			conn.refuseCalls(errResolveAgain)

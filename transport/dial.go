@@ -38,6 +38,7 @@ func (t *Transport) dial(ctx context.Context, addr string, kind byte) (net.Conn,
 		_ = conn.Close()
 		return nil, err
 	}
+	t.hungDials.Delete(addr)
 	return stream, nil
 }
 

@@ -36,13 +36,10 @@ func (l *lastAddresses) set(addr string, reached netip.AddrPort) {
 	l.of[addr] = reached
 }
 
-// forget drops an address that the name does not have any more, unless a newer one has replaced it.
-func (l *lastAddresses) forget(addr string, outdated netip.AddrPort) {
+func (l *lastAddresses) forget(addr string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.of[addr] == outdated {
-		delete(l.of, addr)
-	}
+	delete(l.of, addr)
 }
 
 // connect opens a TCP connection. If the host is a name that cannot be looked up, it dials the name's last address.
@@ -69,11 +66,11 @@ func (t *Transport) hasOtherAddress(ctx context.Context, addr string, last netip
 		ctx, cancel := context.WithTimeout(t.ctx, dialTimeout)
 		defer cancel()
 		found, err := t.cfg.Network.LookUp(ctx, host)
-		moved := err == nil && !slices.Contains(found, last.Addr().String())
-		if moved {
-			t.lastAddresses.forget(addr, last)
+		other := err == nil && !slices.Equal(found, []string{last.Addr().String()})
+		if other {
+			t.lastAddresses.forget(addr)
 		}
-		answer <- moved || len(found) > 1
+		answer <- other
 	})
 	select {
 	case other := <-answer:

@@ -212,7 +212,11 @@ func (l *raftLayer) open(ctx context.Context, at string, whom meant, kind byte) 
 	if err != nil {
 		return nil, err
 	}
-	conn, err := l.t.dial(ctx, at, kind)
+	dial := l.t.dial
+	if kind == protoRaftBulk {
+		dial = l.t.dialBulk
+	}
+	conn, err := dial(ctx, at, kind)
 	if err != nil {
 		return nil, err
 	}

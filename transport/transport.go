@@ -30,6 +30,7 @@ type Transport struct {
 	handler  atomic.Pointer[Handler]
 
 	lastAddresses lastAddresses
+	hungDials     sync.Map // by address, the time.Time at which a dial for large messages last hung
 
 	ctx    context.Context // ends with Close
 	cancel context.CancelFunc

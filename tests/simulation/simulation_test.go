@@ -188,3 +188,21 @@ func TestALeaderStaysIfMakingWayWouldNotHelp(t *testing.T) {
 		})
 	}
 }
+
+func TestLargeWritesDoNotEachWaitForADialThatHangs(t *testing.T) {
+	sim.Run(t, func(t *testing.T) {
+		s := State{Nodes: 3, Links: links(sim.Link{New: sim.Hang}, "10 20")}
+		nodes := startCluster(t, s, nil)
+		nodes.warmUp(t, s)
+		nodes.enter(s)
+		began := time.Now()
+		for range 5 {
+			if err := nodes.prepare(LargeWrite)(t.Context(), nodes.members[1].Node); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if took := time.Since(began); took > 5*time.Second {
+			t.Errorf("five writes took %v of simulated time", took)
+		}
+	})
+}
