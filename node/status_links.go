@@ -45,6 +45,7 @@ type linkWatch struct {
 // voterLink is what a linkWatch knows of another voter.
 type voterLink struct {
 	failing     bool // the last probe has failed
+	absent      bool // the leader did not reach it either when that probe began
 	report      *cluster.LinkReport
 	knowsLeader bool
 	heard       time.Time // when it said these two things
@@ -79,6 +80,7 @@ func (w *linkWatch) probe(id string) {
 		return
 	}
 	began := time.Now()
+	absent := w.leaderMisses(id)
 	ctx, cancel := context.WithTimeout(w.ctx, max(w.consensus.electionTimeout(), leastProbePatience))
 	defer cancel()
 	hello, roundTrip, err := w.client.Probe(ctx, w.peers.addressOf(server), w.identity.greeting())
@@ -95,23 +97,22 @@ func (w *linkWatch) probe(id string) {
 	w.change(id, func(link *voterLink) {
 		failedBefore = link.failing
 		link.failing = err != nil
+		link.absent = absent
 	})
 	if err != nil && !failedBefore && w.ctx.Err() == nil {
 		w.log.Warn("a new connection to a voter has failed", "voter", identity.NameOf(id), "error", err)
 	}
-	if atFault := w.reach().AtFault(id); !atFault || w.leaderReaches(id) { // so a fault outlasts an election
-		w.faults.Note(id, atFault, began, time.Now())
-	}
+	w.faults.Note(id, w.reach().AtFault(id), began, time.Now())
 }
 
-// leaderReaches reports whether a voter leads or answers the leader. Any other counts as unhealthy anyway.
-func (w *linkWatch) leaderReaches(id string) bool {
+// leaderMisses reports whether a voter is known not to answer the leader. It then counts as unhealthy itself.
+func (w *linkWatch) leaderMisses(id string) bool {
 	_, leader := w.consensus.LeaderWithID()
 	if string(leader) == w.member {
-		return w.roster.InContact(id)
+		return !w.roster.InContact(id)
 	}
-	view, _ := w.roster.LeadersView(string(leader), id)
-	return view.Reachable || id == string(leader)
+	view, known := w.roster.LeadersView(string(leader), id)
+	return known && !view.Reachable
 }
 
 // hear takes a voter's answer, on whichever connection it has come.
@@ -168,12 +169,17 @@ func (w *linkWatch) anotherKnowsLeader() bool {
 
 // problem says which link has been broken by this node's fault for some seconds, or is "" if none has.
 func (w *linkWatch) problem() string {
-	cut := w.faults.Cut(time.Now())
-	if len(cut) == 0 {
-		return ""
+	for _, id := range w.faults.Cut(time.Now()) {
+		w.mu.Lock()
+		link, voter := w.voters[id]
+		w.mu.Unlock()
+		switch {
+		case !voter || link.absent || w.leaderMisses(id):
+		case link.failing:
+			return health.CannotReach + identity.NameOf(id)
+		default:
+			return health.CannotBeCalled + identity.NameOf(id)
+		}
 	}
-	if slices.Contains(w.reach().Failing, cut[0]) {
-		return health.CannotReach + identity.NameOf(cut[0])
-	}
-	return health.CannotBeCalled + identity.NameOf(cut[0])
+	return ""
 }

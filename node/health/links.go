@@ -27,7 +27,7 @@ type failures struct {
 }
 
 // Note takes the outcome of an attempt to connect to a voter. cut says that the link is broken by this
-// member's fault (Reach.AtFault), although the leader reaches that voter.
+// member's fault (Reach.AtFault).
 func (l *Links) Note(id string, cut bool, began, ended time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -126,6 +126,9 @@ func TestServiceReturns(t *testing.T) {
 		"a node that nobody can call is the first to stand for election": {Nodes: 3, Majority: []Role{Leader, 1}, Links: map[Direction]sim.Link{
 			{0, 2}: closed, {1, 2}: closed, {0, 1}: {Open: sim.Stall}, {1, 0}: {Open: sim.Stall},
 		}},
+		"the followers lose each other while their calls to the leader stall": {Nodes: 3, Majority: []Role{Leader, 1}, Links: map[Direction]sim.Link{
+			{1, 2}: lost, {2, 1}: lost, {0, 2}: {Open: sim.Stall}, {1, 0}: {Open: sim.Stall}, {2, 0}: {Open: sim.Stall},
+		}},
 		"one follower is far away, and the other cannot call the leader": {Nodes: 3, Majority: []Role{1, 2}, Links: map[Direction]sim.Link{
 			{0, 1}: {Delay: 2 * time.Second}, {1, 0}: {Delay: 2 * time.Second}, {2, 0}: closed,
 		}},
