@@ -44,7 +44,7 @@ func TestDiagnose(t *testing.T) {
 	}{
 		{"all is well", func([]Sighting) {}, "quorum", OK, "3 of 3 voters", nil},
 		{"a node is down", func(s []Sighting) { s[2] = Sighting{URL: s[2].URL, Err: "refused"} }, "answer", Fail, "refused", nil},
-		{"a voter is dead", func(s []Sighting) { everywhere(s, func(c *v1.Cluster) { c.Members[2].State = "dead" }) }, "quorum", Warn, "0 more", nil},
+		{"a voter is dead", func(s []Sighting) { everywhere(s, func(c *v1.Cluster) { c.Members[2].State = "dead" }) }, "quorum", Fail, "0 more", nil},
 		{"two voters are dead", func(s []Sighting) {
 			everywhere(s, func(c *v1.Cluster) {
 				c.Members[1].State, c.Members[2].State, c.AppliedIndex, c.Leader = "dead", "left", 7, ""
@@ -92,7 +92,7 @@ func TestDiagnose(t *testing.T) {
 			s[0].Metrics["stemedb_disk_unavailable"], s[0].Metrics["stemedb_disk_write_waiting_seconds"] = 1, 12.34
 		}, "disk", Fail, "waits for 12.3 s", nil},
 		{"another's disk hangs", func(s []Sighting) { s[0].Cluster.Members[1].Disk = "unavailable" }, "members", Fail, "takes part in nothing", nil},
-		{"another's disk hangs, of which the quorum has less", func(s []Sighting) { s[0].Cluster.Members[1].Disk = "unavailable" }, "quorum", Warn, "2 of 3 voters", nil},
+		{"another's disk hangs, of which the quorum has less", func(s []Sighting) { s[0].Cluster.Members[1].Disk = "unavailable" }, "quorum", Fail, "2 of 3 voters", nil},
 		{"an embedding service works", func(s []Sighting) {
 			s[0].Metrics[`stemedb_search_embedding_state{state="ok"}`], s[0].Metrics["stemedb_search_embedding_model_changes_total"] = 1, 2
 		}, "embedding", OK, "since the node started: 2", nil},

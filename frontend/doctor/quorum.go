@@ -147,6 +147,9 @@ func (d *Diagnosis) quorum(c *v1.Cluster, views []*v1.Cluster, silent []string) 
 	case live < need:
 		verdict, fix = Fail, "start the missing voters; if they are gone for good, docs/runbooks/quorum-lost.md"
 		notes = "; the cluster waits. " + holdings(views)
+	case live < voters:
+		verdict = Fail
+		fix = "start or repair the missing voters, or remove those that are gone for good"
 	case notes != "":
 		verdict = Fail
 		fix = "stop no voter until `stemectl cluster wait` succeeds; docs/runbooks/member-unhealthy.md"

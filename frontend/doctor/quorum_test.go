@@ -46,8 +46,8 @@ func TestOnlyHealthyVotersMayBeLost(t *testing.T) {
 			m[1].State, m[1].Reachable = "dead", yes
 			m[2].State, m[2].Reachable = "dead", yes
 		}, "quorum", OK, "3 of 3 voters answer, 2 must: 1 more"},
-		"the same under a leader of 0.4": {func(m []v1.Member) { m[1].State, m[2].State = "dead", "dead" }, "quorum", Warn, "2 of 3 voters answer, 2 must: 0 more"},
-		"only gossip reaches a follower": {func(m []v1.Member) { m[1].Reachable = no }, "quorum", Warn, "2 of 3 voters answer, 2 must: 0 more"},
+		"the same under a leader of 0.4": {func(m []v1.Member) { m[1].State, m[2].State = "dead", "dead" }, "quorum", Fail, "2 of 3 voters answer, 2 must: 0 more"},
+		"only gossip reaches a follower": {func(m []v1.Member) { m[1].Reachable = no }, "quorum", Fail, "2 of 3 voters answer, 2 must: 0 more"},
 		"a follower is behind":           {func(m []v1.Member) { m[1].Problem = "is behind" }, "quorum", Fail, "3 of 3 voters answer, 2 must: 0 more may be lost; n2 is behind"},
 		"the leader cannot commit":       {func(m []v1.Member) { m[0].Problem = "is stuck" }, "quorum", Fail, "0 more may be lost; n1 is stuck"},
 		"a transfer is under way":        {func(m []v1.Member) { m[1].Transfer = &v1.Transfer{SentBytes: 1, SizeBytes: 2} }, "transfer", OK, "50 %"},
