@@ -24,8 +24,10 @@
 //     are still answered, for as long as shutdown-timeout allows.
 //   - Leadership is handed over before the listener closes: requests under way
 //     succeed on the new leader.
+//   - A running node never waits for the reader of its log, and outlives it. A process that ends
+//     gives that reader a few seconds for the last lines.
 //   - os.Exit is called in main only, but for the second signal, which does not
-//     wait for anything, and for a private node whose folder is gone.
+//     wait for the node, and for a private node whose folder is gone.
 //
 // # What it must never do
 //

@@ -2,7 +2,9 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io"
 	"os"
 
 	"github.com/spf13/cobra"
@@ -32,11 +34,13 @@ func exitCode(err error) int {
 
 func main() {
 	err := cli.Execute(context.Background(), rootCommand())
-	if err != nil {
-		fmt.Fprintln(os.Stderr, "stemedb:", err)
+	if err != nil && !errors.As(err, new(loggedError)) {
+		printError(os.Stderr, err)
 	}
 	os.Exit(exitCode(err))
 }
+
+func printError(w io.Writer, err error) { fmt.Fprintln(w, "stemedb:", err) }
 
 func rootCommand() *cobra.Command {
 	root := &cobra.Command{

@@ -66,7 +66,7 @@ func (p *process) waitForUsers(ctx context.Context, n *node.Node, listening net.
 	err := p.wait(n, done)
 	if errors.Is(err, localnode.ErrRemoved) {
 		p.log.Error("ended at once", "error", err)
-		os.Exit(exitError)
+		p.exit()
 	}
 	cancel()
 	tasks.Wait()

@@ -17,7 +17,7 @@ import (
 
 	"github.com/stemedb/stemedb/api"
 	v1 "github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/cmd/stemedb/logdedup"
+	"github.com/stemedb/stemedb/cmd/stemedb/logqueue"
 	"github.com/stemedb/stemedb/cmd/stemedb/settings"
 	"github.com/stemedb/stemedb/guard/auditlog"
 	"github.com/stemedb/stemedb/guard/defense"
@@ -73,6 +73,7 @@ type process struct {
 	settings *settings.Server
 	shown    []v1.Setting
 	log      *slog.Logger
+	logQueue *logqueue.Queue
 	web      *http.Server
 	webEnded chan error
 	bodies   *bodies.Budget
@@ -91,15 +92,6 @@ type process struct {
 	signalled atomic.Bool
 }
 
-// logAndRun is run, with the log on the command's standard error.
-func (p *process) logAndRun(cmd *cobra.Command) error {
-	handler := logdedup.New(p.settings.Logger(cmd.ErrOrStderr()).Handler())
-	defer handler.Flush()
-	p.log = slog.New(handler)
-	slog.SetDefault(p.log)
-	return p.run(cmd.Context())
-}
-
 // serve runs a node until a signal or a failure. Its error carries the exit
 // code.
 func (p *process) serve(ctx context.Context) error {
@@ -111,6 +103,7 @@ func (p *process) serve(ctx context.Context) error {
 	if err != nil {
 		return &exitcode.Error{Code: exitError, Err: err}
 	}
+	p.countDroppedLines(registry)
 	traces, err := p.startTraces(ctx, registry)
 	if err != nil {
 		return &exitcode.Error{Code: exitError, Err: err}
@@ -363,11 +356,10 @@ func (p *process) stop(n *node.Node, graceful bool) error {
 	return nil
 }
 
-// exitAtOnce is the answer to a second signal. The node can be killed at any
-// point without loss.
+// exitAtOnce is the answer to a second signal.
 func (p *process) exitAtOnce(sig os.Signal) {
 	p.log.Error("ended at once by a second signal", "signal", sig.String())
-	os.Exit(exitError)
+	p.exit()
 }
 
 // warnAboutExposure says once what protects this node and what does not.

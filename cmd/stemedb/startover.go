@@ -71,6 +71,7 @@ func (p *process) startOver(ran time.Duration) error {
 	default:
 	}
 	p.log.Info("starting over", "times", times)
+	p.logQueue.Flush(logPatience)
 	program, err := os.Executable()
 	if err == nil { // files are closed on the way, but for the standard ones and those that the process was given
 		err = syscall.Exec(program, os.Args, withStartedOver(os.Environ(), times))

@@ -13,6 +13,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/stemedb/stemedb/cmd/stemedb/logqueue"
 )
 
 // asProcess is set in the environment of a test that runs as a process of its own.
@@ -21,7 +23,9 @@ const asProcess = "STEMEDB_TEST_PROCESS"
 // replaced makes a process that starts over: its new self is this test again.
 func replaced(t *testing.T) *process {
 	t.Helper()
-	p := &process{log: slog.New(slog.NewTextHandler(os.Stdout, nil)), signals: make(chan os.Signal, 2), again: errors.New("it is a test")}
+	queue := logqueue.New(os.Stdout, func(uint64) {})
+	t.Cleanup(func() { queue.Flush(logPatience) })
+	p := &process{log: slog.New(slog.NewTextHandler(queue, nil)), logQueue: queue, signals: make(chan os.Signal, 2), again: errors.New("it is a test")}
 	signal.Notify(p.signals, syscall.SIGINT, syscall.SIGTERM)
 	t.Cleanup(func() { signal.Stop(p.signals) })
 	return p

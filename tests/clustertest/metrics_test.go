@@ -37,14 +37,15 @@ const maxConnections = 24
 // constants are the metrics of the program that may stay what they are in the test
 // below, and why.
 var constants = map[string]string{
-	"stemedb_acts_waiting":              "TestActsWaitForAQuorum moves it",
-	"stemedb_acts_lost_total":           "it takes ten thousand acts without a leader",
-	"stemedb_audit_lines_dropped_total": "it takes an audit-file that fails; package auditlog tests that",
-	"stemedb_build_info":                "one build",
-	"stemedb_node_info":                 "a node keeps its id",
-	"stemedb_disk_size_bytes":           "one file system",
-	"stemedb_command_format":            "every node understands the same from the start",
-	"stemedb_purge_pending":             "nothing is erased; TestErasureWithinReplacedData moves it",
+	"stemedb_acts_waiting":               "TestActsWaitForAQuorum moves it",
+	"stemedb_acts_lost_total":            "it takes ten thousand acts without a leader",
+	"stemedb_stderr_lines_dropped_total": "the log is read; TestANodeOutlivesTheReaderOfItsLog moves it",
+	"stemedb_audit_lines_dropped_total":  "it takes an audit-file that fails; package auditlog tests that",
+	"stemedb_build_info":                 "one build",
+	"stemedb_node_info":                  "a node keeps its id",
+	"stemedb_disk_size_bytes":            "one file system",
+	"stemedb_command_format":             "every node understands the same from the start",
+	"stemedb_purge_pending":              "nothing is erased; TestErasureWithinReplacedData moves it",
 
 	"stemedb_catch_up_snapshot_size_bytes": "no scrape needs to meet a transfer; TestTheDashboardsShowSlowAndCutOffNodes moves it",
 	"stemedb_catch_up_snapshot_sent_bytes": "as above",

@@ -8,7 +8,7 @@
 // A failure names the command that repeats the schedule, and a folder with the
 // schedule, the history and the nodes' logs. The schedule is the same each time,
 // but the timing of a run is not, so a failure may take several runs to reproduce.
-// make test-system includes two short storms that together contain every kind of fault.
+// make test-system includes three short storms that together contain every kind of fault.
 //
 // # The load
 //
@@ -76,6 +76,7 @@
 //   - long-cut: a node is cut off until it says that it is not ready.
 //   - new-address: a node returns at another IP address, and writes then depend on it.
 //   - slow-disk: a node's disk is frozen again and again, for up to 900 ms at a time.
+//   - stalled-log: nobody reads a node's standard error, and writes then depend on that node.
 //
 // The last lines of a storm count its trials. To run nothing else, name them in KINDS.
 //

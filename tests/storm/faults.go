@@ -80,6 +80,7 @@ var faults = []fault{
 	{name: "long-cut", network: true, trial: true, cause: asTrial(longCut)},
 	{name: "new-address", network: true, trial: true, cause: asTrial(newAddress)},
 	{name: "slow-disk", disk: true, trial: true, cause: asTrial(slowDisk)},
+	{name: "stalled-log", trial: true, cause: asTrial(stalledLog)},
 }
 
 // Kinds are the names of all kinds of faults.

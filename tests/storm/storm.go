@@ -90,6 +90,8 @@ type node struct {
 	db     *client.Client // of this node alone; tries once
 	disk   *disk.Disk     // nil: its data lies in a folder
 
+	logStalled sync.Mutex // held while nobody reads its log
+
 	starting sync.Mutex // guards pid
 	pid      int
 }
@@ -181,7 +183,7 @@ func (s *storm) output(n *localcluster.Node) io.WriteCloser {
 		s.say("the output of %s is lost: %v", n.Name, err)
 		return nowhere{}
 	}
-	return file
+	return logFile{file, &s.nodes[slices.Index(s.cluster.Nodes, n)].logStalled}
 }
 
 type nowhere struct{}

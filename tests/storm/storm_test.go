@@ -25,6 +25,7 @@ var shortStorms = []Options{
 		"partition", "partial-cut", "stall", "reordering", "bad-election", "late-votes",
 		"slow-link", "kill-when-healthy", "broken-catch-up", "long-cut",
 	}},
+	{Seed: 3, Faults: 2, KeyClaims: 600, Nodes: 3, LogStore: "wal", Kinds: []string{"stalled-log"}},
 }
 
 func TestStorm(t *testing.T) {
