@@ -167,8 +167,11 @@ func (s *memberSurvey) PurgeStatus(ctx context.Context, again bool) (PurgeStatus
 		all, err := backup.List(ctx, plan.Store)
 		retention := backup.Retention{Interval: plan.Interval, Full: plan.Keep, Within: plan.KeepWithin}
 		status.Store = plan.Store.Path("")
+		if err == nil {
+			status.Backups, err = plan.Store.OldVersions(ctx, erased)
+		}
 		status.StoreErr = err
-		status.Backups = backup.Holding(all, erased, retention, s.cfg.Now())
+		status.Backups = append(status.Backups, backup.Holding(all, erased, retention, s.cfg.Now())...)
 	}
 	asking.Wait()
 	return status, nil

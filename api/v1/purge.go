@@ -38,4 +38,6 @@ type HeldBackup struct {
 	Path string `json:"path"`
 	// GoneAt is when the schedule will remove it, in Unix seconds; absent if it never will.
 	GoneAt uint64 `json:"gone_at,omitempty"`
+	// OldVersions is true if the backup was removed, but a bucket with versioning still keeps its files.
+	OldVersions bool `json:"old_versions,omitempty"`
 }

@@ -139,7 +139,7 @@ func (s store) PurgeStatus(ctx context.Context, again bool) (v1.PurgeStatus, err
 		out.BackupError = status.StoreErr.Error()
 	}
 	for _, held := range status.Backups {
-		out.Backups = append(out.Backups, v1.HeldBackup{Path: held.Path, GoneAt: uint64(max(held.Gone.Unix(), 0))})
+		out.Backups = append(out.Backups, v1.HeldBackup{Path: held.Path, GoneAt: uint64(max(held.Gone.Unix(), 0)), OldVersions: held.OldVersions})
 	}
 	return out, nil
 }

@@ -17,7 +17,8 @@
 //     a restore could not use the log (TakeLog).
 //   - Encryption of segments, by age, between the format and a store. An encrypted backup also
 //     lists the checksums of its stored files, so that Check needs no identity.
-//   - Which backups may hold erased content, and when pruning will have removed them.
+//   - Which backups may hold erased content, and when pruning will have removed them. In a bucket
+//     with versioning, that includes those which were removed.
 //
 // # Invariants
 //
@@ -42,5 +43,6 @@
 // # What it must never do
 //
 // Know what a segment's content means beyond the frame of a log entry, or remove
-// a backup that a kept one builds on.
+// a backup that a kept one builds on. Delete an old version in a bucket, since those protect the
+// backups from a thief. Ask a machine's metadata service unless the bucket's URL says so.
 package backup

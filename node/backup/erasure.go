@@ -43,6 +43,8 @@ type Held struct {
 	Found
 	// Gone is when the schedule will remove it; zero if it never will.
 	Gone time.Time
+	// OldVersions says that it was removed, but that a bucket with versioning keeps its files.
+	OldVersions bool
 }
 
 // Holding selects from the result of List the backups that may contain erased content.
@@ -50,7 +52,7 @@ func Holding(all []Found, e Erased, r Retention, now time.Time) (held []Held) {
 	gone := r.forecast(all, e.ClusterID, now)
 	for _, f := range all {
 		if f.MayHold(e) {
-			held = append(held, Held{f, gone[f.Name]})
+			held = append(held, Held{Found: f, Gone: gone[f.Name]})
 		}
 	}
 	return held

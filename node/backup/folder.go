@@ -84,6 +84,9 @@ func (f Folder) Encrypted(ctx context.Context) (encrypted []string, err error) {
 	return encrypted, nil
 }
 
+// OldVersions implements Store. A folder keeps none.
+func (Folder) OldVersions(context.Context, Erased) ([]Held, error) { return nil, nil }
+
 // Leftovers implements Store.
 func (f Folder) Leftovers(_ context.Context, since time.Time) ([]string, error) {
 	return f.names(func(e fs.DirEntry) bool {

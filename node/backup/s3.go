@@ -11,13 +11,11 @@ import (
 	"maps"
 	"net/http"
 	"net/url"
-	"os"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/minio/minio-go/v7"
-	"github.com/minio/minio-go/v7/pkg/credentials"
 )
 
 const (
@@ -34,16 +32,17 @@ type bucket struct {
 	client *minio.Client
 	name   string
 	prefix string // "" or with a slash at its end
+	root   string // the URL up to the end of the prefix
 
 	network *http.Transport
 	outages outages
 }
 
 // openBucket returns the store in BUCKET/PREFIX. Endpoint, region and credentials
-// come from the variables, and the credentials file, that every program for S3
-// reads.
+// come from the variables, and the files, that every program for S3 reads.
 func openBucket(location string) (*bucket, error) {
-	name, prefix, _ := strings.Cut(location, "/")
+	host, prefix, _ := strings.Cut(location, "/")
+	name, askedForRole := strings.CutPrefix(host, machineRole)
 	prefix = strings.Trim(prefix, "/")
 	if prefix != "" {
 		prefix += "/"
@@ -51,7 +50,10 @@ func openBucket(location string) (*bucket, error) {
 	if name == "" {
 		return nil, errors.New("it names no bucket: give s3://BUCKET/PREFIX")
 	}
-	endpoint := cmp.Or(os.Getenv("AWS_ENDPOINT_URL_S3"), os.Getenv("AWS_ENDPOINT_URL"), "https://s3.amazonaws.com")
+	if strings.Contains(name, "@") {
+		return nil, errors.New("only " + machineRole + " may stand before the name of the bucket")
+	}
+	endpoint := cmp.Or(firstVariable("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"), "https://s3.amazonaws.com")
 	u, err := url.Parse(endpoint)
 	if err != nil {
 		return nil, fmt.Errorf("the endpoint in AWS_ENDPOINT_URL: %w", err)
@@ -59,30 +61,28 @@ func openBucket(location string) (*bucket, error) {
 	if u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || strings.Trim(u.Path, "/") != "" || u.User != nil {
 		return nil, fmt.Errorf("the endpoint %q in AWS_ENDPOINT_URL is no base URL: give https://HOST:PORT", u.Redacted())
 	}
-	chain := credentials.NewChainCredentials([]credentials.Provider{&credentials.EnvAWS{}, &credentials.FileAWSCredentials{}})
-	switch got, err := chain.GetWithContext(&credentials.CredContext{Client: http.DefaultClient}); {
-	case err != nil || got.AccessKeyID == "":
-		return nil, errors.Join(errors.New("there are no credentials: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_SHARED_CREDENTIALS_FILE"), err)
-	case got.SecretAccessKey == "": // requests would go out unsigned
-		return nil, errors.New("the access key has no secret: AWS_SECRET_ACCESS_KEY is not set, or the credentials file lacks aws_secret_access_key")
+	region := findRegion()
+	signer, err := findCredentials(region, askedForRole)
+	if err != nil {
+		return nil, err
 	}
 	network, err := minio.DefaultTransport(u.Scheme == "https")
 	if err != nil {
 		return nil, err
 	}
+	network.Proxy = proxyFor
 	network.ResponseHeaderTimeout = 0 // it would run while the kernel still sends the request
 	client, err := minio.New(u.Host, &minio.Options{
-		Creds: chain, Secure: u.Scheme == "https", MaxRetries: s3Retries, Transport: stallGuard{network},
-		Region: cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION"), "us-east-1"),
+		Creds: signer, Region: region, Secure: u.Scheme == "https", MaxRetries: s3Retries, Transport: stallGuard{network},
 	})
 	if err != nil {
 		return nil, err
 	}
-	return &bucket{client: client, name: name, prefix: prefix, network: network}, nil
+	return &bucket{client: client, name: name, prefix: prefix, root: s3Scheme + host + "/" + prefix, network: network}, nil
 }
 
 // Path implements Store.
-func (b *bucket) Path(name string) string { return s3Scheme + b.name + "/" + b.prefix + name }
+func (b *bucket) Path(name string) string { return b.root + name }
 
 // failed says where a request failed.
 func (b *bucket) failed(err error) error {
@@ -128,6 +128,12 @@ type backupObjects struct {
 	newest            time.Time
 }
 
+// splitKey returns the backup and the file that an object is, if it is part of a backup.
+func (b *bucket) splitKey(key string) (name, file string, ok bool) {
+	name, file, ok = strings.Cut(strings.TrimPrefix(key, b.prefix), "/")
+	return name, file, ok && namePattern.MatchString(name)
+}
+
 // scan finds every backup, whether it counts or not.
 func (b *bucket) scan(ctx context.Context) (map[string]backupObjects, error) {
 	all, err := b.objects(ctx, b.prefix)
@@ -136,8 +142,8 @@ func (b *bucket) scan(ctx context.Context) (map[string]backupObjects, error) {
 	}
 	found := map[string]backupObjects{}
 	for _, o := range all {
-		name, file, ok := strings.Cut(strings.TrimPrefix(o.Key, b.prefix), "/")
-		if !ok || !namePattern.MatchString(name) {
+		name, file, ok := b.splitKey(o.Key)
+		if !ok {
 			continue
 		}
 		s := found[name]
@@ -269,7 +275,8 @@ func (u *upload) claim(ctx context.Context, name string, content []byte) error {
 // put puts a file, or returns fs.ErrExist if it is to be new and is not. A store
 // that cannot compare is not asked to.
 func (u *upload) put(ctx context.Context, name string, content []byte, isNew bool) error {
-	o := minio.PutObjectOptions{DisableMultipart: true, ContentType: "application/octet-stream"}
+	// With object lock, AWS refuses an upload that has no checksum. MD5 is the one that every store knows.
+	o := minio.PutObjectOptions{DisableMultipart: true, SendContentMd5: true, ContentType: "application/octet-stream"}
 	if isNew {
 		o.SetMatchETagExcept("*")
 	}

@@ -30,6 +30,9 @@ type Store interface {
 	// Leftovers returns the names of backups that were not finished, or not removed
 	// to the end, and that nothing was added to since a time.
 	Leftovers(ctx context.Context, since time.Time) ([]string, error)
+	// OldVersions returns the backups that were removed, but whose files the store keeps as old
+	// versions, if they may hold erased content. With an error it returns those that it has found.
+	OldVersions(ctx context.Context, e Erased) ([]Held, error)
 }
 
 // Destination is a Sink in a store.

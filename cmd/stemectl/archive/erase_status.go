@@ -29,6 +29,8 @@ type eraseStatus struct {
 	retention             backup.Retention
 	// recorded says that this command has written an erasure, which only a newer backup can have.
 	recorded bool
+	// versionsUnknown says that the bucket of --backup-dir did not show its old versions.
+	versionsUnknown bool
 }
 
 func (s *eraseStatus) addFlags(cmd *cobra.Command) {
@@ -57,7 +59,7 @@ func (s *eraseStatus) run(a *shell.App, cmd *cobra.Command) error {
 		return err
 	}
 	if s.backups.dir != "" {
-		if err := s.addBackups(cmd.Context(), status); err != nil {
+		if err := s.addBackups(cmd, status); err != nil {
 			return err
 		}
 	}
@@ -131,18 +133,27 @@ func (s *eraseStatus) ask(a *shell.App, cmd *cobra.Command, wait bool) (*v1.Purg
 	return status, err
 }
 
-func (s *eraseStatus) addBackups(ctx context.Context, status *v1.PurgeStatus) error {
-	all, err := s.backups.list(ctx)
+func (s *eraseStatus) addBackups(cmd *cobra.Command, status *v1.PurgeStatus) error {
+	store, err := s.backups.open()
 	if err != nil {
 		return err
 	}
-	if len(all) == 0 {
-		return fmt.Errorf("there is no backup in %s: check --backup-dir", s.backups.dir)
+	all, err := backup.List(cmd.Context(), store)
+	if err != nil {
+		return err
 	}
 	erased := backup.Erased{ClusterID: status.ClusterID, Index: status.Index, At: time.Unix(int64(status.ErasedAt), 0)}
-	for _, held := range backup.Holding(all, erased, s.retention, time.Now()) {
+	removed, err := store.OldVersions(cmd.Context(), erased)
+	if err != nil { // credentials that suffice for backups need not allow this
+		s.versionsUnknown = true
+		cmd.PrintErrln("warning:", err)
+	}
+	if len(all)+len(removed) == 0 {
+		return fmt.Errorf("there is no backup in %s: check --backup-dir", s.backups.dir)
+	}
+	for _, held := range slices.Concat(removed, backup.Holding(all, erased, s.retention, time.Now())) {
 		if !slices.ContainsFunc(status.Backups, func(b v1.HeldBackup) bool { return b.Path == held.Path }) {
-			status.Backups = append(status.Backups, v1.HeldBackup{Path: held.Path, GoneAt: uint64(max(held.Gone.Unix(), 0))})
+			status.Backups = append(status.Backups, v1.HeldBackup{Path: held.Path, GoneAt: uint64(max(held.Gone.Unix(), 0)), OldVersions: held.OldVersions})
 		}
 	}
 	return nil
@@ -180,6 +191,8 @@ func (s *eraseStatus) backupsNote(status *v1.PurgeStatus) string {
 		return "the scheduled backups are unknown: " + status.BackupError
 	case status.BackupStore == "" && s.backups.dir == "":
 		return "the cluster takes no backups itself: name yours with --backup-dir"
+	case s.versionsUnknown:
+		return "the bucket may keep old versions of removed backups"
 	case len(status.Backups) == 0:
 		return "no backup holds erased content"
 	}
@@ -191,9 +204,12 @@ func printHeldBackups(w io.Writer, status *v1.PurgeStatus) {
 		if i == 0 {
 			shell.Row(w, "BACKUP THAT MAY HOLD ERASED CONTENT", "GONE")
 		}
-		if b.GoneAt == 0 {
+		switch {
+		case b.OldVersions:
+			shell.Row(w, b.Path, "when you delete its old versions")
+		case b.GoneAt == 0:
 			shell.Row(w, b.Path, "when you delete it")
-		} else {
+		default:
 			shell.Row(w, b.Path, shell.Moment(b.GoneAt))
 		}
 	}

@@ -3870,6 +3870,8 @@ export interface components {
         HeldBackup: {
             /** @description When the schedule will remove it, in Unix seconds; absent if it never will. */
             gone_at?: number;
+            /** @description True if the backup was removed, but a bucket with versioning still keeps its files. */
+            old_versions?: boolean;
             path: string;
         };
         /** @description One step of a chain. */

@@ -209,6 +209,7 @@ class Health(TypedDict):
 class HeldBackup(TypedDict):
     path: str
     gone_at: NotRequired[int]
+    old_versions: NotRequired[bool]
 
 
 class ImportCounts(TypedDict):
