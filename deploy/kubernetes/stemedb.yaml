@@ -79,6 +79,13 @@ spec:
             - topologyKey: kubernetes.io/hostname
               labelSelector:
                 matchLabels: {app.kubernetes.io/name: stemedb}
+      # Only a preference, so that pods also run on machines that have no zone.
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {app.kubernetes.io/name: stemedb}
       containers:
         - name: stemedb
           image: stemedb:0.6.0-dev

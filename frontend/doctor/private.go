@@ -13,9 +13,10 @@ func isPrivate(members []v1.Member) bool {
 	return len(members) == 1 && strings.HasSuffix(members[0].GossipAddr, ":0")
 }
 
-// alone leaves out what is advice only for a node that may have others beside it.
+// alone leaves out what is advice only for a node that may have others beside it. A private node also
+// runs too briefly to know of its backups.
 func (d Diagnosis) alone() Diagnosis {
 	return slices.DeleteFunc(d, func(f Finding) bool {
-		return f.Verdict != Fail && slices.Contains([]string{"ports", "encryption", "quorum"}, f.Check)
+		return f.Verdict != Fail && slices.Contains([]string{"ports", "encryption", "quorum", "backup"}, f.Check)
 	})
 }

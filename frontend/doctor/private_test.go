@@ -6,11 +6,12 @@ import (
 )
 
 func TestAPrivateNodeIsNotWarnedAboutClusters(t *testing.T) {
-	for gossip, want := range map[string][]string{"127.0.0.1:0": nil, "no-port": {"encryption", "ports", "quorum"}} {
+	for gossip, want := range map[string][]string{"127.0.0.1:0": nil, "no-port": {"backup", "encryption", "ports", "quorum"}} {
 		seen := healthy()[:1]
 		s := &seen[0]
 		s.URL, s.Cluster.Members = "http://127.0.0.1:40000", s.Cluster.Members[:1]
 		s.Cluster.Members[0].ClusterAddr, s.Cluster.Members[0].GossipAddr = gossip, gossip
+		s.Health.AssertionsCount = 1
 		delete(s.Metrics, certificateMetric+`{use="cluster"}`)
 		var warned []string
 		for _, f := range Diagnose(t.Context(), seen) {

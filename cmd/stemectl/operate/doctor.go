@@ -16,7 +16,7 @@ func DoctorCommand(a *shell.App) *cobra.Command {
 	return &cobra.Command{
 		Use: "doctor", Short: "Check the cluster for problems and say how to fix them",
 		Long: `Check the cluster for problems and say how to fix them. The checks cover readiness, leader, quorum,
-digests, lag, clocks, versions, certificates, ports, exposure and disks.
+digests, lag, clocks, versions, certificates, ports, exposure, disks and backups.
 
 Give the --url of every node, and an API key that is not restricted to a prefix if the cluster
 requires one. The exit code is 7 if a check fails; warnings do not count.`,

@@ -70,8 +70,8 @@ url() { echo "https://stemedb-$1.$namespace.svc:18180"; } # api or all
 ask() { curl -sS --max-time 20 --cacert cluster/ca.pem -H "X-API-Key: $app_key" "$@"; }
 served_certificate() { openssl s_client -connect "$1:18180" < /dev/null 2> /dev/null | sed -n '/BEGIN CERT/,/END CERT/p'; }
 
-# The free space and the speed of the disk are those of the machine that runs the test.
-complaints() { { stemectl doctor || true; } | awk '$1 ~ /^(warn|fail)$/ && $2 != "space" && $2 != "disk"'; }
+# The free space and the speed of the disk are those of the machine that runs the test. Most sessions take no backups.
+complaints() { { stemectl doctor || true; } | awk '$1 ~ /^(warn|fail)$/ && $2 != "space" && $2 != "disk" && $2 != "backup"'; }
 
 # claims counts those of the cluster. The read before it makes the node catch up.
 claims() {

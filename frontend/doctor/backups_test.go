@@ -1,0 +1,41 @@
+package doctor
+
+import (
+	"testing"
+	"time"
+)
+
+func TestClaimsNeedARecentBackup(t *testing.T) {
+	for name, tc := range map[string]struct {
+		claims                    uint64
+		interval, scheduled, sent time.Duration // the last two are ages, or 0 without such a backup
+		want                      string
+	}{
+		"an empty cluster":          {},
+		"no backup":                 {claims: 1, want: Warn},
+		"last night's":              {claims: 1, sent: 26 * time.Hour, want: OK},
+		"a night was missed":        {claims: 1, sent: 27 * time.Hour, want: Warn},
+		"a weekly schedule":         {claims: 1, interval: 168 * time.Hour, scheduled: 200 * time.Hour, want: OK},
+		"a schedule that never ran": {claims: 1, interval: time.Hour, want: Warn},
+		"a schedule that fails":     {claims: 1, interval: time.Hour, scheduled: 4 * time.Hour, want: Warn},
+		"one beside the schedule":   {claims: 1, interval: time.Hour, scheduled: 4 * time.Hour, sent: 3 * time.Hour, want: OK},
+	} {
+		seen := healthy()
+		seen[0].Health.AssertionsCount = tc.claims
+		seen[0].Metrics["stemedb_backup_interval_seconds"] = tc.interval.Seconds()
+		for metric, age := range map[string]time.Duration{"success": tc.scheduled, "sent": tc.sent} {
+			if age > 0 {
+				seen[1].Metrics["stemedb_backup_last_"+metric+"_timestamp_seconds"] = float64(diagnosed.Add(-age).Unix())
+			}
+		}
+		var got Finding
+		for _, f := range diagnose(seen, nil, diagnosed) {
+			if f.Check == "backup" {
+				got = f
+			}
+		}
+		if got.Verdict != tc.want {
+			t.Errorf("%s: %+v, want the verdict %q", name, got, tc.want)
+		}
+	}
+}
