@@ -76,6 +76,13 @@ func TestIngestAssertionAtTheEdgeOfTheClock(t *testing.T) {
 	refused(t, f.assert(at(now+301)), http.StatusBadRequest, assertion.CodeTimestampInFuture)
 }
 
+func TestANodeWhoseClockIsBehindGoesByTheClustersTime(t *testing.T) {
+	f := newFixture(t)
+	f.store.Clock = now + 3600
+	current := signed(claim(func(a *assertion.Assertion) { a.Timestamp = f.store.Clock }), "x")
+	read[v1.AssertResponse](t, f.assert(text(t, current)), http.StatusCreated)
+}
+
 func TestIngestAssertionTransition(t *testing.T) {
 	f := newFixture(t)
 	parent := signed(claim(), "owner")

@@ -103,6 +103,7 @@ func New(config Config) (*Server, error) {
 	s.engine = query.New(func(ctx context.Context, c cluster.Consistency) (query.View, error) { return s.open(ctx, c) }, s.sign, s.tracer)
 	s.engine.UseLogger(config.Logger)
 	s.engine.AgeByClass = config.AgeByClass
+	s.engine.ClusterTime = attachedStore{s}.LogTime
 	s.tracker = disputes.NewTracker(s.engine)
 	s.prover = prover.New(s.sign)
 	s.draining, s.drain = context.WithCancel(context.Background())

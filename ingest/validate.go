@@ -8,6 +8,7 @@ import (
 	"github.com/stemedb/stemedb/index/scope"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/query"
 )
 
 // validate checks an entry's rules, its timestamp and, unless it is a claim, its signature.
@@ -17,8 +18,8 @@ func (w *Writer) validate(entry assertion.Entry) error {
 			return err
 		}
 	}
-	if e, ok := entry.(interface{ CheckTimestamp(uint64) error }); ok {
-		if err := e.CheckTimestamp(w.config.Now()); err != nil {
+	if e, ok := entry.(query.Dated); ok {
+		if err := w.config.Engine.CheckTimestamp(e, w.config.Now()); err != nil {
 			return err
 		}
 	}
@@ -42,7 +43,7 @@ func (w *Writer) validateClaim(claim *assertion.Assertion) error {
 	if err := claim.Validate(); err != nil {
 		return err
 	}
-	return claim.CheckTimestamp(w.config.Now())
+	return w.config.Engine.CheckTimestamp(claim, w.config.Now())
 }
 
 func (w *Writer) verification() assertion.VerifyOptions {

@@ -63,7 +63,7 @@ type Store interface {
 type Config struct {
 	Store Store
 	Open  query.Opener[View]
-	// Engine finds the hints for a response, and the decisions that a new one replaces.
+	// Engine checks timestamps, and finds the hints for a response and the decisions that a new one replaces.
 	Engine *query.Engine
 	// Inspector judges claims before they are proposed, given the Trust in their signers.
 	Inspector Inspector
@@ -72,7 +72,7 @@ type Config struct {
 	Crowded func() bool
 	// AcceptV1 admits signatures of version 1, which do not cover the object.
 	AcceptV1 bool
-	// Now is the clock that timestamps are checked against, in unix seconds.
+	// Now is this node's clock, in unix seconds.
 	Now func() uint64
 	// Timeout bounds each step of an erasure or a restore, which have no time limit as a whole, and a batch's
 	// wait for its Predecessor. Stopping ends when the node stops, and interrupts the planning of an erasure.

@@ -71,6 +71,8 @@ type Engine struct {
 	Tail *tail.Reader
 	// AgeByClass is as in lens.Rules. Set it before the first read.
 	AgeByClass bool
+	// ClusterTime, if not nil, is the cluster's time in unix seconds. Set it before the first read.
+	ClusterTime func() uint64
 
 	scans, lightScans chan struct{} // hold one element for each scan that runs
 

@@ -295,7 +295,7 @@ func (d *Diagnosis) clocks(seen []Sighting) {
 	if fast == slow {
 		fast = "none"
 	}
-	d.add("clocks", "", verdict, "run NTP on every machine: claims dated more than 5 minutes ahead of a node are refused, and commits are dated by the leader",
+	d.add("clocks", "", verdict, "run NTP on every machine: claims dated more than 5 minutes ahead of the nodes are refused, and commits are dated by the leader",
 		"the clocks differ by %v (to about a second); %s is ahead", skew, fast)
 }
 

@@ -252,7 +252,7 @@ func complete(r query.Reader, claim *assertion.Assertion, metadata map[string]an
 		if claim.SourceMetadata, err = json.Marshal(metadata); err != nil {
 			return err
 		}
-		if err := cmp.Or(claim.Normalize(), claim.Validate(), claim.CheckTimestamp(r.At), r.Ctx.Err()); err != nil {
+		if err := cmp.Or(claim.Normalize(), claim.Validate(), r.Engine.CheckTimestamp(claim, r.At), r.Ctx.Err()); err != nil {
 			return err
 		}
 		switch held, err := r.View.Get(claim.ContentHash()); {
