@@ -129,7 +129,7 @@ func TestARestoreIsRepeated(t *testing.T) {
 		if _, err := recovery.Restore(t.Context(), cfg.Offline(), recovery.RestoreRequest{Path: whole.Path}); !errors.Is(err, recovery.ErrNotEmpty) {
 			t.Errorf("the same restore after a start: %v, want ErrNotEmpty", err)
 		}
-		if out := restore(recovery.RestoreRequest{Replace: true}); out.ClusterID == first.ClusterID || filepath.Dir(out.Replaced) != filepath.Dir(cfg.DataDir) {
+		if out := restore(recovery.RestoreRequest{Replace: true}); out.ClusterID == first.ClusterID || filepath.Dir(out.Replaced) != cfg.DataDir {
 			t.Errorf("in place of data: %+v", out)
 		}
 		c.start(0)

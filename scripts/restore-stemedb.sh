@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
 # Makes the data directory of a stopped node of a backup: a new cluster of that
-# node alone, which the others join when they start with new data directories.
+# node alone, which the others join after `stemedb set-aside`.
 #
 #   scripts/restore-stemedb.sh BACKUP [--data-dir DIR] [--force] [--skip-key-changes]
 #                              [--to-index N | --to-time TIME] [flags of stemedb serve]
 #
 # BACKUP is a folder stemedb-backup-YYYYMMDD-HHMMSS: of a full backup, or of a log
 # backup next to those that it builds on; or s3://BUCKET/PREFIX/NAME. The data directory (STEMEDB_DATA_DIR) must
-# be empty, and no server may use it; --force renames one that is not empty and
+# be empty, and no server may use it; --force sets aside what it holds and
 # never removes anything. Everything is read and checked first. An interrupted
 # restore leaves what was there before, or is recognised and must be run again.
 #

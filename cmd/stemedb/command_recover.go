@@ -21,8 +21,8 @@ cluster is permanently lost.
     prints how far their logs reached when this node last heard from them, which may miss the
     last few seconds.
   - Kept: every entry in this node's log, even those whose outcome no client has learnt.
-  - The cluster gets a new id and refuses the old nodes, which must join with new data directories.
-    Keep the old directories: you can bring over the claims that only they have with
+  - The cluster gets a new id and refuses the old nodes, which can join after "stemedb set-aside".
+    Keep their old data: you can bring over the claims that only they have with
     "stemedb export" and "stemectl import".`
 
 func recoverCommand() *cobra.Command {

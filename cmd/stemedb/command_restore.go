@@ -28,7 +28,7 @@ func restoreCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "restore BACKUP", Short: "Restore a backup as the first node of a new cluster",
 		Long: `Restore a backup into the data directory of a stopped node. The result is a new cluster with a new
-id and this node as its only member. The other nodes start with new data directories and join it. It
+id and this node as its only member. The other nodes join it after "stemedb set-aside". It
 takes the flags of "stemedb serve" and needs --data-dir and the addresses that the node will have.
 
 BACKUP is the folder of a backup, or s3://BUCKET/PREFIX/NAME. It may also be a folder with only one
@@ -38,11 +38,11 @@ applied up to that point. If BACKUP is a log backup, the full backup that it con
 the same folder.
 
 Everything is read and checked before anything is written. The data directory must be empty, unless
---force is given, which renames it. An interrupted restore either leaves the previous state, or is
-recognised as incomplete and must be run again.
+--force is given, which moves its data into a folder before-restore-TIME inside it. An interrupted
+restore either leaves the previous state, or is recognised as incomplete and must be run again.
 
 Later erasures are applied too: those listed by the backups in the same folder, those of the
-replaced data directory, and those of --erasures-from. So are the later revocations and successions
+data that was set aside, and those of --erasures-from. So are the later revocations and successions
 of signing keys that this cluster's backups in the same folder know, unless --skip-key-changes is given.`,
 		Example: "  stemedb restore /srv/backups/stemedb-backup-20260102-030405 --data-dir /var/lib/stemedb",
 		RunE: withSettings(func(cmd *cobra.Command, args []string, s *settings.Server) (err error) {
@@ -70,7 +70,7 @@ of signing keys that this cluster's backups in the same folder know, unless --sk
 		}),
 	}
 	settings.AddFlags(cmd.Flags())
-	cmd.Flags().BoolVar(&r.Replace, "force", false, "rename a data directory that is not empty")
+	cmd.Flags().BoolVar(&r.Replace, "force", false, "set aside what the data directory holds")
 	cmd.Flags().Uint64Var(&r.Target.Index, "to-index", 0, "restore up to this log index")
 	cmd.Flags().StringVar(&toTime, "to-time", "", "restore up to this commit time: "+unixtime.Forms+"; a year, month or date means its end in UTC")
 	cmd.Flags().BoolVar(&r.SkipKeyChanges, "skip-key-changes", false, "do not apply later revocations and successions of signing keys")
@@ -120,9 +120,9 @@ func isForServe(flag string) bool {
 
 func printRestored(cmd *cobra.Command, r recovery.Restored, forPeople bool) error {
 	out := cmd.OutOrStdout()
-	next := "start this node first, then the others, each with a new data directory: they join it. Keep the old ones"
+	next := "any other nodes need `stemedb set-aside` before they start: they then join this one"
 	if forPeople {
-		next = "Any other nodes join this one afterwards, each with a new data directory. Keep their old ones.\n" +
+		next = "Any other nodes need `stemedb set-aside` before they start. They then join this one.\n" +
 			"To start this node, run: stemedb serve" + givenFlags(cmd, isForServe)
 		claims := "claims"
 		if r.Assertions == 1 {

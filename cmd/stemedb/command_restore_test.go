@@ -10,7 +10,7 @@ import (
 func TestARestoreTellsAPersonHowToStartTheNode(t *testing.T) {
 	for forPeople, want := range map[bool][2]string{
 		true:  {"Restored 7 claims. ", "run: stemedb serve --data-dir 'my data' --root-api-key SECRET\n"},
-		false: {"backup      b\n", "they join it. Keep the old ones\n"},
+		false: {"backup      b\n", "they then join this one\n"},
 	} {
 		var out strings.Builder
 		cmd := restoreCommand()

@@ -6,7 +6,8 @@
 //   - config prints the effective settings, version says which build this is.
 //   - certs ca makes a certificate authority, certs node the certificate of a node.
 //   - The others work on the data directory of a stopped node: backup saves it, restore
-//     creates one from a backup, export writes its claims to a file that any cluster can
+//     creates one from a backup, set-aside empties it so that the node joins a restored cluster,
+//     export writes its claims to a file that any cluster can
 //     import, recover makes a cluster of the one node that is left, compact shrinks the
 //     raft log, convert-log moves it to the other log store, and purge applies
 //     erasures to a retired data directory.

@@ -52,7 +52,7 @@ func rootCommand() *cobra.Command {
 	cli.AddGroup(root, "Run nodes", serveCommand(), devCommand(), localCommand())
 	cli.AddGroup(root, "Set up a node", prepareCommand(), setupCommand(), configCommand(), certsCommand())
 	cli.AddGroup(root, "Work on the data of a stopped node",
-		backupCommand(), restoreCommand(), exportCommand(), recoverCommand(), compactCommand(), convertLogCommand(), purgeCommand())
+		backupCommand(), restoreCommand(), setAsideCommand(), exportCommand(), recoverCommand(), compactCommand(), convertLogCommand(), purgeCommand())
 	cli.AddGroup(root, "Other commands", cli.VersionCommand("stemedb"))
 	return root
 }

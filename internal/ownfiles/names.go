@@ -19,7 +19,7 @@ func oneOf(patterns ...string) *regexp.Regexp {
 // At the top of a data directory.
 var (
 	topFiles = oneOf(
-		`((node|members|sign-outs|sign-in-settings|acts|erasures)\.json|node\.key|(disputes|proofs)\.cache|last-used|PURGED|REASON|\.gitignore)`+leftover,
+		`((node|members|sign-outs|sign-in-settings|acts|erasures)\.json|node\.key|(disputes|proofs)\.cache|last-used|PURGED|REASON|JOIN-ONLY|\.gitignore)`+leftover,
 		`LOCK`, `committed`, `raft\.db(\.compact)?`, `disk-probe(\.new)?`, `audit\.(clear|fill)`,
 	)
 	topFolders = oneOf(
@@ -27,7 +27,7 @@ var (
 		`(audit-damaged|damaged-log)-`+stamp,
 	)
 	// dataDirs are folders that are data directories themselves.
-	dataDirs = oneOf(`aside-`+stamp, `restore\.tmp`)
+	dataDirs = oneOf(`(aside|before-restore)-`+stamp, `before-restore\.tmp`, `restore\.(tmp|new)`)
 	// localFiles are those of a private node, in the folder "local".
 	localFiles = oneOf(`users`, `lasting`, `running`, `model`, `keys`, `address(-\d+)?`, `log(\.1)?`, `(api-key|purged|recovered|told)`+leftover)
 )

@@ -10,6 +10,8 @@
 //   - Restore, which makes a new cluster of one node from a backup, and Recover, which makes one
 //     from a node's own data when the others are lost for good. A command or the node's first start
 //     calls them, and both lock the data directory.
+//   - SetAside, which makes room for a restore and keeps the node from founding a cluster meanwhile.
+//     It renames our folders as they are, with any foreign files inside them.
 //   - Replacing a log that is damaged or lost, as part of Recover or at a start (ReplaceLog). The
 //     old log is kept, and the next start finishes an interrupted replacement
 //     (node.TestANodeWithoutPeersRecoversInPlace).
@@ -25,6 +27,8 @@
 //     previous data or the complete restored node. An interrupted restore is recognised
 //     (Interrupted), is never served, and can be repeated (TestRestoreLooksAtTheDataDirectoryFirst,
 //     node.TestARestoreIsRepeated).
+//   - Old data is set aside only once its replacement is built, and either command finishes an
+//     interrupted move (TestEitherCommandFinishesAnInterruptedMove).
 //   - After each backup that was applied to its end, the state is the one that the manifest
 //     describes (TestRestoreToAPointChecksEachBackupAgainstItsManifest).
 //   - A state is continued only by a log of the same history
@@ -39,8 +43,8 @@
 //   - raft.RecoverCluster takes the first snapshot of the new cluster from the state machine, which
 //     must have the new name and member by then, but it hands over only commands. The type renamingFSM
 //     in lost_quorum.go does the rest (node.TestARecoveredNodeWaitsForNobody).
-//   - Only Linux can swap two folders in one step. Elsewhere, a data directory that holds data is
-//     not replaced.
+//   - A data directory may be a mount point, which cannot be renamed and whose parent is on another
+//     disk. So a restore works only inside it.
 //
 // # What it must never do
 //

@@ -155,15 +155,15 @@ func FindErasures(ctx context.Context, locations []string) (all Erasures, err er
 }
 
 // applyErasures erases from a restored state what the request, the backups beside the
-// restored one and the data directory, if one is named, know to be erased. It returns the
+// restored one and the given data directories know to be erased. It returns the
 // number of erasures that were new. Damage in those places must not prevent a restore.
-func (r *RestoreRequest) applyErasures(ctx context.Context, state *fsm.FSM, clusterID, dataDir string) (int, error) {
+func (r *RestoreRequest) applyErasures(ctx context.Context, state *fsm.FSM, clusterID string, dataDirs []string) (int, error) {
 	store, _, err := backup.Locate(r.Path, r.Keys)
 	if err != nil {
 		return 0, err
 	}
 	all, err := storedErasures(ctx, store, clusterID)
-	if dataDir != "" {
+	for _, dataDir := range dataDirs {
 		saved, savedErr := savedErasures(dataDir)
 		all, err = append(all, saved...), errors.Join(err, savedErr)
 	}

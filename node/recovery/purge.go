@@ -25,8 +25,10 @@ import (
 const (
 	// DamagedLogPrefix begins the name of a folder with a raft log that could not be used.
 	DamagedLogPrefix = "damaged-log-"
-	// replacedInfix follows the name of a data directory that a restore has replaced.
+	// Up to version 0.5, a restore worked beside the data directory. replacedInfix follows the directory's
+	// name in that of the old data, and stagingPrefix precedes it in that of an unfinished restore.
 	replacedInfix = ".before-restore-"
+	stagingPrefix = ".stemedb-restore-"
 	// purgedFile holds the Version of the erasures that a retired directory is free of.
 	purgedFile = "PURGED"
 )
@@ -55,10 +57,13 @@ func PurgeSetAside(ctx context.Context, cfg Config, r PurgeRequest) error {
 		cfg.Logger.Warn("data directories that a restore has replaced cannot be looked for", "error", err)
 		err = nil
 	}
-	staging := filepath.Join(parent, stagingPrefix+name) // of an interrupted restore
-	if _, missing := os.Lstat(staging); missing == nil {
-		err = errors.Join(err, os.RemoveAll(staging))
+	for _, staging := range []string{stagingPrefix + name, filepath.Join(name, replacementName)} { // of an interrupted restore
+		if has(parent, staging) {
+			err = errors.Join(err, os.RemoveAll(filepath.Join(parent, staging)))
+		}
 	}
+	replaced, replacedErr := beforeRestores(dir)
+	folders = append(folders, replaced...)
 	asides, listErr := identity.Asides(dir)
 	for _, aside := range asides {
 		folders = append(folders, filepath.Join(dir, aside))
@@ -66,7 +71,7 @@ func PurgeSetAside(ctx context.Context, cfg Config, r PurgeRequest) error {
 	for _, cfg.DataDir = range folders {
 		err = errors.Join(err, Purge(ctx, cfg, r))
 	}
-	return errors.Join(err, listErr)
+	return errors.Join(err, replacedErr, listErr)
 }
 
 // Purge erases within a retired data directory, and keeps all its other claims. The log is
@@ -81,6 +86,9 @@ func Purge(ctx context.Context, cfg Config, r PurgeRequest) error {
 	}
 	if _, err := os.Stat(cfg.DataDir); err != nil {
 		return err
+	}
+	if has(cfg.DataDir, movingName) {
+		return fmt.Errorf("%s: %w: run it again", cfg.DataDir, ErrInterrupted)
 	}
 	lock, err := datadir.LockStopped(cfg.DataDir)
 	if err != nil {

@@ -1,7 +1,6 @@
 package recovery
 
 import (
-	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -17,29 +16,23 @@ import (
 
 // The state is of the first command format, and the log does not continue it.
 func TestPurgeKeepsAndNamesALogThatItCannotMerge(t *testing.T) {
-	const name = "zyxwquorv"
-	succeed := func(errs ...error) {
-		t.Helper()
-		if err := errors.Join(errs...); err != nil {
-			t.Fatal(err)
-		}
-	}
+	const name = erasedName
 	write := func(at uint64, subject string) *raft.Log {
 		claim := claimtest.Claim(int(at))
 		claim.Subject = subject
 		record, err := assertion.AppendEntry(nil, claim)
-		succeed(err)
+		succeed(t, err)
 		return &raft.Log{Index: at, Term: 1, Data: fsm.EncodeWrite(1, 1000, [][]byte{record})}
 	}
 	cfg := testConfig(filepath.Join(t.TempDir(), "retired"))
 	state, stateErr := cfg.openState()
 	logs, logErr := cfg.openLog()
-	succeed(stateErr, logErr)
+	succeed(t, stateErr, logErr)
 	entries := history(1)
 	for i, subject := range []string{name, name + ":home", "42", "Ann Lee", "order:42", "Ann Lee Jr"} {
 		entries = append(entries, write(uint64(2+i), subject))
 	}
-	succeed(state.Replay(entries), state.Close(), logs.StoreLog(write(19, name)), logs.Close())
+	succeed(t, state.Replay(entries), state.Close(), logs.StoreLog(write(19, name)), logs.Close())
 
 	names := []assertion.NameHash{assertion.HashName(name), assertion.HashName("42"), assertion.HashName("ann_lee")}
 	request := PurgeRequest{Erasures: Erasures{{ID: "e", Reason: "r", Names: names}}}
@@ -52,9 +45,9 @@ func TestPurgeKeepsAndNamesALogThatItCannotMerge(t *testing.T) {
 		}
 		kept = filepath.Join(cfg.DataDir, filepath.Dir(files[0]))
 	}
-	succeed(os.RemoveAll(kept), Purge(t.Context(), cfg, request))
+	succeed(t, os.RemoveAll(kept), Purge(t.Context(), cfg, request))
 	state, err := cfg.openState()
-	succeed(err)
+	succeed(t, err)
 	defer state.Close()
 	if _, _, count := state.Current(); count != 2 {
 		t.Errorf("%d claims are left, want the two on longer names", count)

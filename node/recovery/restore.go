@@ -9,7 +9,7 @@ import (
 	"io/fs"
 	"log/slog"
 	"os"
-	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -26,9 +26,9 @@ import (
 var (
 	// ErrNotEmpty means that a restore would have to replace data.
 	ErrNotEmpty = errors.New("the data directory is not empty")
-	// ErrInterrupted means that a restore into this data directory did not
+	// ErrInterrupted means that Restore or SetAside did not
 	// come to its end, so that what is there must not be served.
-	ErrInterrupted = errors.New("a restore into this data directory was interrupted")
+	ErrInterrupted = errors.New("a restore or set-aside in this data directory was interrupted")
 )
 
 // RestoreRequest says what to restore.
@@ -39,7 +39,7 @@ type RestoreRequest struct {
 	Keys backup.Keys
 	// Target is the point of the log to restore to; see backup.Plan.
 	Target backup.Target
-	// Replace renames a data directory that is not empty instead of refusing it.
+	// Replace sets aside what the data directory holds, instead of refusing it.
 	Replace bool
 	// Erasures are applied in addition to those that the restore finds by itself.
 	Erasures Erasures
@@ -136,7 +136,7 @@ func Restore(ctx context.Context, cfg Config, r RestoreRequest) (out Restored, e
 	}
 	defer func() {
 		if err != nil {
-			err = errors.Join(err, target.abandon())
+			err = errors.Join(err, discardUnfinished(cfg.DataDir))
 		}
 	}()
 	if err := target.build(ctx, &cfg, plan, r, &out); err != nil {
@@ -165,8 +165,14 @@ func lockOccupied(dir string) (io.Closer, error) {
 func (p *restoreTarget) build(ctx context.Context, cfg *Config, plan []backup.Found, r RestoreRequest, out *Restored) (err error) {
 	staged := *cfg
 	staged.DataDir = p.staging
-	if kind, err := raftlog.KindOf(cfg.DataDir); err == nil && staged.Log.Kind == "" {
-		staged.Log.Kind = kind // the service's settings may name it
+	former, err := p.formerData()
+	if err != nil {
+		return err
+	}
+	for _, dir := range former {
+		if kind, err := raftlog.KindOf(dir); err == nil && staged.Log.Kind == "" {
+			staged.Log.Kind = kind // the service's settings may name it
+		}
 	}
 	keys, err := r.laterKeys(ctx, staged.statePath(), staged.State, plan)
 	if err != nil {
@@ -185,7 +191,7 @@ func (p *restoreTarget) build(ctx context.Context, cfg *Config, plan []backup.Fo
 		return err
 	}
 	// Any cluster with backups in the same store may descend from this backup.
-	if out.Erasures, err = r.applyErasures(ctx, state, "", cfg.DataDir); err != nil {
+	if out.Erasures, err = r.applyErasures(ctx, state, "", former); err != nil {
 		return err
 	}
 	if err := state.Rewrite(ctx); err != nil {
@@ -200,7 +206,7 @@ func (p *restoreTarget) build(ctx context.Context, cfg *Config, plan []backup.Fo
 	}
 	out.describe(at, plan)
 	who := identity.Identity{ClusterID: identity.NewCluster()}
-	if who.NodeID, err = restoredName(cfg, p.inside); err != nil {
+	if who.NodeID, err = restoredName(cfg, former); err != nil {
 		return err
 	}
 	out.NodeID, out.ClusterID = who.NodeID, who.ClusterID
@@ -344,7 +350,7 @@ func BackupState(ctx context.Context, dir string, r RestoreRequest) (*fsm.FSM, [
 		r.Progress("a later backup adds that the signing key " + change.String())
 	}
 	// Only its own cluster's: these erasures may go on into a running cluster.
-	if _, err := r.applyErasures(ctx, state, plan[0].Metadata.ClusterID, ""); err != nil {
+	if _, err := r.applyErasures(ctx, state, plan[0].Metadata.ClusterID, nil); err != nil {
 		return nil, nil, errors.Join(err, state.Close())
 	}
 	return state, changes, nil
@@ -399,16 +405,13 @@ func (r *contextReader) Read(p []byte) (int, error) {
 	return r.Reader.Read(p)
 }
 
-// restoredName is that of the node: the one that the setting gives, or the data
-// directory's that is replaced, or a new one.
-func restoredName(cfg *Config, empty bool) (string, error) {
-	if cfg.NodeID != "" || empty {
+// restoredName is that of the node: the one that the setting gives, or the one in its former data, or a new one.
+func restoredName(cfg *Config, former []string) (string, error) {
+	newest := slices.IndexFunc(former, func(dir string) bool { return has(dir, identity.FileName) })
+	if cfg.NodeID != "" || newest < 0 {
 		return cmp.Or(cfg.NodeID, identity.NewNode()), nil
 	}
-	if _, err := os.Stat(filepath.Join(cfg.DataDir, identity.FileName)); errors.Is(err, fs.ErrNotExist) {
-		return identity.NewNode(), nil
-	}
-	who, err := identity.Open(cfg.DataDir, "", cfg.Logger)
+	who, err := identity.Open(former[newest], "", cfg.Logger)
 	if err != nil {
 		return "", err
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/internal/localcluster"
 	"github.com/stemedb/stemedb/node/backup"
+	"github.com/stemedb/stemedb/node/recovery"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
@@ -362,7 +363,12 @@ func TestRestoreIsAllOrNothing(t *testing.T) {
 		if !killedAfter(t, n, delay, "restore", full, "--force") {
 			break
 		}
-		c.Restart(n) // the old data or, if the kill came after the exchange, the restored
+		if recovery.Interrupted(n.DataDir) || recovery.CheckMayFound(n.DataDir) != nil { // the kill came between the old data and the new
+			if output, exit := offline(c, n, "restore", full, "--force"); exit != 0 {
+				t.Fatalf("repeated after a kill: exit code %d, %s", exit, output)
+			}
+		}
+		c.Restart(n) // with the old data or the restored
 		if s := c.MustStatus(n); s.AssertionsCount != 210 && s.AssertionsCount != 200 {
 			t.Fatalf("killed after %v: %+v", delay, s)
 		}

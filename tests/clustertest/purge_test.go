@@ -274,7 +274,7 @@ func TestErasureWithinReplacedData(t *testing.T) {
 	moved := filepath.Join(c.Dir, "moved")
 	c.do(os.CopyFS(moved, os.DirFS(n.DataDir)))
 	c.restored(old, "--force")
-	replaced, _ := filepath.Glob(n.DataDir + ".before-restore-*")
+	replaced, _ := filepath.Glob(filepath.Join(n.DataDir, "before-restore-*"))
 	damaged := filepath.Join(replaced[0], "damaged-log-1")
 	c.do(os.Mkdir(damaged, 0o700))
 
@@ -293,8 +293,8 @@ func TestErasureWithinReplacedData(t *testing.T) {
 	}
 	c.mustBeRidOfPerson()
 
-	c.wipe()
-	c.do(os.Rename(replaced[0], n.DataDir))
+	c.KillAll()
+	n.DataDir = replaced[0]
 	if output, exit := recoverNode(c, n, "--yes"); exit != 0 {
 		t.Fatal(output)
 	}

@@ -127,9 +127,7 @@ F: POST /v1/assert
       L: serve forwarded write
         L: group commit
 `))
-		if log := c.Log(follower); !strings.Contains(log, `"trace_id":"`+root.TraceID().String()+`"`) {
-			t.Errorf("no line of %s names trace %s", follower.Name, root.TraceID())
-		}
+		c.WaitLog(follower, 0, `"trace_id":"`+root.TraceID().String()+`"`)
 	}
 	shared := 0
 	for _, s := range collector.Spans("") {
