@@ -2,6 +2,7 @@ package write
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -13,7 +14,9 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/internal/atomicfile"
 	"github.com/stemedb/stemedb/internal/cli"
+	"github.com/stemedb/stemedb/internal/clientfile"
 	"github.com/stemedb/stemedb/internal/unixtime"
 )
 
@@ -231,6 +234,7 @@ func keyTable(w io.Writer, k *v1.KeyResponse) { keyRow(w, k.Key) }
 
 func rotateAPIKeyCommand(a *shell.App) *cobra.Command {
 	var overlap time.Duration
+	var saveTo string
 	cmd := &cobra.Command{
 		Use: "rotate ID", Short: "Give an API key a new secret and print it once",
 		Example: "  stemectl keys rotate 5f2c8e1a9b3d7c40 --overlap 10m",
@@ -238,11 +242,28 @@ func rotateAPIKeyCommand(a *shell.App) *cobra.Command {
 			if overlap < 0 {
 				return shell.Usage(fmt.Errorf("--overlap %v is negative", overlap))
 			}
-			return shell.FetchAndTell(a, cmd, func(ctx context.Context, c *client.Client) (*v1.KeySecret, error) {
-				return c.RotateAPIKey(ctx, args[0], uint64(overlap/time.Second))
+			var file *clientfile.File
+			var err, saveErr error
+			if saveTo != "" {
+				if file, err = clientfile.Read(saveTo); err != nil {
+					return shell.Usage(fmt.Errorf("--save-to: %w", err))
+				}
+			}
+			err = shell.FetchAndTell(a, cmd, func(ctx context.Context, c *client.Client) (*v1.KeySecret, error) {
+				key, err := c.RotateAPIKey(ctx, args[0], uint64(overlap/time.Second))
+				if err == nil && file != nil {
+					file.APIKey = key.Secret
+					saveErr = atomicfile.WriteBytes(saveTo, file.Bytes()) // the secret is printed either way
+				}
+				return key, err
 			}, func(w io.Writer, k *v1.KeySecret) { sayRotatedAPIKey(w, k, overlap) }, secretTable)
+			if saveErr != nil {
+				return errors.Join(err, fmt.Errorf("the key was rotated, but you must put its new secret into %s yourself: %w", saveTo, saveErr))
+			}
+			return err
 		},
 	}
+	cmd.Flags().StringVar(&saveTo, "save-to", "", "client file whose API key the new secret replaces")
 	shell.LengthFlag(cmd, &overlap, "overlap", time.Hour, "how long the old secret remains valid; use 0 after a leak. Another rotation ends the overlap")
 	return cmd
 }

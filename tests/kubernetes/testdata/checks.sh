@@ -234,6 +234,7 @@ after_a_backup_right_now() {
 
 before_restore() {
   stop_writer
+  backup=$(env $(cat bucket.env) stemectl backup list --dir $bucket | awk '$2 == "full" {name = $1} END {print name}')
   old_cluster=$(status cluster)
 }
 after_restore() {

@@ -125,6 +125,7 @@ after_restore() {
   cp backed-up acknowledged
 }
 
+before_api_keys() { id=$(awk '$1 == "id" {print $2}' app-key.txt); }
 after_api_keys() {
   expect "old keys that are the new one" "$(holders "$(admin_key)" cluster/old-root-keys.txt)" ""
   STEMEDB_API_KEY=$(awk '{print $3}' cluster/old-root-keys.txt) write_claim
