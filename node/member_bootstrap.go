@@ -124,6 +124,9 @@ func (p *bootstrapPromise) expire(peers []peer, now time.Time) error {
 // A cluster is founded only if BootstrapExpect nodes see each other, none of them has state, and each has
 // recorded that it will found a cluster only with this node. A node writes that promise to disk before it tells
 // any other node. Only a restore makes a cluster in another way, before the node opens (restoreFirst).
+//
+// Unless one node suffices, every join address must have answered too, since a silent node may have the data.
+// A node that waits for a restore neither founds a cluster nor promises itself.
 type founder struct {
 	*nodeInfo
 	floor  *floor.Gate
@@ -148,7 +151,7 @@ type founder struct {
 
 // bootstrap forms a new cluster if this node is the one to do it, and every other founder promises itself.
 // None of the peers has state.
-func (f *founder) bootstrap(peers []peer) error {
+func (f *founder) bootstrap(peers []peer, unanswered []string) error {
 	if err := f.identity.checkHasClusterData(); err != nil { // an empty cluster would take the place of that one
 		return err
 	}
@@ -156,7 +159,7 @@ func (f *founder) bootstrap(peers []peer) error {
 	if f.identity.nonVoter() {
 		self.Suffrage = raft.Nonvoter
 	}
-	members, err := chooseFounders(&f.cfg, self, peers)
+	members, err := chooseFounders(&f.cfg, self, peers, unanswered)
 	if err != nil || members == nil {
 		return err
 	}
@@ -166,7 +169,7 @@ func (f *founder) bootstrap(peers []peer) error {
 // chooseFounders returns the members of the cluster that self is to found: the BootstrapExpect voters with the
 // smallest names, of which it must be the first. It returns none if that is another node's turn. An error says
 // what the node waits for.
-func chooseFounders(cfg *Config, self raft.Server, peers []peer) ([]raft.Server, error) {
+func chooseFounders(cfg *Config, self raft.Server, peers []peer, unanswered []string) ([]raft.Server, error) {
 	if err := leftToRestore(cfg, identity.NameOf(self.ID)); err != nil {
 		return nil, fmt.Errorf("no cluster was found at %v: waiting for one (%w)", cfg.Join, err)
 	}
@@ -186,6 +189,10 @@ func chooseFounders(cfg *Config, self raft.Server, peers []peer) ([]raft.Server,
 	if len(members) < cfg.BootstrapExpect {
 		return nil, fmt.Errorf("%d of the %d nodes that are to form the cluster see each other: waiting for the others", len(members), cfg.BootstrapExpect)
 	}
+	if len(unanswered) > 0 && cfg.BootstrapExpect > 1 {
+		return nil, fmt.Errorf("waiting for %s before founding a cluster, in case one exists there: start every node in the setting join, "+
+			"or take those that do not exist yet out of it", strings.Join(unanswered, ", "))
+	}
 	slices.SortFunc(members, func(a, b raft.Server) int { return strings.Compare(identity.NameOf(a.ID), identity.NameOf(b.ID)) })
 	if members[0].ID != self.ID {
 		return nil, nil
@@ -197,7 +204,7 @@ func chooseFounders(cfg *Config, self raft.Server, peers []peer) ([]raft.Server,
 // to found it with a backup. nil if none is.
 func leftToRestore(cfg *Config, name string) error {
 	if cfg.RestoreFrom == "" {
-		return nil
+		return recovery.CheckMayFound(cfg.DataDir)
 	}
 	return fmt.Errorf("restore-from is set: only the first start of node %s, with an empty data directory, forms one, by restoring %s", cmp.Or(cfg.RestoreNode, name), cfg.RestoreFrom)
 }

@@ -1,11 +1,19 @@
 package node
 
 import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/stemedb/stemedb/node/backup"
 	"github.com/stemedb/stemedb/node/raftlog"
+	"github.com/stemedb/stemedb/node/recovery"
 	"github.com/stemedb/stemedb/tests/testkit/sim"
+	"github.com/stemedb/stemedb/tests/testkit/wait"
 	"github.com/stemedb/stemedb/transport"
 )
 
@@ -74,7 +82,7 @@ func TestANodeWithoutItsDataFoundsNoOtherCluster(t *testing.T) {
 		}
 		c.start(0)
 		n := c.nodes[0]
-		if err := n.founder.bootstrap(nil); err == nil || n.consensus.hasState() {
+		if err := n.founder.bootstrap(nil, nil); err == nil || n.consensus.hasState() {
 			t.Errorf("it has founded a cluster: %v", err)
 		}
 		// While it founds one, the others must not take that for a cluster of older versions.
@@ -136,4 +144,104 @@ func TestANodeIsPromisedToTheMemberThatAsks(t *testing.T) {
 			}
 		}
 	})
+}
+
+// waitForObstacle waits until a node says what keeps it out of a cluster.
+func (c *testCluster) waitForObstacle(i int, text string) {
+	c.t.Helper()
+	wait.For(c.t, fmt.Sprintf("node %d says %q", i, text), func() bool {
+		return strings.Contains(c.nodes[i].Ready(c.t.Context()).Checks[0].Detail, text)
+	})
+}
+
+// Three nodes have grown to five, so the settings of the first three name only each other.
+func TestARestoreFoundsNoSecondCluster(t *testing.T) {
+	const setAside = "set aside for a restore"
+	for name, tc := range map[string]struct {
+		restored int
+		emptied  []int  // nodes with new disks; the others are set aside
+		says     string // what node 1 waits for
+	}{
+		"the founders do not know the restored node": {restored: 4, says: setAside},
+		"a node with a new disk proposes":            {restored: 4, emptied: []int{0}, says: setAside},
+		"all others have new disks":                  {restored: 0, emptied: []int{1, 2, 3, 4}, says: "waiting for n0:18182"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			sim.Run(t, func(t *testing.T) {
+				c := startCluster(t, 3, nil)
+				write(t, c.leader(), 0, 2)
+				c.add(nil)
+				c.add(nil)
+				c.waitReady()
+				for i := range c.nodes {
+					c.halt(i)
+				}
+				taken, err := recovery.Backup(t.Context(), c.configs[0].Offline(), backup.Folder(t.TempDir()), false)
+				if err != nil {
+					t.Fatal(err)
+				}
+				for i := range c.nodes {
+					if slices.Contains(tc.emptied, i) {
+						c.configs[i].DataDir = t.TempDir()
+					} else if _, err := recovery.SetAside(c.configs[i].DataDir); err != nil {
+						t.Fatal(err)
+					}
+					if i != tc.restored {
+						c.start(i)
+					}
+				}
+				time.Sleep(5 * time.Second) // simulated, and enough for many attempts to found a cluster
+				c.waitForObstacle(1, tc.says)
+
+				restored, err := recovery.Restore(t.Context(), c.configs[tc.restored].Offline(), recovery.RestoreRequest{Path: taken.Path})
+				if err != nil {
+					t.Fatal(err)
+				}
+				c.start(tc.restored)
+				c.waitReady()
+				for _, n := range c.nodes {
+					wait.For(t, n.id+" has the restored data, and no longer waits", func() bool {
+						return n.ClusterID() == restored.ClusterID && n.Health().Assertions == 2 && recovery.CheckMayFound(n.cfg.DataDir) == nil
+					})
+				}
+			})
+		})
+	}
+}
+
+func TestASingleFounderWaitsOnlyForARestore(t *testing.T) {
+	sim.Run(t, func(t *testing.T) {
+		c := startCluster(t, 1, func(_ int, cfg *Config) { cfg.Join = []string{"absent"} })
+		c.halt(0)
+		if _, err := recovery.SetAside(c.configs[0].DataDir); err != nil {
+			t.Fatal(err)
+		}
+		c.start(0)
+		marker := filepath.Join(c.configs[0].DataDir, "JOIN-ONLY")
+		c.waitForObstacle(0, "delete "+marker)
+		if err := os.Remove(marker); err != nil {
+			t.Fatal(err)
+		}
+		c.waitReady()
+	})
+}
+
+func TestWhichJoinAddressesAFounderWaitsFor(t *testing.T) {
+	entries := [][]string{{"db1:1"}, {"[::9]:1"}, {"10.0.0.2:1", "10.0.0.3:1", "[::2]:1", "[::3]:1"}}
+	for silent, want := range map[string]string{
+		"":                   "",
+		"not-in-join:1":      "",
+		"db1:1 [::9]:1":      "[::9]:1 db1:1",
+		"[::2]:1 [::3]:1":    "",
+		"10.0.0.2:1":         "",
+		"10.0.0.3:1 [::3]:1": "10.0.0.3:1 [::3]:1",
+	} {
+		complaints := map[string]string{}
+		for address := range strings.FieldsSeq(silent) {
+			complaints[address] = "refused"
+		}
+		if got := strings.Join(unanswered(entries, complaints), " "); got != want {
+			t.Errorf("with %q silent, it waits for %q, want %q", silent, got, want)
+		}
+	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/stemedb/stemedb/node/disk"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/node/raftlog"
+	"github.com/stemedb/stemedb/node/recovery"
 	"github.com/stemedb/stemedb/transport"
 )
 
@@ -151,7 +152,10 @@ func (k *identityKeeper) changeIdentity(change func(*identity.Identity)) error {
 			return err
 		}
 	}
-	return k.identityFile.Change(change)
+	if err := k.identityFile.Change(change); err != nil || changed.ClusterID == who.ClusterID {
+		return err
+	}
+	return recovery.NoteJoined(k.cfg.DataDir)
 }
 
 // greeting is how this node introduces itself.
@@ -166,6 +170,9 @@ func (k *identityKeeper) checkAlone() error {
 	}
 	if slices.ContainsFunc(k.consensus.servers(), func(s raft.Server) bool { return string(s.ID) != k.member }) {
 		return errHasPeers
+	}
+	if k.ClusterID() == "" {
+		return recovery.CheckMayFound(k.cfg.DataDir)
 	}
 	return k.checkHasClusterData()
 }

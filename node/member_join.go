@@ -55,8 +55,10 @@ type discovery struct {
 	progress   interface{ compareRememberedProgress(p peer) error }
 	replayer   interface{ noteRemoteErasure(p peer) }
 	membership interface{ correctOwnAddress() error }
-	founder    interface{ bootstrap(peers []peer) error }
-	removal    interface {
+	founder    interface {
+		bootstrap(peers []peer, unanswered []string) error
+	}
+	removal interface {
 		clear() bool
 		err() error
 		set(reason string) bool
@@ -84,7 +86,8 @@ func (d *discovery) discover() {
 	complaints := map[string]string{}
 	for {
 		var unheard error
-		candidates := d.candidates()
+		join := d.joinAddresses()
+		candidates := d.candidates(slices.Concat(join...))
 		peers := d.greet(d.ctx, candidates, complaints, func(p peer) {
 			d.replayer.noteRemoteErasure(p)
 			if err := d.progress.compareRememberedProgress(p); err != nil {
@@ -104,7 +107,7 @@ func (d *discovery) discover() {
 			d.logOnce(complaints, "promise", err)
 		}
 		silent := d.connectGossip(peers)
-		done, err := d.ensureMembership(peers)
+		done, err := d.ensureMembership(peers, unanswered(join, complaints))
 		d.noteObstacles(candidates, complaints, silent, err)
 		if err != nil {
 			d.logOnce(complaints, "enter", err)
@@ -132,12 +135,12 @@ func (d *discovery) logOnce(seen map[string]string, key string, err error) {
 
 // candidates are the addresses at which other nodes may be: the configured
 // ones, the members of the raft configuration, and what gossip knows.
-func (d *discovery) candidates() []string {
+func (d *discovery) candidates(join []string) []string {
 	if d.cfg.Alone {
 		return nil
 	}
 	found := map[string]bool{}
-	for _, address := range d.joinAddresses(d.ctx) {
+	for _, address := range join {
 		found[address] = true
 	}
 	for _, server := range d.consensus.servers() {
@@ -159,16 +162,41 @@ func (d *discovery) candidates() []string {
 	return list
 }
 
-// joinAddresses are the configured ones, this node's own left out.
-func (d *discovery) joinAddresses(ctx context.Context) (addresses []string) {
+// joinAddresses returns, for each entry of the setting, the addresses that it stands for.
+func (d *discovery) joinAddresses() (entries [][]string) {
+	if d.cfg.Alone {
+		return nil
+	}
 	for _, join := range d.cfg.Join {
-		for _, address := range resolve(ctx, d.cfg.Network, join) {
-			if address != d.address {
-				addresses = append(addresses, address)
+		entries = append(entries, resolve(d.ctx, d.cfg.Network, join))
+	}
+	return entries
+}
+
+// unanswered returns the join addresses that a founder has to wait for: those whose greeting has left a
+// complaint. Nodes often listen on only one version of IP, so it is enough if all of a name's addresses of one
+// version have answered.
+func unanswered(entries [][]string, complaints map[string]string) (missing []string) {
+	failed := func(address string) bool { return complaints[address] != "" }
+	allAnswered := func(addresses []string) bool { return len(addresses) > 0 && !slices.ContainsFunc(addresses, failed) }
+	for _, addresses := range entries {
+		var v4, v6, silent []string
+		for _, address := range addresses {
+			if strings.HasPrefix(address, "[") {
+				v6 = append(v6, address)
+			} else {
+				v4 = append(v4, address)
+			}
+			if failed(address) {
+				silent = append(silent, address)
 			}
 		}
+		if !allAnswered(v4) && !allAnswered(v6) {
+			missing = append(missing, silent...)
+		}
 	}
-	return addresses
+	slices.Sort(missing)
+	return missing
 }
 
 // resolve turns a join entry into addresses: a name stands for every address
@@ -284,7 +312,7 @@ func (d *discovery) connectGossip(peers []peer) error {
 
 // ensureMembership makes this node a member at its present address. Whether it becomes a
 // voter is for the leader's autopilot. It reports whether nothing is left to do.
-func (d *discovery) ensureMembership(peers []peer) (done bool, err error) {
+func (d *discovery) ensureMembership(peers []peer, unanswered []string) (done bool, err error) {
 	if err := d.removal.err(); err != nil {
 		return false, err
 	}
@@ -305,7 +333,7 @@ func (d *discovery) ensureMembership(peers []peer) (done bool, err error) {
 	if slices.ContainsFunc(peers, func(p peer) bool { return p.ClusterID != "" || p.HasState }) {
 		return false, d.askToJoin(peers)
 	}
-	return false, d.founder.bootstrap(peers)
+	return false, d.founder.bootstrap(peers, unanswered)
 }
 
 // askToJoin asks the leader to add this node, or to correct its address.

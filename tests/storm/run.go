@@ -106,9 +106,13 @@ func (s *storm) summarize(failure error) {
 func (s *storm) weather(ctx context.Context, plan []Event) (err error) {
 	s.now = newModel(s.Nodes)
 	for _, n := range s.nodes[:s.Nodes] {
+		// Founders wait for every join address, so they get those of the empty slots at their next start.
+		slots := n.Settings["join"]
+		n.Settings["join"] = strings.Join(strings.Split(slots, ",")[:s.Nodes], ",")
 		if err := start(ctx, s, n, Event{}); err != nil {
 			return err
 		}
+		n.Settings["join"] = slots
 	}
 	if _, err := s.converge(ctx); err != nil {
 		return err

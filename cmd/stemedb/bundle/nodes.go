@@ -163,13 +163,15 @@ func (f *folder) changeSettings(pairs []string) error {
 
 // ownSettings are those that follow from the list of nodes.
 func (f *folder) ownSettings(m member, founder bool) map[string]string {
-	var join []string
-	for _, other := range f.Nodes {
-		join = append(join, other.address(clusterOffset))
-	}
 	expect := 0
 	if founder {
 		expect = f.voters()
+	}
+	var join []string
+	for _, other := range f.Nodes {
+		if expect <= 1 || !other.Replica { // founders would wait for a replica that comes later
+			join = append(join, other.address(clusterOffset))
+		}
 	}
 	return map[string]string{
 		"node-id": m.Name, "advertise-addr": m.Hosts[0], "non-voter": strconv.FormatBool(m.Replica),

@@ -128,6 +128,9 @@ func TestOnlyTheFirstBundlesFoundACluster(t *testing.T) {
 	if b := c.bundle("db2"); b.AdminKey != client.APIKey || len(b.AdminKey) != 64 || b.Settings["bootstrap-expect"] != "3" || b.Settings["auth-enabled"] != "true" {
 		t.Errorf("a founder's bundle: %+v", b.Settings)
 	}
+	if join := c.bundle("db2").Settings["join"]; strings.Contains(join, "127.0.0.9") {
+		t.Errorf("a founder waits for the replica: %s", join)
+	}
 	if b := c.bundle("far"); b.AdminKey != "" || b.Settings["bootstrap-expect"] != "0" || b.Settings["non-voter"] != "true" {
 		t.Errorf("a replica's bundle: %+v", b.Settings)
 	}
