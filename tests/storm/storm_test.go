@@ -15,8 +15,8 @@ import (
 // shortStorms are the storms of `make test-system`. Their seeds are fixed, and together they have
 // every kind of fault. `make storm` draws new seeds.
 var shortStorms = []Options{
-	{Seed: 1, Faults: 19, KeyClaims: 600, Nodes: 3, LogStore: "boltdb", Kinds: []string{
-		"kill", "stop", "add", "remove", "backup", "power-cut", "hung-disk", "damaged-blocks", "slow-disk",
+	{Seed: 1, Faults: 20, KeyClaims: 600, Nodes: 3, LogStore: "boltdb", Kinds: []string{
+		"kill", "stop", "add", "remove", "backup", "power-cut", "hung-disk", "damaged-blocks", "slow-disk", "stalled-log",
 		"isolation", "one-way-cut", "delay", "loss", "late-transfer", "late-votes", "bad-snapshot",
 		"slow-return", "broken-snapshot", "new-address",
 	}},
@@ -25,7 +25,6 @@ var shortStorms = []Options{
 		"partition", "partial-cut", "stall", "reordering", "bad-election", "late-votes",
 		"slow-link", "kill-when-healthy", "broken-catch-up", "long-cut",
 	}},
-	{Seed: 3, Faults: 2, KeyClaims: 600, Nodes: 3, LogStore: "wal", Kinds: []string{"stalled-log"}},
 }
 
 func TestStorm(t *testing.T) {
