@@ -359,5 +359,5 @@ func isWildcard(host string) bool {
 }
 
 // The layout of the data directory.
-func (c *Config) keyPath() string   { return filepath.Join(c.DataDir, "node.key") }
+func (c *Config) keyPath() string   { return filepath.Join(c.DataDir, datadir.KeyFile) }
 func (c *Config) statePath() string { return filepath.Join(c.DataDir, datadir.StateFolder) }

@@ -203,8 +203,8 @@ func chooseFounders(cfg *Config, self raft.Server, peers []peer, unanswered []st
 // leftToRestore says why this node has no part in forming an empty cluster: a node is
 // to found it with a backup. nil if none is.
 func leftToRestore(cfg *Config, name string) error {
-	if cfg.RestoreFrom == "" {
-		return recovery.CheckMayFound(cfg.DataDir)
+	if err := recovery.CheckMayFound(cfg.DataDir); err != nil || cfg.RestoreFrom == "" {
+		return err
 	}
 	return fmt.Errorf("restore-from is set: only the first start of node %s, with an empty data directory, forms one, by restoring %s", cmp.Or(cfg.RestoreNode, name), cfg.RestoreFrom)
 }
@@ -249,7 +249,8 @@ func (f *founder) formCluster(members []raft.Server, peers []peer) error {
 // say so. It does nothing where another node is to restore, where the data directory
 // holds a node, or where a node that is to be joined belongs to a cluster.
 func restoreFirst(ctx context.Context, cfg *Config) error {
-	if cfg.RestoreFrom == "" || cfg.RestoreNode != "" && cfg.RestoreNode != cfg.NodeID {
+	setAside := recovery.CheckMayFound(cfg.DataDir) != nil // the setting may be left over from an earlier restore
+	if setAside || cfg.RestoreFrom == "" || cfg.RestoreNode != "" && cfg.RestoreNode != cfg.NodeID {
 		return nil
 	}
 	if _, err := os.Stat(filepath.Join(cfg.DataDir, identity.FileName)); !errors.Is(err, fs.ErrNotExist) && !recovery.Interrupted(cfg.DataDir) {

@@ -245,3 +245,16 @@ func TestWhichJoinAddressesAFounderWaitsFor(t *testing.T) {
 		}
 	}
 }
+
+func TestANodeThatWasSetAsideIgnoresALeftoverRestoreFrom(t *testing.T) {
+	sim.Run(t, func(t *testing.T) {
+		c := startCluster(t, 1, nil)
+		c.halt(0)
+		if _, err := recovery.SetAside(c.configs[0].DataDir); err != nil {
+			t.Fatal(err)
+		}
+		c.configs[0].RestoreFrom = t.TempDir()
+		c.start(0)
+		c.waitForObstacle(0, "set aside for a restore")
+	})
+}

@@ -72,6 +72,9 @@ func addErasuresFrom(cmd *cobra.Command, locations *[]string) {
 }
 
 func purgeRetired(ctx context.Context, config recovery.Config, from []string) error {
+	if recovery.CheckMayFound(config.DataDir) != nil {
+		return fmt.Errorf("the data of %s was set aside: purge each folder before-restore-* in it instead", config.DataDir)
+	}
 	if _, err := os.Stat(filepath.Join(config.DataDir, identity.FileName)); err != nil {
 		return fmt.Errorf("%s holds no node's data: %w", config.DataDir, err)
 	}

@@ -16,6 +16,7 @@ var runbookByCheck = map[string]string{
 	"ready":       "node-down",
 	"members":     "node-down",
 	"certificate": "certificate-expiry",
+	"backup":      "backup",
 	"clocks":      "clock",
 	"disk":        "slow-fsync",
 	"space":       "disk-space",

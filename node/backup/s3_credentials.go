@@ -70,10 +70,11 @@ func (r *role) RetrieveWithCredContext(cc *credentials.CredContext) (credentials
 	return got, nil
 }
 
-// proxyFor returns the proxy that the environment names, except for a link-local address. The services
-// for a role's credentials have such addresses, at which a proxy would reach those of its own machine.
+// proxyFor returns the proxy that the environment names, except for a link-local address and for AWS's
+// equivalent in IPv6. The services for a role's credentials have such addresses, at which a proxy would reach
+// those of its own machine.
 func proxyFor(r *http.Request) (proxy *url.URL, err error) {
-	if net.ParseIP(r.URL.Hostname()).IsLinkLocalUnicast() {
+	if host := r.URL.Hostname(); net.ParseIP(host).IsLinkLocalUnicast() || strings.HasPrefix(host, "fd00:ec2:") {
 		return nil, nil
 	}
 	return http.ProxyFromEnvironment(r)

@@ -78,20 +78,20 @@ func TestWhichCredentialsSignARequest(t *testing.T) {
 		location, variables string
 		want                string // the key that signs the second request, or a part of the error
 	}{
-		"nothing is named":             {"vault", "", "there are no credentials"},
-		"half of a role is named":      {"vault", "AWS_ROLE_ARN=backups AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE=token", "there are no credentials"},
-		"a key comes before a role":    {"vault", accessKey + webIdentity, "=key/"},
-		"a web identity":               {"vault", webIdentity, "=web-1/"},
-		"a missing token":              {"vault", "AWS_WEB_IDENTITY_TOKEN_FILE=missing", "credentials of the web identity"},
-		"a container":                  {"vault", container + "container", "=container-1/"},
-		"a container with a token":     {"vault", container + "guarded AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE=token", "=container-1/"},
-		"a container that is refused":  {"vault", container + "guarded", "credentials of the container's role: 403"},
-		"an answer without a key":      {"vault", container + "empty", "holds no key"},
-		"expired ones are renewed":     {"vault", container + "expired", "=expired-2/"},
-		"the machine's role":           {"machine-role@vault", "", "=machine-1/"},
-		"the URL comes before a key":   {"machine-role@vault/db", accessKey, "=machine-1/"},
-		"a prefix asks for nothing":    {"vault/machine-role@db", "", "there are no credentials"},
-		"an unknown word": {"role@vault", accessKey, "only machine-role@"},
+		"nothing is named":            {"vault", "", "there are no credentials"},
+		"half of a role is named":     {"vault", "AWS_ROLE_ARN=backups AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE=token", "there are no credentials"},
+		"a key comes before a role":   {"vault", accessKey + webIdentity, "=key/"},
+		"a web identity":              {"vault", webIdentity, "=web-1/"},
+		"a missing token":             {"vault", "AWS_WEB_IDENTITY_TOKEN_FILE=missing", "credentials of the web identity"},
+		"a container":                 {"vault", container + "container", "=container-1/"},
+		"a container with a token":    {"vault", container + "guarded AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE=token", "=container-1/"},
+		"a container that is refused": {"vault", container + "guarded", "credentials of the container's role: 403"},
+		"an answer without a key":     {"vault", container + "empty", "holds no key"},
+		"expired ones are renewed":    {"vault", container + "expired", "=expired-2/"},
+		"the machine's role":          {"machine-role@vault", "", "=machine-1/"},
+		"the URL comes before a key":  {"machine-role@vault/db", accessKey, "=machine-1/"},
+		"a prefix asks for nothing":   {"vault/machine-role@db", "", "there are no credentials"},
+		"an unknown word":             {"role@vault", accessKey, "only machine-role@"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var issued atomic.Int32

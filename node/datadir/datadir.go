@@ -22,6 +22,9 @@ var ErrInUse = errors.New("data directory is in use by another process")
 const (
 	// LockFile is the name of the file that is locked.
 	LockFile = "LOCK"
+
+	// KeyFile holds the node's signing key.
+	KeyFile = "node.key"
 	// StateFolder is the name of the folder that has the state.
 	StateFolder = "state"
 	// SearchFolder holds the search index, which is derived from the state.

@@ -110,7 +110,7 @@ func CheckMayFound(dir string) error {
 		return nil
 	}
 	return fmt.Errorf("the data of this node was set aside for a restore: start the node on which `stemedb restore` has run, "+
-		"or delete %s to allow a new, empty cluster", filepath.Join(dir, joinOnlyFile))
+		"or delete %s to allow a new cluster", filepath.Join(dir, joinOnlyFile))
 }
 
 // NoteJoined ends the wait that SetAside has begun, once the node's identity names a cluster.

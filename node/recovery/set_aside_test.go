@@ -147,3 +147,15 @@ func TestErasuresReachAllThatRestoresHaveLeft(t *testing.T) {
 		t.Errorf("the name is still in %v", files)
 	}
 }
+
+func TestDataThatWasPutBackIsNotTakenForAnUnfinishedRestore(t *testing.T) {
+	dir := t.TempDir()
+	cfg := oldNode(t, dir)
+	succeed(t, os.WriteFile(filepath.Join(dir, datadir.KeyFile), nil, 0o600), os.Mkdir(filepath.Join(dir, stagingName), 0o700))
+	before := namesIn(t, dir)
+	_, asideErr := SetAside(dir)
+	_, restoreErr := Restore(t.Context(), cfg, RestoreRequest{Path: taken(t, t.TempDir(), history(1, 1), 0, nil), Replace: true})
+	if !errors.Is(asideErr, ErrNotEmpty) || !errors.Is(restoreErr, ErrNotEmpty) || !slices.Equal(namesIn(t, dir), before) {
+		t.Errorf("set-aside says %v, restore says %v, and %v are left of %v", asideErr, restoreErr, namesIn(t, dir), before)
+	}
+}

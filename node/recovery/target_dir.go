@@ -64,6 +64,11 @@ func chooseTarget(dir string, replace bool) (*restoreTarget, error) {
 
 // discardUnfinished removes what a restore has built if it did not come to its end.
 func discardUnfinished(dir string) error {
+	// Only a node that runs makes its key, so somebody has put a node's data back. It may be the only copy.
+	if has(dir, stagingName) && has(dir, datadir.KeyFile) {
+		return fmt.Errorf("%w: %s holds a node's data beside an unfinished restore: delete %s, and then start the node or repeat the command",
+			ErrNotEmpty, dir, filepath.Join(dir, stagingName))
+	}
 	err := os.RemoveAll(filepath.Join(dir, replacementName))
 	if has(dir, stagingName) {
 		for _, name := range restoredNames() {

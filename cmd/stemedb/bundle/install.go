@@ -156,7 +156,7 @@ func (m *Machine) checkData(b *Bundle, installed record, dataDir string) error {
 	}
 	trusted, _ := os.ReadFile(m.path(certs.CAFile))
 	ours := installed.Folder == b.Folder || len(trusted) > 0 && strings.Contains(b.Authorities, string(trusted))
-	const startAfresh = "To set up a new node here, stop the old one and move its data away, as `stemedb set-aside` does"
+	const startAfresh = "To set up a new node here, stop the old one and move its data away. If it is to join a cluster that exists, `stemedb set-aside` does that"
 	switch {
 	case who.NodeID != "" && who.NodeID != b.name():
 		return fmt.Errorf("%s has the data of the node %s, but the bundle is for %s. %s", dataDir, who.NodeID, b.name(), startAfresh)
