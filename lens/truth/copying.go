@@ -22,6 +22,9 @@ import (
 // The product of the ratios and the prior give the probability of dependence.
 // Popularity, the part of the voices that state the value, takes the place of
 // the paper's 1/n, as in PopAccu.
+//
+// Unlike in the paper, a pair must also share a value that is believed less than another. Otherwise
+// agreement alone would make copies of two careful agents, and their discounted voices would then lose.
 const (
 	copyRate  = 0.8 // how much of what it says a copier copies
 	copyPrior = 0.1 // that two agents are dependent
@@ -106,6 +109,7 @@ func independence(n int, at func(int) (agent, value int), dependence func(a, b i
 // detect finds the dependent agents, given what is believed.
 func detect(p *problem, r *rates, beliefs [][]float64) *copying {
 	logs, work := map[pair]float64{}, 0
+	erred := map[pair]bool{}
 	for i := range p.questions {
 		q := &p.questions[i]
 		if q.values < 2 || work > maxComparisons {
@@ -117,6 +121,7 @@ func detect(p *problem, r *rates, beliefs [][]float64) *copying {
 			popularity[v.value] += 1 / float64(len(voices))
 		}
 		believed := beliefs[i]
+		most := slices.Max(believed)
 		for j, v := range voices {
 			for _, w := range voices[:j] {
 				if v.agent == w.agent {
@@ -129,6 +134,9 @@ func detect(p *problem, r *rates, beliefs [][]float64) *copying {
 					continue
 				}
 				one, other, p := r.of[v.key], r.of[w.key], believed[v.value]
+				if p < most {
+					erred[name] = true
+				}
 				mean, wrong := (one+other)/2, (1-p)*popularity[v.value]
 				independent := p*one*other + wrong*(1-one)*(1-other)
 				copied := copyRate*(p*mean+wrong*(1-mean)) + (1-copyRate)*independent
@@ -138,7 +146,7 @@ func detect(p *problem, r *rates, beliefs [][]float64) *copying {
 	}
 	c := &copying{pairs: map[pair]float64{}}
 	for name, l := range logs {
-		if p := 1 / (1 + math.Exp(-l)*(1-copyPrior)/copyPrior); p >= minCopy {
+		if p := 1 / (1 + math.Exp(-l)*(1-copyPrior)/copyPrior); p >= minCopy && erred[name] {
 			c.pairs[name] = p
 		}
 	}
