@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/display"
 )
 
 // The predicates that state constraints.
@@ -109,7 +110,7 @@ func inOrder(things map[assertion.ObjectValue]*Constraint) ConstraintsResult {
 		c := &result.Constraints[i]
 		if c.ConflictScore > 0 {
 			result.Conflicts = append(result.Conflicts, fmt.Sprintf("%q is both %s and forbidden (conflict %.6g); %s holds",
-				c.Object.String(), c.asked(), c.ConflictScore, c.Verdict))
+				display.Value(c.Object), c.asked(), c.ConflictScore, c.Verdict))
 		}
 	}
 	return result

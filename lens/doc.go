@@ -13,8 +13,8 @@
 //  3. The judge turns any ranking into a Judgement: the shown values, their rivals, the verdict and
 //     the reason (judge*.go, verdict.go, reason*.go). It is the same for every lens.
 //
-// These are the rules of version 5. Older receipts are verified by their own: Rules.Version selects
-// those of versions 3 and 4, and FromClaims and Read keep those of versions 1 and 2.
+// These are the rules of version 6. Older receipts are verified by their own: Rules.Version selects
+// those of versions 3 to 5, and FromClaims and Read keep those of versions 1 and 2.
 //
 // # Invariants
 //

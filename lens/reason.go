@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/display"
 	"github.com/stemedb/stemedb/internal/series"
 	"github.com/stemedb/stemedb/lens/internal/sorted"
 )
@@ -22,9 +22,9 @@ func (r *Rules) Words(v Value) string {
 	case r.IsUnknown(v.Object):
 		text = "unknown"
 	case isNumber:
-		text = v.Object.String()
-		if math.Abs(number) >= 1e-6 && math.Abs(number) < 1e15 {
-			text = strconv.FormatFloat(number, 'f', -1, 64)
+		text = display.Value(v.Object)
+		if size := math.Abs(number); r.version() < RulesV6 && (size < 1e-6 || size >= 1e15) { // a receipt has signed its text
+			text = v.Object.String()
 		}
 		if d := r.Description; d != nil && !d.Removed && d.Unit != "" && d.Unit != "1" { // UCUM writes 1 for a plain number
 			text += " " + d.Unit

@@ -18,7 +18,7 @@ func TestWordsGiveANumberItsUnit(t *testing.T) {
 }
 
 func TestWordsUseAnExponentOnlyForExtremeNumbers(t *testing.T) {
-	for number, want := range map[float64]string{1e-7: "1e-07", 1e-6: "0.000001", -1e14: "-100000000000000", 1e15: "1e+15"} {
+	for number, want := range map[float64]string{1e-7: "1e-7", 1e-6: "0.000001", -1e14: "-100000000000000", 1e15: "1000000000000000"} {
 		if got := new(lens.Rules).Words(lens.Value{Object: assertion.Number(number)}); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}

@@ -9,7 +9,7 @@ import (
 func IsUnknown(v assertion.ObjectValue) bool { return measure.Says(v, "unknown") }
 
 // IsUnknown reports whether a value says that its source does not know. From RulesV5 on, so do phrases such
-// as "N/A" and "not reported", unless the predicate is described as a text or a code, and the aliases of all of these.
+// as "N/A" and "not reported", and the aliases of all of these. The phrases are values of a code, and in RulesV5 of a text too.
 func (r *Rules) IsUnknown(v assertion.ObjectValue) bool {
 	if r.version() < RulesV5 {
 		return IsUnknown(v)
@@ -26,6 +26,9 @@ func (r *Rules) IsUnknown(v assertion.ObjectValue) bool {
 }
 
 func (r *Rules) saysUnknown(v assertion.ObjectValue) bool {
+	if d := r.Description; r.version() < RulesV6 && d != nil && !d.Removed && d.Type == assertion.TypeText {
+		return IsUnknown(v)
+	}
 	return IsUnknown(v) || measure.Missing(v, r.Description)
 }
 

@@ -10,13 +10,13 @@ import (
 func todayAndBefore(t *testing.T, name string, rules lens.Rules, lines string) (today, before string) {
 	t.Helper()
 	claims, answers := story(t, lines), map[int]string{}
-	for _, rules.Version = range []int{lens.RulesV4, lens.RulesV5} {
+	for _, rules.Version = range []int{lens.RulesV4, lens.RulesV6} {
 		answers[rules.Version] = ruled(rules, judged(t, name, claims, rules).Judgement)
 		if diff := preparedDiffers(t, name, claims, new(lens.Prepared).With(nil, claims, nil), rules); diff != "" {
 			t.Errorf("%s by version %d, from prepared claims:\n%s", lines, rules.Version, diff)
 		}
 	}
-	return answers[lens.RulesV5], answers[lens.RulesV4]
+	return answers[lens.RulesV6], answers[lens.RulesV4]
 }
 
 func TestNotReportedIsNoValue(t *testing.T) {
@@ -28,7 +28,7 @@ func TestNotReportedIsNoValue(t *testing.T) {
 		{changes, "a 9d: 15|b: N/A", "15; single_source", "N/A; leading"},
 		{"", "a: soy + nuts|b: N/A", "soy, nuts; single_source", "N/A or (soy, nuts); tied"},
 		{"", "a: 15|b: none|c: none", "none; disputed", "none; disputed"},
-		{`"type":"text"`, "a: 15|b: N/A|c: N/A", "N/A; disputed", "N/A; disputed"},
+		{`"type":"text"`, "a: 15|b: N/A|c: N/A", "15; single_source", "N/A; disputed"},
 		{`"type":"code"`, "a: 15|b: N/A|c: N/A", "N/A; disputed", "N/A; disputed"},
 	} {
 		if today, before := todayAndBefore(t, "skeptic", described(t, c.fields), c.claims); today != c.today || before != c.before {

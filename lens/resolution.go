@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/display"
 	"github.com/stemedb/stemedb/internal/series"
 )
 
@@ -124,13 +125,13 @@ func plural(n uint64, noun string) string {
 }
 
 // quoted is a value for a sentence.
-func quoted(c *Candidate) string { return series.Quote(c.Object.String()) }
+func quoted(c *Candidate) string { return series.Quote(display.Value(c.Object)) }
 
 // asWritten quotes the claim that a lens has picked for a candidate, in its own spelling.
 func (in *Input) asWritten(c *Candidate) string {
 	for _, claims := range [][]*assertion.Claim{in.Stated, in.Claims} {
 		if i := slices.IndexFunc(claims, func(claim *assertion.Claim) bool { return c.Claim != nil && claim.Hash == *c.Claim }); i >= 0 {
-			return series.Quote(claims[i].Object.String())
+			return series.Quote(display.Value(claims[i].Object))
 		}
 	}
 	return quoted(c)

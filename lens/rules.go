@@ -21,7 +21,8 @@ const (
 	RulesV2 = 2 // those of Read
 	RulesV3 = 3 // those of Weigh in version 0.3, whose resolutions have a Judgement
 	RulesV4 = 4 // those of Weigh in version 0.4
-	RulesV5 = 5 // those of Weigh today
+	RulesV5 = 5 // those of Weigh in version 0.5
+	RulesV6 = 6 // those of Weigh today
 )
 
 // Rules say how a question is read from RulesV2 on, in addition to what the reader joins by a
@@ -46,7 +47,7 @@ type Rules struct {
 
 	// The rest is read from RulesV3 on.
 
-	// Version is RulesV3 or RulesV4 for a receipt that was made by those rules. Zero means the newest ones.
+	// Version is RulesV3 or a later one for a receipt that was made by those rules. Zero means the newest ones.
 	Version int
 	// AgeByClass keeps the default decay of RulesV3, by which every class has a half-life.
 	AgeByClass bool
@@ -96,7 +97,7 @@ func OriginalOf(c *assertion.Claim) Original {
 }
 
 // version is that of the rules by which Weigh and its shortcuts count.
-func (r *Rules) version() int { return cmp.Or(r.Version, RulesV5) }
+func (r *Rules) version() int { return cmp.Or(r.Version, RulesV6) }
 
 // Question gives all names of a question the same one.
 func (r *Rules) Question(subject, predicate string) assertion.Question {
@@ -148,6 +149,8 @@ func (r *Rules) reader(version int) *measure.Reader {
 		return measure.NewLiteralReader(r.Description)
 	case version < RulesV5:
 		return measure.NewFormerReader(r.Description)
+	case version < RulesV6:
+		return measure.NewVersion5Reader(r.Description)
 	}
 	return measure.NewReader(r.Description)
 }

@@ -156,7 +156,11 @@ func (in *Input) joinValues(current, timely []statement) (others map[assertion.O
 	if len(in.ended)+len(in.replaced) == 0 && !slices.ContainsFunc(timely, func(s statement) bool { return s.value != timely[0].value }) {
 		return nil // as for most questions
 	}
-	return in.join(in.tally(current, false).Values, current, timely)
+	stated := in.tally(current, false).Values
+	if in.Version >= RulesV6 && len(stated) > 1 && in.changes() && in.Rules.tolerance(in.Grouping) != (Tolerance{}) {
+		in.discountOvertaken(stated, current, timely)
+	}
+	return in.join(stated, current, timely)
 }
 
 // join is joinValues, given the support of the current values as they are written.

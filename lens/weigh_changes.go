@@ -100,6 +100,40 @@ func (in *Input) reversals(timely []statement, meaning func(assertion.ObjectValu
 	}
 }
 
+// discountOvertaken takes from some values the support that would be overtaken if there were no tolerance. Numbers are
+// then grouped around those that hold now, so an earlier one supports a near successor but is not shown in its place.
+func (in *Input) discountOvertaken(stated []assertion.ValueTally, current, timely []statement) {
+	description := *in.Rules.Description
+	description.Tolerance = ""
+	exact := *in
+	exact.Rules.Description = &description
+	exact.Grouping.Tolerance = Tolerance{}
+	exact.replaced = nil
+	exact.ended = nil
+	current = slices.Clone(current)
+	timely = slices.Clone(timely)
+	exact.join(stated, current, timely)
+	exact.traceCopies(current, timely)
+	holding := exact.notOvertaken(current)
+	for i := range holding {
+		holding[i].value = holding[i].claim.Object
+	}
+	left := map[assertion.ObjectValue]assertion.ValueTally{}
+	for _, v := range exact.tally(holding, false).Values {
+		left[v.Object] = v
+	}
+	for i := range stated {
+		v, holds := left[stated[i].Object]
+		if !holds {
+			v.Object = stated[i].Object
+			for class := range v.Tiers { // so that the newest of the earlier values stands for those near it
+				v.Tiers[class].Newest = stated[i].Tiers[class].Newest
+			}
+		}
+		stated[i] = v
+	}
+}
+
 // notOvertaken returns the statements that no other has overtaken. The rest go to in.overtaken.
 // Values and their denials end each other first. A value that the remaining denials outweigh overtakes nothing.
 func (in *Input) notOvertaken(current []statement) (kept []statement) {

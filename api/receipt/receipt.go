@@ -17,7 +17,7 @@ import (
 )
 
 // Version is that of the first receipts, whose claims are counted by lens.RulesV1. Those
-// that a node makes now are of version 5, by lens.RulesV5.
+// that a node makes now are of version 5, or of version 6 if lens.RulesV5 would give another answer.
 const Version = lens.RulesV1
 
 // MaxClaims bounds the claims of a receipt.
@@ -60,6 +60,9 @@ func Make(in lens.Input, l lens.Lens, r *lens.Resolution, s State, votes Votes, 
 		Hierarchy: in.Grouping.Hierarchy, Names: in.Aliases, At: in.At, Index: s.Index, CommittedAt: s.CommittedAt, Digest: s.Digest,
 		Answer: answerOf(&in, r), TrustHash: r.Explanation.TrustHash, TruthHash: r.Explanation.TruthHash, Claims: []assertion.Hash{},
 	}, Evidence: v1.ReceiptEvidence{Claims: []v1.Assertion{}}}
+	if in.Version == lens.RulesV6 && followsByVersion5(&in, l, out.Statement.Answer) {
+		out.Statement.Version = lens.RulesV5
+	}
 	if (in.Grouping.Tolerance != lens.Tolerance{}) {
 		out.Statement.Tolerance = in.Grouping.Tolerance.String()
 	}
@@ -88,6 +91,20 @@ func Make(in lens.Input, l lens.Lens, r *lens.Resolution, s State, votes Votes, 
 	}
 	out.NodeKey, out.Signature = sign(message[:])
 	return out, nil
+}
+
+// followsByVersion5 reports whether the rules of version 5 give the same answer, so that the programs of
+// release 0.5 can verify its receipt.
+func followsByVersion5(in *lens.Input, l lens.Lens, answer v1.ReceiptAnswer) bool {
+	rules := in.Rules
+	rules.Version = lens.RulesV5
+	former := lens.Weigh(in.Subject, in.Predicate, in.Stated, in.At, in.Grouping, rules)
+	former.Votes = in.Votes
+	former.Trust = in.Trust
+	former.Truth = in.Truth
+	former.SupersededEpochs = in.SupersededEpochs
+	r, err := l.Resolve(former)
+	return err == nil && compare(answer, answerOf(&former, r)) == nil
 }
 
 func answerOf(in *lens.Input, r *lens.Resolution) v1.ReceiptAnswer {

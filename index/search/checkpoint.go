@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/index/search/embedding"
 	"github.com/stemedb/stemedb/index/tail"
@@ -12,11 +13,11 @@ import (
 
 // formatVersion names the way documents are made, including how lens/measure reads
 // values. An index of another version is rebuilt.
-const formatVersion = 7
+const formatVersion = 9
 
-// supplementedFormat is formatVersion for an index that may have supplements. Version 0.4 would take them
-// for questions, and builds such an index again. The next formatVersion must be higher than this.
-const supplementedFormat = 8
+// oldestFormat is the first of the formats of release 0.5. They differ from formatVersion only in how
+// loose text is read, so such an index is kept unless a predicate has that option.
+const oldestFormat = 7
 
 // checkpoint says how far an index has come, and in which history.
 type checkpoint struct {
@@ -64,6 +65,9 @@ func (c *checkpoint) observe(view *index.View) error {
 	if !continues {
 		return fmt.Errorf("%w: it was built from other or newer data than the node has", errUnusable)
 	}
+	if err := c.upgrade(view); err != nil {
+		return err
+	}
 	if !c.opened && c.Again == nil { // version 0.4 notes a publication only when it has ended
 		horizon, err := view.HorizonAt(c.Seen.Index)
 		if err != nil {
@@ -73,5 +77,21 @@ func (c *checkpoint) observe(view *index.View) error {
 	}
 	c.opened = true
 	c.Note(view)
+	return nil
+}
+
+// upgrade gives an index of an older format the current one. It fails with errUnusable if its documents may differ.
+func (c *checkpoint) upgrade(view *index.View) error {
+	if c.Format == formatVersion {
+		return nil
+	}
+	loose := false
+	if err := view.EachDescription(func(p *assertion.Predicate) { loose = loose || p.LooseText }); err != nil {
+		return err
+	}
+	if loose {
+		return fmt.Errorf("%w: it was built by a version that reads loose text differently", errUnusable)
+	}
+	c.Format = formatVersion
 	return nil
 }

@@ -77,7 +77,6 @@ func (u *pendingBatch) summarize(id string, last *summary, f *facts) error {
 }
 
 func (u *pendingBatch) putSummary(id string, s *summary) error {
-	u.at.Format = supplementedFormat
 	u.batch.Add(flagSupplement)
 	return u.put(summaryID(id), s)
 }

@@ -156,18 +156,6 @@ func TestAQuestionTakesItsSupplementsWithIt(t *testing.T) {
 	}
 }
 
-// Version 0.4 keeps an index of formatVersion, and would take supplements for questions.
-func TestOnlyAnIndexWithLargeQuestionsChangesItsFormat(t *testing.T) {
-	r := newStore(t).start(Config{})
-	for _, c := range []struct{ claims, format int }{{fewToRead, formatVersion}, {fewToRead + 1, supplementedFormat}} {
-		r.write(crowd("log", c.claims)...)
-		at, err := decodeCheckpoint(r.current().stored.Note)
-		if err != nil || at.Format != c.format {
-			t.Errorf("%d claims: format %d, %v", c.claims, at.Format, err)
-		}
-	}
-}
-
 func TestASummaryAdmitsWhatLeavesFlagsAndSentenceAlone(t *testing.T) {
 	known, text, vector, number, denial := claim("s", "p", "a"), claim("s", "p", "b"), claim("s", "p", "b", 1), claim("s", "p", ""), claim("s", "p", "b")
 	number.Object, denial.SourceMetadata = assertion.Number(1), []byte(`{"denies":true}`)

@@ -278,3 +278,16 @@ func TestAnIndexThatFailsOnAnEventIsBuiltAgain(t *testing.T) {
 	wait.For(t, "a second build", func() bool { return r.rebuilds.Load() == 2 })
 	r.mustEqualFresh()
 }
+
+func TestAnOlderIndexIsKeptUnlessTextIsLoose(t *testing.T) {
+	for _, loose := range []bool{false, true} {
+		view, err := newStore(t, &assertion.Predicate{Name: "phone", Values: assertion.ValuesOne, LooseText: loose}).db.View()
+		check(t, err)
+		at := checkpoint{Format: oldestFormat}
+		err = at.observe(view)
+		view.Close()
+		if errors.Is(err, errUnusable) != loose || (at.Format == formatVersion) == loose {
+			t.Errorf("loose text %t: format %d, %v", loose, at.Format, err)
+		}
+	}
+}

@@ -88,7 +88,6 @@ func (f *follower) updateWith(ctx context.Context, questions []assertion.Questio
 				questions = slices.Concat(u.questions, questions)
 			}
 			at.NoteClaim(u.at.Anchor, u.at.AnchorAt)
-			at.Format = max(at.Format, u.at.Format)
 			f.lastRead.Store(u.horizon)
 		}
 		if len(questions) == 0 && progress != nil {

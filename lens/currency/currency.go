@@ -2,18 +2,11 @@ package currency
 
 import (
 	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/lens/measure"
 )
-
-// sharedSigns lists the currencies that are written with a sign which measure takes for none of them.
-var sharedSigns = map[string][]string{
-	"$": {"USD", "CAD", "AUD", "NZD", "HKD", "SGD", "TWD", "MXN", "ARS", "CLP", "COP", "UYU"},
-	"¥": {"JPY", "CNY"},
-}
 
 var (
 	undescribed = measure.NewReader(nil)
@@ -75,7 +68,7 @@ func (r *Reader) Amount(text string, decimalComma bool) (measure.Reading, bool) 
 		values = withComma
 	}
 	reading := values.Read(assertion.Text(text))
-	if !r.isOwn(reading.Unit) {
+	if !measure.InCurrency(reading.Unit, r.code) {
 		return measure.Reading{}, false
 	}
 	reading.Unit = ""
@@ -88,7 +81,7 @@ func (r *Reader) Foreign(text string) (string, bool) {
 		text = parts[1] + "1" + parts[3]
 	}
 	unit := withPoint.Read(assertion.Text(text)).Unit
-	if r.isOwn(unit) || !IsCode(unit) && sharedSigns[unit] == nil {
+	if measure.InCurrency(unit, r.code) || !IsCode(unit) && !measure.IsSharedSign(unit) {
 		return "", false
 	}
 	return unit, true
@@ -96,7 +89,3 @@ func (r *Reader) Foreign(text string) (string, bool) {
 
 // Code returns that of the predicate's currency.
 func (r *Reader) Code() string { return r.code }
-
-func (r *Reader) isOwn(unit string) bool {
-	return unit == r.code || slices.Contains(sharedSigns[unit], r.code)
-}

@@ -17,7 +17,7 @@
 //     8 Gb, 4K, 09L and 1.200 EUR stay texts. In a text, a unit after a number keeps
 //     its case where that matters: "5 mW peak" is not "5 MW peak".
 //   - The words unknown and none equal the references stemedb:unknown and stemedb:none,
-//     and fit every type. Phrases such as N/A and "not reported" equal unknown, except in a text or a code.
+//     and fit every type. Phrases such as N/A and "not reported" equal unknown, except in a code.
 //   - A complete date that can mean only one day or time is a date.
 //   - Everyday wording is read as its usual spelling: yes as true, 1.2 million and 1,200,000 as
 //     1200000, about 35 as 35, and 2 pm as 14:00. 5m, 1,200 and almost 35 stay as they are, and
@@ -33,7 +33,8 @@
 //   - Units are UCUM codes, usual symbols and English names, and products and
 //     quotients of them: µg/kg, mmHg, miles per hour. 1 h 30 min is 1.5 h. Codes
 //     that most people write for something else (ML, Mg, mt, ct) are read only where
-//     the description has them. Currencies are no units of a description.
+//     the description has them. Where the unit is a currency, a sum in it is a plain number:
+//     €39.90 is 39.9 under EUR, and $5 is 5 under USD or CAD.
 //   - 1,234.5, 1 234.5 and 1'234.5 have thousands. A single comma or point before
 //     three digits may be either mark: 1,234 is 1234, and 1.234 is a little more than
 //     one, unless the description has decimal_comma, which swaps the two. 44,2 is 44.2
@@ -49,11 +50,12 @@
 //   - Codes are equal if every character is; texts and entities if their folds are.
 //   - With loose_text, accents, punctuation and spaces do not matter either. Symbols do, and so
 //     does punctuation that belongs to a number (1.5, -3) or a short name (C#, A-). Marks stay in
-//     scripts in which they make another letter.
+//     scripts in which they make another letter. × is x, and a number of seven or more digits that
+//     begins with + or 0 loses its spaces, hyphens and brackets.
 //   - A value that is none of the type is read as a text.
 //
 // The package is pure, and no text makes it panic or take long: one of more than
 // 128 bytes is no number and no date. A change of what a value reads as changes
-// answers, so it is a new version of the rules that receipts name. NewLiteralReader
-// keeps the readings of version 0.3, and NewLegacyReader those of version 0.2.
+// answers, so it is a new version of the rules that receipts name. NewVersion5Reader, NewFormerReader,
+// NewLiteralReader and NewLegacyReader keep the readings of the versions 0.5, 0.4, 0.3 and 0.2.
 package measure

@@ -1,6 +1,7 @@
 package measure
 
 import (
+	"regexp"
 	"strings"
 	"unicode"
 
@@ -10,8 +11,11 @@ import (
 // loosen removes the accents, punctuation and spaces from a folded text. Spaces have to go too,
 // because a hyphen may stand for one (Paulo-Guarulhos) or for none (e-mail). A text that has
 // nothing else stays as it is.
-func loosen(folded string) string {
+func (r *Reader) loosen(folded string) string {
 	text := withoutAccents(folded)
+	if !r.asInVersion5 && strings.ContainsAny(folded, "×+0") {
+		text = []rune(digitGroups.ReplaceAllStringFunc(strings.ReplaceAll(string(text), "×", "x"), withoutGaps))
+	}
 	out := make([]rune, 0, len(text))
 	for i := 0; i < len(text); {
 		end := i
@@ -28,6 +32,23 @@ func loosen(folded string) string {
 		return folded
 	}
 	return string(out)
+}
+
+// digitGroups matches a number with all the groups of digits that follow it.
+var digitGroups = regexp.MustCompile(`(\+[ (\[]*)?\d([ ()\[\]-]*\d|[.,:/]\d)*`)
+
+// withoutGaps removes the spaces, hyphens and brackets from a long number that begins with + or 0. No quantity is
+// written like that, so its groups only help the eye. A number with any other mark stays as it is.
+func withoutGaps(number string) string {
+	const leastDigits = 7
+	if number[0] != '+' && number[0] != '0' || strings.ContainsAny(number, ".,:/") {
+		return number
+	}
+	joined := strings.Join(strings.FieldsFunc(number, isSeparator), "")
+	if len(strings.TrimPrefix(joined, "+")) < leastDigits {
+		return number
+	}
+	return joined
 }
 
 // isSeparator reports whether a character is a space or punctuation. Unicode counts per cent

@@ -3,6 +3,8 @@ package measure
 import (
 	"testing"
 
+	"pgregory.net/rapid"
+
 	"github.com/stemedb/stemedb/assertion"
 )
 
@@ -14,10 +16,12 @@ func TestLooseTextIgnoresAccentsAndPunctuation(t *testing.T) {
 		{"Αθήνα", "ΑΘΗΝΑ"}, {"Орёл", "Орел"}, {"Москва́", "Москва"}, {"東京・羽田", "東京 羽田"},
 		{"Pier A-3", "Pier A3", "Pier A 3", "Pier A - 3", "Pier A (3)", "Pier A #3"}, {"Dock No.5", "Dock No 5", "Dock No. 5"},
 		{"gates 1–5", "Gates 1 - 5"}, {"level -3", "Level −3"}, {"grade .5", "grade 0.5"}, {"the 1990's", "the 1990s"}, {"Nord-", "Nord"},
+		{"40 x 25 mm", "40x25mm", "40 × 25 mm"}, {"Tel. (020) 7946 0018", "tel 020-79460018"}, {"(+44) 20 7946", "+44207946"},
 	}
 	different := [][]string{
 		{"1.5", "15", "1,5", "1-5", "1 5", "1/5", "1:5"}, {"-3", "3", ".3", "-.3"}, {"- 3", "3"}, {"level -3", "level 3"}, {"(-3)", "(3)"},
 		{"v1.10", "v11.0", "v110"}, {"loss -$3", "loss $3"}, {"about 1e-5", "about 1e5"}, {"up 5%", "up 5"}, {"rod 5'", `rod 5"`, "rod 5"},
+		{"01-2345", "012-345"}, {"100-20000", "1002-0000"}, {"+4412345", "4412345"}, {"0.5-1234567", "0.51-234567"}, {"1.05 123456", "1.051 23456"},
 		{"C", "C#", "C++"}, {"AB-", "AB+", "AB"}, {"a<b", "a>b", "a=b", "a≠b"}, {"?", "-", "..."}, {"x²", "x2"}, {"١.٥", "١٥"},
 		{"мой", "мои"}, {"ѓ", "г"}, {"かき", "かぎ"}, {"ハン", "パン"}, {"कल", "काल", "कुल"}, {"ป่า", "ป้า", "ปา"}, {"한", "하"}, {"ビル", "ビール"},
 	}
@@ -50,4 +54,20 @@ func TestOnlyADescriptionMakesTextLoose(t *testing.T) {
 			t.Errorf("%s: accents are ignored", name)
 		}
 	}
+}
+
+func TestLooseTextIgnoresTheGapsInALongNumber(t *testing.T) {
+	loose := &assertion.Predicate{LooseText: true}
+	rapid.Check(t, func(t *rapid.T) {
+		plain := rapid.StringMatching(`(\+\d|0)\d{8,14}`).Draw(t, "number")
+		spaced := plain[:2] + " "
+		for _, digit := range plain[2:] {
+			spaced += rapid.SampledFrom([]string{"", "", " ", "-", "–", " (", ") "}).Draw(t, "gap") + string(digit)
+		}
+		for reader, want := range map[*Reader]bool{NewReader(loose): true, NewVersion5Reader(loose): false, NewReader(nil): false} {
+			if got := reader.Read(assertion.Text(spaced)); (got == reader.Read(assertion.Text(plain))) != want {
+				t.Fatalf("%+v reads %q as %q", reader, spaced, got)
+			}
+		}
+	})
 }

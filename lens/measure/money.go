@@ -1,6 +1,7 @@
 package measure
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -21,6 +22,20 @@ var currencies = func() map[string]string {
 	return all
 }()
 
+// sharedSigns lists the currencies that are written with a sign which by itself names none of them.
+var sharedSigns = map[string][]string{
+	"$": {"USD", "CAD", "AUD", "NZD", "HKD", "SGD", "TWD", "MXN", "ARS", "CLP", "COP", "UYU"},
+	"¥": {"JPY", "CNY"},
+}
+
+// IsSharedSign reports whether the unit of a reading is a sign of several currencies, as $ is.
+func IsSharedSign(unit string) bool { return sharedSigns[unit] != nil }
+
+// InCurrency reports whether the unit of a reading is a currency's code, or a sign that it shares with others.
+func InCurrency(unit, code string) bool {
+	return unit == code || slices.Contains(sharedSigns[unit], code)
+}
+
 // readMoney reads a tidy text as a sum of money or a range of sums, which may be per something:
 // 150k EUR, $10-$20, €0.30/kWh, 3 USD per 1M tokens.
 func (p *parser) readMoney(s string) (out Reading, ok bool) {
@@ -40,6 +55,9 @@ func (p *parser) readMoney(s string) (out Reading, ok bool) {
 			per = foldText(per)
 		}
 		out.Unit += "/" + per
+	}
+	if !p.asInVersion5 && InCurrency(out.Unit, strings.Trim(p.code, "{}")) { // UCUM writes {USD}
+		out.Unit = ""
 	}
 	out.Low, out.High, ok = p.interval(strings.TrimSpace(s))
 	return out, ok

@@ -88,6 +88,8 @@ type Reader struct {
 	literal, legacy bool
 	// keepsPhrases reads "N/A" and the like as values, as the rules before version 0.5 do.
 	keepsPhrases bool
+	// asInVersion5 selects the rules of version 0.5, on which all older ones build.
+	asInVersion5 bool
 }
 
 // NewReader returns the reader of a predicate's values. The description may be nil or a
@@ -107,10 +109,18 @@ func NewReader(p *assertion.Predicate) *Reader {
 	return r
 }
 
+// NewVersion5Reader returns a reader with the rules of version 0.5, which its receipts need. It does not take a
+// currency for the description's unit, reads "N/A" as a value of a text, and keeps × and the gaps in long numbers in loose text.
+func NewVersion5Reader(p *assertion.Predicate) *Reader {
+	r := NewReader(p)
+	r.asInVersion5 = true
+	return r
+}
+
 // NewFormerReader returns a reader with the rules of version 0.4, which its receipts need. It does
 // not read the phrases of Missing as "unknown".
 func NewFormerReader(p *assertion.Predicate) *Reader {
-	r := NewReader(p)
+	r := NewVersion5Reader(p)
 	r.keepsPhrases = true
 	return r
 }
@@ -137,11 +147,11 @@ func (r *Reader) Read(v assertion.ObjectValue) Reading {
 	reading := p.value(v)
 	switch {
 	case reading.Type == "" && r.loose: // "Yes!" is a boolean only without its punctuation
-		reading.Text = r.plainly(loosen(r.plainly(reading.Text)))
+		reading.Text = r.plainly(r.loosen(r.plainly(reading.Text)))
 	case reading.Type == "":
 		reading.Text = r.plainly(reading.Text)
 	case r.loose && !reading.scale():
-		reading.Text = loosen(reading.Text)
+		reading.Text = r.loosen(reading.Text)
 	}
 	return reading
 }
@@ -150,7 +160,7 @@ func (r *Reader) Read(v assertion.ObjectValue) Reading {
 // difference between texts.
 func (r *Reader) HasText(v assertion.ObjectValue, part string) bool {
 	text, part := Fold(v), foldText(part)
-	return strings.Contains(text, part) || r.loose && strings.Contains(loosen(text), loosen(part))
+	return strings.Contains(text, part) || r.loose && strings.Contains(r.loosen(text), r.loosen(part))
 }
 
 // Span is Read for telling whether values can both be true. Without a description, it also puts
@@ -193,7 +203,8 @@ func (r *Reader) Fits(v assertion.ObjectValue) bool {
 
 // Unknown reports whether a value says that its source does not know, with that word or a phrase of Missing.
 func (r *Reader) Unknown(v assertion.ObjectValue) bool {
-	return Says(v, "unknown") || !r.keepsPhrases && missingAmong(v, r.kind)
+	keepsPhrases := r.keepsPhrases || r.asInVersion5 && r.kind == assertion.TypeText
+	return Says(v, "unknown") || !keepsPhrases && missingAmong(v, r.kind)
 }
 
 func (p *parser) value(v assertion.ObjectValue) Reading {

@@ -24,7 +24,7 @@ var missing = map[string]bool{
 }
 
 // Missing reports whether a value is a phrase such as "N/A" or "not reported", which means the same as "unknown".
-// No value is if the description, which may be nil, makes the predicate a text or a code.
+// No value is if the description, which may be nil, makes the predicate a code.
 func Missing(v assertion.ObjectValue, p *assertion.Predicate) bool {
 	if p == nil || p.Removed {
 		return missingAmong(v, "")
@@ -34,12 +34,12 @@ func Missing(v assertion.ObjectValue, p *assertion.Predicate) bool {
 
 func missingAmong(v assertion.ObjectValue, kind assertion.ValueType) bool {
 	text, isText := v.Text()
-	if !isText || len(text) > maxPhrase || kind == assertion.TypeText || kind == assertion.TypeCode {
+	if !isText || len(text) > maxPhrase || kind == assertion.TypeCode {
 		return false
 	}
 	var buffer [2 * maxPhrase]byte
 	always, listed := missing[string(appendPhrase(buffer[:0], text))]
-	return always || listed && kind != "" && kind != assertion.TypeEntity
+	return always || listed && kind != "" && kind != assertion.TypeText && kind != assertion.TypeEntity
 }
 
 // appendPhrase adds a text in lower case, with single spaces between its words, and without brackets or a final full stop.

@@ -11,7 +11,7 @@ func TestPhrasesForAMissingValue(t *testing.T) {
 	types := []assertion.ValueType{"", assertion.TypeEntity, assertion.TypeNumber, assertion.TypeInteger, assertion.TypeDate, assertion.TypeBoolean, assertion.TypeText, assertion.TypeCode}
 	// Each letter says whether the texts are missing values under one of the types.
 	for want, texts := range map[string][]string{
-		"yyyyyynn": {"N/A", "n.a.", " No  Data ", "not stated", "Not reported.", "(not reported)", "not_reported", "not-reported", "not\u00a0available"},
+		"yyyyyyyn": {"N/A", "n.a.", " No  Data ", "not stated", "Not reported.", "(not reported)", "not_reported", "not-reported", "not\u00a0available"},
 		"nnyyyynn": {"NA", "NR", "TBD", "missing"},
 		"nnnnnnnn": {"none", "no", "not", "", "-5", "no data centre", "not reported in 2020", "NA-1"},
 	} {

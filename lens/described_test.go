@@ -1,0 +1,51 @@
+package lens_test
+
+import (
+	"fmt"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens"
+)
+
+const changingWithin1 = `"type":"number","changes":true,"tolerance":"1"`
+
+func TestADescriptionMakesNoAnswerWorse(t *testing.T) {
+	for _, c := range []struct{ fields, claims, today, inVersion5 string }{
+		{`"type":"number","unit":"EUR"`, "a: 12.50 EUR|b: 12.50 EUR|c: €12.50", "12.50 EUR; confirmed", "12.50 EUR; disputed"},
+		{`"type":"text"`, "a: oak|b: N/A|c: N/A", "oak; single_source", "N/A; disputed"},
+		{changingWithin1, "a 200d: 20|b 200d: 20|c: 20.5", "20.5; confirmed", "20; confirmed"},
+		{changingWithin1, "a 200d: 20|c: 20.5", "20.5; confirmed", "20.5; confirmed"},
+		{changingWithin1, "a 200d: 20|a: 20.5", "20.5; single_source", "20.5; single_source"},
+		{changingWithin1, "a: 20|b: 20|c: 20.5", "20; confirmed", "20; confirmed"},
+	} {
+		rules := described(t, c.fields)
+		for version, want := range map[int]string{lens.RulesV6: c.today, lens.RulesV5: c.inVersion5} {
+			rules.Version = version
+			if got := ruled(rules, judged(t, "skeptic", story(t, c.claims), rules).Judgement); got != want {
+				t.Errorf("%s {%s} by version %d: %q, want %q", c.claims, c.fields, version, got, want)
+			}
+		}
+	}
+}
+
+func TestAToleranceDoesNotHideTheNewestValue(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		var lines []string
+		var newest float64
+		for age := rapid.IntRange(2, 8).Draw(t, "claims"); age > 0; age-- {
+			newest = float64(rapid.IntRange(40, 46).Draw(t, "halves")) / 2
+			lines = append(lines, fmt.Sprintf("%c %dd: %v", 'a'+age, 30*age, newest))
+		}
+		claims := told(t, lines...)
+		rules := described(t, changingWithin1)
+		if j := judged(t, "skeptic", claims, rules).Judgement; len(j.Shown) != 1 || j.Shown[0].Object != assertion.Number(newest) {
+			t.Fatalf("%q give %s", lines, inShort(rules, j))
+		}
+		if diff := preparedDiffers(t, "skeptic", claims, new(lens.Prepared).With(nil, claims, nil), rules); diff != "" {
+			t.Fatalf("%q from prepared claims:\n%s", lines, diff)
+		}
+	})
+}
