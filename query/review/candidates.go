@@ -19,7 +19,7 @@ func vetRules(t *disputes.Tracker, b *scoreboard, worthy []v1.RuleScore, out *v1
 	room, promise := maxVettingCost, map[rule]float64{}
 	for i, s := range worthy {
 		x := ruleOf(s)
-		open, err := findOverturns(t, b.r, x, max(room/(len(worthy)-i), 1))
+		open, err := findOverturns(t, b.r, x, b.wonOn[x], max(room/(len(worthy)-i), 1))
 		if err != nil {
 			return nil, err
 		}

@@ -122,7 +122,7 @@ func TestHowClearAContestIs(t *testing.T) {
 
 func (d desk) overturnsOf(source, predicate string, room int) overturns {
 	return querytest.Run(d.Fixture, func(r query.Reader, room int) (overturns, error) {
-		return findOverturns(d.tracker, r, rule{predicate: predicate, source: assertion.SourceNamed(source)}, room)
+		return findOverturns(d.tracker, r, rule{predicate: predicate, source: assertion.SourceNamed(source)}, []string{predicate}, room)
 	}, room)
 }
 

@@ -13,6 +13,7 @@
 //
 //   - A rule is tried by answering the question in the usual way under another description of its
 //     predicate (what_if.go). A score or a preview therefore cannot differ from what accepting would do.
+//   - A lens is scored on all decisions, but offered only for the predicates on which it has won one.
 //   - The offers do not depend on whether a preview is asked for.
 //   - A lens that learns from gold labels is not tried on a question that has one.
 //   - A lens that picks the newest claim is not tried on a question where a claim has only its edition's date.

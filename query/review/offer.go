@@ -1,7 +1,6 @@
 package review
 
 import (
-	"maps"
 	"slices"
 
 	"github.com/stemedb/stemedb/api/v1"
@@ -21,20 +20,17 @@ const (
 	maxPreviewed = 40_000
 )
 
-// offer adds the offers of some rules to a report. A lens is offered for the predicates that have a decision or a dispute.
+// offer adds the offers of some rules to a report. A lens is offered for the predicates on which it has won a decision.
 func offer(t *disputes.Tracker, b *scoreboard, worthy []v1.RuleScore, preview bool, out *v1.DecisionReport) error {
 	disputes, err := t.Disputes(b.r)
 	if err != nil {
 		return err
 	}
-	for _, q := range disputes {
-		b.predicates[q.Predicate] = true
-	}
 	room := maxPreviewed
 	for _, s := range paging.First(worthy, maxOffers) {
 		x, predicates := ruleOf(s), []string{s.Predicate}
 		if x.lens != "" {
-			predicates = slices.Sorted(maps.Keys(b.predicates))
+			predicates = slices.Sorted(slices.Values(b.wonOn[x]))
 			if len(predicates) > maxLensPredicates {
 				note(out, "The offer of %s covers only the first %d of %d predicates.", s.Rule(), maxLensPredicates, len(predicates))
 			}

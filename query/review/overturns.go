@@ -83,10 +83,11 @@ func (o overturns) contests() []contest {
 	return all
 }
 
-// questionsFor returns the open questions that a rule may change: first up to most of the disputes, which it also counts.
-func questionsFor(t *disputes.Tracker, r query.Reader, x rule, most int) (questions []assertion.Question, disputes int, err error) {
+// questionsFor returns the open questions that a rule may change on its predicates: first up to most of the disputes, which it also counts.
+func questionsFor(t *disputes.Tracker, r query.Reader, x rule, predicates []string, most int) (questions []assertion.Question, disputes int, err error) {
 	if x.lens != "" {
 		questions, err = t.UnsettledDisputes(r, assertion.Filter{})
+		questions = slices.DeleteFunc(questions, func(q assertion.Question) bool { return !slices.Contains(predicates, q.Predicate) })
 		return shuffled(questions, most), len(questions), err
 	}
 	questions, err = t.UnsettledDisputes(r, assertion.Filter{Predicate: x.predicate, Source: &x.source})
@@ -104,9 +105,9 @@ func questionsFor(t *disputes.Tracker, r query.Reader, x rule, most int) (questi
 }
 
 // findOverturns answers the open questions with and without a rule, until the cost reaches room, which must be above 0.
-func findOverturns(t *disputes.Tracker, r query.Reader, x rule, room int) (overturns, error) {
+func findOverturns(t *disputes.Tracker, r query.Reader, x rule, predicates []string, room int) (overturns, error) {
 	out := overturns{examined: 1}
-	questions, disputes, err := questionsFor(t, r, x, room/answerCost+2) // more than the room is enough for
+	questions, disputes, err := questionsFor(t, r, x, predicates, room/answerCost+2) // more than the room is enough for
 	if err != nil {
 		return out, err
 	}

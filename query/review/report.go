@@ -79,7 +79,7 @@ func note(out *v1.DecisionReport, format string, args ...any) {
 // score goes through the decisions, newest first, and says in the report what it has left out.
 func score(r query.Reader, limit int, out *v1.DecisionReport) (*scoreboard, error) {
 	b := &scoreboard{r: r, labels: map[assertion.Question]bool{}, scores: map[rule]*v1.RuleScore{}, names: map[assertion.Hash]string{},
-		records: map[rule][]byte{}, contests: map[rule]trackRecord{}, predicates: map[string]bool{}}
+		records: map[rule][]byte{}, contests: map[rule]trackRecord{}, wonOn: map[rule][]string{}}
 	var questions []assertion.Question
 	onValues := func(q assertion.Question) bool { return !assertion.IsMatching(q.Predicate) }
 	err := r.View.WalkSettlements([]string{r.Scope}, onValues, assertion.Position{Index: math.MaxUint64}, limit+1,

@@ -234,6 +234,21 @@ func TestAnOfferLeavesTheOtherRuleAlone(t *testing.T) {
 	}
 }
 
+func TestALensIsOfferedOnlyWhereItHasWon(t *testing.T) {
+	d := newDesk(t)
+	d.Gates()
+	d.state("good1: pier load 12", "bad1: pier load 20", "bad2: pier load 20", "good1: pier deck oak", "good2: pier deck oak", "bad1: pier deck ash")
+	d.settle("pier", "deck", "oak")
+	for i := range 9 {
+		d.settle(fmt.Sprint("flight:0", i), "gate", "right")
+	}
+	d.LearnTruth()
+	o := offered(d.report(), "the lens truth")
+	if o == nil || o.Decisions != 10 || len(o.Descriptions) != 1 || o.Descriptions[0].Name != "gate" {
+		t.Errorf("want a score over all decisions, and a rule for the gates alone: %s", querytest.AsJSON(o))
+	}
+}
+
 func TestTheTimesOfFilesEarnNoOffer(t *testing.T) {
 	for _, tc := range []struct {
 		name       string
@@ -328,8 +343,8 @@ func TestDecisionsFromTheQueueLeadToTheTruthLens(t *testing.T) {
 	if o.Right != 6 {
 		t.Errorf("it agrees with %d decisions", o.Right)
 	}
-	if !slices.Equal(o.Predicates(), []string{"gate", "seat"}) || o.Preview.Changes+o.Preview.Ties != 5 {
-		t.Errorf("want four gates and the seat to change: %s", querytest.AsJSON(o))
+	if !slices.Equal(o.Predicates(), []string{"gate"}) || o.Preview.Changes+o.Preview.Ties != 4 {
+		t.Errorf("want four gates to change, and not the seat: %s", querytest.AsJSON(o))
 	}
 	d.accept(o)
 	for i := range 40 {

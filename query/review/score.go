@@ -108,8 +108,8 @@ type scoreboard struct {
 	records map[rule][]byte
 	// contests have the decisions on which each source contradicts the present answer.
 	contests map[rule]trackRecord
-	// predicates are those of the decisions.
-	predicates map[string]bool
+	// wonOn has the predicates on which each rule has won a decision. It is offered only for those.
+	wonOn map[rule][]string
 	// decisions were scored. Some learning lens had to leave out the labelled ones, and all rules the large ones.
 	// The lenses that go by date had to leave out the undated ones.
 	decisions, labelled, large, undated int
@@ -145,7 +145,7 @@ func (b *scoreboard) add(names []assertion.Question) error {
 	if err != nil {
 		return err
 	}
-	b.decisions, b.predicates[names[0].Predicate] = b.decisions+1, true
+	b.decisions++
 	before := gradeOf(present, decided)
 	for _, x := range rules {
 		a := present
@@ -171,6 +171,7 @@ func (b *scoreboard) add(names []assertion.Question) error {
 			score.Right++
 			if before != right {
 				score.Wins, b.records[x] = score.Wins+1, binary.AppendVarint(b.records[x], int64(b.decisions))
+				b.wonOn[x] = query.Union(b.wonOn[x], []string{names[0].Predicate})
 			}
 		}
 	}
