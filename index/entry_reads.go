@@ -400,7 +400,7 @@ func (v *View) Predicates(subject string, limit int) (predicates []string, err e
 	}
 	for ok := it.First(); ok && len(predicates) < limit && err == nil; ok = it.Next() {
 		var t questionState
-		if t, err = decodeQuestionState(it.Value()); err == nil && t.values+t.qualified > 0 {
+		if t, err = decodeQuestionState(it.Value()); err == nil && t.visibleValues()+t.qualified > 0 {
 			predicates = append(predicates, string(bytes.TrimSuffix(it.Key()[len(prefix):], zero)))
 		}
 	}

@@ -123,3 +123,17 @@ func TestNarrowerSubjects(t *testing.T) {
 	past, _, err := s.viewAt(1).Narrower("drug", "dose", false, 9)
 	expect(t, printed(slices.Contains(past, "drug:hidden"), err), "true")
 }
+
+func TestAClaimThatItsOwnCopyHasReplacedStillCounts(t *testing.T) {
+	s := newLedger(t)
+	original := stating(ann, "a", "size", "1")
+	repeated := stating(ann, "a", "size", "1", func(a *assertion.Assertion) {
+		a.Timestamp++
+		a.DerivedFrom = []assertion.Hash{original.ContentHash()}
+	})
+	s.store(original, repeated)
+	expect(t, printed(s.viewAt(0).CountValues("a", "size")), "1 0")
+	expect(t, printed(s.viewAt(0).Predicates("a", 9)), "[size]")
+	s.store(supersede(ann, repeated, assertion.Retracts, shelfTime), supersede(ann, original, assertion.Retracts, shelfTime))
+	expect(t, printed(s.viewAt(0).CountValues("a", "size")), "0 0")
+}

@@ -42,13 +42,14 @@ func (v *View) Narrower(subject, predicate string, past bool, limit int) (subjec
 			continue
 		}
 		t, err := decodeQuestionState(it.Value())
+		values := t.visibleValues()
 		if err == nil && v.recounting() {
-			t.values, t.qualified, err = v.countValuesByReading(string(name), predicate)
+			values, t.qualified, err = v.countValuesByReading(string(name), predicate)
 		}
 		if err != nil {
 			return nil, false, v.db.checkCorruption(err)
 		}
-		if t.values+t.qualified > 0 || past || v.known != nil { // what was visible then may be hidden now
+		if values+t.qualified > 0 || past || v.known != nil { // what was visible then may be hidden now
 			if len(subjects) == limit {
 				return subjects, true, nil
 			}

@@ -17,7 +17,7 @@ func (t *questionState) claims() (least int, plain bool) {
 	if t.inline {
 		return len(t.inlineList)/inlineEntryLen + int(t.qualified), t.qualified == 0
 	}
-	return int(t.values + t.qualified), false
+	return int(t.visibleValues() + t.qualified), false
 }
 
 // PlainClaims counts the visible claims on a question without reading them, including those of retracted

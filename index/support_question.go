@@ -19,7 +19,7 @@ type questionState struct {
 	// pendingOriginals is how many claims have copies that are still to be updated. The sums are wrong until it is
 	// 0.
 	qualified, pendingOriginals uint64
-	// values is how many the visible claims give.
+	// values is how many have sums. Readers use visibleValues.
 	values uint64
 	// rank is that of its mark (several_values.go), 0 if it has none.
 	rank uint16
@@ -28,6 +28,15 @@ type questionState struct {
 	inlineList inlineList
 	// composition says what kinds of claims are in the sums (support_lists_copies.go).
 	composition composition
+}
+
+// visibleValues is the least number of values that the visible claims give. The sums leave copies out, so they
+// lack a value whose original was replaced by its own copy, although answers count that one.
+func (t *questionState) visibleValues() uint64 {
+	if t.composition.copies > 0 {
+		return max(t.values, 1)
+	}
+	return t.values
 }
 
 // inlineMark begins the state of a question with an inline list. Other states begin with the highest byte of
@@ -264,7 +273,7 @@ func (b *Batch) writeSums(name sumsName, s *valueSums, empty bool) error {
 	return b.writeOnly.Set(name.key(supportValue), nil, nil)
 }
 
-// CountValues says how many values the visible claims on a question give, and how many of
+// CountValues says how many values the visible claims on a question give at least, and how many of
 // them hold for a time only or deny a value.
 func (v *View) CountValues(subject, predicate string) (values, qualified uint64, err error) {
 	if v.recounting() {
@@ -278,5 +287,5 @@ func (v *View) CountValues(subject, predicate string) (values, qualified uint64,
 		return 0, 0, err
 	}
 	t, err := decodeQuestionState(raw)
-	return t.values, t.qualified, v.db.checkCorruption(err)
+	return t.visibleValues(), t.qualified, v.db.checkCorruption(err)
 }
