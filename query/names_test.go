@@ -137,3 +137,15 @@ func TestASourceIsFoundByItsRegistrationOrItsClaims(t *testing.T) {
 		t.Errorf("a source outside the scope: %v", err)
 	}
 }
+
+func TestOnlyAMemoryIgnoresTheCapitalOfAShortName(t *testing.T) {
+	f := querytest.Empty(t)
+	f.Write(querytest.ClaimOf("chat: ann/user city Graz"))
+	f.Options.Scope = "ann/" // the prefix of the API key
+	for scope, want := range map[string]string{"ann/": "ann/user", "": "ann/User"} {
+		got := querytest.Run(f, query.Reader.Spellings, v1.SpellingsRequest{Scope: scope, Subjects: []string{"ann/User"}})
+		if got.Subjects[0].Use != want {
+			t.Errorf("in the scope %q: %+v", scope, got.Subjects)
+		}
+	}
+}

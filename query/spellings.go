@@ -19,10 +19,14 @@ import (
 func (r Reader) Spellings(req v1.SpellingsRequest) (out *v1.SpellingsResponse, err error) {
 	r.Scope = cmp.Or(req.Scope, r.Scope)
 	out = &v1.SpellingsResponse{Index: r.Index(), DefaultConfidence: DefaultConfidence}
-	if out.Subjects, err = r.spellNames(&SubjectField, req.Subjects, req.Exact); err != nil {
+	sameSubject := SubjectField.same
+	if req.Scope != "" { // a key's prefix alone is no memory, and its tables may have both a and A
+		sameSubject = spelling.SameInMemory
+	}
+	if out.Subjects, err = r.spellNames(&SubjectField, sameSubject, req.Subjects, req.Exact); err != nil {
 		return nil, err
 	}
-	if out.Predicates, err = r.spellNames(&PredicateField, req.Predicates, req.Exact); err != nil {
+	if out.Predicates, err = r.spellNames(&PredicateField, PredicateField.same, req.Predicates, req.Exact); err != nil {
 		return nil, err
 	}
 	out.Sources, err = r.spellSources(req.Sources, req.Exact)
@@ -32,7 +36,7 @@ func (r Reader) Spellings(req v1.SpellingsRequest) (out *v1.SpellingsResponse, e
 // DefaultConfidence is that of a claim whose author gives none.
 const DefaultConfidence = 1.0
 
-func (r Reader) spellNames(field *NameField, names []string, exact bool) ([]v1.Spelling, error) {
+func (r Reader) spellNames(field *NameField, keyOf func(name, scope string) string, names []string, exact bool) ([]v1.Spelling, error) {
 	similar, first := r.similarNames(field), map[string]string{}
 	inUse := func(name string) (bool, error) {
 		n, err := r.Uses(field, name, 1)
@@ -47,9 +51,9 @@ func (r Reader) spellNames(field *NameField, names []string, exact bool) ([]v1.S
 		if err != nil {
 			return s, err
 		}
-		key := field.same(name, r.Scope)
+		key := keyOf(name, r.Scope)
 		if !exact {
-			same := slices.DeleteFunc(slices.Clone(spellings[name]), func(other string) bool { return field.same(other, r.Scope) != key })
+			same := slices.DeleteFunc(slices.Clone(spellings[name]), func(other string) bool { return keyOf(other, r.Scope) != key })
 			if s.Use, err = r.mostUsed(field, same); s.Use != "" || err != nil {
 				return s, err
 			}

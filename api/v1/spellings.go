@@ -23,6 +23,7 @@ type SpellingsRequest struct {
 	Sources []string `json:"sources,omitempty" constraint:"maxItems=1000"`
 	// Scope is what the subjects begin with, such as "alice/". Only the names in claims on such
 	// subjects count as in use. The default is the API key's prefix.
+	// If it is given, short subjects that differ only in the case of their first letter are one.
 	Scope string `json:"scope,omitempty"`
 	// Exact keeps every name as it is, except that the forms of a DOI are still one source.
 	Exact bool `json:"exact,omitempty"`

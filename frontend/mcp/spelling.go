@@ -11,7 +11,7 @@ import (
 // adopt replaces names by the spellings in use, and keeps the notes that say so for the answer.
 // A tool that reads may name a row by its label, and one that writes is told the key.
 func (c *call) adopt(ctx context.Context, e effect, names ...*client.Names) error {
-	how := client.Spelling{Exact: c.ExactNames}
+	how := client.Spelling{Scope: c.Prefix, Exact: c.ExactNames}
 	switch {
 	case c.ExactNames:
 	case e == reads:

@@ -5,7 +5,7 @@
 // accents, hyphens and dots; Variants finds them in a sorted index. Similarity ranks the
 // rest: typing errors and parts of names.
 //
-// Same, SameSubject and SameSource are the rule by which tools adopt a spelling that is in use,
+// Same, SameSubject, SameInMemory and SameSource are the rule by which tools adopt a spelling that is in use,
 // and Alike finds the names that they only point to. Identifiers, which are addresses, paths and
 // ids, have no other spellings.
 //

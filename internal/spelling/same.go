@@ -34,6 +34,18 @@ func SameSubject(name, prefix string) string {
 	return afterScope(name, prefix, func(rest string) string { return plainExcept(rest, isIdentifier) })
 }
 
+// SameInMemory is SameSubject in the scope of a memory, where the case of a short name's first letter does not
+// matter either: a model writes user in one sentence and User in the next. CO is still not Co.
+func SameInMemory(name, scope string) string {
+	same := SameSubject(name, scope)
+	rest, inScope := strings.CutPrefix(same, scope)
+	if !inScope || rest == "" || utf8.RuneCountInString(rest) > shortSubject || HasIdentifier(rest) {
+		return same
+	}
+	first, size := utf8.DecodeRuneInString(rest)
+	return scope + string(lower(first)) + rest[size:]
+}
+
 func afterScope(name, prefix string, same func(string) string) string {
 	scope := max(len(prefix), strings.IndexByte(name, '/')+1)
 	if webAddress.MatchString(name) || utf8.RuneCountInString(name[scope:]) <= shortSubject {

@@ -3,6 +3,7 @@ package spelling
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -137,5 +138,24 @@ func TestWhatToolsTreatAsOneSource(t *testing.T) {
 		if got := SameSource(tc.a) == SameSource(tc.b); got != tc.same {
 			t.Errorf("%q and %q: same is %v", tc.a, tc.b, got)
 		}
+	}
+}
+
+func TestInAMemoryTheFirstLetterOfAShortNameHasNoCase(t *testing.T) {
+	same := func(a, b string) bool { return SameInMemory(a, "ann/") == SameInMemory(b, "ann/") }
+	rapid.Check(t, func(t *rapid.T) {
+		first := rapid.StringMatching(`[a-zéя]`).Draw(t, "first")
+		rest := rapid.StringMatching(`[a-z]{1,4}`).Draw(t, "rest")
+		small := first + rest
+		capital := strings.ToUpper(first) + rest
+		if !same("ann/"+small, "ann/"+capital) || same("ann/"+capital, "ann/"+strings.ToUpper(small)) || same("bob/"+small, "bob/"+capital) {
+			t.Fatalf("%s and %s", small, capital)
+		}
+		if blocked, _ := Blocked("ann/"+capital, "p"); blocked != "ann/"+capital {
+			t.Fatalf("an erasure hashes %s as %s", capital, blocked)
+		}
+	})
+	if same("ann/aB3", "ann/AB3") {
+		t.Error("two ids are one")
 	}
 }

@@ -89,7 +89,7 @@ func (x *extraction) note(format string, args ...any) {
 
 // draft turns the items of a reply into claims, and notes those that it leaves out.
 func (x *extraction) draft(items []prose.Item, exact bool) error {
-	names := v1.SpellingsRequest{Exact: exact}
+	names := v1.SpellingsRequest{Scope: x.Scope, Exact: exact}
 	for _, item := range items {
 		names.Subjects, names.Predicates = append(names.Subjects, x.Scope+item.Subject), append(names.Predicates, item.Predicate)
 	}

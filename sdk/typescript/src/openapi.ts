@@ -6019,7 +6019,7 @@ export interface components {
              */
             labels?: "read" | "write";
             predicates?: string[];
-            /** @description What the subjects begin with, such as "alice/". Only the names in claims on such subjects count as in use. The default is the API key's prefix. */
+            /** @description What the subjects begin with, such as "alice/". Only the names in claims on such subjects count as in use. The default is the API key's prefix. If it is given, short subjects that differ only in the case of their first letter are one. */
             scope?: string;
             /** @description The texts that source hashes are made from. */
             sources?: string[];
