@@ -15,7 +15,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/importer/mapping"
+	"github.com/stemedb/stemedb/internal/display"
 	"github.com/stemedb/stemedb/internal/stepsettings"
 )
 
@@ -329,7 +329,7 @@ func (n *fakeNode) storeClaims(r *http.Request) any {
 		if err := a.Verify(assertion.VerifyOptions{}); err != nil {
 			n.Error(err)
 		}
-		hash, value := a.ContentHash(), mapping.ValueText(a.Object)
+		hash, value := a.ContentHash(), display.Value(a.Object)
 		result, given := n.results[value]
 		known := n.find(hash)
 		if !given && known != nil {
@@ -474,7 +474,7 @@ func (n *fakeNode) expectClaims(want string) {
 	var got []string
 	for _, c := range n.claims {
 		if !c.withdrawn && !c.quarantined {
-			got = append(got, c.Subject+"="+mapping.ValueText(c.Object))
+			got = append(got, c.Subject+"="+display.Value(c.Object))
 		}
 	}
 	slices.Sort(got)

@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
+	"github.com/stemedb/stemedb/internal/display"
 )
 
 func newPlainUser(t *testing.T) *user {
@@ -197,7 +198,7 @@ type answering map[string]v1.BatchResult
 func (a answering) AssertBatchWithSources(_ context.Context, claims []*assertion.Assertion, _ map[assertion.Hash]string) (*v1.BatchResponse, error) {
 	out := new(v1.BatchResponse)
 	for _, claim := range claims {
-		out.Results = append(out.Results, a[mapping.ValueText(claim.Object)])
+		out.Results = append(out.Results, a[display.Value(claim.Object)])
 	}
 	return out, nil
 }

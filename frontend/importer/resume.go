@@ -26,7 +26,7 @@ type cursor struct {
 func newCursor(t *table.Table) *cursor {
 	c := &cursor{hasher: blake3.New()}
 	if t.Format != table.JSON && t.Format != table.NDJSON {
-		for _, name := range t.Columns {
+		for _, name := range t.Headings() {
 			c.addField(name)
 		}
 	}

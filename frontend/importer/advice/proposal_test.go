@@ -40,10 +40,12 @@ func TestTheRolesOfColumns(t *testing.T) {
 		"only bounds and values may be sparse": {"quay,subject,source,source_class,confidence,predicate,date,valid_from,valid_until" +
 			numbered("Q#,s,x,Expert,0.5,p,2024-01-01,2024-01-01,2025-01-01", 1, 15) + numbered("Q#,,,,,,,,", 16, 20),
 			Proposal{Subject: "quay", ValidFrom: "valid_from", ValidUntil: "valid_until"}},
-		"a sparse value":    {"quay,predicate,object,note Q0,p,x,n" + numbered("Q#,p,,", 1, 20), Proposal{Subject: "quay", Predicate: "predicate", Skipped: []string{"note"}}},
-		"no predicate":      {"quay,value,note Q1,1.5,n Q2,2.5,n", Proposal{Subject: "quay"}},
-		"a file of rejects": {"refused_reason,quay bad,Q1", Proposal{Subject: "quay", Skipped: []string{"refused_reason"}}},
-		"mostly objects":    {`{"quay":"Q1","half":{},"most":{}} {"quay":"Q2","half":"x","most":[[1]]}`, Proposal{Subject: "quay", Skipped: []string{"most"}}},
+		"a sparse value":          {"quay,predicate,object,note Q0,p,x,n" + numbered("Q#,p,,", 1, 20), Proposal{Subject: "quay", Predicate: "predicate", Skipped: []string{"note"}}},
+		"names without a heading": {",berths,cranes, North,4,12, South,7,30,", Proposal{Subject: "column 1", Skipped: []string{"column 4"}}},
+		"a filtered index":        {",quay,berths 17,North,4 250,South,7", Proposal{Subject: "quay", Skipped: []string{"column 1"}}},
+		"no predicate":            {"quay,value,note Q1,1.5,n Q2,2.5,n", Proposal{Subject: "quay"}},
+		"a file of rejects":       {"refused_reason,quay bad,Q1", Proposal{Subject: "quay", Skipped: []string{"refused_reason"}}},
+		"mostly objects":          {`{"quay":"Q1","half":{},"most":{}} {"quay":"Q2","half":"x","most":[[1]]}`, Proposal{Subject: "quay", Skipped: []string{"most"}}},
 		"a pair in a long table": {"from,to,predicate,value,note" + numbered("A,T#,p,1.5,n B,T#,p,1.5,n C,T#,p,1.5,n", 1, 3),
 			Proposal{Subject: "from", SubjectPart: "to", Predicate: "predicate", Skipped: []string{"note"}}},
 	} {

@@ -32,7 +32,7 @@ func (s *Survey) Propose(offered []string, stored func(subject string) bool) (p 
 	for _, c := range s.columns {
 		switch {
 		case !slices.Contains(offered, c.name):
-		case table.IsRejectColumn(c.name), c.numbersRows(), 2*c.unusable > c.filled:
+		case table.IsRejectColumn(c.name), c.numbersRows(), 2*c.unusable > c.filled, c.unnamed && c.filled == 0:
 			p.Skipped = append(p.Skipped, c.name)
 		default:
 			free = append(free, c)
@@ -65,7 +65,8 @@ func (s *Survey) Propose(offered []string, stored func(subject string) bool) (p 
 		p.Subject, p.SubjectPart = s.subject(free, context, source, stored)
 	}
 	for _, c := range free {
-		if object != "" && c.name != p.Subject && c.name != p.SubjectPart {
+		isIndex := c.unnamed && c.position == 0 && len(c.integers) == c.filled // of a data frame, whose rows were filtered
+		if (object != "" || isIndex) && c.name != p.Subject && c.name != p.SubjectPart {
 			p.Skipped = append(p.Skipped, c.name)
 		}
 	}

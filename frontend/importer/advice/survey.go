@@ -34,6 +34,8 @@ var (
 type column struct {
 	name     string
 	position int
+	// unnamed says that it has no heading.
+	unnamed bool
 	// cells has a hash for each row, which is 0 for an empty cell.
 	cells                                 []uint64
 	filled, unusable, quantities, letters int
@@ -55,7 +57,7 @@ func NewSurvey(ctx context.Context, t *table.Table, names []string) (*Survey, er
 	s, seed, enough := new(Survey), maphash.MakeSeed(), errors.New("enough rows")
 	for i, name := range names {
 		if name != "" {
-			s.columns = append(s.columns, &column{name: name, position: i})
+			s.columns = append(s.columns, &column{name: name, position: i, unnamed: t.Unnamed(i)})
 		}
 	}
 	err := t.Each(ctx, func(row table.Row) error {

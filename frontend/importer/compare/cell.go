@@ -9,6 +9,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
+	"github.com/stemedb/stemedb/internal/display"
 )
 
 // cellKey names what one source says on one question. Claims for different periods do not replace
@@ -307,7 +308,7 @@ func (c *cellChange) describe(source string, key cellKey) Change {
 	seen := map[assertion.ObjectValue]bool{} // a source may have given the same list twice
 	for _, h := range slices.Backward(c.before) {
 		if !seen[h.value] {
-			before, seen[h.value] = append(before, mapping.ValueText(h.value)), true
+			before, seen[h.value] = append(before, display.Value(h.value)), true
 		}
 	}
 	for _, s := range c.after {

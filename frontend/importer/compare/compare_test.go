@@ -15,6 +15,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
+	"github.com/stemedb/stemedb/internal/display"
 )
 
 // says lists what each source says, as a lens reads it: the newest value of a cell with the rest of its
@@ -32,7 +33,7 @@ func (c *cluster) says(dated bool) map[string]bool {
 		}
 		first := newest[cell]
 		if assertion.ManyValued(a.Predicate, c.descriptions[a.Predicate]) || claim == first || first.List() != "" && first.List() == claim.List() {
-			said[cell+"="+mapping.ValueText(a.Object)] = true
+			said[cell+"="+display.Value(a.Object)] = true
 		}
 	}
 	return said

@@ -17,6 +17,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/internal/display"
 )
 
 var (
@@ -106,7 +107,7 @@ func (c *cluster) CheckBlocks(_ context.Context, r v1.BlockCheckRequest) (*v1.Bl
 		if claim.Object == nil {
 			continue
 		}
-		if why := cmp.Or(c.blocked[mapping.ValueText(*claim.Object)], c.blocked[claim.Hash.String()]); why != "" {
+		if why := cmp.Or(c.blocked[display.Value(*claim.Object)], c.blocked[claim.Hash.String()]); why != "" {
 			out.Blocked = append(out.Blocked, v1.Blocked{Claim: i, Why: why})
 		}
 	}
@@ -270,7 +271,7 @@ func (c *cluster) expect(want string) {
 	c.t.Helper()
 	var got []string
 	for _, a := range c.claims {
-		got = append(got, fmt.Sprintf("%s=%s@%d", a.Subject, mapping.ValueText(a.Object), a.Timestamp))
+		got = append(got, fmt.Sprintf("%s=%s@%d", a.Subject, display.Value(a.Object), a.Timestamp))
 	}
 	slices.Sort(got)
 	if strings.Join(got, " ") != want {

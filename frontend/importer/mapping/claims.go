@@ -2,7 +2,6 @@ package mapping
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -11,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/frontend/literal"
+	"github.com/stemedb/stemedb/internal/display"
 )
 
 // Unsigned is a claim with the cell that it came from and the name of its source.
@@ -32,17 +32,7 @@ type Unsigned struct {
 }
 
 // Value is the claim's object for a preview.
-func (u Unsigned) Value() string { return ValueText(u.Claim.Object) }
-
-// ValueText writes a value for a report. Numbers are written as in JSON, where a million has no exponent.
-func ValueText(v assertion.ObjectValue) string {
-	if number, ok := v.Number(); ok {
-		if text, err := json.Marshal(number); err == nil {
-			return string(text)
-		}
-	}
-	return v.String()
-}
+func (u Unsigned) Value() string { return display.Value(u.Claim.Object) }
 
 // MappedRow is a row with what the mapping makes of it.
 type MappedRow struct {
@@ -188,11 +178,8 @@ func readField[T any](row *MappedRow, f field, fixed T, parse func(string) (T, e
 
 // objectCells returns the values in a cell, with the column that types them. They are valid until the next call.
 func (p *Plan) objectCells(row *table.Row, object field) (*valueColumn, []table.Cell) {
-	name := object.name
-	if p.predicate.name != "" {
-		name = table.CleanName(row.Cell(p.predicate.index).Text)
-	}
-	column, cell := p.columns.named(name), row.Cell(object.index)
+	column := p.columns.named(p.columnName(row, object))
+	cell := row.Cell(object.index)
 	if len(column.Missing) > 0 && slices.Contains(column.Missing, cell.Trimmed()) {
 		return column, []table.Cell{cell}
 	}
@@ -230,4 +217,12 @@ func (p *Plan) cleaned(column *valueColumn, cell table.Cell) table.Cell {
 		cell.Text, cell.Kind = text, table.Untyped
 	}
 	return cell
+}
+
+// columnName is that of the valueColumn which a row's value belongs to.
+func (p *Plan) columnName(row *table.Row, object field) string {
+	if p.predicate.name != "" {
+		return table.CleanName(row.Cell(p.predicate.index).Text)
+	}
+	return object.name
 }

@@ -40,6 +40,8 @@ type valueColumn struct {
 	lookedUp bool
 	dates    *dateColumn
 	amounts  *amountColumn
+
+	percentages percentages
 }
 
 func (c *valueColumn) object(v table.Value) assertion.ObjectValue {

@@ -27,7 +27,7 @@ func (p *Plan) predicateOf(c *valueColumn) string {
 	return c.Name
 }
 
-// describe has a column read as dates or as amounts if its predicate is described so. It asks only once the
+// describe has a column read as dates, amounts or percentages if its predicate is described so. It asks only once the
 // column has a cell for which that matters, so that most plain imports need no request.
 //
 // A plain import also takes the type from the description, as an edition has done already, if the column
@@ -45,6 +45,7 @@ func (p *Plan) describe(ctx context.Context, c *valueColumn, cell table.Cell) er
 	if d == nil {
 		return err
 	}
+	c.percentages.asShown = d.Unit == "%" && c.scale == nil
 	c.amounts = c.newAmountColumn(d)
 	if p.Basis == nil && (fromEdition || c.amounts != nil) {
 		basis.Follow(&c.Column, d, c.untyped)
@@ -55,13 +56,13 @@ func (p *Plan) describe(ctx context.Context, c *valueColumn, cell table.Cell) er
 	return nil
 }
 
-// mayBeRewritten reports whether a cell could be a date or an amount, other than a plain number.
+// mayBeRewritten reports whether a cell could be a date, an amount or a percentage, other than a plain number.
 func (c *valueColumn) mayBeRewritten(cell table.Cell) bool {
 	if !strings.ContainsAny(cell.Text, "0123456789") {
 		return false
 	}
 	_, err := strconv.ParseFloat(cell.Trimmed(), 64)
-	return err != nil || c.dateFormat != ""
+	return err != nil || cell.Percent || c.dateFormat != ""
 }
 
 // hasValue reports whether a cell is sound, and neither empty nor marked as missing.

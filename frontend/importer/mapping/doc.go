@@ -17,6 +17,7 @@
 //     and month is that of the source, and a file that contradicts it gives no plan (dates.go).
 //   - An amount in the currency that is its predicate's unit is given without that currency (amounts.go).
 //     Also in a plain import, such a column has the described type, and so has any column with Mapping.FromEdition.
+//   - A workbook's percent cell gives the number that it shows if the unit is % and the column has no scale (percentages.go).
 //   - The values of a list in one cell are marked as a list, so they all count. They are a set, and the
 //     report says if that loses their order or repeats (sets.go), unless the column is read as one ordered value.
 //   - A plan keeps one bit in memory for each claim. All else that grows with the file is in temporary files.

@@ -198,7 +198,8 @@ func (p *Plan) infer(ctx context.Context) error {
 					lookupErr = p.describe(ctx, column, cell)
 				}
 				p.surveyDate(column, row, cell)
-				to(&column.Column, column.withoutCurrency(cell))
+				column.percentages.observe(cell)
+				to(&column.Column, column.withoutCurrency(column.percentages.read(cell)))
 			}
 		}
 	})

@@ -69,7 +69,7 @@ func (p *Plan) RefusalWriter(out io.Writer) func(Refusal) error {
 			needed := p.fields.columnsBehind(append(p.sharedFields(), *r.cell))
 			omitted = slices.DeleteFunc(p.fields.columnsBehind(p.objects), func(column int) bool { return slices.Contains(needed, column) })
 		}
-		return w.Write(r.row, r.Column, r.Reason, omitted)
+		return w.Write(p.withPercentagesRead(r.row), r.Column, r.Reason, omitted)
 	}
 }
 

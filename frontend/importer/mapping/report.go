@@ -87,7 +87,7 @@ func (p *Plan) warnings() []string {
 // guesses returns Plan.Guesses.
 func (p *Plan) guesses() (lines []string) {
 	for _, c := range p.columns.inOrder {
-		guesses := append(c.Guesses(), c.dates.remarks()...)
+		guesses := slices.Concat(c.Guesses(), c.dates.remarks(), c.percentRemarks())
 		if len(guesses) > 0 {
 			lines = append(lines, table.Name(c.Name)+": "+strings.Join(guesses, "; "))
 		}
@@ -100,7 +100,9 @@ func (p *Plan) guesses() (lines []string) {
 	return lines
 }
 
-func (c *valueColumn) remarks() []string { return append(c.Remarks(), c.dates.remarks()...) }
+func (c *valueColumn) remarks() []string {
+	return slices.Concat(c.Remarks(), c.dates.remarks(), c.percentRemarks())
+}
 
 func (p *Plan) reportHeader() (lines []string) {
 	fields := append(p.sharedFields(), p.objects...)

@@ -18,7 +18,7 @@ func TestTheReportSaysHowATableIsUnderstood(t *testing.T) {
 		{"value_columns: [v, w, x], object_type: auto, columns: {w: {object_type: reference}}", "s,v,w,x\na,1,b,\nb,true,c,\nc,2,,\n", []string{
 			`v: 1 boolean, 2 numbers; partly text because "true" in line 3 is not a number (2 of 3 cells are)`, "w: 2 references", "x: no values", fixedTime}},
 		{"value_columns: [start date]", "S,StartDate, note ,,$id,start\na,1,2,3,4,5\n", []string{
-			"start date: 1 text", `columns matched: "S" as s, "StartDate" as start date`, "columns not used: note, start", fixedTime}},
+			"start date: 1 text", `columns matched: "S" as s, "StartDate" as start date`, "columns not used: note, column 4, start", fixedTime}},
 		{"fields: {v: {from: [o.x, gone]}}, skip: [{column: t, if: z}]", `{"s":"a","o":{"x":1},"t":0,"u":0}`, []string{
 			"v: 1 text", "columns not used: u", "field v: no row has gone", fixedTime}},
 		{longTable + "columns: {p1: {}, p2: {}, o: {}}", "s,p,o\na,p1,1\n", []string{"p1: 1 text", "options that apply to no row: p2", fixedTime}},

@@ -24,7 +24,7 @@ func parseScale(text string) *big.Rat {
 // read returns what a cell of a source means. It scales the decimal digits and rounds once, so that
 // 2e-7 times a million is 0.2.
 func (c *valueColumn) read(cell table.Cell, source string) (table.Value, error) {
-	cell, err := c.asAmount(cell)
+	cell, err := c.asAmount(c.percentages.read(cell))
 	if err == nil {
 		cell, err = c.inISO(cell, source)
 	}

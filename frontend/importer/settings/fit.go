@@ -64,7 +64,7 @@ func (s *Settings) Fit(ctx context.Context, file *table.File, m mapping.Mapping)
 	}
 	for index, name := range t.Columns {
 		name = table.CleanName(name)
-		if !known[index] && name != "" && !slices.Contains(s.Columns, name) {
+		if !known[index] && name != "" && !t.Unnamed(index) && !slices.Contains(s.Columns, name) {
 			p.New = append(p.New, name)
 		}
 	}
@@ -82,7 +82,7 @@ func (s *Settings) Fit(ctx context.Context, file *table.File, m mapping.Mapping)
 
 // hasExactly also finds a name that several columns have, which Table.Index refuses.
 func hasExactly(t *table.Table, name string) bool {
-	return slices.ContainsFunc(t.Columns, func(column string) bool { return table.CleanName(column) == name })
+	return slices.ContainsFunc(t.Headings(), func(column string) bool { return table.CleanName(column) == name })
 }
 
 // dropMissingValues keeps the value columns that the table has or the mapping computes, and only their options.

@@ -89,7 +89,7 @@ func Of(plan *mapping.Plan) Settings {
 		return Settings{Withheld: NeedsFile}
 	}
 	s := Settings{Mapping: &m, PerFile: perFileFlags(&m)}
-	for _, name := range plan.Table().Columns {
+	for _, name := range plan.Table().Headings() {
 		s.Columns = append(s.Columns, table.CleanName(name))
 	}
 	m.Source, m.SourceClass, m.Confidence = "", "", 1

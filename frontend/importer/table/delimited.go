@@ -64,7 +64,7 @@ func (t *Table) openDelimited(ctx context.Context, head string, wanted []string)
 	if len(ends) > 0 {
 		t.describe("line ends %s", strings.Join(ends, " and "))
 	}
-	if err := t.useHeader(best.row); err != nil {
+	if err := t.useHeader(best.row, 0); err != nil {
 		return err
 	}
 	return t.surveySurplus(ctx)
@@ -82,13 +82,17 @@ type delimitedReader struct {
 }
 
 func (r *delimitedReader) each(visit func(Row) error) error {
+	gap := false
 	for first, ok := r.lines.peek(0); ok; first, ok = r.lines.peek(0) {
 		if first.text == "" || strings.IndexByte(decorationStarts, first.text[0]) >= 0 && decoration.MatchString(first.text) ||
 			r.lines.number == 1 && separatorLine.MatchString(first.text+"\n") {
+			gap = gap || first.text == ""
 			r.lines.skip(1)
 			continue
 		}
 		row, err := r.next(first)
+		row.afterGap = gap
+		gap = false
 		if err == nil {
 			err = visit(row)
 		}

@@ -13,6 +13,7 @@
 //   - Every guess is described in words and can be overridden. Where two readings
 //     are plausible, the result is an error that names the deciding option by its
 //     command-line flag.
+//   - A column without a heading is named by its position.
 //   - An input that is known not to be the whole table (Partial) is refused, unless the options allow it.
 //   - A bad cell or row is marked as such, and reading goes on. Damage that hides
 //     where rows begin or end is an error.

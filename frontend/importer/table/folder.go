@@ -114,6 +114,7 @@ func (t *Table) openFolder(ctx context.Context, wanted []string) error {
 		})
 	}
 	t.Columns = []string{fileColumn}
+	t.headings = []string{fileColumn}
 	index := map[string]int{fileColumn: 0}
 	err := eachPart(ctx, func(name string, part *Table) error {
 		if t.Format == "" {
@@ -126,6 +127,10 @@ func (t *Table) openFolder(ctx context.Context, wanted []string) error {
 		for i, column := range part.namesInFolder(wanted) {
 			if _, known := index[column]; !known && (len(index) < maxColumns || slices.Contains(part.wanted, i)) {
 				index[column], t.Columns = len(index), append(t.Columns, column)
+				if part.Unnamed(i) {
+					column = part.heading(i)
+				}
+				t.headings = append(t.headings, column)
 			}
 		}
 		return nil

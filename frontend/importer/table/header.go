@@ -77,7 +77,7 @@ func (t *Table) Index(name string) (int, error) {
 		var found []int
 		sought := form(name)
 		for i, column := range t.Columns {
-			if form(column) == sought {
+			if form(column) == sought || sought == "" && t.Unnamed(i) { // stored settings have the empty heading
 				found = append(found, i)
 			}
 		}
@@ -116,6 +116,7 @@ type headerGuess struct {
 	row     Row
 	found   int // how many of the wanted names it has
 	regular int // how many rows have as many cells as it, if that is more than one
+	width   int // the most cells that a row below it has
 }
 
 func (g headerGuess) betterThan(other headerGuess) bool {
@@ -144,6 +145,11 @@ func (t *Table) guessHeader(ctx context.Context, source rowSource, wanted []stri
 				found++
 			}
 		}
+		for i := 0; found > 0 && i < len(row.Cells); i++ {
+			if CleanName(row.Cells[i].Text) == "" && sought[foldName(positionalName(i))] {
+				found++
+			}
+		}
 		if found > guess.found {
 			guess.row, guess.found = row, found
 		}
@@ -151,6 +157,9 @@ func (t *Table) guessHeader(ctx context.Context, source rowSource, wanted []stri
 	for _, row := range rows {
 		if len(row.Cells) > 1 && len(row.Cells) == len(guess.row.Cells) {
 			guess.regular++
+		}
+		if row.Line > guess.row.Line {
+			guess.width = max(guess.width, len(row.Cells))
 		}
 	}
 	return guess, nil
@@ -198,7 +207,8 @@ func (r Row) texts() []string {
 	return texts
 }
 
-func (t *Table) useHeader(header Row) error {
+// useHeader names the columns. A header gives at least width of them.
+func (t *Table) useHeader(header Row, width int) error {
 	switch {
 	case len(t.options.ColumnNames) > 0:
 		t.Columns, t.headerLine = t.options.ColumnNames, t.options.HeaderRow
@@ -210,10 +220,51 @@ func (t *Table) useHeader(header Row) error {
 	case header.Problem != "":
 		return fmt.Errorf("the header in line %d: %s", header.Line, header.Problem)
 	default:
-		t.Columns, t.headerLine = header.texts(), header.Line
+		t.headings = header.texts()
+		t.Columns = columnNames(t.headings, width)
+		t.headerLine = header.Line
 		t.describe("header in line %d", header.Line)
 	}
 	return nil
+}
+
+func positionalName(column int) string { return fmt.Sprint("column ", column+1) }
+
+// columnNames gives each column without a heading a name that no heading has.
+func columnNames(headings []string, width int) []string {
+	names := make([]string, max(len(headings), width))
+	copy(names, headings)
+	taken := foldedSet(headings)
+	for i, name := range names {
+		if CleanName(name) != "" {
+			continue
+		}
+		names[i] = positionalName(i)
+		for n := 2; taken[foldName(names[i])]; n++ {
+			names[i] = fmt.Sprintf("%s (%d)", positionalName(i), n)
+		}
+	}
+	return names
+}
+
+// Headings returns the names of the columns as the file has them, so some may be empty or missing.
+func (t *Table) Headings() []string {
+	if t.headings == nil {
+		return t.Columns
+	}
+	return t.headings
+}
+
+func (t *Table) heading(column int) string {
+	if headings := t.Headings(); column < len(headings) {
+		return headings[column]
+	}
+	return ""
+}
+
+// Unnamed reports whether a column has no heading, and is therefore named by its position.
+func (t *Table) Unnamed(column int) bool {
+	return column < len(t.Columns) && t.heading(column) != t.Columns[column]
 }
 
 // headerSet recognises the header when it comes again, as in concatenated files.
@@ -239,7 +290,7 @@ func (h headerSet) matches(row Row) bool {
 
 func (t *Table) skipRepeatedHeader(row Row) error {
 	for _, column := range t.wanted {
-		if foldName(row.Cell(column).Text) != foldName(t.Columns[column]) {
+		if foldName(row.Cell(column).Text) != foldName(t.heading(column)) {
 			if t.options.inFolder {
 				return fmt.Errorf("line %d repeats the header in another order: split the file there", row.Line)
 			}

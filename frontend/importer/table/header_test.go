@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"golang.org/x/text/unicode/norm"
+	"pgregory.net/rapid"
 )
 
 func TestLongValuesAreNotFoldedToFindTheHeader(t *testing.T) {
@@ -17,4 +18,20 @@ func TestLongValuesAreNotFoldedToFindTheHeader(t *testing.T) {
 			t.Errorf("%+q is not taken for %q", spelling, name)
 		}
 	}
+}
+
+func TestEveryColumnHasANameThatFindsIt(t *testing.T) {
+	rapid.Check(t, func(r *rapid.T) {
+		headings := rapid.Permutation([]string{"", "", " ", "name", "Column_1", "column 2"}).Draw(r, "headings")
+		header := strings.Join(headings, ",") + "\n"
+		content := header + "0,1,2,3,4,5\n" + header
+		for i, name := range mustOpen(t, content, Options{}, "name").Columns {
+			table := mustOpen(t, content, Options{}, "name", name)
+			if CleanName(name) == "" || table.wanted[1] != i || table.Unnamed(i) != (CleanName(headings[i]) == "") {
+				r.Fatalf("%q: column %d has the name %q", headings, i, name)
+			}
+			same(t, "the headings", table.Headings(), headings)
+			same(t, "the rows", textsOf(mustReadRows(t, table)), []string{"0|1|2|3|4|5"})
+		}
+	})
 }

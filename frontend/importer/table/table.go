@@ -32,6 +32,8 @@ type Cell struct {
 	Kind Kind
 	// List says that Text is a JSON array, which Items reads.
 	List bool
+	// Percent says that a workbook shows the number as a percentage, which is a hundred times Text.
+	Percent bool
 	// Problem says why the cell cannot be used, if so.
 	Problem string
 }
@@ -56,6 +58,8 @@ type Row struct {
 	Raw string
 	// unended says that a row of delimited text lacks its line end, and openQuote that it lacks a closing quote mark.
 	unended, openQuote bool
+	// afterGap says that the reader has passed over an empty line before it.
+	afterGap bool
 }
 
 // Cell returns the cell in a column, which is Absent if the row is too short.
@@ -78,7 +82,7 @@ var errStop = errors.New("stop reading")
 // Table is a file whose layout is known. It is not safe for concurrent use.
 type Table struct {
 	Format Format
-	// Columns are the names in the header.
+	// Columns are the names in the header. A column without a heading is named by its position, as in "column 1".
 	Columns []string
 	// Prepare, if set, sees each sound row before it is visited. It may add computed cells, or drop the row.
 	Prepare func(*Row) (keep bool)
@@ -88,6 +92,7 @@ type Table struct {
 	source     rowSource
 	charset    charset
 	separator  string
+	headings   []string // as the file has them; nil if they are the Columns
 	headerLine int
 	safeWidth  int // a row with surplus cells is refused if its content goes further
 	wanted     []int
@@ -171,19 +176,25 @@ func (t *Table) CutOff() string { return t.cutOff }
 // repeated headers. It stops at the first error of the file or of visit.
 func (t *Table) Each(ctx context.Context, visit func(Row) error) error {
 	t.notes, t.cutOff = nil, ""
-	header := newHeaderSet(t.Columns)
+	header := newHeaderSet(t.Headings())
 	var last, beforeLast Row
 	var rest tail
+	var end lastBlock
 	rows := 0
 	err := t.source(ctx, func(row Row) error {
 		switch {
 		case t.options.LastRow > 0 && row.Line > t.options.LastRow:
 			return t.lookAtTail(&rest, row, last, t.headerLine > 0 && header.matches(row))
-		case row.Line <= t.headerLine, row.Raw == "" && !slices.ContainsFunc(row.Cells, Cell.filled):
+		case row.Line <= t.headerLine:
+			return nil
+		case row.Raw == "" && !slices.ContainsFunc(row.Cells, Cell.filled):
+			end.gap = t.separator != "" || t.Format == XLSX // other formats have no lines
 			return nil
 		case t.headerLine > 0 && header.matches(row):
+			end = lastBlock{}
 			return t.skipRepeatedHeader(row)
 		}
+		end.gap = end.gap || row.afterGap
 		rows++
 		if t.file.MaxRows > 0 && rows > t.file.MaxRows {
 			return fmt.Errorf("the table has more than %d rows, which is the limit here", t.file.MaxRows)
@@ -198,6 +209,7 @@ func (t *Table) Each(ctx context.Context, visit func(Row) error) error {
 			return nil
 		}
 		last, beforeLast = row, last
+		end.add(row)
 		return visit(row)
 	})
 	if rest.rows > 0 {
@@ -209,6 +221,7 @@ func (t *Table) Each(ctx context.Context, visit func(Row) error) error {
 		if beforeLast.Line > 0 && isFootnote(last) {
 			t.warnOfTotals(beforeLast)
 		}
+		t.warnOfNotes(&end)
 	}
 	if errors.Is(err, errStop) {
 		return nil

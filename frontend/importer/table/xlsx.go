@@ -78,7 +78,7 @@ func (t *Table) openWorkbook(ctx context.Context, wanted []string) error {
 		t.describe("sheet %s", Quote(chosen.Name))
 	}
 	t.Format = XLSX
-	if err := t.useHeader(best.row); err != nil {
+	if err := t.useHeader(best.row, best.width); err != nil { // a workbook does not store empty headings
 		return err
 	}
 	return t.fillMerges(ctx, w, chosen)

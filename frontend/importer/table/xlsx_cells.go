@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"math/big"
 	"regexp"
 	"strconv"
 	"strings"
@@ -47,12 +48,13 @@ func (w *workbook) rows(s sheet) rowSource {
 	return func(ctx context.Context, visit func(Row) error) error {
 		line := 0
 		return eachElement(ctx, w, s.part, "row", func(stored sheetRow) error {
+			gap := stored.Number > line+1
 			line = max(line+1, stored.Number)
 			cells, err := w.cells(stored.Cells)
 			if err != nil {
 				return fmt.Errorf("sheet %s, row %d: %w", Quote(s.Name), line, err)
 			}
-			return visit(Row{Line: line, Cells: cells})
+			return visit(Row{Line: line, Cells: cells, afterGap: gap})
 		})
 	}
 }
@@ -115,15 +117,17 @@ func (w *workbook) cell(c sheetCell) (Cell, error) {
 		if c.Style < uint(len(w.formats)) {
 			format = w.formats[c.Style]
 		}
-		return format.cell(c.Value, w.date1904), nil
+		cell := format.cell(c.Value, w.date1904)
+		cell.Percent = format.percent && cell.Kind == NumberCell
+		return cell, nil
 	}
 	return Cell{Text: richText{Text: c.Value}.String(), Kind: Untyped}, nil
 }
 
 // numberFormat is the part of a cell's format that changes what its number means.
 type numberFormat struct {
-	date, clock bool
-	code        codeFormat
+	date, clock, percent bool
+	code                 codeFormat
 }
 
 // formatLiteral matches what a format code holds besides placeholders: quoted and
@@ -135,8 +139,9 @@ var formatLiteral = regexp.MustCompile(`"[^"]*"|[\\_*].|\[[^\]]*[^\]hms][^\]]*\]
 func parseNumberFormat(id int, code string) numberFormat {
 	if code == "" {
 		return numberFormat{
-			date:  id >= 14 && id <= 17 || id == 22 || id >= 27 && id <= 31 || id >= 34 && id <= 36 || id >= 50 && id <= 58,
-			clock: id >= 18 && id <= 21 || id == 32 || id == 33 || id >= 45 && id <= 47,
+			date:    id >= 14 && id <= 17 || id == 22 || id >= 27 && id <= 31 || id >= 34 && id <= 36 || id >= 50 && id <= 58,
+			clock:   id >= 18 && id <= 21 || id == 32 || id == 33 || id >= 45 && id <= 47,
+			percent: id == 9 || id == 10,
 		}
 	}
 	if format := parseCodeFormat(code); format != nil {
@@ -144,8 +149,9 @@ func parseNumberFormat(id int, code string) numberFormat {
 	}
 	code = formatLiteral.ReplaceAllString(strings.ToLower(code), "")
 	return numberFormat{
-		date:  strings.ContainsAny(code, "yd") || strings.Contains(code, "mmm"),
-		clock: strings.ContainsAny(code, "hs"),
+		date:    strings.ContainsAny(code, "yd") || strings.Contains(code, "mmm"),
+		clock:   strings.ContainsAny(code, "hs"),
+		percent: strings.Contains(code, "%"),
 	}
 }
 
@@ -168,6 +174,17 @@ func (f numberFormat) cell(stored string, date1904 bool) Cell {
 	case isDigits(strings.TrimPrefix(stored, "-")):
 		return Cell{Text: stored, Kind: NumberCell}
 	}
+	return floatCell(value, 64)
+}
+
+// AsPercentage returns a percent cell as the number before its sign, with all the digits that are stored. It moves
+// the decimal point, so that 0.07 is exactly 7. Any other cell stays as it is.
+func (c Cell) AsPercentage() Cell {
+	if !c.Percent || c.Problem != "" {
+		return c
+	}
+	exact, _ := new(big.Rat).SetString(c.Text) // it is a finite number
+	value, _ := exact.Mul(exact, big.NewRat(100, 1)).Float64()
 	return floatCell(value, 64)
 }
 

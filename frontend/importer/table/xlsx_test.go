@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"pgregory.net/rapid"
 )
 
 // sheetOf writes rows whose cells are separated by "|". A cell that begins with "<" is XML, and any other a text.
@@ -187,4 +189,17 @@ func TestTheSizeOfAWorkbookIsBounded(t *testing.T) {
 	const readAhead = 8 << 10 // what the XML decoder has buffered does not count
 	_, err := Open(t.Context(), mustUnpack(t, "t", workbookOf(sheetOf(strings.Repeat("x", maxElementBytes+readAhead))), Resources{}), Options{}, nil)
 	same(t, "one row", message(err), `"xl/s1.xml" has an element of more than 8 MiB: save the sheet as CSV`)
+}
+
+func TestAPercentageKeepsItsDigits(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		shown := rapid.StringMatching(`-?[1-9]\d{0,3}(\.\d{0,8}[1-9])?`).Draw(t, "shown")
+		for code, want := range map[string]bool{"0%": true, "0.0 %;[Red]-0.0 %": true, `0.0"%"`: false, `0\%`: false} {
+			w := workbook{formats: []numberFormat{parseNumberFormat(164, code)}}
+			cell, err := w.cell(sheetCell{Value: shown + "E-2"})
+			if got := cell.AsPercentage().Text; err != nil || (got == shown) != want {
+				t.Fatalf("%s in the format %s is %s (%v)", shown, code, got, err)
+			}
+		}
+	})
 }
