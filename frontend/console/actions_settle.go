@@ -3,7 +3,6 @@ package console
 import (
 	"cmp"
 	"errors"
-	"math"
 	"net/http"
 	"net/url"
 	"path"
@@ -16,6 +15,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/literal"
 	"github.com/stemedb/stemedb/frontend/settling"
 )
 
@@ -154,13 +154,8 @@ func settle(v *visit, form url.Values) (*decided, error) {
 
 // parseValue reads a number or boolean only if that loses nothing: 2.10 and 007 stay texts.
 func parseValue(text string) assertion.ObjectValue {
-	if n, err := strconv.ParseFloat(text, 64); err == nil && number(n) == text && !math.IsNaN(n) && !math.IsInf(n, 0) {
-		return assertion.Number(n)
-	}
-	if text == "true" || text == "false" {
-		return assertion.Boolean(text == "true")
-	}
-	return assertion.Text(text)
+	value, _ := literal.Value(text, "") // without a type it cannot fail
+	return value
 }
 
 var confirmation = regexp.MustCompile(` \(confirmed [^()]*\)$`)

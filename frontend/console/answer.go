@@ -25,32 +25,14 @@ func (a answer) Numeric() bool {
 	return len(a.Shown) > 0 && !slices.ContainsFunc(a.Shown, func(x v1.AnswerValue) bool { return !isNumber(x.Value) })
 }
 
-// Text is the answer in a few words, with the digits of its numbers grouped.
-func (a answer) Text() string {
-	if a.Numeric() {
-		return grouped(a.Answer.Text)
-	}
-	return a.Answer.Text
-}
-
 func isNumber(x assertion.ObjectValue) bool {
 	_, ok := x.Number()
 	return ok
 }
 
-func valueText(x v1.AnswerValue) string {
-	if isNumber(x.Value) {
-		return grouped(x.Text)
-	}
-	return x.Text
-}
-
-// listedValue is the beginning of a value that stands among others. The commas that group digits need no quotes.
+// listedValue is the beginning of a value that stands among others.
 func listedValue(x v1.AnswerValue) string {
 	const width = 40
-	if isNumber(x.Value) {
-		return clip(width, valueText(x))
-	}
 	return series.Statement(clip(width, x.Text), x.Denied)
 }
 
@@ -59,7 +41,7 @@ func (a answer) Headline() value {
 	if len(a.Shown) == 1 {
 		return answerValue{AnswerValue: a.Shown[0]}.Label()
 	}
-	return textValue(a.Text())
+	return textValue(a.Text)
 }
 
 // answerValue is a value of an answer, with the part that it plays there.
@@ -84,11 +66,9 @@ func inRole(role string, values []v1.AnswerValue) []answerValue {
 
 func (x answerValue) Word() verdict { return verdict(x.Verdict) }
 
-func (x answerValue) Text() string { return valueText(x.AnswerValue) }
-
 func (x answerValue) Label() value {
-	label := textValue(x.Text())
-	if name, ok := x.Value.Reference(); ok && name == x.Text() {
+	label := textValue(x.Text)
+	if name, ok := x.Value.Reference(); ok && name == x.Text {
 		label.Entity = name
 	}
 	label.Key = valueKey(x.Value)

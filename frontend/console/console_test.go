@@ -64,20 +64,6 @@ func TestAVisitEndsAfterAPause(t *testing.T) {
 	}
 }
 
-func TestDigitsAreGroupedFromFiveOn(t *testing.T) {
-	for text, want := range map[string]string{
-		"1984": "1984", "10000": "10,000", "-1234567.123456 m": "-1,234,567.123456 m", "0.000012345": "0.000012345",
-		"(12000, 13000) or not 999999": "(12,000, 13,000) or not 999,999", "1.5e+300": "1.5e+300",
-	} {
-		if got := grouped(text); got != want {
-			t.Errorf("%q is shown as %q", text, got)
-		}
-	}
-	if code := (v1.AnswerValue{Value: assertion.Text("90210"), Text: "90210"}); valueText(code) != "90210" {
-		t.Errorf("a text of digits is shown as %q", valueText(code))
-	}
-}
-
 func TestEveryPageParsesAndNoneBeforeItIsShown(t *testing.T) {
 	pages, err := fs.Glob(files, "templates/*.html")
 	if err != nil || len(pages) == 0 {

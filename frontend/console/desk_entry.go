@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/internal/display"
 )
 
 const (
@@ -81,8 +82,8 @@ func (v *visit) disputeEntry(a answer, lastDecision uint64) disputeEntry {
 
 func (v *visit) quoted(source v1.AnswerSource, x answerValue) quotedSource {
 	s := quotedSource{AnswerSource: source}
-	if source.Wrote.String() != x.Value.String() {
-		s.Spelling = source.Wrote.String()
+	if display.Value(source.Wrote) != display.Value(x.Value) {
+		s.Spelling = display.Value(source.Wrote)
 	}
 	if claim, err := v.api.Get(v.ctx, source.Claim, v.consistency()); err == nil {
 		s.Quote = cited(&claim.Assertion, "quote", "quotation", "note")

@@ -11,6 +11,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/memories"
+	"github.com/stemedb/stemedb/internal/display"
 )
 
 // This file turns values, agents and sources into what people read. Units, names and
@@ -69,9 +70,8 @@ func textValue(text string) (x value) {
 }
 
 func (v *visit) value(predicate string, object assertion.ObjectValue) value {
-	text, entity := object.String(), ""
-	if n, ok := object.Number(); ok {
-		text = grouped(number(n))
+	text, entity := display.Value(object), ""
+	if isNumber(object) {
 		if unit := v.unit(predicate); unit != "" && unit != "1" {
 			text += "\u00a0" + unit
 		}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/console/picture"
+	"github.com/stemedb/stemedb/internal/display"
 	"github.com/stemedb/stemedb/lens/measure"
 )
 
@@ -36,7 +37,7 @@ func (v *visit) numberLine(claims []weighedClaim, a answer) *picture.Line {
 	if !ok {
 		return nil
 	}
-	line := &picture.Line{Ticks: scale.Ticks(func(n float64) string { return grouped(number(n)) }), Omitted: len(claims) - len(plotted)}
+	line := &picture.Line{Ticks: scale.Ticks(func(n float64) string { return display.Value(assertion.Number(n)) }), Omitted: len(claims) - len(plotted)}
 	for _, n := range numbers[len(plotted):] {
 		line.Marks = append(line.Marks, picture.Tick{X: scale.X(n)})
 	}

@@ -12,6 +12,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/memories"
+	"github.com/stemedb/stemedb/internal/display"
 )
 
 const (
@@ -159,9 +160,9 @@ func (v *visit) memoryRows(claims []v1.Assertion, scope *string) (rows []memoryR
 				row.Previously = a.Previously[0].Text
 			}
 		case memories.Among(a.Against, c):
-			row.Word, row.Now = v1.VerdictDisputed, a.Text()
+			row.Word, row.Now = v1.VerdictDisputed, a.Text
 		case memories.Outdated(a.Answer, c, uint64(v.now.Unix())):
-			row.Word, row.Now = v1.VerdictOutdated, a.Text()
+			row.Word, row.Now = v1.VerdictOutdated, a.Text
 		}
 		if v.Admin() && !v.Leaderless {
 			row.Back = v.With()
@@ -181,14 +182,11 @@ func (row memoryRow) SourceName() string {
 
 // Editable is the memory's value as its form offers it.
 func (row memoryRow) Editable() string {
-	if n, ok := row.Object.Number(); ok {
-		return number(n)
-	}
 	name, isReference := row.Object.Reference()
 	if isReference {
 		return visible(name)
 	}
-	return visible(row.Object.String())
+	return visible(display.Value(row.Object))
 }
 
 // editMemory serves a form about a memory. change returns the name of the notice.

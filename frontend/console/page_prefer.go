@@ -69,12 +69,7 @@ func (v *visit) preview() (*preferView, error) {
 			view.Predicates = append(view.Predicates, d.Predicate)
 		}
 		key := digest(d.Subject, d.Predicate, valueKey(*d.Value), strconv.FormatUint(d.LastDecision, 10))
-		if isNumber(*d.Value) {
-			p.Text = grouped(p.Text)
-			for i := range p.Over {
-				p.Over[i] = grouped(p.Over[i])
-			}
-		} else if len(p.Over) > 1 {
+		if len(p.Over) > 1 {
 			for i := range p.Over {
 				p.Over[i] = series.Item(p.Over[i])
 			}

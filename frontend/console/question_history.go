@@ -69,7 +69,7 @@ func (v *visit) history(query client.Query, known bool, current answer) (*histor
 
 	view := &historyView{Known: known, Older: older, Sampled: len(times) > historySamples || claims.NextCursor != ""}
 	record := func(at uint64, a answer, latest bool) {
-		if len(view.Periods) == 0 || view.Periods[0].Answer.Text() != a.Text() || view.Periods[0].Answer.Verdict != a.Verdict {
+		if len(view.Periods) == 0 || view.Periods[0].Answer.Text != a.Text || view.Periods[0].Answer.Verdict != a.Verdict {
 			url := v.With("history", "", axis, time.Unix(int64(at), 0).UTC().Format(time.RFC3339))
 			view.Periods = slices.Insert(view.Periods, 0, period{From: at, Answer: a, URL: url, Latest: latest})
 		}

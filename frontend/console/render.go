@@ -11,6 +11,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/display"
 )
 
 //go:embed templates static
@@ -41,7 +42,7 @@ func parsePage(name string) (*template.Template, error) {
 		"day": day, "moment": moment, "percent": percent, "count": count, "digits": digits, "fixed": fixed,
 		"finding": findingText, "attribution": v1.Attribution, "classes": assertion.SourceClasses,
 		"classExample": classExample, "classAgeing": classAgeing, "fullStop": fullStop, "listedValue": listedValue, "subject": subjectName,
-		"list": func(items ...string) []string { return items },
+		"display": display.Value, "list": func(items ...string) []string { return items },
 	}).ParseFS(files, "templates/shared/*.html", "templates/"+name+".html")
 }
 

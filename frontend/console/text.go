@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"net/url"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -95,14 +94,6 @@ func percent(share float64) string {
 
 func fixed(n float64) string { return strconv.FormatFloat(n, 'f', 2, 64) }
 
-// number uses an exponent only where digits would be harder to read.
-func number(n float64) string {
-	if size := math.Abs(n); size != 0 && (size < 1e-6 || size >= 1e15) {
-		return strconv.FormatFloat(n, 'g', -1, 64)
-	}
-	return strconv.FormatFloat(n, 'f', -1, 64)
-}
-
 // digits writes an integer of any type in groups of three.
 func digits(n any) string {
 	text := fmt.Sprint(n)
@@ -110,17 +101,6 @@ func digits(n any) string {
 		text = text[:i] + "," + text[i:]
 	}
 	return text
-}
-
-// longNumber matches a number of five or more digits before its point, with what precedes it.
-var longNumber = regexp.MustCompile(`(^|[\s(-])\d{5,}`)
-
-// grouped writes the numbers in a text in groups of three. Those of four digits may be years.
-func grouped(text string) string {
-	return longNumber.ReplaceAllStringFunc(text, func(match string) string {
-		n := strings.TrimLeftFunc(match, func(r rune) bool { return !unicode.IsDigit(r) })
-		return match[:len(match)-len(n)] + digits(n)
-	})
 }
 
 // count writes an integer of any type with its noun: "1 claim", "1,200 claims".

@@ -1,13 +1,13 @@
 package literal
 
 import (
-	"encoding/json"
 	"fmt"
 	"math"
 	"strconv"
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/display"
 )
 
 // Value reads the value of a claim. Without a type, a text becomes a number or boolean only if that
@@ -15,7 +15,7 @@ import (
 func Value(text, valueType string) (assertion.ObjectValue, error) {
 	switch strings.ToLower(valueType) {
 	case "":
-		if n, err := Number(text); err == nil && NumberText(n) == text && text != "-0" {
+		if n, err := Number(text); err == nil && display.Value(assertion.Number(n)) == text && text != "-0" {
 			return assertion.Number(n), nil
 		}
 		if text == "true" || text == "false" {
@@ -55,12 +55,6 @@ func ExactNumber(text string) (float64, error) {
 		return 0, fmt.Errorf("%.40s would lose digits as a number; use the type Text", text)
 	}
 	return n, nil
-}
-
-// NumberText prints a number as the API does.
-func NumberText(n float64) string {
-	text, _ := json.Marshal(n) // finite numbers always encode
-	return string(text)
 }
 
 // Boolean reads true or false.

@@ -5,11 +5,12 @@ import (
 	"testing"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/display"
 )
 
 func printed(v assertion.ObjectValue) string {
 	if n, ok := v.Number(); ok {
-		return NumberText(n)
+		return display.Value(assertion.Number(n))
 	}
 	return v.String()
 }

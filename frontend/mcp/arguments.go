@@ -14,6 +14,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/literal"
+	"github.com/stemedb/stemedb/internal/display"
 	"github.com/stemedb/stemedb/internal/unixtime"
 )
 
@@ -169,7 +170,7 @@ func (p param) decode(raw json.RawMessage) (any, error) {
 	case valueKind:
 		// A JSON number is meant as a number however it is spelled: 4.20, 1e3.
 		if n, err := literal.ExactNumber(string(raw)); err == nil {
-			return literal.NumberText(n), nil
+			return display.Value(assertion.Number(n)), nil
 		}
 	}
 	return decodeText(raw)

@@ -9,6 +9,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/display"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/lens/measure"
 )
@@ -35,10 +36,10 @@ func Objection(ctx context.Context, node Node, s *assertion.Settlement, now *v1.
 			if expected.Unit != "" {
 				kind += " in " + expected.Unit
 			}
-			return fmt.Sprintf("%.80q does not fit %q, whose values have the type %s", v.Value.String(), s.Predicate, kind), nil
+			return fmt.Sprintf("%.80q does not fit %q, whose values have the type %s", display.Value(v.Value), s.Predicate, kind), nil
 		}
 		if expected.Type == "" && p.Types[assertion.KindText.String()] == p.Claims && amongWords(v.Value, now) {
-			return fmt.Sprintf("the %s %s does not fit %q, whose values have the type text", strings.ToLower(v.Value.Kind().String()), v.Value, s.Predicate), nil
+			return fmt.Sprintf("the %s %s does not fit %q, whose values have the type text", strings.ToLower(v.Value.Kind().String()), display.Value(v.Value), s.Predicate), nil
 		}
 	}
 	return "", nil
@@ -49,7 +50,7 @@ func Objection(ctx context.Context, node Node, s *assertion.Settlement, now *v1.
 func amongWords(value assertion.ObjectValue, now *v1.AnswerResponse) bool {
 	booleans := measure.NewReader(&assertion.Predicate{Type: assertion.TypeBoolean})
 	alike := map[assertion.ObjectKind]func(v1.AnswerValue) bool{
-		assertion.KindNumber:  func(v v1.AnswerValue) bool { return strings.ContainsAny(v.Value.String(), "0123456789") },
+		assertion.KindNumber:  func(v v1.AnswerValue) bool { return strings.ContainsAny(display.Value(v.Value), "0123456789") },
 		assertion.KindBoolean: func(v v1.AnswerValue) bool { return booleans.Fits(v.Value) },
 	}[value.Kind()]
 	stated := slices.DeleteFunc(slices.Concat(now.Shown, now.Against, now.Compatible), func(v v1.AnswerValue) bool {
@@ -111,7 +112,7 @@ func Unstated(ctx context.Context, node Node, s *assertion.Settlement, now *v1.A
 		if !v.Denied && !slices.ContainsFunc(stated, func(other assertion.ObjectValue) bool {
 			return in.SameValues([]lens.Value{{Object: v.Value}}, []lens.Value{{Object: other}})
 		}) {
-			return fmt.Sprintf("no source states %.80q (they state %s)", v.Value.String(), strings.Join(texts, ", ")), nil
+			return fmt.Sprintf("no source states %.80q (they state %s)", display.Value(v.Value), strings.Join(texts, ", ")), nil
 		}
 	}
 	return "", nil

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/display"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/internal/spelling"
 	"github.com/stemedb/stemedb/lens"
@@ -104,8 +105,8 @@ func addValueHints(r query.Reader, f assertion.Filter, c *Condition, out *v1.Fin
 	for _, f.Predicate = range c.predicates {
 		_, err := r.Walk(f, query.ShortScan, func(claim *assertion.Claim) bool {
 			accepted = accepted || c.accepts(claim.Object)
-			if _, ok := c.compare(claim.Object); !ok && len(claim.Findings) == 0 && len(claim.Object.String()) <= maxHintBytes {
-				texts = append(texts, strings.TrimPrefix(claim.Object.String(), referenceMark))
+			if _, ok := c.compare(claim.Object); !ok && len(claim.Findings) == 0 && len(display.Value(claim.Object)) <= maxHintBytes {
+				texts = append(texts, strings.TrimPrefix(display.Value(claim.Object), referenceMark))
 			}
 			return true
 		})

@@ -9,6 +9,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/display"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/lens/measure"
@@ -73,7 +74,7 @@ func (claimChecker) misfit(claim *assertion.Claim, d *assertion.Predicate) (stri
 	if d == nil || measure.NewReader(d).Fits(claim.Object) {
 		return "", nil
 	}
-	problem := fmt.Sprintf("%q is not of type %s", fault.Excerpt(claim.Object.String()), d.Type)
+	problem := fmt.Sprintf("%q is not of type %s", fault.Excerpt(display.Value(claim.Object)), d.Type)
 	if d.Unit != "" {
 		problem += " in " + d.Unit
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/chat"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/display"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/internal/series"
 )
@@ -217,7 +218,7 @@ func (w wording) change(a *v1.Answer) ([]string, error) {
 			return nil, err
 		}
 		if said && !old.denies {
-			previous = append(previous, w.value(v1.AnswerValue{Value: old.value, Text: old.value.String()}))
+			previous = append(previous, w.value(v1.AnswerValue{Value: old.value, Text: display.Value(old.value)}))
 		}
 	}
 	switch {

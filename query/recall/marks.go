@@ -7,6 +7,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/display"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/find"
 )
@@ -136,7 +137,9 @@ func (m *marker) holdersOf(word, scope string) []*history {
 	if known {
 		return holders
 	}
-	hasWord := func(stated statement) bool { return !stated.hidden && strings.Contains(stated.value.String(), word) }
+	hasWord := func(stated statement) bool {
+		return !stated.hidden && strings.Contains(display.Value(stated.value), word)
+	}
 	for _, h := range m.questions {
 		subject, inScope := strings.CutPrefix(h.Subject, scope)
 		if inScope && len(holders) < 2 && (strings.Contains(subject, word) || slices.ContainsFunc(h.values, hasWord)) {

@@ -8,6 +8,7 @@ import (
 	"unicode"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/display"
 )
 
 const (
@@ -43,7 +44,7 @@ func mentionOf(value assertion.ObjectValue, predicate, scope string) mention {
 		words := substance(predicate)
 		return mention{phrases: []string{phraseOf(strings.Join(words[max(len(words)-1, 0):], ""))}}
 	}
-	text := value.String()
+	text := display.Value(value)
 	if name, isReference := value.Reference(); isReference {
 		text = strings.TrimPrefix(name, scope)
 	}

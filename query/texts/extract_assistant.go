@@ -6,6 +6,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/chat"
+	"github.com/stemedb/stemedb/internal/display"
 	"github.com/stemedb/stemedb/internal/prose"
 )
 
@@ -139,7 +140,7 @@ func (x *extraction) quotesAssistant(quoted []int) bool {
 
 func valueTexts(values []assertion.ObjectValue) (texts []string) {
 	for _, value := range values {
-		texts = append(texts, value.String())
+		texts = append(texts, display.Value(value))
 	}
 	return texts
 }

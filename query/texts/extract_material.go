@@ -8,6 +8,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/chat"
+	"github.com/stemedb/stemedb/internal/display"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/internal/prose"
 	"github.com/stemedb/stemedb/internal/spelling"
@@ -92,7 +93,7 @@ func (x *extraction) addKnown(m *prose.Material, q assertion.Question) error {
 	}
 	for _, claim := range claims {
 		if q := claim.Qualifiers(); claim.Owner(x.agent) && !q.Denies && q.HoldsAt(x.At) && len(claim.Findings) == 0 && len(known.Yours) < query.MaxOwnClaims {
-			known.Yours = query.Union(known.Yours, []string{shortened(claim.Object.String())})
+			known.Yours = query.Union(known.Yours, []string{shortened(display.Value(claim.Object))})
 		}
 	}
 	m.Known = append(m.Known, known)

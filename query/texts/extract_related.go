@@ -9,6 +9,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/display"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/find"
 )
@@ -99,7 +100,7 @@ func (x *extraction) questionsOn(subjects []string) ([]*relatedQuestion, error) 
 }
 
 func (q *relatedQuestion) addClaim(c *assertion.Claim) {
-	q.addWords(shortened(c.Object.String()))
+	q.addWords(shortened(display.Value(c.Object)))
 	if len(c.DerivedFrom) > 0 {
 		q.addWords(shortened(metadataText(c, assertion.MetaQuote)))
 	}

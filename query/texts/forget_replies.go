@@ -7,6 +7,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/chat"
+	"github.com/stemedb/stemedb/internal/display"
 	"github.com/stemedb/stemedb/internal/prose"
 	"github.com/stemedb/stemedb/query"
 )
@@ -46,7 +47,7 @@ func (f *forgetPlan) erasedValues() (values []erasedValue, _ error) {
 		if err != nil {
 			return nil, err
 		}
-		value := erasedValue{claim.Subject, strings.ToLower(strings.TrimPrefix(claim.Object.String(), f.Scope))}
+		value := erasedValue{claim.Subject, strings.ToLower(strings.TrimPrefix(display.Value(claim.Object), f.Scope))}
 		if !assertion.IsPassage(claim.Predicate) && claim.Object.Kind() != assertion.KindBoolean && !slices.Contains(values, value) {
 			values = append(values, value)
 		}

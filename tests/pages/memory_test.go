@@ -139,7 +139,7 @@ func (b *browser) editValues() {
 	}
 
 	b.open(question("Bo", "salary")).lacks("Unnamed agent")
-	b.open("/console/table").hasCells("32,000, One source").shows("Nothing on this page needs attention")
+	b.open("/console/table").hasCells("32000, One source").shows("Nothing on this page needs attention")
 
 	// Another agent's claim stays, and a decision makes the correction the answer.
 	b.remember("ben", "Bo", "city", "a form", text("Graz"))

@@ -152,7 +152,7 @@ func TestTheExampleTableIsLoadedOnceAndCanBeUndone(t *testing.T) {
 	}
 	b := s.signIn(rootKey)
 	empty := b.counted("/")
-	table := empty.press("Load the example table").shows("is loaded", "12 subjects in 5 columns").hasCells("48,210, Confirmed", "1214 or 1241, Tied").lacks("1,214")
+	table := empty.press("Load the example table").shows("is loaded", "12 subjects in 5 columns").hasCells("48210, Confirmed", "1214 or 1241, Tied").lacks("1,214")
 	if cells := len(table.cells()); cells != 60 || strings.Count(table.raw, `<td class="number">`) != 48 {
 		t.Errorf("%d of 60 cells have an answer, or the numbers are not aligned", cells)
 	}

@@ -98,8 +98,8 @@ test("rows are compared by name, and a cell leads to its evidence without JavaSc
   await follow("Apply");
   assert.deepEqual(await rows(), towns);
 
-  await follow(page.getByRole("link", { name: /136,540 ?, Disputed/ }));
-  await visitor.sees("#claims", /136,540.*Town register.*131,200/s);
+  await follow(page.getByRole("link", { name: /136540 ?, Disputed/ }));
+  await visitor.sees("#claims", /136540.*Town register.*131200/s);
   await page.goBack();
 
   for (const name of towns.slice(1)) await page.getByLabel(`Compare ${name}`).check();
@@ -156,12 +156,12 @@ test("getting a table out takes two clicks, and the files hold exactly the view"
   await page.locator(".grid").evaluate((grid) => grid.scrollTo(grid.scrollWidth, 0));
   assert.equal((await subject.boundingBox())?.x, left);
   const address = page.url();
-  const cell = page.getByRole("link", { name: /136,540 ?, Disputed/ });
+  const cell = page.getByRole("link", { name: /136540 ?, Disputed/ });
   await cell.focus();
   const place = await cell.boundingBox();
   for (const key of ["Enter", "Space"]) {
     await page.keyboard.press(key);
-    await visitor.sees("[popover]", /Answer 136,540.*Town register.*Against 131,200/s);
+    await visitor.sees("[popover]", /Answer 136540.*Town register.*Against 131200/s);
     if (key === "Enter") await visitor.audit();
     await page.keyboard.press("Escape");
     assert.deepEqual([await visitor.count("[popover]:visible"), await visitor.count("td > a:focus")], [0, 1]);
@@ -210,7 +210,7 @@ test("task: see what last week's edition changed", async (t) => {
   const { visitor, page, follow, clicks } = await begin(t, PHONE);
   await visitor.sees("#imports li", /last-week.csv.*Edition of.*1 value added, 1 changed, 1 retracted/s);
   await follow("last-week.csv");
-  for (const change of [/Skye.*12,000.*13,000/s, /Jura.*7.*no answer/s, /Bute.*no answer.*4/s]) {
+  for (const change of [/Skye.*12000.*13000/s, /Jura.*7.*no answer/s, /Bute.*no answer.*4/s]) {
     await visitor.sees("#changed-answers tr", change);
   }
   assert.deepEqual([await page.locator("#changed-answers tbody tr").count(), clicks()], [3, 1]);
