@@ -57,7 +57,8 @@ The subject may be the label of a row of matched records. If several rows have i
 				return askAbout(a, cmd, q)
 			}
 			var shared v1.Spelling
-			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (got *v1.AnswerResponse, err error) {
+			var printed *v1.Answer
+			err = shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (got *v1.AnswerResponse, err error) {
 				q.Receipt = q.Receipt || proofFile != ""
 				got, shared, err = answerOrLabel(ctx, cmd, c, q)
 				if err == nil && got.Verdict == v1.VerdictNone && len(got.DidYouMean) == 0 && got.Label == "" {
@@ -78,6 +79,7 @@ The subject may be the label of a row of matched records. If several rows have i
 				if got.Label != "" {
 					shell.Row(w, "row", rowlabel.Text(got.Subject, got.Label))
 				}
+				printed = &got.Answer
 				PrintVerdict(w, &got.Answer)
 				printSources(w, &got.Answer)
 				printRelated(w, got)
@@ -86,6 +88,8 @@ The subject may be the label of a row of matched records. If several rows have i
 					shell.Row(w, "proof", proofFile)
 				}
 			})
+			a.AdviseOnSpellings(cmd, printed, q.Consistency)
+			return err
 		},
 	}
 	f.AddExcept(cmd, "limit", "explain")

@@ -11,6 +11,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/internal/display"
 )
 
 // maxNamedSources bounds the requests for the names of sources. Further ones are named by their metadata or hash.
@@ -64,7 +65,7 @@ func claimNote(c *v1.Assertion) string {
 
 // showClaim prints one claim for a person.
 func showClaim(w io.Writer, claim *v1.AssertionDetail, names shell.AgentNames) {
-	value := claim.Object.String()
+	value := display.Value(claim.Object)
 	if claim.Signed().Qualifiers().Denies {
 		value = "not " + value
 	}

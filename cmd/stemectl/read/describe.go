@@ -103,7 +103,7 @@ func directoryTable(w io.Writer, got *v1.DirectoryResponse) {
 		}
 		var examples []string
 		for _, e := range p.Examples {
-			examples = append(examples, shell.Shorten(e.Subject, 40)+": "+shell.Shorten(e.Value.String(), 24))
+			examples = append(examples, shell.Shorten(e.Subject, 40)+": "+shell.Shorten(shell.WholeValue(w, e.Value), 24))
 		}
 		shell.Row(w, p.Name, count, kind, strings.Join(examples, "; "))
 	}

@@ -9,9 +9,11 @@ import (
 	"github.com/spf13/cobra"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/internal/series"
 )
 
 func FeedCommand(a *shell.App) *cobra.Command {
@@ -93,7 +95,8 @@ func eventText(e *v1.Event) string {
 		return strings.TrimSpace(fmt.Sprintf("%s %s reopened %s", e.Settlement.Subject, e.Settlement.Predicate, v1.Attribution(e.Settlement.By, e.Authority)))
 	case e.Settlement != nil:
 		settled := strings.TrimSpace("settled " + v1.Attribution(e.Settlement.By, e.Authority))
-		return fmt.Sprintf("%s %s %s: %s", e.Settlement.Subject, e.Settlement.Predicate, settled, shell.Decided(e.Settlement.Named()))
+		values := series.Decided(e.Settlement.Named(), func(v assertion.ObjectValue) string { return shell.Shorten(v.String(), 60) })
+		return fmt.Sprintf("%s %s %s: %s", e.Settlement.Subject, e.Settlement.Predicate, settled, values)
 	case e.Predicate != nil && e.Predicate.Removed:
 		return strings.TrimSpace(e.Predicate.Name + " description removed " + v1.Attribution("", e.Authority))
 	case e.Predicate != nil:

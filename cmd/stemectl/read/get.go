@@ -40,7 +40,7 @@ func claimDetails(w io.Writer, c *v1.Assertion, names shell.AgentNames) {
 	shell.Row(w, "hash", c.Hash)
 	shell.Row(w, "subject", c.Subject)
 	shell.Row(w, "predicate", c.Predicate)
-	shell.Row(w, "object", fmt.Sprintf("%s (%s)", c.Object, c.Object.Kind()))
+	shell.Row(w, "object", fmt.Sprintf("%s (%s)", shell.WholeValue(w, c.Object), c.Object.Kind()))
 	shell.Row(w, "confidence", c.Confidence)
 	shell.Row(w, "source class", c.SourceClass)
 	shell.Row(w, "source hash", c.SourceHash)

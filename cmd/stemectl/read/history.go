@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/internal/cli"
+	"github.com/stemedb/stemedb/internal/display"
 	"github.com/stemedb/stemedb/internal/series"
 )
 
@@ -25,6 +26,8 @@ type history struct {
 	MoreDecisions bool `json:"more_decisions,omitempty"`
 
 	asked assertion.Question
+	// words writes a value for the reader.
+	words func(assertion.ObjectValue) string
 }
 
 type historyEvent struct {
@@ -57,8 +60,12 @@ To see how answers have changed in a period, run "stemectl diff".`,
 			if err != nil {
 				return err
 			}
+			words := assertion.ObjectValue.String
+			if a.ForPeople(cmd) {
+				words = display.Value
+			}
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*history, error) {
-				h, err := readHistory(ctx, c, q)
+				h, err := readHistory(ctx, c, q, words)
 				if err == nil && len(h.Events) == 0 {
 					err = explainEmpty(a, cmd, q)
 				}
@@ -73,14 +80,14 @@ To see how answers have changed in a period, run "stemectl diff".`,
 	return cli.FlagArguments(cmd, "subject", "predicate")
 }
 
-func readHistory(ctx context.Context, c *client.Client, q client.Query) (*history, error) {
+func readHistory(ctx context.Context, c *client.Client, q client.Query, words func(assertion.ObjectValue) string) (*history, error) {
 	claims := q
 	claims.Lifecycles, claims.IncludeSuperseded, claims.IncludeRetracted = assertion.Lifecycles(), true, true
 	page, err := c.Query(ctx, claims)
 	if err != nil {
 		return nil, err
 	}
-	h := &history{Events: []historyEvent{}, NextCursor: page.NextCursor, DidYouMean: page.DidYouMean}
+	h := &history{Events: []historyEvent{}, NextCursor: page.NextCursor, DidYouMean: page.DidYouMean, words: words}
 	h.asked = assertion.Question{Subject: q.Subject, Predicate: q.Predicate}
 	if len(page.Assertions) == 0 && q.Predicate == "" { // a name that looks like a hash comes first
 		if hash, err := c.ExpandHashAt(ctx, v1.HashOfClaim, q.Subject, q.Consistency); err == nil {
@@ -107,7 +114,7 @@ func readHistory(ctx context.Context, c *client.Client, q client.Query) (*histor
 
 func (h *history) addClaim(claim *v1.AssertionDetail) {
 	e := historyEvent{Commit: v1.Commit{LogIndex: claim.LogIndex, CommittedAt: claim.CommittedAt}, Event: "claimed",
-		Subject: claim.Subject, Predicate: claim.Predicate, Value: claim.Object.String(), Source: shell.SourceOf(claim), Claim: &claim.Hash}
+		Subject: claim.Subject, Predicate: claim.Predicate, Value: h.words(claim.Object), Source: shell.SourceOf(claim), Claim: &claim.Hash}
 	if claim.Signed().Qualifiers().Denies {
 		e.Value = "not " + e.Value
 	}
@@ -136,7 +143,7 @@ func (h *history) addDecisions(decided *v1.DecisionHistoryResponse) {
 			Subject: d.Subject, Predicate: d.Predicate, Source: v1.Attribution(d.By, d.Authority), Note: d.Reason}
 		switch {
 		case d.Value != nil:
-			e.Value = series.Decided(d.Values(), assertion.ObjectValue.String)
+			e.Value = series.Decided(d.Values(), h.words)
 		case d.Erased:
 			e.Event, e.Note = "decided", "erased"
 		default:

@@ -40,7 +40,7 @@ func LayeredCommand(a *shell.App) *cobra.Command {
 				separate(w, len(answer.Tiers))
 				shell.Headings(w, "TIER", "CLASS", shell.Text("ANSWER"), "SHARE", "CONFLICT", "VALUES", "VOICES")
 				for _, t := range answer.Tiers {
-					shell.Row(w, t.Tier, t.SourceClass, shell.Shorten(t.Winner.Object.String(), 60), shell.Percent(t.Winner.Share), fmt.Sprintf("%.4f", t.ConflictScore), t.Values, t.Voices)
+					shell.Row(w, t.Tier, t.SourceClass, shell.Shorten(shell.WholeValue(w, t.Winner.Object), 60), shell.Percent(t.Winner.Share), fmt.Sprintf("%.4f", t.ConflictScore), t.Values, t.Voices)
 				}
 				if head != nil {
 					printRelated(w, head)

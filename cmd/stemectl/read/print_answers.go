@@ -40,7 +40,7 @@ func PrintVerdict(w io.Writer, a *v1.Answer) {
 func printDecision(w io.Writer, s *v1.Settled) {
 	if s != nil {
 		made := strings.TrimSpace(shell.Day(s.At) + " " + v1.Attribution(s.By, s.Authority))
-		shell.Paragraph(w, "settled", fmt.Sprintf("%s: %s (%s; %s since)", shell.Decided(s.Values()), shell.Shorten(s.Reason, 80), made, s.SincePrefix()+table.Count(s.Since, "claim")))
+		shell.Paragraph(w, "settled", fmt.Sprintf("%s: %s (%s; %s since)", shell.DecidedFor(w, s.Values()), shell.Shorten(s.Reason, 80), made, s.SincePrefix()+table.Count(s.Since, "claim")))
 	}
 }
 
@@ -63,8 +63,8 @@ func printValues(w io.Writer, label string, values []v1.AnswerValue) {
 		var lines []string
 		for _, s := range v.Sources {
 			line := fmt.Sprintf("%s (%s, %s)", shell.Shorten(s.Name, 80), s.SourceClass, shell.Day(s.Timestamp))
-			if s.Wrote != v.Value && s.Wrote.String() != v.Text {
-				line += fmt.Sprintf(` wrote "%s"`, shell.Value(&s.Wrote))
+			if s.Wrote != v.Value && shell.WholeValue(w, s.Wrote) != v.Text {
+				line += fmt.Sprintf(` wrote "%s"`, shell.ValueFor(w, &s.Wrote))
 			}
 			lines = append(lines, line)
 		}

@@ -117,6 +117,6 @@ func claimTable(w io.Writer, claims []v1.Assertion, names shell.AgentNames) {
 		if c.SignatureValid != nil && !*c.SignatureValid {
 			signers = "none (nobody owns the key)"
 		}
-		shell.Row(w, c.Hash.Short(), shell.Shorten(c.Subject, 40), shell.Shorten(c.Predicate, 40), shell.Shorten(c.Object.String(), 40), c.Confidence, c.SourceClass, c.Lifecycle, shell.Day(c.Timestamp), signers)
+		shell.Row(w, c.Hash.Short(), shell.Shorten(c.Subject, 40), shell.Shorten(c.Predicate, 40), shell.Shorten(shell.WholeValue(w, c.Object), 40), c.Confidence, c.SourceClass, c.Lifecycle, shell.Day(c.Timestamp), signers)
 	}
 }

@@ -50,7 +50,7 @@ func SkepticCommand(a *shell.App) *cobra.Command {
 				shell.Headings(w, shell.Text("VALUE"), "SHARE", "SUPPORT", "VOICES", shell.Detail("KEYS"), "CLASSES")
 				for i := range answer.Claims {
 					v := &answer.Claims[i]
-					shell.Row(w, shell.Shorten(v.Object.String(), 60), shell.Percent(v.Share), fmt.Sprintf("%.4f", v.Support), v.Voices, v.Keys, classes(v.Tiers))
+					shell.Row(w, shell.Shorten(shell.WholeValue(w, v.Object), 60), shell.Percent(v.Share), fmt.Sprintf("%.4f", v.Support), v.Voices, v.Keys, classes(v.Tiers))
 				}
 				if unlisted := answer.Values - len(answer.Claims); unlisted > 0 {
 					shell.Row(w, fmt.Sprintf("and %s; --limit lists up to %d", table.Count(unlisted, "more value"), v1.MaxLimit))

@@ -48,7 +48,7 @@ func printTrace(w io.Writer, got *v1.TraceResponse) {
 	for _, n := range got.Nodes {
 		text, stage, source := "not kept here", "", ""
 		if c := n.Assertion; c != nil {
-			text = shell.Shorten(fmt.Sprintf("%s %s %s", c.Subject, c.Predicate, c.Object), 60)
+			text = shell.Shorten(fmt.Sprintf("%s %s %s", c.Subject, c.Predicate, shell.WholeValue(w, c.Object)), 60)
 			stage = c.Lifecycle.String()
 			if c.Superseded {
 				stage += ", superseded"
@@ -71,7 +71,7 @@ func PrintConclusions(w io.Writer, conclusions []v1.Conclusion, truncated bool) 
 	}
 	for i := range conclusions {
 		c := &conclusions[i].Assertion
-		shell.Row(w, conclusions[i].Depth, c.Hash.Short(), c.Subject, c.Predicate, shell.Value(&c.Object))
+		shell.Row(w, conclusions[i].Depth, c.Hash.Short(), c.Subject, c.Predicate, shell.ValueFor(w, &c.Object))
 	}
 	if truncated {
 		shell.Row(w, "truncated: there may be more conclusions; trace single claims to see theirs")

@@ -15,6 +15,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/display"
 	"github.com/stemedb/stemedb/internal/series"
 )
 
@@ -50,6 +51,9 @@ func Row(w io.Writer, cells ...any) {
 	for i, c := range cells {
 		if i > 0 {
 			fmt.Fprint(w, "\t")
+		}
+		if value, ok := c.(assertion.ObjectValue); ok {
+			c = WholeValue(w, value)
 		}
 		fmt.Fprint(w, printable(fmt.Sprint(c)))
 	}
@@ -96,12 +100,31 @@ func Shorten(text string, most int) string {
 	return string(runes[:most-1]) + "…"
 }
 
-// Value is a value for a table, a dash where there is none.
+// valueWidth bounds a value in a table or a sentence.
+const valueWidth = 60
+
+// Value is a value for a person's table or sentence, a dash where there is none.
 func Value(v *assertion.ObjectValue) string {
 	if v == nil {
 		return "–"
 	}
-	return Shorten(v.String(), 60)
+	return Shorten(display.Value(*v), valueWidth)
+}
+
+// ValueFor is Value for a printer that also writes for programs.
+func ValueFor(w io.Writer, v *assertion.ObjectValue) string {
+	if v == nil {
+		return Value(nil)
+	}
+	return Shorten(WholeValue(w, *v), valueWidth)
+}
+
+// WholeValue writes a value for the reader of a printer. Programs get the form that they know, in which a million is 1e+06.
+func WholeValue(w io.Writer, v assertion.ObjectValue) string {
+	if OnScreen(w) {
+		return display.Value(v)
+	}
+	return v.String()
 }
 
 // SourceOf names the source of a claim.
@@ -127,7 +150,12 @@ func FindingList(all []assertion.Finding) string {
 // CellWidth bounds an answer in a table of many.
 const CellWidth = 100
 
-// Decided is the values of a decision in a cell of a table.
+// Decided is the values of a decision for a person.
 func Decided(values []assertion.DecidedValue) string {
 	return series.Decided(values, func(v assertion.ObjectValue) string { return Value(&v) })
+}
+
+// DecidedFor is Decided for a printer that also writes for programs.
+func DecidedFor(w io.Writer, values []assertion.DecidedValue) string {
+	return series.Decided(values, func(v assertion.ObjectValue) string { return ValueFor(w, &v) })
 }

@@ -36,10 +36,10 @@ func PrintStored(w io.Writer, answer *v1.AssertResponse) {
 		Row(w, "hint", answer.Hint)
 	}
 	for _, old := range answer.Replaced {
-		Row(w, "replaces", fmt.Sprintf("%s (%s), which you gave for the same source", Value(&old.Object), Day(old.Timestamp)))
+		Row(w, "replaces", fmt.Sprintf("%s (%s), which you gave for the same source", ValueFor(w, &old.Object), Day(old.Timestamp)))
 	}
 	for _, own := range answer.OwnClaims {
-		Row(w, "you also say", fmt.Sprintf("%s (%s); to replace it, add --corrects %s", Value(&own.Object), Day(own.Timestamp), own.Hash.Short()))
+		Row(w, "you also say", fmt.Sprintf("%s (%s); to replace it, add --corrects %s", ValueFor(w, &own.Object), Day(own.Timestamp), own.Hash.Short()))
 	}
 	if max(len(answer.Replaced), len(answer.OwnClaims)) == v1.MaxOwnClaims {
 		Row(w, "", "there may be more such claims; stemectl query lists them all") // pipes keep the old name

@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/agreement"
 )
 
 func AssertCommand(a *shell.App) *cobra.Command {
@@ -73,7 +74,8 @@ signing key that signed the original, or an admin API key.`,
 				return err
 			}
 			summary := &assertSummary{claim: claim, isOwnWord: ownWord, isDated: f.timestamp != "", corrected: shell.Hashes(corrects), where: a.Where()}
-			return storeAndPrint(a, cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
+			var answer *v1.Answer
+			err = storeAndPrint(a, cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
 				if f.file != "" {
 					return c.Correct(ctx, claim, others...)
 				}
@@ -81,20 +83,23 @@ signing key that signed the original, or an admin API key.`,
 				stored, err := c.AssertWithSource(ctx, claim, f.source, others...)
 				if err == nil && (a.ForPeople(cmd) || !asIn03 && a.Output != "json") {
 					stored.OwnClaims, summary.rivals = bySource(ctx, c, claim, stored.OwnClaims)
-				}
-				if len(summary.rivals) > 0 && a.ForPeople(cmd) {
-					markAgreeing(ctx, c, claim, stored.Hash, summary.rivals)
+					if len(summary.rivals) > 0 || agreement.MayBeNumber(claim.Object) {
+						answer = answerAfter(ctx, c, claim)
+						markAgreeing(answer, stored.Hash, summary.rivals)
+					}
 				}
 				return stored, err
 			}, summary.say, func(w io.Writer, stored *v1.AssertResponse) {
 				shell.PrintStored(w, stored)
 				for _, rival := range summary.rivals {
-					shell.Row(w, "differs from", fmt.Sprintf("%s by %s (%s)", rival.value, rival.source, rival.day))
+					shell.Row(w, "differs from", fmt.Sprintf("%s by %s (%s)", shell.ValueFor(w, &rival.value), rival.source, rival.day))
 				}
 				if len(summary.rivals) > 0 {
 					shell.Row(w, "", "each source counts; stemectl ask weighs them, and stemectl retract takes a claim back")
 				}
 			})
+			a.AdviseOnSpellings(cmd, answer, client.Consistency{})
+			return err
 		},
 	}
 	f.add(cmd)
@@ -109,8 +114,9 @@ signing key that signed the original, or an admin API key.`,
 
 // rival is a claim with another value from another source, as it is printed.
 type rival struct {
-	value, source, day string
-	hash               assertion.Hash
+	value       assertion.ObjectValue
+	source, day string
+	hash        assertion.Hash
 	// agrees says that the answer counts it as the same value, as within a tolerance.
 	agrees bool
 }
@@ -120,7 +126,7 @@ type rival struct {
 func bySource(ctx context.Context, c *client.Client, claim *assertion.Assertion, signed []v1.OwnClaim) (own []v1.OwnClaim, rivals []rival) {
 	for _, one := range signed {
 		if other, err := c.Get(ctx, one.Hash, client.Consistency{}); err == nil && other.SourceHash != claim.SourceHash {
-			rivals = append(rivals, rival{value: shell.Value(&one.Object), source: shell.Shorten(shell.SourceOf(other), 80), day: shell.Day(one.Timestamp), hash: one.Hash})
+			rivals = append(rivals, rival{value: one.Object, source: shell.Shorten(shell.SourceOf(other), 80), day: shell.Day(one.Timestamp), hash: one.Hash})
 		} else {
 			own = append(own, one)
 		}
@@ -128,13 +134,19 @@ func bySource(ctx context.Context, c *client.Client, claim *assertion.Assertion,
 	return own, rivals
 }
 
-// markAgreeing marks the rivals that the answer counts for the same value as the claim with a hash. If the answer
-// cannot be read, or does not list that claim, they all stay rivals.
-func markAgreeing(ctx context.Context, c *client.Client, claim *assertion.Assertion, hash assertion.Hash, rivals []rival) {
-	answer, err := c.Answer(ctx, client.Query{Subject: claim.Subject, Predicate: claim.Predicate})
+// answerAfter answers the question of a claim that was just stored. The answer is empty if it cannot be read,
+// since the write has succeeded all the same.
+func answerAfter(ctx context.Context, c *client.Client, claim *assertion.Assertion) *v1.Answer {
+	got, err := c.Answer(ctx, client.Query{Subject: claim.Subject, Predicate: claim.Predicate})
 	if err != nil {
-		return
+		return new(v1.Answer)
 	}
+	return &got.Answer
+}
+
+// markAgreeing marks the rivals that the answer counts for the same value as the claim with a hash. If the answer
+// does not list that claim, they all stay rivals.
+func markAgreeing(answer *v1.Answer, hash assertion.Hash, rivals []rival) {
 	for _, value := range slices.Concat(answer.Shown, answer.Against, answer.Compatible) {
 		backing := map[assertion.Hash]bool{}
 		for _, source := range value.Sources {

@@ -83,7 +83,7 @@ func (s *assertSummary) sayOtherClaims(w io.Writer, stored *v1.AssertResponse) {
 	}
 	for _, other := range s.rivals {
 		if !other.agrees {
-			shell.Say(w, "The source %s still says %s (%s).", series.Quote(other.source), other.value, other.day)
+			shell.Say(w, "The source %s still says %s (%s).", series.Quote(other.source), shell.Value(&other.value), other.day)
 		}
 	}
 	if max(len(stored.Replaced), len(stored.OwnClaims)+len(s.rivals)) == v1.MaxOwnClaims {
@@ -103,9 +103,9 @@ func (r *retraction) say(w io.Writer, done *retracted, where string) {
 	}
 	for _, s := range done.StillStated {
 		if s.AgentID.IsZero() {
-			shell.Say(w, "A decision still says %s. To end it, use stemectl answer reopen.", statedValue(s))
+			shell.Say(w, "A decision still says %s. To end it, use stemectl answer reopen.", statedValue(w, s))
 		} else {
-			shell.Say(w, "The source %s still says %s.", series.Quote(s.Source), statedValue(s))
+			shell.Say(w, "The source %s still says %s.", series.Quote(s.Source), statedValue(w, s))
 		}
 	}
 	if len(done.Texts) > 0 {

@@ -72,7 +72,7 @@ func printDecisions(w io.Writer, decisions []v1.SettledQuestion, labels map[stri
 	shell.Row(w, "SUBJECT", "PREDICATE", "VALUE", "BY", "KEY", "DATE", "CLAIMS SINCE", "REASON")
 	for i := range decisions {
 		d := &decisions[i]
-		shell.Row(w, subjectCell(d.Subject, labels), shell.Shorten(d.Predicate, 40), shell.Shorten(shell.Decided(d.Values()), 40), shell.Shorten(d.By, 30), cmp.Or(d.Authority, "-"), shell.Day(d.At), fmt.Sprint(d.SincePrefix(), d.Since), shell.Shorten(d.Reason, 60))
+		shell.Row(w, subjectCell(d.Subject, labels), shell.Shorten(d.Predicate, 40), shell.Shorten(shell.DecidedFor(w, d.Values()), 40), shell.Shorten(d.By, 30), cmp.Or(d.Authority, "-"), shell.Day(d.At), fmt.Sprint(d.SincePrefix(), d.Since), shell.Shorten(d.Reason, 60))
 	}
 }
 
@@ -111,7 +111,7 @@ func printHistory(w io.Writer, decisions []v1.PastDecision, labels map[string]st
 	for _, d := range decisions {
 		decided := "(reopened)"
 		if d.Value != nil {
-			decided = shell.Shorten(shell.Decided(d.Values()), 40)
+			decided = shell.Shorten(shell.DecidedFor(w, d.Values()), 40)
 		}
 		shell.Row(w, d.LogIndex, shell.Day(d.At), subjectCell(d.Subject, labels), shell.Shorten(d.Predicate, 40), decided, shell.Shorten(cmp.Or(d.By, "-"), 30), cmp.Or(d.Authority, "-"), shell.Shorten(d.Reason, 60))
 	}

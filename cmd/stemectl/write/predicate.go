@@ -68,7 +68,7 @@ func predicateListCommand(a *shell.App) *cobra.Command {
 					}
 					var misfits []string
 					for _, v := range p.Misfits {
-						misfits = append(misfits, shell.Shorten(v.String(), 20))
+						misfits = append(misfits, shell.Shorten(shell.WholeValue(w, v), 20))
 					}
 					if len(misfits) == v1.MaxMisfits {
 						misfits = append(misfits, "…")

@@ -212,7 +212,7 @@ func (r *retraction) print(w io.Writer, done *retracted) {
 	}
 	for i := range done.Claims {
 		claim := &done.Claims[i]
-		shell.Row(w, label, fmt.Sprintf("%s: %s %s %s", claim.Hash.Short(), claim.Subject, claim.Predicate, shell.Value(&claim.Object)))
+		shell.Row(w, label, fmt.Sprintf("%s: %s %s %s", claim.Hash.Short(), claim.Subject, claim.Predicate, shell.ValueFor(w, &claim.Object)))
 	}
 	printStillStated(w, done.StillStated, shell.Hint(w, "stemectl reopen"))
 	if len(done.Texts) > 0 {
@@ -227,13 +227,13 @@ func printStillStated(w io.Writer, all []v1.StillStated, reopen string) {
 		if s.AgentID.IsZero() {
 			by = "a decision, until you run " + reopen
 		}
-		shell.Row(w, "still stated", statedValue(s)+" by "+by)
+		shell.Row(w, "still stated", statedValue(w, s)+" by "+by)
 	}
 }
 
-func statedValue(s v1.StillStated) string {
+func statedValue(w io.Writer, s v1.StillStated) string {
 	if s.Denies {
-		return "not " + shell.Value(&s.Object)
+		return "not " + shell.ValueFor(w, &s.Object)
 	}
-	return shell.Value(&s.Object)
+	return shell.ValueFor(w, &s.Object)
 }

@@ -192,6 +192,6 @@ func printAffected(w io.Writer, answer *v1.ImpactResponse) {
 	shell.Row(w)
 	shell.Row(w, "SUBJECT", "PREDICATE", "WITH", "WITHOUT")
 	for _, q := range answer.Questions {
-		shell.Row(w, q.Subject, q.Predicate, cmp.Or(shell.Shorten(q.WithText, shell.CellWidth), shell.Value(q.With)), cmp.Or(shell.Shorten(q.WithoutText, shell.CellWidth), shell.Value(q.Without)))
+		shell.Row(w, q.Subject, q.Predicate, cmp.Or(shell.Shorten(q.WithText, shell.CellWidth), shell.ValueFor(w, q.With)), cmp.Or(shell.Shorten(q.WithoutText, shell.CellWidth), shell.ValueFor(w, q.Without)))
 	}
 }
