@@ -15,6 +15,7 @@ import (
 )
 
 // sdk is a running script of testdata. It reads a question from each line, and prints an sdkReply.
+// If the line has a value, it stores that first.
 type sdk struct {
 	name      string
 	questions io.Writer

@@ -7,7 +7,8 @@ const memory = new Memory(process.argv[2]);
 const texts = (values) => values.map(({ text }) => text);
 
 for await (const line of createInterface({ input: process.stdin })) {
-  const question = JSON.parse(line);
+  const { value, ...question } = JSON.parse(line);
+  if (value !== undefined) await memory.remember(question.subject, question.predicate, value, "typescript");
   const facts = question.as_of ? [] : await memory.recall(`${question.subject} ${question.predicate}`);
   const recalled = facts.map(({ subject, text, verdict, shown, against }) => ({
     subject,

@@ -9,6 +9,9 @@ from stemedb import Client, Memory
 with Client(sys.argv[1]) as client, Memory(sys.argv[1]) as memory:
     for line in sys.stdin:
         question, facts = json.loads(line), []
+        if "value" in question:
+            value = question.pop("value")
+            memory.remember(question["subject"], question["predicate"], value, "python")
         if as_of := question.get("as_of"):
             question["as_of"] = (datetime if "T" in as_of else date).fromisoformat(as_of)
         else:
