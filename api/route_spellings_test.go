@@ -78,6 +78,11 @@ func TestSpellingsInUse(t *testing.T) {
 	key := "X-API-Key: " + f.newKey(v1.KeyRequest{Role: assertion.RoleReadOnly, SubjectPrefix: "ann/"}).Secret
 	prints(t, "with a scoped key", f.spell(v1.SpellingsRequest{Subjects: names{"north quay", "ann/green tea"}, Sources: names{"about north quay", "about ann green tea"}}, key),
 		"north quay|ann/Green Tea|about north quay|About ann Green Tea")
+	f.record(signed(claim(func(a *assertion.Assertion) { a.Subject = "ann/a" }), "x"))
+	for scope, want := range map[string]string{"": "ann/A", "ann/": "ann/a"} {
+		use, _, _ := strings.Cut(f.spell(v1.SpellingsRequest{Subjects: names{"ann/A"}, Scope: scope}, key), "~")
+		prints(t, fmt.Sprintf("a short name with a scoped key and the scope %q", scope), use, want)
+	}
 	narrow := "X-API-Key: " + f.newKey(v1.KeyRequest{Role: assertion.RoleReadOnly, SubjectPrefix: "ann/team"}).Secret
 	f.record(signed(claim(func(a *assertion.Assertion) { a.Subject = "ann/team Harbour" }), "x"))
 	prints(t, "with a key for a part of the scope", f.spell(v1.SpellingsRequest{Subjects: names{"ann/team harbour", "ann/green tea"}, Scope: "ann/"}, narrow),

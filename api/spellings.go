@@ -58,6 +58,9 @@ func parseSpellings(c *call) (req v1.SpellingsRequest) {
 	if req.Labels != "" && req.Labels != v1.LabelsForRead && req.Labels != v1.LabelsForWrite {
 		q.refuse(&fault.Error{Code: assertion.CodeInvalidField, Field: "labels", Detail: "neither read nor write", Fix: "use read or write, or leave it out"})
 	}
+	if req.Scope == "" { // the reader has the key's prefix, and would take a scope here for a memory's
+		return req
+	}
 	req.Scope = norm.NFC.String(req.Scope)
 	if strings.HasPrefix(c.scope, req.Scope) { // the call sees only a part of it
 		req.Scope = c.scope
