@@ -214,7 +214,9 @@ func (p *Plan) cleaned(column *valueColumn, cell table.Cell) table.Cell {
 		text = r.apply(text)
 	}
 	if text != cell.Trimmed() {
-		cell.Text, cell.Kind = text, table.Untyped
+		cell.Text = text
+		cell.Kind = table.Untyped
+		cell.Percent = false
 	}
 	return cell
 }

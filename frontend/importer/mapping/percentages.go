@@ -46,8 +46,8 @@ func (p *Plan) withPercentagesRead(row table.Row) table.Row {
 	row.Cells = slices.Clone(row.Cells)
 	for _, object := range p.objects {
 		column := p.columns.byName[p.columnName(&row, object)]
-		for _, i := range p.fields.columnsBehind([]field{object}) {
-			if column != nil && row.Cell(i).Percent {
+		for _, i := range p.fields.fileColumns(object.index) {
+			if column != nil && p.cleaned(column, row.Cell(i)).Percent {
 				row.Cells[i] = column.percentages.read(row.Cells[i])
 			}
 		}

@@ -16,17 +16,20 @@ func TestAPercentCellIsReadInTheUnitOfItsPredicate(t *testing.T) {
 	book := excelize.NewFile()
 	defer book.Close()
 	style, err := book.NewStyle(&excelize.Style{NumFmt: percentFormat})
-	for i, row := range [][]any{{"s", "v"}, {"a", 0.07}, {nil, 0.29}, {"b", 3}} {
+	for i, row := range [][]any{{"s", "v", "t"}, {"a", 0.07, 0.5}, {nil, 0.29, 0.5}, {"b", 3, 0.5}} {
 		err = errors.Join(err, book.SetSheetRow(sheet, fmt.Sprint("A", i+1), &row))
 	}
 	var content strings.Builder
-	if err := errors.Join(err, book.SetCellStyle(sheet, "B2", "B3", style), book.Write(&content)); err != nil {
+	if err := errors.Join(err, book.SetCellStyle(sheet, "B2", "C3", style), book.Write(&content)); err != nil {
 		t.Fatal(err)
 	}
 	for _, c := range []struct{ unit, keys, values, refused, guess string }{
 		{"%", "object_type: auto", "7 3", ",29", ""},
 		{"%", "", "7 3", ",29", ""},
 		{"%", "columns: {v: {scale: '100'}}", "7 300", ",0.29", ""},
+		{"%", "columns: {v: {scale: 1}}", "0.07 3", ",0.29", ""},
+		{"%", "skip: [{column: t, if: ^1$}]", "7 3", ",29", ""},
+		{"%", "normalize: ['^0.07$=8', '^0.29$=low']", "8 3", ",0.29", ""},
 		{"", "object_type: auto", "0.07 3", ",0.29", "v: 7 % is read as 0.07"},
 	} {
 		in := inputOf(t, content.String())
@@ -39,7 +42,7 @@ func TestAPercentCellIsReadInTheUnitOfItsPredicate(t *testing.T) {
 		guess, _, _ := strings.Cut(strings.Join(plan.guesses(), "\n"), " (")
 		same(t, c.keys, guess, c.guess)
 		var refused strings.Builder
-		if err := plan.RefusalWriter(&refused)(plan.FirstRefusals[0]); err != nil || !strings.HasSuffix(refused.String(), c.refused+"\n") {
+		if err := plan.RefusalWriter(&refused)(plan.FirstRefusals[0]); err != nil || !strings.HasSuffix(refused.String(), c.refused+",0.5\n") {
 			t.Errorf("%+v: the refusals are %q (%v)", c, refused.String(), err)
 		}
 	}

@@ -183,7 +183,10 @@ func (c Cell) AsPercentage() Cell {
 	if !c.Percent || c.Problem != "" {
 		return c
 	}
-	exact, _ := new(big.Rat).SetString(c.Text) // it is a finite number
+	exact, ok := new(big.Rat).SetString(c.Text)
+	if !ok {
+		return c
+	}
 	value, _ := exact.Mul(exact, big.NewRat(100, 1)).Float64()
 	return floatCell(value, 64)
 }

@@ -203,3 +203,9 @@ func TestAPercentageKeepsItsDigits(t *testing.T) {
 		}
 	})
 }
+
+func TestAPercentCellWithoutANumberStaysAsItIs(t *testing.T) {
+	if got := (Cell{Text: "low", Percent: true}).AsPercentage(); got.Text != "low" {
+		t.Errorf("got %+v", got)
+	}
+}
