@@ -43,6 +43,8 @@ func TestTheRolesOfColumns(t *testing.T) {
 		"a sparse value":          {"quay,predicate,object,note Q0,p,x,n" + numbered("Q#,p,,", 1, 20), Proposal{Subject: "quay", Predicate: "predicate", Skipped: []string{"note"}}},
 		"names without a heading": {",berths,cranes, North,4,12, South,7,30,", Proposal{Subject: "column 1", Skipped: []string{"column 4"}}},
 		"a filtered index":        {",quay,berths 17,North,4 250,South,7", Proposal{Subject: "quay", Skipped: []string{"column 1"}}},
+		"an index and a code":     {",sku,price 17,5012,1.5 230,7340,2.5 941,6118,3.5", Proposal{Subject: "sku", Skipped: []string{"column 1"}}},
+		"only an index":           {",price 17,1.5 230,2.5 941,3.5", Proposal{Subject: "column 1"}},
 		"no predicate":            {"quay,value,note Q1,1.5,n Q2,2.5,n", Proposal{Subject: "quay"}},
 		"a file of rejects":       {"refused_reason,quay bad,Q1", Proposal{Subject: "quay", Skipped: []string{"refused_reason"}}},
 		"mostly objects":          {`{"quay":"Q1","half":{},"most":{}} {"quay":"Q2","half":"x","most":[[1]]}`, Proposal{Subject: "quay", Skipped: []string{"most"}}},

@@ -65,12 +65,16 @@ func (s *Survey) Propose(offered []string, stored func(subject string) bool) (p 
 		p.Subject, p.SubjectPart = s.subject(free, context, source, stored)
 	}
 	for _, c := range free {
-		isIndex := c.unnamed && c.position == 0 && len(c.integers) == c.filled // of a data frame, whose rows were filtered
-		if (object != "" || isIndex) && c.name != p.Subject && c.name != p.SubjectPart {
+		if (object != "" || c.isIndex()) && c.name != p.Subject && c.name != p.SubjectPart {
 			p.Skipped = append(p.Skipped, c.name)
 		}
 	}
 	return p
+}
+
+// isIndex reports whether a column looks like the index of a data frame whose rows were filtered.
+func (c *column) isIndex() bool {
+	return c.unnamed && c.position == 0 && len(c.integers) == c.filled
 }
 
 // identifies is the share of a column's rows that it tells apart, together with some others.
@@ -83,6 +87,9 @@ func (s *Survey) subject(free, context []*column, source *column, stored func(st
 	candidates := slices.DeleteFunc(slices.Clone(free), func(c *column) bool { return 2*c.filled <= s.rows || 2*c.quantities > c.filled })
 	if len(candidates) == 0 {
 		return "", ""
+	}
+	if len(candidates) > 1 {
+		candidates = slices.DeleteFunc(candidates, (*column).isIndex)
 	}
 	scores := map[*column]float64{}
 	for i, c := range candidates {
