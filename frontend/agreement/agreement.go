@@ -24,24 +24,29 @@ var numbers = measure.NewReader(&assertion.Predicate{Type: assertion.TypeNumber}
 
 // Advise returns the advice on an answer, or nil. The predicate's description may be nil.
 func Advise(a *v1.Answer, described *assertion.Predicate) *Advice {
-	values := inDispute(a)
-	if len(values) < 2 {
+	if a.Verdict == v1.VerdictSettled {
 		return nil
 	}
 	d := assertion.Predicate{Name: a.Predicate}
 	if described != nil && !described.Removed {
 		d = *described
 	}
-	return cmp.Or(asLooseText(values, d), asNumbers(values, d))
+	// With many values, or ones that change, two spellings of a number make no dispute.
+	all := distinct(slices.Concat(a.Shown, a.Against, a.Previously))
+	return cmp.Or(asLooseText(inDispute(a), d), asNumbers(all, d))
 }
 
-// inDispute returns the values of an open dispute, beginning with a shown one.
-func inDispute(a *v1.Answer) (values []assertion.ObjectValue) {
-	if a.Verdict == v1.VerdictSettled {
-		return nil
-	}
-	for _, v := range slices.Concat(a.Shown, a.Against) {
-		if !v.Denied && v.Verdict != v1.VerdictConfirmed && v.Verdict != v1.VerdictSingleSource && !slices.Contains(values, v.Value) {
+// inDispute returns the values of a dispute, beginning with a shown one.
+func inDispute(a *v1.Answer) []assertion.ObjectValue {
+	return distinct(slices.DeleteFunc(slices.Concat(a.Shown, a.Against), func(v v1.AnswerValue) bool {
+		return v.Verdict == v1.VerdictConfirmed || v.Verdict == v1.VerdictSingleSource
+	}))
+}
+
+// distinct returns each value once, and leaves out denials.
+func distinct(listed []v1.AnswerValue) (values []assertion.ObjectValue) {
+	for _, v := range listed {
+		if !v.Denied && !slices.Contains(values, v.Value) {
 			values = append(values, v.Value)
 		}
 	}
@@ -50,7 +55,7 @@ func inDispute(a *v1.Answer) (values []assertion.ObjectValue) {
 
 // asLooseText advises loose text if all values would then be one.
 func asLooseText(values []assertion.ObjectValue, d assertion.Predicate) *Advice {
-	if d.LooseText || !slices.Contains([]assertion.ValueType{"", assertion.TypeText, assertion.TypeEntity}, d.Type) {
+	if len(values) < 2 || d.LooseText || !slices.Contains([]assertion.ValueType{"", assertion.TypeText, assertion.TypeEntity}, d.Type) {
 		return nil
 	}
 	d.LooseText = true

@@ -60,3 +60,22 @@ func TestWhichDisputesGetAdvice(t *testing.T) {
 		}
 	}
 }
+
+func TestFinalZerosGetAdviceWithoutADispute(t *testing.T) {
+	short := v1.AnswerValue{Value: assertion.Number(4.5), Verdict: v1.VerdictSingleSource}
+	padded := v1.AnswerValue{Value: assertion.Text("4.50"), Verdict: v1.VerdictConfirmed}
+	for name, c := range map[string]struct {
+		answer v1.Answer
+		want   bool
+	}{
+		"many values":            {v1.Answer{Shown: []v1.AnswerValue{short, padded}}, true},
+		"a change":               {v1.Answer{Shown: []v1.AnswerValue{short}, Previously: []v1.AnswerValue{padded}}, true},
+		"a value that came back": {v1.Answer{Shown: []v1.AnswerValue{short}, Previously: []v1.AnswerValue{short}}, false},
+		"a decision":             {v1.Answer{Verdict: v1.VerdictSettled, Shown: []v1.AnswerValue{short, padded}}, false},
+		"no values":              {},
+	} {
+		if got := Advise(&c.answer, nil); (got != nil) != c.want {
+			t.Errorf("%s: %+v", name, got)
+		}
+	}
+}
