@@ -12,7 +12,7 @@ import (
 )
 
 // cacheFormat names the layout of the file, and the rules by which its figures were worked out.
-const cacheFormat = 4
+const cacheFormat = 5
 
 // listProgress is how far a list has come with the log and with its sweep. The stale questions are known
 // only by their names and so cannot be saved. The file therefore has the last progress up to which none
