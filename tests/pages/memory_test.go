@@ -134,7 +134,7 @@ func (b *browser) editValues() {
 	b.edit("correct", salary, " ").status(http.StatusBadRequest).shows("empty")
 	b.edit("correct", salary, "31000").shows("nothing was changed")
 	for _, value := range []string{"32000", "33000", "32000"} { // within a second
-		b.edit("correct", salary, value).shows("is corrected", value[:2]+",000")
+		b.edit("correct", salary, value).shows("is corrected", value)
 		salary = b.answers("Bo", "salary", value+" single_source")
 	}
 

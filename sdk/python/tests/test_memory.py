@@ -91,7 +91,8 @@ def test_units_and_unknown_values(url: str, name: str) -> None:
 def test_scopes_are_separate(url: str, name: str) -> None:
     mine = Memory(url, scope=name)
     mine.remember("user", "employer", Reference("Acme"), "chat")
-    assert mine.explain("User", "employer").did_you_mean == [("user", "employer")]
+    assert mine.explain("User", "employer").verdict == "single_source"
+    assert mine.explain("USER", "employer").did_you_mean == [("user", "employer")]
     for scope in (name[:-1], name + "2", name.upper()):
         theirs = Memory(url, scope=scope)
         assert theirs.recall("employer") == []
