@@ -18,7 +18,6 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/internal/localcluster"
 	"github.com/stemedb/stemedb/node/backup"
-	"github.com/stemedb/stemedb/node/recovery"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
@@ -363,7 +362,7 @@ func TestRestoreIsAllOrNothing(t *testing.T) {
 		if !killedAfter(t, n, delay, "restore", full, "--force") {
 			break
 		}
-		if recovery.Interrupted(n.DataDir) || recovery.CheckMayFound(n.DataDir) != nil { // the kill came between the old data and the new
+		if _, err := os.Stat(filepath.Join(n.DataDir, "JOIN-ONLY")); err == nil { // the kill came between the old data and the new
 			if output, exit := offline(c, n, "restore", full, "--force"); exit != 0 {
 				t.Fatalf("repeated after a kill: exit code %d, %s", exit, output)
 			}

@@ -76,7 +76,7 @@
 //   - long-cut: a node is cut off until it says that it is not ready.
 //   - new-address: a node returns at another IP address, and writes then depend on it.
 //   - slow-disk: a node's disk is frozen again and again, for up to 900 ms at a time.
-//   - stalled-log: nobody reads a node's standard error, and writes then depend on that node.
+//   - stalled-log: nobody reads the leader's standard error, and writes then depend on that node.
 //
 // The last lines of a storm count its trials. To run nothing else, name them in KINDS.
 //

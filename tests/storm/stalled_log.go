@@ -24,7 +24,7 @@ func (f logFile) Write(p []byte) (int, error) {
 	return f.WriteCloser.Write(p)
 }
 
-// stalledLog stops reading the log of a node, which leads half of the time. The node must go on
+// stalledLog makes a node the leader, and stops reading its log. The node must go on
 // serving, also when it has the loss of others to log and no write succeeds without it.
 func stalledLog(ctx context.Context, t *trial, n *node) error {
 	if err := t.takeAway(ctx, n, stopped); err != nil {
@@ -38,11 +38,8 @@ func stalledLog(ctx context.Context, t *trial, n *node) error {
 	if err := t.expectRead(ctx, n); err != nil {
 		return err
 	}
-	if t.IntN(2) == 0 {
-		if err := transfer(ctx, t.storm, n, Event{}); err != nil {
-			return err
-		}
-		t.change("%s leads", n.Name)
+	if err := t.lead(ctx, n); err != nil {
+		return err
 	}
 
 	n.logStalled.Lock()

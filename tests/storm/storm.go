@@ -183,7 +183,10 @@ func (s *storm) output(n *localcluster.Node) io.WriteCloser {
 		s.say("the output of %s is lost: %v", n.Name, err)
 		return nowhere{}
 	}
-	return logFile{file, &s.nodes[slices.Index(s.cluster.Nodes, n)].logStalled}
+	if slot := slices.Index(s.cluster.Nodes, n); slot >= 0 { // a node that checks a backup has none
+		return logFile{file, &s.nodes[slot].logStalled}
+	}
+	return file
 }
 
 type nowhere struct{}
