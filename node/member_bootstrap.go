@@ -251,7 +251,7 @@ func (f *founder) formCluster(members []raft.Server, peers []peer) error {
 func restoreFirst(ctx context.Context, cfg *Config) error {
 	setAside := recovery.CheckMayFound(cfg.DataDir) != nil // the setting may be left over from an earlier restore
 	if setAside || cfg.RestoreFrom == "" || cfg.RestoreNode != "" && cfg.RestoreNode != cfg.NodeID {
-		return nil
+		return nil //nolint:nilerr // the node starts, and its founder says what it waits for
 	}
 	if _, err := os.Stat(filepath.Join(cfg.DataDir, identity.FileName)); !errors.Is(err, fs.ErrNotExist) && !recovery.Interrupted(cfg.DataDir) {
 		return err
