@@ -2586,7 +2586,7 @@ class QuestionDiff(TypedDict):
 
 
 class ReceiptStatement(TypedDict):
-    version: Literal[1, 2, 3, 4, 5]
+    version: Literal[1, 2, 3, 4, 5, 6]
     cluster_id: str
     subject: str
     predicate: str
