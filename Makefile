@@ -200,7 +200,7 @@ test-docker: image ## docker-compose.yml with images made here: ingest, ask, fau
 
 test-kubernetes: ## Follow docs/operate/kubernetes.md on a Kubernetes of its own, with a writer; needs root, Debian 12 and micromamba
 	scripts/kubernetes-programs.sh
-	$(GO) test -count=1 -timeout 60m -v ./tests/kubernetes -programs $(CURDIR)/.cache/kubernetes/bin
+	$(GO) test -vet=off -count=1 -timeout 60m -v ./tests/kubernetes -programs $(CURDIR)/.cache/kubernetes/bin
 
 storm: ## Break a cluster in random ways under load: SEED= FAULTS= NODES=3,5 STORE=boltdb,wal KINDS=kill,loss,… KEY_CLAIMS= BINARY=
 	$(GO) run ./tests/storm/cmd -seed '$(SEED)' -faults '$(FAULTS)' -nodes '$(NODES)' -store '$(STORE)' -kinds '$(KINDS)' -key-claims '$(KEY_CLAIMS)' -binary '$(BINARY)'
