@@ -15,6 +15,8 @@ const changingWithin1 = `"type":"number","changes":true,"tolerance":"1"`
 func TestADescriptionMakesNoAnswerWorse(t *testing.T) {
 	for _, c := range []struct{ fields, claims, today, inVersion5 string }{
 		{`"type":"number","unit":"EUR"`, "a: 12.50 EUR|b: 12.50 EUR|c: €12.50", "12.50 EUR; confirmed", "12.50 EUR; disputed"},
+		{`"type":"integer"`, "a: 9,007,199,254,740,993|b: 9,007,199,254,740,993|c: 9,007,199,254,740,992", "9,007,199,254,740,993; disputed", "9,007,199,254,740,993; confirmed"},
+		{`"type":"number","unit":"m"`, "a: 9,007,199,254,740,993|b: 9,007,199,254,740,993|c: 9,007,199,254,740,992", "9,007,199,254,740,993; disputed", "9,007,199,254,740,993; confirmed"},
 		{`"type":"text"`, "a: oak|b: N/A|c: N/A", "oak; single_source", "N/A; disputed"},
 		{changingWithin1, "a 200d: 20|b 200d: 20|c: 20.5", "20.5; confirmed", "20; confirmed"},
 		{changingWithin1, "a 200d: 20|c: 20.5", "20.5; confirmed", "20.5; confirmed"},

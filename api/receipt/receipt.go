@@ -114,7 +114,11 @@ func answerOf(in *lens.Input, r *lens.Resolution) v1.ReceiptAnswer {
 		a.Object = &r.Winner.Object
 	}
 	if j := r.Judgement; j != nil {
-		a.Text, a.Verdict, a.Dissent = in.Rules.Text(j, len(j.Shown)), string(j.Verdict), j.Dissent
+		wording := in.Rules
+		wording.Version = min(in.Version, lens.RulesV5) // the signed text keeps its form, so that 0.5 can verify it
+		a.Text = wording.Text(j, len(j.Shown))
+		a.Verdict = string(j.Verdict)
+		a.Dissent = j.Dissent
 		if len(j.Shown) > 0 {
 			a.Object, a.Denied = &j.Shown[0].Object, j.Shown[0].Denied
 		}

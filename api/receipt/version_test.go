@@ -18,7 +18,8 @@ func TestOnlyACorrectedAnswerNeedsVersion6(t *testing.T) {
 		{&assertion.Predicate{Type: assertion.TypeText}, assertion.Text("oak"), assertion.Text("ash"), lens.RulesV5},
 		{&assertion.Predicate{Type: assertion.TypeText}, assertion.Text("oak"), assertion.Text("N/A"), lens.RulesV6},
 		{&assertion.Predicate{LooseText: true}, assertion.Text("4 × 5"), assertion.Text("4x5"), lens.RulesV6},
-		{nil, assertion.Number(4e15), assertion.Number(4e15), lens.RulesV6},
+		{nil, assertion.Number(4e15), assertion.Number(4e15), lens.RulesV5},
+		{nil, assertion.Number(1e-7), assertion.Number(1e-7), lens.RulesV5},
 	} {
 		claims := []*assertion.Claim{claim(t, 1, "ann", c.a, 0), claim(t, 2, "bob", c.b, 0)}
 		first := claims[0]

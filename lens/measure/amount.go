@@ -1,6 +1,8 @@
 package measure
 
 import (
+	"math"
+	"math/big"
 	"slices"
 	"strconv"
 	"strings"
@@ -35,6 +37,9 @@ func (p *parser) read(s string) (out Reading, ok bool) {
 	if p.kind == assertion.TypeNumber {
 		p.target, p.hasTarget, p.written = p.unit, p.hasUnit, p.unit
 		if out.Low, out.High, ok = p.interval(s); ok || p.legacy {
+			if !p.asInVersion5 && out.Low == out.High {
+				out.Text = unroundedDigits(s, out.Low)
+			}
 			return out, ok
 		}
 	}
@@ -47,6 +52,24 @@ func (p *parser) read(s string) (out Reading, ok bool) {
 		return out, true
 	}
 	return p.readMoney(s)
+}
+
+// unroundedDigits returns the digits of a whole number that was rounded when it was read, so that it still differs
+// from its neighbours. For any other text, it returns "".
+func unroundedDigits(text string, read float64) string {
+	if math.Abs(read) < 1<<53 {
+		return ""
+	}
+	digits := strings.Join(strings.FieldsFunc(text, func(c rune) bool { return strings.ContainsRune("+,.' ", c) }), "")
+	whole, ok := new(big.Int).SetString(digits, 10)
+	if !ok {
+		return ""
+	}
+	// Another number comes out if one of the marks was a decimal one.
+	if nearest, _ := whole.Float64(); nearest != read || whole.String() == strconv.FormatFloat(read, 'f', -1, 64) {
+		return ""
+	}
+	return whole.String()
 }
 
 // baseNames are the codes of the base units, in the order of a dimension.

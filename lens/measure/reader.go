@@ -20,7 +20,8 @@ type Reading struct {
 	// is a number and a complete date is a date. Type is empty for all other values. Integers
 	// are read as numbers.
 	Type assertion.ValueType
-	// Text is what a value without a place on a scale says.
+	// Text is what a value without a place on a scale says. For a whole number that is too long for
+	// Low and High, it has all the digits.
 	Text string
 	// Unit is the currency or the base unit of an amount, such as EUR, g or m.s-1.
 	// It is empty for a number in the unit of the description. Only readings with the
@@ -35,12 +36,15 @@ type Reading struct {
 // Contains reports whether o is a more precise reading of the same: 44.2 of 40 to
 // 48, or 5 March 2024 of 2024. No reading contains itself.
 func (r Reading) Contains(o Reading) bool {
-	return r.Comparable(o) && r != o && r.Low <= o.Low && o.High <= r.High
+	return r.Comparable(o) && r != o && r.Low < r.High && r.Low <= o.Low && o.High <= r.High
 }
 
 // Overlaps reports whether two different readings can both be true, as a range and a number
 // inside it can.
 func (r Reading) Overlaps(o Reading) bool {
+	if r.Low == r.High && o.Low == o.High && r.Text != o.Text {
+		return false
+	}
 	return r.Comparable(o) && r.Low <= o.High && o.Low <= r.High
 }
 
@@ -60,7 +64,7 @@ func (r Reading) String() string {
 	switch {
 	case r.Type == assertion.TypeDate:
 		return spellDate(r.Low, r.High)
-	case !r.scale():
+	case !r.scale(), r.Text != "":
 		return r.Text
 	case r.Unit != "":
 		return Reading{Type: r.Type, Low: r.Low, High: r.High}.String() + " " + r.Unit
@@ -110,7 +114,8 @@ func NewReader(p *assertion.Predicate) *Reader {
 }
 
 // NewVersion5Reader returns a reader with the rules of version 0.5, which its receipts need. It does not take a
-// currency for the description's unit, reads "N/A" as a value of a text, and keeps × and the gaps in long numbers in loose text.
+// currency for the description's unit, reads "N/A" as a value of a text, rounds long whole numbers, and keeps × and
+// the gaps in long numbers in loose text.
 func NewVersion5Reader(p *assertion.Predicate) *Reader {
 	r := NewReader(p)
 	r.asInVersion5 = true
