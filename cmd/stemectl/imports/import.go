@@ -127,6 +127,7 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) (err er
 		return fmt.Errorf("nothing was stored: %w", err)
 	}
 	if f.confirm {
+		(&remarks{out: f.meter, brief: f.brief}).explain(plan)
 		if err := confirmed(cmd, plan, f.isEdition); err != nil {
 			return err
 		}
@@ -243,7 +244,9 @@ func (f *importFlags) send(a *shell.App, cmd *cobra.Command, plan *mapping.Plan,
 	plan.RememberTime()
 	stderr := shell.NewMeter(cmd.ErrOrStderr()) // whose rate counts from now
 	remarks := &remarks{out: stderr, brief: f.brief, source: source}
-	remarks.explain(plan)
+	if !f.confirm { // or it was explained before the prompt
+		remarks.explain(plan)
+	}
 	var edition *compare.Options
 	if f.isEdition {
 		edition = &f.editionOptions
