@@ -85,6 +85,11 @@ func diagnose(seen []Sighting, closed map[port]string, now time.Time) Diagnosis 
 		d.add("cluster", "", Fail, fix, "no node reports on the cluster")
 		return d
 	}
+	if !slices.ContainsFunc(views, hasVoters) {
+		d.add("cluster", "", Fail, "start the nodes that the checks of readiness name, or after a restore the restored node",
+			"none of these nodes belongs to a cluster yet")
+		return d
+	}
 	d.leader(views)
 	d.members(views, seen)
 	d.unseen(seen, views[0])
@@ -98,6 +103,11 @@ func diagnose(seen []Sighting, closed map[port]string, now time.Time) Diagnosis 
 		d.add("ports", "", OK, "", "the node-to-node and gossip ports of the live members can be reached from here")
 	}
 	return d
+}
+
+func hasVoters(c *v1.Cluster) bool {
+	_, voters, _ := Quorum(c)
+	return voters > 0
 }
 
 // node judges whether one serves.

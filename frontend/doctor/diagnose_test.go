@@ -151,3 +151,19 @@ func TestAMemberThatHasJustFailedToAnswerIsNeitherCountedNorAskedFor(t *testing.
 		}
 	}
 }
+
+func TestNodesThatWaitForAClusterGetNoAdviceOnItsQuorumOrFormat(t *testing.T) {
+	seen := healthy()
+	for i := range seen {
+		seen[i].Cluster = &v1.Cluster{Node: seen[i].Health.Node, CommandFormat: &v1.CommandFormat{Current: 1, Possible: 7}}
+	}
+	var problems []string
+	for _, f := range diagnose(seen, nil, diagnosed) {
+		if f.Verdict != OK {
+			problems = append(problems, f.Verdict+": "+f.Detail)
+		}
+	}
+	if got := strings.Join(problems, "\n"); got != "fail: none of these nodes belongs to a cluster yet" {
+		t.Error(got)
+	}
+}
