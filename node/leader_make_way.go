@@ -40,9 +40,9 @@ type isolationWatch struct {
 	}
 }
 
-// run watches until the node stops.
+// run watches until the node stops. A read replica neither leads nor stands for election.
 func (w *isolationWatch) run() {
-	if w.cfg.Alone {
+	if w.cfg.Alone || w.cfg.NonVoter {
 		return
 	}
 	lastLinked := time.Now()

@@ -17,10 +17,16 @@ const lookUpPatience = 100 * time.Millisecond
 // resolver.
 type lastAddresses struct {
 	mu sync.Mutex
-	of map[string]netip.AddrPort
+	of map[string]lastAddress
 }
 
-func (l *lastAddresses) get(addr string) (netip.AddrPort, bool) {
+type lastAddress struct {
+	reached netip.AddrPort
+	// others says that the resolver's latest answer had another address. It is false once the resolver has failed.
+	others bool
+}
+
+func (l *lastAddresses) get(addr string) (lastAddress, bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	last, known := l.of[addr]
@@ -31,9 +37,9 @@ func (l *lastAddresses) set(addr string, reached netip.AddrPort) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.of == nil {
-		l.of = map[string]netip.AddrPort{}
+		l.of = map[string]lastAddress{}
 	}
-	l.of[addr] = reached
+	l.of[addr] = lastAddress{reached: reached}
 }
 
 func (l *lastAddresses) forget(addr string) {
@@ -42,10 +48,25 @@ func (l *lastAddresses) forget(addr string) {
 	delete(l.of, addr)
 }
 
+// noteAnswer takes what the resolver has found for a name, which is nothing if it has failed.
+func (l *lastAddresses) noteAnswer(addr string, found []string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	last, known := l.of[addr]
+	if !known {
+		return
+	}
+	last.others = slices.ContainsFunc(found, func(ip string) bool { return ip != last.reached.Addr().String() })
+	l.of[addr] = last
+}
+
 // connect opens a TCP connection. If the host is a name that cannot be looked up, it dials the name's last address.
 func (t *Transport) connect(ctx context.Context, addr string) (net.Conn, error) {
-	if last, known := t.lastAddresses.get(addr); known && !t.hasOtherAddress(ctx, addr, last) {
-		return t.cfg.Network.Dial(ctx, last.String(), dialTimeout)
+	if _, known := t.lastAddresses.get(addr); known {
+		t.lookUpAgain(ctx, addr)
+		if last, known := t.lastAddresses.get(addr); known && !last.others {
+			return t.cfg.Network.Dial(ctx, last.reached.String(), dialTimeout)
+		}
 	}
 	conn, err := t.cfg.Network.Dial(ctx, addr, dialTimeout)
 	if err != nil {
@@ -57,27 +78,20 @@ func (t *Transport) connect(ctx context.Context, addr string) (net.Conn, error) 
 	return conn, nil
 }
 
-// hasOtherAddress reports whether the resolver says in time that a name has any address besides the last one.
-// A slower answer counts for the next dial.
-func (t *Transport) hasOtherAddress(ctx context.Context, addr string, last netip.AddrPort) bool {
+// lookUpAgain asks the resolver for a known name, and waits a moment. A slower answer counts for the next dial.
+func (t *Transport) lookUpAgain(ctx context.Context, addr string) {
 	host, _, _ := net.SplitHostPort(addr) // it has been dialled before
-	answer := make(chan bool, 1)
+	answered := make(chan struct{})
 	t.spawn(func() {
+		defer close(answered)
 		ctx, cancel := context.WithTimeout(t.ctx, dialTimeout)
 		defer cancel()
-		found, err := t.cfg.Network.LookUp(ctx, host)
-		other := err == nil && !slices.Equal(found, []string{last.Addr().String()})
-		if other {
-			t.lastAddresses.forget(addr)
-		}
-		answer <- other
+		found, _ := t.cfg.Network.LookUp(ctx, host) // a failure finds nothing
+		t.lastAddresses.noteAnswer(addr, found)
 	})
 	select {
-	case other := <-answer:
-		return other
+	case <-answered:
 	case <-time.After(lookUpPatience):
-		return false
 	case <-ctx.Done():
-		return false
 	}
 }

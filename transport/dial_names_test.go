@@ -86,6 +86,8 @@ func TestANameIsDialledAtItsLastAddressUntilItHasAnother(t *testing.T) {
 		return []string{"127.0.0.2"}, nil
 	})
 	wait.For(t, "a slow resolver's answer counts", func() bool { return errors.Is(probe(), errDialledElsewhere) })
+	on.resolveBy(fails)
+	wait.For(t, "the last address outlasts a failed dial of another", func() bool { return probe() == nil })
 }
 
 func TestWithoutNewConnectionsAProbeFailsAndCallsUseTheOpenOne(t *testing.T) {
