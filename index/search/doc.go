@@ -16,6 +16,7 @@
 //     neither on the layout of the segments nor on anything outside an API key's scope.
 //   - The ranking of single values (values.go), which reads them from the store and adds
 //     nothing to the index.
+//   - Which candidates may repeat each other (alike.go).
 //   - One-bit codes of vectors (vector_code.go, vector_nearest.go) and embeddings of questions
 //     (embed.go), which are all made by one model (embed_model.go). Package embedding fetches them.
 //

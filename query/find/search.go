@@ -223,12 +223,25 @@ func (p *SearchRequest) agents(r query.Reader) (voices []assertion.AgentID, err 
 // FillPage confirms candidates until the page is full. If the index could not decide the
 // filters, it goes on in order to count. An outdated index adds nothing to that count.
 func (m *Matches) FillPage() error {
+	return m.FillPageFrom(func(rank int) (*search.Candidate, error) { return &m.Candidates[rank], nil })
+}
+
+// FillPageFrom is FillPage with the candidates in another order. If candidateAt leaves some out, it lowers
+// Total, and returns nil after the last.
+func (m *Matches) FillPageFrom(candidateAt func(rank int) (*search.Candidate, error)) error {
 	p, result, out, hits := m.request, m.Result, m.Response, &m.hits
 	exact := result.Exact && p.Statuses == nil
 	end := min(len(result.Candidates), p.From.rank+maxConfirmed)
 	at, next, budget := p.From, p.From, paging.NewBudget(p.Limit)
 	for at.rank < end && (!budget.Full() || !exact) {
-		hit, err := p.confirm(hits, result, result.Candidates[at.rank])
+		candidate, err := candidateAt(at.rank)
+		if err != nil {
+			return err
+		}
+		if candidate == nil {
+			break
+		}
+		hit, err := p.confirm(hits, result, *candidate)
 		if err != nil {
 			return err
 		}

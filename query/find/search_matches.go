@@ -30,6 +30,11 @@ func (m *Matches) Hit(c search.Candidate) (*v1.SearchHit, error) {
 	return hit, m.hits.addPassage(hit)
 }
 
+// Alike compares some of the candidates without reading them.
+func (m *Matches) Alike(candidates []search.Candidate) *search.Alike {
+	return m.snapshot.Alike(candidates)
+}
+
 // Selects reports whether a question, which need not match the words, has a claim that meets the request's
 // conditions on source, agent and time.
 func (m *Matches) Selects(question assertion.Question) (bool, error) {

@@ -8,7 +8,6 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/index/search"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/find"
@@ -29,6 +28,9 @@ type composition struct {
 	matches *find.Matches
 	facts   *factList
 	quotes  *quotationList
+	budget  budget
+	// passages counts those of each kind that were answered.
+	passages [endOfKinds]int
 }
 
 // Context returns lines for a prompt: up to req.Limit current facts, then what people have said where no fact
@@ -36,19 +38,15 @@ type composition struct {
 // and all of its facts follow those that match. Otherwise the other facts on their subjects do.
 func Context(r query.Reader, req find.SearchRequest) (*v1.SearchResponse, error) {
 	req.ByValue, req.Depth = true, maxSifted
-	return find.WithMatches(r, req, func(m *find.Matches) error {
+	return find.WithMatches(r, req, func(m *find.Matches) (err error) {
 		asked, known := askedFor(req.Text), newSurvey(r)
 		words := wording{survey: known}
 		if req.Filter.SubjectPrefix && req.Filter.Subject == r.Scope {
 			words.scope = r.Scope
 		}
-		c := composition{matches: m, facts: newFactList(m, words, req.Limit)}
+		c := composition{matches: m, facts: newFactList(m, words, req.Limit), budget: newBudget(req.Limit)}
 		c.quotes = newQuotationList(c.facts, asked, req.Limit/factsForPassage+1)
-		s, err := sift(r, m, asked)
-		if err != nil {
-			return err
-		}
-		if err := c.addMatches(s); err != nil {
+		if err := c.addMatches(newSifter(r, m, asked)); err != nil {
 			return err
 		}
 		matched := len(c.quotes.quotes)+len(c.facts.relevant) > 0
@@ -63,38 +61,6 @@ func Context(r query.Reader, req find.SearchRequest) (*v1.SearchResponse, error)
 		m.Response.Context, err = c.result(req.Filter.SubjectPrefix && known.exhausted())
 		return err
 	})
-}
-
-// addMatches adds the facts and passages that the search has found, the best first.
-func (c *composition) addMatches(s *sifted) error {
-	// The subjects of the best facts are read before a large scope can use up the survey.
-	for _, candidate := range paging.First(s.evidence, firstPage) {
-		if err := c.facts.words.readSubject(candidate.Subject); err != nil {
-			return err
-		}
-	}
-	for _, list := range []struct {
-		candidates []search.Candidate
-		unread     *int
-	}{{s.evidence, &c.quotes.unreadOfPeople}, {s.questions, &c.quotes.unreadOfPeople}, {s.assistant, &c.quotes.unreadOfAssistant}, {s.rest, &c.quotes.unreadOfPeople}} {
-		room := c.quotes.limit
-		for _, candidate := range list.candidates {
-			var err error
-			switch {
-			case !assertion.IsPassage(candidate.Predicate):
-				err = c.facts.addMatch(candidate)
-			case room == 0:
-				*list.unread++
-			default:
-				room--
-				err = c.quotes.addMatch(candidate)
-			}
-			if err != nil {
-				return err
-			}
-		}
-	}
-	return nil
 }
 
 func (c *composition) result(partial bool) (*v1.Context, error) {

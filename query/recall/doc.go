@@ -9,11 +9,14 @@
 //     store (survey.go).
 //   - Which facts a context has, in which order and in which words (facts.go, fact_line.go), and which
 //     passages follow them (quotations.go, latest.go).
+//   - How many candidates a context reads (context_reading.go).
 //   - How the assistant's claims are set apart (assistant.go).
 //
 // # Invariants
 //
 //   - The work depends on the scope that is read, and not on other scopes.
+//   - Candidates are read in their order until the page or the budget is full. How far they are read changes
+//     neither their order nor which repeat is shown.
 //   - A value that was forgotten is never given as a previous one.
 //   - Stored text cannot end a line or pass for a mark.
 //   - The invariants of package query apply.

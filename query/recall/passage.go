@@ -49,7 +49,11 @@ func (p *passage) number() int {
 
 // next returns the passage that follows in the same text, or nil.
 func (p *passage) next(r query.Reader) (*passage, error) {
-	return readPassage(r, p.Subject[:strings.LastIndexByte(p.Subject, '#')+1]+strconv.Itoa(p.number()+1))
+	return readPassage(r, p.nextSubject())
+}
+
+func (p *passage) nextSubject() string {
+	return p.Subject[:strings.LastIndexByte(p.Subject, '#')+1] + strconv.Itoa(p.number()+1)
 }
 
 // moment orders passages by when they were said. Within a second, the order of storing decides.

@@ -60,7 +60,7 @@ type quotationList struct {
 	quotes []*quotation
 	// byKey has the position in quotes under the subject of a passage, and under the key of its repeats.
 	byKey map[string]int
-	// These count the matches for which there was no room.
+	// These count the matches for which there was no room. Those of people include all that were not classified.
 	unreadOfPeople, unreadOfAssistant int
 }
 
@@ -77,7 +77,7 @@ func (l *quotationList) addMatch(c search.Candidate) error {
 	if err := l.marks.markHit(hit); err != nil {
 		return err
 	}
-	if err := l.add(hit.Answer, hit.Drawn, prompt{}); err != nil {
+	if err := l.add(hit.Answer, hit.Drawn, prompt{}); err != nil || len(hit.Reply) == 0 {
 		return err
 	}
 	question := prompt{questionsIn(hit.Answer.Text), hit.Answer.Findings}
@@ -139,7 +139,7 @@ func (l *quotationList) sections() (people, assistant v1.ContextSection, _ error
 		isOutdated := q.answer.Verdict == v1.VerdictOutdated
 		asks := len(q.drawn) == 0 && onlyAsks(q.text)
 		switch {
-		case covered, q.unmatched, len(q.drawn) == 0 && onlyRequests(q.text) && l.quotedWithReply(q):
+		case covered, q.unmatched, len(q.drawn) == 0 && l.quotedWithReply(q) && onlyRequests(q.text):
 		case q.byAssistant && isOutdated:
 			outdatedReplies = append(outdatedReplies, q)
 		case q.byAssistant:

@@ -1,9 +1,6 @@
 package recall
 
 import (
-	"cmp"
-	"slices"
-
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/index/search"
 	"github.com/stemedb/stemedb/query"
@@ -18,14 +15,12 @@ const firstPage = 10
 func Recall(r query.Reader, req find.SearchRequest) (*v1.SearchResponse, error) {
 	req.ByValue, req.Depth = true, maxSifted
 	return find.WithMatches(r, req, func(m *find.Matches) error {
-		s, err := sift(r, m, askedFor(req.Text))
-		if err != nil {
+		order := ranking{sifter: newSifter(r, m, askedFor(req.Text))}
+		if err := m.FillPageFrom(order.at); err != nil {
 			return err
 		}
-		m.Candidates = s.ranking()
-		m.Total -= s.folded
-		if err := m.FillPage(); err != nil {
-			return err
+		if m.Response.NextCursor != "" && order.mayCountRepeats() {
+			m.Response.Truncated = true
 		}
 		marks := newMarker(newSurvey(r))
 		for i := range m.Response.Hits {
@@ -40,18 +35,61 @@ func Recall(r query.Reader, req find.SearchRequest) (*v1.SearchResponse, error) 
 	})
 }
 
-// ranking puts the assistant's passages after the evidence. Many weak matches must not hide a finding of
-// the assistant, so its best passage stays on the first page if it scores higher than the one that it displaces.
-func (s *sifted) ranking() []search.Candidate {
-	const last = firstPage - 1
-	evidence, assistant := s.evidence, s.assistant
-	if len(assistant) > 0 && len(evidence) > last && assistant[0].Score > evidence[last].Score {
-		evidence = slices.Concat(evidence[:last], assistant[:1], evidence[last:])
-		assistant = assistant[1:]
-	}
-	replies := slices.Concat(s.questions, assistant) // a question comes with the assistant's reply
-	slices.SortStableFunc(replies, bestFirst)
-	return slices.Concat(evidence, replies, s.rest)
+// ranking is the order of Recall, as far as it was asked for.
+type ranking struct {
+	*sifter
+	ranked []*search.Candidate
 }
 
-func bestFirst(a, b search.Candidate) int { return cmp.Compare(b.Score, a.Score) }
+// at returns the candidate at a rank, or nil after the last. It always ranks the first page, so that a small total is exact.
+func (r *ranking) at(rank int) (*search.Candidate, error) {
+	for len(r.ranked) <= max(rank, firstPage-1) {
+		m, err := r.next()
+		if err != nil {
+			return nil, err
+		}
+		if m == nil {
+			break
+		}
+		m.done = true
+		r.ranked = append(r.ranked, &m.Candidate)
+	}
+	if rank >= len(r.ranked) {
+		return nil, nil
+	}
+	return r.ranked[rank], nil
+}
+
+// next puts the assistant's passages after the evidence. Many weak matches must not hide a finding of
+// the assistant, so its best passage stays on the first page if it scores higher than the one that it displaces.
+func (r *ranking) next() (*match, error) {
+	evidence, err := r.best(kindEvidence, maxSifted)
+	switch {
+	case err != nil:
+		return nil, err
+	case evidence != nil && len(r.ranked) == firstPage-1:
+		return r.orBetterOfAssistant(evidence)
+	case evidence != nil:
+		return evidence, nil
+	}
+	question, err := r.best(kindQuestion, maxSifted)
+	if err != nil {
+		return nil, err
+	}
+	if question != nil { // it comes with the assistant's reply
+		return r.orBetterOfAssistant(question)
+	}
+	if assistant, err := r.best(kindAssistant, maxSifted); assistant != nil || err != nil {
+		return assistant, err
+	}
+	return r.best(kindUnsifted, len(r.matches))
+}
+
+// orBetterOfAssistant returns a match, unless a passage of the assistant is left that scores higher.
+func (r *ranking) orBetterOfAssistant(m *match) (*match, error) {
+	assistant, err := r.best(kindAssistant, m.rank)
+	if assistant != nil && assistant.Score > m.Score {
+		return assistant, err
+	}
+	return m, err
+}

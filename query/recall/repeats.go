@@ -1,17 +1,14 @@
 package recall
 
 import (
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"github.com/stemedb/stemedb/internal/chat"
 	"github.com/stemedb/stemedb/query/find"
 )
-
-// sign matches what is no word but changes the meaning of one, as in -5, $5 and C++.
-var sign = regexp.MustCompile(`[\p{Sc}\p{Sm}%#]|-\d`)
 
 // repeatKeys gives the same key to passages that repeat each other.
 type repeatKeys struct {
@@ -28,22 +25,12 @@ func newRepeatKeys(asked vocabulary) repeatKeys {
 // each time, so it may add or leave out fillers and words of the query. If it puts one word of the query in the
 // place of another, as in "the fern is safe" and "the palm is safe", it speaks of something else.
 func (k repeatKeys) of(p *passage) string {
-	said, topic := p.text, vocabulary{}
-	if p.byAssistant {
-		var news []string
-		for _, word := range substance(withoutSpeaker(p.text)) {
-			if k.asked.has(word) && !nameOrNumber(word) {
-				topic[stem(word)] = true
-			} else {
-				news = append(news, word)
-			}
-		}
-		if len(news) > 0 {
-			said = find.Speaker(p.text) + strings.Join(news, " ")
-		}
+	said := p.text
+	news, topic := k.split(p)
+	if news != "" {
+		said = find.Speaker(p.text) + news
 	}
-	signs := strings.Join(sign.FindAllString(p.text, -1), "")
-	key := chat.Digest(p.scope(), phraseOf(said), signs, strconv.FormatBool(onlyAsks(p.text)))
+	key := chat.Digest(p.scope(), phraseOf(said), signsIn(p.text), strconv.FormatBool(onlyAsks(p.text)))
 	at := slices.IndexFunc(k.topics[key], func(other vocabulary) bool { return other.includes(topic) || topic.includes(other) })
 	if at < 0 {
 		at = len(k.topics[key])
@@ -52,4 +39,38 @@ func (k repeatKeys) of(p *passage) string {
 		k.topics[key][at] = topic
 	}
 	return key + "#" + strconv.Itoa(at)
+}
+
+// split divides the assistant's words of substance into those that every repeat has, and those of the query.
+// A person's passage has neither.
+func (k repeatKeys) split(p *passage) (news string, topic vocabulary) {
+	if !p.byAssistant {
+		return "", nil
+	}
+	var words []string
+	topic = vocabulary{}
+	for _, word := range substance(withoutSpeaker(p.text)) {
+		if k.asked.has(word) && !nameOrNumber(word) {
+			topic[stem(word)] = true
+		} else {
+			words = append(words, word)
+		}
+	}
+	return strings.Join(words, " "), topic
+}
+
+// signsIn returns what is no word but changes the meaning of one, as in -5, $5 and C++.
+func signsIn(text string) string {
+	var signs []rune
+	var before rune
+	for _, r := range text {
+		switch {
+		case before == '-' && '0' <= r && r <= '9':
+			signs = append(signs, before, r)
+		case r == '%', r == '#', unicode.IsSymbol(r) && unicode.In(r, unicode.Sc, unicode.Sm):
+			signs = append(signs, r)
+		}
+		before = r
+	}
+	return string(signs)
 }

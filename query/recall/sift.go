@@ -10,108 +10,188 @@ import (
 	"github.com/stemedb/stemedb/query/find"
 )
 
-// maxSifted is how many of the best candidates are read to find the repeats among them.
+// maxSifted is how many of the best candidates may be read to tell who is speaking, and to find their repeats.
 const maxSifted = 2000
 
-// sifted are the candidates of a search without repeats. Each list keeps the order of the search.
-type sifted struct {
-	// evidence are the facts, and the passages in which people state something.
-	evidence []search.Candidate
-	// questions are the passages in which a person only asks the assistant something.
-	questions []search.Candidate
-	// assistant are the assistant's passages.
-	assistant []search.Candidate
-	// rest are the candidates that were not read.
-	rest []search.Candidate
-	// folded counts the repeats that were left out.
-	folded int
-}
+// kind says where a candidate belongs in the order of a memory.
+type kind int
 
-// repeats are passages that say the same, or else a single fact.
-type repeats struct {
-	list    *[]search.Candidate
-	members []repeat
-}
+const (
+	// kindUnread is that of a passage until it is read.
+	kindUnread kind = iota
+	// kindEvidence is that of facts, and of the passages in which people state something.
+	kindEvidence
+	// kindQuestion is that of the passages in which a person only asks the assistant something.
+	kindQuestion
+	kindAssistant
+	// kindUnsifted is that of the candidates beyond maxSifted.
+	kindUnsifted
+	endOfKinds
+)
 
-type repeat struct {
+// match is a candidate with what has been read of it.
+type match struct {
 	search.Candidate
-	said moment
+	rank int
+	kind kind
+	// passage is nil for a fact, and for a passage that has gone, which is dropped when it is confirmed.
+	passage *passage
+	// personsReply is what a person has replied, if the passage only asks something.
+	personsReply *passage
+	// key is the same for repeats. It is empty until it is needed.
+	key string
+	// folded says that its repeats were looked for, and done that it was taken or that a repeat stands for it.
+	folded, done bool
 }
 
-// sift folds the repeats among the candidates, and sorts them by who is speaking.
-func sift(r query.Reader, m *find.Matches, asked vocabulary) (*sifted, error) {
-	read := paging.First(m.Candidates, maxSifted)
-	s := &sifted{rest: m.Candidates[len(read):]}
-	var groups []*repeats
-	byKey, keys := map[string]*repeats{}, newRepeatKeys(asked)
-	for _, c := range read {
-		var p *passage
-		var err error
-		if assertion.IsPassage(c.Predicate) {
-			if p, err = readPassage(r, c.Subject); err != nil {
-				return nil, err
-			}
+func (m *match) isPassage() bool { return assertion.IsPassage(m.Predicate) }
+
+// sifter hands out the candidates of each kind in the order of the search, without repeats. It reads a passage only
+// when the caller has come to it, or when the search index says that it may repeat one that is handed out.
+type sifter struct {
+	query.Reader
+	found   *find.Matches
+	alike   *search.Alike
+	keys    repeatKeys
+	matches []match
+	// passages are those that were read, by their subjects. A reply is often a candidate too.
+	passages map[string]*passage
+	// reached has the rank before which no candidate of a kind is left.
+	reached [endOfKinds]int
+}
+
+func newSifter(r query.Reader, found *find.Matches, asked vocabulary) *sifter {
+	matches := make([]match, len(found.Candidates))
+	for rank, c := range found.Candidates {
+		matches[rank] = match{Candidate: c, rank: rank}
+		if rank >= maxSifted {
+			matches[rank].kind = kindUnsifted
+		} else if !matches[rank].isPassage() {
+			matches[rank].kind = kindEvidence
 		}
-		if p == nil { // a passage that has gone is dropped when it is confirmed
-			groups = append(groups, &repeats{&s.evidence, []repeat{{Candidate: c}}})
+	}
+	alike := found.Alike(paging.First(found.Candidates, maxSifted))
+	return &sifter{Reader: r, found: found, alike: alike, keys: newRepeatKeys(asked), matches: matches, passages: map[string]*passage{}}
+}
+
+// best returns the best match of a kind that is left before a rank, or nil. The caller takes it by setting done.
+func (s *sifter) best(k kind, before int) (*match, error) {
+	for ; s.reached[k] < min(before, len(s.matches)); s.reached[k]++ {
+		m := &s.matches[s.reached[k]]
+		if err := s.classify(m); err != nil {
+			return nil, err
+		}
+		if m.kind != k {
 			continue
 		}
-		list, key, err := s.classify(r, p, keys)
-		if err != nil {
+		if err := s.fold(m); err != nil {
 			return nil, err
 		}
-		if byKey[key] == nil {
-			byKey[key] = &repeats{list: list}
-			groups = append(groups, byKey[key])
+		if !m.done {
+			return m, nil
 		}
-		byKey[key].members = append(byKey[key].members, repeat{c, p.moment()})
 	}
-	for _, group := range groups {
-		newest, err := group.newest(m)
-		if err != nil {
-			return nil, err
-		}
-		*group.list = append(*group.list, newest)
-		s.folded += len(group.members) - 1
-	}
-	return s, nil
+	return nil, nil
 }
 
-// classify returns the list that a passage belongs to, and the key that it shares with its repeats.
-func (s *sifted) classify(r query.Reader, p *passage, keys repeatKeys) (list *[]search.Candidate, key string, _ error) {
-	list, key = &s.evidence, keys.of(p)
+func (s *sifter) read(subject string) (p *passage, err error) {
+	if s.passages[subject] == nil {
+		s.passages[subject], err = readPassage(s.Reader, subject)
+	}
+	return s.passages[subject], err
+}
+
+// classify reads a passage, unless its kind is known.
+func (s *sifter) classify(m *match) error {
+	if m.kind != kindUnread {
+		return nil
+	}
+	m.kind = kindEvidence
+	p, err := s.read(m.Subject)
+	if p == nil {
+		return err
+	}
+	m.passage = p
 	if p.byAssistant {
-		list = &s.assistant
+		m.kind = kindAssistant
 	}
 	if !onlyAsks(p.text) {
-		return list, key, nil
+		return nil
 	}
 	// A question is found for the sake of its reply. If a person has given that, each new reply is evidence.
-	reply, err := p.next(r)
+	reply, err := s.read(p.nextSubject())
 	switch {
 	case reply == nil:
-		return list, key, err
 	case !reply.byAssistant:
-		return &s.evidence, key + keys.of(reply), nil
+		m.kind = kindEvidence
+		m.personsReply = reply
 	case !p.byAssistant:
-		list = &s.questions
+		m.kind = kindQuestion
 	}
-	return list, key, nil
+	return err
 }
 
-// newest returns the last of the repeats that passes the filters of the search, with the best score among them.
-func (g *repeats) newest(m *find.Matches) (search.Candidate, error) {
-	best := g.members[0].Candidate
-	if len(g.members) == 1 {
-		return best, nil
+// fold leaves one of a passage and its repeats. That is the newest that passes the filters of the search, with the
+// rank, the score and the kind of the best. The others no longer count in the total.
+func (s *sifter) fold(m *match) error {
+	if m.folded || m.passage == nil {
+		return nil
 	}
-	slices.SortFunc(g.members, func(a, b repeat) int { return b.said.compare(a.said) })
-	for _, member := range g.members {
-		confirmed, err := m.Confirm(member.Candidate)
+	repeats, err := s.repeatsOf(m)
+	m.folded = true
+	if len(repeats) < 2 || err != nil {
+		return err
+	}
+	best := repeats[0]
+	for _, repeat := range repeats {
+		repeat.folded = true
+		repeat.done = repeat != best
+	}
+	s.found.Total -= len(repeats) - 1
+	slices.SortFunc(repeats, func(a, b *match) int { return b.passage.moment().compare(a.passage.moment()) })
+	for _, repeat := range repeats {
+		confirmed, err := s.found.Confirm(repeat.Candidate)
 		if confirmed != nil || err != nil {
-			member.Score = best.Score
-			return member.Candidate, err
+			repeat.Score = best.Score
+			best.Candidate = repeat.Candidate
+			best.passage = repeat.passage
+			return err
 		}
 	}
-	return best, nil
+	return nil
+}
+
+// repeatsOf returns a passage together with its repeats, the best first.
+func (s *sifter) repeatsOf(m *match) (repeats []*match, err error) {
+	var ranks []int
+	if news, _ := s.keys.split(m.passage); news != "" {
+		ranks, err = s.alike.WithWords(m.rank, news)
+	} else {
+		ranks, err = s.alike.WithValue(m.rank, m.passage.text)
+	}
+	if len(ranks) == 1 || err != nil {
+		return []*match{m}, err
+	}
+	for _, rank := range ranks {
+		other := &s.matches[rank]
+		if err := s.classify(other); err != nil {
+			return nil, err
+		}
+		if other.passage == nil || other.folded {
+			continue
+		}
+		if other.key == "" {
+			other.key = s.keys.of(other.passage)
+			if other.personsReply != nil {
+				other.key += s.keys.of(other.personsReply)
+			}
+		}
+		repeats = append(repeats, other)
+	}
+	return slices.DeleteFunc(repeats, func(other *match) bool { return other.key != m.key }), nil
+}
+
+// mayCountRepeats reports whether the total includes passages that were not compared with each other.
+func (s *sifter) mayCountRepeats() bool {
+	return slices.ContainsFunc(s.matches, func(m match) bool { return m.isPassage() && !m.folded })
 }

@@ -96,6 +96,13 @@ func withoutSpeaker(passage string) string { return passage[len(find.Speaker(pas
 
 // onlyAsks reports whether every sentence of a passage ends in a question mark.
 func onlyAsks(passage string) bool {
+	// Splitting a passage into sentences costs more than reading it, and is rarely needed.
+	if !endsInQuestionMark(passage) {
+		return false
+	}
+	if !strings.ContainsAny(passage, ".!。！\n") {
+		return true
+	}
 	sentences := sentence.FindAllString(withoutSpeaker(passage), -1)
 	return len(sentences) > 0 && !slices.ContainsFunc(sentences, func(s string) bool { return !endsInQuestionMark(s) })
 }
