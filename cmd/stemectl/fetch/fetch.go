@@ -64,6 +64,7 @@ func (f *Fetcher) Open(ctx context.Context, from job.Origin, dir, member string,
 		_ = in.Close() // it was only read
 	}
 	if err == nil && from.URL != "" {
+		file.Downloaded = true
 		if err = markIfPaged(ctx, file, in, from); err != nil {
 			err = errors.Join(err, file.Close())
 		}

@@ -23,7 +23,8 @@ type nextPage struct {
 	parameter string
 }
 
-// These names are in lower case, without anything but letters.
+// These names are in lower case, without anything but letters. Do not add to them: no list can be complete, so
+// other first pages are recognised by their size (table.Table.PageSize).
 var (
 	// envelopeKeys lead to what a server says about its pages. The keys within rows are not looked at.
 	envelopeKeys = strings.Fields(`meta metadata link links paging pagination page pages pageinfo info cursor cursors

@@ -157,3 +157,16 @@ func TestAReplyOfCKANIsWholeIfItHasAllRecords(t *testing.T) {
 		}
 	}
 }
+
+func TestAReplyIsMarkedAsADownload(t *testing.T) {
+	address, _ := pagedAPI{first: "ROWS"}.serve(t)
+	f := &Fetcher{Notes: io.Discard}
+	in, err := f.Open(t.Context(), job.Origin{URL: address}, t.TempDir(), "", table.Resources{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer in.Close()
+	if !in.File.Downloaded {
+		t.Error("it is taken for a file, so its size would not be checked")
+	}
+}

@@ -110,7 +110,7 @@ func (f *importFlags) declare(flags *pflag.FlagSet) {
 	flags.IntVar(&file.HeaderRow, "header-row", 0, "line with the names of the columns (default: detected)")
 	flags.IntVar(&file.LastRow, "last-row", 0, "last line to read, to leave out totals and footnotes")
 	flags.StringSliceVar(&file.ColumnNames, "column-names", nil, "names of the columns of a table without a header")
-	flags.BoolVar(&file.AllowPartial, "allow-partial", false, "accept a reply that names a next page, or a folder with the log of Delta Lake, Iceberg or Hudi")
+	flags.BoolVar(&file.AllowPartial, "allow-partial", false, "take as the whole table a reply that names a next page or has 100 or 1,000 rows, or a folder with the log of Delta Lake, Iceberg or Hudi")
 }
 
 // declareGuards adds the flags about the content defence and the quotas.

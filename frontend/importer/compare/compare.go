@@ -85,6 +85,7 @@ type comparer struct {
 	// rules are those of the predicates so far.
 	rules   map[string]valueRules
 	refused refusedParts
+	later   laterPages
 	// screen finds the blocked claims, and blockedRows are the rows that have some.
 	screen      delivery.Screen
 	blockedRows map[int]bool
@@ -132,8 +133,14 @@ func Compare(ctx context.Context, r Request, reader Reader) (*Comparison, error)
 	if err := c.refused.identify(ctx, r.Plan.Mapping(), sorted); err != nil {
 		return nil, err
 	}
+	if err := c.readFirstPage(ctx); err != nil {
+		return nil, err
+	}
 	c.result.Date = c.chooseDate(newest)
 	if err := sorted.eachChunk(ctx, func(part *chunk) error { return c.compareChunk(ctx, part) }); err != nil {
+		return nil, err
+	}
+	if err := c.reportLaterPages(); err != nil {
 		return nil, err
 	}
 	for _, s := range c.byName() {
@@ -281,10 +288,16 @@ func (c *comparer) compareCell(part *chunk, key cellKey, rules valueRules) {
 		report.Kept++
 		return
 	}
+	continues := c.keepForLaterPages(key, both, allValuesCount || c.Plan.Mapping().RowsAsList)
+	if continues && (len(both.file) == 0 || !allValuesCount) { // a part of a list would replace all of it
+		return
+	}
 	change := both.compare(rules, c.result.KeepsDates, c.result.Date)
-	if refused && allValuesCount && len(change.withdraw) > 0 { // the missing values may be those of the refused rows
+	if (refused || continues) && allValuesCount && len(change.withdraw) > 0 { // the missing values may be in rows that were not read
 		change.withdraw = nil
-		report.Kept++
+		if refused {
+			report.Kept++
+		}
 		if !change.storesClaims() {
 			change.kind = ""
 		}

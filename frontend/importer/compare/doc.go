@@ -17,14 +17,15 @@
 //     Only a fact that is described as changing keeps its earlier values, as its history.
 //   - A stored date that means the same as the file's stays, however it is written (dates.go).
 //   - Comparing the same file again then finds nothing to do.
-//   - Values that may be those of a refused row or cell are not withdrawn (refusals.go).
+//   - Values that may be those of a refused row or cell are not withdrawn (refusals.go). Nor are
+//     those that may be on a later page of a download (later_pages.go).
 //   - Nothing is added that was erased or rejected, or that waits for a review (blocks.go).
 //   - Only the claims of the source's own signing key and its predecessors are withdrawn, unless an
 //     administrator takes the source over (owner.go).
 //   - A take-over signs the unchanged claims as they are stored, and keeps the date of a source whose values
 //     are all the same. It then changes no answer, and challenges no decision.
 //   - Both sides are sorted in a temporary file (sort.go). Memory grows only with the claims that are
-//     withdrawn, replaced or taken over, with the rows that are refused or left out, and by one bit for each claim.
+//     withdrawn, replaced or taken over, with the rows that are refused, kept or left out, and by one bit for each claim.
 //   - The first edition of a source is usually not read and sorted, and comes out as if it had been (first.go).
 //
 // It never writes to the cluster, and never signs.

@@ -189,7 +189,8 @@ type file struct {
 	content string
 	mapping mapping.Mapping
 	// modified is the file's own time, which counts if the mapping gives none.
-	modified int64
+	modified   int64
+	downloaded bool
 }
 
 // rows makes a file of the source atlas with the columns id and v, from rows such as "a,1 b,2".
@@ -221,6 +222,7 @@ func (c *cluster) request(f file, changes ...func(*Request)) Request {
 	if err != nil {
 		c.t.Fatal(err)
 	}
+	content.Downloaded = f.downloaded
 	in := mapping.Input{File: content, Modified: time.Unix(f.modified, 0)}
 	plan, err := in.Plan(ctx, f.mapping, "")
 	if err != nil {

@@ -200,9 +200,14 @@ func (m *Matching) readNamed(ctx context.Context, s *source, file File) ([]*reco
 	records, err := m.readRecords(ctx, s, file.Plan)
 	if err == nil && !s.hasIDs {
 		err = m.follow(ctx, s, records)
-		m.layout.nameRest(s, records)
 	} else if err == nil && !m.options.Renumbered {
 		err = m.checkIDs(ctx, s, records)
+	}
+	if err == nil {
+		records, err = m.withKeptRecords(ctx, s, file.Plan, records)
+	}
+	if err == nil && !s.hasIDs {
+		m.layout.nameRest(s, records)
 	}
 	if err == nil {
 		records, err = m.leaveOutErased(ctx, s, records)

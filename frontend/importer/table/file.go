@@ -43,6 +43,8 @@ type File struct {
 	Resources
 	// Partial is set if the content is known not to be the table that its source states.
 	Partial *Partial
+	// Downloaded says that the content is the reply of a server, which may have cut it short without saying so.
+	Downloaded bool
 
 	name      string
 	content   *io.SectionReader

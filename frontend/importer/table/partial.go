@@ -23,3 +23,12 @@ func (t *Table) checkWhole() error {
 	}
 	return fmt.Errorf("%s. %s\nTo take it as it is all the same, add --allow-partial", partial.Reason, partial.Remedy)
 }
+
+// PageSize returns the number of rows of a download that has exactly as many as servers usually put on a page.
+// It is 0 for any other table, and if the options allow a part. The table must have been read to its end.
+func (t *Table) PageSize() int {
+	if t.file.Downloaded && !t.options.AllowPartial && (t.rows == 100 || t.rows == 1000) {
+		return t.rows
+	}
+	return 0
+}

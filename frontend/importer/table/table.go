@@ -100,6 +100,7 @@ type Table struct {
 	layout     []string
 	notes      notes
 	cutOff     string
+	rows       int // the most that one reading has found, with those that it left out
 }
 
 // Open works out the layout of a file. wanted names the columns that the caller
@@ -212,6 +213,7 @@ func (t *Table) Each(ctx context.Context, visit func(Row) error) error {
 		end.add(row)
 		return visit(row)
 	})
+	t.rows = max(t.rows, rows+rest.rows)
 	if rest.rows > 0 {
 		t.warnOfTail(&rest)
 		err = ctx.Err() // damage after the last row does not matter
