@@ -8,6 +8,7 @@ import (
 	"encoding/pem"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -55,11 +56,25 @@ func saveKey(path string, key ed25519.PrivateKey, remark string) error {
 	if err != nil {
 		return fmt.Errorf("write the key: %w", err)
 	}
-	if err := os.Link(tmp.Name(), path); err != nil {
+	if err := publishKey(tmp.Name(), path, os.Link); err != nil {
 		return fmt.Errorf("write the key: %w", err)
 	}
 	// A key that signed claims and then is lost cannot sign their transitions.
 	return syncFolder(dir)
+}
+
+// publishKey gives a finished file its name, unless that is taken. exFAT and many cloud drives have no hard
+// links, and each says so with another error.
+func publishKey(draft, path string, link func(from, to string) error) error {
+	linkErr := link(draft, path)
+	if linkErr == nil || errors.Is(linkErr, fs.ErrExist) {
+		return linkErr
+	}
+	err := renameUnlessExists(draft, path)
+	if err == nil || errors.Is(err, fs.ErrExist) {
+		return err
+	}
+	return fmt.Errorf("%w; %w", linkErr, err)
 }
 
 func syncFolder(dir string) error {
