@@ -13,28 +13,65 @@ const cluster = await Cluster.start();
 after(() => cluster.stop());
 const memoryOf = async (scope: string) => new Memory({ url: cluster.url, key: await Key.generate(), scope });
 
+const usage = {
+  inputTokens: { total: 1, noCache: 1, cacheRead: 0, cacheWrite: 0 },
+  outputTokens: { total: 1, text: 1, reasoning: 0 },
+};
+const step = { finishReason: { unified: "stop" as const, raw: "stop" }, usage, warnings: [] };
+
+/** Loads the recipe with one version of the SDK, and with more options for `generateText`. */
+async function recipeWith(sdk: string, variables: { memory: Memory; model: unknown; options?: object }) {
+  Object.assign(globalThis, { options: {} }, variables);
+  const page = readFileSync(join(REPOSITORY, "docs/use/frameworks.md"), "utf8");
+  const code = /```js\n(.*?)```/s.exec(page)?.[1] ?? "";
+  const file = join(PACKAGE, "build/vercel-recipe.mjs");
+  writeFileSync(file, code.replace('"ai"', `"${sdk}"`).replace("{ model,", "{ model, ...options,"));
+  return import(`${pathToFileURL(file).href}?${crypto.randomUUID()}`);
+}
+
+for (const sdk of ["ai", "ai-7"]) {
+  test(`the recipe keeps the steps of tools with the package ${sdk}`, async () => {
+    const { jsonSchema, stepCountIs } = await import(sdk);
+    const memory = await memoryOf(sdk);
+    let calls = 0;
+    const model = new MockLanguageModelV3({
+      doGenerate: async () => {
+        calls += 1;
+        if (calls > 1) return { ...step, content: [{ type: "text", text: "Done." }] };
+        return {
+          ...step,
+          finishReason: { unified: "tool-calls", raw: "tool_calls" },
+          content: [
+            { type: "text", text: "I am deploying 2.4." },
+            { type: "tool-call", toolCallId: "1", toolName: "deploy", input: "{}" },
+          ],
+        };
+      },
+    });
+    const tools = { deploy: { inputSchema: jsonSchema({ type: "object" }), execute: () => "build 77 is live" } };
+    const { chat } = await recipeWith(sdk, { memory, model, options: { tools, stopWhen: stepCountIs(3) } });
+    await chat("Ship it.");
+    await chat("Was it deployed?");
+    const prompt = model.doGenerateCalls[2]?.prompt ?? [];
+    assert.equal(prompt.map(({ role }) => role).join(), "system,user,assistant,tool,assistant,user");
+    assert.match(JSON.stringify(prompt[0]), /I am deploying 2\.4/);
+    assert.match(JSON.stringify(prompt[3]), /build 77 is live/);
+  });
+}
+
 test("the recipe for the Vercel AI SDK recalls and remembers", async () => {
   const memory = await memoryOf("vercel");
   await memory.remember("kayak", "place", "the shed", "note");
   const model = new MockLanguageModelV3({
     doGenerate: {
+      ...step,
       content: [
         { type: "reasoning", text: "It is in the shed." },
         { type: "text", text: "Noted." },
       ],
-      finishReason: { unified: "stop", raw: "stop" },
-      usage: {
-        inputTokens: { total: 1, noCache: 1, cacheRead: 0, cacheWrite: 0 },
-        outputTokens: { total: 1, text: 1, reasoning: 0 },
-      },
-      warnings: [],
     },
   });
-  Object.assign(globalThis, { memory, model });
-  const recipe = join(PACKAGE, "build/vercel-recipe.mjs");
-  const page = readFileSync(join(REPOSITORY, "docs/use/frameworks.md"), "utf8");
-  writeFileSync(recipe, /```js\n(.*?)```/s.exec(page)?.[1] ?? "");
-  const { chat } = await import(pathToFileURL(recipe).href);
+  const { chat } = await recipeWith("ai", { memory, model });
 
   const said = ["Where is my kayak?", "Thanks.", "Thanks."];
   for (const each of said) assert.equal(await chat(each), "Noted.");
