@@ -48,6 +48,7 @@ func (w *writer) keepPublishingActs() {
 			w.log.Debug("administrative acts still wait for the log", "reason", err)
 		}
 		cancel()
+		w.idle.wait(w.ctx)
 		select {
 		case <-changed:
 		case <-ticker.C:

@@ -202,5 +202,6 @@ func (s *signOuts) keepPublishingSignOuts() {
 		if err := s.publishSignOuts(s.ctx); err != nil && s.ctx.Err() == nil {
 			s.log.Debug("sign-outs still wait for the log", "reason", err)
 		}
+		s.idle.wait(s.ctx)
 	}
 }

@@ -33,7 +33,8 @@
 // it has in Node. Only consensusState and peerDirectory are passed whole, because nearly all parts
 // ask them questions. Where parts share something that another one has made, such as the stores of
 // storage or the meters of syncTimes, Node hands it to each of them. No part calls Node. A part that
-// works in the background starts its own goroutines, and waits for them when the node stops.
+// works in the background starts its own goroutines, and waits for them when the node stops. On a
+// node that is Alone, the frequent loops pause while nothing happens (node_idle.go).
 //
 // Node only opens the parts from the disk upwards (node_open.go), connects them (node_wiring.go), passes
 // on the calls of the layers above (node_api.go), and stops them (node_stop.go).

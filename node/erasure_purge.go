@@ -114,7 +114,7 @@ type purge struct {
 func (p *purger) keepPurged() {
 	current := &purge{}
 	seen := uint64(0)
-	for p.tick(p.ctx) {
+	for ; p.tick(p.ctx); p.idle.wait(p.ctx) {
 		if p.disk.Err() != nil {
 			continue
 		}

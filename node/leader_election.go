@@ -33,7 +33,27 @@ type fastElection struct {
 		checkDeferred() error
 		mayConfirmLeader() error
 	}
-	clock interface{ checkMemberClock(id string) error }
+	clock    interface{ checkMemberClock(id string) error }
+	timeouts interface{ checkLeaderContactNow() }
+}
+
+// run works until the node stops.
+func (e *fastElection) run() {
+	if e.cfg.Alone {
+		e.standAlone()
+	} else {
+		e.watchLeaderProcess()
+	}
+}
+
+// standAlone spares a node that is Alone the wait for another leader at its start. Its timeouts can therefore be
+// long, which matters because raft wakes a leader once in each lease.
+func (e *fastElection) standAlone() {
+	for e.tick(e.ctx) && !e.consensus.leads() {
+		if e.consensus.State() == raft.Follower && len(e.consensus.servers()) > 0 {
+			e.timeouts.checkLeaderContactNow()
+		}
+	}
 }
 
 // watchLeaderProcess makes a follower stand for election as soon as the leader's

@@ -167,6 +167,7 @@ func (k *progressKeeper) keepSavingProgress() {
 		if err := k.others.save(k.consensus.memberSet(), k.files); err != nil && k.files.Lost() == nil {
 			k.log.Warn("how far the other members are was not kept", "error", err)
 		}
+		k.idle.wait(k.ctx)
 	}
 }
 

@@ -202,7 +202,7 @@ func (n *Node) run() {
 	n.loops.Go(n.signOuts.keepPublishingSignOuts)
 	n.loops.Go(n.format.followFormat)
 	n.loops.Go(n.handoverWatch.run)
-	n.loops.Go(n.election.watchLeaderProcess)
+	n.loops.Go(n.election.run)
 	n.loops.Go(n.floorUpgrade.watchOlderMembers)
 	n.loops.Go(n.discovery.discover)
 	n.loops.Go(n.history.resolveDivergences)

@@ -22,6 +22,7 @@ type nodeInfo struct {
 	process uint64 // a random number that tells this process from other ones of the same member
 	started time.Time
 	ctx     context.Context // ends when the node stops
+	idle    *idleWatch      // nil unless the node is Alone
 
 	log     *slog.Logger
 	metrics *metrics

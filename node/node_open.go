@@ -133,6 +133,9 @@ func (n *Node) openStores() error {
 		return err
 	}
 	n.storage.floor = floor.New(floorState{n.storage.fsm})
+	if n.cfg.Alone {
+		n.idle = &idleWatch{state: n.storage.fsm, busy: func() bool { return !n.replayer.hasCaughtUp() || n.purger.Purging() }}
+	}
 	n.wireToStores()
 	return errors.Join(n.gate.loadLogDeficit(), n.repair.repairLog())
 }

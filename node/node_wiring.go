@@ -195,7 +195,7 @@ func (n *Node) wireLeadership() {
 	}
 	n.election = fastElection{
 		nodeInfo: n.nodeInfo, disk: n.storage.disk, client: n.client, raftNet: n.raftNet, leaderWatch: n.leaderWatch,
-		consensus: &n.consensus, peers: &n.peers, life: &n.life, divergence: &n.divergence, gate: &n.gate, clock: &n.clock,
+		consensus: &n.consensus, peers: &n.peers, life: &n.life, divergence: &n.divergence, gate: &n.gate, clock: &n.clock, timeouts: &n.timeouts,
 	}
 	n.floorUpgrade = floorUpgrade{
 		nodeInfo: n.nodeInfo, floor: n.storage.floor, consensus: &n.consensus, peers: &n.peers, storage: &n.storage,

@@ -51,6 +51,7 @@ type reporter struct {
 func (r *reporter) report() {
 	for range timing.NowAndTicks(r.ctx, r.cfg.SyncInterval) {
 		r.reportOnce()
+		r.idle.wait(r.ctx)
 	}
 }
 

@@ -113,6 +113,7 @@ func (r *formatRaiser) followFormat() {
 			logged = err.Error()
 			r.log.Warn("the command format was not raised; it is tried again", "error", err)
 		}
+		r.idle.wait(r.ctx)
 	}
 }
 

@@ -157,6 +157,11 @@ func (g *Gossip) memberlistConfig(advertised string, events delegate) (mc *membe
 	mc.Name = g.config.NodeID
 	mc.TCPTimeout = tcpTimeout
 	mc.AdvertiseAddr = advertised
+	if g.config.Alone { // memberlist then starts no timers for them
+		mc.ProbeInterval = 0
+		mc.GossipInterval = 0
+		mc.PushPullInterval = 0
+	}
 	if len(g.config.Key) > 0 {
 		if mc.Keyring, err = memberlist.NewKeyring(g.config.SecondaryKeys, g.config.Key); err != nil {
 			return nil, fmt.Errorf("gossip keys: %w", err)

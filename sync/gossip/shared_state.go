@@ -25,6 +25,8 @@ type Shared interface {
 const (
 	// shareInterval is how often changes are told.
 	shareInterval = 200 * time.Millisecond
+	// aloneShareInterval takes its place on a node that only has to discard the changes.
+	aloneShareInterval = time.Minute
 	// maxPacket bounds one message of changes, so that it fits into one packet.
 	maxPacket = 1200
 	// maxPackets bounds the messages of one share in one interval to one member:
@@ -66,7 +68,11 @@ func (g *Gossip) clusterID() string {
 
 // tellShares tells the others what changes here, until Shutdown.
 func (g *Gossip) tellShares() {
-	ticker := time.NewTicker(shareInterval)
+	interval := shareInterval
+	if g.config.Alone {
+		interval = aloneShareInterval
+	}
+	ticker := time.NewTicker(interval)
 	defer ticker.Stop()
 	for {
 		select {

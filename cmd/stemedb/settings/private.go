@@ -19,8 +19,8 @@ func Private(dataDir string, environ []string) []Effective {
 		"cluster-addr": "127.0.0.1:0", "gossip-addr": "127.0.0.1:0",
 		"meter-enabled": "false", "admission-enabled": "false", "breakers-enabled": "false",
 		"log-level": "warn", "log-format": "text", "access-log": "false",
-		// There is no other leader to wait for, and none to hand over to while a disk is slow.
-		"raft-heartbeat-timeout": "100ms", "raft-election-timeout": "100ms", "raft-leader-lease": "100ms", "disk-timeout": "0s",
+		// The node elects itself without waiting for these, and has nobody to hand over to while a disk is slow.
+		"raft-heartbeat-timeout": "1s", "raft-election-timeout": "1s", "raft-leader-lease": "1s", "disk-timeout": "0s",
 		"sync-interval": "50ms",
 	}
 	tunable := []string{"default-decay", "defense", "defense-patterns-file", "audit-enabled", "audit-max-entries"}

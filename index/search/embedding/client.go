@@ -49,6 +49,8 @@ type Client struct {
 	queries  sync.WaitGroup
 
 	seen atomic.Bool // see Offered
+	// firstSeen is closed when seen is set.
+	firstSeen chan struct{}
 
 	mu        sync.Mutex
 	state     State
@@ -60,7 +62,7 @@ type Client struct {
 
 // NewClient sends nothing yet. Close it when done.
 func NewClient(service Service, log *slog.Logger) *Client {
-	c := &Client{service: service, log: log, state: Waiting, detached: make(chan struct{}, maxDetached)}
+	c := &Client{service: service, log: log, state: Waiting, detached: make(chan struct{}, maxDetached), firstSeen: make(chan struct{})}
 	c.lifetime, c.stop = context.WithCancel(context.Background())
 	return c
 }
@@ -75,8 +77,8 @@ func (c *Client) Close() {
 
 // Offered reports whether there is a service, or has been one since NewClient.
 func (c *Client) Offered() bool {
-	if !c.seen.Load() && c.service.address() != "" {
-		c.seen.Store(true)
+	if !c.seen.Load() && c.service.address() != "" && !c.seen.Swap(true) {
+		close(c.firstSeen)
 	}
 	return c.seen.Load()
 }
@@ -136,6 +138,14 @@ func (c *Client) pause(ctx context.Context, failed *failure, attempt int) error 
 
 // AwaitService returns once the service has an address. It sends and logs nothing.
 func (c *Client) AwaitService(ctx context.Context) error {
+	// Most private nodes never get a service, so this looks rarely. A search looks too, and ends the wait.
+	for ctx.Err() == nil && !c.Offered() {
+		select {
+		case <-c.firstSeen:
+		case <-time.After(time.Second):
+		case <-ctx.Done():
+		}
+	}
 	for range timing.NowAndTicks(ctx, firstPause) {
 		if c.service.address() != "" {
 			break
