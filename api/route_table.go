@@ -26,6 +26,9 @@ import (
 // tablePulse is how long a table is silent at most.
 const tablePulse = time.Second
 
+// sortByLabel stands in the parameter sort for whichever predicate labels each row.
+const sortByLabel = "stemedb:label"
+
 func tableRoute() route {
 	list := `{"type":"array","items":{"type":"string","minLength":1},"maxItems":%d}`
 	return route{
@@ -48,7 +51,7 @@ func tableRoute() route {
 			{in: inQuery, name: "where", schema: fmt.Sprintf(list, v1.MaxFindConditions), repeated: true, example: "nausea_rate<30",
 				description: "A condition, as for /v1/find. Repeat it for conditions that must all hold."},
 			{in: inQuery, name: "sort", schema: nameSchema, example: "nausea_rate",
-				description: "A predicate to sort by, descending with a leading `-`. Default: by subject."},
+				description: "A predicate to sort by, descending with a leading `-`. `" + sortByLabel + "` sorts by the labels of the rows. Default: by subject."},
 			{in: inQuery, name: "with", schema: `{"type":"string","enum":["sources","answers"]}`, example: "sources",
 				description: "Adds to each cell the names of its sources, or its whole answer. In formats other than ndjson, both add columns of sources. " +
 					"A table with whole answers has no types, unless it is strict."},
@@ -88,6 +91,10 @@ func offsetCursorParam() paramDoc {
 func parseTable(c *call) table.TableRequest {
 	q := &c.query
 	t := table.TableRequest{FindRequest: parseSelection(c, v1.MaxLimit)}
+	if t.Sort == sortByLabel {
+		t.ByLabel = true
+		t.Sort = ""
+	}
 	t.Window = paging.Window{Offset: q.offset(), Limit: q.number("limit", 0, 1, math.MaxInt32)}
 	t.Exact = q.flag("exact", false) && q.Get("subject") != "" && !strings.HasSuffix(q.Get("subject"), "*")
 	t.Sources, t.Answers = q.Get("with") == v1.TableWithSources, q.Get("with") == v1.TableWithAnswers

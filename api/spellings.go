@@ -19,7 +19,8 @@ func spellingsRoute() route {
 		method: http.MethodPost, path: "/v1/spellings", access: auth.Read, scope: optionalPrefix, endpoint: "spellings",
 		id: "spellings", tag: tagKnowledge, summary: "The spellings of names that are in use",
 		description: "Says under which spelling to write or read subjects, predicates and sources. All other routes take names exactly " +
-			"as they are given. With `labels`, it also finds rows of matched records by their labels. Stores nothing.",
+			"as they are given. With `labels`, it also finds rows of matched records by their labels. " +
+			"With `exact` and the `labels` for a read, the ids of other imported rows get their labels too. Stores nothing.",
 		body: &bodyDoc{description: "The names.", media: []string{v1.MediaJSON}, schemas: []string{"SpellingsRequest"},
 			example: `{"subjects":["semaglutide"],"predicates":["Nausea rate"]}`},
 		answers: []answerDoc{{http.StatusOK, "The names to use.", v1.MediaJSON, "SpellingsResponse"}},

@@ -42,6 +42,8 @@ func entityPage(v *visit) (*page, error) {
 	}
 	v.noteHiddenRows(name, entity.Answers...)
 	v.noteLabel(entity.Canonical, entity.Label)
+	v.readLabels([]string{entity.Canonical})
+	entity.Label = v.labels[entity.Canonical]
 	view := entityView{DescribeResponse: entity, Next: v.next(entity.NextCursor)}
 	for i := range entity.Answers {
 		view.Known = append(view.Known, answer{&entity.Answers[i]})

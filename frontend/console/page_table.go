@@ -28,8 +28,9 @@ type tableView struct {
 	// Omitted counts the columns for which there is no room.
 	Omitted int
 	Rows    []tableRow
-	// Labelled says that the rows are shown by their labels, which they are not sorted by.
-	Labelled bool
+	// Heading is that of the first column. Predicates counts the Columns and those that are merged into the first.
+	Heading    tableColumn
+	Predicates int
 	// Legend counts the marked cells of this page.
 	Legend []share
 	Notes  []string
@@ -61,6 +62,8 @@ type tableRow struct {
 	Subject, Label string
 	// Cells are nil where there is no answer.
 	Cells []*tableCell
+	// Merged is its cell in the column of the labels, or nil.
+	Merged *tableCell
 }
 
 type tableCell struct {
@@ -118,12 +121,18 @@ func (view *tableView) respell(v *visit) {
 // read fills in the page's rows. Columns that were not chosen come in the order of the imports.
 func (view *tableView) read(v *visit, consistency client.Consistency, counted func() (*v1.VerdictsResponse, error)) error {
 	query := view.Query()
+	order, err := view.order(counted)
+	if err != nil {
+		return err
+	}
+	query.Sort = order
 	query.With, query.Limit, query.Consistency = v1.TableWithAnswers, rowsPerPage, consistency
 	query.Cursor = strconv.Itoa((view.Page - 1) * rowsPerPage)
 	// The rows of the whole table are the entities, which the node keeps counted.
 	query.NoTotal = !view.Narrowed()
 	var columns []v1.TableColumn
 	var rows []*v1.TableRow
+	var subjects []string
 	ask := func() (*v1.TableEnd, error) {
 		return v.api.Table(v.ctx, query, func(h *v1.TableHeader) error {
 			columns = h.Columns
@@ -134,6 +143,7 @@ func (view *tableView) read(v *visit, consistency client.Consistency, counted fu
 		}, func(row *v1.TableRow) error {
 			v.noteLabel(row.Subject, row.Label)
 			rows = append(rows, row)
+			subjects = append(subjects, row.Subject)
 			return nil
 		})
 	}
@@ -163,7 +173,9 @@ func (view *tableView) read(v *visit, consistency client.Consistency, counted fu
 	if end.AtLeast {
 		end.Total, view.Uncounted, view.TotalBehind = max(end.Total, counts.Entities), counts.Counting, v.behind("The subjects", counts.Freshness)
 	}
-	view.layOut(columns, rows)
+	v.readLabels(subjects)
+	view.layOut(columns, rows, v.labels)
+	view.showLabelsOnce(order)
 	view.paginate(end)
 	view.CSV, view.Excel = view.download(v, query.Show, "csv"), view.download(v, query.Show, "xlsx")
 	view.AllColumns = view.download(v, nil, "csv")
@@ -178,16 +190,22 @@ func answersByPredicate(counts *v1.VerdictsResponse) map[string]int {
 	return answers
 }
 
-func (view *tableView) layOut(columns []v1.TableColumn, rows []*v1.TableRow) {
+// sortable makes the heading of a column in a table that has some order.
+func (view *tableView) sortable(c v1.TableColumn, order string) tableColumn {
+	column := tableColumn{TableColumn: c, Order: "none", Toggle: view.SortedBy(c.Predicate)}
+	switch order {
+	case c.Predicate:
+		column.Order, column.Toggle = "ascending", view.SortedBy("-"+c.Predicate)
+	case "-" + c.Predicate:
+		column.Order = "descending"
+	}
+	return column
+}
+
+func (view *tableView) layOut(columns []v1.TableColumn, rows []*v1.TableRow, labels map[string]string) {
+	view.Predicates = len(columns)
 	for _, c := range columns {
-		column := tableColumn{TableColumn: c, Order: "none", Toggle: view.SortedBy(c.Predicate)}
-		switch view.Sort {
-		case c.Predicate:
-			column.Order, column.Toggle = "ascending", view.SortedBy("-"+c.Predicate)
-		case "-" + c.Predicate:
-			column.Order = "descending"
-		}
-		view.Columns = append(view.Columns, column)
+		view.Columns = append(view.Columns, view.sortable(c, view.Sort))
 	}
 	onPage, numbersAhead := map[verdict]int{}, make([]int, len(columns))
 	for _, row := range rows {
@@ -210,8 +228,7 @@ func (view *tableView) layOut(columns []v1.TableColumn, rows []*v1.TableRow) {
 			}
 			view.Columns[x].Numeric = numbersAhead[x] > 0
 		}
-		view.Rows = append(view.Rows, tableRow{row.Subject, row.Label, cells})
-		view.Labelled = view.Labelled || row.Label != ""
+		view.Rows = append(view.Rows, tableRow{Subject: row.Subject, Label: labels[row.Subject], Cells: cells})
 	}
 	for _, s := range shares(v1.VerdictCounts{}, "") {
 		s.Count = onPage[s.Word]
@@ -279,6 +296,9 @@ func (view *tableView) Narrowed() bool { return view.OnPage(1) != tableview.Path
 
 // SortColumn is the predicate that the rows are sorted by, if any.
 func (view *tableView) SortColumn() string { return strings.TrimPrefix(view.Sort, "-") }
+
+// SortedByLabel reports whether the address asks for the order of the labels, or for its reverse.
+func (view *tableView) SortedByLabel() bool { return view.SortColumn() == tableview.ByLabel }
 
 // Verdicts are those that the form offers.
 func (*tableView) Verdicts() []share { return shares(v1.VerdictCounts{}, "") }

@@ -11,11 +11,12 @@ import (
 	"github.com/stemedb/stemedb/frontend/rowlabel"
 )
 
-// This file shows the rows of matched records by their labels. Templates only mark where they print the key of a
-// row, so that one request can fetch all the labels that a page lacks, and a page without rows needs none.
+// This file shows the rows of tables by their labels. Templates only mark where they print a subject, so that
+// one request can fetch all the labels that a page lacks.
 
-// rowMark is such a mark, with the key in hexadecimal. Stored text cannot forge one, because templates escape it.
-var rowMark = regexp.MustCompile(rowMarkStart + `([0-9a-f]+)-->`)
+// rowMark is such a mark, with the subject in hexadecimal and then as it is printed. Stored text cannot forge
+// one, because templates escape it.
+var rowMark = regexp.MustCompile(rowMarkStart + `([0-9a-f]*)-->(<bdi>[^<]*</bdi>)`)
 
 const (
 	rowMarkStart = "<!--row:"
@@ -24,12 +25,12 @@ const (
 	labelLength = 80
 )
 
-// subjectName prints a subject in about as many characters as are given, or marks it if it is the key of a row.
+// subjectName prints a subject in about as many characters as are given, and marks it for its label.
 func subjectName(limit int, subject string) template.HTML {
 	if assertion.IsRowKey(subject) {
-		return template.HTML(rowMarkStart + hex.EncodeToString([]byte(subject)) + "-->")
+		limit = keyLength
 	}
-	return template.HTML(isolated(limit, subject))
+	return template.HTML(rowMarkStart + hex.EncodeToString([]byte(subject)) + "-->" + isolated(limit, subject))
 }
 
 // isolated is escaped text that cannot change the direction of what surrounds it.
@@ -48,34 +49,55 @@ func (v *visit) noteLabel(subject, label string) {
 	v.labels[subject] = label
 }
 
-// withLabels replaces the marks in a page. Labels are extras: where they cannot be read, the keys stand alone.
+// readLabels fetches the labels that the visit has not asked for yet. They are extras: where they cannot be
+// read, the subjects stand alone.
+func (v *visit) readLabels(subjects []string) {
+	if v.api == nil || v.Leaderless {
+		return
+	}
+	if v.labels == nil {
+		v.labels = map[string]string{}
+	}
+	var missing []string
+	for _, subject := range subjects {
+		if _, known := v.labels[subject]; !known {
+			missing = append(missing, subject)
+		}
+	}
+	found, _ := rowlabel.ForPeople(v.ctx, v.api, missing)
+	for _, subject := range missing {
+		v.labels[subject] = found[subject]
+	}
+}
+
+// withLabels replaces the marks in a page.
 func (v *visit) withLabels(page []byte) []byte {
 	if !bytes.Contains(page, []byte(rowMarkStart)) {
 		return page
 	}
-	keyIn := func(mark []byte) string {
-		key, _ := hex.DecodeString(string(rowMark.FindSubmatch(mark)[1])) // subjectName has encoded it
-		return string(key)
-	}
-	var missing []string
+	var subjects []string
 	for _, mark := range rowMark.FindAll(page, -1) {
-		if key := keyIn(mark); v.labels[key] == "" {
-			missing = append(missing, key)
-		}
+		subject, _ := readMark(mark)
+		subjects = append(subjects, subject)
 	}
-	if v.api != nil && !v.Leaderless {
-		found, _ := rowlabel.Of(v.ctx, v.api, missing)
-		for key, label := range found {
-			v.noteLabel(key, label)
-		}
-	}
+	v.readLabels(subjects)
 	return rowMark.ReplaceAllFunc(page, func(mark []byte) []byte {
-		key := keyIn(mark)
-		if v.labels[key] == "" {
-			return []byte(isolated(keyLength, key))
+		subject, printed := readMark(mark)
+		if v.labels[subject] == "" {
+			return []byte(printed)
 		}
-		return []byte(isolated(labelLength, v.labels[key]) + ` <span class="row-key">` + isolated(keyLength, key) + `</span>`)
+		class := "row-id"
+		if assertion.IsRowKey(subject) {
+			class = "row-key"
+		}
+		return []byte(isolated(labelLength, v.labels[subject]) + ` <span class="` + class + `">` + printed + `</span>`)
 	})
+}
+
+func readMark(mark []byte) (subject, printed string) {
+	parts := rowMark.FindSubmatch(mark)
+	name, _ := hex.DecodeString(string(parts[1])) // subjectName has encoded it
+	return string(name), string(parts[2])
 }
 
 // findLabel looks for the rows that a name without answers is the label of. If that fails, it finds none.

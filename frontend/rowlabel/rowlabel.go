@@ -37,7 +37,13 @@ func Text(subject, label string) string {
 // Of returns the labels of those among some subjects that are the keys of rows. It sends no request if none is.
 func Of(ctx context.Context, node Node, subjects []string) (map[string]string, error) {
 	keys := slices.DeleteFunc(slices.Clone(subjects), func(subject string) bool { return !assertion.IsRowKey(subject) })
-	slices.Sort(keys)
+	return ForPeople(ctx, node, keys)
+}
+
+// ForPeople is Of, with the labels of rows that have ids of their own too. Those belong in no file or pipe.
+// A label that only repeats its id is left out.
+func ForPeople(ctx context.Context, node Node, subjects []string) (map[string]string, error) {
+	keys := slices.Sorted(slices.Values(subjects))
 	labels := map[string]string{}
 	for part := range slices.Chunk(slices.Compact(keys), keysPerRequest) {
 		got, err := node.Spellings(ctx, v1.SpellingsRequest{Subjects: part, Exact: true, Labels: v1.LabelsForRead})
@@ -45,7 +51,9 @@ func Of(ctx context.Context, node Node, subjects []string) (map[string]string, e
 			return labels, fmt.Errorf("read the labels of rows: %w", err)
 		}
 		for _, s := range got.Subjects {
-			labels[s.Given] = s.Label
+			if !s.Changed && s.Label != s.Given { // a changed name is itself the label of another subject
+				labels[s.Given] = s.Label
+			}
 		}
 	}
 	return labels, nil

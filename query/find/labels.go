@@ -40,6 +40,11 @@ func Spellings(r query.Reader, req v1.SpellingsRequest) (*v1.SpellingsResponse, 
 	}
 	r.Scope = cmp.Or(req.Scope, r.Scope)
 	r = r.On(r.Whole)
+	if req.Exact && req.Labels == v1.LabelsForRead {
+		if err := labelIDs(r, out.Subjects); err != nil {
+			return nil, err
+		}
+	}
 	if hasRows, err := label.AnyRows(r); !hasRows || err != nil {
 		return out, err
 	}
@@ -56,6 +61,22 @@ func Spellings(r query.Reader, req v1.SpellingsRequest) (*v1.SpellingsResponse, 
 	return out, nil
 }
 
+// labelIDs gives their labels to the subjects that are rows of a table without matching.
+func labelIDs(r query.Reader, subjects []v1.Spelling) (err error) {
+	var labels label.AnyRow
+	for i := 0; i < len(subjects) && err == nil; i++ {
+		name := norm.NFC.String(subjects[i].Use)
+		if canBeSubject(name) && !assertion.IsRowKey(name) {
+			subjects[i].Label, err = labels.Of(r, name)
+		}
+	}
+	return err
+}
+
+func canBeSubject(name string) bool {
+	return name != "" && len(name) <= assertion.MaxNameBytes && !strings.ContainsRune(name, 0)
+}
+
 // labelFinder adds labels and rows to the subjects of one request.
 type labelFinder struct {
 	query.Reader
@@ -67,7 +88,7 @@ type labelFinder struct {
 func (f *labelFinder) complete(s *v1.Spelling) (err error) {
 	name := norm.NFC.String(s.Use)
 	text := strings.TrimPrefix(name, f.Scope)
-	if text == "" || len(name) > assertion.MaxNameBytes || strings.ContainsRune(name, 0) {
+	if text == "" || !canBeSubject(name) {
 		return nil
 	}
 	if assertion.IsRowKey(name) {

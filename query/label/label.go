@@ -13,18 +13,11 @@ import (
 // Of returns the label of the row that has a key, which may be a retired one. It is "" for a row without a
 // label, and for any other subject.
 func Of(r query.Reader, subject string) (string, error) {
-	texts, err := Texts(r, subject)
+	_, texts, err := keyAndTexts(r, subject)
 	return first(texts), err
 }
 
-// Texts returns what the row with a key can be found by: its label, and then the values that are tied with
-// that or hold beside it.
-func Texts(r query.Reader, subject string) ([]string, error) {
-	_, texts, err := keyAndTexts(r, subject)
-	return texts, err
-}
-
-// keyAndTexts is Texts, and also returns the key that the row has now.
+// keyAndTexts returns the key that a matched row has now, and the values that can serve as its label.
 func keyAndTexts(r query.Reader, subject string) (key string, texts []string, _ error) {
 	if !assertion.IsRowKey(subject) {
 		return "", nil, nil

@@ -61,7 +61,7 @@ func TestALabelIsTheAnswerOfItsRow(t *testing.T) {
 	wantLabel(f, key, "")
 
 	tied := f.WriteRow("", "", "a:2|name=Wien", "b:2|name=Vienna")
-	if got := querytest.Run(f, label.Texts, tied); !slices.Equal(query.SortedSet(got), []string{"Vienna", "Wien"}) {
+	if got := querytest.Run(f, new(label.AnyRow).Texts, tied); !slices.Equal(query.SortedSet(got), []string{"Vienna", "Wien"}) {
 		t.Errorf("a tied row is found by %q", got)
 	}
 }
@@ -141,4 +141,31 @@ func TestARowWhoseRecordsAreGoneKeepsItsPredicate(t *testing.T) {
 	f.Write(entries...)
 	f.Write(querytest.Supersede(entries[0].(*assertion.Assertion), assertion.Retracts, querytest.Now))
 	wantLabel(f, key, "Cedar Works")
+}
+
+func TestAnImportedRowIsLabelledUnderItsID(t *testing.T) {
+	f := querytest.Empty(t)
+	want := func(subject, want string) {
+		t.Helper()
+		if got := querytest.Run(f, new(label.AnyRow).Of, subject); got != want {
+			t.Errorf("the label of %s is %q, want %q", subject, got, want)
+		}
+	}
+	germany := querytest.Says("eu/DE", "name", "Germany", "atlas")
+	france := querytest.Says("eu/FR", "Title", "France", "atlas")
+	f.Write(germany, france, querytest.Says("user", "name", "Alice", "chat"), &assertion.Alias{Name: "eu/DEU", Canonical: "eu/DE"})
+	f.Write(querytest.Importing(germany), querytest.Importing(france))
+	key := f.WriteRow("", "", "atlas:1|name=Rye")
+	for subject, text := range map[string]string{"eu/DE": "Germany", "eu/FR": "France", key: "Rye", "atlas:1": "", "eu/DEU": "", "user": "", "none": ""} {
+		want(subject, text)
+	}
+	wantLabel(f, "eu/DE", "") // which is what answers and files have
+
+	f.Write(&assertion.Settlement{Subject: "eu/DE", Predicate: "name", Value: new(assertion.Text("Deutschland")), Reason: "checked"})
+	f.Write(&assertion.Erasure{ID: "aaaaaaaaaaaaaaaa", Reason: "asked", Claims: []assertion.Hash{france.ContentHash()}})
+	want("eu/FR", "")
+	for scope, text := range map[string]string{"": "Deutschland", "eu/": "Deutschland", "hr/": ""} {
+		f.Options.Scope = scope
+		want("eu/DE", text)
+	}
 }

@@ -31,7 +31,7 @@ func RowsNamedBy(r query.Reader, questions []assertion.Question) ([]v1.LabelledR
 	return rowsAsked(r, questions, func([]string) bool { return true })
 }
 
-// rowsAsked is RowsNamedBy for the rows whose Texts pass a test.
+// rowsAsked is RowsNamedBy for the rows whose texts pass a test.
 func rowsAsked(r query.Reader, questions []assertion.Question, test func(texts []string) bool) (rows []v1.LabelledRow, _ error) {
 	seen := map[string]bool{}
 	for _, q := range questions {

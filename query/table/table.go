@@ -39,6 +39,8 @@ type TableRequest struct {
 	NoTotal bool
 	// Sources, Rivals and Answers ask for those fields of each cell.
 	Sources, Rivals, Answers bool
+	// ByLabel sorts the rows by their labels, in place of Sort. Those without one come last.
+	ByLabel bool
 	// Typed gives the table a schema, and cells that keep to it. With Strict, a cell that does not fit
 	// is an error instead of a note.
 	Typed, Strict bool
@@ -54,6 +56,7 @@ type Table struct {
 	conditions []*find.Condition
 	columns    map[string]*tableColumn
 	end        v1.TableEnd
+	labels     label.AnyRow
 	// filled are the columns in which a row that was sent has an answer, and unanswered those in which none can.
 	filled, unanswered map[string]bool
 	// plain says that every visible claim counts, so that one without a period or a denial is enough
@@ -133,7 +136,7 @@ func (t *Table) Write(ctx context.Context, send func(v1.TableLine) error) error 
 		return err
 	}
 	page := t.req.Window
-	selects := len(t.conditions) > 0 || len(t.req.Verdicts) > 0 || t.req.Sort != "" || page != paging.Window{}
+	selects := len(t.conditions) > 0 || len(t.req.Verdicts) > 0 || t.req.Sort != "" || t.req.ByLabel || page != paging.Window{}
 	if selects {
 		entities = t.page(entities)
 	}
@@ -187,6 +190,9 @@ func (t *Table) page(entities pass.Walk) pass.Walk {
 		end := math.MaxInt
 		if t.req.Window.Limit > 0 {
 			end = t.req.Window.Offset + t.req.Window.Limit
+		}
+		if t.req.ByLabel {
+			return t.sortedByLabel(entities, end, visit)
 		}
 		if t.req.Sort != "" {
 			return t.sorted(entities, end, visit)

@@ -9,7 +9,6 @@ import (
 
 	"github.com/stemedb/stemedb/internal/spelling"
 	"github.com/stemedb/stemedb/query"
-	"github.com/stemedb/stemedb/query/label"
 	"github.com/stemedb/stemedb/query/pass"
 )
 
@@ -28,7 +27,7 @@ func (t *Table) containing(entities pass.Walk) pass.Walk {
 		if found := slices.ContainsFunc(names, matches); found || err != nil {
 			return found, err
 		}
-		labels, err := label.Texts(r, entity)
+		labels, err := t.labels.Texts(r, entity)
 		return slices.ContainsFunc(labels, matches), err
 	}
 	noted := false // the entities are walked more than once

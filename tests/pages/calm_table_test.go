@@ -98,9 +98,9 @@ func TestATableIsPlainSmallAndInTheOrderOfItsJob(t *testing.T) {
 	s.must(s.api.SetRules(t.Context(), "county", nil, "recency"))
 
 	b := s.signIn(s.key(v1.KeyRequest{Role: assertion.RoleReadOnly}).Secret)
-	p := b.open("/console/table").hasCells("Town 1, One source", "120, Confirmed", "↔Avon or Ouse, Tied", "decided by a standing rule")
+	p := b.open("/console/table").hasCells("Avon, One source", "120, Confirmed", "↔Avon or Ouse, Tied", "decided by a standing rule")
 	for _, view := range []*page{p, p.click("Next page")} {
-		if got, want := view.headings(), "Subject zip name river height founded area county advice"; got != want {
+		if got, want := view.headings(), "name zip river height founded area county advice"; got != want {
 			t.Errorf("%s has the columns %q, want %q", view.Request.URL, got, want)
 		}
 	}
@@ -110,7 +110,8 @@ func TestATableIsPlainSmallAndInTheOrderOfItsJob(t *testing.T) {
 	p.shows("Tied: 1 cell").evidence("↔Avon").shows("Tied", "Answer Ouse survey").click("All claims").in("claims").shows("atlas", "survey")
 
 	const bytesPerCell = 200 // which includes the headings of the rows and the rest of the page
-	if cells := len(p.cells()); cells != 301 || len(p.raw) > cells*bytesPerCell {
+	const names = 50         // which are in the first column
+	if cells := len(p.cells()) + names; cells != 301 || len(p.raw) > cells*bytesPerCell {
 		t.Errorf("the page has %d bytes for %d cells, but may have %d for each of 301", len(p.raw), cells, bytesPerCell)
 	}
 

@@ -27,7 +27,7 @@ func TestNoPageShowsOrCountsAnInternalSource(t *testing.T) {
 	b.open("/console/imports").shows("Only matches of records").lacks("2 sources")
 	b.open("/console/imports/"+load.String()).shows("2 added", "1 source")
 	b.open("/console/imports/"+rematch.String()).shows("0 added", "only matched records anew")
-	if got := b.open("/console/table").headings(); got != "Label name height" {
+	if got := b.open("/console/table").headings(); got != "name height" {
 		t.Errorf("the table has the columns %q", got)
 	}
 

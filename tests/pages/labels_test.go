@@ -1,6 +1,7 @@
 package pages
 
 import (
+	"strings"
 	"testing"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
@@ -35,4 +36,39 @@ func TestMatchedRowsAreShownAndFoundByTheirLabels(t *testing.T) {
 	stranger := s.signIn(s.key(v1.KeyRequest{Role: assertion.RoleReviewer, SubjectPrefix: "u/"}).Secret)
 	stranger.open("/console/entity?name=Dunlin").lacks(key(1))
 	stranger.open("/console/entity?name=" + key(0)).lacks("Cedar")
+}
+
+func TestRowsWithIDsShowTheirLabelsOnceAndAreSortedByThem(t *testing.T) {
+	s := start(t, 1)
+	s.load("countries.csv", jobSource{name: "atlas", rows: [][]string{
+		{"AA", "capital", "Atlantis"},
+		{"CZ", "name", "Czechia", "capital", "Prague"},
+		{"DE", "name", "Germany", "capital", "Berlin"},
+		{"FR", "title", "France", "capital", "Paris"},
+	}}, jobSource{name: "guide", rows: [][]string{{"CZ", "name", "Czechland"}, {"DE", "capital", "Bonn"}}})
+	s.state("ben", draft("user", "name", assertion.Text("Alice"), "A chat"))
+	b := s.signIn(rootKey)
+	wantOrder := func(p *page, want string) {
+		t.Helper()
+		var ids []string
+		for _, box := range elements(p.in("table").root, "input") {
+			ids = append(ids, attribute(box, "value"))
+		}
+		if got := strings.Join(ids, " "); got != want {
+			t.Errorf("%s has the rows %s, want %s", p.Request.URL, got, want)
+		}
+	}
+
+	p := b.counted("/console/table").shows("Germany DE", "France FR", "Alice", "in 3 columns").lacks("Alice user")
+	wantOrder(p, "CZ FR DE AA user")
+	if all := text(p.in("table").root); strings.Count(all, "Germany") != 1 || strings.Count(all, "France") != 1 {
+		t.Errorf("a label is repeated in %s", all)
+	}
+	p.evidence("↔").shows("Czechia", "Czechland")
+	wantOrder(p.in("table").click(strings.Fields(p.headings())[0]).shows("sorted by label"), "DE FR CZ AA user")
+	wantOrder(b.open("/console/table?show=capital").shows("Germany DE"), "CZ FR DE AA")
+	wantOrder(b.open("/console/table?find=germany"), "DE")
+	for _, path := range []string{"/console/work", "/console/entity?name=DE", question("DE", "capital")} {
+		b.open(path).shows("Germany DE")
+	}
 }

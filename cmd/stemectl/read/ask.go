@@ -70,6 +70,9 @@ The subject may be the label of a row of matched records. If several rows have i
 				if err == nil && proofFile != "" {
 					err = saveProof(ctx, c, got, proofFile)
 				}
+				if err == nil && got.Verdict != v1.VerdictNone {
+					labelIDs(a, cmd, c, []string{got.Subject}, func(subject *string) (string, *string) { return *subject, &got.Label })
+				}
 				return got, err
 			}, func(w io.Writer, got *v1.AnswerResponse) {
 				if len(shared.Rows) > 0 {

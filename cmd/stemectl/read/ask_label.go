@@ -46,12 +46,8 @@ func answerOrLabel(ctx context.Context, cmd *cobra.Command, c *client.Client, q 
 // findLabel looks for the rows with a label. That needs a leader, which the read before it may not have needed,
 // so a failure is only reported.
 func findLabel(cmd *cobra.Command, c *client.Client, name string) v1.Spelling {
-	ctx := cmd.Context()
-	if cmd.Flags().Changed("consistency") {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, labelPatience)
-		defer cancel()
-	}
+	ctx, cancel := labelContext(cmd)
+	defer cancel()
 	found, err := rowlabel.Find(ctx, c, name, v1.LabelsForRead)
 	if err != nil {
 		fmt.Fprintln(cmd.ErrOrStderr(), "warning:", err)

@@ -103,6 +103,8 @@ func listDisputes(a *shell.App, cmd *cobra.Command, q client.Query, wait time.Du
 		}
 		report = a.RecentReport(cmd)
 		tests, err = testsFor(ctx, c, q, report.Candidates)
+		labelIDs(a, cmd, c, got.Questions, disputeLabel)
+		labelIDs(a, cmd, c, tests.questions, disputeLabel)
 		return got, err
 	}, func(w io.Writer, got *v1.ConflictsResponse) {
 		conflictTable(w, got, tests, open)

@@ -1,6 +1,7 @@
 package read
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"slices"
@@ -31,7 +32,13 @@ A predicate alone asks for any answer. Quote < and > for the shell.`,
 			if q.Query, err = f.Query(); err != nil {
 				return err
 			}
-			return shell.Call(a, cmd, (*client.Client).Find, q, matchTable)
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.FindResponse, error) {
+				got, err := c.Find(ctx, q)
+				if err == nil {
+					labelIDs(a, cmd, c, got.Matches, func(m *v1.FindMatch) (string, *string) { return m.Subject, &m.Label })
+				}
+				return got, err
+			}, matchTable)
 		},
 	}
 	f.Add(cmd)

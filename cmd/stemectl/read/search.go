@@ -1,6 +1,7 @@
 package read
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -70,6 +71,7 @@ func showSearch(a *shell.App, cmd *cobra.Command, s client.Search) error {
 		got, err := c.Search(ctx, s)
 		if err == nil {
 			explainSearch(a, cmd, s.Text, got.Total)
+			labelIDs(a, cmd, c, got.Hits, func(hit *v1.SearchHit) (string, *string) { return hit.Subject, &hit.Label })
 		}
 		return got, err
 	}, func(w io.Writer, got *v1.SearchResponse) {
@@ -193,7 +195,7 @@ func hitTable(w io.Writer, got *v1.SearchResponse) {
 		}
 		subject := hit.Subject
 		if hit.Label != "" {
-			subject = subjectCell(w, hit.RowKey, hit.Label)
+			subject = subjectCell(w, cmp.Or(hit.RowKey, hit.Subject), hit.Label)
 		}
 		shell.Row(w, subject, hit.Predicate, answerText(fromMatch(a, &hit), shell.CellWidth), a.Verdict, hit.Voices, strings.Join(reasons, ", "), source, date)
 		drawnRows(w, hit.Drawn)

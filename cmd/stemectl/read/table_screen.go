@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer/table"
@@ -35,6 +36,8 @@ type screenTable struct {
 	layout sheet.Layout
 	// keepsColumns says that the user has chosen the columns, so that none is left out.
 	keepsColumns bool
+	// addLabels fills in those of the rows that have ids of their own.
+	addLabels func([]*v1.TableRow)
 
 	// predicates are the columns after the first. Once the first page is printed, leftOut has those that did not fit.
 	predicates, leftOut []string
@@ -50,6 +53,9 @@ type screenTable struct {
 // showTable prints the first rows of the resolved table, and says what is left out.
 func showTable(a *shell.App, cmd *cobra.Command, c *client.Client, q client.TableQuery, layout sheet.Layout) error {
 	t := &screenTable{screen: a.Screen(cmd), layout: layout, keepsColumns: a.Verbose || len(q.Show) > 0, marked: map[string]int{}}
+	t.addLabels = func(rows []*v1.TableRow) {
+		labelIDs(a, cmd, c, rows, func(row **v1.TableRow) (string, *string) { return (*row).Subject, &(*row).Label })
+	}
 	q.With = v1.TableWithAnswers
 	q.Limit = cmp.Or(q.Limit, screenRows)
 	end, err := c.Table(cmd.Context(), q, func(header *v1.TableHeader) error {
@@ -110,6 +116,7 @@ func (t *screenTable) printPage() {
 	if len(t.page) == 0 {
 		return
 	}
+	t.addLabels(t.page)
 	if t.printed == 0 {
 		t.chooseColumns()
 	} else {
@@ -161,9 +168,14 @@ func (t *screenTable) chooseColumns() {
 	}
 }
 
-// givesLabels reports whether each row of the page has a label, which is a value of a predicate.
+// givesLabels reports whether the labels of the page are the values of a predicate. Beside ids, which are
+// always shown, some rows may have none.
 func (t *screenTable) givesLabels(predicate string) bool {
+	hasIDs := slices.ContainsFunc(t.page, isLabelledID)
 	for _, row := range t.page {
+		if hasIDs && row.Label == "" {
+			continue
+		}
 		values := orEmpty(row.Cells[predicate].Answer).Shown
 		if row.Label == "" || !slices.ContainsFunc(values, func(v v1.AnswerValue) bool { return v.Text == row.Label }) {
 			return false
@@ -172,8 +184,11 @@ func (t *screenTable) givesLabels(predicate string) bool {
 	return true
 }
 
-// firstColumns say what each row is about. The keys of labelled rows are a detail.
+// firstColumns say what each row is about. The keys of labelled rows are a detail, but ids are not.
 func (t *screenTable) firstColumns() []screenColumn {
+	if slices.ContainsFunc(t.page, isLabelledID) {
+		return t.idsAndLabels()
+	}
 	names := t.column("SUBJECT", func(row *v1.TableRow) string { return cmp.Or(row.Label, row.Subject) })
 	labelled := slices.ContainsFunc(t.page, func(row *v1.TableRow) bool { return row.Label != "" })
 	names.whole = !labelled
@@ -191,6 +206,18 @@ func (t *screenTable) firstColumns() []screenColumn {
 		columns = slices.Insert(columns, 1, keys)
 	}
 	return columns
+}
+
+func isLabelledID(row *v1.TableRow) bool { return row.Label != "" && !assertion.IsRowKey(row.Subject) }
+
+// idsAndLabels are the first columns of a table that was imported without matching.
+func (t *screenTable) idsAndLabels() []screenColumn {
+	ids := t.column("SUBJECT", func(row *v1.TableRow) string { return row.Subject })
+	ids.whole = true
+	if t.labelPredicate == "" {
+		return []screenColumn{ids, t.column("LABEL", func(row *v1.TableRow) string { return row.Label })}
+	}
+	return append([]screenColumn{ids}, t.columnsOf(t.labelPredicate)...)
 }
 
 // columnsOf returns the column of a predicate, and those that the flags add to it.

@@ -46,6 +46,15 @@ func subjectCell(subject string, labels map[string]string) string {
 	return rowlabel.Text(shell.Shorten(subject, 40), labels[subject])
 }
 
+func labelsOf(ctx context.Context, c *client.Client, subjects []string, forPeople bool) map[string]string {
+	lookUp := rowlabel.Of
+	if forPeople {
+		lookUp = rowlabel.ForPeople
+	}
+	labels, _ := lookUp(ctx, c, subjects) // a node of version 0.4 has none, and the keys will do
+	return labels
+}
+
 func currentDecisions(a *shell.App, cmd *cobra.Command) error {
 	var labels map[string]string
 	return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.DecisionsResponse, error) {
@@ -57,7 +66,7 @@ func currentDecisions(a *shell.App, cmd *cobra.Command) error {
 		for i := range all.Decisions {
 			subjects = append(subjects, all.Decisions[i].Subject)
 		}
-		labels, _ = rowlabel.Of(ctx, c, subjects) // a node of version 0.4 has none, and the keys will do
+		labels = labelsOf(ctx, c, subjects, a.ForPeople(cmd))
 		return all, nil
 	}, func(w io.Writer, answer *v1.DecisionsResponse) {
 		if a.Brief(cmd) {
@@ -95,7 +104,7 @@ func decisionHistory(a *shell.App, cmd *cobra.Command, q client.HistoryQuery) er
 		for i := range all.Decisions {
 			subjects = append(subjects, all.Decisions[i].Subject)
 		}
-		labels, _ = rowlabel.Of(ctx, c, subjects) // as in currentDecisions
+		labels = labelsOf(ctx, c, subjects, a.ForPeople(cmd))
 		return all, nil
 	}, func(w io.Writer, answer *v1.DecisionHistoryResponse) {
 		if a.Brief(cmd) && q.Predicate != assertion.PairPredicate {

@@ -18,6 +18,8 @@ const (
 	Path = "/console/table"
 	// MaxColumns bounds the cells of a page.
 	MaxColumns = 40
+	// ByLabel is the API's name for the order of the rows' labels.
+	ByLabel = "stemedb:label"
 	// anyOpenVerdict stands for the verdicts that wait for a person.
 	anyOpenVerdict = "open"
 	// anyAnswer is the operator of a filter without a value.

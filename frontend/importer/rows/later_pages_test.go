@@ -27,7 +27,7 @@ func TestRecordsThatAFirstPageLacksStayInTheirRows(t *testing.T) {
 				return &mapping.Input{File: file, Path: "atlas.csv"}, nil
 			}
 			spec := strings.Replace(twoSources, "file: atlas.csv, class: Expert, mapping: {subject_column: id,",
-				"url: 'http://127.0.0.1/atlas.csv', class: Expert, mapping: {skip: [{column: name, is: closed}], "+ids, 1)
+				"url: 'http://127.0.0.1/atlas.csv', class: Expert, mapping: {skip: [{column: name, if: closed}], "+ids, 1)
 			s.write("job.yaml", spec)
 			s.load()
 			before := s.keys()

@@ -4,6 +4,7 @@ import { all, say, sayProblem } from "./dom.js";
 import { REFRESHED } from "./live.js";
 
 const TIMEOUT_MS = 45_000;
+const KEYS_DROPPED = "The keys that you pressed meanwhile were not used.";
 
 export function setUpDesk(): void {
   const root = document.getElementById("desk");
@@ -20,12 +21,23 @@ const textOf = (element: Element | null) => element?.textContent?.replace(/\s+/g
 const stateOf = (entry: Element) => entry.querySelector("[name=last_decision]")?.outerHTML + textOf(entry);
 const reasonOf = (entry?: Element) => entry?.querySelector<HTMLInputElement>("[name=reason]") ?? null;
 
+/** A key, or what the pointer has done to an item of the queue. */
+type Input = { key: string } | { item: HTMLElement; act: () => unknown };
+
+/** Does to a field what the browser would have done for a key. */
+function typeInto(field: HTMLInputElement, key: string): void {
+  if (key === "Backspace") field.value = [...field.value].slice(0, -1).join("");
+  else field.setRangeText(key, field.selectionStart ?? 0, field.selectionEnd ?? 0, "end");
+}
+
 class Desk {
   /** The entry that the keys act on. */
   #current?: HTMLElement;
   /** The outcomes that can be undone, the newest last. */
   #undoable: HTMLElement[] = [];
   #busy = false;
+  /** What has arrived while the desk was busy, the oldest first. */
+  #kept: Input[] = [];
   /** The log index of the newest page that was taken in, and the address of the furthest one. */
   #index: number;
   #lastPage?: string;
@@ -49,29 +61,80 @@ class Desk {
     });
     this.queue.addEventListener("focusin", ({ target }) => {
       const entry = (target as Element).closest<HTMLElement>(".dispute");
-      if (entry) this.#select(entry);
+      if (!entry || entry === this.#current) return;
+      this.#whenFree(entry, () => {
+        this.#select(entry);
+        (target as HTMLElement).focus({ preventScroll: true });
+      });
     });
     this.queue.addEventListener("click", ({ target }) => {
       const entry = (target as Element).closest("[data-skip]")?.closest<HTMLElement>(".dispute");
       if (!entry) return;
-      this.#select(entry);
-      void this.#skip();
+      this.#whenFree(entry, () => {
+        this.#select(entry);
+        void this.#skip();
+      });
     });
     this.queue.addEventListener("submit", (event) => {
       event.preventDefault();
-      void this.#send(event.target as HTMLFormElement, event.submitter);
+      const form = event.target as HTMLFormElement;
+      const item = form.closest("li");
+      if (item) this.#whenFree(item, () => this.#send(item, form, event.submitter));
     });
+  }
+
+  #whenFree(item: HTMLElement, act: () => unknown): void {
+    if (this.#busy) this.#kept.push({ item, act });
+    else act();
+  }
+
+  /** Acts on what was kept, in order. An item that has been answered is gone, so a double click counts once. */
+  #catchUp(): void {
+    while (!this.#busy) {
+      const input = this.#kept.shift();
+      if (!input) return;
+      if ("key" in input) this.#replay(input.key);
+      else if (input.item.isConnected) input.act();
+    }
+  }
+
+  #replay(key: string): void {
+    const focused = document.activeElement;
+    const reason = reasonOf(this.#current);
+    const inReason = reason !== null && reason === focused;
+    const action = inReason ? this.#actionInReason(key) : this.#action(key);
+    if (action) action();
+    else if (inReason) typeInto(reason, key);
+  }
+
+  /** Forgets the keys that were meant for the next entry, and reports whether there were any. */
+  #dropKeys(): boolean {
+    const click = this.#kept.findIndex((input) => "item" in input);
+    return this.#kept.splice(0, click < 0 ? this.#kept.length : click).length > 0;
+  }
+
+  #keepKey(event: KeyboardEvent): void {
+    const { key } = event;
+    const typesAhead = this.#kept.some((input) => "key" in input);
+    const clicks = ["Enter", " "].includes(key) && (event.target as Element).matches("a, button") && !typesAhead;
+    if (clicks || !/^(.|Enter|Escape|Backspace)$/u.test(key)) return;
+    event.preventDefault();
+    if (!event.repeat) this.#kept.push({ key });
   }
 
   #onKey(event: KeyboardEvent): void {
     const target = event.target as HTMLElement;
     const elsewhere = !this.queue.contains(target) && !target.matches("body, main");
     if (elsewhere || event.ctrlKey || event.metaKey || event.altKey || event.isComposing) return;
+    if (this.#busy) {
+      this.#keepKey(event);
+      return;
+    }
     const action = target.matches("input") ? this.#actionInReason(event.key) : this.#action(event.key);
     if (!action) return;
     event.preventDefault();
     // A key that is held down must not decide or undo what nobody has read.
-    if (!this.#busy && (!event.repeat || "jk".includes(event.key))) action();
+    if (!event.repeat || "jk".includes(event.key)) action();
   }
 
   #action(key: string): (() => unknown) | undefined {
@@ -126,14 +189,15 @@ class Desk {
 
   async #skip(): Promise<void> {
     const next = document.querySelector<HTMLAnchorElement>("#rest [rel=next]");
+    const goOn = (): void => this.#goTo(this.#entryAfter(this.#current) ?? this.#current);
     if (!this.#entryAfter(this.#current) && next) {
       await this.#attempt(this.#current, async () => {
         const fresh = await fetchPage(next.href);
         this.#lastPage = fresh.getElementById("desk")?.dataset.page ?? this.#lastPage;
         this.#takeIn(fresh);
+        goOn();
       });
-    }
-    this.#goTo(this.#entryAfter(this.#current) ?? this.#current);
+    } else goOn();
   }
 
   #undo(): void {
@@ -144,9 +208,8 @@ class Desk {
   }
 
   /** Sends the form of an entry or of an outcome, and puts the new outcome in its place. */
-  async #send(form: HTMLFormElement, button: HTMLElement | null): Promise<void> {
-    const item = form.closest("li");
-    if (!item || this.#busy) return;
+  async #send(item: HTMLElement, form: HTMLFormElement, button: HTMLElement | null): Promise<void> {
+    const expected = this.#entryAfter(item) ?? this.#entries()[0];
     const byKey = !item.matches(":hover") || item.querySelector(".chosen, [data-press]") !== null;
     const body = new URLSearchParams([...new FormData(form, button)].map(([name, value]) => [name, String(value)]));
     await this.#attempt(item, async () => {
@@ -174,6 +237,12 @@ class Desk {
       this.#select(next);
       (next ?? outcome).focus({ preventScroll: true });
       if (byKey) (next ?? outcome).scrollIntoView({ block: "nearest" });
+      // Keys must not answer an entry that has only just arrived or changed. An undo does not depend on that entry.
+      const [first] = this.#kept;
+      const undoes = first && "key" in first && first.key === "u";
+      if (next && next !== expected && item.matches(".dispute") && !undoes && this.#dropKeys()) {
+        sayProblem(next.querySelector("output"), `The queue has changed. ${KEYS_DROPPED}`);
+      }
     });
   }
 
@@ -192,10 +261,12 @@ class Desk {
       const lost = "The connection was lost. Try again, or reload to see what was stored.";
       const place = item?.isConnected ? item : this.queue.querySelector("li");
       const output = place?.querySelector("output") ?? place?.appendChild(document.createElement("output"));
-      sayProblem(output ?? null, error instanceof Error && error.name === "Error" ? error.message : lost);
+      const problem = error instanceof Error && error.name === "Error" ? error.message : lost;
+      sayProblem(output ?? null, this.#dropKeys() ? `${problem} ${KEYS_DROPPED}` : problem);
     } finally {
       this.#busy = false;
       this.queue.ariaBusy = "false";
+      this.#catchUp();
     }
   }
 
@@ -215,6 +286,7 @@ class Desk {
       const twin = arrived.get(entry.id);
       arrived.delete(entry.id);
       if (entry === this.#current || entry.matches(":hover") || reasonOf(entry)?.value) continue;
+      if (this.#kept.some((input) => "item" in input && input.item === entry)) continue;
       if (twin && stateOf(twin) !== stateOf(entry)) entry.replaceWith(twin);
       if (!twin && entry.dataset.page === page) entry.remove();
     }

@@ -80,5 +80,5 @@ class EvidencePanel {
 /** The link of the cell that an event is about, unless a key asks the browser for a new tab or the like. */
 function cellOf(event: MouseEvent | KeyboardEvent): HTMLAnchorElement | null {
   if (event.ctrlKey || event.metaKey || event.shiftKey || event.altKey) return null;
-  return (event.target as Element).closest<HTMLAnchorElement>("td > a");
+  return (event.target as Element).closest<HTMLAnchorElement>("td > a, .merged > a");
 }

@@ -1884,7 +1884,7 @@ export interface paths {
         put?: never;
         /**
          * The spellings of names that are in use
-         * @description Says under which spelling to write or read subjects, predicates and sources. All other routes take names exactly as they are given. With `labels`, it also finds rows of matched records by their labels. Stores nothing. With authentication on: the role read-only, write, reviewer, auditor or admin.
+         * @description Says under which spelling to write or read subjects, predicates and sources. All other routes take names exactly as they are given. With `labels`, it also finds rows of matched records by their labels. With `exact` and the `labels` for a read, the ids of other imported rows get their labels too. Stores nothing. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         post: operations["spellings"];
         delete?: never;
@@ -11345,7 +11345,7 @@ export interface operations {
                  */
                 where?: string[];
                 /**
-                 * @description A predicate to sort by, descending with a leading `-`. Default: by subject.
+                 * @description A predicate to sort by, descending with a leading `-`. `stemedb:label` sorts by the labels of the rows. Default: by subject.
                  * @example nausea_rate
                  */
                 sort?: string;

@@ -164,3 +164,61 @@ test("a question that tests a standing rule comes next, without a page load", as
   await visitor.sees("[data-tests-rule]", "Viaduct");
   await visitor.sees(".current", "Your decision tests the rule");
 });
+
+/** Holds back the decisions that some input sends until all of it has been given. */
+async function whileUnderWay(
+  visitor: Visitor,
+  input: () => Promise<void>,
+  end: "continue" | "abort" = "continue",
+): Promise<void> {
+  let release = (): void => {};
+  const released = new Promise<void>((resolve) => {
+    release = resolve;
+  });
+  await visitor.page.route("**/console/settle", (route) => released.then(() => route[end]()));
+  await input();
+  release();
+  await press(visitor);
+  await visitor.page.unroute("**/console/settle");
+}
+
+test("keys and clicks that arrive while an answer is under way are kept in order", async (t) => {
+  const visitor = await reviewer(t, "Rae");
+  const { page } = visitor;
+  await visitor.open(await disputes("Sound", 6));
+  const names = (await page.locator(".dispute h2 a").allInnerTexts()).map((text) => text.slice(0, 8));
+  await whileUnderWay(visitor, async () => {
+    await page.keyboard.type("1first\nj2just 2x");
+    await page.keyboard.press("Backspace");
+    await page.keyboard.press("Enter");
+    await page.locator(".dispute").nth(4).getByRole("button", { name: "Settle on 9" }).dblclick();
+  });
+  assert.deepEqual(
+    (await history("Sound")).map(({ subject, value, reason }) => [subject, value?.value, reason]).reverse(),
+    [
+      [names[0], 12, "first"],
+      [names[2], 9, "just 2"],
+      [names[4], 9, "Reviewed in the console"],
+    ],
+  );
+});
+
+test("keys that were pressed ahead never answer another entry than the next in sight", async (t) => {
+  const visitor = await reviewer(t, "Rae");
+  const { page } = visitor;
+  visitor.tolerated = /ERR_FAILED/;
+  await visitor.open(await disputes("Strait", 3));
+  await whileUnderWay(visitor, () => page.keyboard.type("1\n2\n"), "abort");
+  await visitor.sees(".current output", /connection was lost.*were not used/);
+
+  const subject = (await page.locator(".dispute h2 a").nth(1).innerText()).slice(0, 9);
+  await whileUnderWay(visitor, async () => {
+    await page.keyboard.type("\n2\n");
+    await site.db.settle({ subject, predicate: PREDICATE, value: 12, reason: "A colleague was faster" });
+  });
+  await visitor.sees(".current output", "The queue has changed");
+  assert.deepEqual(
+    (await history("Strait")).map(({ value }) => value?.value),
+    [12, 12],
+  );
+});

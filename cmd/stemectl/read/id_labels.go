@@ -1,0 +1,49 @@
+package read
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/rowlabel"
+)
+
+// labelIDs fills in the labels of rows that have ids of their own, if a person reads the result. Responses
+// have only those of matched rows. As in findLabel, a failure is only reported.
+func labelIDs[T any](a *shell.App, cmd *cobra.Command, c *client.Client, items []T, fields func(*T) (subject string, label *string)) {
+	if !a.ForPeople(cmd) {
+		return
+	}
+	var ids []string
+	for i := range items {
+		if subject, label := fields(&items[i]); *label == "" && !assertion.IsRowKey(subject) {
+			ids = append(ids, subject)
+		}
+	}
+	ctx, cancel := labelContext(cmd)
+	defer cancel()
+	labels, err := rowlabel.ForPeople(ctx, c, ids)
+	if err != nil {
+		fmt.Fprintln(cmd.ErrOrStderr(), "warning:", err)
+	}
+	for i := range items {
+		subject, label := fields(&items[i])
+		*label = cmp.Or(*label, labels[subject])
+	}
+}
+
+// labelContext bounds the wait for a leader, if the read itself may have needed none.
+func labelContext(cmd *cobra.Command) (context.Context, context.CancelFunc) {
+	if cmd.Flags().Changed("consistency") {
+		return context.WithTimeout(cmd.Context(), labelPatience)
+	}
+	return context.WithCancel(cmd.Context())
+}
+
+func disputeLabel(q *v1.ContestedQuestion) (string, *string) { return q.Subject, &q.Label }
