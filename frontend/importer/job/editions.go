@@ -41,6 +41,18 @@ func (l *load) previewSource(ctx context.Context, s *Source, o importer.Options)
 	return e.Summary(), err
 }
 
+// warnOfKeptRows repeats the notes on a download that lacks rows and changes nothing. Callers show the
+// notes on a source in a dry run or when it is stored, and this one will not be.
+func (l *load) warnOfKeptRows(s *Source) {
+	e := l.editions[s]
+	if l.report.DryRun || e == nil || e.Report.Editions > 0 || e.Report.KeptRows == 0 {
+		return
+	}
+	for _, note := range e.Notes {
+		l.report.Warnings = append(l.report.Warnings, fmt.Sprintf("source %s: %s", table.Name(s.Name), note))
+	}
+}
+
 // stageSource carries out the comparison of a source. The other sources may have taken long, so it first
 // checks that the comparison still holds, and repeats it if not.
 func (l *load) stageSource(ctx context.Context, s *Source, o importer.Options) (importer.Summary, error) {

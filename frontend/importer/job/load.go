@@ -164,6 +164,7 @@ func (l *load) compare(ctx context.Context) (err error) {
 		}
 		r.Sources = append(r.Sources, SourceReport{s.Name, s.Input.Path, summary, InJobTerms(s.Plan.Understood...), s.Plan.FirstRefusals})
 		r.Changed = r.Changed || summary.Edition.Editions > 0
+		l.warnOfKeptRows(s)
 	}
 	if err := cmp.Or(l.findLeftSources(ctx), l.findOtherRules(ctx), l.checkPreferred(ctx), l.checkRetracted(ctx)); err != nil {
 		return err

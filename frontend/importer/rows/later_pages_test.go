@@ -36,7 +36,9 @@ func TestRecordsThatAFirstPageLacksStayInTheirRows(t *testing.T) {
 			if got := s.load().Matches; got.Records != 9 || got.Changed || !maps.Equal(s.keys(), before) {
 				s.Errorf("the page gives %+v and the keys %v, which were %v", got, s.keys(), before)
 			}
-			s.loadsNothing()
+			if again := s.load(); again.Changed || !strings.Contains(strings.Join(again.Warnings, "\n"), "are kept: "+s.record("atlas:")) {
+				s.Errorf("the same page again gives %+v", again)
+			}
 
 			s.write("job.yaml", strings.Replace(spec, "skip:", "allow_partial: true, skip:", 1))
 			if got := s.load().Matches; got.Records != 8 {
