@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -36,6 +37,24 @@ func withErasure(t *testing.T, dir string, fs vfs.FS) *FSM {
 	feed(t, f, []*raft.Log{entry(3, EncodeWrite(FormatVersion, testTime, [][]byte{erasure}))}, 1)
 	succeed(t, err, f.FlushAhead(0))
 	return f
+}
+
+// withoutLinks refuses hard links as exFAT does on Linux.
+type withoutLinks struct{ vfs.FS }
+
+func (withoutLinks) Link(_, _ string) error { return syscall.EPERM }
+
+func TestSnapshotsAndAPurgeNeedNoHardLinks(t *testing.T) {
+	dir := t.TempDir()
+	f := withErasure(t, dir, withoutLinks{vfs.Default})
+	succeed(t, f.Rewrite(t.Context()))
+	mustSnapshot(t, f)
+	f.closing.Wait()
+	succeed(t, f.RenewSnapshot(), f.RemoveSuperseded(f.Generation()))
+	mustClose(t, f)
+	if files := remnants.Find(t, dir, erasedSubject); files != nil {
+		t.Errorf("the subject is still in %v", files)
+	}
 }
 
 func TestPurgeWhileEntriesAreAppliedAndRead(t *testing.T) {

@@ -1,7 +1,10 @@
 package ownfs
 
 import (
+	"errors"
 	"io/fs"
+	"os"
+	"syscall"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -30,6 +33,16 @@ func (f FS) RemoveAll(path string) error { return ownfiles.RemoveAll(f.FS, path)
 
 // Move is ownfiles.Move.
 func (f FS) Move(from, to string) error { return ownfiles.Move(f.FS, from, to) }
+
+// Link implements vfs.FS. Pebble copies a file that it cannot link, unless permission is denied. But that is
+// how Linux says that a disk has no hard links.
+func (f FS) Link(from, to string) error {
+	err := f.FS.Link(from, to)
+	if errors.Is(err, syscall.EPERM) {
+		return &os.LinkError{Op: "link", Old: from, New: to, Err: errors.ErrUnsupported}
+	}
+	return err
+}
 
 // Stat implements vfs.FS. An abandoned folder is missing.
 func (f FS) Stat(path string) (vfs.FileInfo, error) {
