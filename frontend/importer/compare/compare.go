@@ -99,8 +99,9 @@ type source struct {
 	owner
 	// cells counts the cells that were compared, and storedCells those of them that had a value before.
 	cells, storedCells int
-	// emptiedCells counts the removed cells whose rows are still in the file.
-	emptiedCells int
+	// lackingCells counts those that the file lacks, whether they are removed or kept for a later page.
+	// emptiedCells counts those of them whose rows are still in the file.
+	lackingCells, emptiedCells int
 	// newest is the date of its latest edition, or of its newest stored claim if that is later.
 	newest uint64
 }
@@ -289,7 +290,11 @@ func (c *comparer) compareCell(part *chunk, key cellKey, rules valueRules) {
 		return
 	}
 	continues := c.keepForLaterPages(key, both, allValuesCount || c.Plan.Mapping().RowsAsList)
-	if continues && (len(both.file) == 0 || !allValuesCount) { // a part of a list would replace all of it
+	if continues && len(both.file) == 0 {
+		countLacking(part, key)
+		return
+	}
+	if continues && !allValuesCount { // a part of a list would replace all of it
 		return
 	}
 	change := both.compare(rules, c.result.KeepsDates, c.result.Date)
@@ -310,8 +315,16 @@ func (c *comparer) compareCell(part *chunk, key cellKey, rules valueRules) {
 	}
 	c.addClaims(s, key, &change)
 	c.count(s, key, &change)
-	if change.kind == Removed && part.blankSubjects[key.subject] {
-		s.emptiedCells++
+	if change.kind == Removed {
+		countLacking(part, key)
+	}
+}
+
+// countLacking counts a stored cell that the file lacks.
+func countLacking(part *chunk, key cellKey) {
+	part.source.lackingCells++
+	if part.blankSubjects[key.subject] {
+		part.source.emptiedCells++
 	}
 }
 

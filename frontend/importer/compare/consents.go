@@ -52,17 +52,23 @@ func (c *comparer) checkDate(s *source) {
 		moment(c.Plan.Timestamp()), moment(s.Latest.Timestamp), table.Quote(s.Name), AllowEarlier))
 }
 
-// checkRemovals asks for consent to an edition that removes more than half of the values that a source had.
+// checkRemovals asks for consent to a file that lacks more than half of the values that a source had.
 // A handful of emptied cells in rows that are still there are ordinary edits to a small file, and no sign
 // that it was cut short. They do not count, unless they alone are more than half or nothing is left.
 func (c *comparer) checkRemovals(s *source) {
 	const handful = 5
-	before, removed, emptied := s.storedCells, int(s.Removed), s.emptiedCells
-	if emptied > handful || removed == before || 2*emptied > before {
+	before, lacking, emptied := s.storedCells, s.lackingCells, s.emptiedCells
+	if emptied > handful || lacking == before || 2*emptied > before {
 		emptied = 0
 	}
-	if 2*(removed-emptied) > before {
-		c.needConsent(AllowRemovals, fmt.Sprintf("the file lacks %d of the %s that the source %s has stated, which is more than half; "+
-			"check that it is complete, and add --%s if it is", removed, table.Count(before, "value"), table.Quote(s.Name), AllowRemovals))
+	if 2*(lacking-emptied) <= before {
+		return
 	}
+	reason := fmt.Sprintf("the file lacks %d of the %s that the source %s has stated, which is more than half; "+
+		"check that it is complete, and add --%s if it is", lacking, table.Count(before, "value"), table.Quote(s.Name), AllowRemovals)
+	if len(c.later.kept) > 0 {
+		reason += fmt.Sprintf(`; a download of exactly %d rows may be only a first page, so it also needs "allow_partial: true" `+
+			"in the mapping to remove rows", c.later.first.Rows)
+	}
+	c.needConsent(AllowRemovals, reason)
 }

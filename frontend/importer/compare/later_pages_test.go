@@ -60,13 +60,26 @@ func TestAPageMayEndAmongTheRowsOfASubject(t *testing.T) {
 	}
 }
 
-func TestAPageOfALargeTableNeedsNoConsentButTakesNothingOver(t *testing.T) {
+func TestAPageThatLacksMostOfItsSourceIsRefusedLikeAFile(t *testing.T) {
+	for stored, refused := range map[int]bool{200: false, 201: true} {
+		c := newCluster(t)
+		c.edition(rows(numbered(0, stored, "1"), 100))
+		page := download(numbered(0, 100, "1"), 200)
+		err := c.compare(page).MissingConsent
+		if errors.Is(err, ErrNoEdition) != refused || refused && !strings.Contains(err.Error(), "allow_partial") {
+			t.Errorf("100 of %d rows give %v", stored, err)
+		}
+		got := c.compare(page, func(r *Request) { r.Consents = []Consent{AllowRemovals} })
+		if got.MissingConsent != nil || got.Report.KeptRows != stored-100 || got.Report.Removed != 0 {
+			t.Errorf("with consent, 100 of %d rows give %+v and %v", stored, got.Report, got.MissingConsent)
+		}
+	}
+}
+
+func TestAPageOfALargeTableTakesNothingOver(t *testing.T) {
 	c := newCluster(t)
 	c.edition(rows(numbered(0, 300, "1"), 100))
 	page := download(numbered(0, 100, "1"), 200)
-	if got := c.compare(page); got.MissingConsent != nil || got.Report.KeptRows != 200 {
-		t.Errorf("got %+v and %v", got.Report, got.MissingConsent)
-	}
 	_, err := Compare(t.Context(), c.request(page, signedBy(&otherKey), takingOver), c)
 	if !errors.Is(err, ErrNoEdition) || !strings.Contains(err.Error(), "s0100") {
 		t.Errorf("a take-over gives %v", err)
