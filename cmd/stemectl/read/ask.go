@@ -71,7 +71,7 @@ The subject may be the label of a row of matched records. If several rows have i
 					err = saveProof(ctx, c, got, proofFile)
 				}
 				if err == nil && got.Verdict != v1.VerdictNone {
-					labelIDs(a, cmd, c, []string{got.Subject}, func(subject *string) (string, *string) { return *subject, &got.Label })
+					labelID(a, cmd, c, got.Subject, &got.Label)
 				}
 				return got, err
 			}, func(w io.Writer, got *v1.AnswerResponse) {
@@ -149,6 +149,7 @@ func askAbout(a *shell.App, cmd *cobra.Command, q client.Query) error {
 	case err != nil:
 		return err
 	case !searchable || !isUnknown:
+		labelID(a, cmd, c, got.Canonical, &got.Label)
 		return a.Show(cmd, got, func(w io.Writer) {
 			for i := range got.ReferredBy {
 				got.ReferredBy[i].Status = "" // which is not in the words of verdicts

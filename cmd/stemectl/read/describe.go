@@ -38,6 +38,9 @@ func DescribeCommand(a *shell.App) *cobra.Command {
 					q.Subject = args[0]
 					err = explainEmpty(a, cmd, q)
 				}
+				if err == nil {
+					labelID(a, cmd, c, got.Canonical, &got.Label)
+				}
 				return got, err
 			}, entityTable)
 		},

@@ -38,6 +38,11 @@ func labelIDs[T any](a *shell.App, cmd *cobra.Command, c *client.Client, items [
 	}
 }
 
+// labelID is labelIDs for a single subject.
+func labelID(a *shell.App, cmd *cobra.Command, c *client.Client, subject string, label *string) {
+	labelIDs(a, cmd, c, []string{subject}, func(*string) (string, *string) { return subject, label })
+}
+
 // labelContext bounds the wait for a leader, if the read itself may have needed none.
 func labelContext(cmd *cobra.Command) (context.Context, context.CancelFunc) {
 	if cmd.Flags().Changed("consistency") {
