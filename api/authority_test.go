@@ -167,7 +167,7 @@ func TestAnErasedAuthorityLeavesItsEntriesInEffect(t *testing.T) {
 		t.Errorf("the history: %v %+v", err, report)
 	}
 
-	redact := auditlog.ErasureRedactor([]*assertion.Erasure{{Names: []assertion.NameHash{assertion.HashName("Zelda Quimby"), assertion.HashName("Example")}}})
+	redact := auditlog.ErasureRedactor(auditlog.Erased{Erasures: []*assertion.Erasure{{Names: []assertion.NameHash{assertion.HashName("Zelda Quimby"), assertion.HashName("Example")}}}})
 	for asker, stays := range map[string]bool{address: false, "bob@example.org": true} {
 		if got := redact([]byte(text(t, v1.AuditRecord{KeyID: asker}))); strings.Contains(string(got), asker) != stays {
 			t.Errorf("the audited read of %s: %s", asker, got)

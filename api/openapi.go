@@ -112,6 +112,14 @@ func openAPI(routes []route, version string) ([]byte, error) {
 	}, "", "  ")
 }
 
+// RoutePatterns returns the path of every route as OpenAPI writes it.
+func RoutePatterns() (patterns []string) {
+	for _, r := range routes() {
+		patterns = append(patterns, openAPIPath(r.path))
+	}
+	return patterns
+}
+
 // openAPIPath turns /a/:b/* into /a/{b}/{path}.
 func openAPIPath(path string) string {
 	parts := strings.Split(path, "/")
@@ -135,7 +143,7 @@ func (r route) render(codes map[string]problemKind) (object, error) {
 	switch r.access {
 	case auth.Write, auth.Publish:
 		r.codes = append(slices.Clone(r.codes), v1.CodeQuotaExceeded, v1.CodeCircuitOpen, v1.CodeWorkRequired, v1.CodeWorkInvalid, v1.CodeWorkReused, v1.CodeWorkStale)
-	case auth.Read, auth.Status:
+	case auth.Read, auth.Status, auth.Review, auth.Describe, auth.Audit:
 		r.codes = append(slices.Clone(r.codes), v1.CodeQuotaExceeded, v1.CodeCircuitOpen)
 	}
 	responses := object{}

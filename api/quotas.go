@@ -17,11 +17,11 @@ import (
 // admit applies the quotas and breakers to a request, unless an administrator sends it, and charges
 // a read. What a write costs depends on what it stores.
 func (s *Server) admit(c *call, demand auth.Access) (err error) {
-	if c.prepaid || !demand.Reads() && !demand.Writes() || c.key != nil && auth.May(c.key, auth.Admin) {
+	if c.prepaid || !isCharged(c.key, demand) {
 		return nil
 	}
 	var units uint64
-	if demand.Reads() {
+	if demand.Reads() || c.Request().Method == http.MethodGet {
 		body := c.Request().ContentLength
 		if body < 0 { // of a length that is not known yet
 			body = v1.MaxAssertBytes
@@ -33,8 +33,19 @@ func (s *Server) admit(c *call, demand auth.Access) (err error) {
 	return err
 }
 
-// sender is who pays for a request: the agent that its API key is bound to, else the
-// key, else the address.
+// isCharged reports whether the quotas apply to a request. key is nil if it has none.
+func isCharged(key *assertion.APIKey, demand auth.Access) bool {
+	switch {
+	case key != nil && auth.May(key, auth.Admin):
+		return false
+	case demand == auth.Review, demand == auth.Describe, demand == auth.Audit:
+		return limits.PaysAll(key)
+	}
+	return demand.Reads() || demand.Writes()
+}
+
+// sender is who pays for a request: its API key, or else the address. A key that is bound to an agent
+// shares the agent's quota, unless it has its own.
 func (s *Server) sender(c *call) limits.Principal {
 	if c.key == nil {
 		addr, _ := s.clientAddr(c.Request())
@@ -44,7 +55,7 @@ func (s *Server) sender(c *call) limits.Principal {
 }
 
 func holderOf(key *assertion.APIKey) limits.Principal {
-	if key.AgentID != nil {
+	if key.AgentID != nil && !limits.HasOwnQuota(key) {
 		return limits.AgentPrincipal(*key.AgentID)
 	}
 	if assertion.IsPerson(key.ID) { // nodes report only what has the form of a key's id

@@ -319,8 +319,11 @@ func TestChargesAreGivenBack(t *testing.T) {
 // so making up agents does not multiply its quota.
 func TestAKeyPaysForNewAgents(t *testing.T) {
 	const price = 11 // of a claim with its body
-	f := limited(t, limits.Config{Meter: limits.NewMeter(), Work: true})
-	writer := f.newKey(v1.KeyRequest{Role: assertion.RoleWrite, QuotaPerHour: (limits.FreeAfter + 2) * price}).Secret
+	meter := limits.NewMeter()
+	f := limited(t, limits.Config{Meter: meter, Work: true})
+	key := f.newKey(v1.KeyRequest{Role: assertion.RoleWrite})
+	writer := key.Secret
+	meter.Charge(limits.KeyPrincipal(key.ID), limits.BaseQuota-(limits.FreeAfter+2)*price, limits.BaseQuota, time.Unix(int64(f.now), 0))
 	if s := f.status("alice", rootSecret); s.Work != nil {
 		t.Errorf("the status demands %+v", s.Work)
 	}
@@ -340,6 +343,52 @@ func TestAKeyPaysForNewAgents(t *testing.T) {
 		t.Errorf("the refusal does not name the key: %s", p.Detail)
 	}
 	f.takes(t, "/v1/assert", numbered(103, "alice"), writer)
+}
+
+func TestAKeyWithAQuotaOrAnAgentPaysForAll(t *testing.T) {
+	const price = 11
+	alice := claimtest.Agent("alice")
+	for name, c := range map[string]struct {
+		key    v1.KeyRequest
+		limit  uint64
+		usedUp []string
+	}{
+		"a quota":  {v1.KeyRequest{QuotaPerHour: 100}, 100, []string{"alice", "bob"}},
+		"an agent": {v1.KeyRequest{AgentID: &alice}, limits.BaseQuota, []string{"bob"}},
+		"both":     {v1.KeyRequest{QuotaPerHour: 100, AgentID: &alice}, 100, []string{"alice", "bob"}},
+	} {
+		meter := limits.NewMeter()
+		f := limited(t, limits.Config{Meter: meter})
+		for _, agent := range c.usedUp {
+			meter.Charge(limits.AgentPrincipal(claimtest.Agent(agent)), limits.BaseQuota, limits.BaseQuota, time.Unix(int64(f.now), 0))
+		}
+		c.key.Role = assertion.RoleWrite
+		key := f.newKey(c.key)
+		f.takes(t, "/v1/assert", numbered(1, "alice"), key.Secret)
+		for _, cosigner := range []string{"bob", "carol"} {
+			read[v1.AssertResponse](t, f.do(http.MethodPost, "/v1/assert", text(t, numbered(1, "alice", cosigner)), jsonType, "X-API-Key: "+key.Secret), http.StatusOK)
+		}
+		for _, listed := range read[v1.KeysResponse](t, f.do(http.MethodGet, "/v1/keys", "", "X-API-Key: "+rootSecret), http.StatusOK).Keys {
+			if q := listed.Quota; (q != nil) != (listed.ID == key.ID) || q != nil && (q.Limit != c.limit || q.Remaining != c.limit-3*price) {
+				t.Errorf("%s: the key %s has %+v", name, listed.ID, q)
+			}
+		}
+		if sender := f.status("alice", key.Secret).Sender; !sender.PaysAll || sender.Bound != (c.key.AgentID != nil) {
+			t.Errorf("%s: %+v", name, sender)
+		}
+	}
+}
+
+func TestOnlyAReviewerWithAQuotaPaysForEachDecision(t *testing.T) {
+	const decision = `"predicate":"p","value":{"type":"Number","value":1},"last_decision":0}`
+	for quota, left := range map[uint64]string{0: "", 100: "79"} {
+		f := limited(t, limits.Config{Meter: limits.NewMeter()})
+		secret := f.newKey(v1.KeyRequest{Role: assertion.RoleReviewer, QuotaPerHour: quota}).Secret
+		w := f.do(http.MethodPost, "/v1/decisions/batch", `{"reason":"r","decisions":[{"subject":"a",`+decision+`,{"subject":"b",`+decision+`]}`, jsonType, "X-API-Key: "+secret)
+		if got := w.Header().Get(v1.HeaderQuotaRemaining); w.Code != http.StatusOK || got != left {
+			t.Errorf("%q of %d units are left after %s", got, quota, w.Body)
+		}
+	}
 }
 
 func demandWork(c *api.Config) { c.Limits.Work = true }

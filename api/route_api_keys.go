@@ -35,6 +35,17 @@ func (s *Server) listKeys(c *call) error {
 	if err != nil {
 		return err
 	}
+	for i := range out.Keys {
+		key := &out.Keys[i].APIKey
+		if s.limits.Meter == nil || key.Revoked || auth.May(key, auth.Admin) {
+			continue
+		}
+		quota, err := s.limits.QuotaOf(c.waitContext(), holderOf(key), key)
+		if err != nil {
+			return err
+		}
+		out.Keys[i].Quota = new(v1.Quota(quota))
+	}
 	setIndex(c, out.Index)
 	return s.ok(c, out)
 }

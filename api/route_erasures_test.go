@@ -11,7 +11,6 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/guard/auditlog"
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
@@ -171,17 +170,14 @@ func TestErasingASubjectTakesItsOwnSourcesAndModels(t *testing.T) {
 	}
 }
 
-func TestErasingAShortNameKeepsTheRestOfTheAudit(t *testing.T) {
-	redact := auditlog.ErasureRedactor([]*assertion.Erasure{{Names: []assertion.NameHash{assertion.HashName("100")}}})
-	for target, want := range map[string]bool{
-		"/v1/query?subject=100": true, "/v1/subjects/100": true,
-		"/v1/query?subject=Bob&limit=100": false, "/v1/subjects/order:100": false,
+func TestAPrefixNarrowsOnlyAnErasureOfNames(t *testing.T) {
+	f := newFixture(t)
+	for _, request := range []string{
+		`"prefix":"leg","subjects":["Jane Doe"]`, `"prefix":"*","subjects":["Jane Doe"]`, `"prefix":"legal/","subjects":["sales/*"]`,
+		`"prefix":"legal/","subjects":["legal/"]`, `"prefix":"legal/","texts":{"older_than_seconds":1}`,
+		`"prefix":"legal/","subjects":["Jane Doe"],"reason":"Jane Doe has asked"`,
 	} {
-		path, query, _ := strings.Cut(target, "?")
-		got := string(redact([]byte(text(t, v1.AuditRecord{Path: path, Query: query}))))
-		if strings.Contains(got, "100") == want {
-			t.Errorf("%s became %s", target, got)
-		}
+		refused(t, f.erase(`{"dry_run":true,`+request+`}`), http.StatusBadRequest, assertion.CodeInvalidField)
 	}
 }
 

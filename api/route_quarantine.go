@@ -73,6 +73,7 @@ func reviewClaim(approved bool, r route) route {
 			return err
 		}
 		answer, err := s.writer.Review(c.waitContext(), c.writeRequest(), hash, approved, want.Reason)
+		c.showQuota()
 		if err != nil {
 			return err
 		}

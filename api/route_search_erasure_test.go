@@ -2,19 +2,15 @@ package api_test
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"log/slog"
 	"net/http"
 	"os"
 	"path/filepath"
-	"strings"
 	"sync"
 	"testing"
 
 	"github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/guard/auditlog"
 	"github.com/stemedb/stemedb/index/search"
 )
 
@@ -104,44 +100,5 @@ func TestSearchesGoOnDuringAnErasure(t *testing.T) {
 	check()
 	if _, err := os.Stat(dir + ".old"); err == nil {
 		t.Error("the old index is still there")
-	}
-}
-
-func TestSearchesForAPartOfAnErasedNameLeaveTheAudit(t *testing.T) {
-	f := newFixture(t)
-	f.record(note("Zelda Quimby", "keeps bees"), note("Bob", "keeps goats"))
-	searchable(f)
-	want := map[string]string{
-		"/v1/search?q=Quimbi":                         "[erased]", // it returned her
-		"/v1/subjects?prefix=Zel":                     "[erased]",
-		"/v1/search?q=quimby's+xylophone&predicate=x": "predicate=x&q=%5Berased%5D+xylophone",
-		"/v1/query?subject=zelda":                     "subject=%5Berased%5D",
-		"/v1/query?subject=Zelda+Smith":               "subject=Zelda+Smith",
-		"/v1/search?q=goats":                          "q=goats",
-	}
-	for target := range want {
-		if response := f.do(http.MethodGet, target, "", "X-Agent-Id: "+strings.Repeat("ab", 32)); response.Code != http.StatusOK {
-			t.Fatalf("%s: %s", target, response.Body)
-		}
-	}
-	f.audited(len(want))
-	before := read[v1.AuditResponse](t, f.get("/v1/audit/queries"), http.StatusOK).Queries
-	read[v1.EraseResponse](t, f.erase(erasePerson), http.StatusOK)
-	view, err := f.store.DB.View()
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer view.Close()
-	erasures, err := view.Erasures()
-	if err != nil {
-		t.Fatal(err)
-	}
-	redact := auditlog.ErasureRedactor([]*assertion.Erasure{erasures[0].Entry})
-	for _, record := range before {
-		target := record.Path + "?" + record.Query
-		if err := json.Unmarshal(redact([]byte(text(t, record))), &record); err != nil {
-			t.Fatal(err)
-		}
-		prints(t, target, record.Query, want[target])
 	}
 }

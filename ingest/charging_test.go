@@ -167,3 +167,14 @@ func TestADecisionNeedsUnitsForTheReopeningsThatGoWithIt(t *testing.T) {
 		}
 	}
 }
+
+func TestStepsAndReviewsWithoutUnitsWriteNothing(t *testing.T) {
+	w := newWatched(t)
+	request, _ := withQuota(t, 1)
+	request.Bytes = 1
+	_, stepErr := w.RecordSteps(t.Context(), request, []*assertion.ImportStep{stepOf(stageID, "owner", assertion.ImportEdition, true)}, false)
+	_, reviewErr := w.Review(t.Context(), request, assertion.Hash{1}, true, "read")
+	if codeOf(stepErr) != v1.CodeQuotaExceeded || codeOf(reviewErr) != v1.CodeQuotaExceeded || len(w.sent) > 0 {
+		t.Errorf("%v and %v, after %d entries were sent", stepErr, reviewErr, len(w.sent))
+	}
+}

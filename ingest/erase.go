@@ -67,6 +67,8 @@ func (x *erasureRun) validate() error {
 		return &fault.Error{Code: assertion.CodeMissingField, Field: "texts.older_than_seconds", Detail: "it is missing or 0", Fix: "give the age at which texts are to go"}
 	case r.Texts == nil && n == 0:
 		return &fault.Error{Code: assertion.CodeMissingField, Field: "hashes", Detail: "nothing is named", Fix: "give hashes, sources, subjects or texts"}
+	case r.Prefix != "" && (len(r.Subjects) == 0 || n > len(r.Subjects)):
+		return &fault.Error{Code: assertion.CodeInvalidField, Field: "prefix", Detail: "it applies only to subjects", Fix: "erase hashes, sources and texts in another request"}
 	case n > v1.MaxEraseTargets:
 		return &fault.Error{Code: assertion.CodeInvalidField, Field: "hashes",
 			Detail: fmt.Sprintf("%d hashes, sources and subjects, more than %d", n, v1.MaxEraseTargets), Fix: "send several requests"}
@@ -195,21 +197,26 @@ func (x *erasureRun) begin(ctx context.Context, view View) (err error) {
 // targets tells prefixes from names. A prefix must be recognisably a team's, so that "Jane*", meant
 // for one person, does not erase Janet.
 func (x *erasureRun) targets(view View) (erasure.Request, error) {
-	request := erasure.Request{Claims: x.request.Hashes, Sources: x.request.Sources}
+	request := erasure.Request{Claims: x.request.Hashes, Sources: x.request.Sources, Team: norm.NFC.String(strings.TrimSuffix(x.request.Prefix, "*"))}
 	keys, err := view.APIKeys()
 	isTeam := func(prefix string) bool {
 		return strings.HasSuffix(prefix, "/") || slices.ContainsFunc(keys, func(k *assertion.APIKey) bool { return k.SubjectPrefix == prefix })
+	}
+	if err == nil && x.request.Prefix != "" && (request.Team == "" || !isTeam(request.Team)) {
+		err = notATeam("prefix")
 	}
 	if t := x.request.Texts; t != nil {
 		now := x.config.Now()
 		request.Texts = &erasure.Retention{Before: now - min(now, t.OlderThanSeconds), Prefix: norm.NFC.String(strings.TrimSuffix(t.Prefix, "*"))}
 		if err == nil && t.Prefix != "" && (request.Texts.Prefix == "" || !isTeam(request.Texts.Prefix)) {
-			err = &fault.Error{Code: assertion.CodeInvalidField, Field: "texts.prefix",
-				Detail: "it neither ends in / nor is the scope of an API key", Fix: "give a prefix as in legal/"}
+			err = notATeam("texts.prefix")
 		}
 	}
 	for i, subject := range x.request.Subjects {
 		switch prefix, starred := strings.CutSuffix(subject, "*"); {
+		case request.Team != "" && (starred || assertion.HashName(strings.TrimPrefix(subject, request.Team)).Length == 0):
+			err = &fault.Error{Code: assertion.CodeInvalidField, Field: fmt.Sprintf("subjects[%d]", i),
+				Detail: "it is no name within the prefix", Fix: "give a name in full, or erase a whole prefix in another request"}
 		case !starred:
 			request.Subjects = append(request.Subjects, subject)
 		case isTeam(prefix):
@@ -220,6 +227,10 @@ func (x *erasureRun) targets(view View) (erasure.Request, error) {
 		}
 	}
 	return request, err
+}
+
+func notATeam(field string) error {
+	return &fault.Error{Code: assertion.CodeInvalidField, Field: field, Detail: "it neither ends in / nor is the scope of an API key", Fix: "give a prefix as in legal/"}
 }
 
 // write commits one part at a time, so that other writes get their turn.

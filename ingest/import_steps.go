@@ -63,7 +63,7 @@ func (w *Writer) RecordSteps(ctx context.Context, req Request, steps []*assertio
 	switch {
 	case publishes && err == nil:
 		answer.Index, err = record.publishSteps()
-	case publishes && record.importRef.Import != steps[0].Import:
+	case publishes && record.importRef.Import != steps[0].Import && written.Index > 0: // without a write there is no stage
 		_, _ = record.writePublication(assertion.Publication{Stage: record.importRef.Import, Action: assertion.Discard}) // or else it expires
 	}
 	return answer, err

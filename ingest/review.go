@@ -22,6 +22,9 @@ func (w *Writer) Review(ctx context.Context, req Request, claim assertion.Hash, 
 	if err != nil {
 		return nil, err
 	}
+	if refused := result.Results[0].Refused; refused != nil {
+		return nil, refused
+	}
 	outcome := result.Results[0].Outcome
 	if f := entryRefusal(review, outcome); f != nil {
 		return nil, f

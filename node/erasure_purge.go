@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/stemedb/stemedb/fsm"
+	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/index/erasure"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/ownfiles"
@@ -26,8 +27,8 @@ import (
 
 // DerivedFiles is what the layers above keep in a data directory, and have to purge too.
 type DerivedFiles interface {
-	// PurgeAudit rewrites the running node's audit of reads.
-	PurgeAudit(ctx context.Context, erasures recovery.Erasures) error
+	// PurgeAudit rewrites the running node's audit of reads. state opens the node's newest state, also after the call.
+	PurgeAudit(ctx context.Context, erasures recovery.Erasures, state func() (*index.View, error)) error
 	// PurgeSearch returns once the running node's search index is free of erased content.
 	PurgeSearch(ctx context.Context) error
 	// PurgeRetired does both in a directory that no node uses.
@@ -201,7 +202,7 @@ func (p *purge) rewriteAudit(ctx context.Context) error {
 	if err := p.acts.Purge(p.erasures); err != nil || p.cfg.Derived == nil {
 		return err
 	}
-	return p.cfg.Derived.PurgeAudit(ctx, p.erasures)
+	return p.cfg.Derived.PurgeAudit(ctx, p.erasures, p.fsm.View)
 }
 
 func (p *purge) rewriteState(ctx context.Context) error {

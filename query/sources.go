@@ -92,11 +92,16 @@ func (r Reader) SourceInfo(h assertion.Hash) (*v1.Source, error) {
 		return nil, &fault.Error{Code: v1.CodeNotFound, Field: "hash", Detail: "no source is registered under this hash and no claim rests on it",
 			Fix: "check the hash; register it with POST /v1/sources"}
 	}
-	return r.withTitle(FromSource(h, &record))
+	return r.shownSource(h, &record)
 }
 
-// withTitle gives a source without a title or a URI the name of its texts, if it has any.
-func (r Reader) withTitle(source v1.Source) (_ *v1.Source, err error) {
+// shownSource gives a source without a title or a URI the name of its texts, if it has any. A scope is not
+// told when the source was registered, because the first claim of any team does that.
+func (r Reader) shownSource(h assertion.Hash, record *assertion.SourceRecord) (_ *v1.Source, err error) {
+	source := FromSource(h, record)
+	if r.Scope != "" {
+		source.Registration = nil
+	}
 	if source.Title == "" && source.URI == "" {
 		source.Title, err = r.View.TextName(source.Hash)
 	}
@@ -109,7 +114,7 @@ func (r Reader) KnownSource(h assertion.Hash) (*v1.Source, error) {
 	if err != nil {
 		return nil, err
 	}
-	source, err := r.withTitle(FromSource(h, &record))
+	source, err := r.shownSource(h, &record)
 	if err != nil || !source.Registered && len(source.Changes) == 0 && source.Title == "" {
 		return nil, err
 	}

@@ -15,9 +15,9 @@ type AuditRecord struct {
 	KeyID string `json:"key_id,omitempty"`
 	// AskedAt is the time on the node's clock, in Unix seconds.
 	AskedAt uint64 `json:"asked_at"`
-	// Path is the path of the request.
+	// Path is the path of the request. An erasure may replace it with the pattern of its route.
 	Path string `json:"path"`
-	// Query is the query string of the request.
+	// Query is the query string of the request. It ends in [erased] if an erasure has removed parameters.
 	Query string `json:"query"`
 	// Index is the log index of the state that answered.
 	Index uint64 `json:"index"`

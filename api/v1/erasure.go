@@ -17,6 +17,9 @@ type EraseRequest struct {
 	// Subjects are names to erase, with their aliases and whatever mentions them. One that ends in /*,
 	// or is the scope of an API key with a *, is a prefix: all that belongs to it is erased, but neither other names nor mentions.
 	Subjects []string `json:"subjects,omitempty"`
+	// Prefix keeps the erasure of names to one team. It ends in /, or is the scope of an API key. Each name then stands
+	// for the subject with this prefix, and without the prefix it is a mention only in the team's records.
+	Prefix string `json:"prefix,omitempty"`
 	// Texts erases old passages and the claims that were extracted from them. It blocks nothing.
 	Texts *OldTexts `json:"texts,omitempty"`
 	// Reason is kept permanently, so it must not contain a name. It is required unless DryRun is
@@ -43,7 +46,7 @@ type EraseResponse struct {
 	DryRun bool   `json:"dry_run,omitempty"`
 	// Claims counts all erased claims.
 	Claims int `json:"claims"`
-	// Mentions is how many of the claims are on other subjects and mention a name.
+	// Mentions is how many of the claims are on other subjects, and mention a name or were extracted from an erased passage.
 	Mentions int `json:"mentions"`
 	// Passages is how many of the claims are passages, if old texts were asked for.
 	Passages int `json:"passages,omitempty"`

@@ -107,7 +107,8 @@ type Source struct {
 	ContentBytes int `json:"content_bytes"`
 	// Changes are the changes of the status, in log order.
 	Changes []SourceChange `json:"changes"`
-	// Registration is the commit of the description that counts.
+	// Registration is the commit of the description that counts. It is absent within a scope, because it may tell
+	// when another team cited the source.
 	Registration *Commit `json:"registration,omitempty"`
 }
 

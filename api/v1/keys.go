@@ -19,8 +19,8 @@ type KeyRequest struct {
 	// RatePerSecond bounds the API key's requests over the whole cluster. If it is 0 or absent,
 	// there is no bound.
 	RatePerSecond uint64 `json:"rate_per_second,omitempty"`
-	// QuotaPerHour is how many units the API key may use in an hour, also for claims that exceed
-	// the quota of their agent. If it is 0 or absent, the default quota applies.
+	// QuotaPerHour is how many units the API key may use in an hour. It then pays for all that it
+	// sends, whoever has signed. If it is 0 or absent, the default quota applies.
 	QuotaPerHour uint64 `json:"quota_per_hour,omitempty" constraint:"maximum=assertion.MaxKeyQuota"`
 }
 
@@ -60,6 +60,9 @@ type Key struct {
 	// LastUsedAt is when a node last saw the API key, in Unix seconds, as far as the answering node
 	// has heard. It survives restarts, and is absent if no use is known.
 	LastUsedAt uint64 `json:"last_used_at,omitempty"`
+	// Quota is what the API key may use in this hour, as far as the answering node has heard. Only the list of keys
+	// has it, and not for admin keys, for revoked keys, or if the node meters nothing.
+	Quota *Quota `json:"quota,omitempty"`
 }
 
 // Roles returns the role of the key together with its second one.

@@ -41,9 +41,10 @@ type SenderQuota struct {
 	Quota Quota  `json:"quota"`
 	// FirstClaims is how many of the agent's next claims the sender pays for, because the agent is new.
 	FirstClaims int `json:"first_claims"`
-	// PaysExcess says that the API key has a quota of its own, which also pays for the claims that
-	// exceed the agent's quota.
+	// PaysExcess says that the API key has a quota of its own, so that the agent's quota does not refuse its claims.
 	PaysExcess bool `json:"pays_excess"`
+	// PaysAll says that the API key pays for all that it sends, because it has a quota of its own or is bound to an agent.
+	PaysAll bool `json:"pays_all,omitempty"`
 	// Bound says that the API key is bound to the agent, so that the two share one quota.
 	Bound bool `json:"bound"`
 }

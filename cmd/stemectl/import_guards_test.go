@@ -103,6 +103,20 @@ func TestAnImportVouchesForItsFile(t *testing.T) {
 	startGuardedNode(t).run(rootSecret, "import "+export, shell.ExitOK, `quarantined +0\n`)
 }
 
+func TestATeamIsGivenTheImportThatAddsItsPrefix(t *testing.T) {
+	n := startGuardedNode(t)
+	created := n.run(rootSecret, "keys create --role write --subjects legal/", shell.ExitOK, `(?s)\Aid .*stemedb_\w+`) // and no warning
+	team := created[strings.Index(created, "stemedb_"):]
+	for source, flags := range map[string]string{"plain": "", "edition": " --edition"} {
+		advised := n.run(team, n.importing(source, source+" tent,green")+flags, shell.ExitPartial, `import .* --subject-prefix legal/`)
+		n.run(team, advised, shell.ExitOK, `created +1\n`)
+		next := "import " + n.file("next.csv", "item,note\n"+source+" tent,green\n"+source+",red\n") + " --timestamp 2025-04-01 --yes --source " + source
+		n.run(team, next+flags, shell.ExitOK, `--subject-column item --subject-prefix legal/`)
+		n.run(team, "ask legal/"+source+" note", shell.ExitOK, "red")
+	}
+	n.run(team, n.importing("mixed", "peg,grey\nlegal/pole,long"), shell.ExitPartial, `created +1\n`)
+}
+
 func TestAnImportLooksAtTheQuotasFirst(t *testing.T) {
 	n := startGuardedNode(t)
 	rows := func(prefix string, count int) (text string) {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,6 +17,7 @@ import (
 
 	"github.com/stemedb/stemedb/cmd/stemedb/settings"
 	"github.com/stemedb/stemedb/guard/auditlog"
+	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/index/search"
 	"github.com/stemedb/stemedb/internal/exitcode"
 	"github.com/stemedb/stemedb/internal/localnode"
@@ -107,17 +109,24 @@ func (d *derived) await(ctx context.Context) error {
 }
 
 // PurgeAudit implements node.Derived.
-func (d *derived) PurgeAudit(ctx context.Context, erasures recovery.Erasures) error {
+func (d *derived) PurgeAudit(ctx context.Context, erasures recovery.Erasures, state func() (*index.View, error)) error {
 	if err := d.await(ctx); err != nil {
 		return err
 	}
 	if err := localnode.PurgeLogs(d.dir, erasures.Version()); err != nil {
 		return err
 	}
-	if d.audit == nil {
-		return d.purgeClosedAudit(ctx, d.dir, erasures)
+	ctx, abort := context.WithCancelCause(ctx)
+	defer abort(nil)
+	redact, err := redactorOfNode(erasures, state, abort)
+	switch {
+	case err != nil:
+	case d.audit == nil:
+		err = d.purgeClosedAudit(ctx, d.dir, erasures.Version(), redact)
+	default:
+		err = d.audit.Redact(ctx, erasures.Version(), redact)
 	}
-	return d.audit.Redact(ctx, erasures.Version(), auditlog.ErasureRedactor(erasures))
+	return cmp.Or(context.Cause(ctx), err)
 }
 
 // PurgeSearch implements node.Derived.
@@ -133,10 +142,11 @@ func (d *derived) PurgeSearch(ctx context.Context) error {
 
 // PurgeRetired implements node.Derived.
 func (d *derived) PurgeRetired(ctx context.Context, dir string, erasures recovery.Erasures) error {
-	return errors.Join(search.Remove(filepath.Join(dir, datadir.SearchFolder)), d.purgeClosedAudit(ctx, dir, erasures), localnode.PurgeLogs(dir, erasures.Version()))
+	return errors.Join(search.Remove(filepath.Join(dir, datadir.SearchFolder)),
+		d.purgeClosedAudit(ctx, dir, erasures.Version(), redactorOfRetired(erasures)), localnode.PurgeLogs(dir, erasures.Version()))
 }
 
-func (d *derived) purgeClosedAudit(ctx context.Context, dir string, erasures recovery.Erasures) error {
+func (d *derived) purgeClosedAudit(ctx context.Context, dir, version string, redact auditlog.Redactor) error {
 	if found, err := fs.Glob(os.DirFS(dir), auditFolder+"*"); !slices.ContainsFunc(found, ownfiles.AtTop) {
 		return err
 	}
@@ -144,5 +154,5 @@ func (d *derived) purgeClosedAudit(ctx context.Context, dir string, erasures rec
 	if err != nil {
 		return err
 	}
-	return errors.Join(audit.Redact(ctx, erasures.Version(), auditlog.ErasureRedactor(erasures)), audit.Close())
+	return errors.Join(audit.Redact(ctx, version, redact), audit.Close())
 }

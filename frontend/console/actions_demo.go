@@ -16,7 +16,7 @@ func (c *Console) loadExample(v *visit) (*page, error) {
 		return nil, err
 	}
 	if !v.Writer() || v.Scoped() {
-		return nil, &refusal{http.StatusForbidden, "Loading the example takes an API key that may write to all subjects."}
+		return nil, &refusal{http.StatusForbidden, "Loading the example takes the right to write to all subjects."}
 	}
 	// A second click abandons the first request, which must still finish before the second looks.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(v.ctx), pageTimeout)

@@ -68,7 +68,7 @@ func (c *Console) preview() http.Handler { return c.readUpload(true, previewImpo
 func (c *Console) readUpload(isPreview bool, respond func(*visit, importView) (*page, error)) http.Handler {
 	return c.page(func(v *visit) (*page, error) {
 		if !v.Writer() {
-			return nil, &refusal{http.StatusForbidden, "Your API key may not write claims. Sign in with one that has the role write."}
+			return nil, &refusal{http.StatusForbidden, v.WhyNoWriter()}
 		}
 		content, name, done, err := c.receive(v, "stemectl import")
 		if err != nil {
@@ -247,7 +247,7 @@ func (v *visit) advise(view *importView) (err error) {
 	const sourcesLookedUp = 5
 	view.Overlap, err = advice.CheckOverlap(v.ctx, view.Plan, v.api, client.Query{Subject: v.scope(), Consistency: v.consistency()})
 	if errors.Is(err, client.Code(v1.CodeOutOfScope)) {
-		view.Overlap, view.Notes = nil, append(view.Notes, "some subjects are outside those that your API key may write")
+		view.Overlap, view.Notes = nil, append(view.Notes, "some subjects are outside those that you may write")
 		return nil
 	}
 	if err != nil || v.Leaderless || !view.Form.HasSource() {

@@ -112,7 +112,7 @@ func workPage(v *visit) (*page, error) {
 	})
 	i := slices.IndexFunc(kinds, func(k workKind) bool { return k.Name == name })
 	if i < 0 {
-		return nil, badRequest("There is no kind of work called %q that your API key may see.", clip(40, name))
+		return nil, badRequest("There is no kind of work called %q that you may see.", clip(40, name))
 	}
 	filter := v.deskFilter()
 	w := &workView{v: v, Kind: name, Filter: filter, Queue: kinds[i].queue, Since: v.lastVisit()}

@@ -171,6 +171,22 @@ func (v *visit) Reviewer() bool { return auth.May(v.Key, auth.Review) }
 
 func (v *visit) Describer() bool { return auth.May(v.Key, auth.Describe) && !v.Scoped() }
 
+// Who names the person or the API key that has signed in.
+func (v *visit) Who() string {
+	if v.Key.Name == "" || assertion.IsPerson(v.Key.ID) {
+		return v.Key.ID
+	}
+	return v.Key.Name
+}
+
+// WhyNoWriter tells a visitor who may not write what to do about it.
+func (v *visit) WhyNoWriter() string {
+	if assertion.IsPerson(v.Key.ID) {
+		return "Your account may not write claims. Ask an administrator for the role write."
+	}
+	return "Your API key may not write claims. Sign in with one that has the role write."
+}
+
 func (v *visit) Auditor() bool { return auth.May(v.Key, auth.Audit) }
 
 // Scoped reports whether the visitor's key is restricted to some subjects.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
@@ -30,4 +31,28 @@ func FirstOutsideScope(ctx context.Context, p *mapping.Plan, prefix, where strin
 		return nil
 	})
 	return problem, err
+}
+
+// NoPrefixError means that an import did not start, because no subject of its file has the prefix of the API key.
+type NoPrefixError struct{ Prefix string }
+
+func (e NoPrefixError) Error() string {
+	return fmt.Sprintf("the API key is restricted to subjects that begin with %q, and the file has none", e.Prefix)
+}
+
+// checkPrefix returns a NoPrefixError if the options ask for it. It reads the whole file only if its first claims lack the prefix.
+func checkPrefix(ctx context.Context, p *mapping.Plan, prefix string, o Options) error {
+	has := func(u mapping.Unsigned) bool { return strings.HasPrefix(u.Claim.Subject, prefix) }
+	if !o.StopWithoutPrefix || len(p.FirstClaims) == 0 || slices.ContainsFunc(p.FirstClaims, has) {
+		return nil
+	}
+	found := false
+	err := p.Each(ctx, func(row mapping.MappedRow) error {
+		found = found || slices.ContainsFunc(row.Claims, has)
+		return nil
+	})
+	if found || err != nil {
+		return err
+	}
+	return NoPrefixError{prefix}
 }

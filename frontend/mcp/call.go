@@ -80,9 +80,10 @@ func (t tool) answer(ctx context.Context, config Config, raw json.RawMessage) (t
 	defer cancel()
 	ctx, stop := requireNode(ctx, config.Client)
 	defer stop()
+	err = c.checkScope(ctx)
 	ctx = client.InScope(ctx, config.Prefix)
 	sets := argument(args, "claims", []arguments{args})
-	if !t.ownNames {
+	if err == nil && !t.ownNames {
 		c.scopeArguments(t, sets)
 		err = c.adoptArguments(ctx, t.effect, sets...)
 	}

@@ -154,6 +154,21 @@ func TestNodeEndpoint(t *testing.T) {
 		agent.Call(`retract {"hash":"`+corrected+`"}`, "nothing (none)")
 		agent.Refused("settle "+settleTool().example, "forbidden")
 	})
+	t.Run("a memory below the prefix of the key", func(t *testing.T) {
+		c, _ := client.New(cluster.URLs(), client.WithAPIKey(newKey(v1.KeyRequest{Role: assertion.RoleWrite, SubjectPrefix: "ours/"})))
+		of := func(c *client.Client, scope string) *mcptest.Agent {
+			prefix, err := ScopePrefix(scope)
+			if err != nil {
+				t.Fatal(err)
+			}
+			return scopedAgent(t, c, "clerk", prefix)
+		}
+		const state = `state {"subject":"user","predicate":"city","source":"chat","value":"Graz"}`
+		of(c, "ours/ann").Call(state, "city = Graz")
+		mustLack(t, of(c, "ours/bea").Call(`ask {"subject":"user","predicate":"city"}`), "Graz")
+		of(c, "ours/ann/x").Refused(state, "ours/NAME")
+		of(cluster.Client(), "ours/ann").Refused(state, "has a slash")
+	})
 	t.Run("rate", func(t *testing.T) {
 		secret := newKey(v1.KeyRequest{Role: assertion.RoleReadOnly, RatePerSecond: 1})
 		cluster.WaitFor("the rate limit", func() bool { return status(secret) == http.StatusTooManyRequests })

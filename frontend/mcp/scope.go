@@ -3,6 +3,7 @@ package mcp
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"unicode"
@@ -18,13 +19,35 @@ import (
 // maxCheckedAgents bounds the agents of which one list asks whether they have written in the scope.
 const maxCheckedAgents = 50
 
-// ScopePrefix returns the Config.Prefix of a scope, which is named as in the SDKs' Memory.
+// ScopePrefix returns the Config.Prefix of a scope, which is named as in the SDKs' Memory. Whether it may
+// have a slash depends on the API key, and is checked with each call.
 func ScopePrefix(scope string) (string, error) {
-	if scope == "" || scope != strings.TrimSpace(scope) || strings.ContainsAny(scope, "/*") || strings.ContainsFunc(scope, unicode.IsControl) ||
+	name := scope[strings.LastIndexByte(scope, '/')+1:]
+	if name == "" || name != strings.TrimSpace(name) || strings.Contains(scope, "*") || strings.ContainsFunc(scope, unicode.IsControl) ||
 		!utf8.ValidString(scope) || len(scope) > assertion.MaxNameBytes/2 {
-		return "", errors.New("give a name of up to 256 bytes without /, * or surrounding spaces")
+		return "", errors.New("give a name of up to 256 bytes without /, * or surrounding spaces, which may follow the prefix of the API key")
 	}
 	return norm.NFC.String(scope) + "/", nil
+}
+
+// checkScope allows a slash in the scope only as a part of the API key's prefix, so that no user's memory contains another's.
+func (c *call) checkScope(ctx context.Context) error {
+	scope := strings.TrimSuffix(c.Prefix, "/")
+	if !strings.Contains(scope, "/") {
+		return nil
+	}
+	state, err := c.Client.Imports(ctx, new(assertion.Hash), "", 1) // which come with the rights of the key
+	if err != nil {
+		return err
+	}
+	var team string
+	if state.Rights != nil {
+		team = state.Rights.SubjectPrefix
+	}
+	if name, inside := strings.CutPrefix(scope, team); !inside || strings.Contains(name, "/") {
+		return fmt.Errorf("the scope %q has a slash that is not in the prefix of the API key; give this server a scope such as %q", scope, team+"NAME")
+	}
+	return nil
 }
 
 // scoped puts the scope before a subject, unless it is there already, as in a name from an answer.

@@ -6,5 +6,7 @@
 // counted. The newest entries may be lost with the process, and no guarantee of the cluster depends
 // on them.
 //
+// An erasure takes the words out of all earlier entries (erasure.go).
+//
 // Lines hands the same entries to a log collector, on the same terms. No erasure reaches that copy.
 package auditlog

@@ -26,7 +26,7 @@ const (
 
 var errUnavailable = errors.New("the audit log is closed, or its disk is in trouble")
 
-// A Redactor returns the data of an entry without what must not be kept.
+// A Redactor returns the data of an entry without what must not be kept. Its calls never overlap.
 type Redactor func(data []byte) []byte
 
 // Redact passes all entries, and all later ones, through redact, and replaces the log's

@@ -11,7 +11,7 @@
 //   - Who can be charged: an agent, an API key or an address (principal.go). The sender pays for
 //     its requests, and an agent pays for what its valid signature adds to the cluster. Nobody can
 //     therefore use up another's quota by sending claims that are already stored. An API key with a
-//     quota of its own pays for what exceeds the agent's.
+//     quota of its own, or one that is bound to an agent, pays for all that it sends.
 //   - The quota of each principal (quota_meter.go), which depends on its tier of trust (tiers.go).
 //   - The circuit breakers, which keep out senders that keep failing (circuit_breaker.go,
 //     circuit_breaker_state.go).

@@ -200,11 +200,20 @@ func (l *Limits) keptOut(p Principal, wait time.Duration) error {
 // charge takes units from what a principal may use, at the time that it returns. To
 // ask for more than is left is a failure of the sender.
 func (a *Account) charge(ctx context.Context, p Principal, units uint64) (at time.Time, err error) {
-	at, ok, err := a.tryCharge(ctx, p, units)
-	if ok || err != nil {
+	l := a.limits
+	at = l.node.Now()
+	if l.Meter == nil {
+		return at, nil
+	}
+	limit, err := l.limitOf(ctx, p, a.key)
+	if err != nil {
 		return at, err
 	}
-	l := a.limits
+	var paid bool
+	a.Left, paid = l.Meter.Charge(p, units, limit, at)
+	if paid {
+		return at, nil
+	}
 	if p == a.sender {
 		l.Breakers.Failure(p, OverQuota, at)
 	}
@@ -221,31 +230,25 @@ func (a *Account) charge(ctx context.Context, p Principal, units uint64) (at tim
 		Fix:    fix})
 }
 
-// tryCharge takes units from what a principal may use, if that many are left.
-func (a *Account) tryCharge(ctx context.Context, p Principal, units uint64) (at time.Time, ok bool, err error) {
-	l := a.limits
-	at = l.node.Now()
-	if l.Meter == nil {
-		return at, true, nil
-	}
+// QuotaOf is what a principal has left, in a request with an API key. The node must have a Meter.
+func (l *Limits) QuotaOf(ctx context.Context, p Principal, key *assertion.APIKey) (Quota, error) {
+	limit, err := l.limitOf(ctx, p, key)
+	return l.Meter.Quota(p, limit, l.node.Now()), err
+}
+
+func (l *Limits) limitOf(ctx context.Context, p Principal, key *assertion.APIKey) (_ uint64, err error) {
 	var trust float64
 	if agent, is := p.Agent(); is {
-		if trust, err = l.node.Trust(ctx, agent); err != nil {
-			return at, false, err
-		}
+		trust, err = l.node.Trust(ctx, agent)
 	}
-	a.Left, ok = l.Meter.Charge(p, units, Limit(p, trust, a.key), at)
-	return at, ok, nil
+	return Limit(p, trust, key), err
 }
 
 // Limit is how many units a principal may use in an hour, in a request with an API key, which
 // may be nil. trust is that of the principal, if it is an agent.
 func Limit(p Principal, trust float64, key *assertion.APIKey) uint64 {
-	agent, isAgent := p.Agent()
 	switch {
-	case isAgent && key != nil && key.AgentID != nil && *key.AgentID == agent:
-		return max(TierOf(trust).Quota(), key.QuotaPerHour)
-	case isAgent:
+	case p.Kind() == AgentKind:
 		return TierOf(trust).Quota()
 	case HasOwnQuota(key):
 		return key.QuotaPerHour
@@ -253,6 +256,9 @@ func Limit(p Principal, trust float64, key *assertion.APIKey) uint64 {
 	return BaseQuota
 }
 
-// HasOwnQuota reports whether an administrator has set the quota of an API key. Such a key also
-// pays for the claims that exceed their agent's quota, which no command could raise otherwise.
+// HasOwnQuota reports whether an administrator has set the quota of an API key.
 func HasOwnQuota(key *assertion.APIKey) bool { return key != nil && key.QuotaPerHour != 0 }
+
+// PaysAll reports whether the sender with an API key pays for all that it sends, whoever has signed it. Its quota
+// is then a limit, which neither further agents nor co-signers get round.
+func PaysAll(key *assertion.APIKey) bool { return HasOwnQuota(key) || key != nil && key.AgentID != nil }

@@ -41,8 +41,9 @@ type EntryResult struct {
 
 // AdmitWrite decides which entries are accepted, and charges for them. An entry that adds a new signature is
 // charged to its signer. One that is already stored is charged to the sender, because anybody can replay it. A
-// sender with an API key also pays for a new agent's first claims, instead of a proof of work. If AdmitWrite
-// returns an error, the whole request is refused and the sender is charged only for the size of the body.
+// sender with an API key also pays for a new agent's first claims, instead of a proof of work, and some pay for
+// everything (PaysAll). If AdmitWrite returns an error, the whole request is refused and the sender is charged only for
+// the size of the body.
 func (a *Account) AdmitWrite(ctx context.Context, w Write) ([]EntryResult, error) {
 	out := make([]EntryResult, len(w.Entries))
 	if a == nil || a.limits.Config == (Config{}) {
@@ -95,6 +96,9 @@ func (a *Account) bill(ctx context.Context, w Write, out []EntryResult, demand *
 	for i, e := range w.Entries {
 		o := &out[i]
 		o.payer, o.units = a.sender, cost(e)+body
+		if PaysAll(a.key) {
+			continue
+		}
 		signers, err := a.limits.newSigners(ctx, e)
 		if err != nil {
 			return err
@@ -139,6 +143,9 @@ func (l *Limits) newSigners(ctx context.Context, e assertion.Entry) ([]assertion
 
 // cost is what storing an entry costs, but for its body.
 func cost(e assertion.Entry) uint64 {
+	if several, ok := e.(*assertion.Settlements); ok {
+		return CostAssert * uint64(len(several.Decisions))
+	}
 	if e.Kind() == assertion.KindVote || e.Kind() == assertion.KindImportStep {
 		return CostVote
 	}
@@ -150,13 +157,6 @@ func (a *Account) admit(ctx context.Context, e *EntryResult) (err error) {
 	if e.payer != a.sender { // whose breaker has let the request in
 		if state, wait := a.limits.Breakers.Of(e.payer, a.limits.node.Now()); state == Open {
 			return a.limits.keptOut(e.payer, wait)
-		}
-		if HasOwnQuota(a.key) {
-			var paid bool
-			if e.at, paid, err = a.tryCharge(ctx, e.payer, e.units); paid || err != nil {
-				return err
-			}
-			e.payer = a.sender
 		}
 	}
 	e.at, err = a.charge(ctx, e.payer, e.units)

@@ -77,14 +77,19 @@ func prefixBlock(prefix string) assertion.Block {
 // valueBlock ignores the type of the value, and the spellings that an import may adopt, since the
 // same file can be read either way.
 func valueBlock(source assertion.Hash, subject, predicate string, value assertion.ObjectValue) assertion.Block {
-	text := value.String()
-	if number, ok := value.Number(); ok {
-		text = strconv.FormatFloat(number, 'f', -1, 64)
-	} else if entity, ok := value.Reference(); ok {
-		text = entity
-	}
 	subject, predicate = spelling.Blocked(subject, predicate)
-	return newBlock(assertion.BlockValue, string(source[:]), subject, predicate, text)
+	return newBlock(assertion.BlockValue, string(source[:]), subject, predicate, valueText(value))
+}
+
+// valueText is a value without its type.
+func valueText(value assertion.ObjectValue) string {
+	if number, ok := value.Number(); ok {
+		return strconv.FormatFloat(number, 'f', -1, 64)
+	}
+	if entity, ok := value.Reference(); ok {
+		return entity
+	}
+	return value.String()
 }
 
 func blockOf(c *assertion.Claim) assertion.Block {

@@ -166,7 +166,7 @@ func anyClaim(view View, f assertion.Filter, matches func(*assertion.Claim) bool
 // valueFields selects the value of a label or settlement if it names the person, or if only
 // erased claims have stated it.
 func (p *Planner) valueFields(view View, s statement) (uint64, error) {
-	if p.takesValue(s.value) {
+	if p.takesValue(s.predicate, s.value) {
 		return assertion.FieldValue, nil
 	}
 	if !p.values[s] {

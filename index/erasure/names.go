@@ -24,22 +24,26 @@ type names struct {
 	bare map[string]*assertion.NameMatcher
 }
 
-// withAliases returns subjects and every name that aliases join with one of them.
-func withAliases(aliases []assertion.Recorded[*assertion.Alias], subjects []string) []string {
+// withAliases returns subjects and every name that aliases join with one of them. It gives the subjects
+// the prefix of a team, and follows no alias out of that.
+func withAliases(aliases []assertion.Recorded[*assertion.Alias], subjects []string, team string) []string {
 	joined := map[string][][2]string{}
 	for _, alias := range aliases {
 		a, b := alias.Entry.Name, alias.Entry.Canonical
 		joined[spelling.Loose(a)] = append(joined[spelling.Loose(a)], [2]string{a, b})
 		joined[spelling.Loose(b)] = append(joined[spelling.Loose(b)], [2]string{b, a})
 	}
-	var all []string
+	var all, queue []string
+	for _, subject := range subjects {
+		queue = append(queue, team+strings.TrimPrefix(subject, team))
+	}
 	seen := map[string]bool{}
-	for queue := append([]string(nil), subjects...); len(queue) > 0; queue = queue[1:] {
+	for ; len(queue) > 0; queue = queue[1:] {
 		if name := queue[0]; !seen[name] { // spellings of a short name may differ in their hashes
 			seen[name] = true
 			all = append(all, name)
 			for _, pair := range joined[spelling.Loose(name)] {
-				if same, _ := setOf(subjectBlocks(name)).compare(pair[0]); same {
+				if same, _ := setOf(subjectBlocks(name)).compare(pair[0]); same && strings.HasPrefix(pair[1], team) {
 					queue = append(queue, pair[1])
 				}
 			}
@@ -63,6 +67,16 @@ func newNames(subjects []string) *names {
 	}
 	n.blocked = setOf(n.blocks)
 	return n
+}
+
+func (n *names) makeMatchers() {
+	n.inTexts = assertion.NewNameMatcher(n.hashes...)
+	n.anywhere = assertion.NewNameMatcher(n.hashes...)
+}
+
+// areIn reports whether a text mentions one of the names. keep hears of the identifiers that only look like one.
+func (n *names) areIn(text string, keep func(lookalike string)) bool {
+	return n.inTexts.Mentions(text) && n.inTexts.Mentions(n.blocked.withoutLookalikes(text, keep))
 }
 
 func setOf(blocks []assertion.Block) blockSet {

@@ -23,6 +23,7 @@ type View interface {
 	Transitions(claim assertion.Hash) ([]*assertion.Claim, error)
 	Subjects(begin, cursor string, limit int) (subjects []string, next string, err error)
 	AliasPage(after *assertion.Alias, limit int) ([]assertion.Recorded[*assertion.Alias], error)
+	ValueAliasPage(predicate string, after *assertion.Alias, limit int) ([]assertion.Recorded[*assertion.Alias], error)
 	Records(after assertion.Position, limit int, kinds ...assertion.Kind) (events []assertion.Event, more bool, err error)
 	Feed(after assertion.Position, limit int, kinds ...assertion.Kind) (events []assertion.Event, more bool, err error)
 }
@@ -36,6 +37,9 @@ type Request struct {
 	// Sources lose their URI, title and text.
 	Sources  []assertion.Hash
 	Subjects []string
+	// Team, if not empty, is the prefix of the Subjects, which may leave it out. In that form they are
+	// mentioned only by the team's records.
+	Team string
 	// Prefixes lose what belongs to them, and nothing that merely mentions them.
 	Prefixes []string
 	// Texts, if not nil, is all that the request erases.
@@ -50,14 +54,21 @@ type Planner struct {
 	request Request
 	names   *names
 	reused  reusedIDs
+	team    team
+	// shown are the values that an alias for one predicate shows as one of the names.
+	shown map[aliasName]bool
+	// orphans are the aliases that go because only the erased team has a use for them.
+	orphans map[aliasPair]bool
 	// scopes are those of the requested prefixes in the current view.
 	scopes  []*scope.Scope
 	plan    Plan
 	scanned assertion.Position
 	again   bool                    // after the first pass
 	claims  map[assertion.Hash]bool // of all plans
-	// values are those of the requested claims.
+	// values are those of the requested claims, and of the facts that go with a passage.
 	values map[statement]bool
+	// passages has the sources of the passages among the claims.
+	passages map[assertion.Hash]assertion.Hash
 	// predicates are those that mention a name.
 	predicates map[string]bool
 }
@@ -69,26 +80,35 @@ type statement struct {
 
 // NewPlanner works out which names a request stands for.
 func NewPlanner(ctx context.Context, view View, r Request) (*Planner, error) {
-	if len(r.Subjects) == 0 {
-		return newPlanner(ctx, view, r, newNames(nil))
+	var aliases []assertion.Recorded[*assertion.Alias]
+	var err error
+	if len(r.Subjects) > 0 {
+		aliases, err = view.AliasPage(nil, math.MaxInt)
 	}
-	aliases, err := view.AliasPage(nil, math.MaxInt)
 	if err != nil {
 		return nil, err
 	}
-	p, err := newPlanner(ctx, view, r, newNames(withAliases(aliases, r.Subjects)))
+	subjects := withAliases(aliases, r.Subjects, r.Team)
+	p, err := newPlanner(ctx, view, r, newNames(subjects), newTeam(r.Team, subjects))
 	if err != nil {
 		return nil, err
 	}
 	p.reused = newReusedIDs(aliases)
+	if err := p.followLinks(view, aliases); err != nil {
+		return nil, err
+	}
+	if err := p.findOrphans(ctx, view); err != nil {
+		return nil, err
+	}
 	return p, nil
 }
 
-func newPlanner(ctx context.Context, view View, r Request, n *names) (*Planner, error) {
-	n.inTexts, n.anywhere = assertion.NewNameMatcher(n.hashes...), assertion.NewNameMatcher(n.hashes...)
+func newPlanner(ctx context.Context, view View, r Request, n *names, t team) (*Planner, error) {
+	n.makeMatchers()
 	p := &Planner{
 		Summary: Summary{Entries: map[string]int{}}, request: r, names: n, plan: Plan{Names: n.hashes, Words: n.words, Blocks: n.blocks},
 		claims: map[assertion.Hash]bool{}, values: map[statement]bool{}, predicates: map[string]bool{},
+		passages: map[assertion.Hash]assertion.Hash{}, team: t,
 	}
 	for _, prefix := range r.Prefixes {
 		p.plan.Blocks = append(p.plan.Blocks, prefixBlock(prefix))
@@ -116,7 +136,7 @@ func newPlanner(ctx context.Context, view View, r Request, n *names) (*Planner, 
 // ByNames plans an erasure from the hashes of names, for data that the cluster never saw. The blocks that
 // came with them tell their identifiers from similar ones.
 func ByNames(ctx context.Context, view View, hashes []assertion.NameHash, blocks ...assertion.Block) (*Plan, error) {
-	p, err := newPlanner(ctx, view, Request{}, &names{hashes: hashes, blocked: setOf(blocks), onlyHashes: true})
+	p, err := newPlanner(ctx, view, Request{}, &names{hashes: hashes, blocked: setOf(blocks), onlyHashes: true}, newTeam("", nil))
 	if err != nil {
 		return nil, err
 	}
@@ -124,7 +144,9 @@ func ByNames(ctx context.Context, view View, hashes []assertion.NameHash, blocks
 }
 
 // Mentions reports whether a text has one of the names.
-func (p *Planner) Mentions(text string) bool { return p.names.anywhere.Mentions(text) }
+func (p *Planner) Mentions(text string) bool {
+	return p.names.anywhere.Mentions(text) || p.team.names.anywhere.Mentions(text)
+}
 
 // Next plans what a view has beyond the views of earlier calls. A requested claim that
 // never existed is a cluster.ErrNotFound. No stage of the view may be in the middle of publishing.
@@ -133,11 +155,17 @@ func (p *Planner) Next(ctx context.Context, view View) (*Plan, error) {
 	for _, prefix := range p.request.Prefixes {
 		p.scopes = append(p.scopes, scope.New(ctx, view, prefix, new(scope.Cache)))
 	}
+	p.team.scope = scope.New(ctx, view, p.team.prefix, new(scope.Cache))
 	missing := map[assertion.Hash]error{}
 	for _, h := range p.request.Claims {
 		if err := p.takeRequested(view, h); errors.Is(err, cluster.ErrNotFound) {
 			missing[h] = err
 		} else if err != nil {
+			return nil, err
+		}
+	}
+	if !p.again { // later passes read every new claim
+		if err := p.takeFactsOfRequested(view); err != nil {
 			return nil, err
 		}
 	}
@@ -186,6 +214,9 @@ func (p *Planner) read(view View) (events []assertion.Event, more bool, err erro
 }
 
 func (p *Planner) examine(view View, e *assertion.Event) error {
+	if err := p.team.turnTo(*e); err != nil {
+		return err
+	}
 	c := e.Claim
 	if c == nil {
 		p.reused.see(e.Entry)
@@ -204,7 +235,7 @@ func (p *Planner) examine(view View, e *assertion.Event) error {
 	if p.takesClaim(&c.Assertion) || about != c.Subject && p.covers(about) || c.Transition() && p.claims[*c.ParentHash] {
 		return p.takeFamily(view, c)
 	}
-	return nil
+	return p.takeIfExtracted(view, c)
 }
 
 // takesSubject reports whether everything about a subject goes, and notes one that stays
@@ -213,6 +244,9 @@ func (p *Planner) takesSubject(subject string) bool {
 	if p.covers(subject) {
 		list(&p.Summary.Subjects, subject)
 		return true
+	}
+	if p.team.spares(subject) {
+		list(&p.Summary.Kept, subject)
 	}
 	if p.names.anywhere.Mentions(subject) {
 		p.names.inTexts.Except(assertion.HashName(subject))
@@ -225,7 +259,7 @@ func (p *Planner) takesSubject(subject string) bool {
 
 func (p *Planner) takesText(text string) bool {
 	keep := func(lookalike string) { list(&p.Summary.Kept, lookalike) }
-	if p.names.inTexts.Mentions(text) && p.names.inTexts.Mentions(p.names.blocked.withoutLookalikes(text, keep)) {
+	if p.names.areIn(text, keep) || p.team.hasRecord && p.team.names.areIn(text, keep) {
 		return true
 	}
 	p.noteBare(text)
@@ -240,9 +274,12 @@ func (p *Planner) noteBare(text string) {
 	}
 }
 
-func (p *Planner) takesValue(v assertion.ObjectValue) bool {
+func (p *Planner) takesValue(predicate string, v assertion.ObjectValue) bool {
+	if len(p.shown) > 0 && p.team.hasRecord && p.shown[aliasName{predicate, valueText(v)}] {
+		return true
+	}
 	if entity, ok := v.Reference(); ok {
-		return p.names.cover(entity) || p.takesText(entity)
+		return p.names.cover(entity) || p.team.hasRecord && p.team.names.cover(entity) || p.takesText(entity)
 	}
 	text, ok := v.Text()
 	return ok && p.takesText(text)
@@ -280,6 +317,9 @@ func (p *Planner) takeFamily(view View, c *assertion.Claim) error {
 	p.plan.Claims = append(p.plan.Claims, c.Hash)
 	if trace, ok := chat.TraceOf(&c.Assertion); ok { // so that its conversation does not store it again
 		p.plan.Claims = append(p.plan.Claims, trace)
+	}
+	if assertion.IsPassage(c.Predicate) {
+		p.passages[c.Hash] = c.SourceHash
 	}
 	p.Summary.Claims++
 	about, err := p.reused.subjectOf(view, c)

@@ -17,6 +17,14 @@ func (p *Planner) covers(subject string) bool {
 // ofPrefixes selects what goes with the prefixes of an entry that names no subject: the whole entry,
 // or some of its texts.
 func (p *Planner) ofPrefixes(view View, e *assertion.Event) (whole bool, fields uint64, err error) {
+	switch entry := e.Entry.(type) {
+	case *assertion.Alias:
+		return p.orphans[pairOf(entry)], 0, nil
+	case *assertion.Act:
+		if p.orphans[aliasPair{entry.Predicate, entry.Subject, entry.Canonical}] {
+			return false, assertion.FieldActSubject | assertion.FieldActCanonical, nil
+		}
+	}
 	var takes, keepsName bool
 	for i := 0; i < len(p.scopes) && !takes && err == nil; i++ {
 		s := p.scopes[i]

@@ -1,7 +1,6 @@
 package erasure
 
 import (
-	"bytes"
 	"errors"
 	"strings"
 
@@ -28,8 +27,7 @@ func (r *Retention) takes(view View, c *assertion.Claim, taken map[assertion.Has
 	if assertion.IsPassage(c.Predicate) {
 		return r.old(c), nil
 	}
-	// A conclusion that merely cites a passage has a source of its own, or does not name the text.
-	if len(c.DerivedFrom) == 0 || !bytes.Contains(c.SourceMetadata, []byte(`"`+assertion.MetaText+`":"`+assertion.TextID(c.SourceHash)+`"`)) {
+	if !isExtracted(c) {
 		return false, nil
 	}
 	for _, h := range c.DerivedFrom {

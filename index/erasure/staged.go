@@ -19,6 +19,9 @@ func (p *Planner) takeStaged(ctx context.Context, view View) error {
 		}
 		takes := false
 		err = view.WalkStaged(stages[i].ID, func(e assertion.Entry, hash assertion.Hash) error {
+			if err := p.team.turnTo(assertion.Event{Entry: e}); err != nil {
+				return err
+			}
 			claim, isClaim := e.(*assertion.Assertion)
 			switch {
 			case !isClaim:
@@ -53,5 +56,5 @@ func (p *Planner) takesClaim(a *assertion.Assertion) bool {
 	if inPredicate {
 		p.predicates[a.Predicate] = true
 	}
-	return p.takesSubject(a.Subject) || inPredicate || p.takesValue(a.Object) || p.takesText(string(a.SourceMetadata))
+	return p.takesSubject(a.Subject) || inPredicate || p.takesValue(a.Predicate, a.Object) || p.takesText(string(a.SourceMetadata))
 }

@@ -56,6 +56,9 @@ func Admission(r query.Reader, req AdmissionRequest) (*v1.AdmissionStatus, error
 		}
 	}
 	p := limits.AgentPrincipal(shown)
+	if req.Key != nil && req.Key.AgentID != nil && *req.Key.AgentID == agent { // the key may have a quota of its own
+		p = req.Sender
+	}
 	quotaOf := func(p limits.Principal, trust float64) v1.Quota {
 		return v1.Quota(req.Limits.Meter.Quota(p, limits.Limit(p, trust, req.Key), now))
 	}
@@ -64,7 +67,8 @@ func Admission(r query.Reader, req AdmissionRequest) (*v1.AdmissionStatus, error
 	}
 	if req.Limits.Meter != nil && !req.Sender.IsZero() {
 		holder, _ := req.Sender.Agent()
-		out.Sender = &v1.SenderQuota{Quota: quotaOf(req.Sender, scores.Value(holder, "")), PaysExcess: limits.HasOwnQuota(req.Key), Bound: req.Sender == p}
+		out.Sender = &v1.SenderQuota{Quota: quotaOf(req.Sender, scores.Value(holder, "")), PaysExcess: limits.HasOwnQuota(req.Key),
+			PaysAll: limits.PaysAll(req.Key), Bound: req.Sender == p}
 		if req.Key != nil {
 			out.Sender.KeyID = req.Key.ID
 		}

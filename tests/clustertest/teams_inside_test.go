@@ -87,6 +87,9 @@ func (s *teams) sources(t *testing.T) {
 		t.Helper()
 		got, err := db.Source(ctx, source, client.Query{})
 		s.must(nil, err)
+		if got.Registration != nil && db != s.root {
+			t.Errorf("%s is told when a source was first cited or described", who)
+		}
 		if text := got.URI + "|" + got.Title + "|" + got.Content; text != want {
 			t.Errorf("%s reads %q, want %q", who, text, want)
 		}

@@ -70,6 +70,9 @@ func TestAPersonSignsInWithACompanyAccountAndDecides(t *testing.T) {
 	s.WaitFor("the sign-out to reach the first node", func() bool { return copied.at(s.Nodes[0]).answer() == http.StatusUnauthorized })
 	idp.Behave(ada("sales"))
 	b.open(address).click(companyLink).status(http.StatusForbidden).shows(`subjects that begin with "sales/"`)
+	for _, page := range []string{"/console/import", "/console/state"} {
+		b.open(page).shows(adaAddress, "Your account may not write").lacks("API key")
+	}
 	if idp.Asked().Get("prompt") != "login" {
 		t.Errorf("after a sign-out the provider is not told to ask again: %v", idp.Asked())
 	}

@@ -39,6 +39,7 @@ you lift that block. With --texts, it erases the passages that were stored long 
 that were extracted from them. The full procedure is in docs/runbooks/erasure.md.`,
 		Example: `  stemectl erase --subject "Jane Doe" --dry-run
   stemectl erase --subject "Jane Doe" --reason "GDPR Art. 17, ticket 4711"
+  stemectl erase --subject "Jane Doe" --prefix legal/ --dry-run
   stemectl erase --subject 'legal/*' --dry-run
   stemectl erase 40b0e8ce4901 --reason "a password was stored by mistake"
   stemectl erase --texts --older-than 90d --prefix support/

@@ -12,7 +12,7 @@ import (
 	"github.com/stemedb/stemedb/internal/unixtime"
 )
 
-// eraseTexts is the part of `erase` that selects old texts.
+// eraseTexts is the part of `erase` that selects old texts, and the prefix that they or the names are in.
 type eraseTexts struct {
 	wanted      bool
 	age, prefix string
@@ -22,17 +22,24 @@ func (t *eraseTexts) addFlags(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.BoolVar(&t.wanted, "texts", false, "erase the passages of old texts and the claims that were extracted from them, and block nothing")
 	flags.StringVar(&t.age, "older-than", "", "with --texts: how long ago a passage must have been stored, such as 90d, or the time before which, such as 2024-06")
-	flags.StringVar(&t.prefix, "prefix", "", "with --texts: only the texts under this prefix, such as support/")
+	flags.StringVar(&t.prefix, "prefix", "", "with --subject or --texts: erase only within this prefix, such as legal/")
 	for _, other := range []string{"list", "blocks", "lift", "status", "rewrite"} {
 		cmd.MarkFlagsMutuallyExclusive("texts", other)
+		cmd.MarkFlagsMutuallyExclusive("prefix", other)
 	}
 }
 
 // addTo puts the selection into a request. named says that the command line names something else.
 func (t *eraseTexts) addTo(cmd *cobra.Command, request *v1.EraseRequest, named bool) error {
 	hasPrefix := cmd.Flags().Changed("prefix")
-	if !t.wanted {
-		return shell.Required(!hasPrefix && !cmd.Flags().Changed("older-than"), "--older-than and --prefix select texts: add --texts")
+	switch {
+	case hasPrefix && t.prefix == "": // as from a variable that is not set
+		return shell.Usage(errors.New("--prefix is empty: leave it out to erase everywhere"))
+	case !t.wanted && cmd.Flags().Changed("older-than"):
+		return shell.Usage(errors.New("--older-than selects texts: add --texts"))
+	case !t.wanted:
+		request.Prefix = t.prefix
+		return shell.Required(!hasPrefix || len(request.Subjects) > 0, "--prefix narrows an erasure: add --texts or --subject")
 	}
 	age, err := ageOf(t.age, time.Now())
 	switch {
@@ -42,8 +49,6 @@ func (t *eraseTexts) addTo(cmd *cobra.Command, request *v1.EraseRequest, named b
 		return shell.Usage(errors.New("--texts erases nothing else: leave out HASH, --subject and --source, and narrow it with --prefix"))
 	case age < time.Second:
 		return shell.Usage(errors.New("--texts needs --older-than with an age of at least a second, such as 90d or 12h, or with a time in the past, such as 2024-06-30"))
-	case hasPrefix && t.prefix == "": // as from a variable that is not set
-		return shell.Usage(errors.New("--prefix is empty: leave it out to erase old texts everywhere"))
 	}
 	request.Texts = &v1.OldTexts{OlderThanSeconds: uint64((age + time.Second - 1) / time.Second), Prefix: t.prefix}
 	if request.Reason == "" {

@@ -143,6 +143,9 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) (err er
 	default:
 		return previewPlan(a, cmd, plan)
 	}
+	if lacking, ok := errors.AsType[importer.NoPrefixError](err); ok {
+		return advisePrefix(cmd, path, lacking)
+	}
 	if err != nil {
 		return err
 	}
@@ -171,6 +174,7 @@ func (f *importFlags) step(ctx context.Context, plan *mapping.Plan) job.Step {
 		if err != nil {
 			return importer.Summary{}, err
 		}
+		o.StopWithoutPrefix = true
 		if f.dryRun {
 			return importer.Preview(ctx, plan, keys, o)
 		}

@@ -37,6 +37,7 @@ type importFlags struct {
 	cluster *basis.ClusterLookup
 	// proposed says that the command line has no mapping of its own.
 	proposed             bool
+	subjectPrefix        string
 	subjectPart          string
 	adopt                bool
 	noVouch, ignoreQuota bool
@@ -70,6 +71,7 @@ func (f *importFlags) declare(flags *pflag.FlagSet) {
 	f.declareGuards(flags)
 	flags.StringVar(&m.SubjectColumn, "subject-column", "", "column of the subject (default: a mapping is proposed)")
 	flags.StringVar(&f.subjectPart, "subject-part", "", "second column of the subject, if the first does not tell the rows apart")
+	flags.StringVar(&f.subjectPrefix, "subject-prefix", "", "text to put before each subject that lacks it, such as the prefix of a team")
 	flags.StringSliceVar(&m.ValueColumns, "value-columns", nil, "columns that become one claim each, with the column's name as the predicate")
 	flags.StringVar(&m.PredicateColumn, "predicate-column", "", "column of the predicate, if each row is one claim")
 	flags.StringVar(&m.Predicate, "predicate", "", "predicate of every row")
@@ -156,10 +158,10 @@ func (f *importFlags) resolveMapping(ctx context.Context, given givenFlags) (map
 		}
 		m = overlay(given, file, f.mapping)
 	}
-	return f.withColumnFlags(m), nil
+	return f.withColumnFlags(m), mapping.CheckSubjectPrefix(f.subjectPrefix)
 }
 
-// withColumnFlags adds the second part of the subject and the options for columns to a mapping.
+// withColumnFlags adds the prefix and the second part of the subject and the options for columns to a mapping.
 func (f *importFlags) withColumnFlags(m mapping.Mapping) mapping.Mapping {
 	if f.subjectPart != "" && m.SubjectColumn != "" {
 		joined := m.SubjectColumn + " and " + f.subjectPart
@@ -167,6 +169,7 @@ func (f *importFlags) withColumnFlags(m mapping.Mapping) mapping.Mapping {
 		maps.Copy(fields, m.Fields)
 		m.SubjectColumn, m.Fields = joined, fields
 	}
+	m = m.WithSubjectPrefix(f.subjectPrefix)
 	// The options for all columns stand under the empty name for now.
 	columns := map[string]mapping.ColumnOptions{"": {ObjectType: m.ObjectType, DecimalMark: m.DecimalMark, Missing: m.Missing, Split: m.Split}}
 	maps.Copy(columns, m.Columns)

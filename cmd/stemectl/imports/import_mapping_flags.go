@@ -19,10 +19,11 @@ func flagsFor(ctx context.Context, m mapping.Mapping, edition bool) (flags *pfla
 	f := new(importFlags)
 	flags = pflag.NewFlagSet("import", pflag.ContinueOnError)
 	f.declare(flags)
-	f.mapping, f.isEdition = m, edition
+	f.isEdition = edition
+	f.mapping, f.subjectPrefix = m.CutSubjectPrefix()
 	f.mapping.Fields, f.mapping.Skip, f.mapping.Columns = nil, nil, nil
 	f.mapping.DecimalMark, f.mapping.Missing, f.mapping.Split = "", nil, ""
-	if parts := m.Fields[m.SubjectColumn].Join; len(parts) == 2 {
+	if parts := m.Fields[f.mapping.SubjectColumn].Join; len(parts) == 2 {
 		f.mapping.SubjectColumn, f.subjectPart = parts[0], parts[1]
 	}
 	f.addColumnFlags("", mapping.ColumnOptions{ObjectType: m.ObjectType, DecimalMark: m.DecimalMark, Missing: m.Missing, Split: m.Split})

@@ -14,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/internal/atomicfile"
 	"github.com/stemedb/stemedb/internal/cli"
 	"github.com/stemedb/stemedb/internal/clientfile"
@@ -86,16 +87,33 @@ func listAPIKeysCommand(a *shell.App) *cobra.Command {
 						shell.Say(w, "There are no API keys.")
 						return
 					}
-					shell.Row(w, "ID", "NAME", "ROLE", "STATE", "AGENT", "SUBJECTS", "RATE", "LAST USED")
-					for _, k := range got.Keys {
-						keyRow(w, k)
-					}
+					printKeys(w, got.Keys)
 				})
 		},
 	}
 }
 
-func keyRow(w io.Writer, k v1.Key) {
+// printKeys shows the quotas only to a person, because scripts rely on the columns.
+func printKeys(w io.Writer, keys []v1.Key) {
+	headings := []any{"ID", "NAME", "ROLE", "STATE", "AGENT", "SUBJECTS", "RATE", "LAST USED"}
+	if shell.OnScreen(w) {
+		headings = append(headings, "QUOTA USED")
+	}
+	shell.Row(w, headings...)
+	for _, k := range keys {
+		cells := append(keyCells(w, k), quotaUse(k.Quota))
+		shell.Row(w, cells[:len(headings)]...)
+	}
+}
+
+func quotaUse(q *v1.Quota) string {
+	if q == nil {
+		return "–"
+	}
+	return fmt.Sprintf("%d of %d", q.Limit-q.Remaining, q.Limit)
+}
+
+func keyCells(w io.Writer, k v1.Key) []any {
 	state, agent, used := "valid", "any", "–"
 	switch {
 	case k.Revoked:
@@ -113,7 +131,7 @@ func keyRow(w io.Writer, k v1.Key) {
 	if k.RatePerSecond == 0 && shell.OnScreen(w) {
 		rate = "unlimited"
 	}
-	shell.Row(w, k.ID, k.Name, k.Roles(), state, agent, k.SubjectPrefix+"*", rate, used)
+	return []any{k.ID, k.Name, k.Roles(), state, agent, k.SubjectPrefix + "*", rate, used}
 }
 
 // apiKeyFlags say what an API key may do.
@@ -128,7 +146,7 @@ func (f *apiKeyFlags) add(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.name, "name", "", "name that identifies the API key in lists")
 	cmd.Flags().StringSliceVar(&f.roles, "role", nil, "read-only, write, reviewer, auditor, backup or admin; a job needs write,reviewer")
 	cmd.Flags().StringVar(&f.expires, "expires-in", "never", "how long the API key is valid, such as 30d, or the time at which it expires, such as 2030-06-30")
-	cmd.Flags().Uint64Var(&f.quota, "quota", 0, "units per hour, also for claims that exceed their agent's quota (default: the cluster's quota)")
+	cmd.Flags().Uint64Var(&f.quota, "quota", 0, "units per hour for all that the API key sends, whoever has signed it (default: the cluster's quota)")
 	cmd.Flags().Uint64Var(&f.rate, "rate", 0, "requests per second across the cluster (default: unlimited)")
 }
 
@@ -174,7 +192,13 @@ func createAPIKeyCommand(a *shell.App) *cobra.Command {
 			if f.agent != "" {
 				want.AgentID = new(shell.Agent(f.agent))
 			}
-			return shell.CallAndTell(a, cmd, (*client.Client).CreateAPIKey, want, sayCreatedAPIKey, secretTable)
+			return shell.FetchAndTell(a, cmd, func(ctx context.Context, c *client.Client) (*v1.KeySecret, error) {
+				key, err := c.CreateAPIKey(ctx, want)
+				if err == nil && checksNoKeys(ctx, c) {
+					cmd.PrintErrln("warning: this node checks no API keys, so anybody may do everything; to change that, start it with --auth-enabled")
+				}
+				return key, err
+			}, sayCreatedAPIKey, secretTable)
 		},
 	}
 	f.add(cmd)
@@ -182,6 +206,12 @@ func createAPIKeyCommand(a *shell.App) *cobra.Command {
 	shell.HashFlag(cmd, v1.HashOfAgent, "agent")
 	cmd.Flags().StringVar(&f.subjects, "subjects", "", "restrict the API key to subjects with this prefix")
 	return cmd
+}
+
+// checksNoKeys is false if the node does not say. The new secret must be printed in any case.
+func checksNoKeys(ctx context.Context, c *client.Client) bool {
+	rights, err := importer.ReadRights(ctx, c)
+	return err == nil && rights == nil
 }
 
 func secretTable(w io.Writer, k *v1.KeySecret) {
@@ -230,7 +260,7 @@ func updateAPIKeyCommand(a *shell.App) *cobra.Command {
 	return cmd
 }
 
-func keyTable(w io.Writer, k *v1.KeyResponse) { keyRow(w, k.Key) }
+func keyTable(w io.Writer, k *v1.KeyResponse) { shell.Row(w, keyCells(w, k.Key)...) }
 
 func rotateAPIKeyCommand(a *shell.App) *cobra.Command {
 	var overlap time.Duration

@@ -129,8 +129,8 @@ func newcomerStatus(ctx context.Context, node Metered) (*v1.AdmissionStatus, err
 	return status, nil
 }
 
-// forecast works out who pays for the claims of an import. An agent pays for its new claims, and
-// the sender for those that are stored already, which is not known in advance.
+// forecast works out who pays for the claims of an import. Unless the sender pays for all, an agent pays for its
+// new claims, and the sender for those that are stored already, which is not known in advance.
 type forecast struct {
 	sender        *v1.SenderQuota
 	claims, price uint64
@@ -164,6 +164,9 @@ func (f *forecast) add(agent *v1.AdmissionStatus, claims uint64) {
 
 func (f *forecast) stops() (sure, possible bool) {
 	affordable := f.sender.Quota.Remaining / f.price
+	if f.sender.PaysAll {
+		return f.claims > affordable, false
+	}
 	return f.senderPays > affordable || f.surelyUnpaid, f.unpaid || f.repeats && f.claims > affordable
 }
 
@@ -172,8 +175,12 @@ func (f *forecast) stops() (sure, possible bool) {
 func (f *forecast) advice() string {
 	const roundTo = 10_000
 	quota, units := f.sender.Quota, f.claims*f.price
-	problem := fmt.Sprintf("it takes about %d units for %s, more than its signing keys and this client have left until %s",
-		units, table.Count(int(f.claims), "claim"), time.Unix(int64(quota.Reset), 0).UTC().Format("15:04 UTC"))
+	payers := "its signing keys and this client have"
+	if f.sender.PaysAll {
+		payers = "the API key has"
+	}
+	problem := fmt.Sprintf("it takes about %d units for %s, more than %s left until %s",
+		units, table.Count(int(f.claims), "claim"), payers, time.Unix(int64(quota.Reset), 0).UTC().Format("15:04 UTC"))
 	if f.sender.KeyID == "" {
 		return problem + "; without authentication only STEMEDB_METER_ENABLED=false on the nodes lifts the quotas"
 	}

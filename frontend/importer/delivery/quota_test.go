@@ -31,6 +31,8 @@ func TestCheckQuota(t *testing.T) {
 		"just enough":                       {agent: 50, sender: &v1.SenderQuota{Quota: left(50), FirstClaims: 50}},
 		"the agent has too little":          {agent: 49, sender: &v1.SenderQuota{Quota: left(900), FirstClaims: 50}, want: "would stop"},
 		"the key has too little":            {agent: 900, sender: &v1.SenderQuota{Quota: left(49), FirstClaims: 50}, want: "would stop"},
+		"the key pays all":                  {agent: 0, sender: &v1.SenderQuota{Quota: left(100), PaysAll: true}},
+		"the key cannot pay all":            {agent: 100, sender: &v1.SenderQuota{Quota: left(99), PaysAll: true}, want: "would stop"},
 		"the key pays the excess":           {agent: 10, sender: &v1.SenderQuota{Quota: left(90), PaysExcess: true}},
 		"the key cannot pay the excess":     {agent: 10, sender: &v1.SenderQuota{Quota: left(89), PaysExcess: true}, want: "would stop"},
 		"a bound key has only one quota":    {agent: 99, sender: &v1.SenderQuota{Quota: left(99), Bound: true}, want: "would stop"},

@@ -63,6 +63,9 @@ func (j *Job) readAliases(ctx context.Context, specs []aliasSpec) error {
 			return fmt.Errorf("aliases of the predicate %s: %w", table.Name(predicate), err)
 		}
 	}
+	if err := j.prefixAliases(); err != nil {
+		return fmt.Errorf("aliases: %w", err)
+	}
 	return j.aliases.checkChains()
 }
 

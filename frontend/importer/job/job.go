@@ -68,6 +68,8 @@ type Job struct {
 	options Options
 	// name is the one that the job file gives, or else its absolute path.
 	name string
+	// prefix is put before each subject that lacks it.
+	prefix string
 	// shown is how the settings of its sources name the job.
 	shown      settings.Job
 	sources    []*Source // each after those that it copies
@@ -145,6 +147,9 @@ func (j *Job) read(ctx context.Context, path string) error {
 	if j.predicates, err = readPredicates(spec.Predicates); err != nil {
 		return spec.text.Explain(err)
 	}
+	if err := j.readPrefix(spec); err != nil {
+		return err
+	}
 	if err := j.readMatch(spec); err != nil {
 		return err
 	}
@@ -153,6 +158,9 @@ func (j *Job) read(ctx context.Context, path string) error {
 	}
 	for _, s := range j.sources {
 		s.Position = spec.positions[s.Name]
+		if j.matching == nil { // which names the records itself
+			s.mapping = s.mapping.WithSubjectPrefix(j.prefix)
+		}
 	}
 	if err := j.readAliases(ctx, spec.Aliases); err != nil {
 		return err

@@ -5,6 +5,7 @@ import (
 	"context"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
@@ -82,6 +83,9 @@ func (l *load) outsideScope(ctx context.Context, prefix string) (problem *v1.Pro
 		if problem == nil && err == nil && l.report.Sources[i].Edition.Editions > 0 {
 			problem, err = importer.FirstOutsideScope(ctx, s.Plan, prefix, "the source "+table.Name(s.Name))
 		}
+	}
+	if problem != nil && l.prefix == "" {
+		problem.Fix = "to give every subject that prefix, add this line to the job: subject_prefix: " + strconv.Quote(prefix)
 	}
 	return problem, err
 }

@@ -21,7 +21,7 @@ func TestALoadThatTheAPIKeyCannotStoreWholeIsRefusedBeforehand(t *testing.T) {
 		bothRoles  = "use a key with both roles: stemectl keys create --role write,reviewer"
 		askAdmin   = `descriptions hold for all teams, so have an administrator load a job with only the "predicates" of this one, once; then load this job again as it is`
 		restricted = `the API key is restricted to subjects that begin with "t/", and `
-		addPrefix  = "give every subject that prefix, or use a key without a scope"
+		addPrefix  = `to give every subject that prefix, add this line to the job: subject_prefix: "t/"`
 		predicates = "predicates: {depth: {}}\n"
 	)
 	s := newSite(t)

@@ -19,13 +19,14 @@ import (
 
 // spec is a job file as it is written.
 type spec struct {
-	Name       string                          `yaml:"name"`
-	Sources    map[string]sourceSpec           `yaml:"sources"`
-	Predicates map[string]map[string]yaml.Node `yaml:"predicates"`
-	Aliases    []aliasSpec                     `yaml:"aliases"`
-	Match      *rows.Spec                      `yaml:"match"`
-	Outputs    []map[string]yaml.Node          `yaml:"outputs"`
-	text       yamlfile.Text
+	Name          string                          `yaml:"name"`
+	SubjectPrefix string                          `yaml:"subject_prefix"`
+	Sources       map[string]sourceSpec           `yaml:"sources"`
+	Predicates    map[string]map[string]yaml.Node `yaml:"predicates"`
+	Aliases       []aliasSpec                     `yaml:"aliases"`
+	Match         *rows.Spec                      `yaml:"match"`
+	Outputs       []map[string]yaml.Node          `yaml:"outputs"`
+	text          yamlfile.Text
 	// positions are those of the sources, by their clean names.
 	positions map[string]uint64
 }

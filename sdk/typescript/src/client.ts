@@ -39,10 +39,13 @@ export class Client {
     this.#readYourWrites = options.readYourWrites ?? false;
   }
 
-  /** A view whose reads, and warnings on writes, keep to the subjects with a prefix, as those of such an API key do. */
-  within(prefix: string): Client {
+  /**
+   * A view whose reads, and warnings on writes, keep to the subjects with a prefix, as those of such an API key do.
+   * Each of its requests waits for `check`, and is not sent if that throws.
+   */
+  within(prefix: string, check?: (signal: AbortSignal) => Promise<void>): Client {
     const view = new Client(this.#transport.endpoints.urls, { readYourWrites: this.#readYourWrites });
-    view.#transport = this.#transport.within(prefix);
+    view.#transport = this.#transport.within(prefix, check);
     return view;
   }
 

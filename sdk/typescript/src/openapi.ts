@@ -2700,9 +2700,9 @@ export interface components {
             /** @description Names the API key that admitted the request, if it needed one. */
             key_id?: string;
             node: string;
-            /** @description The path of the request. */
+            /** @description The path of the request. An erasure may replace it with the pattern of its route. */
             path: string;
-            /** @description The query string of the request. */
+            /** @description The query string of the request. It ends in [erased] if an erasure has removed parameters. */
             query: string;
             request_id: string;
         };
@@ -3466,6 +3466,8 @@ export interface components {
             dry_run?: boolean;
             /** @description Claims to erase. */
             hashes?: components["schemas"]["Hash"][];
+            /** @description Keeps the erasure of names to one team. It ends in /, or is the scope of an API key. Each name then stands for the subject with this prefix, and without the prefix it is a mention only in the team's records. */
+            prefix?: string;
             /** @description Kept permanently, so it must not contain a name. It is required unless `dry_run` is set. */
             reason?: string;
             /** @description Sources that lose their URI, title and text. Their claims stay. */
@@ -3492,7 +3494,7 @@ export interface components {
             index: number;
             /** @description Names that stay although they may mean the same person. */
             kept?: string[];
-            /** @description How many of the claims are on other subjects and mention a name. */
+            /** @description How many of the claims are on other subjects, and mention a name or were extracted from an erased passage. */
             mentions: number;
             /** @description How many of the claims are passages, if old texts were asked for. */
             passages?: number;
@@ -4129,6 +4131,8 @@ export interface components {
             name: string;
             /** @description The time until which the secret from before the last rotation is accepted, in Unix seconds. */
             previous_until?: number;
+            /** @description What the API key may use in this hour, as far as the answering node has heard. Only the list of keys has it, and not for admin keys, for revoked keys, or if the node meters nothing. */
+            quota?: components["schemas"]["Quota"];
             /** @description How many units the API key may use in an hour, also for claims that exceed the quota of their agent. If it is 0 or absent, the default quota applies. */
             quota_per_hour?: number;
             /** @description Bounds the API key's requests over the whole cluster. If it is 0 or absent, there is no bound. */
@@ -4189,7 +4193,7 @@ export interface components {
             expires_at?: number;
             /** @description A label for people, up to 128 bytes. */
             name?: string;
-            /** @description How many units the API key may use in an hour, also for claims that exceed the quota of their agent. If it is 0 or absent, the default quota applies. */
+            /** @description How many units the API key may use in an hour. It then pays for all that it sends, whoever has signed. If it is 0 or absent, the default quota applies. */
             quota_per_hour?: number;
             /** @description Bounds the API key's requests over the whole cluster. If it is 0 or absent, there is no bound. */
             rate_per_second?: number;
@@ -4215,6 +4219,8 @@ export interface components {
             name: string;
             /** @description The time until which the secret from before the last rotation is accepted, in Unix seconds. */
             previous_until?: number;
+            /** @description What the API key may use in this hour, as far as the answering node has heard. Only the list of keys has it, and not for admin keys, for revoked keys, or if the node meters nothing. */
+            quota?: components["schemas"]["Quota"];
             /** @description How many units the API key may use in an hour, also for claims that exceed the quota of their agent. If it is 0 or absent, the default quota applies. */
             quota_per_hour?: number;
             /** @description Bounds the API key's requests over the whole cluster. If it is 0 or absent, there is no bound. */
@@ -4283,6 +4289,8 @@ export interface components {
             name: string;
             /** @description The time until which the secret from before the last rotation is accepted, in Unix seconds. */
             previous_until?: number;
+            /** @description What the API key may use in this hour, as far as the answering node has heard. Only the list of keys has it, and not for admin keys, for revoked keys, or if the node meters nothing. */
+            quota?: components["schemas"]["Quota"];
             /** @description How many units the API key may use in an hour, also for claims that exceed the quota of their agent. If it is 0 or absent, the default quota applies. */
             quota_per_hour?: number;
             /** @description Bounds the API key's requests over the whole cluster. If it is 0 or absent, there is no bound. */
@@ -5549,7 +5557,9 @@ export interface components {
             first_claims: number;
             /** @description Names the API key. It is absent without authentication. */
             key_id?: string;
-            /** @description The API key has a quota of its own, which also pays for the claims that exceed the agent's quota. */
+            /** @description The API key pays for all that it sends, because it has a quota of its own or is bound to an agent. */
+            pays_all?: boolean;
+            /** @description The API key has a quota of its own, so that the agent's quota does not refuse its claims. */
             pays_excess: boolean;
             quota: components["schemas"]["Quota"];
         };
@@ -5796,7 +5806,7 @@ export interface components {
             hash: components["schemas"]["Hash"];
             /** @description The source was described. A source can be retracted without a description. */
             registered: boolean;
-            /** @description The commit of the description that counts. */
+            /** @description The commit of the description that counts. It is absent within a scope, because it may tell when another team cited the source. */
             registration?: components["schemas"]["Commit"];
             /** @description The source class of the registration. */
             source_class?: components["schemas"]["SourceClass"];
@@ -5932,7 +5942,7 @@ export interface components {
             index: number;
             /** @description The source was described. A source can be retracted without a description. */
             registered: boolean;
-            /** @description The commit of the description that counts. */
+            /** @description The commit of the description that counts. It is absent within a scope, because it may tell when another team cited the source. */
             registration?: components["schemas"]["Commit"];
             /** @description The source class of the registration. */
             source_class?: components["schemas"]["SourceClass"];

@@ -95,8 +95,21 @@ test("scopes keep users apart, with or without an API key that enforces them", a
   assert.equal(String(await anna.recall("home")), 'user home = "Lima" (single_source; from "chat")');
   assert.deepEqual((await memoryOf("ada", { scope: "an" }).explain("user", "home")).did_you_mean, []);
   assert.equal(await ann.forget("user", "home"), 1);
-  for (const scope of ["", "a/b", "a*"]) assert.throws(() => memoryOf("ada", { scope }), { field: "scope" });
+  for (const scope of ["", "a/", "a*"]) assert.throws(() => memoryOf("ada", { scope }), { field: "scope" });
   await assert.rejects(anna.forget("*", "home"), { code: "subject_invalid" });
+});
+
+test("a team's key gives each user a scope below its prefix", async () => {
+  const team = await admin.request("post", "/v1/keys", { body: { role: "write", subject_prefix: "legal/" } });
+  const of = (scope: string, key = team.secret) => memoryOf("clerk", { scope, apiKey: key });
+  await of("legal/ann").remember("user", "city", "Graz", "chat");
+  await of("legal/bea").remember("user", "city", "Porto", "chat");
+  assert.equal(String(await of("legal/ann").recall("city")), 'user city = "Graz" (single_source; from "chat")');
+  for (const memory of [of("legal/ann/x"), of("sales/ann"), of("legal/ann", secret)]) {
+    await assert.rejects(memory.recall("city"), { field: "scope" });
+    await assert.rejects(memory.rememberText("I live in Faro.", { source: "chat" }), { field: "scope" });
+  }
+  assert.throws(() => of("legal/ann", ""), { field: "scope" });
 });
 
 test("a list counts as a whole until it is replaced", async () => {

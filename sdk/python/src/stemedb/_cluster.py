@@ -279,12 +279,14 @@ class Cluster:
 class ScopedCluster(Cluster):
     """A view of a cluster whose requests keep to the subjects with a prefix."""
 
-    __slots__ = ("_prefix",)
+    __slots__ = ("_check", "_prefix")
 
-    def __init__(self, cluster: Cluster, prefix: str) -> None:
+    def __init__(self, cluster: Cluster, prefix: str, check: Callable[[], Awaitable[None]]) -> None:
         self.__dict__, self._prefix = cluster.__dict__, prefix  # all other state is shared
+        self._check = check
 
     async def send(self, call: Call, read: Reader[T]) -> T:
+        await self._check()
         return await super().send(replace(call, scope=self._prefix), read)
 
 

@@ -1,6 +1,6 @@
 """The names that a Memory's user sees, and the stored ones, "scope/subject"."""
 
-from collections.abc import Mapping
+from collections.abc import Awaitable, Callable, Mapping
 from typing import Any
 
 from . import _normalize
@@ -18,6 +18,20 @@ class Scope:
         self.prefix = "" if scope is None else _prefix(scope)
         # An alias could lead out of the scope.
         self.reading: Read = {"aliases": False} if self.prefix else {}
+        self._allowed = self.prefix.count("/") < 2
+
+    def allow_for(self, key_prefix: str) -> None:
+        """Refuse a slash outside the API key's prefix, so that no memory contains another."""
+        if "/" in self.prefix[:-1].removeprefix(key_prefix):
+            detail = f"only the API key's prefix may have a /; give a scope like {key_prefix}NAME"
+            raise InvalidError("subject_invalid", "scope", detail)
+        self._allowed = True
+
+    async def check(self, request: Callable[..., Awaitable[Any]]) -> None:
+        """Ask for the API key's prefix if that is needed. It comes with any list of imports."""
+        if not self._allowed:
+            answer = await request("GET", "/v1/imports", source_hash="0" * 64)
+            self.allow_for(answer.get("rights", {}).get("subject_prefix", ""))
 
     def question(self, subject: str, predicate: str) -> tuple[str, str]:
         subject = _trimmed_name(subject, "subject")
@@ -55,7 +69,8 @@ def _trimmed_name(name: str, field: str) -> str:
 
 def _prefix(scope: str) -> str:
     name = _normalize.name(scope, "scope", "subject_invalid")
-    if "/" in name or "*" in name or name != name.strip():
-        detail = "give a name without /, * or surrounding spaces"
+    last = name.rpartition("/")[2]
+    if not last or "*" in name or last != last.strip():
+        detail = "give a name without /, * or surrounding spaces, after the API key's prefix if any"
         raise InvalidError("subject_invalid", "scope", detail)
     return name + "/"

@@ -8,6 +8,7 @@ from ._cluster import Cluster, ScopedCluster
 from ._editions import EditionOptions, import_dataframe
 from ._http import Call, encode_json, read_json
 from ._io import IO, AsyncIO, BlockingIO, blocking, blocking_generator
+from ._scope import Scope
 from ._writes import Writes
 from .options import Connection
 from .types import Health
@@ -39,10 +40,12 @@ class AsyncClient(Writes):
         """Close the connections. The last user of a private node also waits until it stops."""
         await self._cluster.close()
 
-    def _within(self, prefix: str) -> Self:
-        """A view whose reads and warnings keep to the subjects with a prefix."""
+    def _within(self, scope: Scope) -> Self:
+        """A view whose reads and warnings keep to the subjects of a scope."""
         view = copy.copy(self)
-        view._cluster = ScopedCluster(self._cluster, prefix)
+        view._cluster = ScopedCluster(
+            self._cluster, scope.prefix, lambda: scope.check(self.request)
+        )
         return view
 
     async def health(self) -> Health:

@@ -74,6 +74,8 @@ class AsyncMemory:
         # Several agents without a name may have been given keys of their own.
         self._key_is_final = key is not None and not self._introduction.named
         self.client = self._client_type(url, **options)
+        if not self.client._cluster._api_key:  # with a key, the first call checks the scope
+            self._scope.allow_for("")
 
     def __getstate__(self) -> dict[str, Any]:
         # A copy on another machine must sign as the same agent. Readers may have no keyring.
@@ -112,7 +114,7 @@ class AsyncMemory:
     @property
     def _inside(self) -> AsyncClient:
         """The client, kept to the scope by the node."""
-        return self.client._within(self._scope.prefix) if self._scope.prefix else self.client
+        return self.client._within(self._scope) if self._scope.prefix else self.client
 
     async def remember(
         self,

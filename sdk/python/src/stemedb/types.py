@@ -283,29 +283,6 @@ class InclusionProof(TypedDict):
     path: list[Hash]
 
 
-class Key(TypedDict):
-    id: str
-    revision: int
-    name: str
-    role: Literal[
-        "read-only", "write", "admin", "reviewer", "backup", "auditor", "write and reviewer"
-    ]
-    previous_until: NotRequired[int]
-    created_at: int
-    expires_at: NotRequired[int]
-    agent_id: NotRequired[AgentID]
-    subject_prefix: NotRequired[str]
-    rate_per_second: NotRequired[int]
-    quota_per_hour: NotRequired[int]
-    revoked: NotRequired[bool]
-    second_role: NotRequired[
-        Literal[
-            "read-only", "write", "admin", "reviewer", "backup", "auditor", "write and reviewer"
-        ]
-    ]
-    last_used_at: NotRequired[int]
-
-
 class KeyLink(TypedDict):
     agent_id: AgentID
     authority: NotRequired[str]
@@ -323,30 +300,6 @@ class KeyRequest(TypedDict):
     subject_prefix: NotRequired[str]
     rate_per_second: NotRequired[int]
     quota_per_hour: NotRequired[int]
-
-
-class KeyResponse(TypedDict):
-    id: str
-    revision: int
-    name: str
-    role: Literal[
-        "read-only", "write", "admin", "reviewer", "backup", "auditor", "write and reviewer"
-    ]
-    previous_until: NotRequired[int]
-    created_at: int
-    expires_at: NotRequired[int]
-    agent_id: NotRequired[AgentID]
-    subject_prefix: NotRequired[str]
-    rate_per_second: NotRequired[int]
-    quota_per_hour: NotRequired[int]
-    revoked: NotRequired[bool]
-    second_role: NotRequired[
-        Literal[
-            "read-only", "write", "admin", "reviewer", "backup", "auditor", "write and reviewer"
-        ]
-    ]
-    last_used_at: NotRequired[int]
-    index: int
 
 
 class KeyRevocation(TypedDict):
@@ -370,31 +323,6 @@ class KeyRotation(TypedDict):
     overlap_seconds: NotRequired[int]
 
 
-class KeySecret(TypedDict):
-    id: str
-    revision: int
-    name: str
-    role: Literal[
-        "read-only", "write", "admin", "reviewer", "backup", "auditor", "write and reviewer"
-    ]
-    previous_until: NotRequired[int]
-    created_at: int
-    expires_at: NotRequired[int]
-    agent_id: NotRequired[AgentID]
-    subject_prefix: NotRequired[str]
-    rate_per_second: NotRequired[int]
-    quota_per_hour: NotRequired[int]
-    revoked: NotRequired[bool]
-    second_role: NotRequired[
-        Literal[
-            "read-only", "write", "admin", "reviewer", "backup", "auditor", "write and reviewer"
-        ]
-    ]
-    last_used_at: NotRequired[int]
-    secret: str
-    index: int
-
-
 class KeyUpdate(TypedDict):
     name: NotRequired[str]
     role: NotRequired[
@@ -405,11 +333,6 @@ class KeyUpdate(TypedDict):
     expires_at: NotRequired[int]
     rate_per_second: NotRequired[int]
     quota_per_hour: NotRequired[int]
-
-
-class KeysResponse(TypedDict):
-    keys: list[Key]
-    index: int
 
 
 class LabelledRow(TypedDict):
@@ -804,6 +727,7 @@ class SenderQuota(TypedDict):
     quota: Quota
     first_claims: int
     pays_excess: bool
+    pays_all: NotRequired[bool]
     bound: bool
 
 
@@ -1651,6 +1575,7 @@ class EraseRequest(TypedDict):
     hashes: NotRequired[list[Hash]]
     sources: NotRequired[list[Hash]]
     subjects: NotRequired[list[str]]
+    prefix: NotRequired[str]
     texts: NotRequired[OldTexts]
     reason: NotRequired[str]
     dry_run: NotRequired[bool]
@@ -1738,6 +1663,86 @@ class ImportSource(TypedDict):
 class JoinedValues(TypedDict):
     object: Object
     values: list[Object]
+
+
+class Key(TypedDict):
+    id: str
+    revision: int
+    name: str
+    role: Literal[
+        "read-only", "write", "admin", "reviewer", "backup", "auditor", "write and reviewer"
+    ]
+    previous_until: NotRequired[int]
+    created_at: int
+    expires_at: NotRequired[int]
+    agent_id: NotRequired[AgentID]
+    subject_prefix: NotRequired[str]
+    rate_per_second: NotRequired[int]
+    quota_per_hour: NotRequired[int]
+    revoked: NotRequired[bool]
+    second_role: NotRequired[
+        Literal[
+            "read-only", "write", "admin", "reviewer", "backup", "auditor", "write and reviewer"
+        ]
+    ]
+    last_used_at: NotRequired[int]
+    quota: NotRequired[Quota]
+
+
+class KeyResponse(TypedDict):
+    id: str
+    revision: int
+    name: str
+    role: Literal[
+        "read-only", "write", "admin", "reviewer", "backup", "auditor", "write and reviewer"
+    ]
+    previous_until: NotRequired[int]
+    created_at: int
+    expires_at: NotRequired[int]
+    agent_id: NotRequired[AgentID]
+    subject_prefix: NotRequired[str]
+    rate_per_second: NotRequired[int]
+    quota_per_hour: NotRequired[int]
+    revoked: NotRequired[bool]
+    second_role: NotRequired[
+        Literal[
+            "read-only", "write", "admin", "reviewer", "backup", "auditor", "write and reviewer"
+        ]
+    ]
+    last_used_at: NotRequired[int]
+    quota: NotRequired[Quota]
+    index: int
+
+
+class KeySecret(TypedDict):
+    id: str
+    revision: int
+    name: str
+    role: Literal[
+        "read-only", "write", "admin", "reviewer", "backup", "auditor", "write and reviewer"
+    ]
+    previous_until: NotRequired[int]
+    created_at: int
+    expires_at: NotRequired[int]
+    agent_id: NotRequired[AgentID]
+    subject_prefix: NotRequired[str]
+    rate_per_second: NotRequired[int]
+    quota_per_hour: NotRequired[int]
+    revoked: NotRequired[bool]
+    second_role: NotRequired[
+        Literal[
+            "read-only", "write", "admin", "reviewer", "backup", "auditor", "write and reviewer"
+        ]
+    ]
+    last_used_at: NotRequired[int]
+    quota: NotRequired[Quota]
+    secret: str
+    index: int
+
+
+class KeysResponse(TypedDict):
+    keys: list[Key]
+    index: int
 
 
 class LabelContent(TypedDict):

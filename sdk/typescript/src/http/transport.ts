@@ -57,18 +57,26 @@ const LONGEST_TIMER_MS = 2 ** 31 - 1;
 const WAIT_FOR_VERSION_MS = 2000;
 const DOUBTS = ["history_mismatch", "min_index_not_reached"];
 
+type Check = (signal: AbortSignal) => Promise<void>;
+
 /** Gets a request answered by some node: failover, retries, deadlines and proofs of work. */
 export class Transport {
   readonly endpoints: Endpoints;
   readonly seen: Seen;
   readonly #scope?: string;
+  readonly #check?: Check;
   readonly #options: TransportOptions;
   readonly #attempts: number;
 
-  constructor(urls: string | readonly string[], options: TransportOptions, view?: { of: Transport; scope: string }) {
+  constructor(
+    urls: string | readonly string[],
+    options: TransportOptions,
+    view?: { of: Transport; scope: string; check?: Check },
+  ) {
     this.endpoints = view?.of.endpoints ?? new Endpoints(urls);
     this.seen = view?.of.seen ?? new Seen();
     this.#scope = view?.scope;
+    this.#check = view?.check;
     this.#options = options;
     this.#attempts = options.attempts ?? ATTEMPTS_PER_NODE * this.endpoints.urls.length;
     if (!(this.#attempts >= 1)) refuse("invalid_option", "attempts", "must be at least 1");
@@ -77,8 +85,8 @@ export class Transport {
   }
 
   /** A view whose requests keep to the subjects with a prefix. It shares what is known of the nodes. */
-  within(scope: string): Transport {
-    return new Transport([], this.#options, { of: this, scope });
+  within(scope: string, check?: Check): Transport {
+    return new Transport([], this.#options, { of: this, scope, check });
   }
 
   json<T>(call: Call): Promise<T> {
@@ -128,6 +136,7 @@ export class Transport {
     }, timeoutMs);
     call.signal?.addEventListener("abort", cancel);
     try {
+      if (this.#check) await this.#check(progress.signal);
       return await this.#retry(call, progress, read);
     } finally {
       clearTimeout(timer);

@@ -87,9 +87,12 @@ export class Memory {
       ...(this.#node ? { fetch: this.#node.fetch } : { apiKey: connection.apiKey ?? setting("STEMEDB_API_KEY") }),
     });
     this.#scope = new Scope(scope);
+    // With an API key, the first call checks the scope.
+    if (this.#node || !(connection.apiKey ?? setting("STEMEDB_API_KEY"))) this.#scope.allowFor("");
     this.#agent = agent ?? DEFAULT_AGENT;
     this.#introduction = new Introduction(this.#agent, path !== undefined);
-    this.#inside = this.#scope.prefix ? this.client.within(this.#scope.prefix) : this.client;
+    const check = (signal: AbortSignal) => this.#scope.check(this.client, signal);
+    this.#inside = this.#scope.prefix ? this.client.within(this.#scope.prefix, check) : this.client;
     this.#exactNames = exactNames ?? false;
     this.#givenKey = key;
     // Several agents without a name may have been given keys of their own, so a folder does not check those.

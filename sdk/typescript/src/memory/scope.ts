@@ -1,3 +1,4 @@
+import type { Client } from "../client.js";
 import * as fields from "../signing/fields.js";
 import { type ObjectValue, reference, toObject, type Value } from "../signing/value.js";
 
@@ -14,15 +15,36 @@ export class Scope {
   readonly prefix: string = "";
   /** Parameters for every read of a question: an alias could lead out of the scope. */
   readonly reading: { aliases?: boolean } = {};
+  #allowed = true;
 
   constructor(scope: string | undefined) {
     if (scope === undefined) return;
     const name = fields.name(scope, "scope", "subject_invalid");
-    if (/[/*]/.test(name) || name !== name.trim()) {
-      fields.refuse("subject_invalid", "scope", "give a name without /, * or surrounding spaces");
+    const last = name.slice(name.lastIndexOf("/") + 1);
+    if (!last || name.includes("*") || last !== last.trim()) {
+      const detail = "give a name without /, * or surrounding spaces, after the API key's prefix if any";
+      fields.refuse("subject_invalid", "scope", detail);
     }
+    this.#allowed = last === name;
     this.prefix = `${name}/`;
     this.reading = { aliases: false };
+  }
+
+  /** Refuses a slash outside the API key's prefix, so that no memory contains another. */
+  allowFor(keyPrefix: string): void {
+    const scope = this.prefix.slice(0, -1);
+    if (scope.includes("/", scope.startsWith(keyPrefix) ? keyPrefix.length : 0)) {
+      const detail = `only the API key's prefix may have a /; give a scope like ${keyPrefix}NAME`;
+      fields.refuse("subject_invalid", "scope", detail);
+    }
+    this.#allowed = true;
+  }
+
+  /** Asks for the API key's prefix if that is needed. It comes with any list of imports. */
+  async check(client: Client, signal: AbortSignal): Promise<void> {
+    if (this.#allowed) return;
+    const { rights } = await client.request("get", "/v1/imports", { query: { source_hash: "0".repeat(64) }, signal });
+    this.allowFor(rights?.subject_prefix ?? "");
   }
 
   question(subject: string, predicate: string): Question {
