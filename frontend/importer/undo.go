@@ -58,6 +58,8 @@ type Undone struct {
 	Descriptions int `json:"descriptions,omitempty"`
 	// Kept names those that stay, because somebody has changed them since.
 	Kept []string `json:"kept,omitempty"`
+	// Reopened counts the answers on pairs that were withdrawn, because their ids name the earlier things again.
+	Reopened int `json:"reopened_pairs,omitempty"`
 	// Discarded says that the import was only staged, so that nothing of it ever counted.
 	Discarded bool `json:"discarded,omitempty"`
 	// Unsure says that the cluster has no notes of which claims the import sent, as with a client of

@@ -114,7 +114,7 @@ func rowCommand(a *shell.App) *cobra.Command {
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*[]shownRecord, error) {
 				records, err := rows.Records(ctx, c, args[0])
 				if err == nil && len(records) == 0 {
-					return nil, fmt.Errorf("no row of matched records has the name %s; stemectl table --ids lists keys and ids", table.Quote(args[0]))
+					return nil, whyNoRow(ctx, c, args[0])
 				}
 				shown := make([]shownRecord, len(records))
 				for i := 0; i < len(records) && err == nil; i++ {
@@ -129,6 +129,19 @@ func rowCommand(a *shell.App) *cobra.Command {
 			})
 		},
 	}
+}
+
+// whyNoRow is the error for a name that leads to no current record. A retired key names its waiting pair there.
+func whyNoRow(ctx context.Context, c *client.Client, name string) error {
+	waiting, err := rows.WaitingByKey(ctx, c)
+	if err != nil {
+		return err
+	}
+	if p, waits := waiting[name]; waits {
+		return fmt.Errorf("the key %s has no record while a pair waits; if the two are one thing, this brings it back: stemectl names pairs same %s %s",
+			table.Quote(name), shell.Argument(p.A.Name), shell.Argument(p.B.Name))
+	}
+	return fmt.Errorf("no row of matched records has the name %s; stemectl table --ids lists keys and ids", table.Quote(name))
 }
 
 // printMatches is the part of a load's report about its matches.

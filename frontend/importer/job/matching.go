@@ -42,17 +42,14 @@ func (l *load) match(ctx context.Context) (stored []v1.Alias, err error) {
 	if stored, err = importer.ReadAliases(ctx, l.node); err != nil {
 		return nil, err
 	}
-	joined := importer.Entities{}
 	for _, name := range slices.Sorted(maps.Keys(l.aliases)) {
 		if err := l.matching.CheckAlias(name); err != nil {
 			return nil, err
 		}
-		joined.Join(name, l.aliases[name])
 	}
-	for _, a := range stored {
-		if !rows.Owns(&a.Alias) {
-			joined.Join(a.Name, a.Canonical)
-		}
+	names, err := l.equalNames(ctx, stored)
+	if err != nil {
+		return nil, err
 	}
 	var files []rows.File
 	for _, s := range l.sources {
@@ -61,9 +58,37 @@ func (l *load) match(ctx context.Context) (stored []v1.Alias, err error) {
 			return err
 		}})
 	}
-	if l.report.Matches, stored, err = l.matching.Compare(ctx, files, stored, joined.Root); err != nil {
+	if l.report.Matches, stored, err = l.matching.Compare(ctx, files, stored, names); err != nil {
 		return nil, err
 	}
 	l.report.Warnings = append(l.report.Warnings, l.report.Matches.Warnings...)
 	return stored, nil
+}
+
+// equalNames returns the names that aliases join once the job is loaded, apart from those of rows. stored are the
+// cluster's aliases for all predicates.
+func (l *load) equalNames(ctx context.Context, stored []v1.Alias) (rows.EqualNames, error) {
+	forOne, err := importer.ReadAliasesOf(ctx, l.node, "*")
+	if err != nil {
+		return nil, err
+	}
+	byPredicate := map[string][]v1.Alias{"": nil}
+	for predicate := range l.valueAliases {
+		byPredicate[predicate] = nil
+	}
+	for _, a := range slices.Concat(stored, forOne) {
+		if !rows.Owns(&a.Alias) {
+			byPredicate[a.Predicate] = append(byPredicate[a.Predicate], a)
+		}
+	}
+	names := rows.EqualNames{}
+	for predicate, aliases := range byPredicate {
+		wanted := l.aliases
+		if predicate != "" {
+			wanted = l.valueAliases[predicate]
+		}
+		left := Leftovers{Aliases: slices.Clone(l.report.Leftovers.Aliases), Pruned: l.options.Prune}
+		names[predicate] = wanted.compare(predicate, aliases, new(AliasChanges), &left)
+	}
+	return names, nil
 }

@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/stemedb/stemedb/lens/measure"
 )
 
 type kind int
@@ -30,6 +32,8 @@ type column struct {
 	part int
 	// weight is the share of a text column in the average record.
 	weight float64
+	// tolerance is nil unless the input has one for it.
+	tolerance *measure.Tolerance
 }
 
 var (
@@ -59,6 +63,12 @@ func (m *matcher) readColumns() {
 			continue
 		}
 		c.kind = kindOf(name, sample)
+		if tolerance, given := m.Tolerances[name]; given {
+			c.tolerance = &tolerance
+			if c.kind == text && mostly(sample, func(s string) bool { return !math.IsNaN(number(s)) }) {
+				c.kind = quantity
+			}
+		}
 		switch c.kind {
 		case latitude:
 			lat = append(lat, c)
@@ -198,3 +208,13 @@ func (m *matcher) readRecord(r *record) {
 }
 
 func has(cell float32) bool { return !math.IsNaN(float64(cell)) }
+
+// numbers returns those of two records in a column. If they lie within its tolerance, it returns one of them twice.
+func (m *matcher) numbers(a, b *record, column int) (float64, float64) {
+	x, y := a.cells[column], b.cells[column]
+	// Each is moved towards the other by as much as it may have been rounded.
+	if t := m.columns[column].tolerance; t != nil && t.Near(float64(math.Nextafter32(x, y)), float64(math.Nextafter32(y, x))) {
+		y = x
+	}
+	return float64(x), float64(y)
+}

@@ -12,6 +12,8 @@
 //     sure pairs nearly always agree (contradictions.go).
 //  5. It leaves the doubtful pairs to a person, the likeliest first and without the hopeless ones (queue.go).
 //
+// People's answers come before any likeness, and next the codes that records share (codes.go).
+//
 // Follow uses the same steps, apart from contradictions, to find the rows of an edition without ids in the edition
 // before, and Replaced to see whether the ids of an edition still name the same things. CompareEditions
 // and Similar say how far single rows have changed, and which new rows resemble those that are gone (likeness.go).

@@ -60,7 +60,7 @@ func (m *matcher) relate(a, b *record, f feature) relation {
 	if !has(a.cells[f.column]) || !has(b.cells[f.column]) {
 		return missing
 	}
-	x, y := float64(a.cells[f.column]), float64(b.cells[f.column])
+	x, y := m.numbers(a, b, f.column)
 	switch m.columns[f.column].kind {
 	case latitude:
 		agreement, _ := m.agreement(a, b, f.column)

@@ -13,6 +13,8 @@ type group struct {
 	// apart are the records that people called different from a member.
 	apart []int32
 	equal []string
+	// forced says that a code has brought records together that were apart. Earlier partners stay only if they still fit.
+	forced bool
 }
 
 type groups struct {
@@ -22,7 +24,7 @@ type groups struct {
 	refused []Pair
 }
 
-// newGroups starts with people's answers and the earlier groups.
+// newGroups starts with people's answers, the shared codes and the earlier groups, which prevail in this order.
 func newGroups(m *matcher) *groups {
 	g := &groups{matcher: m, roots: make([]int32, len(m.records)), of: make([]group, len(m.records))}
 	for i, r := range m.records {
@@ -42,13 +44,15 @@ func newGroups(m *matcher) *groups {
 			g.refused = append(g.refused, p)
 		}
 	}
+	g.joinByCodes()
 	var links []candidate
 	for _, members := range m.Groups {
 		links = append(links, g.links(members)...)
 	}
 	slices.SortFunc(links, byChance)
 	for _, c := range links {
-		if g.allowed(c.a, c.b) {
+		forced := g.of[g.root(c.a)].forced || g.of[g.root(c.b)].forced
+		if g.compatible(c.a, c.b) || !forced && g.allowed(c.a, c.b) {
 			g.merge(c.a, c.b)
 		}
 	}
@@ -103,6 +107,7 @@ func (g *groups) merge(a, b int32) {
 			x.equal[i] = y.equal[i]
 		}
 	}
+	x.forced = x.forced || y.forced
 	g.of[b] = group{}
 }
 

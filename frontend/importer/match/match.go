@@ -5,6 +5,8 @@ import (
 	"context"
 	"slices"
 	"strings"
+
+	"github.com/stemedb/stemedb/lens/measure"
 )
 
 // Record is one row of a source.
@@ -16,6 +18,8 @@ type Record struct {
 	Values []string
 	// Equal are the values that must be equal, apart from case and spacing. An empty one is equal to all.
 	Equal []string
+	// Codes join the records that have the same one in the same position, whatever their Values are (codes.go).
+	Codes []string
 	// Unchanged says that the record was matched before as it is now. Two such records are not joined by
 	// their likeness, but they can be a doubtful pair.
 	Unchanged bool
@@ -31,6 +35,8 @@ type Input struct {
 	// Columns are the names of what is compared. They help to recognise coordinates, years and quantities.
 	Columns []string
 	Records []Record
+	// Tolerances say, by the name of a column, which of its numbers are equal.
+	Tolerances map[string]measure.Tolerance
 	// Duplicates has the sources in which several records may describe the same thing.
 	Duplicates map[string]bool
 	// Same and Different are people's answers. Different prevails, and an earlier Same prevails over a later one.
@@ -153,13 +159,16 @@ func newMatcher(in Input) *matcher {
 			r.repeats = before.Source == from.Source && slices.Equal(before.Values, from.Values) && slices.Equal(before.Equal, from.Equal)
 		}
 		for _, value := range from.Equal {
-			r.equal = append(r.equal, strings.ToLower(strings.Join(strings.Fields(value), " ")))
+			r.equal = append(r.equal, folded(value))
 		}
 		m.records[i], m.position[at], m.sourceOf = r, int32(i), append(m.sourceOf, r.source)
 	}
 	m.readColumns()
 	return m
 }
+
+// folded is a text without regard to its case and spacing.
+func folded(text string) string { return strings.ToLower(strings.Join(strings.Fields(text), " ")) }
 
 // value is the text of a record in a column.
 func (m *matcher) value(r *record, column int) string {

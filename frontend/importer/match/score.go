@@ -166,7 +166,7 @@ func (m *matcher) withNumbers(a, b *record, texts float64) float64 {
 
 // agreement is 1 for equal numbers, and negative for those that speak against a pair.
 func (m *matcher) agreement(a, b *record, column int) (agreement, weight float64) {
-	x, y := float64(a.cells[column]), float64(b.cells[column])
+	x, y := m.numbers(a, b, column)
 	switch m.columns[column].kind {
 	case latitude:
 		// The slope within nearKm lets the nearer of two namesakes win.

@@ -19,13 +19,16 @@
 //
 // Invariants
 //   - A key is a digest of the records that its row began with, and of a round that is higher than that of
-//     any key in use. So no other row ever gets it, even after an undo.
+//     any key in use. So no other row ever gets it, even after an undo. A load that is repeated after its undo
+//     gives the keys that it gave before (undo.go).
 //   - The same files give the same keys on an empty cluster, and loading them again writes nothing.
 //   - Answers prevail over matches. They are stored before the aliases that follow from them, and every
 //     later load or answer completes what an interruption has left.
 //   - A key follows the thing. A record with the values of one whose id has vanished takes its place (ids.go), and
 //     when a row splits, the part that has changed least keeps the key (heirs.go). What is less clear becomes a
 //     pair that waits until it is answered (key_doubts.go).
+//   - A record that has become something else keeps neither its key nor the answers that joined it (lapsed_answers.go).
+//   - Values that the job calls equal are compared as one (equal_values.go).
 //   - An edition whose ids seem to be renumbered is stopped (renumbered.go).
 //   - A row has at most MaxRecords records, and never more names than a node reads.
 //   - No note, pair or key holds a value, and each is erased with its records.

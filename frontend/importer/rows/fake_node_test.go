@@ -40,6 +40,8 @@ type fakeNode struct {
 	requests []string
 	// predicates are the descriptions of the job.
 	predicates []*assertion.Predicate
+	// clubs are its aliases for the predicate "club".
+	clubs importer.Entities
 }
 
 func newFakeNode(t *testing.T) *fakeNode {
@@ -273,7 +275,7 @@ func (n *fakeNode) tryLoad(spec Spec, o Options, contents ...string) (*Report, e
 	if err := m.Begin(ctx, o); err != nil {
 		return nil, err
 	}
-	report, expected, err := m.Compare(ctx, files, slices.Clone(n.stored), strings.NewReplacer("Deutschland", "Germany").Replace)
+	report, expected, err := m.Compare(ctx, files, slices.Clone(n.stored), EqualNames{"": {"Deutschland": "Germany"}, "club": n.clubs})
 	if err != nil {
 		return nil, err
 	}

@@ -65,6 +65,21 @@ func valuesUpTo(ctx context.Context, node *client.Client, q client.Query, upTo u
 	return values, nil
 }
 
+// lastUnchanged returns a log index at which a record had its values of the last edition. That is the present one,
+// unless a load that was undone has stored others since.
+func (m *Matching) lastUnchanged(ctx context.Context, r *record) (index uint64, _ error) {
+	if len(r.source.stored.undone[r.name]) == 0 {
+		return m.options.Node.SeenIndex(), nil
+	}
+	for a, err := range m.claimsOf(ctx, r.source, map[string]note{r.name: {}}, nil) {
+		if err != nil {
+			return 0, fmt.Errorf("read the earlier values of %s: %w", table.Name(r.name), err)
+		}
+		index = max(index, a.LogIndex)
+	}
+	return index, nil
+}
+
 // readLast returns the last values of a former record of a source, by the main names of their predicates.
 func (m *Matching) readLast(ctx context.Context, s *source, name string) (texts, error) {
 	stated, err := valuesUpTo(ctx, m.options.Node, client.Query{Subject: name, Source: new(client.SourceHash(s.name))}, math.MaxUint64)
@@ -89,20 +104,18 @@ const maxFormerIDs = 16
 // Each entry has the digest of a name and the log index of the last answer on it, because later answers on that
 // name are about whatever has it then.
 func (all answers) handOver(name, formerly string) string {
-	var last uint64
-	for _, a := range all {
-		if a.A == name || a.B == name {
-			last = max(last, a.logIndex)
-		}
-	}
-	if last == 0 {
+	last := all.lastOn(name, math.MaxUint64)
+	entries := strings.Fields(formerly)
+	entry := fmt.Sprint(digest([]string{name}), "@", last)
+	if last == 0 || slices.Contains(entries, lapsedMark+entry) { // none was given while the record had the name
 		return formerly
 	}
-	entries := append(strings.Fields(formerly), fmt.Sprint(digest([]string{name}), "@", last))
+	entries = append(entries, entry)
 	return strings.Join(entries[max(0, len(entries)-maxFormerIDs):], " ")
 }
 
 // givenOn returns the answers that stand, the newest first, with the names that their records have now.
+// It leaves out those that have lapsed.
 func (all answers) givenOn(members []member) []storedAnswer {
 	type heir struct {
 		name string
@@ -120,11 +133,16 @@ func (all answers) givenOn(members []member) []storedAnswer {
 	if len(heirs) == 0 {
 		return all.given()
 	}
-	nameNow := func(name string, answered uint64) string {
+	nameNow := func(name string, a storedAnswer) string {
 		first := heir{name, math.MaxUint64}
 		for _, h := range heirs[digest([]string{name})] {
-			if answered <= h.upTo && h.upTo < first.upTo {
+			if a.logIndex <= h.upTo && h.upTo < first.upTo {
 				first = h
+			}
+		}
+		for _, h := range heirs[lapsedMark+digest([]string{name})] {
+			if a.Same && a.logIndex <= h.upTo && h.upTo < first.upTo {
+				return ""
 			}
 		}
 		return first.name
@@ -132,9 +150,9 @@ func (all answers) givenOn(members []member) []storedAnswer {
 	var given []storedAnswer
 	seen := map[[2]string]bool{}
 	for _, a := range all.given() {
-		first, second := nameNow(a.A, a.logIndex), nameNow(a.B, a.logIndex)
+		first, second := nameNow(a.A, a), nameNow(a.B, a)
 		a.A, a.B = min(first, second), max(first, second)
-		if pair := [2]string{a.A, a.B}; a.A != a.B && !seen[pair] {
+		if pair := [2]string{a.A, a.B}; a.A != "" && a.A != a.B && !seen[pair] {
 			seen[pair], given = true, append(given, a)
 		}
 	}

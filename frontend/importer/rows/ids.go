@@ -3,6 +3,7 @@ package rows
 import (
 	"context"
 	"maps"
+	"math"
 	"slices"
 
 	"github.com/stemedb/stemedb/frontend/importer/match"
@@ -40,7 +41,7 @@ func (m *Matching) followIDs(ctx context.Context, s *source, records []*record, 
 	}
 	if !s.hasIDs { // these were followed by their likeness
 		for _, r := range differing {
-			if r.earlier.rules == r.rules {
+			if r.hasRulesOf(r.earlier) {
 				m.layout.changed[r.name] = edited
 			}
 		}
@@ -69,6 +70,7 @@ func (m *Matching) followIDs(ctx context.Context, s *source, records []*record, 
 		if p, found := successors[r]; found {
 			m.succeed(r, p)
 		}
+		m.letAnswersLapse(r)
 	}
 	return nil
 }
@@ -122,18 +124,18 @@ const commonWordSample = 1000
 func (m *Matching) compareWithEarlier(changed []*record, earlier map[string]texts, all []*record) {
 	var before, after [][]string
 	for _, r := range changed {
-		before = append(before, earlier[r.name].of(m.by))
-		after = append(after, r.texts.of(m.by))
+		before = append(before, m.equated(earlier[r.name], m.by))
+		after = append(after, m.equated(r.texts, m.by))
 	}
 	for i := 0; i < len(all); i += len(all)/commonWordSample + 1 {
-		after = append(after, all[i].texts.of(m.by))
+		after = append(after, m.equated(all[i].texts, m.by))
 	}
 	editions := match.CompareEditions(m.by, before, after)
 	for i, r := range changed {
 		switch {
 		case !slices.Equal(before[i], after[i]) && editions.MayDiffer(i, i):
 			m.layout.changed[r.name], r.resemblance = replaced, editions.Similarity(i, i)
-		case r.earlier.rules == "" || r.earlier.rules == r.rules:
+		case r.earlier.rules == "" || r.hasRulesOf(r.earlier):
 			m.layout.changed[r.name] = edited
 		default: // its digest differs because the job compares other predicates now
 		}
@@ -150,14 +152,15 @@ func (m *Matching) readReturns(ctx context.Context, s *source, records []*record
 		if !m.hasReturned(r) {
 			continue
 		}
+		r.formerly = former.formerly
 		if former.values == r.values {
-			r.formerly = former.formerly
 			continue
 		}
 		if occupied == nil {
 			occupied = m.keysOfLastEdition()
 		}
-		if occupied[key] { // the records that have stayed in the row come first
+		answered := r.formerly != "" || m.answers.lastOn(r.name, math.MaxUint64) > 0
+		if occupied[key] && !answered { // the records that have stayed in the row come first
 			m.layout.changed[r.name] = replaced
 			continue
 		}
@@ -200,12 +203,12 @@ func (m *Matching) freedIDs(ctx context.Context, s *source, records, differing [
 	for _, name := range names {
 		p := predecessor{name, m.layout.keys[name], s.stored.notes[name]}
 		values := p.values
-		if len(records) > 0 && p.rules != records[0].rules { // the stored digest is of other predicates
+		if len(records) > 0 && !p.hasRulesOf(records[0].note) { // the stored digest is of other predicates
 			earlier, err := m.earlierValues(ctx, s, records)
 			if err != nil {
 				return nil, err
 			}
-			values = digest(earlier[name].of(slices.Concat(m.by, m.equal)))
+			values = digest(earlier[name].of(m.compared()))
 		}
 		if p.key != "" {
 			freed[values] = append(freed[values], p)
@@ -242,7 +245,7 @@ func (m *Matching) successors(s *source, records []*record, freed map[string][]p
 }
 
 func (m *Matching) hasValues(r *record) bool {
-	return slices.ContainsFunc(r.texts.of(m.by), func(text string) bool { return text != "" })
+	return slices.ContainsFunc(m.equated(r.texts, m.by), func(text string) bool { return text != "" })
 }
 
 // succeed gives a record the row, the age and the answers of its predecessor.

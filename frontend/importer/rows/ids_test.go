@@ -64,7 +64,6 @@ func TestWhichRecordsAKeyFollows(t *testing.T) {
 		"reused in the first of three":   {editions: []string{three, "5,Y; 5,E; 5,E"}, holders: "b:5 c:5"},
 		"reused in a common town":        {editions: []string{"5,E|6,Ida Roth,Krems; 5,E; 5,E", "5,Ulf Brandt,Krems|6,Ida Roth,Krems; 5,E; 5,E"}, holders: "b:5 c:5"},
 		"reused beside corrections":      {editions: []string{three, "5,Y; 5,Elena Marsch,Krems; 5,Elena Marsch,Krems"}, holders: "b:5 c:5"},
-		"renamed in one after the other": {editions: []string{two, "5,Y; 5,E", "5,Y; 5,Y"}, holders: "a:5 b:5"},
 
 		"a new id and a similar name":   {[]string{alone, "9,Elena Marsh-Ito,Krems"}, "", "a:5?a:9", "a:9", ""},
 		"two new namesakes":             {[]string{alone, "8,E|9,E"}, "", "a:5?a:8 a:5?a:9", "a:8", ""},
@@ -77,9 +76,12 @@ func TestWhichRecordsAKeyFollows(t *testing.T) {
 		"changed in the second":         {[]string{two, "5,E; 5,Y"}, "a:5", "a:5?b:5", "a:5 b:5", "a:5"},
 		"changed in two of three":       {[]string{three, "5,Y; 5,Y; 5,E"}, "c:5", "a:5?c:5", "a:5 b:5 c:5", "c:5"},
 		"the other record goes too":     {[]string{two, "5,Y; 5,E", "5,Y;"}, "", "a:5?b:5", "a:5", ""},
-		"changed in its only source":    {[]string{alone, "5,Y"}, "a:5", "a:5?a:5@before-2", "a:5", ""},
-		"changed in all sources":        {[]string{two, "5,Y; 5,Y"}, "a:5 b:5", "a:5?a:5@before-2", "a:5 b:5", ""},
-		"changed after a gap":           {[]string{alone, "", "5,Y"}, "a:5", "a:5?a:5@before-2", "a:5", ""},
+		"changed in its only source":    {[]string{alone, "5,Y"}, "", "a:5?a:5@before-2", "a:5", ""},
+		"changed in all sources":        {[]string{two, "5,Y; 5,Y"}, "", "a:5?a:5@before-2", "a:5 b:5", ""},
+		"changed after a gap":           {[]string{alone, "", "5,Y"}, "", "a:5?a:5@before-2", "a:5", ""},
+		"changed one after the other":   {[]string{two, "5,Y; 5,E", "5,Y; 5,Y"}, "", "b:5?b:5@before-2", "a:5 b:5", ""},
+		"changed into two things":       {[]string{two, "5,Y; 5,Otto Quill,Zug"}, "", "a:5?a:5@before-2 b:5?b:5@before-2", "a:5", ""},
+		"renumbered and corrected":      {[]string{"5,E|6,Y", "5,Y|9,Elena Marsh-Ito,Krems"}, "", "a:5@before-2?a:9", "a:9", ""},
 		"changed into another row":      {[]string{"5,E; 7,Y", "5,Y; 7,Y"}, "", "a:5?a:5@before-2", "a:5 b:7", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -206,12 +208,27 @@ func TestANoteRemembersOnlyTheLastIDsWithAnswers(t *testing.T) {
 	same(t, "the entries", fmt.Sprint(len(entries), " ", entries[0]), fmt.Sprint(maxFormerIDs, " ", digest([]string{"a:2"}), "@3"))
 }
 
-func TestAnAnswerThatHoldsAReplacedRecordIsNamed(t *testing.T) {
+func TestAnAnswerDoesNotHoldWhatHasBecomeSomethingElse(t *testing.T) {
 	n := newFakeNode(t)
 	n.decide("a:5", "b:5", true)
 	n.loadPeople("5," + elena + "; 5," + elena)
-	same(t, "the warnings", n.loadPeople("5,"+yusuf+"; 5,"+elena).Warnings, []string{"a:5 has little in common with what its id named before, " +
-		"but an answer keeps it in its row; if it is something else now, take it out with stemectl names pairs part"})
+	key := n.keyOf("a:5")
+	n.loadPeople("5," + yusuf + "; 5," + elena)
+	same(t, "the key", n.holders(key), "b:5")
+	same(t, "the pairs", n.waiting(), []string{"a:5?b:5"})
+	_, err := n.give(Answer{"a:5", "b:5", true})
+	same(t, "the key after the same answer again", n.holders(key)+message(err), "a:5 b:5")
+}
+
+func TestAnAnswerDoesNotFallToTheNextHolderOfAnID(t *testing.T) {
+	n := newFakeNode(t)
+	n.decide("a:5", "b:5", true)
+	n.loadPeople("5," + elena + "; 5," + elena)
+	n.loadPeople("9," + elena + "|5," + yusuf + "; 5," + elena)
+	n.loadPeople("5," + yusuf + "; 5," + elena)
+	same(t, "the key", n.holders(n.keyOf("b:5")), "b:5")
+	n.loadPeople("7," + yusuf + "; 5," + elena)
+	same(t, "the key once that holder has moved on", n.holders(n.keyOf("b:5")), "b:5")
 }
 
 func TestWhichAnswersOnFormerRecordsAreRefused(t *testing.T) {

@@ -9,7 +9,6 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/importer/match"
-	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/internal/recordname"
 )
 
@@ -18,9 +17,7 @@ const (
 	reasonLeft = "They were in one row until one of them changed. The thing may have been renamed, or the id may name something else now. " +
 		"The key stays with the record that has changed less, and is the key of both if they are the same."
 	reasonReplaced = "The record has little in common with what its id named before. The thing may have been renamed, or the id may name something else now. " +
-		"The record has kept the key and its decisions, and gives them up if the two are different."
-	reasonMoved = "The record has little in common with what its id named before, and has joined another row. " +
-		"The key of its earlier row and its decisions follow only if the two are the same."
+		"The record has another key, and gets the earlier one back with its decisions if the two are the same."
 	reasonNewID = "One record is gone and the other is new, so the thing may have got another id. " +
 		"The key of the earlier row and its decisions follow only if the two are the same."
 )
@@ -33,17 +30,23 @@ type keyDoubts struct {
 	*Matching
 	records map[string]*record
 	rows    [][]member
-	round   int
 	// earlier has the names of what records were before this load.
 	earlier map[string]string
+	// numbers has the highest number among the names that earlier loads have given in this way, by record.
+	numbers map[string]int
 	found   []doubt
 	// rowsWith counts the rows that have each value. It is nil until it is needed.
 	rowsWith map[sourceValue]int
 }
 
 // doubtKeys finds those pairs. It changes the layout where a key has to wait for the answer.
-func (m *Matching) doubtKeys(ctx context.Context, records []*record, rows [][]member, round int) ([]doubt, error) {
-	k := &keyDoubts{Matching: m, records: make(map[string]*record, len(records)), rows: rows, round: round, earlier: map[string]string{}}
+func (m *Matching) doubtKeys(ctx context.Context, records []*record, rows [][]member) ([]doubt, error) {
+	k := &keyDoubts{Matching: m, records: make(map[string]*record, len(records)), rows: rows, earlier: map[string]string{}, numbers: map[string]int{}}
+	for name := range m.layout.keys {
+		if record, number, isEarlier := recordname.Parse(name); isEarlier {
+			k.numbers[record] = max(k.numbers[record], number)
+		}
+	}
 	bySource := map[*source][]*record{}
 	for _, r := range records {
 		k.records[r.name], bySource[r.source] = r, append(bySource[r.source], r)
@@ -54,10 +57,13 @@ func (m *Matching) doubtKeys(ctx context.Context, records []*record, rows [][]me
 		changedKeys[m.layout.keys[name]] = true
 	}
 	for _, key := range slices.Sorted(maps.Keys(changedKeys)) {
-		if len(parts[key]) > 0 {
-			k.nameReplacedRecords(key, parts[key])
+		k.nameReplacedRecords(key, parts[key])
+		switch {
+		case len(parts[key]) == 0:
+		case parts[key][0].change == replaced:
+			parts[key] = k.retire(parts[key])
+		default:
 			k.askAboutLeavers(parts[key])
-			k.askAboutKeeper(key, parts[key][0])
 		}
 	}
 	for record, key := range m.layout.reused {
@@ -70,13 +76,46 @@ func (m *Matching) doubtKeys(ctx context.Context, records []*record, rows [][]me
 			}
 		}
 	}
-	return k.found, nil
+	err := k.noteEarlierValues(ctx)
+	return k.found, err
+}
+
+// noteEarlierValues says where a reviewer finds the values of each earlier name that is asked about. That is in the
+// pair of this name and its record, which is therefore stored even if it does not wait.
+func (k *keyDoubts) noteEarlierValues(ctx context.Context) (err error) {
+	asked, own := map[string]bool{}, map[string]int{}
+	for i, d := range k.found {
+		asked[d.first] = true
+		asked[d.second] = true
+		if d.isAboutOneID() {
+			own[d.first] = i
+		}
+	}
+	for record, earlier := range k.earlier {
+		if !asked[earlier] {
+			continue
+		}
+		if _, has := own[record]; !has {
+			own[record] = len(k.found)
+			k.ask(record, earlier, 0, "").Rival = true
+		}
+		if k.found[own[record]].Before, err = k.lastUnchanged(ctx, k.records[record]); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (k *keyDoubts) ask(a, b string, similarity float64, reason string) *doubt {
 	similarity = math.Round(100*similarity) / 100
+	var lapsed uint64
+	for _, name := range []string{a, b} {
+		if r := k.records[name]; r != nil {
+			lapsed = max(lapsed, r.lapsed)
+		}
+	}
 	k.found = append(k.found, doubt{first: min(a, b), second: max(a, b), Similarity: similarity, Chance: similarity,
-		Reason: reason, AboutKey: true, since: math.MaxUint64})
+		Reason: reason, AboutKey: true, Lapsed: lapsed, since: math.MaxUint64})
 	return &k.found[len(k.found)-1]
 }
 
@@ -91,10 +130,10 @@ func (k *keyDoubts) nameReplacedRecords(key string, parts []part) {
 	}
 }
 
-// nameEarlier gives what a record was before a name in the row with a key. Several loads can have one round, so
-// it looks for a free name. Otherwise an answer on an earlier change of the record would count for this one too.
+// nameEarlier gives what a record was before a name in the row with a key. The name depends only on the record's
+// own history, so that a load which is undone and repeated finds the answers on it again.
 func (k *keyDoubts) nameEarlier(record, key string) {
-	for number := k.round; ; number++ {
+	for number := max(k.numbers[record], 1) + 1; ; number++ {
 		if name := recordname.Earlier(record, number); k.records[name] == nil && k.layout.keys[name] == "" {
 			k.layout.keys[name], k.earlier[record] = key, name
 			return
@@ -125,7 +164,7 @@ func (k *keyDoubts) askAboutLeavers(parts []part) {
 			continue
 		}
 		leaver := k.records[leavers[0].name]
-		editions := match.CompareEditions(k.by, [][]string{keeper.texts.of(k.by)}, [][]string{leaver.texts.of(k.by)})
+		editions := match.CompareEditions(k.by, [][]string{k.equated(keeper.texts, k.by)}, [][]string{k.equated(leaver.texts, k.by)})
 		k.ask(keeper.name, leaver.name, editions.Similarity(0, 0), reasonLeft)
 	}
 }
@@ -136,11 +175,11 @@ func (k *keyDoubts) isSomethingElse(r *record, rest part) bool {
 	if k.layout.changed[r.name] != replaced {
 		return false
 	}
-	others := [][]string{r.source.earlier[r.name].of(k.by)}
+	others := [][]string{k.equated(r.source.earlier[r.name], k.by)}
 	for _, m := range rest.members {
-		others = append(others, k.records[m.name].texts.of(k.by))
+		others = append(others, k.equated(k.records[m.name].texts, k.by))
 	}
-	for column, text := range r.texts.of(k.by) {
+	for column, text := range k.equated(r.texts, k.by) {
 		value := newSourceValue(r.source, column, text)
 		shared := slices.ContainsFunc(others, func(other []string) bool { return newSourceValue(r.source, column, other[column]) == value })
 		if text != "" && shared && k.isTelling(value) {
@@ -175,7 +214,7 @@ func (k *keyDoubts) countRowsByValue() map[sourceValue]int {
 		clear(inRow)
 		for _, m := range row {
 			r := k.records[m.name]
-			for column, text := range r.texts.of(k.by) {
+			for column, text := range k.equated(r.texts, k.by) {
 				inRow[newSourceValue(r.source, column, text)] = true
 			}
 		}
@@ -190,52 +229,32 @@ func (k *keyDoubts) byChange(a, b member) int {
 	return int(k.layout.changed[a.name] - k.layout.changed[b.name])
 }
 
-// askAboutKeeper proposes a record with what it was before, if all records that are left with its key were replaced.
-// They keep the key meanwhile, unless they have joined a row that has another.
-func (k *keyDoubts) askAboutKeeper(key string, keeper part) {
-	if keeper.change != replaced {
-		k.warnOfHeldRecords(keeper)
-		return
-	}
-	r, reason := k.records[keeper.members[0].name], reasonReplaced
-	for _, other := range k.rows[keeper.row] {
-		own := k.layout.keys[other.name]
-		if own == "" || own == key || k.layout.changed[other.name] == replaced {
-			continue
+// retire takes the key from a row whose records were all replaced, and proposes each of its parts with what it was
+// before. It returns the parts that keep their claim to the key, because a person has answered that already.
+func (k *keyDoubts) retire(parts []part) (kept []part) {
+	for _, p := range parts {
+		r := k.records[p.members[0].name]
+		if k.answers.on(*k.ask(r.name, k.earlier[r.name], r.resemblance, reasonReplaced)).Same {
+			kept = append(kept, p)
+		} else {
+			k.layout.leaving[r.name] = true
 		}
-		if other.round < roundOf(own) { // it has left a row too, so the sources have made the same change one after the other
-			return
-		}
-		reason = reasonMoved
 	}
-	if reason == reasonMoved {
-		k.layout.leaving[r.name] = true
-	}
-	k.ask(r.name, k.earlier[r.name], r.resemblance, reason).Before = k.options.Node.SeenIndex()
+	return kept
 }
 
-// warnOfHeldRecords names the replaced records that stay in a row because a person has once put them there.
-func (k *keyDoubts) warnOfHeldRecords(p part) {
-	for _, m := range k.stayers(p) {
-		if k.layout.changed[m.name] != replaced {
-			continue
-		}
-		for _, a := range k.answers {
-			if a.Same && (a.A == m.name || a.B == m.name) {
-				k.warn("%s has little in common with what its id named before, but an answer keeps it in its row; "+
-					"if it is something else now, take it out with stemectl names pairs part", table.Name(m.name))
-				break
-			}
-		}
-	}
-}
-
-// askAboutNewIDs proposes new records of a source for those that are gone and have left their key without a record.
+// askAboutNewIDs proposes the new and the replaced records of a source for those that have left their key without a record,
+// because they are gone or their id names something else.
 func (k *keyDoubts) askAboutNewIDs(ctx context.Context, s *source, records []*record, parts map[string][]part) error {
 	var fresh []*record
 	byValues := map[string][]*record{}
+	recent := maps.Clone(s.vanished)
 	for _, r := range records {
-		if k.layout.keys[r.name] == "" && k.hasValues(r) {
+		if was, known := s.stored.notes[r.name]; known && k.earlier[r.name] != "" {
+			recent[k.earlier[r.name]] = was
+		}
+		isNew := k.layout.keys[r.name] == "" || k.layout.changed[r.name] == replaced && k.earlier[r.name] != ""
+		if isNew && k.hasValues(r) {
 			fresh, byValues[r.values] = append(fresh, r), append(byValues[r.values], r)
 		}
 	}
@@ -243,7 +262,7 @@ func (k *keyDoubts) askAboutNewIDs(ctx context.Context, s *source, records []*re
 		return nil
 	}
 	gone := maps.Clone(s.stored.former)
-	maps.Copy(gone, s.vanished)
+	maps.Copy(gone, recent)
 	var unexplained []string
 	asked := map[string]int{}
 	for _, name := range slices.Sorted(maps.Keys(gone)) {
@@ -256,7 +275,7 @@ func (k *keyDoubts) askAboutNewIDs(ctx context.Context, s *source, records []*re
 			k.ask(name, namesakes[(asked[values]+i)%len(namesakes)].name, 1, reasonNewID)
 		}
 		asked[values]++
-		if _, recent := s.vanished[name]; recent && len(namesakes) == 0 {
+		if _, isRecent := recent[name]; isRecent && len(namesakes) == 0 {
 			unexplained = append(unexplained, name)
 		}
 	}
@@ -269,10 +288,13 @@ func (k *keyDoubts) askAboutNewIDs(ctx context.Context, s *source, records []*re
 	}
 	var before, after [][]string
 	for _, name := range unexplained {
-		before = append(before, earlier[name].of(k.by))
+		if _, vanished := s.vanished[name]; !vanished {
+			name, _, _ = recordname.Parse(name)
+		}
+		before = append(before, k.equated(earlier[name], k.by))
 	}
 	for _, r := range fresh {
-		after = append(after, r.texts.of(k.by))
+		after = append(after, k.equated(r.texts, k.by))
 	}
 	pairs, err := match.Similar(ctx, k.by, before, after)
 	if err != nil || len(pairs) == 0 {
@@ -280,7 +302,7 @@ func (k *keyDoubts) askAboutNewIDs(ctx context.Context, s *source, records []*re
 	}
 	editions := match.CompareEditions(k.by, before, after)
 	for _, p := range pairs {
-		if !editions.MayDiffer(p[0], p[1]) {
+		if !editions.MayDiffer(p[0], p[1]) && unexplained[p[0]] != k.earlier[fresh[p[1]].name] {
 			k.ask(unexplained[p[0]], fresh[p[1]].name, editions.Similarity(p[0], p[1]), reasonNewID)
 		}
 	}
@@ -296,9 +318,9 @@ func (m *Matching) noteKeyDoubts(all map[string]doubt, found []doubt, keys map[s
 			current[name], occupied[keys[name]] = true, true
 		}
 	}
-	isOpen := func(d doubt, subject string) bool {
+	isOpen := func(d doubt) bool {
 		first, second := keys[d.first], keys[d.second]
-		if first == "" || second == "" || m.answers[subject].A != "" || !current[d.first] && !current[d.second] {
+		if first == "" || second == "" || m.answers.on(d).A != "" || !current[d.first] && !current[d.second] {
 			return false
 		}
 		if first == second {
@@ -317,7 +339,7 @@ func (m *Matching) noteKeyDoubts(all map[string]doubt, found []doubt, keys map[s
 	for _, d := range append(doubts, found...) {
 		subject := assertion.PairSubject(d.first, d.second)
 		first, second := m.sourceOf(d.first), m.sourceOf(d.second)
-		if first == nil || second == nil || changed && !isOpen(d, subject) {
+		if first == nil || second == nil || changed && !isOpen(d) {
 			continue
 		}
 		d.Duplicates = [2]bool{slices.Contains(m.spec.Duplicates, first.name), slices.Contains(m.spec.Duplicates, second.name)}
@@ -346,5 +368,6 @@ func (m *Matching) sourceOf(record string) *source {
 
 // isAboutOneID reports whether a doubt compares a record with what it was before.
 func (d doubt) isAboutOneID() bool {
-	return d.AboutKey && (recordname.IsEarlier(d.first) || recordname.IsEarlier(d.second))
+	record, _, _ := recordname.Parse(d.second)
+	return d.AboutKey && recordname.IsEarlier(d.second) && record == d.first
 }

@@ -63,7 +63,7 @@ type doubt struct {
 	// Tied says that another record fits one of them just as well. That record is not named here, where its
 	// erasure would not reach. It is in another tied pair with one of these records.
 	Tied bool `json:"tied,omitempty"`
-	// Rival says that the pair does not wait, and is only stored to name such a record.
+	// Rival says that the pair does not wait, and is only stored to name such a record, or for its Before.
 	Rival bool `json:"rival,omitempty"`
 	// More counts the doubtful pairs that did not fit into the queue. Only the last one that did has the count.
 	More int `json:"more,omitempty"`
@@ -74,6 +74,8 @@ type doubt struct {
 	AboutKey bool `json:"about_key,omitempty"`
 	// Before is a log index at which a record still was what the pair compares it with.
 	Before uint64 `json:"before,omitempty"`
+	// Lapsed is the log index up to which answers on these names were about something else (lapsed_answers.go).
+	Lapsed uint64 `json:"lapsed,omitempty"`
 	// since is the log index of its claim.
 	since uint64
 }
@@ -95,12 +97,20 @@ type ledger struct {
 	doubts map[string]doubt
 	// former has the last notes of the records that are gone, if the query has asked for superseded claims.
 	former map[string]note
+	// undone has, for such a query, the notes that are newer than the one that counts. Their loads were undone.
+	undone map[string][]pastNote
 	// newest is the highest log index of their claims.
 	newest uint64
 }
 
+// pastNote has the digest of the values in a note that no longer counts, and the log index of its claim.
+type pastNote struct {
+	values string
+	since  uint64
+}
+
 func newLedger() *ledger {
-	return &ledger{notes: map[string]note{}, doubts: map[string]doubt{}, former: map[string]note{}}
+	return &ledger{notes: map[string]note{}, doubts: map[string]doubt{}, former: map[string]note{}, undone: map[string][]pastNote{}}
 }
 
 func (l *ledger) equal(other *ledger) bool {
@@ -113,6 +123,7 @@ func (l *ledger) equal(other *ledger) bool {
 // readLedger reads the notes and doubts that a query selects. It ignores claims of any other form.
 func readLedger(ctx context.Context, node *client.Client, q client.Query) (*ledger, error) {
 	l, formerSince := newLedger(), map[string]uint64{}
+	currentSince := map[string]uint64{}
 	q.Limit, q.IncludeRetracted = v1.MaxLimit, true
 	for a, err := range node.All(ctx, q) {
 		if err != nil {
@@ -120,11 +131,21 @@ func readLedger(ctx context.Context, node *client.Client, q client.Query) (*ledg
 		}
 		if !a.Superseded {
 			l.add(a)
+			currentSince[a.Subject] = a.LogIndex
 			continue
 		}
-		if n, ok := readNote(a); ok && !a.Void && a.LogIndex > formerSince[a.Subject] {
+		n, ok := readNote(a)
+		if !ok || a.Void {
+			continue
+		}
+		l.undone[a.Subject] = append(l.undone[a.Subject], pastNote{n.values, a.LogIndex})
+		if a.LogIndex > formerSince[a.Subject] {
 			l.former[a.Subject], formerSince[a.Subject] = n, a.LogIndex
 		}
+	}
+	for name, notes := range l.undone {
+		since, isCurrent := currentSince[name]
+		l.undone[name] = slices.DeleteFunc(notes, func(n pastNote) bool { return !isCurrent || n.since < since })
 	}
 	for name := range l.notes {
 		delete(l.former, name)
@@ -262,14 +283,14 @@ func (all answers) given() []storedAnswer {
 // given a record of the same source.
 func (all answers) waiting(doubts map[string]doubt, keys map[string]string) (waiting []doubt) {
 	rows := func(a, b string) [2]string { return [2]string{min(keys[a], keys[b]), max(keys[a], keys[b])} }
-	known := map[[2]string]bool{}
+	answered, listed := map[[2]string]uint64{}, map[[2]string]bool{}
 	rowAndSource := func(inRowOf, record string) [2]string {
 		source, _, _ := (&assertion.Alias{Name: record, Canonical: keys[record]}).Record()
 		return [2]string{keys[inRowOf], source}
 	}
 	filled := map[[2]string]uint64{}
 	for _, a := range all {
-		known[rows(a.A, a.B)] = true
+		answered[rows(a.A, a.B)] = max(answered[rows(a.A, a.B)], a.logIndex)
 		if a.Same {
 			for _, at := range [][2]string{rowAndSource(a.A, a.B), rowAndSource(a.B, a.A)} {
 				filled[at] = max(filled[at], a.logIndex)
@@ -278,14 +299,14 @@ func (all answers) waiting(doubts map[string]doubt, keys map[string]string) (wai
 	}
 	for _, d := range slices.SortedFunc(maps.Values(doubts), likeliestFirst) {
 		if d.isAboutOneID() && keys[d.first] == keys[d.second] {
-			if keys[d.first] != "" && all[assertion.PairSubject(d.first, d.second)].A == "" {
+			if keys[d.first] != "" && !d.Rival && all.on(d).A == "" {
 				waiting = append(waiting, d)
 			}
 			continue
 		}
 		taken := !d.Duplicates[0] && filled[rowAndSource(d.second, d.first)] > d.since || !d.Duplicates[1] && filled[rowAndSource(d.first, d.second)] > d.since
-		if pair := rows(d.first, d.second); !d.Rival && !taken && pair[0] != "" && pair[0] != pair[1] && !known[pair] {
-			known[pair], waiting = true, append(waiting, d)
+		if pair := rows(d.first, d.second); !d.Rival && !taken && pair[0] != "" && pair[0] != pair[1] && answered[pair] <= d.Lapsed && !listed[pair] {
+			listed[pair], waiting = true, append(waiting, d)
 		}
 	}
 	return waiting

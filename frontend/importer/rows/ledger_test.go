@@ -23,7 +23,7 @@ func TestALedgerIgnoresClaimsOfOtherForms(t *testing.T) {
 	n.propose("s", doubt{first: "a:1", second: "a:1"})
 	got, err := readLedger(t.Context(), n.client, client.Query{})
 	proposed.since = 2
-	want := &ledger{notes: map[string]note{"a:1": {3, 1, "rules", "values", "whole", "", ""}}, doubts: map[string]doubt{pair: proposed}, former: map[string]note{}, newest: 7}
+	want := &ledger{notes: map[string]note{"a:1": {3, 1, "rules", "values", "whole", "", ""}}, doubts: map[string]doubt{pair: proposed}, former: map[string]note{}, undone: map[string][]pastNote{}, newest: 7}
 	if err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v and %v", got, err)
 	}

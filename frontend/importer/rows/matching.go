@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"sync"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -72,32 +73,36 @@ type Matching struct {
 	spec    Spec
 	sources map[string]*source
 	options Options
-	// by and equal are the main names of the spec's predicates, and stated has those of all files.
-	by, equal []string
-	stated    map[string]bool
+	// by, equal and code are the main names of the spec's predicates, and stated has those of all files.
+	by, equal, code []string
+	stated          map[string]bool
 	// spellings has the first spelling of each predicate, if the load adopts spellings.
 	spellings map[string]string
-	answers   answers
-	layout    *layout
-	report    Report
+	equalValues
+	answers answers
+	layout  *layout
+	report  Report
 }
 
 func (m *Matching) warn(format string, args ...any) {
 	m.report.Warnings = append(m.report.Warnings, fmt.Sprintf(format, args...))
 }
 
+// compared are all predicates whose values decide the row of a record.
+func (m *Matching) compared() []string { return slices.Concat(m.by, m.equal, m.code) }
+
 // Begin reads the earlier matches and the answers. The load is published only if no other has come since.
 func (m *Matching) Begin(ctx context.Context, o Options) (err error) {
-	m.options, m.stated, m.spellings, m.report, m.by, m.equal = o, map[string]bool{}, map[string]string{}, Report{}, nil, nil
-	for i, predicate := range slices.Concat(m.spec.By, m.spec.Equal) {
-		if predicate, err = m.mainName(ctx, predicate); err != nil {
+	m.options, m.stated, m.spellings, m.report = o, map[string]bool{}, map[string]string{}, Report{}
+	names := slices.Concat(m.spec.By, m.spec.Equal, m.spec.Code)
+	for i := range names {
+		if names[i], err = m.mainName(ctx, names[i]); err != nil {
 			return err
-		} else if i < len(m.spec.By) {
-			m.by = append(m.by, predicate)
-		} else {
-			m.equal = append(m.equal, predicate)
 		}
 	}
+	m.by = slices.Clone(names[:len(m.spec.By)])
+	m.equal = slices.Clone(names[len(m.by):][:len(m.spec.Equal)])
+	m.code = names[len(m.by)+len(m.equal):]
 	for _, s := range m.sources {
 		s.earlier = nil
 		if err := errors.Join(o.Transaction.Pin(ctx, s.name), o.Transaction.Pin(ctx, assertion.MatchesOf+s.name)); err != nil {
@@ -112,9 +117,12 @@ func (m *Matching) Begin(ctx context.Context, o Options) (err error) {
 }
 
 // Compare matches the records of the files. stored are all aliases of the cluster, which must have been read
-// after Begin. It returns them as they will be. common gives one text for the values that aliases join.
-func (m *Matching) Compare(ctx context.Context, files []File, stored []v1.Alias, common func(string) string) (*Report, []v1.Alias, error) {
+// after Begin. It returns them as they will be.
+func (m *Matching) Compare(ctx context.Context, files []File, stored []v1.Alias, names EqualNames) (*Report, []v1.Alias, error) {
 	m.layout = newLayout(stored)
+	if err := m.readEqualValues(ctx, names); err != nil {
+		return nil, nil, err
+	}
 	records, round, err := m.read(ctx, files)
 	if err != nil {
 		return nil, nil, err
@@ -122,7 +130,7 @@ func (m *Matching) Compare(ctx context.Context, files []File, stored []v1.Alias,
 	if err := m.noteLabel(ctx, records); err != nil {
 		return nil, nil, err
 	}
-	in, changed := m.input(records, common)
+	in, changed := m.input(records)
 	members := make([]member, len(records))
 	for i, r := range records {
 		members[i], r.source.wanted.notes[r.name] = r.member, r.note
@@ -138,7 +146,7 @@ func (m *Matching) Compare(ctx context.Context, files []File, stored []v1.Alias,
 	rows := rowsOf(members, found.Groups)
 	added, removed := m.layout.moveHandles(records)
 	m.layout.heedAnswersOnFormerRecords(members, m.answers)
-	aboutKeys, err := m.doubtKeys(ctx, records, rows, round)
+	aboutKeys, err := m.doubtKeys(ctx, records, rows)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -176,7 +184,7 @@ func (m *Matching) read(ctx context.Context, files []File) (all []*record, round
 		}
 		for _, r := range records {
 			r.round, r.position = round, file.Position
-			if earlier, known := s.stored.notes[r.name]; known && r.refused && slices.Contains(r.texts.of(slices.Concat(m.by, m.equal)), "") {
+			if earlier, known := s.stored.notes[r.name]; known && r.refused && slices.Contains(r.texts.of(m.compared()), "") {
 				r.note = earlier // its edition keeps the value that cannot be read
 			} else if known {
 				r.round, r.position, r.formerly = earlier.round, earlier.position, earlier.formerly
@@ -187,7 +195,7 @@ func (m *Matching) read(ctx context.Context, files []File) (all []*record, round
 		}
 		all, s.wanted = append(all, records...), newLedger()
 	}
-	for _, predicate := range slices.Concat(m.by, m.equal) {
+	for _, predicate := range m.compared() {
 		if len(m.stated) > 0 && !m.stated[predicate] {
 			return nil, 0, fmt.Errorf("match: no source has a value of %s, only of %s: correct the name, or add it to value_columns",
 				table.Quote(predicate), table.List(slices.Sorted(maps.Keys(m.stated))))
@@ -219,20 +227,17 @@ func (m *Matching) readNamed(ctx context.Context, s *source, file File) ([]*reco
 }
 
 // input is what the matcher needs of the records. changed says that one of them is new, changed or gone.
-func (m *Matching) input(records []*record, common func(string) string) (in match.Input, changed bool) {
-	in = match.Input{Columns: m.by, Duplicates: map[string]bool{}, Records: make([]match.Record, len(records))}
+func (m *Matching) input(records []*record) (in match.Input, changed bool) {
+	in = match.Input{Columns: m.by, Tolerances: m.tolerances, Duplicates: map[string]bool{}, Records: make([]match.Record, len(records))}
 	before := 0
 	for _, s := range m.sources {
 		in.Duplicates[s.name], before = slices.Contains(m.spec.Duplicates, s.name), before+len(s.stored.notes)
 	}
 	for i, r := range records {
-		in.Records[i] = match.Record{Source: r.source.name, ID: r.name, Values: r.texts.of(m.by), Equal: r.texts.of(m.equal),
+		in.Records[i] = match.Record{Source: r.source.name, ID: r.name, Values: m.equated(r.texts, m.by), Equal: m.equated(r.texts, m.equal), Codes: m.equated(r.texts, m.code),
 			Unchanged: !m.options.Anew && r.earlier.rules == r.rules && r.earlier.values == r.values && m.layout.keys[r.name] != ""}
 		if !m.options.Anew {
 			in.Records[i].Was = m.layout.earlierGroup(r.name)
-		}
-		for j, value := range in.Records[i].Equal {
-			in.Records[i].Equal[j] = common(value)
 		}
 		changed = changed || !in.Records[i].Unchanged
 	}
@@ -242,8 +247,23 @@ func (m *Matching) input(records []*record, common func(string) string) (in matc
 // arrange gives the rows their keys. It passes over a round in which an erasure has barred one of them.
 func (m *Matching) arrange(ctx context.Context, rows [][]member, round int) (keys map[string]string, _ error) {
 	const tries = 10
+	undoneKeys := sync.OnceValues(func() (map[string]string, error) { return m.undoneKeys(ctx, rows) })
+	barred := map[string]bool{}
 	for try := range tries {
-		m.report.Changes, keys = m.layout.arrange(rows, func(row []member) string { return newKey(m.spec.Prefix, round+try, row) })
+		var unread error
+		m.report.Changes, keys = m.layout.arrange(rows, func(row []member) string {
+			var undone map[string]string
+			undone, unread = undoneKeys()
+			for _, record := range row {
+				if key := undone[record.name]; key != "" && !barred[key] {
+					return key
+				}
+			}
+			return newKey(m.spec.Prefix, round+try, row)
+		})
+		if unread != nil {
+			return nil, fmt.Errorf("read the keys of the loads that were undone: %w", unread)
+		}
 		var request v1.BlockCheckRequest
 		for _, a := range m.report.added {
 			request.Claims = append(request.Claims, v1.CheckedClaim{Subject: a.Canonical})
@@ -251,8 +271,12 @@ func (m *Matching) arrange(ctx context.Context, rows [][]member, round int) (key
 				request.Claims[len(request.Claims)-1].Hash = &hash
 			}
 		}
-		if blocked, err := (&delivery.Screen{Node: m.options.Node}).Blocked(ctx, request); err != nil || len(blocked) == 0 {
+		blocked, err := (&delivery.Screen{Node: m.options.Node}).Blocked(ctx, request)
+		if err != nil || len(blocked) == 0 {
 			return keys, err
+		}
+		for i := range blocked {
+			barred[request.Claims[i].Subject] = true
 		}
 	}
 	return nil, errors.New(`match: an erasure blocks the keys of the rows: lift its block, or give "match" another prefix`)

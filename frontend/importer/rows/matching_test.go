@@ -158,6 +158,8 @@ func answersLast(s *site) {
 	s.load()
 	s.write("survey.csv", strings.Replace(survey, "6,Newport", "6,Casnewydd", 1))
 	s.load()
+	s.hasRows("1|4", "2|", "|3", "3|2", "4|1", "5|", "6|", "|5", "|6", "|7") // it may be another town now
+	s.answer("survey:6", "atlas:5", true)
 	s.hasKeys(keys)
 	s.options.Rematch = true
 	s.load()
@@ -231,10 +233,11 @@ func undoAfterAnswers(s *site) {
 	s.load()
 	s.write("survey.csv", strings.NewReplacer("1,Dunstable", "1,Quakers Yard", "7,Wroxeter", "7,Ravenglass").Replace(survey))
 	next := s.load()
-	s.answer("atlas:4", "survey:1", false)
+	s.answer("atlas:4", "survey:1", false) // which is about Quakers Yard, and goes with it
 	s.part("survey:7")
+	s.part("survey:2")
 	s.undo(next)
-	s.hasRows("1|4", "2|3", "3|2", "4|", "|1", "5|", "6|", "|5", "|6", "|7")
+	s.hasRows("1|4", "2|3", "3|", "|2", "4|1", "5|", "6|", "|5", "|6", "|7")
 	s.write("survey.csv", survey)
 	s.loadsNothing()
 }
@@ -399,7 +402,7 @@ func reusedID(s *site) {
 	s.write("atlas.csv", strings.Replace(atlas, "Ravenglass,8", "Yeavering,110", 1))
 	s.load()
 	s.loadsNothing()
-	if !slices.ContainsFunc(s.waiting(), func(p rows.Pair) bool { return p.B.ID == "6@before-2" }) || s.keys()["6|"] != key {
+	if !slices.ContainsFunc(s.waiting(), func(p rows.Pair) bool { return p.B.ID == "6@before-2" }) || s.keys()["6|"] == key {
 		s.Fatalf("the pairs are %+v, and the keys %v", s.waiting(), s.keys())
 	}
 	s.hasValues("atlas:6@before-2", "Ravenglass", "9")

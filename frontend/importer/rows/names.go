@@ -64,7 +64,7 @@ func (m *Matching) follow(ctx context.Context, s *source, records []*record) err
 // readCompared returns at least the stored values that matching compares, of some records of a source. If it has to go
 // through the source, and compares only a few of the job's predicates, it asks for just those.
 func (m *Matching) readCompared(ctx context.Context, s *source, wanted map[string]note) (map[string]texts, error) {
-	compared := slices.Compact(slices.Sorted(slices.Values(slices.Concat(m.by, m.equal))))
+	compared := slices.Compact(slices.Sorted(slices.Values(m.compared())))
 	// The node does not know yet which other names the job gives a predicate.
 	hasAliases := slices.ContainsFunc(m.options.Basis.Descriptions, func(d *assertion.Predicate) bool {
 		return len(d.Aliases) > 0 && slices.ContainsFunc(compared, d.Has)
@@ -147,14 +147,14 @@ func (m *Matching) followChanged(ctx context.Context, s *source, records []*reco
 	names := slices.Sorted(maps.Keys(stored))
 	var before, after [][]string
 	for _, r := range records { // those that are known show the matcher how alike different records are
-		after = append(after, r.texts.of(columns))
+		after = append(after, m.equated(r.texts, columns))
 		if r.name != "" {
-			before = append(before, r.texts.of(columns))
+			before = append(before, m.equated(r.texts, columns))
 		}
 	}
 	known := len(before)
 	for _, name := range names {
-		before = append(before, stored[name].of(columns))
+		before = append(before, m.equated(stored[name], columns))
 	}
 	earlier, err := match.Follow(ctx, columns, m.by, before, after)
 	for i, at := range earlier {

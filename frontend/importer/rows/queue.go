@@ -83,6 +83,17 @@ func Waiting(ctx context.Context, node *client.Client) (Queue, error) {
 	return queue, nil
 }
 
+// WaitingByKey returns the likeliest waiting pair of each key that has one.
+func WaitingByKey(ctx context.Context, node *client.Client) (map[string]Pair, error) {
+	queue, err := Waiting(ctx, node)
+	pairs := map[string]Pair{}
+	for _, p := range slices.Backward(queue.Pairs) {
+		pairs[p.A.Key] = p
+		pairs[p.B.Key] = p
+	}
+	return pairs, err
+}
+
 func stillToCome(doubts map[string]doubt) (more int) {
 	for _, d := range doubts {
 		more += d.More

@@ -33,6 +33,8 @@ type record struct {
 	earlier note
 	// resemblance is how similar a replaced record is to what it was.
 	resemblance float64
+	// lapsed is the log index of the last answer on what its id named before, if this load gives the id to something else.
+	lapsed uint64
 }
 
 type texts map[string][]string
@@ -70,7 +72,7 @@ func (m *Matching) mainName(ctx context.Context, predicate string) (string, erro
 
 // readRecords reads those of a file, in an order that does not depend on that of its rows.
 func (m *Matching) readRecords(ctx context.Context, s *source, plan *mapping.Plan) ([]*record, error) {
-	byName, compared, repeated := map[string]*record{}, slices.Concat(m.by, m.equal), 0
+	byName, compared, repeated := map[string]*record{}, m.compared(), 0
 	stated := map[string]bool{}
 	err := plan.Each(ctx, func(row mapping.MappedRow) error {
 		name := plan.Subject(row.Row)
@@ -104,16 +106,16 @@ func (m *Matching) readRecords(ctx context.Context, s *source, plan *mapping.Pla
 		return nil, err
 	}
 	maps.Copy(m.stated, stated)
-	if len(stated) > 0 && !slices.ContainsFunc(m.by, func(p string) bool { return stated[p] }) {
+	if len(stated) > 0 && !slices.ContainsFunc(slices.Concat(m.by, m.code), func(p string) bool { return stated[p] }) {
 		return nil, fmt.Errorf(`it has no value of %s to match by, only of %s: change "by", or give its columns those names with "fields"`,
 			table.List(m.by), table.List(slices.Sorted(maps.Keys(stated))))
 	}
 	if repeated > 0 && !s.hasIDs {
 		m.warn("the source %s has no ids, so rows that are equal in every cell are one record; it repeats %s", table.Name(s.name), table.Count(repeated, "row"))
 	}
-	rules := digest(m.by, m.equal, []string{fmt.Sprint(slices.Contains(m.spec.Duplicates, s.name))})[:digestBytes]
+	rules := digest(m.by, m.equal, append([]string{fmt.Sprint(slices.Contains(m.spec.Duplicates, s.name))}, m.code...))[:digestBytes]
 	for _, r := range byName {
-		r.rules, r.values, r.whole = rules, digest(r.texts.of(compared)), "-"
+		r.rules, r.values, r.whole = rules+m.equalityOf(r.texts, compared), digest(r.texts.of(compared)), "-"
 		if !s.hasIDs {
 			predicates := slices.Sorted(maps.Keys(r.texts))
 			r.whole = digest(predicates, r.texts.of(predicates))

@@ -38,14 +38,14 @@ func (m *Matching) checkIDs(ctx context.Context, s *source, records []*record) e
 	stored = maps.Clone(stored)
 	var before, after [][]string
 	for _, r := range changed {
-		before = append(before, stored[r.name].of(m.by))
+		before = append(before, m.equated(stored[r.name], m.by))
 		delete(stored, r.name)
 	}
 	for _, gone := range slices.Sorted(maps.Keys(stored)) {
-		before = append(before, stored[gone].of(m.by))
+		before = append(before, m.equated(stored[gone], m.by))
 	}
 	for _, r := range slices.Concat(changed, added) {
-		after = append(after, r.texts.of(m.by))
+		after = append(after, m.equated(r.texts, m.by))
 	}
 	replaced, moved, err := match.Replaced(ctx, m.by, before, after, len(changed))
 	kept := len(records) - len(added)

@@ -141,13 +141,14 @@ func Decide(ctx context.Context, node *client.Client, given []Answer, by Author)
 		return nil, err
 	}
 	all, asked := maps.Clone(stored), map[string]Answer{}
+	standing := stored.standingOn(members)
 	var decisions []assertion.ConditionalSettlement
 	for _, a := range given {
 		a, subject := a.inOrder()
 		switch earlier, twice := asked[subject]; {
 		case twice && earlier != a:
 			return nil, fmt.Errorf("%w: %s and %s are called both same and different; keep one answer", ErrRefused, table.Quote(a.A), table.Quote(a.B))
-		case !twice && stored[subject].Answer != a:
+		case !twice && (stored[subject].Answer != a || !standing[subject]):
 			all[subject] = storedAnswer{a, math.MaxUint64}
 			decisions = append(decisions, assertion.ConditionalSettlement{Subject: subject, Predicate: assertion.PairPredicate,
 				Value: new(assertion.Reference(a.B)), Denied: !a.Same, LastDecision: stored[subject].logIndex})
@@ -292,19 +293,6 @@ func (l *layout) readLikeness(ctx context.Context, node *client.Client, members 
 		in.Records = append(in.Records, match.Record{ID: m.name, Values: values[i].of(in.Columns), Unchanged: true})
 	}
 	return in, nil
-}
-
-// Undo is importer.Undo for any import, which may be a load that has matched records. That restores
-// aliases without regard to the answers, so the rows are then fitted to those.
-func Undo(ctx context.Context, node *client.Client, id assertion.Hash, keys *client.Keyring, asAdmin bool) (importer.Undone, error) {
-	undone, err := importer.Undo(ctx, node, id, keys, asAdmin)
-	if err != nil {
-		return undone, err
-	}
-	if err := repair(ctx, node); err != nil {
-		return undone, fmt.Errorf("the import is undone, but rows may not fit the answers on pairs until you undo it again with stemectl, or load the job: %w", err)
-	}
-	return undone, nil
 }
 
 // repair makes all rows fit the answers.

@@ -16,6 +16,8 @@ type Spec struct {
 	// By are the predicates whose values are compared, and Equal those whose values must not differ.
 	By    mapping.OneOrMore `yaml:"by"`
 	Equal mapping.OneOrMore `yaml:"equal"`
+	// Code are the predicates of which a shared value joins two records, however unlike they are.
+	Code mapping.OneOrMore `yaml:"code"`
 	// Duplicates are the sources in which several records may describe the same thing.
 	Duplicates mapping.OneOrMore `yaml:"duplicates"`
 	// Label is the predicate whose value people call a row by.
@@ -26,7 +28,7 @@ type Spec struct {
 
 // New checks a spec against the names of the job's sources.
 func New(spec Spec, sources []string) (*Matching, error) {
-	for _, names := range [][]string{spec.By, spec.Equal, spec.Duplicates} {
+	for _, names := range [][]string{spec.By, spec.Equal, spec.Code, spec.Duplicates} {
 		for i := range names {
 			names[i] = table.CleanName(names[i])
 			if names[i] == "" || slices.Contains(names[:i], names[i]) {
