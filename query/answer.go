@@ -120,7 +120,7 @@ func (r Reader) Outcome(a Ask, l lens.Lens, more lens.Needs) (lens.Input, FullOu
 	out := &v1.Outcome{Settled: q.Settled, Winner: WinnerOf(resolution), Confidence: resolution.Confidence, ConflictScore: resolution.Conflict.Score,
 		Status: string(resolution.Conflict.Status), Values: resolution.Explanation.Values, Voices: resolution.Explanation.Voices}
 	out.Answer, err = r.AnswerFrom(a, &q, resolution)
-	return q.Input, FullOutcome{out, resolution.Judgement.Shown}, err
+	return q.Input, FullOutcome{out, resolution.Judgement.Shown, q.Taken(resolution.Judgement)}, err
 }
 
 // WinnerOf is the lens's winner, or nil if there is none or it is denied.

@@ -12,6 +12,8 @@ import (
 type FullOutcome struct {
 	*v1.Outcome
 	shown []lens.Value
+	// Taken are those that a table takes.
+	Taken []lens.Value
 }
 
 // SameValues reports whether two answers to a question have the same shown values and winner, by

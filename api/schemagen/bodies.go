@@ -33,6 +33,7 @@ func bodies() []any {
 		v1.Blocked{},
 		v1.BlocksResponse{},
 		v1.Candidate{},
+		v1.CellDiff{},
 		v1.Chain{},
 		v1.ChangedAnswer{},
 		v1.CheckedClaim{},

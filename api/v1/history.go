@@ -313,11 +313,17 @@ type QuestionDiff struct {
 	Predicate string `json:"predicate"`
 	// Label is what people call the subject, if that is the key of a row of matched records.
 	Label string `json:"label,omitempty"`
-	// Changed says that the shown values or the winner are different. Their order does not count,
-	// nor does another way to write an equal value.
-	Changed bool    `json:"changed"`
-	Before  Outcome `json:"before"`
-	After   Outcome `json:"after"`
+	// Changed says that the shown values, the winner or the value in the resolved table are different.
+	Changed bool `json:"changed"`
+	// TableOnly marks a change that a watch does not report. The values are equal within their tolerance
+	// or in another order or spelling, or the answer has only moved to another row or column.
+	TableOnly bool `json:"table_only,omitempty"`
+	// Successor is the subject that this one has been merged into, so that its own row has left the table.
+	Successor string `json:"successor,omitempty"`
+	// Cell is what the resolved table has at both times. Nodes before version 0.6 leave it out.
+	Cell   *CellDiff `json:"cell,omitempty"`
+	Before Outcome   `json:"before"`
+	After  Outcome   `json:"after"`
 	// Added are the claims that are selected at the later time and were not at the earlier one,
 	// newest first, at most limit of them.
 	Added []Assertion `json:"added"`
@@ -327,6 +333,14 @@ type QuestionDiff struct {
 	// Truncated says that there are more claims than are listed, or more claims on the question
 	// than were compared.
 	Truncated bool `json:"truncated,omitempty"`
+}
+
+// CellDiff has the value and the verdict of one cell of the resolved table at two times.
+type CellDiff struct {
+	// Before is absent if the earlier table has no such cell.
+	Before *TableCell `json:"before,omitempty"`
+	// After is absent if the later table has no such cell.
+	After *TableCell `json:"after,omitempty"`
 }
 
 // SameAnswer reports whether the answer is the same at both times, whatever claims came and went.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 )
 
 func changesTool() tool {
@@ -65,6 +66,8 @@ func (l layout) changeNotes(change *v1.QuestionDiff) (notes []string) {
 	switch {
 	case before == nil || after == nil:
 		return nil
+	case change.Successor != "":
+		notes = append(notes, "merged into "+excerpt(change.Successor, assertion.MaxNameBytes))
 	case before.Verdict == v1.VerdictNone:
 		notes = append(notes, "new")
 	case len(after.Previously) > 0 && after.Previously[0].Text == before.Text: // the answer says so

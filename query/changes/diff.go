@@ -179,7 +179,7 @@ func (d *DiffRequest) comparePage(before, after query.Reader, timeIsUp func() bo
 func (d *DiffRequest) compareSubject(before, after query.Reader, out *v1.DiffResponse) (err error) {
 	predicates := []string{d.Filter.Predicate}
 	if predicates[0] == "" {
-		if predicates, err = d.predicates(before, after, d.Filter.Subject, maxDiffPredicates+1); err != nil {
+		if predicates, err = d.predicates(d.Filter.Subject, maxDiffPredicates+1, before, after); err != nil {
 			return err
 		}
 		if len(predicates) > maxDiffPredicates {
@@ -220,10 +220,10 @@ func labelInDiff(before, after query.Reader, subject string) (string, error) {
 	return label.Of(before, subject)
 }
 
-// predicates are those of a subject under each name that it has at one of the times: names may have
-// been joined or parted between them. It reads up to most of each sort for a name.
-func (d *DiffRequest) predicates(before, after query.Reader, subject string, most int) (all []string, err error) {
-	for _, r := range []query.Reader{before, after} {
+// predicates are those of a subject under each name that it has in one of some states: names may have
+// been joined or parted between them. It reads up to most of each sort for a name, and calls them as the last state does.
+func (d *DiffRequest) predicates(subject string, most int, states ...query.Reader) (all []string, err error) {
+	for i, r := range states {
 		names, _, err := r.SubjectNames(d.About(subject, ""))
 		if err != nil {
 			return nil, err
@@ -241,8 +241,16 @@ func (d *DiffRequest) predicates(before, after query.Reader, subject string, mos
 			}
 			all = slices.Concat(all, visible, hidden, settled)
 		}
+		if i == len(states)-1 {
+			break
+		}
+		columns, err := r.MainPredicates(slices.Clone(all)) // one that loses an alias may have no claim of its own
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, columns...)
 	}
-	return after.MainPredicates(all)
+	return states[len(states)-1].MainPredicates(all)
 }
 
 // settledPredicates are those with a decision under one name of a subject. They need no claim.
@@ -265,16 +273,25 @@ func (d *DiffRequest) settledPredicates(r query.Reader, subject string) (predica
 // question compares one question at the two times. Short says that it has more
 // claims than were read.
 func (d *DiffRequest) question(before, after query.Reader, q assertion.Question) (out *v1.QuestionDiff, short bool, err error) {
-	had, then, err := before.Outcome(d.askAt(before, q.Subject, q.Predicate), d.Lens, lens.NeedsClaims)
+	then, err := d.answerAt(before, q)
 	if err != nil {
 		return nil, false, err
 	}
-	has, now, err := after.Outcome(d.askAt(after, q.Subject, q.Predicate), d.Lens, lens.NeedsClaims)
+	now, err := d.answerAt(after, q)
 	if err != nil {
 		return nil, false, err
 	}
+	had, has := &then.input, &now.input
 	short = had.Truncated || has.Truncated
-	out = &v1.QuestionDiff{Subject: q.Subject, Predicate: q.Predicate, Before: *then.Outcome, After: *now.Outcome, Changed: !query.SameValues(&has, then, now), Truncated: short}
+	out = compareAnswers(q, &then, &now)
+	out.Truncated = short
+	if d.Paged() && now.address != q {
+		if then.address != q { // a row that is new had no cell in a column that is gone
+			out.Cell.Before = nil
+		}
+		leaveOnlyRemoval(out)
+		return out, short, nil
+	}
 	var cut bool
 	out.Added, cut = d.missingFrom(had.Stated, has.Stated)
 	out.Truncated = out.Truncated || cut

@@ -1,11 +1,11 @@
 package changes
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
 	"sort"
-	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
@@ -131,32 +131,42 @@ func (l *questionList) size() int {
 	return bytes
 }
 
-// joined returns the questions of the last part that are asked for, sorted, and each under one name: the
-// main one, or else the first that has the prefix.
+// selects reports whether the diff is about a predicate.
+func (t *chunk) selects(predicate string) bool {
+	return t.diff.Filter.Predicate == "" && !assertion.IsReserved(predicate) || slices.Contains(t.predicates, predicate)
+}
+
+// joined returns the questions of the last part that are asked for, sorted, and under the names that are shown.
+// If a row or a column has been merged into another, its cells are there under their earlier names too.
 func (t *chunk) joined() ([]assertion.Question, error) {
-	asked := t.diff.Filter
 	joined := make(map[assertion.Question]bool, len(t.Questions))
-	subjects, predicates := map[string]string{}, map[string]string{}
+	for _, q := range t.merged {
+		joined[q] = true
+	}
+	subjects, predicates := map[string]string{}, map[string][]string{}
 	for q := range t.Questions {
-		if (asked.Predicate != "" || assertion.IsReserved(q.Predicate)) && !slices.Contains(t.predicates, q.Predicate) {
+		if !t.selects(q.Predicate) {
 			continue
 		}
 		subject, err := lookUpOnce(subjects, q.Subject, t.shownSubject)
 		if err != nil {
 			return nil, err
 		}
-		predicate, err := lookUpOnce(predicates, q.Predicate, t.shownPredicate)
+		columns, err := lookUpOnce(predicates, q.Predicate, t.shownPredicates)
 		if err != nil {
 			return nil, err
 		}
-		if subject != "" {
+		if subject == "" {
+			continue
+		}
+		for _, predicate := range columns {
 			joined[assertion.Question{Subject: subject, Predicate: predicate}] = true
 		}
 	}
 	return slices.SortedFunc(maps.Keys(joined), assertion.Question.Compare), nil
 }
 
-func lookUpOnce(known map[string]string, name string, lookUp func(string) (string, error)) (string, error) {
+func lookUpOnce[T any](known map[string]T, name string, lookUp func(string) (T, error)) (T, error) {
 	if found, ok := known[name]; ok {
 		return found, nil
 	}
@@ -167,29 +177,21 @@ func lookUpOnce(known map[string]string, name string, lookUp func(string) (strin
 
 // shownSubject returns "" if no name of the subject has the prefix.
 func (t *chunk) shownSubject(subject string) (string, error) {
-	names := []string{subject}
-	err := t.Step()
-	if err == nil && t.diff.Aliases {
-		names, err = query.SubjectField.Joined(t.Reader, subject)
-	}
-	for _, name := range names {
-		if strings.HasPrefix(name, t.diff.Filter.Subject) {
-			return name, err
-		}
-	}
-	return "", err
-}
-
-func (t *chunk) shownPredicate(predicate string) (string, error) {
-	if asked := t.diff.Filter.Predicate; asked != "" {
-		return asked, nil
-	}
 	if err := t.Step(); err != nil {
 		return "", err
 	}
-	names, _, err := t.PredicateNames(predicate)
-	if err != nil {
-		return "", err
+	return t.diff.shownName(t.Reader, subject)
+}
+
+// shownPredicates returns the names of a predicate's column at both times.
+func (t *chunk) shownPredicates(predicate string) ([]string, error) {
+	if asked := t.diff.Filter.Predicate; asked != "" {
+		return []string{asked}, nil
 	}
-	return names[0], nil
+	then, _, unread := t.before.PredicateNames(predicate)
+	now, _, err := t.PredicateNames(predicate)
+	if err := cmp.Or(err, unread, t.Step()); err != nil {
+		return nil, err
+	}
+	return []string{then[0], now[0]}, nil
 }

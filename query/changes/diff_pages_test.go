@@ -47,7 +47,7 @@ func newLoaded(t *testing.T, shape loadShape) *loaded {
 			gone = append(gone, old)
 		default:
 			aliases = append(aliases, &assertion.Alias{Name: flat, Canonical: "row of " + flat})
-			flat = "row of " + flat
+			l.changed = append(l.changed, "row of "+flat)
 		}
 		l.changed = append(l.changed, flat)
 	}
@@ -148,7 +148,7 @@ func TestThePagesOfAnImportMissNothingAfterLaterWrites(t *testing.T) {
 		l := newLoaded(t, loadShape{changed: 20, joined: 6})
 		l.Engine.Limits.ChunkSize, l.request.Limit, l.request.Lists = 200, 8, lists
 		first, cursor := l.page("")
-		for _, row := range l.changed[20:] {
+		for _, row := range l.changed[26:] {
 			l.Write(querytest.Says(row, "address", "High Street", "advert"))
 		}
 		if all := append(l.rest(cursor), first...); !slices.Equal(slices.Sorted(slices.Values(all)), l.changed) {

@@ -2,6 +2,7 @@ package changes
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/stemedb/stemedb/api/v1"
@@ -18,6 +19,10 @@ type chunk struct {
 	before query.Reader
 	// predicates are the names that the one which is asked for has at either time.
 	predicates []string
+	// merged are the cells of the last part whose rows have been merged into others, under their earlier names.
+	merged []assertion.Question
+	// renames says that the chunk has an alias which is not one of a row of matched records.
+	renames bool
 	// partSize is the number of records that one call of readPart reads, or 0 for all of them.
 	partSize int
 	// at is the position of the last event that was read to its end, and current that of the one after it.
@@ -38,6 +43,7 @@ func (t *chunk) attach(d *DiffRequest, before, after query.Reader) {
 func (t *chunk) detach() {
 	t.attach(nil, query.Reader{}, query.Reader{})
 	t.Questions = nil
+	t.merged = nil
 }
 
 // begin comes before the first part.
@@ -56,6 +62,7 @@ func (t *chunk) begin() error {
 // readPart replaces Questions with those of the next part.
 func (t *chunk) readPart() error {
 	t.Questions = map[assertion.Question]bool{}
+	t.merged = nil
 	if !t.eventsRead {
 		if err := t.readNextEvents(); err != nil || !t.eventsRead {
 			return err
@@ -83,17 +90,25 @@ func (t *chunk) readNextEvents() (err error) {
 		return err
 	}
 	t.eventsRead = !t.paused
+	for ends := range slices.Chunk(t.Entities[earlier:], 2) {
+		t.renames = t.renames || !slices.ContainsFunc(slices.Concat(ends...), assertion.IsRowKey)
+	}
 	return t.renamedSubjects(t.Entities[earlier:])
 }
 
 // renamedSubjects adds what a diff of each end of an alias alone would compare.
 func (t *chunk) renamedSubjects(entities [][]string) error {
+	if !t.diff.Aliases || t.diff.beginsEmpty() {
+		return nil
+	}
+	done := map[string]bool{}
 	for _, names := range entities {
-		if !t.diff.Aliases || !t.Sees(names[0]) {
+		if done[names[0]] || !t.Sees(names[0]) {
 			continue
 		}
-		predicates, err := t.diff.predicates(t.before, t.Reader, names[0], query.MaxNames)
-		err = cmp.Or(err, t.Step())
+		done[names[0]] = true
+		predicates, err := t.diff.predicates(names[0], query.MaxNames, t.before, t.Reader)
+		err = cmp.Or(err, t.Step(), t.addMergedRow(names[0]))
 		if err != nil {
 			return err
 		}
@@ -103,6 +118,24 @@ func (t *chunk) renamedSubjects(entities [][]string) error {
 		}
 	}
 	return nil
+}
+
+// addMergedRow adds the cells of the row that a name was in, if that row has been merged into another.
+func (t *chunk) addMergedRow(name string) error {
+	row, err := t.diff.shownName(t.before, name)
+	if row == "" || err != nil {
+		return err
+	}
+	if now, err := t.diff.shownName(t.Reader, row); now == row || err != nil {
+		return err
+	}
+	predicates, err := t.diff.predicates(row, query.MaxNames, t.before)
+	for _, predicate := range predicates {
+		if t.selects(predicate) {
+			t.merged = append(t.merged, assertion.Question{Subject: row, Predicate: cmp.Or(t.diff.Filter.Predicate, predicate)})
+		}
+	}
+	return err
 }
 
 // compared are the aspects that a diff follows. An erasure changes both of its times alike, and
@@ -258,6 +291,9 @@ func (d *DiffRequest) follows(e *assertion.Event) bool {
 	}
 	return d.Axis == AxisKnown || d.From < effects.Date(e) && effects.Date(e) <= d.To
 }
+
+// beginsEmpty reports whether the diff begins before all writes. It then meets every question without following aliases.
+func (d *DiffRequest) beginsEmpty() bool { return d.From == 0 && d.Axis == AxisKnown }
 
 // crosses reports whether a period holds at only one of the two times, or has ended between them.
 func (d *DiffRequest) crosses(q assertion.Qualifiers) bool {

@@ -17,8 +17,17 @@ const maxSeveral = 10_000
 // another or parted from it. No index has claims by their value, so it reads those that the diff
 // selects. If they are too many, it goes on with the questions that have several values now.
 func (t *chunk) renamedValues() error {
-	if len(t.Entities) == 0 {
+	if len(t.Entities) == 0 || t.diff.beginsEmpty() {
 		return nil
+	}
+	if t.renames { // a decided value needs no claim
+		err := t.EachDecision(t.Scope, query.Forever, func(q assertion.Question) error {
+			t.add(q.Subject, q.Predicate)
+			return nil
+		})
+		if err != nil {
+			return err
+		}
 	}
 	s := valueSearch{chunk: t, names: map[string]bool{}}
 	for _, name := range slices.Concat(t.Entities...) {
@@ -28,7 +37,8 @@ func (t *chunk) renamedValues() error {
 	if complete, err := s.inSelection(); complete || err != nil {
 		return err
 	}
-	s.left, t.truncated = v1.MaxScannedClaims, true
+	s.left = v1.MaxScannedClaims
+	t.truncated = t.truncated || t.renames // the alias of a row never changes how a value is spelled
 	questions, err := t.View.SeveralValues(t.diff.Filter.Subject, maxSeveral)
 	for i := 0; err == nil && i < len(questions); i++ {
 		_, err = s.in(assertion.Filter{Subject: questions[i].Subject, Predicate: questions[i].Predicate})

@@ -2,7 +2,8 @@
 // and answers of a watch, the list of erasures, and what an administrator's succession or revocation
 // of a signing key would change.
 //
-// Whether an answer has changed is decided by its values and not by their text (query.SameValues).
+// A watch goes by the values of an answer and not by their text (query.SameValues). A diff also lists every cell
+// that differs in the resolved table, so that applying it to the earlier table gives the later one (diff_cell.go).
 // Diff takes the Engine and not a Reader, because it may need two views. The invariants of package
 // query apply.
 //

@@ -31,6 +31,9 @@ func diffed(f *querytest.Fixture, d changes.DiffRequest, subject string) map[ass
 			f.Fatalf("the diff of %q failed or is truncated: %v", subject, err)
 		}
 		for _, q := range page.Response.Questions {
+			if q.TableOnly && q.Cell.After == nil { // its row or column was merged, so only a diff of many subjects has it
+				continue
+			}
 			found[assertion.Question{Subject: q.Subject, Predicate: q.Predicate}] = querytest.AsJSON(q)
 		}
 		if page.Response.NextCursor == "" {

@@ -150,7 +150,7 @@ func addPreview(r query.Reader, before, after *assertion.KeyHistory) (_ *v1.KeyC
 	for _, record := range listed {
 		out.Records = append(out.Records, record.RekeyedRecord)
 	}
-	t := chunk{Touched: Touched{Reader: r, Questions: map[assertion.Question]bool{}}, diff: &DiffRequest{Ask: query.Ask{Aliases: true}}}
+	t := chunk{Touched: Touched{Reader: r, Questions: map[assertion.Question]bool{}}, before: r, diff: &DiffRequest{Ask: query.Ask{Aliases: true}}}
 	out.Truncated, c.Everything = c.Everything, false // the first questions will do
 	unread := t.addChanges(&c)
 	questions, err := t.joined()

@@ -50,7 +50,7 @@ func TestAWatchForgetsWhatWasErased(t *testing.T) {
 	}
 }
 
-func TestChangesAreOfValuesAndNotOfTheirText(t *testing.T) {
+func TestAWatchGoesByValuesAndADiffByCells(t *testing.T) {
 	type entries = []assertion.Entry
 	list := func(n int) (items entries) {
 		for i := range n {
@@ -88,7 +88,7 @@ func TestChangesAreOfValuesAndNotOfTheirText(t *testing.T) {
 			if !c.changed && q.Before.Answer.Text == q.After.Answer.Text {
 				t.Fatalf("the text stays %q, so the case shows nothing", q.After.Answer.Text)
 			}
-			if fired := next() != nil; q.Changed != c.changed || q.SameAnswer() == c.changed || fired != c.changed {
+			if fired := next() != nil; !q.Changed || q.TableOnly == c.changed || fired != c.changed {
 				t.Errorf("%q to %q: changed %t, the watch fired %t; want %t", q.Before.Answer.Text, q.After.Answer.Text, q.Changed, fired, c.changed)
 			}
 			if byClient := name != "an equal value" && name != "a value beyond the list"; byClient && q.Before.SameAnswer(&q.After) == c.changed {

@@ -67,6 +67,30 @@ func (c *tableColumn) plain(rules *lens.Rules, v lens.Value) any {
 	return text
 }
 
+func (c *tableColumn) appendPlain(values []any, rules *lens.Rules, taken []lens.Value) []any {
+	for _, v := range taken {
+		values = append(values, c.plain(rules, v))
+	}
+	return values
+}
+
+// cellValue is the only one of some values, or else a list of them.
+func cellValue(values []any) any {
+	if len(values) == 1 {
+		return values[0]
+	}
+	return append([]any{}, values...)
+}
+
+// CellOf returns the value and the verdict that a table has for an outcome, or nil if that gives no cell.
+func CellOf(rules *lens.Rules, outcome query.FullOutcome) *v1.TableCell {
+	if outcome.Answer.Verdict == v1.VerdictNone {
+		return nil
+	}
+	column := newTableColumn(outcome.Answer.Predicate, rules.Description, false)
+	return &v1.TableCell{Value: cellValue(column.appendPlain(nil, rules, outcome.Taken)), Verdict: outcome.Answer.Verdict}
+}
+
 // cell puts a resolved question into the form of a table. It decides nothing.
 func (t *Table) cell(r query.Reader, a query.Ask, q *query.QuestionInput, resolution *lens.Resolution, row *tableRow) (v1.TableCell, error) {
 	j, column := resolution.Judgement, t.columns[a.Filter.Predicate]
@@ -84,15 +108,8 @@ func (t *Table) cell(r query.Reader, a query.Ask, q *query.QuestionInput, resolu
 	if err := r.ApplySpellings(q, j); err != nil {
 		return cell, err
 	}
-	values := make([]any, 0, 1)
-	for _, v := range shown {
-		values = append(values, column.plain(&q.Rules, v))
-	}
-	if len(values) == 1 {
-		cell.Value = values[0]
-	} else {
-		cell.Value = append([]any{}, values...)
-	}
+	values := column.appendPlain(make([]any, 0, 1), &q.Rules, shown)
+	cell.Value = cellValue(values)
 	cell.Typed = column.typed(shown, values)
 	if t.req.Rivals {
 		const most = 10

@@ -51,7 +51,7 @@ func (r *run) stemectl(arguments ...string) string {
 func (r *run) try(ctx context.Context, arguments ...string) (string, error) {
 	root, a := shell.NewRoot()
 	root.AddCommand(imports.LoadCommand(a), imports.ImportCommand(a), imports.ImportsCommand(a), imports.PairsCommand(a), write.AssertCommand(a), write.SettleCommand(a),
-		write.ReopenCommand(a), write.RetractCommand(a), read.TableCommand(a))
+		write.ReopenCommand(a), write.RetractCommand(a), read.TableCommand(a), read.DiffCommand(a))
 	var out, notes strings.Builder
 	root.SetOut(&out)
 	root.SetErr(&notes)

@@ -13,8 +13,9 @@
 // its own prefix before the names of subjects, predicates and sources, so that all can share a node.
 //
 // A job that matches records keeps its earlier matches, so it has a test of its own (matching_test.go).
-// Another one changes and reuses the ids of such a job (ids_test.go). No key may then pass to another thing
-// while most of its records are unchanged, and no decision may be lost without a challenge.
+// Another one changes and reuses the ids of such a job (ids_test.go). No key may then pass to another thing,
+// and no decision may be lost. With renumbering, merges, splits and undoing too, a copy that only applies the
+// changes must equal the table after every step (keys_test.go).
 // A third mixes formats of dates, which must all be read as the same days (dates_test.go).
 //
 // The third law also has a test without a node (calm_test.go). Claims, denials, periods, retractions,

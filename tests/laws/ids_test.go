@@ -14,7 +14,7 @@ import (
 )
 
 // TestLawsOfIDs takes a job that matches through editions in which ids change and are reused. No key passes to
-// another thing while most of its records are unchanged, and no decision is lost without a challenge. Once a person
+// another thing, and no decision is lost. Once a person
 // has answered all pairs truthfully, every key and decision is with the thing that it began with.
 func TestLawsOfIDs(t *testing.T) {
 	for first, end := *seed, *seed+max(*runs/2, 1); first < end; first += runsOfANode {
@@ -128,17 +128,19 @@ func (m *marketMaker) edition(before market, companies []int) market {
 	return after
 }
 
-func (d *delivery) loadMarket(all market) {
-	job := "sources:\n"
+// loadMarket loads the edition of a week. From week to week, prices creep within their tolerance, and grades form other ties.
+func (d *delivery) loadMarket(all market, week int) {
+	job := "predicates: {price: {type: number, tolerance: 1%}}\nsources:\n"
 	for i := range marketSources {
-		text := "id,name,town,staff\n"
+		text := "id,name,town,staff,price,grade\n"
 		for _, record := range shuffled(d.dice, slices.Sorted(maps.Keys(all))) {
 			if id, own := strings.CutPrefix(record, fmt.Sprintf("s%d:", i)); own {
-				text += fmt.Sprintf("%s,%s,%s,staff of %d\n", id, all[record].name, all[record].town, all[record].company)
+				l := all[record]
+				text += fmt.Sprintf("%s,%s,%s,staff of %d,%d,grade %d\n", id, l.name, l.town, l.company, 1000+i+week*(l.company%3), (i+week*l.company)%2)
 			}
 		}
 		d.write(fmt.Sprint(i, ".csv"), text)
-		job += fmt.Sprintf("  %ss%d: {file: %[2]d.csv, class: Expert, mapping: {subject_column: id, value_columns: [name, town, staff]}}\n", d.prefix, i)
+		job += fmt.Sprintf("  %ss%d: {file: %[2]d.csv, class: Expert, mapping: {subject_column: id, value_columns: [name, town, staff, price, grade]}}\n", d.prefix, i)
 	}
 	job += fmt.Sprintf("match: {by: [name, town], prefix: %s}\n", d.prefix)
 	d.stemectl("load", d.write("job.yaml", job), "--keyring", d.keyring(), "--allow-removals", "--take-over")
@@ -199,7 +201,7 @@ func decisionOn(company int) string { return fmt.Sprint("counted at ", company) 
 func checkIDs(d *delivery) {
 	maker := &marketMaker{dice: d.dice}
 	before := maker.market()
-	d.loadMarket(before)
+	d.loadMarket(before, 0)
 	keys := map[int]string{}
 	for key, row := range d.marketRows() {
 		keys[before[row.records[0]].company] = key
@@ -214,7 +216,7 @@ func checkIDs(d *delivery) {
 		if d.oneIn(2) {
 			d.keys = fmt.Sprint("keys", maker.number())
 		}
-		d.loadMarket(after)
+		d.loadMarket(after, 0)
 		touched = append(touched, some...)
 		table, pairs := d.marketRows(), d.waitingPairs()
 		for _, company := range touched {
@@ -248,16 +250,13 @@ func (d *delivery) checkKey(company int, row marketRow, before, after market, as
 	hasCompany := slices.ContainsFunc(row.records, func(record string) bool { return after[record].company == company })
 	hasUnchanged := !slices.ContainsFunc(unchanged, func(record string) bool { return !slices.Contains(row.records, record) })
 	switch {
-	case mostlyUnchanged && (hasStranger || !hasUnchanged):
+	case hasStranger || mostlyUnchanged && !hasUnchanged:
 		d.Errorf("the key of company %d has passed to %v, although %v are unchanged", company, row.records, unchanged)
-	case !asked && (hasStranger || len(now) > 0 && !hasCompany):
+	case !asked && len(now) > 0 && !hasCompany:
 		d.Errorf("the key of company %d has gone from it to %v, and nobody is asked", company, row.records)
 	}
 	decided := row.staff.Verdict == v1.VerdictSettled || row.staff.Verdict == v1.VerdictChallenged
 	if !decided || row.staff.Value != decisionOn(company) {
 		d.Errorf("the decision on company %d is lost: its key has %+v", company, row.staff)
-	}
-	if hasStranger && row.staff.Verdict != v1.VerdictChallenged {
-		d.Errorf("the decision on company %d holds for %v without a challenge", company, row.records)
 	}
 }

@@ -5,12 +5,13 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"slices"
+	"math"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/rowlabel"
@@ -20,9 +21,10 @@ func DiffCommand(a *shell.App) *cobra.Command {
 	var f shell.PageFlags
 	var subject, predicate, from, to, lens, imported string
 	var asOf, noAliases, changed bool
+	var file Output
 	cmd := &cobra.Command{
 		Use: "diff", Short: "Show which answers have changed since a given time", SuggestFor: []string{"history"},
-		Example: "  stemectl diff --from today\n  stemectl diff --subject 'Sema*' --from 2026-01-01 --to 2026-02-01",
+		Example: "  stemectl diff --from today\n  stemectl diff --subject 'Sema*' --from 2026-01-01 --to 2026-02-01\n  stemectl diff --import last -o changes.csv",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			q := f.Query()
 			q.Subject, q.Predicate, q.Lens, q.NoAliases = subject, predicate, lens, noAliases
@@ -32,7 +34,7 @@ func DiffCommand(a *shell.App) *cobra.Command {
 				if err := shell.Required(from+to == "" && !asOf, "--import takes the place of --from, --to and --by-timestamp"); err != nil {
 					return err
 				}
-				return diffOfImport(a, cmd, q, imported)
+				return showDiff(a, cmd, q, file, importPages(imported), true)
 			}
 			if err := shell.Required(from != "", "--from is missing: give "+shell.TimeForms); err != nil {
 				return err
@@ -50,27 +52,16 @@ func DiffCommand(a *shell.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.DiffResponse, error) {
-				page := func(q client.Query) (*v1.DiffResponse, error) {
-					if present && !asOf {
-						return c.Changes(ctx, q, begin)
-					}
-					return c.Diff(ctx, q, begin, end, asOf)
+			return showDiff(a, cmd, q, file, func(ctx context.Context, c *client.Client, q client.Query) (*v1.DiffResponse, error) {
+				if present && !asOf {
+					return c.Changes(ctx, q, begin)
 				}
-				var got *v1.DiffResponse
-				if q.OnlyChanged {
-					got, err = changedAnswers(q, page)
-				} else {
-					got, err = page(q)
-				}
-				if err == nil && len(got.Questions) == 0 {
-					err = explainEmpty(a, cmd, q)
-				}
-				return got, err
-			}, func(w io.Writer, got *v1.DiffResponse) { printDiff(w, got, q.OnlyChanged) })
+				return c.Diff(ctx, q, begin, end, asOf)
+			}, false)
 		},
 	}
 	f.Add(cmd)
+	file.AddCSVFlag(cmd)
 	flags := cmd.Flags()
 	flags.StringVar(&subject, "subject", "", "subject, or prefix with * (default: all)")
 	flags.StringVar(&predicate, "predicate", "", "one predicate (default: all)")
@@ -84,40 +75,110 @@ func DiffCommand(a *shell.App) *cobra.Command {
 	return cmd
 }
 
-// diffOfImport shows what an import has changed.
-func diffOfImport(a *shell.App, cmd *cobra.Command, q client.Query, name string) error {
-	return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.DiffResponse, error) {
-		made, err := FindImport(ctx, c, name)
-		if err != nil {
-			return nil, err
+// diffPages reads the page of a diff that a query names.
+type diffPages func(context.Context, *client.Client, client.Query) (*v1.DiffResponse, error)
+
+// importPages reads what an import has changed. It looks the name up only once, since "last" may come to mean another.
+func importPages(name string) diffPages {
+	var made *v1.Import
+	return func(ctx context.Context, c *client.Client, q client.Query) (_ *v1.DiffResponse, err error) {
+		if made == nil {
+			if made, err = FindImport(ctx, c, name); err != nil {
+				return nil, err
+			}
 		}
-		return changedAnswers(q, func(q client.Query) (*v1.DiffResponse, error) { return c.ImportDiff(ctx, q, made.ID) })
-	}, func(w io.Writer, got *v1.DiffResponse) { printDiff(w, got, q.OnlyChanged) })
+		return c.ImportDiff(ctx, q, made.ID)
+	}
 }
 
-// changedAnswers joins pages until they hold as many questions as were asked for. A page ends after
-// a bounded number of comparisons, so it may be empty although changes follow.
-func changedAnswers(q client.Query, page func(client.Query) (*v1.DiffResponse, error)) (*v1.DiffResponse, error) {
+// showDiff prints a page of a diff. A file or a sheet gets all pages, unless the query has a limit.
+func showDiff(a *shell.App, cmd *cobra.Command, q client.Query, file Output, pages diffPages, ofImport bool) error {
+	c, err := a.Client()
+	if err != nil {
+		return err
+	}
+	page := func(q client.Query) (*v1.DiffResponse, error) { return pages(cmd.Context(), c, q) }
+	whole := q.Limit == 0 && !a.Streams()
+	file.Format = a.TakeSheet(cmd)
+	if file.Format != "" {
+		return writeDiff(cmd, c, file, q, page)
+	}
+	var got *v1.DiffResponse
+	if q.OnlyChanged || ofImport || whole {
+		got, err = changedAnswers(q, whole, page)
+	} else {
+		got, err = page(q)
+	}
+	if err == nil && len(got.Questions) == 0 && !ofImport {
+		err = explainEmpty(a, cmd, q)
+	}
+	if err != nil {
+		return err
+	}
+	return a.Show(cmd, got, func(w io.Writer) { printDiff(w, got, q.OnlyChanged) })
+}
+
+// changedAnswers joins the pages that eachChange reads.
+func changedAnswers(q client.Query, whole bool, page func(client.Query) (*v1.DiffResponse, error)) (*v1.DiffResponse, error) {
+	questions := []v1.QuestionDiff{}
+	all, err := eachChange(q, whole, page, func(d *v1.QuestionDiff) error {
+		questions = append(questions, *d)
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	all.Questions = questions
+	return all, nil
+}
+
+// eachChange visits each question of a diff once: all of them, or as many as the query asks for. It returns what
+// the pages say besides. A page ends after a bounded number of comparisons, so it may be empty although changes follow.
+func eachChange(q client.Query, whole bool, page func(client.Query) (*v1.DiffResponse, error), visit func(*v1.QuestionDiff) error) (*v1.DiffResponse, error) {
 	limit := cmp.Or(q.Limit, v1.DefaultLimit)
-	all, err := page(q)
-	for err == nil && all.NextCursor != "" && len(all.Questions) < limit {
-		q.Cursor, q.Limit = all.NextCursor, limit-len(all.Questions)
+	if whole {
+		limit = math.MaxInt
+		q.Limit = v1.MaxLimit
+	}
+	var all *v1.DiffResponse
+	seen := map[assertion.Question]bool{}
+	for {
 		next, err := page(q)
 		if err != nil {
 			return nil, err
 		}
-		for _, d := range next.Questions {
-			if !slices.ContainsFunc(all.Questions, func(e v1.QuestionDiff) bool { return e.Subject == d.Subject && e.Predicate == d.Predicate }) {
-				all.Questions, all.DidYouMean = append(all.Questions, d), nil
+		if all == nil {
+			all = next
+		} else {
+			all.NextCursor = next.NextCursor
+			all.Unchanged += next.Unchanged
+			all.Truncated = all.Truncated || next.Truncated
+		}
+		for i := range next.Questions {
+			d := &next.Questions[i]
+			question := assertion.Question{Subject: d.Subject, Predicate: d.Predicate}
+			if seen[question] {
+				continue
+			}
+			seen[question] = true
+			all.DidYouMean = nil
+			if err := visit(d); err != nil {
+				return nil, err
 			}
 		}
-		all.NextCursor, all.Unchanged, all.Truncated = next.NextCursor, all.Unchanged+next.Unchanged, all.Truncated || next.Truncated
+		if all.NextCursor == "" || len(seen) >= limit {
+			return all, nil
+		}
+		q.Cursor = all.NextCursor
+		q.Limit = min(limit-len(seen), v1.MaxLimit)
 	}
-	return all, err
 }
 
+// selectsMany reports whether the subject of a diff is a prefix, or stands for all.
+func selectsMany(subject string) bool { return subject == "" || strings.HasSuffix(subject, "*") }
+
 func printDiff(w io.Writer, got *v1.DiffResponse, onlyChanged bool) {
-	many := got.Subject == "" || strings.HasSuffix(got.Subject, "*")
+	many := selectsMany(got.Subject)
 	if shell.OnScreen(w) {
 		PrintChanges(w, got.Questions)
 		sayIfEmpty(w, len(got.Questions), "No answer has changed.")
@@ -153,9 +214,17 @@ func printDiffRows(w io.Writer, questions []v1.QuestionDiff, withSubjects bool) 
 		shell.Row(w, cells...)
 	}
 	line("SUBJECT", "PREDICATE", "BEFORE", "AFTER", "ADDED", "REMOVED")
-	for _, d := range questions {
-		line(rowlabel.Text(d.Subject, d.Label), d.Predicate, OutcomeText(&d.Before), OutcomeText(&d.After), len(d.Added), len(d.Removed))
+	for i := range questions {
+		line(changeInWords(&questions[i])...)
 	}
+}
+
+func changeInWords(d *v1.QuestionDiff) []any {
+	after := OutcomeText(&d.After)
+	if d.Successor != "" && orEmpty(d.After.Answer).Verdict == v1.VerdictNone {
+		after = "merged into " + d.Successor
+	}
+	return []any{rowlabel.Text(d.Subject, d.Label), d.Predicate, OutcomeText(&d.Before), after, len(d.Added), len(d.Removed)}
 }
 
 func OutcomeText(o *v1.Outcome) string {

@@ -63,8 +63,12 @@ var statusChanges = map[string]string{
 func unseenChange(d *v1.QuestionDiff) string {
 	before, after := orEmpty(d.Before.Answer), orEmpty(d.After.Answer)
 	switch {
+	case d.Successor != "":
+		return "merged into " + d.Successor
 	case before.Text != after.Text || before.Verdict != after.Verdict:
 		return ""
+	case d.TableOnly:
+		return "only its cell in the table changed"
 	case d.After.Winner != nil && d.Changed && !d.Before.SameWinner(&d.After):
 		return "the sources now favour " + shell.Value(d.After.Winner)
 	case d.Before.Status != d.After.Status:

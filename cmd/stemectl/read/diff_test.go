@@ -1,8 +1,12 @@
 package read
 
 import (
+	"fmt"
+	"io"
 	"strings"
 	"testing"
+
+	"github.com/spf13/cobra"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
@@ -27,8 +31,34 @@ func TestADiffReadsPastPagesWithoutChanges(t *testing.T) {
 		"b": {NextCursor: "c", Questions: []v1.QuestionDiff{pump}},
 		"c": {NextCursor: "d", Questions: []v1.QuestionDiff{valve}},
 	}
-	got, err := changedAnswers(client.Query{Limit: 2}, func(q client.Query) (*v1.DiffResponse, error) { return pages[q.Cursor], nil })
+	got, err := changedAnswers(client.Query{Limit: 2}, false, func(q client.Query) (*v1.DiffResponse, error) { return pages[q.Cursor], nil })
 	if err != nil || len(got.Questions) != 2 || got.Questions[1].Subject != "Valve" || got.NextCursor != "d" || !got.Truncated {
 		t.Errorf("got %+v, %v", got, err)
+	}
+}
+
+func TestAFileOfChangesHasThemAllOrFails(t *testing.T) {
+	write := func(last v1.DiffResponse) (string, error) {
+		first := v1.DiffResponse{NextCursor: "a"}
+		for i := range v1.MaxLimit {
+			first.Questions = append(first.Questions, v1.QuestionDiff{Subject: fmt.Sprint(i), Cell: new(v1.CellDiff)})
+		}
+		var out strings.Builder
+		cmd := new(cobra.Command)
+		cmd.SetOut(&out)
+		cmd.SetErr(io.Discard)
+		pages := map[string]*v1.DiffResponse{"": &first, "a": &last}
+		err := writeDiff(cmd, nil, Output{Format: "csv", ExactCSV: true}, client.Query{}, func(q client.Query) (*v1.DiffResponse, error) { return pages[q.Cursor], nil })
+		return out.String(), err
+	}
+	cell := &v1.CellDiff{Before: &v1.TableCell{Value: 1e7}, After: &v1.TableCell{Value: "+a\tb", Verdict: v1.VerdictTied}}
+	got, err := write(v1.DiffResponse{Questions: []v1.QuestionDiff{{Subject: "Pump", Cell: cell}}})
+	if err != nil || strings.Count(got, "\n") != v1.MaxLimit+2 || !strings.HasSuffix(got, ",Pump,10000000,+a\tb,tied,,\n") {
+		t.Errorf("the file ends with %q, %v", got[len(got)-100:], err)
+	}
+	for want, last := range map[string]v1.DiffResponse{"would lack changes": {Truncated: true}, "before version 0.6": {Questions: []v1.QuestionDiff{{Subject: "Pump"}}}} {
+		if _, err := write(last); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %s", err, want)
+		}
 	}
 }

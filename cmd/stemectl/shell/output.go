@@ -74,6 +74,17 @@ func (a *App) Streams() bool { return a.file == "" && !a.isSheet() }
 
 func (a *App) isSheet() bool { return a.format == "csv" || a.format == "xlsx" }
 
+// TakeSheet returns csv or xlsx if --output asks for that, and otherwise "". The command must then write that
+// format to its output itself, which lets it keep the types and the exact texts of cells.
+func (a *App) TakeSheet(cmd *cobra.Command) string {
+	out, converts := cmd.OutOrStdout().(*converter)
+	if !converts || !a.isSheet() {
+		return ""
+	}
+	out.format = "table" // which is passed on as it is
+	return a.format
+}
+
 // chooseOutput reads --json and --output, and makes the command write there.
 func (a *App) chooseOutput(cmd *cobra.Command) error {
 	given := a.Output

@@ -100,7 +100,7 @@ func (r *Relay) second(ctx context.Context, first *v1.Event) error {
 		}
 		for i := range diff.Questions {
 			d := &diff.Questions[i]
-			if d.SameAnswer() {
+			if d.SameAnswer() || d.TableOnly {
 				continue
 			}
 			changes++

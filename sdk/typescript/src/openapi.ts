@@ -2863,6 +2863,13 @@ export interface components {
             undecayed_support: number;
             voices: number;
         };
+        /** @description Has the value and the verdict of one cell of the resolved table at two times. */
+        CellDiff: {
+            /** @description Absent if the later table has no such cell. */
+            after?: components["schemas"]["TableCell"];
+            /** @description Absent if the earlier table has no such cell. */
+            before?: components["schemas"]["TableCell"];
+        };
         /** @description One way along a path. It forks wherever a hop leads to several values. */
         Chain: {
             /** @description Has one entry for each step of the path, up to the first that leads nowhere. */
@@ -4973,7 +4980,9 @@ export interface components {
             added: components["schemas"]["Assertion"][];
             after: components["schemas"]["Outcome"];
             before: components["schemas"]["Outcome"];
-            /** @description The shown values or the winner are different. Their order does not count, nor does another way to write an equal value. */
+            /** @description What the resolved table has at both times. Nodes before version 0.6 leave it out. */
+            cell?: components["schemas"]["CellDiff"];
+            /** @description The shown values, the winner or the value in the resolved table are different. */
             changed: boolean;
             /** @description What people call the subject, if that is the key of a row of matched records. */
             label?: string;
@@ -4981,6 +4990,10 @@ export interface components {
             /** @description The claims that are no longer selected, because they are hidden, superseded or retracted. A claim whose signers have stated something newer stays. */
             removed: components["schemas"]["Assertion"][];
             subject: string;
+            /** @description The subject that this one has been merged into, so that its own row has left the table. */
+            successor?: string;
+            /** @description Marks a change that a watch does not report. The values are equal within their tolerance or in another order or spelling, or the answer has only moved to another row or column. */
+            table_only?: boolean;
             /** @description There are more claims than are listed, or more claims on the question than were compared. */
             truncated?: boolean;
         };

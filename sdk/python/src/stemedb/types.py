@@ -2578,18 +2578,6 @@ class QuarantineResponse(TypedDict):
     index: int
 
 
-class QuestionDiff(TypedDict):
-    subject: str
-    predicate: str
-    label: NotRequired[str]
-    changed: bool
-    before: Outcome
-    after: Outcome
-    added: list[Assertion]
-    removed: list[Assertion]
-    truncated: NotRequired[bool]
-
-
 class ReceiptStatement(TypedDict):
     version: Literal[1, 2, 3, 4, 5, 6]
     cluster_id: str
@@ -2744,6 +2732,11 @@ class TextResponse(TypedDict):
     index: int
 
 
+class CellDiff(TypedDict):
+    before: NotRequired[TableCell]
+    after: NotRequired[TableCell]
+
+
 class Chain(TypedDict):
     verdict: Literal[
         "confirmed", "single_source", "leading", "disputed", "tied", "settled", "challenged", "none"
@@ -2776,24 +2769,6 @@ class ConflictsResponse(TypedDict):
 class DecidedResponse(TypedDict):
     results: list[DecisionResult]
     index: int
-
-
-DiffResponse = TypedDict(
-    "DiffResponse",
-    {
-        "subject": str,
-        "from": int,
-        "to": int,
-        "axis": str,
-        "lens": str,
-        "questions": list[QuestionDiff],
-        "unchanged": int,
-        "next_cursor": NotRequired[str],
-        "truncated": NotRequired[bool],
-        "index": int,
-        "did_you_mean": NotRequired[list[Suggestion]],
-    },
-)
 
 
 class Event(TypedDict):
@@ -2866,6 +2841,21 @@ class Proposal(TypedDict):
     text: str
     over: list[str]
     changes: bool
+
+
+class QuestionDiff(TypedDict):
+    subject: str
+    predicate: str
+    label: NotRequired[str]
+    changed: bool
+    table_only: NotRequired[bool]
+    successor: NotRequired[str]
+    cell: NotRequired[CellDiff]
+    before: Outcome
+    after: Outcome
+    added: list[Assertion]
+    removed: list[Assertion]
+    truncated: NotRequired[bool]
 
 
 class Receipt(TypedDict):
@@ -2981,6 +2971,24 @@ class DecisionPreviewResponse(TypedDict):
     total: int
     unexamined: int
     index: int
+
+
+DiffResponse = TypedDict(
+    "DiffResponse",
+    {
+        "subject": str,
+        "from": int,
+        "to": int,
+        "axis": str,
+        "lens": str,
+        "questions": list[QuestionDiff],
+        "unchanged": int,
+        "next_cursor": NotRequired[str],
+        "truncated": NotRequired[bool],
+        "index": int,
+        "did_you_mean": NotRequired[list[Suggestion]],
+    },
+)
 
 
 class LayeredResponse(TypedDict):

@@ -1,0 +1,75 @@
+package changes_test
+
+import (
+	"encoding/json"
+	"maps"
+	"math/rand/v2"
+	"testing"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/query/changes"
+	"github.com/stemedb/stemedb/query/disputes"
+	"github.com/stemedb/stemedb/query/table"
+	"github.com/stemedb/stemedb/tests/testkit/querytest"
+	"github.com/stemedb/stemedb/tests/testkit/tabletest"
+)
+
+func TestApplyingADiffToTheEarlierTableGivesTheLaterOne(t *testing.T) {
+	flats, predicates := []string{"a", "b", "c"}, []string{"rent", "price"}
+	for seed := range uint64(20) {
+		f, random := querytest.Empty(t), rand.New(rand.NewPCG(seed, 7))
+		tables := disputes.NewTracker(f.Engine).Tables()
+		var claims []*assertion.Assertion
+		copied := map[assertion.Question]string{}
+		for step := range 25 {
+			d := changes.DiffRequest{Ask: querytest.Ask("", ""), Lens: f.Lens("skeptic"), Axis: changes.AxisKnown, From: f.Store.Clock - 1,
+				ToPresent: true, OnlyChanged: true, Limit: 100}
+			for written := 0; written <= step%3; {
+				earlier := len(claims)
+				entry := querytest.RandomChange(random, f.Store.Clock, flats, predicates, &claims)
+				if claim, isClaim := entry.(*assertion.Assertion); isClaim && claim.Qualified() { // a period changes answers without a write
+					claims = claims[:earlier]
+					continue
+				}
+				f.Write(entry)
+				written++
+			}
+			d.To = f.Store.Clock - 1
+			f.Options.At = d.To
+			got, err := changes.Diff(t.Context(), f.Engine, f.Options, d)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if _, err := json.Marshal(got.Response); err != nil {
+				t.Fatal(err)
+			}
+			for _, change := range got.Response.Questions {
+				q := assertion.Question{Subject: change.Subject, Predicate: change.Predicate}
+				delete(copied, q)
+				if cell := change.Cell.After; cell != nil {
+					copied[q] = querytest.AsJSON(cell.Value)
+				}
+			}
+			want := map[assertion.Question]string{}
+			for _, row := range tabletest.Read(f, tables, table.TableRequest{}).Rows {
+				for predicate, cell := range row.Cells {
+					want[assertion.Question{Subject: row.Subject, Predicate: predicate}] = querytest.AsJSON(cell.Value)
+				}
+			}
+			if !maps.Equal(copied, want) {
+				t.Fatalf("seed %d, step %d: the copy is %v, and the table %v", seed, step, copied, want)
+			}
+		}
+	}
+}
+
+func TestAMergedRowNamesItsSuccessor(t *testing.T) {
+	for _, asked := range []string{"", "attic", "a*"} {
+		f := querytest.New(t)
+		f.Write(querytest.Says("attic", "city", "Ghent", "a"), querytest.Says("annex", "city", "Ghent", "a"))
+		got := diffOf(f, asked, &assertion.Alias{Name: "attic", Canonical: "annex"}).Questions
+		if last := got[len(got)-1]; last.Subject != "attic" || last.Successor != "annex" || !last.Changed || !last.TableOnly || last.Cell.After != nil {
+			t.Errorf("the diff of %q ends with %s", asked, querytest.AsJSON(last))
+		}
+	}
+}
