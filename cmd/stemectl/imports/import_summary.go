@@ -96,6 +96,7 @@ func (r *importResult) summarizeEdition(w io.Writer) {
 		shell.Say(w, "Read %s as the edition of %s: %s added, %d changed, %d removed and %d unchanged.",
 			rows, shell.Day(e.Date), table.Count(e.Added, "value"), e.Changed, e.Removed, e.Unchanged)
 	}
+	printSharesOfEdition(w, e)
 	sayCount(w, "Kept %s whose rows or cells were refused.", e.Kept, "earlier value")
 	if e.LeftOut.Rows > 0 {
 		shell.Say(w, "Left out %s.", e.LeftOut.String())
@@ -114,7 +115,7 @@ func sayChangedAnswers(w io.Writer, answers *importer.ChangedAnswers) {
 	case answers.Count == 0:
 		shell.Say(w, "Not all answers were compared. To see whether any has changed: %s", list)
 	case answers.AtLeast:
-		shell.Say(w, "At least %s changed. To see which: %s", table.Count(answers.Count, "answer"), list)
+		shell.Say(w, "To see which answers changed: %s", list)
 	default:
 		shell.Say(w, "%s changed. To see which: %s", table.Count(answers.Count, "answer"), list)
 	}

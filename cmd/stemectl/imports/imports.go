@@ -17,6 +17,7 @@ import (
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/frontend/importer/rows"
+	"github.com/stemedb/stemedb/frontend/importer/settings"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/frontend/rowlabel"
 	"github.com/stemedb/stemedb/internal/bookkeeping"
@@ -105,8 +106,12 @@ source, it is the newest such import that is not undone yet.`,
 				return err
 			}
 			var made *v1.Import
-			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*importer.Undone, error) {
+			var ofJob *settings.Job
+			err = shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*importer.Undone, error) {
 				if made, err = read.FindImport(ctx, c, args[0]); err != nil {
+					return nil, err
+				}
+				if ofJob, err = settings.JobOf(ctx, c, made); err != nil {
 					return nil, err
 				}
 				undone, err := rows.Undo(ctx, c, made.ID, keys, asAdmin)
@@ -115,6 +120,11 @@ source, it is the newest such import that is not undone yet.`,
 				}
 				return &undone, err
 			}, func(w io.Writer, got *importer.Undone) { printUndone(w, made, got) })
+			if err == nil && ofJob != nil {
+				cmd.PrintErrf("note: any output files of the job %s still hold the undone load; to write them again, load the job\n"+
+					"with the right files, or run stemectl table -o FILE%s and stemectl disputes -o FILE%[2]s\n", ofJob, a.Where())
+			}
+			return err
 		},
 	}
 	cmd.Flags().StringVar(&keyring, "keyring", shell.DefaultKeyring(), keyringUsage)
@@ -133,6 +143,7 @@ func printUndone(w io.Writer, made *v1.Import, got *importer.Undone) {
 			shell.Row(w, "descriptions as before", got.Descriptions)
 		}
 	}
+	sayCount(w, "Withdrew %s on pairs whose ids name the earlier things again.", got.Reopened, "answer")
 	for _, kept := range got.Kept {
 		shell.Row(w, kept+" stays, because it was changed since")
 	}
@@ -198,6 +209,7 @@ func changedAnswerCount(answers *importer.ChangedAnswers) string {
 
 // printEditionChanges lists the first changes of an edition, and the first answers that they changed.
 func printEditionChanges(w io.Writer, e *importer.EditionReport) {
+	printSharesOfEdition(w, e)
 	printChanges(w, e)
 	printChangedAnswers(w, e.Answers)
 }

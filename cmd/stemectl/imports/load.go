@@ -269,6 +269,7 @@ func printSourceChanges(w io.Writer, sources []job.SourceReport, withAnswers boo
 		e := sources[i].Edition
 		shell.Row(w, sources[i].Name, e.Added, e.Changed, e.Removed, e.Unchanged, editionText(w, &sources[i]))
 	}
+	printSharesOfSources(w, sources)
 	for _, s := range sources {
 		printUnchangedSource(w, &s)
 		printChanges(w, s.Edition)

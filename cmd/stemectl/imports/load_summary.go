@@ -65,6 +65,7 @@ func (s *loadSummary) printChanges(w io.Writer) {
 	if len(s.Sources) > 0 {
 		shell.Row(w)
 	}
+	printSharesOfSources(w, s.Sources)
 	s.printDefinitions(w)
 	if m := s.Matches; m != nil {
 		summarizeMatches(w, m)

@@ -91,6 +91,7 @@ type comparer struct {
 	blockedRows map[int]bool
 	// storedClaims counts the stored claims that were read.
 	storedClaims int
+	columns      columnCounts
 }
 
 // source is a Source while it is compared.
@@ -108,7 +109,7 @@ type source struct {
 
 func newComparer(r Request, reader Reader) *comparer {
 	return &comparer{
-		Request: r, reader: reader,
+		Request: r, reader: reader, columns: columnCounts{},
 		result: &Comparison{
 			Report: Report{First: true, Changes: []Change{}}, KeepsDates: r.Plan.Dated(), history: map[sourceCell][]assertion.Hash{},
 			Memo: Memo{Index: r.Index, StatingSources: map[string]bool{}, StatedPredicates: map[string]bool{}},
@@ -152,6 +153,8 @@ func Compare(ctx context.Context, r Request, reader Reader) (*Comparison, error)
 	}
 	if c.result.Report.First {
 		c.result.Report.Changes = []Change{}
+	} else {
+		c.result.Report.Columns = c.columns.differing()
 	}
 	c.listSources()
 	return c.result, c.completeMemo()
@@ -287,14 +290,17 @@ func (c *comparer) compareCell(part *chunk, key cellKey, rules valueRules) {
 	partOfList := !allValuesCount && c.Plan.Mapping().RowsAsList && len(both.stored) > 0 && c.refused.names(key)
 	if refused && len(both.file) == 0 || partOfList {
 		report.Kept++
+		c.columns.add(key.predicate, new(cellChange))
 		return
 	}
 	continues := c.keepForLaterPages(key, both, allValuesCount || c.Plan.Mapping().RowsAsList)
 	if continues && len(both.file) == 0 {
 		countLacking(part, key)
+		c.columns.add(key.predicate, new(cellChange))
 		return
 	}
 	if continues && !allValuesCount { // a part of a list would replace all of it
+		c.columns.add(key.predicate, new(cellChange))
 		return
 	}
 	change := both.compare(rules, c.result.KeepsDates, c.result.Date)
@@ -315,6 +321,7 @@ func (c *comparer) compareCell(part *chunk, key cellKey, rules valueRules) {
 	}
 	c.addClaims(s, key, &change)
 	c.count(s, key, &change)
+	c.columns.add(key.predicate, &change)
 	if change.kind == Removed {
 		countLacking(part, key)
 	}

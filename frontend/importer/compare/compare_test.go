@@ -108,6 +108,7 @@ func TestAComparisonNamesWhatDiffers(t *testing.T) {
 		{Kind: Removed, Source: "atlas", Subject: "c", Predicate: "v", Before: "3"},
 		{Kind: Added, Source: "atlas", Subject: "d", Predicate: "v", After: "4"},
 	}}
+	want.Columns = []Column{{Predicate: "v", Cells: 5, Added: 1, Changed: 1, Removed: 1}}
 	if diff := cmp.Diff(want, next.Report); diff != "" {
 		t.Error(diff)
 	}

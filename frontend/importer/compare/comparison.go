@@ -166,6 +166,8 @@ type Report struct {
 	LeftOut LeftOut `json:"left_out,omitzero"`
 	// Changes are the first of each kind.
 	Changes []Change `json:"changes"`
+	// Columns are the predicates in which something differs, unless the sources are new.
+	Columns []Column `json:"columns,omitempty"`
 	// KeptSettings say where a source has kept a class or a confidence that the mapping does not give.
 	// The caller fills them in, since Request.Rows gives the claims those settings.
 	KeptSettings []string `json:"kept_settings,omitempty"`

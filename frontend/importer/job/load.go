@@ -43,7 +43,7 @@ type Report struct {
 	Import *assertion.Hash `json:"import,omitempty"`
 	// OtherRules are the standing rules that stay although the job lacks them.
 	OtherRules []Rules `json:"other_rules,omitempty"`
-	// Warnings name the preferred sources that neither the job nor the cluster has, and the job's retracted sources.
+	// Warnings name, among others, unknown preferred sources, retracted ones, and columns that are mostly replaced.
 	Warnings []string `json:"warnings,omitempty"`
 	// Challenged counts the cluster's challenged decisions after the load. The caller fills it in.
 	Challenged int `json:"challenged"`
@@ -165,6 +165,9 @@ func (l *load) compare(ctx context.Context) (err error) {
 		r.Sources = append(r.Sources, SourceReport{s.Name, s.Input.Path, summary, InJobTerms(s.Plan.Understood...), s.Plan.FirstRefusals})
 		r.Changed = r.Changed || summary.Edition.Editions > 0
 		l.warnOfKeptRows(s)
+		if warning := summary.Edition.ColumnWarning(); warning != "" {
+			r.Warnings = append(r.Warnings, fmt.Sprintf("source %s: %s", table.Name(s.Name), warning))
+		}
 	}
 	if err := cmp.Or(l.findLeftSources(ctx), l.findOtherRules(ctx), l.checkPreferred(ctx), l.checkRetracted(ctx)); err != nil {
 		return err

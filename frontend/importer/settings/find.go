@@ -3,8 +3,10 @@ package settings
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer/basis"
 	"github.com/stemedb/stemedb/frontend/importer/table"
@@ -28,6 +30,19 @@ func Find(ctx context.Context, node basis.ImportLister, source string) (*Setting
 	s := decode(text)
 	s.Source, s.Editions = source, editions
 	return &s, nil
+}
+
+// JobOf returns the job that has made an import, which must be the latest of its sources. It returns nil if
+// no job has made it, or if it does not count.
+func JobOf(ctx context.Context, node basis.ImportLister, made *v1.Import) (*Job, error) {
+	if made.State != v1.ImportComplete || len(made.Sources) == 0 || made.Sources[0].Edition == nil {
+		return nil, nil
+	}
+	s, err := Find(ctx, node, strings.TrimPrefix(made.Sources[0].Name, assertion.MatchesOf))
+	if s == nil {
+		return nil, err
+	}
+	return s.Job, nil
 }
 
 // FindByColumn is Find for a table whose sources are in a column. It returns the settings of the first source
