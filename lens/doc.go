@@ -11,7 +11,8 @@
 //     count depends on the answer, as a tolerance does (adapt.go, tolerance.go).
 //  2. A lens ranks the values. Each lens has a file of its name.
 //  3. The judge turns any ranking into a Judgement: the shown values, their rivals, the verdict and
-//     the reason (judge*.go, verdict.go, reason*.go). It is the same for every lens.
+//     the reason (judge*.go, verdict.go, reason*.go). It is the same for every lens, except that the
+//     default one puts first what an assistant has witnessed (judge_witness.go).
 //
 // These are the rules of version 6. Older receipts are verified by their own: Rules.Version selects
 // those of versions 3 to 5, and FromClaims and Read keep those of versions 1 and 2.

@@ -74,6 +74,8 @@ type judge struct {
 	outvoted *Candidate
 	// preferring says that a preferred source gives the answer.
 	preferring bool
+	// witnessed are the sides that come first because an assistant has done or seen them.
+	witnessed []side
 	// byValue indexes in.statements.
 	byValue map[side][]statement
 }
@@ -101,6 +103,7 @@ func (in *Input) judge(l Lens, ranked []Candidate, r *Resolution) []Candidate {
 	}
 	j.inLists = valuesInLists(j.sourceAnswers)
 	j.weighDenials()
+	j.findWitnessed()
 	preferred, vetoes := j.findPreferred()
 	j.reorder()
 	answer, preferred := j.prefer(j.choose(), preferred)
@@ -166,6 +169,7 @@ func (j *judge) reorder() {
 			*first, *c = *c, *first
 		}
 	}
+	j.putWitnessedFirst(j.ranked[:open])
 	j.findNone()
 }
 

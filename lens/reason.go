@@ -188,6 +188,9 @@ func (j *judge) addCaveats(w *wording, out *Judgement) {
 // decisive says why a shown value prevails over what is against it. It is empty if the lens has not chosen
 // between them, and if the number of sources has decided, since the reason has already counted those.
 func (j *judge) decisive(out *Judgement, v Value) string {
+	if slices.Contains(j.witnessed, side{v.Object, v.Denied}) {
+		return "The assistant's later report of what it has done or seen comes first."
+	}
 	at := slices.IndexFunc(j.ranked, func(c Candidate) bool { return c.Object == v.Object })
 	if at < 0 {
 		return ""

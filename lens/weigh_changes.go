@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/extracted"
 	"github.com/stemedb/stemedb/lens/measure"
 )
 
@@ -71,9 +72,12 @@ func (in *Input) latestReadings(timely, current []statement) []statement {
 }
 
 // tooUnsureToReplace reports whether a statement is too unsure to replace what another agent has read in the same
-// source.
+// source. Nor does an assistant's report replace what a person has said in the same conversation.
 func (in *Input) tooUnsureToReplace(s, earlier *statement) bool {
-	return in.Version >= RulesV4 && s.agent != earlier.agent && isGuess(s.claim.Confidence, earlier.claim.Confidence)
+	if in.Version < RulesV4 || !isGuess(s.claim.Confidence, earlier.claim.Confidence) {
+		return false
+	}
+	return s.agent != earlier.agent || in.Version >= RulesV6 && extracted.Witnessed(&s.claim.Assertion)
 }
 
 // reversals follows how each source has gone from giving a value to denying it and back. The result dates a
