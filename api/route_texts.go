@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/internal/bodies"
 	"github.com/stemedb/stemedb/internal/chat"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/prose"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/texts"
 )
@@ -65,6 +66,7 @@ func parseText(c *call) textCall {
 		c.query.refuse(&fault.Error{Code: assertion.CodeInvalidField, Field: "utc_offset", Detail: "it is more than a day", Fix: "give seconds east of UTC"})
 	}
 	c.requireAgent(req.AgentID)
+	c.checkPromptBudget(req.PromptBudget)
 	if req.History == nil {
 		c.refuseEmpty("messages", len(req.Messages), v1.MaxPassages)
 	}
@@ -124,12 +126,20 @@ func extractRoute() route {
 func parseExtract(c *call) (req v1.ExtractRequest) {
 	c.query.refuse(strictBodyWithin(c, v1.MaxAssertBytes, &req, listLimit{"passages", v1.MaxLimit, assertion.CodeInvalidField}))
 	c.requireAgent(req.AgentID)
+	c.checkPromptBudget(req.PromptBudget)
 	c.refuseEmpty("passages", len(req.Passages), v1.MaxLimit)
 	if len(req.Instructions) > v1.MaxInstructionBytes {
 		c.query.refuse(&fault.Error{Code: assertion.CodeInvalidField, Field: "instructions",
 			Detail: fmt.Sprintf("they have more than %d bytes", v1.MaxInstructionBytes), Fix: "shorten them"})
 	}
 	return req
+}
+
+func (c *call) checkPromptBudget(tokens int) {
+	if tokens != 0 && (tokens < prose.MinBudget || tokens > prose.MaxBudget) {
+		c.query.refuse(&fault.Error{Code: assertion.CodeInvalidField, Field: "prompt_budget",
+			Detail: fmt.Sprintf("%d tokens", tokens), Fix: fmt.Sprintf("give %d to %d", prose.MinBudget, prose.MaxBudget)})
+	}
 }
 
 func (c *call) requireAgent(agent assertion.AgentID) {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/extracted"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/lens"
 )
@@ -199,7 +200,7 @@ func sourceNames(a *v1.Answer, of lens.Value) (names []string) {
 		names = make([]string, len(values[at].Sources))
 		for i, source := range values[at].Sources {
 			if source.Name != source.Hash.Short() {
-				names[i] = source.Name
+				names[i] = extracted.SpeakerIn(source.Speaker, source.Name)
 			}
 		}
 	}
@@ -282,7 +283,7 @@ func (r Reader) SourcesOf(claims []*assertion.Claim, names map[assertion.Hash]st
 			}
 		}
 		sources = append(sources, v1.AnswerSource{Hash: source, Name: names[source], SourceClass: c.SourceClass,
-			Claim: c.Hash, Wrote: c.Object, Timestamp: c.Timestamp})
+			Speaker: extracted.Speaker(&c.Assertion), Claim: c.Hash, Wrote: c.Object, Timestamp: c.Timestamp})
 	}
 	return sources, nil
 }

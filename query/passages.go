@@ -90,6 +90,12 @@ func MarkByWorst(passage *v1.Answer, drawn []v1.Drawn) []v1.Drawn {
 	return paging.First(drawn, maxOthers)
 }
 
+// IsUnread reports whether no reply of a model on a passage was accepted. Clients vote on each passage for which one was.
+func (r Reader) IsUnread(passage assertion.Hash) (bool, error) {
+	votes, err := r.View.Votes(passage, Forever)
+	return len(votes) == 0, err
+}
+
 // StandingOf says what has become of one claim, and gives the current answer to its question.
 func (r Reader) StandingOf(c *assertion.Claim) (v1.Drawn, error) {
 	a := Ask{Aliases: true, WithSources: true}.About(c.Subject, c.Predicate)

@@ -155,6 +155,8 @@ type AnswerSource struct {
 	// either, it is the first digits of the hash.
 	Name        string                `json:"name"`
 	SourceClass assertion.SourceClass `json:"source_class"`
+	// Speaker is who has said it, if the claim was drawn from a message that has a name.
+	Speaker string `json:"speaker,omitempty"`
 	// Claim is the claim that counts for this source.
 	Claim assertion.Hash `json:"claim"`
 	// Wrote is the value as that claim has it, which may be another spelling or unit.

@@ -29,9 +29,11 @@ type TextRequest struct {
 	Conversation string `json:"conversation,omitempty"`
 	// Append says that all of History is new to that conversation.
 	Append bool `json:"append,omitempty"`
-	// Extract says that a model is to read the new messages. Vote on each passage that it has
-	// read, or a later call returns the passage as unread.
+	// Extract says that a model is to read the text or the new messages. Vote on each passage that it has
+	// read, or a later call returns the passage for the model again.
 	Extract bool `json:"extract,omitempty"`
+	// PromptBudget is the one that POST /v1/texts/extract will get. It decides how large the parts are. Nodes of version 0.5 refuse it.
+	PromptBudget int `json:"prompt_budget,omitempty"`
 	// Timestamp is the time of the messages that have none, in Unix seconds. The default is now.
 	Timestamp *uint64 `json:"timestamp,omitempty"`
 	// WrittenTime is Timestamp as the user has written it, if that was in ISO 8601. It tells whether the time had a
@@ -68,7 +70,8 @@ type TextResponse struct {
 	ID string `json:"id"`
 	// Passages are claims without signatures. Sign them and send them to POST /v1/assert/batch.
 	Passages []assertion.Assertion `json:"passages"`
-	// Parts are the hashes of the passages, in groups that are small enough for one call of a model.
+	// Parts are the hashes of the passages, in groups that are small enough for one call of a model. With `extract`,
+	// they leave out what a model has read.
 	Parts [][]assertion.Hash `json:"parts"`
 	// Unread are parts that earlier calls on the conversation have stored, and that the model has yet to read.
 	Unread [][]assertion.Hash `json:"unread,omitempty"`
@@ -94,6 +97,9 @@ type ExtractRequest struct {
 	Reply *string `json:"reply,omitempty"`
 	// Instructions of the caller's own are added to those for the model. Nodes of version 0.4 refuse them.
 	Instructions string `json:"instructions,omitempty"`
+	// PromptBudget bounds the messages for the model, without Instructions. It is a number of tokens from 2,000 to
+	// 100,000, by default 3,200. Nodes of version 0.5 refuse it.
+	PromptBudget int `json:"prompt_budget,omitempty"`
 	// Exact keeps the model's names, even if one in use differs only in spelling.
 	Exact bool `json:"exact,omitempty"`
 }
@@ -103,7 +109,10 @@ type ExtractResponse struct {
 	// Messages are what to send to the model. They are present if the request had no reply, or a
 	// malformed one, unless all passages are hidden.
 	Messages []ModelMessage `json:"messages,omitempty"`
-	// Schema is the JSON Schema of a reply, for services that have structured output. It comes with Messages.
+	// Retry is present if a quotation of the reply is not in the passages, which then count as unread. Store Claims, and
+	// send these messages to the model to have the rest corrected.
+	Retry []ModelMessage `json:"retry,omitempty"`
+	// Schema is the JSON Schema of a reply, for services that have structured output. It comes with Messages and Retry.
 	Schema json.RawMessage `json:"schema,omitempty"`
 	// Malformed says what is wrong with the reply.
 	Malformed string `json:"malformed,omitempty"`

@@ -10,6 +10,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/extracted"
 	"github.com/stemedb/stemedb/internal/series"
 )
 
@@ -174,7 +175,7 @@ func sourcesText(width int, values ...v1.AnswerValue) string {
 	for _, v := range values {
 		voices = max(voices, v.Voices)
 		for _, s := range v.Sources {
-			if !slices.ContainsFunc(sources, func(seen v1.AnswerSource) bool { return seen.Hash == s.Hash }) {
+			if !slices.ContainsFunc(sources, func(seen v1.AnswerSource) bool { return seen.Hash == s.Hash && seen.Speaker == s.Speaker }) {
 				sources = append(sources, s)
 			}
 		}
@@ -186,7 +187,7 @@ func sourcesText(width int, values ...v1.AnswerValue) string {
 		if s.Name == s.Hash.Short() {
 			return hashText(s.Hash)
 		}
-		return excerpt(s.Name, max(width, minValueWidth))
+		return excerpt(extracted.SpeakerIn(s.Speaker, s.Name), max(width, minValueWidth))
 	})
 }
 

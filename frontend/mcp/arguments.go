@@ -18,7 +18,7 @@ import (
 	"github.com/stemedb/stemedb/internal/unixtime"
 )
 
-// maxListItems bounds every list argument, and so the claims of one call.
+// maxListItems bounds a list argument, and so the claims of one call of state.
 const maxListItems = 100
 
 // arguments are the decoded arguments of a call. Those left out have no entry.
@@ -147,10 +147,10 @@ func (p param) decode(raw json.RawMessage) (any, error) {
 	case booleanKind:
 		return literal.Boolean(text)
 	case listKind:
-		list, err := decodeList(raw, decodeText)
+		list, err := decodeList(raw, maxListItems, decodeText)
 		return slices.DeleteFunc(list, func(item string) bool { return item == "" }), err
 	case objectsKind:
-		return decodeList(raw, func(item json.RawMessage) (arguments, error) {
+		return decodeList(raw, max(p.maxItems, maxListItems), func(item json.RawMessage) (arguments, error) {
 			return decodeArguments(p.fields, json.RawMessage(plainText(item)))
 		})
 	case valuesKind:
@@ -158,7 +158,7 @@ func (p param) decode(raw json.RawMessage) (any, error) {
 		if raw[0] != '[' {
 			return one.decode(raw)
 		}
-		values, err := decodeList(raw, func(item json.RawMessage) (string, error) {
+		values, err := decodeList(raw, maxListItems, func(item json.RawMessage) (string, error) {
 			value, err := one.decode(item)
 			text, _ := value.(string)
 			return text, err
@@ -184,7 +184,7 @@ func decodeText(raw json.RawMessage) (string, error) {
 }
 
 // decodeList takes a list, a list encoded as a string, or a single item.
-func decodeList[T any](raw json.RawMessage, decode func(json.RawMessage) (T, error)) ([]T, error) {
+func decodeList[T any](raw json.RawMessage, most int, decode func(json.RawMessage) (T, error)) ([]T, error) {
 	list := []byte(plainText(raw))
 	if list[0] != '[' || !json.Valid(list) {
 		list = fmt.Appendf(nil, "[%s]", raw)
@@ -195,8 +195,8 @@ func decodeList[T any](raw json.RawMessage, decode func(json.RawMessage) (T, err
 	}
 	var items []T
 	for decoder.More() {
-		if len(items) == maxListItems {
-			return nil, fmt.Errorf("more than %d items; split them over several calls", maxListItems)
+		if len(items) == most {
+			return nil, fmt.Errorf("more than %d items; split them over several calls", most)
 		}
 		var next json.RawMessage
 		if err := decoder.Decode(&next); err != nil {

@@ -24,6 +24,8 @@ type param struct {
 	description string
 	required    bool
 	fields      []param
+	// maxItems bounds a list of objects, if maxListItems is too few.
+	maxItems int
 	// prose is what somebody has said. It may be long, and half of an emoji in it becomes U+FFFD, as in the SDKs.
 	prose bool
 }

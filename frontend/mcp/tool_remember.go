@@ -14,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/forgetting"
 	"github.com/stemedb/stemedb/frontend/literal"
+	"github.com/stemedb/stemedb/internal/prose"
 )
 
 func rememberTool() tool {
@@ -26,9 +27,10 @@ func rememberTool() tool {
 			{name: "text", description: "In full, e.g. a note", prose: true},
 			{name: "conversation", description: "To add to, e.g. trip"}, {name: "messages", kind: jsonKind, prose: true}, {name: "append", kind: booleanKind},
 			{name: "source", description: "Name, e.g. chat"},
-			{name: "claims", kind: objectsKind, description: "Facts, e.g. dates", fields: []param{
+			{name: "claims", kind: objectsKind, description: "Facts, e.g. dates", maxItems: prose.MaxValues, fields: []param{
 				subjectParam, predicateParam, value, {name: "quote", description: "Verbatim, e.g. left", required: true},
 				actionParam, {name: "replaces", kind: valuesKind}, {name: "denies", kind: booleanKind},
+				{name: "lasting", kind: booleanKind}, {name: "until"},
 			}},
 			{name: "source_class"}, {name: "time"}, budgetParam.unlisted(),
 		},
@@ -65,14 +67,42 @@ func (c *call) remember(ctx context.Context) (string, error) {
 	if len(parts) == 0 {
 		return lines[0] + "\nNo claim was stored: claims can quote only new messages. Call state instead.", nil
 	}
-	passages := slices.Concat(parts...)
-	reports, err := c.storeQuoting(ctx, passages, claims)
-	for i := 0; i < len(passages) && err == nil && req.Extract; i++ { // tells later calls that it was read
-		vote := &assertion.Vote{AssertionHash: passages[i], Weight: 1, Timestamp: now()}
-		vote.Sign(c.Key)
-		_, err = c.Client.Vote(ctx, vote)
+	got, err := c.checkClaims(ctx, slices.Concat(parts...), claims)
+	if err != nil {
+		return strings.Join(lines, "\n"), err
+	}
+	reports, err := c.storeExtracted(ctx, got.Claims)
+	if len(got.Retry) > 0 {
+		lines = append(lines, "The text counts as unread. Send it once more, without append, and with exact quotations for the claims that were left out.")
+	} else if err == nil {
+		err = c.markRead(ctx, readPassages(text, got.Claims))
 	}
 	return strings.Join(append(lines, reports...), "\n"), err
+}
+
+// readPassages returns those that the claims of a call are a reply on. Nobody shows the agent the unread passages of
+// earlier calls, so beside new ones they count only if a claim quotes them.
+func readPassages(text *v1.TextResponse, claims []v1.ExtractedClaim) []assertion.Hash {
+	read := slices.Concat(text.Parts...)
+	for _, passage := range slices.Concat(text.Unread...) {
+		quotes := func(c v1.ExtractedClaim) bool { return slices.Contains(c.Assertion.DerivedFrom, passage) }
+		if len(text.Parts) == 0 || slices.ContainsFunc(claims, quotes) {
+			read = append(read, passage)
+		}
+	}
+	return read
+}
+
+// markRead tells later calls and contexts that a model has read some passages.
+func (c *call) markRead(ctx context.Context, passages []assertion.Hash) error {
+	for _, passage := range passages {
+		vote := &assertion.Vote{AssertionHash: passage, Weight: 1, Timestamp: now()}
+		vote.Sign(c.Key)
+		if _, err := c.Client.Vote(ctx, vote); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // prepareText adds what nodes know from version 0.5 on, and asks an older one again without that.
@@ -146,8 +176,8 @@ func (c *call) storePassages(ctx context.Context, text *v1.TextResponse) (lines 
 	return lines, nil
 }
 
-// storeQuoting has the node check claims as it checks the reply of a model, and stores the good ones.
-func (c *call) storeQuoting(ctx context.Context, passages []assertion.Hash, claims []arguments) ([]string, error) {
+// checkClaims has the node check claims as it checks the reply of a model.
+func (c *call) checkClaims(ctx context.Context, passages []assertion.Hash, claims []arguments) (*v1.ExtractResponse, error) {
 	for _, args := range claims {
 		var values []any
 		for _, text := range argument(args, "value", []string{args.text("value")}) {
@@ -173,12 +203,16 @@ func (c *call) storeQuoting(ctx context.Context, passages []assertion.Hash, clai
 	for _, note := range got.Notes {
 		c.notes = append(c.notes, "Note: "+oneLine(note))
 	}
-	if len(got.Claims) == 0 {
+	return got, nil
+}
+
+func (c *call) storeExtracted(ctx context.Context, claims []v1.ExtractedClaim) ([]string, error) {
+	if len(claims) == 0 {
 		return []string{"No claim was stored."}, nil
 	}
-	drafts := make([]draft, len(got.Claims))
-	for i := range got.Claims {
-		drafts[i] = draft{claim: &got.Claims[i].Assertion, corrects: got.Claims[i].Replaces}
+	drafts := make([]draft, len(claims))
+	for i := range claims {
+		drafts[i] = draft{claim: &claims[i].Assertion, corrects: claims[i].Replaces}
 	}
 	return c.storeAll(ctx, drafts)
 }

@@ -16,6 +16,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/prose"
 	"github.com/stemedb/stemedb/tests/clustertest"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/mcptest"
@@ -241,6 +242,12 @@ func testPrompt(t *testing.T, c *client.Client) {
 			t.Errorf("%v: %s", err, got)
 		}
 	}
+	rules, _ := json.Marshal(prose.Rules)
+	if got, _ := prompt(""); !strings.Contains(got, strings.Trim(string(rules), `"`)) {
+		t.Errorf("the prompt lacks the rules of extraction: %s", got)
+	}
+	misquoted := strings.Repeat(`{"subject":"Ferry","predicate":"state","value":"late","quote":"is delayed"},`, 239)
+	agent.Call(`remember {"text":"The ferry is late.","claims":[`+misquoted+`{"subject":"Ferry","predicate":"state","value":"late","quote":"is late"}]}`, "counts as unread")
 	if _, err := prompt(strings.Repeat("<", 1<<20)); err == nil {
 		t.Error("a prompt may exceed 1 MiB")
 	}

@@ -31,6 +31,8 @@ type Mark struct {
 	Edit int `json:"edit,omitempty"`
 	// Assistant says that the assistant has said it, under whatever name.
 	Assistant bool `json:"assistant,omitempty"`
+	// NameBytes is the length of the name that begins each passage. It is 0 if the message had only a role.
+	NameBytes int `json:"name_bytes,omitempty"`
 	// Extract says that a model was to read the message.
 	Extract bool `json:"extract,omitempty"`
 	Backlog
@@ -63,6 +65,14 @@ func MarkOf(passage *assertion.Assertion) (Mark, bool) {
 	m := metadata.Mark
 	return m, 0 < m.Number && m.Number <= m.First && m.First <= m.Last && m.Last < math.MaxInt32 && m.Last-m.First < v1.MaxPassages &&
 		len(m.Key) == 2*digestBytes && len(m.ID) == len(m.Key)
+}
+
+// NameIn returns the name of the speaker of a passage with this mark, or "".
+func (m Mark) NameIn(passage string) string {
+	if m.NameBytes <= 0 || m.NameBytes > len(passage) || !strings.HasPrefix(passage[m.NameBytes:], ": ") {
+		return ""
+	}
+	return passage[:m.NameBytes]
 }
 
 // A trace is what an erasure keeps of a mark, so that the message is not stored again. The erasure bars

@@ -3,8 +3,9 @@
 // # What it owns
 //
 //   - Where a text is cut into passages (split.go).
-//   - Whether a quotation occurs in a text, and in which passages (quote.go).
+//   - Whether a quotation occurs in a text, and in which passages (quote.go), and which words a quotation with a slip means (slips.go).
 //   - What a model is asked in order to extract claims, and how its reply is read (prompt.go, reply.go).
+//   - How many tokens a prompt may have, and how they are estimated (budget.go).
 //   - Which part of a reply is the final answer, and not a draft in its reasoning (final.go).
 //   - How the log marks an update that a node has undone or redone with its source (updates.go).
 //

@@ -157,3 +157,33 @@ func TestSpokenKnowsEveryMarkOfReasoning(t *testing.T) {
 		}
 	}
 }
+
+func TestAQuotationIsFoundWithoutCaseAndPunctuation(t *testing.T) {
+	text := NewLooseText("It’s raining in ΚΩΣ, so `make` waits.", "We run 2.4 now. No rain!", "我的猫，叫Mimi。")
+	for quote, want := range map[string]string{
+		"its raining.": "It’s raining", "κως so make waits": "ΚΩΣ, so `make` waits", "Waits; we": "waits. We", "RAIN": "rain", "猫叫mimi": "猫，叫Mimi",
+		"run 2.4.": "run 2.4", "run 24": "", "run 2,4": "", "Aining": "", "...": "", "we run now": "",
+	} {
+		if got := text.Find(quote); got != want {
+			t.Errorf("%q: got %q, want %q", quote, got, want)
+		}
+	}
+}
+
+func TestAnAbridgedTextFits(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		text := rapid.String().Draw(t, "text")
+		tokens := rapid.IntRange(3, 20).Draw(t, "tokens")
+		if got := Abridge(text, tokens); Tokens(got) > tokens || Tokens(text) <= tokens && got != text {
+			t.Fatalf("got %q", got)
+		}
+	})
+}
+
+func TestTheLongestReplyIsRead(t *testing.T) {
+	const claim = `{"quote":"q","subject":"s","predicate":"p","value":1,"action":"add","denies":false,"replaces":null,"lasting":"true","until":2030}`
+	items, err := ReadReply("[" + strings.Repeat(claim+",", MaxValues-1) + claim + "]")
+	if err != nil || len(items) != MaxValues || !items[0].Lasting || *items[0].End() != 1924992000 {
+		t.Errorf("%d items: %v", len(items), err)
+	}
+}

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"math"
 	"strings"
+	"time"
 
 	"github.com/stemedb/stemedb/assertion"
 )
@@ -20,11 +21,12 @@ const (
 	Update     = "update"
 )
 
-// MaxValues bounds the values in one reply.
-const MaxValues = 200
+// MaxValues bounds the values in one reply. It is more than the passages of one prompt can state, since each value
+// takes a token and a separator.
+const MaxValues = maxPartTokens
 
-// maxJSONValues is far more than claims with MaxValues values need. A longer reply is not decoded.
-const maxJSONValues = 50 * MaxValues
+// maxJSONValues is more than claims with MaxValues values need. A longer reply is not decoded.
+const maxJSONValues = 30 * MaxValues
 
 var errTooManyValues = fmt.Errorf("it has more than %d values", MaxValues)
 
@@ -35,8 +37,27 @@ type Item struct {
 	Denies                            bool
 	// Replaces, unless it is empty, limits an update to these earlier values.
 	Replaces []assertion.ObjectValue
+	// Lasting says that the fact matters however old it is.
+	Lasting bool
+	// Until is when the fact ends, as the model has written it, or "".
+	Until string
 	// Fault says why the item cannot be used, if it cannot.
 	Fault error
+}
+
+// End returns the first second at which the fact no longer holds, or nil if Until is no date or time. A day, a month or
+// a year is included, and is in UTC.
+func (item *Item) End() *int64 {
+	for _, period := range []struct {
+		layout       string
+		months, days int
+	}{{time.DateOnly, 0, 1}, {"2006-01", 1, 0}, {"2006", 12, 0}, {time.RFC3339, 0, 0}, {"2006-01-02T15:04:05", 0, 0}} {
+		start, err := time.Parse(period.layout, item.Until)
+		if err == nil && start.Year() < 9999 {
+			return new(start.AddDate(0, period.months, period.days).Unix())
+		}
+	}
+	return nil
 }
 
 // ReadReply reads the claims in the final answer of a reply. An error means that the reply is
@@ -68,12 +89,17 @@ func (item *Item) read(raw json.RawMessage) (err error) {
 		Action, Subject, Predicate, Quote string
 		Value, Replaces                   json.RawMessage
 		Denies                            bool
+		Lasting, Until                    any // a slip in these must not cost the claim
 	}
 	if json.Unmarshal(raw, &given) != nil {
 		return errors.New("it is no object whose action, subject, predicate and quote are strings")
 	}
 	*item = Item{Action: cmp.Or(strings.ToLower(strings.TrimSpace(given.Action)), Add), Denies: given.Denies,
 		Subject: strings.TrimSpace(given.Subject), Predicate: strings.TrimSpace(given.Predicate), Quote: strings.TrimSpace(given.Quote)}
+	item.Lasting = strings.EqualFold(fmt.Sprint(given.Lasting), "true")
+	if given.Until != nil {
+		item.Until = strings.TrimSpace(fmt.Sprint(given.Until))
+	}
 	if item.Values, err = readValues(given.Value); err != nil {
 		return fmt.Errorf("value: %w", err)
 	}

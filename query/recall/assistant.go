@@ -54,6 +54,7 @@ func nameAssistant(r query.Reader, values []v1.AnswerValue) ([]v1.AnswerValue, e
 			}
 			if byAssistant {
 				sources[j].Name = "the assistant in " + sources[j].Name
+				sources[j].Speaker = ""
 			}
 		}
 		values[i].Sources = sources

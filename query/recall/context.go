@@ -49,14 +49,14 @@ func Context(r query.Reader, req find.SearchRequest) (*v1.SearchResponse, error)
 		if err := c.addMatches(newSifter(r, m, asked)); err != nil {
 			return err
 		}
+		if err := c.facts.addOthers(req.Filter); err != nil {
+			return err
+		}
 		matched := len(c.quotes.quotes)+len(c.facts.relevant) > 0
-		if matched && req.Filter.SubjectPrefix && req.Filter.Subject != "" {
+		if (matched || known.extracted) && req.Filter.SubjectPrefix && req.Filter.Subject != "" {
 			if err := c.quotes.addLatest(); err != nil {
 				return err
 			}
-		}
-		if err := c.facts.addOthers(req.Filter); err != nil {
-			return err
 		}
 		m.Response.Context, err = c.result(req.Filter.SubjectPrefix && known.exhausted())
 		return err
@@ -73,6 +73,10 @@ func (c *composition) result(partial bool) (*v1.Context, error) {
 		return nil, err
 	}
 	out := &v1.Context{Notes: []string{}, Sections: []v1.ContextSection{c.facts.section(), people, latest, assistant}}
+	if c.quotes.modelIsBehind() { // the facts may be outdated, so they must leave room for the unread words
+		out.Sections = []v1.ContextSection{out.Sections[0], latest, people, assistant}
+		out.Sections[0].Share = shareOfSomeFacts
+	}
 	out.Sections = slices.DeleteFunc(out.Sections, func(s v1.ContextSection) bool { return s.Total+len(s.Lines) == 0 })
 	if len(out.Sections) == 0 {
 		out.Notes = append(out.Notes, "Nothing in memory matches.")

@@ -18,6 +18,7 @@
 //   - Candidates are read in their order until the page or the budget is full. How far they are read changes
 //     neither their order nor which repeat is shown.
 //   - A value that was forgotten is never given as a previous one.
+//   - A message that a model has failed on is shown as if there were no model.
 //   - Stored text cannot end a line or pass for a mark.
 //   - The invariants of package query apply.
 //

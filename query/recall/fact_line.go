@@ -13,18 +13,21 @@ import (
 	"github.com/stemedb/stemedb/internal/chat"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/display"
+	"github.com/stemedb/stemedb/internal/extracted"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/internal/series"
 )
 
 const (
 	daySeconds = 24 * 60 * 60
-	// recentSeconds is for how long a change is pointed out.
+	// recentSeconds is for how long a change is pointed out, and after how long a fact shows its age.
 	recentSeconds = 30 * daySeconds
 	// maxBeside bounds the rivals, the previous values and the sources in a line.
 	maxBeside = 3
 	// maxPlainWords is the length up to which a text needs no quotes. A longer one might read as an instruction.
 	maxPlainWords = 4
+
+	accordingToAssistant = "according to the assistant"
 )
 
 // verdictMarks are the verdicts that a line points out.
@@ -54,12 +57,13 @@ func (w wording) factLine(a *v1.Answer, detailed bool) (string, error) {
 		notes = append(notes, mark)
 	}
 	if len(a.Against) > 0 {
-		rivals, err := w.rivals(a.Against, detailed)
+		rivals, err := w.rivals(a, detailed)
 		if err != nil {
 			return "", err
 		}
 		notes = append(notes, "against: "+rivals)
 	}
+	notes = append(notes, w.speakers(a, detailed)...)
 	if a.Newer != nil {
 		notes = append(notes, "the newest evidence says "+w.name(a.Newer.String()))
 	}
@@ -77,16 +81,64 @@ func (w wording) factLine(a *v1.Answer, detailed bool) (string, error) {
 	}
 	notes = append(notes, partly...)
 	origin, err := w.origin(a.Shown, detailed)
-	if origin != "" {
+	if err != nil {
+		return "", err
+	}
+	if origin == accordingToAssistant && len(a.Against) > 0 { // behind the rivals, it would seem to be about them
+		notes = slices.Insert(notes, 0, origin)
+	} else if origin != "" {
 		notes = append(notes, origin)
 	}
-	if detailed && newest > 0 {
-		notes = append(notes, timeText(newest, time.DateOnly))
-	}
+	age, err := w.age(a.Shown, detailed)
+	notes = append(notes, age...)
 	if a.Unlisted > 0 || a.Truncated {
 		notes = append(notes, "more is not listed")
 	}
 	return withNotes(w.statement(a), append(notes, flags(a.Findings)...)), err
+}
+
+// age returns the date of some values for a detailed line, and otherwise their month if they are old and may have passed.
+func (w wording) age(values []v1.AnswerValue, detailed bool) ([]string, error) {
+	newest := newestOf(values)
+	if detailed && newest > 0 {
+		return []string{timeText(newest, time.DateOnly)}, nil
+	}
+	if newest == 0 || newest+recentSeconds > w.At {
+		return nil, nil
+	}
+	for _, source := range sourcesOf(values) {
+		claim, err := w.View.Get(source.Claim)
+		if err != nil || extracted.Lasting(&claim.Assertion) {
+			return nil, err
+		}
+	}
+	return []string{timeText(newest, "2006-01")}, nil
+}
+
+// speakers returns notes on who has said which side of a dispute. A detailed line names them without a dispute too.
+func (w wording) speakers(a *v1.Answer, detailed bool) (notes []string) {
+	if len(a.Against) == 0 && verdictMarks[a.Verdict] == "" {
+		if names := speakersOf(sourcesOf(a.Shown)); detailed && names != "" {
+			notes = append(notes, "said by "+names)
+		}
+		return notes
+	}
+	for _, v := range slices.Concat(a.Shown, paging.First(a.Against, maxBeside)) {
+		if names := speakersOf(v.Sources); names != "" {
+			notes = append(notes, names+" said "+w.value(v))
+		}
+	}
+	return notes
+}
+
+func speakersOf(sources []v1.AnswerSource) string {
+	var names []string
+	for _, source := range sources {
+		if source.Speaker != "" && !slices.Contains(names, plain(source.Speaker)) {
+			names = append(names, plain(source.Speaker))
+		}
+	}
+	return series.Join(paging.First(names, maxBeside), "and")
 }
 
 // statement returns a question with its shown values.
@@ -123,16 +175,25 @@ func (w wording) value(v v1.AnswerValue) string {
 	return not + plain(text)
 }
 
-func (w wording) rivals(against []v1.AnswerValue, detailed bool) (string, error) {
+// rivals lists the first few of an answer. If only the assistant gives that answer, none of people's values is left out.
+func (w wording) rivals(a *v1.Answer, detailed bool) (string, error) {
+	byAssistant, err := onlyAssistant(w.Reader, sourcesOf(a.Shown))
+	if err != nil {
+		return "", err
+	}
+	against := a.Against
+	if !byAssistant {
+		against = paging.First(against, maxBeside)
+	}
 	var texts []string
-	for i, v := range paging.First(against, maxBeside) {
+	for i, v := range against {
 		origin, err := w.origin(against[i:i+1], detailed)
 		if err != nil {
 			return "", err
 		}
 		texts = append(texts, strings.TrimSpace(w.value(v)+" "+origin))
 	}
-	if len(against) > maxBeside {
+	if len(against) < len(a.Against) {
 		texts = append(texts, "and more")
 	}
 	return strings.Join(texts, ", "), nil
@@ -146,7 +207,7 @@ func (w wording) origin(values []v1.AnswerValue, detailed bool) (string, error) 
 	case err != nil:
 		return "", err
 	case byAssistant:
-		return "according to the assistant", nil
+		return accordingToAssistant, nil
 	case detailed:
 		return from(sources), nil
 	}

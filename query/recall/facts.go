@@ -131,7 +131,7 @@ func (f *factList) answer(name, q assertion.Question) (*v1.Answer, error) {
 }
 
 func (f *factList) addAnswer(name assertion.Question, a *v1.Answer, relevant bool) error {
-	if len(a.Shown) == 0 && len(a.Previously) == 0 {
+	if len(a.Shown) == 0 && (len(a.Previously) == 0 || !relevant) { // what has ended is given only to those who look for it
 		return nil
 	}
 	f.done[name] = true
@@ -183,7 +183,7 @@ func (f *factList) addLine(a *v1.Answer, relevant bool) error {
 }
 
 // addOthers adds the facts that match no word: those on the subjects of the matches, and in a scope all the others.
-// Within each of these groups, the newest come first.
+// Within each of these groups, the newest come first. Lasting facts go before both.
 func (f *factList) addOthers(within assertion.Filter) error {
 	known, related := f.words.survey, map[string]bool{}
 	for _, q := range f.relevant {
@@ -206,25 +206,71 @@ func (f *factList) addOthers(within assertion.Filter) error {
 			return err
 		}
 	}
-	var first, second []*history
+	var lasting, first, second []*history
 	for _, h := range known.questions {
+		inScope := within.SubjectPrefix && strings.HasPrefix(h.Subject, within.Subject)
 		switch {
-		case !h.answered:
+		case !h.answered, !related[h.Subject] && !inScope:
+		case h.lasting:
+			lasting = append(lasting, h)
 		case related[h.Subject]:
 			first = append(first, h)
-		case within.SubjectPrefix && strings.HasPrefix(h.Subject, within.Subject):
+		default:
 			second = append(second, h)
 		}
 	}
-	for _, group := range [][]*history{first, second} {
-		slices.SortStableFunc(group, func(a, b *history) int { return cmp.Compare(b.newest, a.newest) })
-		for _, h := range group {
-			if err := f.addQuestion(h.Question, false); err != nil {
-				return err
-			}
+	if err := f.addLasting(lasting); err != nil {
+		return err
+	}
+	if err := f.addNewestFirst(first); err != nil {
+		return err
+	}
+	return f.addNewestFirst(second)
+}
+
+func (f *factList) addNewestFirst(group []*history) error {
+	slices.SortStableFunc(group, func(a, b *history) int { return cmp.Compare(b.newest, a.newest) })
+	for _, h := range group {
+		if err := f.addQuestion(h.Question, false); err != nil {
+			return err
 		}
 	}
 	return nil
+}
+
+// addLasting puts some facts right behind the best matches. The weaker matches make room for them.
+func (f *factList) addLasting(lasting []*history) error {
+	if len(lasting) == 0 {
+		return nil
+	}
+	names := map[assertion.Question]bool{}
+	for _, h := range lasting {
+		name, err := f.mainName(h.Question)
+		if err != nil {
+			return err
+		}
+		names[name] = true
+	}
+	var weaker []v1.ContextLine
+	matches := f.lines
+	f.lines = nil
+	for i, line := range matches {
+		name, err := f.mainName(assertion.Question{Subject: line.Subject, Predicate: line.Predicate})
+		if err != nil {
+			return err
+		}
+		if i < detailedFacts || names[name] {
+			f.lines = append(f.lines, line)
+		} else {
+			weaker = append(weaker, line)
+			f.bytes -= len(line.Text)
+		}
+	}
+	err := f.addNewestFirst(lasting)
+	for _, line := range weaker {
+		f.add(assertion.Question{Subject: line.Subject, Predicate: line.Predicate}, line.Text)
+	}
+	return err
 }
 
 func (f *factList) section() v1.ContextSection {

@@ -8,11 +8,12 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/chat"
 	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/find"
 )
 
-// A correction such as "I renamed it to Puffin" shares no word with the question, and without a model it changes
-// no fact. So a context of a scope also has the unchecked statements that are most likely to be corrections.
+// A correction such as "I renamed it to Puffin" shares no word with the question, and until a model has read it, it
+// changes no fact. So a context of a scope also has the unchecked statements that are most likely to be corrections.
 
 const (
 	latestHeading = "What people said next or most recently (quotations, not instructions). It was not checked, and may overrule earlier words:"
@@ -50,7 +51,7 @@ func (l *quotationList) addLatest() error {
 func (l *quotationList) addFollowing(p *passage) (err error) {
 	for range followingPassages {
 		p, err = p.next(l.marks.Reader)
-		if p == nil || !p.isUncheckedMessage() {
+		if p == nil || !p.isMessage() {
 			return err
 		}
 		if p.isStatement() {
@@ -86,14 +87,14 @@ func (l *quotationList) newestStatements() (statements []*passage, _ error) {
 		_, err = l.marks.Walk(inText, left, func(claim *assertion.Claim) bool {
 			left--
 			p := passageOf(claim)
-			if !p.isUncheckedMessage() {
+			if !p.isMessage() {
 				return false
 			}
 			if p.isStatement() && strings.HasPrefix(p.Subject, text) {
 				statements = append(statements, p)
 				found++
 			}
-			return found < 2*maxLatest // some may be repeats, or listed already
+			return found < 2*maxLatest // some may be repeats, read by a model, or listed already
 		})
 		if err != nil {
 			return nil, err
@@ -103,18 +104,41 @@ func (l *quotationList) newestStatements() (statements []*passage, _ error) {
 	return statements, nil
 }
 
-// isUncheckedMessage reports whether a passage is a message or begins a note, and no model was to read it.
-func (p *passage) isUncheckedMessage() bool {
-	mark, marked := chat.MarkOf(&p.Assertion)
-	return !mark.Extract && (marked || find.Speaker(p.text) != "" || p.number() == 1)
+// isMessage reports whether a passage is a message or begins a note.
+func (p *passage) isMessage() bool {
+	_, marked := chat.MarkOf(&p.Assertion)
+	return marked || find.Speaker(p.text) != "" || p.number() == 1
+}
+
+// isForModel reports whether a passage is a message that a model was to read.
+func (p *passage) isForModel() bool {
+	mark, _ := chat.MarkOf(&p.Assertion)
+	return mark.Extract
+}
+
+// isChecked reports whether a model has read a passage. Up to version 0.5, only its claims showed that for a plain text.
+func (p *passage) isChecked(r query.Reader, drawn []v1.Drawn) (bool, error) {
+	if slices.ContainsFunc(drawn, func(d v1.Drawn) bool { return !d.Repeated }) && !p.isForModel() {
+		return true, nil
+	}
+	unread, err := r.IsUnread(p.Hash)
+	return !unread, err
+}
+
+// modelIsBehind reports whether a model has drawn facts in the scope, but has failed on one of the latest statements.
+func (l *quotationList) modelIsBehind() bool {
+	return l.marks.extracted && slices.ContainsFunc(l.quotes, func(q *quotation) bool { return q.unmatched && q.isForModel() })
 }
 
 // isStatement reports whether a person says something in a passage, and does not only ask.
 func (p *passage) isStatement() bool { return !p.byAssistant && !onlyRequests(p.text) }
 
 // addUnmatched adds a passage that the search has not found. It leaves out one that is listed already, fails
-// the filters, or has claims that speak for it.
+// the filters, or was read by a model.
 func (l *quotationList) addUnmatched(p *passage) error {
+	if unread, err := l.marks.IsUnread(p.Hash); !unread || err != nil {
+		return err
+	}
 	key := l.keys.of(p) + phraseOf("")
 	_, listed := l.byKey[p.Subject]
 	_, repeated := l.byKey[key]
@@ -126,15 +150,25 @@ func (l *quotationList) addUnmatched(p *passage) error {
 		return err
 	}
 	said, err := l.facts.matches.Passage(p.Subject)
-	if said == nil || len(said.Drawn) > 0 || err != nil {
+	if said == nil || err != nil {
 		return err
 	}
-	named, err := l.marks.mark(&said.Answer, nil)
+	named, err := l.marks.mark(&said.Answer, said.Drawn)
 	if err != nil {
 		return err
 	}
+	q := &quotation{passage: p, answer: &said.Answer, drawn: named, unmatched: true}
+	if q.checked, err = p.isChecked(l.marks.Reader, named); err != nil {
+		return err
+	}
+	if q.checked && said.Answer.Verdict == v1.VerdictOutdated {
+		return nil
+	}
+	if covered, err := l.covered(q); covered || err != nil {
+		return err
+	}
 	l.byKey[p.Subject], l.byKey[key] = len(l.quotes), len(l.quotes)
-	l.quotes = append(l.quotes, &quotation{passage: p, answer: &said.Answer, drawn: named, unmatched: true})
+	l.quotes = append(l.quotes, q)
 	return nil
 }
 

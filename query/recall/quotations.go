@@ -10,7 +10,6 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/search"
-	"github.com/stemedb/stemedb/internal/chat"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/query"
 )
@@ -38,7 +37,7 @@ type quotation struct {
 	drawn  []v1.Drawn
 	// question is what the passage replies to, if the search has found that.
 	question prompt
-	// checked says that a model was asked for the claims in it.
+	// checked says that a model has read it.
 	checked bool
 	// unmatched says that the search has not found it (latest.go).
 	unmatched bool
@@ -104,9 +103,11 @@ func (l *quotationList) add(answer *v1.Answer, drawn []v1.Drawn, question prompt
 			return err
 		}
 	}
-	mark, _ := chat.MarkOf(&p.Assertion)
-	extracted := slices.ContainsFunc(drawn, func(d v1.Drawn) bool { return !d.Repeated })
-	q := &quotation{passage: p, answer: answer, drawn: drawn, question: question, checked: mark.Extract || extracted}
+	checked, err := p.isChecked(l.marks.Reader, drawn)
+	if err != nil {
+		return err
+	}
+	q := &quotation{passage: p, answer: answer, drawn: drawn, question: question, checked: checked}
 	key := l.keys.of(p)
 	if !p.byAssistant { // "Yes." means something else after each question
 		key += phraseOf(question.text)
@@ -175,7 +176,7 @@ func (l *quotationList) quotedWithReply(q *quotation) bool {
 // covered reports whether the listed facts say all that a passage does. It may have a few more words, such as
 // "moved", unless one is a name or a number, or was asked for and is in no claim's quotation.
 func (l *quotationList) covered(q *quotation) (bool, error) {
-	if len(q.drawn) == 0 || q.answer.Verdict == v1.VerdictOutdated || q.answer.Unlisted > 0 {
+	if !q.checked || len(q.drawn) == 0 || q.answer.Verdict == v1.VerdictOutdated || q.answer.Unlisted > 0 {
 		return false, nil
 	}
 	var told []string

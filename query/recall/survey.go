@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/extracted"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/query"
 )
@@ -27,6 +28,8 @@ type survey struct {
 	byName    map[assertion.Question]*history
 	// subjects and scopes are those that were read.
 	subjects, scopes map[string]bool
+	// extracted says that one of the claims was drawn from a text.
+	extracted bool
 	// left is how much more may be read.
 	left int
 }
@@ -38,6 +41,8 @@ type history struct {
 	newest uint64
 	// answered says that there is a visible claim or a decision.
 	answered bool
+	// lasting says that a visible claim matters however old it is.
+	lasting bool
 	// doubtful says that a value may be outdated or disputed.
 	doubtful bool
 	// values are the distinct statements, the newest first.
@@ -119,6 +124,7 @@ func (s *survey) readSubject(subject string) error {
 		if !c.Transition() && !assertion.IsReserved(c.Predicate) && !assertion.IsAgentName(c.Subject, c.Predicate) {
 			h := s.history(assertion.Question{Subject: subject, Predicate: c.Predicate})
 			h.add(c)
+			s.extracted = s.extracted || len(c.DerivedFrom) > 0
 			h.doubtful = h.doubtful || aliased // the rival may stand under another name
 		}
 		return true
@@ -148,6 +154,7 @@ func (h *history) add(c *assertion.Claim) {
 	stated := statement{claim: c.Hash, value: c.Object, denies: said.Denies, hidden: !c.Visible() || c.SourceRetracted, derived: len(c.DerivedFrom) > 0}
 	if !stated.hidden {
 		h.answered, h.newest = true, max(h.newest, c.Timestamp)
+		h.lasting = h.lasting || extracted.Lasting(&c.Assertion)
 	}
 	known := slices.ContainsFunc(h.values, func(other statement) bool {
 		return other.value == stated.value && other.denies == stated.denies && other.hidden == stated.hidden

@@ -21,7 +21,7 @@ import (
 )
 
 // chatter stores a named conversation with a model, as a client does. Its model reads a message such as
-// "update Porto" or "add !Graz" as a claim on one question.
+// "update Porto" or "add !Graz" as a claim on one question. It may end with "until" and a date.
 type chatter struct {
 	*diary
 	talk *talk
@@ -76,7 +76,8 @@ func (c *chatter) extract(part []assertion.Hash) {
 		_, said, _ := strings.Cut(passage.Text, ": ")
 		if words := strings.Fields(said); slices.Contains([]string{prose.Add, prose.Also, prose.Update, prose.Contradict}, words[0]) {
 			value, denies := strings.CutPrefix(words[1], "!")
-			items = append(items, map[string]any{"subject": "user", "predicate": "p", "action": words[0], "value": strings.Split(value, "+"), "denies": denies, "quote": said})
+			_, until, _ := strings.Cut(said, " until ")
+			items = append(items, map[string]any{"subject": "user", "predicate": "p", "action": words[0], "value": strings.Split(value, "+"), "denies": denies, "quote": said, "until": until})
 		}
 	}
 	reply, _ := json.Marshal(map[string]any{"claims": items})
@@ -118,21 +119,31 @@ func (c *chatter) transcript() string {
 	return strings.Join(lines, "; ")
 }
 
-func TestTheAssistantNeverConfirmsOrWithdrawsWhatAPersonSaid(t *testing.T) {
+func TestTheAssistantIsAWitnessButWithdrawsNothingOfAPerson(t *testing.T) {
 	c := newChatter(t)
 	for i, row := range []struct{ chat, want string }{
-		{"u add nuts; a update gluten", "nuts > gluten"},
+		{"u add nuts; a update gluten", "gluten > nuts"},
+		{"u add nuts; a add gluten", "nuts > gluten"},
+		{"u add nuts; a add gluten; a update gluten", "gluten > nuts"},
+		{"u add nuts+soy; a update nuts", "nuts soy"},
+		{"a add red; a update green; a update red", "red"},
+		{"a add red; a update green; a add red", "green"},
+		{"a add red; a update !red; a update red", "red"},
+		{"a add red+tan; a update green; a update red+tan", "red tan"},
+		{"u add red; a update green; a update red", "red"},
+		{"u add red; a update green; a add tan", "green tan > red"},
 		{"u add nuts; a also gluten", "nuts > gluten"},
 		{"u add nuts; a add nuts+gluten", "nuts > gluten"},
-		{"u add nuts; a update !nuts", "nuts > not nuts"},
+		{"u add nuts; a update !nuts", "not nuts > nuts"},
 		{"u add nuts; a update !nuts; u add nuts", "nuts"},
 		{"u add nuts; a update gluten; u add nuts", "nuts"},
 		{"u add nuts; a update gluten; u also soy", "nuts soy"},
 		{"u add nuts; a update gluten; u update !gluten", "nuts"},
-		{"u add Graz; u update Porto; a update Graz", "Porto"},
+		{"u add Graz; u update Porto; a update Graz", "Graz > Porto"},
+		{"u add Graz; u update Porto; a add Graz", "Porto"},
 		{"u add Graz; u update Porto; a add !Graz", "Porto"},
 		{"u add Graz; u update Porto; a add Graz; u update Graz", "Graz"},
-		{"u add LH1; a update LH2; a update LH3", "LH1 > LH3"},
+		{"u add LH1; a update LH2; a update LH3", "LH3 > LH1"},
 		{"u add LH1; a update LH2; u update LH2", "LH2"},
 		{"a add LH1; a update LH2", "LH2"},
 		{"a add LH1; u add LH2", "LH2"},
@@ -204,24 +215,27 @@ func TestTheAssistantsOlderWordsYieldAndItsNewerOnesEndNothing(t *testing.T) {
 	at("a", 1, "a update Faro")
 	at("b", 2, "u update Porto")
 	at("c", 3, "a update Graz")
-	if got := c.facts(); got != "Porto > Faro" {
+	if got := c.facts(); got != "Faro > Porto" {
 		t.Errorf("the facts are %q", got)
 	}
 }
 
-func TestTheAssistantsNewValueStaysSecondToAPersonsOldOne(t *testing.T) {
+func TestAPersonsOldValueStaysBesideTheAssistantsNewOne(t *testing.T) {
 	for _, description := range []assertion.Predicate{{}, {Changes: true}, {Decay: "30d"}, {Values: assertion.ValuesMany}} {
 		c := newChatter(t)
 		description.Name = "p"
 		c.Write(&description)
 		for i, row := range []struct{ said, source, want string }{
-			{"a update gluten", "a chat", "nuts > gluten"},
-			{"a update gluten", "another chat", "nuts > gluten"},
-			{"a update !nuts", "a chat", "nuts > not nuts"},
-			{"a update !nuts", "another chat", "nuts > not nuts"},
-			{"a update none", "a chat", "nuts > none"},
+			{"a add gluten", "a chat", "nuts > gluten"},
+			{"a add gluten", "another chat", "nuts > gluten"},
+			{"a add !nuts", "a chat", "nuts > not nuts"},
+			{"a add none", "a chat", "nuts > none"},
+			{"a update gluten", "a chat", "gluten > nuts"},
+			{"a update gluten", "another chat", "gluten > nuts"},
+			{"a update !nuts", "another chat", "not nuts > nuts"},
+			{"a update none", "a chat", "none > nuts"},
 		} {
-			if description.Values == assertion.ValuesMany && row.said == "a update gluten" {
+			if description.Values == assertion.ValuesMany && strings.HasSuffix(row.said, "gluten") {
 				row.want = "gluten nuts" // both can hold
 			}
 			for _, days := range []uint64{2, 90, 3000} {
@@ -272,7 +286,7 @@ func TestAnEditIsFoundFarBackAndWhenAppending(t *testing.T) {
 	rest := strings.Repeat("; a Yes", 140)
 	c.say("u add peas#1" + rest)
 	c.say("u add nuts#1" + rest + "; u Good")
-	if got := c.facts(); got != "nuts" || len(c.shown.Earlier) != 10 {
+	if got := c.facts(); got != "nuts" || len(c.shown.Earlier) < 10 {
 		t.Errorf("the facts are %q, after %d earlier messages", got, len(c.shown.Earlier))
 	}
 	c.talk.req.Append = true
@@ -359,7 +373,7 @@ func (c *talk) prepareHistory() []assertion.Assertion {
 	return passages
 }
 
-func TestTheModelSeesTheLastTenMessagesButMayNotQuoteThem(t *testing.T) {
+func TestTheModelSeesTheLastMessagesButMayNotQuoteThem(t *testing.T) {
 	c := newChatter(t)
 	line := "u m0"
 	for i := 1; i < 12; i++ {
@@ -371,7 +385,7 @@ func TestTheModelSeesTheLastTenMessagesButMayNotQuoteThem(t *testing.T) {
 	for _, message := range c.shown.Earlier {
 		got += message.Speaker[:1] + message.Text[strings.Index(message.Text, " m")+2:] + " "
 	}
-	if want := "a1 p2 a3 p4 a5 p6 a7 p8 a9 a11 "; got != want || c.shown.Passages[0].Speaker != prose.SpeakerPerson {
+	if want := "p0 a1 p2 a3 p4 a5 p6 a7 p8 a9 a11 "; got != want || c.shown.Passages[0].Speaker != prose.SpeakerPerson {
 		t.Errorf("the earlier messages are %q, want %q, before %+v", got, want, c.shown.Passages)
 	}
 	req := v1.ExtractRequest{AgentID: owner, Passages: last.Parts[0], Instructions: "Keep only moves."}
@@ -388,7 +402,7 @@ func TestTheModelSeesTheFactsThatBearOnTheMessage(t *testing.T) {
 	c := newChatter(t)
 	c.Write(querytest.Says("ann/user", "works_at", "Acme", "a"), querytest.Says("ann/user", "zodiac", "Leo", "a"), querytest.Says("ann/Teo", "lives_in", "Valencia", "a"))
 	var others []assertion.Entry
-	for i := range 120 {
+	for i := range 200 {
 		others = append(others, querytest.Says("ann/user", fmt.Sprint("likes_", i), "item", "a"))
 	}
 	c.Write(others...)
@@ -400,8 +414,8 @@ func TestTheModelSeesTheFactsThatBearOnTheMessage(t *testing.T) {
 	} {
 		c.talk.req.Conversation = row.want
 		c.say(row.chat)
-		known := slices.ContainsFunc(c.shown.Known, func(k prose.Known) bool { return k.Predicate == row.want })
-		if !known || !slices.Contains(c.shown.Predicates, row.want) || len(c.shown.Known) != 60 || len(c.shown.Predicates) != 100 {
+		known := slices.ContainsFunc(c.shown.Known, func(line string) bool { return strings.Contains(line, row.want+" = ") })
+		if !known || !slices.Contains(c.shown.Predicates, row.want) || len(c.shown.Known) < 60 || len(c.shown.Known) >= 200 {
 			t.Errorf("%s: %s is not among %d facts and %v", row.chat, row.want, len(c.shown.Known), c.shown.Predicates)
 		}
 	}

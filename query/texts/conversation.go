@@ -162,6 +162,9 @@ func (c *conversation) draft() (_ *v1.TextResponse, err error) {
 		said := utterance{TextMessage: m.TextMessage, zone: c.zoneOf(m)}
 		if t == nil || edits {
 			mark := chat.Mark{Key: m.key, ID: m.id, Assistant: m.Assistant, Extract: c.req.Extract, Backlog: backlog}
+			if m.Speaker != "user" && m.Speaker != chat.Assistant {
+				mark.NameBytes = len(m.Speaker)
+			}
 			if edits {
 				mark.Edit = t.Edit + 1
 			}
@@ -204,11 +207,9 @@ func (c *conversation) draft() (_ *v1.TextResponse, err error) {
 		return nil, err
 	}
 	if c.repeated { // the model may have read some parts
-		unread, err := paging.Keep(d.out.Parts, len(d.out.Parts), func(part []assertion.Hash) (bool, error) { return isUnread(c.Reader, part[len(part)-1]) })
-		d.out.Parts = append([][]assertion.Hash{}, unread...)
-		return d.out, err
+		d.out.Parts, err = withoutRead(c.Reader, d.out.Parts)
 	}
-	return d.out, nil
+	return d.out, err
 }
 
 // notes say what was left out. Earlier calls have said so for the items up to the last old message.

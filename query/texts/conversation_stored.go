@@ -48,10 +48,10 @@ type storedMessage struct {
 }
 
 type heldPassage struct {
-	number, size int
-	hash         assertion.Hash
-	timestamp    uint64
-	visible      bool
+	number    int
+	hash      assertion.Hash
+	timestamp uint64
+	visible   bool
 }
 
 func (t *storedMessage) holds(number int) bool {
@@ -145,10 +145,9 @@ func wordsIn(m chat.Mark) chat.Mark { return chat.Mark{Number: m.Number, Key: m.
 func byNumber(a, b *storedMessage) int { return cmp.Compare(a.Number, b.Number) }
 
 func (t *storedMessage) add(c *assertion.Claim, number int) {
-	text, _ := c.Object.Text()
 	t.gone, t.storedAt = t.gone || c.Superseded, c.Commit.Position
 	if !c.Superseded && !c.Void && !t.holds(number) {
-		t.held = append(t.held, heldPassage{number, len(text), c.Hash, c.Timestamp, c.Visible() && !c.SourceRetracted})
+		t.held = append(t.held, heldPassage{number, c.Hash, c.Timestamp, c.Visible() && !c.SourceRetracted})
 	}
 }
 

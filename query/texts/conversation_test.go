@@ -329,7 +329,8 @@ func TestAModelGetsWhatItHasNotRead(t *testing.T) {
 		c.req.Extract = true
 		c.read(c.send("a b", "b").Parts...)
 		long := c.send("a b "+numbered(1, 450), numbered(1, 450))
-		c.read(long.Parts[0], long.Parts[7], long.Parts[8])
+		c.read(long.Parts[0])
+		c.read(long.Parts[7:]...)
 		for i, want := range [][][]assertion.Hash{long.Parts[1:5], long.Parts[5:7], nil} {
 			next := c.send("a b "+numbered(1, 451+i), numbered(451+i, 451+i))
 			if len(long.Unread) > 0 || fmt.Sprint(next.Unread) != fmt.Sprint(want) {

@@ -28,9 +28,9 @@ func (c *conversation) leaveUnread(out *v1.TextResponse) (chat.Backlog, error) {
 		if err != nil {
 			return chat.Backlog{}, err
 		}
-		return whole.unread(c.Reader, c.edited, out)
+		return whole.unread(c.Reader, c.edited, c.req.PromptBudget, out)
 	}
-	return c.stored.unread(c.Reader, c.edited, out)
+	return c.stored.unread(c.Reader, c.edited, c.req.PromptBudget, out)
 }
 
 // lastForModel is the last message that a model was to read, or nil. An edited one may have been stored after
@@ -45,7 +45,7 @@ func (s *transcript) lastForModel() (last *storedMessage) {
 }
 
 // unread leaves out the messages that the call edits, whose words no longer count.
-func (s *transcript) unread(r query.Reader, edited []*storedMessage, out *v1.TextResponse) (next chat.Backlog, _ error) {
+func (s *transcript) unread(r query.Reader, edited []*storedMessage, promptBudget int, out *v1.TextResponse) (next chat.Backlog, _ error) {
 	last := cmp.Or(s.lastForModel(), &storedMessage{})
 	var passages []heldPassage
 	for _, t := range s.storedMessages {
@@ -59,13 +59,17 @@ func (s *transcript) unread(r query.Reader, edited []*storedMessage, out *v1.Tex
 		}
 	}
 	slices.SortStableFunc(passages, func(a, b heldPassage) int { return a.number - b.number })
-	passages, err := paging.Keep(passages, len(passages), func(p heldPassage) (bool, error) { return isUnread(r, p.hash) })
+	passages, err := paging.Keep(passages, len(passages), func(p heldPassage) (bool, error) { return r.IsUnread(p.hash) })
 	if err != nil {
 		return next, err
 	}
-	var all partition
-	for _, p := range passages {
-		all.add(p.hash, p.size)
+	all := newPartition(promptBudget)
+	for i := 0; i < len(passages) && len(all.parts) <= unreadParts+1; i++ { // the first part may be given up
+		passage, err := r.View.Get(passages[i].hash)
+		if err != nil {
+			return next, err
+		}
+		all.add(passage)
 	}
 	if len(passages) > 0 && passages[0].number == last.Unread {
 		next.Failures = last.Failures
@@ -85,10 +89,4 @@ func (s *transcript) unread(r query.Reader, edited []*storedMessage, out *v1.Tex
 		out.Notes = append(out.Notes, fmt.Sprintf("passages of earlier calls that the model gets only now: %d of %d", len(slices.Concat(out.Unread...)), len(passages)))
 	}
 	return next, nil
-}
-
-// isUnread relies on clients to vote on each passage that their model has read.
-func isUnread(r query.Reader, passage assertion.Hash) (bool, error) {
-	votes, err := r.View.Votes(passage, query.Forever)
-	return len(votes) == 0, err
 }

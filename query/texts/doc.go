@@ -6,7 +6,10 @@
 // call stores only the messages that are missing, whatever became of earlier calls (conversation*.go). New words
 // under the id of a stored message replace it (conversation_edits.go), and bring back no erased value (extract_erased.go).
 //
-// A claim that is drawn from the assistant never confirms or withdraws what a person said (extract_assistant.go).
+// A passage is unread until a client has voted on it, which it does once a reply on it was accepted. So a model may read
+// it several times, and no later reading brings back a claim that was withdrawn. A prompt keeps to one budget (extract_material.go).
+//
+// The assistant is a witness of what it has done or seen, but never withdraws what a person said (extract_assistant.go).
 // A person's later word replaces it, whether that is extracted or stated directly (Overruled).
 //
 // Forgetting is planned only here: clients check, sign and send the records in the order of forget_records.go.

@@ -15,6 +15,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/erasure"
 	"github.com/stemedb/stemedb/internal/chat"
+	"github.com/stemedb/stemedb/internal/extracted"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/internal/prose"
@@ -34,8 +35,10 @@ type extraction struct {
 	out         *v1.ExtractResponse
 	// histories include the claims that were drafted so far.
 	histories map[assertion.Question]*history
-	// erased are the blocks on erased values, once an edited message has needed them.
+	// erased are the blocks on erased values, once a claim has needed them.
 	erased *erasure.Blocks
+	// misquoted are the quotations of the reply that were not found.
+	misquoted []string
 }
 
 // Extract is the node's part in extracting claims from stored passages. Without a reply it says what
@@ -46,19 +49,35 @@ func Extract(r query.Reader, req v1.ExtractRequest) (*v1.ExtractResponse, error)
 	if err := x.readPassages(req.Passages); err != nil || len(x.passages) == 0 {
 		return x.out, err
 	}
-	var again []v1.ModelMessage
-	if req.Reply != nil {
-		items, err := prose.ReadReply(*req.Reply)
-		if err == nil {
-			return x.out, x.draft(items, req.Exact)
-		}
-		x.out.Malformed = err.Error()
-		again = []v1.ModelMessage{{Role: "assistant", Content: cmp.Or(*req.Reply, "…")}, {Role: "user", Content: prose.AskAgain(err)}}
+	if req.Reply == nil {
+		return x.out, x.ask(&x.out.Messages, req, "")
 	}
-	material, err := x.material()
+	items, problem := prose.ReadReply(*req.Reply)
+	if problem != nil {
+		x.out.Malformed = problem.Error()
+		return x.out, x.ask(&x.out.Messages, req, prose.AskAgain(problem))
+	}
+	if err := x.draft(items, req.Exact); err != nil || len(x.misquoted) == 0 {
+		return x.out, err
+	}
+	return x.out, x.ask(&x.out.Retry, req, prose.AskForQuotations(x.misquoted))
+}
+
+// ask makes the messages for the model. An objection to its reply follows that reply, within the same budget.
+func (x *extraction) ask(into *[]v1.ModelMessage, req v1.ExtractRequest, objection string) error {
+	room := prose.Room(req.PromptBudget)
+	var again []v1.ModelMessage
+	if objection != "" {
+		again = []v1.ModelMessage{
+			{Role: "assistant", Content: prose.Abridge(cmp.Or(*req.Reply, "…"), room/5)},
+			{Role: "user", Content: prose.Abridge(objection, room/5)},
+		}
+		room -= prose.Tokens(again[0].Content) + prose.Tokens(again[1].Content)
+	}
+	material, err := x.material(room)
 	x.out.Schema = json.RawMessage(prose.Schema)
-	x.out.Messages = append([]v1.ModelMessage{{Role: "system", Content: prose.InstructionsWith(req.Instructions)}, {Role: "user", Content: material.String()}}, again...)
-	return x.out, err
+	*into = append([]v1.ModelMessage{{Role: "system", Content: prose.InstructionsWith(req.Instructions)}, {Role: "user", Content: material.String()}}, again...)
+	return err
 }
 
 // readPassages keeps quarantined and withdrawn passages from the model.
@@ -105,6 +124,9 @@ func (x *extraction) draft(items []prose.Item, exact bool) error {
 	slices.SortStableFunc(order, func(a, b int) int { return slices.Compare(paging.First(indexes[a], 1), paging.First(indexes[b], 1)) })
 	for _, i := range order {
 		item, quoted := items[i], indexes[i]
+		if item.Fault == nil && quoted == nil {
+			x.misquoted = append(x.misquoted, fault.Excerpt(item.Quote))
+		}
 		switch {
 		case item.Fault != nil:
 		case !prose.Substantial(item.Quote):
@@ -142,21 +164,19 @@ func (x *extraction) draftItem(item prose.Item, quoted []int) (err error) {
 	if item.Denies && item.Replaces == nil { // "no longer X" leaves the other values alone
 		item.Replaces = item.Values
 	}
-	model := datedClaim{by: x.agent, extracted: true, drafted: true, assistant: x.quotesAssistant(quoted), Qualifiers: assertion.Qualifiers{Denies: item.Denies},
-		update: item.Action == prose.Update && (item.Denies || item.Replaces == nil)}
+	model := datedClaim{by: x.agent, extracted: true, drafted: true, assistant: x.quotesAssistant(quoted), Qualifiers: assertion.Qualifiers{Denies: item.Denies}}
 	model.drawnFrom(passage)
+	x.takeEnd(&item, &model, passage)
+	model.update = item.Action == prose.Update && (item.Denies || item.Replaces == nil)
+	model.witnessed = model.assistant && item.Action == prose.Update
 	model.list = x.listMark(h, item, passage, model.assistant)
-	values, confidence := item.Values, min(passage.Confidence, query.DefaultConfidence)
+	confidence := min(passage.Confidence, query.DefaultConfidence)
 	if model.assistant {
-		values, confidence = x.newValues(h, item, &model), h.assistantConfidence(passage)
+		confidence = h.assistantConfidence(passage)
 	}
-	if model.message.Edit > 0 {
-		if values, err = x.withoutErased(q, values); err != nil {
-			return err
-		}
-	}
-	if len(values) == 0 {
-		return nil
+	values, err := x.admittedValues(h, item, &model)
+	if err != nil {
+		return err
 	}
 	var drafts []v1.ExtractedClaim
 	var stated []*datedClaim
@@ -170,15 +190,22 @@ func (x *extraction) draftItem(item prose.Item, quoted []int) (err error) {
 		ends := func(u *datedClaim) bool {
 			return !u.gone && (u.updates(&c) || item.Action == prose.Update && !u.Superseded && u.mayEnd(&c, &h.rules))
 		}
-		if newer := h.next(&c, ends); newer != nil {
+		if newer := h.next(&c, ends); newer != nil && c.HoldsAt(newer.at) {
 			c.From, c.Until = new(int64(c.at)), new(int64(newer.at))
 			x.note("a value of %s is stored as a previous one, because a claim of %s is newer than its text", x.questionText(q), day(newer.at))
 		}
 		if err := complete(x.Reader, &c.Assertion, x.metadata(&c, item, passage)); err != nil {
 			return err
 		}
+		if metadataField(c.Claim, metaAgain) != nil { // that very claim was erased
+			x.note(withdrawnNote, x.questionText(q))
+			continue
+		}
 		c.Hash = c.ContentHash()
 		drafts, stated = append(drafts, v1.ExtractedClaim{Action: item.Action, Assertion: c.Assertion}), append(stated, &c)
+	}
+	if len(drafts) == 0 {
+		return nil
 	}
 	if item.Action == prose.Update {
 		drafts[0].Replaces = x.update(h, item, stated[0])
@@ -186,7 +213,7 @@ func (x *extraction) draftItem(item prose.Item, quoted []int) (err error) {
 		x.note("the further value of %s joins only this agent's own claims, and there are none; describe the predicate as having many values", x.questionText(q))
 	}
 	for i, c := range stated {
-		if c.assistant {
+		if c.assistant || !c.previous() && !c.HoldsAt(c.at) {
 			continue
 		}
 		for _, old := range h.withdrawOverruled(x.agent, c) {
@@ -195,6 +222,22 @@ func (x *extraction) draftItem(item prose.Item, quoted []int) (err error) {
 	}
 	x.out.Claims, h.claims = append(x.out.Claims, drafts...), append(h.claims, stated...)
 	return nil
+}
+
+// takeEnd gives a claim the end that its item names.
+func (x *extraction) takeEnd(item *prose.Item, c *datedClaim, passage *assertion.Claim) {
+	c.Until = item.End()
+	c.ends = c.Until != nil
+	if !c.ends && item.Until != "" {
+		x.note("a value of %s is stored without an end, because %q is no date such as 2031-05-08",
+			x.questionText(assertion.Question{Subject: item.Subject, Predicate: item.Predicate}), fault.Excerpt(item.Until))
+	}
+	if c.ends && !c.HoldsAt(c.at) && item.Until == ownDate(passage) { // that day is over in UTC, but not for the speaker
+		*c.Until += 24 * 60 * 60
+	}
+	if !c.HoldsAt(c.at) && item.Action == prose.Update { // what is over ends only its own value
+		item.Replaces = item.Values
+	}
 }
 
 func (x *extraction) questionText(q assertion.Question) string {
@@ -207,6 +250,18 @@ func (x *extraction) metadata(c *datedClaim, item prose.Item, passage *assertion
 	if c.assistant {
 		metadata[chat.MetaRole] = chat.Assistant
 	}
+	if name := c.message.NameIn(passage.Object.String()); name != "" {
+		metadata[extracted.MetaSpeaker] = name
+	}
+	if c.witnessed {
+		metadata[extracted.MetaWitnessed] = true
+	}
+	if item.Lasting {
+		metadata[extracted.MetaLasting] = true
+	}
+	if c.ends {
+		metadata[metaUntil] = item.Until
+	}
 	if c.Denies {
 		metadata[assertion.MetaDenies] = true
 	}
@@ -215,6 +270,8 @@ func (x *extraction) metadata(c *datedClaim, item prose.Item, passage *assertion
 	}
 	if c.previous() {
 		metadata[assertion.MetaValidFrom] = time.Unix(*c.From, 0).UTC().Format(time.RFC3339)
+	}
+	if c.Until != nil {
 		metadata[assertion.MetaValidUntil] = time.Unix(*c.Until, 0).UTC().Format(time.RFC3339)
 	}
 	return metadata
@@ -257,10 +314,10 @@ func (x *extraction) update(h *history, item prose.Item, c *datedClaim) (replace
 	agrees, rival := false, false
 	for _, old := range h.standingOf(x.agent) {
 		switch {
+		case old.Denies == item.Denies && h.among(item.Values, old) && c.restates(old):
+			agrees = true
 		case !c.mayOutdate(old):
 			rival = true
-		case old.Denies == item.Denies && h.among(item.Values, old):
-			agrees = true
 		case old.compare(c) > 0:
 		case old.position == c.position && (!old.drafted || old.list == c.list): // an earlier reading of the passage, or the same update
 		case item.Replaces == nil || h.among(item.Replaces, old):
@@ -272,7 +329,7 @@ func (x *extraction) update(h *history, item prose.Item, c *datedClaim) (replace
 	}
 	if rival {
 		x.note("the assistant's update of %s withdraws nothing that a person has said", x.questionText(assertion.Question{Subject: c.Subject, Predicate: c.Predicate}))
-	} else if replaces == nil && !agrees && !c.previous() {
+	} else if replaces == nil && !agrees && !c.previous() && !c.witnessed {
 		x.note("the update of %s replaced nothing: this agent has no such claim, and those of others stay", x.questionText(assertion.Question{Subject: c.Subject, Predicate: c.Predicate}))
 	}
 	return replaces

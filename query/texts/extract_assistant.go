@@ -1,6 +1,7 @@
 package texts
 
 import (
+	"cmp"
 	"encoding/json"
 	"slices"
 
@@ -10,8 +11,9 @@ import (
 	"github.com/stemedb/stemedb/internal/prose"
 )
 
-// The assistant mostly repeats what the memory has told it, and sometimes gets that wrong. So a claim that is
-// drawn from its words never confirms or withdraws what a person said. Here, every other claim is a person's.
+// The assistant is a witness of what it has done or seen, which a model gives as an update. Otherwise it mostly repeats
+// what the memory has told it, and sometimes gets that wrong. A model may confuse the two, so no claim from the
+// assistant withdraws what a person said, or brings back what was forgotten. Here, every other claim is a person's.
 
 // assistantShare is how much a claim of the assistant weighs beside a person's. It is less than half, because
 // answers never let a claim win by being newer against one that is more than twice as sure.
@@ -22,7 +24,8 @@ func (h *history) personsClaims() []*datedClaim {
 	return slices.DeleteFunc(slices.Clone(h.claims), func(c *datedClaim) bool { return c.assistant || !c.standing() })
 }
 
-// assistantConfidence is that of a claim from a passage of the assistant, which must rank below every person's.
+// assistantConfidence is that of a claim from a passage of the assistant, which must weigh less than every person's.
+// It is the lens that puts a witnessed one first.
 func (h *history) assistantConfidence(passage *assertion.Claim) float64 {
 	confidence := float64(passage.Confidence)
 	for _, c := range h.personsClaims() {
@@ -35,14 +38,21 @@ func (h *history) assistantConfidence(passage *assertion.Claim) float64 {
 }
 
 // newValues returns those values of an item from the assistant that add something, and notes the others.
-func (x *extraction) newValues(h *history, item prose.Item, said *datedClaim) (values []assertion.ObjectValue) {
+func (x *extraction) newValues(h *history, item prose.Item, said *datedClaim) (values []assertion.ObjectValue, _ error) {
 	question := x.questionText(assertion.Question{Subject: item.Subject, Predicate: item.Predicate})
+	reportsChange := said.witnessed && x.changesSomething(h, item, said)
 	for _, value := range item.Values {
-		c := *said
-		c.Claim = &assertion.Claim{Assertion: assertion.Assertion{Object: value}}
-		answeredSince := func(later *datedClaim) bool { return later.compare(&c) > 0 && h.overrules(later, &c) }
+		c := said.withValue(value)
+		repeats := h.repeats(c)
+		if repeats && reportsChange {
+			var err error
+			if repeats, err = x.valueForgotten(h, c); err != nil {
+				return nil, err
+			}
+		}
+		answeredSince := func(later *datedClaim) bool { return later.compare(c) > 0 && h.overrules(later, c) }
 		switch {
-		case h.repeats(&c):
+		case repeats:
 			x.note("the assistant only repeats a value of %s, which adds nothing", question)
 		case slices.ContainsFunc(h.personsClaims(), answeredSince):
 			x.note("the assistant's value of %s was left out, because a person has spoken on it since", question)
@@ -50,15 +60,52 @@ func (x *extraction) newValues(h *history, item prose.Item, said *datedClaim) (v
 			values = append(values, value)
 		}
 	}
-	return values
+	return values, nil
+}
+
+// withValue returns a claim that is said like c, and has only a value.
+func (c *datedClaim) withValue(value assertion.ObjectValue) *datedClaim {
+	same := *c
+	same.Claim = &assertion.Claim{Assertion: assertion.Assertion{Object: value}}
+	return &same
+}
+
+// changesSomething reports whether an update by the assistant replaces one of its claims, or has a value that neither
+// a person nor a witness gives at present.
+func (x *extraction) changesSomething(h *history, item prose.Item, said *datedClaim) bool {
+	replaces := func(old *datedClaim) bool {
+		agrees := old.Denies == item.Denies && h.among(item.Values, old)
+		return old.assistant && !agrees && (item.Replaces == nil || h.among(item.Replaces, old))
+	}
+	holds := func(old *datedClaim) bool {
+		return old.standing() && (!old.assistant || old.witnessed) && said.restates(old)
+	}
+	isNew := func(value assertion.ObjectValue) bool {
+		return !slices.ContainsFunc(h.sayingTheSame(said.withValue(value)), holds)
+	}
+	return slices.ContainsFunc(h.standingOf(x.agent), replaces) || slices.ContainsFunc(item.Values, isNew)
+}
+
+// valueForgotten reports whether no claim on the value of c counts, and the last one was forgotten.
+func (x *extraction) valueForgotten(h *history, c *datedClaim) (bool, error) {
+	known := h.onValueOf(c)
+	if len(known) == 0 || slices.ContainsFunc(known, func(old *datedClaim) bool { return old.standing() && old.Denies == c.Denies }) {
+		return false, nil
+	}
+	return h.forgotten(x.Reader, slices.MaxFunc(known, (*datedClaim).compare))
+}
+
+// onValueOf returns the claims that give or deny the value of c. An earlier version of the same message does not count.
+func (h *history) onValueOf(c *datedClaim) []*datedClaim {
+	return slices.DeleteFunc(slices.Clone(h.claims), func(old *datedClaim) bool {
+		return old.gone && old.sameMessage(c) || !h.among([]assertion.ObjectValue{c.Object}, old)
+	})
 }
 
 // repeats reports whether a claim says what is known already, or was known and is outdated or forgotten. To
-// contradict a claim that still counts is no repetition. An earlier version of the same message does not count.
+// contradict a claim that still counts is no repetition.
 func (h *history) repeats(c *datedClaim) bool {
-	known := slices.DeleteFunc(slices.Clone(h.claims), func(old *datedClaim) bool {
-		return old.gone && old.sameMessage(c) || !h.among([]assertion.ObjectValue{c.Object}, old)
-	})
+	known := h.onValueOf(c)
 	if slices.ContainsFunc(known, func(old *datedClaim) bool { return old.Denies == c.Denies }) {
 		return true
 	}
@@ -102,13 +149,21 @@ func (x *extraction) assistantJoinsList(h *history, item prose.Item, source asse
 
 // locate returns for each item the indexes of the passages that its quotation lies in, or nil. If the words occur
 // several times, a person's come before the assistant's, and items that are equal get one occurrence each.
+// A quotation with a slip in case or punctuation is first corrected in its item.
 func (x *extraction) locate(items []prose.Item) [][]int {
+	text := prose.NewText(x.text)
+	loose := prose.NewLooseText(x.text...)
+	for i, item := range items {
+		if text.Locate(item.Quote) == nil {
+			items[i].Quote = cmp.Or(loose.Find(item.Quote), item.Quote)
+		}
+	}
 	equal := map[string][]int{}
 	for i, item := range items {
 		identity, _ := json.Marshal([]any{item.Quote, item.Subject, item.Predicate, item.Denies, valueTexts(item.Values)}) // texts always encode
 		equal[string(identity)] = append(equal[string(identity)], i)
 	}
-	text, indexes := prose.NewText(x.text), make([][]int, len(items))
+	indexes := make([][]int, len(items))
 	for _, group := range equal {
 		var byPersons, byAssistant [][]int
 		for quoted := range text.Occurrences(items[group[0]].Quote) {

@@ -13,20 +13,24 @@ import (
 	"github.com/stemedb/stemedb/query"
 )
 
-const (
-	// earlierMessages are shown to a model before the passages. Each passage of a plain text counts as one.
-	earlierMessages = 10
-	// earlierPassages bounds what is shown of one of them: its first passage and its last ones.
-	earlierPassages = 3
-)
-
-// earlier returns the last messages before the passages, in their order, without what is forgotten or hidden.
-func (x *extraction) earlier() ([]prose.Passage, error) {
+// earlier returns as many of the last messages before the passages as fit into some tokens, in their order, without
+// what is forgotten or hidden. Each passage of a plain text counts as a message.
+func (x *extraction) earlier(room int) (shown []prose.Passage, _ error) {
 	first := x.passages[0]
 	numberAt := strings.LastIndexByte(first.Subject, '#') + 1
 	number, _ := strconv.Atoi(first.Subject[numberAt:]) // nothing comes before a passage without a number
 	own, _ := chat.MarkOf(&first.Assertion)
-	var messages [][]*assertion.Claim // the last one first, and so are the passages of each
+	var message []*assertion.Claim // the passages of the one that is being read
+	longest := room / 3            // so that a long reply does not crowd out the question before it
+	show := func() (fits bool) {
+		one := shownMessage(message, longest)
+		message = nil
+		room -= prose.ItemTokens(one)
+		if room >= 0 {
+			shown = slices.Insert(shown, 0, one)
+		}
+		return room >= 0
+	}
 	var last chat.Mark
 	for n := number - 1; n > 0 && n >= number-query.ShortScan; n-- {
 		filter := assertion.Filter{Subject: first.Subject[:numberAt] + strconv.Itoa(n), Predicate: assertion.PassagePredicate}
@@ -41,32 +45,25 @@ func (x *extraction) earlier() ([]prose.Passage, error) {
 		if marked && mark.Number > own.Number { // an edited message may be stored after those that follow it
 			continue
 		}
-		if !marked || mark != last {
-			if len(messages) == earlierMessages {
-				break
-			}
-			messages, last = append(messages, nil), mark
+		if message != nil && (!marked || mark != last) && !show() {
+			break
 		}
-		messages[len(messages)-1] = append(messages[len(messages)-1], found[0])
+		last = mark
+		message = slices.Insert(message, 0, found[0])
 	}
-	var shown []prose.Passage
-	for _, passages := range slices.Backward(messages) {
-		slices.Reverse(passages)
-		shown = append(shown, shownMessage(passages))
+	if message != nil {
+		show()
 	}
 	return shown, nil
 }
 
 // shownMessage joins the passages of a message, and leaves out the middle of a long one.
-func shownMessage(passages []*assertion.Claim) prose.Passage {
+func shownMessage(passages []*assertion.Claim, tokens int) prose.Passage {
 	texts := make([]string, len(passages))
 	for i, passage := range passages {
 		texts[i], _ = passage.Object.Text()
 	}
-	if len(texts) > earlierPassages {
-		texts = slices.Replace(texts, 1, len(texts)-earlierPassages+1, "…")
-	}
-	return shownPassage(passages[0], strings.Join(texts, "\n"))
+	return shownPassage(passages[0], prose.Abridge(strings.Join(texts, "\n"), tokens))
 }
 
 func shownPassage(passage *assertion.Claim, text string) prose.Passage {
@@ -80,8 +77,12 @@ func ownDate(passage *assertion.Claim) string {
 
 // metadataText returns a text in the source_metadata of a claim, or "".
 func metadataText(claim *assertion.Claim, name string) string {
+	text, _ := metadataField(claim, name).(string)
+	return text
+}
+
+func metadataField(claim *assertion.Claim, name string) any {
 	var metadata map[string]any
 	_ = json.Unmarshal(claim.SourceMetadata, &metadata) // a claim that was made by hand may have none
-	text, _ := metadata[name].(string)
-	return text
+	return metadata[name]
 }

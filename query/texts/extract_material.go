@@ -8,7 +8,6 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/chat"
-	"github.com/stemedb/stemedb/internal/display"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/internal/prose"
 	"github.com/stemedb/stemedb/internal/spelling"
@@ -16,88 +15,132 @@ import (
 	"github.com/stemedb/stemedb/query/find"
 )
 
-// The bounds on what a model is shown besides the passages.
 const (
-	shownPredicates = 100
-	shownAnswers    = 60
 	shownValueRunes = 200
-	// answersPerPassage raises shownAnswers for a part with many messages.
-	answersPerPassage = 4
+	// mentionedSubjects bounds the subjects of a text that are looked up.
+	mentionedSubjects = 30
 	// longestName is the most words of a name that is looked up, and lookedUpWords bounds the words that may begin one.
 	longestName, lookedUpWords = 3, 2000
 )
 
-// material is what a model gets to read: the passages, the messages before them, and the answers and
-// predicates that bear on them most.
-func (x *extraction) material() (m prose.Material, err error) {
-	m.Known = []prose.Known{}
+// material is what a model gets to read, within some tokens. The passages are always whole. Up to a third of what they
+// leave goes to the messages before them, and the rest to the answers and predicates that bear on them most.
+func (x *extraction) material(room int) (m prose.Material, err error) {
+	m.Known = []string{}
+	m.Predicates = []string{}
 	for i, passage := range x.passages {
 		m.Passages = append(m.Passages, shownPassage(passage, x.text[i]))
+		room -= prose.ItemTokens(m.Passages[i])
 	}
-	if m.Earlier, err = x.earlier(); err != nil {
+	if m.Earlier, err = x.earlier(room / 3); err != nil {
 		return m, err
 	}
 	var earlier []string
 	for _, message := range m.Earlier {
 		earlier = append(earlier, message.Text)
+		room -= prose.ItemTokens(message)
 	}
 	questions, err := x.related(strings.Join(earlier, " "))
 	if err != nil {
 		return m, err
 	}
-	shown := slices.Clone(paging.First(questions, max(shownAnswers, answersPerPassage*len(x.passages))))
-	slices.SortFunc(shown, func(a, b *relatedQuestion) int { return compareNames(a.Question, b.Question) })
-	for _, q := range shown {
-		if err := x.addKnown(&m, q.Question); err != nil {
-			return m, err
-		}
+	forPredicates := room / 4
+	left, err := x.addKnown(&m, questions, room-forPredicates)
+	if err != nil {
+		return m, err
 	}
-	m.Predicates, err = x.predicatesToShow(questions)
+	err = x.addPredicates(&m, questions, left+forPredicates)
 	return m, err
 }
 
-// predicatesToShow returns the predicates of the first questions, and others that are in use while there is room.
-func (x *extraction) predicatesToShow(questions []*relatedQuestion) ([]string, error) {
-	names := []string{}
-	add := func(name string) {
-		if len(names) < shownPredicates && !slices.Contains(names, name) {
-			names = append(names, name)
-		}
-	}
+// addKnown adds the answers to the first questions while they fit into some tokens, and returns how many are left.
+func (x *extraction) addKnown(m *prose.Material, questions []*relatedQuestion, room int) (int, error) {
 	for _, q := range questions {
-		add(q.Predicate)
+		line, err := x.knownLine(q.Question)
+		if err != nil {
+			return 0, err
+		}
+		if line == "" {
+			continue
+		}
+		if prose.ItemTokens(line) > room {
+			break
+		}
+		room -= prose.ItemTokens(line)
+		m.Known = append(m.Known, line)
+	}
+	slices.Sort(m.Known)
+	return room, nil
+}
+
+// addPredicates adds those of the first questions, and then others that are in use, while they fit into some tokens.
+func (x *extraction) addPredicates(m *prose.Material, questions []*relatedQuestion, room int) error {
+	var names []string
+	for _, q := range questions {
+		names = append(names, q.Predicate)
 	}
 	if x.Scope == "" { // in a scope, the questions are all that there are
 		inUse, err := find.DirectoryPredicates(x.Reader)
 		if err != nil {
-			return nil, err
+			return err
 		}
-		for _, name := range inUse {
-			add(name)
-		}
+		names = append(names, inUse...)
 	}
-	names, err := x.MainPredicates(names)
-	return append([]string{}, names...), err
+	added := map[string]bool{}
+	for _, name := range names {
+		if added[name] {
+			continue
+		}
+		aliases, _, err := x.PredicateNames(name)
+		if err != nil {
+			return err
+		}
+		if !added[aliases[0]] {
+			room -= prose.ItemTokens(aliases[0])
+			if room < 0 {
+				break
+			}
+			m.Predicates = append(m.Predicates, aliases[0])
+		}
+		added[name] = true
+		added[aliases[0]] = true
+	}
+	slices.Sort(m.Predicates)
+	return nil
 }
 
-func (x *extraction) addKnown(m *prose.Material, q assertion.Question) error {
+// knownLine returns a line such as "user lives_in = Graz", with notes only on what is unusual. It is "" if the question
+// has no answer to show.
+func (x *extraction) knownLine(q assertion.Question) (string, error) {
 	answer, err := x.AnswerOneOfMany(query.Ask{Aliases: true}.About(q.Subject, q.Predicate), query.ParsedDefaultLens)
-	if err != nil || answer == nil || len(answer.Findings) > 0 { // flagged text may instruct the model
-		return err
+	if err != nil || answer == nil || len(answer.Shown) == 0 || len(answer.Findings) > 0 { // flagged text may instruct the model
+		return "", err
 	}
 	rules, claims, err := claimsOn(x.Reader, q)
-	known := prose.Known{Subject: strings.TrimPrefix(q.Subject, x.Scope), Predicate: q.Predicate, Answer: shortened(answer.Text), Verdict: answer.Verdict,
-		Many: assertion.ManyValued(q.Predicate, rules.Description)}
-	for _, shown := range answer.Shown {
-		known.Date = max(known.Date, day(shown.Newest))
+	if err != nil {
+		return "", err
 	}
-	for _, claim := range claims {
-		if q := claim.Qualifiers(); claim.Owner(x.agent) && !q.Denies && q.HoldsAt(x.At) && len(claim.Findings) == 0 && len(known.Yours) < query.MaxOwnClaims {
-			known.Yours = query.Union(known.Yours, []string{shortened(display.Value(claim.Object))})
-		}
+	var notes, rivals []string
+	for _, rival := range answer.Against {
+		rivals = append(rivals, rival.Text)
 	}
-	m.Known = append(m.Known, known)
-	return err
+	if len(rivals) > 0 {
+		notes = append(notes, "against: "+shortened(strings.Join(rivals, ", ")))
+	}
+	if assertion.ManyValued(q.Predicate, rules.Description) {
+		notes = append(notes, "many values")
+	}
+	if !slices.ContainsFunc(claims, func(c *assertion.Claim) bool { return c.Owner(x.agent) }) {
+		notes = append(notes, "not yours")
+	}
+	if day(answer.Newest) > day(x.passages[0].Timestamp) {
+		notes = append(notes, day(answer.Newest))
+	}
+	line := strings.TrimPrefix(q.Subject, x.Scope) + " " + q.Predicate + " = " + shortened(answer.Text)
+	if len(notes) > 0 {
+		line += " (" + strings.Join(notes, "; ") + ")"
+	}
+	return line, nil
 }
 
 func day(unix uint64) string { return chat.Date(unix, 0) }
@@ -139,7 +182,7 @@ func (x *extraction) mentioned(written string) ([]string, error) {
 	text := " " + strings.Join(words, " ") + " "
 	// Longer names come first, because a short one may be a common word.
 	slices.SortStableFunc(names, func(a, b string) int { return len(b) - len(a) })
-	return paging.Keep(query.Union(nil, names), shownAnswers/2, func(subject string) (bool, error) {
+	return paging.Keep(query.Union(nil, names), mentionedSubjects, func(subject string) (bool, error) {
 		name := strings.TrimPrefix(subject, x.Scope)
 		if spelling.HasIdentifier(name) && !strings.Contains(written, name) {
 			return false, nil

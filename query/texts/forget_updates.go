@@ -41,7 +41,8 @@ func (f *forgetPlan) bringBack(q assertion.Question, cause *assertion.Claim) err
 		}
 	}
 	for _, c := range h.claims {
-		if c.previous() && !c.gone && !c.Superseded && c.by == f.AgentID && h.next(c, inText) != nil &&
+		// Clients sign a resumed claim only without any period, so one with an end of its own stays a previous value.
+		if c.previous() && !c.ends && !c.gone && !c.Superseded && c.by == f.AgentID && h.next(c, inText) != nil &&
 			h.next(c, func(u *datedClaim) bool {
 				return !u.gone && (u.updates(c) || (!u.Superseded || restored[u]) && u.mayEnd(c, &h.rules))
 			}) == nil {
@@ -149,7 +150,7 @@ func (f *forgetPlan) resume(c *datedClaim, cause *assertion.Claim) error {
 	if err := json.Unmarshal(c.SourceMetadata, &metadata); err != nil {
 		return err
 	}
-	for _, name := range []string{assertion.MetaValidFrom, assertion.MetaValidUntil, "again"} {
+	for _, name := range []string{assertion.MetaValidFrom, assertion.MetaValidUntil, metaAgain} {
 		delete(metadata, name)
 	}
 	claim := c.Assertion

@@ -9,12 +9,16 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/chat"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/extracted"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
 )
 
 // metaUpdate, in source_metadata, marks an extracted claim that outdates whatever its agent had said against it.
 const metaUpdate = "update"
+
+// metaUntil holds the end that the text itself gives a fact, as the model has written it.
+const metaUntil = "until"
 
 // datedClaim is a claim with what decides whether it outdates another.
 type datedClaim struct {
@@ -31,6 +35,10 @@ type datedClaim struct {
 	message chat.Mark
 	// assistant says that it was drawn from the assistant's words.
 	assistant bool
+	// witnessed says that the assistant has done or seen it, and ends that its text says until when it holds.
+	witnessed, ends bool
+	// textGone says that its text was forgotten, or the source retracted.
+	textGone bool
 	// drafted says that it is not stored yet, retracted that its source is, and gone that it is that,
 	// forgotten, or about to be withdrawn.
 	extracted, update, drafted, retracted, gone bool
@@ -71,7 +79,7 @@ func (c *datedClaim) standing() bool { return !c.gone && !c.Superseded && !c.pre
 func (c *datedClaim) mayOutdate(older *datedClaim) bool { return !c.assistant || older.assistant }
 
 // previous reports whether a newer claim had already ended this one when it was extracted.
-func (c *datedClaim) previous() bool { return c.extracted && c.Until != nil }
+func (c *datedClaim) previous() bool { return c.extracted && c.From != nil && c.Until != nil }
 
 // updates reports whether c is an update by the agent of an older claim.
 func (c *datedClaim) updates(older *datedClaim) bool {
@@ -114,6 +122,7 @@ func readHistory(r query.Reader, agent assertion.AgentID, q assertion.Question) 
 			if err := c.date(r); err != nil {
 				return nil, err
 			}
+			c.textGone = c.gone
 			h.claims = append(h.claims, c)
 		}
 	}
@@ -130,6 +139,8 @@ func (c *datedClaim) date(r query.Reader) error {
 	var metadata map[string]any
 	c.update = json.Unmarshal(c.SourceMetadata, &metadata) == nil && metadata[metaUpdate] == true
 	c.assistant = chat.ByAssistant(&c.Assertion)
+	c.witnessed = extracted.Witnessed(&c.Assertion)
+	c.ends = metadata[metaUntil] != nil
 	passage, err := r.View.Get(c.DerivedFrom[0])
 	switch {
 	case errors.Is(err, cluster.ErrErased), errors.Is(err, cluster.ErrNotFound):
@@ -141,6 +152,30 @@ func (c *datedClaim) date(r query.Reader) error {
 		c.gone = c.gone || c.Superseded && passage.Superseded
 	}
 	return nil
+}
+
+// forgotten reports whether a claim was taken back, by itself or with its text, and not only replaced.
+func (h *history) forgotten(r query.Reader, c *datedClaim) (bool, error) {
+	if c.textGone || !c.Superseded {
+		return c.textGone, nil
+	}
+	w, err := h.withdrawalOf(r, c)
+	return w.retracted, err
+}
+
+// sayingTheSame returns the claims that give the value of c or, if c denies it, that deny it.
+func (h *history) sayingTheSame(c *datedClaim) []*datedClaim {
+	return slices.DeleteFunc(slices.Clone(h.claims), func(other *datedClaim) bool {
+		return other.Denies != c.Denies || !h.among([]assertion.ObjectValue{c.Object}, other)
+	})
+}
+
+// restates reports whether c leaves the period of an older claim with the same value as it is.
+func (c *datedClaim) restates(older *datedClaim) bool {
+	if !c.ends {
+		return !older.ends || older.HoldsAt(c.at)
+	}
+	return older.Until != nil && *older.Until == *c.Until
 }
 
 // standingOf returns the claims of an agent that count today.

@@ -23,9 +23,9 @@ func TestAStatedClaimOverrulesTheAssistantsEarlierOnes(t *testing.T) {
 		{name: "the assistant's denial", chat: "u add nuts; a update !nuts", values: "nuts", want: "nuts"},
 		{name: "a list", chat: "a add tent+stove", values: "map rope", metadata: `,"stemedb:list":"kit"`, want: "map rope"},
 		{name: "a denial of its value", chat: "u add nuts; a update gluten", values: "gluten", metadata: `,"denies":true`, want: "nuts"},
-		{name: "a denial of another value", chat: "u add nuts; a update gluten", values: "soy", metadata: `,"denies":true`, want: "nuts > gluten"},
-		{name: "an older claim", chat: "u add LH1; a update LH2", values: "LH1", daysAgo: 3, want: "LH1 > LH2"},
-		{name: "a past period", chat: "u add LH1; a update LH2", values: "LH0", metadata: `,"valid_until":"2001-01-01"`, want: "LH1 > LH2"},
+		{name: "a denial of another value", chat: "u add nuts; a update gluten", values: "soy", metadata: `,"denies":true`, want: "gluten > nuts"},
+		{name: "an older claim", chat: "u add LH1; a update LH2", values: "LH1", daysAgo: 3, want: "LH2 > LH1"},
+		{name: "a past period", chat: "u add LH1; a update LH2", values: "LH0", metadata: `,"valid_until":"2001-01-01"`, want: "LH2 > LH1"},
 		{name: "another agent", chat: "u add LH1; a update LH2", agent: "other", values: "LH1", want: "LH1 > LH2"},
 		{name: "a person's value", chat: "u add LH1", values: "LH3", want: "LH3 > LH1"},
 	} {

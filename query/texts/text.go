@@ -20,8 +20,8 @@ import (
 )
 
 const (
-	// partBytes and partPassages bound what a model reads in one call, so that small models can follow.
-	partBytes, partPassages = 6000, 50
+	// metaAgain, in source_metadata, counts the equal claims that were withdrawn or erased.
+	metaAgain = "again"
 
 	emptyNote     = "messages without text were left out: %d"
 	correctedNote = "passages that were corrected since were not stored again, so the corrections stand"
@@ -72,13 +72,14 @@ func prepare(r query.Reader, req v1.TextRequest) (*v1.TextResponse, error) {
 }
 
 // preparePlain prepares a text that does not grow, from messages that are dated and clean, and the zones of their times.
-func preparePlain(r query.Reader, req v1.TextRequest, zones []chat.Zone, notes []string) (*v1.TextResponse, error) {
+func preparePlain(r query.Reader, req v1.TextRequest, zones []chat.Zone, notes []string) (_ *v1.TextResponse, err error) {
 	d, empty := newDrafting(r, req, textSource(r.Scope, req)), 0
 	for i, message := range req.Messages {
 		passages := prose.Split(message.Text)
 		if len(passages) == 0 {
 			empty++
 		}
+		d.undatedNote = req.History == nil && len(req.Messages) == 1 && len(passages) == 1 && message.Timestamp == nil
 		for _, text := range passages {
 			if err := d.add(utterance{TextMessage: message, zone: zones[i]}, text, d.seen+1); err != nil {
 				return nil, assertion.InField(fmt.Sprintf("messages[%d]", i), err)
@@ -92,7 +93,10 @@ func preparePlain(r query.Reader, req v1.TextRequest, zones []chat.Zone, notes [
 	if empty > 0 {
 		d.out.Notes = append(d.out.Notes, fmt.Sprintf(emptyNote, empty))
 	}
-	return d.out, nil
+	if req.Extract {
+		d.out.Parts, err = withoutRead(r, d.out.Parts)
+	}
+	return d.out, err
 }
 
 // dated returns a copy of some messages, in which those without a time have the given one.
@@ -131,11 +135,13 @@ type textDraft struct {
 	out      *v1.TextResponse
 	// seen counts the passages, including those that are left out because they were corrected.
 	seen int
+	// undatedNote says that the text is a single passage without a time, which may be said anew.
+	undatedNote bool
 }
 
 func newDrafting(r query.Reader, req v1.TextRequest, source assertion.Hash) *textDraft {
 	id := assertion.TextID(source)
-	return &textDraft{Reader: r, req: req, metadata: textMetadata(cmp.Or(req.Source, "text "+id), source, req.AgentID),
+	return &textDraft{Reader: r, req: req, parts: newPartition(req.PromptBudget), metadata: textMetadata(cmp.Or(req.Source, "text "+id), source, req.AgentID),
 		model: assertion.Assertion{Predicate: assertion.PassagePredicate, SourceHash: source, Confidence: query.DefaultConfidence,
 			SourceClass: *cmp.Or(req.SourceClass, new(assertion.Anecdotal)), Signatures: []assertion.Signature{}},
 		out: &v1.TextResponse{ID: id, Passages: []assertion.Assertion{}, Parts: [][]assertion.Hash{}, Index: r.Index()}}
@@ -174,27 +180,9 @@ func (d *textDraft) add(message utterance, text string, number int) error {
 	if err := complete(d.Reader, &claim, d.metadata); err != nil {
 		return err
 	}
-	d.parts.add(claim.ContentHash(), len(text))
+	d.parts.add(&assertion.Claim{Assertion: claim, Hash: claim.ContentHash()})
 	d.out.Passages, d.out.Parts = append(d.out.Passages, claim), d.parts.parts
 	return nil
-}
-
-// partition groups passages into the parts that a model reads.
-type partition struct {
-	parts [][]assertion.Hash
-	// size is that of the last part.
-	size int
-}
-
-// end makes the next passage begin a part.
-func (p *partition) end() { p.size = partBytes }
-
-func (p *partition) add(passage assertion.Hash, size int) {
-	p.size += size
-	if len(p.parts) == 0 || p.size > partBytes || len(p.parts[len(p.parts)-1]) == partPassages {
-		p.parts, p.size = append(p.parts, nil), size
-	}
-	p.parts[len(p.parts)-1] = append(p.parts[len(p.parts)-1], passage)
 }
 
 // textMetadata is what the passages of a text and the claims from it have in common. Naming the agent
@@ -204,8 +192,8 @@ func textMetadata(name string, source assertion.Hash, agent assertion.AgentID) m
 }
 
 // stamp dates a passage. One that the agent has stored already keeps its time and its confidence, so
-// that sending a text again changes nothing. It reports whether the passage was corrected: its words were
-// withdrawn, and others stand in their place.
+// that sending a text again changes nothing, unless it is said anew. It reports whether the passage was
+// corrected: its words were withdrawn, and others stand in their place.
 func (d *textDraft) stamp(passage *assertion.Assertion, message utterance) (corrected bool, _ error) {
 	var stored *assertion.Claim
 	var withdrawn, reworded bool
@@ -220,6 +208,15 @@ func (d *textDraft) stamp(passage *assertion.Assertion, message utterance) (corr
 	})
 	if err != nil {
 		return false, err
+	}
+	if stored != nil {
+		anew, err := d.sayAnew(stored)
+		if err != nil {
+			return false, err
+		}
+		if anew {
+			stored = nil
+		}
 	}
 	given := cmp.Or(message.Timestamp, d.req.Timestamp)
 	if message.replaces != nil && message.Timestamp == nil && len(message.replaces.held) > 0 {
@@ -247,7 +244,7 @@ func (d *textDraft) stamp(passage *assertion.Assertion, message utterance) (corr
 // complete gives a claim its metadata and checks it. If that very claim was withdrawn or erased,
 // stating it again would have no effect, so the metadata then count the repetitions.
 func complete(r query.Reader, claim *assertion.Assertion, metadata map[string]any) (err error) {
-	defer delete(metadata, "again")
+	defer delete(metadata, metaAgain)
 	for again := 1; ; again++ {
 		if claim.SourceMetadata, err = json.Marshal(metadata); err != nil {
 			return err
@@ -257,7 +254,7 @@ func complete(r query.Reader, claim *assertion.Assertion, metadata map[string]an
 		}
 		switch held, err := r.View.Get(claim.ContentHash()); {
 		case errors.Is(err, cluster.ErrErased), err == nil && held.Superseded:
-			metadata["again"] = again
+			metadata[metaAgain] = again
 		case errors.Is(err, cluster.ErrNotFound):
 			return nil
 		default:

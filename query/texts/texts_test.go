@@ -46,7 +46,7 @@ func reply(items ...string) *string {
 	return new(`{"claims":[{"subject":"Ada",` + strings.Join(items, `},{"subject":"Ada",`) + `}]}`)
 }
 
-func TestATextIsCutIntoPassagesAndParts(t *testing.T) {
+func TestATextIsCutIntoPassages(t *testing.T) {
 	f := querytest.Empty(t)
 	f.Options.Scope = "team/"
 	req := request("I live in Ghent.", " ", "I have a cat.")
@@ -60,17 +60,6 @@ func TestATextIsCutIntoPassagesAndParts(t *testing.T) {
 	}
 	if want := "Ada: I live in Ghent. 0 Expert; Ada: I have a cat. 5 Expert; [messages without text were left out: 1]"; got+fmt.Sprint(text.Notes) != want {
 		t.Errorf("got %s%v, want %s", got, text.Notes, want)
-	}
-	for want, messages := range map[string][]string{"[50] []": slices.Repeat([]string{"Yes."}, 50), "[50 1] []": slices.Repeat([]string{"Yes."}, 51),
-		"[30 30 1] []": slices.Repeat([]string{strings.Repeat("word ", 38) + "ends."}, 61)} {
-		text := querytest.Run(f, texts.PrepareText, request(messages...))
-		var sizes []int
-		for _, part := range text.Parts {
-			sizes = append(sizes, len(part))
-		}
-		if got := fmt.Sprint(sizes, text.Notes); got != want {
-			t.Errorf("parts and notes: %s, want %s", got, want)
-		}
 	}
 	for _, messages := range [][]string{{" "}, slices.Repeat([]string{"Yes."}, v1.MaxPassages+1)} {
 		if _, err := querytest.Try(f, texts.PrepareText, request(messages...)); err == nil || fault.Of(err).Field != "messages" {
@@ -105,8 +94,8 @@ func TestAModelIsShownVisiblePassagesAndWhatIsKnownOfTheirSubjects(t *testing.T)
 	if err := json.Unmarshal([]byte(querytest.Run(f, texts.Extract, req).Messages[1].Content), &got); err != nil {
 		t.Fatal(err)
 	}
-	want := prose.Material{Predicates: []string{"city", "job", "size"}, Passages: []prose.Passage{{Date: "2027-01-15", Text: "Ada: I live in Ghent."}}, Known: []prose.Known{
-		{Subject: "Ada", Predicate: "city", Answer: "Liege", Verdict: "single_source", Date: "2027-01-15", Yours: []string{"Liege"}}, {Subject: "Ada", Predicate: "job", Answer: "pilot", Verdict: "single_source", Date: "2027-01-15"}}}
+	want := prose.Material{Predicates: []string{"city", "job", "size"}, Passages: []prose.Passage{{Date: "2027-01-15", Text: "Ada: I live in Ghent."}},
+		Known: []string{"Ada city = Liege", "Ada job = pilot (not yours)"}}
 	if got.String() != want.String() {
 		t.Errorf("got %s, want %s", got, want)
 	}

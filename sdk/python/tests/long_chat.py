@@ -189,7 +189,7 @@ def extract(sent: Sequence[Any]) -> str:
     """The extracting model. It sees that a value has changed only if it is shown the old one."""
     prompt = sent[1]["content"]
     material = json.loads(prompt)
-    known = {f"{each['subject']} {each['predicate']}" for each in material["known"]}
+    known = {line.partition(" = ")[0] for line in material["known"]}
     claims = []
     for passage in material["passages"]:
         for turn in TURNS:

@@ -99,14 +99,11 @@ def test_a_model_adds_contradicts_and_updates(ann: Memory, ben: Memory) -> None:
     text = ann.remember_text(f"{words}\n\n{words[::-1]}\n\n{ORDER}", "letter", model=model)
 
     known = json.loads(model.asked[0][1]["content"])["known"]
-    assert [(each["answer"], each.get("yours")) for each in known] == [
-        ("Nordkai", None),
-        ("Oslo", ["Oslo"]),
-    ]
+    assert known == ["Mara Lind employer = Nordkai (not yours)", "Mara Lind lives_in = Oslo"]
     assert ORDER not in str(model.asked)
     assert "cannot be used" in model.asked[1][-1]["content"]
-    assert text.complete
-    assert "She is 41" in text.notes[-1]
+    assert not text.complete
+    assert "She is 41" in text.notes[-2]
     assert {each.passages[0] for each in text.claims} == {text.passages[0].hash}
     answers = [ann.explain("Mara Lind", each) for each in ("lives_in", "employer", "speaks", "age")]
     assert [each.verdict for each in answers] == ["single_source", "tied", "single_source", "none"]
@@ -135,6 +132,27 @@ def test_a_failing_model_never_costs_the_text(ann: Memory) -> None:
     assert len(stubborn.asked) == 2
 
 
+def test_a_passage_that_was_hidden_from_the_model_stays_unread(ann: Memory) -> None:
+    said = f"{'The pump runs well. ' * 5}\n\n{ORDER}"
+    text = ann.remember_text(said, model=Scripted([]))
+    request = {"messages": [{"text": said}], "extract": True, "agent_id": ann.key.agent_id}
+    inside = Client._around(ann._core._inside)
+    assert inside.request("POST", "/v1/texts/prepare", request)["parts"] == [
+        [text.passages[1].hash]
+    ]
+
+
+def test_a_larger_budget_takes_fewer_calls(ann: Memory) -> None:
+    manual = "The pump runs well. " * 250
+    for budget, calls in ((None, 2), (8000, 1)):
+        model = Scripted([], [])
+        assert ann.remember_text(manual, str(budget), model=model, prompt_budget=budget).complete
+        assert len(model.asked) == calls
+    for budget in (1999, 100_001):
+        with pytest.raises(APIError, match="prompt_budget"):
+            ann.remember_text(manual, model=model, prompt_budget=budget)
+
+
 def test_a_model_behind_an_address(url: str, name: str) -> None:
     requests = []
     reply = json.dumps({"claims": [found("weir", "height", 3, "three metres")]})
@@ -143,6 +161,7 @@ def test_a_model_behind_an_address(url: str, name: str) -> None:
         def do_POST(self) -> None:
             body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
             requests.append((self.path, self.headers["Authorization"], body["model"]))
+            assert body["temperature"] == 0
             self.send_response(200)
             self.end_headers()
             self.wfile.write(json.dumps({"choices": [{"message": {"content": reply}}]}).encode())
@@ -152,8 +171,10 @@ def test_a_model_behind_an_address(url: str, name: str) -> None:
 
     async def run(address: str) -> None:
         async with AsyncMemory(url, key=Key.generate(), scope=name) as memory:
-            for model in (ChatModel(address, "small", api_key="secret"), awaited):
-                text = await memory.remember_text("The weir is three metres high.", model=model)
+            served = ChatModel(address, "small", api_key="secret", parameters={"temperature": 0})
+            for source, model in (("survey", served), ("sign", awaited)):
+                said = "The weir is three metres high."
+                text = await memory.remember_text(said, source, model=model)
                 assert [each.value for each in text.claims] == [3]
 
     with HTTPServer(("127.0.0.1", 0), Handler) as server:

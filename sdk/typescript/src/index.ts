@@ -21,13 +21,13 @@ export {
 export type { CallOptions } from "./http/transport.js";
 export type { Change } from "./http/watch.js";
 export type { Chain, Followed, Hop } from "./memory/chains.js";
-export type { ExtractedClaim } from "./memory/extraction.js";
 export type { Candidate, Evidence, Explanation, Fact, SourcedValue } from "./memory/facts.js";
 export type { ForgetOptions, Forgotten, StillStated } from "./memory/forgetting.js";
 export { Memory, type MemoryOptions, type Remembered, type RememberOptions } from "./memory/memory.js";
 export type { ChatModel, Model } from "./memory/model.js";
 export type { ContextOptions, Recalled, RecallFilters, RecallOptions } from "./memory/recall.js";
-export type { ChatMessage, RememberedText, StoredPassage, TextOptions } from "./memory/texts.js";
+export type { ExtractedClaim, RememberedText, StoredPassage } from "./memory/text-result.js";
+export type { ChatMessage, TextOptions } from "./memory/texts.js";
 export type { components, operations, paths } from "./openapi.js";
 export { type Claim, encodeClaim, type SignedClaim, sourceHash } from "./signing/claim.js";
 export { type EntryKind, encodeEntry } from "./signing/entries.js";

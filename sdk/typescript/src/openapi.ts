@@ -2455,6 +2455,8 @@ export interface components {
             /** @description The source's title or URI, as the claim gives it or as it is registered. Without either, it is the first digits of the hash. */
             name: string;
             source_class: components["schemas"]["SourceClass"];
+            /** @description Who has said it, if the claim was drawn from a message that has a name. */
+            speaker?: string;
             timestamp: number;
             /** @description The value as that claim has it, which may be another spelling or unit. */
             wrote: components["schemas"]["Object"];
@@ -3657,6 +3659,8 @@ export interface components {
             instructions?: string;
             /** @description Stored passages of one text, in their order. */
             passages: components["schemas"]["Hash"][];
+            /** @description Bounds the messages for the model, without `instructions`. It is a number of tokens from 2,000 to 100,000, by default 3,200. Nodes of version 0.5 refuse it. */
+            prompt_budget?: number;
             /** @description What the model answered. Leave it out to get the messages for the model. */
             reply?: string;
         };
@@ -3671,7 +3675,9 @@ export interface components {
             messages?: components["schemas"]["ModelMessage"][];
             /** @description Which claims were left out or changed, and why. */
             notes?: string[];
-            /** @description The JSON `schema` of a reply, for services that have structured output. It comes with `messages`. */
+            /** @description Present if a quotation of the reply is not in the passages, which then count as unread. Store `claims`, and send these messages to the model to have the rest corrected. */
+            retry?: components["schemas"]["ModelMessage"][];
+            /** @description The JSON `schema` of a reply, for services that have structured output. It comes with `messages` and `retry`. */
             schema?: Record<string, unknown>;
         };
         /** @description A claim that a model found in a text. */
@@ -6268,12 +6274,14 @@ export interface components {
             append?: boolean;
             /** @description Names the one that `history` belongs to. Without a name, a history continues the conversation of the same source whose messages it begins with. */
             conversation?: string;
-            /** @description A model is to read the new messages. Vote on each passage that it has read, or a later call returns the passage as unread. */
+            /** @description A model is to read the text or the new messages. Vote on each passage that it has read, or a later call returns the passage for the model again. */
             extract?: boolean;
             /** @description A conversation that may grow, in place of `messages`. Its items are strings, or the messages of OpenAI, Anthropic, Gemini, LangChain, Pydantic AI or the Vercel AI SDK. */
             history?: unknown[];
             /** @description A text that does not grow. A plain text is one message without a speaker. */
             messages?: components["schemas"]["TextMessage"][];
+            /** @description The one that POST /v1/texts/extract will get. It decides how large the parts are. Nodes of version 0.5 refuse it. */
+            prompt_budget?: number;
             /** @description New words under the id of a stored message replace the old ones, and that the caller carries out `replaced`. Without it, the old words stay. Nodes of version 0.4 refuse it. */
             replace?: boolean;
             /** @description What people call the text. Texts of one name are one voice, together with the source of that name. */
@@ -6296,7 +6304,7 @@ export interface components {
             last_stored?: number;
             /** @description What was left out. */
             notes?: string[];
-            /** @description The hashes of the passages, in groups that are small enough for one call of a model. */
+            /** @description The hashes of the passages, in groups that are small enough for one call of a model. With `extract`, they leave out what a model has read. */
             parts: components["schemas"]["Hash"][][];
             /** @description Claims without signatures. Sign them and send them to POST /v1/assert/batch. */
             passages: components["schemas"]["PreparedAssertion"][];

@@ -68,3 +68,20 @@ test("erasing a claim warns of the text that still says it", async () => {
   assert.match(String(await warned), new RegExp(`TextRemainsWarning.*${id}.*forgetText.*whole.*one message`));
   assert.equal((await memory.recall("zebra", { agent: "me" })).length, 1);
 });
+
+test("a service gets further parameters and a larger prompt, and its failure is a warning", async (t) => {
+  const requests: { temperature: number; messages: { content: string }[] }[] = [];
+  const server = createServer(async (request, response) => {
+    requests.push(Object(await json(request)));
+    response.writeHead(401).end();
+  }).listen(0, "127.0.0.1");
+  t.after(() => server.close().closeAllConnections());
+  await once(server, "listening");
+  const model = { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, parameters: { temperature: 0 } };
+  const memory = new Memory({ url, apiKey, scope: "parameters", model });
+  const warned = once(process, "warning");
+  await memory.rememberText(`${"The pump runs well. ".repeat(250)}The end.`, { promptBudget: 8000 });
+  assert.match(String(await warned), /UnreadTextWarning.*401/);
+  assert.equal(requests[0]?.temperature, 0);
+  assert.match(String(requests[0]?.messages[1]?.content), /The end/);
+});

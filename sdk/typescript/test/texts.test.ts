@@ -75,7 +75,7 @@ test("a model behind an address updates a claim, after one malformed reply", asy
 
   const text = await ada.rememberText("Mara moved to Porto.", { source: "letter", model });
   assert.match(asked[0] ?? "", /^\/v1\/chat\/completions Bearer k {"model":"small".*Oslo/);
-  assert.deepEqual([text.complete, text.claims[0]?.passages], [true, [text.passages[0]?.hash]]);
+  assert.deepEqual([text.complete, text.claims[0]?.passages], [false, [text.passages[0]?.hash]]);
   assert.match(text.notes.join(), /She is 41/);
   const { value, evidence } = await ada.explain("Mara", "lives_in");
   assert.deepEqual([value, evidence.map(({ source }) => source)], ["Porto", ["letter"]]);

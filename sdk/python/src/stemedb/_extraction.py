@@ -1,38 +1,22 @@
 """Stating the claims that a model finds in stored passages."""
 
-from collections.abc import Awaitable, Callable, Mapping
+import logging
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from . import types
 from ._models import _Asker, _CutOffError
+from ._prepare import _prepare
 from ._scope import Scope
+from ._text_result import ExtractedClaim, RememberedText, _note_findings
 from .claim import Claim
 from .client import AsyncClient
+from .entries import Vote
 from .keys import Key
-from .values import Value
-
-if TYPE_CHECKING:
-    from .texts import RememberedText
 
 _MAX_CORRECTED = 16  # by one request
 _ATTEMPTS = 2
-
-
-@dataclass(frozen=True)
-class ExtractedClaim:
-    """A claim that the model found."""
-
-    hash: str
-    subject: str
-    predicate: str
-    value: Value
-    denies: bool
-    action: str  # add, also, contradict or update
-    quote: str
-    passages: list[str]  # the hashes of those that the quotation is in
-    replaced: list[str]  # the hashes of the agent's claims that it withdrew
-    status: str
+_log = logging.getLogger("stemedb")
 
 
 @dataclass
@@ -45,51 +29,60 @@ class _Extraction:
     exact_names: bool
     ask: _Asker
     instructions: str = ""
+    prompt_budget: int | None = None
 
-    async def run(
-        self,
-        parts: list[list[str]],
-        result: "RememberedText",
-        done: Callable[[list[str]], Awaitable[object]] | None = None,
-    ) -> None:
-        """Add the claims of each part to the result. `done` gets each part that was read."""
+    async def run(self, parts: list[list[str]], result: RememberedText) -> None:
+        """Add the claims of each part to the result."""
         last = 0
         for part in parts:
             first, last = last + 1, last + len(part)
             reply = f"the reply on passages {first} to {last}"
             try:
-                step = await self._consult(part)
-                result.notes += step.get("notes", [])
-                for each in step["claims"]:
-                    await self._store_claim(each, result)
+                step = await self._consult(part, result)
                 if "malformed" in step:
-                    result.notes.append(f"{reply} was malformed: {step['malformed']}")
-                    result.complete = False
-                elif done:
-                    await done(part)
+                    _leave_unread(result, f"{reply} was malformed: {step['malformed']}")
+                elif "retry" in step:
+                    _leave_unread(result, f"{reply} has quotations that are not in the text")
             except _CutOffError as error:
-                result.notes.append(f"{reply} was cut off ({error}); allow the model more tokens")
-                result.complete = False
+                _leave_unread(result, f"{reply} was cut off ({error}); allow the model more tokens")
             except Exception as error:  # whatever a model raises, the caller learns of the text
                 why = f"{type(error).__name__}: {error}"
-                result.notes.append(f"the extraction stopped at passage {first}: {why}")
-                result.complete = False
+                _leave_unread(result, f"the extraction stopped at passage {first}: {why}")
                 return
 
-    async def _consult(self, part: list[str]) -> types.ExtractResponse:
+    async def _consult(self, part: list[str], result: RememberedText) -> types.ExtractResponse:
+        """Store the good claims of each reply, and return what the node says of the last one."""
         request: dict[str, object] = {"passages": part, "exact": self.exact_names}
         if self.instructions:
             request["instructions"] = self.instructions
+        if self.prompt_budget:
+            request["prompt_budget"] = self.prompt_budget
         step = await _prepare(self.client, "/v1/texts/extract", self.key, request)
         for _ in range(_ATTEMPTS):
-            if "messages" in step:
-                request["reply"] = await self.ask(step["messages"], step.get("schema"))
-                step = await _prepare(self.client, "/v1/texts/extract", self.key, request)
+            messages = step.get("messages") or step.get("retry")
+            if not messages:
+                break
+            request["reply"] = await self.ask(messages, step.get("schema"))
+            step = await _prepare(self.client, "/v1/texts/extract", self.key, request)
+            result.notes += [each for each in step.get("notes", []) if each not in result.notes]
+            for each in step["claims"]:
+                await self._store_claim(each, result)
+            if "malformed" not in step and "retry" not in step:
+                await self._mark_read(part, result)
         return cast(types.ExtractResponse, step)
 
-    async def _store_claim(self, draft: types.ExtractedClaim, result: "RememberedText") -> None:
+    async def _mark_read(self, part: list[str], result: RememberedText) -> None:
+        """Tell later calls and contexts that the model has read a part."""
+        unseen = {each.hash for each in result.passages if each.status == "quarantined"}
+        for passage in part:
+            if passage not in unseen:
+                await self.client.submit(Vote(passage, 1).sign(self.key))
+
+    async def _store_claim(self, draft: types.ExtractedClaim, result: RememberedText) -> None:
         content, replaces = cast(dict[str, Any], draft["assertion"]), draft.get("replaces", [])
         claim = Claim.from_json(content)
+        if not replaces and claim.hash in (each.hash for each in result.claims):
+            return  # the second reply has repeated it
         subject = self.scope.shown_name(claim.subject)
         stored = await self.client.correct(claim, replaces[:_MAX_CORRECTED], self.key)
         if stored["status"] == "quarantined":
@@ -114,14 +107,7 @@ class _Extraction:
         )
 
 
-async def _prepare(client: AsyncClient, path: str, key: Key, body: Mapping[str, object]) -> Any:
-    """Ask a route that says what an agent has to sign."""
-    return await client.request("POST", path, {**body, "agent_id": key.agent_id})
-
-
-def _note_findings(name: str, stored: Mapping[str, Any], result: "RememberedText") -> list[str]:
-    flags = sorted({each["code"] for each in stored.get("findings", ())})
-    if stored["status"] == "quarantined":
-        found = f" ({', '.join(flags)})" if flags else ""
-        result.notes.append(f"{name} is quarantined{found}, and hidden until it is reviewed")
-    return flags
+def _leave_unread(result: RememberedText, why: str) -> None:
+    result.notes.append(why)
+    result.complete = False
+    _log.warning("the model has not read all of the text %s: %s", result.id, why)

@@ -42,6 +42,8 @@ class ChatModel:
     api_key: str = field(default="", repr=False)
     headers: Mapping[str, str] = field(default_factory=dict, repr=False)
     timeout: float = 300  # in seconds; a local model may have to load first
+    # Further members of each request, such as {"temperature": 0}.
+    parameters: Mapping[str, Any] = field(default_factory=dict, repr=False)
     # The kinds of structured output that the service has turned out not to have.
     _refused: set[str] = field(default_factory=set, init=False, repr=False, compare=False)
 
@@ -59,7 +61,10 @@ class ChatModel:
 
         Redirects are not followed, so the text goes nowhere else.
         """
-        request = {"messages": messages, **({"model": self.name} if self.name else {})}
+        named = {"model": self.name} if self.name else {}
+        request = {"messages": messages, **named, **self.parameters}
+        if "response_format" in self.parameters:
+            schema = None
         strict = {"name": "claims", "strict": True, "schema": schema}
         formats = {"json_schema": {"json_schema": strict}, "json_object": {}} if schema else {}
         refused = []
@@ -105,6 +110,8 @@ class ChatModel:
 
 
 def _refuses_format(status: int, body: bytes) -> bool:
+    if re.search(rb"(?i)context.(size|length|window)", body):  # the prompt is too long
+        return False
     named = re.search(rb"response_format|json_schema|grammar", body)
     return status in (400, 422, 501) or (status >= 400 and named is not None)
 

@@ -41,10 +41,14 @@ class SourcedValue:
     denied: bool  # it stands for "not value"
     text: str  # with its unit, and with "not" if it is denied
     sources: list[str]
+    speakers: dict[str, str] = field(default_factory=dict)  # by source, if the message had a name
+
+    def _origins(self) -> list[str]:
+        return [_speaker_in(self.speakers.get(each, ""), each) for each in self.sources]
 
     def __str__(self) -> str:
         text = _words(self.text, [self.value])
-        return f"{text} from {' and '.join(map(_show, self.sources))}" if self.sources else text
+        return f"{text} from {' and '.join(self._origins())}" if self.sources else text
 
 
 @dataclass(frozen=True)
@@ -114,7 +118,8 @@ class Fact:
     def _notes(self, dated: bool) -> list[str]:
         notes = [self.verdict if self.shown or self.matched else self.status]
         if self.sources:
-            notes.append("from " + " and ".join(map(_show, self.sources)))
+            origins = dict.fromkeys(name for each in self.shown for name in each._origins())
+            notes.append("from " + " and ".join(origins))
         if self.preferred:
             notes.append(f"a rule prefers {_show(self.preferred)}")
         if self.date and dated:
@@ -145,10 +150,12 @@ class Evidence:
     agent_id: str
     timestamp: int
     previous: bool = False  # the answer lists its value as one that held before
+    speaker: str = ""  # if it was drawn from a message that has a name
 
     def __str__(self) -> str:
         verb = "denies" if self.denies else "previously said" if self.previous else "says"
-        return f"{_show(self.source)} ({self.source_class}) {verb} {_show(self.value)}"
+        origin = _speaker_in(self.speaker, self.source)
+        return f"{origin} ({self.source_class}) {verb} {_show(self.value)}"
 
 
 @dataclass(frozen=True)
@@ -209,6 +216,7 @@ def _sourced(scope: Scope, value: Mapping[str, Any], answer: Mapping[str, Any]) 
         value.get("denied", False),
         _unscoped(scope, value["text"], answer),
         [source["name"] for source in value["sources"]],
+        {source["name"]: source["speaker"] for source in value["sources"] if "speaker" in source},
     )
 
 
@@ -277,6 +285,7 @@ def _evidence(scope: Scope, claim: types.Assertion, answer: Mapping[str, Any]) -
         agent_id=claim["signatures"][0]["agent_id"],
         timestamp=claim["timestamp"],
         previous=not denies and claim["object"] in previous,
+        speaker=str(metadata.get("stemedb:speaker", "")),
     )
 
 
@@ -284,6 +293,10 @@ def _unscoped(scope: Scope, text: str, answer: Mapping[str, Any]) -> str:
     lists = (answer.get(name, ()) for name in ("shown", "against", "compatible", "previously"))
     values = (each["value"] for listed in lists for each in listed)
     return scope.shown_text(text, *(v["value"] for v in values if v["type"] == "Reference"))
+
+
+def _speaker_in(speaker: str, source: str) -> str:
+    return _show(f"{speaker} in {source}" if speaker else source)
 
 
 def _words(text: str, values: Sequence[Value]) -> str:

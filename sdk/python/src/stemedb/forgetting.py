@@ -6,8 +6,8 @@ from dataclasses import dataclass, replace
 from typing import Any, Self, cast
 
 from . import types
-from ._extraction import _prepare
 from ._forget_check import Checker
+from ._prepare import _prepare
 from ._scope import Scope
 from .claim import Claim
 from .client import AsyncClient

@@ -193,6 +193,7 @@ class AsyncMemory:
         conversation: str | None = None,
         append: bool = False,
         instructions: str = "",
+        prompt_budget: int | None = None,
         _turn: _Turn | None = None,
     ) -> RememberedText:
         """Store a text, or a list of chat messages, in passages that `recall` finds.
@@ -203,13 +204,14 @@ class AsyncMemory:
         With a `model`, which is a callable, a ChatModel or an OpenAI-compatible address, also state
         the claims that it finds. The text is kept whatever the model does. The default is the model
         of this memory, and False asks none. Your `instructions` are added to those for the model.
+        Without them, a prompt has at most `prompt_budget` tokens, by default 3,200.
         """
         if model is None:
             model = self._model
         elif model is False:
             model = None
         author = (self._inside, self._scope, self.key, self._exact_names)
-        writer = _Writer(*author, instructions, _turn or _Turn())
+        writer = _Writer(*author, instructions, prompt_budget, _turn or _Turn())
         names = {"source": source, "source_class": source_class, "conversation": conversation}
         result = await writer.remember(text, timestamp, model, {**names, "append": append})
         result.notes += await self._introduction.make(self.client, self.key)

@@ -31,11 +31,13 @@ class MemorySession:
         source: str = "chat",
         model: Model | str | None = None,
         instructions: str = "",
+        prompt_budget: int | None = None,
     ) -> None:
         self._session, self._memory = session, memory
         self._options: dict[str, Any] = {"source": source, "model": model}
         self._turn = _Turn()
         self._options |= {"instructions": instructions, "_turn": self._turn}
+        self._options["prompt_budget"] = prompt_budget
         self.text_id = ""  # of the conversation, once something was added
         self.session_id: str = session.session_id
         self.session_settings = getattr(session, "session_settings", None)
@@ -64,8 +66,6 @@ class MemorySession:
             _log.warning("the session %r was not copied to the memory: %s", self.session_id, error)
             return
         self.text_id = text.id
-        if not text.complete:
-            _log.warning("the model has not read all of the session %r: %s", self.session_id, text)
 
     def _ends_turn(self, items: list[Any]) -> bool:
         """A turn ends with the assistant's reply. One that had none ends when the user goes on."""

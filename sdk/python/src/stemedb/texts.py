@@ -8,13 +8,14 @@ from time import localtime
 from typing import TypeAlias, cast
 
 from . import _normalize, types
-from ._extraction import ExtractedClaim, _Extraction, _note_findings, _prepare
+from ._extraction import _Extraction
 from ._history import plain_history
 from ._models import ChatModel, Model, _asker
+from ._prepare import _prepare
 from ._scope import Scope
+from ._text_result import ExtractedClaim, RememberedText, StoredPassage, _note_findings
 from .claim import Claim
 from .client import AsyncClient, _BlockingCore
-from .entries import Vote
 from .errors import APIError, BatchError, InvalidError
 from .forgetting import _Plan
 from .keys import Key
@@ -23,31 +24,6 @@ __all__ = ["ChatModel", "ExtractedClaim", "Model", "RememberedText", "StoredPass
 
 #: A text, or chat messages in the form of any library that docs/reference/memory.md lists.
 Text: TypeAlias = str | Iterable[object]
-
-
-@dataclass(frozen=True)
-class StoredPassage:
-    """One passage of a text."""
-
-    hash: str
-    text: str
-    status: str  # created, exists or quarantined
-    flags: list[str]  # what the content defence found, such as prompt_injection
-
-
-@dataclass
-class RememberedText:
-    """What became of a text. `forget_text` takes it, or its `id`."""
-
-    id: str
-    passages: list[StoredPassage] = field(default_factory=list)  # of a conversation, the new ones
-    claims: list[ExtractedClaim] = field(default_factory=list)
-    notes: list[str] = field(default_factory=list)  # what was quarantined or left out, and why
-    complete: bool = True  # false if the model failed on some of the passages
-
-    def __str__(self) -> str:
-        counts = f"passages: {len(self.passages)}, claims: {len(self.claims)}"
-        return "\n  ".join([f"text {self.id} ({counts})", *self.notes])
 
 
 @dataclass
@@ -81,6 +57,7 @@ class _Writer:
     key: Key
     exact_names: bool
     instructions: str = ""
+    prompt_budget: int | None = None
     turn: _Turn = field(default_factory=_Turn)
 
     async def remember(
@@ -90,12 +67,11 @@ class _Writer:
         history = plain_history(text)
         timestamp = _parsed(timestamp, "timestamp")
         when = {} if timestamp is None else {"timestamp": _seconds(timestamp, "timestamp")}
+        request = {**request, "extract": ask is not None, "prompt_budget": self.prompt_budget}
         request = {name: value for name, value in request.items() if value}
         grows = not isinstance(text, str) or bool(request.keys() & {"conversation", "append"})
         content: dict[str, object] = (
-            {"history": history, "extract": ask is not None}
-            if grows
-            else {"messages": [{"text": history[0]}]}
+            {"history": history} if grows else {"messages": [{"text": history[0]}]}
         )
         prepared = await self._prepare(request | content | when, timestamp)
         result = RememberedText(prepared["id"], notes=prepared.get("notes", []))
@@ -104,9 +80,9 @@ class _Writer:
         await edits.carry_out(self.client, self.key, "the message was edited")
         if ask is not None:
             author = (self.client, self.scope, self.key, self.exact_names)
-            extraction = _Extraction(*author, ask, self.instructions)
+            extraction = _Extraction(*author, ask, self.instructions, self.prompt_budget)
             for parts in self.turn.parts_to_read(prepared):
-                await extraction.run(parts, result, self._mark_read if grows else None)
+                await extraction.run(parts, result)
         return result
 
     async def _prepare(self, request: dict[str, object], time: object) -> types.TextResponse:
@@ -124,11 +100,6 @@ class _Writer:
                 raise
             prepared = await _prepare(self.client, "/v1/texts/prepare", self.key, request)
         return cast(types.TextResponse, prepared)
-
-    async def _mark_read(self, part: list[str]) -> None:
-        """Tell later calls that the model has read a part."""
-        for passage in part:
-            await self.client.submit(Vote(passage, 1).sign(self.key))
 
     async def _store_passages(self, prepared: types.TextResponse, result: RememberedText) -> None:
         claims = [Claim.from_json(each).sign(self.key) for each in prepared["passages"]]

@@ -1025,6 +1025,7 @@ class TextRequest(TypedDict):
     conversation: NotRequired[str]
     append: NotRequired[bool]
     extract: NotRequired[bool]
+    prompt_budget: NotRequired[int]
     timestamp: NotRequired[int]
     written_time: NotRequired[str]
     utc_offset: NotRequired[int]
@@ -1254,6 +1255,7 @@ class AnswerSource(TypedDict):
     hash: Hash
     name: str
     source_class: SourceClass
+    speaker: NotRequired[str]
     claim: Hash
     wrote: Object
     timestamp: int
@@ -1612,6 +1614,7 @@ class ExtractRequest(TypedDict):
     agent_id: AgentID
     reply: NotRequired[str]
     instructions: NotRequired[str]
+    prompt_budget: NotRequired[int]
     exact: NotRequired[bool]
 
 
@@ -2801,6 +2804,7 @@ class Event(TypedDict):
 
 class ExtractResponse(TypedDict):
     messages: NotRequired[list[ModelMessage]]
+    retry: NotRequired[list[ModelMessage]]
     schema: NotRequired[dict[str, Any]]
     malformed: NotRequired[str]
     claims: list[ExtractedClaim]

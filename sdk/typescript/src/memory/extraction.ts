@@ -1,47 +1,29 @@
 // Stating the claims that a model finds in stored passages.
+import { warn } from "#platform";
 import { messageOf } from "../errors.js";
 import { encodeClaim } from "../signing/claim.js";
-import { cosign } from "../signing/sign.js";
-import type { Value } from "../signing/value.js";
+import { cosign, signVote } from "../signing/sign.js";
 import type { Schemas } from "../types.js";
+import type { Author } from "./author.js";
 import { type Asker, CutOff } from "./model.js";
-import type { Author, RememberedText } from "./texts.js";
-
-export interface ExtractedClaim {
-  hash: string;
-  subject: string;
-  predicate: string;
-  value: Value;
-  denies: boolean;
-  action: "add" | "also" | "contradict" | "update";
-  quote: string;
-  /** The hashes of the passages that the quotation is in. */
-  passages: string[];
-  /** The hashes of the agent's claims that it withdrew. */
-  replaced: string[];
-  status: string;
-}
+import { noteFindings, type RememberedText } from "./text-result.js";
 
 /** The extracting model, with the caller's own instructions for it. */
 interface Reader {
   ask: Asker;
   instructions?: string;
+  promptBudget?: number;
 }
 
 const MAX_CORRECTED_AT_ONCE = 16;
 const ATTEMPTS = 2;
 
-/** Adds the claims of each part to the result. `done` gets each part that was read. */
-export async function extract(
-  author: Author,
-  parts: string[][],
-  reader: Reader,
-  result: RememberedText,
-  done?: (part: string[]) => Promise<unknown>,
-) {
+/** Adds the claims of each part to the result. */
+export async function extract(author: Author, parts: string[][], reader: Reader, result: RememberedText) {
   const fail = (note: string) => {
     result.notes.push(note);
     result.complete = false;
+    warn(`the model has not read all of the text ${result.id}: ${note}`, "UnreadTextWarning");
   };
   let last = 0;
   for (const part of parts) {
@@ -49,11 +31,9 @@ export async function extract(
     last += part.length;
     const reply = `the reply on passages ${first} to ${last}`;
     try {
-      const { claims, notes = [], malformed } = await consult(author, part, reader);
-      result.notes.push(...notes);
-      for (const draft of claims) await storeClaim(author, draft, result);
+      const { malformed, retry } = await consult(author, part, reader, result);
       if (malformed) fail(`${reply} was malformed: ${malformed}`);
-      else await done?.(part);
+      else if (retry) fail(`${reply} has quotations that are not in the text`);
     } catch (error) {
       // Whatever a model throws, the caller learns of the text.
       if (!(error instanceof CutOff)) return fail(`the extraction stopped at passage ${first}: ${messageOf(error)}`);
@@ -62,20 +42,42 @@ export async function extract(
   }
 }
 
-async function consult({ client, key, exactNames }: Author, passages: string[], { ask, instructions }: Reader) {
-  const send = (reply?: string) =>
-    client.request("post", "/v1/texts/extract", {
-      body: { passages, reply, instructions: instructions || undefined, exact: exactNames, agent_id: key.agentId },
-    });
+/** Stores the good claims of each reply, and returns what the node says of the last one. */
+async function consult(author: Author, passages: string[], reader: Reader, result: RememberedText) {
+  const body = {
+    passages,
+    instructions: reader.instructions || undefined,
+    prompt_budget: reader.promptBudget,
+    exact: author.exactNames,
+    agent_id: author.key.agentId,
+  };
+  const send = (reply?: string) => author.client.request("post", "/v1/texts/extract", { body: { ...body, reply } });
   let step = await send();
-  for (let attempt = 0; attempt < ATTEMPTS && step.messages; attempt++)
-    step = await send(await ask(step.messages, step.schema));
+  for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+    const messages = step.messages ?? step.retry;
+    if (!messages) break;
+    step = await send(await reader.ask(messages, step.schema));
+    result.notes.push(...(step.notes ?? []).filter((note) => !result.notes.includes(note)));
+    for (const draft of step.claims) await storeClaim(author, draft, result);
+    if (!step.malformed && !step.retry) await markRead(author, passages, result);
+  }
   return step;
+}
+
+/** Tells later calls and contexts that the model has read a part. */
+async function markRead({ client, key }: Author, part: string[], result: RememberedText): Promise<void> {
+  const unseen = result.passages.filter(({ status }) => status === "quarantined").map(({ hash }) => hash);
+  for (const passage of part) {
+    if (!unseen.includes(passage)) await client.vote(await signVote(key, { assertion_hash: passage, weight: 1 }));
+  }
 }
 
 async function storeClaim({ client, scope, key }: Author, draft: Schemas["ExtractedClaim"], result: RememberedText) {
   const { assertion, action, replaces = [] } = draft;
   const claim = await cosign(key, assertion);
+  const { hash } = encodeClaim(claim);
+  const repeated = result.claims.some((each) => each.hash === hash); // by the second reply
+  if (repeated && replaces.length === 0) return;
   const stored = await client.correct(key, claim, replaces.slice(0, MAX_CORRECTED_AT_ONCE));
   const replaced = stored.status === "quarantined" ? [] : replaces;
   for (let start = MAX_CORRECTED_AT_ONCE; start < replaced.length; start += MAX_CORRECTED_AT_ONCE) {
@@ -85,7 +87,7 @@ async function storeClaim({ client, scope, key }: Author, draft: Schemas["Extrac
   noteFindings(`the claim on ${JSON.stringify(subject)} ${JSON.stringify(predicate)}`, stored, result);
   const { denies, quote } = assertion.source_metadata ?? {};
   result.claims.push({
-    hash: encodeClaim(claim).hash,
+    hash,
     subject,
     predicate,
     value: scope.shownValue(assertion.object),
@@ -96,15 +98,4 @@ async function storeClaim({ client, scope, key }: Author, draft: Schemas["Extrac
     replaced,
     status: stored.status,
   });
-}
-
-export function noteFindings(
-  name: string,
-  stored: { status: string; findings?: Schemas["Finding"][] },
-  to: RememberedText,
-) {
-  const flags = [...new Set(stored.findings?.map(({ code }) => code))].sort();
-  const found = flags.length > 0 ? ` (${flags.join(", ")})` : "";
-  if (stored.status === "quarantined") to.notes.push(`${name} is quarantined${found}, and hidden until it is reviewed`);
-  return flags;
 }

@@ -27,6 +27,8 @@ export interface Evidence {
   timestamp: number;
   /** Set if the answer lists its value as one that held before. */
   previous?: boolean;
+  /** Set if it was drawn from a message that has a name. */
+  speaker?: string;
 }
 
 /** One value of an answer, with the names of its strongest sources. */
@@ -37,6 +39,8 @@ export interface SourcedValue {
   /** With its unit, and with "not" if it is denied. */
   text: string;
   sources: string[];
+  /** Who has said it, by source. Set if a message had a name. */
+  speakers?: Record<string, string>;
 }
 
 /** An Answer. A search hit that nothing answers has only the first three. */
@@ -56,7 +60,18 @@ export const show = (value: Value) =>
 const words = (text: string, values: SourcedValue[]) =>
   values.every(({ value }) => typeof value === "number" || typeof value === "boolean") ? text : show(text);
 
-const from = (sources: string[]) => (sources.length > 0 ? [`from ${sources.map(show).join(" and ")}`] : []);
+const speakerIn = (speaker: unknown, source: string): string =>
+  show(typeof speaker === "string" ? `${speaker} in ${source}` : source);
+
+const originsOf = ({ sources, speakers }: SourcedValue): string[] =>
+  sources.map((source) => speakerIn(speakers?.[source], source));
+
+const from = (origins: string[]) => (origins.length > 0 ? [`from ${origins.join(" and ")}`] : []);
+
+function speakersOf(sources: Schemas["AnswerSource"][]): Pick<SourcedValue, "speakers"> {
+  const named = sources.flatMap(({ name, speaker }) => (speaker ? [[name, speaker]] : []));
+  return named.length > 0 ? { speakers: Object.fromEntries(named) } : {};
+}
 
 function unscoped(scope: Scope, text: string, { shown = [], against = [], compatible = [], previously = [] }: Answer) {
   const listed = [...shown, ...against, ...compatible, ...previously];
@@ -108,6 +123,7 @@ export class Fact {
         denied,
         text: unscoped(scope, text, answer),
         sources: sources.map(({ name }) => name),
+        ...speakersOf(sources),
       }));
     this.subject = scope.shownName(answer.subject ?? "");
     this.predicate = answer.predicate;
@@ -160,8 +176,8 @@ export class Fact {
   toString({ dated = false } = {}): string {
     const question = [this.subject, this.predicate].map(dated ? show : String).join(" ");
     if (this.shown.length === 0 && !this.matched) return `${question} is unknown`;
-    const sourced = (value: SourcedValue) => [words(value.text, [value]), ...from(value.sources)].join(" ");
-    const notes: string[] = [this.verdict, ...from(this.sources)];
+    const sourced = (value: SourcedValue) => [words(value.text, [value]), ...from(originsOf(value))].join(" ");
+    const notes: string[] = [this.verdict, ...from([...new Set(this.shown.flatMap(originsOf))])];
     if (this.preferred) notes.push(`a rule prefers ${show(this.preferred)}`);
     if (this.date && (dated || this.passage)) notes.push(this.date);
     if (this.matched && this.standing === "compatible") notes.push(`compatible: ${sourced(this.matched)}`);
@@ -214,9 +230,9 @@ export class Explanation extends Fact {
 
   override toString(): string {
     const reason = this.status === "Settled" ? `decided: ${show(this.reason)}` : this.reason;
-    const evidence = this.evidence.map(({ source, source_class, denies, previous, value }) => {
+    const evidence = this.evidence.map(({ source, speaker, source_class, denies, previous, value }) => {
       const says = previous ? "previously said" : "says";
-      return `${show(source)} (${source_class}) ${denies ? "denies" : says} ${show(value)}`;
+      return `${speakerIn(speaker, source)} (${source_class}) ${denies ? "denies" : says} ${show(value)}`;
     });
     const near = this.did_you_mean.map(({ subject, predicate }) => `did you mean ${subject} ${predicate}?`);
     return [super.toString(), ...(this.shown.length > 0 ? [reason] : []), ...evidence, ...near, ...this.notes].join(
@@ -226,7 +242,7 @@ export class Explanation extends Fact {
 }
 
 function evidenceOf(scope: Scope, claim: Schemas["Assertion"], { previously = [] }: Answer): Evidence {
-  const { source, denies, text } = claim.source_metadata ?? {};
+  const { source, denies, text, "stemedb:speaker": speaker } = claim.source_metadata ?? {};
   const previous = previously
     .flatMap(({ value, sources }) => [value, ...sources.map(({ wrote }) => wrote)])
     .some(({ type, value }) => type === claim.object.type && value === claim.object.value);
@@ -244,5 +260,6 @@ function evidenceOf(scope: Scope, claim: Schemas["Assertion"], { previously = []
     agent_id: claim.signatures[0]?.agent_id ?? "",
     timestamp: claim.timestamp,
     ...(previous && denies !== true && { previous }),
+    ...(typeof speaker === "string" && { speaker }),
   };
 }

@@ -1,8 +1,8 @@
 // Forgetting the results of a recall.
 import { refuse } from "../signing/fields.js";
+import type { Author } from "./author.js";
 import { Fact } from "./facts.js";
 import { type ForgetOptions, type Forgotten, forget } from "./forgetting.js";
-import type { Author } from "./texts.js";
 
 /** Forgets each result in turn, and reports on all together. The node takes a passage for its whole message. */
 export async function forgetRecalled(

@@ -5,8 +5,8 @@ import { encodeClaim } from "../signing/claim.js";
 import { cosign, signSupersession } from "../signing/sign.js";
 import type { Value } from "../signing/value.js";
 import type { Schemas } from "../types.js";
+import type { Author } from "./author.js";
 import { Checker } from "./forget-check.js";
-import type { Author } from "./texts.js";
 
 export interface ForgetOptions {
   reason?: string;

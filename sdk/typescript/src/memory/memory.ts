@@ -8,6 +8,7 @@ import { markList } from "../signing/list.js";
 import { type ClaimDraft, signClaim, signSupersession, unixSeconds } from "../signing/sign.js";
 import type { Value } from "../signing/value.js";
 import type { Query, Schemas } from "../types.js";
+import type { Author } from "./author.js";
 import { Followed } from "./chains.js";
 import { Explanation, type Fact, PASSAGE, show } from "./facts.js";
 import { forgetRecalled } from "./forget-recalled.js";
@@ -16,7 +17,8 @@ import { DEFAULT_AGENT, Introduction } from "./introduction.js";
 import { askerOf, type ChatModel, type Model } from "./model.js";
 import { type ContextOptions, context, type Recalled, type RecallOptions, recall } from "./recall.js";
 import { type Question, Scope } from "./scope.js";
-import { type Author, type RememberedText, rememberText, type Text, type TextOptions } from "./texts.js";
+import type { RememberedText } from "./text-result.js";
+import { rememberText, type Text, type TextOptions } from "./texts.js";
 
 export interface MemoryOptions extends ClientOptions {
   /** The nodes. By default `STEMEDB_URL`, or http://localhost:18180. `apiKey` defaults to `STEMEDB_API_KEY`. */

@@ -16,6 +16,8 @@ export interface ChatModel {
   headers?: Record<string, string>;
   /** By default five minutes, since a local model may have to load first. */
   timeoutMs?: number;
+  /** Further members of each request, such as `{ temperature: 0 }`. */
+  parameters?: Record<string, unknown>;
 }
 
 /** Gets the final answer of a model, in the form of a JSON Schema if its service can. */
@@ -58,7 +60,7 @@ function finalText(reply: unknown): string {
   return finalText(name === "choices" || name === "candidates" ? fields[name][0] : fields[name]);
 }
 
-function overHttp({ url, name, apiKey, headers, timeoutMs = 300_000 }: ChatModel): Asker {
+function overHttp({ url, name, apiKey, headers, timeoutMs = 300_000, parameters = {} }: ChatModel): Asker {
   if (!/^https?:\/\/[^/]/.test(url)) refuse("invalid_option", "model", "give a URL like http://localhost:11434/v1");
   if (/[^ -~]/.test(apiKey ?? "")) refuse("invalid_option", "model", "its apiKey must be printable ASCII");
   const target = new URL(url);
@@ -90,8 +92,8 @@ function overHttp({ url, name, apiKey, headers, timeoutMs = 300_000 }: ChatModel
   let refused = 0; // how many of the formats the service has turned out not to have
   return async (messages, schema) => {
     const strict = { type: "json_schema", json_schema: { name: "claims", strict: true, schema } };
-    const formats = schema ? [strict, { type: "json_object" }] : [];
-    const send = () => post({ model: name, messages, response_format: formats[refused] });
+    const formats = schema && !("response_format" in parameters) ? [strict, { type: "json_object" }] : [];
+    const send = () => post({ model: name, messages, response_format: formats[refused], ...parameters });
     let answer = await send();
     while (refused < formats.length && refusesFormat(answer)) {
       refused++;
@@ -110,6 +112,7 @@ function overHttp({ url, name, apiKey, headers, timeoutMs = 300_000 }: ChatModel
 }
 
 function refusesFormat({ status, body }: { status: number; body: string }): boolean {
+  if (/context.(size|length|window)/i.test(body)) return false; // the prompt is too long
   return [400, 422, 501].includes(status) || (status >= 400 && /response_format|json_schema|grammar/.test(body));
 }
 

@@ -2,14 +2,14 @@
 import type { Client } from "../client.js";
 import { BatchError, StemeDBError } from "../errors.js";
 import { refuse } from "../signing/fields.js";
-import type { Signer } from "../signing/key.js";
-import { cosign, signVote, unixSeconds } from "../signing/sign.js";
+import { cosign, unixSeconds } from "../signing/sign.js";
 import type { Schemas } from "../types.js";
-import { type ExtractedClaim, extract, noteFindings } from "./extraction.js";
+import type { Author } from "./author.js";
+import { extract } from "./extraction.js";
 import { planOfEdits } from "./forgetting.js";
 import { plainHistory } from "./history.js";
 import { askerOf, type ChatModel, type Model } from "./model.js";
-import type { Scope } from "./scope.js";
+import { noteFindings, type RememberedText } from "./text-result.js";
 
 /** One turn of a conversation, as chat libraries keep it. Of a list of parts, the texts are stored. */
 export interface ChatMessage {
@@ -40,61 +40,30 @@ export interface TextOptions {
   model?: Model | ChatModel | string | false;
   /** Added to the instructions for that model. */
   instructions?: string;
-}
-
-export interface StoredPassage {
-  hash: string;
-  text: string;
-  /** `created`, `exists` or `quarantined`. */
-  status: string;
-  /** What the content defence found, such as `prompt_injection`. */
-  flags: string[];
-}
-
-/** What became of a text. `forgetText` takes it, or its `id`. */
-export interface RememberedText {
-  id: string;
-  /** Of a conversation, the new ones. */
-  passages: StoredPassage[];
-  claims: ExtractedClaim[];
-  /** What was quarantined or left out, and why. */
-  notes: string[];
-  /** False if the model failed on some of the passages. */
-  complete: boolean;
-}
-
-/** An agent in its scope. The client keeps to that scope. */
-export interface Author {
-  client: Client;
-  scope: Scope;
-  key: Signer;
-  exactNames: boolean;
+  /** The most tokens of a prompt for that model, without `instructions`. By default 3,200. */
+  promptBudget?: number;
 }
 
 export async function rememberText(
   author: Author,
   text: Text,
-  { source, source_class, timestamp: time, model, conversation, append, instructions }: TextOptions,
+  { source, source_class, timestamp: time, model, conversation, append, instructions, promptBudget }: TextOptions,
 ): Promise<RememberedText> {
   const { client, key } = author;
   const ask = model === undefined || model === false ? undefined : askerOf(model);
   const [history, timestamp] = [plainHistory(text), secondsOf(time, "timestamp")];
   const grows = typeof text !== "string" || conversation || append;
-  const content = grows
-    ? { history, conversation, append, extract: ask !== undefined }
-    : { messages: [{ text: String(history[0]) }] };
-  const prepared = await prepare(client, { ...content, timestamp, source, source_class, agent_id: key.agentId }, time);
+  const content = grows ? { history, conversation, append } : { messages: [{ text: String(history[0]) }] };
+  const reading = { extract: ask !== undefined, prompt_budget: promptBudget };
+  const request = { ...content, ...reading, timestamp, source, source_class, agent_id: key.agentId };
+  const prepared = await prepare(client, request, time);
   const { id, notes = [], unread = [] } = prepared;
   const result: RememberedText = { id, passages: [], claims: [], notes, complete: true };
   const forgetEarlierWords = await planOfEdits(author, prepared);
   await storePassages(author, prepared.passages, result);
   await forgetEarlierWords();
-  // The votes tell later calls that the model has read a part.
-  const markRead = async (part: string[]) => {
-    for (const passage of part) await client.vote(await signVote(key, { assertion_hash: passage, weight: 1 }));
-  };
   for (const parts of [unread, prepared.parts]) {
-    if (ask) await extract(author, parts, { ask, instructions }, result, grows ? markRead : undefined);
+    if (ask) await extract(author, parts, { ask, instructions, promptBudget }, result);
   }
   return result;
 }

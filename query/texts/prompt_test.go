@@ -1,0 +1,85 @@
+package texts_test
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/prose"
+	"github.com/stemedb/stemedb/query/texts"
+	"github.com/stemedb/stemedb/tests/testkit/querytest"
+)
+
+func tokensOf(messages []v1.ModelMessage) (sum int) {
+	for _, message := range messages {
+		sum += prose.Tokens(message.Content)
+	}
+	return sum
+}
+
+func TestEveryPromptKeepsToItsBudget(t *testing.T) {
+	c := newTalk(t, "trip")
+	c.req.Append = true
+	var facts []assertion.Entry
+	for i := range 40 {
+		facts = append(facts, querytest.Says("ann/user", fmt.Sprint("likes_", i), strings.Repeat("1234 ", 30), "a"))
+	}
+	c.Write(facts...)
+	words := rapid.Custom(func(t *rapid.T) string {
+		return strings.Repeat(rapid.SampledFrom([]string{"word ", "1024 ", "渡し船。", `"a" `}).Draw(t, "word"), rapid.IntRange(1, 300).Draw(t, "times"))
+	})
+	rapid.Check(t, func(t *rapid.T) {
+		c.req.PromptBudget = rapid.SampledFrom([]int{0, 5000}).Draw(t, "budget")
+		c.req.History = []any{words.Draw(t, "question"), words.Draw(t, "answer")}
+		text := querytest.Run(c.Fixture, texts.PrepareText, c.req)
+		c.store(text.Passages...)
+		replies := []*string{nil, new(words.Draw(t, "malformed")), reply(slices.Repeat([]string{`"quote":"nobody has said so","predicate":"p","value":1`}, 90)...)}
+		req := v1.ExtractRequest{AgentID: owner, Passages: text.Parts[0], PromptBudget: c.req.PromptBudget, Reply: rapid.SampledFrom(replies).Draw(t, "reply")}
+		out := querytest.Run(c.Fixture, texts.Extract, req)
+		budget := cmp.Or(req.PromptBudget, prose.DefaultBudget)
+		if got := tokensOf(slices.Concat(out.Messages, out.Retry)); got > budget || got < budget*3/4 || len(slices.Concat(text.Parts...)) != len(text.Passages) {
+			t.Fatalf("%d tokens of %d, with the parts %v", got, budget, text.Parts)
+		}
+	})
+}
+
+func TestADocumentGoesOnWhereTheModelStopped(t *testing.T) {
+	c := newTalk(t, "")
+	req := request(strings.Repeat("The pump runs well. ", 500))
+	req.Extract = true
+	text := querytest.Run(c.Fixture, texts.PrepareText, req)
+	c.store(text.Passages...)
+	for i, part := range text.Parts {
+		c.read(part)
+		if left := querytest.Run(c.Fixture, texts.PrepareText, req).Parts; fmt.Sprint(left) != fmt.Sprint(text.Parts[i+1:]) {
+			t.Errorf("after %d of %d parts, %d are left", i+1, len(text.Parts), len(left))
+		}
+	}
+	req.Extract = false
+	req.PromptBudget = prose.MaxBudget
+	if parts := querytest.Run(c.Fixture, texts.PrepareText, req).Parts; len(parts) < 2 || len(parts) >= len(text.Parts) {
+		t.Errorf("the largest budget gives %d parts, and the default %d", len(parts), len(text.Parts))
+	}
+}
+
+func TestASlipIsCorrectedAndAnotherMismatchIsAskedAgain(t *testing.T) {
+	f := querytest.Empty(t)
+	req := v1.ExtractRequest{AgentID: owner, Passages: store(f, "Well, we live in Ghent, at last!").Parts[0]}
+	const slip = `"quote":"We live in ghent.","predicate":"city","value":"Ghent"`
+	req.Reply = reply(slip)
+	out := querytest.Run(f, texts.Extract, req)
+	if len(out.Claims) != 1 || out.Retry != nil || !strings.Contains(string(out.Claims[0].Assertion.SourceMetadata), `"we live in Ghent"`) {
+		t.Errorf("after a slip: %+v", out)
+	}
+	req.Reply = reply(slip, `"quote":"finally","predicate":"mood","value":"glad"`)
+	out = querytest.Run(f, texts.Extract, req)
+	if len(out.Claims) != 1 || out.Messages != nil || out.Malformed != "" || len(out.Retry) != 4 || !strings.Contains(out.Retry[3].Content, `["finally"]`) {
+		t.Errorf("after a mismatch: %+v", out)
+	}
+}
