@@ -32,9 +32,9 @@ func (m *Matching) withKeptRecords(ctx context.Context, s *source, plan *mapping
 			continue
 		}
 		r := &record{member: member{name: name, note: lacking[name]}, source: s, id: name[len(s.base):], texts: stored[name]}
-		if len(records) > 0 && r.rules != records[0].rules { // the stored digest is of other predicates
-			r.rules = records[0].rules
-			r.values = digest(r.texts.of(slices.Concat(m.by, m.equal)))
+		if rules := m.rulesOf(s) + m.equalityOf(r.texts, m.compared()); r.rules != rules { // the stored digest is outdated
+			r.rules = rules
+			r.values = digest(r.texts.of(m.compared()))
 		}
 		records = append(records, r)
 	}

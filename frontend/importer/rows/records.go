@@ -70,6 +70,11 @@ func (m *Matching) mainName(ctx context.Context, predicate string) (string, erro
 	return d.Name, nil
 }
 
+// rulesOf is a digest of the spec as it applies to a source.
+func (m *Matching) rulesOf(s *source) string {
+	return digest(m.by, m.equal, append([]string{fmt.Sprint(slices.Contains(m.spec.Duplicates, s.name))}, m.code...))[:digestBytes]
+}
+
 // readRecords reads those of a file, in an order that does not depend on that of its rows.
 func (m *Matching) readRecords(ctx context.Context, s *source, plan *mapping.Plan) ([]*record, error) {
 	byName, compared, repeated := map[string]*record{}, m.compared(), 0
@@ -113,7 +118,7 @@ func (m *Matching) readRecords(ctx context.Context, s *source, plan *mapping.Pla
 	if repeated > 0 && !s.hasIDs {
 		m.warn("the source %s has no ids, so rows that are equal in every cell are one record; it repeats %s", table.Name(s.name), table.Count(repeated, "row"))
 	}
-	rules := digest(m.by, m.equal, append([]string{fmt.Sprint(slices.Contains(m.spec.Duplicates, s.name))}, m.code...))[:digestBytes]
+	rules := m.rulesOf(s)
 	for _, r := range byName {
 		r.rules, r.values, r.whole = rules+m.equalityOf(r.texts, compared), digest(r.texts.of(compared)), "-"
 		if !s.hasIDs {
