@@ -107,13 +107,17 @@ func TestATeamIsGivenTheImportThatAddsItsPrefix(t *testing.T) {
 	n := startGuardedNode(t)
 	created := n.run(rootSecret, "keys create --role write --subjects legal/", shell.ExitOK, `(?s)\Aid .*stemedb_\w+`) // and no warning
 	team := created[strings.Index(created, "stemedb_"):]
+	const advice = `import .* --subject-prefix legal/`
+	exits := map[string]int{"plain": shell.ExitPartial, "edition": shell.ExitError}
 	for source, flags := range map[string]string{"plain": "", "edition": " --edition"} {
-		advised := n.run(team, n.importing(source, source+" tent,green")+flags, shell.ExitPartial, `import .* --subject-prefix legal/`)
+		advised := n.run(team, n.importing(source, source+" tent,green")+flags, exits[source], advice)
 		n.run(team, advised, shell.ExitOK, `created +1\n`)
 		next := "import " + n.file("next.csv", "item,note\n"+source+" tent,green\n"+source+",red\n") + " --timestamp 2025-04-01 --yes --source " + source
 		n.run(team, next+flags, shell.ExitOK, `--subject-column item --subject-prefix legal/`)
 		n.run(team, "ask legal/"+source+" note", shell.ExitOK, "red")
 	}
+	n.run(team, n.importing("script", "peg,grey")+" -o json", shell.ExitPartial, `(?s)all refusals are in \S+\n.*"refused": 1,.*`+advice)
+	n.run(team, n.importing("trial", "peg,grey")+" --edition --dry-run", shell.ExitOK, advice)
 	n.run(team, n.importing("mixed", "peg,grey\nlegal/pole,long"), shell.ExitPartial, `created +1\n`)
 }
 

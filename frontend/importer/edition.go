@@ -161,7 +161,7 @@ func (t *Transaction) newEdition(ctx context.Context, plan *mapping.Plan, reader
 		return nil, &client.Error{Problem: v1.Problem{Status: http.StatusForbidden, Code: v1.CodeForbidden,
 			Detail: "only an administrator can take a source over", Fix: "use an admin API key"}}
 	}
-	if err := checkPrefix(ctx, plan, teamOf(state), o); err != nil {
+	if err := notePrefix(ctx, plan, teamOf(state), o); err != nil {
 		return nil, err
 	}
 	e := &Edition{plan: plan, state: state, adopter: &adopter{plan: plan, options: o, keys: t.keys, earlier: reader, staged: t.spellings}}

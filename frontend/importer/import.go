@@ -50,8 +50,8 @@ type Options struct {
 	// StopAtOtherSigner makes a plain import fail with ErrOtherSigner instead of warning, if a source of the file
 	// belongs to another signing key. It is for an import whose mapping was only proposed.
 	StopAtOtherSigner bool
-	// StopWithoutPrefix makes an import fail with a NoPrefixError, instead of having each row refused.
-	StopWithoutPrefix bool
+	// PrefixMissing, if set, is called with the prefix of the API key if no subject of the file has it.
+	PrefixMissing func(prefix string)
 	// Warned, if set, hears of new names that resemble those in use, of adopted spellings, and of
 	// quotas that may stop the import.
 	Warned func(message string)
@@ -148,7 +148,7 @@ func openPlainImport(ctx context.Context, plan *mapping.Plan, keys signers, to S
 			return nil, err
 		}
 		p.team = teamOf(state)
-		if err := checkPrefix(ctx, plan, p.team, o); err != nil {
+		if err := notePrefix(ctx, plan, p.team, o); err != nil {
 			return nil, err
 		}
 		if err := checkSigners(ctx, plan, keys, reader, p.team, o); err != nil {

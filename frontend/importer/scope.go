@@ -33,17 +33,10 @@ func FirstOutsideScope(ctx context.Context, p *mapping.Plan, prefix, where strin
 	return problem, err
 }
 
-// NoPrefixError means that an import did not start, because no subject of its file has the prefix of the API key.
-type NoPrefixError struct{ Prefix string }
-
-func (e NoPrefixError) Error() string {
-	return fmt.Sprintf("the API key is restricted to subjects that begin with %q, and the file has none", e.Prefix)
-}
-
-// checkPrefix returns a NoPrefixError if the options ask for it. It reads the whole file only if its first claims lack the prefix.
-func checkPrefix(ctx context.Context, p *mapping.Plan, prefix string, o Options) error {
+// notePrefix calls Options.PrefixMissing if no subject has the prefix. It reads the whole file only if its first claims lack the prefix.
+func notePrefix(ctx context.Context, p *mapping.Plan, prefix string, o Options) error {
 	has := func(u mapping.Unsigned) bool { return strings.HasPrefix(u.Claim.Subject, prefix) }
-	if !o.StopWithoutPrefix || len(p.FirstClaims) == 0 || slices.ContainsFunc(p.FirstClaims, has) {
+	if o.PrefixMissing == nil || len(p.FirstClaims) == 0 || slices.ContainsFunc(p.FirstClaims, has) {
 		return nil
 	}
 	found := false
@@ -51,8 +44,8 @@ func checkPrefix(ctx context.Context, p *mapping.Plan, prefix string, o Options)
 		found = found || slices.ContainsFunc(row.Claims, has)
 		return nil
 	})
-	if found || err != nil {
-		return err
+	if !found && err == nil {
+		o.PrefixMissing(prefix)
 	}
-	return NoPrefixError{prefix}
+	return err
 }

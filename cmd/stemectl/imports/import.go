@@ -143,8 +143,8 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) (err er
 	default:
 		return previewPlan(a, cmd, plan)
 	}
-	if lacking, ok := errors.AsType[importer.NoPrefixError](err); ok {
-		return advisePrefix(cmd, path, lacking)
+	if f.missingPrefix != "" {
+		defer advisePrefix(cmd, path, f.missingPrefix) // below the summary
 	}
 	if err != nil {
 		return err
@@ -174,7 +174,7 @@ func (f *importFlags) step(ctx context.Context, plan *mapping.Plan) job.Step {
 		if err != nil {
 			return importer.Summary{}, err
 		}
-		o.StopWithoutPrefix = true
+		o.PrefixMissing = func(prefix string) { f.missingPrefix = prefix }
 		if f.dryRun {
 			return importer.Preview(ctx, plan, keys, o)
 		}
@@ -277,6 +277,7 @@ func (f *importFlags) send(a *shell.App, cmd *cobra.Command, plan *mapping.Plan,
 		return nil, shell.Usage(fmt.Errorf("%w; to import it all the same, give its mapping in the command", err))
 	}
 	remarks.finish(a.Where())
+	refusals.lackPrefix = f.missingPrefix != ""
 	err = errors.Join(err, refusals.finish(stderr, cli.FlagsAsGiven(cmd.Flags(), "keyring")+a.Where(), f.isEdition))
 	if err != nil && summary.Staged {
 		return nil, err

@@ -35,6 +35,8 @@ type importFlags struct {
 	yes, confirm bool
 	// cluster has what the proposal has read of the source, so that an edition need not read it again.
 	cluster *basis.ClusterLookup
+	// missingPrefix is the prefix of the API key, once the import has found that no subject has it.
+	missingPrefix string
 	// proposed says that the command line has no mapping of its own.
 	proposed             bool
 	subjectPrefix        string

@@ -1,23 +1,21 @@
 package imports
 
 import (
-	"fmt"
-
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/internal/cli"
 )
 
-// advisePrefix is the error that gives the same import with the prefix of the API key.
-func advisePrefix(cmd *cobra.Command, path string, lacking importer.NoPrefixError) error {
+// advisePrefix prints the same import with the prefix of the API key.
+func advisePrefix(cmd *cobra.Command, path string, prefix string) {
 	command := "stemectl import " + shell.Argument(path)
 	cmd.Flags().VisitAll(func(flag *pflag.Flag) {
 		if flag.Name != "api-key" && flag.Name != "subject-prefix" {
 			command += cli.FlagsAsGiven(cmd.Flags(), flag.Name)
 		}
 	})
-	return shell.RowsRefused(fmt.Sprintf("nothing was stored: %v; to add the prefix, run:\n  %s --subject-prefix %s", lacking, command, shell.Argument(lacking.Prefix)))
+	cmd.PrintErrf("the API key is restricted to subjects that begin with %q, and the file has none; to add the prefix, run:\n  %s --subject-prefix %s\n",
+		prefix, command, shell.Argument(prefix))
 }

@@ -23,6 +23,8 @@ type refusalFile struct {
 	input, chosen string
 	file          *os.File
 	write         func(mapping.Refusal) error
+	// lackPrefix says that the rows need the prefix of the API key, which takes no editing.
+	lackPrefix bool
 }
 
 // newRefusalFile checks the path that the user chose, if any, before anything is sent.
@@ -103,6 +105,10 @@ func (r *refusalFile) finish(w io.Writer, flags string, edition bool) error {
 	}
 	if err := os.WriteFile(r.name()+".yaml", []byte(mapping), 0o666); err != nil {
 		return err
+	}
+	if r.lackPrefix {
+		fmt.Fprintf(w, "all refusals are in %s\n", r.name())
+		return nil
 	}
 	command := fmt.Sprintf("stemectl import %s --mapping %s", shell.Argument(r.name()), shell.Argument(r.name()+".yaml"))
 	command += flags

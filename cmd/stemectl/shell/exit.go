@@ -70,9 +70,6 @@ func (a *App) ImportEnding(cmd *cobra.Command, refused, quarantined int) error {
 	return errors.Join(errs...)
 }
 
-// RowsRefused is an error with the exit code of an import whose rows were refused.
-func RowsRefused(message string) error { return toldError{ErrPartial, message} }
-
 // NotStarted explains an import that did not start because of a quota.
 func NotStarted(err error) error {
 	return fmt.Errorf("%w\nnone of these claims was stored; with --ignore-quota the import stores as much as the quota allows", err)
