@@ -54,7 +54,13 @@ func (s *Server) export(c *call) error {
 		s.metrics.queries.WithLabelValues("export").Inc()
 		return nil
 	}
-	act := assertion.Act{Action: "create", Subject: c.query.Get("subject"), Predicate: c.query.Get("predicate")}
+	act := assertion.Act{Action: "create"}
+	// A filter may be a secret or a part of a name, which no erasure would find in the log.
+	for _, filter := range []string{"subject", "predicate"} {
+		if c.query.Has(filter) {
+			act.Detail += ", filtered by " + filter
+		}
+	}
 	return s.streamState(c, demand, act, count, func(v View, to io.Writer) error {
 		sum := sha256.New()
 		if _, err := exporter.Write(v, io.MultiWriter(to, sum), request); err != nil || !signed {
@@ -94,7 +100,8 @@ func (s *Server) streamState(c *call, demand cluster.Consistency, act assertion.
 	if err := s.beginRead(c, view.Applied().Index, demand.Level, nil); err != nil {
 		return err
 	}
-	act.Topic, act.Detail = assertion.ActExport, fmt.Sprintf("at log index %d", view.Applied().Index)
+	act.Topic = assertion.ActExport
+	act.Detail = fmt.Sprintf("at log index %d%s", view.Applied().Index, act.Detail)
 	if demand.After > 0 {
 		act.Detail += fmt.Sprintf(", since %d", demand.After)
 	}

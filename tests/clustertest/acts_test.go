@@ -291,9 +291,12 @@ func TestErasureCoversActs(t *testing.T) {
 	var got []string
 	for _, act := range page.Acts {
 		got = append(got, act.By.Name+" "+act.Topic+" "+act.Subject)
+		if act.Topic == assertion.ActExport && !strings.HasSuffix(act.Detail, ", filtered by subject") {
+			t.Errorf("the act of the export does not say which filter it had: %q", act.Detail)
+		}
 	}
 	erased := "[erased] decision [erased]"
-	if want := []string{"[erased] erasure ", "[erased] export [erased]", "[erased] decision Weir", erased, erased, erased}; !slices.Equal(got, want) {
+	if want := []string{"[erased] erasure ", "[erased] export ", "[erased] decision Weir", erased, erased, erased}; !slices.Equal(got, want) {
 		t.Errorf("%q, want %q", got, want)
 	}
 	c.waitPurged()

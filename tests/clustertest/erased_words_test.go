@@ -140,9 +140,7 @@ func (d *dossier) read(words string, see func(request, answer string)) {
 				body = d.fill(call, strings.Clone)
 			}
 			targets := []string{target}
-			if route == "GET /v1/export" { // an administrative act, which loses only whole names
-				targets = append(targets, d.withEach(target, []string{"subject"}, d.places["subject"])...)
-			} else if i == 0 && words != "" {
+			if i == 0 && words != "" {
 				targets = append(targets, d.withEach(target, append(parameters, words), words)...)
 			}
 			for _, target := range targets {
