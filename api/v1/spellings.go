@@ -29,7 +29,8 @@ type SpellingsRequest struct {
 	Exact bool `json:"exact,omitempty"`
 	// Labels asks for the labels of the subjects that are keys of matched rows, and looks for rows that are
 	// labelled with the first 20 subjects which have no claims. For a read, a label that only one row has is
-	// replaced by its key, even with exact. For a write it never is. Nodes of version 0.4 refuse this field.
+	// replaced by its key, even with exact. For a write it never is. A read with exact also gets the labels of
+	// the ids of other tables. Nodes of version 0.4 refuse this field.
 	Labels string `json:"labels,omitempty" constraint:"enum=read|write"`
 }
 

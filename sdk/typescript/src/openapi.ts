@@ -6043,7 +6043,7 @@ export interface components {
             /** @description Keeps every name as it is, except that the forms of a DOI are still one source. */
             exact?: boolean;
             /**
-             * @description Asks for the labels of the subjects that are keys of matched rows, and looks for rows that are labelled with the first 20 subjects which have no claims. For a read, a label that only one row has is replaced by its key, even with exact. For a write it never is. Nodes of version 0.4 refuse this field.
+             * @description Asks for the labels of the subjects that are keys of matched rows, and looks for rows that are labelled with the first 20 subjects which have no claims. For a read, a label that only one row has is replaced by its key, even with exact. For a write it never is. A read with exact also gets the labels of the ids of other tables. Nodes of version 0.4 refuse this field.
              * @enum {string}
              */
             labels?: "read" | "write";
