@@ -224,6 +224,7 @@ func (j *judge) chooseAmong(open []Candidate) []shownValue {
 	withFirst := j.alwaysWith(first.Object)
 	for i := 1; i < len(open); i++ {
 		switch c := &open[i]; {
+		case j.yieldsToWitness(c):
 		case len(answer) < maxTied && j.in.tied(j.lens, first, c) && j.contradict(first.Object, c.Object):
 			answer[0].tied = true
 			answer = append(answer, shownValue{Candidate: c, tied: true})
@@ -232,7 +233,8 @@ func (j *judge) chooseAmong(open []Candidate) []shownValue {
 			if !afterNone || !isNone(c.Object) && j.in.tied(j.lens, c, &j.none[0]) {
 				answer = append(answer, shownValue{Candidate: c})
 			}
-		case withFirst[c.Object] && c.Denied.Voices == 0, j.inLists[c.Object] && j.holdsInList(c):
+		case j.isWitnessed(c) && j.inLists[c.Object] && !j.contradict(first.Object, c.Object),
+			withFirst[c.Object] && c.Denied.Voices == 0, j.inLists[c.Object] && j.holdsInList(c):
 			answer = append(answer, shownValue{Candidate: c})
 		}
 	}

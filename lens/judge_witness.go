@@ -38,18 +38,22 @@ func (j *judge) findWitnessed() {
 // maxWitnessed bounds the witnessed statements, newest first, that are compared with all others.
 const maxWitnessed = 100
 
-// followsItsRivals reports whether a witnessed statement has rivals, all of which are from its own agent, and none of
-// which is both later and surer, as a person's word is.
+// followsItsRivals reports whether a witnessed statement has rivals, none of which is both later and surer, as a
+// person's word is. Other agents must not say anything else, even if it is compatible, since it would lose its place.
 func (j *judge) followsItsRivals(witnessed *statement) bool {
 	rivals := false
 	for s := range singleStatements(j.in.statements) {
+		agrees := s.value == witnessed.value && s.denies == witnessed.denies
+		if s.agent != witnessed.agent && !agrees && !j.in.Rules.IsUnknown(s.value) {
+			return false
+		}
+		together := s.list != "" && s.list == witnessed.list
 		opposite := s.value == witnessed.value && s.denies != witnessed.denies
-		other := !s.denies && !witnessed.denies && s.list != witnessed.list && j.values.exclude(s.value, witnessed.value)
+		other := !s.denies && !witnessed.denies && !together && j.values.exclude(s.value, witnessed.value)
 		if !opposite && !other {
 			continue
 		}
-		overrules := s.claim.Timestamp > witnessed.claim.Timestamp && s.claim.Confidence > witnessed.claim.Confidence
-		if s.agent != witnessed.agent || overrules {
+		if s.claim.Timestamp > witnessed.claim.Timestamp && s.claim.Confidence > witnessed.claim.Confidence {
 			return false
 		}
 		rivals = true
@@ -57,11 +61,20 @@ func (j *judge) followsItsRivals(witnessed *statement) bool {
 	return rivals
 }
 
+func (j *judge) isWitnessed(c *Candidate) bool {
+	return slices.Contains(j.witnessed, side{c.Object, false})
+}
+
+// yieldsToWitness reports whether a value is only a rival of a witnessed one, whatever its weight.
+func (j *judge) yieldsToWitness(c *Candidate) bool {
+	return !j.isWitnessed(c) && slices.ContainsFunc(j.witnessed, func(w side) bool { return !w.denies && j.contradict(w.value, c.Object) })
+}
+
 // putWitnessedFirst moves the witnessed values to the front of some ranked ones.
 func (j *judge) putWitnessedFirst(ranked []Candidate) {
 	front := 0
 	for i := 0; i < len(ranked) && len(j.witnessed) > 0; i++ {
-		if c := ranked[i]; slices.Contains(j.witnessed, side{c.Object, false}) {
+		if c := ranked[i]; j.isWitnessed(&c) {
 			copy(ranked[front+1:], ranked[front:i])
 			ranked[front] = c
 			front++

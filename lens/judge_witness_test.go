@@ -47,3 +47,24 @@ func TestWhatAnAssistantHasWitnessedComesFirst(t *testing.T) {
 		}
 	}
 }
+
+func TestAWitnessGainsNothingAgainstAnotherAgent(t *testing.T) {
+	for _, lines := range []string{
+		"w Anecdotal 2d sure=0.4: red|a Anecdotal 5d: tan|b Regulatory 5d: green",
+		"w Anecdotal 2d sure=0.4: 0 to 100|a Anecdotal 5d: 500|b Regulatory 5d: 15",
+		"w Anecdotal 2d sure=0.4: 15|a Anecdotal 5d: 500|b Regulatory 5d: not 10 to 20",
+	} {
+		for _, inList := range []bool{true, false} {
+			claims := witnessedStory(t, lines)
+			if !inList { // like the claim of the other agent
+				claims[0].SourceMetadata, _ = json.Marshal(map[string]any{extracted.MetaWitnessed: true})
+				claims[1].SourceMetadata, _ = json.Marshal(map[string]any{assertion.MetaList: "mine"})
+			}
+			got := inShort(lens.Rules{}, judged(t, "skeptic", claims, lens.Rules{}).Judgement)
+			claims[0].DerivedFrom = nil // which makes it an ordinary claim
+			if want := inShort(lens.Rules{}, judged(t, "skeptic", claims, lens.Rules{}).Judgement); got != want {
+				t.Errorf("%s, in a list %t: %q, want %q", lines, inList, got, want)
+			}
+		}
+	}
+}
