@@ -35,8 +35,10 @@ type extraction struct {
 	out         *v1.ExtractResponse
 	// histories include the claims that were drafted so far.
 	histories map[assertion.Question]*history
-	// erased are the blocks on erased values, once a claim has needed them.
-	erased *erasure.Blocks
+	// erasures are in the order of the log, and have only their blocks on single values.
+	erasures []assertion.Recorded[*assertion.Erasure]
+	// blocksFrom has the blocks of the erasures from an index on, once a claim has needed them.
+	blocksFrom map[int]*erasure.Blocks
 	// misquoted are the quotations of the reply that were not found.
 	misquoted []string
 }
@@ -174,7 +176,7 @@ func (x *extraction) draftItem(item prose.Item, quoted []int) (err error) {
 	if model.assistant {
 		confidence = h.assistantConfidence(passage)
 	}
-	values, err := x.admittedValues(h, item, &model)
+	values, err := x.admittedValues(h, item, &model, passage)
 	if err != nil {
 		return err
 	}

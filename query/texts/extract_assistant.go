@@ -89,7 +89,10 @@ func (x *extraction) changesSomething(h *history, item prose.Item, said *datedCl
 // valueForgotten reports whether no claim on the value of c counts, and the last one was forgotten.
 func (x *extraction) valueForgotten(h *history, c *datedClaim) (bool, error) {
 	known := h.onValueOf(c)
-	if len(known) == 0 || slices.ContainsFunc(known, func(old *datedClaim) bool { return old.standing() && old.Denies == c.Denies }) {
+	if slices.ContainsFunc(known, func(old *datedClaim) bool { return old.Denies == c.Denies }) { // a denial does not undo forgetting
+		known = slices.DeleteFunc(known, func(old *datedClaim) bool { return old.Denies != c.Denies })
+	}
+	if len(known) == 0 || slices.ContainsFunc(known, (*datedClaim).standing) {
 		return false, nil
 	}
 	return h.forgotten(x.Reader, slices.MaxFunc(known, (*datedClaim).compare))

@@ -3,15 +3,17 @@ package texts
 import (
 	"fmt"
 	"slices"
+	"sort"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/erasure"
+	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/internal/prose"
 )
 
 // admittedValues returns the values of an item that may become claims, and notes the others.
-func (x *extraction) admittedValues(h *history, item prose.Item, said *datedClaim) (values []assertion.ObjectValue, err error) {
+func (x *extraction) admittedValues(h *history, item prose.Item, said *datedClaim, passage *assertion.Claim) (values []assertion.ObjectValue, err error) {
 	q := assertion.Question{Subject: item.Subject, Predicate: item.Predicate}
 	values = slices.Clone(item.Values)
 	if said.assistant {
@@ -31,59 +33,80 @@ func (x *extraction) admittedValues(h *history, item prose.Item, said *datedClai
 			return withdrawn
 		})
 	}
-	unknown := func(value assertion.ObjectValue) bool { return len(h.onValueOf(said.withValue(value))) == 0 }
-	if said.message.Edit > 0 || said.assistant && slices.ContainsFunc(values, unknown) {
-		return x.withoutErased(q, values)
-	}
-	return values, nil
+	return paging.Keep(values, len(values), func(value assertion.ObjectValue) (bool, error) {
+		erased, err := x.erasedSince(h.lastTold(said.withValue(value), passage), q, value)
+		if erased {
+			x.note("a value of %s was left out, because it was erased from this text", x.questionText(q))
+		}
+		return !erased, err
+	})
 }
 
 const withdrawnNote = "a value of %s was left out, because it was drawn from the same passage before and has been withdrawn since"
 
-// withoutErased returns the values for a question, without those that were erased from the claims of the text.
-// The model reads an edited message anew, and would otherwise bring back such a value if the message still has it.
-// The assistant may repeat it from the history of the conversation.
-func (x *extraction) withoutErased(q assertion.Question, values []assertion.ObjectValue) (kept []assertion.ObjectValue, err error) {
-	view, checks := x.Whole.(erasure.CheckView)
-	if !checks {
-		return nil, fmt.Errorf("a view of type %T cannot tell which values were erased", x.Whole)
+// lastTold returns the position after which an erasure bars the value of a claim. Only a person's new words overrule an
+// erasure. An edited message and a note that is said anew may have old ones, and the assistant may repeat the conversation.
+func (h *history) lastTold(c *datedClaim, passage *assertion.Claim) (last assertion.Position) {
+	switch {
+	case c.message.Edit > 0, metadataField(passage, metaAnew) != nil:
+		return last
+	case !c.assistant:
+		return c.position
 	}
-	if x.erased == nil {
-		if x.erased, err = x.readValueBlocks(); err != nil {
-			return nil, err
+	for _, old := range h.onValueOf(c) {
+		if !old.assistant && old.position.Compare(last) > 0 {
+			last = old.position
 		}
 	}
-	req := v1.BlockCheckRequest{Source: x.passages[0].SourceHash}
-	for i := range values {
-		req.Claims = append(req.Claims, v1.CheckedClaim{Subject: q.Subject, Predicate: q.Predicate, Object: &values[i]})
-	}
-	checked, err := x.erased.Check(view, x.Scope, req)
-	if err != nil {
-		return nil, err
-	}
-	for i, value := range values {
-		isErased := func(b v1.Blocked) bool { return b.Claim == i && b.Why == v1.BlockedErased }
-		if slices.ContainsFunc(checked.Blocked, isErased) {
-			x.note("a value of %s was left out, because it was erased from this conversation", x.questionText(q))
-		} else {
-			kept = append(kept, value)
-		}
-	}
-	return kept, nil
+	return last
 }
 
-// readValueBlocks returns the blocks on single values. Those on names and prefixes do not apply to a chat, since
+type erasedView interface {
+	erasure.CheckView
+	PurgeIndex() (uint64, error)
+}
+
+// erasedSince reports whether a value was erased from the claims of the text after a position in the log.
+func (x *extraction) erasedSince(since assertion.Position, q assertion.Question, value assertion.ObjectValue) (bool, error) {
+	view, checks := x.Whole.(erasedView)
+	if !checks {
+		return false, fmt.Errorf("a view of type %T cannot tell which values were erased", x.Whole)
+	}
+	if last, err := view.PurgeIndex(); last < since.Index || err != nil { // which spares new messages the reading of all erasures
+		return false, err
+	}
+	if x.blocksFrom == nil {
+		if err := x.readErasures(); err != nil {
+			return false, err
+		}
+	}
+	first := sort.Search(len(x.erasures), func(i int) bool { return x.erasures[i].Commit.Compare(since) > 0 })
+	if first == len(x.erasures) {
+		return false, nil
+	}
+	if x.blocksFrom[first] == nil {
+		x.blocksFrom[first] = erasure.NewBlocks(x.erasures[first:])
+	}
+	req := v1.BlockCheckRequest{Source: x.passages[0].SourceHash, Claims: []v1.CheckedClaim{{Subject: q.Subject, Predicate: q.Predicate, Object: &value}}}
+	checked, err := x.blocksFrom[first].Check(view, x.Scope, req)
+	if err != nil {
+		return false, err
+	}
+	return slices.ContainsFunc(checked.Blocked, func(b v1.Blocked) bool { return b.Why == v1.BlockedErased }), nil
+}
+
+// readErasures keeps only the blocks on single values. Those on names and prefixes do not apply to a chat, since
 // somebody whose memory was erased may begin a new one.
-func (x *extraction) readValueBlocks() (*erasure.Blocks, error) {
+func (x *extraction) readErasures() error {
 	parts, err := x.Whole.Erasures()
 	if err != nil {
-		return nil, err
+		return err
 	}
-	var ofValues []assertion.Recorded[*assertion.Erasure]
 	for _, part := range parts {
 		blocks := slices.DeleteFunc(slices.Clone(part.Entry.Blocks), func(b assertion.Block) bool { return b.Of != assertion.BlockValue })
 		part.Entry = &assertion.Erasure{Blocks: blocks, Lifts: part.Entry.Lifts}
-		ofValues = append(ofValues, part)
+		x.erasures = append(x.erasures, part)
 	}
-	return erasure.NewBlocks(ofValues), nil
+	x.blocksFrom = map[int]*erasure.Blocks{}
+	return nil
 }

@@ -45,7 +45,7 @@ func TestAWitnessBringsBackNothingThatWasForgottenOrErased(t *testing.T) {
 	for _, erase := range []bool{false, true} {
 		c := newChatter(t)
 		c.talk.req.Append = true
-		c.say("a update red")
+		c.say("a update red; a update tan; a update red")
 		if erase {
 			c.eraseClaims("red")
 		} else {
@@ -57,6 +57,17 @@ func TestAWitnessBringsBackNothingThatWasForgottenOrErased(t *testing.T) {
 				t.Errorf("erase is %t, %s: %q, want %q", erase, step[0], got, step[1])
 			}
 		}
+	}
+}
+
+func TestADenialLetsNoWitnessBringBackAForgottenValue(t *testing.T) {
+	c := newChatter(t)
+	c.talk.req.Append = true
+	c.say("u add red")
+	c.carryOut(v1.ForgetRequest{AgentID: owner, Subject: c.subject, Predicate: "p", Value: new(assertion.Text("red"))})
+	c.say("u add !red; a update red")
+	if got := c.facts(); got != "not red" {
+		t.Errorf("the facts are %q", got)
 	}
 }
 
@@ -144,5 +155,36 @@ func TestAnAnswerNamesItsSpeakersAndKeepsItsSource(t *testing.T) {
 	slices.Sort(got)
 	if fmt.Sprint(got) != "[green/Zoë/a chat red//a chat tan//a chat]" || !strings.Contains(a.Reason, `Zoë in a chat says "green"`) {
 		t.Errorf("%v: %s", got, a.Reason)
+	}
+}
+
+func TestASecondReadingInOtherWordsBringsBackNothingErased(t *testing.T) {
+	c := newChatter(t)
+	c.talk.req.Append = true
+	part := c.say("u add peas+rye").Parts[0]
+	c.eraseClaims("peas")
+	reply := `{"claims":[{"subject":"user","predicate":"p","value":"peas","quote":"add peas+rye","lasting":true}]}`
+	if out := querytest.Run(c.Fixture, texts.Extract, v1.ExtractRequest{AgentID: owner, Passages: part, Reply: &reply}); len(out.Claims) > 0 {
+		t.Errorf("%s has come back", out.Claims[0].Assertion.Object)
+	}
+	c.say("u update peas")
+	if got := c.facts(); got != "peas" {
+		t.Errorf("after a person has said it again, the facts are %q", got)
+	}
+}
+
+func TestANoteThatIsSaidAnewBringsBackNothingErased(t *testing.T) {
+	c := newChatter(t)
+	note := func(words string) {
+		text := querytest.Run(c.Fixture, texts.PrepareText, request(words))
+		c.talk.store(text.Passages...)
+		c.extract(text.Parts[0])
+	}
+	note("update peas+rye")
+	c.eraseClaims("peas")
+	note("update soy")
+	note("update peas+rye")
+	if got := c.facts(); got != "rye" {
+		t.Errorf("the facts are %q", got)
 	}
 }
