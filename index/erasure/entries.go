@@ -39,9 +39,11 @@ func (p *Planner) examineEntry(view View, e *assertion.Event) (err error) {
 	if byPerson {
 		p.plan.First = append(p.plan.First, assertion.Redaction{Position: r.Position, Hash: r.Hash, Fields: assertion.OnlyAuthority})
 	}
+	// Within a team, a second try finds the claims with a staff number only by its alias.
+	leadsToClaims := e.Kind == assertion.KindAlias && p.team.prefix != ""
 	switch {
 	case stays && r.Fields == 0:
-	case whole || owned != 0:
+	case whole && !leadsToClaims || owned != 0:
 		p.plan.First = append(p.plan.First, r)
 	default:
 		p.plan.Redactions = append(p.plan.Redactions, r)

@@ -87,3 +87,8 @@ func TestAPersonIsErasedWithinOneTeam(t *testing.T) {
 		}
 	}
 }
+
+func TestWithinATeamAnAliasOutlastsTheClaimsThatItLeadsTo(t *testing.T) {
+	newStore(t, record{aliasFor("against", "staff-7", "Jane Doe"), "whole"}, record{claim("legal/1", "against", "staff-7"), "claim"}).
+		plansAndKeeps(erasure.Request{Subjects: []string{"Jane Doe"}, Team: "legal/"}, "staff-7")
+}
