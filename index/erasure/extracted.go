@@ -2,9 +2,11 @@ package erasure
 
 import (
 	"bytes"
+	"errors"
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 // isExtracted reports whether a claim was drawn from the passages that it is derived from. A conclusion that
@@ -22,6 +24,25 @@ func (p *Planner) takeIfExtracted(view View, c *assertion.Claim) error {
 	err := p.takeFamily(view, c)
 	p.values[statement{c.Subject, c.Predicate, c.Object}] = true
 	return err
+}
+
+// listTextBehind lists the text of a fact that goes, if its passage stays. That may speak of the person without a name.
+func (p *Planner) listTextBehind(view View, fact *assertion.Claim) error {
+	if len(p.request.Subjects) == 0 || !isExtracted(fact) {
+		return nil
+	}
+	for _, h := range fact.DerivedFrom {
+		if p.claims[h] {
+			continue
+		}
+		passage, err := view.Get(h)
+		if err == nil {
+			list(&p.Summary.Kept, passage.Subject)
+		} else if !errors.Is(err, cluster.ErrErased) && !errors.Is(err, cluster.ErrNotFound) {
+			return err
+		}
+	}
+	return nil
 }
 
 // takeFactsOfRequested finds the facts of the passages that were named by their hashes, without reading all claims.

@@ -92,3 +92,9 @@ func TestWithinATeamAnAliasOutlastsTheClaimsThatItLeadsTo(t *testing.T) {
 	newStore(t, record{aliasFor("against", "staff-7", "Jane Doe"), "whole"}, record{claim("legal/1", "against", "staff-7"), "claim"}).
 		plansAndKeeps(erasure.Request{Subjects: []string{"Jane Doe"}, Team: "legal/"}, "staff-7")
 }
+
+func TestTheTextBehindAnErasedFactIsListed(t *testing.T) {
+	chat := querytest.Passages("ann/", "chat", "She lives in Ghent.")
+	newStore(t, record{chat[0], ""}, record{querytest.Extracted(chat[0], "ann/Jane Doe", "city", "Ghent"), "claim"}).
+		plansAndKeeps(erasure.Request{Subjects: []string{"ann/Jane Doe"}}, chat[0].Subject)
+}

@@ -233,7 +233,7 @@ func (p *Planner) examine(view View, e *assertion.Event) error {
 		return err
 	}
 	if p.takesClaim(&c.Assertion) || about != c.Subject && p.covers(about) || c.Transition() && p.claims[*c.ParentHash] {
-		return p.takeFamily(view, c)
+		return cmp.Or(p.takeFamily(view, c), p.listTextBehind(view, c))
 	}
 	return p.takeIfExtracted(view, c)
 }
