@@ -17,6 +17,7 @@ import (
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/label"
+	"github.com/stemedb/stemedb/query/pass"
 )
 
 // The axes of time that a diff may be taken along.
@@ -104,7 +105,15 @@ func Diff(ctx context.Context, e *query.Engine, o query.Options, d DiffRequest) 
 		}
 		defer func() { err = errors.Join(err, before.View.Close()) }()
 	}
-	err = compare(before, after)
+	if !d.Paged() {
+		err = compare(before, after)
+		return out, err
+	}
+	// A fork remembers aliases, which every cell of a matched row would otherwise read from the index many times.
+	earlier := pass.Fork(before)
+	later := pass.Fork(after)
+	defer func() { err = errors.Join(err, earlier.View.Close(), later.View.Close()) }()
+	err = compare(earlier, later)
 	return out, err
 }
 
@@ -179,7 +188,7 @@ func (d *DiffRequest) comparePage(before, after query.Reader, timeIsUp func() bo
 func (d *DiffRequest) compareSubject(before, after query.Reader, out *v1.DiffResponse) (err error) {
 	predicates := []string{d.Filter.Predicate}
 	if predicates[0] == "" {
-		if predicates, err = d.predicates(d.Filter.Subject, maxDiffPredicates+1, before, after); err != nil {
+		if predicates, err = d.predicates(d.Filter.Subject, maxDiffPredicates+1, newComparedState(before), newComparedState(after)); err != nil {
 			return err
 		}
 		if len(predicates) > maxDiffPredicates {
@@ -205,7 +214,9 @@ func (d *DiffRequest) add(before, after query.Reader, q assertion.Question, out 
 		out.Unchanged++
 		return question, nil
 	}
-	if question.Label, err = labelInDiff(before, after, q.Subject); err != nil {
+	if last := len(out.Questions) - 1; last >= 0 && out.Questions[last].Subject == q.Subject {
+		question.Label = out.Questions[last].Label
+	} else if question.Label, err = labelInDiff(before, after, q.Subject); err != nil {
 		return nil, err
 	}
 	out.Questions = append(out.Questions, *question)
@@ -220,37 +231,52 @@ func labelInDiff(before, after query.Reader, subject string) (string, error) {
 	return label.Of(before, subject)
 }
 
+// comparedState is one of the two states, with the predicates that were read in it. Every alias of a row leads to all
+// names of that row, which would otherwise be read again each time.
+type comparedState struct {
+	query.Reader
+	predicatesByName map[string][]string
+}
+
+func newComparedState(r query.Reader) comparedState { return comparedState{r, map[string][]string{}} }
+
 // predicates are those of a subject under each name that it has in one of some states: names may have
 // been joined or parted between them. It reads up to most of each sort for a name, and calls them as the last state does.
-func (d *DiffRequest) predicates(subject string, most int, states ...query.Reader) (all []string, err error) {
+func (d *DiffRequest) predicates(subject string, most int, states ...comparedState) (all []string, err error) {
 	for i, r := range states {
 		names, _, err := r.SubjectNames(d.About(subject, ""))
 		if err != nil {
 			return nil, err
 		}
 		for _, name := range names {
-			visible, err1 := r.View.Predicates(name, most)
-			stated, err2 := r.View.StatedPredicates(name, query.MaxNames)
-			// One that is not visible now may have a claim for the reader, which was retracted since.
-			hidden, err3 := paging.Keep(query.Union(visible, stated)[len(visible):], most, func(predicate string) (bool, error) {
-				return r.Exists(d.Ask.About(name, predicate).Filter)
-			})
-			settled, err4 := d.settledPredicates(r, name)
-			if err := cmp.Or(err1, err2, err3, err4); err != nil {
+			own, err := lookUpOnce(r.predicatesByName, name, func(name string) ([]string, error) { return d.predicatesUnder(r.Reader, name, most) })
+			if err != nil {
 				return nil, err
 			}
-			all = slices.Concat(all, visible, hidden, settled)
+			all = append(all, own...)
 		}
 		if i == len(states)-1 {
 			break
 		}
-		columns, err := r.MainPredicates(slices.Clone(all)) // one that loses an alias may have no claim of its own
+		columns, err := r.MainPredicates(query.Union(nil, all)) // one that loses an alias may have no claim of its own
 		if err != nil {
 			return nil, err
 		}
 		all = append(all, columns...)
 	}
-	return states[len(states)-1].MainPredicates(all)
+	return states[len(states)-1].MainPredicates(query.SortedSet(all))
+}
+
+// predicatesUnder returns those with a claim or a decision under one name of a subject.
+func (d *DiffRequest) predicatesUnder(r query.Reader, name string, most int) ([]string, error) {
+	visible, err1 := r.View.Predicates(name, most)
+	stated, err2 := r.View.StatedPredicates(name, query.MaxNames)
+	// One that is not visible now may have a claim for the reader, which was retracted since.
+	hidden, err3 := paging.Keep(query.Union(visible, stated)[len(visible):], most, func(predicate string) (bool, error) {
+		return r.Exists(d.Ask.About(name, predicate).Filter)
+	})
+	settled, err4 := d.settledPredicates(r, name)
+	return slices.Concat(visible, hidden, settled), cmp.Or(err1, err2, err3, err4)
 }
 
 // settledPredicates are those with a decision under one name of a subject. They need no claim.

@@ -2,11 +2,13 @@ package changes_test
 
 import (
 	"encoding/json"
+	"io"
 	"maps"
 	"math/rand/v2"
 	"testing"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/changes"
 	"github.com/stemedb/stemedb/query/disputes"
 	"github.com/stemedb/stemedb/query/table"
@@ -71,5 +73,32 @@ func TestAMergedRowNamesItsSuccessor(t *testing.T) {
 		if last := got[len(got)-1]; last.Subject != "attic" || last.Successor != "annex" || !last.Changed || !last.TableOnly || last.Cell.After != nil {
 			t.Errorf("the diff of %q ends with %s", asked, querytest.AsJSON(last))
 		}
+	}
+}
+
+// countingView counts how often the predicates of each name are read.
+type countingView struct {
+	query.View
+	reads map[string]int
+}
+
+func (v countingView) Fork() io.Closer { return countingView{v.View.Fork().(query.View), v.reads} }
+
+func (v countingView) Predicates(subject string, limit int) ([]string, error) {
+	v.reads[subject]++
+	return v.View.Predicates(subject, limit)
+}
+
+func TestADiffReadsEachNameOfARowOnceInEachState(t *testing.T) {
+	f := querytest.New(t)
+	var aliases []assertion.Entry
+	for _, name := range []string{"attic", "barn", "cellar", "den"} {
+		f.Write(querytest.Says(name, "city", "Ghent", "a"))
+		aliases = append(aliases, &assertion.Alias{Name: name, Canonical: "house"})
+	}
+	reads := map[string]int{}
+	f.Wrap = func(view query.View) query.View { return countingView{view, reads} }
+	if got := diffOf(f, "", aliases...).Questions; len(got) != 5 || reads["attic"] != 2 {
+		t.Errorf("%d changes took these reads: %v", len(got), reads)
 	}
 }

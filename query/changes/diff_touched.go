@@ -101,14 +101,16 @@ func (t *chunk) renamedSubjects(entities [][]string) error {
 	if !t.diff.Aliases || t.diff.beginsEmpty() {
 		return nil
 	}
+	before := newComparedState(t.before)
+	after := newComparedState(t.Reader)
 	done := map[string]bool{}
 	for _, names := range entities {
 		if done[names[0]] || !t.Sees(names[0]) {
 			continue
 		}
 		done[names[0]] = true
-		predicates, err := t.diff.predicates(names[0], query.MaxNames, t.before, t.Reader)
-		err = cmp.Or(err, t.Step(), t.addMergedRow(names[0]))
+		predicates, err := t.diff.predicates(names[0], query.MaxNames, before, after)
+		err = cmp.Or(err, t.Step(), t.addMergedRow(before, names[0]))
 		if err != nil {
 			return err
 		}
@@ -121,7 +123,7 @@ func (t *chunk) renamedSubjects(entities [][]string) error {
 }
 
 // addMergedRow adds the cells of the row that a name was in, if that row has been merged into another.
-func (t *chunk) addMergedRow(name string) error {
+func (t *chunk) addMergedRow(before comparedState, name string) error {
 	row, err := t.diff.shownName(t.before, name)
 	if row == "" || err != nil {
 		return err
@@ -129,7 +131,7 @@ func (t *chunk) addMergedRow(name string) error {
 	if now, err := t.diff.shownName(t.Reader, row); now == row || err != nil {
 		return err
 	}
-	predicates, err := t.diff.predicates(row, query.MaxNames, t.before)
+	predicates, err := t.diff.predicates(row, query.MaxNames, before)
 	for _, predicate := range predicates {
 		if t.selects(predicate) {
 			t.merged = append(t.merged, assertion.Question{Subject: row, Predicate: cmp.Or(t.diff.Filter.Predicate, predicate)})

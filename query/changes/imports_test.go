@@ -2,6 +2,7 @@ package changes_test
 
 import (
 	"fmt"
+	"io"
 	"maps"
 	"testing"
 
@@ -76,6 +77,8 @@ type listingView struct {
 	query.View
 	read *int
 }
+
+func (v listingView) Fork() io.Closer { return listingView{v.View.Fork().(query.View), v.read} }
 
 func (v listingView) WalkWithdrawnOrRestored(step *assertion.ImportStep, visit func(*assertion.Claim)) error {
 	return v.View.WalkWithdrawnOrRestored(step, func(c *assertion.Claim) {

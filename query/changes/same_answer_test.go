@@ -3,6 +3,7 @@ package changes_test
 import (
 	"encoding/json"
 	"fmt"
+	"io"
 	"strings"
 	"testing"
 
@@ -100,6 +101,8 @@ func TestAWatchGoesByValuesAndADiffByCells(t *testing.T) {
 
 // crowdedView has too many claims to walk through more than one question.
 type crowdedView struct{ query.View }
+
+func (v crowdedView) Fork() io.Closer { return crowdedView{v.View.Fork().(query.View)} }
 
 func (v crowdedView) Walk(f assertion.Filter, scan int, visit func(*assertion.Claim) bool) (bool, error) {
 	if f.Subject == "" || f.SubjectPrefix {
