@@ -3,6 +3,7 @@ package mcp
 import (
 	"testing"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 )
@@ -31,4 +32,13 @@ func testLabels(t *testing.T, c *client.Client) {
 	agent.Refused(`settle {"subject":"Cedar Works","predicate":"staff","value":"30","reason":"counted"}`, "nothing was stored", key(1))
 	agent.Call(`state {"subject":"Cedar Works","predicate":"staff","value":"99","source":"rumour"}`, "only a label", key(1))
 	mustLack(t, agent.Call(`describe {"subject":"`+key(1)+`"}`), "rumour")
+}
+
+func TestAMergedRowNamesItsSuccessor(t *testing.T) {
+	change := &v1.QuestionDiff{Successor: "annex",
+		Before: v1.Outcome{Answer: &v1.Answer{Text: "Ghent", Verdict: v1.VerdictSingleSource}},
+		After:  v1.Outcome{Answer: &v1.Answer{Verdict: v1.VerdictNone}}}
+	if notes := new(layout).changeNotes(change); len(notes) != 1 || notes[0] != "merged into annex" {
+		t.Errorf("the notes are %q", notes)
+	}
 }

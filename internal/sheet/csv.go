@@ -55,7 +55,8 @@ func (w *csvWriter) text(c v1.TableColumn, cell any) string {
 		}
 		items = append(items, textOf(item))
 	}
-	isList := c.List || len(items) > 1
+	_, isList := cell.([]any)
+	isList = isList || c.List
 	if isList && !w.exact {
 		return series.Cell(items)
 	}

@@ -83,12 +83,18 @@ func cellValue(values []any) any {
 }
 
 // CellOf returns the value and the verdict that a table has for an outcome, or nil if that gives no cell.
+// No header says that its column has lists, so a list of one text is also given as a list, in Typed.
 func CellOf(rules *lens.Rules, outcome query.FullOutcome) *v1.TableCell {
 	if outcome.Answer.Verdict == v1.VerdictNone {
 		return nil
 	}
-	column := newTableColumn(outcome.Answer.Predicate, rules.Description, false)
-	return &v1.TableCell{Value: cellValue(column.appendPlain(nil, rules, outcome.Taken)), Verdict: outcome.Answer.Verdict}
+	column := newTableColumn(outcome.Answer.Predicate, rules.Description, true)
+	values := column.appendPlain(nil, rules, outcome.Taken)
+	cell := &v1.TableCell{Value: cellValue(values), Verdict: outcome.Answer.Verdict}
+	if _, isText := cell.Value.(string); isText && column.List {
+		cell.Typed = &v1.TypedValue{Value: values}
+	}
+	return cell
 }
 
 // cell puts a resolved question into the form of a table. It decides nothing.

@@ -15,6 +15,9 @@ import (
 	"github.com/stemedb/stemedb/internal/sheet"
 )
 
+// errOlderNode is only a warning without --exact-csv, so that scripts written for 0.5 keep working during an upgrade.
+var errOlderNode = errors.New("a node before version 0.6 lists neither every changed cell nor its plain values: give --url a node that is upgraded")
+
 // writeDiff writes a sheet of changes to the command's output. It has the columns that a pipe gets, and beside them
 // plain ones by which a program can keep a copy of the table.
 func writeDiff(cmd *cobra.Command, c *client.Client, o Output, q client.Query, page func(client.Query) (*v1.DiffResponse, error)) error {
@@ -25,9 +28,16 @@ func writeDiff(cmd *cobra.Command, c *client.Client, o Output, q client.Query, p
 		first = 1
 	}
 	waiting := sync.OnceValues(func() (map[string]rows.Pair, error) { return rows.WaitingByKey(cmd.Context(), c) })
+	warnOfOlderNode := sync.OnceFunc(func() { cmd.PrintErrln("warning:", errOlderNode) })
 	o.Path = "-"
 	return o.Write(cmd, columns[first:], func(out *RowOutput) error {
 		got, err := eachChange(q, q.Limit == 0, page, func(d *v1.QuestionDiff) error {
+			if d.Cell == nil {
+				if o.ExactCSV {
+					return errOlderNode
+				}
+				warnOfOlderNode()
+			}
 			plain, err := plainChange(d, waiting)
 			if err != nil {
 				return err
@@ -52,7 +62,7 @@ func writeDiff(cmd *cobra.Command, c *client.Client, o Output, q client.Query, p
 // plainChange returns the cells from KEY on.
 func plainChange(d *v1.QuestionDiff, waiting func() (map[string]rows.Pair, error)) ([]any, error) {
 	if d.Cell == nil {
-		return nil, errors.New("a node before version 0.6 does not list every changed cell: give --url a node that is upgraded, or write a .json file")
+		return []any{d.Subject, nil, nil, nil, nil, nil}, nil
 	}
 	var records any
 	if d.Cell.After == nil && assertion.IsRowKey(d.Subject) {
@@ -67,5 +77,13 @@ func plainChange(d *v1.QuestionDiff, waiting func() (map[string]rows.Pair, error
 	none := &v1.TableCell{Verdict: v1.VerdictNone}
 	before := cmp.Or(d.Cell.Before, none)
 	after := cmp.Or(d.Cell.After, none)
-	return []any{d.Subject, before.Value, after.Value, after.Verdict, d.Successor, records}, nil
+	return []any{d.Subject, sheetValue(before), sheetValue(after), after.Verdict, d.Successor, records}, nil
+}
+
+// sheetValue keeps a list of one text a list, so that it is quoted as in the table's CSV.
+func sheetValue(cell *v1.TableCell) any {
+	if cell.Typed != nil {
+		return cell.Typed.Value
+	}
+	return cell.Value
 }

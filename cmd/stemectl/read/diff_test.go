@@ -62,3 +62,16 @@ func TestAFileOfChangesHasThemAllOrFails(t *testing.T) {
 		}
 	}
 }
+
+func TestAFileOfChangesFromAnOlderNodeComesWithAWarning(t *testing.T) {
+	var out, notes strings.Builder
+	cmd := new(cobra.Command)
+	cmd.SetOut(&out)
+	cmd.SetErr(&notes)
+	err := writeDiff(cmd, nil, Output{Format: "csv"}, client.Query{}, func(client.Query) (*v1.DiffResponse, error) {
+		return &v1.DiffResponse{Questions: []v1.QuestionDiff{{Subject: "Pump"}, {Subject: "Valve"}}}, nil
+	})
+	if err != nil || !strings.HasSuffix(out.String(), ",Valve,,,,,\n") || strings.Count(notes.String(), "before version 0.6") != 1 {
+		t.Errorf("wrote %q and said %q, %v", out.String(), notes.String(), err)
+	}
+}
