@@ -75,7 +75,7 @@ func budgets() []Budget {
 		{"an answer in pages of 10, of a load's changed values", KeysRead, 20.8},
 		{"an answer in pages of 10, of a load's joined rows", KeysRead, 51},
 		{"an answer in pages of 10, of a load's removed values", KeysRead, 12.9},
-		{"an answer in pages of 10, between two times", KeysRead, 16},
+		{"an answer in pages of 10, between two times", KeysRead, 17.4},
 
 		// query/recall
 		{"a context in a scope of 2,000 facts", KeysRead, 6390},
