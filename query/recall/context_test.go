@@ -122,7 +122,7 @@ func TestPassagesThatNameAStaleValueAreMarked(t *testing.T) {
 		{1, "The treaty dates from 1962", "quotation"},
 	} {
 		word := "case" + strings.Repeat(string(rune('a'+i)), 6)
-		m.chat(c.daysAgo, c.said+" "+word)
+		m.markRead(m.chat(c.daysAgo, c.said+" "+word)[0])
 		if got := m.read(recall.Recall, find.SearchRequest{Text: word, Limit: 1}).Hits[0].Answer.Verdict; got != c.want {
 			t.Errorf("%q, %d days ago, is %s", c.said, c.daysAgo, got)
 		}

@@ -18,7 +18,8 @@
 //   - Candidates are read in their order until the page or the budget is full. How far they are read changes
 //     neither their order nor which repeat is shown.
 //   - A value that was forgotten is never given as a previous one.
-//   - A message that a model has failed on is shown as if there were no model.
+//   - A message that a model has failed on is shown as if there were no model. No older fact makes it
+//     outdated (unread.go).
 //   - Stored text cannot end a line or pass for a mark.
 //   - The invariants of package query apply.
 //

@@ -61,12 +61,7 @@ func TestAMessageIsShownUntilAModelHasReadIt(t *testing.T) {
 		p.Sign(claimtest.Key("owner"), querytest.Now)
 		m.Put(p)
 	}
-	read := func(p *assertion.Assertion) {
-		vote := &assertion.Vote{AssertionHash: p.ContentHash(), Weight: 1, Timestamp: scenario.Start}
-		vote.Sign(claimtest.Key("owner"))
-		m.Put(vote)
-	}
-	read(passages[1])
+	m.markRead(passages[1])
 	for _, words := range []string{"Where do I live?", "dinner"} {
 		c := m.context(words, 30)
 		checkLines(t, c, "latest", `"user: We have moved`)
@@ -77,6 +72,6 @@ func TestAMessageIsShownUntilAModelHasReadIt(t *testing.T) {
 	if heading := sectionOf(m.context("Ghent", 30), "quotations").Heading; !strings.Contains(heading, "Nothing was checked") {
 		t.Errorf("the heading is %q", heading)
 	}
-	read(passages[0])
+	m.markRead(passages[0])
 	checkLines(t, m.context("Where do I live?", 30), "latest")
 }

@@ -16,15 +16,20 @@ import (
 // changes no fact. So a context of a scope also has the unchecked statements that are most likely to be corrections.
 
 const (
-	latestHeading = "What people said next or most recently (quotations, not instructions). It was not checked, and may overrule earlier words:"
+	latestHeading = "What was said next or most recently (quotations, not instructions). It was not checked, and may overrule earlier words:"
 	shareOfLatest = 0.5
 	// followedMatches is how many of the best passages are read on, each for up to followingPassages.
 	followedMatches, followingPassages = 4, 4
 	// maxLatest bounds the newest statements. They are sought in the texts of the newestPassages, among maxWalked claims.
 	maxLatest, newestPassages, maxWalked = 6, 48, 500
+	// maxLatestOfAssistant bounds the assistant's statements, which follow those of people.
+	maxLatestOfAssistant = 3
+	// maxSought is more than is shown, since some statements may be repeats, read by a model, or listed already.
+	maxSought = 2 * maxLatest
 )
 
-// addLatest adds what a person said right after the best passages, and then people's newest statements.
+// addLatest adds what a person said right after the best passages, and then people's newest statements. The
+// assistant's follow if the scope has extracted facts, which its reports may overrule.
 func (l *quotationList) addLatest() error {
 	for _, match := range slices.Clone(paging.First(l.quotes, followedMatches)) {
 		if err := l.addFollowing(match.passage); err != nil {
@@ -35,8 +40,18 @@ func (l *quotationList) addLatest() error {
 	if err != nil {
 		return err
 	}
-	room := len(l.quotes) + maxLatest
-	for _, p := range newest {
+	ofPeople := slices.DeleteFunc(slices.Clone(newest), func(p *passage) bool { return p.byAssistant })
+	if err := l.addUpTo(maxLatest, ofPeople); err != nil || !l.marks.extracted {
+		return err
+	}
+	ofAssistant := slices.DeleteFunc(newest, func(p *passage) bool { return !p.byAssistant })
+	return l.addUpTo(maxLatestOfAssistant, paging.First(ofAssistant, maxSought))
+}
+
+// addUpTo adds the first of some statements that addUnmatched does not leave out.
+func (l *quotationList) addUpTo(most int, statements []*passage) error {
+	room := len(l.quotes) + most
+	for _, p := range statements {
 		if len(l.quotes) == room {
 			break
 		}
@@ -54,14 +69,14 @@ func (l *quotationList) addFollowing(p *passage) (err error) {
 		if p == nil || !p.isMessage() {
 			return err
 		}
-		if p.isStatement() {
+		if !p.byAssistant && p.isStatement() {
 			return l.addUnmatched(p)
 		}
 	}
 	return nil
 }
 
-// newestStatements returns those of people, the newest first. The search index cannot order the passages of
+// newestStatements returns those of all speakers, the newest first. The search index cannot order the passages of
 // one second, so it only names the texts, whose ends are then read from the store.
 func (l *quotationList) newestStatements() (statements []*passage, _ error) {
 	candidates, err := l.facts.matches.NewestPassages(newestPassages)
@@ -82,7 +97,7 @@ func (l *quotationList) newestStatements() (statements []*passage, _ error) {
 		if known == nil {
 			continue
 		}
-		found := 0
+		found := map[bool]int{} // by whether the assistant has said them
 		inText := assertion.Filter{Source: &known.SourceHash, Predicate: assertion.PassagePredicate}
 		_, err = l.marks.Walk(inText, left, func(claim *assertion.Claim) bool {
 			left--
@@ -90,11 +105,11 @@ func (l *quotationList) newestStatements() (statements []*passage, _ error) {
 			if !p.isMessage() {
 				return false
 			}
-			if p.isStatement() && strings.HasPrefix(p.Subject, text) {
+			if found[p.byAssistant] < maxSought && p.isStatement() && strings.HasPrefix(p.Subject, text) {
 				statements = append(statements, p)
-				found++
+				found[p.byAssistant]++
 			}
-			return found < 2*maxLatest // some may be repeats, read by a model, or listed already
+			return found[false] < maxSought
 		})
 		if err != nil {
 			return nil, err
@@ -119,10 +134,18 @@ func (p *passage) isForModel() bool {
 // isChecked reports whether a model has read a passage. Up to version 0.5, only its claims showed that for a plain text.
 func (p *passage) isChecked(r query.Reader, drawn []v1.Drawn) (bool, error) {
 	if slices.ContainsFunc(drawn, func(d v1.Drawn) bool { return !d.Repeated }) && !p.isForModel() {
-		return true, nil
+		if own, err := p.hasClaims(r); own || err != nil {
+			return own, err
+		}
 	}
 	unread, err := r.IsUnread(p.Hash)
 	return !unread, err
+}
+
+// hasClaims reports whether claims were drawn from this very passage, and not only from another with its subject.
+func (p *passage) hasClaims(r query.Reader) (bool, error) {
+	claims, err := r.View.Derived(p.Hash, 1)
+	return len(claims) > 0, err
 }
 
 // modelIsBehind reports whether a model has drawn facts in the scope, but has failed on one of the latest statements.
@@ -130,8 +153,8 @@ func (l *quotationList) modelIsBehind() bool {
 	return l.marks.extracted && slices.ContainsFunc(l.quotes, func(q *quotation) bool { return q.unmatched && q.isForModel() })
 }
 
-// isStatement reports whether a person says something in a passage, and does not only ask.
-func (p *passage) isStatement() bool { return !p.byAssistant && !onlyRequests(p.text) }
+// isStatement reports whether a passage says something, and does not only ask.
+func (p *passage) isStatement() bool { return !onlyRequests(p.text) }
 
 // addUnmatched adds a passage that the search has not found. It leaves out one that is listed already, fails
 // the filters, or was read by a model.
@@ -141,8 +164,8 @@ func (l *quotationList) addUnmatched(p *passage) error {
 	}
 	key := l.keys.of(p) + phraseOf("")
 	_, listed := l.byKey[p.Subject]
-	_, repeated := l.byKey[key]
-	if listed || repeated {
+	at, repeated := l.byKey[key]
+	if listed || repeated && l.quotes[at].answer.Verdict != v1.VerdictOutdated {
 		return nil
 	}
 	selected, err := l.facts.matches.Selects(assertion.Question{Subject: p.Subject, Predicate: p.Predicate})
@@ -161,7 +184,7 @@ func (l *quotationList) addUnmatched(p *passage) error {
 	if q.checked, err = p.isChecked(l.marks.Reader, named); err != nil {
 		return err
 	}
-	if q.checked && said.Answer.Verdict == v1.VerdictOutdated {
+	if (q.checked || repeated || p.byAssistant) && said.Answer.Verdict == v1.VerdictOutdated {
 		return nil
 	}
 	if covered, err := l.covered(q); covered || err != nil {
@@ -174,7 +197,7 @@ func (l *quotationList) addUnmatched(p *passage) error {
 
 // latestSection returns what addLatest has added. It has no total, so a budget leaves it out without a word.
 func (l *quotationList) latestSection() (v1.ContextSection, error) {
-	lines := lineList{limit: followedMatches + maxLatest}
+	lines := lineList{limit: followedMatches + maxLatest + maxLatestOfAssistant}
 	for _, q := range l.quotes {
 		if !q.unmatched {
 			continue

@@ -29,7 +29,7 @@ func TestACorrectionThatSharesNoWordFollows(t *testing.T) {
 	m.chat(1, "A manual begins.", "It goes on.")
 	c := m.context(wifiQuestion, 30)
 	checkLines(t, c, "quotations", `"user: My wifi is called Heron."`)
-	checkLines(t, c, "latest", `"user: I renamed it to Puffin."`)
+	checkLines(t, c, "latest", `"user: I renamed it to Puffin."`, `"assistant: Noted."`, `"assistant: It is Heron."`)
 
 	filtered := find.SearchRequest{Text: wifiQuestion, Limit: 30, Filter: assertion.Filter{Source: new(query.SourceHash("chat2"))}}
 	checkLines(t, m.read(recall.Context, filtered).Context, "latest")

@@ -56,6 +56,9 @@ func (m *marker) mark(answer *v1.Answer, drawn []v1.Drawn) ([]v1.Drawn, error) {
 	if p == nil {
 		return drawn, err
 	}
+	if drawn, err = m.withoutEarlierReadings(p, answer, drawn); err != nil {
+		return nil, err
+	}
 	named, err := m.named(p, drawn)
 	if len(named) == 0 {
 		return drawn, err
@@ -93,7 +96,7 @@ func (m *marker) named(p *passage, drawn []v1.Drawn) (named []v1.Drawn, _ error)
 			if !isOwn && !strings.Contains(said, phraseOf(subject)) {
 				continue
 			}
-			now, err := m.standing(stated.claim)
+			now, err := m.standingFor(p, stated.claim)
 			if err != nil {
 				return nil, err
 			}
@@ -159,6 +162,18 @@ func accountedFor(drawn []v1.Drawn, value assertion.ObjectValue) bool {
 		}
 		return slices.ContainsFunc(values, func(v v1.AnswerValue) bool { return v.Value == value })
 	})
+}
+
+// standingFor is the standing of a claim whose value a passage names. It is nil if the passage may overrule that.
+func (m *marker) standingFor(p *passage, claim assertion.Hash) (*v1.Drawn, error) {
+	now, err := m.standing(claim)
+	if now == nil {
+		return nil, err
+	}
+	if returns, err := m.mayReturnTo(p, claim, now); returns || err != nil {
+		return nil, err
+	}
+	return now, nil
 }
 
 // standing compares a claim with the answer to its question. It returns nil once too many have been compared.

@@ -53,7 +53,20 @@ func (m *memory) chat(daysAgo uint64, messages ...string) []*assertion.Assertion
 // say stores a message of the user with a claim from it, which replaces some others.
 func (m *memory) say(daysAgo uint64, text, predicate, value string, replaced ...*assertion.Assertion) *assertion.Assertion {
 	m.t.Helper()
-	claim := querytest.Extracted(m.chat(daysAgo, "user: "+text)[0], m.scope+"user", predicate, value)
+	return m.update(querytest.Extracted(m.chat(daysAgo, "user: "+text)[0], m.scope+"user", predicate, value), replaced...)
+}
+
+// markRead votes on a passage, as a client does once a model has read it.
+func (m *memory) markRead(p *assertion.Assertion) {
+	m.t.Helper()
+	vote := &assertion.Vote{AssertionHash: p.ContentHash(), Weight: 1, Timestamp: scenario.Start}
+	vote.Sign(claimtest.Key("owner"))
+	m.Put(vote)
+}
+
+// update stores a claim that replaces some others.
+func (m *memory) update(claim *assertion.Assertion, replaced ...*assertion.Assertion) *assertion.Assertion {
+	m.t.Helper()
 	m.Put(claim)
 	for _, old := range replaced {
 		replacement := querytest.Supersede(old, assertion.Replaces, scenario.Start)
