@@ -20,7 +20,7 @@
 // Invariants
 //   - A key is a digest of the records that its row began with, and of a round that is higher than that of
 //     any key in use. So no other row ever gets it, even after an undo. A load that is repeated after its undo
-//     gives the keys that it gave before (undo.go).
+//     gives the keys that it gave before (undo.go, undo_merges.go).
 //   - The same files give the same keys on an empty cluster, and loading them again writes nothing.
 //   - Answers prevail over matches. They are stored before the aliases that follow from them, and every
 //     later load or answer completes what an interruption has left.

@@ -49,6 +49,7 @@ func reopenOnReusedIDs(ctx context.Context, node *client.Client, id assertion.Ha
 			reused[record] = a
 		}
 	}
+	var withdrawn []storedAnswer
 	var reopenings []assertion.ConditionalSettlement
 	for _, a := range all.given() {
 		isOnNewcomer := func(name string) bool { return reused[name].Alias != nil && a.logIndex > reused[name].LogIndex }
@@ -62,7 +63,13 @@ func reopenOnReusedIDs(ctx context.Context, node *client.Client, id assertion.Ha
 		if shared != a.Same {
 			reopenings = append(reopenings, assertion.ConditionalSettlement{Subject: assertion.PairSubject(a.A, a.B),
 				Predicate: assertion.PairPredicate, LastDecision: a.logIndex})
+			withdrawn = append(withdrawn, a)
+			delete(all, assertion.PairSubject(a.A, a.B))
 		}
+	}
+	// The answers go last, so that an undo which was interrupted finds them again.
+	if err := undoMerges(ctx, node, added, withdrawn, all.given()); err != nil {
+		return 0, err
 	}
 	_, err = storeAnswers(ctx, node, reopenings, Author{Reason: "the load that gave the id to this record was undone"})
 	return len(reopenings), err

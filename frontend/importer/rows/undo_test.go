@@ -2,6 +2,7 @@ package rows_test
 
 import (
 	"maps"
+	"slices"
 	"strings"
 	"testing"
 
@@ -45,4 +46,47 @@ func TestUndoingAndRepeatingALoad(t *testing.T) {
 			}
 		},
 	})
+}
+
+func TestAWithdrawnAnswerLeavesNoKeyWithAnotherThing(t *testing.T) {
+	tests := map[string]func(*site){}
+	for edition, moved := range map[string]string{"replaced": "", "reused": "9,Ravenglass,8\n"} {
+		for kind, partners := range map[string][]string{
+			"an older row": {"survey:7"}, "a new row": {"survey:8"}, "a later row": {"survey:1"}, "several rows": {"survey:8", "survey:7"},
+		} {
+			tests[edition+" and merged with "+kind] = func(s *site) {
+				s.load()
+				s.write("atlas.csv", strings.Replace(atlas, "Ravenglass", "Yeavering", 1)+moved)
+				s.write("survey.csv", survey+"8,Hexham,70\n")
+				report := s.load()
+				s.part("survey:1")
+				want := s.keys()
+				for range 2 {
+					for _, partner := range partners {
+						s.answer("atlas:6", partner, true)
+					}
+					s.undo(report)
+					if got := must(rows.Records(s.Context(), s.admin, want["6|"]))(s); len(got) > 0 {
+						s.Errorf("after the undo, the newcomer's key names %v", got)
+					}
+					report = s.load()
+					s.hasKeys(want)
+				}
+				s.loadsNothing()
+			}
+		}
+	}
+	tests["a key from before the load keeps naming its records"] = func(s *site) {
+		s.load()
+		key := s.keys()["|7"]
+		s.write("atlas.csv", strings.Replace(atlas, "Ravenglass", "Wroxeter", 1))
+		report := s.load()
+		s.answer("atlas:6", "atlas:1", true)
+		s.undo(report)
+		row := must(rows.Records(s.Context(), s.admin, key))(s)
+		if !slices.ContainsFunc(row, func(r rows.Record) bool { return r.Name == s.record("survey:7") }) {
+			s.Errorf("the key names %v", row)
+		}
+	}
+	onANode(t, tests)
 }
