@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/recordname"
 	"github.com/stemedb/stemedb/lens"
 )
 
@@ -29,7 +30,7 @@ func (r Reader) RegroupedSince(s *assertion.Recorded[*assertion.Settlement]) (re
 		return assertion.IsRowKey(a.Entry.Canonical) && a.Commit.Compare(s.Commit.Position) > 0
 	})
 	if err == nil && !regrouped {
-		regrouped, err = r.lostRecord(rowKeys(names), names, s.Commit.Position)
+		regrouped, err = r.lostRecord(rowKeys(names), names, s.Commit.Position, nil)
 	}
 	if !regrouped || err != nil {
 		return false, 0, err
@@ -55,7 +56,7 @@ func (r Reader) noteRegrouping(a Ask, q *QuestionInput, names []string, values [
 			return other.Entry.Subject != v.by.Entry.Subject && decidesOtherwise(q, other.Entry, v, assertion.ManyValued(a.Filter.Predicate, q.Rules.Description))
 		})
 		if !ruling.Regrouped {
-			ruling.Regrouped, err = r.lostRecord(keys, names, v.by.Commit.Position)
+			ruling.Regrouped, err = r.lostRecord(keys, names, v.by.Commit.Position, a.Filter.AsOf)
 		}
 	}
 	return err
@@ -79,15 +80,47 @@ func forComparing(decided []assertion.DecidedValue) (values []lens.Value) {
 	return values
 }
 
-// lostRecord reports whether one of some keys had a record at a position that is not among the names now.
-func (r Reader) lostRecord(keys, names []string, since assertion.Position) (bool, error) {
+// lostRecord reports whether one of some keys had a record at a position that is not among the names now,
+// under that id or another.
+func (r Reader) lostRecord(keys, names []string, since assertion.Position, asOf *uint64) (bool, error) {
 	for _, key := range keys {
 		then, err := r.View.AliasesBefore(key, since)
-		if lost := slices.ContainsFunc(then, func(a assertion.Recorded[*assertion.Alias]) bool {
-			_, _, isRecord := a.Entry.Record()
-			return isRecord && !slices.Contains(names, a.Entry.Name)
-		}); lost || err != nil {
-			return lost, err
+		if err != nil {
+			return false, err
+		}
+		for _, a := range then {
+			if _, _, isRecord := a.Entry.Record(); !isRecord || slices.Contains(names, a.Entry.Name) {
+				continue
+			}
+			if !wasReused(a.Entry.Name, then, names) {
+				return true, nil
+			}
+			if stays, err := r.hasSourceOf(a.Entry, names, asOf); err != nil || !stays {
+				return err == nil, err
+			}
+		}
+	}
+	return false, nil
+}
+
+// wasReused reports whether the id of a record has passed to something else since its row had some aliases.
+// The row has then gained a name for what the record was before.
+func wasReused(record string, then []assertion.Recorded[*assertion.Alias], names []string) bool {
+	return slices.ContainsFunc(names, func(name string) bool {
+		of, _, isEarlier := recordname.Parse(name)
+		return isEarlier && of == record && !slices.ContainsFunc(then, func(a assertion.Recorded[*assertion.Alias]) bool { return a.Entry.Name == name })
+	})
+}
+
+// hasSourceOf reports whether one of a row's names is a current record of the same source as another record.
+func (r Reader) hasSourceOf(record *assertion.Alias, names []string, asOf *uint64) (bool, error) {
+	source, _, _ := record.Record()
+	for _, name := range names {
+		if own, _, _ := (&assertion.Alias{Name: name, Canonical: record.Canonical}).Record(); own != source {
+			continue
+		}
+		if current, err := r.Exists(assertion.Filter{Subject: name, Predicate: assertion.RecordPredicate, AsOf: asOf, Retracted: true}); current || err != nil {
+			return current, err
 		}
 	}
 	return false, nil

@@ -510,3 +510,34 @@ func faults(s *site) {
 		s.Errorf("the record with the longest name was not parted: %v", s.keys())
 	}
 }
+
+func TestDecisionsWhenIDsAreReused(t *testing.T) {
+	edition := func(s *site, replacements ...string) {
+		s.write("atlas.csv", strings.NewReplacer(replacements...).Replace(atlas))
+		s.load()
+	}
+	onANode(t, map[string]func(*site){
+		"swapped ids challenge nothing, but a later split does": func(s *site) {
+			s.load()
+			s.settle(s.keys()["3|2"], "300")
+			edition(s, "3,Cold", "6,Cold", "6,Raven", "3,Raven")
+			s.hasVerdict("6|2", v1.VerdictSettled)
+			s.part("survey:2")
+			s.hasVerdict("6|", v1.VerdictChallenged)
+		},
+		"the old id is reused later": func(s *site) {
+			s.load()
+			edition(s, "3,Cold", "9,Cold")
+			s.settle(s.keys()["9|2"], "300")
+			edition(s, "3,Cold", "3,Yeavering,5\n9,Cold")
+			s.hasVerdict("9|2", v1.VerdictSettled)
+		},
+		"a former id does not stand in for a replaced record": func(s *site) {
+			s.load()
+			edition(s, "3,Cold", "9,Cold")
+			s.settle(s.keys()["9|2"], "310")
+			edition(s, "3,Coldharbour", "9,Yeavering")
+			s.hasVerdict("|2", v1.VerdictChallenged)
+		},
+	})
+}
