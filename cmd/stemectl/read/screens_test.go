@@ -43,6 +43,7 @@ func TestALongTableIsPrintedInPages(t *testing.T) {
 	cmd := &cobra.Command{}
 	cmd.SetOut(&out)
 	table := &screenTable{screen: new(shell.App).Screen(cmd), predicates: []string{"beds"}, marked: map[string]int{}}
+	table.addLabels = func([]*v1.TableRow) {}
 	ruled := v1.TableCell{Verdict: v1.VerdictDisputed, Rule: &v1.StandingRule{Prefer: "club"}, Answer: &v1.Answer{Text: "7"}}
 	for i := range 2*pageRows + 1 {
 		err := table.add(&v1.TableRow{Subject: fmt.Sprint("hut ", i), Cells: map[string]v1.TableCell{"beds": ruled}})
