@@ -141,7 +141,8 @@ def test_a_history_may_outgrow_the_limit_of_a_text(memory: Memory) -> None:
 
 
 def test_calls_at_once_lose_nothing(memory: Memory) -> None:
-    said = [f"The crate holds item{n}." for n in range(12)]
+    # All may land on one passage, and the text of an answer spells out ten values.
+    said = [f"The crate holds item{n}." for n in range(10)]
     with ThreadPoolExecutor(len(said)) as pool:
         list(pool.map(lambda each: memory.remember_text(each, conversation="c", append=True), said))
     for n, each in enumerate(said):
