@@ -112,7 +112,7 @@ test("what a model has missed is read at the next turn", async () => {
   const claims = [{ subject: "kayak", predicate: "colour", value: "red", quote: "kayak is red" }];
   const history = ["The kayak is red."];
   assert.equal((await send(history, () => Promise.reject(new Error("offline")))).complete, false);
-  assert.equal((await send([...history, "Fine."], () => ({ claims }))).claims.length, 1);
+  assert.equal((await send([...history, "Fine."], () => ({ claims: claims.splice(0) }))).claims.length, 1);
   let calls = 0;
   await send([...history, "Fine.", "Bye."], () => ++calls && { claims: [] });
   assert.equal(calls, 1);
