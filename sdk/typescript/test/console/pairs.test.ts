@@ -61,7 +61,7 @@ test("doubtful pairs are answered by keyboard, and a wrong match is parted from 
   assert.deepEqual(await site.values("atlas:1", "height"), ["120"]);
   assert.equal(await visitor.count(".records button"), 0);
 
-  // Undoing the load that has parted two records does not join them against a later answer.
+  // The answer is about Quakers Yard, so an undo that gives its id back to Dunstable withdraws it.
   await loadTowns(folder, "Quakers Yard");
   const env = { STEMEDB_URL: cluster.url, STEMEDB_API_KEY: cluster.apiKey };
   await run(program("stemectl"), ["pairs", "different", "atlas:3", "survey:4"], { env });
@@ -70,7 +70,7 @@ test("doubtful pairs are answered by keyboard, and a wrong match is parted from 
   await admin.follow(admin.page.locator("#imports tbody a").first());
   await admin.submit("Undo this import…", {});
   await admin.sees("#state", "was undone");
-  assert.deepEqual(await site.values("atlas:3", "height"), ["150"]);
+  assert.deepEqual((await site.values("atlas:3", "height")).sort(), ["150", "7"]);
 });
 
 test("one key makes two values equal and says which is shown", async (t) => {
