@@ -161,7 +161,7 @@ func TeamPages() map[string]Calls {
 		"GET /console/question":          {question, question + "&withdrawn=1", question + "&history=known_at", question + "&brief=true"},
 		"GET /console/receipt":           {question},
 		"GET /console/rules":             {""},
-		"GET /console/runbook/{name}":    {"/console/runbook/erasure"},
+		"GET /console/runbook/{name}":    {"/console/runbook/purge"},
 		"GET /console/sign-in":           {""},
 		"GET /console/source/{hash}":     {"/console/source/{source}", "/console/source/{shared}"},
 		"GET /console/sources":           {""},
