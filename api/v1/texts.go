@@ -33,7 +33,7 @@ type TextRequest struct {
 	// read, or a later call returns the passage for the model again.
 	Extract bool `json:"extract,omitempty"`
 	// PromptBudget is the one that POST /v1/texts/extract will get. It decides how large the parts are. Nodes of version 0.5 refuse it.
-	PromptBudget int `json:"prompt_budget,omitempty"`
+	PromptBudget int `json:"prompt_budget,omitempty" constraint:"minimum=2000,maximum=100000"`
 	// Timestamp is the time of the messages that have none, in Unix seconds. The default is now.
 	Timestamp *uint64 `json:"timestamp,omitempty"`
 	// WrittenTime is Timestamp as the user has written it, if that was in ISO 8601. It tells whether the time had a
@@ -99,7 +99,7 @@ type ExtractRequest struct {
 	Instructions string `json:"instructions,omitempty"`
 	// PromptBudget bounds the messages for the model, without Instructions. It is a number of tokens from 2,000 to
 	// 100,000, by default 3,200. Nodes of version 0.5 refuse it.
-	PromptBudget int `json:"prompt_budget,omitempty"`
+	PromptBudget int `json:"prompt_budget,omitempty" constraint:"minimum=2000,maximum=100000"`
 	// Exact keeps the model's names, even if one in use differs only in spelling.
 	Exact bool `json:"exact,omitempty"`
 }
