@@ -221,7 +221,7 @@ func securityRows() []Row {
 		{Name: "api-limits", Area: areaSecurity,
 			Shows:   "quotas, rates, proofs of work and circuit breakers refuse what exceeds them",
 			Package: "api", Tests: []string{"TestQuotaOfAnAgent", "TestKeyRate", "TestProofOfWork", "TestBreakerOfAKey"},
-			Fault: fault{"quotas are told and not kept", []edit{{"guard/limits/limits.go", "Limit(p, trust, a.key), at)", "Limit(p, trust, a.key), at); ok = true"}}, "--- FAIL: TestQuotaOfAnAgent"}},
+			Fault: fault{"quotas are told and not kept", []edit{{"guard/limits/limits.go", "Charge(p, units, limit, at)", "Charge(p, units, limit, at); paid = true"}}, "--- FAIL: TestQuotaOfAnAgent"}},
 		{Name: "api-hardening", Area: areaSecurity,
 			Shows:   "slow clients are disconnected; oversized, deeply nested and unknown requests are refused",
 			Package: "api", Tests: []string{"TestSlowClientsAreCut", "TestLargeRequestsAreRefusedEarly", "TestDeepAndUnknownJSONIsRefused", "TestBodiesThatAreSentBeforeTheAnswerIsRead", "TestIdleConnectionsDoNotKeepOthersOut"},
