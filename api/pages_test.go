@@ -109,17 +109,19 @@ func TestPagesAreBoundedByBytes(t *testing.T) {
 		seen, listed, pages := map[string]bool{}, 0, 0
 		for more := true; more; pages++ {
 			answer := list.f.get(path + "?" + query.Encode())
-			if size := answer.Body.Len(); size > largestPage {
-				t.Errorf("%s: a page of %d bytes", list.target, size)
-			}
 			var page map[string]json.RawMessage
 			var items []json.RawMessage
 			var next string
 			if err := json.Unmarshal(answer.Body.Bytes(), &page); err != nil || json.Unmarshal(page[list.items], &items) != nil {
 				t.Fatalf("%s: %d %.300s", list.target, answer.Code, answer.Body)
 			}
+			allowed := largestPage
 			for _, item := range items {
 				seen[string(item)] = true
+				allowed = max(allowed, paging.MaxBytes+len(item)) // an item of a diff repeats its value many times
+			}
+			if size := answer.Body.Len(); size > allowed {
+				t.Errorf("%s: a page of %d bytes", list.target, size)
 			}
 			listed += len(items)
 			more = json.Unmarshal(page[list.next], &next) == nil && (path != "/v1/feed" || page["more"] != nil)
