@@ -136,6 +136,10 @@ answer=$(keyed "$front/v1/skeptic?subject=Metformin:Type2Diabetes&predicate=mort
 grep -q '"status":"Contested"' <<<"$answer" || fail "skeptic answers $answer"
 sed -n 's/.*\("status":"Contested","conflict_score":[0-9.]*\).*/\1/p' <<<"$answer"
 
+part "the README's commands on the cluster, through HAProxy"
+commands=$(grep '^bin/stemectl cluster ' README.md) || fail "the README has no commands on the cluster"
+STEMEDB_URL=$front STEMECTL_CA=$ca bash -ec "$commands" || fail "a command of the README fails"
+
 part "Prometheus"
 targets_up() { says 'count(up{job="stemedb"} == 1)' 3 && says 'up{job="haproxy"}' 1; }
 until_ok 60 targets_up || fail "Prometheus does not see three nodes and HAProxy"

@@ -20,7 +20,7 @@ func section(t *testing.T, page, heading string) string {
 // Code that no test runs where it stands is copied from a file that a test does run.
 func TestExcerptsAreFromTestedCode(t *testing.T) {
 	for original, excerpt := range map[string]string{
-		"docs/use/texts.md":      section(t, "README.md", "A memory for agents"),
+		"docs/start/memory.md":   section(t, "README.md", "A memory for agents"),
 		"client/example_test.go": read(t, "docs/use/go-sdk.md"),
 	} {
 		text, blocks := read(t, original), fence.FindAllString(excerpt, -1)
