@@ -3,7 +3,7 @@
 The site has the layout of the repository, so links between pages work unchanged. It holds the
 README and the pages of the manual that can be reached from it. Source files, checklists and folders
 are left out, and a link to one becomes its path in plain text. The menu is the table in
-docs/README.md.
+docs/README.md, followed by the pages of reference that it leaves to the guides.
 """
 
 import json
@@ -75,12 +75,25 @@ def entries(text: str, folder: str) -> Menu:
     return [{title: os.path.normpath(f"{folder}/{path}")} for title, path in ENTRY.findall(text)]
 
 
+def heading(page: Path) -> str:
+    """Return the title of a page."""
+    titles: list[str] = re.findall(r"(?m)^# (.+)", markdown(page))
+    return titles[0]
+
+
 def menu() -> Menu:
-    """Return a section for each row of the manual's index."""
+    """Return a section for each row of the manual's index, and one for the other reference."""
+    docs = ROOT / "docs"
+    index = markdown(docs / "README.md")
     sections: Menu = [{"Overview": "README.md"}, {"Contents": "docs/README.md"}]
-    for title, row in re.findall(r"(?m)^\| ([A-Z].*?) \| (.*)", markdown(ROOT / "docs/README.md")):
+    for title, row in re.findall(r"(?m)^\| ([A-Z].*?) \| (.*)", index):
         sections.append({title: entries(row, "docs")})
-    return sections
+    reference: Menu = []
+    for page in sorted([*docs.glob("reference/*.md"), *docs.glob("design/*.md")], key=heading):
+        path = page.relative_to(docs).as_posix()
+        if f"]({path})" not in index:
+            reference.append({heading(page): f"docs/{path}"})
+    return [*sections, {"Rules and formats": reference}]
 
 
 def main() -> None:

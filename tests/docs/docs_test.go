@@ -140,11 +140,35 @@ func TestTablesHaveTheirColumns(t *testing.T) {
 	}
 }
 
-func TestEveryPageIsInTheIndex(t *testing.T) {
-	index := read(t, "docs/README.md")
+// linkedPages returns the pages that a page links to.
+func linkedPages(t *testing.T, page string) []string {
+	t.Helper()
+	var pages []string
+	for _, m := range link.FindAllStringSubmatch(prose(read(t, page)), -1) {
+		path, _, _ := strings.Cut(m[1], "#")
+		if isPage(path) && !strings.Contains(path, "://") {
+			pages = append(pages, filepath.Join(filepath.Dir(page), path))
+		}
+	}
+	return pages
+}
+
+// The index lists the tutorials and guides. Every other page is at most one more link away.
+func TestTheIndexLeadsToEveryPage(t *testing.T) {
+	listed := linkedPages(t, "docs/README.md")
+	var behind []string
+	for _, page := range listed {
+		if strings.HasPrefix(page, "docs/") {
+			behind = append(behind, linkedPages(t, page)...)
+		}
+	}
 	for _, page := range files(t, func(p string) bool { return isPage(p) && filepath.Dir(filepath.Dir(p)) == "docs" }) {
-		if filepath.Dir(page) != "docs/runbooks" && !strings.Contains(index, "]("+strings.TrimPrefix(page, "docs/")+")") {
+		switch {
+		case slices.Contains(listed, page):
+		case slices.Contains([]string{"docs/start", "docs/use", "docs/operate"}, filepath.Dir(page)):
 			t.Errorf("docs/README.md does not list %s", page)
+		case !slices.Contains(behind, page):
+			t.Errorf("neither docs/README.md nor a page that it lists links to %s", page)
 		}
 	}
 }
