@@ -19,7 +19,7 @@
 //     neither their order nor which repeat is shown.
 //   - A value that was forgotten is never given as a previous one.
 //   - A message that a model has failed on is shown as if there were no model. No older fact makes it
-//     outdated (unread.go).
+//     outdated, unless the assistant names a forgotten value in it (unread.go).
 //   - Stored text cannot end a line or pass for a mark.
 //   - The invariants of package query apply.
 //

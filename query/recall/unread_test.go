@@ -72,6 +72,43 @@ func TestUnreadWordsAreMarkedByARetractionOrADecision(t *testing.T) {
 	checkLines(t, m.context("wash", 30), "replies", `"assistant: Wash the Skoda." (outdated`)
 }
 
+func TestTheAssistantsUnreadWordsCannotReturnToAForgottenValue(t *testing.T) {
+	m := newMemory(t, "")
+	for _, c := range []struct{ retracted, want string }{
+		{"nothing", "quotation"},
+		{"claim", "outdated"},
+		{"passage", "outdated"},
+		{"source", "outdated"},
+		{"restored claim", "quotation"},
+	} {
+		m.scope = fmt.Sprint("team", m.chats, "/")
+		first := m.chat(3, "assistant: The site is on Oak.")[0]
+		oak := m.extract(first, "Oak")
+		if c.retracted == "restored claim" {
+			m.Put(querytest.Supersede(oak, assertion.Retracts, scenario.Start-2))
+			m.Put(querytest.Supersede(oak, assertion.Restores, scenario.Start-1))
+		}
+		said := m.chat(2, "assistant: The site is on Pine.", "assistant: The site is on Oak again.", "user: I chose Oak.")
+		m.extract(said[0], "Pine", oak)
+		switch c.retracted {
+		case "claim":
+			m.Put(querytest.Supersede(oak, assertion.Retracts, scenario.Start))
+		case "passage":
+			m.Put(querytest.Supersede(first, assertion.Retracts, scenario.Start))
+		case "source":
+			m.Put(&assertion.SourceStatus{Source: first.SourceHash, Retracted: true, Reason: "a test"})
+		}
+		for word, want := range map[string]string{"again": c.want, "chose": "quotation"} {
+			if got := m.read(recall.Recall, find.SearchRequest{Text: word, Limit: 1}).Hits[0].Answer; got.Verdict != want {
+				t.Errorf("after retracting %q, %q is %s", c.retracted, got.Text, got.Verdict)
+			}
+		}
+		if c.want == "outdated" {
+			checkLines(t, m.context("dinner", 30), "latest", `"user: I chose`)
+		}
+	}
+}
+
 func TestTheAssistantsUnreadStatementsFollowThoseOfPeople(t *testing.T) {
 	m := newMemory(t, "team/")
 	said := m.chat(1, "assistant: The site is on Oak.", "assistant: The site is on Pine.", "user: Lunch is ready.",
