@@ -27,6 +27,6 @@
 //   - What a model says of a question rests on the voices given alone; a model
 //     never adds a value that nobody stated.
 //
-// The package does no I/O and reads no clock. That page has the formulas,
-// their sources and worked examples.
+// The package does no I/O and reads no clock. Each method's file has its
+// formula and its source.
 package truth
