@@ -11,7 +11,17 @@ import (
 
 func TestTheReferenceIsCurrent(t *testing.T) {
 	t.Setenv("STEMEDB_KEYRING", "~/.config/stemedb/keys") // a default of some flags
-	clitest.Program{Root: rootCommand}.CheckReference(t, "../../docs/reference/cli.md", nil)
+	elsewhere := clitest.Elsewhere{Commands: map[string]string{
+		"stemectl table":                "[the rules of tables](export.md)",
+		"stemectl import":               "[the guide](../use/import.md) and [the rules of an import](import.md)",
+		"stemectl load":                 "[the guide](../use/jobs.md) and [the keys of a job file](jobs.md)",
+		"stemectl mcp":                  "[the ways to connect](mcp.md#ways-to-connect)",
+		"stemectl claim watch":          "[Webhooks](#webhooks)",
+		"stemectl source imports undo":  "[how to name the import](../use/import.md#undo-the-last-import)",
+		"stemectl backup export":        "[the rules of exports](export-format.md), and those of [CSV and xlsx](export.md#tables-of-claims-and-answers)",
+		"stemectl backup verify-export": "[what it checks](export-format.md#verifying)",
+	}}
+	clitest.Program{Root: rootCommand}.CheckReference(t, "../../docs/reference/cli.md", elsewhere)
 }
 
 func TestTheFirstHelpIsShort(t *testing.T) {

@@ -37,7 +37,11 @@ func TestTheReferenceIsCurrent(t *testing.T) {
 	isSetting := func(cmd *cobra.Command, flag *pflag.Flag) bool { // which docs/reference/settings.md explains
 		return cmd.Flag("http-addr") != nil && slices.ContainsFunc(settings.All(), func(s settings.Setting) bool { return s.Name == flag.Name })
 	}
-	clitest.Program{Root: rootCommand}.CheckReference(t, "../../docs/reference/cli.md", isSetting)
+	elsewhere := clitest.Elsewhere{Flag: isSetting, Commands: map[string]string{
+		"stemedb local":  "[how a private node starts and stops](private-node.md#starting-and-stopping)",
+		"stemedb export": "[what it takes and includes](export-format.md#from-a-stopped-node)",
+	}}
+	clitest.Program{Root: rootCommand}.CheckReference(t, "../../docs/reference/cli.md", elsewhere)
 }
 
 func TestWrongCommandLinesAreExplained(t *testing.T) {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"flag"
 	"fmt"
-	"maps"
 	"os"
 	"regexp"
 	"slices"
@@ -15,16 +14,21 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/stemedb/stemedb/internal/cli"
+	"github.com/stemedb/stemedb/internal/unixtime"
 )
 
 var update = flag.Bool("update", false, "rewrite the generated parts of docs/reference/cli.md")
 
-// sharedFrom is how many commands must have a flag for it to be explained only once.
-const sharedFrom = 4
+// Elsewhere says what other parts of the manual explain, so that the reference does not repeat it.
+type Elsewhere struct {
+	// Commands has a Markdown link by the path of a command. It replaces all but the first paragraph of the help.
+	Commands map[string]string
+	// Flag, if it is not nil, reports whether a flag is left out.
+	Flag func(*cobra.Command, *pflag.Flag) bool
+}
 
-// CheckReference compares the program's part of a page with its help, or with -update rewrites it. The flags
-// for which elsewhere, if not nil, is true are explained on another page.
-func (p Program) CheckReference(t *testing.T, page string, elsewhere func(*cobra.Command, *pflag.Flag) bool) {
+// CheckReference compares the program's part of a page with its help, or with -update rewrites it.
+func (p Program) CheckReference(t *testing.T, page string, elsewhere Elsewhere) {
 	root := p.Root()
 	text, err := os.ReadFile(page)
 	if err != nil {
@@ -38,6 +42,11 @@ func (p Program) CheckReference(t *testing.T, page string, elsewhere func(*cobra
 		t.Fatalf("%s needs the lines\n%s%s", page, begin, end)
 	}
 	want := reference(root, elsewhere)
+	for path := range elsewhere.Commands {
+		if !strings.Contains(want, "# "+path+"\n") {
+			t.Errorf("there is a link for %q, which is no command", path)
+		}
+	}
 	if *update {
 		if err := os.WriteFile(page, []byte(before+begin+want+end+after), 0o600); err != nil {
 			t.Fatal(err)
@@ -72,72 +81,102 @@ func flagRow(f *pflag.Flag) string {
 	if !slices.Contains([]string{"", "0", "0s", "false", "[]"}, f.DefValue) {
 		usage += " (default: " + f.DefValue + ")"
 	}
-	return "| `" + name + "` | " + prose(usage) + " |\n"
+	meaning := strings.ReplaceAll(prose(usage), ": "+unixtime.Forms, " ([forms](#times))")
+	return "| `" + name + "` | " + meaning + " |\n"
 }
 
-const flagHeader = "\n| flag | meaning |\n|---|---|\n"
-
-func reference(root *cobra.Command, elsewhere func(*cobra.Command, *pflag.Flag) bool) string {
-	commands, own, uses := cli.Visible(root), map[*cobra.Command][]*pflag.Flag{}, map[string]int{}
-	for _, cmd := range commands {
+func reference(root *cobra.Command, elsewhere Elsewhere) string {
+	var page strings.Builder
+	explained := map[string]*cobra.Command{}
+	for _, cmd := range cli.Visible(root) {
+		describe(&page, cmd, elsewhere.Commands[cmd.CommandPath()])
+		var flags []*pflag.Flag
 		cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
-			if !f.Hidden && (elsewhere == nil || !elsewhere(cmd, f)) {
-				own[cmd] = append(own[cmd], f)
-				uses[flagRow(f)]++
+			if !f.Hidden && (elsewhere.Flag == nil || !elsewhere.Flag(cmd, f)) {
+				flags = append(flags, f)
 			}
 		})
-	}
-	shared := map[string]string{} // the most frequent meaning of each name
-	for _, row := range slices.Sorted(maps.Keys(uses)) {
-		if name := flagName.FindString(row); uses[row] >= sharedFrom && uses[row] > uses[shared[name]] {
-			shared[name] = row
-		}
-	}
-	var page strings.Builder
-	for _, cmd := range commands {
-		describe(&page, cmd)
-		var rows string
-		var others []string
-		for _, f := range own[cmd] {
-			if row := flagRow(f); shared["--"+f.Name] == row {
-				others = append(others, "`--"+f.Name+"`")
-			} else {
-				rows += row
-			}
-		}
-		if rows != "" {
-			page.WriteString(flagHeader + rows)
-		}
-		if others != nil {
-			fmt.Fprintf(&page, "\n[Shared flags](#shared-flags-of-%s): %s\n", root.Name(), strings.Join(others, ", "))
-		}
-	}
-	if len(shared) > 0 {
-		fmt.Fprintf(&page, "\n### Shared flags of %s\n%s%s", root.Name(), flagHeader, strings.Join(slices.Sorted(maps.Values(shared)), ""))
+		listFlags(&page, cmd, flags, explained)
 	}
 	return page.String() + "\n"
 }
 
-// describe writes all about a command but its flags.
-func describe(page *strings.Builder, cmd *cobra.Command) {
-	path, long := cmd.CommandPath(), cmp.Or(cmd.Long, cmd.Short+".")
-	fmt.Fprintf(page, "\n%s %s\n\n%s\n", strings.Repeat("#", min(len(strings.Fields(path))+1, 4)), path, prose(exitCodes.ReplaceAllString(long, "")))
+// listFlags explains a flag under the first command that has it with this meaning. Later commands name
+// the flag and link there. explained has that first command for each row, and gets the new rows.
+func listFlags(page *strings.Builder, cmd *cobra.Command, flags []*pflag.Flag, explained map[string]*cobra.Command) {
+	var rows []string
+	var earlier []*cobra.Command
+	names := map[*cobra.Command][]string{}
+	for _, f := range flags {
+		row := flagRow(f)
+		first := explained[row]
+		if first == nil {
+			explained[row] = cmd
+			rows = append(rows, row)
+			continue
+		}
+		if names[first] == nil {
+			earlier = append(earlier, first)
+		}
+		names[first] = append(names[first], "`--"+f.Name+"`")
+	}
+	if rows != nil {
+		page.WriteString("\n| flag | meaning |\n|---|---|\n" + strings.Join(rows, ""))
+	}
+	if earlier != nil {
+		page.WriteString("\n")
+	}
+	for _, first := range earlier {
+		name := strings.TrimPrefix(first.CommandPath(), cmd.Root().Name()+" ")
+		fmt.Fprintf(page, "As in %s: %s.\n", link(name, first), strings.Join(names[first], ", "))
+	}
+}
+
+func link(text string, cmd *cobra.Command) string {
+	return "[" + text + "](#" + strings.ReplaceAll(cmd.CommandPath(), " ", "-") + ")"
+}
+
+// describe writes all about a command but its flags. It leaves out a usage or an example that only repeats the
+// heading, and the examples of a group, whose commands have their own.
+func describe(page *strings.Builder, cmd *cobra.Command, details string) {
+	path := cmd.CommandPath()
+	long := cmp.Or(cmd.Long, cmd.Short+".")
+	text := prose(exitCodes.ReplaceAllString(long, ""))
+	if details != "" {
+		summary, _, _ := strings.Cut(text, "\n\n")
+		text = summary + "\nSee " + details + "."
+	}
+	fmt.Fprintf(page, "\n%s %s\n\n%s\n", strings.Repeat("#", min(len(strings.Fields(path))+1, 4)), path, text)
 	if cmd.Runnable() {
-		fmt.Fprintf(page, "\nUsage: `%s`\n", path+strings.TrimPrefix(cmd.Use, cmd.Name()))
-	}
-	fmt.Fprintf(page, "\n```text\n%s\n```\n", strings.ReplaceAll("\n"+cmd.Example, "\n  ", "\n")[1:])
-	if cmd.HasAvailableSubCommands() {
-		page.WriteString("\n| command | what it does |\n|---|---|\n")
-	}
-	for _, sub := range cmd.Commands() {
-		if !sub.Hidden {
-			fmt.Fprintf(page, "| [%s](#%s) | %s |\n", sub.Name(), strings.ReplaceAll(sub.CommandPath(), " ", "-"), prose(sub.Short))
+		if arguments := strings.TrimPrefix(cmd.Use, cmd.Name()); arguments != "" {
+			fmt.Fprintf(page, "\nUsage: `%s`\n", path+arguments)
+		}
+		if example := strings.ReplaceAll("\n"+cmd.Example, "\n  ", "\n")[1:]; example != path {
+			fmt.Fprintf(page, "\n```text\n%s\n```\n", example)
 		}
 	}
+	listCommands(page, cmd)
 	if codes := exitCodes.FindStringSubmatch(long); codes != nil {
 		page.WriteString("\n| exit code | meaning |\n|---|---|\n")
 		for code := range strings.SplitSeq(strings.ReplaceAll(codes[1], "\n", " "), ", ") {
 			fmt.Fprintf(page, "| %s |\n", strings.Replace(code, " ", " | ", 1))
 		}
+	}
+}
+
+// listCommands gives the program a table of contents. A group gets only links, since its commands follow at once.
+func listCommands(page *strings.Builder, cmd *cobra.Command) {
+	var links, rows []string
+	for _, sub := range cmd.Commands() {
+		if !sub.Hidden {
+			name := link(sub.Name(), sub)
+			links = append(links, name)
+			rows = append(rows, "| "+name+" | "+prose(sub.Short)+" |\n")
+		}
+	}
+	if !cmd.HasParent() {
+		page.WriteString("\n| command | what it does |\n|---|---|\n" + strings.Join(rows, ""))
+	} else if links != nil {
+		fmt.Fprintf(page, "\nCommands: %s.\n", strings.Join(links, ", "))
 	}
 }
