@@ -143,7 +143,7 @@ func (h *chronicle) review() {
 	}
 	suspect := oneOf(h, "suspect", suspects...)
 	verdict := oneOf(h, "verdict", "/approve", "/approve", "/reject")
-	if h.older { // an export does not tell what support such a decision has lost by a rejection, as docs/reference/export.md says
+	if h.older { // an export does not tell what support such a decision has lost by a rejection, as docs/reference/export-format.md says
 		verdict = "/approve"
 	}
 	h.post(fmt.Sprint("/v1/admin/quarantine/", suspect.ContentHash(), verdict), v1.DecisionRequest{Reason: "read"})
@@ -352,7 +352,7 @@ func TestAnExportGivesTheSameAnswers(t *testing.T) {
 
 		question := "?subject=" + oneOf(h, "subject", historySubjects...) + "&predicate=" + oneOf(h, "predicate", historyPredicates...)
 		part := waryNode(scope, true)
-		// A record that needs one outside the selection is refused, as docs/reference/export.md says.
+		// A record that needs one outside the selection is refused, as docs/reference/export-format.md says.
 		if refusals := importInto(scope, rt, h.node, part, question, 500); len(refusals) == 0 {
 			sameAnswers(rt, h.node, part, "/v1/answer"+question)
 		}

@@ -20,7 +20,7 @@ EXAMPLES = [
 
 
 def test_examples_are_found() -> None:
-    assert {"extraction", "texts"} <= {each.id for each in EXAMPLES}
+    assert {"private-node", "texts"} <= {each.id for each in EXAMPLES}
 
 
 @pytest.mark.parametrize(("program", "shown"), EXAMPLES)

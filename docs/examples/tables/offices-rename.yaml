@@ -1,5 +1,0 @@
-source: directory
-subject_column: Office Name
-value_columns: [country]
-fields:
-  country: {from: Land}
