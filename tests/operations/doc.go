@@ -1,5 +1,6 @@
-// Package operations follows docs/operate/operations.md, the upgrade in docs/operate/upgrading.md and then,
-// as a drill, docs/runbooks/standby.md: it runs their code blocks, in order and in one shell, against real nodes.
+// Package operations follows docs/operate/operations.md, a cluster's backup and restore in docs/operate/backup.md,
+// the upgrade in docs/operate/upgrading.md and then, as a drill, docs/runbooks/standby.md.
+// It runs their code blocks, in order and in one shell, against real nodes.
 //
 // A machine is a folder and a loopback address. The test changes only the pages' addresses
 // and absolute paths; testdata/machines.sh stands in for ssh, apt and systemd, so that

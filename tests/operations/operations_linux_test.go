@@ -20,6 +20,7 @@ import (
 
 const (
 	manual    = "../../docs/operate/operations.md"
+	backups   = "../../docs/operate/backup.md"
 	upgrading = "../../docs/operate/upgrading.md"
 	standby   = "../../docs/runbooks/standby.md"
 )
@@ -58,14 +59,33 @@ func read(t *testing.T, path string) string {
 	return string(text)
 }
 
-// commandsOfThePages are the commands of all three pages, without those that tests/kubernetes runs.
+// sectionsOf returns the sections of a page that have these headings, each up to the next heading.
+func sectionsOf(t *testing.T, path string, headings ...string) string {
+	t.Helper()
+	var out strings.Builder
+	for _, heading := range headings {
+		_, rest, found := strings.Cut(read(t, path), "# "+heading+"\n")
+		if !found {
+			t.Fatalf("%s has no section %q", path, heading)
+		}
+		text, _, _ := strings.Cut(rest, "\n##")
+		fmt.Fprintf(&out, "\n## %s\n%s", heading, text)
+	}
+	return out.String()
+}
+
+// commandsOfThePages are the commands of the pages for a cluster, without those that tests/kubernetes runs.
 func commandsOfThePages(t *testing.T) string {
 	t.Helper()
 	onMachines, _, found := strings.Cut(read(t, upgrading), "\n## From the Kubernetes manifests")
 	if !found {
 		t.Fatalf("%s has no section on Kubernetes", upgrading)
 	}
-	return script(read(t, manual) + onMachines + read(t, standby))
+	// The restore comes while nodes still have their first bundles, with which they could found a cluster.
+	const rotation = "\n## Key rotation\n"
+	restore := sectionsOf(t, backups, "Taking a backup", "Restoring a cluster", "Erasures")
+	operations := strings.Replace(read(t, manual), rotation, restore+rotation, 1)
+	return script(operations + onMachines + read(t, standby))
 }
 
 func TestEverySectionIsChecked(t *testing.T) {
@@ -94,7 +114,8 @@ func TestThePageCanBeFollowed(t *testing.T) {
 	suite.Essential(t, suite.Slow)
 	// Linux answers on all of 127.0.0.0/8, so the nodes can keep the ports of the page.
 	network := fmt.Sprintf("127.%d.%d.", 1+rand.IntN(254), rand.IntN(256))
-	local := strings.NewReplacer("10.0.0.", network, "/etc/", "etc/", "/var/", "var/", "stemedb setup", "stemedb setup --settings-dir etc/stemedb")
+	local := strings.NewReplacer("10.0.0.", network, "127.0.0.1", network+"100", "/etc/", "etc/", "/var/", "var/",
+		"stemedb setup", "stemedb setup --settings-dir etc/stemedb")
 	commands := local.Replace(commandsOfThePages(t))
 	if path := absolutePath.FindString(commands); path != "" {
 		t.Fatalf("the page uses %s, which is outside the test's folder", path)

@@ -91,7 +91,7 @@ stop_writer() { # SECTION
   [ -n "$balancers" ] || return 0
   touch writer-stop
   wait "$writer"
-  case $1 in restore | taking_over | keeping_the_old_cluster_from_returning) return ;; esac
+  case $1 in restoring_a_cluster | taking_over | keeping_the_old_cluster_from_returning) return ;; esac
   [ ! -e writer-errors ] || fail "writes through HAProxy failed: $(cat writer-errors)"
   expect "the claims that were written through HAProxy" "$(values "$written_subject")" "$(sort written)"
   echo "$(wc -l < written) writes through HAProxy meanwhile"

@@ -115,10 +115,10 @@ after_a_machine_is_lost() {
   expect_servers "db1 db2 db3"
 }
 
-after_backups() { cp acknowledged backed-up; }
+after_taking_a_backup() { cp acknowledged backed-up; }
 
-before_restore() { old_cluster=$(cluster_id); }
-after_restore() {
+before_restoring_a_cluster() { old_cluster=$(cluster_id); }
+after_restoring_a_cluster() {
   [ "$(cluster_id)" != "$old_cluster" ]
   expect voters "$(voters)" "db1 db2 db3"
   expect "the restored claims" "$(values Ledger)" "$(cat backed-up)"
@@ -134,6 +134,23 @@ after_api_keys() {
     refused forbidden stemectl --api-key "$(secret new-app-key.txt)" --url "https://$NETWORK$i:18180" cluster wait
     refused api_key_ stemectl --api-key "$(secret app-key.txt)" --url "https://$NETWORK$i:18180" subjects
   done
+  STEMEDB_API_KEY=$(secret new-app-key.txt) write_claim
+}
+
+before_a_lost_admin_key() {
+  lost_key=$(admin_key)
+  sed -i '/^api-key/d' cluster/client.conf
+  refused api_key_missing stemectl keys list
+  cp machines/db1/etc/stemedb/settings.env usual-settings.env
+}
+after_a_lost_admin_key() {
+  cmp machines/db1/etc/stemedb/settings.env usual-settings.env
+  for i in 1 2 3; do
+    stemectl --url "https://$NETWORK$i:18180" keys list > /dev/null
+    refused api_key_ stemectl --api-key "$lost_key" --url "https://$NETWORK$i:18180" subjects
+    refused api_key_missing stemectl --api-key= --url "https://$NETWORK$i:18180" subjects
+  done
+  expect "rotations of root in the audit" "$(stemectl cluster audit --kind api_key | grep -c 'rotate  *root')" 2
   STEMEDB_API_KEY=$(secret new-app-key.txt) write_claim
 }
 
@@ -164,12 +181,12 @@ after_certificates() {
 
 # Raft logs are not compressed, so grep finds a name there. tests/clustertest searches the other files.
 nodes_that_hold() { { grep -rl "$1" machines/db[123]/var || true; } | cut -d/ -f2 | sort -u | xargs; }
-before_erasure() {
+before_erasures() {
   claim "Jane Doe" 42
   for i in 1 2 3; do expect "the claims on db$i" "$(values "Jane Doe" --url "https://$NETWORK$i:18180")" 42; done
   expect "nodes with the name" "$(nodes_that_hold "Jane Doe")" "db1 db2 db3"
 }
-after_erasure() {
+after_erasures() {
   expect "nodes with the name" "$(nodes_that_hold "Jane Doe")" ""
   expect "erased claims" "$(values "Jane Doe")" ""
   expect backups "$(compgen -G 'backups/stemedb-backup-*' | wc -l)" 2

@@ -14,6 +14,7 @@ ssh() {
   (
     cd ~/machines/"$1" || exit
     PATH=$PWD/bin:$PATH
+    unset STEMECTL_CLIENT_FILE # ssh does not pass on the operator's variables
     shift
     eval "$*"
   ) || fail "ssh $*"
