@@ -7,7 +7,7 @@
 //     manifest. A segment begins with the magic bytes STEM and holds up to
 //     SegmentBytes of the content, in compressed frames that each carry a
 //     checksum. The manifest names every file with its size and BLAKE3, says what
-//     the content is, and seals itself. docs/reference/backup-format.md gives the bytes.
+//     the content is, and seals itself. docs/reference/backups.md gives the bytes.
 //   - The kinds. A full backup holds the state at exactly one log index, as the
 //     state machine streams it. A log backup holds the entries of the log after
 //     the end of the backup before it.
