@@ -51,7 +51,8 @@ func speedTable(outcomes []*Outcome) string {
 		for _, s := range o.Load.Results {
 			for _, t := range s.Targets {
 				if t.Unit != "" {
-					fmt.Fprintf(&b, "| %s | %d | %s | %s | `%s` | %s | %s |\n", o.Row, len(o.Load.Cluster.Nodes), s.Scenario, t.Name, t.Bound(), t.Measured(), t.Verdict())
+					fmt.Fprintf(&b, "| %s | %d | %s | %s | `%s` | %s | %s | %s |\n",
+						o.Row, len(o.Load.Cluster.Nodes), s.Scenario, t.Name, t.Bound(), t.Measured(), t.Spread, t.Verdict())
 				}
 			}
 		}
@@ -59,5 +60,5 @@ func speedTable(outcomes []*Outcome) string {
 	if b.Len() == 0 {
 		return ""
 	}
-	return "\n## Load targets\n\n| row | nodes | scenario | target | limit | measured | result |\n|---|---|---|---|---|---|---|\n" + b.String()
+	return "\n## Load targets\n\n| row | nodes | scenario | target | limit | measured | spread | result |\n|---|---|---|---|---|---|---|---|\n" + b.String()
 }

@@ -1,6 +1,7 @@
 package readiness
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -56,11 +57,12 @@ func replacePart(page, name, part string) (string, error) {
 
 // entry is one report of the archive.
 type entry struct {
-	file    string
-	date    string
-	kind    string // what stands between date and time in its name; empty without a time
-	summary string
-	green   map[string]bool // by row, for the rows of the checklist that the run covered
+	file     string
+	date     string
+	kind     string // what stands between date and time in its name; empty without a time
+	summary  string
+	green    map[string]bool   // by row, for the rows of the checklist that the run covered
+	measured map[string]string // what stands beside their colours
 }
 
 var dated = regexp.MustCompile(`^(\d{4}-\d{2}-\d{2})-.+\.md$`)
@@ -129,8 +131,8 @@ func timeOfDay(file string) string {
 	return ""
 }
 
-// rowLine matches a line in the table of rows of a readiness report.
-var rowLine = regexp.MustCompile(`(?m)^\| [^|]+ \| (\S+) \| (green|RED) \|`)
+// rowLine matches a line in the table of rows of a readiness report. A figure begins with the name of its scenario.
+var rowLine = regexp.MustCompile(`(?m)^\| [^|]+ \| (\S+) \| (green|RED) \|(?: ([a-z]+: [^|\n]+) \|)?`)
 
 // read reads a report of the checklist or of a load test. Both begin with a heading and a
 // paragraph that sums up the result.
@@ -145,15 +147,17 @@ func (e *entry) read(path string) error {
 	}
 	e.summary = strings.Join(strings.Fields(blocks[1]), " ")
 	e.green = map[string]bool{}
+	e.measured = map[string]string{}
 	table, _, _ := strings.Cut(string(raw), "\n## ") // the output of the commands follows
 	for _, m := range rowLine.FindAllStringSubmatch(table, -1) {
 		e.green[m[1]] = m[2] == "green"
+		e.measured[m[1]] = m[3]
 	}
 	return nil
 }
 
 // quickReference shows for each area the newest result of its rows, and the last run
-// in which all of them were green. The newest hour-long run follows.
+// in which all of them were green. The figures and the newest hour-long run follow.
 func quickReference(archive []entry, folder string) string {
 	var b strings.Builder
 	b.WriteString("\n| area | status | last verified |\n|---|---|---|\n")
@@ -165,7 +169,30 @@ func quickReference(archive []entry, folder string) string {
 	if i := slices.IndexFunc(archive, func(e entry) bool { return e.kind == kindHour }); i >= 0 {
 		hour = fmt.Sprintf("The newest hour-long run is that of [%s](%s/%s). %s", archive[i].date, folder, archive[i].file, archive[i].summary)
 	}
-	return b.String() + "\n" + hour + "\n\n"
+	return b.String() + newestFigures(archive) + "\n" + hour + "\n\n"
+}
+
+// newestFigures shows the colour and the figure of each load row in its newest run.
+func newestFigures(archive []entry) string {
+	var b strings.Builder
+	for _, r := range rowsOf(areaLoad) {
+		i := slices.IndexFunc(archive, func(e entry) bool {
+			_, ran := e.green[r.Name]
+			return ran
+		})
+		if i < 0 {
+			continue
+		}
+		colour := "red"
+		if archive[i].green[r.Name] {
+			colour = "green"
+		}
+		fmt.Fprintf(&b, "| `%s` | %s | %s |\n", r.Name, colour, cmp.Or(archive[i].measured[r.Name], "see the report"))
+	}
+	if b.Len() == 0 {
+		return ""
+	}
+	return "\n| load row | status | measured |\n|---|---|---|\n" + b.String()
 }
 
 func areaStatus(area string, archive []entry, folder string) (status, verified string) {

@@ -77,8 +77,8 @@ func TestTheReportHoldsTheLoadFigures(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, want := range []string{
-		"1 of 2 rows are green. Red: load-readers. Missed in load-readers: concurrent: the ratio is 4.5 x, and should be < 2 x (9 ms over 2 ms).",
-		"| load-readers | 1 | concurrent | the ratio | `< 2 x` | 4.5 x | MISSED |", "9 ms over 2 ms", "\n### concurrent\n",
+		"1 of 2 rows are green. Red: load-readers. Missed in load-readers: concurrent: the ratio is 4.5 x against `< 2 x` (9 ms over 2 ms).",
+		"| load-readers | 1 | concurrent | the ratio | `< 2 x` | 4.5 x | measured once | MISSED |", "9 ms over 2 ms", "\n### concurrent\n",
 	} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the report does not have %q:\n%s", want, page)

@@ -83,7 +83,8 @@ func (r *Report) kind() string {
 	return kindChecklist
 }
 
-// Summary is the result in a paragraph, which names the load targets that were missed.
+// Summary is the result in a paragraph, which names the load targets that were missed, the green
+// row that came closest to a limit, and the rows during which the host took processor time away.
 func (r *Report) Summary() string {
 	text := fmt.Sprintf("%d of %d rows are green.", len(r.Outcomes)-len(r.Red()), len(r.Outcomes))
 	if r.kind() == kindHour {
@@ -91,12 +92,18 @@ func (r *Report) Summary() string {
 	} else if red := r.Red(); len(red) > 0 {
 		text += " Red: " + strings.Join(red, ", ") + "."
 	}
+	var green []*Outcome
 	for _, o := range r.Outcomes {
-		if o.Load != nil && !o.Load.Passed() {
-			text += fmt.Sprintf(" Missed in %s: %s.", o.Row, strings.Join(o.Load.Missed(), "; "))
+		if o.Passed {
+			green = append(green, o)
+		} else if o.Load != nil && !o.Load.Passed() {
+			text += fmt.Sprintf(" Missed in %s: %s.", o.Row, strings.Join(o.missed(), "; "))
 		}
 	}
-	return text
+	if f, found := headline(green...); found {
+		text += fmt.Sprintf(" The green row with the least margin is %s, in %s.", f.row, f)
+	}
+	return strings.TrimSpace(text + " " + stolenSentence(r.Outcomes))
 }
 
 // Write writes the report into a folder as Markdown, and returns the file's path.
@@ -118,10 +125,10 @@ func (r *Report) markdown() (string, error) {
 	fmt.Fprintf(&b, "# Production readiness, %s\n\n", r.Started.Format("2006-01-02 15:04 MST"))
 	fmt.Fprintf(&b, "%s\n\n| | |\n|---|---|\n| commit | %s |\n| took | %v |\n| machine | %s |\n| software | %s |\n\n",
 		r.Summary(), r.tree(), r.Ended.Sub(r.Started), r.Machine, r.Go)
-	b.WriteString("| area | row | result | s | command |\n|---|---|---|---|---|\n")
+	b.WriteString("| area | row | result | measured | s | command |\n|---|---|---|---|---|---|\n")
 	rows := rowsByName()
 	for _, o := range r.Outcomes {
-		fmt.Fprintf(&b, "| %s | %s | %s | %.1f | %s |\n", rows[o.Row].Area, o.Row, o.verdict(), o.Seconds, code(o.Command))
+		fmt.Fprintf(&b, "| %s | %s | %s | %s | %.1f | %s |\n", rows[o.Row].Area, o.Row, o.verdict(), o.measured(), o.Seconds, code(o.Command))
 	}
 	b.WriteString(speedTable(r.Outcomes))
 	b.WriteString("\nEach row follows, with its figures or with what its command wrote last.\n")

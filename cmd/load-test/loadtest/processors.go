@@ -97,19 +97,28 @@ func parseProcessorTime(raw []byte) (t processorTime, err error) {
 	return t, nil
 }
 
+// ProcessorShares sums up some samples, of which there must be one. It returns the shares of all the time
+// that were busy and stolen, and the largest stolen share of one window.
+func ProcessorShares(samples []ProcessorSample) (busy, stolen, mostStolen float64) {
+	var at float64
+	for _, s := range samples {
+		lasted := s.AtSeconds - at
+		busy += lasted * s.Busy
+		stolen += lasted * s.Stolen
+		at = s.AtSeconds
+		if lasted >= samples[0].AtSeconds/2 { // else it is the rest at the end, of some ticks of the kernel
+			mostStolen = max(mostStolen, s.Stolen)
+		}
+	}
+	return busy / at, stolen / at, mostStolen
+}
+
 // processorLine describes what the processors did; "" if nothing is known.
 func processorLine(samples []ProcessorSample) string {
 	if len(samples) == 0 {
 		return ""
 	}
-	var busy, stolen, most, at float64
-	for _, s := range samples {
-		lasted := s.AtSeconds - at
-		busy, stolen, at = busy+lasted*s.Busy, stolen+lasted*s.Stolen, s.AtSeconds
-		if lasted >= samples[0].AtSeconds/2 { // else it is the rest at the end, of some ticks of the kernel
-			most = max(most, s.Stolen)
-		}
-	}
+	busy, stolen, most := ProcessorShares(samples)
 	return fmt.Sprintf("Processors of the client's machine: %.0f %% busy; its host took %.1f %% away, at most %.0f %% in one of %d windows.",
-		100*busy/at, 100*stolen/at, 100*most, len(samples))
+		100*busy, 100*stolen, 100*most, len(samples))
 }

@@ -210,6 +210,8 @@ type Target struct {
 	Below   bool    `json:"below,omitempty"`
 	AtLeast bool    `json:"at_least,omitempty"`
 	Unit    string  `json:"unit"`
+	// Spread is absent if the value was measured only once.
+	Spread *Spread `json:"spread,omitempty"`
 	// Note says how it was judged, or why it could not be.
 	Note string `json:"note,omitempty"`
 }

@@ -77,7 +77,9 @@ func judge(r *Result) []Target {
 				continue
 			}
 			if m.Loop == LoopOpen {
-				targets = append(targets, atLeast("rate held", m.PerSecond, heldRate*m.AskedPerSecond, "/s"))
+				rate := atLeast("rate held", m.PerSecond, heldRate*m.AskedPerSecond, "/s")
+				rate.Spread = m.rateSpread()
+				targets = append(targets, rate)
 			}
 			worst := judgeLatency("p99 throughout", m.worstWindow(), m)
 			worst.Note = join(worst.Note, fmt.Sprintf("the worst of %d windows of %g s", len(m.Series), m.WindowSeconds))
@@ -109,6 +111,7 @@ func labelled(p *Phase, m *Measurement, what string) string {
 // judgeLatency takes nothing measured for a target missed.
 func judgeLatency(name string, ms float64, m *Measurement) Target {
 	t := below(name, ms, latencyLimitMS, "ms")
+	t.Spread = m.p99Spread()
 	if m.Operations == 0 {
 		t.Met, t.Note = false, nothingMeasured
 	}
@@ -205,6 +208,7 @@ func judgeRounds(name string, ms []float64, limit float64) Target {
 		return Target{Name: name, Limit: limit, Unit: "ms", Below: true, Note: nothingMeasured}
 	}
 	t := below(name, Median(ms), limit, "ms")
+	t.Spread = spreadOf(ms, "rounds")
 	if len(ms) > 1 {
 		t.Note = fmt.Sprintf("the median of %.3g", ms)
 	}
@@ -217,6 +221,7 @@ func judgeRatio(name string, more, less []float64) Target {
 		return Target{Name: name, Limit: degradationLimit, Unit: "x", Below: true, Note: nothingMeasured}
 	}
 	t := below(name, Median(more)/Median(less), degradationLimit, "x")
+	t.Spread = ratioSpread(more, less)
 	t.Note = fmt.Sprintf("%.3g ms over %.3g ms", Median(more), Median(less))
 	if len(more) > 1 {
 		t.Note += fmt.Sprintf(", the medians of %.3g and of %.3g", more, less)

@@ -1,0 +1,60 @@
+package readiness
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
+)
+
+// concurrentRun is a run of load-concurrent, in whose second half the host took a share of the processor time.
+func concurrentRun(day int, stolen float64, targets ...loadtest.Target) *Report {
+	r := reportOf(day, nil, "load-concurrent")
+	o := r.Outcomes[0]
+	o.Load = &loadtest.Report{Results: []*loadtest.Result{{
+		Scenario: "concurrent", Targets: targets,
+		Processors: []loadtest.ProcessorSample{{AtSeconds: 1}, {AtSeconds: 2, Stolen: stolen}},
+	}}}
+	o.Passed = o.Load.Passed()
+	return r
+}
+
+func ratioOf(value float64) loadtest.Target {
+	spread := &loadtest.Spread{Least: 1.4, Most: 4.5, Count: 5, Parts: "rounds"}
+	return loadtest.Target{Name: "the ratio", Value: value, Limit: 2, Below: true, Met: value < 2, Unit: "x", Spread: spread}
+}
+
+func TestTheHeadlineIsTheFigureWithTheLeastMargin(t *testing.T) {
+	ranked := []loadtest.Target{
+		{Name: "lost", Value: 1},
+		ratioOf(1.99),
+		{Name: "p99", Value: 100, Limit: 200, Met: true, Unit: "ms"},
+		{Name: "reported", Value: 13, Limit: 2, Reported: true, Unit: "x"},
+		{Name: "rate", Value: 9000, Limit: 990, AtLeast: true, Met: true, Unit: "/s"},
+	}
+	for i, want := range ranked[:len(ranked)-1] {
+		rest := ranked[i:]
+		for first := range rest {
+			got, _ := headline(concurrentRun(5, 0, slices.Concat(rest[first:], rest[:first])...).Outcomes...)
+			if got.Name != want.Name {
+				t.Errorf("the headline is %q, want %q", got.Name, want.Name)
+			}
+		}
+	}
+}
+
+func TestThePageAndTheSummariesShowFiguresBesideColours(t *testing.T) {
+	const against = " x against `< 2 x` (1.4 to 4.5 in 5 rounds)"
+	page := pageWith(t, concurrentRun(5, 0.02, ratioOf(1.99)), concurrentRun(6, 0.3, ratioOf(4.2)), reportOf(7, nil, "port"))
+	for _, want := range []string{
+		"| `load-concurrent` | red | concurrent: the ratio is 4.2" + against + "; the host took 15.0 % of the processor time, and 30 % at worst |",
+		"Missed in load-concurrent: concurrent: the ratio is 4.2" + against + ". The host took processor time away during load-concurrent (up to 30 %).",
+		"least margin is load-concurrent, in concurrent: the ratio is 1.99" + against + ". The host took less than 10 %",
+		"| 1 of 1 rows are green. |",
+	} {
+		if !strings.Contains(page, want) {
+			t.Errorf("the page does not have %q:\n%s", want, page)
+		}
+	}
+}
