@@ -114,6 +114,16 @@ func (c *cluster) limit(processors float64) error {
 	return errors.Join(errs...)
 }
 
+// term asks the nodes directly for their highest Raft term.
+func (c *cluster) term(ctx context.Context) (int, error) {
+	db, err := client.New(c.nodes.URLs(), client.WithAPIKey(c.key), client.WithRootCAs(c.roots))
+	if err != nil {
+		return 0, err
+	}
+	defer db.Close()
+	return harness.HighestTerm(ctx, db, 0, 1, 2)
+}
+
 func (c *cluster) close() error {
 	var errs []error
 	if c.nodes != nil {

@@ -56,7 +56,7 @@ func (b *bench) run(ctx context.Context) error {
 		balanced.outages += with.outages
 		rows = append(rows, without.row("direct"), with.row("HAProxy"))
 	}
-	harness.PrintTable(os.Stdout, []string{"way", "answered", "failed", "first failure"}, rows)
+	harness.PrintTable(os.Stdout, []string{"way", "answered", "failed", "elections", "first failure"}, rows)
 	fmt.Printf("\nHAProxy got %.0f %% of the direct answers, and had no server left %d times.\n", 100*share(direct, balanced), balanced.outages)
 	return judge(direct, balanced)
 }

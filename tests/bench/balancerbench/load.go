@@ -6,6 +6,7 @@ import (
 	"crypto/tls"
 	"fmt"
 	"net/http"
+	"runtime"
 	"strconv"
 	"sync"
 	"time"
@@ -24,6 +25,7 @@ type result struct {
 	answered, failed int
 	firstFailure     string
 	outages          int // how often a backend of HAProxy had no server left
+	elections        int
 }
 
 // count leaves out the answers of the warm-up, but not its failures.
@@ -38,7 +40,7 @@ func (r *result) count(err error, warmingUp bool) {
 }
 
 func (r *result) row(way string) []string {
-	return []string{way, strconv.Itoa(r.answered), strconv.Itoa(r.failed), r.firstFailure}
+	return []string{way, strconv.Itoa(r.answered), strconv.Itoa(r.failed), strconv.Itoa(r.elections), r.firstFailure}
 }
 
 // overload limits the nodes' processors and runs the clients, which are spread evenly over the URLs.
@@ -51,6 +53,10 @@ func (b *bench) overload(ctx context.Context, c *cluster, urls []string) (r resu
 		if err != nil {
 			return r, err
 		}
+	}
+	term, err := c.term(ctx)
+	if err != nil {
+		return r, err
 	}
 	if err := c.limit(b.processors); err != nil {
 		return r, err
@@ -79,7 +85,13 @@ func (b *bench) overload(ctx context.Context, c *cluster, urls []string) (r resu
 		})
 	}
 	all.Wait()
-	return r, ctx.Err()
+	// With all processors, the nodes tell their terms before further elections can happen.
+	if err := c.limit(float64(runtime.NumCPU())); err != nil {
+		return r, err
+	}
+	lastTerm, err := c.term(ctx)
+	r.elections = lastTerm - term
+	return r, err
 }
 
 // request writes a claim on a new subject, or reads the latest one.

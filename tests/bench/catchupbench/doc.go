@@ -8,6 +8,7 @@
 // The time runs from the start of the follower's process until it has applied the last write. All
 // bytes that the other nodes send it meanwhile count, heartbeats and gossip too. The size of the log
 // is that of the encoded claims, and a snapshot has the size that the leader announces.
+// The number of elections is the rise of the Raft term in that time.
 //
 // It fails if the follower takes more than 1.5 times what the link needs for the bytes that were
 // sent, or if these are more than 1.2 times the size. A small size fails for the fixed costs alone.

@@ -71,6 +71,10 @@ func (p plan) measure(ctx context.Context, way string) (r result, err error) {
 		}
 	}
 
+	term, err := harness.HighestTerm(ctx, c.db, others[0]-1, others[1]-1)
+	if err != nil {
+		return r, err
+	}
 	var snapshot atomic.Int64
 	c.network.Impose(ctx, func(m relay.Message) relay.Fate {
 		if m.Kind == relay.Snapshot {
@@ -97,7 +101,9 @@ func (p plan) measure(ctx context.Context, way string) (r result, err error) {
 	if way == bySnapshot {
 		r.size = snapshot.Load()
 	}
-	return r, nil
+	lastTerm, err := harness.HighestTerm(ctx, c.db, 0, 1, 2)
+	r.elections = lastTerm - term
+	return r, err
 }
 
 // cluster is three nodes behind a relay. They have the relay's numbers, from 1.

@@ -3,6 +3,7 @@ package catchupbench
 import (
 	"errors"
 	"fmt"
+	"strconv"
 	"time"
 
 	"github.com/stemedb/stemedb/tests/testkit/relay"
@@ -16,6 +17,7 @@ type result struct {
 	link       relay.Link
 	size, sent int64
 	took       time.Duration
+	elections  int
 }
 
 func (r result) timeRatio() float64 { return r.took.Seconds() / r.link.Time(r.sent).Seconds() }
@@ -33,11 +35,12 @@ func (r result) check() error {
 	return errors.Join(missed...)
 }
 
-var heading = []string{"by", "size", "sent", "sent / size", "took", "the link needs", "took / needs"}
+var heading = []string{"by", "size", "sent", "sent / size", "took", "the link needs", "took / needs", "elections"}
 
 func (r result) row(way string) []string {
 	return []string{
 		way, fmt.Sprintf("%.1f MB", float64(r.size)/megabyte), fmt.Sprintf("%.1f MB", float64(r.sent)/megabyte), fmt.Sprintf("%.2f", r.byteRatio()),
 		fmt.Sprintf("%.1f s", r.took.Seconds()), fmt.Sprintf("%.1f s", r.link.Time(r.sent).Seconds()), fmt.Sprintf("%.2f", r.timeRatio()),
+		strconv.Itoa(r.elections),
 	}
 }
