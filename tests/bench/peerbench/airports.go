@@ -109,7 +109,7 @@ func onServer(ctx context.Context, t *trial) error {
 
 // again repeats the table and the load on a node that has the airports.
 func again(ctx context.Context, t *trial, claims int) error {
-	if _, err := t.cluster.waitIdle(); err != nil {
+	if err := t.cluster.waitIdle(); err != nil {
 		return err
 	}
 	table, err := t.stemectl().WriteTable(ctx)
@@ -138,7 +138,7 @@ func (t *trial) noteSearchable(ctx context.Context, m metric, began time.Time) (
 	if err != nil {
 		return 0, err
 	}
-	if _, err = t.cluster.waitFor(ctx, node.records); err == nil && node.hasSearch {
+	if err = t.cluster.waitFor(ctx, node.records); err == nil && node.hasSearch {
 		t.note(m, time.Since(began).Seconds())
 	}
 	return node.records, err

@@ -49,7 +49,7 @@ func TestBothVersionsLoadTheSameAirports(t *testing.T) {
 		"| " + airportsPrivate.label + " | at most 1 × version " + versions.Previous.Name + " |",
 	}
 	for _, g := range goals {
-		if g.metric.table != tableSpeed {
+		if g.metric.table != tableSpeed && g.metric.table != tableProcessor {
 			wanted = append(wanted, "| "+g.metric.label+" | "+g.relation)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/internal/localcluster"
 	"github.com/stemedb/stemedb/internal/timing"
 	"github.com/stemedb/stemedb/tests/bench/harness"
@@ -20,6 +21,8 @@ const (
 	// patience bounds every wait for a cluster.
 	patience  = 5 * time.Minute
 	pollEvery = 100 * time.Millisecond
+	// recheckAfter is short, because the wait for a follower counts against the rate of a load.
+	recheckAfter = 25 * time.Millisecond
 	// A cluster is idle when it takes less than idleShare of one processor. One
 	// that never gets there is given idleWithin.
 	idleShare  = 0.25
@@ -74,8 +77,7 @@ func (c *cluster) start(ctx context.Context, dir string) (err error) {
 			return err
 		}
 	}
-	_, err = c.waitFor(ctx, 0)
-	return err
+	return c.waitFor(ctx, 0)
 }
 
 func (c *cluster) close() error {
@@ -93,8 +95,8 @@ func (c *cluster) close() error {
 }
 
 // waitFor waits until there is a leader, and every live node holds exactly so many
-// records and can search them if it has search. It returns the leader's status.
-func (c *cluster) waitFor(ctx context.Context, records int) (status, error) {
+// records and can search them if it has search.
+func (c *cluster) waitFor(ctx context.Context, records int) error {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	for {
@@ -103,13 +105,13 @@ func (c *cluster) waitFor(ctx context.Context, records int) (status, error) {
 			if leader.hasSearch && records != c.indexed {
 				c.indexed, c.indexedAt = records, time.Now()
 			}
-			return leader, nil
+			return nil
 		}
 		if errors.Is(err, errSearchBehind) && c.searchAll(ctx) == nil {
 			continue
 		}
-		if timing.Sleep(ctx, pollEvery) != nil {
-			return status{}, err
+		if timing.Sleep(ctx, recheckAfter) != nil {
+			return err
 		}
 	}
 }
@@ -129,16 +131,34 @@ func (c *cluster) searchAll(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// awaitDisputes lets every node of StemeDB list its disputes. A node may do that so slowly by itself that it seems idle.
-func (c *cluster) awaitDisputes(ctx context.Context) error {
+// catchUp is waitFor, after which every node of StemeDB also brings its list of disputes and its tree
+// for proofs up to date. A node may do that so slowly by itself that it seems idle.
+func (c *cluster) catchUp(ctx context.Context, records int) error {
+	if err := c.waitFor(ctx, records); err != nil {
+		return err
+	}
+	if _, ours := c.protocol.(stemedb); !ours {
+		return nil
+	}
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	for _, n := range c.processes.Nodes {
-		if _, err := harness.AwaitDisputes(ctx, n); err != nil {
-			return err
-		}
+	errs := make([]error, c.size)
+	var waits sync.WaitGroup
+	for i, n := range c.processes.Nodes {
+		waits.Go(func() { errs[i] = awaitDisputesAndProofs(ctx, n) })
 	}
-	return nil
+	waits.Wait()
+	return errors.Join(errs...)
+}
+
+func awaitDisputesAndProofs(ctx context.Context, n *localcluster.Node) error {
+	if _, err := harness.AwaitDisputes(ctx, n); err != nil {
+		return err
+	}
+	return harness.Retry(ctx, n, func(db *client.Client) error {
+		_, err := db.Checkpoint(ctx, client.Consistency{})
+		return err
+	})
 }
 
 func (c *cluster) check(ctx context.Context, records int) (leader status, err error) {
@@ -167,9 +187,9 @@ func (c *cluster) processorSeconds() (float64, error) {
 	return harness.ProcessorSeconds(c.processes.Nodes...)
 }
 
-// waitIdle lets compactions and the like finish, and returns processorSeconds. It also collects
+// waitIdle lets compactions and the like finish. It also collects
 // the client's garbage, so that this does not fall into the next load.
-func (c *cluster) waitIdle() (float64, error) {
+func (c *cluster) waitIdle() error {
 	runtime.GC()
 	time.Sleep(searchPause - time.Since(c.indexedAt))
 	used, err := c.processorSeconds()
@@ -181,5 +201,20 @@ func (c *cluster) waitIdle() (float64, error) {
 			break
 		}
 	}
-	return used, err
+	return err
+}
+
+// idleProcessorSeconds waits until the cluster is idle, and returns the processor time of each node.
+func (c *cluster) idleProcessorSeconds() (seconds []float64, err error) {
+	if err := c.waitIdle(); err != nil {
+		return nil, err
+	}
+	for _, n := range c.processes.Nodes {
+		used, err := harness.ProcessorSeconds(n)
+		if err != nil {
+			return nil, err
+		}
+		seconds = append(seconds, used)
+	}
+	return seconds, nil
 }

@@ -63,8 +63,8 @@ func declare(flags *flag.FlagSet) func() (*config, error) {
 	only := flags.String("only", "", "some of "+strings.Join(workloadNames(), ",")+
 		"; the part before a hyphen stands for all that begin so; default: all that can run, except concurrent, searchable and tenfold")
 	flags.IntVar(&c.nodes, "nodes", 3, "nodes of each cluster, 1 or 3; concurrent and the airports always have one")
-	flags.IntVar(&c.rounds, "rounds", 5, "number of rounds; the tables show medians")
-	flags.DurationVar(&c.duration, "duration", 2*time.Second, "length of each load")
+	flags.IntVar(&c.rounds, "rounds", 5, "number of rounds; the tables show medians and ranges")
+	flags.DurationVar(&c.duration, "duration", 10*time.Second, "length of each load, without the time in which the nodes then catch up")
 	flags.IntVar(&c.valueBytes, "value", 256, "bytes of each value")
 	c.AddFlags(flags)
 	flags.StringVar(&c.etcd, nameEtcd, "", "path of etcd")
@@ -216,7 +216,7 @@ func (r *report) measure(ctx context.Context, c *config, progress io.Writer) err
 			s := r.systems[(round+i)%len(r.systems)]
 			t := trial{config: c, data: data, same: same, note: func(m metric, value float64) {
 				r.add(s.name, m, value)
-				if m.table != tableProcessor && m.table != tableSearch {
+				if m.table != tableBurst {
 					fmt.Fprintf(progress, "%4.0f s, round %d, %s, %s: %s\n", time.Since(began).Seconds(), round+1, s.title, m.label, number(value))
 				}
 			}}
@@ -240,7 +240,7 @@ func run(ctx context.Context, c *config, out, progress io.Writer) error {
 	}
 	err := results.measure(ctx, c, progress)
 	if err == nil {
-		fmt.Fprintf(out, "%s. Medians of %d rounds.\n", harness.Machine(), c.rounds)
+		fmt.Fprintf(out, "%s. Medians of %d rounds, with the least and the most.\n", harness.Machine(), c.rounds)
 	} else {
 		fmt.Fprintf(out, "%s. The run is incomplete, so these are medians of fewer than %d rounds.\n", harness.Machine(), c.rounds)
 	}

@@ -16,9 +16,9 @@
 //   - One HTTP client sends the same values to all of them. Writes are signed and
 //     encoded before the clock starts. Each version of StemeDB gets its batches in the
 //     form that its own Go client sends.
-//   - After each load the cluster finishes what it has put off, such as search indexing and
-//     the list of disputes, and that counts towards the processor time of the load. Reads
-//     wait for both meanwhile, so that the work does not pause.
+//   - The clock of a load of writes runs until every node has done what it has put off: the
+//     search index, the list of disputes and the tree for proofs. Reads wait for these, so
+//     that the work does not pause. Processor time counts until the nodes are idle again.
 //   - After each load every live node must hold exactly as many records as were
 //     acknowledged, and a sample is read back. A failed request fails the run,
 //     except while the leader is being replaced.
@@ -29,7 +29,8 @@
 //
 //   - etcd is reached through its JSON gateway, an extra hop that its gRPC clients avoid.
 //   - rqlite neither verifies the signatures that it stores nor indexes words.
-//   - On a busy machine StemeDB puts off search indexing until the load has ended.
+//   - Nobody searches during a load, so a question that gets several claims may be indexed only once.
+//   - The leader learns the truth model on a timer, which counts only if it falls into a load.
 //   - Loads are short and clusters are new, so there are few compactions or snapshots, and
 //     StemeDB's writer finds recent questions in its cache.
 package peerbench

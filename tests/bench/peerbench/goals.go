@@ -41,6 +41,8 @@ var goals = []goal{
 	ofOneCopy(copiesSeconds, 12),
 	ofOneCopy(copiesClient, 2),
 	ofOneCopy(copiesNode, 2),
+	{costOf(batchesOf100), atMost, 0.8, cell{nameBaseline, costOf(batchesOf100)}},
+	{busiestOf(batchesOf100), atMost, 0.8, cell{nameBaseline, busiestOf(batchesOf100)}},
 	ofBaseline(rateOf(batchesOf10), atLeast),
 	ofBaseline(rateOf(batchesOf100), atLeast),
 	ofBaseline(rateOf(writesBy1), atLeast),

@@ -56,7 +56,7 @@ func TestGoalsAreJudgedByRatiosOfMedians(t *testing.T) {
 	var out strings.Builder
 	r.print(&out)
 	for _, want := range []string{
-		"| writes, 1 client (per second) | 1,000 | 1,200 | 1,200 | 1.20 | 1.00 |",
+		"| writes, 1 client (per second) | 1,000 (900 to 9,000) | 1,200 (1,000 to 1,300) | 1,200 (10.0 to 1,300) | 1.20 | 1.00 |",
 		"| at least 1 × 0.4 | 1.000 × | 0.01 to 1.00 | met |",
 		"| at least 1 × 0.4 | 0.990 × | 0.99 to 0.99 | **missed** |",
 		"| at most 1 × 0.4 | 1.050 × | 1.05 to 1.05 | **missed** |",
@@ -82,6 +82,9 @@ func TestALossAgainstTheBaselineMissesItsGoal(t *testing.T) {
 		own    float64 // where the baseline has 100
 		want   string
 	}{
+		{costOf(batchesOf100), 80, "met"},
+		{costOf(batchesOf100), 81, "**missed**"},
+		{busiestOf(batchesOf100), 81, "**missed**"},
 		{concurrentReads, 100, "met"},
 		{concurrentReads, 101, "**missed**"},
 		{airportsListedBoth, 100, "met"},
@@ -183,7 +186,7 @@ func TestEveryWorkloadRunsAgainstStemeDB(t *testing.T) {
 	if err := run(t.Context(), c, &out, t.Output()); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{batchesOf100, p99WithWrites.label, failoverGap.label, tableProcessor, tableSearch, "Skipped airports: no folder"} {
+	for _, want := range []string{batchesOf100, p99WithWrites.label, failoverGap.label, busiestOf(batchesOf100).label, tableBurst, "Skipped airports: no folder"} {
 		if !shows(&out, want) {
 			t.Errorf("no %q in:\n%s", want, &out)
 		}

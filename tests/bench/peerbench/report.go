@@ -15,9 +15,9 @@ import (
 
 // The tables, by the heading of their first column.
 const (
-	tableSpeed     = "load"
-	tableProcessor = "processor time of the servers (µs per record)"
-	tableSearch    = "search has caught up after (s)"
+	tableSpeed     = "sustained rates, and latencies"
+	tableProcessor = "processor time for a record, with derived work"
+	tableBurst     = "rates while derived work is put off"
 	tableAirports  = "the airports on one node"
 	tableTenfold   = "more airports"
 )
@@ -62,7 +62,7 @@ func (r *report) ratio(m metric, to string) (float64, bool) {
 }
 
 func (r *report) print(w io.Writer) {
-	for _, table := range []string{tableSpeed, tableProcessor, tableSearch, tableAirports, tableTenfold} {
+	for _, table := range []string{tableSpeed, tableProcessor, tableBurst, tableAirports, tableTenfold} {
 		heading, rows := r.table(table)
 		harness.PrintTable(w, heading, rows)
 	}
@@ -88,7 +88,7 @@ func (r *report) table(name string) (heading []string, rows [][]string) {
 	for _, s := range r.systems {
 		column(s.title, func(m metric) string {
 			if values := r.values[cell{s.name, m}]; len(values) > 0 {
-				return number(loadtest.Median(values))
+				return withSpread(values)
 			}
 			return ""
 		})
@@ -112,6 +112,15 @@ func (r *report) readersRatios() (rows [][]string) {
 		}
 	}
 	return rows
+}
+
+// withSpread is the median of some rounds, followed by the least and the most if there are several.
+func withSpread(values []float64) string {
+	median := number(loadtest.Median(values))
+	if len(values) == 1 {
+		return median
+	}
+	return fmt.Sprintf("%s (%s to %s)", median, number(slices.Min(values)), number(slices.Max(values)))
 }
 
 func number(value float64) string {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"slices"
-	"time"
 
 	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
 	"github.com/stemedb/stemedb/tests/bench/harness"
@@ -63,7 +62,7 @@ func runWorkloads(ctx context.Context, t *trial) error {
 }
 
 func (t *trial) verify(ctx context.Context) error {
-	if _, err := t.cluster.waitFor(ctx, t.stored); err != nil {
+	if err := t.cluster.waitFor(ctx, t.stored); err != nil {
 		return err
 	}
 	sample := t.readLoad(t.toLeader)
@@ -121,35 +120,4 @@ func (t *trial) measure(ctx context.Context, l load) (*loadtest.Measurement, err
 		t.stored += int(m.Operations) * l.batch
 	}
 	return m, err
-}
-
-// throughput runs a closed loop, and notes its rate and what it costs.
-func (t *trial) throughput(ctx context.Context, label string, l load) error {
-	before, err := t.cluster.waitIdle()
-	if err != nil {
-		return err
-	}
-	l.Duration = t.config.duration
-	m, err := t.measure(ctx, l)
-	if err != nil {
-		return err
-	}
-	ended := time.Now()
-	leader, err := t.cluster.waitFor(ctx, t.stored)
-	if err != nil {
-		return err
-	}
-	if leader.hasSearch && l.batch > 0 {
-		t.note(metric{tableSearch, label}, time.Since(ended).Seconds())
-		if err := t.cluster.awaitDisputes(ctx); err != nil {
-			return err
-		}
-	}
-	after, err := t.cluster.waitIdle()
-	if err != nil {
-		return err
-	}
-	t.note(rateOf(label), m.PerSecond)
-	t.note(metric{tableProcessor, label}, (after-before)*1e6/float64(int(m.Operations)*m.ItemsPerOperation))
-	return nil
 }

@@ -50,8 +50,6 @@ var (
 	concurrentWrites = metric{tableSpeed, "load-test: p99 of those writes (ms)"}
 )
 
-func rateOf(label string) metric { return metric{tableSpeed, label + " (per second)"} }
-
 const (
 	failoverWorkload = "failover"
 	concurrentJob    = "concurrent"
@@ -133,7 +131,7 @@ func latency(ctx context.Context, t *trial) error {
 	if err != nil {
 		return err
 	}
-	if _, err := t.cluster.waitIdle(); err != nil {
+	if err := t.cluster.waitIdle(); err != nil {
 		return err
 	}
 	alone, err := steady(reading)
@@ -196,7 +194,7 @@ func failover(ctx context.Context, t *trial) error {
 	if err != nil {
 		return err
 	}
-	if _, err := t.cluster.waitIdle(); err != nil {
+	if err := t.cluster.waitIdle(); err != nil {
 		return err
 	}
 	m, err := t.measure(ctx, l)
