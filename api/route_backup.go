@@ -23,7 +23,7 @@ func backupRoute() route {
 	return route{
 		method: http.MethodGet, path: "/v1/cluster/backup", access: auth.Backup, handler: (*Server).backup, // holds everything, hashes of keys included
 		id: "backup", tag: tagCluster, summary: "A backup of this node, as one stream",
-		description: "A tar archive of segments with the manifest as the last file; docs/operate/backup.md gives the format. The state is that of exactly one log index, and holds every write that was acknowledged before the request unless `consistency` says otherwise. A stream without the manifest is none: it was cut off. A node sends one backup at a time.",
+		description: "A tar archive of segments with the manifest as the last file; docs/reference/backups.md gives the format. The state is that of exactly one log index, and holds every write that was acknowledged before the request unless `consistency` says otherwise. A stream without the manifest is none: it was cut off. A node sends one backup at a time.",
 		params: slices.Concat([]paramDoc{
 			{in: inQuery, name: "kind", schema: `{"type":"string","enum":["full","log"],"default":"full"}`, description: "The state, or the log's entries after `after`."},
 			{in: inQuery, name: "after", schema: `{"type":"integer","minimum":0,"default":0}`, description: "With kind=log: the index that the backup before ends with. 0: everything that the log still holds."},

@@ -59,7 +59,7 @@ NAMESPACE.svc.DOMAIN. Further names follow after commas. See docs/operate/kubern
 	flags.StringSliceVar(&r.Voters, "voter", nil, "read replicas that are to vote from now on")
 	flags.StringArrayVar(&r.Settings, "set", nil, "setting for all nodes, as NAME=VALUE; NAME= removes it")
 	flags.StringSliceVar(&r.Rotate, "rotate", nil, "take the next of three steps that replace the authority, the gossip-key or both")
-	flags.BoolVar(&r.Force, "force", false, "take that step without asking the nodes whether they have taken the one before")
+	flags.BoolVar(&r.Force, "force", false, "take the step of --rotate without asking the nodes whether they have taken the one before")
 	flags.BoolVar(&r.Found, "found", false, "write bundles that found the cluster, if it has never started")
 	flags.StringVar(&r.Adopt, "adopt", "", "folder with ca, gossip.key and root.key of a running cluster that was set up by hand")
 	cmd.MarkFlagsMutuallyExclusive("found", "adopt", "rotate")

@@ -638,7 +638,7 @@ export interface paths {
         };
         /**
          * A backup of this node, as one stream
-         * @description A tar archive of segments with the manifest as the last file; docs/operate/backup.md gives the format. The state is that of exactly one log index, and holds every write that was acknowledged before the request unless `consistency` says otherwise. A stream without the manifest is none: it was cut off. A node sends one backup at a time. With authentication on: the role backup or admin.
+         * @description A tar archive of segments with the manifest as the last file; docs/reference/backups.md gives the format. The state is that of exactly one log index, and holds every write that was acknowledged before the request unless `consistency` says otherwise. A stream without the manifest is none: it was cut off. A node sends one backup at a time. With authentication on: the role backup or admin.
          */
         get: operations["backup"];
         put?: never;
