@@ -142,6 +142,7 @@ func (r *factReader) readValues(f *facts) error {
 			f.values = append(f.values, v.Value)
 		}
 	}
+	f.values = slices.Grow(f.values, len(f.claims))
 	for _, claim := range f.claims {
 		f.values = append(f.values, claim.Object)
 	}
@@ -182,8 +183,12 @@ func (r *factReader) readSources(f *facts) error {
 		if err != nil {
 			return err
 		}
+		if len(claim.SourceMetadata) == 0 {
+			f.add(fieldTitle, title)
+			continue
+		}
 		var cited struct{ Title, Source any }
-		if len(claim.SourceMetadata) > 0 && json.Unmarshal(claim.SourceMetadata, &cited) == nil {
+		if json.Unmarshal(claim.SourceMetadata, &cited) == nil {
 			for _, name := range []any{cited.Title, cited.Source} {
 				if text, ok := name.(string); ok {
 					f.add(fieldCitation, truncate(text, assertion.MaxNameBytes))

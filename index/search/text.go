@@ -32,6 +32,31 @@ var stopWords = func() map[string]bool {
 // tokenize splits a text into words without accents, keeping their case. A decimal number is one
 // token, and so is a run of characters in a script that is written without spaces.
 func tokenize(text string) (tokens []string) {
+	tokens = slices.Grow(tokens, min(len(text)/2, strings.Count(text, " ")+1))
+	// Most words are only ASCII letters and digits between spaces, and so are tokens as they stand.
+	start := 0
+	for i := 0; i <= len(text); i++ {
+		switch {
+		case i == len(text) || text[i] == ' ':
+			if start < i {
+				tokens = append(tokens, text[start:i])
+			}
+			start = i + 1
+		case 'a' <= text[i]|0x20 && text[i]|0x20 <= 'z', '0' <= text[i] && text[i] <= '9':
+		case text[i] >= utf8.RuneSelf:
+			return appendTokens(tokens, text[start:])
+		default:
+			word, _, _ := strings.Cut(text[start:], " ")
+			tokens = appendTokens(tokens, word)
+			i = start + len(word)
+			start = i + 1
+		}
+	}
+	return tokens
+}
+
+// appendTokens applies the rules of tokenize to each character of a text.
+func appendTokens(tokens []string, text string) []string {
 	ascii := !strings.ContainsFunc(text, func(r rune) bool { return r >= utf8.RuneSelf })
 	var runes []rune
 	if ascii {

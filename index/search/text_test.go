@@ -23,6 +23,24 @@ func TestCommonScriptAgreesWithUnicode(t *testing.T) {
 	}
 }
 
+func TestTakingPlainWordsWholeChangesNoToken(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 2))
+	pieces := []string{" ", " ", " ", "word", "C", "1", ".", "+", "#", "é", "\u0301", "\u3099", "中", "가", "ا", "ﬁ", "☂", "\xff"}
+	for range 50_000 {
+		text := ""
+		for range random.IntN(12) {
+			if random.IntN(4) == 0 {
+				text += string(random.Int32N(128))
+			} else {
+				text += pieces[random.IntN(len(pieces))]
+			}
+		}
+		if got, want := tokenize(text), appendTokens(nil, text); !slices.Equal(got, want) {
+			t.Fatalf("%+q has the tokens %+q, but %+q character by character", text, got, want)
+		}
+	}
+}
+
 func TestTokensDoNotDependOnTheNormalForm(t *testing.T) {
 	random, alphabet := rand.New(rand.NewPCG(1, 2)), []rune("aé1.+ C가각ᅡᆨㄱ㈎中パ゙اآئَٓـﬁ\u200d\u0301")
 	for range 5000 {
