@@ -19,6 +19,9 @@ const (
 	aheadBytes      = 4 << 20
 )
 
+// aheadBlock is the size of the blocks that hold what was read ahead.
+const aheadBlock = 16 << 10
+
 // readAheadBuffer is what the last ReadAhead has read. The next one uses its memory again.
 type readAheadBuffer struct {
 	questions []aheadQuestion
@@ -28,7 +31,9 @@ type readAheadBuffer struct {
 	// claims has those of one question after the other, newest first, and byLog is room for sorting them.
 	claims []aheadClaim
 	byLog  []*aheadClaim
-	stored []byte
+	// blocks hold the stored claims and states. The first usedBlocks are in use, and keptBytes counts all that was kept.
+	blocks                [][]byte
+	usedBlocks, keptBytes int
 	// hasStates says that the states of the questions have been read.
 	hasStates bool
 	// walks counts the iterators that are open on the claims.
@@ -75,7 +80,13 @@ func (a *readAheadBuffer) emptied() *readAheadBuffer {
 	}
 	clear(a.indexByKey)
 	clear(a.subjects)
-	a.questions, a.claims, a.byLog, a.stored, a.hasStates = a.questions[:0], a.claims[:0], a.byLog[:0], a.stored[:0], false
+	a.questions = a.questions[:0]
+	clear(a.claims) // which may hold copies outside the blocks
+	a.claims = a.claims[:0]
+	a.byLog = a.byLog[:0]
+	a.usedBlocks = 0
+	a.keptBytes = 0
+	a.hasStates = false
 	return a
 }
 
@@ -174,7 +185,7 @@ func (v *View) fetchAhead() error {
 	slices.SortFunc(a.byLog, func(x, y *aheadClaim) int { return bytes.Compare(y.order[8:], x.order[8:]) })
 	var last assertion.Position
 	for _, claim := range a.byLog {
-		if len(a.stored) > aheadBytes {
+		if a.keptBytes > aheadBytes {
 			break
 		}
 		s := claim.order.seq()
@@ -196,9 +207,22 @@ func (v *View) fetchAhead() error {
 	return nil
 }
 
+// keep returns a copy that lasts until the buffer is emptied. One growing slice would copy each claim several times.
 func (a *readAheadBuffer) keep(raw []byte) []byte {
-	a.stored = append(a.stored, raw...)
-	return slices.Clip(a.stored[len(a.stored)-len(raw):])
+	a.keptBytes += len(raw)
+	if len(raw) > aheadBlock/4 {
+		return bytes.Clone(raw)
+	}
+	if a.usedBlocks == 0 || len(a.blocks[a.usedBlocks-1])+len(raw) > aheadBlock {
+		if a.usedBlocks == len(a.blocks) {
+			a.blocks = append(a.blocks, make([]byte, 0, min(a.keptBytes, aheadBlock))) // only the first one grows
+		}
+		a.blocks[a.usedBlocks] = a.blocks[a.usedBlocks][:0]
+		a.usedBlocks++
+	}
+	block := append(a.blocks[a.usedBlocks-1], raw...)
+	a.blocks[a.usedBlocks-1] = block
+	return slices.Clip(block[len(block)-len(raw):])
 }
 
 // beginAhead makes an iterator walk the claims of ReadAhead. It reports false if they are not those of its filter.

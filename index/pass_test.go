@@ -18,7 +18,12 @@ func readsOn(v *View, q assertion.Question, asOf *uint64, timed bool) string {
 	}
 	names, joins, aliasErr := v.Aliases(q.Subject)
 	source, sourceErr := v.Source(assertion.Hash{7})
-	return printed(hashes, scanned, truncated, err, names, logIndexes(joins, aliasErr), logIndexOf(source.Source, sourceErr), printed(v.CountValues(q.Subject, q.Predicate)),
+	var positions []assertion.Position
+	complete, walkErr := v.WalkQuestion(q.Subject, q.Predicate, func(at assertion.Position) bool {
+		positions = append(positions, at)
+		return len(positions) < 10
+	})
+	return printed(positions, complete, walkErr) + printed(hashes, scanned, truncated, err, names, logIndexes(joins, aliasErr), logIndexOf(source.Source, sourceErr), printed(v.CountValues(q.Subject, q.Predicate)),
 		printed(v.StatedPredicates(q.Subject, 9)), printed(v.HasAliases()), logIndexOf(v.Predicate(q.Predicate)), logIndexOf(v.Settlement(q.Subject, q.Predicate)))
 }
 
@@ -124,6 +129,28 @@ func TestReadingAheadTakesEachKeyOnce(t *testing.T) {
 	})
 	if claims := 3.0 * 20; keys > 2*claims+2 {
 		t.Errorf("%v keys were read for %v claims", keys, claims)
+	}
+}
+
+func TestWhatIsReadAheadStaysIntactAndItsBlocksAreUsedAgain(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 2))
+	sizes := []int{0, 1, 500, aheadBlock / 4, aheadBlock/4 + 1, aheadBlock + 1}
+	var buffer *readAheadBuffer
+	for range 30 {
+		buffer = buffer.emptied()
+		var kept, want [][]byte
+		for i := range random.IntN(100) {
+			raw := slices.Repeat([]byte{byte(i + 1)}, sizes[random.IntN(len(sizes))])
+			want = append(want, slices.Clone(raw))
+			kept = append(kept, buffer.keep(raw))
+			clear(raw)
+		}
+		if !slices.EqualFunc(kept, want, slices.Equal) {
+			t.Fatal("a copy has changed")
+		}
+		if total := len(slices.Concat(want...)); buffer.keptBytes != total || len(buffer.blocks) > 100/4 {
+			t.Fatalf("%d bytes are counted as %d, and there are %d blocks", total, buffer.keptBytes, len(buffer.blocks))
+		}
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -43,6 +44,11 @@ func (v *View) WalkQuestion(subject, predicate string, visit func(assertion.Posi
 			visit(e.seq().position())
 		}
 		return true, nil
+	}
+	if v.hasReadAhead(q) {
+		listed, _ := v.pass.ahead.find(q)
+		stops := func(c aheadClaim) bool { return !visit(c.order.seq().position()) }
+		return !slices.ContainsFunc(v.pass.ahead.claims[listed.from:listed.to], stops), nil
 	}
 	complete = true
 	err = v.db.walkGroups(v.snapshot, key(spaceQuestion, q), orderLen, func(k, _ []byte) (bool, error) {
