@@ -47,13 +47,17 @@ func (j *judge) followsItsRivals(witnessed *statement) bool {
 		if s.agent != witnessed.agent && !agrees && !j.in.Rules.IsUnknown(s.value) {
 			return false
 		}
+		prevails := s.claim.Timestamp > witnessed.claim.Timestamp && s.claim.Confidence > witnessed.claim.Confidence
+		if rivals && !prevails { // one rival is enough, and comparing values is most of the work
+			continue
+		}
 		together := s.list != "" && s.list == witnessed.list
 		opposite := s.value == witnessed.value && s.denies != witnessed.denies
 		other := !s.denies && !witnessed.denies && !together && j.values.exclude(s.value, witnessed.value)
 		if !opposite && !other {
 			continue
 		}
-		if s.claim.Timestamp > witnessed.claim.Timestamp && s.claim.Confidence > witnessed.claim.Confidence {
+		if prevails {
 			return false
 		}
 		rivals = true
