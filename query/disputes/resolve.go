@@ -162,7 +162,7 @@ func (p *stalePlanner) plan(questions []assertion.Question, stale staleSet) ([]s
 		q.predicates = predicate.names
 		q.description = predicate.description
 		if err == nil && predicate.ordinary && !decided && !p.retracted {
-			q.lone, err = p.loneClaim(q)
+			q.lone, err = p.r.LoneClaim(subjects, q.predicates)
 		}
 		if err != nil {
 			return nil, err
@@ -186,8 +186,9 @@ func (p *stalePlanner) predicate(name string) (stalePredicate, error) {
 	if err := cmp.Or(err, unread); err != nil {
 		return stalePredicate{}, err
 	}
-	known := stalePredicate{names: names, ordinary: !assertion.IsReserved(names[0]) && (description == nil || description.Entry.Lens == "")}
+	known := stalePredicate{names: names, ordinary: query.IsOrdinary(names[0], nil)}
 	if description != nil {
+		known.ordinary = query.IsOrdinary(names[0], description.Entry)
 		known.description = &description.Commit.Position
 	}
 	p.predicates[name] = known
@@ -197,25 +198,8 @@ func (p *stalePlanner) predicate(name string) (stalePredicate, error) {
 // entity returns the names of a subject, and whether a question was ever decided under one of them.
 func (p *stalePlanner) entity(subject string) (names []string, decided bool, err error) {
 	names, err = query.SubjectField.Joined(p.r, subject)
-	decided = len(names) >= assertion.MaxEntityNames // it may be read with further names
-	for i := 0; i < len(names) && !decided && err == nil; i++ {
-		decided, err = p.r.View.HasSettlements(names[i])
+	if err == nil {
+		decided, err = p.r.MayBeDecided(names)
 	}
 	return names, decided, err
-}
-
-// loneClaim returns the names of a question's claim if that is plain and the only one.
-func (p *stalePlanner) loneClaim(q *staleQuestion) (lone assertion.Question, _ error) {
-	for _, subject := range q.subjects {
-		for _, predicate := range q.predicates {
-			claims, plain, err := p.r.View.PlainClaims(subject, predicate)
-			if err != nil || !plain || claims > 1 || claims == 1 && lone.Subject != "" {
-				return assertion.Question{}, err
-			}
-			if claims == 1 {
-				lone = assertion.Question{Subject: subject, Predicate: predicate}
-			}
-		}
-	}
-	return lone, nil
 }

@@ -379,10 +379,14 @@ func (t *Table) row(r query.Reader, name string) (row tableRow, err error) {
 	if err != nil {
 		return row, err
 	}
+	subjects, err := t.loneSubjects(r, name)
+	if err != nil {
+		return row, err
+	}
 	row.cells = make(map[string]v1.TableCell, len(predicates))
 	for _, predicate := range predicates {
 		a := t.req.About(name, predicate)
-		q, resolution, err := r.ResolveOneOfMany(a, t.req.Lens)
+		q, resolution, err := t.resolveCell(r, a, subjects)
 		if err == nil && resolution.Judgement.Verdict != lens.Unclaimed {
 			row.cells[predicate], err = t.cell(r, a, &q, resolution, &row)
 		}

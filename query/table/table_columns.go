@@ -40,11 +40,14 @@ func (t *Table) header(entities pass.Walk) (_ *v1.TableHeader, sample pass.Walk,
 	}
 	header := &v1.TableHeader{Columns: []v1.TableColumn{}, Lens: t.req.Lens.Name(), Index: t.r.Index()}
 	for _, name := range names {
-		_, description, err := t.r.PredicateNames(name)
+		joined, description, err := t.r.PredicateNames(name)
 		if err != nil {
 			return nil, nil, err
 		}
 		t.columns[name] = newTableColumn(name, description, t.req.Typed)
+		if query.IsOrdinary(joined[0], description) && (description == nil || description.Prefer == nil) { // a cell names its rule
+			t.columns[name].loneNames = joined
+		}
 		header.Columns = append(header.Columns, t.columns[name].TableColumn)
 	}
 	return header, sample, nil
