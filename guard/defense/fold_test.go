@@ -13,6 +13,26 @@ func skeleton(folded string) string {
 	return string(appendSkeleton(nil, appendDecomposed(nil, []byte(folded))))
 }
 
+func TestARunOfLettersIsWrittenLikeEachOfThem(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		var atOnce, singly skeletonWriter
+		for _, run := range rapid.SliceOf(rapid.StringMatching(`[a-z0-9]{1,4}`)).Draw(t, "runs") {
+			after := rapid.SampledFrom([]string{"", " a", "é", "@"}).Draw(t, "after")
+			n := atOnce.letters([]byte(run + after))
+			for _, r := range run {
+				singly.letter(r)
+			}
+			if rapid.Bool().Draw(t, "ends") {
+				atOnce.endWord()
+				singly.endWord()
+			}
+			if n != len(run) || string(atOnce.out) != string(singly.out) {
+				t.Fatalf("%d bytes of %q gave %q, want %q", n, run+after, atOnce.out, singly.out)
+			}
+		}
+	})
+}
+
 func TestSkeleton(t *testing.T) {
 	for in, want := range map[string]string{
 		"ignore all":                 "ignore all",

@@ -1,5 +1,7 @@
 package defense
 
+import "github.com/cespare/xxhash/v2"
+
 // The 64-bit FNV-1a constants, http://www.isthe.com/chongo/tech/comp/fnv/.
 const (
 	fnvOffset = 14695981039346656037
@@ -14,13 +16,6 @@ func mix(x uint64) uint64 {
 	return x ^ x>>31
 }
 
-// hashText returns the FNV-1a hash of s, mixed. It identifies texts within one
-// agent's memory, where a collision made on purpose would only make two texts of
-// that agent count as one.
-func hashText[T string | []byte](s T) uint64 {
-	h := uint64(fnvOffset)
-	for i := range len(s) {
-		h = (h ^ uint64(s[i])) * fnvPrime
-	}
-	return mix(h)
-}
+// hashText identifies texts within one agent's memory, where a collision made on purpose would only
+// make two texts of that agent count as one.
+func hashText[T string | []byte](s T) uint64 { return xxhash.Sum64([]byte(s)) }

@@ -114,6 +114,9 @@ func (s *tokenScan) entropy() float64 {
 	}
 	n, sum := float64(s.sound), 0.0
 	for _, count := range s.counts['0':] { // no digit or letter is below it
+		if count == 0 {
+			continue
+		}
 		if count < uint32(len(countLog)) {
 			sum += countLog[count]
 		} else {

@@ -20,9 +20,8 @@ const spacedLetters = 4
 func appendSkeleton(out, folded []byte) []byte {
 	s := skeletonWriter{out: slices.Grow(out, len(folded)+1)}
 	for i := 0; i < len(folded); {
-		if n := asciiLetters(folded[i:]); n > 0 {
-			s.letters(folded[i : i+n])
-			i += n
+		if tokenByte[folded[i]] != 0 {
+			i += s.letters(folded[i:])
 			continue
 		}
 		r, size := utf8.DecodeRune(folded[i:])
@@ -54,16 +53,6 @@ func appendSkeleton(out, folded []byte) []byte {
 	return s.out
 }
 
-// asciiLetters returns how many ASCII letters and digits s starts with.
-func asciiLetters(s []byte) int {
-	for i := range len(s) {
-		if tokenByte[s[i]] == 0 {
-			return i
-		}
-	}
-	return len(s)
-}
-
 // skeletonWriter builds the words one by one.
 type skeletonWriter struct {
 	out []byte
@@ -89,19 +78,25 @@ func (s *skeletonWriter) startWord() {
 	s.start = len(s.out)
 }
 
-// letters adds lower-case ASCII letters and digits.
-func (s *skeletonWriter) letters(text []byte) {
+// letters adds the lower-case ASCII letters and digits that a text starts with, and returns their number.
+func (s *skeletonWriter) letters(text []byte) (n int) {
 	s.startWord()
-	s.runes += len(text)
-	for i := range len(text) {
-		if isLower(text[i]) {
-			s.alpha = true
-		} else {
-			s.coded = true
+	digits := 0
+	for ; n < len(text); n++ {
+		if isLower(text[n]) {
+			continue
 		}
+		if tokenByte[text[n]] == 0 {
+			break
+		}
+		digits++
 	}
-	s.out = append(s.out, text...)
+	s.runes += n
+	s.alpha = s.alpha || digits < n
+	s.coded = s.coded || digits > 0
+	s.out = append(s.out, text[:n]...)
 	s.latin = true
+	return n
 }
 
 func (s *skeletonWriter) letter(r rune) {
