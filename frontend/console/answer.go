@@ -5,6 +5,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/frontend/presentation"
 	"github.com/stemedb/stemedb/internal/series"
 )
 
@@ -18,7 +19,7 @@ func (a answer) Question() question { return question{a.Subject, a.Predicate} }
 func (a answer) Word() verdict { return verdict(a.Verdict) }
 
 // NeedsAttention reports whether the question waits for a person, which it does not if a standing rule decides it.
-func (a answer) NeedsAttention() bool { return a.Word().Waits() && !a.Rule.Decides() }
+func (a answer) NeedsAttention() bool { return presentation.Waits(a.Verdict, a.Rule) }
 
 // Numeric reports whether the answer consists of numbers. A text of digits may be a code, and is none.
 func (a answer) Numeric() bool {

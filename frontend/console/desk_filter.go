@@ -10,6 +10,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/presentation"
 )
 
 // offeredSources bounds the registered sources that the filter offers besides those on the page.
@@ -57,7 +58,7 @@ func (w *workView) offerFilters() {
 	if found, err := v.counts("", v.consistency()); err == nil {
 		for _, p := range found.Predicates {
 			if waiting := p.Counts.Open; waiting > 0 {
-				offer(&w.Predicates, p.Predicate, clip(50, words(p.Predicate))+" ("+digits(waiting)+")")
+				offer(&w.Predicates, p.Predicate, clip(50, words(p.Predicate))+" ("+presentation.Digits(waiting)+")")
 			}
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/presentation"
 )
 
 // recurringEntry is two values that stand against each other in several disputes.
@@ -22,18 +23,17 @@ func pairID(a, b string) string { return "p-" + digest(min(a, b), max(a, b)) }
 
 func (w *workView) recurringValues(string) (string, error) {
 	v, query := w.v, w.Filter.query(w.v)
-	query.Limit = entriesPerPage
+	query.Limit = v1.MaxLimit
 	found, err := v.api.Recurring(v.ctx, query)
 	if err != nil {
 		return "", err
 	}
+	w.LeftOut = presentation.KeepJoinable(found, entriesPerPage)
 	w.Total, w.Index, w.Recurring = found.Total, found.Index, found
 	for _, p := range found.Pairs {
 		predicate := p.Predicates[0]
 		e := recurringEntry{RecurringPair: p, ID: pairID(p.Values[0], p.Values[1]) + digest(predicate), Back: w.Here}
-		if p.Obstacle != "" { // two values with the same text may be listed without one
-			e.ID += digest(p.Obstacle)
-		} else if v.Reviewer() {
+		if v.Reviewer() {
 			e.Choices = []assertion.Alias{
 				{Name: p.Values[1], Canonical: p.Values[0], Predicate: predicate},
 				{Name: p.Values[0], Canonical: p.Values[1], Predicate: predicate},

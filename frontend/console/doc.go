@@ -14,6 +14,7 @@
 //
 // Invariants:
 //   - A page prints the v1.Answer that the API gives, and works out no answer, verdict or reason.
+//   - What a terminal shows too follows the rules of package presentation.
 //   - A form that decides names the last decision that its page has shown, and so replaces no other.
 //   - Stored text reaches a page only through html/template, after clip or visible, and
 //     inside an element that isolates its direction.

@@ -9,6 +9,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/presentation"
 )
 
 const hitsPerPage = 20
@@ -59,6 +60,9 @@ func (v *visit) search(text string) (*findView, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := presentation.RenameHits(v.ctx, v.api, found.Hits, v.consistency()); err != nil {
+		return nil, err
+	}
 	view := &findView{Heading: count(found.Total, "result"), Notes: found.Warnings, Unmatched: found.Unmatched, Next: v.next(found.NextCursor)}
 	if found.Truncated {
 		view.Heading = "Up to " + view.Heading
@@ -66,7 +70,7 @@ func (v *visit) search(text string) (*findView, error) {
 	for _, one := range found.Hits {
 		unanswered := &v1.Answer{Subject: one.Subject, Predicate: one.Predicate, Verdict: v1.VerdictNone}
 		h := hit{answer: answer{cmp.Or(one.Answer, unanswered)}, Date: one.Newest, Drawn: one.Drawn, Reply: one.Reply}
-		h.Subject = cmp.Or(one.RowKey, h.Subject)
+		h.Subject = one.Subject
 		v.noteLabel(one.RowKey, one.Label)
 		if one.Value != nil && !strings.HasPrefix(h.Answer.Text, one.Value.Text) {
 			h.Matched = &answerValue{*one.Value, one.Standing}
@@ -88,7 +92,19 @@ func (v *visit) searchByPrefix(text string) (*findView, error) {
 		Heading: "Subjects that begin with your text", Next: v.next(claims.NextCursor),
 		Notes: []string{"The search index of this node is switched off or being rebuilt, so spelling must match exactly"},
 	}
-	answers, err := v.answers(questionsOf(v.withoutInternalClaims(claims.Assertions)))
+	found := v.withoutInternalClaims(claims.Assertions)
+	subjects := make([]string, len(found))
+	for i := range found {
+		subjects[i] = found[i].Subject
+	}
+	joined, err := presentation.ReadJoined(v.ctx, v.api, subjects, v.consistency())
+	if err != nil {
+		return nil, err
+	}
+	for i := range found {
+		found[i].Subject = joined.Name(found[i].Subject)
+	}
+	answers, err := v.answers(questionsOf(found))
 	for _, a := range answers {
 		view.Hits = append(view.Hits, hit{answer: a, Date: a.Newest})
 	}

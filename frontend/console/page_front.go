@@ -5,6 +5,7 @@ import (
 	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 )
 
@@ -27,6 +28,10 @@ type frontView struct {
 	Disputes         string
 	Imports          []v1.Import
 	Memories         []memoryRow
+	// HasPairs says that a job has proposed doubtful matches. Counting the unanswered ones takes too many reads for this page.
+	HasPairs bool
+	// Quarantined counts the claims that this visitor could release.
+	Quarantined int
 }
 
 // Empty reports whether there are known to be no answers.
@@ -68,7 +73,23 @@ func frontPage(v *visit) (*page, error) {
 			return nil, err
 		}
 		view.Imports = imports.Imports
+		if err := view.findOtherWork(v); err != nil {
+			return nil, err
+		}
 	}
 	view.Memories, err = v.latestMemories()
 	return &page{Template: "front", Title: "Overview", Poll: view.Behind.poll(livePoll), Data: view}, err
+}
+
+// findOtherWork looks for what waits at the review desk besides the disputes.
+func (f *frontView) findOtherWork(v *visit) error {
+	pairs, err := v.api.Query(v.ctx, client.Query{Predicate: assertion.PairPredicate, Limit: 1, Consistency: v.consistency()})
+	if err != nil {
+		return err
+	}
+	f.HasPairs = len(pairs.Assertions) > 0
+	if v.Reviewer() {
+		f.Quarantined, err = v.countQuarantined()
+	}
+	return err
 }

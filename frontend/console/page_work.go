@@ -85,6 +85,8 @@ type workView struct {
 	Values    []recurringEntry
 	Recurring *v1.RecurringResponse
 	Pairs     []pairEntry
+	// LeftOut says which recurring values are not listed, and why.
+	LeftOut []string
 	// MorePairs counts the doubtful matches that later loads propose.
 	MorePairs int
 	// Answered is what the visitor has just made of such a pair, or nil.
@@ -191,13 +193,19 @@ func (w *workView) count(kind workKind) (int, error) {
 		}
 		return found.Total, nil
 	case kind.Name == "quarantine":
-		found, err := v.api.Quarantine(v.ctx, assertion.ReviewPending, "", 1)
-		if err == nil {
-			return int(found.Pending), nil
-		}
-		if explain(err).Status != http.StatusForbidden {
-			return 0, err
-		}
+		return v.countQuarantined()
+	}
+	return 0, nil
+}
+
+// countQuarantined returns 0 for a visitor who may not see the quarantine.
+func (v *visit) countQuarantined() (int, error) {
+	found, err := v.api.Quarantine(v.ctx, assertion.ReviewPending, "", 1)
+	if err == nil {
+		return int(found.Pending), nil
+	}
+	if explain(err).Status != http.StatusForbidden {
+		return 0, err
 	}
 	return 0, nil
 }

@@ -171,9 +171,9 @@ func (v *visit) Reviewer() bool { return auth.May(v.Key, auth.Review) }
 
 func (v *visit) Describer() bool { return auth.May(v.Key, auth.Describe) && !v.Scoped() }
 
-// Who names the person or the API key that has signed in.
+// Who names the person or the API key that has signed in. The name of the root key only says how it was made.
 func (v *visit) Who() string {
-	if v.Key.Name == "" || assertion.IsPerson(v.Key.ID) {
+	if v.Key.Name == "" || v.Key.ID == auth.RootID || assertion.IsPerson(v.Key.ID) {
 		return v.Key.ID
 	}
 	return v.Key.Name

@@ -12,6 +12,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/frontend/presentation"
 )
 
 // hidden reports whether a character is invisible, or reorders the text around it.
@@ -81,31 +82,16 @@ func moment(unix uint64) string {
 	return time.Unix(int64(unix), 0).UTC().Format("2 Jan 2006, 15:04:05 UTC")
 }
 
-// percent never rounds a disagreement away.
+// percent keeps the number and its sign on one line.
 func percent(share float64) string {
-	switch {
-	case share > 0 && share <= 0.005:
-		return "<1\u00a0%"
-	case share >= 0.995 && share < 1:
-		return ">99\u00a0%"
-	}
-	return fmt.Sprintf("%.0f\u00a0%%", 100*share)
+	return strings.ReplaceAll(presentation.Percent(share), " ", "\u00a0")
 }
 
 func fixed(n float64) string { return strconv.FormatFloat(n, 'f', 2, 64) }
 
-// digits writes an integer of any type in groups of three.
-func digits(n any) string {
-	text := fmt.Sprint(n)
-	for i := len(text) - 3; i > 0; i -= 3 {
-		text = text[:i] + "," + text[i:]
-	}
-	return text
-}
-
 // count writes an integer of any type with its noun: "1 claim", "1,200 claims".
 func count(n any, noun string) string {
-	if text := digits(n); text != "1" {
+	if text := presentation.Digits(n); text != "1" {
 		return text + " " + noun + "s"
 	}
 	return "1 " + noun

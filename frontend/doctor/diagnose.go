@@ -323,7 +323,11 @@ func (d *Diagnosis) leader(views []*v1.Cluster) {
 	if len(leaders) > 1 || leaders[orNone("")] {
 		verdict = Fail
 	}
-	d.add("leader", "", verdict, "start the voters that are missing; what the others wait for is in their readiness; if a majority is gone for good: docs/runbooks/quorum-lost.md", "%s, according to %d of the nodes", names, len(views))
+	fix := "start the voters that are missing; what the others wait for is in their readiness; if a majority is gone for good: docs/runbooks/quorum-lost.md"
+	if len(views) == 1 && IsSingle(views[0]) {
+		fix = "its readiness says what this node waits for; docs/runbooks/no-leader.md"
+	}
+	d.add("leader", "", verdict, fix, "%s, according to %d of the nodes", names, len(views))
 }
 
 // members judges the members as the leader sees them, if it answers, or else as a node that hears it does.

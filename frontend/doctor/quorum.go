@@ -55,6 +55,20 @@ func State(m v1.Member) string {
 	}
 }
 
+// Role is a member's part in the cluster, in words for people.
+func Role(m v1.Member) string {
+	switch {
+	case m.Leader:
+		return "leader"
+	case m.Suffrage == "voter":
+		return "voter"
+	case m.Suffrage == "nonvoter":
+		return "non-voter"
+	default:
+		return "not a member"
+	}
+}
+
 // Notes says in sentences what a member's State leaves out.
 func Notes(m v1.Member) (notes []string) {
 	if !Answers(m) {
@@ -118,6 +132,12 @@ func Quorum(c *v1.Cluster) (live, voters, need int) {
 	return live, voters, need
 }
 
+// IsSingle tells whether the node that reports is the only member, so that no other can be missing.
+func IsSingle(c *v1.Cluster) bool {
+	members := slices.DeleteFunc(slices.Clone(c.Members), func(m v1.Member) bool { return m.Suffrage == "none" })
+	return len(members) == 1 && members[0].Node == c.Node
+}
+
 // takesPart tells whether a member is a voter that counts for the quorum.
 func takesPart(m v1.Member) bool {
 	return m.Suffrage == "voter" && Answers(m) && m.Disk != "unavailable"
@@ -142,8 +162,11 @@ func (d *Diagnosis) quorum(c *v1.Cluster, views []*v1.Cluster, silent []string) 
 	if led {
 		spare = max(healthy-need, 0)
 	}
+	single := IsSingle(c)
 	verdict, fix := OK, ""
 	switch {
+	case single && healthy == 0:
+		verdict, fix = Fail, "repair this node; docs/runbooks/member-unhealthy.md"
 	case live < need:
 		verdict, fix = Fail, "start the missing voters; if they are gone for good, docs/runbooks/quorum-lost.md"
 		notes = "; the cluster waits. " + holdings(views)
@@ -155,8 +178,14 @@ func (d *Diagnosis) quorum(c *v1.Cluster, views []*v1.Cluster, silent []string) 
 		fix = "stop no voter until `stemectl cluster wait` succeeds; docs/runbooks/member-unhealthy.md"
 	case spare == 0 && live-len(silent) > need:
 		verdict, fix = Warn, "stop no voter until `stemectl cluster wait` succeeds"
-	case spare == 0:
+	case spare == 0 && len(silent) > 0:
 		verdict, fix = Warn, "start the missing voters, or add nodes: three voters survive the loss of one"
+	case spare == 0:
+		verdict, fix = Warn, "add nodes if you need failover: three voters survive the loss of one"
+	}
+	if single {
+		d.add("quorum", "", verdict, fix, "this is a single node, with no failover%s", notes)
+		return
 	}
 	if len(silent) > 0 {
 		live -= len(silent)

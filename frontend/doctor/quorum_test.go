@@ -88,3 +88,32 @@ func TestANodeThatIsCutOffDoesNotJudgeTheQuorum(t *testing.T) {
 		}
 	}
 }
+
+func TestASingleNodeIsNotToldOfMissingVoters(t *testing.T) {
+	for what, c := range map[string]struct {
+		change  func(*v1.Cluster)
+		verdict string
+	}{
+		"healthy":       {func(*v1.Cluster) {}, Warn},
+		"no leader":     {func(c *v1.Cluster) { c.Leader = "" }, Warn},
+		"stuck":         {func(c *v1.Cluster) { c.Members[0].Problem = "is stuck" }, Fail},
+		"a failed disk": {func(c *v1.Cluster) { c.Members[0].Disk = "unavailable" }, Fail},
+	} {
+		seen := healthy()[:1]
+		cluster := seen[0].Cluster
+		cluster.Members = cluster.Members[:1]
+		c.change(cluster)
+		var quorum Finding
+		for _, f := range diagnose(seen, nil, diagnosed) {
+			if strings.Contains(f.Fix, "missing") {
+				t.Errorf("%s: %+v", what, f)
+			}
+			if f.Check == "quorum" {
+				quorum = f
+			}
+		}
+		if quorum.Verdict != c.verdict || !strings.Contains(quorum.Detail, "single node") {
+			t.Errorf("%s: %+v", what, quorum)
+		}
+	}
+}

@@ -104,7 +104,7 @@ func TestTheClusterPageAsNodesFail(t *testing.T) {
 		return p
 	}
 	await("/console/cluster", "3 of 3 voters answer").shows("Runbook: certificate-expiry")
-	await("/console/cluster", "held everything on").in("nodes").shows("leader", "follower", "agrees", "free")
+	await("/console/cluster", "held everything on").in("nodes").shows("leader", "voter", "agrees", "free")
 	for _, node := range s.Nodes {
 		if strings.Contains(s.Log(node), `"route":"/metrics"`) {
 			t.Errorf("the page has asked %s at its HTTP port", node.Name)

@@ -33,13 +33,13 @@ func TestEveryPageGivesTheOneAnswer(t *testing.T) {
 		s.state("ada", claim)
 	}
 	for predicate, want := range map[string]struct{ word, values string }{
-		"flag":    {"One source", "Malta A register Clinical"},
+		"flag":    {"Single source", "Malta A register Clinical"},
 		"voyage":  {"Confirmed", "42 days A timetable"},
 		"hull":    {"Leading", "Against wood"},
 		"colour":  {"Disputed", "Answer red Against blue"},
 		"port":    {"Tied", "Answer Leith Tied"},
-		"engine":  {"One source", "not steam A register"},
-		"cargo":   {"One source", "Answer mail One source"},
+		"engine":  {"Single source", "not steam A register"},
+		"cargo":   {"Single source", "Answer mail Single source"},
 		"captain": {"Leading", "Previously Ada"},
 	} {
 		a, err := s.api.Answer(t.Context(), client.Query{Subject: "ferry", Predicate: predicate})
@@ -78,13 +78,13 @@ func TestAQuestionIsReadInTheSpellingInUse(t *testing.T) {
 	s := start(t, 1)
 	b := s.signIn(rootKey)
 	s.state("ada", draft("Outer Harbour", "berth_count", assertion.Number(5), "A chart"))
-	p := b.open(question("outer_harbour", "Berth count")).shows("5 One source", "outer_harbour")
+	p := b.open(question("outer_harbour", "Berth count")).shows("5 Single source", "outer_harbour")
 	p.click("Use my spelling").shows("No answer")
 	if raw := p.click("Download proof").raw; !strings.Contains(raw, "Outer Harbour") {
 		t.Errorf("the proof is for another question: %s", raw)
 	}
 	s.state("ben", draft("outer_harbour", "berth_count", assertion.Number(6), "A pilot"))
-	b.open(question("outer_harbour", "berth_count")).shows("6 One source", "under another spelling", "Outer Harbour · berth count")
+	b.open(question("outer_harbour", "berth_count")).shows("6 Single source", "under another spelling", "Outer Harbour · berth count")
 }
 
 func TestSeparatingNamesSaysWhatStillJoinsThem(t *testing.T) {

@@ -98,7 +98,7 @@ func TestATableIsPlainSmallAndInTheOrderOfItsJob(t *testing.T) {
 	s.must(s.api.SetRules(t.Context(), "county", nil, "recency"))
 
 	b := s.signIn(s.key(v1.KeyRequest{Role: assertion.RoleReadOnly}).Secret)
-	p := b.open("/console/table").hasCells("Avon, One source", "120, Confirmed", "↔Avon or Ouse, Tied", "decided by a standing rule")
+	p := b.open("/console/table").hasCells("Avon, Single source", "120, Confirmed", "?Avon or Ouse, Tied", "decided by a standing rule")
 	for _, view := range []*page{p, p.click("Next page")} {
 		if got, want := view.headings(), "name zip river height founded area county advice"; got != want {
 			t.Errorf("%s has the columns %q, want %q", view.Request.URL, got, want)
@@ -107,7 +107,7 @@ func TestATableIsPlainSmallAndInTheOrderOfItsJob(t *testing.T) {
 	if marks := len(elements(p.in("table").root, "i")); marks != 1 {
 		t.Errorf("%d cells have a mark, but only one needs attention", marks)
 	}
-	p.shows("Tied: 1 cell").evidence("↔Avon").shows("Tied", "Answer Ouse survey").click("All claims").in("claims").shows("atlas", "survey")
+	p.shows("Tied: 1 cell").evidence("?Avon").shows("Tied", "Answer Ouse survey").click("All claims").in("claims").shows("atlas", "survey")
 
 	const bytesPerCell = 200 // which includes the headings of the rows and the rest of the page
 	const names = 50         // which are in the first column

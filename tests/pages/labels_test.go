@@ -64,7 +64,7 @@ func TestRowsWithIDsShowTheirLabelsOnceAndAreSortedByThem(t *testing.T) {
 	if all := text(p.in("table").root); strings.Count(all, "Germany") != 1 || strings.Count(all, "France") != 1 {
 		t.Errorf("a label is repeated in %s", all)
 	}
-	p.evidence("↔").shows("Czechia", "Czechland")
+	p.evidence("?").shows("Czechia", "Czechland")
 	wantOrder(p.in("table").click(strings.Fields(p.headings())[0]).shows("sorted by label"), "DE FR CZ AA user")
 	wantOrder(b.open("/console/table?show=capital").shows("Germany DE"), "CZ FR DE AA")
 	wantOrder(b.open("/console/table?find=germany"), "DE")

@@ -139,7 +139,7 @@ func (b *browser) editValues() {
 	}
 
 	b.open(question("Bo", "salary")).lacks("Unnamed agent")
-	b.open("/console/table").hasCells("32000, One source").shows("Nothing on this page needs attention")
+	b.open("/console/table").hasCells("32000, Single source").shows("Nothing on this page needs attention")
 
 	// Another agent's claim stays, and a decision makes the correction the answer.
 	b.remember("ben", "Bo", "city", "a form", text("Graz"))
@@ -187,8 +187,8 @@ func (b *browser) followLinks() {
 	b.visitor().send(http.MethodGet, path, "", "Sec-Fetch-Site", "cross-site").status(http.StatusForbidden)
 	b.visitor().open(path + "x").status(http.StatusForbidden)
 	first := b.visitor()
-	first.open(path).shows("What your agents remember").lacks("Forget it")
-	first.open(path).shows("What your agents remember")
+	first.open(path).shows("Newest memories").lacks("Forget it")
+	first.open(path).shows("Newest memories")
 	b.visitor().open(path).status(http.StatusForbidden).shows("used already", "stemectl console")
 	b.send(http.MethodPost, "/console/link", "").status(http.StatusUnauthorized) // a cookie is not enough
 }

@@ -55,10 +55,10 @@ func TestEveryViewOfTheTableIsAlsoAFile(t *testing.T) {
 	}
 	s.stateAll("ada", append(drafts, draft("pond", "area", assertion.Number(2), "The diary")))
 	b := s.signIn(rootKey)
-	b.counted("/").in("figures").shows("61 subjects", "2 predicates", "64 questions", "3 sources", "3 open disputes")
+	b.counted("/").shows("3 open disputes").in("figures").shows("61 subjects", "2 predicates", "64 answers", "3 sources")
 
 	first := b.open("/console/table").shows("61 subjects in 2 columns", "Rows 1 to 50 of 61").hasCells("100, Disputed")
-	first.evidence("?100").shows("Against 1 A blog")
+	first.evidence("*100").shows("Against 1 A blog")
 	if got := first.click("Next page").shows("Rows 51 to 61 of 61").lacks("Next page").subjects(); got[10] != "pond" {
 		t.Errorf("the second page has %q", got)
 	}
@@ -98,7 +98,7 @@ func TestEveryViewOfTheTableIsAlsoAFile(t *testing.T) {
 	}
 
 	scoped := s.signIn(s.key(v1.KeyRequest{Role: assertion.RoleReadOnly, SubjectPrefix: "lake:2"}).Secret)
-	scoped.counted("/").shows("10 subjects", "11 questions", "2 sources", "1 open dispute", "lake:20 · depth")
+	scoped.counted("/").shows("10 subjects", "11 answers", "2 sources", "1 open dispute", "lake:20 · depth")
 	scoped.crawl("/", 2, func(p *page) { p.status(http.StatusOK).lacks("pond", "lake:0", "The diary") })
 	scoped.open("/console/table?entity=lake:21&entity=pond").status(http.StatusForbidden).shows("restricted")
 }

@@ -86,10 +86,12 @@ func TestTheDeskMakesValuesEqualForOnePredicate(t *testing.T) {
 	for _, subject := range []string{"acme", "globex"} {
 		s.state("ada", draft(subject, "country", assertion.Text("CA"), "A register"))
 		s.state("ben", draft(subject, "country", assertion.Text("Canada"), "A shop"))
+		s.state("ada", draft(subject, "floors", assertion.Number(1), "A register"))
+		s.state("ben", draft(subject, "floors", assertion.Number(2), "A shop"))
 	}
 	s.state("ada", draft("hooli", "state", assertion.Text("CA"), "A register"))
 	b := s.signIn(rootKey)
-	done := b.open("/console/work?kind=recurring").shows("2 disputes on country").
+	done := b.open("/console/work?kind=recurring").shows("1 pair of values", "2 disputes on country", "leaves out 1 pair").lacks("on floors").
 		press("Make equal, and show Canada").shows("now counts as", "for country", "Nothing is waiting")
 	b.open(question("acme", "country")).shows("Canada Confirmed")
 	b.open(question("hooli", "state")).lacks("Canada")

@@ -79,13 +79,13 @@ func run(o options) error {
 	corpus, example, memory := nodes[0], nodes[1], nodes[2]
 	question := url.Values{"subject": {"Semaglutide:Obesity:2.4mg"}, "predicate": {"nausea_rate"}}
 	for _, p := range []picture{
-		{name: "overview", address: example + "/", height: 800},
+		{name: "overview", address: example + "/", height: 778},
 		{name: "table", address: example + "/console/table", height: 712},
-		{name: "work", address: example + "/console/work", height: 760},
+		{name: "work", address: example + "/console/work", height: 756},
 		{name: "sources", address: example + "/console/sources", shows: `<td data-label="Reliability"><b>`, height: 470},
-		{name: "memory", address: memory + "/console/memory", height: 640},
-		{name: "question", address: corpus + "/console/question?" + question.Encode(), height: 926},
-		{name: "cluster", address: corpus + "/console/cluster", height: 775, dark: true},
+		{name: "memory", address: memory + "/console/memory", height: 550},
+		{name: "question", address: corpus + "/console/question?" + question.Encode(), height: 912},
+		{name: "cluster", address: corpus + "/console/cluster", height: 500, dark: true},
 	} {
 		if o.serve > 0 {
 			fmt.Println(p.address)

@@ -51,7 +51,7 @@ func clusterStatusCommand(a *shell.App) *cobra.Command {
 
 // noteOutage says if the cluster cannot take writes, which its tables only imply.
 func noteOutage(cmd *cobra.Command, c *v1.Cluster) {
-	if live, voters, need := doctor.Quorum(c); voters > 0 && live < need {
+	if live, voters, need := doctor.Quorum(c); voters > 0 && live < need && !doctor.IsSingle(c) {
 		cmd.PrintErrf("note: the quorum is lost as %s sees it: %d of %d voters answer, and %d must. Writes and linearizable reads fail, even if the live nodes have converged. "+
 			"Ask the other nodes, in case only this one is cut off. Then start the missing voters, or see docs/runbooks/quorum-lost.md\n", c.Node, live, voters, need)
 	} else if c.Leader == "" {

@@ -53,11 +53,8 @@ func sayCluster(w io.Writer, c *v1.Cluster) {
 func sayMembers(w io.Writer, c *v1.Cluster) {
 	shell.Row(w, "NODE", "STATE", "ROLE", "LAG", "DATA", "DISK", "ADDRESS", "VERSION")
 	for _, m := range c.Members {
-		cells, role := cellsOf(m), m.Suffrage
-		if m.Leader {
-			role = "leader"
-		}
-		shell.Row(w, m.Node, doctor.State(m), role, cells.lag, cells.digest, cells.disk, m.HTTPAddr, m.Version)
+		cells := cellsOf(m)
+		shell.Row(w, m.Node, doctor.State(m), doctor.Role(m), cells.lag, cells.digest, cells.disk, m.HTTPAddr, m.Version)
 	}
 	printMemberNotes(w, c)
 }

@@ -1,6 +1,7 @@
 package read
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -13,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/frontend/presentation"
 )
 
 func recurringCommand(a *shell.App) *cobra.Command {
@@ -25,9 +27,13 @@ func recurringCommand(a *shell.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			limit := cmp.Or(q.Limit, v1.DefaultLimit)
+			if a.ForPeople(cmd) && limit > 0 { // the node refuses a limit that is out of range
+				q.Limit = max(limit, v1.MaxLimit)
+			}
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.RecurringResponse, error) {
 				return c.Recurring(ctx, q)
-			}, recurringTable)
+			}, func(w io.Writer, got *v1.RecurringResponse) { recurringTable(w, got, limit) })
 		},
 	}
 	f.AddQuestions(cmd)
@@ -35,7 +41,11 @@ func recurringCommand(a *shell.App) *cobra.Command {
 	return cmd
 }
 
-func recurringTable(w io.Writer, got *v1.RecurringResponse) {
+func recurringTable(w io.Writer, got *v1.RecurringResponse, limit int) {
+	var leftOut []string
+	if shell.OnScreen(w) {
+		leftOut = presentation.KeepJoinable(got, limit)
+	}
 	if len(got.Pairs) > 0 {
 		shell.Headings(w, "DISPUTES", "VALUE", "AGAINST", shell.Text("PREDICATE"), "NOTE")
 	}
@@ -48,6 +58,9 @@ func recurringTable(w io.Writer, got *v1.RecurringResponse) {
 	}
 	shell.Remark(w, fmt.Sprintf("%d found in %d waiting disputes", got.Total, got.Disputes),
 		fmt.Sprintf("Found %s in %s.", table.Count(got.Total, "recurring pair"), table.Count(got.Disputes, "open dispute")))
+	for _, note := range leftOut {
+		shell.Row(w, note)
+	}
 	if got.Examined < got.Disputes {
 		shell.Row(w, fmt.Sprintf("the counts are those of a sample of %d; narrow it with --predicate or --subject", got.Examined))
 	}

@@ -11,6 +11,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/presentation"
 )
 
 func FindCommand(a *shell.App) *cobra.Command {
@@ -84,7 +85,7 @@ func matchTable(w io.Writer, got *v1.FindResponse) {
 
 // matchCell is an answer in the list of matches. A person gets its verdict only if it needs attention.
 func matchCell(w io.Writer, a *v1.Answer) string {
-	if shell.Detailed(w) || waits(a.Verdict, a.Rule) {
+	if shell.Detailed(w) || presentation.Waits(a.Verdict, a.Rule) {
 		return answerCell(a)
 	}
 	return answerText(a, shell.CellWidth)

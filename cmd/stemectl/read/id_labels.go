@@ -26,15 +26,23 @@ func labelIDs[T any](a *shell.App, cmd *cobra.Command, c *client.Client, items [
 			ids = append(ids, subject)
 		}
 	}
-	ctx, cancel := labelContext(cmd)
-	defer cancel()
-	labels, err := rowlabel.ForPeople(ctx, c, ids)
-	if err != nil {
-		fmt.Fprintln(cmd.ErrOrStderr(), "warning:", err)
-	}
+	var labels map[string]string
+	readForPeople(cmd, func(ctx context.Context) (err error) {
+		labels, err = rowlabel.ForPeople(ctx, c, ids)
+		return err
+	})
 	for i := range items {
 		subject, label := fields(&items[i])
 		*label = cmp.Or(*label, labels[subject])
+	}
+}
+
+// readForPeople runs a read that only improves the names in a result, so a failure is a warning.
+func readForPeople(cmd *cobra.Command, read func(context.Context) error) {
+	ctx, cancel := labelContext(cmd)
+	defer cancel()
+	if err := read(ctx); err != nil {
+		fmt.Fprintln(cmd.ErrOrStderr(), "warning:", err)
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/presentation"
 	"github.com/stemedb/stemedb/internal/cli"
 )
 
@@ -71,6 +72,9 @@ func showSearch(a *shell.App, cmd *cobra.Command, s client.Search) error {
 		got, err := c.Search(ctx, s)
 		if err == nil {
 			explainSearch(a, cmd, s.Text, got.Total)
+			if a.ForPeople(cmd) {
+				readForPeople(cmd, func(ctx context.Context) error { return presentation.RenameHits(ctx, c, got.Hits, s.Consistency) })
+			}
 			labelIDs(a, cmd, c, got.Hits, func(hit *v1.SearchHit) (string, *string) { return hit.Subject, &hit.Label })
 		}
 		return got, err

@@ -19,6 +19,7 @@ func SubjectsCommand(a *shell.App) *cobra.Command {
 		Use: "subjects", Short: "List the subjects and their predicates",
 		Example: "  stemectl subjects --prefix Sema",
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			var names subjectNames
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.SubjectsResponse, error) {
 				got, err := c.Subjects(ctx, prefix, f.Query())
 				if err == nil && len(got.Subjects) == 0 {
@@ -26,11 +27,15 @@ func SubjectsCommand(a *shell.App) *cobra.Command {
 					q.Subject = prefix
 					err = explainEmpty(a, cmd, q)
 				}
+				if err == nil && a.ForPeople(cmd) {
+					readForPeople(cmd, func(ctx context.Context) error { return names.merge(ctx, c, got, f.Query().Consistency) })
+				}
 				return got, err
 			}, func(w io.Writer, got *v1.SubjectsResponse) {
-				shell.Headings(w, "SUBJECT", shell.Text("PREDICATES"))
-				for _, s := range got.Subjects {
-					shell.Row(w, s.Subject, listCell(w, s.Predicates))
+				if shell.OnScreen(w) {
+					names.print(w, got.Subjects)
+				} else {
+					printSubjects(w, got.Subjects)
 				}
 				sayIfEmpty(w, len(got.Subjects), "No subjects were found.")
 				for _, s := range got.Subjects {
@@ -46,4 +51,12 @@ func SubjectsCommand(a *shell.App) *cobra.Command {
 	f.Add(cmd)
 	cmd.Flags().StringVar(&prefix, "prefix", "", "only subjects with this prefix")
 	return cmd
+}
+
+// printSubjects lists each name by itself, as programs expect.
+func printSubjects(w io.Writer, subjects []v1.Subject) {
+	shell.Headings(w, "SUBJECT", "PREDICATES")
+	for _, s := range subjects {
+		shell.Row(w, s.Subject, listCell(w, s.Predicates))
+	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/frontend/presentation"
 	"github.com/stemedb/stemedb/internal/sheet"
 )
 
@@ -26,9 +27,6 @@ const (
 	// namedColumns is how many of the columns that are left out are named.
 	namedColumns = 8
 )
-
-// marks follow the cells that wait for a decision, by their verdicts.
-var marks = map[string]string{v1.VerdictDisputed: "*", v1.VerdictTied: "?", v1.VerdictChallenged: "!"}
 
 // screenTable prints the resolved table for a person.
 type screenTable struct {
@@ -228,8 +226,8 @@ func (t *screenTable) columnsOf(predicate string) []screenColumn {
 	}
 	add("", cellText)
 	for i, row := range t.page {
-		if cell := row.Cells[predicate]; waits(cell.Verdict, cell.Rule) {
-			columns[0].marks[i] = " " + marks[cell.Verdict]
+		if cell := row.Cells[predicate]; presentation.Waits(cell.Verdict, cell.Rule) {
+			columns[0].marks[i] = " " + presentation.Mark(cell.Verdict)
 		}
 	}
 	if t.layout.Verdicts {
@@ -274,15 +272,10 @@ func sourcesText(cell v1.TableCell) string {
 	return strings.Join(names, "; ")
 }
 
-// waits reports whether an answer is among the open disputes.
-func waits(verdict string, rule *v1.StandingRule) bool {
-	return verdict == v1.VerdictChallenged || slices.Contains(v1.WaitingVerdicts(), verdict) && !rule.Decides()
-}
-
 func (t *screenTable) countMarks(row *v1.TableRow) {
 	for predicate, cell := range row.Cells {
 		switch {
-		case !waits(cell.Verdict, cell.Rule):
+		case !presentation.Waits(cell.Verdict, cell.Rule):
 		case slices.Contains(t.leftOut, predicate):
 			t.hiddenMarks++
 		default:
@@ -295,7 +288,7 @@ func (t *screenTable) printLegend() {
 	var legend []string
 	for _, verdict := range v1.WaitingVerdicts() {
 		if n := t.marked[verdict]; n > 0 {
-			legend = append(legend, fmt.Sprintf("%s %s (%s)", marks[verdict], verdict, table.Count(n, "cell")))
+			legend = append(legend, fmt.Sprintf("%s %s (%s)", presentation.Mark(verdict), verdict, table.Count(n, "cell")))
 		}
 	}
 	if t.hiddenMarks > 0 {

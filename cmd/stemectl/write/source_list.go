@@ -11,6 +11,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/presentation"
 )
 
 // namedCopies is how many copied sources a row of the table names.
@@ -61,7 +62,8 @@ With SOURCE, show that one with each of its predicates.`,
 func printSourceReport(w io.Writer, report *v1.SourceReport, byPredicate bool) {
 	shell.Headings(w, "SOURCE", "ENTITIES", "CLAIMS", "PREDICATES", "EDITION", "AGREES", "RELIABILITY", "COPIES")
 	for _, s := range report.Sources {
-		name, reliability := shell.Shorten(s.Name, shell.CellWidth), reliabilityText(s.SourceFigures)
+		name := shell.Shorten(s.Name, shell.CellWidth)
+		reliability := reliabilityText(w, &s, s.SourceFigures)
 		edition := "–"
 		if s.Edition != nil {
 			edition = shell.Day(s.Edition.Timestamp)
@@ -69,13 +71,14 @@ func printSourceReport(w io.Writer, report *v1.SourceReport, byPredicate bool) {
 		if s.Retracted {
 			name += " (retracted)"
 		}
-		if s.ReliabilityOf == v1.ReliabilityOfSigner {
+		if s.ReliabilityOf == v1.ReliabilityOfSigner && !shell.OnScreen(w) {
 			reliability += " (its signer's)"
 		}
-		shell.Row(w, name, s.Entities, s.Claims, len(s.Predicates), edition, agreementText(s.SourceFigures), reliability, copiesText(s))
+		shell.Row(w, name, s.Entities, s.Claims, len(s.Predicates), edition, agreementText(w, &s, s.SourceFigures), reliability, copiesText(w, s))
 		for i := 0; byPredicate && i < len(s.Predicates); i++ {
 			p := s.Predicates[i]
-			shell.Row(w, "  "+shell.Shorten(p.Predicate, shell.CellWidth), p.Entities, p.Claims, "", "", agreementText(p.SourceFigures), reliabilityText(p.SourceFigures), "")
+			shell.Row(w, "  "+shell.Shorten(p.Predicate, shell.CellWidth), p.Entities, p.Claims, "", "",
+				agreementText(w, &s, p.SourceFigures), reliabilityText(w, &s, p.SourceFigures), "")
 		}
 	}
 	if more := report.Total - len(report.Sources); more > 0 {
@@ -86,25 +89,33 @@ func printSourceReport(w io.Writer, report *v1.SourceReport, byPredicate bool) {
 	}
 }
 
-func agreementText(f v1.SourceFigures) string {
+func agreementText(w io.Writer, source *v1.SourceSummary, f v1.SourceFigures) string {
+	if shell.OnScreen(w) {
+		return presentation.Agreement(source, f).String()
+	}
 	if f.Agreement == nil {
 		return "–"
 	}
 	return fmt.Sprintf("%s of %d", shell.Percent(*f.Agreement), f.Compared)
 }
 
-func reliabilityText(f v1.SourceFigures) string {
+func reliabilityText(w io.Writer, source *v1.SourceSummary, f v1.SourceFigures) string {
+	if shell.OnScreen(w) {
+		return presentation.Reliability(source, f).String()
+	}
 	if f.Reliability == nil {
 		return "–"
 	}
 	return fmt.Sprintf("%.3f", *f.Reliability)
 }
 
-func copiesText(s v1.SourceSummary) string {
+func copiesText(w io.Writer, s v1.SourceSummary) string {
 	var named []string
 	for _, c := range s.Copies[:min(len(s.Copies), namedCopies)] {
 		how := "shared mistakes"
-		if c.Declared > 0 {
+		if shell.OnScreen(w) {
+			how = presentation.Copying(c)
+		} else if c.Declared > 0 {
 			how = "declared"
 		}
 		named = append(named, fmt.Sprintf("%s (%s)", shell.Shorten(c.Name, shell.CellWidth), how))

@@ -22,6 +22,9 @@ type Node struct {
 	Digest, Space string
 }
 
+// Role is its part in the cluster.
+func (n Node) Role() string { return doctor.Role(n.Member) }
+
 // Backups are the scheduled ones.
 type Backups struct {
 	Interval time.Duration

@@ -48,7 +48,7 @@ test("seeing what is in the database takes no click", async (t) => {
 
   const { counts, entities } = await site.db.request("get", "/v1/verdicts", {});
   await visitor.sees("#figures a", new RegExp(`^${entities}\\s+subjects`));
-  await visitor.sees("#figures a", new RegExp(`^${counts.total}\\s+questions`));
+  await visitor.sees("#figures a", new RegExp(`^${counts.total}\\s+answers`));
   await visitor.sees("#figures a", /^\d+\s+sources/);
   await visitor.sees("#predicates a", "population");
   await visitor.sees("#imports a", "Example table");
@@ -66,7 +66,7 @@ test("the first row of data is within the first screen", async (t) => {
     "/console/work": ".dispute .side p",
     "/console/sources": "#sources td",
     [questionPage("Caldermouth", "population")]: ".answer",
-    "/": "#figures li",
+    "/": "#disputes .hits li",
   };
   for (const options of [{}, PHONE]) {
     const { visitor, page } = await begin(t, { ...options, javaScriptEnabled: false });
@@ -191,7 +191,7 @@ test("finding the least reliable source takes two clicks", async (t) => {
   assert.equal(clicks(), 2);
   await visitor.audit();
   await follow(page.locator("#sources a"));
-  await visitor.sees("#record", "6 of 12 questions");
+  await visitor.sees("#record", "the same on 6 of 12");
   await visitor.audit();
 });
 

@@ -39,7 +39,8 @@ test("doubtful pairs are answered by keyboard, and a wrong match is parted from 
   const folder = temporaryFolder();
   await loadTowns(folder);
   const visitor = await site.visitor(t, { access: { role: "reviewer", name: "Rae" } });
-  await visitor.open(address("work", { kind: "pairs" }));
+  await visitor.open("/");
+  await visitor.follow("Check for doubtful matches");
   await visitor.audit();
   await visitor.sees("#waiting", "2 pairs of records wait");
   await visitor.sees(".current", /Another record fits.*height\s*(, differs)?\s*10\s*1[24].*Newport\s*<b>Newport<\/b>/s);
@@ -81,8 +82,8 @@ test("one key makes two values equal and says which is shown", async (t) => {
   }
   const restricted = await site.visitor(t, { access: { role: "reviewer", subject_prefix: "firm/" } });
   await restricted.open(address("work", { kind: "recurring" }));
-  await restricted.sees(".dispute", /3 disputes.*need an API key without a prefix/s);
-  assert.equal(await restricted.count("[data-press]"), 0);
+  await restricted.sees("#rest", /leaves out 1 pair.*need an API key without a prefix/s);
+  assert.equal(await restricted.count(".dispute"), 0);
 
   const visitor = await site.visitor(t, { access: { role: "reviewer", name: "Rae" } });
   await visitor.open(address("work", { kind: "recurring" }));

@@ -19,7 +19,7 @@ async function pagesOf(site: Site): Promise<[path: string, text: string][]> {
   await site.contest("Tobermory");
   await site.db.settle({ subject: "Oban", predicate: PREDICATE, value: 12, reason: "Dredged last spring" });
   return [
-    ["/", "Most disputed"],
+    ["/", "in quarantine"],
     ["/?q=oban", "Settled"],
     ["/?q=xyzzy", "Nothing matches"],
     [questionPage("Oban"), "Dredged last spring"],
