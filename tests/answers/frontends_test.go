@@ -69,7 +69,7 @@ func (h *history) prints(way, output string, texts ...string) {
 
 var (
 	consoleWords = map[string]string{
-		v1.VerdictConfirmed: "Confirmed", v1.VerdictSingleSource: "One source", v1.VerdictLeading: "Leading", v1.VerdictDisputed: "Disputed",
+		v1.VerdictConfirmed: "Confirmed", v1.VerdictSingleSource: "Single source", v1.VerdictLeading: "Leading", v1.VerdictDisputed: "Disputed",
 		v1.VerdictTied: "Tied", v1.VerdictSettled: "Settled", v1.VerdictChallenged: "Challenged",
 	}
 	tags = regexp.MustCompile(`<[^>]*>`)
