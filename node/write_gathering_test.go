@@ -77,6 +77,7 @@ func TestGatheredWritesShareACommit(t *testing.T) {
 				commits = append(commits, commit{time.Since(start), len(group)})
 				return stored(1, group)
 			})
+			synctest.Wait() // a write that arrives just as the batcher finds its queue empty goes alone
 			gatherings := map[rune]cluster.Gathering{'a': gatheringOf(t, 4, 10*ms), 'b': gatheringOf(t, 4, 10*ms)}
 			var writers sync.WaitGroup
 			for i, arrival := range arrivals {
