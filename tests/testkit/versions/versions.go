@@ -31,12 +31,14 @@ var (
 	V04 = Release{"0.4", 6, "0ecbe1ae128e0d9f604a65fcfdf51a68e7fa6f04"}
 	// V05 is version 0.5.
 	V05 = Release{"0.5", 7, "f63052c2ea0146d4928c6a3a9c69b161738be8b4"}
+	// V06 is version 0.6.
+	V06 = Release{"0.6", 7, "2578fc67586b3f01674b6496804b35760d85bdd6"}
 
 	// Released lists every released version, oldest first. The current version opens the data of each.
-	Released = []Release{V01, V02, V03, V04, V05}
+	Released = []Release{V01, V02, V03, V04, V05, V06}
 	// Previous is the newest released version. Rolling upgrades and going back are supported
 	// between it and the current version.
-	Previous = V05
+	Previous = V06
 	// Older lists the released versions before Previous, oldest first.
 	Older = Released[:len(Released)-1]
 )
