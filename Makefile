@@ -11,8 +11,9 @@ CLAIMS   ?= 1000000
 CHECKS   ?= 100
 
 # Programs, tests and tools are built alike, so that each dependency is compiled once.
+# They are stripped when they are linked, so the compiler need not write debug information.
 export CGO_ENABLED := 0
-export GOFLAGS     := $(shell $(GO) env GOFLAGS) -trimpath
+export GOFLAGS     := $(shell $(GO) env GOFLAGS) -trimpath -gcflags=all=-dwarf=false
 
 # Property tests try the same inputs in every run. make test-random tries others.
 export RAPID_SEED := 1
