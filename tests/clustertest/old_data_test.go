@@ -51,13 +51,17 @@ func addWhatLaterVersionsAdded(release versions.Release, u ctlUser, name string)
 	if release.Since(versions.V05) {
 		added = append(added, addWhat05Added(u, name))
 	}
+	if release.Since(versions.V06) {
+		added = append(added, addWhat06Added(u, name))
+	}
 	return added
 }
 
 // openDataOf lets the server and the stemectl of a release write a data directory, an export, a
 // receipt, a full backup, a log backup and keys, and from 0.3 on a checkpoint of the history. From
 // 0.4 on, the data includes a matched job and a chat, and from 0.5 on remembered mappings, aliases
-// for one predicate and an audit of reads. The current programs open all of them directly.
+// for one predicate and an audit of reads. Version 0.6 adds records that a shared code joins.
+// The current programs open all of them directly.
 func openDataOf(t *testing.T, release versions.Release, settings map[string]string) {
 	t.Helper()
 	oldServer, oldCtl, ctl := BinaryOf(t, release, "stemedb"), BinaryOf(t, release, "stemectl"), Binary(t, "stemectl")
