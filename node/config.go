@@ -60,8 +60,8 @@ type Config struct {
 	// several addresses stands for all of them.
 	Join []string
 	// BootstrapExpect is the number of nodes that form a new cluster, once that
-	// many see each other and none of them has state. If it is more than 1, all of Join must
-	// answer too. 0 means: never bootstrap, only join. 1 without Join is a one-node cluster.
+	// many see each other and none of them has state. If it is more than 1, they wait up to 30 s for
+	// the rest of Join. 0 means: never bootstrap, only join. 1 without Join is a one-node cluster.
 	BootstrapExpect int
 
 	// RestoreFrom, if set, is the backup (see recovery.RestoreRequest) that the node's first start

@@ -27,6 +27,10 @@ import (
 // bootstraps only in the first half of it.
 const promiseTTL = 30 * time.Second
 
+// silentJoinWait is how long enough founders wait for the join addresses that do not answer. Such an address may
+// be a spare one, or that of a node which has the data and is still starting.
+const silentJoinWait = 30 * time.Second
+
 // bootstrapPromise keeps a node from founding two clusters at once. A node without state promises itself to one
 // proposer at a time, and a proposer needs the promise of every member of the configuration that it writes. The
 // promise is stored before it is given, so that a restart does not break it. It ends only when the proposer says,
@@ -125,8 +129,8 @@ func (p *bootstrapPromise) expire(peers []peer, now time.Time) error {
 // recorded that it will found a cluster only with this node. A node writes that promise to disk before it tells
 // any other node. Only a restore makes a cluster in another way, before the node opens (restoreFirst).
 //
-// Unless one node suffices, every join address must have answered too, since a silent node may have the data.
-// A node that waits for a restore neither founds a cluster nor promises itself.
+// Unless one node suffices, the founders first wait silentJoinWait for every join address to answer.
+// A node that waits for a restore, or has heard of a cluster, neither founds a cluster nor promises itself.
 type founder struct {
 	*nodeInfo
 	floor  *floor.Gate
@@ -146,8 +150,13 @@ type founder struct {
 	}
 
 	// Its own state.
-	founding atomic.Bool // this node is writing the configuration of a new cluster
+	founding  atomic.Bool // this node is writing the configuration of a new cluster
+	sightings clusterSightings
+	// enoughSince is when this node first saw enough founders, or zero. Only bootstrap uses it.
+	enoughSince time.Time
 }
+
+func (f *founder) notePeers(peers []peer) { f.sightings.note(peers) }
 
 // bootstrap forms a new cluster if this node is the one to do it, and every other founder promises itself.
 // None of the peers has state.
@@ -155,13 +164,28 @@ func (f *founder) bootstrap(peers []peer, unanswered []string) error {
 	if err := f.identity.checkHasClusterData(); err != nil { // an empty cluster would take the place of that one
 		return err
 	}
+	if err := f.sightings.checkNone(f.id); err != nil {
+		return err
+	}
+
 	self := raft.Server{Suffrage: raft.Voter, ID: raft.ServerID(f.member), Address: raft.ServerAddress(f.address)}
 	if f.identity.nonVoter() {
 		self.Suffrage = raft.Nonvoter
 	}
-	members, err := chooseFounders(&f.cfg, self, peers, unanswered)
-	if err != nil || members == nil {
+	members, err := chooseFounders(&f.cfg, self, peers)
+	if err != nil {
 		return err
+	}
+
+	if f.enoughSince.IsZero() {
+		f.enoughSince = f.cfg.Now()
+	}
+	if len(unanswered) > 0 && f.cfg.BootstrapExpect > 1 && f.cfg.Now().Sub(f.enoughSince) < silentJoinWait {
+		return fmt.Errorf("waiting for %s for up to %v before bootstrapping a cluster, in case one exists there", strings.Join(unanswered, ", "), silentJoinWait)
+	}
+
+	if members == nil {
+		return nil
 	}
 	return f.formCluster(members, peers)
 }
@@ -169,7 +193,7 @@ func (f *founder) bootstrap(peers []peer, unanswered []string) error {
 // chooseFounders returns the members of the cluster that self is to found: the BootstrapExpect voters with the
 // smallest names, of which it must be the first. It returns none if that is another node's turn. An error says
 // what the node waits for.
-func chooseFounders(cfg *Config, self raft.Server, peers []peer, unanswered []string) ([]raft.Server, error) {
+func chooseFounders(cfg *Config, self raft.Server, peers []peer) ([]raft.Server, error) {
 	if err := leftToRestore(cfg, identity.NameOf(self.ID)); err != nil {
 		return nil, fmt.Errorf("no cluster was found at %v: waiting for one (%w)", cfg.Join, err)
 	}
@@ -188,10 +212,6 @@ func chooseFounders(cfg *Config, self raft.Server, peers []peer, unanswered []st
 	}
 	if len(members) < cfg.BootstrapExpect {
 		return nil, fmt.Errorf("%d of the %d nodes that are to form the cluster see each other: waiting for the others", len(members), cfg.BootstrapExpect)
-	}
-	if len(unanswered) > 0 && cfg.BootstrapExpect > 1 {
-		return nil, fmt.Errorf("waiting for %s before founding a cluster, in case one exists there: start every node in the setting join, "+
-			"or take those that do not exist yet out of it", strings.Join(unanswered, ", "))
 	}
 	slices.SortFunc(members, func(a, b raft.Server) int { return strings.Compare(identity.NameOf(a.ID), identity.NameOf(b.ID)) })
 	if members[0].ID != self.ID {
@@ -334,6 +354,10 @@ func (f *founder) grant(req transport.GrantRequest) (transport.GrantResponse, er
 	if err := leftToRestore(&f.cfg, f.id); err != nil {
 		return transport.GrantResponse{}, fmt.Errorf("%w: node %s: %w", transport.ErrRefused, f.id, err)
 	}
+	if err := f.sightings.checkNone(req.Proposer); err != nil {
+		return transport.GrantResponse{}, fmt.Errorf("%w: node %s: %w", transport.ErrRefused, f.id, err)
+	}
+
 	holder, ok, err := f.promised.give(req.Of(), f.cfg.Now(), req.Others...)
 	if err != nil || !ok {
 		return transport.GrantResponse{}, fmt.Errorf("%w: node %s is promised to %s (%w)", transport.ErrRefused, f.id, identity.NameOf(holder), err)

@@ -159,12 +159,13 @@ func TestARestoreFoundsNoSecondCluster(t *testing.T) {
 	const setAside = "set aside for a restore"
 	for name, tc := range map[string]struct {
 		restored int
-		emptied  []int  // nodes with new disks; the others are set aside
-		says     string // what node 1 waits for
+		emptied  []int         // nodes with new disks; the others are set aside
+		says     string        // what node 1 waits for
+		late     time.Duration // when the restored node starts
 	}{
-		"the founders do not know the restored node": {restored: 4, says: setAside},
-		"a node with a new disk proposes":            {restored: 4, emptied: []int{0}, says: setAside},
-		"all others have new disks":                  {restored: 0, emptied: []int{1, 2, 3, 4}, says: "waiting for n0:18182"},
+		"the founders do not know the restored node": {restored: 4, says: setAside, late: 2 * silentJoinWait},
+		"a node with a new disk proposes":            {restored: 4, emptied: []int{0}, says: setAside, late: 2 * silentJoinWait},
+		"all others have new disks":                  {restored: 0, emptied: []int{1, 2, 3, 4}, says: "waiting for n0:18182", late: silentJoinWait / 2},
 	} {
 		t.Run(name, func(t *testing.T) {
 			sim.Run(t, func(t *testing.T) {
@@ -190,7 +191,7 @@ func TestARestoreFoundsNoSecondCluster(t *testing.T) {
 						c.start(i)
 					}
 				}
-				time.Sleep(5 * time.Second) // simulated, and enough for many attempts to found a cluster
+				time.Sleep(tc.late) // simulated, and enough for many attempts to found a cluster
 				c.waitForObstacle(1, tc.says)
 
 				restored, err := recovery.Restore(t.Context(), c.configs[tc.restored].Offline(), recovery.RestoreRequest{Path: taken.Path})
@@ -204,6 +205,81 @@ func TestARestoreFoundsNoSecondCluster(t *testing.T) {
 						return n.ClusterID() == restored.ClusterID && n.Health().Assertions == 2 && recovery.CheckMayFound(n.cfg.DataDir) == nil
 					})
 				}
+			})
+		})
+	}
+}
+
+// prepareFounders configures three founders whose join list also has the given addresses, and starts none.
+func prepareFounders(t *testing.T, spare ...string) *testCluster {
+	t.Helper()
+	c := newCluster(t, 3)
+	for i := range c.nodes {
+		cfg := c.config(i, 3, nil)
+		cfg.Join = append([]string{"n0", "n1", "n2"}, spare...)
+		c.configs = append(c.configs, cfg)
+	}
+	t.Cleanup(c.stop)
+	return c
+}
+
+func (c *testCluster) mustHaveNoCluster() {
+	c.t.Helper()
+	for _, n := range c.nodes {
+		if n != nil && n.consensus.hasState() {
+			c.t.Fatalf("%s belongs to a cluster", n.id)
+		}
+	}
+}
+
+func TestSpareJoinAddressesOnlyDelayTheFirstStart(t *testing.T) {
+	sim.Run(t, func(t *testing.T) {
+		c := prepareFounders(t, "idle", "unknown")
+		c.network.AddHost("idle")
+		c.start(0)
+		time.Sleep(2 * silentJoinWait) // the wait begins only when the founders see each other
+		c.start(1)
+		c.start(2)
+
+		time.Sleep(silentJoinWait - time.Second)
+		c.mustHaveNoCluster()
+		c.waitForObstacle(0, "waiting for idle:18182, unknown:18182")
+
+		c.waitReady()
+		write(t, c.leader(), 0, 1)
+	})
+}
+
+func TestANodeThatHasHeardOfAClusterFoundsNoOther(t *testing.T) {
+	for name, witness := range map[string]int{"the proposer": 0, "another founder": 2} {
+		t.Run(name, func(t *testing.T) {
+			sim.Run(t, func(t *testing.T) {
+				// Only n3 keeps its data. It has no majority, so nobody can join it.
+				c := startCluster(t, 4, nil)
+				for i := range c.nodes {
+					c.halt(i)
+				}
+				for i := range 3 {
+					c.configs[i].DataDir = t.TempDir()
+					c.configs[i].BootstrapExpect = 3
+				}
+				c.start(3)
+				c.start(witness)
+				c.waitForObstacle(witness, "join through")
+				c.halt(3)
+
+				for i := range 3 {
+					if i != witness {
+						c.start(i)
+					}
+				}
+				time.Sleep(2 * silentJoinWait)
+				c.mustHaveNoCluster()
+				c.waitForObstacle(0, "n3 at n3:18182 belonged to a cluster")
+
+				c.configs[3].DataDir = t.TempDir()
+				c.start(3)
+				c.waitReady()
 			})
 		})
 	}

@@ -16,7 +16,6 @@ func TestWhoFoundsACluster(t *testing.T) {
 		cfg      Config
 		self     string // the node called "replica" is a non-voter
 		peers    string
-		silent   string // join addresses
 		founders string
 		waitsFor string
 	}{
@@ -27,8 +26,6 @@ func TestWhoFoundsACluster(t *testing.T) {
 		{name: "one that is left over", cfg: Config{BootstrapExpect: 3}, self: "d", peers: "a b c"},
 		{name: "a name that begins another", cfg: Config{BootstrapExpect: 2}, self: "n", peers: "n-2", founders: "n n-2"},
 		{name: "one too few", cfg: Config{BootstrapExpect: 3}, self: "a", peers: "b", waitsFor: "2 of the 3 nodes"},
-		{name: "a join address is silent", cfg: Config{BootstrapExpect: 2}, self: "a", peers: "b", silent: "c:1", waitsFor: "waiting for c:1"},
-		{name: "a single node waits for nobody", cfg: Config{BootstrapExpect: 1}, self: "a", silent: "c:1", founders: "a"},
 		{name: "a replica does not count", cfg: Config{BootstrapExpect: 3}, self: "a", peers: "b replica", waitsFor: "2 of the 3 nodes"},
 		{name: "a replica does not come first", cfg: Config{BootstrapExpect: 2}, self: "x", peers: "replica y", founders: "x y"},
 		{name: "a replica itself", cfg: Config{BootstrapExpect: 1}, self: "replica", waitsFor: "a non-voter forms none"},
@@ -46,7 +43,7 @@ func TestWhoFoundsACluster(t *testing.T) {
 				hello := transport.HelloResponse{NodeID: name, MemberID: identity.NewMember(name), ClusterAddr: name + ":1", NonVoter: name == "replica"}
 				peers = append(peers, peer{address: "another name", HelloResponse: hello})
 			}
-			members, err := chooseFounders(&c.cfg, self, peers, strings.Fields(c.silent))
+			members, err := chooseFounders(&c.cfg, self, peers)
 			wantError(t, err, c.waitsFor)
 			var names []string
 			for _, m := range members {

@@ -37,6 +37,8 @@ type peer struct {
 	transport.HelloResponse
 }
 
+func (p peer) belongsToCluster() bool { return p.ClusterID != "" || p.HasState }
+
 // discovery keeps greeting the other nodes, and acts on their answers. One command line therefore serves the
 // first start, a restart and scaling up: a node with state resumes, and one without joins or founds a cluster.
 // It also finds out that this node was removed, or runs twice.
@@ -57,6 +59,7 @@ type discovery struct {
 	membership interface{ correctOwnAddress() error }
 	founder    interface {
 		bootstrap(peers []peer, unanswered []string) error
+		notePeers(peers []peer)
 	}
 	removal interface {
 		clear() bool
@@ -330,7 +333,9 @@ func (d *discovery) ensureMembership(peers []peer, unanswered []string) (done bo
 		}
 		return false, fmt.Errorf("the cluster's configuration, as far as this node has it, does not hold node %q: it was removed, or has not caught up", d.id)
 	}
-	if slices.ContainsFunc(peers, func(p peer) bool { return p.ClusterID != "" || p.HasState }) {
+
+	d.founder.notePeers(peers)
+	if slices.ContainsFunc(peers, peer.belongsToCluster) {
 		return false, d.askToJoin(peers)
 	}
 	return false, d.founder.bootstrap(peers, unanswered)

@@ -62,7 +62,7 @@ func nodeSettings(d node.Config) []Setting {
 		{Name: "join", Kind: List, set: list(func(s *Server) *[]string { return &s.Node.Join }),
 			Help: fmt.Sprintf("Cluster addresses (host or host:port, default port %d) of the nodes, which may include this one. A DNS name stands for all its addresses.", node.DefaultClusterPort)},
 		{Name: "bootstrap-expect", Kind: Number, set: setBootstrapExpect,
-			Help: "Number of nodes that form a new cluster. If more than 1, every join address must answer first. Ignored if the node has data or finds a cluster. 0 only joins. Default: 1 without join, otherwise 0."},
+			Help: "Number of nodes that form a new cluster. If more than 1, they first wait up to 30 s for silent join addresses. Ignored if the node has data or finds a cluster. 0 only joins. Default: 1 without join, otherwise 0."},
 		{Name: "restore-from", Kind: Path, set: text(func(s *Server) *string { return &s.Node.RestoreFrom }),
 			Help: "Backup (a folder or s3://BUCKET/PREFIX/NAME) to restore as a new cluster, instead of forming an empty one. Ignored if the node has data or finds a cluster."},
 		{Name: "restore-node", Kind: Name, set: text(func(s *Server) *string { return &s.Node.RestoreNode }),
