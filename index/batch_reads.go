@@ -96,3 +96,27 @@ func (b *Batch) firstOrder(prefix []byte) (o orderKey, found bool, err error) {
 	}
 	return o, found, b.db.checkCorruption(errors.Join(it.Error(), it.Close()))
 }
+
+// walkPrefix walks the keys below a prefix, as the batch leaves them.
+func (b *Batch) walkPrefix(prefix []byte, visit func(k, value []byte) error) error {
+	it, err := b.readable.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: upperBound(prefix)})
+	if err != nil {
+		return b.db.checkCorruption(err)
+	}
+	for ok := it.First(); ok && err == nil; ok = it.Next() {
+		err = visit(it.Key(), it.Value())
+	}
+	return b.db.checkCorruption(errors.Join(err, it.Error(), it.Close()))
+}
+
+// firstWithPrefix is the first key below a prefix with its value, nil if there is none.
+func (b *Batch) firstWithPrefix(prefix []byte) (k, value []byte, err error) {
+	it, err := b.readable.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: upperBound(prefix)})
+	if err != nil {
+		return nil, nil, b.db.checkCorruption(err)
+	}
+	if it.First() {
+		k, value = bytes.Clone(it.Key()[len(prefix):]), bytes.Clone(it.Value())
+	}
+	return k, value, b.db.checkCorruption(errors.Join(it.Error(), it.Close()))
+}

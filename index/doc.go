@@ -11,6 +11,7 @@
 //     prefix, by predicate, by agent, by source, by time alone and by parent.
 //     The claims of a named text are also found by its name (text_names.go).
 //   - The support of the values of every question (support.go and the files that share its prefix).
+//     support_rules.go has its rules, and begins with a worked example.
 //     These are sums by source class, with and without decay, both for values that exclude each
 //     other and for values that can coexist. Every write updates them, so the cost of the lenses
 //     skeptic, consensus and layered depends on the number of distinct values and not on the number
