@@ -27,18 +27,18 @@ tool() {
     command -v "$1" || { echo "$0: $1 is neither in $here/bin nor in PATH: run make build" >&2; return 1; }
   fi
 }
-usage() { sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//;p}' "$0"; }
+usage() { sed -n '2,/^set /s/^# \{0,1\}//p' "$0"; }
 
 output=./backups
-log=()
-api=()
-online=()
-offline=()
+# Each list begins with its command, because bash 3.2 takes an empty array for an unset variable.
+probe=(live)
+online=(backup create)
+offline=(backup)
 recipients=
 data=${STEMEDB_DATA_DIR:-}
 while [ $# -gt 0 ]; do
   case $1 in
-    --wal-only) log=(--log-only); shift; continue ;;
+    --wal-only) online+=(--log-only); offline+=(--log-only); shift; continue ;;
     --allow-unencrypted) online+=("$1"); offline+=(--backup-allow-unencrypted); shift; continue ;;
     -h|--help) usage; exit 0 ;;
     --output|--recipient|--url|--api-key|--ca|--data-dir) ;;
@@ -49,7 +49,7 @@ while [ $# -gt 0 ]; do
     --output) output=$2 ;;
     --recipient) recipients=${recipients:+$recipients,}$2 ;;
     --data-dir) data=$2 ;;
-    *) api+=("$1" "$2") ;;
+    *) probe+=("$1" "$2"); online+=("$1" "$2") ;;
   esac
   shift 2
 done
@@ -60,9 +60,9 @@ fi
 
 stemectl=$(tool stemectl)
 # A node that answers at all is asked, also one that is not ready: it says why.
-if [ -z "$data" ] || "$stemectl" live "${api[@]}" >/dev/null 2>&1; then
-  exec "$stemectl" backup create --dir "$output" "${log[@]}" "${online[@]}" "${api[@]}"
+if [ -z "$data" ] || "$stemectl" "${probe[@]}" >/dev/null 2>&1; then
+  exec "$stemectl" "${online[@]}" --dir "$output"
 fi
 stemedb=$(tool stemedb)
 echo "no node answers: backing up the files of the stopped node in $data" >&2
-exec "$stemedb" backup --data-dir "$data" --output "$output" "${log[@]}" "${offline[@]}"
+exec "$stemedb" "${offline[@]}" --data-dir "$data" --output "$output"

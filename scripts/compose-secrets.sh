@@ -25,8 +25,8 @@ for node in node1 node2 node3; do
   [ -s "$dir/$node.pem" ] || bin/stemedb certs node --force --ca "$dir/ca" --name "$node" --host "$node" --out "$dir"
 done
 if [ ! -s "$dir/haproxy.pem" ]; then
-  hosts=()
-  for host in localhost 127.0.0.1 "$@"; do hosts+=(--host "$host"); done
+  hosts=(--host localhost)
+  for host in 127.0.0.1 "$@"; do hosts+=(--host "$host"); done
   bin/stemedb certs node --force --ca "$dir/http-ca" --name haproxy "${hosts[@]}" --out "$dir/http-ca"
   cat "$dir/http-ca/haproxy.pem" "$dir/http-ca/haproxy-key.pem" > "$dir/haproxy.pem"
 fi

@@ -22,7 +22,7 @@ if [ -x "$here/bin/stemedb" ]; then stemedb=$here/bin/stemedb; else
 fi
 case ${1:-} in
   ''|-h|--help)
-    sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//;p}' "$0"
+    sed -n '2,/^set /s/^# \{0,1\}//p' "$0"
     [ $# -gt 0 ] || exit 2
     exit 0 ;;
 esac

@@ -16,8 +16,9 @@ say_seed() { echo "The seed is $seed. To repeat this run: make test-random SEED=
 say_seed
 trap say_seed EXIT
 
-mapfile -t packages < <(go list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' ./... | awk '/pgregory.net\/rapid/ {print $1}')
+packages=$(go list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' ./... | awk '/pgregory.net\/rapid/ {print $1}')
 # -count=1, because go test does not know that a cached result depends on these variables.
-RAPID_SEED=$seed RAPID_CHECKS=$checks go test -vet=off -count=1 -timeout 0 "${packages[@]}"
+# shellcheck disable=SC2086 # a list
+RAPID_SEED=$seed RAPID_CHECKS=$checks go test -vet=off -count=1 -timeout 0 $packages
 go test -vet=off -count=1 -timeout 0 ./tests/laws -seed "$seed" -runs "$checks"
 make --no-print-directory storm SEED="$seed"

@@ -95,9 +95,6 @@ func TestExamplesNameCommandsAsTheHelpDoes(t *testing.T) {
 	called := regexp.MustCompile(`\bstemectl [a-z][a-z-]*`)
 	for page, commands := range typedCommands(t) {
 		for _, command := range commands {
-			if strings.Contains(command, "# exits with") { // it may show the error for a wrong guess
-				continue
-			}
 			for _, name := range called.FindAllString(command, -1) {
 				if !strings.Contains(reference, "\n### "+name+"\n") {
 					t.Errorf("%s runs %q, which the help lists under another name: %s", page, name, command)

@@ -58,7 +58,7 @@ func TestCodeNamesRealPages(t *testing.T) {
 	kinds := []string{".go", ".py", ".ts", ".js", ".html", ".sh", ".json", ".yml", ".yaml", ".env", ".conf", ".cfg", ".service", ".timer"}
 	// Readiness rows name a missing page on purpose, to check that this is noticed.
 	const faults = "tests/readiness/rows.go"
-	named := regexp.MustCompile(`\bdocs/[\w/-]+\.md\b`)
+	named := regexp.MustCompile(`docs/[\w/-]+\.md\b`)
 	for _, file := range files(t, func(p string) bool {
 		return p != faults && (slices.Contains(kinds, filepath.Ext(p)) || p == "Makefile" || filepath.Base(p) == "Dockerfile") &&
 			!strings.Contains(p, "/.") // virtual environments and caches

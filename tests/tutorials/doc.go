@@ -3,7 +3,9 @@
 // go test ./tests/tutorials -update writes the outputs into the pages.
 //
 // The commands print to a pseudo-terminal, so a page shows what a person sees. Nobody answers their questions. A command
-// that fails on purpose says so in a comment at its end: "# exits with 2".
+// that fails on purpose is announced by a line directly above its block, with its place in the block:
+//
+//	<!-- command 1 exits with 2 -->
 //
 // Each page is typed into one shell, in a folder of its own that has bin and docs/examples. Nodes
 // are shared to save time: the pages in docs/operate and docs/runbooks get one that requires API

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -37,7 +38,8 @@ const (
 // step is one command of a page with what it should print.
 type step struct {
 	command, output string
-	line            int // of the page, from 1
+	line            int    // of the page, from 1
+	note            string // what the page tells this test about it, such as "exits with 2"
 }
 
 // A console block holds commands behind "$ ", continued while a line ends in a
@@ -48,20 +50,29 @@ const (
 	prompt  = "$ "
 )
 
+// noteLine matches a note on a command of the next block. It is not a comment in the block, because zsh
+// would pass that to the command.
+var noteLine = regexp.MustCompile(`^<!-- command (\d+) (.+) -->$`)
+
 // parse reads the steps of a page.
 func parse(page string) (steps []step) {
 	inside, continued := false, false
+	notes := map[int]string{} // by the number of the step, from 1
 	for i, line := range strings.Split(page, "\n") {
 		switch {
 		case !inside:
 			inside = line == opening
+			if m := noteLine.FindStringSubmatch(line); m != nil {
+				inBlock, _ := strconv.Atoi(m[1])
+				notes[len(steps)+inBlock] = m[2]
+			}
 		case line == closing:
 			inside = false
 		case continued:
 			steps[len(steps)-1].command += "\n" + line
 			continued = strings.HasSuffix(line, `\`)
 		case strings.HasPrefix(line, prompt):
-			steps = append(steps, step{command: strings.TrimPrefix(line, prompt), line: i + 1})
+			steps = append(steps, step{command: strings.TrimPrefix(line, prompt), line: i + 1, note: notes[len(steps)+1]})
 			continued = strings.HasSuffix(line, `\`)
 		default:
 			steps[len(steps)-1].output += line + "\n"
@@ -174,12 +185,22 @@ func checkout(t *testing.T) string {
 	return dir
 }
 
-// failing matches a command that a page shows for its error, with the exit code in a comment.
-var failing = regexp.MustCompile(`(?s)^(.*\S) +# exits with (\d+)$`)
-
-// Trust is computed in the background. A person does not type fast enough to notice, but the test has to repeat
-// a "keys trust" that ends in this comment until the agent has been judged.
-var onceJudged = regexp.MustCompile(`^(.*\S) +# once the label counts$`)
+// script returns the shell code that runs the command as its note says.
+func (s step) script(t *testing.T) string {
+	t.Helper()
+	code, fails := strings.CutPrefix(s.note, "exits with ")
+	switch {
+	case fails:
+		return fmt.Sprintf("ended=0; %s || ended=$?; test $ended = %s", s.command, code)
+	case s.note == "waits until the label counts":
+		// Trust is computed in the background. A person does not type fast enough to notice, but
+		// the test has to repeat "keys trust" until the agent has been judged.
+		return fmt.Sprintf(`while [[ $(%[1]s) == *" 0 right, 0 wrong"* ]]; do sleep 0.1; done; %[1]s`, s.command)
+	case s.note != "":
+		t.Fatalf("the command in line %d has the unknown note %q", s.line, s.note)
+	}
+	return s.command
+}
 
 // truthTiming matches the notices that appear only if a command is faster than the leader's learning.
 var truthTiming = regexp.MustCompile(`(?m)^(waiting up to \w+ for the truth model|note: reliability was learnt at log index).*\n`)
@@ -191,9 +212,7 @@ func run(t *testing.T, steps []step, dir, url string, env ...string) []string {
 	const mark = "---- step %d ----\n"
 	var script strings.Builder
 	for i, s := range steps {
-		command := strings.ReplaceAll(s.command, defaultURL, url)
-		command = failing.ReplaceAllString(command, `ended=0; $1 || ended=$$?; test $$ended = $2`)
-		command = onceJudged.ReplaceAllString(command, `while [[ $$($1) == *" 0 right, 0 wrong"* ]]; do sleep 0.1; done; $1`)
+		command := strings.ReplaceAll(s.script(t), defaultURL, url)
 		fmt.Fprintf(&script, "printf -- '"+strings.ReplaceAll(mark, "\n", `\n`)+"'\n%s\n", i, command)
 	}
 	fmt.Fprintf(&script, "printf -- '"+strings.ReplaceAll(mark, "\n", `\n`)+"'\n", len(steps))
@@ -309,14 +328,14 @@ func checkPage(t *testing.T, path, url string, env []string) {
 // A page is read and written as its format says, so that a command without its
 // output, or with another one, is found.
 func TestParseAndRender(t *testing.T) {
-	page := "text\n```console\n$ one\nout 1\n$ two \\\n  more\n```\n```\n$ not run\n```\nend"
+	page := "<!-- command 2 exits with 4 -->\n```console\n$ one\nout 1\n$ two \\\n  more\n```\n```\n$ not run\n```\nend"
 	steps := parse(page)
-	want := []step{{"one", "out 1\n", 3}, {"two \\\n  more", "", 5}}
+	want := []step{{"one", "out 1\n", 3, ""}, {"two \\\n  more", "", 5, "exits with 4"}}
 	if diff := cmp.Diff(want, steps, cmp.AllowUnexported(step{})); diff != "" {
 		t.Error(diff)
 	}
 	got := render(page, []string{"new 1\nnew 2\n", "new 3\n"})
-	if want := "text\n```console\n$ one\nnew 1\nnew 2\n$ two \\\n  more\nnew 3\n```\n```\n$ not run\n```\nend"; got != want {
+	if want := "<!-- command 2 exits with 4 -->\n```console\n$ one\nnew 1\nnew 2\n$ two \\\n  more\nnew 3\n```\n```\n$ not run\n```\nend"; got != want {
 		t.Errorf("rendered %q", got)
 	}
 }

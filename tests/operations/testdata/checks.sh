@@ -161,7 +161,7 @@ before_the_authority_and_the_gossip_key() {
 after_the_authority_and_the_gossip_key() {
   stemectl cluster wait
   refused "unknown authority" stemectl --ca old-ca.pem ready
-  for node in $nodes; do cmp cluster/ca.pem "machines/$node/etc/stemedb/ca.pem"; done
+  for node in "${nodes[@]}"; do cmp cluster/ca.pem "machines/$node/etc/stemedb/ca.pem"; done
   cmp cluster/ca.pem machines/lb/etc/ssl/stemedb-ca.pem
   expect "files with the old gossip key" "$(holders "$old_gossip_key" machines/db[123]/etc cluster)" ""
   expect "nodes with an admin key" "$(compgen -G 'machines/db[123]/etc/stemedb/root.key' || true)" ""
@@ -225,7 +225,7 @@ before_taking_over() {
   stemectl table before.csv --verdicts
   ssh standby systemctl stop stemedb
   claim Late 1
-  for node in $nodes; do ssh "$node" stop_node KILL 137; done
+  for node in "${nodes[@]}"; do ssh "$node" stop_node KILL 137; done
   ssh standby systemctl start stemedb
 }
 after_taking_over() {
@@ -240,7 +240,7 @@ after_taking_over() {
 
 before_keeping_the_old_cluster_from_returning() {
   old_node=(--client-file old-client.conf --url "https://${NETWORK}1:18180")
-  for node in $nodes; do ssh "$node" systemctl start stemedb; done
+  for node in "${nodes[@]}"; do ssh "$node" systemctl start stemedb; done
   eventually claim Astray 1 "${old_node[@]}"
   eventually says "another cluster" cat machines/db1/journal
   expect "what the old cluster has taken" "$(values Astray "${old_node[@]}")" 1

@@ -9,7 +9,7 @@ claim bob --subject Semaglutide --predicate nausea_rate --number 44.2 --class Co
 claim bob --subject Semaglutide --predicate half_life_days --number 7 --class Clinical --source study >/dev/null
 claim bob --subject Metformin --predicate nausea_rate --number 9.6 --class Clinical --source study >/dev/null
 
-values() { found '"value": *[0-9.]*' | sed 's/.*[: ]//' | sort -n | paste -sd ' '; }
+values() { found '"value": *[0-9.]*' | sed 's/.*[: ]//' | sort -n | paste -sd ' ' -; }
 same "what is claimed about Semaglutide" "$(get '/v1/query?subject=Semaglutide' | values)" "7 15.8 44.2"
 same "its nausea rates" "$(get '/v1/query?subject=Semaglutide&predicate=nausea_rate' | values)" "15.8 44.2"
 same "what is claimed about a stranger" "$(get '/v1/query?subject=Nobody' | values)" ""
