@@ -22,7 +22,8 @@ type Counting struct {
 	// for, its own if for none; what others count for counts for itself.
 	Join func(values []ValueTally) []int
 	// NoListsOrCopies asks stored sums not to answer if a claim belongs to a list or is derived
-	// from another one, because the caller weighs those by rules of its own. Count ignores it.
+	// from another one, because the caller weighs those by rules of its own. With Many, a complete
+	// claim takes the place of a list in that. Count ignores it.
 	NoListsOrCopies bool
 	// NoneAfter, if not 0, asks the same if a claim was stored after this log index.
 	NoneAfter uint64

@@ -195,7 +195,14 @@ func FormatOf(e Entry) uint16 {
 			return ItemizedFormat
 		}
 		return 3
+	case *Assertion:
+		if e.Complete() {
+			return CompleteFormat
+		}
 	case *Correction:
+		if e.Claim != nil && e.Claim.Complete() {
+			return CompleteFormat
+		}
 		return 3
 	case *Supersession:
 		if e.Type == Restores {

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/hex"
 	"encoding/json"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -79,21 +78,4 @@ func MarkLists(claims ...*Assertion) error {
 }
 
 // JoinList gives an unsigned claim the mark of a list, as when it corrects one of that list's values.
-func (a *Assertion) JoinList(mark string) (err error) {
-	var fields map[string]json.RawMessage
-	if len(a.SourceMetadata) > 0 {
-		if err := json.Unmarshal(a.SourceMetadata, &fields); err != nil {
-			return fmt.Errorf("mark a list: source_metadata is not a JSON object: %w", err)
-		}
-	}
-	if fields == nil {
-		fields = map[string]json.RawMessage{}
-	}
-	if fields[MetaList], err = json.Marshal(mark); err != nil {
-		return err
-	}
-	if a.SourceMetadata, err = json.Marshal(fields); err != nil {
-		return err
-	}
-	return a.Normalize()
-}
+func (a *Assertion) JoinList(mark string) error { return a.setMark(MetaList, mark) }

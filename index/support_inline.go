@@ -139,7 +139,8 @@ func (v *View) countInline(t *assertion.Tally, r inlineList, at uint64, how asse
 	}
 	claims = slices.DeleteFunc(claims, func(c *assertion.Claim) bool { return c.SourceRetracted })
 	if slices.ContainsFunc(claims, func(c *assertion.Claim) bool {
-		return how.NoListsOrCopies && !how.Many && c.List() != "" || how.NoneAfter != 0 && c.Commit.Index > how.NoneAfter
+		needsLens := !how.Many && c.List() != "" || how.Many && c.Complete()
+		return how.NoListsOrCopies && needsLens || how.NoneAfter != 0 && c.Commit.Index > how.NoneAfter
 	}) {
 		return nil, false, nil
 	}

@@ -16,6 +16,8 @@ import (
 type composition struct {
 	whole                 bool
 	claims, lists, copies int64
+	// complete counts the claims that are signed as complete. It is stored only if there are any.
+	complete int64
 	// latest is at least the log index of each of the claims.
 	latest uint64
 }
@@ -25,6 +27,9 @@ func (m *composition) note(c *assertion.Claim, by int64) {
 	m.claims, m.latest = m.claims+by, max(m.latest, c.Commit.Index)
 	if c.List() != "" {
 		m.lists += by
+	}
+	if c.Complete() {
+		m.complete += by
 	}
 	if len(c.DerivedFrom) > 0 {
 		m.copies += by
@@ -37,12 +42,19 @@ func (m *composition) append(b []byte) []byte {
 		whole = 1
 	}
 	b = binary.AppendUvarint(append(b, whole), m.latest)
-	return binary.AppendVarint(binary.AppendVarint(binary.AppendVarint(b, m.claims), m.lists), m.copies)
+	b = binary.AppendVarint(binary.AppendVarint(binary.AppendVarint(b, m.claims), m.lists), m.copies)
+	if m.complete != 0 {
+		b = binary.AppendVarint(b, m.complete)
+	}
+	return b
 }
 
 func (m *composition) decode(n *numberReader) {
 	m.whole, m.latest = n.byte() == 1, n.uvarint()
 	m.claims, m.lists, m.copies = n.varint(), n.varint(), n.varint()
+	if len(n.b) > 0 {
+		m.complete = n.varint()
+	}
 }
 
 // missingComposition is what the stored composition of a question lacks. That stays the same while the index is
@@ -88,13 +100,17 @@ func (v *View) compositionOf(subject, predicate string, t *questionState) (compo
 		}
 	}
 	l := &s.lacking
-	return composition{true, m.claims + l.claims, m.lists + l.lists, m.copies + l.copies, max(m.latest, l.latest)}, nil
+	return composition{true, m.claims + l.claims, m.lists + l.lists, m.copies + l.copies, m.complete, max(m.latest, l.latest)}, nil
 }
 
 // suffices reports whether the sums can answer, which they cannot if they include claims that the caller wants to
 // weigh one by one. A list matters only where values exclude each other, and then all of its values but one count
-// as replaced.
+// as replaced. A complete claim matters only where they do not.
 func (c *supportCounter) suffices(subject, predicate string, t *questionState, how assertion.Counting) (bool, error) {
+	if how.NoListsOrCopies && c.many && t.composition.complete != 0 {
+		return false, nil
+	}
+
 	lists := how.NoListsOrCopies && c.replaced && !c.many
 	copies := how.NoListsOrCopies && !c.view.certainlyLacks([]byte{spaceDerived})
 	if !lists && !copies && how.NoneAfter == 0 {

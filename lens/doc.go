@@ -8,14 +8,15 @@
 //  1. Weigh works out what counts: which claims hold now, which were replaced or overtaken, which
 //     values are equal, and which claims are copies (weigh*.go). FromSums is its shortcut for
 //     plain questions, and Prepared its shortcut for large ones. Input.AdaptTo counts again where the
-//     count depends on the answer, as a tolerance does (adapt.go, tolerance.go).
+//     count depends on the answer, as a tolerance does (adapt.go, tolerance.go). Said is only its
+//     first part: what each source says, whatever the others say.
 //  2. A lens ranks the values. Each lens has a file of its name.
 //  3. The judge turns any ranking into a Judgement: the shown values, their rivals, the verdict and
 //     the reason (judge*.go, verdict.go, reason*.go). It is the same for every lens, except that the
 //     default one puts first what an assistant has witnessed (judge_witness.go).
 //
-// These are the rules of version 6. Older receipts are verified by their own: Rules.Version selects
-// those of versions 3 to 5, and FromClaims and Read keep those of versions 1 and 2.
+// These are the rules of version 7. Older receipts are verified by their own: Rules.Version selects
+// those of versions 3 to 6, and FromClaims and Read keep those of versions 1 and 2.
 //
 // # Invariants
 //

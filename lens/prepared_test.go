@@ -38,6 +38,9 @@ func drawCrowd(t *rapid.T) []*assertion.Claim {
 		case 6, 7:
 			who += " by=" + rapid.SampledFrom([]string{"ann", "bob", "ann too", "ann apart"}).Draw(t, "agent")
 		}
+		if rapid.IntRange(0, 5).Draw(t, "complete") == 5 {
+			who += " complete"
+		}
 		lines = append(lines, who+": "+what)
 	}
 	claims := told(t, lines...)

@@ -22,7 +22,8 @@ const (
 	RulesV3 = 3 // those of Weigh in version 0.3, whose resolutions have a Judgement
 	RulesV4 = 4 // those of Weigh in version 0.4
 	RulesV5 = 5 // those of Weigh in version 0.5
-	RulesV6 = 6 // those of Weigh today
+	RulesV6 = 6 // those of Weigh in version 0.6
+	RulesV7 = 7 // those of Weigh today
 )
 
 // Rules say how a question is read from RulesV2 on, in addition to what the reader joins by a
@@ -97,7 +98,7 @@ func OriginalOf(c *assertion.Claim) Original {
 }
 
 // version is that of the rules by which Weigh and its shortcuts count.
-func (r *Rules) version() int { return cmp.Or(r.Version, RulesV6) }
+func (r *Rules) version() int { return cmp.Or(r.Version, RulesV7) }
 
 // Question gives all names of a question the same one.
 func (r *Rules) Question(subject, predicate string) assertion.Question {

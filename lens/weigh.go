@@ -20,14 +20,7 @@ func Weigh(subject, predicate string, claims []*assertion.Claim, at uint64, g Gr
 
 // weigh fills in an input from the statements that hold at its time, newest first.
 func (in *Input) weigh(timely []statement) {
-	timely = in.withoutInterim(timely)
-	current := in.unreplaced(timely)
-	if len(in.Rules.Editions) > 0 && in.renews() {
-		timely = in.renew(timely, current)
-	}
-	if in.changes() {
-		current = in.latestReadings(timely, current)
-	}
+	current, timely := in.said(timely)
 	others := in.joinValues(current, timely)
 	in.traceCopies(current, timely)
 	if in.changes() {
@@ -46,6 +39,7 @@ func (in *Input) weigh(timely []statement) {
 // FromSums makes the Input of a question from a tally that was counted with
 // Rules.Summing. That is only right for a question without denials, periods, lists or copies, whose
 // predicate does not change, whose sources have no editions, and on which nothing was stored after a decision.
+// If the predicate has many values, no claim may be complete.
 func FromSums(t *assertion.Tally, g Grouping, rules Rules) Input {
 	in := FromCount(t, g, rules)
 	in.Version = rules.version()
@@ -70,6 +64,8 @@ type statement struct {
 	// value is the one that the claim's own counts for.
 	value  assertion.ObjectValue
 	denies bool
+	// complete says that it replaces all earlier values of its agent on the source (weigh_complete.go).
+	complete bool
 	// row tells apart the rows of one file that stand under different names. It is 0 for most.
 	row uint16
 	// renewal is how many seconds an edition has added to the date of the claim.
@@ -132,8 +128,9 @@ func (in *Input) statementsInPeriod() []statement {
 			}
 		}
 		list, source := c.List(), in.sourceOf(c)
+		complete := in.isComplete(c)
 		for agent := range signersOf(c) {
-			*into = append(*into, statement{claim: c, agent: agent, value: c.Object, denies: q.Denies, list: list, origin: source})
+			*into = append(*into, statement{claim: c, agent: agent, value: c.Object, denies: q.Denies, complete: complete, list: list, origin: source})
 		}
 	}
 	return timely

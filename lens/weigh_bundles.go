@@ -39,6 +39,8 @@ type speakerState struct {
 	denies, hasList bool
 	// announces says that one of its entries is an announcement.
 	announces bool
+	// hasComplete says that one of its entries is complete.
+	hasComplete bool
 	// hasRows says that it may have rows of one file under different names or periods. last is the entry that
 	// scanEntries saw last.
 	hasRows bool
@@ -111,7 +113,9 @@ func (in *Input) bundled() (timely []statement) {
 		switch {
 		case e.silent, !holds && (e.denies || !ended):
 		case single && holds:
-			timely = append(timely, e.statement())
+			s := e.statement()
+			s.complete = e.complete && in.Version >= RulesV7
+			timely = append(timely, s)
 		case single:
 			in.ended = append(in.ended, e.statement())
 		case ended:
@@ -173,6 +177,7 @@ func (b *bundler) scanEntries() {
 			speaker.hasRows = speaker.hasRows || questionOf(last.claim) != questionOf(e.claim) || e.edited && (last.from != e.from || last.until != e.until)
 		}
 		speaker.announces = speaker.announces || e.isAnnouncement()
+		speaker.hasComplete = speaker.hasComplete || e.complete
 		speaker.last, b.also = e, b.also || e.listed && assertion.IsAlso(e.claim.List())
 		speaker.entries, speaker.denies, speaker.hasList = speaker.entries+1, speaker.denies || e.denies, speaker.hasList || e.listed
 	}
@@ -182,7 +187,7 @@ func (b *bundler) scanEntries() {
 func (b *bundler) needsOwnStatement(e *entry) bool {
 	source, speaker := &b.sources[e.source], &b.speakers[e.speaker]
 	return b.also || source.copies || b.changes && (source.shared || len(b.preferred) > 0 && slices.Contains(b.preferred, e.claim.SourceHash)) ||
-		speaker.hasList || speaker.hasRows || (speaker.denies || speaker.announces) && speaker.entries > 1
+		speaker.hasList || speaker.hasRows || (speaker.denies || speaker.announces || b.many && speaker.hasComplete) && speaker.entries > 1
 }
 
 // isCurrent reports whether no newer entry of its speaker has replaced or repeated one. It must be

@@ -42,7 +42,7 @@ func (in *Input) latestReadings(timely, current []statement) []statement {
 		if last == nil {
 			last = &reading{since: map[measure.Reading]uint64{}}
 			latest[s.claim.SourceHash] = last
-		} else if s.claim.Timestamp > last.at && (s.list == "" || s.list != last.list) && !in.tooUnsureToReplace(s, last.surest) {
+		} else if s.claim.Timestamp > last.at && (s.list == "" || s.list != last.list || s.complete) && !in.tooUnsureToReplace(s, last.surest) {
 			last.since, last.before, last.surest = map[measure.Reading]uint64{}, last.since, nil
 		}
 		if last.surest == nil || s.claim.Confidence >= last.surest.claim.Confidence {

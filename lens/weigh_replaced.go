@@ -113,8 +113,8 @@ func (in *Input) leadingPeriods(timely []statement) map[row]*assertion.Claim {
 // unreplaced returns the statements that their agent has not replaced on the same source, newest
 // first. The values that it has replaced go to in.replaced.
 //
-// A value or a list replaces the earlier ones, unless the predicate has many values. A statement
-// and a denial of one value replace each other, but denying a value brings no earlier one back.
+// A value or a list replaces the earlier ones, unless the predicate has many values and it is not
+// complete. A statement and a denial of one value replace each other, but denying a value brings no earlier one back.
 func (in *Input) unreplaced(timely []statement) []statement {
 	type stance struct {
 		row
@@ -132,15 +132,17 @@ func (in *Input) unreplaced(timely []statement) []statement {
 		meaning = in.meanings()
 	}
 	newestList, newestDenies, said := few.Map[row, string]{}, few.Map[stance, bool]{}, few.Map[saying, bool]{}
+	var complete completeStatements
 	current := make([]statement, 0, len(timely))
 	for _, s := range timely {
 		who, replaced := s.inRow(), false
-		if !many && !s.denies {
-			if lead := leads[who]; lead != nil && comparePeriods(s.claim, lead) != 0 {
-				replaced = true
-			} else if list, ok := newestList.Add(who, s.list); ok {
-				replaced = list == "" || list != s.list
-			}
+		switch lead := leads[who]; {
+		case s.denies:
+		case !many && lead != nil && comparePeriods(s.claim, lead) != 0, complete.replaces(&s):
+			replaced = true
+		case !many:
+			list, found := newestList.Add(who, s.list)
+			replaced = found && (list == "" || list != s.list)
 		}
 		ended := false // by a denial, where that makes it a previous value
 		if meaning != nil {

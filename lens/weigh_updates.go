@@ -70,6 +70,8 @@ func (r *recencyInfo) outdates(earlier *recencyInfo) bool {
 type update struct {
 	updateContent
 	recencyInfo
+	// cutoff is the latest time at which a statement can have been made for this to overtake it.
+	cutoff int64
 	// ended says that it was itself ended by a denial, which brings no earlier value back.
 	ended bool
 }
@@ -81,13 +83,24 @@ type updateContent struct {
 	class assertion.SourceClass
 }
 
+// cutoffOf returns the cutoff of an update. A value overtakes another if it began after the other's last
+// statement, and is stated, first or again, at least wait seconds after it. Updates are sorted and pruned by this
+// one number, so none is dropped for another that overtakes less.
+func (in *Input) cutoffOf(r recencyInfo, wait int64) int64 {
+	if in.Version < RulesV7 {
+		return r.since - wait
+	}
+	return min(r.since-1, max(r.at, r.since)-wait)
+}
+
 func newestUpdateFirst(a, b update) int {
-	return cmp.Or(cmp.Compare(b.since, a.since), cmp.Compare(b.sure, a.sure))
+	return cmp.Or(cmp.Compare(b.cutoff, a.cutoff), cmp.Compare(b.sure, a.sure))
 }
 
 // appendUpdates adds the updates among some statements. Of a bundle, it leaves out the members that are
 // neither newer nor surer than the last one that it took.
 func (in *Input) appendUpdates(updates []update, statements []statement, ended bool) []update {
+	wait := in.rivalSeconds()
 	for i := range statements {
 		s := &statements[i]
 		if in.Rules.IsUnknown(s.value) || s.claim.Confidence == 0 || s.origin != in.sourceOf(s.claim) { // a copy only repeats
@@ -96,13 +109,15 @@ func (in *Input) appendUpdates(updates []update, statements []statement, ended b
 		u := update{updateContent: updateContent{side{s.value, s.denies}, s.list, s.claim.SourceClass}, ended: ended}
 		if s.bundle == nil {
 			u.recencyInfo = in.recencyOf(s)
+			u.cutoff = in.cutoffOf(u.recencyInfo, wait)
 			updates = append(updates, u)
 			continue
 		}
 		last := -1
 		for _, m := range s.bundle.members {
 			u.recencyInfo = in.recencyOfStatement(m.entry, m.since)
-			if last < 0 || u.since > updates[last].since || u.sure > updates[last].sure || u.dating != updates[last].dating {
+			u.cutoff = in.cutoffOf(u.recencyInfo, wait)
+			if last < 0 || u.cutoff > updates[last].cutoff || u.sure > updates[last].sure || u.dating != updates[last].dating {
 				last, updates = len(updates), append(updates, u)
 			}
 		}
@@ -139,11 +154,11 @@ func (in *Input) overtake(statements []statement, by func(*update) bool, ends fu
 	if len(in.updates) == 0 {
 		return nil, statements
 	}
-	updates, wait := in.latestUpdates(by), in.rivalSeconds()
+	updates := in.latestUpdates(by)
 	tested, ending := make([]bool, len(updates)), make([]bool, len(updates))
 	overtaken := func(s *statement, r recencyInfo) bool {
 		for i, u := range updates {
-			if u.since < r.at+wait {
+			if u.cutoff < r.at {
 				break
 			}
 			if u.class > s.claim.SourceClass || !u.outdates(&r) {

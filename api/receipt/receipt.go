@@ -17,7 +17,7 @@ import (
 )
 
 // Version is that of the first receipts, whose claims are counted by lens.RulesV1. Those
-// that a node makes now are of version 5, or of version 6 if lens.RulesV5 would give another answer.
+// that a node makes now have the lowest version from 5 on whose rules give the same answer.
 const Version = lens.RulesV1
 
 // MaxClaims bounds the claims of a receipt.
@@ -60,8 +60,11 @@ func Make(in lens.Input, l lens.Lens, r *lens.Resolution, s State, votes Votes, 
 		Hierarchy: in.Grouping.Hierarchy, Names: in.Aliases, At: in.At, Index: s.Index, CommittedAt: s.CommittedAt, Digest: s.Digest,
 		Answer: answerOf(&in, r), TrustHash: r.Explanation.TrustHash, TruthHash: r.Explanation.TruthHash, Claims: []assertion.Hash{},
 	}, Evidence: v1.ReceiptEvidence{Claims: []v1.Assertion{}}}
-	if in.Version == lens.RulesV6 && followsByVersion5(&in, l, out.Statement.Answer) {
-		out.Statement.Version = lens.RulesV5
+	for version := lens.RulesV5; version < in.Version; version++ {
+		if followsByVersion(version, &in, l, out.Statement.Answer) {
+			out.Statement.Version = version
+			break
+		}
 	}
 	if (in.Grouping.Tolerance != lens.Tolerance{}) {
 		out.Statement.Tolerance = in.Grouping.Tolerance.String()
@@ -93,11 +96,11 @@ func Make(in lens.Input, l lens.Lens, r *lens.Resolution, s State, votes Votes, 
 	return out, nil
 }
 
-// followsByVersion5 reports whether the rules of version 5 give the same answer, so that the programs of
-// release 0.5 can verify its receipt.
-func followsByVersion5(in *lens.Input, l lens.Lens, answer v1.ReceiptAnswer) bool {
+// followsByVersion reports whether the rules of an earlier version give the same answer, so that the programs of
+// that release can verify its receipt.
+func followsByVersion(version int, in *lens.Input, l lens.Lens, answer v1.ReceiptAnswer) bool {
 	rules := in.Rules
-	rules.Version = lens.RulesV5
+	rules.Version = version
 	former := lens.Weigh(in.Subject, in.Predicate, in.Stated, in.At, in.Grouping, rules)
 	former.Votes = in.Votes
 	former.Trust = in.Trust

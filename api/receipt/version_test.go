@@ -5,6 +5,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/lens"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
 func TestOnlyACorrectedAnswerNeedsVersion6(t *testing.T) {
@@ -27,12 +28,32 @@ func TestOnlyACorrectedAnswerNeedsVersion6(t *testing.T) {
 			d.Name = first.Predicate
 			d.Values = assertion.ValuesOne
 		}
-		for version, want := range map[int]int{lens.RulesV5: lens.RulesV5, lens.RulesV6: c.want} {
+		for version, want := range map[int]int{lens.RulesV5: lens.RulesV5, lens.RulesV6: c.want, lens.RulesV7: c.want} {
 			in := lens.Weigh(first.Subject, first.Predicate, claims, first.Timestamp, lens.Grouping{}, lens.Rules{Description: c.description, Version: version})
 			r := travelled(t, makeOf(t, in, claims, nil, "skeptic").receipt)
 			if _, err := Verify(r); err != nil || r.Statement.Version != want {
 				t.Errorf("%s and %s by version %d: the receipt has version %d, %v", c.a, c.b, version, r.Statement.Version, err)
 			}
+		}
+	}
+}
+
+func TestACompleteValueAmongManyNeedsVersion7(t *testing.T) {
+	claims := []*assertion.Claim{claim(t, 1, "ann", assertion.Text("oak"), 9), claim(t, 2, "ann", assertion.Text("ash"), 0)}
+	last := claims[1]
+	last.Signatures = nil
+	if err := assertion.MarkComplete("", &last.Assertion); err != nil {
+		t.Fatal(err)
+	}
+	last.Sign(claimtest.Key("ann"), at)
+	last.Hash = last.ContentHash()
+
+	for values, want := range map[string]int{assertion.ValuesOne: lens.RulesV5, assertion.ValuesMany: lens.RulesV7} {
+		rules := lens.Rules{Description: &assertion.Predicate{Name: last.Predicate, Values: values}}
+		in := lens.Weigh(last.Subject, last.Predicate, claims, at, lens.Grouping{}, rules)
+		r := travelled(t, makeOf(t, in, claims, nil, "skeptic").receipt)
+		if _, err := Verify(r); err != nil || r.Statement.Version != want || r.Statement.Answer.Text != "ash" {
+			t.Errorf("with %s: %q by version %d, %v", values, r.Statement.Answer.Text, r.Statement.Version, err)
 		}
 	}
 }

@@ -28,7 +28,7 @@ func (d *Defense) nearCopy(a *assertion.Assertion, t claimText, s Subject, now u
 		return Reason{}, false
 	}
 	o := observation{corrects: s.Corrects, hit: hit{at: now, content: contentKey(a), text: hashText(text.folded), subject: hashText(t.subject)}}
-	if list := a.List(); !a.Qualified() && !assertion.StandsApart(list) && (s.Predicates == nil || !s.Predicates.HasManyValues(a.Predicate)) {
+	if list := a.List(); !a.Qualified() && !assertion.StandsApart(list) && (s.Predicates == nil || a.Complete() || !s.Predicates.HasManyValues(a.Predicate)) {
 		o.answer = mix(o.subject^hashText(a.SourceHash[:])) ^ hashText(a.Predicate)
 		if list != "" {
 			o.list = uint32(hashText(list)) | 1
