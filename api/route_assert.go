@@ -21,7 +21,7 @@ func assertRoute() route {
 	return route{
 		method: http.MethodPost, path: "/v1/assert", access: auth.Write, handler: storeBody(v1.MaxAssertBytes, assert),
 		id: "assert", tag: tagClaims, summary: "Store one signed claim",
-		description: "The claim is stored on a quorum before the answer. The same content again by the same signer answers `exists`; by another signer it answers `cosigned`. A request whose outcome is unknown may be repeated as it is. With `parent_hash` the claim is a lifecycle transition of its parent and must share a signer with it, or come with an admin key. With `supersessions`, signed ones, the claim takes the place of others: all of it is done, or nothing. What the content defence quarantines is stored, answers leave it out, and the answer is 202.",
+		description: "The claim is stored on a quorum before the answer. The same content again by the same signer answers `exists`; by another signer it answers `cosigned`. A request whose outcome is unknown may be repeated as it is. With `parent_hash` the claim is a lifecycle transition of its parent and must share a signer with it, or come with an admin key. With `supersessions`, signed ones, the claim takes the place of others: all of it is done, or nothing. What the content defence quarantines is stored, answers leave it out, and the answer is 202. If the source does not say just what was written, the answer has `counts: false` and `why_not`.",
 		body:        &bodyDoc{description: "The claim with its signatures.", media: []string{v1.MediaJSON}, schemas: []string{"AssertionInput"}, example: exampleJSON(exampleClaim())},
 		answers: []answerDoc{
 			{http.StatusCreated, "The claim is new.", v1.MediaJSON, "AssertResponse"},
@@ -42,17 +42,19 @@ func batchRoute() route {
 	return route{
 		method: http.MethodPost, path: "/v1/assert/batch", access: auth.Write, handler: assertBatch(),
 		id: "assertBatch", tag: tagClaims, summary: "Store many signed claims",
-		description: "Lines are independent: one that is refused does not touch the others. Results come in the order of the lines. At most 1000 claims and 8 MiB. With the header `X-Vouch: true` and a key that may both write and review, or without authentication, the built-in rules of the content defence only flag the claims. As the header `Accept-Post` of the answer says, the claims may also be canonical bytes in `application/cbor-seq`, which is cheaper. Those are answered with `created` in the place of most results. With the header `Prefer: return=minimal`, the results have no warnings, hints or replaced values.",
+		description: "Lines are independent: one that is refused does not touch the others. Results come in the order of the lines. At most 1000 claims and 8 MiB. With the header `X-Vouch: true` and a key that may both write and review, or without authentication, the built-in rules of the content defence only flag the claims. As the header `Accept-Post` of the answer says, the claims may also be canonical bytes in `application/cbor-seq`, which is cheaper. Those are answered with `created` in the place of most results. With the header `Prefer: return=minimal`, the results have no warnings, hints or replaced values, and do not say whether a claim counts.",
 		params: []paramDoc{
 			{in: inQuery, name: "after", schema: hashSchema,
 				description: "The hash of a claim that is being stored by another request. The batch is checked at once, but stored only after that claim."},
 			{in: inQuery, name: "after_index", schema: `{"type":"integer","minimum":0}`,
 				description: "With `after`, the log index of an earlier answer. If that claim was stored up to this index, or does not arrive in time, the batch is refused."},
+			{in: inQuery, name: "standing", schema: `{"type":"boolean","default":false}`,
+				description: "Name the denials and announced periods that complete claims leave in place. Nodes that do not know complete claims refuse this parameter."},
 		},
 		body: &bodyDoc{description: "One claim per line, a JSON array of claims, or a CBOR sequence with an array for each claim: its signed record as a byte string, and the text of its source, which may be empty.",
 			media: []string{v1.MediaNDJSON, v1.MediaJSON, v1.MediaClaims}, schemas: []string{"", "AssertionInputs", ""}, example: "[" + exampleJSON(exampleClaim()) + "]"},
 		answers: []answerDoc{{http.StatusOK, "What became of each line.", v1.MediaJSON, "BatchResponse"}},
-		codes:   append(batchCodes(), assertion.CodeHashInvalid, v1.CodeInvalidParameter, v1.CodeMissingParameter, v1.CodeTargetNotFound),
+		codes:   append(batchCodes(), assertion.CodeHashInvalid, v1.CodeInvalidParameter, v1.CodeMissingParameter, v1.CodeTargetNotFound, v1.CodeFormatTooLow),
 	}
 }
 
@@ -79,6 +81,7 @@ func storeBatch(store func(*ingest.Writer, context.Context, ingest.Request, []in
 			return err
 		}
 		after := c.query.predecessor()
+		standing := c.query.flag("standing", false)
 		if c.query.err != nil {
 			return c.query.err
 		}
@@ -92,6 +95,7 @@ func storeBatch(store func(*ingest.Writer, context.Context, ingest.Request, []in
 		defer s.batchLines.Add(-int64(len(lines)))
 		request := c.writeRequest()
 		request.After = after
+		request.Standing = standing
 		answer, err := store(s.writer, c.Request().Context(), request, lines)
 		c.showQuota()
 		if err != nil {

@@ -83,6 +83,7 @@ func (w *write) assertBatch(lines []Line) (*v1.BatchResponse, error) {
 		}
 	}
 	if !w.NoHints {
+		w.judgeBatch(index, claims, indexes, results)
 		w.warnBatch(index, claims, indexes, results)
 		w.hintBatch(index, claims, indexes, results)
 		w.addOverruled(index, claims, indexes, results)

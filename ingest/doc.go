@@ -6,7 +6,7 @@
 //  1. Validate it, check its timestamp, the scope of the API key, and every signature.
 //  2. Charge it to a quota, or check its proof of work.
 //  3. Inspect a claim with the content defence.
-//  4. Propose it to the cluster, and report the outcome.
+//  4. Propose it to the cluster, and report the outcome, and whether the write counts (counts.go).
 //
 // While the node lacks processor time, single claims that arrive steadily wait for each other for up to 20 ms
 // before their signatures are checked, because the remaining steps are much cheaper for a group (gathering.go).

@@ -154,6 +154,7 @@ func (w *write) put(entry assertion.Entry, along ...assertion.Entry) (*v1.Assert
 		return answer, f
 	}
 	answer.Hash, answer.Status, answer.Findings = outcome.Hash, status(outcome.Outcome), outcome.Admission.Findings
+	w.judge(entry, answer)
 	if claim, ok := entry.(*assertion.Assertion); ok && answer.Status != v1.StatusQuarantined {
 		w.addHints(claim, answer)
 	}

@@ -127,8 +127,11 @@ type Request struct {
 	// Staged says that Import is the id of a stage. Without it, Import is that of a plain import, or empty.
 	Staged bool
 	Import string
-	// NoHints asks that the results of a batch have no warnings, hints or replaced values.
+	// NoHints asks that the results of a batch have no warnings, hints or replaced values, and that no
+	// result says whether the write counts.
 	NoHints bool
+	// Standing asks for v1.BatchResult.Standing.
+	Standing bool
 	// After is the claim that a batch must follow in the log, or nil.
 	After *Predecessor
 	// TimeLimit bounds the waits for the cluster. If it is nil, only the context of the call does.

@@ -10,7 +10,7 @@
 // Reader. The others are in the parts lint, records, changes, find, recall, texts, table, disputes and review,
 // which import this package. They get the labels of matched rows from package label, and go through
 // many entities with package pass.
-// Exports are made by package exporter.
+// Exports are made by package exporter, and package counts says whether a write counts.
 //
 // # What it owns
 //

@@ -329,3 +329,12 @@ func (r Reader) outdated(a *assertion.Assertion) (bool, error) {
 	}
 	return later.Timestamp > a.Timestamp && (later.List() != a.List() || a.List() == "" && later.Object != a.Object), nil
 }
+
+// WithEditions returns rules with what the lens must know of the editions of some claims' sources, up to a date.
+func (r Reader) WithEditions(rules lens.Rules, claims []*assertion.Claim, until uint64) (lens.Rules, error) {
+	if err := r.addEditions(&rules, claims, until); err != nil {
+		return rules, err
+	}
+	err := r.addSpeakers(&rules, claims)
+	return rules, err
+}

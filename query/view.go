@@ -20,6 +20,7 @@ type View interface {
 	StateView
 	ClaimView
 	SumView
+	SourceView
 	NameView
 	HashView
 	QuestionView
@@ -132,6 +133,21 @@ type SumView interface {
 	// WalkOwnOtherValues visits the visible claims of an agent on the question of a that state another value,
 	// apart from those on its source that are not newer.
 	WalkOwnOtherValues(a *assertion.Assertion, agent assertion.AgentID, scan int, visit func(*assertion.Claim) bool) error
+}
+
+// SourceView reads what one source says on a question, without the claims of others or its whole history.
+type SourceView interface {
+	// SourceOutline bounds the different statements of a source, and says whether a claim may be complete.
+	SourceOutline(q assertion.Question, source assertion.Hash) (statements int, mayBeComplete bool, err error)
+	// SourceRetracted reports whether the source of a claim is retracted. The claim need not be stored.
+	SourceRetracted(a *assertion.Assertion) (bool, error)
+	// WalkQualified visits the visible claims of all sources that have a period or a denial, newest first, until
+	// visit returns false. If it reports false, neither it nor WalkStatements works in this view.
+	WalkQualified(q assertion.Question, visit func(*assertion.Claim) bool) (ok bool, err error)
+	// WalkStatements visits the other visible claims of a source, each signer's newest first. visit says
+	// whether it wants more of that signer, and whether that includes earlier claims of the same value. Beyond
+	// a number of others, signers that are not among agents may be left out.
+	WalkStatements(q assertion.Question, source assertion.Hash, agents []assertion.AgentID, others int, visit func(assertion.Voice) (more, repetitions bool)) error
 }
 
 // NameView lists subjects and predicates, with their spellings and aliases.

@@ -232,6 +232,7 @@ func bodies() []any {
 		v1.Spelling{},
 		v1.StageRequest{},
 		v1.StageResponse{},
+		v1.StandingClaim{},
 		v1.StandingRule{},
 		v1.StillStated{},
 		v1.SubjectsResponse{},
@@ -264,6 +265,7 @@ func bodies() []any {
 		v1.VoiceWeight{},
 		v1.VoidKey{},
 		v1.Vote{},
+		v1.WhyNot{},
 		v1.WorkDemand{},
 	}
 }

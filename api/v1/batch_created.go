@@ -12,7 +12,9 @@ import (
 func (r *BatchResponse) Shorten() {
 	created, others := make([]byte, 0, len(r.Results)*hex.EncodedLen(len(assertion.Hash{}))), r.Results[:0]
 	for i := range r.Results {
-		if result := &r.Results[i]; result.Status == StatusCreated && len(result.Findings)+len(result.Replaced)+len(result.Warnings) == 0 {
+		result := &r.Results[i]
+		remarks := len(result.Findings) + len(result.Replaced) + len(result.Warnings) + len(result.Standing)
+		if result.Status == StatusCreated && remarks == 0 && result.WhyNot == nil {
 			created = hex.AppendEncode(created, result.Hash[:])
 		} else {
 			others = append(others, *result)

@@ -35,6 +35,7 @@ const (
 	// basis, so that a decision of an older format keeps its meaning.
 	HeaderVerbatim = "X-Verbatim"
 	// HeaderPrefer, with the value PreferMinimal, leaves warnings, hints and replaced values out of the results of a batch.
+	// On any write, it skips the check whether the write counts.
 	HeaderPrefer  = "Prefer"
 	PreferMinimal = "return=minimal"
 	// HeaderQuotaLimit, HeaderQuotaRemaining and HeaderQuotaReset tell who is

@@ -32,6 +32,13 @@ type AssertResponse struct {
 	// Findings are what the content defence found, if it stopped or marked the
 	// claim.
 	Findings []assertion.Finding `json:"findings,omitempty"`
+	// Counts is false if the source does not say just what was written. If it does, this is true with the
+	// status exists, and otherwise absent.
+	Counts *bool `json:"counts,omitempty"`
+	// WhyNot is present if Counts is false.
+	WhyNot *WhyNot `json:"why_not,omitempty"`
+	// Kept are the claims that a correction has named and has not withdrawn, because it does not count.
+	Kept []assertion.Hash `json:"kept,omitempty" constraint:"maxItems=16"`
 	// OwnClaims are other claims that a signer of this one has made on the question, which state
 	// another value and still count. The newest comes first.
 	OwnClaims []OwnClaim `json:"own_claims,omitempty" constraint:"maxItems=10"`
@@ -157,6 +164,14 @@ type BatchResult struct {
 	Hint string `json:"hint,omitempty"`
 	// Existing is present if the status is exists, cosigned or quarantined.
 	Existing *Existing `json:"existing,omitempty"`
+	// Counts is false if the source does not say just what was written. If it does, this is true with the
+	// status exists, and otherwise absent.
+	Counts *bool `json:"counts,omitempty"`
+	// WhyNot is present if Counts is false.
+	WhyNot *WhyNot `json:"why_not,omitempty"`
+	// Standing are the signer's denials and announced periods that a complete value or list leaves in place. They
+	// are named with its first claim, if the request asks for them.
+	Standing []StandingClaim `json:"standing,omitempty" constraint:"maxItems=10"`
 }
 
 // PrepareResponse answers POST /v1/assert/prepare.

@@ -400,7 +400,7 @@ export interface paths {
         put?: never;
         /**
          * Store one signed claim
-         * @description The claim is stored on a quorum before the answer. The same content again by the same signer answers `exists`; by another signer it answers `cosigned`. A request whose outcome is unknown may be repeated as it is. With `parent_hash` the claim is a lifecycle transition of its parent and must share a signer with it, or come with an admin key. With `supersessions`, signed ones, the claim takes the place of others: all of it is done, or nothing. What the content defence quarantines is stored, answers leave it out, and the answer is 202. With authentication on: the role write or admin.
+         * @description The claim is stored on a quorum before the answer. The same content again by the same signer answers `exists`; by another signer it answers `cosigned`. A request whose outcome is unknown may be repeated as it is. With `parent_hash` the claim is a lifecycle transition of its parent and must share a signer with it, or come with an admin key. With `supersessions`, signed ones, the claim takes the place of others: all of it is done, or nothing. What the content defence quarantines is stored, answers leave it out, and the answer is 202. If the source does not say just what was written, the answer has `counts: false` and `why_not`. With authentication on: the role write or admin.
          */
         post: operations["assert"];
         delete?: never;
@@ -420,7 +420,7 @@ export interface paths {
         put?: never;
         /**
          * Store many signed claims
-         * @description Lines are independent: one that is refused does not touch the others. Results come in the order of the lines. At most 1000 claims and 8 MiB. With the header `X-Vouch: true` and a key that may both write and review, or without authentication, the built-in rules of the content defence only flag the claims. As the header `Accept-Post` of the answer says, the claims may also be canonical bytes in `application/cbor-seq`, which is cheaper. Those are answered with `created` in the place of most results. With the header `Prefer: return=minimal`, the results have no warnings, hints or replaced values. With authentication on: the role write or admin.
+         * @description Lines are independent: one that is refused does not touch the others. Results come in the order of the lines. At most 1000 claims and 8 MiB. With the header `X-Vouch: true` and a key that may both write and review, or without authentication, the built-in rules of the content defence only flag the claims. As the header `Accept-Post` of the answer says, the claims may also be canonical bytes in `application/cbor-seq`, which is cheaper. Those are answered with `created` in the place of most results. With the header `Prefer: return=minimal`, the results have no warnings, hints or replaced values, and do not say whether a claim counts. With authentication on: the role write or admin.
          */
         post: operations["assertBatch"];
         delete?: never;
@@ -2490,6 +2490,8 @@ export interface components {
         };
         /** @description Answers POST /v1/assert. The HTTP status is 201 if the claim was created, 202 if it was quarantined, and 200 otherwise. */
         AssertResponse: {
+            /** @description False if the source does not say just what was written. If it does, this is true with the status exists, and otherwise absent. */
+            counts?: boolean;
             /** @description What the content defence found, if it stopped or marked the claim. */
             findings?: components["schemas"]["Finding"][];
             hash: components["schemas"]["Hash"];
@@ -2497,6 +2499,8 @@ export interface components {
             hint?: string;
             /** @description The log index at which the claim was processed. */
             index: number;
+            /** @description The claims that a correction has named and has not withdrawn, because it does not count. */
+            kept?: components["schemas"]["Hash"][];
             /** @description The source has too many claims to read them all, so `scopes` is a lower bound. */
             more_scopes?: boolean;
             /** @description The signer's claims from an assistant's words that this one takes the place of. They count until the signer supersedes them, which a memory does at once. */
@@ -2513,6 +2517,8 @@ export interface components {
             still_joined_by?: components["schemas"]["AliasContent"][];
             /** @description Present if the claim introduces a name that resembles one in use, if an alias may do more or less than was meant, or if the names of a removed alias are still joined. */
             warnings?: components["schemas"]["NameWarning"][];
+            /** @description Present if `counts` is false. */
+            why_not?: components["schemas"]["WhyNot"];
         };
         /** @description A claim in an answer: its content, who signed it, and what the cluster knows about it. */
         Assertion: {
@@ -2765,6 +2771,8 @@ export interface components {
         BatchResult: {
             /** @description Why the line was refused, together with `field`, `detail` and `fix`, as in a Problem. */
             code?: string;
+            /** @description False if the source does not say just what was written. If it does, this is true with the status exists, and otherwise absent. */
+            counts?: boolean;
             detail?: string;
             /** @description Present if the status is exists, cosigned or quarantined. */
             existing?: components["schemas"]["Existing"];
@@ -2782,10 +2790,14 @@ export interface components {
             overruled?: components["schemas"]["OwnClaim"][];
             /** @description The values that stop counting, because a signer of this claim gave them for the same source before. What a list replaces is named with its first claim. */
             replaced?: components["schemas"]["OwnClaim"][];
+            /** @description The signer's denials and announced periods that a complete value or list leaves in place. They are named with its first claim, if the request asks for them. */
+            standing?: components["schemas"]["StandingClaim"][];
             /** @enum {string} */
             status: "created" | "exists" | "cosigned" | "quarantined" | "refused";
             /** @description Present if the claim introduces a name that resembles one in use, or if one of the first ten aliases of a batch may do more or less than was meant. */
             warnings?: components["schemas"]["NameWarning"][];
+            /** @description Present if `counts` is false. */
+            why_not?: components["schemas"]["WhyNot"];
         };
         /** @description The body of POST /v1/blocks/check. It asks which of some claims an edition must leave out. Nodes of version 0.3 answer 404; leave nothing out then. */
         BlockCheckRequest: {
@@ -5169,7 +5181,7 @@ export interface components {
              * @description The version of the rules by which the claims are counted.
              * @enum {integer}
              */
-            version: 1 | 2 | 3 | 4 | 5 | 6;
+            version: 1 | 2 | 3 | 4 | 5 | 6 | 7;
         };
         /** @description How far the cluster has come with counting claims again. Answers already reflect every succession and revocation meanwhile, but take longer. An API key that is restricted to a prefix sees neither number. */
         Recount: {
@@ -6090,6 +6102,20 @@ export interface components {
             state: "staged" | "publishing" | "published" | "overtaken" | "key_revoked" | "discarded";
             stored: number;
         };
+        /** @description A claim that stands beside a write, or in its way. */
+        StandingClaim: {
+            /** @description The key that signed it. */
+            agent_id: components["schemas"]["AgentID"];
+            /** @description The claim denies its object. */
+            denies?: boolean;
+            hash: components["schemas"]["Hash"];
+            object: components["schemas"]["Object"];
+            timestamp: number;
+            /** @description The start of its period, in Unix seconds. */
+            valid_from?: number;
+            /** @description The end of its period, in Unix seconds. */
+            valid_until?: number;
+        };
         /** @description Which rule in the description of a predicate has chosen an answer. It has either prefer or lens. */
         StandingRule: {
             /** @description The source itself gives rival values, so that a dispute stays in the queue. */
@@ -6594,6 +6620,19 @@ export interface components {
             timestamp: number;
             /** @description 0 to 1. */
             weight: number;
+        };
+        /** @description Why a source does not say just what was written. */
+        WhyNot: {
+            /** @description Those in the way, newest first. A response leaves them out once it has a MiB of them. */
+            claims?: components["schemas"]["StandingClaim"][];
+            /** @description The reason in words. */
+            detail: string;
+            /** @description What the writer can do about it. */
+            fix: string;
+            /** @description One of quarantined, retracted, source_retracted, hidden, later_date, newer_statement, slower_clock, values_remain, other_signer, still_stated, restored and unchecked. Later versions may add others. */
+            reason: string;
+            /** @description The lowest timestamp with which a new claim would replace them, if a timestamp can help. */
+            wins_at?: number;
         };
         /** @description A proof of work that a request needs. The BLAKE3-256 hash of the nonce (8 bytes, big-endian), the agent id (32 bytes) and the timestamp (8 bytes, big-endian) must begin with `bits` zero bits. */
         WorkDemand: {
@@ -7375,6 +7414,8 @@ export interface operations {
                 after?: string;
                 /** @description With `after`, the log index of an earlier answer. If that claim was stored up to this index, or does not arrive in time, the batch is refused. */
                 after_index?: number;
+                /** @description Name the denials and announced periods that complete claims leave in place. Nodes that do not know complete claims refuse this parameter. */
+                standing?: boolean;
             };
             header?: never;
             path?: never;

@@ -77,6 +77,14 @@ func budgets() []Budget {
 		{"an answer in pages of 10, of a load's removed values", KeysRead, 12.9},
 		{"an answer in pages of 10, between two times", KeysRead, 17.4},
 
+		// query/counts: whether a write counts, after any number of updates.
+		{"counts, a new question", KeysRead, 0},
+		{"counts, a restated value", KeysRead, 0},
+		{"counts, a new value", KeysRead, 7},
+		{"counts, a restated list of three", KeysRead, 15},
+		{"counts, one more of many values", KeysRead, 13},
+		{"counts, a complete list of three", KeysRead, 23},
+
 		// query/recall
 		{"a context in a scope of 2,000 facts", KeysRead, 6390},
 

@@ -928,6 +928,16 @@ class StageResponse(TypedDict):
     index: int
 
 
+class StandingClaim(TypedDict):
+    hash: Hash
+    object: Object
+    timestamp: int
+    agent_id: AgentID
+    denies: NotRequired[bool]
+    valid_from: NotRequired[int]
+    valid_until: NotRequired[int]
+
+
 class StandingRule(TypedDict):
     prefer: NotRequired[str]
     outvoted: NotRequired[bool]
@@ -1192,6 +1202,14 @@ class VoteContent(TypedDict):
     signature: str
 
 
+class WhyNot(TypedDict):
+    reason: str
+    detail: str
+    fix: str
+    claims: NotRequired[list[StandingClaim]]
+    wins_at: NotRequired[int]
+
+
 class WorkDemand(TypedDict):
     agent_id: AgentID
     bits: int
@@ -1284,6 +1302,9 @@ class AssertResponse(TypedDict):
     status: Literal["created", "exists", "cosigned", "quarantined"]
     index: int
     findings: NotRequired[list[Finding]]
+    counts: NotRequired[bool]
+    why_not: NotRequired[WhyNot]
+    kept: NotRequired[list[Hash]]
     own_claims: NotRequired[list[OwnClaim]]
     replaced: NotRequired[list[OwnClaim]]
     overruled: NotRequired[list[OwnClaim]]
@@ -1407,6 +1428,9 @@ class BatchResult(TypedDict):
     warnings: NotRequired[list[NameWarning]]
     hint: NotRequired[str]
     existing: NotRequired[Existing]
+    counts: NotRequired[bool]
+    why_not: NotRequired[WhyNot]
+    standing: NotRequired[list[StandingClaim]]
 
 
 class BlockCheckResponse(TypedDict):
@@ -2582,7 +2606,7 @@ class QuarantineResponse(TypedDict):
 
 
 class ReceiptStatement(TypedDict):
-    version: Literal[1, 2, 3, 4, 5, 6]
+    version: Literal[1, 2, 3, 4, 5, 6, 7]
     cluster_id: str
     subject: str
     predicate: str
