@@ -204,6 +204,7 @@ func TestALeaderWithLittleSpaceHandsOver(t *testing.T) {
 			_, err := leader.ChangeMembers(t.Context(), MemberRequest{Action: "demote", NodeID: low.id})
 			return err == nil
 		})
+		waitFor(t, func() bool { return leader.health.caughtUp(low.member) == nil }) // until then, that is the reason for a refusal
 		if _, err := leader.ChangeMembers(t.Context(), MemberRequest{Action: "promote", NodeID: low.id}); !errors.Is(err, cluster.ErrMembership) || !strings.Contains(err.Error(), "the disk of "+low.id+" is low") {
 			t.Errorf("a promotion of a node with little space: %v, want ErrMembership", err)
 		}
