@@ -18,7 +18,7 @@ func WithoutHints(ctx context.Context) context.Context {
 
 func wantsNoHints(ctx context.Context) bool { return ctx.Value(withoutHintsKey{}) != nil }
 
-type afterClaimKey struct{}
+type batchQueryKey struct{}
 
 // AfterClaim returns a context in which the node checks a batch at once, but stores it only after
 // another claim. So you can send a batch while the previous one is under way, and still keep their order.
@@ -27,11 +27,11 @@ type afterClaimKey struct{}
 // Otherwise, or if it does not arrive in time, the batch fails with v1.CodeTargetNotFound and nothing
 // of it is stored. It needs a node of version 0.5 or later.
 func AfterClaim(ctx context.Context, claim assertion.Hash, earlierIndex uint64) context.Context {
-	return context.WithValue(ctx, afterClaimKey{}, url.Values{"after": {claim.String()}, "after_index": {strconv.FormatUint(earlierIndex, 10)}})
+	return context.WithValue(ctx, batchQueryKey{}, url.Values{"after": {claim.String()}, "after_index": {strconv.FormatUint(earlierIndex, 10)}})
 }
 
 // batchQuery returns the parameters of a batch, which may be nil.
 func batchQuery(ctx context.Context) url.Values {
-	query, _ := ctx.Value(afterClaimKey{}).(url.Values)
+	query, _ := ctx.Value(batchQueryKey{}).(url.Values)
 	return query
 }

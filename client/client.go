@@ -35,6 +35,7 @@ type Client struct {
 	seen      seen
 	origins   origins
 	form      batchForm
+	warnings  warnings
 }
 
 // Option changes a client's behaviour.

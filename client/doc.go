@@ -11,6 +11,16 @@
 // HTTPS endpoints are verified with the system's certificate authorities, or with those
 // given to WithRootCAs.
 //
+// # Writing facts
+//
+// An application that only needs the last thing it wrote to count uses a Writer:
+//
+//	shop, err := db.Writer("shop.example", assertion.Observational, key)
+//	written, err := shop.Set(ctx, "sku-1", "price", 20)
+//
+// If any write is stored but does not count, its result says why. The client also logs a warning, once
+// for each reason; see WithLogger.
+//
 // # Retries
 //
 // A claim is identified by its content, so sending it again is always safe: if
@@ -49,7 +59,7 @@
 //
 // # Older nodes
 //
-// The client works with nodes of version 0.4 and later. If an older node than the client does not
+// The client works with nodes of version 0.4 and later, and a Writer needs 0.7. If an older node than the client does not
 // understand a request, the error is ErrNodeTooOld and names the node's version. Upgrade nodes before clients.
 //
 // # Restores

@@ -11,7 +11,13 @@ import (
 // put stores one entry that is no claim. Like a claim it may be sent again: what
 // is there already answers with the status exists.
 func (c *Client) put(ctx context.Context, path string, entry any) (*v1.AssertResponse, error) {
-	return sendJSON[v1.AssertResponse](ctx, c, http.MethodPost, path, entry)
+	result, err := sendJSON[v1.AssertResponse](ctx, c, http.MethodPost, path, entry)
+	if err != nil {
+		return nil, err
+	}
+
+	c.warnings.note(ctx, result.WhyNot)
+	return result, nil
 }
 
 // Vote stores a signed vote.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -37,6 +38,46 @@ func Example() {
 	check(err)
 	fmt.Println(stored.Status, answer.Text, answer.Verdict)
 	// Output: created 8849 single_source
+}
+
+// The last value counts, however quickly the values follow each other.
+func ExampleClient_Writer() {
+	ctx := context.Background()
+	db, key := connect()
+	defer db.Close()
+
+	shop, err := db.Writer("shop.example", assertion.Observational, key)
+	check(err)
+	for _, price := range []int{20, 24, 20} {
+		_, err = shop.Set(ctx, "kettle", "price", price)
+		check(err)
+	}
+	answer, err := db.Answer(ctx, client.Query{Subject: "kettle", Predicate: "price"})
+	check(err)
+	fmt.Println(answer.Text, "from", answer.Shown[0].Sources[0].Name)
+	// Output: 20 from shop.example
+}
+
+// A row with a date does not replace what the source has said since.
+func ExampleWriter_SetMany() {
+	ctx := context.Background()
+	db, key := connect()
+	defer db.Close()
+	shop, err := db.Writer("shop.example", assertion.Observational, key)
+	check(err)
+
+	march := time.Date(2025, 3, 1, 0, 0, 0, 0, time.UTC)
+	_, err = shop.Set(ctx, "teapot", "price", 12, client.During(march, march.AddDate(0, 1, 0)))
+	check(err)
+	_, err = shop.Unset(ctx, "teapot", "stock")
+	check(err)
+	results, err := shop.SetMany(ctx, []client.Row{
+		{Subject: "teapot", Predicate: "colours", Value: []string{"red", "white"}},
+		{Subject: "teapot", Predicate: "colours", Value: "blue", Timestamp: march},
+	})
+	check(err)
+	fmt.Println(results[0].Counts, results[1].Counts, results[1].WhyNot.Reason)
+	// Output: true false later_date
 }
 
 // A claim is identified by its content, so sending it twice stores it once.

@@ -30,7 +30,13 @@ func (c *Client) Assert(ctx context.Context, a *assertion.Assertion) (*v1.Assert
 
 // AssertJSON stores a signed claim that is encoded already.
 func (c *Client) AssertJSON(ctx context.Context, body []byte) (*v1.AssertResponse, error) {
-	return exchange[v1.AssertResponse](ctx, c, call{method: http.MethodPost, path: "/v1/assert", contentType: v1.MediaJSON, body: body}, nil)
+	result, err := exchange[v1.AssertResponse](ctx, c, call{method: http.MethodPost, path: "/v1/assert", contentType: v1.MediaJSON, body: body}, nil)
+	if err != nil {
+		return nil, err
+	}
+
+	c.warnings.note(ctx, result.WhyNot)
+	return result, nil
 }
 
 // AssertBatch stores signed claims in their order, in as many requests as the limits need.
@@ -39,13 +45,15 @@ func (c *Client) AssertJSON(ctx context.Context, body []byte) (*v1.AssertRespons
 // error means that the claims it names and those after them may not have been
 // stored; the results up to there are returned with it.
 func (c *Client) AssertBatch(ctx context.Context, claims []*assertion.Assertion) (*v1.BatchResponse, error) {
-	return c.assertBatch(ctx, claims, nil, true)
+	return c.AssertBatchWithSources(ctx, claims, nil)
 }
 
 // AssertBatchWithSources is AssertBatch that also sends the texts that the source
 // hashes were made from, as AssertWithSource does for one claim.
 func (c *Client) AssertBatchWithSources(ctx context.Context, claims []*assertion.Assertion, sources map[assertion.Hash]string) (*v1.BatchResponse, error) {
-	return c.assertBatch(ctx, claims, sources, true)
+	batch, err := c.assertBatch(ctx, claims, sources, true)
+	c.warnings.noteBatch(ctx, batch)
+	return batch, err
 }
 
 func (c *Client) assertBatch(ctx context.Context, claims []*assertion.Assertion, sources map[assertion.Hash]string, prove bool) (_ *v1.BatchResponse, err error) {
@@ -128,7 +136,9 @@ func chunk(lines [][]byte, at int) int {
 // AssertNDJSON stores the claims of one request that is encoded already: one
 // claim a line, within the limits of a batch.
 func (c *Client) AssertNDJSON(ctx context.Context, body []byte) (*v1.BatchResponse, error) {
-	return exchange[v1.BatchResponse](ctx, c, call{method: http.MethodPost, path: batchPath, contentType: v1.MediaNDJSON, body: body}, nil)
+	batch, err := exchange[v1.BatchResponse](ctx, c, call{method: http.MethodPost, path: batchPath, contentType: v1.MediaNDJSON, body: body}, nil)
+	c.warnings.noteBatch(ctx, batch)
+	return batch, err
 }
 
 // Prepare asks a node for the canonical bytes and the hash of a claim, to

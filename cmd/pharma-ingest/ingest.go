@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"net/http"
 	"time"
 
@@ -32,7 +33,7 @@ func ingest(ctx context.Context, o options) (*report, error) {
 	if err != nil {
 		return nil, err
 	}
-	db, err := client.New(o.urls, client.WithAPIKey(o.apiKey))
+	db, err := client.New(o.urls, client.WithAPIKey(o.apiKey), client.WithLogger(slog.New(slog.DiscardHandler)))
 	if err != nil {
 		return nil, err
 	}

@@ -2,6 +2,7 @@ package console
 
 import (
 	"context"
+	"log/slog"
 	"net/http"
 	"net/url"
 	"time"
@@ -96,6 +97,7 @@ func (c *Console) page(build pageFunc) http.Handler {
 		}
 		v.Key = key
 		v.api, err = client.New([]string{inprocess.URL}, client.WithHTTPClient(inprocess.Client(api, v.r)), client.WithAttempts(attempts),
+			client.WithLogger(slog.New(slog.DiscardHandler)),
 			client.WithMaxWork(0)) // a node must not do the work that it demands of visitors
 		if err != nil {
 			return nil, err

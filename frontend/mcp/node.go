@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"log/slog"
 	"net/http"
 	"net/url"
 	"slices"
@@ -59,7 +60,8 @@ func (n NodeHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	secret := presentedKey(r)
 	api := inprocess.Client(n.API, r)
 	api.Transport = patient{api.Transport, overloadPatience}
-	c, err := client.New([]string{inprocess.URL}, client.WithHTTPClient(api), client.WithAPIKey(secret), client.WithAttempts(1))
+	c, err := client.New([]string{inprocess.URL}, client.WithHTTPClient(api), client.WithAPIKey(secret), client.WithAttempts(1),
+		client.WithLogger(slog.New(slog.DiscardHandler)))
 	if err == nil {
 		// Every key may list the lenses. Asking for them lets the API judge the key and
 		// charge the request before its body is read, also if no tool is called.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"slices"
 	"strconv"
 	"sync"
@@ -24,7 +25,8 @@ type nodes struct {
 }
 
 func openNodes(urls []string, o *Options) (*nodes, error) {
-	n := &nodes{urls: urls, options: []client.Option{client.WithAPIKey(o.APIKey), client.WithRootCAs(o.RootCAs)}}
+	n := &nodes{urls: urls, options: []client.Option{client.WithAPIKey(o.APIKey), client.WithRootCAs(o.RootCAs),
+		client.WithLogger(slog.New(slog.DiscardHandler))}}
 	for _, url := range urls {
 		c, err := client.New([]string{url}, n.options...)
 		if err != nil {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -138,7 +139,7 @@ func (a *App) Client() (*client.Client, error) {
 	if a.DataDir != "" {
 		return a.privateClient()
 	}
-	options := []client.Option{client.OnWait(a.OnWait)}
+	options := []client.Option{client.OnWait(a.OnWait), client.WithLogger(slog.New(slog.DiscardHandler))}
 	if a.APIKey != "" {
 		options = append(options, client.WithAPIKey(a.APIKey))
 	}

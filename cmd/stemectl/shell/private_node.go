@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"net/http"
 	"os"
 	"os/exec"
@@ -64,7 +65,8 @@ func (a *App) privateClient() (*client.Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	return client.New([]string{user.URL}, client.WithHTTPClient(&http.Client{Transport: a.private}), client.OnWait(a.OnWait))
+	return client.New([]string{user.URL}, client.WithHTTPClient(&http.Client{Transport: a.private}), client.OnWait(a.OnWait),
+		client.WithLogger(slog.New(slog.DiscardHandler)))
 }
 
 func (a *App) choosePrivateNode() (err error) {

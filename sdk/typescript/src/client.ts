@@ -10,6 +10,7 @@ import type { Signer } from "./signing/key.js";
 import { signSupersession, unixSeconds } from "./signing/sign.js";
 import { toObject, type Value } from "./signing/value.js";
 import type { Answer, Body, Method, Query, Route, Schemas } from "./types.js";
+import { Writer, type WriterOptions } from "./writer/writer.js";
 
 export interface ClientOptions extends TransportOptions {
   /** Makes every read wait for the highest log index that this client has seen, even a local read on another node. */
@@ -47,6 +48,11 @@ export class Client {
     const view = new Client(this.#transport.endpoints.urls, { readYourWrites: this.#readYourWrites });
     view.#transport = this.#transport.within(prefix, check);
     return view;
+  }
+
+  /** A handle that writes facts for the source with this name or URL. It never makes a key. */
+  writer(source: string, options: WriterOptions = {}): Writer {
+    return new Writer(this.#transport, source, options);
   }
 
   /** Stores a signed claim. The status is `created`, `exists`, `cosigned` or `quarantined`. */
@@ -416,11 +422,12 @@ export class Client {
     // Retracting, restoring and retracting within a second repeats the first entry, which changes nothing. A node
     // refuses timestamps far ahead of its clock, so this loop ends.
     for (let timestamp = unixSeconds(); ; timestamp++) {
-      const answer = await this.supersede(
-        await signSupersession(key, { superseded, type, reason, timestamp }),
-        options,
-      );
-      if (answer.status !== "exists") return answer;
+      const entry = await signSupersession(key, { superseded, type, reason, timestamp });
+      const answer = await this.supersede(entry, { ...options, warn: false });
+      if (answer.status === "exists") continue;
+
+      this.#transport.warnings.note(answer.why_not, options);
+      return answer;
     }
   }
 
@@ -428,8 +435,10 @@ export class Client {
     return this.#transport.json({ ...options, path, ...this.#fresh(query) });
   }
 
-  #write(path: Route<"post">, body: object, options?: CallOptions): Promise<Stored> {
-    return this.#transport.json({ ...options, method: "POST", path, body: JSON.stringify(body) });
+  async #write(path: Route<"post">, body: object, options?: CallOptions): Promise<Stored> {
+    const result = await this.#transport.json<Stored>({ ...options, method: "POST", path, body: JSON.stringify(body) });
+    this.#transport.warnings.note(result.why_not, options);
+    return result;
   }
 
   #fresh(query: object = {}): Pick<Call, "query" | "fresh"> {

@@ -1,7 +1,7 @@
 """The Python SDK of StemeDB, a database of signed claims that may disagree.
 
-Start with Memory, or with Client and Claim for the whole API. `stemedb.types` has the types of
-answers, and `stemedb.options` those of keyword arguments.
+An application starts with Client.writer, and an agent with Memory. Client and Claim have the whole
+API. `stemedb.types` has the types of answers, and `stemedb.options` those of keyword arguments.
 """
 
 from .chains import Followed
@@ -31,12 +31,14 @@ from .receipt import ReceiptReport, verify_receipt
 from .table import Table
 from .texts import ChatModel, RememberedText
 from .values import Reference, Value, value_of
+from .writer import AsyncWriter, WriteError, Writer, Written
 
 __all__ = [
     "APIError",
     "AgentKeyWarning",
     "AsyncClient",
     "AsyncMemory",
+    "AsyncWriter",
     "BatchError",
     "ChatModel",
     "Claim",
@@ -69,6 +71,9 @@ __all__ = [
     "Value",
     "VerificationError",
     "Vote",
+    "WriteError",
+    "Writer",
+    "Written",
     "from_dataframe",
     "source_hash",
     "to_dataframe",

@@ -17,6 +17,7 @@ from ._local import LocalNode
 from ._old_node import NODE_HEADER, not_understood, old_version
 from ._route import Route
 from ._seen import Place, Seen
+from ._warnings import Warnings
 from .errors import APIError, NodeTooOldError, UnreachableError
 from .options import Connection
 from .work import find_nonce
@@ -71,6 +72,7 @@ class Cluster:
         self._read_your_writes = options.get("read_your_writes", True)
         self._hung_until = dict.fromkeys(self._nodes, 0.0)
         self.seen = Seen()
+        self.warnings = Warnings()
         self.preferred = random.choice(self._nodes)  # so that many clients spread out
         self.route = Route(self._nodes if path is None else [], options.get("ca"))
         self.io = make_io(self.route)

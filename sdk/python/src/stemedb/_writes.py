@@ -147,12 +147,15 @@ class Writes(Reads):
     async def _submit_anew(self, entry: Entry, key: Key) -> AssertResponse:
         # Retract, restore, retract within a second: the third would equal the first, and be
         # ignored. A timestamp ahead of the clock would outrank a vote that follows, so wait.
-        answer = await self.submit(entry.sign(key))
+        answer: AssertResponse = await self._cluster.write(entry.route, entry.sign(key).to_json())
         if answer["status"] != "exists":
+            self._cluster.warnings.note(answer.get("why_not"))
             return answer
         later = entry.timestamp + 1
         await self._cluster.io.sleep(max(later - time.time(), 0))
         return await self.submit(replace(entry, timestamp=later).sign(key))
 
     async def _store(self, path: str, body: Mapping[str, object]) -> AssertResponse:
-        return cast(AssertResponse, await self._cluster.write(path, body))
+        result = cast(AssertResponse, await self._cluster.write(path, body))
+        self._cluster.warnings.note(result.get("why_not"))
+        return result

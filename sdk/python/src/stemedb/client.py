@@ -10,8 +10,10 @@ from ._http import Call, encode_json, read_json
 from ._io import IO, AsyncIO, BlockingIO, blocking, blocking_generator
 from ._scope import Scope
 from ._writes import Writes
+from .keys import Key
 from .options import Connection
 from .types import Health
+from .writer import AsyncWriter, Writer
 
 if TYPE_CHECKING:
     import pandas as pd
@@ -47,6 +49,16 @@ class AsyncClient(Writes):
             self._cluster, scope.prefix, lambda: scope.check(self.request)
         )
         return view
+
+    def writer(
+        self, source: str, *, source_class: str = "Anecdotal", key: Key | None = None
+    ) -> AsyncWriter:
+        """Return a handle that writes facts for the source with this name or URL.
+
+        The default key is $STEMEDB_SIGNING_KEY. Only a private node makes one, in its folder,
+        because all replicas of a service must sign with the same key.
+        """
+        return AsyncWriter(self._cluster, source, source_class, key)
 
     async def health(self) -> Health:
         """Return the state of the node that answers."""
@@ -107,6 +119,16 @@ class Client:
 
     def __exit__(self, *_: object) -> None:
         self.close()
+
+    def writer(
+        self, source: str, *, source_class: str = "Anecdotal", key: Key | None = None
+    ) -> Writer:
+        """Return a handle that writes facts for the source with this name or URL.
+
+        The default key is $STEMEDB_SIGNING_KEY. Only a private node makes one, in its folder,
+        because all replicas of a service must sign with the same key.
+        """
+        return Writer(self._core.writer(source, source_class=source_class, key=key))
 
     close = blocking(AsyncClient.close)
     health = blocking(AsyncClient.health)

@@ -7,16 +7,19 @@ import { type CallOptions, MAX_PROOFS, type Transport } from "./transport.js";
 export type Claims = Iterable<SignedClaim> | AsyncIterable<SignedClaim>;
 type BatchResponse = Schemas["BatchResponse"];
 
-const MAX_CLAIMS = 1000;
+export const MAX_CLAIMS = 1000;
 /** A node takes more, but wants a whole request within 30 s, also at 1 Mbit/s. */
-const MAX_BYTES = 2 ** 20;
+export const MAX_BYTES = 2 ** 20;
 
 export async function assertBatch(transport: Transport, claims: Claims, options?: CallOptions): Promise<BatchResponse> {
   const all: BatchResponse = { results: [], index: 0 };
   try {
     for await (const part of split(claims)) {
-      const { results, index } = await send(transport, part, options);
-      for (const result of results) all.results.push({ ...result, line: all.results.length + 1 });
+      const { results, index } = await sendBatch(transport, part, options);
+      for (const result of results) {
+        all.results.push({ ...result, line: all.results.length + 1 });
+        transport.warnings.note(result.why_not, options);
+      }
       all.index = Math.max(all.index, index);
     }
   } catch (cause) {
@@ -44,7 +47,12 @@ async function* split(claims: Claims): AsyncGenerator<string[]> {
 }
 
 /** Sends one request, then again the claims whose proof of work was spent, as happens after a lost answer. */
-async function send(transport: Transport, claims: string[], options?: CallOptions, proofs = 0): Promise<BatchResponse> {
+export async function sendBatch(
+  transport: Transport,
+  claims: string[],
+  options?: CallOptions & { query?: object },
+  proofs = 0,
+): Promise<BatchResponse> {
   const body = `[${claims.join(",")}]`;
   const answer = await transport.json<BatchResponse>({ ...options, method: "POST", path: "/v1/assert/batch", body });
   if (answer.results.length !== claims.length) {
@@ -52,7 +60,7 @@ async function send(transport: Transport, claims: string[], options?: CallOption
   }
   const spent = answer.results.map(({ code }) => code === "work_reused" || code === "work_stale");
   if (!spent.includes(true) || proofs === MAX_PROOFS) return answer;
-  const again = await send(
+  const again = await sendBatch(
     transport,
     claims.filter((_, i) => spent[i]),
     options,

@@ -10,12 +10,15 @@ import { Exchange } from "./exchange.js";
 import { NODE_HEADER, notUnderstood, oldVersion } from "./old-node.js";
 import { hadNoEffect, isTransient, pauseMs } from "./retry.js";
 import { CLUSTER_HEADER, type Place, placeOf, Seen } from "./seen.js";
+import { Warnings } from "./warnings.js";
 
 export interface CallOptions {
   /** Cancels the call, which then rejects with the signal's reason. */
   signal?: AbortSignal;
   /** The time for a request with all its retries; for a stream, until it begins. Unlimited by default. */
   timeoutMs?: number;
+  /** With `false`, no warning is logged if this write does not count. Its result still says so. */
+  warn?: boolean;
 }
 
 export interface TransportOptions extends Pick<CallOptions, "timeoutMs"> {
@@ -28,6 +31,8 @@ export interface TransportOptions extends Pick<CallOptions, "timeoutMs"> {
   headers?: Record<string, string> | (() => Record<string, string>);
   /** Replaces the global `fetch`, for example to use a proxy or your own certificate authority. */
   fetch?: typeof fetch;
+  /** Takes the warning that a write does not count, once for each reason. By default, it is printed. */
+  onWarning?: (message: string) => void;
 }
 
 export interface Call extends CallOptions {
@@ -63,6 +68,7 @@ type Check = (signal: AbortSignal) => Promise<void>;
 export class Transport {
   readonly endpoints: Endpoints;
   readonly seen: Seen;
+  readonly warnings: Warnings;
   readonly #scope?: string;
   readonly #check?: Check;
   readonly #options: TransportOptions;
@@ -75,6 +81,7 @@ export class Transport {
   ) {
     this.endpoints = view?.of.endpoints ?? new Endpoints(urls);
     this.seen = view?.of.seen ?? new Seen();
+    this.warnings = view?.of.warnings ?? new Warnings(options.onWarning);
     this.#scope = view?.scope;
     this.#check = view?.check;
     this.#options = options;

@@ -1,0 +1,46 @@
+package client
+
+import (
+	"cmp"
+	"context"
+	"log/slog"
+	"sync"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+)
+
+// WithLogger sets where the client warns of writes that do not count. It warns once for each reason.
+// The default is slog.Default.
+func WithLogger(logger *slog.Logger) Option { return func(c *Client) { c.warnings.logger = logger } }
+
+// warnings logs the first write that does not count for each reason.
+type warnings struct {
+	logger *slog.Logger
+	logged sync.Map // of v1.WhyNotReason
+}
+
+// note takes the reason in a result, which is nil if the write counts.
+func (w *warnings) note(ctx context.Context, why *v1.WhyNot) {
+	if why == nil || why.Reason == v1.ReasonLaterDate {
+		return
+	}
+
+	_, logged := w.logged.LoadOrStore(why.Reason, true)
+	if logged {
+		return
+	}
+
+	cmp.Or(w.logger, slog.Default()).WarnContext(ctx, "a write to StemeDB does not count; this is logged once for each reason",
+		"reason", why.Reason, "detail", why.Detail, "fix", why.Fix)
+}
+
+// noteBatch takes the results of a batch, which may be nil.
+func (w *warnings) noteBatch(ctx context.Context, batch *v1.BatchResponse) {
+	if batch == nil {
+		return
+	}
+
+	for i := range batch.Results {
+		w.note(ctx, batch.Results[i].WhyNot)
+	}
+}

@@ -1,0 +1,83 @@
+package client
+
+import (
+	"encoding/json"
+	"errors"
+	"io"
+	"math"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// These tests are about what is particular to Go. tests/writers checks what all SDKs share.
+
+func TestTheValuesOfARow(t *testing.T) {
+	type status string
+	for _, c := range []struct {
+		value any
+		want  assertion.ObjectValue // zero if it is refused
+	}{
+		{status("open"), assertion.Text("open")},
+		{[]bool{true}, assertion.Boolean(true)},
+		{uint8(7), assertion.Number(7)},
+		{float32(19.99), assertion.Number(19.99)},
+		{json.Number("2e-6"), assertion.Number(0.000002)},
+		{int64(1 << 53), assertion.Number(1 << 53)},
+		{assertion.Reference("Oslo"), assertion.Reference("Oslo")},
+		{time.Date(2024, 3, 1, 2, 0, 0, 0, time.FixedZone("", 7200)), assertion.Text("2024-03-01T00:00:00Z")},
+		{[]string(nil), assertion.Reference(unknownValue)},
+		{value: int64(1<<53 + 1)},
+		{value: []float64{1, math.NaN()}},
+		{value: []byte("text")},
+		{value: assertion.ObjectValue{}},
+		{value: new(7)},
+	} {
+		var got assertion.ObjectValue
+		s, err := new(Writer).statementOf(&Row{Subject: "s", Predicate: "p", Value: c.value}, 1)
+		if err == nil {
+			got = s.claims[0].Object
+		}
+		if got != c.want || (err != nil) != c.want.IsZero() {
+			t.Errorf("%#v: got %v (%v), want %v", c.value, got, err, c.want)
+		}
+	}
+}
+
+func TestAWriterMakesNoKey(t *testing.T) {
+	t.Setenv(SigningKeyVariable, "")
+	_, err := new(Client).Writer("shop", assertion.Expert, nil)
+	if err == nil || !strings.Contains(err.Error(), SigningKeyVariable) {
+		t.Errorf("without a key: %v", err)
+	}
+}
+
+func TestAFailedRequestNamesTheRowsBeforeIt(t *testing.T) {
+	text := strings.Repeat("x", 50_000) // 20 of these fit into a request
+	node, _ := server(t, func(n int32, w http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body)
+		if n > 1 || r.Header.Get(v1.HeaderPrefer) != "" {
+			problem(w, http.StatusForbidden, v1.CodeForbidden)
+			return
+		}
+		named := strings.Count(string(body), `"source":"shop"`)
+		_ = json.NewEncoder(w).Encode(v1.BatchResponse{Results: slices.Repeat([]v1.BatchResult{{Status: v1.StatusCreated}}, named)})
+	})
+	t.Setenv(SigningKeyVariable, strings.Repeat("07", 32))
+	shop, err := newClient(t, []string{node.URL}).Writer("shop", assertion.Expert, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	rows := slices.Repeat([]Row{{Subject: "s", Predicate: "p", Value: []string{text + "a", text + "b", text + "c"}}}, 7)
+	_, err = shop.SetMany(WithoutHints(t.Context()), rows)
+	failed, ok := errors.AsType[*WriteError](err)
+	if !ok || !errors.Is(err, Code(v1.CodeForbidden)) || !slices.Equal(failed.Stored, []int{0, 1, 2, 3, 4, 5}) {
+		t.Errorf("got %v", err)
+	}
+}

@@ -1,0 +1,178 @@
+import { utf8ToBytes } from "@noble/hashes/utils.js";
+import { defaultKey, setting } from "#platform";
+import { messageOf, NodeTooOldError, StemeDBError, ValidationError } from "../errors.js";
+import { MAX_BYTES, MAX_CLAIMS, sendBatch } from "../http/batch.js";
+import type { CallOptions, Transport } from "../http/transport.js";
+import { members, refuse, string } from "../signing/fields.js";
+import type { Signer } from "../signing/key.js";
+import { cosign, unixSeconds } from "../signing/sign.js";
+import type { Schemas } from "../types.js";
+import { conclude, explain, WriteError, type Written, writtenOf } from "./results.js";
+import { type Row, type SetOptions, Statement } from "./statement.js";
+
+export interface WriterOptions {
+  /** Anecdotal by default. */
+  source_class?: Schemas["SourceClass"];
+  /** In Node, the default is the key in `STEMEDB_SIGNING_KEY`. All replicas of a service must use the same one. */
+  key?: Signer;
+}
+
+type Results = Map<Statement, Written>;
+
+const MAX_SOURCE_BYTES = 2048;
+
+/**
+ * Writes facts for one signer on one source. Each value or list replaces what that signer, or one of its predecessor
+ * keys, has said before. `Client.writer` returns one.
+ */
+export class Writer {
+  readonly #transport: Transport;
+  readonly #source: string;
+  readonly #sourceClass?: Schemas["SourceClass"];
+  readonly #key: Promise<Signer>;
+
+  constructor(transport: Transport, source: string, options: WriterOptions) {
+    members(options, [], ["source_class", "key"]);
+    const bytes = utf8ToBytes(string(source, "source")).length;
+    if (bytes === 0 || bytes > MAX_SOURCE_BYTES)
+      refuse("source_invalid", "source", `give 1 to ${MAX_SOURCE_BYTES} bytes`);
+    if (!options.key && !setting("STEMEDB_SIGNING_KEY")) {
+      const fix = "pass key, or set STEMEDB_SIGNING_KEY to the output of `openssl rand -hex 32`";
+      refuse("missing_field", "key", `a writer needs a signing key, the same in all replicas; ${fix}`);
+    }
+
+    this.#transport = transport;
+    this.#source = source;
+    this.#sourceClass = options.source_class;
+    this.#key = Promise.resolve(options.key ?? defaultKey(source));
+    this.#key.catch(() => {}); // each write reports a key that cannot be read
+  }
+
+  /** States that the source gives this value or list, and no other. It fails as `setMany` does. */
+  async set(
+    subject: string,
+    predicate: string,
+    value: Row["value"],
+    { signal, timeoutMs, warn, ...options }: SetOptions & CallOptions = {},
+  ): Promise<Written> {
+    const [result] = await this.setMany([{ ...options, subject, predicate, value }], { signal, timeoutMs, warn });
+    return result as Written;
+  }
+
+  /**
+   * States that the source gives no value any more, so that other sources answer. The signer's denials and announced
+   * periods stay, and `standing` names them.
+   */
+  unset(subject: string, predicate: string, options?: SetOptions & CallOptions): Promise<Written> {
+    return this.set(subject, predicate, [], options);
+  }
+
+  /**
+   * Sets any number of rows in their order, and returns a result for each.
+   * @throws ValidationError for an invalid row, before anything is sent
+   * @throws WriteError if a row is refused or quarantined, or a request fails
+   */
+  async setMany(rows: Iterable<Row>, options?: CallOptions): Promise<Written[]> {
+    const now = unixSeconds();
+    const statements = [...rows].map((row, number) => this.#statement(row, number, now));
+
+    const results: Written[] = [];
+    try {
+      for (const request of requests(statements)) results.push(...(await this.#write(request, options)));
+    } catch (cause) {
+      if (cause instanceof NodeTooOldError && results.length === 0) throw cause;
+      const code = cause instanceof StemeDBError ? cause.code : "batch_interrupted";
+      const message = `row ${results.length} and those after it may not be stored: ${messageOf(cause)}`;
+      throw new WriteError(code, message, results, { cause });
+    }
+
+    for (const [row, { failure }] of results.entries()) {
+      if (!failure) continue;
+      const code = failure.code ?? failure.status;
+      throw new WriteError(code, `row ${row} ${statements[row]?.question}: ${code}: ${explain(failure)}`, results);
+    }
+    return results;
+  }
+
+  #statement(row: Row, number: number, now: number): Statement {
+    try {
+      return new Statement(row, this.#source, this.#sourceClass, now);
+    } catch (error) {
+      if (error instanceof ValidationError) error.message += ` (row ${number})`;
+      throw error;
+    }
+  }
+
+  /** Stores the statements of one request, and then once more those that need it. */
+  async #write(statements: Statement[], options?: CallOptions): Promise<Written[]> {
+    const results: Results = new Map();
+    await this.#send(statements, results, options);
+    const unchecked = statements.filter((each) => results.get(each)?.why_not?.reason === "unchecked");
+    await this.#send(unchecked, results, options);
+    await this.#send(redateBlocked(results), results, options);
+
+    for (const [statement, result] of results) {
+      conclude(statement, result);
+      if (!result.failure) this.#transport.warnings.note(result.why_not, options);
+    }
+    return [...results.values()];
+  }
+
+  async #send(statements: Statement[], results: Results, options?: CallOptions): Promise<void> {
+    if (statements.length === 0) return;
+
+    const key = await this.#key;
+    const claims: string[] = [];
+    for (const claim of statements.flatMap((each) => each.claims)) {
+      const signed = await cosign(key, { ...claim, signatures: [] });
+      claims.push(JSON.stringify({ ...signed, source: this.#source }));
+    }
+
+    // Nodes that do not know complete values refuse the parameter, and so store nothing.
+    const batch = await sendBatch(this.#transport, claims, { ...options, query: { standing: true } });
+    for (const each of statements) {
+      results.set(each, writtenOf(each, batch.results.splice(0, each.claims.length), batch.index));
+    }
+  }
+}
+
+/** Groups statements into requests, so that no list is split. */
+function* requests(statements: Statement[]): Generator<Statement[]> {
+  let request: Statement[] = [];
+  let claims = 0;
+  let size = 0;
+  for (const each of statements) {
+    if (claims + each.claims.length > MAX_CLAIMS || size + each.size > MAX_BYTES) {
+      yield request;
+      request = [];
+      claims = 0;
+      size = 0;
+    }
+
+    request.push(each);
+    claims += each.claims.length;
+    size += each.size;
+  }
+  yield request;
+}
+
+/**
+ * Finds the undated statements that a faster clock is in the way of, and dates them so that they win. Later statements
+ * on their questions move with them, to keep the order of the rows.
+ */
+function redateBlocked(results: Results): Statement[] {
+  const redated: Statement[] = [];
+  const winsAt = new Map<string, number>();
+  for (const [statement, { failure, why_not }] of results) {
+    if (statement.dated || failure) continue;
+
+    const needed = why_not?.reason === "slower_clock" ? why_not.wins_at : undefined;
+    const timestamp = Math.max(winsAt.get(statement.question) ?? 0, needed ?? 0);
+    if (timestamp === 0) continue;
+
+    winsAt.set(statement.question, timestamp);
+    statement.makeClaims(timestamp);
+    redated.push(statement);
+  }
+  return redated;
+}
