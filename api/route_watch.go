@@ -31,6 +31,8 @@ func watchRoute() route {
 			sinceParam(), clusterIDParam(),
 			{in: inQuery, name: "subject", schema: nameSchema, example: "Semaglutide", description: "Claims on this subject, or prefix with `*`; with `lens` the question's."},
 			{in: inQuery, name: "predicate", schema: nameSchema, example: "nausea_rate", description: "Claims on this predicate."},
+			{in: inQuery, name: "events", schema: `{"type":"string","enum":["all"]}`,
+				description: "With `all`, filters also select every event that may make a selected claim count or stop counting, and all erasures. Each event then names its `questions`. Use it to keep a copy. Not with `lens`."},
 			{in: inQuery, name: "lens", schema: `{"type":"string"}`, example: "consensus", description: "Tell of changed answers only, under this lens. With `default`, the standing rules of the predicate apply."},
 		}, watchFilterParams(), askParams()[:3]),
 		answers: []answerDoc{{http.StatusOK, "Events `change` (Event), `resolution` (ResolutionChange) and, last, `problem` (Problem).", v1.MediaEvents, ""}},
@@ -189,6 +191,14 @@ func (w *watch) awaitLeader() error {
 
 // parseSelection reads what the watch reports.
 func (w *watch) parseSelection(q *queryString) {
+	w.All = q.Has("events")
+	if w.All && q.Get("events") != "all" {
+		q.refuse(fault.Invalid("events", "its only value is all", "give events=all, or leave the parameter out"))
+	}
+	if w.All && q.Has("lens") {
+		q.refuse(fault.Invalid("events", "a watch with a lens sends answers, and follows every event already", "remove events or lens"))
+	}
+
 	if q.Has("lens") {
 		w.Lens, w.Ask = q.lens(), q.ask()
 		return

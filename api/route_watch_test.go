@@ -85,6 +85,7 @@ func TestWatchRefusals(t *testing.T) {
 	for query, field := range map[string]string{
 		"lifecycle=Bogus": "lifecycle", "source_class=Bogus": "source_class", "min_confidence=2": "min_confidence", "include=all": "include",
 		"tolerance=1%25": "tolerance", "hierarchy=true": "hierarchy", "aliases=maybe": "aliases", "subject=S*&tolerance=1": "tolerance",
+		"events=some": "events", "events=all&subject=S&predicate=p&lens=default": "events",
 	} {
 		if p := refused(t, f.get("/v1/watch?"+query), http.StatusBadRequest, v1.CodeInvalidParameter); p.Field != field {
 			t.Errorf("%s: the fault is in %s", query, p.Field)
@@ -164,6 +165,20 @@ func TestFutureTimesNameTheirParameter(t *testing.T) {
 	} {
 		if p := refused(t, f.get(target), http.StatusBadRequest, v1.CodeInvalidParameter); p.Field != field {
 			t.Errorf("%s: the fault is in %q", target, p.Field)
+		}
+	}
+}
+
+func TestAFilteredWatchOfAllEvents(t *testing.T) {
+	f := newFixture(t)
+	c := valued("a", 1)
+	f.put(c)
+	f.record(vote("v", c.ContentHash(), 1))
+
+	w := watching(t, f, "/v1/watch?after=0&subject=S*&events=all")
+	for _, kind := range []string{"assertion", "vote"} {
+		if _, _, data := w.next(); !strings.Contains(data, `"kind":"`+kind) || !strings.Contains(data, `"questions":[{"subject":"`+c.Subject) {
+			t.Errorf("got %s, want the %s with its question", data, kind)
 		}
 	}
 }

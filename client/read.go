@@ -72,6 +72,9 @@ type Query struct {
 	Verdicts []string
 	// OnlyChanged makes Diff and Changes leave out the questions whose answer stayed the same.
 	OnlyChanged bool
+	// AllEvents makes Watch also yield retractions, erasures and whatever else may make a selected claim count or
+	// stop counting, each with its v1.Event.Questions. A program that keeps a copy needs it.
+	AllEvents bool
 	// Limit is 1 to 1000; 0 is the server's default.
 	Limit  int
 	Cursor string

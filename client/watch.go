@@ -53,7 +53,8 @@ type Change struct {
 // caller stops. It goes on at another node when one is lost, cut off or far behind, and
 // misses and repeats nothing. With q.Lens it yields the answer to the question and then
 // its changes only; else the claims that q selects, or without a selection every
-// change. An error that another try would not resolve ends it.
+// change. Set q.AllEvents to learn when a selected claim stops counting.
+// An error that another try would not resolve ends it.
 //
 // After a restore it ends with v1.CodeHistoryMismatch, because its position means nothing
 // in the new log. With a position that an earlier process has saved, give q.ClusterID too.
@@ -72,7 +73,9 @@ func (c *Client) Watch(ctx context.Context, after string, q Query) iter.Seq2[Cha
 		for _, name := range []string{"consistency", "max_stale", "min_index", "cluster_id", "limit", "cursor", "explain", "receipt", "as_of", "known_at"} {
 			v.Del(name) // a watch has no use for them
 		}
-		if q.Lens == "" { // claims are told under the name that they state
+		if q.AllEvents {
+			v.Set("events", "all")
+		} else if q.Lens == "" { // claims are told under the name that they state
 			v.Del("aliases")
 		}
 		w := &watch{client: c, query: v, after: after, cluster: cluster, yield: yield}

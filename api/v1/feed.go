@@ -26,7 +26,7 @@ type FeedResponse struct {
 }
 
 // Event is one change, in the order of the log. Exactly one of the fields that hold an entry is
-// set, and Kind says which.
+// set, and Kind says which. In a watch with events=all, none is set if the entry is outside the API key's scope.
 type Event struct {
 	// Position is the place in the log: INDEX.OFFSET.
 	Position    string `json:"position"`
@@ -36,6 +36,11 @@ type Event struct {
 	// change something that its signer does not own, or that nobody owns. Decisions and
 	// descriptions of predicates have it from version 0.3 on.
 	Authority string `json:"authority,omitempty"`
+	// Questions are the selected questions that the event may affect, in a watch with events=all. If such an
+	// event lacks them, it may affect any question, as an erasure does.
+	//
+	// It is a pointer so that the struct stays comparable.
+	Questions *[]assertion.Question `json:"questions,omitempty"`
 
 	// Assertion is a new claim, or for a cosignature the claim with its new
 	// signatures only.

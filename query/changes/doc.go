@@ -7,6 +7,9 @@
 // Diff takes the Engine and not a Reader, because it may need two views. The invariants of package
 // query apply.
 //
+// A watch of all events lets its client keep a copy (watch_all.go). Each event names the questions to read again. If
+// they are unknown or too many it names none, and the client reads all of its selection.
+//
 // A page of the diff of an import reads only as much of the import as it needs to fill (diff_list.go). The next
 // page goes on from there if a ListCache still has the list, and otherwise reads its chunk again up to the cursor.
 package changes

@@ -21,6 +21,8 @@ type Watch struct {
 	Claims, Decisions *assertion.Filter
 	// Aliases makes both select the other names of an exact subject too.
 	Aliases bool
+	// All also selects every event that may affect a selected claim, and names the questions of each event.
+	All bool
 	// Lens, if not nil, reports only changes of the answer to Ask instead.
 	Lens lens.Lens
 	Ask  query.Ask
@@ -50,7 +52,10 @@ func WatchEvents(r query.Reader, w *Watch, send func(v1.Event) (full bool, err e
 	if err != nil {
 		return false, false, err
 	}
-	if w.Lens == nil && w.Claims != nil && len(events) > 0 {
+	selectEvent := func(e *assertion.Event) (*v1.Event, error) { return w.event(r, e) }
+	if w.All {
+		selectEvent = newAllEvents(r, w).event
+	} else if w.Lens == nil && w.Claims != nil && len(events) > 0 {
 		f := *w.Claims
 		if err := watchNames(r, w, query.Ask{Filter: f, Aliases: w.Aliases && f.Subject != "" && !f.SubjectPrefix}); err != nil {
 			return false, false, err
@@ -63,19 +68,14 @@ func WatchEvents(r query.Reader, w *Watch, send func(v1.Event) (full bool, err e
 			touched = touched || w.mayChangeAnswer(e)
 			continue
 		}
-		if w.Claims != nil && !w.matches(e, r.View.Keys()) {
-			continue
-		}
-		if told, err := r.Inside.Tells(e); err != nil {
-			return false, false, err
-		} else if !told {
-			continue
-		}
-		event, err := fromEvent(e)
+		event, err := selectEvent(e)
 		if err != nil {
 			return false, false, err
 		}
-		if full, err := send(event); full || err != nil {
+		if event == nil {
+			continue
+		}
+		if full, err := send(*event); full || err != nil {
 			return full, false, err
 		}
 	}
@@ -83,6 +83,23 @@ func WatchEvents(r query.Reader, w *Watch, send func(v1.Event) (full bool, err e
 		w.After = assertion.EndOf(end) // entries without an event
 	}
 	return more, touched, nil
+}
+
+// event returns what the client of a Watch without All is sent for an event, or nil.
+func (w *Watch) event(r query.Reader, e *assertion.Event) (*v1.Event, error) {
+	if w.Claims != nil && !w.matches(e, r.View.Keys()) {
+		return nil, nil
+	}
+	told, err := r.Inside.Tells(e)
+	if err != nil {
+		return nil, err
+	}
+	if !told {
+		return nil, nil
+	}
+
+	event, err := fromEvent(e)
+	return &event, err
 }
 
 // mayChangeAnswer reports whether an event may change the watched answer. Every watch asks this of every

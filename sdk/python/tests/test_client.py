@@ -168,6 +168,15 @@ def test_threads_share_a_client(db: Client, key: Key, name: str) -> None:
     assert set(values(db, name)) == set(range(24))
 
 
+def test_a_watch_of_all_events_has_retractions(db: Client, key: Key, name: str) -> None:
+    stored = db.assert_claim(Claim(name, "p", 1, "a").sign(key))
+    db.retract(stored["hash"], key)
+    with closing(db.watch(name, events="all", after=stored["index"])) as events:
+        event = next(events)
+    assert event["supersession"]["superseded"] == stored["hash"]
+    assert event["questions"] == [{"subject": name, "predicate": "p"}]
+
+
 def test_asyncio(db: Client, url: str, key: Key, name: str) -> None:
     async def main() -> None:
         async with AsyncClient(url) as client, aclosing(client.watch_answer(name, "p")) as changes:

@@ -375,6 +375,10 @@ export class Client {
    * another node when one is lost, and misses and repeats nothing. With a `lens` it yields the current answer to a
    * question, and then each different one.
    *
+   * Filters select only claims and decisions. To keep a copy, pass `events: "all"`, which adds retractions, erasures
+   * and whatever else may make a selected claim count or stop counting. Then read each event's `questions` again, or
+   * everything if it lacks them.
+   *
    * After a restore it throws an `ApiError` with the code `history_mismatch`. With a position that an earlier process
    * has saved, give its `cluster_id` too.
    */

@@ -178,6 +178,17 @@ test("a table has a row for each entity", async () => {
   assert.equal((await db.verdicts({ subject: "pier/" })).counts.single_source, 3);
 });
 
+test("a watch of all events has retractions", async () => {
+  const question = { subject: "buoy", predicate: "depth" };
+  const signer = await Key.generate();
+  const { hash, index } = await db.assert(await signClaim(signer, { ...question, value: 4, source: "chart" }));
+  await db.retract(signer, hash);
+  const watch = db.watch({ subject: "buoy", events: "all", after: String(index) });
+  const { value } = await watch.next();
+  await watch.return(undefined);
+  assert.deepEqual([value?.event?.kind, value?.event?.questions], ["supersession", [question]]);
+});
+
 test("writes and a watch go on when the leader that they use is killed", async () => {
   const leader = await cluster.leader();
   const client = new Client([leader.url, ...cluster.urls], { apiKey: cluster.apiKey });

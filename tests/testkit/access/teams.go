@@ -78,7 +78,7 @@ func TeamRoutes() map[string]Calls {
 		"GET /v1/trace/{hash}":           {"/v1/trace/{claim}"},
 		"GET /v1/trust/{agent}":          {"/v1/trust/{agent}"},
 		"GET /v1/verdicts":               {"", "?subject={prefix}"},
-		"GET /v1/watch":                  {"?after=0", "?after=0&predicate=price", "?after=0&subject={subject}", question + "&lens=consensus"},
+		"GET /v1/watch":                  {"?after=0", "?after=0&events=all", "?after=0&predicate=price&events=all", "?after=0&predicate=price", "?after=0&subject={subject}", question + "&lens=consensus"},
 
 		"POST /v1/admin/quarantine/{hash}/approve": {`/v1/admin/quarantine/{held}/approve {"reason":"read"}`},
 		"POST /v1/admin/quarantine/{hash}/reject":  {`/v1/admin/quarantine/{held}/reject {"reason":"read"}`},

@@ -406,16 +406,21 @@ class Reads:
         after: str | int | None = None,
         since: Time | None = None,
         cluster_id: str | None = None,
+        events: Literal["all"] | None = None,
         **filters: Unpack[Filters],
     ) -> AsyncGenerator[types.Event, None]:
         """Yield changes after a log position, since a time, or from the first iteration on.
+
+        Filters select only claims and decisions. To keep a copy, pass `events="all"`, which adds
+        retractions, erasures and whatever else may make a selected claim count or stop counting.
+        Then read each event's `questions` again, or everything if it lacks them.
 
         The watch moves to another node when one is lost, and misses and repeats nothing. After a
         restore it raises an APIError with the code history_mismatch. With a position that an
         earlier process has saved, give the `cluster_id` that `health` or `feed` returned then.
         """
         query = {"subject": subject, "predicate": predicate, "after": after, "since": since}
-        return _watch.follow(self._cluster, {**query, **filters}, cluster_id)
+        return _watch.follow(self._cluster, {**query, "events": events, **filters}, cluster_id)
 
     def watch_answer(
         self, subject: str, predicate: str, lens: str = "default", **filters: Unpack[Filters]
