@@ -20,7 +20,7 @@ const webhookSecretVariable = "STEMEDB_WEBHOOK_SECRET"
 
 func WatchCommand(a *shell.App) *cobra.Command {
 	var q client.Query
-	var after, since, secretFile string
+	var after, since, events, secretFile string
 	var relay webhook.Relay
 	cmd := &cobra.Command{
 		Use: "watch", Short: "Follow changes as they happen, or post them to a webhook", SuggestFor: []string{"tail"},
@@ -29,10 +29,14 @@ func WatchCommand(a *shell.App) *cobra.Command {
 missing or repeating a change. If the cluster is restored from a backup, the watch ends with the
 error history_mismatch.
 
+A subject or a predicate selects only claims and decisions. Add --events all to also see retractions,
+erasures and whatever else makes those claims count or stop counting.
+
 With --webhook, each change of an answer is posted as JSON. You can watch one question, a subject, a
 prefix or everything. When you run the same command again, it resumes where it stopped. With a secret,
-the posts are signed as Standard Webhooks specifies.`,
-		Example: `  stemectl watch --subject Semaglutide --predicate nausea_rate --lens default
+the posts are signed as Standard Webhooks specifies. Add --copy if the receiver stores the answers.`,
+		Example: `  stemectl watch --subject 'Semaglutide*' --events all
+  stemectl watch --subject Semaglutide --predicate nausea_rate --lens default
   stemectl watch --subject 'Semaglutide*' --webhook http://localhost:8080/changes`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := shell.Required(a.Streams(), "a watch has no end, so it prints only lines of JSON: instead of --output, add > FILE"); err != nil {
@@ -45,6 +49,16 @@ the posts are signed as Standard Webhooks specifies.`,
 				return err
 			}
 			if err := shell.Required(relay.URL != "" || secretFile == "", "--webhook-secret-file needs --webhook"); err != nil {
+				return err
+			}
+			if err := shell.Required(relay.URL != "" || !relay.Copy, "--copy needs --webhook; without one, use --events all"); err != nil {
+				return err
+			}
+			q.AllEvents = events == "all"
+			if err := shell.Required(events == "" || q.AllEvents, "--events takes only the value all"); err != nil {
+				return err
+			}
+			if err := shell.Required(!q.AllEvents || relay.URL == "" && q.Lens == "", "--lens and --webhook report answers, so leave out --events; a webhook that keeps a copy needs --copy"); err != nil {
 				return err
 			}
 			if relay.URL != "" {
@@ -67,8 +81,12 @@ the posts are signed as Standard Webhooks specifies.`,
 			case relay.URL == "":
 				return printChanges(cmd, c, start, q)
 			case a.ForPeople(cmd):
-				relay.Delivered = func(change *webhook.Change) {
-					shell.Say(cmd.OutOrStdout(), "%s  posted  %s", shell.Moment(change.At), describeResolution(&change.ResolutionChange))
+				relay.Delivered = func(post webhook.Post) { showPost(cmd, post) }
+			}
+			if since != "" {
+				relay.Since, err = shell.PastTime("since", since)
+				if err != nil {
+					return err
 				}
 			}
 			relay.Cluster, relay.Query, relay.Out, relay.Log = c, q, cmd.OutOrStdout(), cmd.ErrOrStderr()
@@ -78,11 +96,13 @@ the posts are signed as Standard Webhooks specifies.`,
 	flags := cmd.Flags()
 	flags.StringVar(&q.Subject, "subject", "", "claims on this subject, or prefix with *")
 	flags.StringVar(&q.Predicate, "predicate", "", "claims on this predicate")
+	flags.StringVar(&events, "events", "", "\"all\" adds retractions, erasures and other events that affect the selected claims")
 	flags.StringVar(&after, "after", "", "position to continue after (default: now)")
 	flags.StringVar(&q.ClusterID, "cluster-id", "", shell.ClusterIDUsage)
 	flags.StringVar(&since, "since", "", "time to start at: "+shell.TimeForms)
 	flags.StringVar(&q.Lens, "lens", "", "report only changes of the answer under this lens; \"default\" follows the standing rules, as --webhook does without a lens")
 	flags.StringVar(&relay.URL, "webhook", "", "post each change of an answer to this URL")
+	flags.BoolVar(&relay.Copy, "copy", false, "also post changes within a tolerance, and erasures, so that the webhook can keep a copy")
 	flags.StringVar(&secretFile, "webhook-secret-file", "", "file with the whsec_ secrets that sign the posts (default: those in "+webhookSecretVariable+")")
 	flags.StringVar(&relay.StateFile, "state", "", "file that keeps the webhook's progress (default: one in the user's configuration folder)")
 	return cmd
@@ -154,6 +174,15 @@ func describeResolution(r *v1.ResolutionChange) string {
 		return fmt.Sprintf("%s: still %s, but %s", question, text(&r.After), unseen)
 	}
 	return fmt.Sprintf("%s: %s → %s", question, text(r.Before), text(&r.After))
+}
+
+func showPost(cmd *cobra.Command, post webhook.Post) {
+	switch post := post.(type) {
+	case *webhook.Change:
+		shell.Say(cmd.OutOrStdout(), "%s  posted  %s", shell.Moment(post.At), describeResolution(&post.ResolutionChange))
+	case *webhook.Erasure:
+		shell.Say(cmd.OutOrStdout(), "%s  posted  %s", shell.Moment(post.At), post.Text)
+	}
 }
 
 func postChanges(cmd *cobra.Command, relay *webhook.Relay, after string) error {

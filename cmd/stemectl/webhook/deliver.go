@@ -3,7 +3,6 @@ package webhook
 import (
 	"bytes"
 	"context"
-	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -27,17 +26,16 @@ const (
 // errRefused is an answer that another try would not change.
 var errRefused = errors.New("the webhook refuses the post")
 
-// deliver posts a change until the receiver takes or refuses it.
-func (r *Relay) deliver(ctx context.Context, change *Change) error {
-	body, err := json.Marshal(change)
+// deliver posts a change or an erasure until the receiver takes or refuses it.
+func (r *Relay) deliver(ctx context.Context, post Post) error {
+	body, err := json.Marshal(post)
 	if err != nil {
 		return err
 	}
-	key := sha256.Sum256(fmt.Appendf(nil, "%d %q %q %q", change.At, change.Subject, change.Predicate, change.Lens))
 	for backoff := firstPause; ; backoff = min(2*backoff, longestPause) {
-		retryAfter, err := r.post(ctx, body, fmt.Sprintf("%x", key[:16]))
+		retryAfter, err := r.post(ctx, body, post.key())
 		if err == nil && r.Delivered != nil {
-			r.Delivered(change)
+			r.Delivered(post)
 			return nil
 		}
 		if err == nil {

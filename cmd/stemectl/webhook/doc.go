@@ -5,6 +5,11 @@
 // again from its state file computes the same changes, and skips those it has posted.
 // It never continues in another cluster, such as a restored one, unless it is told where.
 //
+// It does the same for every second in which the period of a claim begins or ends (periods.go). It finds those by
+// reading the selected claims when it starts, so its state file holds neither names nor values.
+//
+// For a copy, it also posts changes within a tolerance, the hashes of the claims that each answer quotes, and erasures.
+//
 // Given secrets, it signs each post as Standard Webhooks specifies (sign.go). It never prints a
 // secret or the URL.
 package webhook

@@ -3,13 +3,17 @@ package webhook
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
 	"strconv"
+	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/timing"
 )
 
 // Relay carries changes from a cluster to one URL.
@@ -18,6 +22,10 @@ type Relay struct {
 	// Query selects the questions, and names the lens.
 	Query client.Query
 	URL   string
+	// Copy also posts what a receiver needs if it stores the answers: changes within a tolerance, and erasures.
+	Copy bool
+	// Since, unless it is 0, is the time for which the position given to Run stands, in unix seconds.
+	Since uint64
 	// Secrets sign the posts, if there are any.
 	Secrets Secrets
 	// StateFile is where the relay remembers how far it has come. If it is empty, the relay
@@ -26,19 +34,14 @@ type Relay struct {
 	// Out receives each change that was delivered, a line of JSON; Log reports retries.
 	Out, Log io.Writer
 	// Delivered, if set, hears of those changes instead of Out.
-	Delivered func(*Change)
+	Delivered func(Post)
 
-	state state
+	state   state
+	periods periods
 }
 
-// Change is the body of a post.
-type Change struct {
-	v1.ResolutionChange
-	// At is when it was committed, unix seconds.
-	At uint64 `json:"at"`
-	// Text says it in a line, which is what chat services show.
-	Text string `json:"text"`
-}
+// longestWait bounds the wait for a period, because a timer notices neither a suspended machine nor a corrected clock.
+const longestWait = 10 * time.Minute
 
 // Run posts changes until ctx ends. It begins after a position of the log; if that is empty,
 // where it stopped last time, or now.
@@ -47,13 +50,9 @@ func (r *Relay) Run(ctx context.Context, after string) error {
 		return err
 	}
 	fmt.Fprintf(r.Log, "posting changes after position %s; progress is kept in %s\n", r.state.Position, r.StateFile)
-	for change, err := range r.Cluster.Watch(ctx, r.state.Position, client.Query{Consistency: client.Consistency{ClusterID: r.state.ClusterID}}) {
-		if err == nil && change.Event != nil && change.Event.CommittedAt > r.state.Through {
-			err = r.second(ctx, change.Event)
-		}
-		if err != nil && ctx.Err() == nil {
-			return err
-		}
+
+	if err := r.follow(ctx); ctx.Err() == nil {
+		return err
 	}
 	return nil
 }
@@ -61,7 +60,8 @@ func (r *Relay) Run(ctx context.Context, after string) error {
 // begin checks the query, which would otherwise fail only at the first change, and determines
 // where to start.
 func (r *Relay) begin(ctx context.Context, after string) error {
-	if _, err := r.Cluster.Diff(ctx, r.Query, 0, 0, true); err != nil {
+	checked, err := r.Cluster.Diff(ctx, r.Query, 0, 0, true)
+	if err != nil {
 		return err
 	}
 	now, err := r.Cluster.NodeKeys(ctx, r.Query.Consistency)
@@ -79,55 +79,170 @@ func (r *Relay) begin(ctx context.Context, after string) error {
 			return err
 		}
 	}
+
+	fromNow := after == "" && r.state.Position == ""
 	r.state.ClusterID = now.ClusterID
 	r.state.Position = cmp.Or(after, r.state.Position, strconv.FormatUint(now.Index, 10))
-	if _, err := v1.ParsePosition(r.state.Position); err != nil {
+	position, err := v1.ParsePosition(r.state.Position)
+	if err != nil {
 		return err
 	}
-	return r.state.save(r.StateFile)
-}
-
-// second posts the changes of the second that begins with an event.
-func (r *Relay) second(ctx context.Context, first *v1.Event) error {
-	at, q, changes := first.CommittedAt, r.Query, 0
-	for more := true; more; more = q.Cursor != "" {
-		diff, err := r.Cluster.Diff(ctx, q, cmp.Or(r.state.Through, at-1), at, false)
+	if r.state.Through == 0 && r.state.Since == 0 {
+		r.state.Since, err = r.startTime(ctx, position, fromNow)
 		if err != nil {
 			return err
 		}
-		if diff.Truncated {
-			fmt.Fprintf(r.Log, "at position %s more changed than a diff compares: some changes may be missing\n", first.Position)
-		}
-		for i := range diff.Questions {
-			d := &diff.Questions[i]
-			if d.SameAnswer() || d.TableOnly {
-				continue
-			}
-			changes++
-			if changes <= r.state.Posted {
-				continue
-			}
-			change := Change{At: at, Text: summary(d), ResolutionChange: v1.ResolutionChange{
-				Position: first.Position, Subject: d.Subject, Predicate: d.Predicate, Lens: lensOf(diff, &d.After), Before: &d.Before, After: d.After,
-			}}
-			if err := r.deliver(ctx, &change); err != nil {
-				return err
-			}
-			r.state.Posted = changes
-			if err := r.state.save(r.StateFile); err != nil {
-				return err
-			}
-		}
-		q.Cursor = diff.NextCursor
 	}
-	r.state = state{ClusterID: r.state.ClusterID, Position: first.Position, Through: at}
+
+	// The subject of the diff is the API key's scope if the query has none.
+	r.periods = periods{cluster: r.Cluster, subject: checked.Subject, predicate: r.Query.Predicate, done: cmp.Or(r.state.Through, r.state.Since-1)}
 	return r.state.save(r.StateFile)
 }
 
-// lensOf is the lens of one answer in a diff, which may be its predicate's own.
-func lensOf(diff *v1.DiffResponse, after *v1.Outcome) string {
-	if after.Answer == nil {
-		return diff.Lens
+// startTime returns the second at which a relay without progress begins: now, or the time of a position.
+func (r *Relay) startTime(ctx context.Context, position assertion.Position, fromNow bool) (uint64, error) {
+	now := uint64(time.Now().Unix())
+	if r.Since > 0 || fromNow {
+		return cmp.Or(r.Since, now), nil
 	}
-	return cmp.Or(after.Answer.Lens, diff.Lens)
+
+	before := strconv.FormatUint(max(position.Index, 1)-1, 10)
+	page, err := r.Cluster.Feed(ctx, before, 1, r.sameCluster())
+	if err != nil {
+		return 0, err
+	}
+	if len(page.Events) == 0 {
+		return now, nil
+	}
+	return page.Events[0].CommittedAt, nil
+}
+
+func (r *Relay) sameCluster() client.Consistency {
+	return client.Consistency{ClusterID: r.state.ClusterID}
+}
+
+// follow posts changes until it fails or ctx ends.
+func (r *Relay) follow(ctx context.Context) error {
+	if err := r.periods.load(ctx); err != nil {
+		return fmt.Errorf("read the periods of the selected claims: %w", err)
+	}
+
+	for ctx.Err() == nil {
+		if err := r.watch(ctx); err != nil {
+			return err
+		}
+		if err := r.catchUp(ctx); err != nil {
+			return err
+		}
+	}
+	return ctx.Err()
+}
+
+// watch handles events until a period is due.
+func (r *Relay) watch(ctx context.Context) error {
+	watching, stop := context.WithCancel(ctx)
+	defer stop()
+	timer := time.AfterFunc(r.untilDue(), stop)
+	defer timer.Stop()
+
+	for change, err := range r.Cluster.Watch(watching, r.state.Position, client.Query{Consistency: r.sameCluster()}) {
+		if err != nil {
+			return err
+		}
+		if change.Event == nil {
+			continue
+		}
+		if err := r.handle(ctx, change.Event); err != nil {
+			return err
+		}
+		timer.Reset(r.untilDue())
+	}
+	return nil
+}
+
+// untilDue is the time until the next second with a period is over, at most longestWait.
+func (r *Relay) untilDue() time.Duration {
+	second, ok := r.periods.next()
+	if !ok {
+		return longestWait
+	}
+	return min(time.Until(time.Unix(int64(second)+1, 0)), longestWait)
+}
+
+// catchUp posts all up to the period that is due, if one is. A silent watch may just be behind, so it reads the feed.
+func (r *Relay) catchUp(ctx context.Context) error {
+	if r.untilDue() > 0 {
+		return nil
+	}
+	due, _ := r.periods.next()
+
+	// Once the state of a second has been read, nothing more is committed in it.
+	_, err := r.Cluster.Aliases(ctx, client.Query{KnownAt: &due, Limit: 1})
+	if errors.Is(err, client.Code(v1.CodeInvalidParameter)) {
+		fmt.Fprintf(r.Log, "this machine's clock is ahead of the cluster's, so a period has to wait: %v\n", err)
+		return timing.Sleep(ctx, time.Second)
+	}
+	if err != nil {
+		return err
+	}
+
+	for r.state.Through < due {
+		page, err := r.Cluster.Feed(ctx, r.state.Position, v1.MaxLimit, r.sameCluster())
+		if err != nil {
+			return err
+		}
+		for i := range page.Events {
+			if err := r.handle(ctx, &page.Events[i]); err != nil {
+				return err
+			}
+		}
+		r.state.Position = page.Next
+		if !page.More {
+			break
+		}
+	}
+	return r.postPeriodsBefore(ctx, due+1)
+}
+
+// handle posts all that has changed up to the end of an event's second, and moves past the event.
+func (r *Relay) handle(ctx context.Context, e *v1.Event) error {
+	if err := r.postPeriodsBefore(ctx, e.CommittedAt); err != nil {
+		return err
+	}
+	if e.CommittedAt > r.state.Through {
+		if err := r.second(ctx, e.CommittedAt, e.Position); err != nil {
+			return err
+		}
+	}
+	if err := r.periods.addEvent(ctx, e); err != nil {
+		return err
+	}
+
+	if r.Copy && e.Erasure != nil && len(e.Erasure.Claims)+len(e.Erasure.Positions) > 0 {
+		return r.postErasure(ctx, e)
+	}
+	r.state.Position = e.Position
+	return nil
+}
+
+func (r *Relay) postPeriodsBefore(ctx context.Context, end uint64) error {
+	for {
+		second, ok := r.periods.next()
+		if !ok || second >= end {
+			return nil
+		}
+		if err := r.second(ctx, second, r.state.Position); err != nil {
+			return err
+		}
+	}
+}
+
+func (r *Relay) postErasure(ctx context.Context, e *v1.Event) error {
+	post := &Erasure{Erasure: e.Erasure, Position: e.Position, At: e.CommittedAt, Text: "erasure " + e.Erasure.ID}
+	if err := r.deliver(ctx, post); err != nil {
+		return err
+	}
+
+	r.state.Position = e.Position
+	return r.state.save(r.StateFile)
 }

@@ -30,9 +30,40 @@ func TestAChangeOnlyOfTheTableIsNotPosted(t *testing.T) {
 	}
 	var posted []string
 	relay := Relay{Cluster: cluster, URL: server.URL + "/hook", StateFile: filepath.Join(t.TempDir(), "state"), Log: io.Discard,
-		Delivered: func(c *Change) { posted = append(posted, c.Subject) }}
-	err = relay.second(t.Context(), &v1.Event{Position: "7", CommittedAt: 100})
+		Delivered: func(p Post) { posted = append(posted, p.(*Change).Subject) }}
+	err = relay.second(t.Context(), 100, "7")
 	if err != nil || !slices.Equal(posted, []string{"Valve"}) {
 		t.Errorf("posted %v, %v", posted, err)
+	}
+}
+
+func TestAnInterruptedSecondSkipsOnlyWhatWasPosted(t *testing.T) {
+	for _, c := range []struct{ changed, want []string }{
+		{[]string{"a", "b", "c", "d"}, []string{"c", "d"}},
+		{[]string{"b", "c", "d"}, []string{"b", "c", "d"}}, // a was erased meanwhile
+		{[]string{"d"}, []string{"d"}},
+	} {
+		var diff v1.DiffResponse
+		for _, subject := range c.changed {
+			diff.Questions = append(diff.Questions, v1.QuestionDiff{Subject: subject, Changed: true})
+		}
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("Content-Type", v1.MediaJSON)
+			json.NewEncoder(w).Encode(diff)
+		}))
+		t.Cleanup(server.Close)
+		cluster, err := client.New([]string{server.URL})
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		var posted []string
+		last := Change{At: 100, ResolutionChange: v1.ResolutionChange{Subject: "b"}}
+		relay := Relay{Cluster: cluster, URL: server.URL, StateFile: filepath.Join(t.TempDir(), "state"), Log: io.Discard,
+			Delivered: func(p Post) { posted = append(posted, p.(*Change).Subject) }, state: state{Posted: 2, LastKey: last.key()}}
+		err = relay.second(t.Context(), 100, "7")
+		if err != nil || !slices.Equal(posted, c.want) {
+			t.Errorf("of %v, it posted %v (%v), want %v", c.changed, posted, err, c.want)
+		}
 	}
 }

@@ -25,6 +25,10 @@ type state struct {
 	// Through is the last second whose changes are all posted; Posted counts those of the next.
 	Through uint64 `json:"through"`
 	Posted  int    `json:"posted"`
+	// LastKey is the idempotency key of the last change that Posted counts.
+	LastKey string `json:"last_key,omitempty"`
+	// Since is the first second whose periods are posted, as long as Through is 0.
+	Since uint64 `json:"since,omitempty"`
 }
 
 // fileFor is the relay's file in StateDir for a cluster.
