@@ -3551,7 +3551,7 @@ export interface components {
             erasures: components["schemas"]["Erasure"][];
             index: number;
         };
-        /** @description One change, in the order of the log. Exactly one of the fields that hold an entry is set, and `kind` says which. */
+        /** @description One change, in the order of the log. Exactly one of the fields that hold an entry is set, and `kind` says which. In a watch with events=all, none is set if the entry is outside the API key's scope. */
         Event: {
             alias?: components["schemas"]["AliasContent"];
             /** @description A new claim, or for a cosignature the claim with its new signatures only. */
@@ -3572,6 +3572,8 @@ export interface components {
             /** @description The place in the log: INDEX.OFFSET. */
             position: string;
             predicate?: components["schemas"]["PredicateContent"];
+            /** @description The selected questions that the event may affect, in a watch with events=all. If such an event lacks them, it may affect any question, as an erasure does. */
+            questions?: components["schemas"]["QuestionContent"][];
             /** @description A supersession of the type Restores, which takes others back. */
             restoration?: components["schemas"]["SupersessionContent"];
             revocation?: components["schemas"]["RevocationContent"];
@@ -4991,6 +4993,11 @@ export interface components {
             receipt?: components["schemas"]["Receipt"];
             /** @description The lens's answer, if a lens was asked for. */
             resolution?: components["schemas"]["Resolution"];
+        };
+        /** @description What claims answer: a subject and a predicate. */
+        QuestionContent: {
+            predicate: string;
+            subject: string;
         };
         /** @description One question at two times. */
         QuestionDiff: {
@@ -11943,6 +11950,8 @@ export interface operations {
                  * @example nausea_rate
                  */
                 predicate?: string;
+                /** @description With `all`, filters also select every event that may make a selected claim count or stop counting, and all erasures. Each event then names its `questions`. Use it to keep a copy. Not with `lens`. */
+                events?: "all";
                 /**
                  * @description Tell of changed answers only, under this lens. With `default`, the standing rules of the predicate apply.
                  * @example consensus

@@ -525,6 +525,11 @@ class PurgeStatus(TypedDict):
     backups: list[HeldBackup]
 
 
+class QuestionContent(TypedDict):
+    subject: str
+    predicate: str
+
+
 QuestionImpact = TypedDict(
     "QuestionImpact",
     {
@@ -2803,6 +2808,7 @@ class Event(TypedDict):
     kind: str
     committed_at: int
     authority: NotRequired[str]
+    questions: NotRequired[list[QuestionContent]]
     assertion: NotRequired[Assertion]
     vote: NotRequired[VoteContent]
     epoch: NotRequired[EpochContent]
