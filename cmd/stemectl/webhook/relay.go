@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/http"
 	"os"
 	"strconv"
 	"time"
@@ -123,7 +124,7 @@ func (r *Relay) sameCluster() client.Consistency {
 
 // follow posts changes until it fails or ctx ends.
 func (r *Relay) follow(ctx context.Context) error {
-	if err := r.periods.load(ctx); err != nil {
+	if err := r.awaitCluster(ctx, r.periods.load); err != nil {
 		return fmt.Errorf("read the periods of the selected claims: %w", err)
 	}
 
@@ -177,11 +178,10 @@ func (r *Relay) catchUp(ctx context.Context) error {
 	due, _ := r.periods.next()
 
 	// Once the state of a second has been read, nothing more is committed in it.
-	_, err := r.Cluster.Aliases(ctx, client.Query{KnownAt: &due, Limit: 1})
-	if errors.Is(err, client.Code(v1.CodeInvalidParameter)) {
-		fmt.Fprintf(r.Log, "this machine's clock is ahead of the cluster's, so a period has to wait: %v\n", err)
-		return timing.Sleep(ctx, time.Second)
-	}
+	err := r.awaitCluster(ctx, func(ctx context.Context) error {
+		_, err := r.Cluster.Aliases(ctx, client.Query{KnownAt: &due, Limit: 1})
+		return err
+	})
 	if err != nil {
 		return err
 	}
@@ -202,6 +202,29 @@ func (r *Relay) catchUp(ctx context.Context) error {
 		}
 	}
 	return r.postPeriodsBefore(ctx, due+1)
+}
+
+// awaitCluster repeats a read until the cluster can answer it. Like a watch, it outlasts any outage.
+func (r *Relay) awaitCluster(ctx context.Context, read func(context.Context) error) error {
+	for {
+		err := read(ctx)
+		if !isTooEarly(err) || ctx.Err() != nil {
+			return err
+		}
+
+		fmt.Fprintf(r.Log, "waiting for the cluster: %v\n", err)
+		if err := timing.Sleep(ctx, time.Second); err != nil {
+			return err
+		}
+	}
+}
+
+// isTooEarly reports whether a read has failed because the cluster is down or its clock is behind this machine's.
+func isTooEarly(err error) bool {
+	if refusal, ok := errors.AsType[*client.Error](err); ok {
+		return refusal.Field == "known_at" || refusal.Status >= http.StatusInternalServerError
+	}
+	return errors.Is(err, client.ErrUnreachable)
 }
 
 // handle posts all that has changed up to the end of an event's second, and moves past the event.
