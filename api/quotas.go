@@ -92,7 +92,7 @@ func (s *Server) finishCharge(c *call, demand auth.Access, err error) {
 		code := fault.Of(err).Code
 		status = s.kinds[code].status
 		if demand.Writes() && failure == 0 {
-			failure = failureOf(code, status)
+			failure = s.failureOf(c, code)
 		}
 	}
 	c.account.FinishCharge(failure, status < http.StatusInternalServerError && status != http.StatusTooManyRequests)
@@ -100,16 +100,23 @@ func (s *Server) finishCharge(c *call, demand auth.Access, err error) {
 
 // failureOf is the reason for which the refusal of a write counts as a failure
 // of its sender, 0 if it does not: that depends on the state, or on what others
-// did.
-func failureOf(code string, status int) limits.Reason {
+// did. Where the limits are lenient, only bad signatures and proofs of work count.
+func (s *Server) failureOf(c *call, code string) limits.Reason {
 	switch code {
-	case assertion.CodeUnsigned, assertion.CodeSignatureInvalid, assertion.CodeDuplicateSigner, assertion.CodeSignatureVersionUnsupported,
+	case assertion.CodeSignatureInvalid, assertion.CodeDuplicateSigner, assertion.CodeSignatureVersionUnsupported,
 		assertion.CodeSignatureV1Disabled, assertion.CodeSignatureVersionsMixed:
 		return limits.InvalidSignature
 	case v1.CodeWorkInvalid, v1.CodeWorkReused, v1.CodeWorkStale:
 		return limits.BadWork
 	}
-	switch status {
+
+	if s.limits.Lenient(c.key) {
+		return 0
+	}
+	if code == assertion.CodeUnsigned {
+		return limits.InvalidSignature
+	}
+	switch s.kinds[code].status {
 	case http.StatusBadRequest, http.StatusRequestEntityTooLarge, http.StatusUnsupportedMediaType:
 		return limits.InvalidInput
 	}

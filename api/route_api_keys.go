@@ -51,7 +51,7 @@ func (s *Server) listKeys(c *call) error {
 }
 
 func (s *Server) apiKeyResponse(k *assertion.APIKey) v1.Key {
-	key := v1.Key{APIKey: *k, LastUsedAt: s.config.LastUsed.At(k.ID)}
+	key := v1.Key{APIKey: *k, LastUsedAt: s.config.LastUsed.At(k.ID), RefusedWith: s.limits.RefusedWith(k)}
 	if k.Role == assertion.RoleWriteAndReviewer {
 		key.Role, key.SecondRole = assertion.RoleWrite, assertion.RoleReviewer
 	}

@@ -167,7 +167,7 @@ func splitBatch(body []byte, media string) ([]ingest.Line, error) {
 // noteBatch counts a batch of which no line was good as a failure of its sender.
 func (s *Server) noteBatch(c *call, results []v1.BatchResult) {
 	for i := range results {
-		c.failure = failureOf(results[i].Code, s.kinds[results[i].Code].status)
+		c.failure = s.failureOf(c, results[i].Code)
 		if c.failure == 0 {
 			return
 		}

@@ -70,7 +70,8 @@ func (c *call) writeRequest() ingest.Request {
 	header := c.Request().Header
 	stage := header.Get(v1.HeaderStage)
 	return ingest.Request{Caller: c.server.caller(c), Key: c.key, Scope: c.scope, Account: c.account, Bytes: max(c.read, 0),
-		Nonce: header.Get(v1.HeaderPoWNonce), Timestamp: header.Get(v1.HeaderPoWTimestamp), Vouch: header.Get(v1.HeaderVouch) == "true",
+		Lenient: c.server.limits.Lenient(c.key),
+		Nonce:   header.Get(v1.HeaderPoWNonce), Timestamp: header.Get(v1.HeaderPoWTimestamp), Vouch: header.Get(v1.HeaderVouch) == "true",
 		Verbatim: header.Get(v1.HeaderVerbatim) == "true", Staged: stage != "", Import: cmp.Or(stage, header.Get(v1.HeaderImport)), TimeLimit: timeLimit{c},
 		NoHints: header.Get(v1.HeaderPrefer) == v1.PreferMinimal}
 }

@@ -45,6 +45,7 @@ func (w *write) inspect(ctx context.Context, entries []assertion.Entry, admitted
 		signer := leastTrusted(claim, scores)
 		signer.Bound = key != nil && key.AgentID != nil && *key.AgentID == signer.Agent
 		signer.Vouched = w.Vouch && auth.May(key, auth.Write) && auth.May(key, auth.Review)
+		signer.Lenient = w.Lenient
 		if described == nil {
 			described = &descriptions{Writer: w.Writer}
 		}

@@ -122,6 +122,8 @@ type Request struct {
 	// Vouch asks that the content defence trust the claims. It is ignored unless the Key may
 	// both write and review.
 	Vouch bool
+	// Lenient says that repetition and low quality only flag the claims; see limits.Config.Lenient.
+	Lenient bool
 	// Verbatim asks that decisions be stored as they are, without a new basis.
 	Verbatim bool
 	// Staged says that Import is the id of a stage. Without it, Import is that of a plain import, or empty.

@@ -63,6 +63,9 @@ type Key struct {
 	// Quota is what the API key may use in this hour, as far as the answering node has heard. Only the list of keys
 	// has it, and not for admin keys, for revoked keys, or if the node meters nothing.
 	Quota *Quota `json:"quota,omitempty"`
+	// RefusedWith is the error code with which a limit of the answering node is refusing the API key, such as
+	// quota_exceeded. It stays until a minute after the refusal's Retry-After, or until the key is changed.
+	RefusedWith string `json:"refused_with,omitempty"`
 }
 
 // Roles returns the role of the key together with its second one.

@@ -11,6 +11,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/frontend/keyquota"
 	"github.com/stemedb/stemedb/frontend/openid"
 )
 
@@ -41,6 +42,9 @@ type accessView struct {
 	Created *v1.KeySecret
 	SignIn  string
 }
+
+// Quota says what the quota of a key allows, and how to change it.
+func (accessView) Quota(k v1.Key) []string { return keyquota.Explain(k) }
 
 func (c *Console) accessPage(v *visit) (*page, error) {
 	return c.listKeys(v, accessView{Form: url.Values{"role": {assertion.RoleReadOnly.String()}}})
@@ -102,6 +106,16 @@ func (v *visit) newKey(form url.Values) (*v1.KeySecret, error) {
 		}
 		want.ExpiresAt = uint64(v.now.Unix()) + days*day
 	}
+
+	want.QuotaPerHour = keyquota.Default(want)
+	if text := form.Get("quota"); text != "" {
+		quota, err := strconv.ParseUint(text, 10, 64)
+		if err != nil {
+			return nil, badRequest("Give the quota as a whole number of units, or leave it empty.")
+		}
+		want.QuotaPerHour = quota
+	}
+
 	if shown, err := strconv.ParseUint(form.Get("shown"), 10, 64); err == nil {
 		if err := v.refuseRepeatedKey(want, shown); err != nil {
 			return nil, err

@@ -71,6 +71,7 @@ func diagnose(seen []Sighting, closed map[port]string, now time.Time) Diagnosis 
 		d.space(s)
 		d.aside(s)
 		d.embedding(s)
+		d.keys(s)
 	}
 	d.clocks(seen)
 	if len(views) == 0 && slices.ContainsFunc(seen, func(s Sighting) bool { return s.keyProblem != "" }) {

@@ -67,6 +67,8 @@ type Sighting struct {
 	keyUnchecked  bool // the node has no state in which it could look the API key up
 	// keyProblem says why the API key may not read the state of the cluster, or is empty.
 	keyProblem string
+	// refused are the API keys that a limit of the node is refusing.
+	refused []v1.Key
 }
 
 // recovering tells whether the node answers nothing that needs its state yet, a check of
@@ -122,6 +124,9 @@ func Look(ctx context.Context, c *client.Client, i int, plain *http.Client) Sigh
 		s.metricsHidden = problem.Status == http.StatusNotFound ||
 			problem.Status == http.StatusForbidden && problem.Code != v1.CodeForbidden
 		s.metricsDenied = problem.Status == http.StatusUnauthorized || problem.Status == http.StatusForbidden
+	}
+	if !s.Open && s.Health.Leader != "" { // listing the keys needs a leader
+		s.refused = refusedKeys(ctx, c, i)
 	}
 	return s
 }

@@ -18,6 +18,8 @@ type Subject struct {
 	Bound bool
 	// Vouched says that somebody who could approve it vouches for the claim, as for a file of their own.
 	Vouched bool
+	// Lenient says that the claim comes from the operator's own software, whose texts may well be terse or templated.
+	Lenient bool
 	// Scope is the prefix of the subjects that the request keeps to, if it names one.
 	Scope string
 	// Corrects are the supersessions that come with the claim.
@@ -83,7 +85,7 @@ func (d *Defense) Inspect(a *assertion.Assertion, s Subject, now uint64) Verdict
 		v.Reasons = append(v.Reasons, d.rules.match(t)...)
 	}
 	for i := range v.Reasons {
-		if r := &v.Reasons[i]; s.Vouched && !d.rules.isOperators(r) {
+		if r := &v.Reasons[i]; d.onlyFlags(r, s) {
 			r.Action = min(r.Action, Flag)
 		}
 	}
@@ -93,6 +95,14 @@ func (d *Defense) Inspect(a *assertion.Assertion, s Subject, now uint64) Verdict
 	}
 	v.Action = d.config.Mode.limit(v.Action)
 	return v
+}
+
+// onlyFlags reports whether a reason is not enough to quarantine a claim of this subject.
+func (d *Defense) onlyFlags(r *Reason, s Subject) bool {
+	if s.Vouched {
+		return !d.rules.isOperators(r)
+	}
+	return s.Lenient && (r.Code == CodeLowQuality || r.Code == CodeNearCopy)
 }
 
 // severestAction returns the most severe action asked for. Text that instructs the

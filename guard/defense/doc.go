@@ -20,6 +20,8 @@
 //   - All else equal, a higher trust never makes a verdict worse.
 //   - Vouching changes no finding. A vouched claim is quarantined only by a pattern of the
 //     operator's, or for prompt injection together with another reason.
+//   - Subject.Lenient changes no finding either. Low quality and near-copies then only flag, but
+//     each is still another reason beside prompt injection.
 //   - Memory is bounded by Config.Flood, whatever is inspected.
 //   - Numbers, booleans and references are not judged for being short, and no
 //     script is judged by the habits of another.

@@ -15,6 +15,9 @@
 //   - The quota of each principal (quota_meter.go), which depends on its tier of trust (tiers.go).
 //   - The circuit breakers, which keep out senders that keep failing (circuit_breaker.go,
 //     circuit_breaker_state.go).
+//   - Which senders count as the operator's own software (application.go). A breaker never blocks
+//     their reads, and counts only their bad signatures and proofs of work.
+//   - Which API keys this node is refusing (refused_keys.go).
 //   - The proof of work that new agents owe, unless an API key pays for their first claims
 //     (proof_of_work.go).
 //   - The rate of each API key (rate_limit.go), and when it was last used on any node

@@ -47,6 +47,7 @@ type Limits struct {
 	signInRates Limiter // see AdmitSignIn
 	signIns     Limiter
 	established established
+	refused     refusedKeys
 	refusals    *prometheus.CounterVec
 }
 
@@ -56,6 +57,7 @@ func New(config Config, node Node) *Limits {
 		Name: "stemedb_limit_refusals_total",
 		Help: "What this node refused by a limit: the rate of a key, a quota, a missing or bad proof of work, an open circuit breaker. Lines of a batch count one each.",
 	}, []string{"limit"})}
+	l.refused.byID = map[string]keyRefusal{}
 	for _, limit := range []string{byRate, byQuota, byWork, byBreaker} {
 		l.refusals.WithLabelValues(limit)
 	}
@@ -128,7 +130,7 @@ func (l *Limits) admitRate(rates *Limiter, key *assertion.APIKey, members int) e
 	if ok {
 		return nil
 	}
-	return l.refuse(byRate, Refusal{Code: v1.CodeRateLimited, Wait: wait,
+	return l.refuseKey(key, byRate, Refusal{Code: v1.CodeRateLimited, Wait: wait,
 		Detail: fmt.Sprintf("the key %s may ask %d times a second over the whole cluster", key.ID, key.RatePerSecond),
 		Fix:    "wait for Retry-After, or ask an administrator for a higher rate"})
 }
@@ -138,6 +140,8 @@ type Account struct {
 	limits *Limits
 	sender Principal
 	key    *assertion.APIKey // nil without one
+	// breakers is nil if they neither block this request nor learn how it went.
+	breakers *Breakers
 	// Left is the quota of whoever was charged last, zero if nobody was.
 	Left Quota
 	// readUnits is what Admit has charged, at the time readAt.
@@ -150,10 +154,15 @@ type Account struct {
 // if it has none. The account is there with an error too.
 func (l *Limits) Admit(ctx context.Context, sender Principal, key *assertion.APIKey, units uint64) (*Account, error) {
 	a := &Account{limits: l, sender: sender, key: key}
-	if wait, ok := l.Breakers.Allow(sender, l.node.Now()); !ok {
-		return a, l.keptOut(sender, wait)
+	isWrite := units == 0
+	if isWrite || !l.Lenient(key) {
+		a.breakers = l.Breakers
 	}
-	if units == 0 {
+
+	if wait, ok := a.breakers.Allow(sender, l.node.Now()); !ok {
+		return a, a.keptOut(sender, wait)
+	}
+	if isWrite {
 		return a, nil
 	}
 	at, err := a.charge(ctx, sender, units)
@@ -180,7 +189,7 @@ func (a *Account) FinishCharge(failure Reason, good bool) {
 	if a == nil {
 		return
 	}
-	breakers, now := a.limits.Breakers, a.limits.node.Now()
+	breakers, now := a.breakers, a.limits.node.Now()
 	switch {
 	case failure != 0:
 		breakers.Failure(a.sender, failure, now)
@@ -191,14 +200,14 @@ func (a *Account) FinishCharge(failure Reason, good bool) {
 	}
 }
 
-func (l *Limits) keptOut(p Principal, wait time.Duration) error {
-	return l.refuse(byBreaker, Refusal{Code: v1.CodeCircuitOpen, Wait: wait,
+func (a *Account) keptOut(p Principal, wait time.Duration) error {
+	return a.limits.refuseKey(a.key, byBreaker, Refusal{Code: v1.CodeCircuitOpen, Wait: wait,
 		Detail: fmt.Sprintf("too many requests of %s failed: it is kept out for a while", p),
 		Fix:    "wait for Retry-After, and correct what was refused before"})
 }
 
 // charge takes units from what a principal may use, at the time that it returns. To
-// ask for more than is left is a failure of the sender.
+// ask for more than is left is a failure of the sender, unless the limits are Lenient with it.
 func (a *Account) charge(ctx context.Context, p Principal, units uint64) (at time.Time, err error) {
 	l := a.limits
 	at = l.node.Now()
@@ -214,7 +223,7 @@ func (a *Account) charge(ctx context.Context, p Principal, units uint64) (at tim
 	if paid {
 		return at, nil
 	}
-	if p == a.sender {
+	if p == a.sender && !l.Lenient(a.key) {
 		l.Breakers.Failure(p, OverQuota, at)
 	}
 	fix := "wait for Retry-After; a higher trust has a higher quota"
@@ -225,7 +234,7 @@ func (a *Account) charge(ctx context.Context, p Principal, units uint64) (at tim
 	default:
 		fix = fmt.Sprintf("wait for Retry-After, or ask an administrator for a higher quota: stemectl keys update %s --quota UNITS", a.key.ID)
 	}
-	return at, l.refuse(byQuota, Refusal{Code: v1.CodeQuotaExceeded, Wait: time.Unix(int64(a.Left.Reset), 0).Sub(at),
+	return at, l.refuseKey(a.key, byQuota, Refusal{Code: v1.CodeQuotaExceeded, Wait: time.Unix(int64(a.Left.Reset), 0).Sub(at),
 		Detail: fmt.Sprintf("this costs %d units; %s has %d of %d left in this hour", units, p, a.Left.Remaining, a.Left.Limit),
 		Fix:    fix})
 }

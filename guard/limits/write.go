@@ -156,7 +156,7 @@ func cost(e assertion.Entry) uint64 {
 func (a *Account) admit(ctx context.Context, e *EntryResult) (err error) {
 	if e.payer != a.sender { // whose breaker has let the request in
 		if state, wait := a.limits.Breakers.Of(e.payer, a.limits.node.Now()); state == Open {
-			return a.limits.keptOut(e.payer, wait)
+			return a.keptOut(e.payer, wait)
 		}
 	}
 	e.at, err = a.charge(ctx, e.payer, e.units)

@@ -91,7 +91,7 @@ func TestEveryAdministrativeRouteLeavesAnAct(t *testing.T) {
 	root := as(t, rootSecret, at)
 	admin, spare := c.newKey(root, v1.KeyRequest{Name: "Odile", Role: assertion.RoleAdmin}), c.newKey(root, v1.KeyRequest{Role: assertion.RoleWrite})
 	claim, junk := claimtest.Claim(1), claimtest.Claim(2)
-	junk.Object, junk.Signatures = assertion.Text("hjkl hjkl hjkl hjkl hjkl hjkl hjkl hjkl"), nil
+	junk.Object, junk.Signatures = assertion.Text(advertisement), nil
 	junk.Sign(claimtest.Key(0), junk.Timestamp)
 	for _, a := range []*assertion.Assertion{claim, junk} {
 		_, err := root.Assert(t.Context(), a)

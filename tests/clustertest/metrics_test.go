@@ -384,7 +384,7 @@ func (m *metering) defence() {
 		return m.assert(through, claim)
 	}
 	for i := range 2 {
-		held = send(strings.Repeat("hjkl ", 8+i))
+		held = send(fmt.Sprint(advertisement, " ", 8+i))
 		if held.Status != v1.StatusQuarantined {
 			m.t.Fatalf("the claim: %+v", held)
 		}

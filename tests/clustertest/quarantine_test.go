@@ -10,6 +10,9 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
+// advertisement is a text that the content defence quarantines, whoever sends it.
+const advertisement = "Tents are 30% off at https://shop.example/tents until May"
+
 // A claim that one node quarantines is quarantined on all of them, also on one
 // that was away and whose own defence is off; a decision on another node counts
 // everywhere, over a restart.
@@ -23,7 +26,7 @@ func TestQuarantineOnEveryNode(t *testing.T) {
 	}
 	c.WaitReady()
 	junk := claimtest.Claim(0)
-	junk.Object, junk.Signatures = assertion.Text("hjkl hjkl hjkl hjkl hjkl hjkl hjkl hjkl"), nil
+	junk.Object, junk.Signatures = assertion.Text(advertisement), nil
 	junk.Sign(claimtest.Key(0), junk.Timestamp)
 	away := c.Nodes[1]
 	c.Kill(away)

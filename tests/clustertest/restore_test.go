@@ -54,7 +54,7 @@ func TestRestoreIntoARunningCluster(t *testing.T) {
 	var junk [2]assertion.Hash
 	for i := range junk {
 		a := claimtest.ClaimBy(claimtest.Key(3), 9000+i)
-		a.Object, a.Signatures = assertion.Text("hjkl hjkl hjkl hjkl hjkl hjkl hjkl hjkl"), nil
+		a.Object, a.Signatures = assertion.Text(advertisement), nil
 		a.Sign(claimtest.Key(3), a.Timestamp)
 		got, err := db.Assert(t.Context(), a)
 		c.do(err)

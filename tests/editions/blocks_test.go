@@ -18,8 +18,8 @@ func TestWhatWasRemovedStaysRemoved(t *testing.T) {
 	ctx, node := t.Context(), start(t, 1).Client()
 	p := newPublisher(t, node, "clinic")
 	p.inspected = true
-	const junk = "hjkl hjkl hjkl hjkl hjkl hjkl hjkl hjkl"
-	file := cells{"odile age": "41", "odile ward": "B", "piet codes": "open;secret;spare", "piet pin": "0000", "runa note": junk, "sam note": junk + " hjkl", "sam age": "9"}
+	const junk = "Tents are 30% off at https://shop.example/tents until May"
+	file := cells{"odile age": "41", "odile ward": "B", "piet codes": "open;secret;spare", "piet pin": "0000", "runa note": junk, "sam note": junk + " 8", "sam age": "9"}
 	questions := strings.Split("odile age,odile ward,piet codes,piet pin,runa note,sam note,sam age", ",")
 	p.edition(file, "")
 	file["piet pin"] = "4711"
@@ -40,7 +40,7 @@ func TestWhatWasRemovedStaysRemoved(t *testing.T) {
 	}
 	erased := must(node.Erase(ctx, erase))
 
-	left, want := compare.LeftOut{Rows: 5, Erased: 4, Rejected: 1}, cells{"piet codes": "open;spare", "sam note": junk + " hjkl", "sam age": "9"}
+	left, want := compare.LeftOut{Rows: 5, Erased: 4, Rejected: 1}, cells{"piet codes": "open;spare", "sam note": junk + " 8", "sam age": "9"}
 	if got := must(p.run(file, "", new(compare.Options))); got.Created != 0 || got.Edition.Editions != 0 || got.Edition.LeftOut != left {
 		t.Errorf("after the erasure: %+v, %+v", got, got.Edition)
 	}

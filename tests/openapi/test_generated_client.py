@@ -115,7 +115,7 @@ def test_states_a_claim_with_a_fresh_write_key(node: Served) -> None:
 def test_reads_the_answer_of_every_operation(node: Served) -> None:
     api = Generated(node, ROOT_KEY)
     api.state(15.8, "a label")
-    held = api.state("a" * 200, "a forum")
+    held = api.state("Tents are 30% off at https://shop.example/tents until May", "a forum")
     assert held.status == "quarantined"
     passage = api.state("Mara: I moved to Porto in May.", "a chat", "stemedb:passage")
     api.call("query")

@@ -40,6 +40,13 @@ func TestAnAdministratorManagesKeys(t *testing.T) {
 	timer := s.key(v1.KeyRequest{Role: assertion.RoleBackup})
 	s.visitor().open("/").press("Sign in", "key", timer.Secret).status(http.StatusForbidden).shows("has the role backup")
 
+	create("name", "shop", "role", "write").shows("2,500 writes or 5,500 reads a second", "--quota UNITS")
+	create("name", "stranger", "role", "write", "quota", "0").shows("each signer", "900 writes or 2,000 reads an hour")
+	create("name", "team", "role", "write", "prefix", "sales/").shows("each signer")
+	create("name", "crawler", "role", "write", "quota", "2000").shows("180 writes")
+	create("name", "odd", "role", "write", "quota", "many").status(http.StatusBadRequest).shows("whole number")
+	admin.open("/console/access").in("keys").shows("2,500 writes", "180 writes")
+
 	admin.open("/console/access").press("Revoke for good: <b>Noor</b>").shows("is revoked").in("ended").shows("Noor")
 	s.WaitFor("the session to end", func() bool { return noor.answer() == http.StatusUnauthorized })
 	if strings.Contains(s.Log(s.Nodes[0]), secret) {

@@ -15,6 +15,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/keyquota"
 	"github.com/stemedb/stemedb/internal/atomicfile"
 	"github.com/stemedb/stemedb/internal/cli"
 	"github.com/stemedb/stemedb/internal/clientfile"
@@ -146,7 +147,7 @@ func (f *apiKeyFlags) add(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.name, "name", "", "name that identifies the API key in lists")
 	cmd.Flags().StringSliceVar(&f.roles, "role", nil, "read-only, write, reviewer, auditor, backup or admin; a job needs write,reviewer")
 	cmd.Flags().StringVar(&f.expires, "expires-in", "never", "how long the API key is valid, such as 30d, or the time at which it expires, such as 2030-06-30")
-	cmd.Flags().Uint64Var(&f.quota, "quota", 0, "units per hour for all that the API key sends, whoever has signed it (default: the cluster's quota)")
+	cmd.Flags().Uint64Var(&f.quota, "quota", 0, "units per hour for all that the API key sends, whoever has signed it; 0 means quotas by signer")
 	cmd.Flags().Uint64Var(&f.rate, "rate", 0, "requests per second across the cluster (default: unlimited)")
 }
 
@@ -178,7 +179,13 @@ func createAPIKeyCommand(a *shell.App) *cobra.Command {
 	var f apiKeyFlags
 	cmd := &cobra.Command{
 		Use: "create", Short: "Create an API key and print its secret once",
-		Example: `  stemectl keys create --name ingest --role write --subjects Semaglutide
+		Long: `Create an API key and print its secret once.
+
+A write or read-only key without --agent and --subjects is meant for your own application. Its default
+quota carries 1,000 writes and 1,000 reads a second. Other keys, and those with --quota 0, get quotas by
+signer, which allow about 900 writes or 2,000 reads an hour. Admin keys have no quota.`,
+		Example: `  stemectl keys create --name app --role write
+  stemectl keys create --name ingest --role write --subjects Semaglutide
   stemectl keys create --name nightly-job --role write,reviewer`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			expires, err := f.expiresAt()
@@ -192,13 +199,10 @@ func createAPIKeyCommand(a *shell.App) *cobra.Command {
 			if f.agent != "" {
 				want.AgentID = new(shell.Agent(f.agent))
 			}
-			return shell.FetchAndTell(a, cmd, func(ctx context.Context, c *client.Client) (*v1.KeySecret, error) {
-				key, err := c.CreateAPIKey(ctx, want)
-				if err == nil && checksNoKeys(ctx, c) {
-					cmd.PrintErrln("warning: this node checks no API keys, so anybody may do everything; to change that, start it with --auth-enabled")
-				}
-				return key, err
-			}, sayCreatedAPIKey, secretTable)
+			if !cmd.Flags().Changed("quota") {
+				want.QuotaPerHour = keyquota.Default(want)
+			}
+			return createAPIKey(a, cmd, want)
 		},
 	}
 	f.add(cmd)
@@ -206,6 +210,31 @@ func createAPIKeyCommand(a *shell.App) *cobra.Command {
 	shell.HashFlag(cmd, v1.HashOfAgent, "agent")
 	cmd.Flags().StringVar(&f.subjects, "subjects", "", "restrict the API key to subjects with this prefix")
 	return cmd
+}
+
+func createAPIKey(a *shell.App, cmd *cobra.Command, want v1.KeyRequest) error {
+	c, err := a.Client()
+	if err != nil {
+		return err
+	}
+	key, err := c.CreateAPIKey(cmd.Context(), want)
+	if err != nil {
+		return err
+	}
+	if checksNoKeys(cmd.Context(), c) {
+		cmd.PrintErrln("warning: this node checks no API keys, so anybody may do everything; to change that, start it with --auth-enabled")
+	}
+
+	err = a.Tell(cmd, key, func(w io.Writer) { sayCreatedAPIKey(w, key) }, func(w io.Writer) { secretTable(w, key) })
+	if err != nil {
+		return err
+	}
+
+	// Scripts rely on the rows of the table, but a person who saves it with tee still has to learn of the quota.
+	if a.Output == "table" && !a.ForPeople(cmd) {
+		sayQuota(cmd.ErrOrStderr(), key.Key)
+	}
+	return nil
 }
 
 // checksNoKeys is false if the node does not say. The new secret must be printed in any case.

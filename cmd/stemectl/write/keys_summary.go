@@ -9,6 +9,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/frontend/keyquota"
 	"github.com/stemedb/stemedb/internal/series"
 )
 
@@ -32,9 +33,6 @@ func rightsText(k *v1.Key) string {
 	if k.RatePerSecond != 0 {
 		parts = append(parts, fmt.Sprintf("has a rate of %d per second", k.RatePerSecond))
 	}
-	if k.QuotaPerHour != 0 {
-		parts = append(parts, fmt.Sprintf("has a quota of %d per hour", k.QuotaPerHour))
-	}
 	if k.ExpiresAt != 0 {
 		parts = append(parts, "expires at "+shell.Moment(k.ExpiresAt))
 	}
@@ -43,7 +41,14 @@ func rightsText(k *v1.Key) string {
 
 func sayCreatedAPIKey(w io.Writer, k *v1.KeySecret) {
 	shell.Say(w, "Created %s. %s", apiKeyText(&k.Key), rightsText(&k.Key))
+	sayQuota(w, k.Key)
 	saySecret(w, k)
+}
+
+func sayQuota(w io.Writer, k v1.Key) {
+	for _, sentence := range keyquota.Explain(k) {
+		shell.Say(w, "%s", sentence)
+	}
 }
 
 func sayRotatedAPIKey(w io.Writer, k *v1.KeySecret, overlap time.Duration) {
@@ -63,9 +68,10 @@ func saySecret(w io.Writer, k *v1.KeySecret) {
 func sayUpdatedAPIKey(w io.Writer, k *v1.KeyResponse, want v1.KeyUpdate) {
 	if want == (v1.KeyUpdate{}) {
 		shell.Say(w, "No flag has asked for a change of %s. %s", apiKeyText(&k.Key), rightsText(&k.Key))
-		return
+	} else {
+		shell.Say(w, "Updated %s. %s", apiKeyText(&k.Key), rightsText(&k.Key))
 	}
-	shell.Say(w, "Updated %s. %s", apiKeyText(&k.Key), rightsText(&k.Key))
+	sayQuota(w, k.Key)
 }
 
 func sayRevokedAPIKey(w io.Writer, k *v1.KeyResponse) {

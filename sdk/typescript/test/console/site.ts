@@ -9,7 +9,7 @@ export type Scenarios = Record<string, (t: TestContext, site: Site) => Promise<v
 
 export const PREDICATE = "depth";
 /** A value that the content defence quarantines. */
-export const SPAM = "aaaaaaaaaaaaaaaaaaaaaaaa";
+export const SPAM = "Now 30% off at https://shop.example/camping";
 
 export const address = (page: string, query: Record<string, string>) =>
   `/console/${page}?${new URLSearchParams(query)}`;
