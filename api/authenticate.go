@@ -38,7 +38,11 @@ func (s *Server) identify(r *http.Request) (key *assertion.APIKey, err error) {
 	} else if secret := presentedSecret(r); secret != "" {
 		key, err = s.Identify(r.Context(), secret)
 	} else {
-		return nil, &fault.Error{Code: v1.CodeAPIKeyMissing, Field: v1.HeaderAPIKey, Detail: "the request has no API key", Fix: "send one in " + v1.HeaderAPIKey + ", or as Authorization: Bearer"}
+		fix := "send one in " + v1.HeaderAPIKey + ", or as Authorization: Bearer"
+		if r.URL.Path == "/docs" {
+			fix += "; in a browser, sign in at /console first"
+		}
+		return nil, &fault.Error{Code: v1.CodeAPIKeyMissing, Field: v1.HeaderAPIKey, Detail: "the request has no API key", Fix: fix}
 	}
 	if err != nil {
 		return nil, keyFault(err)

@@ -19,7 +19,7 @@ import (
 
 func assertRoute() route {
 	return route{
-		method: http.MethodPost, path: "/v1/assert", access: auth.Write, handler: storeBody(v1.MaxAssertBytes, assert),
+		method: http.MethodPost, path: "/v1/assert", access: auth.Write, handler: withShapeAdvice(storeBody(v1.MaxAssertBytes, assert)),
 		id: "assert", tag: tagClaims, summary: "Store one signed claim",
 		description: "The claim is stored on a quorum before the answer. The same content again by the same signer answers `exists`; by another signer it answers `cosigned`. A request whose outcome is unknown may be repeated as it is. With `parent_hash` the claim is a lifecycle transition of its parent and must share a signer with it, or come with an admin key. With `supersessions`, signed ones, the claim takes the place of others: all of it is done, or nothing. What the content defence quarantines is stored, answers leave it out, and the answer is 202. If the source does not say just what was written, the answer has `counts: false` and `why_not`.",
 		body:        &bodyDoc{description: "The claim with its signatures.", media: []string{v1.MediaJSON}, schemas: []string{"AssertionInput"}, example: exampleJSON(exampleClaim())},
@@ -40,7 +40,7 @@ func assert(c *call, body []byte) (*v1.AssertResponse, error) {
 
 func batchRoute() route {
 	return route{
-		method: http.MethodPost, path: "/v1/assert/batch", access: auth.Write, handler: assertBatch(),
+		method: http.MethodPost, path: "/v1/assert/batch", access: auth.Write, handler: withShapeAdvice(assertBatch()),
 		id: "assertBatch", tag: tagClaims, summary: "Store many signed claims",
 		description: "Lines are independent: one that is refused does not touch the others. Results come in the order of the lines. At most 1000 claims and 8 MiB. With the header `X-Vouch: true` and a key that may both write and review, or without authentication, the built-in rules of the content defence only flag the claims. As the header `Accept-Post` of the answer says, the claims may also be canonical bytes in `application/cbor-seq`, which is cheaper. Those are answered with `created` in the place of most results. With the header `Prefer: return=minimal`, the results have no warnings, hints or replaced values, and do not say whether a claim counts.",
 		params: []paramDoc{
@@ -65,7 +65,7 @@ func batchCodes() []string {
 
 // assertBatch makes the handler of batches of claims, which offers to take canonical bytes.
 func assertBatch() handler {
-	store := storeBatch((*ingest.Writer).AssertBatch, v1.MediaClaims)
+	store := storeBatch(assertLines, v1.MediaClaims)
 	accepted := []string{v1.MediaNDJSON + ", " + v1.MediaJSON + ", " + v1.MediaClaims}
 	return func(s *Server, c *call) error {
 		c.Response().Header()[v1.HeaderAcceptPost] = accepted
@@ -176,7 +176,7 @@ func (s *Server) noteBatch(c *call, results []v1.BatchResult) {
 
 func prepareRoute() route {
 	return route{
-		method: http.MethodPost, path: "/v1/assert/prepare", access: auth.Read, scope: noSubject, handler: (*Server).prepare,
+		method: http.MethodPost, path: "/v1/assert/prepare", access: auth.Read, scope: noSubject, handler: withShapeAdvice((*Server).prepare),
 		id: "prepare", tag: tagClaims, summary: "Canonical bytes and hash to sign",
 		description: "For clients without a CBOR encoder: checks everything about the claim but its signatures, normalises it, and returns the bytes that an Ed25519 signature of version 2 covers. Stores nothing. A batch, as for `/v1/assert/batch`, is answered with `results`, one for each claim.",
 		body: &bodyDoc{description: "One claim, or a batch; signatures are ignored.",
@@ -222,11 +222,17 @@ func (s *Server) sendPrepared(c *call, lines []ingest.Line) {
 	encoder := json.NewEncoder(buffer)
 	encoder.SetEscapeHTML(false)
 	buffer.WriteString(`{"results":[`)
+	advised := false
 	for i, line := range lines {
 		if i > 0 {
 			buffer.WriteByte(',')
 		}
-		if err := encoder.Encode(s.writer.PrepareLine(line)); err != nil {
+		result := s.writer.PrepareLine(line)
+		if !advised && isShapeError(result.Code) {
+			result.Fix += shapeAdvice
+			advised = true
+		}
+		if err := encoder.Encode(result); err != nil {
 			s.config.Logger.Error("a prepared claim cannot be encoded", "request_id", c.id, "line", line.Number, "error", err)
 			panic(http.ErrAbortHandler) // the status has been sent, so only a broken connection can tell the client
 		}

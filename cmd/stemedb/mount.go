@@ -18,6 +18,7 @@ func (p *process) handler(server *api.Server) (http.Handler, error) {
 	if err != nil {
 		return nil, err
 	}
+	handler = pages.WithReference(handler)
 	return p.onDemand(mount(mount(handler, "/console", pages), "/", pages)), nil
 }
 

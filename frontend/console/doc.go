@@ -11,6 +11,7 @@
 // A page is a function from a [visit] to a [page], in a file page_*.go named like its template.
 // console.go lists the routes, actions.go has the plain forms, and script_routes.go the routes
 // through which static/console.js, bundled from sdk/typescript, signs and follows changes.
+// api_reference.go lets a session read /docs.
 //
 // Invariants:
 //   - A page prints the v1.Answer that the API gives, and works out no answer, verdict or reason.

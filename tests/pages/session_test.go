@@ -171,3 +171,17 @@ func TestANodeWithoutKeysObeysNoOtherSite(t *testing.T) {
 	}
 	b.send(http.MethodPost, "/v1/cluster/purge", "", "Origin", b.node).status(http.StatusOK)
 }
+
+func TestASessionOpensTheReferenceAndNoOtherRoute(t *testing.T) {
+	t.Parallel()
+	s := start(t, 1)
+	b := s.signIn(s.key(v1.KeyRequest{Role: assertion.RoleReadOnly, SubjectPrefix: "sales/"}).Secret)
+	b.open("/docs").status(http.StatusOK)
+	b.open("/openapi.json").status(http.StatusOK)
+	b.open("/v1/lenses").status(http.StatusUnauthorized)
+	b.send(http.MethodGet, "/docs", "", "X-API-Key", "wrong").status(http.StatusUnauthorized)
+
+	stale := b.copied()
+	b.signOut()
+	stale.open("/docs").status(http.StatusUnauthorized).shows("sign in at /console")
+}
