@@ -175,7 +175,7 @@ test-sdk-python: build $(PYTHON_TOOLS) ## The Python part of test-sdk
 test-sdk-openapi: build $(PYTHON_TOOLS) ## Test /openapi.json with a generated Python client and schemathesis
 	$(WITH_PYTHON) cd tests/openapi && ruff format --check && ruff check && mypy && pytest -q
 
-sdk-python-types: $(PYTHON_TOOLS) ## Generate the Python SDK's types from api/schemas.json
+sdk-python-types: build $(PYTHON_TOOLS) ## Generate the Python SDK's types and parameters from the API's schemas
 	$(WITH_PYTHON) scripts/python-types.sh
 
 test-race test-race-rest: export GOGC := 300

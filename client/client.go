@@ -11,9 +11,11 @@ import (
 	"net/http"
 	"net/url"
 	"os"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
+	"unicode"
 
 	"github.com/stemedb/stemedb/internal/timing"
 )
@@ -23,6 +25,7 @@ type Client struct {
 	endpoints      []string
 	http           *http.Client
 	roots          *x509.CertPool // of https endpoints; nil: those of the system
+	rootsErr       error          // why caVariable was of no use, which matters only if the system does not know a node's CA
 	apiKey         string
 	attempts       int
 	readYourWrites bool
@@ -41,8 +44,8 @@ type Client struct {
 // Option changes a client's behaviour.
 type Option func(*Client)
 
-// WithAPIKey sends an API key with every request.
-func WithAPIKey(key string) Option { return func(c *Client) { c.apiKey = key } }
+// WithAPIKey sends an API key with every request. Space around it, such as the line end of a file, is ignored.
+func WithAPIKey(key string) Option { return func(c *Client) { c.apiKey = strings.TrimSpace(key) } }
 
 // WithAttempts bounds how often one request is tried, over all endpoints; 1
 // switches retries off. The default is 12 for each endpoint, which rides out
@@ -57,7 +60,7 @@ func StartAt(endpoint int) Option {
 
 // WithRootCAs makes the given authorities, and no others, count for the
 // certificates of https endpoints. The default is those of the operating
-// system.
+// system, and those in the PEM file that the variable STEMECTL_CA names.
 func WithRootCAs(roots *x509.CertPool) Option { return func(c *Client) { c.roots = roots } }
 
 // ReadRootCAs reads a PEM file of authorities for WithRootCAs, such as the
@@ -103,6 +106,14 @@ func New(endpoints []string, options ...Option) (*Client, error) {
 	c.hangs, c.seen.indexes = newHangs(len(endpoints)), map[string]uint64{}
 	for _, o := range options {
 		o(c)
+	}
+	if strings.ContainsFunc(c.apiKey, unicode.IsControl) {
+		return nil, errors.New("the API key contains a line break or another control character: give only its secret")
+	}
+
+	usesTLS := slices.ContainsFunc(c.endpoints, func(e string) bool { return strings.HasPrefix(strings.ToLower(e), "https:") })
+	if usesTLS && c.http == nil && c.roots == nil {
+		c.roots, c.rootsErr = environmentRoots()
 	}
 	if c.http == nil {
 		c.http = &http.Client{Transport: transport(c.roots), CheckRedirect: func(*http.Request, []*http.Request) error {

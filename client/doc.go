@@ -8,8 +8,9 @@
 //		Source("Ozempic label", assertion.Regulatory).Confidence(0.95).Sign(key)
 //	answer, err := db.Assert(ctx, claim)
 //
-// HTTPS endpoints are verified with the system's certificate authorities, or with those
-// given to WithRootCAs.
+// HTTPS endpoints are verified with the system's certificate authorities and those in the file
+// that STEMECTL_CA names, or else only with those given to WithRootCAs. If a certificate is not
+// trusted and no other node answers, a request fails after one try of each endpoint.
 //
 // # Writing facts
 //
@@ -30,7 +31,8 @@
 // every endpoint first and then waits, longer each round, with jitter,
 // until the attempts or the context are used up. After a 429 it waits as long as
 // the node asks, up to 30 seconds, and it makes the proof of work that a node
-// demands. Other 4xx answers are returned at once.
+// demands. Each node grants a share of an API key's rate, so the client asks the others
+// before it waits for that. Other 4xx answers are returned at once.
 //
 // If a node accepts a request and does not answer, the client waits for a part of the
 // context's remaining time, and at least a second. It then sends the request to another

@@ -90,7 +90,7 @@ func (c *Client) try(ctx context.Context, endpoint string, patience time.Duratio
 	current := c.seen.in("").cluster
 	resp, err := c.http.Do(req)
 	if err != nil {
-		return noAnswer(endpoint, pulse.why(err))
+		return c.noAnswer(endpoint, pulse.why(err))
 	}
 	c.seen.note(current, k.method, resp.Header)
 	c.form.note(resp.Header)
@@ -109,7 +109,7 @@ func (c *Client) try(ctx context.Context, endpoint string, patience time.Duratio
 		return fmt.Errorf("%w: %s: ask for less, with limit or filters", err, endpoint)
 	}
 	if err != nil {
-		return noAnswer(endpoint, fmt.Errorf("it broke off: %w", pulse.why(err)))
+		return c.noAnswer(endpoint, fmt.Errorf("it broke off: %w", pulse.why(err)))
 	}
 	if resp.StatusCode/100 != 2 {
 		refusal := problemOf(endpoint, resp, body)
@@ -128,10 +128,13 @@ func (c *Client) try(ctx context.Context, endpoint string, patience time.Duratio
 	return nil
 }
 
-func noAnswer(endpoint string, err error) error {
+func (c *Client) noAnswer(endpoint string, err error) error {
 	var outer *url.Error // says the URL again
 	if errors.As(err, &outer) {
 		err = outer.Err
+	}
+	if remedy := c.tlsRemedy(err); remedy != "" {
+		return &tlsError{endpoint: endpoint, remedy: remedy, cause: err}
 	}
 	return fmt.Errorf("%w from %s: %w", ErrUnreachable, endpoint, err)
 }

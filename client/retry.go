@@ -31,6 +31,7 @@ func (c *Client) do(ctx context.Context, k call, out any) error {
 	began := time.Now()
 	var building error // the last progress that a private node has reported
 	var refused error  // a node's last refusal of a read, which says more than another node's silence
+	round := firstRound{left: len(c.endpoints)}
 	for attempt := 1; ; attempt++ {
 		answered := c.explainSilence(ctx, c.endpoints[at])
 		err := c.attempt(ctx, c.endpoints[at], k, out)
@@ -59,6 +60,9 @@ func (c *Client) do(ctx context.Context, k call, out any) error {
 			attempt-- // nothing was wrong with the node
 			continue
 		}
+		if failure := round.hopeless(err); failure != nil {
+			return failure
+		}
 		next := outlook(err)
 		if k.once && !untouched(err) {
 			return err
@@ -79,7 +83,7 @@ func (c *Client) do(ctx context.Context, k call, out any) error {
 		}
 		if next.limited || attempt%len(c.endpoints) == 0 {
 			pauses++
-			pause := max(backoff(pauses), spread(asked))
+			pause := max(backoff(pauses), asked)
 			c.announcePause(began, pause, err)
 			if stop := c.pause(ctx, pause); stop != nil {
 				return fmt.Errorf("%w; stopped waiting to try again: %w", err, stop)
@@ -93,7 +97,7 @@ func (c *Client) do(ctx context.Context, k call, out any) error {
 type prospect struct {
 	again   bool          // it may pass
 	limited bool          // the caller is over its limit, at every node alike
-	after   time.Duration // how long the server asks to wait
+	after   time.Duration // how long to wait because the server asks for it
 }
 
 func outlook(err error) prospect {
@@ -109,6 +113,13 @@ func outlook(err error) prospect {
 		p.again, p.limited = p.after > 0, true
 	}
 	p.again = p.again && p.after <= longestRetryAfter
+
+	// Each node grants its own share of a rate, and a longer wait would lose a part of that.
+	if refusal.Code == v1.CodeRateLimited {
+		p.limited = false
+	} else {
+		p.after = spread(p.after)
+	}
 	return p
 }
 

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -251,5 +252,52 @@ func TestAReadReportsANodesRefusalRatherThanAnothersSilence(t *testing.T) {
 		if _, err := c.Feed(t.Context(), "", 1, Consistency{}); !errors.Is(err, Code(v1.CodeNoLeader)) {
 			t.Errorf("beginning with node %d: %v", first, err)
 		}
+	}
+}
+
+func TestTheRateOfEveryNodeIsUsedBeforeAPause(t *testing.T) {
+	var paused atomic.Int64
+	var urls []string
+	for range 3 {
+		var granted atomic.Int64
+		s, _ := server(t, func(_ int32, w http.ResponseWriter, _ *http.Request) {
+			if granted.Load() >= 2*(1+paused.Load()/int64(time.Second)) {
+				w.Header().Set("Retry-After", "1")
+				problem(w, http.StatusTooManyRequests, v1.CodeRateLimited)
+				return
+			}
+			granted.Add(1)
+			created(w, "1")
+		})
+		urls = append(urls, s.URL)
+	}
+	c := newClient(t, urls)
+	c.pause = func(_ context.Context, d time.Duration) error {
+		paused.Add(int64(d))
+		return nil
+	}
+
+	for range 24 {
+		if _, err := c.Assert(t.Context(), signed(t)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if got := time.Duration(paused.Load()); got != 3*time.Second {
+		t.Errorf("24 requests at 6 a second paused for %v", got)
+	}
+}
+
+func TestALineBreakInAnAPIKeyIsNotBlamedOnTheNode(t *testing.T) {
+	s, _ := server(t, func(_ int32, w http.ResponseWriter, r *http.Request) {
+		if got := r.Header.Get(v1.HeaderAPIKey); got != "hush" {
+			t.Errorf("the key arrives as %q", got)
+		}
+		created(w, "1")
+	})
+	if _, err := newClient(t, []string{s.URL}, WithAPIKey("hush\r\n")).Assert(t.Context(), signed(t)); err != nil {
+		t.Error(err)
+	}
+	if _, err := New([]string{s.URL}, WithAPIKey("id 7\nhush")); err == nil || strings.Contains(err.Error(), "hush") {
+		t.Errorf("a key of two lines: %v", err)
 	}
 }

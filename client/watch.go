@@ -114,9 +114,14 @@ func (w *watch) run(ctx context.Context) {
 	var asked time.Duration // longest Retry-After since the last pause
 	failures, pauses := 0, 0
 	served := time.Now()
+	round := firstRound{left: len(c.endpoints)}
 	for at := int(c.preferred.Load()); ctx.Err() == nil; {
 		err := w.stream(ctx, c.endpoints[at%len(c.endpoints)])
 		if w.stopped || ctx.Err() != nil {
+			return
+		}
+		if failure := round.hopeless(err); failure != nil {
+			w.yield(Change{}, failure)
 			return
 		}
 		next := outlook(err)
@@ -135,7 +140,7 @@ func (w *watch) run(ctx context.Context) {
 		}
 		if next.limited || failures%len(c.endpoints) == 0 {
 			pauses++
-			pause := max(backoff(pauses), spread(asked))
+			pause := max(backoff(pauses), asked)
 			c.announcePause(served, pause, err)
 			_ = c.pause(ctx, pause) // ends early with ctx, which the loop asks next
 			asked = 0
@@ -176,14 +181,14 @@ func (w *watch) stream(ctx context.Context, endpoint string) error {
 	passTrace(r)
 	resp, err := w.client.http.Do(r)
 	if err != nil {
-		return noAnswer(endpoint, pulse.why(err))
+		return w.client.noAnswer(endpoint, pulse.why(err))
 	}
 	resp.Body = pulse.leave(resp.Body, silence)
 	defer resp.Body.Close()
 	if resp.StatusCode != http.StatusOK {
 		body, err := readAnswer(resp)
 		if err != nil {
-			return noAnswer(endpoint, err)
+			return w.client.noAnswer(endpoint, err)
 		}
 		return w.client.explainRefusal(ctx, "/v1/watch", problemOf(endpoint, resp, body), resp.Header)
 	}

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Writes the Python SDK's types from api/schemas.json, or with --check fails if
+# Writes the Python SDK's types from api/schemas.json and its repeated parameters from /openapi.json, or with --check fails if
 # they are out of date. `make sdk-python-types` puts the generator on the PATH.
 set -euo pipefail
 
@@ -9,3 +9,13 @@ printf '{"openapi":"3.1.0","components":{"schemas":%s}}' "$(cat ../../api/schema
   echo "sdk/python/src/stemedb/types.py does not match api/schemas.json: run make sdk-python-types" >&2
   exit 1
 }
+
+folder=$(mktemp -d)
+trap 'rm -rf "$folder"' EXIT
+../../bin/stemectl --data-dir "$folder/node" openapi | python3 ../../scripts/python-parameters.py > "$folder/parameters"
+if [[ ${1:-} != --check ]]; then
+  cp "$folder/parameters" src/stemedb/_parameters.py
+elif ! cmp -s "$folder/parameters" src/stemedb/_parameters.py; then
+  echo "sdk/python/src/stemedb/_parameters.py does not match /openapi.json: run make sdk-python-types" >&2
+  exit 1
+fi

@@ -116,6 +116,7 @@ asked for and quotas are on.`,
 			if o.APIKey == "" {
 				o.APIKey = os.Getenv(apiKeyVar)
 			}
+			o.APIKey = strings.TrimSpace(o.APIKey)
 			complete := o // Run completes its own copy
 			if _, err := complete.Check(); err != nil {
 				return err

@@ -118,7 +118,7 @@ func (l *Limits) AdmitSignIn(key *assertion.APIKey, members int) error {
 	if err := l.admitRate(&l.signInRates, key, members); err != nil {
 		return err
 	}
-	if wait, ok := l.signIns.take(key.ID, signInsPerSecond, signInsInARow, l.node.Now()); !ok {
+	if wait, ok := l.signIns.take(key.ID, signInsPerSecond, signInsInARow, 1, l.node.Now()); !ok {
 		return l.refuse(byRate, Refusal{Code: v1.CodeRateLimited, Wait: wait,
 			Detail: fmt.Sprintf("%s has signed in too often", auth.Holder(key)), Fix: "try again in a few seconds"})
 	}
@@ -131,8 +131,8 @@ func (l *Limits) admitRate(rates *Limiter, key *assertion.APIKey, members int) e
 		return nil
 	}
 	return l.refuseKey(key, byRate, Refusal{Code: v1.CodeRateLimited, Wait: wait,
-		Detail: fmt.Sprintf("the key %s may ask %d times a second over the whole cluster", key.ID, key.RatePerSecond),
-		Fix:    "wait for Retry-After, or ask an administrator for a higher rate"})
+		Detail: fmt.Sprintf("the key %s may ask %d times a second over the whole cluster, and each node grants an equal share", key.ID, key.RatePerSecond),
+		Fix:    "try another node, wait for Retry-After, or ask an administrator for a higher rate"})
 }
 
 // Account is who pays for one request. A nil one has no limits.

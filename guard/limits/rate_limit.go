@@ -11,7 +11,7 @@ import (
 
 // Limiter holds each key to its rate over the whole cluster: every node grants
 // rate ÷ live members, by a token bucket (golang.org/x/time/rate) that holds one
-// second's share, at least one request. A client that uses one node of n gets an
+// second's share, rounded up. A client that uses one node of n gets an
 // nth; one that uses all of them gets the rate, and while a member's death is
 // not yet known, or members see each other only in parts, at most n times the
 // share of the fewest members that a node sees. The zero value is ready for use.
@@ -26,12 +26,19 @@ func (l *Limiter) Allow(k *assertion.APIKey, members int, now time.Time) (wait t
 	if k.RatePerSecond == 0 {
 		return 0, true
 	}
-	share := rate.Limit(float64(k.RatePerSecond) / float64(max(members, 1)))
-	return l.take(k.ID, share, max(1, int(share)), now)
+
+	// A request costs a token for each member, so shares need no rounding. If they are not whole, the bucket also
+	// has room for the tokens that were too few for a request: a client that waits whole seconds loses none.
+	cost := max(members, 1)
+	burst := int(k.RatePerSecond)
+	if burst%cost != 0 {
+		burst += cost - 1
+	}
+	return l.take(k.ID, rate.Limit(k.RatePerSecond), burst, cost, now)
 }
 
-// take takes one token from the bucket of an id, or returns how long to wait for one.
-func (l *Limiter) take(id string, share rate.Limit, burst int, now time.Time) (wait time.Duration, ok bool) {
+// take takes cost tokens from the bucket of an id, or returns how long to wait for them.
+func (l *Limiter) take(id string, refill rate.Limit, burst, cost int, now time.Time) (wait time.Duration, ok bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	bucket := l.buckets[id]
@@ -39,14 +46,14 @@ func (l *Limiter) take(id string, share rate.Limit, burst int, now time.Time) (w
 		if l.buckets == nil {
 			l.buckets = map[string]*rate.Limiter{}
 		}
-		bucket = rate.NewLimiter(share, burst)
+		bucket = rate.NewLimiter(refill, burst)
 		l.buckets[id] = bucket
 	}
-	if bucket.Limit() != share {
-		bucket.SetLimitAt(now, share)
+	if bucket.Limit() != refill || bucket.Burst() != burst {
+		bucket.SetLimitAt(now, refill)
 		bucket.SetBurstAt(now, burst)
 	}
-	reservation := bucket.ReserveN(now, 1)
+	reservation := bucket.ReserveN(now, cost)
 	wait = reservation.DelayFrom(now)
 	if wait > 0 {
 		reservation.CancelAt(now)

@@ -44,3 +44,26 @@ func TestRateIsShared(t *testing.T) {
 		t.Errorf("%d in the second after", granted)
 	}
 }
+
+// Retry-After has whole seconds, so a client that keeps to it comes back later than it could.
+func TestAClientThatWaitsWholeSecondsGetsTheWholeShare(t *testing.T) {
+	const seconds = 120
+	for members := 1; members <= 7; members++ {
+		for rate := 1; rate <= 20; rate++ {
+			var l limits.Limiter
+			key := &assertion.APIKey{ID: "a", RatePerSecond: uint64(rate)}
+			granted := 0
+			for at := time.Unix(0, 0); at.Unix() < seconds; {
+				wait, ok := l.Allow(key, members, at)
+				if ok {
+					granted++
+				}
+				at = at.Add((wait + time.Second - 1).Truncate(time.Second))
+			}
+
+			if share := seconds * rate / members; granted < share || granted > share+1 {
+				t.Errorf("one of %d nodes grants %d requests at a rate of %d, want %d", members, granted, rate, share)
+			}
+		}
+	}
+}

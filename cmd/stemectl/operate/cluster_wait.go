@@ -108,7 +108,9 @@ func checkHealth(ctx context.Context, c *client.Client) (health *v1.Autopilot, e
 // withMissingMembers adds to an error which members the nodes that do answer have lost.
 func withMissingMembers(ctx context.Context, c *client.Client, answering []int, err error) error {
 	if errors.Is(err, client.ErrUnreachable) { // its cause would bring the advice to start a first node
-		err = fmt.Errorf("%w%s", client.ErrUnreachable, strings.TrimPrefix(err.Error(), client.ErrUnreachable.Error()))
+		if rest, ok := strings.CutPrefix(err.Error(), client.ErrUnreachable.Error()); ok {
+			err = fmt.Errorf("%w%s", client.ErrUnreachable, rest)
+		}
 	}
 	for _, i := range answering {
 		view, failed := c.Cluster(ctx, i)

@@ -120,6 +120,7 @@ func (a *App) check() error {
 	if err := a.useClientFile(); err != nil {
 		return err
 	}
+	a.APIKey = strings.TrimSpace(a.APIKey)
 	a.URLs, _ = cli.NodeURLs("--url", a.URLs)
 	// An unset variable must not send a command to another node. For mcp, that has always meant --url.
 	if a.DataDir == "" && a.running.Flags().Changed("data-dir") && !strings.Contains(a.running.CommandPath(), " mcp") {

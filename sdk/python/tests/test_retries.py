@@ -64,9 +64,22 @@ def test_the_timeout_ends_a_request(fake: FakeNodes) -> None:
 
 
 def test_a_limit_is_waited_out_at_the_same_node(fake: FakeNodes, pauses: list[float]) -> None:
-    Client(fake.play(problem(429, "rate_limited", 8), OK, nodes=2)).health()
+    Client(fake.play(problem(429, "circuit_open", 8), OK, nodes=2)).health()
     assert fake.requests[0].node == fake.requests[1].node
     assert 8 <= sum(pauses) <= 10
+
+
+def test_the_rate_of_every_node_is_used_first(fake: FakeNodes, pauses: list[float]) -> None:
+    Client(fake.play(*[problem(429, "rate_limited", 1)] * 5, OK, nodes=3)).health()
+    assert (len({request.node for request in fake.requests[:3]}), pauses) == (3, [1])
+
+
+def test_lists_are_repeated_or_joined_as_the_schema_says(fake: FakeNodes) -> None:
+    db = Client(fake.play(OK))
+    db.request("GET", "/", entity=["a,b", "c"], names={"d"}, show="ef", include=("g", "h"))
+    assert fake.requests[0].path == "/?entity=a%2Cb&entity=c&names=d&show=ef&include=g%2Ch"
+    with pytest.raises(TypeError, match="give a list"):
+        db.request("GET", "/", entity=iter("ab"))
 
 
 @pytest.mark.parametrize(
@@ -206,7 +219,9 @@ def test_a_node_that_knows_no_states_is_exported(fake: FakeNodes, tmp_path: Path
     assert [request.path for request in fake.requests] == ["/v1/export?states=true", "/v1/export"]
 
 
-def test_https_needs_a_trusted_authority(fake: FakeNodes, tmp_path: Path) -> None:
+def test_https_needs_a_trusted_authority(
+    fake: FakeNodes, tmp_path: Path, pauses: list[float], monkeypatch: pytest.MonkeyPatch
+) -> None:
     run(STEMEDB, "certs", "ca", "--out=ca", cwd=tmp_path)
     run(
         STEMEDB,
@@ -220,10 +235,25 @@ def test_https_needs_a_trusted_authority(fake: FakeNodes, tmp_path: Path) -> Non
     )
     tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     tls.load_cert_chain(tmp_path / "tls/n1.pem", tmp_path / "tls/n1-key.pem")
-    urls = fake.play(OK, tls=tls)
-    with pytest.raises(UnreachableError, match="certificate"):
-        Client(urls, attempts=1).health()
+    urls = fake.play(OK, OK, tls=tls, nodes=2)
+    monkeypatch.delenv("STEMECTL_CA", raising=False)
+    unknown = r"^no secure connection.*certificate.*in STEMECTL_CA"
+    with pytest.raises(UnreachableError, match=unknown):
+        Client(urls + fake.play(DROP)).health()
+    with pytest.raises(UnreachableError, match=unknown):
+        asyncio.run(AsyncClient(urls).health())
+    with pytest.raises(UnreachableError, match=unknown):
+        next(Client(urls).watch(after="1"))
+    assert not pauses
+    assert Client(urls + fake.play(BEHIND, OK)).health()["status"] == "ok"
+
+    monkeypatch.setenv("STEMECTL_CA", "missing.pem")
+    with pytest.raises(UnreachableError, match="correct STEMECTL_CA: missing"):
+        Client(urls).health()
     assert Client(urls, ca=tmp_path / "tls/ca.pem").health()["status"] == "ok"
+
+    monkeypatch.setenv("STEMECTL_CA", str(tmp_path / "tls/ca.pem"))
+    assert Client(urls).health()["status"] == "ok"
 
 
 @pytest.mark.parametrize("bad", ["", "localhost:1", "http://u:secret@localhost", "http://[::1]?a"])

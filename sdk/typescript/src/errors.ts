@@ -1,3 +1,4 @@
+import { tlsRemedy } from "./http/tls.js";
 import type { Schemas } from "./types.js";
 
 /** The base of the SDK's errors. Branch on `code`, which is stable; the message is for people. */
@@ -68,9 +69,11 @@ export class UnreachableError extends StemeDBError {
   ) {
     // Node's fetch only says "fetch failed" and keeps the reason one level down.
     const reason = (cause instanceof Error && cause.cause && messageOf(cause.cause)) || messageOf(cause);
-    super("unreachable", `no answer from ${endpoint}: ${reason}; check the URL and that the node is running`, {
-      cause,
-    });
+    const remedy = tlsRemedy(cause);
+    const message = remedy
+      ? `no secure connection to ${endpoint}: ${reason.trim()}; ${remedy}`
+      : `no answer from ${endpoint}: ${reason}; check the URL and that the node is running`;
+    super("unreachable", message, { cause });
   }
 }
 

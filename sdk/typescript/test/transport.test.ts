@@ -99,6 +99,13 @@ test("requests and watches keep to Retry-After", async (t) => {
   assert.equal((await new Client((await scripted(t, limited(1), ok)).url).query()).index, 7);
 });
 
+test("the rate of every node is used before a pause", async (t) => {
+  const limited = json({ code: "rate_limited" }, 429, { "Retry-After": 30 }); // a pause would outlast the deadline
+  const nodes = [await scripted(t, limited), await scripted(t, limited), await scripted(t, ok)];
+  const db = new Client(nodes.map((node) => node.url), { timeoutMs: 20_000 });
+  assert.equal((await db.query()).index, 7);
+});
+
 test("waiting for a private node uses up no attempts", async (t) => {
   const building = json({ code: "building" }, 503);
   assert.equal((await new Client((await scripted(t, building, building, ok)).url, { attempts: 1 }).query()).index, 7);

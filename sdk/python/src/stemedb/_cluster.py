@@ -17,6 +17,7 @@ from ._local import LocalNode
 from ._old_node import NODE_HEADER, not_understood, old_version
 from ._route import Route
 from ._seen import Place, Seen
+from ._tls import FirstRound, remedy
 from ._warnings import Warnings
 from .errors import APIError, NodeTooOldError, UnreachableError
 from .options import Connection
@@ -110,6 +111,7 @@ class Cluster:
         deadline = time.monotonic() + self._timeout
         node, attempts, pauses, asked = self.preferred, 0, 0, 0.0
         reported: APIError | UnreachableError | None = None
+        first_round = FirstRound(self.size)
         while True:
             try:
                 return await self._attempt(node, call, read, deadline)
@@ -121,11 +123,12 @@ class Cluster:
                     deadline = time.monotonic() + self._timeout
                 if building and time.monotonic() + _SHORTEST_SILENCE < deadline:
                     continue  # a private node has held the request, and is making progress
+                first_round.raise_if_hopeless(error)
                 attempts += 1
                 reported = _more_telling(call, reported, error)
                 asked, wait = max(asked, retry_after(error)), 0.0
-                limited = isinstance(error, APIError) and error.status == 429
-                if not limited:  # a limit is the same on every node
+                limited = is_limited_everywhere(error)
+                if not limited:
                     node = self.leave(node)
                 if limited or attempts % len(self._nodes) == 0:
                     wait = backoff(pauses, asked)
@@ -165,6 +168,9 @@ class Cluster:
             raise UnreachableError(f"no answer from {node} within {silence:.1f} s") from error
         except httpx2.RequestError as error:
             reason = str(error) or type(error).__name__
+            if fix := remedy(error, self.route.ca_problem):
+                message = f"no secure connection to {node}: {reason}; {fix}"
+                raise UnreachableError(message) from error
             raise UnreachableError(f"no answer from {node}: {reason}; is it running?") from error
 
     @property
@@ -300,15 +306,22 @@ def is_transient(error: APIError | UnreachableError) -> bool:
     return transient and error.retry_after <= _LONGEST_RETRY_AFTER
 
 
+def is_limited_everywhere(error: APIError | UnreachableError) -> bool:
+    """Whether a limit holds on every node alike. Of a rate, each node grants its own share."""
+    return isinstance(error, APIError) and error.status == 429 and error.code != "rate_limited"
+
+
 def retry_after(error: APIError | UnreachableError) -> float:
-    """How long the node asked to wait."""
-    return error.retry_after if isinstance(error, APIError) else 0
+    """How long the node asked to wait, with jitter unless that would lose a part of a rate."""
+    if not isinstance(error, APIError):
+        return 0
+    return error.retry_after * (1 if error.code == "rate_limited" else random.uniform(1, 1.25))
 
 
 def backoff(pauses: int, asked: float) -> float:
     """The next pause: exponential with jitter, and never shorter than a node asked."""
     longest = min(_FIRST_PAUSE * (1 << min(pauses, 10)), _LONGEST_PAUSE)
-    return max(longest * random.uniform(0.5, 1), asked * random.uniform(1, 1.25))
+    return max(longest * random.uniform(0.5, 1), asked)
 
 
 async def place_of(_node: str, reply: Reply) -> Place:

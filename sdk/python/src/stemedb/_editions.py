@@ -68,9 +68,10 @@ def import_dataframe(
         if isinstance(ca, ssl.SSLContext):
             trusted = map(ssl.DER_cert_to_PEM_cert, ca.get_ca_certs(binary_form=True))
             ca = str(authorities) if authorities.write_text("".join(trusted)) else None
+        command.append(f"--ca={ca or ''}")  # if it is empty, STEMECTL_CA adds to the system's
         ended = subprocess.run(
             [*command, str(rows), f"--mapping={recipe}", f"--refused={refused}"],
-            env={**os.environ, **node, "STEMECTL_CA": ca or "", "STEMECTL_CLIENT_FILE": ""},
+            env={**os.environ, **node, "STEMECTL_CLIENT_FILE": ""},
             stdin=subprocess.DEVNULL,
             capture_output=True,
             encoding="utf-8",

@@ -1,7 +1,7 @@
 """Requests and responses on the wire."""
 
 import json
-from collections.abc import Mapping
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any
@@ -11,6 +11,7 @@ import httpx2
 
 from . import _normalize
 from ._io import Reply
+from ._parameters import REPEATED
 from .errors import APIError, StemeDBError
 
 try:
@@ -23,7 +24,6 @@ else:
 CLUSTER_HEADER = "X-Stemedb-Cluster"
 
 _MAX_ANSWER_BYTES = 256 << 20
-_REPEATED_PARAMETERS = frozenset({"path", "where", "show"})  # other lists are joined by commas
 
 
 @dataclass
@@ -102,12 +102,18 @@ def segment(name: str) -> str:
 
 
 def _query_string(parameters: Mapping[str, object]) -> str:
-    texts = {
-        name: value if name in _REPEATED_PARAMETERS else _parameter_text(name, value)
-        for name, value in parameters.items()
-        if value is not None
-    }
-    return urlencode(texts, doseq=True)
+    pairs: list[tuple[str, str]] = []
+    for name, value in parameters.items():
+        if value is None:
+            continue
+        if isinstance(value, Collection) and not isinstance(value, str | bytes):
+            texts = [_parameter_text(name, item) for item in value]
+        else:
+            texts = [_parameter_text(name, value)]
+        if name not in REPEATED:
+            texts = [",".join(texts)]
+        pairs += [(name, text) for text in texts]
+    return urlencode(pairs)
 
 
 def _parameter_text(name: str, value: object) -> str:
@@ -116,8 +122,10 @@ def _parameter_text(name: str, value: object) -> str:
             return str(value).lower()
         case datetime():
             return str(_normalize.timestamp(value, name))
-        case list() | tuple():
-            return ",".join(value)
+        case bytes():
+            return value.decode()
+        case Iterator():  # a retry would find it used up
+            raise TypeError(f"{name} cannot be an iterator; give a list")
     return str(value)
 
 

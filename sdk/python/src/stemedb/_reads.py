@@ -187,6 +187,7 @@ class Reads:
         self,
         *where: str,
         subject: str | None = None,
+        entity: str | Sequence[str] | None = None,
         contains: str | None = None,
         sort: str | None = None,
         show: str | Sequence[str] | None = None,
@@ -198,13 +199,14 @@ class Reads:
     ) -> Table:
         """Return the answers of one state, a row for each entity that meets the conditions.
 
+        `entity` names several subjects or prefixes, in the place of `subject`.
         `contains` keeps the rows that have a name with these words in it, in any case.
         With `strict`, a cell that does not fit the described type of its column is an error.
         `ids` adds each source's own id to the rows of a job that matches records.
         """
         query = {"where": where or None, "subject": subject, "sort": sort, "show": show}
         more = {"lens": lens, "with": "sources" if sources else None, "strict": strict or None}
-        more |= {"ids": ids or None, "contains": contains}
+        more |= {"ids": ids or None, "contains": contains, "entity": entity}
         call = Call("GET", "/v1/table", {**query, **more, **options}, fresh=True)
         return replace(await self._cluster.send(call, read_table), with_sources=sources)
 
@@ -213,6 +215,7 @@ class Reads:
         path: str | os.PathLike[str],
         *where: str,
         subject: str | None = None,
+        entity: str | Sequence[str] | None = None,
         contains: str | None = None,
         sort: str | None = None,
         show: str | Sequence[str] | None = None,
@@ -236,7 +239,7 @@ class Reads:
         query = {"where": where or None, "subject": subject, "sort": sort, "show": show}
         more = {"lens": lens, "with": "sources" if sources else None, "verdicts": verdicts}
         more |= {"strict": strict or None, "exact_csv": exact_csv or None, "ids": ids or None}
-        more |= {"contains": contains}
+        more |= {"contains": contains, "entity": entity}
         call = Call(
             "GET", "/v1/table", {**query, **more, **options, "format": extension}, fresh=True
         )

@@ -9,6 +9,8 @@ from urllib.parse import urlsplit
 
 import httpx2
 
+from ._tls import CA_VARIABLE
+
 # For plain HTTP. Each HTTP client would otherwise load all certificate authorities, which is slow.
 _TRUST_NOBODY = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
 
@@ -22,12 +24,19 @@ class Route:
         self._nodes = nodes
         self.ca = ca if ca is None or isinstance(ca, ssl.SSLContext) else os.path.abspath(ca)
         self._verify: ssl.SSLContext | bool = True  # the authorities of the operating system
+        self.ca_problem = ""  # matters only if the system does not know a node's CA
         if isinstance(ca, ssl.SSLContext):
             self._verify = ca
         elif ca is not None:
             self._verify = ssl.create_default_context(cafile=ca)
         elif not any(urlsplit(node).scheme == "https" for node in nodes):
             self._verify = _TRUST_NOBODY
+        elif file := os.environ.get(CA_VARIABLE):
+            self._verify = httpx2.create_ssl_context()
+            try:
+                self._verify.load_verify_locations(file)
+            except OSError as error:
+                self.ca_problem = f"{file}: {error}"
 
     def __reduce__(self) -> tuple[Any, ...]:
         if isinstance(self.ca, ssl.SSLContext):

@@ -5,9 +5,10 @@ from collections.abc import AsyncGenerator, AsyncIterator, Mapping
 from contextlib import aclosing
 from typing import Any
 
-from ._cluster import Cluster, backoff, is_transient, place_of, retry_after
+from ._cluster import Cluster, backoff, is_limited_everywhere, is_transient, place_of, retry_after
 from ._http import CLUSTER_HEADER, Call, read_json
 from ._seen import Place
+from ._tls import FirstRound
 from .errors import APIError, StemeDBError, UnreachableError
 from .types import Outcome, ResolutionChange
 
@@ -27,6 +28,7 @@ async def follow(
         now = await _now(cluster, query.get("subject"))
         call.cluster, query["after"] = call.cluster or now.cluster, now.log_index
     node, failures, pauses, asked = cluster.preferred, 0, 0, 0.0
+    first_round = FirstRound(cluster.size)
     while True:
         limited = False
         try:
@@ -34,6 +36,7 @@ async def follow(
                 cluster.open(node, call, _SILENCE) as reply,
                 aclosing(_events(reply.chunks)) as events,
             ):
+                first_round.answered = True
                 call.cluster = call.cluster or reply.headers.get(CLUSTER_HEADER, "")
                 async for event in events:
                     if event["event"] == "problem":
@@ -45,12 +48,13 @@ async def follow(
         except (APIError, UnreachableError) as error:
             if not is_transient(error):
                 raise
+            first_round.raise_if_hopeless(error)
             asked = max(asked, retry_after(error))
-            limited = isinstance(error, APIError) and error.status == 429
+            limited = is_limited_everywhere(error)
         finally:
             cluster.seen.remember(str(query.get("after") or 0), call.cluster)
         failures += 1
-        if limited or failures % cluster.size == 0:  # a limit is the same on every node
+        if limited or failures % cluster.size == 0:
             await cluster.io.sleep(backoff(pauses, asked))
             pauses, asked = pauses + 1, 0.0
         node = cluster.leave(node)

@@ -1,4 +1,5 @@
 import { utf8ToBytes } from "@noble/hashes/utils.js";
+import { defaultFetch } from "#platform";
 import { ApiError, messageOf, NodeTooOldError, StemeDBError } from "../errors.js";
 import { refuse } from "../signing/fields.js";
 import { unixSeconds } from "../signing/sign.js";
@@ -8,7 +9,7 @@ import type { Schemas } from "../types.js";
 import { Endpoints } from "./endpoints.js";
 import { Exchange } from "./exchange.js";
 import { NODE_HEADER, notUnderstood, oldVersion } from "./old-node.js";
-import { hadNoEffect, isTransient, pauseMs } from "./retry.js";
+import { askedPauseMs, hadNoEffect, isLimitedEverywhere, isTlsFailure, isTransient, pauseMs } from "./retry.js";
 import { CLUSTER_HEADER, type Place, placeOf, Seen } from "./seen.js";
 import { Warnings } from "./warnings.js";
 
@@ -72,6 +73,7 @@ export class Transport {
   readonly #scope?: string;
   readonly #check?: Check;
   readonly #options: TransportOptions;
+  readonly #fetch: typeof fetch;
   readonly #attempts: number;
 
   constructor(
@@ -85,6 +87,7 @@ export class Transport {
     this.#scope = view?.scope;
     this.#check = view?.check;
     this.#options = options;
+    this.#fetch = view ? view.of.#fetch : (options.fetch ?? defaultFetch());
     this.#attempts = options.attempts ?? ATTEMPTS_PER_NODE * this.endpoints.urls.length;
     if (!(this.#attempts >= 1)) refuse("invalid_option", "attempts", "must be at least 1");
     // fetch would refuse such a key too, but with the secret in its message.
@@ -155,6 +158,8 @@ export class Transport {
     let endpoint = this.endpoints.preferred;
     let [failures, pauses, proofs, askedMs] = [0, 0, 0, 0];
     let refusedRead: ApiError | undefined; // it says more than another node's silence
+    let tlsFailure: unknown;
+    let answered = false;
     for (;;) {
       try {
         return await this.#attempt(endpoint, call, progress, read);
@@ -168,9 +173,16 @@ export class Transport {
         if (refusal?.code === "building") continue; // a private node has held the request, and is making progress
         if (!isTransient(error) || (call.once && !hadNoEffect(error))) throw error;
         if ((call.method ?? "GET") === "GET" && refusal?.status === 503) refusedRead = refusal;
-        if (++failures >= this.#attempts) throw refusedRead ?? error;
-        const limited = refusal?.status === 429; // limits hold on every node alike
-        askedMs = Math.max(askedMs, refusal?.retryAfterMs ?? 0);
+        failures++;
+
+        // One bad certificate fails no request that the other nodes can serve.
+        if (refusal) answered = true;
+        if (isTlsFailure(error)) tlsFailure = error;
+        if (tlsFailure && !answered && failures === this.endpoints.urls.length) throw tlsFailure;
+        if (failures >= this.#attempts) throw refusedRead ?? error;
+
+        const limited = isLimitedEverywhere(error);
+        askedMs = Math.max(askedMs, askedPauseMs(error));
         if (!limited) endpoint = this.endpoints.after(endpoint);
         if (limited || failures % this.endpoints.urls.length === 0) {
           await sleep(pauseMs(pauses++, askedMs), progress.signal);
@@ -212,7 +224,7 @@ export class Transport {
     const exchange = new Exchange(endpoint, this.#patienceMs(call, progress.deadline), progress.signal, probe);
     const { current } = this.seen;
     try {
-      const headers = await exchange.send(this.#options.fetch ?? fetch, call.path + queryString(call.query), init);
+      const headers = await exchange.send(this.#fetch, call.path + queryString(call.query), init);
       const answer = await read(exchange, headers);
       this.seen.note(current, call.method ?? "GET", headers);
       this.endpoints.answered(endpoint);
@@ -233,7 +245,7 @@ export class Transport {
     const path = "/v1/cluster";
     const exchange = new Exchange(endpoint, WAIT_FOR_VERSION_MS, signal);
     try {
-      await exchange.send(this.#options.fetch ?? fetch, path, { headers: this.#headers({ path }) });
+      await exchange.send(this.#fetch, path, { headers: this.#headers({ path }) });
       const { members } = await exchange.json<Schemas["Cluster"]>();
       return members.find(({ node }) => node === name)?.version;
     } catch {
@@ -247,7 +259,7 @@ export class Transport {
     if (signal.aborted) return false;
     const exchange = new Exchange(endpoint, patienceMs, signal);
     try {
-      await exchange.send(this.#options.fetch ?? fetch, "/livez", { headers: this.#headers({ path: "/livez" }) });
+      await exchange.send(this.#fetch, "/livez", { headers: this.#headers({ path: "/livez" }) });
       return true;
     } catch {
       return false;

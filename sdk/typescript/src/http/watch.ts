@@ -2,7 +2,7 @@ import { createParser, type EventSourceMessage } from "eventsource-parser";
 import { ApiError, StemeDBError } from "../errors.js";
 import { sleep } from "../sleep.js";
 import type { Query, Schemas } from "../types.js";
-import { isTransient, pauseMs } from "./retry.js";
+import { askedPauseMs, isTlsFailure, isTransient, pauseMs } from "./retry.js";
 import { CLUSTER_HEADER, type Place } from "./seen.js";
 import type { Call, CallOptions, Transport } from "./transport.js";
 
@@ -51,7 +51,9 @@ export async function* watch(
 async function* follow(transport: Transport, { cluster_id, ...query }: Query<"/v1/watch">, options: CallOptions) {
   let resume = query;
   let cluster = cluster_id || transport.seen.origin(query.after);
+  let connected = false;
   const learnCluster = (headers: Headers) => {
+    connected = true;
     cluster ||= headers.get(CLUSTER_HEADER) ?? undefined;
   };
   if (!query.after && query.since === undefined) {
@@ -73,8 +75,9 @@ async function* follow(transport: Transport, { cluster_id, ...query }: Query<"/v
     } catch (error) {
       const failure = error instanceof StemeDBError && error.code === "deadline_exceeded" ? error.cause : error;
       if (failure === error && !isTransient(error)) throw error;
+      if (!connected && isTlsFailure(error)) throw error;
       if (failure instanceof ApiError) {
-        askedMs = failure.retryAfterMs;
+        askedMs = askedPauseMs(failure);
         transport.endpoints.leave(failure.endpoint);
       }
     } finally {

@@ -1,4 +1,5 @@
-// Memory's defaults in Node. package.json chooses between this file and web.ts.
+// The SDK's defaults in Node. package.json chooses between this file and web.ts.
+export { defaultFetch } from "./default-fetch.js";
 export { defaultKey } from "./folder-key.js";
 export { PrivateNode } from "./private-node.js";
 

@@ -1,4 +1,4 @@
-// Memory's defaults in browsers and edge runtimes, which have neither files nor environment variables.
+// The SDK's defaults in browsers and edge runtimes, which have neither files nor environment variables.
 import { BrowserKeyring } from "../browser-keyring.js";
 import { refuse } from "../signing/fields.js";
 import type { Signer } from "../signing/key.js";
@@ -7,6 +7,10 @@ export class PrivateNode {
   constructor() {
     refuse("invalid_option", "path", "only Node can start a private node; give the url of a node instead");
   }
+}
+
+export function defaultFetch(): typeof fetch {
+  return (target, init) => fetch(target, init);
 }
 
 export function defaultKey(agent: string): Promise<Signer> {

@@ -1,0 +1,96 @@
+package client
+
+import (
+	"crypto/x509"
+	"encoding/pem"
+	"errors"
+	"io"
+	"log"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+)
+
+// tlsServer accepts every claim, and counts its connections.
+func tlsServer(t *testing.T, connections *atomic.Int32) *httptest.Server {
+	s := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { created(w, "1") }))
+	s.Config.ErrorLog = log.New(io.Discard, "", 0)
+	s.Config.ConnState = func(_ net.Conn, state http.ConnState) {
+		if state == http.StateNew {
+			connections.Add(1)
+		}
+	}
+	s.StartTLS()
+	t.Cleanup(s.Close)
+	return s
+}
+
+func TestAnUnknownCAFailsAfterOneTryOfEachAddress(t *testing.T) {
+	t.Setenv(caVariable, "")
+	var connections atomic.Int32
+	broken, _ := server(t, func(int32, http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) })
+	c := newClient(t, []string{tlsServer(t, &connections).URL, tlsServer(t, &connections).URL, broken.URL})
+
+	_, err := c.Assert(t.Context(), signed(t))
+	failures := []error{err}
+	for _, err := range c.Watch(t.Context(), "1", Query{}) {
+		failures = append(failures, err)
+	}
+
+	for _, err := range failures {
+		if !errors.Is(err, ErrUnreachable) || !strings.Contains(err.Error(), caVariable) || strings.Contains(err.Error(), "no answer") {
+			t.Errorf("got %v", err)
+		}
+	}
+	if len(failures) != 2 || connections.Load() != 4 {
+		t.Errorf("%d failures after %d connections", len(failures), connections.Load())
+	}
+}
+
+func TestOneBadCertificateDoesNotEndTheRetries(t *testing.T) {
+	electing, _ := server(t, func(n int32, w http.ResponseWriter, _ *http.Request) {
+		if n < 3 {
+			problem(w, http.StatusServiceUnavailable, v1.CodeNoLeader)
+			return
+		}
+		created(w, "1")
+	})
+	c := newClient(t, []string{tlsServer(t, new(atomic.Int32)).URL, electing.URL})
+	if _, err := c.Assert(t.Context(), signed(t)); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestTheCAOfTheEnvironmentAndTheRemedies(t *testing.T) {
+	secure := tlsServer(t, new(atomic.Int32))
+	plain, _ := server(t, func(_ int32, w http.ResponseWriter, _ *http.Request) { created(w, "1") })
+	ca := filepath.Join(t.TempDir(), "ca.pem")
+	if err := os.WriteFile(ca, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: secure.Certificate().Raw}), 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	for _, c := range []struct {
+		url, file, want string
+		roots           *x509.CertPool
+	}{
+		{url: secure.URL, file: ca},
+		{url: plain.URL, file: "missing.pem"},
+		{url: secure.URL, file: "missing.pem", want: "correct STEMECTL_CA: open missing.pem"},
+		{url: secure.URL, file: ca, roots: x509.NewCertPool(), want: "WithRootCAs"},
+		{url: strings.Replace(secure.URL, "127.0.0.1", "localhost", 1), file: ca, want: "is for this host"},
+		{url: strings.Replace(plain.URL, "http", "https", 1), want: "begin its URL with http://"},
+	} {
+		t.Setenv(caVariable, c.file)
+		_, err := newClient(t, []string{c.url}, WithRootCAs(c.roots)).Assert(t.Context(), signed(t))
+		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%+v: %v", c, err)
+		}
+	}
+}

@@ -1,0 +1,72 @@
+// Node's fetch cannot be given a further certificate authority once the process runs. So a node whose CA it does not
+// know is asked through node:https instead, with the authorities in STEMECTL_CA.
+import { readFileSync } from "node:fs";
+import type { IncomingMessage } from "node:http";
+import { Agent, request } from "node:https";
+import { messageOf } from "../errors.js";
+import { CA_VARIABLE, CAFileError, isUnknownCA } from "../http/tls.js";
+
+/** Shorter than the time after which nodes and load balancers close an idle connection. */
+const IDLE_MS = 4000;
+
+/** Makes the fetch of one client. It takes only what the client sends: a URL, and text as the body. */
+export function defaultFetch(): typeof fetch {
+  const file = process.env[CA_VARIABLE];
+  if (!file) return (target, init) => fetch(target, init);
+
+  const agents = new Map<string, Agent>();
+  return async (target, init) => {
+    const url = new URL(String(target));
+    let agent = agents.get(url.origin);
+    if (!agent) {
+      try {
+        return await fetch(target, init);
+      } catch (error) {
+        if (!isUnknownCA(error)) throw error;
+      }
+      agent = agents.get(url.origin) ?? new Agent({ ca: readCA(file), keepAlive: true, timeout: IDLE_MS });
+      agents.set(url.origin, agent);
+    }
+
+    try {
+      return responseOf(await send(url, agent, init));
+    } catch (error) {
+      if (isUnknownCA(error)) agents.delete(url.origin); // the node's CA may have been replaced
+      throw error;
+    }
+  };
+}
+
+function readCA(file: string): Buffer {
+  try {
+    return readFileSync(file);
+  } catch (error) {
+    throw new CAFileError(messageOf(error));
+  }
+}
+
+function send(url: URL, agent: Agent, init: RequestInit = {}): Promise<IncomingMessage> {
+  const headers = Object.fromEntries(new Headers(init.headers));
+  if (typeof init.body === "string") headers["content-length"] = String(Buffer.byteLength(init.body));
+  return new Promise((resolve, reject) => {
+    request(url, { agent, method: init.method, headers, signal: init.signal ?? undefined }, resolve)
+      .on("error", reject)
+      .end(init.body);
+  });
+}
+
+function responseOf(message: IncomingMessage): Response {
+  const chunks = message[Symbol.asyncIterator]();
+  const body = new ReadableStream<Uint8Array>({
+    async pull(controller) {
+      const next = await chunks.next();
+      if (next.done) controller.close();
+      else controller.enqueue(next.value);
+    },
+    cancel() {
+      message.destroy();
+    },
+  });
+  const headers = Object.entries(message.headers).map(([name, value]): [string, string] => [name, String(value)]);
+  return new Response(body, { status: message.statusCode, headers });
+}
