@@ -1,10 +1,22 @@
-"""Reads /openapi.json from the standard input, and prints the Python SDK's _parameters.py."""
+"""Prints the Python SDK's _parameters.py from the /openapi.json of the given stemedb program."""
 
 import json
+import subprocess
 import sys
+import tempfile
+import urllib.request
+
+with tempfile.TemporaryDirectory() as folder:
+    command = [sys.argv[1], "local", "--data-dir", folder]
+    # The private node ends when its standard input is closed.
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as node:
+        access = json.loads(node.stdout.readline())
+        direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        direct.addheaders = [("X-API-Key", access["api_key"])]
+        document = json.load(direct.open(access["url"] + "/openapi.json"))
 
 repeated: dict[str, bool] = {}
-for path, operations in json.load(sys.stdin)["paths"].items():
+for path, operations in document["paths"].items():
     for operation in operations.values():
         for parameter in operation.get("parameters", []):
             if parameter["in"] != "query":

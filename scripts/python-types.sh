@@ -10,12 +10,10 @@ printf '{"openapi":"3.1.0","components":{"schemas":%s}}' "$(cat ../../api/schema
   exit 1
 }
 
-folder=$(mktemp -d)
-trap 'rm -rf "$folder"' EXIT
-../../bin/stemectl --data-dir "$folder/node" openapi | python3 ../../scripts/python-parameters.py > "$folder/parameters"
+parameters=$(python3 ../../scripts/python-parameters.py ../../bin/stemedb)
 if [[ ${1:-} != --check ]]; then
-  cp "$folder/parameters" src/stemedb/_parameters.py
-elif ! cmp -s "$folder/parameters" src/stemedb/_parameters.py; then
+  echo "$parameters" > src/stemedb/_parameters.py
+elif [[ $parameters != "$(cat src/stemedb/_parameters.py)" ]]; then
   echo "sdk/python/src/stemedb/_parameters.py does not match /openapi.json: run make sdk-python-types" >&2
   exit 1
 fi

@@ -71,7 +71,7 @@ export class UnreachableError extends StemeDBError {
     const reason = (cause instanceof Error && cause.cause && messageOf(cause.cause)) || messageOf(cause);
     const remedy = tlsRemedy(cause);
     const message = remedy
-      ? `no secure connection to ${endpoint}: ${reason.trim()}; ${remedy}`
+      ? `no secure connection to ${endpoint}: ${String(reason).trim()}; ${remedy}`
       : `no answer from ${endpoint}: ${reason}; check the URL and that the node is running`;
     super("unreachable", message, { cause });
   }

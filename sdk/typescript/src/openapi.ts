@@ -4164,6 +4164,8 @@ export interface components {
             quota_per_hour?: number;
             /** @description Bounds the API key's requests over the whole cluster. If it is 0 or absent, there is no bound. */
             rate_per_second?: number;
+            /** @description The error code with which a limit of the answering node is refusing the API key, such as quota_exceeded. It stays until a minute after the refusal's Retry-After, or until the key is changed. */
+            refused_with?: string;
             /** @description 1 for a new key and grows by one with each change. */
             revision: number;
             revoked?: boolean;
@@ -4252,6 +4254,8 @@ export interface components {
             quota_per_hour?: number;
             /** @description Bounds the API key's requests over the whole cluster. If it is 0 or absent, there is no bound. */
             rate_per_second?: number;
+            /** @description The error code with which a limit of the answering node is refusing the API key, such as quota_exceeded. It stays until a minute after the refusal's Retry-After, or until the key is changed. */
+            refused_with?: string;
             /** @description 1 for a new key and grows by one with each change. */
             revision: number;
             revoked?: boolean;
@@ -4322,6 +4326,8 @@ export interface components {
             quota_per_hour?: number;
             /** @description Bounds the API key's requests over the whole cluster. If it is 0 or absent, there is no bound. */
             rate_per_second?: number;
+            /** @description The error code with which a limit of the answering node is refusing the API key, such as quota_exceeded. It stays until a minute after the refusal's Retry-After, or until the key is changed. */
+            refused_with?: string;
             /** @description 1 for a new key and grows by one with each change. */
             revision: number;
             revoked?: boolean;

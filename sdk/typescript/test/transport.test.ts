@@ -102,7 +102,10 @@ test("requests and watches keep to Retry-After", async (t) => {
 test("the rate of every node is used before a pause", async (t) => {
   const limited = json({ code: "rate_limited" }, 429, { "Retry-After": 30 }); // a pause would outlast the deadline
   const nodes = [await scripted(t, limited), await scripted(t, limited), await scripted(t, ok)];
-  const db = new Client(nodes.map((node) => node.url), { timeoutMs: 20_000 });
+  const db = new Client(
+    nodes.map((node) => node.url),
+    { timeoutMs: 20_000 },
+  );
   assert.equal((await db.query()).index, 7);
 });
 

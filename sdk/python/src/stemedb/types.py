@@ -1719,6 +1719,7 @@ class Key(TypedDict):
     ]
     last_used_at: NotRequired[int]
     quota: NotRequired[Quota]
+    refused_with: NotRequired[str]
 
 
 class KeyResponse(TypedDict):
@@ -1743,6 +1744,7 @@ class KeyResponse(TypedDict):
     ]
     last_used_at: NotRequired[int]
     quota: NotRequired[Quota]
+    refused_with: NotRequired[str]
     index: int
 
 
@@ -1768,6 +1770,7 @@ class KeySecret(TypedDict):
     ]
     last_used_at: NotRequired[int]
     quota: NotRequired[Quota]
+    refused_with: NotRequired[str]
     secret: str
     index: int
 
