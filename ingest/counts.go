@@ -3,6 +3,7 @@ package ingest
 import (
 	"cmp"
 	"context"
+	"errors"
 	"time"
 
 	"go.opentelemetry.io/otel/trace"
@@ -84,23 +85,23 @@ func (w *write) judgeBatch(index uint64, claims []*assertion.Assertion, indexes 
 	}
 }
 
-func (w *write) judgeClaims(needed uint64, written counts.Write) (map[int]counts.Result, error) {
+func (w *write) judgeClaims(needed uint64, written counts.Write) (_ map[int]counts.Result, err error) {
 	r, err := w.readerToJudge(needed)
 	if err != nil {
 		return nil, err
 	}
-	defer r.View.Close()
+	defer func() { err = errors.Join(err, r.View.Close()) }()
 
 	return counts.Judge(r, written)
 }
 
 // judgeSupersessions returns why the first of some supersessions that does not count does not, or nil.
-func (w *write) judgeSupersessions(index uint64, supersessions ...*assertion.Supersession) (*v1.WhyNot, error) {
+func (w *write) judgeSupersessions(index uint64, supersessions ...*assertion.Supersession) (_ *v1.WhyNot, err error) {
 	r, err := w.readerToJudge(index)
 	if err != nil {
 		return nil, err
 	}
-	defer r.View.Close()
+	defer func() { err = errors.Join(err, r.View.Close()) }()
 
 	for _, s := range supersessions {
 		why, err := counts.JudgeSupersession(r, index, s)
@@ -139,7 +140,7 @@ func (w *write) readerToJudge(index uint64) (query.Reader, error) {
 
 // unchecked is the reason for a write that has succeeded, but could not be judged.
 func (w *write) unchecked(err error) *v1.WhyNot {
-	w.config.Logger.Debug("a write succeeded, but whether it counts could not be read", "error", err)
+	w.config.Logger.Warn("a write succeeded, but whether it counts could not be read", "error", err)
 	return &v1.WhyNot{Reason: v1.ReasonUnchecked, Detail: "the write is stored, but this node is behind or cannot read, so it could not check whether it counts",
 		Fix: "send it again to another node, which is harmless"}
 }

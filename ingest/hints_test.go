@@ -61,9 +61,9 @@ func TestTheHintsForOneClaim(t *testing.T) {
 			t.Errorf("%s: %s with %q, want %s with %q", name, answer.Status, got, c.status, c.want)
 		}
 		if c.status == v1.StatusQuarantined {
-			w.called("write assertion")
-		} else {
 			w.called("write assertion", "read local")
+		} else {
+			w.called("write assertion", "read local", "read local")
 		}
 	}
 }
@@ -120,9 +120,9 @@ func TestTheHintsForABatch(t *testing.T) {
 func TestABatchWaitsForItsOwnWriteOnlyToTellOfClaimsThatExisted(t *testing.T) {
 	w, batch := newWatched(t), lines(t, says("ann", "sky", "blue"))
 	w.must(errorOf(w.AssertBatch(t.Context(), ingest.Request{}, batch)))
-	w.called("write assertion", "read local")
+	w.called("write assertion", "read local", "read local")
 	w.must(errorOf(w.AssertBatch(t.Context(), ingest.Request{}, batch)))
-	w.called("write assertion", "read local 2")
+	w.called("write assertion", "read local", "read local 2")
 	for _, request := range []ingest.Request{{}, inStage(nil)} {
 		if answer, err := w.AssertBatch(t.Context(), request, lines(t, forged())); err != nil || answer.Index != 0 {
 			t.Errorf("a batch without a valid claim gives %+v, %v", answer, err)

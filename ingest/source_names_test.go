@@ -35,13 +35,13 @@ func (f *fixture) sentTitles() (titles []string) {
 func TestTheNameOfASourceIsStoredOnlyAfterTheLeaderWasAsked(t *testing.T) {
 	w, request := newWatched(t), ingest.Request{Caller: cluster.Caller{RequestID: "r1"}}
 	w.must(errorOf(w.Assert(t.Context(), request, citing(t, "an atlas"))))
-	w.called("write assertion", "read local", "read", "write source", "read local")
+	w.called("write assertion", "read local", "read", "write source", "read local", "read local")
 	// The description is no administrative act.
 	if want := []cluster.Caller{{RequestID: "r1"}, {RequestID: "r1", Routine: true}}; !slices.Equal(w.callers, want) {
 		t.Errorf("the callers are %+v, want %+v", w.callers, want)
 	}
 	w.must(errorOf(w.Assert(t.Context(), request, citing(t, "an atlas"))))
-	w.called("write assertion", "read local", "read local")
+	w.called("write assertion", "read local", "read local", "read local")
 }
 
 func TestCanonicalLinesBringTheNamesOfTheirSources(t *testing.T) {

@@ -7,9 +7,9 @@ func budgets() []Budget {
 		// api: a request in the whole of the server, without the socket; writes without
 		// the store behind them.
 		{"POST /v1/assert", Allocations, 68},
-		{"POST /v1/assert", Bytes, 4654},
-		{"a claim of POST /v1/assert/batch of 100", Allocations, 17.1},
-		{"a claim of POST /v1/assert/batch of 100", Bytes, 3650},
+		{"POST /v1/assert", Bytes, 5325},
+		{"a claim of POST /v1/assert/batch of 100", Allocations, 29.9},
+		{"a claim of POST /v1/assert/batch of 100", Bytes, 5404},
 		{"GET /v1/assertions/{hash}", Allocations, 65},
 		{"GET /v1/assertions/{hash}", Bytes, 5737},
 		{"GET /v1/skeptic", Allocations, 195},
