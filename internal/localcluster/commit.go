@@ -5,9 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"go/version"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 )
 
 // ErrNoHistory says that a commit cannot be built because the checkout does not
@@ -57,19 +59,56 @@ func BuildCommit(ctx context.Context, commit, mainPackage string) (string, error
 		return fail(err)
 	}
 	archive := filepath.Join(source, ".tar")
-	build := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-ldflags=-w", "-o", program+".new", "./"+mainPackage)
-	build.Dir, build.Env = source, append(os.Environ(), "GOWORK=off", "CGO_ENABLED=0")
 	for _, cmd := range []*exec.Cmd{
 		git("archive", "--output="+archive, commit),
 		exec.CommandContext(ctx, "tar", "-xf", archive, "-C", source),
-		build,
 	} {
 		if output, err := cmd.CombinedOutput(); err != nil {
 			return fail(fmt.Errorf("%w\n%s", err, output))
 		}
 	}
+	if err := buildRelease(ctx, source, mainPackage, program+".new"); err != nil {
+		return fail(err)
+	}
 	if err := os.Rename(program+".new", program); err != nil {
 		return fail(err)
 	}
 	return program, nil
+}
+
+// tooNewForReleases is the first Go that cannot compile the github.com/cockroachdb/swiss of the released
+// versions. Unlike the limit in scripts/go-env.sh, it does not move when that module is updated.
+const tooNewForReleases = "go1.28"
+
+// buildRelease builds a program from the unpacked source of a commit. A Go that is too new for it uses the
+// toolchain of that commit's go.mod, unless the environment has chosen one.
+func buildRelease(ctx context.Context, source, mainPackage, program string) error {
+	env := append(os.Environ(), "GOWORK=off", "CGO_ENABLED=0")
+	runGo := func(args ...string) (string, error) {
+		var messages strings.Builder
+		cmd := exec.CommandContext(ctx, "go", args...)
+		cmd.Dir = source
+		cmd.Env = env
+		cmd.Stderr = &messages
+		output, err := cmd.Output()
+		if err != nil {
+			return "", fmt.Errorf("go %s: %w\n%s", args[0], err, messages.String())
+		}
+		return strings.TrimSpace(string(output)), nil
+	}
+
+	installed, err := runGo("env", "GOVERSION")
+	if err != nil {
+		return err
+	}
+	if os.Getenv("GOTOOLCHAIN") == "" && version.Compare(installed, tooNewForReleases) >= 0 {
+		toolchain, err := runGo("list", "-m", "-f", "go{{.GoVersion}}")
+		if err != nil {
+			return err
+		}
+		env = append(env, "GOTOOLCHAIN="+toolchain)
+	}
+
+	_, err = runGo("build", "-buildvcs=false", "-ldflags=-w", "-o", program, "./"+mainPackage)
+	return err
 }

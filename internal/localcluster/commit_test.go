@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/fstest"
 )
 
 // TestBuildCommit builds a program as it was at an earlier commit of the checkout.
@@ -66,5 +67,40 @@ func TestBuildCommit(t *testing.T) {
 	t.Setenv("GOFLAGS", "-toolexec=false") // so that building would fail
 	if _, err := BuildCommit(t.Context(), first, "cmd/say"); err != nil {
 		t.Errorf("another clone does not find the program: %v", err)
+	}
+}
+
+func TestAGoThatIsTooNewBuildsAReleaseWithItsToolchain(t *testing.T) {
+	const standIn = `#!/bin/sh
+case $1 in
+  env) echo $INSTALLED ;;
+  build) printf %s "$GOTOOLCHAIN" >toolchain ;;
+  *) PATH=${PATH#*:} exec go "$@" ;;
+esac`
+	source := t.TempDir()
+	err := os.CopyFS(source, fstest.MapFS{
+		"go":     {Data: []byte(standIn), Mode: 0o755},
+		"go.mod": {Data: []byte("module example.com/say\ngo 1.21.3\n")},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("PATH", source+":"+os.Getenv("PATH"))
+
+	for _, c := range []struct{ installed, chosen, want string }{
+		{"go1.27.9", "", ""},
+		{"go1.28rc1", "", "go1.21.3"},
+		{"go1.30.0", "", "go1.21.3"},
+		{"go1.28.0", "local", "local"},
+	} {
+		t.Setenv("INSTALLED", c.installed)
+		t.Setenv("GOTOOLCHAIN", c.chosen)
+		if err := buildRelease(t.Context(), source, "cmd/say", "say"); err != nil {
+			t.Fatal(err)
+		}
+
+		if got, _ := os.ReadFile(filepath.Join(source, "toolchain")); string(got) != c.want {
+			t.Errorf("%+v: the toolchain is %q", c, got)
+		}
 	}
 }

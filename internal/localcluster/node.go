@@ -93,7 +93,7 @@ func (n *Node) Start() error {
 	line := append(append(slices.Clone(n.Wrap), n.Binary), n.arguments()...)
 	cmd := exec.Command(line[0], line[1:]...)
 	cmd.Env = slices.Concat(n.cluster.options.Env, n.Env)
-	cmd.SysProcAttr = dieWithParent()
+	cmd.SysProcAttr = DieWithParent()
 	// A pipe of our own rather than cmd.StderrPipe: Wait must not cut off what
 	// the node says last.
 	reader, writer, err := os.Pipe()

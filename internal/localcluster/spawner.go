@@ -3,7 +3,7 @@ package localcluster
 import "runtime"
 
 // spawner starts processes from one thread that lives as long as it does: the
-// kernel ends a child (see dieWithParent) when the thread that made it is gone,
+// kernel ends a child (see DieWithParent) when the thread that made it is gone,
 // and Go may end any other thread before the process ends.
 type spawner struct {
 	work chan func()
