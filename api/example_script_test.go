@@ -19,11 +19,9 @@ import (
 // It may be skipped only where the tools that it shows are missing, which CI's
 // machine must not be.
 func TestSigningWithCurlAndOpenSSL(t *testing.T) {
-	for _, tool := range []string{"bash", "curl", "openssl"} {
-		if _, err := exec.LookPath(tool); err != nil {
-			suite.Missing(t, err)
-		}
-	}
+	suite.NeedPrograms(t, "bash", "curl")
+	suite.NeedOpenSSLWithEd25519(t)
+
 	f := guarded(t, func(c *api.Config) {
 		c.Now = time.Now // the script stamps the claim with the time of day
 		c.Limits = limits.Config{Meter: limits.NewMeter(), Breakers: limits.NewBreakers(), Work: true}

@@ -105,11 +105,9 @@ func TestSigningDocIsComplete(t *testing.T) {
 // TestSigningScriptSigns runs the script against a server that prepares and
 // verifies with this package.
 func TestSigningScriptSigns(t *testing.T) {
-	for _, tool := range []string{"bash", "curl", "openssl"} {
-		if _, err := exec.LookPath(tool); err != nil {
-			suite.Missing(t, err)
-		}
-	}
+	suite.NeedPrograms(t, "bash", "curl")
+	suite.NeedOpenSSLWithEd25519(t)
+
 	stored := make(chan Hash, 1)
 	mux := http.NewServeMux()
 	mux.HandleFunc("POST /v1/assert/prepare", func(w http.ResponseWriter, r *http.Request) {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"runtime"
 	"strconv"
 	"strings"
 	"syscall"
@@ -83,7 +84,7 @@ func established(t *testing.T, n *clustertest.Node) (count int) {
 	t.Helper()
 	connections, err := os.ReadFile(fmt.Sprintf("/proc/%d/net/tcp", n.PID()))
 	if err != nil {
-		t.Skipf("this test needs /proc: %v", err)
+		suite.Missing(t, "this test needs /proc: "+err.Error())
 	}
 	_, port, _ := strings.Cut(n.HTTPAddr, ":")
 	number, err := strconv.Atoi(port)
@@ -145,6 +146,10 @@ func killProcess(t *testing.T, printed string) {
 // dev runs `stemedb dev` until it is ready and ends it with a signal.
 func dev(t *testing.T, base int, end syscall.Signal) {
 	t.Helper()
+	if end == syscall.SIGKILL && runtime.GOOS != "linux" {
+		suite.Missing(t, "only Linux ends the children of a process that is killed")
+	}
+
 	tmp := t.TempDir()
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/cmd/stemedb/logqueue"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // asProcess is set in the environment of a test that runs as a process of its own.
@@ -63,7 +64,7 @@ func opened(t *testing.T, path string) (count int) {
 	t.Helper()
 	descriptors, err := os.ReadDir("/proc/self/fd")
 	if err != nil {
-		t.Skipf("this test needs /proc: %v", err)
+		suite.Missing(t, "this test needs /proc: "+err.Error())
 	}
 	for _, d := range descriptors {
 		if to, err := os.Readlink("/proc/self/fd/" + d.Name()); err == nil && to == path {

@@ -6,17 +6,14 @@ import (
 	"encoding/csv"
 	"io"
 	"os"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/defense"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
-
-// sharedData is beside the repository; see the README in each of its folders.
-const sharedData = "../../../shared/data"
 
 // row is a claim of a source.
 type row struct {
@@ -33,11 +30,7 @@ func TestRealData(t *testing.T) {
 		"pddi/severity_claims.tsv.gz":   interactionRows,
 	} {
 		t.Run(name, func(t *testing.T) {
-			path := filepath.Join(sharedData, name)
-			if _, err := os.Stat(path); err != nil {
-				t.Skipf("no shared data at %s: %v", path, err)
-			}
-			rows := read(t, path)
+			rows := read(t, suite.Dataset(t, name))
 			for _, trust := range []float64{0.5, 0.1} {
 				judgeRows(t, rows, trust)
 			}

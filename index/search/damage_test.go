@@ -4,21 +4,17 @@ import (
 	"compress/gzip"
 	"encoding/csv"
 	"encoding/json"
-	"errors"
-	"flag"
 	"io"
 	"math/rand/v2"
 	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
-
-var sharedData = flag.String("data", "../../../shared/data", "folder of the public data sets")
 
 var separators = regexp.MustCompile(`[ _:/-]+`)
 
@@ -85,7 +81,7 @@ func TestMangledNames(t *testing.T) {
 	} {
 		t.Run(set.name, func(t *testing.T) {
 			var claims []*assertion.Assertion
-			for _, name := range column(t, filepath.Join(*sharedData, set.file), set.column) {
+			for _, name := range column(t, suite.Dataset(t, set.file), set.column) {
 				claims = append(claims, claim(name, "listed", "yes"))
 			}
 			findMangled(t, claims, subjectOf)
@@ -112,9 +108,6 @@ func corpus(t *testing.T) (claims []*assertion.Assertion) {
 // column returns the different names in one column of a table.
 func column(t *testing.T, path, title string) (names []string) {
 	file, err := os.Open(path)
-	if errors.Is(err, os.ErrNotExist) {
-		t.Skipf("%s is not there; -data names the folder of the data sets", path)
-	}
 	check(t, err)
 	defer file.Close()
 	var text io.Reader = file

@@ -2,13 +2,14 @@ package pace
 
 import (
 	"bytes"
-	"runtime"
 	"strings"
 	"testing"
 	"testing/fstest"
 	"time"
 
 	"github.com/rogpeppe/go-internal/txtar"
+
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // edit replaces a text in the file whose name ends as given.
@@ -120,9 +121,7 @@ func TestReadingsAreSharedAndOutlastAThread(t *testing.T) {
 }
 
 func TestThisSystemIsRead(t *testing.T) {
-	if runtime.GOOS != "linux" {
-		t.Skip("only Linux has /proc")
-	}
+	suite.NeedProc(t)
 	for name, s := range NewGauge().last {
 		if strings.HasPrefix(name, "processors ") && s.count != 0 {
 			return

@@ -14,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/node/backup"
+	"github.com/stemedb/stemedb/tests/testkit/disk"
 	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
@@ -21,8 +22,8 @@ import (
 func smallDisk(t *testing.T, size string) string {
 	t.Helper()
 	dir := t.TempDir()
-	if err := unix.Mount("tmpfs", dir, "tmpfs", 0, "size="+size); err != nil {
-		suite.Missing(t, "only root can mount a small file system: "+err.Error())
+	if err := disk.MountInMemory(dir, size); err != nil {
+		suite.Missing(t, "only root on Linux can mount a small file system: "+err.Error())
 	}
 	t.Cleanup(func() {
 		if err := unix.Unmount(dir, 0); err != nil {

@@ -216,7 +216,7 @@ func TestTheLargestRequestsAtOnceFitIntoMemory(t *testing.T) {
 	}
 	memory, err := harness.ResidentOf(n.PID())
 	if err != nil {
-		t.Skipf("this test needs /proc: %v", err)
+		suite.Missing(t, "this test needs /proc: "+err.Error())
 	}
 	if peak := memory.Most >> 20; peak > capMiB {
 		t.Errorf("the node took %d MiB", peak)

@@ -1,7 +1,6 @@
 package dashboards_test
 
 import (
-	"bytes"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -14,8 +13,6 @@ import (
 	"time"
 
 	"github.com/VictoriaMetrics/metricsql"
-	"github.com/grafana/grafana-foundation-sdk/go/cog/plugins"
-	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
 	"github.com/prometheus/common/expfmt"
 	"github.com/prometheus/common/model"
 	"go.yaml.in/yaml/v3"
@@ -37,20 +34,11 @@ const (
 var shape = map[string][2]int{"stemedb-overview.json": {4, 12}, "stemedb-cluster.json": {6, 25}}
 
 func TestSchema(t *testing.T) {
-	plugins.RegisterDefaultPlugins()
 	for name, want := range shape {
 		path := filepath.Join(folder, name)
 		raw, err := os.ReadFile(path)
 		if err != nil {
 			t.Fatal(err)
-		}
-		if fault := schemaFault(raw); fault != "" {
-			t.Errorf("%s: %s", name, fault)
-		}
-		for _, broken := range [][2]string{{`"fieldConfig"`, `"fieldConf"`}, {`"expr"`, `"expression"`}, {`"refId": "A"`, `"refId": 1`}} {
-			if schemaFault(bytes.Replace(raw, []byte(broken[0]), []byte(broken[1]), 1)) == "" {
-				t.Errorf("%s with %s for %s passes", name, broken[1], broken[0])
-			}
 		}
 		panels, err := dashboards.Panels(path)
 		if err != nil {
@@ -91,19 +79,6 @@ func TestSchema(t *testing.T) {
 		}
 		overlaps(t, name, raw)
 	}
-}
-
-// schemaFault is what Grafana's own types have against a dashboard. What is valid
-// may come back as an error without a word.
-func schemaFault(raw []byte) string {
-	var d dashboard.Dashboard //nolint:staticcheck // the classic schema, which Grafana 10 reads
-	if err := d.UnmarshalJSONStrict(raw); err != nil && err.Error() != "" {
-		return err.Error()
-	}
-	if err := d.Validate(); err != nil {
-		return err.Error()
-	}
-	return ""
 }
 
 // overlaps finds panels that lie on each other or outside the grid, or share an

@@ -1,4 +1,3 @@
-// Package deploy holds the tests of what deploy/ ships: Kubernetes reads the
-// manifests, and they, the systemd unit and the compose file name settings that
-// exist and agree with each other. It has no code of its own.
+// Package deploy holds the tests of what deploy/ ships: the systemd units and the compose file name
+// settings that exist and agree with each other. Package manifests does the same for Kubernetes.
 package deploy

@@ -2,15 +2,14 @@ package loadtest
 
 import (
 	"os"
-	"runtime"
 	"testing"
+
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // A folder has the same file system by whatever name it goes.
 func TestTheFileSystemOfAFolder(t *testing.T) {
-	if runtime.GOOS != "linux" {
-		t.Skip("the mounts are read in Linux's format")
-	}
+	suite.NeedProc(t)
 	here, err := os.Getwd()
 	if err != nil {
 		t.Fatal(err)

@@ -1,10 +1,11 @@
 package loadtest
 
 import (
-	"os"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 func TestProcessorTimeIsReadFromTheFirstLine(t *testing.T) {
@@ -36,9 +37,7 @@ func TestProcessorSharesAreOfTheTimeBetween(t *testing.T) {
 }
 
 func TestProcessorsAreWatchedUntilTheEnd(t *testing.T) {
-	if _, err := os.Stat("/proc/stat"); err != nil {
-		t.Skip("this system has no /proc/stat")
-	}
+	suite.NeedProc(t)
 	// The only sample is that of the end, which ticks of the kernel must precede. It may
 	// take one back: 30 are enough.
 	stop := watchProcessors(t.Context(), time.Hour)

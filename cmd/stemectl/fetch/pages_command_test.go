@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"os/exec"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -16,18 +15,9 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
-func needCurlAndJQ(t *testing.T) {
-	t.Helper()
-	for _, tool := range []string{"curl", "jq"} {
-		if _, err := exec.LookPath(tool); err != nil {
-			t.Skipf("%s is not installed", tool)
-		}
-	}
-}
-
 func TestTheCommandInARefusalReadsAllPages(t *testing.T) {
 	suite.System(t, suite.OtherPrograms)
-	needCurlAndJQ(t)
+	suite.NeedPrograms(t, "curl", "jq")
 	check := func(address, query string, options table.Options) {
 		t.Helper()
 		from := commandIn(t, wellsOf(t, job.Origin{URL: address}, options))
@@ -48,7 +38,7 @@ func TestTheCommandInARefusalReadsAllPages(t *testing.T) {
 
 func TestTheCommandInARefusalStaysOnItsServer(t *testing.T) {
 	suite.System(t, suite.OtherPrograms)
-	needCurlAndJQ(t)
+	suite.NeedPrograms(t, "curl", "jq")
 	var strayed atomic.Int32
 	other := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { strayed.Add(1) }))
 	defer other.Close()

@@ -27,6 +27,7 @@ func TestTheLastClaimsMayCostTwiceAsMuch(t *testing.T) {
 // A small drill; scripts/backup-drill.sh does a large one.
 func TestDrill(t *testing.T) {
 	suite.System(t, suite.Slow)
+	suite.NeedProc(t)
 	r, err := Run(t.Context(), Config{Claims: 600, Compared: 250, Writers: 2, Rounds: 1, Quiet: 500 * time.Millisecond, Samples: 50, Log: t.Output()})
 	if err != nil {
 		t.Fatal(err)

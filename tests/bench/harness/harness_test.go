@@ -6,12 +6,12 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"testing"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 func TestTheColumnsOfATableLineUp(t *testing.T) {
@@ -70,9 +70,7 @@ func TestStemectlIsBesideTheChosenServer(t *testing.T) {
 }
 
 func TestResidentMemoryIsThatOfTheKernel(t *testing.T) {
-	if runtime.GOOS != "linux" {
-		t.Skip("/proc is Linux's")
-	}
+	suite.NeedProc(t)
 	if now, err := ResidentOf(os.Getpid()); err != nil || now.Anonymous < 64<<10 || now.Mapped < 64<<10 || now.Most < now.Anonymous {
 		t.Errorf("%v, %v", now, err)
 	}

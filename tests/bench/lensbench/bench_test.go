@@ -2,7 +2,6 @@ package lensbench
 
 import (
 	"bytes"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -12,14 +11,10 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
-// folder is where the claim sets lie; they are not part of the repository.
-func folder(t *testing.T) string {
+// folderWith returns the folder of the data sets, or skips the test if that lacks a set.
+func folderWith(t *testing.T, set string) string {
 	t.Helper()
-	path := filepath.Join("..", "..", "..", "..", "shared", "data")
-	if _, err := os.Stat(path); err != nil {
-		t.Skipf("skipped: the claim sets are not at %s: %v", path, err)
-	}
-	return path
+	return filepath.Dir(suite.Dataset(t, set))
 }
 
 // The truth lens learns without labels whom to believe; the trust lens does with
@@ -34,7 +29,7 @@ func TestFlights(t *testing.T) {
 		{nil, 0.80, 0.94, 0.91},
 		{[]string{"aa", "ua", "CO"}, 0.77, 0.92, 0.89},
 	} {
-		d, err := Flights(folder(t), tc.without...)
+		d, err := Flights(folderWith(t, "flights-small"), tc.without...)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -80,7 +75,7 @@ func TestFlightsUnderOneKey(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, without := range [][]string{nil, {"aa", "ua", "CO"}} {
-		d, err := Flights(folder(t), without...)
+		d, err := Flights(folderWith(t, "flights-small"), without...)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -13,7 +13,7 @@ import (
 // Command declares the flags of `bench lens`. Its arguments name folders of crowdsourcing sets, on
 // which it compares the truth lens with a vote.
 func Command(flags *flag.FlagSet) harness.Run {
-	data := flags.String("data", filepath.Join("..", "shared", "data"), "the folder of the claim sets")
+	data := flags.String("data", filepath.Join(".cache", "data"), "the folder of the claim sets")
 	return func(context.Context) error {
 		if err := reportGenerated(flags.Args()); err != nil {
 			return err

@@ -14,7 +14,7 @@ import (
 // The flights are imported into three nodes, which then answer every question that has a known answer.
 func TestFlightsInACluster(t *testing.T) {
 	suite.System(t, suite.Slow)
-	ctx, data := t.Context(), filepath.Join(folder(t), "flights-small")
+	ctx, data := t.Context(), suite.Dataset(t, "flights-small")
 	cluster, err := localcluster.Temporary(ctx, 3, nil)
 	if err != nil {
 		t.Fatal(err)

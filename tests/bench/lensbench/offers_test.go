@@ -151,7 +151,7 @@ func TestHarmOfOffers(t *testing.T) {
 				sum.add(simulateCrowd(t, c, *offerRuns, 300, order.tests, stops))
 			}
 			t.Run("flights", func(t *testing.T) {
-				flights, err := Flights(folder(t))
+				flights, err := Flights(folderWith(t, "flights-small"))
 				if err != nil {
 					t.Fatal(err)
 				}

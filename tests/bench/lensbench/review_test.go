@@ -116,7 +116,7 @@ func measureReview(t *testing.T, set *Dataset, byTruth bool, runs int) (byChance
 
 func TestReviewsPayOffOnFlights(t *testing.T) {
 	suite.System(t, suite.Slow)
-	flights, err := Flights(folder(t))
+	flights, err := Flights(folderWith(t, "flights-small"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -132,11 +132,11 @@ func TestReviewsOfOtherClaimSets(t *testing.T) {
 	if *reviewRuns == 0 {
 		t.Skip("skipped: it takes minutes; -review-runs=100 runs it")
 	}
-	others, err := Flights(folder(t), "aa", "ua", "CO")
+	others, err := Flights(folderWith(t, "flights-small"), "aa", "ua", "CO")
 	if err != nil {
 		t.Fatal(err)
 	}
-	evidence, err := Evidence(folder(t))
+	evidence, err := Evidence(folderWith(t, "evidence-inference"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"testing"
 
@@ -39,9 +38,7 @@ func inventedAirports(t *testing.T) (dir string) {
 
 func TestBothVersionsLoadTheSameAirports(t *testing.T) {
 	suite.System(t, suite.OldReleases)
-	if runtime.GOOS != "linux" {
-		t.Skip("processor time is read from /proc")
-	}
+	suite.NeedProc(t)
 	t.Chdir(filepath.Join("..", "..", ".."))
 	flags := []string{"-only=airports,searchable,tenfold", "-rounds=1", "-data=" + inventedAirports(t), "-dir=" + t.TempDir()}
 	wanted := []string{

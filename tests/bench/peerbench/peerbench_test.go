@@ -5,7 +5,6 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
-	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -175,9 +174,7 @@ func TestBatchesHaveTheFormThatTheNodeOffers(t *testing.T) {
 
 func TestEveryWorkloadRunsAgainstStemeDB(t *testing.T) {
 	suite.System(t, suite.Slow)
-	if runtime.GOOS != "linux" {
-		t.Skip("processor time is read from /proc")
-	}
+	suite.NeedProc(t)
 	c, err := parseFlags([]string{"-systems=stemedb", "-rounds=1", "-duration=10ms", "-value=32", "-dir=" + t.TempDir()})
 	if err != nil {
 		t.Fatal(err)

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"io"
 	"os"
-	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -65,9 +64,7 @@ func TestNodesStillLogTheSnapshotsThatTheyRestore(t *testing.T) {
 
 func TestARunTakesEveryStepAndAnotherContinuesFromItsData(t *testing.T) {
 	suite.System(t, suite.Slow)
-	if runtime.GOOS != "linux" {
-		t.Skip("memory and processor time are read from /proc")
-	}
+	suite.NeedProc(t)
 	c := config{
 		claims: 2000, smallClaims: 1000, keep: t.TempDir(), steps: stepNames(),
 		duration: 100 * time.Millisecond, rate: 50, idleFor: 200 * time.Millisecond, rounds: 1, questions: questionsPerPage,

@@ -7,6 +7,11 @@ import (
 	"golang.org/x/sys/unix"
 )
 
+// MountInMemory mounts a tmpfs of a size such as "4m" on a folder. The caller unmounts it.
+func MountInMemory(dir, size string) error {
+	return unix.Mount("tmpfs", dir, "tmpfs", 0, "size="+size)
+}
+
 // allocate adds so many bytes to an empty file without writing them.
 func allocate(file *os.File, size int64) error { return unix.Fallocate(int(file.Fd()), 0, 0, size) }
 

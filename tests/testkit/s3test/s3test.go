@@ -21,6 +21,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stemedb/stemedb/internal/localcluster"
 	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
@@ -77,7 +78,7 @@ func Start(t testing.TB) *Server {
 	cmd := exec.Command(program, "--port", socket, "--quiet", "posix", "--sidecar", filepath.Join(dir, "meta"), filepath.Join(dir, "data"))
 	cmd.Env = append(os.Environ(), "ROOT_ACCESS_KEY=test", "ROOT_SECRET_KEY=test-secret")
 	cmd.Stdout, cmd.Stderr = &output, &output
-	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	cmd.SysProcAttr = localcluster.DieWithParent()
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -198,7 +199,7 @@ func Program(ctx context.Context) (string, error) {
 		return program, nil
 	}
 	cmd := exec.CommandContext(ctx, "go", "install", "-ldflags=-w", "github.com/versity/versitygw/cmd/versitygw@"+version)
-	cmd.Env = append(os.Environ(), "GOBIN="+dir, "GOFLAGS=-trimpath", "CGO_ENABLED=0")
+	cmd.Env = append(os.Environ(), "GOBIN="+dir, "GOFLAGS=-trimpath -gcflags=all=-dwarf=false", "CGO_ENABLED=0")
 	if output, err := cmd.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("build versitygw: %w\n%s", err, output)
 	}

@@ -6,12 +6,13 @@
 //	func TestDataOfOlderReleases(t *testing.T) {
 //		suite.System(t, suite.OldReleases)
 //
-// Every run of CI includes the essential tests, which are the manual's examples and the checks against
-// the newest release. Only `.ci/run --all` includes the system tests.
+// Every run of CI includes the essential tests, which are the manual's examples, the checks against
+// the newest release, and those of the manifests and dashboards. Only `.ci/run --all` includes the system tests.
 //
 // The call belongs into the test function itself, because tests/runner looks for it there. A plain
 // `go test` runs all kinds, and `go test -short` leaves out the system tests and the essential ones.
 //
 // A test that cannot run without a program, a privilege or the git history calls Missing instead of
-// skipping itself. That fails in CI, so that a green run has not left anything out.
+// skipping itself. That fails in CI on Linux, so that a green run has not left anything out. needs.go has
+// the checks that several tests share, and finds the public data sets.
 package suite

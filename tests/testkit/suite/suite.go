@@ -2,6 +2,7 @@ package suite
 
 import (
 	"os"
+	"runtime"
 	"testing"
 )
 
@@ -13,6 +14,9 @@ const (
 	OldReleases Reason = "it builds released versions"
 	// OtherPrograms is for tests that build or install something else, such as an S3 server, a proxy or an SDK.
 	OtherPrograms Reason = "it needs programs other than Go"
+	// LargeLibraries is for tests that import the types of Kubernetes or Grafana. They have packages of
+	// their own, which `make test` then neither downloads nor compiles.
+	LargeLibraries Reason = "it compiles large libraries"
 	// Slow is for tests that take long because they wait for faults or go through much data.
 	Slow Reason = "it takes long"
 )
@@ -42,8 +46,9 @@ func OnlyInSystemTests(t testing.TB, why Reason) {
 	}
 }
 
-// InCI reports whether every test has to run in full. .ci/run installs what they need.
-func InCI() bool { return os.Getenv("CI") != "" }
+// InCI reports whether every test has to run in full. .ci/run installs what they need, on Linux.
+// CI on another system may skip what that system lacks.
+func InCI() bool { return os.Getenv("CI") != "" && runtime.GOOS == "linux" }
 
 // Missing ends a test that needs something which this machine lacks. It skips the test, or in CI fails it.
 func Missing(t testing.TB, what any) {

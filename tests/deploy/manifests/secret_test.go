@@ -1,4 +1,4 @@
-package deploy
+package manifests
 
 import (
 	"cmp"
@@ -21,6 +21,7 @@ import (
 	"github.com/stemedb/stemedb/cmd/stemedb/bundle"
 	"github.com/stemedb/stemedb/cmd/stemedb/settings"
 	"github.com/stemedb/stemedb/internal/clientfile"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 const kubernetesPage = "docs/operate/kubernetes.md"
@@ -50,6 +51,7 @@ func podEnvironment(c corev1.Container, pod, secret string) map[string]string {
 }
 
 func TestThePreparedSecretFitsTheManifests(t *testing.T) {
+	suite.Essential(t, suite.LargeLibraries)
 	dir := t.TempDir()
 	must(t, bundle.Prepare(t.Context(), dir, bundle.Request{Kubernetes: "db", Validity: time.Hour}, io.Discard))
 	secret := filepath.Join(dir, "secret")
@@ -108,6 +110,7 @@ func TestThePreparedSecretFitsTheManifests(t *testing.T) {
 
 // The Kubernetes of `make test-kubernetes` does not enforce the policy, so nothing else would notice a closed port.
 func TestTheNetworkPolicyPassesWhatThePodsNeed(t *testing.T) {
+	suite.Essential(t, suite.LargeLibraries)
 	m := decode(t)
 	pods := m.set.Spec.Template
 	areNodes := func(peer networkingv1.NetworkPolicyPeer) bool {
