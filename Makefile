@@ -1,4 +1,4 @@
-# `make` alone lists the targets.
+# `make` alone lists the everyday targets, and `make help-all` all of them.
 
 VERSION  ?= $(shell sed -n 's/.*development = "\(.*\)"/\1/p' internal/version/version.go)
 COMMIT   ?= $(shell git rev-parse --short=12 HEAD 2>/dev/null || echo unknown)
@@ -10,10 +10,11 @@ QUESTIONS ?= 1000000
 CLAIMS   ?= 1000000
 CHECKS   ?= 100
 
-# Programs, tests and tools are built alike, so that each dependency is compiled once.
-# They are stripped when they are linked, so the compiler need not write debug information.
+# scripts/go-env.sh chooses the toolchain and the flags, for make and for the scripts.
+go_env = $(shell GO='$(GO)' GOTOOLCHAIN='$(GOTOOLCHAIN)'; export GOTOOLCHAIN; . scripts/go-env.sh; printenv $(1))
+export GOTOOLCHAIN := $(call go_env,GOTOOLCHAIN)
+export GOFLAGS     := $(call go_env,GOFLAGS)
 export CGO_ENABLED := 0
-export GOFLAGS     := $(shell $(GO) env GOFLAGS) -trimpath -gcflags=all=-dwarf=false
 
 # Property tests try the same inputs in every run. make test-random tries others.
 export RAPID_SEED := 1
@@ -39,7 +40,7 @@ KEY_CLAIMS ?= 0
 STATES   ?= 100
 REPEAT   ?= 1
 # The public data that make datasets fetches, and its parts: see tests/bench/datasets/README.md.
-DATASETS ?= $(firstword $(wildcard .cache/data ../shared/data) .cache/data)
+DATASETS ?= .cache/data
 DATA     ?= $(DATASETS)/airports
 MATCHING ?= $(wildcard $(DATASETS)/matching)
 LOCOMO   ?= $(DATASETS)/locomo
@@ -64,7 +65,8 @@ WITH_PYTHON  := export PATH="$(CURDIR)/$(PYTHON_TOOLS)/bin:$$PATH";
 MODULE   := github.com/stemedb/stemedb
 COMMANDS := stemedb stemectl pharma-ingest load-test
 LDFLAGS  := -s -w -X $(MODULE)/internal/version.number=$(VERSION) -X $(MODULE)/internal/version.commit=$(COMMIT)
-BUILD    := GO=$(GO) scripts/compile.sh -ldflags '$(LDFLAGS)' -o bin/
+COMPILE  := GO=$(GO) scripts/compile.sh -ldflags '$(LDFLAGS)'
+BUILD    := $(COMPILE) -o bin/
 
 # Packages with goroutines of their own: what the race detector is for. The longest first. Every run of CI
 # repeats only the tests of those that accept, replicate and apply a write.
@@ -86,6 +88,9 @@ LONG       := ./tests/clustertest ./node ./tests/operations ./fsm ./tests/storm 
 # The build with the next command format differs only in how commands are written. These slow
 # tests of fsm are about its files, so the ordinary build is enough for them.
 FSM_FILES  := Crash|Damaged|Torn|PowerFailure|TestRaft|TestCost
+# Pure logic: their tests start no node, and compile neither Pebble nor Raft.
+QUICK      := ./assertion ./lens/... $(addprefix ./api/,export proof receipt v1) $(addprefix ./frontend/importer/,mapping match table) \
+  $(addprefix ./internal/,bytesize detcbor display lthash prose spelling unixtime)
 # Whole clusters: real ports, real disks, real processes.
 CLUSTER    := ./node/... ./tests/clustertest/... ./cmd/...
 
@@ -95,13 +100,19 @@ LIMITS := api[.].*[.](authorize|admit|finishCharge)$$|ingest[.].*[.]inspect$$|st
 BENCH_CLIENT := BenchmarkWritesUnderLimits|http[.].*persistConn
 
 .DEFAULT_GOAL := help
-.PHONY: help build build-tests up up-docker demo test test-essential test-system test-sdk test-sdk-typescript test-console sdk-typescript-types
+.PHONY: help help-all build build-tests up up-docker demo test test-quick test-essential test-system test-sdk test-sdk-typescript test-console sdk-typescript-types
 .PHONY: console-script test-sdk-python test-sdk-openapi sdk-python-types test-random test-race test-race-rest test-cluster test-docker storm simulate fuzz
 .PHONY: bench bench-all bench-growth bench-scale bench-keys bench-editions bench-peers load-test readiness readiness-hour bench-reads bench-cliffs bench-table bench-heavy bench-console screenshots bench-search bench-recall bench-match bench-limits costs
-.PHONY: test-kubernetes test-dashboards dashboard-tools datasets mutants test-jobs lens-bench compat lint vuln fmt docs site schemas rules image dist test-dist clean
+.PHONY: test-kubernetes test-dashboards dashboard-tools datasets mutants test-jobs lens-bench compat lint typecheck-darwin vuln fmt docs site schemas rules image dist test-dist clean
 
-help: ## List the targets
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  %-20s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+EVERYDAY := demo|build|up|up-docker|test|test-quick|lint|fmt|clean|help-all
+list_targets = awk -F ':.*\#\# ' '/^($(1)):.*\#\# / {printf "  %-20s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+
+help: ## List the everyday targets
+	@$(call list_targets,$(EVERYDAY))
+
+help-all: ## List all targets
+	@$(call list_targets,[a-z-]+)
 
 build: ## Build the static binaries into bin/
 	@mkdir -p bin
@@ -110,25 +121,27 @@ build: ## Build the static binaries into bin/
 up: build ## Run three nodes on loopback until Ctrl-C (HTTP 18180, 18190, 18200)
 	bin/stemedb dev
 
-up-docker: image ## Run docker-compose.yml: three nodes, HAProxy, Prometheus (https://localhost:18443)
-	scripts/compose-secrets.sh
-	if docker compose version >/dev/null 2>&1; then docker compose up -d; else docker-compose up -d; fi
+up-docker: image build ## Start three nodes, HAProxy, Prometheus and Grafana with Docker Compose; GRAFANA=no WAIT=120
+	@scripts/up-docker.sh
 
 demo: ## Real claims into a real cluster: answers, a killed leader, nothing lost
-	@echo 'The first run downloads and compiles about 1,000 packages, which can take eleven minutes on two slow cores.'
+	@echo 'The first run downloads and compiles about 1,000 packages, which takes several minutes.'
 	@echo 'Later runs take less than a minute.'
 	@$(BUILD) ./cmd/stemedb ./cmd/stemectl ./cmd/pharma-ingest ./tests/demo
 	bin/demo --bin bin
 
 # -vet=off: make lint has the checks of go vet, and each run of them analyses every dependency once more.
 # GOGC: the linker and the tests have small heaps, which Go would collect many times a second.
-test test-essential test-system lint compat build-tests: export GOGC := 300
+test test-quick test-essential test-system lint typecheck-darwin compat build-tests: export GOGC := 300
 test: ## Run the tests that need only Go, with real three-node clusters
-	@echo 'The first run compiles everything, and needs about half an hour of processor time. Later runs need half of that at most.'
+	@echo 'This takes many minutes, above all the first time. For the packages of pure logic, there is make test-quick.'
 	@GO=$(GO) scripts/compile.sh ./cmd/stemedb ./cmd/stemectl
 	$(GO) run ./tests/runner -vet=off -timeout 15m -p 4 -parallel 3 $(LONG) ./...
 
-test-essential: ## Run the examples of the manual, and the tests against the newest release
+test-quick: ## Run the tests of the packages of pure logic, which start no node; QUICK= names others
+	$(GO) run ./tests/runner -vet=off $(QUICK)
+
+test-essential: ## Run the examples of the manual, the checks of manifests and dashboards, and the tests against the newest release
 	$(GO) run ./tests/runner -essential -vet=off -timeout 20m -p 3 -parallel 3 ./tests/operations ./...
 
 test-system: ## Run the other Go tests: old releases, other servers, storms and whatever takes long
@@ -152,7 +165,7 @@ test-console: build $(NODE_MODULES) ## Drive the console in Chromium against thr
 
 test-dashboards: dashboard-tools ## Check the text and colour of the panels in each state of a real cluster; needs Node 20+ and Debian's apt-get
 	scripts/debian-programs.sh
-	$(GO) test -count=1 -vet=off ./tests/dashboards
+	$(GO) test -count=1 -vet=off ./tests/dashboards/...
 	$(GO) test -count=1 -vet=off -run 'TestTheDashboards|TestANodeWithAnotherState' ./tests/clustertest
 
 dashboard-tools: $(DISPLAY_DIR)/node_modules/.package-lock.json ## Install Grafana's package and lint its script, so that make test-system checks the panels too; needs Node 20+
@@ -194,9 +207,9 @@ build-tests: ## Compile the packages of all tests and of test-race ahead of time
 	CGO_ENABLED=1 $(GO) list -export -test -race $(RACY_CLUSTER) >/dev/null
 
 test-cluster: ## Run the whole-cluster tests alone
-	$(GO) test -count=1 -timeout 20m -parallel 3 $(CLUSTER)
+	$(GO) test -vet=off -count=1 -timeout 20m -parallel 3 $(CLUSTER)
 
-test-docker: image ## docker-compose.yml with images made here: ingest, ask, faults of nodes and links, upgrades; needs a Docker engine
+test-docker: image ## make up-docker with images made here: ingest, ask, faults of nodes and links, upgrades; needs a Docker engine
 	STEMEDB_IMAGE=$(IMAGE) scripts/test-docker.sh
 
 test-kubernetes: ## Follow docs/operate/kubernetes.md on a Kubernetes of its own, with a writer; needs root, Debian 12 and micromamba
@@ -235,7 +248,7 @@ bench-editions: ## Withdraw CLAIMS=1000000 claims by an edition and undo it, bes
 	$(GO) run ./tests/bench cluster -only editions -claims '$(CLAIMS)' -binary '$(BINARY)'
 
 datasets: ## Fetch the public data of the benchmarks into .cache/data, and derive their inputs; SETS= names some; needs pip
-	$(GO) run ./tests/bench data -into '$(if $(filter file,$(origin DATASETS)),.cache/data,$(DATASETS))' $(SETS)
+	$(GO) run ./tests/bench data -into '$(DATASETS)' $(SETS)
 
 # DuckDB is installed only if there are airports for it.
 DUCKDB := $(if $(wildcard $(DATA)/airportsdata.csv.gz),$(PYTHON_TOOLS))
@@ -303,6 +316,9 @@ lint: .cache/golangci-lint .cache/actionlint ## Run actionlint, golangci-lint wi
 	$(GOLANGCI) run ./...
 	cd deploy/packaging && $(GO) mod tidy -diff && ../../$(GOLANGCI) run ./...
 
+typecheck-darwin: ## Type-check all packages and their tests for macOS
+	$(GO) run ./tests/typecheck darwin arm64
+
 vuln: ## Look for known vulnerabilities that the code reaches
 	scripts/govulncheck.sh
 
@@ -311,8 +327,8 @@ fmt: .cache/golangci-lint ## Format the code, and move steps that are hidden in 
 	$(GOLANGCI) fmt ./...
 
 docs: ## Check the documentation: links, settings, targets, and the examples by running them
-	$(GO) test -timeout 30m ./tests/docs ./tests/tutorials ./tests/operations
-	$(GO) test -run 'Doc|Page|OpenSSL' ./api ./assertion ./cmd/stemedb/settings
+	$(GO) test -vet=off -timeout 30m ./tests/docs ./tests/tutorials ./tests/operations
+	$(GO) test -vet=off -run 'Doc|Page|OpenSSL' ./api ./assertion ./cmd/stemedb/settings
 
 site: $(SITE_TOOLS) ## Build the manual as a searchable website in .cache/site/html; needs Python 3.11+
 	$(SITE_TOOLS)/bin/python docs/site/build.py .cache/site
@@ -321,8 +337,11 @@ site: $(SITE_TOOLS) ## Build the manual as a searchable website in .cache/site/h
 rules: ## Check the alert rules by their unit tests, and the configurations of Prometheus, Alertmanager and HAProxy
 	scripts/check-rules.sh
 
-image: build ## Build the container image from the static binaries
-	@mkdir -p bin/data
+# Containers run Linux on the engine's architecture, whatever this machine is.
+image: ## Build the container image, with static binaries for Linux
+	@docker info >/dev/null || { echo 'No Docker engine answers. Start one, or use make up, which needs none.' >&2; exit 1; }
+	@mkdir -p bin/linux/data
+	GOOS=linux GOARCH=$$(docker version --format '{{.Server.Arch}}') $(COMPILE) -o bin/linux/ ./cmd/stemedb ./cmd/stemectl
 	docker build -f deploy/Dockerfile -t $(IMAGE) .
 
 dist: $(NODE_MODULES) ## Build a release into dist/: archives, .deb, .rpm, images, wheels, npm packages, SBOMs; VERSION= PLATFORMS= SIGNING_KEY=

@@ -1,10 +1,7 @@
 # Three nodes behind HAProxy on one machine, with Prometheus; Alertmanager and
-# Grafana behind profiles. `make up-docker` does all of this:
-#
-#   make image
-#   scripts/compose-secrets.sh            # keys and certificates into deploy/secrets/
-#   docker compose up -d                  # or docker-compose; --profile grafana, --profile alertmanager
-#   curl --cacert deploy/secrets/http-ca.pem -H "X-API-Key: $(cat deploy/secrets/root-api-key)" https://localhost:18443/v1/cluster
+# Grafana behind profiles. `make up-docker` builds the image, writes keys and
+# certificates into deploy/secrets/, and starts all but Alertmanager. See
+# docs/operate/install.md, also if your machine has SELinux.
 #
 # .env.example lists the variables. All ports are published on loopback unless
 # STEMEDB_BIND says otherwise. Only HAProxy's API port may be shown to others:
@@ -90,7 +87,7 @@ services:
 
   haproxy:
     <<: *hardened
-    image: ${HAPROXY_IMAGE:-haproxy:2.6.12}
+    image: ${HAPROXY_IMAGE:-haproxy:2.6}
     depends_on: [node1, node2, node3] # their names must resolve when it starts
     stop_grace_period: 30s
     ports:
@@ -128,6 +125,7 @@ services:
     <<: *hardened
     image: ${GRAFANA_IMAGE:-grafana/grafana:10.4.2}
     profiles: [grafana]
+    tmpfs: ["/tmp:mode=1777"]
     environment:
       GF_SECURITY_ADMIN_PASSWORD__FILE: /run/secrets/grafana-password
       GF_ANALYTICS_REPORTING_ENABLED: "false"

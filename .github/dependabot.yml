@@ -35,6 +35,15 @@ updates:
     ignore: # make dist builds it, and a package of that name in a registry is not ours
       - {dependency-name: stemedb-bin}
 
+  - package-ecosystem: docker-compose
+    directories: [/]
+    schedule: {interval: weekly}
+    cooldown: {default-days: 7}
+    groups:
+      images: {update-types: [minor, patch]}
+    ignore: # make image builds it, and an image of that name in a registry is not ours
+      - {dependency-name: stemedb}
+
   - package-ecosystem: github-actions
     directories: [/]
     schedule: {interval: weekly}

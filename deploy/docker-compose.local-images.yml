@@ -13,3 +13,8 @@ services:
     image: stemedb-test/prometheus
   alertmanager:
     image: stemedb-test/alertmanager
+  # Debian has no Grafana. This container cannot start, which `make up-docker` must only warn of.
+  grafana:
+    image: stemedb-test/haproxy
+    entrypoint: [/no-grafana]
+    restart: "no"

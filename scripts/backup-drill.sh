@@ -11,6 +11,7 @@
 set -euo pipefail
 
 cd "$(dirname "$0")/.."
+. scripts/go-env.sh
 mkdir -p bin
-go build -o bin/ ./tests/bench # not go run: it would not pass a signal on
+go build -ldflags=-s -o bin/ ./tests/bench # not go run: it would not pass a signal on
 exec bin/bench backup-drill "$@"

@@ -17,6 +17,8 @@ cached() {
       rm -rf "$folder"
       mkdir "$folder"
       ("$@" "$folder") 9>&-
+      # bash 3.2 goes on after a subshell has failed. With || on that line, COMMAND would ignore its own errors.
+      [ $? -eq 0 ] || exit 1
       touch "$folder/.complete"
     fi
     if [ "$(readlink ".cache/$name")" != "$folder" ]; then

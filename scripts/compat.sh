@@ -5,6 +5,7 @@
 set -euo pipefail
 
 cd "$(dirname "$0")/.."
+. scripts/go-env.sh
 scripts/tool.sh apidiff
 
 status=0

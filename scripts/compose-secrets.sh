@@ -7,7 +7,8 @@
 set -euo pipefail
 
 cd "$(dirname "$0")/.."
-dir=${STEMEDB_SECRETS:-deploy/secrets}
+. scripts/compose.sh
+dir=$(compose_variable STEMEDB_SECRETS)
 umask 077
 mkdir -p "$dir"
 chmod 700 "$dir" # keeps the other users of this machine out

@@ -4,6 +4,7 @@
 set -euo pipefail
 
 cd "$(dirname "$0")/.."
+. scripts/go-env.sh
 time=${1:-5s}
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -14,7 +15,7 @@ corpus=$(go env GOCACHE)/fuzz/$(go list -m)
 # short search does not repay.
 case ${2:-all} in
   all) instrument=-fuzz=. ;;
-  module) instrument=-gcflags=$(go list -m)/...=-d=libfuzzer ;;
+  module) instrument="-gcflags=$(go list -m)/...=-d=libfuzzer -dwarf=false" ;;
   *) echo "usage: fuzz.sh [TIME [all|module [FOLDER]]]" >&2; exit 2 ;;
 esac
 

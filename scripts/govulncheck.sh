@@ -11,5 +11,6 @@ if ! reason=$(curl --silent --show-error --head --max-time 20 --output /dev/null
   echo "SKIPPED: the vulnerability database cannot be reached, so nothing was checked ($reason)" >&2
   exit 0
 fi
+. scripts/go-env.sh
 scripts/tool.sh govulncheck
 .cache/govulncheck/govulncheck -db "$database" ./...

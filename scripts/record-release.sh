@@ -10,6 +10,7 @@ port=${PORT:-18180}
 
 [ $# -eq 2 ] || { echo "usage: $0 VERSION COMMIT" >&2; exit 2; }
 cd "$(dirname "$0")/.."
+. scripts/go-env.sh
 scripts/tool.sh apidiff
 root=$PWD
 record=$root/api/testdata/released/$1
@@ -23,7 +24,7 @@ cd "$source"
 for package in $released_packages; do
   "$root/.cache/apidiff/apidiff" -w "$record/${package//\//-}.export" "github.com/stemedb/stemedb/$package"
 done
-go build -buildvcs=false -o bin/ ./cmd/...
+go build -buildvcs=false -ldflags=-s -o bin/ ./cmd/...
 bin/stemedb dev --nodes 1 --base-port "$port" >node.log 2>&1 &
 node=$!
 # Waiting for the port instead could record the document of another node that listens there.

@@ -5,6 +5,7 @@
 set -euo pipefail
 
 cd "$(dirname "$0")/.."
+. scripts/go-env.sh
 # shellcheck source=scripts/cached.sh
 . scripts/cached.sh
 packages=systemd,curl,man-db,rpm,kubernetes-client

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs docker-compose.yml with images that were made here: three nodes, HAProxy,
+# Runs `make up-docker` with images that were made here: three nodes, HAProxy,
 # Prometheus and Alertmanager. Through HAProxy it ingests with a key and asks;
 # then it kills the leader under writes, tells the longest gap, and starts it
 # again. tests/containers breaks a leader and a follower in every way, restarts and
@@ -9,6 +9,8 @@
 set -euo pipefail
 
 cd "$(dirname "$0")/.."
+. scripts/go-env.sh
+. scripts/compose.sh
 export STEMEDB_IMAGE=${STEMEDB_IMAGE:?name the image, or run this by make test-docker}
 
 fail() { echo "test-docker: $*" >&2; exit 1; }
@@ -17,22 +19,16 @@ for tool in nsenter iptables tc; do
   command -v $tool >/dev/null || fail "$tool is not installed: it cuts or slows the containers' network"
 done
 docker info >/dev/null 2>&1 || fail "no Docker engine answers: start one, or check that you may use it"
-if docker compose version >/dev/null 2>&1; then
-  compose=(docker compose)
-elif command -v docker-compose >/dev/null; then
-  compose=(docker-compose)
-else
-  fail "neither 'docker compose' nor 'docker-compose' is installed"
-fi
+find_compose
 part() { echo "--- $* (${SECONDS}s)"; }
 
 part "images"
 scripts/debian-images.sh
 # What a later release will be, and a build that breaks its word on reads.
 variant() { # suffix, build tags
-  CGO_ENABLED=0 go build -trimpath -ldflags=-s -tags "$2" -o "bin/$1/bin/" ./cmd/stemedb
-  cp bin/stemectl "bin/$1/bin/"
-  mkdir -p "bin/$1/bin/data"
+  go build -ldflags=-s -tags "$2" -o "bin/$1/bin/linux/" ./cmd/stemedb
+  cp bin/linux/stemectl "bin/$1/bin/linux/"
+  mkdir -p "bin/$1/bin/linux/data"
   docker build -q -f deploy/Dockerfile -t "stemedb-test/node-$1" "bin/$1" >/dev/null
   rm -r "bin/$1"
 }
@@ -46,7 +42,7 @@ work=$(mktemp -d)
 # does not disturb it. An .env file of this folder must not either.
 export STEMEDB_PORT_1=28180 STEMEDB_PORT_2=28190 STEMEDB_PORT_3=28200 STEMEDB_BIND=127.0.0.1
 export STEMEDB_HTTPS_PORT=28443 STEMEDB_STATS_PORT=28404 STEMEDB_PROMETHEUS_PORT=29090 STEMEDB_ALERTMANAGER_PORT=29093
-export STEMEDB_SUBNET=172.29.84.0/24 STEMEDB_SECRETS=$work/secrets
+export STEMEDB_GRAFANA_PORT=23000 STEMEDB_SUBNET=172.29.84.0/24 STEMEDB_SECRETS=$work/secrets
 ports=("$STEMEDB_PORT_1" "$STEMEDB_PORT_2" "$STEMEDB_PORT_3")
 project=stemedb-test-$$
 compose+=(-p "$project" -f docker-compose.yml -f deploy/docker-compose.local-images.yml)
@@ -59,7 +55,7 @@ cleanup() {
     "${compose[@]}" ps || true
     "${compose[@]}" logs --no-color --tail=50 || true
   fi
-  "${compose[@]}" --profile alertmanager down --volumes --timeout 5 >"$work/down.log" 2>&1 || cat "$work/down.log" >&2
+  "${compose[@]}" --profile grafana --profile alertmanager down --volumes --timeout 5 >"$work/down.log" 2>&1 || cat "$work/down.log" >&2
   rm -rf "$work"
   exit "$status"
 }
@@ -75,9 +71,6 @@ until_ok() {
   done
 }
 
-scripts/compose-secrets.sh >/dev/null
-STEMEDB_API_KEY=$(cat "$STEMEDB_SECRETS/root-api-key")
-export STEMEDB_API_KEY # of the clients below
 ca=$STEMEDB_SECRETS/http-ca.pem
 front=https://localhost:$STEMEDB_HTTPS_PORT
 prometheus=http://127.0.0.1:$STEMEDB_PROMETHEUS_PORT
@@ -97,16 +90,19 @@ query() {
 }
 says() { [ "$(query "$1")" = "$2" ]; }
 
-part "the stack, nodes of $STEMEDB_IMAGE"
-"${compose[@]}" --profile alertmanager up -d
+part "make up-docker, with nodes of $STEMEDB_IMAGE"
+COMPOSE_PROJECT_NAME=$project COMPOSE_FILE=docker-compose.yml:deploy/docker-compose.local-images.yml \
+  make --no-print-directory up-docker IMAGE="$STEMEDB_IMAGE" GRAFANA=yes 2>&1 | tee "$work/up.log"
+grep -q '^Warning: Grafana' "$work/up.log" || fail "make up-docker does not warn that Grafana has failed"
+exports=$(grep '^ *export ' "$work/up.log") || fail "make up-docker prints no export line"
+bash -ec "$exports; bin/stemectl cluster members" || fail "the cluster cannot be used right after make up-docker"
+STEMEDB_API_KEY=$(cat "$STEMEDB_SECRETS/root-api-key")
+export STEMEDB_API_KEY # of the clients below
+
+"${compose[@]}" --profile alertmanager up -d alertmanager
 for n in 1 2 3; do
   until_ok 90 healthy "node$n" || fail "the health check of node$n does not pass"
 done
-until_ok 30 some_leader || fail "no node leads"
-through_proxy() { [ "$(code "$front/readyz")" = 200 ]; }
-until_ok 30 through_proxy || fail "HAProxy does not answer"
-root_key() { keyed "$front/v1/keys"; }
-until_ok 30 root_key || fail "the root key is not accepted"
 
 part "what is closed: no key, metrics through HAProxy, the file system, privileges"
 [ "$(code "$front/v1/query")" = 401 ] || fail "a query without a key is answered with $(code "$front/v1/query")"
@@ -138,7 +134,7 @@ sed -n 's/.*\("status":"Contested","conflict_score":[0-9.]*\).*/\1/p' <<<"$answe
 
 part "the README's commands on the cluster, through HAProxy"
 commands=$(grep '^bin/stemectl cluster ' README.md) || fail "the README has no commands on the cluster"
-STEMEDB_URL=$front STEMECTL_CA=$ca bash -ec "$commands" || fail "a command of the README fails"
+bash -ec "$exports; $commands" || fail "a command of the README fails"
 
 part "Prometheus"
 targets_up() { says 'count(up{job="stemedb"} == 1)' 3 && says 'up{job="haproxy"}' 1; }

@@ -4,6 +4,7 @@
 set -euo pipefail
 
 cd "$(dirname "$0")/.."
+. scripts/go-env.sh
 seed=${1:-0}
 checks=${2:-100}
 if ! [[ $seed =~ ^(0|[1-9][0-9]*)$ && $checks =~ ^[1-9][0-9]*$ ]]; then

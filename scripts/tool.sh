@@ -4,6 +4,7 @@
 set -euo pipefail
 
 cd "$(dirname "$0")/.."
+if command -v "${GO:-go}" >/dev/null; then . scripts/go-env.sh; fi # the Python tools need no Go
 # shellcheck source=scripts/cached.sh
 . scripts/cached.sh
 
@@ -26,7 +27,7 @@ pip_install() {
   "$2/bin/pip" install --quiet --no-compile --disable-pip-version-check -r "$1"
 }
 
-build_etcd() { go build -C tests/bench/etcd -o "$1/etcd" .; }
+build_etcd() { go build -C tests/bench/etcd -ldflags=-s -o "$1/etcd" .; }
 
 for name in "$@"; do
   case $name in

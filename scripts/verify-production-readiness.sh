@@ -15,7 +15,8 @@
 set -euo pipefail
 
 cd "$(dirname "$0")/.."
+. scripts/go-env.sh
 case ${1:-} in -h | --help) sed -n '2,/^set/s/^# \{0,1\}//p' "$0"; exit 0 ;; esac
 mkdir -p bin
-CGO_ENABLED=0 go build -trimpath -o bin/verify-production-readiness ./tests/readiness/cmd # not go run: it would not pass a signal on
+go build -ldflags=-s -o bin/verify-production-readiness ./tests/readiness/cmd # not go run: it would not pass a signal on
 exec bin/verify-production-readiness "$@"

@@ -1,4 +1,5 @@
 # Runs the slow checks every night, and looks for failures with a new seed and by fuzzing. The log says how to repeat a failure.
+# It also runs the README's commands where .ci/run cannot: on macOS, and with the public images.
 name: Nightly
 
 on:
@@ -41,3 +42,39 @@ jobs:
         with:
           go-version-file: go.mod
       - run: make fuzz
+
+  macos:
+    runs-on: macos-15
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+        with:
+          go-version-file: go.mod
+      - run: make demo test
+
+  public-images:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+        with:
+          go-version-file: go.mod
+      - run: make up-docker
+      # make up-docker only warns if Grafana fails. Grafana may load its dashboards after it begins to answer.
+      - name: Ask Grafana for the dashboard, and for data from Prometheus
+        shell: bash
+        run: |
+          grafana() {
+            curl --fail --silent --show-error --max-time 10 --retry 12 --retry-delay 5 --retry-all-errors \
+              --user "admin:$(cat deploy/secrets/grafana-password)" "http://localhost:13000/api/$1"
+          }
+          grafana dashboards/uid/stemedb-overview | jq --exit-status '.dashboard.panels | length > 0'
+          grafana 'datasources/proxy/uid/prometheus/api/v1/query?query=up' | jq --exit-status '.status == "success"'
+      - if: failure()
+        run: docker compose --profile grafana logs --tail=100

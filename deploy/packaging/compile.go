@@ -38,7 +38,7 @@ func (p platform) packages() []string {
 // environment overrides the user's settings that would change a program, such as build tags.
 func (p platform) environment() []string {
 	return append(os.Environ(), "GOOS="+p.os, "GOARCH="+p.arch, "GOAMD64=v1", "GOARM64=v8.0",
-		"CGO_ENABLED=0", "GOFLAGS=-trimpath -buildvcs=false", "GOEXPERIMENT=", "GOFIPS140=off", "GOWORK=off")
+		"CGO_ENABLED=0", "GOFLAGS=-trimpath -gcflags=all=-dwarf=false -buildvcs=false", "GOEXPERIMENT=", "GOFIPS140=off", "GOWORK=off")
 }
 
 // compile builds the programs of p, and returns the folder that holds them.

@@ -33,7 +33,10 @@ func TestAllDependenciesGetUpdates(t *testing.T) {
 		}
 	}
 
-	ecosystems := map[string]string{"go.mod": "gomod", "package-lock.json": "npm", "requirements.txt": "pip", "requirements-dev.txt": "pip"}
+	ecosystems := map[string]string{
+		"go.mod": "gomod", "package-lock.json": "npm", "requirements.txt": "pip", "requirements-dev.txt": "pip",
+		"docker-compose.yml": "docker-compose",
+	}
 	want := []string{"github-actions in /"}
 	err = fs.WalkDir(repository, ".", func(file string, d fs.DirEntry, err error) error {
 		if err != nil {

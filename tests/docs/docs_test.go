@@ -98,6 +98,11 @@ func anchors(text string) []string {
 }
 
 func TestLinksResolve(t *testing.T) {
+	headings := map[string][]string{}
+	for _, page := range files(t, isPage) {
+		headings[page] = anchors(read(t, page))
+	}
+
 	links := 0
 	for _, page := range files(t, isPage) {
 		for _, m := range link.FindAllStringSubmatch(prose(read(t, page)), -1) {
@@ -113,7 +118,7 @@ func TestLinksResolve(t *testing.T) {
 			}
 			if _, err := os.Stat(filepath.Join(root, file)); err != nil {
 				t.Errorf("%s links to %s, which does not exist", page, target)
-			} else if fragment != "" && !slices.Contains(anchors(read(t, file)), fragment) {
+			} else if fragment != "" && !slices.Contains(headings[file], fragment) {
 				t.Errorf("%s links to %s, but %s has no such heading", page, target, file)
 			}
 		}

@@ -70,3 +70,14 @@ func TestCodeNamesRealPages(t *testing.T) {
 		}
 	}
 }
+
+// A reader has only the clone. Tests find public data with suite.Dataset.
+func TestOnlyCINamesAFolderBesideTheClone(t *testing.T) {
+	beside := regexp.MustCompile(`\.\.(/|", ")shared\b`)
+	kinds := []string{".go", ".md", ".py", ".sh", ".yaml", ".yml"}
+	for _, file := range files(t, func(p string) bool { return p == "Makefile" || slices.Contains(kinds, filepath.Ext(p)) }) {
+		if found := beside.FindString(read(t, file)); found != "" {
+			t.Errorf("%s names %s, which only .ci/run may", file, found)
+		}
+	}
+}

@@ -140,13 +140,11 @@ func tail(output []byte, most int) string {
 }
 
 // cleanEnv is the environment of this process without what would change a node,
-// a load test or a test. Go builds as the Makefile has it build, so that each
-// package is compiled once for programs and tests.
+// a load test or a test.
 func cleanEnv() []string {
-	env := slices.DeleteFunc(localcluster.CleanEnv(), func(pair string) bool {
+	return slices.DeleteFunc(localcluster.CleanEnv(), func(pair string) bool {
 		return strings.HasPrefix(pair, "LOAD_TEST_") || strings.HasPrefix(pair, "STEMECTL_")
 	})
-	return append(env, "CGO_ENABLED=0", "GOFLAGS="+strings.TrimSpace(os.Getenv("GOFLAGS")+" -trimpath"))
 }
 
 // Choose are the rows of the given names and groups, all of them without any.

@@ -10,9 +10,11 @@ import (
 
 // shell runs commands in a folder. They find this checkout in $CHECKOUT, and have a cache of their own.
 type shell struct {
-	t     *testing.T
-	cache string
-	env   []string
+	t        *testing.T
+	checkout string
+	cache    string
+	standIns string // a folder
+	env      []string
 }
 
 func newShell(t *testing.T, scripts ...string) *shell {
@@ -26,9 +28,12 @@ func newShell(t *testing.T, scripts ...string) *shell {
 			t.Fatal(err)
 		}
 	}
-	cache := t.TempDir()
-	return &shell{t, cache, append(os.Environ(), "CHECKOUT="+checkout, "XDG_CACHE_HOME="+cache)}
+	s := &shell{t: t, checkout: checkout, cache: t.TempDir(), standIns: t.TempDir()}
+	s.env = append(os.Environ(), "CHECKOUT="+checkout, "XDG_CACHE_HOME="+s.cache, "PATH="+s.path())
+	return s
 }
+
+func (s *shell) path() string { return s.standIns + ":" + os.Getenv("PATH") }
 
 func (s *shell) run(dir, commands string) (output string, passed bool) {
 	cmd := exec.CommandContext(s.t.Context(), "bash", "-euo", "pipefail", "-c", commands)
@@ -41,11 +46,9 @@ func (s *shell) run(dir, commands string) (output string, passed bool) {
 // standIn puts a script on the PATH in place of a program.
 func (s *shell) standIn(program, script string) {
 	s.t.Helper()
-	dir := s.t.TempDir()
-	if err := os.WriteFile(filepath.Join(dir, program), []byte("#!/usr/bin/env bash\n"+script), 0o755); err != nil {
+	if err := os.WriteFile(filepath.Join(s.standIns, program), []byte("#!/usr/bin/env bash\n"+script), 0o755); err != nil {
 		s.t.Fatal(err)
 	}
-	s.env = append(s.env, "PATH="+dir+":"+os.Getenv("PATH"))
 }
 
 func matches(t *testing.T, output string, patterns ...string) {
