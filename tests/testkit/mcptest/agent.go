@@ -79,7 +79,17 @@ func (a *Agent) Try(call string) (text string, failed bool) {
 	text = result.Content[0].(*sdk.TextContent).Text
 	var structured any
 	_ = json.Unmarshal([]byte(text), &structured) // stays nil for plain text
-	if !reflect.DeepEqual(structured, result.StructuredContent) {
+
+	// The MCP library decodes numbers in its own way, so both sides go through encoding/json.
+	encoded, err := json.Marshal(result.StructuredContent)
+	if err != nil {
+		a.t.Fatal(err)
+	}
+	var received any
+	if err := json.Unmarshal(encoded, &received); err != nil {
+		a.t.Fatal(err)
+	}
+	if !reflect.DeepEqual(structured, received) {
 		a.t.Fatalf("%.300s: the structured content differs from the text:\n%.2000s", call, text)
 	}
 	return text, result.IsError
