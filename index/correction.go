@@ -9,7 +9,17 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
-// Correct stores a claim and withdraws the claims that it corrects. Either all of that happens or none of it. The
+// correctionFormat is the first command format in which a claim that was withdrawn corrects no other.
+const correctionFormat = 8
+
+// makesRoom reports whether the claims that a stored claim corrects are withdrawn. They stay if nobody
+// would see what takes their place.
+func makesRoom(correction *assertion.Claim, format uint16) bool {
+	withdrawn := correction.Superseded && format >= correctionFormat
+	return !withdrawn && !correction.Review.Hides()
+}
+
+// Correct stores a claim and withdraws the claims that it corrects. It withdraws all of them or none. The
 // arguments must meet the conditions of Assert and Put. The outcome is that of the claim, or that of the first
 // supersession that is refused.
 func (b *Batch) Correct(c *assertion.Correction, h assertion.Hash, commit assertion.Commit, admission assertion.Admission) (cluster.Outcome, error) {
@@ -33,9 +43,15 @@ func (b *Batch) Correct(c *assertion.Correction, h assertion.Hash, commit assert
 	if err != nil || !outcome.Stored() && outcome != cluster.Exists {
 		return outcome, err
 	}
-	if stored, err := b.find(h); err != nil || stored.claim.Review.Hides() {
-		return outcome, err // nothing makes room for what nobody sees
+
+	stored, err := b.find(h)
+	if err != nil {
+		return 0, err
 	}
+	if !makesRoom(&stored.claim, b.head.format) {
+		return outcome, nil
+	}
+
 	// The claim is there: nothing refuses what was looked at before.
 	authority := assertion.Admission{Authority: admission.Authority}
 	for i, s := range c.Supersessions {

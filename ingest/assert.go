@@ -53,7 +53,7 @@ func (w *write) assert(body []byte) (*v1.AssertResponse, error) {
 			return nil, assertion.InField(fmt.Sprintf("supersessions[%d]", i), err)
 		}
 	}
-	return w.put(claim)
+	return w.correct()
 }
 
 // verifySingle verifies the signatures of a claim that came by itself, with its group if the gate holds it back.
