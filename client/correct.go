@@ -5,6 +5,7 @@ import (
 	"crypto/ed25519"
 	"encoding/json"
 	"fmt"
+	"net/http"
 	"time"
 	"unicode/utf8"
 
@@ -12,8 +13,9 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// Correct stores a signed claim together with signed supersessions of others that it
-// takes the place of: all of it is done, or nothing. With none it is Assert.
+// Correct stores a signed claim together with signed supersessions of others that it takes the
+// place of. With none it is Assert. If the claim cannot count, the others stay, and the response
+// lists them in Kept. That happens to a claim that was withdrawn before: use CorrectClaim to go back to one.
 func (c *Client) Correct(ctx context.Context, a *assertion.Assertion, others ...*assertion.Supersession) (*v1.AssertResponse, error) {
 	return c.AssertWithSource(ctx, a, "", others...)
 }
@@ -22,6 +24,17 @@ func (c *Client) Correct(ctx context.Context, a *assertion.Assertion, others ...
 // the text that its source hash was made from. The cluster shows it to readers unless
 // the source has a description.
 func (c *Client) AssertWithSource(ctx context.Context, a *assertion.Assertion, source string, others ...*assertion.Supersession) (*v1.AssertResponse, error) {
+	result, err := c.sendClaim(ctx, a, source, others)
+	if err != nil {
+		return nil, err
+	}
+
+	c.warnings.note(ctx, result.WhyNot)
+	return result, nil
+}
+
+// sendClaim is AssertWithSource without the warning.
+func (c *Client) sendClaim(ctx context.Context, a *assertion.Assertion, source string, others []*assertion.Supersession) (*v1.AssertResponse, error) {
 	if !utf8.ValidString(source) { // JSON would change it, and with it the hash
 		source = ""
 	}
@@ -33,7 +46,7 @@ func (c *Client) AssertWithSource(ctx context.Context, a *assertion.Assertion, s
 	if err != nil {
 		return nil, fmt.Errorf("encode the claim: %w", err)
 	}
-	return c.AssertJSON(ctx, body)
+	return exchange[v1.AssertResponse](ctx, c, call{method: http.MethodPost, path: "/v1/assert", contentType: v1.MediaJSON, body: body}, nil)
 }
 
 // SupersedeBy signs that a claim takes the place of others, for Correct to send with it.

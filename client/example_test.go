@@ -99,7 +99,7 @@ func ExampleClient_AssertBatch() {
 	// 1 exists
 }
 
-func ExampleClient_Correct() {
+func ExampleClient_CorrectClaim() {
 	ctx := context.Background()
 	db, key := connect()
 	defer db.Close()
@@ -111,9 +111,7 @@ func ExampleClient_Correct() {
 
 	right, err := client.NewClaim("Elm Bridge", "span", assertion.Number(142)).Source("survey", assertion.Expert).Sign(key)
 	check(err)
-	replaces, err := client.SupersedeBy(key, right, "swapped digits", wrong.ContentHash())
-	check(err)
-	_, err = db.Correct(ctx, right, replaces...)
+	_, err = db.CorrectClaim(ctx, key, right, "survey", "swapped digits", wrong.ContentHash())
 	check(err)
 
 	answer, err := db.Answer(ctx, client.Query{Subject: "Elm Bridge", Predicate: "span"})

@@ -3,6 +3,7 @@ package console
 import (
 	"bytes"
 	"cmp"
+	"encoding/base64"
 	"errors"
 	"io"
 	"net/http"
@@ -103,7 +104,18 @@ func (v *visit) takeNotice() string {
 		return ""
 	}
 	v.deleteCookie(noticeCookie)
-	return notices[name]
+
+	name, encoded, _ := strings.Cut(name, ":")
+	detail, err := base64.RawURLEncoding.DecodeString(encoded)
+	if err != nil || len(detail) == 0 || notices[name] == "" {
+		return notices[name]
+	}
+	return notices[name] + " " + string(detail)
+}
+
+// withDetail adds a sentence to the name of a notice. It must be short enough for a cookie.
+func withDetail(name, detail string) string {
+	return name + ":" + base64.RawURLEncoding.EncodeToString([]byte(detail))
 }
 
 // reason is the one given in a form. The review desk does not insist on one.

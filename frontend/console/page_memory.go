@@ -211,7 +211,7 @@ func (c *Console) editMemory(change func(context.Context, *memories.Editor, url.
 		if err == nil {
 			notice, err = change(ctx, editor, form)
 		}
-		if errors.Is(err, memories.ErrGone) || errors.Is(err, memories.ErrQuarantined) {
+		if errors.Is(err, memories.ErrGone) || errors.Is(err, memories.ErrQuarantined) || errors.Is(err, memories.ErrNotCounting) {
 			return nil, &refusal{http.StatusConflict, sentence(err.Error())}
 		} else if err != nil {
 			return nil, err
@@ -245,5 +245,7 @@ func correctMemory(ctx context.Context, e *memories.Editor, form url.Values) (st
 	if value == e.Memory.Object && !qualifiers(e.Memory).Denies {
 		return "correct-same", nil
 	}
-	return "correct", e.Correct(ctx, value)
+
+	dropped, err := e.Correct(ctx, value)
+	return withDetail("correct", memories.DroppedText(dropped)), err
 }

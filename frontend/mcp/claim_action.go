@@ -46,6 +46,7 @@ func (c *call) addOutdated(ctx context.Context, drafts []draft) error {
 		if err != nil {
 			return err
 		}
+		dateLast(drafts, d.question(), own.Assertions)
 		for j := range own.Assertions {
 			earlier := &own.Assertions[j]
 			statedAgain := slices.ContainsFunc(drafts, func(other draft) bool {

@@ -6,12 +6,12 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/literal"
+	"github.com/stemedb/stemedb/frontend/restate"
 	"github.com/stemedb/stemedb/internal/chat"
 	"github.com/stemedb/stemedb/internal/unixtime"
 )
@@ -48,6 +48,10 @@ type draft struct {
 	list string
 	// update says that the fact has changed.
 	update bool
+	// again says when the claim is signed once more, so that it counts.
+	again restate.When
+	// dropped names the values that go with the claims that it corrects.
+	dropped string
 }
 
 func (d draft) question() assertion.Question {
@@ -63,6 +67,9 @@ func (c *call) newDrafts(ctx context.Context, args arguments) (drafts []draft, e
 		d, err := c.newDraft(ctx, args, text)
 		if err != nil {
 			return nil, err
+		}
+		if d.time == "" {
+			d.again = restate.IfOutdated
 		}
 		if len(drafts) > 0 {
 			d.corrects = nil // the first has replaced them
@@ -90,49 +97,6 @@ func markLists(drafts []draft) error {
 		if d.list != "" && d.claim.List() == "" && !d.claim.Qualifiers().Denies {
 			if err := d.claim.JoinList(d.list); err != nil {
 				return err
-			}
-		}
-	}
-	return nil
-}
-
-// stampLast gives the drafts without a time the timestamp that makes them the agent's last word on
-// their question. Going back to a value within a second would repeat an outdated claim, to no effect.
-func (c *call) stampLast(ctx context.Context, drafts []draft) error {
-	undated := map[assertion.Question][]*assertion.Assertion{}
-	for _, d := range drafts {
-		if d.time == "" {
-			undated[d.question()] = append(undated[d.question()], d.claim)
-		}
-	}
-	for question, claims := range undated {
-		at := now()
-		stamp := func() (hashes []assertion.Hash) {
-			for _, claim := range claims {
-				claim.Timestamp = at
-				hashes = append(hashes, claim.ContentHash())
-			}
-			return hashes
-		}
-		hashes, overtaken := stamp(), false
-		q := client.Query{Subject: question.Subject, Predicate: question.Predicate, Agent: new(assertion.AgentOf(c.Key)), IncludeSuperseded: true, Limit: 10}
-		for own, err := range c.Client.All(ctx, q) { // newest first
-			if err != nil {
-				return err
-			}
-			if own.Timestamp < at {
-				break
-			}
-			if own.Timestamp > at {
-				at = own.Timestamp
-				hashes = stamp()
-			}
-			if !slices.Contains(hashes, own.Hash) {
-				overtaken = true
-			} else if overtaken || own.Superseded {
-				at++
-				stamp()
-				break
 			}
 		}
 	}

@@ -7,9 +7,11 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/tests/clustertest"
@@ -23,6 +25,7 @@ type memoryStep struct {
 	Args, Claims     []any
 	Options          map[string]any
 	Has, Lacks, Once []string
+	Refused          bool
 }
 
 func TestMemoryConformance(t *testing.T) {
@@ -35,6 +38,7 @@ func TestMemoryConformance(t *testing.T) {
 		var cases []struct {
 			Name     string
 			SDKsOnly bool `json:"sdks_only"`
+			Console  bool
 			Steps    []memoryStep
 		}
 		text, err := os.ReadFile(file)
@@ -44,44 +48,103 @@ func TestMemoryConformance(t *testing.T) {
 		}
 		for j, each := range cases {
 			if !each.SDKsOnly {
-				t.Run(filepath.Base(file)+" "+each.Name, func(t *testing.T) { playMemory(t, c, fmt.Sprintf("case%d.%d/", i, j), each.Steps) })
+				t.Run(filepath.Base(file)+" "+each.Name, func(t *testing.T) { playMemory(t, c, fmt.Sprintf("case%d.%d/", i, j), each.Steps, false) })
+			}
+			if each.Console {
+				t.Run("console "+each.Name, func(t *testing.T) { playMemory(t, c, fmt.Sprintf("console%d.%d/", i, j), each.Steps, true) })
 			}
 		}
 	}
 }
 
-func playMemory(t *testing.T, c *client.Client, prefix string, steps []memoryStep) {
-	agents, texts := map[string]*mcptest.Agent{}, map[any]string{}
+// playMemory takes the steps with the tools. With console, a person makes the corrections instead.
+func playMemory(t *testing.T, c *client.Client, prefix string, steps []memoryStep, console bool) {
+	agents, keys, texts := map[string]*mcptest.Agent{}, map[string]assertion.PrivateKey{}, map[any]string{}
 	for i, step := range steps {
-		if step.Do == "retract_source" { // no tool does that
-			status := &assertion.SourceStatus{Source: client.SourceHash(step.Args[0].(string)), Retracted: true, Reason: "a test"}
-			if _, err := c.SetSourceStatus(t.Context(), status); err != nil {
-				t.Fatalf("step %d: %v", i+1, err)
-			}
-			continue
-		}
 		name := cmp.Or(step.Agent, "ann")
+		if keys[name] == nil {
+			keys[name] = claimtest.Key(prefix + name)
+		}
 		if agents[name] == nil {
-			agents[name] = mcptest.InMemory(t, New(Config{Client: c, Key: claimtest.Key(prefix + name), Name: name, Prefix: prefix}))
+			agents[name] = mcptest.InMemory(t, New(Config{Client: c, Key: keys[name], Name: name, Prefix: prefix}))
 		}
-		shown := agents[name].Call(step.call(texts), step.Has...)
-		texts[step.As] = textIDPattern.FindString(shown)
-		for _, part := range step.Lacks {
-			mustLack(t, shown, part)
-		}
-		for _, part := range step.Once {
-			if n := strings.Count(shown, part); n != 1 {
-				t.Errorf("step %d shows %q %d times:\n%s", i+1, part, n, shown)
+
+		var shown string
+		var refused bool
+		var err error
+		switch {
+		case step.Do == "retract_source":
+			_, err = c.SetSourceStatus(t.Context(), &assertion.SourceStatus{Source: client.SourceHash(step.Args[0].(string)), Retracted: true, Reason: "a test"})
+		case step.Do == "rotate":
+			next := claimtest.Key(fmt.Sprint(prefix, name, i))
+			_, err = c.NameSuccessor(t.Context(), v1.NameSuccessorRequest{AgentID: assertion.AgentOf(keys[name]), Successor: assertion.AgentOf(next)})
+			keys[name], agents[name] = next, nil
+		case step.Do == "claims":
+			for _, claim := range step.claims(t, c, prefix) {
+				shown += fmt.Sprintln(claim.Object.String(), claim.SourceClass, claim.Confidence)
 			}
+		case step.Do == "answer":
+			shown = step.answer(t, c, prefix)
+		case step.Do == "correct" && console:
+			shown = step.correctInConsole(t, c, prefix)
+		default:
+			shown, refused = agents[name].Try(step.call(texts))
+		}
+		if err != nil || refused != step.Refused {
+			t.Fatalf("step %d: error %v, refused %v:\n%s", i+1, err, refused, shown)
+		}
+
+		texts[step.As] = textIDPattern.FindString(shown)
+		step.check(t, i+1, shown)
+	}
+}
+
+func (s memoryStep) check(t *testing.T, number int, shown string) {
+	for _, part := range s.Has {
+		if !strings.Contains(shown, part) {
+			t.Errorf("step %d lacks %q:\n%s", number, part, shown)
 		}
 	}
+	for _, part := range s.Lacks {
+		mustLack(t, shown, part)
+	}
+	for _, part := range s.Once {
+		if n := strings.Count(shown, part); n != 1 {
+			t.Errorf("step %d shows %q %d times:\n%s", number, part, n, shown)
+		}
+	}
+}
+
+func (s memoryStep) question(prefix string) client.Query {
+	return client.Query{Subject: prefix + s.Args[0].(string), Predicate: s.Args[1].(string)}
+}
+
+func (s memoryStep) claims(t *testing.T, c *client.Client, prefix string) []v1.Assertion {
+	page, err := c.Query(t.Context(), s.question(prefix))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return page.Assertions
+}
+
+func (s memoryStep) answer(t *testing.T, c *client.Client, prefix string) string {
+	answer, err := c.Answer(t.Context(), s.question(prefix))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var values []string
+	for _, shown := range answer.Shown {
+		values = append(values, shown.Value.String())
+	}
+	slices.Sort(values)
+	return "[" + strings.Join(values, ", ") + "]"
 }
 
 // call is the step as a call of a tool. The agent's own model stands in for the scripted one.
 func (s memoryStep) call(texts map[any]string) string {
 	tool, names, _ := strings.Cut(map[string]string{
 		"remember": "state subject predicate value source", "remember_text": "remember text", "recall": "search query", "context": "search query",
-		"ask": "ask subject predicate", "forget": "retract subject predicate", "forget_text": "retract text",
+		"correct": "correct subject predicate value source", "ask": "ask subject predicate", "forget": "retract subject predicate", "forget_text": "retract text",
 	}[s.Do], " ")
 	args := arguments{"max_tokens": 4000, "claims": s.Claims}
 	for i, name := range strings.Fields(names) {
@@ -92,6 +155,9 @@ func (s memoryStep) call(texts map[any]string) string {
 		args["context"] = false
 	}
 	args["time"] = args["timestamp"]
+	if seconds, ok := args["time"].(float64); ok {
+		args["time"] = fmt.Sprint(int64(seconds))
+	}
 	delete(args, "timestamp")
 	if args["since"] != nil || args["until"] != nil {
 		args["time"] = "stated"

@@ -2,14 +2,13 @@ package mcp
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/restate"
 )
 
 // maxOwnClaims bounds the claims that one correction looks at. If there are more, its
@@ -30,6 +29,7 @@ func correctTool() tool {
 			params[i] = p.unlisted() // state describes them
 		}
 	}
+	params = append(params, param{name: "replaces", kind: valueKind}) // unlisted: the refusal to drop a list names it
 	return tool{
 		name: "correct", summary: "Replace your own claims on a question.", effect: signs, destructive: true,
 		example: `{"subject":"Aspirin","predicate":"dose","value":"75","source":"FDA label"}`,
@@ -40,9 +40,6 @@ func correctTool() tool {
 
 func (c *call) correct(ctx context.Context) (string, error) {
 	drafts, err := c.newDrafts(ctx, c.args)
-	if err == nil {
-		err = markLists(drafts)
-	}
 	if err != nil {
 		return "", err
 	}
@@ -50,25 +47,64 @@ func (c *call) correct(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	for _, d := range drafts {
-		c.follow(d.claim, own.Assertions)
-	}
-	if err := c.stampLast(ctx, drafts); err != nil {
+
+	targets, err := c.targets(ctx, drafts, own)
+	if err != nil {
 		return "", err
 	}
-	if len(drafts[0].corrects) == 0 {
-		if drafts[0].corrects, err = c.outdated(ctx, drafts, own); err != nil {
-			if warning := c.newKeyWarning(ctx); warning != "" && len(own.Assertions) == 0 {
-				err = fmt.Errorf("%w. Warning: %s", err, warning)
-			}
+	if err := markLists(drafts); err != nil {
+		return "", err
+	}
+
+	dateLast(drafts, drafts[0].question(), own.Assertions)
+	for _, d := range drafts {
+		c.inherit(d.claim, slices.Concat(targets, own.Assertions))
+		if err := keepEvent(d.claim, targets); err != nil {
 			return "", err
 		}
-		if len(drafts[0].corrects) == 0 {
-			c.notes = append(c.notes, "Note: this replaced nothing, because none of your current claims on the question differs from it")
+		hash := d.claim.ContentHash()
+		targets = slices.DeleteFunc(targets, func(old v1.Assertion) bool { return old.Hash == hash })
+	}
+	if len(targets) == 0 {
+		c.notes = append(c.notes, "Note: this replaced nothing, because none of your current claims on the question differs from it")
+	}
+
+	reports, err := c.storeCorrection(ctx, drafts, targets)
+	return strings.Join(reports, "\n"), err
+}
+
+// storeCorrection withdraws the targets with the last of the new values, unless an earlier one was quarantined.
+func (c *call) storeCorrection(ctx context.Context, drafts []draft, targets []v1.Assertion) (reports []string, _ error) {
+	named := len(drafts[0].corrects) > 0
+	drafts[0].corrects = nil
+
+	last := &drafts[len(drafts)-1]
+	for _, old := range targets {
+		last.corrects = append(last.corrects, old.Hash)
+	}
+	last.dropped = droppedValues(targets, drafts, c.budget/2)
+
+	// Repeating a dated call that names its targets by hash must not bring back a value that was corrected since.
+	repeated := named && !slices.ContainsFunc(targets, func(old v1.Assertion) bool { return !old.Superseded })
+	c.budget /= len(drafts)
+	for i := range drafts {
+		d := drafts[i]
+		if d.again == restate.Never && !repeated {
+			d.again = restate.IfWithdrawn
+		}
+		stored, report, err := c.storeAndReport(ctx, d, drafts[i+1:])
+		if err != nil {
+			return reports, err
+		}
+		reports = append(reports, report)
+
+		if stored.Status == v1.StatusQuarantined && len(last.corrects) > 0 {
+			last.corrects = nil
+			last.dropped = ""
+			c.notes = append(c.notes, "Note: the correction has withdrawn nothing, because a value waits for review")
 		}
 	}
-	reports, err := c.storeAll(ctx, drafts)
-	return strings.Join(reports, "\n"), err
+	return reports, nil
 }
 
 // ownClaims reads up to maxOwnClaims of the agent's claims on the question of a claim. Large
@@ -93,49 +129,47 @@ func (c *call) ownClaims(ctx context.Context, claim *assertion.Assertion) (*v1.Q
 	return own, nil
 }
 
-// outdated picks the agent's claims that state another value than the new ones, or that they
-// repeat. The same value from another source stays: that is a second voice.
-func (c *call) outdated(ctx context.Context, drafts []draft, own *v1.QueryResponse) ([]assertion.Hash, error) {
-	if len(own.Assertions) == 0 {
-		if len(own.DidYouMean) > 0 {
-			near := own.DidYouMean[0]
-			return nil, fmt.Errorf("you have no claim on this question; did you mean %s", questionText(near.Subject, near.Predicate))
-		}
-		return nil, errors.New(`you have no claim on this question; call state to add one, or search {"agent":"me"} to list yours`)
-	}
-	var hashes []assertion.Hash
-	var shown []string
-	stated := map[assertion.ObjectValue]assertion.Hash{}
+// dateLast moves the undated drafts on a question up to the date of the agent's newest claim, which a faster
+// clock may have given it.
+func dateLast(drafts []draft, question assertion.Question, own []v1.Assertion) {
 	for _, d := range drafts {
-		stated[d.claim.Object] = d.claim.ContentHash()
-	}
-	values, many := map[assertion.ObjectValue]bool{}, own.Resolution.Explanation.Many
-	for _, earlier := range own.Assertions {
-		if earlier.Superseded || !c.owns(ctx, &earlier) {
-			continue
-		}
-		values[earlier.Object], many = true, many || earlier.Signed().List() != ""
-		if hash, again := stated[earlier.Object]; !again || earlier.SourceHash == drafts[0].claim.SourceHash && earlier.Hash != hash {
-			hashes = append(hashes, earlier.Hash)
-			shown = append(shown, hashText(earlier.Hash)+" "+excerpt(valueText(earlier.Object), minValueWidth))
+		if d.time == "" && d.question() == question && len(own) > 0 {
+			d.claim.Timestamp = max(d.claim.Timestamp, own[0].Timestamp)
 		}
 	}
-	if many && len(values) > 1 && c.args.list("value") == nil {
-		return nil, fmt.Errorf("corrects is missing: you have stated several values, so give the whole new list as value, or say which to replace: %s",
-			enumerate(shown, 0, c.budget/2, oneLine))
-	}
-	return hashes, nil
 }
 
-// follow fills in what the agent left out from its earlier claims, newest first.
-func (c *call) follow(claim *assertion.Assertion, earlier []v1.Assertion) {
-	// A corrected typo must not demote the source to the default class.
-	if i := slices.IndexFunc(earlier, func(e v1.Assertion) bool { return e.SourceHash == claim.SourceHash }); i >= 0 {
-		if c.args["source_class"] == nil {
-			claim.SourceClass = earlier[i].SourceClass
+// inherit fills in what the agent left out from the first of its earlier claims that has the same source.
+// A corrected typo must not demote the source to the default class.
+func (c *call) inherit(claim *assertion.Assertion, earlier []v1.Assertion) {
+	i := slices.IndexFunc(earlier, func(e v1.Assertion) bool { return e.SourceHash == claim.SourceHash })
+	if i < 0 {
+		return
+	}
+	if c.args["source_class"] == nil {
+		claim.SourceClass = earlier[i].SourceClass
+	}
+	if c.args["confidence"] == nil {
+		claim.Confidence = earlier[i].Confidence
+	}
+}
+
+// keepEvent turns a claim into the current one that differs from it only by the mark of a second signing. So
+// repeating a correction back stores nothing.
+func keepEvent(claim *assertion.Assertion, earlier []v1.Assertion) error {
+	for _, old := range earlier {
+		event := old.Signed().Event()
+		if event == "" || old.Superseded || old.Object != claim.Object {
+			continue
 		}
-		if c.args["confidence"] == nil {
-			claim.Confidence = earlier[i].Confidence
+		marked := *claim
+		if err := marked.MarkEvent(event); err != nil {
+			return err
+		}
+		if marked.ContentHash() == old.Hash {
+			*claim = marked
+			break
 		}
 	}
+	return nil
 }

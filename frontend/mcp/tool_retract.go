@@ -34,37 +34,27 @@ func (c *call) retract(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	change, done := assertion.Retracts, "retracted "
-	if argument(c.args, "restore", false) {
-		change, done = assertion.Restores, "restored "
-	}
-	claim, err := c.setStanding(ctx, h, change)
+	claim, err := c.ownClaim(ctx, h)
 	if err != nil {
 		return "", err
 	}
+
+	change, done := c.Client.RetractClaim, "retracted "
+	if argument(c.args, "restore", false) {
+		change, done = c.Client.RestoreClaim, "restored "
+	}
+	stored, err := change(ctx, c.Key, h, c.args.text("reason"))
+	if err != nil {
+		return "", err
+	}
+
 	if quarantined(&claim.Assertion) {
 		return done + hashText(h), nil
 	}
+	if note := whyNotNote(stored); note != "" {
+		c.notes = append(c.notes, note)
+	}
 	return done + hashText(h) + "; " + c.answerNow(ctx, claim.Subject, claim.Predicate), nil
-}
-
-// setStanding retracts or restores one of the agent's claims, and returns the claim.
-func (c *call) setStanding(ctx context.Context, h assertion.Hash, change assertion.SupersessionType) (*v1.AssertionDetail, error) {
-	claim, err := c.ownClaim(ctx, h)
-	if err != nil {
-		return nil, err
-	}
-	s := &assertion.Supersession{Superseded: h, Type: change, Reason: c.args.text("reason"), Timestamp: now()}
-	// Within one second, a second retraction would be taken for a repeat of the first.
-	for _, earlier := range slices.Concat(claim.Supersessions, claim.Restorations) {
-		s.Timestamp = max(s.Timestamp, earlier.Timestamp+1)
-	}
-	if err := s.Normalize(); err != nil {
-		return nil, err
-	}
-	s.Sign(c.Key)
-	_, err = c.Client.Supersede(ctx, s)
-	return claim, err
 }
 
 var errNotOwner = errors.New(v1.CodeNotOwner + ": another agent signed this claim")

@@ -11,6 +11,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/restate"
 )
 
 func stateTool() tool {
@@ -52,9 +53,6 @@ func (c *call) state(ctx context.Context, claims []arguments) (string, error) {
 	if err := markLists(drafts); err != nil {
 		return "Nothing was stored.", err
 	}
-	if err := c.stampLast(ctx, drafts); err != nil {
-		return "Nothing was stored.", err
-	}
 	if err := c.addOutdated(ctx, drafts); err != nil {
 		return "Nothing was stored.", err
 	}
@@ -70,47 +68,52 @@ func (c *call) state(ctx context.Context, claims []arguments) (string, error) {
 func (c *call) storeAll(ctx context.Context, drafts []draft) (reports []string, err error) {
 	c.budget /= len(drafts)
 	for i, d := range drafts {
-		stored, err := c.store(ctx, d)
-		if err == nil {
-			err = c.replaceOverruled(ctx, d.claim, stored)
-		}
+		_, report, err := c.storeAndReport(ctx, d, drafts[i+1:])
 		if err != nil {
 			return reports, err
 		}
-		// The node has not seen the rest of a list yet, which may give an earlier value again.
-		later := slices.DeleteFunc(slices.Clone(drafts[i+1:]), func(l draft) bool { return l.question() != d.question() })
-		stored.Replaced = slices.DeleteFunc(stored.Replaced, func(old v1.OwnClaim) bool {
-			return slices.Contains(d.corrects, old.Hash) || slices.ContainsFunc(later, func(l draft) bool {
-				return l.claim.SourceHash == d.claim.SourceHash && l.claim.Object == old.Object
-			})
-		})
-		reports = append(reports, c.report(ctx, d, stored, len(later) == 0))
+		reports = append(reports, report)
 	}
 	return reports, nil
 }
 
-// store signs a claim and sends it with its corrections. Each request is all or nothing;
-// corrections beyond the limit of one request follow in further ones.
-func (c *call) store(ctx context.Context, d draft) (stored *v1.AssertResponse, err error) {
-	d.claim.Sign(c.Key, now())
-	if len(d.corrects) == 0 {
-		return c.Client.AssertWithSource(ctx, d.claim, d.source)
-	}
-	supersessions, err := client.SupersedeBy(c.Key, d.claim, d.reason, d.corrects...)
+// storeAndReport stores one draft of a call. rest are those that follow it.
+func (c *call) storeAndReport(ctx context.Context, d draft, rest []draft) (*v1.AssertResponse, string, error) {
+	stored, err := c.store(ctx, d)
 	if err != nil {
-		return nil, err
+		return nil, "", err
 	}
-	for part := range slices.Chunk(supersessions, assertion.MaxCorrected) {
-		got, err := c.Client.AssertWithSource(ctx, d.claim, d.source, part...)
-		if err != nil {
-			return nil, err
-		}
-		if stored == nil {
-			stored = got
-		}
-		stored.OwnClaims, stored.Overruled = got.OwnClaims, got.Overruled
+	if err := c.replaceOverruled(ctx, d.claim, stored); err != nil {
+		return nil, "", err
 	}
-	return stored, nil
+
+	later := slices.DeleteFunc(slices.Clone(rest), func(l draft) bool { return l.question() != d.question() })
+	omitPremature(stored, d, later)
+	return stored, c.report(ctx, d, stored, len(later) == 0), nil
+}
+
+// omitPremature takes out of a response what the later drafts on its question will change. The node has not seen
+// the rest of a list yet, which may give an earlier value again or correct it.
+func omitPremature(stored *v1.AssertResponse, d draft, later []draft) {
+	sameSource := func(l draft) bool { return l.claim.SourceHash == d.claim.SourceHash }
+	stored.Replaced = slices.DeleteFunc(stored.Replaced, func(old v1.OwnClaim) bool {
+		return slices.Contains(d.corrects, old.Hash) || slices.ContainsFunc(later, func(l draft) bool {
+			return slices.Contains(l.corrects, old.Hash) || sameSource(l) && l.claim.Object == old.Object
+		})
+	})
+
+	list := d.claim.List()
+	continued := list != "" && slices.ContainsFunc(later, func(l draft) bool { return sameSource(l) && l.claim.List() == list })
+	if continued && len(stored.Kept) == 0 { // the report on the last value covers the list
+		stored.WhyNot = nil
+	}
+}
+
+// store signs a claim and sends it with its corrections. Afterwards d.claim is what was stored.
+func (c *call) store(ctx context.Context, d draft) (*v1.AssertResponse, error) {
+	return restate.Store(d.claim, d.again, []assertion.PrivateKey{c.Key}, func() (*v1.AssertResponse, error) {
+		return c.Client.CorrectClaim(ctx, c.Key, d.claim, d.source, d.reason, d.corrects...)
+	})
 }
 
 // replaceOverruled supersedes the claims from an assistant's words that the node has named in its answer to a claim.
@@ -137,11 +140,12 @@ func (c *call) replaceOverruled(ctx context.Context, claim *assertion.Assertion,
 // last of a call's claims on a question.
 func (c *call) report(ctx context.Context, d draft, stored *v1.AssertResponse, last bool) string {
 	parts := append([]string{string(stored.Status) + " " + hashText(stored.Hash)}, warnings(stored.Findings)...)
-	if len(d.corrects) > 0 {
-		parts = append(parts, "replaces "+enumerate(d.corrects, 0, c.valueWidth(), hashText))
-	}
 	if stored.Status == v1.StatusQuarantined {
 		return strings.Join(append(parts, "left out of answers until an administrator approves it"), "; ")
+	}
+	withdrawn := slices.DeleteFunc(slices.Clone(d.corrects), func(h assertion.Hash) bool { return slices.Contains(stored.Kept, h) })
+	if len(withdrawn) > 0 {
+		parts = append(parts, "replaces "+enumerate(withdrawn, 0, c.valueWidth(), hashText))
 	}
 	if last {
 		text, a := c.current(ctx, d.claim.Subject, d.claim.Predicate)
@@ -157,6 +161,9 @@ func (c *call) report(ctx context.Context, d draft, stored *v1.AssertResponse, l
 	own := func(o v1.OwnClaim) string {
 		return hashText(o.Hash) + " " + excerpt(valueText(o.Object), minValueWidth)
 	}
+	if d.dropped != "" && len(stored.Kept) == 0 {
+		lines = append(lines, "It drops: "+d.dropped+".")
+	}
 	if len(stored.Replaced) > 0 {
 		lines = append(lines, "It replaces what this source said before: "+enumerate(stored.Replaced, 0, c.budget/2, own)+
 			". If they hold together, state them all in one call.")
@@ -171,13 +178,24 @@ func (c *call) report(ctx context.Context, d draft, stored *v1.AssertResponse, l
 	if max(len(stored.Replaced), len(stored.OwnClaims)) == v1.MaxOwnClaims {
 		lines = append(lines, "There may be more such claims.")
 	}
-	if stored.Status == v1.StatusExists {
-		if held, err := c.Client.Get(ctx, stored.Hash, client.Consistency{}); err == nil && held.Superseded {
-			lines = append(lines, "It was withdrawn and does not count. Next: "+
-				callText("retract", arguments{"hash": stored.Hash.Short(), "restore": true}))
-		}
+	if note := whyNotNote(stored); note != "" {
+		lines = append(lines, note)
 	}
 	return strings.Join(lines, "\n  ")
+}
+
+// whyNotNote says why a source does not say just what was written. It is empty if it does, and for a dated claim
+// that a later date has replaced.
+func whyNotNote(stored *v1.AssertResponse) string {
+	why := stored.WhyNot
+	switch {
+	case stored.Hint != "":
+		return "It was withdrawn and does not count. Next: " + callText("retract", arguments{"hash": stored.Hash.Short(), "restore": true})
+	case why == nil || why.Reason == v1.ReasonLaterDate:
+		return ""
+	default:
+		return "Note: " + oneLine(why.Detail+"; "+why.Fix)
+	}
 }
 
 // opposes reports whether an answer sets an earlier claim against a new one: the earlier one is a

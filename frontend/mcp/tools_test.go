@@ -181,7 +181,8 @@ func testManyValues(t *testing.T, c *client.Client) {
 	salt := firstHash(agent.Call(`state {` + question + `,"value":"salt"}`))
 	agent.Call(`state {`+question+`,"value":"flour"}`, "single_source")
 	agent.Refused(`correct {`+question+`,"value":"sugar"}`, "corrects is missing", salt+" salt")
-	mustLack(t, agent.Call(`correct {`+question+`,"value":"sugar","corrects":["`+salt+`"]}`, "flour", "sugar"), "salt")
+	answer, _, _ := strings.Cut(agent.Call(`correct {`+question+`,"value":"sugar","corrects":["`+salt+`"]}`, "flour", "sugar", "It drops: salt."), "\n")
+	mustLack(t, answer, "salt")
 }
 
 func testNearNames(t *testing.T, c *client.Client) {

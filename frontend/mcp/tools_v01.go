@@ -120,6 +120,9 @@ func (c *call) v01Assert(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	if note := whyNotNote(stored); note != "" {
+		c.notes = append(c.notes, note)
+	}
 	result := jsonObject{"hash": stored.Hash.String(), "status": stored.Status, "index": stored.Index, "signer": assertion.AgentOf(c.Key).String()}
 	r := &v1.Resolution{}
 	if got, err := c.resolve(ctx, client.Query{Subject: d.claim.Subject, Predicate: d.claim.Predicate, Lens: defaultLens, Limit: 1}); err != nil {

@@ -19,8 +19,9 @@ const (
 	Source = "Correction in the console"
 )
 
-// Correct puts a value, or another text for a passage, in the place of the memory.
-func (e *Editor) Correct(ctx context.Context, value assertion.ObjectValue) error {
+// Correct puts a value, or another text for a passage, in the place of the memory. It returns the claims with other
+// values that it has withdrawn along with the memory.
+func (e *Editor) Correct(ctx context.Context, value assertion.ObjectValue) (dropped []v1.Assertion, _ error) {
 	if assertion.IsPassage(e.Memory.Predicate) {
 		return e.correctPassage(ctx, value)
 	}
@@ -39,34 +40,35 @@ func (e *Editor) draft(value assertion.ObjectValue, fields map[string]json.RawMe
 
 // correctPassage keeps the passage's place in its text. Extracted claims go unless their quotation
 // is still there. What those had updated stays outdated, since the new words may update it too.
-func (e *Editor) correctPassage(ctx context.Context, text assertion.ObjectValue) error {
+func (e *Editor) correctPassage(ctx context.Context, text assertion.ObjectValue) (dropped []v1.Assertion, _ error) {
 	m := e.Memory
 	claim, err := e.draft(text, metadata(m)).SourceHash(m.SourceHash, m.SourceClass).At(m.Timestamp).Build()
 	if err != nil {
-		return err
+		return nil, err
 	}
 	others, err := e.dependents(ctx)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	words := prose.NewText([]string{text.String()})
 	copies, unfounded := []assertion.Hash{m.Hash}, []assertion.Hash(nil)
 	for _, h := range others {
 		found, err := e.api.Get(ctx, h, client.Consistency{})
 		if err != nil {
-			return err
+			return nil, err
 		}
 		switch quote := field(&found.Assertion, assertion.MetaQuote); {
 		case assertion.IsPassage(found.Predicate):
 			copies = append(copies, h)
 		case strings.TrimSpace(quote) == "" || words.Locate(quote) == nil:
 			unfounded = append(unfounded, h)
+			dropped = append(dropped, found.Assertion)
 		}
 	}
 	if err := e.replace(ctx, claim, corrected, copies); err != nil {
-		return err
+		return nil, err
 	}
-	return e.retract(ctx, corrected, unfounded)
+	return dropped, e.retract(ctx, corrected, unfounded)
 }
 
 // dependents returns the other claims that forgetting the memory would retract.
@@ -86,17 +88,17 @@ func (e *Editor) dependents(ctx context.Context) ([]assertion.Hash, error) {
 	return slices.DeleteFunc(claims, func(h assertion.Hash) bool { return h == e.Memory.Hash }), nil
 }
 
-// correctValue replaces what the memory's agent says on the question, apart from the other values
+// correctValue replaces what the memory's agent says on the question with any of its keys, apart from the other values
 // of a list, its denials, and what it says of certain periods.
-func (e *Editor) correctValue(ctx context.Context, value assertion.ObjectValue) error {
+func (e *Editor) correctValue(ctx context.Context, value assertion.ObjectValue) (dropped []v1.Assertion, _ error) {
 	m := e.Memory
 	claim, err := e.draft(value, map[string]json.RawMessage{"source": json.RawMessage(`"` + Source + `"`)}).Source(Source, m.SourceClass).At(e.now).Build()
 	if err != nil {
-		return err
+		return nil, err
 	}
 	before, err := e.api.Answer(ctx, e.question())
 	if err != nil {
-		return err
+		return nil, err
 	}
 	var beside []v1.AnswerValue
 	if len(before.Shown) > 1 && before.Verdict != v1.VerdictTied {
@@ -106,18 +108,33 @@ func (e *Editor) correctValue(ctx context.Context, value assertion.ObjectValue) 
 	query.Agent, query.Lens = &m.Signatures[0].AgentID, assertion.DefaultLens // the lens brings in the predicate's aliases
 	own, err := e.claims(ctx, query)
 	if err != nil {
-		return err
+		return nil, err
 	}
+	line, err := e.api.SigningKeys(ctx, query.Agent, client.Consistency{})
+	if err != nil {
+		return nil, err
+	}
+	keys := []assertion.AgentID{*query.Agent}
+	for _, key := range line {
+		keys = append(keys, key.AgentID)
+	}
+
 	outdated := []assertion.Hash{m.Hash}
-	for i := range own {
-		if c := &own[i]; c.Hash != m.Hash && c.Signatures[0].AgentID == *query.Agent && !Among(beside, c) && (c.Object == m.Object || !c.Signed().Qualified()) {
-			outdated = append(outdated, c.Hash)
+	for _, c := range own {
+		stays := Among(beside, &c) || c.Object != m.Object && c.Signed().Qualified()
+		if c.Hash == m.Hash || stays || !slices.Contains(keys, c.Signatures[0].AgentID) {
+			continue
+		}
+		outdated = append(outdated, c.Hash)
+		if c.Object != m.Object && c.Object != claim.Object {
+			dropped = append(dropped, c)
 		}
 	}
+
 	if err := e.replace(ctx, claim, corrected, outdated); err != nil {
-		return err
+		return nil, err
 	}
-	return e.uphold(ctx, claim, beside)
+	return dropped, e.uphold(ctx, claim, beside)
 }
 
 // uphold settles the question unless the correction has become its undisputed answer by itself.

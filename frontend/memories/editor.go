@@ -11,10 +11,11 @@ import (
 	"github.com/stemedb/stemedb/client"
 )
 
-// The refusals of an Editor. Nothing has changed after either.
+// The refusals of an Editor. Nothing has changed after any of them.
 var (
 	ErrGone        = errors.New("this memory was corrected or forgotten in the meantime")
 	ErrQuarantined = errors.New("the content defence holds the correction for review, so the memory stays as it was")
+	ErrNotCounting = errors.New("the correction would not count, so the memory stays as it was")
 )
 
 // Editor changes one memory.
@@ -95,22 +96,14 @@ func (e *Editor) retract(ctx context.Context, reason string, claims []assertion.
 // replace signs a claim and stores it in place of others. The first of these go in the same instant.
 func (e *Editor) replace(ctx context.Context, claim *assertion.Assertion, reason string, others []assertion.Hash) error {
 	claim.Sign(e.key, e.now)
-	supersessions, err := client.SupersedeBy(e.key, claim, reason, others...)
-	if err != nil {
+	stored, err := e.api.CorrectClaim(client.Vouch(ctx), e.key, claim, "", reason, others...)
+	switch {
+	case err != nil:
 		return err
-	}
-	atOnce := min(len(supersessions), assertion.MaxCorrected)
-	stored, err := e.api.Correct(client.Vouch(ctx), claim, supersessions[:atOnce]...)
-	if err != nil {
-		return err
-	}
-	if stored.Status == v1.StatusQuarantined {
+	case stored.Status == v1.StatusQuarantined:
 		return ErrQuarantined
-	}
-	for _, s := range supersessions[atOnce:] {
-		if _, err := e.api.Supersede(ctx, s); err != nil {
-			return err
-		}
+	case len(stored.Kept) > 0 && stored.WhyNot != nil:
+		return fmt.Errorf("%w: %s", ErrNotCounting, stored.WhyNot.Detail)
 	}
 	return nil
 }

@@ -28,6 +28,9 @@ func TestNode(t *testing.T) {
 			c.ask(t, db)
 		})
 	}
+	for _, c := range load[corrections](t, "client/corrections.json") {
+		t.Run(c.Name, func(t *testing.T) { c.play(t, db) })
+	}
 }
 
 func (r refusal) send(t *testing.T, node string) {

@@ -114,7 +114,7 @@ func (b *browser) editTexts() {
 	b.answers("ann/me", "city", "Graz single_source")
 	b.editPassage("correct", passages[1], "I moved to Faro.").status(http.StatusConflict).shows("in the meantime")
 
-	b.editPassage("correct", passages[0], "I live in Linz and own a cat.").shows("The memory is corrected", "Linz and own a cat. Corrected by").lacks("Graz")
+	b.editPassage("correct", passages[0], "I live in Linz and own a cat.").shows("The memory is corrected", `also withdraws "Graz".`, "Linz and own a cat. Corrected by").lacks("in Graz", "= Graz")
 	b.answers("ann/me", "city", "none")
 	b.answers("ann/me", "pet", "cat single_source")
 	if again := b.chat(ann, "", history...); len(again) > 0 {

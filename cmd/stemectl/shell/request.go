@@ -35,6 +35,7 @@ func PrintStored(w io.Writer, answer *v1.AssertResponse) {
 	if answer.Hint != "" {
 		Row(w, "hint", answer.Hint)
 	}
+	PrintWhyNot(w, Unexplained(answer))
 	for _, old := range answer.Replaced {
 		Row(w, "replaces", fmt.Sprintf("%s (%s), which you gave for the same source", ValueFor(w, &old.Object), Day(old.Timestamp)))
 	}

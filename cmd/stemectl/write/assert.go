@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -14,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/agreement"
+	"github.com/stemedb/stemedb/frontend/restate"
 )
 
 func AssertCommand(a *shell.App) *cobra.Command {
@@ -66,29 +66,36 @@ signing key that signed the original, or an admin API key.`,
 				claim.Subject, claim.Predicate, f.source = names.Subject, names.Predicate, names.Source
 				claim.SourceHash = client.SourceHash(f.source)
 			}
-			for _, key := range keys {
-				claim.Sign(key, uint64(time.Now().Unix()))
-			}
-			others, err := corrected(claim, keys, corrects, reason)
-			if err != nil {
+			if err := checkCorrection(keys, corrects, reason); err != nil {
 				return err
+			}
+			again := restate.Never
+			if f.file == "" && f.timestamp == "" {
+				again = restate.IfOutdated
 			}
 			summary := &assertSummary{claim: claim, isOwnWord: ownWord, isDated: f.timestamp != "", corrected: shell.Hashes(corrects), where: a.Where()}
 			var answer *v1.Answer
 			err = storeAndPrint(a, cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
-				if f.file != "" {
-					return c.Correct(ctx, claim, others...)
+				if f.file == "" {
+					summary.source = f.source
 				}
-				summary.source = f.source
-				stored, err := c.AssertWithSource(ctx, claim, f.source, others...)
-				if err == nil && (a.ForPeople(cmd) || !asIn03 && a.Output != "json") {
+				stored, err := restate.Store(claim, again, keys, func() (*v1.AssertResponse, error) {
+					if len(corrects) == 0 {
+						return c.AssertWithSource(ctx, claim, summary.source)
+					}
+					return c.CorrectClaim(ctx, keys[0], claim, summary.source, reason, summary.corrected...)
+				})
+				if err != nil {
+					return nil, err
+				}
+				if f.file == "" && (a.ForPeople(cmd) || !asIn03 && a.Output != "json") {
 					stored.OwnClaims, summary.rivals = bySource(ctx, c, claim, stored.OwnClaims)
 					if len(summary.rivals) > 0 || agreement.MayBeNumber(claim.Object) {
 						answer = answerAfter(ctx, c, claim)
 						markAgreeing(answer, stored.Hash, summary.rivals)
 					}
 				}
-				return stored, err
+				return stored, nil
 			}, summary.say, func(w io.Writer, stored *v1.AssertResponse) {
 				shell.PrintStored(w, stored)
 				for _, rival := range summary.rivals {
@@ -160,16 +167,22 @@ func markAgreeing(answer *v1.Answer, hash assertion.Hash, rivals []rival) {
 	}
 }
 
-// corrected signs, with the first key, that a claim takes the place of others.
-func corrected(claim *assertion.Assertion, keys []assertion.PrivateKey, hashes []string, reason string) (others []*assertion.Supersession, err error) {
+// checkCorrection refuses --corrects without a key to sign with, or with a reason that cannot be signed.
+func checkCorrection(keys []assertion.PrivateKey, hashes []string, reason string) error {
 	if len(hashes) == 0 {
-		return nil, nil
+		return nil
 	}
 	if err := shell.Required(len(keys) > 0, "--corrects needs --key"); err != nil {
-		return nil, err
+		return err
 	}
-	if others, err = client.SupersedeBy(keys[0], claim, reason, shell.Hashes(hashes)...); err != nil {
-		return nil, shell.Usage(err)
+	return checkReason(reason)
+}
+
+// checkReason makes a reason that no supersession can carry an error of usage.
+func checkReason(reason string) error {
+	s := assertion.Supersession{Reason: reason}
+	if err := s.Normalize(); err != nil {
+		return shell.Usage(err)
 	}
-	return others, nil
+	return nil
 }

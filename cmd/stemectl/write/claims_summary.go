@@ -71,7 +71,9 @@ func sayFindings(w io.Writer, findings []assertion.Finding) {
 
 func (s *assertSummary) sayOtherClaims(w io.Writer, stored *v1.AssertResponse) {
 	for _, hash := range s.corrected {
-		shell.Say(w, "It corrects the claim %s.", hash.Short())
+		if !slices.Contains(stored.Kept, hash) {
+			shell.Say(w, "It corrects the claim %s.", hash.Short())
+		}
 	}
 	for _, old := range stored.Replaced {
 		if !slices.Contains(s.corrected, old.Hash) {
@@ -108,9 +110,27 @@ func (r *retraction) say(w io.Writer, done *retracted, where string) {
 			shell.Say(w, "The source %s still says %s.", series.Quote(s.Source), statedValue(w, s))
 		}
 	}
+	if done.WhyNot != nil {
+		r.sayWhyNot(w, done, where)
+	}
 	if len(done.Texts) > 0 {
 		shell.Say(w, "These stored texts still say it: %s.", strings.Join(done.Texts, ", "))
 	}
+}
+
+// sayWhyNot tells why retracting or restoring one claim was not enough.
+func (r *retraction) sayWhyNot(w io.Writer, done *retracted, where string) {
+	if done.WhyNot.Reason != v1.ReasonStillStated {
+		sayWhyNot(w, done.WhyNot)
+		return
+	}
+	claim := &done.Claims[0]
+	line := fmt.Sprintf("stemectl retract %s %s", shell.Argument(claim.Subject), shell.Argument(claim.Predicate))
+	if r.keyFile != "" {
+		line += " --key " + shell.Argument(r.keyFile)
+	}
+	shell.Say(w, "warning: %s", done.WhyNot.Detail)
+	shell.Say(w, "To retract all your claims on the question, run: %s%s", line, where)
 }
 
 // sayOne takes the claim as it was before the command.

@@ -7,7 +7,6 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -34,6 +33,9 @@ type retracted struct {
 	StillStated []v1.StillStated `json:"still_stated,omitempty"`
 	// Texts are the ids of the texts from which the claims were extracted.
 	Texts []string `json:"texts,omitempty"`
+	// Counts and WhyNot are the node's report on a claim that was named by its hash.
+	Counts *bool      `json:"counts,omitempty"`
+	WhyNot *v1.WhyNot `json:"why_not,omitempty"`
 }
 
 func RetractCommand(a *shell.App) *cobra.Command {
@@ -79,7 +81,11 @@ keyring of the import, or an admin API key. To retract all that a source says, s
 				if err != nil {
 					return nil, err
 				}
-				return &retracted{Claims: []v1.Assertion{claim.Assertion}}, r.send(ctx, c, claim)
+				stored, err := r.send(ctx, c, claim)
+				if err != nil {
+					return nil, err
+				}
+				return &retracted{Claims: []v1.Assertion{claim.Assertion}, Counts: stored.Counts, WhyNot: stored.WhyNot}, nil
 			}, func(w io.Writer, done *retracted) { r.say(w, done, a.Where()) }, r.print)
 		},
 	}
@@ -178,7 +184,7 @@ func (r *retraction) claimsOfSource(ctx context.Context, c *client.Client, plan 
 			done.StillStated = append(done.StillStated, one)
 			continue
 		}
-		if err := r.send(ctx, c, claim); err != nil {
+		if _, err := r.send(ctx, c, claim); err != nil {
 			return err
 		}
 		done.Claims = append(done.Claims, claim.Assertion)
@@ -187,22 +193,20 @@ func (r *retraction) claimsOfSource(ctx context.Context, c *client.Client, plan 
 }
 
 // send retracts or restores a claim. An imported one is signed with the key of its source, if that is at hand.
-func (r *retraction) send(ctx context.Context, c *client.Client, claim *v1.AssertionDetail) error {
-	s := &assertion.Supersession{Superseded: claim.Hash, Type: assertion.Retracts, Reason: r.reason, Timestamp: uint64(time.Now().Unix())}
-	if r.undo {
-		s.Type = assertion.Restores
+func (r *retraction) send(ctx context.Context, c *client.Client, claim *v1.AssertionDetail) (*v1.AssertResponse, error) {
+	if err := checkReason(r.reason); err != nil {
+		return nil, err
 	}
-	if err := s.Normalize(); err != nil {
-		return shell.Usage(err)
-	}
+
 	key := r.key
 	if imported, ok := shell.SourceKey(shell.SourceOf(claim)); ok && r.keyFile == "" && assertion.AgentOf(imported) == claim.Signatures[0].AgentID {
 		key = imported
 	}
-	afterEarlier(s, claim)
-	s.Sign(key)
-	_, err := c.Supersede(ctx, s)
-	return err
+
+	if r.undo {
+		return c.RestoreClaim(ctx, key, claim.Hash, r.reason)
+	}
+	return c.RetractClaim(ctx, key, claim.Hash, r.reason)
 }
 
 func (r *retraction) print(w io.Writer, done *retracted) {
@@ -215,6 +219,7 @@ func (r *retraction) print(w io.Writer, done *retracted) {
 		shell.Row(w, label, fmt.Sprintf("%s: %s %s %s", claim.Hash.Short(), claim.Subject, claim.Predicate, shell.ValueFor(w, &claim.Object)))
 	}
 	printStillStated(w, done.StillStated, shell.Hint(w, "stemectl reopen"))
+	shell.PrintWhyNot(w, done.WhyNot)
 	if len(done.Texts) > 0 {
 		shell.Row(w, "still stated", "by the stored texts "+strings.Join(done.Texts, ", "))
 	}

@@ -39,8 +39,17 @@ func storeAndPrint(a *shell.App, cmd *cobra.Command, write writeFunc, summary, f
 	}
 	return shell.FetchAndTell(a, cmd, write, func(w io.Writer, stored *v1.AssertResponse) {
 		summary(w, stored)
+		sayWhyNot(w, shell.Unexplained(stored))
 		sayWarnings(w, stored.Warnings)
 	}, details)
+}
+
+// sayWhyNot gives the reason for which a write does not count, if there is one, and the remedy.
+func sayWhyNot(w io.Writer, why *v1.WhyNot) {
+	if why != nil {
+		shell.Say(w, "warning: %s", why.Detail)
+		shell.Say(w, "%s", shell.AsSentence(why.Fix))
+	}
 }
 
 func sayWarnings(w io.Writer, warnings []v1.NameWarning) {

@@ -2,12 +2,13 @@
 
 import json
 from collections import defaultdict
+from collections.abc import Callable
 from typing import Any
 
 import pytest
 
 from nodes import ROOT
-from stemedb import Key, Memory, source_hash
+from stemedb import InvalidError, Key, Memory, source_hash
 
 CASES = {
     f"{file.stem}: {case['name']}": case
@@ -16,18 +17,37 @@ CASES = {
 }
 
 
-def play(memory: Memory, step: dict[str, Any], texts: dict[str, str]) -> str:
+def model_of(step: dict[str, Any]) -> Callable[[Any], str] | None:
+    if replies := list(step.get("replies", ())):
+        return lambda _: replies.pop(0)
+    if "claims" in step:
+        return lambda _: json.dumps({"claims": step["claims"]})
+    return None
+
+
+def play(memory: Memory, step: dict[str, Any], texts: dict[str, str], scope: str) -> str:
     """Take one step, and return what it shows."""
     args, options = step["args"], dict(step.get("options", {}))
     match step["do"]:
         case "remember_text":
-            if "claims" in step:
-                options["model"] = lambda _: json.dumps({"claims": step["claims"]})
-            if replies := list(step.get("replies", ())):
-                options["model"] = lambda _: replies.pop(0)
-            text = memory.remember_text(*args, **options)
+            text = memory.remember_text(*args, **options, model=model_of(step))
             texts[step.get("as", "")] = text.id
             return str(text)
+        case "remember" | "correct":
+            stored = getattr(memory, step["do"])(*args, **options)
+            return "\nNote: ".join([stored["status"], *stored.get("notes", ())])
+        case "rotate":
+            successor = Key.generate()
+            body = {"agent_id": memory.key.agent_id, "successor": successor.agent_id}
+            memory._core.key = successor
+            return str(memory.client.request("POST", "/v1/admin/successions", body))
+        case "claims":
+            return "\n".join(
+                f"{each['object']['value']} {each['source_class']} {each['confidence']:g}"
+                for each in memory.client.claims(f"{scope}/{args[0]}", args[1])
+            )
+        case "answer":
+            return f"[{', '.join(sorted(each.text for each in memory.explain(*args).shown))}]"
         case "recall":
             found = memory.recall(*args, **options)
             return "\n".join([*map(str, found), *found.warnings])
@@ -46,7 +66,13 @@ def test_memory(case: str, url: str, name: str) -> None:
     texts: dict[str, str] = {}
     for number, step in enumerate(CASES[case]["steps"], 1):
         with Memory(url, key=keys[step.get("agent", "ann")], scope=name) as memory:
-            shown = play(memory, step, texts)
+            if step.get("refused"):
+                with pytest.raises(InvalidError) as refusal:
+                    play(memory, step, texts, name)
+                shown = str(refusal.value)
+            else:
+                shown = play(memory, step, texts, name)
+            keys[step.get("agent", "ann")] = memory.key
         wrong = [
             *(f"lacks {each!r}" for each in step.get("has", ()) if each not in shown),
             *(f"has {each!r}" for each in step.get("lacks", ()) if each in shown),

@@ -166,7 +166,8 @@ def test_the_spelling_in_use_is_written_and_read(url: str, name: str) -> None:
     ada, bob = (Memory(url, agent=agent, scope=name) for agent in ("ada", "bob"))
     ada.remember("North Pier", "max_depth", 7, f"Chart {name}")
     notes = bob.remember("north-pier", "Max Depth", 9, f"chart {name}")["notes"]
-    assert len(notes) == 3
+    assert len(notes) == 4
+    assert "another signing key says 7" in notes[3]
     assert notes[0] == 'using the subject "North Pier", which is another spelling of "north-pier"'
     fact = ada.explain("NORTH PIER", "max-depth")
     assert (fact.subject, len(fact.notes)) == ("North Pier", 2)
@@ -255,3 +256,11 @@ def test_an_api_key_enforces_a_scope(secured: tuple[str, str], name: str) -> Non
     assert memory.forget("user", "city") == 1
     with pytest.raises(APIError, match="out_of_scope"):
         Memory(url, scope="other", api_key=secret).explain("user", "city")
+
+
+@pytest.mark.parametrize("method", ["remember", "correct"])
+def test_the_last_word_counts_after_a_faster_clock(url: str, name: str, method: str) -> None:
+    memory = Memory(url, scope=name)
+    memory.remember("door", "code", 1, "chat", timestamp=int(time.time()) + 120)
+    assert "why_not" not in getattr(memory, method)("door", "code", 2, "chat")
+    assert memory.explain("door", "code").value == 2

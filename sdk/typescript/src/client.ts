@@ -1,10 +1,11 @@
 import { assertBatch, type Claims } from "./http/batch.js";
+import { correct } from "./http/correction.js";
 import { unlessParameterIsUnknown } from "./http/old-node.js";
 import { sourceReportOf } from "./http/source-report.js";
 import { tableLines } from "./http/table.js";
 import { type Call, type CallOptions, Transport, type TransportOptions } from "./http/transport.js";
 import { type Change, watch } from "./http/watch.js";
-import { encodeClaim, type SignedClaim } from "./signing/claim.js";
+import type { SignedClaim } from "./signing/claim.js";
 import { refuse, string } from "./signing/fields.js";
 import type { Signer } from "./signing/key.js";
 import { signSupersession, unixSeconds } from "./signing/sign.js";
@@ -68,21 +69,22 @@ export class Client {
     return assertBatch(this.#transport, claims, options);
   }
 
-  /** Stores a claim in place of up to 16 earlier ones of the same agent. All of it takes effect, or nothing. */
+  /**
+   * Stores a claim in place of up to 16 earlier ones of the same agent, all at once. If it cannot count, they stay, and
+   * `kept` lists them. Going back to a claim that was withdrawn stores a new one, so take its `hash` from the result.
+   */
   async correct(
     key: Signer,
     claim: SignedClaim & { source?: string },
     corrects: string | readonly string[],
     { reason, ...options }: ReasonOptions = {},
   ): Promise<Stored> {
-    const { source: _name, ...signed } = claim; // the name of the source is sent, but not signed
-    const by = encodeClaim(signed).hash;
-    const supersessions = [];
-    for (const hash of [corrects].flat()) {
-      const superseded = await this.expandHash(hash, options);
-      supersessions.push(await signSupersession(key, { superseded, by, type: "Replaces", reason }));
-    }
-    return this.#write("/v1/assert", supersessions.length > 0 ? { ...claim, supersessions } : claim, options);
+    const targets = [];
+    for (const hash of [corrects].flat()) targets.push(await this.expandHash(hash, options));
+
+    const result = await correct(this, { key, claim, targets, reason }, options);
+    if (options.warn !== false) this.#transport.warnings.note(result.why_not);
+    return result;
   }
 
   /** Takes one of the agent's claims out of the answers. It stays in the history. */

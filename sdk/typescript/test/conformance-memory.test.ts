@@ -16,6 +16,7 @@ interface Step {
   as?: string;
   claims?: unknown[];
   replies?: string[];
+  refused?: boolean;
   has?: string[];
   lacks?: string[];
   once?: string[];
@@ -29,11 +30,22 @@ function modelOf({ claims, replies }: Step): TextOptions["model"] {
 }
 
 /** Takes one step, and returns what it shows. */
-async function play(memory: Memory, step: Step, texts: Map<unknown, string>): Promise<string> {
+async function play(memory: Memory, step: Step, texts: Map<unknown, string>, scope: string): Promise<string> {
   const { args, options } = step;
   switch (step.do) {
     case "remember":
-      return JSON.stringify(await memory.remember(...args, options));
+    case "correct": {
+      const { status, notes = [] } = await memory[step.do](...args, options);
+      return [status, ...notes].join("\nNote: ");
+    }
+    case "claims": {
+      const { assertions } = await memory.client.query({ subject: `${scope}/${args[0]}`, predicate: args[1] });
+      return assertions.map((each) => `${each.object.value} ${each.source_class} ${each.confidence}`).join("\n");
+    }
+    case "answer": {
+      const values = (await memory.explain(args[0], args[1])).shown.map(({ text }) => text);
+      return `[${values.sort().join(", ")}]`;
+    }
     case "remember_text": {
       const { id, notes } = await memory.rememberText(args[0], { ...options, model: modelOf(step) });
       texts.set(step.as, id);
@@ -69,7 +81,16 @@ for (const file of readdirSync(folder)) {
         const { agent = "ann", has = [], lacks = [], once = [] } = step;
         const memory = memories.get(agent) ?? new Memory({ url: cluster.url, scope, key: await Key.generate() });
         memories.set(agent, memory);
-        const shown = await play(memory, step, texts);
+        if (step.do === "rotate") {
+          const key = await Key.generate();
+          const body = { agent_id: (await memory.key()).agentId, successor: key.agentId };
+          await memory.client.request("post", "/v1/admin/successions", { body });
+          memories.set(agent, new Memory({ url: cluster.url, scope, key }));
+          continue;
+        }
+
+        const played = play(memory, step, texts, scope);
+        const shown = await (step.refused ? played.then(() => assert.fail("it was not refused"), String) : played);
         const wrong = [
           ...has.filter((each) => !shown.includes(each)).map((each) => `lacks ${each}`),
           ...lacks.filter((each) => shown.includes(each)).map((each) => `has ${each}`),

@@ -153,7 +153,8 @@ test("the spelling in use is written and read", async () => {
   const [ada, ben] = [memoryOf("ada", { scope: "names" }), memoryOf("ben", { scope: "names" })];
   await ada.remember("North Pier", "max_depth", 7, "Sea Chart");
   const { notes = [] } = await ben.remember("north-pier", "Max Depth", 9, "sea_chart");
-  assert.equal(notes.length, 3);
+  assert.equal(notes.length, 4);
+  assert.match(notes[3] ?? "", /another signing key says/);
   assert.equal(notes[0], 'using the subject "North Pier", which is another spelling of "north-pier"');
   const { evidence } = await ada.explain("NORTH PIER", "max-depth");
   assert.deepEqual(

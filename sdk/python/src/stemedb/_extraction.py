@@ -85,7 +85,7 @@ class _Extraction:
             return  # the second reply has repeated it
         subject = self.scope.shown_name(claim.subject)
         stored = await self.client.correct(claim, replaces[:_MAX_CORRECTED], self.key)
-        if stored["status"] == "quarantined":
+        if stored["status"] == "quarantined" or stored.get("kept"):
             replaces = []
         for start in range(_MAX_CORRECTED, len(replaces), _MAX_CORRECTED):
             await self.client.correct(claim, replaces[start : start + _MAX_CORRECTED], self.key)
@@ -93,7 +93,7 @@ class _Extraction:
         metadata = content["source_metadata"]
         result.claims.append(
             ExtractedClaim(
-                hash=claim.hash,
+                hash=stored["hash"],
                 subject=subject,
                 predicate=claim.predicate,
                 value=claim.value,

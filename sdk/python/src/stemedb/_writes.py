@@ -5,7 +5,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any, cast
 
-from . import _batch
+from . import _batch, _correction
 from ._http import segment
 from ._reads import Reads
 from .claim import Claim, source_hash
@@ -32,14 +32,16 @@ class Writes(Reads):
     async def correct(
         self, claim: Claim, corrects: str | Sequence[str], key: Key, reason: str = ""
     ) -> AssertResponse:
-        """Sign and store a claim that replaces up to 16 of yours. All of it happens, or nothing."""
-        replacements = [
-            Supersession(await self.expand_hash(old), "Replaces", claim.hash, reason).sign(key)
-            for old in ([corrects] if isinstance(corrects, str) else corrects)
-        ]
-        body = claim.sign(key).to_json()
-        body["supersessions"] = [each.to_json() for each in replacements] or None
-        return await self._store("/v1/assert", body)
+        """Sign and store a claim that replaces up to 16 of yours, all at once.
+
+        If it cannot count, they stay, and `kept` lists them. Going back to a claim that was
+        withdrawn stores a new one, so take its `hash` from the result.
+        """
+        given = [corrects] if isinstance(corrects, str) else corrects
+        targets = [await self.expand_hash(old) for old in given]
+        result = await _correction.correct(self, claim, targets, key, reason)
+        self._cluster.warnings.note(result.get("why_not"))
+        return result
 
     async def retract(self, claim_hash: str, key: Key, reason: str = "") -> AssertResponse:
         """Take a claim of yours out of the answers. It stays in the history."""

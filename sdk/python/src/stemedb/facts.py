@@ -19,7 +19,7 @@ _LINE_BREAKS = {code: f"\\u{code:04x}" for code in (0x85, 0x2028, 0x2029)}
 class Remembered(types.AssertResponse, total=False):
     """What became of a value. For a list, `hash` is that of its first value."""
 
-    notes: list[str]  # which spellings were used instead, and which values were replaced
+    notes: list[str]  # other spellings that were used, replaced values, and why it does not count
     results: list[types.BatchResult]  # for each value of a list
 
 

@@ -1,8 +1,8 @@
 """A memory for agents that keeps track of who said what, and of who disagrees."""
 
 import time
-from collections.abc import Callable, Iterable, Mapping, Sequence
-from contextlib import aclosing, suppress
+from collections.abc import Callable, Container, Iterable, Mapping, Sequence
+from contextlib import suppress
 from datetime import datetime
 from typing import Any, ClassVar, Literal, NamedTuple, Self, Unpack, cast
 
@@ -10,13 +10,15 @@ from . import _lists, types
 from ._forget_recalled import selections
 from ._introduction import Introduction
 from ._io import blocking
+from ._last_word import LastWord
 from ._models import _asker
+from ._own_claims import OwnClaims
 from ._scope import Scope
 from .chains import Followed, _followed
 from .claim import Claim, ClaimOptions
 from .client import AsyncClient, Client, _BlockingCore
 from .entries import Supersession
-from .errors import BatchError, InvalidError
+from .errors import InvalidError
 from .facts import _PASSAGE, Explanation, Fact, Remembered, _explanation, _show
 from .forgetting import Forgotten, _Plan, _together
 from .keys import Key, _key_of_environment, default_key
@@ -25,7 +27,6 @@ from .recall import Recalled, RecallFilters, _context, _recall
 from .texts import Model, RememberedText, Text, _Turn, _Writer
 from .values import Value, object_of
 
-_MAX_CORRECTED = 16  # by one request
 _NOTHING_REPLACED = (
     "this replaced nothing: the agent's key has no other claim on the question, "
     "and the claims of other keys stay"
@@ -128,20 +129,18 @@ class AsyncMemory:
 
         This replaces what this agent said before for that source, and a value that it has drawn
         from the assistant's words. What others said stays. If the answer's `status` is
-        quarantined, a claim is hidden until somebody reviews it.
+        quarantined, a claim is hidden until somebody reviews it. If `counts` is False, `notes`
+        says why.
         """
-        listed = isinstance(value, list | tuple)
-        values = cast(Sequence[Value], value if listed else [value])
         names = await self._names(subject, predicate, source)
-        claims = [each.sign(self.key) for each in await self._next_claims(names, values, options)]
-        if listed:
-            batch = await self._inside.assert_batch(claims)
-            answer = _as_one(batch)
-            for claim, result in zip(claims, batch["results"], strict=True):
-                await self._replace_overruled(claim, result.get("overruled", []), answer, names)
-        else:
-            answer = cast(Remembered, await self._inside.assert_claim(claims[0]))
-            await self._replace_overruled(claims[0], answer.get("overruled", []), answer, names)
+        claims = self._claims(names, value, options)
+        dated = options.get("timestamp") is not None
+        word = LastWord(self._inside, self.key, claims, isinstance(value, list | tuple), dated)
+        answer = await word.store()
+
+        results: Sequence[Mapping[str, Any]] = answer.get("results") or [answer]
+        for claim, result in zip(word.claims, results, strict=True):
+            await self._replace_overruled(claim, result.get("overruled", []), answer, names)
         return await self._remembered(answer, names)
 
     async def _replace_overruled(
@@ -161,26 +160,45 @@ class AsyncMemory:
         self,
         subject: str,
         predicate: str,
-        value: Value,
+        value: Value | Sequence[Value],
         source: str,
         reason: str = "",
+        *,
+        replaces: Value | None = None,
         **options: Unpack[ClaimOptions],
     ) -> Remembered:
-        """Replace everything that this agent has said on the question.
+        """Replace everything that this agent has said on the question, also with earlier keys.
 
-        If it has said nothing, the value is stored all the same, and `notes` says so.
+        With `replaces`, only that value goes, and the rest of its list stays. `notes` names the
+        values that were dropped. If there was nothing to replace, the value is stored all the same.
+        Class and confidence default to those of the agent's last claim from this source.
+        A correction that cannot count withdraws nothing.
         """
         names = await self._names(subject, predicate, source)
-        (claim,) = await self._next_claims(names, [value], options)
-        earlier = [each for each in await self._own_hashes(names.question) if each != claim.hash]
-        answer = await self._inside.correct(claim, earlier[:_MAX_CORRECTED], self.key, reason)
-        if answer["status"] != "quarantined":
-            for each in earlier[_MAX_CORRECTED:]:
-                replacement = Supersession(each, "Replaces", claim.hash, reason)
-                await self.client.submit(replacement.sign(self.key))
-        if not earlier:
+        self._claims(names, value, options)  # refuses invalid input
+        own = await OwnClaims.read(self._inside, self._scope, names.question, self.key.agent_id)
+
+        dated = options.get("timestamp") is not None
+        if not dated and own.targets:
+            options["timestamp"] = max(int(time.time()), own.targets[0]["timestamp"])
+        if replaces is not None:
+            joined = await own.narrow_to(replaces, names.source)
+            options["source_metadata"] = {**joined, **options.get("source_metadata", {})}
+        given = cast(ClaimOptions, {k: v for k, v in options.items() if v is not None})
+        options = {**await own.inherited(names.source), **given}
+
+        claims = [own.spare(each) for each in self._claims(names, value, options)]
+        listed = isinstance(value, list | tuple)
+        targets = [old["hash"] for old in own.targets]
+        word = LastWord(self._inside, self.key, claims, listed, dated, targets, reason)
+        answer = await word.store()
+
+        kept = targets if answer["status"] == "quarantined" else answer.get("kept", [])
+        if dropped := own.dropped(claims, kept):
+            names.notes.append(f"this replaces {', '.join(dropped)}")
+        if not targets:
             names.notes.append(_NOTHING_REPLACED)
-        return await self._remembered(answer, names)
+        return await self._remembered(answer, names, named=set(targets) - set(kept))
 
     async def remember_text(
         self,
@@ -355,54 +373,30 @@ class AsyncMemory:
         ]
         return _Names((used[0], used[1]), used[2] if sources else source, notes)
 
-    async def _next_claims(
-        self, names: _Names, values: Sequence[Value], options: ClaimOptions
+    def _claims(
+        self, names: _Names, value: Value | Sequence[Value], options: ClaimOptions
     ) -> list[Claim]:
-        """Build the claims that will be this agent's newest on the question."""
+        """Build the claims of a value or a list."""
         if names.question[1] == _PASSAGE:
             problem = f"{_PASSAGE} is reserved for texts; to store a text, call remember_text"
             raise InvalidError("predicate_invalid", "predicate", problem)
+        values = cast(Sequence[Value], value if isinstance(value, list | tuple) else [value])
         values, options = _lists.marked(map(self._scope.stored_value, values), options)
+
         # Naming the agent keeps the claim its own: it could not correct one that it only co-signed.
         origin = {"source": names.source, "agent": self.key.agent_id[:12]}
-        options["source_metadata"] = {**options.get("source_metadata", {}), **origin}
+        options = {**options, "source_metadata": {**options.get("source_metadata", {}), **origin}}
+        if options.get("timestamp") is None:  # one for the whole list
+            options["timestamp"] = int(time.time())
+        return [_NamedClaim(*names.question, each, names.source, **options) for each in values]
 
-        def build() -> list[Claim]:
-            return [_NamedClaim(*names.question, each, names.source, **options) for each in values]
+    async def _remembered(
+        self, answer: Remembered, names: _Names, named: Container[str] = ()
+    ) -> Remembered:
+        """Add the notes, and drop the warnings that name a subject of another scope.
 
-        if "timestamp" in options:
-            return build()
-
-        # Going back to a value within a second would repeat an outdated claim, to no effect.
-        now, own = int(time.time()), list[types.Assertion]()
-        mine: Read = {"agent_id": self.key.agent_id, "include": "superseded", "aliases": False}
-        async with aclosing(self.client.claims(*names.question, **mine)) as earlier:
-            async for each in earlier:
-                if each["timestamp"] < now:
-                    break
-                now = each["timestamp"]
-                own.append(each)
-        options["timestamp"] = now
-        hashes = {claim.hash for claim in build()}
-        repeated = [each for each in own if each["hash"] in hashes]
-        if repeated and (repeated[0] is not own[0] or any(c.get("superseded") for c in repeated)):
-            options["timestamp"] = now + 1
-        return build()
-
-    async def _own_hashes(self, question: tuple[str, str]) -> list[str]:
-        """The agent's current claims, without those that it only co-signed later."""
-        agent_id = self.key.agent_id
-        reading: Read = {**self._scope.reading, "agent_id": agent_id}
-        return [
-            claim["hash"]
-            async for claim in self.client.claims(*question, **reading)
-            for signature in claim["signatures"]
-            if (signature["agent_id"], signature["log_index"]) == (agent_id, claim["log_index"])
-        ]
-
-    async def _remembered(self, stored: types.AssertResponse, names: _Names) -> Remembered:
-        """Add the notes, and drop the warnings that name a subject of another scope."""
-        answer = cast(Remembered, stored)
+        `named` are the hashes of the replaced claims that have a note already.
+        """
         if "warnings" in answer:
             answer["warnings"] = [
                 warning
@@ -414,27 +408,14 @@ class AsyncMemory:
             f"this replaces {_show(self._scope.shown_value(each['object']))}, "
             "which the same source gave before"
             for each in answer.get("replaced", ())
+            if each["hash"] not in named
         ]
+        why = answer.get("why_not")
+        if why and why["reason"] != "later_date":
+            names.notes.append(f"{why['detail']}; {why['fix']}")
         if notes := names.notes + replaced + await self._introduction.make(self.client, self.key):
             answer["notes"] = notes
         return answer
-
-
-def _as_one(batch: types.BatchResponse) -> Remembered:
-    """Report on the claims of a list as on a single one."""
-    results = batch["results"]
-    for result in results:
-        if result["status"] == "refused":
-            why = f"{result['code']}: {result.get('detail')}; {result.get('fix')}"
-            raise BatchError(f"value {result['line']} of the list was refused: {why}", results)
-    statuses = {result["status"] for result in results}
-    status = next(s for s in ("quarantined", "created", "cosigned", "exists") if s in statuses)
-    answer: dict[str, Any] = {**results[0], "status": status, "index": batch["index"]}
-    del answer["line"]
-    for name in ("findings", "replaced", "overruled"):
-        if merged := [each for result in results for each in cast(Any, result).get(name, ())]:
-            answer[name] = merged
-    return cast(Remembered, {**answer, "results": results})
 
 
 class _BlockingMemory(AsyncMemory):

@@ -79,7 +79,7 @@ async function storeClaim({ client, scope, key }: Author, draft: Schemas["Extrac
   const repeated = result.claims.some((each) => each.hash === hash); // by the second reply
   if (repeated && replaces.length === 0) return;
   const stored = await client.correct(key, claim, replaces.slice(0, MAX_CORRECTED_AT_ONCE));
-  const replaced = stored.status === "quarantined" ? [] : replaces;
+  const replaced = stored.status === "quarantined" || stored.kept ? [] : replaces;
   for (let start = MAX_CORRECTED_AT_ONCE; start < replaced.length; start += MAX_CORRECTED_AT_ONCE) {
     await client.correct(key, claim, replaced.slice(start, start + MAX_CORRECTED_AT_ONCE));
   }
@@ -87,7 +87,7 @@ async function storeClaim({ client, scope, key }: Author, draft: Schemas["Extrac
   noteFindings(`the claim on ${JSON.stringify(subject)} ${JSON.stringify(predicate)}`, stored, result);
   const { denies, quote } = assertion.source_metadata ?? {};
   result.claims.push({
-    hash,
+    hash: stored.hash,
     subject,
     predicate,
     value: scope.shownValue(assertion.object),

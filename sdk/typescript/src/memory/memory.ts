@@ -1,7 +1,6 @@
 import { defaultKey, PrivateNode, setting } from "#platform";
 import { Client, type ClientOptions } from "../client.js";
-import { BatchError, StemeDBError } from "../errors.js";
-import { encodeClaim, type SignedClaim } from "../signing/claim.js";
+import type { NamedClaim } from "../http/correction.js";
 import { refuse } from "../signing/fields.js";
 import type { Signer } from "../signing/key.js";
 import { markList } from "../signing/list.js";
@@ -14,7 +13,9 @@ import { Explanation, type Fact, PASSAGE, show } from "./facts.js";
 import { forgetRecalled } from "./forget-recalled.js";
 import { type ForgetOptions, type Forgotten, forget } from "./forgetting.js";
 import { DEFAULT_AGENT, Introduction } from "./introduction.js";
+import { storeLastWord } from "./last-word.js";
 import { askerOf, type ChatModel, type Model } from "./model.js";
+import { OwnClaims } from "./own-claims.js";
 import { type ContextOptions, context, type Recalled, type RecallOptions, recall } from "./recall.js";
 import { type Question, Scope } from "./scope.js";
 import type { RememberedText } from "./text-result.js";
@@ -42,7 +43,7 @@ export type RememberOptions = Omit<ClaimDraft, "subject" | "predicate" | "value"
 
 /** What became of a value. For a list, `hash` is that of its first value. */
 export type Remembered = Schemas["AssertResponse"] & {
-  /** Which spellings were used instead, and which values were replaced. */
+  /** Which spellings were used instead, which values were replaced, and why the value does not count. */
   notes?: string[];
   /** For each value of a list. */
   results?: Schemas["BatchResult"][];
@@ -57,7 +58,6 @@ interface Names {
 
 type ForgetArguments = ForgetOptions & { value?: Value; report?: boolean };
 
-const MAX_CORRECTED_AT_ONCE = 16;
 const NOTHING_REPLACED =
   "this replaced nothing: the agent's key has no other claim on the question, and the claims of other keys stay";
 
@@ -118,7 +118,7 @@ export class Memory {
   /**
    * Signs and stores that `source` gives this value, or all values of a list. This replaces what this agent said before
    * for that source, and a value that it has drawn from the assistant's words. What others said stays. If the status
-   * of the answer is `quarantined`, a claim is hidden until somebody reviews it.
+   * of the answer is `quarantined`, a claim is hidden until somebody reviews it. If `counts` is false, `notes` says why.
    */
   async remember(
     subject: string,
@@ -128,11 +128,9 @@ export class Memory {
     options?: RememberOptions,
   ): Promise<Remembered> {
     const names = await this.#names(subject, predicate, source);
-    const claims = await this.#nextClaims(names, Array.isArray(value) ? value : [value as Value], options);
-    const named = claims.map((claim) => withSourceName(claim, names));
-    const answer: Remembered = Array.isArray(value)
-      ? asOne(await this.#inside.assertBatch(named))
-      : await this.#inside.assert(named[0] as SignedClaim);
+    const claims = await this.#claims(names, value, options);
+    const dated = options?.timestamp !== undefined;
+    const answer = await storeLastWord(await this.#author(), { claims, listed: Array.isArray(value), dated });
     await this.#replaceOverruled(answer, names);
     return this.#remembered(answer, names);
   }
@@ -149,32 +147,43 @@ export class Memory {
     }
   }
 
-  /** Replaces everything that this agent has said on the question. If that is nothing, `notes` says so. */
+  /**
+   * Replaces everything that this agent has said on the question, also with earlier keys. With `replaces`, only that
+   * value goes, and the rest of its list stays. `notes` names the values that were dropped, or says that there were
+   * none. Class and confidence default to those of the agent's last claim from this source. A correction that cannot
+   * count withdraws nothing.
+   */
   async correct(
     subject: string,
     predicate: string,
-    value: Value,
+    value: Value | readonly Value[],
     source: string,
-    { reason, ...options }: RememberOptions & { reason?: string } = {},
+    { reason, replaces, ...options }: RememberOptions & { reason?: string; replaces?: Value } = {},
   ): Promise<Remembered> {
     const names = await this.#names(subject, predicate, source);
-    const key = await this.key();
-    const [claim] = (await this.#nextClaims(names, [value], options)) as [SignedClaim];
-    const by = encodeClaim(claim).hash;
-    const earlier = (await this.#ownHashes(names.question)).filter((hash) => hash !== by);
-    const answer = await this.#inside.correct(
-      key,
-      withSourceName(claim, names),
-      earlier.slice(0, MAX_CORRECTED_AT_ONCE),
-      { reason },
-    );
-    if (answer.status !== "quarantined") {
-      for (const superseded of earlier.slice(MAX_CORRECTED_AT_ONCE)) {
-        await this.client.supersede(await signSupersession(key, { superseded, by, type: "Replaces", reason }));
-      }
+    const author = await this.#author();
+    const own = await OwnClaims.read(author, names.question);
+
+    const dated = options.timestamp !== undefined;
+    options.timestamp ??= Math.max(unixSeconds(), own.newest);
+    if (replaces !== undefined) {
+      options.source_metadata = { ...(await own.narrowTo(replaces, names.source)), ...options.source_metadata };
     }
-    if (earlier.length === 0) names.notes.push(NOTHING_REPLACED);
-    return this.#remembered(answer, names);
+    const last = await own.lastFrom(names.source);
+    options.source_class ??= last?.source_class;
+    options.confidence ??= last?.confidence;
+
+    const claims: NamedClaim[] = [];
+    for (const claim of await this.#claims(names, value, options)) claims.push(await own.spare(claim));
+    const corrects = own.hashes;
+    const answer = await storeLastWord(author, { claims, listed: Array.isArray(value), dated, corrects, reason });
+
+    const kept = answer.status === "quarantined" ? corrects : (answer.kept ?? []);
+    const dropped = own.dropped(claims, kept);
+    if (dropped.length > 0) names.notes.push(`this replaces ${dropped.join(", ")}`);
+    if (corrects.length === 0) names.notes.push(NOTHING_REPLACED);
+    const withdrawn = corrects.filter((hash) => !kept.includes(hash));
+    return this.#remembered(answer, names, withdrawn);
   }
 
   /**
@@ -316,89 +325,44 @@ export class Memory {
     return { question: used, source: found.sources[0]?.use ?? source, notes };
   }
 
-  /** Signs the claims that will be this agent's newest on the question. */
-  async #nextClaims(
+  /** Signs the claims of a value or a list. They carry the name of their source, which answers then show. */
+  async #claims(
     { question, source }: Names,
-    list: readonly Value[],
+    given: Value | readonly Value[],
     options: RememberOptions = {},
-  ): Promise<SignedClaim[]> {
+  ): Promise<NamedClaim[]> {
     if (question.predicate === PASSAGE) {
       refuse("predicate_invalid", "predicate", `${PASSAGE} is reserved for texts; to store a text, call rememberText`);
     }
     const key = await this.key();
+    const list: readonly Value[] = Array.isArray(given) ? given : [given];
     const stored = list.map((value) => this.#scope.storedValue(value));
     const { values, metadata } = markList(stored, options.source_metadata);
     const draft = {
       ...options,
       ...question,
       source,
+      timestamp: options.timestamp ?? unixSeconds(),
       // Naming the agent keeps the claim its own: it could not correct one that it only co-signed.
       source_metadata: { ...metadata, source, agent: key.agentId.slice(0, 12) },
     };
-    const sign = (timestamp: Date | number) =>
-      Promise.all(values.map((value) => signClaim(key, { ...draft, value, timestamp })));
-    if (options.timestamp !== undefined) return sign(options.timestamp);
-
-    // Going back to a value within a second would repeat an outdated claim, to no effect.
-    let now = unixSeconds();
-    const own: Schemas["Assertion"][] = [];
-    const mine = { ...question, agent_id: key.agentId, include: "superseded", aliases: false };
-    for await (const claim of this.client.all(mine)) {
-      if (claim.timestamp < now) break;
-      now = claim.timestamp;
-      own.push(claim);
-    }
-    const claims = await sign(now);
-    const hashes = new Set(claims.map((claim) => encodeClaim(claim).hash));
-    const repeated = own.filter(({ hash }) => hashes.has(hash));
-    const outdated = repeated.length > 0 && (repeated[0] !== own[0] || repeated.some(({ superseded }) => superseded));
-    return outdated ? sign(now + 1) : claims;
+    return Promise.all(values.map(async (value) => ({ ...(await signClaim(key, { ...draft, value })), source })));
   }
 
-  /** The agent's current claims, without those that it only co-signed later. */
-  async #ownHashes(question: Question): Promise<string[]> {
-    const { agentId } = await this.key();
-    const hashes = [];
-    for await (const claim of this.client.all({ ...question, ...this.#scope.reading, agent_id: agentId })) {
-      const signature = claim.signatures.find(({ agent_id }) => agent_id === agentId);
-      if (signature?.log_index === claim.log_index) hashes.push(claim.hash);
-    }
-    return hashes;
-  }
-
-  /** Adds the notes, and drops the warnings that name a subject of another scope. */
-  async #remembered(answer: Remembered, names: Names): Promise<Remembered> {
+  /**
+   * Adds the notes, and drops the warnings that name a subject of another scope.
+   * @param named the hashes of the replaced claims that have a note already
+   */
+  async #remembered(answer: Remembered, names: Names, named: readonly string[] = []): Promise<Remembered> {
     answer.warnings &&= answer.warnings.filter(
       ({ field, existing }) => field !== "subject" || existing.every((name) => this.#scope.contains(name)),
     );
-    const replaced = (answer.replaced ?? []).map(
-      ({ object }) => `this replaces ${show(this.#scope.shownValue(object))}, which the same source gave before`,
-    );
+    const replaced = (answer.replaced ?? [])
+      .filter(({ hash }) => !named.includes(hash))
+      .map(({ object }) => `this replaces ${show(this.#scope.shownValue(object))}, which the same source gave before`);
+    const why = answer.why_not;
+    if (why && why.reason !== "later_date") names.notes.push(`${why.detail}; ${why.fix}`);
     const notes = [...names.notes, ...replaced, ...(await this.#introduction.make(this.client, await this.key()))];
     return notes.length > 0 ? { ...answer, notes } : answer;
   }
-}
-
-/** A claim to send with the name of its source, which answers then show. */
-const withSourceName = (claim: SignedClaim, { source }: Names) => ({ ...claim, source });
-
-/** Reports on the claims of a list as on a single one. */
-function asOne({ results, index }: Schemas["BatchResponse"]): Remembered {
-  const refused = results.find(({ status }) => status === "refused");
-  if (refused) {
-    const { line, code = "refused", detail, fix } = refused;
-    const error = new BatchError(results, new StemeDBError(code, `${detail}; ${fix}`));
-    error.message = `value ${line} of the list was refused: ${code}: ${detail}; ${fix}`;
-    throw error;
-  }
-  const { hash = "", warnings, hint } = results[0] ?? {};
-  const statuses = ["quarantined", "created", "cosigned"] as const;
-  const status = statuses.find((wanted) => results.some(({ status }) => status === wanted)) ?? "exists";
-  const answer: Remembered = { hash, status, index, results, ...(warnings && { warnings }), ...(hint && { hint }) };
-  for (const { findings, replaced, overruled } of results) {
-    if (findings) answer.findings = [...(answer.findings ?? []), ...findings];
-    if (replaced) answer.replaced = [...(answer.replaced ?? []), ...replaced];
-    if (overruled) answer.overruled = [...(answer.overruled ?? []), ...overruled];
-  }
-  return answer;
 }

@@ -1,0 +1,176 @@
+// What an agent has said on a question, and which of it a correction takes back.
+import type { Client } from "../client.js";
+import { COMPLETE, EVENT, hashOf, LIST, type NamedClaim, withEvent } from "../http/correction.js";
+import { sourceHash } from "../signing/claim.js";
+import { refuse } from "../signing/fields.js";
+import { normalObject, type ObjectValue, type Value } from "../signing/value.js";
+import type { Schemas } from "../types.js";
+import type { Author } from "./author.js";
+import { show } from "./facts.js";
+import type { Question } from "./scope.js";
+
+type Stored = Schemas["Assertion"];
+type Statement = Pick<NamedClaim, "object" | "source_metadata">;
+
+const ALSO = "stemedb:also:";
+const APART = "stemedb:apart:";
+
+/** The claims that one correction withdraws, newest first. */
+export class OwnClaims {
+  readonly #author: Author;
+  readonly #question: Question;
+  #targets: Stored[];
+
+  private constructor(author: Author, question: Question, targets: Stored[]) {
+    this.#author = author;
+    this.#question = question;
+    this.#targets = targets;
+  }
+
+  /** Begins with all claims of a key and its predecessors, except those that they co-signed later. */
+  static async read(author: Author, question: Question): Promise<OwnClaims> {
+    const { client, scope, key } = author;
+    const claims: Stored[] = [];
+    for await (const claim of client.all({ ...question, ...scope.reading, agent_id: key.agentId })) claims.push(claim);
+
+    const keys = [key.agentId];
+    if (!claims.every((claim) => signedFirst(claim, keys))) keys.push(...(await predecessors(client, key.agentId)));
+
+    const own = claims.filter((claim) => signedFirst(claim, keys));
+    return new OwnClaims(author, question, own);
+  }
+
+  /** The date of the newest target, or 0. */
+  get newest(): number {
+    return this.#targets[0]?.timestamp ?? 0;
+  }
+
+  /**
+   * Keeps the claims with one value, and the outdated ones that would count again without them. Returns the metadata
+   * with which a value from `source` takes its place in a list.
+   */
+  async narrowTo(value: Value, source: string): Promise<Record<string, string>> {
+    const { client, scope } = this.#author;
+    const wanted = normalObject(scope.storedValue(value));
+    const { resolution } = await client.query({ ...this.#question, ...scope.reading, lens: "default", limit: 1 });
+    const many = resolution?.explanation.many ?? false;
+
+    const named: Stored[] = [];
+    const rest: Stored[] = [];
+    const outdated: Stored[] = [];
+    for (const old of this.#targets) {
+      const outdates = (newer: Stored) => takesPlaceOf(newer, old, many);
+      if (rest.some(outdates)) continue; // it stays in the history
+      if (named.some(outdates)) outdated.push(old);
+      else if (equal(old.object, wanted)) named.push(old);
+      else rest.push(old);
+    }
+
+    if (named.length === 0) {
+      const current = [...new Set(rest.map((old) => this.#text(old)))].join(", ") || "none";
+      const detail = `${this.#text({ object: wanted })} is not one of the agent's current values: ${current}`;
+      refuse("object_invalid", "replaces", detail);
+    }
+    this.#targets = [...named, ...outdated];
+    return listToJoin(named, sourceHash(source));
+  }
+
+  /** The claim whose class and confidence a correction from a source inherits. */
+  async lastFrom(source: string): Promise<Stored | undefined> {
+    const source_hash = sourceHash(source);
+    const hasSource = (old: Stored) => old.source_hash === source_hash;
+    const target = this.#targets.find(hasSource);
+    if (target) return target;
+
+    const { client, scope, key } = this.#author;
+    const mine = { ...this.#question, ...scope.reading, agent_id: key.agentId, source_hash };
+    const { assertions } = await client.query({ ...mine, include: "superseded", limit: 1 });
+    return assertions.find(hasSource); // a text only shares the name
+  }
+
+  /**
+   * Leaves a claim standing that the correction only repeats, and returns it as it is stored. That may be with the
+   * event mark of a correction back.
+   */
+  async spare(claim: NamedClaim): Promise<NamedClaim> {
+    for (const old of this.#targets.filter(({ object }) => equal(object, claim.object))) {
+      const event = old.source_metadata?.[EVENT];
+      const same = typeof event === "string" ? await withEvent(this.#author.key, claim, event) : claim;
+      if (hashOf(same) === old.hash) {
+        this.#targets = this.#targets.filter((each) => each !== old);
+        return same;
+      }
+    }
+    return claim;
+  }
+
+  get hashes(): string[] {
+    return this.#targets.map(({ hash }) => hash);
+  }
+
+  /** Names what the withdrawn claims stated, and the new ones do not. */
+  dropped(claims: readonly NamedClaim[], kept: readonly string[]): string[] {
+    const stated = new Set(claims.map((claim) => this.#text(claim)));
+    const withdrawn = this.#targets.filter(({ hash }) => !kept.includes(hash)).map((old) => this.#text(old));
+    return [...new Set(withdrawn)].filter((text) => !stated.has(text));
+  }
+
+  #text({ object, source_metadata }: Statement): string {
+    const { denies, valid_from, valid_until } = source_metadata ?? {};
+    let text = show(this.#author.scope.shownValue(object));
+    if (valid_from) text += ` from ${show(String(valid_from))}`;
+    if (valid_until) text += ` until ${show(String(valid_until))}`;
+    return denies === true ? `not ${text}` : text;
+  }
+}
+
+async function predecessors(client: Client, agentId: string): Promise<string[]> {
+  const keys: string[] = [];
+  let cursor: string | undefined;
+  do {
+    const page = await client.request("get", "/v1/signing-keys", { query: { agent_id: agentId, cursor } });
+    for (const { agent_id } of page.keys) {
+      if (agent_id === agentId) return keys; // they come from the first to the last
+      keys.push(agent_id);
+    }
+    cursor = page.next_cursor;
+  } while (cursor);
+  return keys;
+}
+
+function signedFirst({ signatures }: Stored, keys: readonly string[]): boolean {
+  return signatures.some(
+    ({ agent_id, log_index }) => keys.includes(agent_id) && log_index === signatures[0]?.log_index,
+  );
+}
+
+function equal(a: ObjectValue, b: ObjectValue): boolean {
+  return a.type === b.type && a.value === b.value;
+}
+
+function listOf(claim: Stored): string {
+  const mark = claim.source_metadata?.[LIST];
+  return typeof mark === "string" ? mark : "";
+}
+
+/** Whether a signer's newer claim has made an older one a previous value. */
+function takesPlaceOf(newer: Stored, older: Stored, many: boolean): boolean {
+  const says = newer.source_metadata ?? {};
+  const said = older.source_metadata ?? {};
+  if (newer.source_hash !== older.source_hash || (many && says[COMPLETE] !== true)) return false;
+  if (says.denies === true || said.denies === true) return false;
+  if (says.valid_from !== said.valid_from || says.valid_until !== said.valid_until) return false;
+
+  const marks = [listOf(newer), listOf(older)];
+  if (marks.some((mark) => mark.startsWith(APART) || mark.startsWith(ALSO))) return false;
+  return marks[0] === "" || marks[0] !== marks[1];
+}
+
+function listToJoin(replaced: readonly Stored[], source: string): Record<string, string> {
+  const listed = replaced.filter(listOf);
+  const same = listed.find(({ source_hash }) => source_hash === source);
+  if (same) return { [LIST]: listOf(same) };
+
+  const other = listed.at(-1);
+  return other ? { [LIST]: ALSO + other.hash.slice(0, 12) } : {};
+}
