@@ -86,11 +86,38 @@ func explainValue(err error) string {
 		return err.Error()
 	}
 	flag := invalid.GetFlag()
-	advice := Advice(invalid.Unwrap(), flag.Value.Type())
+	advice := Advice(causeOf(invalid), flag.Value.Type())
 	if advice == "" {
 		return err.Error()
 	}
 	return fmt.Sprintf("--%s cannot be %.60q: %s", flag.Name, invalid.GetValue(), advice)
+}
+
+// causeOf returns why a flag's value was refused. For numbers, booleans and durations, pflag replaces the
+// error of Go's parser by a sentence, which does not tell a malformed number from one that is out of range.
+func causeOf(invalid *pflag.InvalidValueError) error {
+	cause := invalid.Unwrap()
+	if !strings.HasPrefix(cause.Error(), "must be ") {
+		return cause
+	}
+
+	var err error
+	switch strings.TrimRight(invalid.GetFlag().Value.Type(), "0123456789") {
+	case "int":
+		_, err = strconv.ParseInt(invalid.GetValue(), 0, 64)
+	case "uint":
+		_, err = strconv.ParseUint(invalid.GetValue(), 0, 64)
+	case "float":
+		_, err = strconv.ParseFloat(invalid.GetValue(), 64)
+	case "bool", "duration":
+		return strconv.ErrSyntax
+	default:
+		return cause
+	}
+	if err == nil { // it fits 64 bits, but not the flag
+		return strconv.ErrRange
+	}
+	return err
 }
 
 // FlagsAsGiven returns those of some flags that were given, for a command that is printed as advice.
