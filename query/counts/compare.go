@@ -59,6 +59,8 @@ func (h *history) differenceOf(s *statement, said []voice) (d difference) {
 		own := slices.Contains(s.agents, v.agent)
 		contradicts := written[means.opposite()]
 		switch {
+		case written[means] && own && s.mustBeNewest() && s.dateOf(v.claim) > s.oldest.Timestamp:
+			d.newer = append(d.newer, v)
 		case written[means]:
 			if own {
 				delete(unsaid, means)
@@ -101,7 +103,8 @@ func (s *statement) isInList(c *claim) bool {
 func (h *history) newerClaims(s *statement, relevant []*claim, own bool) (newer []voice) {
 	for _, c := range relevant {
 		later := c.newerThan(s.oldest) || s.dateOf(c) > s.oldest.Timestamp
-		if !later || s.isInList(c) || h.meaningOf(c) == h.meaningOf(s.oldest) {
+		repeats := len(s.claims) == 1 && h.meaningOf(c) == h.meaningOf(s.oldest) // one value of a list does replace the list
+		if !later || s.isInList(c) || repeats {
 			continue
 		}
 		for _, agent := range c.agents {
@@ -127,6 +130,10 @@ func (s *statement) dateOf(c *claim) uint64 {
 func (s *statement) isDated(now uint64) bool {
 	return s.oldest.Timestamp+assertion.MaxFutureSeconds < now && s.oldest.Event() == ""
 }
+
+// mustBeNewest reports whether a claim with a later date is in the statement's way even if it has the same value. That
+// holds for a writer's undated values. Otherwise their confidence would be lost, and so would their order among retries.
+func (s *statement) mustBeNewest() bool { return s.oldest.complete && s.oldest.Event() != "" }
 
 // wasStoredBefore reports whether all of the statement was committed before another claim.
 func (s *statement) wasStoredBefore(other voice) bool {

@@ -76,6 +76,9 @@ func TestReasons(t *testing.T) {
 		{"one", "x+y+z|x+y", "ok; ok"},
 		{"one", "x list=1|y list=1", "ok"},
 		{"one", "x+y at=20|x", "slower_clock y @20"},
+		{"one", "x at=20|x+y", "slower_clock x @20; slower_clock x @20"},
+		{"one", "x at=20|x complete", "ok"},
+		{"one", "x at=20|x complete event=1", "slower_clock x @20"},
 		{"many", "x|y", "ok"},
 		{"many", "x by=ben|y", "ok"},
 		{"many", "x+y+z|x+y", "values_remain z; values_remain z"},
@@ -234,7 +237,8 @@ func TestAResultAgreesWithTheAnswer(t *testing.T) {
 				right = slices.Contains(stated, values)
 			}
 			statesNow := claims[0].Qualifiers().HoldsAt(now) && !claims[0].Qualifiers().Denies
-			mayBeRightByChance := oddity == "by=ben" || strings.Contains(got, "retracted")
+			isBehindItsOwnValue := claims[0].Event() != "" && strings.Contains(got, "slower_clock")
+			mayBeRightByChance := oddity == "by=ben" || strings.Contains(got, "retracted") || isBehindItsOwnValue
 			if statesNow && (!told && !right || told && right && !mayBeRightByChance) {
 				t.Fatalf("%s, %s after %q: %q, and the source says %q", f.subject, predicate, requests, got, stated)
 			}
