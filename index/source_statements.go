@@ -13,7 +13,8 @@ import (
 
 // SourceOutline bounds the different statements of a source on a question, and says whether a claim on the
 // question may be complete. It reads no claim. Like CountAgentValues, it may tell of a newer state than the view's.
-func (v *View) SourceOutline(q assertion.Question, source assertion.Hash) (statements int, mayBeComplete bool, _ error) {
+// With repetitions, it tells of more than one statement if a value may have several claims.
+func (v *View) SourceOutline(q assertion.Question, source assertion.Hash, repetitions bool) (statements int, mayBeComplete bool, _ error) {
 	if v.known != nil || v.recounting() {
 		return math.MaxInt, true, nil
 	}
@@ -24,7 +25,15 @@ func (v *View) SourceOutline(q assertion.Question, source assertion.Hash) (state
 
 	statements = int(state.qualified)
 	if state.inline || state.id == (seq{}) {
-		return statements + int(state.inlineList.statements(source)), true, nil
+		if !repetitions {
+			return statements + int(state.inlineList.statements(source)), true, nil
+		}
+		for e := range state.inlineList.entries {
+			if e.source() == nameTag(source[:]) {
+				statements++
+			}
+		}
+		return statements, true, nil
 	}
 
 	mayBeComplete = state.composition.complete != 0 || state.qualified > 0
@@ -36,7 +45,14 @@ func (v *View) SourceOutline(q assertion.Question, source assertion.Hash) (state
 		return 0, false, err
 	}
 	record, err := decodeSource(raw)
-	return statements + int(max(record.kept, 1)), mayBeComplete, v.db.checkCorruption(err)
+	if err != nil {
+		return 0, false, v.db.checkCorruption(err)
+	}
+
+	if repetitions && record.kept > 0 {
+		statements++
+	}
+	return statements + int(max(record.kept, 1)), mayBeComplete, nil
 }
 
 // SourceRetracted reports whether the source of a claim is retracted. The claim need not be stored.

@@ -138,7 +138,8 @@ type SumView interface {
 // SourceView reads what one source says on a question, without the claims of others or its whole history.
 type SourceView interface {
 	// SourceOutline bounds the different statements of a source, and says whether a claim may be complete.
-	SourceOutline(q assertion.Question, source assertion.Hash) (statements int, mayBeComplete bool, err error)
+	// With repetitions, it tells of more than one statement if a value may have several claims.
+	SourceOutline(q assertion.Question, source assertion.Hash, repetitions bool) (statements int, mayBeComplete bool, err error)
 	// SourceRetracted reports whether the source of a claim is retracted. The claim need not be stored.
 	SourceRetracted(a *assertion.Assertion) (bool, error)
 	// WalkQualified visits the visible claims of all sources that have a period or a denial, newest first, until

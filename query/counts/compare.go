@@ -59,7 +59,7 @@ func (h *history) differenceOf(s *statement, said []voice) (d difference) {
 		own := slices.Contains(s.agents, v.agent)
 		contradicts := written[means.opposite()]
 		switch {
-		case written[means] && own && s.mustBeNewest() && s.dateOf(v.claim) > s.oldest.Timestamp:
+		case written[means] && own && s.dateOf(v.claim) > s.oldest.Timestamp && mustBeNewest(&s.oldest.Assertion):
 			d.newer = append(d.newer, v)
 		case written[means]:
 			if own {
@@ -131,9 +131,9 @@ func (s *statement) isDated(now uint64) bool {
 	return s.oldest.Timestamp+assertion.MaxFutureSeconds < now && s.oldest.Event() == ""
 }
 
-// mustBeNewest reports whether a claim with a later date is in the statement's way even if it has the same value. That
+// mustBeNewest reports whether a claim with a later date is in the way of a, even if it has the same value. That
 // holds for a writer's undated values. Otherwise their confidence would be lost, and so would their order among retries.
-func (s *statement) mustBeNewest() bool { return s.oldest.complete && s.oldest.Event() != "" }
+func mustBeNewest(a *assertion.Assertion) bool { return a.Complete() && a.Event() != "" }
 
 // wasStoredBefore reports whether all of the statement was committed before another claim.
 func (s *statement) wasStoredBefore(other voice) bool {

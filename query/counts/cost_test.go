@@ -19,6 +19,8 @@ func shapes() []shape {
 	return []shape{
 		{"counts, a new question", "one", "x on=s%d"},
 		{"counts, a restated value", "one", "x event=%d"},
+		{"counts, a new question from a writer", "one", "x complete event=1 on=s%d"},
+		{"counts, a restated value from a writer", "one", "x complete event=%d"},
 		{"counts, a new value", "one", "v%d"},
 		{"counts, a restated list of three", "one", "x+y+z event=%d"},
 		{"counts, one more of many values", "many", "v%d"},

@@ -179,7 +179,7 @@ func (r *historyReader) readValues(q assertion.Question) error {
 	source := r.oldest.SourceHash
 	if !r.mayBeComplete {
 		var err error
-		if _, r.mayBeComplete, err = r.view.SourceOutline(q, source); err != nil {
+		if _, r.mayBeComplete, err = r.view.SourceOutline(q, source, false); err != nil {
 			return err
 		}
 	}

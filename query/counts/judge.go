@@ -180,7 +180,7 @@ func (j *judge) isAlone(line Line) (bool, error) {
 		return false, nil
 	}
 
-	statements, _, err := j.r.View.SourceOutline(questionOf(a), a.SourceHash)
+	statements, _, err := j.r.View.SourceOutline(questionOf(a), a.SourceHash, mustBeNewest(a))
 	if err != nil {
 		return false, err
 	}

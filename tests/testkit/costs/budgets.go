@@ -80,6 +80,8 @@ func budgets() []Budget {
 		// query/counts: whether a write counts, after any number of updates.
 		{"counts, a new question", KeysRead, 0},
 		{"counts, a restated value", KeysRead, 0},
+		{"counts, a new question from a writer", KeysRead, 0},
+		{"counts, a restated value from a writer", KeysRead, 0},
 		{"counts, a new value", KeysRead, 7},
 		{"counts, a restated list of three", KeysRead, 15},
 		{"counts, one more of many values", KeysRead, 13},
