@@ -271,3 +271,15 @@ func (p *publisher) deleteStageKeys() (done bool, err error) {
 	p.Cursor, p.head.work.Stages = stageCursor{}, p.head.work.Stages-1
 	return true, errors.Join(err, p.readable.Delete(lookup(aboutUnfinished, p.ID[:]), nil))
 }
+
+// noteMade keeps which stage and which job an alias, a description or an edition came with.
+func (p *publisher) noteMade(e assertion.Entry, at seq) error {
+	if step, ok := e.(*assertion.ImportStep); e.Kind() == assertion.KindAssertion || ok && step.Action != assertion.ImportEdition {
+		return nil
+	}
+	err := errors.Join(p.setLookup(lookup(aboutMaker, at[:]), p.ID[:]), p.setLookup(lookup(aboutMade, p.ID[:], at[:]), nil))
+	if p.Job.IsZero() {
+		return err
+	}
+	return errors.Join(err, p.setLookup(lookup(aboutMade, p.Job[:], at[:]), nil))
+}

@@ -92,18 +92,6 @@ func (v *View) SentClaims(id assertion.Hash, after assertion.Position, visit fun
 	})
 }
 
-// noteMade keeps which stage and which job an alias, a description or an edition came with.
-func (p *publisher) noteMade(e assertion.Entry, at seq) error {
-	if step, ok := e.(*assertion.ImportStep); e.Kind() == assertion.KindAssertion || ok && step.Action != assertion.ImportEdition {
-		return nil
-	}
-	err := errors.Join(p.setLookup(lookup(aboutMaker, at[:]), p.ID[:]), p.setLookup(lookup(aboutMade, p.ID[:], at[:]), nil))
-	if p.Job.IsZero() {
-		return err
-	}
-	return errors.Join(err, p.setLookup(lookup(aboutMade, p.Job[:], at[:]), nil))
-}
-
 // WalkImportRecords visits the aliases, descriptions and editions that an import has stored after a position, until
 // visit returns false. Given the id of a job, it visits those that the job owns now.
 func (v *View) WalkImportRecords(id assertion.Hash, after assertion.Position, visit func(cluster.ImportRecord) (bool, error)) error {
