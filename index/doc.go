@@ -24,7 +24,8 @@
 //     view can therefore show what was known at any committed_at (known_at.go), and the feed is a
 //     plain walk (feed.go). Followers of the log read it without decoding the claims (feed_items.go).
 //   - The steps of imports, by which editions withdraw claims and imports are undone
-//     (import_writes.go). Each team has its own editions of a source (editions.go).
+//     (import_writes.go). Each team has its own editions of a source (editions.go). Who may take a
+//     step, and what it does to a claim, is decided apart from the storage (import_rules.go).
 //   - Which claims are imported, so that they do not fade by default (imported_claims.go).
 //     What they add to the sums is found when those are read (support_imported.go).
 //   - Administrative acts (acts.go), which the digest and the feed leave out.

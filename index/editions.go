@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"errors"
+	"math"
 	"slices"
 	"strings"
 
@@ -28,9 +29,13 @@ func teamEditionsPrefix(about byte, source assertion.Hash, team string) []byte {
 
 // eachTeam visits the teams that may have editions of a source, the empty one first.
 func (d *DB) eachTeam(r pebble.Reader, source assertion.Hash, visit func(team string) error) error {
-	if err := visit(""); err != nil || d.used.lacks(aboutTeam) {
+	if err := visit(""); err != nil {
 		return err
 	}
+	if d.used.lacks(aboutTeam) {
+		return nil
+	}
+
 	prefix := lookup(aboutTeam, source[:], []byte{aboutEdition})
 	return d.walkGroups(r, prefix, seqLen, func(k, _ []byte) (bool, error) {
 		return true, visit(string(k[len(prefix) : len(k)-seqLen-len(zero)]))
@@ -46,28 +51,47 @@ func (v *View) Editions(source assertion.Hash, until uint64) (editions assertion
 	if held, ok := v.editions[source]; ok && held.until == until {
 		return held.editions, nil
 	}
+
 	err = v.db.eachTeam(v.snapshot, source, func(team string) error {
-		return walkBackwards(v, teamEditionsPrefix(aboutEdition, source, team), nil, func(step recordedStep) (bool, error) {
-			if step.Entry.Timestamp > until {
-				return true, nil
-			}
-			undone, err := v.undone(step.Entry.Hash())
-			if undone {
-				return true, err
-			}
-			editions = append(editions, &step)
-			return false, err
-		})
+		edition, err := v.latestEdition(source, team, nil, until)
+		if err != nil {
+			return err
+		}
+		if edition != nil {
+			editions = append(editions, edition)
+		}
+		return nil
 	})
 	if err != nil {
 		return nil, err
 	}
 	sortNewestFirst(editions)
+
 	if v.editions == nil || len(v.editions) >= maxRememberedEditions {
 		v.editions = map[assertion.Hash]editionsUntil{}
 	}
 	v.editions[source] = editionsUntil{editions, until}
 	return editions, nil
+}
+
+// latestEdition returns a team's latest edition that is dated up to until and not undone, or nil. If before is not
+// nil, it looks only before that position.
+func (v *View) latestEdition(source assertion.Hash, team string, before *assertion.Position, until uint64) (latest *recordedStep, err error) {
+	err = walkBackwards(v, teamEditionsPrefix(aboutEdition, source, team), before, func(step recordedStep) (bool, error) {
+		if step.Entry.Timestamp > until {
+			return true, nil
+		}
+
+		undone, err := v.undone(step.Entry.Hash())
+		if err != nil {
+			return false, err
+		}
+		if !undone {
+			latest = &step
+		}
+		return undone, nil
+	})
+	return latest, err
 }
 
 func sortNewestFirst(editions assertion.Editions) {
@@ -85,9 +109,13 @@ type editionsUntil struct {
 // the source over, or if another line bears on the same subjects.
 func (v *View) EditionBefore(edition *assertion.ImportStep) (index uint64, previous *recordedStep, err error) {
 	own, found, err := v.latest(lookup(aboutHash, new(edition.Hash())[:]))
-	if err != nil || !found {
-		return v.head.applied.Index, nil, err
+	if err != nil {
+		return 0, nil, err
 	}
+	if !found {
+		return v.head.applied.Index, nil, nil
+	}
+
 	mixed := false
 	err = v.db.eachTeam(v.snapshot, edition.Source, func(team string) (err error) {
 		if !mixed && team != edition.Team && assertion.Overlap(team, edition.Team) {
@@ -95,16 +123,14 @@ func (v *View) EditionBefore(edition *assertion.ImportStep) (index uint64, previ
 		}
 		return err
 	})
-	if err != nil || mixed || own.Authority != "" {
-		return own.Commit.Index, nil, err
+	if err != nil {
+		return 0, nil, err
 	}
-	err = walkBackwards(v, teamEditionsPrefix(aboutEdition, edition.Source, edition.Team), &own.Commit.Position, func(step recordedStep) (bool, error) {
-		undone, err := v.undone(step.Entry.Hash())
-		if !undone {
-			previous = &step
-		}
-		return undone, err
-	})
+	if mixed || own.Authority != "" {
+		return own.Commit.Index, nil, nil
+	}
+
+	previous, err = v.latestEdition(edition.Source, edition.Team, &own.Commit.Position, math.MaxUint64)
 	return own.Commit.Index, previous, err
 }
 
@@ -122,12 +148,20 @@ func (v *View) MayBeRenewed(subject, predicate string) (may bool, err error) {
 		return false, err
 	}
 	t, err := decodeQuestionState(raw)
+	if err != nil {
+		return false, v.db.checkCorruption(err)
+	}
+
 	for _, about := range [...]byte{aboutEdition, aboutTeam} {
-		if !may && err == nil && !v.db.used.lacks(about) {
-			may, err = v.citesEdition(&t, about, subject)
+		if may || v.db.used.lacks(about) {
+			continue
+		}
+		may, err = v.citesEdition(&t, about, subject)
+		if err != nil {
+			return false, v.db.checkCorruption(err)
 		}
 	}
-	return may, v.db.checkCorruption(err)
+	return may, nil
 }
 
 // citesEdition is MayBeRenewed for the lines of editions in one kind of lookup.

@@ -1,42 +1,38 @@
 package index
 
 import (
-	"errors"
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// activeEditions returns, for each team that shares subjects with a step, the latest edition that is not undone.
-func (b *Batch) activeEditions(step *assertion.ImportStep) (editions []*activeEdition, err error) {
+// loadActiveEditions returns, for each team that shares subjects with a step, the latest edition that is not undone.
+func (b *Batch) loadActiveEditions(step *assertion.ImportStep) (editions []*activeEdition, err error) {
 	err = b.db.eachTeam(b.readable, step.Source, func(team string) error {
 		if !assertion.Overlap(team, step.Team) {
 			return nil
 		}
+
 		found, _, err := b.newest(teamEditionsPrefix(aboutActiveEdition, step.Source, team))
-		edition, ok := found.Entry.(*assertion.ImportStep)
-		if err != nil || !ok {
+		if err != nil {
 			return err
 		}
+		edition, ok := found.Entry.(*assertion.ImportStep)
+		if !ok {
+			return nil
+		}
+
 		value, err := b.db.get(b.readable, activeEditionKey(edition, found.Commit.Position))
+		if err != nil {
+			return err
+		}
 		var takeover seq
 		copy(takeover[:], value)
-		editions = append(editions, &activeEdition{found.Commit.Position, edition.Import, edition.AgentID, team, takeover.position()})
-		return err
+
+		editions = append(editions, &activeEdition{at: found.Commit.Position, id: edition.Import, agent: edition.AgentID, team: team, takeover: takeover.position()})
+		return nil
 	})
 	return editions, err
-}
-
-// precedingEdition returns the edition that a step follows, or nil. That is the latest of its line, unless its
-// signer has made a later one with an API key of a wider or narrower scope.
-func (b *Batch) precedingEdition(step *assertion.ImportStep) (latest *activeEdition, _ error) {
-	editions, err := b.activeEditions(step)
-	for _, e := range editions {
-		if (e.team == step.Team || b.head.keys.Inherits(step.AgentID, e.agent)) && (latest == nil || e.at.Compare(latest.at) > 0) {
-			latest = e
-		}
-	}
-	return latest, err
 }
 
 func activeEditionKey(edition *assertion.ImportStep, at assertion.Position) []byte {
@@ -46,16 +42,14 @@ func activeEditionKey(edition *assertion.ImportStep, at assertion.Position) []by
 
 // activateEdition makes an edition the latest one of its team.
 func (b *Batch) activateEdition(edition recordedStep) error {
-	previous, err := b.precedingEdition(edition.Entry)
+	active, err := b.loadActiveEditions(edition.Entry)
 	if err != nil {
 		return err
 	}
-	var takeover seq
-	if edition.Authority != "" {
-		takeover = newSeq(edition.Commit.Position)
-	} else if previous != nil {
-		takeover = newSeq(previous.takeover)
-	}
+
+	preceding := precedingEdition(edition.Entry, active, b.head.keys)
+	takeover := newSeq(lastTakeover(edition, preceding))
+
 	return b.readable.Set(activeEditionKey(edition.Entry, edition.Commit.Position), takeover[:], nil)
 }
 
@@ -66,23 +60,45 @@ func (b *Batch) recomputeActiveEditions(source assertion.Hash) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	var standing [][]byte
+
+	var activeKeys [][]byte
 	var editions []recordedStep
 	err = b.db.eachTeam(b.readable, source, func(team string) error {
 		keys, err := b.keysBelow(teamEditionsPrefix(aboutActiveEdition, source, team))
-		line, unread := allEntries[*assertion.ImportStep](v, teamEditionsPrefix(aboutEdition, source, team))
-		standing, editions = append(standing, keys...), append(editions, line...)
-		return errors.Join(err, unread)
+		if err != nil {
+			return err
+		}
+		activeKeys = append(activeKeys, keys...)
+
+		line, err := allEntries[*assertion.ImportStep](v, teamEditionsPrefix(aboutEdition, source, team))
+		if err != nil {
+			return err
+		}
+		editions = append(editions, line...)
+		return nil
 	})
-	for _, k := range standing {
-		err = errors.Join(err, b.readable.Delete(k, nil))
+	if err != nil {
+		return 0, err
 	}
-	slices.SortFunc(editions, func(a, b recordedStep) int { return a.Commit.Compare(b.Commit.Position) })
-	for i := 0; i < len(editions) && err == nil; i++ {
-		var undone bool
-		if undone, err = v.undone(editions[i].Entry.Hash()); err == nil && !undone {
-			err = b.activateEdition(editions[i])
+
+	for _, k := range activeKeys {
+		if err := b.readable.Delete(k, nil); err != nil {
+			return 0, err
 		}
 	}
-	return len(editions), err
+
+	slices.SortFunc(editions, func(a, b recordedStep) int { return a.Commit.Compare(b.Commit.Position) })
+	for _, edition := range editions {
+		undone, err := v.undone(edition.Entry.Hash())
+		if err != nil {
+			return 0, err
+		}
+		if undone {
+			continue
+		}
+		if err := b.activateEdition(edition); err != nil {
+			return 0, err
+		}
+	}
+	return len(editions), nil
 }

@@ -2,7 +2,6 @@ package index
 
 import (
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"math"
 
@@ -10,8 +9,34 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
+// A step of an import goes through three files. import_judge.go loads what is known, import_rules.go decides, and this
+// file writes the outcome.
+//
+// For example, the source S has the claim C, and the import I finds that the file no longer has it. These are the
+// lookups that three steps at the positions 1 to 3 change, apart from those that find every step (stepLookups):
+//
+//	1. G, a list of what is gone, names C.
+//	     Nothing changes, and C still counts.
+//	2. E, the edition of 1 May, names G.
+//	     + aboutEdition        S 2
+//	     + aboutActiveEdition  S 2 → no takeover
+//	     + aboutNamedStep      G 2
+//	     + aboutVisibility     C 2 → hidden from 1 May
+//	     C is stored as superseded, and no other edition may name G.
+//	3. An undo names E.
+//	     - aboutActiveEdition  S 2
+//	     + aboutNamedStep      E 3
+//	     + aboutVisibility     C 3 → shown from 1 May
+//	     C counts again, also as of May. The other keys stay, for views of what was known at position 2.
+
 // recordedStep is a step of an import as it was committed.
 type recordedStep = assertion.Recorded[*assertion.ImportStep]
+
+// asStep returns an entry as a step, and reports whether it is one.
+func asStep(e recordedEntry) (recordedStep, bool) {
+	step, ok := e.Entry.(*assertion.ImportStep)
+	return recordedStep{Entry: step, Commit: e.Commit, Authority: e.Authority}, ok
+}
 
 // stepLookups are the keys by which a step is found.
 func stepLookups(e *assertion.ImportStep, s seq) [][]byte {
@@ -65,24 +90,31 @@ func decodeVisibilityChange(k, value []byte) (t visibilityChange, err error) {
 
 // applyStep lets a step take effect. In a slice, the publisher withdraws or restores its claims afterwards.
 func (b *Batch) applyStep(step recordedStep) error {
-	err := b.noteRecorded(step.Entry.Import)
-	switch step.Entry.Action {
-	case assertion.ImportAdded, assertion.ImportRepeated:
+	if err := b.noteRecorded(step.Entry.Import); err != nil {
 		return err
-	case assertion.ImportEdition:
-		err = errors.Join(err, b.activateEdition(step))
 	}
-	if err == nil && step.Commit.Offset < sliceOffset {
-		_, err = b.changeVisibilityFrom(step, new(listCursor), new(math.MaxInt))
+
+	if step.Entry.Action == assertion.ImportEdition {
+		if err := b.activateEdition(step); err != nil {
+			return err
+		}
 	}
+
+	if step.Commit.Offset >= sliceOffset {
+		return nil
+	}
+	_, err := b.changeVisibilityFrom(step, new(listCursor), new(math.MaxInt))
 	return err
 }
 
 // noteRecorded takes a plain import that has got a step off the list of unfinished ones.
 func (b *Batch) noteRecorded(id assertion.Hash) error {
 	s, err := b.db.readStage(b.readable, id)
-	if s == nil || s.State != cluster.Unstaged {
+	if err != nil {
 		return err
+	}
+	if s == nil || s.State != cluster.Unstaged {
+		return nil
 	}
 	return b.readable.Delete(lookup(aboutUnfinished, id[:]), nil)
 }
@@ -91,69 +123,135 @@ func (b *Batch) noteRecorded(id assertion.Hash) error {
 // list.
 type listCursor struct{ List, Claim int }
 
-// changeVisibilityFrom withdraws or restores the claims that a step bears on, from a cursor on and for as many steps
-// of work as are left. It reports whether it has come to the end.
-func (b *Batch) changeVisibilityFrom(step recordedStep, at *listCursor, left *int) (done bool, err error) {
-	of := &step
+// nextList moves to the first claim of the following list.
+func (c *listCursor) nextList() { *c = listCursor{List: c.List + 1} }
+
+// visibilityWriter withdraws or restores the claims of one step.
+type visibilityWriter struct {
+	batch *Batch
+	step  recordedStep
+	// undone is the action that the step reverses, if it is an undo.
+	undone assertion.ImportAction
+	// cursor and budget belong to the caller, who may continue in a later slice.
+	cursor *listCursor
+	budget *int
+}
+
+// changeVisibilityFrom withdraws or restores the claims that a step bears on, from a cursor on and within a budget of
+// work. It reports whether it has come to the end.
+func (b *Batch) changeVisibilityFrom(step recordedStep, cursor *listCursor, budget *int) (done bool, err error) {
+	w := visibilityWriter{batch: b, step: step, cursor: cursor, budget: budget}
 	switch step.Entry.Action {
-	case assertion.ImportGone, assertion.ImportRepeated:
-		return true, nil
+	case assertion.ImportRestored:
+		return w.writeList(step)
+	case assertion.ImportEdition:
+		return w.writeEdition(step.Entry)
 	case assertion.ImportUndo:
-		of, err = b.namedStep(step.Entry, step.Entry.Hashes[0])
-		if of == nil || of.Entry.Action == assertion.ImportRepeated {
-			return true, err
-		}
+		return w.writeUndo()
 	}
-	lists, edition := 1, of.Entry.Action == assertion.ImportEdition
-	if edition {
-		lists = len(of.Entry.Hashes)
+	return true, nil
+}
+
+// writeUndo goes through the claims of the step that is undone. An edition stays active until that is finished.
+func (w *visibilityWriter) writeUndo() (done bool, err error) {
+	target, err := w.batch.loadNamedStep(w.step.Entry, w.step.Entry.Hashes[0])
+	if err != nil {
+		return false, err
 	}
-	for ; at.List < lists; at.List, at.Claim = at.List+1, 0 {
-		list := of
-		if edition {
-			list, err = b.namedStep(of.Entry, of.Entry.Hashes[at.List])
-		}
-		if list != nil {
-			part, rest := *list.Entry, list.Entry.Hashes[at.Claim:]
-			part.Hashes = rest[:min(len(rest), max(*left/costPerRewrite, 1))]
-			at.Claim, *left = at.Claim+len(part.Hashes), *left-costPerRewrite*len(part.Hashes)
-			err = b.changeVisibility(recordedStep{Entry: &part, Authority: list.Authority}, visibilityRuleOf(step, *of))
-		}
-		if err != nil || list != nil && at.Claim < len(list.Entry.Hashes) {
+	if target == nil || target.Entry.Action == assertion.ImportRepeated {
+		return true, nil
+	}
+
+	w.undone = target.Entry.Action
+	if w.undone != assertion.ImportEdition {
+		return w.writeList(*target)
+	}
+
+	done, err = w.writeEdition(target.Entry)
+	if err != nil {
+		return false, err
+	}
+	if !done {
+		return false, nil
+	}
+	return true, w.batch.readable.Delete(activeEditionKey(target.Entry, target.Commit.Position), nil)
+}
+
+// writeEdition goes through the lists that an edition names.
+func (w *visibilityWriter) writeEdition(edition *assertion.ImportStep) (bool, error) {
+	for w.cursor.List < len(edition.Hashes) {
+		list, err := w.batch.loadNamedStep(edition, edition.Hashes[w.cursor.List])
+		if err != nil {
 			return false, err
 		}
+		if list == nil { // it was erased or voided since
+			w.cursor.nextList()
+			continue
+		}
+
+		done, err := w.writeList(*list)
+		if err != nil {
+			return false, err
+		}
+		if !done {
+			return false, nil
+		}
 	}
-	if edition && of != &step {
-		err = b.readable.Delete(activeEditionKey(of.Entry, of.Commit.Position), nil)
-	}
-	return true, err
+	return true, nil
 }
 
-// changeVisibility withdraws or restores the claims that a step lists.
-func (b *Batch) changeVisibility(step recordedStep, decide visibilityRule) error {
-	return b.walkListedClaims(step, func(s *storedClaim, owned bool) error {
-		last, err := b.currentVisibilityChange(s)
-		if err != nil || !owned {
-			return err
-		}
-		t := decide(&s.claim, last)
-		if t == nil {
-			return nil
-		}
-		if err := b.readable.Set(lookup(aboutVisibility, s.claim.Hash[:], t.at[:]), t.encode(), nil); err != nil {
-			return err
-		}
-		return b.setSuperseded(s, t.hides)
-	})
+// writeList goes through as many claims of a list as the budget allows, and at least one.
+func (w *visibilityWriter) writeList(list recordedStep) (done bool, err error) {
+	rest := list.Entry.Hashes[w.cursor.Claim:]
+	count := min(len(rest), max(*w.budget/costPerRewrite, 1))
+	w.cursor.Claim += count
+	*w.budget -= count * costPerRewrite
+
+	if err := w.batch.walkListedClaims(list, rest[:count], w.writeClaim); err != nil {
+		return false, err
+	}
+	if count < len(rest) {
+		return false, nil
+	}
+
+	w.cursor.nextList()
+	return true, nil
 }
 
+func (w *visibilityWriter) writeClaim(s *storedClaim, owned bool) error {
+	if !owned {
+		return nil
+	}
+	last, err := w.batch.currentVisibilityChange(s)
+	if err != nil {
+		return err
+	}
+
+	change := nextVisibility(w.step, w.undone, &s.claim, last)
+	if change == nil {
+		return nil
+	}
+
+	if err := w.batch.readable.Set(lookup(aboutVisibility, s.claim.Hash[:], change.at[:]), change.encode(), nil); err != nil {
+		return err
+	}
+	return w.batch.setSuperseded(s, change.hides)
+}
+
+// currentVisibilityChange returns a claim's latest change by an import, or nil if a supersession has come since.
 func (b *Batch) currentVisibilityChange(s *storedClaim) (last *visibilityChange, err error) {
 	if !s.claim.Superseded && !s.stateChanged {
 		return nil, nil
 	}
-	if last, err = b.newestVisibilityChange(s.claim.Hash); err != nil || last == nil {
+
+	last, err = b.newestVisibilityChange(s.claim.Hash)
+	if err != nil {
 		return nil, err
 	}
+	if last == nil {
+		return nil, nil
+	}
+
 	at := last.at.position()
 	err = b.walkSupersessions(s.claim.Hash, func(byHand recordedEntry, _ bool) {
 		if byHand.Commit.Compare(at) > 0 {
@@ -163,17 +261,26 @@ func (b *Batch) currentVisibilityChange(s *storedClaim) (last *visibilityChange,
 	return last, err
 }
 
+// newestVisibilityChange returns a claim's latest change by a step that is not void, or nil.
 func (b *Batch) newestVisibilityChange(claim assertion.Hash) (last *visibilityChange, err error) {
 	err = b.walkPrefix(lookup(aboutVisibility, claim[:]), func(k, value []byte) error {
-		t, err := decodeVisibilityChange(k, value)
-		if err == nil && b.head.keys != nil {
-			step, err := b.db.entryAt(b.readable, t.at)
-			if err != nil || b.head.keys.Voids(step.Entry, step.Commit.Position) {
+		change, err := decodeVisibilityChange(k, value)
+		if err != nil {
+			return err
+		}
+
+		if b.head.keys != nil {
+			step, err := b.db.entryAt(b.readable, change.at)
+			if err != nil {
 				return err
 			}
+			if b.head.keys.Voids(step.Entry, step.Commit.Position) {
+				return nil
+			}
 		}
-		last = &t
-		return err
+
+		last = &change
+		return nil
 	})
 	return last, err
 }
