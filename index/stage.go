@@ -1,6 +1,7 @@
 package index
 
 import (
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -16,6 +17,24 @@ import (
 // A stage holds records that are to count together: the claims, steps, aliases and descriptions of a
 // load. They lie in spaceStage as the log had them, where no read of claims looks. Publishing stores
 // them in slices (stage_publish.go), and views know none of them before the last (stage_hidden.go).
+// The rules are in stage_rules.go.
+//
+// For example, the agent A loads the source S through the stage I, with three records in the log entries 1 to 3:
+//
+//	1. A claim.
+//	     + aboutStage       I → open, 1 record
+//	     + aboutUnfinished  I
+//	     + spaceStage       I stagedSigner A S
+//	     + spaceStage       I stagedRun 1 → the claim
+//	2. An edition.
+//	       aboutStage       I → open, 2 records
+//	     + spaceStage       I stagedRun 2 → the edition
+//	3. A request to publish, which says that the file was compared with the edition E.
+//	       aboutStage       I → publishing
+//	     + spaceStage       I stagedBasis S → E
+//	     + aboutJob         3 I
+//
+// The job checks E and A, and stores the claim and the edition. Of the keys above, only aboutStage remains.
 
 // The parts of spaceStage, each after the id of its stage. Publishing goes through them in this order.
 const (
@@ -78,18 +97,28 @@ func (b *Batch) setLookup(k, value []byte) error {
 // openStage returns the stage of an id, and begins one if there is none.
 func (b *Batch) openStage(m assertion.Membership, c assertion.Commit) (*storedStage, error) {
 	s, err := b.db.readStage(b.readable, m.Import)
-	if s != nil || err != nil {
-		return s, err
+	if err != nil {
+		return nil, err
 	}
-	s = &storedStage{Stage: cluster.Stage{ID: m.Import, State: cluster.Unstaged, Holder: m.Holder, Begun: c, ActiveAt: c.At}}
-	if m.Staged {
-		s.State = cluster.Open
-		if taken, err := b.db.hasPrefix(b.readable, lookup(aboutImport, m.Import[:])); taken || err != nil { // by an import without a stage
-			s.State = cluster.Discarded
-			return s, err
-		}
+	if s != nil {
+		return s, nil
 	}
-	return s, errors.Join(b.saveStage(s), b.setLookup(lookup(aboutUnfinished, m.Import[:]), nil))
+
+	hasSteps, err := b.db.hasPrefix(b.readable, lookup(aboutImport, m.Import[:]))
+	if err != nil {
+		return nil, err
+	}
+
+	state := firstStageState(m.Staged, hasSteps)
+	s = &storedStage{Stage: cluster.Stage{ID: m.Import, State: state, Holder: m.Holder, Begun: c, ActiveAt: c.At}}
+	if state == cluster.Discarded {
+		return s, nil
+	}
+
+	if err := b.saveStage(s); err != nil {
+		return nil, err
+	}
+	return s, b.setLookup(lookup(aboutUnfinished, m.Import[:]), nil)
 }
 
 // importRun collects a run: consecutive records of one log entry that belong to the same import.
@@ -113,28 +142,37 @@ func (b *Batch) joinRun(m assertion.Membership, c assertion.Commit) (*importRun,
 		}
 		r = &importRun{storedStage: s, first: c.Position}
 	}
-	if r.Holder != m.Holder || m.Staged && r.State != cluster.Open || !m.Staged && r.State != cluster.Unstaged {
+
+	if !mayAddRecord(&r.Stage, m) {
 		return nil, nil
 	}
-	b.run, r.last, r.ActiveAt = r, c.Position, c.At
+
+	r.last = c.Position
+	r.ActiveAt = c.At
+	b.run = r
 	return r, nil
 }
 
 // endRun writes the run that is being gathered.
 func (b *Batch) endRun() error {
 	r := b.run
-	b.run = nil
 	if r == nil {
 		return nil
 	}
+	b.run = nil
+
+	if err := b.saveStage(r.storedStage); err != nil {
+		return err
+	}
+
 	first, last := newSeq(r.first), newSeq(r.last)
 	if r.State == cluster.Unstaged {
-		return errors.Join(b.saveStage(r.storedStage), b.setLookup(lookup(aboutUnstagedRun, r.ID[:], first[:]), last[:]))
+		return b.setLookup(lookup(aboutUnstagedRun, r.ID[:], first[:]), last[:])
 	}
 	if len(r.records) == 0 {
-		return b.saveStage(r.storedStage)
+		return nil
 	}
-	return errors.Join(b.saveStage(r.storedStage), b.readable.Set(stageKey(r.ID, stagedRun, first[:]), r.records, nil))
+	return b.readable.Set(stageKey(r.ID, stagedRun, first[:]), r.records, nil)
 }
 
 // noteSigner reports whether a source and its signer differ from those of the record before.
@@ -157,11 +195,14 @@ func (b *Batch) recordUnstagedClaim(m *assertion.Membership, claim *assertion.Cl
 		return nil
 	}
 	r, err := b.joinRun(*m, claim.Commit)
+	if err != nil {
+		return err
+	}
 	if r != nil {
 		r.Claims++
 		r.noteSigner(claim.SourceHash, claim.Signatures[0].AgentID)
 	}
-	return err
+	return nil
 }
 
 // openRecord reads an entry as the log holds it, with its identity.
@@ -187,47 +228,76 @@ func (b *Batch) Stage(encoded []byte, c assertion.Commit) (cluster.Outcome, asse
 	if err != nil {
 		return 0, h, err
 	}
+
 	r, err := b.joinRun(*admission.Member, c)
-	if err != nil || r == nil || !assertion.Stageable(e) {
-		return cluster.StageClosed, h, err
+	if err != nil {
+		return 0, h, err
 	}
+	if r == nil || !assertion.Stageable(e) {
+		return cluster.StageClosed, h, nil
+	}
+
 	outcome, err := b.predictOutcome(r.ID, e, h, c, admission)
-	if err == nil && outcome.Stored() {
-		var spent cluster.Outcome
-		spent, err = b.useProofOfWork(&admission, c.At)
-		if spent != cluster.Created {
-			outcome = spent
-		}
+	if err != nil {
+		return 0, h, err
 	}
-	if err != nil || !outcome.Stored() {
-		return outcome, h, err
+	if !outcome.Stored() {
+		return outcome, h, nil
 	}
+
+	spent, err := b.useProofOfWork(&admission, c.At)
+	if err != nil {
+		return 0, h, err
+	}
+	if spent != cluster.Created {
+		return spent, h, nil
+	}
+
+	return outcome, h, r.add(b.readable, e, h, encoded)
+}
+
+// add appends an accepted record to the run, and writes the keys that publishing checks first.
+func (r *importRun) add(batch *pebble.Batch, e assertion.Entry, h assertion.Hash, encoded []byte) error {
 	r.records = append(binary.AppendUvarint(r.records, uint64(len(encoded))), encoded...)
 	r.Records++
+
 	var source assertion.Hash
 	switch e := e.(type) {
 	case *assertion.Assertion:
-		source, r.Claims = e.SourceHash, r.Claims+1
+		source = e.SourceHash
+		r.Claims++
 	case *assertion.ImportStep:
 		source = e.Source
 		if e.Action == assertion.ImportGone {
-			err = b.readable.Set(stageKey(r.ID, stagedGone, h[:]), nil, nil)
+			if err := batch.Set(stageKey(r.ID, stagedGone, h[:]), nil, nil); err != nil {
+				return err
+			}
 		}
 	}
+
 	for _, agent := range assertion.Signers(e) {
-		if r.noteSigner(source, agent) {
-			err = errors.Join(err, b.readable.Set(stageKey(r.ID, stagedSigner, agent[:], source[:]), nil, nil))
+		changed := r.noteSigner(source, agent)
+		if !changed {
+			continue
+		}
+		if err := batch.Set(stageKey(r.ID, stagedSigner, agent[:], source[:]), nil, nil); err != nil {
+			return err
 		}
 	}
-	return outcome, h, err
+	return nil
 }
 
 // predictOutcome determines what would become of an entry if the stage were published now.
 func (b *Batch) predictOutcome(id assertion.Hash, e assertion.Entry, h assertion.Hash, c assertion.Commit, admission assertion.Admission) (cluster.Outcome, error) {
-	if refused, err := b.refuseErased(e, c); err != nil || refused {
-		return cluster.Erased, err
+	erased, err := b.refuseErased(e, c)
+	if err != nil {
+		return 0, err
 	}
-	outcome, err := cluster.Created, error(nil)
+	if erased {
+		return cluster.Erased, nil
+	}
+
+	outcome := cluster.Created
 	switch e := e.(type) {
 	case *assertion.Assertion:
 		outcome, err = b.predictClaimOutcome(e, h, admission)
@@ -237,10 +307,14 @@ func (b *Batch) predictOutcome(id assertion.Hash, e assertion.Entry, h assertion
 			outcome = cluster.Created
 		}
 	}
-	if outcome != cluster.Exists && outcome != cluster.Held && b.revoked(e) {
-		outcome = cluster.Revoked
+	if err != nil {
+		return 0, err
 	}
-	return outcome, err
+
+	if !isDuplicate(outcome) && b.revoked(e) {
+		return cluster.Revoked, nil
+	}
+	return outcome, nil
 }
 
 func (b *Batch) predictClaimOutcome(a *assertion.Assertion, h assertion.Hash, admission assertion.Admission) (cluster.Outcome, error) {
@@ -262,27 +336,39 @@ func (b *Batch) predictClaimOutcome(a *assertion.Assertion, h assertion.Hash, ad
 // since that could have its own steps refused after its claims are stored.
 func (b *Batch) isStaged(id assertion.Hash) (bool, error) {
 	s, err := b.db.readStage(b.readable, id)
-	return s != nil && (s.State == cluster.Open || s.State == cluster.Publishing), err
+	if err != nil {
+		return false, err
+	}
+	return s != nil && (s.State == cluster.Open || s.State == cluster.Publishing), nil
 }
 
 // predictStepOutcome is predictOutcome for a step. It assumes that the steps which an edition names will be
 // stored, if they are in the same stage.
-func (b *Batch) predictStepOutcome(id assertion.Hash, step assertion.ImportStep) (_ cluster.Outcome, err error) {
+func (b *Batch) predictStepOutcome(id assertion.Hash, step assertion.ImportStep) (cluster.Outcome, error) {
 	if step.Import != id {
-		if staged, err := b.isStaged(step.Import); staged || err != nil {
-			return cluster.NotOwner, err
+		staged, err := b.isStaged(step.Import)
+		if err != nil {
+			return 0, err
+		}
+		if staged {
+			return cluster.NotOwner, nil
 		}
 	}
+
 	if step.Action == assertion.ImportEdition {
-		step.Hashes = slices.DeleteFunc(slices.Clone(step.Hashes), func(h assertion.Hash) bool {
-			staged, unread := b.db.hasPrefix(b.readable, stageKey(id, stagedGone, h[:]))
-			err = errors.Join(err, unread)
-			return staged
-		})
+		var outside []assertion.Hash
+		for _, h := range step.Hashes {
+			staged, err := b.db.hasPrefix(b.readable, stageKey(id, stagedGone, h[:]))
+			if err != nil {
+				return 0, err
+			}
+			if !staged {
+				outside = append(outside, h)
+			}
+		}
+		step.Hashes = outside
 	}
-	if err != nil {
-		return 0, err
-	}
+
 	return b.judgeStep(&step)
 }
 
@@ -293,23 +379,31 @@ func (b *Batch) applyPublication(p *assertion.Publication, c assertion.Commit) (
 		return 0, err
 	}
 	s, err := b.openStage(assertion.Membership{Import: p.Stage, Staged: true, Holder: p.Holder}, c)
-	if err != nil || s.State != cluster.Open || s.Holder != p.Holder && p.Action != assertion.Discard {
-		return cluster.StageClosed, err
+	if err != nil {
+		return 0, err
 	}
-	for i := range p.Bases {
-		err = errors.Join(err, b.readable.Set(stageKey(s.ID, stagedBasis, p.Bases[i].Source[:]), slices.Concat(p.Bases[i].Edition[:], []byte(p.Team)), nil))
+
+	next, allowed := nextStageState(&s.Stage, p)
+	if !allowed {
+		return cluster.StageClosed, nil
 	}
-	s.ActiveAt = c.At
-	if !p.Job.IsZero() {
-		s.Job = p.Job
-	}
-	if p.Action != assertion.NoteBases {
-		s.State, s.Queued = cluster.Publishing, c.Index
-		if p.Action == assertion.Discard {
-			s.State = cluster.Discarded
+
+	for _, basis := range p.Bases {
+		value := slices.Concat(basis.Edition[:], []byte(p.Team))
+		if err := b.readable.Set(stageKey(s.ID, stagedBasis, basis.Source[:]), value, nil); err != nil {
+			return 0, err
 		}
-		b.head.work.Stages++
-		err = errors.Join(err, b.beginJob(newSeq(c.Position), s.ID[:]...))
 	}
-	return cluster.Created, errors.Join(err, b.saveStage(s))
+
+	s.State = next
+	s.ActiveAt = c.At
+	s.Job = cmp.Or(p.Job, s.Job)
+	if next != cluster.Open {
+		s.Queued = c.Index
+		b.head.work.Stages++
+		if err := b.beginJob(newSeq(c.Position), s.ID[:]...); err != nil {
+			return 0, err
+		}
+	}
+	return cluster.Created, b.saveStage(s)
 }

@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -53,18 +54,28 @@ func (b *Batch) continueStage(id assertion.Hash, budget int) (done bool, err err
 	if s == nil {
 		return false, b.db.checkCorruption(fmt.Errorf("%w: the stage %s of a job is missing", ErrCorrupt, id))
 	}
+
 	at := b.head.applied
 	p := &publisher{b, s, min(budget, maxPublishBudget), assertion.Commit{Position: assertion.Position{Index: at.Index, Offset: sliceOffset}, At: at.CommittedAt}}
 	if s.State == cluster.Publishing {
-		err = p.backdateRevocations()
+		if err := p.backdateRevocations(); err != nil {
+			return false, err
+		}
 	}
-	for err == nil && p.budget > 0 && s.State == cluster.Publishing {
-		err = p.advance()
+
+	for p.budget > 0 && s.State == cluster.Publishing {
+		if err := p.advance(); err != nil {
+			return false, err
+		}
 	}
-	if err == nil && s.State != cluster.Publishing {
+
+	if s.State != cluster.Publishing {
 		done, err = p.deleteStageKeys()
+		if err != nil {
+			return false, err
+		}
 	}
-	return done, errors.Join(err, b.saveStage(s))
+	return done, b.saveStage(s)
 }
 
 // backdateRevocations handles keys that signed staged records and were revoked after publishing began. For each,
@@ -74,24 +85,26 @@ func (p *publisher) backdateRevocations() error {
 	at := p.next
 	at.Offset = 0
 	for ; p.Cursor.KeyChanges < len(p.head.keys.Changes()); p.Cursor.KeyChanges++ {
-		if p.First.Index == 0 {
-			continue
-		}
 		v, revokes := p.head.keys.Changes()[p.Cursor.KeyChanges].Entry.(*assertion.Revocation)
-		if !revokes || v.Voids != nil || p.head.keys.BanOf(v.AgentID).After.Index < p.First.Index {
+		if !revokes || !needsBackdating(v, p.First.Index, p.head.keys) {
 			continue
 		}
+
 		signs, err := p.db.hasPrefix(p.readable, stageKey(p.ID, stagedSigner, v.AgentID[:]))
-		if signs && err == nil {
-			earlier := &assertion.Revocation{AgentID: v.AgentID, Timestamp: at.At, After: new(assertion.LogPoint(assertion.EndOf(p.First.Index - 1)))}
-			record, _ := earlier.MarshalBinary() // never fails
-			_, _, err = p.Put(earlier, record, at, assertion.Admission{Authority: revokedInStage})
-			at.Offset++
-			p.refuse(cluster.Revoked)
-		}
 		if err != nil {
 			return err
 		}
+		if !signs {
+			continue
+		}
+
+		earlier := &assertion.Revocation{AgentID: v.AgentID, Timestamp: at.At, After: new(assertion.LogPoint(assertion.EndOf(p.First.Index - 1)))}
+		record, _ := earlier.MarshalBinary() // never fails
+		if _, _, err := p.Put(earlier, record, at, assertion.Admission{Authority: revokedInStage}); err != nil {
+			return err
+		}
+		at.Offset++
+		p.refuse(cluster.Revoked)
 	}
 	return nil
 }
@@ -106,58 +119,72 @@ func (p *publisher) keysFrom(start []byte, visit func(k, value []byte) error) er
 }
 
 // advance deals with the next key of the stage, as far as the budget allows.
-func (p *publisher) advance() (err error) {
+func (p *publisher) advance() error {
 	if p.Cursor.Step.Index != 0 {
 		return p.continueVisibilityChanges()
 	}
+
 	var k, value []byte
-	if err := p.keysFrom(p.Cursor.Key, func(key, held []byte) error {
+	err := p.keysFrom(p.Cursor.Key, func(key, held []byte) error {
 		k, value = bytes.Clone(key), bytes.Clone(held)
 		return errStop
-	}); err != nil {
+	})
+	if err != nil {
 		return err
 	}
 	if k == nil {
 		return p.reveal()
 	}
+
 	name := k[1+len(p.ID)+1:]
 	p.budget -= costPerRead
 	switch k[1+len(p.ID)] {
 	case stagedBasis:
-		err = p.checkBasis(assertion.Hash(name), assertion.Hash(value), string(value[len(assertion.Hash{}):]))
+		if err := p.checkBasis(assertion.Hash(name), assertion.Hash(value), string(value[len(assertion.Hash{}):])); err != nil {
+			return err
+		}
 	case stagedSigner:
 		if p.head.keys.Revoked(assertion.AgentID(name)) {
 			p.State = cluster.KeyRevoked
 		}
 	case stagedRun:
-		if err := p.storeRecords(value); err != nil || p.Cursor.Offset < len(value) {
+		if err := p.storeRecords(value); err != nil {
 			return err
 		}
-		err = p.readable.Delete(k, nil)
+		if p.Cursor.Offset < len(value) {
+			return nil
+		}
+		if err := p.readable.Delete(k, nil); err != nil {
+			return err
+		}
 	}
-	p.Cursor.Key, p.Cursor.Offset = append(k, 0), 0
-	return err
+
+	p.Cursor.Key = append(k, 0)
+	p.Cursor.Offset = 0
+	return nil
 }
 
-// checkBasis marks the stage Overtaken if the source's current edition is not the one that the file was compared
-// with, because the staged changes would then be wrong. team is the subject prefix of the importer's API key. If
-// the importer saw no edition (compared is zero), only an edition within that prefix is a conflict: one that
-// covers a broader prefix may have been hidden from the importer.
+// checkBasis ends the stage if another edition of a source has come since the file was compared.
 func (p *publisher) checkBasis(source, compared assertion.Hash, team string) error {
 	v, err := p.view()
 	if err != nil {
 		return err
 	}
-	editions, err := v.Editions(source, ^uint64(0))
-	if newest, own := editions.For(team); compared.IsZero() && own || !compared.IsZero() && (newest == nil || newest.Entry.Hash() != compared) {
-		p.State, p.Overtaking = cluster.Overtaken, source
+	editions, err := v.Editions(source, math.MaxUint64)
+	if err != nil {
+		return err
 	}
-	return err
+
+	if isOvertaken(editions, compared, team) {
+		p.State = cluster.Overtaken
+		p.Overtaking = source
+	}
+	return nil
 }
 
 // storeRecords stores consecutive staged records, starting at the cursor. It stops when the budget is used up, or
 // after an import step that withdraws or restores claims, because those must be handled before the next record.
-func (p *publisher) storeRecords(records []byte) (err error) {
+func (p *publisher) storeRecords(records []byte) error {
 	if p.First.Index == 0 {
 		p.First, p.head.work.hiddenFrom = p.next, p.next.Index
 	}
@@ -166,11 +193,14 @@ func (p *publisher) storeRecords(records []byte) (err error) {
 			return p.db.damagedStage(p.ID, r.err)
 		}
 		p.Cursor.Offset += r.size
-		if err = p.store(r.entry, r.record, r.hash, r.admission); err != nil || p.budget <= 0 || p.Cursor.Step.Index != 0 {
+		if err := p.store(r.entry, r.record, r.hash, r.admission); err != nil {
+			return err
+		}
+		if p.budget <= 0 || p.Cursor.Step.Index != 0 {
 			break
 		}
 	}
-	return err
+	return nil
 }
 
 func (d *DB) damagedStage(id assertion.Hash, err error) error {
@@ -186,21 +216,28 @@ func (p *publisher) store(e assertion.Entry, record []byte, h assertion.Hash, ad
 	} else {
 		outcome, _, err = p.Put(e, record, c, admission)
 	}
-	p.budget, p.Stored = p.budget-costPerRewrite, p.Stored+1
-	if err != nil || !outcome.Stored() {
-		if outcome != cluster.Exists && outcome != cluster.Held {
-			p.refuse(outcome)
-		}
+	if err != nil {
 		return err
 	}
+
+	p.budget -= costPerRewrite
+	p.Stored++
+	if !outcome.Stored() {
+		if !isDuplicate(outcome) {
+			p.refuse(outcome)
+		}
+		return nil
+	}
+
 	p.next.Offset++
 	if admission.Act != nil {
 		offsets, err := p.PutActAfter(admission.Act, c, 1)
-		p.next.Offset += uint16(offsets)
 		if err != nil {
 			return err
 		}
+		p.next.Offset += uint16(offsets)
 	}
+
 	if step, ok := e.(*assertion.ImportStep); ok {
 		p.budget -= costPerKey * len(step.Hashes)
 		if !effects.OnlyLists(step) {
@@ -214,17 +251,26 @@ func (p *publisher) refuse(outcome cluster.Outcome) {
 	p.Refused, p.Refusal = p.Refused+1, cmp.Or(p.Refusal, outcome)
 }
 
+// continueVisibilityChanges goes on with the claims of the cursor's step, unless that was erased or voided meanwhile.
 func (p *publisher) continueVisibilityChanges() error {
 	found, err := p.db.entryUnlessErased(p.readable, newSeq(p.Cursor.Step))
-	step, stands := found.Entry.(*assertion.ImportStep)
-	done := true
-	if err == nil && stands && !p.head.keys.Voids(step, found.Commit.Position) {
-		done, err = p.changeVisibilityFrom(recordedStep{Entry: step, Commit: found.Commit, Authority: found.Authority}, &p.Cursor.InStep, &p.budget)
+	if err != nil {
+		return err
 	}
-	if done {
-		p.Cursor.Step = assertion.Position{}
+
+	step, ok := asStep(found)
+	if ok && !p.head.keys.Voids(step.Entry, step.Commit.Position) {
+		done, err := p.changeVisibilityFrom(step, &p.Cursor.InStep, &p.budget)
+		if err != nil {
+			return err
+		}
+		if !done {
+			return nil
+		}
 	}
-	return err
+
+	p.Cursor.Step = assertion.Position{}
+	return nil
 }
 
 // reveal lets all records of the stage take effect.
@@ -252,34 +298,62 @@ func (p *publisher) deleteStageKeys() (done bool, err error) {
 			done = false
 			return errStop
 		}
-		keys, p.budget = append(keys, slices.Clone(k)), p.budget-costPerRead
+		keys = append(keys, slices.Clone(k))
+		p.budget -= costPerRead
 		return nil
 	})
-	for _, k := range keys {
-		err = errors.Join(err, p.readable.Delete(k, nil))
-	}
-	if err != nil || !done {
+	if err != nil {
 		return false, err
 	}
-	// The purge of an erasure that came meanwhile may have copied the records that were still here.
+
+	for _, k := range keys {
+		if err := p.readable.Delete(k, nil); err != nil {
+			return false, err
+		}
+	}
+	if !done {
+		return false, nil
+	}
+
+	if err := p.repeatPurge(); err != nil {
+		return false, err
+	}
+	p.Cursor = stageCursor{}
+	p.head.work.Stages--
+	return true, p.readable.Delete(lookup(aboutUnfinished, p.ID[:]), nil)
+}
+
+// repeatPurge asks for another purge if an erasure came while the job was queued. Its purge may have copied the
+// records that were still in the stage.
+func (p *publisher) repeatPurge() error {
 	purged, err := p.db.readCount(p.readable, keyPurge)
 	if errors.Is(err, pebble.ErrNotFound) {
-		err = nil
-	} else if err == nil && purged >= p.Queued {
-		err = p.needPurge(p.next)
+		return nil
 	}
-	p.Cursor, p.head.work.Stages = stageCursor{}, p.head.work.Stages-1
-	return true, errors.Join(err, p.readable.Delete(lookup(aboutUnfinished, p.ID[:]), nil))
+	if err != nil {
+		return err
+	}
+
+	if purged < p.Queued {
+		return nil
+	}
+	return p.needPurge(p.next)
 }
 
 // noteMade keeps which stage and which job an alias, a description or an edition came with.
 func (p *publisher) noteMade(e assertion.Entry, at seq) error {
-	if step, ok := e.(*assertion.ImportStep); e.Kind() == assertion.KindAssertion || ok && step.Action != assertion.ImportEdition {
+	if !belongsToLoad(e) {
 		return nil
 	}
-	err := errors.Join(p.setLookup(lookup(aboutMaker, at[:]), p.ID[:]), p.setLookup(lookup(aboutMade, p.ID[:], at[:]), nil))
-	if p.Job.IsZero() {
+
+	if err := p.setLookup(lookup(aboutMaker, at[:]), p.ID[:]); err != nil {
 		return err
 	}
-	return errors.Join(err, p.setLookup(lookup(aboutMade, p.Job[:], at[:]), nil))
+	if err := p.setLookup(lookup(aboutMade, p.ID[:], at[:]), nil); err != nil {
+		return err
+	}
+	if p.Job.IsZero() {
+		return nil
+	}
+	return p.setLookup(lookup(aboutMade, p.Job[:], at[:]), nil)
 }

@@ -2,7 +2,6 @@ package index
 
 import (
 	"bytes"
-	"cmp"
 	"errors"
 	"slices"
 
@@ -74,12 +73,18 @@ func (v *View) SentClaims(id assertion.Hash, after assertion.Position, visit fun
 	return v.db.walkGroupsFrom(v.snapshot, prefix, slices.Concat(prefix, entry[:]), seqLen, func(k, last []byte) (bool, error) {
 		for at := seq(k[len(prefix):]).position(); at.Compare(seq(last).position()) <= 0; at.Offset++ {
 			s := newSeq(at)
-			raw, err := v.db.get(v.snapshot, claimKey(s))
-			if errors.Is(err, pebble.ErrNotFound) || bytes.Compare(s[:], past[:]) <= 0 { // erased, or visited
+			if bytes.Compare(s[:], past[:]) <= 0 {
 				continue
-			} else if err != nil {
+			}
+
+			raw, err := v.db.get(v.snapshot, claimKey(s))
+			if errors.Is(err, pebble.ErrNotFound) { // erased
+				continue
+			}
+			if err != nil {
 				return false, err
 			}
+
 			stored, err := decodeStored(s, raw)
 			if err != nil {
 				return false, v.db.checkCorruption(err)
@@ -102,21 +107,33 @@ func (v *View) WalkImportRecords(id assertion.Hash, after assertion.Position, vi
 	prefix, past, jobs := lookup(aboutMade, id[:]), newSeq(after), map[assertion.Hash]assertion.Hash{}
 	return v.db.walkGroupsFrom(v.snapshot, prefix, slices.Concat(prefix, past[:], zero), seqLen, func(k, _ []byte) (bool, error) {
 		e, err := v.db.entryUnlessErased(v.snapshot, seq(k[len(prefix):]))
-		history := historyOf(e.Entry)
-		if err != nil || history == nil || !v.inEffect(e) {
+		if err != nil {
 			return false, err
 		}
+		history := historyOf(e.Entry)
+		if history == nil || !v.inEffect(e) {
+			return false, nil
+		}
+
 		made, wanted := cluster.ImportRecord{Recorded: e}, true
 		if load == nil {
 			wanted, err = v.isLastWord(e, history, jobs)
 		} else {
 			err = v.compareMade(&made, history)
 		}
-		if err != nil || !wanted {
+		if err != nil {
 			return false, err
 		}
-		if more, err := visit(made); err != nil || !more {
-			return false, cmp.Or(err, errStop)
+		if !wanted {
+			return false, nil
+		}
+
+		more, err := visit(made)
+		if err != nil {
+			return false, err
+		}
+		if !more {
+			return false, errStop
 		}
 		return false, nil
 	})
@@ -161,29 +178,13 @@ func (v *View) compareMade(made *cluster.ImportRecord, history []byte) error {
 	})
 }
 
-// saysSame reports whether two entries say the same, with or without regard to standing rules.
-func saysSame(a, b assertion.Entry, rules bool) bool {
-	encode := func(e assertion.Entry) string {
-		if p, ok := e.(*assertion.Predicate); ok {
-			p = p.InForce()
-			if !rules {
-				p.Prefer, p.Lens = nil, ""
-			}
-			e = p
-		}
-		record, _ := e.MarshalBinary() // never fails
-		return string(record)
-	}
-	return encode(a) == encode(b)
-}
-
 // isLastWord reports whether a job's record is the last word on its alias, description or source. Undone
 // loads and their undos do not count. Nor do a reviewer's standing rules, or editions made without a job.
 // jobs remembers the job of each stage, which is zero if it has none or was undone.
 func (v *View) isLastWord(e recordedEntry, history []byte, jobs map[assertion.Hash]assertion.Hash) (decides bool, err error) {
 	err = walkBackwards(v, history, nil, func(later recordedEntry) (bool, error) {
 		if later.Commit.Offset < sliceOffset { // written by hand
-			return e.Entry.Kind() == assertion.KindImportStep || e.Entry.Kind() == assertion.KindPredicate && saysSame(later.Entry, e.Entry, false), nil
+			return staysWithJob(e.Entry, later.Entry), nil
 		}
 		job, err := v.jobOf(newSeq(later.Commit.Position), jobs)
 		decides = !job.IsZero() && later.Commit.Position == e.Commit.Position
