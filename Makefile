@@ -253,8 +253,10 @@ datasets: ## Fetch the public data of the benchmarks into .cache/data, and deriv
 # DuckDB is installed only if there are airports for it.
 DUCKDB := $(if $(wildcard $(DATA)/airportsdata.csv.gz),$(PYTHON_TOOLS))
 
+# The module of the benchmark imports the main one. -mod=mod lets it follow updates of that one's dependencies.
 bench-peers: .cache/etcd $(DUCKDB) ## Compare with etcd, the newest release, rqlite (RQLITE) and DuckDB (DATA); BINARY= is another server; ARGS=-h lists options
-	$(GO) run ./tests/bench peers -etcd .cache/etcd/etcd -rqlite '$(RQLITE)' -binary '$(BINARY)' -data '$(DATA)' -python '$(DUCKDB:%=$(CURDIR)/%/bin/python)' $(ARGS)
+	$(GO) -C tests/bench/peers build -mod=mod -o ../../../.cache/bench-peers .
+	.cache/bench-peers -etcd .cache/etcd/etcd -rqlite '$(RQLITE)' -binary '$(BINARY)' -data '$(DATA)' -python '$(DUCKDB:%=$(CURDIR)/%/bin/python)' $(ARGS)
 
 load-test: ## Load a three-node cluster for about 7 minutes; dated results in uat/production-readiness/results
 	scripts/run-load-test.sh

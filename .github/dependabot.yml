@@ -3,7 +3,7 @@
 version: 2
 updates:
   - package-ecosystem: gomod
-    directories: [/, /deploy/packaging, /tests/bench/etcd]
+    directories: [/, /deploy/packaging, /tests/bench/etcd, /tests/bench/peers]
     schedule: {interval: weekly}
     cooldown: {default-days: 7}
     groups:

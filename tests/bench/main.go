@@ -4,7 +4,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"flag"
 	"fmt"
 	"io"
@@ -13,7 +12,6 @@ import (
 	"slices"
 	"syscall"
 
-	"github.com/stemedb/stemedb/internal/cli"
 	"github.com/stemedb/stemedb/tests/bench/backupdrill"
 	"github.com/stemedb/stemedb/tests/bench/balancerbench"
 	"github.com/stemedb/stemedb/tests/bench/catchupbench"
@@ -41,7 +39,7 @@ type benchmark struct {
 
 var benchmarks = []benchmark{
 	{"cluster", "", "writes, reads, failures, growth and key changes on three nodes", clusterbench.Command},
-	{"peers", "", "a comparison with etcd, rqlite, DuckDB and the newest release", peerbench.Command},
+	{"peers", "", "a comparison with rqlite, DuckDB and the newest release; make bench-peers adds etcd", peerbench.Command},
 	{"scale", "", "one node with 20 million claims: writes, a new node, restarts, reads and memory", scalebench.Command},
 	{"import", "", "the rate and the memory of stemectl import", importbench.Command},
 	{"import-export", "", "the time that the import of an export of the airports takes", importbench.ExportCommand},
@@ -78,23 +76,5 @@ func run(ctx context.Context, args []string, stderr io.Writer) int {
 	b := benchmarks[at]
 	flags := flag.NewFlagSet("bench "+b.name, flag.ContinueOnError)
 	flags.SetOutput(stderr)
-	measure := b.declare(flags)
-	switch err := flags.Parse(args[1:]); {
-	case errors.Is(err, flag.ErrHelp):
-		return 0
-	case err != nil:
-		return 2
-	case b.arguments == "" && flags.NArg() > 0:
-		fmt.Fprintf(stderr, "%s: unexpected argument %q: separate the items of a list with commas\n", flags.Name(), flags.Arg(0))
-		return 2
-	}
-	err := measure(ctx)
-	if err == nil {
-		return 0
-	}
-	fmt.Fprintf(stderr, "%s: %v\n", flags.Name(), err)
-	if errors.As(err, new(cli.UsageError)) {
-		return 2
-	}
-	return 1
+	return harness.Execute(ctx, flags, b.declare(flags), args[1:], b.arguments != "")
 }

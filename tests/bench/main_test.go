@@ -17,6 +17,7 @@ func TestCommandLinesThatMeasureNothing(t *testing.T) {
 		"search -question 5":      {2, "not defined: -question"},
 		"search -questions 7":     {2, "must be a multiple"},
 		"peers -only reads write": {2, `unexpected argument "write"`},
+		"peers -etcd path":        {2, "run make bench-peers"},
 		"peers -nodes 2":          {2, "must be 1 or 3"},
 		"cluster -only all":       {2, "-only all"},
 		"scale -claims 1500":      {2, "multiples of 1000"},

@@ -15,6 +15,9 @@ import (
 // airportsJobs is what -only selects by default. The other jobs take loads of their own, and so are slow.
 const airportsJobs = "airports"
 
+// nodesByFlag stands for as many nodes as -nodes says.
+const nodesByFlag = -1
+
 // job is work that has a trial of its own.
 type job struct {
 	workload
@@ -22,9 +25,10 @@ type job struct {
 	systems []string
 }
 
-func (j job) needsAirports() bool { return j.name != concurrentJob }
+func (j job) needsAirports() bool { return j.name != concurrentJob && j.name != applicationJob }
 
 var jobs = []job{
+	{workload{applicationJob, application}, nodesByFlag, []string{nameEtcd, nameBaseline, nameStemeDB}},
 	{workload{concurrentJob, concurrent}, 0, []string{nameBaseline, nameStemeDB}},
 	{workload{"airports-server", onServer}, 1, []string{nameBaseline, nameStemeDB}},
 	{workload{"airports-private", byOneCommand}, 0, []string{nameBaseline, nameStemeDB}},

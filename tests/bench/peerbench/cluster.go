@@ -64,7 +64,6 @@ func (c *cluster) start(ctx context.Context, dir string) (err error) {
 	for _, n := range c.processes.Nodes {
 		// The log goes straight to a file: through a pipe, each line would wake the client.
 		n.Wrap = []string{"sh", "-c", `exec "$@" >"$0" 2>&1`, n.DataDir + ".log"}
-		c.nodes = append(c.nodes, endpoint{c.client, n.URL})
 	}
 	syscall.Sync() // what the trial before has left for the disk
 	ctx, cancel := context.WithTimeout(ctx, patience)
@@ -72,6 +71,18 @@ func (c *cluster) start(ctx context.Context, dir string) (err error) {
 	if err := errors.Join(c.processes.Start(), c.processes.WaitReady(ctx)); err != nil {
 		return err
 	}
+
+	for _, n := range c.processes.Nodes {
+		node := endpoint{client: c.client, url: n.URL}
+		if c.dial != nil {
+			node.etcd, err = c.dial(n.URL)
+			if err != nil {
+				return err
+			}
+		}
+		c.nodes = append(c.nodes, node)
+	}
+
 	for _, r := range c.schema() {
 		if err := c.nodes[0].send(ctx, r); err != nil {
 			return err
@@ -84,6 +95,11 @@ func (c *cluster) close() error {
 	var errs []error
 	if c.client != nil {
 		c.client.CloseIdleConnections()
+	}
+	for _, node := range c.nodes {
+		if node.etcd != nil {
+			errs = append(errs, node.etcd.Close())
+		}
 	}
 	if c.processes != nil {
 		errs = append(errs, c.processes.Close())

@@ -38,20 +38,30 @@ type config struct {
 	rounds     int
 	duration   time.Duration
 	valueBytes int
+	history    int
+	dialEtcd   DialEtcd
 	settings   map[string]string // of StemeDB, not of the baseline
 
 	etcd, rqlite, baseline string // paths of the servers
 	python, data           string // for the airports
 }
 
-// Command declares the flags of `bench peers`.
-func Command(flags *flag.FlagSet) harness.Run {
+// Command declares the flags of `bench peers`, which has no client for etcd.
+func Command(flags *flag.FlagSet) harness.Run { return CommandWithEtcd(flags, nil) }
+
+// CommandWithEtcd is Command for a program that has one.
+func CommandWithEtcd(flags *flag.FlagSet, dial DialEtcd) harness.Run {
 	read := declare(flags)
 	return func(ctx context.Context) error {
 		c, err := read()
 		if err != nil {
 			return cli.UsageError(err.Error())
 		}
+		if dial == nil && slices.Contains(c.systems, nameEtcd) {
+			return cli.UsageError("-etcd: this program has no client for etcd; run make bench-peers")
+		}
+
+		c.dialEtcd = dial
 		return run(ctx, c, os.Stdout, os.Stderr)
 	}
 }
@@ -66,6 +76,7 @@ func declare(flags *flag.FlagSet) func() (*config, error) {
 	flags.IntVar(&c.rounds, "rounds", 5, "number of rounds; the tables show medians and ranges")
 	flags.DurationVar(&c.duration, "duration", 10*time.Second, "length of each load, without the time in which the nodes then catch up")
 	flags.IntVar(&c.valueBytes, "value", 256, "bytes of each value")
+	flags.IntVar(&c.history, "history", 40, "values that each question of the application has had before it is measured")
 	c.AddFlags(flags)
 	flags.StringVar(&c.etcd, nameEtcd, "", "path of etcd")
 	flags.StringVar(&c.rqlite, nameRqlite, "", "path of rqlited")
@@ -78,8 +89,8 @@ func declare(flags *flag.FlagSet) func() (*config, error) {
 
 // complete checks the flags, and selects the workloads and the systems that two lists name.
 func (c *config) complete(only, systems string) error {
-	if c.rounds < 1 || c.duration < minDuration || c.valueBytes < 1 {
-		return fmt.Errorf("-rounds and -value must be positive, and -duration at least %v", minDuration)
+	if c.rounds < 1 || c.duration < minDuration || c.valueBytes < 1 || c.history < 1 {
+		return fmt.Errorf("-rounds, -value and -history must be positive, and -duration at least %v", minDuration)
 	}
 	if c.nodes != 1 && c.nodes != 3 {
 		return errors.New("-nodes must be 1 or 3")
@@ -92,7 +103,7 @@ func (c *config) complete(only, systems string) error {
 
 // selectWork leaves out what cannot run. That is an error if the list names it.
 func (c *config) selectWork(list string) error {
-	words := strings.Split(cmp.Or(list, "writes,reads,latency,batches,failover,"+airportsJobs), ",")
+	words := strings.Split(cmp.Or(list, "writes,reads,latency,batches,failover,application,"+airportsJobs), ",")
 	for _, word := range words {
 		if !slices.ContainsFunc(workloadNames(), func(name string) bool { return selects(word, name) }) {
 			return fmt.Errorf("-only: %q is not one of %s", word, strings.Join(workloadNames(), ","))
@@ -156,7 +167,7 @@ func (c *config) jobsOf(system string) []job {
 func (c *config) system(ctx context.Context, name string) (s system, err error) {
 	switch name {
 	case nameEtcd:
-		s = system{protocol: etcd{}, binary: c.etcd, arguments: etcdArguments}
+		s = system{protocol: etcd{}, binary: c.etcd, arguments: etcdArguments, dial: c.dialEtcd}
 		s.title, err = titleWithVersion(ctx, name, s.binary)
 	case nameRqlite:
 		s = system{protocol: rqlite{}, binary: c.rqlite, arguments: rqliteArguments}
@@ -197,6 +208,9 @@ func (t *trial) runTrial(ctx context.Context, s system) error {
 		}
 	}
 	for _, j := range t.config.jobsOf(s.name) {
+		if j.nodes == nodesByFlag {
+			j.nodes = t.config.nodes
+		}
 		if err := t.run(ctx, s, j.nodes, j.run); err != nil {
 			return fmt.Errorf("%s: %w", j.name, err)
 		}
@@ -211,10 +225,11 @@ func (r *report) measure(ctx context.Context, c *config, progress io.Writer) err
 		return err
 	}
 	data, same, began := &dataset{claim: claim}, &sameWork{}, time.Now()
+	updates := newUpdates(c.valueBytes)
 	for round := range c.rounds {
 		for i := range r.systems {
 			s := r.systems[(round+i)%len(r.systems)]
-			t := trial{config: c, data: data, same: same, note: func(m metric, value float64) {
+			t := trial{config: c, data: data, updates: updates, same: same, note: func(m metric, value float64) {
 				r.add(s.name, m, value)
 				if m.table != tableBurst {
 					fmt.Fprintf(progress, "%4.0f s, round %d, %s, %s: %s\n", time.Since(began).Seconds(), round+1, s.title, m.label, number(value))
@@ -246,6 +261,9 @@ func run(ctx context.Context, c *config, out, progress io.Writer) error {
 	}
 	if len(c.workloads) > 0 {
 		fmt.Fprintf(out, "Loads of %v on clusters of %d, with values of %d bytes.\n", c.duration, c.nodes, c.valueBytes)
+	}
+	if slices.Contains(results.metrics, rateOf(applicationUpdates)) {
+		fmt.Fprintf(out, "The application begins with %d values for each of its %d questions.\n", c.history, applicationQuestions)
 	}
 	if len(c.settings) > 0 {
 		fmt.Fprintln(out, "Settings of StemeDB:", c.settings)

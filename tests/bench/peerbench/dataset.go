@@ -23,6 +23,8 @@ type record struct {
 type dataset struct {
 	claim   func(i uint64) (*assertion.Assertion, error)
 	records []record
+	// overwrites says that records with the same subject are updates of one key.
+	overwrites bool
 }
 
 // slice returns count records, starting at number first.
@@ -47,7 +49,12 @@ func (d *dataset) record(i int) (record, error) {
 	if err != nil {
 		return record{}, err
 	}
+
+	key := fmt.Sprintf("key%09d", i)
+	if d.overwrites {
+		key = claim.Subject
+	}
 	text, _ := claim.Object.Text()
 	encoded, err := json.Marshal(claim)
-	return record{claim: claim, hash: claim.ContentHash(), encoded: encoded, key: fmt.Sprintf("key%09d", i), value: text}, err
+	return record{claim: claim, hash: claim.ContentHash(), encoded: encoded, key: key, value: text}, err
 }

@@ -13,7 +13,8 @@
 //   - In each round the systems take turns, and the order rotates. A trial starts a
 //     new cluster and ends by killing and deleting it, so one system's background
 //     work never runs during another's trial.
-//   - One HTTP client sends the same values to all of them. Writes are signed and
+//   - One process sends the same values to all of them: to etcd through its official gRPC
+//     client (tests/bench/peers), and to the others over HTTP. Claims are signed and
 //     encoded before the clock starts. Each version of StemeDB gets its batches in the
 //     form that its own Go client sends.
 //   - The clock of a load of writes runs until every node has done what it has put off: the
@@ -22,12 +23,13 @@
 //   - After each load every live node must hold exactly as many records as were
 //     acknowledged, and a sample is read back. A failed request fails the run,
 //     except while the leader is being replaced.
+//   - The application has a cluster of its own, and each of its reads must return the newest value.
 //   - The airports go into one new node. Both versions of StemeDB must store as many
 //     claims, to within a hundredth, and every table must have the same rows, DuckDB's too.
 //
 // What the rates leave out:
 //
-//   - etcd is reached through its JSON gateway, an extra hop that its gRPC clients avoid.
+//   - Answers over HTTP are searched for the expected value, whereas etcd's client decodes its own.
 //   - rqlite neither verifies the signatures that it stores nor indexes words.
 //   - Nobody searches during a load, so a question that gets several claims may be indexed only once.
 //   - The leader learns the truth model on a timer, which counts only if it falls into a load.

@@ -2,7 +2,6 @@ package peerbench
 
 import (
 	"context"
-	"encoding/base64"
 	"fmt"
 	"strings"
 
@@ -22,45 +21,50 @@ func etcdArguments(n *localcluster.Node, all []*localcluster.Node) []string {
 	}
 }
 
-// etcd speaks to etcd's JSON gateway, which passes each request on to its gRPC
-// server. A batch is one transaction.
+// EtcdClient is etcd's gRPC client, connected to one member. The module in tests/bench/peers implements it.
+type EtcdClient interface {
+	// Put stores one pair, or several in one transaction.
+	Put(ctx context.Context, pairs []KeyValue) error
+	// Get reads a value, linearizably.
+	Get(ctx context.Context, key string) ([]byte, error)
+	// Status says whether the member is the leader, and how many keys it has applied.
+	Status(ctx context.Context) (leader bool, keys int, err error)
+	Close() error
+}
+
+// KeyValue is what etcd stores of a record.
+type KeyValue struct{ Key, Value string }
+
+// DialEtcd connects to the member that serves clients at a URL.
+type DialEtcd func(url string) (EtcdClient, error)
+
+// etcd makes requests for an EtcdClient.
 type etcd struct{}
 
 func (etcd) schema() []request { return nil }
 
 func (etcd) write(records []record) request {
-	put := func(r record) string { return fmt.Sprintf(`{"key":%q,"value":%q}`, toBase64(r.key), toBase64(r.value)) }
-	if len(records) == 1 {
-		return request{path: "/v3/kv/put", body: []byte(put(records[0])), want: `"revision"`}
+	pairs := make([]KeyValue, len(records))
+	for i, r := range records {
+		pairs[i] = KeyValue{r.key, r.value}
 	}
-	var operations []string
-	for _, r := range records {
-		operations = append(operations, `{"request_put":`+put(r)+`}`)
-	}
-	body := fmt.Appendf(nil, `{"success":[%s]}`, strings.Join(operations, ","))
-	return request{path: "/v3/kv/txn", body: body, want: `"succeeded"`}
+	return request{grpc: func(ctx context.Context, member EtcdClient) error { return member.Put(ctx, pairs) }}
 }
 
 func (etcd) read(r record) request {
-	return request{path: "/v3/kv/range", body: fmt.Appendf(nil, `{"key":%q}`, toBase64(r.key)), want: toBase64(r.value)}
+	return request{grpc: func(ctx context.Context, member EtcdClient) error {
+		value, err := member.Get(ctx, r.key)
+		if err != nil {
+			return err
+		}
+		if string(value) != r.value {
+			return fmt.Errorf("the key %s has the value %.100q, want %.100q", r.key, value, r.value)
+		}
+		return nil
+	}}
 }
 
 func (etcd) status(ctx context.Context, node endpoint) (status, error) {
-	var member struct {
-		Header struct {
-			ID string `json:"member_id"`
-		}
-		Leader string
-	}
-	if err := node.decode(ctx, request{path: "/v3/maintenance/status", body: []byte("{}")}, &member); err != nil {
-		return status{}, err
-	}
-	const countAllKeys = `{"key":"AA==","range_end":"AA==","count_only":true,"serializable":true}`
-	var keys struct {
-		Count int `json:"count,string"`
-	}
-	err := node.decode(ctx, request{path: "/v3/kv/range", body: []byte(countAllKeys)}, &keys)
-	return status{leader: member.Leader == member.Header.ID, records: keys.Count}, err
+	leader, keys, err := node.etcd.Status(ctx)
+	return status{leader: leader, records: keys}, err
 }
-
-func toBase64(text string) string { return base64.StdEncoding.EncodeToString([]byte(text)) }

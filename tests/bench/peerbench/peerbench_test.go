@@ -1,6 +1,7 @@
 package peerbench
 
 import (
+	"context"
 	"flag"
 	"io"
 	"net/http"
@@ -81,9 +82,9 @@ func TestALossAgainstTheBaselineMissesItsGoal(t *testing.T) {
 		own    float64 // where the baseline has 100
 		want   string
 	}{
-		{costOf(batchesOf100), 80, "met"},
-		{costOf(batchesOf100), 81, "**missed**"},
-		{busiestOf(batchesOf100), 81, "**missed**"},
+		{costOf(batchesOf100), 100, "met"},
+		{costOf(batchesOf100), 101, "**missed**"},
+		{busiestOf(batchesOf100), 101, "**missed**"},
 		{concurrentReads, 100, "met"},
 		{concurrentReads, 101, "**missed**"},
 		{airportsListedBoth, 100, "met"},
@@ -139,10 +140,9 @@ func TestAFailureWithStatus200IsNoAcknowledgement(t *testing.T) {
 	for answer, r := range map[string]request{
 		`{"hash":"` + records[1].hash.String() + `","status":"quarantined"}`: stemedb{}.write(records),
 		`{"results":[{"error":"no such table"}]}`:                            rqlite{}.write(records),
-		`{"header":{"revision":"7"}}`:                                        etcd{}.read(records[0]),
 	} {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, answer) }))
-		err := endpoint{server.Client(), server.URL}.send(t.Context(), r)
+		err := endpoint{client: server.Client(), url: server.URL}.send(t.Context(), r)
 		server.Close()
 		if err == nil || !strings.Contains(err.Error(), answer) {
 			t.Errorf("%s: got %v", answer, err)
@@ -164,7 +164,7 @@ func TestBatchesHaveTheFormThatTheNodeOffers(t *testing.T) {
 			w.Header().Set(v1.HeaderAcceptPost, offer)
 			io.WriteString(w, records[1].hash.String())
 		}))
-		s, err := negotiate(t.Context(), endpoint{server.Client(), server.URL}, records)
+		s, err := negotiate(t.Context(), endpoint{client: server.Client(), url: server.URL}, records)
 		server.Close()
 		if got := s.write(records).mediaType; err != nil || got != want {
 			t.Errorf("after the offer %q, a batch is %s (%v), want %s", offer, got, err, want)
@@ -175,7 +175,7 @@ func TestBatchesHaveTheFormThatTheNodeOffers(t *testing.T) {
 func TestEveryWorkloadRunsAgainstStemeDB(t *testing.T) {
 	suite.System(t, suite.Slow)
 	suite.NeedProc(t)
-	c, err := parseFlags([]string{"-systems=stemedb", "-rounds=1", "-duration=10ms", "-value=32", "-dir=" + t.TempDir()})
+	c, err := parseFlags([]string{"-systems=stemedb", "-rounds=1", "-duration=10ms", "-value=32", "-history=1", "-dir=" + t.TempDir()})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -183,7 +183,7 @@ func TestEveryWorkloadRunsAgainstStemeDB(t *testing.T) {
 	if err := run(t.Context(), c, &out, t.Output()); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{batchesOf100, p99WithWrites.label, failoverGap.label, busiestOf(batchesOf100).label, tableBurst, "Skipped airports: no folder"} {
+	for _, want := range []string{batchesOf100, applicationUpdates, applicationAnswers, p99WithWrites.label, failoverGap.label, busiestOf(batchesOf100).label, tableBurst, "Skipped airports: no folder"} {
 		if !shows(&out, want) {
 			t.Errorf("no %q in:\n%s", want, &out)
 		}
@@ -199,5 +199,31 @@ func TestTheVersionIsThatOfTheServer(t *testing.T) {
 		if got := versionNumber.FindString(output); got != want {
 			t.Errorf("%q: %q, want %q", output, got, want)
 		}
+	}
+}
+
+// staleEtcd has an old value under every key.
+type staleEtcd struct{ EtcdClient }
+
+func (staleEtcd) Get(context.Context, string) ([]byte, error) { return []byte("old"), nil }
+
+func TestAReadFromEtcdChecksTheValue(t *testing.T) {
+	for value, good := range map[string]bool{"old": true, "new": false} {
+		err := endpoint{etcd: staleEtcd{}}.send(t.Context(), etcd{}.read(record{value: value}))
+		if (err == nil) != good {
+			t.Errorf("expecting %q: %v", value, err)
+		}
+	}
+}
+
+func TestTheApplicationUpdatesItsQuestionsInTurn(t *testing.T) {
+	records, err := newUpdates(32).slice(0, applicationQuestions+1)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	first, next := records[0], records[applicationQuestions]
+	if first.key == records[1].key || first.key != next.key || first.value == next.value || first.claim.Timestamp >= next.claim.Timestamp {
+		t.Errorf("%s is followed by %s", first.encoded, next.encoded)
 	}
 }

@@ -25,9 +25,11 @@ type system struct {
 	// Either arguments makes the command line, or it is StemeDB's with these settings.
 	arguments func(n *localcluster.Node, all []*localcluster.Node) []string
 	settings  map[string]string
+	// dial is nil unless the system is etcd.
+	dial DialEtcd
 }
 
-// protocol is the HTTP API of a system.
+// protocol is the API of a system.
 type protocol interface {
 	// schema is what a new cluster needs before the first write.
 	schema() []request
@@ -55,15 +57,22 @@ type request struct {
 	want       string            // is in a good answer
 	faults     []string          // are not
 	noteHeader func(http.Header) // if set, it is shown the header of the answer
+
+	// grpc, if set, is called instead of any HTTP request.
+	grpc func(context.Context, EtcdClient) error
 }
 
-// endpoint is the HTTP port of a node.
+// endpoint is the port at which a node serves clients.
 type endpoint struct {
 	client *http.Client
 	url    string
+	etcd   EtcdClient
 }
 
 func (e endpoint) send(ctx context.Context, r request) error {
+	if r.grpc != nil {
+		return r.grpc(ctx, e.etcd)
+	}
 	_, err := e.fetch(ctx, r)
 	return err
 }

@@ -26,7 +26,7 @@ type effort struct {
 // throughput runs a closed loop, and notes its rate and what it costs.
 func (t *trial) throughput(ctx context.Context, label string, l load) (err error) {
 	// What an earlier load has left to do must not count for this one.
-	if err := t.cluster.catchUp(ctx, t.stored); err != nil {
+	if err := t.cluster.catchUp(ctx, t.expectedRecords()); err != nil {
 		return err
 	}
 	var e effort
@@ -42,7 +42,7 @@ func (t *trial) throughput(ctx context.Context, label string, l load) (err error
 	e.loadSeconds = m.Seconds
 	if l.batch > 0 {
 		ended := time.Now()
-		if err := t.cluster.catchUp(ctx, t.stored); err != nil {
+		if err := t.cluster.catchUp(ctx, t.expectedRecords()); err != nil {
 			return err
 		}
 		e.catchUpSeconds = time.Since(ended).Seconds()

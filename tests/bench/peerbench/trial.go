@@ -24,6 +24,7 @@ const (
 type trial struct {
 	config  *config
 	data    *dataset
+	updates *dataset // of the application
 	same    *sameWork
 	note    func(metric, float64)
 	dir     string // of the nodes' data and logs
@@ -36,6 +37,7 @@ func (t *trial) run(ctx context.Context, s system, nodes int, work func(context.
 		return err
 	}
 	t.cluster = &cluster{system: s, size: nodes}
+	t.stored = 0
 	if nodes > 0 {
 		err = t.cluster.start(ctx, t.dir)
 	}

@@ -1,0 +1,112 @@
+package peerbench
+
+import (
+	"context"
+	"fmt"
+	"net/url"
+	"sync"
+	"time"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+)
+
+const (
+	applicationJob = "application"
+	// applicationQuestions are updated in turn, so record i is an update of question i % applicationQuestions.
+	applicationQuestions = 1000
+
+	applicationUpdates = "application: updates, each read back"
+	applicationAnswers = "application: current answers"
+)
+
+// newUpdates returns the dataset of an application that keeps its state in the database. It has one source and one
+// signing key, and each update of a question has a new value and is dated a second after the one before.
+func newUpdates(valueBytes int) *dataset {
+	key, began := claimtest.Key(applicationJob), uint64(time.Now().Add(-24*time.Hour).Unix())
+
+	return &dataset{overwrites: true, claim: func(i uint64) (*assertion.Assertion, error) {
+		subject := fmt.Sprint("device-", i%applicationQuestions)
+		date := began + i/applicationQuestions
+		claim, err := client.NewClaim(subject, "status", assertion.Text(loadtest.Prose(i, valueBytes))).
+			Source("monitor", assertion.Observational).At(date).Build()
+		if err != nil {
+			return nil, err
+		}
+
+		claim.Sign(key, claim.Timestamp)
+		return claim, nil
+	}}
+}
+
+// application gives each question a history, and then measures further updates and the current answers.
+func application(ctx context.Context, t *trial) error {
+	t.data = t.updates
+
+	const batch = 100
+	for range t.config.history { // one version at a time, so that they arrive in order
+		version, err := t.writeLoad(applicationQuestions/batch, batch, t.toLeader)
+		if err != nil {
+			return err
+		}
+		if _, err := t.measure(ctx, version); err != nil {
+			return err
+		}
+	}
+
+	updates, err := t.updateLoad()
+	if err != nil {
+		return err
+	}
+	if err := t.throughput(ctx, applicationUpdates, updates); err != nil {
+		return err
+	}
+
+	newest := t.data.records[t.stored-applicationQuestions : t.stored]
+	answer := func(ctx context.Context, worker int, k uint64) error {
+		return t.toLeader(ctx, worker, t.readCurrent(newest[k*stride%applicationQuestions]))
+	}
+	return t.throughput(ctx, applicationAnswers, load{Load: loadtest.Load{Workers: defaultClients, Do: answer}})
+}
+
+// updateLoad writes the next updates, and after each one reads its question.
+func (t *trial) updateLoad() (load, error) {
+	l, err := t.writeLoad(int(maxWriteRate*t.config.duration.Seconds()), 1, t.toLeader)
+	if err != nil {
+		return load{}, err
+	}
+
+	write, records := l.Do, t.data.records[t.stored:]
+	var questions [applicationQuestions]sync.Mutex // a stalled update must not be overtaken by the next one
+	l.Do = func(ctx context.Context, worker int, k uint64) error {
+		question := &questions[k%applicationQuestions]
+		question.Lock()
+		defer question.Unlock()
+
+		if err := write(ctx, worker, k); err != nil {
+			return err
+		}
+		return t.toLeader(ctx, worker, t.readCurrent(records[k]))
+	}
+	return l, nil
+}
+
+// readCurrent asks for the current value of a record's question, which must be that of the record.
+func (t *trial) readCurrent(r record) request {
+	if t.cluster.name == nameEtcd {
+		return t.cluster.read(r)
+	}
+
+	question := url.Values{"subject": {r.claim.Subject}, "predicate": {r.claim.Predicate}}
+	return request{path: "/v1/answer?" + question.Encode(), want: `"shown":[{"value":{"type":"Text","value":"` + r.value + `"`}
+}
+
+// expectedRecords is how many records each node must hold. etcd counts a key once, however often it was written.
+func (t *trial) expectedRecords() int {
+	if t.data.overwrites && t.cluster.name == nameEtcd {
+		return min(t.stored, applicationQuestions)
+	}
+	return t.stored
+}
