@@ -19,7 +19,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// maxAnswerBytes bounds an answer: 1,000 claims of 64 KiB, as JSON, fit.
+// maxAnswerBytes bounds an answer, and an event of a watch. A node sends nothing longer.
 const maxAnswerBytes = 256 << 20
 
 // call is one request to whichever node answers.

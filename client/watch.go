@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"iter"
@@ -213,17 +214,20 @@ func (w *watch) take(change Change) bool {
 	return !w.stopped
 }
 
-// maxEventBytes bounds one event: a claim of 64 KiB, as JSON, fits.
-const maxEventBytes = 1 << 20
-
 // readEvents reads server-sent events until the stream ends, which is no error:
 // the reader connects again.
 func readEvents(r io.Reader, take func(Change) bool) error {
 	var id, name, data string
-	lines := bufio.NewScanner(r)
-	lines.Buffer(nil, maxEventBytes)
-	for lines.Scan() {
-		line := lines.Text()
+	lines := bufio.NewReader(r)
+	for {
+		line, err := readEventLine(lines, maxAnswerBytes)
+		if errors.Is(err, io.EOF) {
+			return nil
+		}
+		if err != nil {
+			return fmt.Errorf("event of a watch: %w", err)
+		}
+
 		field, value, _ := strings.Cut(line, ": ")
 		switch field {
 		case "id":
@@ -245,7 +249,25 @@ func readEvents(r io.Reader, take func(Change) bool) error {
 		}
 		name, data = "", ""
 	}
-	return nil
+}
+
+// readEventLine returns the next line of up to limit bytes. It returns io.EOF however the connection has ended.
+func readEventLine(r *bufio.Reader, limit int) (string, error) {
+	var line strings.Builder
+	for {
+		part, more, err := r.ReadLine()
+		if err != nil {
+			return "", io.EOF
+		}
+		if line.Len()+len(part) > limit {
+			return "", errAnswerTooLarge
+		}
+
+		line.Write(part)
+		if !more {
+			return line.String(), nil
+		}
+	}
 }
 
 func readChange(id, name, data string) (change Change, err error) {

@@ -210,6 +210,15 @@ def test_proof_of_work(tmp_path: Path, key: Key) -> None:
         assert {result["status"] for result in db.assert_batch(more)["results"]} == {"created"}
 
 
+def test_a_watch_reads_an_answer_with_long_values(db: Client, key: Key) -> None:
+    text = " ".join(f"clause {n} applies" for n in range(3000))
+    for n in range(12):
+        version = Claim("terms", "text", f"v{n} {text}", "site", timestamp=1_700_000_000 + n)
+        db.assert_claim(version.sign(key))
+    with closing(db.watch_answer("terms", "text")) as changes:
+        assert len(str(next(changes))) > 1 << 20
+
+
 def test_writes_and_a_watch_survive_the_leader(tmp_path: Path, key: Key) -> None:
     with cluster(tmp_path, 3) as nodes, Client([node.url for node in nodes], attempts=200) as db:
         start = db.assert_claim(Claim("other", "p", 0, "a").sign(key))["index"]

@@ -189,6 +189,21 @@ test("a watch of all events has retractions", async () => {
   assert.deepEqual([value?.event?.kind, value?.event?.questions], ["supersession", [question]]);
 });
 
+test("a watch reads an answer of several megabytes", async () => {
+  const text = "x".repeat(3 * 2 ** 20);
+  const event = `id: 7\nevent: resolution\ndata: ${JSON.stringify({ after: { answer: { text } } })}\n\n`;
+  const body = new ReadableStream({
+    start(stream) {
+      for (const part of [event.slice(0, -10), event.slice(-10)]) stream.enqueue(new TextEncoder().encode(part));
+    },
+  });
+  const client = new Client(cluster.urls, { fetch: async () => new Response(body) });
+  for await (const { resolution } of client.watch({ subject: "s", predicate: "p", lens: "skeptic", after: "1" })) {
+    assert.equal(resolution?.after.answer?.text, text);
+    break;
+  }
+});
+
 test("writes and a watch go on when the leader that they use is killed", async () => {
   const leader = await cluster.leader();
   const client = new Client([leader.url, ...cluster.urls], { apiKey: cluster.apiKey });

@@ -23,7 +23,7 @@ else:
 
 CLUSTER_HEADER = "X-Stemedb-Cluster"
 
-_MAX_ANSWER_BYTES = 256 << 20
+MAX_ANSWER_BYTES = 256 << 20
 
 
 @dataclass
@@ -139,7 +139,7 @@ async def read_json(node: str, reply: Reply) -> Any:
     body = bytearray()
     async for chunk in reply.chunks:
         body += chunk
-        if len(body) > _MAX_ANSWER_BYTES:
+        if len(body) > MAX_ANSWER_BYTES:
             raise StemeDBError(f"the answer of {node} is too large; use limit or filters")
     try:
         document = json.loads(body)

@@ -6,14 +6,13 @@ from contextlib import aclosing
 from typing import Any
 
 from ._cluster import Cluster, backoff, is_limited_everywhere, is_transient, place_of, retry_after
-from ._http import CLUSTER_HEADER, Call, read_json
+from ._http import CLUSTER_HEADER, MAX_ANSWER_BYTES, Call, read_json
 from ._seen import Place
 from ._tls import FirstRound
 from .errors import APIError, StemeDBError, UnreachableError
 from .types import Outcome, ResolutionChange
 
 _SILENCE = 45  # seconds; a node sends a comment every 15
-_MAX_LINE_BYTES = 1 << 20
 
 
 async def follow(
@@ -116,11 +115,14 @@ def _same_answer(a: Outcome, b: Outcome) -> bool:
 
 async def _events(chunks: AsyncIterator[bytes]) -> AsyncGenerator[dict[str, str], None]:
     event: dict[str, str] = {}
-    rest = b""
+    rest = bytearray()
     async for chunk in chunks:
-        *lines, rest = (rest + chunk).split(b"\n")
-        if len(rest) > _MAX_LINE_BYTES:
-            raise StemeDBError(f"an event of the watch is longer than {_MAX_LINE_BYTES} bytes")
+        rest += chunk
+        lines: list[bytearray] = []
+        if b"\n" in chunk:  # so that a long line is not searched again with each chunk
+            *lines, rest = rest.split(b"\n")
+        if len(rest) > MAX_ANSWER_BYTES:
+            raise StemeDBError(f"an event of the watch is longer than {MAX_ANSWER_BYTES} bytes")
         for line in lines:
             name, colon, value = line.decode().partition(":")
             if name in ("id", "event", "data"):

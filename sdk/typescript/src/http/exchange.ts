@@ -3,7 +3,7 @@ import { chunksOf } from "../streams.js";
 import { retryAfterMs } from "./retry.js";
 
 /** A page of 1,000 claims of the largest size fits. */
-const MAX_ANSWER_BYTES = 256 * 2 ** 20;
+export const MAX_ANSWER_BYTES = 256 * 2 ** 20;
 
 /** How long a node that goes on answering probes may be silent. */
 const LONGEST_WORK_MS = 24 * 60 * 60 * 1000;

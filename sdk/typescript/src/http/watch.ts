@@ -2,6 +2,7 @@ import { createParser, type EventSourceMessage } from "eventsource-parser";
 import { ApiError, StemeDBError } from "../errors.js";
 import { sleep } from "../sleep.js";
 import type { Query, Schemas } from "../types.js";
+import { MAX_ANSWER_BYTES } from "./exchange.js";
 import { askedPauseMs, isTlsFailure, isTransient, pauseMs } from "./retry.js";
 import { CLUSTER_HEADER, type Place } from "./seen.js";
 import type { Call, CallOptions, Transport } from "./transport.js";
@@ -19,7 +20,6 @@ export interface Change {
 
 /** A node sends at least a comment every 15 seconds. */
 const SILENCE_MS = 45_000;
-const MAX_EVENT_LENGTH = 2 ** 20;
 
 export async function* watch(
   transport: Transport,
@@ -106,7 +106,7 @@ async function* connect(
 ): AsyncGenerator<EventSourceMessage> {
   const messages: EventSourceMessage[] = [];
   const parser = createParser({
-    maxBufferSize: MAX_EVENT_LENGTH,
+    maxBufferSize: MAX_ANSWER_BYTES,
     onEvent: (message) => messages.push(message),
     onError: (cause) => {
       throw new StemeDBError("unexpected_answer", `not a stream of changes: ${cause.message}`, { cause });
