@@ -48,6 +48,8 @@ type Config struct {
 	// MaxConnections bounds the open connections of listeners that went through
 	// Limit. Default 4096.
 	MaxConnections int
+	// MemoryBytes is the memory of the node, of which heavy reads get a part. With 0 they get the minimum.
+	MemoryBytes int64
 	// Bodies is the memory that large bodies share, also with the front ends. One of the Server's own if nil.
 	Bodies *bodies.Budget
 	// LogLevel is that of Logger, which administrators may change. One that nothing

@@ -26,6 +26,9 @@ func writeEvent(to *bytes.Buffer, name, id string, data any) error {
 	if err != nil {
 		return fmt.Errorf("encode an event: %w", err)
 	}
+	if err := checkResponseSize(len(body)); err != nil {
+		return err
+	}
 	if id != "" {
 		fmt.Fprintf(to, "id: %s\n", id)
 	}

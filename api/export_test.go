@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/heavyread"
 )
 
 // Route is a registered route, its path in the form of OpenAPI.
@@ -42,3 +43,6 @@ func ReadRoutes() (out []ReadRoute) {
 	}
 	return out
 }
+
+// HeavyReads is the pool that limits the server's heavy reads.
+func (s *Server) HeavyReads() *heavyread.Pool { return s.heavy }

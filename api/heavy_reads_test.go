@@ -1,6 +1,7 @@
 package api_test
 
 import (
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -8,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/heavyread"
 )
 
 // unread is a client that takes nothing of the body until it leaves.
@@ -63,4 +66,29 @@ func TestASenderWithUnreadTablesKeepsOutOnlyItsOwnHeavyReads(t *testing.T) {
 	close(u.leave)
 	requests.Wait()
 	read[v1.LintResponse](t, f.get("/v1/lint"), http.StatusOK)
+}
+
+func TestAWatchWaitsForTheMemoryThatOtherReadsHold(t *testing.T) {
+	f := newFixture(t)
+	for n := range 45 {
+		f.put(signed(claim(func(a *assertion.Assertion) {
+			a.Object = assertion.Text(fmt.Sprint("v", n, strings.Repeat("x", 50_000)))
+			a.SourceHash = assertion.Hash{1, byte(n)}
+		}), "crawler"))
+	}
+
+	other := &heavyread.Read{Pool: f.server.HeavyReads(), From: heavyread.Name("other")}
+	if err := other.Meter(t.Context()).Add(32 << 20); err != nil {
+		t.Fatal(err)
+	}
+	if w := f.get("/v1/answer?" + question); w.Code != http.StatusServiceUnavailable {
+		t.Fatalf("a read got %d %.200s", w.Code, w.Body)
+	}
+
+	stream := watching(t, f, "/v1/watch?lens=consensus&"+question)
+	f.awaitReads(f.store.reads() + 2) // so one attempt has failed
+	other.End()
+	if _, change := stream.answer(); !change.First {
+		t.Error("the watch did not begin with the current answer")
+	}
 }

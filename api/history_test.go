@@ -577,7 +577,9 @@ func watching(t *testing.T, f *fixture, target string, headers ...string) *strea
 	if w.StatusCode != http.StatusOK || w.Header.Get("Content-Type") != v1.MediaEvents {
 		t.Fatalf("status %d, %s", w.StatusCode, w.Header.Get("Content-Type"))
 	}
-	return &stream{t, bufio.NewScanner(w.Body)}
+	lines := bufio.NewScanner(w.Body)
+	lines.Buffer(nil, 16<<20)
+	return &stream{t, lines}
 }
 
 // A watch tells of what was there and of what comes; one that is resumed by the

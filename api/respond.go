@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/internal/fault"
 )
 
 // maxPooledBuffer keeps a few large bodies from pinning their memory.
@@ -36,8 +37,24 @@ func (s *Server) answer(c *call, status int, media string, body any) error {
 	if err := encodeAnswer(buffer, body); err != nil {
 		return fmt.Errorf("encode the answer: %w", err)
 	}
+	if err := checkResponseSize(buffer.Len()); err != nil {
+		return err
+	}
 	send(c, status, media, buffer.Bytes())
 	return nil
+}
+
+// maxResponseBytes bounds a JSON response, and an event of a watch. The SDKs read 256 MiB, which leaves room for the
+// other fields of an event.
+const maxResponseBytes = 256<<20 - 1<<10
+
+// checkResponseSize refuses a response that the SDKs would not read.
+func checkResponseSize(bytes int) error {
+	if bytes <= maxResponseBytes {
+		return nil
+	}
+	return &fault.Error{Code: v1.CodeInvalidParameter, Detail: fmt.Sprintf("the response would have %d bytes, and the limit is %d", bytes, maxResponseBytes),
+		Fix: "narrow the read by a filter or a limit, or ask without a receipt"}
 }
 
 // ok answers 200 with JSON.

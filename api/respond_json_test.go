@@ -160,3 +160,11 @@ func TestAFrequentAnswerThatCannotBeEncodedIsAnError(t *testing.T) {
 		}
 	}
 }
+
+func TestNoResponseIsLongerThanTheSDKsRead(t *testing.T) {
+	for bytes, sent := range map[int]bool{maxResponseBytes: true, maxResponseBytes + 1: false, 256 << 20: false} {
+		if err := checkResponseSize(bytes); (err == nil) != sent {
+			t.Errorf("%d bytes: %v", bytes, err)
+		}
+	}
+}

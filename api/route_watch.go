@@ -16,7 +16,9 @@ import (
 	"github.com/stemedb/stemedb/guard/limits"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/heavyread"
 	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/internal/timing"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/changes"
 )
@@ -324,14 +326,14 @@ func (w *watch) wait(index uint64) (quiet bool, err error) {
 func (w *watch) heartbeatDue() bool { return time.Since(w.lastSent) >= heartbeat }
 
 // withReader calls read with the state that this node has now.
-func (w *watch) withReader(read func(query.Reader) error) error {
-	options := query.Options{Consistency: cluster.Consistency{Level: cluster.Local}, At: w.server.now(), Scope: w.call.scope}
+func (w *watch) withReader(throttle *heavyread.Read, read func(query.Reader) error) error {
+	options := query.Options{Consistency: cluster.Consistency{Level: cluster.Local}, At: w.server.now(), Scope: w.call.scope, Throttle: throttle}
 	return w.server.engine.With(w.ctx, options, read)
 }
 
 // page queues the next events. Its results are those of changes.WatchEvents.
 func (w *watch) page() (more, touched bool, err error) {
-	err = w.withReader(func(r query.Reader) (err error) {
+	err = w.withReader(nil, func(r query.Reader) (err error) {
 		more, touched, err = changes.WatchEvents(r, &w.Watch, func(event v1.Event) (full bool, err error) {
 			err = w.send(v1.WatchEvent, event.Position, event)
 			return w.buf.Len() >= paging.MaxBytes, err // as JSON, events may be several times their stored size
@@ -341,9 +343,35 @@ func (w *watch) page() (more, touched bool, err error) {
 	return more, touched, err
 }
 
-// resolve queues the answer to the watched question if it has changed.
+// resolve queues the answer to the watched question if it has changed. Where another heavy read would be refused
+// as overloaded, a watch tries again, so that it stays open.
 func (w *watch) resolve() error {
-	return w.withReader(func(r query.Reader) error {
+	for {
+		err := w.resolveOnce()
+		if err == nil {
+			return nil
+		}
+		if fault.Of(err).Code != v1.CodeOverloaded {
+			return err
+		}
+
+		if err := w.flush(); err != nil {
+			return err
+		}
+		if err := timing.Sleep(w.ctx, freshnessCheck); err != nil {
+			return err
+		}
+		if err := w.server.stillAllowed(w.call); err != nil {
+			return err
+		}
+	}
+}
+
+func (w *watch) resolveOnce() error {
+	throttle := w.call.newShare()
+	defer throttle.End()
+
+	return w.withReader(throttle, func(r query.Reader) error {
 		change, err := changes.WatchAnswer(r, &w.Watch)
 		if err != nil || change == nil {
 			return err

@@ -98,7 +98,7 @@ func New(config Config) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Server{config: config, echo: echo.New(), kinds: byCode(), routes: routes(), patterns: map[string]struct{}{}, tracer: tracing.OrNone(config.Tracer), watches: make(chan struct{}, watchesFor(config.MaxConnections)), lingering: make(chan struct{}, lingerSlots), exports: make(chan struct{}, exportSlots), heavy: heavyread.NewPool(runtime.GOMAXPROCS(0))}
+	s := &Server{config: config, echo: echo.New(), kinds: byCode(), routes: routes(), patterns: map[string]struct{}{}, tracer: tracing.OrNone(config.Tracer), watches: make(chan struct{}, watchesFor(config.MaxConnections)), lingering: make(chan struct{}, lingerSlots), exports: make(chan struct{}, exportSlots), heavy: heavyread.NewPool(runtime.GOMAXPROCS(0), config.MemoryBytes)}
 	s.budget = pace.NewBudget(s.clientLoad)
 	s.engine = query.New(func(ctx context.Context, c cluster.Consistency) (query.View, error) { return s.open(ctx, c) }, s.sign, s.tracer)
 	s.engine.UseLogger(config.Logger)

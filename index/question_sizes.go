@@ -69,13 +69,18 @@ func (v *View) Newest(subject, predicate string, most, scan int) (claims []*asse
 		unread = t.composition.claims + int64(t.qualified)
 	}
 	filter.Retracted = true
+	var refused error
 	complete, err := v.Walk(filter, scan, func(c *assertion.Claim) bool {
 		unread--
 		if !c.SourceRetracted {
 			claims = append(claims, c)
+			refused = v.meter.Add(c.Size())
 		}
-		return unread != 0 && len(claims) <= most
+		return refused == nil && unread != 0 && len(claims) <= most
 	})
+	if refused != nil {
+		return nil, false, refused
+	}
 	return claims[:min(len(claims), most)], len(claims) > most || !complete && unread != 0, err
 }
 

@@ -113,6 +113,9 @@ func (v *View) Claims(f assertion.Filter, most, scan int) (claims []*assertion.C
 		if len(claims) == most {
 			return claims, it.Scanned(), true, nil
 		}
+		if err := v.meter.Add(it.Claim().Size()); err != nil {
+			return nil, 0, false, err
+		}
 		claims = append(claims, it.Claim())
 	}
 	return claims, it.Scanned(), it.Stopped(), it.Err()

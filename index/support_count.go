@@ -180,6 +180,9 @@ func (c *supportCounter) read() error {
 			err = errors.Join(it.Error(), fmt.Errorf("%w: value %x has no support", ErrCorrupt, id))
 			break
 		}
+		if err = c.view.meter.Add(len(it.Value())); err != nil {
+			break
+		}
 		s := new(valueSums)
 		if err = s.decode(it.Value()); err != nil {
 			break

@@ -8,6 +8,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/heavyread"
 )
 
 // View is the index as of one applied entry. Close it when done: it keeps old
@@ -39,6 +40,8 @@ type View struct {
 	asStored bool
 	// shared is what Close releases. It is nil if the snapshot belongs to another view or to a batch.
 	shared *sharedSnapshot
+	// meter is nil unless the memory of the reader is limited (meter.go).
+	meter *heavyread.Meter
 }
 
 // sourceMemos is what a view remembers of sources: which are retracted, their latest editions, and the
@@ -174,6 +177,9 @@ func (v *View) stored(s seq) (*storedClaim, error) { return v.storedContaining(s
 func (v *View) load(s seq) (*assertion.Claim, error) {
 	stored, err := v.stored(s)
 	if err != nil {
+		return nil, err
+	}
+	if err := v.meter.Add(stored.claim.Size()); err != nil {
 		return nil, err
 	}
 	return v.asKnown(stored)

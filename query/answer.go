@@ -100,9 +100,13 @@ func (r Reader) AnswersOf(a Ask, l lens.Lens, subject string, predicates []strin
 		if err != nil {
 			return nil, err
 		}
-		if answer != nil {
-			answers = append(answers, *answer)
+		if answer == nil {
+			continue
 		}
+		if err := r.Meter.Keep(answerBytes(answer)); err != nil {
+			return nil, err
+		}
+		answers = append(answers, *answer)
 	}
 	return answers, nil
 }
@@ -246,6 +250,10 @@ func (r Reader) evidence(a Ask, q *QuestionInput, j *lens.Judgement) (*lens.Inpu
 	if q.Source != lens.FromAggregates || !a.WithSources {
 		return &q.Input, j.Previous, nil
 	}
+	if err := r.Meter.Drop(); err != nil { // the sums are read again
+		return nil, nil, err
+	}
+
 	var listed [][]assertion.ObjectValue
 	for _, v := range slices.Concat(j.Shown[:min(len(j.Shown), maxShown)], j.Rivals[:min(len(j.Rivals), maxOthers)], j.Compatible[:min(len(j.Compatible), maxOthers)]) {
 		listed = append(listed, q.Spellings(v))

@@ -135,18 +135,23 @@ type Reader struct {
 	// Background keeps a pass to one processor, since nobody waits for it.
 	Background bool
 	Throttle   *heavyread.Read // as in Options
+	// Meter counts the memory of this goroutine for the Throttle.
+	Meter *heavyread.Meter
 }
 
 // Reader opens a view, which the caller closes. A heavy read takes its slot only then, so that it
 // keeps no other one out while it waits for a leader.
 func (e *Engine) Reader(ctx context.Context, o Options) (Reader, error) {
 	view, err := e.Open(ctx, o.Consistency)
-	if err == nil {
-		if err = o.Throttle.Begin(ctx); err != nil {
-			return Reader{}, errors.Join(err, view.Close())
-		}
+	if err != nil {
+		return Reader{}, err
 	}
-	return Reader{Ctx: ctx, Engine: e, At: o.At, Scope: o.Scope, KnownAt: o.Consistency.KnownAt, Throttle: o.Throttle}.On(view), err
+	if err := o.Throttle.Begin(ctx); err != nil {
+		return Reader{}, errors.Join(err, view.Close())
+	}
+
+	r := Reader{Ctx: ctx, Engine: e, At: o.At, Scope: o.Scope, KnownAt: o.Consistency.KnownAt, Throttle: o.Throttle, Meter: o.Throttle.Meter(ctx)}
+	return r.On(view), nil
 }
 
 // With calls read with a Reader, which is valid until read returns.
@@ -170,7 +175,7 @@ func (r Reader) Within(patience time.Duration) (Reader, context.CancelFunc) {
 
 // Step comes before each small piece of a long read. It waits for the read's time slice, and fails if the read
 // has to end.
-func (r Reader) Step() error { return cmp.Or(r.Ctx.Err(), r.Throttle.Step(r.Ctx)) }
+func (r Reader) Step() error { return cmp.Or(r.Ctx.Err(), r.Meter.Step(r.Ctx)) }
 
 // Index is the log index of the view.
 func (r Reader) Index() uint64 { return r.View.Applied().Index }

@@ -18,7 +18,7 @@ import (
 )
 
 func TestAReadThatRunsOutOfTimeInACrowdIsNeverEmpty(t *testing.T) {
-	f, pool := querytest.New(t), heavyread.NewPool(4)
+	f, pool := querytest.New(t), heavyread.NewPool(4, 0)
 	ask, lens := query.Ask{Filter: query.Under("", "")}, f.Lens("consensus")
 	f.Write(querytest.Dose("Aspirin", 1, assertion.Expert), querytest.Dose("Zinc", 1, assertion.Expert))
 	reads := map[string]func() error{
@@ -70,7 +70,7 @@ func TestOnlyTheScanOfAVeryLargeQuestionIsHeavy(t *testing.T) {
 			more = append(more, querytest.Rent("loft", float64(stored%3), fmt.Sprint("site", stored), querytest.Now-10))
 		}
 		f.Write(more...)
-		f.Options.Throttle = &heavyread.Read{Pool: heavyread.NewPool(2), From: heavyread.Name("reader")}
+		f.Options.Throttle = &heavyread.Read{Pool: heavyread.NewPool(2, 0), From: heavyread.Name("reader")}
 		ask := querytest.Ask("loft", "rent")
 		ask.Explain = true
 		err := f.Engine.With(t.Context(), f.Options, func(r query.Reader) error {
@@ -89,7 +89,7 @@ func TestOnlyTheScanOfAVeryLargeQuestionIsHeavy(t *testing.T) {
 
 func TestASmallQuestionDoesNotWaitForTheScansOfHeavyReads(t *testing.T) {
 	const scanSlots = 4
-	f, pool := querytest.Empty(t), heavyread.NewPool(2*scanSlots)
+	f, pool := querytest.Empty(t), heavyread.NewPool(2*scanSlots, 0)
 	var poll []assertion.Entry
 	for n := range query.SampledForSources + 1 {
 		poll = append(poll, vote(n))

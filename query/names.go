@@ -33,7 +33,7 @@ func (r Reader) Walk(f assertion.Filter, scan int, visit func(*assertion.Claim) 
 	inPrefix := func(claim *assertion.Claim) bool {
 		visited++
 		if visited%claimsPerStep == 0 {
-			ended = r.Throttle.Step(r.Ctx)
+			ended = r.Meter.Step(r.Ctx)
 		}
 		wanted = ended == nil && (!strings.HasPrefix(claim.Subject, prefix) || visit(claim))
 		return wanted

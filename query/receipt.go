@@ -8,6 +8,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/lens/measure"
 )
@@ -20,6 +21,12 @@ func (r Reader) receipt(a Ask, l lens.Lens, q *QuestionInput, resolution *lens.R
 	if err := r.ApplySpellings(q, resolution.Judgement); err != nil {
 		return nil, err
 	}
+	for _, claim := range paging.First(q.Stated, receipt.MaxClaims) { // as JSON, a claim may be several times its size
+		if err := r.Meter.Keep(paging.JSONSize(&claim.Assertion)); err != nil {
+			return nil, err
+		}
+	}
+
 	applied := r.View.Applied()
 	state := receipt.State{ClusterID: r.View.ClusterID(), Index: applied.Index, CommittedAt: applied.CommittedAt, Digest: r.View.Digest(), Settled: q.Settled}
 	signed, err := receipt.Make(r.forReceipt(q.Input), l, resolution, state, r.countedVotes, r.Engine.sign)

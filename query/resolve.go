@@ -89,7 +89,7 @@ func ResolveBy(l lens.Lens, in lens.Input) (*lens.Resolution, error) {
 // Input reads what a lens needs of a question: from sums where they can answer, else by a scan of
 // at most v1.MaxScannedClaims.
 func (r Reader) Input(a Ask, needs lens.Needs) (q QuestionInput, err error) {
-	if err := r.Throttle.Step(r.Ctx); err != nil {
+	if err := r.Meter.Step(r.Ctx); err != nil {
 		return q, err
 	}
 	names, aliasRecords, err := r.SubjectNames(a)

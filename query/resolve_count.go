@@ -74,6 +74,10 @@ func (r Reader) exceedsSample(a Ask, questions []assertion.Question) (crowded bo
 // scanSlots such scans run at once, because each may hold many claims in memory. A read that finds more
 // than heavyScan claims starts again as a heavy one.
 func (r Reader) countLarge(a Ask, questions []assertion.Question, rules lens.Rules, prepare bool) (in lens.Input, err error) {
+	if err := r.Meter.Drop(); err != nil { // what the cheaper attempts have read
+		return in, err
+	}
+
 	slots, most := r.Engine.scans, a.scanLimit()
 	if r.Throttle.Light() {
 		slots, most = r.Engine.lightScans, min(most, heavyScan+1)
@@ -85,6 +89,9 @@ func (r Reader) countLarge(a Ask, questions []assertion.Question, rules lens.Rul
 	}
 	release := sync.OnceFunc(func() { <-slots })
 	defer release()
+	if r.Throttle.Light() {
+		r.Throttle.BeforeHeavy = release
+	}
 	all, err := r.scan(a, questions, most)
 	if err != nil {
 		return in, err
@@ -124,7 +131,7 @@ func (r Reader) weighPrepared(a Ask, questions []assertion.Question, rules lens.
 	}
 	in = large.Weigh(a.Filter.Subject, questions[0].Predicate, r.At, a.Grouping, rules)
 	in.Scanned = large.Len()
-	return in, nil
+	return in, r.Meter.Add(valueBytes(in.Tally)) // nothing was decoded, but the response may list every value
 }
 
 // withoutScan answers from what the index keeps about a question, at a cost that does not grow with its

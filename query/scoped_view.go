@@ -12,6 +12,7 @@ import (
 
 // On returns a Reader of a view, within the same scope.
 func (r Reader) On(view View) Reader {
+	view.UseMeter(r.Meter)
 	r.View, r.Whole, r.Inside = view, view, nil
 	if r.Scope == "" {
 		r.Inside = scope.Everything

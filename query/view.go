@@ -8,6 +8,7 @@ import (
 	"github.com/stemedb/stemedb/index/scope"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/continuity"
+	"github.com/stemedb/stemedb/internal/heavyread"
 	"github.com/stemedb/stemedb/query/prepared"
 )
 
@@ -55,6 +56,8 @@ type StateView interface {
 
 // ClaimView reads claims.
 type ClaimView interface {
+	// UseMeter makes the view count what it decodes against the memory of a read. nil counts nothing.
+	UseMeter(m *heavyread.Meter)
 	Get(h assertion.Hash) (*assertion.Claim, error)
 	// Page returns a page of the claims that f selects, newest first, from where cursor continues.
 	// next is empty at the end. A cursor of another filter gives cluster.ErrBadCursor.

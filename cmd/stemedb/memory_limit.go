@@ -41,6 +41,16 @@ func (p *process) limitMemory() {
 	}
 }
 
+// usableMemory is Go's memory limit, or the memory of the machine if that is known and less. Call it after limitMemory.
+func usableMemory() int64 {
+	limit := debug.SetMemoryLimit(-1)
+	machine, err := memlimit.FromSystem()
+	if err != nil {
+		return limit
+	}
+	return int64(min(uint64(limit), machine))
+}
+
 // goLimit returns Go's share of the container's limit, and logs the outcome. It reports false if
 // Go's limit is to stay as it is. variable is the value of GOMEMLIMIT.
 func (n memoryNeeds) goLimit(log *slog.Logger, variable string, containerLimit func() (uint64, error)) (int64, bool) {

@@ -138,6 +138,7 @@ func (p *process) serve(ctx context.Context) error {
 		AuditLines:    auditLines,
 		Settings:      p.shown,
 		Limits:        counted,
+		MemoryBytes:   usableMemory(),
 		Bodies:        p.bodies,
 		LastUsed:      used,
 		Tracer:        traces.tracer,

@@ -18,7 +18,7 @@ import (
 // bubble runs a test on the clock of synctest, with a Pool that must be empty afterwards.
 func bubble(t *testing.T, processors int, test func(*testing.T, *Pool)) {
 	synctest.Test(t, func(t *testing.T) {
-		p := NewPool(processors)
+		p := NewPool(processors, 0)
 		t.Cleanup(func() {
 			if p.taken+p.running+len(p.senders)+len(p.slotQueue)+len(p.runQueue) != 0 {
 				t.Errorf("the pool is not empty: %+v", p)

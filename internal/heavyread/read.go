@@ -35,9 +35,12 @@ type Read struct {
 	Pool   *Pool
 	From   Sender
 	Weight Weight
+	// BeforeHeavy, if not nil, is called before the read waits for a slot, to give up what small reads need.
+	BeforeHeavy func()
 
 	steps int32
 	slot  *slot
+	meter Meter
 }
 
 // Begin waits for a slot and a time slice, unless the read is Small.
@@ -51,6 +54,9 @@ func (r *Read) Begin(ctx context.Context) error {
 // Admit makes a read a heavy one, and waits for its slot and its time slice.
 func (r *Read) Admit(ctx context.Context) (err error) {
 	if r.slot == nil {
+		if r.BeforeHeavy != nil {
+			r.BeforeHeavy()
+		}
 		if r.slot, err = r.Pool.enter(ctx, r.From.SenderName(), r.Weight != Unlimited); err != nil {
 			return err
 		}
@@ -113,11 +119,12 @@ func (r *Read) Detached() *Read {
 	return &Read{Pool: r.Pool, From: Name(r.From.SenderName()), Weight: Unlimited}
 }
 
-// End gives up the slot, if the read has one.
+// End gives up the slot and its memory, if the read has one.
 func (r *Read) End() {
 	if r != nil && r.slot != nil {
 		r.Pool.leave(r.slot)
 		r.slot = nil
+		r.meter = Meter{read: r, ctx: r.meter.ctx}
 	}
 }
 

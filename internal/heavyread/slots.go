@@ -22,9 +22,11 @@ const (
 	maxSlotWait = 750 * time.Millisecond
 )
 
-// Pool hands out the slots and the time slices of one node. It is safe for concurrent use.
+// Pool hands out the slots, the time slices and the memory of one node. It is safe for concurrent use.
 type Pool struct {
 	processors, maxRunning, slots int
+	// budget is how many decoded bytes all heavy reads may hold.
+	budget int64
 
 	mu      sync.Mutex
 	senders map[string]*sender
@@ -34,6 +36,8 @@ type Pool struct {
 	// taken counts the slots in use, running the time slices in use, and slicesGiven all time slices so far.
 	taken, running int
 	slicesGiven    uint64
+	// reserved is the part of the budget that is in use.
+	reserved int64
 }
 
 // sender counts what one sender has. reads includes those in the slot queue.
@@ -57,12 +61,15 @@ type slot struct {
 	// timeSlice is the number of the time slice that it has, or 0. It may be read without the lock.
 	timeSlice atomic.Uint64
 	ends      *time.Timer
+	// held is the bytes that its Meters have reported, and reserved its part of the Pool's budget.
+	held, reserved int64
 }
 
-// NewPool returns the Pool of a node with so many processors.
-func NewPool(processors int) *Pool {
+// NewPool returns the Pool of a node with so many processors and bytes of memory.
+func NewPool(processors int, memory int64) *Pool {
 	maxRunning := max(processors-1, 1)
-	return &Pool{processors: processors, maxRunning: maxRunning, slots: max(minSlots, slotsPerRunner*maxRunning), senders: map[string]*sender{}}
+	return &Pool{processors: processors, maxRunning: maxRunning, slots: max(minSlots, slotsPerRunner*maxRunning),
+		budget: max(minBudget, memory/memoryParts), senders: map[string]*sender{}}
 }
 
 // InUse reports whether a heavy read has a slot.
@@ -125,6 +132,7 @@ func (p *Pool) leave(x *slot) {
 	defer p.mu.Unlock()
 	remove(&p.runQueue, x)
 	p.endTimeSlice(x)
+	p.release(x)
 	p.count(x, -1)
 	p.forget(x.of)
 	p.admit()

@@ -39,7 +39,7 @@ func Feed(r query.Reader, req FeedRequest) (_ *v1.FeedResponse, err error) {
 		if limit != req.Limit && r.Throttle.Light() { // it is passing over the events of other scopes
 			err = r.Throttle.Admit(r.Ctx)
 		}
-		err = cmp.Or(err, r.Throttle.Step(r.Ctx))
+		err = cmp.Or(err, r.Meter.Step(r.Ctx))
 		if err != nil {
 			return nil, err
 		}

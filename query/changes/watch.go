@@ -167,6 +167,14 @@ func WatchAnswer(r query.Reader, w *Watch) (_ *v1.ResolutionChange, err error) {
 		return nil, err
 	}
 	before, first, erased := w.last, w.last == nil, purged != w.purged
+	var near []v1.Suggestion
+	if first && outcome.Winner == nil { // before the answer counts as reported, so that a failure can be retried
+		near, err = r.Suggest(w.Ask)
+		if err != nil {
+			return nil, err
+		}
+	}
+
 	same := !first && w.reported.SameVerdict(outcome.Outcome) && query.SameValues(&in, w.reported, outcome)
 	w.last, w.purged = outcome.Outcome, purged
 	if !same || erased {
@@ -180,14 +188,8 @@ func WatchAnswer(r query.Reader, w *Watch) (_ *v1.ResolutionChange, err error) {
 	if erased && !first { // the last answer may hold what was erased
 		change.Before = new(v1.Outcome)
 	}
-	if first && outcome.Winner == nil {
-		near, err := r.Suggest(w.Ask)
-		if err != nil {
-			return nil, err
-		}
-		if len(near) > 0 {
-			change.DidYouMean = &near
-		}
+	if len(near) > 0 {
+		change.DidYouMean = &near
 	}
 	return change, nil
 }

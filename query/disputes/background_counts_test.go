@@ -50,7 +50,7 @@ func TestKeptCountsBelongToOnePrefixAndOneScope(t *testing.T) {
 func TestACountWithoutASlotDoesNotFailAnotherSender(t *testing.T) {
 	w := scenario.New(t)
 	w.Write("one: a/1 rent 700")
-	engine, pool := w.NewEngine(nil), heavyread.NewPool(2)
+	engine, pool := w.NewEngine(nil), heavyread.NewPool(2, 0)
 	tracker := disputes.NewTracker(engine)
 	defer tracker.StopCounting()
 	ask := func(sender string, wait time.Duration) (out *v1.VerdictsResponse) {

@@ -2,6 +2,7 @@ package find
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/stemedb/stemedb/api/v1"
@@ -16,6 +17,8 @@ import (
 const (
 	// maxResolved bounds the questions whose claims a search keeps for their further values.
 	maxResolved = 8
+	// maxResolvedBytes is the size above which such a question is kept only until the next one.
+	maxResolvedBytes = 2 << 20
 	// besideOne bounds each list of the answer in a hit that stands for one value.
 	besideOne = 2
 )
@@ -103,6 +106,7 @@ func (r *hitReader) resolveOnce(a query.Ask, name assertion.Question) (*resolved
 		if len(r.resolved) == maxResolved {
 			clear(r.resolved)
 		}
+		maps.DeleteFunc(r.resolved, func(_ assertion.Question, kept *resolvedQuestion) bool { return kept.Bytes() > maxResolvedBytes })
 		r.resolved[name] = resolved
 	}
 	return resolved, nil

@@ -26,6 +26,7 @@ type Walk func(visit func(name string) error) error
 
 // Fork returns a Reader of the same state for another goroutine. The caller closes its view.
 func Fork(r query.Reader) query.Reader {
+	r.Meter = r.Meter.Fork()
 	return r.On(r.Whole.Fork().(query.View)) //nolint:forcetypeassert // as PassView promises
 }
 

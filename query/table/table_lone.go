@@ -41,5 +41,5 @@ func (t *Table) resolveCell(r query.Reader, a query.Ask, subjects []string) (q q
 		return q, nil, err
 	}
 	shown := []lens.Value{{Object: claims[0].Object, Verdict: lens.SingleSource}}
-	return q, &lens.Resolution{Judgement: &lens.Judgement{Shown: shown, Verdict: lens.SingleSource}}, r.Throttle.Step(r.Ctx)
+	return q, &lens.Resolution{Judgement: &lens.Judgement{Shown: shown, Verdict: lens.SingleSource}}, r.Meter.Step(r.Ctx)
 }
