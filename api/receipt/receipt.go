@@ -1,12 +1,10 @@
 package receipt
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
 
-	"github.com/gowebpki/jcs"
 	"github.com/zeebo/blake3"
 
 	"github.com/stemedb/stemedb/api/v1"
@@ -85,7 +83,7 @@ func Make(in lens.Input, l lens.Lens, r *lens.Resolution, s State, votes Votes, 
 		return nil, err
 	}
 	var err error
-	if out.Statement.EvidenceHash, err = digest(evidenceContext, out.Evidence); err != nil {
+	if out.Statement.EvidenceHash, err = evidenceDigest(out.Evidence); err != nil {
 		return nil, err
 	}
 	message, err := digest(statementContext, out.Statement)
@@ -256,11 +254,7 @@ func gatherScores(e *v1.ReceiptEvidence, in lens.Input, needs lens.Needs, of fun
 
 // digest is the BLAKE3 in derive-key mode over the RFC 8785 form of v.
 func digest(context string, v any) (h assertion.Hash, err error) {
-	raw, err := json.Marshal(v)
-	if err != nil {
-		return h, err
-	}
-	canonical, err := jcs.Transform(raw)
+	canonical, err := canonicalJSON(v)
 	if err != nil {
 		return h, err
 	}
