@@ -427,6 +427,9 @@ func (in *Input) Behind(v Value, most int) (claims []*assertion.Claim) {
 		return found
 	}
 	found := among(v.Object, in.statements)
+	if len(found) == 0 && v.Voices > 0 && in.Rules.Decision == nil { // an earlier value is joined already
+		found = among(v.Object, in.overtaken, in.ended, in.replaced)
+	}
 	if len(found) == 0 { // a decision may spell its value in another way
 		found = among(in.countsAs(v.Object), in.statements)
 	}
