@@ -115,10 +115,13 @@ def test_what_an_administrator_has_replaced_does_not_stop_forgetting(
     assert (gone, gone.restored) == (2, [])
 
 
-def test_keeping_a_note_up_to_date_is_no_flood(url: str, name: str, db: Client) -> None:
-    db.describe_predicate(f"{name}_notes", values="many")
+def test_keeping_a_note_up_to_date_is_no_flood(secured: tuple[str, str], name: str) -> None:
+    url, root = secured
+    with Client(url, api_key=root) as db:
+        db.describe_predicate(f"{name}_notes", values="many")
+        guest = db.request("POST", "/v1/keys", {"role": "write"})["secret"]  # keeps all guards
     note = "The weekly count of the stock in the northern depot has reached shelf {} without errors"
-    with Memory(url, key=Key.generate(), scope=name) as memory:
+    with Memory(url, api_key=guest, key=Key.generate(), scope=name) as memory:
         for n in range(14):
             assert memory.correct("count", "a", note.format(n), f"log {n}")["status"] == "created"
             assert memory.remember("count", "b", note.format(n), "log")["status"] == "created"
