@@ -206,7 +206,8 @@ class Reads:
         """
         query = {"where": where or None, "subject": subject, "sort": sort, "show": show}
         more = {"lens": lens, "with": "sources" if sources else None, "strict": strict or None}
-        more |= {"ids": ids or None, "contains": contains, "entity": entity}
+        more |= {"ids": ids or None, "contains": contains}
+        query["entity"] = entity
         call = Call("GET", "/v1/table", {**query, **more, **options}, fresh=True)
         return replace(await self._cluster.send(call, read_table), with_sources=sources)
 
@@ -239,7 +240,8 @@ class Reads:
         query = {"where": where or None, "subject": subject, "sort": sort, "show": show}
         more = {"lens": lens, "with": "sources" if sources else None, "verdicts": verdicts}
         more |= {"strict": strict or None, "exact_csv": exact_csv or None, "ids": ids or None}
-        more |= {"contains": contains, "entity": entity}
+        more |= {"contains": contains}
+        query["entity"] = entity
         call = Call(
             "GET", "/v1/table", {**query, **more, **options, "format": extension}, fresh=True
         )
