@@ -114,7 +114,7 @@ func (s *teams) write(m *team) {
 	s.state(m, 0, modest(deal, m.word+"_bid", assertion.Text("for the "+m.word)).Source(memo, assertion.Expert))
 	s.state(m, 0, modest(deal, m.word+"_fee", assertion.Number(5)).Source(memo, assertion.Expert))
 	s.state(m, 0, modest(deal, "rumour", assertion.Number(1)).At(now-1e8).Source(forum, assertion.Anecdotal))
-	m.held = s.state(m, 0, modest(deal, "note", assertion.Text(advertisement)).Source(memo, assertion.Expert))
+	m.held = s.state(m, 0, modest(deal, "note", assertion.Text(strings.Repeat("hjkl ", 9))).Source(memo, assertion.Expert))
 	text := client.SourceHash(m.word + " text")
 	m.passage = s.state(m, 0, modest(assertion.PassageSubject(m.prefix, text, 1), assertion.PassagePredicate,
 		assertion.Text("The price of the "+m.word+" deal is high.")).SourceHash(text, assertion.Expert))
