@@ -52,7 +52,7 @@ for (const { name: subject, predicate = "colour", steps } of cases) {
       const { status, hash, kept = [] } = await take(step, subject, predicate, hashes);
       hashes.set(step.as ?? step.value, hash);
 
-      const { shown } = await db.answer({ subject, predicate });
+      const { shown = [] } = await db.answer({ subject, predicate });
       assert.deepEqual(
         [i + 1, shown.map(({ value }) => value.value).sort(), status, kept.length],
         [i + 1, step.answer, step.status ?? "created", step.kept ?? 0],
