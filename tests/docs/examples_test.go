@@ -35,6 +35,25 @@ func TestExcerptsAreFromTestedCode(t *testing.T) {
 	}
 }
 
+func TestTheGoCodeOfTheApplicationGuideIsThePriceTrackers(t *testing.T) {
+	var code string
+	for _, name := range []string{"main", "handlers", "prices", "cache"} {
+		code += read(t, "cmd/price-tracker/"+name+".go")
+	}
+	blocks := regexp.MustCompile("(?s)```go\n(.*?)```").FindAllStringSubmatch(read(t, "docs/start/application.md"), -1)
+	if len(blocks) == 0 {
+		t.Fatal("the guide has no Go code")
+	}
+
+	for _, block := range blocks {
+		for line := range strings.Lines(block[1]) {
+			if !strings.Contains(code, strings.TrimSpace(line)+"\n") {
+				t.Errorf("cmd/price-tracker does not have the line %q", line)
+			}
+		}
+	}
+}
+
 func TestTheReadmeIsShortForEachKindOfUser(t *testing.T) {
 	for _, heading := range []string{"A memory for agents", "A table from several sources", "A cluster"} {
 		if lines := strings.Count(section(t, "README.md", heading), "\n") + 1; lines > 15 {

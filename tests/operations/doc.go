@@ -12,4 +12,9 @@
 // `stemedb prepare` writes. From then on, a client writes through HAProxy during every section, and
 // no write may fail unless the section stops the whole cluster. scripts/debian-programs.sh fetches
 // both programs. Outside CI, the test does without them if it has not run.
+//
+// TestAnApplicationRunsOnTheDefaults runs two replicas of cmd/price-tracker on such a cluster, through retractions, an
+// erasure and a killed leader. Its load is short and light, unless flags say otherwise:
+//
+//	go test ./tests/operations -v -timeout 20m -run TestAnApplicationRunsOnTheDefaults -application.duration 5m -application.rate 200
 package operations

@@ -110,17 +110,20 @@ func TestTheFirstStartTakesFourCommands(t *testing.T) {
 	}
 }
 
-func TestThePageCanBeFollowed(t *testing.T) {
-	suite.Essential(t, suite.Slow)
-	// Linux answers on all of 127.0.0.0/8, so the nodes can keep the ports of the page.
-	network := fmt.Sprintf("127.%d.%d.", 1+rand.IntN(254), rand.IntN(256))
+// newNetwork returns the start of some addresses. Linux answers on all of 127.0.0.0/8, so the nodes can keep the ports of the page.
+func newNetwork() string {
+	return fmt.Sprintf("127.%d.%d.", 1+rand.IntN(254), rand.IntN(256))
+}
+
+// newShell returns a shell that runs commands of the pages in a folder, in a process group of its own.
+func newShell(t *testing.T, ctx context.Context, dir, network, commands string) *exec.Cmd {
+	t.Helper()
 	local := strings.NewReplacer("10.0.0.", network, "127.0.0.1", network+"100", "/etc/", "etc/", "/var/", "var/",
 		"stemedb setup", "stemedb setup --settings-dir etc/stemedb")
-	commands := local.Replace(commandsOfThePages(t))
+	commands = local.Replace(commands)
 	if path := absolutePath.FindString(commands); path != "" {
 		t.Fatalf("the page uses %s, which is outside the test's folder", path)
 	}
-	dir := t.TempDir()
 	checkout, err := filepath.Abs("../..")
 	if err != nil {
 		t.Fatal(err)
@@ -130,16 +133,26 @@ func TestThePageCanBeFollowed(t *testing.T) {
 		"PATH=" + filepath.Dir(clustertest.Binary(t, "stemectl")) + ":" + os.Getenv("PATH"),
 		"HOME=" + dir, "NETWORK=" + network,
 		"THIS_VERSION=" + clustertest.Binary(t, "stemedb"),
-		"NEXT_VERSION=" + clustertest.Binary(t, "stemedb", "-tags=stemedb_next_format"),
 	}
-	session := read(t, "testdata/machines.sh") + read(t, "testdata/balancers.sh") + read(t, "testdata/checks.sh") + commands + "finish\n"
+	session := read(t, "testdata/machines.sh") + read(t, "testdata/balancers.sh") + read(t, "testdata/checks.sh") + commands
 
-	ctx, cancel := context.WithTimeout(t.Context(), 12*time.Minute)
-	defer cancel()
 	shell := exec.CommandContext(ctx, "bash", "-Eeuo", "pipefail", "-c", session)
-	var output strings.Builder
-	shell.Dir, shell.Env, shell.Stdout, shell.Stderr = dir, env, &output, &output
+	shell.Dir, shell.Env = dir, env
 	shell.SysProcAttr, shell.WaitDelay = &syscall.SysProcAttr{Setpgid: true}, time.Second
+	return shell
+}
+
+func TestThePageCanBeFollowed(t *testing.T) {
+	suite.Essential(t, suite.Slow)
+	dir := t.TempDir()
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	shell := newShell(t, ctx, dir, newNetwork(), commandsOfThePages(t)+"finish\n")
+	shell.Env = append(shell.Env, "NEXT_VERSION="+clustertest.Binary(t, "stemedb", "-tags=stemedb_next_format"))
+	var output strings.Builder
+	shell.Stdout, shell.Stderr = &output, &output
+
+	defer time.AfterFunc(12*time.Minute, cancel).Stop()
 	if err := shell.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -147,12 +160,17 @@ func TestThePageCanBeFollowed(t *testing.T) {
 	if err := shell.Wait(); err != nil {
 		// The sections that passed are left out, so that a log that is cut short still has the cause.
 		t.Errorf("following the page: %v\n%s", err, output.String()[strings.LastIndex(output.String(), "\n=== ")+1:])
-		journals, _ := filepath.Glob(filepath.Join(dir, "machines/*/journal"))
-		for _, path := range journals {
-			journal := read(t, path)
-			t.Logf("the end of %s:\n%s", path, journal[max(0, len(journal)-4000):])
-		}
+		logJournals(t, dir)
 		return
 	}
 	t.Log(output.String())
+}
+
+func logJournals(t *testing.T, dir string) {
+	t.Helper()
+	journals, _ := filepath.Glob(filepath.Join(dir, "machines/*/journal"))
+	for _, path := range journals {
+		journal := read(t, path)
+		t.Logf("the end of %s:\n%s", path, journal[max(0, len(journal)-4000):])
+	}
 }

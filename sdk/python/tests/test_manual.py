@@ -31,3 +31,13 @@ def test_example(program: str, shown: str, tmp_path: Path) -> None:
     }
     printed = run(sys.executable, "-c", program, cwd=tmp_path, **paths)
     assert DATE.sub("", printed) == DATE.sub("", shown)
+
+
+def test_the_application_guide(url: str, tmp_path: Path) -> None:
+    ((program, shown),) = EXAMPLE.findall((ROOT / "docs/start/application.md").read_text("utf-8"))
+    variables = {
+        "PYTHONPATH": str(ROOT / "sdk/python/src"),
+        "STEMEDB_URL": url,
+        "STEMEDB_SIGNING_KEY": "5a" * 32,
+    }
+    assert run(sys.executable, "-c", program, cwd=tmp_path, **variables) == shown

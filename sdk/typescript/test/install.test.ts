@@ -4,7 +4,7 @@ import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { type TestContext, test } from "node:test";
 import { Cluster } from "./support/cluster.js";
-import { PACKAGE } from "./support/paths.js";
+import { PACKAGE, REPOSITORY } from "./support/paths.js";
 import { run, temporaryFolder } from "./support/system.js";
 
 const clone = temporaryFolder();
@@ -30,6 +30,12 @@ async function runReadme(t: TestContext, cwd: string): Promise<void> {
     const env = { STEMEDB_URL: cluster.url, STEMEDB_KEYRING: join(cwd, "keys"), FORCE_COLOR: "0" };
     assert.equal(await run(process.execPath, ["start.mjs"], { cwd, env }), output);
   }
+
+  const guide = readFileSync(join(REPOSITORY, "docs/start/application.md"), "utf8");
+  const [, code = "", output] = /```js\n(.*?)```\s+```text\n(.*?)```/s.exec(guide) ?? [];
+  writeFileSync(join(cwd, "guide.mjs"), code);
+  const env = { STEMEDB_URL: cluster.url, STEMEDB_SIGNING_KEY: "5a".repeat(32) };
+  assert.equal(await run(process.execPath, ["guide.mjs"], { cwd, env }), output);
 }
 
 test("the folder of a fresh clone installs, and runs the README", async (t) => {
