@@ -79,6 +79,7 @@ type DB struct {
 	claims            *claimCache
 
 	missingCompositions sync.Map // a question's id → *missingComposition
+	missingSummaries    sync.Map // a question's id → *missingSummary
 	rankings            rankings
 
 	stepLists     stepLists

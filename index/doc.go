@@ -18,6 +18,7 @@
 //     of claims. From command format 5 on, a question with a few plain claims has only a list of
 //     them instead (support_inline.go). Each question records whether its sums have lists or copies
 //     (support_lists_copies.go), and the strongest sources are found beside them (support_evidence.go).
+//     The same keys lead to the latest claims of a long history (support_history.go, support_summary.go).
 //   - All other log entries, such as votes, epochs, supersessions, sources, aliases and labels.
 //     An alias for one predicate has lookups of its own, so it never joins subjects (aliases_values.go).
 //     They are stored in log order and found through one space of lookups (entry_lookups.go). A

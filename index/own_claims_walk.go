@@ -160,7 +160,7 @@ func (w *agentWalk) queueSource(source assertion.Hash) error {
 func (w *agentWalk) queueRecord(who *agentOnSource, record *sourceRecord) error {
 	if record.kept == 0 {
 		if record.agent == who.agent {
-			w.queueStatement(who, record.only.order, record.only.value, 0)
+			w.queueStatement(record.only.order, record.only.value, &replacedWalk{who: who})
 		}
 		return nil
 	}
@@ -175,34 +175,32 @@ func (w *agentWalk) queueRecord(who *agentOnSource, record *sourceRecord) error 
 	if err != nil {
 		return w.view.db.checkCorruption(err)
 	}
-	w.queueStatement(who, current.order, current.value, record.kept-1)
+	w.queueStatement(current.order, current.value, &replacedWalk{who: who, last: current.order, most: record.kept - 1})
 	return nil
 }
 
 // queueStatement queues a speaker's newest claim on a value. After it come the earlier claims on that
-// value, and up to more statements on other values. That count keeps the walk from the end of
-// their list, which may have many deleted keys.
-func (w *agentWalk) queueStatement(who *agentOnSource, o orderKey, value valueID, more uint64) {
+// value, and its older statements on other values.
+func (w *agentWalk) queueStatement(o orderKey, value valueID, older *replacedWalk) {
 	skipped := w.other != nil && value == w.otherValue
-	if w.replaced(who, o) || skipped && more == 0 {
+	if w.replaced(older.who, o) || skipped && older.done() {
 		return
 	}
+
 	heap.Push(&w.queue, queuedClaim{order: o, skipped: skipped, follow: func() error {
 		if !skipped {
-			if err := w.queueEarlier(who, value, &o); err != nil {
+			if err := w.queueEarlier(older.who, value, &o); err != nil {
 				return err
 			}
 		}
-		if more == 0 {
-			return nil
-		}
-		next, stated, err := w.after(who.key(supportLatest), &o)
-		if next == nil || err != nil {
+
+		next, stated, err := w.nextReplaced(older)
+		if err != nil {
 			return err
 		}
-		var id valueID
-		copy(id[:], stated)
-		w.queueStatement(who, *next, id, more-1)
+		if next != nil {
+			w.queueStatement(*next, stated, older)
+		}
 		return nil
 	}})
 }

@@ -118,6 +118,15 @@ func (v *View) hasReadAhead(q []byte) bool {
 	return listed != nil && !listed.skipped
 }
 
+// hasReadFewAhead reports whether those claims would fit into an inline list.
+func (v *View) hasReadFewAhead(q []byte) bool {
+	if v.pass == nil {
+		return false
+	}
+	listed, known := v.pass.ahead.find(q)
+	return known && (listed == nil || !listed.skipped && listed.to-listed.from <= maxInlineClaims)
+}
+
 func (a *readAheadBuffer) add(q aheadQuestion) {
 	a.indexByKey[q.key], a.questions = len(a.questions), append(a.questions, q)
 }
@@ -283,7 +292,7 @@ func (v *View) stateOf(k []byte) ([]byte, error) {
 
 // rememberedState is stateOf without a pass. One answer looks at the state of its question several times.
 func (v *View) rememberedState(k []byte) ([]byte, error) {
-	if _, fixed := v.snapshot.(*numberedSnapshot); !fixed {
+	if !v.committed() {
 		return v.db.get(v.snapshot, k)
 	}
 	if !bytes.Equal(k, v.lastState.key) {

@@ -176,9 +176,13 @@ const (
 // ClaimsWithFindings returns the newest visible claims on a question in which the content
 // defence found something, up to 16 for each of up to 1,000 values.
 func (v *View) ClaimsWithFindings(subject, predicate string) (out []*assertion.Claim, err error) {
+	return v.findingsBelow(lookup(aboutFinding, question(subject, predicate)))
+}
+
+// findingsBelow is ClaimsWithFindings for the lookups of a question, or of one of its values.
+func (v *View) findingsBelow(prefix []byte) (out []*assertion.Claim, err error) {
 	values, claims := 0, 0
 	var last []byte
-	prefix := lookup(aboutFinding, question(subject, predicate))
 	err = v.db.walkGroups(v.snapshot, prefix, orderLen, func(k, _ []byte) (bool, error) {
 		if value := k[:len(k)-orderLen]; !bytes.Equal(value, last) {
 			values++

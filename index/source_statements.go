@@ -187,6 +187,7 @@ func (w *statementWalk) walkSigner(agent assertion.AgentID, current statement, r
 		repetition bool
 	}
 	who := agentOnSource{w.state.id, w.source, agent}
+	older := replacedWalk{who: &who, last: current.order, most: replaced}
 	pending := []pendingClaim{{order: current.order, value: current.value}}
 	for len(pending) > 0 {
 		next := slices.MinFunc(pending, func(a, b pendingClaim) int { return bytes.Compare(a.order[:], b.order[:]) })
@@ -211,18 +212,15 @@ func (w *statementWalk) walkSigner(agent assertion.AgentID, current statement, r
 			}
 		}
 
-		if next.repetition || replaced == 0 {
+		if next.repetition {
 			continue
 		}
-		replaced--
-		former, value, err := w.after(who.key(supportLatest), &next.order)
+		former, value, err := w.nextReplaced(&older)
 		if err != nil {
 			return err
 		}
 		if former != nil {
-			p := pendingClaim{order: *former}
-			copy(p.value[:], value)
-			pending = append(pending, p)
+			pending = append(pending, pendingClaim{order: *former, value: value})
 		}
 	}
 	return nil

@@ -12,6 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/timeline"
 )
 
 // The support of the values of a question is kept by its number, the position in the
@@ -46,12 +47,9 @@ func supportKey(what byte, parts ...[]byte) []byte {
 }
 
 // valueID names a value within a question.
-type valueID [16]byte
+type valueID = timeline.ValueID
 
-func idOf(v assertion.ObjectValue) valueID {
-	h := v.Key()
-	return valueID(h[:len(valueID{})])
-}
+func idOf(v assertion.ObjectValue) valueID { return timeline.IDOf(v) }
 
 // statementLayer says whether a statement is its agent's current one on the source, or has been replaced. Where
 // values can coexist, statements of both layers count. Where they exclude each other, only the current ones do.
@@ -194,14 +192,14 @@ type valueSums struct {
 	// alike is only for version 0.2, which ranks the values of a question that share it as one.
 	alike uint64
 	fresh bool // not in the index when the batch began
-	// staleNewest are the classes that may have lost their newest member in this batch.
-	staleNewest [assertion.NumTiers]bool
 }
 
 // tally is the support of one value by source class.
 type tally struct {
 	keys  uint64
 	tiers [assertion.NumTiers]tier
+	// staleNewest are the classes that may have lost their newest member in this batch. It is not stored.
+	staleNewest [assertion.NumTiers]bool
 }
 
 type tier struct {

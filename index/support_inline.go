@@ -117,6 +117,7 @@ func (b *Batch) startSums(t *questionState) error {
 	}
 	claims := t.inlineList
 	t.inline, t.inlineList, t.values, t.composition = false, nil, 0, composition{whole: true}
+	t.summary = storedSummary{whole: true}
 	for e := range claims.entries {
 		s, err := b.load(e.seq())
 		if err != nil {
@@ -124,7 +125,7 @@ func (b *Batch) startSums(t *questionState) error {
 		}
 		t.composition.note(&s.claim, 1)
 		agent, _ := s.claim.Voice(0)
-		if err := b.addStatement(t.id, s, agent); err != nil {
+		if err := b.addStatement(t, s, agent); err != nil {
 			return err
 		}
 	}

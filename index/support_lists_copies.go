@@ -16,7 +16,7 @@ import (
 type composition struct {
 	whole                 bool
 	claims, lists, copies int64
-	// complete counts the claims that are signed as complete. It is stored only if there are any.
+	// complete counts the claims that are signed as complete. Version 0.6 did not store it.
 	complete int64
 	// latest is at least the log index of each of the claims.
 	latest uint64
@@ -43,10 +43,7 @@ func (m *composition) append(b []byte) []byte {
 	}
 	b = binary.AppendUvarint(append(b, whole), m.latest)
 	b = binary.AppendVarint(binary.AppendVarint(binary.AppendVarint(b, m.claims), m.lists), m.copies)
-	if m.complete != 0 {
-		b = binary.AppendVarint(b, m.complete)
-	}
-	return b
+	return binary.AppendVarint(b, m.complete)
 }
 
 func (m *composition) decode(n *numberReader) {

@@ -33,7 +33,7 @@ func TestAQuestionOfAnOlderVersionIsSurveyedOnce(t *testing.T) {
 	raw, err := db.get(db.db, k)
 	succeed(t, err)
 	state, err := decodeQuestionState(raw)
-	succeed(t, errors.Join(err, db.db.Set(k, bytes.TrimSuffix(raw, state.composition.append(nil)), pebble.NoSync), db.Flush(), db.Close()))
+	succeed(t, errors.Join(err, db.db.Set(k, bytes.TrimSuffix(raw, state.summary.append(state.composition.append(nil))), pebble.NoSync), db.Flush(), db.Close()))
 	s.db, err = Open("db", options)
 	succeed(t, err)
 	defer s.db.Close()

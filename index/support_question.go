@@ -28,6 +28,8 @@ type questionState struct {
 	inlineList inlineList
 	// composition says what kinds of claims are in the sums (support_lists_copies.go).
 	composition composition
+	// summary tells a reader which older claims it can skip (support_summary.go).
+	summary storedSummary
 }
 
 // visibleValues is the least number of values that the visible claims give. The sums leave copies out, so they
@@ -57,7 +59,8 @@ func (t *questionState) append(b []byte) []byte {
 		return append(b, t.inlineList...)
 	}
 	// Version 0.2 expects two more numbers and two floats. Zeros tell it to work out the rank again.
-	return t.composition.append(append(b, make([]byte, 2+16)...))
+	b = append(b, make([]byte, 2+16)...)
+	return t.summary.append(t.composition.append(b))
 }
 
 // decodeQuestionState returns a state whose inline list is a part of b.
@@ -80,6 +83,11 @@ func decodeQuestionState(b []byte) (t questionState, err error) {
 	if n.err != nil {
 		return t, fmt.Errorf("a question: %w", n.err)
 	}
+	if !t.inline && len(n.b) > 0 {
+		if err := t.summary.decode(n.b); err != nil {
+			return t, fmt.Errorf("%w: %w", ErrCorrupt, err)
+		}
+	}
 	if !t.inline {
 		return t, nil
 	}
@@ -98,7 +106,7 @@ func (b *Batch) questionStateOf(s *storedClaim) (*questionState, error) {
 		return known, nil
 	}
 	raw, err := b.seek(questionStateKey(q))
-	t := questionState{id: s.seq, inline: b.head.format >= inlineFormat, composition: composition{whole: true}}
+	t := questionState{id: s.seq, inline: b.head.format >= inlineFormat, composition: composition{whole: true}, summary: storedSummary{whole: true}}
 	if err == nil {
 		t, err = decodeQuestionState(append(make([]byte, 0, len(raw)+inlineEntryLen), raw...))
 	}
@@ -113,7 +121,7 @@ func (b *Batch) questionStateOf(s *storedClaim) (*questionState, error) {
 func (b *Batch) show(s *storedClaim) error { return b.countOrUncount(s, (*Batch).addStatement, 1) }
 func (b *Batch) hide(s *storedClaim) error { return b.countOrUncount(s, (*Batch).removeStatement, -1) }
 
-func (b *Batch) countOrUncount(s *storedClaim, each func(*Batch, seq, *storedClaim, assertion.AgentID) error, by int64) error {
+func (b *Batch) countOrUncount(s *storedClaim, each func(*Batch, *questionState, *storedClaim, assertion.AgentID) error, by int64) error {
 	t, err := b.questionStateOf(s)
 	if err != nil {
 		return err
@@ -139,7 +147,7 @@ func (b *Batch) countOrUncount(s *storedClaim, each func(*Batch, seq, *storedCla
 	t.composition.note(&s.claim, by)
 	for i := range s.claim.Signatures {
 		if agent, counts := s.claim.Voice(i); counts {
-			if err := each(b, t.id, s, agent); err != nil {
+			if err := each(b, t, s, agent); err != nil {
 				return err
 			}
 		}
@@ -157,7 +165,7 @@ func (b *Batch) countCosigner(s *storedClaim, signature int) error {
 	if err := b.startSums(t); err != nil {
 		return err
 	}
-	return b.addStatement(t.id, s, agent)
+	return b.addStatement(t, s, agent)
 }
 
 // isDerived reports whether a claim repeats a visible one that it is derived from.
@@ -262,9 +270,16 @@ func (b *Batch) writeSums(name sumsName, s *valueSums, empty bool) error {
 	case empty:
 		return errors.Join(b.writeOnly.Delete(name.key(supportSums), nil), b.writeOnly.Delete(name.key(supportValue), nil))
 	}
-	if err := b.recomputeNewest(name, s); err != nil {
+
+	if err := b.recomputeNewest(name, &s.one, layerCurrent); err != nil {
 		return err
 	}
+	if s.many != nil {
+		if err := b.recomputeNewest(name, s.many, layerCurrent, layerReplaced); err != nil {
+			return err
+		}
+	}
+
 	w := &b.db.writer
 	w.scratch = s.append(w.scratch[:0])
 	if err := b.writeOnly.Set(name.key(supportSums), w.scratch, nil); err != nil || !s.fresh {

@@ -99,6 +99,11 @@ func whenOriginalChanged(held heldStatements, st *statement) statementChange {
 	return statementChange{remove: held.onValue, from: held.layer(), add: st, to: held.layer()}
 }
 
+// changesStrength reports whether a claim repeats a statement, which may be nil, with another class or confidence.
+func changesStrength(held, st *statement) bool {
+	return held != nil && (held.class != st.class || held.stated != st.stated)
+}
+
 // sourceSupportOf is what a source with only one statement adds to its value. That of nil is nothing.
 func sourceSupportOf(st *statement) *sourceSupport {
 	s := new(sourceSupport)
@@ -147,10 +152,11 @@ func (s *valueSums) noteMember(st *statement, l statementLayer, there bool) {
 			continue
 		}
 		switch newest, at := &t.tiers[st.class].newest, st.order.timestamp(); {
-		case there:
-			*newest = max(*newest, at)
-		case *newest == at:
-			s.staleNewest[st.class] = true
+		case there && at >= *newest:
+			*newest = at
+			t.staleNewest[st.class] = false
+		case !there && at == *newest:
+			t.staleNewest[st.class] = true
 		}
 	}
 }

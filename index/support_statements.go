@@ -8,6 +8,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/timeline"
 )
 
 // agentOnSource is an agent on a source, about a question.
@@ -78,7 +79,7 @@ type speakerState struct {
 }
 
 // addStatement counts a visible claim for one of its signers on its source.
-func (b *Batch) addStatement(q seq, s *storedClaim, agent assertion.AgentID) error {
+func (b *Batch) addStatement(t *questionState, s *storedClaim, agent assertion.AgentID) error {
 	if agent.Ownerless() {
 		return nil
 	}
@@ -87,22 +88,26 @@ func (b *Batch) addStatement(q seq, s *storedClaim, agent assertion.AgentID) err
 	if err != nil {
 		return err
 	}
-	speaker, err := b.loadSpeaker(agentOnSource{q, s.claim.SourceHash, agent}, st.value)
+	speaker, err := b.loadSpeaker(agentOnSource{t.id, s.claim.SourceHash, agent}, st.value)
 	if err != nil {
 		return err
 	}
 
+	t.summary.Add(timeline.Speaker{Source: speaker.source, Agent: agent}, &s.claim)
+	if changesStrength(speaker.onValue, &st) {
+		t.summary.MarkUneven()
+	}
 	return b.writeChange(&speaker, whenShown(speaker.heldStatements, &st), &s.claim)
 }
 
 // removeStatement stops counting a claim for one of its signers.
-func (b *Batch) removeStatement(q seq, s *storedClaim, agent assertion.AgentID) error {
+func (b *Batch) removeStatement(t *questionState, s *storedClaim, agent assertion.AgentID) error {
 	if agent.Ownerless() {
 		return nil
 	}
 
 	st := statementOf(s)
-	speaker, err := b.loadCountedSpeaker(agentOnSource{q, s.claim.SourceHash, agent}, st.value)
+	speaker, err := b.loadCountedSpeaker(agentOnSource{t.id, s.claim.SourceHash, agent}, st.value)
 	if err != nil {
 		return err
 	}

@@ -58,7 +58,7 @@ func (b *Batch) writeOnlyStatement(who *agentOnSource, was, now *statement, clai
 	case was.silent != now.silent:
 		return errors.Join(b.countStatement(who, now, layerCurrent, true), b.countStatement(who, was, layerCurrent, false))
 	}
-	return errors.Join(b.countMember(who, now, layerCurrent, true), b.countMember(who, was, layerCurrent, false))
+	return errors.Join(b.countMember(who, was, layerCurrent, false), b.countMember(who, now, layerCurrent, true))
 }
 
 // expandSourceRecord moves the only statement of a source to keys of its own, because a second one is about to be
@@ -272,26 +272,27 @@ func memberOf(q seq, v valueID, l statementLayer, class assertion.SourceClass) [
 	return append(k, byte(l), byte(class))
 }
 
-// recomputeNewest finds the newest timestamps of a value in the classes that may have lost theirs. That is
-// done once in a batch, because the search passes over all members that were deleted lately.
-func (b *Batch) recomputeNewest(name sumsName, s *valueSums) error {
-	for class, undated := range s.staleNewest {
-		if !undated {
+// recomputeNewest finds the newest timestamps of a tally in the classes that may have lost theirs. The search passes
+// over all members that were deleted lately, so it is done once in a batch, and not for a tally without members.
+func (b *Batch) recomputeNewest(name sumsName, t *tally, counted ...statementLayer) error {
+	for class, stale := range t.staleNewest {
+		if !stale {
 			continue
 		}
-		var newest uint64
-		for l, t := range [layers]*tally{layerCurrent: &s.one, layerReplaced: s.many} {
-			if t == nil {
-				continue
-			}
-			o, found, err := b.firstOrder(memberOf(name.question, name.value, statementLayer(l), assertion.SourceClass(class)))
+		tier := &t.tiers[class]
+		tier.newest = 0
+		if t.empty() {
+			continue
+		}
+
+		for _, l := range counted {
+			o, found, err := b.firstOrder(memberOf(name.question, name.value, l, assertion.SourceClass(class)))
 			if err != nil {
 				return err
 			}
 			if found {
-				newest = max(newest, o.timestamp())
+				tier.newest = max(tier.newest, o.timestamp())
 			}
-			t.tiers[class].newest = newest
 		}
 	}
 	return nil

@@ -367,12 +367,13 @@ func (j *judge) addPrevious(out *Judgement, showing *sides, overtaken []statemen
 			current[v.Object] = true
 		}
 	}
-	for _, c := range candidates(j.in.tally(slices.Concat(overtaken, j.in.ended, replaced), false)) {
+	earlier := slices.Concat(overtaken, j.in.ended, replaced)
+	for _, c := range candidates(j.in.tally(earlier, false)) {
 		if !current[c.Object] && !j.in.Rules.IsUnknown(c.Object) {
 			out.Previous = append(out.Previous, Value{Object: c.Object, Support: c.Support, Voices: c.Voices, Newest: c.Newest})
 		}
 	}
-	slices.SortStableFunc(out.Previous, func(a, b Value) int { return cmp.Compare(b.Newest, a.Newest) })
+	j.in.sortPrevious(out.Previous, earlier)
 }
 
 // conflict has the status of a verdict. Its figures are those of the values that contradict each other.

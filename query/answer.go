@@ -155,7 +155,7 @@ func (r Reader) AnswerFrom(a Ask, q *QuestionInput, resolution *lens.Resolution)
 	if d := q.Rules.Description; d != nil {
 		out.Unit = d.Unit
 	}
-	found, err := r.Findings(a, q.Input)
+	found, err := r.Findings(a, q)
 	if err != nil {
 		return nil, err
 	}
@@ -179,6 +179,7 @@ func (r Reader) AnswerFrom(a Ask, q *QuestionInput, resolution *lens.Resolution)
 			*list.into, out.Findings = append(*list.into, one), WithFindings(out.Findings, one.Findings)
 		}
 	}
+	out.UnlistedAtLeast = q.moreEarlier && len(previous) > maxOthers
 	out.Reason = j.ReasonNaming(func(v lens.Value) []string { return sourceNames(out, v) })
 	if out.Reason, err = r.completeReason(out.Reason, q, j, names); err != nil {
 		return nil, err

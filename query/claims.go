@@ -65,7 +65,7 @@ func (r Reader) resolvedPage(a Ask, l lens.Lens, cursor string, limit int) (*v1.
 		left := decay.Of(c).Left(c.SourceClass, c.Confidence, max(c.Timestamp, renewed[c.Hash]), r.At)
 		page.Assertions[i].EffectiveConfidence = &left
 	}
-	found, err := r.Findings(a, in.Input)
+	found, err := r.Findings(a, &in)
 	if err != nil {
 		return nil, err
 	}

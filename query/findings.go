@@ -14,8 +14,11 @@ type Findings map[assertion.Hash][]assertion.Finding
 
 // Findings reads them for an answer: from its claims if it was scanned, else
 // from the index.
-func (r Reader) Findings(a Ask, in lens.Input) (Findings, error) {
+func (r Reader) Findings(a Ask, in *QuestionInput) (Findings, error) {
 	claims := in.Stated
+	if len(in.flagged) > 0 {
+		claims = slices.Concat(claims, in.flagged)
+	}
 	if in.Source == lens.FromAggregates {
 		subject, predicate := in.Subject, a.Filter.Predicate
 		if in.Tally != nil && in.Tally.Subject != "" { // the claims may be under other names than those that were asked for

@@ -13,7 +13,7 @@ func (r Reader) Layered(a Ask) (*v1.LayeredResponse, error) {
 	}
 	result := lens.Layered(in.Input)
 	in.explain(a, &result.Explanation)
-	found, err := r.Findings(a, in.Input)
+	found, err := r.Findings(a, &in)
 	if err != nil {
 		return nil, err
 	}

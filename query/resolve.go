@@ -23,8 +23,12 @@ type QuestionInput struct {
 	Lens lens.Lens
 	// written is the support of the values as they are written, if the reader wants sources and the input is from sums.
 	written []assertion.ValueTally
-	// listed says that the claims were not scanned, but taken from the index's short list for the question.
+	// listed says that the claims were not scanned, but found through what the index keeps about the question.
 	listed bool
+	// If they are only the latest of a long history, moreEarlier says that it may have further earlier values, and
+	// flagged has the claims with findings on their values.
+	moreEarlier bool
+	flagged     []*assertion.Claim
 	// challengers has a claim for each decided value that a source has begun to contradict.
 	challengers []challenger
 	// guessesUnchecked says that guesses may be ahead by ageing, and that the claims are too many to tell.

@@ -11,12 +11,23 @@ import (
 )
 
 // loadSupport reads the support of the values of a question, under all of its names, in the cheapest way: from the
-// stored sums, by a scan if the question is small, or from prepared claims if it is large. The choice depends only
-// on the question and the request. Caches merely skip steps that would fail or be cut short.
+// latest claims of a long history, from the stored sums, by a scan if the question is small, or from prepared claims
+// if it is large. The choice depends only on the question and the request.
+// Caches merely skip steps that would fail or be cut short.
 func (r Reader) loadSupport(q *QuestionInput, a Ask, questions []assertion.Question, rules lens.Rules, needs lens.Needs) (err error) {
 	plainly := r.KnownAt == nil && !Narrowed(a.Filter) && !a.Filter.Transitions && !a.Filter.Void && !a.Explain && !a.Receipt
 	summable := plainly && len(questions) == 1 && needs&^(lens.NeedsTally|lens.NeedsNewest) == 0
 	preparable := plainly && needs&^(lens.NeedsTally|lens.NeedsNewest|lens.NeedsClaims) == 0
+	if summable && !a.EverySource && q.Lens != nil && rules.Decision == nil {
+		loaded, err := r.loadLatest(q, a, questions[0], rules, needs)
+		if err != nil {
+			return err
+		}
+		if loaded {
+			return nil
+		}
+	}
+
 	var large *prepared.Question
 	if preparable && !r.Engine.prepared.Empty() {
 		if large, err = r.Engine.prepared.Load(r.View, prepared.KeyOf(r.Scope, questions), questions); err != nil {

@@ -21,7 +21,7 @@ func (r Reader) Skeptic(req SkepticRequest) (*v1.SkepticResponse, error) {
 	}
 	result := lens.Skeptic(in.Input)
 	in.explain(a, &result.Explanation)
-	found, err := r.Findings(a, in.Input)
+	found, err := r.Findings(a, &in)
 	if err != nil {
 		return nil, err
 	}

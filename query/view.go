@@ -9,6 +9,7 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/continuity"
 	"github.com/stemedb/stemedb/internal/heavyread"
+	"github.com/stemedb/stemedb/internal/timeline"
 	"github.com/stemedb/stemedb/query/prepared"
 )
 
@@ -108,6 +109,8 @@ type SumView interface {
 	// and those that tell which values held before. It may return false if the question has fewer
 	// than scannable claims.
 	Evidence(subject, predicate string, how assertion.Counting, groups [][]assertion.ObjectValue, sources, scannable int) ([]*assertion.Claim, bool, error)
+	// History returns a question whose claims are mostly updates by up to so many signers on sources, or else nil.
+	History(subject, predicate string, speakers int) (*timeline.History, error)
 	// CountedFor returns the claims that count for some sources in such a count.
 	CountedFor(subject, predicate string, how assertion.Counting, sources []assertion.Hash) ([]*assertion.Claim, error)
 	// CountValues says how many values a question has, and how many of its claims hold only for a

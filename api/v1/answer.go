@@ -57,6 +57,8 @@ type Answer struct {
 	Previously []AnswerValue `json:"previously,omitempty"`
 	// Unlisted counts the values that did not fit into these lists.
 	Unlisted int `json:"unlisted,omitempty"`
+	// UnlistedAtLeast says that the count of unlisted values is a lower bound, because the older values of a long history were not counted.
+	UnlistedAtLeast bool `json:"unlisted_at_least,omitempty"`
 	// Newer is the value of the newest evidence, if that contradicts a shown value. In a tie, it may be one of them.
 	Newer *assertion.ObjectValue `json:"newer,omitempty"`
 

@@ -77,7 +77,9 @@ func (l layout) answerCell(subject, predicate string, a *v1.Answer, more ...stri
 	if a.Newer != nil {
 		note("newest evidence says ", excerpt(valueText(*a.Newer), minValueWidth))
 	}
-	if a.Unlisted > 0 {
+	if a.UnlistedAtLeast {
+		notes = append(notes, "at least "+count(a.Unlisted, "more value"))
+	} else if a.Unlisted > 0 {
 		notes = append(notes, count(a.Unlisted, "more value"))
 	}
 	if a.Aged {

@@ -40,7 +40,7 @@ type Hit struct {
 func (r *Result) Confirm(c Candidate) (_ *Hit, err error) {
 	f := r.divided[c.doc]
 	if f == nil {
-		if f, err = r.reader.read(c.Question); err != nil || f == nil {
+		if f, err = r.readMatching(c.doc, c.Question); err != nil || f == nil {
 			return nil, err
 		}
 	}

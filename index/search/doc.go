@@ -30,7 +30,8 @@
 //   - Every batch carries its checkpoint: after a crash the index continues from the last
 //     batch that reached the disk. An index that fails on an event is discarded and built again.
 //   - The index yields candidates. Result.Confirm reads each from the caller's view, so a
-//     lagging index can miss a hit but cannot show a hidden claim.
+//     lagging index can miss a hit but cannot show a hidden claim. It reads the older claims of a large
+//     question only if its names and its newest claims do not explain the match (confirm_recent.go).
 //   - An index from before an erasure is rebuilt. It is searched meanwhile, but its snapshots
 //     say that they are outdated, and only their confirmed hits may be shown (erasure.go).
 //

@@ -82,7 +82,7 @@ func (u *pendingBatch) putSummary(id string, s *summary) error {
 }
 
 // size stands for what it costs to read a question and to write its document.
-func (f *facts) size() int { return max(len(f.claims), len(f.values)) }
+func (f *facts) size() int { return max(len(f.claims), len(f.values)+f.omitted) }
 
 func summaryOf(f *facts, read uint64) *summary {
 	s := &summary{
@@ -175,6 +175,11 @@ func (r *factReader) readAdded(f *facts) error {
 		return err
 	}
 	f.texts = nil // the document has the names
+	return r.addClaimTexts(f)
+}
+
+// addClaimTexts adds the values and the sources of the claims that some facts have.
+func (r *factReader) addClaimTexts(f *facts) error {
 	for _, claim := range f.claims {
 		f.values = append(f.values, claim.Object)
 	}

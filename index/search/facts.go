@@ -14,6 +14,7 @@ type View interface {
 	Get(h assertion.Hash) (*assertion.Claim, error)
 	Claims(f assertion.Filter, most, scan int) (claims []*assertion.Claim, scanned int, truncated bool, err error)
 	Newest(subject, predicate string, most, scan int) (claims []*assertion.Claim, truncated bool, err error)
+	HasMoreThan(subject, predicate string, n int) (bool, error)
 	CountValues(subject, predicate string) (values, qualified uint64, err error)
 	Support(subject, predicate string, at uint64, how assertion.Counting) (*assertion.Tally, bool, error)
 	Aliases(name string) ([]string, []assertion.Recorded[*assertion.Alias], error)
@@ -41,6 +42,8 @@ type facts struct {
 	values      []assertion.ObjectValue
 	texts       []fieldText
 	valueBytes  int
+	// omitted counts the values that are not among those, as far as it is known.
+	omitted int
 
 	partial, qualified, settled, recounting bool
 	// cut says that some values are not among the texts.
@@ -158,6 +161,7 @@ func (r *factReader) readValues(f *facts) error {
 	}
 	f.values = distinct(f.values)
 	f.cut = f.cut || len(f.values) > maxValues || f.partial && f.qualified
+	f.omitted = max(len(f.values)-maxValues, 0)
 	f.values = f.values[:min(len(f.values), maxValues)]
 	f.addValues()
 	return nil

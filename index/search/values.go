@@ -24,7 +24,8 @@ const (
 // divisible reports whether each value is a result of its own: if the values do not exclude each
 // other, or if an answer might not list the one that matched.
 func (f *facts) divisible() bool {
-	return len(f.values) > listable || len(f.values) > 1 && assertion.ManyValued(f.Predicate, f.description)
+	values := len(f.values) + f.omitted
+	return values > listable || values > 1 && assertion.ManyValued(f.Predicate, f.description)
 }
 
 // weights has, for each word of the query, the weight of the best way in which some texts match it.
@@ -165,7 +166,7 @@ func (r *Result) rankValues(s *Snapshot, docs *roaring.Bitmap, limit int) ([]ran
 func (r *Result) open(ranking []ranked) (opened []ranked, matches []questionMatch, err error) {
 	for size := 0; len(opened) < len(ranking) && size < maxOpenedBytes; {
 		question := ranking[len(opened)]
-		f, err := r.reader.read(questionOf(string(question.id)))
+		f, err := r.readMatching(question.doc, questionOf(string(question.id)))
 		if err != nil {
 			return nil, nil, err
 		}
@@ -177,7 +178,7 @@ func (r *Result) open(ranking []ranked) (opened []ranked, matches []questionMatc
 			size += f.valueBytes + claimBytes*max(len(f.values), len(f.claims))
 			if f.divisible() {
 				r.divided[question.doc] = f
-				r.matcher.countValues(question.doc, m, len(f.values))
+				r.matcher.countValues(question.doc, m, min(len(f.values)+f.omitted, maxValues))
 			}
 			if f.cut {
 				r.Cut = append(r.Cut, f.Question)

@@ -221,7 +221,7 @@ func contested(r query.Reader, disputed assertion.Question) (*v1.ContestedQuesti
 	if out.LastDecision, err = r.LastDecisionSeen(a, &q); err != nil {
 		return nil, err
 	}
-	found, err := r.Findings(a, q.Input)
+	found, err := r.Findings(a, &q)
 	out.Findings = found.Of(out.Leading)
 	return out, err
 }

@@ -147,7 +147,7 @@ func searchHit(r query.Reader, c search.Candidate, a query.Ask, q *query.Questio
 	if resolution.Winner.Holds {
 		hit.Leading, hit.Share = &resolution.Winner.Object, resolution.Winner.Share
 	}
-	found, err := r.Findings(a, q.Input)
+	found, err := r.Findings(a, q)
 	for _, value := range append([]lens.Candidate{*resolution.Winner}, resolution.RunnersUp...) {
 		if len(hit.Top) < topValues {
 			hit.Top = append(hit.Top, v1.SearchValue{Object: value.Object, Share: value.Share, Voices: value.Voices, Holds: value.Holds})

@@ -97,7 +97,7 @@ func values(r query.Reader, key, predicate string) (texts []string, _ error) {
 	if err := r.ApplySpellings(&q, j); err != nil {
 		return nil, err
 	}
-	found, err := r.Findings(a, q.Input)
+	found, err := r.Findings(a, &q)
 	if err != nil {
 		return nil, err
 	}

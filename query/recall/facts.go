@@ -161,6 +161,7 @@ func (f *factList) addValues(name assertion.Question, a *v1.Answer, relevant boo
 		f.values[key] = true
 		one := *a
 		one.Shown, one.Verdict, one.Findings, one.Unlisted = a.Shown[i:i+1], v.Verdict, v.Findings, 0
+		one.UnlistedAtLeast = false
 		if v.Dissent == 0 { // the other values have no bearing on it
 			one.Against, one.Newer = nil, nil
 		}

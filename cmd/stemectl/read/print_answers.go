@@ -53,7 +53,9 @@ func printSources(w io.Writer, a *v1.Answer) {
 	printValues(w, "against", a.Against)
 	printValues(w, "compatible", a.Compatible)
 	printValues(w, "previously", a.Previously)
-	if a.Unlisted > 0 {
+	if a.UnlistedAtLeast {
+		shell.Row(w, "", "and at least "+table.Count(a.Unlisted, "other value"))
+	} else if a.Unlisted > 0 {
 		shell.Row(w, "", "and "+table.Count(a.Unlisted, "other value")+shell.Hint(w, "; stemectl skeptic lists them"))
 	}
 }

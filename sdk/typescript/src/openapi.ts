@@ -2360,6 +2360,8 @@ export interface components {
             unit?: string;
             /** @description Counts the values that did not fit into these lists. */
             unlisted?: number;
+            /** @description The count of unlisted values is a lower bound, because the older values of a long history were not counted. */
+            unlisted_at_least?: boolean;
             /** @description The first of the shown values. If the verdict is none, it is the reference stemedb:unknown. */
             value: components["schemas"]["Object"];
             /** @description Counts all distinct values, listed or not. */
@@ -2435,6 +2437,8 @@ export interface components {
             unit?: string;
             /** @description Counts the values that did not fit into these lists. */
             unlisted?: number;
+            /** @description The count of unlisted values is a lower bound, because the older values of a long history were not counted. */
+            unlisted_at_least?: boolean;
             /** @description The first of the shown values. If the verdict is none, it is the reference stemedb:unknown. */
             value: components["schemas"]["Object"];
             /** @description Counts all distinct values, listed or not. */

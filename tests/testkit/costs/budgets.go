@@ -83,7 +83,7 @@ func budgets() []Budget {
 		{"counts, a new question from a writer", KeysRead, 0},
 		{"counts, a restated value from a writer", KeysRead, 0},
 		{"counts, a new value", KeysRead, 7},
-		{"counts, a restated list of three", KeysRead, 15},
+		{"counts, a restated list of three", KeysRead, 19},
 		{"counts, one more of many values", KeysRead, 13},
 		{"counts, a complete list of three", KeysRead, 23},
 

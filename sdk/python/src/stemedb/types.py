@@ -2204,6 +2204,7 @@ class Answer(TypedDict):
     compatible: NotRequired[list[AnswerValue]]
     previously: NotRequired[list[AnswerValue]]
     unlisted: NotRequired[int]
+    unlisted_at_least: NotRequired[bool]
     newer: NotRequired[Object]
     value: Object
     unit: NotRequired[str]
@@ -2976,6 +2977,7 @@ class AnswerResponse(TypedDict):
     compatible: NotRequired[list[AnswerValue]]
     previously: NotRequired[list[AnswerValue]]
     unlisted: NotRequired[int]
+    unlisted_at_least: NotRequired[bool]
     newer: NotRequired[Object]
     value: Object
     unit: NotRequired[str]

@@ -1,0 +1,295 @@
+package index
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/timeline"
+)
+
+// History returns a question whose claims are mostly updates, for a reader that wants only the latest of them.
+// It returns nil if the question has few claims or more than so many speakers, if it has periods, denials or copies,
+// and in a view of the past. The result is valid for as long as the view.
+func (v *View) History(subject, predicate string, speakers int) (*timeline.History, error) {
+	q := question(subject, predicate)
+	if v.known != nil || v.recounting() || assertion.IsPassage(predicate) || v.hasReadFewAhead(q) {
+		return nil, nil
+	}
+	state, err := v.storedState(q)
+	if err != nil {
+		return nil, err
+	}
+	if state.inline || state.values == 0 || state.qualified > 0 || state.pendingOriginals > 0 {
+		return nil, nil
+	}
+	if m := &state.composition; m.whole && (m.claims <= maxInlineClaims || m.copies > 0) {
+		return nil, nil
+	}
+
+	r := &historyReader{view: v, asked: assertion.Question{Subject: subject, Predicate: predicate}, state: state}
+	h, err := r.open(speakers)
+	return h, v.db.checkCorruption(err)
+}
+
+// historyReader implements timeline.Store with the keys of the sums.
+type historyReader struct {
+	view     *View
+	asked    assertion.Question
+	state    questionState
+	speakers []speakerHistory
+	summary  *timeline.Summary // nil until it is asked for
+}
+
+// speakerHistory is what has been read of one speaker.
+type speakerHistory struct {
+	agentOnSource
+	// statements are its newest ones, in order. It has no more than most.
+	statements []*timeline.Entry
+	most       int
+}
+
+func (r *historyReader) open(most int) (*timeline.History, error) {
+	v := r.view
+	repeated, err := v.db.hasPrefix(v.snapshot, supportKey(supportEarlier, r.state.id[:]))
+	if err != nil {
+		return nil, err
+	}
+	if !repeated {
+		replaced, err := v.db.hasPrefix(v.snapshot, supportKey(supportLatest, r.state.id[:]))
+		if err != nil {
+			return nil, err
+		}
+		if !replaced {
+			return nil, nil
+		}
+	}
+
+	all, err := r.findSpeakers(most)
+	if err != nil {
+		return nil, err
+	}
+	if !all {
+		return nil, nil
+	}
+	m, err := v.compositionOf(r.asked.Subject, r.asked.Predicate, &r.state)
+	if err != nil {
+		return nil, err
+	}
+	if m.copies > 0 || int(m.claims) < 2*len(r.speakers) {
+		return nil, nil
+	}
+
+	h := &timeline.History{Store: r, Values: int(r.state.values),
+		HasLists: m.lists > 0, HasComplete: m.complete > 0, HasRepetitions: repeated}
+	for i := range r.speakers {
+		h.Speakers = append(h.Speakers, timeline.Speaker{Source: r.speakers[i].source, Agent: r.speakers[i].agent})
+	}
+	return h, nil
+}
+
+// findSpeakers reads the current statement of each speaker. It reports false if there are more than most.
+func (r *historyReader) findSpeakers(most int) (all bool, _ error) {
+	kept := map[assertion.Hash]uint64{}
+	all, err := r.view.eachKey(supportKey(supportSource, r.state.id[:]), most, func(k, value []byte) error {
+		record, err := decodeSource(value)
+		if err != nil {
+			return err
+		}
+		if record.kept > 0 {
+			kept[assertion.Hash(k)] = record.kept
+			return nil
+		}
+		return r.addSpeaker(assertion.Hash(k), record.agent, &record.only, 1)
+	})
+	if err != nil {
+		return false, err
+	}
+	if !all || len(kept) == 0 {
+		return all, nil
+	}
+
+	return r.view.eachKey(supportKey(supportCurrent, r.state.id[:]), most-len(r.speakers), func(k, value []byte) error {
+		current, err := decodeStatement(value)
+		if err != nil {
+			return err
+		}
+		source := assertion.Hash(k)
+		return r.addSpeaker(source, assertion.AgentID(k[len(source):]), &current, kept[source])
+	})
+}
+
+func (r *historyReader) addSpeaker(source assertion.Hash, agent assertion.AgentID, current *statement, most uint64) error {
+	retracted, err := r.view.isRetracted(source)
+	if err != nil {
+		return err
+	}
+	if !retracted {
+		newest := entryAt(len(r.speakers), current.value, current.order)
+		r.speakers = append(r.speakers, speakerHistory{agentOnSource{r.state.id, source, agent}, []*timeline.Entry{newest}, int(most)})
+	}
+	return nil
+}
+
+func entryAt(speaker int, value valueID, o orderKey) *timeline.Entry {
+	return &timeline.Entry{Speaker: speaker, Value: value, Timestamp: o.timestamp(), Position: o.seq().position()}
+}
+
+func orderOfEntry(e *timeline.Entry) []byte {
+	o := newOrder(e.Timestamp, newSeq(e.Position))
+	return o[:]
+}
+
+// Statement implements timeline.Store.
+func (r *historyReader) Statement(speaker, n int) (*timeline.Entry, error) {
+	s := &r.speakers[speaker]
+	for len(s.statements) <= n && len(s.statements) < s.most {
+		read := r.readNextStatement
+		if s.most <= fewStatements {
+			read = r.readAllStatements
+		}
+		if err := read(speaker); err != nil {
+			return nil, r.view.db.checkCorruption(err)
+		}
+	}
+
+	if n >= len(s.statements) {
+		return nil, nil
+	}
+	return s.statements[n], nil
+}
+
+func (r *historyReader) readNextStatement(speaker int) error {
+	s := &r.speakers[speaker]
+	list := s.key(supportLatest)
+	next, err := r.findOlder(s.statements[len(s.statements)-1], list, upperBound(list), (*pebble.Iterator).First)
+	if err != nil {
+		return err
+	}
+
+	if next == nil {
+		s.most = len(s.statements)
+	} else {
+		s.statements = append(s.statements, next)
+	}
+	return nil
+}
+
+func (r *historyReader) readAllStatements(speaker int) error {
+	s := &r.speakers[speaker]
+	replaced, err := r.view.replacedStatements(&s.agentOnSource)
+	if err != nil {
+		return err
+	}
+
+	for _, st := range replaced {
+		s.statements = append(s.statements, entryAt(speaker, st.value, st.order))
+	}
+	s.most = len(s.statements)
+	return nil
+}
+
+// StatementOn implements timeline.Store.
+func (r *historyReader) StatementOn(speaker int, value valueID) (*timeline.Entry, error) {
+	s := &r.speakers[speaker]
+	if at := slices.IndexFunc(s.statements, func(e *timeline.Entry) bool { return e.Value == value }); at >= 0 {
+		return s.statements[at], nil
+	}
+	if len(s.statements) == s.most {
+		return nil, nil
+	}
+
+	st, err := r.view.replacedStatement(&s.agentOnSource, value)
+	if err != nil {
+		return nil, err
+	}
+	if st == nil {
+		return nil, nil
+	}
+	return entryAt(speaker, value, st.order), nil
+}
+
+// Before implements timeline.Store.
+func (r *historyReader) Before(e *timeline.Entry) (*timeline.Entry, error) {
+	list := r.speakers[e.Speaker].key(supportEarlier, e.Value[:])
+	return r.findOlder(e, list, upperBound(list), (*pebble.Iterator).First)
+}
+
+// OldestAfter implements timeline.Store.
+func (r *historyReader) OldestAfter(e *timeline.Entry, timestamp uint64) (*timeline.Entry, error) {
+	if e.Timestamp <= timestamp {
+		return nil, nil
+	}
+	list := r.speakers[e.Speaker].key(supportEarlier, e.Value[:])
+	end := newOrder(timestamp, seq{})
+	return r.findOlder(e, list, slices.Concat(list, end[:orderLen-seqLen]), (*pebble.Iterator).Last)
+}
+
+// findOlder picks one of the keys between a claim and an end, in a list of orders. The result has the value that is
+// stored under its key, or else that of the claim.
+func (r *historyReader) findOlder(than *timeline.Entry, list, end []byte, pick func(*pebble.Iterator) bool) (_ *timeline.Entry, err error) {
+	it, err := r.view.snapshot.NewIter(&pebble.IterOptions{LowerBound: slices.Concat(list, orderOfEntry(than), zero), UpperBound: end})
+	if err != nil {
+		return nil, r.view.db.checkCorruption(err)
+	}
+	defer func() { err = r.view.db.checkCorruption(errors.Join(err, it.Close())) }()
+
+	if !pick(it) {
+		return nil, nil
+	}
+	o, err := orderAtEnd(it.Key())
+	if err != nil {
+		return nil, err
+	}
+	found := entryAt(than.Speaker, than.Value, o)
+	copy(found.Value[:], it.Value())
+	return found, nil
+}
+
+// Load implements timeline.Store.
+func (r *historyReader) Load(e *timeline.Entry) (*assertion.Claim, error) {
+	return r.view.load(newSeq(e.Position))
+}
+
+// WithFindings implements timeline.Store.
+func (r *historyReader) WithFindings(claims []*assertion.Claim) (flagged []*assertion.Claim, _ error) {
+	prefix := lookup(aboutFinding, question(r.asked.Subject, r.asked.Predicate))
+	found, err := r.view.db.hasPrefix(r.view.snapshot, prefix)
+	if err != nil {
+		return nil, err
+	}
+	if !found {
+		return nil, nil
+	}
+
+	seen := map[assertion.Hash]bool{}
+	for _, c := range claims {
+		value := c.Object.Key()
+		if seen[value] {
+			continue
+		}
+		seen[value] = true
+
+		more, err := r.view.findingsBelow(slices.Concat(prefix, value[:]))
+		if err != nil {
+			return nil, err
+		}
+		flagged = append(flagged, more...)
+	}
+	return flagged, nil
+}
+
+// HasImports implements timeline.Store.
+func (r *historyReader) HasImports(source assertion.Hash) (bool, error) {
+	return r.view.hasImports(source)
+}
+
+// Summary implements timeline.Store.
+func (r *historyReader) Summary() (_ *timeline.Summary, err error) {
+	if r.summary == nil {
+		r.summary, err = r.view.summaryOf(r.asked, &r.state)
+	}
+	return r.summary, err
+}

@@ -1,0 +1,193 @@
+package query
+
+import (
+	"errors"
+	"math"
+	"slices"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/internal/timeline"
+	"github.com/stemedb/stemedb/lens"
+)
+
+// fewValues is up to how many values an answer may well list them all.
+const fewValues = 1 + maxOthers
+
+// loadLatest answers a question that a few sources keep updating, from what each says now and the earlier values that
+// the answer lists. It reports false if the question has to be read in another way.
+func (r Reader) loadLatest(q *QuestionInput, a Ask, asked assertion.Question, rules lens.Rules, needs lens.Needs) (ok bool, _ error) {
+	history, err := r.View.History(asked.Subject, asked.Predicate, SampledForSources)
+	if err != nil {
+		return false, err
+	}
+	if history == nil {
+		return false, nil
+	}
+	many := assertion.ManyValued(asked.Predicate, rules.Description)
+	if many && !history.HasComplete && (history.Values > SampledForSources || !history.HasRepetitions) { // every value counts
+		return false, nil
+	}
+
+	if !a.WithSources && history.Values <= fewValues { // their sums are cheaper still
+		summed, err := r.withoutScan(q, a, asked, rules, needs)
+		if err != nil {
+			return false, err
+		}
+		if summed {
+			return true, nil
+		}
+	}
+	renewed, err := r.View.MayBeRenewed(asked.Subject, asked.Predicate)
+	if err != nil {
+		return false, err
+	}
+	if renewed {
+		return false, nil
+	}
+
+	read := latestRead{reader: r, ask: a, asked: asked, rules: rules, lens: q.Lens}
+	err = read.run(history, many)
+	if errors.Is(err, timeline.ErrNeedsAllClaims) {
+		return false, nil
+	}
+	if err != nil {
+		return false, err
+	}
+
+	q.flagged, err = history.WithFindings(read.input.Stated)
+	if err != nil {
+		return false, err
+	}
+	q.Input = read.input
+	q.listed = true
+	q.moreEarlier = read.moreEarlier
+	return true, nil
+}
+
+// latestRead selects claims step by step, and asks the lens in between which further ones the answer needs.
+type latestRead struct {
+	reader Reader
+	ask    Ask
+	asked  assertion.Question
+	rules  lens.Rules
+	lens   lens.Lens
+
+	selection   *timeline.Selection
+	input       lens.Input
+	moreEarlier bool
+}
+
+func (l *latestRead) run(history *timeline.History, many bool) (err error) {
+	l.selection, err = timeline.Current(history, timeline.Rules{Many: many, Decay: l.rules.Ageing()})
+	if err != nil {
+		return err
+	}
+	description := l.rules.Description
+	if description != nil && description.Changes && !many {
+		if err := l.selection.AddBeginnings(max(description.RivalSeconds(), 1), l.sameValue); err != nil {
+			return err
+		}
+	}
+
+	// Near numbers and concept paths are grouped, so any recent value may count for one that is listed.
+	grouped := l.ask.Grouping.Any() || description != nil && description.Tolerance != ""
+	switch {
+	case l.ask.Terse || !l.ask.WithSources:
+	case grouped || history.Values <= fewValues:
+		l.moreEarlier, err = l.selection.AddRecent()
+	default:
+		err = l.addListed()
+	}
+	if err != nil {
+		return err
+	}
+	return l.weigh()
+}
+
+// addListed selects the claims behind the earlier values that the answer lists.
+func (l *latestRead) addListed() error {
+	now, err := l.judge()
+	if err != nil {
+		return err
+	}
+	found, err := l.selection.AddEarlier(l.wanted(now))
+	if err != nil {
+		return err
+	}
+	j, err := l.judge()
+	if err != nil {
+		return err
+	}
+
+	// A value that the lens does not list is another spelling. Then there may be more of those, further back.
+	for _, v := range j.Previous {
+		found.Values = slices.DeleteFunc(found.Values, func(value assertion.ObjectValue) bool { return value == v.Object })
+	}
+	if found.Crowded || len(found.Values) > 0 || len(l.input.Tally.Others) > 0 {
+		l.moreEarlier, err = l.selection.AddRecent()
+		return err
+	}
+
+	listed := paging.First(j.Previous, maxOthers)
+	var values []timeline.ValueID
+	for _, v := range slices.Concat(listed, paging.First(j.Rivals, maxOthers), paging.First(j.Compatible, maxOthers)) {
+		counts := slices.ContainsFunc(l.input.Tally.Values, func(t assertion.ValueTally) bool { return t.Object == v.Object })
+		if !counts {
+			values = append(values, timeline.IDOf(v.Object))
+		}
+	}
+	l.moreEarlier = found.More
+	return l.selection.AddSupport(values)
+}
+
+// wanted says which earlier values go with a judgement of the current claims.
+func (l *latestRead) wanted(j *lens.Judgement) timeline.Wanted {
+	want := timeline.Wanted{Count: maxOthers + 1, Sources: map[assertion.Hash]bool{}, Current: map[timeline.ValueID]bool{},
+		IsUnknown: l.rules.IsUnknown, Known: map[assertion.ObjectValue]uint64{}}
+	for _, v := range j.Shown {
+		for _, c := range l.input.Behind(v, math.MaxInt) {
+			want.Sources[c.SourceHash] = true
+		}
+	}
+	for _, v := range slices.Concat(j.Shown, j.Rivals, j.Compatible) {
+		want.Current[timeline.IDOf(v.Object)] = true
+	}
+	for _, v := range j.Previous {
+		want.Known[v.Object] = v.Newest
+	}
+	return want
+}
+
+// weigh brings the input up to date with the selection.
+func (l *latestRead) weigh() (err error) {
+	if l.input.Tally == nil || len(l.input.Stated) < l.selection.Len() {
+		l.input, err = l.reader.weigh(l.ask, []assertion.Question{l.asked}, l.rules, &scanResult{claims: l.selection.Claims()})
+	}
+	return err
+}
+
+// judge returns the answer by the claims that are selected so far.
+func (l *latestRead) judge() (*lens.Judgement, error) {
+	if err := l.weigh(); err != nil {
+		return nil, err
+	}
+
+	in := l.input
+	in.Terse = true
+	resolution, err := ResolveBy(l.lens, in)
+	if err != nil {
+		return nil, err
+	}
+	return resolution.Judgement, nil
+}
+
+// sameValue reports whether two values count as one without a tolerance.
+func (l *latestRead) sameValue(a, b assertion.ObjectValue) bool {
+	exact := l.rules
+	exact.Description = new(*exact.Description)
+	exact.Description.Tolerance = ""
+
+	roots := exact.Summing(l.asked.Predicate, lens.Grouping{}).Join([]assertion.ValueTally{{Object: a}, {Object: b}})
+	return roots[0] == roots[1]
+}

@@ -1,0 +1,239 @@
+package query_test
+
+import (
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"github.com/zeebo/blake3"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens"
+	"github.com/stemedb/stemedb/node/floor"
+	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/querytest"
+)
+
+var histories = flag.Int("histories", 80, "how many seeded histories are compared with the lens over all claims")
+
+// randomHistory updates one question. Each history has only some of the traits, so that they also occur alone.
+type randomHistory struct {
+	*rand.Rand
+	f               *querytest.Fixture
+	traits          map[string]bool
+	sources, values int
+	clock           uint64
+	last            map[int][]int
+	agents          [2]assertion.AgentID
+	claims          []*assertion.Assertion
+}
+
+func newRandomHistory(t *testing.T, seed uint64) *randomHistory {
+	h := &randomHistory{Rand: rand.New(rand.NewPCG(seed, 0)), f: querytest.Empty(t), traits: map[string]bool{}, clock: now,
+		last: map[int][]int{}, agents: [2]assertion.AgentID{claimtest.Agent("owner"), claimtest.Agent("other")}}
+	h.f.Store.RaiseFormat(t, floor.Format)
+	h.sources = 1 + h.IntN(4)
+	h.values = []int{2, 5, 16, 40, 1000}[h.IntN(5)]
+	for _, trait := range []string{"changes", "steady", "fast", "lists", "complete", "hearsay"} {
+		h.traits[trait] = h.IntN(5) < 2
+	}
+	for _, trait := range []string{"many", "late", "ahead", "uneven", "marks", "mixed", "signers", "hidden", "silent", "noisy", "spellings", "prefer", "tolerance", "findings"} {
+		h.traits[trait] = h.IntN(6) == 0
+	}
+
+	d := &assertion.Predicate{Name: "rent", Values: assertion.ValuesOne, Type: assertion.TypeNumber, Changes: h.traits["changes"]}
+	if h.traits["many"] && !d.Changes {
+		d.Values = assertion.ValuesMany
+	}
+	if h.traits["prefer"] {
+		d.Prefer = []string{"shop 1"}
+	}
+	if h.traits["tolerance"] && h.values < 200 {
+		d.Tolerance = "1"
+	}
+	h.f.Write(d)
+	return h
+}
+
+// sometimes is true once in n times if the history has a trait.
+func (h *randomHistory) sometimes(trait string, n int) bool { return h.traits[trait] && h.IntN(n) == 0 }
+
+func (h *randomHistory) nextValues(source int) []int {
+	if h.last[source] == nil || !h.traits["steady"] || h.IntN(8) == 0 {
+		h.last[source] = []int{h.IntN(h.values)}
+		for range 3 {
+			if h.sometimes("lists", 2) {
+				h.last[source] = append(h.last[source], h.IntN(h.values))
+			}
+		}
+	}
+	return h.last[source]
+}
+
+func (h *randomHistory) claim(source, value int, at uint64) *assertion.Assertion {
+	a := &assertion.Assertion{Subject: "loft", Predicate: "rent", Object: assertion.Number(float64(value)), Timestamp: at,
+		SourceHash: blake3.Sum256(fmt.Append(nil, "shop ", source)), SourceClass: assertion.Expert, Confidence: 0.9 - 0.1*float64(source/2)}
+	if h.traits["hearsay"] != h.sometimes("uneven", 20) {
+		a.SourceClass = assertion.Anecdotal
+	}
+	if h.sometimes("uneven", 4) {
+		a.Confidence = float64(h.IntN(5)) / 4
+	}
+	if h.sometimes("spellings", 3) && h.values <= 5 {
+		a.Object = assertion.Text(fmt.Sprint(value, ".0"))
+	}
+	if h.sometimes("complete", 15) {
+		a.Object = assertion.Reference(lens.UnknownValue)
+	}
+	return a
+}
+
+func (h *randomHistory) mark(list []*assertion.Assertion) (err error) {
+	switch {
+	case h.traits["complete"] != h.sometimes("mixed", 5):
+		return assertion.MarkComplete([]string{"", fmt.Sprint(h.Uint64())}[h.IntN(2)], list...)
+	case h.sometimes("marks", 500):
+		return list[0].JoinList(assertion.ApartList)
+	case h.sometimes("marks", 2):
+		return list[0].JoinList(fmt.Sprint(h.IntN(3)))
+	}
+	return assertion.MarkLists(list...)
+}
+
+// update writes the next value or list of a source.
+func (h *randomHistory) update() {
+	if !h.traits["fast"] || h.IntN(30) == 0 {
+		h.clock += []uint64{0, 1, 3600, 100_000}[h.IntN(4)]
+	}
+	at, source, signers := h.clock, h.IntN(h.sources), h.agents[:1]
+	switch {
+	case h.sometimes("late", 5):
+		at -= h.Uint64N(1_000_000)
+	case h.sometimes("ahead", 2):
+		at += h.Uint64N(200)
+	}
+	if len(h.claims) > 30 && h.traits["silent"] {
+		source = max(source, 1)
+	}
+	if len(h.claims) > 30 && h.traits["noisy"] {
+		source = 3
+	}
+	if h.sometimes("signers", 3) {
+		signers = h.agents[h.IntN(2):]
+	}
+
+	var list []*assertion.Assertion
+	for _, value := range h.nextValues(source) {
+		list = append(list, h.claim(source, value, at))
+	}
+	if err := h.mark(list); err != nil {
+		h.f.Fatal(err)
+	}
+	h.claims = append(h.claims, list...)
+
+	var entries []assertion.Entry
+	for _, a := range list {
+		for _, agent := range signers { // the index verifies no signature
+			a.Signatures = append(a.Signatures, assertion.Signature{AgentID: agent, Timestamp: at, Version: 2})
+		}
+		admitted := &assertion.Admitted{Entry: a}
+		if h.sometimes("findings", 20) {
+			admitted.Admission.Findings = []assertion.Finding{{Code: "prompt_injection"}}
+		}
+		entries = append(entries, admitted)
+	}
+	h.f.Store.Clock = h.clock
+	h.f.Options.At = h.clock + 1000
+	h.f.Write(append(entries, h.withdrawals()...)...)
+}
+
+func (h *randomHistory) withdrawals() []assertion.Entry {
+	recent := h.claims[max(len(h.claims)-1-h.IntN(10), 0)]
+	switch {
+	case h.sometimes("hidden", 8):
+		return []assertion.Entry{querytest.Supersede(recent, assertion.Retracts, h.clock)}
+	case h.sometimes("hidden", 30):
+		return []assertion.Entry{&assertion.Erasure{Claims: []assertion.Hash{recent.ContentHash()}}}
+	case h.sometimes("hidden", 30):
+		return []assertion.Entry{&assertion.SourceStatus{Source: recent.SourceHash, Retracted: h.IntN(2) == 0, Reason: fmt.Sprint(h.clock)}}
+	}
+	return nil
+}
+
+// answer also reports whether it was given from the latest claims.
+func (h *randomHistory) answer(a query.Ask, l lens.Lens) (answer *v1.Answer, selected bool) {
+	a.WithSources = true
+	answer = querytest.Run(h.f, func(r query.Reader, a query.Ask) (*v1.Answer, error) {
+		q, resolution, err := r.ResolveOneOfMany(a, l)
+		if err != nil {
+			return nil, err
+		}
+		selected = q.Source == lens.FromScan && resolution.Explanation.Source == lens.FromAggregates
+		return r.AnswerFrom(a, &q, resolution)
+	}, a.About("loft", "rent"))
+	return answer, selected
+}
+
+func TestTheLatestClaimsGiveTheAnswerOfAllClaims(t *testing.T) {
+	asked, compared := 0, 0
+	for seed := range uint64(*histories) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			h := newRandomHistory(t, seed)
+			for _, updates := range []int{45, 1, 2, 10, 30, 3, 250 * (h.IntN(5) / 4)} {
+				for range updates {
+					h.update()
+				}
+
+				l := h.f.Lens([]string{assertion.DefaultLens, assertion.DefaultLens, "recency", "layered"}[h.IntN(4)])
+				a := query.Ask{AgentVoices: h.sometimes("signers", 2)}
+				got, selected := h.answer(a, l)
+				asked++
+				if !selected {
+					continue
+				}
+				compared++
+
+				a.Terse = true
+				terse, _ := h.answer(a, l)
+				want, _ := h.answer(query.Ask{AgentVoices: a.AgentVoices, Explain: true}, l) // which takes a scan
+				if got.UnlistedAtLeast && got.Unlisted > 0 && got.Unlisted <= want.Unlisted {
+					got.Unlisted = want.Unlisted
+					got.UnlistedAtLeast = false
+				}
+				if querytest.AsJSON(got) != querytest.AsJSON(want) {
+					t.Fatalf("after %d claims with %v:\n got %s\nwant %s", len(h.claims), h.traits, querytest.AsJSON(got), querytest.AsJSON(want))
+				}
+				if terse.Verdict != want.Verdict || querytest.AsJSON(terse.Shown) != querytest.AsJSON(want.Shown) {
+					t.Fatalf("after %d claims with %v, in a table:\n got %s\nwant %s", len(h.claims), h.traits, querytest.AsJSON(terse), querytest.AsJSON(want))
+				}
+			}
+		})
+	}
+
+	if compared < asked*3/4 {
+		t.Errorf("only %d of %d answers were given from the latest claims", compared, asked)
+	}
+}
+
+func TestValuesOfOneSecondAreListedNewestFirst(t *testing.T) {
+	for _, updates := range []int{20, 300} {
+		f := querytest.Empty(t)
+		for n := range updates {
+			f.Write(querytest.Rent("loft", float64(n), "meter", now))
+		}
+
+		got := querytest.Run(f, query.Reader.Answer, query.AnswerRequest{Ask: querytest.Ask("loft", "rent"), Lens: query.ParsedDefaultLens})
+		var listed, want []string
+		for i, v := range got.Previously {
+			listed = append(listed, v.Text)
+			want = append(want, fmt.Sprint(updates-2-i))
+		}
+		if len(listed) != 10 || !slices.Equal(listed, want) || got.Unlisted == 0 || got.UnlistedAtLeast != (updates > 20) {
+			t.Errorf("after %d updates: previously %v, and %d more (at least: %t)", updates, listed, got.Unlisted, got.UnlistedAtLeast)
+		}
+	}
+}
