@@ -101,7 +101,7 @@ BENCH_CLIENT := BenchmarkWritesUnderLimits|http[.].*persistConn
 
 .DEFAULT_GOAL := help
 .PHONY: help help-all build build-tests up up-docker demo test test-quick test-essential test-system test-sdk test-sdk-typescript test-console sdk-typescript-types
-.PHONY: console-script test-sdk-python test-sdk-openapi sdk-python-types test-random test-race test-race-rest test-cluster test-docker storm simulate fuzz
+.PHONY: console-script test-sdk-python test-sdk-openapi test-sdk-writers sdk-python-types test-random test-race test-race-rest test-cluster test-docker storm simulate fuzz
 .PHONY: bench bench-all bench-growth bench-scale bench-keys bench-editions bench-peers load-test readiness readiness-hour bench-reads bench-cliffs bench-table bench-heavy bench-console screenshots bench-search bench-recall bench-match bench-limits costs
 .PHONY: test-kubernetes test-dashboards dashboard-tools datasets mutants test-jobs lens-bench compat lint typecheck-darwin vuln fmt docs site schemas rules image dist test-dist clean
 
@@ -151,7 +151,7 @@ test-system: ## Run the other Go tests: old releases, other servers, storms and 
 test-random: ## Run the property tests and a storm with a new seed, which it prints: SEED= CHECKS=100
 	scripts/test-random.sh '$(SEED)' '$(CHECKS)'
 
-test-sdk: test-sdk-python test-sdk-typescript test-sdk-openapi ## Lint, type-check and test the SDKs against real nodes; needs Python 3.11+ and Node 20+
+test-sdk: test-sdk-python test-sdk-typescript test-sdk-openapi test-sdk-writers ## Lint, type-check and test the SDKs against real nodes; needs Python 3.11+ and Node 20+
 
 test-sdk-typescript: build $(NODE_MODULES) ## Lint, type-check and test the TypeScript SDK; needs Node 20+ and Chromium
 	$(NPM) run types -- --check
@@ -187,6 +187,11 @@ test-sdk-python: build $(PYTHON_TOOLS) ## The Python part of test-sdk
 
 test-sdk-openapi: build $(PYTHON_TOOLS) ## Test /openapi.json with a generated Python client and schemathesis
 	$(WITH_PYTHON) cd tests/openapi && ruff format --check && ruff check && mypy && pytest -q
+
+test-sdk-writers: $(PYTHON_TOOLS) $(NODE_MODULES) ## Write random histories through all three SDKs, and compare the answers with a model: SEED=0
+	$(NPM) run build
+	$(NPM) run build:dev
+	$(WITH_PYTHON) $(GO) test -count=1 -vet=off ./tests/writers -sdks -histories 2000 -seed '$(SEED)'
 
 sdk-python-types: build $(PYTHON_TOOLS) ## Generate the Python SDK's types and parameters from the API's schemas
 	$(WITH_PYTHON) scripts/python-types.sh
