@@ -176,23 +176,33 @@ func (m *writerModel) retract(source string, s *statement) error {
 		}
 	}
 
-	s.retracted = true
+	m.withdraw(source, s)
 	return nil
+}
+
+// withdraw takes a statement out of the model. Two corrections to one value within a second are the same claim.
+func (m *writerModel) withdraw(source string, s *statement) {
+	for _, other := range m.stated[source] {
+		if other.hashes[0] == s.hashes[0] {
+			other.retracted = true
+		}
+	}
 }
 
 // correct replaces a statement by one value. If that is reported not to count, nothing may have changed.
 func (m *writerModel) correct(source string, s *statement) error {
-	r := m.row(m.values(1)[0], 0)
+	others := slices.DeleteFunc(m.values(3), func(value string) bool { return value == s.Value }) // a claim cannot correct itself
+	r := m.row(pick(m.history, others...), 0)
 	results, err := m.do(call{Do: "correct", Source: source, Rows: []row{r}, Hashes: s.hashes})
 	if err != nil {
 		return err
 	}
 
-	if !results[0].counts() {
+	if !results[0].counts() && results[0].WhyNot.Reason != v1.ReasonStillStated { // which is said of one that took effect
 		m.unordered = true
 		return nil
 	}
-	s.retracted = true
+	m.withdraw(source, s)
 	m.stated[source] = append(m.stated[source], &statement{row: r, hashes: []assertion.Hash{results[0].Hash}})
 	return nil
 }
