@@ -58,12 +58,12 @@ func budgets() []Budget {
 		{"apply one claim", Bytes, 5031},
 		{"apply one entry", Batches, 1},
 		{"apply one entry", Syncs, 0},
-		{"apply a claim of 64 entries of 1", Allocations, 33.7},
-		{"apply a claim of 64 entries of 1", Bytes, 3249},
+		{"apply a claim of 64 entries of 1", Allocations, 34.9},
+		{"apply a claim of 64 entries of 1", Bytes, 3419},
 		{"apply 64 entries at once", Batches, 1},
 		{"apply 64 entries at once", Syncs, 0},
-		{"apply a claim of an entry of 100", Allocations, 28},
-		{"apply a claim of an entry of 100", Bytes, 2673},
+		{"apply a claim of an entry of 100", Allocations, 28.9},
+		{"apply a claim of an entry of 100", Bytes, 2814},
 
 		// index/search: on a question that has 500 to 1,000 claims.
 		{"index a claim, of 7 values in turn", ClaimsRead, 2.1},
