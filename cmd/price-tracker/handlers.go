@@ -131,11 +131,19 @@ func statusOf(err error) int {
 		return http.StatusNotFound
 	case errors.Is(err, errBadBody), errors.As(err, &invalid):
 		return http.StatusBadRequest
-	case errors.As(err, &refused) && refused.Field != "":
+	case errors.As(err, &refused) && isInvalidInput(refused):
 		return http.StatusBadRequest
 	case errors.Is(err, client.Code("quarantined")):
 		return http.StatusUnprocessableEntity
 	default:
 		return http.StatusServiceUnavailable
 	}
+}
+
+// isInvalidInput reports whether a refusal is about what the caller has sent, and not about this service's API key.
+func isInvalidInput(refused *client.Error) bool {
+	if refused.Status == http.StatusUnauthorized || refused.Status == http.StatusForbidden {
+		return false
+	}
+	return refused.Field != ""
 }
