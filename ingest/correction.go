@@ -1,6 +1,7 @@
 package ingest
 
 import (
+	"cmp"
 	"errors"
 
 	"github.com/stemedb/stemedb/api/v1"
@@ -43,7 +44,7 @@ func (w *write) findObstacle() (obstacle *v1.WhyNot, _ error) {
 	claim := w.corrected.Claim
 	mayOverrule := w.authority(w.ctx, claim) != ""
 
-	options := query.Options{At: w.config.Now(), Scope: auth.Scope(w.Key)}
+	options := query.Options{At: w.config.Now(), Scope: cmp.Or(w.Scope, auth.Scope(w.Key))}
 	err := w.config.Engine.With(w.waitContext(), options, func(r query.Reader) (err error) {
 		var targets []*assertion.Claim
 		for _, s := range w.corrected.Supersessions {

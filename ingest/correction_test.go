@@ -53,3 +53,26 @@ func TestCorrectingAnotherAgentIsRefusedEvenIfItCannotCount(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+func TestACorrectionNamesNoClaimOutsideItsScope(t *testing.T) {
+	dated := func(subject, colour string, age uint64) *assertion.Assertion {
+		return says("ann", subject, colour, func(a *assertion.Assertion) { a.Timestamp = now - age })
+	}
+	outside, old := dated("other/sky", "red", 20), dated("team/sky", "blue", 10)
+
+	for name, c := range map[string]struct {
+		request ingest.Request
+		sees    bool
+	}{
+		"no scope":          {ingest.Request{}, true},
+		"a team's key":      {with(assertion.RoleWrite, "team/"), false},
+		"a request's scope": {ingest.Request{Scope: "team/"}, false},
+	} {
+		f := newFixture(t).holds(outside, old, &assertion.Alias{Name: "team/sky", Canonical: "other/sky"})
+		answer, err := f.Assert(t.Context(), c.request, correction(t, "ann", old, dated("team/sky", "green", 30)))
+		f.must(err)
+		if (answer.WhyNot != nil) != c.sees {
+			t.Errorf("%s: %+v", name, answer.WhyNot)
+		}
+	}
+}
