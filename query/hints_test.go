@@ -130,3 +130,22 @@ func TestAClaimThatIsSentAgainIsToldWhetherItCounts(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyACompleteClaimOutdatesOneOfManyValues(t *testing.T) {
+	for _, complete := range []bool{false, true} {
+		f := querytest.Empty(t)
+		old := querytest.Rent("loft", 1, "a", now-5)
+		newer := querytest.Rent("loft", 2, "a", now, func(a *assertion.Assertion) {
+			a.SourceMetadata = fmt.Appendf(nil, `{%q:%t}`, assertion.MetaComplete, complete)
+		})
+		f.Write(&assertion.Predicate{Name: "rent", Values: assertion.ValuesMany}, old, newer)
+
+		existing := querytest.Run(f, func(r query.Reader, a *assertion.Assertion) (*v1.Existing, error) {
+			existing, _, err := r.Existing(a, a.ContentHash())
+			return existing, err
+		}, old)
+		if existing.Outdated != complete {
+			t.Errorf("complete %t: %+v", complete, existing)
+		}
+	}
+}

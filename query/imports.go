@@ -309,14 +309,14 @@ func (r Reader) Existing(a *assertion.Assertion, h assertion.Hash) (existing *v1
 		h.String() + " (POST /v1/supersede with type Restores)", err
 }
 
-// outdated reports whether the first signer of a claim has given another value on its source since.
+// outdated reports whether the first signer of a claim has replaced it on its source since.
 func (r Reader) outdated(a *assertion.Assertion) (bool, error) {
 	agent := a.Signatures[0].AgentID
 	if values, err := r.View.CountSourceStatements(a.Subject, a.Predicate, a.SourceHash); err != nil || values == 0 {
 		return false, err
 	}
 	_, description, err := r.PredicateNames(a.Predicate)
-	if err != nil || assertion.ManyValued(a.Predicate, description) || a.Qualifiers().Timed() {
+	if err != nil || a.Qualifiers().Timed() {
 		return false, err
 	}
 	var later *assertion.Claim
@@ -326,6 +326,9 @@ func (r Reader) outdated(a *assertion.Assertion) (bool, error) {
 	})
 	if err != nil || later == nil {
 		return false, err
+	}
+	if assertion.ManyValued(a.Predicate, description) && !later.Complete() {
+		return false, nil
 	}
 	return later.Timestamp > a.Timestamp && (later.List() != a.List() || a.List() == "" && later.Object != a.Object), nil
 }
