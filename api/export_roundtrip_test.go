@@ -431,6 +431,25 @@ func TestAnImportKeepsAStatusThatPrecedesTheClaimsOfItsSource(t *testing.T) {
 	sameAnswers(t, origin, imported(t, t, origin, "", true, 500), "/v1/answer?"+askNausea)
 }
 
+func TestAnImportKeepsTheOrderOfCompleteListsOfOneSecond(t *testing.T) {
+	origin, copied := waryNode(t, true), waryNode(t, true)
+	origin.store.RaiseFormat(t, assertion.CompleteFormat)
+	copied.store.RaiseFormat(t, assertion.CompleteFormat)
+	origin.record(&assertion.Predicate{Name: claim().Predicate, Values: assertion.ValuesMany})
+
+	for event := range 5 {
+		first, second := claim(), claim()
+		first.Object, second.Object = assertion.Number(float64(event)), assertion.Number(float64(event+1))
+		if err := assertion.MarkComplete(fmt.Sprint(event), first, second); err != nil {
+			t.Fatal(err)
+		}
+		origin.record(signed(first, "ann"), signed(second, "ann"))
+	}
+
+	importAll(t, t, origin, copied, "", 3)
+	sameAnswers(t, origin, copied, "/v1/answer?"+askNausea)
+}
+
 func TestAnExportOfChangesLiftsARetraction(t *testing.T) {
 	const question = "/v1/answer?subject=Kiln&predicate=nausea_rate"
 	origin := waryNode(t, true)
