@@ -11,7 +11,7 @@ import (
 type withoutHintsKey struct{}
 
 // WithoutHints returns a context in which the results of batches have no warnings, hints or replaced
-// values. That saves the node the reads for them.
+// values, and no result says whether the write counts. That saves the node the reads for them.
 func WithoutHints(ctx context.Context) context.Context {
 	return context.WithValue(ctx, withoutHintsKey{}, true)
 }

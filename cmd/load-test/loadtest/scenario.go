@@ -122,7 +122,7 @@ func (s *scenario) introduce(ctx context.Context) error {
 			}
 			claims = append(claims, claim)
 		}
-		answer, err := s.writers[0].sdk.AssertBatch(ctx, claims)
+		answer, err := s.writers[0].sdk.AssertBatch(client.WithoutHints(ctx), claims)
 		if err != nil {
 			return err
 		}

@@ -112,7 +112,7 @@ func (d *drill) store(ctx context.Context, db *client.Client, count int) (err er
 				return err
 			}
 		}
-		answer, err := db.AssertBatch(ctx, claims)
+		answer, err := db.AssertBatch(client.WithoutHints(ctx), claims)
 		if err != nil {
 			return err
 		}

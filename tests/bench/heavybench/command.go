@@ -106,7 +106,7 @@ func (b *bench) fill(ctx context.Context, root string) error {
 			}
 			claims = append(claims, claim)
 		}
-		answer, err := db.AssertBatch(ctx, claims)
+		answer, err := db.AssertBatch(client.WithoutHints(ctx), claims)
 		if err == nil {
 			err = harness.CheckBatch(answer, len(claims))
 		}
