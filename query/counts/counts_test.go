@@ -178,9 +178,16 @@ func TestLimits(t *testing.T) {
 	}
 
 	f.subject = "shared"
-	f.store(f.claims("one", repeated(60, "x by=%d")))
+	f.store(f.claims("one", repeated(100, "x by=%[1]d event=other%[1]d")))
+	if got := f.play("one", "x event=2"); got != "ok" {
+		t.Errorf("among 100 other signers: %s", got)
+	}
+	if got := f.play("one", "x by=ben|x event=3"); got != "unchecked" {
+		t.Errorf("among 101 other signers: %s", got)
+	}
+	f.store(f.claims("one", repeated(200, "x by=more%[1]d event=more%[1]d")))
 	if got := f.play("one", "y at=20|x event=1"); got != "slower_clock y @20" {
-		t.Errorf("among 60 other signers: %s", got)
+		t.Errorf("among 301 other signers: %s", got)
 	}
 
 	f.subject = "large"
@@ -188,6 +195,24 @@ func TestLimits(t *testing.T) {
 	results := querytest.Run(f.Fixture, counts.Judge, f.store(f.claims("one", repeated(100, "v%d"))))
 	if size := len(querytest.AsJSON(results)); len(results) != 100 || size > 5<<18 {
 		t.Errorf("%d results have %d bytes", len(results), size)
+	}
+}
+
+func TestAValueRemainsBehindAllThatAListRepeats(t *testing.T) {
+	f := newFixture(t)
+	long := strings.ReplaceAll(repeated(150, "v%d"), "; ", "+")
+	often := "w source=2 complete|" + repeated(80, "x+y event=%d")
+	for i, c := range []struct{ requests, want string }{
+		{"z+" + long + "|" + long, "values_remain z"},
+		{long + " at=-1|" + long, "ok"},
+		{"z|" + often + "|x+y", "values_remain z"},
+		{often + "|x+y", "ok"},
+		{"z until=50|" + repeated(100, "v%d from=50") + "|x+y", "unchecked"},
+	} {
+		f.subject = fmt.Sprint("list ", i)
+		if got, _, _ := strings.Cut(f.play("many", c.requests), ";"); got != c.want {
+			t.Errorf("%s: %q, want %q", f.subject, got, c.want)
+		}
 	}
 }
 

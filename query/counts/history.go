@@ -15,10 +15,10 @@ const (
 	maxRead      = 1000
 	maxReadBytes = 8 << 20
 	// maxOlder bounds those among them that are older than all that was written: the values of each signer,
-	// and the claims with a period or a denial.
+	// and the claims with a period or a denial. Of many values, those that were written again do not count.
 	maxOlder = 100
 	// maxOtherSigners bounds the signers on a source that are read apart from those of the request.
-	maxOtherSigners = 16
+	maxOtherSigners = 100
 	// maxWeighed bounds the claims that are given to the lens for one request.
 	maxWeighed = 120_000
 )
@@ -37,8 +37,10 @@ type history struct {
 	// oldestDenial is nil if no claim is a denial. Any newer value may have ended it.
 	oldestDenial *claim
 	// unread is the newest claim at which a limit has stopped the reading, or nil.
-	unread   *assertion.Claim
-	meanings func(assertion.ObjectValue) measure.Reading // nil until it is needed
+	unread *assertion.Claim
+	// tooManySigners says that some signers on the source may not have been read.
+	tooManySigners bool
+	meanings       func(assertion.ObjectValue) measure.Reading // nil until it is needed
 }
 
 // historyReader reads a history for the statements of one cell.
@@ -185,9 +187,15 @@ func (r *historyReader) readValues(q assertion.Question) error {
 	}
 
 	signers := lookbacks{start: r.lookbackFor(r.statements...)}
-	return r.view.WalkStatements(q, source, r.agents, maxOtherSigners, func(v assertion.Voice) (more, repetitions bool) {
+	err := r.view.WalkStatements(q, source, r.agents, maxOtherSigners+1, func(v assertion.Voice) (more, repetitions bool) {
 		signer := signers.of(v.Agent)
-		c, more := r.keep(v.Claim, &signer.older)
+		older := &signer.older
+		if signer.written[v.Claim.Object] && assertion.NewerClaim(r.oldest.Claim, v.Claim) {
+			signer.restated++
+			older = new(0) // a value that a list leaves out may lie behind all those that it repeats
+		}
+
+		c, more := r.keep(v.Claim, older)
 		if c == nil || !r.statements[0].follows(c) || c.Timestamp > r.asOf { // some statement needs what came before it
 			return more, true
 		}
@@ -195,9 +203,15 @@ func (r *historyReader) readValues(q assertion.Question) error {
 		signer.take(c)
 		mayEndDenial := r.oldestDenial != nil && c.newerThan(r.oldestDenial)
 		// An earlier claim of the same value may belong to the signer's list, or be complete.
-		repetitions = !signer.done && (signer.gap > 0 || r.mayBeComplete)
+		repetitions = !signer.done && (signer.gap > 0 || r.mayBeComplete && signer.restated < maxOlder)
 		return !signer.done || mayEndDenial, repetitions
 	})
+
+	for _, agent := range r.agents {
+		delete(signers.bySigner, agent)
+	}
+	r.tooManySigners = r.tooManySigners || len(signers.bySigner) > maxOtherSigners
+	return err
 }
 
 // keep adds a claim that was read, and returns nil if it does not bear on the cell. more is false at a limit.
@@ -224,6 +238,17 @@ func (r *historyReader) keep(stored *assertion.Claim, older *int) (_ *claim, mor
 	c := parse(stored)
 	r.add(c)
 	return c, true
+}
+
+// isTooShortFor reports whether a limit has left out claims without which a statement cannot be said to count.
+func (h *history) isTooShortFor(s *statement) bool {
+	whole := s.replacesOthers(h.many)
+	if h.tooManySigners && (whole || s.oldest.qualifiers.Denies) {
+		return true
+	}
+
+	olderMayRemain := h.many && whole && !s.oldest.complete
+	return h.unread != nil && (olderMayRemain || assertion.NewerClaim(h.unread, s.oldest.Claim))
 }
 
 // relevantTo returns the claims from which the lens can tell what the source said at a statement, newest

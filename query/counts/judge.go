@@ -241,7 +241,7 @@ func (j *judge) judgeStatement(h *history, s *statement) (result Result, _ error
 		result.WhyNot = h.compare(s, said, relevant, j.r.At)
 	}
 
-	if result.WhyNot == nil && h.unread != nil && assertion.NewerClaim(h.unread, s.oldest.Claim) {
+	if result.WhyNot == nil && h.isTooShortFor(s) {
 		result.WhyNot = tooMuchToRead()
 	}
 	if j.write.Standing && s.oldest.complete {

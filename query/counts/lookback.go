@@ -24,9 +24,10 @@ type lookback struct {
 	// replacing is the first claim that replaces others, and gap counts the claims since the last one of its list.
 	replacing *claim
 	gap       int
-	// older counts the claims that were read although they are older than all that was written.
-	older int
-	done  bool
+	// older counts the claims that were read although they are older than all that was written. Those with
+	// a written value are counted in restated instead.
+	older, restated int
+	done            bool
 }
 
 // lookbackFor returns the lookback that serves some statements.

@@ -63,7 +63,7 @@ func stillStated(r query.Reader, index uint64, target *claim, replacement *asser
 		return nil, nil
 	case len(same) > 0:
 		return report(v1.ReasonStillStated, same), nil
-	case h.unread != nil:
+	case h.unread != nil, h.tooManySigners:
 		return tooMuchToRead(), nil
 	}
 	return nil, nil
