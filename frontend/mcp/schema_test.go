@@ -29,8 +29,11 @@ func TestToolListIsSmallAndPlain(t *testing.T) {
 	list, _ := json.Marshal(agent.List())
 	instructions := agent.InitializeResult().Instructions
 	t.Logf("tool list: %d tokens; instructions: %d bytes", len(list)/bytesPerToken, len(instructions))
-	if len(list) >= 2600*bytesPerToken || len(instructions) >= 2000 {
-		t.Error("the limits are 2,600 tokens and 2,000 bytes")
+	if len(list) >= 2800*bytesPerToken || len(instructions) >= 2000 {
+		t.Error("the limits are 2,800 tokens and 2,000 bytes")
+	}
+	if !strings.Contains(string(list), `"replaces":`) {
+		t.Error("correct does not list replaces")
 	}
 	for _, tool := range agent.List() {
 		readOnly := tool.Annotations != nil && tool.Annotations.ReadOnlyHint

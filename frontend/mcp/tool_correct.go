@@ -29,7 +29,7 @@ func correctTool() tool {
 			params[i] = p.unlisted() // state describes them
 		}
 	}
-	params = append(params, param{name: "replaces", kind: valueKind}) // unlisted: the refusal to drop a list names it
+	params = append(params, param{name: "replaces", kind: valueKind, description: "Only this value; the rest of its list stays, e.g. 100"})
 	return tool{
 		name: "correct", summary: "Replace your own claims on a question.", effect: signs, destructive: true,
 		example: `{"subject":"Aspirin","predicate":"dose","value":"75","source":"FDA label"}`,
