@@ -62,7 +62,8 @@ func report(reason v1.WhyNotReason, inTheWay []voice) *v1.WhyNot {
 		why.Fix = "retract what no longer holds, or state all values with a writer's set"
 	case v1.ReasonOtherSigner:
 		why.Detail = "another signing key says " + values + " for the same source"
-		why.Fix = "use one signing key for a source; retract the other key's claim, or make your key its successor with stemectl keys signing-keys rotate"
+		why.Fix = "if two agents disagree, have one correct its value, or settle the question; if both keys are yours, use only one: " +
+			"retract the other's claim, or make your key its successor with stemectl keys signing-keys rotate"
 	case v1.ReasonStillStated:
 		why.Detail = "the source still says " + values + " in another claim"
 		why.Fix = "retract that claim too, or have its signer end the value with a writer's set or unset"
