@@ -1,6 +1,7 @@
 package mcp
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -107,7 +108,7 @@ func (c *call) storeCorrection(ctx context.Context, drafts []draft, targets []v1
 	return reports, nil
 }
 
-// ownClaims reads up to maxOwnClaims of the agent's claims on the question of a claim. Large
+// ownClaims reads up to maxOwnClaims of the agent's claims on the question of a claim, newest first. Large
 // claims take several pages.
 func (c *call) ownClaims(ctx context.Context, claim *assertion.Assertion) (*v1.QueryResponse, error) {
 	q := client.Query{
@@ -126,6 +127,11 @@ func (c *call) ownClaims(ctx context.Context, claim *assertion.Assertion) (*v1.Q
 		}
 		own.Assertions, own.NextCursor = append(own.Assertions, page.Assertions...), page.NextCursor
 	}
+
+	// The node lists the claims under each alias in turn.
+	slices.SortStableFunc(own.Assertions, func(a, b v1.Assertion) int {
+		return cmp.Or(cmp.Compare(b.Timestamp, a.Timestamp), cmp.Compare(b.LogIndex, a.LogIndex))
+	})
 	return own, nil
 }
 

@@ -36,6 +36,8 @@ def play(memory: Memory, step: dict[str, Any], texts: dict[str, str], scope: str
         case "remember" | "correct":
             stored = getattr(memory, step["do"])(*args, **options)
             return "\nNote: ".join([stored["status"], *stored.get("notes", ())])
+        case "alias":
+            return str(memory.client.describe_predicate(args[0], aliases=[args[1]]))
         case "rotate":
             successor = Key.generate()
             body = {"agent_id": memory.key.agent_id, "successor": successor.agent_id}

@@ -38,6 +38,8 @@ async function play(memory: Memory, step: Step, texts: Map<unknown, string>, sco
       const { status, notes = [] } = await memory[step.do](...args, options);
       return [status, ...notes].join("\nNote: ");
     }
+    case "alias":
+      return (await memory.client.describePredicate({ name: args[0], aliases: [args[1]], values: "one" })).status;
     case "claims": {
       const { assertions } = await memory.client.query({ subject: `${scope}/${args[0]}`, predicate: args[1] });
       return assertions.map((each) => `${each.object.value} ${each.source_class} ${each.confidence}`).join("\n");

@@ -34,8 +34,7 @@ class OwnClaims:
         cls, client: AsyncClient, scope: Scope, question: tuple[str, str], agent_id: str
     ) -> Self:
         """Begin with all claims of a key and its predecessors, except those co-signed later."""
-        reading: Read = {**scope.reading, "agent_id": agent_id}
-        claims = [each async for each in client.claims(*question, **reading)]
+        claims = await _newest_first(client, question, {**scope.reading, "agent_id": agent_id})
 
         keys = {agent_id}
         if not all(_signed_first(each, keys) for each in claims):
@@ -114,6 +113,21 @@ class OwnClaims:
         if end:
             text += f" until {_show(end)}"
         return f"not {text}" if denies else text
+
+
+async def _newest_first(
+    client: AsyncClient, question: tuple[str, str], reading: Read
+) -> list[Assertion]:
+    """Read the claims under all names of a question, which the node lists name by name."""
+    claims = list[Assertion]()
+    reading = {**reading, "limit": 1000}
+    while True:
+        # The lens brings in the aliases of the predicate.
+        page = await client.query(*question, lens="default", **reading)
+        claims += page["assertions"]
+        if not page.get("next_cursor"):
+            return sorted(claims, key=lambda each: (-each["timestamp"], -each["log_index"]))
+        reading["cursor"] = page["next_cursor"]
 
 
 async def _predecessors(client: AsyncClient, agent_id: str) -> list[str]:

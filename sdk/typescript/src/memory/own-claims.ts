@@ -31,7 +31,10 @@ export class OwnClaims {
   static async read(author: Author, question: Question): Promise<OwnClaims> {
     const { client, scope, key } = author;
     const claims: Stored[] = [];
-    for await (const claim of client.all({ ...question, ...scope.reading, agent_id: key.agentId })) claims.push(claim);
+    const mine = { ...question, ...scope.reading, agent_id: key.agentId, limit: 1000 };
+    // The lens brings in the aliases of the predicate. The node lists the claims name by name.
+    for await (const claim of client.all({ ...mine, lens: "default" })) claims.push(claim);
+    claims.sort((a, b) => b.timestamp - a.timestamp || b.log_index - a.log_index);
 
     const keys = [key.agentId];
     if (!claims.every((claim) => signedFirst(claim, keys))) keys.push(...(await predecessors(client, key.agentId)));
