@@ -10,13 +10,14 @@ import (
 )
 
 // takePlace marks the correction of what a Writer has set. If it replaces all of that, it is complete too, or else
-// the values from before would come back. If it replaces a part of a list, it joins the rest.
+// the values from before would come back. If it replaces a part of a list, it joins the rest. If values were added
+// since and none can come back, it gets no mark, so that the added ones stay.
 func (c correction) takePlace(ctx context.Context) error {
 	if !c.maySignAgain() || c.claim.List() != "" || c.claim.Complete() || c.claim.Qualifiers().Denies {
 		return nil
 	}
 	found, err := c.client.Get(ctx, c.others[0], Consistency{})
-	if errors.Is(err, Code(v1.CodeNotFound)) {
+	if errors.Is(err, Code(v1.CodeAssertionNotFound)) {
 		return nil // the node will refuse the correction
 	}
 	if err != nil {
@@ -27,37 +28,56 @@ func (c correction) takePlace(ctx context.Context) error {
 	if !old.Complete() || old.Subject != c.claim.Subject || old.Predicate != c.claim.Predicate || old.SourceHash != c.claim.SourceHash {
 		return nil
 	}
-	partial, err := c.leavesPartOf(ctx, old)
+	left, err := c.leftAround(ctx, found)
 	if err != nil {
 		return err
 	}
 
-	c.claim.Signatures = nil
-	if partial {
+	switch {
+	case left.restOfList:
+		c.claim.Signatures = nil
 		return c.claim.JoinList(old.List())
+	case left.added && !left.earlier:
+		return nil
+	default:
+		c.claim.Signatures = nil
+		return assertion.MarkComplete("", c.claim)
 	}
-	return assertion.MarkComplete("", c.claim)
 }
 
-// leavesPartOf reports whether a claim was written together with one that the correction does not name.
-func (c correction) leavesPartOf(ctx context.Context, old *assertion.Assertion) (bool, error) {
-	list := old.List()
-	if list == "" {
-		return false, nil
-	}
+// leftClaims says what a correction leaves of its signer's claims on a source: some that were written together with
+// its target, after it, or before it. The last is only looked for if there are added ones.
+type leftClaims struct{ restOfList, added, earlier bool }
 
-	q := Query{Subject: old.Subject, Predicate: old.Predicate, Agent: new(assertion.AgentOf(c.key)), IncludeSuperseded: true, NoAliases: true}
+func (c correction) leftAround(ctx context.Context, old *v1.AssertionDetail) (left leftClaims, _ error) {
+	q := Query{Subject: old.Subject, Predicate: old.Predicate, Source: &old.SourceHash, Agent: new(assertion.AgentOf(c.key)),
+		IncludeSuperseded: true, NoAliases: true}
+	list := old.Signed().List()
+	passed := false
 	for other, err := range c.client.All(ctx, q) { // newest first
 		if err != nil {
-			return false, err
+			return left, err
 		}
-		if other.Timestamp < old.Timestamp {
+		if other.Timestamp < old.Timestamp && (left.earlier || !left.added) {
 			break
 		}
-		together := other.Timestamp == old.Timestamp && other.SourceHash == old.SourceHash && other.Signed().List() == list
-		if together && !slices.Contains(c.others, other.Hash) {
-			return true, nil
+
+		passed = passed || other.Hash == old.Hash || other.Timestamp < old.Timestamp
+		switch {
+		case slices.Contains(c.others, other.Hash):
+		case list != "" && other.Timestamp == old.Timestamp && other.Signed().List() == list:
+			return leftClaims{restOfList: true}, nil
+		case passed:
+			left.earlier = left.earlier || !other.Superseded
+		case isAdditionTo(old, other):
+			left.added = true
 		}
 	}
-	return false, nil
+	return left, nil
+}
+
+// isAdditionTo ignores what came after old was withdrawn, so that repeating a correction gives it the same marks.
+func isAdditionTo(old *v1.AssertionDetail, later *v1.Assertion) bool {
+	cameBefore := func(s v1.Supersession) bool { return s.LogIndex <= later.LogIndex }
+	return !later.Signed().Complete() && !slices.ContainsFunc(old.Supersessions, cameBefore)
 }

@@ -26,9 +26,14 @@ func (w *write) correct() (*v1.AssertResponse, error) {
 		w.corrected = nil
 	}
 
+	displaced := w.findDisplaced(correction)
 	answer, err := w.put(correction.Claim)
 	if err != nil {
 		return answer, err
+	}
+
+	if answer.Status == v1.StatusCreated && len(displaced) > 0 {
+		answer.Replaced = displaced
 	}
 	if obstacle != nil || answer.Status != v1.StatusCreated {
 		w.reportKept(correction, obstacle, answer)
@@ -65,6 +70,19 @@ func (w *write) findObstacle() (obstacle *v1.WhyNot, _ error) {
 		return err
 	})
 	return obstacle, err
+}
+
+// findDisplaced is counts.Displaced for the current state.
+func (w *write) findDisplaced(correction *assertion.Correction) (displaced []v1.OwnClaim) {
+	if w.staged() || w.NoHints || !correction.Claim.Complete() {
+		return nil
+	}
+
+	w.readForHints(func(r query.Reader) (err error) {
+		displaced, err = counts.Displaced(r, correction)
+		return err
+	})
+	return displaced
 }
 
 // reportKept says in the response which claims a correction has left in place.

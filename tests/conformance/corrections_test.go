@@ -2,6 +2,7 @@ package conformance
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 	"testing"
 	"time"
@@ -21,6 +22,7 @@ type corrections struct {
 type correctionStep struct {
 	Do, Value, As   string
 	Of, Set, Answer []string
+	Replaced        []string
 	Day             uint64
 	Status          v1.Status
 	Kept            int
@@ -35,6 +37,11 @@ func (c corrections) play(t *testing.T, db *client.Client) {
 			t.Fatalf("step %d: %v", i+1, err)
 		}
 		hashes[cmp.Or(step.As, step.Value)] = result.Hash
+
+		hasValue := func(old v1.OwnClaim, value string) bool { return old.Object == assertion.Text(value) }
+		if step.Replaced != nil && !slices.EqualFunc(result.Replaced, step.Replaced, hasValue) {
+			t.Errorf("step %d has replaced %v", i+1, result.Replaced)
+		}
 
 		answer, err := db.Answer(t.Context(), question)
 		if err != nil {
@@ -86,4 +93,32 @@ func (s correctionStep) take(t *testing.T, db *client.Client, q client.Query, ha
 		return db.Assert(t.Context(), claim)
 	}
 	return db.CorrectClaim(t.Context(), key, claim, "", "", targets...)
+}
+
+// correctMissingClaims checks that a correction is refused with the node's own code, and stores nothing.
+func correctMissingClaims(t *testing.T, db *client.Client) {
+	question := client.Query{Subject: "shed", Predicate: "colour"}
+	stored, err := correctionStep{Do: "assert", Value: "mauve"}.take(t, db, question, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := db.Erase(t.Context(), v1.EraseRequest{Hashes: []assertion.Hash{stored.Hash}, Reason: "ticket 1"}); err != nil {
+		t.Fatal(err)
+	}
+
+	targets := map[string]assertion.Hash{v1.CodeErased: stored.Hash, v1.CodeTargetNotFound: {1}}
+	for code := range targets {
+		_, err := correctionStep{Do: "correct", Value: "teal", Of: []string{code}}.take(t, db, question, targets)
+		if !errors.Is(err, client.Code(code)) {
+			t.Errorf("got %v, want %s", err, code)
+		}
+	}
+
+	page, err := db.Query(t.Context(), question)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(page.Assertions) > 0 {
+		t.Errorf("stored %v", page.Assertions)
+	}
 }

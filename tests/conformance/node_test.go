@@ -31,6 +31,7 @@ func TestNode(t *testing.T) {
 	for _, c := range load[corrections](t, "client/corrections.json") {
 		t.Run(c.Name, func(t *testing.T) { c.play(t, db) })
 	}
+	t.Run("correcting an erased or unknown claim", func(t *testing.T) { correctMissingClaims(t, db) })
 }
 
 func (r refusal) send(t *testing.T, node string) {

@@ -44,3 +44,6 @@ def test_corrections(case: dict[str, Any], db: Client, key: Key, name: str) -> N
         assert shown == step["answer"], step
         assert result["status"] == step.get("status", "created"), step
         assert len(result.get("kept", ())) == step.get("kept", 0), step
+        if "replaced" in step:
+            replaced = [each["object"]["value"] for each in result.get("replaced", ())]
+            assert replaced == step["replaced"], step

@@ -17,6 +17,7 @@ interface Step {
   answer: string[];
   status?: string;
   kept?: number;
+  replaced?: string[];
 }
 
 const cluster = await Cluster.start();
@@ -29,7 +30,7 @@ async function take(
   subject: string,
   predicate: string,
   hashes: Map<unknown, string>,
-): Promise<{ status: string; hash: string; kept?: string[] }> {
+): Promise<{ status: string; hash: string; kept?: string[]; replaced?: { object: { value: unknown } }[] }> {
   const timestamp = 1_700_000_000 + 86_400 * (step.day ?? 0);
   const targets = (step.of ?? []).map((name) => hashes.get(name) ?? "");
   if (step.do === "retract" || step.do === "restore") return db[step.do](key, targets[0] ?? "");
@@ -49,8 +50,11 @@ for (const { name: subject, predicate = "colour", steps } of cases) {
   test(subject, async () => {
     const hashes = new Map<unknown, string>();
     for (const [i, step] of steps.entries()) {
-      const { status, hash, kept = [] } = await take(step, subject, predicate, hashes);
+      const { status, hash, kept = [], replaced = [] } = await take(step, subject, predicate, hashes);
       hashes.set(step.as ?? step.value, hash);
+
+      const named = replaced.map(({ object }) => object.value);
+      if (step.replaced) assert.deepEqual(named, step.replaced);
 
       const { shown = [] } = await db.answer({ subject, predicate });
       assert.deepEqual(

@@ -64,7 +64,8 @@ async def _take_place(client: Reads, claim: Claim, targets: Sequence[str], key: 
     """Mark the correction of what a writer has set.
 
     If it replaces all of that, it is complete too, or else the values from before would come back.
-    If it replaces a part of a list, it joins the rest.
+    If it replaces a part of a list, it joins the rest. If values were added since and none can
+    come back, it gets no mark, so that the added ones stay.
     """
     if any(claim._fields.get("source_metadata", {}).get(n) for n in (_MARK, COMPLETE, "denies")):
         return claim
@@ -79,25 +80,42 @@ async def _take_place(client: Reads, claim: Claim, targets: Sequence[str], key: 
     elsewhere = any(old[n] != claim._fields[n] for n in ("subject", "predicate", "source_hash"))
     if elsewhere or marks.get(COMPLETE) is not True:
         return claim
-    if _MARK in marks and await _leaves_part_of(client, old, targets, key):
-        return _marked(claim, {_MARK: marks[_MARK]})
-    return _marked(claim, {COMPLETE: True})
+
+    needed = await _marks_in_place_of(client, old, targets, key)
+    return _marked(claim, needed) if needed else claim
 
 
-async def _leaves_part_of(
+async def _marks_in_place_of(
     client: Reads, old: Mapping[str, Any], targets: Sequence[str], key: Key
-) -> bool:
-    """Whether a value of a list was written together with one that is not among the targets."""
+) -> dict[str, object]:
+    """Choose the marks by what the correction leaves of its signer's claims on the source."""
     mine: Read = {"agent_id": key.agent_id, "source_hash": old["source_hash"]}
     mine.update({"include": "superseded", "aliases": False})
+    mark = old["source_metadata"].get(_MARK)
+
+    passed = added = earlier = False
     async with aclosing(client.claims(old["subject"], old["predicate"], **mine)) as claims:
         async for other in claims:  # newest first
-            if other["timestamp"] < old["timestamp"]:
+            if other["timestamp"] < old["timestamp"] and (earlier or not added):
                 break
-            listed = other.get("source_metadata", {}).get(_MARK) == old["source_metadata"][_MARK]
-            if listed and other["timestamp"] == old["timestamp"] and other["hash"] not in targets:
-                return True
-    return False
+            passed = passed or other["hash"] == old["hash"] or other["timestamp"] < old["timestamp"]
+            if other["hash"] in targets:
+                continue
+
+            listed = mark and other.get("source_metadata", {}).get(_MARK) == mark
+            if listed and other["timestamp"] == old["timestamp"]:
+                return {_MARK: mark}
+            if passed:
+                earlier = earlier or not other.get("superseded")
+            elif _is_addition_to(old, other):
+                added = True
+    return {} if added and not earlier else {COMPLETE: True}
+
+
+def _is_addition_to(old: Mapping[str, Any], later: Mapping[str, Any]) -> bool:
+    """Ignore what came after `old` was withdrawn, so that a repeated call gives the same marks."""
+    in_time = all(later["log_index"] < each["log_index"] for each in old["supersessions"])
+    return in_time and later.get("source_metadata", {}).get(COMPLETE) is not True
 
 
 async def _goes_back(client: Reads, claim: Claim, target: str, result: AssertResponse) -> bool:

@@ -71,7 +71,8 @@ async function withMarks(key: Signer, { source, ...claim }: NamedClaim, marks: o
 
 /**
  * Marks the correction of what a writer has set. If it replaces all of that, it is complete too, or else the values
- * from before would come back. If it replaces a part of a list, it joins the rest.
+ * from before would come back. If it replaces a part of a list, it joins the rest. If values were added since and none
+ * can come back, it gets no mark, so that the added ones stay.
  */
 async function takePlace(
   client: Client,
@@ -89,14 +90,37 @@ async function takePlace(
   if (old?.source_metadata?.[COMPLETE] !== true) return claim;
   if (old.subject !== subject || old.predicate !== predicate || old.source_hash !== source_hash) return claim;
 
-  const list = old.source_metadata[LIST];
   const mine = { subject, predicate, source_hash, agent_id: key.agentId, include: "superseded", aliases: false };
-  for await (const other of list ? client.all(mine, options) : []) {
-    if (other.timestamp < old.timestamp) break; // the newest come first
-    const together = other.timestamp === old.timestamp && other.source_metadata?.[LIST] === list;
-    if (together && !targets.includes(other.hash)) return withMarks(key, claim, { [LIST]: list });
+  const marks = await marksInPlaceOf(old, client.all(mine, options), targets);
+  return marks ? withMarks(key, claim, marks) : claim;
+}
+
+/** Chooses the marks by what the correction leaves of its signer's claims on the source, which come newest first. */
+async function marksInPlaceOf(
+  old: Schemas["AssertionDetail"],
+  claims: AsyncIterable<Schemas["Assertion"]>,
+  targets: readonly string[],
+): Promise<object | undefined> {
+  const list = old.source_metadata?.[LIST];
+  let passed = false;
+  let added = false;
+  let earlier = false;
+  for await (const other of claims) {
+    if (other.timestamp < old.timestamp && (earlier || !added)) break;
+    passed ||= other.hash === old.hash || other.timestamp < old.timestamp;
+    if (targets.includes(other.hash)) continue;
+
+    if (list && other.timestamp === old.timestamp && other.source_metadata?.[LIST] === list) return { [LIST]: list };
+    earlier ||= passed && !other.superseded;
+    added ||= !passed && isAdditionTo(old, other);
   }
-  return withMarks(key, claim, { [COMPLETE]: true });
+  return added && !earlier ? undefined : { [COMPLETE]: true };
+}
+
+/** Ignores what came after `old` was withdrawn, so that repeating a correction gives it the same marks. */
+function isAdditionTo(old: Schemas["AssertionDetail"], later: Schemas["Assertion"]): boolean {
+  const inTime = old.supersessions.every(({ log_index }) => later.log_index < log_index);
+  return inTime && later.source_metadata?.[COMPLETE] !== true;
 }
 
 /** Whether the correction has failed only because the same claim was stored before. */
