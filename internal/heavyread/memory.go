@@ -27,7 +27,8 @@ type Meter struct {
 	bytes, kept, reported int64
 }
 
-// Meter returns the Meter of the goroutine that owns the read. Its waits end with ctx.
+// Meter returns the Meter of the goroutine that owns the read. ctx only limits the wait to become a heavy read,
+// so a download may outlast it.
 func (r *Read) Meter(ctx context.Context) *Meter {
 	if r == nil {
 		return nil
@@ -55,8 +56,10 @@ func (m *Meter) Add(bytes int) error {
 		return nil
 	}
 
-	if err := m.read.Admit(m.ctx); err != nil {
-		return err
+	if m.read.Light() {
+		if err := m.read.Admit(m.ctx); err != nil {
+			return err
+		}
 	}
 	return m.report()
 }

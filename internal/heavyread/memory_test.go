@@ -1,6 +1,7 @@
 package heavyread
 
 import (
+	"context"
 	"testing"
 
 	"github.com/stemedb/stemedb/api/v1"
@@ -73,4 +74,17 @@ func TestOnlyADownloadGivesMemoryBackBeforeItEnds(t *testing.T) {
 		expectCode(t, m.Step(t.Context()), "")
 		expectCode(t, meterIn(t, p, Small).Add(freeBytes), code)
 	}
+}
+
+func TestADownloadOutlastsTheContextThatItBeganWith(t *testing.T) {
+	bubble(t, 2, func(t *testing.T, p *Pool) {
+		ctx, cancel := context.WithCancel(t.Context())
+		download := meterIn(t, p, Unlimited).read
+		expectCode(t, download.Begin(ctx), "")
+		m := download.Meter(ctx).Fork()
+		cancel()
+
+		expectCode(t, meterIn(t, p, Heavy).read.Begin(t.Context()), "") // takes the only time slice
+		expectCode(t, m.Add(freeBytes), "")
+	})
 }
