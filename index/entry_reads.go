@@ -376,7 +376,7 @@ func (v *View) knewSubject(it *pebble.Iterator, subject []byte) (bool, error) {
 		if err != nil {
 			return false, err
 		}
-		c, err := v.load(o.seq())
+		c, err := v.peek(o.seq())
 		if err != nil {
 			return false, err
 		}

@@ -95,7 +95,7 @@ func (v *View) stageAsKnown(c *assertion.Claim, until uint64) (assertion.Lifecyc
 		if err != nil {
 			return false, err
 		}
-		child, err := v.load(s)
+		child, err := v.peek(s)
 		if err != nil {
 			return false, err
 		}

@@ -144,7 +144,7 @@ func (v *View) FirstOnSource(source assertion.Hash) (*assertion.Claim, error) {
 	if first == nil || err != nil {
 		return nil, err
 	}
-	return v.load(*first)
+	return v.peek(*first)
 }
 
 // HasRetractedSources reports whether any source is retracted now, whatever time the view is of.

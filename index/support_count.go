@@ -234,7 +234,7 @@ func (c *supportCounter) countQualified(at uint64) (n int, holds bool, err error
 		if err != nil {
 			return err
 		}
-		claim, err := c.view.load(o.seq())
+		claim, err := c.view.peek(o.seq())
 		looked++
 		switch {
 		case err != nil:

@@ -303,7 +303,7 @@ func (c *supportCounter) ranked(by ranking) (map[rankGroup][]signedStatement, er
 func (c *supportCounter) catchUp(byValue map[rankGroup][]signedStatement, changed []seq, offer func(signedStatement) error) (holds bool, err error) {
 	asked, counts := map[agentOnSource]bool{}, map[signedStatement]bool{}
 	for _, s := range changed {
-		claim, err := c.view.load(s)
+		claim, err := c.view.peek(s)
 		for i := 0; err == nil && i < len(claim.Signatures); i++ {
 			agent, _ := claim.Voice(i)
 			if who := (agentOnSource{c.question, claim.SourceHash, agent}); !asked[who] {

@@ -167,7 +167,7 @@ func (c *supportCounter) isImported(w signedStatement) (bool, error) {
 	if may, err := c.view.hasImports(w.source); err != nil || !may {
 		return false, err
 	}
-	claim, err := c.view.load(w.order.seq())
+	claim, err := c.view.peek(w.order.seq())
 	return err == nil && claim.Imported, err
 }
 

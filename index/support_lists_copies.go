@@ -74,7 +74,7 @@ func (v *View) compositionOf(subject, predicate string, t *questionState) (compo
 	if !s.lacking.whole {
 		lacking, read := composition{whole: true, claims: -m.claims, lists: -m.lists, copies: -m.copies}, 0
 		err := v.db.walkGroups(v.snapshot, key(spaceQuestion, question(subject, predicate)), orderLen, func(k, _ []byte) (bool, error) {
-			c, err := v.load(orderKey(k[len(k)-orderLen:]).seq())
+			c, err := v.peek(orderKey(k[len(k)-orderLen:]).seq())
 			if err != nil {
 				return false, err
 			}

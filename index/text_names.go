@@ -79,7 +79,7 @@ func (v *View) TextName(source assertion.Hash) (name string, err error) {
 		return "", nil
 	}
 	err = v.db.walkGroups(v.snapshot, prefix, orderLen, func(k, _ []byte) (bool, error) {
-		c, err := v.load(orderKey(k[len(k)-orderLen:]).seq())
+		c, err := v.peek(orderKey(k[len(k)-orderLen:]).seq())
 		if err == nil && c != nil && c.Visible() {
 			name, err = c.TextName(), errStop
 		}

@@ -163,7 +163,7 @@ func (v *View) Get(h assertion.Hash) (*assertion.Claim, error) {
 	if err != nil {
 		return nil, err
 	}
-	c, err := v.load(at)
+	c, err := v.peek(at)
 	if err == nil && c == nil {
 		return nil, fmt.Errorf("%w: claim %s at that time", cluster.ErrNotFound, h)
 	}
@@ -180,6 +180,15 @@ func (v *View) load(s seq) (*assertion.Claim, error) {
 		return nil, err
 	}
 	if err := v.meter.Add(stored.claim.Size()); err != nil {
+		return nil, err
+	}
+	return v.asKnown(stored)
+}
+
+// peek is load for a caller that holds one claim at a time. It does not count against the memory of the read.
+func (v *View) peek(s seq) (*assertion.Claim, error) {
+	stored, err := v.stored(s)
+	if err != nil {
 		return nil, err
 	}
 	return v.asKnown(stored)

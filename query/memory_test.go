@@ -10,6 +10,8 @@ import (
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/heavyread"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/records"
+	"github.com/stemedb/stemedb/query/table"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
 )
 
@@ -47,4 +49,65 @@ func TestReadsOfLongValuesAreLimitedByTheirBytes(t *testing.T) {
 
 	first.End()
 	answer("page", true, v1.CodeInvalidParameter)
+}
+
+// crowdedRead returns a heavy read on a node whose memory another read has taken, so it can hold less than 2 MiB.
+func crowdedRead(t *testing.T) *heavyread.Read {
+	t.Helper()
+	pool := heavyread.NewPool(8, 0)
+	other := &heavyread.Read{Pool: pool, From: heavyread.Name("other")}
+	t.Cleanup(other.End)
+	if err := other.Meter(t.Context()).Add(32 << 20); err != nil {
+		t.Fatal(err)
+	}
+
+	read := &heavyread.Read{Pool: pool, From: heavyread.Name("reader"), Weight: heavyread.Heavy}
+	t.Cleanup(read.End)
+	return read
+}
+
+func TestAReadIsNotRefusedForClaimsThatItNoLongerHolds(t *testing.T) {
+	f := querytest.Empty(t)
+	for n := range 60 {
+		claim := querytest.Says(fmt.Sprint("team/", n), fmt.Sprint("page", n), strings.Repeat("x", 50_000), "crawler")
+		f.Write(claim, querytest.Importing(claim))
+	}
+	then := f.Store.Clock
+	f.Store.Clock += 100
+	f.Write(querytest.Rent("loft", 900, "owner", querytest.Now))
+
+	tableOf := func(prefix string) func(query.Reader) error {
+		return func(r query.Reader) error {
+			var request table.TableRequest
+			request.Filter = query.Under(prefix, "")
+			request.Lens = query.ParsedDefaultLens
+			rows, err := new(table.Maker).Table(r, request)
+			if err != nil {
+				return err
+			}
+			return rows.Write(r.Ctx, func(v1.TableLine) error { return nil })
+		}
+	}
+	for name, c := range map[string]struct {
+		scope   string
+		knownAt *uint64
+		read    func(query.Reader) error
+	}{
+		"a table":             {read: tableOf("team/")},
+		"a table of the past": {knownAt: &then, read: tableOf("")},
+		"a team's imports": {scope: "team/", read: func(r query.Reader) error {
+			_, err := r.Imports(query.ImportsRequest{Limit: 100})
+			return err
+		}},
+		"the predicates": {read: func(r query.Reader) error {
+			_, err := records.Predicates(r, records.PredicatesRequest{Limit: 100})
+			return err
+		}},
+	} {
+		options := query.Options{At: querytest.Now, Scope: c.scope, Throttle: crowdedRead(t)}
+		options.Consistency.KnownAt = c.knownAt
+		if err := f.Engine.With(t.Context(), options, c.read); err != nil {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
 }

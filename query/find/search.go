@@ -280,6 +280,10 @@ func (p *SearchRequest) confirm(r *hitReader, result *search.Result, c search.Ca
 	if err := r.Ctx.Err(); err != nil {
 		return nil, err
 	}
+	if err := r.Meter.Drop(); err != nil { // the claims of the last candidate
+		return nil, err
+	}
+
 	confirmed, err := result.Confirm(c)
 	if err != nil || confirmed == nil {
 		return nil, err

@@ -84,7 +84,7 @@ func describedPredicate(r query.Reader, name string) (*v1.Predicate, error) {
 		}
 	}
 	out.Subjects = len(subjects)
-	return out, nil
+	return out, r.Meter.Drop()
 }
 
 // sample returns some claims of the scope on a predicate, and whether there may be more.

@@ -127,7 +127,13 @@ func (t *Table) probe(predicates []string, answered map[string]bool) (_ []string
 	if err != nil {
 		return nil, err
 	}
-	return paging.Keep(predicates, len(predicates), func(p string) (bool, error) { return t.staysOpen(r, p, decided, answered) })
+	return paging.Keep(predicates, len(predicates), func(p string) (bool, error) {
+		open, err := t.staysOpen(r, p, decided, answered)
+		if err != nil {
+			return false, err
+		}
+		return open, r.Meter.Drop()
+	})
 }
 
 // staysOpen looks at the newest claims with a predicate, and adds it to the answered ones if they lead to an answer
