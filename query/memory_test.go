@@ -10,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/heavyread"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/disputes"
 	"github.com/stemedb/stemedb/query/records"
 	"github.com/stemedb/stemedb/query/table"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
@@ -109,5 +110,23 @@ func TestAReadIsNotRefusedForClaimsThatItNoLongerHolds(t *testing.T) {
 		if err := f.Engine.With(t.Context(), options, c.read); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
+	}
+}
+
+func TestALargeQuestionDoesNotFailTheDisputesOfAnotherTeam(t *testing.T) {
+	f := querytest.Empty(t)
+	for n := range 60 {
+		f.Write(querytest.Says("other/site", "page", strings.Repeat("x", 50_000), fmt.Sprint("crawler", n)))
+	}
+	f.Write(querytest.Says("other/site", "page", "gone", "owner"))
+	f.Write(querytest.Rent("team/loft", 900, "owner", querytest.Now), querytest.Rent("team/loft", 700, "tenant", querytest.Now))
+
+	tracker := disputes.NewTracker(f.Engine)
+	defer tracker.StopCounting()
+	f.Options.Scope = "team/"
+	f.Options.Throttle = crowdedRead(t)
+	got := querytest.Run(f, tracker.Conflicts, disputes.ConflictsRequest{Filter: query.Under("team/", ""), Limit: 10})
+	if got.Total != 1 {
+		t.Errorf("got %s", querytest.AsJSON(got))
 	}
 }

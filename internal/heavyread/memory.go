@@ -25,6 +25,8 @@ type Meter struct {
 	ctx  context.Context
 	// bytes is what it holds. Of that, kept outlasts a step, and reported is known to the Pool.
 	bytes, kept, reported int64
+	// exempt says that it counts only steps.
+	exempt bool
 }
 
 // Meter returns the Meter of the goroutine that owns the read. ctx only limits the wait to become a heavy read,
@@ -43,12 +45,21 @@ func (m *Meter) Fork() *Meter {
 	if m == nil {
 		return nil
 	}
-	return &Meter{read: m.read, ctx: m.ctx}
+	return &Meter{read: m.read, ctx: m.ctx, exempt: m.exempt}
+}
+
+// Exempt returns a Meter that shares the processors but counts no bytes. It is for work that the node would
+// otherwise do in the background, and that only one read does at a time.
+func (m *Meter) Exempt() *Meter {
+	if m == nil {
+		return nil
+	}
+	return &Meter{read: m.read, ctx: m.ctx, exempt: true}
 }
 
 // Add counts bytes that the read holds until its next step. It may wait for a slot. If it fails, the read must end.
 func (m *Meter) Add(bytes int) error {
-	if m == nil {
+	if m == nil || m.exempt {
 		return nil
 	}
 	m.bytes += int64(bytes)
@@ -66,7 +77,7 @@ func (m *Meter) Add(bytes int) error {
 
 // Keep is Add for bytes that the read holds until it ends, such as a part of its response.
 func (m *Meter) Keep(bytes int) error {
-	if m != nil {
+	if m != nil && !m.exempt {
 		m.kept += int64(bytes)
 	}
 	return m.Add(bytes)

@@ -123,7 +123,12 @@ func withDisputes[T any](r query.Reader, list *disputeList, rerank bool, take fu
 			r = r.On(newer)
 		}
 		r.At = list.timeFor(r.At)
-		if err := list.update(r.Unscoped(), rerank, func() bool { return false }); err != nil {
+
+		// The list has the questions of all teams, and a large one must not fail a read that does not show it.
+		updater := r
+		updater.Meter = r.Meter.Exempt()
+		defer r.Whole.UseMeter(r.Meter)
+		if err := list.update(updater.Unscoped(), rerank, func() bool { return false }); err != nil {
 			return none, err
 		}
 		return take(&list.disputeState), nil
