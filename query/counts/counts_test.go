@@ -149,6 +149,25 @@ func TestLaterCommitsDoNotChangeAResult(t *testing.T) {
 	}
 }
 
+func TestAValueThatItsReplacementKeepsIsNotReported(t *testing.T) {
+	f := newFixture(t)
+	for replacement, want := range map[string]string{"x at=-9": "ok", "x source=2": "still_stated x", "x on=elsewhere": "still_stated x"} {
+		f.subject = replacement
+		claims := f.claims("one", "x at=-5; x; "+replacement)
+		f.store(claims)
+		s := &assertion.Supersession{Superseded: claims[1].ContentHash(), By: new(claims[2].ContentHash()), Type: assertion.Replaces, Timestamp: now}
+		s.Sign(claimtest.Key("owner"))
+		f.Write(s)
+
+		why := querytest.Run(f.Fixture, func(r query.Reader, index uint64) (*v1.WhyNot, error) {
+			return counts.JudgeSupersession(r, index, s)
+		}, f.Store.Entries)
+		if got := resultInShort(counts.Result{WhyNot: why}); got != want {
+			t.Errorf("replaced by %s: %q, want %q", replacement, got, want)
+		}
+	}
+}
+
 func TestForesee(t *testing.T) {
 	f := newFixture(t)
 	f.play("one", "x|y")

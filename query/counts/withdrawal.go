@@ -31,12 +31,45 @@ func JudgeSupersession(r query.Reader, index uint64, s *assertion.Supersession) 
 	case !target.Superseded:
 		return report(v1.ReasonRestored, []voice{{target, s.AgentID}}), nil
 	}
-	return stillStated(r, index, target, s.By)
+
+	by, err := j.replacementOf(target, s.By)
+	if err != nil {
+		return nil, err
+	}
+	return stillStated(r, index, target, by)
+}
+
+// replacementOf returns the claim that has replaced target, or nil unless there is a visible one in the same cell.
+// A history may lack it, because it can be dated before another claim of its value.
+func (j *judge) replacementOf(target *claim, hash *assertion.Hash) (*claim, error) {
+	if hash == nil {
+		return nil, nil
+	}
+	stored, err := j.r.View.Get(*hash)
+	if errors.Is(err, cluster.ErrNotFound) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	from, _, err := j.cellOf(&target.Assertion)
+	if err != nil {
+		return nil, err
+	}
+	to, _, err := j.cellOf(&stored.Assertion)
+	if err != nil {
+		return nil, err
+	}
+	if from != to || !stored.Visible() {
+		return nil, nil
+	}
+	return parse(stored), nil
 }
 
 // stillStated reports the claims by which a source goes on saying what a withdrawn claim said. That is intended if
-// the claim's replacement, or its list, says so too.
-func stillStated(r query.Reader, index uint64, target *claim, replacement *assertion.Hash) (*v1.WhyNot, error) {
+// by, its replacement, or the list of that says so too. by may be nil.
+func stillStated(r query.Reader, index uint64, target, by *claim) (*v1.WhyNot, error) {
 	s := newStatement(target, target.agents, r.At)
 	s.position, s.withdrawn = assertion.EndOf(index), true
 	h, err := readHistory(r, []*statement{s}, []assertion.Hash{target.Hash})
@@ -51,10 +84,6 @@ func stillStated(r query.Reader, index uint64, target *claim, replacement *asser
 	}
 	same := slices.DeleteFunc(said, func(v voice) bool { return h.meaningOf(v.claim) != h.meaningOf(target) })
 
-	var by *claim
-	if replacement != nil {
-		by = h.byHash[*replacement]
-	}
 	intended := func(v voice) bool {
 		return h.meaningOf(by) == h.meaningOf(target) || by.list != "" && v.list == by.list && v.list != target.list
 	}

@@ -198,7 +198,7 @@ func (m *writerModel) correct(source string, s *statement) error {
 		return err
 	}
 
-	if !results[0].counts() && results[0].WhyNot.Reason != v1.ReasonStillStated { // which is said of one that took effect
+	if !results[0].counts() {
 		m.unordered = true
 		return nil
 	}
