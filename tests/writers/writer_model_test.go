@@ -103,15 +103,15 @@ func (m *writerModel) set(do, source string, rows ...row) error {
 	}
 
 	for i, r := range rows {
-		if err := m.record(source, r, results[i]); err != nil {
+		if err := m.record(source, r, results[i], rows[i+1:]...); err != nil {
 			return fmt.Errorf("row %d: %w", i, err)
 		}
 	}
 	return nil
 }
 
-// record adds a row to the model, and checks its result.
-func (m *writerModel) record(source string, r row, got result) error {
+// record adds a row to the model, and checks its result. later are the rows that follow it in its call.
+func (m *writerModel) record(source string, r row, got result, later ...row) error {
 	earlier := slices.IndexFunc(m.stated[source], func(s *statement) bool { return r.Timestamp != 0 && reflect.DeepEqual(s.row, r) })
 	if earlier < 0 {
 		m.stated[source] = append(m.stated[source], &statement{row: r, hashes: got.Hashes})
@@ -125,7 +125,11 @@ func (m *writerModel) record(source string, r row, got result) error {
 
 	// A dated row is committed before the second try of an earlier row, and then agrees with what came before the call.
 	agrees := slices.Equal(m.says(source), r.values()) || slices.Equal(m.want[source], r.values())
-	if r.holdsNow() && got.counts() && !agrees {
+	// A request that is sent again is judged when all of its rows are stored.
+	restated := got.Status == v1.StatusExists && slices.ContainsFunc(later, func(other row) bool {
+		return other.holdsNow() && slices.Equal(other.values(), r.values())
+	})
+	if r.holdsNow() && got.counts() && !agrees && !restated {
 		return fmt.Errorf("it is said to count, but the source says %v", m.says(source))
 	}
 	return nil
