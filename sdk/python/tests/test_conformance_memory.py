@@ -25,6 +25,19 @@ def model_of(step: dict[str, Any]) -> Callable[[Any], str] | None:
     return None
 
 
+def administer(memory: Memory, action: str, args: list[str]) -> object:
+    """Take a step that is not a call of the memory."""
+    if action == "alias":
+        return memory.client.describe_predicate(args[0], aliases=[args[1]])
+    if action == "retract_source":
+        return memory.client.retract_source(source_hash(args[0]), "a test")
+
+    successor = Key.generate()
+    body = {"agent_id": memory.key.agent_id, "successor": successor.agent_id}
+    memory._core.key = successor
+    return memory.client.request("POST", "/v1/admin/successions", body)
+
+
 def play(memory: Memory, step: dict[str, Any], texts: dict[str, str], scope: str) -> str:
     """Take one step, and return what it shows."""
     args, options = step["args"], dict(step.get("options", {}))
@@ -36,13 +49,8 @@ def play(memory: Memory, step: dict[str, Any], texts: dict[str, str], scope: str
         case "remember" | "correct":
             stored = getattr(memory, step["do"])(*args, **options)
             return "\nNote: ".join([stored["status"], *stored.get("notes", ())])
-        case "alias":
-            return str(memory.client.describe_predicate(args[0], aliases=[args[1]]))
-        case "rotate":
-            successor = Key.generate()
-            body = {"agent_id": memory.key.agent_id, "successor": successor.agent_id}
-            memory._core.key = successor
-            return str(memory.client.request("POST", "/v1/admin/successions", body))
+        case "alias" | "rotate" | "retract_source":
+            return str(administer(memory, step["do"], args))
         case "claims":
             return "\n".join(
                 f"{each['object']['value']} {each['source_class']} {each['confidence']:g}"
@@ -57,8 +65,6 @@ def play(memory: Memory, step: dict[str, Any], texts: dict[str, str], scope: str
             return str(memory.explain(*args))
         case "forget_text":
             return "\n".join(memory.forget_text(texts[args[0]]).notes)
-        case "retract_source":
-            return str(memory.client.retract_source(source_hash(args[0]), "a test"))
     return str(getattr(memory, step["do"])(*args, **options))
 
 
