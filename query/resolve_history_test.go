@@ -41,7 +41,8 @@ func newRandomHistory(t *testing.T, seed uint64) *randomHistory {
 	for _, trait := range []string{"changes", "steady", "fast", "lists", "complete", "hearsay"} {
 		h.traits[trait] = h.IntN(5) < 2
 	}
-	for _, trait := range []string{"many", "late", "ahead", "uneven", "marks", "mixed", "signers", "hidden", "silent", "noisy", "spellings", "prefer", "tolerance", "findings"} {
+	for _, trait := range []string{"many", "late", "ahead", "uneven", "marks", "mixed", "signers", "hidden", "silent", "noisy", "spellings", "prefer", "tolerance", "findings",
+		"rotation", "imports", "restored", "half-life"} {
 		h.traits[trait] = h.IntN(6) == 0
 	}
 
@@ -149,6 +150,28 @@ func (h *randomHistory) update() {
 	h.f.Store.Clock = h.clock
 	h.f.Options.At = h.clock + 1000
 	h.f.Write(append(entries, h.withdrawals()...)...)
+	h.revisit()
+}
+
+// revisit may change who speaks through earlier claims, whether they count, or how they age.
+func (h *randomHistory) revisit() {
+	earlier := h.claims[h.IntN(len(h.claims))]
+	switch {
+	case h.sometimes("imports", 5):
+		h.f.Write(querytest.Importing(earlier))
+	case h.sometimes("restored", 5):
+		h.f.Write(querytest.Supersede(earlier, assertion.Retracts, h.clock))
+		h.update()
+		h.f.Write(querytest.Supersede(earlier, assertion.Restores, h.clock))
+	case h.sometimes("rotation", 30):
+		h.traits["rotation"] = false
+		signature := assertion.SignatureBytes{1}
+		h.f.Write(&assertion.Succession{AgentID: h.agents[0], Successor: h.agents[1], Timestamp: h.clock, Signature: signature, SuccessorSignature: signature})
+		if _, err := h.f.Store.Slice(1_000_000); err != nil {
+			h.f.Fatal(err)
+		}
+		slices.Reverse(h.agents[:])
+	}
 }
 
 func (h *randomHistory) withdrawals() []assertion.Entry {
@@ -179,6 +202,11 @@ func (h *randomHistory) answer(a query.Ask, l lens.Lens) (answer *v1.Answer, sel
 }
 
 func TestTheLatestClaimsGiveTheAnswerOfAllClaims(t *testing.T) {
+	halfLife, err := assertion.ParseDecay("2d")
+	if err != nil {
+		t.Fatal(err)
+	}
+
 	asked, compared := 0, 0
 	for seed := range uint64(*histories) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -190,6 +218,9 @@ func TestTheLatestClaimsGiveTheAnswerOfAllClaims(t *testing.T) {
 
 				l := h.f.Lens([]string{assertion.DefaultLens, assertion.DefaultLens, "recency", "layered"}[h.IntN(4)])
 				a := query.Ask{AgentVoices: h.sometimes("signers", 2)}
+				if h.traits["half-life"] {
+					a.Decay = &halfLife
+				}
 				got, selected := h.answer(a, l)
 				asked++
 				if !selected {
@@ -199,7 +230,7 @@ func TestTheLatestClaimsGiveTheAnswerOfAllClaims(t *testing.T) {
 
 				a.Terse = true
 				terse, _ := h.answer(a, l)
-				want, _ := h.answer(query.Ask{AgentVoices: a.AgentVoices, Explain: true}, l) // which takes a scan
+				want, _ := h.answer(query.Ask{AgentVoices: a.AgentVoices, Decay: a.Decay, Explain: true}, l) // which takes a scan
 				if got.UnlistedAtLeast && got.Unlisted > 0 && got.Unlisted <= want.Unlisted {
 					got.Unlisted = want.Unlisted
 					got.UnlistedAtLeast = false
