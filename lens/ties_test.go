@@ -136,7 +136,7 @@ func TestRowsOfOneFileUnderTwoNamesAreRivals(t *testing.T) {
 		"one name":                      {timeless, "", "a 2d: x|a 2d: y", "y, single_source; previously x", false},
 		"hearsay":                       {timeless, "", "a Anecdotal: x|2 a Anecdotal: y", "y, single_source; previously x", false},
 		"a later correction":            {timeless, "", "a 2d: x|2 a 1d: y", "y, single_source; previously x", false},
-		"a correction of both":          {timeless, "", "a 2d: x|2 a 2d: y|a 1d: z", "z, single_source; previously x, y", false},
+		"a correction of both":          {timeless, "", "a 2d: x|2 a 2d: y|a 1d: z", "z, single_source; previously y, x", false},
 		"a row that an edition changed": {timeless, "a", "a 9d: w|2 a 9d: x|a 1d: y", "x or y, tied; previously w", false},
 		"rows with their own dates":     {timeless, "a", "a 9d: x|2 a 1d: y", "y, single_source; previously x", true},
 		"a fact that changes":           {timeless + "," + changes, "a", "a 9d: w|2 a 9d: x|a 1d: y", "x or y, tied; previously w", false},
