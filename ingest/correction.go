@@ -43,7 +43,7 @@ func (w *write) correct() (*v1.AssertResponse, error) {
 
 // findObstacle is counts.Obstacle for the current state. It returns nil for a correction that will be refused.
 func (w *write) findObstacle() (obstacle *v1.WhyNot, _ error) {
-	if w.staged() {
+	if w.Staged {
 		return nil, nil
 	}
 	claim := w.corrected.Claim
@@ -74,7 +74,7 @@ func (w *write) findObstacle() (obstacle *v1.WhyNot, _ error) {
 
 // findDisplaced is counts.Displaced for the current state.
 func (w *write) findDisplaced(correction *assertion.Correction) (displaced []v1.OwnClaim) {
-	if w.staged() || w.NoHints || !correction.Claim.Complete() {
+	if w.Staged || w.NoHints || !correction.Claim.Complete() {
 		return nil
 	}
 
