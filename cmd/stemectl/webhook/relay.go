@@ -52,7 +52,8 @@ func (r *Relay) Run(ctx context.Context, after string) error {
 	}
 	fmt.Fprintf(r.Log, "posting changes after position %s; progress is kept in %s\n", r.state.Position, r.StateFile)
 
-	if err := r.follow(ctx); ctx.Err() == nil {
+	err := r.follow(ctx)
+	if ctx.Err() == nil {
 		return err
 	}
 	return nil
