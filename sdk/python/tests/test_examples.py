@@ -41,6 +41,6 @@ def test_tool_calls_as_a_model_makes_them(url: str, name: str) -> None:
         return str(tools[tool].invoke(request).content)
 
     assert call("remember", value="Bergen", source="memo") == "created"
-    assert call("correct", value="Oslo", source="register") == "created"
+    assert call("correct", value="Oslo", source="register") == 'created; this replaces "Bergen"'
     assert '"Oslo" (single_source' in call("explain")
     assert "subject_invalid" in call("explain", subject="")
