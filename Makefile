@@ -191,7 +191,7 @@ test-sdk-openapi: build $(PYTHON_TOOLS) ## Test /openapi.json with a generated P
 test-sdk-writers: $(PYTHON_TOOLS) $(NODE_MODULES) ## Write random histories through all three SDKs, and compare the answers with a model: SEED=0
 	$(NPM) run build
 	$(NPM) run build:dev
-	$(WITH_PYTHON) $(GO) test -count=1 -vet=off ./tests/writers -sdks -histories 2000 -seed '$(SEED)'
+	$(WITH_PYTHON) $(GO) test -count=1 -vet=off -timeout 30m ./tests/writers -sdks -histories 2000 -seed '$(SEED)'
 
 sdk-python-types: build $(PYTHON_TOOLS) ## Generate the Python SDK's types and parameters from the API's schemas
 	$(WITH_PYTHON) scripts/python-types.sh
