@@ -36,7 +36,7 @@ func (r *Read) Meter(ctx context.Context) *Meter {
 		return nil
 	}
 	r.meter.read = r
-	r.meter.ctx = ctx
+	r.meter.ctx = ctx //nolint:fatcontext // it replaces the context, and nests none
 	return &r.meter
 }
 

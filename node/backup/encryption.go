@@ -44,7 +44,7 @@ type Keys struct {
 // "".
 func ParseKeys(recipients []string, identityFile string) (k Keys, err error) {
 	if len(recipients) > 0 {
-		if k.recipients, err = age.ParseRecipients(strings.NewReader(strings.Join(recipients, "\n"))); err != nil {
+		if k.recipients, err = age.ParseRecipients(strings.NewReader(strings.Join(recipients, "\n"))); err != nil { //nolint:staticcheck // operators' X25519 keys must keep working
 			return k, fmt.Errorf("recipients of encrypted backups: %w: `age-keygen` prints one, age1…", err)
 		}
 		if _, err := encrypt(nil, k.recipients); err != nil {

@@ -62,7 +62,7 @@ func take(t *testing.T, s Store, at int64, m Metadata, content []byte) string {
 // identity makes a key, and returns the file that holds it and its recipient.
 func identity(t *testing.T) (file, recipient string) {
 	t.Helper()
-	key, err := age.GenerateX25519Identity()
+	key, err := age.GenerateX25519Identity() //nolint:staticcheck // the kind of key that operators have
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -30,6 +30,7 @@ func shapes() []shape {
 
 // judging returns a function that judges the write after a number of updates.
 func (s shape) judging(t testing.TB, updates int) (*fixture, func()) {
+	t.Helper()
 	f := newFixture(t)
 	f.store(f.claims(s.predicate, repeated(updates, s.statement)))
 	w := f.store(f.claims(s.predicate, fmt.Sprintf(s.statement, updates)))

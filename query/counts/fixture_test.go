@@ -27,6 +27,7 @@ type fixture struct {
 
 // newFixture has the predicates one, many and changes, which are described as their names say.
 func newFixture(t testing.TB) *fixture {
+	t.Helper()
 	f := &fixture{Fixture: querytest.Empty(t), subject: "host"}
 	f.Store.RaiseFormat(t, assertion.CompleteFormat)
 	f.Write(&assertion.Predicate{Name: "many", Values: assertion.ValuesMany}, &assertion.Predicate{Name: "changes", Values: assertion.ValuesOne, Changes: true})

@@ -48,7 +48,7 @@ func (c *Cluster) waitBackup(url string, claims uint64) (found backup.Found) {
 // ageKey makes a key, and returns the file that holds it and its recipient.
 func ageKey(c *Cluster, name string) (file, recipient string) {
 	c.t.Helper()
-	key, err := age.GenerateX25519Identity()
+	key, err := age.GenerateX25519Identity() //nolint:staticcheck // the kind of key that operators have
 	c.do(err)
 	file = filepath.Join(c.Dir, name)
 	c.do(os.WriteFile(file, []byte(key.String()+"\n"), 0o600))
