@@ -6,6 +6,7 @@ import (
 	"maps"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stemedb/stemedb/frontend/importer/job"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
@@ -24,7 +25,8 @@ func TestRecordsThatAFirstPageLacksStayInTheirRows(t *testing.T) {
 			s.options.Fetch = func(ctx context.Context, _ job.Origin, _, _ string, r table.Resources) (*mapping.Input, error) {
 				file := must(table.Unpack(ctx, strings.NewReader(reply), "atlas.csv", "", r))(s)
 				file.Downloaded = true
-				return &mapping.Input{File: file, Path: "atlas.csv"}, nil
+				// Without a date, the download would count as newer whenever a second has passed.
+				return &mapping.Input{File: file, Path: "atlas.csv", Modified: time.Unix(1_700_000_000, 0)}, nil
 			}
 			spec := strings.Replace(twoSources, "file: atlas.csv, class: Expert, mapping: {subject_column: id,",
 				"url: 'http://127.0.0.1/atlas.csv', class: Expert, mapping: {skip: [{column: name, if: closed}], "+ids, 1)
