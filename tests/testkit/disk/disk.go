@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 	"syscall"
+	"time"
 )
 
 // ErrUnable means that file systems cannot be mounted here.
@@ -57,11 +58,24 @@ func run(name string, args ...string) error {
 
 func (d *Disk) mount() error { return run("mount", "-o", "loop", d.image, d.Dir) }
 
+// umount waits up to five seconds for a busy disk. A process that another test has just forked holds
+// copies of all open files until it starts its program.
+func (d *Disk) umount() error {
+	deadline := time.Now().Add(5 * time.Second)
+	for {
+		err := run("umount", d.Dir)
+		if err == nil || !strings.Contains(err.Error(), "busy") || time.Now().After(deadline) {
+			return err
+		}
+		time.Sleep(20 * time.Millisecond)
+	}
+}
+
 // remove leaves nothing of a disk that is not mounted.
 func (d *Disk) remove() error { return errors.Join(os.Remove(d.Dir), os.Remove(d.image)) }
 
 // Unmount gives the disk back, and removes it; no process may use it any more.
-func (d *Disk) Unmount() error { return errors.Join(d.Thaw(), run("umount", d.Dir), d.remove()) }
+func (d *Disk) Unmount() error { return errors.Join(d.Thaw(), d.umount(), d.remove()) }
 
 // Freeze makes every write to the disk wait.
 func (d *Disk) Freeze() error {
@@ -144,4 +158,4 @@ func (d *Disk) CutPower() error {
 }
 
 // Repower mounts the disk again after CutPower, with what had reached it.
-func (d *Disk) Repower() error { return errors.Join(run("umount", d.Dir), d.mount()) }
+func (d *Disk) Repower() error { return errors.Join(d.umount(), d.mount()) }
