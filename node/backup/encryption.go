@@ -121,6 +121,8 @@ func (s *encryptingDestination) Put(ctx context.Context, name string, content []
 		if err := s.putChecksums(ctx, content); err != nil {
 			return err
 		}
+	}
+	if !isSegment(name) {
 		return s.Destination.Put(ctx, name, content)
 	}
 	out, err := encrypt(content, s.recipients)
@@ -189,7 +191,7 @@ type decryptingFS struct {
 // Open implements fs.FS.
 func (o decryptingFS) Open(name string) (fs.File, error) {
 	f, err := o.FS.Open(name)
-	if !errors.Is(err, fs.ErrNotExist) || name == MetadataName {
+	if !errors.Is(err, fs.ErrNotExist) || !isSegment(name) {
 		return f, err
 	}
 	missing := err

@@ -25,6 +25,8 @@ type Found struct {
 	// Metadata is nil where Err is set: the manifest cannot be used.
 	Metadata *Metadata
 	Err      error
+	// Extra says that the schedule took this full backup after an erasure, or in place of a log backup.
+	Extra bool
 
 	files fs.FS
 }

@@ -3,6 +3,7 @@ package backup
 import (
 	"encoding/binary"
 	"fmt"
+	"strings"
 	"sync"
 
 	"github.com/klauspost/compress/zstd"
@@ -44,6 +45,8 @@ func segmentName(k Kind, number int) string {
 	}
 	return fmt.Sprintf("%s-%06d.seg", prefix, number)
 }
+
+func isSegment(name string) bool { return strings.HasSuffix(name, ".seg") }
 
 func segmentHead(k Kind, number int) []byte {
 	b := binary.BigEndian.AppendUint16([]byte(magic), FormatVersion)

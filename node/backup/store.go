@@ -108,9 +108,18 @@ func List(ctx context.Context, store Store) ([]Found, error) {
 	return all, nil
 }
 
-// Find reads the manifest of a backup.
+// Find reads the manifest of a backup, and the hidden files that add to it.
 func Find(ctx context.Context, store Store, name string) Found {
 	f := Found{Path: store.Path(name), Name: name, files: store.Open(ctx, name)}
-	f.Metadata, f.Err = ReadMetadata(f.files)
+	m, err := ReadMetadata(f.files)
+	if err == nil && m.Kind == Full {
+		f.Extra, err = isExtra(f.files)
+	}
+	if err != nil {
+		f.Err = err
+		return f
+	}
+
+	f.Metadata = m
 	return f
 }
