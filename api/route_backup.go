@@ -28,6 +28,9 @@ func backupRoute() route {
 			{in: inQuery, name: "kind", schema: `{"type":"string","enum":["full","log"],"default":"full"}`, description: "The state, or the log's entries after `after`."},
 			{in: inQuery, name: "after", schema: `{"type":"integer","minimum":0,"default":0}`, description: "With kind=log: the index that the backup before ends with. 0: everything that the log still holds."},
 			{in: inQuery, name: "after_term", schema: `{"type":"integer","minimum":0,"default":0}`, description: "The term of that entry; refused if it is another one here. 0: not checked."},
+			{in: inQuery, name: "after_committed_at", schema: `{"type":"integer","minimum":0,"default":0}`, description: "The commit time of that entry; refused if it is another one here. The backup then records it in the file `.previous.json`. 0: not checked."},
+			{in: inQuery, name: "after_digest", schema: hashSchema, description: "The digest after that entry; refused if the node remembers another one."},
+			{in: inQuery, name: "separate_erasures", schema: `{"type":"boolean","default":false}`, description: "Lets the node put the list of erasures into files beside the manifest, which it does from command format 8 on."},
 		}, consistencyParams()),
 		answers: []answerDoc{{http.StatusOK, "The backup. " + v1.HeaderBackupSize + " tells how many bytes there are before compression, 0 if that is not known.", v1.MediaTar, ""}},
 		codes:   append(readCodes(), v1.CodeLogGap, v1.CodeLogUnchanged, v1.CodeOverloaded),
@@ -75,24 +78,30 @@ func (s *Server) backup(c *call) error {
 }
 
 func (q *queryString) backup() BackupRequest {
-	r := BackupRequest{Consistency: q.consistency()}
+	r := BackupRequest{Consistency: q.consistency(), SeparateErasures: q.flag("separate_erasures", false)}
 	switch kind := q.Get("kind"); {
 	case kind == v1.BackupLog:
 		r.Log = true
 	case q.Has("kind") && kind != v1.BackupFull:
 		q.refuse(fault.Invalid("kind", "no kind of backup", "use "+v1.BackupFull+" or "+v1.BackupLog))
 	}
-	for name, into := range map[string]*uint64{"after": &r.After, "after_term": &r.AfterTerm} {
+	for name, into := range map[string]*uint64{"after": &r.After, "after_term": &r.AfterTerm, "after_committed_at": &r.AfterCommittedAt} {
 		if !q.Has(name) {
 			continue
 		}
 		var err error
 		if *into, err = strconv.ParseUint(q.Get(name), 10, 63); err != nil {
-			q.refuse(fault.Invalid(name, "not a number of the log", "give index and term of the manifest of the backup before"))
+			q.refuse(fault.Invalid(name, "not a number of the log", "give index, term and committed_at of the manifest of the backup before"))
 		}
 		if !r.Log && *into != 0 {
 			q.refuse(fault.Invalid(name, "a full backup has no beginning", "add kind="+v1.BackupLog+", or remove it"))
 		}
+	}
+	if digest := q.hash("after_digest"); digest != nil {
+		r.AfterDigest = *digest
+	}
+	if r.After == 0 && !r.AfterDigest.IsZero() {
+		q.refuse(fault.Invalid("after_digest", "there is no entry to compare it with", "add kind="+v1.BackupLog+" and after, or remove it"))
 	}
 	return r
 }
@@ -131,6 +140,11 @@ type BackupRequest struct {
 	// After and AfterTerm are that entry and its term; 0 is the beginning of what
 	// the log still holds, and any term.
 	After, AfterTerm uint64
+	// AfterCommittedAt and AfterDigest are that entry's commit time, and the digest after it. Zero is not compared.
+	AfterCommittedAt uint64
+	AfterDigest      assertion.Hash
+	// SeparateErasures says that the caller can read a list of erasures beside the manifest.
+	SeparateErasures bool
 	// Consistency is what the state must satisfy that is backed up.
 	Consistency cluster.Consistency
 }

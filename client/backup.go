@@ -3,13 +3,16 @@ package client
 import (
 	"context"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"net/url"
 	"strconv"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 )
 
 const backupPath = "/v1/cluster/backup"
@@ -21,6 +24,12 @@ type BackupOptions struct {
 	// After and AfterTerm are index and term that the backup before ends with; 0
 	// asks for everything that the log still holds.
 	After, AfterTerm uint64
+	// AfterCommittedAt and AfterDigest are committed_at and digest in the manifest of that backup. With
+	// them, a node refuses to continue another history. Nodes before version 0.7 do not compare them.
+	AfterCommittedAt uint64
+	AfterDigest      assertion.Hash
+	// SeparateErasures lets the node put the list of erasures into files beside the manifest.
+	SeparateErasures bool
 	// Consistency is what the state must satisfy that is backed up.
 	Consistency Consistency
 }
@@ -49,6 +58,26 @@ func (c *Client) Backup(ctx context.Context, o BackupOptions) (*Backup, error) {
 		query.Set("after", strconv.FormatUint(o.After, 10))
 		query.Set("after_term", strconv.FormatUint(o.AfterTerm, 10))
 	}
+
+	extended := maps.Clone(query)
+	if o.LogOnly && o.AfterCommittedAt != 0 {
+		extended.Set("after_committed_at", strconv.FormatUint(o.AfterCommittedAt, 10))
+	}
+	if o.LogOnly && !o.AfterDigest.IsZero() {
+		extended.Set("after_digest", o.AfterDigest.String())
+	}
+	if o.SeparateErasures {
+		extended.Set("separate_erasures", "true")
+	}
+
+	b, err := c.openBackup(ctx, extended)
+	if errors.Is(err, Code(v1.CodeUnknownParameter)) { // a node before version 0.7
+		return c.openBackup(ctx, query)
+	}
+	return b, err
+}
+
+func (c *Client) openBackup(ctx context.Context, query url.Values) (*Backup, error) {
 	var answer opened
 	if err := c.do(ctx, call{method: http.MethodGet, path: backupPath, query: query, slow: true}, &answer); err != nil {
 		return nil, err

@@ -20,6 +20,7 @@ type Copy struct {
 	ClusterID string
 	Digest    assertion.Hash
 	Count     uint64
+	Format    uint16
 	// Erasures and PurgedIndex are those of index.View.
 	Erasures    []assertion.Recorded[*assertion.Erasure]
 	PurgedIndex uint64
@@ -45,7 +46,7 @@ func (f *FSM) Copy(bytesPerSecond int64) (*Copy, error) {
 	if err != nil {
 		return nil, errors.Join(err, c.remove())
 	}
-	out := &Copy{Applied: view.Applied(), ClusterID: view.ClusterID(), Digest: view.Digest(), Count: view.Count(), checkpoint: *c}
+	out := &Copy{Applied: view.Applied(), ClusterID: view.ClusterID(), Digest: view.Digest(), Count: view.Count(), Format: view.Format(), checkpoint: *c}
 	if out.Erasures, err = view.Erasures(); err == nil {
 		out.PurgedIndex, err = view.PurgedIndex()
 	}

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/cluster"
@@ -23,6 +24,9 @@ type BackupRequest struct {
 	// it continues and its term. 0 means: all that the log still holds, and any
 	// term.
 	After, AfterTerm uint64
+	// AfterCommittedAt and AfterDigest are that entry's commit time, and the digest after it. Zero is not compared.
+	AfterCommittedAt uint64
+	AfterDigest      assertion.Hash
 	// Consistency is what the state must satisfy that is backed up.
 	Consistency cluster.Consistency
 }
@@ -82,7 +86,9 @@ func (s *backupSource) backupContent(ctx context.Context, r BackupRequest) (*rec
 		return nil, fmt.Errorf("%w: this node is not part of a cluster yet", cluster.ErrNoLeader)
 	}
 	if r.Kind == backup.Log {
-		return recovery.OfLog(s.logs, view, r.After, r.AfterTerm)
+		return recovery.OfLog(s.logs, view, s.fsm.DigestAt, backup.Request{
+			Kind: r.Kind, After: r.After, AfterTerm: r.AfterTerm, AfterCommittedAt: r.AfterCommittedAt, AfterDigest: r.AfterDigest,
+		})
 	}
 	if err := errors.Join(view.Close(), s.purger.awaitRewrite(ctx)); err != nil {
 		return nil, err

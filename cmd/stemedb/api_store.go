@@ -166,9 +166,14 @@ func (s store) Backup(ctx context.Context, r api.BackupRequest) (api.Backup, err
 	if r.Log {
 		kind = backup.Log
 	}
-	b, err := s.Node.Backup(ctx, node.BackupRequest{Kind: kind, After: r.After, AfterTerm: r.AfterTerm, Consistency: r.Consistency})
+	b, err := s.Node.Backup(ctx, node.BackupRequest{
+		Kind: kind, After: r.After, AfterTerm: r.AfterTerm, AfterCommittedAt: r.AfterCommittedAt, AfterDigest: r.AfterDigest, Consistency: r.Consistency,
+	})
 	if err != nil {
 		return nil, err
+	}
+	if !r.SeparateErasures {
+		b.InlineErasures = true
 	}
 	return streamed{b}, nil
 }

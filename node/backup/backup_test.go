@@ -192,7 +192,7 @@ func TestFaultsHaveTheirOwnMessages(t *testing.T) {
 	}{
 		"magic":            {func(f fstest.MapFS) { copy(f["state-000000.seg"].Data, "JUNK") }, ErrNotBackup, "magic bytes STEM"},
 		"segment version":  {func(f fstest.MapFS) { f["state-000000.seg"].Data[5] = 9 }, ErrVersion, "version 9, this software reads 1"},
-		"manifest version": {func(f fstest.MapFS) { f[MetadataName].Data = []byte(`{"format_version": 2}`) }, ErrVersion, "2, this software reads 1"},
+		"manifest version": {func(f fstest.MapFS) { f[MetadataName].Data = []byte(`{"format_version": 4}`) }, ErrVersion, "4, this software reads 1 to 3"},
 		"no manifest":      {func(f fstest.MapFS) { delete(f, MetadataName) }, ErrNotBackup, "there is no " + MetadataName},
 		"missing":          {func(f fstest.MapFS) { delete(f, "state-000000.seg") }, ErrDamaged, "state-000000.seg"},
 		"extra":            {func(f fstest.MapFS) { f["more"] = &fstest.MapFile{} }, ErrDamaged, "holds more"},

@@ -99,7 +99,7 @@ func (f Found) Check(ctx context.Context) error {
 			return err
 		}
 	}
-	return nil
+	return f.Metadata.ErasureList.read(stored, discard)
 }
 
 func checkFile(stored fs.FS, listed File) error {

@@ -30,6 +30,8 @@ type Options struct {
 	// Done, if not nil, is told after each segment how much of the content is
 	// stored.
 	Done func(bytes int64)
+	// SeparateErasures writes the erasure records beside the manifest, where version 0.6 cannot read them.
+	SeparateErasures bool
 }
 
 // Write writes a backup into a sink: what content writes, cut into segments, and
@@ -39,7 +41,6 @@ func Write(ctx context.Context, sink Sink, m Metadata, content func(io.Writer) e
 	if o.Rate > 0 {
 		w.pace = rate.NewLimiter(rate.Limit(o.Rate), frameBytes)
 	}
-	m.FormatVersion = manifestVersion(len(m.Erasures) > 0 || m.PurgedIndex > 0)
 	m.Files, m.TotalBytes, m.ContentBytes = []File{}, 0, 0
 	if err := content(w); err != nil {
 		return nil, errors.Join(w.failed, err)
@@ -47,7 +48,19 @@ func Write(ctx context.Context, sink Sink, m Metadata, content func(io.Writer) e
 	if err := errors.Join(w.frame(), w.segment()); err != nil {
 		return nil, err
 	}
+
 	m.FileCount = len(m.Files)
+	m.ErasureCount = len(m.Erasures)
+	if o.SeparateErasures && m.ErasureCount > 0 {
+		list, err := writeErasureList(ctx, sink, m.Erasures)
+		if err != nil {
+			return nil, err
+		}
+		m.ErasureList = list
+		m.Erasures = nil
+	}
+
+	m.FormatVersion = m.version()
 	raw, err := m.encode()
 	if err != nil {
 		return nil, err
@@ -55,10 +68,25 @@ func Write(ctx context.Context, sink Sink, m Metadata, content func(io.Writer) e
 	if err := m.check(); err != nil {
 		return nil, err
 	}
-	if err := sink.Put(ctx, MetadataName, raw); err != nil {
+
+	m.Erasures = nil
+	if err := commit(ctx, sink, &m, raw); err != nil {
 		return nil, err
 	}
-	return &m, sink.Commit(ctx)
+	return &m, nil
+}
+
+// commit stores a manifest, after the file that is tied to it, and lets the backup count.
+func commit(ctx context.Context, sink Sink, m *Metadata, manifest []byte) error {
+	if m.Previous != nil {
+		if err := sink.Put(ctx, previousName, m.Previous.encode(m)); err != nil {
+			return fmt.Errorf("store %s: %w", previousName, err)
+		}
+	}
+	if err := sink.Put(ctx, MetadataName, manifest); err != nil {
+		return fmt.Errorf("store %s: %w", MetadataName, err)
+	}
+	return sink.Commit(ctx)
 }
 
 // segmenter cuts what is written to it into frames and segments.

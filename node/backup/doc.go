@@ -8,6 +8,8 @@
 //     SegmentBytes of the content, in compressed frames that each carry a
 //     checksum. The manifest names every file with its size and BLAKE3, says what
 //     the content is, and seals itself. docs/reference/backups.md gives the bytes.
+//   - What lies beside the manifest: the list of erasures (erasure_list.go), the entry that a log
+//     backup continues (history.go), and the mark of an extra backup (extra.go).
 //   - The kinds. A full backup holds the state at exactly one log index, as the
 //     state machine streams it. A log backup holds the entries of the log after
 //     the end of the backup before it.
@@ -38,6 +40,10 @@
 //     broke off, and a bucket that has just worked may fail for two minutes (s3_progress.go).
 //   - Prune lets a backup go only if its cluster keeps a full one that has just passed Check. A
 //     backup that cannot be checked counts neither as sound nor as damaged.
+//   - Without Options.SeparateErasures, the manifest is exactly that of version 0.6, which takes any
+//     other field or visible file for damage.
+//   - Only Found.Erasures keeps erasure records in memory, so a listing does not grow with them.
+//   - No chain or plan joins two backups that contradict each other (history.go).
 //   - Reading checks each byte again, also of a backup that Verify has accepted.
 //
 // # What it must never do

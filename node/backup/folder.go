@@ -127,13 +127,6 @@ func boolean(b bool) int {
 	return 0
 }
 
-// follows reports whether a log backup continues, without a gap, what ends with
-// the backup before.
-func (m *Metadata) follows(before *Metadata) bool {
-	return m.Kind == Log && m.ClusterID == before.ClusterID && m.FirstIndex <= before.Index+1 && m.Index > before.Index &&
-		(m.FirstIndex <= before.Index || m.PreviousTerm == 0 || m.PreviousTerm == before.Term)
-}
-
 // NewestFull returns the newest full backup of a cluster, of backups in the order
 // of List; nil if there is none.
 func NewestFull(all []Found, clusterID string) *Found {
@@ -186,7 +179,7 @@ func (t Target) reachedBy(m *Metadata) bool {
 //
 // Without a target the plan ends with the chosen backup. With one, it begins
 // with the chosen backup, if that is a full one, else with the newest full backup
-// before the target.
+// before the target. Backups of another history than the chosen one are left out.
 //
 // Errors: ErrGap, ErrNotBackup, ErrVersion, ErrDamaged.
 func Plan(ctx context.Context, store Store, name string, to Target) ([]Found, error) {
@@ -202,6 +195,7 @@ func Plan(ctx context.Context, store Store, name string, to Target) ([]Found, er
 	if err != nil {
 		return nil, err
 	}
+	all = slices.DeleteFunc(all, func(f Found) bool { return f.Metadata != nil && f.Metadata.Contradicts(last) })
 	if to == (Target{}) {
 		to.Index = last.Index
 	}

@@ -1,7 +1,6 @@
 package backup
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -20,6 +19,9 @@ const FormatVersion = 1
 
 // erasuresVersion is that of manifests with erasures, which older software must not ignore.
 const erasuresVersion = 2
+
+// erasureListVersion is that of manifests with an ErasureList, which version 0.6 cannot read.
+const erasureListVersion = 3
 
 // MetadataName is the file name of the manifest.
 const MetadataName = "backup-metadata.json"
@@ -68,9 +70,11 @@ type Metadata struct {
 	AssertionCount  uint64         `json:"assertion_count"`
 	Digest          assertion.Hash `json:"digest"`
 	SoftwareVersion string         `json:"software_version"`
-	// Erasures are the records of the erasures that the backup holds, so that a restore of
-	// an older one can apply them. They name content by hashes only.
+	// Erasures gives Write the records of the erasures that the backup holds, which name content by
+	// hashes only. It is nil in every manifest that this package returns: see Found.Erasures.
 	Erasures [][]byte `json:"erasures,omitempty"`
+	// ErasureList is set if those records lie beside the manifest, and not in it.
+	ErasureList *ErasureList `json:"erasure_list,omitempty"`
 	// PurgedIndex is the log index up to which a full backup is free of erased content.
 	PurgedIndex uint64 `json:"purged_index,omitempty"`
 	// ContentBytes is the size of the content before compression.
@@ -81,6 +85,12 @@ type Metadata struct {
 	Files      []File `json:"files"`
 	// Seal is the BLAKE3 of the manifest with a Seal of zeros.
 	Seal assertion.Hash `json:"blake3"`
+
+	// ErasureCount is the number of erasure records, wherever they are.
+	ErasureCount int `json:"-"`
+	// Previous is stored beside the manifest of a log backup. It is nil if the node did not compare
+	// its history with the backup before.
+	Previous *Previous `json:"-"`
 }
 
 // File is one segment.
@@ -109,39 +119,12 @@ func (m *Metadata) plain() ([]byte, error) {
 	return append(raw, '\n'), nil
 }
 
-// DecodeMetadata reads a manifest and accepts only bytes that were written by
-// this package.
-//
-// Errors: ErrVersion, ErrDamaged.
-func DecodeMetadata(raw []byte) (*Metadata, error) {
-	var version struct {
-		FormatVersion int             `json:"format_version"`
-		Erasures      json.RawMessage `json:"erasures"`
-		PurgedIndex   json.RawMessage `json:"purged_index"`
-	}
-	if err := json.Unmarshal(raw, &version); err != nil {
-		return nil, fmt.Errorf("%w: %s is no JSON: %w", ErrDamaged, MetadataName, err)
-	}
-	if known := manifestVersion(version.Erasures != nil || version.PurgedIndex != nil); version.FormatVersion != known {
-		return nil, fmt.Errorf("%w: %d, this software reads %d: use the version of StemeDB that wrote it, or a newer one", ErrVersion, version.FormatVersion, known)
-	}
-	m := new(Metadata)
-	if err := json.Unmarshal(raw, m); err != nil {
-		return nil, fmt.Errorf("%w: %s: %w", ErrDamaged, MetadataName, err)
-	}
-	sealed := *m
-	again, err := sealed.encode()
-	if err != nil {
-		return nil, err
-	}
-	if !bytes.Equal(raw, again) {
-		return nil, fmt.Errorf("%w: %s does not match its own checksum", ErrDamaged, MetadataName)
-	}
-	return m, m.check()
-}
-
-func manifestVersion(erasures bool) int {
-	if erasures {
+// version is the lowest format version that can hold the manifest.
+func (m *Metadata) version() int {
+	switch {
+	case m.ErasureList != nil:
+		return erasureListVersion
+	case m.ErasureCount > 0 || m.PurgedIndex > 0:
 		return erasuresVersion
 	}
 	return FormatVersion
@@ -159,27 +142,16 @@ func (m *Metadata) check() error {
 	switch {
 	case m.Kind != Full && m.Kind != Log:
 		return fmt.Errorf("%w: %s gives the unknown kind %q", ErrDamaged, MetadataName, m.Kind)
+	case m.FormatVersion != m.version():
+		return fmt.Errorf("%w: %s gives version %d, and has the fields of version %d", ErrDamaged, MetadataName, m.FormatVersion, m.version())
+	case m.ErasureList != nil && m.ErasureList.Bytes > maxErasureListBytes:
+		return fmt.Errorf("%w: %s gives a list of erasures of %d bytes", ErrDamaged, MetadataName, m.ErasureList.Bytes)
 	case m.FileCount != len(m.Files) || m.TotalBytes != total:
 		return fmt.Errorf("%w: %s counts %d files of %d bytes and lists %d of %d", ErrDamaged, MetadataName, m.FileCount, m.TotalBytes, len(m.Files), total)
 	case m.Kind == Log && (m.FirstIndex == 0 || m.FirstIndex > m.Index):
 		return fmt.Errorf("%w: %s gives the log entries %d to %d", ErrDamaged, MetadataName, m.FirstIndex, m.Index)
 	}
 	return nil
-}
-
-// ReadMetadata reads the manifest of the backup in a folder; nothing else is
-// looked at.
-//
-// Errors: ErrNotBackup, ErrVersion, ErrDamaged.
-func ReadMetadata(backup fs.FS) (*Metadata, error) {
-	raw, err := readFile(backup, MetadataName, maxMetadataBytes)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("%w: there is no %s: a backup is a folder with one; an unfinished backup has none", ErrNotBackup, MetadataName)
-	}
-	if err != nil {
-		return nil, err
-	}
-	return DecodeMetadata(raw)
 }
 
 // readFile reads a whole file of at most so many bytes.

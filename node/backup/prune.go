@@ -109,7 +109,7 @@ func predatesErasure(f Found, all []Found) bool {
 		if m == nil || m.ClusterID != f.Metadata.ClusterID {
 			return false
 		}
-		return len(m.Erasures) > len(f.Metadata.Erasures) || f.MayHold(Erased{ClusterID: m.ClusterID, Index: m.PurgedIndex})
+		return m.ErasureCount > f.Metadata.ErasureCount || f.MayHold(Erased{ClusterID: m.ClusterID, Index: m.PurgedIndex})
 	})
 }
 

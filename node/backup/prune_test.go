@@ -127,10 +127,10 @@ func TestPruningSaysThatErasedContentStays(t *testing.T) {
 		erase func(sound, damaged *Metadata)
 		stays bool
 	}{
-		"between the two":    {func(_, d *Metadata) { d.Erasures, d.PurgedIndex = [][]byte{{1}}, 2 }, true},
-		"and not purged yet": {func(_, d *Metadata) { d.Erasures = [][]byte{{1}} }, true},
+		"between the two":    {func(_, d *Metadata) { d.ErasureCount, d.PurgedIndex = 1, 2 }, true},
+		"and not purged yet": {func(_, d *Metadata) { d.ErasureCount = 1 }, true},
 		"before both": {func(s, d *Metadata) {
-			s.Erasures, s.PurgedIndex, d.Erasures, d.PurgedIndex = [][]byte{{1}}, 1, [][]byte{{1}}, 1
+			s.ErasureCount, s.PurgedIndex, d.ErasureCount, d.PurgedIndex = 1, 1, 1, 1
 		}, false},
 	} {
 		all, check := series("SD")

@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io/fs"
@@ -82,8 +83,8 @@ func Locate(location string, keys Keys) (Store, string, error) {
 	return store, filepath.Base(path), err
 }
 
-// List returns the backups in a store, those that end earlier in the log first
-// and unusable ones last. Only their manifests are read.
+// List returns the backups in a store in the order of Metadata.Compare, and unusable ones last.
+// It reads no content, and keeps no erasure records.
 func List(ctx context.Context, store Store) ([]Found, error) {
 	names, err := store.Names(ctx)
 	if err != nil {
@@ -97,13 +98,10 @@ func List(ctx context.Context, store Store) ([]Found, error) {
 		all[i] = Find(ctx, store, name)
 	}
 	slices.SortStableFunc(all, func(a, b Found) int {
-		switch {
-		case a.Metadata == nil || b.Metadata == nil:
+		if a.Metadata == nil || b.Metadata == nil {
 			return boolean(a.Metadata == nil) - boolean(b.Metadata == nil)
-		case a.Metadata.Index != b.Metadata.Index:
-			return 1 - 2*boolean(a.Metadata.Index < b.Metadata.Index)
 		}
-		return strings.Compare(a.Name, b.Name)
+		return cmp.Or(a.Metadata.Compare(b.Metadata), strings.Compare(a.Name, b.Name))
 	})
 	return all, nil
 }

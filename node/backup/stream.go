@@ -38,9 +38,8 @@ func (s *Stream) Commit(context.Context) error { return s.tar.Close() }
 // Errors: ErrVersion, ErrDamaged, also for an archive that ends early.
 func Receive(ctx context.Context, r io.Reader, sink Sink, done func(bytes int64)) (*Metadata, error) {
 	archive := tar.NewReader(r)
-	var got []File
+	got := receiver{sink: sink, erasures: newErasureSum()}
 	var file []byte
-	content := int64(0)
 	for {
 		if ctx.Err() != nil {
 			return nil, context.Cause(ctx)
@@ -53,35 +52,71 @@ func Receive(ctx context.Context, r io.Reader, sink Sink, done func(bytes int64)
 			return nil, fmt.Errorf("read the stream: %w", err)
 		}
 		if head.Name == MetadataName {
-			return finish(ctx, archive, head.Size, got, content, sink)
+			return got.finish(ctx, archive, head.Size)
 		}
-		if head.Size > maxSegmentBytes || head.Name != segmentName(Full, len(got)) && head.Name != segmentName(Log, len(got)) {
-			return nil, fmt.Errorf("%w: the stream holds %q of %d bytes where segment %d should be", ErrDamaged, head.Name, head.Size, len(got))
+
+		if head.Size > maxSegmentBytes {
+			return nil, got.errUnexpected(head.Name, head.Size)
 		}
 		file = slices.Grow(file[:0], int(head.Size))[:head.Size]
 		if _, err := io.ReadFull(archive, file); err != nil {
 			return nil, fmt.Errorf("read %s: %w", head.Name, err)
 		}
-		kind := Full
-		if head.Name == segmentName(Log, len(got)) {
-			kind = Log
-		}
-		if err := readSegment(kind, len(got), file, func(plain []byte) { content += int64(len(plain)) }); err != nil {
+		if err := got.add(ctx, head.Name, file); err != nil {
 			return nil, err
 		}
-		if err := sink.Put(ctx, head.Name, file); err != nil {
-			return nil, fmt.Errorf("store %s: %w", head.Name, err)
-		}
-		got = append(got, File{Name: head.Name, Size: head.Size, BLAKE3: blake3.Sum256(file)})
-		if done != nil {
-			done(content)
+		if done != nil && isSegment(head.Name) {
+			done(got.content)
 		}
 	}
 }
 
+// receiver stores the files of a stream, and notes what the manifest must say about them.
+type receiver struct {
+	sink     Sink
+	segments []File
+	content  int64
+	erasures *erasureSum
+	previous []byte
+}
+
+func (r *receiver) add(ctx context.Context, name string, file []byte) (err error) {
+	switch name {
+	case segmentName(Full, len(r.segments)):
+		err = r.addSegment(Full, name, file)
+	case segmentName(Log, len(r.segments)):
+		err = r.addSegment(Log, name, file)
+	case r.erasures.nextName():
+		r.erasures.add(file)
+	case previousName: // it is stored together with the manifest
+		r.previous = slices.Clone(file)
+		return nil
+	default:
+		err = r.errUnexpected(name, int64(len(file)))
+	}
+	if err != nil {
+		return err
+	}
+
+	if err := r.sink.Put(ctx, name, file); err != nil {
+		return fmt.Errorf("store %s: %w", name, err)
+	}
+	return nil
+}
+
+func (r *receiver) addSegment(kind Kind, name string, file []byte) error {
+	number := len(r.segments)
+	r.segments = append(r.segments, File{Name: name, Size: int64(len(file)), BLAKE3: blake3.Sum256(file)})
+	return readSegment(kind, number, file, func(plain []byte) { r.content += int64(len(plain)) })
+}
+
+func (r *receiver) errUnexpected(name string, size int64) error {
+	return fmt.Errorf("%w: the stream holds %q of %d bytes where segment %d should be", ErrDamaged, name, size, len(r.segments))
+}
+
 // finish reads the manifest, compares it with the files that have come, and
 // lets the backup count.
-func finish(ctx context.Context, archive *tar.Reader, size int64, got []File, content int64, sink Sink) (*Metadata, error) {
+func (r *receiver) finish(ctx context.Context, archive *tar.Reader, size int64) (*Metadata, error) {
 	if size > maxMetadataBytes {
 		return nil, fmt.Errorf("%w: a manifest of %d bytes", ErrDamaged, size)
 	}
@@ -93,22 +128,30 @@ func finish(ctx context.Context, archive *tar.Reader, size int64, got []File, co
 	if err != nil {
 		return nil, err
 	}
-	if len(got) != len(m.Files) || content != m.ContentBytes {
-		return nil, fmt.Errorf("%w: %d files of %d bytes of content have come, %s lists %d of %d", ErrDamaged, len(got), content, MetadataName, len(m.Files), m.ContentBytes)
+
+	if len(r.segments) != len(m.Files) || r.content != m.ContentBytes {
+		return nil, fmt.Errorf("%w: %d files of %d bytes of content have come, %s lists %d of %d", ErrDamaged, len(r.segments), r.content, MetadataName, len(m.Files), m.ContentBytes)
 	}
-	for i, f := range got {
+	for i, f := range r.segments {
 		if f != m.Files[i] {
 			return nil, fmt.Errorf("%w: %s did not arrive as %s lists it", ErrDamaged, f.Name, MetadataName)
 		}
 	}
+	if err := r.erasures.check(m.ErasureList); err != nil {
+		return nil, err
+	}
+	if r.previous != nil {
+		m.Previous, err = decodePrevious(r.previous, m)
+		if err != nil {
+			return nil, err
+		}
+	}
+
 	switch _, err := archive.Next(); {
 	case err == nil:
 		return nil, fmt.Errorf("%w: the stream goes on after %s", ErrDamaged, MetadataName)
 	case !errors.Is(err, io.EOF):
 		return nil, fmt.Errorf("read the end of the stream: %w", err)
 	}
-	if err := sink.Put(ctx, MetadataName, raw); err != nil {
-		return nil, fmt.Errorf("store %s: %w", MetadataName, err)
-	}
-	return m, sink.Commit(ctx)
+	return m, commit(ctx, r.sink, m, raw)
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
@@ -21,6 +22,9 @@ type Request struct {
 	Kind Kind
 	// After and AfterTerm are the entry that a log backup follows. 0 asks for all that the log holds.
 	After, AfterTerm uint64
+	// AfterCommittedAt and AfterDigest are that entry's commit time, and the digest after it. Zero is not compared.
+	AfterCommittedAt uint64
+	AfterDigest      assertion.Hash
 }
 
 // Source writes one backup of a node into a sink.
@@ -75,7 +79,8 @@ func continueChain(ctx context.Context, store Store, before []Found, source Sour
 		} else if err != nil && !errors.Is(err, ErrEncrypted) {
 			return Taken{}, fmt.Errorf("%s: %w", f.Path, err)
 		}
-		request.After, request.AfterTerm = f.Metadata.Index, f.Metadata.Term
+		m := f.Metadata
+		request = Request{Kind: Log, After: m.Index, AfterTerm: m.Term, AfterCommittedAt: m.CommittedAt, AfterDigest: m.Digest}
 	}
 	if len(before) == 0 {
 		say("no full backup of this cluster is there: taking everything that its log still holds")

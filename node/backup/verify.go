@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"slices"
 	"strings"
 )
 
@@ -18,9 +19,15 @@ func Verify(backup fs.FS) (*Metadata, error) {
 	if _, err := filesOf(backup, m); err != nil {
 		return nil, err
 	}
+	if err := m.ErasureList.read(backup, discard); err != nil {
+		return m, err
+	}
 	_, err = io.Copy(io.Discard, NewReader(backup, m))
 	return m, err
 }
+
+// listedFiles are the segments and the files of the erasure list.
+func (m *Metadata) listedFiles() []File { return slices.Concat(m.Files, m.ErasureList.files()) }
 
 // filesOf are the files of a backup by their names. One that the manifest does not
 // list is ErrDamaged, unless it is hidden, as are .DS_Store and others that a file manager leaves.
@@ -30,7 +37,7 @@ func filesOf(backup fs.FS, m *Metadata) (map[string]fs.DirEntry, error) {
 		return nil, fmt.Errorf("list the backup: %w", err)
 	}
 	known := map[string]bool{MetadataName: true}
-	for _, f := range m.Files {
+	for _, f := range m.listedFiles() {
 		known[f.Name] = true
 	}
 	there := map[string]fs.DirEntry{}
@@ -55,7 +62,7 @@ func (f Found) Complete() error {
 		return err
 	}
 	var sealed func(plain int64) int64 // the same for all files: to encrypt costs more than to look
-	for _, listed := range f.Metadata.Files {
+	for _, listed := range f.Metadata.listedFiles() {
 		e, ok := there[listed.Name]
 		if !ok {
 			return errLacks(listed.Name)

@@ -17,11 +17,16 @@ import (
 	"github.com/stemedb/stemedb/node/raftlog"
 )
 
+// erasureListFormat is the command format from which no node of version 0.6 has to read a new backup.
+const erasureListFormat = 8
+
 // Content is what a backup holds, ready to be written. Close it.
 type Content struct {
 	// Head is the manifest as far as the content says it. Who takes the backup adds the
 	// node, the version and the time.
 	Head backup.Metadata
+	// InlineErasures keeps the erasure records in the manifest, where version 0.6 reads them.
+	InlineErasures bool
 
 	size  int64
 	write func(io.Writer) error
@@ -36,6 +41,8 @@ func OfState(state *fsm.Copy) *Content {
 			Index: state.Applied.Index, Term: state.Applied.Term, CommittedAt: state.Applied.CommittedAt,
 			Erasures: copyErasures(state.Erasures, 0).records(), PurgedIndex: state.PurgedIndex,
 		},
+		InlineErasures: state.Format < erasureListFormat,
+
 		size: state.Size(), write: state.Stream, close: state.Close,
 	}
 }
@@ -56,10 +63,11 @@ func headOf(state *fsm.FSM) (backup.Metadata, error) {
 }
 
 // OfLog is a backup of the log up to a state. It begins after the last entry of the backup
-// that it continues, which is of a term; 0 means all that the log still holds, and any term.
+// that it continues, provided that this node has the same entry.
 //
 // Errors: ErrLogGap, ErrLogUnchanged.
-func OfLog(logs raft.LogStore, state *index.View, after, term uint64) (*Content, error) {
+func OfLog(logs raft.LogStore, state *index.View, digests RecentDigests, r backup.Request) (*Content, error) {
+	after, term := r.After, r.AfterTerm
 	head := head(state)
 	erasures, err := ErasuresOf(state, after+1)
 	if err != nil {
@@ -76,10 +84,13 @@ func OfLog(logs raft.LogStore, state *index.View, after, term uint64) (*Content,
 	}
 	switch {
 	case after > head.Index:
-		return nil, fmt.Errorf("%w: this node has applied the log up to index %d only, the backup before ends with %d: it is one of another cluster, or this node is behind", cluster.ErrLogGap, head.Index, after)
+		return nil, fmt.Errorf("%w: this node has applied the log up to index %d only, the backup before ends with %d: it is of another cluster or history, or this node is behind", cluster.ErrLogGap, head.Index, after)
 	case after == head.Index && term != 0 && term != head.Term:
 		return nil, otherHistory(after, head.Term, term)
 	case after == head.Index:
+		if err := checkSameEntry(logs, state, digests, r); err != nil {
+			return nil, err
+		}
 		return nil, fmt.Errorf("%w: the backup before ends with log index %d, as the log does", cluster.ErrLogUnchanged, after)
 	case first == 0 || after+1 < first && after != 0:
 		return nil, fmt.Errorf("%w: it begins with entry %d, and the backup before ends with %d: take log backups more often (trailing-logs says how many entries stay)", cluster.ErrLogGap, first, after)
@@ -91,11 +102,19 @@ func OfLog(logs raft.LogStore, state *index.View, after, term uint64) (*Content,
 		if term != 0 && head.PreviousTerm != term {
 			return nil, otherHistory(after, head.PreviousTerm, term)
 		}
+		if err := checkSameEntry(logs, state, digests, r); err != nil {
+			return nil, err
+		}
+		if r.AfterCommittedAt != 0 {
+			head.Previous = &backup.Previous{CommittedAt: r.AfterCommittedAt, Digest: r.AfterDigest}
+		}
 	}
 	if after != 0 && onlyBackups(logs, after+1, head.Index) {
 		return nil, fmt.Errorf("%w: since log index %d, with which the backup before ends, only backups were recorded", cluster.ErrLogUnchanged, after)
 	}
-	return &Content{Head: head, write: func(w io.Writer) error { return writeEntries(w, logs, head.FirstIndex, head.Index) }}, nil
+
+	write := func(w io.Writer) error { return writeEntries(w, logs, head.FirstIndex, head.Index) }
+	return &Content{Head: head, InlineErasures: state.Format() < erasureListFormat, write: write}, nil
 }
 
 func otherHistory(entry, here, there uint64) error {
@@ -154,6 +173,7 @@ func (c *Content) Size() int64 { return c.size }
 
 // WriteTo writes the backup into a sink.
 func (c *Content) WriteTo(ctx context.Context, sink backup.Sink, o backup.Options) (*backup.Metadata, error) {
+	o.SeparateErasures = !c.InlineErasures
 	return backup.Write(ctx, sink, c.Head, c.write, o)
 }
 
@@ -228,5 +248,5 @@ func (f *stateCopy) content(ctx context.Context, logs raft.LogStore, r backup.Re
 		return nil, err
 	}
 	defer view.Close()
-	return OfLog(logs, view, r.After, r.AfterTerm)
+	return OfLog(logs, view, f.DigestAt, r)
 }

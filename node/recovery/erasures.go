@@ -116,14 +116,14 @@ func savedErasures(dir string) (Erasures, error) {
 	return decodeErasures(records)
 }
 
-// storedErasures returns the erasures that the manifests in a store list, of one cluster
+// storedErasures returns the erasures that the backups in a store list, of one cluster
 // or, for "", of all. With an error it still returns those that could be read.
 func storedErasures(ctx context.Context, store backup.Store, clusterID string) (all Erasures, err error) {
 	found, err := backup.List(ctx, store)
 	for _, f := range found {
 		if f.Err == nil && (clusterID == "" || f.Metadata.ClusterID == clusterID) {
 			var listed Erasures
-			listed, f.Err = decodeErasures(f.Metadata.Erasures)
+			listed, f.Err = erasuresIn(f)
 			all = append(all, listed.without(all)...)
 		}
 		if f.Err != nil {
@@ -131,6 +131,14 @@ func storedErasures(ctx context.Context, store backup.Store, clusterID string) (
 		}
 	}
 	return all, err
+}
+
+func erasuresIn(f backup.Found) (Erasures, error) {
+	records, err := f.Erasures()
+	if err != nil {
+		return nil, err
+	}
+	return decodeErasures(records)
 }
 
 // FindErasures reads the erasures in data directories and stores of backups. A location

@@ -68,12 +68,16 @@ func (r *RestoreRequest) laterKeys(ctx context.Context, dir string, o fsm.Option
 	all, err := backup.List(ctx, store)
 	s.warn(err)
 	fulls, later := []*backup.Found{nil}, false // without a full backup, the log begins with an empty state
+	var otherHistory error
 	for _, f := range all {
 		switch {
 		case f.Err != nil:
 			s.warn(fmt.Errorf("%s: %w", f.Path, f.Err))
 			continue
 		case f.Metadata.ClusterID != last.Metadata.ClusterID:
+			continue
+		case f.Metadata.Contradicts(last.Metadata):
+			otherHistory = fmt.Errorf("backups of another history, such as %s, are left out", f.Path)
 			continue
 		case f.Metadata.Kind == backup.Log:
 			s.logs = append(s.logs, f)
@@ -82,6 +86,8 @@ func (r *RestoreRequest) laterKeys(ctx context.Context, dir string, o fsm.Option
 		}
 		later = later || f.Metadata.Index > s.reached
 	}
+	s.warn(otherHistory)
+
 	for i := len(fulls) - 1; later && i >= 0 && ctx.Err() == nil; i-- {
 		keys, err := s.from(ctx, fulls[i])
 		if err == nil {

@@ -268,9 +268,37 @@ func matches(state *fsm.FSM, m *backup.Metadata) error {
 	return nil
 }
 
-// restoreState builds the state of the backups of a plan. After each that was
+// restoreState builds the state of the backups of a plan.
+func restoreState(ctx context.Context, staged *Config, plan []backup.Found, r RestoreRequest) (*fsm.FSM, error) {
+	if err := checkLastLink(ctx, staged, plan, r); err != nil {
+		return nil, err
+	}
+	return applyPlan(ctx, staged, plan, r)
+}
+
+// checkLastLink is for a restore that stops within a log backup which does not say what it continues,
+// as none of version 0.6 does. Only the digest at its end shows whether it is of the same history.
+func checkLastLink(ctx context.Context, staged *Config, plan []backup.Found, r RestoreRequest) error {
+	last := plan[len(plan)-1]
+	if len(plan) == 1 || last.Metadata.Previous != nil || r.Target == (backup.Target{}) {
+		return nil
+	}
+
+	r.Progress("checking that " + last.Path + " continues the backups before it")
+	state, err := applyPlan(ctx, staged, plan, RestoreRequest{Progress: func(string) {}})
+	if errors.Is(err, backup.ErrDamaged) {
+		return fmt.Errorf("%w; the backups may be of two histories, as after a disk was rolled back", err)
+	}
+	if err != nil { // the cause may lie after the target, and be the very reason for the restore
+		r.Progress(fmt.Sprintf("warning: that could not be checked: %v", err))
+		return os.RemoveAll(staged.statePath())
+	}
+	return errors.Join(state.Close(), os.RemoveAll(staged.statePath()))
+}
+
+// applyPlan applies the backups of a plan up to the target. After each that was
 // applied to its end, the state must be the one that its manifest describes.
-func restoreState(ctx context.Context, staged *Config, plan []backup.Found, r RestoreRequest) (state *fsm.FSM, err error) {
+func applyPlan(ctx context.Context, staged *Config, plan []backup.Found, r RestoreRequest) (state *fsm.FSM, err error) {
 	defer func() {
 		if err != nil && state != nil {
 			err = errors.Join(err, state.Close())

@@ -135,6 +135,11 @@ func TestRestoreToAPointChecksEachBackupAgainstItsManifest(t *testing.T) {
 			taken(t, dir, known, 6, nil)
 			return path
 		}, backup.Target{Index: 6}, backup.ErrDamaged, "at log index 5"},
+		"an older version's log backup that shows its history only after the target": {func(dir string) string {
+			path := taken(t, dir, known[:3], 0, nil)
+			taken(t, dir, known, 4, other)
+			return path
+		}, backup.Target{Index: 5}, backup.ErrDamaged, "two histories"},
 		"before the cluster was founded": {func(dir string) string {
 			return taken(t, dir, append([]*raft.Log{{Index: 1, Term: 1, Type: raft.LogNoop}}, shifted(known)...), 1, nil)
 		}, backup.Target{Index: 1}, errAny, "no name yet"},

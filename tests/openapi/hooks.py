@@ -37,7 +37,7 @@ BEYOND_SCHEMAS = [
     r"invalid_parameter (lens|lifecycle|include|source_class|status|kind|where|sort|show|path)",
     r"invalid_parameter person",
     # Fields and parameters that need or exclude each other.
-    r"invalid_parameter (max_stale|tolerance|hierarchy|explain|receipt|source|after_term)",
+    r"invalid_parameter (max_stale|tolerance|hierarchy|explain|receipt|source|after_\w+)",
     r"invalid_parameter (import|unchanged_since|agent_name)",
     r"invalid_field (erasures|messages|texts)",
     r"missing_parameter (max_stale|subject|predicate|where|agent_id|from)",

@@ -149,7 +149,10 @@ const smallBackup = 1 << 20
 // backupSource fetches backups from the running cluster, and shows their progress.
 func backupSource(cmd *cobra.Command, c *client.Client, want client.Consistency) backup.Source {
 	return func(r backup.Request, sink backup.Sink) (*backup.Metadata, error) {
-		stream, err := c.Backup(cmd.Context(), client.BackupOptions{LogOnly: r.Kind == backup.Log, After: r.After, AfterTerm: r.AfterTerm, Consistency: want})
+		stream, err := c.Backup(cmd.Context(), client.BackupOptions{
+			LogOnly: r.Kind == backup.Log, After: r.After, AfterTerm: r.AfterTerm, AfterCommittedAt: r.AfterCommittedAt, AfterDigest: r.AfterDigest,
+			SeparateErasures: true, Consistency: want,
+		})
 		var refusal *client.Error
 		switch {
 		case errors.As(err, &refusal) && refusal.Code == v1.CodeLogGap:
@@ -242,7 +245,7 @@ func backupVerifyCommand(a *shell.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "verify [BACKUP...]", Short: "Check every byte of some or all backups",
 		Long: `Check every byte of the named backups, or of all backups in --dir if none is named. The command
-fails if one of them is damaged.`,
+fails if one of them is damaged, or if a log backup is of another history than the backup before it.`,
 		Example: `  stemectl backup verify --dir backups
   stemectl backup verify backups/stemedb-backup-20260102-030405`,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -288,6 +291,7 @@ func (p *backupLocation) find(ctx context.Context, locations []string) (found []
 func verifyAll(ctx context.Context, a *shell.App, cmd *cobra.Command, found []backup.Found) error {
 	checked := make([]listed, len(found))
 	unsound := 0
+	stores := listings{}
 	for i, f := range found {
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
@@ -295,6 +299,9 @@ func verifyAll(ctx context.Context, a *shell.App, cmd *cobra.Command, found []ba
 		m, err := backup.Verify(f.FS())
 		if errors.Is(err, backup.ErrEncrypted) {
 			err = checkEncrypted(ctx, f, err)
+		}
+		if err == nil && m.Kind == backup.Log {
+			err = stores.checkHistory(ctx, f.Path, m)
 		}
 		checked[i] = listed{Path: f.Path, Metadata: m}
 		if err != nil {
@@ -315,6 +322,25 @@ func verifyAll(ctx context.Context, a *shell.App, cmd *cobra.Command, found []ba
 		err = fmt.Errorf("%d of %d backups are not sound", unsound, len(found))
 	}
 	return err
+}
+
+// listings are the backups of the stores that have been listed, by the store's path.
+type listings map[string][]backup.Found
+
+// checkHistory compares a log backup with the others in its store.
+func (l listings) checkHistory(ctx context.Context, location string, m *backup.Metadata) error {
+	parent := path.Dir(location)
+	if l[parent] == nil {
+		store, _, err := backup.Locate(location, backup.Keys{})
+		if err != nil {
+			return err
+		}
+		l[parent], err = backup.List(ctx, store)
+		if err != nil {
+			return err
+		}
+	}
+	return backup.CheckHistory(m, l[parent])
 }
 
 // checkEncrypted says as much about an encrypted backup as can be told without an identity.
