@@ -227,7 +227,7 @@ func (p *process) openBackups() (err error) {
 	if p.settings.BackupURL == "" {
 		return nil
 	}
-	p.settings.Node.Backups.Store, err = backup.OpenStore(p.settings.BackupURL, p.settings.BackupKeys)
+	p.settings.Node.Backups.Store, err = backup.OpenStoreLazily(p.settings.BackupURL, p.settings.BackupKeys)
 	return err
 }
 

@@ -92,7 +92,7 @@ spec:
           imagePullPolicy: IfNotPresent
           envFrom:
             - configMapRef: {name: stemedb-settings, optional: true} # your own settings
-            - secretRef: {name: stemedb-bucket, optional: true} # the AWS_ variables for backups
+            - secretRef: {name: stemedb-bucket, optional: true} # the backup schedule and its credentials
           env:
             - name: STEMEDB_NODE_ID
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
@@ -226,3 +226,10 @@ spec:
     - ports:
         - {port: 443, protocol: TCP}
         - {port: 9000, protocol: TCP}
+    # The agent of EKS Pod Identity, which hands out the credentials of the pod's role. Port 80 stays
+    # closed to all other addresses, and so to the machine's metadata service.
+    - to:
+        - ipBlock: {cidr: 169.254.170.23/32}
+        - ipBlock: {cidr: "fd00:ec2::23/128"}
+      ports:
+        - {port: 80, protocol: TCP}

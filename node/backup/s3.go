@@ -16,6 +16,8 @@ import (
 	"time"
 
 	"github.com/minio/minio-go/v7"
+	"github.com/minio/minio-go/v7/pkg/credentials"
+	"github.com/minio/minio-go/v7/pkg/s3utils"
 )
 
 const (
@@ -29,43 +31,86 @@ const (
 // PREFIX/NAME/. It counts once its manifest is there, which is put last and removed
 // first.
 type bucket struct {
-	client *minio.Client
-	name   string
-	prefix string // "" or with a slash at its end
-	root   string // the URL up to the end of the prefix
+	bucketAddress
 
+	client  *minio.Client
 	network *http.Transport
 	outages outages
 }
 
-// openBucket returns the store in BUCKET/PREFIX. Endpoint, region and credentials
-// come from the variables, and the files, that every program for S3 reads.
-func openBucket(location string) (*bucket, error) {
+// bucketAddress is what the URL of a bucket says.
+type bucketAddress struct {
+	name         string
+	prefix       string // "" or with a slash at its end
+	root         string // the URL up to the end of the prefix
+	askedForRole bool
+}
+
+// InBucket reports whether a location is in a bucket, and not in a folder.
+func InBucket(location string) bool { return strings.HasPrefix(location, s3Scheme) }
+
+// parseBucketAddress reads BUCKET/PREFIX.
+func parseBucketAddress(location string) (bucketAddress, error) {
 	host, prefix, _ := strings.Cut(location, "/")
 	name, askedForRole := strings.CutPrefix(host, machineRole)
 	prefix = strings.Trim(prefix, "/")
 	if prefix != "" {
 		prefix += "/"
 	}
+
 	if name == "" {
-		return nil, errors.New("it names no bucket: give s3://BUCKET/PREFIX")
+		return bucketAddress{}, errors.New("it names no bucket: give s3://BUCKET/PREFIX")
 	}
 	if strings.Contains(name, "@") {
-		return nil, errors.New("only " + machineRole + " may stand before the name of the bucket")
+		return bucketAddress{}, errors.New("only " + machineRole + " may stand before the name of the bucket")
 	}
-	endpoint := cmp.Or(firstVariable("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"), "https://s3.amazonaws.com")
-	u, err := url.Parse(endpoint)
-	if err != nil {
-		return nil, fmt.Errorf("the endpoint in AWS_ENDPOINT_URL: %w", err)
-	}
-	if u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || strings.Trim(u.Path, "/") != "" || u.User != nil {
-		return nil, fmt.Errorf("the endpoint %q in AWS_ENDPOINT_URL is no base URL: give https://HOST:PORT", u.Redacted())
-	}
-	region := findRegion()
-	signer, err := findCredentials(region, askedForRole)
+	return bucketAddress{name: name, prefix: prefix, root: s3Scheme + host + "/" + prefix, askedForRole: askedForRole}, nil
+}
+
+// openBucket returns the store in BUCKET/PREFIX.
+func openBucket(location string) (*bucket, error) {
+	address, err := parseBucketAddress(location)
 	if err != nil {
 		return nil, err
 	}
+	return address.connect()
+}
+
+// findEndpoint returns where requests go, and the region for which they are signed. That is "" if the
+// library is to discover it, which not every store besides Amazon's supports.
+func findEndpoint(p profile) (u *url.URL, region string, err error) {
+	endpoint, err := p.endpoint("S3")
+	if err != nil {
+		return nil, "", err
+	}
+
+	u, err = url.Parse(cmp.Or(endpoint, "https://s3.amazonaws.com"))
+	if err != nil {
+		return nil, "", fmt.Errorf("the endpoint in AWS_ENDPOINT_URL or %s: %w", p, err)
+	}
+	if u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || strings.Trim(u.Path, "/") != "" || u.User != nil {
+		return nil, "", fmt.Errorf("the endpoint %q in AWS_ENDPOINT_URL or %s is no base URL: give https://HOST:PORT", u.Redacted(), p)
+	}
+
+	if s3utils.IsAmazonEndpoint(*u) {
+		return u, p.region(), nil
+	}
+	return u, cmp.Or(p.region(), defaultRegion), nil
+}
+
+// connect makes a client for the bucket, and sends no request. Endpoint, region and credentials
+// come from the variables, and the files, that every program for S3 reads.
+func (a bucketAddress) connect() (*bucket, error) {
+	p := currentProfile()
+	u, region, err := findEndpoint(p)
+	if err != nil {
+		return nil, err
+	}
+	provider, err := findCredentials(p, a.askedForRole)
+	if err != nil {
+		return nil, err
+	}
+
 	network, err := minio.DefaultTransport(u.Scheme == "https")
 	if err != nil {
 		return nil, err
@@ -73,16 +118,16 @@ func openBucket(location string) (*bucket, error) {
 	network.Proxy = proxyFor
 	network.ResponseHeaderTimeout = 0 // it would run while the kernel still sends the request
 	client, err := minio.New(u.Host, &minio.Options{
-		Creds: signer, Region: region, Secure: u.Scheme == "https", MaxRetries: s3Retries, Transport: stallGuard{network},
+		Creds: credentials.New(provider), Region: region, Secure: u.Scheme == "https", MaxRetries: s3Retries, Transport: stallGuard{network},
 	})
 	if err != nil {
 		return nil, err
 	}
-	return &bucket{client: client, name: name, prefix: prefix, root: s3Scheme + host + "/" + prefix, network: network}, nil
+	return &bucket{bucketAddress: a, client: client, network: network}, nil
 }
 
 // Path implements Store.
-func (b *bucket) Path(name string) string { return b.root + name }
+func (a bucketAddress) Path(name string) string { return a.root + name }
 
 // failed says where a request failed.
 func (b *bucket) failed(err error) error {

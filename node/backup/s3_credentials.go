@@ -4,70 +4,108 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"net/http"
 	"net/url"
 	"os"
-	"path/filepath"
 	"strings"
 
 	"github.com/minio/minio-go/v7/pkg/credentials"
-	"gopkg.in/ini.v1"
 )
 
 // machineRole, in front of the name of a bucket, asks for the credentials of the machine's role.
 const machineRole = "machine-role@"
 
-// findCredentials chooses how requests are signed. An access key comes before a role, unless the
-// machine's role was asked for. A role's credentials are fetched only when a request needs them, so a
-// node can start while their service is down.
-func findCredentials(region string, askedForRole bool) (*credentials.Credentials, error) {
-	if !askedForRole {
-		keys := credentials.NewChainCredentials([]credentials.Provider{&credentials.EnvAWS{}, &credentials.FileAWSCredentials{}})
-		switch got, err := keys.GetWithContext(&credentials.CredContext{Client: http.DefaultClient}); {
-		case err != nil:
-			return nil, fmt.Errorf("read the access key: %w", err)
-		case got.AccessKeyID != "" && got.SecretAccessKey == "": // requests would go out unsigned
-			return nil, errors.New("the access key has no secret: AWS_SECRET_ACCESS_KEY is not set, or the credentials file lacks aws_secret_access_key")
-		case got.AccessKeyID != "":
-			return keys, nil
-		}
+// findCredentials chooses how requests are signed: by an access key, a profile or a role, in that order,
+// unless the machine's role was asked for. One that fails is never replaced by the next. Credentials are
+// fetched only when a request needs them, and through that request's transport.
+func findCredentials(p profile, askedForRole bool) (credentials.Provider, error) {
+	key := environmentKey()
+	switch {
+	case askedForRole:
+	case key.AccessKeyID != "" && key.SecretAccessKey == "": // requests would go out unsigned
+		return nil, errors.New("the access key has no secret: AWS_SECRET_ACCESS_KEY is not set")
+	case key.AccessKeyID != "":
+		return &credentials.Static{Value: key}, nil
+	case p.err != nil || p.hasCredentials():
+		return p.provider()
 	}
+
 	// These cases are in the library's own order. It asks the machine's metadata service whenever
 	// the first two do not apply, so it must not be used then without having been asked for.
-	r := &role{IAM: credentials.IAM{Region: region}}
+	role := &credentials.IAM{Region: cmp.Or(p.region(), defaultRegion)}
 	switch {
 	case firstVariable("AWS_WEB_IDENTITY_TOKEN_FILE") != "":
-		r.source = "the web identity"
-		r.Endpoint = firstVariable("AWS_ENDPOINT_URL_STS", "AWS_ENDPOINT_URL")
+		endpoint, err := p.endpoint("STS")
+		if err != nil {
+			return nil, err
+		}
+		role.Endpoint = endpoint
+		return namedProvider{role, "the web identity"}, nil
 	case firstVariable("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI", "AWS_CONTAINER_CREDENTIALS_FULL_URI") != "":
-		r.source = "the container's role"
+		return namedProvider{role, "the container's role"}, nil
 	case askedForRole:
-		r.source = "the machine's role"
-		r.Endpoint = strings.TrimRight(firstVariable("AWS_EC2_METADATA_SERVICE_ENDPOINT"), "/")
-	default:
-		return nil, errors.New("there are no credentials: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_SHARED_CREDENTIALS_FILE; " +
-			"to use the role of this machine, write " + s3Scheme + machineRole + "BUCKET/PREFIX")
+		role.Endpoint = strings.TrimRight(firstVariable("AWS_EC2_METADATA_SERVICE_ENDPOINT"), "/")
+		return namedProvider{role, "the machine's role"}, nil
 	}
-	return credentials.New(r), nil
+	return nil, fmt.Errorf("there are no credentials in the environment or in %s: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE; "+
+		"to use the machine's role, write %sBUCKET/PREFIX", p, s3Scheme+machineRole)
 }
 
-// role provides short-lived credentials, which the library renews before they expire.
-type role struct {
-	credentials.IAM
-	source string // for errors
+func environmentKey() credentials.Value {
+	key, _ := new(credentials.EnvAWS).RetrieveWithCredContext(nil) // it only reads variables
+	return key
+}
+
+// namedProvider says in its errors where the credentials should have come from.
+type namedProvider struct {
+	credentials.Provider
+	name string
 }
 
 // RetrieveWithCredContext implements credentials.Provider.
-func (r *role) RetrieveWithCredContext(cc *credentials.CredContext) (credentials.Value, error) {
-	got, err := r.IAM.RetrieveWithCredContext(cc)
+func (p namedProvider) RetrieveWithCredContext(cc *credentials.CredContext) (credentials.Value, error) {
+	got, err := p.Provider.RetrieveWithCredContext(cc)
 	if err == nil && (got.AccessKeyID == "" || got.SecretAccessKey == "") { // requests would go out unsigned
 		err = errors.New("the answer holds no key")
 	}
-	if err != nil {
-		return got, fmt.Errorf("get the credentials of %s: %w", r.source, err)
+	if err != nil { // not wrapped, because a missing token file would pass for a missing file of a backup
+		return got, fmt.Errorf("get the credentials of %s: %s", p.name, err.Error())
 	}
 	return got, nil
+}
+
+// BucketVariables returns the variables with which another machine reaches s3://BUCKET/PREFIX as this
+// one would. It refuses credentials that expire, and sends no request.
+func BucketVariables(location string) (map[string]string, error) {
+	b, err := openBucket(strings.TrimPrefix(location, s3Scheme))
+	if err != nil {
+		return nil, err
+	}
+	p := currentProfile()
+	endpoint, err := p.endpoint("S3")
+	if err != nil {
+		return nil, err
+	}
+
+	variables := map[string]string{"AWS_ENDPOINT_URL_S3": endpoint, "AWS_REGION": p.region()}
+	maps.DeleteFunc(variables, func(_, value string) bool { return value == "" })
+	if b.askedForRole {
+		return variables, nil
+	}
+
+	key := environmentKey()
+	if key.AccessKeyID == "" && p.values["role_arn"] == "" {
+		key = credentials.Value{AccessKeyID: p.values["aws_access_key_id"], SecretAccessKey: p.values["aws_secret_access_key"], SessionToken: p.values["aws_session_token"]}
+	}
+	if key.AccessKeyID == "" || key.SecretAccessKey == "" || key.SessionToken != "" {
+		return nil, errors.New("the nodes need an access key that does not expire: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY without AWS_SESSION_TOKEN; " +
+			"if the nodes have a role, write " + s3Scheme + machineRole + "BUCKET/PREFIX")
+	}
+	variables["AWS_ACCESS_KEY_ID"] = key.AccessKeyID
+	variables["AWS_SECRET_ACCESS_KEY"] = key.SecretAccessKey
+	return variables, nil
 }
 
 // proxyFor returns the proxy that the environment names, except for a link-local address and for AWS's
@@ -78,32 +116,6 @@ func proxyFor(r *http.Request) (proxy *url.URL, err error) {
 		return nil, nil
 	}
 	return http.ProxyFromEnvironment(r)
-}
-
-// findRegion returns the region that the environment or else the AWS profile names.
-func findRegion() string {
-	profile := cmp.Or(firstVariable("AWS_PROFILE"), "default")
-	return cmp.Or(
-		firstVariable("AWS_REGION", "AWS_DEFAULT_REGION"),
-		regionIn("AWS_SHARED_CREDENTIALS_FILE", "credentials", profile),
-		regionIn("AWS_CONFIG_FILE", "config", "profile "+profile),
-		regionIn("AWS_CONFIG_FILE", "config", profile),
-		"us-east-1",
-	)
-}
-
-// regionIn reads the region in a section of the file that a variable names, or else of a file in ~/.aws.
-// A file that cannot be read names none, since a service often has no access to a home folder.
-func regionIn(variable, name, section string) string {
-	path := os.Getenv(variable)
-	if home, err := os.UserHomeDir(); path == "" && err == nil {
-		path = filepath.Join(home, ".aws", name)
-	}
-	file, err := ini.Load(path)
-	if err != nil {
-		return ""
-	}
-	return file.Section(section).KeysHash()["region"]
 }
 
 // firstVariable returns the first value that one of some environment variables has.

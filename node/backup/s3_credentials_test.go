@@ -2,6 +2,7 @@ package backup
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"net/http"
@@ -50,21 +51,69 @@ func mockedBucket(t *testing.T, location, variables string, handler http.Handler
 	t.Helper()
 	server := httptest.NewServer(handler)
 	t.Cleanup(server.Close)
-	emptyAWSEnvironment(t, map[string]string{"token": "proof"})
+	emptyAWSEnvironment(t, map[string]string{"token": "proof", ".aws/config": strings.ReplaceAll(profiles, "MOCK", server.URL)})
 	variables = "AWS_ENDPOINT_URL=MOCK AWS_ENDPOINT_URL_STS=MOCK/sts AWS_EC2_METADATA_SERVICE_ENDPOINT=MOCK/ " + variables
 	setVariables(t, strings.ReplaceAll(variables, "MOCK", server.URL))
+
+	onlyTheMock := func(ctx context.Context, network, address string) (net.Conn, error) {
+		if address != server.Listener.Addr().String() {
+			t.Errorf("%s is not the mock", address)
+			return nil, net.ErrClosed
+		}
+		return new(net.Dialer).DialContext(ctx, network, address)
+	}
+	usual := http.DefaultClient.Transport // the library falls back on this client
+	http.DefaultClient.Transport = &http.Transport{DialContext: onlyTheMock}
+	t.Cleanup(func() { http.DefaultClient.Transport = usual })
+
 	b, err := openBucket(location)
 	if err != nil {
 		return nil, err
 	}
-	b.network.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
-		if address != server.Listener.Addr().String() {
-			return nil, fmt.Errorf("%s is not the mock", address)
-		}
-		return new(net.Dialer).DialContext(ctx, network, address)
-	}
+	b.network.DialContext = onlyTheMock
 	return b, nil
 }
+
+const profiles = `
+[profile keys]
+aws_access_key_id = of-profile
+aws_secret_access_key = s
+endpoint_url = MOCK
+[profile half]
+aws_access_key_id = of-profile
+[profile region]
+region = here
+[profile signed-out]
+sso_start_url = MOCK/start
+sso_account_id = 1
+sso_role_name = backups
+[profile process]
+credential_process = false now
+[profile role]
+role_arn = backups
+source_profile = keys
+endpoint_url = MOCK
+[profile own-source]
+role_arn = backups
+source_profile = own-source
+aws_access_key_id = of-profile
+aws_secret_access_key = s
+[profile refused]
+role_arn = other
+source_profile = keys
+[profile no-source]
+role_arn = backups
+credential_source = Environment
+[profile hen]
+role_arn = backups
+source_profile = egg
+[profile egg]
+role_arn = backups
+source_profile = hen
+[profile services]
+services = mine
+endpoint_url = MOCK
+`
 
 const accessKey = "AWS_ACCESS_KEY_ID=key AWS_SECRET_ACCESS_KEY=secret "
 
@@ -72,6 +121,8 @@ func TestWhichCredentialsSignARequest(t *testing.T) {
 	const (
 		webIdentity = "AWS_WEB_IDENTITY_TOKEN_FILE=token AWS_ROLE_ARN=backups "
 		container   = "AWS_CONTAINER_CREDENTIALS_FULL_URI=MOCK/"
+		profile     = container + "container AWS_PROFILE="
+		noEndpoints = " AWS_ENDPOINT_URL= AWS_ENDPOINT_URL_STS="
 		roles       = "/latest/meta-data/iam/security-credentials/"
 	)
 	for name, tc := range map[string]struct {
@@ -92,6 +143,21 @@ func TestWhichCredentialsSignARequest(t *testing.T) {
 		"the URL comes before a key":  {"machine-role@vault/db", accessKey, "=machine-1/"},
 		"a prefix asks for nothing":   {"vault/machine-role@db", "", "there are no credentials"},
 		"an unknown word":             {"role@vault", accessKey, "only machine-role@"},
+
+		"a key comes before a profile": {"vault", accessKey + profile + "keys", "=key/"},
+		"a profile and its endpoint":   {"vault", profile + "keys" + noEndpoints, "=of-profile/"},
+		"a profile with only a region": {"vault", profile + "region", "/here/s3/"},
+		"an unknown profile":           {"vault", profile + "typo", `"typo" cannot be used`},
+		"a malformed file":             {"vault", profile + "keys AWS_CONFIG_FILE=token", "token has a line"},
+		"half of a profile's key":      {"vault", profile + "half", `credentials of the AWS profile "half"`},
+		"nobody has signed in":         {"vault", profile + "signed-out", "aws sso login"},
+		"a process that fails":         {"vault", profile + "process", `"process": exit status 1`},
+		"a profile's role":             {"vault", profile + "role" + noEndpoints, "=assumed-1/"},
+		"a role beside its key":        {"vault", profile + "own-source", "=assumed-1/"},
+		"a role that is refused":       {"vault", profile + "refused", `the role in the AWS profile "refused"`},
+		"a role without a source":      {"vault", profile + "no-source", "only with source_profile"},
+		"a circle of roles":            {"vault", profile + "hen", "depend on each other"},
+		"a services section":           {"vault", profile + "services" + noEndpoints, "set AWS_ENDPOINT_URL_S3"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var issued atomic.Int32
@@ -117,6 +183,10 @@ func TestWhichCredentialsSignARequest(t *testing.T) {
 					fmt.Fprintf(w, `<AssumeRoleWithWebIdentityResponse xmlns="https://sts.amazonaws.com/doc/2011-06-15/"><AssumeRoleWithWebIdentityResult>
 						<Credentials><AccessKeyId>web-%d</AccessKeyId><SecretAccessKey>s</SecretAccessKey><Expiration>2200-01-01T00:00:00Z</Expiration></Credentials>
 						</AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>`, issued.Add(1))
+				case r.FormValue("RoleArn") == "backups" && strings.Contains(r.Header.Get("Authorization"), "=of-profile/"):
+					fmt.Fprintf(w, `<AssumeRoleResponse xmlns="https://sts.amazonaws.com/doc/2011-06-15/"><AssumeRoleResult>
+						<Credentials><AccessKeyId>assumed-%d</AccessKeyId><SecretAccessKey>s</SecretAccessKey><Expiration>2200-01-01T00:00:00Z</Expiration></Credentials>
+						</AssumeRoleResult></AssumeRoleResponse>`, issued.Add(1))
 				case path == "/vault/":
 					signature.Store(r.Header.Get("Authorization"))
 					fmt.Fprint(w, "<ListBucketResult/>")
@@ -130,6 +200,9 @@ func TestWhichCredentialsSignARequest(t *testing.T) {
 			if got := fmt.Sprint(signature.Load(), err); !strings.Contains(got, tc.want) {
 				t.Errorf("got %s, want %q", got, tc.want)
 			}
+			if errors.Is(err, os.ErrNotExist) {
+				t.Errorf("%v would pass for a missing file of a backup", err)
+			}
 			if err == nil && b.Path("name") != s3Scheme+tc.location+"/name" {
 				t.Errorf("%s does not lead back to the same credentials", b.Path("name"))
 			}
@@ -137,16 +210,37 @@ func TestWhichCredentialsSignARequest(t *testing.T) {
 	}
 }
 
+func TestASchedulesBucketWorksOnceItsCredentialsArrive(t *testing.T) {
+	emptyAWSEnvironment(t, nil)
+	oddStore(t, http.StatusNotFound, "NoSuchKey")
+	t.Setenv("AWS_ACCESS_KEY_ID", "")
+	s, err := OpenStoreLazily("s3://bucket", Keys{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := List(t.Context(), s); err == nil || !strings.Contains(err.Error(), "there are no credentials") {
+		t.Errorf("without credentials: %v", err)
+	}
+
+	t.Setenv("AWS_ACCESS_KEY_ID", "key")
+	if _, err := List(t.Context(), s); err != nil {
+		t.Errorf("with credentials: %v", err)
+	}
+}
+
+// Without a region, the library discovers Amazon's. This test makes no client.
 func TestTheRegionComesFromTheEnvironmentOrTheProfile(t *testing.T) {
 	for variables, want := range map[string]string{
 		"":                        "of-default",
 		"AWS_PROFILE=work":        "of-work",
 		"AWS_PROFILE=both":        "of-credentials",
-		"AWS_PROFILE=unknown":     "us-east-1",
+		"AWS_PROFILE=unknown":     "",
 		"AWS_CONFIG_FILE=other":   "of-other",
-		"AWS_CONFIG_FILE=missing": "us-east-1",
+		"AWS_CONFIG_FILE=missing": "",
 		"AWS_DEFAULT_REGION=set":  "set",
 		"AWS_REGION=set":          "set",
+
+		"AWS_CONFIG_FILE=missing AWS_ENDPOINT_URL=http://127.0.0.1:1": "us-east-1",
 	} {
 		t.Run(variables, func(t *testing.T) {
 			emptyAWSEnvironment(t, map[string]string{
@@ -155,8 +249,8 @@ func TestTheRegionComesFromTheEnvironmentOrTheProfile(t *testing.T) {
 				"other":            "[default]\nregion = of-other\n",
 			})
 			setVariables(t, variables)
-			if got := findRegion(); got != want {
-				t.Errorf("got %s, want %s", got, want)
+			if _, got, err := findEndpoint(currentProfile()); err != nil || got != want {
+				t.Errorf("got %q, %v, want %q", got, err, want)
 			}
 		})
 	}

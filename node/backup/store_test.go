@@ -346,6 +346,7 @@ func (f *failing) Put(ctx context.Context, name string, content []byte) error {
 func TestStoresSayWhatIsWrong(t *testing.T) {
 	suite.System(t, suite.OtherPrograms)
 	server := s3test.Start(t)
+	t.Setenv("AWS_PROFILE", "")
 	missing := openStore(t, "s3://elsewhere", Keys{})
 	if _, err := List(t.Context(), missing); err == nil || !strings.Contains(err.Error(), "bucket elsewhere") || !strings.Contains(err.Error(), "NoSuchBucket") {
 		t.Errorf("a bucket that is not there: %v", err)

@@ -136,10 +136,16 @@ func TestTheNetworkPolicyPassesWhatThePodsNeed(t *testing.T) {
 		case slices.ContainsFunc(rule.To, areNodes):
 			note("to nodes", rule.Ports)
 		default:
-			note("to other pods", rule.Ports)
+			for _, peer := range rule.To {
+				if peer.IPBlock == nil {
+					note("to other pods", rule.Ports)
+				} else {
+					note("to "+peer.IPBlock.CIDR, rule.Ports)
+				}
+			}
 		}
 	}
-	want := []string{"from clients 18180 TCP", "to other pods 53 TCP", "to other pods 53 UDP"}
+	want := []string{"from clients 18180 TCP", "to other pods 53 TCP", "to other pods 53 UDP", "to 169.254.170.23/32 80 TCP", "to fd00:ec2::23/128 80 TCP"}
 	for _, p := range pods.Spec.Containers[0].Ports {
 		port := fmt.Sprint(p.ContainerPort, " ", cmp.Or(p.Protocol, corev1.ProtocolTCP))
 		want = append(want, "from nodes "+port, "to nodes "+port)
