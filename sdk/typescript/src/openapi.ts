@@ -7812,6 +7812,12 @@ export interface operations {
                 after?: number;
                 /** @description The term of that entry; refused if it is another one here. 0: not checked. */
                 after_term?: number;
+                /** @description The commit time of that entry; refused if it is another one here. The backup then records it in the file `.previous.json`. 0: not checked. */
+                after_committed_at?: number;
+                /** @description The digest after that entry; refused if the node remembers another one. */
+                after_digest?: string;
+                /** @description Lets the node put the list of erasures into files beside the manifest, which it does from command format 8 on. */
+                separate_erasures?: boolean;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
                  * @example linearizable
