@@ -204,8 +204,12 @@ func (g *raftGate) hasWhatIsCommitted() bool {
 		return true
 	}
 	_, leader := g.consensus.LeaderWithID()
+	if leader == "" || string(leader) == g.member {
+		return false // also while the node starts, when there is no gossip to ask yet
+	}
+
 	r, heard := g.peers.reports()[string(leader)]
-	if leader == "" || string(leader) == g.member || !heard || r.term != g.consensus.CurrentTerm() || g.consensus.CommitIndex() < r.commit {
+	if !heard || r.term != g.consensus.CurrentTerm() || g.consensus.CommitIndex() < r.commit {
 		return false
 	}
 	return g.termAt(r.commit) == r.term // before that the leader does not know what is committed
@@ -301,13 +305,18 @@ func (g *raftGate) checkRepeatedVote(r *raft.RequestVoteRequest) error {
 
 // mayAskForVote is transport.RaftRules.Say.
 func (g *raftGate) mayAskForVote(to raft.ServerID, request any) error {
+	// This comes first, because raft may stand for election before the rest of the node has started.
+	if err := g.mayTalkTo(string(to)); err != nil {
+		return err
+	}
+
 	// A node that is handed the leadership skips the pre-vote. It has deposed the leader, and must go on.
 	if _, preVote := request.(*raft.RequestPreVoteRequest); preVote {
 		if err := g.checkDeferred(); err != nil {
 			return err
 		}
 	}
-	return errors.Join(g.mayTalkTo(string(to)), g.mayVote(), g.floor.MayLead(), g.fsm.Incomplete(), g.divergence.err())
+	return errors.Join(g.mayVote(), g.floor.MayLead(), g.fsm.Incomplete(), g.divergence.err())
 }
 
 // deferCandidacy keeps this node from standing for election before a time.
