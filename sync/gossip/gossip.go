@@ -80,6 +80,9 @@ type Gossip struct {
 	endpoint  atomic.Pointer[endpoint]
 	exchanges singleflight.Group // by address
 
+	round     atomic.Uint64 // counts the reports that were published
+	receiving sync.Mutex    // keeps the calls of OnReport in order
+
 	// changing is held while the node changes its metadata, moves or leaves, because memberlist
 	// takes one such change at a time.
 	changing   network.Mutex
@@ -95,7 +98,8 @@ type Gossip struct {
 	meta    Meta
 	encoded []byte
 	members map[string]Member
-	leaving map[string]bool // members that said goodbye and are not gone yet
+	links   map[string]*link // by the names of members
+	leaving map[string]bool  // members that said goodbye and are not gone yet
 }
 
 // Start opens the ports. The node is alone until Join.
@@ -109,7 +113,7 @@ func Start(c Config) (*Gossip, error) {
 	c.Network = network.OrSystem(c.Network)
 	g := &Gossip{
 		config: c, log: c.Logger.With("component", "gossip"), meta: c.Meta, shares: sharesOf(c.Shared),
-		members: map[string]Member{}, leaving: map[string]bool{}, refused: map[string]string{},
+		members: map[string]Member{}, links: map[string]*link{}, leaving: map[string]bool{}, refused: map[string]string{},
 	}
 	var err error
 	if g.encoded, err = c.Meta.encode(); err != nil {
@@ -270,24 +274,6 @@ func (g *Gossip) SetMeta(m Meta) error {
 		return fmt.Errorf("tell the other nodes: %w", err)
 	}
 	return nil
-}
-
-// Publish sends a report to every live member, without waiting for anyone.
-func (g *Gossip) Publish(r Report) {
-	message, err := r.encode()
-	if err != nil {
-		g.log.Error("a report was not sent", "error", err)
-		return
-	}
-	if g.enter() != nil {
-		return
-	}
-	defer g.calls.Done()
-	for _, m := range g.others() {
-		if err := g.list().SendBestEffort(m.node(), message); err != nil {
-			g.log.Debug("a report was not sent", "to", m.NodeID, "error", err)
-		}
-	}
 }
 
 // Leave says goodbye, so that the others do not take the node for dead, and
@@ -461,6 +447,7 @@ func (g *Gossip) forgetOldest() {
 		}
 	}
 	delete(g.members, oldest)
+	delete(g.links, oldest)
 }
 
 // NodeMeta implements memberlist.Delegate.
@@ -485,8 +472,8 @@ func (d delegate) NotifyMsg(message []byte) {
 		d.g.log.Debug("a gossip message is ignored", "error", err)
 		return
 	}
-	if d.g.config.OnReport != nil && report.NodeID != d.g.config.NodeID {
-		d.g.config.OnReport(report)
+	if report.NodeID != d.g.config.NodeID {
+		d.g.receive(report)
 	}
 }
 

@@ -230,7 +230,7 @@ func TestTheRecordOfMembersIsBounded(t *testing.T) {
 }
 
 func FuzzMessages(f *testing.F) {
-	report, err := Report{NodeID: "a", Index: 1}.encode()
+	report, err := envelope{Report: Report{NodeID: "a", Index: 1}}.encode()
 	if err != nil {
 		f.Fatal(err)
 	}

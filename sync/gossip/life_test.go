@@ -145,11 +145,11 @@ func TestReportsRoundTripAndBadDigestsAreRefused(t *testing.T) {
 			Digest:      assertion.Hash(rapid.SliceOfN(rapid.Byte(), 32, 32).Draw(t, "digest")),
 			CommitIndex: rapid.Uint64().Draw(t, "commit"), SentAtMillis: rapid.Int64().Draw(t, "sent"),
 		}
-		raw, err := want.encode()
+		raw, err := envelope{Report: want}.encode()
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got, err := decodeReport(raw); err != nil || got != want {
+		if got, err := decodeReport(raw); err != nil || got.Report != want {
 			t.Fatalf("%+v became %+v, %v", want, got, err)
 		}
 	})

@@ -88,25 +88,25 @@ func (r Report) Of() string { return cmp.Or(r.MemberID, r.NodeID) }
 
 // The first byte of a user message says what follows.
 const (
-	reportMessage  = 1 // a Report
+	reportMessage  = 1 // an envelope with a Report
 	goodbyeMessage = 2 // the name of the sender, who is about to leave
 	sharedMessage  = 3 // the sender's cluster and parts of what is shared
 )
 
-func (r Report) encode() ([]byte, error) {
-	raw, err := cbor.Marshal(r)
+func (e envelope) encode() ([]byte, error) {
+	raw, err := cbor.Marshal(e)
 	if err != nil {
 		return nil, fmt.Errorf("encode a report: %w", err)
 	}
 	return append([]byte{reportMessage}, raw...), nil
 }
 
-func decodeReport(message []byte) (r Report, err error) {
+func decodeReport(message []byte) (r envelope, err error) {
 	if len(message) == 0 || message[0] != reportMessage {
 		return r, fmt.Errorf("a gossip message of an unknown kind")
 	}
 	var raw struct {
-		Report
+		envelope
 		Digest []byte `cbor:"4,keyasint"` // an array would take a digest of any length
 	}
 	if err := cbor.Unmarshal(message[1:], &raw); err != nil {
@@ -118,7 +118,7 @@ func decodeReport(message []byte) (r Report, err error) {
 	if len(raw.Digest) != len(r.Digest) {
 		return r, fmt.Errorf("a report of %q with a digest of %d bytes: %d are wanted", raw.NodeID, len(raw.Digest), len(r.Digest))
 	}
-	r = raw.Report
+	r = raw.envelope
 	copy(r.Digest[:], raw.Digest)
 	return r, nil
 }
