@@ -9,7 +9,9 @@
 //     or left when it said goodbye before its end or within lateGoodbye after. There is no suspect
 //     state, because memberlist does not report suspicions.
 //   - A node's description of itself (Meta, at most 512 bytes encoded), and its reports. Each
-//     report is one UDP packet to every live member, and may be lost.
+//     report is one UDP packet to every live member, and may be lost. It also goes over TCP to each
+//     member that has not just confirmed that packets reach it. There it carries the node's Meta, and
+//     a recipient that has another one on record exchanges lists with the sender.
 //   - Carrying the data that all nodes share (Shared). Every 200 ms, local changes go to every live
 //     member in packets that may be lost. All of the data is sent when two nodes exchange their
 //     lists, and a node that has just joined a cluster asks for it at once.

@@ -29,6 +29,8 @@ type link struct {
 	onlyTCP int
 	// outdated says that such a report has contradicted this node's record of the member.
 	outdated bool
+	// sending says that a report is on its way to the member over TCP.
+	sending bool
 }
 
 // linkTo needs g.mu held, and the name of a known member.
@@ -60,6 +62,7 @@ func (g *Gossip) Publish(r Report) {
 		}
 		if m.State == Alive && m.NodeID != g.config.NodeID {
 			g.send(m, e)
+			g.repeatOverTCP(m, e)
 		}
 	}
 }
