@@ -159,6 +159,21 @@ func (c *clusterClock) judgeClock(now time.Time) clockVerdict {
 	return judgeClocks(voters, known, func() time.Duration { return time.Unix(int64(c.committedAt()), 0).Sub(now) })
 }
 
+// clockUnknown tells whether there are other voters, and none of them has told its time yet.
+func (c *clusterClock) clockUnknown() bool {
+	unknown := false
+	for _, s := range c.consensus.servers() {
+		if s.Suffrage != raft.Voter || string(s.ID) == c.member {
+			continue
+		}
+		if _, known := c.clocks.ahead(string(s.ID), c.cfg.Now()); known {
+			return false
+		}
+		unknown = true
+	}
+	return unknown
+}
+
 // unixNow is the clock of commands: whole unix seconds.
 func (c *clusterClock) unixNow() uint64 { return uint64(max(c.commonTime().Unix(), 0)) }
 

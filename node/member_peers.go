@@ -99,6 +99,18 @@ func (d *peerDirectory) reports() memberReports {
 	return heard
 }
 
+// digestUnknown tells whether the state of the member with a name has not been compared recently. A single node
+// has nothing to differ from.
+func (d *peerDirectory) digestUnknown(status convergence.Status, name string) bool {
+	if name == d.id && len(d.consensus.servers()) == 1 {
+		return false
+	}
+	return !status.Compared(d.id, name)
+}
+
+// comparisons is what the members' reports have shown.
+func (d *peerDirectory) comparisons() convergence.Status { return d.tracker.Status() }
+
 // answersHeartbeats tells whether a member answers this leader's heartbeats.
 func (d *peerDirectory) answersHeartbeats(id string) bool {
 	return id == d.member || d.roster.InContact(id)

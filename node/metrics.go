@@ -155,7 +155,7 @@ type collector struct {
 func (c *collector) Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{descAssertions, descPending, descActsWaiting, descActsLost, descNodes, descInfo, descIsLeader, descApplied, descCommit, descTerm, descFormat,
 		descVoters, descVotersAlive, descDigestAgrees, descDiskFree, descDiskSize, descDiskLow, descDiskWritesRefused, descDiskMinFree, descDiskUnavailable, descDiskWaiting, descAside,
-		descClockAhead, descClockFar, descPurgePending, descMemberHealthy, descSnapshotSize, descSnapshotSent, descCatchUpFailing} {
+		descClockAhead, descClockFar, descPurgePending, descMemberHealthy, descDigestUnknown, descSnapshotSize, descSnapshotSent, descCatchUpFailing} {
 		ch <- d
 	}
 	c.logs.Describe(ch)

@@ -11,6 +11,8 @@ import (
 var (
 	descMemberHealthy = prometheus.NewDesc("stemedb_cluster_member_healthy",
 		"1 if a member, this node included, could acknowledge a write soon. 0 if it is behind, cut off from the leader or another voter, low on disk space, starting or stopping.", []string{"peer"}, nil)
+	descDigestUnknown = prometheus.NewDesc("stemedb_sync_digest_unknown",
+		"1 if this node has not recently compared a member's state with its own, else 0. Under its own name, 1 if it has compared none.", []string{"peer"}, nil)
 	descSnapshotSize = prometheus.NewDesc("stemedb_catch_up_snapshot_size_bytes",
 		"Size of the snapshot that the leader is sending to a member; 0 if it sends none.", []string{"peer"}, nil)
 	descSnapshotSent = prometheus.NewDesc("stemedb_catch_up_snapshot_sent_bytes",
@@ -24,6 +26,7 @@ func (c *collector) collectMembers(ch chan<- prometheus.Metric) {
 	for _, m := range c.health.membersHealth() {
 		members[identity.NameOf(m.id)] = m
 	}
+	comparisons := c.peers.comparisons()
 	for name, m := range members {
 		var transfer cluster.Transfer
 		if m.transfer != nil {
@@ -33,6 +36,7 @@ func (c *collector) collectMembers(ch chan<- prometheus.Metric) {
 			ch <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v, name)
 		}
 		gauge(descMemberHealthy, indicator(m.Problem(c.lagLimit()) == ""))
+		gauge(descDigestUnknown, indicator(c.peers.digestUnknown(comparisons, name)))
 		gauge(descSnapshotSize, float64(transfer.Size))
 		gauge(descSnapshotSent, float64(transfer.Sent))
 		gauge(descCatchUpFailing, indicator(transfer.Problem != ""))

@@ -268,7 +268,7 @@ func (n *Node) wireStatus() {
 		nodeInfo: n.nodeInfo, disk: n.storage.disk, fsm: n.storage.fsm, gossip: n.gossip, tracker: n.tracker,
 		consensus: &n.consensus, divergence: &n.divergence, removal: &n.removal, lag: &n.lag, health: &n.health,
 		clock: &n.clock, keyRegistrar: &n.keyRegistrar, format: &n.format, discovery: &n.discovery, reporter: &n.reporter,
-		life: &n.life, storage: &n.storage, identity: &n.identity, replayer: &n.replayer,
+		life: &n.life, storage: &n.storage, identity: &n.identity, replayer: &n.replayer, peers: &n.peers,
 	}
 	n.collector = collector{
 		nodeInfo: n.nodeInfo, disk: n.storage.disk, logs: n.storage.logs, fsm: n.storage.fsm, acts: n.acts, backups: n.backups,

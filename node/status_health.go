@@ -21,9 +21,10 @@ import (
 
 // Check is one condition of readiness.
 type Check struct {
-	Name   string
-	OK     bool
-	Detail string
+	Name    string
+	OK      bool
+	Detail  string
+	Unknown bool // there is no recent data for it, which is no failure
 }
 
 // Readiness says whether the node should receive requests, and why not.
@@ -62,6 +63,10 @@ type Member struct {
 	Reachable    *bool             // it is in contact by Raft; nil if this node cannot tell
 	Problem      string            // why the cluster cannot count on it; "" if it can
 	Transfer     *cluster.Transfer // how the leader brings it up to date; nil if it need not
+
+	DigestUnknown  bool // DigestAgrees rests on no recent comparison
+	ReportsMissing bool // it is alive, but its reports do not arrive
+	UDPBlocked     bool // they arrive over TCP only
 }
 
 // Cluster is the cluster as this node sees it.
@@ -91,12 +96,14 @@ type statusView struct {
 	tracker *convergence.Tracker
 
 	consensus  *consensusState
+	peers      *peerDirectory
 	divergence interface{ err() error }
 	removal    interface{ err() error }
 	lag        interface{ behindOrUnproven() error }
 	health     interface{ membersHealth() []memberHealth }
 	clock      interface {
 		judgeClock(now time.Time) clockVerdict
+		clockUnknown() bool
 	}
 	keyRegistrar interface{ isRegistered() bool }
 	format       interface{ Format() Format }
@@ -153,9 +160,7 @@ func (v *statusView) Ready(context.Context) Readiness {
 	_, member := v.consensus.server(v.member)
 	add("member", member && v.identity.ClusterID() != "", "%v", cmp.Or(v.identity.checkHasClusterData(), errors.New("the node is not part of a cluster yet")))
 	add("node key", v.keyRegistrar.isRegistered(), "the node has not seen its key for receipts in the log yet: that takes a leader, and the node must have caught up with it")
-	r.Checks = append(r.Checks, Check{Name: "clock", OK: true, Detail: v.clock.judgeClock(v.cfg.Now()).trouble()}) // it serves all the same
-	diverged := v.divergence.err()
-	add("digest", diverged == nil, "%v", diverged)
+	r.Checks = append(r.Checks, v.clockCheck(), v.digestCheck())
 	lagging := v.lag.behindOrUnproven()
 	add("lag", lagging == nil, "%v", lagging)
 	r.Checks = v.withPeers(r.Checks)
@@ -164,6 +169,24 @@ func (v *statusView) Ready(context.Context) Readiness {
 		r.Ready = r.Ready && check.OK
 	}
 	return r
+}
+
+// clockCheck never fails, because a node with a wrong clock serves all the same.
+func (v *statusView) clockCheck() Check {
+	if v.clock.clockUnknown() {
+		return Check{Name: "clock", OK: true, Unknown: true, Detail: "unknown: no other voter has told its time yet"}
+	}
+	return Check{Name: "clock", OK: true, Detail: v.clock.judgeClock(v.cfg.Now()).trouble()}
+}
+
+func (v *statusView) digestCheck() Check {
+	if err := v.divergence.err(); err != nil {
+		return Check{Name: "digest", Detail: err.Error()}
+	}
+	if v.peers.digestUnknown(v.tracker.Status(), v.id) {
+		return Check{Name: "digest", OK: true, Unknown: true, Detail: "unknown: the state has not been compared with another node's recently"}
+	}
+	return Check{Name: "digest", OK: true}
 }
 
 // awaitedSinceStart says why a node has not caught up since it started.
@@ -255,7 +278,7 @@ func (v *statusView) Cluster() Cluster {
 	var order []string
 	entry := func(id string) *Member {
 		if members[id] == nil {
-			members[id] = &Member{NodeID: id, Suffrage: "none", State: "unknown"}
+			members[id] = &Member{NodeID: id, Suffrage: "none", State: "unknown", DigestUnknown: v.peers.digestUnknown(status, id)}
 			order = append(order, id)
 		}
 		return members[id]
@@ -288,6 +311,8 @@ func (v *statusView) Cluster() Cluster {
 			m.LagEntries = peer.LagEntries
 			m.LagSeconds = peer.LagSeconds
 			m.DigestAgrees = peer.DigestAgrees
+			m.ReportsMissing = peer.Silent
+			m.UDPBlocked = !peer.Silent && v.gossip.UDPBlocked(peer.NodeID)
 		}
 	}
 	for _, judged := range v.health.membersHealth() {
@@ -312,6 +337,7 @@ func (v *statusView) Cluster() Cluster {
 		self.AppliedIndex = applied
 		self.LagEntries = behind
 		self.DigestAgrees = v.divergence.err() == nil
+		self.DigestUnknown = self.DigestUnknown && self.DigestAgrees
 	}
 	for _, id := range order {
 		c.Members = append(c.Members, *members[id])

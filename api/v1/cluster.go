@@ -34,6 +34,8 @@ type Check struct {
 	OK   bool   `json:"ok"`
 	// Detail says what is wrong and what to do.
 	Detail string `json:"detail,omitempty"`
+	// Unknown says that the node has no recent data for the check. That does not make it unready.
+	Unknown bool `json:"unknown,omitempty"`
 }
 
 // Liveness answers GET /livez.
@@ -105,6 +107,14 @@ type Member struct {
 	// DigestAgrees says that the member's digest equals that of the answering node at the same
 	// index.
 	DigestAgrees bool `json:"digest_agrees"`
+	// DigestUnknown says that the member's state has not been compared recently, so that DigestAgrees
+	// proves nothing.
+	DigestUnknown bool `json:"digest_unknown,omitempty"`
+	// ReportsMissing says that the member is alive, but its reports do not reach the answering node.
+	// AppliedIndex and LagEntries are then out of date.
+	ReportsMissing bool `json:"reports_missing,omitempty"`
+	// UDPBlocked says that the member's reports reach the answering node over TCP only.
+	UDPBlocked bool `json:"udp_blocked,omitempty"`
 	// Reachable says that the member answers the leader's heartbeats, whatever gossip reports. It is
 	// absent if the answering node cannot tell, as when it knows no leader.
 	Reachable *bool `json:"reachable,omitempty"`

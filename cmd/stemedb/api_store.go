@@ -72,6 +72,7 @@ func (s store) Cluster(context.Context) v1.Cluster {
 			Suffrage: m.Suffrage, State: m.State, Leader: m.Leader, AppliedIndex: m.AppliedIndex,
 			LagEntries: m.LagEntries, LagSeconds: m.LagSeconds, DigestAgrees: m.DigestAgrees, Disk: m.Disk, Recovering: m.Recovering, Search: m.Search,
 			Reachable: m.Reachable, Problem: m.Problem, Transfer: transferOf(m.Transfer),
+			DigestUnknown: m.DigestUnknown, ReportsMissing: m.ReportsMissing, UDPBlocked: m.UDPBlocked,
 		})
 	}
 	return out

@@ -90,6 +90,20 @@ groups:
           summary: "{{ $labels.instance }} has seen nodes with different states at the same log index"
           runbook: docs/runbooks/divergence.md
 
+      # Other alerts cover a member that is down or behind.
+      - alert: StemedbDigestUnknown
+        expr: |
+          max by (peer) (
+            stemedb_sync_digest_unknown{job="stemedb"} == 1
+            and stemedb_cluster_member_healthy{job="stemedb"} == 1
+            and on (instance) stemedb_cluster_is_leader{job="stemedb"} == 1
+          )
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The state of {{ $labels.peer }} is not being compared with the other nodes'"
+          runbook: docs/runbooks/divergence.md
+
       - alert: StemedbDataSetAside
         expr: stemedb_data_aside_folders{job="stemedb"} > 0
         labels: {severity: warning}

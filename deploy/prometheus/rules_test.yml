@@ -450,3 +450,20 @@ tests:
             exp_annotations:
               summary: "The clock of a is more than 10 s from the other voters': it leads only if no other can"
               runbook: docs/runbooks/clock.md
+  - name: the reports of b do not arrive, and c is down
+    interval: 1m
+    input_series:
+      - {series: 'stemedb_cluster_is_leader{instance="a", job="stemedb"}', values: '1x10'}
+      - {series: 'stemedb_sync_digest_unknown{instance="a", job="stemedb", peer="b"}', values: '1x10'}
+      - {series: 'stemedb_sync_digest_unknown{instance="a", job="stemedb", peer="c"}', values: '1x10'}
+      - {series: 'stemedb_cluster_member_healthy{instance="a", job="stemedb", peer="b"}', values: '1x10'}
+      - {series: 'stemedb_cluster_member_healthy{instance="a", job="stemedb", peer="c"}', values: '0x10'}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: StemedbDigestUnknown}
+      - eval_time: 6m
+        alertname: StemedbDigestUnknown
+        exp_alerts:
+          - exp_labels: {peer: b, severity: warning}
+            exp_annotations:
+              summary: "The state of b is not being compared with the other nodes'"
+              runbook: docs/runbooks/divergence.md

@@ -40,6 +40,8 @@ type Finding struct {
 	Verdict string `json:"verdict"`
 	Detail  string `json:"detail"`
 	Fix     string `json:"fix,omitempty"`
+	// Unknown marks the warning that a check has no recent data.
+	Unknown bool `json:"unknown,omitempty"`
 }
 
 // Diagnosis collects findings.
@@ -49,7 +51,12 @@ func (d *Diagnosis) add(check, about, verdict, fix, format string, args ...any) 
 	if verdict == OK {
 		fix = ""
 	}
-	*d = append(*d, Finding{check, about, verdict, fmt.Sprintf(format, args...), fix})
+	*d = append(*d, Finding{Check: check, About: about, Verdict: verdict, Detail: fmt.Sprintf(format, args...), Fix: fix})
+}
+
+// unknown says why a check has nothing to judge by.
+func (d *Diagnosis) unknown(check, about, fix, format string, args ...any) {
+	*d = append(*d, Finding{Check: check, About: about, Verdict: Warn, Detail: "unknown: " + fmt.Sprintf(format, args...), Fix: fix, Unknown: true})
 }
 
 // diagnose judges what was seen.
@@ -101,7 +108,7 @@ func diagnose(seen []Sighting, closed map[port]string, now time.Time) Diagnosis 
 			"the %s port %s cannot be reached from here: %s", p.use, p.address, closed[p])
 	}
 	if len(closed) == 0 {
-		d.add("ports", "", OK, "", "the node-to-node and gossip ports of the live members can be reached from here")
+		d.add("ports", "", OK, "", "the node-to-node and gossip ports of the live members can be reached from here over TCP")
 	}
 	return d
 }
@@ -151,9 +158,12 @@ func (d *Diagnosis) exposure(s *Sighting) {
 	if loopback(s.URL) {
 		verdict = Warn
 	}
-	if s.Open {
+	switch {
+	case s.Open:
 		d.add("authentication", s.Health.Node, verdict, "set auth-enabled and root-api-key on every node", "it answers without an API key: whoever reaches it may read and write")
-	} else {
+	case s.openUnknown != "":
+		d.unknown("authentication", s.Health.Node, "ask again when the node serves requests", "%s", s.openUnknown)
+	default:
 		d.add("authentication", s.Health.Node, OK, "", "it demands an API key")
 	}
 	if strings.HasPrefix(s.URL, "http://") && !loopback(s.URL) {
@@ -212,7 +222,7 @@ func (d *Diagnosis) disk(s *Sighting) {
 		} else if s.metricsDenied {
 			fix = "give an --api-key that may read metrics"
 		}
-		d.add("disk", s.Health.Node, Warn, fix, "its metrics could not be read")
+		d.unknown("disk", s.Health.Node, fix, "its metrics could not be read, so its space and its node-to-node certificate were not checked either")
 		return
 	}
 	if s.Metrics["stemedb_disk_unavailable"] == 1 {
@@ -222,7 +232,7 @@ func (d *Diagnosis) disk(s *Sighting) {
 	}
 	count := s.Metrics["stemedb_log_store_sync_seconds_count"]
 	if count == 0 {
-		d.add("disk", s.Health.Node, OK, "", "nothing was written since it started; the index uses %s", quantity(s.Metrics["stemedb_index_disk_bytes"]))
+		d.unknown("disk", s.Health.Node, "ask again after a write", "nothing was written since it started; the index uses %s", quantity(s.Metrics["stemedb_index_disk_bytes"]))
 		return
 	}
 	mean, verdict := s.Metrics["stemedb_log_store_sync_seconds_sum"]/count, OK
@@ -248,9 +258,13 @@ func (d *Diagnosis) aside(s *Sighting) {
 
 // space looks at what is free where the data directory is.
 func (d *Diagnosis) space(s *Sighting) {
+	if s.Metrics == nil || s.Cluster == nil && s.recovering() {
+		return // other findings say so
+	}
 	size := s.Metrics["stemedb_disk_size_bytes"]
 	if size == 0 {
-		return // the metrics cannot be read, which disk says
+		d.unknown("space", s.Health.Node, "watch the free space by other means", "the data directory's file system does not tell its size")
+		return
 	}
 	free, least, verdict := s.Metrics["stemedb_disk_free_bytes"], s.Metrics["stemedb_disk_min_free_bytes"], OK
 	if s.Metrics["stemedb_disk_low"] == 1 {
@@ -270,6 +284,10 @@ func (d *Diagnosis) space(s *Sighting) {
 
 // clocks compares the nodes with each other and with this machine.
 func (d *Diagnosis) clocks(seen []Sighting) {
+	if !slices.ContainsFunc(seen, func(s Sighting) bool { return s.Health != nil }) {
+		return // there is no clock to compare with
+	}
+
 	lowest, highest := time.Duration(math.MaxInt64), time.Duration(math.MinInt64)
 	var fast, slow string
 	note := func(name string, ahead time.Duration) {
@@ -348,6 +366,8 @@ func (d *Diagnosis) members(views []*v1.Cluster, seen []Sighting) {
 		}
 		if m.Version != "" {
 			versions[m.Version] = true
+		} else {
+			d.unknown("versions", m.Node, "start it, and open its gossip port between the nodes", "%s has not heard from it by gossip", c.Node)
 		}
 		if takesPart(m) && failedAt(seen, m) {
 			silent = append(silent, m.Node)
@@ -357,7 +377,7 @@ func (d *Diagnosis) members(views []*v1.Cluster, seen []Sighting) {
 			d.add("members", m.Node, Warn, "open its gossip port between the nodes, for TCP and UDP", "this %s takes part in the cluster, but gossip does not reach it", m.Suffrage)
 		case m.State != "alive":
 			d.add("members", m.Node, Warn, "start it; if it is gone for good, start an empty machine under its name, or `stemectl cluster remove` it", "this %s has the state %s", m.Suffrage, m.State)
-		case Reported(m) && !m.DigestAgrees:
+		case Compared(m) && !m.DigestAgrees:
 			d.add("digest", m.Node, Fail, "nothing, unless it goes on: the node that differs from the cluster is rebuilt from the others, and its readiness says what it waits for: docs/runbooks/divergence.md", "its state differs from that of %s at the same log index", c.Node)
 		case m.Disk == "unavailable":
 			d.add("members", m.Node, Fail, "docs/runbooks/disk-hung.md", "its disk hangs or fails, and it takes part in nothing")
@@ -369,8 +389,6 @@ func (d *Diagnosis) members(views []*v1.Cluster, seen []Sighting) {
 			d.add("members", m.Node, Warn, "see that it runs, and that the leader can reach its node-to-node port", "this %s does not answer the leader's heartbeats", m.Suffrage)
 		case m.Disk == "low":
 			d.add("members", m.Node, Warn, "free some space, or enlarge the file system: docs/runbooks/disk-space.md", "it is low on disk space, so writes cannot depend on it")
-		case !Reported(m):
-			d.add("digest", m.Node, Warn, "nothing, unless it goes on: then see that it runs, and that its gossip port is open for UDP", "unknown: %s has no recent report from it", c.Node)
 		case Problem(m) != "":
 			d.add("lag", m.Node, Warn, "look at its disk, CPU and network", "it %s; its lag is %.1f s", Problem(m), m.LagSeconds)
 		}
@@ -384,6 +402,8 @@ func (d *Diagnosis) members(views []*v1.Cluster, seen []Sighting) {
 	}
 	d.add("versions", "", verdict, "finish the upgrade: nodes of different versions are for its duration only", "%s", strings.Join(slices.Sorted(maps.Keys(versions)), ", "))
 	d.format(c.CommandFormat)
+	d.comparisons(c, views)
+	d.packets(views)
 	d.agreement(c)
 }
 
@@ -402,16 +422,14 @@ func failedAt(seen []Sighting, m v1.Member) bool {
 	})
 }
 
-// Reported tells whether a member's applied index, lag and digest are known. Without a
-// recent report from the member they are zero and false, which is no divergence.
-func Reported(m v1.Member) bool {
-	return m.State == "alive" && (m.DigestAgrees || m.AppliedIndex > 0)
-}
-
 // format says whether the cluster waits with a newer command format.
 func (d *Diagnosis) format(f *v1.CommandFormat) {
 	if f == nil {
 		return // an older node
+	}
+	if f.Possible == 0 {
+		d.unknown("format", "", "start the members that are missing, or remove them", "the cluster writes command format %d, but not every member has told which ones it understands", f.Current)
+		return
 	}
 	verdict := OK
 	if f.Possible > f.Current {
@@ -423,7 +441,7 @@ func (d *Diagnosis) format(f *v1.CommandFormat) {
 // agreement says that digests and lags are well, if they are.
 func (d *Diagnosis) agreement(c *v1.Cluster) {
 	checks := []string{"digest"}
-	if !slices.ContainsFunc(c.Members, func(m v1.Member) bool { return Answers(m) && Problem(m) != "" }) {
+	if !slices.ContainsFunc(c.Members, func(m v1.Member) bool { return Answers(m) && Problem(m) != "" }) && c.Leader != "" {
 		checks = append(checks, "lag")
 	}
 	for _, check := range checks {

@@ -65,6 +65,8 @@ type Sighting struct {
 	metricsHidden bool // a proxy refused /metrics, not the node
 	metricsDenied bool // the node refused /metrics to the API key
 	keyUnchecked  bool // the node has no state in which it could look the API key up
+	// openUnknown says why Open could not be found out, or is empty.
+	openUnknown string
 	// keyProblem says why the API key may not read the state of the cluster, or is empty.
 	keyProblem string
 	// refused are the API keys that a limit of the node is refusing.
@@ -95,6 +97,9 @@ func (s *Sighting) touch(ctx context.Context, plain *http.Client) error {
 		return err
 	}
 	s.Open = resp.status == http.StatusOK
+	if !s.Open && resp.status != http.StatusUnauthorized && resp.status != http.StatusForbidden {
+		s.openUnknown = "a request without an API key got the HTTP status " + strconv.Itoa(resp.status)
+	}
 	return nil
 }
 

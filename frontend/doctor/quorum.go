@@ -77,6 +77,9 @@ func Notes(m v1.Member) (notes []string) {
 	if m.State != "alive" {
 		notes = append(notes, m.Node+" takes part in the cluster, but gossip does not reach it")
 	}
+	if m.ReportsMissing {
+		notes = append(notes, m.Node+" "+ReportsMissing)
+	}
 	if Problem(m) != "" {
 		notes = append(notes, m.Node+" "+Problem(m))
 	}

@@ -21,6 +21,8 @@
 //     of an index that this node has not reached waits until it has. At most maxWaiting reports of
 //     a peer wait, since later ones would show the same. A report that a newer one has overtaken is
 //     not compared.
+//   - Whether a peer agrees is unknown without a comparison in the last 20 report intervals, or 5 s
+//     if that is longer. A divergence stands until a comparison ends it.
 //   - This node differs if its state is not the one that follows from the committed log, however
 //     many nodes share that state. The leader's state counts as right, unless a majority of the
 //     voters agrees on another one. Without a leader, and without a majority against it, a node has

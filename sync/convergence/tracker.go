@@ -18,6 +18,12 @@ import (
 // sync failure is counted.
 const silence = 3
 
+// A report or a comparison is recent for recentIntervals, and at least for leastRecent.
+const (
+	recentIntervals = 20
+	leastRecent     = 5 * time.Second
+)
+
 // maxCommits bounds the commits whose age is known.
 const maxCommits = 1024
 
@@ -52,6 +58,10 @@ type Peer struct {
 	LastReport   time.Time
 	ComparedAt   uint64 // the last log index at which the states could be compared, 0 if none could
 	DigestAgrees bool   // at ComparedAt; true before it
+	// DigestUnknown says that DigestAgrees is true without a recent comparison.
+	DigestUnknown bool
+	// Silent says that the peer has not reported recently, although it has been live for long enough.
+	Silent bool
 }
 
 // Status is the tracker's verdict.
@@ -77,13 +87,14 @@ type Tracker struct {
 }
 
 type peer struct {
-	report     gossip.Report
-	lastReport time.Time // of the last report, or of becoming live
-	missed     int       // failures counted since then
-	heard      bool      // it has reported since it is live
-	compared   uint64    // the last index at which it was compared
-	agrees     bool
-	waiting    []gossip.Report // reports of indexes that this node has not reached
+	report       gossip.Report
+	lastReport   time.Time // of the last report, or of becoming live
+	missed       int       // failures counted since then
+	heard        bool      // it has reported since it is live
+	compared     uint64    // the last index at which it was compared
+	comparedWhen time.Time
+	agrees       bool
+	waiting      []gossip.Report // reports of indexes that this node has not reached
 }
 
 type commit struct {
@@ -239,6 +250,7 @@ func (t *Tracker) compare(p *peer, r gossip.Report) {
 	p.waiting = slices.DeleteFunc(p.waiting, func(w gossip.Report) bool { return w.Index <= r.Index })
 	began := own != r.Digest && (p.agrees || p.compared == 0)
 	p.compared, p.agrees = r.Index, own == r.Digest
+	p.comparedWhen = t.config.Now()
 	if !began {
 		return // agrees, or the same divergence goes on
 	}
@@ -308,6 +320,7 @@ func (t *Tracker) Status() Status {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	now := t.config.Now()
+	recent := now.Add(-max(recentIntervals*t.config.Interval, leastRecent))
 	s := Status{Converged: t.applied >= t.commit}
 	for id, p := range t.peers {
 		lag := t.lag(p)
@@ -316,6 +329,7 @@ func (t *Tracker) Status() Status {
 		s.Peers = append(s.Peers, Peer{
 			NodeID: id, Index: p.report.Index, Term: p.report.Term, CommitIndex: p.report.CommitIndex, LagEntries: lag, LagSeconds: t.lagSeconds(p, now),
 			ByIndex: p.heard && !p.report.Standing.Measured, LastReport: p.lastReport, ComparedAt: p.compared, DigestAgrees: p.agrees,
+			DigestUnknown: p.agrees && p.comparedWhen.Before(recent), Silent: p.lastReport.Before(recent),
 		})
 	}
 	slices.SortFunc(s.Peers, func(a, b Peer) int { return strings.Compare(a.NodeID, b.NodeID) })

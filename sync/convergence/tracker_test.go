@@ -212,3 +212,33 @@ func TestPeersThatAreGoneLeaveNoSeries(t *testing.T) {
 	b.SetLive([]string{"a", "b"}) // it comes back, and counts from 0
 	b.metric("stemedb_sync_cycles_total{peer=\"a\"} 0\nstemedb_sync_cycles_total{peer=\"b\"} 1")
 }
+
+func TestAnAgreementExpiresAndADivergenceDoesNot(t *testing.T) {
+	b := newBench(t)
+	b.digests[7] = assertion.Hash{1}
+	b.Local(7, 7)
+	b.SetLive([]string{"follower", "leader"})
+	if s := b.Status(); s.Compared("self", "self") || s.Compared("self", "follower") || s.Peers[0].Silent {
+		t.Errorf("before the first report: %+v", s)
+	}
+
+	b.report("follower", 7, 7, 1)
+	b.report("leader", 7, 7, 2)
+	if s := b.Status(); !s.Compared("self", "self") || !s.Compared("self", "follower") || s.Compared("self", "dead") {
+		t.Errorf("after the reports: %+v", s)
+	}
+
+	b.now = b.now.Add((recentIntervals + 1) * time.Second)
+	s := b.Status()
+	if s.Compared("self", "follower") || !s.Compared("self", "leader") || !s.Peers[0].Silent || !s.Peers[0].DigestAgrees {
+		t.Errorf("after a silence: %+v", s)
+	}
+	if differs, _ := s.Compare("self", "leader", []string{"self", "follower", "leader"}); differs != 7 {
+		t.Error("an old agreement outvotes the leader")
+	}
+
+	b.report("follower", 3, 7, 1)
+	if s := b.Status(); s.Compared("self", "follower") || s.Peers[0].Silent {
+		t.Errorf("after a report that cannot be compared: %+v", s)
+	}
+}

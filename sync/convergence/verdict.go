@@ -17,7 +17,7 @@ func (s Status) Compare(self, leader string, voters []string) (differs uint64, a
 			led = p
 		}
 		switch {
-		case !slices.Contains(voters, p.NodeID) || p.ComparedAt == 0:
+		case !slices.Contains(voters, p.NodeID) || p.ComparedAt == 0 || p.DigestUnknown:
 		case p.DigestAgrees:
 			agree++
 		default:
@@ -39,4 +39,10 @@ func (s Status) Compare(self, leader string, voters []string) (differs uint64, a
 	default:
 		return 0, false
 	}
+}
+
+// Compared tells whether it is known how a member's state compares with those of the others. For this
+// node, which is called self, any one peer is enough.
+func (s Status) Compared(self, member string) bool {
+	return slices.ContainsFunc(s.Peers, func(p Peer) bool { return (member == self || member == p.NodeID) && !p.DigestUnknown })
 }

@@ -191,6 +191,7 @@ func TestTheQuorumDoesNotDependOnGossip(t *testing.T) {
 			t.Errorf("%s says:\n%s", n.Name, output)
 		}
 		c.says(n, "3 of 3 voters answer, 2 must: 1 more may be lost", "cluster", "doctor")
+		c.says(n, "unknown: "+n.Name+" has no recent report from it", "cluster", "doctor")
 	}
 	c.mayLose(1)
 	c.Write(1, 1)

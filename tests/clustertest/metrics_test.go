@@ -872,6 +872,7 @@ func (m *metering) death() {
 	cycles, failures := fmt.Sprintf("stemedb_sync_cycles_total{peer=%q}", dead.Name), fmt.Sprintf("stemedb_sync_failures_total{peer=%q}", dead.Name)
 	for _, n := range others(m.Cluster, dead) {
 		m.shows(n, `stemedb_cluster_nodes{state="dead"}`, 1)
+		m.shows(n, fmt.Sprintf("stemedb_sync_digest_unknown{peer=%q}", dead.Name), 1)
 		m.shows(n, `stemedb_cluster_nodes{state="alive"}`, 2)
 		m.shows(n, "stemedb_cluster_voters_alive", 2)
 		m.shows(n, "stemedb_cluster_voters", 3)

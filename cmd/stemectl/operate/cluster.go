@@ -86,6 +86,8 @@ func cellsOf(m v1.Member) memberCells {
 	switch {
 	case !doctor.Reported(m):
 		cells.applied, cells.lag, cells.digest = "–", "–", "unknown"
+	case !doctor.Compared(m):
+		cells.digest = "unknown"
 	case !m.DigestAgrees:
 		cells.digest = "DIFFERS"
 	}

@@ -3,6 +3,7 @@ package operate
 import (
 	"fmt"
 	"io"
+	"slices"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
@@ -37,7 +38,7 @@ func claimsText(count uint64) string { return table.Count(int(count), "claim") }
 
 func sayCluster(w io.Writer, c *v1.Cluster) {
 	shell.Say(w, "%s It holds %s.", nodesSentence(c), claimsText(c.AssertionsCount))
-	if !c.Converged {
+	if !c.Converged || slices.ContainsFunc(c.Members, doctor.Uncompared) {
 		shell.Say(w, "As %s sees it, not all nodes are known to hold the same data yet.", c.Node)
 	}
 	if c.Recovering != "" {

@@ -15,10 +15,11 @@ import (
 
 func TestMemberTableTellsUnknownFromDifferent(t *testing.T) {
 	for member, want := range map[v1.Member]string{
-		{State: "alive", AppliedIndex: 7, DigestAgrees: true}: "7\t0.0s\tagrees",
-		{State: "alive", AppliedIndex: 7}:                     "7\t0.0s\tDIFFERS",
-		{State: "alive"}:                                      "–\t–\tunknown",
-		{State: "dead", Disk: "ok"}:                           "–\t–\tunknown\t–",
+		{State: "alive", AppliedIndex: 7, DigestAgrees: true, DigestUnknown: true}: "7\t0.0s\tunknown",
+		{State: "alive", AppliedIndex: 7, DigestAgrees: true}:                      "7\t0.0s\tagrees",
+		{State: "alive", AppliedIndex: 7}:                                          "7\t0.0s\tDIFFERS",
+		{State: "alive"}:                                                           "–\t–\tunknown",
+		{State: "dead", Disk: "ok"}:                                                "–\t–\tunknown\t–",
 	} {
 		var out strings.Builder
 		memberTable(&out, &v1.Cluster{Members: []v1.Member{member}})

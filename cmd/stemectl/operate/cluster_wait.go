@@ -38,11 +38,36 @@ Standard error says what the command is waiting for, and which peers a node cann
 after --timeout, which is ten minutes by default. This command needs an admin API key.`,
 		Example: "  stemectl cluster wait --timeout 2m",
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			await := func(ctx context.Context, c *client.Client) (*v1.Autopilot, error) { return awaitHealth(ctx, a, c) }
+			await := func(ctx context.Context, c *client.Client) (*v1.Autopilot, error) {
+				health, err := awaitHealth(ctx, a, c)
+				if err != nil {
+					return nil, err
+				}
+				warnOfMissingReports(ctx, cmd.ErrOrStderr(), c)
+				return health, nil
+			}
 			return shell.FetchAndTell(a, cmd, await, sayHealth, func(w io.Writer, p *v1.Autopilot) {
 				shell.Row(w, fmt.Sprintf("healthy; members: %d, voters that may be lost: %d", len(p.Servers), p.FailureTolerance))
 			})
 		},
+	}
+}
+
+// warnOfMissingReports names members whose state is not being compared. That must not hold up an upgrade, which
+// is the remedy where nodes of an earlier version cannot use UDP.
+func warnOfMissingReports(ctx context.Context, w io.Writer, c *client.Client) {
+	warned := map[string]bool{}
+	for i := range c.Endpoints() {
+		view, err := c.Cluster(ctx, i)
+		if err != nil {
+			continue // the wait has succeeded all the same
+		}
+		for _, m := range view.Members {
+			if m.ReportsMissing && !warned[m.Node] {
+				warned[m.Node] = true
+				shell.Row(w, "warning: "+m.Node+" "+doctor.ReportsMissing)
+			}
+		}
 	}
 }
 

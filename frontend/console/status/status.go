@@ -14,8 +14,8 @@ import (
 // Node is a member with what it has reported.
 type Node struct {
 	v1.Member
-	// Reported says that the member's index, lag and agreement are known.
-	Reported bool
+	// Reported says that the member's index and lag are known, and Compared that its agreement is.
+	Reported, Compared bool
 	// Condition is its state in one word, by Raft's contact where that is known.
 	Condition string
 	// Digest and Space are known only of nodes that were examined.
@@ -76,7 +76,7 @@ func Merged(findings doctor.Diagnosis) (all doctor.Diagnosis) {
 
 // NodeOf looks for the member's report among those that were seen.
 func NodeOf(member v1.Member, seen []doctor.Sighting) Node {
-	row := Node{Member: member, Reported: doctor.Reported(member), Condition: doctor.State(member)}
+	row := Node{Member: member, Reported: doctor.Reported(member), Compared: doctor.Compared(member), Condition: doctor.State(member)}
 	for _, s := range seen {
 		if s.Cluster == nil || s.Cluster.Node != member.Node {
 			continue
