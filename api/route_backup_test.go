@@ -35,6 +35,11 @@ func TestABackupThatBreaksOffIsCut(t *testing.T) {
 	if body, err := get(); err == nil {
 		t.Errorf("a backup that broke off arrived as %q", body)
 	}
+
+	web.Close() // waits for the handlers
+	if acts := f.store.acts; len(acts) != 3 || acts[1].Action != "full" || acts[2].Action != "cut_off" {
+		t.Errorf("the acts are %+v", acts)
+	}
 }
 
 // restoreBody is the body of a restore: claims as a backup holds them, signed or

@@ -149,13 +149,17 @@ type collector struct {
 		liveVoters() (live, voters int)
 		membersHealth() []memberHealth
 	}
+
+	// Its own state.
+	backupRecord acts.BackupRecord
 }
 
 // Describe implements prometheus.Collector for what is read at scrape time.
 func (c *collector) Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{descAssertions, descPending, descActsWaiting, descActsLost, descNodes, descInfo, descIsLeader, descApplied, descCommit, descTerm, descFormat,
 		descVoters, descVotersAlive, descDigestAgrees, descDiskFree, descDiskSize, descDiskLow, descDiskWritesRefused, descDiskMinFree, descDiskUnavailable, descDiskWaiting, descAside,
-		descClockAhead, descClockFar, descPurgePending, descMemberHealthy, descDigestUnknown, descSnapshotSize, descSnapshotSent, descCatchUpFailing} {
+		descClockAhead, descClockFar, descPurgePending, descMemberHealthy, descDigestUnknown, descSnapshotSize, descSnapshotSent, descCatchUpFailing,
+		descBackupCurrent, descBackupFailing} {
 		ch <- d
 	}
 	c.logs.Describe(ch)
@@ -198,6 +202,7 @@ func (c *collector) Collect(ch chan<- prometheus.Metric) {
 		gauge(descAside, float64(len(folders)))
 	}
 	c.backups.Collect(ch)
+	c.collectBackupHealth(ch)
 	c.collectClock(ch)
 	c.collectMembers(ch)
 	states := map[gossip.State]int{gossip.Alive: 0, gossip.Dead: 0, gossip.Left: 0}

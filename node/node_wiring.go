@@ -265,7 +265,7 @@ func (n *Node) wireStatus() {
 		reader: &n.reader, actions: &n.actions, examine: examine,
 	}
 	n.status = statusView{
-		nodeInfo: n.nodeInfo, disk: n.storage.disk, fsm: n.storage.fsm, gossip: n.gossip, tracker: n.tracker,
+		nodeInfo: n.nodeInfo, disk: n.storage.disk, fsm: n.storage.fsm, gossip: n.gossip, tracker: n.tracker, backups: n.backups,
 		consensus: &n.consensus, divergence: &n.divergence, removal: &n.removal, lag: &n.lag, health: &n.health,
 		clock: &n.clock, keyRegistrar: &n.keyRegistrar, format: &n.format, discovery: &n.discovery, reporter: &n.reporter,
 		life: &n.life, storage: &n.storage, identity: &n.identity, replayer: &n.replayer, peers: &n.peers,

@@ -15,6 +15,7 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node/disk"
 	"github.com/stemedb/stemedb/node/identity"
+	"github.com/stemedb/stemedb/node/jobs"
 	"github.com/stemedb/stemedb/sync/convergence"
 	"github.com/stemedb/stemedb/sync/gossip"
 )
@@ -84,6 +85,8 @@ type Cluster struct {
 	Recovering string
 	Members    []Member
 	Format     Format
+	// BackupError says why this leader's last attempt at a scheduled backup failed; "" if it did not.
+	BackupError string
 }
 
 // statusView puts together health, readiness and the list of members from what the other parts say of
@@ -94,6 +97,7 @@ type statusView struct {
 	fsm     *fsm.FSM
 	gossip  *gossip.Gossip
 	tracker *convergence.Tracker
+	backups *jobs.Backups
 
 	consensus  *consensusState
 	peers      *peerDirectory
@@ -270,6 +274,7 @@ func (v *statusView) Cluster() Cluster {
 	c := Cluster{
 		ClusterID: v.identity.ClusterID(), NodeID: v.id, Leader: leader, Term: v.consensus.CurrentTerm(),
 		CommitIndex: v.consensus.CommitIndex(), AppliedIndex: applied, Assertions: count, Digest: digest, Converged: status.Converged, Format: v.format.Format(),
+		BackupError: v.backups.Status().LastError,
 	}
 	if err := v.replayer.notServing(); err != nil {
 		c.Recovering = err.Error()

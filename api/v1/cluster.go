@@ -62,6 +62,8 @@ type Cluster struct {
 	Members    []Member `json:"members"`
 	// CommandFormat is absent in answers of versions that do not report it.
 	CommandFormat *CommandFormat `json:"command_format,omitempty"`
+	// BackupError says why the last attempt at a scheduled backup failed. Only the leader reports it.
+	BackupError string `json:"backup_error,omitempty"`
 }
 
 // CommandFormat is the format of the commands in the log. It never falls. Until it is raised, nodes

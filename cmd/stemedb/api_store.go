@@ -61,7 +61,7 @@ func (s store) Cluster(context.Context) v1.Cluster {
 	out := v1.Cluster{
 		ClusterID: c.ClusterID, Node: c.NodeID, Leader: c.Leader, Term: c.Term, CommitIndex: c.CommitIndex,
 		AppliedIndex: c.AppliedIndex, AssertionsCount: c.Assertions, Digest: c.Digest, Converged: c.Converged, Recovering: c.Recovering,
-		CommandFormat: &v1.CommandFormat{Current: int(c.Format.Current), Possible: int(c.Format.Possible)},
+		CommandFormat: &v1.CommandFormat{Current: int(c.Format.Current), Possible: int(c.Format.Possible)}, BackupError: c.BackupError,
 	}
 	if !c.Format.Raised.IsZero() {
 		out.CommandFormat.RaisedAt = uint64(c.Format.Raised.Unix())

@@ -104,6 +104,7 @@ func (p *process) serve(ctx context.Context) error {
 		return &exitcode.Error{Code: exitError, Err: err}
 	}
 	p.countDroppedLines(registry)
+	p.exportSettings(registry)
 	traces, err := p.startTraces(ctx, registry)
 	if err != nil {
 		return &exitcode.Error{Code: exitError, Err: err}

@@ -223,16 +223,36 @@ groups:
           runbook: docs/runbooks/certificate-expiry.md
 
       # The leader knows of the newest backup; the others may know of older ones. The
-      # first backup of a large state takes its time.
+      # first backup of a large state takes its time. The replicated record of backups outlasts restarts. It is
+      # taken from the leader, because to a node that is behind the state seems unchanged.
       - alert: StemedbBackupTooOld
         expr: |
           time() - max(stemedb_backup_last_success_timestamp_seconds{job="stemedb"})
           > (2 * max(stemedb_backup_interval_seconds{job="stemedb"}) > 0)
+          unless time() - max(stemedb_backup_current_timestamp_seconds{job="stemedb"} > 0 and stemedb_cluster_is_leader{job="stemedb"} == 1)
+          <= 2 * max(stemedb_backup_interval_seconds{job="stemedb"})
         for: 1h
         labels: {severity: warning}
         annotations:
           summary: "No scheduled backup has succeeded for twice its interval"
           runbook: docs/runbooks/backup.md
+
+      - alert: StemedbBackupFailing
+        expr: max(stemedb_backup_failing{job="stemedb"}) == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Scheduled backups fail: stemectl cluster doctor shows the last error"
+          runbook: docs/runbooks/backup.md
+
+      # A rolling restart that changes a setting takes less time.
+      - alert: StemedbSettingsDiffer
+        expr: min by (setting) (stemedb_setting_checksum{job="stemedb"}) != max by (setting) (stemedb_setting_checksum{job="stemedb"})
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "The nodes have different values for {{ $labels.setting }}"
+          runbook: docs/runbooks/settings-differ.md
 
       # The leader replaces the backup by itself, but a store that changes files needs a look.
       - alert: StemedbBackupDamaged
@@ -247,6 +267,7 @@ groups:
         expr: |
           max(stemedb_backup_interval_seconds{job="stemedb"}) == 0
           unless time() - max(stemedb_backup_last_sent_timestamp_seconds{job="stemedb"} > 0) < 3600
+          unless time() - max(stemedb_backup_current_timestamp_seconds{job="stemedb"} > 0 and stemedb_cluster_is_leader{job="stemedb"} == 1) < 3600
         for: 25h
         labels: {severity: warning}
         annotations:

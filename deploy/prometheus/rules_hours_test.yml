@@ -154,3 +154,58 @@ tests:
             exp_annotations:
               summary: "No full backup has been taken for more than a day"
               runbook: docs/runbooks/backup.md
+  - name: after a restart, the last backup stays current for three hours, and for ever on a node that is cut off
+    interval: 2m
+    input_series:
+      - {series: 'stemedb_backup_interval_seconds{instance="a", job="stemedb"}', values: '3600x220'}
+      - {series: 'stemedb_backup_last_success_timestamp_seconds{instance="a", job="stemedb"}', values: '0x220'}
+      - {series: 'stemedb_cluster_is_leader{instance="a", job="stemedb"}', values: '1x220'}
+      - {series: 'stemedb_backup_current_timestamp_seconds{instance="a", job="stemedb"}', values: '0+120x90 10800x130'}
+      - {series: 'stemedb_backup_current_timestamp_seconds{instance="b", job="stemedb"}', values: '0+120x220'}
+    alert_rule_test:
+      - {eval_time: 5h, alertname: StemedbBackupTooOld}
+      - eval_time: 7h
+        alertname: StemedbBackupTooOld
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: "No scheduled backup has succeeded for twice its interval"
+              runbook: docs/runbooks/backup.md
+  - name: nothing has changed since a backup by hand
+    interval: 2m
+    input_series:
+      - {series: 'stemedb_backup_interval_seconds{instance="a", job="stemedb"}', values: '0x800'}
+      - {series: 'stemedb_cluster_is_leader{instance="a", job="stemedb"}', values: '1x800'}
+      - {series: 'stemedb_backup_current_timestamp_seconds{instance="a", job="stemedb"}', values: '0+120x800'}
+    alert_rule_test:
+      - {eval_time: 26h, alertname: StemedbBackupMissing}
+  - name: every attempt fails
+    interval: 2m
+    input_series:
+      - {series: 'stemedb_backup_failing{instance="a", job="stemedb"}', values: '1x20'}
+      - {series: 'stemedb_backup_failing{instance="b", job="stemedb"}', values: '0x20'}
+    alert_rule_test:
+      - {eval_time: 10m, alertname: StemedbBackupFailing}
+      - eval_time: 20m
+        alertname: StemedbBackupFailing
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: "Scheduled backups fail: stemectl cluster doctor shows the last error"
+              runbook: docs/runbooks/backup.md
+  - name: one node has no backup schedule
+    interval: 2m
+    input_series:
+      - {series: 'stemedb_setting_checksum{instance="a", job="stemedb", setting="backup-url"}', values: '0x30'}
+      - {series: 'stemedb_setting_checksum{instance="b", job="stemedb", setting="backup-url"}', values: '7x30'}
+      - {series: 'stemedb_setting_checksum{instance="a", job="stemedb", setting="defense"}', values: '5x30'}
+      - {series: 'stemedb_setting_checksum{instance="b", job="stemedb", setting="defense"}', values: '5x30'}
+    alert_rule_test:
+      - {eval_time: 20m, alertname: StemedbSettingsDiffer}
+      - eval_time: 40m
+        alertname: StemedbSettingsDiffer
+        exp_alerts:
+          - exp_labels: {setting: backup-url, severity: warning}
+            exp_annotations:
+              summary: "The nodes have different values for backup-url"
+              runbook: docs/runbooks/settings-differ.md

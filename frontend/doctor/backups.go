@@ -1,6 +1,9 @@
 package doctor
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // These bounds are those of the alerts on backups.
 const (
@@ -10,36 +13,86 @@ const (
 	backupDuration = time.Hour
 )
 
-// backups judges whether the claims have a recent full backup. A node knows of the scheduled ones
-// while it leads, and of those that it has sent to a client since it started.
+const (
+	backupIntervalMetric = "stemedb_backup_interval_seconds"
+	backupCurrentMetric  = "stemedb_backup_current_timestamp_seconds"
+)
+
+// backups reports what keeps the schedule from working, or else judges the newest full backup.
 func (d *Diagnosis) backups(seen []Sighting, now time.Time) {
-	var newest, interval float64
+	var interval time.Duration
 	hasClaims := false
 	for _, s := range seen {
-		if s.Health == nil || s.Metrics == nil {
-			continue
-		}
-		hasClaims = hasClaims || s.Health.AssertionsCount > 0
-		interval = max(interval, s.Metrics["stemedb_backup_interval_seconds"])
-		newest = max(newest, s.Metrics["stemedb_backup_last_success_timestamp_seconds"], s.Metrics["stemedb_backup_last_sent_timestamp_seconds"])
+		hasClaims = hasClaims || s.Health != nil && s.Health.AssertionsCount > 0
+		interval = max(interval, time.Duration(s.Metrics[backupIntervalMetric])*time.Second)
 	}
-	if !hasClaims {
-		return
+
+	newest, recorded := NewestBackup(seen)
+	have := "no full backup is on record"
+	if !newest.IsZero() {
+		have = "the newest full backup has all data up to " + newest.UTC().Format(time.RFC3339)
 	}
+
 	limit := nightlyBackupAge
-	fix := "run `stemectl backup create` every night, or set backup-url: docs/operate/backup.md"
+	fix := "set backup-url, or run `stemectl backup create` every night: docs/operate/backup.md"
 	if interval > 0 {
-		limit = 2*time.Duration(interval)*time.Second + backupDuration
-		fix = "give the leader's --url too, and see its log: docs/runbooks/backup.md"
+		limit = 2*interval + backupDuration
+		fix = "see the leader's log: docs/runbooks/backup.md"
 	}
-	if newest == 0 {
-		d.add("backup", "", Warn, fix, "none of the examined nodes has seen a full backup since it started")
-		return
+
+	leader := leaderAmong(seen)
+	switch {
+	case leader != nil && leader.Cluster.BackupError != "":
+		d.add("backup", leader.Cluster.Node, Warn, "remove the cause; the leader tries again by itself: docs/runbooks/backup.md",
+			"the last scheduled backup failed: %s; %s", leader.Cluster.BackupError, have)
+	case interval > 0 && (leader == nil || leader.Metrics == nil):
+		d.unknown("backup", "", "give the leader's --url too", "only the leader can tell whether the schedule works; %s", have)
+	case interval > 0 && leader.Metrics[backupIntervalMetric] == 0:
+		d.add("backup", leader.Cluster.Node, Warn, "set the same backup-url on every node", "it leads and has no backup-url, so no scheduled backups are taken; %s", have)
+	case interval > 0 && leader.mayHideBackupError():
+		d.unknown("backup", leader.Cluster.Node, fix, "scheduled backups have failed, and its version does not tell whether they still do; %s", have)
+	case !hasClaims:
+	case newest.IsZero() && !recorded:
+		d.unknown("backup", "", "look with `stemectl backup list`", "the metrics of the examined nodes tell of no backup since their start, and nothing of the time before")
+	case now.Sub(newest) > limit:
+		d.add("backup", "", Warn, fix, "%s", have)
+	default:
+		d.add("backup", "", OK, "", "%s", have)
 	}
-	taken := time.Unix(int64(newest), 0)
-	verdict := OK
-	if now.Sub(taken) > limit {
-		verdict = Warn
+}
+
+// mayHideBackupError tells whether a node up to version 0.6, which only counts failures, has had any.
+func (s *Sighting) mayHideBackupError() bool {
+	_, tells := s.Metrics["stemedb_backup_failing"]
+	return !tells && s.Metrics["stemedb_backup_failures_total"] > 0
+}
+
+// leaderAmong returns the sighting of the leader, or nil if it was not examined.
+func leaderAmong(seen []Sighting) *Sighting {
+	at := slices.IndexFunc(seen, func(s Sighting) bool { return s.Cluster != nil && s.Cluster.Node == s.Cluster.Leader })
+	if at < 0 {
+		return nil
 	}
-	d.add("backup", "", verdict, fix, "the newest full backup has the data of %s", taken.UTC().Format(time.RFC3339))
+	return &seen[at]
+}
+
+// NewestBackup returns the time up to which the newest full backup has all data, or zero, and whether any node
+// has reported the replicated record of backups. That is taken from the node which has applied the most,
+// because to one that is behind the state seems unchanged.
+func NewestBackup(seen []Sighting) (newest time.Time, recorded bool) {
+	var byRecord, witnessed float64
+	var applied uint64
+	for _, s := range seen {
+		witnessed = max(witnessed, s.Metrics["stemedb_backup_last_success_timestamp_seconds"], s.Metrics["stemedb_backup_last_sent_timestamp_seconds"])
+		if until, ok := s.Metrics[backupCurrentMetric]; ok && s.Health.Index >= applied {
+			byRecord = until
+			applied = s.Health.Index
+			recorded = true
+		}
+	}
+
+	if seconds := max(byRecord, witnessed); seconds > 0 {
+		newest = time.Unix(int64(seconds), 0)
+	}
+	return newest, recorded
 }

@@ -1,6 +1,7 @@
 package doctor
 
 import (
+	"strings"
 	"testing"
 	"time"
 )
@@ -36,6 +37,35 @@ func TestClaimsNeedARecentBackup(t *testing.T) {
 		}
 		if got.Verdict != tc.want {
 			t.Errorf("%s: %+v, want the verdict %q", name, got, tc.want)
+		}
+	}
+}
+
+func TestARecentBackupDoesNotHideABrokenSchedule(t *testing.T) {
+	for name, tc := range map[string]struct {
+		change          func([]Sighting)
+		verdict, detail string
+	}{
+		"all nodes have restarted":   {func([]Sighting) {}, OK, "all data up to 2027"},
+		"attempts fail":              {func(s []Sighting) { s[0].Cluster.BackupError = "AccessDenied" }, Warn, "AccessDenied"},
+		"a leader of 0.6 has failed": {func(s []Sighting) { s[0].Metrics["stemedb_backup_failures_total"] = 1 }, Warn, "unknown"},
+		"the leader has no schedule": {func(s []Sighting) { s[0].Metrics[backupIntervalMetric] = 0 }, Warn, "no backup-url"},
+		"the leader was not asked":   {func(s []Sighting) { s[0] = Sighting{} }, Warn, "unknown"},
+		"only nodes that are behind see no change": {func(s []Sighting) {
+			s[0].Health.Index = 9
+			s[0].Metrics[backupCurrentMetric] = 1
+		}, Warn, "all data up to 1970"},
+	} {
+		seen := healthy()
+		for _, s := range seen {
+			s.Health.AssertionsCount = 1
+			s.Metrics[backupIntervalMetric] = 3600
+			s.Metrics[backupCurrentMetric] = float64(diagnosed.Unix())
+		}
+		tc.change(seen)
+
+		if got := findings(seen, "backup"); len(got) != 1 || got[0].Verdict != tc.verdict || !strings.Contains(got[0].Detail, tc.detail) {
+			t.Errorf("%s: %+v", name, got)
 		}
 	}
 }

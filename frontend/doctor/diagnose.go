@@ -99,10 +99,14 @@ func diagnose(seen []Sighting, closed map[port]string, now time.Time) Diagnosis 
 		return d
 	}
 	d.leader(views)
+	if outage, lost := lostQuorum(seen, views); lost {
+		return append(Diagnosis{outage}, d.causesOfOutage()...)
+	}
 	d.members(views, seen)
 	d.unseen(seen, views[0])
 	d.obstacles(seen)
 	d.backups(seen, now)
+	d.settings(seen)
 	for _, p := range slices.SortedFunc(maps.Keys(closed), func(a, b port) int { return strings.Compare(a.address, b.address) }) {
 		d.add("ports", p.node, Warn, "open it between the nodes, if they cannot reach it either; from elsewhere it need not be open",
 			"the %s port %s cannot be reached from here: %s", p.use, p.address, closed[p])

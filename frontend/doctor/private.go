@@ -14,7 +14,7 @@ func isPrivate(members []v1.Member) bool {
 }
 
 // alone leaves out what is advice only for a node that may have others beside it. A private node also
-// runs too briefly to know of its backups.
+// runs too briefly for a backup schedule.
 func (d Diagnosis) alone() Diagnosis {
 	return slices.DeleteFunc(d, func(f Finding) bool {
 		return f.Verdict != Fail && slices.Contains([]string{"ports", "encryption", "quorum", "backup"}, f.Check)

@@ -33,3 +33,6 @@ type LinkReport struct {
 	// Linked are those that it can call and that can call it, as far as it knows.
 	Linked []string `cbor:"2,keyasint,omitempty"`
 }
+
+// BackupCutOff is the action of the act which says that a node could not finish sending its last full backup.
+const BackupCutOff = "cut_off"

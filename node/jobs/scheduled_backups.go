@@ -66,6 +66,30 @@ type backupState struct {
 	damages int
 	// unfinished is what the last pruning has left to the next run.
 	unfinished followUp
+	// lastErr is the error of the last run, while this node leads.
+	lastErr error
+}
+
+func (s *backupState) noteOutcome(err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.lastErr = err
+}
+
+// BackupStatus says how the schedule is doing on this node.
+type BackupStatus struct {
+	// LastError is "" after a good run, and when the node does not lead.
+	LastError string
+}
+
+// Status never waits.
+func (b *Backups) Status() BackupStatus {
+	b.state.mu.Lock()
+	defer b.state.mu.Unlock()
+	if b.state.lastErr == nil {
+		return BackupStatus{}
+	}
+	return BackupStatus{LastError: b.state.lastErr.Error()}
 }
 
 // followUp is work that a run has to do even if no backup is due.
@@ -166,9 +190,11 @@ func (b *Backups) Run(ctx context.Context) {
 		return
 	}
 	retry, wait := backupRetry, time.Duration(0)
+	defer b.state.noteOutcome(nil)
 	var seen erasureMark
 	for b.await(ctx, wait, &seen) {
 		err := b.backupIfDue(ctx)
+		b.state.noteOutcome(err)
 		switch {
 		case err == nil:
 			wait, retry = b.untilBackup(), backupRetry

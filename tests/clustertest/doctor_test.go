@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -135,6 +136,42 @@ func TestARecoveringNodeSaysWhatItLacks(t *testing.T) {
 		output, exit := stemectl(c, "cluster", "status")
 		return exit == 0 && !strings.Contains(output, "recovering")
 	})
+}
+
+func TestDoctorOnBackups(t *testing.T) {
+	suite.System(t, suite.Slow)
+	t.Parallel()
+	notAFolder := filepath.Join(t.TempDir(), "share")
+	c := Start(t, Options{})
+	c.do(os.WriteFile(notAFolder, nil, 0o600))
+	doctorSays := func(pattern string) {
+		c.WaitFor("doctor says "+pattern, func() bool {
+			output, _ := stemectl(c, "doctor")
+			return regexp.MustCompile(pattern).MatchString(output)
+		})
+	}
+	restartAll := func() {
+		c.KillAll()
+		for _, n := range c.Nodes {
+			c.do(n.Start())
+		}
+		c.WaitReady()
+	}
+
+	c.Write(0, 1)
+	doctorSays(`warn +backup +no full backup`)
+	if output, exit := stemectl(c, "backup", "create", "--dir", t.TempDir()); exit != 0 {
+		t.Fatal(output)
+	}
+	restartAll()
+	doctorSays(`(?s)ok +backup .*ok +settings`)
+
+	for _, n := range c.Nodes {
+		n.Settings["backup-url"] = filepath.Join(notAFolder, n.Name)
+	}
+	restartAll()
+	doctorSays(`(?s)warn +backup .*failed: .*share.*backup-url has one value on`)
+	c.WaitFor("the leader exports the failure", func() bool { return ScrapeMetrics(t, c.Leader()).Values["stemedb_backup_failing"] == 1 })
 }
 
 // unpack reads a bundle.

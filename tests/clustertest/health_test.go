@@ -164,7 +164,7 @@ func TestWithoutALeaderNoNodeIsReadyAndLocalReadsGoOn(t *testing.T) {
 	heal := c.hold(func(relay.Message) bool { return true })
 	for _, n := range c.Nodes {
 		c.refuses(n, v1.CodeNoLeader)
-		c.says(n, "this node is behind", "cluster", "doctor")
+		c.says(n, "the quorum is lost", "cluster", "doctor")
 		ownLag := regexp.MustCompile(`stemedb_sync_lag_seconds\{peer="` + n.Name + `"\} ([89]|\d\d+)\b`)
 		c.WaitFor(n.Name+" exports its own lag", func() bool {
 			output, _ := stemectlAt(c.Cluster, []*Node{n}, "cluster", "metrics")

@@ -41,6 +41,7 @@ var constants = map[string]string{
 	"stemedb_acts_lost_total":            "it takes ten thousand acts without a leader",
 	"stemedb_stderr_lines_dropped_total": "the log is read; TestANodeOutlivesTheReaderOfItsLog moves it",
 	"stemedb_audit_lines_dropped_total":  "it takes an audit-file that fails; package auditlog tests that",
+	"stemedb_setting_checksum":           "settings",
 	"stemedb_build_info":                 "one build",
 	"stemedb_node_info":                  "a node keeps its id",
 	"stemedb_disk_size_bytes":            "one file system",
@@ -53,6 +54,8 @@ var constants = map[string]string{
 
 	"stemedb_backup_interval_seconds":               "a setting",
 	"stemedb_backup_last_success_timestamp_seconds": "one backup is taken, which may be before the first scrape; TestScheduledBackups moves it",
+	"stemedb_backup_current_timestamp_seconds":      "as above",
+	"stemedb_backup_failing":                        "none fails; TestDoctorOnBackups moves it",
 	"stemedb_backup_size_bytes":                     "as above",
 	"stemedb_backup_last_sent_timestamp_seconds":    "no client takes a backup; the tests of api move it",
 	"stemedb_backup_failures_total":                 "none fails; TestScheduledBackupsThatFail moves it",

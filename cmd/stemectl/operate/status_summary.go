@@ -62,6 +62,9 @@ func sayDiagnosis(w io.Writer, d doctor.Diagnosis) {
 		return
 	}
 	printFindings(w, problems)
+	if len(problems) == len(d) {
+		return
+	}
 	shell.Row(w)
 	shell.Say(w, "%d of %s passed. To see them all, add --verbose.", len(d)-len(problems), table.Count(len(d), "check"))
 }

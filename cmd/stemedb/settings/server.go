@@ -98,6 +98,9 @@ type Server struct {
 	Search Search
 	OpenID OpenID
 
+	// Checksums are those of the settings that must be the same on all nodes, by name.
+	Checksums map[string]uint32
+
 	otlpHeaders, otlpHeadersFile string
 	backupRecipients             []string
 	backupIdentityFile           string
@@ -135,6 +138,7 @@ func Build(effective []Effective) (*Server, error) {
 	if err := s.finish(); err != nil {
 		return nil, err
 	}
+	s.Checksums = checksums(effective, s.AuthEnabled)
 	return s, nil
 }
 

@@ -101,15 +101,19 @@ func unsigned(field func(*Server) *uint64) func(*Server, string) error {
 
 func list(field func(*Server) *[]string) func(*Server, string) error {
 	return func(s *Server, v string) error {
-		*field(s) = nil
-		for item := range strings.SplitSeq(v, ",") {
-			item = strings.TrimSpace(item)
-			if item != "" {
-				*field(s) = append(*field(s), item)
-			}
-		}
+		*field(s) = splitList(v)
 		return nil
 	}
+}
+
+func splitList(v string) (items []string) {
+	for item := range strings.SplitSeq(v, ",") {
+		item = strings.TrimSpace(item)
+		if item != "" {
+			items = append(items, item)
+		}
+	}
+	return items
 }
 
 func oneOf(field func(*Server) *string, allowed ...string) func(*Server, string) error {

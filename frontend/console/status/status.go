@@ -98,7 +98,8 @@ func BackupsOf(seen []doctor.Sighting, now time.Time) (b Backups) {
 			b.Newest, b.Size = at, byteSize(s.Metrics["stemedb_backup_size_bytes"])
 		}
 	}
-	b.Overdue = b.Newest > 0 && now.Sub(time.Unix(int64(b.Newest), 0)) > 2*b.Interval
+	current, _ := doctor.NewestBackup(seen)
+	b.Overdue = b.Newest > 0 && now.Sub(current) > 2*b.Interval
 	return b
 }
 
