@@ -113,7 +113,7 @@ type Member struct {
 	// proves nothing.
 	DigestUnknown bool `json:"digest_unknown,omitempty"`
 	// ReportsMissing says that the member is alive, but its reports do not reach the answering node.
-	// AppliedIndex and LagEntries are then out of date.
+	// Its applied index and its lag in entries are then out of date.
 	ReportsMissing bool `json:"reports_missing,omitempty"`
 	// UDPBlocked says that the member's reports reach the answering node over TCP only.
 	UDPBlocked bool `json:"udp_blocked,omitempty"`

@@ -2911,6 +2911,8 @@ export interface components {
             detail?: string;
             name: string;
             ok: boolean;
+            /** @description The node has no recent data for the check. That does not make it unready. */
+            unknown?: boolean;
         };
         /** @description A claim that is yet to be stored. Without a predicate and a value, it asks about its subject. */
         CheckedClaim: {
@@ -2975,6 +2977,8 @@ export interface components {
         Cluster: {
             applied_index: number;
             assertions_count: number;
+            /** @description Why the last attempt at a scheduled backup failed. Only the leader reports it. */
+            backup_error?: string;
             cluster_id: string;
             /** @description Absent in answers of versions that do not report it. */
             command_format?: components["schemas"]["CommandFormat"];
@@ -4525,6 +4529,8 @@ export interface components {
             cluster_addr: string;
             /** @description The member's digest equals that of the answering node at the same index. */
             digest_agrees: boolean;
+            /** @description The member's state has not been compared recently, so that `digest_agrees` proves nothing. */
+            digest_unknown?: boolean;
             /** @description One of "ok", "low" (less is free than the node's minimum) and "unavailable" (the disk hangs or fails, and the node takes part in nothing). It is absent if gossip knows nothing of the node. */
             disk?: string;
             gossip_addr: string;
@@ -4541,6 +4547,8 @@ export interface components {
             reachable?: boolean;
             /** @description The node answers no reads until it has caught up. */
             recovering?: boolean;
+            /** @description The member is alive, but its reports do not reach the answering node. Its applied index and its lag in entries are then out of date. */
+            reports_missing?: boolean;
             /** @description "ready" if the node answers searches, "building" while it builds its search index, and "off". It is absent if gossip knows nothing of it. */
             search?: string;
             /**
@@ -4552,6 +4560,8 @@ export interface components {
             suffrage: "voter" | "nonvoter" | "none";
             /** @description What the leader sends to the member so that it catches up. It is absent if nothing is under way. */
             transfer?: components["schemas"]["Transfer"];
+            /** @description The member's reports reach the answering node over TCP only. */
+            udp_blocked?: boolean;
             version: string;
         };
         /** @description A message for a chat model. */

@@ -58,6 +58,7 @@ class Check(TypedDict):
     name: str
     ok: bool
     detail: NotRequired[str]
+    unknown: NotRequired[bool]
 
 
 class CircuitBreaker(TypedDict):
@@ -1835,6 +1836,9 @@ class Member(TypedDict):
     recovering: NotRequired[bool]
     search: NotRequired[str]
     digest_agrees: bool
+    digest_unknown: NotRequired[bool]
+    reports_missing: NotRequired[bool]
+    udp_blocked: NotRequired[bool]
     reachable: NotRequired[bool]
     problem: NotRequired[str]
     transfer: NotRequired[Transfer]
@@ -2292,6 +2296,7 @@ class Cluster(TypedDict):
     recovering: NotRequired[str]
     members: list[Member]
     command_format: NotRequired[CommandFormat]
+    backup_error: NotRequired[str]
 
 
 class Constraint(TypedDict):
