@@ -11,48 +11,9 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// Predicate returns the description of a predicate by its name or another one, as was
-// known; nil if there is none. Another name belongs to the predicate whose description
-// has claimed it last.
-func (v *View) Predicate(name string) (*assertion.Recorded[*assertion.Predicate], error) {
-	if p := v.pass; p != nil && p.known == v.known {
-		return p.predicates.get(name, func() (*assertion.Recorded[*assertion.Predicate], error) { return v.readPredicate(name) })
-	}
-	return v.readPredicate(name)
-}
-
-func (v *View) readPredicate(name string) (*assertion.Recorded[*assertion.Predicate], error) {
-	own, err := v.newestDescription(name)
-	if err != nil || own != nil {
-		return own, err
-	}
-	prefix := lookup(aboutOtherName, []byte(name), zero)
-	if v.certainlyLacks(prefix) {
-		return nil, nil
-	}
-	var names []string
-	err = v.db.walkGroups(v.snapshot, prefix, seqLen, func(k, _ []byte) (bool, error) {
-		names = append(names, string(bytes.TrimSuffix(k[len(prefix):len(k)-seqLen], zero)))
-		return true, nil
-	})
-	if err != nil {
-		return nil, err
-	}
-	var newest *assertion.Recorded[*assertion.Predicate]
-	for _, of := range names {
-		p, err := v.newestDescription(of)
-		if err != nil {
-			return nil, err
-		}
-		if p != nil && p.Entry.Has(name) && (newest == nil || p.Commit.Compare(newest.Commit.Position) > 0) {
-			newest = p
-		}
-	}
-	return newest, nil
-}
-
-// newestDescription is the newest description of a name, nil if there is none or it was removed.
-func (v *View) newestDescription(name string) (*assertion.Recorded[*assertion.Predicate], error) {
+// WrittenDescription returns the newest description that was written under a name, whatever overlaps with it.
+// It is nil if there is none or it was removed.
+func (v *View) WrittenDescription(name string) (*assertion.Recorded[*assertion.Predicate], error) {
 	e, found, err := v.latest(lookup(aboutPredicate, []byte(name), zero))
 	if err != nil || !found {
 		return nil, err
@@ -78,15 +39,6 @@ func (b *Batch) keepRules(e assertion.Entry, record []byte) (assertion.Entry, []
 		return kept, record, err
 	}
 	return e, record, err
-}
-
-// FormerNames returns the names in the last description of a predicate before a position, if it has one.
-func (v *View) FormerNames(predicate string, before assertion.Position) (names []string, err error) {
-	err = walkBackwards(v, lookup(aboutPredicate, []byte(predicate), zero), &before, func(p assertion.Recorded[*assertion.Predicate]) (bool, error) {
-		names = p.Entry.Names()
-		return false, nil
-	})
-	return names, err
 }
 
 // Settlement returns what was decided on a question, nil if it is open.

@@ -59,13 +59,9 @@ func (b *Batch) lastSettlements(q *assertion.Settlement, scope string) ([]assert
 	if err != nil {
 		return nil, err
 	}
-	described, err := v.Predicate(q.Predicate)
+	predicates, err := v.NamesInConditions(q.Predicate)
 	if err != nil {
 		return nil, err
-	}
-	predicates := []string{q.Predicate}
-	if described != nil {
-		predicates = described.Entry.Names()
 	}
 	return v.LastSettlements(subjects, predicates, assertion.EndOfLog())
 }

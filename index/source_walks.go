@@ -29,8 +29,9 @@ func (v *View) EachDescription(visit func(*assertion.Predicate)) error {
 		return nil
 	}
 	return v.db.walkGroups(v.snapshot, prefix, seqLen, func(k, _ []byte) (bool, error) {
-		p, err := v.newestDescription(string(bytes.TrimSuffix(k[len(prefix):len(k)-seqLen], zero)))
-		if p != nil {
+		name := string(bytes.TrimSuffix(k[len(prefix):len(k)-seqLen], zero))
+		p, err := v.Predicate(name)
+		if p != nil && p.Entry.Name == name {
 			visit(p.Entry)
 		}
 		return true, err

@@ -128,10 +128,20 @@ func (w *write) warnOfAliases(index uint64, entries []assertion.Entry, results [
 	})
 }
 
-// warnOfPreferred says in the response to a description which of its preferred sources are not in use.
-func (w *write) warnOfPreferred(d *assertion.Predicate, answer *v1.AssertResponse) {
+// warnOfDescription says in the response to a description which of its preferred sources are not in use, and
+// which of its names other descriptions list too.
+func (w *write) warnOfDescription(d *assertion.Predicate, answer *v1.AssertResponse) {
 	w.readForHintsAt(answer.Index, func(r query.Reader) (err error) {
 		answer.Warnings, err = r.PreferWarnings(d)
+		if err != nil {
+			return err
+		}
+		if w.staged() { // so no view has it yet
+			return nil
+		}
+
+		overlaps, err := r.OverlapWarnings(d)
+		answer.Warnings = append(answer.Warnings, overlaps...)
 		return err
 	})
 }

@@ -159,7 +159,7 @@ func TestRemovingAnAliasTellsWhichOthersStillJoinItsNames(t *testing.T) {
 func TestADescriptionWarnsOfAPreferredSourceWithoutClaims(t *testing.T) {
 	w := newWatched(t)
 	w.must(errorOf(w.Put(t.Context(), ingest.Request{}, &assertion.Predicate{Name: "colour", Values: assertion.ValuesOne})))
-	w.called("write predicate")
+	w.called("write predicate", "read local 1")
 	answer, err := w.Put(t.Context(), ingest.Request{}, &assertion.Predicate{Name: "colour", Values: assertion.ValuesOne, Prefer: []string{"an atlas"}})
 	if err != nil || len(answer.Warnings) != 1 || answer.Warnings[0].Name != "an atlas" {
 		t.Errorf("%+v, %v", answer, err)

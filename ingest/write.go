@@ -163,8 +163,8 @@ func (w *write) put(entry assertion.Entry, along ...assertion.Entry) (*v1.Assert
 	} else if ok && !w.staged() {
 		w.warnOfAlias(alias, answer)
 	}
-	if d, ok := entry.(*assertion.Predicate); ok && len(d.Prefer) > 0 {
-		w.warnOfPreferred(d, answer)
+	if d, ok := entry.(*assertion.Predicate); ok && !d.Removed {
+		w.warnOfDescription(d, answer)
 	}
 	return answer, nil
 }

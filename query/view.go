@@ -221,6 +221,10 @@ type HashView interface {
 type QuestionView interface {
 	// Predicate returns the description of a predicate by any of its names, or nil.
 	Predicate(name string) (*assertion.Recorded[*assertion.Predicate], error)
+	// These tell of descriptions that overlap; package index documents them.
+	WrittenDescription(name string) (*assertion.Recorded[*assertion.Predicate], error)
+	DescriptionsListing(name string) ([]*assertion.Recorded[*assertion.Predicate], error)
+	NamesInConditions(predicate string) ([]string, error)
 	// Settlement returns the decision on a question, or nil. SettlementAt returns the one that was
 	// in force at a time.
 	Settlement(subject, predicate string) (*assertion.Recorded[*assertion.Settlement], error)

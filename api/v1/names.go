@@ -25,8 +25,8 @@ func (s Suggestion) String() string {
 // same name is in use with another spelling, or a similar name is. In the answer to the removal of
 // an alias, it says that the names are still joined.
 type NameWarning struct {
-	// Field is subject or predicate, prefer for a preferred source that is not known, or alias for an alias
-	// that affects several predicates, or both values and subjects.
+	// Field is subject or predicate, prefer for a preferred source that is not known, aliases for a name that
+	// several descriptions list, or alias for an alias that affects several predicates, or both values and subjects.
 	Field string `json:"field"`
 	// Name is the spelling in the claim.
 	Name string `json:"name"`

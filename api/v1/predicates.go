@@ -15,6 +15,9 @@ type PredicatesResponse struct {
 type Predicate struct {
 	Name        string               `json:"name" constraint:"name"`
 	Description *assertion.Predicate `json:"description,omitempty"`
+	// Written is the description that was written under this name, if an overlap with another one makes it differ
+	// from the one that applies.
+	Written *assertion.Predicate `json:"written,omitempty"`
 	// Authority is the id of the API key that stored the description, if it is recorded.
 	Authority string `json:"authority,omitempty"`
 	// Claims counts the claims that were looked at.

@@ -2,6 +2,7 @@ package console
 
 import (
 	"cmp"
+	"net/http"
 	"net/url"
 	"slices"
 	"strings"
@@ -71,6 +72,15 @@ func describePredicate(v *visit, form url.Values) error {
 func (v *visit) describe(d *assertion.Predicate) error {
 	slices.Sort(d.Aliases)
 	d.Aliases = slices.Compact(d.Aliases)
-	_, err := v.api.DescribePredicate(v.ctx, d)
-	return err
+	answer, err := v.api.DescribePredicate(v.ctx, d)
+	if err != nil {
+		return err
+	}
+
+	for _, warning := range answer.Warnings {
+		if warning.Field == "aliases" {
+			return &refusal{http.StatusConflict, "The description is stored, but " + warning.Message + "."}
+		}
+	}
+	return nil
 }

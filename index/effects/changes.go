@@ -15,7 +15,7 @@ type View interface {
 	Get(h assertion.Hash) (*assertion.Claim, error)
 	Derived(claim assertion.Hash, limit int) ([]*assertion.Claim, error)
 	EqualValues(predicates []string, value string) ([]string, []assertion.Recorded[*assertion.Alias], error)
-	FormerNames(predicate string, before assertion.Position) ([]string, error)
+	AffectedNames(p *assertion.Predicate, at assertion.Position) ([]string, error)
 	NamedStep(h assertion.Hash) (*assertion.ImportStep, error)
 	WalkWithdrawnOrRestored(step *assertion.ImportStep, visit func(*assertion.Claim)) error
 	WalkListed(step *assertion.ImportStep, visit func(*assertion.Claim)) error
@@ -108,8 +108,8 @@ func (c *Changes) Add(v View, e *assertion.Event) error {
 	case *assertion.Succession, *assertion.Revocation:
 		c.KeyChanges = append(c.KeyChanges, e.Commit.Position)
 	case *assertion.Predicate:
-		former, err := v.FormerNames(entry.Name, e.Commit.Position)
-		c.Predicates = append(append(c.Predicates, entry.Names()...), former...)
+		names, err := v.AffectedNames(entry, e.Commit.Position)
+		c.Predicates = append(c.Predicates, names...)
 		return err
 	case *assertion.Alias: // aliases for one predicate may lead on from either end, so those are followed too
 		names, _, err := v.EqualValues(nil, entry.Name)

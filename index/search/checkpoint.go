@@ -13,11 +13,14 @@ import (
 
 // formatVersion names the way documents are made, including how lens/measure reads
 // values. An index of another version is rebuilt.
-const formatVersion = 9
+const formatVersion = 10
 
-// oldestFormat is the first of the formats of release 0.5. They differ from formatVersion only in how
-// loose text is read, so such an index is kept unless a predicate has that option.
-const oldestFormat = 7
+// oldestFormat is the first of the formats of release 0.5. Such an index is kept unless descriptions of
+// predicates overlap, or it is older than looseTextFormat and a predicate has loose text.
+const (
+	oldestFormat    = 7
+	looseTextFormat = 9
+)
 
 // checkpoint says how far an index has come, and in which history.
 type checkpoint struct {
@@ -85,13 +88,26 @@ func (c *checkpoint) upgrade(view *index.View) error {
 	if c.Format == formatVersion {
 		return nil
 	}
-	loose := false
-	if err := view.EachDescription(func(p *assertion.Predicate) { loose = loose || p.LooseText }); err != nil {
+
+	var described []*assertion.Predicate
+	if err := view.EachDescription(func(p *assertion.Predicate) { described = append(described, p) }); err != nil {
 		return err
 	}
-	if loose {
-		return fmt.Errorf("%w: it was built by a version that reads loose text differently", errUnusable)
+	for _, p := range described {
+		if p.LooseText && c.Format < looseTextFormat {
+			return fmt.Errorf("%w: it was built by a version that reads loose text differently", errUnusable)
+		}
+		for _, name := range p.Names() {
+			listing, err := view.DescriptionsListing(name)
+			if err != nil {
+				return err
+			}
+			if len(listing) > 1 {
+				return fmt.Errorf("%w: it was built by a version that reads overlapping descriptions differently", errUnusable)
+			}
+		}
 	}
+
 	c.Format = formatVersion
 	return nil
 }

@@ -38,7 +38,8 @@ func history(seed uint64, length int) (entries []assertion.Entry) {
 		case 3:
 			entry = &assertion.Alias{Name: pick("s", 4), Canonical: pick("s1", 2), Removed: yes}
 		case 4:
-			entry = &assertion.Predicate{Name: pick("p", 2), Aliases: []string{fmt.Sprint("p", 2+random.IntN(3))},
+			names := random.Perm(5)
+			entry = &assertion.Predicate{Name: fmt.Sprint("p", names[0]), Aliases: []string{fmt.Sprint("p", names[1])},
 				Description: pick("about", 9), Type: assertion.TypeNumber, Values: assertion.ValuesOne, Removed: random.IntN(4) == 0}
 		case 5:
 			entry = &assertion.Decision{Claim: old.ContentHash(), Approved: yes, Reviewer: "r", Reason: "r"}
@@ -288,6 +289,19 @@ func TestAnOlderIndexIsKeptUnlessTextIsLoose(t *testing.T) {
 		view.Close()
 		if errors.Is(err, errUnusable) != loose || (at.Format == formatVersion) == loose {
 			t.Errorf("loose text %t: format %d, %v", loose, at.Format, err)
+		}
+	}
+}
+
+func TestAnOlderIndexIsKeptUnlessDescriptionsOverlap(t *testing.T) {
+	for alias, overlaps := range map[string]bool{"tint": false, "hue": true} {
+		view, err := newStore(t, &assertion.Predicate{Name: "hue", LooseText: true}, &assertion.Predicate{Name: "colour", Aliases: []string{alias}}).db.View()
+		check(t, err)
+		at := checkpoint{Format: looseTextFormat}
+		err = at.observe(view)
+		view.Close()
+		if errors.Is(err, errUnusable) != overlaps {
+			t.Errorf("with the alias %s: %v", alias, err)
 		}
 	}
 }

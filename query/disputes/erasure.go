@@ -87,9 +87,7 @@ func (e *erasedLinks) add(view query.View, erasure *assertion.Erasure) error {
 	}
 	for _, r := range erasure.Redactions {
 		e.addRecord(r.Position)
-		for _, predicate := range e.ledger.descriptions.All(r.Position) {
-			e.predicates[predicate] = true
-		}
+		e.addDescription(r.Position)
 		left, err := view.EntryAt(r.Position)
 		if err != nil {
 			return err
@@ -97,8 +95,24 @@ func (e *erasedLinks) add(view query.View, erasure *assertion.Erasure) error {
 		if left == nil || left.Kind() == assertion.KindTombstone {
 			e.flags |= usesUnlinked
 		}
+
+		if p, ok := left.(*assertion.Predicate); ok { // it may have brought the erased aliases to another predicate
+			owner, err := view.Predicate(p.Name)
+			if err != nil {
+				return err
+			}
+			if owner != nil {
+				e.addDescription(owner.Commit.Position)
+			}
+		}
 	}
 	return nil
+}
+
+func (e *erasedLinks) addDescription(at assertion.Position) {
+	for _, predicate := range e.ledger.descriptions.All(at) {
+		e.predicates[predicate] = true
+	}
 }
 
 func (e *erasedLinks) addClaim(at assertion.Position) {

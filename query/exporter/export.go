@@ -30,6 +30,7 @@ type View interface {
 	Derived(claim assertion.Hash, limit int) ([]*assertion.Claim, error)
 	APIKeys() ([]*assertion.APIKey, error)
 	Predicate(name string) (*assertion.Recorded[*assertion.Predicate], error)
+	WrittenDescription(name string) (*assertion.Recorded[*assertion.Predicate], error)
 	AliasPage(after *assertion.Alias, limit int) ([]assertion.Recorded[*assertion.Alias], error)
 	ValueAliasPage(predicate string, after *assertion.Alias, limit int) ([]assertion.Recorded[*assertion.Alias], error)
 	Labels() ([]assertion.Recorded[*assertion.Label], error)
@@ -292,14 +293,24 @@ func (x *exportRun) keepsEpoch(e *assertion.Event) (bool, error) {
 	return ok && (!x.narrowed() || x.epochs[epoch.Hash()]), nil
 }
 
-// keepsDescription keeps the description of a selected predicate that counts.
+// keepsDescription keeps the current descriptions of the selected predicates. That includes one whose name has
+// become an alias, because it may bring other names along.
 func (x *exportRun) keepsDescription(e *assertion.Event) (bool, error) {
 	p, ok := e.Entry.(*assertion.Predicate)
-	if !ok || x.narrowed() && !slices.ContainsFunc(p.Names(), func(name string) bool { return x.stated[name] }) {
+	if !ok {
 		return false, nil
 	}
-	stored, err := x.view.Predicate(p.Name)
-	return stored != nil && stored.Commit == e.Commit, err
+	stored, err := x.view.WrittenDescription(p.Name)
+	if stored == nil || stored.Commit != e.Commit {
+		return false, err
+	}
+
+	stated := func(name string) bool { return x.stated[name] }
+	if !x.narrowed() || slices.ContainsFunc(p.Names(), stated) {
+		return true, nil
+	}
+	owner, err := x.view.Predicate(p.Name)
+	return owner != nil && slices.ContainsFunc(owner.Entry.Names(), stated), err
 }
 
 // decisions writes every decision and reopening on a selected question. With Since, it writes the whole

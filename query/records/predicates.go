@@ -1,6 +1,8 @@
 package records
 
 import (
+	"slices"
+
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/paging"
@@ -66,6 +68,15 @@ func describedPredicate(r query.Reader, name string) (*v1.Predicate, error) {
 	if described != nil {
 		description, out.Description, out.Authority = described.Entry, described.Entry, described.Authority
 	}
+
+	written, err := r.View.WrittenDescription(name)
+	if err != nil {
+		return nil, err
+	}
+	if written != nil && (description == nil || !slices.Equal(written.Entry.Names(), description.Names())) {
+		out.Written = written.Entry
+	}
+
 	claims, more, err := sample(r, name)
 	if err != nil {
 		return nil, err

@@ -22,6 +22,8 @@ type periods struct {
 	// aliases are the other subjects whose claims count for a selected one.
 	aliases map[string]bool
 
+	// predicates are the names of the predicate whose stored claims have been read.
+	predicates []string
 	// done is the last second that needs no more posts.
 	done uint64
 	// seconds are the keys of claims, sorted.
@@ -57,6 +59,12 @@ func (p *periods) follows(subject string) bool { return p.selects(subject) || p.
 
 // load reads the stored claims.
 func (p *periods) load(ctx context.Context) error {
+	predicates, err := p.predicateNames(ctx, p.predicate)
+	if err != nil {
+		return err
+	}
+
+	p.predicates = predicates
 	p.aliases = map[string]bool{}
 	p.claims = map[uint64][]assertion.Hash{}
 	p.seconds = nil
@@ -96,8 +104,14 @@ func (p *periods) addEvent(ctx context.Context, e *v1.Event) error {
 		}
 	case e.Alias != nil:
 		return p.addAlias(ctx, e.Alias)
-	case e.Predicate != nil && len(e.Predicate.Aliases) > 0 && slices.Contains(e.Predicate.Names(), p.predicate):
-		return p.load(ctx)
+	case e.Predicate != nil: // even another predicate's description may give this one a name, or give one back
+		names, err := p.predicateNames(ctx, p.predicate)
+		if err != nil {
+			return err
+		}
+		if !slices.Equal(names, p.predicates) {
+			return p.load(ctx)
+		}
 	}
 	return nil
 }
@@ -126,12 +140,7 @@ func (p *periods) addAlias(ctx context.Context, alias *assertion.Alias) error {
 
 // addSubject adds the claims of a subject or a prefix. That includes those that do not count, since they may be restored.
 func (p *periods) addSubject(ctx context.Context, subject string) error {
-	predicates, err := p.predicateNames(ctx, p.predicate)
-	if err != nil {
-		return err
-	}
-
-	for _, predicate := range predicates {
+	for _, predicate := range p.predicates {
 		q := client.Query{Subject: subject, Predicate: predicate, NoAliases: true, Limit: v1.MaxLimit,
 			Lifecycles: assertion.Lifecycles(), IncludeSuperseded: true, IncludeRetracted: true}
 		for claim, err := range p.cluster.All(ctx, q) {

@@ -196,7 +196,12 @@ input.`,
 			}, func(w io.Writer, _ *json.RawMessage) {
 				sayDescribed(w, len(all)-unchanged, unchanged)
 				sayWarnings(w, warnings)
-			}, func(w io.Writer, _ *json.RawMessage) { shell.Row(w, "described", len(all)) })
+			}, func(w io.Writer, _ *json.RawMessage) {
+				shell.Row(w, "described", len(all))
+				if !a.ForPeople(cmd) {
+					sayWarnings(cmd.ErrOrStderr(), warnings)
+				}
+			})
 		},
 	}
 }

@@ -169,7 +169,7 @@ func (l *load) compare(ctx context.Context) (err error) {
 			r.Warnings = append(r.Warnings, fmt.Sprintf("source %s: %s", table.Name(s.Name), warning))
 		}
 	}
-	if err := cmp.Or(l.findLeftSources(ctx), l.findOtherRules(ctx), l.checkPreferred(ctx), l.checkRetracted(ctx)); err != nil {
+	if err := cmp.Or(l.findLeftSources(ctx), l.findOtherRules(ctx), l.checkOverlaps(ctx), l.checkPreferred(ctx), l.checkRetracted(ctx)); err != nil {
 		return err
 	}
 	r.Changed = r.Changed || l.options.Prune && len(l.owned) > 0

@@ -2,6 +2,7 @@ package job
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -122,7 +123,7 @@ func comparePredicates(ctx context.Context, node *client.Client, wanted []*asser
 		if err != nil {
 			return nil, fmt.Errorf("read the description of %s: %w", table.Name(p.Name), err)
 		}
-		stored := known.Description
+		stored := cmp.Or(known.Written, known.Description)
 		if stored != nil && stored.Name != p.Name { // that of a predicate which has this name as an alias
 			stored = nil
 		}

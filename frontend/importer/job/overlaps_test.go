@@ -1,0 +1,22 @@
+package job_test
+
+import (
+	"testing"
+
+	"github.com/stemedb/stemedb/assertion"
+)
+
+func TestAJobWarnsOfAnOverlapAndLoadsOnce(t *testing.T) {
+	const spec = "predicates: {colour: {aliases: hue}}"
+	s := newSite(t)
+	s.describe(assertion.Predicate{Name: "hue", Aliases: []string{"tint"}})
+	s.equal("the first warnings", s.load(spec).Warnings, []string{
+		`"hue" is a name of both the job's predicate "colour" and the stored predicate "hue"; after this load, only the job's description applies to it`})
+	s.loadAgain(spec)
+
+	s.describe(assertion.Predicate{Name: "shade", Aliases: []string{"hue"}})
+	s.loadAgain(spec)
+	s.equal("the later warnings", s.dryRun(spec).Warnings, []string{
+		`"hue" is a name of both the job's predicate "colour" and the stored predicate "shade"; it stays with the latter, which was described last`})
+	s.equal("removals of an overridden description", len(s.dryRun("predicates: {hue: {removed: true}}").Predicates), 1)
+}

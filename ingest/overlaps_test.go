@@ -1,0 +1,63 @@
+package ingest_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/ingest"
+	"github.com/stemedb/stemedb/internal/cluster"
+)
+
+func alsoCalled(name string, aliases ...string) *assertion.Predicate {
+	return &assertion.Predicate{Name: name, Aliases: aliases, Values: assertion.ValuesOne}
+}
+
+func TestTheWriterOfAnOverlapIsWarned(t *testing.T) {
+	f := newFixture(t)
+	for i, step := range []struct {
+		written *assertion.Predicate
+		want    string
+	}{
+		{alsoCalled("hue", "tint"), ""},
+		{alsoCalled("colour", "hue"), `belongs to "colour", which was described last; its own description and standing rules no longer apply`},
+		{alsoCalled("hue", "tint"), `belongs to "colour"`},
+		{alsoCalled("hue"), `description of "colour", and belongs to "hue"`},
+		{alsoCalled("colour"), ""},
+	} {
+		answer, err := f.Put(t.Context(), ingest.Request{}, step.written)
+		f.must(err)
+		got := ""
+		for _, warning := range answer.Warnings {
+			got += warning.Message
+		}
+		if !strings.Contains(got, step.want) || step.want == "" && got != "" {
+			t.Errorf("step %d warns %q, want %q", i, got, step.want)
+		}
+	}
+}
+
+// The name hue has left the predicate colour, with its decision. The log of format 7 does not see it that way.
+func TestConditionsOnOverlappingNamesFollowTheFormat(t *testing.T) {
+	onHue := settles("Alder", "red")
+	onHue.Predicate = "hue"
+	f := newFixture(t).holds(alsoCalled("colour", "hue"), alsoCalled("hue"), onHue)
+	settle := func(subject string) error {
+		_, err := f.Put(t.Context(), ingest.Request{}, settles(subject, "green").If(0))
+		return err
+	}
+
+	logged, err := f.Log.Write(t.Context(), cluster.Caller{}, settles("Alder", "green").If(0))
+	f.must(err)
+	if got := logged.Results[0].Outcome; got != cluster.Outdated {
+		t.Errorf("an entry of format 7 is applied as %s", got)
+	}
+	if got := refusal(settle("Alder")); got != v1.CodeFormatTooLow+" predicate" {
+		t.Errorf("a request in format 7 gives %q", got)
+	}
+	f.must(settle("Birch"))
+
+	f.RaiseFormat(t, 8)
+	f.must(settle("Alder"))
+}

@@ -1,0 +1,92 @@
+package query
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/fault"
+)
+
+// OverlapWarnings has a warning for each name of a stored description that another description lists too.
+func (r Reader) OverlapWarnings(d *assertion.Predicate) ([]v1.NameWarning, error) {
+	var warnings []v1.NameWarning
+	for _, name := range d.Names() {
+		listing, err := r.View.DescriptionsListing(name)
+		if err != nil {
+			return nil, err
+		}
+		if len(listing) < 2 {
+			continue
+		}
+		names, _, err := r.PredicateNames(name)
+		if err != nil {
+			return nil, err
+		}
+
+		w := v1.NameWarning{Field: "aliases", Name: name}
+		remedy := "take it out of the aliases where it does not belong"
+		for _, each := range listing {
+			other := each.Entry
+			if other.Name != d.Name && len(w.Existing) < maxWarnedSpellings {
+				w.Existing = append(w.Existing, other.Name)
+			}
+			if other.Name == name && name != names[0] {
+				remedy = overriddenRemedy(other, names)
+			}
+		}
+		w.Message = fmt.Sprintf("%.80q is also a name in the description of %s, and belongs to %.80q, which was described last; %s",
+			name, QuoteAll(w.Existing), names[0], remedy)
+		warnings = append(warnings, w)
+	}
+	return warnings, nil
+}
+
+// overriddenRemedy says what has become of a description whose name is now among those of another predicate.
+func overriddenRemedy(d *assertion.Predicate, names []string) string {
+	text := "its own description and standing rules no longer apply"
+	left := slices.DeleteFunc(slices.Clone(d.Aliases), func(alias string) bool { return slices.Contains(names, alias) })
+	if len(left) > 0 {
+		text += ", and it is no longer joined with " + QuoteAll(left)
+	}
+	return text + ", so remove either that description or the alias"
+}
+
+// CheckCondition refuses a conditional decision on a question for which the log would find other decisions than
+// reads do. The condition could then never hold, or withdraw another predicate's decision. That happens only with
+// overlapping descriptions, until the command format is raised.
+func (r Reader) CheckCondition(subject, predicate string) error {
+	inLog, err := r.View.NamesInConditions(predicate)
+	if err != nil {
+		return err
+	}
+	inReads, _, err := r.PredicateNames(predicate)
+	if err != nil {
+		return err
+	}
+	if slices.Equal(inLog, inReads) {
+		return nil
+	}
+
+	subjects, err := SubjectField.Joined(r, subject)
+	if err != nil {
+		return err
+	}
+	checked, err := r.View.LastSettlements(subjects, inLog, assertion.EndOfLog())
+	if err != nil {
+		return err
+	}
+	shown, err := r.View.LastSettlements(subjects, inReads, assertion.EndOfLog())
+	if err != nil {
+		return err
+	}
+	if reflect.DeepEqual(checked, shown) {
+		return nil
+	}
+
+	return &fault.Error{Code: v1.CodeFormatTooLow, Field: "predicate",
+		Detail: fmt.Sprintf("several descriptions list a name of %.80q, and the question was decided under such a name", predicate),
+		Fix:    "list each name in only one description, or run `stemectl cluster raise-format`"}
+}
