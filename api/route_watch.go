@@ -124,6 +124,8 @@ type watch struct {
 	unchecked bool
 	// id is the position up to which every event is queued or sent. After may be further, if a read has failed.
 	id string
+	// examined is the log index of the state whose events were read last. During a publication, After stays behind it.
+	examined uint64
 	// lastSent is when the client last got anything.
 	lastSent time.Time
 	buf      bytes.Buffer
@@ -276,7 +278,7 @@ func (w *watch) run() error {
 		if more {
 			continue
 		}
-		if _, err := w.wait(w.After.Index + 1); err != nil {
+		if _, err := w.wait(max(w.After.Index, w.examined) + 1); err != nil {
 			return err
 		}
 	}
@@ -334,6 +336,7 @@ func (w *watch) withReader(throttle *heavyread.Read, read func(query.Reader) err
 // page queues the next events. Its results are those of changes.WatchEvents.
 func (w *watch) page() (more, touched bool, err error) {
 	err = w.withReader(nil, func(r query.Reader) (err error) {
+		w.examined = r.Index()
 		more, touched, err = changes.WatchEvents(r, &w.Watch, func(event v1.Event) (full bool, err error) {
 			err = w.send(v1.WatchEvent, event.Position, event)
 			return w.buf.Len() >= paging.MaxBytes, err // as JSON, events may be several times their stored size

@@ -1,15 +1,20 @@
 package api_test
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/tests/testkit/indextest"
 )
 
 // answer reads the next event, which must be an answer, with its id.
@@ -181,4 +186,34 @@ func TestAFilteredWatchOfAllEvents(t *testing.T) {
 			t.Errorf("got %s, want the %s with its question", data, kind)
 		}
 	}
+}
+
+// If the watch spins, synctest.Wait never returns.
+func TestAWatchSleepsDuringAPublication(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newFixture(t)
+		stage := assertion.Hash{1}
+		entries := append(indextest.Staged(stage, valued("a", 1), valued("b", 2), valued("c", 3)), indextest.Publishing(stage))
+		if _, err := f.store.Log.Write(t.Context(), cluster.Caller{}, entries...); err != nil {
+			t.Fatal(err)
+		}
+		if work, err := f.store.Slice(1); err != nil || work.Stages == 0 {
+			t.Fatalf("the publication is not under way: %v", err)
+		}
+
+		ctx, cancel := context.WithCancel(t.Context())
+		sent := httptest.NewRecorder()
+		go f.server.ServeHTTP(sent, httptest.NewRequestWithContext(ctx, http.MethodGet, "http://localhost/v1/watch?after=0", nil))
+		synctest.Wait()
+		if _, err := f.store.Write(t.Context(), cluster.Caller{}, indextest.Publishing(stage)); err != nil { // which finishes it
+			t.Error(err)
+		}
+		synctest.Wait()
+		cancel()
+		synctest.Wait()
+
+		if got := strings.Count(sent.Body.String(), "event: "+v1.WatchEvent); got != 3 {
+			t.Errorf("%d events, want 3: %s", got, sent.Body)
+		}
+	})
 }
