@@ -64,7 +64,7 @@ func (s *Server) SignInPerson(ctx context.Context, person auth.Person) (token st
 		}
 	}
 	var mark uint64
-	err = s.withView(ctx, cluster.Consistency{Level: cluster.Local}, func(v View) (err error) {
+	err = s.viewingAccess(ctx, func(v View) (err error) {
 		mark, err = v.SignedOutThrough(auth.Everywhere(person.Address))
 		return err
 	})

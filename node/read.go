@@ -88,14 +88,16 @@ func (r *reader) Read(ctx context.Context, c cluster.Consistency) (*index.View, 
 }
 
 // ReadAccess is a Local read that also works below the floor. It is only for finding out who may
-// make a request, because requests about the cluster need an API key there too.
+// make a request, because requests about the cluster need an API key there too. It never waits for the log,
+// not even for an erasure that this node lacks: no content is shown from the view, and all requests queue behind it.
 func (r *reader) ReadAccess(ctx context.Context) (*index.View, error) {
 	if err := r.consensus.checkServing(); err != nil {
 		return nil, err
 	}
-	ctx, cancel := timing.Timeout(ctx, r.cfg.ReadTimeout)
-	defer cancel()
-	return r.readAt(ctx, cluster.Consistency{Level: cluster.Local})
+	if err := r.replayer.recovering(); err != nil {
+		return nil, err
+	}
+	return r.viewAt(ctx, 0)
 }
 
 // readAt is Read in its time and span.

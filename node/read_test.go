@@ -10,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/tests/testkit/sim"
+	"github.com/stemedb/stemedb/tests/testkit/wait"
 )
 
 // What was known at a time does not change when more becomes known, also in a
@@ -57,4 +58,23 @@ func counted(t *testing.T, view *index.View) (n int) {
 		t.Fatal(err)
 	}
 	return n
+}
+
+func TestOnlyContentWaitsForAnErasureThatTheNodeLacks(t *testing.T) {
+	sim.Run(t, func(t *testing.T) {
+		n := startCluster(t, 1, nil).leader()
+		wait.For(t, "the node has caught up", n.replayer.hasCaughtUp)
+		n.replayer.heardErasure.Store(1_000_000)
+		ctx, cancel := context.WithCancel(t.Context())
+		cancel() // so whatever waits fails
+
+		if _, err := n.Read(ctx, cluster.Consistency{Level: cluster.Local}); !errors.Is(err, cluster.ErrMinIndex) {
+			t.Errorf("a local read: %v", err)
+		}
+		view, err := n.ReadAccess(ctx)
+		if err != nil {
+			t.Fatal(err)
+		}
+		view.Close()
+	})
 }
