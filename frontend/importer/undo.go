@@ -65,6 +65,8 @@ type Undone struct {
 	// Unsure says that the cluster has no notes of which claims the import sent, as with a client of
 	// version 0.3. If the import was interrupted, its steps may then lack the last ones.
 	Unsure bool `json:"-"`
+	// Begun comes with an error, and says that the undo may take effect all the same.
+	Begun bool `json:"-"`
 }
 
 // Undo removes what an import added, and restores what it withdrew or changed. It signs with the import's
@@ -122,14 +124,14 @@ func undo(ctx context.Context, node *client.Client, id assertion.Hash, keys sign
 	out.Unsure = !u.noted
 	t := newTransaction(node, keys)
 	undos, err := u.sign(ctx, t, &out)
-	if err == nil {
-		err = sendSteps(ctx, keys, node, u.unrecorded, asAdmin)
-	}
-	if err == nil {
-		err = u.send(ctx, t, undos, &out)
-	}
 	if err != nil {
 		return Undone{}, err
+	}
+	if err := sendSteps(ctx, keys, node, u.unrecorded, asAdmin); err != nil {
+		return Undone{}, err
+	}
+	if err := u.send(ctx, t, undos, &out); err != nil {
+		return Undone{Begun: true}, err
 	}
 	return out, nil
 }

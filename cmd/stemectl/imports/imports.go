@@ -21,6 +21,7 @@ import (
 	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/frontend/rowlabel"
 	"github.com/stemedb/stemedb/internal/bookkeeping"
+	"github.com/stemedb/stemedb/internal/cli"
 )
 
 func ImportsCommand(a *shell.App) *cobra.Command {
@@ -118,6 +119,9 @@ source, it is the newest such import that is not undone yet.`,
 				if errors.Is(err, importer.ErrNotUndone) {
 					err = shell.Usage(err)
 				}
+				if undone.Begun && !read.IsImportID(args[0]) {
+					err = retryByID(a, cmd, made, err)
+				}
 				return &undone, err
 			}, func(w io.Writer, got *importer.Undone) { printUndone(w, made, got) })
 			if err == nil && ofJob != nil {
@@ -130,6 +134,18 @@ source, it is the newest such import that is not undone yet.`,
 	cmd.Flags().StringVar(&keyring, "keyring", shell.DefaultKeyring(), keyringUsage)
 	cmd.Flags().BoolVar(&asAdmin, "as-admin", false, "undo the import of another signing key; needs an admin API key if authentication is on")
 	return cmd
+}
+
+// retryByID is the error of an undo that has begun, and whose argument may therefore mean an older import by now.
+func retryByID(a *shell.App, cmd *cobra.Command, made *v1.Import, cause error) error {
+	switch shell.ExitCode(cause) {
+	case shell.ExitUnavailable, shell.ExitError:
+		// The cause is not wrapped, because its exit code may invite a retry.
+		return fmt.Errorf("%s\nthe undo may have taken effect, and the same command could then undo another import; to finish this one, run:\n  stemectl source imports undo %s%s%s",
+			cause.Error(), made.ID.Short(), cli.FlagsAsGiven(cmd.Flags(), "keyring", "as-admin"), a.Where())
+	default:
+		return cause
+	}
 }
 
 func printUndone(w io.Writer, made *v1.Import, got *importer.Undone) {

@@ -18,8 +18,7 @@ import (
 // FindImport returns the import that the first digits of an id name. The word last, a file or a source names the
 // newest such import that counts.
 func FindImport(ctx context.Context, c *client.Client, name string) (*v1.Import, error) {
-	isHex := strings.Trim(strings.ToLower(name), "0123456789abcdef") == ""
-	if isHex && len(name) >= importer.MinIDDigits {
+	if IsImportID(name) {
 		return importer.Find(ctx, c, name)
 	}
 	var found *v1.Import
@@ -33,13 +32,18 @@ func FindImport(ctx context.Context, c *client.Client, name string) (*v1.Import,
 	switch {
 	case err != nil || found != nil:
 		return found, err
-	case isHex:
+	case isHex(name):
 		return nil, shell.Usage(fmt.Errorf("%q: give at least %d digits of an id that stemectl source imports lists", name, importer.MinIDDigits))
 	case isLast(name):
 		return nil, errors.Join(importer.ErrNoImport, errors.New("no import is left that counts; stemectl source imports lists them all"))
 	}
 	return nil, fmt.Errorf("%w: %.80q is not the file or the source of one that counts; stemectl source imports lists them all", importer.ErrNoImport, name)
 }
+
+// IsImportID reports whether FindImport takes a name for an id, which always means the same import.
+func IsImportID(name string) bool { return isHex(name) && len(name) >= importer.MinIDDigits }
+
+func isHex(name string) bool { return strings.Trim(strings.ToLower(name), "0123456789abcdef") == "" }
 
 func isLast(name string) bool { return name == "last" || name == "latest" }
 

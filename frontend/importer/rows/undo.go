@@ -27,6 +27,7 @@ func Undo(ctx context.Context, node *client.Client, id assertion.Hash, keys *cli
 		err = repair(ctx, node)
 	}
 	if err != nil {
+		undone.Begun = true
 		return undone, fmt.Errorf("the import is undone, but rows may not fit the answers on pairs until you undo it again with stemectl: %w", err)
 	}
 	return undone, nil
