@@ -36,6 +36,9 @@ func (w *Writer) Erase(ctx context.Context, req Request, what v1.EraseRequest) (
 	found := x.planner.Summary
 	answer := &v1.EraseResponse{DryRun: x.request.DryRun, Claims: found.Claims, Mentions: found.Mentions, Passages: found.Passages, Entries: found.Entries,
 		Subjects: found.Subjects, Affected: found.Affected, Kept: found.Kept, Index: x.index}
+	if found.Claims+len(found.Entries) == 0 { // a later round may have found something
+		answer.Earlier = x.earlier
+	}
 	addKeptRows(answer, x.rows)
 	if x.parts > 0 {
 		answer.ID = x.id
@@ -53,6 +56,7 @@ type erasureRun struct {
 	planner *erasure.Planner
 	parts   uint32 // written so far
 	index   uint64
+	earlier *v1.Erasure
 	// rows lose their labels, and stay.
 	rows []v1.LabelledRow
 }
@@ -93,6 +97,10 @@ func (x *erasureRun) validate() error {
 
 func (x *erasureRun) run(ctx context.Context) error {
 	plan, err := x.plan(ctx)
+	if err != nil {
+		return err
+	}
+	x.earlier, err = x.findEarlier(ctx, plan)
 	if err != nil {
 		return err
 	}

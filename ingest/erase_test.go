@@ -126,3 +126,31 @@ func TestAnInterruptedErasureSaysThatItMayBeIncomplete(t *testing.T) {
 		}
 	}
 }
+
+func TestARetriedErasureNamesTheFirst(t *testing.T) {
+	f := erasable(t)
+	erase := func(request v1.EraseRequest) *v1.EraseResponse {
+		answer, err := f.Erase(t.Context(), ingest.Request{}, request)
+		f.must(err)
+		return answer
+	}
+	requests := []v1.EraseRequest{erases("Jane Doe"), erases("legal/*"), {Subjects: []string{"a"}, Prefix: "ops:", Reason: "ticket 7"},
+		{Hashes: []assertion.Hash{says("ann", "Janet", "red").ContentHash()}, Reason: "ticket 7"}}
+	var ids []string
+	for _, request := range requests {
+		ids = append(ids, erase(request).ID)
+	}
+
+	for range 2 {
+		for i, request := range requests {
+			if got := erase(request).Earlier; got == nil || got.ID != ids[i] || got.Claims != 1 {
+				t.Errorf("%+v repeats %+v, want %s", request, got, ids[i])
+			}
+		}
+		for _, request := range []v1.EraseRequest{erases("Jane Do"), erases("sales/*"), {Subjects: []string{"Jane Doe"}, Reason: "ticket 8"}} {
+			if got := erase(request).Earlier; got != nil {
+				t.Errorf("%+v repeats %+v", request, got)
+			}
+		}
+	}
+}

@@ -47,3 +47,14 @@ func TestAnUndoInvitesOnlyARetryThatIsSafe(t *testing.T) {
 	id := n.run(rootSecret, "imports --source first", shell.ExitOK, `[0-9a-f]{12}`)
 	n.losing("POST /v1/imports/").run(rootSecret, "imports undo "+id, shell.ExitUnavailable, "500")
 }
+
+func TestARetriedErasureSaysWhatTheFirstHasErased(t *testing.T) {
+	n := startGuardedNode(t)
+	n.run(rootSecret, n.importing("staff", "Ines,away\nOmar,here"), shell.ExitOK, ".")
+	hash := n.run(rootSecret, "query --subject Omar", shell.ExitOK, `[0-9a-f]{12}`)
+	for _, what := range []string{"--subject Ines", hash} {
+		line := "erase --yes --reason ticket " + what
+		n.run(rootSecret, line, shell.ExitOK, `claims +1\n`)
+		n.run(rootSecret, line, shell.ExitOK, `(?s)has erased 1 claim already.*claims +1, erased earlier`)
+	}
+}

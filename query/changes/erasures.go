@@ -12,7 +12,12 @@ import (
 // Erasures lists who erased how much, when and why, oldest first.
 func Erasures(r query.Reader, _ struct{}) (*v1.ErasuresResponse, error) {
 	parts, err := r.View.Erasures()
-	out := &v1.ErasuresResponse{Erasures: []v1.Erasure{}, Index: r.Index()}
+	return &v1.ErasuresResponse{Erasures: SumErasures(parts), Index: r.Index()}, err
+}
+
+// SumErasures adds up the parts of each erasure.
+func SumErasures(parts []assertion.Recorded[*assertion.Erasure]) []v1.Erasure {
+	erasures := []v1.Erasure{}
 	indexes := map[string]int{}
 	for _, part := range parts {
 		if part.Entry.Copied() || len(part.Entry.Lifts) > 0 {
@@ -20,15 +25,15 @@ func Erasures(r query.Reader, _ struct{}) (*v1.ErasuresResponse, error) {
 		}
 		id := part.Entry.ID
 		if _, listed := indexes[id]; !listed {
-			indexes[id] = len(out.Erasures)
-			out.Erasures = append(out.Erasures, v1.Erasure{ID: id, Reason: part.Entry.Reason, By: part.Authority})
+			indexes[id] = len(erasures)
+			erasures = append(erasures, v1.Erasure{ID: id, Reason: part.Entry.Reason, By: part.Authority})
 		}
-		e := &out.Erasures[indexes[id]]
+		e := &erasures[indexes[id]]
 		e.Claims += len(erasedClaims(part.Entry))
 		e.Entries += len(part.Entry.Redactions)
 		e.Commit = v1.FromCommit(part.Commit)
 	}
-	return out, err
+	return erasures
 }
 
 // erasedClaims leaves out the traces of messages, which an erasure bars although they are no claims.

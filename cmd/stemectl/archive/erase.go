@@ -149,7 +149,7 @@ func (f *eraseFlags) erase(a *shell.App, cmd *cobra.Command, hashes []string) er
 			return nil, err
 		}
 		erased, err := c.Erase(ctx, f.request)
-		f.files.recorded = err == nil && erased.ID != ""
+		f.files.recorded = err == nil && (erased.ID != "" || erased.Earlier != nil && !f.texts.wanted)
 		return erased, err
 	}, f.say, details)
 }
@@ -170,9 +170,13 @@ func (f *eraseFlags) confirm(cmd *cobra.Command, c *client.Client, show func(io.
 }
 
 func (f *eraseFlags) print(w io.Writer, e *v1.EraseResponse) {
+	if e.Earlier != nil {
+		shell.Row(w, erasedEarlier(e.Earlier))
+	}
 	switch {
 	case e.Claims == 0 && f.texts.wanted:
 		shell.Row(w, "No text was stored that long ago.")
+	case e.Earlier != nil:
 	case e.Claims == 0 && len(e.Entries) == 0:
 		shell.Row(w, "No stored record matches: it is erased already, or spelled differently.")
 	case e.DryRun:
@@ -191,6 +195,8 @@ func (f *eraseFlags) printCounts(w io.Writer, e *v1.EraseResponse) {
 	case f.texts.wanted:
 		shell.Row(w, "passages", e.Passages)
 		shell.Row(w, "extracted claims", e.Claims-e.Passages)
+	case e.Earlier != nil:
+		shell.Row(w, "claims", fmt.Sprintf("%d, erased earlier", e.Earlier.Claims))
 	case e.Mentions > 0:
 		shell.Row(w, "claims", fmt.Sprintf("%d, including %d on other subjects", e.Claims, e.Mentions))
 	default:

@@ -18,6 +18,8 @@ import (
 // say tells a person what was erased, or would be, and what stays.
 func (f *eraseFlags) say(w io.Writer, e *v1.EraseResponse) {
 	switch {
+	case e.Earlier != nil:
+		shell.Say(w, "%s", erasedEarlier(e.Earlier))
 	case e.Claims == 0 && f.texts.wanted:
 		shell.Say(w, "Nothing to erase: no text was stored that long ago.")
 	case e.Claims == 0 && len(e.Entries) == 0:
@@ -39,6 +41,15 @@ func (f *eraseFlags) say(w io.Writer, e *v1.EraseResponse) {
 		shell.Say(w, samePersonHint)
 	}
 	f.printRows(w, e)
+}
+
+// erasedEarlier says why a repeated erasure finds nothing.
+func erasedEarlier(e *v1.Erasure) string {
+	removed := table.Count(e.Claims, "claim")
+	if e.Claims == 0 {
+		removed = table.Count(e.Entries, "record")
+	}
+	return fmt.Sprintf("Nothing is left to erase: the erasure %s of %s, with the same reason, has erased %s already.", e.ID, shell.Moment(e.CommittedAt), removed)
 }
 
 // namesInASentence is how many names a sentence takes. More are listed below it.
