@@ -314,7 +314,7 @@ func findExistingCluster(ctx context.Context, cfg *Config) (string, error) {
 	}
 	there := ""
 	for _, join := range cfg.Join {
-		for _, address := range resolve(ctx, cfg.Network, join) {
+		for _, address := range resolve(ctx, t.Client(), join) {
 			if address == t.Addr() || there != "" {
 				continue
 			}

@@ -15,7 +15,6 @@ import (
 
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/internal/network"
 	"github.com/stemedb/stemedb/sync/gossip"
 	"github.com/stemedb/stemedb/transport"
 )
@@ -86,6 +85,7 @@ type discovery struct {
 // gossip connected, and brings this node into the raft configuration, by
 // joining or, once, by bootstrapping.
 func (d *discovery) discover() {
+	d.awaitResolver()
 	complaints := map[string]string{}
 	for {
 		var unheard error
@@ -126,6 +126,16 @@ func (d *discovery) discover() {
 			return
 		}
 	}
+}
+
+// awaitResolver looks up the names of the other nodes, however long that takes. With a slow resolver, the
+// first round of greetings would otherwise take them all to be down.
+func (d *discovery) awaitResolver() {
+	var wg sync.WaitGroup
+	for _, address := range d.candidates(d.cfg.Join) {
+		wg.Go(func() { resolve(d.ctx, d.client, address) })
+	}
+	wg.Wait()
 }
 
 // logOnce logs a trouble once, until it changes.
@@ -171,7 +181,9 @@ func (d *discovery) joinAddresses() (entries [][]string) {
 		return nil
 	}
 	for _, join := range d.cfg.Join {
-		entries = append(entries, resolve(d.ctx, d.cfg.Network, join))
+		ctx, cancel := context.WithTimeout(d.ctx, helloTimeout) // a slower answer counts in the next round
+		entries = append(entries, resolve(ctx, d.client, join))
+		cancel()
 	}
 	return entries
 }
@@ -204,7 +216,7 @@ func unanswered(entries [][]string, complaints map[string]string) (missing []str
 
 // resolve turns a join entry into addresses: a name stands for every address
 // that it resolves to, so that one DNS name can stand for the whole cluster.
-func resolve(ctx context.Context, on network.Network, join string) []string {
+func resolve(ctx context.Context, client *transport.Client, join string) []string {
 	host, port, err := net.SplitHostPort(join)
 	if err != nil {
 		host = strings.Trim(join, "[]")
@@ -213,9 +225,7 @@ func resolve(ctx context.Context, on network.Network, join string) []string {
 	if net.ParseIP(host) != nil {
 		return []string{net.JoinHostPort(host, port)}
 	}
-	ctx, cancel := context.WithTimeout(ctx, helloTimeout)
-	defer cancel()
-	ips, err := on.LookUp(ctx, host)
+	ips, err := client.LookUp(ctx, host)
 	if err != nil || len(ips) < 2 {
 		// One address or none: keep the name, so that later dials resolve anew.
 		return []string{net.JoinHostPort(host, port)}

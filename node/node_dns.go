@@ -12,7 +12,7 @@ import (
 	"github.com/stemedb/stemedb/internal/timing"
 )
 
-// namePatience is how long a node waits for the names that it is to listen and be reached at. DNS
+// namePatience is how long a node keeps asking for a name that it is to listen and be reached at. DNS
 // may learn of a machine, or of its new address, only after it has started.
 const namePatience = time.Minute
 
@@ -26,8 +26,6 @@ type boundName struct {
 // awaitNames waits until the node's own names can be looked up, and until those at which it listens
 // lead to this machine. It puts their addresses into ClusterAddr and GossipAddr.
 func (c *Config) awaitNames(ctx context.Context) (bound []boundName, err error) {
-	ctx, cancel := context.WithTimeout(ctx, namePatience)
-	defer cancel()
 	for _, setting := range []*string{&c.ClusterAddr, &c.GossipAddr} {
 		host, port, _ := net.SplitHostPort(*setting) // Validate has looked at it
 		name := ownname.New(host, c.Network)
@@ -49,6 +47,8 @@ func (c *Config) awaitNames(ctx context.Context) (bound []boundName, err error) 
 
 // awaitName waits until a name has an address, which must be one of this machine if local is set.
 func awaitName(ctx context.Context, name *ownname.Name, local bool, log *slog.Logger) (netip.Addr, error) {
+	retrying, cancel := context.WithTimeout(ctx, namePatience) // which cuts no lookup short
+	defer cancel()
 	for first := true; ; first = false {
 		address, err := name.Resolve(ctx)
 		if err == nil && local && !name.Local() {
@@ -63,7 +63,7 @@ func awaitName(ctx context.Context, name *ownname.Name, local bool, log *slog.Lo
 		case first:
 			log.Warn("this node's own name cannot be looked up yet: trying again", "host", name.Host(), "patience", namePatience.String(), "error", err)
 		}
-		if timing.Sleep(ctx, ownname.Interval) != nil {
+		if timing.Sleep(retrying, ownname.Interval) != nil {
 			return address, fmt.Errorf("this node's own name %q cannot be looked up: %w: correct the name, or what DNS or /etc/hosts says of it", name.Host(), err)
 		}
 	}

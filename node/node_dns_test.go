@@ -12,6 +12,7 @@ import (
 
 	"github.com/stemedb/stemedb/internal/network"
 	"github.com/stemedb/stemedb/internal/ownname"
+	"github.com/stemedb/stemedb/internal/timing"
 )
 
 // scriptedNames is a network of which only the names and the machine's addresses are used.
@@ -90,6 +91,20 @@ func TestANodeListensWhereItsNameLeads(t *testing.T) {
 		moved := bound[0].awaitMove(t.Context())
 		if stage() != 3 || moved == nil || !strings.Contains(moved.Error(), "now leads to 192.0.2.3") {
 			t.Errorf("in stage %d the node starts over because %v", stage(), moved)
+		}
+	})
+}
+
+func TestANodeWaitsAsLongAsItsResolverNeeds(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		cfg := DefaultConfig()
+		cfg.AdvertiseHost = "db1.internal"
+		cfg.Logger = slog.New(slog.DiscardHandler)
+		cfg.Network = scriptedNames{has: netip.Addr.IsLoopback, lookUp: func(ctx context.Context, _ string) ([]string, error) {
+			return []string{"127.0.0.1"}, timing.Sleep(ctx, 2*namePatience)
+		}}
+		if _, err := cfg.awaitNames(t.Context()); err != nil {
+			t.Error(err)
 		}
 	})
 }

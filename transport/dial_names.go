@@ -1,7 +1,9 @@
 package transport
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"net"
 	"net/netip"
 	"slices"
@@ -9,89 +11,113 @@ import (
 	"time"
 )
 
-// lookUpPatience is how long a dial waits for the resolver if it knows the name's last address. It leaves most of
-// an election timeout for the vote.
-const lookUpPatience = 100 * time.Millisecond
+const (
+	// lookUpPatience is how long a caller waits for the resolver if the name has a last address. It leaves most of
+	// an election timeout for the vote.
+	lookUpPatience = 100 * time.Millisecond
+	// minDialShare is the least part of dialTimeout that each address of a name gets.
+	minDialShare = time.Second
+)
 
-// lastAddresses remembers at which IP address each name:port was last reached, so that a cluster outlasts its
-// resolver.
+// lastAddresses remembers where names have led, so that a cluster outlasts a resolver that is slow or down.
 type lastAddresses struct {
-	mu sync.Mutex
-	of map[string]lastAddress
+	mu      sync.Mutex
+	answers map[string]resolverAnswer // by name
+	// reached has the IP address at which each name:port was last reached.
+	reached sync.Map
 }
 
-type lastAddress struct {
-	reached netip.AddrPort
-	// others says that the resolver's latest answer had another address. It is false once the resolver has failed.
-	others bool
+// resolverAnswer has the addresses of a name's last successful lookup, and the error of its latest one.
+type resolverAnswer struct {
+	found []string
+	err   error
 }
 
-func (l *lastAddresses) get(addr string) (lastAddress, bool) {
+func (l *lastAddresses) answer(host string) resolverAnswer {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	last, known := l.of[addr]
-	return last, known
+	return l.answers[host]
 }
 
-func (l *lastAddresses) set(addr string, reached netip.AddrPort) {
+func (l *lastAddresses) noteAnswer(host string, found []string, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.of == nil {
-		l.of = map[string]lastAddress{}
+	if l.answers == nil {
+		l.answers = map[string]resolverAnswer{}
 	}
-	l.of[addr] = lastAddress{reached: reached}
-}
-
-func (l *lastAddresses) forget(addr string) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	delete(l.of, addr)
-}
-
-// noteAnswer takes what the resolver has found for a name, which is nothing if it has failed.
-func (l *lastAddresses) noteAnswer(addr string, found []string) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	last, known := l.of[addr]
-	if !known {
-		return
+	if err != nil {
+		found = l.answers[host].found
 	}
-	last.others = slices.ContainsFunc(found, func(ip string) bool { return ip != last.reached.Addr().String() })
-	l.of[addr] = last
+	l.answers[host] = resolverAnswer{found, err}
 }
 
-// connect opens a TCP connection. If the host is a name that cannot be looked up, it dials the name's last address.
+// inOrder returns the addresses to try for name:port. The one that was last reached comes first, unless the
+// resolver says that the name has left it.
+func (l *lastAddresses) inOrder(addr string, answer resolverAnswer) []string {
+	last, _ := l.reached.Load(addr)
+	reached, known := last.(string)
+	if !known || answer.err == nil && !slices.Contains(answer.found, reached) {
+		return answer.found
+	}
+	others := slices.DeleteFunc(slices.Clone(answer.found), func(ip string) bool { return ip == reached })
+	return append([]string{reached}, others...)
+}
+
+// lookUp asks the resolver for a name, and fails if no address of it is known. It waits only a moment if there is a
+// last one. The lookup itself takes as long as the resolver needs, also beyond ctx, and counts for the next caller.
+func (t *Transport) lookUp(ctx context.Context, host string) (resolverAnswer, error) {
+	if len(t.lastAddresses.answer(host).found) > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, lookUpPatience)
+		defer cancel()
+	}
+
+	answered := make(chan struct{})
+	running := t.spawn(func() {
+		defer close(answered)
+		found, err := t.cfg.Network.LookUp(t.ctx, host)
+		t.lastAddresses.noteAnswer(host, found, err)
+	})
+	if !running {
+		return resolverAnswer{}, ErrClosed
+	}
+	select {
+	case <-answered:
+	case <-ctx.Done():
+	}
+
+	answer := t.lastAddresses.answer(host)
+	if len(answer.found) == 0 {
+		return answer, cmp.Or(answer.err, fmt.Errorf("the resolver has not found %s yet", host))
+	}
+	return answer, nil
+}
+
+// connect opens a TCP connection. dialTimeout does not include looking the host up.
 func (t *Transport) connect(ctx context.Context, addr string) (net.Conn, error) {
-	if _, known := t.lastAddresses.get(addr); known {
-		t.lookUpAgain(ctx, addr)
-		if last, known := t.lastAddresses.get(addr); known && !last.others {
-			return t.cfg.Network.Dial(ctx, last.reached.String(), dialTimeout)
-		}
-	}
-	conn, err := t.cfg.Network.Dial(ctx, addr, dialTimeout)
+	host, port, err := net.SplitHostPort(addr)
 	if err != nil {
 		return nil, err
 	}
-	if reached, err := netip.ParseAddrPort(conn.RemoteAddr().String()); err == nil && reached.String() != addr {
-		t.lastAddresses.set(addr, reached)
+	if _, err := netip.ParseAddr(host); err == nil {
+		return t.cfg.Network.Dial(ctx, addr, dialTimeout)
 	}
-	return conn, nil
-}
 
-// lookUpAgain asks the resolver for a known name, and waits a moment. A slower answer counts for the next dial.
-func (t *Transport) lookUpAgain(ctx context.Context, addr string) {
-	host, _, _ := net.SplitHostPort(addr) // it has been dialled before
-	answered := make(chan struct{})
-	t.spawn(func() {
-		defer close(answered)
-		ctx, cancel := context.WithTimeout(t.ctx, dialTimeout)
-		defer cancel()
-		found, _ := t.cfg.Network.LookUp(ctx, host) // a failure finds nothing
-		t.lastAddresses.noteAnswer(addr, found)
-	})
-	select {
-	case <-answered:
-	case <-time.After(lookUpPatience):
-	case <-ctx.Done():
+	answer, err := t.lookUp(ctx, host)
+	if err != nil {
+		return nil, &net.OpError{Op: "dial", Net: "tcp", Err: err}
 	}
+
+	var firstErr error
+	ips := t.lastAddresses.inOrder(addr, answer)
+	share := max(dialTimeout/time.Duration(len(ips)), minDialShare)
+	for _, ip := range ips {
+		conn, err := t.cfg.Network.Dial(ctx, net.JoinHostPort(ip, port), share)
+		if err == nil {
+			t.lastAddresses.reached.Store(addr, ip)
+			return conn, nil
+		}
+		firstErr = cmp.Or(firstErr, err)
+	}
+	return nil, firstErr
 }

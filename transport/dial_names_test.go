@@ -34,13 +34,6 @@ func (b *brokenNetwork) Dial(ctx context.Context, addr string, timeout time.Dura
 		return nil, errors.New("refused")
 	}
 	host, port, _ := net.SplitHostPort(addr)
-	if net.ParseIP(host) == nil {
-		found, err := b.LookUp(ctx, host)
-		if err != nil {
-			return nil, err
-		}
-		host = found[0]
-	}
 	if host != "127.0.0.1" {
 		return nil, errDialledElsewhere
 	}
@@ -105,5 +98,35 @@ func TestWithoutNewConnectionsAProbeFailsAndCallsUseTheOpenOne(t *testing.T) {
 		if got, err := client.Forward(t.Context(), addr, ForwardRequest{Records: [][]byte{make([]byte, size)}}); err != nil || got.Index != 7 {
 			t.Errorf("a request of %d bytes: %+v, %v", size, got, err)
 		}
+	}
+}
+
+func TestALookupOutlastsItsCallerAndServesTheNext(t *testing.T) {
+	_, port, _ := net.SplitHostPort(listen(t, Config{}, answersAll()).Addr())
+	on := new(brokenNetwork)
+	caller := listen(t, Config{Network: on}, nil)
+	impatient, giveUp := context.WithCancel(t.Context())
+	defer giveUp()
+	answers := make(chan []string, 1)
+	on.resolveBy(func(ctx context.Context) ([]string, error) {
+		if _, limited := ctx.Deadline(); limited {
+			t.Error("the lookup has a deadline")
+		}
+		giveUp()
+		select {
+		case found := <-answers:
+			return found, nil
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		}
+	})
+	if _, _, err := caller.Client().Probe(impatient, "b:"+port, HelloRequest{}); err == nil {
+		t.Fatal("a name without an address was reached")
+	}
+
+	answers <- []string{"127.0.0.2", "127.0.0.1"} // only the second one accepts, and no later lookup ends
+	wait.For(t, "the late answer", func() bool { return caller.lastAddresses.answer("b").found != nil })
+	if _, _, err := caller.Client().Probe(t.Context(), "b:"+port, HelloRequest{}); err != nil {
+		t.Error(err)
 	}
 }

@@ -8,7 +8,6 @@ import (
 	"crypto/x509"
 	"errors"
 	"io"
-	"net"
 	"net/http"
 	"strconv"
 	"strings"
@@ -17,6 +16,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/dial"
 )
 
 // Diagnose judges what was seen of the nodes, and tries the ports of the live members.
@@ -221,7 +221,7 @@ func unreachable(ctx context.Context, ports []port) map[port]string {
 	failed := map[port]string{}
 	for _, p := range ports {
 		wg.Go(func() {
-			conn, err := (&net.Dialer{Timeout: probeTimeout}).DialContext(ctx, "tcp", p.address)
+			conn, err := dial.Dialer{Timeout: probeTimeout}.DialContext(ctx, "tcp", p.address)
 			if err == nil {
 				err = conn.Close()
 			}

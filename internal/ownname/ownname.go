@@ -13,8 +13,6 @@ import (
 const (
 	// Interval is how often a name should be looked up again.
 	Interval = time.Second
-	// lookupTimeout bounds one lookup.
-	lookupTimeout = 5 * time.Second
 	// staleFor is how long a name must lead away from this machine before it is followed there.
 	// Until then the answer may come from a cache, or the machine may be about to get the address.
 	staleFor = time.Minute
@@ -65,10 +63,9 @@ func (n *Name) Resolve(ctx context.Context) (netip.Addr, error) {
 	return n.current, nil
 }
 
-// lookUp returns the IPv4 addresses of the name, or the others if it has none.
+// lookUp returns the IPv4 addresses of the name, or the others if it has none. It sets no timeout, because
+// the resolver may wait for several DNS servers in turn.
 func (n *Name) lookUp(ctx context.Context) ([]netip.Addr, error) {
-	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
-	defer cancel()
 	answer, err := n.network.LookUp(ctx, n.host)
 	if err != nil {
 		return nil, err
