@@ -1,8 +1,11 @@
 package transport
 
 import (
+	"bytes"
 	"crypto/tls"
-	"sync/atomic"
+	"crypto/x509"
+	"os"
+	"sync"
 
 	"github.com/stemedb/stemedb/internal/certs"
 )
@@ -11,14 +14,19 @@ import (
 // connection must show a certificate of a trusted authority, and the dialled one must
 // hold the host or IP by which it was dialled. It is safe for concurrent use.
 type MutualTLS struct {
-	pair    *certs.Pair
-	caFile  string
-	current atomic.Pointer[tls.Config]
+	pair   *certs.Pair
+	caFile string
+
+	mu sync.Mutex
+	// loaded are the authorities of the last Reload. current also trusts those in caText, which the file held last.
+	loaded  *x509.CertPool
+	caText  []byte
+	current *tls.Config
 }
 
 // NewMutualTLS takes this node's certificate and key, and a PEM file of the authorities that
-// sign the nodes' certificates. A renewed pair is used for the next handshake, but the file
-// of authorities is read only now and by Reload.
+// sign the nodes' certificates. A renewed pair and an added authority count from the next
+// handshake on, but an authority that was in the file at the start stays trusted until Reload.
 func NewMutualTLS(pair *certs.Pair, caFile string) (*MutualTLS, error) {
 	m := &MutualTLS{pair: pair, caFile: caFile}
 	if err := m.Reload(); err != nil {
@@ -27,22 +35,50 @@ func NewMutualTLS(pair *certs.Pair, caFile string) (*MutualTLS, error) {
 	return m, nil
 }
 
-// Reload reads the authorities again, for new connections. After an error the previous ones stay in use.
+// VerifyRenewals keeps the working certificate in use while nodes that dial a host would refuse the renewed one.
+func (m *MutualTLS) VerifyRenewals(host string) {
+	m.pair.VerifyWith(func(pair *tls.Certificate) error { return certs.VerifyAsPeer(pair, m.Config().RootCAs, host) })
+}
+
+// Reload trusts exactly the authorities in the file, for new connections. After an error the previous ones stay in use.
 func (m *MutualTLS) Reload() error {
 	authorities, err := certs.ReadPool(m.caFile)
 	if err != nil {
 		return err
 	}
-	m.current.Store(&tls.Config{
+
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.loaded = authorities
+	m.caText = nil
+	m.current = m.trusting(authorities)
+	return nil
+}
+
+// Config returns the settings for the next handshake.
+func (m *MutualTLS) Config() *tls.Config {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	text, _ := os.ReadFile(m.caFile) // a file that cannot be read changes nothing, and Reload reports it
+	if bytes.Equal(text, m.caText) {
+		return m.current
+	}
+
+	m.caText = text
+	authorities := m.loaded.Clone()
+	if authorities.AppendCertsFromPEM(text) {
+		m.current = m.trusting(authorities)
+	}
+	return m.current
+}
+
+func (m *MutualTLS) trusting(authorities *x509.CertPool) *tls.Config {
+	return &tls.Config{
 		MinVersion:           tls.VersionTLS13,
 		ClientAuth:           tls.RequireAndVerifyClientCert,
 		ClientCAs:            authorities,
 		RootCAs:              authorities,
 		GetCertificate:       m.pair.GetCertificate,
 		GetClientCertificate: m.pair.GetClientCertificate,
-	})
-	return nil
+	}
 }
-
-// Config returns the settings for the next handshake.
-func (m *MutualTLS) Config() *tls.Config { return m.current.Load() }

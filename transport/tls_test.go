@@ -183,8 +183,9 @@ func TestReloadedAuthoritiesCountInBothDirections(t *testing.T) {
 			t.Errorf("%s: being called gives %v, and calling %v", when, in, out)
 		}
 	}
+	expect("at the start", false)
 	os.WriteFile(ca, append(first, second...), 0o600)
-	expect("before Reload", false)
+	expect("once it is added", true)
 	if err := mutual.Reload(); err != nil {
 		t.Fatal(err)
 	}
@@ -194,6 +195,13 @@ func TestReloadedAuthoritiesCountInBothDirections(t *testing.T) {
 		t.Error("a file without a certificate was taken")
 	}
 	expect("after a Reload that failed", true)
+
+	os.WriteFile(ca, first, 0o600)
+	expect("once it is removed", true)
+	if err := mutual.Reload(); err != nil {
+		t.Fatal(err)
+	}
+	expect("after its removal and Reload", false)
 }
 
 func TestTheServerVerifiesTheCallerToo(t *testing.T) {

@@ -27,11 +27,23 @@ func (p *process) followCertificates(registry prometheus.Registerer) {
 		pair.LogTo(log)
 		if expiry := pair.Expiry(); time.Now().After(expiry) {
 			log.Error("the certificate has expired: others will refuse it", "not_after", expiry.UTC())
+		} else if err := pair.Err(); err != nil {
+			log.Warn("the certificate fails its check, but the node has no other", "error", err)
 		}
+
 		registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Name: "stemedb_certificate_expiry_timestamp_seconds", Help: "When the certificate in use expires, in unix seconds. No certificate, no value.",
 			ConstLabels: prometheus.Labels{"use": use},
 		}, func() float64 { return float64(pair.Expiry().Unix()) }))
+		registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+			Name: "stemedb_certificate_unusable", Help: "1 while the certificate's files cannot be loaded, or other nodes would refuse them.",
+			ConstLabels: prometheus.Labels{"use": use},
+		}, func() float64 {
+			if pair.Err() != nil {
+				return 1
+			}
+			return 0
+		}))
 	}
 }
 
@@ -63,16 +75,16 @@ func (p *process) reloadCertificates() {
 		return
 	}
 	failed := false
+	if p.settings.NodeTLS != nil { // first, because the cluster certificate is checked against them
+		if err := p.settings.NodeTLS.Reload(); err != nil {
+			failed = true
+			p.log.Error("the authorities in tls-ca cannot be read again, so the previous ones stay in use", "error", err)
+		}
+	}
 	for use, pair := range pairs {
 		if err := pair.Reload(); err != nil {
 			failed = true
 			p.log.Error("a certificate cannot be read again, so the previous one stays in use", "use", use, "error", err)
-		}
-	}
-	if p.settings.NodeTLS != nil {
-		if err := p.settings.NodeTLS.Reload(); err != nil {
-			failed = true
-			p.log.Error("the authorities in tls-ca cannot be read again, so the previous ones stay in use", "error", err)
 		}
 	}
 	if !failed {

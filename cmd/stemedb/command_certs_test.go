@@ -216,6 +216,10 @@ func TestAClusterWithTheCertificatesOfTheCommand(t *testing.T) {
 	if n := strings.Count(c.Log(node)[from:], `"msg":"the certificate has changed and `+told); n > 2 { // one for each use
 		t.Errorf("%d complaints about one file", n)
 	}
+	metrics, err := c.Client(node).Document(t.Context(), 0, "/metrics")
+	if err != nil || !strings.Contains(string(metrics), `stemedb_certificate_unusable{use="cluster"} 1`) {
+		t.Errorf("the metrics do not show the broken file: %v", err)
+	}
 
 	// SIGHUP reads the files again. It ends no node, not even one whose files are broken.
 	for _, n := range c.Nodes {

@@ -213,6 +213,13 @@ func (d *Diagnosis) certificates(s *Sighting, now time.Time) {
 		}
 		d.add("certificate", s.Health.Node, verdict, renewCertificate, "%s is valid until %s", which, ends[which].UTC().Format(time.DateOnly))
 	}
+
+	for _, use := range []string{"cluster", "http"} {
+		if s.Metrics[`stemedb_certificate_unusable{use="`+use+`"}`] > 0 {
+			d.add("certificate", s.Health.Node, Warn, "correct the files before the node restarts; its log says what is wrong",
+				"the %s certificate on disk cannot be loaded, or would be refused", use)
+		}
+	}
 }
 
 func (d *Diagnosis) disk(s *Sighting) {

@@ -24,6 +24,7 @@ type Pair struct {
 
 	mu        sync.Mutex
 	log       *slog.Logger
+	verify    func(*tls.Certificate) error
 	last      *tls.Certificate
 	cert, key []byte         // the contents of the last good pair
 	seen      [2]fileVersion // when it was read
@@ -38,7 +39,7 @@ type fileVersion struct {
 
 // Open reads a pair. The error names the file that is wrong.
 func Open(certFile, keyFile string) (*Pair, error) {
-	p := &Pair{certFile: certFile, keyFile: keyFile, log: slog.New(slog.DiscardHandler)}
+	p := &Pair{certFile: certFile, keyFile: keyFile, log: slog.New(slog.DiscardHandler), verify: func(*tls.Certificate) error { return nil }}
 	if err := p.look(); err != nil {
 		return nil, err
 	}
@@ -51,6 +52,25 @@ func (p *Pair) LogTo(log *slog.Logger) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.log = log.With("cert_file", p.certFile, "key_file", p.keyFile)
+}
+
+// VerifyWith sets a check that a renewal must pass to replace a pair that passes it. A refused renewal is
+// checked again at every use.
+func (p *Pair) VerifyWith(verify func(*tls.Certificate) error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.verify = verify
+}
+
+// Err says why the files are not in use, or why they fail the check although they are.
+func (p *Pair) Err() error {
+	current := p.Current()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.failure != "" {
+		return errors.New(p.failure)
+	}
+	return p.verify(current)
 }
 
 // Current is the pair on disk, or the last good one. Its Leaf is set.
@@ -121,6 +141,13 @@ func (p *Pair) look() error {
 		pair, err := tls.X509KeyPair(cert, key)
 		if err != nil {
 			return fmt.Errorf("load the node's certificate %s and key %s: %w", p.certFile, p.keyFile, err)
+		}
+		if err := p.verify(&pair); err != nil {
+			if p.verify(p.last) == nil {
+				return err
+			}
+			// Peers may have other CAs than this node, and then the old pair must not be kept until it expires.
+			p.log.Warn("the renewed certificate fails its check, as the one before does", "error", err)
 		}
 		p.last = &pair
 	}

@@ -42,6 +42,7 @@ var constants = map[string]string{
 	"stemedb_stderr_lines_dropped_total": "the log is read; TestANodeOutlivesTheReaderOfItsLog moves it",
 	"stemedb_audit_lines_dropped_total":  "it takes an audit-file that fails; package auditlog tests that",
 	"stemedb_setting_checksum":           "settings",
+	"stemedb_certificate_unusable":       "every renewal is good; the tests of cmd/stemedb break one",
 	"stemedb_build_info":                 "one build",
 	"stemedb_node_info":                  "a node keeps its id",
 	"stemedb_disk_size_bytes":            "one file system",

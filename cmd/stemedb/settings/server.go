@@ -201,7 +201,17 @@ func (s *Server) loadTLS() (_ func() *tls.Config, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("tls-ca: %w", err)
 	}
+	s.NodeTLS.VerifyRenewals(s.dialledHost())
 	return s.NodeTLS.Config, nil
+}
+
+// dialledHost is the host at which other nodes dial this one, or "" if that depends on a lookup.
+func (s *Server) dialledHost() string {
+	host, _, _ := net.SplitHostPort(s.Node.ClusterAddr) // Validate reports a wrong one
+	if s.Node.AdvertiseHost == "" && net.ParseIP(host) != nil {
+		return host
+	}
+	return s.Node.AdvertiseHost
 }
 
 func (s *Server) loadHTTPCertificate() (err error) {
