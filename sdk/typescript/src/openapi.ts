@@ -3513,6 +3513,8 @@ export interface components {
             /** @description Counts all erased claims. */
             claims: number;
             dry_run?: boolean;
+            /** @description The erasure that has left nothing for this request to erase, as after a retry. It has the same reason. */
+            earlier?: components["schemas"]["Erasure"];
             /** @description Counts the other entries that are removed or blanked, by kind. */
             entries: {
                 [key: string]: number;
@@ -4581,7 +4583,7 @@ export interface components {
         NameWarning: {
             /** @description The other names, at most 5. */
             existing: string[];
-            /** @description Subject or predicate, prefer for a preferred source that is not known, or alias for an alias that affects several predicates, or both values and subjects. */
+            /** @description Subject or predicate, prefer for a preferred source that is not known, aliases for a name that several descriptions list, or alias for an alias that affects several predicates, or both values and subjects. */
             field: string;
             /** @description All of this in a sentence. */
             message: string;
@@ -4741,6 +4743,8 @@ export interface components {
             types: {
                 [key: string]: number;
             };
+            /** @description The description that was written under this name, if an overlap with another one makes it differ from the one that applies. */
+            written?: components["schemas"]["PredicateContent"];
         };
         /** @description Describes a predicate: what it means, what else it is called, and how its values are to be read and compared. The newest description of a name counts, and it bears on no stored claim. */
         PredicateContent: {

@@ -1625,6 +1625,7 @@ class EraseResponse(TypedDict):
     kept: NotRequired[list[str]]
     rows: NotRequired[list[LabelledRow]]
     unlisted_rows: NotRequired[int]
+    earlier: NotRequired[Erasure]
     index: int
 
 
@@ -1886,6 +1887,7 @@ class PastDecision(TypedDict):
 class Predicate(TypedDict):
     name: str
     description: NotRequired[PredicateContent]
+    written: NotRequired[PredicateContent]
     authority: NotRequired[str]
     claims: int
     more: NotRequired[bool]
