@@ -36,8 +36,8 @@ func TestABackupThatBreaksOffIsCut(t *testing.T) {
 		t.Errorf("a backup that broke off arrived as %q", body)
 	}
 
-	web.Close() // waits for the handlers
-	if acts := f.store.acts; len(acts) != 3 || acts[1].Action != "full" || acts[2].Action != "cut_off" {
+	web.Close() // waits for the handlers; the client may have tried twice
+	if acts := f.store.acts; len(acts) < 3 || acts[1].Action != "full" || acts[2].Action != "cut_off" {
 		t.Errorf("the acts are %+v", acts)
 	}
 }
