@@ -131,6 +131,9 @@ const AttributionFormat uint16 = 5
 // optionsFormat is the command format from which on a description may set Changes or LooseText.
 const optionsFormat uint16 = 5
 
+// looseCodeFormat is the command format from which on the description of a code may set LooseText.
+const looseCodeFormat uint16 = 8
+
 // FormatOf is the command format from which on the log may hold an entry: members of a
 // cluster that writes a lower one may not understand it.
 func FormatOf(e Entry) uint16 {
@@ -180,6 +183,9 @@ func FormatOf(e Entry) uint16 {
 			return ValueAliasFormat
 		}
 	case *Predicate:
+		if e.LooseText && e.Type == TypeCode {
+			return looseCodeFormat
+		}
 		if e.RivalsWithin != "" || e.Lens != "" || e.Prefer != nil || e.Type == TypeInteger {
 			return RulesFormat
 		}

@@ -95,7 +95,8 @@ type Predicate struct {
 	// are shown as previous values. It cannot be combined with many values.
 	Changes bool `json:"changes,omitempty"`
 	// LooseText makes texts equal regardless of accents and punctuation, except where these belong
-	// to a number, as in 1.5 and -3. The type must be text, entity or none.
+	// to a number, as in 1.5 and -3. The type must be text, entity, code or none. In a code, only
+	// spaces, brackets and inner hyphens are ignored.
 	LooseText bool `json:"loose_text,omitempty"`
 	// RivalsWithin shortens the day within which statements on a fact that changes are rivals, as in
 	// 1h, 30m or 0s. It needs Changes.
@@ -212,8 +213,8 @@ func (p *Predicate) Validate() error {
 		return refuse("decimal_comma", "only numbers have a decimal comma", setNumber)
 	case p.DateOrder != "" && p.Type != TypeDate:
 		return refuse("date_order", "only dates have an order of day and month", "set type to date, or leave it out")
-	case p.LooseText && !slices.Contains([]ValueType{"", TypeText, TypeEntity}, p.Type):
-		return refuse("loose_text", "only texts and entities can be compared without accents and punctuation", "set type to text or entity, or leave it out")
+	case p.LooseText && !slices.Contains([]ValueType{"", TypeText, TypeEntity, TypeCode}, p.Type):
+		return refuse("loose_text", "only texts, entities and codes can be compared loosely", "set type to text, entity or code, or leave it out")
 	case len(p.Unit) > maxUnit || strings.ContainsFunc(p.Unit, func(c rune) bool { return c <= ' ' || c > '~' }):
 		return refuse("unit", quoted(p.Unit)+" is no UCUM code", "use a code such as mg, %, mmol/L or [degF]")
 	case p.Values != ValuesOne && p.Values != ValuesMany:

@@ -135,7 +135,7 @@ func TestPredicateIsHeldToItsRules(t *testing.T) {
 		`"name":"p","values":"two"`:                                             "values",
 		`"name":"p","values":"many","changes":true`:                             "changes",
 		`"name":"p","changes":true`:                                             "",
-		`"name":"p","type":"code","loose_text":true`:                            "loose_text",
+		`"name":"p","type":"date","loose_text":true`:                            "loose_text",
 		`"name":"p","tolerance":"1"`:                                            "tolerance",
 		`"name":"p","type":"number","tolerance":"100%"`:                         "tolerance",
 		`"name":"p","type":"number","tolerance":"-1"`:                           "tolerance",
@@ -186,6 +186,7 @@ func TestEntriesOfNewerFormats(t *testing.T) {
 	for want, entries := range map[uint16][]Entry{1: {&Assertion{}, &Vote{}, &Supersession{Type: Retracts}, &Admitted{Entry: &Alias{}}},
 		3: {&Predicate{}, &Settlement{}, &Correction{}, &Supersession{Type: Restores}, &Admitted{Entry: &Predicate{}}},
 		5: {&Predicate{Changes: true}, &Predicate{LooseText: true}, &Admitted{Entry: &Predicate{Changes: true}}},
+		8: {&Predicate{Type: TypeCode, LooseText: true, Lens: "recency"}},
 		6: {&Predicate{Type: TypeInteger}, &Predicate{Prefer: []string{}}, &Predicate{Lens: "recency"}, &Predicate{Changes: true, RivalsWithin: "1h"}}} {
 		for _, e := range entries {
 			if got := FormatOf(e); got != want {

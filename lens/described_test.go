@@ -51,3 +51,26 @@ func TestAToleranceDoesNotHideTheNewestValue(t *testing.T) {
 		}
 	})
 }
+
+func TestMarksBooleansAndCountsFromVersion7On(t *testing.T) {
+	for _, c := range []struct{ fields, claims, today, inVersion6 string }{
+		{`"type":"text"`, "a: oak|b: -|c: -", "oak; single_source", "-; disputed"},
+		{`"values":"one"`, "a: oak|b: NULL|c: NULL", "oak; single_source", "NULL; disputed"},
+		{`"values":"one"`, "a: Null|b: NULL|c: NULL", "Null; single_source", "NULL; confirmed"},
+		{`"values":"one"`, "a: -", "-; single_source", "-; single_source"},
+		{`"type":"number"`, "a: -", "unknown; single_source", "-; single_source"},
+		{`"type":"code"`, "a: B|b: -|c: -", "-; disputed", "-; disputed"},
+		{`"type":"boolean"`, "a: Y|b: Y|c: 1|d: true", "Y; confirmed", "Y; disputed"},
+		{`"values":"one"`, "a: Y|b: Y|c: true", "Y; disputed", "Y; disputed"},
+		{`"values":"one"`, "a: 1,200 seats|b: 1,200 seats|c: 1200 seats", "1,200 seats; confirmed", "1,200 seats; disputed"},
+		{`"type":"number","tolerance":"1"`, "a: 12 seats|b: 12 seats|c: 13 seats", "12 seats; confirmed", "12 seats; disputed"},
+	} {
+		rules := described(t, c.fields)
+		for version, want := range map[int]string{lens.RulesV7: c.today, lens.RulesV6: c.inVersion6} {
+			rules.Version = version
+			if got := ruled(rules, judged(t, "skeptic", story(t, c.claims), rules).Judgement); got != want {
+				t.Errorf("%s {%s} by version %d: %q, want %q", c.claims, c.fields, version, got, want)
+			}
+		}
+	}
+}

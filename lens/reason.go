@@ -19,7 +19,7 @@ func (r *Rules) Words(v Value) string {
 	switch number, isNumber := v.Object.Number(); {
 	case isNone(v.Object):
 		text = "none"
-	case r.IsUnknown(v.Object):
+	case r.showsAsUnknown(v.Object):
 		text = "unknown"
 	case isNumber:
 		text = display.Value(v.Object)

@@ -10,6 +10,7 @@ func IsUnknown(v assertion.ObjectValue) bool { return measure.Says(v, "unknown")
 
 // IsUnknown reports whether a value says that its source does not know. From RulesV5 on, so do phrases such
 // as "N/A" and "not reported", and the aliases of all of these. The phrases are values of a code, and in RulesV5 of a text too.
+// RulesV7 adds a lone dash and NULL.
 func (r *Rules) IsUnknown(v assertion.ObjectValue) bool {
 	if r.version() < RulesV5 {
 		return IsUnknown(v)
@@ -29,7 +30,23 @@ func (r *Rules) saysUnknown(v assertion.ObjectValue) bool {
 	if d := r.Description; r.version() < RulesV6 && d != nil && !d.Removed && d.Type == assertion.TypeText {
 		return IsUnknown(v)
 	}
+	if r.version() < RulesV7 {
+		return IsUnknown(v) || measure.MissingInVersion6(v, r.Description)
+	}
 	return IsUnknown(v) || measure.Missing(v, r.Description)
+}
+
+// showsAsUnknown reports whether a value is worded as "unknown". A dash or NULL among texts is not, unless an alias says so.
+func (r *Rules) showsAsUnknown(v assertion.ObjectValue) bool {
+	if !r.IsUnknown(v) {
+		return false
+	}
+	if r.version() < RulesV7 || !measure.ShownAsWritten(v, r.Description) {
+		return true
+	}
+
+	former := r.upTo(RulesV6)
+	return former.IsUnknown(v)
 }
 
 func isNone(v assertion.ObjectValue) bool { return measure.Says(v, "none") }

@@ -100,6 +100,12 @@ func OriginalOf(c *assertion.Claim) Original {
 // version is that of the rules by which Weigh and its shortcuts count.
 func (r *Rules) version() int { return cmp.Or(r.Version, RulesV7) }
 
+// upTo returns the rules as they were in a version, unless they are older.
+func (r Rules) upTo(version int) Rules {
+	r.Version = min(r.version(), version)
+	return r
+}
+
 // Question gives all names of a question the same one.
 func (r *Rules) Question(subject, predicate string) assertion.Question {
 	alias := r.SubjectAlias
@@ -152,6 +158,8 @@ func (r *Rules) reader(version int) *measure.Reader {
 		return measure.NewFormerReader(r.Description)
 	case version < RulesV6:
 		return measure.NewVersion5Reader(r.Description)
+	case version < RulesV7:
+		return measure.NewVersion6Reader(r.Description)
 	}
 	return measure.NewReader(r.Description)
 }

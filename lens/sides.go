@@ -11,7 +11,8 @@ import (
 type Sides struct {
 	// For and Against are sequences, so that a caller who needs only the first of many claims reads no more.
 	For, Against iter.Seq[Testimony]
-	// Stated says that a claim on the question counts, and Known that one says more than "unknown".
+	// Stated says that a claim on the question counts, and Known that one says more than "unknown". Decisions store
+	// Known and compare it later, so it keeps to RulesV6, by which a dash is a value.
 	Stated, Known bool
 	// LeastSupport is a weight, without ageing, that the voices of For have at least. It is taken from the
 	// tally, and may be 0 if that does not tell.
@@ -41,13 +42,14 @@ func (in *Input) Sides(v assertion.DecidedValue, whole []assertion.DecidedValue)
 			}
 		}
 	}
+	former := in.Rules.upTo(RulesV6)
 	var pro, against []*statement
 	ended, outdated := in.overtake(in.overtaken, d.endsDissent, in.contradiction())
 	for i, statements := range [][]statement{in.statements, outdated, ended} {
 		mayContradict := i < 2
 		for j := range statements {
 			s := &statements[j]
-			sides.Stated, sides.Known = true, sides.Known || !in.Rules.IsUnknown(s.claim.Object)
+			sides.Stated, sides.Known = true, sides.Known || !former.IsUnknown(s.claim.Object)
 			switch b := d.bearingOf(s); {
 			case b == supports:
 				pro = append(pro, s)

@@ -86,3 +86,13 @@ func TestAComparedRulingIsChallengedOnItsGroundsAlone(t *testing.T) {
 		}
 	}
 }
+
+// Otherwise an upgrade would challenge each decision that has filled in such a cell.
+func TestADashIsAsKnownAsWhenVersion6StoredADecision(t *testing.T) {
+	for claims, want := range map[string]bool{"a: -": true, "a: NULL": true, "a: N/A": false} {
+		in := weigh(story(t, claims), described(t, ""))
+		if got := in.Sides(assertion.DecidedValue{Value: assertion.Text("oak")}, nil).Known; got != want {
+			t.Errorf("%s is known: %t", claims, got)
+		}
+	}
+}

@@ -94,7 +94,9 @@ func stateIn(in *lens.Input, s *assertion.Settlement) *assertion.DecisionState {
 // stateInSums returns the state of a new decision on a question that has too many claims to be read.
 func stateInSums(in *lens.Input, s *assertion.Settlement) *assertion.DecisionState {
 	state := &assertion.DecisionState{At: in.At, Within: commonPrefix(s.Subject, in.Tally.Subject), Stated: len(in.Tally.Values) > 0}
-	state.Known = slices.ContainsFunc(in.Tally.Values, func(v assertion.ValueTally) bool { return !in.Rules.IsUnknown(v.Object) })
+	former := in.Rules
+	former.Version = lens.RulesV6 // as for lens.Sides
+	state.Known = slices.ContainsFunc(in.Tally.Values, func(v assertion.ValueTally) bool { return !former.IsUnknown(v.Object) })
 	for _, v := range s.Named() {
 		var one assertion.ValueState
 		if !v.Denied { // a question with denials has no sums

@@ -203,6 +203,15 @@ func (r Reader) RulesOf(a Ask, names []string) (rules lens.Rules, questions []as
 	return rules, answered, nil
 }
 
+// ShowsUnknown reports whether an answer with a value leaves its cell empty. A dash or NULL among texts counts as
+// unknown too, but is shown as it is written.
+func ShowsUnknown(rules *lens.Rules, v assertion.ObjectValue) bool {
+	if !rules.IsUnknown(v) {
+		return false
+	}
+	return !measure.ShownAsWritten(v, rules.Description) || rules.Words(lens.Value{Object: v}) == "unknown"
+}
+
 // commonNameOfValue is View.CommonValue for all spellings of a value. An alias of "New York" also holds for
 // "new york", since the two are one value. It does not if such spellings name different entities.
 func commonNameOfValue(view View, predicate string, description *assertion.Predicate) func(string) string {

@@ -97,6 +97,10 @@ func Make(in lens.Input, l lens.Lens, r *lens.Resolution, s State, votes Votes, 
 // followsByVersion reports whether the rules of an earlier version give the same answer, so that the programs of
 // that release can verify its receipt.
 func followsByVersion(version int, in *lens.Input, l lens.Lens, answer v1.ReceiptAnswer) bool {
+	if d := in.Rules.Description; d != nil && d.LooseText && d.Type == assertion.TypeCode && version < lens.RulesV7 {
+		return false // those programs do not know this description
+	}
+
 	rules := in.Rules
 	rules.Version = version
 	former := lens.Weigh(in.Subject, in.Predicate, in.Stated, in.At, in.Grouping, rules)

@@ -33,7 +33,7 @@ func Advise(a *v1.Answer, described *assertion.Predicate) *Advice {
 	}
 	// With many values, or ones that change, two spellings of a number make no dispute.
 	all := distinct(slices.Concat(a.Shown, a.Against, a.Previously))
-	return cmp.Or(asLooseText(inDispute(a), d), asNumbers(all, d))
+	return cmp.Or(asLooseText(inDispute(a), d), asNumbers(all, d), asLooseCode(inDispute(a), d))
 }
 
 // inDispute returns the values of a dispute, beginning with a shown one.
@@ -59,12 +59,29 @@ func asLooseText(values []assertion.ObjectValue, d assertion.Predicate) *Advice 
 		return nil
 	}
 	d.LooseText = true
-	reader := measure.NewReader(&d)
-	first := reader.Read(values[0])
-	if slices.ContainsFunc(values[1:], func(v assertion.ObjectValue) bool { return reader.Read(v) != first }) {
+	if !allEqual(values, &d) {
 		return nil
 	}
 	return &Advice{"The values differ only in accents, punctuation or spaces.", "If those do not matter", d}
+}
+
+// asLooseCode advises a code with loose text if all values would then be one.
+func asLooseCode(values []assertion.ObjectValue, d assertion.Predicate) *Advice {
+	if len(values) < 2 || d.Type != "" && (d.Type != assertion.TypeCode || d.LooseText) {
+		return nil
+	}
+	d.Type = assertion.TypeCode
+	d.LooseText = true
+	if !allEqual(values, &d) {
+		return nil
+	}
+	return &Advice{"The values differ only in spaces, brackets or hyphens.", "If they are codes in which those do not matter", d}
+}
+
+func allEqual(values []assertion.ObjectValue, d *assertion.Predicate) bool {
+	reader := measure.NewReader(d)
+	first := reader.Read(values[0])
+	return !slices.ContainsFunc(values[1:], func(v assertion.ObjectValue) bool { return reader.Read(v) != first })
 }
 
 // asNumbers advises the type number if two of the values would then be one.

@@ -52,6 +52,10 @@ func TestWhichDisputesGetAdvice(t *testing.T) {
 		{"+44 207 946 001|+44207946001", "", "spaces"},
 		{"Malmö|Malmo", assertion.TypeText, "accents"},
 		{"Malmö|Malmo", assertion.TypeCode, ""},
+		{"QX12 3400|QX123400", "", "hyphens"},
+		{"QX12 3400|QX123400", assertion.TypeCode, "hyphens"},
+		{"QX12 3400|QX123400", assertion.TypeText, ""},
+		{"A+|A-", assertion.TypeCode, ""},
 		{"Malmö|Malmo|Lund", "", ""},
 	} {
 		got := Advise(tie(strings.Split(c.values, "|")...), &assertion.Predicate{Type: c.kind})

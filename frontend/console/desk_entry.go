@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/frontend/agreement"
 	"github.com/stemedb/stemedb/internal/display"
 )
 
@@ -25,6 +26,8 @@ type disputeEntry struct {
 	Decides bool
 	// Tests is the candidate for whose sake the entry comes first, or nil.
 	Tests *v1.RuleCandidate
+	// Advice says how a description would make the values agree, or is nil.
+	Advice *agreement.Advice
 	// Back and Place are the page that the entry is on, and its position there.
 	Back  string
 	Place int
@@ -55,6 +58,10 @@ func (q question) ID() string { return "q-" + digest(q.Subject, q.Predicate) }
 
 func (v *visit) disputeEntry(a answer, lastDecision uint64) disputeEntry {
 	e := disputeEntry{Answer: a, LastDecision: lastDecision}
+	if agreement.Advise(a.Answer, nil) != nil { // so most entries need no request
+		e.Advice = agreement.Advise(a.Answer, v.description(a.Predicate))
+	}
+
 	// A button names one value, so the values of a list are offered on the question's page only.
 	single := len(a.Shown) == 1 || a.Verdict == v1.VerdictTied || a.Settled != nil
 	rivals := inRole("Against", a.Against)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/display"
+	"github.com/stemedb/stemedb/lens/measure"
 )
 
 // Value reads the value of a claim. Without a type, a text becomes a number or boolean only if that
@@ -30,8 +31,11 @@ func Value(text, valueType string) (assertion.ObjectValue, error) {
 		n, err := ExactNumber(text)
 		return assertion.Number(n), err
 	case "boolean":
-		b, err := Boolean(text)
-		return assertion.Boolean(b), err
+		b, ok := measure.Boolean(text)
+		if !ok {
+			return assertion.ObjectValue{}, fmt.Errorf("%.40q is neither true nor false", text)
+		}
+		return assertion.Boolean(b), nil
 	}
 	return assertion.ObjectValue{}, fmt.Errorf("unknown type %.40q; use Text, Number, Boolean or Reference", valueType)
 }
@@ -57,7 +61,7 @@ func ExactNumber(text string) (float64, error) {
 	return n, nil
 }
 
-// Boolean reads true or false.
+// Boolean reads an option that is true or false.
 func Boolean(text string) (bool, error) {
 	b, err := strconv.ParseBool(text)
 	if err != nil {

@@ -30,8 +30,12 @@ func Objection(ctx context.Context, node Node, s *assertion.Settlement, now *v1.
 		return fmt.Sprintf("no claim or description has the predicate %q%s", s.Predicate, DidYouMean(now)), nil
 	}
 	expected := typeOf(p)
+	reader := measure.NewReader(&expected)
+	if p.Description == nil || p.Description.Type == "" { // Y and 1 are booleans only where that type is declared
+		reader = measure.NewVersion6Reader(&expected)
+	}
 	for _, v := range s.Named() {
-		if !measure.NewReader(&expected).Fits(v.Value) {
+		if !reader.Fits(v.Value) {
 			kind := string(expected.Type)
 			if expected.Unit != "" {
 				kind += " in " + expected.Unit

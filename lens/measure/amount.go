@@ -21,6 +21,8 @@ type parser struct {
 	free bool
 	// money says that a currency was taken out of the text.
 	money bool
+	// count says that the unit is a word such as "employees".
+	count bool
 	// target is the unit of the result. In a free text, the first unit decides it.
 	target    unit
 	hasTarget bool
@@ -166,7 +168,7 @@ var multipliers = map[string]float64{
 // number. It is empty for other values, and for those in the unit of a description.
 func (r *Reader) UnitOf(v assertion.ObjectValue) string {
 	p := parser{Reader: r}
-	if p.value(v).Unit == "" {
+	if p.plainValue(v).Unit == "" {
 		return ""
 	}
 	return p.symbol

@@ -17,7 +17,9 @@
 //     8 Gb, 4K, 09L and 1.200 EUR stay texts. In a text, a unit after a number keeps
 //     its case where that matters: "5 mW peak" is not "5 MW peak".
 //   - The words unknown and none equal the references stemedb:unknown and stemedb:none,
-//     and fit every type. Phrases such as N/A and "not reported" equal unknown, except in a code.
+//     and fit every type. Phrases such as N/A and "not reported" equal unknown, except in a code, and so do a lone
+//     dash and NULL. Imports and matching take their marks for a missing value from the same table (unknown.go).
+//   - A whole number before an unknown word is a count, whose unit is that word: 7,500 employees is 7500 employees.
 //   - A complete date that can mean only one day or time is a date.
 //   - Everyday wording is read as its usual spelling: yes as true, 1.2 million and 1,200,000 as
 //     1200000, about 35 as 35, and 2 pm as 14:00. 5m, 1,200 and almost 35 stay as they are, and
@@ -46,16 +48,16 @@
 //     A year or month is the range of its days, and a day that of its times, in UTC.
 //     A time at midnight is its day. Years keep their sign (-1200 or 1200 BC), 1880s is
 //     a decade, and Wikidata's +1883-00-00T00:00:00Z is a year.
-//   - Booleans may be the texts true, false, yes and no in any letter case.
+//   - Booleans may be true and false, yes and no, their first letters, or 1 and 0, in any letter case.
 //   - Codes are equal if every character is; texts and entities if their folds are.
 //   - With loose_text, accents, punctuation and spaces do not matter either. Symbols do, and so
 //     does punctuation that belongs to a number (1.5, -3) or a short name (C#, A-). Marks stay in
 //     scripts in which they make another letter. × is x, and a number of seven or more digits that
-//     begins with + or 0 loses its spaces, hyphens and brackets.
+//     begins with + or 0 loses its spaces, hyphens and brackets. A code loses only its spaces, brackets and inner hyphens.
 //   - A value that is none of the type is read as a text.
 //
 // The package is pure, and no text makes it panic or take long: one of more than
 // 128 bytes is no number and no date. A change of what a value reads as changes
-// answers, so it is a new version of the rules that receipts name. NewVersion5Reader, NewFormerReader,
-// NewLiteralReader and NewLegacyReader keep the readings of the versions 0.5, 0.4, 0.3 and 0.2.
+// answers, so it is a new version of the rules that receipts name. NewVersion6Reader, NewVersion5Reader, NewFormerReader,
+// NewLiteralReader and NewLegacyReader keep the readings of the versions 0.6 down to 0.2.
 package measure

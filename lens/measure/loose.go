@@ -6,12 +6,18 @@ import (
 	"unicode"
 
 	"golang.org/x/text/unicode/norm"
+
+	"github.com/stemedb/stemedb/assertion"
 )
 
 // loosen removes the accents, punctuation and spaces from a folded text. Spaces have to go too,
 // because a hyphen may stand for one (Paulo-Guarulhos) or for none (e-mail). A text that has
 // nothing else stays as it is.
 func (r *Reader) loosen(folded string) string {
+	if r.kind == assertion.TypeCode {
+		return LooseCode(folded)
+	}
+
 	text := withoutAccents(folded)
 	if !r.asInVersion5 && strings.ContainsAny(folded, "×+0") {
 		text = []rune(digitGroups.ReplaceAllStringFunc(strings.ReplaceAll(string(text), "×", "x"), withoutGaps))
@@ -32,6 +38,20 @@ func (r *Reader) loosen(folded string) string {
 		return folded
 	}
 	return string(out)
+}
+
+// LooseCode removes the spaces, brackets and inner hyphens from a code. A hyphen at either end may be a sign, as in
+// A- and -3, so it stays. A code that has nothing else stays as it is.
+func LooseCode(code string) string {
+	isGap := func(c rune) bool { return unicode.IsSpace(c) || strings.ContainsRune("()[]{}", c) }
+	isHyphen := func(c rune) bool { return unicode.Is(unicode.Pd, c) }
+
+	joined := strings.Join(strings.FieldsFunc(code, isGap), "")
+	inner := strings.TrimFunc(joined, isHyphen)
+	if inner == "" {
+		return code
+	}
+	return strings.Replace(joined, inner, strings.Join(strings.FieldsFunc(inner, isHyphen), ""), 1)
 }
 
 // digitGroups matches a number with all the groups of digits that follow it.

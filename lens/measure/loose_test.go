@@ -71,3 +71,10 @@ func TestLooseTextIgnoresTheGapsInALongNumber(t *testing.T) {
 		}
 	})
 }
+
+func TestALooseCodeLosesOnlyItsGaps(t *testing.T) {
+	checkRows(t, NewReader(&assertion.Predicate{Type: assertion.TypeCode, LooseText: true}), [][]string{
+		{"QX12 3400 77", "QX12340077", "QX12-3400\u00a0(77)", "[QX12]–3400 - 77"}, {"qx12340077"},
+		{"A+"}, {"A-", "A -", "(A-)"}, {"A"}, {"-3"}, {"3"}, {"1.5"}, {"15", "1-5"}, {"1/5"}, {"é"}, {"e"}, {"-"}, {"()"}, {"NULL"},
+	})
+}

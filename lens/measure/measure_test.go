@@ -31,7 +31,7 @@ func TestNumbers(t *testing.T) {
 			"1e3": "1000", "5E-3": "0.005", "4.5 × 10⁹": "4.5e+09", "4.5 x 10^-3": "0.0045", "10³": "1000", "1½": "1.5", "-0": "0",
 			"40–48": "40 to 48", "40 - 48": "40 to 48", "40-48": "40 to 48", "-5 to -3": "-5 to -3", "Between 40 and 48": "40 to 48", "from 1,000 to 2,000": "1000 to 2000",
 			"<0.1": "<0.1", "< 0": "<0", "≥ 5": ">=5", "more than 3": ">3", "up to 3": "<=3", "at least 1,000": ">=1000", "~44": "44", "about 44": "44",
-			"": "", "-": "", "44 %": "", "12,34,567": "", "1,23": "1.23", "1.2.3": "", "1 23": "", "1,234,56": "", "48 to 40": "", "40 to": "", "from 40": "", "between 40": "", "between 40 to 48": "", "<40 to 48": "", "NaN": "", "Infinity": "",
+			"": "", "+": "", "44 %": "", "12,34,567": "", "1,23": "1.23", "1.2.3": "", "1 23": "", "1,234,56": "", "48 to 40": "", "40 to": "", "from 40": "", "between 40": "", "between 40 to 48": "", "<40 to 48": "", "+NaN": "", "Infinity": "",
 			"0x10": "", "1e999": "", "44.2.": "", "44 ± 2": "", "$44": "", "2024-03-05": "", "forty": "", "5'4": "", "1_000": "",
 		}},
 		{comma, map[string]string{"1,234": "1.2340", "1.234": "1234", "44.2": "44.2", "1,234.5": "1234.5", "1.234.567": "1.234567e+06"}},
@@ -112,7 +112,8 @@ func TestOtherTypes(t *testing.T) {
 		{assertion.TypeBoolean, assertion.Text("Yes"), Reading{Type: assertion.TypeBoolean, Text: "true"}},
 		{assertion.TypeBoolean, assertion.Boolean(false), Reading{Type: assertion.TypeBoolean, Text: "false"}},
 		{assertion.TypeBoolean, assertion.Text("Perhaps"), Reading{Text: "perhaps"}},
-		{assertion.TypeBoolean, assertion.Number(1), Reading{Text: "1"}},
+		{assertion.TypeBoolean, assertion.Number(1), Reading{Type: assertion.TypeBoolean, Text: "true"}},
+		{assertion.TypeBoolean, assertion.Number(2), Reading{Text: "2"}},
 		{assertion.TypeCode, assertion.Text("A01 b"), Reading{Type: assertion.TypeCode, Text: "A01 b"}},
 		{assertion.TypeText, assertion.Text("A  b"), Reading{Type: assertion.TypeText, Text: "a b"}},
 		{assertion.TypeEntity, assertion.Reference("Semaglutide"), Reading{Type: assertion.TypeEntity, Text: "semaglutide"}},
@@ -217,6 +218,9 @@ func checkReading(t rapid.TB, v assertion.ObjectValue) {
 		got := r.Read(v)
 		if got != r.Read(v) || got.Low > got.High || math.IsInf(got.Low, 1) || math.IsInf(got.High, -1) {
 			t.Fatalf("%+v: %q reads as %+v", p, v, got)
+		}
+		if r.Unknown(v) {
+			continue
 		}
 		if got.Type == "" {
 			if got != (Reading{Text: got.Text}) || foldText(got.Text) != fold && got.Text != r.plainly(fold) {

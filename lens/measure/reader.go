@@ -23,7 +23,7 @@ type Reading struct {
 	// Text is what a value without a place on a scale says. For a whole number that is too long for
 	// Low and High, it has all the digits.
 	Text string
-	// Unit is the currency or the base unit of an amount, such as EUR, g or m.s-1.
+	// Unit is the currency or the base unit of an amount, such as EUR, g or m.s-1, or the word of a count.
 	// It is empty for a number in the unit of the description. Only readings with the
 	// same Unit can be compared.
 	Unit string
@@ -92,8 +92,8 @@ type Reader struct {
 	literal, legacy bool
 	// keepsPhrases reads "N/A" and the like as values, as the rules before version 0.5 do.
 	keepsPhrases bool
-	// asInVersion5 selects the rules of version 0.5, on which all older ones build.
-	asInVersion5 bool
+	// asInVersion6 and asInVersion5 select the rules of the versions 0.6 and 0.5, on which all older ones build.
+	asInVersion6, asInVersion5 bool
 }
 
 // NewReader returns the reader of a predicate's values. The description may be nil or a
@@ -113,11 +113,19 @@ func NewReader(p *assertion.Predicate) *Reader {
 	return r
 }
 
+// NewVersion6Reader returns a reader with the rules of version 0.6, which its receipts need. It reads a dash, NULL,
+// Y and "7,500 employees" as texts.
+func NewVersion6Reader(p *assertion.Predicate) *Reader {
+	r := NewReader(p)
+	r.asInVersion6 = true
+	return r
+}
+
 // NewVersion5Reader returns a reader with the rules of version 0.5, which its receipts need. It does not take a
 // currency for the description's unit, reads "N/A" as a value of a text, rounds long whole numbers, and keeps × and
 // the gaps in long numbers in loose text.
 func NewVersion5Reader(p *assertion.Predicate) *Reader {
-	r := NewReader(p)
+	r := NewVersion6Reader(p)
 	r.asInVersion5 = true
 	return r
 }
@@ -149,17 +157,18 @@ func NewLegacyReader(p *assertion.Predicate) *Reader {
 // Read says what a value says. Equal values have equal readings.
 func (r *Reader) Read(v assertion.ObjectValue) Reading {
 	p := parser{Reader: r}
-	reading := p.value(v)
+	reading := p.plainValue(v)
 	switch {
 	case reading.Type == "" && r.loose: // "Yes!" is a boolean only without its punctuation
-		reading.Text = r.plainly(r.loosen(r.plainly(reading.Text)))
-	case reading.Type == "":
-		reading.Text = r.plainly(reading.Text)
+		reading.Text = r.plainly(r.loosen(reading.Text))
 	case r.loose && !reading.scale():
 		reading.Text = r.loosen(reading.Text)
 	}
 	return reading
 }
+
+// DecimalComma reports whether 1,234 is read as a little more than one.
+func (r *Reader) DecimalComma() bool { return r.comma }
 
 // HasText reports whether the text of a value contains a part, apart from what makes no
 // difference between texts.
@@ -209,7 +218,7 @@ func (r *Reader) Fits(v assertion.ObjectValue) bool {
 // Unknown reports whether a value says that its source does not know, with that word or a phrase of Missing.
 func (r *Reader) Unknown(v assertion.ObjectValue) bool {
 	keepsPhrases := r.keepsPhrases || r.asInVersion5 && r.kind == assertion.TypeText
-	return Says(v, "unknown") || !keepsPhrases && missingAmong(v, r.kind)
+	return Says(v, "unknown") || !keepsPhrases && missingAmong(v, r.kind, r.asInVersion6)
 }
 
 func (p *parser) value(v assertion.ObjectValue) Reading {
@@ -235,7 +244,7 @@ func (p *parser) value(v assertion.ObjectValue) Reading {
 			out.Low, out.High, ok = readAnyDate(p.unhedged(tidy(s)), p.dateOrder)
 		}
 	case assertion.TypeBoolean:
-		out.Text, ok = readBoolean(v)
+		out.Text, ok = p.readBoolean(v)
 	case assertion.TypeCode:
 		out.Text, ok = s, true
 	case assertion.TypeText, assertion.TypeEntity:
@@ -267,17 +276,6 @@ func mayHaveNumber(s string) bool {
 		}
 	}
 	return false
-}
-
-func readBoolean(v assertion.ObjectValue) (text string, ok bool) {
-	text = Fold(v)
-	switch text {
-	case "yes":
-		return "true", true
-	case "no":
-		return "false", true
-	}
-	return text, text == "true" || text == "false"
 }
 
 // spellNumber spells a number so that no point in it can separate thousands.

@@ -54,11 +54,11 @@ type WrittenUnit struct {
 // no description gives a unit. It reports false for other values, among them ranges and prices for a quantity.
 func (r *Reader) Written(v assertion.ObjectValue) (number float64, in WrittenUnit, ok bool) {
 	p := parser{Reader: r}
-	reading := p.value(v)
+	reading := p.plainValue(v)
 	if r.hasUnit || reading.Unit == "" || reading.Low != reading.High {
 		return 0, in, false
 	}
-	if p.money {
+	if p.money || p.count {
 		return reading.Low, WrittenUnit{base: reading.Unit}, !strings.Contains(reading.Unit, "/")
 	}
 	number, ok = convert(reading.Low, p.target, p.written)

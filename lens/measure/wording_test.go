@@ -44,7 +44,7 @@ func TestEverydayWording(t *testing.T) {
 
 		{"14:00 CET", "2 pm CET", "2 p.m. CET"}, {"14:00 UTC"}, {"Monday 14:30", "Monday 2:30pm"}, {"09:00-17:00", "9am-5pm"}, {"09:00 to 17:00", "9 am to 5 pm"},
 		{"2-4 pm"}, {"14:00-16:00"}, {"Monday 14 pm"}, {"room 2 amber"}, {"room 02:00ber"}, {"b2 pm"}, {"b14:00"},
-		{"1200000 people", "1.2 million people", "about 1,200,000 people"}, {"1.2 people"}, {"1,200 people"}, {"1200 people"}, {"007 agents"}, {"7 agents"},
+		{"1200000 people", "1.2 million people", "about 1,200,000 people"}, {"1.2 people"}, {"1,200 people", "1200 people"}, {"007 agents"}, {"7 agents"},
 	})
 }
 

@@ -175,7 +175,7 @@ func ToTest(r query.Reader, a query.Ask, l lens.Lens) (out Tested, err error) {
 	for i, v := range slices.Concat(j.Shown, j.Rivals, j.Compatible) {
 		switch {
 		case v.Denied:
-		case i < len(j.Shown) && !q.Rules.IsUnknown(v.Object):
+		case i < len(j.Shown) && !query.ShowsUnknown(&q.Rules, v.Object):
 			out.Held = append(out.Held, v.Object)
 		default:
 			out.lost = append(out.lost, v.Object)

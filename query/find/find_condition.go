@@ -30,7 +30,7 @@ const (
 var (
 	numberReader  = measure.NewReader(&assertion.Predicate{Type: assertion.TypeNumber})
 	dateReader    = measure.NewReader(&assertion.Predicate{Type: assertion.TypeDate})
-	booleanReader = measure.NewReader(&assertion.Predicate{Type: assertion.TypeBoolean})
+	booleanReader = measure.NewReader(nil) // which takes yes for true, but not Y or 1
 )
 
 // clause is a condition as it was written. Without an operator it asks for any answer.

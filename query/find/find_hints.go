@@ -46,7 +46,7 @@ func outweighedNote(c *Condition, subjects nameSample) string {
 	rules := lens.Rules{Description: c.description}
 	switch {
 	case !c.isEquality():
-	case rules.IsUnknown(assertion.Text(c.operand)):
+	case query.ShowsUnknown(&rules, assertion.Text(c.operand)):
 		note += fmt.Sprintf("; %q says that a source does not know, so no subject has it as a value", c.operand)
 	case c.description == nil:
 		note += fmt.Sprintf("; if %s can have several values, describe it with values=many", c.Predicate)

@@ -119,6 +119,9 @@ func (c *Condition) valueQuery(prefix string) search.ValueQuery {
 	if c.isEquality() {
 		q.Folds = append(q.Folds, booleanReader.Read(assertion.Text(c.operand)).Text)
 	}
+	if c.isEquality() && c.equals[0].Type == assertion.TypeBoolean { // version 0.6 has indexed Y and 1 only by their folds
+		q.Folds = append(q.Folds, measure.BooleanFolds(c.equals[0].Text == "true")...)
+	}
 	include := func(low, high float64) {
 		if q.Range != nil {
 			low, high = min(low, q.Range.Low), max(high, q.Range.High)

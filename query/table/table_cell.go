@@ -42,7 +42,7 @@ func newTableColumn(name string, d *assertion.Predicate, typed bool) *tableColum
 // plain returns a value as programs want it. An exact amount of a described number is converted
 // to the column's unit, so that 0.12 g and 120 mg are both 120.
 func (c *tableColumn) plain(rules *lens.Rules, v lens.Value) any {
-	if rules.IsUnknown(v.Object) && !v.Denied {
+	if query.ShowsUnknown(rules, v.Object) && !v.Denied {
 		return nil
 	}
 	if v.Denied {

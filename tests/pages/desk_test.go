@@ -100,3 +100,16 @@ func TestTheFormRefusesAValueOfTheWrongTypeAndSettlesOnAList(t *testing.T) {
 		t.Errorf("%+v, %v", got, err)
 	}
 }
+
+func TestTheDeskAdvisesOnSpellings(t *testing.T) {
+	s := start(t, 1)
+	for predicate, values := range map[string][2]string{"town": {"Malmö", "Malmo"}, "account": {"QX12 3400", "QX123400"}, "form": {"pill", "syrup"}} {
+		s.state("ada", draft("shop", predicate, assertion.Text(values[0]), "A leaflet"))
+		s.state("ben", draft("shop", predicate, assertion.Text(values[1]), "The register"))
+	}
+
+	b := s.signIn(rootKey)
+	b.open("/console/work?predicate=town").shows("differ only in accents").click("describe the predicate").shows("Ignore accents and punctuation")
+	b.open("/console/work?predicate=account").shows("differ only in spaces", "with the type code and “Ignore")
+	b.open("/console/work?predicate=form").shows("syrup").lacks("describe the predicate")
+}

@@ -143,7 +143,7 @@ and --lens stay unless you give them. If you give nothing but those, the rest st
 	flags.StringVar(&p.RivalsWithin, "rivals-within", "", "with --changes, statements within this time are rivals: 0s, 30m, 1h (default: a day)")
 	flags.StringSliceVar(&p.Prefer, "prefer", nil, "sources, by name or hash, of which the first that answers gives the value; '' clears the rule")
 	flags.StringVar(&p.Lens, "lens", "", "lens that ranks its values unless a request names one; '' clears the rule")
-	flags.BoolVar(&p.LooseText, "loose-text", false, "texts that differ only in accents and punctuation count as the same value")
+	flags.BoolVar(&p.LooseText, "loose-text", false, "texts that differ only in accents and punctuation count as the same value, and so do codes with and without gaps")
 	flags.StringVar(&p.Tolerance, "tolerance", "", "numbers within this distance count as the same value: 0.5 or 1%")
 	flags.StringVar(&p.Decay, "ageing", "", "how its evidence ages: class, none, or a half-life as in 180d")
 	flags.BoolVar(&p.DecimalComma, "decimal-comma", false, "treat a comma in a number as the decimal mark")

@@ -4765,7 +4765,7 @@ export interface components {
             description?: string;
             /** @description Ranks the values unless a request names another lens. It stays if a write leaves the field out, and an empty text or the word default clears it. */
             lens?: string;
-            /** @description Makes texts equal regardless of accents and punctuation, except where these belong to a number, as in 1.5 and -3. The type must be text, entity or none. */
+            /** @description Makes texts equal regardless of accents and punctuation, except where these belong to a number, as in 1.5 and -3. The type must be text, entity, code or none. In a code, only spaces, brackets and inner hyphens are ignored. */
             loose_text?: boolean;
             /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             name: string;
