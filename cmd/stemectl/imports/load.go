@@ -219,6 +219,11 @@ func printLoad(w io.Writer, r *job.Report, where string) {
 }
 
 func printJobWarnings(w io.Writer, r *job.Report) {
+	for _, change := range r.Predicates {
+		if removed := removedSettings(change); len(removed) > 0 {
+			shell.Say(w, "note: the load removes %s from the description of %s; to keep a setting, add it to the job", settingsText(removed), table.Name(change.After.Name))
+		}
+	}
 	for _, other := range r.OtherRules {
 		rules := &assertion.Predicate{Values: assertion.ValuesOne, Prefer: other.Prefer, Lens: other.Lens}
 		rule := table.Name(other.Predicate) + ": " + descriptionKeys(rules)
@@ -325,18 +330,43 @@ func printUnchangedSource(w io.Writer, s *job.SourceReport) {
 }
 
 // descriptionKeys writes a description with the keys of a job file, apart from its name and defaults.
-func descriptionKeys(p *assertion.Predicate) string {
-	var keys map[string]any
+func descriptionKeys(p *assertion.Predicate) string { return settingsText(settingsOf(p)) }
+
+// settingsOf returns the settings of a description that are not defaults, by the keys of a job file.
+func settingsOf(p *assertion.Predicate) (settings map[string]any) {
 	raw, _ := json.Marshal(p) // texts and booleans always encode and decode
-	_ = json.Unmarshal(raw, &keys)
+	_ = json.Unmarshal(raw, &settings)
+
+	delete(settings, "name")
+	if p.Values == assertion.ValuesOne {
+		delete(settings, "values")
+	}
+	if p.Prefer != nil { // with commas, so that it can be copied into a job
+		settings["prefer"] = "[" + strings.Join(p.Prefer, ", ") + "]"
+	}
+	return settings
+}
+
+// removedSettings returns those that a description loses because the job does not mention them.
+func removedSettings(change job.PredicateChange) map[string]any {
+	if change.Before == nil {
+		return nil
+	}
+
+	removed := settingsOf(change.Before)
+	for key := range settingsOf(change.After.Keeping(change.Before)) {
+		delete(removed, key)
+	}
+	if lost := slices.DeleteFunc(slices.Clone(change.Before.Aliases), change.After.Has); len(lost) > 0 {
+		removed["aliases"] = "[" + strings.Join(lost, ", ") + "]"
+	}
+	return removed
+}
+
+func settingsText(settings map[string]any) string {
 	var parts []string
-	for _, key := range slices.Sorted(maps.Keys(keys)) {
-		if key == "prefer" { // with commas, so that it can be copied into a job
-			keys[key] = "[" + strings.Join(p.Prefer, ", ") + "]"
-		}
-		if key != "name" && (key != "values" || p.Values != assertion.ValuesOne) {
-			parts = append(parts, fmt.Sprintf("%s: %v", key, keys[key]))
-		}
+	for _, key := range slices.Sorted(maps.Keys(settings)) {
+		parts = append(parts, fmt.Sprintf("%s: %v", key, settings[key]))
 	}
 	return "{" + strings.Join(parts, ", ") + "}"
 }

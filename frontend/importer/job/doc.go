@@ -9,6 +9,7 @@
 //   - Nothing is written before all files have been read and compared with the cluster, and the API key
 //     has been found to allow every change (rights.go).
 //   - A load is one import, which counts all at once or not at all.
+//   - A load changes no described type or unit so that other sources' claims read differently (outside_claims.go).
 //   - No output lies where the job reads (outputs.go).
 //   - Loading the same files again writes nothing.
 //   - Descriptions and aliases are stored before claims, and an original before its copies.

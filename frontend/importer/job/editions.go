@@ -53,6 +53,16 @@ func (l *load) warnOfKeptRows(s *Source) {
 	}
 }
 
+// warnOfMarks repeats the doubts about the decimal marks of a source that is not stored again, for the same reason.
+func (l *load) warnOfMarks(s *Source) {
+	if l.report.DryRun || l.editions[s].Report.Editions > 0 {
+		return
+	}
+	for _, warning := range InJobTerms(s.Plan.MarkWarnings...) {
+		l.report.Warnings = append(l.report.Warnings, fmt.Sprintf("source %s: %s", table.Name(s.Name), warning))
+	}
+}
+
 // stageSource carries out the comparison of a source. The other sources may have taken long, so it first
 // checks that the comparison still holds, and repeats it if not.
 func (l *load) stageSource(ctx context.Context, s *Source, o importer.Options) (importer.Summary, error) {

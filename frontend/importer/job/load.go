@@ -165,6 +165,7 @@ func (l *load) compare(ctx context.Context) (err error) {
 		r.Sources = append(r.Sources, SourceReport{s.Name, s.Input.Path, summary, InJobTerms(s.Plan.Understood...), s.Plan.FirstRefusals})
 		r.Changed = r.Changed || summary.Edition.Editions > 0
 		l.warnOfKeptRows(s)
+		l.warnOfMarks(s)
 		if warning := summary.Edition.ColumnWarning(); warning != "" {
 			r.Warnings = append(r.Warnings, fmt.Sprintf("source %s: %s", table.Name(s.Name), warning))
 		}
@@ -173,8 +174,14 @@ func (l *load) compare(ctx context.Context) (err error) {
 		return err
 	}
 	r.Changed = r.Changed || l.options.Prune && len(l.owned) > 0
-	if err := l.checkRights(ctx); err != nil || l.options.Admit == nil {
+	if err := l.checkRights(ctx); err != nil {
 		return err
+	}
+	if err := l.checkOutsideClaims(ctx); err != nil {
+		return err
+	}
+	if l.options.Admit == nil {
+		return nil
 	}
 	return l.options.Admit()
 }

@@ -72,3 +72,36 @@ func TestFaultsOfMatchingAreNamed(t *testing.T) {
 	_, err = s.tryOpen("name: wells")
 	s.refused(err, `--rematch needs a job with the key "match"`)
 }
+
+func TestWhichCodesJoinRecords(t *testing.T) {
+	for _, c := range []struct {
+		one, other, mapping, description string
+		rows                             int
+	}{
+		{"TBD", "TBD", "", "", 2},
+		{"N/A", "N/A", "", "", 2},
+		{"not known", "not known", "", "type: code, loose_text: true", 2},
+		{"NA", "NA", "", "", 1},
+		{"NA", "NA", "missing: [NA]", "type: code", 2},
+		{"TBD", "TBD", "missing: [NA]", "", 2},
+		{"TBD", "TBD", "missing: []", "", 1},
+		{"TBD", "TBD", "columns: {tag: {missing: [XXX]}}", "", 1},
+		{"12-34 (5)", "12345", "", "type: code", 2},
+		{"12-34 (5)", "12345", "", "type: code, loose_text: true", 1},
+		{"12-34 (5)", "12345", "", "loose_text: true", 1},
+		{"A+", "A-", "", "type: code, loose_text: true", 2},
+	} {
+		s := newSite(t)
+		s.write("a.csv", "id,name,tag\n1,Alderminster,"+c.one+"\n")
+		s.write("b.csv", "id,name,tag\n1,Wroxeter,"+c.other+"\n2,Coldharbour,Z9\n")
+		report := s.load(`sources:
+  a: {file: a.csv, mapping: &m {subject_column: id, value_columns: [name, tag], ` + c.mapping + `}}
+  b: {file: b.csv, mapping: *m}
+match: {by: name, code: tag}
+predicates: {tag: {` + c.description + `}}
+`)
+		if got := report.Matches.Rows - 1; got != c.rows {
+			t.Errorf("%+v: the two records are in %d rows", c, got)
+		}
+	}
+}

@@ -34,18 +34,28 @@ func (c *valueColumn) hasDecimalComma() bool {
 	return c.DecimalMark == "," || c.amounts.describedComma && !c.amounts.givenPoint
 }
 
+// observeAmount is withoutCurrency for a column whose decimal mark is being inferred.
+func (c *valueColumn) observeAmount(row table.Row, cell table.Cell) table.Cell {
+	bare := c.withoutCurrency(cell)
+	if bare.Kind == table.Untyped { // otherwise its digits are no longer those of the file
+		cell = bare
+	}
+	c.ObserveAmount(row, cell)
+	return bare
+}
+
 // asAmount is withoutCurrency for a column whose type and decimal mark have been inferred. It does not guess
-// whether 1.250 € is more than a thousand euros or less than two.
+// whether 1.250 € is more than a thousand euros or less than two. Any other amount keeps its unit, and is respelled if need be.
 func (c *valueColumn) asAmount(cell table.Cell) (table.Cell, error) {
 	bare, text := c.withoutCurrency(cell), cell.Trimmed()
 	if bare == cell {
-		return cell, nil
+		return c.Respell(cell), nil
 	}
 	amount, understood := c.amounts.reader.Amount(text, c.hasDecimalComma())
 	if c.Type == table.Text && !c.Mixed() {
 		// The number is stored as a text, which answers read with the decimal mark of the description.
 		if described, _ := c.amounts.reader.Amount(text, c.amounts.describedComma); !understood || described != amount {
-			return cell, nil
+			return c.Respell(cell), nil
 		}
 		return bare, nil
 	}

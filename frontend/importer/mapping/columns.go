@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/lens/measure"
 )
 
 // maxValueColumns bounds how many predicates of a long table get a type of their own.
@@ -97,6 +98,9 @@ func (v *valueColumns) named(name string) *valueColumn {
 		dateFormat:    cmp.Or(o.DateFormat, m.DateFormat),
 		ownDateFormat: o.DateFormat != "",
 	}
+	if !c.reference && !o.isOrdered() && (o.ObjectType != string(table.Text) || o.DecimalMark != "") {
+		c.Amounts = measure.NewReader(nil)
+	}
 	if v.complete != nil {
 		v.complete(c)
 	}
@@ -121,6 +125,12 @@ func (m *Mapping) OptionsFor(name string) ColumnOptions {
 		}
 	}
 	return o
+}
+
+// HasOwnMissing reports whether the mapping lists the marks for a missing value for this very column or predicate,
+// or says that no column has any.
+func (m *Mapping) HasOwnMissing(name string) bool {
+	return m.optionsOf(name).Missing != nil || m.Missing != nil && len(m.Missing) == 0
 }
 
 // optionsOf returns what the mapping says about one column or predicate.

@@ -159,7 +159,6 @@ func TestAnAmountInTheUnitOfItsPredicateIsANumber(t *testing.T) {
 		{"EUR", "object_type: auto", "1.250 €|3,50 €", "1250 3.5"},
 		{"EUR", "decimal_mark: comma", "€1,250M|€1.250k", "1250000 1250000"},
 		{"EUR", "", "€1,250M|3,50 €", "1250000 3.5"},
-		{"EUR", "", "1.250 €|7 €", `the point in "1.250 €" may separate decimals or thousands: choose --decimal-mark point or comma 7`},
 		{"USD", "", "$1.250|$1.25", "1.25 1.25"},
 		{"USD", "decimal_mark: point", "$1.250", "1.25"},
 		{"EUR", "", "$5", `"$5" is in $, but the predicate's currency is EUR` + convert},
@@ -187,4 +186,11 @@ func TestAnAmountInTheUnitOfItsPredicateIsANumber(t *testing.T) {
 		t.Fatal(err)
 	}
 	same(t, "a plain import of texts", outcomes(t, plan), []string{"a v='€1.250'", "b v='3.50'"})
+
+	plan, err = plainImport(t, "", "s,v a,€1.250 b,€7", &knownCluster{description: assertion.Predicate{Type: assertion.TypeNumber, Unit: "EUR"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	same(t, "a doubtful sum", outcomes(t, plan),
+		[]string{`line 2: column v: the point in "€1.250" may separate decimals or thousands: choose --decimal-mark point or comma`, "b v=7"})
 }

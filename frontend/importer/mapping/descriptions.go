@@ -9,6 +9,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/importer/basis"
 	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/lens/measure"
 )
 
 // Lookup tells a plan what the cluster knows about dates and amounts. A basis.ClusterLookup is one.
@@ -45,6 +46,9 @@ func (p *Plan) describe(ctx context.Context, c *valueColumn, cell table.Cell) er
 	if d == nil {
 		return err
 	}
+	if c.Amounts != nil || d.Type.Numeric() {
+		c.Amounts = measure.NewReader(d)
+	}
 	c.percentages.asShown = d.Unit == "%" && c.scale == nil
 	c.amounts = c.newAmountColumn(d)
 	if p.Basis == nil && (fromEdition || c.amounts != nil) {
@@ -56,13 +60,14 @@ func (p *Plan) describe(ctx context.Context, c *valueColumn, cell table.Cell) er
 	return nil
 }
 
-// mayBeRewritten reports whether a cell could be a date, an amount or a percentage, other than a plain number.
+// mayBeRewritten reports whether a cell could be a date, an amount or a percentage, other than a plain number
+// that every description reads alike.
 func (c *valueColumn) mayBeRewritten(cell table.Cell) bool {
 	if !strings.ContainsAny(cell.Text, "0123456789") {
 		return false
 	}
 	_, err := strconv.ParseFloat(cell.Trimmed(), 64)
-	return err != nil || cell.Percent || c.dateFormat != ""
+	return err != nil || cell.Percent || c.dateFormat != "" || c.Type == table.Text && table.IsAmbiguous(cell.Text)
 }
 
 // hasValue reports whether a cell is sound, and neither empty nor marked as missing.

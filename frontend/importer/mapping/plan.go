@@ -40,6 +40,8 @@ type Plan struct {
 	// Guesses say where a column may have been read in another way than it is meant. An unread plan has neither.
 	Warnings []string `json:"-"`
 	Guesses  []string `json:"-"`
+	// MarkWarnings are those of the Warnings that doubt a decimal mark. They hold as long as the file is unchanged.
+	MarkWarnings []string `json:"-"`
 	// Bytes is about the size of all claims.
 	Bytes int `json:"-"`
 	// Amend, if set, may add to each claim before Each hands it on. It must not change the subject, the predicate or the period.
@@ -130,6 +132,9 @@ func openPlan(ctx context.Context, file *table.File, mapper *Mapper) (*Plan, err
 	}
 	for _, name := range m.objectColumns() {
 		p.objects = append(p.objects, locate(name))
+		if m.OptionsFor(name).Split != "" {
+			p.table.Lists = append(p.table.Lists, t.fileColumns(locate(name).index)...)
+		}
 	}
 	return p, nil
 }
@@ -199,7 +204,7 @@ func (p *Plan) infer(ctx context.Context) error {
 				}
 				p.surveyDate(column, row, cell)
 				column.percentages.observe(cell)
-				to(&column.Column, column.withoutCurrency(column.percentages.read(cell)))
+				to(&column.Column, column.observeAmount(row, column.percentages.read(cell)))
 			}
 		}
 	})
@@ -270,6 +275,7 @@ func (p *Plan) countClaims(ctx context.Context) error {
 			return err
 		}
 	}
+	p.MarkWarnings = p.reportMarks()
 	lines := p.report()
 	p.Warnings, p.Guesses = p.warnings(), p.guesses()
 	p.Understood, p.reported = append(lines, p.Understood[p.reported:]...), len(lines)

@@ -17,7 +17,7 @@ const reportedColumns = 30
 // report describes how the table is read, one subject to a line.
 func (p *Plan) report() []string {
 	lines := []string{p.table.Layout() + ", " + table.Count(p.Rows, "row")}
-	lines = slices.Concat(lines, p.reportValues(), p.reportSets(), p.reportHeader(), p.fields.notes, p.table.Notes(), p.shared.report(), p.reportPeriod())
+	lines = slices.Concat(lines, p.reportValues(), p.MarkWarnings, p.reportSets(), p.reportHeader(), p.fields.notes, p.table.Notes(), p.shared.report(), p.reportPeriod())
 	lines = append(lines, p.reportNullPattern()...)
 	switch {
 	case p.timestamp.name == "":
@@ -57,6 +57,15 @@ func (p *Plan) reportValues() (lines []string) {
 	return append(lines, p.reportUnknownOptions()...)
 }
 
+func (p *Plan) reportMarks() (lines []string) {
+	for _, c := range p.columns.inOrder {
+		if warning := c.MarkWarning(); warning != "" {
+			lines = append(lines, warning)
+		}
+	}
+	return lines
+}
+
 func (p *Plan) reportUnknownOptions() []string {
 	unknown := p.mapper.mapping.unknownOptions(slices.Collect(maps.Keys(p.columns.byName)))
 	if len(unknown) == 0 {
@@ -80,7 +89,7 @@ func (p *Plan) warnings() []string {
 	if !p.shared.asList {
 		replaced = p.shared.report()
 	}
-	return slices.Concat(p.reportUnknownOptions(), p.reportSets(), p.fields.notes, p.table.Warnings(),
+	return slices.Concat(p.MarkWarnings, p.reportUnknownOptions(), p.reportSets(), p.fields.notes, p.table.Warnings(),
 		replaced[:min(len(replaced), 2)], p.reportNullPattern())
 }
 

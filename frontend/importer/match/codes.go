@@ -18,7 +18,7 @@ func (g *groups) joinByCodes() {
 	holders := map[code][]int32{}
 	for i := range g.records {
 		for position, text := range g.Records[g.records[i].at].Codes {
-			if c := (code{position, folded(text)}); !isPlaceholder(c.text) {
+			if c := (code{position, folded(text)}); c.text != "" {
 				holders[c] = append(holders[c], int32(i))
 			}
 		}

@@ -18,7 +18,6 @@ func TestWhatASharedCodeJoins(t *testing.T) {
 	}{
 		"unlike names":                 {"a,Vienna,X1, b,Wien,x1,", "[[0 1]]", Input{}},
 		"an empty code":                {"a,Vienna,, b,Zug,,", "[]", Input{}},
-		"a placeholder":                {"a,Vienna,N/A, b,Zug,N/A,", "[]", Input{}},
 		"two things of one source":     {"a,Vienna,1, a,Graz,1, b,Zug,1, c,Ely,1,", "[]", Input{}},
 		"two that are called the same": {"a,Vienna,1, a,Graz,1, b,Zug,1,", "[[0 1 2]]", Input{Same: []Pair{{0, 1}}}},
 		"duplicates":                   {"a,Vienna,1, a,Vienna,1, b,Zug,1,", "[[0 1 2]]", duplicates},

@@ -44,7 +44,6 @@ var (
 	point         = regexp.MustCompile(`^(?i:point)? ?[(\[]?(-?\d{1,3}\.\d+)[,; ] *(-?\d{1,3}\.\d+)[)\]]?$`)
 	dateLayouts   = []string{"2006-1-2", "2/1/2006", "1/2/2006", "2.1.2006", "2006/1/2", "2-1-2006", "20060102", time.RFC3339,
 		"2 Jan 2006", "2 January 2006", "Jan 2, 2006", "January 2, 2006"}
-	placeholders = []string{"", "n/a", "null", "nan", "none", "unknown", "-", "?"}
 )
 
 // readColumns recognises the columns, and fills the cells of the records.
@@ -108,7 +107,7 @@ func (m *matcher) sample(column int) []string {
 }
 
 func isPlaceholder(value string) bool {
-	return slices.ContainsFunc(placeholders, func(p string) bool { return strings.EqualFold(p, value) })
+	return value == "" || measure.IsMissing(value, measure.InLikeness)
 }
 
 // mostly tolerates a few odd values, which then count as missing.

@@ -19,6 +19,7 @@ type Record struct {
 	// Equal are the values that must be equal, apart from case and spacing. An empty one is equal to all.
 	Equal []string
 	// Codes join the records that have the same one in the same position, whatever their Values are (codes.go).
+	// An empty one joins none, so the caller empties placeholders.
 	Codes []string
 	// Unchanged says that the record was matched before as it is now. Two such records are not joined by
 	// their likeness, but they can be a doubtful pair.

@@ -24,11 +24,13 @@ type equalValues struct {
 	// numbers read the predicates that are described as numbers, and tolerances are those of "by".
 	numbers    map[string]*measure.Reader
 	tolerances map[string]measure.Tolerance
+	// looseCodes are the predicates whose gaps do not count.
+	looseCodes map[string]bool
 }
 
 func (m *Matching) readEqualValues(ctx context.Context, given EqualNames) error {
 	forAll := given[""]
-	m.equalValues = equalValues{EqualNames{"": forAll}, map[string]*measure.Reader{}, map[string]measure.Tolerance{}}
+	m.equalValues = equalValues{EqualNames{"": forAll}, map[string]*measure.Reader{}, map[string]measure.Tolerance{}, map[string]bool{}}
 	for _, predicate := range m.compared() {
 		d, err := m.options.Basis.Description(ctx, predicate)
 		if err != nil {
@@ -44,6 +46,7 @@ func (m *Matching) readEqualValues(ctx context.Context, given EqualNames) error 
 		if d == nil {
 			continue
 		}
+		m.looseCodes[predicate] = d.LooseText && (d.Type == assertion.TypeCode || m.isCode(predicate))
 		if d.Type == assertion.TypeNumber || d.Type == assertion.TypeInteger {
 			m.numbers[predicate] = measure.NewReader(d)
 		}
@@ -56,9 +59,18 @@ func (m *Matching) readEqualValues(ctx context.Context, given EqualNames) error 
 	return nil
 }
 
-// common returns the same text for all values of a predicate that are equal by an alias or in another unit.
+// canonical returns the same text for all values of a predicate that aliases join.
+func (e *equalValues) canonical(predicate, text string) string {
+	return e.names[predicate].Root(e.names[""].Root(text))
+}
+
+// common returns the same text for all values of a predicate that are equal by an alias, in another unit or without their gaps.
 func (e *equalValues) common(predicate, text string) string {
-	text = e.names[predicate].Root(e.names[""].Root(text))
+	text = e.canonical(predicate, text)
+	if e.looseCodes[predicate] && !measure.IsMissing(text, measure.InLikeness) {
+		return measure.LooseCode(text)
+	}
+
 	reader := e.numbers[predicate]
 	if reader == nil {
 		return text

@@ -79,6 +79,7 @@ func (m *Matching) rulesOf(s *source) string {
 func (m *Matching) readRecords(ctx context.Context, s *source, plan *mapping.Plan) ([]*record, error) {
 	byName, compared, repeated := map[string]*record{}, m.compared(), 0
 	stated := map[string]bool{}
+	s.ownMissing = map[string]bool{}
 	err := plan.Each(ctx, func(row mapping.MappedRow) error {
 		name := plan.Subject(row.Row)
 		if len(row.Claims) > 0 {
@@ -99,6 +100,9 @@ func (m *Matching) readRecords(ctx context.Context, s *source, plan *mapping.Pla
 			predicate, err := m.mainName(ctx, u.Claim.Predicate)
 			if err != nil {
 				return err
+			}
+			if !stated[predicate] && slices.Contains(m.code, predicate) {
+				s.ownMissing[predicate] = plan.Mapping().HasOwnMissing(u.Claim.Predicate)
 			}
 			stated[predicate] = true
 			if !s.hasIDs || slices.Contains(compared, predicate) {

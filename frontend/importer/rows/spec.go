@@ -56,6 +56,8 @@ type source struct {
 	// base stands before the ids in the names of its records.
 	base   string
 	hasIDs bool
+	// ownMissing has the predicates of "code" for which its mapping says what is missing.
+	ownMissing map[string]bool
 	// renamed has the names that are not base and id.
 	renamed map[string]string
 	// stored is what the cluster has of its notes and pairs, and wanted what it is to have.

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/stemedb/stemedb/lens/measure"
 )
 
 // Type is what the cells of a column are read as.
@@ -23,10 +25,6 @@ const (
 
 // SQLNull is how database dumps write a missing value.
 const SQLNull = `\N`
-
-// usualMissingMarks mean "no value" among numbers. Among texts they may be values:
-// NA is also Namibia.
-var usualMissingMarks = []string{"na", "n/a", "n.a.", "#n/a", "<na>", "nan", "null", "none", "nil", "-", "--", "–", "—", ".", "..", "?"}
 
 // Value is what a cell means. The zero Value is a missing one.
 type Value struct {
@@ -47,6 +45,8 @@ type Column struct {
 	Missing []string
 	// Described, if set, is what the column's predicate says of its values.
 	Described *Description
+	// Amounts, if set, reads the column's texts as answers will. The decimal mark then holds for the numbers in them too.
+	Amounts *measure.Reader
 	// Earlier, if set, leads from a row to what the last edition has in its place. That edition then
 	// settles what the file leaves open.
 	Earlier func(Row) Lookup
@@ -61,6 +61,8 @@ type Column struct {
 	seen            observations
 	doubts          doubts
 	markGiven       bool // the caller has set DecimalMark
+	// markRecalled says that only the last edition speaks for the decimal mark, in a file that may have either.
+	markRecalled bool
 	// recalledTypes says that the last edition has overruled the file on the types.
 	recalledTypes bool
 }
@@ -76,7 +78,7 @@ type Description struct {
 	// Whole says that numbers must be whole once they are scaled, which the caller checks.
 	Whole bool
 	// Literal says that the mapping alone would take the cells as texts. They then mean what such texts
-	// would: "none" is a value, and in doubt the decimal mark is a point.
+	// would: "none" is a value, and the decimal mark is a point unless the file gives reason to doubt that.
 	Literal bool
 }
 
@@ -91,7 +93,7 @@ func (c *Column) Mixed() bool { return c.mixed }
 
 // MarkIsCertain reports whether the decimal mark was given, or is shown by one of the column's own cells.
 func (c *Column) MarkIsCertain() bool {
-	return c.markGiven || c.seen.under(c.DecimalMark).alone.count > 0
+	return c.markGiven || c.seen.inAll().shows(c.DecimalMark)
 }
 
 // KeepText makes texts of all cells of a mixed column, as version 0.3 did.
@@ -128,12 +130,8 @@ func (c *Column) readTyped(cell Cell) (Value, error) {
 	case Number:
 		return c.readNumber(cell)
 	case Boolean:
-		switch strings.ToLower(text) {
-		case "yes", "no":
-			return Value{Type: Boolean, Boolean: strings.EqualFold(text, "yes")}, nil
-		}
-		truth, err := strconv.ParseBool(strings.ToLower(text))
-		if err != nil {
+		truth, ok := measure.Boolean(text)
+		if !ok {
 			return Value{}, fmt.Errorf("%s is not a boolean: write true or false", Quote(text))
 		}
 		return Value{Type: Boolean, Boolean: truth}, nil
@@ -204,7 +202,7 @@ func (c *Column) readNumber(cell Cell) (Value, error) {
 
 // LooksMissing reports whether a text is one of the usual marks for no value, such as NA.
 func LooksMissing(text string) bool {
-	return len(text) <= len("null") && slices.Contains(usualMissingMarks, strings.ToLower(text))
+	return measure.IsMissing(text, measure.InTypedColumns)
 }
 
 // Remarks explain what was inferred about the column.
@@ -253,6 +251,11 @@ func (c *Column) remarks() (remarks, guesses []string) {
 		}
 		if !c.inferred && reading.prefixed.count > 0 {
 			guess("%s drops its leading zero or plus sign", reading.prefixed.example())
+		}
+	}
+	if amounts := &seen.inTexts.ambiguous; amounts.count > 0 {
+		if stored := c.Respell(Cell{Text: amounts.text, Kind: Untyped}).Text; stored != amounts.text {
+			guess("%s has the decimal mark %q, and is stored as %s", amounts.example(), c.DecimalMark, Quote(stored))
 		}
 	}
 	if seen.missing.count > 0 {

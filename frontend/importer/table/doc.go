@@ -7,6 +7,7 @@
 // its format, encoding, separator and header. Table.Each streams the rows.
 // Table.InferColumns and DateSurvey decide what the cells of a column mean, after
 // seeing all of them. A Description and the last edition (Column.Earlier) settle what they leave open.
+// A column's decimal mark (decimal_mark.go) also holds for the amounts that stay texts (amounts.go).
 // OrderSurvey and DateReader do the same for dates that are values, and write them in the form of ISO 8601.
 //
 // Invariants

@@ -20,6 +20,9 @@ const (
 	maxSamples = 16
 	// enoughVotes is how many of them must have something to say.
 	enoughVotes = 3
+	// Two numbers within sameFactor of each other are equal apart from rounding, and within nearFactor of a similar size.
+	sameFactor = 1 + 1e-12
+	nearFactor = 10
 )
 
 // specimen is a cell that can be looked up.
@@ -42,6 +45,7 @@ type doubts struct {
 	plain, respelled samples
 	// ambiguous numbers have another value with each decimal mark, and the others fit only one mark.
 	ambiguous, pointOnly, commaOnly samples
+	amounts                         samples // texts with an ambiguous number
 	marks                           samples // that usually mean missing
 }
 
@@ -120,7 +124,7 @@ func (r *recall) poll(cells []*specimen, expected string, vote func(*specimen, V
 func (s *specimen) markWithin(factor float64, stored Value) string {
 	for _, mark := range []string{".", ","} {
 		if n, ok := parseNumber(s.Text, mark); ok && stored.Type == Number {
-			if ratio := n.value / stored.Number; n.value == stored.Number || ratio >= 1/factor && ratio <= factor {
+			if withinFactor(factor, n.value, stored.Number) {
 				return mark
 			}
 		}
@@ -128,8 +132,10 @@ func (s *specimen) markWithin(factor float64, stored Value) string {
 	return ""
 }
 
+func withinFactor(factor, a, b float64) bool { return a == b || a/b >= 1/factor && a/b <= factor }
+
 // sameMark is the mark that gives the stored number, apart from the rounding of a scale.
-func sameMark(s *specimen, stored Value) string { return s.markWithin(1+1e-12, stored) }
+func sameMark(s *specimen, stored Value) string { return s.markWithin(sameFactor, stored) }
 
 // nearMark is the mark that comes near a stored number which needed a mark too. The other reading of an
 // ambiguous cell is then at least a hundred times too large or too small.
@@ -137,26 +143,46 @@ func nearMark(s *specimen, stored Value) string {
 	if stored.Number == math.Trunc(stored.Number) && math.Abs(stored.Number) < 1000 {
 		return ""
 	}
-	return s.markWithin(10, stored)
+	return s.markWithin(nearFactor, stored)
+}
+
+// sole returns the choice that has all votes, or "".
+func sole(votes map[string]int) string {
+	if len(votes) != 1 {
+		return ""
+	}
+	return slices.Collect(maps.Keys(votes))[0]
+}
+
+// markOfAmounts returns the decimal mark with which the ambiguous amounts are within a factor of the stored ones, or "".
+func (r *recall) markOfAmounts(c *Column, factor float64) string {
+	return sole(r.poll(c.doubts.amounts.kept, "", func(s *specimen, stored Value) string {
+		size := stored.Number
+		if stored.Type == Text {
+			size = sizeOf(c.Amounts, stored.Text)
+		}
+
+		for _, mark := range []string{".", ","} {
+			text := respell(c.Amounts, s.Text, mark)
+			if text == stored.Text || withinFactor(factor, sizeOf(c.Amounts, text), size) {
+				return mark
+			}
+		}
+		return ""
+	}))
 }
 
 // mark returns the decimal mark of the last edition, or "" if its values do not show it. own is the
 // mark that the file suggests, if any.
 func (r *recall) mark(c *Column, own string) (string, error) {
 	d := &c.doubts
-	sole := func(votes map[string]int) string {
-		if len(votes) != 1 {
-			return ""
-		}
-		return slices.Collect(maps.Keys(votes))[0]
-	}
 	switch votes := r.poll(d.ambiguous.kept, own, sameMark); {
 	case len(votes) > 1:
 		return "", c.errAmbiguous()
 	case len(votes) == 1:
 		return sole(votes), nil
 	}
-	commoner := c.seen.commonerMark()
+	commoner := c.seen.inNumbers().commoner()
 	for _, mark := range []string{commoner, otherMark(commoner)} {
 		if len(r.poll(d.only(mark).kept, mark, sameMark)) > 0 {
 			return mark, nil

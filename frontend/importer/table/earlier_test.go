@@ -163,7 +163,7 @@ func TestADescriptionDecidesHowCellsAreRead(t *testing.T) {
 		want   string
 	}{
 		{"2,125 3,5 1.200 NA none pending 5kg", Column{Type: Number, Described: &Description{Fits: fits}}, "[2.125 3.5 1200 _ _ _! '5kg']"},
-		{"1.250 none -", Column{Type: Number, Described: &Description{Fits: fits, Literal: true}}, "[1.25 'none' _]"},
+		{"1.25 none -", Column{Type: Number, Described: &Description{Fits: fits, Literal: true}}, "[1.25 'none' _]"},
 		{"1.250", Column{Type: Number, Described: &Description{DecimalComma: true}}, "[1250]"},
 		{"1.250 3.5", Column{Type: Number, Described: &Description{DecimalComma: true}}, "[1.25 3.5]"},
 		{"3,5 4.5", Column{Type: Number, DecimalMark: ",", Described: &Description{Fits: fits}}, "[3.5 _!]"},

@@ -19,7 +19,8 @@ type observations struct {
 	candidates     int // cells whose type depends on the column's
 	booleans       int // of those
 	point, comma   numberReading
-	ambiguous      tally // numbers whose value depends on the decimal mark
+	ambiguous      tally        // numbers whose value depends on the decimal mark
+	inTexts        markEvidence // of the numbers in cells that stay texts
 	numericStrings tally
 	missing        tally
 	marks          []string // that usually mean missing
@@ -61,10 +62,15 @@ func (t *Table) InferColumns(ctx context.Context, assign func(row Row, to func(*
 	if err != nil {
 		return err
 	}
+	file, err := t.surveyMarks(ctx, columns)
+	if err != nil {
+		return err
+	}
+
 	var unsure []*Column
-	elsewhere, earlier := commonDecimalMark(columns), &recall{ctx: ctx}
+	earlier := &recall{ctx: ctx}
 	for _, c := range columns {
-		sure, err := c.chooseMark(c.seen.decimalMark(elsewhere, t.separator), earlier)
+		sure, err := c.chooseMark(file, earlier)
 		err = cmp.Or(earlier.err, err)
 		if err != nil {
 			return err
@@ -87,38 +93,11 @@ func (t *Table) InferColumns(ctx context.Context, assign func(row Row, to func(*
 		c.chooseMissing(c.inferred && earlier.types(c), earlier)
 	}
 	for _, c := range unsure {
-		if c.readsNumbers() {
+		if c.readsNumbers() || c.seen.inTexts.ambiguous.count > 0 && c.mayHaveComma(file) {
 			return cmp.Or(earlier.err, c.errAmbiguous())
 		}
 	}
 	return earlier.err
-}
-
-func (c *Column) errAmbiguous() error {
-	return fmt.Errorf("column %s: %s is ambiguous, its mark may separate decimals or thousands: "+
-		"choose --decimal-mark point or --decimal-mark comma", Name(c.Name), c.seen.ambiguous.example())
-}
-
-// chooseMark takes the decimal mark from the caller, the last edition, the column's own cells or the
-// description, in that order. own is the one that the file suggests, if any.
-func (c *Column) chooseMark(own string, earlier *recall) (sure bool, _ error) {
-	c.markGiven = c.DecimalMark != ""
-	if c.markGiven {
-		return true, nil
-	}
-	switch d := c.Described; {
-	case d == nil:
-	case d.DecimalComma && (own == "" || c.seen.point.alone.count == 0):
-		own = ","
-	case d.Literal:
-		own = cmp.Or(own, ".")
-	}
-	recalled, err := earlier.mark(c, own)
-	c.DecimalMark = cmp.Or(recalled, own, c.seen.commonerMark())
-	if recalled != "" && (!c.Repeats || recalled != own) { // a file that went through before has had its misfits refused
-		err = earlier.checkMark(c)
-	}
-	return recalled != "" || own != "", err
 }
 
 // chooseMissing decides whether marks such as NA stand for no value. hadTypes says that the last edition
@@ -217,59 +196,6 @@ func (r *numberReading) add(line int, text string, n number, ok bool) {
 	r.decimalsVary = r.decimalsVary || r.numbers > 0 && n.decimals != r.decimals
 	r.decimals = n.decimals
 	r.numbers++
-}
-
-// commonDecimalMark is the mark of all numeric columns that show theirs, if they agree.
-func commonDecimalMark(columns []*Column) (common string) {
-	for _, mark := range []string{".", ","} {
-		if slices.ContainsFunc(columns, func(c *Column) bool {
-			return c.seen.under(mark).alone.count > 0 && c.seen.under(mark).invalid.count == 0
-		}) {
-			if common != "" {
-				return ""
-			}
-			common = mark
-		}
-	}
-	return common
-}
-
-// commonerMark is the decimal mark that reads more of the cells.
-func (o *observations) commonerMark() string {
-	if o.comma.alone.count > o.point.alone.count {
-		return ","
-	}
-	return "."
-}
-
-// decimalMark returns "" if the mark matters and nothing reveals it.
-func (o *observations) decimalMark(elsewhere, separator string) string {
-	// Semicolons are the separator of countries with a decimal comma.
-	usual, shown := ".", o.commonerMark()
-	if separator == ";" {
-		usual = ","
-	}
-	points, commas := o.point.alone.count, o.comma.alone.count
-	switch {
-	case o.ambiguous.count == 0:
-		return shown
-	case points > 0 && commas > 0:
-		return ""
-	case points+commas > 0:
-		// One mistyped 1,5 must not turn a column of 1.250s into thousands.
-		if shown != usual && !strings.Contains(o.ambiguous.text, shown) && points+commas < o.ambiguous.count {
-			return ""
-		}
-		return shown
-	}
-	// All marks stand before three digits, as in 1.250.
-	switch {
-	case elsewhere == usual, elsewhere != "" && strings.Contains(o.ambiguous.text, elsewhere):
-		return elsewhere
-	case elsewhere == "" && usual == "." && strings.Contains(o.ambiguous.text, "."):
-		return "."
-	}
-	return ""
 }
 
 func (o *observations) inferType(mark string) (inferred Type, whyText string) {

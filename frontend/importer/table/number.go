@@ -81,6 +81,9 @@ func ungroup(whole string) (string, bool) {
 	}
 	marked := groupMarks.Replace(whole)
 	groups := strings.Split(marked, "_")
+	if marks := strings.Count(whole, ".") + strings.Count(whole, ","); marks > 0 && marks < len(groups)-1 {
+		return "", false // the comma in 1 200,500 is a decimal mark
+	}
 	// Lakhs are only written with commas, and 192.168.100.200 is an address.
 	if !grouped.MatchString(marked) || len(groups[1]) == 2 && !strings.Contains(whole, ",") || isIPv4(whole) {
 		return "", false

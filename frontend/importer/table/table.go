@@ -86,12 +86,15 @@ type Table struct {
 	Columns []string
 	// Prepare, if set, sees each sound row before it is visited. It may add computed cells, or drop the row.
 	Prepare func(*Row) (keep bool)
+	// Lists are the columns whose cells are split into several values, so that 1,2 shows no decimal comma.
+	Lists []int
 
 	file       *File
 	options    Options
 	source     rowSource
 	charset    charset
 	separator  string
+	semicolons bool     // some file of a folder has them as its separator
 	headings   []string // as the file has them; nil if they are the Columns
 	headerLine int
 	safeWidth  int // a row with surplus cells is refused if its content goes further
