@@ -59,6 +59,9 @@ func (s *Server) backup(c *call) error {
 	if want.Log {
 		act.Action = v1.BackupLog
 	}
+	if want.After != 0 { // the nodes read this, and keep their logs from there on
+		act.Detail += fmt.Sprintf(", continuing %d", want.After)
+	}
 	s.recordAct(c, act) // now, since the data leaves the node even if the stream is cut off
 	began := time.Now()
 	err = s.stream(ctx, c, b)

@@ -11,6 +11,7 @@ import (
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/node/acts"
 	"github.com/stemedb/stemedb/node/backup"
 	"github.com/stemedb/stemedb/node/raftlog"
 	"github.com/stemedb/stemedb/node/recovery"
@@ -27,6 +28,8 @@ type BackupRequest struct {
 	// AfterCommittedAt and AfterDigest are that entry's commit time, and the digest after it. Zero is not compared.
 	AfterCommittedAt uint64
 	AfterDigest      assertion.Hash
+	// Until, if set, is a full backup with whose last entry a log backup ends.
+	Until *backup.Metadata
 	// Consistency is what the state must satisfy that is backed up.
 	Consistency cluster.Consistency
 }
@@ -43,12 +46,16 @@ type backupSource struct {
 	*nodeInfo
 	logs *raftlog.Store
 	fsm  *fsm.FSM
+	acts *acts.Recorder
 
 	reader interface {
 		Read(ctx context.Context, c cluster.Consistency) (*index.View, error)
 	}
 	purger interface {
 		awaitRewrite(ctx context.Context) error
+	}
+	backupLog interface {
+		nextBackup() (after uint64, expected bool, err error)
 	}
 
 	// Its own state.
@@ -66,6 +73,9 @@ func (s *backupSource) Backup(ctx context.Context, r BackupRequest) (*Backup, er
 	}
 	began := s.cfg.Now().UTC().Truncate(time.Second)
 	content, err := s.backupContent(ctx, r)
+	if errors.Is(err, cluster.ErrLogGap) || errors.Is(err, cluster.ErrLogUnchanged) {
+		s.expectLogBackups(ctx)
+	}
 	if err != nil {
 		s.backingUp.Store(false)
 		return nil, err
@@ -74,6 +84,19 @@ func (s *backupSource) Backup(ctx context.Context, r BackupRequest) (*Backup, er
 	content.Head.SoftwareVersion = s.cfg.Version
 	content.Head.Timestamp = began
 	return &Backup{content, s}, nil
+}
+
+// expectLogBackups makes all nodes keep their logs, unless they do already. Otherwise a busy cluster, whose
+// log never reaches back far enough, would never get to the first log backup.
+func (s *backupSource) expectLogBackups(ctx context.Context) {
+	_, expected, err := s.backupLog.nextBackup()
+	if err != nil {
+		s.log.Warn("the log is not kept for the next log backup", "error", err)
+		return
+	}
+	if !expected {
+		s.acts.Record(ctx, cluster.Caller{}, assertion.Act{Topic: assertion.ActBackup, Action: actKeepLog, Detail: "for the next log backup"})
+	}
 }
 
 func (s *backupSource) backupContent(ctx context.Context, r BackupRequest) (*recovery.Content, error) {
@@ -87,7 +110,7 @@ func (s *backupSource) backupContent(ctx context.Context, r BackupRequest) (*rec
 	}
 	if r.Kind == backup.Log {
 		return recovery.OfLog(s.logs, view, s.fsm.DigestAt, backup.Request{
-			Kind: r.Kind, After: r.After, AfterTerm: r.AfterTerm, AfterCommittedAt: r.AfterCommittedAt, AfterDigest: r.AfterDigest,
+			Kind: r.Kind, After: r.After, AfterTerm: r.AfterTerm, AfterCommittedAt: r.AfterCommittedAt, AfterDigest: r.AfterDigest, Until: r.Until,
 		})
 	}
 	if err := errors.Join(view.Close(), s.purger.awaitRewrite(ctx)); err != nil {

@@ -24,6 +24,8 @@ import (
 	"github.com/stemedb/stemedb/sync/gossip"
 )
 
+const defaultLogBytes = 384 << 20
+
 // Config is what one running node needs to know. DefaultConfig gives every
 // field that has a default; Validate says what is missing or contradictory.
 type Config struct {
@@ -135,7 +137,7 @@ type Config struct {
 	TrailingLogs uint64
 	// LogBytes is about how large the raft log may become: a snapshot is due when the
 	// entries after the last one take half of it, and no more stay after a snapshot
-	// than the other half holds. 0: only entries count.
+	// than the other half holds, except for a log backup (see backupLog). 0: only entries count.
 	LogBytes uint64
 	// LogStore is the kind of the raft log: raftlog.Bolt or raftlog.WAL. Empty keeps the
 	// log that is there, and makes a new one a WAL log.
@@ -238,7 +240,7 @@ func DefaultConfig() Config {
 		SnapshotInterval:  10 * time.Second,
 		SnapshotThreshold: 65536,
 		TrailingLogs:      16384,
-		LogBytes:          384 << 20,
+		LogBytes:          defaultLogBytes,
 		WriteTimeout:      10 * time.Second,
 		ReadTimeout:       5 * time.Second,
 		SyncInterval:      250 * time.Millisecond,

@@ -38,6 +38,9 @@ type logForRaft struct {
 	keptLog interface {
 		removable(first, wanted uint64) uint64
 	}
+	backupLog interface {
+		removable(first, wanted uint64) uint64
+	}
 	storage interface {
 		checkTruncation(from uint64) error
 		restartIfEntryNeeded(entry uint64, damage error) bool
@@ -81,21 +84,26 @@ func (l *logForRaft) GetLog(index uint64, entry *raft.Log) error {
 }
 
 // DeleteRange implements raft.LogStore. Raft removes only the end of the log when it
-// follows a leader whose log differs. Of the start, a leader keeps what its followers need.
+// follows a leader whose log differs. Of the start, a leader keeps what its followers need, and
+// every node what the next log backup needs.
 func (l *logForRaft) DeleteRange(minimum, maximum uint64) error {
 	first, last, err := l.Bounds()
 	if err != nil {
 		return fmt.Errorf("remove entries from the raft log: %w", err)
 	}
+	var log, snapshot logPosition
+	if l.consensus.raftRuns() {
+		log, snapshot = l.consensus.logAndSnapshotPositions()
+	}
 	if minimum == first {
+		// Otherwise the leader's entries or its snapshot replace the whole log.
+		if maximum < last || snapshot.Index == last && snapshot == log {
+			maximum = l.backupLog.removable(first, maximum)
+		}
 		maximum = l.keptLog.removable(first, maximum)
 		if maximum < minimum {
 			return nil
 		}
-	}
-	var log, snapshot logPosition
-	if l.consensus.raftRuns() {
-		log, snapshot = l.consensus.logAndSnapshotPositions()
 	}
 	if maximum >= last && (minimum > first || snapshot.Index > 0 && minimum == snapshot.Index+1) {
 		if err := l.storage.checkTruncation(minimum); err != nil {

@@ -44,6 +44,9 @@ type snapshotter struct {
 		followerNeedsNewest(snapshot uint64) bool
 		keptLogLimits() catchup.Limits
 	}
+	backupLog interface {
+		overdue(index uint64) (bool, error)
+	}
 
 	// Its own state.
 	freer disk.Freer // of what routine snapshots replace
@@ -84,6 +87,12 @@ func (s *snapshotter) snapshotIfDue() error {
 	due, trailing, err := s.logBounds(last)
 	if err != nil {
 		return fmt.Errorf("look at the raft log: %w", err)
+	}
+	if !due && last > trailing && !s.followers.Keeping() {
+		due, err = s.backupLog.overdue(last - trailing) // raft removes entries only after a snapshot
+		if err != nil {
+			return fmt.Errorf("look at the log that is kept for a backup: %w", err)
+		}
 	}
 	if err := s.timeouts.setTrailingLogs(trailing); err != nil {
 		return fmt.Errorf("set the number of trailing entries: %w", err)

@@ -21,7 +21,7 @@
 //	    ↓
 //	state        readIndexSource  readIndexer  replayer  snapshotGuard  snapshotter  scrubber
 //	    ↓
-//	log          raftGate  logRepair  progressKeeper  keptLog  logForRaft
+//	log          raftGate  logRepair  progressKeeper  keptLog  backupLog  logForRaft
 //	    ↓
 //	base         storage  consensusState  identityKeeper  peerDirectory
 //	    ↓

@@ -165,13 +165,12 @@ func (s *memberSurvey) PurgeStatus(ctx context.Context, again bool) (PurgeStatus
 		ctx, cancel := context.WithTimeout(ctx, s.cfg.ReadTimeout)
 		defer cancel()
 		all, err := backup.List(ctx, plan.Store)
-		retention := backup.Retention{Interval: plan.Interval, Full: plan.Keep, Within: plan.KeepWithin}
 		status.Store = plan.Store.Path("")
 		if err == nil {
 			status.Backups, err = plan.Store.OldVersions(ctx, erased)
 		}
 		status.StoreErr = err
-		status.Backups = append(status.Backups, backup.Holding(all, erased, retention, s.cfg.Now())...)
+		status.Backups = append(status.Backups, backup.Holding(all, erased, plan.Retention(), s.cfg.Now())...)
 	}
 	asking.Wait()
 	return status, nil

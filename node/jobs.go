@@ -78,10 +78,31 @@ func (h *jobHost) StoreBackup(ctx context.Context, store backup.Store) (path str
 		return "", nil, err
 	}
 	defer func() { err = errors.Join(err, destination.Close()) }()
-	if m, err = b.WriteTo(ctx, destination); err == nil {
-		h.acts.Record(ctx, cluster.Caller{}, assertion.Act{Topic: assertion.ActBackup, Action: string(backup.Full), Detail: fmt.Sprintf("at log index %d, scheduled", m.Index)})
-	}
+	m, err = h.writeAndRecord(ctx, b, destination)
 	return destination.Path(), m, err
+}
+
+func (h *jobHost) WriteLog(ctx context.Context, r backup.Request, sink backup.Sink) (*backup.Metadata, error) {
+	b, err := h.backupSource.Backup(ctx, BackupRequest{
+		Kind: backup.Log, After: r.After, AfterTerm: r.AfterTerm, AfterCommittedAt: r.AfterCommittedAt, AfterDigest: r.AfterDigest, Until: r.Until,
+	})
+	if err != nil {
+		return nil, err
+	}
+
+	m, err := h.writeAndRecord(ctx, b, sink)
+	return m, errors.Join(err, b.Close())
+}
+
+// writeAndRecord writes a scheduled backup, and then its act, whose detail storedThrough reads.
+func (h *jobHost) writeAndRecord(ctx context.Context, b *Backup, sink backup.Sink) (*backup.Metadata, error) {
+	m, err := b.WriteTo(ctx, sink)
+	if err != nil {
+		return nil, err
+	}
+
+	h.acts.Record(ctx, cluster.Caller{}, assertion.Act{Topic: assertion.ActBackup, Action: string(m.Kind), Detail: fmt.Sprintf("at log index %d, scheduled", m.Index)})
+	return m, nil
 }
 
 func (h *jobHost) Read(ctx context.Context, c cluster.Consistency) (*index.View, error) {

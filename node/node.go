@@ -45,11 +45,12 @@ type Node struct {
 	peers     peerDirectory
 
 	// Log: what raft may do with its log and its votes.
-	gate     raftGate
-	repair   logRepair
-	progress progressKeeper
-	keptLog  keptLog
-	raftLog  logForRaft
+	gate      raftGate
+	repair    logRepair
+	progress  progressKeeper
+	keptLog   keptLog
+	backupLog backupLog
+	raftLog   logForRaft
 
 	// State: how fresh it is, and its snapshots.
 	readIndex     readIndexSource // gets one read index

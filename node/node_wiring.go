@@ -71,6 +71,7 @@ func (n *Node) wireToTransport() {
 		nodeInfo: n.nodeInfo, logs: n.storage.logs, fsm: n.storage.fsm, followers: n.followers, consensus: &n.consensus,
 		storage: &n.storage,
 	}
+	n.backupLog = backupLog{nodeInfo: n.nodeInfo, logs: n.storage.logs, fsm: n.storage.fsm, storage: &n.storage}
 	n.replayer = replayer{
 		nodeInfo: n.nodeInfo, logs: n.storage.logs, committed: n.storage.committed, fsm: n.storage.fsm,
 		leaderWatch: n.leaderWatch, consensus: &n.consensus, readRounds: &n.readRounds, storage: &n.storage,
@@ -87,7 +88,7 @@ func (n *Node) wireForRaft() {
 	}
 	n.raftLog = logForRaft{
 		nodeInfo: n.nodeInfo, disk: n.storage.disk, raftNet: n.raftNet, consensus: &n.consensus, life: &n.life, syncs: &n.syncs,
-		keptLog: &n.keptLog, storage: &n.storage, Store: n.storage.logs,
+		keptLog: &n.keptLog, backupLog: &n.backupLog, storage: &n.storage, Store: n.storage.logs,
 	}
 	n.snapshotGuard = snapshotGuard{
 		nodeInfo: n.nodeInfo, logs: n.storage.logs, fsm: n.storage.fsm, followers: n.followers, consensus: &n.consensus,
@@ -116,7 +117,7 @@ func (n *Node) wireObservers() {
 	n.snapshots = snapshotter{
 		nodeInfo: n.nodeInfo, disk: n.storage.disk, logs: n.storage.logs, fsm: n.storage.fsm, raft: n.raft,
 		followers: n.followers, consensus: &n.consensus, timeouts: &n.timeouts, snapshotGuard: &n.snapshotGuard,
-		storage: &n.storage, keptLog: &n.keptLog,
+		storage: &n.storage, keptLog: &n.keptLog, backupLog: &n.backupLog,
 	}
 	n.scrubber = scrubber{
 		nodeInfo: n.nodeInfo, logs: n.storage.logs, fsm: n.storage.fsm, snapshots: &n.snapshots, storage: &n.storage,
@@ -238,7 +239,8 @@ func (n *Node) wireOperations() {
 		snapshots: &n.snapshots,
 	}
 	n.backupSource = backupSource{
-		nodeInfo: n.nodeInfo, logs: n.storage.logs, fsm: n.storage.fsm, reader: &n.reader, purger: &n.purger,
+		nodeInfo: n.nodeInfo, logs: n.storage.logs, fsm: n.storage.fsm, acts: n.acts, reader: &n.reader, purger: &n.purger,
+		backupLog: &n.backupLog,
 	}
 	n.jobHost = jobHost{
 		nodeInfo: n.nodeInfo, fsm: n.storage.fsm, floor: n.storage.floor, acts: n.acts, consensus: &n.consensus, life: &n.life,

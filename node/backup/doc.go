@@ -17,6 +17,8 @@
 //     are, which follow each other without a gap, which nothing needs any more.
 //   - Which backup is added to a store when a log backup is asked for: a full one wherever
 //     a restore could not use the log (TakeLog).
+//   - The rules of the leader's schedule, as functions of plain values: which full backup is due
+//     (schedule.go), which ones stay (prune.go), and to which times they restore (windows.go).
 //   - Encryption of segments, by age, between the format and a store. An encrypted backup also
 //     lists the checksums of its stored files, so that Check needs no identity.
 //   - Which backups may hold erased content, and when pruning will have removed them. In a bucket
@@ -44,6 +46,7 @@
 //     other field or visible file for damage.
 //   - Only Found.Erasures keeps erasure records in memory, so a listing does not grow with them.
 //   - No chain or plan joins two backups that contradict each other (history.go).
+//   - An extra backup never makes the schedule remove a scheduled one.
 //   - Reading checks each byte again, also of a backup that Verify has accepted.
 //
 // # What it must never do

@@ -30,18 +30,10 @@ func (f Found) MayHold(e Erased) bool {
 	}
 }
 
-// Retention describes a schedule that takes a full backup each Interval and then prunes.
-type Retention struct {
-	Interval time.Duration
-	// Full is how many full backups are kept, and Within for how long every one is.
-	Full   int
-	Within time.Duration
-}
-
 // Held is a backup that may contain erased content.
 type Held struct {
 	Found
-	// Gone is when the schedule will remove it; zero if it never will.
+	// Gone is by when the schedule will have removed it; zero if it never will.
 	Gone time.Time
 	// OldVersions says that it was removed, but that a bucket with versioning keeps its files.
 	OldVersions bool
@@ -49,7 +41,7 @@ type Held struct {
 
 // Holding selects from the result of List the backups that may contain erased content.
 func Holding(all []Found, e Erased, r Retention, now time.Time) (held []Held) {
-	gone := r.forecast(all, e.ClusterID, now)
+	gone := r.forecast(all, e, now)
 	for _, f := range all {
 		if f.MayHold(e) {
 			held = append(held, Held{Found: f, Gone: gone[f.Name]})
@@ -58,34 +50,43 @@ func Holding(all []Found, e Erased, r Retention, now time.Time) (held []Held) {
 	return held
 }
 
-// forecast says when Prune will remove each backup of a cluster, by name, provided that the
-// backups to come are sound.
-func (r Retention) forecast(all []Found, clusterID string, now time.Time) map[string]time.Time {
-	fulls := slices.DeleteFunc(slices.Clone(all), func(f Found) bool {
-		return f.Metadata == nil || f.Metadata.ClusterID != clusterID || f.Metadata.Kind != Full
-	})
+// forecast says by when the schedule will have removed each backup of the erasure's cluster, by name, provided that
+// the backups to come are sound. It allows one more interval for the time that they take, and for their delays.
+func (r Retention) forecast(all []Found, e Erased, now time.Time) map[string]time.Time {
 	next := now
-	if len(fulls) > 0 {
-		next = later(now, fulls[len(fulls)-1].Metadata.Timestamp.Add(r.Interval))
+	if last := lastScheduled(all, e.ClusterID, now); last != nil {
+		next = later(now, last.Metadata.Timestamp.Add(r.Interval))
 	}
+	goneBy := func(began time.Time, newer int) time.Time {
+		runs := max(r.Full-newer, 1)
+		if young := began.Add(r.Within).Sub(next); young >= 0 {
+			runs = max(runs, int(young/r.Interval)+2)
+		}
+		return next.Add(time.Duration(runs) * r.Interval)
+	}
+
 	gone := map[string]time.Time{}
-	for i, f := range fulls {
-		runs := max(r.Full-(len(fulls)-i), 0) // after the next one
-		if young := f.Metadata.Timestamp.Add(r.Within).Sub(next); young >= 0 {
-			runs = max(runs, int(young/r.Interval)+1)
+	newer := 0
+	for _, f := range slices.Backward(all) {
+		if f.is(Full, e.ClusterID) {
+			gone[f.Name] = goneBy(f.Metadata.Timestamp, newer)
+			newer += boolean(!f.Extra)
 		}
-		gone[f.Name] = next.Add(time.Duration(runs) * r.Interval)
 	}
+
+	// Until a backup has followed the erasure, one that began before it may still be on its way. It cannot be
+	// listed, so the date of the newest one covers it. If it is the next scheduled one, it takes one more to replace it.
+	if newest := NewestFull(all, e.ClusterID); newest != nil && newest.MayHold(e) {
+		scheduled := !next.After(now)
+		gone[newest.Name] = later(gone[newest.Name], goneBy(e.At, -boolean(scheduled)))
+	}
+
+	basesGone := next.Add(r.Interval)
 	for _, f := range all {
-		if f.Metadata == nil || f.Metadata.ClusterID != clusterID || f.Metadata.Kind != Log {
-			continue
+		if f.is(Log, e.ClusterID) {
+			gone[f.Name] = basesGone
 		}
-		gone[f.Name] = next
-		for _, full := range fulls {
-			if full.Metadata.Index < f.Metadata.Index {
-				gone[f.Name] = later(gone[f.Name], gone[full.Name])
-			}
-		}
+		basesGone = later(basesGone, gone[f.Name])
 	}
 	return gone
 }

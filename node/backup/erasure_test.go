@@ -38,8 +38,8 @@ func TestHeldBackupsGoWhenPromised(t *testing.T) {
 			all = slices.DeleteFunc(all, func(f Found) bool { return !gone[f.Name].IsZero() })
 		}
 		for _, h := range held {
-			if !h.Gone.Equal(gone[h.Name]) {
-				t.Errorf("%s was to go at %v, and went at %v", h.Name, h.Gone, gone[h.Name])
+			if !h.Gone.Equal(gone[h.Name].Add(r.Interval)) {
+				t.Errorf("%s was to go one interval before %v, and went at %v", h.Name, h.Gone, gone[h.Name])
 			}
 		}
 	})

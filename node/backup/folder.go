@@ -187,15 +187,20 @@ func Plan(ctx context.Context, store Store, name string, to Target) ([]Found, er
 	if chosen.Err != nil {
 		return nil, fmt.Errorf("%s: %w", chosen.Path, chosen.Err)
 	}
-	last := chosen.Metadata
-	if last.Kind == Full && to == (Target{}) {
+	if chosen.Metadata.Kind == Full && to == (Target{}) {
 		return []Found{chosen}, nil
 	}
 	all, err := List(ctx, store)
 	if err != nil {
 		return nil, err
 	}
-	all = slices.DeleteFunc(all, func(f Found) bool { return f.Metadata != nil && f.Metadata.Contradicts(last) })
+	return planAmong(all, chosen, to)
+}
+
+// planAmong is Plan for the result of List.
+func planAmong(all []Found, chosen Found, to Target) (_ []Found, err error) {
+	last := chosen.Metadata
+	all = slices.DeleteFunc(slices.Clone(all), func(f Found) bool { return f.Metadata != nil && f.Metadata.Contradicts(last) })
 	if to == (Target{}) {
 		to.Index = last.Index
 	}

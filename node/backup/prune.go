@@ -14,6 +14,9 @@ type Keep struct {
 	Full int
 	// Since keeps every backup that began at or after this time.
 	Since time.Time
+	// ExtrasApart is the schedule's rule: extra backups do not count towards Full. Of those that follow a
+	// counted one, the newest stays for as long as that one is among the Full newest.
+	ExtrasApart bool
 }
 
 // Pruning is what Prune has decided.
@@ -119,35 +122,55 @@ func predatesErasure(f Found, all []Found) bool {
 // people to look at; where one may be a full backup that cannot be read now, or not by this
 // software, all log backups stay: they may continue it.
 func surplus(all []Found, keep Keep, spared map[string]bool) []Found {
-	var gone []Found
-	clusters := map[string]int{}
-	kept := map[string]*Metadata{} // by cluster: the oldest full backup that stays
+	unreadable := slices.ContainsFunc(all, func(f Found) bool {
+		return f.Err != nil && !errors.Is(f.Err, ErrNotBackup) && !errors.Is(f.Err, ErrDamaged)
+	})
+
+	var gone, kept []Found
+	counted := map[string]int{}     // by cluster: the newer backups that count
+	newerExtra := map[string]bool{} // by cluster: whether the next full backup is an extra one
 	for _, f := range slices.Backward(all) {
 		if f.Metadata == nil || f.Metadata.Kind != Full {
 			continue
 		}
 		id := f.Metadata.ClusterID
-		clusters[id]++
-		if clusters[id] > max(keep.Full, 1) && f.Metadata.Timestamp.Before(keep.Since) && !spared[f.Name] {
+		extra := f.Extra && keep.ExtrasApart
+		tooOld := counted[id] >= max(keep.Full, 1)
+		replaced := extra && newerExtra[id] && !unreadable // which may be a scheduled one between the two
+		if (tooOld || replaced) && f.Metadata.Timestamp.Before(keep.Since) && !spared[f.Name] {
 			gone = append(gone, f)
-			continue
+		} else {
+			kept = append(kept, f)
 		}
-		if kept[id] == nil || f.Metadata.Index < kept[id].Index {
-			kept[id] = f.Metadata
+
+		newerExtra[id] = extra
+		if !extra {
+			counted[id]++
 		}
 	}
-	if slices.ContainsFunc(all, func(f Found) bool {
-		return f.Err != nil && !errors.Is(f.Err, ErrNotBackup) && !errors.Is(f.Err, ErrDamaged)
-	}) {
+	if unreadable {
 		return gone
 	}
+
+	var logs []Found
 	for _, f := range all {
-		if f.Metadata == nil || f.Metadata.Kind != Log || spared[f.Name] {
-			continue
-		}
-		if oldest := kept[f.Metadata.ClusterID]; oldest != nil && f.Metadata.Index <= oldest.Index {
-			gone = append(gone, f)
+		if f.Metadata != nil && f.Metadata.Kind == Log && !spared[f.Name] && losesBase(f.Metadata, kept, gone, keep) {
+			logs = append(logs, f)
 		}
 	}
-	return gone
+	return append(gone, logs...)
+}
+
+// losesBase reports whether a log backup is older than all full backups that its cluster keeps, or continues
+// an extra one that goes. Both lists have the newest backup first.
+func losesBase(log *Metadata, kept, gone []Found, keep Keep) bool {
+	ofCluster := func(f Found) bool { return f.Metadata.ClusterID == log.ClusterID }
+	before := func(f Found) bool { return ofCluster(f) && f.Metadata.Compare(log) < 0 }
+
+	keptBase := slices.IndexFunc(kept, before)
+	if keptBase < 0 {
+		return slices.ContainsFunc(kept, ofCluster)
+	}
+	goneBase := slices.IndexFunc(gone, before)
+	return keep.ExtrasApart && goneBase >= 0 && gone[goneBase].Extra && gone[goneBase].Metadata.Compare(kept[keptBase].Metadata) > 0
 }

@@ -36,6 +36,8 @@ type bucket struct {
 	client  *minio.Client
 	network *http.Transport
 	outages outages
+
+	manifests manifestCache
 }
 
 // bucketAddress is what the URL of a bucket says.
@@ -171,6 +173,9 @@ func (b *bucket) files(ctx context.Context, prefix string) ([]minio.ObjectInfo, 
 type backupObjects struct {
 	counts, encrypted bool
 	newest            time.Time
+	isLog             bool
+	// manifests are the objects that List reads, by key.
+	manifests map[string]objectVersion
 }
 
 // splitKey returns the backup and the file that an object is, if it is part of a backup.
@@ -191,7 +196,14 @@ func (b *bucket) scan(ctx context.Context) (map[string]backupObjects, error) {
 		if !ok {
 			continue
 		}
-		s := found[name]
+		s, known := found[name]
+		if !known {
+			s.manifests = map[string]objectVersion{}
+		}
+		if file == MetadataName || file == previousName {
+			s.manifests[o.Key] = versionOf(o)
+		}
+		s.isLog = s.isLog || strings.HasPrefix(file, segmentName(Log, 0))
 		s.counts = s.counts || file == MetadataName
 		s.encrypted = s.encrypted || strings.HasSuffix(file, sealedSuffix)
 		if o.LastModified.After(s.newest) {
@@ -205,8 +217,13 @@ func (b *bucket) scan(ctx context.Context) (map[string]backupObjects, error) {
 // Names implements Store.
 func (b *bucket) Names(ctx context.Context) ([]string, error) {
 	found, err := b.scan(ctx)
+	if err != nil {
+		return nil, err
+	}
+
 	maps.DeleteFunc(found, func(_ string, s backupObjects) bool { return !s.counts })
-	return slices.Collect(maps.Keys(found)), err
+	b.cacheManifests(ctx, found)
+	return slices.Collect(maps.Keys(found)), nil
 }
 
 // Encrypted implements Store.
@@ -391,6 +408,9 @@ func (o objects) Open(name string) (fs.File, error) {
 	missing := func(err error) error { return &fs.PathError{Op: "open", Path: o.folder + name, Err: err} }
 	if !fs.ValidPath(name) {
 		return nil, missing(fs.ErrInvalid)
+	}
+	if content, cached := o.bucket.manifests.get(o.folder + name); cached {
+		return &fetchedObject{bytes.NewReader(content), objectInfo{name, int64(len(content))}}, nil
 	}
 	content, err := o.bucket.fetch(o.ctx, o.folder+name)
 	if minio.ToErrorResponse(err).Code == minio.NoSuchKey {

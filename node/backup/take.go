@@ -25,6 +25,13 @@ type Request struct {
 	// AfterCommittedAt and AfterDigest are that entry's commit time, and the digest after it. Zero is not compared.
 	AfterCommittedAt uint64
 	AfterDigest      assertion.Hash
+	// Until, if set, is a full backup with whose last entry the log backup ends. Only ExtendChain asks for that.
+	Until *Metadata
+}
+
+// Continuation returns the request for the log after a backup.
+func (m *Metadata) Continuation() Request {
+	return Request{Kind: Log, After: m.Index, AfterTerm: m.Term, AfterCommittedAt: m.CommittedAt, AfterDigest: m.Digest}
 }
 
 // Source writes one backup of a node into a sink.
@@ -56,7 +63,7 @@ func TakeLog(ctx context.Context, store Store, clusterID string, source Source, 
 		return Taken{}, err
 	}
 	taken, err := continueChain(ctx, store, chain(all, clusterID), source, say)
-	if ctx.Err() != nil || !errors.Is(err, cluster.ErrLogGap) && !errors.Is(err, ErrCutOff) && !errors.Is(err, ErrGap) && !errors.Is(err, errNoBase) {
+	if ctx.Err() != nil || !NeedsFull(err) {
 		return taken, err
 	}
 	reason := err.Error()
@@ -69,6 +76,11 @@ func TakeLog(ctx context.Context, store Store, clusterID string, source Source, 
 	return taken, err
 }
 
+// NeedsFull reports whether a log backup has failed because the log cannot continue the backups in the store.
+func NeedsFull(err error) bool {
+	return errors.Is(err, cluster.ErrLogGap) || errors.Is(err, ErrCutOff) || errors.Is(err, ErrGap) || errors.Is(err, errNoBase)
+}
+
 // continueChain adds a log backup to the backups that a restore would apply before it.
 func continueChain(ctx context.Context, store Store, before []Found, source Source, say func(string)) (Taken, error) {
 	request := Request{Kind: Log}
@@ -79,8 +91,7 @@ func continueChain(ctx context.Context, store Store, before []Found, source Sour
 		} else if err != nil && !errors.Is(err, ErrEncrypted) {
 			return Taken{}, fmt.Errorf("%s: %w", f.Path, err)
 		}
-		m := f.Metadata
-		request = Request{Kind: Log, After: m.Index, AfterTerm: m.Term, AfterCommittedAt: m.CommittedAt, AfterDigest: m.Digest}
+		request = f.Metadata.Continuation()
 	}
 	if len(before) == 0 {
 		say("no full backup of this cluster is there: taking everything that its log still holds")

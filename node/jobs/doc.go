@@ -9,8 +9,8 @@
 //     or labelled, or on demand. Of many claims it reads only those that can be compared, and of too many
 //     a sample in which every source is heard (truth_sample.go).
 //   - When learning begins, within the node's budget for background work (truth_schedule.go).
-//   - Scheduled backups (scheduled_backups.go): when one is due, which old ones are removed, and
-//     the metrics stemedb_backup_….
+//   - Scheduled backups (scheduled_backups.go): their timers and retries, and the metrics
+//     stemedb_backup_…. Package backup decides which full backup is due, and which old ones go.
 //
 // Package node starts the jobs, and implements the interfaces Node and BackupSource for them.
 //
@@ -19,8 +19,9 @@
 //   - Trust and the model are each written to the log as one entry. Every node therefore reads
 //     the same result, and an answer can name it.
 //   - A job resumes from what the log or the backup store holds, so a change of leader neither
-//     delays a backup nor repeats one.
+//     delays a backup nor repeats a full one.
 //   - A new backup follows an erasure at once.
+//   - Full backups and log backups fail and are retried independently.
 //
 // # What it must never do
 //

@@ -1,6 +1,7 @@
 package jobs
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -26,7 +27,9 @@ type BackupSchedule struct {
 	// Interval is how often a full backup is taken, unless nothing has changed
 	// since the last one. At least minBackupInterval.
 	Interval time.Duration
-	// Keep is how many full backups of this cluster stay in the store, and
+	// LogInterval is how often a log backup is taken; 0 takes none.
+	LogInterval time.Duration
+	// Keep is how many full backups of this cluster stay in the store besides the extra ones, and
 	// KeepWithin for how long every one does.
 	Keep       int
 	KeepWithin time.Duration
@@ -50,7 +53,18 @@ func (s *BackupSchedule) Validate() error {
 	if s.Interval < minBackupInterval || s.Keep < 1 || s.KeepWithin < 0 {
 		return fmt.Errorf("backups are scheduled every %v, of which %d and all of the last %v stay: the interval must be at least %v, one must stay, and the time not be negative", s.Interval, s.Keep, s.KeepWithin, minBackupInterval)
 	}
+	if s.LogInterval != 0 && s.LogInterval < minBackupInterval {
+		return fmt.Errorf("backup-log-interval is %v: it must be at least %v, or 0 for no log backups", s.LogInterval, minBackupInterval)
+	}
 	return nil
+}
+
+// TakesLogs reports whether log backups are scheduled.
+func (s *BackupSchedule) TakesLogs() bool { return s.Store != nil && s.LogInterval > 0 }
+
+// Retention returns the rules for full backups.
+func (s *BackupSchedule) Retention() backup.Retention {
+	return backup.Retention{Interval: s.Interval, Full: s.Keep, Within: s.KeepWithin}
 }
 
 // backupState is what this node knows of scheduled backups.
@@ -64,55 +78,15 @@ type backupState struct {
 	failures int
 	// damages counts the prunings that found a damaged backup.
 	damages int
-	// unfinished is what the last pruning has left to the next run.
-	unfinished followUp
-	// lastErr is the error of the last run, while this node leads.
-	lastErr error
+	// fullErr and logErr are the outcomes of the last attempts in this term.
+	fullErr, logErr error
 }
 
-func (s *backupState) noteOutcome(err error) {
+func (s *backupState) setErrors(fullErr, logErr error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.lastErr = err
-}
-
-// BackupStatus says how the schedule is doing on this node.
-type BackupStatus struct {
-	// LastError is "" after a good run, and when the node does not lead.
-	LastError string
-}
-
-// Status never waits.
-func (b *Backups) Status() BackupStatus {
-	b.state.mu.Lock()
-	defer b.state.mu.Unlock()
-	if b.state.lastErr == nil {
-		return BackupStatus{}
-	}
-	return BackupStatus{LastError: b.state.lastErr.Error()}
-}
-
-// followUp is work that a run has to do even if no backup is due.
-type followUp int
-
-const (
-	nothingLeft followUp = iota
-	// pruneAgain follows a pruning that the store did not let finish.
-	pruneAgain
-	// replaceNewest follows a pruning that found the newest backup damaged, or without checksums.
-	replaceNewest
-)
-
-func (s *backupState) leave(work followUp) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.unfinished = work
-}
-
-func (s *backupState) left() followUp {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.unfinished
+	s.fullErr = fullErr
+	s.logErr = logErr
 }
 
 // foundDamage takes back the last success, which a damaged backup was not. Sound may be nil.
@@ -168,6 +142,8 @@ type BackupSource interface {
 	PurgeIndexes() (due, purged uint64, err error)
 	// StoreBackup takes a full backup into a store.
 	StoreBackup(context.Context, backup.Store) (path string, m *backup.Metadata, err error)
+	// WriteLog writes a log backup, as a backup.Source does.
+	WriteLog(context.Context, backup.Request, backup.Sink) (*backup.Metadata, error)
 }
 
 // Backups takes scheduled backups, and is the prometheus.Collector of their metrics. Every exported
@@ -181,7 +157,42 @@ type Backups struct {
 	Log  *slog.Logger
 
 	state backupState
+
+	// running is held by Run, since that of the term before may still be ending. It guards the rest.
+	running sync.Mutex
+	// unsound and chainBroken are what earlier steps have found out; see backup.Situation.
+	unsound     string
+	chainBroken bool
 }
+
+// BackupStatus says how the schedule is doing on this node.
+type BackupStatus struct {
+	// LastError is empty unless the node leads, and its last attempt at a full or at a log backup has failed.
+	LastError string
+}
+
+// Status may be called at any time.
+func (b *Backups) Status() BackupStatus {
+	b.state.mu.Lock()
+	defer b.state.mu.Unlock()
+	if err := cmp.Or(b.state.fullErr, b.state.logErr); err != nil {
+		return BackupStatus{LastError: err.Error()}
+	}
+	return BackupStatus{}
+}
+
+// backupTimer times one kind of backup. Each kind has its own, so that one goes on while the other fails.
+type backupTimer struct {
+	kind     backup.Kind
+	interval time.Duration
+	// due is by the monotonic clock, or zero for at once.
+	due time.Time
+	// err is the outcome of the last attempt, and pause the wait after it if it has failed.
+	err   error
+	pause time.Duration
+}
+
+func (t *backupTimer) left() time.Duration { return max(time.Until(t.due), 0) }
 
 // Run takes backups until ctx ends, which must be when the node stops leading. It begins with what
 // the store holds, so that a change of leader neither delays the next backup nor repeats the last one.
@@ -189,24 +200,57 @@ func (b *Backups) Run(ctx context.Context) {
 	if b.Schedule.Store == nil {
 		return
 	}
-	retry, wait := backupRetry, time.Duration(0)
-	defer b.state.noteOutcome(nil)
+	b.running.Lock()
+	defer b.running.Unlock()
+	defer b.state.setErrors(nil, nil)
+	b.unsound = "" // another leader may have seen to both
+	b.chainBroken = false
+
+	full := backupTimer{kind: backup.Full, interval: b.Schedule.Interval}
+	log := backupTimer{kind: backup.Log, interval: b.Schedule.LogInterval}
 	var seen erasureMark
-	for b.await(ctx, wait, &seen) {
-		err := b.backupIfDue(ctx)
-		b.state.noteOutcome(err)
-		switch {
-		case err == nil:
-			wait, retry = b.untilBackup(), backupRetry
-		case ctx.Err() != nil:
-			return
-		default:
-			b.state.fail()
-			wait = min(retry, b.Schedule.Interval)
-			retry = 2 * wait
-			b.Log.Error("the scheduled backup failed: the last one grows old", "retry_in", wait.String(), "error", err)
+	for ctx.Err() == nil {
+		if mark := b.erasureMark(); mark != seen || full.left() == 0 {
+			seen = mark
+			b.attempt(ctx, &full, b.backupIfDue)
+			b.state.setErrors(full.err, log.err)
 		}
+
+		if b.Schedule.TakesLogs() && log.left() == 0 {
+			wasFailing := log.err != nil
+			b.attempt(ctx, &log, b.backUpLog)
+			b.state.setErrors(full.err, log.err)
+			if log.err == nil && (b.chainBroken || wasFailing) { // a stand-in is needed, or the store is back
+				full.due = time.Time{}
+			}
+		}
+
+		wait := full.left()
+		if b.Schedule.TakesLogs() {
+			wait = min(wait, log.left())
+		}
+		b.await(ctx, wait, seen)
 	}
+}
+
+// attempt runs a step, and sets its timer to the time that it returns, or to a retry.
+func (b *Backups) attempt(ctx context.Context, timer *backupTimer, step func(context.Context) (next time.Time, err error)) {
+	next, err := step(ctx)
+	if ctx.Err() != nil {
+		return
+	}
+
+	timer.err = err
+	if err == nil {
+		timer.pause = 0
+		timer.due = time.Now().Add(min(next.Sub(b.Now()), timer.interval))
+		return
+	}
+
+	b.state.fail()
+	timer.pause = min(max(2*timer.pause, backupRetry), timer.interval)
+	timer.due = time.Now().Add(timer.pause)
+	b.Log.Error("the scheduled backup failed: the last one grows old", "kind", string(timer.kind), "retry_in", timer.pause.String(), "error", err)
 }
 
 // erasureMark changes when something is erased, and when the files are free of it.
@@ -217,117 +261,139 @@ func (b *Backups) erasureMark() (m erasureMark) {
 	return m
 }
 
-// await waits for a time, or less if the mark changes. It returns false if ctx ends.
-func (b *Backups) await(ctx context.Context, wait time.Duration, seen *erasureMark) bool {
+// await waits for a time, or less if the mark changes or ctx ends.
+func (b *Backups) await(ctx context.Context, wait time.Duration, seen erasureMark) {
 	waiting, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
-	for waiting.Err() == nil && b.erasureMark() == *seen {
+	for waiting.Err() == nil && b.erasureMark() == seen {
 		_ = timing.Sleep(waiting, b.Poll) // the loop looks at the context
 	}
-	*seen = b.erasureMark()
-	return ctx.Err() == nil
 }
 
-// untilBackup is the time until the next backup is due, 0 if it is.
-func (b *Backups) untilBackup() time.Duration {
-	interval := b.Schedule.Interval
-	success, _, _ := b.state.get()
-	return min(max(success.Add(interval).Sub(b.Now()), 0), interval)
-}
-
-// ofCluster are the backups of one cluster, and those that cannot be used, which
-// may be of any.
-func ofCluster(all []backup.Found, id string) (own []backup.Found) {
-	for _, f := range all {
-		if f.Metadata == nil || f.Metadata.ClusterID == id {
-			own = append(own, f)
-		}
-	}
-	return own
-}
-
-// backupIfDue looks at the store, and if the newest backup there is too old takes
-// one, unless that one still holds the state, and removes what is not to be kept.
-func (b *Backups) backupIfDue(ctx context.Context) error {
-	began := b.Now()
+// list returns the backups of this cluster, and those that cannot be used, which may be of any.
+func (b *Backups) list(ctx context.Context) ([]backup.Found, error) {
 	all, err := backup.List(ctx, b.Schedule.Store)
+	id := b.Source.ClusterID()
+	return slices.DeleteFunc(all, func(f backup.Found) bool { return f.Metadata != nil && f.Metadata.ClusterID != id }), err
+}
+
+// backUpLog takes a log backup. If the log cannot continue the backups, it leaves it to backupIfDue to take a full one.
+func (b *Backups) backUpLog(ctx context.Context) (next time.Time, err error) {
+	next = b.Now().Add(b.Schedule.LogInterval)
+	all, err := b.list(ctx)
 	if err != nil {
-		return err
+		return next, err
 	}
-	all = ofCluster(all, b.Source.ClusterID())
-	newest, err := b.newestBackup(all)
+
+	source := func(r backup.Request, sink backup.Sink) (*backup.Metadata, error) {
+		return b.Source.WriteLog(ctx, r, sink)
+	}
+	taken, err := backup.ExtendChain(ctx, b.Schedule.Store, all, b.Source.ClusterID(), source)
+	b.chainBroken = backup.NeedsFull(err)
+	switch {
+	case b.chainBroken:
+		b.Log.Warn("a full backup has to stand in for the log backup", "reason", err)
+	case errors.Is(err, cluster.ErrLogUnchanged):
+	case err != nil:
+		return next, fmt.Errorf("log backup: %w", err)
+	default:
+		b.Log.Info("took the scheduled log backup", "path", taken.Path, "index", taken.Index, "bytes", taken.TotalBytes)
+	}
+	return next, nil
+}
+
+// backupIfDue takes a full backup if one is due, and removes what is not to be kept.
+func (b *Backups) backupIfDue(ctx context.Context) (next time.Time, err error) {
+	s, err := b.situation(ctx)
 	if err != nil {
-		return err
+		return next, err
 	}
-	if newest != nil {
-		b.state.set(began, newest.Metadata.Timestamp, newest.Metadata.TotalBytes)
-	}
-	mark := b.erasureMark()
-	if newest != nil && (newest.Metadata.Index < mark.due || newest.Metadata.PurgedIndex < mark.purged) {
-		newest = nil // a new backup follows an erasure at once
-	}
-	if newest != nil && b.untilBackup() > 0 {
-		if b.state.left() == pruneAgain {
-			return b.prune(ctx, all)
+
+	due, next := b.Schedule.Retention().Decide(s)
+	switch due {
+	case backup.Unchanged:
+		newest := backup.NewestFull(s.Backups, s.ClusterID).Metadata
+		b.Log.Info("no backup is due: nothing has changed since the last one", "index", newest.Index)
+		b.state.set(b.Now(), s.Now, newest.TotalBytes)
+	case backup.ScheduledDue, backup.ExtraDue:
+		taken, err := b.takeFull(ctx, due == backup.ExtraDue)
+		if err != nil {
+			return next, err
 		}
-		return nil
+		s.Backups = append(s.Backups, taken)
 	}
+	return next, b.prune(ctx, s.Backups)
+}
+
+// situation reads from the store and the node what the schedule decides by.
+func (b *Backups) situation(ctx context.Context) (backup.Situation, error) {
+	all, err := b.list(ctx)
+	if err != nil {
+		return backup.Situation{}, err
+	}
+	if err := b.inspectNewest(all); err != nil {
+		return backup.Situation{}, err
+	}
+
 	view, err := b.Source.Read(ctx, cluster.Consistency{})
 	if err != nil {
-		return err
+		return backup.Situation{}, err
 	}
-	digest, count := view.Digest(), view.Count()
-	if err := view.Close(); err != nil {
-		return err
-	}
-	// Only new backups push out those with erased content, by the date that was promised.
-	held := slices.ContainsFunc(all, func(f backup.Found) bool {
-		return f.MayHold(backup.Erased{ClusterID: b.Source.ClusterID(), Index: mark.due})
-	})
-	if newest != nil && !held && newest.Metadata.Digest == digest && newest.Metadata.AssertionCount == count {
-		b.Log.Info("no backup is due: nothing has changed since the last one", "index", newest.Metadata.Index)
-		b.state.set(b.Now(), began, newest.Metadata.TotalBytes)
-		return b.prune(ctx, all)
-	}
-	taken, m, err := b.Source.StoreBackup(ctx, b.Schedule.Store)
-	if err != nil {
-		return err
-	}
-	b.state.set(b.Now(), m.Timestamp, m.TotalBytes)
-	b.Log.Info("took the scheduled backup", "path", taken, "index", m.Index, "assertions", m.AssertionCount, "bytes", m.TotalBytes, "took", b.Now().Sub(began).String())
-	return b.prune(ctx, append(all, backup.Find(ctx, b.Schedule.Store, path.Base(taken))))
+	defer view.Close()
+
+	mark := b.erasureMark()
+	return backup.Situation{
+		Now: b.Now(), Backups: all, ClusterID: b.Source.ClusterID(), Digest: view.Digest(), Count: view.Count(),
+		ErasedIndex: mark.due, PurgedIndex: mark.purged, Unsound: b.unsound, ChainBroken: b.chainBroken,
+	}, nil
 }
 
-// newestBackup is the newest full backup of this cluster, nil if there is none, if the last
-// pruning could not rely on it, or if it lacks some of what its manifest lists.
-func (b *Backups) newestBackup(all []backup.Found) (*backup.Found, error) {
+// inspectNewest notes the newest full backup as a success, or as unsound if it lacks some of what its manifest lists.
+func (b *Backups) inspectNewest(all []backup.Found) error {
 	newest := backup.NewestFull(all, b.Source.ClusterID())
-	if newest == nil || b.state.left() == replaceNewest {
-		return nil, nil
+	if newest == nil || b.unsound != "" {
+		return nil
 	}
+
 	err := newest.Complete()
 	if errors.Is(err, backup.ErrDamaged) || errors.Is(err, backup.ErrEncrypted) {
 		b.Log.Warn("the newest backup does not count: taking another one", "path", newest.Path, "error", err)
-		return nil, nil
+		b.unsound = newest.Path
+		return nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", newest.Path, err)
+		return fmt.Errorf("%s: %w", newest.Path, err)
 	}
-	return newest, nil
+
+	b.state.set(b.Now(), newest.Metadata.Timestamp, newest.Metadata.TotalBytes)
+	return nil
+}
+
+func (b *Backups) takeFull(ctx context.Context, extra bool) (backup.Found, error) {
+	store := b.Schedule.Store
+	if extra {
+		store = backup.MarkExtra(store)
+	}
+	began := b.Now()
+	taken, m, err := b.Source.StoreBackup(ctx, store)
+	if err != nil {
+		return backup.Found{}, err
+	}
+
+	b.unsound = ""
+	b.chainBroken = false
+	b.state.set(b.Now(), m.Timestamp, m.TotalBytes)
+	b.Log.Info("took the scheduled backup", "path", taken, "extra", extra, "index", m.Index, "assertions", m.AssertionCount, "bytes", m.TotalBytes, "took", b.Now().Sub(began).String())
+	return backup.Find(ctx, b.Schedule.Store, path.Base(taken)), nil
 }
 
 // prune removes those of this cluster's backups that are not to be kept, and what was never
 // finished. It fails if the newest backup is damaged or cannot be read, so that the next run comes soon.
 func (b *Backups) prune(ctx context.Context, all []backup.Found) error {
 	now := b.Now()
-	b.state.leave(pruneAgain)
-	pruning := backup.Prune(ctx, all, backup.Keep{Full: b.Schedule.Keep, Since: now.Add(-b.Schedule.KeepWithin)})
+	pruning := backup.Prune(ctx, all, b.Schedule.Retention().Keep(now))
 	unsound := b.noteFindings(pruning.Findings)
-	err := b.remove(ctx, pruning.Remove, now)
-	if err == nil && len(pruning.Findings) == 0 {
-		b.state.leave(nothingLeft)
-	}
-	return errors.Join(unsound, err)
+	return errors.Join(unsound, b.remove(ctx, pruning.Remove, now))
 }
 
 // noteFindings decides what the next run does about the findings, and returns those that are failures.
@@ -337,12 +403,12 @@ func (b *Backups) noteFindings(findings []backup.Finding) error {
 		switch {
 		case finding.Damaged():
 			b.state.foundDamage(finding.Sound)
-			b.state.leave(replaceNewest)
+			b.unsound = finding.Faults[0].Path
 			failures = append(failures, errors.New(finding.String()))
 		case finding.StoreFailed():
 			failures = append(failures, errors.New(finding.String()))
 		default:
-			b.state.leave(replaceNewest)
+			b.unsound = finding.Faults[0].Path
 			b.Log.Warn("old backups stay until the next one is taken", "reason", finding.String())
 		}
 	}
@@ -355,7 +421,7 @@ func (b *Backups) remove(ctx context.Context, old []backup.Found, now time.Time)
 	if err != nil {
 		return fmt.Errorf("look for backups that were not finished: %w", err)
 	}
-	for _, f := range old {
+	for _, f := range slices.Backward(old) { // log backups first, so that an interruption leaves none without its base
 		gone = append(gone, f.Name)
 	}
 	for _, name := range gone {

@@ -48,6 +48,10 @@ func (s idleSource) StoreBackup(ctx context.Context, store backup.Store) (string
 	return place.Path(), m, errors.Join(err, place.Close())
 }
 
+func (idleSource) WriteLog(context.Context, backup.Request, backup.Sink) (*backup.Metadata, error) {
+	return nil, cluster.ErrLogUnchanged
+}
+
 func hourlyBackups(t *testing.T, store backup.Store) *Backups {
 	t.Helper()
 	log := slog.New(slog.DiscardHandler)
@@ -87,7 +91,7 @@ func TestABackupOfTheFutureIsNotTheLastSuccess(t *testing.T) {
 	run := func(want int) {
 		t.Helper()
 		before := store.lists
-		if err := b.backupIfDue(t.Context()); err != nil {
+		if _, err := b.backupIfDue(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 		if got := len(held()); got != want || store.lists != before+1 {
@@ -107,15 +111,19 @@ func TestABackupOfTheFutureIsNotTheLastSuccess(t *testing.T) {
 		t.Fatal(err)
 	}
 	b.state = backupState{} // as on a node that has just come to lead
-	run(3)
+	run(2)                  // the first one is still recent
+	if err := store.Remove(t.Context(), held()[0].Name); err != nil {
+		t.Fatal(err)
+	}
+	run(2)
 	if success, _, _ := b.state.get(); success.After(time.Now()) {
 		t.Errorf("the last success is at %v", success)
 	}
 	// This node's own clock was ahead, and is set right.
 	b.state.success = time.Now().AddDate(1, 0, 0)
 	b.state.set(time.Now(), time.Time{}, 0)
-	if b.untilBackup() != 0 {
-		t.Errorf("the next backup is due in %v", b.untilBackup())
+	if success, _, _ := b.state.get(); !success.IsZero() {
+		t.Errorf("the last success is at %v", success)
 	}
 }
 
@@ -127,7 +135,7 @@ func TestAnIncompleteBackupIsReplaced(t *testing.T) {
 	b := hourlyBackups(t, backup.Folder(dir))
 	run := func(want int) (newest backup.Found) {
 		t.Helper()
-		if err := b.backupIfDue(t.Context()); err != nil {
+		if _, err := b.backupIfDue(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 		all, err := backup.List(t.Context(), backup.Folder(dir))
@@ -235,7 +243,7 @@ func TestTheScheduleKeepsASoundBackupUntilItHasAnother(t *testing.T) {
 	b.Now = func() time.Time { return time.Now().Add(time.Minute) } // so that no backup is of this very second
 	run := func(says string, wantBackups, wantDamages int) []backup.Found {
 		t.Helper()
-		err := b.backupIfDue(t.Context())
+		_, err := b.backupIfDue(t.Context())
 		if (err == nil) != (says == "") || err != nil && !strings.Contains(err.Error(), says) {
 			t.Fatalf("the run ended with %v, want %q", err, says)
 		}

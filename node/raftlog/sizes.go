@@ -24,6 +24,12 @@ func (s *Store) Within(bytes, snapshot uint64) (due bool, entries uint64, err er
 	return s.sizes.after(snapshot) >= half, max(s.sizes.fitting(half), 1), nil
 }
 
+// Exceeds reports whether the entries after an index take more than so many bytes of the log's files.
+func (s *Store) Exceeds(bytes, index uint64) (bool, error) {
+	exceeds, _, err := s.Within(2*min(bytes, math.MaxUint64/2), index)
+	return exceeds, err
+}
+
 // BytesAfter is the size of the entries after an index.
 func (s *Store) BytesAfter(index uint64) uint64 { return s.sizes.after(index) }
 

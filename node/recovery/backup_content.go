@@ -93,7 +93,7 @@ func OfLog(logs raft.LogStore, state *index.View, digests RecentDigests, r backu
 		}
 		return nil, fmt.Errorf("%w: the backup before ends with log index %d, as the log does", cluster.ErrLogUnchanged, after)
 	case first == 0 || after+1 < first && after != 0:
-		return nil, fmt.Errorf("%w: it begins with entry %d, and the backup before ends with %d: take log backups more often (trailing-logs says how many entries stay)", cluster.ErrLogGap, first, after)
+		return nil, fmt.Errorf("%w: it begins with entry %d, and the backup before ends with %d: the log is kept from the first log backup on, until an erasure, a low disk or log-bytes cuts it", cluster.ErrLogGap, first, after)
 	}
 	if after != 0 {
 		if head.PreviousTerm, err = termAt(logs, state, after); err != nil {
@@ -113,8 +113,41 @@ func OfLog(logs raft.LogStore, state *index.View, digests RecentDigests, r backu
 		return nil, fmt.Errorf("%w: since log index %d, with which the backup before ends, only backups were recorded", cluster.ErrLogUnchanged, after)
 	}
 
+	if r.Until != nil {
+		if err := endWith(&head, r.Until, logs, state, digests); err != nil {
+			return nil, err
+		}
+	}
+
 	write := func(w io.Writer) error { return writeEntries(w, logs, head.FirstIndex, head.Index) }
 	return &Content{Head: head, InlineErasures: state.Format() < erasureListFormat, write: write}, nil
+}
+
+// endWith shortens the manifest of a log backup, so that it ends where a full backup does.
+func endWith(head, full *backup.Metadata, logs raft.LogStore, state *index.View, digests RecentDigests) error {
+	erased, err := state.PurgeIndex()
+	if err != nil {
+		return err
+	}
+	if erased >= head.FirstIndex {
+		return fmt.Errorf("%w: the entries up to %d are being purged", cluster.ErrLogGap, erased)
+	}
+
+	// Only a backup of this node's history can be continued.
+	rest, err := OfLog(logs, state, digests, full.Continuation())
+	if err != nil && !errors.Is(err, cluster.ErrLogUnchanged) {
+		return err
+	}
+	if rest != nil {
+		head.Erasures = head.Erasures[:len(head.Erasures)-len(rest.Head.Erasures)]
+	}
+
+	head.Index = full.Index
+	head.Term = full.Term
+	head.CommittedAt = full.CommittedAt
+	head.Digest = full.Digest
+	head.AssertionCount = full.AssertionCount
+	return nil
 }
 
 func otherHistory(entry, here, there uint64) error {

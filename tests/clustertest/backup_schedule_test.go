@@ -298,6 +298,7 @@ func TestScheduledBackupsThatFail(t *testing.T) {
 	c.KillAll()
 	for says, setting := range map[string][2]string{
 		"no kind of store": {"backup-url", "ftp://host/path"}, "age-keygen": {"backup-age-recipients", "age1nonsense"}, "must be at least 1s": {"backup-interval", "1ms"},
+		"or 0 for no log backups": {"backup-log-interval", "1ms"},
 	} {
 		n.Settings = map[string]string{setting[0]: setting[1]}
 		from := len(c.Log(n))

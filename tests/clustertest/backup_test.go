@@ -262,14 +262,15 @@ func TestLogBackupFallsBackToAFullOne(t *testing.T) {
 	_, first := createBackup(c, dir)
 	c.do(os.CopyFS(stopped, os.DirFS(dir)))
 	var hashes []assertion.Hash
-	c.WaitFor("the log is truncated", func() bool {
-		hashes = append(hashes, c.Write(len(hashes), 1)...)
-		stream, err := c.Client().Backup(t.Context(), client.BackupOptions{LogOnly: true, After: first.Index})
-		if err == nil {
-			c.do(stream.Close())
-		}
-		return errors.Is(err, client.Code(v1.CodeLogGap))
-	})
+	for i := range 10 {
+		hashes = append(hashes, c.Write(i, 1)...)
+	}
+	if output, exit := stemectl(c, "cluster", "snapshot"); exit != 0 { // before any log backup, which would keep the log
+		t.Fatalf("snapshot: exit code %d, %s", exit, output)
+	}
+	if _, err := c.Client().Backup(t.Context(), client.BackupOptions{LogOnly: true, After: first.Index}); !errors.Is(err, client.Code(v1.CodeLogGap)) {
+		t.Fatalf("the log after the first backup: %v", err)
+	}
 	for _, folder := range []string{dir, filepath.Join(c.Dir, "empty")} {
 		output, exit := stemectl(c, "backup", "create", "--dir", folder, "--log-only", "-o", "json")
 		if exit != 0 || !strings.Contains(output, "taking a full backup instead") || !strings.Contains(output, `"kind": "full"`) || !strings.Contains(output, `"fallback": "the`) {

@@ -213,8 +213,8 @@ func TestRestoresApplyLaterErasures(t *testing.T) {
 	mark := len(c.Log(n))
 	c.erasePerson("--wait")
 	c.WaitLog(n, mark, "took the scheduled backup")
-	if held := c.waitPurged().Backups; len(held) != 1 || time.Until(time.Unix(int64(held[0].GoneAt), 0)).Round(time.Hour) != 48*time.Hour {
-		t.Errorf("scheduled backups with erased content: %+v, want one for two more days", held)
+	if held := c.waitPurged().Backups; len(held) != 1 || time.Until(time.Unix(int64(held[0].GoneAt), 0)).Round(time.Hour) != 96*time.Hour {
+		t.Errorf("scheduled backups with erased content: %+v, want one for three more days and one to spare", held)
 	}
 	fresh, manifest := createBackup(c, own, "--log-only")
 	c.Write(10, 1)

@@ -190,12 +190,22 @@ type listed struct {
 	Path     string           `json:"path"`
 	Metadata *backup.Metadata `json:"metadata,omitempty"`
 	Error    string           `json:"error,omitempty"`
+	Extra    bool             `json:"extra,omitempty"`
+	// RestorableFrom and RestorableTo are the times of the backup.Window that ends with this backup.
+	RestorableFrom uint64 `json:"restorable_from,omitempty"`
+	RestorableTo   uint64 `json:"restorable_to,omitempty"`
 }
 
-func showListed(a *shell.App, cmd *cobra.Command, found []backup.Found, summary func(io.Writer, []listed)) error {
+func showListed(a *shell.App, cmd *cobra.Command, found []backup.Found, windows []backup.Window, summary func(io.Writer, []listed)) error {
 	all := make([]listed, len(found))
 	for i, f := range found {
-		all[i] = listed{Path: f.Path, Metadata: f.Metadata}
+		all[i] = listed{Path: f.Path, Metadata: f.Metadata, Extra: f.Extra}
+		for _, window := range windows {
+			if window.Last.Name == f.Name {
+				all[i].RestorableFrom = window.From
+				all[i].RestorableTo = window.To
+			}
+		}
 		if f.Err != nil {
 			all[i].Error = f.Err.Error()
 		}
@@ -226,14 +236,23 @@ func backupListCommand(a *shell.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "list", Short: "List the backups in a folder or bucket",
 		Long: `List the backups in a folder or bucket. Only their manifests are read; "stemectl backup verify"
-checks their files.`,
+checks their files.
+
+Below the backups are the times to which you can restore, each with the backup to name for it, and the
+gaps between them. If the list goes to a pipe or a file, those lines go to standard error. In JSON, the
+backup to name has the times as restorable_from and restorable_to.`,
 		Example: "  stemectl backup list --dir backups",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			all, err := p.list(cmd.Context())
 			if err != nil {
 				return err
 			}
-			return showListed(a, cmd, all, listSummary(p.dir))
+
+			windows := backup.Windows(all)
+			if err := showListed(a, cmd, all, windows, listSummary(p.dir)); err != nil {
+				return err
+			}
+			return showWindows(a, cmd, windows)
 		},
 	}
 	p.add(cmd)
@@ -367,7 +386,7 @@ func backupPruneCommand(a *shell.App) *cobra.Command {
 		Use: "prune", Short: "Remove old backups",
 		Long: `Remove old backups from a folder or bucket. For each cluster, the newest --keep full backups are
 kept, as are those younger than --keep-within. A log backup is kept as long as the full backup that
-it continues.
+it continues. Unlike the cluster's schedule, this command also counts the schedule's extra backups.
 
 Before it removes a backup, the command checks every stored byte of the cluster's newest full
 backup, for which it needs no identity. If that backup is damaged, the newest sound one is kept
@@ -407,7 +426,7 @@ interrupted backups are removed once they are a day old.`,
 					}
 				}
 			}
-			return errors.Join(unsound, showListed(a, cmd, gone, pruneSummary(p.dir, dry)))
+			return errors.Join(unsound, showListed(a, cmd, gone, nil, pruneSummary(p.dir, dry)))
 		},
 	}
 	p.add(cmd)
