@@ -31,11 +31,17 @@ Run it again to add a node, to replace one, or to renew the certificates. The fo
 authority and settings, and gets new bundles, which hold no admin key and cannot found a cluster.
 The procedures are in docs/operate/operations.md.
 
+With --backup-url, the leader takes a full backup every day and a log backup every ten minutes. They
+are encrypted for FOLDER/backup-identity.txt, which no node gets. The nodes do get the bucket's
+endpoint, region and access key, from your AWS_… variables or profile. Give the flag again to replace
+those, and use --set to change the schedule. See docs/operate/production.md.
+
 With --kubernetes NAMESPACE, it writes FOLDER/secret for "kubectl create secret" instead of bundles.
 Its certificate covers any number of pods. If the cluster's domain is not cluster.local, write
 NAMESPACE.svc.DOMAIN. Further names follow after commas. See docs/operate/kubernetes.md.`,
 		Example: `  stemedb prepare cluster db1=192.0.2.1 db2=192.0.2.2 db3=192.0.2.3
   stemedb prepare cluster db4=192.0.2.4,db4.example.com --read-replica db4
+  stemedb prepare cluster --backup-url s3://my-bucket/stemedb
   stemedb prepare cluster --kubernetes db
   stemedb prepare cluster --rotate authority,gossip-key`,
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
@@ -54,6 +60,7 @@ NAMESPACE.svc.DOMAIN. Further names follow after commas. See docs/operate/kubern
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&r.Kubernetes, "kubernetes", "", "namespace of the pods, for which it writes a secret instead of bundles")
+	flags.StringVar(&r.BackupURL, "backup-url", "", "s3://BUCKET/PREFIX or shared folder for encrypted backups with point-in-time recovery")
 	flags.StringSliceVar(&r.Remove, "remove", nil, "nodes to forget; this does not take them out of the running cluster")
 	flags.StringSliceVar(&r.Replicas, "read-replica", nil, "nodes that hold all data but never vote")
 	flags.StringSliceVar(&r.Voters, "voter", nil, "read replicas that are to vote from now on")

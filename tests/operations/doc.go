@@ -13,6 +13,9 @@
 // no write may fail unless the section stops the whole cluster. scripts/debian-programs.sh fetches
 // both programs. Outside CI, the test does without them if it has not run.
 //
+// TestTheProductionPageCanBeFollowed follows docs/operate/production.md in the same way, with a real S3 server
+// and the checks in testdata/production.sh.
+//
 // TestAnApplicationRunsOnTheDefaults runs two replicas of cmd/price-tracker on such a cluster, through retractions, an
 // erasure and a killed leader. Its load is short and light, unless flags say otherwise:
 //

@@ -121,7 +121,7 @@ func newShell(t *testing.T, ctx context.Context, dir, network, commands string) 
 	local := strings.NewReplacer("10.0.0.", network, "127.0.0.1", network+"100", "/etc/", "etc/", "/var/", "var/",
 		"stemedb setup", "stemedb setup --settings-dir etc/stemedb")
 	commands = local.Replace(commands)
-	if path := absolutePath.FindString(commands); path != "" {
+	if path := absolutePath.FindString(strings.ReplaceAll(commands, "/dev/stdin", "")); path != "" {
 		t.Fatalf("the page uses %s, which is outside the test's folder", path)
 	}
 	checkout, err := filepath.Abs("../..")
@@ -144,11 +144,17 @@ func newShell(t *testing.T, ctx context.Context, dir, network, commands string) 
 
 func TestThePageCanBeFollowed(t *testing.T) {
 	suite.Essential(t, suite.Slow)
+	follow(t, commandsOfThePages(t)+"finish\n", "NEXT_VERSION="+clustertest.Binary(t, "stemedb", "-tags=stemedb_next_format"))
+}
+
+// follow runs commands of the pages with some more variables, and fails the test if one of them fails.
+func follow(t *testing.T, commands string, variables ...string) {
+	t.Helper()
 	dir := t.TempDir()
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	shell := newShell(t, ctx, dir, newNetwork(), commandsOfThePages(t)+"finish\n")
-	shell.Env = append(shell.Env, "NEXT_VERSION="+clustertest.Binary(t, "stemedb", "-tags=stemedb_next_format"))
+	shell := newShell(t, ctx, dir, newNetwork(), commands)
+	shell.Env = append(shell.Env, variables...)
 	var output strings.Builder
 	shell.Stdout, shell.Stderr = &output, &output
 

@@ -28,6 +28,8 @@ type Bundle struct {
 	Certificate string   `json:"certificate"`
 	GossipKeys  []string `json:"gossip_keys"`
 	AdminKey    string   `json:"admin_key,omitempty"`
+	// Bucket holds the AWS_ variables with which the node reaches the bucket for backups.
+	Bucket map[string]string `json:"bucket,omitempty"`
 }
 
 // edition names a run of Prepare: the random id of the folder, and the count of its runs.

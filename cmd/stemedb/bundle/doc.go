@@ -4,6 +4,7 @@
 //   - prepare.go: the folder, and what is written into it.
 //   - nodes.go: the nodes' names and addresses, and the settings that follow from them.
 //   - balancer.go: the shipped files of HAProxy and nginx, with those addresses.
+//   - backups.go: the backup schedule, its age identity, and the credentials of its bucket.
 //   - rotate.go: the three steps that replace the authority and the gossip key.
 //   - kubernetes.go: the secret that takes the place of the bundles on Kubernetes.
 //   - bundle.go: the format of a bundle.
@@ -12,6 +13,7 @@
 // # Invariants
 //
 //   - No bundle holds the key of an authority. Only those that found a cluster hold the admin key.
+//   - The identity that decrypts backups is in no bundle or secret, and is never replaced.
 //   - The secret for Kubernetes always holds the admin key, because stemectl is run in the pods. They
 //     cannot be asked for their certificates, so the operator confirms each step of a rotation.
 //   - An authority is replaced only by a rotation. Nodes that are one step of it apart understand

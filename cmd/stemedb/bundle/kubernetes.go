@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -75,12 +76,13 @@ func (k *kubernetes) certificateHosts() []string {
 // changePods makes the folder one for Kubernetes if that is requested. In such a folder, it refuses
 // the changes that only the manifests can make.
 func (f *folder) changePods(r Request) (err error) {
+	otherSettings := slices.ContainsFunc(r.Settings, func(pair string) bool { return !strings.HasPrefix(pair, "backup-") })
 	switch {
 	case f.Kubernetes == nil && r.Kubernetes == "":
 		return nil
 	case f.Kubernetes == nil && f.Serial > 0:
 		return fmt.Errorf("%s is prepared for machines: --kubernetes needs a new folder", f.dir)
-	case len(r.Nodes)+len(r.Remove)+len(r.Replicas)+len(r.Voters)+len(r.Settings) > 0 || r.Found:
+	case len(r.Nodes)+len(r.Remove)+len(r.Replicas)+len(r.Voters) > 0 || r.Found || otherSettings:
 		return errors.New("on Kubernetes, the manifests decide on the nodes and their settings: leave those out, and see docs/operate/kubernetes.md")
 	case r.Kubernetes == "":
 		return nil
@@ -118,6 +120,7 @@ func (f *folder) prepareSecret(r Request, before *folder, out io.Writer) error {
 	if err := f.writeSecret(node); err != nil {
 		return fmt.Errorf("write %s: %w; once that is corrected, run `stemedb prepare %s` without flags", f.path(secretDir), err, f.dir)
 	}
+	f.reportBackups(out, r, before)
 	fmt.Fprintf(out, "%s has the secret for the namespace %s, with a certificate for any number of pods that is valid until %s.\n",
 		f.path(secretDir), f.Kubernetes.Namespace, date(node.Expiry()))
 	reportExpiry(out, r, node.Expiry())

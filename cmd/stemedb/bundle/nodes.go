@@ -153,6 +153,9 @@ func (f *folder) changeSettings(pairs []string) error {
 		if _, own := f.ownSettings(f.Nodes[0], false)[name]; own || slices.Contains(reserved, name) {
 			return fmt.Errorf("--set: %s cannot be set for all nodes; to override it on one, add %s to its settings.env", name, settings.Setting{Name: name}.Env())
 		}
+		if strings.Contains(strings.ToUpper(value), "AGE-SECRET-KEY-") {
+			return fmt.Errorf("--set: the value of %s is an age identity, which no node may get: give its recipient, which `age-keygen -y` prints", name)
+		}
 		f.Settings[name] = value
 		if value == "" {
 			delete(f.Settings, name)

@@ -18,6 +18,8 @@ import (
 	"strings"
 	"time"
 
+	"filippo.io/age"
+
 	"github.com/stemedb/stemedb/internal/atomicfile"
 	"github.com/stemedb/stemedb/internal/certs"
 	"github.com/stemedb/stemedb/internal/clientfile"
@@ -41,6 +43,8 @@ type Request struct {
 	Remove, Replicas, Voters []string
 	// Settings are for all nodes, each as NAME=VALUE.
 	Settings []string
+	// BackupURL asks for a whole schedule of encrypted backups. The credentials of a bucket come from the environment.
+	BackupURL string
 	// Rotate takes the next step of replacing "authority", "gossip-key" or both.
 	Rotate []string
 	// Found lets the bundles found a cluster although they are not the first.
@@ -59,6 +63,8 @@ type folder struct {
 	edition
 	Nodes    []member          `json:"nodes"`
 	Settings map[string]string `json:"settings"`
+	// Bucket is that of every Bundle.
+	Bucket map[string]string `json:"bucket,omitempty"`
 	// Kubernetes is set if the nodes are pods. Nodes then has only those that found the cluster.
 	Kubernetes *kubernetes `json:"kubernetes,omitempty"`
 	// Authorities are the numbers of their folders. The first one signs, and the first gossip key encrypts.
@@ -72,6 +78,8 @@ type folder struct {
 	client *clientfile.File
 	// made is the authority that is not on disk yet, if there is one. It is the last of Authorities.
 	made *certs.Authority
+	// newIdentity is the identity for backups that is not on disk yet, if there is one.
+	newIdentity *age.HybridIdentity
 }
 
 // Prepare changes the cluster's folder as requested, writes all its bundles anew, and tells out what to do next.
@@ -82,6 +90,7 @@ func Prepare(ctx context.Context, dir string, r Request, out io.Writer) error {
 	}
 	before := *f
 	before.Nodes = slices.Clone(f.Nodes)
+	before.Settings = maps.Clone(f.Settings)
 	unchanged := string(encode(f))
 	if err := f.changePods(r); err != nil {
 		return err
@@ -90,6 +99,9 @@ func Prepare(ctx context.Context, dir string, r Request, out io.Writer) error {
 		return err
 	}
 	if err := f.changeSettings(r.Settings); err != nil {
+		return err
+	}
+	if err := f.changeBackups(r, &before); err != nil {
 		return err
 	}
 	if err := f.rotate(ctx, r); err != nil {
@@ -120,6 +132,7 @@ func Prepare(ctx context.Context, dir string, r Request, out io.Writer) error {
 	if err := f.write(bundles, &before); err != nil {
 		return f.writeFailed(err)
 	}
+	f.reportBackups(out, r, &before)
 	f.report(out, r, founding, expiry)
 	f.adviseOnBalancers(out, &before)
 	return nil
@@ -225,7 +238,7 @@ func (f *folder) issue(founding bool, validity time.Duration) (bundles []*Bundle
 			return nil, expiry, err
 		}
 		founder := founding && !m.Replica
-		b := &Bundle{Format: format, edition: f.edition, Settings: f.ownSettings(m, founder), Authorities: string(f.client.Authorities), Certificate: string(pair), GossipKeys: f.GossipKeys}
+		b := &Bundle{Format: format, edition: f.edition, Settings: f.ownSettings(m, founder), Authorities: string(f.client.Authorities), Certificate: string(pair), GossipKeys: f.GossipKeys, Bucket: f.Bucket}
 		maps.Copy(b.Settings, f.Settings)
 		if founder {
 			b.AdminKey = f.client.APIKey
@@ -245,6 +258,9 @@ func (f *folder) write(bundles []*Bundle, before *folder) error {
 		if err := f.made.Write(f.authorityDir(f.Authorities[len(f.Authorities)-1]), true); err != nil {
 			return err
 		}
+	}
+	if err := f.writeBackupFiles(); err != nil {
+		return err
 	}
 	var urls []string
 	for _, m := range f.Nodes {

@@ -32,9 +32,10 @@ const (
 )
 
 var (
-	block      = regexp.MustCompile(`(?ms)^# BEGIN stemedb setup.*?^# END stemedb setup[^\n]*\n?`)
-	assignment = regexp.MustCompile(`(?m)^[ \t]*(STEMEDB_\w+)[ \t]*=(.*)$`)
-	plainValue = regexp.MustCompile(`^[\w./:,@=+-]*$`)
+	block       = regexp.MustCompile(`(?ms)^# BEGIN stemedb setup.*?^# END stemedb setup[^\n]*\n?`)
+	assignment  = regexp.MustCompile(`(?m)^[ \t]*((?:STEMEDB|AWS)_\w+)[ \t]*=(.*)$`)
+	awsVariable = regexp.MustCompile(`^AWS_\w+$`)
+	plainValue  = regexp.MustCompile(`^[\w./:,@=+-]*$`)
 )
 
 // fileSettings are those that name the files of a bundle in a folder.
@@ -50,17 +51,37 @@ func fileSettings(dir string, adminKey bool) map[string]string {
 	return files
 }
 
-// settingLine writes a setting so that systemd and a shell read the same value.
 func settingLine(name, value string) (string, error) {
-	switch {
-	case !slices.ContainsFunc(settings.All(), func(s settings.Setting) bool { return s.Name == name }):
+	if !slices.ContainsFunc(settings.All(), func(s settings.Setting) bool { return s.Name == name }) {
 		return "", fmt.Errorf("%q is not a setting of this version: `stemedb serve --help` lists them", name)
+	}
+	return variableLine(settings.Setting{Name: name}.Env(), value)
+}
+
+// variableLine writes a variable so that systemd and a shell read the same value.
+func variableLine(name, value string) (string, error) {
+	switch {
 	case strings.Contains(value, "'") || strings.ContainsFunc(value, unicode.IsControl):
 		return "", fmt.Errorf("the value of %s has an apostrophe or a control character, which settings.env cannot hold", name)
 	case !plainValue.MatchString(value):
 		value = "'" + value + "'"
 	}
-	return settings.Setting{Name: name}.Env() + "=" + value + "\n", nil
+	return name + "=" + value + "\n", nil
+}
+
+// bucketLines writes the variables of Bundle.Bucket.
+func bucketLines(bucket map[string]string) (text string, err error) {
+	for _, name := range slices.Sorted(maps.Keys(bucket)) {
+		if !awsVariable.MatchString(name) {
+			return "", fmt.Errorf("%q is not a variable for a bucket: run `stemedb prepare` again with --backup-url", name)
+		}
+		line, err := variableLine(name, bucket[name])
+		if err != nil {
+			return "", err
+		}
+		text += line
+	}
+	return text, nil
 }
 
 // blockFor is the block of a bundle whose files are in dir.
@@ -75,16 +96,22 @@ func (b *Bundle) blockFor(dir string) (string, error) {
 		}
 		text += line
 	}
-	return text + blockEnd, nil
+
+	bucket, err := bucketLines(b.Bucket)
+	if err != nil {
+		return "", err
+	}
+	return text + bucket + blockEnd, nil
 }
 
 // ownLines returns the operator's part of settings.env, and notes on those lines that the new block sets too.
 // The first bundle turns them into comments, since they are the package's or those of a setup by hand.
+// A machine's own credentials for the bucket stay in force.
 func ownLines(text, newBlock string) (own string, notes []string) {
 	first, bundled := !block.MatchString(text), variables(newBlock)
 	own = assignment.ReplaceAllStringFunc(block.ReplaceAllString(text, ""), func(line string) string {
 		name := assignment.FindStringSubmatch(line)[1]
-		if _, both := bundled[name]; both && first {
+		if _, both := bundled[name]; both && first && !awsVariable.MatchString(name) {
 			notes = append(notes, "the bundle sets "+name+", so its earlier line is now a comment")
 			return "# " + line
 		} else if both {

@@ -239,6 +239,7 @@ before_restore() {
 }
 after_restore() {
   [ "$(status cluster)" != "$old_cluster" ] || fail "the cluster has its old id"
+  if says backup-identity kubectl describe secret stemedb; then fail "the pods still have the identity"; fi
   cp backed-up writes
   expect "the restored claims" "$(claims)" "$(acknowledged)"
   start_writer "$(url api)"

@@ -14,7 +14,7 @@ ssh() {
   (
     cd ~/machines/"$1" || exit
     PATH=$PWD/bin:$PATH
-    unset STEMECTL_CLIENT_FILE # ssh does not pass on the operator's variables
+    unset STEMECTL_CLIENT_FILE AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY # ssh does not pass on the operator's variables
     shift
     eval "$*"
   ) || fail "ssh $*"
