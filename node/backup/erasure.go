@@ -23,6 +23,8 @@ func (f Found) MayHold(e Erased) bool {
 		return f.Name <= Name(e.At)
 	case m.ClusterID != e.ClusterID:
 		return !m.Timestamp.After(e.At)
+	case m.CommittedAt != 0 && int64(m.CommittedAt) < e.At.Unix(): // an abandoned history may have higher indexes
+		return true
 	case m.Kind == Log:
 		return m.FirstIndex <= e.Index
 	default:

@@ -44,3 +44,20 @@ func TestHeldBackupsGoWhenPromised(t *testing.T) {
 		}
 	})
 }
+
+func TestAnAbandonedHistoryMayHoldErasedContent(t *testing.T) {
+	purged := full(50)
+	purged.PurgedIndex = 40
+	for _, m := range []Metadata{purged, logOf(51, 60)} {
+		f := Found{Metadata: &m}
+		erased := Erased{ClusterID: m.ClusterID, Index: 30, At: time.Unix(int64(m.CommittedAt), 0)}
+		if f.MayHold(erased) {
+			t.Errorf("a %s backup from after the erasure is listed", m.Kind)
+		}
+
+		erased.At = erased.At.Add(time.Second)
+		if !f.MayHold(erased) {
+			t.Errorf("a %s backup with higher indexes from before the erasure is not listed", m.Kind)
+		}
+	}
+}
