@@ -115,7 +115,12 @@ func (t *chunk) renamedSubjects(entities [][]string) error {
 			return err
 		}
 		t.truncated = t.truncated || len(predicates) >= query.MaxNames
-		for _, predicate := range predicates {
+
+		earlier, err := t.diff.predicates(names[0], query.MaxNames, before) // a column may have been merged into another too
+		if err != nil {
+			return err
+		}
+		for _, predicate := range slices.Concat(predicates, earlier) {
 			t.add(names[0], predicate)
 		}
 	}

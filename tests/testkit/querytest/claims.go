@@ -89,7 +89,9 @@ func RandomChange(random *rand.Rand, clock uint64, flats, predicates []string, c
 	case 5, 6:
 		return &assertion.Alias{Name: "Lyons", Canonical: "Lyon", Removed: undo}
 	case 7:
-		return &assertion.Predicate{Name: predicates[0], Aliases: predicates[1 : 1+random.IntN(2)], Values: pick(assertion.ValuesOne, assertion.ValuesMany)}
+		order := random.Perm(len(predicates)) // so that descriptions overlap
+		aliases := []string{predicates[order[1]]}[:random.IntN(2)]
+		return &assertion.Predicate{Name: predicates[order[0]], Aliases: aliases, Values: pick(assertion.ValuesOne, assertion.ValuesMany), Removed: undo && len(aliases) == 0}
 	}
 	soon := time.Unix(int64(clock)+35, 0).UTC().Format(time.RFC3339)
 	metadata := pick("", "", "", `{"denies":true}`, `{"valid_from":"`+soon+`"}`, `{"valid_until":"`+soon+`"}`)
