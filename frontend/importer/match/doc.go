@@ -17,6 +17,7 @@
 // Follow uses the same steps, apart from contradictions, to find the rows of an edition without ids in the edition
 // before, and Replaced to see whether the ids of an edition still name the same things. CompareEditions
 // and Similar say how far single rows have changed, and which new rows resemble those that are gone (likeness.go).
+// FollowCodes finds rows in an earlier edition by their codes (codes_editions.go).
 //
 // Invariants
 //   - The result does not depend on the order of records or sources. Ids only order records that are alike in all else.

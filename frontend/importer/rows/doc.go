@@ -27,6 +27,7 @@
 //   - A key follows the thing. A record with the values of one whose id has vanished takes its place (ids.go), and
 //     when a row splits, the part that has changed least keeps the key (heirs.go). What is less clear becomes a
 //     pair that waits until it is answered (key_doubts.go).
+//   - A key stays with its code, and never passes unasked to a record with another code and another name (key_codes.go).
 //   - A record that has become something else keeps neither its key nor the answers that joined it (lapsed_answers.go).
 //   - Values that the job calls equal are compared as one (equal_values.go).
 //   - An edition whose ids seem to be renumbered is stopped (renumbered.go).

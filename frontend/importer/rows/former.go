@@ -1,6 +1,7 @@
 package rows
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math"
@@ -48,21 +49,29 @@ func readKeyDoubt(ctx context.Context, node *client.Client, subject string) (dou
 
 // valuesUpTo returns the newest values that a record has got up to a log index, whether they still count or not.
 func valuesUpTo(ctx context.Context, node *client.Client, q client.Query, upTo uint64) (texts, error) {
-	values, newest := texts{}, map[string]uint64{}
+	values := texts{}
+	return values, fillUpTo(ctx, node, q, upTo, map[string]texts{q.Subject: values})
+}
+
+// fillUpTo is valuesUpTo for several records, whose values it adds to the given ones.
+func fillUpTo(ctx context.Context, node *client.Client, q client.Query, upTo uint64, records map[string]texts) error {
+	newest := map[assertion.Question]uint64{}
 	q.NoAliases, q.IncludeSuperseded, q.Limit = true, true, v1.MaxLimit
 	for a, err := range node.All(ctx, q) {
 		if err != nil {
-			return nil, fmt.Errorf("read the earlier values of %s: %w", table.Name(q.Subject), err)
+			return fmt.Errorf("read the earlier values of %s: %w", table.Name(cmp.Or(q.Subject, q.Predicate)), err)
 		}
+		values := records[a.Subject]
+		cell := assertion.Question{Subject: a.Subject, Predicate: a.Predicate}
 		switch {
-		case a.Subject != q.Subject || assertion.IsReserved(a.Predicate) || a.Void || a.LogIndex > upTo:
-		case a.LogIndex > newest[a.Predicate]:
-			values[a.Predicate], newest[a.Predicate] = []string{textOf(a)}, a.LogIndex
-		case a.LogIndex == newest[a.Predicate]:
+		case values == nil || assertion.IsReserved(a.Predicate) || a.Void || a.LogIndex > upTo:
+		case a.LogIndex > newest[cell]:
+			values[a.Predicate], newest[cell] = []string{textOf(a)}, a.LogIndex
+		case a.LogIndex == newest[cell]:
 			values[a.Predicate] = slices.Insert(values[a.Predicate], 0, textOf(a))
 		}
 	}
-	return values, nil
+	return nil
 }
 
 // lastUnchanged returns a log index at which a record had its values of the last edition. That is the present one,
@@ -86,6 +95,41 @@ func (m *Matching) readLast(ctx context.Context, s *source, name string) (texts,
 	if err != nil {
 		return nil, err
 	}
+	return m.byMainNames(ctx, stated)
+}
+
+// readLastOfMany is readLast for several records. If they are more than a few, it reads only some predicates.
+func (m *Matching) readLastOfMany(ctx context.Context, s *source, names, predicates []string) (_ map[string]texts, err error) {
+	last := map[string]texts{}
+	var queries []client.Query
+	for _, name := range names {
+		last[name] = texts{}
+		queries = append(queries, client.Query{Subject: name})
+	}
+	if len(names) > fewLookups {
+		queries = nil
+		for _, predicate := range predicates {
+			queries = append(queries, client.Query{Predicate: predicate})
+		}
+	}
+
+	for _, q := range queries {
+		q.Source = new(client.SourceHash(s.name))
+		if err := fillUpTo(ctx, m.options.Node, q, math.MaxUint64, last); err != nil {
+			return nil, err
+		}
+	}
+
+	for name, stated := range last {
+		last[name], err = m.byMainNames(ctx, stated)
+		if err != nil {
+			return nil, err
+		}
+	}
+	return last, nil
+}
+
+func (m *Matching) byMainNames(ctx context.Context, stated texts) (texts, error) {
 	values := texts{}
 	for predicate, list := range stated {
 		main, err := m.mainName(ctx, predicate)

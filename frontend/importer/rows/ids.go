@@ -14,9 +14,9 @@ type change int
 
 const (
 	unchanged change = iota
-	// edited records have other values, but still resemble what they were.
+	// edited records have other values, but still resemble what they were, or have the same code.
 	edited
-	// replaced records have little in common with what they were. The thing was renamed, or the id was reused.
+	// replaced records have little in common with what they were, or are recoded. The thing was renamed, or the id was reused.
 	replaced
 )
 
@@ -58,9 +58,13 @@ func (m *Matching) followIDs(ctx context.Context, s *source, records []*record, 
 		return err
 	}
 	successors := m.successors(s, records, freed)
+	if err := m.addSuccessorsByCode(ctx, s, records, successors); err != nil {
+		return err
+	}
 	for _, r := range differing {
 		if s.successors[r.name] != "" { // what its id named lives on under another id, so this is a new record
 			r.round, r.position, r.formerly, r.earlier = round, position, "", note{}
+			r.recodedFrom = ""
 			m.layout.reused[r.name] = m.layout.keys[r.name]
 			delete(m.layout.keys, r.name)
 			delete(m.layout.changed, r.name)
@@ -131,9 +135,13 @@ func (m *Matching) compareWithEarlier(changed []*record, earlier map[string]text
 		after = append(after, m.equated(all[i].texts, m.by))
 	}
 	editions := match.CompareEditions(m.by, before, after)
+	keepsCode := m.keepingCodes(earlier, all)
 	for i, r := range changed {
+		if !keepsCode[r] && m.isRecoded(r, earlier[r.name]) {
+			r.recodedFrom = r.name
+		}
 		switch {
-		case !slices.Equal(before[i], after[i]) && editions.MayDiffer(i, i):
+		case r.recodedFrom != "", !keepsCode[r] && !slices.Equal(before[i], after[i]) && editions.MayDiffer(i, i):
 			m.layout.changed[r.name], r.resemblance = replaced, editions.Similarity(i, i)
 		case r.earlier.rules == "" || r.hasRulesOf(r.earlier):
 			m.layout.changed[r.name] = edited
@@ -257,6 +265,10 @@ func (m *Matching) succeed(r *record, p predecessor) {
 	}
 	m.layout.keys[r.name] = p.key
 	delete(m.layout.changed, r.name)
+	if r.hasRulesOf(p.note) && r.values != p.values {
+		m.layout.changed[r.name] = edited
+	}
+	r.recodedFrom = ""
 	delete(r.source.vanished, p.name)
 	m.report.Followed = append(m.report.Followed, Followed{Record: r.name, Was: p.name, Key: p.key})
 }

@@ -18,6 +18,8 @@ const (
 		"The key stays with the record that has changed less, and is the key of both if they are the same."
 	reasonReplaced = "The record has little in common with what its id named before. The thing may have been renamed, or the id may name something else now. " +
 		"The record has another key, and gets the earlier one back with its decisions if the two are the same."
+	reasonRecoded = "Both the code and the name of a record have changed, so it may be another thing. " +
+		"It has another key, and gets the earlier one back with its decisions if the two are the same."
 	reasonNewID = "One record is gone and the other is new, so the thing may have got another id. " +
 		"The key of the earlier row and its decisions follow only if the two are the same."
 )
@@ -69,11 +71,15 @@ func (m *Matching) doubtKeys(ctx context.Context, records []*record, rows [][]me
 	for record, key := range m.layout.reused {
 		k.nameEarlier(record, key)
 	}
+	if err := k.adoptByCodes(ctx, records, parts); err != nil {
+		return nil, err
+	}
 	for _, name := range slices.Sorted(maps.Keys(m.sources)) {
-		if s := m.sources[name]; s.hasIDs {
-			if err := k.askAboutNewIDs(ctx, s, bySource[s], parts); err != nil {
-				return nil, err
-			}
+		s := m.sources[name]
+		if !s.hasIDs {
+			k.askAboutRecoded(bySource[s], parts)
+		} else if err := k.askAboutNewIDs(ctx, s, bySource[s], parts); err != nil {
+			return nil, err
 		}
 	}
 	err := k.noteEarlierValues(ctx)
@@ -170,9 +176,9 @@ func (k *keyDoubts) askAboutLeavers(parts []part) {
 }
 
 // isSomethingElse reports whether a record was replaced, and shares no telling value with the rest of its earlier
-// row or with what it was before.
+// row or with what it was before. A recoded record is always asked about.
 func (k *keyDoubts) isSomethingElse(r *record, rest part) bool {
-	if k.layout.changed[r.name] != replaced {
+	if k.layout.changed[r.name] != replaced || r.recodedFrom != "" {
 		return false
 	}
 	others := [][]string{k.equated(r.source.earlier[r.name], k.by)}
@@ -234,7 +240,11 @@ func (k *keyDoubts) byChange(a, b member) int {
 func (k *keyDoubts) retire(parts []part) (kept []part) {
 	for _, p := range parts {
 		r := k.records[p.members[0].name]
-		if k.answers.on(*k.ask(r.name, k.earlier[r.name], r.resemblance, reasonReplaced)).Same {
+		reason := reasonReplaced
+		if r.recodedFrom != "" {
+			reason = reasonRecoded
+		}
+		if k.answers.on(*k.ask(r.name, k.earlier[r.name], r.resemblance, reason)).Same {
 			kept = append(kept, p)
 		} else {
 			k.layout.leaving[r.name] = true

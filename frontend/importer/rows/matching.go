@@ -52,7 +52,7 @@ type Report struct {
 	Waiting int `json:"waiting"`
 	// More counts the doubtful pairs that later loads propose, as the waiting ones are answered.
 	More int `json:"more"`
-	// Followed are the records that have taken the place of one with the same values and another id.
+	// Followed are the records that have taken the place of one with the same values or code, and another id.
 	Followed []Followed `json:"followed,omitempty"`
 	*Changes
 	// Changed says that something has to be stored.
@@ -135,6 +135,7 @@ func (m *Matching) Compare(ctx context.Context, files []File, stored []v1.Alias,
 	for i, r := range records {
 		members[i], r.source.wanted.notes[r.name] = r.member, r.note
 	}
+	in.Different = m.partRecoded(records, members)
 	search := changed || m.queueHasRoom() || m.hasPartedRows()
 	if !search {
 		in = match.Input{}

@@ -144,6 +144,14 @@ func (m *Matching) followChanged(ctx context.Context, s *source, records []*reco
 	if err != nil {
 		return err
 	}
+	byCode := m.followCodes(stored, records, m.earlierRow)
+	for _, r := range records {
+		if name := byCode[r]; r.name == "" && stored[name] != nil {
+			r.name = name
+			delete(stored, name)
+		}
+	}
+
 	names := slices.Sorted(maps.Keys(stored))
 	var before, after [][]string
 	for _, r := range records { // those that are known show the matcher how alike different records are
@@ -158,8 +166,13 @@ func (m *Matching) followChanged(ctx context.Context, s *source, records []*reco
 	}
 	earlier, err := match.Follow(ctx, columns, m.by, before, after)
 	for i, at := range earlier {
-		if records[i].name == "" && at >= known {
-			records[i].name = names[at-known]
+		switch r := records[i]; {
+		case r.name != "" || at < known:
+		case m.isRecoded(r, stored[names[at-known]]):
+			r.recodedFrom = names[at-known]
+			r.resemblance = match.CompareEditions(columns, before[at:at+1], after[i:i+1]).Similarity(0, 0)
+		default:
+			r.name = names[at-known]
 		}
 	}
 	return err

@@ -33,6 +33,8 @@ type record struct {
 	earlier note
 	// resemblance is how similar a replaced record is to what it was.
 	resemblance float64
+	// recodedFrom is the name that it had in the last edition, if both its code and its name have changed (key_codes.go).
+	recodedFrom string
 	// lapsed is the log index of the last answer on what its id named before, if this load gives the id to something else.
 	lapsed uint64
 }

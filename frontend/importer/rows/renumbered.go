@@ -35,7 +35,15 @@ func (m *Matching) checkIDs(ctx context.Context, s *source, records []*record) e
 	if err != nil {
 		return err
 	}
+	keepsCode := m.keepingCodes(stored, records)
 	stored = maps.Clone(stored)
+	for _, r := range changed {
+		if keepsCode[r] {
+			delete(stored, r.name)
+		}
+	}
+	changed = slices.DeleteFunc(changed, func(r *record) bool { return keepsCode[r] })
+
 	var before, after [][]string
 	for _, r := range changed {
 		before = append(before, m.equated(stored[r.name], m.by))
