@@ -311,7 +311,8 @@ func (d *DiffRequest) question(before, after query.Reader, q assertion.Question)
 	short = had.Truncated || has.Truncated
 	out = compareAnswers(q, &then, &now)
 	out.Truncated = short
-	if d.Paged() && now.address != q {
+	inNeitherTable := then.address != q && now.cell == nil // as a record is whose load was undone
+	if d.Paged() && (now.address != q || inNeitherTable) {
 		if then.address != q { // a row that is new had no cell in a column that is gone
 			out.Cell.Before = nil
 		}

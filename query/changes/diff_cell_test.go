@@ -47,6 +47,9 @@ func TestApplyingADiffToTheEarlierTableGivesTheLaterOne(t *testing.T) {
 			}
 			for _, change := range got.Response.Questions {
 				q := assertion.Question{Subject: change.Subject, Predicate: change.Predicate}
+				if change.Cell.Before == nil && change.Cell.After == nil {
+					t.Errorf("seed %d, step %d: neither table has %v", seed, step, q)
+				}
 				delete(copied, q)
 				if cell := change.Cell.After; cell != nil {
 					copied[q] = querytest.AsJSON(cell.Value)
@@ -73,6 +76,14 @@ func TestAMergedRowNamesItsSuccessor(t *testing.T) {
 		if last := got[len(got)-1]; last.Subject != "attic" || last.Successor != "annex" || !last.Changed || !last.TableOnly || last.Cell.After != nil {
 			t.Errorf("the diff of %q ends with %s", asked, querytest.AsJSON(last))
 		}
+	}
+}
+
+func TestANameThatLeavesItsRowWithoutACellIsNotListed(t *testing.T) {
+	f := querytest.New(t)
+	f.Write(querytest.Says("annex", "city", "Ghent", "a"), &assertion.Alias{Name: "attic", Canonical: "annex"})
+	if got := diffOf(f, "", &assertion.Alias{Name: "attic", Canonical: "annex", Removed: true}).Questions; len(got) > 0 {
+		t.Errorf("the diff has %s", querytest.AsJSON(got))
 	}
 }
 
