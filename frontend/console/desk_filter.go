@@ -11,6 +11,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/presentation"
+	"github.com/stemedb/stemedb/internal/spelling"
 )
 
 // offeredSources bounds the registered sources that the filter offers besides those on the page.
@@ -77,7 +78,7 @@ func (w *workView) offerFilters() {
 	}
 	offer(&w.Predicates, w.Filter.Predicate, clip(50, words(w.Filter.Predicate)))
 	offer(&w.Sources, w.Filter.Source, clip(12, w.Filter.Source))
-	slices.SortFunc(w.Sources, func(a, b option) int { return cmp.Compare(strings.ToLower(a.Label), strings.ToLower(b.Label)) })
+	slices.SortFunc(w.Sources, func(a, b option) int { return cmp.Compare(spelling.SortKey(a.Label), spelling.SortKey(b.Label)) })
 }
 
 func offer(options *[]option, value, label string) {

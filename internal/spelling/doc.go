@@ -9,5 +9,7 @@
 // and Alike finds the names that they only point to. Identifiers, which are addresses, paths and
 // ids, have no other spellings.
 //
+// SortKey orders names and other texts for people.
+//
 // The package is pure. The blocks of erasures depend on Loose, Identifiers and Blocked. The other rules may change.
 package spelling

@@ -159,3 +159,12 @@ func TestInAMemoryTheFirstLetterOfAShortNameHasNoCase(t *testing.T) {
 		t.Error("two ids are one")
 	}
 }
+
+func TestSortKey(t *testing.T) {
+	ordered := strings.Fields("Ærø Ávila essen Évora Faro Huế Hull İzmir Łódź Lyon Zug Αθήνα Άρτα Βόλος Иркутск Йемен")
+	for i := 1; i < len(ordered); i++ {
+		if SortKey(ordered[i-1]) >= SortKey(ordered[i]) {
+			t.Errorf("%s does not come before %s", ordered[i-1], ordered[i])
+		}
+	}
+}

@@ -10,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/internal/spelling"
 	"github.com/stemedb/stemedb/lens/measure"
 	"github.com/stemedb/stemedb/query"
 )
@@ -34,7 +35,16 @@ func sortKeyOf(scales []*measure.Reader, held []assertion.ObjectValue) sortKey {
 			return sortKey{scale: i, unit: reading.Unit, low: reading.Low, high: reading.High, written: written}
 		}
 	}
-	return sortKey{scale: len(scales), text: measure.Fold(held[0]), written: written}
+	return sortKey{scale: len(scales), text: sortText(held[0]), written: written}
+}
+
+// sortText puts a text among those without accents. Accents only order texts that are otherwise equal.
+func sortText(value assertion.ObjectValue) string {
+	text := measure.Fold(value)
+	if plain := spelling.SortKey(text); plain != text {
+		return plain + "\x00" + text
+	}
+	return text
 }
 
 // compare orders two answers. The scales and units keep their order when descending.
