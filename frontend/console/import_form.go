@@ -165,9 +165,6 @@ func (f *importForm) recipe() (r importRecipe, _ error) {
 	return r, nil
 }
 
-// errOtherRows means that adopt has proposed a path to the rows, with which the file is to be read again.
-var errOtherRows = errors.New("the rows are nested")
-
 var fraction = regexp.MustCompile(`^-?\d+\.\d+$`)
 
 // LacksHeader reports whether the names of the columns look like a row of values.
@@ -182,7 +179,7 @@ func (f *importForm) adopt(ctx context.Context, t *table.Table, stored func(stri
 		if len(name) > assertion.MaxNameBytes {
 			return fmt.Errorf("a name in the header has more than %d bytes: check the separator and the header row", assertion.MaxNameBytes)
 		}
-		if !taken[name] {
+		if !taken[name] && !t.IsSplit(i) {
 			names[i], taken[name], f.Columns = name, true, append(f.Columns, name)
 		}
 	}
@@ -195,11 +192,6 @@ func (f *importForm) adopt(ctx context.Context, t *table.Table, stored func(stri
 		if err != nil {
 			f.Columns = nil
 			return err
-		}
-		if path := survey.RowsPath(); path != "" && !f.Has("rows") && slices.Contains([]table.Format{table.JSON, table.NDJSON, table.YAML}, t.Format) {
-			f.Set("rows", path)
-			f.Columns = nil
-			return errOtherRows
 		}
 		f.Columns, f.Unlisted = survey.Fullest(maxImportColumns), max(len(f.Columns)-maxImportColumns, 0)
 		f.Set("header", digest)

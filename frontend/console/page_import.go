@@ -220,11 +220,23 @@ func (v *visit) openUpload(file *table.File, form *importForm) (*table.Table, ta
 	if err != nil {
 		return nil, options, err
 	}
-	err = form.adopt(v.ctx, t, v.isSubject)
-	if errors.Is(err, errOtherRows) {
-		return v.openUpload(file, form)
+
+	if !form.Has("rows") {
+		path, err := advice.FindRows(v.ctx, t)
+		if err != nil {
+			return nil, options, err
+		}
+		if path != "" {
+			form.Set("rows", path)
+			return v.openUpload(file, form)
+		}
 	}
-	return t, options, err
+
+	t, err = t.WithInnerFields(v.ctx)
+	if err != nil {
+		return nil, options, err
+	}
+	return t, options, form.adopt(v.ctx, t, v.isSubject)
 }
 
 // isSubject reports whether there are claims on a name, as far as the visitor may know.

@@ -107,7 +107,8 @@ func (f *importFlags) choose(a *shell.App, cmd *cobra.Command, file *table.File,
 		}
 	}
 	named := f.hasSource()
-	if err := f.propose(a, cmd, file); err != nil {
+	leftOut, err := f.propose(a, cmd, file)
+	if err != nil {
 		return nil, err
 	}
 	if f.confirm && !f.hasSource() {
@@ -125,6 +126,9 @@ func (f *importFlags) choose(a *shell.App, cmd *cobra.Command, file *table.File,
 	m, err := f.resolveMapping(cmd.Context(), cmd.Flags())
 	if err != nil {
 		return nil, shell.Usage(err)
+	}
+	if len(leftOut) > 0 {
+		last.note("the guess leaves out %s; to choose the columns yourself, add --value-columns", table.List(leftOut))
 	}
 	return &proposal{mapping: m, command: f.commandLine(cmd.Flags(), path), doubt: last.doubt}, nil
 }
@@ -150,28 +154,27 @@ func (f *importFlags) hasSource() bool {
 }
 
 // propose sets the flags of the mapping that were not given, from the advice that the console follows too.
-func (f *importFlags) propose(a *shell.App, cmd *cobra.Command, file *table.File) error {
+// It returns the columns whose values that mapping does not read.
+func (f *importFlags) propose(a *shell.App, cmd *cobra.Command, file *table.File) (leftOut []string, _ error) {
 	flags, m := cmd.Flags(), &f.mapping
-	t, err := table.Open(cmd.Context(), file, m.File, nil)
+	t, err := f.openForProposal(cmd, file)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	names := make([]string, len(t.Columns))
 	for i, name := range t.Columns {
 		name = strings.Join(strings.Fields(table.CleanName(name)), " ")
-		if !slices.Contains(names, name) {
+		switch {
+		case t.IsSplit(i):
+		case slices.Contains(names, name):
+			leftOut = append(leftOut, name)
+		default:
 			names[i] = name
 		}
 	}
 	survey, err := advice.NewSurvey(cmd.Context(), t, names)
 	if err != nil {
-		return err
-	}
-	if path := survey.RowsPath(); path != "" && !flags.Changed("rows") && slices.Contains([]table.Format{table.JSON, table.NDJSON, table.YAML}, t.Format) {
-		if path == "sources" {
-			fmt.Fprintln(cmd.ErrOrStderr(), "note: if this is a job file, run stemectl load")
-		}
-		return cmp.Or(flags.Set("rows", path), f.propose(a, cmd, file))
+		return nil, err
 	}
 	given := append([]string{"", m.PredicateColumn, m.ObjectColumn, m.SourceColumn, m.SourceClassColumn, m.ConfidenceColumn,
 		m.TimestampColumn, m.ValidFromColumn, m.ValidUntilColumn}, m.ValueColumns...)
@@ -180,7 +183,7 @@ func (f *importFlags) propose(a *shell.App, cmd *cobra.Command, file *table.File
 	defer cancel()
 	p := survey.Propose(free, storedSubjects(ctx, a))
 	if p.Subject == "" {
-		return shell.Usage(fmt.Errorf("no column seems to name what the rows are about: add --subject-column; the columns are %s", table.List(t.Columns)))
+		return nil, shell.Usage(fmt.Errorf("no column seems to name what the rows are about: add --subject-column; the columns are %s", table.List(t.Columns)))
 	}
 	if flags.Changed("value-columns") {
 		p.Predicate = ""
@@ -193,13 +196,53 @@ func (f *importFlags) propose(a *shell.App, cmd *cobra.Command, file *table.File
 		if column == "" || flags.Changed(flag) || flags.Changed(strings.TrimSuffix(flag, "-column")) { // as --source is given for every row
 			delete(roles, flag)
 		} else if err := flags.Set(flag, column); err != nil {
-			return err
+			return nil, err
 		}
 	}
 	values := slices.DeleteFunc(free, func(name string) bool {
 		return slices.Contains(p.Skipped, name) || slices.Contains(slices.Collect(maps.Values(roles)), name)
 	})
-	return f.proposeValues(flags, values)
+
+	if len(m.ValueColumns) > 0 || m.ObjectColumn != "" { // the user has chosen them
+		return nil, f.proposeValues(flags, values)
+	}
+	leftOut = append(leftOut, slices.DeleteFunc(survey.WithValues(p.Skipped), isAddedColumn)...)
+	if key := t.UnlistedKey(); key != "" {
+		cmd.PrintErrf("warning: the records have too many different keys, so the guess leaves out %s and those that appear after it; name them with --value-columns\n", table.Quote(key))
+	}
+	return leftOut, f.proposeValues(flags, values)
+}
+
+// isAddedColumn reports whether a column comes from the importer, and holds none of the user's data.
+func isAddedColumn(name string) bool { return name == "$key" || table.IsRejectColumn(name) }
+
+// openForProposal finds the records of a file, and their inner fields.
+func (f *importFlags) openForProposal(cmd *cobra.Command, file *table.File) (*table.Table, error) {
+	t, err := table.Open(cmd.Context(), file, f.mapping.File, nil)
+	if err != nil {
+		return nil, err
+	}
+
+	if !cmd.Flags().Changed("rows") {
+		path, err := advice.FindRows(cmd.Context(), t)
+		if err != nil {
+			return nil, err
+		}
+		if path == "sources" {
+			fmt.Fprintln(cmd.ErrOrStderr(), "note: if this is a job file, run stemectl load")
+		}
+		if path != "" {
+			if err := cmd.Flags().Set("rows", path); err != nil {
+				return nil, err
+			}
+			return f.openForProposal(cmd, file)
+		}
+	}
+
+	if f.mapping.Predicate != "" || f.mapping.PredicateColumn != "" { // a row then has only one value
+		return t, nil
+	}
+	return t.WithInnerFields(cmd.Context())
 }
 
 // proposeValues makes claims of the columns that have no other use, and detects their types.

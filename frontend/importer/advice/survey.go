@@ -54,6 +54,11 @@ type Survey struct {
 // NewSurvey reads the first rows of a table. names are what the caller calls its columns; those with
 // an empty name are left out.
 func NewSurvey(ctx context.Context, t *table.Table, names []string) (*Survey, error) {
+	return surveyCells(ctx, t, names, surveyedCells)
+}
+
+// surveyCells reads rows until it has seen more than some number of cells.
+func surveyCells(ctx context.Context, t *table.Table, names []string, cells int) (*Survey, error) {
 	s, seed, enough := new(Survey), maphash.MakeSeed(), errors.New("enough rows")
 	for i, name := range names {
 		if name != "" {
@@ -61,7 +66,7 @@ func NewSurvey(ctx context.Context, t *table.Table, names []string) (*Survey, er
 		}
 	}
 	err := t.Each(ctx, func(row table.Row) error {
-		if s.rows*len(s.columns) > surveyedCells {
+		if s.rows*len(s.columns) > cells {
 			return enough
 		}
 		if row.Problem == "" {
@@ -112,6 +117,28 @@ func (s *Survey) Fullest(n int) (names []string) {
 		names = append(names, c.name)
 	}
 	return names
+}
+
+// WithValues returns those of some columns that have a value in the rows that were read.
+func (s *Survey) WithValues(names []string) (filled []string) {
+	for _, c := range s.columns {
+		if c.filled > 0 && slices.Contains(names, c.name) {
+			filled = append(filled, c.name)
+		}
+	}
+	return filled
+}
+
+// FindRows returns the RowsPath of a table of JSON or YAML, and "" for any other format.
+func FindRows(ctx context.Context, t *table.Table) (string, error) {
+	if !slices.Contains([]table.Format{table.JSON, table.NDJSON, table.YAML}, t.Format) {
+		return "", nil
+	}
+	s, err := surveyCells(ctx, t, t.Columns, len(t.Columns)) // which reads two rows
+	if err != nil {
+		return "", err
+	}
+	return s.RowsPath(), nil
 }
 
 // RowsPath proposes where the records are in a JSON or YAML document that was read as a single row:

@@ -1,6 +1,7 @@
 package table
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -125,6 +126,7 @@ func (t *Table) openFolder(ctx context.Context, wanted []string) error {
 		if t.hasRecords() != part.hasRecords() {
 			return fmt.Errorf("it is %s, but the first file is %s: choose one kind with --member", part.Format, t.Format)
 		}
+		t.unlistedKey = cmp.Or(t.unlistedKey, part.unlistedKey)
 		for i, column := range part.namesInFolder(wanted) {
 			if _, known := index[column]; !known && (len(index) < maxColumns || slices.Contains(part.wanted, i)) {
 				index[column], t.Columns = len(index), append(t.Columns, column)

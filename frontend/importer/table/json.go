@@ -2,6 +2,7 @@ package table
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -15,6 +16,9 @@ import (
 
 // maxUnwantedKeys bounds the columns of a file whose objects all have other keys.
 const maxUnwantedKeys = 256
+
+// holdsObject is the problem of a cell whose text is a JSON object.
+const holdsObject = "it holds an object, not a single value: add .KEY to its name for one value, .* for all, or .*.$key for its keys"
 
 var (
 	objectOnOneLine = regexp.MustCompile(`(^|[\r\n])\{[^\r\n]*\}[ \t]*([\r\n]|$)`)
@@ -54,6 +58,7 @@ func (t *Table) openRecords(ctx context.Context, text func(context.Context) io.R
 		return err
 	}
 	index, sought := map[string]int{}, foldedSet(wanted)
+	unwanted := 0
 	var firstProblem error
 	err := records(ctx, func(line int, raw string) error {
 		members, err := parseObject(raw)
@@ -64,9 +69,14 @@ func (t *Table) openRecords(ctx context.Context, text func(context.Context) io.R
 			if _, known := index[m.name]; known || len(index) == maxColumns {
 				continue
 			}
-			if len(index) < maxUnwantedKeys || sought[foldName(m.name)] {
-				index[m.name], t.Columns = len(index), append(t.Columns, m.name)
+			if !sought[foldName(m.name)] {
+				if unwanted == maxUnwantedKeys {
+					t.unlistedKey = cmp.Or(t.unlistedKey, m.name)
+					continue
+				}
+				unwanted++
 			}
+			index[m.name], t.Columns = len(index), append(t.Columns, m.name)
 		}
 		return nil
 	})
@@ -185,7 +195,7 @@ func jsonCell(value json.RawMessage) Cell {
 	case '[':
 		return listCell(text)
 	case '{':
-		return Cell{Text: text, Kind: StringCell, Problem: "it holds an object, not a single value: add .KEY to its name for one value, .* for all, or .*.$key for its keys"}
+		return Cell{Text: text, Kind: StringCell, Problem: holdsObject}
 	case 't', 'f':
 		return Cell{Text: text, Kind: BooleanCell}
 	case 'n':

@@ -29,6 +29,7 @@ func splitPath(path string) []string {
 // As in Table.Index, the name may be spelled in another way.
 func withPaths(members []member, paths []string) []member {
 	own := members
+	parsed := parsedObjects{}
 	for _, path := range paths {
 		if !strings.Contains(path, ".") || slices.ContainsFunc(own, func(m member) bool { return m.name == path }) {
 			continue
@@ -41,7 +42,7 @@ func withPaths(members []member, paths []string) []member {
 		}
 		steps := splitPath(path)
 		if len(members) == before {
-			members = append(members, asMembers(path, steps, followMembers(own, steps))...)
+			members = append(members, asMembers(path, steps, parsed.followMembers(own, steps))...)
 		}
 	}
 	return members
@@ -66,24 +67,31 @@ func asMembers(name string, steps []string, values []json.RawMessage) (members [
 // asksForKeys reports whether the rest of a path is *.$key, which leads to the keys of an object.
 func asksForKeys(steps []string) bool { return slices.Equal(steps, []string{everyStep, keyStep}) }
 
-func followMembers(members []member, steps []string) (found []json.RawMessage) {
+// parsedObjects has the members of the objects in one record by the first byte of their text, so that many paths
+// into one object parse it once.
+type parsedObjects map[*byte][]member
+
+func (p parsedObjects) followMembers(members []member, steps []string) (found []json.RawMessage) {
 	for _, m := range members {
 		if asksForKeys(steps) {
 			found = append(found, json.RawMessage(jsonString(m.name)))
 		} else if steps[0] == everyStep || steps[0] == m.name {
-			found = append(found, follow(m.value, steps[1:])...)
+			found = append(found, p.follow(m.value, steps[1:])...)
 		}
 	}
 	return found
 }
 
 // follow returns the values at the end of the steps. Positions count from 0, or from -1 at the end.
-func follow(value json.RawMessage, steps []string) (found []json.RawMessage) {
+func (p parsedObjects) follow(value json.RawMessage, steps []string) (found []json.RawMessage) {
 	if len(steps) == 0 {
 		return []json.RawMessage{value}
 	}
-	if members, err := parseObject(string(value)); err == nil {
-		return followMembers(members, steps)
+	if len(value) > 0 && value[0] == '{' {
+		if p[&value[0]] == nil {
+			p[&value[0]], _ = parseObject(string(value)) // no path leads into a malformed object
+		}
+		return p.followMembers(p[&value[0]], steps)
 	}
 	var elements []json.RawMessage
 	if json.Unmarshal(value, &elements) != nil {
@@ -92,7 +100,7 @@ func follow(value json.RawMessage, steps []string) (found []json.RawMessage) {
 	position, err := strconv.Atoi(steps[0])
 	for i, element := range elements {
 		if steps[0] == everyStep || err == nil && (position == i || position == i-len(elements)) {
-			found = append(found, follow(element, steps[1:])...)
+			found = append(found, p.follow(element, steps[1:])...)
 		}
 	}
 	return found

@@ -91,9 +91,9 @@ func (f *rowFinder) enter(s *jsonSplitter, c byte, level int, key string, steps 
 		case keyStep:
 			inherited = append(inherited, member{p.name, json.RawMessage(key)})
 		case valueStep:
-			inherited = append(inherited, asMembers(p.name, p.steps, follow(json.RawMessage(raw), p.steps[1:]))...)
+			inherited = append(inherited, asMembers(p.name, p.steps, parsedObjects{}.follow(json.RawMessage(raw), p.steps[1:]))...)
 		default:
-			inherited = append(inherited, asMembers(p.name, p.steps, follow(json.RawMessage(raw), p.steps))...)
+			inherited = append(inherited, asMembers(p.name, p.steps, parsedObjects{}.follow(json.RawMessage(raw), p.steps))...)
 		}
 	}
 	if len(steps) == 0 {

@@ -104,6 +104,10 @@ type Table struct {
 	notes      notes
 	cutOff     string
 	rows       int // the most that one reading has found, with those that it left out
+
+	// split and unlistedKey are for records (json_fields.go).
+	split       map[string]bool
+	unlistedKey string
 }
 
 // Open works out the layout of a file. wanted names the columns that the caller
