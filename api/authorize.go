@@ -122,6 +122,7 @@ func subjectOrAll(c *call) error {
 	}
 	if !c.query.Has("subject") || c.query.Get("subject") == "*" {
 		c.query.Set("subject", c.scope+"*")
+		c.query.wholeScope = true
 	}
 	return oneSubject(c)
 }

@@ -281,6 +281,7 @@ func TestBoundAndRestrictedKeys(t *testing.T) {
 	}
 	for target, want := range map[string]int{
 		"/v1/query?subject=Semaglutide": 200, "/v1/query?subject=Sema*": 200, "/v1/query?subject=S*": 403, "/v1/query?subject=Aspirin": 403, "/v1/query": 200,
+		"/v1/answer?subject=Sema*&predicate=p": 200, "/v1/answer?subject=S*&predicate=p": 403, "/v1/query?lens=recency&predicate=p": 400,
 		"/v1/skeptic?" + question + "&aliases=false": 200, "/v1/skeptic?" + question: 200, "/v1/query?lens=recency&" + question: 200,
 		"/v1/subjects?prefix=Sema": 200, "/v1/subjects": 200, "/v1/feed": 200, "/v1/conflicts": 200, "/v1/conflicts?subject=Aspirin": 403, "/v1/cluster": 403, "/v1/lenses": 200,
 		"/v1/assertions/" + claim().ContentHash().String(): 200, "/v1/health": 200,

@@ -22,6 +22,8 @@ type queryString struct {
 	url.Values
 	err error
 	now time.Time // when the request arrived, so that a date means one time throughout
+	// wholeScope says that the parameter subject was filled in with all that the API key may read.
+	wholeScope bool
 }
 
 func readQuery(text string, now time.Time) (q queryString) {

@@ -118,13 +118,11 @@ func (q *queryString) subjectOnly() assertion.Filter {
 	return f
 }
 
+// exactSubject reads one name, of which a final * is a part.
 func (q *queryString) exactSubject() assertion.Filter {
 	f := assertion.Filter{Subject: norm.NFC.String(q.Get("subject"))}
-	switch {
-	case f.Subject == "":
+	if f.Subject == "" || q.wholeScope {
 		q.refuse(missing("subject", "name one subject: a question is a subject and a predicate"))
-	case strings.HasSuffix(f.Subject, "*"):
-		q.refuse(fault.Invalid("subject", "a prefix, where one subject is wanted", "name one subject: a question is a subject and a predicate"))
 	}
 	return f
 }

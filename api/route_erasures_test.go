@@ -228,7 +228,7 @@ func TestARefusedErasureChangesNothing(t *testing.T) {
 	refused(t, f.erase(`{"sources":["`+hex(assertion.Hash{1})+`"],"reason":"r"}`), http.StatusNotFound, v1.CodeNotFound)
 	for _, body := range []string{
 		`{"subjects":["Zelda Quimby"]}`, `{"subjects":["Zelda Quimby"],"reason":"zelda.quimby asked"}`,
-		`{"subjects":["Zelda Quimby",""],"reason":"r"}`, `{"subjects":["Zelda*"],"reason":"r"}`, `{"subjects":[" "],"reason":"r"}`,
+		`{"subjects":["Zelda Quimby",""],"reason":"r"}`, `{"subjects":["*"],"reason":"r"}`, `{"subjects":[" "],"reason":"r"}`,
 	} {
 		refused(t, f.erase(body), http.StatusBadRequest, assertion.CodeInvalidField)
 	}

@@ -278,7 +278,6 @@ func TestQueryRefusesWhatItDoesNotUnderstand(t *testing.T) {
 		{"/v1/query?lens=&" + question, v1.CodeUnknownLens, "lens"},
 		{"/v1/query?lens=recency&subject=Semaglutide", v1.CodeMissingParameter, "predicate"},
 		{"/v1/query?lens=recency&predicate=p", v1.CodeMissingParameter, "subject"},
-		{"/v1/query?lens=recency&subject=Sema*&predicate=p", v1.CodeInvalidParameter, "subject"},
 		{"/v1/skeptic", v1.CodeMissingParameter, "subject"},
 		{"/v1/skeptic?lens=skeptic&" + question, v1.CodeUnknownParameter, "lens"},
 		{"/v1/skeptic?limit=0&" + question, v1.CodeInvalidParameter, "limit"},

@@ -58,6 +58,9 @@ func (c correction) leftAround(ctx context.Context, old *v1.AssertionDetail) (le
 		if err != nil {
 			return left, err
 		}
+		if other.Subject != old.Subject { // a name that ends in * is read as a prefix
+			continue
+		}
 		if other.Timestamp < old.Timestamp && (left.earlier || !left.added) {
 			break
 		}

@@ -202,8 +202,8 @@ func (x *erasureRun) begin(ctx context.Context, view View) (err error) {
 	return err
 }
 
-// targets tells prefixes from names. A prefix must be recognisably a team's, so that "Jane*", meant
-// for one person, does not erase Janet.
+// targets tells prefixes from names. A prefix must be recognisably a team's. Any other star is part of
+// the name, so "Jane*" does not erase Janet.
 func (x *erasureRun) targets(view View) (erasure.Request, error) {
 	request := erasure.Request{Claims: x.request.Hashes, Sources: x.request.Sources, Team: norm.NFC.String(strings.TrimSuffix(x.request.Prefix, "*"))}
 	keys, err := view.APIKeys()
@@ -221,17 +221,16 @@ func (x *erasureRun) targets(view View) (erasure.Request, error) {
 		}
 	}
 	for i, subject := range x.request.Subjects {
-		switch prefix, starred := strings.CutSuffix(subject, "*"); {
-		case request.Team != "" && (starred || assertion.HashName(strings.TrimPrefix(subject, request.Team)).Length == 0):
+		prefix, starred := strings.CutSuffix(subject, "*")
+		isPrefix := starred && isTeam(prefix)
+		switch {
+		case request.Team != "" && (isPrefix || assertion.HashName(strings.TrimPrefix(subject, request.Team)).Length == 0):
 			err = &fault.Error{Code: assertion.CodeInvalidField, Field: fmt.Sprintf("subjects[%d]", i),
 				Detail: "it is no name within the prefix", Fix: "give a name in full, or erase a whole prefix in another request"}
-		case !starred:
-			request.Subjects = append(request.Subjects, subject)
-		case isTeam(prefix):
+		case isPrefix:
 			request.Prefixes = append(request.Prefixes, prefix)
-		case err == nil:
-			err = &fault.Error{Code: assertion.CodeInvalidField, Field: fmt.Sprintf("subjects[%d]", i),
-				Detail: "it ends in *, but what comes before neither ends in / nor is the scope of an API key", Fix: "give each name in full, or a prefix as in legal/*"}
+		default:
+			request.Subjects = append(request.Subjects, subject)
 		}
 	}
 	return request, err

@@ -62,7 +62,6 @@ func TestErasuresThatAreRefused(t *testing.T) {
 		"too much is named":      {v1.EraseRequest{Hashes: make([]assertion.Hash, v1.MaxEraseTargets-1), Sources: []assertion.Hash{{}}, Subjects: []string{"a"}}, invalid + "hashes"},
 		"an impossible subject":  {erases("Janet", "a\x00"), invalid + "subjects[1]"},
 		"no letter":              {erases("*"), invalid + "subjects[0]"},
-		"half a name":            {erases("legal/*", "Jane*"), invalid + "subjects[1]"},
 		"the name in the reason": {v1.EraseRequest{Subjects: []string{"Jane Doe"}, Reason: "Jane Doe asked"}, invalid + "reason"},
 		"no reason":              {v1.EraseRequest{Subjects: []string{"Jane Doe"}}, invalid + "reason"},
 		"texts without an age":   {oldTexts(0, ""), assertion.CodeMissingField + " texts.older_than_seconds"},
@@ -78,7 +77,7 @@ func TestErasuresThatAreRefused(t *testing.T) {
 }
 
 func TestAnErasureIsRehearsedDoneAndRepeated(t *testing.T) {
-	f, request := erasable(t), erases("Jane Doe", "legal/*", "ops:*")
+	f, request := erasable(t), erases("Jane Doe", "Jane*", "legal/*", "ops:*")
 	rehearsal, err := f.Erase(t.Context(), ingest.Request{}, v1.EraseRequest{Subjects: request.Subjects, DryRun: true})
 	if err != nil || rehearsal.Claims != 3 || !rehearsal.DryRun || rehearsal.ID != "" || rehearsal.Index != 1 || len(f.sent) != 0 {
 		t.Fatalf("the dry run: %+v, %v", rehearsal, err)

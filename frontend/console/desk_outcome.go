@@ -80,7 +80,7 @@ func (v *visit) outcome(back string) (*outcome, error) {
 
 // findDecision returns the decision on a question in a log entry, or with 0 the last one. It may be nil.
 func (v *visit) findDecision(q question, logIndex uint64) (*v1.PastDecision, error) {
-	found, err := v.api.DecisionHistory(v.ctx, client.HistoryQuery{LogIndex: logIndex,
+	found, err := v.historyOfQuestion(client.HistoryQuery{LogIndex: logIndex,
 		Query: client.Query{Subject: q.Subject, Predicate: q.Predicate, Consistency: v.consistency()}})
 	if err != nil || len(found.Decisions) == 0 {
 		return nil, err

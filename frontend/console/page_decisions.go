@@ -2,6 +2,7 @@ package console
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -82,7 +83,7 @@ func decisionsPage(v *visit) (*page, error) {
 
 // decisionsOn returns the newest decisions and reopenings on a question, and the address of the older ones.
 func (v *visit) decisionsOn(q question) (rows []decisionRow, older string, _ error) {
-	found, err := v.api.DecisionHistory(v.ctx, client.HistoryQuery{Query: v.about(q, rowsPerPage)})
+	found, err := v.historyOfQuestion(client.HistoryQuery{Query: v.about(q, rowsPerPage)})
 	if err != nil {
 		return nil, "", err
 	}
@@ -93,4 +94,24 @@ func (v *visit) decisionsOn(q question) (rows []decisionRow, older string, _ err
 		older = address(decisionsPath, "subject", q.Subject, "predicate", q.Predicate, "cursor", found.NextCursor)
 	}
 	return rows, older, nil
+}
+
+// historyOfQuestion reads a page of the decisions on one question. The API takes a name that ends in * for a prefix
+// there, so the decisions on other subjects are passed over.
+func (v *visit) historyOfQuestion(q client.HistoryQuery) (*v1.DecisionHistoryResponse, error) {
+	for {
+		found, err := v.api.DecisionHistory(v.ctx, q)
+		if err != nil {
+			return nil, err
+		}
+		if !strings.HasSuffix(q.Subject, "*") {
+			return found, nil
+		}
+
+		found.Decisions = slices.DeleteFunc(found.Decisions, func(d v1.PastDecision) bool { return d.Subject != q.Subject })
+		if len(found.Decisions) > 0 || found.NextCursor == "" {
+			return found, nil
+		}
+		q.Cursor = found.NextCursor
+	}
 }

@@ -85,7 +85,7 @@ func (t tool) answer(ctx context.Context, config Config, raw json.RawMessage) (t
 	sets := argument(args, "claims", []arguments{args})
 	if err == nil && !t.ownNames {
 		c.scopeArguments(t, sets)
-		err = c.adoptArguments(ctx, t.effect, sets...)
+		err = c.adoptArguments(ctx, t, sets...)
 	}
 	if err == nil {
 		text, err = c.forEachAgent(ctx, t.run)

@@ -20,8 +20,6 @@ func (c *call) forget(ctx context.Context) (string, error) {
 		return "", errors.New("restore needs the hash of one claim")
 	case req.All && c.Prefix == "":
 		return "", errors.New("all: this server has no scope; retract questions or texts one by one")
-	case strings.HasSuffix(req.Subject, "*"):
-		return "", errors.New("subject: give one name, not a prefix")
 	case c.args["value"] != nil:
 		value, err := c.claimValue(c.args.text("value"), c.args.text("type"))
 		if err != nil {

@@ -2,6 +2,7 @@ package mcp
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
@@ -30,17 +31,22 @@ func (c *call) addNotes(notes []string) {
 	}
 }
 
+// takesPrefix reports whether a final * makes the subject a prefix. A tool that needs a subject needs exactly one.
+func (t tool) takesPrefix() bool {
+	return t.effect == reads && !slices.ContainsFunc(t.params, func(p param) bool { return p.name == "subject" && p.required })
+}
+
 // adoptArguments changes the subject, predicate and source among each set of arguments. A subject
-// of a reading tool that ends in * is a prefix, and stays.
-func (c *call) adoptArguments(ctx context.Context, e effect, sets ...arguments) error {
+// that the tool takes for a prefix stays.
+func (c *call) adoptArguments(ctx context.Context, t tool, sets ...arguments) error {
 	names := make([]*client.Names, len(sets))
 	for i, args := range sets {
 		names[i] = &client.Names{Subject: args.text("subject"), Predicate: args.text("predicate"), Source: args.text("source")}
-		if e == reads && strings.HasSuffix(names[i].Subject, "*") {
+		if t.takesPrefix() && strings.HasSuffix(names[i].Subject, "*") {
 			names[i].Subject = ""
 		}
 	}
-	if err := c.adopt(ctx, e, names...); err != nil {
+	if err := c.adopt(ctx, t.effect, names...); err != nil {
 		return err
 	}
 	for i, n := range names {

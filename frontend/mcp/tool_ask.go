@@ -40,7 +40,7 @@ func (c *call) ask(ctx context.Context) (string, error) {
 		}
 	}
 	q.Lens, q.Tolerance, q.Decay = "", "", "" // they apply to answers only
-	got, err := c.Client.Query(ctx, q)
+	got, err := c.claimsOn(ctx, q)
 	if err != nil {
 		return "", err
 	}
@@ -123,6 +123,14 @@ func (c *call) query() (q client.Query, err error) {
 	}
 	err = q.SetPast(c.args.text("as_of"), c.args.text("known_at"), time.Now())
 	return q, err
+}
+
+// claimsOn lists the claims on one question.
+func (c *call) claimsOn(ctx context.Context, q client.Query) (*v1.QueryResponse, error) {
+	if strings.HasSuffix(q.Subject, "*") {
+		q.Lens = defaultLens // without a lens, the name would be a prefix
+	}
+	return c.Client.Query(ctx, q)
 }
 
 // resolve asks one question. The response has a Resolution.

@@ -72,6 +72,7 @@ func testDisagreement(t *testing.T, c *client.Client) {
 	ada.Call(`trace {"hash":"`+thesis+`"}`, `"page":3`, "1 vote, total weight 0.5", "derived_from "+survey, answer)
 	ada.Call(`conflicts {}`, answer)
 	ada.Call(`conflicts {"subject":"Mill*","predicate":"span","source":"thesis"}`, "1 dispute\n"+answer)
+	mustLack(t, ada.Call(`ask {"subject":"Mill*","predicate":"span"}`, "nothing (none)"), thesis)
 	ada.Call(`conflicts {"source":"nobody"}`, "0 disputes")
 	ada.Call(`changes {"since":"1h","subject":"Mill*"}`, "Mill Bridge | span = 48", "new")
 	mustLack(t, ada.Call(`search {"source":"thesis"}`, "span = 52"), survey)

@@ -72,7 +72,7 @@ func (c *call) v01Skeptic(ctx context.Context, q client.Query) (jsonObject, erro
 		values[i] = candidateJSON(&v1.Candidate{Object: v.Object, Share: v.Share, Voices: v.Voices, Backing: v.Backing, Tiers: v.Tiers, Findings: v.Findings})
 	}
 	q.Tolerance = "" // applies to answers only
-	listed, err := c.Client.Query(ctx, q)
+	listed, err := c.claimsOn(ctx, q)
 	if err != nil {
 		return nil, err
 	}

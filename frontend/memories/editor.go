@@ -5,6 +5,8 @@ import (
 	"crypto/ed25519"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -51,6 +53,9 @@ func (e *Editor) claims(ctx context.Context, query client.Query) (all []v1.Asser
 		page, err := e.api.Query(ctx, query)
 		if err != nil {
 			return nil, err
+		}
+		if strings.HasSuffix(query.Subject, "*") { // which the API has taken for a prefix
+			page.Assertions = slices.DeleteFunc(page.Assertions, func(a v1.Assertion) bool { return a.Subject != query.Subject })
 		}
 		all, query.Cursor = append(all, page.Assertions...), page.NextCursor
 		if query.Cursor == "" {

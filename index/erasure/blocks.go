@@ -54,6 +54,21 @@ func (has blockSet) compare(name string) (same, lookalike bool) {
 	return similar && ids == "", similar && ids != ""
 }
 
+// maxStars is the most stars that a footnote is taken to have.
+const maxStars = 5
+
+// withOtherStars reports whether a name was erased with some number of stars at its end, which a NameHash ignores.
+func (has blockSet) withOtherStars(name string) bool {
+	name = strings.TrimRight(name, "*")
+	for range maxStars {
+		name += "*"
+		if same, _ := has.compare(name); same {
+			return true
+		}
+	}
+	return false
+}
+
 // compound matches words that are joined by marks, as in an address.
 var compound = regexp.MustCompile(`[\pL\pN]+(?:[-_.+@/:]+[\pL\pN]+)+`)
 
@@ -211,14 +226,23 @@ func (b *Blocks) Lifting(erasures, subjects, prefixes []string) (blocks []assert
 	for _, subject := range subjects {
 		name := assertion.HashName(subject)
 		blocks = append(blocks, assertion.Block{Of: assertion.BlockName, Hash: name.Hash, Length: name.Length})
-		if own := subjectBlocks(subject); b.has(own[0]) {
-			blocks = append(append(blocks, own...), assertion.Block{Of: assertion.BlockMention, Hash: name.Hash, Length: name.Length})
-		}
+		blocks = append(blocks, b.ofName(subject)...)
 	}
 	for _, prefix := range prefixes {
 		blocks = append(blocks, prefixBlock(prefix))
+		blocks = append(blocks, b.ofName(prefix+"*")...) // a name that ends in a star is written like a prefix
 	}
 	return distinct(blocks, b.has)
+}
+
+// ofName returns the blocks that the erasure of a name has made, if that name is blocked.
+func (b *Blocks) ofName(subject string) []assertion.Block {
+	own := subjectBlocks(subject)
+	if !b.has(own[0]) {
+		return nil
+	}
+	name := assertion.HashName(subject)
+	return append(own, assertion.Block{Of: assertion.BlockMention, Hash: name.Hash, Length: name.Length})
 }
 
 // distinct returns the wanted blocks, each once.

@@ -10,7 +10,7 @@ import (
 // names are those of whoever is erased.
 type names struct {
 	hashes []assertion.NameHash
-	// blocks has those of each of the hashes, unless only those are known.
+	// blocks has those of each of the hashes, as far as they are known.
 	blocks []assertion.Block
 	// words are those of the names, without a namespace such as person:.
 	words []assertion.NameHash
@@ -91,7 +91,7 @@ func setOf(blocks []assertion.Block) blockSet {
 func (n *names) cover(subject string) bool {
 	return len(n.hashes) > 0 && atOrBelow(subject, func(name string) bool {
 		same, lookalike := n.blocked.compare(name)
-		return same || n.onlyHashes && !lookalike && n.anywhere.Is(name)
+		return same || n.onlyHashes && !lookalike && n.anywhere.Is(name) && !n.blocked.withOtherStars(name)
 	})
 }
 

@@ -136,7 +136,8 @@ func newPlanner(ctx context.Context, view View, r Request, n *names, t team) (*P
 // ByNames plans an erasure from the hashes of names, for data that the cluster never saw. The blocks that
 // came with them tell their identifiers from similar ones.
 func ByNames(ctx context.Context, view View, hashes []assertion.NameHash, blocks ...assertion.Block) (*Plan, error) {
-	p, err := newPlanner(ctx, view, Request{}, &names{hashes: hashes, blocked: setOf(blocks), onlyHashes: true}, newTeam("", nil))
+	ofSubjects := distinct(blocks, func(b assertion.Block) bool { return b.Of == assertion.BlockSubject })
+	p, err := newPlanner(ctx, view, Request{}, &names{hashes: hashes, blocks: ofSubjects, blocked: setOf(blocks), onlyHashes: true}, newTeam("", nil))
 	if err != nil {
 		return nil, err
 	}

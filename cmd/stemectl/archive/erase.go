@@ -6,6 +6,7 @@ import (
 	"io"
 	"maps"
 	"slices"
+	"strings"
 	"text/tabwriter"
 
 	"github.com/spf13/cobra"
@@ -212,6 +213,18 @@ const samePersonHint = "If one of these names means the same person, add it with
 // similarNames returns the names that an erasure keeps, without the keys of the matched rows, which come first.
 func similarNames(e *v1.EraseResponse) []string { return e.Kept[min(len(e.Rows), len(e.Kept)):] }
 
+// withoutStars returns the names that end in a star without it, if mentions go. A mention ignores punctuation, so
+// these spellings go too, although a subject of that name stays.
+func (f *eraseFlags) withoutStars(e *v1.EraseResponse) (names []string) {
+	for _, name := range f.request.Subjects {
+		plain := strings.TrimRight(name, "*")
+		if plain != name && !strings.HasSuffix(name, "/*") && e.Mentions > 0 {
+			names = append(names, plain)
+		}
+	}
+	return names
+}
+
 // printNames lists for a program the subjects that lose claims, and the names and rows that stay.
 func (f *eraseFlags) printNames(w io.Writer, e *v1.EraseResponse) {
 	column := func(title string, names []string) {
@@ -222,6 +235,7 @@ func (f *eraseFlags) printNames(w io.Writer, e *v1.EraseResponse) {
 	}
 	column("everything on", e.Subjects)
 	column("some claims on", e.Affected)
+	column("also mentions of", f.withoutStars(e))
 	names := similarNames(e)
 	column("NOT erased", names)
 	if len(names) > 0 {

@@ -35,6 +35,7 @@ func (f *eraseFlags) say(w io.Writer, e *v1.EraseResponse) {
 	if e.Claims > 0 || len(e.Entries) > 0 {
 		sayNames(w, "That includes everything on", e.Subjects)
 		sayNames(w, "It includes some claims on", e.Affected)
+		sayNames(w, "A mention counts without the star too, as in", f.withoutStars(e))
 	}
 	if similar := similarNames(e); len(similar) > 0 {
 		sayNames(w, "Similar names are NOT erased:", similar)

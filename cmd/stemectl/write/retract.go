@@ -60,7 +60,7 @@ keyring of the import, or an admin API key. To retract all that a source says, s
 			case byHash:
 			case r.undo:
 				return shell.Usage(errors.New("--undo takes the hash of one claim, which stemectl history shows"))
-			case r.request.Subject == "" || r.request.Predicate == "" || strings.HasSuffix(r.request.Subject, "*"):
+			case r.request.Subject == "" || r.request.Predicate == "":
 				return shell.Usage(errors.New("name a claim: stemectl retract SUBJECT PREDICATE [VALUE], or stemectl retract HASH\n" +
 					"for all claims of a source, run stemectl source retract SOURCE --reason TEXT; for an import, stemectl source imports undo IMPORT"))
 			case cmd.Flags().Changed("source") && r.source == "":

@@ -245,6 +245,17 @@ def test_forget_takes_no_wildcard(url: str, name: str, subject: str) -> None:
         Memory(url, scope=name).forget(subject, "p")
 
 
+def test_a_final_star_is_part_of_a_name(url: str, name: str) -> None:
+    memory = Memory(url, scope=name)
+    memory.remember("Tarn*", "depth", 41, source="atlas")
+    memory.remember("Tarn East", "depth", 17, source="atlas")
+    assert len(memory.explain("Tarn*", "depth").claims) == 1
+
+    memory.forget("Tarn*", "depth")
+    assert not memory.explain("Tarn*", "depth").claims
+    assert memory.explain("Tarn East", "depth").claims
+
+
 def test_an_api_key_enforces_a_scope(secured: tuple[str, str], name: str) -> None:
     url, root = secured
     request = {"role": "write", "subject_prefix": name + "/"}

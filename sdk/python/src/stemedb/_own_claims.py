@@ -77,7 +77,7 @@ class OwnClaims:
         if not earlier:
             mine: Read = {**self.scope.reading, "agent_id": self.agent_id, "source_hash": hashed}
             mine.update({"include": "superseded", "limit": 1})
-            earlier = (await self.client.query(*self.question, **mine))["assertions"]
+            earlier = await claims_on(self.client, self.question, mine)
 
         if not earlier or earlier[0]["source_hash"] != hashed:  # a text only shares the name
             return {}
@@ -113,6 +113,15 @@ class OwnClaims:
         if end:
             text += f" until {_show(end)}"
         return f"not {text}" if denies else text
+
+
+async def claims_on(
+    client: AsyncClient, question: tuple[str, str], reading: Read
+) -> list[Assertion]:
+    """Read a page of the claims on one question."""
+    if question[0].endswith("*"):  # without a lens, the name would be a prefix
+        return (await client.query(*question, lens="default", **reading))["assertions"]
+    return (await client.query(*question, **reading))["assertions"]
 
 
 async def _newest_first(

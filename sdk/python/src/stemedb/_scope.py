@@ -35,8 +35,8 @@ class Scope:
 
     def question(self, subject: str, predicate: str) -> tuple[str, str]:
         subject = _trimmed_name(subject, "subject")
-        if subject.endswith("*"):
-            detail = "ends in *, which reads take for a wildcard; rename it"
+        if subject == "*":
+            detail = "is a wildcard; name one subject"
             raise InvalidError("subject_invalid", "subject", detail)
         return self.prefix + subject, _trimmed_name(predicate, "predicate")
 

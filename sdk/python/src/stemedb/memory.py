@@ -13,6 +13,7 @@ from ._io import blocking
 from ._last_word import LastWord
 from ._models import _asker
 from ._own_claims import OwnClaims
+from ._own_claims import claims_on as _claims_on
 from ._scope import Scope
 from .chains import Followed, _followed
 from .claim import Claim, ClaimOptions
@@ -334,7 +335,7 @@ class AsyncMemory:
         answer = await self._inside.answer(*question, **self._scope.reading)
         reading: Read = {**self._scope.reading, "limit": limit}
         values = (await self._inside.skeptic(*question, **reading))["claims"]
-        claims = (await self._inside.query(*question, **reading))["assertions"]
+        claims = await _claims_on(self._inside, question, reading)
         return _explanation(self._scope, answer, values, claims, notes)
 
     async def follow(self, subject: str, *path: str, **options: Unpack[Read]) -> Followed:

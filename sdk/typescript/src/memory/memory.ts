@@ -15,7 +15,7 @@ import { type ForgetOptions, type Forgotten, forget } from "./forgetting.js";
 import { DEFAULT_AGENT, Introduction } from "./introduction.js";
 import { storeLastWord } from "./last-word.js";
 import { askerOf, type ChatModel, type Model } from "./model.js";
-import { OwnClaims } from "./own-claims.js";
+import { literally, OwnClaims } from "./own-claims.js";
 import { type ContextOptions, context, type Recalled, type RecallOptions, recall } from "./recall.js";
 import { type Question, Scope } from "./scope.js";
 import type { RememberedText } from "./text-result.js";
@@ -271,7 +271,7 @@ export class Memory {
     const [answer, { claims }, { assertions }] = await Promise.all([
       this.#inside.answer(query),
       this.#inside.skeptic({ ...query, limit }),
-      this.#inside.query({ ...query, limit }),
+      this.#inside.query({ ...literally(query), limit }),
     ]);
     return new Explanation(this.#scope, answer, claims, assertions, notes);
   }

@@ -87,7 +87,7 @@ export class OwnClaims {
 
     const { client, scope, key } = this.#author;
     const mine = { ...this.#question, ...scope.reading, agent_id: key.agentId, source_hash };
-    const { assertions } = await client.query({ ...mine, include: "superseded", limit: 1 });
+    const { assertions } = await client.query({ ...literally(mine), include: "superseded", limit: 1 });
     return assertions.find(hasSource); // a text only shares the name
   }
 
@@ -176,4 +176,9 @@ function listToJoin(replaced: readonly Stored[], source: string): Record<string,
 
   const other = listed.at(-1);
   return other ? { [LIST]: ALSO + other.hash.slice(0, 12) } : {};
+}
+
+/** Keeps a query to one subject. Without a lens, a name that ends in `*` would be a prefix. */
+export function literally<Q extends { subject: string }>(query: Q): Q {
+  return query.subject.endsWith("*") ? { ...query, lens: "default" } : query;
 }

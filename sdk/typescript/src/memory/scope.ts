@@ -49,7 +49,7 @@ export class Scope {
 
   question(subject: string, predicate: string): Question {
     const name = trimmedName(subject, "subject");
-    if (name.endsWith("*")) fields.refuse("subject_invalid", "subject", "ends in *, which reads take for a wildcard");
+    if (name === "*") fields.refuse("subject_invalid", "subject", "is a wildcard; name one subject");
     return { subject: this.prefix + name, predicate: trimmedName(predicate, "predicate") };
   }
 
