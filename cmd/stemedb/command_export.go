@@ -1,15 +1,16 @@
 package main
 
 import (
-	"errors"
+	"context"
 	"fmt"
-	"os"
+	"io"
 
 	"github.com/spf13/cobra"
 
 	"github.com/stemedb/stemedb/api/export"
 	"github.com/stemedb/stemedb/cmd/stemedb/settings"
 	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/internal/atomicfile"
 	"github.com/stemedb/stemedb/internal/exitcode"
 	"github.com/stemedb/stemedb/node/recovery"
 	"github.com/stemedb/stemedb/query/exporter"
@@ -29,13 +30,18 @@ The export includes every entry in the node's log, even those whose outcome no c
 Damaged records are left out and reported.`,
 		Example: "  stemedb export all.ndjson --data-dir /var/lib/stemedb",
 		RunE: withSettings(func(cmd *cobra.Command, args []string, s *settings.Server) error {
-			trailer, err := exportStopped(offline(cmd, s), args[0], func(left *export.Unsound) {
+			trailer, err := exportStopped(cmd.Context(), offline(cmd, s), args[0], func(left *export.Unsound) {
 				_, _ = fmt.Fprintf(cmd.ErrOrStderr(), "left out, since it is damaged: %v\n", left)
 			})
 			if err != nil {
 				return &exitcode.Error{Code: exitError, Err: err}
 			}
-			_, err = fmt.Fprintf(cmd.OutOrStdout(), "file            %s\nassertions      %d\ncontent digest  %s\n\nload it into a cluster with `stemectl import %s`, which changes nothing that the cluster already has\n",
+
+			out := cmd.OutOrStdout()
+			if atomicfile.IsStream(args[0]) { // which may be the standard output
+				out = cmd.ErrOrStderr()
+			}
+			_, err = fmt.Fprintf(out, "file            %s\nassertions      %d\ncontent digest  %s\n\nload it into a cluster with `stemectl import %s`, which changes nothing that the cluster already has\n",
 				args[0], trailer.Records["assertion"], trailer.Digest, args[0])
 			return err
 		}),
@@ -44,22 +50,13 @@ Damaged records are left out and reported.`,
 	return cmd
 }
 
-// exportStopped writes the export to a new file, which appears only once it is complete.
-func exportStopped(config recovery.Config, path string, unsound func(*export.Unsound)) (trailer *export.Trailer, err error) {
-	file, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
-	if err != nil {
-		return nil, err
-	}
-	err = recovery.Export(config, func(v *index.View) error {
-		trailer, err = exporter.Write(v, file, exporter.Request{Version: config.Version, Unsound: unsound})
-		return err
+// exportStopped writes the export to a new file, which is kept only if it is complete, or into a pipe or device.
+func exportStopped(ctx context.Context, config recovery.Config, path string, unsound func(*export.Unsound)) (trailer *export.Trailer, err error) {
+	err = atomicfile.WriteOutput(ctx, path, atomicfile.WriteNew, func(w io.Writer) error {
+		return recovery.Export(config, func(v *index.View) (err error) {
+			trailer, err = exporter.Write(v, w, exporter.Request{Version: config.Version, Unsound: unsound})
+			return err
+		})
 	})
-	if err == nil {
-		err = file.Sync()
-	}
-	err = errors.Join(err, file.Close())
-	if err != nil {
-		return nil, errors.Join(err, os.Remove(path))
-	}
-	return trailer, nil
+	return trailer, err
 }

@@ -1,4 +1,7 @@
 // Package atomicfile writes files so that they appear complete or not at all.
+//
+// Write and WriteDocument replace whatever has the path. An output that a user names goes through WriteOutput, which
+// follows symbolic links and writes into pipes and devices.
 package atomicfile
 
 import (
@@ -49,6 +52,15 @@ func WriteDocument(path string, fill func(io.Writer) error) error {
 	})
 }
 
+// WriteNew fills a file that must not exist yet, and that only its owner can read. If fill fails, it removes the file.
+func WriteNew(path string, fill func(io.Writer) error) error {
+	file, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
+	if err != nil {
+		return err
+	}
+	return finish(file, path, fill)
+}
+
 // finish fills a temporary file and renames it to path, or removes it.
 func finish(file *os.File, path string, fill func(io.Writer) error) error {
 	err := fill(file)
@@ -56,7 +68,7 @@ func finish(file *os.File, path string, fill func(io.Writer) error) error {
 		err = file.Sync()
 	}
 	err = errors.Join(err, file.Close())
-	if err == nil {
+	if err == nil && file.Name() != path {
 		err = os.Rename(file.Name(), path)
 	}
 	if err != nil {

@@ -127,7 +127,15 @@ func formatOf(path string) string {
 
 func exportSigned(a *shell.App, cmd *cobra.Command, c *client.Client, q client.ExportQuery, path, named string) error {
 	signatureFile := signaturePath(path, named)
+	isStream := atomicfile.IsStream(path)
+	if isStream && named == "" {
+		signatureFile = ""
+		cmd.PrintErrln("note: the node's signature has no place beside a pipe or a device; to keep it, add --signature FILE")
+	}
 	if err := shell.Required(signatureFile != "-" && filepath.Clean(signatureFile) != filepath.Clean(path), "--signature takes a file of its own"); err != nil {
+		return err
+	}
+	if _, err := atomicfile.Resolve(signatureFile); err != nil { // before the export is replaced
 		return err
 	}
 	q.Signed = signatureFile != ""
@@ -152,7 +160,7 @@ func exportSigned(a *shell.App, cmd *cobra.Command, c *client.Client, q client.E
 		return nil
 	})
 	if err == nil && q.Signed {
-		err = atomicfile.WriteBytes(signatureFile, []byte(in.Signature))
+		err = atomicfile.WriteOutputBytes(cmd.Context(), signatureFile, atomicfile.Write, []byte(in.Signature))
 	}
 	if err != nil {
 		return err
@@ -161,7 +169,7 @@ func exportSigned(a *shell.App, cmd *cobra.Command, c *client.Client, q client.E
 		x.signatureFile = signatureFile
 	}
 	summary := func(w io.Writer) { x.sayWritten(w, path) }
-	if path == "-" {
+	if path == "-" || isStream { // which may be the standard output too
 		return showExport(a, cmd, cmd.ErrOrStderr(), x, summary)
 	}
 	return showExport(a, cmd, cmd.OutOrStdout(), x, summary)

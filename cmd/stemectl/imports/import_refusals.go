@@ -12,6 +12,7 @@ import (
 
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
+	"github.com/stemedb/stemedb/internal/atomicfile"
 )
 
 // shownRefusals is how many refusals are printed; the rest are counted.
@@ -54,7 +55,11 @@ var importSuffixes = regexp.MustCompile(`(\.refused(-\d+)?)?\.\w+(\.gz|\.zip)?$`
 // create overwrites only a file that the user has named, since somebody may be correcting an earlier one.
 func (r *refusalFile) create() (*os.File, error) {
 	if r.chosen != "" {
-		return os.OpenFile(r.chosen, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o666)
+		target, err := atomicfile.Resolve(r.chosen)
+		if err != nil {
+			return nil, err
+		}
+		return os.OpenFile(target.Path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o666)
 	}
 	stem := importSuffixes.ReplaceAllString(r.input, "")
 	if r.input == "-" || strings.HasPrefix(r.input, "/dev/") {

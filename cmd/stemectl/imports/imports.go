@@ -38,7 +38,10 @@ func ImportsCommand(a *shell.App) *cobra.Command {
 				of = new(client.SourceHash(table.CleanName(source)))
 			}
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.ImportsResponse, error) {
-				got, err := c.Imports(ctx, of, cursor, limit)
+				pages := shell.PagesOf(func(p *v1.ImportsResponse) (*[]v1.Import, *string) { return &p.Imports, &p.NextCursor })
+				got, err := pages.Read(ctx, a.WantsAll(cmd), client.Query{Cursor: cursor, Limit: limit}, func(ctx context.Context, page client.Query) (*v1.ImportsResponse, error) {
+					return c.Imports(ctx, of, page.Cursor, page.Limit)
+				})
 				if err == nil && a.Output == "json" { // which keeps the fields of version 0.4
 					for i := range got.Imports {
 						got.Imports[i].Internal = v1.ImportCounts{}

@@ -20,6 +20,7 @@ import (
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer/job"
 	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/internal/atomicfile"
 	"github.com/stemedb/stemedb/internal/cli"
 	"github.com/stemedb/stemedb/query/find"
 )
@@ -80,11 +81,20 @@ func (o output) checkPath(reserved []string) error {
 			return fmt.Errorf("it lies in %s, which belongs to StemeDB: choose another path", folder)
 		}
 	}
-	if info, err := os.Stat(o.path); err == nil && !info.Mode().IsRegular() {
-		return errors.New("it is a folder or a device: name a file")
+
+	target, err := atomicfile.Resolve(o.path)
+	if err != nil {
+		return err
 	}
-	for dir := filepath.Dir(o.path); ; dir = filepath.Dir(dir) {
-		probe, err := os.CreateTemp(dir, filepath.Base(o.path)+".partial-*")
+	if target.Stream {
+		return nil
+	}
+	if info, err := os.Stat(target.Path); err == nil && info.IsDir() {
+		return errors.New("it is a folder: name a file")
+	}
+
+	for dir := filepath.Dir(target.Path); ; dir = filepath.Dir(dir) {
+		probe, err := os.CreateTemp(dir, filepath.Base(target.Path)+".partial-*")
 		if err == nil {
 			return errors.Join(probe.Close(), os.Remove(probe.Name()))
 		}
@@ -120,7 +130,10 @@ func (o output) write() error {
 	if !shell.IsTerminal(o.command.ErrOrStderr()) { // a terminal gets one line, once the file is written
 		o.command.PrintErrln("writing", o.path)
 	}
-	err := os.MkdirAll(filepath.Dir(o.path), 0o777)
+	target, err := atomicfile.Resolve(o.path)
+	if err == nil {
+		err = os.MkdirAll(filepath.Dir(target.Path), 0o777)
+	}
 	if err == nil {
 		err = o.command.RunE(o.command, []string{o.path})
 	}

@@ -41,7 +41,7 @@ every later edition. It needs a reviewer or admin API key, but not the job's fil
 			}
 			waiting := queue.Pairs
 			list := pairList{Total: len(waiting), More: queue.More}
-			if limit > 0 && (cmd.Flags().Changed("limit") || csv.Path == "") {
+			if limit > 0 && !a.WantsAll(cmd) && (cmd.Flags().Changed("limit") || csv.Path == "") {
 				waiting = waiting[:min(len(waiting), limit)]
 			}
 			if list.Pairs, err = withValues(cmd.Context(), c, waiting); err != nil {

@@ -2,6 +2,7 @@ package operate
 
 import (
 	"cmp"
+	"context"
 	"io"
 	"slices"
 	"strings"
@@ -31,7 +32,14 @@ them. Without a leader, add --consistency local.`,
 			if q.Since, q.Until, err = shell.Period(q.Since, q.Until); err != nil {
 				return err
 			}
-			return shell.Call(a, cmd, (*client.Client).Acts, q, func(w io.Writer, got *v1.ActsResponse) {
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.ActsResponse, error) {
+				pages := shell.PagesOf(func(p *v1.ActsResponse) (*[]v1.Act, *string) { return &p.Acts, &p.NextCursor })
+				return pages.Read(ctx, a.WantsAll(cmd), client.Query{Cursor: q.Cursor, Limit: q.Limit}, func(ctx context.Context, page client.Query) (*v1.ActsResponse, error) {
+					q.Cursor = page.Cursor
+					q.Limit = page.Limit
+					return c.Acts(ctx, q)
+				})
+			}, func(w io.Writer, got *v1.ActsResponse) {
 				if len(got.Acts)+len(got.Waiting) == 0 && a.ForPeople(cmd) {
 					shell.Say(w, "No acts were found.")
 					return

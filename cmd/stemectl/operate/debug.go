@@ -8,7 +8,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
 	"path"
 	"strings"
 	"time"
@@ -16,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/internal/atomicfile"
 	"github.com/stemedb/stemedb/internal/version"
 )
 
@@ -39,6 +39,9 @@ Secrets are masked. The bundle contains no claims, but it does contain addresses
 			}
 			if err := dump(cmd.Context(), a, file); err != nil {
 				return err
+			}
+			if atomicfile.IsStream(file) { // which may be the standard output
+				return nil
 			}
 			line := file
 			if a.ForPeople(cmd) {
@@ -64,11 +67,8 @@ func dump(ctx context.Context, a *shell.App, file string) (err error) {
 		return err
 	}
 	defer c.Close()
-	out, err := os.OpenFile(file, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
-	if err != nil {
-		return fmt.Errorf("write the bundle: %w", err)
-	}
-	packed := gzip.NewWriter(out)
+	var out bytes.Buffer
+	packed := gzip.NewWriter(&out)
 	b := &bundle{tar: tar.NewWriter(packed), secret: a.APIKey, at: time.Now()}
 	b.json("stemectl.json", map[string]any{"version": version.Number(), "commit": version.Commit(), "go": version.Go(), "time": b.at.UTC(), "urls": c.Endpoints()})
 	b.json("doctor.json", d)
@@ -84,7 +84,14 @@ func dump(ctx context.Context, a *shell.App, file string) (err error) {
 		settings, settingsErr := c.Settings(ctx, i)
 		b.answer(path.Join(dir, "settings.json"), settings, settingsErr)
 	}
-	return errors.Join(b.err, b.tar.Close(), packed.Close(), out.Close())
+	if err := errors.Join(b.err, b.tar.Close(), packed.Close()); err != nil {
+		return err
+	}
+
+	if err := atomicfile.WriteOutputBytes(ctx, file, atomicfile.WriteNew, out.Bytes()); err != nil {
+		return fmt.Errorf("write the bundle: %w", err)
+	}
+	return nil
 }
 
 // bundle writes files into an archive; the first error stays.

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -18,6 +17,7 @@ import (
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/prooffile"
 	"github.com/stemedb/stemedb/frontend/rowlabel"
+	"github.com/stemedb/stemedb/internal/atomicfile"
 	"github.com/stemedb/stemedb/internal/cli"
 )
 
@@ -117,14 +117,14 @@ func askAbout(a *shell.App, cmd *cobra.Command, q client.Query) error {
 	cmd.LocalFlags().VisitAll(func(flag *pflag.Flag) {
 		searchable = searchable && (!flag.Changed || slices.Contains(searchedWith, flag.Name))
 	})
-	got, err := c.Describe(cmd.Context(), name, q)
+	got, err := describe(a, cmd, c, name, q)
 	if err == nil && rowlabel.MayHideRow(got.Answers...) {
 		warnOfHiddenRows(cmd, c, name)
 	}
 	if errors.Is(err, client.Code(v1.CodeOutOfScope)) || err == nil && got.Totals.Answers == 0 {
 		switch found := findLabel(cmd, c, name); {
 		case found.Changed:
-			got, err = c.Describe(cmd.Context(), found.Use, q)
+			got, err = describe(a, cmd, c, found.Use, q)
 		case len(found.Rows) > 0 && err != nil:
 			return errors.New(found.Note)
 		case len(found.Rows) > 0:
@@ -196,7 +196,7 @@ func saveProof(ctx context.Context, c *client.Client, answer *v1.AnswerResponse,
 	if err != nil {
 		return err
 	}
-	return os.WriteFile(path, file, 0o666)
+	return atomicfile.WriteOutputBytes(ctx, path, atomicfile.WriteDocument, file)
 }
 
 // answerBeside returns the answer that heads the table of another read of the same question. It is

@@ -27,13 +27,13 @@ func DescribeCommand(a *shell.App) *cobra.Command {
 				return err
 			}
 			if len(args) == 0 {
-				return shell.Call(a, cmd, (*client.Client).Directory, q, directoryTable)
+				return directoryPages.Call(a, cmd, (*client.Client).Directory, q, directoryTable)
 			}
 			if err := shell.Required(args[0] != "" && q.Subject == "", "give either a name, or a prefix with --subject"); err != nil {
 				return err
 			}
-			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.DescribeResponse, error) {
-				got, err := c.Describe(ctx, args[0], q)
+			return shell.Fetch(a, cmd, func(_ context.Context, c *client.Client) (*v1.DescribeResponse, error) {
+				got, err := describe(a, cmd, c, args[0], q)
 				if err == nil && got.Totals.Answers+got.Totals.Narrower == 0 {
 					q.Subject = args[0]
 					err = explainEmpty(a, cmd, q)
@@ -47,6 +47,31 @@ func DescribeCommand(a *shell.App) *cobra.Command {
 	}
 	f.Add(cmd)
 	return cmd
+}
+
+var directoryPages = shell.Pages[v1.DirectoryResponse]{
+	Next: func(page *v1.DirectoryResponse) *string { return &page.NextCursor },
+	Append: func(all, page *v1.DirectoryResponse) {
+		all.Predicates = append(all.Predicates, page.Predicates...)
+		all.Truncated = all.Truncated || page.Truncated
+	},
+}
+
+var entityPages = shell.Pages[v1.DescribeResponse]{
+	Next: func(page *v1.DescribeResponse) *string { return &page.NextCursor },
+	Append: func(all, page *v1.DescribeResponse) {
+		all.Answers = append(all.Answers, page.Answers...)
+		all.Narrower = append(all.Narrower, page.Narrower...)
+		all.ReferredBy = append(all.ReferredBy, page.ReferredBy...)
+		all.Truncated = all.Truncated || page.Truncated
+	},
+}
+
+// describe reads what is known about a subject.
+func describe(a *shell.App, cmd *cobra.Command, c *client.Client, name string, q client.Query) (*v1.DescribeResponse, error) {
+	return entityPages.Read(cmd.Context(), a.WantsAll(cmd), q, func(ctx context.Context, page client.Query) (*v1.DescribeResponse, error) {
+		return c.Describe(ctx, name, page)
+	})
 }
 
 func entityTable(w io.Writer, got *v1.DescribeResponse) {

@@ -27,6 +27,9 @@ func recurringCommand(a *shell.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			if a.WantsAll(cmd) {
+				q.Limit = v1.MaxLimit // this list has no further pages
+			}
 			limit := cmp.Or(q.Limit, v1.DefaultLimit)
 			if a.ForPeople(cmd) && limit > 0 { // the node refuses a limit that is out of range
 				q.Limit = max(limit, v1.MaxLimit)

@@ -29,6 +29,9 @@ func FeedCommand(a *shell.App) *cobra.Command {
 				if err != nil {
 					return nil, err
 				}
+				if a.WantsAll(cmd) {
+					return wholeFeed(ctx, c, start, f.Consistency())
+				}
 				return c.Feed(ctx, start, limit, f.Consistency())
 			}, printFeed)
 		},
@@ -38,6 +41,23 @@ func FeedCommand(a *shell.App) *cobra.Command {
 	cmd.Flags().StringVar(&since, "since", "", "time to start at: "+shell.TimeForms)
 	cmd.Flags().IntVar(&limit, "limit", 0, "maximum number of changes (1 to 1000)")
 	return cmd
+}
+
+// wholeFeed reads all changes after a position. Unlike other lists, the feed has a cursor at its end too.
+func wholeFeed(ctx context.Context, c *client.Client, after string, want client.Consistency) (*v1.FeedResponse, error) {
+	events := []v1.Event{}
+	for {
+		page, err := c.Feed(ctx, after, v1.MaxLimit, want)
+		if err != nil {
+			return nil, err
+		}
+		events = append(events, page.Events...)
+		if !page.More {
+			page.Events = events
+			return page, nil
+		}
+		after = page.Next
+	}
 }
 
 func printFeed(w io.Writer, got *v1.FeedResponse) {

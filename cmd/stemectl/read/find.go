@@ -34,7 +34,10 @@ A predicate alone asks for any answer. Quote < and > for the shell.`,
 				return err
 			}
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.FindResponse, error) {
-				got, err := c.Find(ctx, q)
+				got, err := matchPages.Read(ctx, a.WantsAll(cmd), q.Query, func(ctx context.Context, page client.Query) (*v1.FindResponse, error) {
+					q.Query = page
+					return c.Find(ctx, q)
+				})
 				if err == nil {
 					labelIDs(a, cmd, c, got.Matches, func(m *v1.FindMatch) (string, *string) { return m.Subject, &m.Label })
 				}
@@ -47,6 +50,14 @@ A predicate alone asks for any answer. Quote < and > for the shell.`,
 	cmd.Flags().StringVar(&q.Sort, "sort", "", "predicate to sort by; a leading - puts the highest first")
 	cmd.Flags().StringArrayVar(&q.Show, "show", nil, "another predicate to show; may be repeated")
 	return cmd
+}
+
+var matchPages = shell.Pages[v1.FindResponse]{
+	Next: func(page *v1.FindResponse) *string { return &page.NextCursor },
+	Append: func(all, page *v1.FindResponse) {
+		all.Matches = append(all.Matches, page.Matches...)
+		all.Truncated = all.Truncated || page.Truncated
+	},
 }
 
 func matchTable(w io.Writer, got *v1.FindResponse) {

@@ -2,6 +2,7 @@ package read
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"io"
 
@@ -29,7 +30,12 @@ where its rival leads.`,
 				return err
 			}
 			q.Subject, q.Path = args[0], args[1:]
-			return shell.Call(a, cmd, (*client.Client).Follow, q, printChains)
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.FollowResponse, error) {
+				return chainPages.Read(ctx, a.WantsAll(cmd), q.Query, func(ctx context.Context, page client.Query) (*v1.FollowResponse, error) {
+					q.Query = page
+					return c.Follow(ctx, q)
+				})
+			}, printChains)
 		},
 	}
 	f.AddExcept(cmd, "subject", "predicate", "explain")
@@ -38,6 +44,14 @@ where its rival leads.`,
 	shell.AddCursor(cmd, &f.Cursor)
 	cmd.Flags().StringVar(&q.Scope, "scope", "", "visit only subjects with this prefix, such as alice/, and put it before names that lack it")
 	return cmd
+}
+
+var chainPages = shell.Pages[v1.FollowResponse]{
+	Next: func(page *v1.FollowResponse) *string { return &page.NextCursor },
+	Append: func(all, page *v1.FollowResponse) {
+		all.Chains = append(all.Chains, page.Chains...)
+		all.Truncated = all.Truncated || page.Truncated
+	},
 }
 
 func printChains(w io.Writer, got *v1.FollowResponse) {

@@ -65,7 +65,7 @@ To see how answers have changed in a period, run "stemectl diff".`,
 				words = display.Value
 			}
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*history, error) {
-				h, err := readHistory(ctx, c, q, words)
+				h, err := readHistory(ctx, c, q, a.WantsAll(cmd), words)
 				if err == nil && len(h.Events) == 0 {
 					err = explainEmpty(a, cmd, q)
 				}
@@ -80,10 +80,10 @@ To see how answers have changed in a period, run "stemectl diff".`,
 	return cli.FlagArguments(cmd, "subject", "predicate")
 }
 
-func readHistory(ctx context.Context, c *client.Client, q client.Query, words func(assertion.ObjectValue) string) (*history, error) {
+func readHistory(ctx context.Context, c *client.Client, q client.Query, whole bool, words func(assertion.ObjectValue) string) (*history, error) {
 	claims := q
 	claims.Lifecycles, claims.IncludeSuperseded, claims.IncludeRetracted = assertion.Lifecycles(), true, true
-	page, err := c.Query(ctx, claims)
+	page, err := claimPages.Read(ctx, whole, claims, c.Query)
 	if err != nil {
 		return nil, err
 	}
@@ -102,7 +102,10 @@ func readHistory(ctx context.Context, c *client.Client, q client.Query, words fu
 		h.addClaim(claim)
 	}
 	if q.Cursor == "" && q.Source == nil {
-		decided, err := c.DecisionHistory(ctx, client.HistoryQuery{Query: q})
+		pages := shell.PagesOf(func(p *v1.DecisionHistoryResponse) (*[]v1.PastDecision, *string) { return &p.Decisions, &p.NextCursor })
+		decided, err := pages.Read(ctx, whole, q, func(ctx context.Context, page client.Query) (*v1.DecisionHistoryResponse, error) {
+			return c.DecisionHistory(ctx, client.HistoryQuery{Query: page})
+		})
 		if err != nil {
 			return nil, err
 		}

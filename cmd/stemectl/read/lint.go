@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"math"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -38,6 +39,9 @@ func LintCommand(a *shell.App) *cobra.Command {
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := shell.Required(f.limit > 0, "--limit must be at least 1"); err != nil {
 				return err
+			}
+			if a.WantsAll(cmd) {
+				f.limit = math.MaxInt
 			}
 			return shell.Fetch(a, cmd, f.run, lintTable)
 		},

@@ -12,6 +12,8 @@ import (
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 )
 
+var claimPages = shell.PagesOf(func(p *v1.QueryResponse) (*[]v1.Assertion, *string) { return &p.Assertions, &p.NextCursor })
+
 func QueryCommand(a *shell.App) *cobra.Command {
 	var f shell.SelectFlags
 	var all bool
@@ -30,7 +32,7 @@ resolve that question to one answer and give the reason for it.`,
 			if err != nil {
 				return err
 			}
-			answer, err := c.Query(cmd.Context(), q)
+			answer, err := claimPages.Read(cmd.Context(), all || a.WantsAll(cmd), q, c.Query)
 			if err != nil {
 				return err
 			}
@@ -38,16 +40,6 @@ resolve that question to one answer and give the reason for it.`,
 				if err := explainEmpty(a, cmd, q); err != nil {
 					return err
 				}
-			}
-			for next := answer.NextCursor; all && next != ""; {
-				q.Cursor = next
-				page, err := c.Query(cmd.Context(), q)
-				if err != nil {
-					return err
-				}
-				answer.Assertions = append(answer.Assertions, page.Assertions...)
-				next = page.NextCursor
-				answer.NextCursor = next
 			}
 			var head *v1.AnswerResponse
 			if answer.Resolution != nil {

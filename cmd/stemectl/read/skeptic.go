@@ -24,6 +24,9 @@ func SkepticCommand(a *shell.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			if a.WantsAll(cmd) {
+				q.Limit = v1.MaxLimit // this list has no further pages
+			}
 			var head *v1.AnswerResponse
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.SkepticResponse, error) {
 				answer, err := c.Skeptic(ctx, q)

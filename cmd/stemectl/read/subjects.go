@@ -21,7 +21,10 @@ func SubjectsCommand(a *shell.App) *cobra.Command {
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			var names subjectNames
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.SubjectsResponse, error) {
-				got, err := c.Subjects(ctx, prefix, f.Query())
+				pages := shell.PagesOf(func(p *v1.SubjectsResponse) (*[]v1.Subject, *string) { return &p.Subjects, &p.NextCursor })
+				got, err := pages.Read(ctx, a.WantsAll(cmd), f.Query(), func(ctx context.Context, page client.Query) (*v1.SubjectsResponse, error) {
+					return c.Subjects(ctx, prefix, page)
+				})
 				if err == nil && len(got.Subjects) == 0 {
 					q := f.Query()
 					q.Subject = prefix

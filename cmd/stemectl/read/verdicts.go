@@ -20,7 +20,8 @@ func VerdictsCommand(a *shell.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return shell.Call(a, cmd, (*client.Client).Verdicts, q, verdictTable)
+			pages := shell.PagesOf(func(p *v1.VerdictsResponse) (*[]v1.PredicateVerdicts, *string) { return &p.Predicates, &p.NextCursor })
+			return pages.Call(a, cmd, (*client.Client).Verdicts, q, verdictTable)
 		},
 	}
 	f.ReadFlags.Add(cmd)

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/atomicfile"
 	"github.com/stemedb/stemedb/internal/localnode"
 )
 
@@ -19,7 +20,7 @@ func WriteOutput(cmd *cobra.Command, path string, write func(string, func(io.Wri
 	if path == "-" {
 		return fill(cmd.OutOrStdout())
 	}
-	return write(path, fill)
+	return atomicfile.WriteOutput(cmd.Context(), path, write, fill)
 }
 
 func DefaultKeyring() string {

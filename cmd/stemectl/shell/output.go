@@ -89,10 +89,21 @@ func (a *App) TakeSheet(cmd *cobra.Command) string {
 func (a *App) chooseOutput(cmd *cobra.Command) error {
 	given := a.Output
 	format := given
+	own := strings.Fields(cmd.Annotations[ownFormats])
 	if extension := filepath.Ext(given); extension != "" {
 		a.file, format = given, strings.ToLower(extension[1:])
 		if err := checkReplaceable(cmd, given); err != nil {
 			return err
+		}
+	} else if filepath.Base(given) != given && atomicfile.IsStream(given) { // such as /dev/stdout, which gets what a pipe gets
+		a.file = given
+		switch {
+		case a.json:
+			format = "json"
+		case len(own) > 0:
+			format = own[0]
+		default:
+			format = "txt"
 		}
 	}
 	plain := a.file == "" && (format == "table" || format == "json")
@@ -103,7 +114,6 @@ func (a *App) chooseOutput(cmd *cobra.Command) error {
 	if a.json || plain && format == "json" {
 		a.Output = "json"
 	}
-	own := strings.Fields(cmd.Annotations[ownFormats])
 	switch {
 	case plain && (!a.json || len(own) > 0):
 		return nil
@@ -179,7 +189,7 @@ func (a *App) redirect(cmd *cobra.Command, run func() error) (failure error) {
 		case failure == nil:
 		case !out.begun:
 			return failure
-		case a.file != "" && !isFinding(failure):
+		case a.file != "" && !atomicfile.IsStream(a.file) && !isFinding(failure):
 			failure = fmt.Errorf("%w\n%s was not written, because the output may be incomplete; without --output you see it", failure, Argument(a.file))
 			return failure
 		}
@@ -190,9 +200,9 @@ func (a *App) redirect(cmd *cobra.Command, run func() error) (failure error) {
 	case a.file == "":
 		err = fill(cmd.OutOrStdout())
 	case cmd.Annotations[printsSecrets] != "":
-		err = atomicfile.Write(a.file, fill)
+		err = WriteOutput(cmd, a.file, atomicfile.Write, fill)
 	default:
-		err = atomicfile.WriteDocument(a.file, fill)
+		err = WriteOutput(cmd, a.file, atomicfile.WriteDocument, fill)
 	}
 	if err == nil || errors.Is(err, failure) {
 		return failure

@@ -20,7 +20,8 @@ func AliasesCommand(a *shell.App) *cobra.Command {
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			q := f.Query()
 			q.Predicate = predicate
-			return shell.Call(a, cmd, (*client.Client).Aliases, q, func(w io.Writer, got *v1.AliasesResponse) {
+			pages := shell.PagesOf(func(p *v1.AliasesResponse) (*[]v1.Alias, *string) { return &p.Aliases, &p.NextCursor })
+			return pages.Call(a, cmd, (*client.Client).Aliases, q, func(w io.Writer, got *v1.AliasesResponse) {
 				switch {
 				case len(got.Aliases) == 0 && got.NextCursor == "" && a.ForPeople(cmd):
 					shell.Say(w, "No aliases were found.")

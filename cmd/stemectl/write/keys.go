@@ -312,7 +312,7 @@ func rotateAPIKeyCommand(a *shell.App) *cobra.Command {
 				key, err := c.RotateAPIKey(ctx, args[0], uint64(overlap/time.Second))
 				if err == nil && file != nil {
 					file.APIKey = key.Secret
-					saveErr = atomicfile.WriteBytes(saveTo, file.Bytes()) // the secret is printed either way
+					saveErr = atomicfile.WriteOutputBytes(ctx, saveTo, atomicfile.Write, file.Bytes()) // the secret is printed either way
 				}
 				return key, err
 			}, func(w io.Writer, k *v1.KeySecret) { sayRotatedAPIKey(w, k, overlap) }, secretTable)

@@ -37,7 +37,10 @@ func predicateListCommand(a *shell.App) *cobra.Command {
 		Example: "  stemectl predicate list",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.PredicatesResponse, error) {
-				return c.Predicates(ctx, after, limit)
+				pages := shell.PagesOf(func(p *v1.PredicatesResponse) (*[]v1.Predicate, *string) { return &p.Predicates, &p.Next })
+				return pages.Read(ctx, a.WantsAll(cmd), client.Query{Cursor: after, Limit: limit}, func(ctx context.Context, page client.Query) (*v1.PredicatesResponse, error) {
+					return c.Predicates(ctx, page.Cursor, page.Limit)
+				})
 			}, func(w io.Writer, answer *v1.PredicatesResponse) {
 				if len(answer.Predicates) == 0 && answer.Next == "" && a.ForPeople(cmd) {
 					shell.Say(w, "No predicates were found.")

@@ -40,7 +40,10 @@ func quarantineListCommand(a *shell.App) *cobra.Command {
 				return shell.Usage(fmt.Errorf("--state %q: use pending, approved or rejected", state))
 			}
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.QuarantineResponse, error) {
-				return c.Quarantine(ctx, review, cursor, limit)
+				pages := shell.PagesOf(func(p *v1.QuarantineResponse) (*[]v1.QuarantinedClaim, *string) { return &p.Claims, &p.NextCursor })
+				return pages.Read(ctx, a.WantsAll(cmd), client.Query{Cursor: cursor, Limit: limit}, func(ctx context.Context, page client.Query) (*v1.QuarantineResponse, error) {
+					return c.Quarantine(ctx, review, page.Cursor, page.Limit)
+				})
 			}, func(w io.Writer, got *v1.QuarantineResponse) {
 				var agents []assertion.AgentID
 				for i := range got.Claims {

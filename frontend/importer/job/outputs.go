@@ -15,6 +15,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer/basis"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
+	"github.com/stemedb/stemedb/internal/atomicfile"
 )
 
 // The kinds of outputs.
@@ -104,6 +105,9 @@ func Within(path, other string) bool {
 
 // realPath follows the links in the part of a path that exists.
 func realPath(path string) string {
+	if target, err := atomicfile.Resolve(path); err == nil { // a link may lead to a file that is yet to be written
+		path = target.Path
+	}
 	if absolute, err := filepath.Abs(path); err == nil {
 		path = absolute
 	}
