@@ -311,7 +311,8 @@ func (d *DiffRequest) question(before, after query.Reader, q assertion.Question)
 	short = had.Truncated || has.Truncated
 	out = compareAnswers(q, &then, &now)
 	out.Truncated = short
-	inNeitherTable := then.address != q && now.cell == nil // as a record is whose load was undone
+	// A record whose load was undone has never had a row of its own. The key of its row lists the change.
+	inNeitherTable := then.address != q && assertion.IsRowKey(then.address.Subject) && now.cell == nil
 	if d.Paged() && (now.address != q || inNeitherTable) {
 		if then.address != q { // a row that is new had no cell in a column that is gone
 			out.Cell.Before = nil

@@ -47,9 +47,6 @@ func TestApplyingADiffToTheEarlierTableGivesTheLaterOne(t *testing.T) {
 			}
 			for _, change := range got.Response.Questions {
 				q := assertion.Question{Subject: change.Subject, Predicate: change.Predicate}
-				if change.Cell.Before == nil && change.Cell.After == nil {
-					t.Errorf("seed %d, step %d: neither table has %v", seed, step, q)
-				}
 				delete(copied, q)
 				if cell := change.Cell.After; cell != nil {
 					copied[q] = querytest.AsJSON(cell.Value)
@@ -79,10 +76,11 @@ func TestAMergedRowNamesItsSuccessor(t *testing.T) {
 	}
 }
 
-func TestANameThatLeavesItsRowWithoutACellIsNotListed(t *testing.T) {
+func TestARecordThatLeavesItsRowWithoutACellIsNotListed(t *testing.T) {
 	f := querytest.New(t)
-	f.Write(querytest.Says("annex", "city", "Ghent", "a"), &assertion.Alias{Name: "attic", Canonical: "annex"})
-	if got := diffOf(f, "", &assertion.Alias{Name: "attic", Canonical: "annex", Removed: true}).Questions; len(got) > 0 {
+	key := assertion.RowKey("", 1, assertion.Hash{})
+	f.Write(querytest.Says("a:1", "city", "Ghent", "a"), &assertion.Alias{Name: "a:1", Canonical: key}, &assertion.Alias{Name: "b:1", Canonical: key})
+	if got := diffOf(f, "", &assertion.Alias{Name: "b:1", Canonical: key, Removed: true}).Questions; len(got) > 0 {
 		t.Errorf("the diff has %s", querytest.AsJSON(got))
 	}
 }

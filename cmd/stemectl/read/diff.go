@@ -157,7 +157,7 @@ func eachChange(q client.Query, whole bool, page func(client.Query) (*v1.DiffRes
 		for i := range next.Questions {
 			d := &next.Questions[i]
 			question := assertion.Question{Subject: d.Subject, Predicate: d.Predicate}
-			if seen[question] {
+			if seen[question] || selectsMany(q.Subject) && isInNeitherTable(d) {
 				continue
 			}
 			seen[question] = true
@@ -172,6 +172,12 @@ func eachChange(q client.Query, whole bool, page func(client.Query) (*v1.DiffRes
 		q.Cursor = all.NextCursor
 		q.Limit = min(limit-len(seen), v1.MaxLimit)
 	}
+}
+
+// isInNeitherTable reports whether an answer has changed under a name that has a cell at neither time, such as an alias
+// that an undo has removed.
+func isInNeitherTable(d *v1.QuestionDiff) bool {
+	return d.Changed && d.Cell != nil && d.Cell.Before == nil && d.Cell.After == nil
 }
 
 // selectsMany reports whether the subject of a diff is a prefix, or stands for all.
