@@ -249,11 +249,11 @@ def test_a_final_star_is_part_of_a_name(url: str, name: str) -> None:
     memory = Memory(url, scope=name)
     memory.remember("Tarn*", "depth", 41, source="atlas")
     memory.remember("Tarn East", "depth", 17, source="atlas")
-    assert len(memory.explain("Tarn*", "depth").claims) == 1
+    assert len(memory.explain("Tarn*", "depth").evidence) == 1
 
     memory.forget("Tarn*", "depth")
-    assert not memory.explain("Tarn*", "depth").claims
-    assert memory.explain("Tarn East", "depth").claims
+    assert not memory.explain("Tarn*", "depth").evidence
+    assert memory.explain("Tarn East", "depth").evidence
 
 
 def test_an_api_key_enforces_a_scope(secured: tuple[str, str], name: str) -> None:
