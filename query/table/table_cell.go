@@ -48,6 +48,9 @@ func (c *tableColumn) plain(rules *lens.Rules, v lens.Value) any {
 	if v.Denied {
 		return rules.Words(v)
 	}
+	if truth, ok := shortBoolean(rules.Description, v.Object); ok {
+		return truth
+	}
 	if number, ok := v.Object.Number(); ok {
 		return number
 	}
@@ -67,6 +70,20 @@ func (c *tableColumn) plain(rules *lens.Rules, v lens.Value) any {
 		return cmp.Or(rules.Spelling(text), text)
 	}
 	return text
+}
+
+// shortBoolean reads a value such as Y or 0, which only its description makes a boolean. A word such as yes needs
+// no description, and programs expect it as it is written.
+func shortBoolean(d *assertion.Predicate, v assertion.ObjectValue) (truth, ok bool) {
+	if d == nil || d.Removed || d.Type != assertion.TypeBoolean {
+		return false, false
+	}
+
+	folded := measure.Fold(v)
+	if len(folded) != 1 {
+		return false, false
+	}
+	return measure.Boolean(folded)
 }
 
 func (c *tableColumn) appendPlain(values []any, rules *lens.Rules, taken []lens.Value) []any {
