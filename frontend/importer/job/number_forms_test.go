@@ -212,3 +212,13 @@ func (f form) load(s *site, name string) (cells []any, refusal string) {
 	}))
 	return cells, ""
 }
+
+func TestACountInLooseTextFollowsTheDecimalMark(t *testing.T) {
+	s := newSite(t)
+	s.write("firms.csv", "id;staff\nmill;7.500 employees\n")
+	s.load(`sources:
+  firms: {file: firms.csv, mapping: {subject_column: id, value_columns: [staff], decimal_mark: comma}}
+predicates: {staff: {loose_text: true}}
+`)
+	s.equal("values", s.values(), []string{"mill=" + assertion.Text("7500 employees").String()})
+}

@@ -47,7 +47,9 @@ func (p *Plan) describe(ctx context.Context, c *valueColumn, cell table.Cell) er
 		return err
 	}
 	if c.Amounts != nil || d.Type.Numeric() {
-		c.Amounts = measure.NewReader(d)
+		strict := *d
+		strict.LooseText = false // which would read a count as a text, although the mark changes its number
+		c.Amounts = measure.NewReader(&strict)
 	}
 	c.percentages.asShown = d.Unit == "%" && c.scale == nil
 	c.amounts = c.newAmountColumn(d)
