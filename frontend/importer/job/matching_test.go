@@ -105,3 +105,30 @@ predicates: {tag: {` + c.description + `}}
 		}
 	}
 }
+
+func TestWhichValuesKeepRecordsApart(t *testing.T) {
+	for _, c := range []struct {
+		land, mapping, description string
+		rows                       int
+	}{
+		{"N/A", "", "", 1},
+		{"-", "", "", 1},
+		{"NA", "", "", 2},
+		{"none", "", "", 2},
+		{"-", "", "type: code", 2},
+		{"-", "columns: {land: {missing: [XXX]}}", "", 2},
+	} {
+		s := newSite(t)
+		s.write("a.csv", "id,name,tag,land\n1,Alderminster,K4,"+c.land+"\n")
+		s.write("b.csv", "id,name,tag,land\n1,Wroxeter,K4,GB\n2,Coldharbour,Z9,GB\n")
+		report := s.load(`sources:
+  a: {file: a.csv, mapping: &m {subject_column: id, value_columns: [name, tag, land], ` + c.mapping + `}}
+  b: {file: b.csv, mapping: *m}
+match: {by: name, code: tag, equal: land}
+predicates: {land: {` + c.description + `}}
+`)
+		if got := report.Matches.Rows - 1; got != c.rows {
+			t.Errorf("%+v: the two records are in %d rows", c, got)
+		}
+	}
+}

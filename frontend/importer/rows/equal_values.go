@@ -26,11 +26,19 @@ type equalValues struct {
 	tolerances map[string]measure.Tolerance
 	// looseCodes are the predicates whose gaps do not count.
 	looseCodes map[string]bool
+	// readers read each predicate as answers do.
+	readers map[string]*measure.Reader
 }
 
 func (m *Matching) readEqualValues(ctx context.Context, given EqualNames) error {
 	forAll := given[""]
-	m.equalValues = equalValues{EqualNames{"": forAll}, map[string]*measure.Reader{}, map[string]measure.Tolerance{}, map[string]bool{}}
+	m.equalValues = equalValues{
+		names:      EqualNames{"": forAll},
+		numbers:    map[string]*measure.Reader{},
+		tolerances: map[string]measure.Tolerance{},
+		looseCodes: map[string]bool{},
+		readers:    map[string]*measure.Reader{},
+	}
 	for _, predicate := range m.compared() {
 		d, err := m.options.Basis.Description(ctx, predicate)
 		if err != nil {
@@ -43,12 +51,13 @@ func (m *Matching) readEqualValues(ctx context.Context, given EqualNames) error 
 			}
 		}
 		m.names[predicate] = joined
+		m.readers[predicate] = measure.NewReader(d)
 		if d == nil {
 			continue
 		}
 		m.looseCodes[predicate] = d.LooseText && (d.Type == assertion.TypeCode || m.isCode(predicate))
 		if d.Type == assertion.TypeNumber || d.Type == assertion.TypeInteger {
-			m.numbers[predicate] = measure.NewReader(d)
+			m.numbers[predicate] = m.readers[predicate]
 		}
 		if d.Tolerance != "" && slices.Contains(m.by, predicate) {
 			if m.tolerances[predicate], err = measure.ParseTolerance(d.Tolerance); err != nil {

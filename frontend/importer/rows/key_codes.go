@@ -18,7 +18,7 @@ import (
 
 // coded is a record with only what a comparison of codes needs. thing is the same for all records of one thing.
 func (m *Matching) coded(s *source, t texts, thing string) match.Record {
-	return match.Record{Codes: m.codes(s, t), Equal: m.equated(t, m.equal), Was: thing}
+	return match.Record{Codes: m.codes(s, t), Equal: m.mustEqual(s, t), Was: thing}
 }
 
 // followCodes returns, for the current records that have the code of an earlier one, the name of that one.

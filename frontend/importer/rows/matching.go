@@ -235,7 +235,7 @@ func (m *Matching) input(records []*record) (in match.Input, changed bool) {
 		in.Duplicates[s.name], before = slices.Contains(m.spec.Duplicates, s.name), before+len(s.stored.notes)
 	}
 	for i, r := range records {
-		in.Records[i] = match.Record{Source: r.source.name, ID: r.name, Values: m.equated(r.texts, m.by), Equal: m.equated(r.texts, m.equal), Codes: m.codes(r.source, r.texts),
+		in.Records[i] = match.Record{Source: r.source.name, ID: r.name, Values: m.equated(r.texts, m.by), Equal: m.mustEqual(r.source, r.texts), Codes: m.codes(r.source, r.texts),
 			Unchanged: !m.options.Anew && r.earlier.rules == r.rules && r.earlier.values == r.values && m.layout.keys[r.name] != ""}
 		if !m.options.Anew {
 			in.Records[i].Was = m.layout.earlierGroup(r.name)

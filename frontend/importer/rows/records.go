@@ -103,7 +103,7 @@ func (m *Matching) readRecords(ctx context.Context, s *source, plan *mapping.Pla
 			if err != nil {
 				return err
 			}
-			if !stated[predicate] && slices.Contains(m.code, predicate) {
+			if !stated[predicate] && slices.Contains(compared, predicate) {
 				s.ownMissing[predicate] = plan.Mapping().HasOwnMissing(u.Claim.Predicate)
 			}
 			stated[predicate] = true

@@ -56,7 +56,7 @@ type source struct {
 	// base stands before the ids in the names of its records.
 	base   string
 	hasIDs bool
-	// ownMissing has the predicates of "code" for which its mapping says what is missing.
+	// ownMissing has the compared predicates for which its mapping says what is missing.
 	ownMissing map[string]bool
 	// renamed has the names that are not base and id.
 	renamed map[string]string
