@@ -62,7 +62,7 @@ func TestCodesBetweenEditions(t *testing.T) {
 
 			first, second, _ := strings.Cut(c.pairs, "?")
 			_, err := n.give(Answer{first, second, true})
-			n.loadGoods("4,Sea salt,B4|"+c.editions[len(c.editions)-1])
+			n.loadGoods("4,Sea salt,B4|" + c.editions[len(c.editions)-1])
 			same(t, "the key after the answer", n.holders(key)+message(err), c.ifSame)
 		})
 	}
