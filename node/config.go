@@ -200,6 +200,12 @@ type Config struct {
 	// NoReadIndex serves every read like a local one. Only for tests that prove
 	// that the tests of freshness notice it.
 	NoReadIndex bool
+	// LogSegmentBytes is the size of a WAL log's segments in tests; see raftlog.Options.
+	LogSegmentBytes int
+	// SliceSteps replaces index.SliceSteps in tests, so that even a small edition takes several log entries.
+	SliceSteps uint16
+	// BeforeFileOperation lets tests crash a node between two operations on its files; see disk.Files.
+	BeforeFileOperation func()
 
 	// Tracer makes the spans of writes and reads; none are made if it is nil.
 	Tracer trace.Tracer
@@ -215,8 +221,6 @@ type Config struct {
 
 	// disk stands in for the disk of the data directory in tests; nil is that one.
 	disk disk.Disk
-	// logSegmentBytes is the size of a WAL log's segments in tests; see raftlog.Options.
-	logSegmentBytes int
 	// beforeAppend lets tests stall or fail an append to the log.
 	beforeAppend func() error
 	// beforeApply lets tests stall the state machine.

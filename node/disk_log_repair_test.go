@@ -83,7 +83,7 @@ func (n *Node) closeFiles() (err error) {
 func testConfig(t *testing.T, kind string, segment int) Config {
 	t.Helper()
 	cfg := DefaultConfig()
-	cfg.DataDir, cfg.LogStore, cfg.NoFsync, cfg.logSegmentBytes = t.TempDir(), kind, true, segment
+	cfg.DataDir, cfg.LogStore, cfg.NoFsync, cfg.LogSegmentBytes = t.TempDir(), kind, true, segment
 	cfg.CacheBytes, cfg.MemTableBytes = 1<<20, 1<<20
 	cfg.Logger = slog.New(slog.NewTextHandler(testLog{t}, nil))
 	return cfg
@@ -298,7 +298,7 @@ func TestARepairedLogHasWhatTheStateLacks(t *testing.T) {
 func TestTheOnlyVoterDoesNotGoOnWithoutWhatItAcknowledged(t *testing.T) {
 	logtest.EachKind(t, func(t *testing.T, kind string) {
 		sim.Run(t, func(t *testing.T) {
-			c := startCluster(t, 1, func(_ int, cfg *Config) { cfg.LogStore, cfg.logSegmentBytes = kind, logtest.SmallSegment })
+			c := startCluster(t, 1, func(_ int, cfg *Config) { cfg.LogStore, cfg.LogSegmentBytes = kind, logtest.SmallSegment })
 			write(t, c.leader(), 0, 1)
 			if err := c.nodes[0].storage.fsm.FlushAhead(0); err != nil {
 				t.Fatal(err)
@@ -345,7 +345,7 @@ func flipAfter(text string, bytesOn int) func([]byte) []byte {
 func TestANodeWithADamagedLogComesBack(t *testing.T) {
 	logtest.EachKind(t, func(t *testing.T, kind string) {
 		sim.Run(t, func(t *testing.T) {
-			c := startCluster(t, 3, func(_ int, cfg *Config) { cfg.LogStore, cfg.logSegmentBytes = kind, logtest.SmallSegment })
+			c := startCluster(t, 3, func(_ int, cfg *Config) { cfg.LogStore, cfg.LogSegmentBytes = kind, logtest.SmallSegment })
 			var hashes []assertion.Hash
 			for _, damage := range []struct {
 				name    string

@@ -44,7 +44,7 @@ func TestANodeWithoutPeersRecoversInPlace(t *testing.T) {
 				sim.Run(t, func(t *testing.T) {
 					c := startCluster(t, 1, func(_ int, cfg *Config) { // each start waits for an election, which a single node cannot lose
 						cfg.HeartbeatTimeout, cfg.ElectionTimeout, cfg.LeaderLease = 200*time.Millisecond, 200*time.Millisecond, 200*time.Millisecond
-						cfg.Alone, cfg.Join, cfg.LogStore, cfg.logSegmentBytes = private, nil, tc.kind, 64<<10
+						cfg.Alone, cfg.Join, cfg.LogStore, cfg.LogSegmentBytes = private, nil, tc.kind, 64<<10
 					})
 					cfg, was, older := &c.configs[0], c.leader().ClusterID(), t.TempDir()
 					hashes := write(t, c.leader(), 0, 1)

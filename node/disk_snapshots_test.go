@@ -20,7 +20,7 @@ func TestTheLogStaysWithinItsBytes(t *testing.T) {
 		sim.Run(t, func(t *testing.T) {
 			const bytes = 256 << 10
 			c := startCluster(t, 1, func(_ int, cfg *Config) {
-				cfg.LogStore, cfg.logSegmentBytes = kind, 32<<10
+				cfg.LogStore, cfg.LogSegmentBytes = kind, 32<<10
 				cfg.SnapshotInterval, cfg.LogBytes = 20*time.Millisecond, bytes
 			})
 			hashes := write(t, c.nodes[0], 0, 400)

@@ -61,6 +61,7 @@ func (st *storage) lockDirectory() (err error) {
 	if st.files, err = disk.HoldDir(cfg.DataDir); err != nil {
 		return fmt.Errorf("open the data directory: %w", err)
 	}
+	st.files.BeforeOperation = cfg.BeforeFileOperation
 	if recovery.Interrupted(cfg.DataDir) {
 		return fmt.Errorf("%w: repeat it, or give another --data-dir than %s", recovery.ErrInterrupted, cfg.DataDir)
 	}
@@ -87,7 +88,7 @@ func (st *storage) snapshotRoom() *uint64 {
 
 // logOptions are the options for this node's log; an empty kind means the one that is there.
 func (c *Config) logOptions(kind string) raftlog.Options {
-	return raftlog.Options{Kind: kind, NoSync: c.NoFsync, Logger: raftLogger(c.Logger), SegmentBytes: c.logSegmentBytes}
+	return raftlog.Options{Kind: kind, NoSync: c.NoFsync, Logger: raftLogger(c.Logger), SegmentBytes: c.LogSegmentBytes}
 }
 
 // openLog opens the raft log. Its writes pass through the disk watch.

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -46,7 +47,7 @@ func (w *writer) proposeSlice(ctx context.Context) error {
 		return err
 	}
 	// Without a deadline, slices cannot pile up behind a quorum that is slow.
-	_, err := w.proposer.propose(ctx, fsm.EncodeSlice(w.clock.unixNow(), index.SliceSteps))
+	_, err := w.proposer.propose(ctx, fsm.EncodeSlice(w.clock.unixNow(), cmp.Or(w.cfg.SliceSteps, index.SliceSteps)))
 	return err
 }
 

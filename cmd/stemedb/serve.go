@@ -27,6 +27,7 @@ import (
 	"github.com/stemedb/stemedb/internal/demand"
 	"github.com/stemedb/stemedb/internal/exitcode"
 	"github.com/stemedb/stemedb/internal/localnode"
+	"github.com/stemedb/stemedb/internal/network"
 	"github.com/stemedb/stemedb/internal/openfiles"
 	"github.com/stemedb/stemedb/internal/version"
 	"github.com/stemedb/stemedb/node"
@@ -255,7 +256,7 @@ func (p *process) listen(server *api.Server) (net.Addr, error) {
 	if err != nil {
 		return nil, err
 	}
-	listener, err := net.Listen("tcp", p.settings.HTTPAddr)
+	listener, err := network.OrSystem(p.settings.Node.Network).Listen(p.settings.HTTPAddr)
 	if err != nil {
 		return nil, fmt.Errorf("listen for HTTP: %w: stop what uses the port, or give another --http-addr", err)
 	}

@@ -22,6 +22,9 @@ var ErrLost = errors.New("the data directory was emptied, moved or replaced whil
 // names no longer lead to them. Writes to such a file still succeed, and no later start sees them.
 // A nil *Files holds nothing and finds nothing.
 type Files struct {
+	// BeforeOperation, if a test has set it, is called before FS opens, links, renames or removes a file.
+	BeforeOperation func()
+
 	dir  string
 	lost atomic.Pointer[error]
 

@@ -20,15 +20,23 @@ type ownFS struct {
 	files *Files
 }
 
+// begin returns why an operation must not be made, or nil.
+func (o ownFS) begin() error {
+	if o.files != nil && o.files.BeforeOperation != nil {
+		o.files.BeforeOperation()
+	}
+	return o.files.Check()
+}
+
 func (o ownFS) change(do func() error) error {
-	if err := o.files.Check(); err != nil {
+	if err := o.begin(); err != nil {
 		return err
 	}
 	return do()
 }
 
 func (o ownFS) open(do func() (vfs.File, error)) (vfs.File, error) {
-	if err := o.files.Check(); err != nil {
+	if err := o.begin(); err != nil {
 		return nil, err
 	}
 	return do()
@@ -81,7 +89,7 @@ func (o ownFS) MkdirAll(dir string, mode os.FileMode) error {
 
 // Lock implements vfs.FS.
 func (o ownFS) Lock(name string) (io.Closer, error) {
-	if err := o.files.Check(); err != nil {
+	if err := o.begin(); err != nil {
 		return nil, err
 	}
 	return o.FS.Lock(name)

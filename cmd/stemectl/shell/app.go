@@ -45,6 +45,8 @@ type App struct {
 	OnWait       func(reason error)
 	// CommandPaths says where the help shows a command, by the name that it has without a noun.
 	CommandPaths map[string]string
+	// ClientOptions let a test put the client on a simulated network.
+	ClientOptions []client.Option
 }
 
 // NewRoot returns the root command without subcommands, and the App that its flags fill, which must be closed.
@@ -151,7 +153,7 @@ func (a *App) Client() (*client.Client, error) {
 		}
 		options = append(options, client.WithRootCAs(roots))
 	}
-	c, err := client.New(a.URLs, options...)
+	c, err := client.New(a.URLs, append(options, a.ClientOptions...)...)
 	if err != nil {
 		return nil, Usage(err)
 	}
