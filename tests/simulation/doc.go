@@ -11,12 +11,13 @@
 //
 //   - In every state that is drawn, the nodes of State.Majority can connect to each other freely, so a
 //     cluster could serve. Their open connections may still stall or be reset.
+//   - No state is drawn, and nothing is demanded, that docs/design/guarantees.md excludes (conditions.go).
 //   - The same seed and number of nodes give the same state. They do not give the same run, because Go
 //     schedules the goroutines and raft draws its own timeouts. So a state may fail only now and then.
 //   - Nodes know each other by name, as under Compose and Kubernetes.
 //
 // # What it must never do
 //
-// Look inside a node. It uses only what package node exports. Faults of processes and disks, and the
-// check that answers are linearizable, belong to tests/storm.
+// Look inside a node. It uses only what package node exports. Crashes and the layers above a node belong to
+// package servers, and faults of real disks and the check that answers are linearizable to tests/storm.
 package simulation

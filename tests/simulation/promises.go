@@ -20,6 +20,9 @@ const healthDelay = 10 * time.Second
 // is. failures are as for repeat.
 func (c *testCluster) checkHealthAndWrites(ctx context.Context, s State) (broken string, failures []error) {
 	for r, m := range c.members {
+		if s.farAway(Role(r)) {
+			continue
+		}
 		if err := readsIfReady(ctx, m.Node); err != nil {
 			return fmt.Sprintf("%v said for %v that it was ready, and answered no default read: %v", Role(r), healthDelay, err), nil
 		}

@@ -137,9 +137,19 @@ var (
 	resolverFaults = []sim.RequestFault{sim.Refuse, sim.Hang}
 )
 
-// Draw returns the state of a seed, for a cluster of at least three nodes.
+// Draw returns the state of a seed, for a cluster of at least three nodes. The guarantees cover it.
 func Draw(seed uint64, nodes int) State {
-	d := drawing{random: rand.New(rand.NewPCG(seed, uint64(nodes)))}
+	random := rand.New(rand.NewPCG(seed, uint64(nodes)))
+	for {
+		if s := drawAny(random, nodes); !s.excluded() {
+			return s
+		}
+	}
+}
+
+// drawAny returns a state in which some majority can connect freely.
+func drawAny(random *rand.Rand, nodes int) State {
+	d := drawing{random: random}
 	d.LargeWriteBefore = d.oneIn(2)
 	d.LargeWriteAfter = d.oneIn(2)
 	d.drawFaults(nodes)
