@@ -39,6 +39,9 @@ KEY_CLAIMS ?= 0
 # What make simulate runs, with SEED and NODES as above: how many states of each size, and how often each.
 STATES   ?= 100
 REPEAT   ?= 1
+# What make simulate-servers runs, with SEED and REPEAT as above: how many seeds, and how many at once.
+SEEDS    ?= 50
+JOBS     ?= 2
 # The public data that make datasets fetches, and its parts: see tests/bench/datasets/README.md.
 DATASETS ?= .cache/data
 DATA     ?= $(DATASETS)/airports
@@ -101,7 +104,7 @@ BENCH_CLIENT := BenchmarkWritesUnderLimits|http[.].*persistConn
 
 .DEFAULT_GOAL := help
 .PHONY: help help-all build build-tests up up-docker demo test test-quick test-essential test-system test-sdk test-sdk-typescript test-console sdk-typescript-types
-.PHONY: console-script test-sdk-python test-sdk-openapi test-sdk-writers sdk-python-types test-random test-race test-race-rest test-cluster test-docker storm simulate fuzz
+.PHONY: console-script test-sdk-python test-sdk-openapi test-sdk-writers sdk-python-types test-random test-race test-race-rest test-cluster test-docker storm simulate simulate-servers fuzz
 .PHONY: bench bench-all bench-growth bench-scale bench-keys bench-editions bench-peers load-test readiness readiness-hour bench-reads bench-cliffs bench-table bench-heavy bench-console screenshots bench-search bench-recall bench-match bench-limits costs
 .PHONY: test-kubernetes test-dashboards dashboard-tools datasets mutants test-jobs lens-bench compat lint typecheck-darwin vuln fmt docs site schemas rules image dist test-dist clean
 
@@ -227,6 +230,10 @@ storm: ## Break a cluster in random ways under load: SEED= FAULTS= NODES=3,5 STO
 simulate: export GOGC := 300
 simulate: ## Report the random states of the network in which service does not return, in simulated time: SEED= STATES=100 NODES=3,5 REPEAT=1 ARGS=-logs
 	$(GO) test -C tests/simulation -vet=off -timeout 0 -run '^TestRandomStates$$' -seed '$(SEED)' -states '$(STATES)' -nodes '$(NODES)' -repeat '$(REPEAT)' $(ARGS)
+
+simulate-servers: ## Run whole servers and their clients through random faults, in simulated time: SEED= SEEDS=50 REPEAT=1 JOBS=2
+	$(GO) test -C cmd/stemedb -vet=off -timeout 0 -run '^TestSimulatedServers$$' -servers.seed '$(SEED)' -servers.seeds '$(SEEDS)' \
+	  -servers.repeat '$(REPEAT)' -servers.jobs '$(JOBS)' -servers.journals '$(CURDIR)/.cache/simulation' $(ARGS)
 
 mutants: ## Count how many of COUNT=100 small mistakes the tests of their own package notice: SEED= PACKAGES= ONLY= CHECKOUT=
 	$(GO) run ./tests/mutants -count '$(COUNT)' -seed '$(or $(SEED),0)' -only '$(ONLY)' -checkout '$(CHECKOUT)' $(PACKAGES)

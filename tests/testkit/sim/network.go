@@ -108,10 +108,27 @@ func (n *Network) SetLink(from, to *Host, link Link) {
 	}
 }
 
+// Busiest returns the link that has carried the most messages since the last call, and their number. All that
+// is sent at one moment counts as one message.
+func (n *Network) Busiest() (link string, messages int) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	for ends, w := range n.wires {
+		if w.messages > messages {
+			link = ends[0].name + " → " + ends[1].name
+			messages = w.messages
+		}
+		w.messages = 0
+	}
+	return link, messages
+}
+
 // wire is a link with what is on it.
 type wire struct {
 	Link
 
+	messages  int // how many were sent since Busiest was called
+	lastSent  time.Time
 	busyUntil time.Time      // when all that was sent so far has left
 	dialled   map[*conn]bool // the first host's ends of the connections that it has opened
 }
@@ -131,6 +148,11 @@ func (w *wire) latency() time.Duration { return soundDelay + w.Delay }
 // send queues bytes behind those that were sent before, and returns when the last of them leaves.
 func (w *wire) send(bytes int) time.Time {
 	now := time.Now()
+	if now.After(w.lastSent) {
+		w.messages++
+		w.lastSent = now
+	}
+
 	if w.Rate == 0 {
 		return now
 	}

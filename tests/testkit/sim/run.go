@@ -23,7 +23,14 @@ var hideLoad = sync.OnceFunc(func() { pace.NewGauge() })
 // have subtests, so a table calls Run in each of its own.
 func Run(t *testing.T, test func(t *testing.T)) {
 	t.Helper()
-	t.Setenv("STEMEDB_SIMULATED_TEST", t.Name()) // nothing reads it, but Setenv refuses parallel tests
+	RunWithLimit(t, longestComputation, test)
+}
+
+// RunWithLimit is Run with another limit on the CPU time that the test may use while the clock stands still.
+// A test with little data finds a busy loop sooner with a low one.
+func RunWithLimit(t *testing.T, limit time.Duration, test func(t *testing.T)) {
+	t.Helper()
+	t.Setenv("SIMULATED_TEST", t.Name()) // nothing reads it, but Setenv refuses parallel tests
 	hideLoad()
 
 	// Few goroutines can run at any simulated moment, so more processors would mostly wake each other.
@@ -33,7 +40,7 @@ func Run(t *testing.T, test func(t *testing.T)) {
 	emptyPools()
 	defer emptyPools()
 
-	dog := startWatchdog(t.Name())
+	dog := startWatchdog(t.Name(), limit)
 	defer dog.stop()
 
 	synctest.Test(t, func(t *testing.T) {

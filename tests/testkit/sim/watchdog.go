@@ -22,7 +22,7 @@ const (
 	// blockedLooks is how many looks in a row must find every goroutine blocked. One look may meet a
 	// short wait for a lock that is held outside the bubble.
 	blockedLooks = 3
-	// longestComputation is the processor time that a test may use between two ticks.
+	// longestComputation is the processor time that a test may use between two ticks, by default.
 	longestComputation = 2 * time.Minute
 )
 
@@ -36,9 +36,9 @@ type watchdog struct {
 }
 
 // startWatchdog must be called outside the bubble.
-func startWatchdog(test string) *watchdog {
+func startWatchdog(test string, limit time.Duration) *watchdog {
 	w := &watchdog{test: test, stopping: make(chan struct{})}
-	w.watching.Go(w.watch)
+	w.watching.Go(func() { w.watch(limit) })
 	return w
 }
 
@@ -70,10 +70,10 @@ func (w *watchdog) tickInBubble() (stop func()) {
 	}
 }
 
-func (w *watchdog) watch() {
+func (w *watchdog) watch(limit time.Duration) {
 	ticker := time.NewTicker(lookEvery)
 	defer ticker.Stop()
-	still := standstill{ticks: -1}
+	still := standstill{limit: limit, ticks: -1}
 	for {
 		select {
 		case <-ticker.C:
@@ -94,6 +94,7 @@ func (w *watchdog) abort(reason string) {
 
 // standstill is what the watchdog has seen since the clock last moved.
 type standstill struct {
+	limit   time.Duration // the processor time that may be used without a tick
 	ticks   int64
 	used    time.Duration // the processor time when it moved
 	blocked int           // looks in a row at which every goroutine was blocked
@@ -102,7 +103,7 @@ type standstill struct {
 // look returns why the clock will not move again, or "" if it may.
 func (s *standstill) look(ticks int64, used time.Duration, stacks func() string) string {
 	if ticks != s.ticks {
-		*s = standstill{ticks: ticks, used: used}
+		*s = standstill{limit: s.limit, ticks: ticks, used: used}
 		return ""
 	}
 	if allBlocked(stacks()) {
@@ -113,8 +114,8 @@ func (s *standstill) look(ticks int64, used time.Duration, stacks func() string)
 	switch {
 	case s.blocked >= blockedLooks:
 		return `a goroutine waits for a mutex or for something outside the bubble: look for one of the bubble that is not marked "durable"`
-	case used-s.used > longestComputation:
-		return fmt.Sprintf("the test has computed for %v without waiting: look for a loop in a goroutine that is runnable", longestComputation)
+	case used-s.used > s.limit:
+		return fmt.Sprintf("the test has computed for %v without waiting: look for a loop in a goroutine that is runnable", s.limit)
 	default:
 		return ""
 	}

@@ -27,7 +27,7 @@ func TestWhenTheWatchdogGivesUp(t *testing.T) {
 		"the clock moves":              {state: "sync.Mutex.Lock", ticks: 1, used: time.Second},
 	} {
 		stacks := func() string { return others + "goroutine 3 [" + c.state + ", synctest bubble 1]:\ng()\n" }
-		var still standstill
+		still := standstill{limit: longestComputation}
 		got := ""
 		for i := int64(0); i < 1000 && got == ""; i++ {
 			got = still.look(i*c.ticks, time.Duration(i)*c.used, stacks)
