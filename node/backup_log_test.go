@@ -106,7 +106,7 @@ func TestTheLogIsKeptOnceALogBackupWasAskedFor(t *testing.T) {
 					disk := new(testDisk)
 					disk.free.Store(10 * minFree)
 					n := startCluster(t, 1, func(_ int, cfg *Config) {
-						cfg.LogStore, cfg.logSegmentBytes, cfg.LogBytes = kind, 32<<10, limit
+						cfg.LogStore, cfg.LogSegmentBytes, cfg.LogBytes = kind, 32<<10, limit
 						cfg.TrailingLogs, cfg.SnapshotInterval, cfg.disk, cfg.MinFreeDisk = 1, time.Second, disk, minFree
 					}).nodes[0]
 					writeAndSnapshot(t, n, 0)
