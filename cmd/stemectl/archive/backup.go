@@ -108,6 +108,12 @@ backup instead and says why.`,
 			if err != nil {
 				return err
 			}
+
+			if a.Output == "json" && done.ErasureCount > 0 {
+				if err := addErasures(cmd.Context(), done); err != nil {
+					return err
+				}
+			}
 			return a.Tell(cmd, done, func(w io.Writer) { sayBackup(w, done) }, func(w io.Writer) { shell.Row(w, done.Path); shell.Row(w, done.Summary()) })
 		},
 	}
@@ -196,7 +202,7 @@ type listed struct {
 	RestorableTo   uint64 `json:"restorable_to,omitempty"`
 }
 
-func showListed(a *shell.App, cmd *cobra.Command, found []backup.Found, windows []backup.Window, summary func(io.Writer, []listed)) error {
+func asListed(found []backup.Found, windows []backup.Window) []listed {
 	all := make([]listed, len(found))
 	for i, f := range found {
 		all[i] = listed{Path: f.Path, Metadata: f.Metadata, Extra: f.Extra}
@@ -210,6 +216,15 @@ func showListed(a *shell.App, cmd *cobra.Command, found []backup.Found, windows 
 			all[i].Error = f.Err.Error()
 		}
 	}
+	return all
+}
+
+func showListed(a *shell.App, cmd *cobra.Command, found []backup.Found, windows []backup.Window, summary func(io.Writer, []listed)) error {
+	all := asListed(found, windows)
+	if a.Output == "json" {
+		return showBackupsAsJSON(a, cmd, all, found)
+	}
+
 	return a.Show(cmd, all, func(w io.Writer) {
 		if a.Brief(cmd) {
 			summary(w, all)
@@ -328,7 +343,20 @@ func verifyAll(ctx context.Context, a *shell.App, cmd *cobra.Command, found []ba
 			unsound++
 		}
 	}
-	err := a.Tell(cmd, checked, func(w io.Writer) { sayVerified(w, checked, unsound) }, func(w io.Writer) {
+
+	err := showCheckedBackups(a, cmd, checked, found, unsound)
+	if err == nil && unsound > 0 {
+		err = fmt.Errorf("%d of %d backups are not sound", unsound, len(found))
+	}
+	return err
+}
+
+func showCheckedBackups(a *shell.App, cmd *cobra.Command, checked []listed, found []backup.Found, unsound int) error {
+	if a.Output == "json" {
+		return showBackupsAsJSON(a, cmd, checked, found)
+	}
+
+	return a.Tell(cmd, checked, func(w io.Writer) { sayVerified(w, checked, unsound) }, func(w io.Writer) {
 		for _, c := range checked {
 			if c.Error != "" {
 				shell.Row(w, c.Path, "NOT SOUND: "+c.Error)
@@ -337,10 +365,6 @@ func verifyAll(ctx context.Context, a *shell.App, cmd *cobra.Command, found []ba
 			shell.Row(w, c.Path, "sound: "+c.Metadata.Summary())
 		}
 	})
-	if err == nil && unsound > 0 {
-		err = fmt.Errorf("%d of %d backups are not sound", unsound, len(found))
-	}
-	return err
 }
 
 // listings are the backups of the stores that have been listed, by the store's path.
@@ -419,14 +443,12 @@ interrupted backups are removed once they are a day old.`,
 			for _, name := range left {
 				gone = append(gone, backup.Found{Path: store.Path(name), Name: name, Err: errors.New("unfinished")})
 			}
-			if !dry {
-				for _, f := range gone {
-					if err := store.Remove(cmd.Context(), f.Name); err != nil {
-						return errors.Join(unsound, err)
-					}
-				}
+
+			summary := pruneSummary(p.dir, dry)
+			if dry {
+				return errors.Join(unsound, showListed(a, cmd, gone, nil, summary))
 			}
-			return errors.Join(unsound, showListed(a, cmd, gone, nil, pruneSummary(p.dir, dry)))
+			return errors.Join(unsound, removeBackups(a, cmd, store, gone, summary))
 		},
 	}
 	p.add(cmd)
@@ -434,6 +456,24 @@ interrupted backups are removed once they are a day old.`,
 	shell.LengthFlag(cmd, &within, "keep-within", 0, "also keep all backups that are younger than this")
 	cmd.Flags().BoolVar(&dry, "dry-run", false, "check the backups, but only list what would be removed")
 	return cmd
+}
+
+// removeBackups removes some backups and lists them.
+func removeBackups(a *shell.App, cmd *cobra.Command, store backup.Store, gone []backup.Found, summary func(io.Writer, []listed)) error {
+	if a.Output == "json" {
+		all := asListed(gone, nil)
+		return a.ShowJSONList(cmd, len(all), func(i int) (any, error) {
+			entry := all[i].withErasures(gone[i]) // while they can still be read
+			return entry, store.Remove(cmd.Context(), gone[i].Name)
+		})
+	}
+
+	for _, f := range gone {
+		if err := store.Remove(cmd.Context(), f.Name); err != nil {
+			return err
+		}
+	}
+	return showListed(a, cmd, gone, nil, summary)
 }
 
 // reportFindings returns the findings that make a pruning fail, and prints the others as warnings.

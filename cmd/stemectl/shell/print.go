@@ -40,6 +40,39 @@ func (a *App) Show(cmd *cobra.Command, answer any, table func(w io.Writer)) erro
 	return Align(out, table)
 }
 
+// ShowJSONList prints the same JSON as Show does for a slice, but holds only one item at a time.
+// If an item fails, the list ends before it.
+func (a *App) ShowJSONList(cmd *cobra.Command, count int, item func(i int) (any, error)) error {
+	out := cmd.OutOrStdout()
+	indent, end := "\n  ", "\n]\n"
+	encode := func(v any) ([]byte, error) { return json.MarshalIndent(v, "  ", "  ") }
+	if a.format == "ndjson" {
+		indent, end = "", "]\n"
+		encode = json.Marshal
+	}
+
+	opening, closing := "[", "[]\n"
+	for i := range count {
+		value, err := item(i)
+		if err != nil {
+			fmt.Fprint(out, closing)
+			return err
+		}
+
+		text, err := encode(value)
+		if err != nil {
+			return err
+		}
+		if _, err := fmt.Fprintf(out, "%s%s%s", opening, indent, text); err != nil {
+			return err
+		}
+		opening, closing = ",", end
+	}
+
+	_, err := fmt.Fprint(out, closing)
+	return err
+}
+
 // Align prints rows in columns.
 func Align(out io.Writer, table func(w io.Writer)) error {
 	w := tabwriter.NewWriter(out, 0, 4, 2, ' ', 0)
