@@ -17,6 +17,9 @@ type Keep struct {
 	// ExtrasApart is the schedule's rule: extra backups do not count towards Full. Of those that follow a
 	// counted one, the newest stays for as long as that one is among the Full newest.
 	ExtrasApart bool
+	// Damaged are the paths of full backups that have failed a check. They do not count towards Full, and
+	// any newer one replaces them. With ExtrasApart, Prune adds those that it finds.
+	Damaged []string
 }
 
 // Pruning is what Prune has decided.
@@ -25,6 +28,8 @@ type Pruning struct {
 	Remove []Found
 	// Findings must be shown to the operator.
 	Findings []Finding
+	// Damaged is Keep.Damaged for the next pruning, which checks nothing older than the newest sound backup.
+	Damaged []string
 }
 
 // Prune decides which of the backups that List has found may be removed. It removes none itself.
@@ -45,16 +50,37 @@ func prune(all []Found, keep Keep, check func(Found) error) Pruning {
 		if len(finding.Faults) == 0 {
 			continue
 		}
+
+		recount := keep.ExtrasApart && finding.Sound != nil && finding.Damaged()
+		if recount {
+			keep.Damaged = withDamaged(keep.Damaged, finding.Faults)
+		}
+
 		for _, f := range unwanted {
-			if f.Metadata.ClusterID == id && finding.spares(f) {
-				spared[f.Name] = true
+			if f.Metadata.ClusterID != id {
+				continue
+			}
+			spared[f.Name] = finding.spares(f)
+			if spared[f.Name] || recount {
 				finding.KeepsErased = finding.KeepsErased || predatesErasure(f, all)
 			}
 		}
 		p.Findings = append(p.Findings, finding)
 	}
 	p.Remove = surplus(all, keep, spared)
+	p.Damaged = keep.Damaged
 	return p
+}
+
+// withDamaged returns some paths and those of the damaged backups among the faults, each once.
+func withDamaged(paths []string, faults []Fault) []string {
+	paths = slices.Clone(paths)
+	for _, fault := range faults {
+		if fault.damaged() && !slices.Contains(paths, fault.Path) {
+			paths = append(paths, fault.Path)
+		}
+	}
+	return paths
 }
 
 // clusterIDs returns the ids of the clusters of some usable backups, each once.
@@ -137,14 +163,16 @@ func surplus(all []Found, keep Keep, spared map[string]bool) []Found {
 		extra := f.Extra && keep.ExtrasApart
 		tooOld := counted[id] >= max(keep.Full, 1)
 		replaced := extra && newerExtra[id] && !unreadable // which may be a scheduled one between the two
-		if (tooOld || replaced) && f.Metadata.Timestamp.Before(keep.Since) && !spared[f.Name] {
+		damaged := slices.Contains(keep.Damaged, f.Path)
+		_, hasNewer := newerExtra[id]
+		if (tooOld || replaced || damaged && hasNewer) && f.Metadata.Timestamp.Before(keep.Since) && !spared[f.Name] {
 			gone = append(gone, f)
 		} else {
 			kept = append(kept, f)
 		}
 
 		newerExtra[id] = extra
-		if !extra {
+		if !extra && !damaged {
 			counted[id]++
 		}
 	}

@@ -163,6 +163,8 @@ type Backups struct {
 	// unsound and chainBroken are what earlier steps have found out; see backup.Situation.
 	unsound     string
 	chainBroken bool
+	// damaged is what the prunings of this term have found; see backup.Keep.
+	damaged []string
 }
 
 // BackupStatus says how the schedule is doing on this node.
@@ -203,7 +205,8 @@ func (b *Backups) Run(ctx context.Context) {
 	b.running.Lock()
 	defer b.running.Unlock()
 	defer b.state.setErrors(nil, nil)
-	b.unsound = "" // another leader may have seen to both
+	b.unsound = "" // another leader may have seen to these
+	b.damaged = nil
 	b.chainBroken = false
 
 	full := backupTimer{kind: backup.Full, interval: b.Schedule.Interval}
@@ -380,6 +383,7 @@ func (b *Backups) takeFull(ctx context.Context, extra bool) (backup.Found, error
 		return backup.Found{}, err
 	}
 
+	b.damaged = slices.DeleteFunc(b.damaged, func(old string) bool { return old == taken }) // a name can be used again
 	b.unsound = ""
 	b.chainBroken = false
 	b.state.set(b.Now(), m.Timestamp, m.TotalBytes)
@@ -391,7 +395,11 @@ func (b *Backups) takeFull(ctx context.Context, extra bool) (backup.Found, error
 // finished. It fails if the newest backup is damaged or cannot be read, so that the next run comes soon.
 func (b *Backups) prune(ctx context.Context, all []backup.Found) error {
 	now := b.Now()
-	pruning := backup.Prune(ctx, all, b.Schedule.Retention().Keep(now))
+	keep := b.Schedule.Retention().Keep(now)
+	keep.Damaged = b.damaged
+	pruning := backup.Prune(ctx, all, keep)
+	b.damaged = pruning.Damaged
+
 	unsound := b.noteFindings(pruning.Findings)
 	return errors.Join(unsound, b.remove(ctx, pruning.Remove, now))
 }

@@ -276,3 +276,32 @@ func TestTheScheduleKeepsASoundBackupUntilItHasAnother(t *testing.T) {
 		t.Errorf("%s is left, which is not sound", last.Path)
 	}
 }
+
+func TestDamagedBackupsPushOutNoSoundOnes(t *testing.T) {
+	t.Parallel()
+	store := &faultyStore{Folder: backup.Folder(t.TempDir())}
+	b := hourlyBackups(t, store)
+	b.Now = func() time.Time { return time.Now().Add(time.Minute) } // so that no backup is of this very second
+	for i := range b.Schedule.Keep + 1 {
+		store.damages = i == b.Schedule.Keep
+		if _, _, err := b.Source.StoreBackup(t.Context(), store); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	for run, wantDamaged := range []int{1, 1, 1, 0} {
+		store.damages = wantDamaged > 0
+		if _, err := b.backupIfDue(t.Context()); (err != nil) != store.damages {
+			t.Fatalf("run %d ended with %v", run, err)
+		}
+
+		all, err := backup.List(t.Context(), store.Folder)
+		if err != nil {
+			t.Fatal(err)
+		}
+		sound := slices.DeleteFunc(slices.Clone(all), func(f backup.Found) bool { return f.Check(t.Context()) != nil })
+		if len(sound) != b.Schedule.Keep || len(all)-len(sound) != wantDamaged {
+			t.Fatalf("run %d leaves %d backups, of which %d are sound", run, len(all), len(sound))
+		}
+	}
+}
