@@ -10,10 +10,10 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node/backup"
 	"github.com/stemedb/stemedb/node/identity"
+	"github.com/stemedb/stemedb/node/jobs"
 	"github.com/stemedb/stemedb/transport"
 )
 
@@ -181,12 +181,6 @@ func (s *memberSurvey) lastErasure(ctx context.Context) (backup.Erased, error) {
 	if err != nil {
 		return backup.Erased{}, err
 	}
-	index, indexErr := view.PurgeIndex()
-	erased := backup.Erased{ClusterID: view.ClusterID(), Index: index}
-	all, err := view.Erasures()
-	all = slices.DeleteFunc(all, func(e assertion.Recorded[*assertion.Erasure]) bool { return !e.Entry.Erases() })
-	if len(all) > 0 {
-		erased.At = time.Unix(int64(all[len(all)-1].Commit.At), 0)
-	}
-	return erased, errors.Join(indexErr, err, view.Close())
+	erased, err := jobs.LastErasure(view)
+	return erased, errors.Join(err, view.Close())
 }

@@ -23,13 +23,18 @@ func (f Found) MayHold(e Erased) bool {
 		return f.Name <= Name(e.At)
 	case m.ClusterID != e.ClusterID:
 		return !m.Timestamp.After(e.At)
-	case m.CommittedAt != 0 && int64(m.CommittedAt) < e.At.Unix(): // an abandoned history may have higher indexes
+	case m.endsBefore(e.At):
 		return true
 	case m.Kind == Log:
 		return m.FirstIndex <= e.Index
 	default:
 		return m.PurgedIndex < e.Index
 	}
+}
+
+// endsBefore compares commit times, because an abandoned history may have higher indexes than a later entry.
+func (m *Metadata) endsBefore(at time.Time) bool {
+	return m.CommittedAt != 0 && int64(m.CommittedAt) < at.Unix()
 }
 
 // Held is a backup that may contain erased content.

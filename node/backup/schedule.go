@@ -33,6 +33,8 @@ type Situation struct {
 	// ErasedIndex is the log index of the last erasure. Up to PurgedIndex, the leader's state is free of
 	// erased content.
 	ErasedIndex, PurgedIndex uint64
+	// ErasedAt is the commit time of the last erasure.
+	ErasedAt time.Time
 
 	// Unsound is the path of a backup that has to be replaced, if there is one.
 	Unsound string
@@ -81,12 +83,15 @@ func (r Retention) Decide(s Situation) (due Due, next time.Time) {
 // needsFull reports whether a full backup is needed at once, however recent the newest one is.
 func (s Situation) needsFull() bool {
 	newest := NewestFull(s.Backups, s.ClusterID).Metadata
-	return s.Unsound != "" || s.ChainBroken || newest.Index < s.ErasedIndex || newest.PurgedIndex < s.PurgedIndex
+	lacksErasure := newest.Index < s.ErasedIndex || newest.endsBefore(s.ErasedAt)
+	return s.Unsound != "" || s.ChainBroken || lacksErasure || newest.PurgedIndex < s.PurgedIndex
 }
 
+// holdsErased looks only at the backups that new ones can push out.
 func (s Situation) holdsErased() bool {
 	return slices.ContainsFunc(s.Backups, func(f Found) bool {
-		return f.MayHold(Erased{ClusterID: s.ClusterID, Index: s.ErasedIndex})
+		own := f.Metadata != nil && f.Metadata.ClusterID == s.ClusterID
+		return own && f.MayHold(Erased{ClusterID: s.ClusterID, Index: s.ErasedIndex, At: s.ErasedAt})
 	})
 }
 

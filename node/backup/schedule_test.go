@@ -84,6 +84,33 @@ func TestWhichBackupIsDue(t *testing.T) {
 	}
 }
 
+func TestAnErasurePushesOutAnAbandonedHistory(t *testing.T) {
+	abandoned, current := full(50), full(31)
+	abandoned.PurgedIndex = 40
+	current.PurgedIndex = 30
+	current.CommittedAt = 2000
+	before := Found{Path: "before", Metadata: &abandoned}
+	after := Found{Path: "after", Metadata: &current}
+
+	for name, test := range map[string]struct {
+		backups []Found
+		age     time.Duration
+		want    Due
+	}{
+		"it is the newest":      {[]Found{before}, 0, ExtraDue},
+		"it is still there":     {[]Found{before, after}, time.Hour, ScheduledDue},
+		"an unusable one stays": {[]Found{after, {Err: ErrDamaged}}, time.Hour, Unchanged},
+	} {
+		due, _ := Retention{Interval: time.Hour}.Decide(Situation{
+			Now: abandoned.Timestamp.Add(test.age), Backups: test.backups, ClusterID: current.ClusterID, Digest: current.Digest, Count: current.AssertionCount,
+			ErasedIndex: 30, PurgedIndex: 30, ErasedAt: time.Unix(2000, 0),
+		})
+		if due != test.want {
+			t.Errorf("%s: %d, want %d", name, due, test.want)
+		}
+	}
+}
+
 func TestWindowsEndWhereTheLogIsMissing(t *testing.T) {
 	var all []Found
 	for _, m := range []Metadata{full(10), logOf(11, 15), full(20), logOf(16, 20), logOf(21, 25), logOf(28, 29), full(30), full(40), logOf(41, 45)} {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/timing"
@@ -344,11 +345,35 @@ func (b *Backups) situation(ctx context.Context) (backup.Situation, error) {
 	}
 	defer view.Close()
 
+	erased, err := LastErasure(view)
+	if err != nil {
+		return backup.Situation{}, err
+	}
+
 	mark := b.erasureMark()
 	return backup.Situation{
 		Now: b.Now(), Backups: all, ClusterID: b.Source.ClusterID(), Digest: view.Digest(), Count: view.Count(),
-		ErasedIndex: mark.due, PurgedIndex: mark.purged, Unsound: b.unsound, ChainBroken: b.chainBroken,
+		ErasedIndex: mark.due, PurgedIndex: mark.purged, ErasedAt: erased.At, Unsound: b.unsound, ChainBroken: b.chainBroken,
 	}, nil
+}
+
+// LastErasure returns the newest erasure in a state.
+func LastErasure(view *index.View) (backup.Erased, error) {
+	purgeIndex, err := view.PurgeIndex()
+	if err != nil {
+		return backup.Erased{}, err
+	}
+	all, err := view.Erasures()
+	if err != nil {
+		return backup.Erased{}, err
+	}
+
+	erased := backup.Erased{ClusterID: view.ClusterID(), Index: purgeIndex}
+	all = slices.DeleteFunc(all, func(e assertion.Recorded[*assertion.Erasure]) bool { return !e.Entry.Erases() })
+	if len(all) > 0 {
+		erased.At = time.Unix(int64(all[len(all)-1].Commit.At), 0)
+	}
+	return erased, nil
 }
 
 // inspectNewest notes the newest full backup as a success, or as unsound if it lacks some of what its manifest lists.
