@@ -102,6 +102,21 @@ func (l *ErasureList) read(backup fs.FS, take func(file []byte)) error {
 
 func discard([]byte) {}
 
+// ForErasures judges a backup by its manifest alone, because damage to a hidden file does not affect its
+// erasures. The result must not be used in a chain.
+func (f Found) ForErasures() Found {
+	if !errors.Is(f.Err, ErrDamaged) {
+		return f
+	}
+
+	m, err := readManifest(f.files, discard)
+	if err == nil {
+		f.Metadata = m
+		f.Err = nil
+	}
+	return f
+}
+
 // Erasures reads the records of the erasures that a usable backup holds, so that a restore of an
 // older one can apply them. It needs no identity.
 //

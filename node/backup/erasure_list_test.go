@@ -144,3 +144,26 @@ func TestWhatIsNewIsHiddenFromVersion06(t *testing.T) {
 		}
 	}
 }
+
+func TestErasuresOutliveADamagedHiddenFile(t *testing.T) {
+	m := continuing(full(7), 9, 1009)
+	m.Erasures = [][]byte{{1}}
+	for _, separate := range []bool{false, true} {
+		s := Folder(t.TempDir())
+		f := added(t, s, m, Options{SeparateErasures: separate})
+		if err := os.WriteFile(filepath.Join(f.Path, previousName), []byte("rot"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+
+		damaged := Find(t.Context(), s, f.Name)
+		f = damaged.ForErasures()
+		if !errors.Is(damaged.Err, ErrDamaged) || f.Err != nil {
+			t.Fatalf("for a chain: %v; for its erasures: %v", damaged.Err, f.Err)
+		}
+
+		records, err := f.Erasures()
+		if err != nil || !slices.EqualFunc(records, m.Erasures, bytes.Equal) {
+			t.Errorf("separate %v: %v, %v", separate, records, err)
+		}
+	}
+}

@@ -121,6 +121,7 @@ func savedErasures(dir string) (Erasures, error) {
 func storedErasures(ctx context.Context, store backup.Store, clusterID string) (all Erasures, err error) {
 	found, err := backup.List(ctx, store)
 	for _, f := range found {
+		f = f.ForErasures()
 		if f.Err == nil && (clusterID == "" || f.Metadata.ClusterID == clusterID) {
 			var listed Erasures
 			listed, f.Err = erasuresIn(f)
