@@ -43,6 +43,8 @@ work=$(mktemp -d)
 export STEMEDB_PORT_1=28180 STEMEDB_PORT_2=28190 STEMEDB_PORT_3=28200 STEMEDB_BIND=127.0.0.1
 export STEMEDB_HTTPS_PORT=28443 STEMEDB_STATS_PORT=28404 STEMEDB_PROMETHEUS_PORT=29090 STEMEDB_ALERTMANAGER_PORT=29093
 export STEMEDB_GRAFANA_PORT=23000 STEMEDB_SUBNET=172.29.84.0/24 STEMEDB_SECRETS=$work/secrets
+# Nor may the test write to the bucket that such a file names.
+export STEMEDB_BACKUP_URL='' BUCKET_ACCESS_KEY_ID='' BUCKET_SECRET_ACCESS_KEY=''
 ports=("$STEMEDB_PORT_1" "$STEMEDB_PORT_2" "$STEMEDB_PORT_3")
 project=stemedb-test-$$
 compose+=(-p "$project" -f docker-compose.yml -f deploy/docker-compose.local-images.yml)
