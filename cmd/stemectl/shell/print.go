@@ -44,6 +44,10 @@ func (a *App) Show(cmd *cobra.Command, answer any, table func(w io.Writer)) erro
 // If an item fails, the list ends before it.
 func (a *App) ShowJSONList(cmd *cobra.Command, count int, item func(i int) (any, error)) error {
 	out := cmd.OutOrStdout()
+	if c, ok := out.(*converter); ok { // it would not take the start of a list for JSON
+		c.begun, c.passes = true, true
+	}
+
 	indent, end := "\n  ", "\n]\n"
 	encode := func(v any) ([]byte, error) { return json.MarshalIndent(v, "  ", "  ") }
 	if a.format == "ndjson" {
