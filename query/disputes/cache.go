@@ -57,10 +57,8 @@ func (l *disputeList) Unsaved() (changed, total uint64) {
 
 // Save implements cachefile.Cache. Reads wait only while the list is frozen, not while it is written.
 func (l *disputeList) Save(ctx context.Context) error {
-	select {
-	case l.lock <- struct{}{}:
-	case <-ctx.Done():
-		return ctx.Err()
+	if err := l.acquire(ctx); err != nil {
+		return err
 	}
 	frozen := l.freeze()
 	changed := l.file.unsaved.Load()

@@ -107,21 +107,18 @@ func withDisputes[T any](r query.Reader, list *disputeList, rerank bool, take fu
 	if err := needDisputes(r); err != nil {
 		return err
 	}
-	select {
-	case list.lock <- struct{}{}:
-	case <-r.Ctx.Done():
-		return stillListing(r.Ctx.Err())
+
+	newer, err := list.lockFor(r)
+	if err != nil {
+		return stillListing(err)
 	}
-	var newer query.View
+	if newer != nil {
+		defer func() { err = errors.Join(err, newer.Close()) }()
+		r = r.On(newer)
+	}
+
 	taken, err := func() (none T, err error) {
 		defer func() { <-list.lock }()
-		if r.Index() < list.index {
-			if newer, err = r.Engine.Open(r.Ctx, cluster.Consistency{Level: cluster.Local}); err != nil {
-				newer = nil
-				return none, err
-			}
-			r = r.On(newer)
-		}
 		r.At = list.timeFor(r.At)
 
 		// The list has the questions of all teams, and a large one must not fail a read that does not show it.
@@ -133,13 +130,51 @@ func withDisputes[T any](r query.Reader, list *disputeList, rerank bool, take fu
 		}
 		return take(&list.disputeState), nil
 	}()
-	if newer != nil {
-		defer func() { err = errors.Join(err, newer.Close()) }()
-	}
 	if err != nil {
 		return stillListing(err)
 	}
 	return use(r, taken)
+}
+
+// lockFor takes the lock, unless it fails. If the list is ahead of r, it returns a newer view, which the caller
+// closes. It opens that view without the lock, because a node that lacks an erasure waits for the log first.
+func (l *disputeList) lockFor(r query.Reader) (query.View, error) {
+	if err := l.acquire(r.Ctx); err != nil {
+		return nil, err
+	}
+	if r.Index() >= l.index {
+		return nil, nil
+	}
+
+	for {
+		listed := l.index
+		<-l.lock
+		newer, err := r.Engine.Open(r.Ctx, cluster.Consistency{Level: cluster.Local})
+		if err != nil {
+			return nil, err
+		}
+		if err := l.acquire(r.Ctx); err != nil {
+			return nil, errors.Join(err, newer.Close())
+		}
+
+		// If the list has not moved and is still ahead, the node has other data than before.
+		if newer.Applied().Index >= l.index || l.index == listed {
+			return newer, nil
+		}
+		if err := newer.Close(); err != nil {
+			<-l.lock
+			return nil, err
+		}
+	}
+}
+
+func (l *disputeList) acquire(ctx context.Context) error {
+	select {
+	case l.lock <- struct{}{}:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
 }
 
 func stillListing(err error) error {

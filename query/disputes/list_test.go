@@ -194,3 +194,36 @@ func TestAQuestionIsReadOnceForAllNamesOfItsSubject(t *testing.T) {
 		t.Errorf("the rent was read %d times, want once", n)
 	}
 }
+
+func TestTheListMovesOnWhileAReadWaitsForANewerView(t *testing.T) {
+	f := newFixture(t)
+	all := disputes.ConflictsRequest{Limit: 10}
+	older, err := f.Engine.Reader(t.Context(), f.Options)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer older.View.Close()
+	f.Write(querytest.Rent("loft", 700, "one", now))
+	querytest.Run(f.Fixture, f.tracker.Conflicts, all)
+
+	var advanced uint64 // stays 0 if the list is locked
+	open := f.Engine.Open
+	f.Engine.Open = func(ctx context.Context, want cluster.Consistency) (query.View, error) {
+		f.Engine.Open = open
+		view, err := open(ctx, want)
+		if err != nil {
+			return nil, err
+		}
+		f.Write(querytest.Rent("loft", 800, "two", now))
+		advanced, _, err = f.tracker.AdvanceDisputes(ctx, f.Options.At, func() bool { return false })
+		return view, err
+	}
+
+	got, err := f.tracker.Conflicts(older, all)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got.Index != advanced {
+		t.Errorf("the read is of log index %d, and the list has advanced to %d", got.Index, advanced)
+	}
+}
