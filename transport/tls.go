@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"crypto/tls"
 	"crypto/x509"
+	"log/slog"
 	"os"
 	"sync"
 
@@ -17,22 +18,28 @@ type MutualTLS struct {
 	pair   *certs.Pair
 	caFile string
 
-	mu sync.Mutex
-	// loaded are the authorities of the last Reload. current also trusts those in caText, which the file held last.
-	loaded  *x509.CertPool
-	caText  []byte
-	current *tls.Config
+	mu      sync.Mutex
+	log     *slog.Logger
+	caText  []byte      // what the file held last
+	current *tls.Config // trusts every authority that was seen since the last Reload
 }
 
 // NewMutualTLS takes this node's certificate and key, and a PEM file of the authorities that
 // sign the nodes' certificates. A renewed pair and an added authority count from the next
-// handshake on, but an authority that was in the file at the start stays trusted until Reload.
+// handshake on, but a removed authority stays trusted until Reload.
 func NewMutualTLS(pair *certs.Pair, caFile string) (*MutualTLS, error) {
-	m := &MutualTLS{pair: pair, caFile: caFile}
+	m := &MutualTLS{pair: pair, caFile: caFile, log: slog.New(slog.DiscardHandler)}
 	if err := m.Reload(); err != nil {
 		return nil, err
 	}
 	return m, nil
+}
+
+// LogTo sets where an added authority is logged.
+func (m *MutualTLS) LogTo(log *slog.Logger) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.log = log
 }
 
 // VerifyRenewals keeps the working certificate in use while nodes that dial a host would refuse the renewed one.
@@ -49,7 +56,6 @@ func (m *MutualTLS) Reload() error {
 
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.loaded = authorities
 	m.caText = nil
 	m.current = m.trusting(authorities)
 	return nil
@@ -65,9 +71,11 @@ func (m *MutualTLS) Config() *tls.Config {
 	}
 
 	m.caText = text
-	authorities := m.loaded.Clone()
-	if authorities.AppendCertsFromPEM(text) {
+	authorities := m.current.RootCAs.Clone()
+	authorities.AppendCertsFromPEM(text)
+	if !authorities.Equal(m.current.RootCAs) {
 		m.current = m.trusting(authorities)
+		m.log.Info("a CA was added to tls-ca, and is trusted from now on", "ca_file", m.caFile)
 	}
 	return m.current
 }

@@ -94,3 +94,32 @@ func TestARenewalIsUsedOnlyOncePeersWouldAcceptIt(t *testing.T) {
 		}
 	})
 }
+
+func TestAnAddedAuthorityIsLoggedAndOutlastsAHalfWrittenFile(t *testing.T) {
+	root, next := newAuthority(t), newAuthority(t)
+	certFile, keyFile, caFile := root.write(t, t.TempDir(), "node", loopback())
+	pair, err := certs.Open(certFile, keyFile)
+	if err != nil {
+		t.Fatal(err)
+	}
+	mutual, err := NewMutualTLS(pair, caFile)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var log strings.Builder
+	mutual.LogTo(slog.New(slog.NewTextHandler(&log, nil)))
+	mutual.Config()
+
+	both := slices.Concat(root.pem, next.pem)
+	want := x509.NewCertPool()
+	want.AppendCertsFromPEM(both)
+	for _, length := range []int{len(both), 0, len(root.pem) + 50, len(both)} {
+		os.WriteFile(caFile, both[:length], 0o600)
+		if !mutual.Config().ClientCAs.Equal(want) {
+			t.Errorf("with %d of %d bytes, not both are trusted", length, len(both))
+		}
+	}
+	if strings.Count(log.String(), "a CA was added") != 1 {
+		t.Errorf("the log has %s", &log)
+	}
+}
