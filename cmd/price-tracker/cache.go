@@ -4,12 +4,14 @@ import (
 	"context"
 	"log/slog"
 	"maps"
+	"slices"
 	"strconv"
 	"sync"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 )
 
@@ -17,7 +19,7 @@ import (
 const everything = ""
 
 // cache is a copy of all prices. One goroutine marks what has changed, and another reads it again, so
-// a burst of changes to one product costs one read.
+// a burst of changes costs one read for up to a hundred products.
 type cache struct {
 	db   *client.Client
 	wake chan struct{}
@@ -88,7 +90,7 @@ func (c *cache) refreshStale(ctx context.Context) error {
 
 func (c *cache) refresh(ctx context.Context, subjects map[string]bool) error {
 	if subjects[everything] {
-		prices, err := readAllPrices(ctx, c.db)
+		prices, err := readPrices(ctx, c.db, prefix+"*")
 		if err != nil {
 			return err
 		}
@@ -96,12 +98,12 @@ func (c *cache) refresh(ctx context.Context, subjects map[string]bool) error {
 		return nil
 	}
 
-	for subject := range subjects {
-		p, err := readPrice(ctx, c.db, subject)
+	for some := range slices.Chunk(slices.Collect(maps.Keys(subjects)), v1.MaxTableEntities) {
+		prices, err := readPrices(ctx, c.db, some...)
 		if err != nil {
 			return err
 		}
-		c.update(subject, p)
+		c.update(some, prices)
 	}
 	return nil
 }
@@ -130,14 +132,18 @@ func (c *cache) replace(prices map[string]price) {
 	c.prices = prices
 }
 
-func (c *cache) update(subject string, p *price) {
+// update stores what was read of some subjects. Those without a price are deleted.
+func (c *cache) update(subjects []string, prices map[string]price) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if p == nil {
-		delete(c.prices, subject)
-	} else if c.prices != nil {
-		c.prices[subject] = *p
+	if c.prices == nil {
+		return
 	}
+
+	for _, subject := range subjects {
+		delete(c.prices, subject)
+	}
+	maps.Copy(c.prices, prices)
 }
 
 func (c *cache) all() map[string]price {

@@ -36,10 +36,9 @@ func readPrice(ctx context.Context, db *client.Client, subject string) (*price, 
 	return priceOf(&answer.Answer), nil
 }
 
-// readAllPrices returns the prices by subject.
-func readAllPrices(ctx context.Context, db *client.Client) (map[string]price, error) {
-	table := client.TableQuery{With: v1.TableWithAnswers}
-	table.Subject = prefix
+// readPrices returns the prices of some subjects, or of those under a prefix that ends in *, with one request.
+func readPrices(ctx context.Context, db *client.Client, subjects ...string) (map[string]price, error) {
+	table := client.TableQuery{Entities: subjects, With: v1.TableWithAnswers}
 	table.Show = []string{"price"}
 
 	prices := map[string]price{}
