@@ -40,10 +40,15 @@ type Hit struct {
 func (r *Result) Confirm(c Candidate) (_ *Hit, err error) {
 	f := r.divided[c.doc]
 	if f == nil {
-		if f, err = r.readMatching(c.doc, c.Question); err != nil || f == nil {
+		f, err = r.readMatching(c.doc, c.Question)
+		if err != nil {
 			return nil, err
 		}
 	}
+	if f == nil {
+		return nil, nil
+	}
+
 	if c.value == nil && !slices.ContainsFunc(f.claims, r.query.selects) { // a ranked value has passed the filter
 		if claims, err := r.selectedClaims(f); len(claims) == 0 {
 			return nil, err
