@@ -82,6 +82,13 @@ def test_lists_are_repeated_or_joined_as_the_schema_says(fake: FakeNodes) -> Non
         db.request("GET", "/", entity=iter("ab"))
 
 
+def test_an_empty_list_of_entities_does_not_read_the_whole_table(fake: FakeNodes) -> None:
+    db = Client(fake.play(OK))
+    with pytest.raises(StemeDBError, match="entity is empty"):
+        db.table(entity=[])
+    assert fake.requests == []
+
+
 @pytest.mark.parametrize(
     ("answer", "code"),
     [

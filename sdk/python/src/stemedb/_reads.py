@@ -207,7 +207,7 @@ class Reads:
         query = {"where": where or None, "subject": subject, "sort": sort, "show": show}
         more = {"lens": lens, "with": "sources" if sources else None, "strict": strict or None}
         more |= {"ids": ids or None, "contains": contains}
-        query["entity"] = entity
+        query["entity"] = _check_entities(entity)
         call = Call("GET", "/v1/table", {**query, **more, **options}, fresh=True)
         return replace(await self._cluster.send(call, read_table), with_sources=sources)
 
@@ -241,7 +241,7 @@ class Reads:
         more = {"lens": lens, "with": "sources" if sources else None, "verdicts": verdicts}
         more |= {"strict": strict or None, "exact_csv": exact_csv or None, "ids": ids or None}
         more |= {"contains": contains}
-        query["entity"] = entity
+        query["entity"] = _check_entities(entity)
         call = Call(
             "GET", "/v1/table", {**query, **more, **options, "format": extension}, fresh=True
         )
@@ -491,3 +491,12 @@ async def _save_export(node: str, reply: Reply, path: Path) -> None:
     tail = await _save(node, reply, path)
     if b'\n{"end":true,' not in tail or not tail.endswith(b"\n"):
         raise UnreachableError(f"the export from {node} broke off before its trailer")
+
+
+def _check_entities(entity: str | Sequence[str] | None) -> str | Sequence[str] | None:
+    """Refuse an empty selection, which a node could not tell from a request for all rows."""
+    if entity is not None and not entity:
+        raise InvalidError(
+            "invalid_parameter", "entity", "entity is empty; name a subject, or leave it out"
+        )
+    return entity
