@@ -9,6 +9,7 @@ FUZZGUIDE ?= all
 QUESTIONS ?= 1000000
 CLAIMS   ?= 1000000
 CHECKS   ?= 100
+HISTORIES ?= 2000
 
 # scripts/go-env.sh chooses the toolchain and the flags, for make and for the scripts.
 go_env = $(shell GO='$(GO)' GOTOOLCHAIN='$(GOTOOLCHAIN)'; export GOTOOLCHAIN; . scripts/go-env.sh; printenv $(1))
@@ -191,10 +192,10 @@ test-sdk-python: build $(PYTHON_TOOLS) ## The Python part of test-sdk
 test-sdk-openapi: build $(PYTHON_TOOLS) ## Test /openapi.json with a generated Python client and schemathesis
 	$(WITH_PYTHON) cd tests/openapi && ruff format --check && ruff check && mypy && pytest -q
 
-test-sdk-writers: $(PYTHON_TOOLS) $(NODE_MODULES) ## Write random histories through all three SDKs, and compare the answers with a model: SEED=0
+test-sdk-writers: $(PYTHON_TOOLS) $(NODE_MODULES) ## Write random histories through all three SDKs, and compare the answers with a model: SEED=0 HISTORIES=2000
 	$(NPM) run build
 	$(NPM) run build:dev
-	$(WITH_PYTHON) $(GO) test -count=1 -vet=off -timeout 30m ./tests/writers -sdks -histories 2000 -seed '$(SEED)'
+	$(WITH_PYTHON) $(GO) test -count=1 -vet=off -timeout 30m ./tests/writers -sdks -histories '$(HISTORIES)' -seed '$(SEED)'
 
 sdk-python-types: build $(PYTHON_TOOLS) ## Generate the Python SDK's types and parameters from the API's schemas
 	$(WITH_PYTHON) scripts/python-types.sh
