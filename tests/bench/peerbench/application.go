@@ -51,6 +51,10 @@ func application(ctx context.Context, t *trial) error {
 		if err != nil {
 			return err
 		}
+
+		// All questions get their running sums in the same version. On a small machine, that takes
+		// longer than a request may wait behind the others.
+		version.Workers = 1
 		if _, err := t.measure(ctx, version); err != nil {
 			return err
 		}
