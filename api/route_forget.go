@@ -25,7 +25,7 @@ func prepareForgetRoute() route {
 			example: `{"subject":"pantry","predicate":"stocks","value":{"type":"Text","value":"rice"},` + exampleAgent + `}`},
 		answers: []answerDoc{{http.StatusOK, "A page of the claims.", v1.MediaJSON, "ForgetResponse"}},
 		codes: append(bodyCodes(), assertion.CodeMissingField, assertion.CodeObjectInvalid, assertion.CodeNumberNotFinite,
-			assertion.CodeSubjectInvalid, v1.CodeBadCursor, v1.CodeAssertionNotFound, v1.CodeErased),
+			assertion.CodeSubjectInvalid, assertion.CodeInvalidField, v1.CodeBadCursor, v1.CodeAssertionNotFound, v1.CodeErased),
 	})
 }
 

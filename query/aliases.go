@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/lens"
 )
 
 // AliasesRequest asks for a page of the aliases.
@@ -153,4 +154,20 @@ func fromAliases(stored []assertion.Recorded[*assertion.Alias]) []v1.Alias {
 		out[i] = v1.Alias{Alias: *a.Entry, Commit: v1.FromCommit(a.Commit)}
 	}
 	return out
+}
+
+// EveryName returns a filter for each pair of names of a question, and the rules of its values.
+func (r Reader) EveryName(q assertion.Question) (rules lens.Rules, filters []assertion.Filter, err error) {
+	a := Ask{Aliases: true}.About(q.Subject, q.Predicate)
+	subjects, _, err := r.SubjectNames(a)
+	if err != nil {
+		return rules, nil, err
+	}
+	rules, _, err = r.RulesOf(a, subjects[:1])
+	for _, subject := range subjects {
+		for _, predicate := range assertion.PredicateNames(q.Predicate, rules.Description) {
+			filters = append(filters, assertion.Filter{Subject: subject, Predicate: predicate})
+		}
+	}
+	return rules, filters, err
 }

@@ -13,6 +13,9 @@ type ForgetRequest struct {
 	Predicate string            `json:"predicate,omitempty"`
 	// Value selects the claims that state or deny it, in any spelling or unit that answers count as the same.
 	Value *assertion.ObjectValue `json:"value,omitempty"`
+	// Request is the hash of a claim on the question from `forget` of POST /v1/texts/extract. It selects what the person has
+	// asked to forget, and the messages that state it. Sign its retractions with the reason "a person asked to forget it".
+	Request *assertion.Hash `json:"request,omitempty"`
 	// Text is the id of a text. It selects the passages and the claims that were extracted from them.
 	Text string `json:"text,omitempty"`
 	// Passage is the hash of one passage of a text. It selects that and the claims that were extracted from it.
@@ -46,6 +49,10 @@ type ForgetResponse struct {
 	// Others are the claims that will still say the same: those of other agents and, for a text,
 	// those from other sources.
 	Others []StillStated `json:"others"`
+	// Conclusions are the claims that were derived from the selected facts, directly or not, and still count.
+	Conclusions []StillStated `json:"conclusions,omitempty"`
+	// ConclusionsTruncated says that there may be more.
+	ConclusionsTruncated bool `json:"conclusions_truncated,omitempty"`
 	// Texts are the ids of texts that stay although selected claims were extracted from them, or that have `replies`.
 	Texts []string `json:"texts,omitempty"`
 	// Replies are the assistant's passages that repeat a value which is to be erased, and that stay.
@@ -71,7 +78,7 @@ type ForgetRecord struct {
 	// Replacement is set for Replaces. It is `claim` without its period of validity. Sign it, and send it
 	// to /v1/assert together with the supersession.
 	Replacement *assertion.Assertion `json:"replacement,omitempty"`
-	// Cause is set for Restores and Replaces. It is a claim of the forgotten text on the same question.
+	// Cause is set for Restores and Replaces. It is a claim of the forgotten text on the same question, or the person's request.
 	Cause *assertion.Assertion `json:"cause,omitempty"`
 }
 

@@ -102,6 +102,9 @@ type ExtractRequest struct {
 	PromptBudget int `json:"prompt_budget,omitempty" constraint:"minimum=2000,maximum=100000"`
 	// Exact keeps the model's names, even if one in use differs only in spelling.
 	Exact bool `json:"exact,omitempty"`
+	// Forget offers the model an action for a person's request to forget something, and says that the caller carries
+	// out `forget` of the response. Nodes of version 0.6 refuse it.
+	Forget bool `json:"forget,omitempty"`
 }
 
 // ExtractResponse answers POST /v1/texts/extract.
@@ -118,6 +121,9 @@ type ExtractResponse struct {
 	Malformed string `json:"malformed,omitempty"`
 	// Claims are those of the reply whose quotation occurs in the passages.
 	Claims []ExtractedClaim `json:"claims"`
+	// Forget are claims without signatures that record people's requests to forget their values. Sign and store all of
+	// them after Claims, and then give the hash of each to POST /v1/forget/prepare as `request`.
+	Forget []assertion.Assertion `json:"forget,omitempty"`
 	// Notes say which claims were left out or changed, and why.
 	Notes []string `json:"notes,omitempty"`
 	Index uint64   `json:"index"`

@@ -21,6 +21,9 @@ type Plan struct {
 	Claims []assertion.Hash
 	// Others are the claims and decisions that will still say the same.
 	Others []v1.StillStated
+	// Conclusions are the claims that were derived from those that go. ConclusionsTruncated says that there may be more.
+	Conclusions          []v1.StillStated
+	ConclusionsTruncated bool
 	// Texts are the sorted ids of the texts that stay although claims from them go.
 	Texts []string
 
@@ -89,6 +92,12 @@ func (p *Plan) add(page *v1.ForgetResponse) {
 		}
 	}
 	p.Others = append(p.Others, page.Others...)
+	for _, conclusion := range page.Conclusions {
+		if !slices.Contains(p.Conclusions, conclusion) {
+			p.Conclusions = append(p.Conclusions, conclusion)
+		}
+	}
+	p.ConclusionsTruncated = p.ConclusionsTruncated || page.ConclusionsTruncated
 	p.Texts = append(p.Texts, page.Texts...)
 	slices.Sort(p.Texts)
 	p.Texts = slices.Compact(p.Texts)

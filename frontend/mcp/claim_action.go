@@ -2,16 +2,18 @@ package mcp
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"slices"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/extracted"
 	"github.com/stemedb/stemedb/internal/prose"
 )
 
 // actionParam says how a claim relates to the agent's earlier ones. It means the same in state and in remember.
-var actionParam = param{name: "action", description: "update if it changed, also to add, e.g. update"}
+var actionParam = param{name: "action", description: "update if changed, also to add, e.g. update"}
 
 // takeAction notes the action of a claim of state in its drafts, and marks further values as such.
 func takeAction(drafts []draft, action string) error {
@@ -20,6 +22,9 @@ func takeAction(drafts []draft, action string) error {
 	case prose.Update:
 		for i := range drafts {
 			drafts[i].update = true
+			if err := markTemporary(drafts[i].claim); err != nil {
+				return err
+			}
 		}
 	case prose.Also:
 		mark := assertion.AlsoList + drafts[0].claim.ContentHash().Short()
@@ -32,6 +37,26 @@ func takeAction(drafts []draft, action string) error {
 		return fmt.Errorf("action: %.40q is unknown here; give update, also or add", action)
 	}
 	return nil
+}
+
+// markTemporary tells an update with an end from a correction, so that contexts keep the value that it replaces.
+func markTemporary(update *assertion.Assertion) error {
+	if update.Qualifiers().Until == nil {
+		return nil
+	}
+
+	var fields map[string]json.RawMessage
+	if err := json.Unmarshal(update.SourceMetadata, &fields); err != nil {
+		return err
+	}
+	fields[extracted.MetaUpdate] = json.RawMessage("true")
+
+	metadata, err := json.Marshal(fields)
+	if err != nil {
+		return err
+	}
+	update.SourceMetadata = metadata
+	return update.Normalize()
 }
 
 // addOutdated makes each update replace the agent's earlier claims on its question, whatever their source.

@@ -38,6 +38,7 @@ func (c *call) forget(ctx context.Context) (string, error) {
 	if err != nil {
 		return fmt.Sprintf("retracted %d of %s; the same call retracts the rest", done.Retracted, count(len(plan.Claims), "claim")), err
 	}
+	c.noteConclusions(plan.Conclusions, plan.ConclusionsTruncated)
 	return c.forgotten(ctx, req, plan), nil
 }
 
@@ -52,14 +53,10 @@ func (c *call) forgotten(ctx context.Context, req v1.ForgetRequest, got *forgett
 	}
 	if len(got.Others) > 0 {
 		lines = append(lines, "Still stated: "+enumerate(got.Others, 0, c.budget/2, func(o v1.StillStated) string {
-			value := excerpt(valueText(o.Object), minValueWidth)
-			if o.Denies {
-				value = "not " + value
-			}
 			if o.AgentID == (assertion.AgentID{}) {
-				return fmt.Sprintf("%s = %s (settled; an administrator can reopen it)", questionText(o.Subject, o.Predicate), value)
+				return statedText(o) + " (settled; an administrator can reopen it)"
 			}
-			return fmt.Sprintf("%s = %s (from %s; by %s)", questionText(o.Subject, o.Predicate), value, excerpt(o.Source, minValueWidth), c.agentText(ctx, o.AgentID))
+			return fmt.Sprintf("%s (from %s; by %s)", statedText(o), excerpt(o.Source, minValueWidth), c.agentText(ctx, o.AgentID))
 		}))
 	}
 	if len(got.Texts) > 0 {
@@ -67,4 +64,12 @@ func (c *call) forgotten(ctx context.Context, req v1.ForgetRequest, got *forgett
 		lines = append(lines, "A stored text still says it; to forget that whole text or conversation too: "+enumerate(got.Texts, 0, c.budget/4, retract))
 	}
 	return strings.Join(lines, "\n")
+}
+
+func statedText(s v1.StillStated) string {
+	value := excerpt(valueText(s.Object), minValueWidth)
+	if s.Denies {
+		value = "not " + value
+	}
+	return questionText(s.Subject, s.Predicate) + " = " + value
 }

@@ -32,17 +32,17 @@ type param struct {
 
 // Parameters that several tools share.
 var (
-	subjectParam   = param{name: "subject", description: "Entity, e.g. Aspirin", required: true}
+	subjectParam   = param{name: "subject", description: "Entity, e.g. Zinc", required: true}
 	predicateParam = param{name: "predicate", description: "Property, e.g. dose", required: true}
-	valueParam     = param{name: "value", kind: valueKind, description: "As text, e.g. 100", required: true}
-	sourceParam    = param{name: "source", description: "Name or URL, e.g. FDA label", required: true}
+	valueParam     = param{name: "value", kind: valueKind, description: "Text, e.g. 100", required: true}
+	sourceParam    = param{name: "source", description: "Name or URL, e.g. FDA", required: true}
 	hashParam      = param{name: "hash", description: "Claim, e.g. 3f9a1c07be52", required: true}
 	reasonParam    = param{name: "reason", description: "Why, e.g. typo"}
-	prefixParam    = param{name: "subject", description: "Name or prefix, e.g. Asp*"}
+	prefixParam    = param{name: "subject", description: "Name or prefix, e.g. Zi*"}
 	budgetParam    = param{name: "max_tokens", kind: integerKind, description: "Default 400, e.g. 1500"}
-	agentParam     = param{name: "agent", description: "Signer's name or id, e.g. me"}
-	asOfParam      = param{name: "as_of", description: "What holds then, e.g. 2026-01-31"}
-	knownAtParam   = param{name: "known_at", description: "Only what was stored by then, e.g. 2026-01-31"}
+	agentParam     = param{name: "agent", description: "Name or id, e.g. me"}
+	asOfParam      = param{name: "as_of", description: "Holds then, e.g. 2026-01-31"}
+	knownAtParam   = param{name: "known_at", description: "Stored by then, e.g. 2026-01-31"}
 )
 
 func (p param) optional() param {

@@ -104,3 +104,13 @@ func TestReadOnlyServerCannotWrite(t *testing.T) {
 		}
 	}
 }
+
+func TestRememberListsAllThatChangesWhatIsStored(t *testing.T) {
+	for _, outer := range rememberTool().params {
+		for _, p := range append(outer.fields, outer) {
+			if p.description == "" && p.name != budgetParam.name {
+				t.Errorf("%s is not listed", p.name)
+			}
+		}
+	}
+}

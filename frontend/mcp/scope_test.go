@@ -150,3 +150,24 @@ func keepsToScope(t *testing.T, agent *mcptest.Agent, call, want string) {
 		t.Errorf("%s: want %q and nothing of the other scope:\n%s", call, want, got)
 	}
 }
+
+func TestAnAgentLearnsOfConclusionsPeriodsAndALostKey(t *testing.T) {
+	c := clustertest.Start(t, clustertest.Options{Nodes: 1}).Client()
+	ada := scopedAgent(t, c, "ada", "home/")
+	premise := firstHash(ada.Call(`state {"subject":"roof","predicate":"age","value":"40","source":"deed"}`))
+	ada.Call(`state {"subject":"roof","predicate":"plan","value":"renew","source":"me","derived_from":["` + premise + `"]}`)
+	ada.Call(`retract {"hash":"`+premise+`"}`, "derived from it", "roof | plan = renew")
+	mustLack(t, ada.Call(`retract {"hash":"`+premise+`","restore":true}`), "renew")
+	ada.Call(`retract {"subject":"roof","predicate":"age"}`, "derived from it", "roof | plan = renew")
+
+	const bins = `{"subject":"bins","predicate":"day",`
+	ada.Call(`state ` + bins + `"value":"Monday","source":"council","time":"2024-01-01"}`)
+	ada.Call(`state ` + bins + `"value":"Friday","source":"notice","time":"2024-02-01","valid_until":"2024-03-01","action":"update"}`)
+	ada.Call(`search {"query":"dinner"}`, "previously Friday until 2024-02-29; before that Monday")
+	ada.Call(`retract ` + bins + `"value":"Monday"}`)
+	mustLack(t, ada.Call(`search {"query":"bins"}`), "Monday")
+
+	redeployed := scopedAgent(t, c, "", "home/")
+	redeployed.Call(`retract {"all":true}`, "signing key is new", "STEMEDB_SIGNING_KEY")
+	mustLack(t, redeployed.Call(`retract {"all":true}`), "signing key")
+}

@@ -14,13 +14,13 @@ import (
 // defaultLens is named where leaving the lens out would only list claims.
 const defaultLens = assertion.DefaultLens
 
-const askExample = `{"subject":"Aspirin","predicate":"dose","lens":"recency"}`
+const askExample = `{"subject":"Zinc","predicate":"dose"}`
 
 func askTool() tool {
 	return tool{
-		name: "ask", summary: "Answer one question, with the verdict, the reason and who says what.", example: askExample,
+		name: "ask", summary: "One answer: verdict, reason, who says what.", example: askExample,
 		params: paged(subjectParam, predicateParam,
-			param{name: "lens", description: "Default: most support; or e.g. consensus, authority, recency, votes, trust, truth, layered"},
+			param{name: "lens", description: "Ranking, e.g. consensus, authority, recency, votes, trust, truth, layered"},
 			asOfParam, knownAtParam, agentParam.unlisted(),
 			param{name: "tolerance"}, param{name: "decay"}, param{name: "min_confidence", kind: numberKind},
 		),

@@ -8,9 +8,9 @@ import (
 
 func conflictsTool() tool {
 	return tool{
-		name: "conflicts", summary: "Where sources disagree, most dissent first.", example: `{"subject":"Asp*"}`,
+		name: "conflicts", summary: "Disputes, most dissent first.", example: `{}`,
 		params: paged(prefixParam, predicateParam.optional(), sourceParam.optional(),
-			param{name: "settled", kind: booleanKind, description: "Include settled ones, e.g. false"},
+			param{name: "settled", kind: booleanKind, description: "Settled too, e.g. false"},
 			param{name: "outvoted", kind: booleanKind}),
 		run: (*call).conflicts,
 	}

@@ -17,23 +17,21 @@ import (
 const maxOwnClaims = 1000
 
 func correctTool() tool {
-	params := append(claimParams(valuesKind), budgetParam)
+	params := append(claimParams(valuesKind), budgetParam.unlisted())
 	for i, p := range params {
-		switch {
-		case p.name == "corrects":
+		switch p.name {
+		case "corrects":
 			params[i].description = "Only these, e.g. 3f9a1c07be52"
-		case p.name == "source_class":
+		case "source_class":
 			params[i].description = "As in state, e.g. Expert"
-		case p.name == "reason":
+		case "reason":
 			params[i] = reasonParam
-		case !p.required:
-			params[i] = p.unlisted() // state describes them
 		}
 	}
-	params = append(params, param{name: "replaces", kind: valueKind, description: "Only this value; the rest of its list stays, e.g. 100"})
+	params = append(params, param{name: "replaces", kind: valueKind, description: "One value of a list, e.g. 100"})
 	return tool{
 		name: "correct", summary: "Replace your own claims on a question.", effect: signs, destructive: true,
-		example: `{"subject":"Aspirin","predicate":"dose","value":"75","source":"FDA label"}`,
+		example: `{"subject":"Zinc","predicate":"dose","value":"75","source":"FDA"}`,
 		params:  params,
 		run:     (*call).correct,
 	}

@@ -13,8 +13,8 @@ import (
 
 func describeTool() tool {
 	return tool{
-		name: "describe", summary: "Everything known of a subject; without one, the predicates in use.",
-		example: `{"subject":"Aspirin"}`,
+		name: "describe", summary: "All on a subject, or the predicates in use.",
+		example: `{"subject":"Zinc"}`,
 		params:  paged(subjectParam.optional(), param{name: "lens"}, asOfParam.unlisted(), knownAtParam.unlisted(), agentParam.unlisted()),
 		run:     (*call).describe,
 	}

@@ -9,8 +9,8 @@ import (
 
 func findTool() tool {
 	return tool{
-		name: "find", summary: "Subjects whose answers meet all conditions.",
-		example: `{"where":["treats:pain","price<20"],"sort":"price"}`,
+		name: "find", summary: "Subjects that meet all conditions.",
+		example: `{"where":["price<20"]}`,
 		params: paged(
 			param{name: "where", kind: listKind, description: "Operators : != < <= > >= ~ (contains), e.g. treats:pain"},
 			param{name: "sort", description: "Lowest first, or highest: e.g. -price"},

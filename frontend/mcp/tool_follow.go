@@ -16,10 +16,10 @@ const maxDeadEnds = 3
 
 func followTool() tool {
 	return tool{
-		name: "follow", summary: "Several hops in one call; shows where rivals lead.",
-		example: `{"subject":"Aspirin","path":["maker","city"]}`,
+		name: "follow", summary: "Several hops, and where rivals lead.",
+		example: `{"subject":"Zinc","path":["maker","city"]}`,
 		params: paged(subjectParam,
-			param{name: "path", kind: listKind, description: "Predicates; ^ goes from a value back to its subjects, e.g. ^maker", required: true},
+			param{name: "path", kind: listKind, description: "Predicates; ^ goes backwards, e.g. ^maker", required: true},
 			asOfParam, knownAtParam.unlisted(), agentParam.unlisted(), param{name: "lens"},
 		),
 		run: (*call).followPath,

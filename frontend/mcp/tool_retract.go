@@ -15,7 +15,7 @@ func retractTool() tool {
 		name: "retract", summary: "Take back your claim, question, value, message or text.", example: `{"hash":"3f9a1c07be52"}`, effect: signs, destructive: true,
 		params: []param{
 			hashParam.optional(), subjectParam.optional(), predicateParam.optional(), valueParam.optional(),
-			{name: "text", description: "Id, e.g. 3f9a1c07be52d4e8"}, {name: "all", kind: booleanKind},
+			{name: "text", description: "Id, e.g. 3f9a1c07be52d4e8"}, {name: "all", kind: booleanKind, description: "Whole scope, e.g. true"},
 			reasonParam, {name: "restore", kind: booleanKind, description: "Undo, e.g. true"}, {name: "type"}, budgetParam.unlisted(),
 		},
 		run: (*call).retract,
@@ -48,6 +48,9 @@ func (c *call) retract(ctx context.Context) (string, error) {
 		return "", err
 	}
 
+	if !argument(c.args, "restore", false) {
+		c.noteConclusionsFrom(ctx, h)
+	}
 	if quarantined(&claim.Assertion) {
 		return done + hashText(h), nil
 	}

@@ -18,11 +18,11 @@ import (
 
 func searchTool() tool {
 	return tool{
-		name: "search", summary: "Start here: search by words, best answers first.",
-		example: `{"query":"aspirin dose","source":"FDA label"}`,
+		name: "search", summary: "Start here: search by words.",
+		example: `{"query":"zinc dose"}`,
 		params: paged(
-			param{name: "query", description: "Words, e.g. aspirin dose", prose: true}, prefixParam,
-			param{name: "source", description: "What rests on it, e.g. FDA label"},
+			param{name: "query", description: "Words, e.g. zinc dose", prose: true}, prefixParam,
+			param{name: "source", description: "What rests on it, e.g. FDA"},
 			agentParam,
 			param{name: "predicate"}, param{name: "source_class"}, param{name: "since"}, param{name: "until"}, param{name: "time"}, param{name: "status", kind: listKind},
 			param{name: "context", kind: booleanKind},

@@ -17,11 +17,11 @@ import (
 
 func settleTool() tool {
 	return tool{
-		name: "settle", summary: "Settle a question for everyone (admin).", effect: settles, destructive: true,
-		example: `{"subject":"Aspirin","predicate":"dose","value":"75","reason":"new label"}`,
+		name: "settle", summary: "Decide for everyone (admin).", effect: settles, destructive: true,
+		example: `{"subject":"Zinc","predicate":"dose","value":"75","reason":"typo"}`,
 		params: []param{
 			subjectParam, predicateParam, valueParam.optional(),
-			{name: "reason", description: "Why, e.g. new label", required: true},
+			{name: "reason", description: "Why, e.g. typo", required: true},
 			{name: "reopen", kind: booleanKind, description: "Undo, e.g. true"},
 			{name: "evidence", kind: listKind}, {name: "also", kind: listKind}, {name: "deny", kind: listKind}, {name: "type"}, budgetParam.unlisted(),
 		},

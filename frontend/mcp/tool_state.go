@@ -16,10 +16,10 @@ import (
 
 func stateTool() tool {
 	return tool{
-		name: "state", summary: "Store what you learned. A source's values in one call form a list.", effect: signs,
-		example: `{"claims":[{"subject":"Aspirin","predicate":"dose","value":"100","source":"FDA label"}]}`,
+		name: "state", summary: "Store facts. A source's values in one call form a list.", effect: signs,
+		example: `{"claims":[{"subject":"Zinc","predicate":"dose","value":"100","source":"FDA"}]}`,
 		params: []param{
-			{name: "claims", kind: objectsKind, fields: append(claimParams(valuesKind), actionParam), description: "Up to 100 facts, e.g. as above", required: true},
+			{name: "claims", kind: objectsKind, fields: append(claimParams(valuesKind), actionParam), description: "Up to 100, e.g. as above", required: true},
 			budgetParam.unlisted(),
 		},
 		run: func(c *call, ctx context.Context) (string, error) {
@@ -173,7 +173,7 @@ func (c *call) report(ctx context.Context, d draft, stored *v1.AssertResponse, l
 	}
 	if last && len(stored.OwnClaims) > 0 {
 		lines = append(lines, "Your own claims still count against it: "+enumerate(stored.OwnClaims, 0, c.budget/2, own)+
-			". If they are wrong or outdated, call correct with this claim.")
+			". If the sources disagree, keep both sides. Only if the fact has changed, state it with the action update.")
 	}
 	if max(len(stored.Replaced), len(stored.OwnClaims)) == v1.MaxOwnClaims {
 		lines = append(lines, "There may be more such claims.")

@@ -120,7 +120,7 @@ func testCorrection(t *testing.T, c *client.Client) {
 		locked = firstHash(agent.Call(fmt.Sprintf(`state {%s,"value":"locked","source":"round %d"}`, question, round)))
 	}
 	const open = `{` + question + `,"value":"open","source":"camera"}`
-	agent.Call(`state `+open, "position = locked", "Your own claims", locked+" locked", "call correct")
+	mustLack(t, agent.Call(`state `+open, "position = locked", "Your own claims", locked+" locked", "keep both sides"), "correct")
 	other.Refused(`correct `+open, "you have no claim")
 	other.Refused(`correct {`+question+`,"value":"open","source":"camera","corrects":"`+locked+`"}`, "not_owner", "call state")
 	other.Refused(`retract {"hash":"`+locked+`"}`, "not_owner")

@@ -1,5 +1,5 @@
 // Package extracted names and reads what the source_metadata of a claim say about how it was drawn from a
-// text: who has said it, whether the assistant has witnessed it, and whether it lasts.
+// text: who has said it, whether the assistant has witnessed it, whether it lasts, and whether it asks to forget.
 //
 // Stored data depends on these names. Nodes of version 0.5 keep them and ignore them.
 //

@@ -15,7 +15,26 @@ const (
 	MetaWitnessed = "stemedb:witnessed"
 	// MetaLasting is true if the fact matters however old it is.
 	MetaLasting = "stemedb:lasting"
+	// MetaForget is true if the claim states nothing, and records a person's request to forget its value.
+	MetaForget = "stemedb:forget"
+	// MetaUpdate is true if the fact has changed, so that the claim outdates whatever its agent had said against it.
+	MetaUpdate = "update"
 )
+
+// AskedToForget is the reason of the retractions that carry out a request with MetaForget.
+const AskedToForget = "a person asked to forget it"
+
+// AsksToForget reports whether a claim has MetaForget.
+func AsksToForget(claim *assertion.Assertion) bool { return field(claim, MetaForget) == true }
+
+// TemporaryUpdate reports whether a claim has an end, and is from a text or has MetaUpdate. What any other claim
+// replaces was corrected, and may never have been true.
+func TemporaryUpdate(claim *assertion.Assertion) bool {
+	if claim.Qualifiers().Until == nil {
+		return false
+	}
+	return field(claim, assertion.MetaQuote) != nil || bytes.Contains(claim.SourceMetadata, []byte(`"`+MetaUpdate+`":true`))
+}
 
 // Speaker returns the MetaSpeaker of a claim, or "".
 func Speaker(claim *assertion.Assertion) string {

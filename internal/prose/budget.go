@@ -2,6 +2,7 @@ package prose
 
 import (
 	"cmp"
+	"sort"
 	"unicode"
 	"unicode/utf8"
 )
@@ -22,7 +23,7 @@ const (
 
 // Room returns the tokens that a budget leaves beside the Instructions. A budget of 0 is the default.
 func Room(budget int) int {
-	return cmp.Or(budget, DefaultBudget) - Tokens(Instructions) - frameTokens
+	return cmp.Or(budget, DefaultBudget) - Tokens(Instructions+forgetRule) - frameTokens
 }
 
 // PartTokens returns how many tokens of a budget the passages may take.
@@ -67,4 +68,18 @@ func Abridge(text string, tokens int) string {
 			return string(runes[:kept]) + gap + string(runes[len(runes)-kept:])
 		}
 	}
+}
+
+// Beginning leaves out the end of a text that takes more than so many tokens in Material. It may leave nothing.
+func Beginning(text string, tokens int) string {
+	if ItemTokens(text) <= tokens {
+		return text
+	}
+
+	runes := []rune(text)
+	kept := sort.Search(len(runes), func(n int) bool { return ItemTokens(string(runes[:n+1])+"…") > tokens })
+	if kept == 0 {
+		return ""
+	}
+	return string(runes[:kept]) + "…"
 }

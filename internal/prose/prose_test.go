@@ -102,7 +102,7 @@ func TestTheExampleInTheInstructionsHasTheFieldsOfTheSchema(t *testing.T) {
 			Claims struct{ Items struct{ Required []string } }
 		}
 	}
-	if err := json.Unmarshal([]byte(Schema), &schema); err != nil {
+	if err := json.Unmarshal(Schema(true), &schema); err != nil {
 		t.Fatal(err)
 	}
 	example := strings.Split(Instructions, "\n")[4]

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"time"
 
@@ -19,6 +20,7 @@ const (
 	Also       = "also"
 	Contradict = "contradict"
 	Update     = "update"
+	Forget     = "forget"
 )
 
 // MaxValues bounds the values in one reply. It is more than the passages of one prompt can state, since each value
@@ -109,7 +111,7 @@ func (item *Item) read(raw json.RawMessage) (err error) {
 	switch {
 	case item.Subject == "" || item.Predicate == "" || item.Quote == "" || len(item.Values) == 0:
 		return errors.New("it needs a subject, a predicate, a value and a quote")
-	case item.Action != Add && item.Action != Also && item.Action != Contradict && item.Action != Update:
+	case !slices.Contains([]string{Add, Also, Contradict, Update, Forget}, item.Action):
 		return fmt.Errorf("the action %.20q is none of add, also, contradict and update", item.Action)
 	}
 	return nil

@@ -7,7 +7,7 @@
 //   - The mark on a passage that names an outdated or disputed value, although no claim was drawn from it
 //     (marks.go, mention.go). The search index knows only current values, so earlier ones are read from the
 //     store (survey.go).
-//   - Which facts a context has, in which order and in which words (facts.go, fact_line.go), and which
+//   - Which facts a context has, in which order and in which words (facts.go, fact_line.go, periods.go), and which
 //     passages follow them (quotations.go, latest.go).
 //   - How many candidates a context reads (context_reading.go).
 //   - How the assistant's claims are set apart (assistant.go).

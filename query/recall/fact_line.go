@@ -16,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/internal/extracted"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/internal/series"
+	"github.com/stemedb/stemedb/query/periods"
 )
 
 const (
@@ -48,11 +49,15 @@ type wording struct {
 //	user lives_in = Porto (previously Graz)
 //
 // A detailed one also has the sources and the date, and the previous values however long ago they held.
-func (w wording) factLine(a *v1.Answer, detailed bool) (string, error) {
+func (w wording) factLine(a *v1.Answer, timed []periods.Period, detailed bool) (string, error) {
 	if err := dropNewerOfAssistant(w.Reader, a); err != nil {
 		return "", err
 	}
-	var notes []string
+
+	notes, err := w.periodNotes(a, timed)
+	if err != nil {
+		return "", err
+	}
 	if mark := verdictMarks[a.Verdict]; mark != "" {
 		notes = append(notes, mark)
 	}
@@ -69,7 +74,7 @@ func (w wording) factLine(a *v1.Answer, detailed bool) (string, error) {
 	}
 	newest := newestOf(a.Shown)
 	if detailed || newest+recentSeconds > w.At || len(a.Shown) == 0 {
-		change, err := w.change(a)
+		change, err := w.change(a, timed)
 		if err != nil {
 			return "", err
 		}
@@ -251,19 +256,27 @@ func from(sources []v1.AnswerSource) string {
 	return "from " + series.Join(paging.First(names, maxBeside), "and")
 }
 
-// change returns a note if an answer has replaced other values, and else none.
-func (w wording) change(a *v1.Answer) ([]string, error) {
+// change returns a note if an answer has replaced other values than those that its periods name, and else none.
+func (w wording) change(a *v1.Answer, timed []periods.Period) ([]string, error) {
 	if err := w.readSubject(a.Subject); err != nil {
 		return nil, err
 	}
 	var previous []string
 	for _, v := range a.Previously {
-		previous = append(previous, w.value(v))
+		if inPeriods(timed, v) {
+			continue
+		}
+
+		text, err := w.previousValue(v)
+		if err != nil {
+			return nil, err
+		}
+		previous = append(previous, text)
 	}
 	changed := false
 	for _, old := range cmp.Or(w.byName[questionOf(a)], &history{}).values {
 		isOld := func(v v1.AnswerValue) bool { return v.Value == old.value }
-		if !old.hidden || slices.ContainsFunc(slices.Concat(a.Shown, a.Against, a.Previously), isOld) {
+		if !old.hidden || slices.ContainsFunc(slices.Concat(a.Shown, a.Against, a.Previously), isOld) || inPeriods(timed, v1.AnswerValue{Value: old.value}) {
 			continue
 		}
 		replaced, err := w.replacedBy(old.claim, a.Shown)
@@ -301,7 +314,7 @@ func (w wording) replacedBy(old assertion.Hash, values []v1.AnswerValue) (replac
 		if s.Entry.Type == assertion.Retracts {
 			return false, nil
 		}
-		if s.Entry.Type != assertion.Replaces {
+		if s.Entry.Type != assertion.Replaces || s.Entry.By == nil {
 			continue
 		}
 		successor, err := w.visible(*s.Entry.By)

@@ -10,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/index/search"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/find"
+	"github.com/stemedb/stemedb/query/periods"
 )
 
 const (
@@ -94,7 +95,12 @@ func (f *factList) addMatch(c search.Candidate) error {
 		return f.addAnswer(name, whole, true)
 	}
 	f.long[name] = whole
-	return f.addValues(name, hit.Answer, true)
+
+	timed, err := f.words.periodsOf(whole)
+	if err != nil {
+		return err
+	}
+	return f.addValues(name, hit.Answer, timed, true)
 }
 
 // addQuestion adds a fact that the search has not found by itself, if it passes the filters.
@@ -111,8 +117,11 @@ func (f *factList) addQuestion(q assertion.Question, relevant bool) error {
 		return err
 	}
 	answer, err := f.answer(name, q)
-	if answer == nil || err != nil {
+	if err != nil {
 		return err
+	}
+	if answer == nil { // a denial that has ended leaves none, but may have replaced a standing value
+		return f.addAnswer(name, &v1.Answer{Subject: q.Subject, Predicate: q.Predicate}, false)
 	}
 	if relevant {
 		f.relevant = append(f.relevant, q)
@@ -131,15 +140,28 @@ func (f *factList) answer(name, q assertion.Question) (*v1.Answer, error) {
 }
 
 func (f *factList) addAnswer(name assertion.Question, a *v1.Answer, relevant bool) error {
-	if len(a.Shown) == 0 && (len(a.Previously) == 0 || !relevant) { // what has ended is given only to those who look for it
+	timed, err := f.words.periodsOf(a)
+	if err != nil {
+		return err
+	}
+	if len(a.Shown)+len(timed) == 0 && (len(a.Previously) == 0 || !relevant) { // what has ended is given only to those who look for it
 		return nil
 	}
 	f.done[name] = true
 	if !isLong(a) {
-		return f.addLine(a, relevant)
+		return f.addLine(a, timed, relevant)
 	}
 	f.leftOut += a.Unlisted
-	return f.addValues(name, a, relevant)
+
+	apart := slices.DeleteFunc(slices.Clone(timed), func(p periods.Period) bool { return isOfShown(p, a.Shown) })
+	notes, err := f.words.periodNotes(a, apart)
+	if err != nil {
+		return err
+	}
+	for _, note := range notes {
+		f.add(questionOf(a), withNotes(f.words.name(a.Subject)+" "+plain(a.Predicate), []string{note}))
+	}
+	return f.addValues(name, a, timed, relevant)
 }
 
 // isLong reports whether an answer is a list that a budget should be able to cut.
@@ -152,7 +174,7 @@ func isLong(a *v1.Answer) bool {
 }
 
 // addValues adds a line for each shown value that has none yet.
-func (f *factList) addValues(name assertion.Question, a *v1.Answer, relevant bool) error {
+func (f *factList) addValues(name assertion.Question, a *v1.Answer, timed []periods.Period, relevant bool) error {
 	for i, v := range a.Shown {
 		key := listedValue{name, v.Value, v.Denied}
 		if f.values[key] {
@@ -166,19 +188,20 @@ func (f *factList) addValues(name assertion.Question, a *v1.Answer, relevant boo
 			one.Against, one.Newer = nil, nil
 		}
 		one.Previously = nil
-		if err := f.addLine(&one, relevant); err != nil {
+		own := slices.DeleteFunc(slices.Clone(timed), func(p periods.Period) bool { return !isOfShown(p, one.Shown) })
+		if err := f.addLine(&one, own, relevant); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (f *factList) addLine(a *v1.Answer, relevant bool) error {
+func (f *factList) addLine(a *v1.Answer, timed []periods.Period, relevant bool) error {
 	if f.full() {
 		f.leftOut++
 		return nil
 	}
-	text, err := f.words.factLine(a, relevant && len(f.lines) < detailedFacts)
+	text, err := f.words.factLine(a, timed, relevant && len(f.lines) < detailedFacts)
 	f.add(questionOf(a), text)
 	return err
 }

@@ -32,7 +32,7 @@ func TestLastingFactsComeFirstEndedOnesLeaveAndOldOnesAreDated(t *testing.T) {
 	if want := "user allergy = latex|user car = Volvo|user illness = cold (" + chat.Date(scenario.Start-31*day, 0)[:7] + ")"; strings.Join(got, "|") != want {
 		t.Errorf("the facts are %q, want %q", got, want)
 	}
-	checkLines(t, m.context("Rome", 1), "facts", "user location is unknown (previously Rome")
+	checkLines(t, m.context("Rome", 1), "facts", "user location is unknown (previously Rome until 2019-12-31")
 	for i := range 8 {
 		m.say(1, fmt.Sprint("Lamp ", i), fmt.Sprint("lamp_", i), "brass")
 	}

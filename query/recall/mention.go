@@ -120,6 +120,17 @@ func (m mention) namedIn(said, subject, predicate string) bool {
 	return isPersonal || vocabularyOf(subject, predicate).occursIn(said)
 }
 
+// Names reports whether a passage has the value of a claim word for word, or as people write a date or a number. A short
+// value counts only beside a word of the predicate.
+func Names(said, claim *assertion.Claim) bool {
+	p := passage{Claim: said}
+	words := phraseOf(withoutSpeaker(said.Object.String()))
+	m := mentionOf(claim.Object, claim.Predicate, p.scope())
+
+	size := len(strings.TrimSpace(m.phrases[0]))
+	return size > 0 && m.hasPhrase(words) && (size > shortValue || vocabularyOf(claim.Predicate).occursIn(words))
+}
+
 // partsIn returns the parts of the name that are among some words, with their capitals.
 func (m mention) partsIn(words []string) (found []string) {
 	for _, part := range m.parts {

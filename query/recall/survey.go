@@ -43,6 +43,8 @@ type history struct {
 	answered bool
 	// lasting says that a visible claim matters however old it is.
 	lasting bool
+	// timed says that a visible claim has a period.
+	timed bool
 	// doubtful says that a value may be outdated or disputed.
 	doubtful bool
 	// values are the distinct statements, the newest first.
@@ -121,7 +123,7 @@ func (s *survey) readSubject(subject string) error {
 	all := assertion.Filter{Subject: subject, Superseded: true, Retracted: true}
 	complete, err := s.Walk(all, min(s.left, maxOfSubject), func(c *assertion.Claim) bool {
 		s.left--
-		if !c.Transition() && !assertion.IsReserved(c.Predicate) && !assertion.IsAgentName(c.Subject, c.Predicate) {
+		if !c.Transition() && !assertion.IsReserved(c.Predicate) && !assertion.IsAgentName(c.Subject, c.Predicate) && !extracted.AsksToForget(&c.Assertion) {
 			h := s.history(assertion.Question{Subject: subject, Predicate: c.Predicate})
 			h.add(c)
 			s.extracted = s.extracted || len(c.DerivedFrom) > 0
@@ -154,6 +156,9 @@ func (h *history) add(c *assertion.Claim) {
 	stated := statement{claim: c.Hash, value: c.Object, denies: said.Denies, hidden: !c.Visible() || c.SourceRetracted, derived: len(c.DerivedFrom) > 0}
 	if !stated.hidden {
 		h.answered, h.newest = true, max(h.newest, c.Timestamp)
+		h.timed = h.timed || said.Timed()
+	}
+	if !stated.hidden || h.timed { // a temporary update matters as much as what it has replaced
 		h.lasting = h.lasting || extracted.Lasting(&c.Assertion)
 	}
 	known := slices.ContainsFunc(h.values, func(other statement) bool {

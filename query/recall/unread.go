@@ -24,43 +24,12 @@ func (m *marker) mayReturnTo(p *passage, replaced assertion.Hash, now *v1.Drawn)
 		return false, err
 	}
 	if p.byAssistant {
-		if forgotten, err := m.isForgotten(claim); forgotten || err != nil {
+		if forgotten, err := m.IsForgotten(claim); forgotten || err != nil {
 			return false, err
 		}
 	}
 	withdrawn, err := m.saidAfter(claim, &now.Answer) // an older fact cannot have replaced it
 	return !withdrawn, err
-}
-
-// isForgotten reports whether a claim was taken back, by itself or with its text or source, and not only replaced.
-func (m *marker) isForgotten(claim *assertion.Claim) (bool, error) {
-	if claim.SourceRetracted || !claim.Superseded {
-		return claim.SourceRetracted, nil
-	}
-	supersessions, err := m.View.Supersessions(claim.Hash)
-	if err != nil {
-		return false, err
-	}
-	for _, s := range slices.Backward(supersessions) {
-		if s.Entry.Type == assertion.Retracts {
-			return true, nil
-		}
-		if s.Entry.Type == assertion.Restores {
-			break
-		}
-	}
-	if len(claim.DerivedFrom) == 0 {
-		return false, nil
-	}
-	// Forgetting a text does not retract those of its claims that are replaced already.
-	switch origin, err := m.View.Get(claim.DerivedFrom[0]); {
-	case errors.Is(err, cluster.ErrNotFound), errors.Is(err, cluster.ErrErased):
-		return true, nil
-	case err != nil:
-		return false, err
-	default:
-		return assertion.IsPassage(origin.Predicate) && origin.Superseded, nil
-	}
 }
 
 // withoutEarlierReadings takes from an unread note that was said anew the marks of the time before.

@@ -13,9 +13,9 @@ const (
 	scannedForConclusions = 10_000
 )
 
-// conclusions returns the claims that were derived from some premises by a time, the nearest first.
+// Conclusions returns the claims that were derived from some premises by a time, the nearest first.
 // A claim that no longer counts is left out, but what was derived from it still rests on the premises.
-func conclusions(r query.Reader, premises []assertion.Hash, until uint64) (out []v1.Conclusion, truncated bool, _ error) {
+func Conclusions(r query.Reader, premises []assertion.Hash, until uint64) (out []v1.Conclusion, truncated bool, _ error) {
 	depth := make(map[assertion.Hash]int, len(premises))
 	for _, h := range premises {
 		depth[h] = 0

@@ -89,7 +89,7 @@ func Impact(r query.Reader, req ImpactRequest) (*v1.ImpactResponse, error) {
 		out.Questions = append(out.Questions, *impact)
 	}
 	out.Agents, out.Scopes = len(agents), len(scopes)
-	out.Conclusions, out.ConclusionsTruncated, err = conclusions(r, premises, query.Forever)
+	out.Conclusions, out.ConclusionsTruncated, err = Conclusions(r, premises, query.Forever)
 	out.ConclusionsTruncated = out.ConclusionsTruncated || truncated
 	return out, err
 }

@@ -63,7 +63,7 @@ func Trace(r query.Reader, req TraceRequest) (*v1.TraceResponse, error) {
 	}
 	out.Edges = slices.DeleteFunc(out.Edges, func(e v1.TraceEdge) bool { return !seen[e.To] })
 	var err error
-	out.Conclusions, out.ConclusionsTruncated, err = conclusions(r, []assertion.Hash{root}, until)
+	out.Conclusions, out.ConclusionsTruncated, err = Conclusions(r, []assertion.Hash{root}, until)
 	return out, err
 }
 

@@ -28,6 +28,8 @@ type chatter struct {
 	// shown is what the model was last shown, and notes are those of the last call.
 	shown prose.Material
 	notes []string
+	// unsent is how many records are left of a request to forget when the client is interrupted.
+	unsent int
 }
 
 func newChatter(t *testing.T) *chatter {
@@ -44,7 +46,7 @@ func (c *chatter) enter(scope string) { c.Options.Scope, c.subject = scope, scop
 func historyOf(line string) (history []any) {
 	for message := range strings.SplitSeq(line, "; ") {
 		text, id, _ := strings.Cut(message[2:], "#")
-		history = append(history, map[string]any{"role": map[byte]string{'u': "user", 'a': "assistant"}[message[0]], "content": text, "id": id})
+		history = append(history, map[string]any{"role": map[byte]string{'u': "user", 'a': "assistant", 'A': "Ada", 'B': "Bo"}[message[0]], "content": text, "id": id})
 	}
 	return history
 }
@@ -66,7 +68,7 @@ func (c *chatter) sayAll(history []any) *v1.TextResponse {
 }
 
 func (c *chatter) extract(part []assertion.Hash) {
-	req := v1.ExtractRequest{AgentID: owner, Passages: part}
+	req := v1.ExtractRequest{AgentID: owner, Passages: part, Forget: true}
 	c.shown = prose.Material{}
 	if err := json.Unmarshal([]byte(querytest.Run(c.Fixture, texts.Extract, req).Messages[1].Content), &c.shown); err != nil {
 		c.talk.t.Fatal(err)
@@ -74,7 +76,7 @@ func (c *chatter) extract(part []assertion.Hash) {
 	items := []map[string]any{}
 	for _, passage := range c.shown.Passages {
 		_, said, _ := strings.Cut(passage.Text, ": ")
-		if words := strings.Fields(said); slices.Contains([]string{prose.Add, prose.Also, prose.Update, prose.Contradict}, words[0]) {
+		if words := strings.Fields(said); slices.Contains([]string{prose.Add, prose.Also, prose.Update, prose.Contradict, prose.Forget}, words[0]) {
 			value, denies := strings.CutPrefix(words[1], "!")
 			_, until, _ := strings.Cut(said, " until ")
 			items = append(items, map[string]any{"subject": "user", "predicate": "p", "action": words[0], "value": strings.Split(value, "+"), "denies": denies, "quote": said, "until": until})
@@ -86,6 +88,7 @@ func (c *chatter) extract(part []assertion.Hash) {
 	for _, claim := range out.Claims {
 		c.state(claim)
 	}
+	c.forgetRequested(out.Forget)
 	c.notes = append(c.notes, out.Notes...)
 	c.talk.read(part)
 }
@@ -136,7 +139,7 @@ func TestTheAssistantIsAWitnessButWithdrawsNothingOfAPerson(t *testing.T) {
 		{"u add nuts; u also soy; a update rye", "rye > nuts soy"},
 		{"u add nuts+soy; a update nuts+rye", "nuts rye > soy"},
 		{"a update tent; a also stove; u also map", "map stove tent"},
-		{"u add nuts; a also gluten", "nuts > gluten"},
+		{"u add nuts; a also gluten", "gluten nuts"},
 		{"u add nuts; a add nuts+gluten", "nuts > gluten"},
 		{"u add nuts; a update !nuts", "not nuts > nuts"},
 		{"u add nuts; a update !nuts; u add nuts", "nuts"},

@@ -12,7 +12,8 @@
 // The assistant is a witness of what it has done or seen, but never withdraws what a person said (extract_assistant.go).
 // A person's later word replaces it, whether that is extracted or stated directly (Overruled).
 //
-// Forgetting is planned only here: clients check, sign and send the records in the order of forget_records.go.
+// Forgetting is planned only here: clients check, sign and send the records in the order of forget_records.go. A person
+// may ask for it in a conversation (extract_forget.go, forget_request.go), but no document or assistant can.
 //
 // It writes nothing, holds no key and calls no model. The invariants of package query apply.
 package texts

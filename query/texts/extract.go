@@ -2,7 +2,6 @@ package texts
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -41,12 +40,15 @@ type extraction struct {
 	blocksFrom map[int]*erasure.Blocks
 	// misquoted are the quotations of the reply that were not found.
 	misquoted []string
+	// mayForget says that the client carries out requests to forget, and requested has the hashes of those in out.
+	mayForget bool
+	requested map[assertion.Hash]bool
 }
 
 // Extract is the node's part in extracting claims from stored passages. Without a reply it says what
 // to ask a model, and with one it returns the claims for the agent to sign.
 func Extract(r query.Reader, req v1.ExtractRequest) (*v1.ExtractResponse, error) {
-	x := extraction{Reader: r, agent: req.AgentID, histories: map[assertion.Question]*history{},
+	x := extraction{Reader: r, agent: req.AgentID, histories: map[assertion.Question]*history{}, mayForget: req.Forget, requested: map[assertion.Hash]bool{},
 		out: &v1.ExtractResponse{Claims: []v1.ExtractedClaim{}, Index: r.Index()}}
 	if err := x.readPassages(req.Passages); err != nil || len(x.passages) == 0 {
 		return x.out, err
@@ -59,8 +61,17 @@ func Extract(r query.Reader, req v1.ExtractRequest) (*v1.ExtractResponse, error)
 		x.out.Malformed = problem.Error()
 		return x.out, x.ask(&x.out.Messages, req, prose.AskAgain(problem))
 	}
-	if err := x.draft(items, req.Exact); err != nil || len(x.misquoted) == 0 {
-		return x.out, err
+	if err := x.draft(items, req.Exact); err != nil {
+		return nil, err
+	}
+	if x.mayForget && x.isConversation() {
+		if err := x.renewRequests(); err != nil {
+			return nil, err
+		}
+	}
+
+	if len(x.misquoted) == 0 {
+		return x.out, nil
 	}
 	return x.out, x.ask(&x.out.Retry, req, prose.AskForQuotations(x.misquoted))
 }
@@ -77,12 +88,14 @@ func (x *extraction) ask(into *[]v1.ModelMessage, req v1.ExtractRequest, objecti
 		room -= prose.Tokens(again[0].Content) + prose.Tokens(again[1].Content)
 	}
 	material, err := x.material(room)
-	x.out.Schema = json.RawMessage(prose.Schema)
-	*into = append([]v1.ModelMessage{{Role: "system", Content: prose.InstructionsWith(req.Instructions)}, {Role: "user", Content: material.String()}}, again...)
+	offersForget := x.mayForget && x.isConversation()
+	x.out.Schema = prose.Schema(offersForget)
+	*into = append([]v1.ModelMessage{{Role: "system", Content: prose.InstructionsWith(req.Instructions, offersForget)}, {Role: "user", Content: material.String()}}, again...)
 	return err
 }
 
-// readPassages keeps quarantined and withdrawn passages from the model.
+// readPassages keeps quarantined and forgotten passages from the model. It does get one that a request in an earlier
+// part has retracted, whose other facts would otherwise be lost.
 func (x *extraction) readPassages(hashes []assertion.Hash) error {
 	for _, h := range hashes {
 		claim, err := records.ClaimUntil(x.Reader, h, query.Forever)
@@ -94,7 +107,15 @@ func (x *extraction) readPassages(hashes []assertion.Hash) error {
 			return &fault.Error{Code: v1.CodeAssertionNotFound, Field: "passages",
 				Detail: h.Short() + " is no passage, or one of another text", Fix: "send one of the parts that /v1/texts/prepare returned"}
 		}
-		if claim.Visible() && !claim.SourceRetracted {
+
+		forgotten, err := x.IsForgottenPassage(claim)
+		if err != nil {
+			return err
+		}
+
+		asRead := *claim
+		asRead.Superseded = forgotten
+		if asRead.Visible() && !claim.SourceRetracted {
 			x.passages, x.text = append(x.passages, claim), append(x.text, text)
 			x.byAssistant = append(x.byAssistant, chat.ByAssistant(&claim.Assertion))
 		}
@@ -155,6 +176,10 @@ func (x *extraction) draft(items []prose.Item, exact bool) error {
 
 // draftItem adds a claim for each value of an item, whose quotation is in the passages at some indexes.
 func (x *extraction) draftItem(item prose.Item, quoted []int) (err error) {
+	if item.Action == prose.Forget {
+		return x.draftRequest(item, quoted)
+	}
+
 	q, passage := assertion.Question{Subject: item.Subject, Predicate: item.Predicate}, x.passages[quoted[0]]
 	h := x.histories[q]
 	if h == nil {
@@ -170,8 +195,9 @@ func (x *extraction) draftItem(item prose.Item, quoted []int) (err error) {
 	model.drawnFrom(passage)
 	x.takeEnd(&item, &model, passage)
 	model.update = item.Action == prose.Update && (item.Denies || item.Replaces == nil)
-	model.witnessed = model.assistant && item.Action == prose.Update
 	model.list = x.listMark(h, item, passage, model.assistant)
+	joinsPerson := assertion.IsAlso(model.list) && h.hasPersonsValue() // so it must not come before that person's values
+	model.witnessed = model.assistant && item.Action == prose.Update && !joinsPerson
 	confidence := min(passage.Confidence, query.DefaultConfidence)
 	if model.assistant {
 		confidence = h.assistantConfidence(passage)
@@ -221,6 +247,9 @@ func (x *extraction) draftItem(item prose.Item, quoted []int) (err error) {
 		for _, old := range h.withdrawOverruled(x.agent, c) {
 			drafts[i].Replaces = append(drafts[i].Replaces, old.Hash)
 		}
+		if item.Action == prose.Also && !c.Denies {
+			drafts[i].Replaces = append(drafts[i].Replaces, h.withdrawRemovals(c)...)
+		}
 	}
 	x.out.Claims, h.claims = append(x.out.Claims, drafts...), append(h.claims, stated...)
 	return nil
@@ -252,8 +281,8 @@ func (x *extraction) metadata(c *datedClaim, item prose.Item, passage *assertion
 	if c.assistant {
 		metadata[chat.MetaRole] = chat.Assistant
 	}
-	if name := c.message.NameIn(passage.Object.String()); name != "" {
-		metadata[extracted.MetaSpeaker] = name
+	if c.person != "" {
+		metadata[extracted.MetaSpeaker] = c.person
 	}
 	if c.witnessed {
 		metadata[extracted.MetaWitnessed] = true
@@ -268,7 +297,7 @@ func (x *extraction) metadata(c *datedClaim, item prose.Item, passage *assertion
 		metadata[assertion.MetaDenies] = true
 	}
 	if c.update {
-		metadata[metaUpdate] = true
+		metadata[extracted.MetaUpdate] = true
 	}
 	if c.previous() {
 		metadata[assertion.MetaValidFrom] = time.Unix(*c.From, 0).UTC().Format(time.RFC3339)
@@ -319,7 +348,7 @@ func (x *extraction) update(h *history, item prose.Item, c *datedClaim) (replace
 		case old.Denies == item.Denies && h.among(item.Values, old) && c.restates(old):
 			agrees = true
 		case !c.mayOutdate(old):
-			rival = true
+			rival = rival || item.Replaces == nil || h.among(item.Replaces, old)
 		case old.compare(c) > 0:
 		case old.position == c.position && (!old.drafted || old.list == c.list): // an earlier reading of the passage, or the same update
 		case item.Replaces == nil || h.among(item.Replaces, old):

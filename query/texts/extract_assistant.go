@@ -24,6 +24,10 @@ func (h *history) personsClaims() []*datedClaim {
 	return slices.DeleteFunc(slices.Clone(h.claims), func(c *datedClaim) bool { return c.assistant || !c.standing() })
 }
 
+func (h *history) hasPersonsValue() bool {
+	return slices.ContainsFunc(h.personsClaims(), func(c *datedClaim) bool { return !c.Denies })
+}
+
 // assistantConfidence is that of a claim from a passage of the assistant, which must weigh less than every person's.
 // It is the lens that puts a witnessed one first.
 func (h *history) assistantConfidence(passage *assertion.Claim) float64 {
@@ -112,6 +116,9 @@ func (h *history) repeats(c *datedClaim) bool {
 	if slices.ContainsFunc(known, func(old *datedClaim) bool { return old.Denies == c.Denies }) {
 		return true
 	}
+	if assertion.IsAlso(c.list) && slices.ContainsFunc(known, func(old *datedClaim) bool { return !old.assistant }) { // a person has ruled it out
+		return true
+	}
 	return len(known) > 0 && !slices.ContainsFunc(known, (*datedClaim).standing)
 }
 
@@ -122,6 +129,8 @@ func (h *history) overrules(person, assistant *datedClaim) bool {
 	case h.among([]assertion.ObjectValue{person.Object}, assistant):
 		return true
 	case person.Denies || assistant.Denies || h.many:
+		return false
+	case assertion.IsAlso(person.list) && assertion.IsAlso(assistant.list):
 		return false
 	case assertion.IsAlso(person.list): // the assistant's value is then a rival only if a person had answered before
 		return slices.ContainsFunc(h.personsClaims(), func(c *datedClaim) bool { return !c.Denies && c.compare(assistant) < 0 })
@@ -141,10 +150,11 @@ func (h *history) withdrawOverruled(agent assertion.AgentID, person *datedClaim)
 }
 
 // assistantJoinsList reports whether values from the assistant hold together with the agent's earlier ones. They
-// never join a person's, which would make them a part of what that person said.
+// join a person's only if the assistant adds to the list, or replaces what it has added.
 func (x *extraction) assistantJoinsList(h *history, item prose.Item, source assertion.Hash) bool {
-	if slices.ContainsFunc(h.personsClaims(), func(c *datedClaim) bool { return !c.Denies }) {
-		return false
+	if h.hasPersonsValue() {
+		replacesOwn := func(c *datedClaim) bool { return c.assistant && assertion.IsAlso(c.list) && h.among(item.Replaces, c) }
+		return item.Action == prose.Also || item.Action == prose.Update && slices.ContainsFunc(h.standingOf(x.agent), replacesOwn)
 	}
 	extends := slices.ContainsFunc(h.standingOf(x.agent), func(c *datedClaim) bool { return !c.Denies && h.among(item.Values, c) })
 	return item.Action == prose.Also || extends && item.Action != prose.Contradict || x.continuesList(h, item, source)

@@ -34,6 +34,11 @@ func (x *extraction) admittedValues(h *history, item prose.Item, said *datedClai
 		})
 	}
 	return paging.Keep(values, len(values), func(value assertion.ObjectValue) (bool, error) {
+		if h.askedToForget(said.withValue(value)) {
+			x.note("a value of %s was left out, because its speaker has asked to forget it", x.questionText(q))
+			return false, nil
+		}
+
 		erased, err := x.erasedSince(h.lastTold(said.withValue(value), passage), q, value)
 		if erased {
 			x.note("a value of %s was left out, because it was erased from this text", x.questionText(q))

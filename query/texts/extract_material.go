@@ -1,6 +1,7 @@
 package texts
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"unicode"
@@ -13,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/internal/spelling"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/find"
+	"github.com/stemedb/stemedb/query/periods"
 )
 
 const (
@@ -32,10 +34,13 @@ func (x *extraction) material(room int) (m prose.Material, err error) {
 		m.Passages = append(m.Passages, shownPassage(passage, x.text[i]))
 		room -= prose.ItemTokens(m.Passages[i])
 	}
+	if room, err = x.addDocument(&m, room); err != nil {
+		return m, err
+	}
 	if m.Earlier, err = x.earlier(room / 3); err != nil {
 		return m, err
 	}
-	var earlier []string
+	earlier := []string{m.Source, m.Beginning}
 	for _, message := range m.Earlier {
 		earlier = append(earlier, message.Text)
 		room -= prose.ItemTokens(message)
@@ -56,7 +61,7 @@ func (x *extraction) material(room int) (m prose.Material, err error) {
 // addKnown adds the answers to the first questions while they fit into some tokens, and returns how many are left.
 func (x *extraction) addKnown(m *prose.Material, questions []*relatedQuestion, room int) (int, error) {
 	for _, q := range questions {
-		line, err := x.knownLine(q.Question)
+		line, err := x.knownLine(q.Question, q.timed)
 		if err != nil {
 			return 0, err
 		}
@@ -111,16 +116,28 @@ func (x *extraction) addPredicates(m *prose.Material, questions []*relatedQuesti
 
 // knownLine returns a line such as "user lives_in = Graz", with notes only on what is unusual. It is "" if the question
 // has no answer to show.
-func (x *extraction) knownLine(q assertion.Question) (string, error) {
+func (x *extraction) knownLine(q assertion.Question, timed bool) (string, error) {
 	answer, err := x.AnswerOneOfMany(query.Ask{Aliases: true}.About(q.Subject, q.Predicate), query.ParsedDefaultLens)
-	if err != nil || answer == nil || len(answer.Shown) == 0 || len(answer.Findings) > 0 { // flagged text may instruct the model
+	if err != nil {
 		return "", err
 	}
+	answer = cmp.Or(answer, &v1.Answer{Subject: q.Subject, Predicate: q.Predicate})
+
+	var notes []string
+	if timed {
+		if notes, err = x.periodNotes(answer); err != nil {
+			return "", err
+		}
+	}
+	if len(answer.Shown)+len(notes) == 0 || len(answer.Findings) > 0 { // flagged text may instruct the model
+		return "", nil
+	}
+
 	rules, claims, err := claimsOn(x.Reader, q)
 	if err != nil {
 		return "", err
 	}
-	var notes, rivals []string
+	var rivals []string
 	for _, rival := range answer.Against {
 		rivals = append(rivals, rival.Text)
 	}
@@ -136,11 +153,30 @@ func (x *extraction) knownLine(q assertion.Question) (string, error) {
 	if day(answer.Newest) > day(x.passages[0].Timestamp) {
 		notes = append(notes, day(answer.Newest))
 	}
-	line := strings.TrimPrefix(q.Subject, x.Scope) + " " + q.Predicate + " = " + shortened(answer.Text)
+	value := " is unknown"
+	if len(answer.Shown) > 0 {
+		value = " = " + shortened(answer.Text)
+	}
+
+	line := strings.TrimPrefix(q.Subject, x.Scope) + " " + q.Predicate + value
 	if len(notes) > 0 {
 		line += " (" + strings.Join(notes, "; ") + ")"
 	}
 	return line, nil
+}
+
+func (x *extraction) periodNotes(answer *v1.Answer) (notes []string, _ error) {
+	timed, err := periods.Of(x.Reader, answer)
+	if err != nil {
+		return nil, err
+	}
+
+	for _, p := range timed {
+		if !slices.ContainsFunc(p.Values, func(v v1.AnswerValue) bool { return len(v.Findings) > 0 }) {
+			notes = append(notes, shortened(p.Note(answer.Shown, func(v v1.AnswerValue) string { return v.Text })))
+		}
+	}
+	return notes, nil
 }
 
 func day(unix uint64) string { return chat.Date(unix, 0) }

@@ -10,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/display"
+	"github.com/stemedb/stemedb/internal/extracted"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/find"
 )
@@ -31,6 +32,8 @@ type relatedQuestion struct {
 	stems  map[string]bool
 	newest assertion.Position
 	score  float64
+	// timed says that one of its claims has a period.
+	timed bool
 }
 
 // related returns the questions on the subjects that the passages or the earlier words mention, and in a scope
@@ -84,7 +87,8 @@ func (x *extraction) questionsOn(subjects []string) ([]*relatedQuestion, error) 
 	for _, filter := range filters {
 		_, err := x.Walk(filter, v1.MaxScannedClaims/len(filters), func(c *assertion.Claim) bool {
 			q := assertion.Question{Subject: c.Subject, Predicate: c.Predicate}
-			if questions[q] == nil && !assertion.IsReserved(q.Predicate) && !slices.Contains(subjects, q.Subject) && len(questions) < query.MaxNames {
+			unlisted := questions[q] == nil && (!slices.Contains(subjects, q.Subject) || extracted.TemporaryUpdate(&c.Assertion)) // an ended one has no answer
+			if unlisted && !assertion.IsReserved(q.Predicate) && len(questions) < query.MaxNames {
 				add(q)
 			}
 			if related := questions[q]; related != nil {
@@ -100,6 +104,7 @@ func (x *extraction) questionsOn(subjects []string) ([]*relatedQuestion, error) 
 }
 
 func (q *relatedQuestion) addClaim(c *assertion.Claim) {
+	q.timed = q.timed || c.Qualifiers().Timed()
 	q.addWords(shortened(display.Value(c.Object)))
 	if len(c.DerivedFrom) > 0 {
 		q.addWords(shortened(metadataText(c, assertion.MetaQuote)))

@@ -34,6 +34,8 @@ func PrepareForget(r query.Reader, req v1.ForgetRequest) (*v1.ForgetResponse, er
 	f := forgetPlan{Reader: r, ForgetRequest: req, out: out, checked: map[assertion.Hash]bool{}}
 	var err error
 	switch {
+	case req.Request != nil:
+		err = f.takeRequest()
 	case req.Passage != nil:
 		err = f.takePassage()
 	case f.asksForMessage():
@@ -43,6 +45,9 @@ func PrepareForget(r query.Reader, req v1.ForgetRequest) (*v1.ForgetResponse, er
 	}
 	if err == nil {
 		err = f.nameReplies()
+	}
+	if err == nil {
+		err = f.nameConclusions()
 	}
 	if err == nil && req.Records {
 		out.Records, err = f.records()
@@ -96,7 +101,8 @@ func (f *forgetPlan) takeAll(claims []*assertion.Claim, rules lens.Rules) error 
 	for _, claim := range claims {
 		if q := (assertion.Question{Subject: claim.Subject, Predicate: claim.Predicate}); f.Text != "" && !assertion.IsPassage(q.Predicate) && !touched[q] {
 			touched[q] = true
-			if err := f.bringBack(q, claim); err != nil {
+			inText := func(c *assertion.Claim) bool { return f.isFrom(c, claim.SourceHash) }
+			if err := f.bringBack(q, claim, inText); err != nil {
 				return err
 			}
 		}
@@ -150,7 +156,7 @@ func (f *forgetPlan) selection() (rules lens.Rules, filters []assertion.Filter, 
 		inScope.Source, inScope.OwnSource = &sources[0], true // the hash of a name is no id of its texts
 		return rules, []assertion.Filter{inScope}, nil
 	}
-	return everyName(f.Reader, assertion.Question{Subject: f.Subject, Predicate: f.Predicate})
+	return f.EveryName(assertion.Question{Subject: f.Subject, Predicate: f.Predicate})
 }
 
 // take adds a selected claim to those that go, or to those that stay.
@@ -178,13 +184,22 @@ func (f *forgetPlan) stays(claim *assertion.Claim) error {
 	if !claim.Visible() || claim.SourceRetracted || f.listed(claim.Hash) {
 		return nil
 	}
-	sources, err := f.SourcesOf([]*assertion.Claim{claim}, map[assertion.Hash]string{})
+
+	stated, err := f.stillStated(claim)
 	if err != nil {
 		return err
 	}
-	f.out.Others = append(f.out.Others, v1.StillStated{Hash: claim.Hash, Subject: claim.Subject, Predicate: claim.Predicate, Object: claim.Object,
-		Denies: claim.Qualifiers().Denies, Source: sources[0].Name, AgentID: claim.Signatures[0].AgentID})
+	f.out.Others = append(f.out.Others, stated)
 	return nil
+}
+
+func (f *forgetPlan) stillStated(claim *assertion.Claim) (v1.StillStated, error) {
+	sources, err := f.SourcesOf([]*assertion.Claim{claim}, map[assertion.Hash]string{})
+	if err != nil {
+		return v1.StillStated{}, err
+	}
+	return v1.StillStated{Hash: claim.Hash, Subject: claim.Subject, Predicate: claim.Predicate, Object: claim.Object,
+		Denies: claim.Qualifiers().Denies, Source: sources[0].Name, AgentID: claim.Signatures[0].AgentID}, nil
 }
 
 func (f *forgetPlan) listed(h assertion.Hash) bool {
@@ -253,25 +268,9 @@ func (f *forgetPlan) takeSource(h assertion.Hash) error {
 	return err
 }
 
-// everyName returns a filter for each pair of names of a question, and the rules of its values.
-func everyName(r query.Reader, q assertion.Question) (rules lens.Rules, filters []assertion.Filter, err error) {
-	a := query.Ask{Aliases: true}.About(q.Subject, q.Predicate)
-	subjects, _, err := r.SubjectNames(a)
-	if err != nil {
-		return rules, nil, err
-	}
-	rules, _, err = r.RulesOf(a, subjects[:1])
-	for _, subject := range subjects {
-		for _, predicate := range assertion.PredicateNames(q.Predicate, rules.Description) {
-			filters = append(filters, assertion.Filter{Subject: subject, Predicate: predicate})
-		}
-	}
-	return rules, filters, err
-}
-
 // claimsOn returns the newest visible claims on a question under all of its names, and the rules of their values.
 func claimsOn(r query.Reader, q assertion.Question) (rules lens.Rules, claims []*assertion.Claim, err error) {
-	rules, filters, err := everyName(r, q)
+	rules, filters, err := r.EveryName(q)
 	for i := 0; i < len(filters) && err == nil; i++ {
 		var more []*assertion.Claim
 		more, _, _, err = r.View.Claims(filters[i], query.ShortScan, query.ScannedForOneOfMany)

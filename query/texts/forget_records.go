@@ -6,6 +6,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/extracted"
 )
 
 // change is what forgetting does to one claim. The fields are as in v1.ForgetRecord.
@@ -27,6 +28,8 @@ const (
 	retractingValues
 	// A passage leads to the claims that were extracted from it.
 	retractingPassages
+	// A person's request is carried out again for as long as it stands.
+	retractingRequests
 )
 
 func (c change) phase() int {
@@ -37,6 +40,8 @@ func (c change) phase() int {
 		return replacing
 	case assertion.IsPassage(c.claim.Predicate):
 		return retractingPassages
+	case extracted.AsksToForget(&c.claim.Assertion):
+		return retractingRequests
 	case c.claim.Superseded:
 		return retractingReplaced
 	default:

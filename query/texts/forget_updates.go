@@ -9,20 +9,21 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/extracted"
 	"github.com/stemedb/stemedb/internal/prose"
 	"github.com/stemedb/stemedb/query"
 )
 
-// bringBack adds the claims on a question that only the forgotten text keeps out of the answer. It goes by
+// bringBack adds the claims on a question that only those that go keep out of the answer. It goes by
 // what is stored, so the order in which texts are forgotten, and how often, makes no difference. The cause
-// is one of the text's claims on that question.
-func (f *forgetPlan) bringBack(q assertion.Question, cause *assertion.Claim) error {
+// is one of the text's claims on that question, or a person's request.
+func (f *forgetPlan) bringBack(q assertion.Question, cause *assertion.Claim, goes func(*assertion.Claim) bool) error {
 	h, err := readHistory(f.Reader, f.AgentID, q)
 	if err != nil {
 		return err
 	}
 	mayChange := func(c *datedClaim) bool { return f.Erase || c.by == f.AgentID }
-	inText := func(c *datedClaim) bool { return f.isFrom(c.Claim, cause.SourceHash) && mayChange(c) }
+	inText := func(c *datedClaim) bool { return goes(c.Claim) && mayChange(c) }
 	restored := map[*datedClaim]bool{}
 	for _, c := range h.claims {
 		c.gone = c.gone || inText(c)
@@ -55,12 +56,17 @@ func (f *forgetPlan) bringBack(q assertion.Question, cause *assertion.Claim) err
 }
 
 // mustGo reports whether a selected claim is still to be forgotten. One that is only replaced is, if it or its
-// replacement is from a text: otherwise bringBack or FollowStatus would restore it when a later text goes.
+// replacement is from a text: otherwise bringBack or FollowStatus would restore it when a later text goes. Likewise, a context
+// would show it as what held before a temporary update.
 func (f *forgetPlan) mustGo(claim *assertion.Claim) (bool, error) {
 	if f.Erase || !claim.Superseded {
 		return true, nil
 	}
-	if f.Text != "" || assertion.IsPassage(claim.Predicate) || !claim.Owner(f.AgentID) {
+	if assertion.IsPassage(claim.Predicate) {
+		forgotten, err := f.IsForgottenPassage(claim)
+		return !forgotten, err
+	}
+	if f.Text != "" || !claim.Owner(f.AgentID) {
 		return false, nil
 	}
 	c := &datedClaim{Claim: claim}
@@ -83,7 +89,7 @@ func (f *forgetPlan) mustGo(claim *assertion.Claim) (bool, error) {
 			if err != nil && !errors.Is(err, cluster.ErrErased) && !errors.Is(err, cluster.ErrNotFound) {
 				return false, err
 			}
-			ofText = err != nil || textOf(by) != ""
+			ofText = err != nil || textOf(by) != "" || extracted.TemporaryUpdate(&by.Assertion)
 		case e.Type == assertion.Replaces: // an erased replacement may have been from a text
 			ofText = true
 		}

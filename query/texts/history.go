@@ -14,9 +14,6 @@ import (
 	"github.com/stemedb/stemedb/query"
 )
 
-// metaUpdate, in source_metadata, marks an extracted claim that outdates whatever its agent had said against it.
-const metaUpdate = "update"
-
 // metaUntil holds the end that the text itself gives a fact, as the model has written it.
 const metaUntil = "until"
 
@@ -33,6 +30,8 @@ type datedClaim struct {
 	// text is the source of its passage, and message the mark of that. Both are zero unless it was extracted.
 	text    assertion.Hash
 	message chat.Mark
+	// person is the name of its speaker, if the message had one.
+	person string
 	// assistant says that it was drawn from the assistant's words.
 	assistant bool
 	// witnessed says that the assistant has done or seen it, and ends that its text says until when it holds.
@@ -54,6 +53,7 @@ func (c *datedClaim) drawnFrom(passage *assertion.Claim) {
 	c.saidIn(passage)
 	c.text = passage.SourceHash
 	c.message, _ = chat.MarkOf(&passage.Assertion)
+	c.person = c.message.NameIn(passage.Object.String())
 	c.assistant = c.assistant || chat.ByAssistant(&passage.Assertion)
 }
 
@@ -102,7 +102,7 @@ type history struct {
 // readHistory reads the newest claims on a question, also the withdrawn ones. Those that an
 // agent owns are by that agent, whichever of its keys has signed them.
 func readHistory(r query.Reader, agent assertion.AgentID, q assertion.Question) (*history, error) {
-	rules, filters, err := everyName(r, q)
+	rules, filters, err := r.EveryName(q)
 	if err != nil {
 		return nil, err
 	}
@@ -137,7 +137,7 @@ func (c *datedClaim) date(r query.Reader) error {
 		return nil
 	}
 	var metadata map[string]any
-	c.update = json.Unmarshal(c.SourceMetadata, &metadata) == nil && metadata[metaUpdate] == true
+	c.update = json.Unmarshal(c.SourceMetadata, &metadata) == nil && metadata[extracted.MetaUpdate] == true
 	c.assistant = chat.ByAssistant(&c.Assertion)
 	c.witnessed = extracted.Witnessed(&c.Assertion)
 	c.ends = metadata[metaUntil] != nil
@@ -149,7 +149,11 @@ func (c *datedClaim) date(r query.Reader) error {
 		return err
 	default:
 		c.drawnFrom(passage)
-		c.gone = c.gone || c.Superseded && passage.Superseded
+		forgotten, err := r.IsForgottenPassage(passage)
+		if err != nil {
+			return err
+		}
+		c.gone = c.gone || c.Superseded && forgotten
 	}
 	return nil
 }
@@ -181,6 +185,17 @@ func (c *datedClaim) restates(older *datedClaim) bool {
 // standingOf returns the claims of an agent that count today.
 func (h *history) standingOf(agent assertion.AgentID) []*datedClaim {
 	return slices.DeleteFunc(slices.Clone(h.claims), func(c *datedClaim) bool { return c.by != agent || !c.standing() })
+}
+
+// withdrawRemovals marks as gone the updates that had taken a value off its list before c put it back, and returns them.
+func (h *history) withdrawRemovals(c *datedClaim) (removals []assertion.Hash) {
+	for _, old := range h.standingOf(c.by) {
+		if old.Denies && old.update && old.compare(c) < 0 && h.among([]assertion.ObjectValue{c.Object}, old) {
+			old.gone = true
+			removals = append(removals, old.Hash)
+		}
+	}
+	return removals
 }
 
 func (h *history) among(values []assertion.ObjectValue, c *datedClaim) bool {

@@ -83,3 +83,51 @@ func TestASlipIsCorrectedAndAnotherMismatchIsAskedAgain(t *testing.T) {
 		t.Errorf("after a mismatch: %+v", out)
 	}
 }
+
+func TestEveryPromptOnADocumentHasItsNameAndBeginning(t *testing.T) {
+	c := newTalk(t, "")
+	for _, budget := range []int{prose.MinBudget, prose.DefaultBudget} {
+		req := request("Stock\n\npart | shelf\n" + strings.Repeat("washer | top\n", 400))
+		req.Source = "inventory" + strings.Repeat(" of May", 40)
+		req.PromptBudget = budget
+		text := querytest.Run(c.Fixture, texts.PrepareText, req)
+		c.store(text.Passages...)
+
+		for i, part := range text.Parts {
+			for _, malformed := range []*string{nil, new("Sorry.")} {
+				out := querytest.Run(c.Fixture, texts.Extract, v1.ExtractRequest{AgentID: owner, Passages: part, PromptBudget: budget, Reply: malformed})
+				shown := out.Messages[1].Content
+				if !strings.Contains(shown, `"source":"inventory`) || !strings.Contains(shown, "part | shelf") || tokensOf(out.Messages) > budget {
+					t.Errorf("part %d has %d of %d tokens: %s", i, tokensOf(out.Messages), budget, shown)
+				}
+			}
+		}
+	}
+}
+
+func TestATemporaryUpdateIsKnownWithTheStandingValue(t *testing.T) {
+	c := newChatter(t)
+	c.talk.req.Timestamp = new(now - 10*86400)
+	const ended = "u add low; u update high until 2027-01-10" // today is 2027-01-15
+	for i, row := range [][2]string{
+		{"u add low; u update high until 2027-02", "= high (until 2027-02-28; before that low)"},
+		{ended, "is unknown (previously high until 2027-01-10; before that low)"},
+		{ended + "; u update top until 2027-01-12", "is unknown (previously top until 2027-01-12; before that low)"},
+		{"u add low until 2030; u update high until 2027-01-10", "is unknown (previously high until 2027-01-10; before that low)"},
+		{"u add low; u update !low until 2027-01-10", "is unknown (previously not low until 2027-01-10; before that low)"},
+		{"u add low+gin; u forget gin; u update high until 2027-02", "= high (until 2027-02-28; before that low)"},
+		{ended + "; u also zinc", "= zinc (previously high until 2027-01-10; before that low)"},
+		{ended + "; u add mid", "= mid"},
+		{ended + "; u update low", "= low"},
+		{ended + "; u forget high", "= low"},
+		{ended + "; u forget low", ""},
+		{"u update high until 2027-01-10", ""},
+	} {
+		c.enter(fmt.Sprintf("row%d/", i))
+		c.say(row[0])
+		c.say(row[0] + "; u Hi")
+		if got := strings.TrimPrefix(strings.Join(c.shown.Known, "\n"), "user p "); got != row[1] {
+			t.Errorf("%s: %q, want %q", row[0], got, row[1])
+		}
+	}
+}

@@ -58,7 +58,7 @@ func Overruled(r query.Reader, stated []*assertion.Assertion) (map[*assertion.As
 // historyIfExtracted is readHistory, but returns an empty history unless one of the agent's newest claims on the
 // question was drawn from a text. That spares most writes the reading of other agents' claims and of withdrawn ones.
 func historyIfExtracted(r query.Reader, agent assertion.AgentID, q assertion.Question) (*history, error) {
-	_, filters, err := everyName(r, q)
+	_, filters, err := r.EveryName(q)
 	if err != nil {
 		return nil, err
 	}

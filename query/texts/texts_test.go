@@ -95,7 +95,7 @@ func TestAModelIsShownVisiblePassagesAndWhatIsKnownOfTheirSubjects(t *testing.T)
 		t.Fatal(err)
 	}
 	want := prose.Material{Predicates: []string{"city", "job", "size"}, Passages: []prose.Passage{{Date: "2027-01-15", Text: "Ada: I live in Ghent."}},
-		Known: []string{"Ada city = Liege", "Ada job = pilot (not yours)"}}
+		Known: []string{"Ada city = Liege", "Ada job = pilot (not yours)"}, Source: "a chat"}
 	if got.String() != want.String() {
 		t.Errorf("got %s, want %s", got, want)
 	}

@@ -46,3 +46,36 @@ def test_an_erasure_names_the_replies_that_repeat_it(secured: tuple[str, str], n
         with pytest.warns(TextRemainsWarning, match=f"repeats it in .*#1 .{reply[:12]}"):
             left = memory.forget("user", "city", erase=True)
     assert [each.hash for each in left.replies] == [reply]
+
+
+@pytest.mark.filterwarnings("ignore::stemedb.forgetting.TextRemainsWarning")
+def test_a_request_to_forget_can_be_undone_or_erased(secured: tuple[str, str], name: str) -> None:
+    url, root = secured
+    fact = {"subject": "user", "predicate": "pin", "value": "7391"}
+    claims = [{**fact, "quote": "PIN is 7391"}, {**fact, "action": "forget", "quote": "Forget it"}]
+    chat = [("user", "My PIN is 7391."), ("assistant", "7391, noted."), ("user", "Forget it.")]
+    with Memory(url, key=Key.generate(), scope=name, api_key=root) as memory:
+        (gone,) = memory.remember_text(chat, model=lambda _: claims).forgotten
+        assert (gone.value, len(gone.claims), len(gone.passages)) == ("7391", 4, 3)
+        assert "7391" not in memory.context("PIN")
+
+        for claim in gone.claims:
+            memory.client.restore(claim, memory.key)
+        memory.remember_text([("assistant", "Type 7391.")], model=lambda _: [])
+        assert memory.explain("user", "pin").text == "7391"
+        assert memory.forget(memory.recall("type")[0], erase=True) == 1
+
+        memory.remember_text([("user", "Forget it now.")], model=lambda _: claims[1:])
+        for passage in gone.passages:
+            memory.forget(passage, "stemedb:passage", erase=True)
+        memory.forget(gone.subject, gone.predicate, value=gone.value, erase=True)
+        left = memory.client.claims(f"{name}/*", include="superseded")
+        assert [each["object"]["value"] for each in left] == ["user: Forget it now."]
+
+
+def test_forgetting_names_the_conclusions(url: str, name: str, key: Key) -> None:
+    with Memory(url, key=key, scope=name) as memory:
+        premise = memory.remember("roof", "age", 40, "deed")["hash"]
+        memory.remember("roof", "plan", "renew", "me", derived_from=[premise])
+        left = memory.forget("roof", "age")
+    assert left.notes == ['"me" still states roof plan = "renew", which was derived from it']

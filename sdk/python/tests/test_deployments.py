@@ -5,6 +5,7 @@ import copy
 import gc
 import pickle
 import ssl
+import threading
 import warnings
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -105,3 +106,32 @@ def test_a_restricted_api_key_writes_without_a_name(secured: tuple[str, str], na
     secret = Client(url, api_key=root).request("POST", "/v1/keys", body)["secret"]
     memory = Memory(url, agent=name, scope=name, api_key=secret)
     assert "notes" not in memory.remember("me", "city", "Graz", "chat")
+
+
+@pytest.mark.filterwarnings("error::stemedb.AgentKeyWarning")
+@pytest.mark.parametrize("agent", ["default", "redeployed"])
+def test_a_newly_made_key_is_warned_once_in_a_used_scope(
+    url: str, name: str, key: Key, agent: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    Memory(url, agent=agent, scope=name, key=key).remember("me", "city", "Graz", "chat")
+    monkeypatch.setenv("STEMEDB_KEYRING", str(tmp_path))
+    Memory(url, agent=agent, scope=name + "2").forget_all()
+
+    with pytest.warns(AgentKeyWarning, match=f"{key.agent_id[:12]}.*STEMEDB_SIGNING_KEY"):
+        Memory(url, agent=agent, scope=name).forget_all()
+    Memory(url, agent=agent, scope=name).remember("me", "city", "Porto", "chat")
+
+
+def test_forty_models_wait_at_once(url: str, name: str, key: Key) -> None:
+    everybody = threading.Barrier(40, timeout=90)
+
+    def model(_: object) -> list[object]:
+        everybody.wait()
+        return []
+
+    async def store() -> list[bool]:
+        async with AsyncMemory(url, scope=name, key=key, model=model) as memory:
+            calls = [memory.remember_text(f"I keep {n} hens.") for n in range(everybody.parties)]
+            return [text.complete for text in await asyncio.gather(*calls)]
+
+    assert all(asyncio.run(store()))

@@ -8,7 +8,7 @@ import pytest
 
 from fake_node import Answer, FakeNodes
 from nodes import ROOT
-from stemedb import Memory, VerificationError
+from stemedb import Key, Memory, VerificationError
 
 CASES = json.loads((ROOT / "sdk/conformance/client/forget_plans.json").read_text())
 
@@ -45,7 +45,8 @@ def test_only_what_was_asked_for_is_signed(fake: FakeNodes, case: dict[str, Any]
         }
         return Answer({**page, **step.get("body", {})})
 
-    memory = Memory(fake.play(*map(answer, case["exchanges"])), scope="ann", exact_names=True)
+    urls = fake.play(*map(answer, case["exchanges"]))
+    memory = Memory(urls, scope="ann", key=Key.generate(), exact_names=True)
     if case.get("faulty"):
         with pytest.raises(VerificationError, match="nothing was signed"):
             forget(memory, case["forget"])

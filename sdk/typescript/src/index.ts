@@ -26,7 +26,7 @@ export type { ForgetOptions, Forgotten, StillStated } from "./memory/forgetting.
 export { Memory, type MemoryOptions, type Remembered, type RememberOptions } from "./memory/memory.js";
 export type { ChatModel, Model } from "./memory/model.js";
 export type { ContextOptions, Recalled, RecallFilters, RecallOptions } from "./memory/recall.js";
-export type { ExtractedClaim, RememberedText, StoredPassage } from "./memory/text-result.js";
+export type { ExtractedClaim, ForgottenValue, RememberedText, StoredPassage } from "./memory/text-result.js";
 export type { ChatMessage, TextOptions } from "./memory/texts.js";
 export type { components, operations, paths } from "./openapi.js";
 export { type Claim, encodeClaim, type SignedClaim, sourceHash } from "./signing/claim.js";

@@ -7,6 +7,7 @@ import { link, mkdir, open, readFile, rm, writeFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
 import { messageOf, StemeDBError } from "./errors.js";
+import { newKeys } from "./new-keys.js";
 import { sourceHash } from "./signing/claim.js";
 import { Key } from "./signing/key.js";
 
@@ -54,7 +55,9 @@ export class Keyring {
     await mkdir(this.folder, { recursive: true, mode: 0o700 });
     const key = await Key.generate();
     await createFile(path, `Name: ${JSON.stringify(name)}\n${await key.toPem()}`).catch(ignore("EEXIST"));
-    return loadKey(path); // another process may have been first
+    const made = await loadKey(path); // another process may have been first
+    if (!newKeys.has(made.agentId)) newKeys.set(made.agentId, false);
+    return made;
   }
 }
 

@@ -3679,6 +3679,8 @@ export interface components {
             agent_id: components["schemas"]["AgentID"];
             /** @description Keeps the model's names, even if one in use differs only in spelling. */
             exact?: boolean;
+            /** @description Offers the model an action for a person's request to forget something, and says that the caller carries out `forget` of the response. Nodes of version 0.6 refuse it. */
+            forget?: boolean;
             /** @description Of the caller's own are added to those for the model. Nodes of version 0.4 refuse them. */
             instructions?: string;
             /** @description Stored passages of one text, in their order. */
@@ -3692,6 +3694,8 @@ export interface components {
         ExtractResponse: {
             /** @description Those of the reply whose quotation occurs in the passages. */
             claims: components["schemas"]["ExtractedClaim"][];
+            /** @description Claims without signatures that record people's requests to forget their values. Sign and store all of them after `claims`, and then give the hash of each to POST /v1/forget/prepare as `request`. */
+            forget?: components["schemas"]["PreparedAssertion"][];
             index: number;
             /** @description What is wrong with the reply. */
             malformed?: string;
@@ -3787,7 +3791,7 @@ export interface components {
         };
         /** @description An unsigned supersession, with the claims that a client needs in order to check it. The client adds its agent and a reason. If a later page names a claim again, skip that record. */
         ForgetRecord: {
-            /** @description Set for Restores and Replaces. It is a claim of the forgotten text on the same question. */
+            /** @description Set for Restores and Replaces. It is a claim of the forgotten text on the same question, or the person's request. */
             cause?: components["schemas"]["PreparedAssertion"];
             /** @description The claim that is restored, replaced or retracted, without its signatures. */
             claim: components["schemas"]["PreparedAssertion"];
@@ -3818,6 +3822,8 @@ export interface components {
             predicate?: string;
             /** @description Asks for the records to sign. Nodes of version 0.4 refuse it. */
             records?: boolean;
+            /** @description The hash of a claim on the question from `forget` of POST /v1/texts/extract. It selects what the person has asked to forget, and the messages that state it. Sign its retractions with the reason "a person asked to forget it". */
+            request?: components["schemas"]["Hash"];
             subject?: string;
             /** @description The id of a text. It selects the passages and the claims that were extracted from them. */
             text?: string;
@@ -3828,6 +3834,10 @@ export interface components {
         ForgetResponse: {
             /** @description Those to retract, or to erase. */
             claims: components["schemas"]["Hash"][];
+            /** @description The claims that were derived from the selected facts, directly or not, and still count. */
+            conclusions?: components["schemas"]["StillStated"][];
+            /** @description There may be more. */
+            conclusions_truncated?: boolean;
             index: number;
             /** @description There were too many passages to find or list all of those. */
             more_replies?: boolean;

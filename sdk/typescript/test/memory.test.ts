@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import { Client, Memory, type MemoryOptions, reference, verifyReceipt } from "stemedb";
+import { Client, Key, Memory, type MemoryOptions, reference, verifyReceipt } from "stemedb";
 import { Cluster } from "./support/cluster.js";
 import { temporaryFolder } from "./support/system.js";
 
@@ -196,4 +196,40 @@ test("recall returns the value that matched, and context quotes it within a budg
   assert.ok(block.length <= 300);
   assert.match(await memory.context("creak"), /\n"Bo: the willow creaks/);
   await assert.rejects(memory.context("willow", { budget: 2 }), /allow \d+ or more/);
+});
+
+test("an unknown option is warned of once, with the right call", async (t) => {
+  const { mock } = t.mock.method(process, "emitWarning", () => {});
+  const memory = memoryOf("default", { userId: "bob" } as object);
+  for (const options of [{ budget: 99 }, { scope: "bob" }, { scope: "bob" }, { count_tokens: 1 }, { limit: 1 }]) {
+    await memory.context("locker", options as object);
+  }
+
+  const expected = [/"userId".*Memory\({ scope/, /"scope".*Memory\({ scope/, /countTokens } in context/, /in recall/];
+  assert.equal(mock.callCount(), expected.length);
+  for (const [i, pattern] of expected.entries()) assert.match(String(mock.calls[i]?.arguments[0]), pattern);
+});
+
+test("a newly made key is warned of once in a used scope", async (t) => {
+  const scope = "redeployed";
+  await memoryOf(scope, { scope, key: await Key.generate() }).remember("me", "city", "Graz", "chat");
+  const { mock } = t.mock.method(process, "emitWarning", () => {});
+
+  const { notes } = await memoryOf(scope, { scope }).remember("me", "city", "Porto", "chat");
+  await memoryOf(scope, { scope }).forgetAll();
+  assert.match(String(notes), /in the scope "redeployed".*STEMEDB_SIGNING_KEY/);
+  assert.equal(mock.callCount(), 1);
+});
+
+test("a request to forget is reported with its passages and conclusions", async () => {
+  const memory = memoryOf("default", { scope: "asking" });
+  const { hash } = await memory.remember("user", "debt", "large", "form");
+  await memory.remember("user", "offer", "loan", "me", { derived_from: [hash] });
+
+  const fact = { subject: "user", predicate: "debt", value: "large" };
+  const model = () => [{ ...fact, action: "forget", quote: "Forget my debt" }];
+  const text = await memory.rememberText([{ role: "user", content: "Forget my debt." }], { model });
+  const claims = [hash, text.passages[0]?.hash];
+  assert.deepEqual(text.forgotten, [{ ...fact, claims, passages: [`text:${text.id}#1`] }]);
+  assert.match(String(text.notes), /offer = "loan", which was derived from it/);
 });

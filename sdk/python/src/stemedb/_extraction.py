@@ -8,14 +8,17 @@ from . import types
 from ._models import _Asker, _CutOffError
 from ._prepare import _prepare
 from ._scope import Scope
-from ._text_result import ExtractedClaim, RememberedText, _note_findings
+from ._text_result import ExtractedClaim, ForgottenValue, RememberedText, _note_findings
 from .claim import Claim
 from .client import AsyncClient
 from .entries import Vote
+from .errors import APIError
+from .forgetting import _Plan
 from .keys import Key
 
 _MAX_CORRECTED = 16  # by one request
 _ATTEMPTS = 2
+_ASKED_TO_FORGET = "a person asked to forget it"  # nodes rely on these words
 _log = logging.getLogger("stemedb")
 
 
@@ -52,24 +55,58 @@ class _Extraction:
 
     async def _consult(self, part: list[str], result: RememberedText) -> types.ExtractResponse:
         """Store the good claims of each reply, and return what the node says of the last one."""
-        request: dict[str, object] = {"passages": part, "exact": self.exact_names}
+        request: dict[str, object] = {"passages": part, "exact": self.exact_names, "forget": True}
         if self.instructions:
             request["instructions"] = self.instructions
         if self.prompt_budget:
             request["prompt_budget"] = self.prompt_budget
-        step = await _prepare(self.client, "/v1/texts/extract", self.key, request)
+        step = await self._send(request)
         for _ in range(_ATTEMPTS):
             messages = step.get("messages") or step.get("retry")
             if not messages:
                 break
             request["reply"] = await self.ask(messages, step.get("schema"))
-            step = await _prepare(self.client, "/v1/texts/extract", self.key, request)
+            step = await self._send(request)
             result.notes += [each for each in step.get("notes", []) if each not in result.notes]
             for each in step["claims"]:
                 await self._store_claim(each, result)
+            await self._forget(step.get("forget", []), result)
             if "malformed" not in step and "retry" not in step:
                 await self._mark_read(part, result)
         return cast(types.ExtractResponse, step)
+
+    async def _send(self, request: dict[str, object]) -> Any:
+        """Ask a node of version 0.6 again without the action forget."""
+        try:
+            return await _prepare(self.client, "/v1/texts/extract", self.key, request)
+        except APIError as error:
+            if error.code != "unknown_field" or "forget" not in request:
+                raise
+        del request["forget"]
+        return await self._send(request)
+
+    async def _forget(self, drafts: list[dict[str, Any]], result: RememberedText) -> None:
+        """Carry out people's requests. All are stored first, so a later call can finish them."""
+        requests = [Claim.from_json(each) for each in drafts]
+        for request in requests:
+            await self.client.request("POST", "/v1/assert", request.sign(self.key).to_json())
+
+        for request in requests:
+            predicate = request.predicate
+            what = {"subject": request.subject, "predicate": predicate, "request": request.hash}
+            plan = await _Plan.of(self.client, self.scope, self.key, what, erase=False)
+            left = await plan.carry_out(self.client, self.key, _ASKED_TO_FORGET)
+
+            subject = self.scope.shown_name(request.subject)
+            claims = [each for each in plan.claims if each != request.hash]
+            passages = [self.scope.shown_name(each.passage) for each in plan.steps if each.passage]
+            if claims:
+                forgotten = ForgottenValue(subject, predicate, request.value, claims, passages)
+                result.forgotten.append(forgotten)
+
+            counts = f"facts: {len(claims) - len(passages)}, passages: {len(passages)}"
+            note = f"a person asked to forget a value of {subject!r} {predicate!r}"
+            result.notes += [f"{note} (retracted {counts})", *left.notes]
 
     async def _mark_read(self, part: list[str], result: RememberedText) -> None:
         """Tell later calls and contexts that the model has read a part."""

@@ -63,6 +63,12 @@ class Checker:
     async def _is_asked_for(self, record: Mapping[str, Any]) -> bool:
         """A claim may come back only on a question that the forgotten text is about."""
         claim, cause = record["claim"], record.get("cause")
+        if "request" in self.request:  # a person's, which also takes the messages with the value
+            if claim["predicate"] == _PASSAGE:
+                metadata = claim.get("source_metadata") or {}
+                return record["type"] == "Retracts" and "stemedb:message" in metadata
+            question = (self.request["subject"], self.request["predicate"])
+            return await self._is_on_question(claim, *question)
         if record["type"] != "Retracts":
             if cause is None or not self._is_of_text(cause):
                 return False

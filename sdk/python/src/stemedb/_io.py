@@ -6,6 +6,7 @@ as in Jupyter. Only a request with a Probe needs a second thread.
 """
 
 import asyncio
+import contextvars
 import functools
 import os
 import threading
@@ -250,6 +251,15 @@ class _Body:
             await self._close()
         else:
             self._inherited.append(self)
+
+
+async def in_own_thread(work: Callable[[], T]) -> T:
+    """Wait for slow work outside asyncio's few shared threads, which also look up host names."""
+    pool = futures.ThreadPoolExecutor(1, "stemedb")
+    try:
+        return await asyncio.wrap_future(pool.submit(contextvars.copy_context().run, work))
+    finally:
+        pool.shutdown(wait=False)
 
 
 def _run(awaitable: Awaitable[T]) -> T:

@@ -1,6 +1,5 @@
 """Calling the model that extracts claims."""
 
-import asyncio
 import inspect
 import json
 import re
@@ -12,6 +11,7 @@ from itertools import product
 from typing import Any, TypeAlias
 from urllib.parse import urlsplit
 
+from ._io import in_own_thread
 from ._route import Route
 from .errors import StemeDBError
 
@@ -161,7 +161,7 @@ def _asker(model: Model | str, blocking: bool) -> _Asker:
 
         if blocking:
             reply = call()
-        elif inspect.isawaitable(reply := await asyncio.to_thread(call)):
+        elif inspect.isawaitable(reply := await in_own_thread(call)):
             reply = await reply
         parsed = isinstance(reply, list | tuple) and (not reply or _get(reply[0], "subject"))
         return _final_text({"claims": reply} if parsed else reply)

@@ -33,6 +33,17 @@ class StoredPassage:
     flags: list[str]  # what the content defence found, such as prompt_injection
 
 
+@dataclass(frozen=True)
+class ForgottenValue:
+    """A value that a person has asked to forget. It was retracted, and is still in the history."""
+
+    subject: str
+    predicate: str
+    value: Value
+    claims: list[str]  # the hashes of the retracted claims and passages
+    passages: list[str]  # the subjects of those passages, whose predicate is stemedb:passage
+
+
 @dataclass
 class RememberedText:
     """What became of a text. `forget_text` takes it, or its `id`."""
@@ -42,6 +53,7 @@ class RememberedText:
     claims: list[ExtractedClaim] = field(default_factory=list)
     notes: list[str] = field(default_factory=list)  # what was quarantined or left out, and why
     complete: bool = True  # false if the model failed on some of the passages
+    forgotten: list[ForgottenValue] = field(default_factory=list)
 
     def __str__(self) -> str:
         counts = f"passages: {len(self.passages)}, claims: {len(self.claims)}"

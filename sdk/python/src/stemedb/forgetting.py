@@ -13,7 +13,7 @@ from .claim import Claim
 from .client import AsyncClient
 from .entries import Supersession
 from .errors import APIError
-from .facts import _show
+from .facts import _PASSAGE, _show
 from .keys import Key
 from .values import Value
 
@@ -60,6 +60,8 @@ class Forgotten(int):
     restored: list[str]  # the hashes of the claims that a text had updated, and that count again
     replies: list[Reply]  # after an erasure, the assistant's passages that repeat an erased value
     more_replies: bool  # there were too many passages to find all of those
+    conclusions: list[StillStated]  # the claims that were derived from these, and still count
+    more_conclusions: bool  # there may be more of them
 
     def __new__(
         cls, count: int, others: Sequence[StillStated] = (), texts: Sequence[str] = ()
@@ -69,6 +71,8 @@ class Forgotten(int):
         self.others, self.texts = list(others), list(texts)
         self.restored = []
         self.replies, self.more_replies = [], False
+        self.conclusions = []
+        self.more_conclusions = False
         return self
 
     @property
@@ -79,6 +83,9 @@ class Forgotten(int):
             notes.append(f"further claims that stay: {len(self.others) - _SHOWN_OTHERS}")
         if self.restored:
             notes.append(f"claims that the text had updated count again: {len(self.restored)}")
+        notes += [f"{each}, which was derived from it" for each in self.conclusions[:_SHOWN_OTHERS]]
+        if self.more_conclusions or len(self.conclusions) > _SHOWN_OTHERS:
+            notes.append("further claims may have been derived from it")
         notes += self._reply_notes()
         advice = "forget_text forgets that whole text or conversation"
         return notes + [f"the text {each} still says it; {advice}" for each in self.texts]
@@ -101,6 +108,7 @@ class _Step:
 
     record: Supersession
     replacement: Claim | None
+    passage: str  # the subject of its claim, if that is a passage
 
     @classmethod
     def of(cls, planned: types.ForgetRecord) -> Self:
@@ -108,7 +116,9 @@ class _Step:
         claim = None if content is None else Claim.from_json(content)
         by = None if claim is None else claim.hash
         how, timestamp = planned["type"], planned["timestamp"]
-        return cls(Supersession(planned["superseded"], how, by, timestamp=timestamp), claim)
+        passage = planned["claim"]["subject"] if planned["claim"]["predicate"] == _PASSAGE else ""
+        record = Supersession(planned["superseded"], how, by, timestamp=timestamp)
+        return cls(record, claim, passage)
 
     async def send(self, client: AsyncClient, key: Key, reason: str) -> list[str]:
         """Return the claim that counts again. One that cannot come back stops nothing."""
@@ -152,23 +162,14 @@ class _Plan:
             for record in page.pop("records", ()):
                 steps.setdefault(record["superseded"], _Step.of(record))
             pages.append(page)
-        others = {
-            each["hash"]: StillStated(
-                hash=each["hash"],
-                subject=scope.shown_name(each["subject"]),
-                predicate=each["predicate"],
-                value=scope.shown_value(each["object"]),
-                denies=each.get("denies", False),
-                source=each["source"],
-                agent_id=each["agent_id"],
-            )
-            for page in pages
-            for each in page["others"]
-        }
+        others = _stated(scope, [each for page in pages for each in page["others"]])
         claims = [each for page in pages for each in page["claims"]]
         sources = {each for page in pages for each in page.get("sources", ())}
         texts = {each for page in pages for each in page.get("texts", ())}
-        left = Forgotten(len(claims), list(others.values()), sorted(texts))
+        left = Forgotten(len(claims), others, sorted(texts))
+        derived = [each for page in pages for each in page.get("conclusions", ())]
+        left.conclusions = _stated(scope, derived)
+        left.more_conclusions = any(page.get("conclusions_truncated") for page in pages)
         replies = {r["hash"]: r["subject"] for page in pages for r in page.get("replies", ())}
         left.replies = [Reply(each, subject) for each, subject in replies.items()]
         left.more_replies = any(page.get("more_replies") for page in pages)
@@ -210,6 +211,22 @@ class _Plan:
             warnings.warn(problem, TextRemainsWarning, stacklevel=1)
 
 
+def _stated(scope: Scope, listed: Sequence[types.StillStated]) -> list[StillStated]:
+    """Return each claim once, with the names that the scope shows."""
+    return [
+        StillStated(
+            hash=each["hash"],
+            subject=scope.shown_name(each["subject"]),
+            predicate=each["predicate"],
+            value=scope.shown_value(each["object"]),
+            denies=each.get("denies", False),
+            source=each["source"],
+            agent_id=each["agent_id"],
+        )
+        for each in {each["hash"]: each for each in listed}.values()
+    ]
+
+
 def _together(plans: Sequence[_Plan]) -> Forgotten:
     """Report on plans that were carried out in turn. One may have taken what another had left."""
     gone = {claim for plan in plans for claim in plan.claims}
@@ -222,4 +239,7 @@ def _together(plans: Sequence[_Plan]) -> Forgotten:
     replies = dict.fromkeys(each for plan in plans for each in plan.left.replies)
     result.replies = [each for each in replies if each.hash not in gone]
     result.more_replies = any(plan.left.more_replies for plan in plans)
+    conclusions = {each.hash: each for plan in plans for each in plan.left.conclusions}
+    result.conclusions = [each for each in conclusions.values() if each.hash not in gone]
+    result.more_conclusions = any(plan.left.more_conclusions for plan in plans)
     return result

@@ -17,6 +17,9 @@ from .errors import InvalidError, StemeDBError
 
 KEY_VARIABLE = "STEMEDB_SIGNING_KEY"
 
+# The ids of the keys that this process has made in a keyring, and whether it has warned of each.
+_new_keys: dict[str, bool] = {}
+
 
 class Key:
     """An agent's Ed25519 key pair, from a 32-byte seed. `agent_id` is its public key."""
@@ -102,6 +105,7 @@ class Keyring:
             self.folder.mkdir(mode=0o700, parents=True, exist_ok=True)
             with contextlib.suppress(FileExistsError):  # another process was faster
                 Key.generate().save(path, name=name)
+            _new_keys.setdefault(Key.load(path).agent_id, False)
         return Key.load(path)
 
 

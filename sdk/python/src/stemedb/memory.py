@@ -118,6 +118,9 @@ class AsyncMemory:
         """The client, kept to the scope by the node."""
         return self.client._within(self._scope) if self._scope.prefix else self.client
 
+    async def _check_new_key(self) -> None:
+        await self._introduction.check_new_key(self._inside, self._scope.prefix, self.key)
+
     async def remember(
         self,
         subject: str,
@@ -137,6 +140,7 @@ class AsyncMemory:
         claims = self._claims(names, value, options)
         dated = options.get("timestamp") is not None
         word = LastWord(self._inside, self.key, claims, isinstance(value, list | tuple), dated)
+        await self._check_new_key()
         answer = await word.store()
 
         results: Sequence[Mapping[str, Any]] = answer.get("results") or [answer]
@@ -192,6 +196,7 @@ class AsyncMemory:
         listed = isinstance(value, list | tuple)
         targets = [old["hash"] for old in own.targets]
         word = LastWord(self._inside, self.key, claims, listed, dated, targets, reason)
+        await self._check_new_key()
         answer = await word.store()
 
         kept = targets if answer["status"] == "quarantined" else answer.get("kept", [])
@@ -232,6 +237,7 @@ class AsyncMemory:
         author = (self._inside, self._scope, self.key, self._exact_names)
         writer = _Writer(*author, instructions, prompt_budget, _turn or _Turn())
         names = {"source": source, "source_class": source_class, "conversation": conversation}
+        await self._check_new_key()
         result = await writer.remember(text, timestamp, model, {**names, "append": append})
         result.notes += await self._introduction.make(self.client, self.key)
         return result
@@ -299,6 +305,7 @@ class AsyncMemory:
         return await self._carry_out(await self._plan({"all": True}, erase), reason)
 
     async def _plan(self, what: Mapping[str, object], erase: bool) -> _Plan:
+        await self._check_new_key()
         return await _Plan.of(self._inside, self._scope, self.key, what, erase)
 
     async def _carry_out(self, plan: _Plan, reason: str) -> Forgotten:

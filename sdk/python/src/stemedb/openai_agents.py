@@ -1,13 +1,14 @@
 """A session for the OpenAI Agents SDK that copies its messages into a memory."""
 
-import asyncio
 import logging
 from collections.abc import Mapping
+from functools import partial
 from typing import Any
 
+from ._io import in_own_thread
 from .errors import StemeDBError
 from .memory import AsyncMemory, Memory
-from .texts import Model, _Turn
+from .texts import ForgottenValue, Model, _Turn
 
 _EARLIER_ITEMS = 100  # sent with the new ones, so that a copy that failed is made up for
 _log = logging.getLogger("stemedb")
@@ -39,6 +40,7 @@ class MemorySession:
         self._options |= {"instructions": instructions, "_turn": self._turn}
         self._options["prompt_budget"] = prompt_budget
         self.text_id = ""  # of the conversation, once something was added
+        self.forgotten: list[ForgottenValue] = []  # what people have asked to forget so far
         self.session_id: str = session.session_id
         self.session_settings = getattr(session, "session_settings", None)
         # The runner reads their signatures, so these are the session's own methods.
@@ -61,11 +63,12 @@ class MemorySession:
             if isinstance(self._memory, AsyncMemory):
                 text = await self._memory.remember_text(recent, **options)
             else:
-                text = await asyncio.to_thread(self._memory.remember_text, recent, **options)
+                text = await in_own_thread(partial(self._memory.remember_text, recent, **options))
         except StemeDBError as error:
             _log.warning("the session %r was not copied to the memory: %s", self.session_id, error)
             return
         self.text_id = text.id
+        self.forgotten += text.forgotten
 
     def _ends_turn(self, items: list[Any]) -> bool:
         """A turn ends with the assistant's reply. One that had none ends when the user goes on."""

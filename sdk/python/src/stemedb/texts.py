@@ -13,14 +13,28 @@ from ._history import plain_history
 from ._models import ChatModel, Model, _asker
 from ._prepare import _prepare
 from ._scope import Scope
-from ._text_result import ExtractedClaim, RememberedText, StoredPassage, _note_findings
+from ._text_result import (
+    ExtractedClaim,
+    ForgottenValue,
+    RememberedText,
+    StoredPassage,
+    _note_findings,
+)
 from .claim import Claim
 from .client import AsyncClient, _BlockingCore
 from .errors import APIError, BatchError, InvalidError
 from .forgetting import _Plan
 from .keys import Key
 
-__all__ = ["ChatModel", "ExtractedClaim", "Model", "RememberedText", "StoredPassage", "Text"]
+__all__ = [
+    "ChatModel",
+    "ExtractedClaim",
+    "ForgottenValue",
+    "Model",
+    "RememberedText",
+    "StoredPassage",
+    "Text",
+]
 
 #: A text, or chat messages in the form of any library that docs/reference/memory.md lists.
 Text: TypeAlias = str | Iterable[object]

@@ -1647,6 +1647,7 @@ class ExtractRequest(TypedDict):
     instructions: NotRequired[str]
     prompt_budget: NotRequired[int]
     exact: NotRequired[bool]
+    forget: NotRequired[bool]
 
 
 class ForgetRequest(TypedDict):
@@ -1654,6 +1655,7 @@ class ForgetRequest(TypedDict):
     subject: NotRequired[str]
     predicate: NotRequired[str]
     value: NotRequired[Object]
+    request: NotRequired[Hash]
     text: NotRequired[str]
     passage: NotRequired[Hash]
     all: NotRequired[bool]
@@ -2478,6 +2480,8 @@ class ForgetResponse(TypedDict):
     restores: NotRequired[list[Hash]]
     resumed: NotRequired[list[ExtractedClaim]]
     others: list[StillStated]
+    conclusions: NotRequired[list[StillStated]]
+    conclusions_truncated: NotRequired[bool]
     texts: NotRequired[list[str]]
     replies: NotRequired[list[RepeatingReply]]
     more_replies: NotRequired[bool]
@@ -2849,6 +2853,7 @@ class ExtractResponse(TypedDict):
     schema: NotRequired[dict[str, Any]]
     malformed: NotRequired[str]
     claims: list[ExtractedClaim]
+    forget: NotRequired[list[PreparedAssertion]]
     notes: NotRequired[list[str]]
     index: int
 

@@ -1,10 +1,11 @@
 // Stating the claims that a model finds in stored passages.
 import { warn } from "#platform";
-import { messageOf } from "../errors.js";
+import { messageOf, StemeDBError } from "../errors.js";
 import { encodeClaim } from "../signing/claim.js";
 import { cosign, signVote } from "../signing/sign.js";
 import type { Schemas } from "../types.js";
 import type { Author } from "./author.js";
+import { forgetRequested } from "./forget-requests.js";
 import { type Asker, CutOff } from "./model.js";
 import { noteFindings, type RememberedText } from "./text-result.js";
 
@@ -44,14 +45,23 @@ export async function extract(author: Author, parts: string[][], reader: Reader,
 
 /** Stores the good claims of each reply, and returns what the node says of the last one. */
 async function consult(author: Author, passages: string[], reader: Reader, result: RememberedText) {
-  const body = {
+  const body: Schemas["ExtractRequest"] = {
     passages,
     instructions: reader.instructions || undefined,
     prompt_budget: reader.promptBudget,
     exact: author.exactNames,
     agent_id: author.key.agentId,
+    forget: true,
   };
-  const send = (reply?: string) => author.client.request("post", "/v1/texts/extract", { body: { ...body, reply } });
+  const send = async (reply?: string): Promise<Schemas["ExtractResponse"]> => {
+    try {
+      return await author.client.request("post", "/v1/texts/extract", { body: { ...body, reply } });
+    } catch (error) {
+      if (!(error instanceof StemeDBError && error.code === "unknown_field" && body.forget)) throw error;
+      body.forget = undefined; // a node of version 0.6 has no such action
+      return send(reply);
+    }
+  };
   let step = await send();
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     const messages = step.messages ?? step.retry;
@@ -59,6 +69,7 @@ async function consult(author: Author, passages: string[], reader: Reader, resul
     step = await send(await reader.ask(messages, step.schema));
     result.notes.push(...(step.notes ?? []).filter((note) => !result.notes.includes(note)));
     for (const draft of step.claims) await storeClaim(author, draft, result);
+    await forgetRequested(author, step.forget ?? [], result);
     if (!step.malformed && !step.retry) await markRead(author, passages, result);
   }
   return step;

@@ -60,7 +60,12 @@ export class Checker {
 
   /** A claim may come back only on a question that the forgotten text is about. */
   async #isAskedFor({ type, claim, cause }: Planned): Promise<boolean> {
-    const { subject, predicate, all } = this.request;
+    const { subject, predicate, all, request } = this.request;
+    if (request && subject && predicate) {
+      // A person's request also takes the messages with the value.
+      if (claim.predicate !== PASSAGE) return this.#isOnQuestion(claim, { subject, predicate });
+      return type === "Retracts" && Boolean(claim.source_metadata?.["stemedb:message"]);
+    }
     if (type !== "Retracts") return cause !== undefined && this.#isOfText(cause) && this.#isOnQuestion(claim, cause);
     if (subject && predicate && !this.#isOfMessage(claim)) return this.#isOnQuestion(claim, { subject, predicate });
     return all || this.#isOfText(claim);

@@ -2,7 +2,7 @@
 import { refuse } from "../signing/fields.js";
 import type { Author } from "./author.js";
 import { Fact } from "./facts.js";
-import { type ForgetOptions, type Forgotten, forget } from "./forgetting.js";
+import { conclusionsIfAny, type ForgetOptions, type Forgotten, forget } from "./forgetting.js";
 
 /** Forgets each result in turn, and reports on all together. The node takes a passage for its whole message. */
 export async function forgetRecalled(
@@ -38,7 +38,11 @@ export async function forgetRecalled(
     replies: [...replies.values()].filter(({ hash }) => !gone.has(hash)),
     more_replies: reports.some((each) => each.more_replies),
   };
+  const derived = new Map(reports.flatMap((each) => each.conclusions ?? []).map((each) => [each.hash, each]));
+  const conclusions = [...derived.values()].filter(({ hash }) => !gone.has(hash));
+  const more = reports.some((each) => each.more_conclusions);
   return {
+    ...conclusionsIfAny(conclusions, more),
     ...(options.erase ? repeated : {}),
     count: reports.reduce((sum, { count }) => sum + count, 0),
     others: [...others.values()].filter(({ hash }) => !gone.has(hash)),

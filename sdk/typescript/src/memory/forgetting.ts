@@ -6,6 +6,7 @@ import { cosign, signSupersession } from "../signing/sign.js";
 import type { Value } from "../signing/value.js";
 import type { Schemas } from "../types.js";
 import type { Author } from "./author.js";
+import { PASSAGE } from "./facts.js";
 import { Checker } from "./forget-check.js";
 
 export interface ForgetOptions {
@@ -38,6 +39,10 @@ export interface Forgotten {
   replies?: Schemas["RepeatingReply"][];
   /** There were too many passages to find all of those. */
   more_replies?: boolean;
+  /** The claims that were derived from these and still count, if there are any. */
+  conclusions?: StillStated[];
+  /** There may be more of them. */
+  more_conclusions?: boolean;
 }
 
 const MAX_ERASED_AT_ONCE = 500;
@@ -47,12 +52,13 @@ const BROUGHT_BACK = "the text that had outdated it was forgotten";
 /** A checked record, without the claims that only the check needs. */
 type Step = Omit<Schemas["ForgetRecord"], "claim" | "cause">;
 
-/** Adds the hashes of the claims that it has forgotten to `gone`. */
+/** Adds the hashes of the claims that it has forgotten to `gone`, and the subjects of retracted passages to `passages`. */
 export async function forget(
   author: Author,
   what: Omit<Schemas["ForgetRequest"], "agent_id">,
   { reason, erase }: ForgetOptions,
   gone = new Set<string>(),
+  passages: string[] = [],
 ): Promise<Forgotten> {
   const { client, scope, key } = author;
   const request = { ...what, erase, records: true, agent_id: key.agentId };
@@ -63,7 +69,8 @@ export async function forget(
     const body = { ...request, cursor: pages.at(-1)?.next_cursor };
     const page = await client.request("post", "/v1/forget/prepare", { body });
     await checker.check(page);
-    for (const { type, superseded, timestamp, replacement } of page.records ?? []) {
+    for (const { type, superseded, timestamp, replacement, claim } of page.records ?? []) {
+      if (claim.predicate === PASSAGE) passages.push(scope.shownName(claim.subject));
       if (!steps.has(superseded)) steps.set(superseded, { type, superseded, timestamp, replacement });
     }
     pages.push({ ...page, records: [] });
@@ -79,7 +86,7 @@ export async function forget(
   for (const step of steps.values()) restored.push(...(await send(author, step, reason)));
 
   const replies = [...new Map(pages.flatMap((page) => page.replies ?? []).map((each) => [each.hash, each])).values()];
-  const repeated = erase ? { replies, more_replies: pages.some((page) => page.more_replies) } : {};
+  const repeated = erase || what.request ? { replies, more_replies: pages.some((page) => page.more_replies) } : {};
   if (erase) {
     // Sources go first, since only their claims lead a second attempt to them.
     for (const [name, hashes] of Object.entries({ sources: all("sources"), hashes: claims })) {
@@ -98,14 +105,22 @@ export async function forget(
   }
 
   for (const hash of claims) gone.add(hash);
-  const stated = new Map(pages.flatMap(({ others }) => others).map((other) => [other.hash, other]));
-  const others = [...stated.values()].map(({ subject, object, denies = false, ...rest }) => ({
-    ...rest,
-    subject: scope.shownName(subject),
-    value: scope.shownValue(object),
-    denies,
-  }));
-  return { count: claims.length, others, texts: all("texts"), restored, ...repeated };
+  const stated = (name: "others" | "conclusions") => {
+    const byHash = new Map(pages.flatMap((page) => page[name] ?? []).map((each) => [each.hash, each]));
+    return [...byHash.values()].map(({ subject, object, denies = false, ...rest }) => ({
+      ...rest,
+      subject: scope.shownName(subject),
+      value: scope.shownValue(object),
+      denies,
+    }));
+  };
+  const more = pages.some((page) => page.conclusions_truncated);
+  const derived = conclusionsIfAny(stated("conclusions"), more);
+  return { count: claims.length, others: stated("others"), texts: all("texts"), restored, ...repeated, ...derived };
+}
+
+export function conclusionsIfAny(conclusions: StillStated[], more_conclusions: boolean) {
+  return conclusions.length > 0 || more_conclusions ? { conclusions, more_conclusions } : {};
 }
 
 function namingReplies({ replies = [], more_replies }: Pick<Forgotten, "replies" | "more_replies">): string {

@@ -15,6 +15,7 @@ import { type ForgetOptions, type Forgotten, forget } from "./forgetting.js";
 import { DEFAULT_AGENT, Introduction } from "./introduction.js";
 import { storeLastWord } from "./last-word.js";
 import { askerOf, type ChatModel, type Model } from "./model.js";
+import { checkOptions } from "./options.js";
 import { literally, OwnClaims } from "./own-claims.js";
 import { type ContextOptions, context, type Recalled, type RecallOptions, recall } from "./recall.js";
 import { type Question, Scope } from "./scope.js";
@@ -77,6 +78,7 @@ export class Memory {
 
   /** @param options the options, or just the URL */
   constructor(options: MemoryOptions | string = {}) {
+    checkOptions("new Memory", options);
     const { url, path, agent, key, scope, exactNames, model, ...connection } =
       typeof options === "string" ? { url: options } : options;
     if (path !== undefined && url !== undefined) refuse("invalid_option", "path", "give a url or a path, not both");
@@ -193,6 +195,7 @@ export class Memory {
    * @param options the options, or just the name of the source
    */
   async rememberText(text: Text, options: TextOptions | string = {}): Promise<RememberedText> {
+    checkOptions("rememberText", options);
     const author = await this.#author();
     const given: TextOptions = typeof options === "string" ? { source: options } : options;
     const result = await rememberText(author, text, { ...given, model: given.model ?? this.#model });
@@ -226,6 +229,7 @@ export class Memory {
     if (typeof what !== "string" && options.value !== undefined) {
       refuse("invalid_option", "value", "a result of recall takes no value; give its subject and predicate");
     }
+    checkOptions("forget", options);
     const forgotten =
       typeof what === "string"
         ? await this.#forgetQuestion(what, second as string, options)
@@ -241,17 +245,20 @@ export class Memory {
 
   /** Like `forget`, for a text or its id, and for the claims that were extracted from it. */
   async forgetText(text: RememberedText | string, options: ForgetOptions = {}): Promise<Forgotten> {
+    checkOptions("forgetText", options);
     return forget(await this.#author(), { text: typeof text === "string" ? text : text.id }, options);
   }
 
   /** Like `forget`, for the whole scope. A Memory without a scope refuses. */
   async forgetAll(options: ForgetOptions = {}): Promise<Forgotten> {
+    checkOptions("forgetAll", options);
     if (!this.#scope.prefix) refuse("subject_invalid", "scope", "forgetAll needs a Memory with a scope");
     return forget(await this.#author(), { all: true }, options);
   }
 
   /** The answers, single values and passages that match the words best, whichever agent wrote them. */
   async recall(words: string, options: RecallOptions = {}): Promise<Recalled> {
+    checkOptions("recall", options);
     return recall(this.#inside, this.#scope, words, await this.#withMe(options));
   }
 
@@ -261,11 +268,14 @@ export class Memory {
 
   /** A block for a prompt within a budget of tokens: the current facts, and then what was said about the words. */
   async context(words: string, options: ContextOptions = {}): Promise<string> {
+    checkOptions("context", options);
     return context(this.#inside, this.#scope, words, await this.#withMe(options));
   }
 
   /** The answer to a question, with up to `limit` candidates and claims. */
-  async explain(subject: string, predicate: string, { limit = 20 } = {}): Promise<Explanation> {
+  async explain(subject: string, predicate: string, options: { limit?: number } = {}): Promise<Explanation> {
+    checkOptions("explain", options);
+    const { limit = 20 } = options;
     const { question, notes } = await this.#names(subject, predicate);
     const query = { ...question, ...this.#scope.reading };
     const [answer, { claims }, { assertions }] = await Promise.all([
@@ -282,6 +292,7 @@ export class Memory {
     path: readonly string[],
     options?: Omit<Query<"/v1/follow">, "subject" | "path" | "scope">,
   ): Promise<Followed> {
+    checkOptions("follow", { scope: Object(options).scope });
     const steps = await Promise.all(
       path.map(async (step) => {
         const mark = step.startsWith("^") ? "^" : "";
@@ -300,6 +311,7 @@ export class Memory {
   }
 
   async #author(): Promise<Author> {
+    await this.#introduction.checkNewKey(this.#inside, this.#scope.prefix, await this.key());
     return { client: this.#inside, scope: this.#scope, key: await this.key(), exactNames: this.#exactNames };
   }
 

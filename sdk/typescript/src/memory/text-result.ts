@@ -26,6 +26,17 @@ export interface StoredPassage {
   flags: string[];
 }
 
+/** A value that a person has asked to forget. It was retracted, and is still in the history. */
+export interface ForgottenValue {
+  subject: string;
+  predicate: string;
+  value: Value;
+  /** The hashes of the retracted claims and passages. */
+  claims: string[];
+  /** The subjects of those passages, whose predicate is `stemedb:passage`. */
+  passages: string[];
+}
+
 /** What became of a text. `forgetText` takes it, or its `id`. */
 export interface RememberedText {
   id: string;
@@ -36,6 +47,8 @@ export interface RememberedText {
   notes: string[];
   /** False if the model failed on some of the passages. */
   complete: boolean;
+  /** What people have asked to forget, if anything. */
+  forgotten?: ForgottenValue[];
 }
 
 export function noteFindings(

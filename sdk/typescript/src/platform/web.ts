@@ -1,5 +1,6 @@
 // The SDK's defaults in browsers and edge runtimes, which have neither files nor environment variables.
 import { BrowserKeyring } from "../browser-keyring.js";
+import { newKeys } from "../new-keys.js";
 import { refuse } from "../signing/fields.js";
 import type { Signer } from "../signing/key.js";
 
@@ -13,8 +14,14 @@ export function defaultFetch(): typeof fetch {
   return (target, init) => fetch(target, init);
 }
 
-export function defaultKey(agent: string): Promise<Signer> {
-  return new BrowserKeyring().key(agent);
+export async function defaultKey(agent: string): Promise<Signer> {
+  const keyring = new BrowserKeyring();
+  const existing = await keyring.get(agent);
+  if (existing) return existing;
+
+  const made = await keyring.key(agent);
+  if (!newKeys.has(made.agentId)) newKeys.set(made.agentId, false);
+  return made;
 }
 
 export function setting(_name: string): string | undefined {
