@@ -50,9 +50,22 @@ func (r Reader) IsForgottenPassage(passage *assertion.Claim) (bool, error) {
 		return false, nil
 	}
 
-	supersessions, err := r.View.Supersessions(passage.Hash)
+	requested, err := r.RetractedOnRequest(passage)
 	if err != nil {
 		return false, err
 	}
-	return len(supersessions) == 0 || supersessions[len(supersessions)-1].Entry.Reason != extracted.AskedToForget, nil
+	return !requested, nil
+}
+
+// RetractedOnRequest reports whether a claim was last withdrawn because a person has asked to forget a value.
+func (r Reader) RetractedOnRequest(claim *assertion.Claim) (bool, error) {
+	if !claim.Superseded {
+		return false, nil
+	}
+
+	supersessions, err := r.View.Supersessions(claim.Hash)
+	if err != nil {
+		return false, err
+	}
+	return len(supersessions) > 0 && supersessions[len(supersessions)-1].Entry.Reason == extracted.AskedToForget, nil
 }

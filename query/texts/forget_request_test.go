@@ -42,6 +42,8 @@ func TestAPersonsRequestForgetsTheValueAndItsMessages(t *testing.T) {
 		{"u add Graz; u update Porto; u forget Porto", "Graz", "1 add Graz"},
 		{"u add Graz; u update Porto; u forget Graz; u forget Porto", "", ""},
 		{"u add tea; a also gin; u forget gin; a also gin again", "tea", "1 add tea"},
+		{"u add Graz; u update Porto; u update Faro; u forget Porto; u forget Faro", "Graz", "1 add Graz"},
+		{"u add Graz; u update Porto; u forget Porto; u update Faro; u forget Faro", "Graz", "1 add Graz"},
 		{"u add gout; a forget gout", "gout", "1 add gout; 2 forget gout"},
 		{"A add gout; a So gout; B forget gout", "gout", "1 add gout; 2 So gout"},
 		{"A add gout; B add gout too; A forget gout", "gout", "2 add gout too"},

@@ -129,7 +129,7 @@ func readHistory(r query.Reader, agent assertion.AgentID, q assertion.Question) 
 	return h, r.Ctx.Err()
 }
 
-// date finds out when a stored claim was said, and whether it has been forgotten with its text.
+// date finds out when a stored claim was said, and whether it has been forgotten with its text or on request.
 func (c *datedClaim) date(r query.Reader) error {
 	c.saidIn(c.Claim)
 	c.extracted = len(c.DerivedFrom) > 0 && textOf(c.Claim) != ""
@@ -149,11 +149,20 @@ func (c *datedClaim) date(r query.Reader) error {
 		return err
 	default:
 		c.drawnFrom(passage)
+		if !c.Superseded || !passage.Superseded {
+			return nil
+		}
+
 		forgotten, err := r.IsForgottenPassage(passage)
 		if err != nil {
 			return err
 		}
-		c.gone = c.gone || c.Superseded && forgotten
+
+		requested, err := r.RetractedOnRequest(c.Claim)
+		if err != nil {
+			return err
+		}
+		c.gone = c.gone || forgotten || requested
 	}
 	return nil
 }
