@@ -23,6 +23,9 @@ const (
 // personal are the words by which a sentence speaks of the user.
 var personal = []string{" i ", " my ", " we ", " our ", " you ", " your "}
 
+// bareAnswers are values that reveal nothing without their question.
+var bareAnswers = []string{" yes ", " true ", " false ", " none "}
+
 // numberWords leave out "one", which is mostly no number.
 var numberWords = map[string]string{
 	"2": "two", "3": "three", "4": "four", "5": "five", "6": "six", "7": "seven",
@@ -121,14 +124,15 @@ func (m mention) namedIn(said, subject, predicate string) bool {
 }
 
 // Names reports whether a passage has the value of a claim word for word, or as people write a date or a number. A short
-// value counts only beside a word of the predicate.
+// value or a bare answer counts only beside a word of the predicate.
 func Names(said, claim *assertion.Claim) bool {
 	p := passage{Claim: said}
 	words := phraseOf(withoutSpeaker(said.Object.String()))
 	m := mentionOf(claim.Object, claim.Predicate, p.scope())
 
 	size := len(strings.TrimSpace(m.phrases[0]))
-	return size > 0 && m.hasPhrase(words) && (size > shortValue || vocabularyOf(claim.Predicate).occursIn(words))
+	distinctive := size > shortValue && !slices.Contains(bareAnswers, m.phrases[0])
+	return size > 0 && m.hasPhrase(words) && (distinctive || vocabularyOf(claim.Predicate).occursIn(words))
 }
 
 // partsIn returns the parts of the name that are among some words, with their capitals.

@@ -44,6 +44,7 @@ func TestAPersonsRequestForgetsTheValueAndItsMessages(t *testing.T) {
 		{"u add tea; a also gin; u forget gin; a also gin again", "tea", "1 add tea"},
 		{"u add Graz; u update Porto; u update Faro; u forget Porto; u forget Faro", "Graz", "1 add Graz"},
 		{"u add Graz; u update Porto; u forget Porto; u update Faro; u forget Faro", "Graz", "1 add Graz"},
+		{"u add yes; u Oh yes indeed; u forget yes; a Yes I will", "", "2 Oh yes indeed; 4 Yes I will"},
 		{"u add gout; a forget gout", "gout", "1 add gout; 2 forget gout"},
 		{"A add gout; a So gout; B forget gout", "gout", "1 add gout; 2 So gout"},
 		{"A add gout; B add gout too; A forget gout", "gout", "2 add gout too"},
