@@ -2,6 +2,7 @@ package texts
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/extracted"
@@ -71,6 +72,14 @@ func (x *extraction) renewRequests() error {
 	}
 
 	for _, claim := range stored {
+		origins, err := storedOf(x.Reader, claim.DerivedFrom)
+		if err != nil {
+			return err
+		}
+		if len(origins) > 0 && !strings.HasPrefix(origins[0].Subject, x.Scope+"text:") { // it was made in a scope within this one
+			continue
+		}
+
 		if !claim.Superseded {
 			x.addRequest(unsigned(claim))
 			continue

@@ -1,11 +1,13 @@
 package texts
 
 import (
+	"errors"
 	"slices"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/chat"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/extracted"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/query"
@@ -154,18 +156,24 @@ func (f *forgetPlan) takeRequestedClaims(request *personsRequest) error {
 
 // takeRequestedMessages retracts the message of the request, those that the value was drawn from, and those that name it.
 func (f *forgetPlan) takeRequestedMessages(request *personsRequest) error {
-	origins := slices.Clone(request.asked.DerivedFrom)
+	var origins []assertion.Hash
 	for _, c := range request.covered {
 		origins = append(origins, c.DerivedFrom...)
 	}
+	origins = append(origins, request.asked.DerivedFrom...)
 
-	var stating []*assertion.Claim
+	stating, err := storedOf(f.Reader, origins) // the scan may end before it comes to these
+	if err != nil {
+		return err
+	}
+	stating = slices.DeleteFunc(stating, func(p *assertion.Claim) bool { return !assertion.IsPassage(p.Predicate) || !request.coversPassage(p) })
+
 	filter := query.Under(f.Scope+"text:", "")
 	filter.Superseded = true // an interrupted attempt may have left a part of the message
 	filter.Quarantined = true
 	filter.Retracted = true
 	complete, err := f.Walk(filter, v1.MaxScannedClaims, func(p *assertion.Claim) bool {
-		if (slices.Contains(origins, p.Hash) || recall.Names(p, request.asked.Claim)) && request.coversPassage(p) {
+		if !slices.Contains(origins, p.Hash) && recall.Names(p, request.asked.Claim) && request.coversPassage(p) {
 			stating = append(stating, p)
 		}
 		return true
@@ -188,6 +196,21 @@ func (f *forgetPlan) takeRequestedMessages(request *personsRequest) error {
 		}
 	}
 	return nil
+}
+
+// storedOf returns the claims with some hashes, without those that are erased or unknown.
+func storedOf(r query.Reader, hashes []assertion.Hash) (claims []*assertion.Claim, _ error) {
+	for _, h := range hashes {
+		claim, err := r.View.Get(h)
+		if errors.Is(err, cluster.ErrErased) || errors.Is(err, cluster.ErrNotFound) {
+			continue
+		}
+		if err != nil {
+			return nil, err
+		}
+		claims = append(claims, claim)
+	}
+	return claims, nil
 }
 
 // statesAnotherFact reports whether a passage has a value for the sake of another subject, who may live in the same town.

@@ -80,6 +80,19 @@ func TestTheNextTurnFinishesAnInterruptedRequest(t *testing.T) {
 	}
 }
 
+func TestARequestDoesNotReachTheEnclosingScope(t *testing.T) {
+	c := newChatter(t)
+	c.enter("family/child/")
+	c.say("u add gout; u forget gout")
+
+	c.enter("family/")
+	c.talk.req.Conversation = "health"
+	c.say("u Hi; a Gout hurts")
+	if got := c.transcript(); got != "1 Hi; 2 Gout hurts" {
+		t.Errorf("the transcript is %q", got)
+	}
+}
+
 func TestNoDocumentAndNoOlderClientForgets(t *testing.T) {
 	c := newChatter(t)
 	for _, req := range []v1.ExtractRequest{
