@@ -122,6 +122,16 @@ def test_a_newly_made_key_is_warned_once_in_a_used_scope(
     Memory(url, agent=agent, scope=name).remember("me", "city", "Porto", "chat")
 
 
+def test_a_correction_that_a_new_key_cannot_make_warns(
+    url: str, name: str, key: Key, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    Memory(url, scope=name, key=key).remember("me", "city", "Graz", "chat")
+    monkeypatch.setenv("STEMEDB_KEYRING", str(tmp_path))
+
+    with pytest.warns(AgentKeyWarning), pytest.raises(StemeDBError, match="current values"):
+        Memory(url, scope=name).correct("me", "city", "Porto", "chat", replaces="Graz")
+
+
 def test_forty_models_wait_at_once(url: str, name: str, key: Key) -> None:
     everybody = threading.Barrier(40, timeout=90)
 

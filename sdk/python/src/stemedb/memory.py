@@ -181,6 +181,7 @@ class AsyncMemory:
         """
         names = await self._names(subject, predicate, source)
         self._claims(names, value, options)  # refuses invalid input
+        await self._check_new_key()
         own = await OwnClaims.read(self._inside, self._scope, names.question, self.key.agent_id)
 
         dated = options.get("timestamp") is not None
@@ -196,7 +197,6 @@ class AsyncMemory:
         listed = isinstance(value, list | tuple)
         targets = [old["hash"] for old in own.targets]
         word = LastWord(self._inside, self.key, claims, listed, dated, targets, reason)
-        await self._check_new_key()
         answer = await word.store()
 
         kept = targets if answer["status"] == "quarantined" else answer.get("kept", [])
