@@ -64,12 +64,16 @@ func TestTheReadmeIsShortForEachKindOfUser(t *testing.T) {
 
 // The API and the outputs keep their older names, so only prose is checked.
 func TestTheManualHasOneWordForOneThing(t *testing.T) {
-	older := regexp.MustCompile(`(?i)\b(conflicts|entity|entities|decays?|fades?|faded|withdraws?|withdrawn|withdrawals?)\b`)
+	older := regexp.MustCompile(`(?i)\b(conflicts|entity(?: resolution)?|entities|decays?|fades?|faded|withdraws?|withdrawn|withdrawals?)\b`)
 	for _, page := range files(t, func(p string) bool {
 		// The reference follows the names of the API, and the page on MCP describes another server's entities.
 		return p == "README.md" || isPage(p) && strings.HasPrefix(p, "docs/") && !strings.HasPrefix(p, "docs/reference/") && p != "docs/use/mcp.md"
 	}) {
 		for _, word := range older.FindAllString(prose(read(t, page)), -1) {
+			if strings.EqualFold(word, "entity resolution") { // the usual term for matching
+				continue
+			}
+
 			t.Errorf("%s says %q; the glossary has dispute, subject, ageing and retract", page, word)
 		}
 	}

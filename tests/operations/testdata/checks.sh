@@ -202,7 +202,7 @@ before_upgrade() {
 }
 after_upgrade() { expect "the format" "$(format current)" "$old_format"; }
 
-after_raising_the_format() {
+after_raising_the_cluster_version() {
   values Ledger --url "https://${NETWORK}1:18180" > /dev/null # a linearizable read lets db1 catch up
   expect "the format" "$(format current)" $((old_format + 1))
 }
