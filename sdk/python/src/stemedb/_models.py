@@ -42,7 +42,7 @@ class ChatModel:
     api_key: str = field(default="", repr=False)
     headers: Mapping[str, str] = field(default_factory=dict, repr=False)
     timeout: float = 300  # in seconds; a local model may have to load first
-    # Further members of each request, such as {"temperature": 0}.
+    # Further members of each request, such as {"temperature": 0.7}.
     parameters: Mapping[str, Any] = field(default_factory=dict, repr=False)
     # The kinds of structured output that the service has turned out not to have.
     _refused: set[str] = field(default_factory=set, init=False, repr=False, compare=False)

@@ -16,7 +16,7 @@ export interface ChatModel {
   headers?: Record<string, string>;
   /** By default five minutes, since a local model may have to load first. */
   timeoutMs?: number;
-  /** Further members of each request, such as `{ temperature: 0 }`. */
+  /** Further members of each request, such as `{ temperature: 0.7 }`. */
   parameters?: Record<string, unknown>;
 }
 
