@@ -41,6 +41,8 @@ type valueColumn struct {
 	lookedUp bool
 	dates    *dateColumn
 	amounts  *amountColumn
+	// typeDescribed says that this description gives a type.
+	typeDescribed bool
 
 	percentages percentages
 }

@@ -194,3 +194,35 @@ func TestAnAmountInTheUnitOfItsPredicateIsANumber(t *testing.T) {
 	same(t, "a doubtful sum", outcomes(t, plan),
 		[]string{`line 2: column v: the point in "€1.250" may separate decimals or thousands: choose --decimal-mark point or comma`, "b v=7"})
 }
+
+func TestANumberThatStaysTextAndWouldBeMisreadGetsAWarning(t *testing.T) {
+	const given, file = "decimal_mark: comma", "s;v a;1.200"
+	for _, c := range []struct {
+		keys, lines string
+		described   assertion.ValueType
+		stored      string
+		warns       bool
+	}{
+		{given, file, "", "'1.200'", true},
+		{"", file, "", "'1.200'", true},
+		{"value_columns: [v, w]", "s\tv\tw a\t1.200\t2,5", "", "'1.200'", true},
+		{"", "s,v a,1.200", "", "'1.200'", false},
+		{"", file + " b;1.10", "", "'1.200'", false},
+		{"decimal_mark: point", file, "", "'1.200'", false},
+		{given + ", object_type: text", file, "", "'1.200'", false},
+		{given + ", object_type: number", file, "", "1200", false},
+		{given, file, assertion.TypeCode, "'1.200'", false},
+		{given, file, assertion.TypeNumber, "'1200'", false},
+	} {
+		plan, err := plainImport(t, c.keys, c.lines, &knownCluster{description: assertion.Predicate{Type: c.described}})
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		warnings := strings.Join(plan.Warnings, "\n")
+		warns := strings.Contains(warnings, "take for 1.2, not 1200: for numbers use --object-type v=number")
+		if got := outcomes(t, plan)[0]; got != "a v="+c.stored || warns != c.warns {
+			t.Errorf("%+v: got %s with the warnings %q", c, got, warnings)
+		}
+	}
+}

@@ -46,6 +46,7 @@ func (p *Plan) describe(ctx context.Context, c *valueColumn, cell table.Cell) er
 	if d == nil {
 		return err
 	}
+	c.typeDescribed = d.Type != ""
 	if c.Amounts != nil || d.Type.Numeric() {
 		strict := *d
 		strict.LooseText = false // which would read a count as a text, although the mark changes its number

@@ -62,6 +62,9 @@ func (p *Plan) reportMarks() (lines []string) {
 		if warning := c.MarkWarning(); warning != "" {
 			lines = append(lines, warning)
 		}
+		if warning := c.TextWarning(); warning != "" && c.untyped && !c.typeDescribed {
+			lines = append(lines, warning)
+		}
 	}
 	return lines
 }

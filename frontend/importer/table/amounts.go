@@ -1,6 +1,7 @@
 package table
 
 import (
+	"fmt"
 	"math"
 	"regexp"
 	"strings"
@@ -149,7 +150,25 @@ func (c *Column) ObserveAmount(row Row, cell Cell) {
 	if found.ambiguous.count > 0 && isAmount(c.Amounts, text) {
 		seen.ambiguous.add(row.Line, text)
 		c.sample(row, cell, &c.doubts.amounts)
+	} else if found.ambiguous.count > 0 {
+		c.seen.bareTexts.add(row.Line, text)
 	}
+}
+
+// TextWarning returns a warning if the column keeps a bare number such as 1.200 as a text, which filters
+// and sorting read with another decimal mark than the file seems to have. Otherwise it returns "".
+func (c *Column) TextWarning() string {
+	bare := &c.seen.bareTexts
+	if bare.count == 0 || !c.commaLikely || c.Amounts.DecimalComma() {
+		return ""
+	}
+
+	asNumbers := fmt.Sprintf("use --object-type %s=number", Name(c.Name))
+	if !c.markGiven {
+		asNumbers += " and set --decimal-mark"
+	}
+	return fmt.Sprintf("column %s: %s stays a text, which filters and sorting take for %s, not %s: for numbers %s, for codes use --object-type %[1]s=text",
+		Name(c.Name), bare.example(), unambiguous(bare.text, "."), unambiguous(bare.text, ","), asNumbers)
 }
 
 // Respell returns a cell in a spelling that answers read with the column's decimal mark. It is called before Read.
