@@ -139,6 +139,9 @@ func printRestored(cmd *cobra.Command, r recovery.Restored, forPeople bool) erro
 	}
 	_, err := fmt.Fprintf(out, "from        cluster %s\nlog index   %d\ncommitted   %s\nassertions  %d\ndigest      %s\nnode        %s at %s\ncluster     %s\n",
 		r.From, r.Index, time.Unix(int64(r.CommittedAt), 0).UTC().Format(time.RFC3339), r.Assertions, r.Digest, r.NodeID, r.Address, r.ClusterID)
+	if err == nil && r.Reached != r.Index {
+		_, err = fmt.Fprintf(out, "reached     log index %d of the backups, at the commit time above\n", r.Reached)
+	}
 	for _, k := range r.Keys {
 		if err == nil {
 			_, err = fmt.Fprintf(out, "API key     %s (%s, %q) is good, also if it was revoked after the backup\n", k.ID, k.Role, k.Name)

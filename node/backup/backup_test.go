@@ -357,10 +357,10 @@ func TestPlan(t *testing.T) {
 		"to a time":                    {at(0), Target{Time: 1021}, []string{at(0), at(1), at(2)}, ""},
 		"to the last time":             {at(3), Target{Time: 1030}, []string{at(3), at(2)}, ""},
 		"the log from its beginning":   {at(5), Target{}, []string{at(5)}, ""},
-		"across a gap":                 {at(0), Target{Index: 45}, nil, "end with log index 30"},
-		"a log one after a gap":        {at(4), Target{}, nil, "end with log index 30"},
+		"across a gap":                 {at(0), Target{Index: 45}, nil, "have a gap after log index 30"},
+		"a log one after a gap":        {at(4), Target{}, nil, "have a gap after log index 30"},
 		"before the backup":            {at(3), Target{Index: 12}, nil, "choose an earlier full backup"},
-		"beyond the last time":         {at(3), Target{Time: 2000}, nil, "end with log index 30"},
+		"beyond the last time":         {at(3), Target{Time: 2000}, nil, "have a gap after log index 30"},
 	} {
 		plan, err := Plan(t.Context(), Folder(parent), filepath.Base(test.path), test.to)
 		var got []string
@@ -380,6 +380,20 @@ func TestPlan(t *testing.T) {
 	}
 	if tip := chain(all, "c2"); tip != nil {
 		t.Errorf("the next log backup of another cluster would continue %v", tip)
+	}
+}
+
+func TestAPlanTellsAGapFromTheEnd(t *testing.T) {
+	parent := t.TempDir()
+	paths := store(t, parent, full(10), logOf(11, 20), full(30), logOf(31, 40))
+	for index, want := range map[uint64]string{
+		25: "the next full backup is " + filepath.Base(paths[2]) + ", with log index 30",
+		45: "end with log index 40",
+	} {
+		_, err := Plan(t.Context(), Folder(parent), filepath.Base(paths[3]), Target{Index: index})
+		if !errors.Is(err, ErrGap) || !strings.Contains(err.Error(), want) {
+			t.Errorf("to index %d: %v, want %q", index, err, want)
+		}
 	}
 }
 

@@ -220,11 +220,32 @@ func planAmong(all []Found, chosen Found, to Target) (_ []Found, err error) {
 			if to.Index == 0 && end.CommittedAt == to.Time {
 				break
 			}
-			return nil, fmt.Errorf("%w: the backups in %s end with log index %d, committed at %s; no log backup there continues from it: to restore all there is, name the last one, and no index or time", ErrGap, strings.TrimSuffix(chosen.Path, chosen.Name), end.Index, time.Unix(int64(end.CommittedAt), 0).UTC().Format(time.RFC3339))
+			return nil, errChainEnds(all, strings.TrimSuffix(chosen.Path, chosen.Name), end)
 		}
 		plan = append(plan, *next)
 	}
 	return plan, nil
+}
+
+// errChainEnds explains that no log backup continues end, and says whether the folder has later backups.
+func errChainEnds(all []Found, folder string, end *Metadata) error {
+	point := func(m *Metadata) string {
+		return fmt.Sprintf("log index %d, committed at %s", m.Index, time.Unix(int64(m.CommittedAt), 0).UTC().Format(time.RFC3339))
+	}
+	later := slices.DeleteFunc(slices.Clone(all), func(f Found) bool {
+		return f.Metadata == nil || f.Metadata.ClusterID != end.ClusterID || f.Metadata.Index <= end.Index
+	})
+	if len(later) == 0 {
+		return fmt.Errorf("%w: the backups in %s end with %s; no log backup there continues from it: "+
+			"to restore all there is, name the last one, and no index or time", ErrGap, folder, point(end))
+	}
+
+	next := "no full backup follows it"
+	if i := slices.IndexFunc(later, func(f Found) bool { return f.Metadata.Kind == Full }); i >= 0 {
+		next = fmt.Sprintf("the next full backup is %s, with %s", later[i].Name, point(later[i].Metadata))
+	}
+	return fmt.Errorf("%w: the backups in %s have a gap after %s; %s: "+
+		"`stemectl backup list` shows the times that you can restore, and the backup to name for each", ErrGap, folder, point(end), next)
 }
 
 // beyond reports whether a full backup holds something from after a target.

@@ -10,6 +10,7 @@ import (
 	"log/slog"
 	"os"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -56,9 +57,11 @@ type Restored struct {
 	// Backups are the folders that were applied, in order.
 	Backups []string
 	// From is the cluster that the backup is of, Index the log index that the
-	// state is of, CommittedAt the time of its commit, unix seconds.
+	// state is of. Reached is the last index that came from the backups, and
+	// CommittedAt the time of its commit, unix seconds.
 	From        string
 	Index       uint64
+	Reached     uint64
 	CommittedAt uint64
 	Assertions  uint64
 	Digest      assertion.Hash
@@ -102,9 +105,9 @@ func Restore(ctx context.Context, cfg Config, r RestoreRequest) (out Restored, e
 	if err != nil {
 		return out, err
 	}
-	made := ""
+	var made, reached string
 	if lock != nil {
-		made = madeBy(&cfg)
+		made, reached, _ = strings.Cut(madeBy(&cfg), "\n")
 		if made == "" {
 			if _, err := replaces(cfg.DataDir, r.Replace); err != nil {
 				return out, err
@@ -123,7 +126,7 @@ func Restore(ctx context.Context, cfg Config, r RestoreRequest) (out Restored, e
 	}
 	if made != "" && made == r.mark(&cfg, plan) {
 		r.Progress("this restore is done already, and the node was not started since")
-		return out, out.read(&cfg, plan)
+		return out, out.read(&cfg, plan, reached)
 	}
 	if lock == nil {
 		if lock, err = datadir.LockStopped(cfg.DataDir); err != nil {
@@ -204,7 +207,7 @@ func (p *restoreTarget) build(ctx context.Context, cfg *Config, plan []backup.Fo
 	if out.Keys, err = validAPIKeys(state); err != nil {
 		return err
 	}
-	out.describe(at, plan)
+	out.describe(at, point, plan)
 	who := identity.Identity{ClusterID: identity.NewCluster()}
 	if who.NodeID, err = restoredName(cfg, former); err != nil {
 		return err
@@ -216,7 +219,8 @@ func (p *restoreTarget) build(ctx context.Context, cfg *Config, plan []backup.Fo
 	if err := state.RenameCluster(who.ClusterID, fsm.FormatVersion, sole(member, out.Address)); err != nil {
 		return fmt.Errorf("rename the cluster: %w", err)
 	}
-	if err := found(&staged, state, at.Term, member, r.mark(cfg, plan)); err != nil {
+	mark := r.mark(cfg, plan) + "\n" + fmt.Sprintf(reachedFormat, point.Index, point.CommittedAt)
+	if err := found(&staged, state, at.Term, member, mark); err != nil {
 		return err
 	}
 	act := assertion.Act{Topic: assertion.ActRestore, Action: "new_cluster", Target: who.ClusterID, Detail: fmt.Sprintf("from a backup of cluster %s at log index %d", out.From, point.Index)}

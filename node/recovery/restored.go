@@ -9,6 +9,10 @@ import (
 	"github.com/stemedb/stemedb/node/raftlog"
 )
 
+// reachedFormat is the second line of a stored mark: the last index that came from the backups, and its
+// commit time. The state no longer shows them once later erasures are applied.
+const reachedFormat = "reached %d at %d"
+
 // mark tells restores from each other: by what they restore, to which point, as which
 // node.
 func (r *RestoreRequest) mark(cfg *Config, plan []backup.Found) string {
@@ -46,7 +50,7 @@ func madeBy(cfg *Config) string {
 
 // read fills in what the restore that has made a data directory, which is locked, has
 // told.
-func (r *Restored) read(cfg *Config, plan []backup.Found) (err error) {
+func (r *Restored) read(cfg *Config, plan []backup.Found, reached string) (err error) {
 	file, err := identity.Open(cfg.DataDir, cfg.NodeID, cfg.Logger)
 	if err != nil {
 		return err
@@ -62,12 +66,20 @@ func (r *Restored) read(cfg *Config, plan []backup.Found) (err error) {
 	if err != nil {
 		return err
 	}
-	r.describe(at, plan)
+
+	point := at
+	if reached != "" { // version 0.6 stored none
+		if _, err := fmt.Sscanf(reached, reachedFormat, &point.Index, &point.CommittedAt); err != nil {
+			return fmt.Errorf("read the point that the restore reached: %w", err)
+		}
+	}
+	r.describe(at, point, plan)
 	r.Keys, err = validAPIKeys(state)
 	return err
 }
 
-// describe fills in what a state is, and the cluster that the backups are of.
-func (r *Restored) describe(at backup.Metadata, plan []backup.Found) {
-	r.From, r.Index, r.CommittedAt, r.Assertions, r.Digest = plan[0].Metadata.ClusterID, at.Index, at.CommittedAt, at.AssertionCount, at.Digest
+// describe fills in what a state is, the point that it was restored to, and the cluster that the backups are of.
+func (r *Restored) describe(at, point backup.Metadata, plan []backup.Found) {
+	r.From, r.Index, r.Assertions, r.Digest = plan[0].Metadata.ClusterID, at.Index, at.AssertionCount, at.Digest
+	r.Reached, r.CommittedAt = point.Index, point.CommittedAt
 }

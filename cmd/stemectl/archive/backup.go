@@ -202,6 +202,14 @@ type listed struct {
 	RestorableTo   uint64 `json:"restorable_to,omitempty"`
 }
 
+// kind marks an extra backup only for people, since scripts count the words of a row.
+func (f listed) kind(forPeople bool) string {
+	if f.Extra && forPeople {
+		return string(f.Metadata.Kind) + " (extra)"
+	}
+	return string(f.Metadata.Kind)
+}
+
 func asListed(found []backup.Found, windows []backup.Window) []listed {
 	all := make([]listed, len(found))
 	for i, f := range found {
@@ -241,7 +249,7 @@ func showListed(a *shell.App, cmd *cobra.Command, found []backup.Found, windows 
 			if m.Kind == backup.Log {
 				span = fmt.Sprintf("%d-%d", m.FirstIndex, m.Index)
 			}
-			shell.Row(w, path.Base(f.Path), m.Kind, shell.Shorten(m.ClusterID, 12), span, shell.Moment(m.CommittedAt), m.AssertionCount, m.TotalBytes)
+			shell.Row(w, path.Base(f.Path), f.kind(a.ForPeople(cmd)), shell.Shorten(m.ClusterID, 12), span, shell.Moment(m.CommittedAt), m.AssertionCount, m.TotalBytes)
 		}
 	})
 }

@@ -40,11 +40,7 @@ func sayBackups(w io.Writer, all []listed) {
 	shell.Row(w, []any{"BACKUP", "KIND", "STATE OF", "CLAIMS", "SIZE", "CLUSTER"}[:columns]...)
 	for _, f := range all {
 		if m := f.Metadata; m != nil {
-			kind := string(m.Kind)
-			if f.Extra {
-				kind += " (extra)"
-			}
-			shell.Row(w, []any{path.Base(f.Path), kind, shell.Moment(m.CommittedAt), m.AssertionCount, bytesize.Text(m.TotalBytes), shell.Shorten(m.ClusterID, 12)}[:columns]...)
+			shell.Row(w, []any{path.Base(f.Path), f.kind(true), shell.Moment(m.CommittedAt), m.AssertionCount, bytesize.Text(m.TotalBytes), shell.Shorten(m.ClusterID, 12)}[:columns]...)
 		}
 	}
 	for _, f := range all {

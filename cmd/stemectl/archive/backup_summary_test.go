@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/node/backup"
 )
 
 func TestARestoreSaysWhatItHasLeftOut(t *testing.T) {
@@ -20,5 +21,14 @@ The cluster has refused 3 records:
 `
 	if out.String() != want {
 		t.Errorf("got\n%s\nwant\n%s", out.String(), want)
+	}
+}
+
+func TestAnExtraBackupIsMarkedOnlyForPeople(t *testing.T) {
+	extra := listed{Metadata: &backup.Metadata{Kind: backup.Full}, Extra: true}
+	for forPeople, want := range map[bool]string{true: "full (extra)", false: "full"} {
+		if got := extra.kind(forPeople); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
 	}
 }
