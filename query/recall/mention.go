@@ -124,14 +124,14 @@ func (m mention) namedIn(said, subject, predicate string) bool {
 }
 
 // Names reports whether a passage has the value of a claim word for word, or as people write a date or a number. A short
-// value or a bare answer counts only beside a word of the predicate.
-func Names(said, claim *assertion.Claim) bool {
+// value or a bare answer counts beside a word of the predicate, and a short one also in a reply to a message about it.
+func Names(said, claim *assertion.Claim, isReply bool) bool {
 	p := passage{Claim: said}
 	words := phraseOf(withoutSpeaker(said.Object.String()))
 	m := mentionOf(claim.Object, claim.Predicate, p.scope())
 
 	size := len(strings.TrimSpace(m.phrases[0]))
-	distinctive := size > shortValue && !slices.Contains(bareAnswers, m.phrases[0])
+	distinctive := (isReply || size > shortValue) && !slices.Contains(bareAnswers, m.phrases[0])
 	return size > 0 && m.hasPhrase(words) && (distinctive || vocabularyOf(claim.Predicate).occursIn(words))
 }
 

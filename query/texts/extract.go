@@ -195,7 +195,7 @@ func (x *extraction) draftItem(item prose.Item, quoted []int) (err error) {
 	model.drawnFrom(passage)
 	x.takeEnd(&item, &model, passage)
 	model.update = item.Action == prose.Update && (item.Denies || item.Replaces == nil)
-	model.list = x.listMark(h, item, passage, model.assistant)
+	model.list = x.listMark(h, item, passage, &model)
 	joinsPerson := assertion.IsAlso(model.list) && h.hasPersonsValue() // so it must not come before that person's values
 	model.witnessed = model.assistant && item.Action == prose.Update && !joinsPerson
 	confidence := min(passage.Confidence, query.DefaultConfidence)
@@ -215,6 +215,12 @@ func (x *extraction) draftItem(item prose.Item, quoted []int) (err error) {
 		for _, idx := range quoted {
 			c.DerivedFrom = append(c.DerivedFrom, x.passages[idx].Hash)
 		}
+		if end := h.repeatedEnd(item, &c); end != nil {
+			c.Until = end
+			c.ends = true
+			x.note("a repeated value of %s keeps its end; only an update makes it permanent", x.questionText(q))
+		}
+
 		ends := func(u *datedClaim) bool {
 			return !u.gone && (u.updates(&c) || item.Action == prose.Update && !u.Superseded && u.mayEnd(&c, &h.rules))
 		}
@@ -271,6 +277,26 @@ func (x *extraction) takeEnd(item *prose.Item, c *datedClaim, passage *assertion
 	}
 }
 
+// repeatedEnd returns the end of a temporary value that a claim only repeats, or nil. It takes an update to make it permanent.
+func (h *history) repeatedEnd(item prose.Item, c *datedClaim) *int64 {
+	if c.assistant || item.Until != "" || item.Action != prose.Add && item.Action != prose.Also {
+		return nil
+	}
+
+	earlier := slices.DeleteFunc(h.sayingTheSame(c), func(old *datedClaim) bool {
+		return old.by != c.by || old.assistant || !old.standing() || old.compare(c) >= 0
+	})
+	if len(earlier) == 0 {
+		return nil
+	}
+
+	last := slices.MaxFunc(earlier, (*datedClaim).compare)
+	if !extracted.TemporaryUpdate(&last.Assertion) || !last.HoldsAt(c.at) {
+		return nil
+	}
+	return last.Until
+}
+
 func (x *extraction) questionText(q assertion.Question) string {
 	return fmt.Sprintf("%q %q", strings.TrimPrefix(q.Subject, x.Scope), q.Predicate)
 }
@@ -291,7 +317,7 @@ func (x *extraction) metadata(c *datedClaim, item prose.Item, passage *assertion
 		metadata[extracted.MetaLasting] = true
 	}
 	if c.ends {
-		metadata[metaUntil] = item.Until
+		metadata[metaUntil] = cmp.Or(item.Until, time.Unix(*c.Until, 0).UTC().Format(time.RFC3339))
 	}
 	if c.Denies {
 		metadata[assertion.MetaDenies] = true
@@ -310,14 +336,18 @@ func (x *extraction) metadata(c *datedClaim, item prose.Item, passage *assertion
 
 // listMark sets an item apart from the others of its text, so that none replaces another by accident.
 // Items with the same quotation hold together, unless they are meant to contradict.
-func (x *extraction) listMark(h *history, item prose.Item, passage *assertion.Claim, assistant bool) string {
+func (x *extraction) listMark(h *history, item prose.Item, passage *assertion.Claim, said *datedClaim) string {
 	identity := fmt.Appendf(nil, "%s %s %t %q", passage.Hash, item.Action, item.Denies, item.Quote)
 	if item.Action == prose.Contradict {
 		identity = fmt.Appendf(identity, "%q", item.Values)
 	}
 	kind, sum := assertion.ApartList, blake3.Sum256(identity)
 	joins := item.Action == prose.Also || x.continuesList(h, item, passage.SourceHash)
-	if assistant {
+	isTemporary := func(value assertion.ObjectValue) bool { return h.repeatedEnd(item, said.withValue(value)) != nil }
+	if len(item.Values) > 1 && slices.ContainsFunc(item.Values, isTemporary) { // once that ends, the rest is not the whole answer
+		joins = true
+	}
+	if said.assistant {
 		joins = x.assistantJoinsList(h, item, passage.SourceHash)
 	}
 	if joins && !item.Denies {

@@ -85,7 +85,8 @@ func (x *extraction) renewRequests() error {
 			continue
 		}
 
-		naming := slices.DeleteFunc(slices.Clone(x.passages), func(p *assertion.Claim) bool { return p.Superseded || !recall.Names(p, claim) })
+		// Which passages are replies is read only if one of them has the value.
+		naming := slices.DeleteFunc(slices.Clone(x.passages), func(p *assertion.Claim) bool { return p.Superseded || !recall.Names(p, claim, true) })
 		if len(naming) == 0 {
 			continue
 		}
@@ -94,7 +95,7 @@ func (x *extraction) renewRequests() error {
 		if err != nil {
 			return err
 		}
-		if slices.ContainsFunc(naming, request.coversPassage) && !request.undone() {
+		if slices.ContainsFunc(naming, request.coversMention) && !request.undone() {
 			x.addRequest(unsigned(claim))
 		}
 	}

@@ -23,10 +23,13 @@ type personsRequest struct {
 	covered, kept []*datedClaim
 	// stillSaid says that somebody else gives the value, or that the person has said it again.
 	stillSaid bool
+	// origins are the passages of the request and of the covered claims, and replies the assistant's answers to them.
+	origins []*assertion.Claim
+	replies map[assertion.Hash]bool
 }
 
 func readRequest(r query.Reader, agent assertion.AgentID, claim *assertion.Claim) (*personsRequest, error) {
-	request := &personsRequest{asked: &datedClaim{Claim: claim}}
+	request := &personsRequest{asked: &datedClaim{Claim: claim}, replies: map[assertion.Hash]bool{}}
 	if err := request.asked.date(r); err != nil {
 		return nil, err
 	}
@@ -50,7 +53,63 @@ func readRequest(r query.Reader, agent assertion.AgentID, claim *assertion.Claim
 			request.kept = append(request.kept, c)
 		}
 	}
+
+	if err := request.readOrigins(r); err != nil {
+		return nil, err
+	}
 	return request, nil
+}
+
+func (p *personsRequest) readOrigins(r query.Reader) error {
+	var hashes []assertion.Hash
+	for _, c := range p.covered {
+		hashes = append(hashes, c.DerivedFrom...)
+	}
+	hashes = append(hashes, p.asked.DerivedFrom...)
+
+	stored, err := storedOf(r, hashes)
+	if err != nil {
+		return err
+	}
+
+	p.origins = slices.DeleteFunc(stored, func(c *assertion.Claim) bool { return !assertion.IsPassage(c.Predicate) || !p.coversPassage(c) })
+	for _, origin := range p.origins {
+		if err := p.readReplies(r, origin); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// readReplies notes the assistant's passages that follow a message, until somebody else speaks.
+func (p *personsRequest) readReplies(r query.Reader, origin *assertion.Claim) error {
+	mark, _ := chat.MarkOf(&origin.Assertion)
+	for number := mark.Last + 1; number <= mark.Last+query.ShortScan; number++ {
+		filter := assertion.Filter{Subject: assertion.PassageSubject(r.Scope, origin.SourceHash, number), Predicate: assertion.PassagePredicate,
+			Superseded: true, Quarantined: true, Retracted: true}
+		found, _, _, err := r.View.Claims(filter, query.ShortScan, query.ShortScan)
+		if err != nil {
+			return err
+		}
+
+		found = slices.DeleteFunc(found, func(c *assertion.Claim) bool { return !chat.ByAssistant(&c.Assertion) })
+		if len(found) == 0 {
+			break
+		}
+		for _, reply := range found {
+			p.replies[reply.Hash] = true
+		}
+	}
+	return nil
+}
+
+func (p *personsRequest) isOrigin(passage *assertion.Claim) bool {
+	return slices.ContainsFunc(p.origins, func(origin *assertion.Claim) bool { return origin.Hash == passage.Hash })
+}
+
+// coversMention reports whether a passage names the value, and is covered.
+func (p *personsRequest) coversMention(passage *assertion.Claim) bool {
+	return recall.Names(passage, p.asked.Claim, p.replies[passage.Hash]) && p.coversPassage(passage)
 }
 
 func (p *personsRequest) covers(c *datedClaim) bool {
@@ -83,7 +142,7 @@ func personIn(passage *assertion.Claim) string {
 }
 
 // takeRequest retracts the value that a person has asked to forget, and the messages that state it. Other claims from
-// those messages stay, and what the value had replaced counts again.
+// those messages stay, and what the value had replaced for a time counts again.
 func (f *forgetPlan) takeRequest() error {
 	claim, err := records.ClaimUntil(f.Reader, *f.Request, query.Forever)
 	if err != nil {
@@ -156,24 +215,14 @@ func (f *forgetPlan) takeRequestedClaims(request *personsRequest) error {
 
 // takeRequestedMessages retracts the message of the request, those that the value was drawn from, and those that name it.
 func (f *forgetPlan) takeRequestedMessages(request *personsRequest) error {
-	var origins []assertion.Hash
-	for _, c := range request.covered {
-		origins = append(origins, c.DerivedFrom...)
-	}
-	origins = append(origins, request.asked.DerivedFrom...)
-
-	stating, err := storedOf(f.Reader, origins) // the scan may end before it comes to these
-	if err != nil {
-		return err
-	}
-	stating = slices.DeleteFunc(stating, func(p *assertion.Claim) bool { return !assertion.IsPassage(p.Predicate) || !request.coversPassage(p) })
+	stating := slices.Clone(request.origins) // the scan may end before it comes to these
 
 	filter := query.Under(f.Scope+"text:", "")
 	filter.Superseded = true // an interrupted attempt may have left a part of the message
 	filter.Quarantined = true
 	filter.Retracted = true
 	complete, err := f.Walk(filter, v1.MaxScannedClaims, func(p *assertion.Claim) bool {
-		if !slices.Contains(origins, p.Hash) && recall.Names(p, request.asked.Claim) && request.coversPassage(p) {
+		if !request.isOrigin(p) && request.coversMention(p) {
 			stating = append(stating, p)
 		}
 		return true
@@ -188,7 +237,7 @@ func (f *forgetPlan) takeRequestedMessages(request *personsRequest) error {
 		if err != nil {
 			return err
 		}
-		if other && !slices.Contains(origins, p.Hash) {
+		if other && !request.isOrigin(p) {
 			continue
 		}
 		if err := f.retractMessage(p); err != nil {

@@ -16,7 +16,8 @@ import (
 
 // bringBack adds the claims on a question that only those that go keep out of the answer. It goes by
 // what is stored, so the order in which texts are forgotten, and how often, makes no difference. The cause
-// is one of the text's claims on that question, or a person's request.
+// is one of the text's claims on that question, or a person's request. A request does not say that a change was
+// wrong, so it brings back only what was replaced for a time.
 func (f *forgetPlan) bringBack(q assertion.Question, cause *assertion.Claim, goes func(*assertion.Claim) bool) error {
 	h, err := readHistory(f.Reader, f.AgentID, q)
 	if err != nil {
@@ -24,6 +25,13 @@ func (f *forgetPlan) bringBack(q assertion.Question, cause *assertion.Claim, goe
 	}
 	mayChange := func(c *datedClaim) bool { return f.Erase || c.by == f.AgentID }
 	inText := func(c *datedClaim) bool { return goes(c.Claim) && mayChange(c) }
+	staysOutdated := func(c *datedClaim, through []*datedClaim) bool {
+		if f.Request == nil {
+			return false
+		}
+		return slices.ContainsFunc(through, (*datedClaim).permanent) || h.next(c, func(u *datedClaim) bool { return inText(u) && u.permanent() }) != nil
+	}
+
 	restored := map[*datedClaim]bool{}
 	for _, c := range h.claims {
 		c.gone = c.gone || inText(c)
@@ -36,14 +44,14 @@ func (f *forgetPlan) bringBack(q assertion.Question, cause *assertion.Claim, goe
 		if err != nil {
 			return err
 		}
-		if h.onlyBecause(w, c, inText) {
+		if h.onlyBecause(w, c, inText) && !staysOutdated(c, w.through) {
 			f.out.Restores, restored[c] = append(f.out.Restores, c.Hash), true
 			f.changes = append(f.changes, change{how: assertion.Restores, claim: c.Claim, cause: cause})
 		}
 	}
 	for _, c := range h.claims {
 		// Clients sign a resumed claim only without any period, so one with an end of its own stays a previous value.
-		if c.previous() && !c.ends && !c.gone && !c.Superseded && c.by == f.AgentID && h.next(c, inText) != nil &&
+		if c.previous() && !c.ends && !c.gone && !c.Superseded && c.by == f.AgentID && h.next(c, inText) != nil && !staysOutdated(c, nil) &&
 			h.next(c, func(u *datedClaim) bool {
 				return !u.gone && (u.updates(c) || (!u.Superseded || restored[u]) && u.mayEnd(c, &h.rules))
 			}) == nil {

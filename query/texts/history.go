@@ -14,7 +14,7 @@ import (
 	"github.com/stemedb/stemedb/query"
 )
 
-// metaUntil holds the end that the text itself gives a fact, as the model has written it.
+// metaUntil holds the end that the text itself gives a fact, as the model has written it, or that of the value which it repeats.
 const metaUntil = "until"
 
 // datedClaim is a claim with what decides whether it outdates another.
@@ -80,6 +80,9 @@ func (c *datedClaim) mayOutdate(older *datedClaim) bool { return !c.assistant ||
 
 // previous reports whether a newer claim had already ended this one when it was extracted.
 func (c *datedClaim) previous() bool { return c.extracted && c.From != nil && c.Until != nil }
+
+// permanent reports whether a claim was stated without an end.
+func (c *datedClaim) permanent() bool { return !c.ends && (c.Until == nil || c.previous()) }
 
 // updates reports whether c is an update by the agent of an older claim.
 func (c *datedClaim) updates(older *datedClaim) bool {

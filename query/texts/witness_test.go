@@ -134,6 +134,8 @@ func TestAFactEndsAfterItsLastDay(t *testing.T) {
 		{"u add Rome until 2027-02-01; u update Oslo", "Oslo"},
 		{"u add Rome; u update Rome until 2027-01-10", "was Rome"},
 		{"a update Rome until 2027-01-10; a update Rome until 2027-01-20", "Rome"},
+		{"u add Rome until 2027-02; u add Rome again", "Rome"},
+		{"u add Rome until 2027-01-10; u add Rome again", "was Rome"},
 		{"u add Oslo; u update Rome until 2019", "Oslo was Rome"},
 	} {
 		c.enter(fmt.Sprintf("row%d/", i))
