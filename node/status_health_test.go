@@ -10,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/node/health"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/node/raftlog"
+	"github.com/stemedb/stemedb/sync/convergence"
 	"github.com/stemedb/stemedb/tests/testkit/sim"
 )
 
@@ -53,6 +54,9 @@ func soundMember(t *testing.T, leader raft.ServerID) *Node {
 	}
 	n.member = n.id
 	n.consensus.raftReader = &fixedRaft{leader: leader}
+	if n.tracker, err = convergence.New(convergence.Config{}); err != nil {
+		t.Fatal(err)
+	}
 	n.wireToTransport()
 	n.wireObservers()
 	n.wireStatus()

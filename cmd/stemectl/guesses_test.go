@@ -108,7 +108,7 @@ var firstGuesses = []guess{
 	{`revert $HASH`, 2, `\n  stemectl retract [0-9a-f]{12}\n`},
 
 	// Importing.
-	{`import huts.csv`, 2, `^stemectl import huts.csv --subject-column hut --value-columns beds,open --object-type auto --source NAME\n`},
+	{`import huts.csv`, 2, `^note: the guess leaves out row_id.*\nstemectl import huts.csv --subject-column hut --value-columns beds,open --object-type auto --source NAME\n`},
 	{`import huts.csv --source club`, 2, `--subject-column hut .*--source club(?s).*add --yes`},
 	{`import huts.csv --dry-run`, 0, `proposed: stemectl import huts.csv .*--subject-column hut`},
 	{`import huts.csv --source club --yes`, 0, `created +6`},
@@ -198,7 +198,7 @@ var traps = []guess{
 	// retract takes only your own claims, unless you name a source.
 	{`retract Bergli beds`, 3, `nothing was retracted\nstill stated: 12 by club`},
 	{`retract Bergli beds --source ""`, 2, `--source is empty`},
-	{`retract 'Berg*' beds`, 2, `name a claim`},
+	{`retract 'Berg*' beds`, 3, `nothing was retracted`},
 	{`retract Sagarmatha country`, 0, `retracted .* Everest country Nepal`},
 	{`history Sagarmatha height`, 0, `retracted +Everest +height +8848(?s).*settled +Everest +height +8849.*the newest survey`},
 
