@@ -140,8 +140,12 @@ func (s *simulation) breakLinks(_ context.Context, victim *machine) {
 	time.Sleep(upTo(s.random, 12*time.Second))
 }
 
-// lag keeps the log from a node, which still hears by gossip what it lacks.
-func (s *simulation) lag(_ context.Context, victim *machine) {
+// lag keeps the log from a node, which still hears by gossip that it lacks an erasure.
+func (s *simulation) lag(ctx context.Context, victim *machine) {
+	s.writeMarker(ctx)
 	s.setLinks(victim, sim.Link{}, sim.Link{New: sim.Hang, Open: sim.Stall})
-	time.Sleep(6 * time.Second)
+
+	_, err := s.sdk(rootSecret, s.without(victim)...).Erase(ctx, v1.EraseRequest{Hashes: s.markers[max(len(s.markers)-1, 0):], Reason: "ticket"})
+	s.notef("the erasure has ended: %v", err)
+	time.Sleep(4 * time.Second)
 }
