@@ -203,11 +203,11 @@ type listed struct {
 }
 
 // kind marks an extra backup only for people, since scripts count the words of a row.
-func (f listed) kind(forPeople bool) string {
-	if f.Extra && forPeople {
-		return string(f.Metadata.Kind) + " (extra)"
+func (l listed) kind(forPeople bool) string {
+	if l.Extra && forPeople {
+		return string(l.Metadata.Kind) + " (extra)"
 	}
-	return string(f.Metadata.Kind)
+	return string(l.Metadata.Kind)
 }
 
 func asListed(found []backup.Found, windows []backup.Window) []listed {
