@@ -45,20 +45,23 @@ func writeFigures(b *strings.Builder, report *loadtest.Report) error {
 func speedTable(outcomes []*Outcome) string {
 	var b strings.Builder
 	for _, o := range outcomes {
-		if o.Load == nil {
-			continue
-		}
-		for _, s := range o.Load.Results {
-			for _, t := range s.Targets {
-				if t.Unit != "" {
-					fmt.Fprintf(&b, "| %s | %d | %s | %s | `%s` | %s | %s | %s |\n",
-						o.Row, len(o.Load.Cluster.Nodes), s.Scenario, t.Name, t.Bound(), t.Measured(), t.Spread, t.Verdict())
-				}
+		for _, f := range o.figures() {
+			if f.Unit == "" {
+				continue
 			}
+
+			var judged, reported string
+			if f.Reported {
+				reported = f.Measured()
+			} else {
+				judged = f.Measured()
+			}
+			fmt.Fprintf(&b, "| %s | %d | %s | %s | `%s` | %s | %s | %s | %s |\n",
+				o.Row, len(o.Load.Cluster.Nodes), f.scenario, f.Name, f.Bound(), judged, reported, f.Spread, f.Verdict())
 		}
 	}
 	if b.Len() == 0 {
 		return ""
 	}
-	return "\n## Load targets\n\n| row | nodes | scenario | target | limit | measured | spread | result |\n|---|---|---|---|---|---|---|---|\n" + b.String()
+	return "\n## Load targets\n\n| row | nodes | scenario | target | limit | judged | only reported | spread | result |\n|---|---|---|---|---|---|---|---|---|\n" + b.String()
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
 )
 
-// notableSteal is the share of one window's processor time from which the summary names a row.
+// notableSteal is the share of one window's CPU time from which the summary names a row.
 const notableSteal = 0.1
 
 // figure is a target of one scenario in a load row.
@@ -20,40 +20,43 @@ type figure struct {
 
 func (f figure) red() bool { return !f.Met && !f.Reported }
 
+// String leaves out the limit of a figure that is only reported, since the figure is not held to it.
 func (f figure) String() string {
 	remark := f.Spread.String()
 	if !f.Met && f.Spread == nil {
 		remark = cmp.Or(f.Note, remark) // it may not have been measured at all
 	}
+
 	if f.Reported {
-		remark += "; only reported"
+		return fmt.Sprintf("%s: %s is %s (%s)", f.scenario, f.Name, f.Measured(), remark)
 	}
 	return fmt.Sprintf("%s: %s is %s against `%s` (%s)", f.scenario, f.Name, f.Measured(), f.Bound(), remark)
 }
 
 // headline chooses the figure that stands beside the colour of some rows. That is the first one that makes a
-// row red, or else the time or ratio of times that uses most of its limit. One that is only reported comes last.
+// row red, or else the slowest of those that are judged.
 func headline(outcomes ...*Outcome) (figure, bool) {
-	var deciding, reported []figure
+	var judged []figure
 	for _, o := range outcomes {
 		for _, f := range o.figures() {
-			timed := f.Unit == "ms" || f.Unit == "x"
-			switch {
-			case f.red():
+			if f.red() {
 				return f, true
-			case timed && f.Reported:
-				reported = append(reported, f)
-			case timed:
-				deciding = append(deciding, f)
+			}
+			if !f.Reported {
+				judged = append(judged, f)
 			}
 		}
 	}
-	for _, figures := range [][]figure{deciding, reported} {
-		if len(figures) > 0 {
-			return slices.MaxFunc(figures, func(a, b figure) int { return cmp.Compare(a.Value/a.Limit, b.Value/b.Limit) }), true
-		}
+	return slowest(judged)
+}
+
+// slowest returns the time or ratio of times that uses most of its limit, if there is any.
+func slowest(figures []figure) (figure, bool) {
+	timed := slices.DeleteFunc(slices.Clone(figures), func(f figure) bool { return f.Unit != "ms" && f.Unit != "x" })
+	if len(timed) == 0 {
+		return figure{}, false
 	}
-	return figure{}, false
+	return slices.MaxFunc(timed, func(a, b figure) int { return cmp.Compare(a.Value/a.Limit, b.Value/b.Limit) }), true
 }
 
 func (o *Outcome) scenarios() []*loadtest.Result {
@@ -82,7 +85,7 @@ func (o *Outcome) missed() (texts []string) {
 	return texts
 }
 
-// stolen returns the share of the processor time that the host took away in a row's worst scenario,
+// stolen returns the share of the CPU time that the host took away in a row's worst scenario,
 // and in its worst window. It is false if that was not measured.
 func (o *Outcome) stolen() (share, peak float64, measured bool) {
 	for _, s := range o.scenarios() {
@@ -96,20 +99,47 @@ func (o *Outcome) stolen() (share, peak float64, measured bool) {
 	return share, peak, measured
 }
 
-// measured is what stands beside a row's colour. It is empty for a row that only passes or fails.
-func (o *Outcome) measured() string {
-	f, found := headline(o)
-	if !found {
+// judged describes what decided a row's colour: its headline, or its lost claims and failed requests if
+// it judges no speed. It is empty for a row that only passes or fails.
+func (o *Outcome) judged() string {
+	if len(o.scenarios()) == 0 {
 		return ""
 	}
-	share, peak, known := o.stolen()
-	if !known {
+	if f, found := headline(o); found {
 		return f.String()
 	}
-	return fmt.Sprintf("%s; the host took %.1f %% of the processor time, and %.0f %% at worst", f, 100*share, 100*peak)
+
+	var acknowledged, lost, failed uint64
+	for _, s := range o.scenarios() {
+		acknowledged += s.Verification.Acknowledged
+		lost += s.Verification.Lost
+		for _, p := range s.Phases {
+			if p.Writes != nil {
+				failed += p.Writes.Failed
+			}
+			if p.Reads != nil {
+				failed += p.Reads.Failed
+			}
+		}
+	}
+	return fmt.Sprintf("%d of %d acknowledged claims were lost, and %d requests failed", lost, acknowledged, failed)
 }
 
-// stolenSentence says in which rows the host took processor time away. It is empty if that was not measured.
+// reported describes what changes no colour: the slowest figure that is only reported, and the CPU time that the host took.
+func (o *Outcome) reported() string {
+	var parts []string
+	unjudged := slices.DeleteFunc(o.figures(), func(f figure) bool { return !f.Reported })
+	if f, found := slowest(unjudged); found {
+		parts = append(parts, f.String())
+	}
+
+	if share, peak, known := o.stolen(); known {
+		parts = append(parts, fmt.Sprintf("the host took %.1f %% of the CPU time, and %.0f %% at worst", 100*share, 100*peak))
+	}
+	return strings.Join(parts, "; ")
+}
+
+// stolenSentence says in which rows the host took CPU time away. It is empty if that was not measured.
 func stolenSentence(outcomes []*Outcome) string {
 	var rows []string
 	var known bool
@@ -122,9 +152,9 @@ func stolenSentence(outcomes []*Outcome) string {
 	}
 	switch {
 	case len(rows) > 0:
-		return "The host took processor time away during " + strings.Join(rows, ", ") + "."
+		return "The host took CPU time away during " + strings.Join(rows, ", ") + "."
 	case known:
-		return fmt.Sprintf("The host took less than %.0f %% of the processor time throughout the loads.", 100*notableSteal)
+		return fmt.Sprintf("The host took less than %.0f %% of the CPU time throughout the loads.", 100*notableSteal)
 	}
 	return ""
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
 )
 
-// concurrentRun is a run of load-concurrent, in whose second half the host took a share of the processor time.
+// concurrentRun is a run of load-concurrent, in whose second half the host took a share of the CPU time.
 func concurrentRun(day int, stolen float64, targets ...loadtest.Target) *Report {
 	r := reportOf(day, nil, "load-concurrent")
 	o := r.Outcomes[0]
@@ -33,7 +33,7 @@ func TestTheHeadlineIsTheFigureWithTheLeastMargin(t *testing.T) {
 		{Name: "reported", Value: 13, Limit: 2, Reported: true, Unit: "x"},
 		{Name: "rate", Value: 9000, Limit: 990, AtLeast: true, Met: true, Unit: "/s"},
 	}
-	for i, want := range ranked[:len(ranked)-1] {
+	for i, want := range ranked[:3] {
 		rest := ranked[i:]
 		for first := range rest {
 			got, _ := headline(concurrentRun(5, 0, slices.Concat(rest[first:], rest[:first])...).Outcomes...)
@@ -48,13 +48,41 @@ func TestThePageAndTheSummariesShowFiguresBesideColours(t *testing.T) {
 	const against = " x against `< 2 x` (1.4 to 4.5 in 5 rounds)"
 	page := pageWith(t, concurrentRun(5, 0.02, ratioOf(1.99)), concurrentRun(6, 0.3, ratioOf(4.2)), reportOf(7, nil, "port"))
 	for _, want := range []string{
-		"| `load-concurrent` | red | concurrent: the ratio is 4.2" + against + "; the host took 15.0 % of the processor time, and 30 % at worst |",
-		"Missed in load-concurrent: concurrent: the ratio is 4.2" + against + ". The host took processor time away during load-concurrent (up to 30 %).",
+		"| `load-concurrent` | red | concurrent: the ratio is 4.2" + against + " | the host took 15.0 % of the CPU time, and 30 % at worst |",
+		"Missed in load-concurrent: concurrent: the ratio is 4.2" + against + ". The host took CPU time away during load-concurrent (up to 30 %).",
 		"least margin is load-concurrent, in concurrent: the ratio is 1.99" + against + ". The host took less than 10 %",
 		"| 1 of 1 rows are green. |",
 	} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the page does not have %q:\n%s", want, page)
+		}
+	}
+}
+
+func TestFiguresThatAreOnlyReportedHaveTheirOwnColumn(t *testing.T) {
+	ratio := ratioOf(4.2)
+	ratio.Reported = true
+	p99 := loadtest.Target{Name: "p99", Value: 100, Limit: 200, Below: true, Met: true, Unit: "ms"}
+
+	for judged, targets := range map[string][]loadtest.Target{
+		"concurrent: p99 is 100 ms against `< 200 ms` (measured once)":  {ratio, p99},
+		"0 of 500 acknowledged claims were lost, and 0 requests failed": {ratio},
+	} {
+		r := concurrentRun(5, 0, targets...)
+		r.Outcomes[0].Load.Results[0].Verification.Acknowledged = 500
+		report, err := r.markdown()
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		want := "| green | " + judged + " | concurrent: the ratio is 4.2 x (1.4 to 4.5 in 5 rounds); the host took"
+		for _, text := range []string{report, pageWith(t, r)} {
+			if !strings.Contains(text, want) {
+				t.Errorf("want %q in\n%s", want, text)
+			}
+		}
+		if strings.Contains(r.Summary(), ratio.Name) {
+			t.Errorf("the summary gives a margin that is not judged: %s", r.Summary())
 		}
 	}
 }

@@ -62,7 +62,8 @@ type entry struct {
 	kind     string // what stands between date and time in its name; empty without a time
 	summary  string
 	green    map[string]bool   // by row, for the rows of the checklist that the run covered
-	measured map[string]string // what stands beside their colours
+	judged   map[string]string // what decided their colours
+	reported map[string]string // their figures that decide nothing
 }
 
 var dated = regexp.MustCompile(`^(\d{4}-\d{2}-\d{2})-.+\.md$`)
@@ -131,8 +132,9 @@ func timeOfDay(file string) string {
 	return ""
 }
 
-// rowLine matches a line in the table of rows of a readiness report. A figure begins with the name of its scenario.
-var rowLine = regexp.MustCompile(`(?m)^\| [^|]+ \| (\S+) \| (green|RED) \|(?: ([a-z]+: [^|\n]+) \|)?`)
+// rowLine matches a line in the table of rows of a readiness report. The figures stand between the
+// colour and the seconds. A report without their two columns gives only its colours.
+var rowLine = regexp.MustCompile(`(?m)^\| [^|]+ \| (\S+) \| (green|RED) \|(?: ([^|\n]*) \| ([^|\n]*) \| [\d.]+ \|)?`)
 
 // read reads a report of the checklist or of a load test. Both begin with a heading and a
 // paragraph that sums up the result.
@@ -147,11 +149,13 @@ func (e *entry) read(path string) error {
 	}
 	e.summary = strings.Join(strings.Fields(blocks[1]), " ")
 	e.green = map[string]bool{}
-	e.measured = map[string]string{}
+	e.judged = map[string]string{}
+	e.reported = map[string]string{}
 	table, _, _ := strings.Cut(string(raw), "\n## ") // the output of the commands follows
 	for _, m := range rowLine.FindAllStringSubmatch(table, -1) {
 		e.green[m[1]] = m[2] == "green"
-		e.measured[m[1]] = m[3]
+		e.judged[m[1]] = m[3]
+		e.reported[m[1]] = m[4]
 	}
 	return nil
 }
@@ -172,7 +176,7 @@ func quickReference(archive []entry, folder string) string {
 	return b.String() + newestFigures(archive) + "\n" + hour + "\n\n"
 }
 
-// newestFigures shows the colour and the figure of each load row in its newest run.
+// newestFigures shows the colour and the figures of each load row in its newest run.
 func newestFigures(archive []entry) string {
 	var b strings.Builder
 	for _, r := range rowsOf(areaLoad) {
@@ -187,12 +191,12 @@ func newestFigures(archive []entry) string {
 		if archive[i].green[r.Name] {
 			colour = "green"
 		}
-		fmt.Fprintf(&b, "| `%s` | %s | %s |\n", r.Name, colour, cmp.Or(archive[i].measured[r.Name], "see the report"))
+		fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", r.Name, colour, cmp.Or(archive[i].judged[r.Name], "see the report"), archive[i].reported[r.Name])
 	}
 	if b.Len() == 0 {
 		return ""
 	}
-	return "\n| load row | status | measured |\n|---|---|---|\n" + b.String()
+	return "\n| load row | status | judged | only reported |\n|---|---|---|---|\n" + b.String()
 }
 
 func areaStatus(area string, archive []entry, folder string) (status, verified string) {

@@ -78,7 +78,7 @@ func TestTheReportHoldsTheLoadFigures(t *testing.T) {
 	}
 	for _, want := range []string{
 		"1 of 2 rows are green. Red: load-readers. Missed in load-readers: concurrent: the ratio is 4.5 x against `< 2 x` (9 ms over 2 ms).",
-		"| load-readers | 1 | concurrent | the ratio | `< 2 x` | 4.5 x | measured once | MISSED |", "9 ms over 2 ms", "\n### concurrent\n",
+		"| load-readers | 1 | concurrent | the ratio | `< 2 x` | 4.5 x |  | measured once | MISSED |", "9 ms over 2 ms", "\n### concurrent\n",
 	} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the report does not have %q:\n%s", want, page)

@@ -84,7 +84,7 @@ func (r *Report) kind() string {
 }
 
 // Summary is the result in a paragraph, which names the load targets that were missed, the green
-// row that came closest to a limit, and the rows during which the host took processor time away.
+// row that came closest to a limit, and the rows during which the host took CPU time away.
 func (r *Report) Summary() string {
 	text := fmt.Sprintf("%d of %d rows are green.", len(r.Outcomes)-len(r.Red()), len(r.Outcomes))
 	if r.kind() == kindHour {
@@ -125,10 +125,10 @@ func (r *Report) markdown() (string, error) {
 	fmt.Fprintf(&b, "# Production readiness, %s\n\n", r.Started.Format("2006-01-02 15:04 MST"))
 	fmt.Fprintf(&b, "%s\n\n| | |\n|---|---|\n| commit | %s |\n| took | %v |\n| machine | %s |\n| software | %s |\n\n",
 		r.Summary(), r.tree(), r.Ended.Sub(r.Started), r.Machine, r.Go)
-	b.WriteString("| area | row | result | measured | s | command |\n|---|---|---|---|---|---|\n")
+	b.WriteString("| area | row | result | judged | only reported | s | command |\n|---|---|---|---|---|---|---|\n")
 	rows := rowsByName()
 	for _, o := range r.Outcomes {
-		fmt.Fprintf(&b, "| %s | %s | %s | %s | %.1f | %s |\n", rows[o.Row].Area, o.Row, o.verdict(), o.measured(), o.Seconds, code(o.Command))
+		fmt.Fprintf(&b, "| %s | %s | %s | %s | %s | %.1f | %s |\n", rows[o.Row].Area, o.Row, o.verdict(), o.judged(), o.reported(), o.Seconds, code(o.Command))
 	}
 	b.WriteString(speedTable(r.Outcomes))
 	b.WriteString("\nEach row follows, with its figures or with what its command wrote last.\n")

@@ -192,7 +192,7 @@ func loadRows() []Row {
 		{Name: "load-concurrent", Group: "load", Area: areaLoad,
 			Shows:  "on one node beside 1,000 writes a second, the median of 100 readers less than doubles, their p99 is below 50 ms, and that of the writes below 200 ms",
 			Script: onOneNode + "concurrent --rounds 5 --duration {round}",
-			Fault: fault{"writes take every processor for 0.2 s of every second",
+			Fault: fault{"writes take every core for 0.2 s of every second",
 				beforeCommit("for range 64 { go func() { for time.Now().UnixMilli()%1000 < 200 {} }() }"), "read p99 under both loads is"}},
 		{Name: "load-mixed", Group: "load", Area: areaLoad,
 			Shows:  "one node keeps a p99 below 200 ms under mixed reads and writes, and with every claim on one question",

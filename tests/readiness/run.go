@@ -226,8 +226,11 @@ func (r *runner) runAloud(ctx context.Context, row *Row, out io.Writer) *Outcome
 	fmt.Fprintf(out, "%-18s %s\n", row.Name, row.command(r.load))
 	o := r.run(ctx, row)
 	text := fmt.Sprintf("%-18s %s after %.1f s\n", row.Name, o.verdict(), o.Seconds)
-	if measured := o.measured(); measured != "" {
-		text += "  " + measured + "\n"
+	if judged := o.judged(); judged != "" {
+		text += "  judged: " + judged + "\n"
+	}
+	if reported := o.reported(); reported != "" {
+		text += "  only reported: " + reported + "\n"
 	}
 	if !o.Passed {
 		text += fmt.Sprintf("  %s\n%s\n", strings.ReplaceAll(o.Reason, "\n", "\n  "), indent(o.Output))
