@@ -21,7 +21,7 @@ func newRoot() (*cobra.Command, *shell.App) {
 	t := tree{root: root, app: a}
 	claim := noun("claim", "List, inspect, follow, review and erase single claims", "claim list Everest", "claims")
 	answer := noun("answer", "Find, compare and explain answers, and review decisions", "answer diff --from today", "answers")
-	names := noun("names", "List and join subjects, and describe predicates", "names alias Sagarmatha Everest", "name")
+	names := noun("names", "List and join subjects, and set the schemas of predicates", "names alias Sagarmatha Everest", "name")
 	source, keys, backup, cluster := write.SourceCommand(a), write.KeysCommand(a), archive.BackupCommand(a), operate.ClusterCommand(a)
 	source.Aliases, keys.Aliases, backup.Aliases, cluster.Aliases = []string{"sources"}, []string{"key"}, []string{"backups"}, []string{"node", "nodes"}
 	keys.Short, backup.Short = "Manage signing keys and API keys, and the trust in agents", "Back up, restore and export the database"

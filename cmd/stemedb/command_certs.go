@@ -73,7 +73,7 @@ cluster accepts.`,
 	}
 	cmd.Flags().StringVar(&out, "out", "", "folder for the files")
 	cmd.Flags().StringVar(&name, "name", "StemeDB cluster CA", "name of the certificate authority")
-	cmd.Flags().BoolVar(&force, "force", false, "replace an existing authority; the new one does not vouch for the old certificates")
+	cmd.Flags().BoolVar(&force, "force", false, "replace an existing CA; the new one does not vouch for the old certificates")
 	days.flag(cmd, defaultCA)
 	return requireFlags(cmd, "out")
 }

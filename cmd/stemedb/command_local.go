@@ -32,8 +32,8 @@ func localCommand() *cobra.Command {
 	var dataDir string
 	var asNode, awaitPurge, chooseKey bool
 	cmd := &cobra.Command{
-		Use: "local", Short: "Start or join a private node on a folder",
-		Long: `Start a private node on a folder, or join the one that already runs there, and print its url and
+		Use: "local", Short: "Start or join an embedded node on a folder",
+		Long: `Start an embedded node on a folder, or join the one that already runs there, and print its url and
 api_key as one line of JSON. Memory(path=...) in the SDKs runs this command. After a recovery, or if
 the folder holds files of other programs, the line also has a list of warnings.
 

@@ -29,10 +29,11 @@ func recoverCommand() *cobra.Command {
 	var yes bool
 	cmd := &cobra.Command{
 		Use: "recover", Short: "Start a new cluster from one node after losing the majority or its log",
-		Long: `Start a new cluster from one surviving node. It takes the flags of "stemedb serve" and needs
---data-dir and the addresses that the node will have. The node must be stopped. Without --yes, the
-command only prints what the directory contains. The full procedure is in
-docs/runbooks/quorum-lost.md.
+		Long: `Start a new cluster from one surviving node, for disaster recovery.
+
+It takes the flags of "stemedb serve" and needs --data-dir and the addresses that the node will have.
+The node must be stopped. Without --yes, the command only prints what the directory contains. The
+full procedure is in docs/runbooks/quorum-lost.md.
 
 If the node's Raft log is damaged or missing, the new cluster has what is in the index and what can
 still be read of the log. The old log is kept in a folder damaged-log-TIME.

@@ -72,7 +72,7 @@ of signing keys that this cluster's backups in the same folder know, unless --sk
 	settings.AddFlags(cmd.Flags())
 	cmd.Flags().BoolVar(&r.Replace, "force", false, "set aside what the data directory holds")
 	cmd.Flags().Uint64Var(&r.Target.Index, "to-index", 0, "restore up to this log index")
-	cmd.Flags().StringVar(&toTime, "to-time", "", "restore up to this commit time: "+unixtime.Forms+"; a year, month or date means its end in UTC")
+	cmd.Flags().StringVar(&toTime, "to-time", "", "for point-in-time recovery, restore up to this commit time: "+unixtime.Forms+"; a year, month or date means its end in UTC")
 	cmd.Flags().BoolVar(&r.SkipKeyChanges, "skip-key-changes", false, "do not apply later revocations and successions of signing keys")
 	addErasuresFrom(cmd, &erasuresFrom)
 	cmd.MarkFlagsMutuallyExclusive("to-index", "to-time")

@@ -14,8 +14,8 @@ func setAsideCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "set-aside", Short: "Set a node's data aside, so that it joins a restored cluster",
 		Long: `Move the data of a stopped node into a folder before-restore-TIME inside its data directory. When
-the node starts again, it waits for a restored or recovered cluster and joins that. It never founds
-a cluster itself.
+the node starts again, it waits for a restored or recovered cluster and joins that. It never
+bootstraps a cluster itself.
 
 The old data stays until you delete the folder. You can interrupt the command and run it again.`,
 		Example: "  stemedb set-aside --data-dir /var/lib/stemedb",

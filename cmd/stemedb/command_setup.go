@@ -28,8 +28,8 @@ HTTP port, and the node then also uses the ports 2 and 3 above it. Further names
 follow after commas.
 
 Run it again to add a node, to replace one, or to renew the certificates. The folder keeps its nodes,
-authority and settings, and gets new bundles, which hold no admin key and cannot found a cluster.
-The procedures are in docs/operate/operations.md.
+certificate authority (CA) and settings, and gets new bundles, which hold no admin key and cannot
+bootstrap a cluster. The procedures are in docs/operate/operations.md.
 
 With --backup-url, the leader takes a full backup every day and a log backup every ten minutes. They
 are encrypted for FOLDER/backup-identity.txt, which no node gets. The nodes do get the bucket's
@@ -65,9 +65,9 @@ NAMESPACE.svc.DOMAIN. Further names follow after commas. See docs/operate/kubern
 	flags.StringSliceVar(&r.Replicas, "read-replica", nil, "nodes that hold all data but never vote")
 	flags.StringSliceVar(&r.Voters, "voter", nil, "read replicas that are to vote from now on")
 	flags.StringArrayVar(&r.Settings, "set", nil, "setting for all nodes, as NAME=VALUE; NAME= removes it")
-	flags.StringSliceVar(&r.Rotate, "rotate", nil, "take the next of three steps that replace the authority, the gossip-key or both")
+	flags.StringSliceVar(&r.Rotate, "rotate", nil, "take the next of three steps that replace the CA (authority), the gossip key (gossip-key) or both")
 	flags.BoolVar(&r.Force, "force", false, "take the step of --rotate without asking the nodes whether they have taken the one before")
-	flags.BoolVar(&r.Found, "found", false, "write bundles that found the cluster, if it has never started")
+	flags.BoolVar(&r.Found, "found", false, "write bundles that bootstrap the cluster, if it has never started")
 	flags.StringVar(&r.Adopt, "adopt", "", "folder with ca, gossip.key and root.key of a running cluster that was set up by hand")
 	cmd.MarkFlagsMutuallyExclusive("found", "adopt", "rotate")
 	days.flag(cmd, defaultNode)

@@ -38,7 +38,7 @@ func TestTheReferenceIsCurrent(t *testing.T) {
 		return cmd.Flag("http-addr") != nil && slices.ContainsFunc(settings.All(), func(s settings.Setting) bool { return s.Name == flag.Name })
 	}
 	elsewhere := clitest.Elsewhere{Flag: isSetting, Commands: map[string]string{
-		"stemedb local":  "[how a private node starts and stops](private-node.md#starting-and-stopping)",
+		"stemedb local":  "[how an embedded node starts and stops](private-node.md#starting-and-stopping)",
 		"stemedb export": "[what it takes and includes](export-format.md#from-a-stopped-node)",
 	}}
 	clitest.Program{Root: rootCommand}.CheckReference(t, "../../docs/reference/cli.md", elsewhere)

@@ -39,12 +39,12 @@ func serveCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "serve", Short: "Run one node", SuggestFor: []string{"start", "run"},
 		Long: `Run one node. The same command line works for the first start, a restart and scaling up. A node with
-data resumes. A node without data joins the cluster that it finds, or forms a new one once
+data resumes. A node without data joins the cluster that it finds, or bootstraps a new one once
 --bootstrap-expect nodes see each other. Several nodes first wait up to 30 s for silent --join addresses.
 
 On SIGTERM or SIGINT, the node stops being ready, hands leadership over, finishes the requests in
 progress and exits. A second signal ends it immediately. On SIGHUP, it reads its certificates and
-their authorities again, and goes on running.
+CA certificates again, and keeps running.
 
 If the node has to restart, for example to fetch its data again from the others, it does so by
 itself, with the same process id and command line. If that happens repeatedly, it waits longer each

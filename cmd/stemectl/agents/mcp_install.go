@@ -33,7 +33,7 @@ func mcpInstallCommand(a *shell.App) *cobra.Command {
 		Long: `Show the entry that would be added to the configuration of an MCP host, or add it with --write.
 The entry contains the current --url, --ca and API key. If the file may be shared, because --config
 names it or it lies in a git repository, the API key goes into a private file in the keyring instead.
-With --data-dir no server is needed: the host starts a private node on that folder.
+With --data-dir no server is needed: the host starts an embedded node on that folder.
 
 Hosts: ` + strings.Join(mcphost.Names(), ", "),
 		Example: `  stemectl mcp install cursor

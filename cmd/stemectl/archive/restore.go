@@ -82,7 +82,7 @@ backups, unless you give --skip-key-changes. The exit code is 6 if some records 
 	cmd.Flags().BoolVar(&r.withKeys, "with-keys", false, "add the API keys of the backup that the cluster does not know, and later revisions of those that it knows")
 	cmd.Flags().BoolVar(&r.request.SkipKeyChanges, "skip-key-changes", false, "do not add later revocations and successions of signing keys")
 	cmd.Flags().Uint64Var(&r.request.Target.Index, "to-index", 0, "restore up to this log index")
-	cmd.Flags().StringVar(&toTime, "to-time", "", "restore up to this commit time: "+shell.EndForms)
+	cmd.Flags().StringVar(&toTime, "to-time", "", "for point-in-time recovery, restore up to this commit time: "+shell.EndForms)
 	cmd.MarkFlagsMutuallyExclusive("to-index", "to-time")
 	return cmd
 }

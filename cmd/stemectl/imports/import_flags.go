@@ -73,7 +73,7 @@ func (f *importFlags) declare(flags *pflag.FlagSet) {
 	f.declareGuards(flags)
 	flags.StringVar(&m.SubjectColumn, "subject-column", "", "column of the subject (default: a mapping is proposed)")
 	flags.StringVar(&f.subjectPart, "subject-part", "", "second column of the subject, if the first does not tell the rows apart")
-	flags.StringVar(&f.subjectPrefix, "subject-prefix", "", "text to put before each subject that lacks it, such as the prefix of a team")
+	flags.StringVar(&f.subjectPrefix, "subject-prefix", "", "text to put before each subject that lacks it, such as a tenant's prefix")
 	flags.StringSliceVar(&m.ValueColumns, "value-columns", nil, "columns that become one claim each, with the column's name as the predicate")
 	flags.StringVar(&m.PredicateColumn, "predicate-column", "", "column of the predicate, if each row is one claim")
 	flags.StringVar(&m.Predicate, "predicate", "", "predicate of every row")

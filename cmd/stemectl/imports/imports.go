@@ -95,7 +95,7 @@ func undoCommand(a *shell.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "undo IMPORT", Short: "Remove what an import added, and restore what it retracted",
 		Long: `Take the claims that an import added out of the answers, and bring back those that it retracted.
-A load is undone as a whole, with its aliases and descriptions. The history keeps everything,
+A load is undone as a whole, with its aliases and schemas. The history keeps everything,
 and you can import the file again afterwards. Editions of a source are undone newest first.
 You need the keyring that signed the import, or --as-admin.
 

@@ -30,7 +30,7 @@ func LoadCommand(a *shell.App) *cobra.Command {
 	var prune, rematch, allowCommands bool
 	var files []string
 	cmd := &cobra.Command{
-		Use: "load FILE", Short: "Load the sources, descriptions and aliases of a job file",
+		Use: "load FILE", Short: "Load the sources, schemas and aliases of a job file",
 		Long: `Bring the sources, predicates and aliases that a YAML file names to the state that it describes.
 Each source's file is imported as an edition: what differs is stored, and what is gone is retracted.
 The whole load takes effect at once or not at all, and loading the same files again changes
@@ -57,7 +57,7 @@ table. Both take secrets from the environment, as ${NAME}. Outputs are written a
 their keys are the flags of "stemectl table" and "stemectl conflicts".
 
 If the sources share no key, "match: {by: [name, lat, lon]}" at the top level joins their records into
-rows, and "stemectl pairs" lists the doubtful ones.
+rows (entity resolution), and "stemectl pairs" lists the doubtful matches.
 
 Where sources are tied or spell a value differently, the one that the job names first comes first.
 
@@ -83,8 +83,8 @@ are columns.`,
 	}
 	flags := cmd.Flags()
 	flags.BoolVar(&f.dryRun, "dry-run", false, "show what would change, and store nothing")
-	flags.BoolVar(&prune, "prune", false, "remove the sources, aliases and descriptions that this job made and no longer mentions")
-	flags.BoolVar(&rematch, "rematch", false, "match all records anew, also the unchanged ones; people's answers still hold")
+	flags.BoolVar(&prune, "prune", false, "remove the sources, aliases and schemas that this job made and no longer mentions")
+	flags.BoolVar(&rematch, "rematch", false, "repeat entity resolution for all records, even unchanged ones; reviewers' answers still hold")
 	flags.BoolVar(&allowCommands, "allow-commands", false, "run the commands that the job names as sources, with your rights")
 	flags.StringVar(&dir, "dir", "", "folder where the job's paths start (default: that of FILE)")
 	flags.StringArrayVar(&files, "file", nil, "SOURCE=PATH: read this file instead of the one in the job; may be repeated")

@@ -22,7 +22,7 @@ func PairsCommand(a *shell.App) *cobra.Command {
 	var csv read.Output
 	var limit int
 	cmd := &cobra.Command{
-		Use: "pairs", Short: "List doubtful pairs of records, answer them, or part a wrong match", SuggestFor: []string{"match", "matches"},
+		Use: "pairs", Short: "Review the doubtful matches of entity resolution, or undo a wrong one", SuggestFor: []string{"match", "matches"},
 		Long: `List the pairs of records that a job with "match" could not decide, the likeliest first. They are not
 joined until you answer. A record is named SOURCE:ID. An answer changes the table at once and outlasts
 every later edition. It needs a reviewer or admin API key, but not the job's files or keyring.`,
@@ -103,7 +103,7 @@ func answerCommand(a *shell.App, use, short, example string, change changeRows) 
 		},
 	}
 	cmd.Flags().StringVar(&by.By, "by", "", "name of the person responsible; the id of the API key is recorded as well")
-	cmd.Flags().StringVar(&by.Reason, "reason", "", "why you answer so, for the history of decisions")
+	cmd.Flags().StringVar(&by.Reason, "reason", "", "reason for your answer, which is recorded with the decision")
 	return cmd
 }
 

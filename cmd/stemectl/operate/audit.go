@@ -19,12 +19,13 @@ func AuditCommand(a *shell.App) *cobra.Command {
 	var f shell.ReadFlags
 	var q client.ActsQuery
 	cmd := &cobra.Command{
-		Use: "audit", Short: "List who did what to the cluster, and when", SuggestFor: []string{"acts"},
-		Long: `List the administrative acts in the replicated log, newest first. It needs the role auditor or admin.
+		Use: "audit", Short: "Show the audit log: who did what to the cluster, and when", SuggestFor: []string{"acts"},
+		Long: `List the administrative changes and sign-ins in the audit log, newest first. This command needs the
+role auditor or admin.
 
 The kinds are ` + kindsOfActs() + `.
 
-Acts that the log cannot take yet wait on the node that recorded them, and only that node lists
+Events that cannot be replicated yet wait on the node that recorded them, and only that node lists
 them. Without a leader, add --consistency local.`,
 		Example: "  stemectl audit\n  stemectl audit --kind api_key --since 2026-01-01\n  stemectl audit --by alice --subject 'sales/*'",
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {
@@ -41,7 +42,7 @@ them. Without a leader, add --consistency local.`,
 				})
 			}, func(w io.Writer, got *v1.ActsResponse) {
 				if len(got.Acts)+len(got.Waiting) == 0 && a.ForPeople(cmd) {
-					shell.Say(w, "No acts were found.")
+					shell.Say(w, "No audit events were found.")
 					return
 				}
 				actTable(w, got)
@@ -50,11 +51,11 @@ them. Without a leader, add --consistency local.`,
 	}
 	f.Add(cmd)
 	flags := cmd.Flags()
-	flags.StringVar(&q.By, "by", "", "only acts of the API key, person or node with this id or name")
-	flags.StringVar(&q.Kind, "kind", "", "only acts of this kind, such as api_key, member or backup")
-	flags.StringVar(&q.Subject, "subject", "", "only acts on this subject, predicate, id, hash or node; a trailing * makes it a prefix")
-	flags.StringVar(&q.Since, "since", "", "only acts from this time on: "+shell.TimeForms)
-	flags.StringVar(&q.Until, "until", "", "only acts up to this time, in the same forms; a year, month or date is included")
+	flags.StringVar(&q.By, "by", "", "only events of the API key, person or node with this id or name")
+	flags.StringVar(&q.Kind, "kind", "", "only events of this kind, such as api_key, member or backup")
+	flags.StringVar(&q.Subject, "subject", "", "only events on this subject, predicate, id, hash or node; a trailing * makes it a prefix")
+	flags.StringVar(&q.Since, "since", "", "only events from this time on: "+shell.TimeForms)
+	flags.StringVar(&q.Until, "until", "", "only events up to this time, in the same forms; a year, month or date is included")
 	flags.IntVar(&q.Limit, "limit", 0, "maximum number of entries (1 to 1000)")
 	shell.AddCursor(cmd, &q.Cursor)
 	return cmd

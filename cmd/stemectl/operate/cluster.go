@@ -194,8 +194,8 @@ func showChange(w io.Writer, got *v1.ClusterChanged) {
 
 func raiseFormatCommand(a *shell.App) *cobra.Command {
 	return &cobra.Command{
-		Use: "raise-format", Short: "Switch to the newest command format, which rules out a downgrade",
-		Long:    "Let the cluster write the newest command format. Afterwards no node can go back to an older version.",
+		Use: "raise-format", Short: "Raise the cluster version, which rules out a downgrade",
+		Long:    "Raise the cluster version (command format) to the newest one. Afterwards no node can be downgraded.",
 		Example: "  stemectl cluster raise-format",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return shell.FetchAndTell(a, cmd, func(ctx context.Context, db *client.Client) (*v1.ClusterChanged, error) { return db.RaiseFormat(ctx) }, sayRaisedFormat, showChange)

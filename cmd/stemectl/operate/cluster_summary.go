@@ -45,7 +45,7 @@ func sayCluster(w io.Writer, c *v1.Cluster) {
 		shell.Say(w, "The node %s is recovering: %s", c.Node, c.Recovering)
 	}
 	if f := c.CommandFormat; f != nil && f.Possible > f.Current {
-		shell.Say(w, "The command format is %s.", doctor.FormatText(f))
+		shell.Say(w, "The cluster version is %s.", doctor.FormatText(f))
 	}
 	shell.Row(w)
 	sayMembers(w, c)

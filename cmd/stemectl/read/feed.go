@@ -21,7 +21,7 @@ func FeedCommand(a *shell.App) *cobra.Command {
 	var after, since string
 	var limit int
 	cmd := &cobra.Command{
-		Use: "feed", Short: "List changes in the order in which they were committed", SuggestFor: []string{"log", "history"},
+		Use: "feed", Short: "Read the change feed, in commit order", SuggestFor: []string{"log", "history"},
 		Example: "  stemectl feed --since 8h --limit 20",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.FeedResponse, error) {

@@ -30,11 +30,13 @@ type searchFlags struct {
 func SearchCommand(a *shell.App) *cobra.Command {
 	var f searchFlags
 	cmd := &cobra.Command{
-		Use: "search [WORDS...]", Short: "Search for questions by words or by a vector, and answer them",
+		Use: "search [WORDS...]", Short: "Find answers by full-text, semantic or vector search",
 		Long: `Search for questions by their names, descriptions, values and source titles, and list the best
 matches first. Case, separators, accents, word endings and small typing errors do not matter.
 Each matching value of a question with many values is a result of its own, and so is each passage.
-Without words, list the questions that match the filters.`,
+Without words, list the questions that match the filters.
+
+This is full-text search. A node that has an embedding service combines it with semantic search.`,
 		Example: "  stemectl search semaglutide nausea\n  stemectl search --status Contested --since 8h",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			s, err := f.search(cmd, strings.Join(args, " "))
@@ -56,7 +58,7 @@ Without words, list the questions that match the filters.`,
 	flags.StringVar(&f.until, "until", "", "only questions with a claim stored at this time or earlier; a year, month or date is included")
 	flags.StringSliceVar(&f.status, "status", nil, "any of Unanimous, Agreed, Contested and Settled")
 	flags.StringVar(&f.vector, "vector", "", "a JSON array of numbers, or a file with one (- is standard input)")
-	cli.ShareFlag(flags, &f.minSimilarity, "min-similarity", 0, "minimum cosine similarity of a match by vector or by meaning")
+	cli.ShareFlag(flags, &f.minSimilarity, "min-similarity", 0, "minimum cosine similarity of a match in a vector or semantic search")
 	flags.StringVar(&f.by, "by", "", "rank by value or by question (default: value, but question with --output json)")
 	flags.IntVar(&f.Limit, "limit", 0, "maximum number of hits (1 to 1000, default 20)")
 	shell.HashFlag(cmd, v1.HashOfAgent, "agent")

@@ -26,7 +26,7 @@ applied. The file appears only once it is complete. Without FILE, or with -, the
 output. A terminal shows its first 50 rows in columns, unless you give --format, and marks the cells
 that wait for a decision. Conditions and sorting are those of "stemectl find".
 
-In Parquet, SQL and xlsx, a column has the type with which its predicate is described. A cell that
+In Parquet, SQL and xlsx, a column has the type that its predicate's schema gives. A cell that
 does not fit is left empty, and a note says so.`,
 		Example: `  stemectl table drugs.parquet --verdicts --sources
   stemectl table --contains glutide
@@ -67,7 +67,7 @@ does not fit is left empty, and a note says so.`,
 	flags.BoolVar(&layout.Rules, "rules", false, "add a column PREDICATE.rule, which names the standing rule that chose the value")
 	flags.StringVar(&out.Format, "format", "", "csv, ndjson, parquet, sql (for SQLite) or xlsx (default: by the file's extension, else csv)")
 	flags.BoolVar(&q.IDs, "ids", false, "add a column SOURCE.id for each source whose records a job has matched")
-	flags.BoolVar(&q.Strict, "strict", false, "fail if a cell does not fit the described type of its column")
+	flags.BoolVar(&q.Strict, "strict", false, "fail if a cell does not fit the type in its predicate's schema")
 	out.AddCSVFlag(cmd)
 	return cmd
 }

@@ -23,8 +23,8 @@ func WatchCommand(a *shell.App) *cobra.Command {
 	var after, since, events, secretFile string
 	var relay webhook.Relay
 	cmd := &cobra.Command{
-		Use: "watch", Short: "Follow changes as they happen, or post them to a webhook", SuggestFor: []string{"tail"},
-		Long: `Print a line for each change as it is committed, until interrupted. In a pipe or a file, and with
+		Use: "watch", Short: "Follow the change feed, or post changes to a webhook", SuggestFor: []string{"tail"},
+		Long: `Follow the change feed until interrupted, with a line for each change. In a pipe or a file, and with
 --json, each line is a JSON object. If a node fails, the watch continues on the next --url without
 missing or repeating a change. If the cluster is restored from a backup, the watch ends with the
 error history_mismatch.

@@ -92,7 +92,7 @@ Exit codes: 0 success, 1 error, 2 wrong command line, 3 not found, 4 refused by 
 	}
 	flags := root.PersistentFlags()
 	flags.StringSliceVar(&a.URLs, "url", nil, "node to talk to; several are tried in turn (STEMEDB_URL, default "+cli.DefaultURL+")")
-	flags.StringVar(&a.DataDir, "data-dir", "", "start or join a private node on this folder, instead of using --url")
+	flags.StringVar(&a.DataDir, "data-dir", "", "start or join an embedded node on this folder, instead of using --url")
 	flags.StringVar(&a.APIKey, "api-key", os.Getenv("STEMEDB_API_KEY"), "API key (STEMEDB_API_KEY)")
 	flags.StringVar(&a.CA, "ca", os.Getenv("STEMECTL_CA"), "PEM file with the CA certificates to trust for https (STEMECTL_CA, default: the system's)")
 	addClientFileFlag(flags)

@@ -17,7 +17,7 @@ const (
 )
 
 func addClientFileFlag(flags *pflag.FlagSet) {
-	flags.String(clientFileFlag, "", "file with a cluster's addresses, API key and authorities, from stemedb prepare ("+clientFileVariable+")")
+	flags.String(clientFileFlag, "", "file with a cluster's addresses, API key and CA certificates, from stemedb prepare ("+clientFileVariable+")")
 }
 
 // useClientFile takes from the client file, if one is named, what the command was not told more

@@ -53,7 +53,7 @@ type SelectFlags struct {
 // Past adds the flags that choose a past state.
 func (f *SelectFlags) Past(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.asOf, "as-of", "", "answer for this time, past or future, from the claims that were made by then or hold then: "+EndForms)
-	cmd.Flags().StringVar(&f.knownAt, "known-at", "", "only what was committed by this time, in the same forms as --as-of")
+	cmd.Flags().StringVar(&f.knownAt, "known-at", "", "only what was committed by this time, in the same forms as --as-of; give both for a bitemporal query")
 }
 
 func (f *SelectFlags) Add(cmd *cobra.Command) {
@@ -73,10 +73,10 @@ func (f *SelectFlags) Add(cmd *cobra.Command) {
 	flags.BoolVar(&f.noAliases, "no-aliases", false, "do not include claims that were made under an alias")
 	flags.StringVar(&f.tolerance, "tolerance", "", "numbers within this distance count as the same value: 0.5 or 1%")
 	flags.BoolVar(&f.hierarchy, "hierarchy", false, "do not count a concept path as contradicting the paths below it")
-	flags.StringVar(&f.decay, "ageing", "", "how evidence ages: class, none, or a half-life as in 180d (default: as the predicate is described)")
-	flags.BoolVar(&f.agentVoices, "agent-voices", false, "count each signer of a source as a voice, instead of the source")
+	flags.StringVar(&f.decay, "ageing", "", "how evidence ages: class, none, or a half-life as in 180d (default: as in the predicate's schema)")
+	flags.BoolVar(&f.agentVoices, "agent-voices", false, "count each signer of a source as an independent source")
 	flags.BoolVar(&f.receipt, "receipt", false, "add the node's signed statement of the answer (with --json; see verify-receipt)")
-	flags.BoolVar(&f.explain, "explain", false, "list the voices behind the answer (with --json)")
+	flags.BoolVar(&f.explain, "explain", false, "list the independent sources behind the answer (with --json)")
 	HashFlag(cmd, v1.HashOfEpoch, "epoch")
 	HashFlag(cmd, v1.HashOfAgent, "agent")
 }

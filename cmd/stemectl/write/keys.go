@@ -63,7 +63,7 @@ see "stemectl signing-keys".`,
 		},
 	)
 	cli.AddGroup(cmd, "API keys", createAPIKeyCommand(a), listAPIKeysCommand(a), updateAPIKeyCommand(a), rotateAPIKeyCommand(a), revokeAPIKeyCommand(a))
-	cli.AddGroup(cmd, "Company accounts", signOutPersonCommand(a))
+	cli.AddGroup(cmd, "Single sign-on", signOutPersonCommand(a))
 	return cmd
 }
 
@@ -179,10 +179,11 @@ func createAPIKeyCommand(a *shell.App) *cobra.Command {
 	var f apiKeyFlags
 	cmd := &cobra.Command{
 		Use: "create", Short: "Create an API key and print its secret once",
-		Long: `Create an API key and print its secret once.
+		Long: `Create an API key and print its secret once. Access is role-based (RBAC): --role says what the key
+may do.
 
 A write or read-only key without --agent and --subjects is meant for your own application. Its default
-quota carries 1,000 writes and 1,000 reads a second. Other keys, and those with --quota 0, get quotas by
+quota allows 1,000 writes and 1,000 reads a second. Other keys, and those with --quota 0, get quotas by
 signer, which allow about 900 writes or 2,000 reads an hour. Admin keys have no quota.`,
 		Example: `  stemectl keys create --name app --role write
   stemectl keys create --name ingest --role write --subjects Semaglutide
@@ -208,7 +209,7 @@ signer, which allow about 900 writes or 2,000 reads an hour. Admin keys have no 
 	f.add(cmd)
 	cmd.Flags().StringVar(&f.agent, "agent", "", "id of the agent that must sign everything written with the API key")
 	shell.HashFlag(cmd, v1.HashOfAgent, "agent")
-	cmd.Flags().StringVar(&f.subjects, "subjects", "", "restrict the API key to subjects with this prefix")
+	cmd.Flags().StringVar(&f.subjects, "subjects", "", "restrict the API key to one tenant: the subjects with this prefix")
 	return cmd
 }
 
@@ -339,8 +340,8 @@ func revokeAPIKeyCommand(a *shell.App) *cobra.Command {
 
 func signOutPersonCommand(a *shell.App) *cobra.Command {
 	return &cobra.Command{
-		Use: "sign-out ADDRESS", Short: "End all sign-ins of a person to the console",
-		Long: `End all sign-ins of a person with a company account, on all nodes. It needs the role admin.
+		Use: "sign-out ADDRESS", Short: "End all of a person's single sign-on sessions",
+		Long: `End all of a person's single sign-on (SSO) sessions, on all nodes. This command needs the role admin.
 
 "stemectl audit --kind sign_in" shows who has signed in. The person can sign in again as long as the
 identity provider and the rules allow it, and API keys that they created stay valid.`,

@@ -21,7 +21,7 @@ import (
 
 func PredicateCommand(a *shell.App) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "predicate", Short: "List the predicates, or describe how their values are compared",
+		Use: "predicate", Short: "List the predicates, or set their schemas",
 		Example: `  stemectl predicate list
   stemectl predicate set nausea_rate --type number --unit %`,
 	}
@@ -33,7 +33,7 @@ func predicateListCommand(a *shell.App) *cobra.Command {
 	var after string
 	var limit int
 	cmd := &cobra.Command{
-		Use: "list", Short: "List the predicates with their descriptions and the types in use",
+		Use: "list", Short: "List the predicates with their schemas and the types in use",
 		Example: "  stemectl predicate list",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.PredicatesResponse, error) {
@@ -102,8 +102,8 @@ func predicateSetCommand(a *shell.App) *cobra.Command {
 	var kind string
 	var many, remove bool
 	cmd := &cobra.Command{
-		Use: "set NAME", Short: "Describe a predicate's type, unit, tolerance, ageing and standing rules",
-		Long: `Describe a predicate. This replaces its whole description, except that the standing rules --prefer
+		Use: "set NAME", Short: "Set a predicate's schema: type, unit, tolerance, ageing and rules",
+		Long: `Set a predicate's schema. This replaces the whole schema, except that the standing rules --prefer
 and --lens stay unless you give them. If you give nothing but those, the rest stays too.`,
 		Example: `  stemectl predicate set nausea_rate --type number --unit % --alias "nausea incidence"
   stemectl predicate set treats --many --type entity
@@ -151,15 +151,15 @@ and --lens stay unless you give them. If you give nothing but those, the rest st
 	flags.StringVar(&p.Decay, "ageing", "", "how its evidence ages: class, none, or a half-life as in 180d")
 	flags.BoolVar(&p.DecimalComma, "decimal-comma", false, "treat a comma in a number as the decimal mark")
 	flags.StringVar(&p.DateOrder, "date-order", "", "order of day and month in 05/03/2024, where its source shows none: dmy or mdy")
-	flags.BoolVar(&remove, "remove", false, "remove the description")
+	flags.BoolVar(&remove, "remove", false, "remove the schema")
 	return cmd
 }
 
 func predicateImportCommand(a *shell.App) *cobra.Command {
 	return &cobra.Command{
-		Use: "import FILE", Short: "Describe several predicates from a file",
-		Long: `Describe several predicates from a file with one JSON object per line. FILE may be - for standard
-input.`,
+		Use: "import FILE", Short: "Import the schemas of several predicates from a file",
+		Long: `Import the schemas of several predicates from a file with one JSON object per line. FILE may be - for
+standard input.`,
 		Example: `  echo '{"name":"treats","values":"many"}' | stemectl predicate import -`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			raw, err := shell.ReadInput(cmd, args[0], assertion.MaxJSONBytes+1)

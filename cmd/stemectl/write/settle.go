@@ -26,8 +26,8 @@ func SettleCommand(a *shell.App) *cobra.Command {
 		Use: "settle", Short: "Decide the answer to a question, and say why",
 		Long: `Settle a question with a decision, which every answer shows first until you run "stemectl reopen".
 
-The values that you give are the whole answer. If the predicate is described as
-having many values, you accept or deny only those that you name: earlier decisions on other values stay,
+The values that you give are the whole answer. If the predicate's schema allows
+many values, you accept or deny only those that you name: earlier decisions on other values stay,
 and the rest is judged by the evidence.`,
 		Example: `  stemectl settle Everest height 8849 --reason "the newest survey"
   stemectl settle "Plum pie" contains --value egg --value flour --deny nuts --reason "asked the baker"`,

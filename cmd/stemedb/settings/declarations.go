@@ -26,7 +26,7 @@ func groups() []group {
 		{"Node and cluster", nodeSettings(d)},
 		{"Answers", answerSettings()},
 		{"Security", securitySettings()},
-		{"Company accounts", openIDSettings()},
+		{"Single sign-on", openIDSettings()},
 		{"Logs and traces", logSettings()},
 		{"Raft", raftSettings(d)},
 		{"Backups", backupSettings(d)},
@@ -62,9 +62,9 @@ func nodeSettings(d node.Config) []Setting {
 		{Name: "join", Kind: List, set: list(func(s *Server) *[]string { return &s.Node.Join }),
 			Help: fmt.Sprintf("Cluster addresses (host or host:port, default port %d) of the nodes, which may include this one. A DNS name stands for all its addresses.", node.DefaultClusterPort)},
 		{Name: "bootstrap-expect", Kind: Number, set: setBootstrapExpect,
-			Help: "Number of nodes that form a new cluster. If more than 1, they first wait up to 30 s for silent join addresses. Ignored if the node has data or finds a cluster. 0 only joins. Default: 1 without join, otherwise 0."},
+			Help: "Number of nodes that bootstrap a new cluster. If more than 1, they first wait up to 30 s for silent join addresses. Ignored if the node has data or finds a cluster. 0 only joins. Default: 1 without join, otherwise 0."},
 		{Name: "restore-from", Kind: Path, set: text(func(s *Server) *string { return &s.Node.RestoreFrom }),
-			Help: "Backup (a folder or s3://BUCKET/PREFIX/NAME) to restore as a new cluster, instead of forming an empty one. Ignored if the node has data or finds a cluster."},
+			Help: "Backup (a folder or s3://BUCKET/PREFIX/NAME) to restore as a new cluster, instead of bootstrapping an empty one. Ignored if the node has data or finds a cluster."},
 		{Name: "restore-node", Kind: Name, set: text(func(s *Server) *string { return &s.Node.RestoreNode }),
 			Help: "The node-id of the node that performs the restore; the others wait and join it. Required on every node if both restore-from and join are set."},
 		{Name: "non-voter", Default: "false", Kind: Boolean, set: boolean(func(s *Server) *bool { return &s.Node.NonVoter }),
@@ -77,7 +77,7 @@ func nodeSettings(d node.Config) []Setting {
 			set:  func(s *Server, v string) (err error) { s.Node.MinQuorum, err = strconv.Atoi(v); return err },
 			Help: "Dead members are not removed if fewer voters than this would remain."},
 		{Name: "format-raise-after", Default: d.FormatRaiseAfter.String(), Kind: Duration, set: duration(func(s *Server) *time.Duration { return &s.Node.FormatRaiseAfter }),
-			Help: "Time from the last member's upgrade until the leader raises the command format, which prevents going back. A restart of the leader restarts the wait. 0 leaves it to `stemectl cluster raise-format`."},
+			Help: "Time from the last member's upgrade until the leader raises the cluster version (command format), which prevents a downgrade. A restart of the leader restarts the wait. 0 leaves it to `stemectl cluster raise-format`."},
 	}
 }
 
@@ -104,7 +104,7 @@ func answerSettings() []Setting {
 				}
 				return nil
 			},
-			Help: "Which claims fade if neither the request nor the predicate's description has a decay. With hearsay, only Community and Anecdotal claims that were not imported do. With class, all but Regulatory claims do, as in version 0.3. Use the same value on every node."},
+			Help: "Which claims age if neither the request nor the predicate's schema has a decay. With hearsay, only Community and Anecdotal claims that were not imported do. With class, all but Regulatory claims do, as in version 0.3. Use the same value on every node."},
 	}
 }
 
@@ -114,7 +114,7 @@ func securitySettings() []Setting {
 		{Name: "allow-insecure", Default: "false", Kind: Boolean, set: boolean(func(s *Server) *bool { return &s.AllowInsecure }),
 			Help: "Allows listening beyond loopback without protection. Without authentication, anybody who reaches the HTTP port can then read and write."},
 		{Name: "auth-enabled", Default: "false", Kind: Boolean, set: boolean(func(s *Server) *bool { return &s.AuthEnabled }),
-			Help: "Requires an API key for every request except probes. Set it on every node."},
+			Help: "Requires an API key for every request except probes, and enforces its role (RBAC). Set it on every node."},
 		{Name: "auth-open-docs", Default: "false", Kind: Boolean, set: boolean(func(s *Server) *bool { return &s.AuthOpenDocs }),
 			Help: "Serves /docs and /openapi.json without an API key."},
 		{Name: "auth-open-metrics", Default: "false", Kind: Boolean, set: boolean(func(s *Server) *bool { return &s.AuthOpenMetrics }),
@@ -126,7 +126,7 @@ func securitySettings() []Setting {
 		{Name: "accept-v1-signatures", Default: "false", Kind: Boolean, set: boolean(func(s *Server) *bool { return &s.AcceptV1 }),
 			Help: "Accepts legacy signatures, which do not cover the object (docs/reference/signing.md)."},
 		{Name: "audit-enabled", Default: "true", Kind: Boolean, set: boolean(func(s *Server) *bool { return &s.AuditEnabled }),
-			Help: "Records reads that carry an API key or X-Agent-Id."},
+			Help: "Keeps an audit log of reads that carry an API key or X-Agent-Id."},
 		{Name: "audit-file", Kind: Path, set: text(func(s *Server) *string { return &s.AuditFile }),
 			Help: "File to which audited reads are also appended as JSON lines, or - for standard output. Erasures do not reach it."},
 		{Name: "audit-max-entries", Default: "100000", Kind: Number,
@@ -137,7 +137,7 @@ func securitySettings() []Setting {
 				}
 				return err
 			},
-			Help: "Number of recent reads that each node keeps in its audit."},
+			Help: "Number of recent reads that each node keeps in its audit log."},
 		{Name: "meter-enabled", Kind: Boolean, set: follows(func(s *Server) **bool { return &s.meter }),
 			Help: "Enforces hourly quotas (docs/operate/quotas.md). Default: the value of auth-enabled."},
 		{Name: "admission-enabled", Kind: Boolean, set: follows(func(s *Server) **bool { return &s.admission }),
@@ -164,7 +164,7 @@ func securitySettings() []Setting {
 		{Name: "tls-key", Kind: Path, set: text(func(s *Server) *string { return &s.TLSKey }),
 			Help: "Private key of tls-cert (PEM)."},
 		{Name: "tls-ca", Kind: Path, set: text(func(s *Server) *string { return &s.TLSCA }),
-			Help: "Authority (PEM) of the nodes' certificates. One that you add counts at once, and one that you remove may count until SIGHUP. Any certificate that it signs counts as a node, so never use a public authority."},
+			Help: "Certificate authority (CA) of the nodes, as PEM. A CA that you add counts at once, and one that you remove may count until SIGHUP. Any certificate that it signs counts as a node, so never use a public CA."},
 		{Name: "gossip-key", Kind: Key, Secret: true, set: text(func(s *Server) *string { return &s.GossipKey }),
 			Help: "Shared key of 16, 24 or 32 bytes that encrypts gossip. To rotate it, list several: the first encrypts, and all decrypt."},
 		{Name: "gossip-key-file", Kind: Path, set: text(func(s *Server) *string { return &s.GossipKeyFile }),
@@ -238,7 +238,7 @@ func logSettings() []Setting {
 		{Name: "otlp-headers-file", Kind: Path, set: text(func(s *Server) *string { return &s.otlpHeadersFile }),
 			Help: "File that holds otlp-headers."},
 		{Name: "otlp-ca", Kind: Path, set: text(func(s *Server) *string { return &s.OTLPCA }),
-			Help: "Authorities (PEM) for the collector's certificate. Default: the system's."},
+			Help: "CA certificates (PEM) that verify the collector. Default: the system's."},
 		{Name: "otlp-service-name", Kind: Name, set: text(func(s *Server) *string { return &s.OTLPServiceName }),
 			Help: "Service name in traces. Default: `OTEL_SERVICE_NAME`, or stemedb."},
 		{Name: "trace-ratio", Default: "1", Kind: Ratio, set: ratio(func(s *Server) *float64 { return &s.TraceRatio }),

@@ -22,7 +22,7 @@ the file. ` + "`stemedb config`" + ` prints the effective values and where they 
   of the clients (` + variableList() + `).
 
 The same command line works for the first start, a restart and an added node. A node with data resumes. A node without data
-looks for a cluster at the ` + "`join`" + ` addresses, and forms a new one only if ` + "`bootstrap-expect`" + ` empty nodes find each other there.
+looks for a cluster at the ` + "`join`" + ` addresses, and bootstraps a new one only if ` + "`bootstrap-expect`" + ` empty nodes find each other there.
 `)
 	for _, g := range groups() {
 		fmt.Fprintf(&b, "\n## %s\n\n| flag | environment | default | value | meaning |\n|---|---|---|---|---|\n", g.title)

@@ -22,23 +22,23 @@ type OpenID struct {
 func openIDSettings() []Setting {
 	return []Setting{
 		{Name: "oidc-issuer", Kind: URL, set: text(func(s *Server) *string { return &s.OpenID.Issuer }),
-			Help: "OpenID Connect provider for the console (docs/operate/auth.md)."},
+			Help: "OpenID Connect (OIDC) provider for single sign-on (SSO) to the console (docs/operate/auth.md)."},
 		{Name: "oidc-client-id", Kind: Text, set: text(func(s *Server) *string { return &s.OpenID.ClientID }),
-			Help: "The console's client id."},
+			Help: "The console's client id at the OIDC provider."},
 		{Name: "oidc-client-secret", Kind: Text, Secret: true, set: text(func(s *Server) *string { return &s.OpenID.ClientSecret }),
-			Help: "Its secret, if any."},
+			Help: "The console's client secret, if it has one."},
 		{Name: "oidc-client-secret-file", Kind: Path, set: text(func(s *Server) *string { return &s.OpenID.secretFile }),
 			Help: "File that holds oidc-client-secret."},
 		{Name: "oidc-roles", Kind: List, set: list(func(s *Server) *[]string { return &s.OpenID.roles }),
-			Help: "Rules `GROUP=ROLE` or `GROUP=ROLE:PREFIX`, with commas in names as `%2C`. `*@DOMAIN` or `GROUP&*@DOMAIN` requires a mail domain."},
+			Help: "Maps groups to roles, as `GROUP=ROLE` or `GROUP=ROLE:PREFIX`, with commas in names as `%2C`. `*@DOMAIN` or `GROUP&*@DOMAIN` requires a mail domain."},
 		{Name: "oidc-redirect-url", Kind: URL, set: text(func(s *Server) *string { return &s.OpenID.RedirectURL }),
-			Help: "Default: `" + console.CallbackPath + "` at the browser's address."},
+			Help: "Where the provider sends people after they sign in. Default: `" + console.CallbackPath + "` at the browser's address."},
 		{Name: "oidc-scopes", Kind: List, set: list(func(s *Server) *[]string { return &s.OpenID.Scopes }),
-			Help: "Default: email, profile and, if offered, groups."},
+			Help: "OIDC scopes to request. Default: email, profile and, if offered, groups."},
 		{Name: "oidc-user-claim", Default: "email", Kind: Text, set: text(func(s *Server) *string { return &s.OpenID.UserClaim }),
-			Help: "Claim that names people in the log."},
+			Help: "OIDC claim that names a person in the audit log."},
 		{Name: "oidc-groups-claim", Default: "groups", Kind: Text, set: text(func(s *Server) *string { return &s.OpenID.GroupsClaim }),
-			Help: "Claim that lists groups, such as `realm_access.roles`."},
+			Help: "OIDC claim that lists a person's groups, such as `realm_access.roles`."},
 	}
 }
 
@@ -50,7 +50,7 @@ func (o *OpenID) load(authEnabled bool) (err error) {
 	case o.Issuer == "" && o.ClientID == "" && len(o.roles) == 0:
 		return nil
 	case o.Issuer == "" || o.ClientID == "" || len(o.roles) == 0:
-		return errors.New("signing in with a company account needs three settings: oidc-issuer, oidc-client-id and oidc-roles")
+		return errors.New("single sign-on needs three settings: oidc-issuer, oidc-client-id and oidc-roles")
 	case !authEnabled:
 		return errors.New("oidc-issuer has no effect without auth-enabled, because everybody may do everything: set both")
 	case o.UserClaim == "" || o.GroupsClaim == "":

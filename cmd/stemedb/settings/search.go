@@ -21,9 +21,9 @@ type Search struct {
 func searchSettings() []Setting {
 	return []Setting{
 		{Name: "search-enabled", Default: "true", Kind: Boolean, set: boolean(func(s *Server) *bool { return &s.Search.Enabled }),
-			Help: "Keeps a search index and serves /v1/search (docs/use/search.md)."},
+			Help: "Keeps a full-text search index and serves /v1/search (docs/use/search.md)."},
 		{Name: "embedding-url", Kind: URL, set: setEmbeddingURL,
-			Help: "Embedding service for search by meaning, such as `http://localhost:11434/v1/embeddings`. " +
+			Help: "Embedding service for semantic search, such as `http://localhost:11434/v1/embeddings`. " +
 				"It receives names, descriptions, values and queries."},
 		{Name: "embedding-model", Kind: Text, set: text(func(s *Server) *string { return &s.Search.Embedding.Model }),
 			Help: "Model to ask the embedding service for. Changing it rebuilds the search index."},
