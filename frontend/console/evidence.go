@@ -242,7 +242,7 @@ func (c weighedClaim) remarks() (found []string) {
 	switch {
 	case withdrawn(c.Assertion) != "":
 	case c.silent:
-		found = append(found, "Adds no voice")
+		found = append(found, "Adds no weight")
 	case c.left < 0.5:
 		found = append(found, "Aged: "+percent(c.left)+" of its weight is left")
 	}

@@ -19,9 +19,9 @@ import (
 var roleTexts = map[assertion.Role]string{
 	assertion.RoleReadOnly:         "Searches and reads answers.",
 	assertion.RoleWrite:            "Reads, states claims and imports files.",
-	assertion.RoleReviewer:         "Reads, settles disputes, reviews the quarantine, joins names and describes predicates.",
-	assertion.RoleWriteAndReviewer: "Does what the roles write and reviewer do. For a job that loads sources, aliases and descriptions.",
-	assertion.RoleAuditor:          "Reads answers and the audit of who did what. Changes nothing.",
+	assertion.RoleReviewer:         "Reads, settles disputes, reviews the quarantine, joins names and edits schemas.",
+	assertion.RoleWriteAndReviewer: "Does what the roles write and reviewer do. For a job that loads sources, aliases and schemas.",
+	assertion.RoleAuditor:          "Reads answers and the audit log. Changes nothing.",
 	assertion.RoleBackup:           "Only takes backups. For a timer, not for a person.",
 	assertion.RoleAdmin:            "Does everything, including erasing data and creating keys.",
 }

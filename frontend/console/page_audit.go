@@ -44,9 +44,9 @@ var actTexts = map[string]string{
 	"api_key create": "Created an API key", "api_key update": "Changed an API key", "api_key rotate": "Gave an API key a new secret", "api_key revoke": "Revoked an API key",
 	"signing_key revoke": "Revoked a signing key", "signing_key succeed": "Named the successor of a signing key",
 	"member join": "Added a node", "member remove": "Removed a node", "member promote": "Made a node a voter", "member demote": "Made a node a non-voter",
-	"leadership": "Handed over the leadership", "cluster raise_format": "Raised the command format", "cluster purge": "Asked for a purge",
+	"leadership": "Handed over the leadership", "cluster raise_format": "Raised the cluster version", "cluster purge": "Asked for a purge",
 	"cluster recover": "Recovered the cluster", "node snapshot": "Took a snapshot", "node log_level": "Changed the log level",
-	"predicate describe": "Described a predicate", "predicate remove": "Removed a description",
+	"predicate describe": "Set a predicate's schema", "predicate remove": "Removed a predicate's schema",
 	"source describe": "Described a source", "source replace": "Replaced a source's description", "source retract": "Retracted a source", "source reinstate": "Reinstated a source",
 	"alias add": "Joined two names", "alias remove": "Separated two names", "label set": "Set a gold label", "label remove": "Removed a gold label",
 	"seeds": "Chose the seeds of trust", "decision settle": "Settled a question", "decision reopen": "Reopened a question",
@@ -84,7 +84,7 @@ func auditPage(v *visit) (*page, error) {
 		row.RestoredBy = act.RestoredBy
 		view.Acts = append(view.Acts, row)
 	}
-	return &page{Template: "audit", Title: "Audit", Data: view}, nil
+	return &page{Template: "audit", Title: "Audit log", Data: view}, nil
 }
 
 func newActRow(act assertion.Act) actRow {

@@ -79,7 +79,7 @@ func (v *visit) describe(d *assertion.Predicate) error {
 
 	for _, warning := range answer.Warnings {
 		if warning.Field == "aliases" {
-			return &refusal{http.StatusConflict, "The description is stored, but " + warning.Message + "."}
+			return &refusal{http.StatusConflict, "The schema is saved, but " + warning.Message + "."}
 		}
 	}
 	return nil

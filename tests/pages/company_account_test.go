@@ -19,7 +19,7 @@ import (
 )
 
 const (
-	companyLink = "Sign in with your company account"
+	companyLink = "Sign in with SSO"
 	// adaAddress is longer than the id of an API key, and than the name of a reviewer could be in 0.2.
 	adaAddress = "augusta.ada.king-noel.countess-of-lovelace@analytical-engines.example.com"
 )

@@ -109,7 +109,7 @@ func TestTheDeskAdvisesOnSpellings(t *testing.T) {
 	}
 
 	b := s.signIn(rootKey)
-	b.open("/console/work?predicate=town").shows("differ only in accents").click("describe the predicate").shows("Ignore accents and punctuation")
+	b.open("/console/work?predicate=town").shows("differ only in accents").click("give the predicate a schema").shows("Ignore accents and punctuation")
 	b.open("/console/work?predicate=account").shows("differ only in spaces", "with the type code and “Ignore")
-	b.open("/console/work?predicate=form").shows("syrup").lacks("describe the predicate")
+	b.open("/console/work?predicate=form").shows("syrup").lacks("give the predicate a schema")
 }

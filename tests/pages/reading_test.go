@@ -94,7 +94,7 @@ func TestViewsOfAQuestion(t *testing.T) {
 	b.open(address + "&known_at=2021-01-01").shows("No answer")
 	b.open(question("DRUG", "dose")).shows("Did you mean").click("drug · dose").shows("New trial")
 	for _, lens := range elements(p.in("lens").root, "option") {
-		b.open(address+"&lens="+attribute(lens, "value")).status(http.StatusOK).lacks("No answer", "Adds no voice")
+		b.open(address+"&lens="+attribute(lens, "value")).status(http.StatusOK).lacks("No answer", "Adds no weight")
 	}
 	for _, bad := range []string{"&lens=nope", "&as_of=soon", "&decay=-1", "&cursor=x"} {
 		b.open(address + bad).status(http.StatusBadRequest)

@@ -19,7 +19,7 @@ for (const [name, options] of Object.entries({
     const admin = await site.visitor(t, options);
     const audit = async () => options.javaScriptEnabled && admin.audit();
     await admin.open("/");
-    await admin.follow("Manage");
+    await admin.follow("Cluster");
     await admin.follow("Access");
     await admin.fill({ name });
     await admin.page.getByRole("radio", { name: /^reviewer/ }).check();

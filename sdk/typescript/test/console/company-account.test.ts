@@ -42,7 +42,7 @@ test("signing in with a company account at another site, and out again", async (
 
   await ada.open("/console/key");
   await ada.audit();
-  await ada.click("Sign in with your company account");
+  await ada.click("Sign in with SSO");
   await ada.page.waitForURL(/\/authorize/);
   await ada.follow("Go");
   await ada.sees("dl", /ada@example\.com\s*Role\s*reviewer/);

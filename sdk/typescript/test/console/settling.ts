@@ -79,7 +79,7 @@ export const settling: Scenarios = {
     assert.equal((await answer()).values, 2);
     const visitor = await site.visitor(t, { javaScriptEnabled: false });
     await visitor.open(address("predicate", { name: predicate }));
-    await visitor.submit("Describe…", { description: "Mass without chain", type: "number", unit: "g" });
+    await visitor.submit("Edit schema…", { description: "Mass without chain", type: "number", unit: "g" });
     assert.equal((await answer()).values, 1);
 
     await visitor.open(`/console/source/${sourceHash(source)}`);
