@@ -22,6 +22,14 @@ import (
 // usualPorts are those of `stemedb dev`; others are taken if they are in use.
 var usualPorts = []int{18180, 18190, 18200}
 
+// nextStep uses only a program that the demo has run, and none of its data.
+const nextStep = `
+Next, start a cluster of your own. While it runs, open its console at http://localhost:%d,
+or follow docs/start/tutorial.md in another terminal:
+
+    %s dev
+`
+
 func main() {
 	bin := flag.String("bin", "bin", "folder with the programs that `make build` makes")
 	flag.Parse()
@@ -34,6 +42,7 @@ func main() {
 		os.Exit(1)
 	}
 	fmt.Printf("\nAll steps came out as they should, in %.0f s. Everything that the demo started is stopped and removed.\n", time.Since(began).Seconds())
+	fmt.Printf(nextStep, usualPorts[0], filepath.Join(*bin, "stemedb"))
 }
 
 func run(ctx context.Context, bin string) (err error) {

@@ -168,7 +168,7 @@ func (d *demo) layered(ctx context.Context) error {
 		return err
 	}
 	for _, t := range l.Tiers {
-		say("tier %d %-14s says %s %% (share %.0f %% in the tier, %d voices)", t.Tier, t.SourceClass, t.Winner.Object, 100*t.Winner.Share, t.Voices)
+		say("tier %d %-14s says %s %% (share %.0f %% in the tier, independent sources: %d)", t.Tier, t.SourceClass, t.Winner.Object, 100*t.Winner.Share, t.Voices)
 	}
 	if l.Winner == nil {
 		return errors.New("there is no answer")
