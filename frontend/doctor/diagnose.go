@@ -336,7 +336,7 @@ func (d *Diagnosis) clocks(seen []Sighting) {
 		fast = "none"
 	}
 	d.add("clocks", "", verdict, "run NTP on every machine: claims dated more than 5 minutes ahead of the nodes are refused, and commits are dated by the leader",
-		"the clocks differ by %v (to about a second); %s is ahead", skew, fast)
+		"the clocks differ by %v (to about a second); %s is ahead of %s", skew, fast, slow)
 }
 
 // leader judges whether all who answer follow the same one.
