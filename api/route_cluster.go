@@ -28,6 +28,8 @@ func (s *Server) cluster(c *call) error {
 	if status.Members == nil {
 		status.Members = []v1.Member{}
 	}
+	status.BackupError = auth.BackupErrorFor(c.key, status.BackupError)
+
 	setIndex(c, status.AppliedIndex)
 	return s.ok(c, status)
 }

@@ -62,7 +62,7 @@ type Cluster struct {
 	Members    []Member `json:"members"`
 	// CommandFormat is absent in answers of versions that do not report it.
 	CommandFormat *CommandFormat `json:"command_format,omitempty"`
-	// BackupError says why the last attempt at a scheduled backup failed. Only the leader reports it.
+	// BackupError says why the last attempt at a scheduled backup failed. Only the leader reports it, and only the roles backup and admin get the details.
 	BackupError string `json:"backup_error,omitempty"`
 }
 

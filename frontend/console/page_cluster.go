@@ -10,6 +10,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/frontend/console/status"
 	"github.com/stemedb/stemedb/frontend/doctor"
+	"github.com/stemedb/stemedb/guard/auth"
 )
 
 const (
@@ -83,6 +84,7 @@ func (c *Console) examine(v *visit, cluster *v1.Cluster) (seen []doctor.Sighting
 			var report *doctor.Report
 			report, errs[i] = c.config.Examine(ctx, name)
 			if errs[i] == nil {
+				report.Cluster.BackupError = auth.BackupErrorFor(v.Key, report.Cluster.BackupError)
 				sightings[i] = report.Sighting(asked, time.Now())
 			}
 		})

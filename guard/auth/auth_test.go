@@ -156,3 +156,22 @@ func TestWhichRolesHaveARight(t *testing.T) {
 		t.Error("a route that names no access is served")
 	}
 }
+
+func TestOnlyThoseWhoTakeBackupsLearnWhyOneFailed(t *testing.T) {
+	const reason = "s3://vault/db: access denied"
+	for key, want := range map[*assertion.APIKey]bool{
+		nil:                            true,
+		{Role: assertion.RoleAdmin}:    true,
+		{Role: assertion.RoleBackup}:   true,
+		{Role: assertion.RoleAuditor}:  false,
+		{Role: assertion.RoleReadOnly}: false,
+		{Role: assertion.RoleAdmin, SubjectPrefix: "legal/"}: false,
+	} {
+		if got := auth.BackupErrorFor(key, reason); got == "" || strings.Contains(got, "vault") != want {
+			t.Errorf("%+v is told %q", key, got)
+		}
+		if got := auth.BackupErrorFor(key, ""); got != "" {
+			t.Errorf("%+v is told %q, although nothing has failed", key, got)
+		}
+	}
+}

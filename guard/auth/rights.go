@@ -70,6 +70,16 @@ func May(key *assertion.APIKey, right Access) bool {
 	return key == nil || right.Permits(key.Role)
 }
 
+// BackupErrorFor returns what the sender of a request may learn of why a backup has failed. The reason
+// can name a bucket, a path or an account, so those who may not take backups learn only that there is one.
+func BackupErrorFor(key *assertion.APIKey, reason string) string {
+	restricted := key != nil && key.SubjectPrefix != ""
+	if reason == "" || May(key, Backup) && !restricted {
+		return reason
+	}
+	return "only the roles backup and admin can see the reason"
+}
+
 // includes reports whether a role has every right of another.
 func includes(role, other assertion.Role) bool {
 	for right := range Admin + 1 {

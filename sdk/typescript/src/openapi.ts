@@ -2977,7 +2977,7 @@ export interface components {
         Cluster: {
             applied_index: number;
             assertions_count: number;
-            /** @description Why the last attempt at a scheduled backup failed. Only the leader reports it. */
+            /** @description Why the last attempt at a scheduled backup failed. Only the leader reports it, and only the roles backup and admin get the details. */
             backup_error?: string;
             cluster_id: string;
             /** @description Absent in answers of versions that do not report it. */
