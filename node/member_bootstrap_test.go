@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/node/raftlog"
 	"github.com/stemedb/stemedb/node/recovery"
 	"github.com/stemedb/stemedb/tests/testkit/sim"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 	"github.com/stemedb/stemedb/tests/testkit/wait"
 	"github.com/stemedb/stemedb/transport"
 )
@@ -156,6 +157,7 @@ func (c *testCluster) waitForObstacle(i int, text string) {
 
 // Three nodes have grown to five, so the settings of the first three name only each other.
 func TestARestoreFoundsNoSecondCluster(t *testing.T) {
+	suite.System(t, suite.Slow)
 	const setAside = "set aside for a restore"
 	for name, tc := range map[string]struct {
 		restored int

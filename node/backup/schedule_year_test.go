@@ -6,6 +6,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 const (
@@ -43,6 +45,7 @@ type simulatedLeader struct {
 }
 
 func TestAYearOfBackups(t *testing.T) {
+	suite.System(t, suite.Slow)
 	for seed, rules := range []Retention{{yearDay, 7, 0}, {yearDay, 1, 0}, {yearDay, 3, 0}, {yearDay, 2, 100 * time.Hour}, {yearDay, 5, 30 * time.Hour}} {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			y := &simulatedYear{

@@ -14,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/query/counts"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // play makes the requests that "|" separates, and returns the result of the last.
@@ -251,6 +252,7 @@ func (f *fixture) stated(predicate string, scan bool) (values []string) {
 
 // One source writes, so a statement counts exactly if an answer from all claims has just its values.
 func TestAResultAgreesWithTheAnswer(t *testing.T) {
+	suite.System(t, suite.Slow)
 	f := newFixture(t)
 	for seed := range uint64(150) {
 		random := rand.New(rand.NewPCG(seed, 1))

@@ -14,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/query/disputes"
 	"github.com/stemedb/stemedb/query/table"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 	"github.com/stemedb/stemedb/tests/testkit/tabletest"
 )
 
@@ -61,6 +62,7 @@ func verdictsOf(t tabletest.Written) map[string]int {
 }
 
 func TestVerdictsAgreeWithTheTable(t *testing.T) {
+	suite.System(t, suite.Slow)
 	flats, predicates := []string{"a", "b", "c"}, []string{"rent", "price"}
 	for seed := range uint64(40) {
 		f, random := newFixture(t), rand.New(rand.NewPCG(seed, 3))

@@ -27,6 +27,7 @@ import (
 	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/internal/localcluster"
 	"github.com/stemedb/stemedb/tests/clustertest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // watchedJob loads a job through a proxy, which notes whose stored claims are read for a comparison.
@@ -114,6 +115,7 @@ func (j *watchedJob) load(when, read, edited string) (first job.Report) {
 }
 
 func TestASourceIsComparedOnceAndOnlyIfSomethingHasChanged(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	j := newWatchedJob(t, "survey", "atlas", "guide", "coded")
 	const columns = "mapping: {subject_column: id, value_columns: [height], object_type: auto}"

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/stemedb/stemedb/frontend/importer/rows"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 func TestUndoingAndRepeatingALoad(t *testing.T) {
@@ -49,6 +50,7 @@ func TestUndoingAndRepeatingALoad(t *testing.T) {
 }
 
 func TestAWithdrawnAnswerLeavesNoKeyWithAnotherThing(t *testing.T) {
+	suite.System(t, suite.Slow)
 	tests := map[string]func(*site){}
 	for edition, moved := range map[string]string{"replaced": "", "reused": "9,Ravenglass,8\n"} {
 		for kind, partners := range map[string][]string{

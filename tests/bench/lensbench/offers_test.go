@@ -10,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/query/disputes"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 var offerRuns = flag.Int("offer-runs", 0, "measure the harm of offers on the flights, and on so many crowds of each kind")
@@ -127,6 +128,7 @@ func simulateCrowd(t *testing.T, c crowd, runs, questions int, tests bool, stops
 }
 
 func TestOffersDoNoHarmInSmallCrowds(t *testing.T) {
+	suite.System(t, suite.Slow)
 	var sum offerTally
 	for _, c := range crowds {
 		sum.add(simulateCrowd(t, c, 1, 150, true, []int{20, 30}))
