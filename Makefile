@@ -85,7 +85,13 @@ BULKY := $(BULKY)|TestEveryWayOfCounting|TestVerdictsAgreeWithTheTable|TestTable
 BULKY := $(BULKY)|TestFindCoversMoreCandidates|TestDiffsOfASubjectAPrefix|TestAnOpenLogReturnsNoDamage|TestNoReadShowsAPart
 BULKY := $(BULKY)|TestEveryRouteKeepsItsDocument|TestKnownAnswersNeverChange|TestReleasedRoutes|TestLintComparesAllPredicates|TestFindCountsEveryMatch
 BULKY := $(BULKY)|TestTheDocumentNamesOnlyLoopback|TestDocumentLosesNothing|TestDefaultsAndExamplesAreAccepted
-RACE  := -vet=off -race -timeout 30m -p 3 -skip '$(BULKY)'
+BULKY := $(BULKY)|TestAYearOfBackups|TestErasuresAreReadOnlyOnDemand|TestAnOldManifestIsRead|TestAHistoryMayBeLonger
+BULKY := $(BULKY)|TestBreakersAreBounded|TestOpenBreakersAreNotForgotten
+# These tests of node and fsm take about ten seconds or more under the race detector, so test-race leaves them to test-race-rest.
+SLOW_RACY := TestANodeThatHasHeardOfACluster|TestTheLogStaysWithinItsBytes|TestTheLogIsKeptOnce|TestANodeWithADamagedLogComesBack
+SLOW_RACY := $(SLOW_RACY)|TestANodeWithoutPeersRecoversInPlace|TestADamagedStateDoesNotCostTheVote|TestADamagedStateIsBuiltAnew
+SLOW_RACY := $(SLOW_RACY)|TestCrashRecoveryAfterKills|TestDamagedStreamIsRefused|TestTornTableIsNeverServed
+RACE := -vet=off -race -timeout 30m -p 3
 # go test starts packages in this order. Long tests that mostly wait come first, beside the longest
 # of those that compute, so that the processor has work from the start and none is left alone at the end.
 LONG       := ./tests/clustertest ./node ./tests/operations ./fsm ./tests/storm ./index ./tests/pages ./sync/gossip
@@ -105,7 +111,7 @@ BENCH_CLIENT := BenchmarkWritesUnderLimits|http[.].*persistConn
 
 .DEFAULT_GOAL := help
 .PHONY: help help-all build build-tests up up-docker demo test test-quick test-essential test-system test-sdk test-sdk-typescript test-console sdk-typescript-types
-.PHONY: console-script test-sdk-python test-sdk-openapi test-sdk-writers sdk-python-types test-random test-race test-race-rest test-cluster test-docker storm simulate simulate-servers fuzz
+.PHONY: console-script check-console-script test-sdk-python test-sdk-openapi test-sdk-writers sdk-python-types test-random test-race test-race-rest test-cluster test-docker storm simulate simulate-servers fuzz
 .PHONY: bench bench-all bench-growth bench-scale bench-keys bench-editions bench-peers load-test readiness readiness-hour bench-reads bench-cliffs bench-table bench-heavy bench-console screenshots bench-search bench-recall bench-match bench-limits costs
 .PHONY: test-kubernetes test-dashboards dashboard-tools datasets mutants test-jobs lens-bench compat lint typecheck-darwin vuln fmt docs site schemas rules image dist test-dist clean
 
@@ -157,14 +163,12 @@ test-random: ## Run the property tests and a storm with a new seed, which it pri
 
 test-sdk: test-sdk-python test-sdk-typescript test-sdk-openapi test-sdk-writers ## Lint, type-check and test the SDKs against real nodes; needs Python 3.11+ and Node 20+
 
-test-sdk-typescript: build $(NODE_MODULES) ## Lint, type-check and test the TypeScript SDK; needs Node 20+ and Chromium
+test-sdk-typescript: build check-console-script ## Lint, type-check and test the TypeScript SDK; needs Node 20+ and Chromium
 	$(NPM) run types -- --check
-	$(NPM) run bundle -- --check
 	$(NPM) run lint
 	$(NPM) test
 
-test-console: build $(NODE_MODULES) ## Drive the console in Chromium against three nodes; needs Node 20+
-	$(NPM) run bundle -- --check
+test-console: build check-console-script ## Drive the console in Chromium against three nodes; needs Node 20+
 	$(NPM) run test:console
 
 test-dashboards: dashboard-tools ## Check the text and colour of the panels in each state of a real cluster; needs Node 20+ and Debian's apt-get
@@ -185,9 +189,12 @@ sdk-typescript-types: build $(NODE_MODULES) ## Generate the TypeScript SDK's typ
 console-script: $(NODE_MODULES) ## Bundle the console's script from sdk/typescript
 	$(NPM) run bundle
 
+check-console-script: $(NODE_MODULES) ## Fail if the console's script is not what console-script would write
+	$(NPM) run bundle -- --check
+
 test-sdk-python: build $(PYTHON_TOOLS) ## The Python part of test-sdk
 	$(WITH_PYTHON) scripts/python-types.sh --check
-	$(WITH_PYTHON) cd sdk/python && ruff format --check && ruff check && mypy && pytest -q
+	$(WITH_PYTHON) cd sdk/python && ruff format --check && ruff check && mypy && pytest -q --durations 15
 
 test-sdk-openapi: build $(PYTHON_TOOLS) ## Test /openapi.json with a generated Python client and schemathesis
 	$(WITH_PYTHON) cd tests/openapi && ruff format --check && ruff check && mypy && pytest -q
@@ -204,11 +211,12 @@ test-race test-race-rest: export GOGC := 300
 test-race test-race-rest: export CGO_ENABLED := 1
 test-race test-race-rest: export RAPID_CHECKS := 10
 test-race: ## Run the tests of the packages that make a cluster under the race detector
-	$(GO) run ./tests/runner $(RACE) $(RACY_CLUSTER)
+	$(GO) run ./tests/runner $(RACE) -skip '$(BULKY)|$(SLOW_RACY)' $(RACY_CLUSTER)
 
-test-race-rest: ## Run their system tests under the race detector, and the other packages with goroutines
-	$(GO) run ./tests/runner -system $(RACE) $(RACY_CLUSTER) $(RACY_OTHERS)
-	$(GO) run ./tests/runner $(RACE) $(RACY_OTHERS)
+test-race-rest: ## Run their slow tests under the race detector, and the other packages with goroutines
+	$(GO) run ./tests/runner -system $(RACE) -skip '$(BULKY)' $(RACY_CLUSTER) $(RACY_OTHERS)
+	$(GO) run ./tests/runner $(RACE) -run '$(SLOW_RACY)' ./node ./fsm
+	$(GO) run ./tests/runner $(RACE) -skip '$(BULKY)' $(RACY_OTHERS)
 	$(GO) test -vet=off -race -run '$(INDEX_READERS)|TestGoroutinesThatShareAnInput' ./index ./lens
 
 build-tests: ## Compile the packages of all tests and of test-race ahead of time, without linking them
