@@ -24,7 +24,7 @@ var sessions = map[string][]string{
 	},
 	"old": {
 		"your_shell", "the_image_and_the_manifests", "first_start", "upgrade",
-		"replace_a_volume", "renew_the_certificate", "replace_the_authority_and_the_gossip_key", "finish_the_rotation",
+		"replace_a_volume", "renew_the_certificate", "replace_the_certificate_authority_and_the_gossip_key", "finish_the_rotation",
 		"without_a_majority",
 	},
 }

@@ -257,8 +257,8 @@ after_renew_the_certificate() {
   expect "the pods" "$(of_pods .metadata.uid)" "$old_pods"
 }
 
-before_replace_the_authority_and_the_gossip_key() { cp cluster/ca.pem old-ca.pem; }
-after_replace_the_authority_and_the_gossip_key() {
+before_replace_the_certificate_authority_and_the_gossip_key() { cp cluster/ca.pem old-ca.pem; }
+after_replace_the_certificate_authority_and_the_gossip_key() {
   expect "the authorities" "$(grep -c BEGIN cluster/ca.pem)" 2
 }
 
