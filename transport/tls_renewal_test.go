@@ -64,7 +64,15 @@ func TestARenewalIsUsedOnlyOncePeersWouldAcceptIt(t *testing.T) {
 			{root, func(c *x509.Certificate) { c.ExtKeyUsage = c.ExtKeyUsage[1:] }, "serverAuth", nil},
 			{root, func(c *x509.Certificate) { c.NotBefore = time.Now().Add(time.Minute) }, "valid only from", func([]byte) { time.Sleep(time.Minute) }},
 			{intermediate, nil, "intermediate", func(renewed []byte) { os.WriteFile(certFile, slices.Concat(renewed, intermediate.pem), 0o600) }},
-			{next, nil, "tls-ca", func([]byte) { os.WriteFile(caFile, slices.Concat(root.pem, next.pem), 0o600) }},
+			{next, nil, "SIGHUP", func([]byte) {
+				os.WriteFile(caFile, slices.Concat(root.pem, next.pem), 0o600)
+				if pair.Err() == nil {
+					t.Error("an added CA is trusted before Reload")
+				}
+				if err := mutual.Reload(); err != nil {
+					t.Fatal(err)
+				}
+			}},
 		} {
 			working := pair.Current()
 			log.Reset()
@@ -93,33 +101,4 @@ func TestARenewalIsUsedOnlyOncePeersWouldAcceptIt(t *testing.T) {
 			t.Errorf("a certificate that fails the check itself is kept, or the error is %v", pair.Err())
 		}
 	})
-}
-
-func TestAnAddedAuthorityIsLoggedAndOutlastsAHalfWrittenFile(t *testing.T) {
-	root, next := newAuthority(t), newAuthority(t)
-	certFile, keyFile, caFile := root.write(t, t.TempDir(), "node", loopback())
-	pair, err := certs.Open(certFile, keyFile)
-	if err != nil {
-		t.Fatal(err)
-	}
-	mutual, err := NewMutualTLS(pair, caFile)
-	if err != nil {
-		t.Fatal(err)
-	}
-	var log strings.Builder
-	mutual.LogTo(slog.New(slog.NewTextHandler(&log, nil)))
-	mutual.Config()
-
-	both := slices.Concat(root.pem, next.pem)
-	want := x509.NewCertPool()
-	want.AppendCertsFromPEM(both)
-	for _, length := range []int{len(both), 0, len(root.pem) + 50, len(both)} {
-		os.WriteFile(caFile, both[:length], 0o600)
-		if !mutual.Config().ClientCAs.Equal(want) {
-			t.Errorf("with %d of %d bytes, not both are trusted", length, len(both))
-		}
-	}
-	if strings.Count(log.String(), "a CA was added") != 1 {
-		t.Errorf("the log has %s", &log)
-	}
 }

@@ -185,7 +185,7 @@ func TestReloadedAuthoritiesCountInBothDirections(t *testing.T) {
 	}
 	expect("at the start", false)
 	os.WriteFile(ca, append(first, second...), 0o600)
-	expect("once it is added", true)
+	expect("before Reload", false)
 	if err := mutual.Reload(); err != nil {
 		t.Fatal(err)
 	}

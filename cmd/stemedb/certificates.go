@@ -22,10 +22,6 @@ func (p *process) certificates() map[string]*certs.Pair {
 // followCertificates logs what becomes of the certificates in use, and shows
 // when they expire.
 func (p *process) followCertificates(registry prometheus.Registerer) {
-	if p.settings.NodeTLS != nil {
-		p.settings.NodeTLS.LogTo(p.log)
-	}
-
 	for use, pair := range p.certificates() {
 		log := p.log.With("use", use)
 		pair.LogTo(log)

@@ -39,7 +39,7 @@ func explain(err error) error {
 	case isInvalid && invalid.Reason == x509.IncompatibleUsage:
 		return fmt.Errorf("%w: issue it for both serverAuth and clientAuth", err)
 	case errors.As(err, new(x509.UnknownAuthorityError)):
-		return fmt.Errorf("%w: append its intermediate certificates to its file, or add its CA to tls-ca on every node", err)
+		return fmt.Errorf("%w: append its intermediate certificates to its file, or add its CA to tls-ca on every node and send each SIGHUP", err)
 	}
 	return err
 }

@@ -164,7 +164,7 @@ func securitySettings() []Setting {
 		{Name: "tls-key", Kind: Path, set: text(func(s *Server) *string { return &s.TLSKey }),
 			Help: "Private key of tls-cert (PEM)."},
 		{Name: "tls-ca", Kind: Path, set: text(func(s *Server) *string { return &s.TLSCA }),
-			Help: "Certificate authority (CA) of the nodes, as PEM. A CA that you add counts at once, and one that you remove may count until SIGHUP. Any certificate that it signs counts as a node, so never use a public CA."},
+			Help: "Certificate authority (CA) of the nodes, as PEM. It is read at startup and on SIGHUP. Any certificate that it signs counts as a node, so never use a public CA."},
 		{Name: "gossip-key", Kind: Key, Secret: true, set: text(func(s *Server) *string { return &s.GossipKey }),
 			Help: "Shared key of 16, 24 or 32 bytes that encrypts gossip. To rotate it, list several: the first encrypts, and all decrypt."},
 		{Name: "gossip-key-file", Kind: Path, set: text(func(s *Server) *string { return &s.GossipKeyFile }),
