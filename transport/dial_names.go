@@ -9,20 +9,20 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/stemedb/stemedb/internal/dial"
 )
 
-const (
-	// lookUpPatience is how long a caller waits for the resolver if the name has a last address. It leaves most of
-	// an election timeout for the vote.
-	lookUpPatience = 100 * time.Millisecond
-	// minDialShare is the least part of dialTimeout that each address of a name gets.
-	minDialShare = time.Second
-)
+// lookUpPatience is how long a caller waits for the resolver if the name has a last address. It leaves most of
+// an election timeout for the vote.
+const lookUpPatience = 100 * time.Millisecond
 
 // lastAddresses remembers where names have led, so that a cluster outlasts a resolver that is slow or down.
 type lastAddresses struct {
 	mu      sync.Mutex
 	answers map[string]resolverAnswer // by name
+	// running has a channel for each name that is being looked up, which is closed when that ends.
+	running sync.Map
 	// reached has the IP address at which each name:port was last reached.
 	reached sync.Map
 }
@@ -63,6 +63,26 @@ func (l *lastAddresses) inOrder(addr string, answer resolverAnswer) []string {
 	return append([]string{reached}, others...)
 }
 
+// startLookUp begins a lookup of a name unless one is running, and returns a channel that is closed at its end.
+func (t *Transport) startLookUp(host string) <-chan struct{} {
+	answered := make(chan struct{})
+	other, running := t.lastAddresses.running.LoadOrStore(host, answered)
+	if running {
+		return other.(chan struct{})
+	}
+
+	finish := func(found []string, err error) {
+		t.lastAddresses.noteAnswer(host, found, err)
+		t.lastAddresses.running.Delete(host)
+		close(answered)
+	}
+	started := t.spawn(func() { finish(t.cfg.Network.LookUp(t.ctx, host)) })
+	if !started {
+		finish(nil, ErrClosed)
+	}
+	return answered
+}
+
 // lookUp asks the resolver for a name, and fails if no address of it is known. It waits only a moment if there is a
 // last one. The lookup itself takes as long as the resolver needs, also beyond ctx, and counts for the next caller.
 func (t *Transport) lookUp(ctx context.Context, host string) (resolverAnswer, error) {
@@ -72,15 +92,7 @@ func (t *Transport) lookUp(ctx context.Context, host string) (resolverAnswer, er
 		defer cancel()
 	}
 
-	answered := make(chan struct{})
-	running := t.spawn(func() {
-		defer close(answered)
-		found, err := t.cfg.Network.LookUp(t.ctx, host)
-		t.lastAddresses.noteAnswer(host, found, err)
-	})
-	if !running {
-		return resolverAnswer{}, ErrClosed
-	}
+	answered := t.startLookUp(host)
 	select {
 	case <-answered:
 	case <-ctx.Done():
@@ -108,16 +120,13 @@ func (t *Transport) connect(ctx context.Context, addr string) (net.Conn, error) 
 		return nil, &net.OpError{Op: "dial", Net: "tcp", Err: err}
 	}
 
-	var firstErr error
-	ips := t.lastAddresses.inOrder(addr, answer)
-	share := max(dialTimeout/time.Duration(len(ips)), minDialShare)
-	for _, ip := range ips {
-		conn, err := t.cfg.Network.Dial(ctx, net.JoinHostPort(ip, port), share)
-		if err == nil {
-			t.lastAddresses.reached.Store(addr, ip)
-			return conn, nil
-		}
-		firstErr = cmp.Or(firstErr, err)
+	conn, reached, err := dial.First(ctx, t.lastAddresses.inOrder(addr, answer), func(ctx context.Context, ip string) (net.Conn, error) {
+		return t.cfg.Network.Dial(ctx, net.JoinHostPort(ip, port), dialTimeout)
+	})
+	if err != nil {
+		return nil, err
 	}
-	return nil, firstErr
+
+	t.lastAddresses.reached.Store(addr, reached)
+	return conn, nil
 }

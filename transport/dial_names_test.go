@@ -64,16 +64,19 @@ func TestANameIsDialledAtItsLastAddressUntilItHasAnother(t *testing.T) {
 	if err := probe(); !errors.Is(err, ErrUnreachable) {
 		t.Fatalf("a name that has never had an address: %v", err)
 	}
+	hanging, timeOut := context.WithCancel(t.Context())
+	defer timeOut()
 	for i, r := range []resolver{
 		func(context.Context) ([]string, error) { return []string{"127.0.0.1"}, nil },
 		fails,
-		func(ctx context.Context) ([]string, error) { <-ctx.Done(); return nil, ctx.Err() },
+		func(context.Context) ([]string, error) { <-hanging.Done(); return nil, hanging.Err() },
 	} {
 		on.resolveBy(r)
 		if err := probe(); err != nil {
 			t.Fatalf("resolver %d: %v", i, err)
 		}
 	}
+	timeOut()
 	on.resolveBy(func(context.Context) ([]string, error) {
 		time.Sleep(2 * lookUpPatience)
 		return []string{"127.0.0.2"}, nil
@@ -128,5 +131,27 @@ func TestALookupOutlastsItsCallerAndServesTheNext(t *testing.T) {
 	wait.For(t, "the late answer", func() bool { return caller.lastAddresses.answer("b").found != nil })
 	if _, _, err := caller.Client().Probe(t.Context(), "b:"+port, HelloRequest{}); err != nil {
 		t.Error(err)
+	}
+}
+
+func TestCallersShareARunningLookup(t *testing.T) {
+	var lookups atomic.Int32
+	on := new(brokenNetwork)
+	on.resolveBy(func(ctx context.Context) ([]string, error) {
+		lookups.Add(1)
+		<-ctx.Done()
+		return nil, ctx.Err()
+	})
+	caller := listen(t, Config{Network: on}, nil)
+
+	impatient, giveUp := context.WithCancel(t.Context())
+	giveUp()
+	for _, host := range []string{"b", "c", "b", "b", "c"} {
+		caller.Client().LookUp(impatient, host)
+	}
+
+	caller.Close() // waits for the lookups
+	if got := lookups.Load(); got != 2 {
+		t.Errorf("%d lookups for two names", got)
 	}
 }

@@ -10,7 +10,8 @@
 //     or 0x05, where package flow paces it and watches its progress. A node of version 0.4 refuses
 //     those kinds, and is dialled again with the plain ones. If no connection can be opened at all, a
 //     large call or append uses one that is open.
-//   - Names. A lookup has no timeout, and a name whose lookup is slow or fails is dialled at its last address (dial_names.go).
+//   - Names. Callers share one lookup of a name, which has no timeout. A name whose lookup is slow or fails
+//     is dialled at its last address (dial_names.go).
 //   - The addressing of raft connections. One of kind 0x03 or 0x04 names the cluster and the
 //     member that it is meant for, and any other listener refuses it, since an address may have passed to another
 //     node. Kind 0x01 comes from versions that name no member.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"net"
-	"os"
 	"strings"
 	"syscall"
 	"testing"
@@ -37,7 +36,7 @@ func TestAnUnansweredConnectionTimesOut(t *testing.T) {
 
 	for range 20 {
 		conn, err := Dialer{Timeout: 50 * time.Millisecond}.DialContext(t.Context(), "tcp", listener.Addr().String())
-		if errors.Is(err, os.ErrDeadlineExceeded) {
+		if failed, ok := errors.AsType[*net.OpError](err); ok && failed.Timeout() {
 			return
 		}
 		if err != nil {
