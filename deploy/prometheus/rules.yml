@@ -214,12 +214,15 @@ groups:
           summary: "{{ $value }} agents, keys or addresses are kept out"
           runbook: docs/runbooks/breaker-open.md
 
+      # With 14 days (1209600 s) or more left, the cause is that the files are unusable.
       - alert: StemedbCertificateExpiry
-        expr: stemedb_certificate_expiry_timestamp_seconds{job="stemedb"} - time() < 14 * 86400
+        expr: |
+          stemedb_certificate_expiry_timestamp_seconds{job="stemedb"} - time() < 14 * 86400
+          or (stemedb_certificate_expiry_timestamp_seconds{job="stemedb"} - time() and stemedb_certificate_unusable{job="stemedb"} == 1)
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "The {{ $labels.use }} certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
+          summary: "The {{ $labels.use }} certificate of {{ $labels.instance }} {{ if ge $value 1209600.0 }}has unusable files, and {{ end }}expires in {{ $value | humanizeDuration }}"
           runbook: docs/runbooks/certificate-expiry.md
 
       # The leader knows of the newest backup; the others may know of older ones. The

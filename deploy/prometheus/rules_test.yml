@@ -436,6 +436,22 @@ tests:
             exp_annotations:
               summary: "The http certificate of a expires in 6d 23h 45m 0s"
               runbook: docs/runbooks/certificate-expiry.md
+  - name: a renewed certificate is refused
+    interval: 15s
+    input_series:
+      - {series: 'stemedb_certificate_expiry_timestamp_seconds{instance="a", job="stemedb", use="http"}', values: '2592000x80'}
+      - {series: 'stemedb_certificate_expiry_timestamp_seconds{instance="a", job="stemedb", use="cluster"}', values: '2592000x80'}
+      - {series: 'stemedb_certificate_unusable{instance="a", job="stemedb", use="http"}', values: '1x4 0x75'}
+      - {series: 'stemedb_certificate_unusable{instance="a", job="stemedb", use="cluster"}', values: '1x80'}
+    alert_rule_test:
+      - {eval_time: 5m, alertname: StemedbCertificateExpiry}
+      - eval_time: 15m
+        alertname: StemedbCertificateExpiry
+        exp_alerts:
+          - exp_labels: {instance: a, job: stemedb, use: cluster, severity: warning}
+            exp_annotations:
+              summary: "The cluster certificate of a has unusable files, and expires in 29d 23h 45m 0s"
+              runbook: docs/runbooks/certificate-expiry.md
   - name: a clock is wrong
     interval: 15s
     input_series:
