@@ -72,10 +72,15 @@ func (c *Client) learn(at int, err error) {
 		c.hangs.forget(at)
 	case hung(err):
 		c.hangs.note(at)
-		c.preferred.CompareAndSwap(uint32(at), uint32(c.hangs.after(at)))
+		c.leave(at)
 	case !errors.Is(err, ErrUnreachable):
 		c.hangs.forget(at)
 	}
+}
+
+// leave makes requests begin at the next endpoint, if they now begin at this one.
+func (c *Client) leave(at int) {
+	c.preferred.CompareAndSwap(uint32(at), uint32(c.hangs.after(at)))
 }
 
 // hung tells whether a node was silent until a time-out.

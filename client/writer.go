@@ -123,6 +123,9 @@ func (w *Writer) write(ctx context.Context, statements []*statement) ([]Written,
 	}
 
 	unchecked := slices.DeleteFunc(slices.Clone(statements), func(s *statement) bool { return s.result.reason() != v1.ReasonUnchecked })
+	if len(unchecked) > 0 { // the node may be behind
+		w.client.leave(int(w.client.preferred.Load()))
+	}
 	if err := w.send(ctx, unchecked); err != nil {
 		return nil, err
 	}

@@ -81,3 +81,22 @@ func TestAFailedRequestNamesTheRowsBeforeIt(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+func TestAnUncheckedRowGoesToTheNextNode(t *testing.T) {
+	behind, _ := server(t, func(_ int32, w http.ResponseWriter, _ *http.Request) {
+		io.WriteString(w, `{"results":[{"status":"created","counts":false,"why_not":{"reason":"unchecked"}}]}`)
+	})
+	current, asked := server(t, func(_ int32, w http.ResponseWriter, _ *http.Request) {
+		io.WriteString(w, `{"results":[{"status":"exists","counts":true}]}`)
+	})
+	t.Setenv(SigningKeyVariable, strings.Repeat("07", 32))
+	shop, err := newClient(t, []string{behind.URL, current.URL}).Writer("shop", assertion.Expert, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	written, err := shop.SetMany(t.Context(), []Row{{Subject: "kettle", Predicate: "price", Value: 20}})
+	if err != nil || !written[0].Counts || asked.Load() != 1 {
+		t.Errorf("got %+v, %v, after %d requests to the second node", written, err, asked.Load())
+	}
+}

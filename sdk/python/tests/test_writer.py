@@ -71,3 +71,13 @@ def test_an_old_node_that_hides_its_version(fake: FakeNodes, key: Key) -> None:
     refusal.headers["X-Stemedb-Node"] = "a"
     with Client(fake.play(refusal)) as db, pytest.raises(NodeTooOldError, match=r"0\.6 or older"):
         db.writer("shop", key=key).unset("kettle", "price")
+
+
+def test_an_unchecked_row_goes_to_the_next_node(fake: FakeNodes, key: Key) -> None:
+    unchecked = {"status": "created", "counts": False, "why_not": {"reason": "unchecked"}}
+    behind = Answer({"index": 1, "results": [unchecked]})
+    current = Answer({"index": 1, "results": [{"status": "exists", "counts": True}]})
+    with Client(fake.play(behind, current, nodes=2)) as db:
+        assert db.writer("shop", key=key).set("kettle", "price", 20)["counts"]
+
+    assert fake.requests[0].node != fake.requests[1].node

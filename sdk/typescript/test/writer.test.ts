@@ -56,3 +56,20 @@ test("a failed request names the rows before it", async () => {
   });
   assert.equal(sent[0]?.length, 600);
 });
+
+test("an unchecked row goes to the next node", async () => {
+  const results = [
+    { status: "created", counts: false, why_not: { reason: "unchecked" } },
+    { status: "exists", counts: true },
+  ];
+  const ports: string[] = [];
+  const fetch = async (url: unknown) => {
+    ports.push(new URL(String(url)).port);
+    return Response.json({ index: 1, results: [results.shift()] });
+  };
+
+  const db = new Client(["http://127.0.0.1:1", "http://127.0.0.1:2"], { fetch });
+  const written = await db.writer("shop", { key }).set("kettle", "price", 20);
+  assert.equal(written.counts, true);
+  assert.deepEqual(ports, ["1", "2"]);
+});

@@ -139,7 +139,11 @@ class AsyncWriter:
     async def _write(self, statements: list[Statement]) -> list[Written]:
         """Store the statements of one request, and then once more those that need it."""
         results = await self._send(statements)
-        results |= await self._send([s for s in statements if _reason(results[s]) == "unchecked"])
+
+        unchecked = [s for s in statements if _reason(results[s]) == "unchecked"]
+        if unchecked:  # the node may be behind
+            self._cluster.leave(self._cluster.preferred)
+        results |= await self._send(unchecked)
         results |= await self._send(_redate_blocked(results))
 
         for statement, result in results.items():

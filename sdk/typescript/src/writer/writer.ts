@@ -108,6 +108,8 @@ export class Writer {
     const results: Results = new Map();
     await this.#send(statements, results, options);
     const unchecked = statements.filter((each) => results.get(each)?.why_not?.reason === "unchecked");
+    const { endpoints } = this.#transport;
+    if (unchecked.length > 0) endpoints.leave(endpoints.preferred); // the node may be behind
     await this.#send(unchecked, results, options);
     await this.#send(redateBlocked(results), results, options);
 
