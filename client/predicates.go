@@ -7,6 +7,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/descriptions"
 )
 
 // DescribePredicate says how the values of a predicate are read and compared. It replaces the
@@ -73,7 +74,11 @@ func (c *Client) SetRules(ctx context.Context, predicate string, prefer []string
 	if err != nil {
 		return nil, err
 	}
-	d := assertion.DescriptionOf(predicate, known.Description)
+	d, err := descriptions.Editable(known, func(name string) (*v1.Predicate, error) { return c.Predicate(ctx, name, Consistency{}) })
+	if err != nil {
+		return nil, err
+	}
+
 	d.Prefer, d.Lens = prefer, lens
 	return c.DescribePredicate(ctx, d)
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/descriptions"
 	"github.com/stemedb/stemedb/internal/fault"
 )
 
@@ -42,6 +43,18 @@ func (r Reader) OverlapWarnings(d *assertion.Predicate) ([]v1.NameWarning, error
 		warnings = append(warnings, w)
 	}
 	return warnings, nil
+}
+
+// DropInheritedAliases prepares a copy of the description that applies for being written again.
+func (r Reader) DropInheritedAliases(d *assertion.Predicate) error {
+	written, err := r.View.WrittenDescription(d.Name)
+	if err != nil {
+		return err
+	}
+	if written != nil {
+		d.Aliases = descriptions.OwnAliases(d, written.Entry)
+	}
+	return nil
 }
 
 // overriddenRemedy says what has become of a description whose name is now among those of another predicate.

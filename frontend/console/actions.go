@@ -22,6 +22,8 @@ import (
 const (
 	maxFormBytes = 256 << 10
 	noticeCookie = "stemedb_notice"
+	// maxWarning is how many characters of a warning fit into that cookie.
+	maxWarning = 600
 )
 
 // notices confirm an action, by the last element of its path, on the page that follows it.
@@ -64,7 +66,7 @@ func (c *Console) action(do func(*visit, url.Values) error) http.Handler {
 		if err := do(v, form); err != nil {
 			return nil, err
 		}
-		v.setCookie(noticeCookie, path.Base(v.r.URL.Path), time.Minute)
+		v.setNotice(path.Base(v.r.URL.Path))
 		return v.redirect(v.Here())
 	})
 }
@@ -96,6 +98,14 @@ func (v *visit) readFormWithin(limit int64) (form url.Values, err error) {
 func (v *visit) busy(why string) error {
 	v.w.Header().Set("Retry-After", "1")
 	return &refusal{http.StatusServiceUnavailable, why + " Try again in a moment."}
+}
+
+// setNotice shows a notice on the next page, followed by the warnings of this visit.
+func (v *visit) setNotice(name string) {
+	if len(v.warnings) > 0 {
+		name = withDetail(name, clip(maxWarning, sentence(strings.Join(v.warnings, ". "))))
+	}
+	v.setCookie(noticeCookie, name, time.Minute)
 }
 
 func (v *visit) takeNotice() string {
@@ -165,7 +175,11 @@ func joinNames(v *visit, form url.Values) error {
 	if err != nil {
 		return err
 	}
-	d := editable(kept)
+	d, err := v.editable(kept)
+	if err != nil {
+		return err
+	}
+
 	d.Aliases = slices.DeleteFunc(append(d.Aliases, names...), func(name string) bool { return name == d.Name })
 	return v.describe(d)
 }

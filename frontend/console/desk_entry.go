@@ -6,6 +6,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/frontend/agreement"
+	"github.com/stemedb/stemedb/internal/descriptions"
 	"github.com/stemedb/stemedb/internal/display"
 )
 
@@ -59,7 +60,11 @@ func (q question) ID() string { return "q-" + digest(q.Subject, q.Predicate) }
 func (v *visit) disputeEntry(a answer, lastDecision uint64) disputeEntry {
 	e := disputeEntry{Answer: a, LastDecision: lastDecision}
 	if agreement.Advise(a.Answer, nil) != nil { // so most entries need no request
-		e.Advice = agreement.Advise(a.Answer, v.description(a.Predicate))
+		known := v.predicate(a.Predicate) // the dispute list has main names
+		e.Advice = agreement.Advise(a.Answer, known.Description)
+		if e.Advice != nil {
+			e.Advice.Description.Aliases = descriptions.OwnAliases(&e.Advice.Description, known.Written)
+		}
 	}
 
 	// A button names one value, so the values of a list are offered on the question's page only.

@@ -2,13 +2,13 @@ package console
 
 import (
 	"cmp"
-	"net/http"
 	"net/url"
 	"slices"
 	"strings"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/descriptions"
 )
 
 type predicateView struct {
@@ -34,7 +34,10 @@ func predicatePage(v *visit) (*page, error) {
 	if view.Predicate, err = v.api.Predicate(v.ctx, name, v.consistency()); err != nil {
 		return nil, err
 	}
-	view.Form = editable(view.Predicate)
+	view.Form, err = v.editable(view.Predicate)
+	if err != nil {
+		return nil, err
+	}
 	for _, row := range v.predicateRows(counts) {
 		if row.Predicate == view.Form.Name {
 			view.Answers = &row
@@ -43,9 +46,9 @@ func predicatePage(v *visit) (*page, error) {
 	return &page{Template: "predicate", Title: name, Poll: view.Behind.poll(0), Data: view}, nil
 }
 
-// editable is the description of a predicate, or one that changes nothing if it has none.
-func editable(p *v1.Predicate) *assertion.Predicate {
-	return assertion.DescriptionOf(p.Name, p.Description)
+// editable is the description from which a change to a predicate starts.
+func (v *visit) editable(p *v1.Predicate) (*assertion.Predicate, error) {
+	return descriptions.Editable(p, func(name string) (*v1.Predicate, error) { return v.api.Predicate(v.ctx, name, v.consistency()) })
 }
 
 func describePredicate(v *visit, form url.Values) error {
@@ -79,7 +82,7 @@ func (v *visit) describe(d *assertion.Predicate) error {
 
 	for _, warning := range answer.Warnings {
 		if warning.Field == "aliases" {
-			return &refusal{http.StatusConflict, "The schema is saved, but " + warning.Message + "."}
+			v.warnings = append(v.warnings, warning.Message)
 		}
 	}
 	return nil

@@ -112,7 +112,7 @@ func preferAlways(v *visit, form url.Values) error {
 		if err != nil {
 			return err
 		}
-		d := editable(known)
+		d := assertion.DescriptionOf(predicate, known.Description)
 		d.PreferFirst(source, form.Get("name"))
 		if _, err := v.api.SetRules(v.ctx, predicate, d.Prefer, ""); err != nil {
 			return err

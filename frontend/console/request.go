@@ -44,6 +44,8 @@ type visit struct {
 
 	// filterNote says why the subject of a filter selects nothing, or that a subject hides a row.
 	filterNote string
+	// warnings are added to the notice of an action that has succeeded.
+	warnings []string
 
 	caughtUp   bool
 	predicates map[string]v1.Predicate

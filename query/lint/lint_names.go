@@ -212,6 +212,10 @@ func (l linter) addJoiningDescription(f *v1.LintFinding) error {
 			f.Names[0], f.Names[i] = name, f.Names[0]
 		}
 	}
+	if err := l.DropInheritedAliases(&joining); err != nil {
+		return err
+	}
+
 	joining.Prefer, joining.Lens = nil, "" // so they stay as they are when the description is written
 	joining.Aliases = slices.DeleteFunc(slices.Concat(joining.Aliases, f.Names), func(name string) bool { return name == joining.Name })
 	if valid := joining.Normalize() == nil && joining.Validate() == nil; valid && described <= 1 {

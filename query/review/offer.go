@@ -56,6 +56,9 @@ func offer(t *disputes.Tracker, b *scoreboard, worthy []v1.RuleScore, preview bo
 		}
 		for i := range o.Descriptions { // a rule that a write leaves out stays, so accepting undoes no other offer
 			d := &o.Descriptions[i]
+			if err := b.r.DropInheritedAliases(d); err != nil {
+				return err
+			}
 			if x.lens != "" {
 				d.Prefer = nil
 			} else {

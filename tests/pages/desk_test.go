@@ -113,3 +113,19 @@ func TestTheDeskAdvisesOnSpellings(t *testing.T) {
 	b.open("/console/work?predicate=account").shows("differ only in spaces", "with the type code and “Ignore")
 	b.open("/console/work?predicate=form").shows("syrup").lacks("give the predicate a schema")
 }
+
+func TestAnOverlapIsSavedWithAWarning(t *testing.T) {
+	b := start(t, 1).signIn(rootKey)
+	describe := func(name, alias string) *page {
+		form := url.Values{"back": {"/console/predicate?name=" + name}, "name": {name}, "aliases": {alias}}
+		return b.send(http.MethodPost, "/console/describe", form.Encode())
+	}
+	describe("hue", "tincture").lacks("is also a name")
+	saved := describe("colour", "hue").shows("The schema is saved", "is also a name", "tincture")
+
+	for _, n := range elements(saved.root, "textarea") {
+		if attribute(n, "name") == "aliases" && n.FirstChild.Data != "hue\n" {
+			t.Errorf("the form would store the aliases %q", n.FirstChild.Data)
+		}
+	}
+}

@@ -9,6 +9,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/agreement"
+	"github.com/stemedb/stemedb/internal/descriptions"
 )
 
 // AdviseOnSpellings gives the command that would make the values of a dispute agree, if there is one. It writes
@@ -29,6 +30,13 @@ func (a *App) AdviseOnSpellings(cmd *cobra.Command, answer *v1.Answer, want clie
 	if advice == nil {
 		return
 	}
+
+	own, err := descriptions.Editable(predicate, func(name string) (*v1.Predicate, error) { return c.Predicate(cmd.Context(), name, want) })
+	if err != nil {
+		return
+	}
+	advice.Description.Aliases = own.Aliases
+
 	Say(cmd.ErrOrStderr(), "note: %s %s, run:", advice.Difference, advice.Condition)
 	Say(cmd.ErrOrStderr(), "  stemectl names predicate set %s%s", describingArguments(&advice.Description), a.Where())
 }

@@ -20,3 +20,14 @@ func TestAJobWarnsOfAnOverlapAndLoadsOnce(t *testing.T) {
 		`"hue" is a name of both the job's predicate "colour" and the stored predicate "shade"; it stays with the latter, which was described last`})
 	s.equal("removals of an overridden description", len(s.dryRun("predicates: {hue: {removed: true}}").Predicates), 1)
 }
+
+func TestARuleOnAJobsPredicateStoresNoInheritedAlias(t *testing.T) {
+	const spec = "predicates: {colour: {aliases: hue}}"
+	s := newSite(t)
+	s.describe(assertion.Predicate{Name: "hue", Aliases: []string{"tint"}})
+	s.load(spec)
+
+	s.done(s.admin.SetRules(s.Context(), "hue", nil, "recency"))
+	s.equal("the lens", s.description("tint").Lens, "recency")
+	s.loadAgain(spec)
+}
