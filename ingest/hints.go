@@ -136,11 +136,12 @@ func (w *write) warnOfDescription(d *assertion.Predicate, answer *v1.AssertRespo
 		if err != nil {
 			return err
 		}
-		if w.staged() { // so no view has it yet
-			return nil
-		}
 
-		overlaps, err := r.OverlapWarnings(d)
+		findOverlaps := r.OverlapWarnings
+		if w.staged() {
+			findOverlaps = r.StagedOverlapWarnings
+		}
+		overlaps, err := findOverlaps(d)
 		answer.Warnings = append(answer.Warnings, overlaps...)
 		return err
 	})

@@ -27,13 +27,10 @@ func (r Reader) OverlapWarnings(d *assertion.Predicate) ([]v1.NameWarning, error
 			return nil, err
 		}
 
-		w := v1.NameWarning{Field: "aliases", Name: name}
+		w := v1.NameWarning{Field: "aliases", Name: name, Existing: otherPredicates(listing, d)}
 		remedy := "take it out of the aliases where it does not belong"
 		for _, each := range listing {
 			other := each.Entry
-			if other.Name != d.Name && len(w.Existing) < maxWarnedSpellings {
-				w.Existing = append(w.Existing, other.Name)
-			}
 			if other.Name == name && name != names[0] {
 				remedy = overriddenRemedy(other, names)
 			}
@@ -43,6 +40,33 @@ func (r Reader) OverlapWarnings(d *assertion.Predicate) ([]v1.NameWarning, error
 		warnings = append(warnings, w)
 	}
 	return warnings, nil
+}
+
+// StagedOverlapWarnings is OverlapWarnings for a description that no view has yet.
+func (r Reader) StagedOverlapWarnings(d *assertion.Predicate) ([]v1.NameWarning, error) {
+	var warnings []v1.NameWarning
+	for _, name := range d.Names() {
+		listing, err := r.View.DescriptionsListing(name)
+		if err != nil {
+			return nil, err
+		}
+		if others := otherPredicates(listing, d); len(others) > 0 {
+			warnings = append(warnings, v1.NameWarning{Field: "aliases", Name: name, Existing: others,
+				Message: fmt.Sprintf("%.80q is also a name in the description of %s, and will belong to the predicate that is changed last", name, QuoteAll(others))})
+		}
+	}
+	return warnings, nil
+}
+
+// otherPredicates names the first few descriptions apart from d.
+func otherPredicates(listing []*assertion.Recorded[*assertion.Predicate], d *assertion.Predicate) []string {
+	var others []string
+	for _, each := range listing {
+		if each.Entry.Name != d.Name && len(others) < maxWarnedSpellings {
+			others = append(others, each.Entry.Name)
+		}
+	}
+	return others
 }
 
 // DropInheritedAliases prepares a copy of the description that applies for being written again.

@@ -254,6 +254,11 @@ func undoSteps(v *visit) (*page, error) {
 	if err != nil { // every refusal comes before the first step
 		return nil, notUndone(err)
 	}
+
+	if len(undone.Warnings) > 0 { // only an administrator's undo has any, and that has sent nothing yet
+		v.warnings = undone.Warnings
+		v.setNotice("undo-import")
+	}
 	stream.send(signingLine{Undone: &undone})
 	return nil, nil
 }
@@ -266,7 +271,8 @@ func undoAsAdmin(v *visit, _ url.Values) error {
 	}
 	ctx, cancel := v.atLength()
 	defer cancel()
-	_, err = rows.Undo(ctx, v.api, id, nil, true)
+	undone, err := rows.Undo(ctx, v.api, id, nil, true)
+	v.warnings = undone.Warnings
 	return notUndone(err)
 }
 

@@ -58,6 +58,8 @@ type Undone struct {
 	Descriptions int `json:"descriptions,omitempty"`
 	// Kept names those that stay, because somebody has changed them since.
 	Kept []string `json:"kept,omitempty"`
+	// Warnings tell of the names that a restored description shares with another one.
+	Warnings []string `json:"warnings,omitempty"`
 	// Reopened counts the answers on pairs that were withdrawn, because their ids name the earlier things again.
 	Reopened int `json:"reopened_pairs,omitempty"`
 	// Discarded says that the import was only staged, so that nothing of it ever counted.

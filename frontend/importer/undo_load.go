@@ -97,12 +97,39 @@ func (u *undoing) restoreNames(ctx context.Context, out *Undone) error {
 			if !before.Removed && d.Lens != "" {
 				before.Lens = cmp.Or(before.Lens, assertion.DefaultLens)
 			}
-			if _, err := u.node.DescribePredicate(ctx, before); err != nil {
+			answer, err := u.node.DescribePredicate(ctx, before)
+			if err != nil {
 				return fmt.Errorf("describe %s as before: %w", table.Name(d.Name), err)
 			}
 			out.Descriptions++
+			out.Warnings = append(out.Warnings, u.overlaps(before, answer.Warnings)...)
 		}
 	}
 	out.Aliases = len(aliases)
 	return StoreAliases(ctx, u.node, aliases)
+}
+
+// overlaps words the node's warnings of names that a restored description shares with others. As the newest
+// description it gets those names, even if it did not have them before the load.
+func (u *undoing) overlaps(restored *assertion.Predicate, warnings []v1.NameWarning) []string {
+	var texts []string
+	for _, w := range warnings {
+		for _, other := range w.Existing {
+			if w.Field == "aliases" && !u.removesName(other, w.Name) {
+				texts = append(texts, fmt.Sprintf("%s is a name of both the restored predicate %s and %s, and may not belong to the same one as before the load; list it in only one schema",
+					table.Quote(w.Name), table.Quote(restored.Name), table.Quote(other)))
+			}
+		}
+	}
+	return texts
+}
+
+// removesName reports whether the undo leaves the description of a predicate without a name.
+func (u *undoing) removesName(predicate, name string) bool {
+	for _, record := range u.names {
+		if d := record.Description; d != nil && d.Name == predicate && !record.Changed {
+			return record.Before == nil || !record.Before.Has(name)
+		}
+	}
+	return false
 }

@@ -163,6 +163,9 @@ func printUndone(w io.Writer, made *v1.Import, got *importer.Undone) {
 		}
 	}
 	sayCount(w, "Withdrew %s on pairs whose ids name the earlier things again.", got.Reopened, "answer")
+	for _, warning := range got.Warnings {
+		shell.Row(w, "warning: "+warning)
+	}
 	for _, kept := range got.Kept {
 		shell.Row(w, kept+" stays, because it was changed since")
 	}

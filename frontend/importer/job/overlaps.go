@@ -11,7 +11,7 @@ import (
 )
 
 // checkOverlaps warns of the names in the job's descriptions that belong to a predicate from outside the job.
-// The node cannot tell, because a load only stages its descriptions.
+// The node cannot tell, because a load sends only the descriptions that have changed, and a dry run none.
 func (l *load) checkOverlaps(ctx context.Context) error {
 	own := map[string]bool{}
 	for _, p := range l.wantedDescriptions() {

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/frontend/importer"
 )
 
 func TestAJobWarnsOfAnOverlapAndLoadsOnce(t *testing.T) {
@@ -30,4 +31,27 @@ func TestARuleOnAJobsPredicateStoresNoInheritedAlias(t *testing.T) {
 	s.done(s.admin.SetRules(s.Context(), "hue", nil, "recency"))
 	s.equal("the lens", s.description("tint").Lens, "recency")
 	s.loadAgain(spec)
+}
+
+func TestAnUndoGivesANameBackOrWarns(t *testing.T) {
+	for _, c := range []struct {
+		predicates, owner string
+		warnings          int
+	}{
+		{"{tone: {aliases: tint}}", "shade", 0},
+		{"{hue: {aliases: cast}}", "hue", 1}, // restores an overlap
+		{"{size: {type: number}, weight: {aliases: bulk}}", "shade", 0},
+	} {
+		s := newSite(t)
+		s.describe(assertion.Predicate{Name: "hue", Aliases: []string{"tint"}})
+		s.describe(assertion.Predicate{Name: "shade", Aliases: []string{"tint"}})
+		s.describe(assertion.Predicate{Name: "size", Aliases: []string{"bulk"}})
+		report := s.load("predicates: " + c.predicates + "\nsources:\n" + s.source("survey", "W-1,41", ""))
+
+		undone, err := importer.Undo(s.Context(), s.admin, *report.Import, nil, true)
+		s.must(err)
+		s.equal("the warnings for "+c.predicates, len(undone.Warnings), c.warnings)
+		s.equal("the owner of tint", s.description("tint").Name, c.owner)
+		s.equal("the owner of bulk", s.description("bulk").Name, "size")
+	}
 }
