@@ -31,10 +31,17 @@ func TestTheFirstHelpIsShort(t *testing.T) {
 	}
 }
 
+func TestTheHelpShowsASwitchWithoutValues(t *testing.T) {
+	help, _ := inProcess(t, "ask", "--help")
+	if !strings.Contains(help, "  --json  ") {
+		t.Errorf("the help does not list --json as it is typed:\n%s", help)
+	}
+}
+
 func TestTheHelpHasOneWordForOneThing(t *testing.T) {
-	// These are values that the API defines, Raft's own word, and that of the MCP memory server.
+	// These are values that the API defines, Raft's own word, that of the MCP memory server, and the usual term for matching.
 	allowed := strings.NewReplacer("conflict_score", "", "--type entity", "", "boolean, entity", "", "cluster snapshot", "", "Take a snapshot", "",
-		"entities, observations", "")
+		"entities, observations", "", "entity resolution", "")
 	other := regexp.MustCompile(`(?i).*\b(conflict|entit(y|ies)|snapshot|withdr[ae]w|decay|aging).*`)
 	for _, cmd := range cli.Visible(rootCommand()) {
 		help := strings.Join([]string{cmd.Short, cmd.Long, cmd.Example, cmd.LocalFlags().FlagUsages()}, "\n")
