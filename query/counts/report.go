@@ -53,10 +53,10 @@ func report(reason v1.WhyNotReason, inTheWay []voice) *v1.WhyNot {
 		why.Fix = "if this value is the current one, give it a later date"
 	case v1.ReasonNewerStatement:
 		why.Detail = "this claim was stored before, and the source has said " + values + " since"
-		why.Fix = "to return to this value, state it with a later timestamp, or with a writer's set"
+		why.Fix = "to return to this value, state it with a later timestamp, or with a writer's set without a date"
 	case v1.ReasonSlowerClock:
 		why.Detail = "the source says " + values + " in a claim that was stored earlier but has a later timestamp"
-		why.Fix = "check the clocks of the machines that write, and state the value with a later timestamp, or with a writer's set"
+		why.Fix = "check the clocks of the machines that write, and state the value with a later timestamp, or with a writer's set without a date"
 	case v1.ReasonValuesRemain:
 		why.Detail = "the source still says " + values + " too"
 		why.Fix = "retract what no longer holds, or state all values with a writer's set"

@@ -69,7 +69,7 @@ func (f *SelectFlags) Add(cmd *cobra.Command) {
 	cli.ShareFlag(flags, &f.minConfidence, "min-confidence", 0, "only claims with at least this confidence")
 	flags.IntVar(&f.Limit, "limit", 0, "maximum number of claims or values (1 to 1000)")
 	f.Past(cmd)
-	flags.StringVar(&f.include, "include", "", "also include claims that are superseded, retracted or both (separated by a comma)")
+	flags.StringVar(&f.include, "include", "", "superseded adds corrected and retracted claims, and retracted adds those of retracted sources; separate them by a comma")
 	flags.BoolVar(&f.noAliases, "no-aliases", false, "do not include claims that were made under an alias")
 	flags.StringVar(&f.tolerance, "tolerance", "", "numbers within this distance count as the same value: 0.5 or 1%")
 	flags.BoolVar(&f.hierarchy, "hierarchy", false, "do not count a concept path as contradicting the paths below it")
