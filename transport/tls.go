@@ -27,9 +27,9 @@ func NewMutualTLS(pair *certs.Pair, caFile string) (*MutualTLS, error) {
 	return m, nil
 }
 
-// VerifyRenewals keeps the working certificate in use while nodes that dial a host would refuse the renewed one.
-func (m *MutualTLS) VerifyRenewals(host string) {
-	m.pair.VerifyWith(func(pair *tls.Certificate) error { return certs.VerifyAsPeer(pair, m.Config().RootCAs, host) })
+// VerifyRenewals keeps a pair's working certificate in use while nodes that dial a host would refuse the renewed one.
+func (m *MutualTLS) VerifyRenewals(pair *certs.Pair, host string) {
+	pair.VerifyWith(func(renewed *tls.Certificate) error { return certs.VerifyAsPeer(renewed, m.Config().RootCAs, host) })
 }
 
 // Reload reads the authorities again, for new connections. After an error the previous ones stay in use.

@@ -48,7 +48,7 @@ func TestARenewalIsUsedOnlyOncePeersWouldAcceptIt(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		mutual.VerifyRenewals("127.0.0.1")
+		mutual.VerifyRenewals(mutual.pair, "127.0.0.1")
 		var log strings.Builder
 		pair.LogTo(slog.New(slog.NewTextHandler(&log, nil)))
 		first := *pair.Current().Leaf
@@ -94,7 +94,7 @@ func TestARenewalIsUsedOnlyOncePeersWouldAcceptIt(t *testing.T) {
 			}
 		}
 
-		mutual.VerifyRenewals("elsewhere")
+		mutual.VerifyRenewals(mutual.pair, "elsewhere")
 		renewed, text := root.reissue(t, first, nil)
 		os.WriteFile(certFile, text, 0o600)
 		if !pair.Current().Leaf.Equal(renewed) || pair.Err() == nil {

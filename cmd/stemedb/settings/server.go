@@ -13,6 +13,7 @@ import (
 	"net/netip"
 	"net/url"
 	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"time"
@@ -201,7 +202,7 @@ func (s *Server) loadTLS() (_ func() *tls.Config, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("tls-ca: %w", err)
 	}
-	s.NodeTLS.VerifyRenewals(s.dialledHost())
+	s.NodeTLS.VerifyRenewals(s.NodeCertificate, s.dialledHost())
 	return s.NodeTLS.Config, nil
 }
 
@@ -223,6 +224,11 @@ func (s *Server) loadHTTPCertificate() (err error) {
 	}
 	if s.HTTPCertificate, err = certs.Open(s.HTTPTLSCert, s.HTTPTLSKey); err != nil {
 		return fmt.Errorf("http-tls-cert, http-tls-key: %w", err)
+	}
+
+	// Where one file serves both ports, a renewal that peers would refuse may lock out the clients too.
+	if s.NodeTLS != nil && filepath.Clean(s.HTTPTLSCert) == filepath.Clean(s.TLSCert) {
+		s.NodeTLS.VerifyRenewals(s.HTTPCertificate, s.dialledHost())
 	}
 	return nil
 }
