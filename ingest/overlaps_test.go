@@ -21,9 +21,9 @@ func TestTheWriterOfAnOverlapIsWarned(t *testing.T) {
 		want    string
 	}{
 		{alsoCalled("hue", "tint"), ""},
-		{alsoCalled("colour", "hue"), `belongs to "colour", which was described last; its own description and standing rules no longer apply`},
+		{alsoCalled("colour", "hue"), `belongs to "colour", which was described last; its own schema and standing rules no longer apply`},
 		{alsoCalled("hue", "tint"), `belongs to "colour"`},
-		{alsoCalled("hue"), `description of "colour", and belongs to "hue"`},
+		{alsoCalled("hue"), `schema of "colour", and belongs to "hue"`},
 		{alsoCalled("colour"), ""},
 	} {
 		answer, err := f.Put(t.Context(), ingest.Request{}, step.written)

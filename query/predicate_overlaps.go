@@ -28,6 +28,11 @@ func (r Reader) OverlapWarnings(d *assertion.Predicate) ([]v1.NameWarning, error
 		}
 
 		w := v1.NameWarning{Field: "aliases", Name: name, Existing: otherPredicates(listing, d)}
+		overlap := "a name in the schema of " + QuoteAll(w.Existing)
+		if slices.Equal(w.Existing, []string{name}) {
+			overlap = "a name with a schema of its own"
+		}
+
 		remedy := "take it out of the aliases where it does not belong"
 		for _, each := range listing {
 			other := each.Entry
@@ -35,8 +40,7 @@ func (r Reader) OverlapWarnings(d *assertion.Predicate) ([]v1.NameWarning, error
 				remedy = overriddenRemedy(other, names)
 			}
 		}
-		w.Message = fmt.Sprintf("%.80q is also a name in the description of %s, and belongs to %.80q, which was described last; %s",
-			name, QuoteAll(w.Existing), names[0], remedy)
+		w.Message = fmt.Sprintf("%.80q is also %s, and belongs to %.80q, which was described last; %s", name, overlap, names[0], remedy)
 		warnings = append(warnings, w)
 	}
 	return warnings, nil
@@ -52,7 +56,7 @@ func (r Reader) StagedOverlapWarnings(d *assertion.Predicate) ([]v1.NameWarning,
 		}
 		if others := otherPredicates(listing, d); len(others) > 0 {
 			warnings = append(warnings, v1.NameWarning{Field: "aliases", Name: name, Existing: others,
-				Message: fmt.Sprintf("%.80q is also a name in the description of %s, and will belong to the predicate that is changed last", name, QuoteAll(others))})
+				Message: fmt.Sprintf("%.80q is also a name in the schema of %s, and will belong to the predicate that is changed last", name, QuoteAll(others))})
 		}
 	}
 	return warnings, nil
@@ -83,7 +87,7 @@ func (r Reader) DropInheritedAliases(d *assertion.Predicate) error {
 
 // overriddenRemedy says what has become of a description whose name is now among those of another predicate.
 func overriddenRemedy(d *assertion.Predicate, names []string) string {
-	text := "its own description and standing rules no longer apply"
+	text := "its own schema and standing rules no longer apply"
 	left := slices.DeleteFunc(slices.Clone(d.Aliases), func(alias string) bool { return slices.Contains(names, alias) })
 	if len(left) > 0 {
 		text += ", and it is no longer joined with " + QuoteAll(left)
