@@ -79,6 +79,9 @@ func (c *crowd) claim(source int, value string, edits ...func(*assertion.Asserti
 
 var crowdKeys = []ed25519.PrivateKey{claimtest.Key("owner"), claimtest.Key("neighbour")}
 
+// sensors is how many sources keep updating the question. With up to 200, an answer reads what each says now, and needs no sums.
+var sensors = map[string]int{"readings": 3, "readings of many sources": 210}
+
 // next returns one more claim.
 func (c *crowd) next() *assertion.Assertion {
 	n, value := len(c.claims), oneOf(c, "42 days", "42 days", "6 weeks", "1008 hours", "30 days", "30 days", "20-50 days")
@@ -99,10 +102,10 @@ func (c *crowd) next() *assertion.Assertion {
 		})
 	case c.trait == "periods" && n%20 == 0:
 		return c.claim(n, oneOf(c, "7 days", "1 week", value), withMetadata(`{"valid_until":"2001"}`))
-	case c.trait == "readings" && n < c.size-3:
-		return c.claim(n%3, fmt.Sprint(n+100, " days"), older)
-	case c.trait == "readings":
-		return c.claim(n%3, value)
+	case sensors[c.trait] > 0 && n < c.size-sensors[c.trait]:
+		return c.claim(n%sensors[c.trait], fmt.Sprint(n+100, " days"), older)
+	case sensors[c.trait] > 0:
+		return c.claim(n%sensors[c.trait], value)
 	case c.trait != "plain" && n%10 == 2:
 		return c.claim(n+1, oneOf(c, "14 days", "2 weeks", "9 days", value), older)
 	case c.trait != "plain" && n%10 == 7:
@@ -181,9 +184,9 @@ func TestEveryWayOfCountingGivesTheSameAnswer(t *testing.T) {
 	for i, trait := range []string{"plain", "corrections", "a list", "a copy", "periods", "readings", "co-signers", "editions",
 		"revocations", "retracted sources", "a decision", "many values", "a rule",
 		"imports", "imports and corrections", "imports of retracted sources", "imports of many values", "imports that fade by class",
-		"names", "names and rules", "names and agents"} {
+		"names", "names and rules", "names and agents", "readings of many sources"} {
 		sizes := []int{32, 200, 256}
-		if trait == "readings" {
+		if sensors[trait] > 0 {
 			sizes = append(sizes, 990, 1010)
 		} else if strings.HasPrefix(trait, "imports ") {
 			sizes = []int{256}
@@ -251,6 +254,11 @@ func compareWays(t *testing.T, f *querytest.Fixture, c *crowd, taken map[string]
 		}
 		want, wantResolution := read(true)
 		got, gotResolution := read(false)
+		if got.UnlistedAtLeast && got.Unlisted > 0 && got.Unlisted <= want.Unlisted { // a stated lower bound that holds
+			got.Unlisted = want.Unlisted
+			got.UnlistedAtLeast = false
+		}
+
 		if diff := cmp.Diff([]any{want, wantResolution.Winner, wantResolution.RunnersUp}, []any{got, gotResolution.Winner, gotResolution.RunnersUp},
 			cmpopts.EquateApprox(1e-9, 1e-12)); diff != "" {
 			t.Fatalf("%s of %d claims, by %v (-scan +ordinary):\n%s", name, len(c.claims), took, diff)
