@@ -126,10 +126,16 @@ var (
 	bubbleState = regexp.MustCompile(`(?m)^goroutine \d+ .*\[([^,\]]+),.*synctest bubble \d+`)
 	// blockedState matches the states that do not end merely because the machine gets on with its work.
 	blockedState = regexp.MustCompile(`\(durable\)|^(sync\.|chan |select|IO wait)`)
+	// collecting finds a goroutine that may be helping the garbage collector, for which it leaves its bubble.
+	collecting = regexp.MustCompile(`(?m)^goroutine \d+ .*\[(runnable|GC assist [a-z]+|garbage collection)\]`)
 )
 
 // allBlocked reports whether there is a bubble, and none of its goroutines can go on by itself.
 func allBlocked(stacks string) bool {
+	if collecting.MatchString(stacks) {
+		return false
+	}
+
 	goroutines := bubbleState.FindAllStringSubmatch(stacks, -1)
 	for _, goroutine := range goroutines {
 		if !blockedState.MatchString(goroutine[1]) {

@@ -38,6 +38,15 @@ func TestWhenTheWatchdogGivesUp(t *testing.T) {
 	}
 }
 
+func TestAGoroutineThatHelpsTheCollectorMayGoOn(t *testing.T) {
+	const bubble = "goroutine 2 [select (durable), synctest bubble 1]:\nf()\n\n"
+	for state, blocked := range map[string]bool{"runnable": false, "GC assist wait": false, "chan receive": true} {
+		if got := allBlocked(bubble + "goroutine 3 [" + state + "]:\ng()\n"); got != blocked {
+			t.Errorf("beside a goroutine in the state %q, all are blocked: %t", state, got)
+		}
+	}
+}
+
 func holdAMutexWhileTimePasses(*testing.T) {
 	var mu sync.Mutex
 	mu.Lock()
