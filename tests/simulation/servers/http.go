@@ -136,7 +136,7 @@ func (c *cluster) request(m *machine, secret, path string) (status int, body str
 	return response.StatusCode, string(content), err
 }
 
-// get is a request with the root key, for which any status but 200 is an error.
+// get is a request with the root key, for which any status but 200 is an error. So is a table without its end line.
 func (c *cluster) get(m *machine, path string) (string, error) {
 	status, body, err := c.request(m, rootSecret, path)
 	if err != nil {
@@ -144,6 +144,9 @@ func (c *cluster) get(m *machine, path string) (string, error) {
 	}
 	if status != http.StatusOK {
 		return "", fmt.Errorf("%s answers %s with %d: %s", m.Name(), path, status, body)
+	}
+	if strings.HasPrefix(path, "/v1/table") && !strings.Contains(body, "\n"+`{"end":`) {
+		return "", fmt.Errorf("%s has cut off its response to %s: %s", m.Name(), path, body)
 	}
 	return body, nil
 }
