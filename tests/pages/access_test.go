@@ -120,7 +120,7 @@ func TestTheClusterPageAsNodesFail(t *testing.T) {
 	b.open(address).press("Settle", "value", "20").shows("20 Settled")
 
 	s.Kill(followers[1])
-	await("/console/cluster", "This node has no leader").shows("the quorum is lost", "Runbook: quorum-lost")
+	await("/console/cluster", "the quorum is lost").shows("This node has no leader", "Runbook: quorum-lost")
 	await("/console/cluster", "2 of 3 nodes are down")
 	b.open(address).shows("may be out of date", "20 Settled")
 	b.open("/?q=drug").shows("drug · rate 20")
