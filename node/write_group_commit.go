@@ -186,7 +186,7 @@ func (b *batcher) enqueue(req *writeRequest) error {
 		return cluster.ErrStopping
 	}
 	if !req.follows && b.claims+len(req.records) > b.maxClaims {
-		return fmt.Errorf("%w: %d claims are queued, %d are allowed", cluster.ErrOverloaded, b.claims, b.maxClaims)
+		return fmt.Errorf("%w: too many writes are waiting: %d claims are queued, %d are allowed", cluster.ErrOverloaded, b.claims, b.maxClaims)
 	}
 	b.queue = append(b.queue, req)
 	b.claims += len(req.records)

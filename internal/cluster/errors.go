@@ -13,7 +13,7 @@ var (
 	// safe: one that is there already answers as existing.
 	ErrOutcomeUnknown = errors.New("the outcome of the write is unknown")
 	// ErrOverloaded means that too much waits already.
-	ErrOverloaded = errors.New("too many writes are waiting")
+	ErrOverloaded = errors.New("the request cannot be taken at the moment")
 	// ErrFormat means that members of the cluster may not understand the entry yet.
 	ErrFormat = errors.New("the cluster does not take such entries until its command format is raised")
 	// ErrDiskSpace means that too little is free on the disks for further writes.
