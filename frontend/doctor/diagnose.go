@@ -332,11 +332,13 @@ func (d *Diagnosis) clocks(seen []Sighting) {
 	case skew > skewWarn:
 		verdict = Warn
 	}
-	if fast == slow {
-		fast = "none"
+
+	detail := fmt.Sprintf("the clocks differ by %v (to about a second); %s is ahead of %s", skew, fast, slow)
+	if skew == 0 {
+		detail = "the clocks agree (to about a second)"
 	}
 	d.add("clocks", "", verdict, "run NTP on every machine: claims dated more than 5 minutes ahead of the nodes are refused, and commits are dated by the leader",
-		"the clocks differ by %v (to about a second); %s is ahead of %s", skew, fast, slow)
+		"%s", detail)
 }
 
 // leader judges whether all who answer follow the same one.

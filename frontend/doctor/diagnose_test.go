@@ -71,6 +71,7 @@ func TestDiagnose(t *testing.T) {
 		{"data set aside", func(s []Sighting) { s[1].Metrics["stemedb_data_aside_folders"] = 1 }, "data set aside", Warn, "keeps what it had", nil},
 		{"a refused renewal", func(s []Sighting) { s[1].Metrics[`stemedb_certificate_unusable{use="cluster"}`] = 1 }, "certificate", Warn, "would be refused", nil},
 		{"not ready", func(s []Sighting) { s[1].Ready.Checks[0] = v1.Check{Name: "lag", Detail: "slow"} }, "ready", Fail, "lag: slow", nil},
+		{"equal clocks", func([]Sighting) {}, "clocks", OK, "the clocks agree", nil},
 		{"clocks apart", func(s []Sighting) { s[1].Ahead = 5 * time.Second }, "clocks", Warn, "n2 is ahead of this machine", nil},
 		{"clocks far apart", func(s []Sighting) { s[1].Ahead = -time.Hour }, "clocks", Fail, "this machine is ahead of n2", nil},
 		{"a node knows that its clock is wrong", func(s []Sighting) {
