@@ -28,11 +28,6 @@ func (r Reader) OverlapWarnings(d *assertion.Predicate) ([]v1.NameWarning, error
 		}
 
 		w := v1.NameWarning{Field: "aliases", Name: name, Existing: otherPredicates(listing, d)}
-		overlap := "a name in the schema of " + QuoteAll(w.Existing)
-		if slices.Equal(w.Existing, []string{name}) {
-			overlap = "a name with a schema of its own"
-		}
-
 		remedy := "take it out of the aliases where it does not belong"
 		for _, each := range listing {
 			other := each.Entry
@@ -40,7 +35,7 @@ func (r Reader) OverlapWarnings(d *assertion.Predicate) ([]v1.NameWarning, error
 				remedy = overriddenRemedy(other, names)
 			}
 		}
-		w.Message = fmt.Sprintf("%.80q is also %s, and belongs to %.80q, which was described last; %s", name, overlap, names[0], remedy)
+		w.Message = fmt.Sprintf("%s, and belongs to %.80q, which was described last; %s", overlapText(name, w.Existing), names[0], remedy)
 		warnings = append(warnings, w)
 	}
 	return warnings, nil
@@ -56,10 +51,18 @@ func (r Reader) StagedOverlapWarnings(d *assertion.Predicate) ([]v1.NameWarning,
 		}
 		if others := otherPredicates(listing, d); len(others) > 0 {
 			warnings = append(warnings, v1.NameWarning{Field: "aliases", Name: name, Existing: others,
-				Message: fmt.Sprintf("%.80q is also a name in the schema of %s, and will belong to the predicate that is changed last", name, QuoteAll(others))})
+				Message: overlapText(name, others) + ", and will belong to the predicate that is changed last"})
 		}
 	}
 	return warnings, nil
+}
+
+// overlapText says which other predicates list a name.
+func overlapText(name string, others []string) string {
+	if slices.Equal(others, []string{name}) {
+		return fmt.Sprintf("%.80q is also a name with a schema of its own", name)
+	}
+	return fmt.Sprintf("%.80q is also a name in the schema of %s", name, QuoteAll(others))
 }
 
 // otherPredicates names the first few descriptions apart from d.
