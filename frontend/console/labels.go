@@ -139,6 +139,12 @@ func (v *visit) nameAgents() {
 	for id, name := range names {
 		v.agents[id].Name = name
 	}
+
+	// Imports cannot be read locally, so each lookup would wait for a leader.
+	if v.Leaderless {
+		return
+	}
+
 	lookups := 0
 	for _, id := range slices.SortedFunc(maps.Keys(v.agents), func(a, b assertion.AgentID) int { return slices.Compare(a[:], b[:]) }) {
 		if a := v.agents[id]; a.Name == "" && a.source != nil && lookups < importersNamed {
