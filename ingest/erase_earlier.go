@@ -12,41 +12,71 @@ import (
 )
 
 // findEarlier returns the erasure that a request repeats, if nothing is left to erase. That is the newest one which
-// has removed something, has the same reason, and covers the request's names, prefixes and claims.
-func (x *erasureRun) findEarlier(ctx context.Context, plan *erasure.Plan) (*v1.Erasure, error) {
-	if x.planner.Summary.Claims+len(x.planner.Summary.Entries) > 0 {
+// has removed something, has the same reason, and covers the request. A request for old texts repeats none,
+// because its cutoff moves with the clock.
+func (x *erasureRun) findEarlier(ctx context.Context, plan *erasure.Plan) (earlier *v1.Erasure, err error) {
+	if x.request.Texts != nil || x.planner.Summary.Claims+len(x.planner.Summary.Entries) > 0 {
 		return nil, nil
 	}
 
-	var parts []assertion.Recorded[*assertion.Erasure]
-	err := x.config.Open.With(ctx, cluster.Consistency{Level: cluster.Local}, func(view View) (err error) {
-		parts, err = view.Erasures()
-		return err
+	err = x.config.Open.With(ctx, cluster.Consistency{Level: cluster.Local}, func(view View) error {
+		parts, err := view.Erasures()
+		if err != nil {
+			return err
+		}
+
+		byID := map[string][]*assertion.Erasure{}
+		for _, part := range parts {
+			byID[part.Entry.ID] = append(byID[part.Entry.ID], part.Entry)
+		}
+
+		for _, e := range slices.Backward(changes.SumErasures(parts)) {
+			if e.Reason != x.request.Reason || e.Claims+e.Entries == 0 {
+				continue
+			}
+
+			covered, err := x.coveredBy(view, plan, byID[e.ID])
+			if err != nil {
+				return err
+			}
+			if covered {
+				earlier = &e
+				return nil
+			}
+		}
+		return nil
 	})
-	if err != nil {
-		return nil, err
-	}
+	return earlier, err
+}
 
-	byID := map[string][]*assertion.Erasure{}
+// coveredBy reports whether the parts of an erasure have all of the request's names, prefixes, claims and sources.
+func (x *erasureRun) coveredBy(view View, plan *erasure.Plan, parts []*assertion.Erasure) (bool, error) {
+	var whole assertion.Erasure
+	redacted := map[assertion.Position]bool{}
 	for _, part := range parts {
-		byID[part.Entry.ID] = append(byID[part.Entry.ID], part.Entry)
-	}
-	for _, e := range slices.Backward(changes.SumErasures(parts)) {
-		if e.Reason != x.request.Reason || e.Claims+e.Entries == 0 {
-			continue
+		whole.Names = append(whole.Names, part.Names...)
+		whole.Blocks = append(whole.Blocks, part.Blocks...)
+		whole.Claims = append(whole.Claims, part.Claims...)
+		for _, r := range part.Redactions {
+			redacted[r.Position] = true
 		}
+	}
 
-		var whole assertion.Erasure
-		for _, part := range byID[e.ID] {
-			whole.Names = append(whole.Names, part.Names...)
-			whole.Blocks = append(whole.Blocks, part.Blocks...)
-			whole.Claims = append(whole.Claims, part.Claims...)
+	for _, source := range x.request.Sources {
+		found := false
+		err := view.Descriptions(source, func(description assertion.Recorded[*assertion.Source]) (bool, error) {
+			found = redacted[description.Commit.Position]
+			return !found, nil
+		})
+		if err != nil {
+			return false, err
 		}
-		if containsAll(whole.Names, plan.Names) && containsAll(whole.Blocks, plan.Blocks) && containsAll(whole.Claims, x.request.Hashes) {
-			return &e, nil
+		if !found {
+			return false, nil
 		}
 	}
-	return nil, nil
+
+	return containsAll(whole.Names, plan.Names) && containsAll(whole.Blocks, plan.Blocks) && containsAll(whole.Claims, x.request.Hashes), nil
 }
 
 func containsAll[T comparable](all, some []T) bool {

@@ -153,3 +153,30 @@ func TestARetriedErasureNamesTheFirst(t *testing.T) {
 		}
 	}
 }
+
+func TestTheSameReasonAloneMakesNoRetry(t *testing.T) {
+	f := erasable(t).holds(&assertion.Source{Hash: assertion.Hash{1}, Title: "a memo"}, &assertion.Source{Hash: assertion.Hash{2}, Title: "a letter"})
+	erase := func(request v1.EraseRequest) *v1.EraseResponse {
+		answer, err := f.Erase(t.Context(), ingest.Request{}, request)
+		f.must(err)
+		return answer
+	}
+	sources := func(reason string, hashes ...assertion.Hash) v1.EraseRequest {
+		return v1.EraseRequest{Sources: hashes, Reason: reason}
+	}
+
+	first := erase(sources("ticket 7", assertion.Hash{1}))
+	erase(sources("ticket 8", assertion.Hash{2}))
+	erase(erases("Jane Doe"))
+
+	if got := erase(sources("ticket 7", assertion.Hash{1})).Earlier; got == nil || got.ID != first.ID {
+		t.Errorf("the erasure of a source repeats %+v, want %s", got, first.ID)
+	}
+	for _, request := range []v1.EraseRequest{
+		oldTexts(100, ""), oldTexts(100, "legal/"), sources("ticket 7", assertion.Hash{2}), sources("ticket 7", assertion.Hash{1}, assertion.Hash{2}),
+	} {
+		if got := erase(request).Earlier; got != nil {
+			t.Errorf("%+v repeats %+v", request, got)
+		}
+	}
+}

@@ -150,7 +150,7 @@ func (f *eraseFlags) erase(a *shell.App, cmd *cobra.Command, hashes []string) er
 			return nil, err
 		}
 		erased, err := c.Erase(ctx, f.request)
-		f.files.recorded = err == nil && (erased.ID != "" || erased.Earlier != nil && !f.texts.wanted)
+		f.files.recorded = err == nil && (erased.ID != "" || erased.Earlier != nil)
 		return erased, err
 	}, f.say, details)
 }
@@ -171,13 +171,11 @@ func (f *eraseFlags) confirm(cmd *cobra.Command, c *client.Client, show func(io.
 }
 
 func (f *eraseFlags) print(w io.Writer, e *v1.EraseResponse) {
-	if e.Earlier != nil {
-		shell.Row(w, erasedEarlier(e.Earlier))
-	}
 	switch {
 	case e.Claims == 0 && f.texts.wanted:
 		shell.Row(w, "No text was stored that long ago.")
 	case e.Earlier != nil:
+		shell.Row(w, erasedEarlier(e.Earlier))
 	case e.Claims == 0 && len(e.Entries) == 0:
 		shell.Row(w, "No stored record matches: it is erased already, or spelled differently.")
 	case e.DryRun:
