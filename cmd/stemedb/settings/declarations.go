@@ -324,7 +324,7 @@ func limitSettings(d node.Config) []Setting {
 		{Name: "memtable-bytes", Default: strconv.FormatUint(d.MemTableBytes, 10), Kind: Bytes, set: unsigned(func(s *Server) *uint64 { return &s.Node.MemTableBytes }),
 			Help: "Data that the index buffers before writing it to disk. This bounds what a restart replays."},
 		{Name: "disk-timeout", Default: d.DiskTimeout.String(), Kind: Duration, set: duration(func(s *Server) *time.Duration { return &s.Node.DiskTimeout }),
-			Help: "Time after which a disk write counts as hung, and the node withdraws until it completes. Short values cause elections on busy disks; long ones let a hung leader block writes. At least 100ms, or 0 for never."},
+			Help: "Time after which a disk write counts as hung, and the node stops serving until it completes. Short values cause elections on busy disks; long ones let a hung leader block writes. At least 100ms, or 0 for never."},
 		{Name: "min-free-disk", Default: strconv.FormatUint(d.MinFreeDisk, 10), Kind: Bytes, set: unsigned(func(s *Server) *uint64 { return &s.Node.MinFreeDisk }),
 			Help: "Writes are refused unless the leader and a majority of voters have this much free space, and resume once 25 % more is free. A leader with less first tries to hand over. 0 means no minimum."},
 		{Name: "http-max-connections", Default: strconv.Itoa(api.DefaultMaxConnections), Kind: Number,
