@@ -35,15 +35,40 @@ type npmPackage struct {
 	files    []file
 }
 
+// copySDK copies what the compiler reads to a new folder. The compiler finds the source of "#platform" only if it
+// writes to the package's own dist. With another output folder, it takes the types from an earlier build, or has none.
+func copySDK(from, to string) error {
+	if err := os.CopyFS(filepath.Join(to, "src"), os.DirFS(filepath.Join(from, "src"))); err != nil {
+		return err
+	}
+
+	from, err := filepath.Abs(from)
+	if err != nil {
+		return err
+	}
+	for _, name := range []string{"package.json", "tsconfig.build.json", "node_modules"} {
+		if err := os.Symlink(filepath.Join(from, name), filepath.Join(to, name)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // compileSDK compiles sdk/typescript.
 func (r *release) compileSDK(ctx context.Context) (*npmPackage, error) {
-	dir, compiled := filepath.Join(r.source, "sdk/typescript"), filepath.Join(r.scratch, "typescript")
-	tsc := exec.CommandContext(ctx, "node", "node_modules/typescript/bin/tsc", "-p", "tsconfig.build.json", "--noCheck", "--outDir", compiled)
-	tsc.Dir = dir
+	dir := filepath.Join(r.source, "sdk/typescript")
+	copied := filepath.Join(r.scratch, "typescript")
+	if err := copySDK(dir, copied); err != nil {
+		return nil, fmt.Errorf("copy the TypeScript SDK: %w", err)
+	}
+
+	tsc := exec.CommandContext(ctx, "node", "node_modules/typescript/bin/tsc", "-p", "tsconfig.build.json")
+	tsc.Dir = copied
 	if _, err := output(tsc); err != nil {
 		return nil, fmt.Errorf("compile the TypeScript SDK, which needs Node and `npm ci` in %s: %w", dir, err)
 	}
-	code, err := readTree(compiled, ".js", ".ts")
+
+	code, err := readTree(filepath.Join(copied, "dist"), ".js", ".ts")
 	if err != nil {
 		return nil, err
 	}
