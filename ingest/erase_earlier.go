@@ -49,7 +49,8 @@ func (x *erasureRun) findEarlier(ctx context.Context, plan *erasure.Plan) (earli
 	return earlier, err
 }
 
-// coveredBy reports whether the parts of an erasure have all of the request's names, prefixes, claims and sources.
+// coveredBy reports whether the parts of an erasure have all of the request's names and prefixes. In a request
+// without those, one claim or source is enough, because an erasure does not list the ones that were gone before it.
 func (x *erasureRun) coveredBy(view View, plan *erasure.Plan, parts []*assertion.Erasure) (bool, error) {
 	var whole assertion.Erasure
 	redacted := map[assertion.Position]bool{}
@@ -58,8 +59,14 @@ func (x *erasureRun) coveredBy(view View, plan *erasure.Plan, parts []*assertion
 		whole.Blocks = append(whole.Blocks, part.Blocks...)
 		whole.Claims = append(whole.Claims, part.Claims...)
 		for _, r := range part.Redactions {
-			redacted[r.Position] = true
+			if r.Fields != assertion.OnlyAuthority {
+				redacted[r.Position] = true
+			}
 		}
+	}
+
+	if len(x.request.Subjects) > 0 {
+		return containsAll(whole.Names, plan.Names) && containsAll(whole.Blocks, plan.Blocks), nil
 	}
 
 	for _, source := range x.request.Sources {
@@ -71,12 +78,12 @@ func (x *erasureRun) coveredBy(view View, plan *erasure.Plan, parts []*assertion
 		if err != nil {
 			return false, err
 		}
-		if !found {
-			return false, nil
+		if found {
+			return true, nil
 		}
 	}
 
-	return containsAll(whole.Names, plan.Names) && containsAll(whole.Blocks, plan.Blocks) && containsAll(whole.Claims, x.request.Hashes), nil
+	return slices.ContainsFunc(x.request.Hashes, func(h assertion.Hash) bool { return slices.Contains(whole.Claims, h) }), nil
 }
 
 func containsAll[T comparable](all, some []T) bool {

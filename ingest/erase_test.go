@@ -173,10 +173,74 @@ func TestTheSameReasonAloneMakesNoRetry(t *testing.T) {
 		t.Errorf("the erasure of a source repeats %+v, want %s", got, first.ID)
 	}
 	for _, request := range []v1.EraseRequest{
-		oldTexts(100, ""), oldTexts(100, "legal/"), sources("ticket 7", assertion.Hash{2}), sources("ticket 7", assertion.Hash{1}, assertion.Hash{2}),
+		oldTexts(100, ""), oldTexts(100, "legal/"), sources("ticket 7", assertion.Hash{2}),
 	} {
 		if got := erase(request).Earlier; got != nil {
 			t.Errorf("%+v repeats %+v", request, got)
 		}
+	}
+}
+
+func TestARetryNamesTheFirstAttemptWhateverWasGoneBeforeIt(t *testing.T) {
+	claims := []assertion.Hash{says("ann", "Janet", "red").ContentHash(), says("ann", "legal/a", "red").ContentHash()}
+	sources := []assertion.Hash{{1}, {2}}
+
+	// Each bit selects one of five targets.
+	request := func(bits int, reason string) v1.EraseRequest {
+		r := v1.EraseRequest{Reason: reason}
+		for i := range 2 {
+			if bits&(1<<i) != 0 {
+				r.Hashes = append(r.Hashes, claims[i])
+			}
+			if bits&(4<<i) != 0 {
+				r.Sources = append(r.Sources, sources[i])
+			}
+		}
+		if bits&16 != 0 {
+			r.Subjects = []string{"Jane Doe"}
+		}
+		return r
+	}
+
+	for asked := 1; asked < 32; asked++ {
+		for _, gone := range []int{1, 4, 16} {
+			if asked&gone == 0 || asked == gone {
+				continue
+			}
+
+			f := erasable(t).holds(&assertion.Source{Hash: sources[0], Title: "a memo"}, &assertion.Source{Hash: sources[1], Title: "a letter"})
+			_, err := f.Erase(t.Context(), ingest.Request{}, request(gone, "ticket 6"))
+			f.must(err)
+			first, err := f.Erase(t.Context(), ingest.Request{}, request(asked, "ticket 7"))
+			f.must(err)
+			retry, err := f.Erase(t.Context(), ingest.Request{}, request(asked, "ticket 7"))
+			f.must(err)
+
+			if retry.Earlier == nil || retry.Earlier.ID != first.ID {
+				t.Errorf("%05b after %05b repeats %+v, want %s", asked, gone, retry.Earlier, first.ID)
+			}
+		}
+	}
+}
+
+func TestErasingWhoRegisteredASourceIsNoErasureOfTheSource(t *testing.T) {
+	f := erasable(t).holds(&assertion.Admitted{
+		Entry:     &assertion.Source{Hash: assertion.Hash{1}, Title: "a memo"},
+		Admission: assertion.Admission{Authority: "kim@example.com"},
+	})
+	request := v1.EraseRequest{Sources: []assertion.Hash{{1}}, Reason: "ticket 7"}
+
+	first, err := f.Erase(t.Context(), ingest.Request{}, request)
+	f.must(err)
+	person, err := f.Erase(t.Context(), ingest.Request{}, erases("kim@example.com"))
+	f.must(err)
+	if len(person.Entries) == 0 {
+		t.Fatalf("the person's erasure found nothing: %+v", person)
+	}
+
+	retry, err := f.Erase(t.Context(), ingest.Request{}, request)
+	f.must(err)
+	if retry.Earlier == nil || retry.Earlier.ID != first.ID {
+		t.Errorf("the erasure of the source repeats %+v, want %s", retry.Earlier, first.ID)
 	}
 }
