@@ -64,8 +64,8 @@ func (r *release) compileSDK(ctx context.Context) (*npmPackage, error) {
 
 	tsc := exec.CommandContext(ctx, "node", "node_modules/typescript/bin/tsc", "-p", "tsconfig.build.json")
 	tsc.Dir = copied
-	if _, err := output(tsc); err != nil {
-		return nil, fmt.Errorf("compile the TypeScript SDK, which needs Node and `npm ci` in %s: %w", dir, err)
+	if messages, err := tsc.CombinedOutput(); err != nil { // type errors go to standard output
+		return nil, fmt.Errorf("compile the TypeScript SDK, which needs Node and `npm ci` in %s: %w\n%s", dir, err, messages)
 	}
 
 	code, err := readTree(filepath.Join(copied, "dist"), ".js", ".ts")
