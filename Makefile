@@ -154,11 +154,11 @@ test-quick: ## Run the tests of the packages of pure logic, which start no node;
 test-essential: ## Run the examples of the manual, the checks of manifests and dashboards, and the tests against the newest release
 	$(GO) run ./tests/runner -essential -vet=off -timeout 20m -p 3 -parallel 3 ./tests/operations ./...
 
-test-system: ## Run the other Go tests: old releases, other servers, storms and whatever takes long
+test-system: ## Run the other Go tests: old releases, other servers, fault injection and whatever takes long
 	$(GO) run ./tests/runner -system -vet=off -timeout 45m -p 3 -parallel 3 $(LONG) ./...
 	$(GO) test -vet=off -tags stemedb_next_format -skip '$(FSM_FILES)' ./fsm
 
-test-random: ## Run the property tests and a storm with a new seed, which it prints: SEED= CHECKS=100
+test-random: ## Run the property tests and a fault injection test with a new seed, which it prints: SEED= CHECKS=100
 	scripts/test-random.sh '$(SEED)' '$(CHECKS)'
 
 test-sdk: test-sdk-python test-sdk-typescript test-sdk-openapi test-sdk-writers ## Lint, type-check and test the SDKs against real nodes; needs Python 3.11+ and Node 20+
@@ -309,10 +309,10 @@ screenshots: build ## Take the pictures of the console in docs/images; needs Chr
 bench-search: ## Measure search among QUESTIONS questions: rebuild, size, latency beside writes, cost for writes
 	$(GO) run ./tests/bench search -questions $(QUESTIONS)
 
-bench-recall: ## Compare search by words, by meaning (with EMBEDDING_URL) and SQLite's FTS5 on LoCoMo, whose data is in the folder LOCOMO; needs sqlite3
+bench-recall: ## Compare full-text search, semantic search (with EMBEDDING_URL) and SQLite's FTS5 on LoCoMo, whose data is in the folder LOCOMO; needs sqlite3
 	$(GO) run ./tests/bench recall -embedding-url '$(EMBEDDING_URL)' $(LOCOMO)
 
-bench-match: ## Grade matching on made-up sets and on the real ones in the folder MATCHING, and time 100,000 records
+bench-match: ## Grade entity resolution on made-up sets and on the real ones in the folder MATCHING, and time 100,000 records
 	$(GO) run ./tests/bench match -data '$(MATCHING)'
 
 bench-limits: ## Profile writes at 2,000 a second: what keys, quotas, breakers and the content defence take

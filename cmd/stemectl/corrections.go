@@ -43,7 +43,7 @@ const (
 	preferNote   = "A source is preferred for one predicate at a time; stemectl names predicate list shows them."
 	lensNote     = "A lens is the default for one predicate at a time; stemectl answer lenses lists the lenses."
 	undoNote     = "stemectl source imports lists the imports, and stemectl history the latest claims and decisions."
-	unitNote     = "Once a predicate has a unit, values in other units are converted. Setting it replaces the predicate's description."
+	unitNote     = "Once a predicate has a unit, values in other units are converted. Setting it replaces the predicate's schema."
 	backupNote   = "A backup is named by the path that stemectl backup create has printed."
 	asClaimNote  = "As they stand, these words are a claim, which stemectl assert also stores."
 )

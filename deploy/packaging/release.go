@@ -21,7 +21,7 @@ const (
 	license  = "Apache-2.0"
 	summary  = "Replicated database of signed claims that may contradict each other"
 
-	programsSummary = "The programs of StemeDB, for the private node of its SDKs"
+	programsSummary = "The programs of StemeDB, for the embedded mode of its SDKs"
 )
 
 type release struct {

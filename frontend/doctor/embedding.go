@@ -5,7 +5,7 @@ import "fmt"
 // embeddingStates are the states of stemedb_search_embedding_state, and what to do in each.
 var embeddingStates = []struct{ name, detail, fix string }{
 	{"ok", "answered the last request", ""},
-	{"waiting", "has not answered in time", "nothing while it loads its model; if this goes on, give it more processors or a smaller model"},
+	{"waiting", "has not answered in time", "nothing while it loads its model; if this goes on, give it more CPUs or a smaller model"},
 	{"rate_limited", "limits the rate of requests", "nothing, the node waits as long as it is told to; if this goes on, check your quota at the service"},
 	{"unauthorized", "refuses the node's credentials", "correct embedding-api-key or embedding-headers"},
 	{"unreachable", "cannot be reached", "start the service, or correct embedding-url"},

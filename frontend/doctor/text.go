@@ -47,7 +47,7 @@ func FormatText(f *v1.CommandFormat) string {
 	if f.RaisedAt > 0 {
 		when = "by itself at " + time.Unix(int64(f.RaisedAt), 0).UTC().Format(time.RFC3339)
 	}
-	return fmt.Sprintf("%d; %d is possible, and is raised %s; until then nodes can go back to the version before", f.Current, f.Possible, when)
+	return fmt.Sprintf("%d; %d is possible, and is raised %s; until then nodes can be downgraded", f.Current, f.Possible, when)
 }
 
 func orNone(s string) string {

@@ -37,7 +37,7 @@ func TestTheTutorialOnTablesWorksWithATeamsKey(t *testing.T) {
 		steps[i].command = forTeam.Replace(steps[i].command)
 	}
 	outputs := run(t, slices.Concat(setup, steps, []step{{command: asAdmin + "stemectl keys list"}}), checkout(t), cluster.URLs()[0])[len(setup):]
-	differences := regexp.MustCompile(`(subject_prefix: )?legal/|the description of height and |row:\S+`)
+	differences := regexp.MustCompile(`(subject_prefix: )?legal/|the schema of height and |row:\S+`)
 	words := func(output string) []string { // rows of one name come in the order of their keys, which depend on the prefix
 		return slices.Sorted(strings.FieldsSeq(differences.ReplaceAllString(output, "")))
 	}

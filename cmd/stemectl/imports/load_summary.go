@@ -81,9 +81,9 @@ func (s *loadSummary) printDefinitions(w io.Writer) {
 	}
 	var changes counts
 	if len(described) > briefRemarks {
-		changes.add("the descriptions of %s", len(described), "predicate")
+		changes.add("the schemas of %s", len(described), "predicate")
 	} else if len(described) > 0 {
-		changes = counts{"the description of " + table.List(described)}
+		changes = counts{"the schema of " + table.List(described)}
 	}
 	if added, removed := len(s.Aliases.Added), len(s.Aliases.Removed); added+removed > 0 {
 		changes = append(changes, fmt.Sprintf("the aliases (%d added, %d removed)", added, removed))

@@ -80,13 +80,13 @@ func areApart(ctx context.Context, c *client.Client, alias assertion.Alias) bool
 func predicateSummary(p *assertion.Predicate, onlyRules bool) summaryFunc {
 	predicate := "the predicate " + series.Quote(p.Name)
 	if p.Removed {
-		return either(shell.AsSentence(predicate+" has no description now"), "the description of "+predicate+" was removed already")
+		return either(shell.AsSentence(predicate+" has no schema now"), "the schema of "+predicate+" was removed already")
 	}
 	if onlyRules {
 		return either("Set the standing rules of "+predicate+": "+strings.Join(ruleTexts(p), ", ")+".", predicate+" has these standing rules already")
 	}
 	parts := slices.Concat(descriptionTexts(p), ruleTexts(p))
-	return either("Described "+predicate+": "+strings.Join(parts, ", ")+".", predicate+" has this description already")
+	return either("Set the schema of "+series.Quote(p.Name)+": "+strings.Join(parts, ", ")+".", predicate+" has this schema already")
 }
 
 // descriptionTexts lists all that a description says, because it replaces the whole earlier one.
@@ -137,12 +137,12 @@ func ruleTexts(p *assertion.Predicate) (texts []string) {
 func sayDescribed(w io.Writer, changed, unchanged int) {
 	switch {
 	case changed+unchanged == 0:
-		sayUnchanged(w, "the file has no descriptions")
+		sayUnchanged(w, "the file has no schemas")
 	case changed == 0:
-		sayUnchanged(w, "every predicate in the file has that description already")
+		sayUnchanged(w, "every predicate in the file has that schema already")
 	case unchanged == 0:
-		shell.Say(w, "Described %s.", table.Count(changed, "predicate"))
+		shell.Say(w, "Set the schema of %s.", table.Count(changed, "predicate"))
 	default:
-		shell.Say(w, "Described %s, and left %d unchanged.", table.Count(changed, "predicate"), unchanged)
+		shell.Say(w, "Set the schema of %s, and left %d unchanged.", table.Count(changed, "predicate"), unchanged)
 	}
 }

@@ -162,7 +162,7 @@ func (m *Machine) checkData(b *Bundle, installed record, dataDir string) error {
 		return fmt.Errorf("%s has the data of the node %s, but the bundle is for %s. %s", dataDir, who.NodeID, b.name(), startAfresh)
 	case m.Force:
 	case who.NodeID != "" && !ours:
-		return fmt.Errorf("%s has the data of a cluster with another authority. %s; to give the old one these keys, add --force", dataDir, startAfresh)
+		return fmt.Errorf("%s has the data of a cluster with another CA. %s; to give the old one these keys, add --force", dataDir, startAfresh)
 	case installed.Folder == b.Folder && installed.Serial > b.Serial:
 		return fmt.Errorf("this is bundle %d of %s, and %d is installed: give the newest one, or add --force to go back", b.Serial, b.name(), installed.Serial)
 	}

@@ -209,7 +209,7 @@ func TestAWrongBundleChangesNothing(t *testing.T) {
 			m.Force = true
 			return c.bundle("db1")
 		},
-		"a cluster with another authority": func(m *testMachine, c cluster) *Bundle {
+		"a cluster with another CA": func(m *testMachine, c cluster) *Bundle {
 			m.install(c.bundle("db1"))
 			m.holdsDataOf("db1")
 			return prepared(t, "db1="+m.node.address).bundle("db1")

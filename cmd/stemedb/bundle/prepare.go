@@ -196,7 +196,7 @@ func (f *folder) adopt(from string) (err error) {
 func (f *folder) checkNotFounded(ctx context.Context) error {
 	for _, m := range f.Nodes {
 		if seen, err := look(ctx, m.url()); err == nil && seen.ready {
-			return fmt.Errorf("%s is part of a running cluster, so no other must be founded: leave out --found", m.Name)
+			return fmt.Errorf("%s is part of a running cluster, so no other must be bootstrapped: leave out --found", m.Name)
 		}
 	}
 	return nil
@@ -322,7 +322,7 @@ func (f *folder) report(out io.Writer, r Request, founding bool, expiry time.Tim
 // reportExpiry says why certificates are valid for less time than was requested, if they are.
 func reportExpiry(out io.Writer, r Request, expiry time.Time) {
 	if expiry.Before(time.Now().Add(r.Validity - time.Hour)) {
-		fmt.Fprintln(out, "The authority expires on that day: replace it with --rotate authority.")
+		fmt.Fprintln(out, "The CA expires on that day: replace it with --rotate authority.")
 	}
 }
 

@@ -363,7 +363,7 @@ func TestAnAdoptedAuthorityInItsLastDaysCanBeRotated(t *testing.T) {
 	for range 2 {
 		out = c.prepare(Request{Rotate: []string{theAuthority}, Force: true})
 	}
-	if strings.Contains(out, "The authority expires") {
+	if strings.Contains(out, "The CA expires") {
 		t.Error(out)
 	}
 }

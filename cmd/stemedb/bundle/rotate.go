@@ -90,7 +90,7 @@ func (f *folder) nextStep() string {
 		install, force = "Restart the pods with `kubectl rollout restart`, and wait until all are ready.", " --force"
 	}
 	if f.Step == 0 {
-		return "This is the last step of the rotation. " + install + " If the authority was replaced, give clients the new ca.pem, which no longer has the old one."
+		return "This is the last step of the rotation. " + install + " If the CA was replaced, give clients the new ca.pem, which no longer has the old one."
 	}
 	clients := ""
 	if f.Step == 1 && len(f.Authorities) > 1 {
