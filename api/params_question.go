@@ -66,7 +66,7 @@ func askParams() []paramDoc {
 		{in: inQuery, name: "hierarchy", schema: `{"type":"boolean","default":false}`, example: "false",
 			description: "A concept path does not contradict the paths below it, but counts for the strongest of them."},
 		{in: inQuery, name: "decay", schema: `{"type":"string"}`, example: "none",
-			description: "How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one, only Community and Anecdotal claims that were not imported fade, and status and conflict_score ignore age."},
+			description: "How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's schema says; without one, only Community and Anecdotal claims that were not imported fade, and status and conflict_score ignore age."},
 		{in: inQuery, name: "voices", schema: `{"type":"string","enum":["sources","agents"],"default":"sources"}`, example: "sources",
 			description: "What is one voice: a source, however many agents read it, or each agent on each source."},
 		{in: inQuery, name: "explain", schema: `{"type":"boolean","default":false}`, example: "true",

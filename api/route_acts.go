@@ -25,16 +25,16 @@ func actsRoute() route {
 	return route{
 		method: http.MethodGet, path: "/v1/audit/acts", access: auth.Audit, handler: (*Server).acts,
 		id: "auditActs", tag: tagHistory, summary: "Who did what to the cluster",
-		description: "The administrative acts in the replicated log, newest first. With a filter, a page may be short or empty although more follows.",
+		description: "The audit events in the replicated log, newest first. With a filter, a page may be short or empty although more follows.",
 		params: slices.Concat([]paramDoc{
-			{in: inQuery, name: "by", schema: text, example: "root", description: "Only acts of the API key, person or node with this id or name."},
-			{in: inQuery, name: "kind", schema: `{"type":"string","enum":` + string(topics) + `}`, example: assertion.ActAPIKey, description: "Only acts of this kind."},
-			{in: inQuery, name: "subject", schema: text, description: "Only acts on this subject, predicate, id, hash or node, or on those with this prefix if it ends in `*`."},
-			{in: inQuery, name: "since", schema: text, description: "Only acts from this time on: Unix seconds, RFC 3339, or a date or a month in UTC."},
-			{in: inQuery, name: "until", schema: text, description: "Only acts up to this time. " + endForms},
+			{in: inQuery, name: "by", schema: text, example: "root", description: "Only events of the API key, person or node with this id or name."},
+			{in: inQuery, name: "kind", schema: `{"type":"string","enum":` + string(topics) + `}`, example: assertion.ActAPIKey, description: "Only events of this kind."},
+			{in: inQuery, name: "subject", schema: text, description: "Only events on this subject, predicate, id, hash or node, or on those with this prefix if it ends in `*`."},
+			{in: inQuery, name: "since", schema: text, description: "Only events from this time on: Unix seconds, RFC 3339, or a date or a month in UTC."},
+			{in: inQuery, name: "until", schema: text, description: "Only events up to this time. " + endForms},
 			cursorParam(),
 		}, listParams(), consistencyParams()),
-		answers: []answerDoc{{http.StatusOK, "The acts.", v1.MediaJSON, "ActsResponse"}},
+		answers: []answerDoc{{http.StatusOK, "The audit events.", v1.MediaJSON, "ActsResponse"}},
 		codes:   append(readCodes(), v1.CodeBadCursor),
 	}
 }

@@ -21,7 +21,7 @@ func profileRoute() route {
 		description: "For `go tool pprof`: " + strings.Join(profiles(), ", ") + ". The two first take `seconds`.",
 		params: []paramDoc{
 			{in: inPath, name: "profile", schema: `{"type":"string"}`, required: true, example: "heap", description: "Which one."},
-			{in: inQuery, name: "seconds", schema: fmt.Sprintf(`{"type":"integer","minimum":1,"maximum":%d,"default":%d}`, maxProfileSeconds, defaultProfileSeconds), description: "For how long a processor profile or a trace is taken."},
+			{in: inQuery, name: "seconds", schema: fmt.Sprintf(`{"type":"integer","minimum":1,"maximum":%d,"default":%d}`, maxProfileSeconds, defaultProfileSeconds), description: "For how long a CPU profile or a trace is taken."},
 			{in: inQuery, name: "debug", schema: `{"type":"integer","minimum":0,"maximum":2,"default":0}`, description: "1 or 2: as text."},
 		},
 		answers: []answerDoc{{http.StatusOK, "The profile.", v1.MediaBinary, ""}},

@@ -13,7 +13,7 @@ func signOutPersonRoute() route {
 	return route{
 		method: http.MethodPost, path: "/v1/admin/sign-outs", access: auth.Admin, handler: (*Server).signOutPerson,
 		id: "signOutPerson", tag: tagKeys, summary: "End all sign-ins of a person",
-		description: "Every console session that the person opened with a company account ends, on all nodes. " +
+		description: "Every console session that the person opened with single sign-on ends, on all nodes. " +
 			"The person can sign in again as long as the identity provider and the rules allow it, and API keys that they created stay valid.",
 		body:    &bodyDoc{description: "Who is signed out.", media: []string{v1.MediaJSON}, schemas: []string{"SignOutRequest"}, example: `{"person":"lee@example.com"}`},
 		answers: []answerDoc{{http.StatusOK, "The sessions have ended.", v1.MediaJSON, "SignOutResponse"}},

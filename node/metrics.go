@@ -87,9 +87,9 @@ var (
 	descPending = prometheus.NewDesc("stemedb_quarantine_pending",
 		"Claims that the content defence quarantined and nobody has reviewed, as this node has applied it.", nil, nil)
 	descActsWaiting = prometheus.NewDesc("stemedb_acts_waiting",
-		"Administrative acts that this node keeps until the log can take them, which needs a leader.", nil, nil)
+		"Audit events that this node keeps until the log can take them, which needs a leader.", nil, nil)
 	descActsLost = prometheus.NewDesc("stemedb_acts_lost_total",
-		"Administrative acts that neither the log nor this node could keep.", nil, nil)
+		"Audit events that neither the log nor this node could keep.", nil, nil)
 	descNodes = prometheus.NewDesc("stemedb_cluster_nodes",
 		"Nodes that this node's gossip knows, by state; itself included.", []string{"state"}, nil)
 	descInfo = prometheus.NewDesc("stemedb_node_info",

@@ -64,7 +64,7 @@ type Answer struct {
 
 	// Value is the first of the shown values. If the verdict is none, it is the reference stemedb:unknown.
 	Value assertion.ObjectValue `json:"value"`
-	// Unit is the unit in the predicate's description. It applies to values of type Number.
+	// Unit is the unit in the predicate's schema. It applies to values of type Number.
 	Unit string `json:"unit,omitempty"`
 	// Also are further values that hold together with Value; at most 100.
 	Also []assertion.ObjectValue `json:"also,omitempty"`

@@ -63,7 +63,8 @@ type EraseResponse struct {
 	Rows []LabelledRow `json:"rows,omitempty"`
 	// UnlistedRows counts those that did not fit into the list.
 	UnlistedRows int `json:"unlisted_rows,omitempty"`
-	// Earlier is the erasure that has left nothing for this request to erase, as after a retry. It has the same reason.
+	// Earlier is the last erasure with the same reason that did some of this request's work. It is set only if
+	// nothing is left to erase, as after a retry, and never for old texts.
 	Earlier *Erasure `json:"earlier,omitempty"`
 	// Index is a log index at which the erasure is complete.
 	Index uint64 `json:"index"`

@@ -10,7 +10,7 @@ const (
 	LintNearPredicates = "near_predicates"
 	// LintNearSources: sources that are forms of one DOI.
 	LintNearSources = "near_sources"
-	// LintMisfit: a value that does not fit its predicate's description.
+	// LintMisfit: a value that does not fit its predicate's schema.
 	LintMisfit = "misfit"
 	// LintStale: a question whose evidence has all decayed or expired.
 	LintStale = "stale"

@@ -50,7 +50,7 @@ type Beside struct {
 	Rule *StandingRule `json:"rule,omitempty"`
 	// Settled is an administrator's decision on the question.
 	Settled *Settled `json:"settled,omitempty"`
-	// Unit is the unit of values of type Number, if the predicate's description has one.
+	// Unit is the unit of values of type Number, if the predicate's schema has one.
 	Unit string `json:"unit,omitempty"`
 	// Aged says that only old evidence keeps the question contested.
 	Aged bool `json:"aged,omitempty"`

@@ -74,7 +74,7 @@ type SearchHit struct {
 	Leading *assertion.ObjectValue `json:"leading,omitempty"`
 	// Share is the leading value's part of all support.
 	Share float64 `json:"share"`
-	// Unit is the unit in the predicate's description.
+	// Unit is the unit in the predicate's schema.
 	Unit string `json:"unit,omitempty"`
 	// Top are up to five values by falling share.
 	Top []SearchValue `json:"top"`

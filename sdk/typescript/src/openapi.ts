@@ -320,7 +320,7 @@ export interface paths {
         put?: never;
         /**
          * End all sign-ins of a person
-         * @description Every console session that the person opened with a company account ends, on all nodes. The person can sign in again as long as the identity provider and the rules allow it, and API keys that they created stay valid. With authentication on: the role admin.
+         * @description Every console session that the person opened with single sign-on ends, on all nodes. The person can sign in again as long as the identity provider and the rules allow it, and API keys that they created stay valid. With authentication on: the role admin.
          */
         post: operations["signOutPerson"];
         delete?: never;
@@ -478,7 +478,7 @@ export interface paths {
         };
         /**
          * Who did what to the cluster
-         * @description The administrative acts in the replicated log, newest first. With a filter, a page may be short or empty although more follows. With authentication on: the role auditor or admin.
+         * @description The audit events in the replicated log, newest first. With a filter, a page may be short or empty although more follows. With authentication on: the role auditor or admin.
          */
         get: operations["auditActs"];
         put?: never;
@@ -2356,7 +2356,7 @@ export interface components {
             text?: string;
             /** @description The answer rests on the newest claims only. */
             truncated?: boolean;
-            /** @description The unit in the predicate's description. It applies to values of type Number. */
+            /** @description The unit in the predicate's schema. It applies to values of type Number. */
             unit?: string;
             /** @description Counts the values that did not fit into these lists. */
             unlisted?: number;
@@ -2433,7 +2433,7 @@ export interface components {
             text?: string;
             /** @description The answer rests on the newest claims only. */
             truncated?: boolean;
-            /** @description The unit in the predicate's description. It applies to values of type Number. */
+            /** @description The unit in the predicate's schema. It applies to values of type Number. */
             unit?: string;
             /** @description Counts the values that did not fit into these lists. */
             unlisted?: number;
@@ -3513,7 +3513,7 @@ export interface components {
             /** @description Counts all erased claims. */
             claims: number;
             dry_run?: boolean;
-            /** @description The erasure that has left nothing for this request to erase, as after a retry. It has the same reason. */
+            /** @description The last erasure with the same reason that did some of this request's work. It is set only if nothing is left to erase, as after a retry, and never for old texts. */
             earlier?: components["schemas"]["Erasure"];
             /** @description Counts the other entries that are removed or blanked, by kind. */
             entries: {
@@ -4426,7 +4426,7 @@ export interface components {
             subject: string;
             /** @description The tiers that have claims, strongest first. */
             tiers: components["schemas"]["TierResult"][];
-            /** @description The unit of values of type Number, if the predicate's description has one. */
+            /** @description The unit of values of type Number, if the predicate's schema has one. */
             unit?: string;
             values: number;
             /**
@@ -5315,7 +5315,7 @@ export interface components {
              * @enum {string}
              */
             status: "NoClaims" | "Unanimous" | "Agreed" | "Contested";
-            /** @description The unit of values of type Number, if the predicate's description has one. */
+            /** @description The unit of values of type Number, if the predicate's schema has one. */
             unit?: string;
             /**
              * @description That of the question's Answer under the same lens.
@@ -5556,7 +5556,7 @@ export interface components {
             subject: string;
             /** @description Up to five values by falling share. */
             top: components["schemas"]["SearchValue"][];
-            /** @description The unit in the predicate's description. */
+            /** @description The unit in the predicate's schema. */
             unit?: string;
             /** @description The value that matches best in a search by value, as `answer` lists it. It is absent if the words match only the names of the question. */
             value?: components["schemas"]["AnswerValue"];
@@ -5855,7 +5855,7 @@ export interface components {
             status: "NoClaims" | "Unanimous" | "Agreed" | "Contested";
             /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             subject: string;
-            /** @description The unit of values of type Number, if the predicate's description has one. */
+            /** @description The unit of values of type Number, if the predicate's schema has one. */
             unit?: string;
             /** @description Counts all values, regardless of the limit. */
             values: number;
@@ -6697,7 +6697,7 @@ export interface operations {
     profile: {
         parameters: {
             query?: {
-                /** @description For how long a processor profile or a trace is taken. */
+                /** @description For how long a CPU profile or a trace is taken. */
                 seconds?: number;
                 /** @description 1 or 2: as text. */
                 debug?: number;
@@ -7335,7 +7335,7 @@ export interface operations {
                  */
                 hierarchy?: boolean;
                 /**
-                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one, only Community and Anecdotal claims that were not imported fade, and status and conflict_score ignore age.
+                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's schema says; without one, only Community and Anecdotal claims that were not imported fade, and status and conflict_score ignore age.
                  * @example none
                  */
                 decay?: string;
@@ -7593,20 +7593,20 @@ export interface operations {
         parameters: {
             query?: {
                 /**
-                 * @description Only acts of the API key, person or node with this id or name.
+                 * @description Only events of the API key, person or node with this id or name.
                  * @example root
                  */
                 by?: string;
                 /**
-                 * @description Only acts of this kind.
+                 * @description Only events of this kind.
                  * @example api_key
                  */
                 kind?: "api_key" | "signing_key" | "member" | "leadership" | "cluster" | "node" | "predicate" | "source" | "alias" | "label" | "seeds" | "decision" | "review" | "overruling" | "breaker" | "export" | "backup" | "restore" | "erasure" | "sign_in";
-                /** @description Only acts on this subject, predicate, id, hash or node, or on those with this prefix if it ends in `*`. */
+                /** @description Only events on this subject, predicate, id, hash or node, or on those with this prefix if it ends in `*`. */
                 subject?: string;
-                /** @description Only acts from this time on: Unix seconds, RFC 3339, or a date or a month in UTC. */
+                /** @description Only events from this time on: Unix seconds, RFC 3339, or a date or a month in UTC. */
                 since?: string;
-                /** @description Only acts up to this time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                /** @description Only events up to this time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
                 until?: string;
                 /** @description `next_cursor` of the page before. */
                 cursor?: string;
@@ -7633,7 +7633,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description The acts. */
+            /** @description The audit events. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -9302,7 +9302,7 @@ export interface operations {
                  */
                 hierarchy?: boolean;
                 /**
-                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one, only Community and Anecdotal claims that were not imported fade, and status and conflict_score ignore age.
+                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's schema says; without one, only Community and Anecdotal claims that were not imported fade, and status and conflict_score ignore age.
                  * @example none
                  */
                 decay?: string;
@@ -9417,7 +9417,7 @@ export interface operations {
                  */
                 hierarchy?: boolean;
                 /**
-                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one, only Community and Anecdotal claims that were not imported fade, and status and conflict_score ignore age.
+                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's schema says; without one, only Community and Anecdotal claims that were not imported fade, and status and conflict_score ignore age.
                  * @example none
                  */
                 decay?: string;
@@ -9996,7 +9996,7 @@ export interface operations {
                  */
                 hierarchy?: boolean;
                 /**
-                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one, only Community and Anecdotal claims that were not imported fade, and status and conflict_score ignore age.
+                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's schema says; without one, only Community and Anecdotal claims that were not imported fade, and status and conflict_score ignore age.
                  * @example none
                  */
                 decay?: string;
@@ -10417,7 +10417,7 @@ export interface operations {
                  */
                 hierarchy?: boolean;
                 /**
-                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one, only Community and Anecdotal claims that were not imported fade, and status and conflict_score ignore age.
+                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's schema says; without one, only Community and Anecdotal claims that were not imported fade, and status and conflict_score ignore age.
                  * @example none
                  */
                 decay?: string;
@@ -10770,7 +10770,7 @@ export interface operations {
                  */
                 hierarchy?: boolean;
                 /**
-                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one, only Community and Anecdotal claims that were not imported fade, and status and conflict_score ignore age.
+                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's schema says; without one, only Community and Anecdotal claims that were not imported fade, and status and conflict_score ignore age.
                  * @example none
                  */
                 decay?: string;
@@ -11288,7 +11288,7 @@ export interface operations {
                  */
                 hierarchy?: boolean;
                 /**
-                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one, only Community and Anecdotal claims that were not imported fade, and status and conflict_score ignore age.
+                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's schema says; without one, only Community and Anecdotal claims that were not imported fade, and status and conflict_score ignore age.
                  * @example none
                  */
                 decay?: string;
@@ -11564,7 +11564,7 @@ export interface operations {
                  */
                 hierarchy?: boolean;
                 /**
-                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one, only Community and Anecdotal claims that were not imported fade, and status and conflict_score ignore age.
+                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's schema says; without one, only Community and Anecdotal claims that were not imported fade, and status and conflict_score ignore age.
                  * @example none
                  */
                 decay?: string;
