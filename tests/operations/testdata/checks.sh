@@ -154,11 +154,11 @@ after_a_lost_admin_key() {
   STEMEDB_API_KEY=$(secret new-app-key.txt) write_claim
 }
 
-before_the_certificate_authority_and_the_gossip_key() {
+before_ca_and_gossip_key() {
   cp cluster/ca.pem old-ca.pem
   old_gossip_key=$(cat machines/db1/etc/stemedb/gossip.key)
 }
-after_the_certificate_authority_and_the_gossip_key() {
+after_ca_and_gossip_key() {
   stemectl cluster wait
   refused "unknown authority" stemectl --ca old-ca.pem ready
   for node in "${nodes[@]}"; do cmp cluster/ca.pem "machines/$node/etc/stemedb/ca.pem"; done
