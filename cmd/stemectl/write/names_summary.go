@@ -141,8 +141,8 @@ func sayDescribed(w io.Writer, changed, unchanged int) {
 	case changed == 0:
 		sayUnchanged(w, "every predicate in the file has that schema already")
 	case unchanged == 0:
-		shell.Say(w, "Set the schema of %s.", table.Count(changed, "predicate"))
+		shell.Say(w, "Set %s.", table.Count(changed, "schema"))
 	default:
-		shell.Say(w, "Set the schema of %s, and left %d unchanged.", table.Count(changed, "predicate"), unchanged)
+		shell.Say(w, "Set %s, and left %d unchanged.", table.Count(changed, "schema"), unchanged)
 	}
 }

@@ -164,7 +164,7 @@ standard input.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			raw, err := shell.ReadInput(cmd, args[0], assertion.MaxJSONBytes+1)
 			if err != nil {
-				return fmt.Errorf("read the descriptions: %w", err)
+				return fmt.Errorf("read the schemas: %w", err)
 			}
 			var all []*assertion.Predicate
 			line := 0
@@ -178,7 +178,7 @@ standard input.`,
 					err = p.Validate()
 				}
 				if err != nil {
-					return fmt.Errorf("line %d: %w; nothing was described", line, err)
+					return fmt.Errorf("line %d: %w; no schema was set", line, err)
 				}
 				all = append(all, p)
 			}
