@@ -33,12 +33,14 @@ var (
 	V05 = Release{"0.5", 7, "f63052c2ea0146d4928c6a3a9c69b161738be8b4"}
 	// V06 is version 0.6.
 	V06 = Release{"0.6", 7, "2578fc67586b3f01674b6496804b35760d85bdd6"}
+	// V07 is version 0.7.
+	V07 = Release{"0.7", 8, "0025ec6464ef51738c647ca2832e46be905302fe"}
 
 	// Released lists every released version, oldest first. The current version opens the data of each.
-	Released = []Release{V01, V02, V03, V04, V05, V06}
+	Released = []Release{V01, V02, V03, V04, V05, V06, V07}
 	// Previous is the newest released version. Rolling upgrades and going back are supported
 	// between it and the current version.
-	Previous = V06
+	Previous = V07
 	// Older lists the released versions before Previous, oldest first.
 	Older = Released[:len(Released)-1]
 )
