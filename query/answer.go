@@ -279,31 +279,3 @@ func (r Reader) evidence(a Ask, q *QuestionInput, j *lens.Judgement) (*lens.Inpu
 	in := q.WithEvidence(q.written, claims)
 	return in, in.Previous(j), nil
 }
-
-// SourcesOf names the sources of claims. names remembers those of one answer.
-func (r Reader) SourcesOf(claims []*assertion.Claim, names map[assertion.Hash]string) ([]v1.AnswerSource, error) {
-	sources := make([]v1.AnswerSource, 0, len(claims))
-	for _, c := range claims {
-		source := c.NamedSource()
-		if names[source] == "" {
-			var err error
-			if names[source], err = r.sourceName(source, c.SourceMetadata); err != nil {
-				return nil, err
-			}
-		}
-		sources = append(sources, v1.AnswerSource{Hash: source, Name: names[source], SourceClass: c.SourceClass,
-			Speaker: extracted.Speaker(&c.Assertion), Claim: c.Hash, Wrote: c.Object, Timestamp: c.Timestamp})
-	}
-	return sources, nil
-}
-
-// sourceName is what people call a source. metadata is that of a claim on it, or nil.
-func (r Reader) sourceName(source assertion.Hash, metadata []byte) (string, error) {
-	record, err := r.View.Source(source)
-	return v1.SourceName(source, metadata, func() string {
-		if record.Source == nil {
-			return ""
-		}
-		return cmp.Or(record.Source.Entry.Title, record.Source.Entry.URI)
-	}), err
-}

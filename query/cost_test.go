@@ -6,7 +6,9 @@ import (
 	"math"
 	"testing"
 
+	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/tests/testkit/costs"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
@@ -92,4 +94,34 @@ func (v claimCounter) Claims(f assertion.Filter, most, scan int) ([]*assertion.C
 	claims, scanned, truncated, err := v.View.Claims(f, most, scan)
 	*v.scanned += scanned
 	return claims, scanned, truncated, err
+}
+
+// Signers come from the claims that an answer has read anyway, so they cost only memory and room in the response.
+func TestCostOfSigners(t *testing.T) {
+	if costs.Race {
+		t.Skip("the race detector allocates too")
+	}
+	f := querytest.Empty(t)
+	f.Write(titled("lease", "lease"))
+	costWith := func(signers int) (allocations, sent float64) {
+		claim := &assertion.Claim{Assertion: *querytest.Rent("loft", 700, "lease", now)}
+		claim.Signatures = make([]assertion.Signature, signers)
+		querytest.Run(f, func(r query.Reader, claims []*assertion.Claim) (_ bool, err error) {
+			registered := map[assertion.Hash]string{}
+			allocations = testing.AllocsPerRun(20, func() {
+				var sources []v1.AnswerSource
+				sources, err = r.SourcesOf(claims, registered)
+				sent = float64(paging.JSONSize(sources))
+			})
+			return true, err
+		}, []*assertion.Claim{claim})
+		return allocations, sent
+	}
+
+	allocationsWithout, sentWithout := costWith(0)
+	for operation, signers := range map[string]int{"one signer, for each source of an answer": 1, "16 signers, for each source of an answer": assertion.MaxSignatures} {
+		allocations, sent := costWith(signers)
+		costs.Check(t, operation, costs.Allocations, allocations-allocationsWithout)
+		costs.Check(t, operation, costs.BytesSent, sent-sentWithout)
+	}
 }

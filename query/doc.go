@@ -21,6 +21,7 @@
 //   - Which decisions stand on a question, and whether they are challenged (decision_rulings.go,
 //     decision_challenge.go). The state in which one was made is in its record, or else found in the log
 //     (decision_state.go, decision_past.go).
+//   - How an answer names the source and the signers of a claim (answer_sources.go).
 //   - What to suggest for a question without an answer (suggest.go).
 //   - Where a read waits for what a private node builds on demand (needs.go).
 //   - The hints that come with the response to a write (own_claims.go, replaced_claims.go and

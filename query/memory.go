@@ -25,12 +25,15 @@ func valueBytes(tally *assertion.Tally) int {
 	return bytes
 }
 
-// answerBytes is about the size of an answer's values, which it repeats as text and for each source.
+// answerBytes is about the size of an answer's values, which it repeats as text and for each source, and of who signed them.
 func answerBytes(a *v1.Answer) int {
 	bytes := len(a.Text)
 	for _, values := range [...][]v1.AnswerValue{a.Shown, a.Against, a.Compatible, a.Previously} {
 		for i := range values {
 			bytes += len(values[i].Text) * (2 + len(values[i].Sources))
+			for j := range values[i].Sources {
+				bytes += len(values[i].Sources[j].Cited) + len(values[i].Sources[j].Signers)
+			}
 		}
 	}
 	return bytes

@@ -104,6 +104,8 @@ func (r Reader) shownSource(h assertion.Hash, record *assertion.SourceRecord) (_
 	}
 	if source.Title == "" && source.URI == "" {
 		source.Title, err = r.View.TextName(source.Hash)
+	} else if record.Source.Entry.HashedName() == "" {
+		source.Cited, err = r.View.SourceName(h)
 	}
 	return &source, err
 }

@@ -279,7 +279,7 @@ type ImportView interface {
 	// Speakers returns the edition of each team whose signer speaks for a source. It ignores scopes.
 	Speakers(source assertion.Hash, until uint64) (assertion.Editions, error)
 	// SourceName returns the text that a source's hash was made from, or "". It ignores scopes, so it
-	// serves only to order sources.
+	// may be shown only to a reader who has the source.
 	SourceName(source assertion.Hash) (string, error)
 	// SpanOf returns where an import took effect, or nil. It ignores scopes.
 	SpanOf(id assertion.Hash) (*cluster.Span, error)

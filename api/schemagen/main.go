@@ -17,6 +17,7 @@ import (
 
 	"github.com/invopop/jsonschema"
 
+	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 )
 
@@ -99,6 +100,8 @@ func (g *generator) custom(t reflect.Type) *jsonschema.Schema {
 		return &jsonschema.Schema{Type: "object"}
 	case reflect.TypeFor[any](): // generators of clients cannot read the schema "true"
 		return &jsonschema.Schema{Description: "Any JSON value."}
+	case reflect.TypeFor[v1.Signers]():
+		return &jsonschema.Schema{Type: "array", Items: g.custom(reflect.TypeFor[assertion.AgentID]())}
 	case reflect.TypeFor[assertion.Assertion]():
 		return ref("PreparedAssertion")
 	case reflect.TypeFor[assertion.ObjectValue](), reflect.TypeFor[ObjectInput]():

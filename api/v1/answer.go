@@ -155,8 +155,14 @@ type AnswerSource struct {
 	Hash assertion.Hash `json:"hash"`
 	// Name is the source's title or URI, as the claim gives it or as it is registered. Without
 	// either, it is the first digits of the hash.
-	Name        string                `json:"name"`
+	Name string `json:"name"`
+	// Cited is present if the name is not the one that was signed, since any writer can choose a title. It is the name
+	// that the hash was made from, or the first digits of the hash if that is not known.
+	Cited       string                `json:"cited,omitempty"`
 	SourceClass assertion.SourceClass `json:"source_class"`
+	// Signers are the signing keys of the claim, in the order in which they have signed. Signatures that a revocation
+	// has voided are left out. Nodes before version 0.8 leave the field out.
+	Signers Signers `json:"signers,omitempty" constraint:"maxItems=assertion.MaxSignatures"`
 	// Speaker is who has said it, if the claim was drawn from a message that has a name.
 	Speaker string `json:"speaker,omitempty"`
 	// Claim is the claim that counts for this source.

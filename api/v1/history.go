@@ -94,7 +94,9 @@ type Source struct {
 	Hash  assertion.Hash `json:"hash"`
 	URI   string         `json:"uri"`
 	Title string         `json:"title"`
-	// SourceClass is the source class of the registration.
+	// Cited is the name that the hash was made from, if that is known and is neither the title nor the URI.
+	Cited string `json:"cited,omitempty"`
+	// SourceClass is the source class of the registration. It is only a note, since each claim weighs by its own.
 	SourceClass *assertion.SourceClass `json:"source_class,omitempty"`
 	// Status is either active or retracted.
 	Status string `json:"status"`

@@ -2452,12 +2452,16 @@ export interface components {
         };
         /** @description One source behind a value. */
         AnswerSource: {
+            /** @description Present if the name is not the one that was signed, since any writer can choose a title. It is the name that the hash was made from, or the first digits of the hash if that is not known. */
+            cited?: string;
             /** @description The claim that counts for this source. */
             claim: components["schemas"]["Hash"];
             /** @description The claim's source_hash. For a claim from a named text, it is the hash of that name. */
             hash: components["schemas"]["Hash"];
             /** @description The source's title or URI, as the claim gives it or as it is registered. Without either, it is the first digits of the hash. */
             name: string;
+            /** @description The signing keys of the claim, in the order in which they have signed. Signatures that a revocation has voided are left out. Nodes before version 0.8 leave the field out. */
+            signers?: components["schemas"]["AgentID"][];
             source_class: components["schemas"]["SourceClass"];
             /** @description Who has said it, if the claim was drawn from a message that has a name. */
             speaker?: string;
@@ -5871,6 +5875,8 @@ export interface components {
         Source: {
             /** @description The changes of the status, in log order. */
             changes: components["schemas"]["SourceChange"][];
+            /** @description The name that the hash was made from, if that is known and is neither the title nor the `uri`. */
+            cited?: string;
             /** @description The source's text. Only the answer about this one source has it. */
             content?: string;
             /** @description The length of the text, 0 if none is kept. */
@@ -5880,7 +5886,7 @@ export interface components {
             registered: boolean;
             /** @description The commit of the description that counts. It is absent within a scope, because it may tell when another team cited the source. */
             registration?: components["schemas"]["Commit"];
-            /** @description The source class of the registration. */
+            /** @description The source class of the registration. It is only a note, since each claim weighs by its own. */
             source_class?: components["schemas"]["SourceClass"];
             /** @description Either active or retracted. */
             status: string;
@@ -6006,6 +6012,8 @@ export interface components {
         SourceResponse: {
             /** @description The changes of the status, in log order. */
             changes: components["schemas"]["SourceChange"][];
+            /** @description The name that the hash was made from, if that is known and is neither the title nor the `uri`. */
+            cited?: string;
             /** @description The source's text. Only the answer about this one source has it. */
             content?: string;
             /** @description The length of the text, 0 if none is kept. */
@@ -6016,7 +6024,7 @@ export interface components {
             registered: boolean;
             /** @description The commit of the description that counts. It is absent within a scope, because it may tell when another team cited the source. */
             registration?: components["schemas"]["Commit"];
-            /** @description The source class of the registration. */
+            /** @description The source class of the registration. It is only a note, since each claim weighs by its own. */
             source_class?: components["schemas"]["SourceClass"];
             /** @description Either active or retracted. */
             status: string;

@@ -71,6 +71,12 @@ func budgets() []Budget {
 		{"index a claim with a vector and a title", ClaimsRead, 2.6},
 		{"index a claim that retracts the last", ClaimsRead, 0.3},
 
+		// query: what signers add. They take no read of the index.
+		{"one signer, for each source of an answer", Allocations, 2},
+		{"one signer, for each source of an answer", BytesSent, 79},
+		{"16 signers, for each source of an answer", Allocations, 2},
+		{"16 signers, for each source of an answer", BytesSent, 1084},
+
 		// query/changes: all pages of a diff, with the cache of its lists.
 		{"an answer in pages of 10, of a load's changed values", KeysRead, 20.8},
 		{"an answer in pages of 10, of a load's joined rows", KeysRead, 51},

@@ -16,6 +16,7 @@ const (
 	Bytes       Unit = "bytes"       // on the heap, live or not
 	KeysRead    Unit = "keys read"   // of the index, hidden ones included
 	BytesRead   Unit = "bytes read"  // of those keys and their values
+	BytesSent   Unit = "bytes sent"  // in a response
 	ClaimsRead  Unit = "claims read" // to make the documents of search
 	KeysWritten Unit = "keys written"
 	Batches     Unit = "batches" // commits of the index

@@ -83,6 +83,8 @@ func (w *World) value(v reflect.Value) string {
 		return cmp.Or(w.names[x], "…")
 	case assertion.AgentID:
 		return cmp.Or(w.names[x], "…")
+	case v1.Signers:
+		return w.value(reflect.ValueOf(x.List()))
 	case float64:
 		return strconv.FormatFloat(x, 'g', 4, 64)
 	case uint64:

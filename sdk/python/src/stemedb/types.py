@@ -862,6 +862,7 @@ class SourceResponse(TypedDict):
     hash: Hash
     uri: str
     title: str
+    cited: NotRequired[str]
     source_class: NotRequired[SourceClass]
     status: str
     registered: bool
@@ -1278,7 +1279,9 @@ class AdmissionStatus(TypedDict):
 class AnswerSource(TypedDict):
     hash: Hash
     name: str
+    cited: NotRequired[str]
     source_class: SourceClass
+    signers: NotRequired[list[AgentID]]
     speaker: NotRequired[str]
     claim: Hash
     wrote: Object
@@ -2087,6 +2090,7 @@ class Source(TypedDict):
     hash: Hash
     uri: str
     title: str
+    cited: NotRequired[str]
     source_class: NotRequired[SourceClass]
     status: str
     registered: bool
