@@ -4,7 +4,8 @@
 //
 // # What it owns
 //
-//   - The floor itself, [Format]. Each release moves it to the format of the release before it.
+//   - The floor itself, [Format]. It is the format of a released version, so at most that of the release before.
+//     While it is lower, a cluster of that release can be upgraded without raising its format first.
 //   - Why a node below the floor serves no data, and what its operator has to do about it.
 //   - Whether such a node may lead, and whether it may raise the format once it does.
 //

@@ -51,9 +51,16 @@ func TestTheManualListsTheVersions(t *testing.T) {
 	}
 }
 
-func TestTheFloorIsTheFormatOfThePreviousVersion(t *testing.T) {
-	if int(floor.Format) != Previous.CommandFormat {
-		t.Errorf("the floor is format %d, but version %s writes format %d", floor.Format, Previous.Name, Previous.CommandFormat)
+// A floor above the previous version's format would rule out a rolling upgrade from it.
+func TestTheFloorIsTheFormatOfAReleasedVersion(t *testing.T) {
+	if !slices.ContainsFunc(Released, func(r Release) bool { return r.CommandFormat == int(floor.Format) }) {
+		t.Errorf("the floor is format %d, which no version up to %s writes", floor.Format, Previous.Name)
+	}
+
+	for _, got := range find(t, "docs/operate/upgrading.md", `cluster\s+version\s+below\s+(\d+)`) {
+		if got != fmt.Sprint(floor.Format) {
+			t.Errorf("the page on upgrading says that the floor is %s, want %d", got, floor.Format)
+		}
 	}
 }
 
