@@ -96,10 +96,11 @@ func upgradeStoppedCluster(t *testing.T, release versions.Release) {
 
 	c.startWith(current, majority...)
 	c.WaitReady()
+	wantFormat := max(release.CommandFormat, int(floor.Format))
 	for _, n := range majority {
 		mustBeTheSame(n)
-		if format := c.MustStatus(n).CommandFormat.Current; format != int(floor.Format) {
-			t.Errorf("%s writes the command format %d, want %d", n.Name, format, floor.Format)
+		if format := c.MustStatus(n).CommandFormat.Current; format != wantFormat {
+			t.Errorf("%s writes the command format %d, want %d", n.Name, format, wantFormat)
 		}
 	}
 

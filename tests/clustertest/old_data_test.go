@@ -15,6 +15,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/node/backup"
 	"github.com/stemedb/stemedb/tests/testkit/suite"
 	"github.com/stemedb/stemedb/tests/testkit/versions"
 )
@@ -54,14 +55,17 @@ func addWhatLaterVersionsAdded(release versions.Release, u ctlUser, name string)
 	if release.Since(versions.V06) {
 		added = append(added, addWhat06Added(u, name))
 	}
+	if release.Since(versions.V07) {
+		added = append(added, addWhat07Added(u, name))
+	}
 	return added
 }
 
 // openDataOf lets the server and the stemectl of a release write a data directory, an export, a
 // receipt, a full backup, a log backup and keys, and from 0.3 on a checkpoint of the history. From
 // 0.4 on, the data includes a matched job and a chat, and from 0.5 on remembered mappings, aliases
-// for one predicate and an audit of reads. Version 0.6 adds records that a shared code joins.
-// The current programs open all of them directly.
+// for one predicate and an audit of reads. Version 0.6 adds records that a shared code joins, and 0.7
+// complete values and a backup with its erasures beside the manifest. The current programs open all of them directly.
 func openDataOf(t *testing.T, release versions.Release, settings map[string]string) {
 	t.Helper()
 	oldServer, oldCtl, ctl := BinaryOf(t, release, "stemedb"), BinaryOf(t, release, "stemectl"), Binary(t, "stemectl")
@@ -88,7 +92,7 @@ func openDataOf(t *testing.T, release versions.Release, settings map[string]stri
 		run(c, program, "export", file(name))
 		return records(t, file(name))
 	}
-	since03, since05 := release.Since(versions.V03), release.Since(versions.V05)
+	since03, since05, since07 := release.Since(versions.V03), release.Since(versions.V05), release.Since(versions.V07)
 	var added []addedBy03
 	var later []oldData
 	add := func(name string) {
@@ -100,6 +104,12 @@ func openDataOf(t *testing.T, release versions.Release, settings map[string]stri
 	}
 
 	start(c)
+	var erased []assertion.Hash
+	if since07 { // first of all, because an erasure blanks the earlier reads in the audit log
+		erased = c.Write(1000, 1)
+		_, err := c.Client().Erase(t.Context(), v1.EraseRequest{Hashes: erased, Reason: "asked for"})
+		c.do(err)
+	}
 	story(t, c.Client())
 	hashes := c.Write(0, 100)
 	add("in-snapshot")
@@ -128,6 +138,13 @@ func openDataOf(t *testing.T, release versions.Release, settings map[string]stri
 	if err != nil || len(backups) != 2 {
 		t.Fatalf("the backups are %v (%v), want two", backups, err)
 	}
+	if since07 {
+		full, err := backup.Verify(os.DirFS(backups[0]))
+		c.do(err)
+		if full.ErasureList == nil {
+			t.Fatalf("version %s has not put the erasures beside the manifest", release.Name)
+		}
+	}
 	want := export(c, oldCtl, "old.ndjson")
 	answer := run(c, oldCtl, "query", "--subject", "Aspirin", "--predicate", "dose", "--lens", "consensus", "--receipt", "-o", "json")
 	c.do(os.WriteFile(file("answer.json"), []byte(answer), 0o600))
@@ -155,6 +172,11 @@ func openDataOf(t *testing.T, release versions.Release, settings map[string]stri
 		t.Helper()
 		if _, err := as(t, reader.Secret, c.Nodes[0]).Get(t.Context(), hashes[0], client.Consistency{}); err != nil {
 			t.Errorf("%s: the old API key reads: %v", what, err)
+		}
+		for _, hash := range erased {
+			if _, err := c.Client().Get(t.Context(), hash, client.Consistency{}); !errors.Is(err, client.Code(v1.CodeErased)) {
+				t.Errorf("%s: the erased claim: %v", what, err)
+			}
 		}
 		if !since03 {
 			return
