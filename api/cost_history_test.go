@@ -272,6 +272,7 @@ func (q *updatedQuestion) fetch(target string) {
 var historyOperations = []struct{ name, target string }{
 	{"a write", ""},
 	{"an answer", "/v1/answer?subject=host&predicate=state"},
+	{"a short answer", "/v1/answer?subject=host&predicate=state&previously=false"},
 	{"a cell", "/v1/table?show=state&with=sources"},
 	{"a search hit", "/v1/search?q=host+state"},
 	{"a hit by value", "/v1/search?q=host&by=value"},
@@ -334,6 +335,20 @@ func TestCostOfALongHistory(t *testing.T) {
 	if *longHistories {
 		for _, shape := range otherShapes() {
 			t.Run(shape.name, func(t *testing.T) { compareHistories(t, shape, false, lengths[0]) })
+		}
+	}
+}
+
+func TestCostOfAShortAnswer(t *testing.T) {
+	for _, shape := range boundedShapes() {
+		if shape.name != "a counter" && shape.name != "three shops" {
+			continue
+		}
+		q := newUpdatedQuestion(t, shape, 400)
+		for name, previously := range map[string]bool{"an answer": true, "a short answer": false} {
+			q.keys.Store(0)
+			q.fetch(fmt.Sprint("/v1/answer?subject=host&predicate=state&previously=", previously))
+			costs.Check(t, name+", "+shape.name, costs.KeysRead, float64(q.keys.Load()))
 		}
 	}
 }

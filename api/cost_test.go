@@ -16,6 +16,7 @@ import (
 func TestCostOfRequests(t *testing.T) {
 	writes, reads := measuredWrites(t), measured(t)
 	nausea(reads)
+	devices := updatedDevices(t, 1)
 	const page = 100
 	var known *assertion.Assertion
 	for i := range 2 * page {
@@ -36,6 +37,8 @@ func TestCostOfRequests(t *testing.T) {
 		{"POST /v1/assert", 100, 1, writes, http.MethodPost, "/v1/assert", v1.MediaJSON, []byte(text(t, signed(claim(), "x"))), http.StatusCreated},
 		{"a claim of POST /v1/assert/batch of 100", 5, 100, writes, http.MethodPost, "/v1/assert/batch", v1.MediaNDJSON, batchOf(t, 100), http.StatusOK},
 		{"GET /v1/assertions/{hash}", 100, 1, reads, http.MethodGet, "/v1/assertions/" + known.ContentHash().String(), "", nil, http.StatusOK},
+		{"GET /v1/answer, after 40 updates", 100, 1, devices, http.MethodGet, deviceAnswer(0, true), "", nil, http.StatusOK},
+		{"GET /v1/answer?previously=false", 100, 1, devices, http.MethodGet, deviceAnswer(0, false), "", nil, http.StatusOK},
 		{"GET /v1/skeptic", 100, 1, reads, http.MethodGet, "/v1/skeptic?" + question, "", nil, http.StatusOK},
 		{"GET /v1/query?lens=consensus", 100, 1, reads, http.MethodGet, "/v1/query?lens=consensus&" + question, "", nil, http.StatusOK},
 		{"GET /v1/layered", 100, 1, reads, http.MethodGet, "/v1/layered?" + question, "", nil, http.StatusOK},

@@ -15,14 +15,21 @@ func answerRoute() route {
 		path: "/v1/answer", access: auth.Read, scope: oneSubject, endpoint: "answer",
 		id: "answer", tag: tagAnswers, summary: "The answer to a question",
 		description: "The value or values that answer the question, their rivals, the sources behind each, what was true before, a verdict, and the reason. Every other route that answers a question gives the same answer.",
-		params:      slices.Concat(questionParams(), []paramDoc{lensParamDoc()}, filterParams(), shortAskParams(), receiptParam(), pastParams()),
+		params:      slices.Concat(questionParams(), []paramDoc{lensParamDoc()}, filterParams(), shortAskParams(), previouslyParam(), receiptParam(), pastParams()),
 		answers:     []answerDoc{{http.StatusOK, "The answer.", v1.MediaJSON, "AnswerResponse"}},
 		codes:       []string{v1.CodeUnknownLens},
 	})
 }
 
 func parseAnswer(c *call) query.AnswerRequest {
-	return query.AnswerRequest{Ask: c.query.askForReceipt(), Lens: c.query.lens()}
+	a := c.query.askForReceipt()
+	a.OmitPrevious = !c.query.flag("previously", true)
+	return query.AnswerRequest{Ask: a, Lens: c.query.lens()}
+}
+
+func previouslyParam() []paramDoc {
+	return []paramDoc{{in: inQuery, name: "previously", schema: `{"type":"boolean","default":true}`,
+		description: "With false, the answer leaves out the values that held before, which makes it quicker and smaller. Its value, verdict, sources and rivals stay the same."}}
 }
 
 func skepticRoute() route {

@@ -24,11 +24,11 @@ const (
 )
 
 // Evidence returns the claims that explain a tally of Support without lists and copies. They are
-// those of the strongest sources for each group of values, and those that tell which values held before.
+// those of the strongest sources for each group of values, and with earlier those that tell which values held before.
 //
 // If the latter are too many, it reports false for a question with fewer than scannable claims, which
 // the caller then has to read. Of a larger question it returns those for the newest such values.
-func (v *View) Evidence(subject, predicate string, how assertion.Counting, groups [][]assertion.ObjectValue, sources, scannable int) (claims []*assertion.Claim, ok bool, err error) {
+func (v *View) Evidence(subject, predicate string, how assertion.Counting, groups [][]assertion.ObjectValue, sources int, earlier bool, scannable int) (claims []*assertion.Claim, ok bool, err error) {
 	raw, err := v.db.get(v.snapshot, questionStateKey(question(subject, predicate)))
 	if errors.Is(err, pebble.ErrNotFound) {
 		return nil, true, nil
@@ -42,8 +42,10 @@ func (v *View) Evidence(subject, predicate string, how assertion.Counting, group
 	}
 	c, wanted := supportCounter{view: v, asked: assertion.Question{Subject: subject, Predicate: predicate}, question: t.id, many: how.Many}, map[seq]bool{}
 	defer func() { err = v.db.checkCorruption(errors.Join(err, c.close())) }()
-	if err := c.addEarlierClaims(wanted); err != nil {
-		return nil, false, err
+	if earlier {
+		if err := c.addEarlierClaims(wanted); err != nil {
+			return nil, false, err
+		}
 	}
 	if len(wanted) > maxEarlier {
 		if m, err := v.compositionOf(subject, predicate, &t); err != nil || m.claims < int64(scannable) {

@@ -40,7 +40,9 @@ type historyReader struct {
 	asked    assertion.Question
 	state    questionState
 	speakers []speakerHistory
-	summary  *timeline.Summary // nil until it is asked for
+	// These are nil until they are asked for.
+	summary  *timeline.Summary
+	repeated *bool
 }
 
 // speakerHistory is what has been read of one speaker.
@@ -53,21 +55,10 @@ type speakerHistory struct {
 
 func (r *historyReader) open(most int) (*timeline.History, error) {
 	v := r.view
-	repeated, err := v.db.hasPrefix(v.snapshot, supportKey(supportEarlier, r.state.id[:]))
-	if err != nil {
-		return nil, err
-	}
-	if !repeated {
-		replaced, err := v.db.hasPrefix(v.snapshot, supportKey(supportLatest, r.state.id[:]))
-		if err != nil {
-			return nil, err
-		}
-		if !replaced {
-			return nil, nil
-		}
-	}
-
 	all, err := r.findSpeakers(most)
+	if errors.Is(err, errNoUpdates) {
+		return nil, nil
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -82,22 +73,32 @@ func (r *historyReader) open(most int) (*timeline.History, error) {
 		return nil, nil
 	}
 
-	h := &timeline.History{Store: r, Values: int(r.state.values),
-		HasLists: m.lists > 0, HasComplete: m.complete > 0, HasRepetitions: repeated}
+	h := &timeline.History{Store: r, Values: int(r.state.values), HasLists: m.lists > 0, HasComplete: m.complete > 0}
 	for i := range r.speakers {
 		h.Speakers = append(h.Speakers, timeline.Speaker{Source: r.speakers[i].source, Agent: r.speakers[i].agent})
 	}
 	return h, nil
 }
 
+// errNoUpdates ends the search for the speakers of a question on which nobody has replaced or repeated a claim.
+var errNoUpdates = errors.New("no claim on the question is an update")
+
 // findSpeakers reads the current statement of each speaker. It reports false if there are more than most.
 func (r *historyReader) findSpeakers(most int) (all bool, _ error) {
 	kept := map[assertion.Hash]uint64{}
+	first := true
 	all, err := r.view.eachKey(supportKey(supportSource, r.state.id[:]), most, func(k, value []byte) error {
 		record, err := decodeSource(value)
 		if err != nil {
 			return err
 		}
+		if first && record.kept == 0 { // the question may have many sources, which would be read in vain
+			if err := r.checkUpdated(); err != nil {
+				return err
+			}
+		}
+		first = false
+
 		if record.kept > 0 {
 			kept[assertion.Hash(k)] = record.kept
 			return nil
@@ -119,6 +120,19 @@ func (r *historyReader) findSpeakers(most int) (all bool, _ error) {
 		source := assertion.Hash(k)
 		return r.addSpeaker(source, assertion.AgentID(k[len(source):]), &current, kept[source])
 	})
+}
+
+func (r *historyReader) checkUpdated() error {
+	repeated, err := r.HasRepetitions()
+	if repeated || err != nil {
+		return err
+	}
+
+	replaced, err := r.view.db.hasPrefix(r.view.snapshot, supportKey(supportLatest, r.state.id[:]))
+	if replaced || err != nil {
+		return err
+	}
+	return errNoUpdates
 }
 
 func (r *historyReader) addSpeaker(source assertion.Hash, agent assertion.AgentID, current *statement, most uint64) error {
@@ -146,7 +160,7 @@ func orderOfEntry(e *timeline.Entry) []byte {
 func (r *historyReader) Statement(speaker, n int) (*timeline.Entry, error) {
 	s := &r.speakers[speaker]
 	for len(s.statements) <= n && len(s.statements) < s.most {
-		read := r.readNextStatement
+		read := r.readNextStatements
 		if s.most <= fewStatements {
 			read = r.readAllStatements
 		}
@@ -161,19 +175,35 @@ func (r *historyReader) Statement(speaker, n int) (*timeline.Entry, error) {
 	return s.statements[n], nil
 }
 
-func (r *historyReader) readNextStatement(speaker int) error {
+// listedStatements is how many replaced statements an answer looks at to list ten earlier values: one more to know
+// that it leaves some out, another to know that the last second is complete, and the one that the walk reads ahead.
+const listedStatements = 13
+
+// readNextStatements reads a speaker's share of listedStatements, since opening an iterator costs far more than moving it.
+func (r *historyReader) readNextStatements(speaker int) (err error) {
 	s := &r.speakers[speaker]
 	list := s.key(supportLatest)
-	next, err := r.findOlder(s.statements[len(s.statements)-1], list, upperBound(list), (*pebble.Iterator).First)
+	it, err := r.iterateOlder(s.statements[len(s.statements)-1], list, upperBound(list))
 	if err != nil {
 		return err
 	}
+	defer func() { err = errors.Join(err, it.Close()) }()
 
-	if next == nil {
-		s.most = len(s.statements)
-	} else {
+	wanted := min(len(s.statements)+max(listedStatements/len(r.speakers), 1), s.most)
+	for ok := it.First(); ok; ok = it.Next() {
+		o, err := orderAtEnd(it.Key())
+		if err != nil {
+			return err
+		}
+		next := entryAt(speaker, valueID{}, o)
+		copy(next.Value[:], it.Value())
+
 		s.statements = append(s.statements, next)
+		if len(s.statements) == wanted {
+			return nil
+		}
 	}
+	s.most = len(s.statements)
 	return nil
 }
 
@@ -227,10 +257,14 @@ func (r *historyReader) OldestAfter(e *timeline.Entry, timestamp uint64) (*timel
 	return r.findOlder(e, list, slices.Concat(list, end[:orderLen-seqLen]), (*pebble.Iterator).Last)
 }
 
-// findOlder picks one of the keys between a claim and an end, in a list of orders. The result has the value that is
-// stored under its key, or else that of the claim.
+// iterateOlder opens an iterator over the keys between a claim and an end, in a list of orders.
+func (r *historyReader) iterateOlder(than *timeline.Entry, list, end []byte) (*pebble.Iterator, error) {
+	return r.view.snapshot.NewIter(&pebble.IterOptions{LowerBound: slices.Concat(list, orderOfEntry(than), zero), UpperBound: end})
+}
+
+// findOlder picks one of the repetitions between a claim and an end.
 func (r *historyReader) findOlder(than *timeline.Entry, list, end []byte, pick func(*pebble.Iterator) bool) (_ *timeline.Entry, err error) {
-	it, err := r.view.snapshot.NewIter(&pebble.IterOptions{LowerBound: slices.Concat(list, orderOfEntry(than), zero), UpperBound: end})
+	it, err := r.iterateOlder(than, list, end)
 	if err != nil {
 		return nil, r.view.db.checkCorruption(err)
 	}
@@ -243,9 +277,7 @@ func (r *historyReader) findOlder(than *timeline.Entry, list, end []byte, pick f
 	if err != nil {
 		return nil, err
 	}
-	found := entryAt(than.Speaker, than.Value, o)
-	copy(found.Value[:], it.Value())
-	return found, nil
+	return entryAt(than.Speaker, than.Value, o), nil
 }
 
 // Load implements timeline.Store.
@@ -279,6 +311,18 @@ func (r *historyReader) WithFindings(claims []*assertion.Claim) (flagged []*asse
 		flagged = append(flagged, more...)
 	}
 	return flagged, nil
+}
+
+// HasRepetitions implements timeline.Store.
+func (r *historyReader) HasRepetitions() (bool, error) {
+	if r.repeated == nil {
+		repeated, err := r.view.db.hasPrefix(r.view.snapshot, supportKey(supportEarlier, r.state.id[:]))
+		if err != nil {
+			return false, err
+		}
+		r.repeated = &repeated
+	}
+	return *r.repeated, nil
 }
 
 // HasImports implements timeline.Store.

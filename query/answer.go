@@ -163,6 +163,9 @@ func (r Reader) AnswerFrom(a Ask, q *QuestionInput, resolution *lens.Resolution)
 	if err != nil {
 		return nil, err
 	}
+	if a.OmitPrevious {
+		previous = nil
+	}
 	names := map[assertion.Hash]string{}
 	for _, list := range []struct {
 		into   *[]v1.AnswerValue
@@ -261,7 +264,7 @@ func (r Reader) evidence(a Ask, q *QuestionInput, j *lens.Judgement) (*lens.Inpu
 	}
 	asked := assertion.Question{Subject: q.Tally.Subject, Predicate: q.Tally.Predicate}
 	how := q.Rules.Summing(asked.Predicate, q.Grouping)
-	claims, ok, err := r.View.Evidence(asked.Subject, asked.Predicate, how, listed, maxSources, v1.MaxScannedClaims)
+	claims, ok, err := r.View.Evidence(asked.Subject, asked.Predicate, how, listed, maxSources, !a.OmitPrevious, v1.MaxScannedClaims)
 	if err == nil && !ok {
 		var all QuestionInput
 		a.EverySource, a.WithSources, a.Scan = true, false, 0
@@ -271,7 +274,7 @@ func (r Reader) evidence(a Ask, q *QuestionInput, j *lens.Judgement) (*lens.Inpu
 		if !all.Truncated {
 			return &all.Input, all.Previous(j), nil
 		}
-		claims, _, err = r.View.Evidence(asked.Subject, asked.Predicate, how, listed, maxSources, 0)
+		claims, _, err = r.View.Evidence(asked.Subject, asked.Predicate, how, listed, maxSources, true, 0)
 	}
 	if err != nil {
 		return nil, nil, err

@@ -37,8 +37,8 @@ func (w wayWatcher) Newest(subject, predicate string, most, scan int) ([]*assert
 	return w.View.Newest(subject, predicate, most, scan)
 }
 
-func (w wayWatcher) Evidence(subject, predicate string, how assertion.Counting, groups [][]assertion.ObjectValue, sources, scannable int) ([]*assertion.Claim, bool, error) {
-	claims, ok, err := w.View.Evidence(subject, predicate, how, groups, sources, scannable)
+func (w wayWatcher) Evidence(subject, predicate string, how assertion.Counting, groups [][]assertion.ObjectValue, sources int, earlier bool, scannable int) ([]*assertion.Claim, bool, error) {
+	claims, ok, err := w.View.Evidence(subject, predicate, how, groups, sources, earlier, scannable)
 	w.took["evidence"], w.took["declined evidence"] = ok, !ok
 	return claims, ok, err
 }
@@ -239,9 +239,9 @@ func compareWays(t *testing.T, f *querytest.Fixture, c *crowd, taken map[string]
 	took := map[string]bool{}
 	f.Wrap = func(view query.View) query.View { return wayWatcher{view, took} }
 	for _, name := range []string{assertion.DefaultLens, oneOf(c, "recency", "consensus", "layered", "authority")} {
+		a := querytest.Ask("clinic", "wait")
+		a.AgentVoices = c.trait == "names and agents"
 		read := func(explain bool) (v1.Answer, *v1.Resolution) {
-			a := querytest.Ask("clinic", "wait")
-			a.AgentVoices = c.trait == "names and agents"
 			a.Explain = explain // which weighs all claims one by one
 			clear(took)
 			resolution := querytest.Run(f, query.Reader.Query, query.Request{Ask: a, Lens: f.Lens(name), Limit: 1}).Resolution
@@ -273,6 +273,13 @@ func compareWays(t *testing.T, f *querytest.Fixture, c *crowd, taken map[string]
 		}
 		if len(got.Shown) > 0 && len(got.Shown[0].Sources) > 0 {
 			strongest = got.Shown[0].Sources[0].Claim
+		}
+
+		a.OmitPrevious = true
+		clear(took)
+		short := querytest.Run(f, query.Reader.Answer, query.AnswerRequest{Ask: a, Lens: f.Lens(name)}).Answer
+		if diff := shortDiff(want, short); diff != "" || took["declined evidence"] {
+			t.Fatalf("%s of %d claims, by %v (-scan +short):\n%s", name, len(c.claims), took, diff)
 		}
 	}
 	return strongest

@@ -25,8 +25,14 @@ func (r Reader) loadLatest(q *QuestionInput, a Ask, asked assertion.Question, ru
 		return false, nil
 	}
 	many := assertion.ManyValued(asked.Predicate, rules.Description)
-	if many && !history.HasComplete && (history.Values > SampledForSources || !history.HasRepetitions) { // every value counts
-		return false, nil
+	if many && !history.HasComplete { // every value counts, so only repetitions can be skipped
+		repeated, err := history.HasRepetitions()
+		if err != nil {
+			return false, err
+		}
+		if !repeated || history.Values > SampledForSources {
+			return false, nil
+		}
 	}
 
 	if !a.WithSources && history.Values <= fewValues { // their sums are cheaper still
@@ -90,10 +96,15 @@ func (l *latestRead) run(history *timeline.History, many bool) (err error) {
 		}
 	}
 
+	needed, err := l.needsEarlier()
+	if err != nil {
+		return err
+	}
+
 	// Near numbers and concept paths are grouped, so any recent value may count for one that is listed.
 	grouped := l.ask.Grouping.Any() || description != nil && description.Tolerance != ""
 	switch {
-	case l.ask.Terse || !l.ask.WithSources:
+	case !needed:
 	case grouped || history.Values <= fewValues:
 		l.moreEarlier, err = l.selection.AddRecent()
 	default:
@@ -103,6 +114,38 @@ func (l *latestRead) run(history *timeline.History, many bool) (err error) {
 		return err
 	}
 	return l.weigh()
+}
+
+// needsEarlier reports whether the answer cites claims that have been replaced. Apart from the earlier values, it does
+// so for a rival that another rival has overtaken, whose sources include those that gave it before.
+func (l *latestRead) needsEarlier() (bool, error) {
+	switch description := l.rules.Description; {
+	case l.ask.Terse || !l.ask.WithSources:
+		return false, nil
+	case !l.ask.OmitPrevious:
+		return true, nil
+	case description == nil || !description.Changes:
+		return false, nil
+	}
+
+	j, err := l.judge()
+	if err != nil {
+		return false, err
+	}
+	return len(l.withoutSupport(j.Rivals, j.Compatible)) > 0, nil
+}
+
+// withoutSupport returns the listed values for which no claim counts any more.
+func (l *latestRead) withoutSupport(lists ...[]lens.Value) (values []timeline.ValueID) {
+	for _, list := range lists {
+		for _, v := range paging.First(list, maxOthers) {
+			counts := slices.ContainsFunc(l.input.Tally.Values, func(t assertion.ValueTally) bool { return t.Object == v.Object })
+			if !counts {
+				values = append(values, timeline.IDOf(v.Object))
+			}
+		}
+	}
+	return values
 }
 
 // addListed selects the claims behind the earlier values that the answer lists.
@@ -129,16 +172,8 @@ func (l *latestRead) addListed() error {
 		return err
 	}
 
-	listed := paging.First(j.Previous, maxOthers)
-	var values []timeline.ValueID
-	for _, v := range slices.Concat(listed, paging.First(j.Rivals, maxOthers), paging.First(j.Compatible, maxOthers)) {
-		counts := slices.ContainsFunc(l.input.Tally.Values, func(t assertion.ValueTally) bool { return t.Object == v.Object })
-		if !counts {
-			values = append(values, timeline.IDOf(v.Object))
-		}
-	}
 	l.moreEarlier = found.More
-	return l.selection.AddSupport(values)
+	return l.selection.AddSupport(l.withoutSupport(j.Previous, j.Rivals, j.Compatible))
 }
 
 // wanted says which earlier values go with a judgement of the current claims.

@@ -222,6 +222,12 @@ func TestTheLatestClaimsGiveTheAnswerOfAllClaims(t *testing.T) {
 					a.Decay = &halfLife
 				}
 				got, selected := h.answer(a, l)
+				want, _ := h.answer(query.Ask{AgentVoices: a.AgentVoices, Decay: a.Decay, Explain: true}, l) // which takes a scan
+				short, _ := h.answer(query.Ask{AgentVoices: a.AgentVoices, Decay: a.Decay, OmitPrevious: true}, l)
+				if diff := shortDiff(*want, *short); diff != "" {
+					t.Fatalf("after %d claims with %v (-scan +short):\n%s", len(h.claims), h.traits, diff)
+				}
+
 				asked++
 				if !selected {
 					continue
@@ -230,7 +236,6 @@ func TestTheLatestClaimsGiveTheAnswerOfAllClaims(t *testing.T) {
 
 				a.Terse = true
 				terse, _ := h.answer(a, l)
-				want, _ := h.answer(query.Ask{AgentVoices: a.AgentVoices, Decay: a.Decay, Explain: true}, l) // which takes a scan
 				if got.UnlistedAtLeast && got.Unlisted > 0 && got.Unlisted <= want.Unlisted {
 					got.Unlisted = want.Unlisted
 					got.UnlistedAtLeast = false

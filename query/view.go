@@ -106,9 +106,9 @@ type SumView interface {
 	// Support counts the visible claims on a question at a time. It returns false if it cannot.
 	Support(subject, predicate string, at uint64, how assertion.Counting) (*assertion.Tally, bool, error)
 	// Evidence returns the claims of the strongest sources for each group of values in such a count,
-	// and those that tell which values held before. It may return false if the question has fewer
-	// than scannable claims.
-	Evidence(subject, predicate string, how assertion.Counting, groups [][]assertion.ObjectValue, sources, scannable int) ([]*assertion.Claim, bool, error)
+	// and with earlier those that tell which values held before. It may then return false if the
+	// question has fewer than scannable claims.
+	Evidence(subject, predicate string, how assertion.Counting, groups [][]assertion.ObjectValue, sources int, earlier bool, scannable int) ([]*assertion.Claim, bool, error)
 	// History returns a question whose claims are mostly updates by up to so many signers on sources, or else nil.
 	History(subject, predicate string, speakers int) (*timeline.History, error)
 	// CountedFor returns the claims that count for some sources in such a count.

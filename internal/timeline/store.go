@@ -9,8 +9,8 @@ type History struct {
 	Speakers []Speaker
 	// Values counts the distinct values of the visible claims.
 	Values int
-	// These say whether any claim belongs to a list, is signed as complete, or is a repetition.
-	HasLists, HasComplete, HasRepetitions bool
+	// These say whether any claim belongs to a list, or is signed as complete.
+	HasLists, HasComplete bool
 }
 
 // Speaker is one signer on one source. Agent is the first key in the signer's chain of rotated keys.
@@ -34,6 +34,8 @@ type Store interface {
 	Load(e *Entry) (*assertion.Claim, error)
 	// WithFindings returns the newest claims in which the content defence found something, for the values of some claims.
 	WithFindings(claims []*assertion.Claim) ([]*assertion.Claim, error)
+	// HasRepetitions reports whether any claim is a repetition.
+	HasRepetitions() (bool, error)
 	// HasImports reports whether some claims of a source may be imported.
 	HasImports(source assertion.Hash) (bool, error)
 	// Summary may have to read all claims once, if an earlier version has stored them.

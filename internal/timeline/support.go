@@ -106,9 +106,14 @@ func (s *Selection) addStrongest(e *Entry) error {
 
 // outweighsUntil returns a date up to which no repetition of a claim is stronger than the claim.
 func (s *Selection) outweighsUntil(c *assertion.Claim) (uint64, error) {
-	if !s.history.HasRepetitions {
+	repeated, err := s.history.HasRepetitions()
+	if err != nil {
+		return 0, err
+	}
+	if !repeated {
 		return math.MaxUint64, nil
 	}
+
 	summary, err := s.history.Summary()
 	if err != nil {
 		return 0, err

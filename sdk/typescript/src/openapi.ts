@@ -7352,6 +7352,8 @@ export interface operations {
                  * @example sources
                  */
                 voices?: "sources" | "agents";
+                /** @description With false, the answer leaves out the values that held before, which makes it quicker and smaller. Its value, verdict, sources and rivals stay the same. */
+                previously?: boolean;
                 /**
                  * @description Adds the node's signed statement of the answer with the claims that it follows from, at most 1000; `stemectl answer verify-receipt` checks it without a node.
                  * @example true

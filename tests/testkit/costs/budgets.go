@@ -12,6 +12,10 @@ func budgets() []Budget {
 		{"a claim of POST /v1/assert/batch of 100", Bytes, 5404},
 		{"GET /v1/assertions/{hash}", Allocations, 65},
 		{"GET /v1/assertions/{hash}", Bytes, 5737},
+		{"GET /v1/answer, after 40 updates", Allocations, 700},
+		{"GET /v1/answer, after 40 updates", Bytes, 140733},
+		{"GET /v1/answer?previously=false", Allocations, 165},
+		{"GET /v1/answer?previously=false", Bytes, 17984},
 		{"GET /v1/skeptic", Allocations, 195},
 		{"GET /v1/skeptic", Bytes, 28980},
 		{"GET /v1/query?lens=consensus", Allocations, 355},
@@ -22,6 +26,12 @@ func budgets() []Budget {
 		{"a claim of GET /v1/query?limit=100", Bytes, 1964},
 		{"GET /v1/health", Allocations, 17},
 		{"GET /v1/health", Bytes, 1495},
+
+		// api: GET /v1/answer after 400 updates.
+		{"an answer, a counter", KeysRead, 35},
+		{"a short answer, a counter", KeysRead, 11},
+		{"an answer, three shops", KeysRead, 93},
+		{"a short answer, three shops", KeysRead, 17},
 
 		// assertion: one claim with a text of 256 bytes and one signer.
 		{"read a claim from JSON", Allocations, 37},
