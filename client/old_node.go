@@ -16,8 +16,15 @@ import (
 // client. The error names that version, and also wraps the node's refusal.
 var ErrNodeTooOld = errors.New("the node is too old for this request")
 
-// Nodes of version 0.5 understand every request of this client but a Writer's, and those of 0.4 know every lens.
+// Nodes of version 0.5 understand every request of this client but those in laterParameters, and those of 0.4 know every lens.
 const minorForRequests, minorForLenses = 5, 4
+
+// laterParameters are the query parameters that came after version 0.5, by their path and name, each with the last
+// version that refuses it.
+var laterParameters = map[[2]string]string{
+	{batchPath, standingParameter}: "0.6",
+	{"/v1/answer", "previously"}:   "0.7",
+}
 
 // versionPatience limits the wait for a node's version, which only improves an error.
 const versionPatience = 2 * time.Second
@@ -31,8 +38,9 @@ func (c *Client) explainRefusal(ctx context.Context, path string, refusal *Error
 	if version == "" && cannotPlanForgetting(path, refusal) {
 		version = "0.4 or older"
 	}
-	if cannotServeWriters(path, refusal) {
-		version = cmp.Or(version, "0.6 or older")
+	last := laterParameters[[2]string{path, refusal.Field}]
+	if last != "" && refusal.Code == v1.CodeUnknownParameter {
+		version = cmp.Or(version, last+" or older")
 	} else if !tooOld(version, refusal.Code) {
 		return refusal
 	}
@@ -54,11 +62,6 @@ func notUnderstood(refusal *Error, answer http.Header) bool {
 // cannotPlanForgetting reports whether a refusal is one that only nodes before version 0.5 give.
 func cannotPlanForgetting(path string, refusal *Error) bool {
 	return path == "/v1/forget/prepare" && refusal.Code == assertion.CodeUnknownField && refusal.Field == "records"
-}
-
-// cannotServeWriters reports whether a refusal is one that only nodes before version 0.7 give.
-func cannotServeWriters(path string, refusal *Error) bool {
-	return path == batchPath && refusal.Code == v1.CodeUnknownParameter && refusal.Field == standingParameter
 }
 
 // versionOf returns the version of a node, or "" if the endpoint does not tell, as for an API key with a scope.

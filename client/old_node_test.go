@@ -71,3 +71,24 @@ func TestAKeyWithAScopeLearnsThatANodeIsTooOldToPlanForgetting(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAShortAnswerNeedsANewNode(t *testing.T) {
+	node, _ := server(t, func(_ int32, w http.ResponseWriter, r *http.Request) {
+		w.Header().Set(v1.HeaderNode, "b")
+		if !r.URL.Query().Has("previously") {
+			_, _ = w.Write([]byte("{}"))
+			return
+		}
+		w.WriteHeader(http.StatusBadRequest)
+		_ = json.NewEncoder(w).Encode(v1.Problem{Status: http.StatusBadRequest, Code: v1.CodeUnknownParameter, Field: "previously"})
+	})
+	c := newClient(t, []string{node.URL})
+
+	if _, err := c.Answer(t.Context(), Query{Subject: "loft", Predicate: "rent"}); err != nil {
+		t.Error(err)
+	}
+	_, err := c.Answer(t.Context(), Query{Subject: "loft", Predicate: "rent", OmitPreviously: true})
+	if !errors.Is(err, ErrNodeTooOld) || !strings.Contains(err.Error(), "has version 0.7 or older") {
+		t.Errorf("a short answer: %v", err)
+	}
+}

@@ -62,6 +62,9 @@ type Query struct {
 	Explain bool
 	// Receipt asks for the node's signed statement of the answer.
 	Receipt bool
+	// OmitPreviously makes Answer leave out the values that held before, which is much quicker for a question that
+	// is often updated. A node before version 0.8 refuses it with ErrNodeTooOld.
+	OmitPreviously bool
 	// Sort is the order of Conflicts: v1.SortByConflict, the default, v1.SortByDissent or v1.SortByTruth.
 	Sort string
 	// OmitSettled makes Conflicts leave out the questions whose verdict is settled.
@@ -222,7 +225,11 @@ func (c *Client) Resolve(ctx context.Context, lens string, q Query) (*v1.Resolut
 // Answer returns the answer to one question, with its verdict and sources. Without q.Lens the
 // standing rules of the predicate apply.
 func (c *Client) Answer(ctx context.Context, q Query) (*v1.AnswerResponse, error) {
-	return get[v1.AnswerResponse](ctx, c, "/v1/answer", c.values(q))
+	v := c.values(q)
+	if q.OmitPreviously {
+		v.Set("previously", "false")
+	}
+	return get[v1.AnswerResponse](ctx, c, "/v1/answer", v)
 }
 
 // Skeptic returns every value of one question with its share, and how contested

@@ -29,7 +29,7 @@ func priceOf(answer *v1.Answer) *price {
 }
 
 func readPrice(ctx context.Context, db *client.Client, subject string) (*price, error) {
-	answer, err := db.Answer(ctx, client.Query{Subject: subject, Predicate: "price"})
+	answer, err := db.Answer(ctx, client.Query{Subject: subject, Predicate: "price", OmitPreviously: true})
 	if err != nil {
 		return nil, err
 	}

@@ -176,7 +176,8 @@ export class Client {
 
   /**
    * The answer to a question, with its verdict, sources, rivals and reason. A date in `as_of`, such as `"2024-05-31"`,
-   * means the end of that day in UTC, and may lie in the future.
+   * means the end of that day in UTC, and may lie in the future. `previously: false` leaves out the values that held
+   * before, which is much quicker for a question that is often updated. A node before version 0.8 refuses that.
    */
   answer(query: Query<"/v1/answer">, options?: CallOptions): Promise<Answer<"/v1/answer">> {
     return this.#read("/v1/answer", query, options);

@@ -306,6 +306,17 @@ test("an error names the version of a node that is too old for a request", async
   }
 });
 
+test("only a short answer needs a new node", async (t) => {
+  const refusal = json({ code: "unknown_parameter", field: "previously" }, 400, { "X-Stemedb-Node": "b" });
+  const { url, requests } = await scripted(t, ok, refusal);
+  const db = new Client(url);
+  await db.answer({ subject: "loft", predicate: "rent" });
+  const short = db.answer({ subject: "loft", predicate: "rent", previously: false });
+  await assert.rejects(short, { name: "NodeTooOldError", version: "0.7 or older" });
+  assert.doesNotMatch(requests[0]?.url ?? "", /previously/);
+  assert.match(requests[1]?.url ?? "", /previously=false/);
+});
+
 test("a key with a scope learns that a node is too old to plan forgetting", async (t) => {
   const refusal = json({ code: "unknown_field", field: "records" }, 400, { "X-Stemedb-Node": "b" });
   const { url } = await scripted(t, refusal, json({ code: "out_of_scope" }, 403));

@@ -10,8 +10,13 @@ from .errors import APIError
 
 NODE_HEADER = "X-Stemedb-Node"
 
-_NEEDED = (0, 5)  # nodes of this version understand every request but a writer's
+_NEEDED = (0, 5)  # nodes of this version understand every request but _LATER_PARAMETERS
 _NEEDED_FOR_LENSES = (0, 4)
+# The last version that refuses a query parameter, by its path and name.
+_LATER_PARAMETERS = {
+    ("/v1/assert/batch", "standing"): "0.6",
+    ("/v1/answer", "previously"): "0.7",
+}
 _NOT_UNDERSTOOD = frozenset(
     {"route_not_found", "method_not_allowed", "unknown_parameter", "unknown_lens", "unknown_field"}
 )
@@ -35,19 +40,14 @@ def old_version(status: Mapping[str, Any], name: str, path: str, refusal: APIErr
     """
     versions = {member["node"]: member["version"] for member in status.get("members", ())}
     version: str = versions.get(name, "")
-    if _cannot_serve_writers(path, refusal):
-        return version or "0.6 or older"
+    last = _LATER_PARAMETERS.get((path, refusal.field or ""))
+    if last and refusal.code == "unknown_parameter":
+        return version or f"{last} or older"
     if not version and _cannot_plan_forgetting(path, refusal):
         return "0.4 or older"
     needed = _NEEDED_FOR_LENSES if refusal.code == "unknown_lens" else _NEEDED
     numbers = re.match(r"(\d+)\.(\d+)", version)
     return version if numbers and (int(numbers[1]), int(numbers[2])) < needed else ""
-
-
-def _cannot_serve_writers(path: str, refusal: APIError) -> bool:
-    """Whether a refusal is one that only nodes before version 0.7 give."""
-    unknown = refusal.code == "unknown_parameter"
-    return unknown and (path, refusal.field) == ("/v1/assert/batch", "standing")
 
 
 def _cannot_plan_forgetting(path: str, refusal: APIError) -> bool:

@@ -59,10 +59,22 @@ class Reads:
             options["cursor"] = page["next_cursor"]
 
     async def answer(
-        self, subject: str, predicate: str, *, lens: str | None = None, **options: Unpack[Read]
+        self,
+        subject: str,
+        predicate: str,
+        *,
+        lens: str | None = None,
+        previously: bool = True,
+        **options: Unpack[Read],
     ) -> types.AnswerResponse:
-        """Return the answer to a question, with its verdict, sources, rivals and reason."""
-        query = {"subject": subject, "predicate": predicate, "lens": lens}
+        """Return the answer to a question, with its verdict, sources, rivals and reason.
+
+        `previously=False` leaves out the values that held before, which is much quicker for a
+        question that is often updated. A node before version 0.8 refuses that as too old.
+        """
+        query: dict[str, object] = {"subject": subject, "predicate": predicate, "lens": lens}
+        if not previously:
+            query["previously"] = False
         return await self._get(types.AnswerResponse, "/v1/answer", options, **query)
 
     async def resolve(

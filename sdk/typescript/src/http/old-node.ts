@@ -4,9 +4,14 @@ import { CLUSTER_HEADER } from "./seen.js";
 
 export const NODE_HEADER = "X-Stemedb-Node";
 
-/** Nodes of version 0.5 understand every request but a writer's, and those of 0.4 know every lens. */
+/** Nodes of version 0.5 understand every request but `LATER_PARAMETERS`, and those of 0.4 know every lens. */
 const MINOR_FOR_REQUESTS = 5;
 const MINOR_FOR_LENSES = 4;
+/** The last version that refuses a query parameter, by its path and name. */
+const LATER_PARAMETERS = new Map([
+  ["/v1/assert/batch?standing", "0.6"],
+  ["/v1/answer?previously", "0.7"],
+]);
 const NOT_UNDERSTOOD = ["route_not_found", "method_not_allowed", "unknown_parameter", "unknown_lens", "unknown_field"];
 
 /** Whether a node has refused something that a later version may have added. */
@@ -22,16 +27,12 @@ export function notUnderstood(refusal: ApiError, answer: Headers): boolean {
  * for an API key with a scope.
  */
 export function oldVersion(told: string | undefined, path: string, refusal: ApiError): string | undefined {
-  if (cannotServeWriters(path, refusal)) return told || "0.6 or older";
+  const last = LATER_PARAMETERS.get(`${path}?${refusal.problem.field ?? ""}`);
+  if (last && refusal.code === "unknown_parameter") return told || `${last} or older`;
   if (!told) return cannotPlanForgetting(path, refusal) ? "0.4 or older" : undefined;
   const needed = refusal.code === "unknown_lens" ? MINOR_FOR_LENSES : MINOR_FOR_REQUESTS;
   const minor = /^0\.(\d+)/.exec(told)?.[1];
   return minor !== undefined && Number(minor) < needed ? told : undefined;
-}
-
-/** Whether a refusal is one that only nodes before version 0.7 give. */
-function cannotServeWriters(path: string, { code, problem }: ApiError): boolean {
-  return path === "/v1/assert/batch" && code === "unknown_parameter" && problem.field === "standing";
 }
 
 /** Whether a refusal is one that only nodes before version 0.5 give. */
