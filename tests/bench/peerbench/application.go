@@ -20,6 +20,12 @@ const (
 
 	applicationUpdates = "application: updates, each read back"
 	applicationAnswers = "application: current answers"
+	// The short forms ask with previously=false.
+	shortUpdates = "application: updates, each read back as a short answer"
+	shortAnswers = "application: short answers"
+
+	// slowestUpdate only ends a load that hangs.
+	slowestUpdate = 100 * time.Millisecond
 )
 
 // newUpdates returns the dataset of an application that keeps its state in the database. It has one source and one
@@ -60,27 +66,39 @@ func application(ctx context.Context, t *trial) error {
 		}
 	}
 
-	updates, err := t.updateLoad()
-	if err != nil {
+	if err := t.measureUpdates(ctx, applicationUpdates, false); err != nil {
 		return err
 	}
-	if err := t.throughput(ctx, applicationUpdates, updates); err != nil {
+	if err := t.measureAnswers(ctx, applicationAnswers, false); err != nil {
 		return err
+	}
+	if t.cluster.name == nameBaseline { // version 0.7 has no short answers
+		return nil
 	}
 
-	newest := t.data.records[t.stored-applicationQuestions : t.stored]
-	answer := func(ctx context.Context, worker int, k uint64) error {
-		return t.toLeader(ctx, worker, t.readCurrent(newest[k*stride%applicationQuestions]))
+	// These come before the next updates, so that both forms of answers are read from the same data.
+	if err := t.measureAnswers(ctx, shortAnswers, true); err != nil {
+		return err
 	}
-	return t.throughput(ctx, applicationAnswers, load{Load: loadtest.Load{Workers: defaultClients, Do: answer}})
+	return t.measureUpdates(ctx, shortUpdates, true)
 }
 
-// updateLoad writes the next updates, and after each one reads its question.
-func (t *trial) updateLoad() (load, error) {
-	l, err := t.writeLoad(int(maxWriteRate*t.config.duration.Seconds()), 1, t.toLeader)
-	if err != nil {
-		return load{}, err
+func (t *trial) measureAnswers(ctx context.Context, label string, short bool) error {
+	newest := t.data.records[t.stored-applicationQuestions : t.stored]
+	answer := func(ctx context.Context, worker int, k uint64) error {
+		return t.toLeader(ctx, worker, t.readCurrent(newest[k*stride%applicationQuestions], short))
 	}
+	return t.throughput(ctx, label, load{Load: loadtest.Load{Workers: defaultClients, Do: answer}})
+}
+
+// measureUpdates writes the next updates, and after each one reads its question. It goes by their number and not by
+// time, because a short load mostly measures the flush of the history that was written before it.
+func (t *trial) measureUpdates(ctx context.Context, label string, short bool) error {
+	l, err := t.writeLoad(t.config.updates, 1, t.toLeader)
+	if err != nil {
+		return err
+	}
+	l.Duration = patience + time.Duration(t.config.updates)*slowestUpdate
 
 	write, records := l.Do, t.data.records[t.stored:]
 	var questions [applicationQuestions]sync.Mutex // a stalled update must not be overtaken by the next one
@@ -92,18 +110,30 @@ func (t *trial) updateLoad() (load, error) {
 		if err := write(ctx, worker, k); err != nil {
 			return err
 		}
-		return t.toLeader(ctx, worker, t.readCurrent(records[k]))
+		return t.toLeader(ctx, worker, t.readCurrent(records[k], short))
 	}
-	return l, nil
+
+	before := t.stored
+	if err := t.throughput(ctx, label, l); err != nil {
+		return err
+	}
+	if done := t.stored - before; done < t.config.updates {
+		return fmt.Errorf("only %d of %d updates were written in %v", done, t.config.updates, l.Duration)
+	}
+	return nil
 }
 
 // readCurrent asks for the current value of a record's question, which must be that of the record.
-func (t *trial) readCurrent(r record) request {
+// etcd has only one form of answer.
+func (t *trial) readCurrent(r record, short bool) request {
 	if t.cluster.name == nameEtcd {
 		return t.cluster.read(r)
 	}
 
 	question := url.Values{"subject": {r.claim.Subject}, "predicate": {r.claim.Predicate}}
+	if short {
+		question.Set("previously", "false")
+	}
 	return request{path: "/v1/answer?" + question.Encode(), want: `"shown":[{"value":{"type":"Text","value":"` + r.value + `"`}
 }
 

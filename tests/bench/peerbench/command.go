@@ -39,6 +39,7 @@ type config struct {
 	duration   time.Duration
 	valueBytes int
 	history    int
+	updates    int
 	dialEtcd   DialEtcd
 	settings   map[string]string // of StemeDB, not of the baseline
 
@@ -77,6 +78,7 @@ func declare(flags *flag.FlagSet) func() (*config, error) {
 	flags.DurationVar(&c.duration, "duration", 10*time.Second, "length of each load, without the time in which the nodes then catch up")
 	flags.IntVar(&c.valueBytes, "value", 256, "bytes of each value")
 	flags.IntVar(&c.history, "history", 40, "values that each question of the application has had before it is measured")
+	flags.IntVar(&c.updates, "updates", 10_000, "updates in each of the application's loads of writes, which ignore -duration")
 	c.AddFlags(flags)
 	flags.StringVar(&c.etcd, nameEtcd, "", "path of etcd")
 	flags.StringVar(&c.rqlite, nameRqlite, "", "path of rqlited")
@@ -89,8 +91,8 @@ func declare(flags *flag.FlagSet) func() (*config, error) {
 
 // complete checks the flags, and selects the workloads and the systems that two lists name.
 func (c *config) complete(only, systems string) error {
-	if c.rounds < 1 || c.duration < minDuration || c.valueBytes < 1 || c.history < 1 {
-		return fmt.Errorf("-rounds, -value and -history must be positive, and -duration at least %v", minDuration)
+	if c.rounds < 1 || c.duration < minDuration || c.valueBytes < 1 || c.history < 1 || c.updates < 1 {
+		return fmt.Errorf("-rounds, -value, -history and -updates must be positive, and -duration at least %v", minDuration)
 	}
 	if c.nodes != 1 && c.nodes != 3 {
 		return errors.New("-nodes must be 1 or 3")
@@ -263,7 +265,8 @@ func run(ctx context.Context, c *config, out, progress io.Writer) error {
 		fmt.Fprintf(out, "Loads of %v on clusters of %d, with values of %d bytes.\n", c.duration, c.nodes, c.valueBytes)
 	}
 	if slices.Contains(results.metrics, rateOf(applicationUpdates)) {
-		fmt.Fprintf(out, "The application begins with %d values for each of its %d questions.\n", c.history, applicationQuestions)
+		fmt.Fprintf(out, "The application begins with %d values for each of its %d questions, and each load writes %d updates.\n",
+			c.history, applicationQuestions, c.updates)
 	}
 	if len(c.settings) > 0 {
 		fmt.Fprintln(out, "Settings of StemeDB:", c.settings)

@@ -24,6 +24,7 @@
 //     acknowledged, and a sample is read back. A failed request fails the run,
 //     except while the leader is being replaced.
 //   - The application has a cluster of its own, and each of its reads must return the newest value.
+//     All systems get the same number of updates. etcd's plain read stands beside both forms of answers.
 //   - The airports go into one new node. Both versions of StemeDB must store as many
 //     claims, to within a hundredth, and every table must have the same rows, DuckDB's too.
 //

@@ -53,6 +53,8 @@ var goals = []goal{
 	ofBaseline(rateOf(pointReads), atLeast),
 	ofBaseline(rateOf(applicationUpdates), atLeast),
 	ofBaseline(rateOf(applicationAnswers), atLeast),
+	{costOf(shortAnswers), atMost, 0.4, cell{nameBaseline, costOf(applicationAnswers)}},
+	{rateOf(shortUpdates), atLeast, 1, cell{nameBaseline, rateOf(applicationUpdates)}},
 	ofBaseline(airportsTable, atMost),
 	ofBaseline(failoverGap, atMost),
 }

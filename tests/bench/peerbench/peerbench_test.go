@@ -99,6 +99,17 @@ func TestALossAgainstTheBaselineMissesItsGoal(t *testing.T) {
 	}
 }
 
+func TestAShortAnswerIsJudgedByTheFullAnswerOfTheBaseline(t *testing.T) {
+	for cost, want := range map[float64]string{400: "met", 401: "**missed**"} {
+		r := report{systems: []system{{name: nameBaseline}, {name: nameStemeDB}}}
+		r.add(nameBaseline, costOf(applicationAnswers), 1000)
+		r.add(nameStemeDB, costOf(shortAnswers), cost)
+		if got := r.verdicts(); len(got) != 1 || !slices.Contains(got[0], want) {
+			t.Errorf("with %g µs: %q, want %s", cost, got, want)
+		}
+	}
+}
+
 func TestConcurrentNeedsNoAirports(t *testing.T) {
 	c, err := parseFlags([]string{"-only=concurrent"})
 	if err != nil || len(c.jobs) != 1 || len(c.workloads) != 0 || !slices.Equal(c.systems, []string{nameBaseline, nameStemeDB}) {
@@ -119,7 +130,7 @@ func TestFlagsSelectSystemsAndWorkloads(t *testing.T) {
 		t.Errorf("selected %v, want %v", got, want)
 	}
 	for _, bad := range []string{
-		"-systems rqlite", "-only write", "-rounds 0", "-duration 1ms",
+		"-systems rqlite", "-only write", "-rounds 0", "-updates 0", "-duration 1ms",
 		"-nodes 2", "-nodes 1 -only failover", "-only airports", "-only tenfold", "-python path -systems duckdb",
 	} {
 		if _, err := parseFlags(strings.Fields(bad)); err == nil {
@@ -175,7 +186,7 @@ func TestBatchesHaveTheFormThatTheNodeOffers(t *testing.T) {
 func TestEveryWorkloadRunsAgainstStemeDB(t *testing.T) {
 	suite.System(t, suite.Slow)
 	suite.NeedProc(t)
-	c, err := parseFlags([]string{"-systems=stemedb", "-rounds=1", "-duration=10ms", "-value=32", "-history=1", "-dir=" + t.TempDir()})
+	c, err := parseFlags([]string{"-systems=stemedb", "-rounds=1", "-duration=10ms", "-value=32", "-history=1", "-updates=20", "-dir=" + t.TempDir()})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -183,7 +194,7 @@ func TestEveryWorkloadRunsAgainstStemeDB(t *testing.T) {
 	if err := run(t.Context(), c, &out, t.Output()); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{batchesOf100, applicationUpdates, applicationAnswers, p99WithWrites.label, failoverGap.label, busiestOf(batchesOf100).label, tableBurst, "Skipped airports: no folder"} {
+	for _, want := range []string{batchesOf100, applicationUpdates, applicationAnswers, shortUpdates, shortAnswers, p99WithWrites.label, failoverGap.label, busiestOf(batchesOf100).label, tableBurst, "Skipped airports: no folder"} {
 		if !shows(&out, want) {
 			t.Errorf("no %q in:\n%s", want, &out)
 		}

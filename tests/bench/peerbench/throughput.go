@@ -1,6 +1,7 @@
 package peerbench
 
 import (
+	"cmp"
 	"context"
 	"time"
 )
@@ -33,7 +34,7 @@ func (t *trial) throughput(ctx context.Context, label string, l load) (err error
 	if e.before, err = t.cluster.idleProcessorSeconds(); err != nil {
 		return err
 	}
-	l.Duration = t.config.duration
+	l.Duration = cmp.Or(l.Duration, t.config.duration)
 	m, err := t.measure(ctx, l)
 	if err != nil {
 		return err
