@@ -43,6 +43,8 @@ type call struct {
 	failure limits.Reason
 	// after is the log index that a read continues from, 0 if it does not.
 	after uint64
+	// written is what the request has stored.
+	written written
 	// read is how much of the body was read, -1 before that.
 	read int64
 	// memory is what the body holds of the budget for bodies.
@@ -96,6 +98,9 @@ func (c *call) workLimit() time.Duration { return c.timeout * 2 / 3 }
 func (s *Server) caller(c *call) cluster.Caller {
 	_, remote := s.clientAddr(c.Request())
 	out := cluster.Caller{RequestID: c.id, RemoteAddr: remote, By: auth.ActorOf(c.key)}
+	if s.config.AccessLogSkip < 1 {
+		out.Observer = &c.written
+	}
 	if c.agent != nil {
 		out.AgentID = c.agent.String()
 	}

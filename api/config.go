@@ -58,7 +58,8 @@ type Config struct {
 	// Logger receives one line per request, and the faults behind answers of
 	// status 500. Required.
 	Logger *slog.Logger
-	// AccessLogSkip is the fraction of the requests that get no such line, 0 to 1.
+	// AccessLogSkip is the fraction of the requests that get no such line, 0 to 1. Below 1, every
+	// request that stores something with an API key gets its line.
 	AccessLogSkip float64
 	// AuditLines, if not nil, receives each audited read as a line of JSON.
 	AuditLines *auditlog.Lines

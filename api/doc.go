@@ -13,7 +13,7 @@
 //   - Errors: each becomes an HTTP response in errors.go, by the table in error_codes.go.
 //   - The port: time-outs, the number of open connections, and which host names and origins may
 //     use it (cors_origins.go).
-//   - Request ids, the access log, the audit of reads, and the metrics of HTTP and queries.
+//   - Request ids, the access log with what each request has stored, the audit of reads, and the metrics of HTTP and queries.
 //
 // # Invariants
 //

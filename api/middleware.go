@@ -86,7 +86,8 @@ func (s *Server) logRequest(c *call, code string, took time.Duration) {
 		level = slog.LevelWarn
 	}
 	ctx := request.Context()
-	if !s.config.Logger.Enabled(ctx, level) || rand.Float64() < s.config.AccessLogSkip {
+	always := c.key != nil && c.written.any // after a leak, a sample would miss some of the thief's signing keys
+	if !s.config.Logger.Enabled(ctx, level) || !always && rand.Float64() < s.config.AccessLogSkip {
 		return
 	}
 	_, remote := s.clientAddr(request)
@@ -104,9 +105,7 @@ func (s *Server) logRequest(c *call, code string, took time.Duration) {
 		attrs[n] = slog.String("code", code)
 		n++
 	}
-	line := slog.NewRecord(time.Now(), level, "request", 0) // Logger.LogAttrs would walk the stack
-	line.AddAttrs(attrs[:n]...)
-	_ = s.config.Logger.Handler().Handle(ctx, line)
+	c.written.log(ctx, s.config.Logger.Handler(), level, attrs[:n])
 }
 
 // routeOf is the pattern of a request's route.

@@ -114,7 +114,12 @@ func (n attachedStore) Write(ctx context.Context, caller cluster.Caller, entries
 	if err != nil {
 		return cluster.WriteResult{}, err
 	}
-	return store.Write(ctx, caller, entries...)
+
+	result, err := store.Write(ctx, caller, entries...)
+	if caller.Observer != nil {
+		caller.Observer.Wrote(entries, result, err)
+	}
+	return result, err
 }
 
 func (n attachedStore) WaitApplied(ctx context.Context, index uint64) error {

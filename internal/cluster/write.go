@@ -28,6 +28,13 @@ type Caller struct {
 	Act *assertion.Act `cbor:"-"`
 	// Routine says that the entries only follow from an ordinary write, and are no acts.
 	Routine bool `cbor:"-"`
+	// Observer, if not nil, is told of each write for this caller, on the node that takes it.
+	Observer WriteObserver `cbor:"-"`
+}
+
+// WriteObserver learns what became of the writes of one request, one after the other.
+type WriteObserver interface {
+	Wrote(entries []assertion.Entry, result WriteResult, err error)
 }
 
 // WriteResult is what became of the entries of one write.

@@ -7,7 +7,7 @@ func budgets() []Budget {
 		// api: a request in the whole of the server, without the socket; writes without
 		// the store behind them.
 		{"POST /v1/assert", Allocations, 68},
-		{"POST /v1/assert", Bytes, 5325},
+		{"POST /v1/assert", Bytes, 5720},
 		{"a claim of POST /v1/assert/batch of 100", Allocations, 29.9},
 		{"a claim of POST /v1/assert/batch of 100", Bytes, 5404},
 		{"GET /v1/assertions/{hash}", Allocations, 65},
