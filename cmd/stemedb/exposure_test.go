@@ -30,3 +30,17 @@ func TestANodeWarnsIfNeitherKeysNorHostNamesProtectIt(t *testing.T) {
 		}
 	}
 }
+
+func TestANodeWarnsThatARootKeyWithoutAuthenticationProtectsNothing(t *testing.T) {
+	for _, tc := range []struct {
+		key         string
+		auth, warns bool
+	}{{"secret", false, true}, {"secret", true, false}, {"", false, false}} {
+		var log strings.Builder
+		p := &process{settings: &settings.Server{AuthEnabled: tc.auth, RootAPIKey: tc.key}, log: slog.New(slog.NewTextHandler(&log, nil))}
+		p.warnAboutExposure(&net.TCPAddr{IP: net.IPv6loopback, Port: 1})
+		if strings.Contains(log.String(), "protects nothing") != tc.warns {
+			t.Errorf("%+v: the log is %q", tc, log.String())
+		}
+	}
+}

@@ -370,6 +370,9 @@ func (p *process) warnAboutExposure(listening net.Addr) {
 	if !p.settings.AuthEnabled {
 		p.log.Warn("authentication is off: whoever reaches the HTTP port may read and write", "http_addr", listening.String())
 	}
+	if !p.settings.AuthEnabled && p.settings.RootAPIKey != "" {
+		p.log.Warn("the root API key protects nothing, because authentication is off: set STEMEDB_AUTH_ENABLED=true on every node")
+	}
 	if !p.settings.AuthEnabled && (p.settings.HostNames(listening) == nil || slices.Contains(p.settings.AllowedHosts, "*")) {
 		p.log.Warn("the node answers to every host name without authentication, so a web page can reach it through a visitor's browser (DNS rebinding): list its names in allowed-hosts, such as localhost", "http_addr", listening.String())
 	}
