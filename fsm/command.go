@@ -210,7 +210,7 @@ func OnlyRecordsBackups(data []byte) bool {
 	return true
 }
 
-// ChangesKeys reports whether a command holds a succession or a revocation.
+// ChangesKeys reports whether a command holds a succession, a revocation or a state of an API key.
 func ChangesKeys(data []byte) bool {
 	c, err := decodeCommand(data)
 	return err == nil && slices.ContainsFunc(c.records, func(record []byte) bool {
@@ -218,7 +218,7 @@ func ChangesKeys(data []byte) bool {
 			return false
 		}
 		kind, _, _, err := assertion.OpenEntry(record)
-		return err == nil && (kind == assertion.KindSuccession || kind == assertion.KindRevocation)
+		return err == nil && (kind == assertion.KindSuccession || kind == assertion.KindRevocation || kind == assertion.KindAPIKey)
 	})
 }
 

@@ -48,6 +48,13 @@ func (v *View) APIKeyStates() ([]*assertion.APIKey, error) {
 	return v.apiKeyStates(lookup(aboutAPIKey))
 }
 
+// APIKeyHistory is APIKeyStates with the place of each state in the log.
+func (v *View) APIKeyHistory() ([]assertion.Recorded[*assertion.APIKey], error) {
+	present := *v
+	present.known = nil
+	return allEntries[*assertion.APIKey](&present, lookup(aboutAPIKey))
+}
+
 // APIKey returns the newest state of one API key, or cluster.ErrNotFound.
 func (v *View) APIKey(id string) (*assertion.APIKey, error) {
 	states, err := v.apiKeyStates(lookup(aboutAPIKey, []byte(id), zero))

@@ -75,6 +75,8 @@ type Config struct {
 	// it, so that all can have the same settings. Only a node without others to
 	// join may leave it open: several that restore would be several clusters.
 	RestoreNode string
+	// ApplyAPIKeyChanges is as in recovery.RestoreRequest, for that restore.
+	ApplyAPIKeyChanges bool
 	// RestoreKeys open that backup if it is encrypted.
 	RestoreKeys backup.Keys
 

@@ -284,7 +284,9 @@ func restoreFirst(ctx context.Context, cfg *Config) error {
 		cfg.Logger.Warn("not restoring the backup: a node to join belongs to a cluster", "member", there, "restore_from", cfg.RestoreFrom)
 		return nil
 	}
-	r, err := recovery.Restore(ctx, cfg.Offline(), recovery.RestoreRequest{Path: cfg.RestoreFrom, Keys: cfg.RestoreKeys, Progress: func(what string) { cfg.Logger.Info(what) }})
+	r, err := recovery.Restore(ctx, cfg.Offline(), recovery.RestoreRequest{
+		Path: cfg.RestoreFrom, Keys: cfg.RestoreKeys, ApplyAPIKeyChanges: cfg.ApplyAPIKeyChanges, Progress: func(what string) { cfg.Logger.Info(what) },
+	})
 	if err != nil {
 		return fmt.Errorf("restore %s on the first start: %w", cfg.RestoreFrom, err)
 	}
@@ -292,8 +294,16 @@ func restoreFirst(ctx context.Context, cfg *Config) error {
 	for _, change := range r.KeyChanges {
 		cfg.Logger.Info("applied a later change of a signing key", "change", change.String())
 	}
+	for _, change := range r.APIKeys {
+		cfg.Logger.Warn("an API key was changed after the backup", "key", change.Key.ID, "applied", change.Applied, "change", change.String())
+	}
+
+	validKey := "an API key of the backup is good, also if it was revoked since: revoke it anew then"
+	if cfg.ApplyAPIKeyChanges {
+		validKey = "an API key of the backup is good, also if it was revoked after the newest backup: revoke it anew then"
+	}
 	for _, k := range r.Keys {
-		cfg.Logger.Warn("an API key of the backup is good, also if it was revoked since: revoke it anew then", "key", k.ID, "name", k.Name, "role", k.Role.String())
+		cfg.Logger.Warn(validKey, "key", k.ID, "name", k.Name, "role", k.Role.String())
 	}
 	return nil
 }

@@ -3,13 +3,17 @@
 # node alone, which the others join after `stemedb set-aside`.
 #
 #   scripts/restore-stemedb.sh BACKUP [--data-dir DIR] [--force] [--skip-key-changes]
-#                              [--to-index N | --to-time TIME] [flags of stemedb serve]
+#                              [--apply-api-key-changes] [--to-index N | --to-time TIME]
+#                              [flags of stemedb serve]
 #
 # BACKUP is a folder stemedb-backup-YYYYMMDD-HHMMSS: of a full backup, or of a log
 # backup next to those that it builds on; or s3://BUCKET/PREFIX/NAME. The data directory (STEMEDB_DATA_DIR) must
 # be empty, and no server may use it; --force sets aside what it holds and
 # never removes anything. Everything is read and checked first. An interrupted
 # restore leaves what was there before, or is recognised and must be run again.
+#
+# --apply-api-key-changes keeps API keys revoked and rotated as later backups have
+# them. Give it unless a thief has changed keys.
 #
 # Give the name and the node-to-node address that the node will have: --node-id,
 # --cluster-addr, --advertise-addr, or their variables (docs/reference/settings.md).

@@ -20,6 +20,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/restoring"
+	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
@@ -278,4 +279,27 @@ func TestARestoreKeepsTheClustersDecisionAndAnImportOverrulesIt(t *testing.T) {
 	if imported := other.reviewer().answer(question).Text; restored != "1" || imported != "0" {
 		t.Errorf("the answer is %s after the restore and %s after the import", restored, imported)
 	}
+}
+
+func TestARestoreWithKeysCanKeepALeakedKeyOut(t *testing.T) {
+	origin := startGuardedNode(t)
+	leaked := origin.writeKey(nil)
+	backups := filepath.Join(origin.dir, "backups")
+	early := origin.run(rootSecret, "backup create --dir "+backups, 0, `stemedb-backup-[\d-]+`)
+	origin.run(rootSecret, "keys revoke "+auth.IDOf(leaked), 0, ".")
+	origin.run(rootSecret, "backup create --dir "+backups, 0, ".")
+	restore := "backup restore --yes " + filepath.Join(backups, early)
+
+	other := startGuardedNode(t)
+	other.run(rootSecret, restore+" --apply-api-key-changes", 2, "needs --with-keys")
+	other.run(rootSecret, restore+" --with-keys", 0, `was revoked by the API key root .* it is valid again`)
+	other.run(leaked, "subjects", 0, ".")
+	other.run(rootSecret, restore+" --with-keys --apply-api-key-changes", 0, `was revoked by the API key root .* the restore applies that`)
+	other.run(leaked, "subjects", 4, "api_key_revoked")
+
+	admin := origin.run(rootSecret, "keys create --name newer --role admin", 0, `stemedb_\w+`)
+	origin.run(admin, "keys revoke root", 0, ".")
+	origin.run(admin, "backup create --dir "+backups, 0, ".")
+	other.run(rootSecret, restore+" --with-keys --apply-api-key-changes", 1, "no admin key would remain")
+	other.run(rootSecret, "keys list", 0, "root")
 }

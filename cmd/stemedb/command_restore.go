@@ -43,15 +43,20 @@ restore either leaves the previous state, or is recognised as incomplete and mus
 
 Later erasures are applied too: those listed by the backups in the same folder, those of the
 data that was set aside, and those of --erasures-from. So are the later revocations and successions
-of signing keys that this cluster's backups in the same folder know, unless --skip-key-changes is given.`,
-		Example: "  stemedb restore /srv/backups/stemedb-backup-20260102-030405 --data-dir /var/lib/stemedb",
+of signing keys that this cluster's backups in the same folder know, unless --skip-key-changes is given.
+
+API keys are as they were at the restored point, and those that are valid again are listed. With
+--apply-api-key-changes, their later revocations and rotations in those backups are applied too, and
+listed with who made them. No key is added, and the restore stops if no admin key would remain.
+Leave that flag out if a thief has changed keys.`,
+		Example: "  stemedb restore /srv/backups/stemedb-backup-20260102-030405 --data-dir /var/lib/stemedb --apply-api-key-changes",
 		RunE: withSettings(func(cmd *cobra.Command, args []string, s *settings.Server) (err error) {
 			if toTime != "" {
 				if r.Target.Time, err = restorePoint(toTime); err != nil {
 					return fmt.Errorf("--to-time: %w", err)
 				}
 			}
-			r.Path, r.Keys = args[0], s.BackupKeys
+			r.Path, r.Keys, r.ApplyAPIKeyChanges = args[0], s.BackupKeys, s.Node.ApplyAPIKeyChanges
 			r.Progress = func(what string) { fmt.Fprintln(cmd.ErrOrStderr(), what) }
 			ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
 			defer stop()
@@ -112,10 +117,10 @@ func givenFlags(cmd *cobra.Command, wanted func(name string) bool) (line string)
 	return line
 }
 
-// isForServe reports whether the restored node needs a flag of the restore. It does not need the key to the backups.
+// isForServe reports whether the restored node needs a flag of the restore. It does not need those for reading backups.
 func isForServe(flag string) bool {
 	isSetting := slices.ContainsFunc(settings.All(), func(s settings.Setting) bool { return s.Name == flag })
-	return flag == settings.ConfigFlag || isSetting && flag != "backup-age-identity-file"
+	return flag == settings.ConfigFlag || isSetting && flag != "backup-age-identity-file" && flag != "apply-api-key-changes"
 }
 
 func printRestored(cmd *cobra.Command, r recovery.Restored, forPeople bool) error {
@@ -142,9 +147,18 @@ func printRestored(cmd *cobra.Command, r recovery.Restored, forPeople bool) erro
 	if err == nil && r.Reached != r.Index {
 		_, err = fmt.Fprintf(out, "reached     log index %d of the backups, at the commit time above\n", r.Reached)
 	}
+	backups := "the backup"
+	if slices.ContainsFunc(r.APIKeys, func(change recovery.APIKeyChange) bool { return change.Applied }) {
+		backups = "the newest backup"
+	}
 	for _, k := range r.Keys {
 		if err == nil {
-			_, err = fmt.Fprintf(out, "API key     %s (%s, %q) is good, also if it was revoked after the backup\n", k.ID, k.Role, k.Name)
+			_, err = fmt.Fprintf(out, "API key     %s (%s, %q) is good, also if it was revoked after %s\n", k.ID, k.Role, k.Name, backups)
+		}
+	}
+	for _, change := range r.APIKeys {
+		if err == nil {
+			_, err = fmt.Fprintf(out, "later       the API key %s\n", change)
 		}
 	}
 	for _, change := range r.KeyChanges {

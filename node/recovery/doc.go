@@ -20,6 +20,9 @@
 //     backup, and Purge applies them to data that was set aside or replaced.
 //   - The later revocations and successions of signing keys, which a restore takes from the other
 //     backups of the same cluster (TestARestoreAppliesLaterKeyChanges).
+//   - The later changes of API keys, from the same place. A restore names them, and applies revocations
+//     and rotations only on request, since a thief may have made them. It adds no key and no right
+//     (TestLaterChangesOfAPIKeysOnlyShutOut), and keeps an admin key (TestARestoreKeepsAnAdminKey).
 //
 // # Invariants
 //

@@ -37,8 +37,22 @@ func (c KeyChange) String() string {
 	return fmt.Sprintf("%s (log index %d, %s)", what, c.Commit.Index, time.Unix(int64(c.Commit.At), 0).UTC().Format(time.RFC3339))
 }
 
-// keySearch looks for the newest history of signing keys in the backups of one cluster. Manifests do
-// not list it, since released versions would refuse them. So it comes from a state that exists only for
+// Later are the changes of keys from after the point of a restore.
+type Later struct {
+	// KeyChanges are the revocations and successions of signing keys that were applied, in order.
+	KeyChanges []KeyChange
+	// APIKeys are the changes of API keys, in order. Each says whether it was applied.
+	APIKeys []APIKeyChange
+}
+
+// keyHistories are all changes of signing keys and API keys that a state has.
+type keyHistories struct {
+	signing *assertion.KeyHistory
+	api     []APIKeyChange
+}
+
+// keySearch looks for the newest histories of keys in the backups of one cluster. Manifests do not
+// list them, since released versions would refuse that. So they come from a state that exists only for
 // this purpose: that of the newest full backup, with those later log entries that change keys.
 type keySearch struct {
 	dir     string // of that state
@@ -52,13 +66,13 @@ type keySearch struct {
 	read    map[string]bool
 }
 
-// laterKeys returns the newest history of signing keys that the backups of a plan's cluster know, or
-// nil if they know no more than the restore will. It uses the folder dir for a while. Backups that
+// laterKeys returns the newest histories of keys that the backups of a plan's cluster know, or
+// none if they know no more than the restore will. It uses the folder dir for a while. Backups that
 // cannot be read are reported, and do not prevent a restore.
-func (r *RestoreRequest) laterKeys(ctx context.Context, dir string, o fsm.Options, plan []backup.Found) (*assertion.KeyHistory, error) {
+func (r *RestoreRequest) laterKeys(ctx context.Context, dir string, o fsm.Options, plan []backup.Found) (none keyHistories, _ error) {
 	store, name, err := backup.Locate(r.Path, r.Keys)
-	if err != nil || r.SkipKeyChanges {
-		return nil, err
+	if err != nil {
+		return none, err
 	}
 	last := plan[len(plan)-1]
 	s := keySearch{dir: dir, options: o, say: r.Progress, reached: last.Metadata.Index, changes: map[uint64]*raft.Log{}, read: map[string]bool{}}
@@ -95,50 +109,53 @@ func (r *RestoreRequest) laterKeys(ctx context.Context, dir string, o fsm.Option
 		}
 		s.warn(err)
 		if err := os.RemoveAll(dir); err != nil {
-			return nil, err
+			return none, err
 		}
 	}
-	return nil, context.Cause(ctx)
+	return none, context.Cause(ctx)
 }
 
 func (s *keySearch) warn(err error) {
 	if err != nil {
-		s.say(fmt.Sprintf("warning: later revocations and successions of signing keys may be missing, so check them afterwards: %v", err))
+		s.say(fmt.Sprintf("warning: later revocations and other changes of signing keys and API keys may be missing, so check them afterwards: %v", err))
 	}
 }
 
-// from returns the history that a full backup, which may be nil, and the log backups after it lead to.
-func (s *keySearch) from(ctx context.Context, full *backup.Found) (keys *assertion.KeyHistory, err error) {
+// from returns the histories that a full backup, which may be nil, and the log backups after it lead to.
+func (s *keySearch) from(ctx context.Context, full *backup.Found) (keys keyHistories, err error) {
 	begins := uint64(0)
 	if full != nil {
 		begins = full.Metadata.Index
 	}
 	entries := s.entriesAfter(ctx, begins)
 	if begins <= s.reached && (len(entries) == 0 || entries[len(entries)-1].Index <= s.reached) {
-		return nil, nil
+		return keys, nil
 	}
 	var state *fsm.FSM
 	if full == nil {
 		state, err = fsm.Open(s.dir, s.options)
 	} else {
-		s.say("reading the signing keys of " + full.Path)
+		s.say("reading the keys of " + full.Path)
 		if state, err = fsm.Import(s.dir, s.options, &contextReader{ctx, backup.NewReader(full.FS(), full.Metadata)}); err != nil {
 			err = fmt.Errorf("%s: %w", full.Path, err)
 		}
 	}
 	if err != nil {
-		return nil, err
+		return keys, err
 	}
 	defer func() { err = errors.Join(err, state.Close()) }()
 	// The log also holds changes that were refused. Applying it refuses them again.
 	if err := state.Replay(entries); err != nil {
-		return nil, fmt.Errorf("apply the log backups after log index %d: %w", begins, err)
+		return keys, fmt.Errorf("apply the log backups after log index %d: %w", begins, err)
 	}
 	view, err := state.View()
 	if err != nil {
-		return nil, err
+		return keys, err
 	}
-	return view.Keys(), view.Close()
+
+	keys.signing = view.Keys()
+	keys.api, err = apiKeyChangesIn(view, s.reached)
+	return keys, errors.Join(err, view.Close())
 }
 
 // entriesAfter returns the entries after a log index that change keys, in order, whatever gaps the
@@ -173,6 +190,19 @@ func (s *keySearch) entriesAfter(ctx context.Context, begins uint64) (entries []
 		}
 	}
 	return entries
+}
+
+// applyLater appends the later changes of keys that the request asks for to a restored state.
+func (r *RestoreRequest) applyLater(ctx context.Context, state *fsm.FSM, keys keyHistories) (later Later, err error) {
+	if !r.SkipKeyChanges {
+		later.KeyChanges, err = applyKeyChanges(ctx, state, keys.signing)
+		if err != nil {
+			return later, err
+		}
+	}
+
+	later.APIKeys, err = r.applyAPIKeyChanges(state, keys.api)
+	return later, err
 }
 
 // applyKeyChanges appends the changes of a history that a restored state lacks to that state, and

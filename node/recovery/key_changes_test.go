@@ -157,13 +157,13 @@ func TestAnEarlyBackupDoesNotCorrectTheRevocationOfALateOne(t *testing.T) {
 		voids, ban := assertion.NewVoidList(view.Keys()), view.Keys().BanOf(claimtest.Agent("stolen"))
 		events, _, err := view.Records(assertion.Position{}, 100)
 		err = errors.Join(err, view.Close(), state.Close())
-		if err != nil || len(later) != i {
-			t.Fatalf("%d later changes, %v", len(later), err)
+		if err != nil || len(later.KeyChanges) != i {
+			t.Fatalf("%d later changes, %v", len(later.KeyChanges), err)
 		}
 		for _, e := range events {
 			voids.Add(&e)
 		}
-		for _, part := range voids.Portable(AsRecorded(ban.Entry, later), ban.Commit) {
+		for _, part := range voids.Portable(AsRecorded(ban.Entry, later.KeyChanges), ban.Commit) {
 			if !running.Holds(part) {
 				running = running.With(assertion.Recorded[assertion.Entry]{Entry: part, Commit: assertion.Commit{Position: assertion.EndOf(uint64(100 + i))}})
 			}

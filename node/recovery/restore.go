@@ -11,7 +11,6 @@ import (
 	"os"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/hashicorp/raft"
 
@@ -47,6 +46,8 @@ type RestoreRequest struct {
 	// SkipKeyChanges leaves out the later revocations and successions of signing keys that the
 	// cluster's other backups know.
 	SkipKeyChanges bool
+	// ApplyAPIKeyChanges applies the later revocations and rotations of API keys that those backups know.
+	ApplyAPIKeyChanges bool
 	// Progress, if not nil, is told what is being done.
 	Progress func(what string)
 }
@@ -65,17 +66,15 @@ type Restored struct {
 	CommittedAt uint64
 	Assertions  uint64
 	Digest      assertion.Hash
-	// Keys are the API keys that are good in the restored cluster, also those that
-	// were revoked after the backup.
+	// Keys are the API keys that are valid in the restored cluster.
 	Keys []*assertion.APIKey
 	// Replaced is where the data is that was there before, "" if there was none.
 	Replaced string
 	// Erasures counts the later erasures that were applied; Index, Assertions and Digest
 	// include their effect.
 	Erasures int
-	// KeyChanges are the later revocations and successions that were applied, in order. Index and
-	// Digest include their effect too.
-	KeyChanges []KeyChange
+	// Index and Digest also include the effect of the later changes of keys that were applied.
+	Later
 }
 
 // Restore makes the data directory of one node of a backup: a new cluster of
@@ -86,7 +85,7 @@ type Restored struct {
 // recognised, never served, and can be repeated. One that has come to its end and is
 // repeated before the node was started changes nothing.
 //
-// Errors: datadir.ErrInUse, ErrNotEmpty, and those of backup.Plan and
+// Errors: datadir.ErrInUse, ErrNotEmpty, ErrNoAdminKey, and those of backup.Plan and
 // backup.Verify.
 func Restore(ctx context.Context, cfg Config, r RestoreRequest) (out Restored, err error) {
 	if out.Address, err = cfg.soleAddress("restore"); err != nil {
@@ -190,7 +189,7 @@ func (p *restoreTarget) build(ctx context.Context, cfg *Config, plan []backup.Fo
 	if err != nil {
 		return err
 	}
-	if out.KeyChanges, err = applyKeyChanges(ctx, state, keys); err != nil {
+	if out.Later, err = r.applyLaterToNewCluster(ctx, state, keys); err != nil {
 		return err
 	}
 	// Any cluster with backups in the same store may descend from this backup.
@@ -233,6 +232,9 @@ func (p *restoreTarget) build(ctx context.Context, cfg *Config, plan []backup.Fo
 	if r.SkipKeyChanges {
 		act.Detail += "; later changes of signing keys skipped"
 	}
+	if r.ApplyAPIKeyChanges {
+		act.Detail += "; later revocations and rotations of API keys applied"
+	}
 	if err := acts.Leave(staged.DataDir, who.NodeID, act); err != nil {
 		return err
 	}
@@ -240,20 +242,21 @@ func (p *restoreTarget) build(ctx context.Context, cfg *Config, plan []backup.Fo
 	return err
 }
 
-// validAPIKeys are the API keys of a state that can be used now.
-func validAPIKeys(state *fsm.FSM) (good []*assertion.APIKey, err error) {
-	view, err := state.View()
+// applyLaterToNewCluster is applyLater for a state that will have no other admin keys than its own.
+func (r *RestoreRequest) applyLaterToNewCluster(ctx context.Context, state *fsm.FSM, keys keyHistories) (none Later, _ error) {
+	before, err := apiKeysOf(state)
 	if err != nil {
-		return nil, err
+		return none, err
 	}
-	keys, err := view.APIKeys()
-	now := uint64(time.Now().Unix())
-	for _, k := range keys {
-		if !k.Revoked && !k.Expired(now) {
-			good = append(good, k)
-		}
+	later, err := r.applyLater(ctx, state, keys)
+	if err != nil {
+		return none, err
 	}
-	return good, errors.Join(err, view.Close())
+	after, err := apiKeysOf(state)
+	if err != nil {
+		return none, err
+	}
+	return later, CheckAdminRemains(before, after, later.APIKeys)
 }
 
 // matches compares a state that a whole backup has led to with its manifest.
@@ -353,39 +356,39 @@ func applyPlan(ctx context.Context, staged *Config, plan []backup.Found, r Resto
 
 // BackupState builds the state of a backup, up to a point, in a folder that does
 // not exist yet, to be read; the caller closes it and removes the folder. It has the
-// later erasures, and the later key changes, which it returns and tells to r.Progress.
-func BackupState(ctx context.Context, dir string, r RestoreRequest) (*fsm.FSM, []KeyChange, error) {
+// later erasures, and the later changes of keys, which it returns. It tells those of signing keys to r.Progress.
+func BackupState(ctx context.Context, dir string, r RestoreRequest) (_ *fsm.FSM, none Later, _ error) {
 	if r.Progress == nil {
 		r.Progress = func(string) {}
 	}
 	if err := r.chooseBackup(ctx); err != nil {
-		return nil, nil, err
+		return nil, none, err
 	}
 	plan, err := checkedPlan(ctx, r)
 	if err != nil {
-		return nil, nil, err
+		return nil, none, err
 	}
 	cfg := &Config{DataDir: dir, State: fsm.Options{Logger: slog.New(slog.DiscardHandler)}}
 	keys, err := r.laterKeys(ctx, cfg.statePath(), cfg.State, plan)
 	if err != nil {
-		return nil, nil, err
+		return nil, none, err
 	}
 	state, err := restoreState(ctx, cfg, plan, r)
 	if err != nil {
-		return nil, nil, err
+		return nil, none, err
 	}
-	changes, err := applyKeyChanges(ctx, state, keys)
+	later, err := r.applyLater(ctx, state, keys)
 	if err != nil {
-		return nil, nil, errors.Join(err, state.Close())
+		return nil, none, errors.Join(err, state.Close())
 	}
-	for _, change := range changes {
+	for _, change := range later.KeyChanges {
 		r.Progress("a later backup adds that the signing key " + change.String())
 	}
 	// Only its own cluster's: these erasures may go on into a running cluster.
 	if _, err := r.applyErasures(ctx, state, plan[0].Metadata.ClusterID, nil); err != nil {
-		return nil, nil, errors.Join(err, state.Close())
+		return nil, none, errors.Join(err, state.Close())
 	}
-	return state, changes, nil
+	return state, later, nil
 }
 
 // chooseBackup replaces the path of a store by that of its backup, and says which that is.

@@ -26,6 +26,9 @@ func (r *RestoreRequest) mark(cfg *Config, plan []backup.Found) string {
 	if r.SkipKeyChanges {
 		mark += " without later key changes"
 	}
+	if r.ApplyAPIKeyChanges {
+		mark += " with later changes of API keys"
+	}
 	return mark
 }
 

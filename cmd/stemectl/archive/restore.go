@@ -57,13 +57,18 @@ the cluster has none or just its beginning. Added records are committed now, so 
 states do not show them.
 
 API keys are left out unless you give --with-keys. An API key that the cluster already knows then
-takes only later revisions, and a revoked one stays revoked.
+takes only later revisions, and a revoked one stays revoked. Keys that later backups in the same
+folder know as revoked or rotated are listed, with who changed them. Add --apply-api-key-changes to
+apply those changes too, unless a thief has made them.
 
 Erasures in the backup, and in later backups of the same cluster in the same folder, are applied to
 the running cluster too. So are the revocations and successions of signing keys in those later
 backups, unless you give --skip-key-changes. The exit code is 6 if some records were refused.`,
 		Example: "  stemectl restore backups/stemedb-backup-20260102-030405",
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
+			if r.request.ApplyAPIKeyChanges && !r.withKeys {
+				return shell.Usage(errors.New("--apply-api-key-changes needs --with-keys, without which a restore changes no API key: give both, or neither"))
+			}
 			if toTime != "" {
 				if r.request.Target.Time, _, err = shell.EndTime("to-time", toTime); err != nil {
 					return err
@@ -81,6 +86,7 @@ backups, unless you give --skip-key-changes. The exit code is 6 if some records 
 	cmd.Flags().BoolVar(&r.yes, "yes", false, "do not ask for confirmation")
 	cmd.Flags().BoolVar(&r.withKeys, "with-keys", false, "add the API keys of the backup that the cluster does not know, and later revisions of those that it knows")
 	cmd.Flags().BoolVar(&r.request.SkipKeyChanges, "skip-key-changes", false, "do not add later revocations and successions of signing keys")
+	cmd.Flags().BoolVar(&r.request.ApplyAPIKeyChanges, "apply-api-key-changes", false, "with --with-keys, also apply later revocations and rotations of those keys")
 	cmd.Flags().Uint64Var(&r.request.Target.Index, "to-index", 0, "restore up to this log index")
 	cmd.Flags().StringVar(&toTime, "to-time", "", "for point-in-time recovery, restore up to this commit time: "+shell.EndForms)
 	cmd.MarkFlagsMutuallyExclusive("to-index", "to-time")
@@ -97,8 +103,8 @@ type restoreRun struct {
 	// newest has the position of the newest entry on each thing of which only that one counts.
 	newest map[string]assertion.Position
 	voids  *assertion.VoidList
-	// later are the revocations and successions that later backups know.
-	later []recovery.KeyChange
+	// later are the changes of keys that later backups know.
+	later recovery.Later
 	done  restored
 }
 
@@ -125,18 +131,30 @@ func (r *restoreRun) run(cmd *cobra.Command) (err error) {
 	}
 	defer func() { err = errors.Join(err, state.Close()) }()
 	r.later = later
-	if err := r.askForConsent(cmd, state, cluster); err != nil {
-		return err
-	}
 	view, err := state.View()
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, view.Close()) }()
+
+	keyChanges, err := r.previewAPIKeys(ctx, db, view)
+	if err != nil {
+		return err
+	}
+	for _, change := range keyChanges {
+		fmt.Fprintln(cmd.ErrOrStderr(), "after the backup, the API key "+change)
+	}
+	if err := r.askForConsent(cmd, state, cluster); err != nil {
+		return err
+	}
+
 	if err := r.survey(view); err != nil {
 		return err
 	}
 	err = walkLog(view, func(e assertion.Event) error { return r.add(ctx, view, e) })
+	if err == nil {
+		err = r.addAPIKeys(ctx, view)
+	}
 	if err == nil {
 		err = r.sender.Flush(ctx)
 	}
@@ -150,7 +168,7 @@ func (r *restoreRun) run(cmd *cobra.Command) (err error) {
 }
 
 // readBackup builds the state of the backup in a folder.
-func (r *restoreRun) readBackup(cmd *cobra.Command, dir string) (*fsm.FSM, []recovery.KeyChange, error) {
+func (r *restoreRun) readBackup(cmd *cobra.Command, dir string) (*fsm.FSM, recovery.Later, error) {
 	if r.app.Brief(cmd) {
 		meter := shell.NewMeter(cmd.ErrOrStderr())
 		r.request.Progress = briefProgress(meter)
@@ -268,11 +286,11 @@ func (r *restoreRun) add(ctx context.Context, view *index.View, e assertion.Even
 		}
 	case assertion.KindNodeKey, assertion.KindTrust, assertion.KindTruth, assertion.KindClock: // the cluster makes its own
 		return nil
-	case assertion.KindAPIKey:
+	case assertion.KindAPIKey: // see addAPIKeys
 		if !r.withKeys {
 			r.done.LeftOut++
-			return nil
 		}
+		return nil
 	}
 	if about, ok := newestCounts(entry); ok && r.newest[about] != e.Commit.Position {
 		return nil
@@ -286,7 +304,7 @@ func (r *restoreRun) add(ctx context.Context, view *index.View, e assertion.Even
 // addRevocation queues an administrator's revocation with a list of the records that it voids, because
 // the log position from which it applies means nothing in another cluster.
 func (r *restoreRun) addRevocation(ctx context.Context, v *assertion.Revocation, at assertion.Commit, admission assertion.Admission) error {
-	for _, part := range r.voids.Portable(recovery.AsRecorded(v, r.later), at) {
+	for _, part := range r.voids.Portable(recovery.AsRecorded(v, r.later.KeyChanges), at) {
 		if err := r.sender.Add(ctx, restoring.Record{Entry: part, Admission: admission, LogIndex: at.Index}); err != nil {
 			return err
 		}

@@ -67,6 +67,8 @@ func nodeSettings(d node.Config) []Setting {
 			Help: "Backup (a folder or s3://BUCKET/PREFIX/NAME) to restore as a new cluster, instead of bootstrapping an empty one. Ignored if the node has data or finds a cluster."},
 		{Name: "restore-node", Kind: Name, set: text(func(s *Server) *string { return &s.Node.RestoreNode }),
 			Help: "The node-id of the node that performs the restore; the others wait and join it. Required on every node if both restore-from and join are set."},
+		{Name: "apply-api-key-changes", Default: "false", Kind: Boolean, set: boolean(func(s *Server) *bool { return &s.Node.ApplyAPIKeyChanges }),
+			Help: "Makes restore-from and `stemedb restore` apply the later revocations and rotations of API keys that the cluster's other backups have. Leave it off if a thief has changed keys."},
 		{Name: "non-voter", Default: "false", Kind: Boolean, set: boolean(func(s *Server) *bool { return &s.Node.NonVoter }),
 			Help: "Makes the node a permanent read replica, which holds all data but never votes."},
 		{Name: "autopilot-stabilization-time", Default: d.Stabilization.String(), Kind: Duration, set: duration(func(s *Server) *time.Duration { return &s.Node.Stabilization }),
@@ -223,7 +225,7 @@ func logSettings() []Setting {
 		{Name: "access-log", Default: "true", Kind: Boolean, set: boolean(func(s *Server) *bool { return &s.AccessLog }),
 			Help: "Logs a line for each HTTP request."},
 		{Name: "access-log-ratio", Default: "1", Kind: Ratio, set: ratio(func(s *Server) *float64 { return &s.AccessLogRatio }),
-			Help: "Fraction of requests that the access log samples."},
+			Help: "Fraction of requests that the access log samples. Above 0, it has every request that stores something with an API key."},
 		{Name: "otlp-endpoint", Kind: URL,
 			set: func(s *Server, v string) error {
 				s.OTLPEndpoint = v
