@@ -1,0 +1,31 @@
+// Package overload lets a node serve as many requests as it can, and refuse the rest quickly.
+//
+// Go has no priorities among goroutines. If every request began to compute on arrival, the backlog of an
+// overloaded node would stand in Go's scheduler, where Raft and the probes wait behind it, and where it can be
+// neither ordered nor refused. So requests take turns in a Line. The one whose turn it is yields to all
+// goroutines that are ready to run, passes the turn on, and begins. Work that is under way thus comes before
+// new work, and the line moves exactly as fast as the node has CPU time for. That needs no setting, and a request
+// holds nothing of the Line while it computes or waits for the cluster.
+//
+// # What it owns
+//
+//   - The turn, and the timer that refuses requests (line.go).
+//   - Who goes next (queue.go). Senders take turns, so a flood from one API key does not crowd out another.
+//     A sender's routes share its turns in proportion to their requests, but each gets five a second, so that a
+//     bulk load finishes beside a flood from the same key. On a route the oldest request goes first, or the
+//     newest once they have waited for 200 ms, because its client is the most likely to be still there.
+//   - Whether the node is overloaded, or is only working off a backlog (trend.go).
+//   - The log's summary of the refusals, by sender (summary.go).
+//
+// # Invariants
+//
+//   - An overloaded node refuses the requests that have waited for a second.
+//   - A node that gets half of what it can serve refuses nothing, whatever backlog an election, a snapshot or a
+//     pause of the process has left. The one exception is a line that would take up all HTTP connections.
+//   - A request whose client has left gets no turn.
+//   - A request that finds no line allocates nothing.
+//
+// # What it must never do
+//
+// Know what a request does, or estimate what the node can serve.
+package overload

@@ -1,0 +1,236 @@
+package overload
+
+import (
+	"context"
+	"log/slog"
+	"runtime"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/internal/fault"
+)
+
+const (
+	// maxWait is how long after its arrival an overloaded node refuses a request.
+	maxWait = time.Second
+	// checkInterval is how often the Line looks for such requests.
+	checkInterval = 100 * time.Millisecond
+	// maxIdle is how long after the last request the checks go on.
+	maxIdle = time.Second
+)
+
+// ErrRefused is the error of a request that got no turn. Nothing of it has been done.
+var ErrRefused error = &fault.Error{
+	Code:   v1.CodeOverloaded,
+	Detail: "this node gets more requests than it has CPU time for, and has not begun this one",
+	Fix:    "wait for Retry-After and send the same request again, or send fewer requests at once",
+}
+
+// Line makes the requests of a node take turns. It is safe for concurrent use.
+type Line struct {
+	maxLength int
+	log       *slog.Logger
+	refusals  prometheus.Counter
+	// yield lets all goroutines run that are ready. Tests replace it.
+	yield func()
+
+	mu sync.Mutex
+	// taken says that a request has the turn. Others wait only while it is true.
+	taken   bool
+	queue   queue
+	trend   trend
+	summary summary
+
+	// timer calls check. It is nil until the first request.
+	timer *time.Timer
+	// checking says that the timer is set.
+	checking               bool
+	lastRequest, lastCheck time.Time
+	closed                 bool
+}
+
+// NewLine returns a Line in which up to maxLength requests can wait. The caller closes it.
+func NewLine(maxLength int, log *slog.Logger) *Line {
+	refusals := prometheus.NewCounter(prometheus.CounterOpts{
+		Name: "stemedb_overload_refusals_total",
+		Help: "Requests that waited for CPU time and were refused with 503 overloaded, or whose clients gave up meanwhile.",
+	})
+	return &Line{maxLength: maxLength, log: log, refusals: refusals, yield: runtime.Gosched}
+}
+
+// Collector has the metric of the Line.
+func (l *Line) Collector() prometheus.Collector { return l.refusals }
+
+// Pass takes a turn and returns true if no other request is in line. Otherwise it returns false at once, and
+// the caller must Wait.
+func (l *Line) Pass() bool {
+	l.mu.Lock()
+	free := l.arrive(time.Now())
+	l.mu.Unlock()
+
+	if free {
+		l.useTurn()
+	}
+	return free
+}
+
+// Wait returns nil when the request has had its turn, and ErrRefused if it gets none or ctx ends first.
+func (l *Line) Wait(ctx context.Context, request Request) error {
+	l.mu.Lock()
+	now := time.Now()
+	if l.arrive(now) {
+		l.mu.Unlock()
+		l.useTurn()
+		return nil
+	}
+
+	w := l.queue.add(request, now)
+	l.trend.noteLength(l.queue.length(), now)
+	if l.queue.length() > l.maxLength {
+		l.refuse(l.queue.oldest())
+	}
+	l.mu.Unlock()
+
+	if !l.awaitTurn(ctx, w) {
+		return ErrRefused
+	}
+
+	l.useTurn()
+	return nil
+}
+
+// arrive takes the turn if it is free, and reports whether it was. The caller holds mu.
+func (l *Line) arrive(now time.Time) bool {
+	switch {
+	case !l.checking:
+		l.lastCheck = now
+		l.scheduleCheck()
+	case now.Sub(l.lastCheck) >= 2*checkInterval: // the timer's goroutine is stuck behind TLS handshakes or the like
+		l.refuseIfOverloaded(now)
+	}
+	l.lastRequest = now
+
+	free := !l.taken
+	l.taken = true
+	return free
+}
+
+// awaitTurn reports whether the request has got the turn.
+func (l *Line) awaitTurn(ctx context.Context, w *waiter) bool {
+	select {
+	case chosen := <-w.outcome:
+		return chosen
+	case <-ctx.Done():
+	}
+
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	select {
+	case chosen := <-w.outcome:
+		if chosen {
+			l.passTurnOn()
+		}
+	default:
+		l.refuse(w)
+	}
+	return false
+}
+
+// useTurn returns when everything that was ready to run has run.
+func (l *Line) useTurn() {
+	l.yield()
+
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.passTurnOn()
+}
+
+// passTurnOn gives the turn to the next request, if one is waiting. The caller holds mu.
+func (l *Line) passTurnOn() {
+	if l.queue.length() == 0 {
+		l.taken = false
+		l.trend.noteEmpty()
+		return
+	}
+
+	next := l.queue.next(time.Now())
+	l.queue.remove(next)
+	l.trend.noteTurn()
+	next.outcome <- true
+}
+
+// refuse takes a request out of the line. The caller holds mu.
+func (l *Line) refuse(w *waiter) {
+	l.queue.remove(w)
+	l.refusals.Inc()
+	l.summary.add(w.request.Sender, time.Now())
+	w.outcome <- false
+}
+
+// scheduleCheck sets the timer. The caller holds mu.
+func (l *Line) scheduleCheck() {
+	if l.closed {
+		return
+	}
+
+	l.checking = true
+	if l.timer == nil {
+		l.timer = time.AfterFunc(checkInterval, l.check)
+		return
+	}
+	l.timer.Reset(checkInterval)
+}
+
+// check refuses what has waited too long, and logs the summary when it is due. It runs for as long as requests
+// come, also if none of them waits, because only a gap between checks shows that the process was paused.
+func (l *Line) check() {
+	l.mu.Lock()
+	now := time.Now()
+	l.refuseIfOverloaded(now)
+
+	var finished summary
+	if l.summary.isDue(now) {
+		finished, l.summary = l.summary, summary{}
+	}
+
+	l.checking = false
+	if l.taken || !l.summary.isEmpty() || now.Sub(l.lastRequest) < maxIdle {
+		l.scheduleCheck()
+	}
+	l.mu.Unlock()
+
+	finished.writeTo(l.log, now)
+}
+
+// refuseIfOverloaded refuses the requests that arrived maxWait ago. The caller holds mu.
+func (l *Line) refuseIfOverloaded(now time.Time) {
+	l.trend.noteGap(now.Sub(l.lastCheck), now)
+	l.lastCheck = now
+
+	if l.queue.length() == 0 || !l.trend.isOverloaded(l.queue.length(), l.queue.oldest().since, now) {
+		return
+	}
+
+	for _, w := range l.queue.arrivedBy(now.Add(-maxWait)) {
+		l.refuse(w)
+	}
+}
+
+// Close stops the timer, and logs the refusals that no summary has had yet.
+func (l *Line) Close() {
+	l.mu.Lock()
+	l.closed = true
+	if l.timer != nil {
+		l.timer.Stop()
+	}
+
+	last := l.summary
+	l.summary = summary{}
+	l.mu.Unlock()
+
+	last.writeTo(l.log, time.Now())
+}

@@ -1,0 +1,175 @@
+package overload
+
+import (
+	"container/list"
+	"slices"
+	"time"
+)
+
+// shortWait is how long the oldest request of a lane may have waited until its newest ones go first. It is also
+// how long a lane waits at most for its sender's next turn.
+const shortWait = 200 * time.Millisecond
+
+// Sender is who has sent a request. Only one of its fields is set.
+type Sender struct {
+	// APIKey is the id of the request's key.
+	APIKey string
+	// Address is where a request without a key came from.
+	Address string
+}
+
+// Kind groups the requests of a sender.
+type Kind struct {
+	// Route is the pattern of the path.
+	Route string
+	// Large says that the request has a large body. It sets a bulk load apart from single writes on its route.
+	Large bool
+}
+
+// Request is what the Line knows of a request.
+type Request struct {
+	Sender Sender
+	Kind   Kind
+	// Arrived is when the node got it. A read may since have waited for its read index.
+	Arrived time.Time
+}
+
+// waiter is a request in the line.
+type waiter struct {
+	request Request
+	since   time.Time
+	// outcome receives true when the request gets the turn, and false when it is refused.
+	outcome chan bool
+
+	lane          *lane
+	inLane, inAll *list.Element
+}
+
+// lane holds the requests of one kind from one sender.
+type lane struct {
+	kind    Kind
+	waiters list.List // the oldest first
+	// lastTurn is when it last had a turn, or else when it was made.
+	lastTurn time.Time
+	// credit grows by the lane's length with each turn of the sender, and is spent when the lane gets one.
+	credit int
+}
+
+// senderQueue holds the lanes of one sender, none of which is empty.
+type senderQueue struct {
+	lanes      []*lane
+	inRotation *list.Element
+}
+
+// queue orders the waiting requests. Its zero value is empty.
+type queue struct {
+	all      list.List // of *waiter, the oldest first
+	senders  map[Sender]*senderQueue
+	rotation list.List // of *senderQueue, the one whose turn is next first
+}
+
+func (q *queue) length() int { return q.all.Len() }
+
+// oldest returns nil if no request is waiting.
+func (q *queue) oldest() *waiter { return waiterAt(q.all.Front()) }
+
+// arrivedBy returns the requests that the node got no later than a time.
+func (q *queue) arrivedBy(limit time.Time) (early []*waiter) {
+	for e := q.all.Front(); e != nil; e = e.Next() {
+		if w := waiterAt(e); !w.request.Arrived.After(limit) {
+			early = append(early, w)
+		}
+	}
+	return early
+}
+
+func (q *queue) add(request Request, now time.Time) *waiter {
+	w := &waiter{request: request, since: now, outcome: make(chan bool, 1)}
+	w.lane = q.senderQueueOf(request.Sender).laneOf(request.Kind, now)
+	w.inLane = w.lane.waiters.PushBack(w)
+	w.inAll = q.all.PushBack(w)
+	return w
+}
+
+func (q *queue) senderQueueOf(sender Sender) *senderQueue {
+	if known, found := q.senders[sender]; found {
+		return known
+	}
+	if q.senders == nil {
+		q.senders = map[Sender]*senderQueue{}
+	}
+
+	added := new(senderQueue)
+	added.inRotation = q.rotation.PushBack(added)
+	q.senders[sender] = added
+	return added
+}
+
+func (s *senderQueue) laneOf(kind Kind, now time.Time) *lane {
+	for _, l := range s.lanes {
+		if l.kind == kind {
+			return l
+		}
+	}
+
+	added := &lane{kind: kind, lastTurn: now}
+	s.lanes = append(s.lanes, added)
+	return added
+}
+
+// next chooses the request that gets the turn, which the caller removes. The queue must not be empty.
+func (q *queue) next(now time.Time) *waiter {
+	first := q.rotation.Front()
+	q.rotation.MoveToBack(first)
+	sender := first.Value.(*senderQueue) //nolint:forcetypeassert // the list holds nothing else
+
+	chosen := sender.nextLane(now)
+	chosen.lastTurn = now
+
+	oldest := waiterAt(chosen.waiters.Front())
+	if now.Sub(oldest.since) < shortWait {
+		return oldest
+	}
+	return waiterAt(chosen.waiters.Back())
+}
+
+// nextLane gives the lanes turns in proportion to their lengths, so that reads and writes lose the same share.
+// In a single lane, writes would nearly always be the newest, because reads arrive in groups.
+func (s *senderQueue) nextLane(now time.Time) *lane {
+	neglected := slices.MinFunc(s.lanes, func(a, b *lane) int { return a.lastTurn.Compare(b.lastTurn) })
+	if now.Sub(neglected.lastTurn) >= shortWait {
+		return neglected
+	}
+
+	total := 0
+	for _, l := range s.lanes {
+		l.credit += l.waiters.Len()
+		total += l.waiters.Len()
+	}
+
+	richest := slices.MaxFunc(s.lanes, func(a, b *lane) int { return a.credit - b.credit })
+	richest.credit -= total
+	return richest
+}
+
+func (q *queue) remove(w *waiter) {
+	q.all.Remove(w.inAll)
+	w.lane.waiters.Remove(w.inLane)
+	if w.lane.waiters.Len() > 0 {
+		return
+	}
+
+	sender := q.senders[w.request.Sender]
+	sender.lanes = slices.DeleteFunc(sender.lanes, func(l *lane) bool { return l == w.lane })
+	if len(sender.lanes) == 0 {
+		q.rotation.Remove(sender.inRotation)
+		delete(q.senders, w.request.Sender)
+	}
+}
+
+func waiterAt(e *list.Element) *waiter {
+	if e == nil {
+		return nil
+	}
+	return e.Value.(*waiter) //nolint:forcetypeassert // the lists hold nothing else
+}
