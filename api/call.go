@@ -24,7 +24,8 @@ type call struct {
 	echo.Context
 	server *Server
 	// id names the request in logs and answers.
-	id string
+	id      string
+	arrived time.Time
 	// store is nil while the node recovers; see ready.
 	store Store
 	query queryString
@@ -38,6 +39,8 @@ type call struct {
 	account *limits.Account
 	// prepaid says that an earlier request has paid for this one; see ChargeOnce.
 	prepaid bool
+	// needsTurn says that the request has yet to wait in line; see AwaitTurn.
+	needsTurn bool
 	// failure is why the request counts as one of its sender although it is
 	// answered, 0 if it does not.
 	failure limits.Reason

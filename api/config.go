@@ -48,6 +48,9 @@ type Config struct {
 	// MaxConnections bounds the open connections of listeners that went through
 	// Limit. Default 4096.
 	MaxConnections int
+	// Line makes requests take turns, and refuses those for which the node has no CPU time. If it is nil, every
+	// request begins on arrival.
+	Line Line
 	// MemoryBytes is the memory of the node, of which heavy reads get a part. With 0 they get the minimum.
 	MemoryBytes int64
 	// Bodies is the memory that large bodies share, also with the front ends. One of the Server's own if nil.

@@ -9,6 +9,7 @@
 //   - Parsing: media types, the limits of bodies and their lists, and strict query parameters.
 //   - Access: which API key or console session a request has (authenticate.go, sessions.go), what
 //     that may do (authorize.go), and what the request costs (quotas.go).
+//   - Which requests wait in the line of package overload, and when (overload.go).
 //   - Which reads are heavy, and so have to share the processors (heavy_reads.go).
 //   - Errors: each becomes an HTTP response in errors.go, by the table in error_codes.go.
 //   - The port: time-outs, the number of open connections, and which host names and origins may

@@ -32,8 +32,8 @@ var noStore = []string{"no-store"}
 // function rather than a chain, since it runs for every claim written.
 func (s *Server) observe(next echo.HandlerFunc) echo.HandlerFunc {
 	return func(ctx echo.Context) error {
-		c := &call{Context: ctx, server: s, read: -1}
 		start := time.Now()
+		c := &call{Context: ctx, server: s, arrived: start, read: -1}
 		request, response := c.Request(), c.Response()
 		c.id = requestID(request)
 		header := response.Header()
@@ -52,7 +52,10 @@ func (s *Server) observe(next echo.HandlerFunc) echo.HandlerFunc {
 		if err != nil {
 			code = s.fail(c, err)
 		}
-		s.logRequest(c, code, took)
+		s.metrics.requests.WithLabelValues(s.routeOf(c), statusLabel(response.Status)).Inc()
+		if !gotNoTurn(err) {
+			s.logRequest(c, code, took)
+		}
 		endTrace(span, response.Status, code, start.Add(took))
 		return nil
 	}
@@ -73,11 +76,10 @@ func (s *Server) recoverPanic(c *call, next echo.HandlerFunc) (err error) {
 	return next(c)
 }
 
-// logRequest counts the request and logs it.
+// logRequest writes the line of a request in the access log.
 func (s *Server) logRequest(c *call, code string, took time.Duration) {
 	request, response := c.Request(), c.Response()
 	route := s.routeOf(c)
-	s.metrics.requests.WithLabelValues(route, statusLabel(response.Status)).Inc()
 	level := slog.LevelInfo
 	if c.prepaid {
 		level = slog.LevelDebug

@@ -54,6 +54,10 @@ func (s *Server) acts(c *call) error {
 		slices.Reverse(out.Waiting)
 	}
 	err := s.withView(c.waitContext(), demand, func(v View) error {
+		if err := c.AwaitTurn(c.waitContext()); err != nil {
+			return err
+		}
+
 		out.Index = v.Applied().Index
 		budget, scanned := paging.NewBudget(limit), 0
 		return v.Acts(before, func(r assertion.Recorded[*assertion.Act]) bool {

@@ -92,7 +92,7 @@ func (s *Server) expandPath(c *call, p *paramDoc) error {
 	if len(c.Param(p.name)) == 2*len(assertion.Hash{}) {
 		return nil
 	}
-	short, options := c.shortHash(p.name, p.hashOf), query.Options{Consistency: c.query.consistency(), Scope: c.scope}
+	short, options := c.shortHash(p.name, p.hashOf), query.Options{Consistency: c.query.consistency(), Scope: c.scope, Turn: c}
 	if c.query.err != nil {
 		return c.query.err
 	}

@@ -170,7 +170,7 @@ type Backup interface {
 
 func restoreRoute() route {
 	return route{
-		method: http.MethodPost, path: "/v1/cluster/restore", access: auth.Admin, handler: (*Server).restore,
+		method: http.MethodPost, path: "/v1/cluster/restore", access: auth.Admin, forClients: true, handler: (*Server).restore,
 		id: "restore", tag: tagCluster, summary: "Put records of a backup into the log",
 		description: "For `stemectl backup restore`, which reads them from a backup. Signatures are verified as always; quotas, proofs of work and the content defence do not apply, and what the defence had decided on a claim comes with its record. It only adds: where the newest entry counts (sources and their status, labels, seeds, reviews) one that the cluster has stays. A decision or alias is added only if it continues the history that the cluster has, unless a decision asks to overrule that. An API key that it has takes only the revisions that follow its own, and a revoked key stays revoked. An administrator's decisions count as those of the key that restores. Erasures are the exception: those of the backup apply here too, and what this cluster has erased stays erased. Repeating it is safe.",
 		body: &bodyDoc{description: fmt.Sprintf("Up to %d records in their log encoding. In the binary form each has its length as a big-endian u32 before it, and every history must be sent from its beginning.", v1.MaxBatchClaims),

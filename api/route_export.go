@@ -91,6 +91,9 @@ func (s *Server) streamState(c *call, demand cluster.Consistency, act assertion.
 		return err
 	}
 	defer view.Close()
+	if err := c.AwaitTurn(c.waitContext()); err != nil {
+		return err
+	}
 	if err := c.newShare().Begin(c.waitContext()); err != nil {
 		return err
 	}

@@ -92,6 +92,10 @@ func prove[Response any](c *call, demand cluster.Consistency, from func(View) (R
 	}
 	var result query.Result[Response]
 	err := c.server.withView(c.waitContext(), demand, func(v View) (err error) {
+		if err := c.AwaitTurn(c.waitContext()); err != nil {
+			return err
+		}
+
 		result.Index = v.Applied().Index
 		result.Response, err = from(v)
 		return err

@@ -30,6 +30,8 @@ type route struct {
 	endpoint string
 	// lenient leaves the query string to the handler.
 	lenient bool
+	// forClients makes it wait in line with the routes for data, although its tag is one for operators.
+	forClients bool
 
 	id, tag, summary, description string
 	// params are those that it accepts, and no others.
@@ -96,7 +98,10 @@ func (s *Server) serve(r route) echo.HandlerFunc {
 			return err
 		}
 		noteCharged(c.Request(), r.access)
-		err := s.handle(c, &r)
+		err := s.joinLine(c, &r)
+		if err == nil {
+			err = s.handle(c, &r)
+		}
 		s.finishCharge(c, r.access, err)
 		return err
 	}
@@ -120,7 +125,7 @@ func (s *Server) preferFixedPath(c *call, r *route) error {
 }
 
 // handle answers a request that was let through.
-func (s *Server) handle(c *call, r *route) error {
+func (s *Server) handle(c *call, r *route) (err error) {
 	if !r.lenient {
 		if err := r.checkParams(c); err != nil {
 			return err
@@ -137,7 +142,12 @@ func (s *Server) handle(c *call, r *route) error {
 		}
 	}
 	if r.endpoint != "" {
-		defer s.metrics.asked(r.endpoint, time.Now())
+		began := time.Now()
+		defer func() {
+			if !gotNoTurn(err) {
+				s.metrics.asked(r.endpoint, began)
+			}
+		}()
 	}
 	for i := range r.params {
 		if p := &r.params[i]; p.hashOf != "" {
@@ -163,7 +173,7 @@ func (r *route) refusals() (codes []string) {
 	if r.body != nil && slices.Contains(r.body.media, v1.MediaJSON) {
 		codes = append(codes, jsonCodes()...)
 	}
-	if r.body != nil {
+	if r.body != nil || r.waitsInLine() {
 		codes = append(codes, v1.CodeOverloaded)
 	}
 	if r.knows("cluster_id") {

@@ -118,6 +118,14 @@ type Options struct {
 	Endpoint string
 	// Throttle, if not nil, makes the read share the processors with other heavy ones. The caller ends it.
 	Throttle *heavyread.Read
+	// Turn, if not nil, is awaited between opening the view and reading it.
+	Turn Turn
+}
+
+// Turn lets the requests of a busy node begin one after the other.
+type Turn interface {
+	// AwaitTurn returns when the request may begin to compute, or the error with which it is refused.
+	AwaitTurn(context.Context) error
 }
 
 // Reader answers reads from one state. Its exported methods are the reads.
@@ -145,6 +153,11 @@ func (e *Engine) Reader(ctx context.Context, o Options) (Reader, error) {
 	view, err := e.Open(ctx, o.Consistency)
 	if err != nil {
 		return Reader{}, err
+	}
+	if o.Turn != nil {
+		if err := o.Turn.AwaitTurn(ctx); err != nil {
+			return Reader{}, errors.Join(err, view.Close())
+		}
 	}
 	if err := o.Throttle.Begin(ctx); err != nil {
 		return Reader{}, errors.Join(err, view.Close())

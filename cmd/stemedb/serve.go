@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	"github.com/spf13/cobra"
 
 	"github.com/stemedb/stemedb/api"
@@ -21,6 +22,7 @@ import (
 	"github.com/stemedb/stemedb/cmd/stemedb/settings"
 	"github.com/stemedb/stemedb/guard/auditlog"
 	"github.com/stemedb/stemedb/guard/defense"
+	"github.com/stemedb/stemedb/guard/overload"
 	"github.com/stemedb/stemedb/index/search"
 	"github.com/stemedb/stemedb/ingest"
 	"github.com/stemedb/stemedb/internal/bodies"
@@ -132,6 +134,9 @@ func (p *process) serve(ctx context.Context) error {
 		}()
 	}
 	counted, used, shared := newLimits(p.settings)
+	connections := p.maxConnections()
+	line, closeLine := p.openLine(registry, connections)
+	defer closeLine()
 	server, err := api.New(api.Config{
 		Version: version.Number(), AcceptV1: p.settings.AcceptV1, AgeByClass: p.settings.AgeByClass, Logger: p.log, LogLevel: p.settings.LogLevel,
 		Auth:          api.AuthConfig{Enabled: p.settings.AuthEnabled, OpenDocs: p.settings.AuthOpenDocs, OpenMetrics: p.settings.AuthOpenMetrics},
@@ -142,10 +147,11 @@ func (p *process) serve(ctx context.Context) error {
 		Limits:        counted,
 		MemoryBytes:   usableMemory(),
 		Bodies:        p.bodies,
+		Line:          line,
 		LastUsed:      used,
 		Tracer:        traces.tracer,
 		Registerer:    registry, Metrics: metrics, RequestTimeout: p.settings.RequestTimeout(),
-		AllowedOrigins: p.settings.AllowedOrigins, TrustedProxies: p.settings.TrustedProxies, MaxConnections: p.maxConnections(),
+		AllowedOrigins: p.settings.AllowedOrigins, TrustedProxies: p.settings.TrustedProxies, MaxConnections: connections,
 	})
 	if err != nil {
 		return &exitcode.Error{Code: exitError, Err: err}
@@ -222,6 +228,19 @@ func (p *process) maxConnections() int {
 	p.log.Warn("the limit on open files allows fewer HTTP connections than http-max-connections: raise it with ulimit -n, or LimitNOFILE under systemd",
 		"open_files_limit", shares.Limit, "connections", shares.HTTP, "needed_limit", openfiles.LimitFor(wanted))
 	return shares.HTTP
+}
+
+// openLine returns the line in which requests take turns. An embedded node has none, because its clients have no
+// other node to go to, and share its CPUs.
+func (p *process) openLine(registry prometheus.Registerer, connections int) (_ api.Line, closeLine func()) {
+	if p.private != nil {
+		return nil, func() {}
+	}
+
+	// Each request in line has a connection, and some must be left for probes and operators.
+	line := overload.NewLine(connections-connections/8, p.log)
+	registry.MustRegister(line.Collector())
+	return line, line.Close
 }
 
 // openBackups opens the store of scheduled backups, if there are to be some.

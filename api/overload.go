@@ -1,0 +1,110 @@
+package api
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"io"
+	"net/http"
+
+	"github.com/stemedb/stemedb/guard/overload"
+)
+
+// smallBody is the size up to which reading a body costs little beside the rest of a request.
+const smallBody = 16 << 10
+
+// Line makes requests take turns, as overload.Line does.
+type Line interface {
+	Pass() bool
+	Wait(context.Context, overload.Request) error
+}
+
+// waitsInLine reports whether the requests of a route take turns. All do but those with which an operator
+// watches and manages the cluster and its API keys, since those are needed most when it is overloaded.
+func (r *route) waitsInLine() bool {
+	manages := r.tag == tagOperations || r.tag == tagCluster || r.tag == tagKeys
+	return !manages || r.forClients
+}
+
+// joinLine makes a request wait for its turn on arrival, unless it is a read. Reads wait together for their
+// read index, and would then all compute at once, so they call AwaitTurn when they have their view. A read with
+// a large body cannot be put off that long, because it is parsed first.
+func (s *Server) joinLine(c *call, r *route) error {
+	c.needsTurn = s.config.Line != nil && r.waitsInLine()
+	if r.knows("consistency") && !hasLargeBody(c.Request()) {
+		return nil
+	}
+	return c.AwaitTurn(c.Request().Context())
+}
+
+// AwaitTurn returns when the request may begin to compute, which is at once if it has had its turn. It implements
+// query.Turn.
+func (c *call) AwaitTurn(ctx context.Context) error {
+	if !c.needsTurn {
+		return nil
+	}
+
+	if err := c.takeTurn(ctx); err != nil {
+		c.refundRead()
+		return err
+	}
+
+	c.needsTurn = false
+	return nil
+}
+
+func (c *call) takeTurn(ctx context.Context) error {
+	line := c.server.config.Line
+	if line.Pass() {
+		return ctx.Err()
+	}
+
+	c.readSmallBodyAhead()
+	return line.Wait(ctx, c.placeInLine())
+}
+
+func (c *call) placeInLine() overload.Request {
+	request := overload.Request{Kind: overload.Kind{Route: c.Path(), Large: hasLargeBody(c.Request())}, Arrived: c.arrived}
+	if c.key != nil {
+		request.Sender.APIKey = c.key.ID
+		return request
+	}
+
+	address, _ := c.server.clientAddr(c.Request())
+	request.Sender.Address = address.String()
+	return request
+}
+
+func hasLargeBody(r *http.Request) bool { return r.ContentLength < 0 || r.ContentLength > smallBody }
+
+// readSmallBodyAhead is for a request that has to wait. net/http notices that a client has left only once the
+// body has been read.
+func (c *call) readSmallBodyAhead() {
+	r := c.Request()
+	if r.ContentLength == 0 || hasLargeBody(r) || c.read >= 0 {
+		return
+	}
+
+	body := bytes.NewBuffer(make([]byte, 0, r.ContentLength+bytes.MinRead))
+	if _, err := body.ReadFrom(r.Body); err != nil {
+		r.Body = io.NopCloser(io.MultiReader(body, failingReader{err}))
+		return
+	}
+	r.Body = io.NopCloser(body)
+}
+
+// failingReader gives a handler the error with which the rest of its body could not be read.
+type failingReader struct{ err error }
+
+func (f failingReader) Read([]byte) (int, error) { return 0, f.err }
+
+// refundRead gives back what a read was charged on arrival. A write is charged only after its turn.
+func (c *call) refundRead() {
+	if c.account != nil {
+		c.account.ReduceRead(0)
+		c.showQuota()
+	}
+}
+
+// gotNoTurn reports whether a request has ended in the line, which logs a summary of those.
+func gotNoTurn(err error) bool { return errors.Is(err, overload.ErrRefused) }
