@@ -15,7 +15,7 @@ import (
 // slots is how many requests HAProxy lets the three nodes work on at once, after the change fewSlots.
 const slots = 6
 
-var fewSlots = change{`maxconn 64\b`, "maxconn 2"}
+var fewSlots = change{`maxconn 1024\b`, "maxconn 2"}
 
 // sendMany sends a request several times at once. Each must succeed by the time that all is done.
 func (b *balancer) sendMany(all *sync.WaitGroup, count int, request, body string) {
@@ -71,7 +71,56 @@ func TestRequestsWaitForBusyNodes(t *testing.T) {
 		}
 		b.set(ready, ready, ready)
 		all.Wait()
+	}, fewSlots, change{`timeout queue \w+`, "timeout queue 60s"})
+}
+
+func TestHAProxyRefusesAsANodeDoesWhenItsQueueStands(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
+	forEachBalancer(t, func(t *testing.T, b *balancer) {
+		if !b.checks {
+			return // nginx has no queue
+		}
+
+		var all sync.WaitGroup
+		b.set(busy, busy, busy)
+		b.sendMany(&all, slots, write, "{}")
+		b.waitForRequests(slots)
+
+		got, err := b.try(write, "{}")
+		if err != nil || got.status != http.StatusServiceUnavailable || got.retryAfter != "1" || !strings.Contains(got.body, `"code":"overloaded"`) {
+			t.Errorf("the excess is answered with %+v, %v", got, err)
+		}
+
+		b.set(ready, ready, ready)
+		all.Wait()
 	}, fewSlots)
+}
+
+func TestHAProxyRepeatsNoReadWhileManyRequestsAreUnderWay(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
+	forEachBalancer(t, func(t *testing.T, b *balancer) {
+		if !b.checks {
+			return
+		}
+
+		var all sync.WaitGroup
+		b.set(busy, busy, busy)
+		b.sendMany(&all, 3, write, "{}")
+		b.waitForRequests(3)
+		all.Go(func() {
+			got, err := b.try(defaultRead, "")
+			if err != nil || got.status != http.StatusServiceUnavailable {
+				t.Errorf("the read is answered with %+v, %v", got, err)
+			}
+		})
+		b.waitForRequests(1)
+
+		b.set(refusingReads, refusingReads, refusingReads)
+		all.Wait()
+		if repeated := b.takeRequests(); repeated != 0 {
+			t.Errorf("the read was repeated %d times", repeated)
+		}
+	}, change{`(be_conn\(nodes\) ge) \d+`, "$1 3"})
 }
 
 func TestNoRequestFailsWhenAllNodesMissTheirChecks(t *testing.T) {

@@ -31,14 +31,15 @@ import (
 type nodeState int
 
 const (
-	ready      nodeState = iota
-	refusing             // passes /readyz, but refuses as cutOff does: the check has not noticed yet
-	cutOff               // is not ready, and answers only local reads
-	recovering           // is not ready, and answers nothing but /livez
-	hangingUp            // passes /readyz, but closes the connection after it has read a request
-	busy                 // passes /readyz, but keeps other requests waiting until its state changes
-	hung                 // keeps all requests waiting until its state changes
-	frozen               // is hung, and does not complete a TLS handshake either, like a paused process
+	ready         nodeState = iota
+	refusing                // passes /readyz, but refuses as cutOff does: the check has not noticed yet
+	refusingReads           // is ready, but refuses every GET
+	cutOff                  // is not ready, and answers only local reads
+	recovering              // is not ready, and answers nothing but /livez
+	hangingUp               // passes /readyz, but closes the connection after it has read a request
+	busy                    // passes /readyz, but keeps other requests waiting until its state changes
+	hung                    // keeps all requests waiting until its state changes
+	frozen                  // is hung, and does not complete a TLS handshake either, like a paused process
 	dead
 )
 
@@ -113,6 +114,8 @@ func (n *mockNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		answers = true
 	case r.URL.Path == "/readyz":
 		answers = state != cutOff && state != recovering
+	case state == refusingReads:
+		answers = r.Method != http.MethodGet
 	case state == hangingUp:
 		panic(http.ErrAbortHandler)
 	case r.Header.Get("Accept") == eventStream:
