@@ -198,6 +198,15 @@ groups:
           summary: "{{ $value | humanizePercentage }} of the requests to {{ $labels.instance }} fail"
           runbook: docs/runbooks/error-rate.md
 
+      # The SDKs get through a burst by retrying, so only refusals that go on need somebody.
+      - alert: StemedbOverloaded
+        expr: rate(stemedb_overload_refusals_total{job="stemedb"}[2m]) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is overloaded, and refuses {{ $value | humanize }} requests a second"
+          runbook: docs/runbooks/overload.md
+
       - alert: StemedbQuarantineBacklog
         expr: max(stemedb_quarantine_pending{job="stemedb"}) > 100
         for: 1h

@@ -408,6 +408,20 @@ tests:
       - {series: 'stemedb_http_requests_total{instance="a", job="stemedb", code="503", route="/v1/assert"}', values: '0+1x80'}
     alert_rule_test:
       - {eval_time: 15m, alertname: StemedbErrorRate}
+  - name: one node is overloaded for long, and another by a burst
+    interval: 15s
+    input_series:
+      - {series: 'stemedb_overload_refusals_total{instance="a", job="stemedb"}', values: '0+300x80'}
+      - {series: 'stemedb_overload_refusals_total{instance="b", job="stemedb"}', values: '0x30 5000x50'}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: StemedbOverloaded}
+      - eval_time: 9m
+        alertname: StemedbOverloaded
+        exp_alerts:
+          - exp_labels: {instance: a, job: stemedb, severity: warning}
+            exp_annotations:
+              summary: "a is overloaded, and refuses 20 requests a second"
+              runbook: docs/runbooks/overload.md
   - name: somebody is kept out for long
     interval: 15s
     input_series:
