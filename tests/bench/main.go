@@ -13,7 +13,6 @@ import (
 	"syscall"
 
 	"github.com/stemedb/stemedb/tests/bench/backupdrill"
-	"github.com/stemedb/stemedb/tests/bench/balancerbench"
 	"github.com/stemedb/stemedb/tests/bench/catchupbench"
 	"github.com/stemedb/stemedb/tests/bench/clusterbench"
 	"github.com/stemedb/stemedb/tests/bench/datasets"
@@ -22,6 +21,7 @@ import (
 	"github.com/stemedb/stemedb/tests/bench/importbench"
 	"github.com/stemedb/stemedb/tests/bench/lensbench"
 	"github.com/stemedb/stemedb/tests/bench/matchbench"
+	"github.com/stemedb/stemedb/tests/bench/overloadbench"
 	"github.com/stemedb/stemedb/tests/bench/peerbench"
 	"github.com/stemedb/stemedb/tests/bench/recallbench"
 	"github.com/stemedb/stemedb/tests/bench/scalebench"
@@ -51,7 +51,7 @@ var benchmarks = []benchmark{
 	{"lens", "[FOLDER…]", "how often each lens finds the known answer", lensbench.Command},
 	{"backup-drill", "", "backups under load, and a restore as a new cluster", backupdrill.Command},
 	{"catch-up", "", "how a follower catches up over a slow link, by the log and by a snapshot", catchupbench.Command},
-	{"balancer", "", "overloaded nodes with and without HAProxy", balancerbench.Command},
+	{"overload", "", "nodes that are offered more than they can serve", overloadbench.Command},
 	{"write-gap", "", "the longest time without an acknowledged write, on a cluster that is running", writegap.Command},
 	{"data", "[SET…]", "no benchmark: it fetches the public data that some of them need", datasets.Command},
 }

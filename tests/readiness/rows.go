@@ -198,6 +198,12 @@ func loadRows() []Row {
 			Shows:  "one node keeps a p99 below 200 ms under mixed reads and writes, and with every claim on one question",
 			Script: onOneNode + "mixed,hotspot --duration {others}",
 			Fault:  slow},
+		{Name: "load-overload", Group: "load", Area: areaLoad,
+			Shows:  "one node that is offered three times its capacity serves at least 70 % of that capacity, answers its probes within a second, stores no refused write, and recovers within ten seconds",
+			Script: `go run ./tests/bench overload -nodes 1 -cpus 0 -times 3 -duration {others} -results "${LOAD_TEST_RESULTS:-}"`,
+			Fault: fault{"every request begins to compute on arrival", []edit{
+				{"api/overload.go", "s.config.Line != nil && r.waitsInLine()", "false"},
+			}, "served at 3 times the capacity is"}},
 		{Name: "load-three-nodes", Group: "load", Area: areaLoad,
 			Shows:  "under the loads of load-baseline, load-sustained and load-concurrent, three nodes lose no claim and fail no request; their speed is only reported",
 			Script: "scripts/run-load-test.sh --nodes 3 --report-speed --scenario baseline,sustained,concurrent --duration {others},sustained={sustained}",

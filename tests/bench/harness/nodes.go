@@ -121,6 +121,11 @@ func AwaitBackgroundWork(ctx context.Context, idleFor time.Duration, nodes ...*l
 	if err := errors.Join(errs...); err != nil {
 		return fmt.Errorf("wait for search and the list of disputes: %w", err)
 	}
+	return AwaitIdle(ctx, idleFor, nodes...)
+}
+
+// AwaitIdle waits until the nodes have been idle for the given time.
+func AwaitIdle(ctx context.Context, idleFor time.Duration, nodes ...*localcluster.Node) error {
 	for {
 		before, err := ProcessorSeconds(nodes...)
 		if err != nil {

@@ -1,4 +1,4 @@
-package balancerbench
+package overloadbench
 
 import (
 	"context"
@@ -29,7 +29,7 @@ func (c *cluster) startHAProxy(ctx context.Context) (*haproxy, error) {
 	if err != nil {
 		return nil, err
 	}
-	port := c.blocks[nodeCount].Port
+	port := c.blocks[c.size].Port
 	front, statistics := fmt.Sprint("127.0.0.1:", port), fmt.Sprint("127.0.0.1:", port+2)
 	config := strings.NewReplacer(
 		"/etc/ssl/stemedb-ca.pem", c.path("ca.pem"), "/etc/haproxy/stemedb.pem", c.path("pair.pem"),

@@ -1,4 +1,4 @@
-package balancerbench
+package overloadbench
 
 import (
 	"errors"

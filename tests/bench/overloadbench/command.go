@@ -1,0 +1,190 @@
+package overloadbench
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"runtime"
+	"strconv"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/stemedb/stemedb/internal/cli"
+	"github.com/stemedb/stemedb/internal/timing"
+	"github.com/stemedb/stemedb/tests/bench/harness"
+)
+
+const (
+	// recoveryTime is how long after an overload the latency must be normal again.
+	recoveryTime = 10 * time.Second
+	// Normal latency is that at lightLoad times the capacity, over lightDuration.
+	lightLoad     = 0.25
+	lightDuration = 4 * time.Second
+	// stepPause separates two steps, so that each begins without a line.
+	stepPause = 2 * time.Second
+)
+
+type bench struct {
+	harness.Setup
+	nodes                 int
+	processors            float64
+	multiples             string
+	duration, pause       time.Duration
+	tls, haproxy, retries bool
+	results               string
+}
+
+// Command declares the flags of `bench overload`.
+func Command(flags *flag.FlagSet) harness.Run {
+	var b bench
+	b.AddFlags(flags)
+	flags.IntVar(&b.nodes, "nodes", 3, "number of nodes")
+	flags.Float64Var(&b.processors, "cpus", 0.2, "CPU limit of each node; 0 sets GOMAXPROCS=1 instead, which needs no root")
+	flags.StringVar(&b.multiples, "times", "2,3,5", "the multiples of the capacity to offer, in turn")
+	flags.DurationVar(&b.duration, "duration", 20*time.Second, "length of each step")
+	flags.DurationVar(&b.pause, "pause", 0, "stop the nodes for so long in the second quarter of each step; clients then wait longer")
+	flags.BoolVar(&b.tls, "tls", false, "connect with TLS")
+	flags.BoolVar(&b.haproxy, "haproxy", false, "connect through HAProxy, with TLS on both of its sides")
+	flags.BoolVar(&b.retries, "retries", false, "let the Go SDK retry, as it does by default")
+	flags.StringVar(&b.results, "results", "", "folder for a report in the JSON of load-test")
+	return b.run
+}
+
+func (b *bench) run(ctx context.Context) (err error) {
+	multiples, err := parseMultiples(b.multiples)
+	if err != nil {
+		return err
+	}
+	if b.nodes < 1 || b.duration < time.Second || b.processors != 0 && b.processors < 0.01 {
+		return cli.UsageError("-nodes must be at least 1, -duration at least 1s, and -cpus 0 or at least 0.01")
+	}
+
+	c := &cluster{size: b.nodes, tls: b.tls || b.haproxy, inCgroups: b.processors > 0}
+	defer func() { err = errors.Join(err, c.close()) }()
+	if err := c.start(ctx, b.Setup); err != nil {
+		return err
+	}
+
+	urls := c.nodes.URLs()
+	var proxy *haproxy
+	if b.haproxy {
+		if proxy, err = c.startHAProxy(ctx); err != nil {
+			return err
+		}
+		defer proxy.stop()
+		urls = []string{proxy.url}
+	}
+
+	app, err := newApplication(c, urls, b.retries)
+	if err != nil {
+		return err
+	}
+	defer app.close()
+	app.patience += 3 * b.pause
+
+	m, err := b.measure(ctx, c, app, multiples)
+	if err != nil {
+		return err
+	}
+	if proxy != nil {
+		if m.outages, err = proxy.outages(ctx); err != nil {
+			return err
+		}
+	}
+
+	m.print(os.Stdout)
+	return b.conclude(m)
+}
+
+func parseMultiples(list string) (multiples []float64, err error) {
+	for text := range strings.SplitSeq(list, ",") {
+		multiple, err := strconv.ParseFloat(text, 64)
+		if err != nil || multiple <= 0 {
+			return nil, cli.UsageError(fmt.Sprintf("-times has %q: give numbers above 0, as in 2,3,5", text))
+		}
+		multiples = append(multiples, multiple)
+	}
+	return multiples, nil
+}
+
+func (b *bench) measure(ctx context.Context, c *cluster, app *application, multiples []float64) (*measurement, error) {
+	m := &measurement{started: time.Now(), nodes: b.nodes, processors: b.processors}
+	if err := app.storeHistories(ctx); err != nil {
+		return nil, err
+	}
+	if err := c.limitWhenIdle(ctx, b.processors); err != nil {
+		return nil, err
+	}
+
+	m.capacity = app.capacity(ctx, b.duration/2)
+	if m.capacity == 0 {
+		return nil, errors.Join(ctx.Err(), errors.New("the nodes answered nothing: raise -cpus"))
+	}
+
+	if err := c.limitWhenIdle(ctx, b.processors); err != nil {
+		return nil, err
+	}
+	m.before = app.offer(ctx, lightLoad*m.capacity, lightDuration)
+
+	for _, multiple := range multiples {
+		if err := timing.Sleep(ctx, stepPause); err != nil {
+			return nil, err
+		}
+
+		s, err := b.runStep(ctx, c, app, multiple, m.capacity)
+		if err != nil {
+			return nil, err
+		}
+		m.steps = append(m.steps, s)
+	}
+
+	// The light load goes on meanwhile, as an application's would.
+	app.offer(ctx, lightLoad*m.capacity, recoveryTime-lightDuration/4)
+	m.after = app.offer(ctx, lightLoad*m.capacity, lightDuration)
+
+	if err := c.limit(float64(runtime.NumCPU())); err != nil {
+		return nil, err
+	}
+
+	var err error
+	m.writes, err = app.verify(ctx)
+	return m, err
+}
+
+func (b *bench) runStep(ctx context.Context, c *cluster, app *application, multiple, capacity float64) (step, error) {
+	s := step{multiple: multiple}
+	term, err := c.term(ctx)
+	if err != nil {
+		return s, err
+	}
+
+	paused := make(chan error, 1)
+	go func() { paused <- b.pauseNodes(ctx, c) }()
+	stopProbing := c.probe(ctx)
+	s.tally = app.offer(ctx, multiple*capacity, b.duration)
+	s.slowestProbe = stopProbing()
+	if err := <-paused; err != nil {
+		return s, err
+	}
+
+	lastTerm, err := c.term(ctx)
+	s.elections = lastTerm - term
+	return s, err
+}
+
+// pauseNodes stops all nodes for the time of the flag -pause, once the step counts.
+func (b *bench) pauseNodes(ctx context.Context, c *cluster) error {
+	if b.pause == 0 {
+		return nil
+	}
+	if err := timing.Sleep(ctx, b.duration/4); err != nil {
+		return err
+	}
+
+	stopped := c.signal(syscall.SIGSTOP)
+	slept := timing.Sleep(ctx, b.pause)
+	return errors.Join(stopped, slept, c.signal(syscall.SIGCONT))
+}

@@ -1,0 +1,15 @@
+// Package overloadbench offers nodes with a CPU limit more requests than they can serve.
+//
+// The load is an application's. Four fifths of the requests read the answer to one of 100 questions with a long
+// history, and one fifth update such a question. The benchmark first measures the capacity, with clients that
+// wait for their answers. It then offers multiples of that in an open loop, from clients that give up after two
+// seconds. The first quarter of each step is not counted. Meanwhile it probes each node over new connections.
+//
+// It fails if any acknowledged write is lost, any refused one is stored, or latency is not back to normal ten seconds
+// after the last step. Up to three times the capacity of one node, or twice that of a cluster, it also fails if less
+// than 70 % of the capacity succeeds for reads or for writes, a probe takes a second, or there is an election. Up to
+// half of the capacity, it fails if anything is refused.
+//
+// A CPU limit needs Linux, and root for cgroups of its own, which it removes again. HAProxy is the one that
+// scripts/debian-programs.sh fetches, with the file that `stemedb prepare` writes.
+package overloadbench

@@ -1,0 +1,45 @@
+package overloadbench
+
+import (
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestWhatFailsARun(t *testing.T) {
+	for want, change := range map[string]func(*measurement){
+		"":                         func(m *measurement) { m.steps[2].writes, m.steps[2].elections = 0, 1 }, // only reported
+		"for reads served at 2":    func(m *measurement) { m.steps[1].reads-- },
+		"for writes served at 2":   func(m *measurement) { m.steps[1].writes-- },
+		"for writes served at 3":   func(m *measurement) { m.nodes, m.steps[2].writes = 1, 0 },
+		"slowest probe at 2":       func(m *measurement) { m.steps[1].slowestProbe = time.Second },
+		"elections at 2":           func(m *measurement) { m.steps[1].elections = 1 },
+		"refusals at 0.5":          func(m *measurement) { m.steps[0].refused = 1 },
+		"acknowledged claims lost": func(m *measurement) { m.writes.lost = 1 },
+		"refused claims stored":    func(m *measurement) { m.writes.storedAnyway = 1 },
+		"no server left":           func(m *measurement) { m.outages = 1 },
+		"median latency after":     func(m *measurement) { m.after.latenciesMS[0] = 10 },
+		"did not succeed after":    func(m *measurement) { m.after.abandoned = 1 },
+	} {
+		m := &measurement{nodes: 3, capacity: 100, before: &tally{latenciesMS: []float64{5}}, after: &tally{latenciesMS: []float64{9}}}
+		for _, multiple := range []float64{0.5, 2, 3} {
+			m.steps = append(m.steps, step{multiple: multiple, tally: &tally{duration: 10 * time.Second, reads: 560, writes: 140}})
+		}
+		change(m)
+
+		missed := m.report(false).Missed()
+		if want == "" && len(missed) > 0 || want != "" && (len(missed) != 1 || !strings.Contains(missed[0], want)) {
+			t.Errorf("want %q, missed %q", want, missed)
+		}
+	}
+}
+
+func TestOnlyBackendsWithoutAServerAreOutages(t *testing.T) {
+	got, err := countOutages(strings.NewReader("# pxname,svname,chkdown\napi,FRONTEND,\nnodes,db1,7\nnodes,BACKEND,2\nalive,BACKEND,1\n"))
+	if got != 3 || err != nil {
+		t.Errorf("%d outages, %v; want 3", got, err)
+	}
+	if _, err := countOutages(strings.NewReader("")); err == nil {
+		t.Error("empty statistics count as no outage")
+	}
+}

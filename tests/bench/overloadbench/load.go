@@ -1,0 +1,248 @@
+package overloadbench
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
+	"github.com/stemedb/stemedb/internal/timing"
+	"github.com/stemedb/stemedb/tests/bench/harness"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+)
+
+const (
+	questions     = 100
+	earlierValues = 40
+	valueBytes    = 256
+	writeShare    = 0.2
+	// clientsPerNode wait for their answers while the capacity is measured. They must be enough to keep a node
+	// busy that runs only once in each period of its CPU limit.
+	clientsPerNode = 48
+)
+
+// application sends the load, and remembers what became of its writes.
+type application struct {
+	cluster  *cluster
+	clients  []*client.Client // one for each URL
+	retries  bool
+	patience time.Duration
+	firstDay uint64
+	updates  atomic.Uint64
+
+	mu                    sync.Mutex
+	acknowledged, refused []assertion.Hash
+}
+
+func newApplication(c *cluster, urls []string, retries bool) (*application, error) {
+	a := &application{cluster: c, retries: retries, patience: 2 * time.Second, firstDay: uint64(time.Now().Add(-24 * time.Hour).Unix())}
+	for i := range urls {
+		endpoints, options := urls[i:i+1], []client.Option{client.WithAttempts(1)}
+		if retries {
+			endpoints, options = slices.Concat(urls[i:], urls[:i]), nil
+		}
+
+		db, err := c.client(endpoints, options...)
+		if err != nil {
+			return nil, err
+		}
+		a.clients = append(a.clients, db)
+	}
+	return a, nil
+}
+
+func (a *application) close() {
+	for _, db := range a.clients {
+		db.Close()
+	}
+}
+
+func subjectOf(n uint64) string { return fmt.Sprint("device-", n%questions) }
+
+func (a *application) nextUpdate() (*assertion.Assertion, error) {
+	n := a.updates.Add(1)
+	return client.NewClaim(subjectOf(n), "status", assertion.Text(loadtest.Prose(n, valueBytes))).
+		Source("monitor", assertion.Observational).At(a.firstDay + n/questions).Sign(claimtest.Key("application"))
+}
+
+// storeHistories gives each question its earlier values.
+func (a *application) storeHistories(ctx context.Context) error {
+	claims := make([]*assertion.Assertion, questions*earlierValues)
+	for i := range claims {
+		var err error
+		if claims[i], err = a.nextUpdate(); err != nil {
+			return err
+		}
+	}
+
+	answer, err := a.cluster.admin.AssertBatch(ctx, claims)
+	if err != nil {
+		return fmt.Errorf("store the histories: %w", err)
+	}
+	return harness.CheckBatch(answer, len(claims))
+}
+
+// request sends one request, and gives up on it after the patience of a client.
+func (a *application) request(ctx context.Context, n uint64, write bool) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer time.AfterFunc(a.patience, cancel).Stop() // with a deadline, the SDK would give up shortly before it
+
+	db := a.clients[n%uint64(len(a.clients))]
+	if !write {
+		_, err := db.Answer(ctx, client.Query{Subject: subjectOf(n), Predicate: "status"})
+		return err
+	}
+
+	claim, err := a.nextUpdate()
+	if err != nil {
+		return err
+	}
+	_, err = db.Assert(ctx, claim)
+
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if err == nil {
+		a.acknowledged = append(a.acknowledged, claim.ContentHash())
+	} else if isRefusal(err) && !a.retries { // an earlier attempt may have stored it
+		a.refused = append(a.refused, claim.ContentHash())
+	}
+	return err
+}
+
+func isRefusal(err error) bool { return errors.Is(err, client.Code(v1.CodeOverloaded)) }
+
+// capacity returns the requests a second that succeed if every client waits for its answers.
+func (a *application) capacity(ctx context.Context, duration time.Duration) float64 {
+	countFrom := time.Now().Add(duration / 4)
+	end := countFrom.Add(duration)
+
+	var served atomic.Int64
+	var clients sync.WaitGroup
+	for i := range clientsPerNode * a.cluster.size {
+		clients.Go(func() {
+			random := rand.New(rand.NewPCG(1, uint64(i)))
+			for ctx.Err() == nil && time.Now().Before(end) {
+				err := a.request(ctx, random.Uint64(), random.Float64() < writeShare)
+				if now := time.Now(); err == nil && now.After(countFrom) && now.Before(end) {
+					served.Add(1)
+				}
+			}
+		})
+	}
+	clients.Wait()
+
+	return float64(served.Load()) / duration.Seconds()
+}
+
+// offer sends requests at random times, whether or not the earlier ones were answered.
+func (a *application) offer(ctx context.Context, rate float64, duration time.Duration) *tally {
+	began := time.Now()
+	counted := &tally{duration: duration - duration/4}
+	random := rand.New(rand.NewPCG(2, 0))
+
+	var clients sync.WaitGroup
+	for offset := time.Duration(0); offset < duration; offset += time.Duration(random.ExpFloat64() / rate * float64(time.Second)) {
+		due := began.Add(offset)
+		if timing.Sleep(ctx, time.Until(due)) != nil {
+			break
+		}
+
+		n, write, counts := random.Uint64(), random.Float64() < writeShare, offset >= duration/4
+		clients.Go(func() {
+			err := a.request(ctx, n, write)
+			if counts {
+				counted.add(write, time.Since(due), err)
+			}
+		})
+	}
+	clients.Wait()
+
+	return counted
+}
+
+// writeCheck is what the nodes hold of the writes.
+type writeCheck struct {
+	acknowledged, lost    int
+	refused, storedAnyway int
+}
+
+func (a *application) verify(ctx context.Context) (writeCheck, error) {
+	kept, err := a.countStored(ctx, a.acknowledged)
+	if err != nil {
+		return writeCheck{}, err
+	}
+	stored, err := a.countStored(ctx, a.refused)
+	if err != nil {
+		return writeCheck{}, err
+	}
+	return writeCheck{acknowledged: len(a.acknowledged), lost: len(a.acknowledged) - kept, refused: len(a.refused), storedAnyway: stored}, nil
+}
+
+func (a *application) countStored(ctx context.Context, hashes []assertion.Hash) (stored int, _ error) {
+	for _, hash := range hashes {
+		_, err := a.cluster.admin.Get(ctx, hash, client.Consistency{})
+		if errors.Is(err, client.Code(v1.CodeAssertionNotFound)) {
+			continue
+		}
+		if err != nil {
+			return 0, fmt.Errorf("read the claim %s back: %w", hash, err)
+		}
+		stored++
+	}
+	return stored, nil
+}
+
+// tally counts what became of the requests of a load.
+type tally struct {
+	duration time.Duration
+
+	mu                         sync.Mutex
+	reads, writes              int // that succeeded
+	refused, abandoned, failed int
+	firstFailure               error
+	latenciesMS                []float64 // of those that succeeded
+}
+
+func (t *tally) add(write bool, took time.Duration, err error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+
+	switch {
+	case isRefusal(err):
+		t.refused++
+	case errors.Is(err, context.Canceled):
+		t.abandoned++
+	case err != nil:
+		t.failed++
+		if t.firstFailure == nil {
+			t.firstFailure = err
+		}
+	case write:
+		t.writes++
+	default:
+		t.reads++
+	}
+
+	if err == nil {
+		t.latenciesMS = append(t.latenciesMS, took.Seconds()*1000)
+	}
+}
+
+// percentileMS returns 0 if nothing has succeeded.
+func (t *tally) percentileMS(percent int) float64 {
+	if len(t.latenciesMS) == 0 {
+		return 0
+	}
+
+	slices.Sort(t.latenciesMS)
+	return t.latenciesMS[(len(t.latenciesMS)-1)*percent/100]
+}

@@ -1,0 +1,180 @@
+package overloadbench
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"runtime"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
+	"github.com/stemedb/stemedb/internal/version"
+	"github.com/stemedb/stemedb/tests/bench/harness"
+)
+
+const (
+	leastPercentServed = 70
+	probeLimitMS       = 1000
+	// Latency is normal if its median is below so many times that before the overload.
+	recoveryFactor = 2
+)
+
+// measurement is what a run has seen.
+type measurement struct {
+	started       time.Time
+	nodes         int
+	processors    float64
+	capacity      float64 // in requests a second
+	steps         []step
+	before, after *tally // at a light load
+	writes        writeCheck
+	outages       int // how often a backend of HAProxy had no server left
+}
+
+// step is one multiple of the capacity.
+type step struct {
+	*tally
+	multiple     float64
+	slowestProbe time.Duration
+	elections    int
+}
+
+// percentServed compares the reads and the writes that succeeded with their parts of the capacity.
+func (s step) percentServed(capacity float64) (reads, writes float64) {
+	possible := capacity * s.duration.Seconds() / 100
+	return float64(s.reads) / (possible * (1 - writeShare)), float64(s.writes) / (possible * writeShare)
+}
+
+func (m *measurement) summary() string {
+	limit := fmt.Sprintf("a limit of %g CPUs", m.processors)
+	if m.processors == 0 {
+		limit = "GOMAXPROCS=1"
+	}
+	return fmt.Sprintf("The capacity is %.0f requests a second (nodes: %d, each with %s).", m.capacity, m.nodes, limit)
+}
+
+func (m *measurement) print(w io.Writer) {
+	fmt.Fprintf(w, "%s\n%s\n", harness.Machine(), m.summary())
+
+	whole := func(v float64) string { return fmt.Sprintf("%.0f", v) }
+	var rows [][]string
+	for _, s := range m.steps {
+		reads, writes := s.percentServed(m.capacity)
+		rows = append(rows, []string{
+			fmt.Sprintf("%g x", s.multiple), whole(reads), whole(writes), strconv.Itoa(s.refused), strconv.Itoa(s.abandoned), strconv.Itoa(s.failed),
+			whole(s.percentileMS(50)), whole(s.percentileMS(99)), whole(s.slowestProbe.Seconds() * 1000), strconv.Itoa(s.elections),
+		})
+	}
+	harness.PrintTable(w, []string{"offered", "% of reads", "% of writes", "refused", "given up", "failed", "p50 ms", "p99 ms", "slowest probe ms", "elections"}, rows)
+
+	fmt.Fprintln(w)
+	for _, s := range m.steps {
+		if s.firstFailure != nil {
+			fmt.Fprintf(w, "The first failure at %g x: %.200s\n", s.multiple, s.firstFailure)
+		}
+	}
+	fmt.Fprintf(w, "At a light load, the median was %.1f ms before, and %.1f ms %v after the last step.\n", m.before.percentileMS(50), m.after.percentileMS(50), recoveryTime)
+	fmt.Fprintf(w, "%d of %d acknowledged writes were lost, and %d of %d refused ones were stored.\n", m.writes.lost, m.writes.acknowledged, m.writes.storedAnyway, m.writes.refused)
+}
+
+// targets judges a run. One with pauses has slow probes and elections by design.
+func (m *measurement) targets(paused bool) []loadtest.Target {
+	slowdown := m.after.percentileMS(50) / max(m.before.percentileMS(50), 0.001)
+	targets := []loadtest.Target{
+		none("acknowledged claims lost", m.writes.lost),
+		none("refused claims stored", m.writes.storedAnyway),
+		none("times that HAProxy had no server left", m.outages),
+		none("requests that did not succeed after the overload", m.after.refused+m.after.abandoned+m.after.failed),
+		below("median latency after the overload / before", slowdown, recoveryFactor, "x"),
+	}
+
+	mostJudged := 2.0
+	if m.nodes == 1 {
+		mostJudged = 3
+	}
+
+	for _, s := range m.steps {
+		at := fmt.Sprintf(" at %g times the capacity", s.multiple)
+		var own []loadtest.Target
+		if s.multiple <= 0.5 {
+			own = append(own, none("refusals"+at, s.refused))
+		}
+		if s.multiple >= 1 {
+			reads, writes := s.percentServed(m.capacity)
+			own = append(own, enoughServed("share of the capacity for reads served"+at, reads), enoughServed("share of the capacity for writes served"+at, writes))
+		}
+		if !paused {
+			own = append(own, below("slowest probe"+at, s.slowestProbe.Seconds()*1000, probeLimitMS, "ms"), none("elections"+at, s.elections))
+		}
+
+		for _, t := range own {
+			t.Reported = s.multiple > mostJudged
+			targets = append(targets, t)
+		}
+	}
+	return targets
+}
+
+func none(name string, count int) loadtest.Target {
+	return loadtest.Target{Name: name, Value: float64(count), Met: count == 0}
+}
+
+func below(name string, value, limit float64, unit string) loadtest.Target {
+	return loadtest.Target{Name: name, Value: value, Limit: limit, Unit: unit, Below: true, Met: value < limit}
+}
+
+func enoughServed(name string, percent float64) loadtest.Target {
+	return loadtest.Target{Name: name, Value: percent, Limit: leastPercentServed, Unit: "%", AtLeast: true, Met: percent >= leastPercentServed}
+}
+
+// conclude saves the report if one is wanted, and returns the targets that were missed as an error.
+func (b *bench) conclude(m *measurement) error {
+	report := m.report(b.pause > 0)
+	if b.results != "" {
+		if err := save(report, b.results); err != nil {
+			return err
+		}
+	}
+
+	if missed := report.Missed(); len(missed) > 0 {
+		return errors.New(strings.Join(missed, "\n"))
+	}
+	return nil
+}
+
+// report has the form of a load test's, which the readiness checklist reads.
+func (m *measurement) report(paused bool) *loadtest.Report {
+	nodes := make([]loadtest.Node, m.nodes)
+	for i := range nodes {
+		nodes[i] = loadtest.Node{Node: fmt.Sprint("node", i+1), Role: "voter", Version: version.Number()}
+	}
+
+	return &loadtest.Report{
+		Program: loadtest.Program{Version: version.Number(), Commit: version.Commit(), Go: runtime.Version()},
+		Started: m.started,
+		Machine: loadtest.ThisMachine(),
+		Cluster: loadtest.Cluster{Own: true, Nodes: nodes},
+		Notes:   []string{m.summary()},
+		Results: []*loadtest.Result{{
+			Scenario: "overload", Started: m.started, Agents: 1, ValueBytes: valueBytes, Consistency: "linearizable", Signing: "as they are sent",
+			Verification: loadtest.Verification{Acknowledged: uint64(m.writes.acknowledged), Reads: uint64(m.writes.acknowledged), Lost: uint64(m.writes.lost)},
+			Targets:      m.targets(paused),
+		}},
+	}
+}
+
+func save(report *loadtest.Report, folder string) error {
+	var text bytes.Buffer
+	if err := report.WriteJSON(&text); err != nil {
+		return err
+	}
+	if err := os.MkdirAll(folder, 0o750); err != nil {
+		return err
+	}
+	return os.WriteFile(filepath.Join(folder, "overload.json"), text.Bytes(), 0o600)
+}
