@@ -31,7 +31,7 @@ const (
 )
 
 // shape is how many rows and panels a dashboard has.
-var shape = map[string][2]int{"stemedb-overview.json": {4, 12}, "stemedb-cluster.json": {6, 25}}
+var shape = map[string][2]int{"stemedb-overview.json": {4, 12}, "stemedb-cluster.json": {6, 26}}
 
 func TestSchema(t *testing.T) {
 	for name, want := range shape {

@@ -125,11 +125,17 @@ func (o *Outcome) judged() string {
 	return fmt.Sprintf("%d of %d acknowledged claims were lost, and %d requests failed", lost, acknowledged, failed)
 }
 
-// reported describes what changes no colour: the slowest figure that is only reported, and the CPU time that the host took.
+// reported describes what changes no colour: the rates that were not reached or else the slowest figure that is only
+// reported, and the CPU time that the host took.
 func (o *Outcome) reported() string {
 	var parts []string
 	unjudged := slices.DeleteFunc(o.figures(), func(f figure) bool { return !f.Reported })
-	if f, found := slowest(unjudged); found {
+	for _, f := range unjudged {
+		if f.Unit == "/s" && !f.Met {
+			parts = append(parts, fmt.Sprintf("%s: %s is %s", f.scenario, f.Name, f.Measured()))
+		}
+	}
+	if f, found := slowest(unjudged); found && len(parts) == 0 {
 		parts = append(parts, f.String())
 	}
 

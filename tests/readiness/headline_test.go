@@ -86,3 +86,14 @@ func TestFiguresThatAreOnlyReportedHaveTheirOwnColumn(t *testing.T) {
 		}
 	}
 }
+
+func TestARateThatWasNotReachedIsReportedInPlaceOfLatencies(t *testing.T) {
+	ratio := ratioOf(1.5)
+	ratio.Reported = true
+	rate := loadtest.Target{Name: "write rate reached", Value: 840, Limit: 1000, AtLeast: true, Unit: "/s", Reported: true}
+
+	got := concurrentRun(5, 0, ratio, rate).Outcomes[0].reported()
+	if !strings.HasPrefix(got, "concurrent: write rate reached is 840 /s; the host took") {
+		t.Error(got)
+	}
+}

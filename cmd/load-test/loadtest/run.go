@@ -83,6 +83,7 @@ func (r *Report) runOn(ctx context.Context, o *Options, p *progress, scenarios [
 			return fmt.Errorf("scenario %s: %w", name, err)
 		}
 		if o.ReportSpeed {
+			result.Targets = withRatesReached(result)
 			reportSpeed(result.Targets)
 		}
 		r.Results = append(r.Results, result)

@@ -16,6 +16,7 @@ const (
 	leastReads         = 1000   // of one reader, and of all readers
 	goodWindowsPercent = 99.0   // of the windows must have a p99 below latencyLimitMS
 	heldRate           = 0.99   // of the rate that was asked
+	keptUpRate         = 0.95   // of that rate; below it, a backlog grows for as long as the load lasts
 	memoryGrowthLimit  = 0.15   // of the second quarter of the time, in the fourth
 	memoryGrowthBytes  = 64 << 20
 	memorySamplesLeast = 8
@@ -96,9 +97,32 @@ func judge(r *Result) []Target {
 // of times, a share of windows, or a rate. Counts of what went wrong, and memory, still decide.
 func reportSpeed(targets []Target) {
 	for i, t := range targets {
-		targets[i].Reported = t.Reported || slices.Contains([]string{"ms", "x", "%", "/s"}, t.Unit)
+		targets[i].Reported = t.Reported || isOfSpeed(t)
 	}
 }
+
+// withRatesReached returns the targets of a scenario. If the nodes fell behind its open loops, it gives the rates
+// that they reached in place of the latencies, which then only measure how long the load lasted.
+func withRatesReached(r *Result) []Target {
+	var rates []Target
+	for _, p := range r.Phases {
+		for _, m := range p.measurements() {
+			if m.Loop == LoopOpen && m.PerSecond < keptUpRate*m.AskedPerSecond {
+				rate := atLeast(labelled(p, m, "rate reached"), m.PerSecond, m.AskedPerSecond, "/s")
+				rate.Note = "the nodes cannot keep the rate, so no latency is given"
+				rates = append(rates, rate)
+			}
+		}
+	}
+	if len(rates) == 0 {
+		return r.Targets
+	}
+
+	others := slices.DeleteFunc(slices.Clone(r.Targets), isOfSpeed)
+	return append(others, rates...)
+}
+
+func isOfSpeed(t Target) bool { return slices.Contains([]string{"ms", "x", "%", "/s"}, t.Unit) }
 
 func labelled(p *Phase, m *Measurement, what string) string {
 	name := m.Kind + " " + what

@@ -214,3 +214,20 @@ func TestWhatDoesNotDecideIsStillShown(t *testing.T) {
 		}
 	}
 }
+
+func TestNodesThatFallBehindAreReportedByTheirRate(t *testing.T) {
+	for reached, want := range map[float64][]string{950: {"lost", "p99"}, 949: {"lost", "write rate reached, both"}} {
+		r := &Result{
+			Phases:  []*Phase{{Name: "both", Writes: &Measurement{Kind: KindWrite, Loop: LoopOpen, AskedPerSecond: 1000, PerSecond: reached}}},
+			Targets: []Target{atMost("lost", 0, 0, ""), below("p99", 3000, latencyLimitMS, "ms")},
+		}
+
+		var names []string
+		for _, target := range withRatesReached(r) {
+			names = append(names, target.Name)
+		}
+		if !slices.Equal(names, want) {
+			t.Errorf("at %g a second, the targets are %q", reached, names)
+		}
+	}
+}
