@@ -185,16 +185,16 @@ func (b *Batch) commitToPebble() error {
 	if err := errors.Join(b.db.writer.sorter.merge(all, b.writeOnly, b.readable), b.observeReadable(), b.db.observe(all.Reader())); err != nil {
 		return fmt.Errorf("commit to the index: %w", err)
 	}
-	claimsBefore, size := b.db.writer.head.count, all.Len()
+	before, size := b.db.writer.head, all.Len()
 	b.db.journal.Load().record(all)
-	b.db.changes.record(b.db.writer.changed, b.db.writer.head.applied.Index, b.head.applied.Index, b.invalidatesCaches)
+	b.db.changes.record(b.db.writer.changed, before.applied.Index, b.head.applied.Index, b.invalidatesCaches)
 	writes := all.Reader() // a large batch gives its bytes away when it is committed
 	if err := all.Commit(pebble.NoSync); err != nil {
 		return fmt.Errorf("commit to the index: %w", b.db.checkCorruption(err))
 	}
 	b.db.writer.head, b.db.writer.questions = b.head, len(b.questionStates)
 	commit := b.db.commits.Load() + 1
-	if err := b.db.claims.observe(writes, commit); err != nil {
+	if err := b.db.claims.observe(writes, commit, before.applied.Index); err != nil {
 		return fmt.Errorf("commit to the index: %w", err)
 	}
 	err := b.db.snapshots.publish(b.db.db, b.head, commit)
@@ -204,7 +204,7 @@ func (b *Batch) commitToPebble() error {
 	}
 	b.db.writer.support.trim(b.head.applied.Index)
 	for _, filter := range [...]*keyFilter{b.db.hashes, b.db.questions} {
-		if err := filter.load(b.db.db, claimsBefore, b.head.count); err != nil {
+		if err := filter.load(b.db.db, before.count, b.head.count); err != nil {
 			return fmt.Errorf("read the keys of the index: %w", b.db.checkCorruption(err))
 		}
 	}

@@ -24,7 +24,7 @@ const (
 // and finding and decoding each of them costs more than weighing it.
 //
 // Each claim has one slot, which it shares with others. The writer marks the slot of every claim that it
-// writes or deletes with the number of the commit, before any view shows that commit. A slot serves only the
+// changes or deletes with the number of the commit, before any view shows that commit. A slot serves only the
 // views that show the marked commit, and only with what such a view has read. No view can therefore see
 // another state of a claim than its own, or put an erased one back. Nobody takes a lock.
 type claimCache struct {
@@ -36,7 +36,7 @@ type claimCache struct {
 }
 
 type claimSlot struct {
-	// written is the last commit that wrote any claim of the slot.
+	// written is the last commit that changed any claim of the slot.
 	written atomic.Uint64
 	held    atomic.Pointer[cachedClaim]
 }
@@ -93,7 +93,8 @@ func (c *claimCache) offer(s *storedClaim, commit uint64) {
 }
 
 // observe takes note of the writes of a commit. The writer calls it before it shows that commit to views.
-func (c *claimCache) observe(writes batchrepr.Reader, commit uint64) error {
+// Claims after the log index that was applied before are new. Nobody has read them, so their slots stay as they are.
+func (c *claimCache) observe(writes batchrepr.Reader, commit, appliedBefore uint64) error {
 	for {
 		kind, k, _, ok, err := writes.Next()
 		switch {
@@ -103,7 +104,7 @@ func (c *claimCache) observe(writes batchrepr.Reader, commit uint64) error {
 			for i := range c.slots {
 				c.invalidate(&c.slots[i], commit)
 			}
-		case k[0] == spaceClaim:
+		case k[0] == spaceClaim && seq(k[1:]).position().Index <= appliedBefore:
 			c.invalidate(c.slotOf(seq(k[1:])), commit)
 		}
 	}

@@ -78,11 +78,11 @@ func (v *View) CountSourceStatements(subject, predicate string, source assertion
 	if v.recounting() {
 		return perhapsSeveral, nil
 	}
-	t, err := v.storedState(question(subject, predicate))
+	t, err := v.recentState(question(subject, predicate))
 	if err != nil || t.inline || t.id == (seq{}) {
 		return t.inlineList.statements(source), err
 	}
-	raw, err := v.db.get(v.snapshot, supportKey(supportSource, t.id[:], source[:]))
+	raw, err := v.cachedSupport(supportKey(supportSource, t.id[:], source[:]))
 	if errors.Is(err, pebble.ErrNotFound) {
 		return 0, nil
 	}
