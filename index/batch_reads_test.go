@@ -34,8 +34,13 @@ func checkSupportCache(t *testing.T, hashMask uint32) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		db.writer.support.noteNewSums(oldQuestion(index))
 		for range 10 {
-			question := newSeq(assertion.Position{Index: index - random.Uint64N(1+random.Uint64N(30))})
+			recent := index - random.Uint64N(1+random.Uint64N(30))
+			question := newSeq(assertion.Position{Index: recent})
+			if random.IntN(2) == 0 {
+				question = oldQuestion(recent)
+			}
 			if err := writeAtRandom(b, random, question); err != nil {
 				t.Fatal(err)
 			}
@@ -63,6 +68,9 @@ func checkSupportCache(t *testing.T, hashMask uint32) {
 		t.Errorf("the cache should have found keys, ruled them out, and not known them: %v", answers)
 	}
 }
+
+// oldQuestion is one that is older than the cache, and gets its sums at a log index.
+func oldQuestion(index uint64) seq { return newSeq(assertion.Position{Offset: uint16(index)}) }
 
 // writeAtRandom sets or deletes values of a question.
 func writeAtRandom(b *Batch, random *rand.Rand, question seq) (err error) {

@@ -16,8 +16,10 @@
 //     other and for values that can coexist. Every write updates them, so the cost of the lenses
 //     skeptic, consensus and layered depends on the number of distinct values and not on the number
 //     of claims. From command format 5 on, a question with a few plain claims has only a list of
-//     them instead (support_inline.go). Each question records whether its sums have lists or copies
-//     (support_lists_copies.go), and the strongest sources are found beside them (support_evidence.go).
+//     them instead (support_inline.go). It gets its sums after 24 to 32 claims, by a hash of its names.
+//     The sums know whether their claims may include guesses (support_guesses.go). Each question
+//     records whether its sums have lists or copies (support_lists_copies.go), and the strongest
+//     sources are found beside them (support_evidence.go).
 //     The same keys lead to the latest claims of a long history (support_history.go, support_summary.go).
 //   - All other log entries, such as votes, epochs, supersessions, sources, aliases and labels.
 //     An alias for one predicate has lookups of its own, so it never joins subjects (aliases_values.go).

@@ -50,7 +50,7 @@ func TestWhichQuestionsAnEditionMayRenew(t *testing.T) {
 func TestEditionsOfOtherSourcesCostAQuestionNothing(t *testing.T) {
 	s := newLedger(t)
 	s.inBatch(func(b *Batch, _ assertion.Commit) error { return b.RaiseFormat(assertion.TeamFormat) })
-	sizes := map[string]int{"roll": maxInlineClaims, "sums": maxInlineClaims + 1}
+	sizes := map[string]int{"roll": minInlineClaims, "sums": maxInlineClaims + 1}
 	for subject, n := range sizes {
 		for source := range n {
 			s.store(stating(ann, subject, "p", "1", citing(byte(2*source+2))))
@@ -86,7 +86,7 @@ func TestEditionsOfOtherSourcesCostAQuestionNothing(t *testing.T) {
 			t.Errorf("round %d: %v keys for a question without claims", round, keys)
 		}
 	}
-	last := assertion.Hash{2 * maxInlineClaims}
+	last := assertion.Hash{2 * minInlineClaims}
 	editionsOf("other/", last)
 	editionsOf("s", last)
 	check("roll", false)

@@ -13,7 +13,7 @@ import (
 //
 // The cache can tell that too. A question's keys contain the log position of its first claim,
 // so if that position is later than the start of the cache, every one of them has passed
-// through here.
+// through here. The same holds for the keys of sums that were begun after the start of the cache.
 //
 // There are two generations; the older one is dropped when the younger one is full.
 type supportCache struct {
@@ -84,6 +84,13 @@ func (c *supportCache) get(k []byte) (value []byte, known bool) {
 	return c.load(k)
 }
 
+// noteNewSums records that a question has no keys of sums yet, and is about to get them.
+func (c *supportCache) noteNewSums(question seq) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.young.newSums[question] = struct{}{}
+}
+
 // write records that a key of spaceSupport was set, or deleted with an empty value.
 func (c *supportCache) write(k, value []byte) error {
 	if c.young.size() > maxGenerationBytes {
@@ -112,7 +119,7 @@ func (c *supportCache) load(k []byte) (value []byte, known bool) {
 			}
 			return nil, false // another key has taken the slot
 		}
-		if g.precedes(k) {
+		if g.precedes(k) || g.precedesSums(k) {
 			return nil, true
 		}
 	}

@@ -12,6 +12,8 @@ type cacheGeneration struct {
 	since uint64            // the log index after which it began
 	slots map[uint32]uint32 // hash → offset in pairs
 	pairs []byte            // each is the lengths of key and value, then both
+	// newSums are the questions that have got their sums since it began.
+	newSums map[seq]struct{}
 }
 
 const (
@@ -23,20 +25,30 @@ const (
 )
 
 func newGeneration(since uint64) cacheGeneration {
-	return cacheGeneration{since: since, slots: map[uint32]uint32{}}
+	return cacheGeneration{since: since, slots: map[uint32]uint32{}, newSums: map[seq]struct{}{}}
 }
 
 // reuse returns an empty generation in the memory of g.
 func (g *cacheGeneration) reuse(since uint64) cacheGeneration {
 	clear(g.slots)
-	return cacheGeneration{since: since, slots: g.slots, pairs: g.pairs[:0]}
+	clear(g.newSums)
+	return cacheGeneration{since: since, slots: g.slots, pairs: g.pairs[:0], newSums: g.newSums}
 }
 
-func (g *cacheGeneration) size() int { return len(g.pairs) + slotBytes*len(g.slots) }
+func (g *cacheGeneration) size() int { return len(g.pairs) + slotBytes*(len(g.slots)+len(g.newSums)) }
 
 // precedes reports whether the generation began before the question of a key.
 func (g *cacheGeneration) precedes(k []byte) bool {
 	return k[1] != supportQuestion && seq(k[2:questionPrefixLen]).position().Index > g.since
+}
+
+// precedesSums reports whether a key is one of the sums of a question, and the generation began before those.
+func (g *cacheGeneration) precedesSums(k []byte) bool {
+	if k[1] == supportQuestion || !cacheable(k) {
+		return false
+	}
+	_, found := g.newSums[seq(k[2:questionPrefixLen])]
+	return found
 }
 
 func (g *cacheGeneration) pair(at uint32) (k, value []byte) {

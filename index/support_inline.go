@@ -8,16 +8,23 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/guess"
 )
 
 // Most questions have a few plain claims, and keeping sums for them would nearly double the cost
 // of a write. A new question therefore begins with an inline list instead: a list of the claims that
 // count, kept in its questionState. Readers count those claims themselves. The question gets sums,
 // and keeps them, once the inline list is full or a claim is large, co-signed or derived from another.
+//
+// Nodes need not agree on which questions have sums, and those of version 0.7 fill every list to the end. Nothing
+// that nodes compare depends on it: neither the digest, nor the tree, nor the progress of a slice.
 
 const (
 	// inlineFormat is the first command format whose versions read inline lists.
 	inlineFormat = 5
+	// minInlineClaims is how many claims every inline list has room for. A lower number would spread the building
+	// of sums further, but more questions would then pay for sums although they never grow large.
+	minInlineClaims = 24
 	// These bound what is read to count a question without sums: the claims, and the size of each.
 	maxInlineClaims     = 32
 	maxInlineClaimBytes = 8 << 10
@@ -85,12 +92,27 @@ func countDistinct[T comparable](r inlineList, pick func(*inlineEntry) (T, bool)
 	return uint64(len(seen))
 }
 
+// isFull reports whether the inline list of a question has no room for another claim.
+//
+// Questions often grow in step, as those of a fleet of devices do, and would stall all writes if they built their
+// sums together. So a hash of the names ends an equal share of the lists at each length from minInlineClaims to
+// maxInlineClaims. It is asked anew at each length, which also spreads lists that an older version has left longer.
+func (r inlineList) isFull(subject, predicate string) bool {
+	length := len(r) / inlineEntryLen
+	if length < minInlineClaims {
+		return false
+	}
+
+	lengthsLeft := uint64(max(maxInlineClaims-length, 0)) + 1
+	return xxhash.Sum64(append(question(subject, predicate), byte(length)))%lengthsLeft == 0
+}
+
 // addInline adds a claim to the inline list of its question. It reports false if the question needs sums.
 func (t *questionState) addInline(s *storedClaim) bool {
 	c := &s.claim
 	agent, counts := c.Voice(0)
 	plain := len(c.Signatures) == 1 && len(c.DerivedFrom) == 0 && counts && !agent.Ownerless()
-	if !plain || len(t.inlineList) == maxInlineClaims*inlineEntryLen || c.Size() > maxInlineClaimBytes {
+	if !plain || t.inlineList.isFull(c.Subject, c.Predicate) || c.Size() > maxInlineClaimBytes {
 		return false
 	}
 	value := tagOf(c.Object)
@@ -115,14 +137,24 @@ func (b *Batch) startSums(t *questionState) error {
 	if !t.inline {
 		return nil
 	}
-	claims := t.inlineList
-	t.inline, t.inlineList, t.values, t.composition = false, nil, 0, composition{whole: true}
-	t.summary = storedSummary{whole: true}
-	for e := range claims.entries {
+
+	claims := make([]*storedClaim, 0, maxInlineClaims)
+	for e := range t.inlineList.entries {
 		s, err := b.load(e.seq())
 		if err != nil {
 			return err
 		}
+		claims = append(claims, s)
+	}
+	// With the newest first, no statement replaces one that was just written, so each is written only once.
+	slices.SortFunc(claims, func(x, y *storedClaim) int { return assertion.NewestFirst(&x.claim, &y.claim) })
+
+	t.inline, t.inlineList, t.values, t.composition = false, nil, 0, composition{whole: true}
+	t.summary = storedSummary{whole: true}
+	t.confidences = storedConfidences{guess.Empty(), true}
+	b.db.writer.support.noteNewSums(t.id)
+
+	for _, s := range claims {
 		t.composition.note(&s.claim, 1)
 		agent, _ := s.claim.Voice(0)
 		if err := b.addStatement(t, s, agent); err != nil {

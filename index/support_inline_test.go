@@ -2,8 +2,11 @@ package index
 
 import (
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/stemedb/stemedb/assertion"
 )
@@ -41,16 +44,71 @@ func (s *ledger) isInline(t *testing.T, a *assertion.Assertion) (inline bool) {
 	return inline
 }
 
+// fullAt is the length at which the inline list of a question is full, if it has some claims already.
+func fullAt(subject, predicate string, length int) int {
+	for !make(inlineList, length*inlineEntryLen).isFull(subject, predicate) {
+		length++
+	}
+	return length
+}
+
 func TestAQuestionGetsSumsWhenItsInlineListIsFull(t *testing.T) {
 	s := newLedger(t)
 	s.raise(t, inlineFormat)
 	for i := range maxInlineClaims + 2 {
 		a := onSource(i%3, i)
 		s.put(a, "")
-		if inline := s.isInline(t, a); inline != (i < maxInlineClaims) {
+		if inline := s.isInline(t, a); inline != (i < fullAt(a.Subject, a.Predicate, 0)) {
 			t.Fatalf("with %d claims it has a roll: %t", i+1, inline)
 		}
 	}
+}
+
+// Version 0.7 leaves lists of any length up to maxInlineClaims.
+func TestQuestionsThatGrowInStepGetTheirSumsInEqualShares(t *testing.T) {
+	const questions = 3000
+	for _, begin := range []int{0, minInlineClaims, 28, maxInlineClaims} {
+		full := map[int]int{}
+		for device := range questions {
+			full[fullAt(fmt.Sprint("device-", device), "status", begin)]++
+		}
+
+		shortest := max(begin, minInlineClaims)
+		share := questions / (maxInlineClaims - shortest + 1)
+		for length, count := range full {
+			if length < shortest || length > maxInlineClaims || count > share*3/2 {
+				t.Errorf("from %d claims on, %d lists are full at %d, want about %d at each length from %d to %d", begin, count, length, share, shortest, maxInlineClaims)
+			}
+		}
+	}
+}
+
+func TestNewSumsAreWrittenOnceAndNotLookedUp(t *testing.T) {
+	s := newLedger(t)
+	s.raise(t, inlineFormat)
+	for i := range minInlineClaims {
+		s.store(stating(ann, "a", "p", fmt.Sprint(i), func(a *assertion.Assertion) { a.Timestamp += uint64(i) }))
+	}
+	s.db.writer.support.discard(s.db.writer.head.applied.Index) // as after a restart
+
+	s.inBatch(func(b *Batch, _ assertion.Commit) error {
+		state, err := b.questionStateOf(&storedClaim{claim: assertion.Claim{Assertion: *stating(ann, "a", "p", "")}})
+		succeed(t, err)
+		seeks := b.readableIter.Stats().ForwardSeekCount
+		succeed(t, b.startSums(state))
+
+		if now := b.readableIter.Stats().ForwardSeekCount; now != seeks {
+			t.Errorf("Pebble was asked for keys of the new sums: %v seeks, and %v before", now, seeks)
+		}
+		for writes := b.readable.Reader(); len(writes) > 0; {
+			kind, k, _, _, err := writes.Next()
+			succeed(t, err)
+			if kind != pebble.InternalKeyKindSet {
+				t.Fatalf("the key %q was written and deleted again", k)
+			}
+		}
+		return nil
+	})
 }
 
 func TestWhatEndsAnInlineList(t *testing.T) {

@@ -30,6 +30,8 @@ type questionState struct {
 	composition composition
 	// summary tells a reader which older claims it can skip (support_summary.go).
 	summary storedSummary
+	// confidences tell a reader whether the sums may include guesses (support_guesses.go).
+	confidences storedConfidences
 }
 
 // visibleValues is the least number of values that the visible claims give. The sums leave copies out, so they
@@ -58,9 +60,7 @@ func (t *questionState) append(b []byte) []byte {
 	if t.inline {
 		return append(b, t.inlineList...)
 	}
-	// Version 0.2 expects two more numbers and two floats. Zeros tell it to work out the rank again.
-	b = append(b, make([]byte, 2+16)...)
-	return t.summary.append(t.composition.append(b))
+	return t.summary.append(t.composition.append(t.confidences.append(b)))
 }
 
 // decodeQuestionState returns a state whose inline list is a part of b.
@@ -73,11 +73,12 @@ func decodeQuestionState(b []byte) (t questionState, err error) {
 	copy(t.id[:], n.take(seqLen))
 	t.qualified, t.pendingOriginals, t.values, t.rank = n.uvarint(), n.uvarint(), n.uvarint(), uint16(n.uvarint())
 	if !t.inline {
-		n.uvarint() // what only version 0.2 uses
-		n.uvarint()
-		n.take(16)
+		confidences := decodeConfidences(&n)
 		if len(n.b) > 0 {
 			t.composition.decode(&n)
+		}
+		if len(n.b) > 0 { // without a summary, they may be figures of version 0.2
+			t.confidences = confidences
 		}
 	}
 	if n.err != nil {

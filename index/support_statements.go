@@ -93,6 +93,7 @@ func (b *Batch) addStatement(t *questionState, s *storedClaim, agent assertion.A
 		return err
 	}
 
+	t.confidences.Add(s.claim.Confidence)
 	t.summary.Add(timeline.Speaker{Source: speaker.source, Agent: agent}, &s.claim)
 	if changesStrength(speaker.onValue, &st) {
 		t.summary.MarkUneven()

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/guess"
 )
 
 // maxUpdates bounds the updates of each source class, newest first, that can overtake statements.
@@ -58,7 +59,7 @@ func (in *Input) recencyOf(s *statement) recencyInfo {
 }
 
 // isGuess reports whether a confidence is less than half of an earlier one.
-func isGuess(sure, earlier float64) bool { return 2*sure < earlier }
+func isGuess(sure, earlier float64) bool { return guess.Beside(sure, earlier) }
 
 // outdates reports whether r may overtake a report that is old enough. A guess does not, an undated
 // edition states its rows for as long as it is current, and its date decides nothing about another edition.

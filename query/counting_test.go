@@ -176,7 +176,7 @@ func (c *crowd) change(strongest assertion.Hash) assertion.Entry {
 }
 
 // The ordinary answer equals that of a full scan, on both sides of each size at which the way of
-// counting changes: an inline list holds 32 claims, 200 are weighed to name their sources, an answer looks at 200
+// counting changes: an inline list holds up to 32 claims, 200 are weighed to name their sources, an answer looks at 200
 // earlier values, version 0.3 inspected 256 claims, and 1,000 are read for the values that were replaced.
 func TestEveryWayOfCountingGivesTheSameAnswer(t *testing.T) {
 	suite.System(t, suite.Slow)

@@ -121,6 +121,8 @@ type SumView interface {
 	PlainClaims(subject, predicate string) (claims int, plain bool, err error)
 	// HasSums reports whether sums are stored for a question. One with a few plain claims only lists them.
 	HasSums(subject, predicate string) (bool, error)
+	// MayHaveGuesses reports whether a claim on a question may be a guess beside another. It reads no claim.
+	MayHaveGuesses(subject, predicate string) (bool, error)
 	// HasMoreThan reports whether a question is known to have more than n claims. False says nothing.
 	HasMoreThan(subject, predicate string, n int) (bool, error)
 	// SeveralValues returns up to limit questions of subjects with a prefix that have several values
