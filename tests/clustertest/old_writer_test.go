@@ -24,6 +24,9 @@ const (
 	ponds = 40
 	// lakeClaims is what an import adds to a large question. Nodes treat questions with more than 200 differently.
 	lakeClaims = 210
+	// brooks is the number of questions that begin with brookClaims, and get two more from each import. So they pass
+	// the sizes at which versions differ in whether they keep sums, while the nodes change their versions.
+	brooks, brookClaims = 6, 24
 	// manyForged is more claims than one slice of a revocation takes from command format 6 on.
 	manyForged = 1100
 	// tarns is the number of rows in each edition of the job.
@@ -140,7 +143,7 @@ func (w *oldWriter) nextRound() {
 	}
 }
 
-// importTable adds claims in batches: to every pond and the two old lakes, and to a new lake.
+// importTable adds claims in batches: to every pond and brook and the two old lakes, and to a new lake.
 func (w *oldWriter) importTable() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -151,9 +154,12 @@ func (w *oldWriter) importTable() {
 			rows = append(rows, fmt.Sprintf("%s,gauge-%d,%s,%d", subject, i+w.imports, class, (i*i+w.imports)%7))
 		}
 	}
-	old := lakeClaims
+	old, brook := lakeClaims, brookClaims
 	if w.imports > 0 {
-		old = 20
+		old, brook = 20, 2
+	}
+	for i := range brooks {
+		add(fmt.Sprint("brook-", i), brook)
 	}
 	add("lake-plain", old)
 	add("lake-mixed", old)
@@ -224,11 +230,15 @@ func (w *oldWriter) changeKeys() {
 	w.keyChanges, w.claims = append(w.keyChanges, changes), append(w.claims, changes.claims...)
 }
 
-// subjects are those whose answers are compared: the old and the newest lakes, and some ponds and wells.
+// subjects are those whose answers are compared: the old and the newest lakes, the brooks, and some ponds and wells.
 func (w *oldWriter) subjects() []string {
 	last := w.rounds.Load() - 1
-	return []string{
+	subjects := []string{
 		"lake-plain", "lake-mixed", "Old Mere", "lake-0", fmt.Sprint("lake-", w.imports-1),
 		"pond-0", "pond-1", "pond-2", fmt.Sprint("pond-", last%ponds), "well-0", fmt.Sprint("well-", last),
 	}
+	for i := range brooks {
+		subjects = append(subjects, fmt.Sprint("brook-", i))
+	}
+	return subjects
 }
