@@ -53,12 +53,15 @@ func measuredWrites(t testing.TB) *fixture {
 }
 
 // repeated is a request that can be sent again and again: each call sends it and
-// expects a status.
-func repeated(t testing.TB, f *fixture, method, target, contentType string, body []byte, status int) (send func()) {
+// expects a status. headers are names and values in turn.
+func repeated(t testing.TB, f *fixture, method, target, contentType string, body []byte, status int, headers ...string) (send func()) {
 	t.Helper()
 	reader := bytes.NewReader(body)
 	r := httptest.NewRequest(method, target, nil)
 	r.Header.Set("Content-Type", contentType)
+	for i := 0; i < len(headers); i += 2 {
+		r.Header.Set(headers[i], headers[i+1])
+	}
 	return func() {
 		reader.Reset(body)
 		r.Body, r.ContentLength = io.NopCloser(reader), int64(len(body))

@@ -1,15 +1,51 @@
 package api_test
 
 import (
+	"io"
+	"log/slog"
+	"math"
 	"net/http"
 	"testing"
 
 	"github.com/zeebo/blake3"
 
+	"github.com/stemedb/stemedb/api"
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/tests/testkit/costs"
 )
+
+// TestCostOfAKeysLimits counts what each kind of API key adds to a write. A key without limits pays only for being
+// identified, and reads nothing (see the tests of package ingest).
+func TestCostOfAKeysLimits(t *testing.T) {
+	if costs.Race {
+		t.Skip("the race detector allocates too, so this budget is only checked without it")
+	}
+	sent := signed(claim(), "x")
+	allocations := func(f *fixture, headers ...string) float64 {
+		send := repeated(t, f, http.MethodPost, "/v1/assert", v1.MediaJSON, []byte(text(t, sent)), http.StatusCreated, headers...)
+		least := math.Inf(1)
+		for range costs.Rounds {
+			least = min(least, testing.AllocsPerRun(100, send))
+		}
+		return least
+	}
+	withoutKey := allocations(measuredWrites(t))
+
+	for _, c := range []struct {
+		operation string
+		key       v1.KeyRequest
+	}{
+		{"what a key without limits adds to a write", v1.KeyRequest{Role: assertion.RoleWrite}},
+		{"what a key with sources adds to a write", v1.KeyRequest{Role: assertion.RoleWrite, Sources: &[]string{sent.SourceHash.String()}}},
+		{"what a key with max_class adds to a write", v1.KeyRequest{Role: assertion.RoleWrite, MaxClass: &sent.SourceClass}},
+	} {
+		f := guarded(t, func(c *api.Config) { c.Logger = slog.New(slog.NewJSONHandler(io.Discard, nil)) })
+		secret := f.newKey(c.key).Secret
+		f.server.Attach("n1", instant{f.store})
+		costs.Check(t, c.operation, costs.Allocations, allocations(f, v1.HeaderAPIKey, secret)-withoutKey)
+	}
+}
 
 // TestCostOfRequests holds what requests cost in the whole of the server: writes
 // without the store behind it, reads with the index.

@@ -79,7 +79,7 @@ func (s *Server) createKey(c *call) error {
 func updateKeyRoute() route {
 	return changesKey(route{
 		method: http.MethodPatch, path: "/v1/keys/:id", handler: (*Server).updateKey, id: "updateKey", summary: "Change an API key",
-		description: "Fields that are absent stay. Binding and scope of a key are for good.",
+		description: "Fields that are absent stay. Binding and scope of a key are for good. `\"sources\": []` and `\"max_class\": \"\"` clear its limits.",
 		body:        keyBody("KeyUpdate", `{"role":"read-only"}`),
 		answers:     []answerDoc{{http.StatusOK, "The key.", v1.MediaJSON, "KeyResponse"}},
 	})
@@ -134,7 +134,7 @@ func changesKey(r route) route {
 	r.access, r.tag = auth.Admin, tagKeys
 	r.codes = append(writeCodes(), assertion.CodeAPIKeyInvalid, v1.CodeFormatTooLow, v1.CodeMinIndexNotReached, v1.CodeTooStale, v1.CodeTimeout)
 	if r.body != nil {
-		r.codes = slices.Concat(r.codes, bodyCodes(), []string{assertion.CodeInvalidJSON, assertion.CodeHashInvalid})
+		r.codes = slices.Concat(r.codes, bodyCodes(), []string{assertion.CodeInvalidJSON, assertion.CodeHashInvalid, assertion.CodeSourceClassInvalid})
 	}
 	if strings.Contains(r.path, ":id") {
 		r.params = []paramDoc{{in: inPath, name: "id", schema: `{"type":"string"}`, required: true, example: "0123456789abcdef", description: "The id of the key."}}

@@ -21,7 +21,8 @@ func importsRoute() route {
 		req := query.ImportsRequest{Source: q.hash("source_hash"), Before: cursor(q, v1.ParsePosition), Limit: q.limit()}
 		if k := c.key; k != nil {
 			req.Rights = &v1.KeyRights{Write: auth.May(k, auth.Write), Review: auth.May(k, auth.Review), Admin: auth.May(k, auth.Admin),
-				Describe: auth.May(k, auth.Describe) && k.SubjectPrefix == "", SubjectPrefix: k.SubjectPrefix}
+				Describe: auth.May(k, auth.Describe) && k.SubjectPrefix == "", SubjectPrefix: k.SubjectPrefix,
+				Name: k.Name, Sources: k.Sources, MaxClass: k.MaxClass}
 		}
 		if q.Has("unchanged_since") {
 			req.UnchangedSince = new(uint64(q.number("unchanged_since", 0, 0, math.MaxInt)))

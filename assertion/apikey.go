@@ -39,6 +39,13 @@ type APIKey struct {
 	// the quota of their agent. If it is 0 or absent, the default quota applies.
 	QuotaPerHour uint64 `json:"quota_per_hour,omitempty" constraint:"maximum=MaxKeyQuota"`
 	Revoked      bool   `json:"revoked,omitempty"`
+	// Sources are the only sources that the key may cite, each by its name or its hash. Without them
+	// it may cite any.
+	//
+	// It is a pointer so that keys can be compared. Copies of a key share the list, so do not change it in place.
+	Sources *[]string `json:"sources,omitempty" constraint:"maxItems=MaxKeySources"`
+	// MaxClass is the strongest class that the key's claims may have. Without it they may have any.
+	MaxClass *SourceClass `json:"max_class,omitempty"`
 }
 
 const (
@@ -84,6 +91,9 @@ func (k *APIKey) Validate() error {
 		return refuse("subject_prefix", "a key with the role "+k.Role.String()+" has no scope: what it does bears on every subject",
 			"leave subject_prefix out, or use the role read-only, write or reviewer")
 	}
+	if err := k.validateLimits(); err != nil {
+		return err
+	}
 	if k.Name != "" {
 		if err := checkName(k.Name, CodeAPIKeyInvalid, "name"); err != nil {
 			return err
@@ -96,9 +106,14 @@ func (k *APIKey) Validate() error {
 }
 
 // MarshalBinary returns the record, the array of the fields in the order of
-// the type; the error is always nil.
+// the type; the error is always nil. Sources and MaxClass are one last element, which only a limited key has.
 func (k *APIKey) MarshalBinary() ([]byte, error) {
-	b := appendArray(beginRecord(192+len(k.Name)+len(k.SubjectPrefix)), 14)
+	elements := 14
+	if k.Limited() {
+		elements++
+	}
+
+	b := appendArray(beginRecord(192+len(k.Name)+len(k.SubjectPrefix)), elements)
 	b = appendText(b, k.ID)
 	b = appendUint(b, k.Revision)
 	b = appendText(b, k.Name)
@@ -112,7 +127,11 @@ func (k *APIKey) MarshalBinary() ([]byte, error) {
 	b = appendText(b, k.SubjectPrefix)
 	b = appendUint(b, k.RatePerSecond)
 	b = appendUint(b, k.QuotaPerHour)
-	return appendBool(b, k.Revoked), nil
+	b = appendBool(b, k.Revoked)
+	if k.Limited() {
+		b = k.appendLimits(b)
+	}
+	return b, nil
 }
 
 // UnmarshalBinary reads a record and accepts only the bytes that MarshalBinary
@@ -123,7 +142,7 @@ func (k *APIKey) UnmarshalBinary(b []byte) error {
 	if err != nil {
 		return err
 	}
-	r.array(14, 14)
+	elements := r.array(14, 15)
 	d.ID = r.text()
 	d.Revision = r.uint()
 	d.Name = r.text()
@@ -141,6 +160,9 @@ func (k *APIKey) UnmarshalBinary(b []byte) error {
 	d.RatePerSecond = r.uint()
 	d.QuotaPerHour = r.uint()
 	d.Revoked = r.bool()
+	if elements == 15 {
+		d.readLimits(r)
+	}
 	if err := r.done(); err != nil {
 		return err
 	}

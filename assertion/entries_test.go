@@ -61,6 +61,10 @@ func genEntry() *rapid.Generator[Entry] {
 				bound := agent()
 				k.AgentID = &bound
 			}
+			if sources := rapid.SliceOfN(genText(), 0, 3).Draw(t, "sources"); len(sources) > 0 {
+				k.Sources = &sources
+			}
+			k.MaxClass = rapid.Ptr(rapid.SampledFrom(SourceClasses()), true).Draw(t, "class")
 			return k
 		case 9:
 			return &Decision{Claim: genHash().Draw(t, "claim"), Approved: rapid.Bool().Draw(t, "approved"), Reviewer: genName().Draw(t, "reviewer"), Reason: genText().Draw(t, "reason")}

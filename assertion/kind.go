@@ -164,6 +164,9 @@ func FormatOf(e Entry) uint16 {
 	case *SignOut:
 		return SignOutFormat
 	case *APIKey:
+		if e.Limited() {
+			return keyLimitsFormat
+		}
 		return e.Role.format()
 	case *Erasure:
 		if len(e.Owners) > 0 {

@@ -22,10 +22,18 @@ func FieldOfDecided(i int) uint64 {
 	return FieldBy << i
 }
 
+// listedSourceShift is where Redaction.Fields has the number of one of an API key's sources, counted from 1.
+const listedSourceShift = 56
+
+// FieldOfListedSource is the Redaction.Fields that replaces one name in APIKey.Sources by its hash. Unlike bits,
+// two of these cannot be combined.
+func FieldOfListedSource(i int) uint64 { return uint64(i+1) << listedSourceShift }
+
 // Bits of Redaction.Fields for the names in an act.
 const (
 	FieldActSubject   = 1 << 0
 	FieldActCanonical = 1 << 1
+	FieldActDetail    = 1 << 3
 	FieldActorName    = 1 << 5
 	FieldActorID      = 1 << 6
 )
@@ -51,6 +59,10 @@ func Redact(e Entry, fields uint64) {
 		if fields>>i&1 == 1 {
 			field.blank()
 		}
+	}
+
+	if key, ok := e.(*APIKey); ok && fields>>listedSourceShift > 0 {
+		key.hashListedSource(int(fields>>listedSourceShift) - 1)
 	}
 }
 

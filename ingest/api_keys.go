@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"golang.org/x/text/unicode/norm"
+
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
@@ -32,19 +34,53 @@ func (w *Writer) CreateAPIKey(ctx context.Context, req Request, want v1.KeyReque
 		return APIKeyChange{}, err
 	}
 	key := &assertion.APIKey{ID: id, Revision: 1, Name: want.Name, Role: want.Role, Secret: auth.HashSecret(secret), CreatedAt: w.config.Now(),
-		ExpiresAt: want.ExpiresAt, AgentID: want.AgentID, SubjectPrefix: strings.TrimSuffix(want.SubjectPrefix, "*"), RatePerSecond: want.RatePerSecond, QuotaPerHour: want.QuotaPerHour}
+		ExpiresAt: want.ExpiresAt, AgentID: want.AgentID, SubjectPrefix: strings.TrimSuffix(want.SubjectPrefix, "*"), RatePerSecond: want.RatePerSecond, QuotaPerHour: want.QuotaPerHour,
+		Sources: inNFC(want.Sources), MaxClass: want.MaxClass}
 	return w.begin(ctx, req).storeAPIKey(key, secret)
 }
 
 // UpdateAPIKey changes the fields of an API key that want has.
 func (w *Writer) UpdateAPIKey(ctx context.Context, req Request, id string, want v1.KeyUpdate) (APIKeyChange, error) {
+	var maxClass *assertion.SourceClass
+	if want.MaxClass != nil && *want.MaxClass != "" {
+		class, err := assertion.ParseSourceClass(*want.MaxClass)
+		if err != nil {
+			return APIKeyChange{}, fault.InField("max_class", err)
+		}
+		maxClass = &class
+	}
+
+	var sources *[]string
+	if want.Sources != nil && len(*want.Sources) > 0 {
+		sources = inNFC(want.Sources)
+	}
+
 	return w.begin(ctx, req).changeAPIKey(id, "", func(key *assertion.APIKey) {
 		setIfGiven(&key.Name, want.Name)
 		setIfGiven(&key.Role, want.Role)
 		setIfGiven(&key.ExpiresAt, want.ExpiresAt)
 		setIfGiven(&key.RatePerSecond, want.RatePerSecond)
 		setIfGiven(&key.QuotaPerHour, want.QuotaPerHour)
+		if want.Sources != nil {
+			key.Sources = sources
+		}
+		if want.MaxClass != nil {
+			key.MaxClass = maxClass
+		}
 	})
+}
+
+// inNFC returns a normalised copy of a list, which may be nil.
+func inNFC(names *[]string) *[]string {
+	if names == nil {
+		return nil
+	}
+
+	normal := make([]string, len(*names))
+	for i, name := range *names {
+		normal[i] = norm.NFC.String(name)
+	}
+	return &normal
 }
 
 func setIfGiven[T any](into, value *T) {

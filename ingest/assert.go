@@ -26,6 +26,7 @@ func (w *write) assert(body []byte) (*v1.AssertResponse, error) {
 	if err := w.validateClaim(claim); err != nil {
 		return nil, err
 	}
+	w.noteSourceName(claim, body)
 	if err := w.mayStore(claim); err != nil {
 		return nil, err
 	}
@@ -36,7 +37,6 @@ func (w *write) assert(body []byte) (*v1.AssertResponse, error) {
 	if err != nil {
 		return nil, err
 	}
-	w.noteSourceName(claim, body)
 	if len(supersessions) == 0 {
 		return w.put(claim)
 	}

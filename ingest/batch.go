@@ -47,6 +47,9 @@ func (w *write) assertBatch(lines []Line) (*v1.BatchResponse, error) {
 		}
 		claims, indexes = append(claims, claim), append(indexes, i)
 	}
+	if c := w.limitCheck; c != nil && c.failed != nil {
+		return nil, c.failed
+	}
 	claims, indexes = w.verifyLines(claims, indexes, results)
 	if err := w.awaitPredecessor(); err != nil {
 		return nil, err

@@ -9,8 +9,8 @@ func jsonSurplus(a *assertion.Assertion) int64 {
 	return int64(fixedFields + signature*len(a.Signatures) + vectorComponent*len(a.Vector) + hash*len(a.DerivedFrom))
 }
 
-// readLine reads and validates the claim of a line in either form, checks it against the API key,
-// and notes the name of its source.
+// readLine reads and validates the claim of a line in either form, notes the name of its source,
+// and checks it against the API key.
 func (w *write) readLine(line Line) (claim *assertion.Assertion, err error) {
 	var source []byte
 	if line.Canonical {
@@ -23,9 +23,6 @@ func (w *write) readLine(line Line) (claim *assertion.Assertion, err error) {
 	if err == nil {
 		err = w.validateClaim(claim)
 	}
-	if err == nil {
-		err = w.mayStore(claim)
-	}
 	switch {
 	case err != nil:
 		return nil, err
@@ -33,6 +30,9 @@ func (w *write) readLine(line Line) (claim *assertion.Assertion, err error) {
 		w.noteSourceName(claim, line.Text)
 	case len(source) > 0 && w.sourceNames[claim.SourceHash] == "":
 		w.nameSource(claim.SourceHash, string(source))
+	}
+	if err := w.mayStore(claim); err != nil {
+		return nil, err
 	}
 	return claim, nil
 }

@@ -3,7 +3,8 @@
 // Each write is a method of Writer that takes a Request, which says who writes, and returns a
 // response of api/v1. Every entry goes through the same steps, in write.go:
 //
-//  1. Validate it, check its timestamp, the scope of the API key, and every signature.
+//  1. Validate it, check its timestamp, the scope of the API key, its limits on sources and classes
+//     (source_limits.go), and every signature.
 //  2. Charge it to a quota, or check its proof of work.
 //  3. Inspect a claim with the content defence.
 //  4. Propose it to the cluster, and report the outcome, and whether the write counts (counts.go).

@@ -37,6 +37,9 @@ func (w *Writer) RecordSteps(ctx context.Context, req Request, steps []*assertio
 	if err == nil {
 		err = record.keepStepsInScope(steps)
 	}
+	if err == nil && publishes {
+		err = record.mayPublish(record.importRef.Import)
+	}
 	if err != nil {
 		return nil, err
 	}

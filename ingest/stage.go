@@ -63,6 +63,12 @@ func (w *Writer) UpdateStage(ctx context.Context, req Request, id assertion.Hash
 	if !known {
 		return nil, &fault.Error{Code: assertion.CodeInvalidField, Field: "action", Detail: "it is unknown", Fix: "use note, publish or discard"}
 	}
+	if action == assertion.Publish {
+		if err := write.mayPublish(id); err != nil {
+			return nil, err
+		}
+	}
+
 	stage, index, err := write.readStage(id, 0)
 	switch {
 	case err != nil:

@@ -50,7 +50,8 @@ func (w *Writer) verification() assertion.VerifyOptions {
 	return assertion.VerifyOptions{AcceptV1: w.config.AcceptV1}
 }
 
-// mayStore checks an entry against the agent and the subjects that the API key is restricted to.
+// mayStore checks an entry against the agent, the subjects, the sources and the class that the API key is
+// restricted to. Every entry that a key without the role admin sends must pass it.
 func (w *write) mayStore(e assertion.Entry) error {
 	if w.Key == nil {
 		return nil
@@ -59,8 +60,18 @@ func (w *write) mayStore(e assertion.Entry) error {
 	if errors.Is(err, auth.ErrOutOfScope) {
 		return fault.OutOfScope("", err.Error(), "sign as the agent that the key is bound to, on a subject in its scope, or use another key")
 	}
-	if err != nil || w.Key.SubjectPrefix == "" {
+	if err != nil {
 		return err
+	}
+
+	if w.Key.Limited() {
+		if err := w.sourceLimits().entry(e); err != nil {
+			return err
+		}
+	}
+
+	if w.Key.SubjectPrefix == "" {
+		return nil
 	}
 	switch e := e.(type) {
 	case *assertion.Source:

@@ -169,6 +169,8 @@ type write struct {
 	batchSubjects map[assertion.Hash]string
 	// sourceNames are the sources that claims of the request give as text.
 	sourceNames map[assertion.Hash]string
+	// limitCheck is nil until an entry is checked against the limits of the API key.
+	limitCheck *limitCheck
 }
 
 func (w *Writer) begin(ctx context.Context, req Request) *write {

@@ -22,6 +22,13 @@ type KeyRequest struct {
 	// QuotaPerHour is how many units the API key may use in an hour. It then pays for all that it
 	// sends, whoever has signed. If it is 0 or absent, the default quota applies.
 	QuotaPerHour uint64 `json:"quota_per_hour,omitempty" constraint:"maximum=assertion.MaxKeyQuota"`
+	// Sources are the only sources that the API key may cite, each by its name or its hash. It needs
+	// the role write.
+	Sources *[]string `json:"sources,omitempty" constraint:"minItems=1,maxItems=assertion.MaxKeySources"`
+	// MaxClass is the strongest class that the API key's claims may have. It needs the role write.
+	// Unless such a key lists a source, it may not cite it where a predicate prefers it, record its
+	// editions or replace its description.
+	MaxClass *assertion.SourceClass `json:"max_class,omitempty"`
 }
 
 // KeyUpdate is the body of PATCH /v1/keys/{id}. A field that is absent keeps its value.
@@ -37,6 +44,11 @@ type KeyUpdate struct {
 	// QuotaPerHour is how many units the API key may use in an hour where requests are charged to
 	// it; 0 means the default quota.
 	QuotaPerHour *uint64 `json:"quota_per_hour,omitempty" constraint:"maximum=assertion.MaxKeyQuota"`
+	// Sources replace the list of sources that the API key may cite. An empty list clears that limit.
+	Sources *[]string `json:"sources,omitempty" constraint:"maxItems=assertion.MaxKeySources"`
+	// MaxClass is the strongest class that the API key's claims may have, such as Community. An empty
+	// text clears that limit.
+	MaxClass *string `json:"max_class,omitempty"`
 }
 
 // KeyRotation is the body of POST /v1/keys/{id}/rotate.
@@ -83,6 +95,12 @@ type KeyRights struct {
 	Admin bool `json:"admin"`
 	// SubjectPrefix is what the key is restricted to.
 	SubjectPrefix string `json:"subject_prefix,omitempty"`
+	// Name is the label of the key.
+	Name string `json:"name,omitempty"`
+	// Sources are the only sources that the key may cite, each by its name or its hash.
+	Sources *[]string `json:"sources,omitempty"`
+	// MaxClass is the strongest class that the key's claims may have.
+	MaxClass *assertion.SourceClass `json:"max_class,omitempty"`
 }
 
 // KeySecret answers a request that creates or rotates an API key.

@@ -103,6 +103,31 @@ func TestAnImportVouchesForItsFile(t *testing.T) {
 	startGuardedNode(t).run(rootSecret, "import "+export, shell.ExitOK, `quarantined +0\n`)
 }
 
+func TestALimitedKeyImportsOnlyWhatItMayCite(t *testing.T) {
+	n := startGuardedNode(t)
+	newKey := func(flags string) string {
+		return n.run(rootSecret, "keys create --quota 1000000 "+flags, 0, `stemedb_\w+`)
+	}
+	listed := newKey("--name lists --role write,reviewer --source city --source guide --max-class expert")
+	capped := newKey("--name agents --role write --max-class community")
+
+	// An edition is refused before it stages anything, also in a dry run.
+	for _, flags := range []string{" --edition --yes", " --edition --dry-run"} {
+		n.run(capped, n.importing("blog", "a,b\n")+flags, 4, `"agents" lists no source, so it may not record an edition of "blog"`)
+		n.run(listed, n.importing("city", "a,b\n")+" --class regulatory"+flags, 4, `no class above Expert, and line 2 of "city" has the class Regulatory`)
+	}
+	n.run(rootSecret, "source imports --json", 0, `"imports": \[\]`)
+
+	// A plain import needs no list, and can be undone.
+	made := n.run(capped, n.importing("blog", "a,b\n")+" --json", 0, `"import": "\w+"`)
+	n.run(capped, "source imports undo "+strings.Split(made, `"`)[3], 0, `.`)
+
+	// A job's key lists the job's sources, and not those in which it notes its matches.
+	job := "load " + filepath.Join("..", "..", "docs", "examples", "museums", "job.yaml")
+	n.run(newKey("--role write,reviewer --source city"), job, 4, `may not record an edition of "guide"`)
+	n.run(listed, job, 0, `(?i)matched|joined`)
+}
+
 func TestATeamIsGivenTheImportThatAddsItsPrefix(t *testing.T) {
 	n := startGuardedNode(t)
 	created := n.run(rootSecret, "keys create --role write --subjects legal/", shell.ExitOK, `(?s)\Aid .*stemedb_\w+`) // and no warning

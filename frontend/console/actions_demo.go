@@ -18,6 +18,9 @@ func (c *Console) loadExample(v *visit) (*page, error) {
 	if !v.Writer() || v.Scoped() {
 		return nil, &refusal{http.StatusForbidden, "Loading the example takes the right to write to all subjects."}
 	}
+	if v.Key.Limited() {
+		return nil, &refusal{http.StatusForbidden, "Loading the example takes an API key that may cite any source in any class."}
+	}
 	// A second click abandons the first request, which must still finish before the second looks.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(v.ctx), pageTimeout)
 	defer cancel()

@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/keyquota"
 	"github.com/stemedb/stemedb/frontend/openid"
+	"github.com/stemedb/stemedb/guard/auth"
 )
 
 // roleTexts say what each role may do.
@@ -45,6 +46,14 @@ type accessView struct {
 
 // Quota says what the quota of a key allows, and how to change it.
 func (accessView) Quota(k v1.Key) []string { return keyquota.Explain(k) }
+
+// Cites says which sources and classes a key may cite, and is empty for one that stores no claims.
+func (accessView) Cites(k v1.Key) string {
+	if !auth.Write.Permits(k.Role) {
+		return ""
+	}
+	return "It " + auth.DescribeSourceLimits(&k.APIKey) + "."
+}
 
 func (c *Console) accessPage(v *visit) (*page, error) {
 	return c.listKeys(v, accessView{Form: url.Values{"role": {assertion.RoleReadOnly.String()}}})
@@ -107,6 +116,10 @@ func (v *visit) newKey(form url.Values) (*v1.KeySecret, error) {
 		want.ExpiresAt = uint64(v.now.Unix()) + days*day
 	}
 
+	if err := readLimits(form, &want); err != nil {
+		return nil, err
+	}
+
 	want.QuotaPerHour = keyquota.Default(want)
 	if text := form.Get("quota"); text != "" {
 		quota, err := strconv.ParseUint(text, 10, 64)
@@ -122,6 +135,25 @@ func (v *visit) newKey(form url.Values) (*v1.KeySecret, error) {
 		}
 	}
 	return v.api.CreateAPIKey(v.ctx, want)
+}
+
+// readLimits reads the sources of a new key, one on each line, and its class.
+func readLimits(form url.Values, want *v1.KeyRequest) error {
+	var sources []string
+	for line := range strings.Lines(form.Get("sources")) {
+		if name := strings.TrimSpace(line); name != "" {
+			sources = append(sources, name)
+		}
+	}
+	if sources != nil {
+		want.Sources = &sources
+	}
+
+	if form.Get("max_class") == "" {
+		return nil
+	}
+	want.MaxClass = new(assertion.SourceClass)
+	return want.MaxClass.UnmarshalText([]byte(form.Get("max_class")))
 }
 
 // refuseRepeatedKey fails if such a key was created since the form was shown, as when the page with

@@ -137,6 +137,9 @@ func (t *Transaction) Compare(ctx context.Context, plan *mapping.Plan, o Options
 	if err := e.checkScope(ctx); err != nil {
 		return nil, err
 	}
+	if err := e.checkLimits(ctx); err != nil {
+		return nil, err
+	}
 	t.recordBases(e)
 	if e.Report.Editions == 0 && e.MissingConsent == nil {
 		t.remember(e, nil)

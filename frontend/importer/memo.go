@@ -88,6 +88,9 @@ func (t *Transaction) Recall(ctx context.Context, plan *mapping.Plan, o Options)
 	if e.Comparison == nil {
 		return nil, err
 	}
+	if err := e.checkLimits(ctx); err != nil {
+		return nil, err
+	}
 	reader.Forget() // after a miss, Compare goes on with what has been read
 	for _, note := range e.Report.KeptSettings {
 		e.adopter.options.warn(note)

@@ -9,6 +9,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/guard/auth"
 )
 
 // maxErrorBytes bounds an error, which may quote what the caller sent.
@@ -40,6 +41,10 @@ func (t tool) nextStep(err error) string {
 		return "describe {} lists the predicates; find and ask work without the search index"
 	case refusal.Code == v1.CodeErased:
 		return "do not store it again in any form; tell the user that an administrator has erased it"
+	case refusal.Code == v1.CodeOutOfScope && refusal.Field == auth.FieldClass:
+		return "call " + t.name + " again with a source_class that this API key allows"
+	case refusal.Code == v1.CodeOutOfScope && refusal.Field == auth.FieldSource:
+		return "do not cite a source that has not said this; tell the user that this API key may not speak for the source"
 	case refusal.Code == v1.CodeOutOfScope:
 		return "describe {} shows what this API key can see"
 	case refusal.Code == v1.CodeBadCursor:

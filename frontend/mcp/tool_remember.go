@@ -170,7 +170,8 @@ func (c *call) storePassages(ctx context.Context, text *v1.TextResponse) (lines 
 		for i, result := range stored.Results {
 			switch result.Status {
 			case v1.StatusRefused:
-				return nil, fmt.Errorf("%s was refused, so the text is incomplete: %s: %s; %s", claims[i].Subject, result.Code, result.Detail, result.Fix)
+				refusal := &client.Error{Problem: v1.Problem{Code: result.Code, Field: result.Field, Detail: result.Detail, Fix: result.Fix}}
+				return nil, fmt.Errorf("%s was refused, so the text is incomplete: %w", claims[i].Subject, refusal)
 			case v1.StatusQuarantined:
 				hidden = append(hidden, strings.Join(append([]string{hashText(*result.Hash)}, warnings(result.Findings)...), " "))
 			}

@@ -12,6 +12,7 @@
 //     or the rules change, and an administrator can end all of one person.
 //   - Rights (rights.go): what a route can demand, and which rights each role has.
 //   - Restrictions (access.go): whether an API key may store an entry or ask about a subject.
+//   - Limits on sources and classes (source_limits.go): what a limited key may cite, and how it is refused.
 //
 // # Invariants
 //

@@ -9,6 +9,7 @@
 //   - Which texts go with a prefix (prefixes.go), and what keeps an erasure of names to one team (team.go).
 //   - Which values an alias shows as the person, and which aliases only an erased team uses (aliases.go).
 //   - Which facts go with the passage that they were extracted from (extracted.go).
+//   - Which names in the sources of an API key become hashes (api_keys.go).
 //   - Which stages go, because they hold such a claim or entry (staged.go).
 //   - Which passages and extracted claims go because of their age (retention.go).
 //   - The order of the parts of an erasure (plan.go), and whether more are to come (progress.go).

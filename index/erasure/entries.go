@@ -27,6 +27,9 @@ func (p *Planner) examineEntry(view View, e *assertion.Event) (err error) {
 	if stays && p.request.Texts != nil {
 		return nil
 	}
+	if key, ok := e.Entry.(*assertion.APIKey); ok {
+		return p.examineAPIKey(view, r.Position, key)
+	}
 	if stays {
 		if r.Fields, err = p.fieldsOf(view, e.Entry); err != nil || r.Fields|owned == 0 && !byPerson {
 			return err
@@ -93,6 +96,14 @@ func (p *Planner) fieldsOf(view View, entry assertion.Entry) (fields uint64, err
 			if subject != "" && subject != assertion.ErasedText && (p.names.cover(subject) || p.covers(subject) && e.Topic != assertion.ActAPIKey) {
 				fields |= field
 			}
+		}
+
+		quotes, err := p.quotesErasedSource(view, e)
+		if err != nil {
+			return 0, err
+		}
+		if quotes {
+			fields |= assertion.FieldActDetail
 		}
 	case *assertion.Label:
 		fields, err = p.valueFields(view, statement{e.Subject, e.Predicate, e.Object})

@@ -3,6 +3,7 @@ package acts
 import (
 	"fmt"
 	"math"
+	"strconv"
 	"strings"
 	"time"
 
@@ -111,8 +112,27 @@ func ofAPIKey(k *assertion.APIKey) *assertion.Act {
 	if k.QuotaPerHour != 0 {
 		details = append(details, fmt.Sprintf("quota %d an hour", k.QuotaPerHour))
 	}
+	if k.MaxClass != nil {
+		details = append(details, "max class "+k.MaxClass.String())
+	}
 	act.Detail = strings.Join(details, ", ")
+	addSources(act, k.ListedSources())
 	return act
+}
+
+// addSources lists as many of an API key's sources as fit into an act, and counts the rest. No name is cut,
+// because an erasure would not find a part of one.
+func addSources(act *assertion.Act, names []string) {
+	const room = assertion.MaxActText - 128 // the rest is for the count, and for what the recorder adds
+
+	for i, name := range names {
+		next := either(i == 0, ", sources ", " ") + strconv.Quote(name)
+		if len(act.Detail)+len(next) > room {
+			addDetail(act, fmt.Sprintf("sources that are not shown: %d", len(names)-i))
+			return
+		}
+		act.Detail += next
+	}
 }
 
 func ofRevocation(v *assertion.Revocation) *assertion.Act {

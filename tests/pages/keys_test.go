@@ -45,7 +45,10 @@ func TestAnAdministratorManagesKeys(t *testing.T) {
 	create("name", "team", "role", "write", "prefix", "sales/").shows("each signer")
 	create("name", "crawler", "role", "write", "quota", "2000").shows("180 writes")
 	create("name", "odd", "role", "write", "quota", "many").status(http.StatusBadRequest).shows("whole number")
-	admin.open("/console/access").in("keys").shows("2,500 writes", "180 writes")
+	create("name", "open", "role", "write").shows("may cite any source in any class")
+	create("name", "feed", "role", "write", "sources", "FDA label\r\n\r\n EMA label", "max_class", "Expert").shows(`only "FDA label" or "EMA label"`)
+	create("name", "odd", "role", "auditor", "max_class", "Expert").status(http.StatusBadRequest).shows("role write")
+	admin.open("/console/access").in("keys").shows("2,500 writes", "180 writes", `"EMA label", in classes up to Expert`)
 
 	admin.open("/console/access").press("Revoke for good: <b>Noor</b>").shows("is revoked").in("ended").shows("Noor")
 	s.WaitFor("the session to end", func() bool { return noor.answer() == http.StatusUnauthorized })

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/stemedb/stemedb/api/export"
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/fetch"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
@@ -227,7 +228,7 @@ func (f *importFlags) compare(a *shell.App, plan *mapping.Plan, remarks *remarks
 	summary, err := step(importer.Options{Node: c, Edition: &f.editionOptions, Speller: c, Adopt: f.adopt,
 		IgnoreQuota: f.ignoreQuota, Budget: f.budget, Warned: func(note string) { remarks.say("note: " + note) }})
 	if errors.Is(err, importer.ErrNoEdition) {
-		err = shell.Usage(err)
+		err = noEdition(err)
 	} else if errors.Is(err, importer.ErrQuota) {
 		err = shell.NotStarted(err)
 	}
@@ -271,7 +272,7 @@ func (f *importFlags) send(a *shell.App, cmd *cobra.Command, plan *mapping.Plan,
 		return nil, shell.NotStarted(err)
 	}
 	if errors.Is(err, importer.ErrNoEdition) {
-		return nil, shell.Usage(err)
+		return nil, noEdition(err)
 	}
 	if errors.Is(err, importer.ErrOtherSigner) {
 		return nil, shell.Usage(fmt.Errorf("%w; to import it all the same, give its mapping in the command", err))
@@ -341,4 +342,13 @@ func importOutcome(a *shell.App, cmd *cobra.Command, s importer.Summary) error {
 	}
 	return fmt.Errorf("%w: this file was imported before, and later imports have replaced %d of its values; if the source has gone back to it, "+
 		"import it with --edition or with a later --timestamp", shell.ErrPartial, s.Outdated)
+}
+
+// noEdition gives an edition that was not begun its exit code. What the API key's limits forbid is refused, as the node
+// would refuse it. Anything else is a matter of the command line.
+func noEdition(err error) error {
+	if refusal, ok := errors.AsType[*client.Error](err); ok && refusal.Code == v1.CodeOutOfScope {
+		return err
+	}
+	return shell.Usage(err)
 }

@@ -155,7 +155,7 @@ func (f *importFlags) load(a *shell.App, cmd *cobra.Command, path string, o job.
 	}, f.dryRun)
 	f.meter.EndLine()
 	if errors.Is(err, importer.ErrNoEdition) {
-		return shell.Usage(err)
+		return noEdition(err)
 	} else if err != nil {
 		return err
 	}

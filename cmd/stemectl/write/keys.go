@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -16,6 +17,8 @@ import (
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/frontend/keyquota"
+	"github.com/stemedb/stemedb/frontend/literal"
+	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/atomicfile"
 	"github.com/stemedb/stemedb/internal/cli"
 	"github.com/stemedb/stemedb/internal/clientfile"
@@ -94,17 +97,38 @@ func listAPIKeysCommand(a *shell.App) *cobra.Command {
 	}
 }
 
-// printKeys shows the quotas only to a person, because scripts rely on the columns.
+// printKeys shows the quotas only to a person, because scripts rely on the columns. For the same reason, a script
+// gets a last column of limits only if a key has some. A person gets them below the table, which has no room.
 func printKeys(w io.Writer, keys []v1.Key) {
 	headings := []any{"ID", "NAME", "ROLE", "STATE", "AGENT", "SUBJECTS", "RATE", "LAST USED"}
 	if shell.OnScreen(w) {
 		headings = append(headings, "QUOTA USED")
+	} else if slices.ContainsFunc(keys, func(k v1.Key) bool { return k.Limited() }) {
+		headings = append(headings, "LIMITS")
 	}
+
 	shell.Row(w, headings...)
 	for _, k := range keys {
-		cells := append(keyCells(w, k), quotaUse(k.Quota))
+		last := limitsCell(k)
+		if shell.OnScreen(w) {
+			last = quotaUse(k.Quota)
+		}
+		cells := append(keyCells(w, k), last)
 		shell.Row(w, cells[:len(headings)]...)
 	}
+
+	for _, k := range keys {
+		if shell.OnScreen(w) && k.Limited() && !k.Revoked {
+			shell.Say(w, "%s", shell.AsSentence(apiKeyText(&k)+" "+auth.DescribeSourceLimits(&k.APIKey)))
+		}
+	}
+}
+
+func limitsCell(k v1.Key) string {
+	if !k.Limited() {
+		return "–"
+	}
+	return auth.DescribeSourceLimits(&k.APIKey)
 }
 
 func quotaUse(q *v1.Quota) string {
@@ -141,6 +165,8 @@ type apiKeyFlags struct {
 	roles                 []string
 	expires               string
 	rate, quota           uint64
+	sources               []string
+	maxClass              string
 }
 
 func (f *apiKeyFlags) add(cmd *cobra.Command) {
@@ -149,6 +175,57 @@ func (f *apiKeyFlags) add(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.expires, "expires-in", "never", "how long the API key is valid, such as 30d, or the time at which it expires, such as 2030-06-30")
 	cmd.Flags().Uint64Var(&f.quota, "quota", 0, "units per hour for all that the API key sends, whoever has signed it; 0 means quotas by signer")
 	cmd.Flags().Uint64Var(&f.rate, "rate", 0, "requests per second across the cluster (default: unlimited)")
+	cmd.Flags().StringArrayVar(&f.sources, "source", nil, "limit a write key to this source, by its name or its whole hash; repeat it for up to 100")
+	cmd.Flags().StringVar(&f.maxClass, "max-class", "", "limit a write key to this source class and weaker ones, such as community")
+}
+
+func (f *apiKeyFlags) class() (assertion.SourceClass, error) {
+	class, err := literal.Class(f.maxClass)
+	if err != nil {
+		return 0, shell.Usage(fmt.Errorf("--max-class: %w", err))
+	}
+	return class, nil
+}
+
+// limitsFor adds the limits that were given to a new key. An empty one is refused, so that an unset variable in a
+// script makes no key without limits.
+func (f *apiKeyFlags) limitsFor(cmd *cobra.Command, want *v1.KeyRequest) error {
+	if cmd.Flags().Changed("source") {
+		want.Sources = &f.sources
+	}
+	if !cmd.Flags().Changed("max-class") {
+		return nil
+	}
+
+	class, err := f.class()
+	if err != nil {
+		return err
+	}
+	want.MaxClass = &class
+	return nil
+}
+
+// changeLimits adds the limits that were given to an update. An empty one clears the limit.
+func (f *apiKeyFlags) changeLimits(cmd *cobra.Command, want *v1.KeyUpdate) error {
+	if slices.Equal(f.sources, []string{""}) {
+		want.Sources = &[]string{}
+	} else if cmd.Flags().Changed("source") {
+		want.Sources = &f.sources
+	}
+
+	if cmd.Flags().Changed("max-class") {
+		want.MaxClass = new("")
+	}
+	if f.maxClass == "" {
+		return nil
+	}
+
+	class, err := f.class()
+	if err != nil {
+		return err
+	}
+	want.MaxClass = new(class.String())
+	return nil
 }
 
 // expiresAt is 0 for a key that does not expire. A year, a month or a date means its end.
@@ -184,9 +261,15 @@ may do.
 
 A write or read-only key without --agent and --subjects is meant for your own application. Its default
 quota allows 1,000 writes and 1,000 reads a second. Other keys, and those with --quota 0, get quotas by
-signer, which allow about 900 writes or 2,000 reads an hour. Admin keys have no quota.`,
+signer, which allow about 900 writes or 2,000 reads an hour. Admin keys have no quota.
+
+A write key may cite any source in any class, unless --source or --max-class limits it. A limited key
+needs a source on its list to cite it where a predicate prefers it, to record editions of it, or to
+replace its description.`,
 		Example: `  stemectl keys create --name app --role write
   stemectl keys create --name ingest --role write --subjects Semaglutide
+  stemectl keys create --name fda-feed --role write --source "FDA label"
+  stemectl keys create --name agents --role write --max-class community
   stemectl keys create --name nightly-job --role write,reviewer`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			expires, err := f.expiresAt()
@@ -199,6 +282,9 @@ signer, which allow about 900 writes or 2,000 reads an hour. Admin keys have no 
 			}
 			if f.agent != "" {
 				want.AgentID = new(shell.Agent(f.agent))
+			}
+			if err := f.limitsFor(cmd, &want); err != nil {
+				return err
 			}
 			if !cmd.Flags().Changed("quota") {
 				want.QuotaPerHour = keyquota.Default(want)
@@ -254,8 +340,12 @@ func secretTable(w io.Writer, k *v1.KeySecret) {
 func updateAPIKeyCommand(a *shell.App) *cobra.Command {
 	var f apiKeyFlags
 	cmd := &cobra.Command{
-		Use: "update ID", Short: "Change the name, role, expiry, rate or quota of an API key",
-		Example: "  stemectl keys update 5f2c8e1a9b3d7c40 --role read-only --expires-in 720h",
+		Use: "update ID", Short: "Change the name, role, expiry, rate, quota or limits of an API key",
+		Long: `Change the name, role, expiry, rate, quota or limits of an API key.
+
+--source replaces the whole list of sources. --source '' and --max-class '' clear those limits.`,
+		Example: `  stemectl keys update 5f2c8e1a9b3d7c40 --role read-only --expires-in 720h
+  stemectl keys update 5f2c8e1a9b3d7c40 --source "FDA label" --source "EMA label" --max-class ''`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			var want v1.KeyUpdate
 			given := cmd.Flags().Changed
@@ -280,6 +370,9 @@ func updateAPIKeyCommand(a *shell.App) *cobra.Command {
 			}
 			if given("rate") {
 				want.RatePerSecond = &f.rate
+			}
+			if err := f.changeLimits(cmd, &want); err != nil {
+				return err
 			}
 			return shell.FetchAndTell(a, cmd, func(ctx context.Context, c *client.Client) (*v1.KeyResponse, error) {
 				return c.UpdateAPIKey(ctx, args[0], want)

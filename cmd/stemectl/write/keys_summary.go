@@ -10,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/frontend/keyquota"
+	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/series"
 )
 
@@ -41,8 +42,22 @@ func rightsText(k *v1.Key) string {
 
 func sayCreatedAPIKey(w io.Writer, k *v1.KeySecret) {
 	shell.Say(w, "Created %s. %s", apiKeyText(&k.Key), rightsText(&k.Key))
+	sayLimits(w, k.Key)
 	sayQuota(w, k.Key)
 	saySecret(w, k)
+}
+
+// sayLimits says what a key that writes may cite. An admin key can have no limits.
+func sayLimits(w io.Writer, k v1.Key) {
+	cites := auth.DescribeSourceLimits(&k.APIKey)
+	switch {
+	case k.Sources != nil:
+		shell.Say(w, "It %s.", cites)
+	case k.MaxClass != nil:
+		shell.Say(w, "It %s, except where a predicate prefers that source. It records no editions.", cites)
+	case k.Role == assertion.RoleWrite:
+		shell.Say(w, "It %s. To limit that, use --source or --max-class.", cites)
+	}
 }
 
 func sayQuota(w io.Writer, k v1.Key) {
@@ -70,6 +85,9 @@ func sayUpdatedAPIKey(w io.Writer, k *v1.KeyResponse, want v1.KeyUpdate) {
 		shell.Say(w, "No flag has asked for a change of %s. %s", apiKeyText(&k.Key), rightsText(&k.Key))
 	} else {
 		shell.Say(w, "Updated %s. %s", apiKeyText(&k.Key), rightsText(&k.Key))
+	}
+	if k.Limited() || want.Sources != nil || want.MaxClass != nil {
+		sayLimits(w, k.Key)
 	}
 	sayQuota(w, k.Key)
 }

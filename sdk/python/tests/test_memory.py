@@ -256,6 +256,20 @@ def test_a_final_star_is_part_of_a_name(url: str, name: str) -> None:
     assert memory.explain("Tarn East", "depth").evidence
 
 
+def test_a_key_with_a_class_is_enough(secured: tuple[str, str], name: str) -> None:
+    url, root = secured
+    request = {"role": "write", "max_class": "Community"}
+    secret = Client(url, api_key=root).request("POST", "/v1/keys", request)["secret"]
+    memory = Memory(url, scope=name, agent=name, api_key=secret)
+    memory.remember("user", "city", "Bergen", "form")
+    memory.correct("user", "city", "Oslo", "chat")
+    memory.remember_text("The ferry leaves at noon.", source="chat")
+    assert memory.explain("user", "city").value == "Oslo"
+    assert memory.forget("user", "city") == 1
+    with pytest.raises(APIError, match="no class above Community"):
+        memory.remember("user", "city", "Rome", "form", source_class="Regulatory")
+
+
 def test_an_api_key_enforces_a_scope(secured: tuple[str, str], name: str) -> None:
     url, root = secured
     request = {"role": "write", "subject_prefix": name + "/"}

@@ -1456,7 +1456,7 @@ export interface paths {
         head?: never;
         /**
          * Change an API key
-         * @description Fields that are absent stay. Binding and scope of a key are for good. With authentication on: the role admin.
+         * @description Fields that are absent stay. Binding and scope of a key are for good. `"sources": []` and `"max_class": ""` clear its limits. With authentication on: the role admin.
          */
         patch: operations["updateKey"];
         trace?: never;
@@ -4178,6 +4178,8 @@ export interface components {
             id: string;
             /** @description When a node last saw the API key, in Unix seconds, as far as the answering node has heard. It survives restarts, and is absent if no use is known. */
             last_used_at?: number;
+            /** @description The strongest class that the key's claims may have. Without it they may have any. */
+            max_class?: components["schemas"]["SourceClass"];
             /** @description A label for people, up to 128 bytes. */
             name: string;
             /** @description The time until which the secret from before the last rotation is accepted, in Unix seconds. */
@@ -4200,6 +4202,8 @@ export interface components {
              * @enum {string}
              */
             second_role?: "read-only" | "write" | "admin" | "reviewer" | "backup" | "auditor" | "write and reviewer";
+            /** @description The only sources that the key may cite, each by its name or its hash. Without them it may cite any. */
+            sources?: string[];
             /** @description Restricts the key to subjects that begin with it. */
             subject_prefix?: string;
         };
@@ -4244,6 +4248,8 @@ export interface components {
             agent_id?: components["schemas"]["AgentID"];
             /** @description When the API key expires, in Unix seconds. If it is 0 or absent, the key never expires. */
             expires_at?: number;
+            /** @description The strongest class that the API key's claims may have. It needs the role write. Unless such a key lists a source, it may not cite it where a predicate prefers it, record its editions or replace its description. */
+            max_class?: components["schemas"]["SourceClass"];
             /** @description A label for people, up to 128 bytes. */
             name?: string;
             /** @description How many units the API key may use in an hour. It then pays for all that it sends, whoever has signed. If it is 0 or absent, the default quota applies. */
@@ -4252,6 +4258,8 @@ export interface components {
             rate_per_second?: number;
             /** @enum {string} */
             role: "read-only" | "write" | "admin" | "reviewer" | "backup" | "auditor" | "write and reviewer";
+            /** @description The only sources that the API key may cite, each by its name or its hash. It needs the role write. */
+            sources?: string[];
             /** @description Restricts the API key to subjects that begin with it. */
             subject_prefix?: string;
         };
@@ -4268,6 +4276,8 @@ export interface components {
             index: number;
             /** @description When a node last saw the API key, in Unix seconds, as far as the answering node has heard. It survives restarts, and is absent if no use is known. */
             last_used_at?: number;
+            /** @description The strongest class that the key's claims may have. Without it they may have any. */
+            max_class?: components["schemas"]["SourceClass"];
             /** @description A label for people, up to 128 bytes. */
             name: string;
             /** @description The time until which the secret from before the last rotation is accepted, in Unix seconds. */
@@ -4290,6 +4300,8 @@ export interface components {
              * @enum {string}
              */
             second_role?: "read-only" | "write" | "admin" | "reviewer" | "backup" | "auditor" | "write and reviewer";
+            /** @description The only sources that the key may cite, each by its name or its hash. Without them it may cite any. */
+            sources?: string[];
             /** @description Restricts the key to subjects that begin with it. */
             subject_prefix?: string;
         };
@@ -4314,8 +4326,14 @@ export interface components {
             admin: boolean;
             /** @description Allows descriptions of predicates. */
             describe: boolean;
+            /** @description The strongest class that the key's claims may have. */
+            max_class?: components["schemas"]["SourceClass"];
+            /** @description The label of the key. */
+            name?: string;
             /** @description Allows aliases and decisions. */
             review: boolean;
+            /** @description The only sources that the key may cite, each by its name or its hash. */
+            sources?: string[];
             /** @description What the key is restricted to. */
             subject_prefix?: string;
             /** @description Allows claims and imports. */
@@ -4340,6 +4358,8 @@ export interface components {
             index: number;
             /** @description When a node last saw the API key, in Unix seconds, as far as the answering node has heard. It survives restarts, and is absent if no use is known. */
             last_used_at?: number;
+            /** @description The strongest class that the key's claims may have. Without it they may have any. */
+            max_class?: components["schemas"]["SourceClass"];
             /** @description A label for people, up to 128 bytes. */
             name: string;
             /** @description The time until which the secret from before the last rotation is accepted, in Unix seconds. */
@@ -4364,6 +4384,8 @@ export interface components {
             second_role?: "read-only" | "write" | "admin" | "reviewer" | "backup" | "auditor" | "write and reviewer";
             /** @description Shown only this once. */
             secret: string;
+            /** @description The only sources that the key may cite, each by its name or its hash. Without them it may cite any. */
+            sources?: string[];
             /** @description Restricts the key to subjects that begin with it. */
             subject_prefix?: string;
         };
@@ -4371,6 +4393,8 @@ export interface components {
         KeyUpdate: {
             /** @description When the API key expires, in Unix seconds; 0 means never. */
             expires_at?: number;
+            /** @description The strongest class that the API key's claims may have, such as Community. An empty text clears that limit. */
+            max_class?: string;
             name?: string;
             /** @description How many units the API key may use in an hour where requests are charged to it; 0 means the default quota. */
             quota_per_hour?: number;
@@ -4378,6 +4402,8 @@ export interface components {
             rate_per_second?: number;
             /** @enum {string} */
             role?: "read-only" | "write" | "admin" | "reviewer" | "backup" | "auditor" | "write and reviewer";
+            /** @description Replace the list of sources that the API key may cite. An empty list clears that limit. */
+            sources?: string[];
         };
         /** @description Answers GET /v1/keys. */
         KeysResponse: {

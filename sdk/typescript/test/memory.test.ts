@@ -85,6 +85,19 @@ test("a decision comes before the leading value", async () => {
   assert.equal((await memory.explain("quay", "number")).reason, "renumbered");
 });
 
+test("an API key that has only a class is enough", async () => {
+  const limited = await admin.request("post", "/v1/keys", { body: { role: "write", max_class: "Community" } });
+  const memory = memoryOf("ida", { scope: "limited", apiKey: limited.secret });
+  await memory.remember("user", "city", "Bergen", "form");
+  await memory.correct("user", "city", "Oslo", "chat");
+  await memory.rememberText("The ferry leaves at noon.", "chat");
+  await assert.rejects(
+    memory.remember("user", "city", "Rome", "form", { source_class: "Regulatory" }),
+    /no class above Community/,
+  );
+  assert.equal(await memory.forget("user", "city"), 1);
+});
+
 test("scopes keep users apart, with or without an API key that enforces them", async () => {
   const scoped = await admin.request("post", "/v1/keys", { body: { role: "write", subject_prefix: "ann/" } });
   const [ann, anna] = [memoryOf("ada", { scope: "ann", apiKey: scoped.secret }), memoryOf("ada", { scope: "anna" })];

@@ -8,6 +8,9 @@ func budgets() []Budget {
 		// the store behind them.
 		{"POST /v1/assert", Allocations, 68},
 		{"POST /v1/assert", Bytes, 5720},
+		{"what a key without limits adds to a write", Allocations, 1}, // as in version 0.7
+		{"what a key with sources adds to a write", Allocations, 10},
+		{"what a key with max_class adds to a write", Allocations, 12},
 		{"a claim of POST /v1/assert/batch of 100", Allocations, 29.9},
 		{"a claim of POST /v1/assert/batch of 100", Bytes, 5404},
 		{"GET /v1/assertions/{hash}", Allocations, 65},

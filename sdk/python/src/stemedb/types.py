@@ -291,18 +291,6 @@ class KeyLink(TypedDict):
     committed_at: int
 
 
-class KeyRequest(TypedDict):
-    name: NotRequired[str]
-    role: Literal[
-        "read-only", "write", "admin", "reviewer", "backup", "auditor", "write and reviewer"
-    ]
-    expires_at: NotRequired[int]
-    agent_id: NotRequired[AgentID]
-    subject_prefix: NotRequired[str]
-    rate_per_second: NotRequired[int]
-    quota_per_hour: NotRequired[int]
-
-
 class KeyRevocation(TypedDict):
     agent_id: AgentID
     after: str
@@ -310,14 +298,6 @@ class KeyRevocation(TypedDict):
     authority: NotRequired[str]
     log_index: int
     committed_at: int
-
-
-class KeyRights(TypedDict):
-    write: bool
-    review: bool
-    describe: bool
-    admin: bool
-    subject_prefix: NotRequired[str]
 
 
 class KeyRotation(TypedDict):
@@ -334,6 +314,8 @@ class KeyUpdate(TypedDict):
     expires_at: NotRequired[int]
     rate_per_second: NotRequired[int]
     quota_per_hour: NotRequired[int]
+    sources: NotRequired[list[str]]
+    max_class: NotRequired[str]
 
 
 class LabelledRow(TypedDict):
@@ -1719,6 +1701,8 @@ class Key(TypedDict):
     rate_per_second: NotRequired[int]
     quota_per_hour: NotRequired[int]
     revoked: NotRequired[bool]
+    sources: NotRequired[list[str]]
+    max_class: NotRequired[SourceClass]
     second_role: NotRequired[
         Literal[
             "read-only", "write", "admin", "reviewer", "backup", "auditor", "write and reviewer"
@@ -1727,6 +1711,20 @@ class Key(TypedDict):
     last_used_at: NotRequired[int]
     quota: NotRequired[Quota]
     refused_with: NotRequired[str]
+
+
+class KeyRequest(TypedDict):
+    name: NotRequired[str]
+    role: Literal[
+        "read-only", "write", "admin", "reviewer", "backup", "auditor", "write and reviewer"
+    ]
+    expires_at: NotRequired[int]
+    agent_id: NotRequired[AgentID]
+    subject_prefix: NotRequired[str]
+    rate_per_second: NotRequired[int]
+    quota_per_hour: NotRequired[int]
+    sources: NotRequired[list[str]]
+    max_class: NotRequired[SourceClass]
 
 
 class KeyResponse(TypedDict):
@@ -1744,6 +1742,8 @@ class KeyResponse(TypedDict):
     rate_per_second: NotRequired[int]
     quota_per_hour: NotRequired[int]
     revoked: NotRequired[bool]
+    sources: NotRequired[list[str]]
+    max_class: NotRequired[SourceClass]
     second_role: NotRequired[
         Literal[
             "read-only", "write", "admin", "reviewer", "backup", "auditor", "write and reviewer"
@@ -1753,6 +1753,17 @@ class KeyResponse(TypedDict):
     quota: NotRequired[Quota]
     refused_with: NotRequired[str]
     index: int
+
+
+class KeyRights(TypedDict):
+    write: bool
+    review: bool
+    describe: bool
+    admin: bool
+    subject_prefix: NotRequired[str]
+    name: NotRequired[str]
+    sources: NotRequired[list[str]]
+    max_class: NotRequired[SourceClass]
 
 
 class KeySecret(TypedDict):
@@ -1770,6 +1781,8 @@ class KeySecret(TypedDict):
     rate_per_second: NotRequired[int]
     quota_per_hour: NotRequired[int]
     revoked: NotRequired[bool]
+    sources: NotRequired[list[str]]
+    max_class: NotRequired[SourceClass]
     second_role: NotRequired[
         Literal[
             "read-only", "write", "admin", "reviewer", "backup", "auditor", "write and reviewer"

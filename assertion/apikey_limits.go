@@ -1,0 +1,103 @@
+package assertion
+
+import (
+	"fmt"
+	"slices"
+)
+
+// MaxKeySources bounds APIKey.Sources.
+const MaxKeySources = 100
+
+// keyLimitsFormat is the command format from which on an API key may have Sources or a MaxClass.
+const keyLimitsFormat uint16 = 9
+
+// Limited reports whether the key has Sources or a MaxClass. The key may be nil.
+func (k *APIKey) Limited() bool { return k != nil && (k.Sources != nil || k.MaxClass != nil) }
+
+// ListedSources returns the Sources of the key, or nil if it has none.
+func (k *APIKey) ListedSources() []string {
+	if k.Sources == nil {
+		return nil
+	}
+	return *k.Sources
+}
+
+func (k *APIKey) validateLimits() error {
+	refuse := func(field, detail, fix string) error {
+		return &Error{Code: CodeAPIKeyInvalid, Field: field, Detail: detail, Fix: fix}
+	}
+
+	names := k.ListedSources()
+	switch {
+	case k.Limited() && k.Role != RoleWrite && k.Role != RoleWriteAndReviewer:
+		return refuse("role", "only a key with the role write can be limited to sources or a class, and this one has the role "+k.Role.String(),
+			"use the role write, or leave out or clear sources and max_class")
+	case k.MaxClass != nil && !k.MaxClass.valid():
+		return refuse("max_class", "unknown", "use one of the source classes")
+	case k.Sources != nil && len(names) == 0:
+		return refuse("sources", "the list is empty", "name a source, or leave the list out to allow any")
+	case len(names) > MaxKeySources:
+		return refuse("sources", fmt.Sprintf("%d sources, more than %d", len(names), MaxKeySources), "divide them among several keys")
+	}
+
+	var earlier []Hash
+	for i, name := range names {
+		field := fmt.Sprintf("sources[%d]", i)
+		if name == "" || len(name) > maxSourceName {
+			return refuse(field, fmt.Sprintf("%d bytes, but a source's name has 1 to %d", len(name), maxSourceName), "give the source's name or its hash")
+		}
+		if err := checkText(name, CodeAPIKeyInvalid, field); err != nil {
+			return err
+		}
+
+		source := SourceNamed(name)
+		if slices.Contains(earlier, source) {
+			return refuse(field, "the source "+quoted(name)+" is named twice", "leave it out")
+		}
+		earlier = append(earlier, source)
+	}
+	return nil
+}
+
+// appendLimits appends [[source, …], [class]], in which either list may be empty.
+func (k *APIKey) appendLimits(b []byte) []byte {
+	names := k.ListedSources()
+	b = appendArray(appendArray(b, 2), len(names))
+	for _, name := range names {
+		b = appendText(b, name)
+	}
+
+	if k.MaxClass == nil {
+		return appendArray(b, 0)
+	}
+	return appendUint(appendArray(b, 1), uint64(*k.MaxClass))
+}
+
+func (k *APIKey) readLimits(r *cborReader) {
+	r.array(2, 2)
+
+	var names []string
+	for range r.array(0, MaxKeySources) {
+		names = append(names, r.text())
+	}
+	if names != nil {
+		k.Sources = &names
+	}
+
+	if r.array(0, 1) == 1 {
+		k.MaxClass = new(SourceClass(r.small(NumTiers - 1)))
+	}
+	if !k.Limited() {
+		r.fail("empty limits must be left out")
+	}
+}
+
+// hashListedSource replaces the name of a listed source by its hash, which stands for the same source.
+// Copies of the key keep their list.
+func (k *APIKey) hashListedSource(i int) {
+	names := slices.Clone(k.ListedSources())
+	if i < len(names) {
+		names[i] = SourceNamed(names[i]).String()
+		k.Sources = &names
+	}
+}
