@@ -1,14 +1,12 @@
 package shell
 
 import (
-	"strings"
-
 	"github.com/spf13/cobra"
 
 	"github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/agreement"
+	"github.com/stemedb/stemedb/internal/cli"
 	"github.com/stemedb/stemedb/internal/descriptions"
 )
 
@@ -38,36 +36,5 @@ func (a *App) AdviseOnSpellings(cmd *cobra.Command, answer *v1.Answer, want clie
 	advice.Description.Aliases = own.Aliases
 
 	Say(cmd.ErrOrStderr(), "note: %s %s, run:", advice.Difference, advice.Condition)
-	Say(cmd.ErrOrStderr(), "  stemectl names predicate set %s%s", describingArguments(&advice.Description), a.Where())
-}
-
-// describingArguments repeats all that a description can have beside the advice, because the command replaces it whole.
-// Standing rules stay by themselves.
-func describingArguments(d *assertion.Predicate) string {
-	words := []string{Argument(d.Name)}
-	add := func(flag, value string) {
-		if value != "" {
-			words = append(words, flag, Argument(value))
-		}
-	}
-	add("--type", string(d.Type))
-	if d.LooseText {
-		words = append(words, "--loose-text")
-	}
-	if assertion.ManyValued(d.Name, d) {
-		words = append(words, "--many")
-	}
-	if d.Changes {
-		words = append(words, "--changes")
-	}
-	add("--rivals-within", d.RivalsWithin)
-	add("--ageing", d.Decay)
-	for _, alias := range d.Aliases {
-		if strings.ContainsAny(alias, `,"`) { // the flag takes a line of CSV
-			alias = `"` + strings.ReplaceAll(alias, `"`, `""`) + `"`
-		}
-		add("--alias", alias)
-	}
-	add("--description", d.Description)
-	return strings.Join(words, " ")
+	Say(cmd.ErrOrStderr(), "  %s%s", cli.PredicateCommand(&advice.Description), a.Where())
 }
