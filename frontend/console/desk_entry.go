@@ -52,6 +52,8 @@ type quotedSource struct {
 	Quote string
 	// Spelling is the value as the source wrote it, if that is different.
 	Spelling string
+	// Authors are its signers, if those of the answer differ.
+	Authors []*agent
 }
 
 // ID names the question in a page.
@@ -84,7 +86,7 @@ func (v *visit) disputeEntry(a answer, lastDecision uint64) disputeEntry {
 			s.Number, e.Decides = i+1, true
 		}
 		for _, source := range first(sourcesPerSide, x.Sources) {
-			s.Sources = append(s.Sources, v.quoted(source, x))
+			s.Sources = append(s.Sources, v.quoted(a, source, x))
 		}
 		s.Unnamed = max(int(x.Voices), len(x.Sources)) - len(s.Sources)
 		e.Sides = append(e.Sides, s)
@@ -92,8 +94,8 @@ func (v *visit) disputeEntry(a answer, lastDecision uint64) disputeEntry {
 	return e
 }
 
-func (v *visit) quoted(source v1.AnswerSource, x answerValue) quotedSource {
-	s := quotedSource{AnswerSource: source}
+func (v *visit) quoted(a answer, source v1.AnswerSource, x answerValue) quotedSource {
+	s := quotedSource{AnswerSource: source, Authors: v.signersOf(a, source)}
 	if display.Value(source.Wrote) != display.Value(x.Value) {
 		s.Spelling = display.Value(source.Wrote)
 	}

@@ -11,6 +11,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/memories"
+	"github.com/stemedb/stemedb/internal/citation"
 	"github.com/stemedb/stemedb/internal/display"
 )
 
@@ -194,17 +195,34 @@ func cited(claim *v1.Assertion, fields ...string) string {
 
 // sourceTitle is the name of a claim's source, as in answers.
 func (v *visit) sourceTitle(claim *v1.Assertion) string {
-	return v1.SourceName(claim.SourceHash, claim.SourceMetadata, func() string {
-		registered, known := v.sources[claim.SourceHash]
-		if !known {
-			// Unlike the source's own route, this one omits its text.
-			if detail, err := v.api.Get(v.ctx, claim.Hash, v.consistency()); err == nil && detail.Source != nil {
-				registered = cmp.Or(detail.Source.Title, detail.Source.URI)
-			}
-			v.sources[claim.SourceHash] = registered
-		}
-		return registered
-	})
+	name, _ := citation.OfClaim(claim, v.registeredSource(claim))
+	return name
+}
+
+// registeredSource is what is known of a claim's source, or nil.
+func (v *visit) registeredSource(claim *v1.Assertion) *v1.Source {
+	source, known := v.sources[claim.SourceHash]
+	if known {
+		return source
+	}
+
+	detail, err := v.api.Get(v.ctx, claim.Hash, v.consistency()) // unlike the source's own route, this one omits its text
+	if err == nil {
+		source = detail.Source
+	}
+	v.sources[claim.SourceHash] = source
+	return source
+}
+
+// signersOf returns the signers of one of an answer's sources, or nil if all its sources have the same.
+func (v *visit) signersOf(a answer, source v1.AnswerSource) (signers []*agent) {
+	if !citation.SignersDiffer(a.Answer) {
+		return nil
+	}
+	for _, id := range source.Signers.List() {
+		signers = append(signers, v.author(id, source.Hash))
+	}
+	return signers
 }
 
 // claimRow is a claim in a table.
@@ -214,7 +232,9 @@ type claimRow struct {
 	Value         value
 	Denies        bool
 	Source, Quote string
-	Authors       []*agent
+	// Cited is as in v1.AnswerSource.
+	Cited   string
+	Authors []*agent
 	// Against is what speaks against the claim.
 	Against []string
 }
@@ -223,8 +243,9 @@ func (v *visit) claimRow(claim *v1.Assertion) claimRow {
 	row := claimRow{
 		Assertion: claim, Question: question{claim.Subject, claim.Predicate},
 		Value: v.value(claim.Predicate, claim.Object), Denies: qualifiers(claim).Denies,
-		Source: v.sourceTitle(claim), Quote: cited(claim, "quote", "quotation", "note"), Against: flaws(claim),
+		Quote: cited(claim, "quote", "quotation", "note"), Against: flaws(claim),
 	}
+	row.Source, row.Cited = citation.OfClaim(claim, v.registeredSource(claim))
 	for _, signature := range claim.Signatures {
 		row.Authors = append(row.Authors, v.author(signature.AgentID, claim.SourceHash))
 	}

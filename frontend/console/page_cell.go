@@ -1,5 +1,7 @@
 package console
 
+import "github.com/stemedb/stemedb/assertion"
+
 // valuesPerCell bounds the values in the evidence of a cell.
 const valuesPerCell = 6
 
@@ -8,6 +10,8 @@ type cellView struct {
 	answer
 	// URL is the address of the question's whole page.
 	URL string
+	// Authors are the signers of its sources by their claims, if they differ.
+	Authors map[assertion.Hash][]*agent
 }
 
 func (c cellView) Evidence() []answerValue { return first(valuesPerCell, c.Listed()) }
@@ -25,6 +29,11 @@ func cellPage(v *visit) (*page, error) {
 		return nil, err
 	}
 	v.noteLabel(query.Subject, found.Label)
-	view := cellView{answer{&found.Answer}, v.With("brief", "")}
+	view := cellView{answer{&found.Answer}, v.With("brief", ""), map[assertion.Hash][]*agent{}}
+	for _, x := range view.Evidence() {
+		for _, source := range x.Sources {
+			view.Authors[source.Claim] = v.signersOf(view.answer, source)
+		}
+	}
 	return &page{Template: "cell", Title: view.Question().title(), Data: view}, nil
 }

@@ -10,6 +10,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/ageing"
 	"github.com/stemedb/stemedb/frontend/rowlabel"
 	"github.com/stemedb/stemedb/internal/unixtime"
 )
@@ -27,6 +28,8 @@ type questionView struct {
 	Unusual bool
 
 	Answer answer
+	// Ageing is set if the default ageing decides the answer.
+	Ageing *ageing.Advice
 	// LastDecision goes with each form that decides.
 	LastDecision uint64
 	// Respelled says that the page reads other names than its address gives, and Exact is the
@@ -91,6 +94,7 @@ func questionPage(v *visit) (*page, error) {
 	}
 	view.fill(v, query, found)
 	view.LastDecision = found.LastDecision
+	view.Ageing, _ = ageing.Advise(v.ctx, v.api, query, &found.Answer) // the page works without it
 	p := &page{Template: "question", Title: question{cmp.Or(found.Label, query.Subject), query.Predicate}.title(), Data: view}
 	if axis := v.Param("history"); axis != "" {
 		view.History, err = v.history(query, axis == "known_at", view.Answer)

@@ -51,7 +51,7 @@ type visit struct {
 	predicates map[string]v1.Predicate
 	units      map[string]string // by predicate
 	labels     map[string]string // by the key of a row
-	sources    map[assertion.Hash]string
+	sources    map[assertion.Hash]*v1.Source
 	agents     map[assertion.AgentID]*agent
 }
 
@@ -68,7 +68,7 @@ func (c *Console) public(build pageFunc) http.Handler {
 			Private:    c.config.Private,
 			predicates: map[string]v1.Predicate{},
 			units:      map[string]string{},
-			sources:    map[assertion.Hash]string{},
+			sources:    map[assertion.Hash]*v1.Source{},
 			agents:     map[assertion.AgentID]*agent{},
 		}
 		defer v.memory.Release()

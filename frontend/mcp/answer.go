@@ -10,6 +10,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/citation"
 	"github.com/stemedb/stemedb/internal/extracted"
 	"github.com/stemedb/stemedb/internal/series"
 )
@@ -49,7 +50,8 @@ func (l layout) answerCell(subject, predicate string, a *v1.Answer, more ...stri
 		}
 		return text
 	}
-	withSource := func(v v1.AnswerValue) string { return words(v) + sourcesAfter(v) }
+	signed := citation.SignersDiffer(a)
+	withSource := func(v v1.AnswerValue) string { return words(v) + sourcesAfter(v, signed) }
 	withDate := func(v v1.AnswerValue) string {
 		if v.Newest == 0 {
 			return words(v)
@@ -64,9 +66,9 @@ func (l layout) answerCell(subject, predicate string, a *v1.Answer, more ...stri
 	}
 	shown := words
 	if a.Verdict == v1.VerdictTied { // no value leads, so each is printed like a rival
-		shown = func(v v1.AnswerValue) string { return asAlternative(words(v), v.Denied) + sourcesAfter(v) }
+		shown = func(v v1.AnswerValue) string { return asAlternative(words(v), v.Denied) + sourcesAfter(v, signed) }
 	} else {
-		note("from ", sourcesText(l.valueWidth()/3, a.Shown...))
+		note("from ", sourcesText(l.valueWidth()/3, signed, a.Shown...))
 	}
 	if a.Rule != nil {
 		note("rule: ", excerpt(a.Rule.String(), l.valueWidth()))
@@ -123,11 +125,11 @@ func asAlternative(words string, denied bool) string {
 }
 
 // sourcesAfter names the sources of a value in brackets, with a space in front.
-func sourcesAfter(v v1.AnswerValue) string {
+func sourcesAfter(v v1.AnswerValue, signed bool) string {
 	if len(v.Sources) == 0 {
 		return ""
 	}
-	return " [" + sourcesText(0, v) + "]"
+	return " [" + sourcesText(0, signed, v) + "]"
 }
 
 // words shows a value with its unit. Only a denial begins with a "not" outside quotes.
@@ -170,14 +172,16 @@ func (l layout) decision(d *v1.Settled) string {
 	return text
 }
 
-// sourcesText names the sources of some values, at least one and each once, and counts the rest.
-func sourcesText(width int, values ...v1.AnswerValue) string {
+// sourcesText names the sources of some values, at least one and each once, and counts the rest. signed adds their
+// signers, which take none of the width.
+func sourcesText(width int, signed bool, values ...v1.AnswerValue) string {
 	var sources []v1.AnswerSource
 	var voices uint64
 	for _, v := range values {
 		voices = max(voices, v.Voices)
 		for _, s := range v.Sources {
-			if !slices.ContainsFunc(sources, func(seen v1.AnswerSource) bool { return seen.Hash == s.Hash && seen.Speaker == s.Speaker }) {
+			s = v1.AnswerSource{Hash: s.Hash, Name: s.Name, Cited: s.Cited, Speaker: s.Speaker, Signers: s.Signers}
+			if !slices.Contains(sources, s) {
 				sources = append(sources, s)
 			}
 		}
@@ -185,12 +189,44 @@ func sourcesText(width int, values ...v1.AnswerValue) string {
 	if len(sources) == 0 {
 		return ""
 	}
-	return enumerate(sources, int(voices), width, func(s v1.AnswerSource) string {
+
+	texts, more := firstWithin(sources, int(voices), width, func(s v1.AnswerSource) string {
 		if s.Name == s.Hash.Short() {
 			return hashText(s.Hash)
 		}
-		return excerpt(extracted.SpeakerIn(s.Speaker, s.Name), max(width, minValueWidth))
+		return excerpt(extracted.SpeakerIn(s.Speaker, s.Name), max(width, minValueWidth)) + citedText(s.Hash, s.Cited)
 	})
+	if signed {
+		for i := range texts {
+			texts[i] += signedBy(sources[i].Signers.List())
+		}
+	}
+	if more != "" {
+		texts = append(texts, more)
+	}
+	return strings.Join(texts, ", ")
+}
+
+// citedText follows the name of a source if a claim has cited another. No name has brackets outside quotes, so none can imitate it.
+func citedText(source assertion.Hash, cited string) string {
+	switch cited {
+	case "":
+		return ""
+	case source.Short():
+		return " (cited as " + hashText(source) + ")"
+	}
+	return " (cited as " + excerpt(cited, minValueWidth) + ")"
+}
+
+// signedBy names the first signer of a source and counts the others, with a space in front.
+func signedBy(agents []assertion.AgentID) string {
+	switch len(agents) {
+	case 0:
+		return ""
+	case 1:
+		return " by @" + agents[0].Short()
+	}
+	return " by @" + agents[0].Short() + " and " + count(len(agents)-1, "other")
 }
 
 // warnings names what the content defence has found, each kind once.

@@ -15,8 +15,20 @@ func TestAnswerRow(t *testing.T) {
 	value := func(text, verdict, source string) v1.AnswerValue {
 		return v1.AnswerValue{Text: text, Verdict: verdict, Voices: 1, Sources: []v1.AnswerSource{{Hash: client.SourceHash(source), Name: source}}}
 	}
+	signed := func(text, cited string, signers ...assertion.AgentID) v1.AnswerValue {
+		v := value(text, "disputed", "label")
+		v.Sources[0].Cited, v.Sources[0].Signers = cited, v1.SignersOf(signers...)
+		return v
+	}
+	ada, ben := assertion.AgentID{0xad}, assertion.AgentID{0xbe}
 	type values = []v1.AnswerValue
 	for want, a := range map[string]*v1.Answer{
+		`p = 1 (disputed; from label; vs 2 [label (cited as "a (blog)")])`: {
+			Verdict: "disputed", Shown: values{signed("1", "", ada)}, Against: values{signed("2", "a (blog)", ada)},
+		},
+		"p = 1 (disputed; from label by @ad0000000000; vs 2 [label by @be0000000000 and 1 other])": {
+			Verdict: "disputed", Shown: values{signed("1", "", ada)}, Against: values{signed("2", "", ben, ada)},
+		},
 		"p = 7 m (leading; from map; previously 6 m)": {Verdict: "leading", Shown: values{value("7 m", "leading", "map")}, Previously: values{{Text: "6 m"}}},
 		"p = a [x] or b [y] (tied)":                   {Verdict: "tied", Text: "a or b", Shown: values{value("a", "tied", "x"), value("b", "tied", "y")}},
 		"p = a [x], b [y] or c [z] (tied)":            {Verdict: "tied", Shown: values{value("a", "tied", "x"), value("b", "tied", "y"), value("c", "tied", "z")}},
@@ -42,6 +54,18 @@ func testDenial(t *testing.T, c *client.Client) {
 		`ask {` + question + `}`, `describe {"subject":"Yew berry"}`, `search {"query":"yew"}`, `changes {"since":"1h","subject":"Yew*"}`,
 	} {
 		agent.Call(call, "suitable_for = not jam (single_source; from field guide")
+	}
+}
+
+func testCited(t *testing.T, c *client.Client) {
+	agent := signingAgent(t, c, "")
+	const question = `"subject":"Foxglove","predicate":"dose"`
+	agent.Call(`state {` + question + `,"value":"1 g","source":"herb blog"}`)
+	if _, err := c.RegisterSource(t.Context(), &assertion.Source{Hash: client.SourceHash("herb blog"), Title: "Pharmacopoeia"}); err != nil {
+		t.Fatal(err)
+	}
+	for _, call := range []string{`ask {` + question + `}`, `describe {"subject":"Foxglove"}`} {
+		agent.Call(call, "from Pharmacopoeia (cited as herb blog)")
 	}
 }
 

@@ -45,8 +45,8 @@ type call struct {
 	// names and namesErr are the result of reading the agents' names, once that was needed.
 	names    *client.NamedAgents
 	namesErr error
-	// sourceTitles caches the registered titles of sources.
-	sourceTitles map[assertion.Hash]string
+	// sources caches what is registered about sources.
+	sources map[assertion.Hash]*v1.Source
 }
 
 func (t tool) handler(config Config) sdk.ToolHandler {
@@ -72,7 +72,7 @@ func (t tool) answer(ctx context.Context, config Config, raw json.RawMessage) (t
 	if err != nil {
 		return t.explain(err), true
 	}
-	c := &call{Config: config, tool: t.name, args: args, sourceTitles: map[assertion.Hash]string{}}
+	c := &call{Config: config, tool: t.name, args: args, sources: map[assertion.Hash]*v1.Source{}}
 	if c.layout, err = newLayout(args); err != nil {
 		return t.explain(err), true
 	}

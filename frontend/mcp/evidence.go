@@ -1,7 +1,6 @@
 package mcp
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -11,6 +10,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/citation"
 )
 
 // claimRow is a line such as
@@ -78,11 +78,12 @@ func qualifiers(claim *v1.Assertion, metadata map[string]any) (notes []string) {
 	return notes
 }
 
-// sourceName adds the hash unless it is that of the name, so that search can be given one or the other.
+// sourceName adds the hash unless it is that of the name, so that search can be given one or the other. If a title
+// hides the name that the claim has cited, that follows.
 func (c *call) sourceName(ctx context.Context, claim *v1.Assertion, metadata arguments) string {
-	name := metadata.text("source")
+	name, cited := metadata.text("source"), ""
 	if client.SourceHash(name) != claim.SourceHash {
-		name = v1.SourceName(claim.SourceHash, claim.SourceMetadata, func() string { return c.sourceTitle(ctx, claim.SourceHash) })
+		name, cited = citation.OfClaim(claim, c.registeredSource(ctx, claim.SourceHash))
 	}
 	switch {
 	case client.SourceHash(name) == claim.SourceHash && len(name) <= c.valueWidth():
@@ -90,17 +91,26 @@ func (c *call) sourceName(ctx context.Context, claim *v1.Assertion, metadata arg
 	case name == claim.SourceHash.Short():
 		name = "source"
 	}
-	return excerpt(name, max(c.valueWidth()/2, minValueWidth)) + " " + hashText(claim.SourceHash)
+
+	text := excerpt(name, max(c.valueWidth()/2, minValueWidth)) + " " + hashText(claim.SourceHash)
+	if cited == claim.SourceHash.Short() {
+		return text
+	}
+	return text + citedText(claim.SourceHash, cited)
 }
 
-// sourceTitle is "" if the source is not registered or this key may not read it.
-func (c *call) sourceTitle(ctx context.Context, source assertion.Hash) string {
-	title, known := c.sourceTitles[source]
-	if !known {
-		if registered, err := c.Client.Source(ctx, source, client.Query{}); err == nil {
-			title = cmp.Or(registered.Title, registered.URI)
-		}
-		c.sourceTitles[source] = title
+// registeredSource is nil if the source is not known or this key may not read it.
+func (c *call) registeredSource(ctx context.Context, hash assertion.Hash) *v1.Source {
+	source, known := c.sources[hash]
+	if known {
+		return source
 	}
-	return title
+
+	registered, err := c.Client.Source(ctx, hash, client.Query{})
+	if err == nil {
+		registered.Content = ""
+		source = &registered.Source
+	}
+	c.sources[hash] = source
+	return source
 }

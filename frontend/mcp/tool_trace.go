@@ -74,7 +74,7 @@ func (c *call) addTraceNode(ctx context.Context, p *page, node *v1.TraceNode) {
 		return
 	}
 	source := cmp.Or(node.Source, &v1.Source{})
-	c.sourceTitles[claim.SourceHash] = source.Title
+	c.sources[claim.SourceHash] = source
 	p.rows = append(p.rows, c.claimRow(ctx, claim, true))
 	if quarantined(claim) {
 		return

@@ -40,6 +40,7 @@ func TestTools(t *testing.T) {
 	for name, test := range map[string]func(*testing.T, *client.Client){
 		"disagreement": testDisagreement, "decision": testDecision, "correction": testCorrection, "many values": testManyValues,
 		"lists": testLists, "own claims": testOwnClaims, "last word": testLastWord, "spellings": testSpellings, "denial": testDenial,
+		"cited":  testCited,
 		"follow": testFollow, "near names": testNearNames, "bad input": testBadInput, "poison": testPoison, "prompt": testPrompt, "tools of 0.1": testV01Tools,
 		"labels": testLabels,
 	} {
@@ -53,7 +54,8 @@ func testDisagreement(t *testing.T, c *client.Client) {
 	observed := `"time":"` + time.Now().Add(-time.Minute).Format(time.RFC3339) + `"` // so that neither value is the newer one
 	survey := firstHash(ada.Call(`state {"claims":[{`+question+`,`+observed+`,"value":"48","source":"county survey","source_class":"regulatory"},
 		{"subject":"Toll Bridge","predicate":"span","value":"31","source":"county survey"}]}`, "created #", "Toll Bridge | span = 31 (single_source; from county survey)"))
-	const answer = "Mill Bridge | span = 48 (disputed; from county survey; vs 52 [thesis])"
+	byAda, byBob := " by @"+claimtest.Agent(t.Name()+"ada").Short(), " by @"+claimtest.Agent(t.Name()+"bob").Short()
+	answer := "Mill Bridge | span = 48 (disputed; from county survey" + byAda + "; vs 52 [thesis" + byBob + "])"
 	thesis := firstHash(bob.Call(`state {`+question+`,`+observed+`,"value":52,"source":"thesis","source_class":"Clinical","confidence":"0.7",
 		"metadata":"{\"page\":3}","derived_from":["`+survey+`"]}`, answer))
 
@@ -61,7 +63,7 @@ func testDisagreement(t *testing.T, c *client.Client) {
 	if line := survey + mcptest.After(text, survey); len(line) > 40*bytesPerToken {
 		t.Errorf("a claim takes more than 40 tokens: %s", line)
 	}
-	ada.Call(`ask {`+question+`,"lens":"recency"}`, "span = 52 (disputed; from thesis; vs 48")
+	ada.Call(`ask {`+question+`,"lens":"recency"}`, "span = 52 (disputed; from thesis"+byBob+"; vs 48")
 	ada.Call(`ask {`+question+`,"as_of":"2001-01-01"}`, "nothing (none)", "No claim")
 	ada.Call(`ask {`+question+`,"limit":"1","lens":null}`, "Why (skeptic)", "More: ask")
 	ada.Call(`ask {`+question+`,"tolerance":"20%"}`, "nothing contradicts")
@@ -77,7 +79,7 @@ func testDisagreement(t *testing.T, c *client.Client) {
 	ada.Call(`changes {"since":"1h","subject":"Mill*"}`, "Mill Bridge | span = 48", "new")
 	mustLack(t, ada.Call(`search {"source":"thesis"}`, "span = 52"), survey)
 	mustLack(t, ada.Call(`search {"agent":"me"}`, survey), thesis)
-	ada.Call(`describe {"subject":"Mill Bridge"}`, "span = 48 (disputed; from county survey; vs 52")
+	ada.Call(`describe {"subject":"Mill Bridge"}`, "span = 48 (disputed; from county survey"+byAda+"; vs 52")
 	ada.Call(`describe {}`, "span (2 subjects; e.g.")
 	ada.Call(`find {"sort":"-span"}`, "2 subjects\n"+answer+"\nToll Bridge")
 	mustLack(t, ada.Call(`find {"where":["span<40"]}`, "Toll Bridge"), "Mill")

@@ -32,6 +32,9 @@ for it, and the sources for and against it.
 The verdict is confirmed, single_source, leading, disputed or tied. After a decision it is settled or
 challenged, and without any claim it is none.
 
+On a terminal, the sources have their signers if those differ, and the name that a claim has cited if
+a title hides it. A note says if ageing decides the answer.
+
 Without a predicate, the command shows all about the subject. If there is no such subject, it searches
 for those words. More than two arguments are taken together in the same way.
 
@@ -84,7 +87,7 @@ The subject may be the label of a row of matched records. If several rows have i
 				}
 				printed = &got.Answer
 				PrintVerdict(w, &got.Answer)
-				printSources(w, &got.Answer)
+				printSources(w, &got.Answer, differingSigners(a, cmd, &got.Answer))
 				printRelated(w, got)
 				didYouMean(w, got.DidYouMean)
 				if proofFile != "" {
@@ -92,6 +95,7 @@ The subject may be the label of a row of matched records. If several rows have i
 				}
 			})
 			a.AdviseOnSpellings(cmd, printed, q.Consistency)
+			a.AdviseOnAgeing(cmd, q, printed)
 			return err
 		},
 	}

@@ -1,7 +1,6 @@
 package read
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -11,36 +10,38 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/internal/citation"
 	"github.com/stemedb/stemedb/internal/display"
 )
 
 // maxNamedSources bounds the requests for the names of sources. Further ones are named by their metadata or hash.
 const maxNamedSources = 200
 
-// registeredNames returns the names of the sources of some claims. One that cannot be read is left empty.
-func registeredNames(ctx context.Context, c *client.Client, claims []v1.Assertion, want client.Consistency) map[assertion.Hash]string {
-	names := map[assertion.Hash]string{}
+// registeredNames returns what is registered about the sources of some claims, without their texts. One that cannot be read is nil.
+func registeredNames(ctx context.Context, c *client.Client, claims []v1.Assertion, want client.Consistency) map[assertion.Hash]*v1.Source {
+	names := map[assertion.Hash]*v1.Source{}
 	for i := range claims {
 		hash := claims[i].SourceHash
 		if _, known := names[hash]; known || len(names) == maxNamedSources {
 			continue
 		}
-		names[hash] = ""
+		names[hash] = nil
 		source, err := c.Source(ctx, hash, client.Query{Consistency: want})
 		if err == nil {
-			names[hash] = cmp.Or(source.Title, source.URI)
+			source.Content = ""
+			names[hash] = &source.Source
 		}
 	}
 	return names
 }
 
 // listClaims prints claims for a person.
-func listClaims(w io.Writer, claims []v1.Assertion, sources map[assertion.Hash]string) {
-	shell.Headings(w, "CLAIM", "SUBJECT", "PREDICATE", shell.Text("VALUE"), shell.Text("SOURCE"), "DATE", shell.Text("NOTE"))
+func listClaims(w io.Writer, claims []v1.Assertion, sources map[assertion.Hash]*v1.Source) {
+	shell.Headings(w, "CLAIM", "SUBJECT", "PREDICATE", shell.Text("VALUE"), shell.Text("SOURCE"), shell.Text("CITED AS"), "DATE", shell.Text("NOTE"))
 	for i := range claims {
 		c := &claims[i]
-		source := v1.SourceName(c.SourceHash, c.SourceMetadata, func() string { return sources[c.SourceHash] })
-		shell.Row(w, c.Hash.Short(), shell.Shorten(c.Subject, 40), shell.Shorten(c.Predicate, 40), claimValue(c), source, shell.Day(c.Timestamp), claimNote(c))
+		source, cited := citation.OfClaim(c, sources[c.SourceHash])
+		shell.Row(w, c.Hash.Short(), shell.Shorten(c.Subject, 40), shell.Shorten(c.Predicate, 40), claimValue(c), source, cited, shell.Day(c.Timestamp), claimNote(c))
 	}
 }
 
@@ -73,7 +74,8 @@ func showClaim(w io.Writer, claim *v1.AssertionDetail, names shell.AgentNames) {
 	shell.Row(w, "subject", claim.Subject)
 	shell.Row(w, "predicate", claim.Predicate)
 	shell.Paragraph(w, "value", value)
-	shell.Row(w, "source", fmt.Sprintf("%s (%s, confidence %v)", shell.SourceOf(claim), claim.SourceClass, claim.Confidence))
+	source, cited := citation.OfClaim(&claim.Assertion, claim.Source)
+	shell.Row(w, "source", fmt.Sprintf("%s (%s, confidence %v)%s", source, claim.SourceClass, claim.Confidence, citedText(cited)))
 	shell.Row(w, "date", shell.Day(claim.Timestamp))
 	shell.Row(w, "signed by", names.Signers(claim.Signatures))
 	if claim.ParentHash != nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/internal/citation"
 	"github.com/stemedb/stemedb/internal/cli"
 	"github.com/stemedb/stemedb/internal/display"
 	"github.com/stemedb/stemedb/internal/series"
@@ -37,9 +38,13 @@ type historyEvent struct {
 	Predicate string `json:"predicate"`
 	Value     string `json:"value,omitempty"`
 	// Source is that of a claim, or who made a decision.
-	Source string          `json:"source,omitempty"`
-	Claim  *assertion.Hash `json:"claim,omitempty"`
-	Note   string          `json:"note,omitempty"`
+	Source string `json:"source,omitempty"`
+	// Cited is as in v1.AnswerSource.
+	Cited string `json:"cited,omitempty"`
+	// Signers are those of a claim, or the one who has retracted, replaced, refined or restored it.
+	Signers v1.Signers      `json:"signers,omitempty"`
+	Claim   *assertion.Hash `json:"claim,omitempty"`
+	Note    string          `json:"note,omitempty"`
 }
 
 var supersessionEvents = map[assertion.SupersessionType]string{
@@ -70,7 +75,7 @@ To see how answers have changed in a period, run "stemectl diff".`,
 					err = explainEmpty(a, cmd, q)
 				}
 				return h, err
-			}, printHistory)
+			}, func(w io.Writer, h *history) { printHistory(w, h, h.shownSigners(a, cmd)) })
 		},
 	}
 	f.AddQuestions(cmd)
@@ -117,7 +122,8 @@ func readHistory(ctx context.Context, c *client.Client, q client.Query, whole bo
 
 func (h *history) addClaim(claim *v1.AssertionDetail) {
 	e := historyEvent{Commit: v1.Commit{LogIndex: claim.LogIndex, CommittedAt: claim.CommittedAt}, Event: "claimed",
-		Subject: claim.Subject, Predicate: claim.Predicate, Value: h.words(claim.Object), Source: shell.SourceOf(claim), Claim: &claim.Hash}
+		Subject: claim.Subject, Predicate: claim.Predicate, Value: h.words(claim.Object), Signers: citation.SignersOf(&claim.Assertion), Claim: &claim.Hash}
+	e.Source, e.Cited = citation.OfClaim(&claim.Assertion, claim.Source)
 	if claim.Signed().Qualifiers().Denies {
 		e.Value = "not " + e.Value
 	}
@@ -132,6 +138,7 @@ func (h *history) addClaim(claim *v1.AssertionDetail) {
 	h.Events = append(h.Events, e)
 	for _, s := range slices.Concat(claim.Supersessions, claim.Restorations) {
 		e.Commit, e.Event, e.Note = s.Commit, supersessionEvents[s.Type], s.Reason
+		e.Signers = v1.SignersOf(s.AgentID)
 		if s.ByImport {
 			e.Note = cmp.Or(e.Note, "by an import")
 		}
@@ -170,20 +177,52 @@ func (h *history) questionHeadings() (subject, predicate any) {
 	return subject, predicate
 }
 
-func printHistory(w io.Writer, h *history) {
+// shownSigners returns the names of the signers if a person is to see them, because they differ or by --verbose. Otherwise it is nil.
+func (h *history) shownSigners(a *shell.App, cmd *cobra.Command) *shell.AgentNames {
+	var all []v1.Signers
+	var agents []assertion.AgentID
+	for _, e := range h.Events {
+		if e.Signers != "" {
+			all = append(all, e.Signers)
+			agents = append(agents, e.Signers.List()...)
+		}
+	}
+
+	differ := len(slices.Compact(all)) > 1
+	if !a.ForPeople(cmd) || !differ && !a.Verbose {
+		return nil
+	}
+	return new(a.AgentNames(cmd, agents...))
+}
+
+// withCitation adds what only a person gets to a row of the history, before its last two cells.
+func withCitation(w io.Writer, cited, signers any, cells ...any) []any {
+	if !shell.OnScreen(w) {
+		return cells
+	}
+	return slices.Insert(cells, len(cells)-2, cited, signers)
+}
+
+func printHistory(w io.Writer, h *history, signers *shell.AgentNames) {
 	if len(h.Events) == 0 {
 		shell.Remark(w, "there is no such claim or decision", "There is no such claim or decision.")
 	} else {
 		subject, predicate := h.questionHeadings()
-		shell.Headings(w, "STORED", "EVENT", subject, predicate, shell.Text("VALUE"), shell.Text("SOURCE"), "CLAIM", shell.Text("NOTE"))
+		shell.Headings(w, withCitation(w, shell.Text("CITED AS"), shell.Text("SIGNED BY"),
+			"STORED", "EVENT", subject, predicate, shell.Text("VALUE"), shell.Text("SOURCE"), "CLAIM", shell.Text("NOTE"))...)
 	}
 	for _, e := range h.Events {
 		hash := ""
 		if e.Claim != nil {
 			hash = e.Claim.Short()
 		}
-		shell.Row(w, shell.Moment(e.CommittedAt), e.Event, shell.Shorten(e.Subject, 40), shell.Shorten(e.Predicate, 40),
-			shell.Shorten(e.Value, 60), shell.Shorten(e.Source, 40), hash, shell.Shorten(e.Note, 60))
+		signedBy := ""
+		if signers != nil {
+			signedBy = signers.FirstOf(e.Signers.List())
+		}
+		shell.Row(w, withCitation(w, shell.Shorten(e.Cited, 40), signedBy,
+			shell.Moment(e.CommittedAt), e.Event, shell.Shorten(e.Subject, 40), shell.Shorten(e.Predicate, 40),
+			shell.Shorten(e.Value, 60), shell.Shorten(e.Source, 40), hash, shell.Shorten(e.Note, 60))...)
 	}
 	if h.MoreDecisions {
 		shell.Remark(w, "there are earlier decisions; stemectl decisions --history lists them all",

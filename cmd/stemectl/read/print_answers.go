@@ -3,13 +3,17 @@ package read
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
+
+	"github.com/spf13/cobra"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/frontend/rowlabel"
+	"github.com/stemedb/stemedb/internal/citation"
 	"github.com/stemedb/stemedb/internal/series"
 )
 
@@ -44,15 +48,39 @@ func printDecision(w io.Writer, s *v1.Settled) {
 	}
 }
 
-// printSources prints each value of an answer with the sources behind it, after an empty line.
-func printSources(w io.Writer, a *v1.Answer) {
+// differingSigners returns the names of an answer's signers if a person reads it and they differ, and otherwise nil.
+func differingSigners(a *shell.App, cmd *cobra.Command, answer *v1.Answer) *shell.AgentNames {
+	if !a.ForPeople(cmd) || !citation.SignersDiffer(answer) {
+		return nil
+	}
+
+	var agents []assertion.AgentID
+	for _, value := range slices.Concat(answer.Shown, answer.Against, answer.Compatible, answer.Previously) {
+		for _, source := range value.Sources {
+			agents = append(agents, source.Signers.List()...)
+		}
+	}
+	return new(a.AgentNames(cmd, agents...))
+}
+
+// citedText follows the name of a source on a terminal, if a claim has cited another.
+func citedText(cited string) string {
+	if cited == "" {
+		return ""
+	}
+	return fmt.Sprintf(", cited as %q", shell.Shorten(cited, 80))
+}
+
+// printSources prints each value of an answer with the sources behind it, after an empty line. It shows their
+// signers unless the names of those are nil.
+func printSources(w io.Writer, a *v1.Answer, signers *shell.AgentNames) {
 	if len(a.Shown)+len(a.Against)+len(a.Previously) > 0 {
 		shell.Row(w)
 	}
-	printValues(w, "for", a.Shown)
-	printValues(w, "against", a.Against)
-	printValues(w, "compatible", a.Compatible)
-	printValues(w, "previously", a.Previously)
+	printValues(w, "for", a.Shown, signers)
+	printValues(w, "against", a.Against, signers)
+	printValues(w, "compatible", a.Compatible, signers)
+	printValues(w, "previously", a.Previously, signers)
 	if a.UnlistedAtLeast {
 		shell.Row(w, "", "and at least "+table.Count(a.Unlisted, "other value"))
 	} else if a.Unlisted > 0 {
@@ -60,13 +88,19 @@ func printSources(w io.Writer, a *v1.Answer) {
 	}
 }
 
-func printValues(w io.Writer, label string, values []v1.AnswerValue) {
+func printValues(w io.Writer, label string, values []v1.AnswerValue, signers *shell.AgentNames) {
 	for _, v := range values {
 		var lines []string
 		for _, s := range v.Sources {
 			line := fmt.Sprintf("%s (%s, %s)", shell.Shorten(s.Name, 80), s.SourceClass, shell.Day(s.Timestamp))
 			if s.Wrote != v.Value && shell.WholeValue(w, s.Wrote) != v.Text {
 				line += fmt.Sprintf(` wrote "%s"`, shell.ValueFor(w, &s.Wrote))
+			}
+			if shell.OnScreen(w) {
+				line += citedText(s.Cited)
+			}
+			if signers != nil {
+				line += ", signed by " + signers.FirstOf(s.Signers.List())
 			}
 			lines = append(lines, line)
 		}

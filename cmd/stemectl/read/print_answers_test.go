@@ -15,7 +15,7 @@ func TestAnAnswerCannotControlTheTerminal(t *testing.T) {
 		Shown: values, Previously: values, Unlisted: 2}
 	var out strings.Builder
 	PrintVerdict(&out, a)
-	printSources(&out, a)
+	printSources(&out, a, nil)
 	got := out.String()
 	if strings.ContainsAny(got, "\x1b\u202e") || strings.Count(got, "\nverdict") != 1 {
 		t.Errorf("control characters came through: %q", got)

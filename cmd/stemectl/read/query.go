@@ -42,14 +42,18 @@ resolve that question to one answer and give the reason for it.`,
 				}
 			}
 			var head *v1.AnswerResponse
+			var signers *shell.AgentNames
 			if answer.Resolution != nil {
 				if head, err = answerBeside(cmd.Context(), a, c, q); err != nil {
 					return err
 				}
 			}
+			if head != nil {
+				signers = differingSigners(a, cmd, &head.Answer)
+			}
 			return a.Show(cmd, answer, func(w io.Writer) {
 				if answer.Resolution != nil {
-					resolution(w, answer.Resolution, head)
+					resolution(w, answer.Resolution, head, signers)
 					shell.Row(w)
 				}
 				if shell.Detailed(w) {
@@ -71,7 +75,7 @@ resolve that question to one answer and give the reason for it.`,
 }
 
 // resolution prints the answer under a lens, and the lens's own figures.
-func resolution(w io.Writer, r *v1.Resolution, head *v1.AnswerResponse) {
+func resolution(w io.Writer, r *v1.Resolution, head *v1.AnswerResponse, signers *shell.AgentNames) {
 	if head != nil {
 		PrintVerdict(w, &head.Answer)
 	} else {
@@ -84,7 +88,7 @@ func resolution(w io.Writer, r *v1.Resolution, head *v1.AnswerResponse) {
 	PrintConfidence(w, r.Lens, r.Confidence)
 	shell.Row(w, "status", fmt.Sprintf("%s (conflict %.3f, disagreement %.3f)", r.Status, r.ConflictScore, r.Disagreement))
 	if head != nil {
-		printSources(w, &head.Answer)
+		printSources(w, &head.Answer, signers)
 		printRelated(w, head)
 	}
 }

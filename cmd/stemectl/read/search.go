@@ -195,6 +195,9 @@ func hitTable(w io.Writer, got *v1.SearchResponse) {
 		a, source, date := orEmpty(hit.Answer), shell.Value(nil), shell.Value(nil)
 		if values := slices.Concat(a.Shown, a.Previously); len(values) > 0 && len(values[0].Sources) > 0 {
 			source = shell.Shorten(values[0].Sources[0].Name, 30)
+			if shell.OnScreen(w) {
+				source += citedText(values[0].Sources[0].Cited)
+			}
 		}
 		if hit.Newest > 0 {
 			date = shell.Day(hit.Newest)

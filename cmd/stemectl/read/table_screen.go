@@ -264,8 +264,9 @@ func sourcesText(cell v1.TableCell) string {
 	var names []string
 	for _, value := range orEmpty(cell.Answer).Shown {
 		for _, source := range value.Sources {
-			if !slices.Contains(names, source.Name) {
-				names = append(names, source.Name)
+			name := source.Name + citedText(source.Cited)
+			if !slices.Contains(names, name) {
+				names = append(names, name)
 			}
 		}
 	}

@@ -71,7 +71,15 @@ func (names AgentNames) After(agent assertion.AgentID) string {
 
 // Signers names the first signer of a claim and counts the others.
 func (names AgentNames) Signers(all []v1.Signature) string {
-	text := all[0].AgentID.Short() + names.After(all[0].AgentID)
+	return names.FirstOf(SignersOf(v1.Assertion{Signatures: all}))
+}
+
+// FirstOf names the first of some agents and counts the others.
+func (names AgentNames) FirstOf(all []assertion.AgentID) string {
+	if len(all) == 0 {
+		return ""
+	}
+	text := all[0].Short() + names.After(all[0])
 	if len(all) > 1 {
 		text += fmt.Sprintf(" + %d", len(all)-1)
 	}

@@ -3,6 +3,7 @@ package write
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -34,6 +35,9 @@ func sourceRegisterCommand(a *shell.App) *cobra.Command {
 	var hash, uri, title, class, file string
 	cmd := &cobra.Command{
 		Use: "register [SOURCE]", Short: "Register a source's title, URI, class and text",
+		Long: `Register a source's title, URI, class and text. This replaces what was registered before.
+
+The class is only a note, and changes no answer. Each claim weighs by the class that it was signed with.`,
 		Example: `  stemectl source register "Ozempic label" --uri https://example.com/label --class regulatory
   stemectl source register --file label.txt --title "Prescribing information" --uri fda://label/215256`,
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
@@ -64,7 +68,20 @@ func sourceRegisterCommand(a *shell.App) *cobra.Command {
 				}
 				s.Content = string(content)
 			}
-			return storeEntry(a, cmd, (*client.Client).RegisterSource, s, registrationSummary(s))
+
+			register := func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
+				if len(args) == 0 {
+					return c.RegisterSource(ctx, s)
+				}
+				return registerNamed(ctx, c, s, args[0])
+			}
+			if err := store(a, cmd, register, registrationSummary(s)); err != nil {
+				return err
+			}
+			if class != "" {
+				shell.Say(cmd.ErrOrStderr(), "note: The class is only a note, and changes no answer. %s", weighsAsSigned)
+			}
+			return nil
 		},
 	}
 	flags := cmd.Flags()
@@ -72,9 +89,42 @@ func sourceRegisterCommand(a *shell.App) *cobra.Command {
 	shell.HashFlag(cmd, v1.HashOfSource, "source-hash")
 	flags.StringVar(&uri, "uri", "", "URI of the source")
 	flags.StringVar(&title, "title", "", "title of the source")
-	flags.StringVar(&class, "class", "", "source class (default: that of the URI's scheme)")
+	flags.StringVar(&class, "class", "", "source class, which is only a note (default: that of the URI's scheme)")
 	flags.StringVar(&file, "file", "", "file with the source's text")
 	return cmd
+}
+
+// registerNamed registers a source, and sees to it that the database knows the name that a title hides. Claims bring the
+// name of their source only while nothing is registered, so answers could otherwise cite nothing but its hash.
+//
+// The name is stored as an earlier description. The wanted one is still written first, because a limited API key may
+// describe a source only once.
+func registerNamed(ctx context.Context, c *client.Client, s *assertion.Source, name string) (*v1.AssertResponse, error) {
+	stored, err := c.RegisterSource(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	bare := &assertion.Source{Hash: s.Hash, Title: name, SourceClass: s.SourceClass}
+	if stored.Status == v1.StatusExists || s.HashedName() != "" || bare.Validate() != nil {
+		return stored, nil
+	}
+
+	known, err := c.Source(ctx, s.Hash, client.Query{})
+	if err != nil {
+		return nil, err
+	}
+	if known.Cited != "" {
+		return stored, nil
+	}
+
+	_, err = c.RegisterSource(ctx, bare)
+	if errors.Is(err, client.Code(v1.CodeOutOfScope)) {
+		return stored, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	return c.RegisterSource(ctx, s)
 }
 
 func sourceStatusCommand(a *shell.App, retract bool) *cobra.Command {

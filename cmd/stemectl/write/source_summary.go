@@ -20,6 +20,9 @@ func sourceText(given string) string {
 	return series.Quote(given)
 }
 
+// weighsAsSigned explains why the registered class of a source is only a note.
+const weighsAsSigned = "Each claim weighs by the class that it was signed with."
+
 func registrationSummary(s *assertion.Source) summaryFunc {
 	return func(w io.Writer, stored *v1.AssertResponse) {
 		source := "the source " + stored.Hash.Short()
@@ -64,14 +67,35 @@ func (s *statusSummary) say(w io.Writer, stored *v1.AssertResponse) {
 
 func saySource(w io.Writer, s *v1.SourceResponse, given string) {
 	shell.Say(w, "The source %s is %s.", sourceText(cmp.Or(s.Title, given)), s.Status)
-	if s.URI != "" {
-		shell.Say(w, "Its URI is %s", s.URI)
-	}
+	sayRegistration(w, &s.Source)
 	if len(s.Changes) > 0 {
 		shell.Row(w, "DATE", "STATUS", "REASON")
 	}
 	for _, change := range s.Changes {
 		shell.Row(w, shell.Day(change.CommittedAt), change.Status, change.Reason)
+	}
+}
+
+func sayRegistration(w io.Writer, s *v1.Source) {
+	if !s.Registered {
+		shell.Say(w, "Nothing is registered about it.")
+		return
+	}
+
+	if s.Cited != "" {
+		shell.Say(w, "Claims cite it as %s.", series.Quote(s.Cited))
+	}
+	if s.URI != "" {
+		shell.Say(w, "Its URI is %s", s.URI)
+	}
+	if s.ContentBytes > 0 {
+		shell.Say(w, "Its text of %s is stored, and --json prints it.", table.Count(s.ContentBytes, "byte"))
+	}
+	if s.Registration != nil {
+		shell.Say(w, "It was registered on %s.", shell.Day(s.Registration.CommittedAt))
+	}
+	if s.SourceClass != nil {
+		shell.Say(w, "Its registered class is %s, which is only a note. %s", *s.SourceClass, weighsAsSigned)
 	}
 }
 

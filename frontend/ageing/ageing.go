@@ -1,0 +1,87 @@
+package ageing
+
+import (
+	"context"
+	"slices"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/descriptions"
+)
+
+// Node is the part of a client that Advise needs.
+type Node interface {
+	Answer(ctx context.Context, q client.Query) (*v1.AnswerResponse, error)
+	Predicate(ctx context.Context, name string, want client.Consistency) (*v1.Predicate, error)
+}
+
+// Advice says what an answer would be without ageing, and how to choose.
+type Advice struct {
+	Without *v1.Answer
+	// Lasting is the predicate's schema for a fact that never changes.
+	Lasting *assertion.Predicate
+	// Changing is its schema for a fact that changes. It is nil if the predicate has many values, which rules that out.
+	Changing *assertion.Predicate
+}
+
+// Advise returns the advice on the answer to a query. It is nil if the answer would be the same without ageing, or if
+// the query or the schema has chosen. Only an answer with rivals takes a request.
+func Advise(ctx context.Context, node Node, q client.Query, answer *v1.Answer) (*Advice, error) {
+	hasRivals := len(answer.Against) > 0 || answer.Verdict == v1.VerdictTied
+	if !hasRivals || q.Decay != "" || assertion.IsReserved(answer.Predicate) {
+		return nil, nil
+	}
+
+	q.Subject, q.Predicate = answer.Subject, answer.Predicate
+	q.Decay, q.Receipt = assertion.NoDecay().String(), false
+	without, err := node.Answer(ctx, q)
+	if err != nil {
+		return nil, err
+	}
+	if !overturns(answer, &without.Answer) && !overturns(&without.Answer, answer) {
+		return nil, nil
+	}
+
+	read := func(name string) (*v1.Predicate, error) { return node.Predicate(ctx, name, q.Consistency) }
+	known, err := read(answer.Predicate)
+	if err != nil {
+		return nil, err
+	}
+	schema, err := descriptions.Editable(known, read)
+	if err != nil {
+		return nil, err
+	}
+	if schema.Decay != "" || schema.Changes {
+		return nil, nil
+	}
+
+	advice := &Advice{Without: &without.Answer, Lasting: new(*schema)}
+	advice.Lasting.Decay = q.Decay
+	if !assertion.ManyValued(schema.Name, schema) {
+		advice.Changing = schema
+		advice.Changing.Changes = true
+	}
+	return advice, nil
+}
+
+// overturns reports whether one answer shows a value that is only a rival in another. Comparing their texts would not do,
+// since the weights also choose the order of values and their spellings.
+func overturns(one, other *v1.Answer) bool {
+	for _, shown := range one.Shown {
+		if isAmong(shown, other.Against) && !isAmong(shown, other.Shown) {
+			return true
+		}
+	}
+	return false
+}
+
+// isAmong reports whether a value is listed, as it is or in another spelling that rests on one of the same claims.
+func isAmong(value v1.AnswerValue, listed []v1.AnswerValue) bool {
+	backsValue := func(source v1.AnswerSource) bool {
+		return slices.ContainsFunc(value.Sources, func(own v1.AnswerSource) bool { return own.Claim == source.Claim })
+	}
+	return slices.ContainsFunc(listed, func(other v1.AnswerValue) bool {
+		return other.Denied == value.Denied && (other.Value == value.Value || slices.ContainsFunc(other.Sources, backsValue))
+	})
+}
