@@ -1,6 +1,7 @@
 package api
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/stemedb/stemedb/internal/heavyread"
@@ -12,7 +13,12 @@ func (c *call) weight() heavyread.Weight {
 	subject, heavy := c.query.Get("subject"), false
 	many := subject == "" || strings.HasSuffix(subject, "*")
 	switch c.Path() {
-	case "/v1/table", "/v1/source-report", "/v1/export", "/v1/log/records":
+	case "/v1/table":
+		if c.namesItsRows() {
+			return heavyread.SmallUnlimited
+		}
+		return heavyread.Unlimited
+	case "/v1/source-report", "/v1/export", "/v1/log/records":
 		return heavyread.Unlimited
 	case "/v1/find", "/v1/lint", "/v1/directory", "/v1/conflicts", "/v1/conflicts/recurring", "/v1/verdicts",
 		"/v1/decisions/preview", "/v1/decisions/report", "/v1/sources", "/v1/sources/:hash/impact":
@@ -26,6 +32,16 @@ func (c *call) weight() heavyread.Weight {
 		return heavyread.Heavy
 	}
 	return heavyread.Small
+}
+
+// namesItsRows reports whether a table has only rows that the request names, of which there are at most v1.MaxTableEntities.
+func (c *call) namesItsRows() bool {
+	names := c.query.Values["entity"]
+	if len(names) == 0 && c.query.Get("subject") != "" && c.query.flag("exact", false) {
+		names = c.query.Values["subject"]
+	}
+	isPrefix := func(name string) bool { return strings.HasSuffix(strings.TrimSpace(name), "*") }
+	return len(names) > 0 && !slices.ContainsFunc(names, isPrefix)
 }
 
 // newShare makes a request one of the reads that share the node's processors. Server.recoverPanic ends that when

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -66,6 +67,60 @@ func TestASenderWithUnreadTablesKeepsOutOnlyItsOwnHeavyReads(t *testing.T) {
 	close(u.leave)
 	requests.Wait()
 	read[v1.LintResponse](t, f.get("/v1/lint"), http.StatusOK)
+}
+
+func TestATableOfNamedEntitiesBeginsAsASmallRead(t *testing.T) {
+	f := newFixture(t)
+	named := func(n int) (query string) {
+		for i := range n {
+			query += fmt.Sprint("&entity=s", i)
+		}
+		return query
+	}
+	for i := range 100 {
+		for _, predicate := range []string{"a", "b", "c"} {
+			f.put(signed(claim(func(a *assertion.Assertion) { a.Subject, a.Predicate = fmt.Sprint("s", i), predicate }), "x"))
+		}
+	}
+	for i := range 25 {
+		f.put(signed(claim(func(a *assertion.Assertion) {
+			a.Subject, a.Predicate, a.Object = "large", fmt.Sprint("p", i), assertion.Text(strings.Repeat("x", 50_000))
+		}), "x"))
+	}
+	for i := range 600 {
+		f.put(signed(claim(func(a *assertion.Assertion) { a.Subject, a.Predicate = "wide", fmt.Sprint("q", i) }), "x"))
+	}
+
+	var requests sync.WaitGroup
+	u := unread{status: make(chan int), leave: make(chan struct{})}
+	for status := http.StatusOK; status == http.StatusOK; status = <-u.status {
+		u.ResponseRecorder = httptest.NewRecorder()
+		client := u
+		requests.Go(func() { f.server.ServeHTTP(client, httptest.NewRequest(http.MethodGet, "/v1/table?subject=s1", nil)) })
+	}
+
+	small := []string{named(1), named(100), named(1) + "&format=csv", named(1) + "&format=parquet", "subject=s1&exact=true", "entity=unknown"}
+	heavy := []string{"entity=s1*", "subject=s1", "subject=s1*&exact=true", "entity=large", "entity=large&format=csv"}
+	var asking sync.WaitGroup
+	for i, query := range slices.Concat(small, heavy) {
+		asking.Go(func() {
+			w := f.get("/v1/table?" + query)
+			want := http.StatusOK
+			if i >= len(small) {
+				want = http.StatusServiceUnavailable
+			}
+			if w.Code != want || want == http.StatusOK && strings.Contains(w.Body.String(), `"error"`) {
+				t.Errorf("%.40s: %d %.200s", query, w.Code, w.Body)
+			}
+		})
+	}
+	asking.Wait()
+	close(u.leave)
+	requests.Wait()
+
+	if got := tableOf(f, "entity=large&entity=wide"+named(50)); len(got.subjects) != 52 || len(got.rows["large"]) != 25 || len(got.rows["wide"]) != 600 {
+		t.Errorf("a table that has become heavy has the rows %q", got.subjects)
+	}
 }
 
 func TestAWatchWaitsForTheMemoryThatOtherReadsHold(t *testing.T) {

@@ -140,12 +140,25 @@ type exportStream struct {
 	piece  bytes.Buffer
 }
 
+// smallResponse is how much a small read may collect before it counts as heavy.
+const smallResponse = 1 << 20
+
 // Write implements io.Writer: it collects a piece and sends it.
 func (x *exportStream) Write(b []byte) (int, error) {
 	x.piece.Write(b)
 	if x.piece.Len() < exportPiece {
 		return len(b), nil
 	}
+
+	if share := &x.call.share; share.Light() { // only a read with a slot may go on at the pace of its client
+		if x.piece.Len() < smallResponse {
+			return len(b), nil
+		}
+		if err := share.Admit(x.call.Request().Context()); err != nil {
+			return len(b), err
+		}
+	}
+
 	if err := x.push(); err != nil {
 		return len(b), err
 	}

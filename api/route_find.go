@@ -10,6 +10,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/query"
@@ -31,7 +32,7 @@ func findRoute() route {
 				description: "A predicate to sort by, descending with a leading `-`. Default: by subject."},
 			{in: inQuery, name: "show", schema: list, repeated: true,
 				description: "A further predicate to answer for each match. May be repeated."},
-			subjectPrefixParam(),
+			subjectPrefixParam(), afterNameParam(),
 		}, briefParams()),
 		answers: []answerDoc{{http.StatusOK, "The matches with their answers.", v1.MediaJSON, "FindResponse"}},
 		codes:   []string{v1.CodeUnknownLens, v1.CodeBadCursor},
@@ -59,7 +60,22 @@ func parseSelection(c *call, mostShown int) find.FindRequest {
 			q.refuse(fault.Invalid("sort", "the predicate is missing", "write sort=price, or sort=-price for the highest first"))
 		}
 	}
+
+	f.After = norm.NFC.String(q.Get("after"))
+	if q.Has("after") && (f.After == "" || len(f.After) > assertion.MaxNameBytes || !utf8.ValidString(f.After) || strings.ContainsRune(f.After, 0)) {
+		q.refuse(fault.Invalid("after", fmt.Sprintf("not a name of 1 to %d bytes", assertion.MaxNameBytes), "give next_after of the previous page, or leave it out for the first"))
+	}
+	if f.After != "" && f.Sort != "" {
+		q.refuse(fault.Invalid("after", "a sorted list is not in the order of its names", "leave out sort, or page with cursor"))
+	}
 	return f
+}
+
+// afterNameParam continues a list of subjects that is in the order of their names.
+func afterNameParam() paramDoc {
+	return paramDoc{in: inQuery, name: "after", schema: nameSchema,
+		description: "Only subjects behind this name, which is the `next_after` of the previous page. Unlike `cursor`, it skips and repeats nothing " +
+			"if earlier subjects come or go. `total` and `cursor` then count from there. It cannot be combined with `sort`."}
 }
 
 // maxConditionBytes bounds one value of where, show or sort.

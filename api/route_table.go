@@ -17,6 +17,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/query"
@@ -35,7 +36,7 @@ func tableRoute() route {
 		method: http.MethodGet, path: "/v1/table", access: auth.Read, scope: optionalPrefix, endpoint: "table", handler: (*Server).table,
 		id: "table", tag: tagAnswers, summary: "All answers as a table, with a row for each entity",
 		description: "Streams one state as NDJSON, a TableLine on each line: the header, a row for each entity under its main name, and the end with the total. " +
-			"A response without the end is incomplete. The other formats have the end in the headers " + v1.HeaderTotal + ", " + v1.HeaderNextCursor + " and " + v1.HeaderNote +
+			"A response without the end is incomplete. The other formats have the end in the headers " + v1.HeaderTotal + ", " + v1.HeaderNextCursor + ", " + v1.HeaderNextAfter + " and " + v1.HeaderNote +
 			", which are trailers of a CSV file above 64 KiB. If such a file cannot be completed, the connection is cut.",
 		params: slices.Concat([]paramDoc{
 			subjectPrefixParam(),
@@ -71,7 +72,7 @@ func tableRoute() route {
 				description: "The rows of a page. Default: all."},
 			{in: inQuery, name: "total", schema: `{"type":"boolean","default":true}`, example: "true",
 				description: "With false, an unsorted page in ndjson does not count the rows after it, and its end says `at_least`."},
-			offsetCursorParam(), lensParamDoc(),
+			offsetCursorParam(), afterNameParam(), lensParamDoc(),
 		}, filterParams(), shortAskParams(), pastParams(), consistencyParams()),
 		answers: []answerDoc{
 			{http.StatusOK, "The table.", v1.MediaNDJSON, ""},
@@ -164,12 +165,23 @@ func (s *Server) serveLongRead(c *call, prepare func(query.Reader) (respond func
 // lineProducer makes the lines of a streamed response, and passes each to send.
 type lineProducer func(ctx context.Context, send func(line any) error) error
 
-// sendLines answers in NDJSON.
+// sendLines answers in NDJSON. A small read sends its status only with its first lines, so that it can still
+// be refused with 503 if it turns out to be heavy.
 func (s *Server) sendLines(c *call, write lineProducer) error {
-	if !begin(c, v1.MediaNDJSON) {
+	if c.share.Light() && c.Request().Method != http.MethodHead {
+		c.Response().Header().Set("Content-Type", v1.MediaNDJSON)
+	} else if !begin(c, v1.MediaNDJSON) {
 		return nil
 	}
-	if err := s.streamLines(c, write); err != nil && c.Request().Context().Err() == nil {
+
+	err := s.streamLines(c, write)
+	if !c.Response().Committed && s.draining.Err() != nil {
+		return cluster.ErrStopping
+	}
+	if !c.Response().Committed {
+		return err
+	}
+	if err != nil && c.Request().Context().Err() == nil {
 		s.config.Logger.WarnContext(c.Request().Context(), "a response was cut off", "path", c.Request().URL.Path, "error", err)
 	}
 	return nil
@@ -183,15 +195,19 @@ func (s *Server) streamLines(c *call, write lineProducer) error {
 	to := &exportStream{server: s, call: c}
 	lines := json.NewEncoder(to)
 	lines.SetEscapeHTML(false)
+	mayBeRefused := !c.Response().Committed
 	var pulse sync.WaitGroup
 	pulse.Go(func() {
 		ticker := time.NewTicker(tablePulse)
 		defer ticker.Stop()
-		for {
+		for first := true; ; first = false {
 			select {
 			case <-ctx.Done():
 				return
 			case <-ticker.C:
+			}
+			if first && mayBeRefused { // it may just be waiting for a slot
+				continue
 			}
 			mu.Lock()
 			if to.piece.Len() == 0 {
@@ -215,8 +231,13 @@ func (s *Server) streamLines(c *call, write lineProducer) error {
 		return cause
 	}
 	if err != nil {
+		refusal, refused := errors.AsType[*fault.Error](err)
+		if refused && refusal.Code == v1.CodeOverloaded && !c.Response().Committed {
+			return err
+		}
+
 		why := "the node could not complete it; its log says why"
-		if refusal, ok := errors.AsType[*fault.Error](err); ok {
+		if refused {
 			why, err = refusal.Detail+": "+refusal.Fix, nil
 		}
 		err = errors.Join(err, lines.Encode(map[string]string{"error": why}))

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"net/url"
 	"strconv"
 
 	"github.com/stemedb/stemedb/api/v1"
@@ -108,6 +109,9 @@ func setTableEnd(c *call, end *v1.TableEnd) {
 	add(v1.HeaderTotal, strconv.Itoa(end.Total))
 	if end.NextCursor != "" {
 		add(v1.HeaderNextCursor, end.NextCursor)
+	}
+	if end.NextAfter != "" {
+		add(v1.HeaderNextAfter, url.QueryEscape(end.NextAfter))
 	}
 	for _, note := range end.Notes {
 		add(v1.HeaderNote, strconv.QuoteToASCII(note))

@@ -103,3 +103,24 @@ func TestTableKeepsToTheScopeOfAKey(t *testing.T) {
 		refused(t, f.do(http.MethodGet, "/v1/table?"+query, "", key), http.StatusForbidden, v1.CodeOutOfScope)
 	}
 }
+
+func TestAListContinuesAfterAName(t *testing.T) {
+	f := newFixture(t)
+	for _, subject := range []string{"a", "b & é", "c"} {
+		f.put(signed(claim(func(a *assertion.Assertion) { a.Subject = subject }), "x"))
+	}
+
+	after := f.get("/v1/table?limit=2&format=csv").Header().Get(v1.HeaderNextAfter)
+	rest := tableOf(f, "limit=2&after="+after)
+	prints(t, "the table", []any{rest.subjects, rest.Total, rest.NextCursor + rest.NextAfter}, "[[c] 1 ]")
+	found := read[v1.FindResponse](t, f.get("/v1/find?where=nausea_rate&limit=1&after=a"), http.StatusOK)
+	prints(t, "find", []any{found.Total, found.NextCursor, found.NextAfter}, "[2 1 b & é]")
+
+	for _, refused := range []string{"after=", "after=%00", "after=%ff", "after=a&sort=nausea_rate", "after=a&sort=stemedb:label", "after=" + strings.Repeat("x", assertion.MaxNameBytes+1)} {
+		for _, route := range []string{"/v1/table?", "/v1/find?where=nausea_rate&"} {
+			if problem := read[v1.Problem](t, f.get(route+refused), http.StatusBadRequest); problem.Field != "after" {
+				t.Errorf("%.60s: %+v", route+refused, problem)
+			}
+		}
+	}
+}

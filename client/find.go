@@ -30,6 +30,9 @@ type FindQuery struct {
 	Sort string
 	// Show are further predicates to answer for each match.
 	Show []string
+	// After leaves out the subjects up to this name, which is NextAfter of the previous page. It cannot be
+	// combined with Sort.
+	After string
 	// Query has the lens, a subject prefix, filters and paging. Leave Predicate empty.
 	Query
 }
@@ -44,6 +47,9 @@ func (c *Client) findValues(q FindQuery) url.Values {
 	v["where"], v["show"] = q.Where, q.Show
 	if q.Sort != "" {
 		v.Set("sort", q.Sort)
+	}
+	if q.After != "" {
+		v.Set("after", q.After)
 	}
 	return v
 }

@@ -12,7 +12,7 @@ const (
 // FindResponse answers GET /v1/find.
 type FindResponse struct {
 	Matches []FindMatch `json:"matches"`
-	// Total counts the matches of all pages. It is exact unless Truncated is set.
+	// Total counts the matches of all pages, or with `after` those behind that name. It is exact unless Truncated is set.
 	Total int    `json:"total"`
 	Lens  string `json:"lens"`
 	// Candidates counts the subjects that were resolved.
@@ -25,7 +25,9 @@ type FindResponse struct {
 	// DidYouMean corrects predicates and values that no claim has.
 	DidYouMean []Suggestion `json:"did_you_mean,omitempty"`
 	NextCursor string       `json:"next_cursor,omitempty"`
-	Index      uint64       `json:"index"`
+	// NextAfter is the last subject of an unsorted page, if more follow. As `after`, it continues behind that name.
+	NextAfter string `json:"next_after,omitempty"`
+	Index     uint64 `json:"index"`
 }
 
 // FindMatch is a subject that meets every condition.

@@ -59,6 +59,8 @@ const (
 	HeaderTotal      = "X-Stemedb-Total"
 	HeaderNextCursor = "X-Stemedb-Next-Cursor"
 	HeaderNote       = "X-Stemedb-Note"
+	// HeaderNextAfter is TableEnd.NextAfter in the same way, encoded as in a query string.
+	HeaderNextAfter = "X-Stemedb-Next-After"
 
 	// HeaderBackupSize tells how many bytes a backup has before compression, 0 if
 	// that is not known.

@@ -128,11 +128,13 @@ type TypedValue struct {
 type TableEnd struct {
 	// Rows counts the rows that were sent.
 	Rows int `json:"rows"`
-	// Total counts the rows of all pages.
+	// Total counts the rows of all pages, or with `after` those behind that name.
 	Total int `json:"total"`
 	// AtLeast says that the rows after this page were not counted, because total=false was given.
 	AtLeast    bool   `json:"at_least,omitempty"`
 	NextCursor string `json:"next_cursor,omitempty"`
+	// NextAfter is the last subject of an unsorted page, if more follow. As `after`, it continues behind that name.
+	NextAfter string `json:"next_after,omitempty"`
 	// Notes say what a reader of the values alone would miss, such as ties.
 	Notes []string `json:"notes,omitempty"`
 }

@@ -21,6 +21,8 @@ const (
 	Heavy
 	// Unlimited is heavy and has no time limit, like the download of a table.
 	Unlimited
+	// SmallUnlimited begins as Small, and is Unlimited if it turns out to be heavy.
+	SmallUnlimited
 )
 
 // Sender is on whose behalf a read is made.
@@ -43,9 +45,9 @@ type Read struct {
 	meter Meter
 }
 
-// Begin waits for a slot and a time slice, unless the read is Small.
+// Begin waits for a slot and a time slice, unless the read begins as a small one.
 func (r *Read) Begin(ctx context.Context) error {
-	if r == nil || r.Weight == Small {
+	if r == nil || r.Weight == Small || r.Weight == SmallUnlimited {
 		return nil
 	}
 	return r.Admit(ctx)
@@ -57,7 +59,8 @@ func (r *Read) Admit(ctx context.Context) (err error) {
 		if r.BeforeHeavy != nil {
 			r.BeforeHeavy()
 		}
-		if r.slot, err = r.Pool.enter(ctx, r.From.SenderName(), r.Weight != Unlimited); err != nil {
+		timed := r.Weight == Small || r.Weight == Heavy
+		if r.slot, err = r.Pool.enter(ctx, r.From.SenderName(), timed); err != nil {
 			return err
 		}
 	}

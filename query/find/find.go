@@ -26,7 +26,9 @@ type FindRequest struct {
 	// Sort is the predicate to sort by; "" sorts by subject.
 	Sort       string
 	Descending bool
-	Window     paging.Window
+	// After, unless it is empty, leaves out the subjects up to this name. It is for a request without Sort.
+	After  string
+	Window paging.Window
 	// Patience is how long to look for matches before answering with those found so far; 0 is no limit.
 	Patience time.Duration
 }
@@ -70,6 +72,9 @@ func Find(r query.Reader, f FindRequest) (*v1.FindResponse, error) {
 		return nil, err
 	}
 	out.NextCursor = f.Window.Next(out.Total)
+	if out.NextCursor != "" && f.Sort == "" {
+		out.NextAfter = out.Matches[len(out.Matches)-1].Subject
+	}
 	return out, addHints(r, f.Ask, conditions, columns, out)
 }
 
@@ -124,6 +129,10 @@ type matcher struct {
 
 // test adds a subject to the ranking if its answers meet all conditions.
 func (m *matcher) test(subject string) error {
+	if subject <= m.request.After {
+		return nil
+	}
+
 	resolved, partly := map[string]Tested{}, false
 	resolve := func(predicate string) (q Tested, err error) {
 		q, ok := resolved[predicate]

@@ -26,11 +26,40 @@ type listing struct {
 // Entities returns a walk over the entities that have a name with the prefix in the filter of a. Some may have
 // no answer. With pairs, it includes the subjects of doubtful pairs of records. starts may be nil.
 func Entities(r query.Reader, a query.Ask, pairs bool, starts *Starts) Walk {
-	l := &listing{r: r, a: a, pairs: pairs, starts: starts}
-	return l.walk
+	return EntityList(r, a, pairs, starts)("")
 }
 
-func (l *listing) walk(visit func(string) error) error {
+// List returns a walk over those of its entities whose main names come after a name, or over all for "".
+type List func(after string) Walk
+
+// EntityList is Entities for walks that may begin anywhere, and read nothing of the entities before.
+func EntityList(r query.Reader, a query.Ask, pairs bool, starts *Starts) List {
+	l := &listing{r: r, a: a, pairs: pairs, starts: starts}
+	return func(after string) Walk {
+		return func(visit func(string) error) error { return l.walk(after, visit) }
+	}
+}
+
+// ListOf is the List of some sorted main names.
+func ListOf(names ...string) List {
+	return func(after string) Walk {
+		return func(visit func(string) error) error {
+			for _, name := range namesAfter(names, after) {
+				if err := visit(name); err != nil {
+					return err
+				}
+			}
+			return nil
+		}
+	}
+}
+
+func namesAfter(sorted []string, after string) []string {
+	first, _ := slices.BinarySearch(sorted, after+"\x00")
+	return sorted[first:]
+}
+
+func (l *listing) walk(after string, visit func(string) error) error {
 	if l.start == nil {
 		if err := l.begin(); err != nil {
 			return err
@@ -47,14 +76,16 @@ func (l *listing) walk(visit func(string) error) error {
 		}
 		return nil
 	}
-	before, _ := slices.BinarySearch(l.start.outside, l.a.Filter.Subject)
-	if err := visitAll(l.start.outside[:before]); err != nil {
+
+	outside := namesAfter(l.start.outside, after)
+	before, _ := slices.BinarySearch(outside, l.a.Filter.Subject)
+	if err := visitAll(outside[:before]); err != nil {
 		return err
 	}
-	if err := l.walkInside(visitAll); err != nil {
+	if err := l.walkInside(after, visitAll); err != nil {
 		return err
 	}
-	return visitAll(l.start.outside[before:])
+	return visitAll(outside[before:])
 }
 
 // begin sets the start. Unless that is remembered, it finds the main names outside the prefix.
@@ -88,15 +119,22 @@ func (l *listing) begin() (err error) {
 	return nil
 }
 
-// walkInside visits the main names that have the prefix, some at a time. It moves the start past the names
-// that come before the first of them, as the records of a matched table may come before its rows.
-func (l *listing) walkInside(visit func([]string) error) error {
+// walkInside visits the main names that have the prefix and come after a name, some at a time. It moves
+// the start past the names that come before the first of all, as the records of a matched table may come before its rows.
+func (l *listing) walkInside(after string, visit func([]string) error) error {
+	switch prefix := l.a.Filter.Subject; {
+	case after < prefix:
+		after = ""
+	case !strings.HasPrefix(after, prefix):
+		return nil
+	}
+	begun := after > l.start.after // such a walk learns nothing about the start
+	after = max(after, l.start.after)
+
 	view := l.r.View
-	after := l.start.after
 	subjects := &nameList{read: view.SubjectsAfter, after: after}
 	decided := &nameList{read: view.DecidedSubjects, after: after}
 	aliases := &nameList{read: view.AliasNames, after: after, ended: !l.a.Aliases}
-	begun := false
 	for size := FirstBatch; !subjects.done() || !decided.done() || !aliases.done(); size = min(2*size, v1.MaxLimit) {
 		var ends []string // of the lists that go on
 		for _, list := range []*nameList{subjects, decided, aliases} {

@@ -121,7 +121,8 @@ func InOrderAhead[T any](r query.Reader, entities Walk, width int, ahead ReadAhe
 		if len(names) < size {
 			return nil
 		}
-		if r.Background || size < full { // a pass that is still short may be about to end
+		// A pass that is still short may be about to end, and a read without a slot has only one goroutine at a time.
+		if r.Background || size < full || r.Throttle.Light() {
 			size = min(2*size, full)
 			return advance(0)
 		}

@@ -118,15 +118,15 @@ func (t *Table) Write(ctx context.Context, send func(v1.TableLine) error) error 
 	reader := t.r
 	reader.Ctx = ctx
 	t.r = reader
-	entities, err := t.entities()
+	list, err := t.entities()
 	if err == nil && t.req.IDs {
 		send, err = t.withIDs(send)
 	}
 	if err != nil {
 		return err
 	}
-	entities = t.containing(entities)
-	header, sample, err := t.header(entities)
+	list = t.containing(list)
+	header, sample, err := t.header(list(""))
 	if err != nil {
 		return err
 	}
@@ -135,8 +135,9 @@ func (t *Table) Write(ctx context.Context, send func(v1.TableLine) error) error 
 	if t.candidates, err = t.withVerdicts(); err != nil {
 		return err
 	}
-	page := t.req.Window
-	selects := len(t.conditions) > 0 || len(t.req.Verdicts) > 0 || t.req.Sort != "" || t.req.ByLabel || page != paging.Window{}
+	page, sorted := t.req.Window, t.req.Sort != "" || t.req.ByLabel
+	entities, last := list(t.req.After), ""
+	selects := len(t.conditions) > 0 || len(t.req.Verdicts) > 0 || sorted || page != paging.Window{}
 	if selects {
 		entities = t.page(entities)
 	}
@@ -161,6 +162,7 @@ func (t *Table) Write(ctx context.Context, send func(v1.TableLine) error) error 
 		}
 		t.end.Rows, t.tied, t.challenged, t.truncated = t.end.Rows+1, t.tied+row.tied, t.challenged+row.challenged, t.truncated+row.truncated
 		t.unlearnt = t.unlearnt || row.unlearnt
+		last = name
 		return send(v1.TableLine{Row: &v1.TableRow{Subject: name, Label: row.label, Cells: row.cells}})
 	})
 	if err == nil && t.end.Rows == 0 {
@@ -176,6 +178,9 @@ func (t *Table) Write(ctx context.Context, send func(v1.TableLine) error) error 
 	}
 	if page.Limit > 0 {
 		t.end.NextCursor = page.Next(t.end.Total)
+	}
+	if t.end.NextCursor != "" && !sorted {
+		t.end.NextAfter = last
 	}
 	if err := t.addNotes(); err != nil {
 		return err

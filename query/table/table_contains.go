@@ -12,8 +12,8 @@ import (
 	"github.com/stemedb/stemedb/query/pass"
 )
 
-// containing narrows a walk to the entities that have a name or a label with all words of the request's Contains in it.
-func (t *Table) containing(entities pass.Walk) pass.Walk {
+// containing narrows a list to the entities that have a name or a label with all words of the request's Contains in it.
+func (t *Table) containing(entities pass.List) pass.List {
 	words := strings.Fields(folded(t.req.Contains))
 	if len(words) == 0 {
 		return entities
@@ -31,18 +31,21 @@ func (t *Table) containing(entities pass.Walk) pass.Walk {
 		return slices.ContainsFunc(labels, matches), err
 	}
 	noted := false // the entities are walked more than once
-	return func(visit func(string) error) error {
-		err := pass.InOrder(t.r, entities, 1, underAnyName, func(entity string, found bool) error {
+	walk := func(after string, visit func(string) error) error {
+		err := pass.InOrder(t.r, entities(after), 1, underAnyName, func(entity string, found bool) error {
 			if !found {
 				return nil
 			}
 			noted = true
 			return visit(entity)
 		})
-		if err == nil && !noted {
+		if err == nil && !noted && after == "" {
 			noted, t.end.Notes = true, append(t.end.Notes, fmt.Sprintf("no name contains %.80q", t.req.Contains))
 		}
 		return err
+	}
+	return func(after string) pass.Walk {
+		return func(visit func(string) error) error { return walk(after, visit) }
 	}
 }
 

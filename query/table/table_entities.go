@@ -16,21 +16,21 @@ import (
 // maxChosenEntities bounds the names that are held to merge several prefixes.
 const maxChosenEntities = 100_000
 
-// entities returns a walk over those that the table is about. It notes the chosen names that select nothing.
-func (t *Table) entities() (pass.Walk, error) {
+// entities returns the list of those that the table is about. It notes the chosen names that select nothing.
+func (t *Table) entities() (pass.List, error) {
 	if len(t.req.Entities) == 0 {
-		return t.walkOf(t.req.Ask, t.req.Exact)
+		return t.listOf(t.req.Ask, t.req.Exact)
 	}
 	chosen, unknown := map[string]bool{}, 0
 	for _, written := range query.Union(nil, t.req.Entities) {
 		a := t.req.Ask
 		a.Filter.Subject, a.Filter.SubjectPrefix = strings.CutSuffix(written, "*")
-		walk, err := t.walkOf(a, !a.Filter.SubjectPrefix)
+		list, err := t.listOf(a, !a.Filter.SubjectPrefix)
 		if err != nil {
 			return nil, err
 		}
 		found := false
-		err = walk(func(name string) (err error) {
+		err = list("")(func(name string) (err error) {
 			chosen[name] = true
 			if len(chosen) > maxChosenEntities {
 				return fault.Invalid("entity", fmt.Sprintf("the prefixes select more than %d entities", maxChosenEntities), "use longer prefixes, or only one")
@@ -48,14 +48,7 @@ func (t *Table) entities() (pass.Walk, error) {
 			return nil, err
 		}
 	}
-	return func(visit func(string) error) error {
-		for _, name := range slices.Sorted(maps.Keys(chosen)) {
-			if err := visit(name); err != nil {
-				return err
-			}
-		}
-		return nil
-	}, nil
+	return pass.ListOf(slices.Sorted(maps.Keys(chosen))...), nil
 }
 
 // isInTable reports whether an entity has an answer in any column.
@@ -85,16 +78,16 @@ func (t *Table) noteUnknown(written string, a query.Ask, suggest bool) error {
 	return nil
 }
 
-// walkOf returns a walk over the entities that have a name which the filter of a selects.
-func (t *Table) walkOf(a query.Ask, exact bool) (pass.Walk, error) {
+// listOf returns the list of the entities that have a name which the filter of a selects.
+func (t *Table) listOf(a query.Ask, exact bool) (pass.List, error) {
 	if !exact {
 		pairs := slices.ContainsFunc(t.namedPredicates(), assertion.IsReserved)
-		return pass.Entities(t.r, a, pairs, &t.maker.starts), nil
+		return pass.EntityList(t.r, a, pairs, &t.maker.starts), nil
 	}
 	mainName, err := find.MainNames(t.r, a)
 	if err != nil {
 		return nil, err
 	}
 	name, err := mainName(a.Filter.Subject)
-	return func(visit func(string) error) error { return visit(name) }, err
+	return pass.ListOf(name), err
 }

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strings"
 	"strconv"
 	"time"
 
@@ -136,12 +137,12 @@ func (t *Table) schema(names []string, entities pass.Walk) (_ []string, sample p
 	whole := t.req.Ask
 	whole.Filter.Subject, whole.Filter.SubjectPrefix = t.r.Scope, t.r.Scope != ""
 	sample = func(visit func(string) error) error {
-		if n, err := visitFirst(entities, visit); n > 0 && !t.req.Exact || err != nil {
+		if n, err := visitFirst(entities, sampledEntities, visit); n > 0 && !t.req.Exact || err != nil {
 			return err
 		}
-		all, err := t.walkOf(whole, false)
+		all, err := t.listOf(whole, false)
 		if err == nil {
-			_, err = visitFirst(all, visit)
+			_, err = visitFirst(all(""), t.othersSampled(), visit)
 		}
 		return err
 	}
@@ -175,11 +176,21 @@ func (t *Table) schema(names []string, entities pass.Walk) (_ []string, sample p
 	return query.SortedSet(names), sample, nil
 }
 
-// visitFirst visits up to sampledEntities, and counts them.
-func visitFirst(entities pass.Walk, visit func(string) error) (n int, err error) {
+// othersSampled is how many other entities show what the rows of an empty selection would be like. They are
+// few if the request names its rows, so that asking for an entity which does not exist stays a small read.
+func (t *Table) othersSampled() int {
+	isPrefix := func(name string) bool { return strings.HasSuffix(name, "*") }
+	if t.req.Exact || len(t.req.Entities) > 0 && !slices.ContainsFunc(t.req.Entities, isPrefix) {
+		return pass.FirstBatch
+	}
+	return sampledEntities
+}
+
+// visitFirst visits up to most entities, and counts them.
+func visitFirst(entities pass.Walk, most int, visit func(string) error) (n int, err error) {
 	err = entities(func(name string) error {
 		n++
-		if n > sampledEntities {
+		if n > most {
 			return errPageFull
 		}
 		return visit(name)

@@ -33,11 +33,12 @@ A predicate alone asks for any answer. Quote < and > for the shell.`,
 			if q.Query, err = f.Query(); err != nil {
 				return err
 			}
-			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.FindResponse, error) {
-				got, err := matchPages.Read(ctx, a.WantsAll(cmd), q.Query, func(ctx context.Context, page client.Query) (*v1.FindResponse, error) {
-					q.Query = page
-					return c.Find(ctx, q)
-				})
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (got *v1.FindResponse, err error) {
+				if a.WantsAll(cmd) {
+					got, err = allMatches(ctx, c, q)
+				} else {
+					got, err = c.Find(ctx, q)
+				}
 				if err == nil {
 					labelIDs(a, cmd, c, got.Matches, func(m *v1.FindMatch) (string, *string) { return m.Subject, &m.Label })
 				}
@@ -52,12 +53,22 @@ A predicate alone asks for any answer. Quote < and > for the shell.`,
 	return cmd
 }
 
-var matchPages = shell.Pages[v1.FindResponse]{
-	Next: func(page *v1.FindResponse) *string { return &page.NextCursor },
-	Append: func(all, page *v1.FindResponse) {
+// allMatches returns the matches of all pages as one.
+func allMatches(ctx context.Context, c *client.Client, q client.FindQuery) (all *v1.FindResponse, _ error) {
+	for page, err := range c.FindPages(ctx, q) {
+		if err != nil {
+			return nil, err
+		}
+		if all == nil {
+			all = page
+			continue
+		}
 		all.Matches = append(all.Matches, page.Matches...)
 		all.Truncated = all.Truncated || page.Truncated
-	},
+	}
+
+	all.NextCursor, all.NextAfter = "", ""
+	return all, nil
 }
 
 func matchTable(w io.Writer, got *v1.FindResponse) {

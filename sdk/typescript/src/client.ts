@@ -1,6 +1,7 @@
 import { assertBatch, type Claims } from "./http/batch.js";
 import { correct } from "./http/correction.js";
 import { unlessParameterIsUnknown } from "./http/old-node.js";
+import { readPages } from "./http/pages.js";
 import { sourceReportOf } from "./http/source-report.js";
 import { tableLines } from "./http/table.js";
 import { type Call, type CallOptions, Transport, type TransportOptions } from "./http/transport.js";
@@ -236,6 +237,14 @@ export class Client {
     return this.#read("/v1/find", query, options);
   }
 
+  /** Every page of `find`, read as `rows` reads those of a table. A page that says `truncated` may lack matches. */
+  findPages(query: Query<"/v1/find">, options?: CallOptions): AsyncGenerator<Answer<"/v1/find">> {
+    return readPages(query, async (next) => {
+      const page = await this.find(next, options);
+      return { value: page, entries: page.matches.length, end: page };
+    });
+  }
+
   /** The chains of answers along a path, such as `path: ["employer", "city"]`. A leading `^` goes backwards. */
   follow(query: Query<"/v1/follow">, options?: CallOptions): Promise<Answer<"/v1/follow">> {
     return this.#read("/v1/follow", query, options);
@@ -244,6 +253,26 @@ export class Client {
   /** The answers of one state as they arrive: a header, a row for each entity, and the end. Throws if it is cut off. */
   table(query?: Omit<Query<"/v1/table">, "format">, options?: CallOptions): AsyncGenerator<Schemas["TableLine"]> {
     return tableLines(this.tableFile({ ...query, format: "ndjson" }, options));
+  }
+
+  /**
+   * The rows of a table, which it reads in pages of `limit` rows. The loop may take its time and write. Unless the table
+   * is sorted, a row that stays in it is yielded exactly once.
+   */
+  async *rows(
+    query: Omit<Query<"/v1/table">, "format" | "total"> = {},
+    options?: CallOptions,
+  ): AsyncGenerator<Schemas["TableRow"]> {
+    const pages = readPages(query, async (next) => {
+      const rows: Schemas["TableRow"][] = [];
+      let end = {};
+      for await (const line of this.table({ ...next, total: false }, options)) {
+        if (line.row) rows.push(line.row);
+        end = line.end ?? end;
+      }
+      return { value: rows, entries: rows.length, end };
+    });
+    for await (const rows of pages) yield* rows;
   }
 
   /** The bytes of the table in a `format` such as CSV, Parquet or xlsx. Throws if the connection is cut. */

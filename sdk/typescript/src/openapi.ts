@@ -1982,7 +1982,7 @@ export interface paths {
         };
         /**
          * All answers as a table, with a row for each entity
-         * @description Streams one state as NDJSON, a TableLine on each line: the header, a row for each entity under its main name, and the end with the total. A response without the end is incomplete. The other formats have the end in the headers X-Stemedb-Total, X-Stemedb-Next-Cursor and X-Stemedb-Note, which are trailers of a CSV file above 64 KiB. If such a file cannot be completed, the connection is cut. With authentication on: the role read-only, write, reviewer, auditor or admin.
+         * @description Streams one state as NDJSON, a TableLine on each line: the header, a row for each entity under its main name, and the end with the total. A response without the end is incomplete. The other formats have the end in the headers X-Stemedb-Total, X-Stemedb-Next-Cursor, X-Stemedb-Next-After and X-Stemedb-Note, which are trailers of a CSV file above 64 KiB. If such a file cannot be completed, the connection is cut. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["table"];
         put?: never;
@@ -3753,10 +3753,12 @@ export interface components {
             index: number;
             lens: string;
             matches: components["schemas"]["FindMatch"][];
+            /** @description The last subject of an unsorted page, if more follow. As `after`, it continues behind that name. */
+            next_after?: string;
             next_cursor?: string;
             /** @description Why subjects that might be expected are missing. */
             notes?: string[];
-            /** @description Counts the matches of all pages. It is exact unless `truncated` is set. */
+            /** @description Counts the matches of all pages, or with `after` those behind that name. It is exact unless `truncated` is set. */
             total: number;
             /** @description Other subjects may match too, and may sort before these. Notes say which limit was reached. */
             truncated?: boolean;
@@ -6322,12 +6324,14 @@ export interface components {
         TableEnd: {
             /** @description The rows after this page were not counted, because total=false was given. */
             at_least?: boolean;
+            /** @description The last subject of an unsorted page, if more follow. As `after`, it continues behind that name. */
+            next_after?: string;
             next_cursor?: string;
             /** @description What a reader of the values alone would miss, such as ties. */
             notes?: string[];
             /** @description Counts the rows that were sent. */
             rows: number;
-            /** @description Counts the rows of all pages. */
+            /** @description Counts the rows of all pages, or with `after` those behind that name. */
             total: number;
         };
         /** @description Describes the rows of a table. */
@@ -9289,6 +9293,8 @@ export interface operations {
                  * @example Sema*
                  */
                 subject?: string;
+                /** @description Only subjects behind this name, which is the `next_after` of the previous page. Unlike `cursor`, it skips and repeats nothing if earlier subjects come or go. `total` and `cursor` then count from there. It cannot be combined with `sort`. */
+                after?: string;
                 /**
                  * @description The lens that ranks the values. It outranks the standing rules of the predicates. Without it, or with `default`, those apply, and otherwise the skeptic.
                  * @example skeptic
@@ -11551,6 +11557,8 @@ export interface operations {
                 total?: boolean;
                 /** @description The `next_cursor` of the previous page, which is the number of entries to skip. */
                 cursor?: string;
+                /** @description Only subjects behind this name, which is the `next_after` of the previous page. Unlike `cursor`, it skips and repeats nothing if earlier subjects come or go. `total` and `cursor` then count from there. It cannot be combined with `sort`. */
+                after?: string;
                 /**
                  * @description The lens that ranks the values. It outranks the standing rules of the predicates. Without it, or with `default`, those apply, and otherwise the skeptic.
                  * @example skeptic

@@ -324,3 +324,24 @@ test("a key with a scope learns that a node is too old to plan forgetting", asyn
   const planning = new Client(url).request("post", "/v1/forget/prepare", { body });
   await assert.rejects(planning, { name: "NodeTooOldError", version: "0.4 or older" });
 });
+
+test("pages continue by the offset where a node does not know after", async (t) => {
+  const page = (subject: string, end: object) => json({ matches: [{ subject }], ...end });
+  const refusal = json({ code: "unknown_parameter", field: "after", status: 400 }, 400);
+  const { url, requests } = await scripted(
+    t,
+    page("a", { next_cursor: "4", next_after: "a" }),
+    refusal,
+    page("b", { next_cursor: "5" }),
+    page("c", {}),
+    refusal,
+  );
+  const db = new Client(url);
+  const seen = [];
+  for await (const { matches } of db.findPages({ where: ["p"], cursor: "3" })) seen.push(matches[0]?.subject);
+
+  assert.deepEqual(seen, ["a", "b", "c"]);
+  const starts = requests.map((request) => request.url?.match(/(after|cursor)=\w+/g)?.join());
+  assert.deepEqual(starts, ["cursor=3", "after=a", "cursor=4", "cursor=5"]);
+  await assert.rejects(db.findPages({ where: ["p"], after: "a" }).next(), { code: "unknown_parameter" });
+});

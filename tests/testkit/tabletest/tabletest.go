@@ -65,6 +65,7 @@ func Command(c *scenario.Call) (any, error) {
 	req.Show = c.Texts("show")
 	req.Window = c.Window(0)
 	req.Sort, req.Descending = strings.CutPrefix(c.Text("sort"), "-")
+	req.After = c.Text("after")
 	req.Contains = c.Text("contains")
 	onlyNames := c.Flag("names")
 	var lines, names []string

@@ -12,6 +12,7 @@ from . import _normalize, _watch, types
 from ._cluster import Cluster
 from ._http import Call, encode_json, read_json, segment
 from ._io import Reply
+from ._pages import PAGE_SIZE, PageEnd, read_pages
 from ._source_report import read_source_report
 from .errors import APIError, InvalidError, UnreachableError
 from .options import Consistency, Filters, Page, Read, Search, Time
@@ -177,11 +178,42 @@ class Reads:
         sort: str | None = None,
         show: str | Sequence[str] | None = None,
         lens: str | None = None,
+        after: str | None = None,
         **options: Unpack[Read],
     ) -> types.FindResponse:
-        """Return the subjects whose answers meet conditions such as "price<200"."""
+        """Return the subjects whose answers meet conditions such as "price<200".
+
+        `after` is the `next_after` of the previous page.
+        """
         query = {"where": where, "subject": subject, "sort": sort, "show": show, "lens": lens}
-        return await self._get(types.FindResponse, "/v1/find", options, **query)
+        return await self._get(types.FindResponse, "/v1/find", options, **query, after=after)
+
+    async def find_pages(
+        self,
+        *where: str,
+        subject: str | None = None,
+        sort: str | None = None,
+        show: str | Sequence[str] | None = None,
+        lens: str | None = None,
+        after: str | None = None,
+        **options: Unpack[Read],
+    ) -> AsyncGenerator[types.FindResponse, None]:
+        """Yield every page of `find`, as `rows` reads those of a table.
+
+        A page that says `truncated` may lack matches.
+        """
+        options.setdefault("limit", PAGE_SIZE)
+
+        async def read(after: str | None, cursor: str | None) -> tuple[types.FindResponse, PageEnd]:
+            options["cursor"] = cursor
+            page = await self.find(
+                *where, subject=subject, sort=sort, show=show, lens=lens, after=after, **options
+            )
+            end = PageEnd(len(page["matches"]), page.get("next_cursor"), page.get("next_after"))
+            return page, end
+
+        async for page in read_pages(read, after, options.get("cursor")):
+            yield page
 
     async def follow(
         self,
@@ -207,6 +239,7 @@ class Reads:
         sources: bool = False,
         strict: bool = False,
         ids: bool = False,
+        after: str | None = None,
         **options: Unpack[Read],
     ) -> Table:
         """Return the answers of one state, a row for each entity that meets the conditions.
@@ -215,13 +248,50 @@ class Reads:
         `contains` keeps the rows that have a name with these words in it, in any case.
         With `strict`, a cell that does not fit the described type of its column is an error.
         `ids` adds each source's own id to the rows of a job that matches records.
+        `after` is the `next_after` of the previous page.
         """
+        query = {"where": where or None, "subject": subject, "sort": sort, "show": show}
+        more = {"lens": lens, "with": "sources" if sources else None, "strict": strict or None}
+        more |= {"ids": ids or None, "contains": contains, "after": after}
+        query["entity"] = _check_entities(entity)
+        call = Call("GET", "/v1/table", {**query, **more, **options}, fresh=True)
+        return replace(await self._cluster.send(call, read_table), with_sources=sources)
+
+    async def rows(
+        self,
+        *where: str,
+        subject: str | None = None,
+        entity: str | Sequence[str] | None = None,
+        contains: str | None = None,
+        sort: str | None = None,
+        show: str | Sequence[str] | None = None,
+        lens: str | None = None,
+        sources: bool = False,
+        strict: bool = False,
+        ids: bool = False,
+        after: str | None = None,
+        **options: Unpack[Read],
+    ) -> AsyncGenerator[types.TableRow, None]:
+        """Yield the rows of `table`, which it reads in pages of `limit` rows.
+
+        The loop may take its time and write. Unless the table is sorted, a row that stays in it is
+        yielded exactly once.
+        """
+        options.setdefault("limit", PAGE_SIZE)
         query = {"where": where or None, "subject": subject, "sort": sort, "show": show}
         more = {"lens": lens, "with": "sources" if sources else None, "strict": strict or None}
         more |= {"ids": ids or None, "contains": contains}
         query["entity"] = _check_entities(entity)
-        call = Call("GET", "/v1/table", {**query, **more, **options}, fresh=True)
-        return replace(await self._cluster.send(call, read_table), with_sources=sources)
+
+        async def read(after: str | None, cursor: str | None) -> tuple[Table, PageEnd]:
+            paging = {"total": False, "after": after, "cursor": cursor}
+            call = Call("GET", "/v1/table", {**query, **more, **options, **paging}, fresh=True)
+            page = await self._cluster.send(call, read_table)
+            return page, PageEnd(len(page.rows), page.next_cursor, page.next_after)
+
+        async for page in read_pages(read, after, options.get("cursor")):
+            for row in page.rows:
+                yield row
 
     async def save_table(
         self,
@@ -238,6 +308,7 @@ class Reads:
         strict: bool = False,
         ids: bool = False,
         exact_csv: bool = False,
+        after: str | None = None,
         **options: Unpack[Read],
     ) -> None:
         """Stream the table to a .csv, .parquet or .xlsx file, which appears once it is complete.
@@ -252,7 +323,7 @@ class Reads:
         query = {"where": where or None, "subject": subject, "sort": sort, "show": show}
         more = {"lens": lens, "with": "sources" if sources else None, "verdicts": verdicts}
         more |= {"strict": strict or None, "exact_csv": exact_csv or None, "ids": ids or None}
-        more |= {"contains": contains}
+        more |= {"contains": contains, "after": after}
         query["entity"] = _check_entities(entity)
         call = Call(
             "GET", "/v1/table", {**query, **more, **options, "format": extension}, fresh=True

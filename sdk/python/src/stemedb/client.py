@@ -153,6 +153,8 @@ class Client:
     get = blocking(AsyncClient.get)
     query = blocking(AsyncClient.query)
     claims = blocking_generator(AsyncClient.claims)
+    rows = blocking_generator(AsyncClient.rows)
+    find_pages = blocking_generator(AsyncClient.find_pages)
     answer = blocking(AsyncClient.answer)
     resolve = blocking(AsyncClient.resolve)
     skeptic = blocking(AsyncClient.skeptic)

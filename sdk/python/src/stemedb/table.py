@@ -3,7 +3,7 @@
 import json
 import warnings
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date
 from decimal import Decimal
 from typing import TYPE_CHECKING, Any, NamedTuple
@@ -45,6 +45,7 @@ class Table:
     """The answers of one state. `total` counts the rows of all pages.
 
     `schema`, if it is set, has the columns together with the described ones that have no answer.
+    `next_after` is the `after` of the next page, if there is one and the table is not sorted.
     """
 
     columns: list[TableColumn]
@@ -55,6 +56,7 @@ class Table:
     index: int
     with_sources: bool = False
     schema: list[TableColumn] | None = None
+    next_after: str | None = None
 
     def to_pandas(self, *, verdicts: bool = False) -> "pd.DataFrame":
         """Return the values, indexed by subject, with one type in each column.
@@ -173,6 +175,7 @@ async def read_table(node: str, reply: Reply) -> Table:
                 cursor, notes = end.get("next_cursor"), end.get("notes", [])
                 columns, index, schema = header["columns"], header["index"], header.get("schema")
                 table = Table(columns, rows, end["total"], cursor, notes, index, schema=schema)
+                table = replace(table, next_after=end.get("next_after"))
     if table is None:
         raise UnreachableError(f"the table from {node} broke off before its end")
     return table

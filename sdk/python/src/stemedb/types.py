@@ -1002,6 +1002,7 @@ class TableEnd(TypedDict):
     total: int
     at_least: NotRequired[bool]
     next_cursor: NotRequired[str]
+    next_after: NotRequired[str]
     notes: NotRequired[list[str]]
 
 
@@ -2478,6 +2479,7 @@ class FindResponse(TypedDict):
     notes: NotRequired[list[str]]
     did_you_mean: NotRequired[list[Suggestion]]
     next_cursor: NotRequired[str]
+    next_after: NotRequired[str]
     index: int
 
 

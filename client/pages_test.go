@@ -1,0 +1,94 @@
+package client
+
+import (
+	"encoding/json"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/stemedb/stemedb/api/v1"
+)
+
+// listNode pages through the names a to e. Each letter of versions says how it answers one request: as a new or as an old node.
+func listNode(t *testing.T, versions string, asked *[]string) *Client {
+	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		q, lines := r.URL.Query(), json.NewEncoder(w)
+		old := versions[min(len(*asked), len(versions)-1)] == 'o'
+		*asked = append(*asked, q.Get("after")+q.Get("cursor"))
+		if old && q.Has("after") {
+			w.WriteHeader(http.StatusBadRequest)
+			_ = lines.Encode(v1.Problem{Status: http.StatusBadRequest, Code: v1.CodeUnknownParameter, Field: "after"})
+			return
+		}
+
+		offset, _ := strconv.Atoi(q.Get("cursor"))
+		names := slices.DeleteFunc(strings.Split("abcde", ""), func(name string) bool { return name <= q.Get("after") })[offset:]
+		var page v1.FindResponse
+		if len(names) > 2 {
+			names, page.NextCursor = names[:2], strconv.Itoa(offset+2)
+		}
+		if page.NextCursor != "" && !old && !q.Has("sort") {
+			page.NextAfter = names[1]
+		}
+
+		for _, name := range names {
+			page.Matches = append(page.Matches, v1.FindMatch{Subject: name})
+		}
+		if r.URL.Path == "/v1/find" {
+			_ = lines.Encode(page)
+			return
+		}
+		for _, name := range names {
+			_ = lines.Encode(v1.TableLine{Row: &v1.TableRow{Subject: name}})
+		}
+		_ = lines.Encode(v1.TableLine{End: &v1.TableEnd{NextCursor: page.NextCursor, NextAfter: page.NextAfter}})
+	}))
+	t.Cleanup(node.Close)
+
+	c, err := New([]string{node.URL})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return c
+}
+
+func TestPagesContinueBehindANameOrElseByTheOffset(t *testing.T) {
+	for name, tc := range map[string]struct {
+		versions     string
+		query        FindQuery
+		names, asked string // an error is a !
+	}{
+		"new nodes":             {"n", FindQuery{}, "abcde", ",b,d"},
+		"old nodes":             {"o", FindQuery{}, "abcde", ",2,4"},
+		"an old node between":   {"noon", FindQuery{}, "abcde", ",b,2,4"},
+		"an old node at last":   {"nno", FindQuery{}, "abcde", ",b,d,4"},
+		"sorted":                {"n", FindQuery{Sort: "size"}, "abcde", ",2,4"},
+		"from a cursor":         {"no", FindQuery{Query: Query{Cursor: "1"}}, "bcde", "1,c,3"},
+		"from a name":           {"n", FindQuery{After: "a"}, "bcde", "a,c"},
+		"from a name, old node": {"o", FindQuery{After: "a"}, "!", "a"},
+	} {
+		var rowsAsked, matchesAsked []string
+		rows, matches := "", ""
+		for row, err := range listNode(t, tc.versions, &rowsAsked).Rows(t.Context(), TableQuery{FindQuery: tc.query}) {
+			if err != nil {
+				row = &v1.TableRow{Subject: "!"}
+			}
+			rows += row.Subject
+		}
+		for page, err := range listNode(t, tc.versions, &matchesAsked).FindPages(t.Context(), tc.query) {
+			if err != nil {
+				page = &v1.FindResponse{Matches: []v1.FindMatch{{Subject: "!"}}}
+			}
+			for _, match := range page.Matches {
+				matches += match.Subject
+			}
+		}
+
+		if rows != tc.names || matches != tc.names || strings.Join(rowsAsked, ",") != tc.asked || !slices.Equal(matchesAsked, rowsAsked) {
+			t.Errorf("%s: the rows %s by %q, and the matches %s by %q", name, rows, rowsAsked, matches, matchesAsked)
+		}
+	}
+}
