@@ -113,7 +113,7 @@ BENCH_CLIENT := BenchmarkWritesUnderLimits|http[.].*persistConn
 .PHONY: help help-all build build-tests up up-docker demo test test-quick test-essential test-system test-sdk test-sdk-typescript test-console sdk-typescript-types
 .PHONY: console-script check-console-script test-sdk-python test-sdk-openapi test-sdk-writers sdk-python-types test-random test-race test-race-rest test-cluster test-docker storm simulate simulate-servers fuzz
 .PHONY: bench bench-all bench-growth bench-scale bench-keys bench-editions bench-peers load-test readiness readiness-hour bench-reads bench-cliffs bench-table bench-heavy bench-console screenshots bench-search bench-recall bench-match bench-limits costs
-.PHONY: test-kubernetes test-dashboards dashboard-tools datasets mutants test-jobs lens-bench compat lint typecheck-darwin vuln fmt docs site schemas rules image dist test-dist clean
+.PHONY: test-kubernetes test-postgres test-dashboards dashboard-tools datasets mutants test-jobs lens-bench compat lint typecheck-darwin vuln fmt docs site schemas rules image dist test-dist clean
 
 EVERYDAY := demo|build|up|up-docker|test|test-quick|lint|fmt|clean|help-all
 list_targets = awk -F ':.*\#\# ' '/^($(1)):.*\#\# / {printf "  %-20s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -195,6 +195,9 @@ check-console-script: $(NODE_MODULES) ## Fail if the console's script is not wha
 test-sdk-python: build $(PYTHON_TOOLS) ## The Python part of test-sdk
 	$(WITH_PYTHON) scripts/python-types.sh --check
 	$(WITH_PYTHON) cd sdk/python && ruff format --check && ruff check && mypy && pytest -q --durations 15
+
+test-postgres: build $(PYTHON_TOOLS) ## Test the example that keeps a copy in PostgreSQL, on a server of its own; needs PostgreSQL
+	$(WITH_PYTHON) cd sdk/python && pytest -q tests/system_postgres_copy.py
 
 test-sdk-openapi: build $(PYTHON_TOOLS) ## Test /openapi.json with a generated Python client and schemathesis
 	$(WITH_PYTHON) cd tests/openapi && ruff format --check && ruff check && mypy && pytest -q
