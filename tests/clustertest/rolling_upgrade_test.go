@@ -16,6 +16,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/node/floor"
 	"github.com/stemedb/stemedb/tests/testkit/suite"
 	"github.com/stemedb/stemedb/tests/testkit/versions"
 )
@@ -116,6 +117,58 @@ func TestARollingUpgradeAndTheWayBack(t *testing.T) {
 	c.WaitFor(first.Name+" says why", func() bool {
 		return regexp.MustCompile(`upgrade this node|start the version that wrote it, or a newer one`).MatchString(c.Log(first)[from:])
 	})
+}
+
+// A cluster of the previous version may still write the floor's format, if nobody has raised it since its own upgrade.
+// It is upgraded like any other, a node can go back, and one raise then leads to the newest format.
+func TestARollingUpgradeOfAClusterAtTheFloor(t *testing.T) {
+	suite.System(t, suite.OldReleases)
+	t.Parallel()
+	const oldFormat = int(floor.Format)
+	var founder versions.Release
+	for _, release := range versions.Released {
+		if release.CommandFormat == oldFormat {
+			founder = release
+		}
+	}
+
+	c := New(t, Options{Settings: withKeys("format-raise-after", "0", "meter-enabled", "false", "admission-enabled", "false")})
+	first, current, previous := c.Nodes[0], c.Nodes[0].Binary, BinaryOf(t, versions.Previous, "stemedb")
+	c.startReleased(founder)
+	hashes := c.Write(0, 5)
+	c.KillAll()
+	c.startWith(previous, c.Nodes...)
+	c.WaitReady()
+
+	// lead restarts a node with a program, and writes while it leads.
+	lead := func(n *Node, program string) {
+		t.Helper()
+		c.become(n, program)
+		c.WaitFor(n.Name+" leads", func() bool {
+			_, err := act(c, n, "transfer", v1.ClusterChange{Node: n.Name})
+			return err == nil
+		})
+		hashes = append(hashes, c.Write(len(hashes), 5)...)
+		c.WaitEqual()
+	}
+	for _, n := range c.Nodes {
+		lead(n, current)
+	}
+	c.waitFormat(first, oldFormat, newestFormat)
+
+	lead(first, previous)
+	c.waitFormat(c.Nodes[1], oldFormat, versions.Previous.CommandFormat)
+	c.MustHold(first, client.Consistency{}, hashes)
+
+	lead(first, current)
+	c.WaitFor("the format is raised", func() bool { _, err := c.Client().RaiseFormat(t.Context()); return err == nil })
+	for _, n := range c.Nodes {
+		c.waitFormat(n, newestFormat, newestFormat)
+		c.MustHold(n, client.Consistency{}, hashes)
+	}
+
+	addWhat07Added(ctlUser{c, Binary(t, "stemectl"), first}, "raised")
+	c.WaitEqual()
 }
 
 // Command format 6 changes how loads and key changes are written. A node of version 0.3 goes
