@@ -176,7 +176,7 @@ func (c *crowd) change(strongest assertion.Hash) assertion.Entry {
 }
 
 // The ordinary answer equals that of a full scan, on both sides of each size at which the way of
-// counting changes: an inline list holds up to 32 claims, 200 are weighed to name their sources, an answer looks at 200
+// counting changes: an inline list holds 24 to 32 claims, 200 are weighed to name their sources, an answer looks at 200
 // earlier values, version 0.3 inspected 256 claims, and 1,000 are read for the values that were replaced.
 func TestEveryWayOfCountingGivesTheSameAnswer(t *testing.T) {
 	suite.System(t, suite.Slow)
@@ -185,7 +185,7 @@ func TestEveryWayOfCountingGivesTheSameAnswer(t *testing.T) {
 		"revocations", "retracted sources", "a decision", "many values", "a rule",
 		"imports", "imports and corrections", "imports of retracted sources", "imports of many values", "imports that fade by class",
 		"names", "names and rules", "names and agents", "readings of many sources"} {
-		sizes := []int{32, 200, 256}
+		sizes := []int{24, 32, 200, 256}
 		if sensors[trait] > 0 {
 			sizes = append(sizes, 990, 1010)
 		} else if strings.HasPrefix(trait, "imports ") {
@@ -245,7 +245,8 @@ func compareWays(t *testing.T, f *querytest.Fixture, c *crowd, taken map[string]
 			a.Explain = explain // which weighs all claims one by one
 			clear(took)
 			resolution := querytest.Run(f, query.Reader.Query, query.Request{Ask: a, Lens: f.Lens(name), Limit: 1}).Resolution
-			if !explain && name == assertion.DefaultLens && c.trait == "plain" && took["sums"] != (len(c.claims) > 32) {
+			wrongWay := took["sums"] && len(c.claims) <= 24 || !took["sums"] && len(c.claims) > 32
+			if !explain && name == assertion.DefaultLens && c.trait == "plain" && wrongWay {
 				t.Errorf("a plain question of %d claims is answered by %v", len(c.claims), took)
 			}
 			taken["list"] = taken["list"] || took["list"]

@@ -131,9 +131,14 @@ func (r Reader) Input(a Ask, needs lens.Needs) (q QuestionInput, err error) {
 	err = q.AdaptTo(q.Lens, func(rules lens.Rules, claims bool) (lens.Input, error) {
 		if claims {
 			// Sums are those of one name. They stand if the claims have no guess, which is all that the lens would look for.
-			if possible, err := r.View.MayHaveGuesses(questions[0].Subject, questions[0].Predicate); !possible || err != nil {
-				return lens.Input{Truncated: true}, err
+			possible, err := r.View.MayHaveGuesses(questions[0].Subject, questions[0].Predicate)
+			if err != nil {
+				return lens.Input{}, err
 			}
+			if !possible {
+				return lens.Input{Truncated: true}, nil
+			}
+
 			// A scan that is certain to be cut short would be thrown away.
 			if tooLarge, err := r.exceedsScan(questions); tooLarge || err != nil {
 				q.guessesUnchecked = true
