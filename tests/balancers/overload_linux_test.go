@@ -120,7 +120,7 @@ func TestHAProxyRepeatsNoReadWhileManyRequestsAreUnderWay(t *testing.T) {
 		if repeated := b.takeRequests(); repeated != 0 {
 			t.Errorf("the read was repeated %d times", repeated)
 		}
-	}, change{`(be_conn\(nodes\) ge) \d+`, "$1 3"})
+	}, change{`(be_conn ge) \d+`, "$1 3"})
 }
 
 func TestNoRequestFailsWhenAllNodesMissTheirChecks(t *testing.T) {
