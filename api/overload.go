@@ -19,6 +19,13 @@ type Line interface {
 	Wait(context.Context, overload.Request) error
 }
 
+// MaxWaiting is how many requests may wait in the Line of a server with so many connections. Each of them holds
+// one, as does each watch, and some must be left for probes and operators.
+func MaxWaiting(connections int) int {
+	usable := connections - watchesFor(connections)
+	return usable - usable/8
+}
+
 // waitsInLine reports whether the requests of a route take turns. All do but those with which an operator
 // watches and manages the cluster and its API keys, since those are needed most when it is overloaded.
 func (r *route) waitsInLine() bool {
@@ -60,10 +67,10 @@ func (c *call) takeTurn(ctx context.Context) error {
 	}
 
 	c.readSmallBodyAhead()
-	return line.Wait(ctx, c.placeInLine())
+	return line.Wait(ctx, c.lineRequest())
 }
 
-func (c *call) placeInLine() overload.Request {
+func (c *call) lineRequest() overload.Request {
 	request := overload.Request{Kind: overload.Kind{Route: c.Path(), Large: hasLargeBody(c.Request())}, Arrived: c.arrived}
 	if c.key != nil {
 		request.Sender.APIKey = c.key.ID
@@ -103,6 +110,9 @@ func (c *call) refundRead() {
 	if c.account != nil {
 		c.account.ReduceRead(0)
 		c.showQuota()
+	}
+	if !c.prepaid {
+		noteRefunded(c.Request())
 	}
 }
 

@@ -202,3 +202,20 @@ func TestAnOpenWatchTakesNoMoreTurns(t *testing.T) {
 		t.Errorf("the watch took %d turns", len(line.requests))
 	}
 }
+
+func TestARefusedReadPaysForNoOtherReadOfItsPage(t *testing.T) {
+	line := &busyLine{wait: noTurn}
+	f := newFixture(t, line.install, func(c *api.Config) { c.Limits = limits.Config{Meter: limits.NewMeter()} })
+	page := f.server.ChargeOnce(t.Context())
+	ask := func() *httptest.ResponseRecorder {
+		w := httptest.NewRecorder()
+		f.server.ServeHTTP(w, httptest.NewRequestWithContext(page, http.MethodGet, "/v1/answer?"+question, nil))
+		return w
+	}
+
+	full := ask().Header().Get(v1.HeaderQuotaRemaining)
+	line.wait = nil
+	if left := ask().Header().Get(v1.HeaderQuotaRemaining); left == "" || left == full {
+		t.Errorf("the quota went from %q to %q", full, left)
+	}
+}

@@ -144,3 +144,10 @@ func noteCharged(r *http.Request, access auth.Access) {
 		charged.Store(true)
 	}
 }
+
+// noteRefunded undoes noteCharged, so that the next request pays.
+func noteRefunded(r *http.Request) {
+	if charged, ok := r.Context().Value(chargedKey{}).(*atomic.Bool); ok {
+		charged.Store(false)
+	}
+}

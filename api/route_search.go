@@ -141,7 +141,12 @@ func parseSearch(c *call, wanted func(*call) (v1.SearchRequest, error)) (req fin
 	if req.Since != nil && req.Until != nil && *req.Until < *req.Since {
 		q.refuse(fault.Invalid("until", "before since", "swap the two"))
 	}
-	if q.err == nil { // only a valid request reaches the embedding service
+
+	// Only a request that is valid and has had its turn reaches the embedding service.
+	if q.err == nil && c.server.engine.SearchIndex().Embeds() {
+		q.refuse(c.AwaitTurn(c.Request().Context()))
+	}
+	if q.err == nil {
 		find.Embed(c.Request().Context(), c.server.engine, &req)
 	}
 	return req

@@ -237,8 +237,7 @@ func (p *process) openLine(registry prometheus.Registerer, connections int) (_ a
 		return nil, func() {}
 	}
 
-	// Each request in line has a connection, and some must be left for probes and operators.
-	line := overload.NewLine(connections-connections/8, p.log)
+	line := overload.NewLine(api.MaxWaiting(connections), p.log)
 	registry.MustRegister(line.Collector())
 	return line, line.Close
 }

@@ -10,7 +10,7 @@
 // # What it owns
 //
 //   - The turn, and the timer that refuses requests (line.go).
-//   - Who goes next (queue.go). Senders take turns, so a flood from one API key does not crowd out another.
+//   - Who goes next (queue.go). Senders alternate, so a flood from one API key does not crowd out another.
 //     A sender's routes share its turns in proportion to their requests, but each gets five a second, so that a
 //     bulk load finishes beside a flood from the same key. On a route the oldest request goes first, or the
 //     newest once they have waited for 200 ms, because its client is the most likely to be still there.

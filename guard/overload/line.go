@@ -215,7 +215,7 @@ func (l *Line) refuseIfOverloaded(now time.Time) {
 		return
 	}
 
-	for _, w := range l.queue.arrivedBy(now.Add(-maxWait)) {
+	for _, w := range l.queue.overdue(now) {
 		l.refuse(w)
 	}
 }

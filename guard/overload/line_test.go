@@ -339,3 +339,16 @@ func TestATurnWithoutALineAllocatesNothing(t *testing.T) {
 		t.Errorf("%v allocations", allocations)
 	}
 }
+
+func TestAReadThatWaitedForItsReadIndexStillGetsAChance(t *testing.T) {
+	var q queue
+	joined := time.Now()
+	q.add(Request{Arrived: joined.Add(-2 * maxWait)}, joined)
+	q.add(Request{Arrived: joined}, joined)
+
+	for after, want := range map[time.Duration]int{shortWait - 1: 0, shortWait: 1, maxWait - 1: 1, maxWait: 2} {
+		if got := len(q.overdue(joined.Add(after))); got != want {
+			t.Errorf("after %v, %d requests are overdue", after, got)
+		}
+	}
+}

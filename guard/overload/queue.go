@@ -73,14 +73,16 @@ func (q *queue) length() int { return q.all.Len() }
 // oldest returns nil if no request is waiting.
 func (q *queue) oldest() *waiter { return waiterAt(q.all.Front()) }
 
-// arrivedBy returns the requests that the node got no later than a time.
-func (q *queue) arrivedBy(limit time.Time) (early []*waiter) {
+// overdue returns the requests that arrived maxWait ago. It spares a read that has only just got its read index,
+// since the turn of its sender may be next.
+func (q *queue) overdue(now time.Time) (late []*waiter) {
 	for e := q.all.Front(); e != nil; e = e.Next() {
-		if w := waiterAt(e); !w.request.Arrived.After(limit) {
-			early = append(early, w)
+		w := waiterAt(e)
+		if now.Sub(w.request.Arrived) >= maxWait && now.Sub(w.since) >= shortWait {
+			late = append(late, w)
 		}
 	}
-	return early
+	return late
 }
 
 func (q *queue) add(request Request, now time.Time) *waiter {

@@ -55,7 +55,8 @@ func (t *trend) isOverloaded(length int, oldest, now time.Time) bool {
 		return t.overloaded
 	}
 
-	// Between two bursts a line shrinks fast, so a late peak counts too.
+	// A line that was still growing a second after its oldest request joined is overloaded even if it shrinks now,
+	// as it does between two bursts.
 	peakedLate := t.peakAt.Sub(oldest) >= maxWait && t.peakAt.After(t.graceUntil)
 	shrinking := (t.peak-length)*turnsPerGain > t.turnsSincePeak
 

@@ -1,0 +1,26 @@
+package main
+
+import (
+	"log/slog"
+	"testing"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/stemedb/stemedb/api"
+	"github.com/stemedb/stemedb/internal/localnode"
+)
+
+func TestOnlyAnEmbeddedNodeHasNoLine(t *testing.T) {
+	for _, embedded := range []bool{false, true} {
+		p := &process{log: slog.New(slog.DiscardHandler)}
+		if embedded {
+			p.private = new(localnode.Node)
+		}
+
+		line, closeLine := p.openLine(prometheus.NewRegistry(), api.DefaultMaxConnections)
+		closeLine()
+		if (line == nil) != embedded {
+			t.Errorf("embedded is %t, and the line is %v", embedded, line)
+		}
+	}
+}
