@@ -161,6 +161,21 @@ func TestALimitedKeyUndoesNoEditionThatWithdrewAStrongerClaim(t *testing.T) {
 			t.Errorf("got %v, want %q", err, want)
 		}
 	}
+
+	// Undoing any edition that lists the claim brings it back, also one that comes with its own undo.
+	goneAgain := importStep("ann", assertion.Hash{2}, label, assertion.ImportGone, strong.ContentHash())
+	next := importStep("ann", assertion.Hash{2}, label, assertion.ImportEdition, goneAgain.Hash())
+	atOnce := []*assertion.ImportStep{goneAgain, next, importStep("ann", assertion.Hash{2}, label, assertion.ImportUndo, next.Hash())}
+	_, err = w.RecordSteps(t.Context(), capped, atOnce, false)
+	view, unread := w.Read(t.Context(), cluster.Consistency{})
+	w.must(unread)
+	defer view.Close()
+	stored, unread := view.Get(strong.ContentHash())
+	w.must(unread)
+	if stored.Visible() || refusal(err) != v1.CodeTargetNotFound+" steps[2]" {
+		t.Fatalf("an edition with its undo: %v; the claim counts again: %v", err, stored.Visible())
+	}
+
 	_, err = w.RecordSteps(t.Context(), limitedTo(nil, label), undo, false)
 	w.must(err)
 }
