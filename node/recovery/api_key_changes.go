@@ -30,6 +30,7 @@ const (
 // APIKeyChange is a change of an API key from after the point of a restore.
 type APIKeyChange struct {
 	// Key is the state that the change has led to in the old cluster, and Commit its place in the old log.
+	// A key that is restored has the name that it has there.
 	Key    *assertion.APIKey
 	Commit assertion.Commit
 	Action APIKeyAction
@@ -133,6 +134,10 @@ func planAPIKeyChanges(restored []*assertion.APIKey, all []APIKeyChange, apply b
 			continue
 		}
 
+		named := *change.Key
+		named.Name = key.Name // as the restored cluster lists it; an erasure may have taken the other one
+		change.Key = &named
+
 		change.Applied = apply && change.ShutsOut()
 		if change.Applied {
 			states = append(states, statesUpTo(key, change.Key)...)
@@ -166,6 +171,9 @@ func usable(key *assertion.APIKey, now uint64) bool { return !key.Revoked && !ke
 
 // applyAPIKeyChanges returns the changes that a restored state lacks. If the request says so, it appends the
 // revocations and rotations among them to that state.
+//
+// Apply the later erasures first. They find a record by its place in the old log, so they would miss the new states,
+// which repeat the name and the sources of their key.
 func (r *RestoreRequest) applyAPIKeyChanges(state *fsm.FSM, all []APIKeyChange) ([]APIKeyChange, error) {
 	restored, err := apiKeysOf(state)
 	if err != nil {
@@ -187,6 +195,25 @@ func (r *RestoreRequest) applyAPIKeyChanges(state *fsm.FSM, all []APIKeyChange) 
 		}
 	}
 	return later, nil
+}
+
+// applyAPIKeyChangesToNewCluster is applyAPIKeyChanges for a state that will have no other admin keys than its own.
+func (r *RestoreRequest) applyAPIKeyChangesToNewCluster(state *fsm.FSM, all []APIKeyChange) ([]APIKeyChange, error) {
+	before, err := apiKeysOf(state)
+	if err != nil {
+		return nil, err
+	}
+
+	later, err := r.applyAPIKeyChanges(state, all)
+	if err != nil {
+		return nil, err
+	}
+
+	after, err := apiKeysOf(state)
+	if err != nil {
+		return nil, err
+	}
+	return later, CheckAdminRemains(before, after, later)
 }
 
 // CheckAdminRemains returns ErrNoAdminKey if a cluster has a usable admin key before some changes, and none after them.

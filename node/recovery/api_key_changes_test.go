@@ -122,6 +122,40 @@ func TestARestoreKeepsAnAdminKey(t *testing.T) {
 	}
 }
 
+func TestLaterChangesOfAPIKeysBringNoErasedNameBack(t *testing.T) {
+	const name = "Ilse Brandt"
+	l := newKeyLog(t)
+	l.change("app", "root", func(key *assertion.APIKey) { key.Name, key.Sources = name, &[]string{name} })
+	dir := t.TempDir()
+	request := RestoreRequest{Path: taken(t, dir, l.logs, 0, nil), ApplyAPIKeyChanges: true}
+
+	key, erased := l.keys["app"], &assertion.Erasure{ID: "e", Reason: "asked"}
+	for _, field := range []uint64{assertion.FieldOfListedSource(0), 1} { // the second is the key's name
+		hash, err := assertion.EntryHash(&key)
+		succeed(t, err)
+		erased.Redactions = append(erased.Redactions, assertion.Redaction{Position: assertion.Position{Index: 2}, Hash: hash, Fields: field})
+		assertion.Redact(&key, field)
+	}
+	request.Erasures = Erasures{erased}
+	l.change("app", "root", rotate)
+	taken(t, dir, l.logs, 3, nil)
+
+	check := func(what string, keys []*assertion.APIKey, later Later) {
+		text := fmt.Sprint(keys[0].Name, keys[0].ListedSources(), later.APIKeys)
+		if keys[0].Secret[0] != 1 || strings.Contains(text, name) {
+			t.Errorf("%s has the secret %d and %s", what, keys[0].Secret[0], text)
+		}
+	}
+	out, _, _, _ := restoredKeys(t, request)
+	check("a new cluster", out.Keys, out.Later)
+
+	state, later, err := BackupState(t.Context(), filepath.Join(t.TempDir(), "state"), request)
+	succeed(t, err)
+	keys, err := apiKeysOf(state)
+	succeed(t, err, state.Close())
+	check("the state for a running cluster", keys, later)
+}
+
 func TestLaterChangesOfAPIKeysOnlyShutOut(t *testing.T) {
 	edits := map[APIKeyAction]func(*assertion.APIKey){
 		Revoked: revoke,

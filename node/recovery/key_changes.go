@@ -192,22 +192,13 @@ func (s *keySearch) entriesAfter(ctx context.Context, begins uint64) (entries []
 	return entries
 }
 
-// applyLater appends the later changes of keys that the request asks for to a restored state.
-func (r *RestoreRequest) applyLater(ctx context.Context, state *fsm.FSM, keys keyHistories) (later Later, err error) {
-	if !r.SkipKeyChanges {
-		later.KeyChanges, err = applyKeyChanges(ctx, state, keys.signing)
-		if err != nil {
-			return later, err
-		}
+// applyKeyChanges appends the changes of a history that a restored state lacks to that state, and
+// returns them. It does nothing if the request skips them.
+func (r *RestoreRequest) applyKeyChanges(ctx context.Context, state *fsm.FSM, later *assertion.KeyHistory) (applied []KeyChange, err error) {
+	if r.SkipKeyChanges {
+		return nil, nil
 	}
 
-	later.APIKeys, err = r.applyAPIKeyChanges(state, keys.api)
-	return later, err
-}
-
-// applyKeyChanges appends the changes of a history that a restored state lacks to that state, and
-// returns them.
-func applyKeyChanges(ctx context.Context, state *fsm.FSM, later *assertion.KeyHistory) (applied []KeyChange, err error) {
 	log, err := newOfflineWriter(state)
 	if err != nil {
 		return nil, err

@@ -189,11 +189,14 @@ func (p *restoreTarget) build(ctx context.Context, cfg *Config, plan []backup.Fo
 	if err != nil {
 		return err
 	}
-	if out.Later, err = r.applyLaterToNewCluster(ctx, state, keys); err != nil {
+	if out.KeyChanges, err = r.applyKeyChanges(ctx, state, keys.signing); err != nil {
 		return err
 	}
 	// Any cluster with backups in the same store may descend from this backup.
 	if out.Erasures, err = r.applyErasures(ctx, state, "", former); err != nil {
+		return err
+	}
+	if out.APIKeys, err = r.applyAPIKeyChangesToNewCluster(state, keys.api); err != nil {
 		return err
 	}
 	if err := state.Rewrite(ctx); err != nil {
@@ -240,23 +243,6 @@ func (p *restoreTarget) build(ctx context.Context, cfg *Config, plan []backup.Fo
 	}
 	_, err = identity.Create(staged.DataDir, who)
 	return err
-}
-
-// applyLaterToNewCluster is applyLater for a state that will have no other admin keys than its own.
-func (r *RestoreRequest) applyLaterToNewCluster(ctx context.Context, state *fsm.FSM, keys keyHistories) (none Later, _ error) {
-	before, err := apiKeysOf(state)
-	if err != nil {
-		return none, err
-	}
-	later, err := r.applyLater(ctx, state, keys)
-	if err != nil {
-		return none, err
-	}
-	after, err := apiKeysOf(state)
-	if err != nil {
-		return none, err
-	}
-	return later, CheckAdminRemains(before, after, later.APIKeys)
 }
 
 // matches compares a state that a whole backup has led to with its manifest.
@@ -377,7 +363,8 @@ func BackupState(ctx context.Context, dir string, r RestoreRequest) (_ *fsm.FSM,
 	if err != nil {
 		return nil, none, err
 	}
-	later, err := r.applyLater(ctx, state, keys)
+	var later Later
+	later.KeyChanges, err = r.applyKeyChanges(ctx, state, keys.signing)
 	if err != nil {
 		return nil, none, errors.Join(err, state.Close())
 	}
@@ -386,6 +373,10 @@ func BackupState(ctx context.Context, dir string, r RestoreRequest) (_ *fsm.FSM,
 	}
 	// Only its own cluster's: these erasures may go on into a running cluster.
 	if _, err := r.applyErasures(ctx, state, plan[0].Metadata.ClusterID, nil); err != nil {
+		return nil, none, errors.Join(err, state.Close())
+	}
+	later.APIKeys, err = r.applyAPIKeyChanges(state, keys.api)
+	if err != nil {
 		return nil, none, errors.Join(err, state.Close())
 	}
 	return state, later, nil
