@@ -111,7 +111,7 @@ func (c *limitCheck) claim(what string, a *assertion.Assertion) error {
 
 	named := a.NamedSource()
 	if _, own := a.NamesItsSigner(); own && named == a.SourceHash && named == query.SourceHash(a.Subject) {
-		return nil
+		return c.parent(a)
 	}
 
 	if !c.MayCite(named) {
@@ -128,11 +128,15 @@ func (c *limitCheck) claim(what string, a *assertion.Assertion) error {
 			return err
 		}
 	}
+	return c.parent(a)
+}
 
-	if a.ParentHash != nil { // which counts again if this makes it visible, in its own class
-		return c.storedClaims("the claim whose stage this changes", *a.ParentHash)
+// parent checks the claim whose stage a transition changes. That claim may count again afterwards, in its own class.
+func (c *limitCheck) parent(a *assertion.Assertion) error {
+	if a.ParentHash == nil {
+		return nil
 	}
-	return nil
+	return c.storedClaims("the claim whose stage this changes", *a.ParentHash)
 }
 
 // text checks the source hash of a claim from a text with a listed name. Each text has a hash of its own, which cannot

@@ -143,6 +143,15 @@ func TestALimitedKeyTakesClaimsBackButBringsNoneBack(t *testing.T) {
 	if _, err := w.Assert(t.Context(), by, claimJSON(transition, "")); refusal(err) != v1.CodeOutOfScope+" source_class" {
 		t.Errorf("a weak transition of a strong claim: %v", err)
 	}
+
+	self := "agent:" + claimtest.Agent("ann").String()
+	strongName := says("ann", self, "Ann", about(assertion.AgentNamePredicate), ofSource(self, assertion.Regulatory))
+	w.holds(strongName)
+	transition = says("ann", self, "Ann", about(assertion.AgentNamePredicate), ofSource(self, assertion.Community),
+		func(a *assertion.Assertion) { a.ParentHash = new(strongName.ContentHash()) })
+	if _, err := w.Assert(t.Context(), by, claimJSON(transition, "")); refusal(err) != v1.CodeOutOfScope+" source_class" {
+		t.Errorf("a weak transition of a strong claim that names the agent: %v", err)
+	}
 }
 
 func TestALimitedKeyUndoesNoEditionThatWithdrewAStrongerClaim(t *testing.T) {
