@@ -50,10 +50,10 @@ func (r Reader) nameInClaim(source assertion.Hash, metadata []byte, registered m
 	return v1.SourceName(source, metadata, func() string { return name }), nil
 }
 
-// sourceName is what people call a source. metadata is that of a claim on it, or nil.
-func (r Reader) sourceName(source assertion.Hash, metadata []byte) (string, error) {
+// sourceName is what people call a source.
+func (r Reader) sourceName(source assertion.Hash) (string, error) {
 	name, err := r.registeredName(source)
-	return v1.SourceName(source, metadata, func() string { return name }), err
+	return cmp.Or(name, source.Short()), err
 }
 
 // registeredName is the title or the URI in the description of a source, or "".

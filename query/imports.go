@@ -171,7 +171,7 @@ type importPart struct {
 func (r Reader) addParts(out *v1.Import, parts []importPart) error {
 	out.SourceCount = len(parts)
 	for i, part := range parts {
-		name, err := r.sourceName(part.source, nil)
+		name, err := r.sourceName(part.source)
 		if err != nil {
 			return err
 		}

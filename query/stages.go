@@ -29,7 +29,7 @@ func (r Reader) unfinished(limit int) (out []v1.Import, err error) {
 		}
 		one := v1.Import{ID: s.ID, State: stageStates[s.State], Added: int(s.Claims), SourceCount: len(s.Sources), Commit: v1.FromCommit(s.Begun)}
 		for _, of := range s.Sources {
-			name, unread := r.sourceName(of.Source, nil)
+			name, unread := r.sourceName(of.Source)
 			one.Sources, err = append(one.Sources, v1.ImportSource{SourceHash: of.Source, Name: name, AgentID: of.Agent}), cmp.Or(err, unread)
 		}
 		recorded := false

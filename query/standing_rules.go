@@ -110,7 +110,7 @@ func (r Reader) RuleOf(q *QuestionInput, j *lens.Judgement) (rule *v1.StandingRu
 	if p := j.Preferred; p != nil {
 		rule = &v1.StandingRule{Prefer: p.Source, Outvoted: p.Outvoted, Divided: p.Divided}
 		if hash := assertion.SourceNamed(p.Source); hash != SourceHash(p.Source) {
-			rule.Prefer, err = r.sourceName(hash, nil)
+			rule.Prefer, err = r.sourceName(hash)
 		}
 		return rule, err
 	}
@@ -141,7 +141,7 @@ func (r Reader) withPreferredNames(reason string, d *assertion.Predicate) (strin
 		if source == SourceHash(d.Prefer[i]) || !strings.Contains(reason, quoted) {
 			continue
 		}
-		name, err := r.sourceName(source, nil)
+		name, err := r.sourceName(source)
 		if err != nil {
 			return "", err
 		}
