@@ -88,8 +88,7 @@ func (s *Server) logRequest(c *call, code string, took time.Duration) {
 		level = slog.LevelWarn
 	}
 	ctx := request.Context()
-	always := c.key != nil && c.written.any // after a leak, a sample would miss some of the thief's signing keys
-	if !s.config.Logger.Enabled(ctx, level) || !always && rand.Float64() < s.config.AccessLogSkip {
+	if !s.config.Logger.Enabled(ctx, level) || rand.Float64() < s.config.AccessLogSkip {
 		return
 	}
 	_, remote := s.clientAddr(request)

@@ -20,8 +20,6 @@ const signersPerLine = 32
 // written is what one request has added to the log. The access log has it beside the API key,
 // which is the only link from that key to claims and signing keys.
 type written struct {
-	// any says that something was stored, or may have been.
-	any bool
 	// index is the highest log index at which something is known to be stored.
 	index   uint64
 	signers []assertion.AgentID
@@ -39,7 +37,6 @@ func (w *written) Wrote(entries []assertion.Entry, result cluster.WriteResult, e
 		if known && !result.Results[i].Outcome.Stored() {
 			continue
 		}
-		w.any = true
 		w.index = max(w.index, result.Index)
 		w.addSigners(entry)
 	}

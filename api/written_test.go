@@ -47,8 +47,8 @@ func TestAWriteNamesTheSignersOfWhatMayBeStored(t *testing.T) {
 		if tc.err == nil {
 			result = cluster.WriteResult{Index: 7, Results: []cluster.Result{{Outcome: tc.outcome}}}
 		}
-		want := written{any: tc.signers != nil}
-		if want.any {
+		var want written
+		if tc.signers != nil {
 			want.index = result.Index
 		}
 		for _, n := range tc.signers {
@@ -57,7 +57,7 @@ func TestAWriteNamesTheSignersOfWhatMayBeStored(t *testing.T) {
 
 		var got written
 		got.Wrote([]assertion.Entry{tc.entry}, result, tc.err)
-		if got.any != want.any || got.index != want.index || !slices.Equal(got.signers, want.signers) {
+		if got.index != want.index || !slices.Equal(got.signers, want.signers) {
 			t.Errorf("%s: got %+v, want %+v", name, got, want)
 		}
 	}

@@ -16,9 +16,9 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
-func TestEvenASampledAccessLogLeadsFromAnAPIKeyToAllThatItStored(t *testing.T) {
+func TestTheAccessLogLeadsFromAnAPIKeyToAllThatItStored(t *testing.T) {
 	t.Parallel()
-	c := Start(t, Options{Nodes: 1, Settings: withKeys("access-log", "true", "access-log-ratio", "0.000001")})
+	c := Start(t, Options{Nodes: 1, Settings: withKeys("access-log", "true")})
 	n := c.Nodes[0]
 	leaked := c.newKey(c.Client(), v1.KeyRequest{Role: assertion.RoleAdmin})
 	d := newDossier(c, n, "a")

@@ -225,7 +225,7 @@ func logSettings() []Setting {
 		{Name: "access-log", Default: "true", Kind: Boolean, set: boolean(func(s *Server) *bool { return &s.AccessLog }),
 			Help: "Logs a line for each HTTP request."},
 		{Name: "access-log-ratio", Default: "1", Kind: Ratio, set: ratio(func(s *Server) *float64 { return &s.AccessLogRatio }),
-			Help: "Fraction of requests that the access log samples. Above 0, it has every request that stores something with an API key."},
+			Help: "Fraction of requests that the access log samples."},
 		{Name: "otlp-endpoint", Kind: URL,
 			set: func(s *Server, v string) error {
 				s.OTLPEndpoint = v
