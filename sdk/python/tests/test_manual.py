@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from nodes import ROOT, STEMEDB, run
+from nodes import ROOT, STEMEDB, cluster, run
 
 # A program, and the next block if that is its output.
 EXAMPLE = re.compile(r"```python\n([^`]*)```\n(?:[^`#]|`[^`]+`)*```text\n([^`]*)```")
@@ -33,11 +33,16 @@ def test_example(program: str, shown: str, tmp_path: Path) -> None:
     assert DATE.sub("", printed) == DATE.sub("", shown)
 
 
-def test_the_application_guide(url: str, tmp_path: Path) -> None:
-    ((program, shown),) = EXAMPLE.findall((ROOT / "docs/start/application.md").read_text("utf-8"))
-    variables = {
-        "PYTHONPATH": str(ROOT / "sdk/python/src"),
-        "STEMEDB_URL": url,
-        "STEMEDB_SIGNING_KEY": "5a" * 32,
-    }
-    assert run(sys.executable, "-c", program, cwd=tmp_path, **variables) == shown
+def test_the_application_guide(tmp_path: Path) -> None:
+    page = (ROOT / "docs/start/application.md").read_text("utf-8")
+    examples = EXAMPLE.findall(page)
+    assert len(examples) == page.count("```python")
+
+    with cluster(tmp_path) as (node,):  # of its own, because the examples set a schema
+        variables = {
+            "PYTHONPATH": str(ROOT / "sdk/python/src"),
+            "STEMEDB_URL": node.url,
+            "STEMEDB_SIGNING_KEY": "5a" * 32,
+        }
+        for program, shown in examples:
+            assert run(sys.executable, "-c", program, cwd=tmp_path, **variables) == shown
