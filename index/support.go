@@ -12,7 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/timeline"
+	"github.com/stemedb/stemedb/index/timeline"
 )
 
 // The support of the values of a question is kept by its number, the position in the

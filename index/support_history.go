@@ -7,7 +7,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/timeline"
+	"github.com/stemedb/stemedb/index/timeline"
 )
 
 // History returns a question whose claims are mostly updates, for a reader that wants only the latest of them.

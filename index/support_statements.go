@@ -8,7 +8,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/timeline"
+	"github.com/stemedb/stemedb/index/timeline"
 )
 
 // agentOnSource is an agent on a source, about a question.

@@ -4,7 +4,7 @@ import (
 	"sync"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/timeline"
+	"github.com/stemedb/stemedb/index/timeline"
 )
 
 // storedSummary is the timeline.Summary of a question with sums. Like the composition, it is stored behind all that

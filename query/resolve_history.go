@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/timeline"
 	"github.com/stemedb/stemedb/internal/paging"
-	"github.com/stemedb/stemedb/internal/timeline"
 	"github.com/stemedb/stemedb/lens"
 )
 

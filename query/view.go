@@ -6,10 +6,10 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/effects"
 	"github.com/stemedb/stemedb/index/scope"
+	"github.com/stemedb/stemedb/index/timeline"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/continuity"
 	"github.com/stemedb/stemedb/internal/heavyread"
-	"github.com/stemedb/stemedb/internal/timeline"
 	"github.com/stemedb/stemedb/query/prepared"
 )
 
