@@ -118,15 +118,6 @@ func (v *View) hasReadAhead(q []byte) bool {
 	return listed != nil && !listed.skipped
 }
 
-// hasReadFewAhead reports whether those claims would fit into an inline list.
-func (v *View) hasReadFewAhead(q []byte) bool {
-	if v.pass == nil {
-		return false
-	}
-	listed, known := v.pass.ahead.find(q)
-	return known && (listed == nil || !listed.skipped && listed.to-listed.from <= maxInlineClaims)
-}
-
 func (a *readAheadBuffer) add(q aheadQuestion) {
 	a.indexByKey[q.key], a.questions = len(a.questions), append(a.questions, q)
 }

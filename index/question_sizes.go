@@ -9,6 +9,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/shape"
 )
 
 // claims returns the least number of visible claims that a question can have. If they are plain, it has
@@ -38,10 +39,26 @@ func (v *View) PlainClaims(subject, predicate string) (claims int, plain bool, e
 	return claims, plain, v.db.checkCorruption(err)
 }
 
-// HasSums reports whether sums are stored for a question. One with a few plain claims only lists them.
-func (v *View) HasSums(subject, predicate string) (bool, error) {
+// Shape says what a question is like, without reading a claim.
+func (v *View) Shape(subject, predicate string) (shape.Question, error) {
+	if v.recounting() || v.known != nil {
+		return shape.Question{}, nil
+	}
 	t, err := v.storedState(question(subject, predicate))
-	return !t.inline && t.values > 0, err
+	if err != nil {
+		return shape.Question{}, err
+	}
+	if t.id == (seq{}) {
+		return shape.Question{Counted: true, Listed: true}, nil
+	}
+
+	s := shape.Question{Counted: t.inline || t.composition.whole, Qualified: int(t.qualified), Values: int(t.values),
+		Summed: !t.inline && t.values > 0, Copies: t.composition.copies > 0 || t.pendingOriginals > 0}
+	s.Claims, s.Listed = t.claims()
+	if t.composition.whole {
+		s.Claims = max(s.Claims, int(t.composition.claims)+s.Qualified)
+	}
+	return s, nil
 }
 
 // Newest is Claims for the visible claims on a question. It spares reading the hidden ones where the
@@ -88,15 +105,11 @@ func (v *View) Newest(subject, predicate string, most, scan int) (claims []*asse
 // false answer says nothing.
 func (v *View) HasMoreThan(subject, predicate string, n int) (bool, error) {
 	q := question(subject, predicate)
-	if v.recounting() || v.known != nil || n >= aheadOfQuestion && v.hasReadAhead(q) {
+	if n >= aheadOfQuestion && v.hasReadAhead(q) {
 		return false, nil
 	}
-	t, err := v.storedState(q)
-	least, _ := t.claims()
-	if t.composition.whole {
-		least = max(least, int(t.composition.claims)+int(t.qualified))
-	}
-	return least > n, err
+	s, err := v.Shape(subject, predicate)
+	return s.Claims > n, err
 }
 
 // QuestionSize is a question with the number of its visible claims. The number is exact if Plain is true (see

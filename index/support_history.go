@@ -10,23 +10,19 @@ import (
 	"github.com/stemedb/stemedb/index/timeline"
 )
 
-// History returns a question whose claims are mostly updates, for a reader that wants only the latest of them.
-// It returns nil if the question has few claims or more than so many speakers, if it has periods, denials or copies,
-// and in a view of the past. The result is valid for as long as the view.
+// History returns a question with sums, for a reader that wants only the latest of its claims. The result is valid for
+// as long as the view. The error is timeline.ErrNeedsAllClaims if the question has no updates or more than so many
+// speakers, if it has periods, denials or copies, and in a view of the past.
 func (v *View) History(subject, predicate string, speakers int) (*timeline.History, error) {
-	q := question(subject, predicate)
-	if v.known != nil || v.recounting() || assertion.IsPassage(predicate) || v.hasReadFewAhead(q) {
-		return nil, nil
+	if v.known != nil || v.recounting() || assertion.IsPassage(predicate) {
+		return nil, timeline.ErrNeedsAllClaims
 	}
-	state, err := v.storedState(q)
+	state, err := v.storedState(question(subject, predicate))
 	if err != nil {
 		return nil, err
 	}
 	if state.inline || state.values == 0 || state.qualified > 0 || state.pendingOriginals > 0 {
-		return nil, nil
-	}
-	if m := &state.composition; m.whole && (m.claims <= maxInlineClaims || m.copies > 0) {
-		return nil, nil
+		return nil, timeline.ErrNeedsAllClaims
 	}
 
 	r := &historyReader{view: v, asked: assertion.Question{Subject: subject, Predicate: predicate}, state: state}
@@ -56,32 +52,26 @@ type speakerHistory struct {
 func (r *historyReader) open(most int) (*timeline.History, error) {
 	v := r.view
 	all, err := r.findSpeakers(most)
-	if errors.Is(err, errNoUpdates) {
-		return nil, nil
-	}
 	if err != nil {
 		return nil, err
 	}
 	if !all {
-		return nil, nil
+		return nil, timeline.ErrNeedsAllClaims
 	}
 	m, err := v.compositionOf(r.asked.Subject, r.asked.Predicate, &r.state)
 	if err != nil {
 		return nil, err
 	}
-	if m.copies > 0 || int(m.claims) < 2*len(r.speakers) {
-		return nil, nil
+	if m.copies > 0 {
+		return nil, timeline.ErrNeedsAllClaims
 	}
 
-	h := &timeline.History{Store: r, Values: int(r.state.values), HasLists: m.lists > 0, HasComplete: m.complete > 0}
+	h := &timeline.History{Store: r, Claims: int(m.claims), Values: int(r.state.values), HasLists: m.lists > 0, HasComplete: m.complete > 0}
 	for i := range r.speakers {
 		h.Speakers = append(h.Speakers, timeline.Speaker{Source: r.speakers[i].source, Agent: r.speakers[i].agent})
 	}
 	return h, nil
 }
-
-// errNoUpdates ends the search for the speakers of a question on which nobody has replaced or repeated a claim.
-var errNoUpdates = errors.New("no claim on the question is an update")
 
 // findSpeakers reads the current statement of each speaker. It reports false if there are more than most.
 func (r *historyReader) findSpeakers(most int) (all bool, _ error) {
@@ -122,6 +112,7 @@ func (r *historyReader) findSpeakers(most int) (all bool, _ error) {
 	})
 }
 
+// checkUpdated returns timeline.ErrNeedsAllClaims if nobody has replaced or repeated a claim.
 func (r *historyReader) checkUpdated() error {
 	repeated, err := r.HasRepetitions()
 	if repeated || err != nil {
@@ -132,7 +123,7 @@ func (r *historyReader) checkUpdated() error {
 	if replaced || err != nil {
 		return err
 	}
-	return errNoUpdates
+	return timeline.ErrNeedsAllClaims
 }
 
 func (r *historyReader) addSpeaker(source assertion.Hash, agent assertion.AgentID, current *statement, most uint64) error {

@@ -36,6 +36,8 @@ type Ask struct {
 
 	// lens is that of the request, or nil if the question is read for none.
 	lens lens.Lens
+	// skippedWays lets tests compare the ways of reading a question, by leaving out the first few.
+	skippedWays int
 }
 
 // About returns the Ask for another question, read in the same way.

@@ -235,7 +235,7 @@ func (r Reader) wholeQuestion(a Ask, q *QuestionInput, names []string) (_ presen
 	case !tooLarge || !unfiltered:
 		read, err = true, r.loadSupport(&again, whole.ask, questions, rules, lens.NeedsTally)
 	case q.Truncated && len(questions) == 1 && whole.ask.Filter.AsOf == nil: // the sums know the claims that the scan has left out
-		read, err = r.withoutScan(&again, whole.ask, questions[0], rules, lens.NeedsTally)
+		read, err = r.trySums(&again, whole.ask, questions, rules)
 	}
 	if read {
 		whole.Input = &again.Input

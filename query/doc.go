@@ -15,8 +15,9 @@
 // # What it owns
 //
 //   - How a question is read: under which names of its subject and predicate, by which rules,
-//     and whether from stored sums, its latest claims or all of them (resolve*.go, package prepared). Every answer
-//     goes through this one path, so that all reads agree. The lenses do the arithmetic.
+//     and whether from stored sums, its latest claims or all of them (resolve*.go, package prepared). One function,
+//     decide in resolve_ways.go, chooses among those ways. Every answer goes through this one path, so that all reads agree.
+//     The lenses do the arithmetic.
 //   - The one exception: when a lone claim is the answer without a lens (lone_claim.go).
 //   - Which decisions stand on a question, and whether they are challenged (decision_rulings.go,
 //     decision_challenge.go). The state in which one was made is in its record, or else found in the log

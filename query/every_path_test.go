@@ -8,6 +8,7 @@ import (
 	"github.com/stemedb/stemedb/api/receipt"
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/shape"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/node/floor"
 	"github.com/stemedb/stemedb/query"
@@ -25,7 +26,12 @@ func onEveryPath(t *testing.T, f *querytest.Fixture, flat string, l lens.Lens) v
 	if _, err := receipt.Verify(want.Receipt); err != nil {
 		t.Error(err)
 	}
-	for name, a := range map[string]query.Ask{"with sources": {WithSources: true}, "terse": {Terse: true}, "with every source": {EverySource: true}} {
+	asks := map[string]query.Ask{"with every source": {EverySource: true}}
+	for skipped := range query.Ways {
+		asks[fmt.Sprint("with sources, way ", skipped)] = query.Ask{WithSources: true}.Skipping(skipped)
+		asks[fmt.Sprint("terse, way ", skipped)] = query.Ask{Terse: true}.Skipping(skipped)
+	}
+	for name, a := range asks {
 		got := querytest.Run(f, func(r query.Reader, a query.Ask) (*v1.Answer, error) {
 			q, resolution, err := r.ResolveOneOfMany(a, l)
 			if err != nil {
@@ -91,6 +97,12 @@ type hugeQuestions struct {
 }
 
 func (hugeQuestions) HasMoreThan(string, string, int) (bool, error) { return true, nil }
+
+func (v hugeQuestions) Shape(subject, predicate string) (shape.Question, error) {
+	s, err := v.View.Shape(subject, predicate)
+	s.Claims += v1.MaxScannedClaims
+	return s, err
+}
 
 func (v hugeQuestions) Claims(f assertion.Filter, most, limit int) ([]*assertion.Claim, int, bool, error) {
 	*v.scans++

@@ -2,83 +2,129 @@ package query
 
 import (
 	"cmp"
+	"errors"
+	"slices"
 	"sync"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/timeline"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query/prepared"
 )
 
-// loadSupport reads the support of the values of a question, under all of its names, in the cheapest way: from the
-// latest claims of a long history, from the stored sums, by a scan if the question is small, or from prepared claims
-// if it is large. The choice depends only on the question and the request.
-// Caches merely skip steps that would fail or be cut short.
-func (r Reader) loadSupport(q *QuestionInput, a Ask, questions []assertion.Question, rules lens.Rules, needs lens.Needs) (err error) {
-	plainly := r.KnownAt == nil && !Narrowed(a.Filter) && !a.Filter.Transitions && !a.Filter.Void && !a.Explain && !a.Receipt
-	summable := plainly && len(questions) == 1 && needs&^(lens.NeedsTally|lens.NeedsNewest) == 0
-	preparable := plainly && needs&^(lens.NeedsTally|lens.NeedsNewest|lens.NeedsClaims) == 0
-	if summable && !a.EverySource && q.Lens != nil && rules.Decision == nil {
-		loaded, err := r.loadLatest(q, a, questions[0], rules, needs)
-		if err != nil {
-			return err
-		}
-		if loaded {
-			return nil
-		}
+// errNeedsAllClaims says that a way of reading cannot answer a question after all.
+var errNeedsAllClaims = timeline.ErrNeedsAllClaims
+
+// loadSupport reads the support of the values of a question, under all of its names, in the cheapest way
+// (resolve_ways.go). The choice depends only on the question and the request. Caches merely skip steps that would fail.
+func (r Reader) loadSupport(q *QuestionInput, a Ask, questions []assertion.Question, rules lens.Rules, needs lens.Needs) error {
+	req := r.requirementsOf(a, q.Lens, &rules, needs)
+	s, err := r.loadShape(a, req, questions)
+	if err != nil {
+		return err
 	}
 
-	var large *prepared.Question
-	if preparable && !r.Engine.prepared.Empty() {
-		if large, err = r.Engine.prepared.Load(r.View, prepared.KeyOf(r.Scope, questions), questions); err != nil {
-			return err
+	read := supportRead{reader: r, ask: a, questions: questions, rules: rules, requirements: req}
+	ways := decide(make([]way, 0, byLargeScan+1), req, s)
+	for _, w := range ways[min(a.skippedWays, len(ways)-1):] {
+		err = read.by(w, q)
+		if !errors.Is(err, errNeedsAllClaims) {
+			break
 		}
 	}
-	var few *scanResult
-	isSmall := func() (bool, error) {
-		if large != nil && large.Len() > SampledForSources || few != nil {
-			return false, nil
-		}
-		if crowded, err := r.exceedsSample(a, questions); crowded || err != nil {
-			return false, err
-		}
-		if few, err = r.scan(a, questions, SampledForSources); err != nil || few.truncated {
-			return false, err
-		}
-		q.Input, err = r.weigh(a, questions, rules, few)
-		return true, err
-	}
-	if a.WithSources { // it is cheaper to weigh a few claims than to find the evidence for their sums
-		if small, err := isSmall(); small || err != nil {
-			return err
-		}
-	}
-	if summable && !a.EverySource {
-		if ok, err := r.withoutScan(q, a, questions[0], rules, needs); ok || err != nil {
-			return err
-		}
-	}
-	if small, err := isSmall(); small || err != nil {
-		return err
-	}
-	if !r.canWeigh(a, large) {
-		q.Input, err = r.countLarge(a, questions, rules, preparable && large == nil)
-		return err
-	}
-	q.Input, err = r.weighPrepared(a, questions, rules, large)
 	return err
 }
 
-// exceedsSample reports whether a scan of SampledForSources claims would be cut short for certain. It looks only
-// for a terse read, such as that of the list of disputes, which is repeated after each write on the question.
-func (r Reader) exceedsSample(a Ask, questions []assertion.Question) (crowded bool, err error) {
-	if !a.Terse || a.Filter.AsOf != nil {
+// trySums is loadSupport for a caller that has no use for any other way. It reports whether the sums have answered.
+func (r Reader) trySums(q *QuestionInput, a Ask, questions []assertion.Question, rules lens.Rules) (bool, error) {
+	req := r.requirementsOf(a, nil, &rules, lens.NeedsTally)
+	s, err := r.loadShape(a, req, questions)
+	if err != nil || !slices.Contains(decide(nil, req, s), fromSums) {
+		return false, err
+	}
+
+	err = r.readSums(q, a, questions[0], rules, req.needs)
+	if errors.Is(err, errNeedsAllClaims) {
 		return false, nil
 	}
-	for i := 0; i < len(questions) && !crowded && err == nil; i++ {
-		crowded, err = r.View.HasMoreThan(questions[i].Subject, questions[i].Predicate, SampledForSources)
+	return err == nil, err
+}
+
+// supportRead is one call of loadSupport.
+type supportRead struct {
+	reader       Reader
+	ask          Ask
+	questions    []assertion.Question
+	rules        lens.Rules
+	requirements requirements
+
+	// kept are the prepared claims of the question, or nil. They are looked up only once a way needs them.
+	kept     *prepared.Question
+	lookedUp bool
+}
+
+// by reads the question in one way, or returns errNeedsAllClaims.
+func (s *supportRead) by(w way, q *QuestionInput) error {
+	switch w {
+	case fromList:
+		return s.reader.readList(q, s.ask, s.questions[0], s.rules)
+	case fromSums:
+		return s.reader.readSums(q, s.ask, s.questions[0], s.rules, s.requirements.needs)
+	case bySmallScan:
+		return s.scanSmall(q)
+	case fromLatest:
+		return s.reader.readLatest(q, s.ask, s.questions[0], s.rules)
+	case fromPrepared:
+		return s.readPrepared(q)
+	default:
+		return s.scanLarge(q)
 	}
-	return crowded, err
+}
+
+func (s *supportRead) lookUpPrepared() (err error) {
+	cache := &s.reader.Engine.prepared
+	if s.lookedUp || !s.requirements.preparable() || cache.Empty() {
+		return nil
+	}
+	s.lookedUp = true
+	s.kept, err = cache.Load(s.reader.View, prepared.KeyOf(s.reader.Scope, s.questions), s.questions)
+	return err
+}
+
+func (s *supportRead) scanSmall(q *QuestionInput) error {
+	if err := s.lookUpPrepared(); err != nil {
+		return err
+	}
+	if s.kept != nil && s.kept.Len() > SampledForSources {
+		return errNeedsAllClaims
+	}
+
+	few, err := s.reader.scan(s.ask, s.questions, SampledForSources)
+	if err != nil {
+		return err
+	}
+	if few.truncated {
+		return errNeedsAllClaims
+	}
+	q.Input, err = s.reader.weigh(s.ask, s.questions, s.rules, few)
+	return err
+}
+
+func (s *supportRead) readPrepared(q *QuestionInput) (err error) {
+	if err := s.lookUpPrepared(); err != nil {
+		return err
+	}
+	if !s.reader.canWeigh(s.ask, s.kept) {
+		return errNeedsAllClaims
+	}
+	q.Input, err = s.reader.weighPrepared(s.ask, s.questions, s.rules, s.kept)
+	return err
+}
+
+func (s *supportRead) scanLarge(q *QuestionInput) (err error) {
+	q.Input, err = s.reader.countLarge(s.ask, s.questions, s.rules, s.requirements.preparable() && s.kept == nil)
+	return err
 }
 
 // countLarge reads the claims of a large question, and with prepare keeps them for later reads. Only
@@ -145,42 +191,24 @@ func (r Reader) weighPrepared(a Ask, questions []assertion.Question, rules lens.
 	return in, r.Meter.Add(valueBytes(in.Tally)) // nothing was decoded, but the response may list every value
 }
 
-// withoutScan answers from what the index keeps about a question, at a cost that does not grow with its
-// claims. It reports false if the claims have to be scanned.
-func (r Reader) withoutScan(q *QuestionInput, a Ask, asked assertion.Question, rules lens.Rules, needs lens.Needs) (ok bool, err error) {
-	if rules.Description != nil && rules.Description.Changes { // the sums do not know the order of claims
-		return false, nil
-	}
-	if renewed, err := r.View.MayBeRenewed(asked.Subject, asked.Predicate); err != nil || renewed { // nor the editions
-		return false, err
-	}
-	summed, err := r.View.HasSums(asked.Subject, asked.Predicate)
-	if err != nil {
-		return false, err
-	}
-	if summed {
-		return r.sums(q, a, asked, rules, needs)
-	}
-	return r.weighListed(q, a, asked, rules)
-}
-
-// weighListed weighs the claims that the index lists for a question without sums. So every small
+// readList weighs the claims that the index lists for a question without sums. So every small
 // question is counted by lens.Weigh, whichever route asks.
-func (r Reader) weighListed(q *QuestionInput, a Ask, asked assertion.Question, rules lens.Rules) (ok bool, err error) {
-	if _, plain, err := r.View.PlainClaims(asked.Subject, asked.Predicate); err != nil || !plain {
-		return false, err
-	}
+func (r Reader) readList(q *QuestionInput, a Ask, asked assertion.Question, rules lens.Rules) error {
 	claims, truncated, err := r.View.Newest(asked.Subject, asked.Predicate, SampledForSources, SampledForSources)
-	if err != nil || truncated {
-		return false, err
+	if err != nil {
+		return err
 	}
+	if truncated {
+		return errNeedsAllClaims
+	}
+
 	q.Input, err = r.weigh(a, []assertion.Question{asked}, rules, &scanResult{claims: claims})
 	q.listed = true
-	return true, err
+	return err
 }
 
-// sums reads the support of a question's values into q; false if the claims have to be read.
-func (r Reader) sums(q *QuestionInput, a Ask, asked assertion.Question, rules lens.Rules, needs lens.Needs) (ok bool, err error) {
+// readSums reads the support of a question's values from the stored sums.
+func (r Reader) readSums(q *QuestionInput, a Ask, asked assertion.Question, rules lens.Rules, needs lens.Needs) error {
 	a.Grouping.Path = r.pathOf
 	how := rules.Summing(asked.Predicate, a.Grouping)
 	how.NoListsOrCopies = true
@@ -196,19 +224,28 @@ func (r Reader) sums(q *QuestionInput, a Ask, asked assertion.Question, rules le
 		defer func() { q.written = *written }()
 	}
 	tally, ok, err := r.View.Support(asked.Subject, asked.Predicate, r.At, how)
-	if err != nil || !ok {
-		return false, err
+	if err != nil {
+		return err
 	}
+	if !ok {
+		return errNeedsAllClaims
+	}
+
 	q.Input = lens.FromSums(tally, a.Grouping, rules)
 	if err := r.addPreferred(q, asked, how); err != nil {
-		return false, err
+		return err
 	}
-	if needs&lens.NeedsNewest != 0 {
-		f := a.Filter
-		f.Subject, f.Predicate = asked.Subject, asked.Predicate
-		q.Claims, ok, err = r.newestClaim(f, tally)
+	if needs&lens.NeedsNewest == 0 {
+		return nil
 	}
-	return ok, err
+
+	f := a.Filter
+	f.Subject, f.Predicate = asked.Subject, asked.Predicate
+	q.Claims, ok, err = r.newestClaim(f, tally)
+	if err == nil && !ok {
+		return errNeedsAllClaims
+	}
+	return err
 }
 
 // newestClaim reads the newest claim of a question whose support is known. Any number of hidden claims may be

@@ -1,7 +1,6 @@
 package query
 
 import (
-	"errors"
 	"math"
 	"slices"
 
@@ -11,64 +10,41 @@ import (
 	"github.com/stemedb/stemedb/lens"
 )
 
-// fewValues is up to how many values an answer may well list them all.
-const fewValues = 1 + maxOthers
-
-// loadLatest answers a question that a few sources keep updating, from what each says now and the earlier values that
-// the answer lists. It reports false if the question has to be read in another way.
-func (r Reader) loadLatest(q *QuestionInput, a Ask, asked assertion.Question, rules lens.Rules, needs lens.Needs) (ok bool, _ error) {
+// readLatest answers a question that a few sources keep updating, from what each says now and the earlier values that
+// the answer lists.
+func (r Reader) readLatest(q *QuestionInput, a Ask, asked assertion.Question, rules lens.Rules) error {
 	history, err := r.View.History(asked.Subject, asked.Predicate, SampledForSources)
 	if err != nil {
-		return false, err
+		return err
 	}
-	if history == nil {
-		return false, nil
+	if history.Claims < 2*len(history.Speakers) { // most claims would be selected
+		return errNeedsAllClaims
 	}
+
 	many := assertion.ManyValued(asked.Predicate, rules.Description)
 	if many && !history.HasComplete { // every value counts, so only repetitions can be skipped
 		repeated, err := history.HasRepetitions()
 		if err != nil {
-			return false, err
+			return err
 		}
 		if !repeated || history.Values > SampledForSources {
-			return false, nil
+			return errNeedsAllClaims
 		}
-	}
-
-	if !a.WithSources && history.Values <= fewValues { // their sums are cheaper still
-		summed, err := r.withoutScan(q, a, asked, rules, needs)
-		if err != nil {
-			return false, err
-		}
-		if summed {
-			return true, nil
-		}
-	}
-	renewed, err := r.View.MayBeRenewed(asked.Subject, asked.Predicate)
-	if err != nil {
-		return false, err
-	}
-	if renewed {
-		return false, nil
 	}
 
 	read := latestRead{reader: r, ask: a, asked: asked, rules: rules, lens: q.Lens}
-	err = read.run(history, many)
-	if errors.Is(err, timeline.ErrNeedsAllClaims) {
-		return false, nil
-	}
-	if err != nil {
-		return false, err
+	if err := read.run(history, many); err != nil {
+		return err
 	}
 
 	q.flagged, err = history.WithFindings(read.input.Stated)
 	if err != nil {
-		return false, err
+		return err
 	}
 	q.Input = read.input
 	q.listed = true
 	q.moreEarlier = read.moreEarlier
-	return true, nil
+	return nil
 }
 
 // latestRead selects claims step by step, and asks the lens in between which further ones the answer needs.

@@ -6,6 +6,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/effects"
 	"github.com/stemedb/stemedb/index/scope"
+	"github.com/stemedb/stemedb/index/shape"
 	"github.com/stemedb/stemedb/index/timeline"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/continuity"
@@ -109,7 +110,9 @@ type SumView interface {
 	// and with earlier those that tell which values held before. It may then return false if the
 	// question has fewer than scannable claims.
 	Evidence(subject, predicate string, how assertion.Counting, groups [][]assertion.ObjectValue, sources int, earlier bool, scannable int) ([]*assertion.Claim, bool, error)
-	// History returns a question whose claims are mostly updates by up to so many signers on sources, or else nil.
+	// Shape says what a question is like.
+	Shape(subject, predicate string) (shape.Question, error)
+	// History returns a question that up to so many signers on sources have updated, or timeline.ErrNeedsAllClaims.
 	History(subject, predicate string, speakers int) (*timeline.History, error)
 	// CountedFor returns the claims that count for some sources in such a count.
 	CountedFor(subject, predicate string, how assertion.Counting, sources []assertion.Hash) ([]*assertion.Claim, error)
@@ -119,8 +122,6 @@ type SumView interface {
 	// PlainClaims counts the visible claims on a question, including those of retracted sources. It reports
 	// false if it cannot, or if one has several signers or is a copy, a denial or limited to a period.
 	PlainClaims(subject, predicate string) (claims int, plain bool, err error)
-	// HasSums reports whether sums are stored for a question. One with a few plain claims only lists them.
-	HasSums(subject, predicate string) (bool, error)
 	// MayHaveGuesses reports whether a claim on a question may be a guess beside another. It reads no claim.
 	MayHaveGuesses(subject, predicate string) (bool, error)
 	// HasMoreThan reports whether a question is known to have more than n claims. False says nothing.

@@ -7,8 +7,8 @@ type History struct {
 	Store
 	// Speakers leaves out those of retracted sources.
 	Speakers []Speaker
-	// Values counts the distinct values of the visible claims.
-	Values int
+	// Claims counts the visible claims, and Values their distinct values.
+	Claims, Values int
 	// These say whether any claim belongs to a list, or is signed as complete.
 	HasLists, HasComplete bool
 }
