@@ -54,6 +54,20 @@ func upOrDown(n int) []assertion.ObjectValue {
 	return []assertion.ObjectValue{assertion.Text([]string{"up", "down"}[n%2])}
 }
 
+// fiveWith gives five early claims some metadata, and perhaps a source of their own.
+func fiveWith(metadata string, ownSource bool) func(int, *assertion.Assertion) []assertion.Entry {
+	return func(n int, a *assertion.Assertion) []assertion.Entry {
+		if n < 5 || n >= 10 {
+			return nil
+		}
+		a.SourceMetadata = []byte(metadata)
+		if ownSource {
+			a.SourceHash = teamSource("", "auditor")
+		}
+		return nil
+	}
+}
+
 func boundedShapes() []historyShape {
 	type values = []assertion.ObjectValue
 	price := func(n int) values { return numberValues(100 + n*7%50) }
@@ -85,6 +99,12 @@ func boundedShapes() []historyShape {
 		{name: "set by three shops", values: price, set: true, shops: true, changes: true},
 		{name: "set of a list", values: ports, set: true},
 		{name: "set under many", values: movingPorts, set: true, many: true},
+		{name: "expired periods", values: counterValue, edit: fiveWith(`{"valid_until":"1990"}`, false)},
+		{name: "open periods", values: counterValue, edit: fiveWith(`{"valid_from":"1990"}`, false)},
+		{name: "periods among three shops", values: price, shops: true, changes: true, edit: fiveWith(`{"valid_from":"1990"}`, false)},
+		{name: "denials of up and down", values: upOrDown, changes: true, edit: fiveWith(`{"denies":true}`, false)},
+		{name: "denials among three shops", values: price, shops: true, edit: fiveWith(`{"denies":true}`, false)},
+		{name: "denials by another source", values: counterValue, edit: fiveWith(`{"denies":true}`, true)},
 	}
 }
 
@@ -108,8 +128,7 @@ func otherShapes() []historyShape {
 	alias := entries{&assertion.Alias{Name: "box", Canonical: "host"}}
 
 	return []historyShape{
-		counterWith("a period", metadata(`{"valid_from":"1990"}`)),
-		counterWith("a denial", metadata(`{"denies":true}`)),
+		counterWith("its own denial", metadata(`{"denies":true}`)),
 		counterWith("an alias", func(*assertion.Assertion) entries { return alias }),
 		counterWith("claims under two names", func(a *assertion.Assertion) entries {
 			a.Subject = "box"
@@ -273,6 +292,7 @@ var historyOperations = []struct{ name, target string }{
 	{"a write", ""},
 	{"an answer", "/v1/answer?subject=host&predicate=state"},
 	{"a short answer", "/v1/answer?subject=host&predicate=state&previously=false"},
+	{"one source", "/v1/answer?subject=host&predicate=state&source=shop+0"},
 	{"a cell", "/v1/table?show=state&with=sources"},
 	{"a search hit", "/v1/search?q=host+state"},
 	{"a hit by value", "/v1/search?q=host&by=value"},
@@ -314,8 +334,9 @@ func compareHistories(t *testing.T, shape historyShape, bounded bool, lengths ..
 			name := fmt.Sprintf("%s, %d → %d updates: %s", shape.name, shortHistory, updates, operation.name)
 			t.Logf("cost: %-64s %5.0f → %5.0f keys read, %7.0f → %7.0f bytes read", name,
 				short[i][costs.KeysRead], long[i][costs.KeysRead], short[i][costs.BytesRead], long[i][costs.BytesRead])
+			searches := strings.HasPrefix(operation.target, "/v1/search") // a hit reads all values of a question with periods or denials
 			for unit, before := range short[i] {
-				if bounded && long[i][unit] > 3*before {
+				if bounded && !(searches && shape.edit != nil) && long[i][unit] > 3*before {
 					t.Errorf("cost: %s: the %s have more than tripled", name, unit)
 				}
 			}

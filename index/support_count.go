@@ -31,7 +31,34 @@ const maxQualified = 1024
 // caller asks for that, it also reports false for lists, copies and claims after a log index. Claims from
 // named texts are among those copies, and passages are never counted here.
 // Confidences below 2^-96 add nothing.
-func (v *View) Support(subject, predicate string, at uint64, how assertion.Counting) (t *assertion.Tally, ok bool, err error) {
+func (v *View) Support(subject, predicate string, at uint64, how assertion.Counting) (*assertion.Tally, bool, error) {
+	return v.support(subject, predicate, at, how, true)
+}
+
+// StatedValues returns the values of the visible claims on a question, including those that have been replaced, are
+// denied or hold only for a time. It reports false where Support would for another reason than a period or a denial.
+func (v *View) StatedValues(subject, predicate string) (values []assertion.ObjectValue, ok bool, err error) {
+	t, ok, err := v.support(subject, predicate, 0, assertion.Counting{Many: true}, false)
+	if err != nil || !ok {
+		return nil, false, err
+	}
+	for i := range t.Values {
+		values = append(values, t.Values[i].Object)
+	}
+
+	visited := 0
+	ok, err = v.WalkQualified(assertion.Question{Subject: subject, Predicate: predicate}, func(c *assertion.Claim) bool {
+		if !c.SourceRetracted {
+			values = append(values, c.Object)
+		}
+		visited++
+		return visited <= maxQualified
+	})
+	return values, ok && visited <= maxQualified, err
+}
+
+// support is Support. Without withQualified, it ignores the claims with a period or a denial.
+func (v *View) support(subject, predicate string, at uint64, how assertion.Counting, withQualified bool) (t *assertion.Tally, ok bool, err error) {
 	t = &assertion.Tally{Subject: subject, Predicate: predicate, At: at}
 	if v.known != nil || v.recounting() || how.Agents || assertion.IsPassage(predicate) || !how.Decay.ByClass() && !how.Decay.None() && how.Decay != assertion.HearsayDecay() {
 		return nil, false, nil
@@ -52,7 +79,7 @@ func (v *View) Support(subject, predicate string, at uint64, how assertion.Count
 	}
 	c := supportCounter{view: v, asked: assertion.Question{Subject: subject, Predicate: predicate}, question: about.id, many: how.Many}
 	defer func() { err = errors.Join(err, v.db.checkCorruption(c.close())) }()
-	if about.qualified > 0 {
+	if about.qualified > 0 && withQualified {
 		var holds bool
 		if t.Elsewhen, holds, err = c.countQualified(at); err != nil || holds {
 			return nil, false, v.db.checkCorruption(err)

@@ -10,10 +10,10 @@ import (
 	"github.com/stemedb/stemedb/index/timeline"
 )
 
-// History returns a question with sums, for a reader that wants only the latest of its claims. The result is valid for
-// as long as the view. The error is timeline.ErrNeedsAllClaims if the question has no updates or more than so many
-// speakers, if it has periods, denials or copies, and in a view of the past.
-func (v *View) History(subject, predicate string, speakers int) (*timeline.History, error) {
+// History returns a question with sums, or only what one source says on it, for a reader that wants only the latest
+// claims. The result is valid for as long as the view. The error is timeline.ErrNeedsAllClaims if the question has
+// copies, no updates or more than so many speakers, and in a view of the past.
+func (v *View) History(subject, predicate string, source *assertion.Hash, speakers int) (*timeline.History, error) {
 	if v.known != nil || v.recounting() || assertion.IsPassage(predicate) {
 		return nil, timeline.ErrNeedsAllClaims
 	}
@@ -21,20 +21,25 @@ func (v *View) History(subject, predicate string, speakers int) (*timeline.Histo
 	if err != nil {
 		return nil, err
 	}
-	if state.inline || state.values == 0 || state.qualified > 0 || state.pendingOriginals > 0 {
+	if state.inline || state.values == 0 || state.pendingOriginals > 0 {
 		return nil, timeline.ErrNeedsAllClaims
 	}
 
 	r := &historyReader{view: v, asked: assertion.Question{Subject: subject, Predicate: predicate}, state: state}
+	if source != nil {
+		r.source = source[:]
+	}
 	h, err := r.open(speakers)
 	return h, v.db.checkCorruption(err)
 }
 
 // historyReader implements timeline.Store with the keys of the sums.
 type historyReader struct {
-	view     *View
-	asked    assertion.Question
-	state    questionState
+	view  *View
+	asked assertion.Question
+	state questionState
+	// source is empty, or the only one that is read.
+	source   []byte
 	speakers []speakerHistory
 	// These are nil until they are asked for.
 	summary  *timeline.Summary
@@ -70,14 +75,29 @@ func (r *historyReader) open(most int) (*timeline.History, error) {
 	for i := range r.speakers {
 		h.Speakers = append(h.Speakers, timeline.Speaker{Source: r.speakers[i].source, Agent: r.speakers[i].agent})
 	}
-	return h, nil
+	if r.state.qualified == 0 {
+		return h, nil
+	}
+
+	_, err = v.WalkQualified(r.asked, func(c *assertion.Claim) bool {
+		if !c.SourceRetracted && r.includes(c) {
+			h.Qualified = append(h.Qualified, c)
+		}
+		return true
+	})
+	return h, err
+}
+
+func (r *historyReader) includes(c *assertion.Claim) bool {
+	return r.source == nil || c.SourceHash == assertion.Hash(r.source) || c.RestsOn(assertion.Hash(r.source))
 }
 
 // findSpeakers reads the current statement of each speaker. It reports false if there are more than most.
 func (r *historyReader) findSpeakers(most int) (all bool, _ error) {
 	kept := map[assertion.Hash]uint64{}
-	first := true
-	all, err := r.view.eachKey(supportKey(supportSource, r.state.id[:]), most, func(k, value []byte) error {
+	first := r.source == nil
+	all, err := r.view.eachKey(supportKey(supportSource, r.state.id[:], r.source), most, func(k, value []byte) error {
+		k = r.withSource(k)
 		record, err := decodeSource(value)
 		if err != nil {
 			return err
@@ -102,7 +122,8 @@ func (r *historyReader) findSpeakers(most int) (all bool, _ error) {
 		return all, nil
 	}
 
-	return r.view.eachKey(supportKey(supportCurrent, r.state.id[:]), most-len(r.speakers), func(k, value []byte) error {
+	return r.view.eachKey(supportKey(supportCurrent, r.state.id[:], r.source), most-len(r.speakers), func(k, value []byte) error {
+		k = r.withSource(k)
 		current, err := decodeStatement(value)
 		if err != nil {
 			return err
@@ -110,6 +131,14 @@ func (r *historyReader) findSpeakers(most int) (all bool, _ error) {
 		source := assertion.Hash(k)
 		return r.addSpeaker(source, assertion.AgentID(k[len(source):]), &current, kept[source])
 	})
+}
+
+// withSource completes the end of a key that was found below the only source.
+func (r *historyReader) withSource(k []byte) []byte {
+	if r.source == nil {
+		return k
+	}
+	return slices.Concat(r.source, k)
 }
 
 // checkUpdated returns timeline.ErrNeedsAllClaims if nobody has replaced or repeated a claim.
@@ -298,6 +327,9 @@ func (r *historyReader) WithFindings(claims []*assertion.Claim) (flagged []*asse
 		more, err := r.view.findingsBelow(slices.Concat(prefix, value[:]))
 		if err != nil {
 			return nil, err
+		}
+		if slices.ContainsFunc(more, func(other *assertion.Claim) bool { return !r.includes(other) }) { // it may hide one of the source's own
+			return nil, timeline.ErrNeedsAllClaims
 		}
 		flagged = append(flagged, more...)
 	}

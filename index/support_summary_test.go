@@ -34,7 +34,7 @@ func TestAMissingSummaryIsMadeUpForOnce(t *testing.T) {
 	}
 	summary := func(s *ledger) (encoded []byte, surveyed bool) {
 		keys := keysRead(t, s.db, func(v *View) error {
-			h, err := v.History("host", "ports", 1)
+			h, err := v.History("host", "ports", nil, 1)
 			succeed(t, err)
 			whole, err := h.Summary()
 			succeed(t, err)

@@ -9,6 +9,7 @@ import (
 	"github.com/stemedb/stemedb/api/receipt"
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
@@ -76,5 +77,42 @@ func TestAReceiptHasNoNamesOfOtherScopes(t *testing.T) {
 				t.Errorf("the common names are %v, want %s", signed.Evidence.Aliases, c.want)
 			}
 		})
+	}
+}
+
+func TestAReceiptOfALongHistoryHoldsTheLatestClaims(t *testing.T) {
+	f := querytest.Empty(t)
+	var claims []assertion.Entry
+	for n := range uint64(receipt.MaxClaims - 1) {
+		claims = append(claims, querytest.Rent("loft", float64(n), "meter", now-2000+n))
+	}
+	f.Write(append(claims, querytest.Rent("loft", 5, "tenant", now))...)
+
+	a := querytest.Ask("loft", "rent")
+	a.Receipt = true
+	check := func(a query.Ask, claims int, selection any) {
+		t.Helper()
+		got := querytest.Run(f, query.Reader.Answer, query.AnswerRequest{Ask: a, Lens: query.ParsedDefaultLens})
+		if _, err := receipt.Verify(got.Receipt); err != nil {
+			t.Error(err)
+		}
+		s := got.Receipt.Statement
+		if len(s.Claims) != claims || s.Parameters["claims"] != selection || s.Answer.Text != got.Text {
+			t.Errorf("%d claims for %q, with the parameters %v; want %d", len(s.Claims), s.Answer.Text, s.Parameters, claims)
+		}
+	}
+	check(a, receipt.MaxClaims, nil)
+
+	f.Write(querytest.Rent("loft", 7000, "meter", now))
+	check(a, 13, "latest")
+	short, meter := a, a
+	short.OmitPrevious = true
+	check(short, 2, "latest")
+	meter.Filter.Source = new(query.SourceHash("meter"))
+	check(meter, receipt.MaxClaims, nil)
+
+	_, err := querytest.Try(f, query.Reader.Answer, query.AnswerRequest{Ask: a, Lens: f.Lens("votes")})
+	if err == nil || fault.Of(err).Field != "receipt" {
+		t.Errorf("with a lens that reads every claim: %v", err)
 	}
 }

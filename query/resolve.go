@@ -25,10 +25,10 @@ type QuestionInput struct {
 	written []assertion.ValueTally
 	// listed says that the claims were not scanned, but found through what the index keeps about the question.
 	listed bool
-	// If they are only the latest of a long history, moreEarlier says that it may have further earlier values, and
-	// flagged has the claims with findings on their values.
-	moreEarlier bool
-	flagged     []*assertion.Claim
+	// onlyLatest says that they are only the latest of a long history. Then moreEarlier says that it may have further
+	// earlier values, and flagged has the claims with findings on their values.
+	onlyLatest, moreEarlier bool
+	flagged                 []*assertion.Claim
 	// challengers has a claim for each decided value that a source has begun to contradict.
 	challengers []challenger
 	// guessesUnchecked says that guesses may be ahead by ageing, and that the claims are too many to tell.
@@ -125,6 +125,9 @@ func (r Reader) Input(a Ask, needs lens.Needs) (q QuestionInput, err error) {
 	}
 	q.Subject, q.Index, q.Parameters, q.Aliases = a.Filter.Subject, r.Index(), parameters(a, r), aliasNames(names, aliasRecords)
 	q.Terse = a.Terse
+	if a.Receipt && q.onlyLatest {
+		q.Parameters["claims"] = "latest"
+	}
 	if err := r.addLensInputs(a, &q.Input, needs); err != nil || q.Lens == nil {
 		return q, err
 	}

@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/stemedb/stemedb/api/receipt"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/timeline"
 	"github.com/stemedb/stemedb/internal/paging"
@@ -13,7 +14,18 @@ import (
 // readLatest answers a question that a few sources keep updating, from what each says now and the earlier values that
 // the answer lists.
 func (r Reader) readLatest(q *QuestionInput, a Ask, asked assertion.Question, rules lens.Rules) error {
-	history, err := r.View.History(asked.Subject, asked.Predicate, SampledForSources)
+	if a.Receipt {
+		f := a.About(asked.Subject, asked.Predicate).Filter
+		_, _, tooMany, err := r.View.Claims(f, receipt.MaxClaims, a.scanLimit())
+		if err != nil {
+			return err
+		}
+		if !tooMany { // a receipt holds all claims if it can
+			return errNeedsAllClaims
+		}
+	}
+
+	history, err := r.View.History(asked.Subject, asked.Predicate, a.Filter.Source, SampledForSources)
 	if err != nil {
 		return err
 	}
@@ -36,13 +48,16 @@ func (r Reader) readLatest(q *QuestionInput, a Ask, asked assertion.Question, ru
 	if err := read.run(history, many); err != nil {
 		return err
 	}
+	if len(read.input.Rules.Editions) > 0 { // the shape does not tell of sources that have only periods or denials
+		return errNeedsAllClaims
+	}
 
 	q.flagged, err = history.WithFindings(read.input.Stated)
 	if err != nil {
 		return err
 	}
 	q.Input = read.input
-	q.listed = true
+	q.listed, q.onlyLatest = true, true
 	q.moreEarlier = read.moreEarlier
 	return nil
 }
@@ -61,13 +76,14 @@ type latestRead struct {
 }
 
 func (l *latestRead) run(history *timeline.History, many bool) (err error) {
-	l.selection, err = timeline.Current(history, timeline.Rules{Many: many, Decay: l.rules.Ageing()})
+	description := l.rules.Description
+	changes := description != nil && description.Changes && !many
+	l.selection, err = timeline.Current(history, timeline.Rules{At: l.reader.At, Many: many, Changes: changes, Decay: l.rules.Ageing(), Same: l.sameValue})
 	if err != nil {
 		return err
 	}
-	description := l.rules.Description
-	if description != nil && description.Changes && !many {
-		if err := l.selection.AddBeginnings(max(description.RivalSeconds(), 1), l.sameValue); err != nil {
+	if changes {
+		if err := l.selection.AddBeginnings(max(description.RivalSeconds(), 1)); err != nil {
 			return err
 		}
 	}
@@ -92,15 +108,16 @@ func (l *latestRead) run(history *timeline.History, many bool) (err error) {
 	return l.weigh()
 }
 
-// needsEarlier reports whether the answer cites claims that have been replaced. Apart from the earlier values, it does
-// so for a rival that another rival has overtaken, whose sources include those that gave it before.
+// needsEarlier reports whether the answer depends on claims that have been replaced. Apart from the earlier values, it
+// does so for a listed value that nobody supports. The sources of an overtaken rival include those that gave it before,
+// and a value that is only denied is shown in the newest spelling that anybody has used.
 func (l *latestRead) needsEarlier() (bool, error) {
-	switch description := l.rules.Description; {
-	case l.ask.Terse || !l.ask.WithSources:
-		return false, nil
-	case !l.ask.OmitPrevious:
+	lists := l.ask.WithSources && !l.ask.Terse
+	if lists && !l.ask.OmitPrevious {
 		return true, nil
-	case description == nil || !description.Changes:
+	}
+	changes := l.rules.Description != nil && l.rules.Description.Changes
+	if !l.selection.HasDenials() && !(lists && changes) {
 		return false, nil
 	}
 
@@ -108,7 +125,10 @@ func (l *latestRead) needsEarlier() (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	return len(l.withoutSupport(j.Rivals, j.Compatible)) > 0, nil
+	if !lists {
+		return len(l.withoutSupport(j.Shown)) > 0, nil
+	}
+	return len(l.withoutSupport(j.Shown, j.Rivals, j.Compatible)) > 0, nil
 }
 
 // withoutSupport returns the listed values for which no claim counts any more.
@@ -149,7 +169,7 @@ func (l *latestRead) addListed() error {
 	}
 
 	l.moreEarlier = found.More
-	return l.selection.AddSupport(l.withoutSupport(j.Previous, j.Rivals, j.Compatible))
+	return l.selection.AddSupport(l.withoutSupport(j.Shown, j.Previous, j.Rivals, j.Compatible))
 }
 
 // wanted says which earlier values go with a judgement of the current claims.
@@ -161,8 +181,11 @@ func (l *latestRead) wanted(j *lens.Judgement) timeline.Wanted {
 			want.Sources[c.SourceHash] = true
 		}
 	}
-	for _, v := range slices.Concat(j.Shown, j.Rivals, j.Compatible) {
-		want.Current[timeline.IDOf(v.Object)] = true
+	changes := l.rules.Description != nil && l.rules.Description.Changes
+	for i, v := range slices.Concat(j.Shown, j.Rivals, j.Compatible) {
+		if !v.Denied || i < len(j.Shown) && !changes { // any other denied value may have held before
+			want.Current[timeline.IDOf(v.Object)] = true
+		}
 	}
 	for _, v := range j.Previous {
 		want.Known[v.Object] = v.Newest

@@ -1,11 +1,13 @@
 package query_test
 
 import (
+	"encoding/json"
 	"flag"
 	"fmt"
 	"math/rand/v2"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/zeebo/blake3"
 
@@ -44,6 +46,9 @@ func newRandomHistory(t *testing.T, seed uint64) *randomHistory {
 	for _, trait := range []string{"many", "late", "ahead", "uneven", "marks", "mixed", "signers", "hidden", "silent", "noisy", "spellings", "prefer", "tolerance", "findings",
 		"rotation", "imports", "restored", "half-life"} {
 		h.traits[trait] = h.IntN(6) == 0
+	}
+	for _, trait := range []string{"periods", "denials", "one source"} {
+		h.traits[trait] = h.IntN(3) == 0
 	}
 
 	d := &assertion.Predicate{Name: "rent", Values: assertion.ValuesOne, Type: assertion.TypeNumber, Changes: h.traits["changes"]}
@@ -105,6 +110,32 @@ func (h *randomHistory) mark(list []*assertion.Assertion) (err error) {
 	return assertion.MarkLists(list...)
 }
 
+// qualify may give some claims a period, which may have ended or be yet to come, and may make them denials.
+func (h *randomHistory) qualify(list []*assertion.Assertion, at uint64) {
+	fields := map[string]any{}
+	bound := func(name string, offsets ...int64) {
+		if h.IntN(3) > 0 {
+			fields[name] = time.Unix(int64(at)+offsets[h.IntN(len(offsets))], 0).UTC().Format(time.RFC3339)
+		}
+	}
+	if h.sometimes("periods", 15) {
+		bound("valid_from", -500_000, 0, 500, 50_000)
+		bound("valid_until", 60_000, 200_000, 1e8)
+	}
+	if h.sometimes("denials", 20) {
+		fields["denies"] = true
+	}
+
+	for _, a := range list {
+		if len(fields) > 0 {
+			a.SourceMetadata, _ = json.Marshal(fields)
+		}
+		if fields["denies"] != nil && len(h.claims) > 0 && h.IntN(2) == 0 { // a value that somebody has given
+			a.Object = h.claims[len(h.claims)-1-h.IntN(min(len(h.claims), 5))].Object
+		}
+	}
+}
+
 // update writes the next value or list of a source.
 func (h *randomHistory) update() {
 	if !h.traits["fast"] || h.IntN(30) == 0 {
@@ -131,6 +162,7 @@ func (h *randomHistory) update() {
 	for _, value := range h.nextValues(source) {
 		list = append(list, h.claim(source, value, at))
 	}
+	h.qualify(list, at)
 	if err := h.mark(list); err != nil {
 		h.f.Fatal(err)
 	}
@@ -221,9 +253,15 @@ func TestTheLatestClaimsGiveTheAnswerOfAllClaims(t *testing.T) {
 				if h.traits["half-life"] {
 					a.Decay = &halfLife
 				}
+				if h.sometimes("one source", 2) {
+					a.Filter.Source = &h.claims[h.IntN(len(h.claims))].SourceHash
+				}
+				explained, omitting := a, a
+				explained.Explain, omitting.OmitPrevious = true, true
+
 				got, selected := h.answer(a, l)
-				want, _ := h.answer(query.Ask{AgentVoices: a.AgentVoices, Decay: a.Decay, Explain: true}, l) // which takes a scan
-				short, _ := h.answer(query.Ask{AgentVoices: a.AgentVoices, Decay: a.Decay, OmitPrevious: true}, l)
+				want, _ := h.answer(explained, l) // which takes a scan
+				short, _ := h.answer(omitting, l)
 				if diff := shortDiff(*want, *short); diff != "" {
 					t.Fatalf("after %d claims with %v (-scan +short):\n%s", len(h.claims), h.traits, diff)
 				}
@@ -250,7 +288,7 @@ func TestTheLatestClaimsGiveTheAnswerOfAllClaims(t *testing.T) {
 		})
 	}
 
-	if compared < asked*3/4 {
+	if compared < asked*2/3 {
 		t.Errorf("only %d of %d answers were given from the latest claims", compared, asked)
 	}
 }

@@ -1,6 +1,7 @@
 package query
 
 import (
+	"github.com/stemedb/stemedb/api/receipt"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/shape"
 	"github.com/stemedb/stemedb/lens"
@@ -38,15 +39,18 @@ func (w way) String() string {
 const (
 	// fewClaims is up to how many claims it is cheaper to weigh them all than to select among them.
 	fewClaims = 32
+	// fewQualified is up to how many claims with a period or a denial are selected with the latest ones.
+	fewQualified = 100
 	// fewValues is up to how many values an answer may well list them all.
 	fewValues = 1 + maxOthers
 )
 
 // requirements are what decide has to know of a request, and of the rules for its question.
 type requirements struct {
-	// present says that it is about all claims that are visible now, and does not ask for each of them in its response.
-	present bool
-	needs   lens.Needs
+	// present says that it is about the claims that are visible now, and does not ask for each of them in its response.
+	// With oneSource it is about only those of one source, and with receipt it wants as many as a receipt holds.
+	present, oneSource, receipt bool
+	needs                       lens.Needs
 	// sources asks for the strongest sources of each value, and everySource for all of them.
 	sources, everySource bool
 	// forLens says that the lens is known, which tells what the answer will list.
@@ -56,21 +60,27 @@ type requirements struct {
 }
 
 func (r Reader) requirementsOf(a Ask, l lens.Lens, rules *lens.Rules, needs lens.Needs) requirements {
+	others := a.Filter
+	others.Source = nil
 	return requirements{
-		present: r.KnownAt == nil && !Narrowed(a.Filter) && !a.Filter.Transitions && !a.Filter.Void && !a.Explain && !a.Receipt,
-		needs:   needs, sources: a.WithSources, everySource: a.EverySource, forLens: l != nil,
+		present:   r.KnownAt == nil && !Narrowed(others) && !others.Transitions && !others.Void && !a.Explain,
+		oneSource: a.Filter.Source != nil, receipt: a.Receipt,
+		needs: needs, sources: a.WithSources, everySource: a.EverySource, forLens: l != nil,
 		decided: rules.Decision != nil, changes: rules.Description != nil && rules.Description.Changes,
 	}
 }
 
-// summable reports whether the support of each value is all that the reader needs.
-func (req requirements) summable() bool {
+// selectable reports whether the reader can do without most of the claims.
+func (req requirements) selectable() bool {
 	return req.present && !req.everySource && req.needs&^(lens.NeedsTally|lens.NeedsNewest) == 0
 }
 
-// preparable reports whether claims that are prepared for all readers have what this one needs.
+// shared reports whether what is kept for all readers, in the index or in memory, can serve this one.
+func (req requirements) shared() bool { return req.present && !req.oneSource && !req.receipt }
+
+// preparable reports whether prepared claims have what the reader needs.
 func (req requirements) preparable() bool {
-	return req.present && req.needs&^(lens.NeedsTally|lens.NeedsNewest|lens.NeedsClaims) == 0
+	return req.shared() && req.needs&^(lens.NeedsTally|lens.NeedsNewest|lens.NeedsClaims) == 0
 }
 
 // questionShape is what decide knows of a question. Under several names, that is only a least number of claims.
@@ -82,7 +92,7 @@ type questionShape struct {
 
 // loadShape reads as much of a question's shape as can change the decision.
 func (r Reader) loadShape(a Ask, req requirements, questions []assertion.Question) (s questionShape, err error) {
-	if !req.summable() || len(questions) > 1 {
+	if !req.selectable() || len(questions) > 1 {
 		// The dispute list repeats its terse read after each write, so it is worth avoiding a scan that would be cut short.
 		if a.Terse && a.Filter.AsOf == nil {
 			s.Claims, err = r.mostClaims(questions)
@@ -115,10 +125,10 @@ func (r Reader) mostClaims(questions []assertion.Question) (most int, _ error) {
 
 // decide appends the ways to try to a list, the cheapest first. The last one never declines.
 func decide(ways []way, req requirements, s questionShape) []way {
-	fromIndex := req.summable() && !s.editions
-	unordered := fromIndex && !req.changes // the sums know neither the order of claims nor the editions
-	long := s.Claims > fewClaims || !s.Counted
-	latest := fromIndex && s.Summed && long && req.forLens && !req.decided && !s.Copies && s.Qualified == 0
+	fromIndex := req.selectable() && !s.editions
+	unordered := fromIndex && req.shared() && !req.changes // the sums know neither the order of claims nor the editions
+	long := s.Claims > fewClaims && (!req.receipt || s.Claims > receipt.MaxClaims) || !s.Counted
+	latest := fromIndex && s.Summed && long && req.forLens && !req.decided && !s.Copies && s.Qualified <= fewQualified
 	sums := unordered && s.Summed
 	small := s.Claims <= SampledForSources
 

@@ -106,6 +106,8 @@ type PositionView interface {
 type SumView interface {
 	// Support counts the visible claims on a question at a time. It returns false if it cannot.
 	Support(subject, predicate string, at uint64, how assertion.Counting) (*assertion.Tally, bool, error)
+	// StatedValues returns the values of all visible claims on a question. It returns false if it cannot.
+	StatedValues(subject, predicate string) ([]assertion.ObjectValue, bool, error)
 	// Evidence returns the claims of the strongest sources for each group of values in such a count,
 	// and with earlier those that tell which values held before. It may then return false if the
 	// question has fewer than scannable claims.
@@ -113,7 +115,8 @@ type SumView interface {
 	// Shape says what a question is like.
 	Shape(subject, predicate string) (shape.Question, error)
 	// History returns a question that up to so many signers on sources have updated, or timeline.ErrNeedsAllClaims.
-	History(subject, predicate string, speakers int) (*timeline.History, error)
+	// With a source, it has only the claims of that one.
+	History(subject, predicate string, source *assertion.Hash, speakers int) (*timeline.History, error)
 	// CountedFor returns the claims that count for some sources in such a count.
 	CountedFor(subject, predicate string, how assertion.Counting, sources []assertion.Hash) ([]*assertion.Claim, error)
 	// CountValues says how many values a question has, and how many of its claims hold only for a

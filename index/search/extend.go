@@ -92,7 +92,7 @@ func summaryOf(f *facts, read uint64) *summary {
 	switch { // one claim more than readClaims reads makes the document partial
 	case f.partial:
 		s.Room = max(f.size(), newestClaims)
-	case s.Qualified || s.HasVectors:
+	case f.manyQualified || s.HasVectors:
 		s.Room = maxClaims - len(f.claims)
 	default:
 		s.Room = newestClaims - len(f.claims)

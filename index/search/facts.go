@@ -16,7 +16,7 @@ type View interface {
 	Newest(subject, predicate string, most, scan int) (claims []*assertion.Claim, truncated bool, err error)
 	HasMoreThan(subject, predicate string, n int) (bool, error)
 	CountValues(subject, predicate string) (values, qualified uint64, err error)
-	Support(subject, predicate string, at uint64, how assertion.Counting) (*assertion.Tally, bool, error)
+	StatedValues(subject, predicate string) ([]assertion.ObjectValue, bool, error)
 	Aliases(name string) ([]string, []assertion.Recorded[*assertion.Alias], error)
 	Predicate(name string) (*assertion.Recorded[*assertion.Predicate], error)
 	Settlement(subject, predicate string) (*assertion.Recorded[*assertion.Settlement], error)
@@ -46,6 +46,8 @@ type facts struct {
 	omitted int
 
 	partial, qualified, settled, recounting bool
+	// manyQualified says that the claims with a period or a denial cannot be read apart from the others, or are too many.
+	manyQualified bool
 	// cut says that some values are not among the texts.
 	cut bool
 }
@@ -94,11 +96,12 @@ func (r *factReader) readClaims(f *facts) error {
 		return err
 	}
 	f.qualified = qualified > 0
+	f.manyQualified = qualified > newestClaims || f.qualified && r.view.LacksSums()
 	if f.claims, f.partial, err = r.view.Newest(f.Subject, f.Predicate, newestClaims, maxScanned); err != nil {
 		return err
 	}
 	f.recounting = (f.partial || f.qualified) && r.view.LacksSums()
-	if f.partial && (f.qualified || slices.ContainsFunc(f.claims, hasVector)) {
+	if f.partial && (f.manyQualified || slices.ContainsFunc(f.claims, hasVector)) {
 		f.claims, f.partial, err = r.view.Newest(f.Subject, f.Predicate, maxClaims, maxScanned)
 	}
 	return err
@@ -149,18 +152,15 @@ func (r *factReader) readValues(f *facts) error {
 	for _, claim := range f.claims {
 		f.values = append(f.values, claim.Object)
 	}
-	if f.partial && !f.qualified { // the sums know the values of the older claims
-		tally, ok, err := r.view.Support(f.Subject, f.Predicate, 0, assertion.Counting{Many: true})
+	if f.partial && !f.manyQualified { // the store knows the values of the older claims
+		older, ok, err := r.view.StatedValues(f.Subject, f.Predicate)
 		if err != nil {
 			return err
 		}
-		for i := 0; ok && i < len(tally.Values); i++ {
-			f.values = append(f.values, tally.Values[i].Object)
-		}
-		f.cut = !ok
+		f.values, f.cut = append(f.values, older...), !ok
 	}
 	f.values = distinct(f.values)
-	f.cut = f.cut || len(f.values) > maxValues || f.partial && f.qualified
+	f.cut = f.cut || len(f.values) > maxValues || f.partial && f.manyQualified
 	f.omitted = max(len(f.values)-maxValues, 0)
 	f.values = f.values[:min(len(f.values), maxValues)]
 	f.addValues()

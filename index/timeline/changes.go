@@ -9,9 +9,11 @@ import (
 
 // AddBeginnings selects the claims that tell since when each source has given its current values, for a fact that
 // changes. That matters only for a value that may overtake another, and so was stated at least rivalSeconds later.
-// same must be true of all spellings of one value.
-func (s *Selection) AddBeginnings(rivalSeconds uint64, same func(a, b assertion.ObjectValue) bool) error {
+func (s *Selection) AddBeginnings(rivalSeconds uint64) error {
 	oldest := uint64(math.MaxUint64)
+	if len(s.holding) > 0 {
+		oldest = oldestOf(s.holding)
+	}
 	sources := map[assertion.Hash]bool{}
 	for speaker, current := range s.current {
 		sources[s.history.Speakers[speaker].Source] = true
@@ -22,9 +24,9 @@ func (s *Selection) AddBeginnings(rivalSeconds uint64, same func(a, b assertion.
 	}
 
 	for speaker, current := range s.current {
-		b := beginnings{oldest: oldest, same: same}
-		for _, c := range current {
-			if c.Timestamp-oldest >= rivalSeconds {
+		b := beginnings{oldest: oldest, same: s.rules.Same}
+		for _, c := range slices.Concat(current, s.holdingOf[speaker]) {
+			if startOf(c)-oldest >= rivalSeconds && !c.Qualifiers().Denies {
 				b.sought = append(b.sought, c.Object)
 			}
 		}
@@ -46,7 +48,7 @@ func (s *Selection) addBeginningsOf(speaker int, b *beginnings) error {
 	first := slices.MaxFunc(current, assertion.NewestFirst)
 	passed := !slices.ContainsFunc(current, func(c *assertion.Claim) bool { return c.Timestamp != first.Timestamp })
 
-	walk := claimWalk{store: s.history, speaker: speaker, skipRuns: len(current) == 1}
+	walk := claimWalk{store: s.history, speaker: speaker, skipRuns: len(current) == 1, others: s.holdingOf[speaker]}
 	for len(b.sought) > 0 || !passed {
 		if err := s.step(); err != nil {
 			return err
@@ -62,6 +64,10 @@ func (s *Selection) addBeginningsOf(speaker int, b *beginnings) error {
 		c, err := s.add(e)
 		if err != nil {
 			return err
+		}
+		inReading := func(h *assertion.Claim) bool { return h.Timestamp == c.Timestamp && !h.Qualifiers().Denies }
+		if slices.ContainsFunc(walk.others, inReading) { // it may continue a value that seems to begin here
+			return ErrNeedsAllClaims
 		}
 		b.see(c)
 		passed = passed || c == first

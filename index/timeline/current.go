@@ -17,12 +17,19 @@ func Current(h *History, rules Rules) (*Selection, error) {
 	}
 
 	s := &Selection{history: h, rules: rules, loaded: map[assertion.Position]*assertion.Claim{}}
+	if err := s.addQualified(); err != nil {
+		return nil, err
+	}
 	for speaker := range h.Speakers {
 		current, err := s.currentOf(speaker, summary)
 		if err != nil {
 			return nil, err
 		}
 		s.current = append(s.current, current)
+
+		if err := s.addEndsOfDenials(speaker); err != nil {
+			return nil, err
+		}
 	}
 	return s, nil
 }

@@ -7,6 +7,7 @@
 // # What it owns
 //
 //   - Which claims say what each speaker states now (current.go), and since when (changes.go).
+//   - Which claims bear on a period or a denial (qualified.go).
 //   - Which earlier values an answer lists (earlier.go), and which claims stand behind them (support.go).
 //   - The summary of a question that tells when repetitions need not be read (summary.go).
 //

@@ -19,9 +19,13 @@ const (
 
 // Rules are what a selection has to know of the rules that its claims will be weighed by.
 type Rules struct {
-	// Many says that the values can coexist.
-	Many  bool
-	Decay assertion.Decay
+	// At is the time of the answer.
+	At uint64
+	// Many says that the values can coexist, and Changes that the newest of them holds.
+	Many, Changes bool
+	Decay         assertion.Decay
+	// Same must be true of all spellings of one value. It is needed only with Changes.
+	Same func(a, b assertion.ObjectValue) bool
 }
 
 // Selection is a growing set of claims from one History.
@@ -31,8 +35,11 @@ type Selection struct {
 	claims  []*assertion.Claim
 	loaded  map[assertion.Position]*assertion.Claim
 	// current has, for each speaker, the claims that may still count.
-	current  [][]*assertion.Claim
-	searched int
+	current [][]*assertion.Claim
+	// holding are the qualified claims that hold at the time of the answer, and holdingOf those of each speaker.
+	holding   []*assertion.Claim
+	holdingOf map[int][]*assertion.Claim
+	searched  int
 }
 
 // Claims returns what is selected, newest first.
@@ -57,6 +64,9 @@ func (s *Selection) add(e *Entry) (*assertion.Claim, error) {
 	c, err := s.history.Load(e)
 	if err != nil {
 		return nil, err
+	}
+	if s.misleads(e.Speaker, c) {
+		return nil, ErrNeedsAllClaims
 	}
 	s.loaded[e.Position] = c
 	s.claims = append(s.claims, c)

@@ -2,11 +2,13 @@ package timeline
 
 import "github.com/stemedb/stemedb/assertion"
 
-// History is a question without periods, denials or copies, as one view of the index has it.
+// History is a question without copies, as one view of the index has it.
 type History struct {
 	Store
 	// Speakers leaves out those of retracted sources.
 	Speakers []Speaker
+	// Qualified are its claims with a period or a denial. Nothing else here includes them.
+	Qualified []*assertion.Claim
 	// Claims counts the visible claims, and Values their distinct values.
 	Claims, Values int
 	// These say whether any claim belongs to a list, or is signed as complete.

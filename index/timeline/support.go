@@ -29,6 +29,9 @@ func (s *Selection) AddRecent() (more bool, _ error) {
 			note(IDOf(c.Object))
 		}
 	}
+	for _, c := range s.holding {
+		note(IDOf(c.Object))
+	}
 
 	most := len(values) + recentValues
 	err := s.history.walkStatements(func(e, _ *Entry) (bool, error) {
@@ -68,7 +71,7 @@ func (s *Selection) AddSupport(values []ValueID) error {
 func (s *Selection) isCurrent(e *Entry) bool {
 	c := s.loaded[e.Position]
 	current := s.current[e.Speaker]
-	if c == nil || !slices.Contains(current, c) {
+	if c == nil || !slices.Contains(current, c) || len(s.holdingOf[e.Speaker]) > 0 {
 		return false
 	}
 	return s.rules.Many && !s.history.HasComplete || c.List() == current[0].List()

@@ -3,6 +3,8 @@ package timeline
 import (
 	"slices"
 	"sort"
+
+	"github.com/stemedb/stemedb/assertion"
 )
 
 // queue holds entries with the newest one last.
@@ -39,6 +41,8 @@ type claimWalk struct {
 	speaker int
 	// skipRuns leaves out the middle of each run of claims for one value.
 	skipRuns bool
+	// others are claims of the speaker that the walk does not visit, but that interrupt a run.
+	others []*assertion.Claim
 
 	queue queue
 	// last is the claim that was returned last. statement is the last one that was queued, of so many statements.
@@ -81,6 +85,12 @@ func (w *claimWalk) nextRepetition() (*Entry, error) {
 	if other := w.queue.peek(); other != nil {
 		interrupted = other.Timestamp
 	}
+	for _, other := range w.others {
+		if other.Timestamp <= w.last.Timestamp {
+			interrupted = max(interrupted, other.Timestamp)
+		}
+	}
+
 	first, err := w.store.OldestAfter(w.last, interrupted)
 	if err != nil {
 		return nil, err

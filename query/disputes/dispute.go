@@ -7,6 +7,7 @@ import (
 	"slices"
 	"sync/atomic"
 
+	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/lens/measure"
@@ -247,7 +248,7 @@ func findStated(r query.Reader, d *dispute, predicates []string) (stated asserti
 		for _, predicate := range predicates {
 			values, qualified, err := r.View.CountValues(subject, predicate)
 			if err == nil && qualified > 0 {
-				_, err = r.Walk(assertion.Filter{Subject: subject, Predicate: predicate}, query.ScannedForOneOfMany, d.notePeriod)
+				err = d.notePeriods(r, assertion.Question{Subject: subject, Predicate: predicate})
 			}
 			if err != nil {
 				return stated, err
@@ -265,6 +266,15 @@ func findStated(r query.Reader, d *dispute, predicates []string) (stated asserti
 		stated = assertion.Question{Subject: decision.Entry.Subject, Predicate: decision.Entry.Predicate}
 	}
 	return stated, err
+}
+
+func (d *dispute) notePeriods(r query.Reader, q assertion.Question) error {
+	walked, err := r.View.WalkQualified(q, func(c *assertion.Claim) bool { return c.SourceRetracted || d.notePeriod(c) })
+	if walked || err != nil {
+		return err
+	}
+	_, err = r.Walk(assertion.Filter{Subject: q.Subject, Predicate: q.Predicate}, v1.MaxScannedClaims, d.notePeriod)
+	return err
 }
 
 func (d *dispute) notePeriod(c *assertion.Claim) bool {
