@@ -62,6 +62,7 @@ func (r *factReader) document(f *facts, into *segments.Batch) *document {
 	r.addContent(d, f)
 	d.addNames(f)
 	d.flag(flagPartial, f.partial)
+	d.flag(flagAllValues, f.partial && !f.cut)
 	d.flag(flagRecounting, f.recounting)
 	d.flag(flagSettled, f.settled)
 	d.flag(flagDisputable, len(f.values) > 1 || f.qualified || f.partial)

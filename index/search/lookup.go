@@ -73,7 +73,7 @@ func (s *Snapshot) ByValue(q ValueQuery, limit int) (questions []assertion.Quest
 }
 
 func (s *Snapshot) withValue(q ValueQuery) *roaring.Bitmap {
-	docs := s.with(flagPartial) // the index may lack some of their values
+	docs := roaring.AndNot(s.with(flagPartial), s.with(flagAllValues)) // the index may lack some of their values
 	for _, folded := range q.Folds {
 		docs.Or(s.with(termValue + bounded(folded)))
 	}

@@ -173,6 +173,35 @@ func TestLookups(t *testing.T) {
 	}
 }
 
+func TestALookupByValueIncludesALargeQuestionOnlyIfValuesWereCut(t *testing.T) {
+	store := newStore(t)
+	denial := claim("device", "load", "overload")
+	denial.SourceMetadata, denial.Timestamp = []byte(`{"denies":true}`), 1
+	entries := []assertion.Entry{denial}
+	for i := range newestClaims + 10 {
+		entries = append(entries, claim("device", "load", fmt.Sprint("level ", i)))
+	}
+	for i := range maxValueBytes/60_000 + newestClaims {
+		entries = append(entries, claim("archive", "page", fmt.Sprint(i, strings.Repeat(".", 60_000*min(i/(newestClaims-5), 1)))))
+	}
+	for chunk := range slices.Chunk(entries, 20) {
+		store.write(chunk...)
+	}
+
+	s := store.start(Config{}).current()
+	for fold, want := range map[string]string{"level 0": "archive device", "overload": "archive device", "graz": "archive"} {
+		questions, _, err := s.ByValue(ValueQuery{Folds: []string{fold}}, 10)
+		var got []string
+		for _, q := range questions {
+			got = append(got, q.Subject)
+		}
+		slices.Sort(got)
+		if err != nil || strings.Join(got, " ") != want {
+			t.Errorf("%s: %q, %v; want %s", fold, got, err, want)
+		}
+	}
+}
+
 func TestTiesGoToTheShorterNameThenTheAlphabet(t *testing.T) {
 	r := newStore(t).start(Config{})
 	for first := range 2 {

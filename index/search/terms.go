@@ -31,6 +31,7 @@ const (
 	termHigh       = "]" // predicate, then its upper end
 
 	flagPartial    = "!p" // not all claims were read
+	flagAllValues  = "!w" // it is partial, but the sums have supplied all values. Earlier versions neither set nor need it.
 	flagRecounting = "!r" // it may be incomplete, since it was read while the store had no sums because of a change of keys
 	flagJoined     = "!j" // the question has other names
 	flagDisputable = "!d" // its status may be other than Unanimous
