@@ -8,13 +8,8 @@ import (
 	"github.com/stemedb/stemedb/lens"
 )
 
-const (
-	// maxNarrower bounds the narrower subjects that an answer lists.
-	maxNarrower = 20
-	// scannedInList bounds the claims that are read for a question which is one of many in
-	// an answer.
-	scannedInList = 1000
-)
+// maxNarrower bounds the narrower subjects that an answer lists.
+const maxNarrower = 20
 
 // annotate adds what the routes of version 0.2 say in addition to the lens's values.
 func (r Reader) annotate(a Ask, q *QuestionInput, j *lens.Judgement, out *v1.Beside) (err error) {
@@ -53,8 +48,8 @@ func (r Reader) narrower(a Ask, q *QuestionInput) (answers []v1.NarrowerAnswer, 
 		if len(answers) == maxNarrower {
 			return answers, true, nil
 		}
-		each := Ask{Filter: a.Filter, Aliases: a.Aliases, Decay: a.Decay, AgentVoices: a.AgentVoices, Grouping: a.Grouping, Scan: scannedInList}
-		narrower, resolution, err := r.resolve(each.About(subject, a.Filter.Predicate), ParsedDefaultLens)
+		each := Ask{Filter: a.Filter, Aliases: a.Aliases, Decay: a.Decay, AgentVoices: a.AgentVoices, Grouping: a.Grouping}
+		narrower, resolution, err := r.ResolveOneOfMany(each.About(subject, a.Filter.Predicate), ParsedDefaultLens)
 		if err != nil {
 			return nil, false, err
 		}

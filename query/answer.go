@@ -1,12 +1,13 @@
 package query
 
 import (
-	"cmp"
+	"errors"
 	"slices"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/extracted"
+	"github.com/stemedb/stemedb/internal/heavyread"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/lens"
 )
@@ -21,8 +22,6 @@ const (
 	MaxWords = 10
 	// SampledForSources is up to how many claims are read and weighed for an answer that names its sources.
 	SampledForSources = 200
-	// ScannedForOneOfMany bounds the claims read for one of many questions in a response.
-	ScannedForOneOfMany = 10_000
 )
 
 // DefaultLens ranks the values if neither the request nor the predicate's description names a lens.
@@ -73,20 +72,37 @@ func (r Reader) Answer(req AnswerRequest) (*v1.AnswerResponse, error) {
 	return out, err
 }
 
-// ResolveOneOfMany is resolve for one of many questions in a response.
+// ResolveOneOfMany is resolve for one of many questions in a response. A question that is too large for the node's
+// memory must not fail the others, so it comes back without any claims and is marked as Unanswered. A caller that sets
+// a.Scan gets the error instead.
 func (r Reader) ResolveOneOfMany(a Ask, l lens.Lens) (QuestionInput, *lens.Resolution, error) {
 	if err := r.Ctx.Err(); err != nil {
 		return QuestionInput{}, nil, err
 	}
-	a.Scan = cmp.Or(a.Scan, ScannedForOneOfMany)
-	return r.resolve(a, l)
+	q, resolution, err := r.resolve(a, l)
+	if err == nil || a.Scan != 0 || !errors.As(err, new(heavyread.TooLargeError)) {
+		return q, resolution, err
+	}
+
+	if err := r.Meter.Drop(); err != nil { // it fails if the response itself is too large
+		return q, nil, err
+	}
+	q = QuestionInput{Input: lens.Weigh(a.Filter.Subject, a.Filter.Predicate, nil, r.At, lens.Grouping{}, lens.Rules{}), Lens: plainLens, Unanswered: true}
+	q.Truncated = true
+	resolution, err = ResolveBy(q.Lens, q.Input)
+	return q, resolution, err
 }
 
-// AnswerOneOfMany returns the Answer to one of many questions in a response, nil if its verdict is none.
+// Lacks reports whether a question is known to have no answer.
+func (q *QuestionInput) Lacks(resolution *lens.Resolution) bool {
+	return resolution.Judgement.Verdict == lens.Unclaimed && !q.Unanswered
+}
+
+// AnswerOneOfMany returns the Answer to one of many questions in a response, nil if it is known to have none.
 func (r Reader) AnswerOneOfMany(a Ask, l lens.Lens) (*v1.Answer, error) {
 	a.WithSources = true
 	q, resolution, err := r.ResolveOneOfMany(a, l)
-	if err != nil || resolution.Judgement.Verdict == lens.Unclaimed {
+	if err != nil || q.Lacks(resolution) {
 		return nil, err
 	}
 	return r.AnswerFrom(a, &q, resolution)

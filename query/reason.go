@@ -18,6 +18,9 @@ type challenger struct {
 // completeReason adds to a reason what the lens does not know: which source challenges a decision, and what
 // could not be checked because the question has too many claims. names is as for SourcesOf.
 func (r Reader) completeReason(reason string, q *QuestionInput, j *lens.Judgement, names map[assertion.Hash]string) (string, error) {
+	if q.Unanswered {
+		return "This question is unanswered, because its claims need more memory than this node allows for a read.", nil
+	}
 	if reason == "" {
 		return "", nil
 	}

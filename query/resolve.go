@@ -21,6 +21,8 @@ type QuestionInput struct {
 	Settled *v1.Settled
 	// Lens is the one that InputFor was given, or else the predicate's own.
 	Lens lens.Lens
+	// Unanswered says that the question was too large to be read, so that the input is empty.
+	Unanswered bool
 	// written is the support of the values as they are written, if the reader wants sources and the input is from sums.
 	written []assertion.ValueTally
 	// listed says that the claims were not scanned, but found through what the index keeps about the question.

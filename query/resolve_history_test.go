@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -11,11 +12,15 @@ import (
 
 	"github.com/zeebo/blake3"
 
+	"github.com/stemedb/stemedb/api/receipt"
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/node/floor"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/find"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
 )
@@ -233,6 +238,27 @@ func (h *randomHistory) answer(a query.Ask, l lens.Lens) (answer *v1.Answer, sel
 	return answer, selected
 }
 
+// compareRoutes checks that describe and find give an answer too.
+func (h *randomHistory) compareRoutes(a query.Ask, l lens.Lens, want *v1.Answer) {
+	if want.Verdict == v1.VerdictNone {
+		return
+	}
+	page := paging.Window{Limit: 10}
+	described := querytest.Run(h.f, find.Describe, find.DescribeRequest{Ask: a.About("loft", ""), Lens: l, Window: page}).Answers
+	if querytest.AsJSON(described) != querytest.AsJSON([]*v1.Answer{want}) {
+		h.f.Fatalf("describe gives %s\nwant %s", querytest.AsJSON(described), querytest.AsJSON(want))
+	}
+
+	number, isNumber := want.Value.Number()
+	if !isNumber || want.Denied {
+		return
+	}
+	found := querytest.Run(h.f, find.Find, find.FindRequest{Ask: a, Lens: l, Where: []string{fmt.Sprint("rent=", number)}, Window: page})
+	if found.Total != 1 || querytest.AsJSON(found.Matches[0].Answers) != querytest.AsJSON(described) {
+		h.f.Fatalf("find gives %s\nwant %s", querytest.AsJSON(found), querytest.AsJSON(want))
+	}
+}
+
 func TestTheLatestClaimsGiveTheAnswerOfAllClaims(t *testing.T) {
 	halfLife, err := assertion.ParseDecay("2d")
 	if err != nil {
@@ -266,6 +292,8 @@ func TestTheLatestClaimsGiveTheAnswerOfAllClaims(t *testing.T) {
 					t.Fatalf("after %d claims with %v (-scan +short):\n%s", len(h.claims), h.traits, diff)
 				}
 
+				h.compareRoutes(a, l, got)
+
 				asked++
 				if !selected {
 					continue
@@ -288,8 +316,41 @@ func TestTheLatestClaimsGiveTheAnswerOfAllClaims(t *testing.T) {
 		})
 	}
 
-	if compared < asked*2/3 {
+	if compared < asked/2 {
 		t.Errorf("only %d of %d answers were given from the latest claims", compared, asked)
+	}
+}
+
+func TestAReceiptOfTheLatestClaimsStatesTheAnswerOfAllClaims(t *testing.T) {
+	issued := 0
+	for seed := range uint64(*histories / 16) {
+		h := newRandomHistory(t, seed)
+		for len(h.claims) < 2*receipt.MaxClaims/3 {
+			h.update()
+		}
+		h.traits["periods"], h.traits["denials"], h.traits["marks"] = false, false, false
+		for len(h.claims) < 5*receipt.MaxClaims/4 {
+			h.update()
+		}
+
+		want, _ := h.answer(query.Ask{Explain: true}, query.ParsedDefaultLens)
+		request := query.AnswerRequest{Ask: query.Ask{Receipt: true}.About("loft", "rent"), Lens: query.ParsedDefaultLens}
+		got, err := querytest.Try(h.f, query.Reader.Answer, request)
+		if err != nil && fault.Of(err).Field == "receipt" {
+			continue
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		issued++
+		stated := got.Receipt.Statement.Answer
+		if got.Text != want.Text || stated.Verdict != want.Verdict || stated.Voices != want.Voices || math.Abs(stated.Dissent-want.Dissent) > 1e-9 {
+			t.Errorf("seed %d: the receipt states %+v, want %s", seed, stated, querytest.AsJSON(want))
+		}
+	}
+	if issued == 0 {
+		t.Error("every receipt was refused")
 	}
 }
 

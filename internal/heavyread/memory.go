@@ -16,6 +16,12 @@ const (
 	memoryParts, minBudget = 8, 32 << 20
 )
 
+// TooLargeError refuses a read that needs more than the whole budget, so that it cannot succeed later either.
+type TooLargeError struct{ refusal *fault.Error }
+
+func (e TooLargeError) Error() string { return e.refusal.Error() }
+func (e TooLargeError) Unwrap() error { return e.refusal }
+
 // Meter counts the decoded bytes that one goroutine of a read holds. A nil Meter counts nothing.
 //
 // A heavy read is taken to drop what it has decoded at each step, as a table does after each cell. So it may go
@@ -57,7 +63,8 @@ func (m *Meter) Exempt() *Meter {
 	return &Meter{read: m.read, ctx: m.ctx, exempt: true}
 }
 
-// Add counts bytes that the read holds until its next step. It may wait for a slot. If it fails, the read must end.
+// Add counts bytes that the read holds until its next step. It may wait for a slot. If it fails, the read must end,
+// or call Drop and do without them.
 func (m *Meter) Add(bytes int) error {
 	if m == nil || m.exempt {
 		return nil
@@ -130,9 +137,9 @@ func (p *Pool) reserve(x *slot, change int64) error {
 
 	p.release(x)
 	if wanted > p.budget {
-		return &fault.Error{Code: v1.CodeInvalidParameter,
+		return TooLargeError{&fault.Error{Code: v1.CodeInvalidParameter,
 			Detail: fmt.Sprintf("this read needs more than the %d MiB of memory that this node allows for the data of heavy reads", p.budget>>20),
-			Fix:    "narrow the read by a filter or a limit, ask for the current answer without a receipt, or give the node more memory"}
+			Fix:    "narrow the read by a filter or a limit, ask for the current answer without a receipt, or give the node more memory"}}
 	}
 	if p.reserved+wanted > p.budget {
 		return &fault.Error{Code: v1.CodeOverloaded,

@@ -90,8 +90,8 @@ func AnsweredPredicates(r query.Reader, a query.Ask, l lens.Lens) (predicates []
 		return nil, false, err
 	}
 	predicates, err = paging.Keep(query.SortedSet(append(mainNames, settled...)), query.MaxNames, func(predicate string) (bool, error) {
-		_, resolution, err := r.ResolveOneOfMany(a.About(a.Filter.Subject, predicate), l)
-		return err == nil && resolution.Judgement.Verdict != lens.Unclaimed, err
+		q, resolution, err := r.ResolveOneOfMany(a.About(a.Filter.Subject, predicate), l)
+		return err == nil && !q.Lacks(resolution), err
 	})
 	return predicates, complete, err
 }
@@ -180,6 +180,7 @@ func referrers(r query.Reader, a query.Ask, l lens.Lens) (referrers []v1.Referre
 		if err != nil {
 			return nil, false, err
 		}
+		complete = complete && !q.unanswered
 		if holds := isEntity.MetBy(q.Held); holds || isEntity.MetBy(q.lost) {
 			referrers = append(referrers, v1.Referrer{Subject: question.Subject, Predicate: question.Predicate,
 				Holds: holds, Status: string(q.status)})

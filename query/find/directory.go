@@ -123,7 +123,7 @@ func (d *directory) entry(predicate string, scan int) (v1.DirectoryEntry, error)
 			return out, err
 		}
 		// An example has no room for caveats.
-		if answer != nil && !answer.Denied && len(answer.Findings) == 0 {
+		if answer != nil && len(answer.Shown) > 0 && !answer.Denied && len(answer.Findings) == 0 {
 			out.Examples = append(out.Examples, v1.Example{Subject: subject, Value: answer.Value})
 		}
 	}

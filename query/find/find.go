@@ -102,7 +102,10 @@ func matching(r query.Reader, f FindRequest, conditions []*Condition, out *v1.Fi
 		return nil, err
 	}
 	if m.partlyRead.count > 0 {
-		cut = append(cut, fmt.Sprintf("only the newest %d claims on a question were weighed for %s", query.ScannedForOneOfMany, m.partlyRead))
+		cut = append(cut, fmt.Sprintf("only the newest %d claims on a question were weighed for %s", v1.MaxScannedClaims, m.partlyRead))
+	}
+	if m.unanswered.count > 0 {
+		cut = append(cut, fmt.Sprintf("a question is unanswered for %s, because its claims need more memory than this node allows for a read", m.unanswered))
 	}
 	out.Total, out.Candidates, out.Truncated, out.Notes = m.ranking.Total, m.tested, len(cut) > 0, cut
 	for i, subjects := range m.outweighed {
@@ -123,8 +126,9 @@ type matcher struct {
 	tested     int
 	// outweighed has for each condition the subjects on which only a losing value meets it.
 	outweighed []nameSample
-	// partlyRead are the subjects with a question that has more claims than were read.
-	partlyRead nameSample
+	// partlyRead are the subjects with a question that has more claims than were read, and unanswered those with one
+	// that could not be read at all.
+	partlyRead, unanswered nameSample
 }
 
 // test adds a subject to the ranking if its answers meet all conditions.
@@ -140,10 +144,14 @@ func (m *matcher) test(subject string) error {
 			q, err = ToTest(m.Reader, m.request.About(subject, predicate), m.request.Lens)
 			resolved[predicate] = q
 		}
-		if q.truncated && !partly {
-			partly = true
+		switch {
+		case partly:
+		case q.unanswered:
+			m.unanswered.add(subject)
+		case q.truncated:
 			m.partlyRead.add(subject)
 		}
+		partly = partly || q.truncated
 		return q, err
 	}
 	for i, c := range m.conditions {
@@ -170,9 +178,9 @@ func (m *matcher) test(subject string) error {
 // Tested are the values of a question that a condition is tested on.
 type Tested struct {
 	// Held are the shown values that are neither denied nor unknown, and lost are all others.
-	Held, lost []assertion.ObjectValue
-	status     lens.Status
-	truncated  bool
+	Held, lost            []assertion.ObjectValue
+	status                lens.Status
+	truncated, unanswered bool
 }
 
 func ToTest(r query.Reader, a query.Ask, l lens.Lens) (out Tested, err error) {
@@ -190,6 +198,6 @@ func ToTest(r query.Reader, a query.Ask, l lens.Lens) (out Tested, err error) {
 			out.lost = append(out.lost, v.Object)
 		}
 	}
-	out.status, out.truncated = resolution.Conflict.Status, q.Truncated
+	out.status, out.truncated, out.unanswered = resolution.Conflict.Status, q.Truncated, q.Unanswered
 	return out, nil
 }

@@ -105,6 +105,9 @@ func (w *walker) forwards(subject, predicate string) (hops []v1.Hop, _ error) {
 	a := w.request.About(subject, predicate)
 	a.WithSources = true
 	q, resolution, err := w.ResolveOneOfMany(a, w.request.Lens)
+	if q.Unanswered {
+		w.cut(fmt.Sprintf("%.80q of %.80q is unanswered, because its claims need more memory than this node allows for a read", predicate, subject))
+	}
 	if err != nil || resolution.Judgement.Verdict == lens.Unclaimed {
 		return nil, err
 	}
@@ -114,7 +117,7 @@ func (w *walker) forwards(subject, predicate string) (hops []v1.Hop, _ error) {
 	}
 	w.bytes += paging.JSONSize(answer)
 	if answer.Truncated {
-		w.cut(fmt.Sprintf("some answers rest on only the newest %d claims, and are marked as truncated", query.ScannedForOneOfMany))
+		w.cut(fmt.Sprintf("some answers rest on only the newest %d claims, and are marked as truncated", v1.MaxScannedClaims))
 	}
 	add := func(v lens.Value, verdict lens.AnswerVerdict, rival bool) {
 		text := q.Rules.Words(v)

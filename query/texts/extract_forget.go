@@ -123,7 +123,7 @@ func (x *extraction) storedRequests() (requests []*assertion.Claim, _ error) {
 		return requests, nil
 	}
 
-	err := collect(query.Under(x.Scope, ""), query.ScannedForOneOfMany)
+	err := collect(query.Under(x.Scope, ""), maxScanned)
 	return requests, err
 }
 

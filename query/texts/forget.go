@@ -273,7 +273,7 @@ func claimsOn(r query.Reader, q assertion.Question) (rules lens.Rules, claims []
 	rules, filters, err := r.EveryName(q)
 	for i := 0; i < len(filters) && err == nil; i++ {
 		var more []*assertion.Claim
-		more, _, _, err = r.View.Claims(filters[i], query.ShortScan, query.ScannedForOneOfMany)
+		more, _, _, err = r.View.Claims(filters[i], query.ShortScan, maxScanned)
 		claims = append(claims, more...)
 	}
 	return rules, claims, cmp.Or(err, r.Ctx.Err())

@@ -14,6 +14,9 @@ import (
 	"github.com/stemedb/stemedb/query"
 )
 
+// maxScanned bounds the claims that one search through a memory reads.
+const maxScanned = 10_000
+
 // metaUntil holds the end that the text itself gives a fact, as the model has written it, or that of the value which it repeats.
 const metaUntil = "until"
 
@@ -112,7 +115,7 @@ func readHistory(r query.Reader, agent assertion.AgentID, q assertion.Question) 
 	h := &history{rules: rules, many: assertion.ManyValued(q.Predicate, rules.Description)}
 	for _, filter := range filters {
 		filter.Superseded, filter.Retracted = true, true
-		claims, _, _, err := r.View.Claims(filter, query.ScannedForOneOfMany, query.ScannedForOneOfMany)
+		claims, _, _, err := r.View.Claims(filter, maxScanned, maxScanned)
 		if err != nil {
 			return nil, err
 		}
