@@ -45,7 +45,11 @@ func (w *write) addHints(claim *assertion.Assertion, answer *v1.AssertResponse) 
 			return err
 		}
 		mayOverrule = mayOverrule || own.ByAssistant // MCP does not name its agent in a claim that has a time
-		if own.Several {
+		names, err := r.AllNames(claim.Subject, claim.Predicate)
+		if err != nil {
+			return err
+		}
+		if own.Several || names != nil {
 			replaced, err := r.Replaced(answer.Index, claim)
 			if err != nil {
 				return err

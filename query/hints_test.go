@@ -27,32 +27,46 @@ func TestAWriteIsToldWhatItReplacesAndWhatStillCounts(t *testing.T) {
 	since := func(year string) func(*assertion.Assertion) {
 		return withMetadata(`{"valid_from":"` + year + `-01-01"}`)
 	}
+	asLease := func(a *assertion.Assertion) { a.Predicate = "lease" }
 	plain := claims{rent("loft", 8, "a", now-9), rent("loft", 9, "a", now-8)}
 	for name, c := range map[string]struct {
 		before, written claims
 		many            bool
 		replaced, own   string
 	}{
-		"a first claim":     {nil, claims{rent("loft", 2, "a", now)}, false, "", ""},
-		"the same source":   {claims{rent("loft", 0, "a", now-9), rent("loft", 1, "a", now-5)}, claims{rent("loft", 2, "a", now)}, false, "1", ""},
-		"another source":    {claims{rent("loft", 1, "b", now-5)}, claims{rent("loft", 2, "a", now)}, false, "", "1"},
-		"the same value":    {claims{rent("loft", 2, "a", now-5), rent("loft", 2, "b", now-5)}, claims{rent("loft", 2, "a", now)}, false, "", ""},
-		"an older claim":    {claims{rent("loft", 1, "a", now)}, claims{rent("loft", 2, "a", now-5)}, false, "", "1"},
-		"many values":       {claims{rent("loft", 1, "a", now-5), rent("loft", 3, "b", now-5)}, claims{rent("loft", 2, "a", now)}, true, "", ""},
-		"a list":            {claims{rent("loft", 1, "a", now-6, listed), rent("loft", 3, "a", now-5, listed)}, claims{rent("loft", 2, "a", now)}, false, "13", ""},
-		"a value of a list": {claims{rent("loft", 1, "a", now-5, listed)}, claims{rent("loft", 2, "a", now, listed)}, false, "", ""},
-		"a denial":          {claims{rent("loft", 1, "a", now-5)}, claims{rent("loft", 2, "a", now, withMetadata(`{"denies":true}`))}, false, "", ""},
-		"behind a crowd":    {slices.Concat(claims{rent("loft", 1, "a", now-5), rent("loft", 3, "b", now-5)}, crowd), claims{rent("loft", 2, "a", now)}, false, "1", "3"},
-		"a list with a gap": {claims{rent("loft", 1, "a", now-7, listed), rent("loft", 4, "a", now-6), rent("loft", 3, "a", now-5, listed)}, claims{rent("loft", 2, "a", now)}, false, "13", ""},
-		"after a period":    {slices.Concat(plain, claims{rent("loft", 1, "a", now-5, since("2020"))}), claims{rent("loft", 2, "a", now)}, false, "9", ""},
-		"the same period":   {slices.Concat(plain, claims{rent("loft", 1, "a", now-5, since("2020")), rent("loft", 3, "a", now-4, since("2021"))}), claims{rent("loft", 2, "a", now, since("2020"))}, false, "1", ""},
-		"one request":       {nil, claims{rent("loft", 1, "a", now), rent("loft", 2, "a", now)}, false, "1", ""},
-		"a new source":      {nil, slices.Concat(claims{rent("loft", 1, "a", now)}, run, claims{rent("loft", 2, "a", now)}), false, "1", ""},
-		"a known source":    {claims{rent("loft", 1, "a", now-5)}, slices.Concat(run, claims{rent("loft", 2, "a", now)}), false, "1", ""},
+		"a first claim":      {nil, claims{rent("loft", 2, "a", now)}, false, "", ""},
+		"the same source":    {claims{rent("loft", 0, "a", now-9), rent("loft", 1, "a", now-5)}, claims{rent("loft", 2, "a", now)}, false, "1", ""},
+		"another source":     {claims{rent("loft", 1, "b", now-5)}, claims{rent("loft", 2, "a", now)}, false, "", "1"},
+		"the same value":     {claims{rent("loft", 2, "a", now-5), rent("loft", 2, "b", now-5)}, claims{rent("loft", 2, "a", now)}, false, "", ""},
+		"an older claim":     {claims{rent("loft", 1, "a", now)}, claims{rent("loft", 2, "a", now-5)}, false, "", "1"},
+		"many values":        {claims{rent("loft", 1, "a", now-5), rent("loft", 3, "b", now-5)}, claims{rent("loft", 2, "a", now)}, true, "", ""},
+		"a list":             {claims{rent("loft", 1, "a", now-6, listed), rent("loft", 3, "a", now-5, listed)}, claims{rent("loft", 2, "a", now)}, false, "13", ""},
+		"a value of a list":  {claims{rent("loft", 1, "a", now-5, listed)}, claims{rent("loft", 2, "a", now, listed)}, false, "", ""},
+		"a denial":           {claims{rent("loft", 1, "a", now-5)}, claims{rent("loft", 2, "a", now, withMetadata(`{"denies":true}`))}, false, "", ""},
+		"behind a crowd":     {slices.Concat(claims{rent("loft", 1, "a", now-5), rent("loft", 3, "b", now-5)}, crowd), claims{rent("loft", 2, "a", now)}, false, "1", "3"},
+		"a list with a gap":  {claims{rent("loft", 1, "a", now-7, listed), rent("loft", 4, "a", now-6), rent("loft", 3, "a", now-5, listed)}, claims{rent("loft", 2, "a", now)}, false, "13", ""},
+		"after a period":     {slices.Concat(plain, claims{rent("loft", 1, "a", now-5, since("2020"))}), claims{rent("loft", 2, "a", now)}, false, "1", ""},
+		"an announcement":    {plain, claims{rent("loft", 2, "a", now, since("2090"))}, false, "", ""},
+		"a new announcement": {slices.Concat(plain, claims{rent("loft", 1, "a", now-5, since("2090"))}), claims{rent("loft", 2, "a", now, since("2090"))}, false, "1", ""},
+		"another subject":    {claims{rent("attic", 1, "a", now-5)}, claims{rent("loft", 2, "a", now)}, false, "1", ""},
+		"another predicate":  {claims{rent("loft", 1, "a", now-5, asLease)}, claims{rent("loft", 2, "a", now)}, false, "1", ""},
+		"under both names":   {claims{rent("loft", 3, "a", now-9), rent("attic", 1, "a", now-5)}, claims{rent("loft", 2, "a", now)}, false, "1", ""},
+		"rows of one file":   {claims{rent("attic", 1, "a", now)}, claims{rent("loft", 2, "a", now)}, false, "", ""},
+		"two names at once":  {nil, claims{rent("attic", 1, "a", now-5), rent("loft", 2, "a", now)}, false, "1", ""},
+		"a later period":     {slices.Concat(plain, claims{rent("loft", 1, "a", now-5, since("2020")), rent("loft", 3, "a", now-4, since("2021"))}), claims{rent("loft", 2, "a", now, since("2020"))}, false, "3", ""},
+		"one request":        {nil, claims{rent("loft", 1, "a", now), rent("loft", 2, "a", now)}, false, "1", ""},
+		"a new source":       {nil, slices.Concat(claims{rent("loft", 1, "a", now)}, run, claims{rent("loft", 2, "a", now)}), false, "1", ""},
+		"a known source":     {claims{rent("loft", 1, "a", now-5)}, slices.Concat(run, claims{rent("loft", 2, "a", now)}), false, "1", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := querytest.Empty(t)
-			f.Write(&assertion.Predicate{Name: "rent", Values: map[bool]string{true: assertion.ValuesMany, false: assertion.ValuesOne}[c.many]})
+			description := &assertion.Predicate{Name: "rent", Values: map[bool]string{true: assertion.ValuesMany, false: assertion.ValuesOne}[c.many]}
+			rules := []assertion.Entry{description}
+			if slices.ContainsFunc(slices.Concat(c.before, c.written), func(a *assertion.Assertion) bool { return a.Subject == "attic" || a.Predicate == "lease" }) {
+				description.Aliases = []string{"lease"}
+				rules = append(rules, &assertion.Alias{Name: "attic", Canonical: "loft"})
+			}
+			f.Write(rules...)
 			var stored []assertion.Entry
 			for _, claim := range c.before {
 				stored = append(stored, claim)

@@ -152,26 +152,3 @@ func (s *statement) replacedBy(reason v1.WhyNotReason, newer []voice) *v1.WhyNot
 	}
 	return why
 }
-
-// standing returns the denials of a statement's signers, and their periods that begin after its time.
-func (h *history) standing(s *statement, said []voice, now uint64) (standing []voice) {
-	for _, v := range said {
-		if v.qualifiers.Denies && slices.Contains(s.agents, v.agent) {
-			standing = append(standing, v)
-		}
-	}
-
-	for _, c := range h.claims {
-		bounds := period(c.qualifiers)
-		covered := s.oldest.qualifiers.Timed() && s.oldest.newerThan(c) && bounds[1] <= period(s.oldest.qualifiers)[1]
-		if !s.follows(c) || bounds[0] <= int64(max(s.at, now)) || covered && !c.qualifiers.Denies {
-			continue
-		}
-		for _, agent := range c.agents {
-			if slices.Contains(s.agents, agent) {
-				standing = append(standing, voice{c, agent})
-			}
-		}
-	}
-	return standing
-}

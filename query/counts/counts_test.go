@@ -96,6 +96,10 @@ func TestReasons(t *testing.T) {
 		{"one", "x|x denied|x", "newer_statement x @0"},
 		{"one", "x|y denied", "ok"},
 		{"many", "x denied|y from=50|z complete", "ok beside x beside y"},
+		{"one", "y from=50 until=90 at=-9|z complete", "ok beside y"},
+		{"one", "y from=50 until=90 at=-9|x from=-70 at=-5|z complete", "ok"},
+		{"one", "y from=50 until=90 at=-9|x from=40 at=-5|z complete", "ok beside x"},
+		{"one", "y from=50 until=90 at=-9|x from=40 until=60 at=-5|z complete", "ok beside x beside y"},
 		{"one", "x denied|x|y|z complete", "ok"},
 
 		{"one", "x|retract x", "ok"},

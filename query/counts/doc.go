@@ -8,7 +8,8 @@
 //  2. The newest claims of each signer on the source are read once (history.go). How far back they can
 //     matter is decided in lookback.go.
 //  3. For each statement, lens.Said says what the source said then, and that is compared with what was
-//     written (compare.go, withdrawal.go). The wording is in report.go.
+//     written (compare.go, withdrawal.go). The wording is in report.go. The lens also says
+//     which announcements a statement leaves in place (standing.go).
 //
 // For example, a signer writes open, closed and open in one second. The third claim is the first again, so
 // the lens finds that the source says closed. The reason is newer_statement, with closed in the way.

@@ -80,6 +80,8 @@ type judge struct {
 	}
 	// weighed counts the claims that were given to the lens, and reportedBytes the size of those in results.
 	weighed, reportedBytes int
+	// weighedForStanding is counted apart, so that announcements do not keep a write from being checked.
+	weighedForStanding int
 }
 
 // cell is a source on a question. All names of the question give the same cell.
@@ -245,7 +247,11 @@ func (j *judge) judgeStatement(h *history, s *statement) (result Result, _ error
 		result.WhyNot = tooMuchToRead()
 	}
 	if j.write.Standing && s.oldest.complete {
-		result.Standing = standingClaims(h.standing(s, said, j.r.At))
+		standing, err := j.standing(h, s, relevant, said)
+		if err != nil {
+			return result, err
+		}
+		result.Standing = standingClaims(standing)
 	}
 	return result, nil
 }
