@@ -29,6 +29,10 @@ func drawInto(t *rapid.T, v reflect.Value, depth int) {
 	case assertion.ObjectValue:
 		v.Set(reflect.ValueOf(rapid.OneOf(rapid.Map(text, assertion.Text), rapid.Map(number, assertion.Number)).Draw(t, "value")))
 		return
+	case v1.Signers: // which is a string, but holds only ids
+		agent := rapid.Map(rapid.Byte(), func(b byte) assertion.AgentID { return assertion.AgentID{b} })
+		v.Set(reflect.ValueOf(v1.SignersOf(rapid.SliceOfN(agent, 0, 3).Draw(t, "signers")...)))
+		return
 	case assertion.SupersessionType: // which has no zero value
 		v.SetUint(1)
 		return
