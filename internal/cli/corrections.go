@@ -54,6 +54,15 @@ func (g Grammar) correct(typed parsedLine, eligible func(Correction) bool) strin
 	return ""
 }
 
+// repeatsMistake reports whether some advice still has a flag with the value that an error is about.
+func repeatsMistake(advice string, err error, flags []givenFlag) bool {
+	mistake, _, _ := strings.Cut(err.Error(), "\n") // examples may follow
+	return slices.ContainsFunc(flags, func(f givenFlag) bool {
+		blamed := strings.Contains(mistake, f.name) && strings.Contains(mistake, f.value)
+		return blamed && strings.Contains(advice, " "+f.name+" "+Quote(f.value))
+	})
+}
+
 // matchLine compares a line with a correction, also under the name of its command's hidden twin.
 func (g Grammar) matchLine(c Correction, typed parsedLine) (values map[string]string, ok bool) {
 	values, ok = g.match(c.Typed, slices.Concat(typed.path, typed.args), typed.given)

@@ -195,6 +195,10 @@ func (g Grammar) advise(err error, typed parsedLine, other *parsedLine) error {
 	if errors.As(err, new(UsageError)) || g.IsUsage != nil && g.IsUsage(err) {
 		advice = g.correct(typed, func(c Correction) bool { return strings.Contains(err.Error(), c.Error) })
 	}
+	if repeatsMistake(advice, err, typed.given) {
+		advice = ""
+	}
+
 	namesFirstArgument := len(typed.args) > 0 && strings.Contains(strings.ToLower(err.Error()), strings.ToLower(typed.args[0]))
 	unknown, isUnknown := errors.AsType[*unknownCommand](err)
 	switch {
