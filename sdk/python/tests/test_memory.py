@@ -256,6 +256,17 @@ def test_a_final_star_is_part_of_a_name(url: str, name: str) -> None:
     assert memory.explain("Tarn East", "depth").evidence
 
 
+def test_a_title_hides_neither_what_was_cited_nor_the_signer(url: str, name: str) -> None:
+    memory = Memory(url, scope=name, agent=name)
+    memory.remember("pill", "dose", "100 mg", f"blog of {name}")
+    Client(url).register_source(f"blog of {name}", title="EMA label")
+    for fact in (memory.explain("pill", "dose"), memory.recall("pill dose")[0]):
+        [citation] = fact.shown[0].citations
+        assert fact.sources == [citation["name"]] == ["EMA label"]
+        assert citation["cited"] == f"blog of {name}"
+        assert citation["signers"] == [memory.key.agent_id]
+
+
 def test_a_key_with_a_class_is_enough(secured: tuple[str, str], name: str) -> None:
     url, root = secured
     request = {"role": "write", "max_class": "Community"}

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import { Client, Key, Memory, type MemoryOptions, reference, verifyReceipt } from "stemedb";
+import { Client, Key, Memory, type MemoryOptions, reference, sourceHash, verifyReceipt } from "stemedb";
 import { Cluster } from "./support/cluster.js";
 import { temporaryFolder } from "./support/system.js";
 
@@ -83,6 +83,20 @@ test("a decision comes before the leading value", async () => {
   await admin.settle({ subject: "quay", predicate: "number", value: 2, reason: "renumbered" });
   assert.equal(String(await memory.recall("quay")), 'quay number = 2 (settled; against: 1 from "map")');
   assert.equal((await memory.explain("quay", "number")).reason, "renumbered");
+});
+
+test("a title hides neither what was cited nor the signer", async () => {
+  const memory = memoryOf("uma", { scope: "titled" });
+  await memory.remember("pill", "dose", "100 mg", "a titled blog");
+  await admin.registerSource({ hash: sourceHash("a titled blog"), title: "EMA label" });
+  const explained = await memory.explain("pill", "dose");
+  for (const fact of [explained, (await memory.recall("pill dose"))[0]]) {
+    assert.deepEqual(
+      fact?.shown[0]?.citations?.map(({ name, cited, signers }) => ({ name, cited, signers })),
+      [{ name: "EMA label", cited: "a titled blog", signers: [explained.evidence[0]?.agent_id] }],
+    );
+    assert.doesNotMatch(JSON.stringify(fact?.shown), /citations/);
+  }
 });
 
 test("an API key that has only a class is enough", async () => {

@@ -42,6 +42,9 @@ class SourcedValue:
     text: str  # with its unit, and with "not" if it is denied
     sources: list[str]
     speakers: dict[str, str] = field(default_factory=dict)  # by source, if the message had a name
+    # For each of the sources, what the node says of it: `signers`, and `cited` if its name is
+    # a title and not what was signed
+    citations: list[types.AnswerSource] = field(default_factory=list, repr=False, compare=False)
 
     def _origins(self) -> list[str]:
         return [_speaker_in(self.speakers.get(each, ""), each) for each in self.sources]
@@ -217,6 +220,7 @@ def _sourced(scope: Scope, value: Mapping[str, Any], answer: Mapping[str, Any]) 
         _unscoped(scope, value["text"], answer),
         [source["name"] for source in value["sources"]],
         {source["name"]: source["speaker"] for source in value["sources"] if "speaker" in source},
+        list(value["sources"]),
     )
 
 

@@ -41,6 +41,11 @@ export interface SourcedValue {
   sources: string[];
   /** Who has said it, by source. Set if a message had a name. */
   speakers?: Record<string, string>;
+  /**
+   * For each of the sources, what the node says of it: `signers`, and `cited` if its name is a title and not what was
+   * signed. It is not enumerable, so it stays out of comparisons and of JSON for a prompt.
+   */
+  readonly citations?: Schemas["AnswerSource"][];
 }
 
 /** An Answer. A search hit that nothing answers has only the first three. */
@@ -118,13 +123,16 @@ export class Fact {
 
   constructor(scope: Scope, answer: Answer, values: Values, hit?: Partial<Schemas["SearchHit"]>) {
     const sourced = (list: Schemas["AnswerValue"][] = []) =>
-      list.map(({ value, denied = false, text, sources }) => ({
-        value: scope.shownValue(value),
-        denied,
-        text: unscoped(scope, text, answer),
-        sources: sources.map(({ name }) => name),
-        ...speakersOf(sources),
-      }));
+      list.map(({ value, denied = false, text, sources }): SourcedValue => {
+        const shown = {
+          value: scope.shownValue(value),
+          denied,
+          text: unscoped(scope, text, answer),
+          sources: sources.map(({ name }) => name),
+          ...speakersOf(sources),
+        };
+        return Object.defineProperty(shown, "citations", { value: sources });
+      });
     this.subject = scope.shownName(answer.subject ?? "");
     this.predicate = answer.predicate;
     this.text = unscoped(scope, answer.text ?? "", answer);
