@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
@@ -287,10 +288,14 @@ func (c *limitCheck) stepsOf(id, source assertion.Hash) (map[assertion.Hash]*ass
 	return steps, nil
 }
 
-// description lets a key be the first to describe a source that it does not list, and repeat that description.
+// description lets a key be the first to describe a source that it may cite but does not list, and repeat that description.
 func (c *limitCheck) description(s *assertion.Source) error {
 	if c.Lists(s.Hash) {
 		return nil
+	}
+
+	if !c.MayCite(s.Hash) && !onlyNamesAnAgent(s) {
+		return c.RefuseUnlisted("describe " + c.sourceText(s.Hash, nil))
 	}
 
 	replaces := false
@@ -308,6 +313,12 @@ func (c *limitCheck) description(s *assertion.Source) error {
 		return c.RefuseUnlisted("replace the description of " + c.sourceText(s.Hash, nil))
 	}
 	return nil
+}
+
+// onlyNamesAnAgent reports whether a description is the one that comes with the claim by which an agent names itself.
+// An export of what a key with a list has written may have it.
+func onlyNamesAnAgent(s *assertion.Source) bool {
+	return strings.HasPrefix(s.HashedName(), assertion.AgentSubjectPrefix) && s.URI == "" && s.Content == ""
 }
 
 // sourceText names a source in a refusal, by the text that its hash was made from if that is known. claim may be nil.

@@ -280,7 +280,8 @@ func (r *randomWriter) breach(before, after storedState) (_ string, changed bool
 		source := query.SourceHash(name)
 		edited := before.editions[source] != after.editions[source]
 		replaced := before.titles[source] != "" && before.titles[source] != after.titles[source]
-		if (edited || replaced) && !lists(source) {
+		uncitable := before.titles[source] != after.titles[source] && r.key.Sources != nil
+		if (edited || replaced || uncitable) && !lists(source) {
 			return "an edition or a description of " + name, true
 		}
 		changed = changed || edited || replaced

@@ -207,6 +207,27 @@ func TestALimitedKeyDescribesOnlyNewAndListedSources(t *testing.T) {
 	}
 }
 
+func TestAKeyWithAListDescribesNoSourceThatItCannotCite(t *testing.T) {
+	agent := assertion.AgentSubjectPrefix + claimtest.Agent("ann").String()
+	for _, c := range []struct {
+		name, title string
+		allowed     bool
+	}{
+		{label, "The label", true},
+		{assertion.MatchesOf + label, "Matches", true},
+		{agent, agent, true},
+		{agent, label, false},
+		{"blog", "blog", false},
+		{"blog", label, false},
+	} {
+		w := newWatched(t)
+		_, err := w.Put(t.Context(), limitedTo(nil, label), &assertion.Source{Hash: query.SourceHash(c.name), Title: c.title})
+		if (err == nil) != c.allowed || !c.allowed && (len(w.sent) > 0 || !strings.Contains(detail(err), "may not describe")) {
+			t.Errorf("%q as %q: %v", c.name, c.title, err)
+		}
+	}
+}
+
 func TestWhatTheLimitsOfAKeyRead(t *testing.T) {
 	var lines []ingest.Line
 	for i := range 20 {

@@ -16,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/cmd/stemectl/read"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/literal"
+	"github.com/stemedb/stemedb/internal/series"
 )
 
 func SourceCommand(a *shell.App) *cobra.Command {
@@ -73,7 +74,7 @@ The class is only a note, and changes no answer. Each claim weighs by the class 
 				if len(args) == 0 {
 					return c.RegisterSource(ctx, s)
 				}
-				return registerNamed(ctx, c, s, args[0])
+				return registerNamed(ctx, c, s, args[0], cmd.ErrOrStderr())
 			}
 			if err := store(a, cmd, register, registrationSummary(s)); err != nil {
 				return err
@@ -99,7 +100,7 @@ The class is only a note, and changes no answer. Each claim weighs by the class 
 //
 // The name is stored as an earlier description. The wanted one is still written first, because a limited API key may
 // describe a source only once.
-func registerNamed(ctx context.Context, c *client.Client, s *assertion.Source, name string) (*v1.AssertResponse, error) {
+func registerNamed(ctx context.Context, c *client.Client, s *assertion.Source, name string, notes io.Writer) (*v1.AssertResponse, error) {
 	stored, err := c.RegisterSource(ctx, s)
 	if err != nil {
 		return nil, err
@@ -119,6 +120,8 @@ func registerNamed(ctx context.Context, c *client.Client, s *assertion.Source, n
 
 	_, err = c.RegisterSource(ctx, bare)
 	if errors.Is(err, client.Code(v1.CodeOutOfScope)) {
+		shell.Say(notes, "note: The API key may describe this source only once, so the name %s is not stored, and answers cite its hash. "+
+			"An administrator can register it without a title, and then with one.", series.Quote(name))
 		return stored, nil
 	}
 	if err != nil {
