@@ -128,6 +128,46 @@ func TestALimitedKeyImportsOnlyWhatItMayCite(t *testing.T) {
 	n.run(listed, job, 0, `(?i)matched|joined`)
 }
 
+func TestTheDryRunOfAPlainImportKnowsTheLimitsOfItsKey(t *testing.T) {
+	n := startGuardedNode(t)
+	listed := n.run(rootSecret, "keys create --role write --source city --max-class community", 0, `stemedb_\w+`)
+	capped := n.run(rootSecret, "keys create --role write --max-class community", 0, `stemedb_\w+`)
+	n.run(rootSecret, "names predicate set note --prefer city", 0, ".")
+
+	for _, c := range []struct{ key, source, flags, refusal string }{
+		{listed, "city", " --class community", ""},
+		{listed, "city", "", ""}, // which keeps the class of the import before
+		{listed, "city", " --class expert", "no class above Community"},
+		{listed, "blog", " --class community", `may cite only "city"`},
+		{capped, "blog", " --class community", ""},
+		{capped, "city", " --class community", "which prefers that source"},
+	} {
+		exit, refused := shell.ExitOK, 0
+		if c.refusal != "" {
+			exit, refused = shell.ExitPartial, 2
+		}
+		line := n.importing(c.source, "a,b\nc,d\n") + c.flags
+		n.run(c.key, line+" --dry-run", exit, fmt.Sprintf(`(?s)%s.* %d refused`, c.refusal, refused))
+		n.run(c.key, line, exit, fmt.Sprintf(`(?s)%s.*refused +%d`, c.refusal, refused))
+	}
+}
+
+func TestALimitedKeyGivesASourceATitle(t *testing.T) {
+	n := startGuardedNode(t)
+	listed := n.run(rootSecret, "keys create --role write --source norda", 0, `stemedb_\w+`)
+	capped := n.run(rootSecret, "keys create --role write --max-class community", 0, `stemedb_\w+`)
+
+	n.run(listed, "source register cora --title Norda", 4, "may not describe")
+	n.run(listed, "source register norda --title Norda", 0, ".")
+	n.run(rootSecret, "source show norda --json", 0, `(?s)"title": "Norda".*"cited": "norda"`)
+
+	// A key without a list describes a source only once, so the title is all that it can store.
+	n.run(capped, "source register blog --title Blog", 0, `note: .* the name "blog"`)
+	n.run(rootSecret, "source register blog", 0, ".")
+	n.run(rootSecret, "source register blog --title Blog", 0, ".")
+	n.run(rootSecret, "source show blog --json", 0, `(?s)"title": "Blog".*"cited": "blog"`)
+}
+
 func TestATeamIsGivenTheImportThatAddsItsPrefix(t *testing.T) {
 	n := startGuardedNode(t)
 	created := n.run(rootSecret, "keys create --role write --subjects legal/", shell.ExitOK, `(?s)\Aid .*stemedb_\w+`) // and no warning

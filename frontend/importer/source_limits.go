@@ -1,26 +1,99 @@
 package importer
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
+	"slices"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer/basis"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
 )
 
-// checkLimits refuses an edition that the sources or the class of the API key do not allow, before anything is staged.
-func (e *Edition) checkLimits(ctx context.Context) error {
-	rights := e.state.Rights
+// limitsOf returns the limits of an API key, or nil if it has none or there is no key.
+func limitsOf(rights *v1.KeyRights) *auth.SourceLimits {
 	if rights == nil {
 		return nil
 	}
-	limits := auth.SourceLimitsOf(&assertion.APIKey{Name: rights.Name, Sources: rights.Sources, MaxClass: rights.MaxClass})
+	return auth.SourceLimitsOf(&assertion.APIKey{Name: rights.Name, Sources: rights.Sources, MaxClass: rights.MaxClass})
+}
+
+// PreviewLimits is for the dry run of a plain import. It moves the claims that the limits of an API key forbid from the
+// plan's claims to its refusals. Like the import, it first gives them the spellings and the class that are in use.
+func PreviewLimits(ctx context.Context, plan *mapping.Plan, keys *client.Keyring, rights *v1.KeyRights, o Options) error {
+	limits := limitsOf(rights)
+	if limits == nil {
+		return nil
+	}
+
+	check := &claimCheck{limits: limits, cluster: basis.ClusterLookup{Node: o.Node}}
+	adapted := &adopter{plan: plan, options: o, keys: newFolder(keys), earlier: o.Node}
+	forbidden := 0
+	var first []mapping.Refusal
+	err := adapted.each(ctx, nil, func(row *mapping.MappedRow) {
+		row.Refusals = nil // the plan has those
+		for i := range row.Claims {
+			if err := check.claim(ctx, &row.Claims[i]); err != nil {
+				row.RefuseClaim(&row.Claims[i], v1.CodeOutOfScope+": "+fault.Of(err).Detail)
+				forbidden++
+			}
+		}
+		if len(first) < shownRefusals {
+			first = append(first, row.Refusals...)
+		}
+	})
+	if err := cmp.Or(err, check.failed); err != nil {
+		return err
+	}
+
+	plan.Claims, plan.Refused = plan.Claims-forbidden, plan.Refused+forbidden
+	plan.FirstRefusals = append(plan.FirstRefusals, first[:min(len(first), shownRefusals)]...)
+	return nil
+}
+
+// shownRefusals is how many of the claims that limits forbid a dry run lists.
+const shownRefusals = 5
+
+// claimCheck foresees what a node makes of the claims of a limited API key.
+type claimCheck struct {
+	limits  *auth.SourceLimits
+	cluster basis.ClusterLookup
+	// failed is why a schema could not be read.
+	failed error
+}
+
+// claim returns the refusal of a claim, or nil.
+func (c *claimCheck) claim(ctx context.Context, u *mapping.Unsigned) error {
+	source := u.Claim.SourceHash
+	if err := c.limits.CheckClass("this claim", u.Claim.SourceClass); err != nil {
+		return err
+	}
+	if !c.limits.MayCite(source) {
+		return c.limits.RefuseCitation("this claim", table.Quote(u.Source))
+	}
+	if c.limits.Lists(source) || c.failed != nil {
+		return nil
+	}
+
+	var schema *assertion.Predicate
+	schema, c.failed = c.cluster.Description(ctx, u.Claim.Predicate)
+	if schema != nil && slices.Contains(schema.Preferred(), source) {
+		return c.limits.RefuseUnlisted(fmt.Sprintf("cite %s for %s, which prefers that source", table.Quote(u.Source), table.Quote(u.Claim.Predicate)))
+	}
+	return nil
+}
+
+// checkLimits refuses an edition that the sources or the class of the API key do not allow, before anything is staged.
+func (e *Edition) checkLimits(ctx context.Context) error {
+	rights := e.state.Rights
+	limits := limitsOf(rights)
 	if limits == nil {
 		return nil
 	}

@@ -142,6 +142,9 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) (err er
 	case f.isEdition:
 		result, err = f.compare(a, plan, &remarks{out: f.meter}, f.step(cmd.Context(), plan))
 	default:
+		if err := f.previewLimits(cmd.Context(), a, plan); err != nil {
+			return err
+		}
 		return previewPlan(a, cmd, plan)
 	}
 	if f.missingPrefix != "" {

@@ -1,12 +1,15 @@
 package imports
 
 import (
+	"context"
 	"fmt"
 	"io"
 
 	"github.com/spf13/cobra"
 
+	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
@@ -29,6 +32,34 @@ func previewColumns(a *shell.App, cmd *cobra.Command, file *table.File, o table.
 		printUnderstood(w, understood)
 		shell.Row(w, "to see claims, add --subject-column, --value-columns, and --source-column or --source")
 	})
+}
+
+// previewLimits counts the claims that the API key may not store among the refused ones. A dry run goes on without a node.
+func (f *importFlags) previewLimits(ctx context.Context, a *shell.App, plan *mapping.Plan) error {
+	if a.APIKey == "" || a.DataDir != "" {
+		return nil
+	}
+	c, err := a.Client()
+	if err != nil {
+		return err
+	}
+
+	briefly, cancel := context.WithTimeout(ctx, lookupTime)
+	defer cancel()
+	rights, err := importer.ReadRights(briefly, c)
+	if err != nil {
+		fmt.Fprintln(f.meter, "note: the limits of the API key cannot be read, so the import may refuse more than is shown here")
+		return ctx.Err()
+	}
+	if rights == nil || rights.Sources == nil && rights.MaxClass == nil {
+		return nil
+	}
+
+	keys, err := client.OpenKeyring(f.keyring)
+	if err != nil {
+		return err
+	}
+	return importer.PreviewLimits(ctx, plan, keys, rights, importer.Options{Node: c, Speller: c, Adopt: f.adopt})
 }
 
 // previewPlan is the dry run of a table. It ends as the import would.
