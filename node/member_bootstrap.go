@@ -298,9 +298,13 @@ func restoreFirst(ctx context.Context, cfg *Config) error {
 		cfg.Logger.Warn("an API key was changed after the backup", "key", change.Key.ID, "applied", change.Applied, "change", change.String())
 	}
 
-	validKey := "an API key of the backup is good, also if it was revoked since: revoke it anew then"
+	if cfg.ApplyAPIKeyChanges && !slices.ContainsFunc(r.APIKeys, recovery.APIKeyChange.ShutsOut) {
+		cfg.Logger.Warn(recovery.NothingToApply)
+	}
+
+	validKey := "an API key of the backup gives access; if it was revoked or rotated since, do that again"
 	if cfg.ApplyAPIKeyChanges {
-		validKey = "an API key of the backup is good, also if it was revoked after the newest backup: revoke it anew then"
+		validKey = "an API key of the backup gives access; if it was revoked or rotated after the newest backup, do that again"
 	}
 	for _, k := range r.Keys {
 		cfg.Logger.Warn(validKey, "key", k.ID, "name", k.Name, "role", k.Role.String())

@@ -150,6 +150,8 @@ var everydayGuesses = []guess{
 	{`merge Nubtse into Nuptse`, 2, `\n  stemectl names alias Nubtse Nuptse$`},
 	{`subject rename Nubtse Nuptse`, 2, `\n  stemectl names alias Nubtse Nuptse$`},
 	{`keys create ingest --role write`, 2, `\n  stemectl keys create --name ingest --role write\n`},
+	{`keys create --name web --role write --max-class comunity`, 2, `--max-class: .*comunity.*$`},
+	{`keys create --role write --rate many`, 2, `--rate cannot be "many".*\n\nRun .* for a list of flags\.$`},
 	{`apikey create ingest`, 2, `\n  stemectl keys create --name ingest --role ROLE\n`},
 	{`keys create --name ingest --role write --expires 2099`, 0, `secret`},
 	{`keys create --name brief --role write --expires-in 3600`, 2, `for seconds, write 3600s`},
@@ -190,6 +192,8 @@ var everydayGuesses = []guess{
 	// Restoring.
 	{`backup create`, 0, `backups/stemedb-backup-`},
 	{`restore $BACKUP`, 1, `\n  stemectl backup restore backups/stemedb-backup-\S+ --yes\n.*\n  stemedb restore backups/stemedb-backup-\S+ --data-dir FOLDER --force$`},
+	{`restore $BACKUP --with-keys --apply-api-key-changes --skip-key-changes`, 1,
+		`\n  stemectl backup restore \S+ --with-keys --apply-api-key-changes --skip-key-changes --yes\n.*\n  stemedb restore \S+ --apply-api-key-changes --skip-key-changes --data-dir FOLDER --force$`},
 	{`backup restore $BACKUP -y`, 0, `added +0`},
 	{`restore latest`, 1, `stemectl backup restore backups/stemedb-backup-`},
 	{`restore`, 2, `\n  stemectl backup list\n`},

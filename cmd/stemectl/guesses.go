@@ -203,10 +203,14 @@ func isBackup(path string) bool { return strings.HasPrefix(filepath.Base(path), 
 
 // aboutRestore gives the command line for a restore that has failed.
 func aboutRestore(a *shell.App, cmd *cobra.Command, path string, err error) string {
-	flags := cli.FlagsAsGiven(cmd.Flags(), "identity", "with-keys", "skip-key-changes", "to-index", "to-time") + a.Where()
+	shared := cli.FlagsAsGiven(cmd.Flags(), "apply-api-key-changes", "skip-key-changes", "to-index", "to-time") // stemedb restore has these too
+	identity := cli.FlagsAsGiven(cmd.Flags(), "identity")
+	flags := identity + cli.FlagsAsGiven(cmd.Flags(), "with-keys") + shared + a.Where()
+
 	if errors.Is(err, archive.ErrNotConfirmed) || isBackup(path) && errors.Is(err, client.ErrUnreachable) {
+		offline := strings.Replace(identity, "--identity", "--backup-age-identity-file", 1) + shared
 		return fmt.Sprintf("to add what the running database lacks, run\n  stemectl backup restore %s%s --yes\n"+
-			"to get the database back exactly as it was, stop the node and run\n  stemedb restore %[1]s --data-dir FOLDER --force", shell.Argument(path), flags)
+			"to get the database back exactly as it was, stop the node and run\n  stemedb restore %[1]s%[3]s --data-dir FOLDER --force", shell.Argument(path), flags, offline)
 	}
 	if isTable(path) {
 		return "restore takes a backup; for a table or an export, run stemectl import " + shell.Argument(path) + a.Where()

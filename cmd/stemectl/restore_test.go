@@ -286,6 +286,7 @@ func TestARestoreWithKeysCanKeepALeakedKeyOut(t *testing.T) {
 	leaked := origin.writeKey(nil)
 	backups := filepath.Join(origin.dir, "backups")
 	early := origin.run(rootSecret, "backup create --dir "+backups, 0, `stemedb-backup-[\d-]+`)
+	origin.run(rootSecret, "backup restore --yes --with-keys --apply-api-key-changes "+filepath.Join(backups, early), 0, "changes nothing")
 	origin.run(rootSecret, "keys revoke "+auth.IDOf(leaked), 0, ".")
 	origin.run(rootSecret, "backup create --dir "+backups, 0, ".")
 	restore := "backup restore --yes " + filepath.Join(backups, early)

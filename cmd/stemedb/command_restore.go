@@ -71,7 +71,7 @@ Leave that flag out if a thief has changed keys.`,
 			if err != nil {
 				return &exitcode.Error{Code: exitError, Err: err}
 			}
-			return printRestored(cmd, out, onTerminal())
+			return printRestored(cmd, out, r.ApplyAPIKeyChanges, onTerminal())
 		}),
 	}
 	settings.AddFlags(cmd.Flags())
@@ -123,7 +123,7 @@ func isForServe(flag string) bool {
 	return flag == settings.ConfigFlag || isSetting && flag != "backup-age-identity-file" && flag != "apply-api-key-changes"
 }
 
-func printRestored(cmd *cobra.Command, r recovery.Restored, forPeople bool) error {
+func printRestored(cmd *cobra.Command, r recovery.Restored, withAPIKeyChanges, forPeople bool) error {
 	out := cmd.OutOrStdout()
 	next := "any other nodes need `stemedb set-aside` before they start: they then join this one"
 	if forPeople {
@@ -148,18 +148,21 @@ func printRestored(cmd *cobra.Command, r recovery.Restored, forPeople bool) erro
 		_, err = fmt.Fprintf(out, "reached     log index %d of the backups, at the commit time above\n", r.Reached)
 	}
 	backups := "the backup"
-	if slices.ContainsFunc(r.APIKeys, func(change recovery.APIKeyChange) bool { return change.Applied }) {
+	if withAPIKeyChanges {
 		backups = "the newest backup"
 	}
 	for _, k := range r.Keys {
 		if err == nil {
-			_, err = fmt.Fprintf(out, "API key     %s (%s, %q) is good, also if it was revoked after %s\n", k.ID, k.Role, k.Name, backups)
+			_, err = fmt.Fprintf(out, "API key     %s (%s, %q) gives access; if it was revoked or rotated after %s, do that again\n", k.ID, k.Role, k.Name, backups)
 		}
 	}
 	for _, change := range r.APIKeys {
 		if err == nil {
 			_, err = fmt.Fprintf(out, "later       the API key %s\n", change)
 		}
+	}
+	if err == nil && withAPIKeyChanges && !slices.ContainsFunc(r.APIKeys, recovery.APIKeyChange.ShutsOut) {
+		_, err = fmt.Fprintf(out, "note        %s\n", recovery.NothingToApply)
 	}
 	for _, change := range r.KeyChanges {
 		if err == nil {

@@ -42,6 +42,10 @@ type APIKeyChange struct {
 // ShutsOut reports whether the change makes a secret invalid.
 func (c APIKeyChange) ShutsOut() bool { return c.Action == Revoked || c.Action == Rotated }
 
+// NothingToApply tells somebody who has asked for the later changes of API keys that there are none. The backup that has
+// them may be missing, or be in another folder.
+const NothingToApply = "no later backup in the same folder has a revocation or rotation of an API key, so --apply-api-key-changes changes nothing"
+
 // Description says in one line what was done to which key, by whom and when.
 func (c APIKeyChange) Description() string {
 	by := cmp.Or(c.By.ID, "somebody whom the audit log does not name")

@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -143,6 +144,9 @@ func (r *restoreRun) run(cmd *cobra.Command) (err error) {
 	}
 	for _, change := range keyChanges {
 		fmt.Fprintln(cmd.ErrOrStderr(), "after the backup, the API key "+change)
+	}
+	if r.request.ApplyAPIKeyChanges && !slices.ContainsFunc(later.APIKeys, recovery.APIKeyChange.ShutsOut) {
+		fmt.Fprintln(cmd.ErrOrStderr(), "note: "+recovery.NothingToApply)
 	}
 	if err := r.askForConsent(cmd, state, cluster); err != nil {
 		return err
