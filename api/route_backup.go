@@ -192,6 +192,7 @@ func (s *Server) restore(c *call) error {
 		restore = s.restoreJSON
 	}
 	answer, err := restore(c)
+	s.forgetAccessState() // the records may have revoked an API key, also if later ones have failed
 	if err != nil {
 		return err
 	}
