@@ -152,6 +152,7 @@ var everydayGuesses = []guess{
 	{`keys create ingest --role write`, 2, `\n  stemectl keys create --name ingest --role write\n`},
 	{`keys create --name web --role write --max-class comunity`, 2, `--max-class: .*comunity.*$`},
 	{`keys create --role write --rate many`, 2, `--rate cannot be "many".*\n\nRun .* for a list of flags\.$`},
+	{`keys create --max-class comunity`, 2, `--max-class: .*comunity.*$`},
 	{`apikey create ingest`, 2, `\n  stemectl keys create --name ingest --role ROLE\n`},
 	{`keys create --name ingest --role write --expires 2099`, 0, `secret`},
 	{`keys create --name brief --role write --expires-in 3600`, 2, `for seconds, write 3600s`},

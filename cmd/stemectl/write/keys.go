@@ -277,14 +277,14 @@ replace its description.`,
 				return err
 			}
 			want := v1.KeyRequest{Name: f.name, ExpiresAt: expires, SubjectPrefix: f.subjects, RatePerSecond: f.rate, QuotaPerHour: f.quota}
+			if err := f.limitsFor(cmd, &want); err != nil {
+				return err
+			}
 			if err := want.Role.UnmarshalText([]byte(strings.Join(f.roles, ","))); err != nil {
 				return shell.Usage(fmt.Errorf("--role: %w", err))
 			}
 			if f.agent != "" {
 				want.AgentID = new(shell.Agent(f.agent))
-			}
-			if err := f.limitsFor(cmd, &want); err != nil {
-				return err
 			}
 			if !cmd.Flags().Changed("quota") {
 				want.QuotaPerHour = keyquota.Default(want)
