@@ -24,7 +24,7 @@ func TestCommandLinesThatMeasureNothing(t *testing.T) {
 		"scale -only load":        {2, "-only load"},
 		"catch-up -by post":       {2, "give log, snapshot or both"},
 		"catch-up -mbit 0":        {2, "-mbit at least"},
-		"balancer -cpus 0":        {2, "-cpus at least"},
+		"overload -cpus 0.001":    {2, "-cpus 0 or at least"},
 		"data":                    {2, "-into"},
 		"data airport":            {2, "not one of the sets airports,"},
 		"import-export":           {2, "-data"},
