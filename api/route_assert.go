@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
 	"net/http"
 	"slices"
 	"strconv"
@@ -42,7 +43,7 @@ func batchRoute() route {
 	return route{
 		method: http.MethodPost, path: "/v1/assert/batch", access: auth.Write, handler: withShapeAdvice(assertBatch()),
 		id: "assertBatch", tag: tagClaims, summary: "Store many signed claims",
-		description: "Lines are independent: one that is refused does not touch the others. Results come in the order of the lines. At most 1000 claims and 8 MiB. With the header `X-Vouch: true` and a key that may both write and review, or without authentication, the built-in rules of the content defence only flag the claims. As the header `Accept-Post` of the answer says, the claims may also be canonical bytes in `application/cbor-seq`, which is cheaper. Those are answered with `created` in the place of most results. With the header `Prefer: return=minimal`, the results have no warnings, hints or replaced values, and do not say whether a claim counts.",
+		description: "Without `unchanged_since`, lines are independent: one that is refused does not touch the others. Results come in the order of the lines. At most 1000 claims and 8 MiB. With the header `X-Vouch: true` and a key that may both write and review, or without authentication, the built-in rules of the content defence only flag the claims. As the header `Accept-Post` of the answer says, the claims may also be canonical bytes in `application/cbor-seq`, which is cheaper. Those are answered with `created` in the place of most results. With the header `Prefer: return=minimal`, the results have no warnings, hints or replaced values, and do not say whether a claim counts.",
 		params: []paramDoc{
 			{in: inQuery, name: "after", schema: hashSchema,
 				description: "The hash of a claim that is being stored by another request. The batch is checked at once, but stored only after that claim."},
@@ -50,11 +51,17 @@ func batchRoute() route {
 				description: "With `after`, the log index of an earlier answer. If that claim was stored up to this index, or does not arrive in time, the batch is refused."},
 			{in: inQuery, name: "standing", schema: `{"type":"boolean","default":false}`,
 				description: "Name the denials and announced periods that complete claims leave in place. Nodes that do not know complete claims refuse this parameter."},
+			{in: inQuery, name: "unchanged_since", schema: `{"type":"integer","minimum":0}`,
+				description: "The log index of an answer or a write. The claims are then stored together or not at all, and only if nothing has changed since what their signer says for their source on their questions. Each needs an event id, and must count. At most 512 claims and 256 KiB."},
+			{in: inQuery, name: "cluster_id", schema: `{"type":"string","minLength":1}`,
+				description: "The cluster that `unchanged_since` is from. Any other cluster, such as a restored one, refuses the write. The header `X-Stemedb-Cluster` does the same."},
 		},
 		body: &bodyDoc{description: "One claim per line, a JSON array of claims, or a CBOR sequence with an array for each claim: its signed record as a byte string, and the text of its source, which may be empty.",
 			media: []string{v1.MediaNDJSON, v1.MediaJSON, v1.MediaClaims}, schemas: []string{"", "AssertionInputs", ""}, example: "[" + exampleJSON(exampleClaim()) + "]"},
 		answers: []answerDoc{{http.StatusOK, "What became of each line.", v1.MediaJSON, "BatchResponse"}},
-		codes:   append(batchCodes(), assertion.CodeHashInvalid, v1.CodeInvalidParameter, v1.CodeMissingParameter, v1.CodeTargetNotFound, v1.CodeFormatTooLow),
+		codes: slices.Concat(batchCodes(), claimCodes(), signatureCodes(), // under a condition, the code of a line is that of the request
+			[]string{assertion.CodeHashInvalid, v1.CodeInvalidParameter, v1.CodeMissingParameter, v1.CodeTargetNotFound, v1.CodeFormatTooLow,
+				v1.CodeChangedSince, v1.CodeWouldNotCount, v1.CodeErased}),
 	}
 }
 
@@ -82,6 +89,10 @@ func storeBatch(store func(*ingest.Writer, context.Context, ingest.Request, []in
 		}
 		after := c.query.predecessor()
 		standing := c.query.flag("standing", false)
+		var unchangedSince *uint64
+		if c.query.Has("unchanged_since") {
+			unchangedSince = new(uint64(c.query.number("unchanged_since", 0, 0, math.MaxInt)))
+		}
 		if c.query.err != nil {
 			return c.query.err
 		}
@@ -96,6 +107,7 @@ func storeBatch(store func(*ingest.Writer, context.Context, ingest.Request, []in
 		request := c.writeRequest()
 		request.After = after
 		request.Standing = standing
+		request.UnchangedSince = unchangedSince
 		answer, err := store(s.writer, c.Request().Context(), request, lines)
 		c.showQuota()
 		if err != nil {

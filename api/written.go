@@ -51,6 +51,10 @@ func (w *written) addSigners(entry assertion.Entry) {
 		for _, supersession := range e.Supersessions {
 			w.addSigners(supersession)
 		}
+	case *assertion.Transaction:
+		for _, claim := range e.Claims {
+			w.addSigners(claim)
+		}
 	case *assertion.Assertion: // assertion.Signers would allocate for each claim
 		for i := range e.Signatures {
 			w.addSigner(e.Signatures[i].AgentID)

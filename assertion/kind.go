@@ -42,6 +42,7 @@ const (
 	KindSuccession  // Succession
 	KindRevocation  // Revocation
 	KindPublication // Publication: what becomes of a stage; it exists in the log's commands only
+	KindTransaction // Transaction: claims with a condition, all or nothing; it exists in the log's commands only
 	endOfKinds
 )
 
@@ -80,6 +81,7 @@ var kinds = [endOfKinds]struct {
 	KindSuccession:   {"succession", blank[Succession]},
 	KindRevocation:   {"revocation", blank[Revocation]},
 	KindPublication:  {"publication", blank[Publication]},
+	KindTransaction:  {"transaction", blank[Transaction]},
 }
 
 type decodable interface {
@@ -100,7 +102,7 @@ func (k Kind) String() string {
 }
 
 func (k Kind) onlyInCommands() bool {
-	return k == KindAdmitted || k == KindCorrection || k == KindSettlements || k == KindPublication
+	return k == KindAdmitted || k == KindCorrection || k == KindSettlements || k == KindPublication || k == KindTransaction
 }
 
 // RecordKinds returns all kinds except those that exist in the log's commands only.
@@ -161,6 +163,8 @@ func FormatOf(e Entry) uint16 {
 		return KeyHistoryFormat
 	case *Publication:
 		return StageFormat
+	case *Transaction:
+		return transactionFormat
 	case *SignOut:
 		return SignOutFormat
 	case *APIKey:

@@ -16,7 +16,8 @@ func TestEveryKindHasItsOwnName(t *testing.T) {
 			t.Errorf("the name %q of the kind %d is empty or taken", k, uint8(k))
 		}
 		named[k.String()] = true
-		recorded := k != assertion.KindAdmitted && k != assertion.KindCorrection && k != assertion.KindSettlements && k != assertion.KindPublication
+		recorded := k != assertion.KindAdmitted && k != assertion.KindCorrection && k != assertion.KindSettlements && k != assertion.KindPublication &&
+			k != assertion.KindTransaction
 		if parsed, err := assertion.ParseKind(k.String()); (err == nil && parsed == k) != recorded || slices.Contains(assertion.RecordKinds(), k) != recorded {
 			t.Errorf("%s is parsed as %s (%v), but whether it is a kind of record is %t", k, parsed, err, recorded)
 		}

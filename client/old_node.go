@@ -22,8 +22,10 @@ const minorForRequests, minorForLenses = 5, 4
 // laterParameters are the query parameters that came after version 0.5, by their path and name, each with the last
 // version that refuses it.
 var laterParameters = map[[2]string]string{
-	{batchPath, standingParameter}: "0.6",
-	{"/v1/answer", "previously"}:   "0.7",
+	{batchPath, standingParameter}:  "0.6",
+	{batchPath, conditionParameter}: "0.7",
+	{batchPath, clusterParameter}:   "0.7",
+	{"/v1/answer", "previously"}:    "0.7",
 }
 
 // versionPatience limits the wait for a node's version, which only improves an error.

@@ -6,7 +6,6 @@ import (
 	"crypto/ed25519"
 	"errors"
 	"fmt"
-	"net/url"
 	"slices"
 	"time"
 	"unicode/utf8"
@@ -26,6 +25,9 @@ type Writer struct {
 	source string
 	class  assertion.SourceClass
 	key    ed25519.PrivateKey
+	// unchangedSince is nil unless its writes have a condition.
+	unchangedSince *uint64
+	clusterID      string
 }
 
 // Writer returns a handle for the source with a name or URL. If key is nil, it reads the key in
@@ -74,7 +76,7 @@ func (w *Writer) Unset(ctx context.Context, subject, predicate string, options .
 // SetMany sets any number of rows in their order, and returns a result for each.
 //
 // If a row is invalid, nothing is sent, and the error wraps an *assertion.Error. If a row is refused or
-// quarantined, or a request fails, the error is a *WriteError.
+// quarantined, or a request fails, the error is a *WriteError. UnchangedSince makes the rows one transaction.
 func (w *Writer) SetMany(ctx context.Context, rows []Row) ([]Written, error) {
 	now := uint64(time.Now().Unix())
 	statements := make([]*statement, len(rows))
@@ -84,6 +86,10 @@ func (w *Writer) SetMany(ctx context.Context, rows []Row) ([]Written, error) {
 			return nil, fmt.Errorf("row %d: %w", i, err)
 		}
 		statements[i] = s
+	}
+
+	if w.unchangedSince != nil {
+		return w.writeTogether(ctx, statements)
 	}
 
 	results := make([]Written, 0, len(rows))
@@ -187,7 +193,7 @@ func (w *Writer) send(ctx context.Context, statements []*statement) error {
 	}
 
 	ctx = context.WithValue(ctx, withoutHintsKey{}, nil) // a writer depends on what the node reports
-	ctx = context.WithValue(ctx, batchQueryKey{}, url.Values{standingParameter: {"true"}})
+	ctx = context.WithValue(ctx, batchQueryKey{}, w.query())
 	batch, err := w.client.assertBatch(ctx, claims, map[assertion.Hash]string{SourceHash(w.source): w.source}, true)
 	if err != nil {
 		return cmp.Or(errors.Unwrap(err), err) // without the numbers of the claims, which are not those of the rows

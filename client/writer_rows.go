@@ -20,8 +20,8 @@ type Row struct {
 	// Value is a string, a bool, a number, a time.Time or an assertion.ObjectValue, or a slice of up to
 	// 1,000 of them. An empty slice unsets the fact.
 	Value any
-	// Timestamp is when the source said it. A row with one has the same hashes in every run, and does not
-	// replace a later date. Without one, the row is a new event and replaces whatever came before.
+	// Timestamp is when the source said it. A row with one does not replace a later date, and has the same hashes
+	// in every run unless it has a condition. Without one, the row is a new event and replaces whatever came before.
 	Timestamp time.Time
 	// ValidFrom and ValidUntil bound the period in which it holds. The end is excluded.
 	ValidFrom, ValidUntil time.Time
@@ -50,10 +50,12 @@ type statement struct {
 	template *assertion.Assertion // what its claims share, without the marks
 	values   []assertion.ObjectValue
 	dated    bool
-	claims   []*assertion.Assertion // unsigned
-	hashes   []assertion.Hash       // of these claims, and then of an earlier try
-	size     int                    // in a request, at most
-	result   Written
+	// isEvent says that its claims get a random event id, as all do but dated ones without a condition.
+	isEvent bool
+	claims  []*assertion.Assertion // unsigned
+	hashes  []assertion.Hash       // of these claims, and then of an earlier try
+	size    int                    // in a request, at most
+	result  Written
 }
 
 func (w *Writer) statementOf(row *Row, now uint64) (*statement, error) {
@@ -67,6 +69,7 @@ func (w *Writer) statementOf(row *Row, now uint64) (*statement, error) {
 	}
 
 	s := &statement{values: values, dated: !row.Timestamp.IsZero()}
+	s.isEvent = !s.dated || w.unchangedSince != nil
 	builder := NewClaim(row.Subject, row.Predicate, values[0]).Source(w.source, w.class).Metadata(metadata).At(now)
 	if row.Confidence != nil {
 		builder.Confidence(*row.Confidence)
@@ -93,7 +96,7 @@ func (w *Writer) statementOf(row *Row, now uint64) (*statement, error) {
 	return s, nil
 }
 
-// makeClaims makes a claim of each distinct value. Those of an undated statement are a new event each time.
+// makeClaims makes a claim of each distinct value. An event gets a new id each time.
 func (s *statement) makeClaims(timestamp uint64) error {
 	s.claims = nil
 	seen := map[assertion.ObjectValue]bool{}
@@ -111,7 +114,7 @@ func (s *statement) makeClaims(timestamp uint64) error {
 	}
 
 	event := ""
-	if !s.dated {
+	if s.isEvent {
 		event = newEventID()
 	}
 	if err := assertion.MarkComplete(event, s.claims...); err != nil {

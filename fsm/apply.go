@@ -146,15 +146,8 @@ func (f *FSM) applyLogEntry(batch *index.Batch, log *raft.Log, response *Respons
 	applied.CommittedAt = max(applied.CommittedAt, c.now)
 	switch c.kind {
 	case commandWrite:
-		response.Results = make([]cluster.Result, len(c.records))
-		place := 0
-		for i, record := range c.records {
-			commit := assertion.Commit{Position: assertion.Position{Index: log.Index, Offset: uint16(place)}, At: applied.CommittedAt}
-			var positions int
-			if response.Results[i], positions, err = f.applyRecord(batch, record, commit); err != nil {
-				return fmt.Errorf("entry %d: %w", i, err)
-			}
-			place += positions
+		if response.Results, err = f.applyRecords(batch, c.records, commitOf(applied)); err != nil {
+			return err
 		}
 	case commandClusterInit:
 		if err := batch.SetClusterID(c.text); err != nil {
@@ -182,6 +175,33 @@ func (f *FSM) applyLogEntry(batch *index.Batch, log *raft.Log, response *Respons
 // commitOf is the first position in a log entry.
 func commitOf(a cluster.Applied) assertion.Commit {
 	return assertion.Commit{Position: assertion.Position{Index: a.Index}, At: a.CommittedAt}
+}
+
+// applyRecords puts the records of a write command into the batch, beginning at its first position.
+//
+// Transactions come last. A client may use the log index of one as the condition of its next, so no write that the
+// client has not seen may follow it under the same index. Each is a request of its own, so no order is promised.
+func (f *FSM) applyRecords(batch *index.Batch, records [][]byte, commit assertion.Commit) ([]cluster.Result, error) {
+	results := make([]cluster.Result, len(records))
+	for _, transactions := range [...]bool{false, true} {
+		for i, record := range records {
+			if isTransaction(record) != transactions {
+				continue
+			}
+
+			result, positions, err := f.applyRecord(batch, record, commit)
+			if err != nil {
+				return nil, fmt.Errorf("entry %d: %w", i, err)
+			}
+			results[i] = result
+			commit.Offset += uint16(positions)
+		}
+	}
+	return results, nil
+}
+
+func isTransaction(record []byte) bool {
+	return len(record) > 0 && assertion.Kind(record[0]) == assertion.KindTransaction
 }
 
 // applyRecord puts one record of a write command, such as a claim or a vote, into the batch. It returns how many
@@ -223,6 +243,10 @@ func store(batch *index.Batch, kind assertion.Kind, record []byte, c assertion.C
 		r.Hash = correction.Claim.ContentHash()
 		r.Outcome, err = batch.Correct(correction, r.Hash, c, admission)
 		return r, 1 + len(correction.Supersessions), err
+	}
+	if t, ok := e.(*assertion.Transaction); ok {
+		r.Outcome, r.Hash, err = batch.Transact(t, c)
+		return r, len(t.Claims), err
 	}
 	if decisions, ok := e.(*assertion.Settlements); ok {
 		r.Outcome, r.Hash, positions, err = batch.Settle(decisions, c, admission)

@@ -31,6 +31,7 @@
 //     step, and what it does to a claim, is decided apart from the storage (import_rules.go).
 //   - Which claims are imported, so that they do not fade by default (imported_claims.go).
 //     What they add to the sums is found when those are read (support_imported.go).
+//   - The condition of a conditional write, which has no keys of its own (transaction.go).
 //   - Administrative acts (acts.go), which the digest and the feed leave out.
 //   - The history of signing keys, in memory (key_history.go). Views leave out what it voids, and
 //     the sums count each signature for the first key in its chain of rotated keys. A succession or

@@ -80,6 +80,13 @@ func (d *DB) isErased(r pebble.Reader, e assertion.Entry) (bool, error) {
 			}
 		}
 		return d.isErased(r, e.Claim)
+	case *assertion.Transaction:
+		for _, a := range e.Claims {
+			if barred, err := d.isErased(r, a); err != nil || barred {
+				return barred, err
+			}
+		}
+		return false, nil
 	case *assertion.Settlements:
 		for i := range e.Decisions {
 			if barred, err := d.isErased(r, e.Settlement(i)); err != nil || barred {
@@ -159,6 +166,8 @@ func resultHash(e assertion.Entry) (assertion.Hash, error) {
 		return e.ContentHash(), nil
 	case *assertion.Correction:
 		return e.Claim.ContentHash(), nil
+	case *assertion.Transaction:
+		return e.Claims[0].ContentHash(), nil
 	case *assertion.Settlements:
 		return resultHash(e.Settlement(0))
 	}

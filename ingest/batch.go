@@ -19,8 +19,8 @@ type Line struct {
 	Canonical bool
 }
 
-// AssertBatch stores many claims, in order. A line that is refused does not affect the others.
-// Nothing refers to the text of the lines afterwards.
+// AssertBatch stores many claims, in order. A line that is refused does not affect the others, unless
+// the request has UnchangedSince. Nothing refers to the text of the lines afterwards.
 func (w *Writer) AssertBatch(ctx context.Context, req Request, lines []Line) (*v1.BatchResponse, error) {
 	w.verifier.enter()
 	defer w.verifier.leave()
@@ -53,6 +53,9 @@ func (w *write) assertBatch(lines []Line) (*v1.BatchResponse, error) {
 	claims, indexes = w.verifyLines(claims, indexes, results)
 	if err := w.awaitPredecessor(); err != nil {
 		return nil, err
+	}
+	if w.UnchangedSince != nil {
+		return w.assertIfUnchanged(claims, results)
 	}
 	claims, indexes, err := w.refuseBlocked(claims, indexes, results)
 	if err != nil {

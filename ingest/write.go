@@ -59,6 +59,10 @@ func firstRefusal(results []limits.EntryResult) error {
 // propose hands the entries that were let in to the store, notes in results what
 // became of them, and counts the claims that were stored.
 func (w *write) propose(entries []assertion.Entry, results []limits.EntryResult) (index uint64, err error) {
+	if w.conditional != nil {
+		return w.proposeConditional(results)
+	}
+
 	sent, indexes := make([]assertion.Entry, 0, len(entries)), make([]int, 0, len(entries))
 	for i, e := range entries {
 		if results[i].Refused != nil {
@@ -75,18 +79,9 @@ func (w *write) propose(entries []assertion.Entry, results []limits.EntryResult)
 	if len(sent) == 0 {
 		return 0, nil
 	}
-	ctx := w.waitContext()
-	if w.gathering.Complete != nil {
-		ctx = cluster.WithGathering(ctx, w.gathering)
-	}
-	written, err := w.config.Store.Write(ctx, w.Caller, sent...)
-	switch {
-	case err != nil && ctx.Err() != nil && !fault.FromCluster(err):
-		return 0, fmt.Errorf("%w: the node did not answer in time (%w)", cluster.ErrOutcomeUnknown, err)
-	case err != nil:
+	written, err := w.send(sent...)
+	if err != nil {
 		return 0, err
-	case len(written.Results) != len(sent):
-		return 0, fmt.Errorf("%w: the store answered %d outcomes for %d entries", cluster.ErrOutcomeUnknown, len(written.Results), len(sent))
 	}
 	for j, i := range indexes {
 		r := &results[i]
@@ -99,6 +94,23 @@ func (w *write) propose(entries []assertion.Entry, results []limits.EntryResult)
 		}
 	}
 	return written.Index, nil
+}
+
+// send hands entries to the store, and returns a result for each.
+func (w *write) send(entries ...assertion.Entry) (cluster.WriteResult, error) {
+	ctx := w.waitContext()
+	if w.gathering.Complete != nil {
+		ctx = cluster.WithGathering(ctx, w.gathering)
+	}
+
+	written, err := w.config.Store.Write(ctx, w.Caller, entries...)
+	switch {
+	case err != nil && ctx.Err() != nil && !fault.FromCluster(err):
+		return written, fmt.Errorf("%w: the node did not answer in time (%w)", cluster.ErrOutcomeUnknown, err)
+	case err == nil && len(written.Results) != len(entries):
+		return written, fmt.Errorf("%w: the store answered %d outcomes for %d entries", cluster.ErrOutcomeUnknown, len(written.Results), len(entries))
+	}
+	return written, err
 }
 
 // Put validates and stores one entry that is not a claim, such as a vote. If the write was

@@ -39,6 +39,8 @@ type View interface {
 	LastSettlements(subjects, predicates []string, before assertion.Position) ([]assertion.Recorded[*assertion.Settlement], error)
 	// AliasHistory returns every record that has set or removed an alias, oldest first.
 	AliasHistory(a *assertion.Alias) ([]assertion.Recorded[*assertion.Alias], error)
+	// ChangedSince returns the questions of some claims on which their signers' statements have changed after a log index.
+	ChangedSince(claims []*assertion.Assertion, index uint64, scope string) ([]assertion.Question, error)
 	// APIKeys returns the newest state of every API key.
 	APIKeys() ([]*assertion.APIKey, error)
 	// SignedOutThrough returns the expiry up to which all sessions of an identity have ended, or 0.
@@ -136,6 +138,8 @@ type Request struct {
 	Standing bool
 	// After is the claim that a batch must follow in the log, or nil.
 	After *Predecessor
+	// UnchangedSince, unless it is nil, makes a batch a conditional write with this log index.
+	UnchangedSince *uint64
 	// TimeLimit bounds the waits for the cluster. If it is nil, only the context of the call does.
 	TimeLimit TimeLimit
 }
@@ -163,6 +167,8 @@ type write struct {
 	// corrected is the claim of the request with the supersessions that it brings, nil if it
 	// brings none.
 	corrected *assertion.Correction
+	// conditional is nil unless the claims go to the log as a transaction.
+	conditional *conditionalWrite
 	// gathering is zero unless the gate has put the claim into a group.
 	gathering cluster.Gathering
 	// batchSubjects has the subjects of the claims in a restricted key's batch, which later lines may name as parents.

@@ -259,6 +259,7 @@ func bodies() []any {
 		v1.TrustRecord{},
 		v1.TrustResponse{},
 		v1.TypedValue{},
+		v1.UncountedLine{},
 		v1.UndoDecisionRequest{},
 		v1.VerdictCounts{},
 		v1.VerdictsResponse{},

@@ -19,6 +19,11 @@ const (
 	// before a restore.
 	CodeHistoryMismatch = "history_mismatch"
 
+	// CodeChangedSince: the condition of a write does not hold. Problem.Questions says where.
+	CodeChangedSince = "changed_since"
+	// CodeWouldNotCount: a claim of a conditional write would be quarantined, or would not count. Problem.Lines says why.
+	CodeWouldNotCount = "would_not_count"
+
 	CodeLaterEdition      = "later_edition"
 	CodeStageClosed       = "stage_closed"
 	CodeNotOwner          = "not_owner"

@@ -8,6 +8,10 @@ const (
 	MaxBatchBytes = 8 << 20
 	// MaxBatchClaims bounds the claims in one batch.
 	MaxBatchClaims = 1000
+	// MaxConditionalClaims bounds the claims of a conditional write, which is one entry of the log.
+	MaxConditionalClaims = 512
+	// MaxConditionalBytes bounds their signed records.
+	MaxConditionalBytes = 256 << 10
 	// MaxExaminedAliases bounds the aliases of one batch that are examined for warnings.
 	MaxExaminedAliases = 10
 	// MaxSourceBytes bounds the body of POST /v1/sources: the text of a source with

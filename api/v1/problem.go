@@ -38,6 +38,17 @@ type Problem struct {
 	DidYouMean []Suggestion `json:"did_you_mean,omitempty"`
 	// Decision is the question's last decision, if a request has named another one.
 	Decision *PastDecision `json:"decision,omitempty"`
+	// Questions are those of a conditional write that have changed, under the names that the request gives them.
+	Questions []assertion.Question `json:"questions,omitempty"`
+	// Lines are those of a conditional write that would not count.
+	Lines []UncountedLine `json:"lines,omitempty"`
+}
+
+// UncountedLine is a claim that has stopped a conditional write, because it would not count.
+type UncountedLine struct {
+	// Line is its line, or its position in an array, from 1.
+	Line   int    `json:"line" constraint:"minimum=1"`
+	WhyNot WhyNot `json:"why_not"`
 }
 
 // WorkDemand is a proof of work that a request needs. The BLAKE3-256 hash of the nonce (8 bytes,

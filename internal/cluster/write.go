@@ -68,7 +68,7 @@ const (
 	TooManySigners                    // the claim would have more signers than allowed
 	TargetNotFound                    // an entry about a claim, epoch or source that is not there
 	ParentDiffers                     // a transition that says something else than its parent
-	Outdated                          // an API key's state that does not follow from the one that is there, an undo behind a later edition, or a decision behind another
+	Outdated                          // an API key's state that does not follow from the one that is there, an undo behind a later edition, a decision behind another, or a transaction behind a change
 	Quarantined                       // a claim that is stored and left out of answers until it is reviewed
 	Held                              // stored before, with all these signers, and left out of answers
 	Unreviewable                      // a co-signature that the content defence would quarantine

@@ -7,6 +7,7 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 )
 
 // Error is a refusal that a client may see.
@@ -19,6 +20,8 @@ type Error struct {
 	Work       *v1.WorkDemand
 	DidYouMean []v1.Suggestion
 	Decision   *v1.PastDecision
+	Questions  []assertion.Question
+	Lines      []v1.UncountedLine
 }
 
 func (e *Error) Error() string { return e.Code + ": " + e.Detail }

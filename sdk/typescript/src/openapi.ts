@@ -420,7 +420,7 @@ export interface paths {
         put?: never;
         /**
          * Store many signed claims
-         * @description Lines are independent: one that is refused does not touch the others. Results come in the order of the lines. At most 1000 claims and 8 MiB. With the header `X-Vouch: true` and a key that may both write and review, or without authentication, the built-in rules of the content defence only flag the claims. As the header `Accept-Post` of the answer says, the claims may also be canonical bytes in `application/cbor-seq`, which is cheaper. Those are answered with `created` in the place of most results. With the header `Prefer: return=minimal`, the results have no warnings, hints or replaced values, and do not say whether a claim counts. With authentication on: the role write or admin.
+         * @description Without `unchanged_since`, lines are independent: one that is refused does not touch the others. Results come in the order of the lines. At most 1000 claims and 8 MiB. With the header `X-Vouch: true` and a key that may both write and review, or without authentication, the built-in rules of the content defence only flag the claims. As the header `Accept-Post` of the answer says, the claims may also be canonical bytes in `application/cbor-seq`, which is cheaper. Those are answered with `created` in the place of most results. With the header `Prefer: return=minimal`, the results have no warnings, hints or replaced values, and do not say whether a claim counts. With authentication on: the role write or admin.
          */
         post: operations["assertBatch"];
         delete?: never;
@@ -4930,6 +4930,10 @@ export interface components {
             fix?: string;
             /** @description The path of the request. */
             instance: string;
+            /** @description Those of a conditional write that would not count. */
+            lines?: components["schemas"]["UncountedLine"][];
+            /** @description Those of a conditional write that have changed, under the names that the request gives them. */
+            questions?: components["schemas"]["QuestionContent"][];
             /** @description Names the request in the node's log. */
             request_id: string;
             /** @description The HTTP status. */
@@ -6572,6 +6576,12 @@ export interface components {
             /** @description Has what fits the type, and is null if nothing does. */
             value: unknown;
         };
+        /** @description A claim that has stopped a conditional write, because it would not count. */
+        UncountedLine: {
+            /** @description Its line, or its position in an array, from 1. */
+            line: number;
+            why_not: components["schemas"]["WhyNot"];
+        };
         /** @description The body of POST /v1/decisions/undo. It names one decision or reopening. */
         UndoDecisionRequest: {
             /** @description Who undoes it, as the request writes it. */
@@ -7497,6 +7507,10 @@ export interface operations {
                 after_index?: number;
                 /** @description Name the denials and announced periods that complete claims leave in place. Nodes that do not know complete claims refuse this parameter. */
                 standing?: boolean;
+                /** @description The log index of an answer or a write. The claims are then stored together or not at all, and only if nothing has changed since what their signer says for their source on their questions. Each needs an event id, and must count. At most 512 claims and 256 KiB. */
+                unchanged_since?: number;
+                /** @description The cluster that `unchanged_since` is from. Any other cluster, such as a restored one, refuses the write. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
             };
             header?: never;
             path?: never;

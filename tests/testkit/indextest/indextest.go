@@ -126,6 +126,9 @@ func put(batch *index.Batch, entry assertion.Entry, c assertion.Commit) (cluster
 		outcome, err := batch.Correct(correction, hash, c, admission)
 		return outcome, hash, err
 	}
+	if t, ok := entry.(*assertion.Transaction); ok {
+		return batch.Transact(t, c)
+	}
 	if decisions, ok := entry.(*assertion.Settlements); ok {
 		outcome, hash, _, err := batch.Settle(decisions, c, admission)
 		return outcome, hash, err

@@ -1947,23 +1947,6 @@ class PreparedAssertion(TypedDict):
     signatures: list[SignatureInput]
 
 
-class Problem(TypedDict):
-    type: str
-    title: str
-    status: int
-    detail: str
-    instance: str
-    code: str
-    field: NotRequired[str]
-    fix: NotRequired[str]
-    request_id: str
-    trace_id: NotRequired[str]
-    checks: NotRequired[list[Check]]
-    work: NotRequired[WorkDemand]
-    did_you_mean: NotRequired[list[Suggestion]]
-    decision: NotRequired[PastDecision]
-
-
 class QuarantinedClaim(TypedDict):
     hash: Hash
     subject: str
@@ -2188,6 +2171,11 @@ class TrustResponse(TypedDict):
     trust_hash: Hash
     computed_index: int
     index: int
+
+
+class UncountedLine(TypedDict):
+    line: int
+    why_not: WhyNot
 
 
 class VerdictsResponse(TypedDict):
@@ -2635,6 +2623,25 @@ class PrepareResult(TypedDict):
     field: NotRequired[str]
     detail: NotRequired[str]
     fix: NotRequired[str]
+
+
+class Problem(TypedDict):
+    type: str
+    title: str
+    status: int
+    detail: str
+    instance: str
+    code: str
+    field: NotRequired[str]
+    fix: NotRequired[str]
+    request_id: str
+    trace_id: NotRequired[str]
+    checks: NotRequired[list[Check]]
+    work: NotRequired[WorkDemand]
+    did_you_mean: NotRequired[list[Suggestion]]
+    decision: NotRequired[PastDecision]
+    questions: NotRequired[list[QuestionContent]]
+    lines: NotRequired[list[UncountedLine]]
 
 
 class QuarantineResponse(TypedDict):
