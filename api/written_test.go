@@ -35,6 +35,7 @@ func TestAWriteNamesTheSignersOfWhatMayBeStored(t *testing.T) {
 		"a quarantined claim":  {&assertion.Admitted{Entry: signedBy(1)}, cluster.Quarantined, nil, []int{1}},
 		"a co-signature":       {signedBy(2), cluster.Cosigned, nil, []int{2}},
 		"a correction":         {&assertion.Admitted{Entry: correction}, cluster.Created, nil, []int{1, 2}},
+		"a transaction":        {&assertion.Transaction{Claims: []*assertion.Assertion{signedBy(1), signedBy(2)}}, cluster.Created, nil, []int{1, 2}},
 		"a vote":               {&assertion.Vote{AgentID: agentNumber(3)}, cluster.Created, nil, []int{3}},
 		"an unsigned record":   {&assertion.Source{}, cluster.Created, nil, []int{}},
 		"a claim sent again":   {signedBy(1), cluster.Exists, nil, nil},
@@ -65,7 +66,7 @@ func TestAWriteNamesTheSignersOfWhatMayBeStored(t *testing.T) {
 
 // A kind that exists only in commands may carry signed records, which assertion.Signers does not look into.
 func TestEveryKindOfCommandShowsItsSigners(t *testing.T) {
-	unwrapped := []assertion.Kind{assertion.KindAdmitted, assertion.KindCorrection}
+	unwrapped := []assertion.Kind{assertion.KindAdmitted, assertion.KindCorrection, assertion.KindTransaction}
 	unsigned := []assertion.Kind{assertion.KindSettlements, assertion.KindPublication}
 	known := slices.Concat(assertion.RecordKinds(), unwrapped, unsigned)
 	for kind := assertion.KindAssertion; kind.Known(); kind++ {

@@ -80,6 +80,26 @@ func ExampleWriter_SetMany() {
 	// Output: true false later_date
 }
 
+// Two replicas have seen a free device, and only one of them gets it.
+func ExampleWriter_UnchangedSince() {
+	ctx := context.Background()
+	db, key := connect()
+	defer db.Close()
+	inventory, err := db.Writer("inventory", assertion.Expert, key)
+	check(err)
+
+	seen, err := db.Answer(ctx, client.Query{Subject: "phone-7", Predicate: "holder"})
+	check(err)
+	_, err = inventory.UnchangedSince(seen.Index).Set(ctx, "phone-7", "holder", "Ann")
+	check(err)
+
+	_, err = inventory.UnchangedSince(seen.Index).Set(ctx, "phone-7", "holder", "Bob")
+	if refusal, ok := errors.AsType[*client.Error](err); ok {
+		fmt.Println(refusal.Code, refusal.Questions)
+	}
+	// Output: changed_since [{phone-7 holder}]
+}
+
 // A claim is identified by its content, so sending it twice stores it once.
 func ExampleClient_AssertBatch() {
 	db, key := connect()

@@ -29,6 +29,7 @@ func oneOfEachKind(claim func(i int) *assertion.Assertion) []assertion.Entry {
 	return []assertion.Entry{
 		claim(-1), cosigned, vote, epoch, endorsement, step, supersede(0, claim(3), assertion.Retracts, testNow),
 		&assertion.Correction{Claim: claim(-2), Supersessions: []*assertion.Supersession{supersede(0, claim(4), assertion.Retracts, testNow)}},
+		&assertion.Transaction{Claims: []*assertion.Assertion{claim(-3)}, Admissions: make([]assertion.Admission, 1)},
 		&assertion.Source{Hash: source, Title: "t"}, &assertion.SourceStatus{Source: source, Retracted: true, Reason: "r"},
 		&assertion.Alias{Name: claim(0).Subject, Canonical: claim(1).Subject}, &assertion.Predicate{Name: "worth", Aliases: []string{"value"}},
 		&assertion.Label{Subject: claim(0).Subject, Predicate: "value", Object: value}, &assertion.Seeds{Agents: []assertion.AgentID{assertion.AgentOf(key)}},
@@ -105,6 +106,9 @@ func costsOfEntries(t *testing.T, n int) map[assertion.Kind]entryCost {
 				_, _, err = b.AssertRecord(record, c, admission)
 			case *assertion.Correction:
 				_, err = b.Correct(e, e.Claim.ContentHash(), c, admission)
+			case *assertion.Transaction:
+				e.Checked = c.Index - 3
+				_, _, err = b.Transact(e, c)
 			case *assertion.Settlements:
 				_, _, _, err = b.Settle(e, c, admission)
 			default:

@@ -163,6 +163,12 @@ func (w *write) checkCondition(v View, c *conditionalWrite) (err error) {
 		return err
 	}
 
+	for i, claim := range c.claims {
+		if slices.ContainsFunc(assertion.Signers(claim), v.Keys().Revoked) {
+			return inLine(c.results[i].Line, refusal(cluster.Revoked))
+		}
+	}
+
 	changed, err := v.ChangedSince(c.claims, *w.UnchangedSince, w.scope())
 	if err != nil {
 		return err

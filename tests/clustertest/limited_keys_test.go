@@ -141,6 +141,11 @@ func (w *limitedWriter) limitedRoutes() map[string]func(path string) {
 			w.works("a batch", send(path, "["+w.json(w.claim(allowed))+"]"))
 			for _, f := range w.forgeries() {
 				w.refused("a batch", send(path, "["+w.json(w.claim(f))+"]"))
+				event := w.claim(f)
+				event.Signatures = nil
+				w.c.do(event.MarkEvent("1"))
+				event.Sign(w.signer, event.Timestamp)
+				w.refused("a conditional write", send(path+"?unchanged_since=0", "["+w.json(event)+"]"))
 				w.refused("a staged batch", send(path, "["+w.json(w.claim(f))+"]", v1.HeaderStage, assertion.NewStageID().String()))
 			}
 		},

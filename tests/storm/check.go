@@ -62,6 +62,11 @@ func (s *storm) converge(ctx context.Context) (count uint64, err error) {
 func (s *storm) holdsAll(ctx context.Context, n *node, upTo uint64) (uint64, error) {
 	total, err := s.bulk.heldBy(ctx, n, upTo)
 	there, errs := map[string]history.Set{}, []error{err}
+	contended, err := contendedClaims(ctx, n)
+	if err != nil {
+		return 0, err
+	}
+	total += contended
 	for claim, err := range n.db.All(ctx, client.Query{Subject: s.load.name + "*", Limit: 1000}) {
 		if err != nil {
 			return 0, fmt.Errorf("read all claims from %s: %w", n.Name, err)
@@ -140,7 +145,7 @@ func (s *storm) verify(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	errs := []error{s.net.err(), s.load.failures(), s.load.h.Check(judgeTime), s.membersHoldAll(ctx, count)}
+	errs := []error{s.net.err(), s.load.failures(), s.load.h.Check(judgeTime), s.load.checkContention(), s.membersHoldAll(ctx, count)}
 	if last := len(s.work.taken) - 1; last >= 0 {
 		errs = append(errs, s.restored(ctx, s.work.taken[last]))
 	}

@@ -25,6 +25,8 @@
 // The bulk is spread evenly over the faults. However many these are, it has at most 48 batches
 // and 14 pairs, which by default are about 70,000 claims.
 //
+// Three clients increment a counter and claim a device by conditional writes (contention.go).
+//
 // Another client runs `stemectl load` with a job of two sources, up to 24 times (editions.go). It also runs
 // two loads at once, undoes loads, and is killed at random moments. Meanwhile a reader fetches the table.
 //
@@ -88,6 +90,8 @@
 //   - Nothing is stale: one order of all writes and linearizable reads explains the
 //     answers (package history), and a read that waits for the log index of a write
 //     shows it.
+//   - No update is lost: one order of the conditional writes and their reads explains every
+//     success and every conflict (package contention).
 //   - Nothing is doubled: a claim that is sent again, or restored from a backup, is
 //     there once.
 //   - Nothing is out of order: the log of every node has the lines of a batch in the order

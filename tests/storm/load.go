@@ -18,6 +18,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/tests/testkit/contention"
 	"github.com/stemedb/stemedb/tests/testkit/history"
 )
 
@@ -40,15 +41,17 @@ const (
 // asks any other, whatever is wrong with it. Each try is an operation of its own in
 // the history.
 type load struct {
-	nodes  []*node
-	name   string // begins the subjects
-	key    ed25519.PrivateKey
-	h      *history.History
-	next   atomic.Int64 // claim that is stated next
-	cancel context.CancelFunc
-	all    sync.WaitGroup
-	liked  [writers + readers]*node // the node that answered a client last
-	paces  []*rate.Limiter
+	nodes []*node
+	name  string // begins the subjects
+	key   ed25519.PrivateKey
+	h     *history.History
+	// contended is the history of the conditional writes.
+	contended *contention.History
+	next      atomic.Int64 // claim that is stated next
+	cancel    context.CancelFunc
+	all       sync.WaitGroup
+	liked     [writers + readers]*node // the node that answered a client last
+	paces     []*rate.Limiter
 	// heavy is locked for reading by whoever writes more than a slow link carries, and for writing by a trial.
 	heavy sync.RWMutex
 
@@ -63,7 +66,7 @@ func startLoad(ctx context.Context, name string, nodes []*node) (*load, error) {
 		return nil, err
 	}
 	ctx, cancel := context.WithCancel(ctx)
-	l := &load{nodes: nodes, name: name, key: key, h: history.New(), cancel: cancel}
+	l := &load{nodes: nodes, name: name, key: key, h: history.New(), contended: contention.NewHistory(false), cancel: cancel}
 	for id := range writers + readers {
 		step := l.write
 		if id >= writers {
@@ -77,7 +80,7 @@ func startLoad(ctx context.Context, name string, nodes []*node) (*load, error) {
 			}
 		})
 	}
-	return l, nil
+	return l, l.startCompetitors(ctx)
 }
 
 // pace sets how often each client asks in a second.

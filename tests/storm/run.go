@@ -89,6 +89,8 @@ func (s *storm) summarize(failure error) {
 		_, reads = s.load.h.Counts()
 		s.say("%s", s.bulk.summary())
 		s.say("%s", s.loads.summary())
+		writes, conflicts, unknowns := s.load.contended.Counts()
+		s.say("conditional writes: %d stored, %d in conflict, %d with an unknown outcome", writes, conflicts, unknowns)
 	}
 	if s.net.Network != nil {
 		s.say("messages that were delayed or lost: %s", s.net.disturbed())
@@ -237,7 +239,7 @@ func (s *storm) writeHistory(to io.Writer) error {
 	for _, p := range s.bulk.pairs {
 		p.story.write(w, s.began)
 	}
-	return errors.Join(s.load.h.Write(w), w.Flush())
+	return errors.Join(s.load.h.Write(w), s.load.contended.Write(w), w.Flush())
 }
 
 // kindOf is the kind of fault with a name.

@@ -185,6 +185,9 @@ func (r *runner) summarize() {
 
 // checkEveryActionSucceeded notices an action that is always refused, and so tests nothing.
 func (r *runner) checkEveryActionSucceeded() {
+	if r.counts[conditionalWrites] == 0 || r.counts[conditionalConflicts] == 0 {
+		r.t.Error("conditional writes were never stored, or never in conflict")
+	}
 	for _, a := range slices.Concat(basicActions, slices.Concat(optionalActions...)) {
 		if r.counts["action: "+a.name] == 0 {
 			r.t.Errorf("the action %q has never succeeded: ARGS=-servers.direct prints the journal of a seed", a.name)

@@ -59,6 +59,7 @@ func (s *simulation) work(ctx context.Context) {
 	for _, u := range s.users {
 		working.Go(func() { u.work(ctx, over) })
 	}
+	working.Go(func() { s.contend(ctx, over) })
 
 	for _, f := range s.plan.faults {
 		time.Sleep(upTo(s.random, 2*time.Second))

@@ -134,6 +134,7 @@ func Examples() []Example {
 	replaced.By = new(corrected.ContentHash())
 	replaced.Sign(claimtest.Key("advert"))
 	s.add("a correction", &assertion.Correction{Claim: corrected, Supersessions: []*assertion.Supersession{replaced}})
+	s.add("a transaction", &assertion.Transaction{Claims: []*assertion.Assertion{s.claim("team/cellar", "rent", number(90), "blog")}, Admissions: make([]assertion.Admission, 1)})
 	suspect := s.claim("team/attic", "rent", number(1), "blog")
 	s.add("a quarantined claim", &assertion.Admitted{Entry: suspect, Admission: assertion.Admission{Quarantine: true, Findings: []assertion.Finding{{Code: "pattern"}}}})
 	s.add("a review", &assertion.Decision{Claim: suspect.ContentHash(), Approved: true, Reviewer: "admin", Reason: "as cheap as " + Mentioned})
@@ -217,7 +218,7 @@ func (e Example) Record() assertion.Kind {
 	switch entry := e.Entry.(type) {
 	case *assertion.Admitted:
 		return entry.Entry.Kind()
-	case *assertion.Correction:
+	case *assertion.Correction, *assertion.Transaction:
 		return assertion.KindAssertion
 	case *assertion.Settlements:
 		return assertion.KindSettlement
