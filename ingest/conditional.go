@@ -46,22 +46,18 @@ func (w *write) assertIfUnchanged(claims []*assertion.Assertion, results []v1.Ba
 		entries[i], indexes[i] = claim, i
 	}
 
-	index := c.storedAt
-	if index == 0 {
-		w.conditional, w.allOrNothing = c, true
-		written, err := w.store(entries)
-		if err != nil {
-			return nil, err
-		}
-		index = written.Index
+	w.conditional, w.allOrNothing = c, true
+	written, err := w.store(entries)
+	if err != nil {
+		return nil, err
 	}
 
 	c.report(w.NoHints)
 	if !w.NoHints {
-		w.warnBatch(index, claims, indexes, results)
-		w.addOverruled(index, claims, indexes, results)
+		w.warnBatch(written.Index, claims, indexes, results)
+		w.addOverruled(written.Index, claims, indexes, results)
 	}
-	return &v1.BatchResponse{Results: results, Index: index}, nil
+	return &v1.BatchResponse{Results: results, Index: written.Index}, nil
 }
 
 // validateConditional refuses a batch that has a refused line or cannot be a transaction. It gives each result its hash.
@@ -130,7 +126,7 @@ func (w *write) checkConditional(c *conditionalWrite) error {
 	err := w.config.Open.With(w.waitContext(), cluster.Consistency{Level: cluster.Local}, func(v View) error {
 		return w.checkCondition(v, c)
 	})
-	if err != nil || c.storedAt != 0 {
+	if err != nil {
 		return err
 	}
 	return c.refuseUncounted()
@@ -221,8 +217,13 @@ func changedSince(index uint64, questions []assertion.Question) error {
 		Fix:    "read again, and repeat the write with the index of that answer"}
 }
 
-// refuseUncounted refuses the write if one of its claims would not count. Other signers never stop it.
+// refuseUncounted refuses the write if one of its claims would not count. Other signers never stop it, and nothing
+// stops a retry.
 func (c *conditionalWrite) refuseUncounted() error {
+	if c.storedAt != 0 {
+		return nil
+	}
+
 	var lines []v1.UncountedLine
 	for i := range c.results {
 		if why := c.results[i].WhyNot; why != nil && why.Reason != v1.ReasonOtherSigner {

@@ -88,8 +88,8 @@ func TestARetrySucceedsAfterLaterWritesWithItsFirstIndex(t *testing.T) {
 
 		answer, err := f.setIf(0, blue)
 		f.must(err)
-		if r := answer.Results[0]; r.Status != v1.StatusExists || !*r.Counts || r.WhyNot != nil || answer.Index != 1 {
-			t.Errorf("late %t: got %+v at %d", late, r, answer.Index)
+		if r := answer.Results[0]; r.Status != v1.StatusExists || !*r.Counts || r.WhyNot != nil || answer.Index != 1 || len(f.sent) != 1 {
+			t.Errorf("late %t: got %+v at %d, after %d proposals", late, r, answer.Index, len(f.sent))
 		}
 		if _, err := f.setIf(0, sets("ann", "sky", "blue")); refusal(err) != v1.CodeChangedSince+" unchanged_since" {
 			t.Errorf("late %t: the same value with another id: %v", late, err)
