@@ -134,7 +134,8 @@ func Examples() []Example {
 	replaced.By = new(corrected.ContentHash())
 	replaced.Sign(claimtest.Key("advert"))
 	s.add("a correction", &assertion.Correction{Claim: corrected, Supersessions: []*assertion.Supersession{replaced}})
-	s.add("a transaction", &assertion.Transaction{Claims: []*assertion.Assertion{s.claim("team/cellar", "rent", number(90), "blog")}, Admissions: make([]assertion.Admission, 1)})
+	s.add("a transaction", &assertion.Transaction{Claims: []*assertion.Assertion{s.claim("team/cellar", "rent", number(90), "blog")},
+		Admissions: make([]assertion.Admission, 1), Checked: 1 << 40}) // so that it holds at any place in a log
 	suspect := s.claim("team/attic", "rent", number(1), "blog")
 	s.add("a quarantined claim", &assertion.Admitted{Entry: suspect, Admission: assertion.Admission{Quarantine: true, Findings: []assertion.Finding{{Code: "pattern"}}}})
 	s.add("a review", &assertion.Decision{Claim: suspect.ContentHash(), Approved: true, Reviewer: "admin", Reason: "as cheap as " + Mentioned})
