@@ -70,6 +70,7 @@ func TestWhatEachExampleChanges(t *testing.T) {
 		"a retraction":                           "team/loft rent",
 		"a restoration":                          "team/loft rent",
 		"a correction":                           "team/cellar size",
+		"a transaction":                          "team/cellar rent",
 		"a quarantined claim":                    "team/attic rent",
 		"a review":                               "team/attic rent",
 		"a source":                               "the lease",
