@@ -22,6 +22,7 @@
 //
 //   - Applying is deterministic: it uses no clock, random number or map order. An entry's
 //     committed_at is the proposer's clock, but never less than that of the entry before.
+//   - The records of a command are applied in their order, except that transactions come last.
 //   - An entry at or below the stored applied index is skipped. Every entry therefore takes effect
 //     exactly once, however often raft hands it over after a restart.
 //   - What was applied never changes. If an entry at or below the applied index has another term
