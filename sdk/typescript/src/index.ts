@@ -48,6 +48,7 @@ export type { Answer, Query, Schemas } from "./types.js";
 export { type ExportRecord, type ExportReport, readExport, verifyExport } from "./verify/export.js";
 export { type ReceiptReport, verifyReceipt } from "./verify/receipt.js";
 export { verifyClaim, verifyEntry, verifySignature } from "./verify/signatures.js";
-export { WriteError, type Written } from "./writer/results.js";
+export type { Condition } from "./writer/condition.js";
+export { ChangedSinceError, WriteError, type Written } from "./writer/results.js";
 export type { Row, SetOptions } from "./writer/statement.js";
 export type { Writer, WriterOptions } from "./writer/writer.js";

@@ -31,7 +31,7 @@ from .receipt import ReceiptReport, verify_receipt
 from .table import Table
 from .texts import ChatModel, RememberedText
 from .values import Reference, Value, value_of
-from .writer import AsyncWriter, WriteError, Writer, Written
+from .writer import AsyncWriter, ChangedSinceError, WriteError, Writer, Written
 
 __all__ = [
     "APIError",
@@ -40,6 +40,7 @@ __all__ = [
     "AsyncMemory",
     "AsyncWriter",
     "BatchError",
+    "ChangedSinceError",
     "ChatModel",
     "Claim",
     "Client",

@@ -15,6 +15,8 @@ _NEEDED_FOR_LENSES = (0, 4)
 # The last version that refuses a query parameter, by its path and name.
 _LATER_PARAMETERS = {
     ("/v1/assert/batch", "standing"): "0.6",
+    ("/v1/assert/batch", "unchanged_since"): "0.7",
+    ("/v1/assert/batch", "cluster_id"): "0.7",
     ("/v1/answer", "previously"): "0.7",
 }
 _NOT_UNDERSTOOD = frozenset(

@@ -32,9 +32,12 @@ class _SourcedClaim(Claim):
 class Statement:
     """A valid row, with its unsigned claims."""
 
-    def __init__(self, row: object, source: str, source_class: str, now: int) -> None:
+    def __init__(
+        self, row: object, source: str, source_class: str, now: int, *, conditional: bool
+    ) -> None:
         fields = _fields(row)
         self._source = source
+        self._conditional = conditional
         self._values = _values(fields["value"])
         self._metadata = _metadata(fields)
         self._options: ClaimOptions = {
@@ -56,10 +59,10 @@ class Statement:
             raise _list_too_large()
 
     def make_claims(self, timestamp: int) -> None:
-        """Make a claim of each distinct value. Undated ones are a new event each time."""
+        """Make a claim of each distinct value. Undated and conditional ones are a new event."""
         values, marked = _lists.marked(self._values, {})
         metadata = {**self._metadata, **marked.get("source_metadata", {}), "stemedb:complete": True}
-        if not self.dated:
+        if self._conditional or not self.dated:
             metadata["stemedb:event"] = secrets.token_hex(8)
             if len(values) > 1:
                 metadata["stemedb:list"] = metadata["stemedb:event"]
@@ -70,7 +73,9 @@ class Statement:
             claim = _SourcedClaim(*self.question, value, self._source, **options)
             claim.source = self._source
             self.claims.append(claim)
-        self.hashes = [claim.hash for claim in self.claims] + self.hashes
+
+        earlier = [] if self._conditional else self.hashes  # a refused transaction stores nothing
+        self.hashes = [claim.hash for claim in self.claims] + earlier
 
 
 def _fields(row: object) -> dict[str, Any]:

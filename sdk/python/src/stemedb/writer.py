@@ -7,7 +7,7 @@ from datetime import date
 from itertools import islice
 from typing import Any, NotRequired, TypeAlias, TypedDict, Unpack
 
-from . import _batch, _normalize
+from . import _batch, _condition, _normalize
 from ._cluster import Cluster
 from ._io import blocking
 from ._statement import Statement
@@ -69,6 +69,21 @@ class WriteError(StemeDBError):
         return f"{self.args[1]} (rows stored: {len(self.stored)})"
 
 
+class ChangedSinceError(WriteError):
+    """A conditional write has stored nothing, because `questions` have changed since its index.
+
+    Each is a subject and a predicate. Read them again, and decide anew.
+    """
+
+    def __init__(self, message: str, questions: list[tuple[str, str]]) -> None:
+        super().__init__("changed_since", message, [])
+        self.args = (message, questions)
+        self.questions = questions
+
+    def __str__(self) -> str:
+        return str(self.args[0])
+
+
 class AsyncWriter:
     """The asyncio form of Writer."""
 
@@ -83,31 +98,70 @@ class AsyncWriter:
         self.key = key or _default_key(cluster)
 
     async def set(
-        self, subject: str, predicate: str, value: _Values, **options: Unpack[SetOptions]
+        self,
+        subject: str,
+        predicate: str,
+        value: _Values,
+        *,
+        unchanged_since: int | None = None,
+        cluster_id: str | None = None,
+        **options: Unpack[SetOptions],
     ) -> Written:
         """State that the source gives this value or list, and no other.
 
         With a `timestamp`, it has the same hashes in every run, and does not replace a later date.
-        Without one, it is a new event and replaces whatever came before.
+        Without one, it is a new event and replaces whatever came before. `set_many` explains
+        `unchanged_since` and `cluster_id`.
         """
         row: Row = {"subject": subject, "predicate": predicate, "value": value, **options}
-        (result,) = await self.set_many([row])
+        (result,) = await self.set_many(
+            [row], unchanged_since=unchanged_since, cluster_id=cluster_id
+        )
         return result
 
-    async def unset(self, subject: str, predicate: str, **options: Unpack[SetOptions]) -> Written:
+    async def unset(
+        self,
+        subject: str,
+        predicate: str,
+        *,
+        unchanged_since: int | None = None,
+        cluster_id: str | None = None,
+        **options: Unpack[SetOptions],
+    ) -> Written:
         """State that the source gives no value any more, so that other sources answer.
 
         The signer's denials and announced periods stay, and `standing` names them.
         """
-        return await self.set(subject, predicate, [], **options)
+        return await self.set(
+            subject,
+            predicate,
+            [],
+            unchanged_since=unchanged_since,
+            cluster_id=cluster_id,
+            **options,
+        )
 
-    async def set_many(self, rows: Iterable[Row | tuple[str, str, _Values]]) -> list[Written]:
+    async def set_many(
+        self,
+        rows: Iterable[Row | tuple[str, str, _Values]],
+        *,
+        unchanged_since: int | None = None,
+        cluster_id: str | None = None,
+    ) -> list[Written]:
         """Set any number of rows in their order, and return a result for each.
 
         An invalid row raises InvalidError before anything is sent. If a row is refused or
         quarantined, or a request fails, WriteError says which rows were stored.
+
+        With `unchanged_since`, the `index` of an answer, a table or a write, the rows are one
+        transaction. If anything has changed since then what this signer says for this source on
+        any of their questions, it raises ChangedSinceError. Other sources and other signers never
+        conflict. With the `cluster_id` that the index is from, it also fails after a restore.
         """
-        statements = list(self._statements(rows))
+        condition = _condition.parameters(unchanged_since, cluster_id)
+        statements = list(self._statements(rows, conditional=bool(condition)))
+        if condition:
+            return await self._transact(statements, condition)
 
         results: list[Written] = []
         try:
@@ -127,11 +181,11 @@ class AsyncWriter:
                 raise WriteError(code, f"{where}: {code}: {_explain(result['failure'])}", results)
         return results
 
-    def _statements(self, rows: Iterable[object]) -> Iterator[Statement]:
+    def _statements(self, rows: Iterable[object], *, conditional: bool) -> Iterator[Statement]:
         now = int(time.time())
         for number, row in enumerate(rows):
             try:
-                yield Statement(row, self._source, self._source_class, now)
+                yield Statement(row, self._source, self._source_class, now, conditional=conditional)
             except InvalidError as error:
                 detail = f"{error.detail} (row {number})"
                 raise InvalidError(error.code, error.field, detail) from None
@@ -144,21 +198,56 @@ class AsyncWriter:
         if unchecked:  # the node may be behind
             self._cluster.leave(self._cluster.preferred)
         results |= await self._send(unchecked)
-        results |= await self._send(_redate_blocked(results))
 
+        stored = {s: each.get("why_not") for s, each in results.items() if "failure" not in each}
+        results |= await self._send(_redate_blocked(stored))
+        return self._finish(results)
+
+    async def _transact(
+        self, statements: list[Statement], condition: Mapping[str, object]
+    ) -> list[Written]:
+        """Store all statements under a condition, or none."""
+        _condition.check_size(statements)
+
+        try:
+            return self._finish(await self._send_past_faster_clock(statements, condition))
+        except NodeTooOldError:
+            raise
+        except StemeDBError as error:
+            raise _transaction_error(statements, error) from error
+
+    async def _send_past_faster_clock(
+        self, statements: list[Statement], condition: Mapping[str, object]
+    ) -> dict[Statement, Written]:
+        """Send a transaction, and all of it once more if only a faster clock is in its way."""
+        try:
+            return await self._send(statements, condition)
+        except APIError as refusal:
+            blocked = _condition.uncounted(statements, refusal)
+            if not blocked or any(s.dated or why["reason"] != "slower_clock" for s, why in blocked):
+                raise
+
+        _redate_blocked(dict.fromkeys(statements) | dict(blocked))
+        return await self._send(statements, condition)
+
+    def _finish(self, results: Mapping[Statement, Written]) -> list[Written]:
+        """Decide which rows count, and warn of the others."""
         for statement, result in results.items():
             _conclude(statement, result)
             if "failure" not in result:
                 self._cluster.warnings.note(result.get("why_not"))
         return list(results.values())
 
-    async def _send(self, statements: list[Statement]) -> dict[Statement, Written]:
+    async def _send(
+        self, statements: list[Statement], condition: Mapping[str, object] | None = None
+    ) -> dict[Statement, Written]:
         if not statements:
             return {}
 
         claims = [claim.sign(self.key) for each in statements for claim in each.claims]
-        # Nodes that do not know complete values refuse the parameter, and so store nothing.
-        batch = await _batch.store_together(self._cluster, claims, {"standing": True})
+        # Nodes that do not know complete values or conditions refuse these, and so store nothing.
+        parameters = {"standing": True, **(condition or {})}
+        batch = await _batch.store_together(self._cluster, claims, parameters)
 
         lines = iter(batch["results"])
         return {
@@ -215,24 +304,42 @@ def _requests(statements: list[Statement]) -> Iterator[list[Statement]]:
     yield request
 
 
-def _redate_blocked(results: Mapping[Statement, Written]) -> list[Statement]:
+def _redate_blocked(reasons: Mapping[Statement, WhyNot | None]) -> list[Statement]:
     """Date the undated statements that a faster clock is in the way of so that they win.
 
     Later statements on their questions move with them, to keep the order of the rows.
     """
     redated = []
     wins_at: dict[tuple[str, str], int] = {}
-    for statement, result in results.items():
-        if statement.dated or "failure" in result:
+    for statement, why in reasons.items():
+        if statement.dated:
             continue
 
         question = statement.question
-        if _reason(result) == "slower_clock":
-            wins_at[question] = max(wins_at.get(question, 0), result["why_not"]["wins_at"])
+        if why and why["reason"] == "slower_clock":
+            wins_at[question] = max(wins_at.get(question, 0), why["wins_at"])
         if question in wins_at:
             statement.make_claims(wins_at[question])
             redated.append(statement)
     return redated
+
+
+def _transaction_error(statements: list[Statement], error: StemeDBError) -> WriteError:
+    """Say why a conditional write has failed, in terms of its rows."""
+    if not isinstance(error, APIError) or error.status >= 500:
+        code = error.code if isinstance(error, APIError) else "unreachable"
+        return WriteError(code, f"either all rows are stored or none: {error}", [])
+
+    if error.code == "changed_since":
+        questions = [(each["subject"], each["predicate"]) for each in error.problem["questions"]]
+        return ChangedSinceError(str(error), questions)
+
+    message = str(error)
+    if blocked := _condition.uncounted(statements, error):
+        statement, why = blocked[0]
+        where = f"row {statements.index(statement)} {statement.question}"
+        message = f"{where}: {error.code}: {why['detail']}; {why['fix']}"
+    return WriteError(error.code, message, [])
 
 
 def _written(statement: Statement, lines: list[BatchResult], index: int) -> Written:

@@ -10,6 +10,8 @@ const MINOR_FOR_LENSES = 4;
 /** The last version that refuses a query parameter, by its path and name. */
 const LATER_PARAMETERS = new Map([
   ["/v1/assert/batch?standing", "0.6"],
+  ["/v1/assert/batch?unchanged_since", "0.7"],
+  ["/v1/assert/batch?cluster_id", "0.7"],
   ["/v1/answer?previously", "0.7"],
 ]);
 const NOT_UNDERSTOOD = ["route_not_found", "method_not_allowed", "unknown_parameter", "unknown_lens", "unknown_field"];

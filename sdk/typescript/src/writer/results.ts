@@ -1,4 +1,4 @@
-import { StemeDBError } from "../errors.js";
+import { type ApiError, StemeDBError } from "../errors.js";
 import type { Schemas } from "../types.js";
 import type { Statement } from "./statement.js";
 
@@ -38,6 +38,18 @@ export class WriteError extends StemeDBError {
     const stored = results.flatMap(({ failure }, row) => (failure ? [] : [row]));
     super(code, `${message} (rows stored: ${stored.length})`, options);
     this.stored = stored;
+  }
+}
+
+/** A conditional write has stored nothing, because `questions` have changed since its index. Read them again. */
+export class ChangedSinceError extends WriteError {
+  override name = "ChangedSinceError";
+  readonly questions: { subject: string; predicate: string }[];
+
+  constructor(cause: ApiError) {
+    super(cause.code, cause.message, [], { cause });
+    this.message = cause.message;
+    this.questions = cause.problem.questions ?? [];
   }
 }
 

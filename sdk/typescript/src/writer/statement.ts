@@ -49,8 +49,15 @@ export class Statement {
   readonly #shared: Fields;
   readonly #values: ObjectValue[];
   readonly #metadata: Fields;
+  readonly #conditional: boolean;
 
-  constructor(row: Row, source: string, source_class: Schemas["SourceClass"] | undefined, now: number) {
+  constructor(
+    row: Row,
+    source: string,
+    source_class: Schemas["SourceClass"] | undefined,
+    now: number,
+    conditional: boolean,
+  ) {
     members(row, ["subject", "predicate"], ["value", "timestamp", ...PERIOD, "confidence", "source_metadata"]);
     const subject = name(row.subject, "subject", "subject_invalid");
     const predicate = name(row.predicate, "predicate", "predicate_invalid");
@@ -64,6 +71,7 @@ export class Statement {
     };
     this.#values = valuesOf(row.value);
     this.#metadata = metadataOf(row);
+    this.#conditional = conditional;
 
     const timestamp = row.timestamp ?? now;
     this.dated = row.timestamp != null;
@@ -77,11 +85,11 @@ export class Statement {
     if (this.size > MAX_BYTES) refuseLargeList();
   }
 
-  /** Makes a claim of each distinct value. Undated ones are a new event each time. */
+  /** Makes a claim of each distinct value. Undated and conditional ones are a new event each time. */
   makeClaims(timestamp: number): void {
     const { values, metadata } = markList(this.#values, { ...this.#metadata, "stemedb:complete": true });
     const source_metadata: Fields = metadata;
-    if (!this.dated) {
+    if (this.#conditional || !this.dated) {
       const event = bytesToHex(randomBytes(8));
       source_metadata["stemedb:event"] = event;
       if (values.length > 1) source_metadata["stemedb:list"] = event;
@@ -89,7 +97,9 @@ export class Statement {
 
     const encoded = values.map((object) => encodeClaim({ ...this.#shared, object, source_metadata, timestamp }));
     this.claims = encoded.map(({ claim }) => claim);
-    this.hashes = [...encoded.map(({ hash }) => hash), ...this.hashes];
+
+    const earlier = this.#conditional ? [] : this.hashes; // a refused transaction stores nothing
+    this.hashes = [...encoded.map(({ hash }) => hash), ...earlier];
   }
 }
 

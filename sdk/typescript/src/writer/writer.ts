@@ -1,13 +1,14 @@
 import { utf8ToBytes } from "@noble/hashes/utils.js";
 import { defaultKey, setting } from "#platform";
-import { messageOf, NodeTooOldError, StemeDBError, ValidationError } from "../errors.js";
+import { ApiError, messageOf, NodeTooOldError, StemeDBError, ValidationError } from "../errors.js";
 import { MAX_BYTES, MAX_CLAIMS, sendBatch } from "../http/batch.js";
 import type { CallOptions, Transport } from "../http/transport.js";
 import { members, refuse, string } from "../signing/fields.js";
 import type { Signer } from "../signing/key.js";
 import { cosign, unixSeconds } from "../signing/sign.js";
 import type { Schemas } from "../types.js";
-import { conclude, explain, WriteError, type Written, writtenOf } from "./results.js";
+import { type Condition, checkSize, conditionOf, uncounted } from "./condition.js";
+import { ChangedSinceError, conclude, explain, WriteError, type Written, writtenOf } from "./results.js";
 import { type Row, type SetOptions, Statement } from "./statement.js";
 
 export interface WriterOptions {
@@ -53,9 +54,10 @@ export class Writer {
     subject: string,
     predicate: string,
     value: Row["value"],
-    { signal, timeoutMs, warn, ...options }: SetOptions & CallOptions = {},
+    { signal, timeoutMs, warn, unchanged_since, cluster_id, ...options }: SetOptions & Condition & CallOptions = {},
   ): Promise<Written> {
-    const [result] = await this.setMany([{ ...options, subject, predicate, value }], { signal, timeoutMs, warn });
+    const call = { signal, timeoutMs, warn, unchanged_since, cluster_id };
+    const [result] = await this.setMany([{ ...options, subject, predicate, value }], call);
     return result as Written;
   }
 
@@ -63,27 +65,30 @@ export class Writer {
    * States that the source gives no value any more, so that other sources answer. The signer's denials and announced
    * periods stay, and `standing` names them.
    */
-  unset(subject: string, predicate: string, options?: SetOptions & CallOptions): Promise<Written> {
+  unset(subject: string, predicate: string, options?: SetOptions & Condition & CallOptions): Promise<Written> {
     return this.set(subject, predicate, [], options);
   }
 
   /**
-   * Sets any number of rows in their order, and returns a result for each.
+   * Sets any number of rows in their order, and returns a result for each. With `unchanged_since`, they are one
+   * transaction.
    * @throws ValidationError for an invalid row, before anything is sent
+   * @throws ChangedSinceError if the condition does not hold
    * @throws WriteError if a row is refused or quarantined, or a request fails
    */
-  async setMany(rows: Iterable<Row>, options?: CallOptions): Promise<Written[]> {
+  async setMany(rows: Iterable<Row>, options?: Condition & CallOptions): Promise<Written[]> {
+    const condition = conditionOf(options ?? {});
     const now = unixSeconds();
-    const statements = [...rows].map((row, number) => this.#statement(row, number, now));
+    const statements = [...rows].map((row, number) => this.#statement(row, number, now, condition !== undefined));
+    if (condition) return this.#transact(statements, condition, options);
 
     const results: Written[] = [];
     try {
       for (const request of requests(statements)) results.push(...(await this.#write(request, options)));
     } catch (cause) {
       if (cause instanceof NodeTooOldError && results.length === 0) throw cause;
-      const code = cause instanceof StemeDBError ? cause.code : "batch_interrupted";
       const message = `row ${results.length} and those after it may not be stored: ${messageOf(cause)}`;
-      throw new WriteError(code, message, results, { cause });
+      throw new WriteError(codeOf(cause), message, results, { cause });
     }
 
     for (const [row, { failure }] of results.entries()) {
@@ -94,9 +99,9 @@ export class Writer {
     return results;
   }
 
-  #statement(row: Row, number: number, now: number): Statement {
+  #statement(row: Row, number: number, now: number, conditional: boolean): Statement {
     try {
-      return new Statement(row, this.#source, this.#sourceClass, now);
+      return new Statement(row, this.#source, this.#sourceClass, now, conditional);
     } catch (error) {
       if (error instanceof ValidationError) error.message += ` (row ${number})`;
       throw error;
@@ -111,8 +116,43 @@ export class Writer {
     const { endpoints } = this.#transport;
     if (unchecked.length > 0) endpoints.leave(endpoints.preferred); // the node may be behind
     await this.#send(unchecked, results, options);
-    await this.#send(redateBlocked(results), results, options);
 
+    const stored = statements.filter((each) => !results.get(each)?.failure);
+    const redated = redateBlocked(stored, (each) => results.get(each)?.why_not);
+    await this.#send(redated, results, options);
+    return this.#finish(results, options);
+  }
+
+  /** Stores all statements under a condition, or none. */
+  async #transact(statements: Statement[], condition: Condition, options?: CallOptions): Promise<Written[]> {
+    checkSize(statements);
+
+    try {
+      return this.#finish(await this.#sendPastFasterClock(statements, condition, options), options);
+    } catch (cause) {
+      throw cause instanceof NodeTooOldError ? cause : transactionError(statements, cause);
+    }
+  }
+
+  /** Sends a transaction, and all of it once more if only a faster clock is in its way. */
+  async #sendPastFasterClock(statements: Statement[], condition: Condition, options?: CallOptions): Promise<Results> {
+    const results: Results = new Map();
+    try {
+      await this.#send(statements, results, options, condition);
+    } catch (error) {
+      const blocked = uncounted(statements, error);
+      if (blocked.length === 0 || blocked.some(([{ dated }, why]) => dated || why.reason !== "slower_clock"))
+        throw error;
+
+      const reasons = new Map(blocked);
+      redateBlocked(statements, (each) => reasons.get(each));
+      await this.#send(statements, results, options, condition);
+    }
+    return results;
+  }
+
+  /** Decides which rows count, and warns of the others. */
+  #finish(results: Results, options?: CallOptions): Written[] {
     for (const [statement, result] of results) {
       conclude(statement, result);
       if (!result.failure) this.#transport.warnings.note(result.why_not, options);
@@ -120,7 +160,7 @@ export class Writer {
     return [...results.values()];
   }
 
-  async #send(statements: Statement[], results: Results, options?: CallOptions): Promise<void> {
+  async #send(statements: Statement[], results: Results, options?: CallOptions, condition?: Condition): Promise<void> {
     if (statements.length === 0) return;
 
     const key = await this.#key;
@@ -130,12 +170,32 @@ export class Writer {
       claims.push(JSON.stringify({ ...signed, source: this.#source }));
     }
 
-    // Nodes that do not know complete values refuse the parameter, and so store nothing.
-    const batch = await sendBatch(this.#transport, claims, { ...options, query: { standing: true } });
+    // Nodes that do not know complete values or conditions refuse the parameters, and so store nothing.
+    const batch = await sendBatch(this.#transport, claims, { ...options, query: { standing: true, ...condition } });
     for (const each of statements) {
       results.set(each, writtenOf(each, batch.results.splice(0, each.claims.length), batch.index));
     }
   }
+}
+
+function codeOf(error: unknown): string {
+  return error instanceof StemeDBError ? error.code : "batch_interrupted";
+}
+
+/** Says why a conditional write has failed, in terms of its rows. */
+function transactionError(statements: Statement[], cause: unknown): WriteError {
+  const code = codeOf(cause);
+  if (!(cause instanceof ApiError) || cause.status >= 500) {
+    return new WriteError(code, `either all rows are stored or none: ${messageOf(cause)}`, [], { cause });
+  }
+  if (code === "changed_since") return new ChangedSinceError(cause);
+
+  const [blocked] = uncounted(statements, cause);
+  if (!blocked) return new WriteError(code, cause.message, [], { cause });
+
+  const [statement, { detail, fix }] = blocked;
+  const where = `row ${statements.indexOf(statement)} ${statement.question}`;
+  return new WriteError(code, `${where}: ${code}: ${detail}; ${fix}`, [], { cause });
 }
 
 /** Groups statements into requests, so that no list is split. */
@@ -162,13 +222,14 @@ function* requests(statements: Statement[]): Generator<Statement[]> {
  * Finds the undated statements that a faster clock is in the way of, and dates them so that they win. Later statements
  * on their questions move with them, to keep the order of the rows.
  */
-function redateBlocked(results: Results): Statement[] {
+function redateBlocked(statements: Statement[], reasonOf: (statement: Statement) => Written["why_not"]): Statement[] {
   const redated: Statement[] = [];
   const winsAt = new Map<string, number>();
-  for (const [statement, { failure, why_not }] of results) {
-    if (statement.dated || failure) continue;
+  for (const statement of statements) {
+    if (statement.dated) continue;
 
-    const needed = why_not?.reason === "slower_clock" ? why_not.wins_at : undefined;
+    const why = reasonOf(statement);
+    const needed = why?.reason === "slower_clock" ? why.wins_at : undefined;
     const timestamp = Math.max(winsAt.get(statement.question) ?? 0, needed ?? 0);
     if (timestamp === 0) continue;
 
