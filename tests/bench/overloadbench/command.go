@@ -23,6 +23,9 @@ const (
 	// Normal latency is that at lightLoad times the capacity, over lightDuration.
 	lightLoad     = 0.25
 	lightDuration = 4 * time.Second
+	// settleTime lets the leader learn its models from the histories, which would otherwise lower the capacity. It
+	// may take two of its checks, ten seconds apart, to see that the writes have ended.
+	settleTime = 21 * time.Second
 	// stepPause separates two steps, so that each begins without a line.
 	stepPause = 2 * time.Second
 )
@@ -113,6 +116,9 @@ func parseMultiples(list string) (multiples []float64, err error) {
 func (b *bench) measure(ctx context.Context, c *cluster, app *application, multiples []float64) (*measurement, error) {
 	m := &measurement{started: time.Now(), nodes: b.nodes, processors: b.processors}
 	if err := app.storeHistories(ctx); err != nil {
+		return nil, err
+	}
+	if err := timing.Sleep(ctx, settleTime); err != nil {
 		return nil, err
 	}
 	if err := c.limitWhenIdle(ctx, b.processors); err != nil {
