@@ -359,17 +359,3 @@ func TestCostOfALongHistory(t *testing.T) {
 		}
 	}
 }
-
-func TestCostOfAShortAnswer(t *testing.T) {
-	for _, shape := range boundedShapes() {
-		if shape.name != "a counter" && shape.name != "three shops" {
-			continue
-		}
-		q := newUpdatedQuestion(t, shape, 400)
-		for name, previously := range map[string]bool{"an answer": true, "a short answer": false} {
-			q.keys.Store(0)
-			q.fetch(fmt.Sprint("/v1/answer?subject=host&predicate=state&previously=", previously))
-			costs.Check(t, name+", "+shape.name, costs.KeysRead, float64(q.keys.Load()))
-		}
-	}
-}

@@ -86,3 +86,23 @@ func TestCostOfRequests(t *testing.T) {
 		})
 	}
 }
+
+func TestCostOfAShortAnswer(t *testing.T) {
+	operations := map[string]struct{ full, short string }{
+		"a counter":   {"an answer, a counter", "a short answer, a counter"},
+		"three shops": {"an answer, three shops", "a short answer, three shops"},
+	}
+	for _, shape := range boundedShapes() {
+		names, measured := operations[shape.name]
+		if !measured {
+			continue
+		}
+
+		q := newUpdatedQuestion(t, shape, 400)
+		for _, form := range []struct{ name, previously string }{{names.full, "true"}, {names.short, "false"}} {
+			q.keys.Store(0)
+			q.fetch("/v1/answer?subject=host&predicate=state&previously=" + form.previously)
+			costs.Check(t, form.name, costs.KeysRead, float64(q.keys.Load()))
+		}
+	}
+}
