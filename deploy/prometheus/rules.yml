@@ -207,6 +207,15 @@ groups:
           summary: "{{ $labels.instance }} is overloaded, and refuses {{ $value | humanize }} requests a second"
           runbook: docs/runbooks/overload.md
 
+      # HAProxy refuses most of the excess itself, so the nodes may count none.
+      - alert: StemedbBalancerQueue
+        expr: haproxy_backend_current_queue{job="haproxy"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} requests wait in HAProxy, because the nodes cannot keep up"
+          runbook: docs/runbooks/overload.md
+
       - alert: StemedbQuarantineBacklog
         expr: max(stemedb_quarantine_pending{job="stemedb"}) > 100
         for: 1h

@@ -422,6 +422,19 @@ tests:
             exp_annotations:
               summary: "a is overloaded, and refuses 20 requests a second"
               runbook: docs/runbooks/overload.md
+  - name: one queue of HAProxy stands, and another is used briefly
+    interval: 15s
+    input_series:
+      - {series: 'haproxy_backend_current_queue{instance="lb", job="haproxy", proxy="nodes"}', values: '90x80'}
+      - {series: 'haproxy_backend_current_queue{instance="lb", job="haproxy", proxy="search"}', values: '0x30 5x10 0x40'}
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: StemedbBalancerQueue
+        exp_alerts:
+          - exp_labels: {instance: lb, job: haproxy, proxy: nodes, severity: warning}
+            exp_annotations:
+              summary: "90 requests wait in HAProxy, because the nodes cannot keep up"
+              runbook: docs/runbooks/overload.md
   - name: somebody is kept out for long
     interval: 15s
     input_series:

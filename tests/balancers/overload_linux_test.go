@@ -15,7 +15,7 @@ import (
 // slots is how many requests HAProxy lets the three nodes work on at once, after the change fewSlots.
 const slots = 6
 
-var fewSlots = change{`maxconn 1024\b`, "maxconn 2"}
+var fewSlots = change{`maxconn 64\b`, "maxconn 2"}
 
 // sendMany sends a request several times at once. Each must succeed by the time that all is done.
 func (b *balancer) sendMany(all *sync.WaitGroup, count int, request, body string) {

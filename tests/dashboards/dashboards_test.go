@@ -257,6 +257,7 @@ func TestQueriesNameWhatNodesShow(t *testing.T) {
 	}
 	c.WaitEqual()
 	found := series{"up": {"job": true, "instance": true}, "ALERTS": {"alertname": true, "alertstate": true, "severity": true, "instance": true}}
+	found["haproxy_backend_current_queue"] = map[string]bool{"job": true, "instance": true, "proxy": true} // from HAProxy's own exporter
 	for _, n := range c.Nodes {
 		found.add(t, n.URL)
 	}
