@@ -95,6 +95,9 @@ The class is only a note, and changes no answer. Each claim weighs by the class 
 	return cmd
 }
 
+// isStorable reports whether a node would take a description, which it does not if a name is unfit for a title.
+func isStorable(s *assertion.Source) bool { return s.Validate() == nil }
+
 // registerNamed registers a source, and sees to it that the database knows the name that a title hides. Claims bring the
 // name of their source only while nothing is registered, so answers could otherwise cite nothing but its hash.
 //
@@ -106,7 +109,7 @@ func registerNamed(ctx context.Context, c *client.Client, s *assertion.Source, n
 		return nil, err
 	}
 	bare := &assertion.Source{Hash: s.Hash, Title: name, SourceClass: s.SourceClass}
-	if stored.Status == v1.StatusExists || s.HashedName() != "" || bare.Validate() != nil {
+	if stored.Status == v1.StatusExists || s.HashedName() != "" || !isStorable(bare) {
 		return stored, nil
 	}
 
