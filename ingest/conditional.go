@@ -37,27 +37,61 @@ func (w *write) assertIfUnchanged(claims []*assertion.Assertion, results []v1.Ba
 	}
 
 	c := &conditionalWrite{claims: claims, results: results}
-	if err := w.checkConditional(c); err != nil {
-		return nil, err
+	index, err := w.storeConditional(c)
+	if _, limited := errors.AsType[*limits.Refusal](err); limited {
+		return w.confirmRetry(c, err)
 	}
-
-	entries, indexes := make([]assertion.Entry, len(claims)), make([]int, len(claims))
-	for i, claim := range claims {
-		entries[i], indexes[i] = claim, i
-	}
-
-	w.conditional, w.allOrNothing = c, true
-	written, err := w.store(entries)
 	if err != nil {
 		return nil, err
 	}
 
 	c.report(w.NoHints)
 	if !w.NoHints {
-		w.warnBatch(written.Index, claims, indexes, results)
-		w.addOverruled(written.Index, claims, indexes, results)
+		indexes := make([]int, len(claims))
+		for i := range indexes {
+			indexes[i] = i
+		}
+		w.warnBatch(index, claims, indexes, results)
+		w.addOverruled(index, claims, indexes, results)
 	}
-	return &v1.BatchResponse{Results: results, Index: written.Index}, nil
+	return &v1.BatchResponse{Results: results, Index: index}, nil
+}
+
+// storeConditional charges for the check, runs it, and stores the claims. It returns their log index.
+func (w *write) storeConditional(c *conditionalWrite) (index uint64, _ error) {
+	if err := w.Account.AdmitCheck(w.waitContext()); err != nil {
+		return 0, err
+	}
+	if err := w.checkConditional(c); err != nil {
+		return 0, err
+	}
+
+	entries := make([]assertion.Entry, len(c.claims))
+	for i, claim := range c.claims {
+		entries[i] = claim
+	}
+
+	w.conditional, w.allOrNothing = c, true
+	written, err := w.store(entries)
+	return written.Index, err
+}
+
+// confirmRetry returns the refusal of a limit, unless an earlier try has stored the write. Its sender would take the
+// refusal to mean that nothing is stored. The read is linearizable because that try may have gone through another node.
+func (w *write) confirmRetry(c *conditionalWrite, refused error) (*v1.BatchResponse, error) {
+	err := w.config.Open.With(w.waitContext(), cluster.Consistency{Level: cluster.Linearizable}, func(v View) (err error) {
+		c.storedAt, err = c.findEarlierTry(v)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	if c.storedAt == 0 {
+		return nil, refused
+	}
+
+	c.report(w.NoHints)
+	return &v1.BatchResponse{Results: c.results, Index: c.storedAt}, nil
 }
 
 // validateConditional refuses a batch that has a refused line or cannot be a transaction. It gives each result its hash.
@@ -144,7 +178,7 @@ func (w *write) foresee(c *conditionalWrite) error {
 		for i, claim := range c.claims {
 			next.Lines = append(next.Lines, counts.Line{Claim: claim, Hash: *c.results[i].Hash, Status: v1.StatusCreated})
 		}
-		judged, err := counts.Judge(r, next)
+		judged, err := counts.JudgeOwn(r, next)
 		for i := range c.results {
 			c.results[i].WhyNot, c.results[i].Standing = judged[i].WhyNot, judged[i].Standing
 		}
@@ -235,8 +269,13 @@ func (c *conditionalWrite) refuseUncounted() error {
 	}
 
 	for i := range lines {
-		if why := &lines[i].WhyNot; why.Reason == v1.ReasonUnchecked { // whose usual words say that it is stored
-			why.Detail, why.Fix = "the source has too many claims on the question to check whether this would count", "send it without a condition"
+		why := &lines[i].WhyNot
+		if why.Reason == v1.ReasonUnchecked { // whose usual words say that it is stored
+			why.Detail, why.Fix = "the question has too many claims to check whether this would count", "send it without a condition"
+		}
+		if why.Reason == v1.ReasonSlowerClock { // dated rows have event ids here too, so a date looks like a clock
+			why.Fix = "if this value is the current one, give it a later date, or use a writer's set without a date; " +
+				"if it is a past one, send it without a condition"
 		}
 	}
 	first := &lines[0]

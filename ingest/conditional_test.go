@@ -9,6 +9,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/guard/limits"
 	"github.com/stemedb/stemedb/ingest"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
@@ -205,7 +206,96 @@ func TestAConditionalWriteIsChargedAsAWhole(t *testing.T) {
 	request, spent = withQuota(t, one)
 	request.UnchangedSince = new(uint64)
 	_, err = f.AssertBatch(t.Context(), request, lines(t, blue, sets("ann", "sun", "white")))
-	if one == 0 || err == nil || f.has(blue) || spent() != 0 {
+	if err == nil || f.has(blue) || spent() != limits.QueryCost(1) {
 		t.Errorf("with a quota of %d for one of two claims: %v, and %d are spent", one, err, spent())
+	}
+}
+
+func TestARefusedConditionalWriteCostsARead(t *testing.T) {
+	f := newFixture(t).holds(sets("ann", "sky", "grey", func(a *assertion.Assertion) { a.Timestamp++ }))
+	for since, code := range map[uint64]string{0: v1.CodeChangedSince, f.Entries: v1.CodeWouldNotCount} {
+		request, spent := withQuota(t, 2*limits.QueryCost(1))
+		request.UnchangedSince = &since
+		for try, want := range []string{code, code, v1.CodeQuotaExceeded} {
+			_, err := f.AssertBatch(t.Context(), request, lines(t, sets("ann", "sky", "blue")))
+			if err == nil || fault.Of(err).Code != want || spent() != uint64(min(try+1, 2))*limits.QueryCost(1) {
+				t.Errorf("try %d: got %v with %d spent, want %s", try, err, spent(), want)
+			}
+		}
+	}
+}
+
+func TestNoQuotaRefusesTheRetryOfAStoredWrite(t *testing.T) {
+	f, blue := newFixture(t), sets("ann", "sky", "blue")
+	first, err := f.setIf(0, blue)
+	f.must(err)
+	f.holds(sets("ann", "sky", "grey", func(a *assertion.Assertion) { a.Timestamp++ }))
+
+	for _, units := range []uint64{1, limits.QueryCost(1), 1000} {
+		request, spent := withQuota(t, units)
+		request.UnchangedSince = new(uint64)
+		answer, err := f.AssertBatch(t.Context(), request, lines(t, blue))
+		f.must(err)
+		if r := answer.Results[0]; r.Status != v1.StatusExists || !*r.Counts || answer.Index != first.Index || (spent() == 0) != (units == 1) {
+			t.Errorf("with %d units: got %+v at %d, and %d are spent", units, r, answer.Index, spent())
+		}
+	}
+}
+
+// readBefore returns agents whose claims the check reads before those of another, because their keys sort first.
+func readBefore(agent string, count int) (names []string) {
+	last := claimtest.Agent(agent)
+	for i := 0; len(names) < count; i++ {
+		name := fmt.Sprint("other", i)
+		if id := claimtest.Agent(name); slices.Compare(id[:], last[:]) < 0 {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+func TestNoNumberOfOtherSignersDecidesAConditionalWrite(t *testing.T) {
+	ahead := func(a *assertion.Assertion) { a.Timestamp++ }
+	annsSource := func(a *assertion.Assertion) { a.SourceHash = assertion.Hash(claimtest.Agent("ann")) }
+	for name, c := range map[string]struct {
+		signers, values int
+		colour          string
+	}{
+		"more keys than are read":   {105, 1, "blue"},
+		"more claims than are read": {20, 200, "grey"},
+	} {
+		f := newFixture(t)
+		for _, signer := range readBefore("ann", c.signers) {
+			var list []*assertion.Assertion
+			for value := range c.values {
+				list = append(list, says("ann", "sky", c.colour+strings.Repeat("!", value), annsSource, ahead))
+			}
+			f.must(assertion.MarkComplete(rand.Text(), list...))
+
+			var entries []assertion.Entry
+			for _, claim := range list {
+				claim.Signatures = nil
+				claim.Sign(claimtest.Key(signer), claim.Timestamp)
+				entries = append(entries, claim)
+			}
+			f.holds(entries...)
+		}
+
+		if _, err := f.setIf(0, sets("ann", "sky", "blue", ahead)); err != nil {
+			t.Errorf("%s: %v", name, err)
+		}
+
+		_, err := f.setIf(f.Entries, sets("ann", "sky", "red"))
+		if err == nil || len(fault.Of(err).Lines) != 1 || fault.Of(err).Lines[0].WhyNot.Reason != v1.ReasonSlowerClock {
+			t.Errorf("%s: behind the signer's own value: %v", name, err)
+		}
+	}
+}
+
+func TestADatedRowIsNotToldToCheckItsClock(t *testing.T) {
+	f := newFixture(t).holds(sets("ann", "sky", "grey"))
+	_, err := f.setIf(f.Entries, sets("ann", "sky", "blue", func(a *assertion.Assertion) { a.Timestamp -= 86400 }))
+	if err == nil || strings.Contains(fault.Of(err).Fix, "clock") || !strings.Contains(fault.Of(err).Fix, "later date") {
+		t.Errorf("got %v", err)
 	}
 }

@@ -172,6 +172,15 @@ func (l *Limits) Admit(ctx context.Context, sender Principal, key *assertion.API
 	return a, err
 }
 
+// AdmitCheck charges the sender for a read that a write needs first. That charge stands whatever becomes of the write.
+func (a *Account) AdmitCheck(ctx context.Context) error {
+	if a == nil {
+		return nil
+	}
+	_, err := a.charge(ctx, a.sender, costQuery)
+	return err
+}
+
 // ReduceRead refunds what Admit has charged beyond some units, once a read has turned out to cost only those.
 func (a *Account) ReduceRead(units uint64) {
 	if a.limits.Meter == nil || units >= a.readUnits {

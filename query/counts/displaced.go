@@ -24,7 +24,7 @@ func Displaced(r query.Reader, correction *assertion.Correction) (displaced []v1
 	s := newStatement(c, c.agents, r.At)
 	s.position = assertion.EndOf(r.Index())
 	s.withdrawn = true // to learn what the source says without it
-	h, err := readHistory(r, []*statement{s}, nil)
+	h, err := readHistory(r, []*statement{s}, nil, false)
 	if err != nil {
 		return nil, err
 	}

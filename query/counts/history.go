@@ -49,6 +49,7 @@ type historyReader struct {
 	view       query.View
 	statements []*statement
 	without    []assertion.Hash
+	ownOnly    bool
 	// oldest is the oldest claim of the statements, agents are their signers, and asOf is the earliest of theirs.
 	oldest *claim
 	agents []assertion.AgentID
@@ -57,7 +58,7 @@ type historyReader struct {
 	read, readBytes int
 }
 
-func readHistory(r query.Reader, statements []*statement, without []assertion.Hash) (*history, error) {
+func readHistory(r query.Reader, statements []*statement, without []assertion.Hash, ownOnly bool) (*history, error) {
 	first := statements[0]
 	ask := askFor(&first.oldest.Assertion)
 	subjects, _, err := r.SubjectNames(ask)
@@ -71,7 +72,7 @@ func readHistory(r query.Reader, statements []*statement, without []assertion.Ha
 
 	h := &history{rules: rules, many: assertion.ManyValued(first.oldest.Predicate, rules.Description), byHash: map[assertion.Hash]*claim{}}
 	h.aliased = len(subjects) > 1 || rules.Description != nil && len(rules.Description.Aliases) > 0
-	reader := historyReader{history: h, view: r.View, statements: statements, without: without, oldest: first.oldest, asOf: first.asOf}
+	reader := historyReader{history: h, view: r.View, statements: statements, without: without, ownOnly: ownOnly, oldest: first.oldest, asOf: first.asOf}
 	reader.addStatements()
 	if err := reader.readQuestions(questions); err != nil {
 		return nil, err
@@ -186,8 +187,13 @@ func (r *historyReader) readValues(q assertion.Question) error {
 		}
 	}
 
+	others := maxOtherSigners + 1
+	if r.ownOnly {
+		others = 0
+	}
+
 	signers := lookbacks{start: r.lookbackFor(r.statements...)}
-	err := r.view.WalkStatements(q, source, r.agents, maxOtherSigners+1, func(v assertion.Voice) (more, repetitions bool) {
+	err := r.view.WalkStatements(q, source, r.agents, others, func(v assertion.Voice) (more, repetitions bool) {
 		signer := signers.of(v.Agent)
 		older := &signer.older
 		if signer.written[v.Claim.Object] && assertion.NewerClaim(r.oldest.Claim, v.Claim) {

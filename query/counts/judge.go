@@ -49,6 +49,39 @@ func Judge(r query.Reader, w Write) (map[int]Result, error) {
 	return j.results, err
 }
 
+// JudgeOwn is Judge for a write that other signers must not stop. Their claims can use up the limits of the check, so
+// where they may have, it looks again without them. A line is then unchecked only if that meets a limit too.
+func JudgeOwn(r query.Reader, w Write) (map[int]Result, error) {
+	results, err := Judge(r, w)
+	if err != nil {
+		return nil, err
+	}
+
+	var open []int
+	for line, result := range results {
+		if result.is(v1.ReasonUnchecked) || result.is(v1.ReasonOtherSigner) {
+			open = append(open, line)
+		}
+	}
+	if len(open) == 0 {
+		return results, nil
+	}
+
+	own := judge{r: r, write: w, ownOnly: true}
+	if err := own.run(); err != nil {
+		return nil, err
+	}
+	for _, line := range open {
+		again := own.results[line]
+		if results[line].is(v1.ReasonUnchecked) || again.WhyNot != nil && !again.is(v1.ReasonOtherSigner) {
+			results[line] = again
+		}
+	}
+	return results, nil
+}
+
+func (r Result) is(reason v1.WhyNotReason) bool { return r.WhyNot != nil && r.WhyNot.Reason == reason }
+
 // Foresee judges a claim as if it were written next, and some others were withdrawn with it. One that is
 // stored already keeps its place and its state.
 func Foresee(r query.Reader, a *assertion.Assertion, without []assertion.Hash) (*v1.WhyNot, error) {
@@ -73,6 +106,8 @@ type judge struct {
 	write   Write
 	without []assertion.Hash
 	results map[int]Result
+	// ownOnly says that the values of other signers are not read.
+	ownOnly bool
 	// lastPredicate spares a batch most lookups of descriptions.
 	lastPredicate struct {
 		name  string
@@ -210,7 +245,7 @@ func (j *judge) judgeCell(lines []pendingLine) error {
 		return nil
 	}
 
-	h, err := readHistory(j.r, statements, j.without)
+	h, err := readHistory(j.r, statements, j.without, j.ownOnly)
 	if err != nil {
 		return err
 	}

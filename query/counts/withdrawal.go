@@ -72,7 +72,7 @@ func (j *judge) replacementOf(target *claim, hash *assertion.Hash) (*claim, erro
 func stillStated(r query.Reader, index uint64, target, by *claim) (*v1.WhyNot, error) {
 	s := newStatement(target, target.agents, r.At)
 	s.position, s.withdrawn = assertion.EndOf(index), true
-	h, err := readHistory(r, []*statement{s}, []assertion.Hash{target.Hash})
+	h, err := readHistory(r, []*statement{s}, []assertion.Hash{target.Hash}, false)
 	if err != nil {
 		return nil, err
 	}
