@@ -48,7 +48,7 @@ func (r Reader) narrower(a Ask, q *QuestionInput) (answers []v1.NarrowerAnswer, 
 		if len(answers) == maxNarrower {
 			return answers, true, nil
 		}
-		each := Ask{Filter: a.Filter, Aliases: a.Aliases, Decay: a.Decay, AgentVoices: a.AgentVoices, Grouping: a.Grouping}
+		each := Ask{Filter: a.Filter, Aliases: a.Aliases, Decay: a.Decay, AgentVoices: a.AgentVoices, Grouping: a.Grouping, Scan: ShortScan}
 		narrower, resolution, err := r.ResolveOneOfMany(each.About(subject, a.Filter.Predicate), ParsedDefaultLens)
 		if err != nil {
 			return nil, false, err

@@ -22,7 +22,14 @@ const (
 	MaxWords = 10
 	// SampledForSources is up to how many claims are read and weighed for an answer that names its sources.
 	SampledForSources = 200
+	// worthARetry is up to how many claims a question may have for a list to fail while other reads hold the memory.
+	worthARetry = 10_000
 )
+
+// WhyUnanswered ends a sentence that names a question as unanswered.
+const WhyUnanswered = "because its claims need more memory than this node can spare for the read"
+
+const unansweredReason = "This question is unanswered, " + WhyUnanswered + "."
 
 // DefaultLens ranks the values if neither the request nor the predicate's description names a lens.
 const DefaultLens = "skeptic"
@@ -73,14 +80,28 @@ func (r Reader) Answer(req AnswerRequest) (*v1.AnswerResponse, error) {
 }
 
 // ResolveOneOfMany is resolve for one of many questions in a response. A question that is too large for the node's
-// memory must not fail the others, so it comes back without any claims and is marked as Unanswered. A caller that sets
-// a.Scan gets the error instead.
+// memory must not fail the others, so it comes back without any claims and is marked as Unanswered. So does one of more
+// than worthARetry claims that does not fit beside other reads. A caller that sets a.Scan gets the error instead.
 func (r Reader) ResolveOneOfMany(a Ask, l lens.Lens) (QuestionInput, *lens.Resolution, error) {
 	if err := r.Ctx.Err(); err != nil {
 		return QuestionInput{}, nil, err
 	}
 	q, resolution, err := r.resolve(a, l)
-	if err == nil || a.Scan != 0 || !errors.As(err, new(heavyread.TooLargeError)) {
+	if err == nil || a.Scan != 0 {
+		return q, resolution, err
+	}
+
+	switch {
+	case errors.As(err, new(heavyread.CrowdedError)):
+		if err := r.Meter.Drop(); err != nil {
+			return q, nil, err
+		}
+		a.Scan = worthARetry // only a scan can tell how many claims the filters and the aliases select
+		q, resolution, err = r.resolve(a, l)
+		if err != nil || !q.Truncated {
+			return q, resolution, err
+		}
+	case !errors.As(err, new(heavyread.TooLargeError)):
 		return q, resolution, err
 	}
 
@@ -92,6 +113,9 @@ func (r Reader) ResolveOneOfMany(a Ask, l lens.Lens) (QuestionInput, *lens.Resol
 	resolution, err = ResolveBy(q.Lens, q.Input)
 	return q, resolution, err
 }
+
+// IsUnanswered reports whether an Answer stands for a question that ResolveOneOfMany could not read.
+func IsUnanswered(a *v1.Answer) bool { return a.Reason == unansweredReason }
 
 // Lacks reports whether a question is known to have no answer.
 func (q *QuestionInput) Lacks(resolution *lens.Resolution) bool {

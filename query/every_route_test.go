@@ -8,6 +8,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/heavyread"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/query"
@@ -49,7 +50,7 @@ func TestEveryRouteReadsAsFarBackAsAnAnswer(t *testing.T) {
 	answer := func(subject string) *v1.AnswerResponse {
 		return querytest.Run(f, query.Reader.Answer, query.AnswerRequest{Ask: querytest.Ask(subject, "rent"), Lens: query.ParsedDefaultLens})
 	}
-	described, found, narrower := describe(f, "house:loft"), findWhere(f, "rent=700"), answer("house").Narrower
+	described, found, wider := describe(f, "house:loft"), findWhere(f, "rent=700"), answer("house")
 	want := answer("house:loft").Answer
 	if want.Text != "700" || querytest.AsJSON(described) != querytest.AsJSON([]v1.Answer{want}) {
 		t.Errorf("describe gives %s, and answer %s", querytest.AsJSON(described), querytest.AsJSON(want))
@@ -57,8 +58,8 @@ func TestEveryRouteReadsAsFarBackAsAnAnswer(t *testing.T) {
 	if found.Total != 1 || found.Truncated {
 		t.Errorf("find gives %+v", found)
 	}
-	if len(narrower) != 1 || narrower[0].Text != "700" {
-		t.Errorf("the narrower subjects are %+v", narrower)
+	if len(wider.Narrower) > 0 || !wider.NarrowerTruncated { // they must not make a plain answer a heavy read
+		t.Errorf("the narrower subjects are %+v, truncated: %t", wider.Narrower, wider.NarrowerTruncated)
 	}
 }
 
@@ -82,5 +83,39 @@ func TestAListNamesAQuestionThatIsTooLargeToAnswer(t *testing.T) {
 	found := findWhere(f, "rent")
 	if found.Total != 1 || !found.Truncated || !strings.Contains(fmt.Sprint(found.Notes), `unanswered for`) {
 		t.Errorf("find gives %+v", found)
+	}
+}
+
+func TestBesideOtherReadsOnlyAQuestionOfManyClaimsIsUnanswered(t *testing.T) {
+	f := querytest.Empty(t)
+	large := assertion.Text(strings.Repeat("a", 60_000))
+	for subject, updates := range map[string]int{"loft": 10_320, "barn": 320} {
+		f.Write(&assertion.Alias{Name: "old " + subject, Canonical: subject}, querytest.Rent("old "+subject, 1, "portal", now))
+		report(f, subject, updates, func(n int) assertion.ObjectValue {
+			if n < 320 {
+				return large
+			}
+			return assertion.Number(900)
+		})
+	}
+
+	pool := heavyread.NewPool(4, 0)
+	other := &heavyread.Read{Pool: pool, From: heavyread.Name("other")}
+	defer other.End()
+	if err := other.Meter(t.Context()).Add(16 << 20); err != nil {
+		t.Fatal(err)
+	}
+	other.Yield()
+
+	try := func(subject string) (*v1.DescribeResponse, error) {
+		f.Options.Throttle = &heavyread.Read{Pool: pool, From: heavyread.Name("reader"), Weight: heavyread.Heavy}
+		defer f.Options.Throttle.End()
+		return querytest.Try(f, find.Describe, find.DescribeRequest{Ask: querytest.Ask(subject, ""), Lens: query.ParsedDefaultLens, Window: paging.Window{Limit: 10}})
+	}
+	if got, err := try("loft"); err != nil || len(got.Answers) != 1 || !query.IsUnanswered(&got.Answers[0]) {
+		t.Errorf("many claims give %.2000s, %v", querytest.AsJSON(got), err)
+	}
+	if _, err := try("barn"); err == nil || fault.Of(err).Code != v1.CodeOverloaded {
+		t.Errorf("few claims give the error %v", err)
 	}
 }

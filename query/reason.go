@@ -19,7 +19,7 @@ type challenger struct {
 // could not be checked because the question has too many claims. names is as for SourcesOf.
 func (r Reader) completeReason(reason string, q *QuestionInput, j *lens.Judgement, names map[assertion.Hash]string) (string, error) {
 	if q.Unanswered {
-		return "This question is unanswered, because its claims need more memory than this node allows for a read.", nil
+		return unansweredReason, nil
 	}
 	if reason == "" {
 		return "", nil

@@ -22,6 +22,12 @@ type TooLargeError struct{ refusal *fault.Error }
 func (e TooLargeError) Error() string { return e.refusal.Error() }
 func (e TooLargeError) Unwrap() error { return e.refusal }
 
+// CrowdedError refuses a read because other reads hold the memory that it needs, so it may succeed later.
+type CrowdedError struct{ refusal *fault.Error }
+
+func (e CrowdedError) Error() string { return e.refusal.Error() }
+func (e CrowdedError) Unwrap() error { return e.refusal }
+
 // Meter counts the decoded bytes that one goroutine of a read holds. A nil Meter counts nothing.
 //
 // A heavy read is taken to drop what it has decoded at each step, as a table does after each cell. So it may go
@@ -142,9 +148,9 @@ func (p *Pool) reserve(x *slot, change int64) error {
 			Fix:    "narrow the read by a filter or a limit, ask for the current answer without a receipt, or give the node more memory"}}
 	}
 	if p.reserved+wanted > p.budget {
-		return &fault.Error{Code: v1.CodeOverloaded,
+		return CrowdedError{&fault.Error{Code: v1.CodeOverloaded,
 			Detail: fmt.Sprintf("other heavy reads hold %d of the %d MiB of memory that this node allows for their data", p.reserved>>20, p.budget>>20),
-			Fix:    "wait for Retry-After, send fewer heavy reads at once, or ask another node"}
+			Fix:    "wait for Retry-After, send fewer heavy reads at once, or ask another node"}}
 	}
 
 	x.reserved = wanted

@@ -105,7 +105,7 @@ func matching(r query.Reader, f FindRequest, conditions []*Condition, out *v1.Fi
 		cut = append(cut, fmt.Sprintf("only the newest %d claims on a question were weighed for %s", v1.MaxScannedClaims, m.partlyRead))
 	}
 	if m.unanswered.count > 0 {
-		cut = append(cut, fmt.Sprintf("a question is unanswered for %s, because its claims need more memory than this node allows for a read", m.unanswered))
+		cut = append(cut, fmt.Sprintf("a question is unanswered for %s, %s", m.unanswered, query.WhyUnanswered))
 	}
 	out.Total, out.Candidates, out.Truncated, out.Notes = m.ranking.Total, m.tested, len(cut) > 0, cut
 	for i, subjects := range m.outweighed {

@@ -106,7 +106,7 @@ func (w *walker) forwards(subject, predicate string) (hops []v1.Hop, _ error) {
 	a.WithSources = true
 	q, resolution, err := w.ResolveOneOfMany(a, w.request.Lens)
 	if q.Unanswered {
-		w.cut(fmt.Sprintf("%.80q of %.80q is unanswered, because its claims need more memory than this node allows for a read", predicate, subject))
+		w.cut(fmt.Sprintf("%.80q of %.80q is unanswered, %s", predicate, subject, query.WhyUnanswered))
 	}
 	if err != nil || resolution.Judgement.Verdict == lens.Unclaimed {
 		return nil, err
