@@ -2,6 +2,7 @@ package recall
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -140,6 +141,11 @@ func (f *factList) answer(name, q assertion.Question) (*v1.Answer, error) {
 }
 
 func (f *factList) addAnswer(name assertion.Question, a *v1.Answer, relevant bool) error {
+	if query.IsUnanswered(a) {
+		f.warnOfUnanswered(questionOf(a))
+		return nil
+	}
+
 	timed, err := f.words.periodsOf(a)
 	if err != nil {
 		return err
@@ -162,6 +168,14 @@ func (f *factList) addAnswer(name assertion.Question, a *v1.Answer, relevant boo
 		f.add(questionOf(a), withNotes(f.words.name(a.Subject)+" "+plain(a.Predicate), []string{note}))
 	}
 	return f.addValues(name, a, timed, relevant)
+}
+
+func (f *factList) warnOfUnanswered(q assertion.Question) {
+	out := f.matches.Response
+	warning := fmt.Sprintf("%.80q of %.80q is unanswered, %s", q.Predicate, q.Subject, query.WhyUnanswered)
+	if !slices.Contains(out.Warnings, warning) {
+		out.Warnings = append(out.Warnings, warning)
+	}
 }
 
 // isLong reports whether an answer is a list that a budget should be able to cut.

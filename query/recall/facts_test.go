@@ -7,6 +7,10 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/chat"
+	"github.com/stemedb/stemedb/internal/heavyread"
+	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/find"
+	"github.com/stemedb/stemedb/query/recall"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
 	"github.com/stemedb/stemedb/tests/testkit/scenario"
@@ -38,6 +42,23 @@ func TestLastingFactsComeFirstEndedOnesLeaveAndOldOnesAreDated(t *testing.T) {
 	}
 	c := m.context("brass", 5)
 	checkLines(t, c, "facts", "user lamp", "user lamp", "user lamp", "user allergy", "user lamp")
+}
+
+func TestAContextNamesAFactThatIsTooLargeToAnswer(t *testing.T) {
+	m := newMemory(t, "ann/")
+	m.Put(querytest.TooLargeRent("ann/loft", scenario.Start)...)
+
+	read := &heavyread.Read{Pool: heavyread.NewPool(4, 0), From: heavyread.Name("reader"), Weight: heavyread.Heavy}
+	defer read.End()
+	engine := m.NewEngine(func(view query.View) query.View { return view })
+	req := find.SearchRequest{Text: "rent", Limit: 10, Filter: assertion.Filter{Subject: m.scope, SubjectPrefix: true}}
+	got, err := query.Run(t.Context(), engine, query.Options{At: m.Log.Clock, Scope: m.scope, Throttle: read}, recall.Context, req)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if notes := fmt.Sprint(got.Response.Context.Notes); !strings.Contains(notes, `ann/loft\" is unanswered`) {
+		t.Errorf("the notes are %s", notes)
+	}
 }
 
 func TestADisputeNamesItsSpeakers(t *testing.T) {

@@ -122,6 +122,10 @@ func (x *extraction) knownLine(q assertion.Question, timed bool) (string, error)
 		return "", err
 	}
 	answer = cmp.Or(answer, &v1.Answer{Subject: q.Subject, Predicate: q.Predicate})
+	if query.IsUnanswered(answer) {
+		x.note("%s is unanswered, %s, so the model does not see its value", x.questionText(q), query.WhyUnanswered)
+		return "", nil
+	}
 
 	var notes []string
 	if timed {

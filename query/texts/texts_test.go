@@ -10,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/heavyread"
 	"github.com/stemedb/stemedb/internal/prose"
 	"github.com/stemedb/stemedb/query/texts"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
@@ -108,6 +109,19 @@ func TestAModelIsShownVisiblePassagesAndWhatIsKnownOfTheirSubjects(t *testing.T)
 		if _, err := querytest.Try(f, texts.Extract, req); err == nil || fault.Of(err).Field != "passages" {
 			t.Errorf("a claim that is no passage of the text: %v", err)
 		}
+	}
+}
+
+func TestAnExtractionNamesAFactThatIsTooLargeToShow(t *testing.T) {
+	f := querytest.Empty(t)
+	f.Write(querytest.TooLargeRent("loft", now)...)
+	text := store(f, "The loft is cheap.")
+
+	f.Options.Throttle = &heavyread.Read{Pool: heavyread.NewPool(4, 0), From: heavyread.Name("reader"), Weight: heavyread.Heavy}
+	defer f.Options.Throttle.End()
+	got := querytest.Run(f, texts.Extract, v1.ExtractRequest{AgentID: owner, Passages: text.Parts[0]})
+	if len(got.Messages) != 2 || !strings.Contains(fmt.Sprint(got.Notes), "is unanswered") {
+		t.Errorf("%d messages, and the notes are %v", len(got.Messages), got.Notes)
 	}
 }
 

@@ -158,3 +158,14 @@ func AsJSON(v any) string {
 	raw, _ := json.Marshal(v)
 	return string(raw)
 }
+
+// TooLargeRent returns claims on the rent of a flat that need more memory than the smallest node allows for a read.
+// They are under two names, so all of them must be weighed.
+func TooLargeRent(flat string, until uint64) []assertion.Entry {
+	large := func(a *assertion.Assertion) { a.Object = assertion.Text(strings.Repeat("a", 60_000)) }
+	entries := []assertion.Entry{&assertion.Alias{Name: flat + " 2", Canonical: flat}, Rent(flat+" 2", 1, "portal", until)}
+	for n := range uint64(620) {
+		entries = append(entries, Rent(flat, 0, "scanner", until-620+n, large))
+	}
+	return entries
+}
