@@ -31,7 +31,11 @@ func (r Reader) receipt(a Ask, l lens.Lens, q *QuestionInput, resolution *lens.R
 	state := receipt.State{ClusterID: r.View.ClusterID(), Index: applied.Index, CommittedAt: applied.CommittedAt, Digest: r.View.Digest(), Settled: q.Settled}
 	signed, err := receipt.Make(r.forReceipt(q.Input), l, resolution, state, r.countedVotes, r.Engine.sign)
 	if errors.Is(err, receipt.ErrTooManyClaims) {
-		return nil, fault.Invalid("receipt", err.Error(), "narrow the question by a filter, or ask without a receipt")
+		fix := "narrow the question by a filter, or ask without a receipt"
+		if q.onlyLatest && a.WithSources && !a.OmitPrevious { // a receipt has the claims behind the earlier values too
+			fix = "leave out the earlier values with previously=false, " + fix
+		}
+		return nil, fault.Invalid("receipt", err.Error(), fix)
 	}
 	return signed, err
 }

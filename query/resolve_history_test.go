@@ -7,6 +7,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -351,6 +352,28 @@ func TestAReceiptOfTheLatestClaimsStatesTheAnswerOfAllClaims(t *testing.T) {
 	}
 	if issued == 0 {
 		t.Error("every receipt was refused")
+	}
+}
+
+func TestAReceiptWithTooManyEarlierValuesSaysHowToLeaveThemOut(t *testing.T) {
+	f := querytest.Empty(t)
+	f.Write(&assertion.Predicate{Name: "rent", Type: assertion.TypeNumber, Values: assertion.ValuesOne, Tolerance: "0.1%"})
+	for shop := range 6 {
+		var claims []assertion.Entry
+		for n := range 250 {
+			claims = append(claims, querytest.Rent("loft", float64(10*n), fmt.Sprint("shop", shop), now-250+uint64(n)))
+		}
+		f.Write(claims...)
+	}
+
+	request := query.AnswerRequest{Ask: query.Ask{Receipt: true}.About("loft", "rent"), Lens: query.ParsedDefaultLens}
+	if _, err := querytest.Try(f, query.Reader.Answer, request); err == nil || !strings.Contains(fault.Of(err).Fix, "previously=false") {
+		t.Errorf("the error is %v", err)
+	}
+
+	request.OmitPrevious = true
+	if got := querytest.Run(f, query.Reader.Answer, request); len(got.Receipt.Evidence.Claims) != 6 {
+		t.Errorf("the receipt has %d claims", len(got.Receipt.Evidence.Claims))
 	}
 }
 
