@@ -78,12 +78,14 @@ func (c *claimCheck) claim(ctx context.Context, u *mapping.Unsigned) error {
 	if !c.limits.MayCite(source) {
 		return c.limits.RefuseCitation("this claim", table.Quote(u.Source))
 	}
-	if c.limits.Lists(source) || c.failed != nil {
+	if c.limits.Lists(source) {
 		return nil
 	}
 
 	var schema *assertion.Predicate
-	schema, c.failed = c.cluster.Description(ctx, u.Claim.Predicate)
+	if c.failed == nil {
+		schema, c.failed = c.cluster.Description(ctx, u.Claim.Predicate)
+	}
 	if schema != nil && slices.Contains(schema.Preferred(), source) {
 		return c.limits.RefuseUnlisted(fmt.Sprintf("cite %s for %s, which prefers that source", table.Quote(u.Source), table.Quote(u.Claim.Predicate)))
 	}
