@@ -22,6 +22,7 @@ ONLY_WHEN_VARIED = {
     "source",
     "import",
     "agent_name",
+    "unchanged_since",
 }
 
 # Refusals, as "code field", by rules that the schemas do not express.
@@ -94,6 +95,9 @@ def valid_requests_are_accepted(context: CheckContext, response: Response, case:
         if any(re.fullmatch(rule, refusal) for rule in BEYOND_SCHEMAS):
             return
         if re.search(NO_PLAIN_INTEGER, problem["detail"]):
+            return
+        # No schema can say that a parameter needs a field of the body.
+        if "unchanged_since" in case.query and "needs an event id" in problem["detail"]:
             return
     positive_data_acceptance(context, response, case)
 
