@@ -1,6 +1,7 @@
 package clustertest
 
 import (
+	"bufio"
 	"bytes"
 	"fmt"
 	"io"
@@ -136,7 +137,7 @@ func TestMetrics(t *testing.T) {
 		run  func()
 	}{
 		{"backup", func() { m.backup(settings["backup-url"]) }}, {"writes", m.writes}, {"reads", m.reads}, {"defence", m.defence}, {"limits", m.limits}, {"labels", m.labels},
-		{"connections", m.connections}, {"disk", m.disk}, {"certificate", m.certificate}, {"reports", m.reports},
+		{"overload", m.overload}, {"connections", m.connections}, {"disk", m.disk}, {"certificate", m.certificate}, {"reports", m.reports},
 		{"convergence", m.convergence}, {"pause", m.pause}, {"leader", m.leader}, {"membership", m.membership}, {"death", m.death},
 		{"damage", m.damage},
 	} {
@@ -487,6 +488,46 @@ func (m *metering) labels() {
 	if strings.Contains(after.Text, "anna") || strings.Contains(after.Text, "berta") {
 		m.t.Error("what a client chose stands in the metrics")
 	}
+}
+
+// overload compares the refusals with those that clients get. With so few connections, the line holds only half of
+// a burst.
+func (m *metering) overload() {
+	const refusals = "stemedb_overload_refusals_total"
+	n := m.Followers()[0]
+	before := m.scrape(n).Values[refusals]
+
+	refused := 0
+	m.WaitFor("a request of a burst is refused", func() bool {
+		refused += m.refusalsOfABurst(n, maxConnections-2)
+		return refused > 0
+	})
+	m.shows(n, refusals, before+float64(refused))
+}
+
+// refusalsOfABurst sends reads while a node is stopped, so that it gets them all at once.
+func (m *metering) refusalsOfABurst(n *Node, size int) (refused int) {
+	m.do(n.Signal(unix.SIGSTOP))
+	conns := make([]net.Conn, size)
+	for i := range conns {
+		conn, err := net.Dial("tcp", n.HTTPAddr)
+		m.do(err)
+		_, err = io.WriteString(conn, "GET /v1/answer?subject=s&predicate=p HTTP/1.1\r\nHost: n\r\nX-API-Key: "+rootSecret+"\r\n\r\n")
+		m.do(err)
+		conns[i] = conn
+	}
+	m.do(n.Signal(unix.SIGCONT))
+
+	for _, conn := range conns {
+		response, err := http.ReadResponse(bufio.NewReader(conn), nil)
+		m.do(err)
+		if response.StatusCode == http.StatusServiceUnavailable {
+			refused++
+		}
+		m.do(response.Body.Close())
+		m.do(conn.Close())
+	}
+	return refused
 }
 
 // connections compares open, evicted and refused connections with those that the
