@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"maps"
 	"os"
 	"os/exec"
 	"path"
@@ -73,6 +74,61 @@ func TestImportsRunDownwards(t *testing.T) {
 				t.Errorf("%s may not import %s: %v", name, to, err)
 			}
 		}
+	}
+}
+
+// The layers alone would allow it, since search and parts of the other features lie below replication.
+func TestReplicationDependsOnNoFeature(t *testing.T) {
+	packages := ownPackages(t)
+	reached := importChains(packages, replication)
+
+	for feature, folders := range features {
+		for _, folder := range folders {
+			if _, exists := packages[folder]; !exists {
+				t.Errorf("rules_test.go counts %s as a part of %s, but there is no such package", folder, feature)
+			}
+		}
+
+		for name, chain := range reached {
+			if within(name, folders...) {
+				t.Errorf("replication must not depend on %s, but %s", feature, chain)
+			}
+		}
+	}
+}
+
+// importChains returns the packages of some folders and all that they depend on, each with a shortest chain of imports to it.
+func importChains(packages map[string]pkg, folders []string) map[string]string {
+	chains := map[string]string{}
+	var queue []string
+	for _, name := range slices.Sorted(maps.Keys(packages)) {
+		if within(name, folders...) {
+			chains[name] = name
+			queue = append(queue, name)
+		}
+	}
+
+	for ; len(queue) > 0; queue = queue[1:] {
+		from := queue[0]
+		for _, to := range ownImports(packages[from]) {
+			if chains[to] == "" {
+				chains[to] = chains[from] + " imports " + to
+				queue = append(queue, to)
+			}
+		}
+	}
+	return chains
+}
+
+func TestImportChainsLeadThroughOtherPackages(t *testing.T) {
+	chains := importChains(map[string]pkg{
+		"sync/gossip": {Imports: []string{"fmt", module + "/index"}},
+		"index":       {Imports: []string{module + "/index/search"}},
+		"node":        {Imports: []string{module + "/internal/chat"}},
+	}, replication)
+
+	if len(chains) != 3 || chains["index/search"] != "sync/gossip imports index imports index/search" {
+		t.Errorf("got %q", chains)
 	}
 }
 

@@ -35,6 +35,17 @@ var restrictions = []restriction{
 		"programs that use the Go SDK must not depend on the server"},
 }
 
+// replication holds the folders that copy the log between nodes and apply it. They treat all entries alike.
+var replication = []string{"fsm", "transport", "sync"}
+
+// features lists the folders of what is built on top of the claims. Replication must not depend on any of them.
+var features = map[string][]string{
+	"the memory": {"query/recall", "query/texts", "internal/chat", "internal/extracted", "frontend/memories", "frontend/forgetting"},
+	"tables":     {"query/table", "internal/sheet", "frontend/importer"},
+	"search":     {"index/search", "query/find"},
+	"review":     {"query/review", "query/disputes", "frontend/settling"},
+}
+
 // vagueNames say nothing about what a package is for.
 var vagueNames = []string{"base", "common", "helper", "helpers", "lib", "misc", "shared", "types", "util", "utils"}
 
