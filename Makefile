@@ -6,7 +6,6 @@ GO       ?= go
 IMAGE    ?= stemedb:$(VERSION)
 FUZZTIME ?= 5s
 FUZZGUIDE ?= all
-QUESTIONS ?= 1000000
 CLAIMS   ?= 1000000
 CHECKS   ?= 100
 HISTORIES ?= 2000
@@ -112,7 +111,7 @@ BENCH_CLIENT := BenchmarkWritesUnderLimits|http[.].*persistConn
 .DEFAULT_GOAL := help
 .PHONY: help help-all build build-tests up up-docker demo test test-quick test-essential test-system test-sdk test-sdk-typescript test-console sdk-typescript-types
 .PHONY: console-script check-console-script test-sdk-python test-sdk-openapi test-sdk-writers sdk-python-types test-random test-race test-race-rest test-cluster test-docker storm simulate simulate-servers fuzz
-.PHONY: bench bench-all bench-growth bench-scale bench-keys bench-editions bench-peers load-test readiness readiness-hour bench-reads bench-cliffs bench-table bench-heavy bench-console screenshots bench-search bench-recall bench-match bench-limits costs
+.PHONY: bench bench-all bench-growth bench-scale bench-keys bench-editions bench-peers load-test readiness readiness-hour bench-reads bench-cliffs bench-console screenshots bench-recall bench-match bench-limits costs
 .PHONY: test-kubernetes test-postgres test-dashboards dashboard-tools datasets mutants test-jobs lens-bench compat lint typecheck-darwin vuln fmt docs site schemas rules image dist test-dist clean
 
 EVERYDAY := demo|build|up|up-docker|test|test-quick|lint|fmt|clean|help-all
@@ -297,20 +296,11 @@ bench-reads: ## Answer one question by skeptic, consensus, layered with 1,000 an
 bench-cliffs: ## Answer a question of 20,000 claims while it is written to: plain, with a denial, an alias, periods and so on
 	$(GO) test -run '^$$' -bench '^BenchmarkLargeQuestion$$' -benchtime 200x -count 5 ./query
 
-bench-table: $(PYTHON_TOOLS) ## Time the table of the airports in the folder DATA beside DuckDB
-	$(GO) run ./tests/bench table -data '$(DATA)' -python $(CURDIR)/$(PYTHON_TOOLS)/bin/python $(ARGS)
-
-bench-heavy: ## Time probes and small questions while one key sends 128 heavy reads at once; ARGS=-h lists options
-	$(GO) run ./tests/bench heavy $(ARGS)
-
 bench-console: ## Time the console's page of a question with 1,000 claims
 	$(GO) test -run '^$$' -bench . ./tests/pages
 
 screenshots: build ## Take the pictures of the console in docs/images; needs Chromium
 	$(GO) run ./tests/screenshots
-
-bench-search: ## Measure search among QUESTIONS questions: rebuild, size, latency beside writes, cost for writes
-	$(GO) run ./tests/bench search -questions $(QUESTIONS)
 
 bench-recall: ## Compare full-text search, semantic search (with EMBEDDING_URL) and SQLite's FTS5 on LoCoMo, whose data is in the folder LOCOMO; needs sqlite3
 	$(GO) run ./tests/bench recall -embedding-url '$(EMBEDDING_URL)' $(LOCOMO)

@@ -13,20 +13,15 @@ import (
 	"syscall"
 
 	"github.com/stemedb/stemedb/tests/bench/backupdrill"
-	"github.com/stemedb/stemedb/tests/bench/catchupbench"
 	"github.com/stemedb/stemedb/tests/bench/clusterbench"
 	"github.com/stemedb/stemedb/tests/bench/datasets"
 	"github.com/stemedb/stemedb/tests/bench/harness"
-	"github.com/stemedb/stemedb/tests/bench/heavybench"
-	"github.com/stemedb/stemedb/tests/bench/importbench"
 	"github.com/stemedb/stemedb/tests/bench/lensbench"
 	"github.com/stemedb/stemedb/tests/bench/matchbench"
 	"github.com/stemedb/stemedb/tests/bench/overloadbench"
 	"github.com/stemedb/stemedb/tests/bench/peerbench"
 	"github.com/stemedb/stemedb/tests/bench/recallbench"
 	"github.com/stemedb/stemedb/tests/bench/scalebench"
-	"github.com/stemedb/stemedb/tests/bench/searchbench"
-	"github.com/stemedb/stemedb/tests/bench/tablebench"
 	"github.com/stemedb/stemedb/tests/bench/writegap"
 )
 
@@ -41,16 +36,10 @@ var benchmarks = []benchmark{
 	{"cluster", "", "writes, reads, failures, growth and key changes on three nodes", clusterbench.Command},
 	{"peers", "", "a comparison with rqlite, DuckDB and the newest release; make bench-peers adds etcd", peerbench.Command},
 	{"scale", "", "one node with 20 million claims: writes, a new node, restarts, reads and memory", scalebench.Command},
-	{"import", "", "the rate and the memory of stemectl import", importbench.Command},
-	{"import-export", "", "the time that the import of an export of the airports takes", importbench.ExportCommand},
-	{"table", "", "the table of the airports beside DuckDB, and the pages of the console", tablebench.Command},
-	{"heavy", "", "probes and small questions while one key floods a node with heavy reads", heavybench.Command},
-	{"search", "", "the rebuild, size and latency of the search index", searchbench.Command},
 	{"recall", "FOLDER", "how often search finds the evidence of LoCoMo, beside SQLite's FTS5", recallbench.Command},
 	{"match", "", "how well records without a shared key are matched, and how the cost grows", matchbench.Command},
 	{"lens", "[FOLDER…]", "how often each lens finds the known answer", lensbench.Command},
 	{"backup-drill", "", "backups under load, and a restore as a new cluster", backupdrill.Command},
-	{"catch-up", "", "how a follower catches up over a slow link, by the log and by a snapshot", catchupbench.Command},
 	{"overload", "", "nodes that are offered more than they can serve", overloadbench.Command},
 	{"write-gap", "", "the longest time without an acknowledged write, on a cluster that is running", writegap.Command},
 	{"data", "[SET…]", "no benchmark: it fetches the public data that some of them need", datasets.Command},
