@@ -279,6 +279,32 @@ func TestASingleNodeWithLittleSpaceRefusesWrites(t *testing.T) {
 	})
 }
 
+func TestARevocationIsFinishedOnALowDisk(t *testing.T) {
+	sim.Run(t, func(t *testing.T) {
+		c, disks := startOnDisks(t, 1)
+		n := c.nodes[0]
+		write(t, n, 0, 20)
+		disks[0].free.Store(minFree - 1)
+		waitFor(t, func() bool { return n.space.refusesForSpace() != nil })
+
+		revocation := &assertion.Revocation{AgentID: claimtest.Agent(0), Timestamp: 1, After: &assertion.LogPoint{}}
+		revoked, err := n.Write(t.Context(), cluster.Caller{}, &assertion.Admitted{Entry: revocation, Admission: assertion.Admission{Authority: "ops"}})
+		if err != nil || revoked.Results[0].Outcome != cluster.Created {
+			t.Fatalf("%+v, %v", revoked, err)
+		}
+		waitFor(t, func() bool { return n.storage.fsm.Jobs() == 0 })
+
+		view, err := n.Read(t.Context(), cluster.Consistency{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer view.Close()
+		if counting, _, _, err := view.Claims(assertion.Filter{}, 20, 40); err != nil || len(counting) > 0 {
+			t.Errorf("%d claims of the revoked key count (%v)", len(counting), err)
+		}
+	})
+}
+
 // A voter whose disk hangs and another that is low leave one with room of three:
 // every commit would need the low one. A voter that is merely away is no reason.
 func TestOneVoterAwayAndOneLowOnSpaceStopWrites(t *testing.T) {
@@ -361,7 +387,7 @@ func TestWhatIsWrittenWithoutSpace(t *testing.T) {
 	admitted := func(e assertion.Entry) *assertion.Admitted {
 		return &assertion.Admitted{Entry: e, Admission: assertion.Admission{Authority: "root"}}
 	}
-	small := []assertion.Entry{&assertion.Clock{}, &assertion.SourceStatus{}, &assertion.Decision{}, &assertion.APIKey{}}
+	small := []assertion.Entry{&assertion.Clock{}, &assertion.SourceStatus{}, &assertion.Decision{}, &assertion.APIKey{}, &assertion.Revocation{}, &assertion.Succession{}}
 	for _, e := range small {
 		if !allowedOnLowSpace([][]byte{record(e)}) || !allowedOnLowSpace([][]byte{record(admitted(e)), record(e)}) {
 			t.Errorf("a %s is refused", e.Kind())

@@ -43,12 +43,35 @@ func (w *writer) proposeSlice(ctx context.Context) error {
 	if w.life.isStopping() {
 		return cluster.ErrStopping
 	}
-	if err := errors.Join(w.consensus.checkServing(), w.disk.Err(), w.space.refusesForSpace()); err != nil {
+	if err := errors.Join(w.consensus.checkServing(), w.disk.Err(), w.spaceForSlice()); err != nil {
 		return err
 	}
 	// Without a deadline, slices cannot pile up behind a quorum that is slow.
 	_, err := w.proposer.propose(ctx, fsm.EncodeSlice(w.clock.unixNow(), cmp.Or(w.cfg.SliceSteps, index.SliceSteps)))
 	return err
+}
+
+// spaceForSlice returns ErrDiskSpace if the unfinished jobs have to wait for space.
+func (w *writer) spaceForSlice() error {
+	refusal := w.space.refusesForSpace()
+	if refusal == nil {
+		return nil
+	}
+
+	view, err := w.fsm.View()
+	if err != nil {
+		return err
+	}
+	defer view.Close()
+
+	waits, err := jobsOnlyAddData(view)
+	if err != nil {
+		return err
+	}
+	if waits {
+		return refusal
+	}
+	return nil
 }
 
 // awaitJobs waits a moment for the background jobs that the entries of a write may have started.

@@ -1,9 +1,12 @@
 package node
 
 import (
+	"slices"
 	"sync/atomic"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 // spaceGate refuses writes while handoverWatch finds too little disk space for them.
@@ -30,31 +33,47 @@ func (g *spaceGate) checkSpace(records [][]byte) error {
 	return refusal
 }
 
-// allowedOnLowSpace tells whether all records are such as are written even if little space is
-// free, for they take little and are needed all the same: API keys (one may have
-// to be revoked) and sign-outs, the status of sources and reviews (answers may
-// have to leave something out), node keys, and the time that past states need.
+// allowedOnLowSpace tells whether all records are written even if little space is free.
 func allowedOnLowSpace(records [][]byte) bool {
-	for _, record := range records {
-		if len(record) == 0 {
-			return false
-		}
-		kind, inner, _, err := assertion.OpenEntry(record)
-		if err != nil {
-			return false
-		}
-		switch kind {
-		case assertion.KindAPIKey, assertion.KindNodeKey, assertion.KindClock, assertion.KindSourceStatus, assertion.KindDecision, assertion.KindErasure,
-			assertion.KindAct, assertion.KindSignOut:
-		case assertion.KindPublication: // an erasure may have to discard a stage
-			if p := new(assertion.Publication); p.UnmarshalBinary(inner) != nil || p.Action != assertion.Discard || len(p.Bases) > 0 {
-				return false
-			}
-		default:
-			return false
-		}
+	return !slices.ContainsFunc(records, addsData)
+}
+
+// addsData is the rule for a low disk. Such a disk refuses what adds to the data, and takes the small
+// entries with which an operator stays in control of it. A record that cannot be read is refused.
+func addsData(record []byte) bool {
+	if len(record) == 0 {
+		return true
 	}
-	return true
+	kind, inner, _, err := assertion.OpenEntry(record)
+	if err != nil {
+		return true
+	}
+
+	switch kind {
+	case assertion.KindAPIKey, assertion.KindSignOut, assertion.KindSuccession, assertion.KindRevocation:
+		return false // they say who may act, and a leaked key cannot wait for space
+	case assertion.KindErasure, assertion.KindSourceStatus, assertion.KindDecision:
+		return false // they remove data, or say whether answers use it
+	case assertion.KindNodeKey, assertion.KindClock, assertion.KindAct:
+		return false // the cluster needs them to run, and to account for the others
+	case assertion.KindPublication: // an erasure may have to discard a stage
+		var p assertion.Publication
+		return p.UnmarshalBinary(inner) != nil || p.Action != assertion.Discard || len(p.Bases) > 0
+	default:
+		return true
+	}
+}
+
+// jobsOnlyAddData applies that rule to the unfinished jobs of a state. They run in order, so a
+// publication waits for space only if no revocation or discarded stage waits behind it.
+func jobsOnlyAddData(view *index.View) (bool, error) {
+	stages, err := view.Unfinished()
+	if err != nil {
+		return false, err
+	}
+
+	publishing := slices.DeleteFunc(stages, func(s *cluster.Stage) bool { return s.State != cluster.Publishing })
+	return uint64(len(publishing)) == view.Work().Jobs, nil
 }
 
 // setRefusal says what writes are refused with from now on. With nil they are taken.
