@@ -1,14 +1,17 @@
 #!/usr/bin/env bash
-# Checks the alert rules, their unit tests, and the configurations of Prometheus,
-# Alertmanager and HAProxy with the programs that read them.
+# Checks the alert rules, their unit tests alone and beside other clusters, and the configurations
+# of Prometheus, Alertmanager and HAProxy with the programs that read them.
 set -euo pipefail
 
 cd "$(dirname "$0")/.."
+# shellcheck source=scripts/go-env.sh
+. scripts/go-env.sh
 scripts/debian-programs.sh
 cache=$PWD/.cache/debian
 
 "$cache/prometheus/root/usr/bin/promtool" check config deploy/prometheus/prometheus.yml
 (cd deploy/prometheus && "$cache/prometheus/root/usr/bin/promtool" test rules rules_test.yml rules_hours_test.yml)
+go test -count=1 ./tests/alerts
 "$cache/alertmanager/root/usr/bin/amtool" check-config deploy/alertmanager/alertmanager.yml
 
 work=$(mktemp -d)

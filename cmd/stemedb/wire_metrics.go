@@ -23,7 +23,10 @@ func newRegistry() (*prometheus.Registry, http.Handler, error) {
 		ConstLabels: prometheus.Labels{"version": version.Number(), "commit": version.Commit(), "goversion": version.Go()},
 	})
 	build.Set(1)
-	registry.MustRegister(build, collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
+	memory := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "stemedb_memory_limit_bytes", Help: "Memory that this node may use: Go's memory limit, or the memory of the machine if that is less.",
+	}, func() float64 { return float64(usableMemory()) })
+	registry.MustRegister(build, memory, collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	// raft and memberlist report through hashicorp/go-metrics, whose compat layer
 	// is armon/go-metrics unless the build tag hashicorpmetrics is set. This program is
 	// built without that tag: with it, the metrics of both would be missing.

@@ -2,7 +2,7 @@
 # told of them, give the receiver an e-mail address, a webhook or the like.
 route:
   receiver: operator
-  group_by: [alertname]
+  group_by: [alertname, namespace, cluster]
   group_wait: 10s
   group_interval: 5m
   repeat_interval: 4h
@@ -11,10 +11,11 @@ route:
       receiver: operator
       repeat_interval: 1h
 
-# While there is no leader, the lag that follows from it is no news.
+# While a cluster has no leader, the lag that follows from it is no news.
 inhibit_rules:
   - source_matchers: ['alertname="StemedbNoLeader"']
     target_matchers: ['alertname=~"StemedbLag|StemedbQuorumAtRisk|StemedbErrorRate"']
+    equal: [namespace, cluster]
 
 receivers:
   - name: operator

@@ -1,5 +1,8 @@
 # Alerts on StemeDB. Each has a page in docs/runbooks/ and a case in
 # rules_test.yml or rules_hours_test.yml. The scrape job is named stemedb.
+#
+# The labels namespace and cluster tell clusters apart, so every aggregation and match must
+# keep both. tests/alerts checks that, and repeats each case beside healthy clusters.
 groups:
   - name: stemedb
     rules:
@@ -11,8 +14,16 @@ groups:
           summary: "{{ $labels.instance }} does not answer Prometheus"
           runbook: docs/runbooks/node-down.md
 
+      # A cluster whose targets have all vanished, as pods do, is remembered for an hour. If
+      # Prometheus knows no node at all, the alert fires without labels.
       - alert: StemedbNoLeader
-        expr: (sum(stemedb_cluster_is_leader{job="stemedb"}) or vector(0)) < 1
+        expr: |
+          group by (namespace, cluster) (
+            up{job="stemedb"}
+            or last_over_time(stemedb_cluster_is_leader{job="stemedb"}[1h])
+            or absent(up{job="stemedb"} or last_over_time(stemedb_cluster_is_leader{job="stemedb"}[1h]))
+          )
+          unless on (namespace, cluster) stemedb_cluster_is_leader{job="stemedb"} == 1
         for: 15s
         labels: {severity: critical}
         annotations:
@@ -24,7 +35,7 @@ groups:
       # Without a leader, StemedbNoLeader fires.
       - alert: StemedbQuorumAtRisk
         expr: |
-          min(
+          min by (namespace, cluster) (
             stemedb_cluster_voters_alive{job="stemedb"} < stemedb_cluster_voters{job="stemedb"}
             and stemedb_cluster_voters_alive{job="stemedb"} <= floor(stemedb_cluster_voters{job="stemedb"} / 2) + 1
             and stemedb_cluster_is_leader{job="stemedb"} == 1
@@ -39,10 +50,10 @@ groups:
       # stays silent although the pod is still a voter.
       - alert: StemedbVotersGone
         expr: |
-          max(
+          max by (namespace, cluster) (
             stemedb_cluster_voters{job="stemedb"} > stemedb_cluster_voters_alive{job="stemedb"}
             and stemedb_cluster_is_leader{job="stemedb"} == 1
-          ) - count(up{job="stemedb"}) > 0
+          ) - count by (namespace, cluster) (up{job="stemedb"}) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -52,9 +63,9 @@ groups:
       # This also covers a voter that works on its open connections, but could not take part in an election.
       - alert: StemedbMemberUnhealthy
         expr: |
-          max by (peer) (
+          max by (namespace, cluster, peer) (
             stemedb_cluster_member_healthy{job="stemedb"}
-            and on (instance) stemedb_cluster_is_leader{job="stemedb"} == 1
+            and on (namespace, cluster, instance) stemedb_cluster_is_leader{job="stemedb"} == 1
           ) == 0
         for: 2m
         labels: {severity: warning}
@@ -69,11 +80,11 @@ groups:
       - alert: StemedbLag
         expr: |
           (
-            max by (peer) (
+            max by (namespace, cluster, peer) (
               stemedb_sync_lag_seconds{job="stemedb"}
-              and on (instance, peer) label_replace(stemedb_node_info{job="stemedb"}, "peer", "$1", "node", "(.*)")
+              and on (namespace, cluster, instance, peer) label_replace(stemedb_node_info{job="stemedb"}, "peer", "$1", "node", "(.*)")
             )
-            or max by (peer) (stemedb_sync_lag_seconds{job="stemedb"})
+            or max by (namespace, cluster, peer) (stemedb_sync_lag_seconds{job="stemedb"})
           ) > 5
         for: 1m
         labels: {severity: warning}
@@ -83,8 +94,8 @@ groups:
 
       - alert: StemedbDivergence
         expr: |
-          max by (instance) (increase(stemedb_sync_divergence_total{job="stemedb"}[1h])) > 0
-          or max by (instance) (stemedb_sync_digest_agrees{job="stemedb"}) == 0
+          max by (namespace, cluster, instance) (increase(stemedb_sync_divergence_total{job="stemedb"}[1h])) > 0
+          or max by (namespace, cluster, instance) (stemedb_sync_digest_agrees{job="stemedb"}) == 0
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has seen nodes with different states at the same log index"
@@ -93,10 +104,10 @@ groups:
       # Other alerts cover a member that is down or behind.
       - alert: StemedbDigestUnknown
         expr: |
-          max by (peer) (
+          max by (namespace, cluster, peer) (
             stemedb_sync_digest_unknown{job="stemedb"} == 1
             and stemedb_cluster_member_healthy{job="stemedb"} == 1
-            and on (instance) stemedb_cluster_is_leader{job="stemedb"} == 1
+            and on (namespace, cluster, instance) stemedb_cluster_is_leader{job="stemedb"} == 1
           )
         for: 5m
         labels: {severity: warning}
@@ -180,18 +191,49 @@ groups:
           runbook: docs/runbooks/disk-damaged.md
 
       - alert: StemedbSlowFsync
-        expr: histogram_quantile(0.99, sum by (instance, le) (rate(stemedb_log_store_sync_seconds_bucket{job="stemedb"}[5m]))) > 0.1
+        expr: histogram_quantile(0.99, sum by (namespace, cluster, instance, le) (rate(stemedb_log_store_sync_seconds_bucket{job="stemedb"}[5m]))) > 0.1
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "One in a hundred appends to the log of {{ $labels.instance }} takes {{ $value | humanizeDuration }} and more"
           runbook: docs/runbooks/slow-fsync.md
 
+      - alert: StemedbSlowWrites
+        expr: histogram_quantile(0.99, sum by (namespace, cluster, instance, le) (rate(stemedb_commit_seconds_bucket{job="stemedb"}[5m]))) > 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "One in a hundred commits through {{ $labels.instance }} takes {{ $value | humanizeDuration }} and more"
+          runbook: docs/runbooks/latency.md
+
+      # Only reads of single questions count. Exports, tables and reports may well take long.
+      - alert: StemedbSlowReads
+        expr: |
+          histogram_quantile(0.99, sum by (namespace, cluster, instance, le) (
+            rate(stemedb_query_latency_seconds_bucket{job="stemedb", endpoint=~"answer|layered|skeptic"}[5m])
+          )) > 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "One in a hundred answers of {{ $labels.instance }} takes {{ $value | humanizeDuration }} and more"
+          runbook: docs/runbooks/latency.md
+
+      # This is the memory that Go counts against its limit. Mapped files are left out, since the kernel can drop them.
+      - alert: StemedbMemoryHigh
+        expr: |
+          (go_memstats_sys_bytes{job="stemedb"} - go_memstats_heap_released_bytes{job="stemedb"})
+          / stemedb_memory_limit_bytes{job="stemedb"} > 0.9
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its memory limit"
+          runbook: docs/runbooks/memory.md
+
       # Probes answer 503 by design while a node starts, stops or is behind.
       - alert: StemedbErrorRate
         expr: |
-          sum by (instance) (rate(stemedb_http_requests_total{job="stemedb", code=~"5..", route!~"/readyz|/livez"}[5m]))
-          / sum by (instance) (rate(stemedb_http_requests_total{job="stemedb", route!~"/readyz|/livez"}[5m])) > 0.02
+          sum by (namespace, cluster, instance) (rate(stemedb_http_requests_total{job="stemedb", code=~"5..", route!~"/readyz|/livez"}[5m]))
+          / sum by (namespace, cluster, instance) (rate(stemedb_http_requests_total{job="stemedb", route!~"/readyz|/livez"}[5m])) > 0.02
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -217,7 +259,7 @@ groups:
           runbook: docs/runbooks/overload.md
 
       - alert: StemedbQuarantineBacklog
-        expr: max(stemedb_quarantine_pending{job="stemedb"}) > 100
+        expr: max by (namespace, cluster) (stemedb_quarantine_pending{job="stemedb"}) > 100
         for: 1h
         labels: {severity: warning}
         annotations:
@@ -225,7 +267,7 @@ groups:
           runbook: docs/runbooks/quarantine-backlog.md
 
       - alert: StemedbBreakerOpen
-        expr: max(stemedb_circuit_breakers_open{job="stemedb"}) > 0
+        expr: max by (namespace, cluster) (stemedb_circuit_breakers_open{job="stemedb"}) > 0
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -248,10 +290,10 @@ groups:
       # taken from the leader, because to a node that is behind the state seems unchanged.
       - alert: StemedbBackupTooOld
         expr: |
-          time() - max(stemedb_backup_last_success_timestamp_seconds{job="stemedb"})
-          > (2 * max(stemedb_backup_interval_seconds{job="stemedb"}) > 0)
-          unless time() - max(stemedb_backup_current_timestamp_seconds{job="stemedb"} > 0 and stemedb_cluster_is_leader{job="stemedb"} == 1)
-          <= 2 * max(stemedb_backup_interval_seconds{job="stemedb"})
+          time() - max by (namespace, cluster) (stemedb_backup_last_success_timestamp_seconds{job="stemedb"})
+          > (2 * max by (namespace, cluster) (stemedb_backup_interval_seconds{job="stemedb"}) > 0)
+          unless time() - max by (namespace, cluster) (stemedb_backup_current_timestamp_seconds{job="stemedb"} > 0 and stemedb_cluster_is_leader{job="stemedb"} == 1)
+          <= 2 * max by (namespace, cluster) (stemedb_backup_interval_seconds{job="stemedb"})
         for: 1h
         labels: {severity: warning}
         annotations:
@@ -259,7 +301,7 @@ groups:
           runbook: docs/runbooks/backup.md
 
       - alert: StemedbBackupFailing
-        expr: max(stemedb_backup_failing{job="stemedb"}) == 1
+        expr: max by (namespace, cluster) (stemedb_backup_failing{job="stemedb"}) == 1
         for: 15m
         labels: {severity: warning}
         annotations:
@@ -268,7 +310,9 @@ groups:
 
       # A rolling restart that changes a setting takes less time.
       - alert: StemedbSettingsDiffer
-        expr: min by (setting) (stemedb_setting_checksum{job="stemedb"}) != max by (setting) (stemedb_setting_checksum{job="stemedb"})
+        expr: |
+          min by (namespace, cluster, setting) (stemedb_setting_checksum{job="stemedb"})
+          != max by (namespace, cluster, setting) (stemedb_setting_checksum{job="stemedb"})
         for: 30m
         labels: {severity: warning}
         annotations:
@@ -286,9 +330,9 @@ groups:
       # For backups that a timer takes every night.
       - alert: StemedbBackupMissing
         expr: |
-          max(stemedb_backup_interval_seconds{job="stemedb"}) == 0
-          unless time() - max(stemedb_backup_last_sent_timestamp_seconds{job="stemedb"} > 0) < 3600
-          unless time() - max(stemedb_backup_current_timestamp_seconds{job="stemedb"} > 0 and stemedb_cluster_is_leader{job="stemedb"} == 1) < 3600
+          max by (namespace, cluster) (stemedb_backup_interval_seconds{job="stemedb"}) == 0
+          unless time() - max by (namespace, cluster) (stemedb_backup_last_sent_timestamp_seconds{job="stemedb"} > 0) < 3600
+          unless time() - max by (namespace, cluster) (stemedb_backup_current_timestamp_seconds{job="stemedb"} > 0 and stemedb_cluster_is_leader{job="stemedb"} == 1) < 3600
         for: 25h
         labels: {severity: warning}
         annotations:

@@ -44,6 +44,18 @@ tests:
             exp_annotations:
               summary: "No node leads: writes and linearizable reads fail"
               runbook: docs/runbooks/no-leader.md
+  - name: no node has ever answered
+    interval: 15s
+    input_series:
+      - {series: 'up{instance="a", job="stemedb"}', values: '0x20'}
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: StemedbNoLeader
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations:
+              summary: "No node leads: writes and linearizable reads fail"
+              runbook: docs/runbooks/no-leader.md
   - name: two of three voters
     interval: 15s
     input_series:
@@ -387,6 +399,60 @@ tests:
       - {series: 'stemedb_log_store_sync_seconds_bucket{instance="a", job="stemedb", le="+Inf"}', values: '0+110x80'}
     alert_rule_test:
       - {eval_time: 15m, alertname: StemedbSlowFsync}
+  - name: commits through one node take long
+    interval: 15s
+    input_series:
+      - {series: 'stemedb_commit_seconds_bucket{instance="a", job="stemedb", le="0.512"}', values: '0+90x80'}
+      - {series: 'stemedb_commit_seconds_bucket{instance="a", job="stemedb", le="2.048"}', values: '0+100x80'}
+      - {series: 'stemedb_commit_seconds_bucket{instance="a", job="stemedb", le="+Inf"}', values: '0+100x80'}
+      - {series: 'stemedb_commit_seconds_bucket{instance="b", job="stemedb", le="0.512"}', values: '0+100x80'}
+      - {series: 'stemedb_commit_seconds_bucket{instance="b", job="stemedb", le="2.048"}', values: '0+100x80'}
+      - {series: 'stemedb_commit_seconds_bucket{instance="b", job="stemedb", le="+Inf"}', values: '0+100x80'}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: StemedbSlowWrites}
+      - eval_time: 15m
+        alertname: StemedbSlowWrites
+        exp_alerts:
+          - exp_labels: {instance: a, severity: warning}
+            exp_annotations:
+              summary: "One in a hundred commits through a takes 1.894s and more"
+              runbook: docs/runbooks/latency.md
+  - name: answers take long on one node, and exports on another
+    interval: 15s
+    input_series:
+      - {series: 'stemedb_query_latency_seconds_bucket{instance="a", job="stemedb", endpoint="answer", le="0.512"}', values: '0+90x80'}
+      - {series: 'stemedb_query_latency_seconds_bucket{instance="a", job="stemedb", endpoint="answer", le="2.048"}', values: '0+100x80'}
+      - {series: 'stemedb_query_latency_seconds_bucket{instance="a", job="stemedb", endpoint="answer", le="+Inf"}', values: '0+100x80'}
+      - {series: 'stemedb_query_latency_seconds_bucket{instance="b", job="stemedb", endpoint="export", le="0.512"}', values: '0+0x80'}
+      - {series: 'stemedb_query_latency_seconds_bucket{instance="b", job="stemedb", endpoint="export", le="2.048"}', values: '0+100x80'}
+      - {series: 'stemedb_query_latency_seconds_bucket{instance="b", job="stemedb", endpoint="export", le="+Inf"}', values: '0+100x80'}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: StemedbSlowReads}
+      - eval_time: 15m
+        alertname: StemedbSlowReads
+        exp_alerts:
+          - exp_labels: {instance: a, severity: warning}
+            exp_annotations:
+              summary: "One in a hundred answers of a takes 1.894s and more"
+              runbook: docs/runbooks/latency.md
+  - name: one node stays near its memory limit, and another gives memory back after a peak
+    interval: 15s
+    input_series:
+      - {series: 'stemedb_memory_limit_bytes{instance="a", job="stemedb"}', values: '1000x80'}
+      - {series: 'go_memstats_sys_bytes{instance="a", job="stemedb"}', values: '1000x80'}
+      - {series: 'go_memstats_heap_released_bytes{instance="a", job="stemedb"}', values: '50x80'}
+      - {series: 'stemedb_memory_limit_bytes{instance="b", job="stemedb"}', values: '1000x80'}
+      - {series: 'go_memstats_sys_bytes{instance="b", job="stemedb"}', values: '1000x80'}
+      - {series: 'go_memstats_heap_released_bytes{instance="b", job="stemedb"}', values: '0x20 500x60'}
+    alert_rule_test:
+      - {eval_time: 14m, alertname: StemedbMemoryHigh}
+      - eval_time: 16m
+        alertname: StemedbMemoryHigh
+        exp_alerts:
+          - exp_labels: {instance: a, job: stemedb, severity: warning}
+            exp_annotations:
+              summary: "a uses 95% of its memory limit"
+              runbook: docs/runbooks/memory.md
   - name: one request in twenty fails
     interval: 15s
     input_series:

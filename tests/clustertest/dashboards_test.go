@@ -53,6 +53,8 @@ func (c *Cluster) monitored() *monitor {
 	config := fmt.Sprintf("global: {scrape_interval: 1s, evaluation_interval: 1s}\nrule_files: [%q]\nscrape_configs:\n- job_name: stemedb\n  static_configs:\n", rules)
 	for _, n := range c.Nodes {
 		config += fmt.Sprintf("  - {targets: [%q], labels: {instance: %q}}\n", strings.TrimPrefix(n.URL, "http://"), instance(n))
+		// This stands for a second cluster, whose names no panel may show.
+		config += fmt.Sprintf("  - {targets: [%q], labels: {instance: %q, cluster: other}}\n", strings.TrimPrefix(n.URL, "http://"), n.Name)
 	}
 	dir, address := c.t.TempDir(), fmt.Sprint("127.0.0.1:", c.reservePort())
 	c.do(os.WriteFile(filepath.Join(dir, "prometheus.yml"), []byte(config), 0o600))

@@ -44,9 +44,9 @@ func Panels(path string) ([]Panel, error) {
 	return d.Panels, nil
 }
 
-// Fill puts values in the place of Grafana's variables.
+// Fill puts values in the place of Grafana's variables. They choose the cluster that has no labels.
 func Fill(expr string) string {
-	return strings.NewReplacer("$__rate_interval", "5m", "$instance", ".*").Replace(expr)
+	return strings.NewReplacer("$__rate_interval", "5m", "$instance", ".*", "$namespace", "", "$cluster", "").Replace(expr)
 }
 
 // Series is one series in an answer of Prometheus.

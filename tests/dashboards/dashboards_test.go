@@ -261,6 +261,9 @@ func TestQueriesNameWhatNodesShow(t *testing.T) {
 	for _, n := range c.Nodes {
 		found.add(t, n.URL)
 	}
+	for _, labels := range found { // the operator gives these to the targets
+		labels["namespace"], labels["cluster"] = true, true
+	}
 	for name := range shape {
 		panels, err := dashboards.Panels(filepath.Join(folder, name))
 		if err != nil {

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/VictoriaMetrics/metricsql"
+
 	"github.com/stemedb/stemedb/tests/dashboards"
 	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
@@ -81,6 +83,32 @@ func TestAllPanelsJudgeANodeAlike(t *testing.T) {
 	overTime := strings.ReplaceAll(cluster["Keeping up over time"].Targets[0].Expr, `, instance=~"$instance"`, "")
 	if !strings.Contains(overTime, overview["Keeping up"].Targets[0].Expr) {
 		t.Error("Keeping up over time does not use the query of Keeping up")
+	}
+}
+
+func TestEveryQueryReadsOnlyTheChosenCluster(t *testing.T) {
+	for name := range shape {
+		for _, variable := range []string{"namespace", "cluster"} {
+			if !strings.Contains(readText(t, filepath.Join(folder, name)), `"name": "`+variable+`"`) {
+				t.Errorf("%s has no variable %s", name, variable)
+			}
+		}
+
+		for title, p := range panelsOf(t, name) {
+			for _, target := range p.Targets {
+				parsed, err := metricsql.Parse(strings.ReplaceAll(target.Expr, "$__rate_interval", "5m"))
+				if err != nil {
+					t.Fatalf("%s, %s: %v", name, title, err)
+				}
+
+				metricsql.VisitAll(parsed, func(e metricsql.Expr) {
+					selector, is := e.(*metricsql.MetricExpr)
+					if is && !strings.Contains(string(e.AppendString(nil)), `namespace="$namespace",cluster="$cluster"`) {
+						t.Errorf(`%s, %s: %s lacks namespace="$namespace", cluster="$cluster"`, name, title, nameOf(selector))
+					}
+				})
+			}
+		}
 	}
 }
 
