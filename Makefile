@@ -99,7 +99,7 @@ LONG       := ./tests/clustertest ./node ./tests/operations ./fsm ./tests/storm 
 FSM_FILES  := Crash|Damaged|Torn|PowerFailure|TestRaft|TestCost
 # Pure logic: their tests start no node, and compile neither Pebble nor Raft.
 QUICK      := ./assertion ./lens/... $(addprefix ./api/,export proof receipt v1) $(addprefix ./frontend/importer/,mapping match table) \
-  $(addprefix ./internal/,bytesize detcbor display lthash prose spelling unixtime)
+  $(addprefix ./internal/,bytesize detcbor display lthash prose spelling unicode15 unixtime)
 # Whole clusters: real ports, real disks, real processes.
 CLUSTER    := ./node/... ./tests/clustertest/... ./cmd/...
 

@@ -7,12 +7,11 @@ import (
 	"net/url"
 	"strings"
 
-	"golang.org/x/text/unicode/norm"
-
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
 // AuthConfig says who needs an API key.
@@ -158,7 +157,7 @@ func checkOptionalPrefix(c *call, param string) error {
 
 // subjectPrefix reads the parameter subject as a prefix. It defaults to the key's scope.
 func (c *call) subjectPrefix() string {
-	return cmp.Or(norm.NFC.String(strings.TrimSuffix(c.query.Get("subject"), "*")), c.scope)
+	return cmp.Or(unicode15.NFC(strings.TrimSuffix(c.query.Get("subject"), "*")), c.scope)
 }
 
 func subjectPrefixParam() paramDoc {

@@ -9,11 +9,11 @@ import (
 	"strings"
 
 	"github.com/zeebo/blake3"
-	"golang.org/x/text/unicode/norm"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/unicode15"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
 )
@@ -102,7 +102,7 @@ func lensParamDoc() paramDoc {
 // question reads subject and predicate where both must be given exactly.
 func (q *queryString) question() assertion.Filter {
 	f := q.exactSubject()
-	f.Predicate = norm.NFC.String(q.Get("predicate"))
+	f.Predicate = unicode15.NFC(q.Get("predicate"))
 	if f.Predicate == "" {
 		q.refuse(missing("predicate", "name one predicate: a question is a subject and a predicate"))
 	}
@@ -120,7 +120,7 @@ func (q *queryString) subjectOnly() assertion.Filter {
 
 // exactSubject reads one name, of which a final * is a part.
 func (q *queryString) exactSubject() assertion.Filter {
-	f := assertion.Filter{Subject: norm.NFC.String(q.Get("subject"))}
+	f := assertion.Filter{Subject: unicode15.NFC(q.Get("subject"))}
 	if f.Subject == "" || q.wholeScope {
 		q.refuse(missing("subject", "name one subject: a question is a subject and a predicate"))
 	}
@@ -129,7 +129,7 @@ func (q *queryString) exactSubject() assertion.Filter {
 
 // selection reads every filter; none is required.
 func (q *queryString) selection() assertion.Filter {
-	f := assertion.Filter{Subject: norm.NFC.String(q.Get("subject")), Predicate: norm.NFC.String(q.Get("predicate"))}
+	f := assertion.Filter{Subject: unicode15.NFC(q.Get("subject")), Predicate: unicode15.NFC(q.Get("predicate"))}
 	if prefix, ok := strings.CutSuffix(f.Subject, "*"); ok {
 		f.Subject, f.SubjectPrefix = prefix, true
 	}

@@ -7,12 +7,11 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"golang.org/x/text/unicode/norm"
-
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
 // readScope sets the scope of a call to the prefix of its API key or that in v1.HeaderScope, whichever
@@ -27,7 +26,7 @@ func (c *call) readScope() error {
 	if err != nil || len(given) > 1 || prefix == "" || len(prefix) > assertion.MaxNameBytes || !utf8.ValidString(prefix) || strings.ContainsFunc(prefix, unicode.IsControl) {
 		return fault.Invalid(v1.HeaderScope, "not one prefix of subjects", "send it once, percent-encoded, as in alice%2F")
 	}
-	prefix = norm.NFC.String(prefix)
+	prefix = unicode15.NFC(prefix)
 	if !strings.HasPrefix(c.scope, prefix) {
 		if err := c.checkInScope(v1.HeaderScope, prefix); err != nil {
 			return err
@@ -49,7 +48,7 @@ func (c *call) restriction() string {
 
 // checkInScope refuses a subject, or a prefix of subjects, that is not wholly in the scope of the call.
 func (c *call) checkInScope(field, subject string) error {
-	if strings.HasPrefix(norm.NFC.String(subject), c.scope) {
+	if strings.HasPrefix(unicode15.NFC(subject), c.scope) {
 		return nil
 	}
 	return fault.OutOfScope(field, c.restriction(), "name a subject, or a prefix of subjects, in the scope of the key")

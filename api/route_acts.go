@@ -7,13 +7,12 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/text/unicode/norm"
-
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
 // actsScanned bounds how many acts one request compares with its filter.
@@ -94,7 +93,7 @@ type actFilter struct {
 }
 
 func parseActFilter(q *queryString) actFilter {
-	f := actFilter{by: norm.NFC.String(q.Get("by")), topic: q.Get("kind"), subject: norm.NFC.String(q.Get("subject"))}
+	f := actFilter{by: unicode15.NFC(q.Get("by")), topic: q.Get("kind"), subject: unicode15.NFC(q.Get("subject"))}
 	if q.Has("kind") && !slices.Contains(assertion.ActTopics(), f.topic) {
 		q.refuse(fault.Invalid("kind", fmt.Sprintf("%.40q is no kind of act", f.topic), "use one of "+strings.Join(assertion.ActTopics(), ", ")))
 	}

@@ -7,12 +7,11 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"golang.org/x/text/unicode/norm"
-
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/unicode15"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/find"
 )
@@ -61,7 +60,7 @@ func parseSelection(c *call, mostShown int) find.FindRequest {
 		}
 	}
 
-	f.After = norm.NFC.String(q.Get("after"))
+	f.After = unicode15.NFC(q.Get("after"))
 	if q.Has("after") && (f.After == "" || len(f.After) > assertion.MaxNameBytes || !utf8.ValidString(f.After) || strings.ContainsRune(f.After, 0)) {
 		q.refuse(fault.Invalid("after", fmt.Sprintf("not a name of 1 to %d bytes", assertion.MaxNameBytes), "give next_after of the previous page, or leave it out for the first"))
 	}
@@ -91,7 +90,7 @@ func (q *queryString) terms(name string, most int) (terms []string) {
 		if term == "" || len(term) > maxConditionBytes || !utf8.ValidString(term) || strings.ContainsRune(term, 0) {
 			q.refuse(fault.Invalid(name, fmt.Sprintf("not 1 to %d bytes of UTF-8 text", maxConditionBytes), "see /v1/directory for the predicates"))
 		}
-		terms = append(terms, norm.NFC.String(term))
+		terms = append(terms, unicode15.NFC(term))
 	}
 	return terms
 }

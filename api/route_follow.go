@@ -6,10 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/text/unicode/norm"
-
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/unicode15"
 	"github.com/stemedb/stemedb/query/find"
 )
 
@@ -45,7 +44,7 @@ func parseFollow(c *call) find.FollowRequest {
 	q := &c.query
 	f := find.FollowRequest{
 		Ask: q.askOf(q.subjectOnly()), Lens: q.lens(), Path: q.terms("path", v1.MaxHops),
-		Scope: norm.NFC.String(strings.TrimSuffix(q.Get("scope"), "*")), Window: q.window(), Patience: c.workLimit(),
+		Scope: unicode15.NFC(strings.TrimSuffix(q.Get("scope"), "*")), Window: q.window(), Patience: c.workLimit(),
 	}
 	if len(f.Path) == 0 {
 		q.refuse(missing("path", "name a predicate for each hop, as in path=employer&path=city"))

@@ -4,12 +4,11 @@ import (
 	"net/http"
 	"regexp"
 
-	"golang.org/x/text/unicode/norm"
-
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/unicode15"
 	"github.com/stemedb/stemedb/query/texts"
 )
 
@@ -35,7 +34,7 @@ func parseForget(c *call) (req v1.ForgetRequest) {
 	q := &c.query
 	q.refuse(strictBody(c, &req))
 	c.requireAgent(req.AgentID)
-	req.Subject, req.Predicate = norm.NFC.String(req.Subject), norm.NFC.String(req.Predicate)
+	req.Subject, req.Predicate = unicode15.NFC(req.Subject), unicode15.NFC(req.Predicate)
 	refuse := func(field, detail, fix string) {
 		q.refuse(&fault.Error{Code: assertion.CodeSubjectInvalid, Field: field, Detail: detail, Fix: fix})
 	}

@@ -6,12 +6,11 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/text/unicode/norm"
-
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/unicode15"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/lens/currency"
 	"github.com/stemedb/stemedb/lens/measure"
@@ -65,7 +64,7 @@ func parsePredicates(c *call) records.PredicatesRequest {
 	}
 	for _, name := range slices.Concat(q.Values["name"], q.Values["names"]) {
 		if name != "" {
-			req.Only = append(req.Only, norm.NFC.String(name))
+			req.Only = append(req.Only, unicode15.NFC(name))
 		}
 	}
 	return req

@@ -8,13 +8,12 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/text/unicode/norm"
-
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/internal/unicode15"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/disputes"
 )
@@ -47,7 +46,7 @@ func (s *Server) sourceReport(c *call) error {
 	if c.query.Has("predicate") && c.query.Get("predicate") == "" {
 		c.query.refuse(fault.Invalid("predicate", "empty", "name one, or leave the parameter out"))
 	}
-	request := disputes.SourceReportRequest{Prefix: c.subjectPrefix(), Predicate: norm.NFC.String(c.query.Get("predicate")), Source: selected.Source,
+	request := disputes.SourceReportRequest{Prefix: c.subjectPrefix(), Predicate: unicode15.NFC(c.query.Get("predicate")), Source: selected.Source,
 		Sort: c.query.Get("sort"), Window: paging.Window{Offset: c.query.offset(), Limit: c.query.number("limit", 0, 1, math.MaxInt32)}, Wait: c.query.wait()}
 	if c.query.Has("sort") && !slices.Contains(v1.SourceOrders(), request.Sort) {
 		c.query.refuse(fault.Invalid("sort", "not an order of sources", "use one of "+strings.Join(v1.SourceOrders(), ", ")))

@@ -7,13 +7,12 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"golang.org/x/text/unicode/norm"
-
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/ingest"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/unicode15"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/find"
 	"github.com/stemedb/stemedb/query/records"
@@ -35,7 +34,7 @@ func prefixOfSubjects(c *call) error { return checkOptionalPrefix(c, "prefix") }
 
 func parseSubjects(c *call) records.SubjectsRequest {
 	q := &c.query
-	return records.SubjectsRequest{Prefix: cmp.Or(strings.TrimSuffix(norm.NFC.String(q.Get("prefix")), "*"), c.scope), Limit: q.limit(), Cursor: q.Get("cursor")}
+	return records.SubjectsRequest{Prefix: cmp.Or(strings.TrimSuffix(unicode15.NFC(q.Get("prefix")), "*"), c.scope), Limit: q.limit(), Cursor: q.Get("cursor")}
 }
 
 func describeSubjectRoute() route {
@@ -58,7 +57,7 @@ func subjectInPath(c *call) error {
 
 func parseDescribe(c *call) find.DescribeRequest {
 	q := &c.query
-	f := assertion.Filter{Subject: norm.NFC.String(c.Param("name"))}
+	f := assertion.Filter{Subject: unicode15.NFC(c.Param("name"))}
 	if f.Subject == "" || !utf8.ValidString(f.Subject) || strings.ContainsRune(f.Subject, 0) {
 		q.refuse(fault.Invalid("name", "not the name of a subject", "give a percent-encoded UTF-8 name, or see /v1/directory"))
 	}
@@ -82,7 +81,7 @@ func conceptInPath(c *call) error { return c.checkInScope("path", c.Param("*")) 
 
 // parseConcept takes everything after the slash as the name, so that scheme://a/b needs no escaping.
 func parseConcept(c *call) string {
-	name := norm.NFC.String(c.Param("*"))
+	name := unicode15.NFC(c.Param("*"))
 	if name == "" {
 		c.query.refuse(fault.Invalid("path", "no name of a concept", "ask for /v1/concepts/scheme://a/b, or for a name"))
 	}
@@ -128,7 +127,7 @@ func aliasesRoute() route {
 
 func parseAliases(c *call) query.AliasesRequest {
 	req := query.AliasesRequest{Limit: c.query.limit(), After: cursor(&c.query, query.ParseAliasCursor)}
-	req.Predicate = norm.NFC.String(c.query.Get("predicate"))
+	req.Predicate = unicode15.NFC(c.query.Get("predicate"))
 	if req.Predicate != "" && c.query.Has("newest_row") {
 		c.query.refuse(fault.Invalid("predicate", "the aliases of rows have no predicate", "leave out predicate or newest_row"))
 	}

@@ -12,14 +12,13 @@ import (
 	"sync"
 	"time"
 
-	"golang.org/x/text/unicode/norm"
-
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/internal/unicode15"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/table"
 )
@@ -103,11 +102,11 @@ func parseTable(c *call) table.TableRequest {
 	if q.Has("with") && !t.Sources && !t.Answers {
 		q.refuse(fault.Invalid("with", "neither sources nor answers", "use sources or answers; every cell has its verdict"))
 	}
-	t.Verdicts, t.VerdictOn, t.NoTotal = q.verdicts(), norm.NFC.String(q.Get("verdict_on")), !q.flag("total", true)
+	t.Verdicts, t.VerdictOn, t.NoTotal = q.verdicts(), unicode15.NFC(q.Get("verdict_on")), !q.flag("total", true)
 	if q.Has("verdict_on") && t.VerdictOn == "" {
 		q.refuse(fault.Invalid("verdict_on", "empty", "name a predicate, or leave it out to test every column"))
 	}
-	t.Contains = norm.NFC.String(q.Get("contains"))
+	t.Contains = unicode15.NFC(q.Get("contains"))
 	if q.Has("contains") && (t.Contains == "" || len(t.Contains) > assertion.MaxNameBytes) {
 		q.refuse(fault.Invalid("contains", fmt.Sprintf("not 1 to %d bytes", assertion.MaxNameBytes), "give a part of a name, or leave it out"))
 	}

@@ -4,12 +4,11 @@ import (
 	"net/http"
 	"slices"
 
-	"golang.org/x/text/unicode/norm"
-
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/unicode15"
 	"github.com/stemedb/stemedb/query/records"
 )
 
@@ -29,7 +28,7 @@ func parseTrust(c *call) records.TrustRequest {
 	if err != nil {
 		c.query.refuse(fault.Invalid("agent", err.Error(), "give the agent's public key in lower-case hexadecimal"))
 	}
-	return records.TrustRequest{Agent: agent, Predicate: norm.NFC.String(c.query.Get("predicate"))}
+	return records.TrustRequest{Agent: agent, Predicate: unicode15.NFC(c.query.Get("predicate"))}
 }
 
 func endorseRoute() route {

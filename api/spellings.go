@@ -5,12 +5,11 @@ import (
 	"net/http"
 	"strings"
 
-	"golang.org/x/text/unicode/norm"
-
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/unicode15"
 	"github.com/stemedb/stemedb/query/find"
 )
 
@@ -62,7 +61,7 @@ func parseSpellings(c *call) (req v1.SpellingsRequest) {
 	if req.Scope == "" { // the reader has the key's prefix, and would take a scope here for a memory's
 		return req
 	}
-	req.Scope = norm.NFC.String(req.Scope)
+	req.Scope = unicode15.NFC(req.Scope)
 	if strings.HasPrefix(c.scope, req.Scope) { // the call sees only a part of it
 		req.Scope = c.scope
 	} else if err := c.checkInScope("scope", req.Scope); err != nil {

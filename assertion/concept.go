@@ -1,6 +1,10 @@
 package assertion
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/stemedb/stemedb/internal/unicode15"
+)
 
 // A concept path names an entity by where it stands: scheme://a/b. The scheme
 // gives a default source class, and a path contains every path below it.
@@ -14,7 +18,7 @@ func SchemeClass(path string) (SourceClass, bool) {
 	if !ok {
 		return 0, false
 	}
-	switch strings.ToLower(scheme) {
+	switch unicode15.Lower(scheme) {
 	case "fda", "rfc", "ietf":
 		return Regulatory, true
 	case "peer", "pubmed":

@@ -9,7 +9,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"golang.org/x/text/unicode/norm"
+	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
 const (
@@ -56,7 +56,7 @@ func hashWords(folded []byte, words []wordSpan) Hash {
 	for _, word := range words {
 		before, _ := utf8.DecodeLastRune(spaced)
 		after, _ := utf8.DecodeRune(folded[word.start:])
-		if len(spaced) > 0 && unicode.IsDigit(before) == unicode.IsDigit(after) { // P-7 is P7
+		if len(spaced) > 0 && unicode15.IsDigit(before) == unicode15.IsDigit(after) { // P-7 is P7
 			spaced = append(spaced, ' ')
 		}
 		spaced = append(spaced, folded[word.start:word.end]...)
@@ -68,7 +68,7 @@ func hashWords(folded []byte, words []wordSpan) Hash {
 // subject 42 must not erase everything that says 42.
 func distinctive(name []byte) bool {
 	const shortestWord = 3
-	return len(name) >= longName || utf8.RuneCount(name) >= shortestWord && bytes.ContainsFunc(name, unicode.IsLetter)
+	return len(name) >= longName || utf8.RuneCount(name) >= shortestWord && bytes.ContainsFunc(name, unicode15.IsLetter)
 }
 
 // NameMatcher finds names in texts as whole words: jane_doe is in "Jane Doe's file" and
@@ -192,30 +192,30 @@ func (s *nameSet) find(folded []byte, words []wordSpan) (found []wordSpan) {
 func foldWords(text string) (folded []byte, words []wordSpan) {
 	folded = make([]byte, 0, len(text))
 	inWord, previous := false, rune(0)
-	for _, r := range norm.NFKC.String(text) {
+	for _, r := range unicode15.NFKC(text) {
 		mark, alone := false, false
 		if r >= utf8.RuneSelf {
-			if unicode.Is(unicode.Latin, r) {
-				r, _ = utf8.DecodeRuneInString(norm.NFD.String(string(r)))
+			if unicode15.Is(unicode.Latin, r) {
+				r, _ = utf8.DecodeRuneInString(unicode15.NFD(string(r)))
 			}
-			mark = unicode.IsMark(r)
+			mark = unicode15.IsMark(r)
 			// No space marks the end of a name in these scripts, so each character is a word.
-			alone = unicode.In(r, unicode.Han, unicode.Hiragana, unicode.Katakana, unicode.Hangul,
+			alone = unicode15.In(r, unicode.Han, unicode.Hiragana, unicode.Katakana, unicode.Hangul,
 				unicode.Thai, unicode.Lao, unicode.Khmer, unicode.Myanmar, unicode.So)
 		}
 		switch {
-		case mark && unicode.Is(unicode.Latin, previous):
+		case mark && unicode15.Is(unicode.Latin, previous):
 			continue
-		case !mark && !alone && !unicode.IsLetter(r) && !unicode.IsDigit(r):
+		case !mark && !alone && !unicode15.IsLetter(r) && !unicode15.IsDigit(r):
 			inWord = false
 			continue
 		case !inWord || alone:
-			if unicode.IsDigit(previous) && unicode.IsDigit(r) {
+			if unicode15.IsDigit(previous) && unicode15.IsDigit(r) {
 				folded = append(folded, ' ')
 			}
 			words = append(words, wordSpan{start: len(folded)})
 		}
-		folded = utf8.AppendRune(folded, unicode.ToLower(unicode.ToUpper(r)))
+		folded = utf8.AppendRune(folded, unicode15.ToLower(unicode15.ToUpper(r)))
 		words[len(words)-1].end = len(folded)
 		inWord, previous = !alone, r
 	}

@@ -6,7 +6,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"golang.org/x/text/unicode/norm"
+	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
 // printableASCII reports whether s has nothing else. Most texts do, and are normal as they are.
@@ -28,11 +28,11 @@ func normalText(s, code, field string) (string, error) {
 		return "", &Error{Code: code, Field: field,
 			Detail: "not valid UTF-8", Fix: "send it as UTF-8"}
 	}
-	// The norm package breaks up long runs of combining marks with U+034F, which the
+	// Normalising breaks up long runs of combining marks with U+034F, which the
 	// libraries of other languages do not: the signer would have signed another text.
 	// Text that already has the joiner, as stored claims may, is left as it is.
-	normal := norm.NFC.String(s)
-	if normal != s && strings.Count(normal, norm.GraphemeJoiner) > strings.Count(s, norm.GraphemeJoiner) {
+	normal := unicode15.NFC(s)
+	if normal != s && strings.Count(normal, unicode15.GraphemeJoiner) > strings.Count(s, unicode15.GraphemeJoiner) {
 		return "", &Error{Code: CodeTooManyCombiningMarks, Field: field,
 			Detail: fmt.Sprintf("more than %d combining marks in a row", MaxCombiningMarks), Fix: "remove some before signing"}
 	}
@@ -83,7 +83,7 @@ func checkNormal(s, code, field string) error {
 	if !utf8.ValidString(s) {
 		return &Error{Code: code, Field: field, Detail: "not valid UTF-8", Fix: "send it as UTF-8"}
 	}
-	if norm.NFC.QuickSpanString(s) < len(s) && !norm.NFC.IsNormalString(s) { // the quick check allocates nothing
+	if !unicode15.IsNFC(s) {
 		return &Error{Code: code, Field: field, Detail: "not in Unicode normalisation form C", Fix: "normalise it before signing"}
 	}
 	return nil

@@ -6,13 +6,12 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/text/unicode/norm"
-
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
 // APIKeyChange is a new state of an API key, which this node has applied.
@@ -78,7 +77,7 @@ func inNFC(names *[]string) *[]string {
 
 	normal := make([]string, len(*names))
 	for i, name := range *names {
-		normal[i] = norm.NFC.String(name)
+		normal[i] = unicode15.NFC(name)
 	}
 	return &normal
 }

@@ -8,14 +8,13 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/text/unicode/norm"
-
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/index/erasure"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
 // blocksIn returns the blocks of a view. They are kept until there is another erasure, because an
@@ -161,7 +160,7 @@ func (w *Writer) LiftBlocks(ctx context.Context, req Request, what v1.LiftReques
 	}
 	var subjects, prefixes []string
 	for _, subject := range what.Subjects {
-		if prefix, starred := strings.CutSuffix(norm.NFC.String(subject), "*"); starred {
+		if prefix, starred := strings.CutSuffix(unicode15.NFC(subject), "*"); starred {
 			prefixes = append(prefixes, prefix)
 		} else {
 			subjects = append(subjects, prefix)

@@ -9,14 +9,13 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/text/unicode/norm"
-
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/index/erasure"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
 // eraseRounds bounds how often an erasure looks for writes that raced with it. A client that
@@ -205,7 +204,7 @@ func (x *erasureRun) begin(ctx context.Context, view View) (err error) {
 // targets tells prefixes from names. A prefix must be recognisably a team's. Any other star is part of
 // the name, so "Jane*" does not erase Janet.
 func (x *erasureRun) targets(view View) (erasure.Request, error) {
-	request := erasure.Request{Claims: x.request.Hashes, Sources: x.request.Sources, Team: norm.NFC.String(strings.TrimSuffix(x.request.Prefix, "*"))}
+	request := erasure.Request{Claims: x.request.Hashes, Sources: x.request.Sources, Team: unicode15.NFC(strings.TrimSuffix(x.request.Prefix, "*"))}
 	keys, err := view.APIKeys()
 	isTeam := func(prefix string) bool {
 		return strings.HasSuffix(prefix, "/") || slices.ContainsFunc(keys, func(k *assertion.APIKey) bool { return k.SubjectPrefix == prefix })
@@ -215,7 +214,7 @@ func (x *erasureRun) targets(view View) (erasure.Request, error) {
 	}
 	if t := x.request.Texts; t != nil {
 		now := x.config.Now()
-		request.Texts = &erasure.Retention{Before: now - min(now, t.OlderThanSeconds), Prefix: norm.NFC.String(strings.TrimSuffix(t.Prefix, "*"))}
+		request.Texts = &erasure.Retention{Before: now - min(now, t.OlderThanSeconds), Prefix: unicode15.NFC(strings.TrimSuffix(t.Prefix, "*"))}
 		if err == nil && t.Prefix != "" && (request.Texts.Prefix == "" || !isTeam(request.Texts.Prefix)) {
 			err = notATeam("texts.prefix")
 		}

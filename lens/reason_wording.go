@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode"
 
 	"github.com/stemedb/stemedb/internal/series"
+	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
 // A lens counts sources, but does not know their names. So a reason notes where it counts them, and
@@ -141,13 +141,13 @@ var reservedWords = []string{"and", "or", "not", "no", "nothing", "say", "says",
 // nameInSentence quotes the name of a source, unless it is a few ordinary words.
 func nameInSentence(name string) string {
 	plain := len(name) < maxPlainName && !strings.ContainsFunc(name, func(r rune) bool {
-		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune(" -_./'", r)
+		return !unicode15.IsLetter(r) && !unicode15.IsDigit(r) && !strings.ContainsRune(" -_./'", r)
 	})
 	for word := range strings.SplitSeq(name, " ") {
 		reserved := slices.ContainsFunc(reservedWords, func(other string) bool { return strings.EqualFold(word, other) })
 		plain = plain && word != "" && !reserved && !strings.HasSuffix(word, ".")
 	}
-	if plain && strings.ContainsFunc(name, unicode.IsLetter) {
+	if plain && strings.ContainsFunc(name, unicode15.IsLetter) {
 		return name
 	}
 	return series.Quote(name)

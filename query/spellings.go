@@ -6,12 +6,11 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/text/unicode/norm"
-
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/internal/spelling"
+	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
 // Spellings says under which spelling to write and read names, by the rule that
@@ -43,7 +42,7 @@ func (r Reader) spellNames(field *NameField, keyOf func(name, scope string) stri
 		return n > 0, err
 	}
 	return spellEach(field.Label, names, func(given string) (s v1.Spelling, err error) {
-		name := norm.NFC.String(given)
+		name := unicode15.NFC(given)
 		if used, err := inUse(name); used || err != nil {
 			return s, err
 		}

@@ -10,12 +10,11 @@ import (
 	"strings"
 	"time"
 
-	"golang.org/x/text/unicode/norm"
-
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/internal/chat"
+	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
 // ErrFaultyPlan means that the node has proposed a record that the request does not call for.
@@ -34,7 +33,7 @@ type checker struct {
 }
 
 func newChecker(api *client.Client, scope string, req v1.ForgetRequest) *checker {
-	req.Subject, req.Predicate = norm.NFC.String(req.Subject), norm.NFC.String(req.Predicate)
+	req.Subject, req.Predicate = unicode15.NFC(req.Subject), unicode15.NFC(req.Predicate)
 	return &checker{api: api, scope: scope, req: req, subjects: map[string][]string{}, predicates: map[string][]string{}}
 }
 

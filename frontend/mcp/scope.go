@@ -9,11 +9,10 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"golang.org/x/text/unicode/norm"
-
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/literal"
+	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
 // maxCheckedAgents bounds the agents of which one list asks whether they have written in the scope.
@@ -27,7 +26,7 @@ func ScopePrefix(scope string) (string, error) {
 		!utf8.ValidString(scope) || len(scope) > assertion.MaxNameBytes/2 {
 		return "", errors.New("give a name of up to 256 bytes without /, * or surrounding spaces, which may follow the prefix of the API key")
 	}
-	return norm.NFC.String(scope) + "/", nil
+	return unicode15.NFC(scope) + "/", nil
 }
 
 // checkScope allows a slash in the scope only as a part of the API key's prefix, so that no user's memory contains another's.
@@ -52,7 +51,7 @@ func (c *call) checkScope(ctx context.Context) error {
 
 // scoped puts the scope before a subject, unless it is there already, as in a name from an answer.
 func (c *call) scoped(subject string) string {
-	return c.Prefix + strings.TrimPrefix(norm.NFC.String(subject), c.Prefix)
+	return c.Prefix + strings.TrimPrefix(unicode15.NFC(subject), c.Prefix)
 }
 
 // scopeArguments moves the subjects among the arguments into the scope. A tool that would read all

@@ -9,10 +9,9 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"golang.org/x/text/unicode/norm"
-
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
 // claims are what the provider says about a person.
@@ -130,7 +129,7 @@ func (c *Config) member(said claims, team string) (Member, error) {
 
 // label returns a name if an API key could have it too, and otherwise "".
 func label(name string) string {
-	name = norm.NFC.String(strings.TrimSpace(name))
+	name = unicode15.NFC(strings.TrimSpace(name))
 	if (&assertion.APIKey{ID: "any", Role: assertion.RoleReadOnly, Name: name}).Validate() != nil {
 		return ""
 	}

@@ -8,9 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/text/unicode/norm"
-
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
 // Everybody is the group of all people whom the provider lets sign in.
@@ -47,7 +46,7 @@ func ParseRule(text string) (rule Rule, _ error) {
 		who, domain, ofDomain := strings.Cut(who, withDomain)
 		group, groupErr := url.PathUnescape(who)
 		prefix, prefixErr := url.PathUnescape(strings.TrimSuffix(prefix, "*"))
-		rule.Group, rule.Prefix, rule.Domain = group, norm.NFC.String(prefix), lowerASCII(domain)
+		rule.Group, rule.Prefix, rule.Domain = group, unicode15.NFC(prefix), lowerASCII(domain)
 		switch err := errors.Join(groupErr, prefixErr); {
 		case err != nil:
 			return Rule{}, fmt.Errorf("%q: %w: write a percent sign as %%25", text, err)

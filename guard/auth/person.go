@@ -3,12 +3,10 @@ package auth
 import (
 	"crypto/sha256"
 	"fmt"
-	"strings"
 	"time"
 
-	"golang.org/x/text/unicode/norm"
-
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
 // Person is somebody for whom an identity provider vouches.
@@ -72,7 +70,7 @@ func (c Company) Check(s *Session, now time.Time) error {
 // administrators do not agree on.
 func SamePerson(a, b string) bool { return foldAddress(a) == foldAddress(b) }
 
-func foldAddress(address string) string { return strings.ToLower(norm.NFC.String(address)) }
+func foldAddress(address string) string { return unicode15.Lower(unicode15.NFC(address)) }
 
 // Everywhere is the identity under which the end of all sessions of a person is stored. The field
 // Through of that SignOut is a mark that grows with each such end.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/spelling"
+	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
 // blockContext is part of the log's format, as is the way in which the texts of a block are hashed.
@@ -74,13 +75,17 @@ var compound = regexp.MustCompile(`[\pL\pN]+(?:[-_.+@/:]+[\pL\pN]+)+`)
 
 // withoutLookalikes takes out of a text what a NameMatcher would mistake for an erased identifier.
 func (has blockSet) withoutLookalikes(text string, note func(string)) string {
-	return compound.ReplaceAllStringFunc(text, func(word string) string {
-		if _, lookalike := has.compare(word); !lookalike {
-			return word
+	var kept strings.Builder
+	done := 0
+	for _, span := range compound.FindAllStringIndex(unicode15.ForRegexp(text), -1) {
+		word := text[span[0]:span[1]]
+		if _, lookalike := has.compare(word); lookalike {
+			note(word)
+			kept.WriteString(text[done:span[0]] + " ")
+			done = span[1]
 		}
-		note(word)
-		return " "
-	})
+	}
+	return kept.String() + text[done:]
 }
 
 func prefixBlock(prefix string) assertion.Block {

@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"github.com/RoaringBitmap/roaring/v2"
+
+	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
 // Alike tells from the index alone which candidates may repeat one of them, so that the others need not be read.
@@ -36,7 +38,7 @@ func (a *Alike) WithValue(rank int, value string) ([]int, error) {
 // WithWords takes some words from a value of the candidate at a rank, and returns the ranks of all that may have
 // each of them.
 func (a *Alike) WithWords(rank int, words string) ([]int, error) {
-	terms := fieldText{fieldValue, strings.ToLower(words)}.appendTerms(nil, a.words)
+	terms := fieldText{fieldValue, unicode15.Lower(words)}.appendTerms(nil, a.words)
 	return a.withTerms(rank, slices.DeleteFunc(terms, func(term string) bool { return !strings.HasPrefix(term, fieldValue.stems) }))
 }
 

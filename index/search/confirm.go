@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
 const (
@@ -162,7 +163,7 @@ func excerpt(text string, words []string) string {
 	}
 	if len(words) > 0 {
 		// Lower case may shift the offset by a few bytes, which does not matter here.
-		if at := strings.Index(strings.ToLower(text), stem(words[0])); at > excerptBytes/2 && at < len(text) {
+		if at := strings.Index(unicode15.Lower(text), stem(words[0])); at > excerptBytes/2 && at < len(text) {
 			return "…" + excerpt(strings.ToValidUTF8(text[at-excerptBytes/4:], ""), nil)
 		}
 	}

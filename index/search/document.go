@@ -7,10 +7,10 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/search/segments"
+	"github.com/stemedb/stemedb/internal/unicode15"
 	"github.com/stemedb/stemedb/lens/measure"
 )
 
@@ -148,7 +148,7 @@ func (d *document) addValues(f *facts, reader *measure.Reader) {
 		// Dates share the scale with numbers, so they are ordered only if all values should be dates.
 		ordered := reading.Type == assertion.TypeDate && f.description != nil && f.description.Type == assertion.TypeDate
 		if reading.Type != assertion.TypeNumber && !ordered {
-			if !strings.ContainsFunc(folded, unicode.IsDigit) {
+			if !strings.ContainsFunc(folded, unicode15.IsDigit) {
 				continue
 			}
 			// A text such as "1,200" or "<5" has a place only once a condition asks for a number.

@@ -8,6 +8,8 @@ import (
 
 	"github.com/blevesearch/bleve/v2/analysis"
 	"github.com/blevesearch/bleve/v2/analysis/lang/ar"
+
+	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
 // script is a way of writing in which a token is not simply a word.
@@ -43,14 +45,14 @@ func scriptOf(r rune) script {
 	case r < '\u0600':
 	case commonScript(r) != spaced:
 		return commonScript(r)
-	case unicode.In(r, unicode.Han, unicode.Hiragana, unicode.Katakana), r == 'ー':
+	case unicode15.In(r, unicode.Han, unicode.Hiragana, unicode.Katakana), r == 'ー':
 		return cjk
-	case unicode.Is(unicode.Hangul, r):
+	case unicode15.Is(unicode.Hangul, r):
 		return hangul
-	case unicode.IsDigit(r):
-	case unicode.In(r, unicode.Thai, unicode.Lao, unicode.Khmer, unicode.Myanmar):
+	case unicode15.IsDigit(r):
+	case unicode15.In(r, unicode.Thai, unicode.Lao, unicode.Khmer, unicode.Myanmar):
 		return thai
-	case unicode.Is(unicode.Arabic, r), r == ar.Tatweel:
+	case unicode15.Is(unicode.Arabic, r), r == ar.Tatweel:
 		return arabic
 	}
 	return spaced
@@ -79,7 +81,7 @@ func (s script) gramSize() int {
 func grams(run string, n int) (all []string) {
 	starts := make([]int, 0, 64)
 	for i, r := range run {
-		if i == 0 || commonScript(r) != spaced || !unicode.IsMark(r) {
+		if i == 0 || commonScript(r) != spaced || !unicode15.IsMark(r) {
 			starts = append(starts, i)
 		}
 	}
@@ -98,7 +100,7 @@ func lastCharacter(gram string) string {
 	return characters[len(characters)-1]
 }
 
-func isKana(r rune) bool { return scriptOf(r) == cjk && !unicode.Is(unicode.Han, r) }
+func isKana(r rune) bool { return scriptOf(r) == cjk && !unicode15.Is(unicode.Han, r) }
 
 // storedForms returns the stems under which a stored word is found, besides its own.
 func storedForms(word string) (stems []string) {

@@ -8,7 +8,8 @@ import (
 
 	"github.com/blevesearch/snowballstem"
 	"github.com/blevesearch/snowballstem/english"
-	"golang.org/x/text/unicode/norm"
+
+	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
 // plainLetters spells the lower-case letters that Unicode does not decompose.
@@ -74,7 +75,7 @@ func appendTokens(tokens []string, text string) []string {
 		case !slices.ContainsFunc(token, unusual):
 			tokens = append(tokens, string(token))
 		default:
-			tokens = append(tokens, norm.NFC.String(string(token)))
+			tokens = append(tokens, unicode15.NFC(string(token)))
 		}
 		token = token[:0]
 	}
@@ -82,19 +83,19 @@ func appendTokens(tokens []string, text string) []string {
 		switch {
 		case (r == '\u3099' || r == '\u309a') && len(token) > 0: // these marks tell パ from バ and ハ
 			token = append(token, r)
-		case unusual(r) && unicode.In(r, unicode.Inherited, unicode.Cf): // accents and joiners
-		case unusual(r) && unicode.Is(unicode.So, r):
+		case unusual(r) && unicode15.In(r, unicode.Inherited, unicode.Cf): // accents and joiners
+		case unusual(r) && unicode15.Is(unicode.So, r):
 			end(i)
 			tokens = append(tokens, string(r))
-		case commonScript(r) != spaced, unicode.IsLetter(r), unicode.IsNumber(r), unicode.IsMark(r),
-			r == '.' && i > 0 && i+1 < len(runes) && unicode.IsDigit(runes[i-1]) && unicode.IsDigit(runes[i+1]):
+		case commonScript(r) != spaced, unicode15.IsLetter(r), unicode15.IsNumber(r), unicode15.IsMark(r),
+			r == '.' && i > 0 && i+1 < len(runes) && unicode15.IsDigit(runes[i-1]) && unicode15.IsDigit(runes[i+1]):
 			if s := scriptOf(r); s != written {
 				end(i)
 				written = s
 			}
 			token = append(token, r)
-		case (r == '+' || r == '#') && written == spaced && len(token) > 0 && len(token) < 3 && unicode.IsLetter(token[0]) &&
-			(i+1 == len(runes) || scriptOf(runes[i+1]) != spaced || !unicode.In(runes[i+1], unicode.Letter, unicode.Number)): // C++ and C# are not C
+		case (r == '+' || r == '#') && written == spaced && len(token) > 0 && len(token) < 3 && unicode15.IsLetter(token[0]) &&
+			(i+1 == len(runes) || scriptOf(runes[i+1]) != spaced || !unicode15.In(runes[i+1], unicode.Letter, unicode.Number)): // C++ and C# are not C
 			token = append(token, r)
 		default:
 			end(i)
@@ -116,7 +117,7 @@ func decomposed(text string) []rune {
 			end = len(text)
 		}
 		if end > 0 {
-			for _, r := range norm.NFKD.String(text[:end]) {
+			for _, r := range unicode15.NFKD(text[:end]) {
 				runes = append(runes, r)
 			}
 		}
@@ -134,15 +135,15 @@ const maxCompound = 31
 
 // compoundParts splits a token such as maxHTTPRetries or 500mg; nil if it is one word.
 func compoundParts(token string) (parts []string) {
-	if len(token) > maxCompound && strings.ContainsFunc(token, unicode.IsDigit) {
+	if len(token) > maxCompound && strings.ContainsFunc(token, unicode15.IsDigit) {
 		return nil
 	}
 	runes, start := []rune(token), 0
 	for i := 1; i < len(runes); i++ {
 		before, r := runes[i-1], runes[i]
-		endsAcronym := unicode.IsUpper(before) && i+2 < len(runes) && unicode.IsLower(runes[i+1])
-		if unicode.IsUpper(r) && (unicode.IsLower(before) || endsAcronym) ||
-			unicode.IsLetter(before) && unicode.IsDigit(r) || unicode.IsDigit(before) && unicode.IsLetter(r) {
+		endsAcronym := unicode15.IsUpper(before) && i+2 < len(runes) && unicode15.IsLower(runes[i+1])
+		if unicode15.IsUpper(r) && (unicode15.IsLower(before) || endsAcronym) ||
+			unicode15.IsLetter(before) && unicode15.IsDigit(r) || unicode15.IsDigit(before) && unicode15.IsLetter(r) {
 			parts, start = append(parts, string(runes[start:i])), i
 		}
 	}
@@ -154,7 +155,7 @@ func compoundParts(token string) (parts []string) {
 
 // fold removes the case of a token.
 func fold(token string) string {
-	token = strings.ToLower(token)
+	token = unicode15.Lower(token)
 	if utf8.RuneCountInString(token) == len(token) {
 		return token
 	}
@@ -195,13 +196,13 @@ func relatives(word string) (stems []string) {
 	return stems
 }
 
-func alphabetic(word string) bool { return !strings.ContainsFunc(word, unicode.IsNumber) }
+func alphabetic(word string) bool { return !strings.ContainsFunc(word, unicode15.IsNumber) }
 
 // allowedEdits is how many typing errors a word or name key may contain. Numbers are
 // never corrected, nor is a script without spaces, in which another order is another word.
 func allowedEdits(word string) int {
 	switch n := utf8.RuneCountInString(word); {
-	case n < 3, len(word) > maxTermBytes, !strings.ContainsFunc(word, unicode.IsLetter), scriptOfToken(word).gramSize() > 0:
+	case n < 3, len(word) > maxTermBytes, !strings.ContainsFunc(word, unicode15.IsLetter), scriptOfToken(word).gramSize() > 0:
 		return 0
 	case n < 8, n > maxCompound: // the automaton for two edits of a long text is slow to build
 		return 1

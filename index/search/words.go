@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/RoaringBitmap/roaring/v2"
+
+	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
 // Factors on the weight of a field.
@@ -125,7 +127,7 @@ func (m *matcher) split(text string) (tokens []string, short bool) {
 
 // wordsOf makes the words of a text. A compound is taken apart unless it is stored as it is.
 func (m *matcher) wordsOf(text string, tokens []string) (words []*word) {
-	shouting := text == strings.ToUpper(text)
+	shouting := text == unicode15.Upper(text)
 	for _, token := range tokens {
 		if n := scriptOfToken(token).gramSize(); n > 0 {
 			for _, gram := range grams(token, n) {
@@ -139,8 +141,8 @@ func (m *matcher) wordsOf(text string, tokens []string) (words []*word) {
 		}
 		for _, part := range parts {
 			// Capitals mark a name (WHO, Will, vitamin A), unless one merely opens the sentence.
-			name := !shouting && part != "I" && part != strings.ToLower(part) &&
-				(len(words) > 0 || len(part) > 1 && part == strings.ToUpper(part))
+			name := !shouting && part != "I" && part != unicode15.Lower(part) &&
+				(len(words) > 0 || len(part) > 1 && part == unicode15.Upper(part))
 			words = append(words, &word{text: fold(part), stop: stopWords[fold(part)] && !name, docs: roaring.New()})
 		}
 	}

@@ -4,11 +4,11 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"unicode/utf8"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
 // confusable matches the marks and words that give a series its structure.
@@ -16,8 +16,8 @@ var confusable = regexp.MustCompile(`(?i)[,;"\pC]|(^|\s)(or|and)(\s|$)|^(not\s|\
 
 // Item returns a text as one of several. It is quoted only if its end could otherwise be mistaken.
 func Item(text string) string {
-	if confusable.MatchString(text) || strings.Count(text, "(") != strings.Count(text, ")") {
-		return strconv.Quote(text)
+	if confusable.MatchString(unicode15.ForRegexp(text)) || strings.Count(text, "(") != strings.Count(text, ")") {
+		return unicode15.Quote(text)
 	}
 	return text
 }
@@ -55,7 +55,7 @@ const maxQuoted = 80
 // Quote puts a text in quotes for a sentence, and cuts it if it is long.
 func Quote(text string) string {
 	if utf8.RuneCountInString(text) > maxQuoted {
-		return fmt.Sprintf("%.*q…", maxQuoted, text)
+		return unicode15.Quote(fmt.Sprintf("%.*s", maxQuoted, text)) + "…"
 	}
-	return strconv.Quote(text)
+	return unicode15.Quote(text)
 }

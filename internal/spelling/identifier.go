@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
 var (
@@ -21,13 +23,13 @@ var (
 
 // isAddress reports whether a word is an email address, a handle, a host, a file or a path.
 func isAddress(word string) bool {
-	return strings.ContainsAny(word, "@/") || strings.Contains(word, ".") && dotted.MatchString(word)
+	return strings.ContainsAny(word, "@/") || strings.Contains(word, ".") && dotted.MatchString(unicode15.ForRegexp(word))
 }
 
 // isIdentifier reports whether a word is an address or an id. A short number with at most one letter, such as
 // B12, is part of a name.
 func isIdentifier(word string) bool {
-	return isAddress(word) || len(word) > shortSubject && idLike.MatchString(word) || len(word) <= shortSubject && shortID.MatchString(word)
+	return isAddress(word) || len(word) > shortSubject && idLike.MatchString(word) || len(word) <= shortSubject && shortID.MatchString(unicode15.ForRegexp(word))
 }
 
 // HasIdentifier reports whether a name without its scope is or has an address, a path or an id. One
@@ -47,7 +49,7 @@ func Identifiers(name string) string {
 	words = slices.DeleteFunc(words, func(word string) bool { return !isIdentifier(word) })
 	for i, word := range words {
 		if !innerCapital.MatchString(word) {
-			words[i] = strings.ToLower(word)
+			words[i] = unicode15.Lower(word)
 		}
 	}
 	return strings.Join(words, " ")

@@ -2,10 +2,9 @@ package spelling
 
 import (
 	"strings"
-	"unicode"
 	"unicode/utf8"
 
-	"golang.org/x/text/unicode/norm"
+	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
 const (
@@ -44,12 +43,12 @@ func fold(name, ignored string, letter func(rune) rune) string {
 func isDigit(r rune) bool { return '0' <= r && r <= '9' }
 
 // lower goes through upper case so that σ and ς agree.
-func lower(r rune) rune { return unicode.ToLower(unicode.ToUpper(r)) }
+func lower(r rune) rune { return unicode15.ToLower(unicode15.ToUpper(r)) }
 
 // base returns a letter in lower case and without its accent.
 func base(r rune) rune {
 	if r >= utf8.RuneSelf && r < latinEnd {
-		r, _ = utf8.DecodeRuneInString(norm.NFD.String(string(r)))
+		r, _ = utf8.DecodeRuneInString(unicode15.NFD(string(r)))
 	}
 	return lower(r)
 }

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"unicode"
 
-	"golang.org/x/text/unicode/norm"
+	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
 // plainLetters has the Latin letters that Unicode does not split into a letter and an accent.
@@ -14,12 +14,12 @@ var plainLetters = strings.NewReplacer("ß", "ss", "æ", "ae", "œ", "oe", "ø",
 func SortKey(text string) string {
 	var letter rune
 	plain := strings.Map(func(r rune) rune {
-		if r <= unicode.MaxASCII || !unicode.IsMark(r) {
+		if r <= unicode.MaxASCII || !unicode15.IsMark(r) {
 			letter = r
-		} else if unicode.In(letter, unicode.Latin, unicode.Greek) {
+		} else if unicode15.In(letter, unicode.Latin, unicode.Greek) {
 			return -1
 		}
 		return lower(r)
-	}, norm.NFD.String(text))
-	return plainLetters.Replace(norm.NFC.String(plain))
+	}, unicode15.NFD(text))
+	return plainLetters.Replace(unicode15.NFC(plain))
 }

@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
 // shortSubject is the length in characters up to which case tells subjects apart, as in CO and Co.
@@ -102,7 +104,7 @@ const doiAddress = "https://doi.org/"
 // in front, or be its address at doi.org.
 func DOI(source string) (string, bool) {
 	id, ok := writtenDOI(source)
-	return strings.ToLower(id), ok
+	return unicode15.Lower(id), ok
 }
 
 func writtenDOI(source string) (string, bool) {
@@ -123,7 +125,7 @@ func DOIForms(source string) (forms []string) {
 	if !ok {
 		return nil
 	}
-	for _, id := range []string{id, strings.ToLower(id), strings.ToUpper(id)} {
+	for _, id := range []string{id, unicode15.Lower(id), unicode15.Upper(id)} {
 		for _, front := range []string{"", doiAddress, "doi:", "DOI:", "http://doi.org/", "https://dx.doi.org/", "http://dx.doi.org/"} {
 			forms = append(forms, front+id)
 		}

@@ -4,7 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"unicode"
+
+	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
 // minPart is the shortest text that counts as a part of a name.
@@ -123,7 +124,7 @@ func within(a, b []rune, edits int) bool {
 
 func words(name string) []string {
 	return strings.FieldsFunc(strings.Map(base, name), func(r rune) bool {
-		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !unicode.IsMark(r)
+		return !unicode15.IsLetter(r) && !unicode15.IsDigit(r) && !unicode15.IsMark(r)
 	})
 }
 

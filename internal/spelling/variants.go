@@ -101,7 +101,9 @@ var latinContinuations = func() (table [latinEnd][]rune) {
 func withCases(letter rune, forms []rune) []rune {
 	forms = append(append(forms, letter), []rune(separators)...)
 	for r := unicode.SimpleFold(letter); r != letter; r = unicode.SimpleFold(r) {
-		forms = append(forms, r)
+		if lower(r) == lower(letter) { // Go's tables may pair letters that Unicode 15.0 does not
+			forms = append(forms, r)
+		}
 	}
 	slices.Sort(forms)
 	return slices.Compact(forms)

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
 // maxDigits is how many digits survive a conversion. A longer number is no amount, since it
@@ -127,7 +128,7 @@ func (p *parser) isAmount(mantissa, rest string) bool {
 	switch word := rest[:letters(rest)]; {
 	case word == "":
 		return true
-	case word == strings.ToUpper(word):
+	case word == unicode15.Upper(word):
 		return slices.Contains(attachedCapitals, word) && !isDigit(rest, len(word))
 	case len(word) == 1:
 		return strings.Contains("mghlvw", word) || word == "s" && len(mantissa) < 4
@@ -154,7 +155,7 @@ func cutMultiplier(s string, short bool) (factor float64, rest string) {
 	if n < len("million") && !short {
 		return 1, s
 	}
-	if factor, ok := multipliers[strings.ToLower(s[:n])]; ok {
+	if factor, ok := multipliers[unicode15.Lower(s[:n])]; ok {
 		return factor, strings.TrimLeft(s[n:], " ")
 	}
 	return 1, s

@@ -4,9 +4,9 @@ import (
 	"bytes"
 	"strconv"
 	"strings"
-	"unicode"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
 // minCountedWord is in bytes. Shorter words tend to belong to a code, as in 12 b and 1012 AB.
@@ -22,7 +22,7 @@ func (r *Reader) readCount(folded string) (Reading, bool) {
 	}
 
 	mantissa, word := tidy(unsigned[:space]), unsigned[space+1:]
-	notInWords := func(c rune) bool { return !unicode.IsLetter(c) && !unicode.IsMark(c) }
+	notInWords := func(c rune) bool { return !unicode15.IsLetter(c) && !unicode15.IsMark(c) }
 	if mantissaEnd(mantissa) < len(mantissa) || len(word) < minCountedWord || strings.ContainsFunc(word, notInWords) {
 		return Reading{}, false
 	}

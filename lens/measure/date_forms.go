@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+
+	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
 // The calendar repeats after 400 years.
@@ -53,7 +55,7 @@ func cutEra(s string) (rest string, sign int, found bool) {
 		return rest, 1, true
 	}
 	if i := strings.LastIndexByte(s, ' '); i > 0 && !isDigit(s, i+1) {
-		switch strings.ToUpper(strings.ReplaceAll(s[i+1:], ".", "")) {
+		switch unicode15.Upper(strings.ReplaceAll(s[i+1:], ".", "")) {
 		case "BC", "BCE":
 			return s[:i], -1, true
 		case "AD", "CE":

@@ -6,10 +6,8 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"golang.org/x/text/cases"
-	"golang.org/x/text/unicode/norm"
-
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
 // Fold is the identity of a value that is read as a text: two such values
@@ -56,7 +54,7 @@ func isASCII(s string) bool {
 // foldedASCII maps letters to lower case, and white space to a space.
 var foldedASCII = func() (table [256]byte) {
 	for c := range rune(utf8.RuneSelf) {
-		table[c] = byte(unicode.ToLower(c))
+		table[c] = byte(unicode15.ToLower(c))
 		if unicode.IsSpace(c) {
 			table[c] = ' '
 		}
@@ -121,15 +119,13 @@ func foldAlone(c rune) rune {
 	if unicode.IsSpace(c) {
 		return ' '
 	}
-	separate := func(s string) bool { return norm.NFKC.PropertiesString(norm.NFKD.String(s)).BoundaryBefore() }
+	separate := func(s string) bool { return unicode15.BoundaryBefore(unicode15.NFKD(s)) }
 	folded := foldUnicode(string(c))
 	if r, size := utf8.DecodeRuneInString(folded); size > 0 && size == len(folded) && separate(string(c)) && separate(folded) {
 		return r
 	}
 	return -1
 }
-
-var foldCase = cases.Fold()
 
 func foldOnce(s string) string {
 	b := make([]byte, 0, len(s)+16)
@@ -147,13 +143,13 @@ func foldOnce(s string) string {
 			b = append(b, byte(c))
 			continue
 		}
-		if plain := norm.NFKC.PropertiesString(s[i:]).Decomposition(); plain != nil && !meaningful(c, plain) {
+		if plain := unicode15.Decomposition(s[i:]); plain != nil && !meaningful(c, plain) {
 			b = append(b, plain...)
 		} else {
 			b = utf8.AppendRune(b, c)
 		}
 	}
-	return string(norm.NFC.Bytes(foldCase.Bytes(b)))
+	return unicode15.NFC(unicode15.Fold(string(b)))
 }
 
 // meaningful reports whether the form of a compatibility character says something
@@ -161,9 +157,9 @@ func foldOnce(s string) string {
 // Full-width digits are plain digits.
 func meaningful(c rune, plain []byte) bool {
 	switch {
-	case unicode.Is(unicode.Nd, c), '\uff00' <= c && c <= '\uffef': // other widths
+	case unicode15.Is(unicode.Nd, c), '\uff00' <= c && c <= '\uffef': // other widths
 		return false
-	case unicode.In(c, unicode.No, unicode.Lm, raised):
+	case unicode15.In(c, unicode.No, unicode.Lm, raised):
 		return true
 	}
 	return bytes.ContainsAny(plain, " 0123456789")

@@ -5,9 +5,8 @@ import (
 	"strings"
 	"unicode"
 
-	"golang.org/x/text/unicode/norm"
-
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
 // loosen removes the accents, punctuation and spaces from a folded text. Spaces have to go too,
@@ -44,7 +43,7 @@ func (r *Reader) loosen(folded string) string {
 // A- and -3, so it stays. A code that has nothing else stays as it is.
 func LooseCode(code string) string {
 	isGap := func(c rune) bool { return unicode.IsSpace(c) || strings.ContainsRune("()[]{}", c) }
-	isHyphen := func(c rune) bool { return unicode.Is(unicode.Pd, c) }
+	isHyphen := func(c rune) bool { return unicode15.Is(unicode.Pd, c) }
 
 	joined := strings.Join(strings.FieldsFunc(code, isGap), "")
 	inner := strings.TrimFunc(joined, isHyphen)
@@ -74,7 +73,7 @@ func withoutGaps(number string) string {
 // isSeparator reports whether a character is a space or punctuation. Unicode counts per cent
 // signs as punctuation, and some apostrophes as letters or symbols.
 func isSeparator(c rune) bool {
-	return c == ' ' || unicode.IsPunct(c) && !strings.ContainsRune("%‰‱٪", c) || strings.ContainsRune("`´ʹʻʼʽʾʿ\u00ad\u200b", c)
+	return c == ' ' || unicode15.IsPunct(c) && !strings.ContainsRune("%‰‱٪", c) || strings.ContainsRune("`´ʹʻʼʽʾʿ\u00ad\u200b", c)
 }
 
 // meaningOf returns what must be kept of the separators between two parts of a text.
@@ -86,7 +85,7 @@ func meaningOf(before []rune, separators string, after []rune) string {
 	if len(after) > 0 {
 		right = after[0]
 	}
-	if unicode.IsNumber(left) && unicode.IsNumber(right) { // 1.5, 1/5, 1 5
+	if unicode15.IsNumber(left) && unicode15.IsNumber(right) { // 1.5, 1/5, 1 5
 		if marks := strings.ReplaceAll(separators, " ", ""); marks != "" {
 			return marks
 		}
@@ -94,18 +93,18 @@ func meaningOf(before []rune, separators string, after []rune) string {
 	}
 	var kept string
 	switch first := separators[0]; {
-	case first == '#' && unicode.IsLetter(left) && (right == 0 || separators != "#"), // C#
-		separators == "-" && right == 0 && isShortWord(before),                                // the grade A-
-		(first == '\'' || first == '"') && unicode.IsNumber(left) && !unicode.IsLetter(right): // 5' and 5"
+	case first == '#' && unicode15.IsLetter(left) && (right == 0 || separators != "#"), // C#
+		separators == "-" && right == 0 && isShortWord(before),                                    // the grade A-
+		(first == '\'' || first == '"') && unicode15.IsNumber(left) && !unicode15.IsLetter(right): // 5' and 5"
 		kept = separators[:1]
-	case separators == "-" && left == 'e' && len(before) > 1 && unicode.IsNumber(before[len(before)-2]) && unicode.IsNumber(right):
+	case separators == "-" && left == 'e' && len(before) > 1 && unicode15.IsNumber(before[len(before)-2]) && unicode15.IsNumber(right):
 		return "-" // 1e-5
 	}
-	if !unicode.IsNumber(right) && !unicode.Is(unicode.Sc, right) {
+	if !unicode15.IsNumber(right) && !unicode15.Is(unicode.Sc, right) {
 		return kept
 	}
 	// A mark that touches a word, as in A-3 and No.5, does not belong to the number.
-	if unicode.IsLetter(left) || unicode.IsMark(left) {
+	if unicode15.IsLetter(left) || unicode15.IsMark(left) {
 		separators = separators[strings.IndexByte(separators+" ", ' '):]
 	}
 	separators, fraction := strings.CutSuffix(separators, ".")
@@ -121,7 +120,7 @@ func meaningOf(before []rune, separators string, after []rune) string {
 // isShortWord reports whether a text ends in a word of one to three letters.
 func isShortWord(text []rune) bool {
 	n := 0
-	for n < len(text) && n < 4 && unicode.IsLetter(text[len(text)-1-n]) {
+	for n < len(text) && n < 4 && unicode15.IsLetter(text[len(text)-1-n]) {
 		n++
 	}
 	return 0 < n && n < 4
@@ -134,22 +133,22 @@ func withoutAccents(s string) []rune {
 	out := make([]rune, 0, len(s))
 	var base rune // the last character that is no mark
 	for _, c := range s {
-		if unicode.Is(unicode.Mn, c) {
-			if stress := c == '\u0301' && unicode.Is(unicode.Cyrillic, base); !stress && !unicode.In(base, unicode.Latin, unicode.Greek) {
+		if unicode15.Is(unicode.Mn, c) {
+			if stress := c == '\u0301' && unicode15.Is(unicode.Cyrillic, base); !stress && !unicode15.In(base, unicode.Latin, unicode.Greek) {
 				out = append(out, c)
 			}
 			continue
 		}
 		base = c
-		if c > unicode.MaxASCII && unicode.In(c, unicode.Latin, unicode.Greek) {
-			c = []rune(norm.NFD.String(string(c)))[0]
+		if c > unicode.MaxASCII && unicode15.In(c, unicode.Latin, unicode.Greek) {
+			c = []rune(unicode15.NFD(string(c)))[0]
 		}
 		switch {
 		case c <= unicode.MaxASCII:
 			out = append(out, c)
 		case plainForms[c] != "":
 			out = append(out, []rune(plainForms[c])...)
-		case unicode.Is(unicode.Pd, c):
+		case unicode15.Is(unicode.Pd, c):
 			out = append(out, '-')
 		default:
 			out = append(out, c)

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
 // currencies gives the currency for a code of ISO 4217, a sign or a name, in lower case. Codes
@@ -17,7 +18,7 @@ var currencies = func() map[string]string {
 	}
 	for code := range strings.FieldsSeq(`AED ARS AUD BDT BGN BHD BRL BTC CAD CHF CLP CNY COP CZK DKK EGP EUR GBP GHS HKD HUF IDR ILS INR ISK JOD JPY KES KRW
 		KWD KZT LKR MAD MXN MYR NGN NOK NZD OMR PEN PKR PLN QAR RSD RUB SAR SEK SGD THB TND TRY TWD TZS UAH UGX USD UYU VND XAF XOF ZAR`) {
-		all[strings.ToLower(code)] = code
+		all[unicode15.Lower(code)] = code
 	}
 	return all
 }()
@@ -69,13 +70,13 @@ func cutCurrency(s string) (rest, currency string) {
 		end := i + letters(s[i:])
 		for _, sign := range []string{"$", "€", "£", "¥", "₹", "₩"} {
 			if strings.HasPrefix(s[end:], sign) {
-				if _, whole := currencies[strings.ToLower(s[i:end])+sign]; whole {
+				if _, whole := currencies[unicode15.Lower(s[i:end])+sign]; whole {
 					end += len(sign)
 				}
 				break
 			}
 		}
-		found := currencies[strings.ToLower(s[i:end])]
+		found := currencies[unicode15.Lower(s[i:end])]
 		switch {
 		case found == "":
 			i = max(end, i+1)

@@ -3,6 +3,8 @@ package measure
 import (
 	"math"
 	"strings"
+
+	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
 // bound is a word or sign before a number that makes it an end of a range.
@@ -137,7 +139,7 @@ func (p *parser) unitOf(text string, attempt int) (unit, bool) {
 	case p.legacy && attempt == 0:
 		return unitOfText(text, unitOfWord)
 	case p.legacy:
-		return unitOfText(strings.ToLower(text), unitOfWord)
+		return unitOfText(unicode15.Lower(text), unitOfWord)
 	case attempt == 0:
 		return p.usualUnit(text)
 	case p.free:

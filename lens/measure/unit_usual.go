@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
 // UCUM lets any prefix stand before any metric unit, so it reads mt as a millitonne and pm as a
@@ -57,7 +59,7 @@ func defineWords() (exact, anyCase map[string]unit) {
 	}
 	ambiguous := []string{"a", "b", "d", "j", "k", "m", "n", "t", "y", "pm", "fl", "pl"}
 	for word, u := range exact {
-		lower := strings.ToLower(word)
+		lower := unicode15.Lower(word)
 		if other, ok := anyCase[lower]; ok && other != u {
 			ambiguous = append(ambiguous, lower)
 		}
@@ -99,7 +101,7 @@ func usualWord(word string) (u unit, ok bool) {
 	if slices.Contains(unclear, word) {
 		return unit{}, false
 	}
-	lower := strings.ToLower(word)
+	lower := unicode15.Lower(word)
 	if u, ok = usualWords[word]; !ok && !caseMatters[word] {
 		if u, ok = anyCaseWords[lower]; !ok {
 			u, ok = unitOfName(lower)
@@ -125,7 +127,7 @@ func (p *parser) describedWord(word string) (unit, bool) {
 	_, symbol := symbols[word]
 	_, name := unitOfName(strings.TrimSuffix(word, "s"))
 	small := len(word) > 1 && strings.Contains("kmunpf", word[:1]) && word[1:] != "t"
-	large := len(word) > 2 && strings.Contains("KMGTP", word[:1]) && word != strings.ToUpper(word) && word[1:] != strings.ToLower(word[1:])
+	large := len(word) > 2 && strings.Contains("KMGTP", word[:1]) && word != unicode15.Upper(word) && word[1:] != unicode15.Lower(word[1:])
 	described := slices.Contains(strings.FieldsFunc(p.code, func(c rune) bool { return c == '/' || c == '.' }), word)
 	if symbol || name {
 		return unitOfWord(word)

@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
 // maxPhrase bounds the texts that may say that a value is missing, in bytes.
@@ -81,7 +82,7 @@ func usageOf(text string) Usage {
 	var buffer [2 * maxPhrase]byte
 	lower := buffer[:0]
 	for _, c := range text {
-		lower = utf8.AppendRune(lower, unicode.ToLower(c))
+		lower = utf8.AppendRune(lower, unicode15.ToLower(c))
 	}
 	if usage, listed := missingMarks[string(lower)]; listed {
 		return usage
@@ -151,9 +152,9 @@ func appendPhrase(phrase []byte, text string) []byte {
 		case unicode.IsSpace(c), strings.ContainsRune("_-()[]", c):
 			gap = len(phrase) > 0
 		case gap:
-			phrase, gap = utf8.AppendRune(append(phrase, ' '), unicode.ToLower(c)), false
+			phrase, gap = utf8.AppendRune(append(phrase, ' '), unicode15.ToLower(c)), false
 		default:
-			phrase = utf8.AppendRune(phrase, unicode.ToLower(c))
+			phrase = utf8.AppendRune(phrase, unicode15.ToLower(c))
 		}
 	}
 	if last := len(phrase) - 1; last > 0 && phrase[last] == '.' {

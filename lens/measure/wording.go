@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
 // The hedges say that a figure is rounded, but not in which direction. "Almost" and "over" do, so
@@ -71,10 +72,10 @@ func (r *Reader) plainly(folded string) string {
 	case ok && s != hedged:
 		return s
 	}
-	if m := countShape.FindStringSubmatch(s); m != nil {
+	if m := countShape.FindStringSubmatch(unicode15.ForRegexp(s)); m != nil {
 		switch low, _, ok := p.interval(m[1]); {
 		case ok && isSurelyNumber(m[1]):
-			return spelling(assertion.Number(low)) + m[2]
+			return spelling(assertion.Number(low)) + s[len(m[1]):]
 		case ok && s != hedged:
 			return s
 		}

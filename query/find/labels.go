@@ -7,11 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/text/unicode/norm"
-
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/internal/unicode15"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/label"
 )
@@ -65,7 +64,7 @@ func Spellings(r query.Reader, req v1.SpellingsRequest) (*v1.SpellingsResponse, 
 func labelIDs(r query.Reader, subjects []v1.Spelling) (err error) {
 	var labels label.AnyRow
 	for i := 0; i < len(subjects) && err == nil; i++ {
-		name := norm.NFC.String(subjects[i].Use)
+		name := unicode15.NFC(subjects[i].Use)
 		if canBeSubject(name) && !assertion.IsRowKey(name) {
 			subjects[i].Label, err = labels.Of(r, name)
 		}
@@ -86,7 +85,7 @@ type labelFinder struct {
 
 // complete gives the key of a row its label, and a name that has no claims the rows that it is the label of.
 func (f *labelFinder) complete(s *v1.Spelling) (err error) {
-	name := norm.NFC.String(s.Use)
+	name := unicode15.NFC(s.Use)
 	text := strings.TrimPrefix(name, f.Scope)
 	if text == "" || !canBeSubject(name) {
 		return nil

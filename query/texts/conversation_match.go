@@ -8,11 +8,11 @@ import (
 	"slices"
 
 	"github.com/zeebo/blake3"
-	"golang.org/x/text/unicode/norm"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/chat"
+	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
 // message is one of a call, with a text.
@@ -34,7 +34,7 @@ func (c *conversation) matchNamed() (err error) {
 		m.key, m.id = chat.Digest(m.Speaker, m.Text), chat.Digest(m.ID)
 	}
 	var source assertion.Hash
-	blake3.DeriveKey("stemedb conversation v1", []byte(c.Scope+"\x00"+norm.NFC.String(c.req.Conversation)), source[:])
+	blake3.DeriveKey("stemedb conversation v1", []byte(c.Scope+"\x00"+unicode15.NFC(c.req.Conversation)), source[:])
 	if c.stored, err = readTranscript(c.Reader, source, recentPassages); err != nil || len(c.messages) == 0 {
 		return err
 	}
@@ -261,7 +261,7 @@ func newIdentity(scope, source string) *sourceHasher {
 
 func (id *sourceHasher) write(before string, value any) {
 	text, _ := json.Marshal(value) // strings and numbers cannot fail
-	_, _ = id.hasher.Write(append([]byte(before), norm.NFC.Bytes(text)...))
+	_, _ = id.hasher.Write(append([]byte(before), unicode15.NFC(string(text))...))
 }
 
 func (id *sourceHasher) add(m v1.TextMessage) {

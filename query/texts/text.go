@@ -8,14 +8,13 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/text/unicode/norm"
-
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/chat"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/prose"
+	"github.com/stemedb/stemedb/internal/unicode15"
 	"github.com/stemedb/stemedb/query"
 )
 
@@ -112,7 +111,7 @@ func dated(messages []v1.TextMessage, timestamp *uint64) []v1.TextMessage {
 func clean(m *v1.TextMessage) (hadNUL bool) {
 	for _, text := range []*string{&m.Text, &m.Speaker} {
 		hadNUL = hadNUL || strings.Contains(*text, "\x00")
-		*text = norm.NFC.String(strings.ReplaceAll(*text, "\x00", ""))
+		*text = unicode15.NFC(strings.ReplaceAll(*text, "\x00", ""))
 	}
 	return hadNUL
 }

@@ -16,8 +16,8 @@ var layers = []string{
 	"node", "fsm", "transport", "sync", "index", "lens", "internal", "assertion",
 }
 
-// shared packages may be imported by any layer: the public formats, and the embedded files.
-var shared = []string{"api/v1", "api/export", "api/proof", "api/receipt", "docs/runbooks", "deploy"}
+// shared packages may be imported by any layer: the public formats, the embedded files, and Unicode's tables.
+var shared = []string{"api/v1", "api/export", "api/proof", "api/receipt", "docs/runbooks", "deploy", "internal/unicode15"}
 
 // restriction limits a package, and those in its subfolders, to a part of what lies below it.
 type restriction struct {

@@ -9,7 +9,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"golang.org/x/text/unicode/norm"
+	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
 // The header is looked for in this much of a table.
@@ -20,7 +20,7 @@ const (
 
 // CleanName returns a name in NFC and without surrounding spaces.
 func CleanName(name string) string {
-	return norm.NFC.String(strings.TrimFunc(name, func(r rune) bool {
+	return unicode15.NFC(strings.TrimFunc(name, func(r rune) bool {
 		return unicode.IsSpace(r) || r == '\ufeff' || r == '\u200b' || r == 0
 	}))
 }
@@ -32,7 +32,7 @@ func foldName(name string) string {
 			return -1
 		}
 		return unicode.ToLower(r)
-	}, norm.NFKC.String(CleanName(name)))
+	}, unicode15.NFKC(CleanName(name)))
 }
 
 func foldedSet(names []string) map[string]bool {
