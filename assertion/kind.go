@@ -43,6 +43,8 @@ const (
 	KindRevocation  // Revocation
 	KindPublication // Publication: what becomes of a stage; it exists in the log's commands only
 	KindTransaction // Transaction: claims with a condition, all or nothing; it exists in the log's commands only
+	KindExpiry      // Expiry: which replaced claims expire; it exists in the log's commands only
+	KindHorizon     // Horizon
 	endOfKinds
 )
 
@@ -82,6 +84,8 @@ var kinds = [endOfKinds]struct {
 	KindRevocation:   {"revocation", blank[Revocation]},
 	KindPublication:  {"publication", blank[Publication]},
 	KindTransaction:  {"transaction", blank[Transaction]},
+	KindExpiry:       {"expiry", blank[Expiry]},
+	KindHorizon:      {"horizon", blank[Horizon]},
 }
 
 type decodable interface {
@@ -102,7 +106,7 @@ func (k Kind) String() string {
 }
 
 func (k Kind) onlyInCommands() bool {
-	return k == KindAdmitted || k == KindCorrection || k == KindSettlements || k == KindPublication || k == KindTransaction
+	return k == KindAdmitted || k == KindCorrection || k == KindSettlements || k == KindPublication || k == KindTransaction || k == KindExpiry
 }
 
 // RecordKinds returns all kinds except those that exist in the log's commands only.
@@ -165,6 +169,8 @@ func FormatOf(e Entry) uint16 {
 		return StageFormat
 	case *Transaction:
 		return transactionFormat
+	case *Expiry, *Horizon:
+		return expiryFormat
 	case *SignOut:
 		return SignOutFormat
 	case *APIKey:

@@ -17,7 +17,7 @@ func TestEveryKindHasItsOwnName(t *testing.T) {
 		}
 		named[k.String()] = true
 		recorded := k != assertion.KindAdmitted && k != assertion.KindCorrection && k != assertion.KindSettlements && k != assertion.KindPublication &&
-			k != assertion.KindTransaction
+			k != assertion.KindTransaction && k != assertion.KindExpiry
 		if parsed, err := assertion.ParseKind(k.String()); (err == nil && parsed == k) != recorded || slices.Contains(assertion.RecordKinds(), k) != recorded {
 			t.Errorf("%s is parsed as %s (%v), but whether it is a kind of record is %t", k, parsed, err, recorded)
 		}

@@ -43,7 +43,8 @@ func (f *FSM) Configuration() (index uint64, c raft.Configuration) {
 
 // ApplyBatch implements raft.BatchingFSM. It applies the log entries in one index batch, but starts a new batch
 // before each entry that continues a background job (a slice, see index/work.go). Raft groups entries differently
-// on each node, and the job must read the same keys on all of them. Each response is a *Response.
+// on each node, and the job must read the same keys on all of them. A step of expiry has a batch of its own.
+// Each response is a *Response.
 func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 	f.applying.Lock()
 	defer f.applying.Unlock()
@@ -65,7 +66,7 @@ func (f *FSM) applyAll(logs []*raft.Log) []any {
 	responses := make([]any, len(logs))
 	err := errors.Join(f.usable(), f.Incomplete())
 	for from, to := 0, 1; err == nil && to <= len(logs); to++ {
-		if to < len(logs) && !isSlice(logs[to]) {
+		if to < len(logs) && !beginsBatch(logs[to], logs[to-1]) {
 			continue
 		}
 		if err = f.apply(logs[from:to], responses[from:to]); err != nil {
@@ -95,6 +96,7 @@ func (f *FSM) apply(logs []*raft.Log, responses []any) (err error) {
 		return err
 	}
 	defer batch.Close()
+	setting := batch.Expiry().Setting
 	var states []appliedState
 	var skipped *raft.Log
 	for i, log := range logs {
@@ -128,6 +130,9 @@ func (f *FSM) apply(logs []*raft.Log, responses []any) (err error) {
 	}
 	f.format.Store(uint32(batch.Format()))
 	f.noteWork(batch.Work())
+	if batch.Expiry().Setting != setting {
+		signal(f.expirySignal)
+	}
 	f.position.publishAll(states)
 	return nil
 }
@@ -165,6 +170,9 @@ func (f *FSM) applyLogEntry(batch *index.Batch, log *raft.Log, response *Respons
 	case commandSlice:
 		batch.SetApplied(applied)
 		err = batch.Slice(int(c.steps))
+	case commandExpiry:
+		batch.SetApplied(applied)
+		err = batch.Expire(c.step)
 	case commandTermStart:
 		err = batch.DropAnnounced(log.Term)
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/expiry"
 )
 
 // commandType is the first byte of a command, its format's version the second.
@@ -21,6 +22,7 @@ const (
 	commandFormat      commandType = 4
 	commandAnnounce    commandType = 5
 	commandSlice       commandType = 6
+	commandExpiry      commandType = 7
 )
 
 // headLen is type, version and the proposer's clock in unix seconds.
@@ -45,6 +47,7 @@ type command struct {
 	text    string         // commandClusterInit: the cluster's id; commandTermStart: the leader's id
 	format  uint16         // commandFormat
 	steps   uint16         // commandSlice
+	step    *expiry.Step   // commandExpiry
 	act     *assertion.Act // commandAnnounce, and commandFormat of version 2
 }
 
@@ -109,9 +112,20 @@ func EncodeSlice(now uint64, steps uint16) []byte {
 	return binary.BigEndian.AppendUint16(appendHead(2, commandSlice, 1, now), steps)
 }
 
-// isSlice reports whether an entry of the log is the command of EncodeSlice.
-func isSlice(log *raft.Log) bool {
-	return log.Type == raft.LogCommand && len(log.Data) > 0 && commandType(log.Data[0]) == commandSlice
+// EncodeExpiry makes the command that removes some replaced claims (index.Batch.Expire). The cluster must have a
+// setting of expiry, which only a format with this command allows.
+func EncodeExpiry(now uint64, step *expiry.Step) []byte {
+	return step.Append(appendHead(0, commandExpiry, 1, now))
+}
+
+// isCommand reports whether an entry of the log is a command of a type.
+func isCommand(log *raft.Log, kind commandType) bool {
+	return log.Type == raft.LogCommand && len(log.Data) > 0 && commandType(log.Data[0]) == kind
+}
+
+// beginsBatch reports whether an entry must not share a batch of the index with the one before it.
+func beginsBatch(log, before *raft.Log) bool {
+	return isCommand(log, commandSlice) || isCommand(log, commandExpiry) || isCommand(before, commandExpiry)
 }
 
 // newestVersion is the newest version of a command that this build reads, 0 for
@@ -122,7 +136,7 @@ func newestVersion(kind commandType) byte {
 		return writeVersion(FormatVersion)
 	case commandFormat:
 		return 2
-	case commandClusterInit, commandTermStart, commandAnnounce, commandSlice:
+	case commandClusterInit, commandTermStart, commandAnnounce, commandSlice, commandExpiry:
 		return 1
 	}
 	return 0
@@ -164,6 +178,13 @@ func decodeCommand(b []byte) (command, error) {
 			return command{}, fmt.Errorf("%w: a slice of %d bytes", errMalformed, len(body))
 		}
 		c.steps = binary.BigEndian.Uint16(body)
+		return c, nil
+	case commandExpiry:
+		step, err := expiry.DecodeStep(body)
+		if err != nil {
+			return command{}, fmt.Errorf("%w: %w", errMalformed, err)
+		}
+		c.step = step
 		return c, nil
 	default:
 		c.text = string(body)

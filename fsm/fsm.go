@@ -93,6 +93,8 @@ type FSM struct {
 	format       atomic.Uint32 // of the database that is served
 	jobs         atomic.Uint64 // that are unfinished in the database that is served
 	jobSignal    chan struct{} // holds an element if there has been a job since it was last emptied
+	// expirySignal has a value after the setting of expiry has changed.
+	expirySignal chan struct{}
 	failure      atomic.Pointer[error]
 	failed       chan struct{}
 	replay       replayCounter
@@ -115,7 +117,7 @@ var (
 // Errors: index.ErrCorrupt if the disk has damaged the database; see Rebuild.
 func Open(dir string, o Options) (*FSM, error) {
 	o = o.withDefaults()
-	f := &FSM{options: o, log: o.Logger.With("component", "fsm"), failed: make(chan struct{}), jobSignal: make(chan struct{}, 1)}
+	f := &FSM{options: o, log: o.Logger.With("component", "fsm"), failed: make(chan struct{}), jobSignal: make(chan struct{}, 1), expirySignal: make(chan struct{}, 1)}
 	f.databases = databases{fs: o.FS, dir: dir, onCorruption: f.onCorruption, options: index.Options{
 		FS: o.FS, CacheBytes: o.CacheBytes, MemTableBytes: o.MemTableBytes, FirstFlushBytes: o.FirstFlushBytes, Logger: o.Logger,
 	}}
@@ -310,11 +312,23 @@ func (f *FSM) WaitJob(ctx context.Context) error {
 
 func (f *FSM) noteWork(w cluster.Work) {
 	f.jobs.Store(w.Jobs)
-	if w.Jobs == 0 {
-		return
+	if w.Jobs > 0 {
+		signal(f.jobSignal)
 	}
+}
+
+// WaitExpirySetting waits until the setting of expiry may have changed, or ctx ends. It serves one caller at a time.
+func (f *FSM) WaitExpirySetting(ctx context.Context) {
 	select {
-	case f.jobSignal <- struct{}{}:
+	case <-f.expirySignal:
+	case <-ctx.Done():
+	}
+}
+
+// signal wakes whoever waits on a channel with room for one value, now or next.
+func signal(c chan<- struct{}) {
+	select {
+	case c <- struct{}{}:
 	default:
 	}
 }

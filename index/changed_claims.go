@@ -40,6 +40,8 @@ type claimChange struct {
 	seq      seq
 	// step says that seq is that of a step of an import, which may bear on any question that its source has claims on.
 	step bool
+	// expired says that the question has lost claims to expiry, of which seq is one.
+	expired bool
 }
 
 var changeLogs atomic.Uint64
@@ -103,7 +105,7 @@ func (b *Batch) noteEntry(e assertion.Entry, s seq) {
 }
 
 // changedBetween returns the claims on some questions that changed between a log index and the view. known is
-// false if the index cannot tell, or if an import may have changed how other claims on them are read.
+// false if the index cannot tell, if some have expired, or if an import may have changed how other claims on them are read.
 func (v *View) changedBetween(questions []assertion.Question, index uint64) (changed []seq, known bool, _ error) {
 	log, now := v.db.changes, v.head.applied.Index
 	hashes := make([]uint32, len(questions))
@@ -112,8 +114,13 @@ func (v *View) changedBetween(questions []assertion.Question, index uint64) (cha
 	}
 	from, to := min(index, now), max(index, now)
 	steps, _ := log.selected(from, to, func(c *claimChange) bool { return c.step })
-	changed, known = log.selected(from, to, func(c *claimChange) bool { return !c.step && slices.Contains(hashes, c.question) })
-	if !known || len(steps) > maxStepsBetween {
+	thinned := false
+	changed, known = log.selected(from, to, func(c *claimChange) bool {
+		on := !c.step && slices.Contains(hashes, c.question)
+		thinned = thinned || on && c.expired
+		return on
+	})
+	if !known || thinned || len(steps) > maxStepsBetween {
 		return nil, false, nil
 	}
 	for _, s := range steps {

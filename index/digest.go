@@ -60,6 +60,9 @@ func (x *digestExpander) claim(c *assertion.Claim) *lthash.Element {
 	return x.Expand(x.record)
 }
 
+// inDigest reports whether the digest covers a kind of record. It leaves out those that describe one cluster's log.
+func inDigest(k assertion.Kind) bool { return k != assertion.KindAct && k != assertion.KindHorizon }
+
 const entryContext = "stemedb 2026 digest entry v1"
 
 // entry covers the kind, the record and the authority of an entry that is no

@@ -65,6 +65,10 @@ const (
 	aboutTeam          = 'B' // source, aboutEdition or aboutActiveEdition, team 0, and the rest as below those (editions.go)
 	aboutOwner         = 'C' // source → the marks of the team that cited it first, once that claim is erased
 	aboutKeyChanger    = 'F' // Holder.Actor → how many successions and revocations it has sent
+	aboutHorizon       = 'i' // sequence of a horizon of expiry
+	aboutSuccessor     = '>' // claim that a supersession puts in the place of another, once expiry has been set
+	aboutThinned       = 'H' // question that has lost claims to expiry → thinning
+	aboutThinnedAt     = '@' // log index at which it last did, question
 )
 
 func lookup(about byte, parts ...[]byte) []byte {
@@ -133,6 +137,8 @@ func lookups(e assertion.Entry, s seq) [][]byte {
 		return append([][]byte{lookup(aboutTombstone, e.Hash[:], e.Signatures[0].AgentID[:], s[:])}, lookups(e.StandIn(), s)...)
 	case *assertion.Act:
 		return [][]byte{lookup(aboutAct, []byte(e.ID), zero, s[:]), lookup(aboutActs, s[:])}
+	case *assertion.Horizon:
+		return [][]byte{lookup(aboutHorizon, s[:])}
 	case *assertion.Seeds:
 		return [][]byte{lookup(aboutSeeds, s[:])}
 	case *assertion.Computed:

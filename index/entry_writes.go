@@ -34,6 +34,10 @@ func (b *Batch) Put(e assertion.Entry, record []byte, c assertion.Commit, admiss
 		outcome, err := b.signOut(ended, c.At)
 		return outcome, hash, err
 	}
+	if setting, ok := e.(*assertion.Expiry); ok {
+		outcome, err := b.setExpiry(setting, c)
+		return outcome, hash, err
+	}
 	if refused, err := b.refuseErased(e, c); err != nil || refused {
 		return cluster.Erased, hash, err
 	}
@@ -106,8 +110,13 @@ func identity(e assertion.Entry, record []byte) assertion.Hash {
 // append writes an entry, its leaf and the keys that find it.
 func (b *Batch) append(e assertion.Entry, record []byte, s seq, at uint64, authority string) error {
 	b.noteEntry(e, s)
-	if e.Kind() != assertion.KindAct {
+	if inDigest(e.Kind()) {
 		b.head.digest.Add(b.db.writer.entryDigests.entry(e.Kind(), record, authority))
+	}
+	if b.head.expiry != nil {
+		if err := b.markSuccessor(e); err != nil {
+			return err
+		}
 	}
 	commit := assertion.Commit{Position: s.position(), At: at}
 	if err := b.addEntryLeaf(proof.Record{Commit: commit, Kind: e.Kind(), Authority: authority, Bytes: record}, e); err != nil {

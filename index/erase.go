@@ -146,7 +146,8 @@ func (b *Batch) dropEmptyQuestions() error {
 		q := []byte(name)
 		used, err := b.inUse(q, t)
 		if err == nil && !used {
-			err = b.writeOnly.Delete(questionStateKey(q), nil)
+			_, err = b.unmarkThinned(q)
+			err = errors.Join(err, b.writeOnly.Delete(questionStateKey(q), nil))
 		}
 		if err != nil {
 			return err

@@ -48,7 +48,7 @@ func (b *Batch) deleteEntry(e recordedEntry) error {
 	if err != nil {
 		return err
 	}
-	if e.Entry.Kind() != assertion.KindAct {
+	if inDigest(e.Entry.Kind()) {
 		b.head.digest.Remove(b.db.writer.entryDigests.entry(e.Entry.Kind(), record, e.Authority))
 	}
 	err = b.keepErasedEntry(proof.Record{Commit: e.Commit, Kind: e.Entry.Kind(), Authority: e.Authority, Bytes: record}, e.Entry)

@@ -8,6 +8,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/expiry"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/lthash"
 )
@@ -45,6 +46,7 @@ type head struct {
 	digest  lthash.State
 	keys    *assertion.KeyHistory
 	work    pendingWork
+	expiry  *expiry.State // nil until an administrator sets it; it is replaced, and never changed
 }
 
 // write puts the head into a batch. The cluster's name and command format
@@ -107,6 +109,9 @@ func (d *DB) readHead(r pebble.Reader) (*head, error) {
 	}
 	h.digest = lthash.State(raw)
 	if h.work, err = d.readWork(r); err != nil {
+		return nil, err
+	}
+	if h.expiry, err = d.readExpiry(r); err != nil {
 		return nil, err
 	}
 	h.keys, err = d.readKeys(r)

@@ -28,6 +28,7 @@ type termWatch struct {
 	autopilot interface{ runAutopilot(ctx context.Context) }
 	writer    interface {
 		keepDiscardingStages(ctx context.Context)
+		keepExpiring(ctx context.Context)
 		keepFinishingJobs(ctx context.Context)
 	}
 
@@ -67,6 +68,7 @@ func (w *termWatch) watchLeader() {
 					}
 					begun.Go(func() { w.writer.keepFinishingJobs(ctx) })
 					begun.Go(func() { w.writer.keepDiscardingStages(ctx) })
+					begun.Go(func() { w.writer.keepExpiring(ctx) })
 					w.backups.Run(ctx)
 				})
 			}

@@ -52,7 +52,7 @@ func addsData(record []byte) bool {
 	switch kind {
 	case assertion.KindAPIKey, assertion.KindSignOut, assertion.KindSuccession, assertion.KindRevocation:
 		return false // they say who may act, and a leaked key cannot wait for space
-	case assertion.KindErasure, assertion.KindSourceStatus, assertion.KindDecision:
+	case assertion.KindErasure, assertion.KindExpiry, assertion.KindSourceStatus, assertion.KindDecision:
 		return false // they remove data, or say whether answers use it
 	case assertion.KindNodeKey, assertion.KindClock, assertion.KindAct:
 		return false // the cluster needs them to run, and to account for the others

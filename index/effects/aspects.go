@@ -56,6 +56,7 @@ var aspects = map[assertion.Kind]Aspect{
 	assertion.KindAPIKey:       0,
 	assertion.KindSignOut:      0,
 	assertion.KindAct:          0,
+	assertion.KindHorizon:      0,
 }
 
 func (a Aspect) includes(k assertion.Kind) bool {

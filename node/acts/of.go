@@ -46,6 +46,8 @@ func Of(e assertion.Entry) *assertion.Act {
 		if !e.Signed() {
 			return ofRevocation(e)
 		}
+	case *assertion.Expiry:
+		return ofExpiry(e)
 	case *assertion.Erasure: // the parts of an erasure are one act
 		action := either(len(e.Lifts) > 0, "lift", either(e.Copied(), "block", "erase"))
 		return &assertion.Act{ID: "erasure-" + e.ID, Topic: assertion.ActErasure, Action: action, Target: e.ID}
@@ -116,23 +118,38 @@ func ofAPIKey(k *assertion.APIKey) *assertion.Act {
 		details = append(details, "max class "+k.MaxClass.String())
 	}
 	act.Detail = strings.Join(details, ", ")
-	addSources(act, k.ListedSources())
+	addNames(act, "sources", k.ListedSources())
 	return act
 }
 
-// addSources lists as many of an API key's sources as fit into an act, and counts the rest. No name is cut,
+// addNames lists as many names as fit into an act, and counts the rest. No name is cut,
 // because an erasure would not find a part of one.
-func addSources(act *assertion.Act, names []string) {
+func addNames(act *assertion.Act, what string, names []string) {
 	const room = assertion.MaxActText - 128 // the rest is for the count, and for what the recorder adds
 
 	for i, name := range names {
-		next := either(i == 0, ", sources ", " ") + strconv.Quote(name)
+		next := either(i == 0, ", "+what+" ", " ") + strconv.Quote(name)
 		if len(act.Detail)+len(next) > room {
-			addDetail(act, fmt.Sprintf("sources that are not shown: %d", len(names)-i))
+			addDetail(act, fmt.Sprintf("%s that are not shown: %d", what, len(names)-i))
 			return
 		}
 		act.Detail += next
 	}
+}
+
+func ofExpiry(e *assertion.Expiry) *assertion.Act {
+	act := &assertion.Act{Topic: assertion.ActCluster}
+	switch {
+	case e.Pause:
+		act.Action = "pause_expiry"
+	case e.Seconds == 0:
+		act.Action = "end_expiry"
+	default:
+		act.Action = "set_expiry"
+		act.Detail = fmt.Sprintf("after %d seconds", e.Seconds)
+		addNames(act, "prefixes", e.Prefixes)
+	}
+	return act
 }
 
 func ofRevocation(v *assertion.Revocation) *assertion.Act {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/index/expiry"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node/floor"
 )
@@ -90,6 +91,28 @@ func (l *Log) Slice(steps int) (cluster.Work, error) {
 	batch.SetApplied(cluster.Applied{Index: l.Entries, Term: 1, CommittedAt: l.Clock})
 	err = errors.Join(batch.Slice(steps), batch.Commit())
 	return batch.Work(), err
+}
+
+// View opens a view of the present, which the caller closes.
+func (l *Log) View() (*index.View, error) { return l.DB.View() }
+
+// StepSize is that of a step of expiry. It is small, so that tests have several.
+func (l *Log) StepSize() int { return 16 }
+
+// Expire applies a step of expiry.
+func (l *Log) Expire(_ context.Context, step *expiry.Step) error {
+	l.Entries++
+	batch, err := l.DB.NewBatch()
+	if err != nil {
+		return err
+	}
+	defer batch.Close()
+
+	batch.SetApplied(cluster.Applied{Index: l.Entries, Term: 1, CommittedAt: l.Clock})
+	if err := batch.Expire(step); err != nil {
+		return err
+	}
+	return batch.Commit()
 }
 
 // Read opens a view, which the caller closes. Like a node, it refuses a time that has not passed.

@@ -1,0 +1,95 @@
+package assertion
+
+import "math"
+
+// expiryFormat is the command format from which on the log may hold an Expiry or a Horizon.
+const expiryFormat uint16 = 9
+
+// Expiry is an administrator's choice of which replaced claims expire. It exists in the log's commands only. The
+// state keeps the newest one, which is in no feed and no export.
+type Expiry struct {
+	// Seconds is how long replaced claims are kept. 0 turns expiry off.
+	Seconds uint64
+	// Prefixes are the beginnings of the subjects whose claims expire. Without any, those of all subjects do.
+	Prefixes []string
+	// Horizon is the latest time, in Unix seconds, up to which claims may expire at once.
+	Horizon uint64
+	// Pause stops the expiry that is set until it is set again. The other fields are then ignored.
+	Pause bool
+}
+
+// Kind implements Entry.
+func (*Expiry) Kind() Kind { return KindExpiry }
+
+// MarshalBinary returns the record, [seconds, horizon, pause, [prefix, …]]; the error is always nil.
+func (e *Expiry) MarshalBinary() ([]byte, error) {
+	b := appendArray(beginRecord(64), 4)
+	b = appendUint(b, e.Seconds)
+	b = appendUint(b, e.Horizon)
+	b = appendBool(b, e.Pause)
+	b = appendArray(b, len(e.Prefixes))
+	for _, prefix := range e.Prefixes {
+		b = appendText(b, prefix)
+	}
+	return b, nil
+}
+
+// UnmarshalBinary reads a record and accepts only the bytes that MarshalBinary writes;
+// the error is an *Error with the code record_invalid.
+func (e *Expiry) UnmarshalBinary(b []byte) error {
+	r, err := openRecord(b)
+	if err != nil {
+		return err
+	}
+
+	var decoded Expiry
+	r.array(4, 4)
+	decoded.Seconds = r.uint()
+	decoded.Horizon = r.uint()
+	decoded.Pause = r.bool()
+	for range r.array(0, math.MaxUint8) {
+		decoded.Prefixes = append(decoded.Prefixes, r.text())
+	}
+	if err := r.done(); err != nil {
+		return err
+	}
+
+	*e = decoded
+	return nil
+}
+
+// Horizon records that replaced claims up to a log index may have expired. It is a leaf of the history, and is
+// stored before any such claim goes, so that a verifier knows where records may be missing.
+type Horizon struct {
+	// Index is the last log index that was committed by Time.
+	Index uint64
+	// Time is in Unix seconds.
+	Time uint64
+}
+
+// Kind implements Entry.
+func (*Horizon) Kind() Kind { return KindHorizon }
+
+// MarshalBinary returns the record, [index, time]; the error is always nil.
+func (h *Horizon) MarshalBinary() ([]byte, error) {
+	b := appendArray(beginRecord(24), 2)
+	return appendUint(appendUint(b, h.Index), h.Time), nil
+}
+
+// UnmarshalBinary reads a record and accepts only the bytes that MarshalBinary writes;
+// the error is an *Error with the code record_invalid.
+func (h *Horizon) UnmarshalBinary(b []byte) error {
+	r, err := openRecord(b)
+	if err != nil {
+		return err
+	}
+
+	r.array(2, 2)
+	decoded := Horizon{Index: r.uint(), Time: r.uint()}
+	if err := r.done(); err != nil {
+		return err
+	}
+
+	*h = decoded
+	return nil
+}

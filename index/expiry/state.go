@@ -1,0 +1,102 @@
+package expiry
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/stemedb/stemedb/assertion"
+)
+
+const (
+	// MinSeconds and MaxSeconds bound the time for which replaced claims are kept.
+	MinSeconds = 10
+	MaxSeconds = 100 * 365 * 24 * 60 * 60
+	// MaxPrefixes bounds the prefixes of subjects in a setting.
+	MaxPrefixes = 32
+
+	// maxSpeed is how much faster than the leader's monotonic clock the horizon may move. It must be more than 1, so that
+	// expiry catches up after an outage.
+	maxSpeed = 2
+)
+
+// State is what the cluster has replicated about expiry. The zero value is that of a cluster that never set it.
+// Its JSON is part of the layout of the index.
+type State struct {
+	// Seconds is how long replaced claims are kept, or 0 if expiry is off.
+	Seconds  uint64   `json:"seconds"`
+	Prefixes []string `json:"prefixes"`
+	Paused   bool     `json:"paused"`
+	// Setting is where the setting was last changed. A step that was planned before that has no effect.
+	Setting assertion.Position `json:"setting"`
+
+	// Horizon is the time up to which this setting lets claims expire.
+	Horizon uint64 `json:"horizon"`
+	// Cursor is the position up to which the leader has looked at the claims under this setting.
+	Cursor assertion.Position `json:"cursor"`
+
+	// The rest outlasts a setting. Expired counts the claims that have expired, and Last is the position of the last
+	// of them in the log. The feed is complete after it.
+	Expired uint64             `json:"expired"`
+	Last    assertion.Position `json:"last"`
+	// Logged is the newest horizon in the history. No claim that was committed or dated later has expired.
+	Logged assertion.Horizon `json:"logged"`
+}
+
+// Runs reports whether claims expire.
+func (s *State) Runs() bool { return s.Seconds > 0 && !s.Paused }
+
+// Covers reports whether the setting is for a subject.
+func (s *State) Covers(subject string) bool {
+	return len(s.Prefixes) == 0 || slices.ContainsFunc(s.Prefixes, func(prefix string) bool { return strings.HasPrefix(subject, prefix) })
+}
+
+// With returns the state after a change of the setting.
+//
+// Each setting begins with its own horizon, which may be earlier than the last one's. Otherwise a short duration
+// for some subjects would carry over to others. Both the node that took the request and the leader must find that
+// time to be past, so that one wrong clock does no harm.
+func (s State) With(e *assertion.Expiry, c assertion.Commit) State {
+	s.Setting = c.Position
+	if e.Pause {
+		s.Paused = s.Seconds > 0
+		return s
+	}
+
+	s.Seconds, s.Prefixes, s.Paused = e.Seconds, e.Prefixes, false
+	s.Horizon, s.Cursor = min(e.Horizon, s.Target(c.At)), assertion.Position{}
+	return s
+}
+
+// Target is where the horizon should be at a time.
+func (s *State) Target(now uint64) uint64 { return now - min(now, s.Seconds) }
+
+// Interval is how often the horizon moves. Claims expire up to that much later than they could. In return, a question
+// is read only once for many updates, and the history gets few records of the horizon.
+func (s *State) Interval() time.Duration {
+	return time.Duration(min(max(s.Seconds/5, 2), 10*60)) * time.Second
+}
+
+// NextHorizon is where a leader may move the horizon. now is its wall clock, and elapsed is how long it has led, by
+// its monotonic clock, since the horizon last moved. So a clock that jumps ahead expires nothing at once.
+func (s *State) NextHorizon(now uint64, elapsed time.Duration) uint64 {
+	allowed := s.Horizon + uint64(maxSpeed*elapsed/time.Second)
+	return max(s.Horizon, min(s.Target(now), allowed))
+}
+
+// Lag is by how many seconds expiry is overdue. next is the commit time of the first claim after the cursor.
+func (s *State) Lag(now, next uint64) uint64 {
+	due := next + s.Seconds + uint64(s.Interval()/time.Second)
+	return now - min(now, due)
+}
+
+// Past says from when on a thinned question is answered as if nothing had expired. It is zero for any other question.
+type Past struct {
+	// AsOf is the date of its newest base, and KnownAt is when that and all that it replaces had been committed.
+	AsOf, KnownAt uint64
+}
+
+// Join returns the later of both bounds.
+func (p Past) Join(other Past) Past {
+	return Past{max(p.AsOf, other.AsOf), max(p.KnownAt, other.KnownAt)}
+}

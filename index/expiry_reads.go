@@ -1,0 +1,302 @@
+package index
+
+import (
+	"bytes"
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/expiry"
+)
+
+// Expiry is the state of expiry now, whatever time the view is of.
+func (v *View) Expiry() expiry.State { return v.head.expiryState() }
+
+// Thinned says from when on the past of a question is whole under one pair of its names. It is zero unless claims
+// on it have expired. Whatever time the view is of, it tells of all expiry until now.
+func (v *View) Thinned(subject, predicate string) (expiry.Past, error) {
+	if v.db.used.lacks(aboutThinned) {
+		return expiry.Past{}, nil
+	}
+
+	t, err := v.db.readThinning(v.snapshot, question(subject, predicate))
+	return t.Past, err
+}
+
+// WalkThinned visits the questions that have lost claims to expiry after a log index, until visit returns false. Each
+// comes once, with the log index at which it last did, and in that order. No event of the feed tells of this.
+func (v *View) WalkThinned(after uint64, visit func(q assertion.Question, index uint64) bool) error {
+	if v.db.used.lacks(aboutThinnedAt) {
+		return nil
+	}
+
+	prefix := lookup(aboutThinnedAt)
+	return v.db.walkGroupsFrom(v.snapshot, prefix, thinnedAtKey(after+1, nil), 0, func(k, _ []byte) (bool, error) {
+		q, err := questionIn(k[min(len(k), len(prefix)+8):])
+		if err != nil {
+			return false, v.db.checkCorruption(err)
+		}
+		if !visit(q, binary.BigEndian.Uint64(k[len(prefix):])) {
+			return false, errStop
+		}
+		return false, nil
+	})
+}
+
+// questionIn reads the names that begin a part of a key.
+func questionIn(k []byte) (assertion.Question, error) {
+	names := bytes.SplitN(k, zero, 3)
+	if len(names) < 3 {
+		return assertion.Question{}, fmt.Errorf("%w: key %x names no question", ErrCorrupt, k)
+	}
+	return assertion.Question{Subject: string(names[0]), Predicate: string(names[1])}, nil
+}
+
+// HorizonOf returns the horizon of expiry at a time, with the last log index that was committed by then.
+func (v *View) HorizonOf(at uint64) (assertion.Horizon, error) {
+	last, err := v.PositionBefore(at + 1)
+	return assertion.Horizon{Index: last.Index, Time: at}, err
+}
+
+// WalkClaimsAfter visits the claims after a position as they are stored, in log order, until visit returns false.
+func (v *View) WalkClaimsAfter(after assertion.Position, visit func(*assertion.Claim) (more bool, err error)) error {
+	from := newSeq(after)
+	return v.db.walkGroupsFrom(v.snapshot, []byte{spaceClaim}, key(spaceClaim, from[:], zero), seqLen, func(k, raw []byte) (bool, error) {
+		s, err := decodeStored(seq(k[1:]), raw)
+		if err != nil {
+			return false, v.db.checkCorruption(err)
+		}
+
+		more, err := visit(&s.claim)
+		if err == nil && !more {
+			return false, errStop
+		}
+		return false, err
+	})
+}
+
+// ExpiryLag is by how many seconds expiry is overdue at a time. It is 0 if expiry is off.
+func (v *View) ExpiryLag(now uint64) (lag uint64, err error) {
+	state := v.Expiry()
+	if state.Seconds == 0 {
+		return 0, nil
+	}
+
+	err = v.WalkClaimsAfter(state.Cursor, func(c *assertion.Claim) (bool, error) {
+		lag = state.Lag(now, c.Commit.At)
+		return false, nil
+	})
+	return lag, err
+}
+
+// WalkQuestionsFrom visits the questions whose subjects have a prefix, in the order of their names, until visit returns
+// false. It begins after a question, or at the first if that is the zero value.
+func (v *View) WalkQuestionsFrom(prefix string, after assertion.Question, visit func(assertion.Question) (more bool, err error)) error {
+	below := key(spaceQuestion, []byte(prefix))
+	start := upperBound(key(spaceQuestion, question(after.Subject, after.Predicate)))
+	if bytes.Compare(start, below) < 0 {
+		start = below
+	}
+	if !bytes.HasPrefix(start, below) {
+		return nil
+	}
+
+	return v.db.walkGroupsFrom(v.snapshot, below, start, orderLen, func(k, _ []byte) (bool, error) {
+		q, err := questionIn(k[1:])
+		if err != nil {
+			return false, v.db.checkCorruption(err)
+		}
+
+		more, err := visit(q)
+		if err == nil && !more {
+			return false, errStop
+		}
+		return true, err
+	})
+}
+
+// claimsPerCheck is after how many claims PlanExpiry looks whether its context has ended.
+const claimsPerCheck = 1024
+
+// PlanExpiry applies the rule of expiry to a question. It reads all of its claims that are dated up to the horizon.
+func (v *View) PlanExpiry(ctx context.Context, q assertion.Question, horizon assertion.Horizon) (*expiry.Plan, error) {
+	holds, err := v.expiryHolds(q)
+	if err != nil {
+		return nil, err
+	}
+
+	claims, err := v.snapshot.NewIter(nil)
+	if err != nil {
+		return nil, v.db.checkCorruption(err)
+	}
+
+	reader := expiryReader{view: v, question: q, horizon: horizon, claims: claims}
+	planner, read := expiry.NewPlanner(holds), 0
+	prefix, newest := key(spaceQuestion, question(q.Subject, q.Predicate)), newOrder(horizon.Time, pastEveryClaim())
+	err = v.db.walkGroupsFrom(v.snapshot, prefix, slices.Concat(prefix, newest[:]), orderLen, func(k, _ []byte) (bool, error) {
+		read++
+		if read%claimsPerCheck == 0 && ctx.Err() != nil {
+			return false, context.Cause(ctx)
+		}
+
+		c, err := reader.read(orderKey(k[len(k)-orderLen:]).seq())
+		if err != nil {
+			return false, err
+		}
+		planner.Add(c)
+		return false, nil
+	})
+	if err := errors.Join(err, v.db.checkCorruption(claims.Close())); err != nil {
+		return nil, err
+	}
+	return planner.Plan(), nil
+}
+
+// expiryReader reads the claims on one question for the rule. It passes by the cache of claims, from which old ones
+// would only push out those that requests need.
+type expiryReader struct {
+	view     *View
+	question assertion.Question
+	horizon  assertion.Horizon
+	claims   *pebble.Iterator
+
+	// source is that of the last claim, and imports says whether it has any.
+	source  *assertion.Hash
+	imports bool
+}
+
+func (r *expiryReader) read(at seq) (expiry.Claim, error) {
+	v := r.view
+	raw, err := v.db.seek(r.claims, claimKey(at))
+	if errors.Is(err, pebble.ErrNotFound) {
+		err = v.db.checkCorruption(fmt.Errorf("%w: claim %x is missing", ErrCorrupt, at))
+	}
+	if err != nil {
+		return expiry.Claim{}, err
+	}
+
+	s, err := decodeStoredOn(r.question.Subject, r.question.Predicate, at, raw)
+	if err != nil {
+		return expiry.Claim{}, v.db.checkCorruption(err)
+	}
+	s.claim.JudgeBy(v.head.keys)
+
+	if r.source == nil || *r.source != s.claim.SourceHash {
+		r.source = &s.claim.SourceHash
+		r.imports, err = v.hasImports(s.claim.SourceHash)
+		if err != nil {
+			return expiry.Claim{}, err
+		}
+	}
+
+	c := expiry.Claim{Claim: &s.claim, Late: at.position().Index > r.horizon.Index, Changed: s.hasChanged(), SourceImports: r.imports}
+	c.Cited, err = v.isCited(s.claim.Hash)
+	return c, err
+}
+
+// hasChanged reports whether a view of the past may show a claim otherwise than it is now, although it was committed.
+func (s *storedClaim) hasChanged() bool {
+	return s.stateChanged || s.seq.position().Offset >= sliceOffset
+}
+
+// isCited reports whether another record refers to a claim.
+func (v *View) isCited(claim assertion.Hash) (bool, error) {
+	for _, about := range [...]byte{aboutVote, aboutSupersession, aboutSuccessor, aboutVisibility} {
+		if v.db.used.lacks(about) {
+			continue
+		}
+		if found, err := v.has(lookup(about, claim[:])); found || err != nil {
+			return found, err
+		}
+	}
+
+	for _, space := range [...]byte{spaceChild, spaceDerived} {
+		if found, err := v.has(key(space, claim[:])); found || err != nil {
+			return found, err
+		}
+	}
+	return false, nil
+}
+
+// expiryHolds reads what holds the claims of a whole question.
+func (v *View) expiryHolds(q assertion.Question) (holds expiry.Question, err error) {
+	holds.Aliased, err = v.hasOtherNames(q)
+	if err != nil || holds.Aliased {
+		return holds, err
+	}
+
+	renamings, err := v.descriptionsWithAliases(q.Predicate)
+	if err != nil {
+		return holds, err
+	}
+	subject := []byte(q.Subject)
+	holds.Renamed, err = v.lastIndexBelow(append(renamings, lookup(aboutAlias, subject, zero), lookup(aboutCanonical, subject, zero))...)
+	if err != nil {
+		return holds, err
+	}
+
+	names := question(q.Subject, q.Predicate)
+	holds.Decided, err = v.lastIndexBelow(lookup(aboutSettlement, names), lookup(aboutLabel, names))
+	return holds, err
+}
+
+func (v *View) hasOtherNames(q assertion.Question) (bool, error) {
+	for _, about := range [...]byte{aboutAlias, aboutCanonical} {
+		aliases, err := v.aliasesInForce(about, q.Subject)
+		if len(aliases) > 0 || err != nil {
+			return true, err
+		}
+	}
+
+	described, err := v.Predicate(q.Predicate)
+	return described != nil && len(described.Entry.Aliases) > 0, err
+}
+
+// descriptionsWithAliases returns the prefixes that find the descriptions of each predicate that has ever joined a
+// name with another.
+func (v *View) descriptionsWithAliases(predicate string) (prefixes [][]byte, _ error) {
+	if v.db.used.lacks(aboutOtherName) {
+		return nil, nil
+	}
+
+	listing := lookup(aboutOtherName, []byte(predicate), zero)
+	err := v.db.walkGroups(v.snapshot, listing, seqLen, func(k, _ []byte) (bool, error) {
+		prefixes = append(prefixes, lookup(aboutPredicate, k[len(listing):len(k)-seqLen]))
+		return true, nil
+	})
+	if err != nil {
+		return nil, err
+	}
+
+	own := lookup(aboutPredicate, []byte(predicate), zero)
+	err = walkBackwards(v, own, nil, func(d recordedPredicate) (bool, error) {
+		if len(d.Entry.Aliases) > 0 {
+			prefixes = append(prefixes, own)
+		}
+		return len(d.Entry.Aliases) == 0, nil
+	})
+	return prefixes, err
+}
+
+// lastIndexBelow returns the highest log index among the lookups below some prefixes, or 0.
+func (v *View) lastIndexBelow(prefixes ...[]byte) (last uint64, _ error) {
+	for _, prefix := range prefixes {
+		if v.certainlyLacks(prefix) {
+			continue
+		}
+
+		err := v.db.walkGroups(v.snapshot, prefix, seqLen, func(k, _ []byte) (bool, error) {
+			last = max(last, seq(k[len(k)-seqLen:]).position().Index)
+			return false, nil
+		})
+		if err != nil {
+			return 0, err
+		}
+	}
+	return last, nil
+}
