@@ -1,5 +1,5 @@
 // Command mutants measures how many small, deliberate mistakes the tests of a package notice.
-// `make mutants` runs it, and CONTRIBUTING.md says how to read the result.
+// `make mutants` runs it, and tests/README.md says how to read the result.
 //
 // A mutant changes one place in a function: it replaces an operator, swaps true and false or break
 // and continue, or leaves out a negation, a call or an assignment. The command draws a uniform
