@@ -17,20 +17,17 @@ func section(t *testing.T, page, heading string) string {
 	return strings.TrimSpace(text)
 }
 
-// Code that no test runs where it stands is copied from a file that a test does run.
-func TestExcerptsAreFromTestedCode(t *testing.T) {
-	for original, excerpt := range map[string]string{
-		"docs/start/memory.md":   section(t, "README.md", "A memory for agents"),
-		"client/example_test.go": read(t, "docs/use/go-sdk.md"),
-	} {
-		text, blocks := read(t, original), fence.FindAllString(excerpt, -1)
-		if len(blocks) == 0 {
-			t.Errorf("nothing is copied from %s", original)
-		}
-		for line := range strings.Lines(strings.Join(blocks, "\n")) {
-			if !strings.HasPrefix(line, "```") && !strings.Contains(text, strings.TrimSpace(line)+"\n") {
-				t.Errorf("%s does not have the line %q", original, line)
-			}
+// No test runs that page, so its code is copied from the examples of the package.
+func TestTheGoCodeOfTheSDKGuideIsFromItsExamples(t *testing.T) {
+	const original = "client/example_test.go"
+	text, blocks := read(t, original), fence.FindAllString(read(t, "docs/use/go-sdk.md"), -1)
+	if len(blocks) == 0 {
+		t.Errorf("nothing is copied from %s", original)
+	}
+
+	for line := range strings.Lines(strings.Join(blocks, "\n")) {
+		if !strings.HasPrefix(line, "```") && !strings.Contains(text, strings.TrimSpace(line)+"\n") {
+			t.Errorf("%s does not have the line %q", original, line)
 		}
 	}
 }
@@ -54,11 +51,9 @@ func TestTheGoCodeOfTheApplicationGuideIsThePriceTrackers(t *testing.T) {
 	}
 }
 
-func TestTheReadmeIsShortForEachKindOfUser(t *testing.T) {
-	for _, heading := range []string{"A memory for agents", "A table from several sources", "A cluster"} {
-		if lines := strings.Count(section(t, "README.md", heading), "\n") + 1; lines > 15 {
-			t.Errorf("the section %q of the README has %d lines; move some into its tutorial", heading, lines)
-		}
+func TestTheReadmeIsShort(t *testing.T) {
+	if words := len(strings.Fields(read(t, "README.md"))); words > 1000 {
+		t.Errorf("the README has %d words; move some into the manual", words)
 	}
 }
 

@@ -18,7 +18,7 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
-// Every row of the table in docs/use/find.md gives its answer by stemectl, HTTP and the SDK.
+// Every row of the table in docs/reference/find.md gives its answer by stemectl, HTTP and the SDK.
 func TestSevenQuestions(t *testing.T) {
 	suite.Essential(t, suite.Slow)
 	page, err := os.ReadFile(root + findPage)
@@ -34,8 +34,13 @@ func TestSevenQuestions(t *testing.T) {
 	dir, node := checkout(t), nodes.URLs()[0]
 	run(t, parse(introduction), dir, node)
 
+	reference, err := os.ReadFile(root + "docs/reference/find.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+
 	var rows [][]string
-	for line := range strings.Lines(strings.ReplaceAll(string(page), "`", "")) {
+	for line := range strings.Lines(strings.ReplaceAll(string(reference), "`", "")) {
 		if strings.HasPrefix(line, "| Wh") {
 			rows = append(rows, strings.Split(strings.Trim(line, "| \n"), " | "))
 		}

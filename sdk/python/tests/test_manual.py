@@ -14,13 +14,13 @@ EXAMPLE = re.compile(r"```python\n([^`]*)```\n(?:[^`#]|`[^`]+`)*```text\n([^`]*)
 DATE = re.compile(r"\d{4}-\d\d-\d\d")
 EXAMPLES = [
     pytest.param(program, shown, id=page.stem)
-    for page in sorted(ROOT.glob("docs/use/*.md"))
+    for page in [*sorted(ROOT.glob("docs/use/*.md")), ROOT / "docs/reference/memory.md"]
     for program, shown in EXAMPLE.findall(page.read_text("utf-8"))
 ]
 
 
 def test_examples_are_found() -> None:
-    assert {"private-node", "texts"} <= {each.id for each in EXAMPLES}
+    assert {"memory", "private-node", "texts"} <= {each.id for each in EXAMPLES}
 
 
 @pytest.mark.parametrize(("program", "shown"), EXAMPLES)
