@@ -180,6 +180,7 @@ func smallReads() map[string][]smallRead {
 		"GET /v1/cluster":            {small("")},
 		"GET /v1/cluster/keys":       {small("")},
 		"GET /v1/cluster/autopilot":  {small("")},
+		"GET /v1/cluster/expiry":     {small(""), everything("?seconds=10", "it counts the old claims on a page of many questions")},
 		"GET /v1/cluster/purge":      {small("")},
 		"GET /v1/cluster/backup":     {everything("", "it sends the whole database")},
 		"GET /v1/health":             {small("")},

@@ -535,6 +535,10 @@ func calls(t *testing.T) map[string][]call {
 			}},
 			{target: "/v1/blocks/check", body: `{"claims":[{}]}`, headers: bearer},
 		},
+		"GET /v1/cluster/expiry": {{target: "/v1/cluster/expiry?seconds=10&subjects=S*"}, {target: "/v1/cluster/expiry?seconds=1"}},
+		"POST /v1/cluster/expiry": {
+			{target: "/v1/cluster/expiry", body: `{"seconds":86400,"subjects":["device/*"]}`, headers: bearer}, {target: "/v1/cluster/expiry", body: `{}`, headers: bearer},
+		},
 		"POST /v1/blocks/lift": {
 			{target: "/v1/blocks/lift", body: `{"erasures":["e"],"reason":"ticket 2"}`, headers: bearer}, {target: "/v1/blocks/lift", body: `{}`, headers: bearer},
 		},

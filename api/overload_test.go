@@ -42,7 +42,7 @@ func TestEveryRouteForDataWaitsInLine(t *testing.T) {
 	never := []string{
 		"/livez", "/readyz", "/v1/health", "/metrics", "/docs", "/openapi.json", "/debug/pprof/{profile}", "/v1/admin/settings", "/v1/admin/log_level",
 		"/v1/cluster", "/v1/cluster/keys", "/v1/cluster/autopilot", "/v1/cluster/join", "/v1/cluster/remove", "/v1/cluster/promote", "/v1/cluster/demote",
-		"/v1/cluster/transfer", "/v1/cluster/snapshot", "/v1/cluster/raise_format", "/v1/cluster/purge", "/v1/cluster/backup",
+		"/v1/cluster/transfer", "/v1/cluster/snapshot", "/v1/cluster/raise_format", "/v1/cluster/purge", "/v1/cluster/expiry", "/v1/cluster/backup",
 		"/v1/keys", "/v1/keys/{id}", "/v1/keys/{id}/rotate", "/v1/admin/sign-outs", "/v1/admin/circuit_breakers", "/v1/admin/circuit_breakers/{agent}/reset",
 	}
 	// A read gets as far as the line only if it is valid, so each is tried with several parameters and bodies.

@@ -72,7 +72,7 @@ func routes() []route {
 		quarantineRoute(), approveRoute(), rejectRoute(),
 		// The cluster.
 		clusterRoute(), nodeKeysRoute(), autopilotRoute(), joinRoute(), removeRoute(), promoteRoute(), demoteRoute(), transferRoute(), snapshotRoute(),
-		purgeStatusRoute(), purgeRoute(),
+		purgeStatusRoute(), purgeRoute(), expiryRoute(), setExpiryRoute(),
 		raiseFormatRoute(), backupRoute(), restoreRoute(),
 		// This node.
 		livezRoute(), readyzRoute(), healthRoute(), metricsRoute(), openAPIRoute(), docsRoute(), settingsRoute(), logLevelRoute(), setLogLevelRoute(),

@@ -51,8 +51,8 @@ type entryCost struct{ written, read int64 }
 // kind 0 it has that of the slices.
 func costsOfEntries(t *testing.T, n int) map[assertion.Kind]entryCost {
 	claim := func(i int) *assertion.Assertion {
-		a := plain(i + 2)
-		a.Subject = []string{"a", "b", "c", "d"}[(i+2)%4] // so that the questions have sums at either size
+		a := plain(i + 3)
+		a.Subject = []string{"a", "b", "c", "d"}[(i+6)%4] // so that the questions have sums at either size
 		a.SourceHash, a.Signatures[0].AgentID = assertion.Hash{7}, assertion.AgentOf(testSigningKeys[0])
 		return a
 	}

@@ -2,7 +2,6 @@ package index
 
 import (
 	"bytes"
-	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -120,11 +119,16 @@ func (v *View) WalkQuestionsFrom(prefix string, after assertion.Question, visit 
 	})
 }
 
-// claimsPerCheck is after how many claims PlanExpiry looks whether its context has ended.
-const claimsPerCheck = 1024
+// claimsPerCheck is after how many claims PlanExpiry asks whether it may go on.
+const claimsPerCheck = 64
 
-// PlanExpiry applies the rule of expiry to a question. It reads all of its claims that are dated up to the horizon.
-func (v *View) PlanExpiry(ctx context.Context, q assertion.Question, horizon assertion.Horizon) (*expiry.Plan, error) {
+// PlanExpiry applies the rule of expiry to a question. It reads all of its claims that are dated up to the horizon,
+// and ends if check fails, which it calls now and then.
+func (v *View) PlanExpiry(q assertion.Question, horizon assertion.Horizon, check func() error) (*expiry.Plan, error) {
+	if err := check(); err != nil {
+		return nil, err
+	}
+
 	holds, err := v.expiryHolds(q)
 	if err != nil {
 		return nil, err
@@ -140,8 +144,10 @@ func (v *View) PlanExpiry(ctx context.Context, q assertion.Question, horizon ass
 	prefix, newest := key(spaceQuestion, question(q.Subject, q.Predicate)), newOrder(horizon.Time, pastEveryClaim())
 	err = v.db.walkGroupsFrom(v.snapshot, prefix, slices.Concat(prefix, newest[:]), orderLen, func(k, _ []byte) (bool, error) {
 		read++
-		if read%claimsPerCheck == 0 && ctx.Err() != nil {
-			return false, context.Cause(ctx)
+		if read%claimsPerCheck == 0 {
+			if err := check(); err != nil {
+				return false, err
+			}
 		}
 
 		c, err := reader.read(orderKey(k[len(k)-orderLen:]).seq())

@@ -26,7 +26,7 @@ func TestARestoreTakesEveryKindThatIsNotTheClustersOwn(t *testing.T) {
 		Open:  func(ctx context.Context, c cluster.Consistency) (ingest.View, error) { return target.Read(ctx, c) },
 		Now:   func() uint64 { return source.Clock }, Timeout: time.Minute, Logger: slog.New(slog.DiscardHandler),
 	})
-	own, voids := strings.Fields("node_key trust truth clock sign_out"), assertion.NewVoidList(source.Present().Keys())
+	own, voids := strings.Fields("node_key trust truth clock sign_out horizon"), assertion.NewVoidList(source.Present().Keys())
 	for _, e := range source.Events(0) {
 		voids.Add(&e)
 		entry := e.Entry

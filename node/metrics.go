@@ -158,7 +158,7 @@ type collector struct {
 func (c *collector) Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{descAssertions, descPending, descActsWaiting, descActsLost, descNodes, descInfo, descIsLeader, descApplied, descCommit, descTerm, descFormat,
 		descVoters, descVotersAlive, descDigestAgrees, descDiskFree, descDiskSize, descDiskLow, descDiskWritesRefused, descDiskMinFree, descDiskUnavailable, descDiskWaiting, descAside,
-		descClockAhead, descClockFar, descPurgePending, descMemberHealthy, descDigestUnknown, descSnapshotSize, descSnapshotSent, descCatchUpFailing,
+		descClockAhead, descClockFar, descPurgePending, descExpiryLag, descMemberHealthy, descDigestUnknown, descSnapshotSize, descSnapshotSent, descCatchUpFailing,
 		descBackupCurrent, descBackupFailing} {
 		ch <- d
 	}
@@ -203,6 +203,7 @@ func (c *collector) Collect(ch chan<- prometheus.Metric) {
 	}
 	c.backups.Collect(ch)
 	c.collectBackupHealth(ch)
+	c.collectExpiry(ch)
 	c.collectClock(ch)
 	c.collectMembers(ch)
 	states := map[gossip.State]int{gossip.Alive: 0, gossip.Dead: 0, gossip.Left: 0}

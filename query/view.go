@@ -5,6 +5,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/effects"
+	"github.com/stemedb/stemedb/index/expiry"
 	"github.com/stemedb/stemedb/index/scope"
 	"github.com/stemedb/stemedb/index/shape"
 	"github.com/stemedb/stemedb/index/timeline"
@@ -36,6 +37,7 @@ type View interface {
 	LogView
 	PassView
 	PositionView
+	OldClaimsView
 	continuity.View
 	effects.View
 	scope.View
@@ -54,6 +56,15 @@ type StateView interface {
 	Format() uint16
 	// Count is the number of claims.
 	Count() uint64
+}
+
+// OldClaimsView says what expiry does with old claims. Package index documents the methods.
+type OldClaimsView interface {
+	Expiry() expiry.State
+	ExpiryLag(now uint64) (uint64, error)
+	HorizonOf(at uint64) (assertion.Horizon, error)
+	WalkQuestionsFrom(prefix string, after assertion.Question, visit func(assertion.Question) (more bool, err error)) error
+	PlanExpiry(q assertion.Question, horizon assertion.Horizon, check func() error) (*expiry.Plan, error)
 }
 
 // ClaimView reads claims.

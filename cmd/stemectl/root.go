@@ -47,6 +47,7 @@ func newRoot() (*cobra.Command, *shell.App) {
 		func(a *shell.App) *cobra.Command {
 			return a.WritesFile(archive.ExportCommand(a), "csv", "xlsx", "ndjson", "jsonl", "json")
 		})
+	cli.AddGroup(cluster, "Limit the history", archive.ExpiryCommand(a))
 	t.under(cluster, "Check the nodes", operate.DoctorCommand, operate.HealthCommand, operate.ReadyCommand, operate.LiveCommand, operate.MetricsCommand,
 		operate.LogLevelCommand, operate.DebugCommand, operate.AuditCommand, archive.VerifyLogCommand, operate.OpenAPICommand)
 

@@ -319,6 +319,18 @@ groups:
           summary: "The nodes have different values for {{ $labels.setting }}"
           runbook: docs/runbooks/settings-differ.md
 
+      # A new setting begins far behind, so the lag must also have ceased to fall.
+      - alert: StemedbExpiryBehind
+        expr: |
+          min by (namespace, cluster) (stemedb_expiry_lag_seconds{job="stemedb"}) > 3600
+          unless min by (namespace, cluster) (stemedb_expiry_lag_seconds{job="stemedb"})
+            < min by (namespace, cluster) (stemedb_expiry_lag_seconds{job="stemedb"} offset 20m)
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "Expiry is more than an hour behind and is not catching up, so the disks fill"
+          runbook: docs/runbooks/expiry.md
+
       # The leader replaces the backup by itself, but a store that changes files needs a look.
       - alert: StemedbBackupDamaged
         expr: increase(stemedb_backup_damages_total{job="stemedb"}[6h]) > 0

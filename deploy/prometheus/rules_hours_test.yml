@@ -209,3 +209,24 @@ tests:
             exp_annotations:
               summary: "The nodes have different values for backup-url"
               runbook: docs/runbooks/settings-differ.md
+  - name: expiry is paused
+    interval: 2m
+    input_series:
+      - {series: 'stemedb_expiry_lag_seconds{instance="a", job="stemedb"}', values: '0+120x50'}
+    alert_rule_test:
+      - {eval_time: 80m, alertname: StemedbExpiryBehind}
+      - eval_time: 100m
+        alertname: StemedbExpiryBehind
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: "Expiry is more than an hour behind and is not catching up, so the disks fill"
+              runbook: docs/runbooks/expiry.md
+  - name: expiry was just set, and works through a year of history
+    interval: 2m
+    input_series:
+      - {series: 'stemedb_expiry_lag_seconds{instance="a", job="stemedb"}', values: '0x15 31000000-100000x40'}
+    alert_rule_test:
+      - {eval_time: 50m, alertname: StemedbExpiryBehind}
+      - {eval_time: 70m, alertname: StemedbExpiryBehind}
+      - {eval_time: 100m, alertname: StemedbExpiryBehind}

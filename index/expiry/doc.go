@@ -20,7 +20,7 @@
 // # What it owns
 //
 //   - That rule (rule.go), and the reasons for which a claim is held in spite of it (reasons.go).
-//   - The replicated state of expiry, and how the horizon moves (state.go).
+//   - Which settings are valid (setting.go), the replicated state, and how the horizon moves (state.go).
 //   - The command by which the leader has claims removed (step.go). It lists positions, so the rule can be
 //     corrected without a new format.
 //

@@ -8,17 +8,9 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-const (
-	// MinSeconds and MaxSeconds bound the time for which replaced claims are kept.
-	MinSeconds = 10
-	MaxSeconds = 100 * 365 * 24 * 60 * 60
-	// MaxPrefixes bounds the prefixes of subjects in a setting.
-	MaxPrefixes = 32
-
-	// maxSpeed is how much faster than the leader's monotonic clock the horizon may move. It must be more than 1, so that
-	// expiry catches up after an outage.
-	maxSpeed = 2
-)
+// maxSpeed is how much faster than the leader's monotonic clock the horizon may move. It must be more than 1, so that
+// expiry catches up after an outage.
+const maxSpeed = 2
 
 // State is what the cluster has replicated about expiry. The zero value is that of a cluster that never set it.
 // Its JSON is part of the layout of the index.

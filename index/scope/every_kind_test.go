@@ -14,7 +14,7 @@ import (
 func TestAScopeIsToldOfEveryKindThatIsItsOwn(t *testing.T) {
 	story := indextest.NewStory(t, kindtest.Examples()...)
 	forAll := strings.Fields("node_key erasure")
-	forNoScope := strings.Fields("endorsement seeds trust truth clock api_key sign_out act tombstone")
+	forNoScope := strings.Fields("endorsement seeds trust truth clock api_key sign_out act tombstone horizon")
 	for _, prefix := range []string{kindtest.Team, "other/", "nobody/"} {
 		s, told := scope.New(t.Context(), story.Present(), prefix, new(scope.Cache)), map[assertion.Kind]bool{}
 		for _, e := range story.Events(0) {

@@ -179,7 +179,7 @@ func (w *sweep) matters(v *index.View, q assertion.Question, c *assertion.Claim)
 func (w *sweep) thin(ctx context.Context, q assertion.Question) error {
 	var plan *expiry.Plan
 	err := w.read(func(v *index.View) (err error) {
-		plan, err = v.PlanExpiry(ctx, q, w.horizon)
+		plan, err = v.PlanExpiry(q, w.horizon, ctx.Err)
 		return err
 	})
 	if err != nil {
@@ -199,7 +199,7 @@ func (w *sweep) thin(ctx context.Context, q assertion.Question) error {
 			return err
 		}
 	}
-	return context.Cause(ctx)
+	return nil
 }
 
 // step sends some claims from the queue, with the cursor.

@@ -25,6 +25,7 @@
 
 - {series: 'stemedb_data_aside_folders', value: 0}
 - {series: 'stemedb_purge_pending', value: 0}
+- {series: 'stemedb_expiry_lag_seconds', value: 0}
 - {series: 'stemedb_disk_free_bytes', value: 900000}
 - {series: 'stemedb_disk_size_bytes', value: 1000000}
 - {series: 'stemedb_disk_low', value: 0}

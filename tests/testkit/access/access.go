@@ -117,6 +117,8 @@ func Expected() map[string]auth.Access {
 		"GET /v1/admin/gold":                            auth.Admin,
 		"GET /v1/admin/settings":                        auth.Admin,
 		"GET /v1/cluster/autopilot":                     auth.Admin,
+		"GET /v1/cluster/expiry":                        auth.Admin,
+		"POST /v1/cluster/expiry":                       auth.Admin,
 		"POST /v1/cluster/purge":                        auth.Admin,
 		"GET /v1/export":                                auth.Admin, // of everything, at the cost of one read
 		"PATCH /v1/keys/{id}":                           auth.Admin,

@@ -4,10 +4,13 @@ package expirytest
 import (
 	"testing"
 
+	"github.com/zeebo/blake3"
+
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/expiry"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node/jobs"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/indextest"
 )
 
@@ -43,4 +46,17 @@ func State(t testing.TB, log *indextest.Log) expiry.State {
 		t.Fatal(err)
 	}
 	return state
+}
+
+// Update is what `set` writes for a number: a complete claim by the agent "writer" on the source "sensor". The edits
+// change it before it is signed.
+func Update(subject string, value float64, at uint64, edits ...func(*assertion.Assertion)) *assertion.Assertion {
+	a := &assertion.Assertion{Subject: subject, Predicate: "level", Object: assertion.Number(value), Confidence: 1, SourceClass: assertion.Observational,
+		SourceHash: blake3.Sum256([]byte("sensor")), Timestamp: at, SourceMetadata: []byte(`{"stemedb:complete":true}`)}
+	for _, edit := range edits {
+		edit(a)
+	}
+
+	a.Sign(claimtest.Key("writer"), at)
+	return a
 }

@@ -26,7 +26,8 @@ func TestEveryExampleIsStoredAsItsKind(t *testing.T) {
 		}
 		named[e.Name] = true
 		events := story.Events(story.Entries - 1)
-		if leavesNone := e.Kind == assertion.KindClock || e.Kind == assertion.KindSignOut || e.Kind == assertion.KindPublication; leavesNone != (len(events) == 0) || !leavesNone && events[0].Kind != e.Record() {
+		leavesNone := slices.Contains([]assertion.Kind{assertion.KindClock, assertion.KindSignOut, assertion.KindPublication, assertion.KindExpiry}, e.Kind)
+		if leavesNone != (len(events) == 0) || !leavesNone && events[0].Kind != e.Record() {
 			t.Errorf("%s has left the records %+v, want a %s", e.Name, events, e.Record())
 		}
 	}

@@ -1,0 +1,65 @@
+package v1
+
+// The states of expiry.
+const (
+	ExpiryOff     = "off"
+	ExpiryRunning = "running"
+	ExpiryPaused  = "paused"
+)
+
+// ExpiryRequest is the body of POST /v1/cluster/expiry. It replaces the setting, and resumes a paused expiry.
+//
+//schema:closed
+type ExpiryRequest struct {
+	// Seconds is how long replaced claims are kept, from 10 seconds to 100 years. 0 turns expiry off.
+	Seconds *uint64 `json:"seconds"`
+	// Subjects are up to 32 prefixes, each with a * at its end. Without them, expiry is for all subjects.
+	Subjects []string `json:"subjects,omitempty"`
+}
+
+// Expiry is the setting by which replaced claims expire, and how far that has come.
+type Expiry struct {
+	// State is `off`, `running`, or `paused` after a restore.
+	State string `json:"state"`
+	// Seconds is how long replaced claims are kept, or 0 if expiry is off.
+	Seconds uint64 `json:"seconds"`
+	// Subjects are the prefixes that it is for, each with a * at its end. Without them, it is for all subjects.
+	Subjects []string `json:"subjects,omitempty"`
+	// Horizon is the time up to which claims may expire, in Unix seconds. It is absent if expiry is off.
+	Horizon uint64 `json:"horizon,omitempty"`
+	// LagSeconds is how long the oldest claim that expiry has yet to look at is overdue.
+	LagSeconds uint64 `json:"lag_seconds"`
+	// Expired counts the claims that have expired under this and all earlier settings.
+	Expired uint64 `json:"expired"`
+	Index   uint64 `json:"index"`
+}
+
+// ExpiryResponse answers GET /v1/cluster/expiry.
+type ExpiryResponse struct {
+	Expiry
+	// Old counts the claims from before the horizon on the questions of this page. It is absent if expiry is off and
+	// no preview was asked for.
+	Old *OldClaims `json:"old,omitempty"`
+	// NextCursor continues the counting with further questions.
+	NextCursor string `json:"next_cursor,omitempty"`
+}
+
+// OldClaims says what becomes of the claims that were stored and dated up to a horizon.
+type OldClaims struct {
+	// Horizon is in Unix seconds.
+	Horizon uint64 `json:"horizon"`
+	// Expiring counts the claims that expire, and Questions the questions that lose any.
+	Expiring  uint64 `json:"expiring"`
+	Questions uint64 `json:"questions"`
+	// Held has the rest, by the reason for which they stay.
+	Held []HeldClaims `json:"held"`
+}
+
+// HeldClaims counts the old claims that stay for one reason.
+type HeldClaims struct {
+	// Reason is one word, such as `current`, `recent` or `imported`.
+	Reason string `json:"reason"`
+	Claims uint64 `json:"claims"`
+	// Detail explains the reason to people.
+	Detail string `json:"detail"`
+}
