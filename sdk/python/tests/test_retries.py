@@ -5,6 +5,7 @@ import json
 import ssl
 from itertools import islice
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 from opentelemetry import trace
@@ -166,6 +167,23 @@ def test_a_watch_resumes_after_its_last_whole_event(fake: FakeNodes, pauses: lis
         next(watch)
     assert [each.path.split("=")[1] for each in fake.requests[1:]] == ["4", "5.0", "5.0", "6.0"]
     assert pauses[1] >= 7
+
+
+@pytest.mark.parametrize(("refusals", "warnings"), [(3, 0), (9, 1)])
+def test_a_watch_warns_once_while_it_is_refused(
+    fake: FakeNodes,
+    monkeypatch: pytest.MonkeyPatch,
+    caplog: pytest.LogCaptureFixture,
+    refusals: int,
+    warnings: int,
+) -> None:
+    clock = SimpleNamespace(monotonic=lambda: len(fake.requests))  # a second for each request
+    monkeypatch.setattr("stemedb._warnings.time", clock)
+    full = problem(503, "overloaded", 1, detail="128 watches are open")
+    twice = [*[full] * refusals, events("change", {"position": "5.0"})] * 2
+
+    assert len(list(islice(Client(fake.play(*twice)).watch(after="4"), 2))) == 2
+    assert ["128 watches are open" in each for each in caplog.messages] == [True] * 2 * warnings
 
 
 BEHIND = problem(503, "too_stale", 1)

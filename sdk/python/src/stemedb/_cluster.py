@@ -15,7 +15,7 @@ from ._http import Call, base_url, encode_json, read_json
 from ._io import IO, Probe, Reply
 from ._local import LocalNode
 from ._old_node import NODE_HEADER, not_understood, old_version
-from ._route import Route
+from ._route import MAX_REQUESTS, Route
 from ._seen import Place, Seen
 from ._tls import FirstRound, remedy
 from ._warnings import Warnings
@@ -157,12 +157,17 @@ class Cluster:
             timeout = httpx2.Timeout(silence, read=longest_work)
             probe = Probe(silence / 2, lambda: self._is_alive(node, silence / 2))
         try:
-            async with self.io.send(call.request(url, api_key, timeout), probe) as reply:
+            request = call.request(url, api_key, timeout)
+            async with self.io.send(request, probe, call.stream) as reply:
                 self.seen.note(current, call.method, reply)
                 if reply.status // 100 != 2:
                     await self._raise_refusal(node, call, reply)
                 self.preferred, self._hung_until[node] = node, 0.0
                 yield reply
+        except httpx2.PoolTimeout as error:
+            busy = f"all {MAX_REQUESTS} connections of this client were busy for {silence:.1f} s"
+            message = f"{node} was not asked: {busy}; send fewer requests at once"
+            raise UnreachableError(message) from error
         except httpx2.TimeoutException as error:
             self._hung_until[node] = time.monotonic() + _SKIP_HUNG_NODE_FOR
             raise UnreachableError(f"no answer from {node} within {silence:.1f} s") from error

@@ -16,6 +16,8 @@ from pathlib import Path, PurePath
 from typing import TYPE_CHECKING, Any, TypedDict
 
 from ._local import find_program
+from ._scalars import content, narrow_cells, printed, widened
+from ._warnings import note_time
 from .errors import EditionWarning, StemeDBError
 
 if TYPE_CHECKING:
@@ -53,6 +55,7 @@ def import_dataframe(
     """Run stemectl with the variables in `node`, and return its report."""
     if unknown := options.keys() - EditionOptions.__optional_keys__:
         raise TypeError(f"unexpected keyword argument {min(unknown)!r}")
+    note_time(options.get("timestamp"), "timestamp")
     columns = _columns(frame)
     mapping = _mapping(frame, columns, source, options)
     command = [find_program("stemectl", "import_dataframe"), "import", "--snapshot", "-o", "json"]
@@ -89,11 +92,11 @@ def import_dataframe(
 
 def _columns(frame: "pd.DataFrame") -> dict[str, Any]:
     """The columns by name, after the levels of the index that have a name of their own."""
-    names = [str(label) for label in frame.columns]
+    names = [printed(label, "columns") for label in frame.columns]
     if frame.columns.nlevels > 1 or len(set(names)) < len(names):
         raise ValueError("each column needs one name of its own; rename or flatten them")
     levels = {
-        str(name): frame.index.get_level_values(at)
+        printed(name, "index"): frame.index.get_level_values(at)
         for at, name in enumerate(frame.index.names)
         if name is not None
     }
@@ -107,7 +110,10 @@ def _subject(frame: "pd.DataFrame", columns: dict[str, Any]) -> list[str]:
         return ["subject"]
     if index.names == [None] and index.dtype.kind in "iu":
         raise ValueError("row numbers change between editions: name the column of ids in subject=")
-    names = [f"$index{at}" if name is None else str(name) for at, name in enumerate(index.names)]
+    names = [
+        f"$index{at}" if name is None else printed(name, "index")
+        for at, name in enumerate(index.names)
+    ]
     for at, name in enumerate(names):
         columns.setdefault(name, index.get_level_values(at))
     return names
@@ -140,8 +146,8 @@ def _mapping(
 
 def _names(given: object) -> list[str]:
     if given is None or isinstance(given, str | int):
-        return [] if given is None else [str(given)]
-    return [str(name) for name in given]  # type: ignore[attr-defined]
+        return [] if given is None else [printed(given, "columns")]
+    return [printed(name, "columns") for name in given]  # type: ignore[attr-defined]
 
 
 def _write_rows(path: Path, columns: dict[str, Any], mapping: dict[str, Any]) -> None:
@@ -149,10 +155,11 @@ def _write_rows(path: Path, columns: dict[str, Any], mapping: dict[str, Any]) ->
     named = json.dumps(mapping, default=str).casefold()
     cells = {}
     for name, column in columns.items():
-        # A Series widens its float32, and 0.1 would become 0.10000000149.
-        narrow = column.dtype.kind == "f" and column.dtype.itemsize == 4
+        values = list(column)
+        for at, cell in narrow_cells(column):
+            values[at] = cell
+
         try:
-            values = column.to_numpy("float32", na_value=math.nan) if narrow else column
             cells[name] = [_plain(cell) for cell in values]
         except TypeError as error:
             if json.dumps(name).casefold() in named:
@@ -164,6 +171,7 @@ def _write_rows(path: Path, columns: dict[str, Any], mapping: dict[str, Any]) ->
 
 def _plain(cell: Any) -> Any:
     """What JSON can say of a cell."""
+    cell = widened(content(cell))
     if cell is None or isinstance(cell, str | int):
         return cell
     return _number(cell) if isinstance(cell, float | Decimal) else _other(cell)
@@ -184,7 +192,7 @@ def _other(cell: Any) -> Any:
     import pandas as pd
 
     if isinstance(cell, Mapping):
-        return {str(key): _plain(value) for key, value in cell.items()}
+        return {printed(key, "key"): _plain(value) for key, value in cell.items()}
     if isinstance(cell, list | tuple | np.ndarray):
         return [_plain(each) for each in cell]
     if isinstance(cell, set | frozenset):
@@ -198,7 +206,7 @@ def _other(cell: Any) -> Any:
     if isinstance(cell, date | np.datetime64):
         moment = cell if isinstance(cell, date) else pd.Timestamp(cell)
         return moment.isoformat().removesuffix("T00:00:00")
-    if isinstance(cell, np.integer | np.bool_):
+    if isinstance(cell, np.integer):
         return cell.item()
     if isinstance(cell, time | pd.Period | pd.Interval | uuid.UUID | PurePath):
         return str(cell)

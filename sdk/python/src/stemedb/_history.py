@@ -7,6 +7,7 @@ from enum import Enum
 from functools import cache
 from typing import Any
 
+from ._warnings import note_time
 from .errors import InvalidError
 
 # Only these members are sent, so that images and the arguments of tools stay here.
@@ -45,6 +46,7 @@ def _plain(value: Any, depth: int = 0) -> Any:
             value if whole else value.encode("utf-16", "surrogatepass").decode("utf-16", "replace")
         )
     if isinstance(value, datetime):
+        note_time(value, "a message's timestamp")
         return value.isoformat()
     if isinstance(value, float) and not math.isfinite(value):
         return str(value)

@@ -9,7 +9,7 @@ from urllib.parse import quote, urlencode, urlsplit
 
 import httpx2
 
-from . import _normalize
+from . import _normalize, _scalars
 from ._io import Reply
 from ._parameters import REPEATED
 from .errors import APIError, StemeDBError
@@ -58,6 +58,11 @@ class Call:
         if self.path == "/v1/table":  # as lines, it sends one every second
             return self.parameters.get("format") not in (None, "ndjson")
         return (self.method, self.path) in (("GET", "/v1/export"), ("POST", "/v1/erasures"))
+
+    @property
+    def stream(self) -> bool:
+        """Whether it may keep its connection for any length of time."""
+        return self.slow or self.path == "/v1/watch"
 
     def request(self, node: str, api_key: str, timeout: httpx2.Timeout) -> httpx2.Request:
         """Build the request to one node."""
@@ -117,16 +122,16 @@ def _query_string(parameters: Mapping[str, object]) -> str:
 
 
 def _parameter_text(name: str, value: object) -> str:
-    match value:
-        case bool():
-            return str(value).lower()
+    match _scalars.content(value):
+        case bool() as truth:
+            return str(truth).lower()
         case datetime():
             return str(_normalize.timestamp(value, name))
-        case bytes():
-            return value.decode()
+        case bytes() as encoded:
+            return encoded.decode()
         case Iterator():  # a retry would find it used up
             raise TypeError(f"{name} cannot be an iterator; give a list")
-    return str(value)
+    return _scalars.printed(value, name)
 
 
 def encode_json(value: object) -> bytes:

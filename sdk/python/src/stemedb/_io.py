@@ -41,10 +41,13 @@ class Probe(NamedTuple):
 
 
 class IO(Protocol):
-    """HTTP and waiting. Redirects are never followed, so that the API key stays with the nodes."""
+    """HTTP and waiting. Redirects are never followed, so that the API key stays with the nodes.
+
+    Streams have a pool of their own, so that they never take a connection that a request needs.
+    """
 
     def send(
-        self, request: httpx2.Request, probe: Probe | None
+        self, request: httpx2.Request, probe: Probe | None, stream: bool
     ) -> AbstractAsyncContextManager[Reply]: ...
     async def sleep(self, seconds: float) -> None: ...
     async def wait_for(self, work: Callable[[], T]) -> T: ...
@@ -54,8 +57,8 @@ class IO(Protocol):
 class _LoopClients:
     """One pool of connections for each event loop, since a connection works only in its own."""
 
-    def __init__(self, route: Route) -> None:
-        self._route, self._closed = route, False
+    def __init__(self, route: Route, streams: bool) -> None:
+        self._route, self._streams, self._closed = route, streams, False
         self._pools: dict[
             asyncio.AbstractEventLoop, tuple[httpx2.AsyncClient, AsyncGenerator[None, None]]
         ] = {}
@@ -67,7 +70,7 @@ class _LoopClients:
         if loop not in self._pools:
             for ended in [each for each in list(self._pools) if each.is_closed()]:
                 self._pools.pop(ended, None)
-            client = self._route.async_client()
+            client = self._route.async_client(self._streams)
             self._pools[loop] = client, _closing(client)
             await anext(self._pools[loop][1])
         return self._pools[loop][0]
@@ -90,13 +93,15 @@ async def _closing(client: httpx2.AsyncClient) -> AsyncGenerator[None, None]:
 
 class AsyncIO:
     def __init__(self, route: Route) -> None:
-        self._http = PerProcess(functools.partial(_LoopClients, route))
+        self._requests = PerProcess(functools.partial(_LoopClients, route, streams=False))
+        self._streams = PerProcess(functools.partial(_LoopClients, route, streams=True))
 
     @asynccontextmanager
     async def send(
-        self, request: httpx2.Request, probe: Probe | None
+        self, request: httpx2.Request, probe: Probe | None, stream: bool
     ) -> AsyncGenerator[Reply, None]:
-        http = await self._http.get().get()
+        pool = self._streams if stream else self._requests
+        http = await pool.get().get()
         response = await self._probing(http.send(request, stream=True), probe)
         chunks = response.aiter_bytes()
         async with _Body(
@@ -126,24 +131,27 @@ class AsyncIO:
         return await asyncio.to_thread(work)
 
     async def close(self) -> None:
-        await self._http.get().close()
+        await self._requests.get().close()
+        await self._streams.get().close()
 
 
 class BlockingIO:
     def __init__(self, route: Route) -> None:
-        self._http = PerProcess(route.client)
+        self._requests = PerProcess(route.client)
+        self._streams = PerProcess(functools.partial(route.client, streams=True))
 
     @asynccontextmanager
     async def send(
-        self, request: httpx2.Request, probe: Probe | None
+        self, request: httpx2.Request, probe: Probe | None, stream: bool
     ) -> AsyncGenerator[Reply, None]:
+        pool = self._streams if stream else self._requests
         exchange = _BlockingExchange(probe)
 
         async def close() -> None:
             exchange.close()
 
         async with _Body(exchange.read, close) as body:
-            response = await exchange.send(self._http.get(), request)
+            response = await exchange.send(pool.get(), request)
             yield Reply(response.status_code, response.headers, body)
 
     async def sleep(self, seconds: float) -> None:
@@ -153,7 +161,8 @@ class BlockingIO:
         return work()
 
     async def close(self) -> None:
-        self._http.get().close()
+        self._requests.get().close()
+        self._streams.get().close()
 
 
 class _BlockingExchange:

@@ -12,10 +12,13 @@ import unicodedata
 from collections.abc import Collection, Iterable, Mapping
 from datetime import UTC, datetime
 from decimal import Decimal
+from fractions import Fraction
 from typing import Any
 
 import rfc8785
 
+from . import _scalars
+from ._warnings import note_time
 from .errors import InvalidError
 
 MAX_NAME_BYTES = 512
@@ -33,6 +36,7 @@ def text(value: object, field: str, code: str) -> str:
     """Free text: NFC without NUL."""
     if not isinstance(value, str):
         raise _wrong_type(value, field, "a string")
+    value = str.__str__(value)  # a subclass may print or join differently
     if "\0" in value or _SURROGATE.search(value):
         raise InvalidError(code, field, "contains a NUL or a lone surrogate; remove it")
     if not value.isascii():
@@ -64,11 +68,11 @@ def name(value: object, field: str, code: str) -> str:
 
 def number(value: object, field: str) -> float:
     """A finite double without negative zero."""
-    if isinstance(value, bool) or not isinstance(value, numbers.Real | Decimal):
+    if not _scalars.is_number(value):
         raise _wrong_type(value, field, "a number")
     try:
         double = float(value) + 0.0
-    except OverflowError:
+    except (OverflowError, ValueError):  # the latter for a signalling NaN
         double = math.inf
     if not math.isfinite(double):
         raise InvalidError("number_not_finite", field, "not finite; leave unknown values out")
@@ -85,6 +89,7 @@ def fraction(value: object, field: str, code: str) -> float:
 
 def timestamp(value: object, field: str = "timestamp") -> int:
     """Unix seconds. A datetime without a time zone is taken as UTC."""
+    note_time(value, field)
     if isinstance(value, datetime):
         value = math.floor((value if value.tzinfo else value.replace(tzinfo=UTC)).timestamp())
     if isinstance(value, bool) or not isinstance(value, numbers.Integral):
@@ -169,16 +174,23 @@ def _exact_json(value: object, levels: int) -> Any:
         return {key: _exact_json(member, levels - 1) for key, member in value.items()}
     if isinstance(value, list | tuple):
         return [_exact_json(element, levels - 1) for element in value]
-    if isinstance(value, numbers.Integral) and not isinstance(value, bool):
-        if loses_digits(int(value)):
+    if isinstance(value, numbers.Integral) and _scalars.is_number(value):
+        if loses_digits(value):
             raise ValueError(f"the integer {value} would lose digits; give it as a string")
         return float(value)
-    return value
+    return _scalars.content(value)
 
 
-def loses_digits(integer: int) -> bool:
-    """Whether an integer prints differently once it is stored as a double."""
-    return abs(integer) > 1 << 53 and rfc8785.dumps(float(integer)).decode() != str(integer)
+def loses_digits(value: object) -> bool:
+    """Whether an exact, whole number prints as another one once it is stored as a double."""
+    if not isinstance(value, numbers.Rational | Decimal) or abs(float(value)) < 1 << 53:
+        return False
+
+    if isinstance(value, numbers.Integral):  # as a node judges the digits of an integer in JSON
+        return rfc8785.dumps(float(value)).decode() != str(int(value))
+
+    exact = Fraction(value)
+    return exact.denominator == 1 and exact != Fraction(repr(float(value)))
 
 
 def _is_noncharacter(character: str) -> bool:

@@ -4,12 +4,16 @@ import ipaddress
 import os
 import ssl
 from collections.abc import Sequence
-from typing import Any, Self
+from pathlib import Path
+from typing import Any, Self, cast
 from urllib.parse import urlsplit
 
 import httpx2
 
 from ._tls import CA_VARIABLE
+
+MAX_REQUESTS = 100  # at once, apart from streams; further ones wait
+_MAX_IDLE = 20
 
 # For plain HTTP. Each HTTP client would otherwise load all certificate authorities, which is slow.
 _TRUST_NOBODY = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
@@ -23,7 +27,6 @@ class Route:
     ) -> None:
         self._nodes = nodes
         self.ca = ca if ca is None or isinstance(ca, ssl.SSLContext) else os.path.abspath(ca)
-        self._verify: ssl.SSLContext | bool = True  # the authorities of the operating system
         self.ca_problem = ""  # matters only if the system does not know a node's CA
         if isinstance(ca, ssl.SSLContext):
             self._verify = ca
@@ -31,12 +34,22 @@ class Route:
             self._verify = ssl.create_default_context(cafile=ca)
         elif not any(urlsplit(node).scheme == "https" for node in nodes):
             self._verify = _TRUST_NOBODY
-        elif file := os.environ.get(CA_VARIABLE):
-            self._verify = httpx2.create_ssl_context()
+        else:
+            self._verify = self._trust_system()
+
+    def _trust_system(self) -> ssl.SSLContext:
+        """Trust the authorities of the operating system, and those in STEMECTL_CA."""
+        context, authorities = httpx2.create_ssl_context(), ""
+        if file := os.environ.get(CA_VARIABLE):
             try:
-                self._verify.load_verify_locations(file)
-            except OSError as error:
-                self.ca_problem = f"{file}: {error}"
+                authorities = Path(file).read_text("ascii", errors="ignore")
+                context.load_verify_locations(cadata=authorities)
+            except (OSError, ValueError) as error:
+                self.ca_problem, authorities = f"{file}: {error}", ""
+
+        if type(context).__module__.startswith("truststore"):
+            return cast(ssl.SSLContext, _ContextPerConnection(authorities))
+        return context
 
     def __reduce__(self) -> tuple[Any, ...]:
         if isinstance(self.ca, ssl.SSLContext):
@@ -49,18 +62,51 @@ class Route:
     def __deepcopy__(self, _: object) -> Self:
         return self  # it never changes
 
-    def client(self) -> httpx2.Client:
-        return httpx2.Client(**self._options(httpx2.HTTPTransport))
+    def client(self, streams: bool = False) -> httpx2.Client:
+        return httpx2.Client(**self._options(httpx2.HTTPTransport, streams))
 
-    def async_client(self) -> httpx2.AsyncClient:
-        return httpx2.AsyncClient(**self._options(httpx2.AsyncHTTPTransport))
+    def async_client(self, streams: bool) -> httpx2.AsyncClient:
+        return httpx2.AsyncClient(**self._options(httpx2.AsyncHTTPTransport, streams))
 
-    def _options(self, transport: type[Any]) -> dict[str, Any]:
+    def _options(self, transport: type[Any], streams: bool) -> dict[str, Any]:
+        # A stream could wait for ever for another one to end, so only the nodes limit their number.
+        most = None if streams else MAX_REQUESTS
+        limits = httpx2.Limits(max_connections=most, max_keepalive_connections=_MAX_IDLE)
+        options = {"verify": self._verify, "limits": limits}
+
         near = [node for node in self._nodes if _is_this_machine(urlsplit(node).hostname or "")]
         if len(near) == len(self._nodes):  # with a transport, httpx ignores the proxy variables
-            return {"transport": transport(verify=self._verify)}
+            return {"transport": transport(**options)}
         direct = {f"all://{httpx2.URL(node).netloc.decode()}": None for node in near}
-        return {"verify": self._verify, "mounts": direct}
+        return {**options, "mounts": direct}
+
+
+class _ContextPerConnection:
+    """Stands for the SSLContext of truststore, which httpx uses on macOS and Windows.
+
+    That holds one lock through each handshake, so a hung node would keep all threads from reaching
+    the others. A new one is cheap, since it asks the system and does not load its authorities.
+    """
+
+    def __init__(self, authorities: str) -> None:
+        self._authorities = authorities
+        self._protocols: list[str] = []
+
+    def set_alpn_protocols(self, protocols: list[str]) -> None:
+        self._protocols = protocols
+
+    def wrap_socket(self, *args: Any, **kwargs: Any) -> ssl.SSLSocket:
+        return self._new().wrap_socket(*args, **kwargs)
+
+    def wrap_bio(self, *args: Any, **kwargs: Any) -> ssl.SSLObject:
+        return self._new().wrap_bio(*args, **kwargs)
+
+    def _new(self) -> ssl.SSLContext:
+        context = httpx2.create_ssl_context()
+        context.set_alpn_protocols(self._protocols)
+        if self._authorities:
+            context.load_verify_locations(cadata=self._authorities)
+        return context
 
 
 def _is_this_machine(host: str) -> bool:

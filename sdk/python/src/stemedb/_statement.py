@@ -9,6 +9,7 @@ from typing import Any
 
 from . import _batch, _lists, _normalize
 from ._http import encode_json
+from ._warnings import note_time
 from .claim import Claim, ClaimOptions
 from .errors import InvalidError
 from .values import Reference, Value
@@ -137,6 +138,7 @@ def _time(value: object, field: str) -> datetime:
             return datetime.fromtimestamp(0, UTC) + timedelta(seconds=float(value))
         if isinstance(text, str) and (isinstance(value, date) or _TIME.fullmatch(text)):
             moment = datetime.fromisoformat(text + "0000-01-01"[len(text) :])
+            note_time(value, field)
             return moment.astimezone(UTC) if moment.tzinfo else moment.replace(tzinfo=UTC)
     except (ValueError, OverflowError) as error:
         raise InvalidError("invalid_field", field, f"{value!r:.50} is no time: {error}") from None

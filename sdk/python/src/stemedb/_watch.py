@@ -9,6 +9,7 @@ from ._cluster import Cluster, backoff, is_limited_everywhere, is_transient, pla
 from ._http import CLUSTER_HEADER, MAX_ANSWER_BYTES, Call, read_json
 from ._seen import Place
 from ._tls import FirstRound
+from ._warnings import WatchRefusals
 from .errors import APIError, StemeDBError, UnreachableError
 from .types import Outcome, ResolutionChange
 
@@ -27,7 +28,7 @@ async def follow(
         now = await _now(cluster, query.get("subject"))
         call.cluster, query["after"] = call.cluster or now.cluster, now.log_index
     node, failures, pauses, asked = cluster.preferred, 0, 0, 0.0
-    first_round = FirstRound(cluster.size)
+    first_round, refusals = FirstRound(cluster.size), WatchRefusals()
     while True:
         limited = False
         try:
@@ -35,7 +36,7 @@ async def follow(
                 cluster.open(node, call, _SILENCE) as reply,
                 aclosing(_events(reply.chunks)) as events,
             ):
-                first_round.answered = True
+                first_round.answered, refusals = True, WatchRefusals()
                 call.cluster = call.cluster or reply.headers.get(CLUSTER_HEADER, "")
                 async for event in events:
                     if event["event"] == "problem":
@@ -48,6 +49,7 @@ async def follow(
             if not is_transient(error):
                 raise
             first_round.raise_if_hopeless(error)
+            refusals.note(error)
             asked = max(asked, retry_after(error))
             limited = is_limited_everywhere(error)
         finally:

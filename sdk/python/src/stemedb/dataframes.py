@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator
 from datetime import date
 from typing import TYPE_CHECKING, Any, Unpack, cast
 
-from . import _lists
+from . import _lists, _scalars
 from .claim import Claim, ClaimOptions
 from .errors import InvalidError
 from .keys import Key
@@ -64,9 +64,16 @@ def from_dataframe(
         raise ValueError("two columns have the same name; rename one")
     long = "predicate" in frame.columns and "value" in frame.columns
     claims: list[Claim] = []
-    rows = zip(frame.index, frame.to_dict("records"), frame.notna().to_dict("records"), strict=True)
+    names: dict[Any, str] = {each: _scalars.printed(each, "columns") for each in frame.columns}
+    records = frame.to_dict("records")
+    for position, (column, name) in enumerate(names.items()):
+        if name not in (subject, "predicate", *_FIELDS):  # only values are sent as they print
+            for at, cell in _scalars.narrow_cells(frame.iloc[:, position]):
+                records[at][column] = cell
+
+    rows = zip(frame.index, records, frame.notna().to_dict("records"), strict=True)
     for label, row, present in rows:
-        cells = {str(column): cell for column, cell in row.items() if present[column]}
+        cells = {names[column]: cell for column, cell in row.items() if present[column]}
         try:
             unsigned = _row_claims(cells, subject, long, {"source": source, **defaults})
             claims.extend(claim.sign(key) for claim in unsigned)
@@ -78,7 +85,7 @@ def from_dataframe(
 def _row_claims(
     cells: dict[str, Any], subject_column: str, long: bool, defaults: dict[str, Any]
 ) -> Iterator[Claim]:
-    subject = _name(cells.pop(subject_column, ""))
+    subject = _name(cells.pop(subject_column, ""), "subject")
     own = {field: cells.pop(field) for field in _FIELDS & cells.keys()}
     if "source" in own or "source_hash" in own:
         own = {"source": None, "source_hash": None, **own}
@@ -93,11 +100,14 @@ def _row_claims(
         source = options.pop("source")
         if values:
             values, marked = _lists.marked(values, cast(ClaimOptions, options))
-            yield from (Claim(subject, _name(predicate), each, source, **marked) for each in values)
+            name = _name(predicate, "predicate")
+            yield from (Claim(subject, name, each, source, **marked) for each in values)
 
 
-def _name(cell: object) -> str:
-    return str(int(cell) if isinstance(cell, float) and cell.is_integer() else cell).strip()
+def _name(cell: object, field: str) -> str:
+    if isinstance(cell, float) and cell.is_integer():
+        cell = int(cell)
+    return _scalars.printed(cell, field).strip()
 
 
 def _value(cell: Any) -> Any:

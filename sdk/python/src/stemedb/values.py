@@ -1,12 +1,10 @@
 """The values of claims, and their JSON form."""
 
-import numbers
 from collections.abc import Mapping
 from dataclasses import dataclass
-from decimal import Decimal
 from typing import Any, TypeAlias
 
-from . import _normalize
+from . import _normalize, _scalars
 from .errors import InvalidError
 
 KINDS = ("Text", "Number", "Boolean", "Reference")
@@ -28,6 +26,7 @@ Value: TypeAlias = str | float | bool | Reference
 def object_of(value: object) -> dict[str, Any]:
     """Return the normalised JSON form of a value, such as {"type": "Number", "value": 44.2}."""
     field, code = "object.value", "object_invalid"
+    value = _scalars.widened(_scalars.content(value))
     match value:
         case bool():
             return {"type": "Boolean", "value": value}
@@ -35,9 +34,9 @@ def object_of(value: object) -> dict[str, Any]:
             return {"type": "Text", "value": _normalize.text(value, field, code)}
         case Reference(name):
             return {"type": "Reference", "value": _normalize.name(name, field, code)}
-        case numbers.Real() | Decimal():
+        case _ if _scalars.is_number(value):
             number = _normalize.number(value, field)
-            if isinstance(value, numbers.Integral) and _normalize.loses_digits(int(value)):
+            if _normalize.loses_digits(value):
                 raise InvalidError(code, field, f"{value} would lose digits; give it as a string")
             return {"type": "Number", "value": number}
     detail = f"got {type(value).__name__}; give a str, a number, a bool or a Reference"

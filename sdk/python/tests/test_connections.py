@@ -1,0 +1,72 @@
+"""What one call of a client may not take from the others."""
+
+import asyncio
+import platform
+import socket
+import ssl
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import AsyncExitStack, ExitStack, aclosing, closing
+from pathlib import Path
+
+import pytest
+
+from fake_node import OK, FakeNodes
+from nodes import STEMEDB, run
+from stemedb import AsyncClient, Client, Key, UnreachableError
+from stemedb._route import MAX_REQUESTS
+
+
+def test_watches_leave_connections_for_requests(url: str, key: Key, name: str) -> None:
+    with Client(url, timeout=10) as db, ExitStack() as watches:
+        for _ in range(MAX_REQUESTS + 1):
+            next(watches.enter_context(closing(db.watch_answer(name, "total"))))
+
+        db.writer(name, key=key).set(name, "price", 20)
+        assert db.answer(name, "price")["text"] == "20"
+
+
+def test_watches_of_asyncio_leave_connections_too(
+    secured: tuple[str, str], key: Key, name: str
+) -> None:
+    async def price() -> str:
+        url, root = secured  # another node, since the first may still count the closed watches
+        async with AsyncClient(url, api_key=root, timeout=10) as db, AsyncExitStack() as watches:
+            for _ in range(MAX_REQUESTS + 1):
+                watch = aclosing(db.watch_answer(name, "total"))
+                await anext(await watches.enter_async_context(watch))
+
+            await db.writer(name, key=key).set(name, "price", 20)
+            return (await db.answer(name, "price"))["text"]
+
+    assert asyncio.run(price()) == "20"
+
+
+def test_a_hung_handshake_holds_up_no_other_thread(
+    fake: FakeNodes, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    run(STEMEDB, "certs", "ca", "--out=ca", cwd=tmp_path)
+    names = ("--ca=ca", "--name=n1", "--host=127.0.0.1", "--out=tls")
+    run(STEMEDB, "certs", "node", *names, cwd=tmp_path)
+    tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    tls.load_cert_chain(tmp_path / "tls/n1.pem", tmp_path / "tls/n1-key.pem")
+    (well,) = fake.play(OK, OK, OK, tls=tls)
+
+    monkeypatch.setattr(platform, "system", lambda: "Darwin")  # so that httpx uses truststore
+    for variable in "SSL_CERT_FILE", "SSL_CERT_DIR", "STEMECTL_CA":
+        monkeypatch.delenv(variable, raising=False)
+    with pytest.raises(UnreachableError, match="no secure connection"):
+        Client(well).health()
+
+    monkeypatch.setenv("STEMECTL_CA", str(tmp_path / "tls/ca.pem"))
+    assert asyncio.run(AsyncClient(well).health())["status"] == "ok"
+
+    with ThreadPoolExecutor() as threads, socket.create_server(("127.0.0.1", 0)) as silent:
+        hung = f"https://127.0.0.1:{silent.getsockname()[1]}"
+        db = Client([hung, well], attempts=1)
+        db._core._cluster.preferred = hung
+        stuck = threads.submit(db.health)
+        with silent.accept()[0] as connection:
+            connection.recv(1)  # the handshake has begun
+            db._core._cluster.preferred = well
+            assert db.health()["status"] == "ok"
+            assert not stuck.done()
