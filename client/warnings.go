@@ -9,8 +9,8 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 )
 
-// WithLogger sets where the client warns of writes that do not count. It warns once for each reason.
-// The default is slog.Default.
+// WithLogger sets where the client warns of writes that do not count, once for each reason, and of
+// watches that the nodes keep refusing. The default is slog.Default.
 func WithLogger(logger *slog.Logger) Option { return func(c *Client) { c.warnings.logger = logger } }
 
 // warnings logs the first write that does not count for each reason.
@@ -30,8 +30,12 @@ func (w *warnings) note(ctx context.Context, why *v1.WhyNot) {
 		return
 	}
 
-	cmp.Or(w.logger, slog.Default()).WarnContext(ctx, "a write to StemeDB does not count; this is logged once for each reason",
+	w.log(ctx, "a write to StemeDB does not count; this is logged once for each reason",
 		"reason", why.Reason, "detail", why.Detail, "fix", why.Fix)
+}
+
+func (w *warnings) log(ctx context.Context, message string, attributes ...any) {
+	cmp.Or(w.logger, slog.Default()).WarnContext(ctx, message, attributes...)
 }
 
 // noteBatch takes the results of a batch, which may be nil.

@@ -55,7 +55,8 @@ type Change struct {
 // misses and repeats nothing. With q.Lens it yields the answer to the question and then
 // its changes only; else the claims that q selects, or without a selection every
 // change. Set q.AllEvents to learn when a selected claim stops counting.
-// An error that another try would not resolve ends it.
+// An error that another try would not resolve ends it. If the nodes keep refusing it for
+// another reason, such as too many watches, it logs one warning and keeps trying.
 //
 // After a restore it ends with v1.CodeHistoryMismatch, because its position means nothing
 // in the new log. With a position that an earlier process has saved, give q.ClusterID too.
@@ -131,6 +132,7 @@ func (w *watch) run(ctx context.Context) {
 			failures, pauses, served = 0, 0, time.Now()
 		case next.again:
 			failures++
+			w.noteRefusal(ctx, err)
 		default:
 			w.yield(Change{}, err)
 			return
@@ -158,6 +160,30 @@ type watch struct {
 	last    *v1.Outcome
 	yield   func(Change, error) bool
 	stopped bool
+
+	refusedSince time.Time // the first refusal since a node last accepted the watch
+	warned       bool      // of those refusals
+}
+
+// quietRefusals is how long nodes may refuse a watch without a warning. An ordinary failover is shorter.
+const quietRefusals = 3 * time.Second
+
+// noteRefusal takes the failure of a connection, and warns once if the nodes keep refusing the watch.
+func (w *watch) noteRefusal(ctx context.Context, err error) {
+	var refusal *Error
+	if !errors.As(err, &refusal) {
+		return
+	}
+
+	if w.refusedSince.IsZero() {
+		w.refusedSince = time.Now()
+	}
+	if w.warned || time.Since(w.refusedSince) < quietRefusals {
+		return
+	}
+
+	w.warned = true
+	w.client.warnings.log(ctx, "StemeDB keeps refusing a watch, which gets no changes until a retry succeeds", "reason", err)
 }
 
 // silence is how long a connection may say nothing, not even a comment, which a
@@ -194,6 +220,7 @@ func (w *watch) stream(ctx context.Context, endpoint string) error {
 		return w.client.explainRefusal(ctx, "/v1/watch", problemOf(endpoint, resp, body), resp.Header)
 	}
 	w.cluster = cmp.Or(w.cluster, resp.Header.Get(v1.HeaderCluster))
+	w.refusedSince, w.warned = time.Time{}, false
 	return readEvents(resp.Body, w.take)
 }
 

@@ -5,11 +5,14 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"log/slog"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
@@ -175,5 +178,45 @@ func TestWatchKeepsToRetryAfter(t *testing.T) {
 		if got := requests.Load(); got != want {
 			t.Errorf("status %d: %d requests in three pauses, want %d", status, got, want)
 		}
+	}
+}
+
+// scriptedStatuses answers each request with the next status, without a network.
+type scriptedStatuses []int
+
+func (s *scriptedStatuses) RoundTrip(*http.Request) (*http.Response, error) {
+	status := (*s)[0]
+	*s = (*s)[1:]
+
+	w := httptest.NewRecorder()
+	w.Header().Set("Retry-After", "1")
+	w.WriteHeader(status)
+	if status != http.StatusOK {
+		_ = json.NewEncoder(w).Encode(v1.Problem{Code: v1.CodeOverloaded, Status: status, Detail: "128 watches are open"})
+	}
+	return w.Result(), nil
+}
+
+func TestWatchWarnsOnceWhileItIsRefused(t *testing.T) {
+	for refusals, want := range map[int]int{3: 0, 9: 2} {
+		synctest.Test(t, func(t *testing.T) {
+			outage := append(slices.Repeat([]int{http.StatusServiceUnavailable}, refusals), http.StatusOK)
+			script := scriptedStatuses(slices.Concat(outage, outage, []int{http.StatusForbidden}))
+
+			var log strings.Builder
+			c, err := New([]string{"http://127.0.0.1:1"}, WithHTTPClient(&http.Client{Transport: &script}), WithLogger(slog.New(slog.NewTextHandler(&log, nil))))
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			for _, err := range c.Watch(t.Context(), "4", Query{}) {
+				if len(script) > 0 {
+					t.Errorf("the watch ended early: %v", err)
+				}
+			}
+			if got := strings.Count(log.String(), "128 watches are open"); got != want {
+				t.Errorf("two outages of %d refusals gave %d warnings, want %d: %s", refusals, got, want, &log)
+			}
+		})
 	}
 }

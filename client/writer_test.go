@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"math"
+	"math/big"
 	"net/http"
 	"slices"
 	"strings"
@@ -32,7 +33,15 @@ func TestTheValuesOfARow(t *testing.T) {
 		{assertion.Reference("Oslo"), assertion.Reference("Oslo")},
 		{time.Date(2024, 3, 1, 2, 0, 0, 0, time.FixedZone("", 7200)), assertion.Text("2024-03-01T00:00:00Z")},
 		{[]string(nil), assertion.Reference(unknownValue)},
+		{json.Number("6.02E23"), assertion.Number(6.02e23)},
+		{json.Number("0.12345678901234567890123"), assertion.Number(0.12345678901234568)},
+		{float64(1 << 70), assertion.Number(1 << 70)},
+		{time.March, assertion.Number(3)},
 		{value: int64(1<<53 + 1)},
+		{value: uint64(math.MaxUint64)},
+		{value: json.Number("7310554420917760013.00")},
+		{value: json.Number("7.310554420917760013e18")},
+		{value: big.NewInt(7)},
 		{value: []float64{1, math.NaN()}},
 		{value: []byte("text")},
 		{value: assertion.ObjectValue{}},

@@ -3,9 +3,10 @@ package client
 import (
 	"encoding/json"
 	"fmt"
+	"math"
+	"math/big"
 	"reflect"
 	"strconv"
-	"strings"
 	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
@@ -73,10 +74,20 @@ func numberOf(text string) (assertion.ObjectValue, error) {
 		return assertion.ObjectValue{}, invalidValue(fmt.Sprintf("%.80q cannot be stored as a number", text), "give it as a string")
 	}
 
-	if !strings.ContainsAny(text, ".eE") && strconv.FormatFloat(number, 'f', -1, 64) != text {
+	if losesDigits(text, number) {
 		return assertion.ObjectValue{}, invalidValue(text+" would lose digits", "give it as a string")
 	}
 	return assertion.Number(number), nil
+}
+
+// losesDigits reports whether a text is a whole number, in any notation, and its float64 prints as another one.
+func losesDigits(text string, number float64) bool {
+	if math.Abs(number) < 1<<53 {
+		return false
+	}
+
+	exact, ok := new(big.Rat).SetString(text)
+	return ok && exact.IsInt() && exact.Num().String() != strconv.FormatFloat(number, 'f', -1, 64)
 }
 
 func invalidValue(detail, fix string) error {
