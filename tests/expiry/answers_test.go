@@ -1,0 +1,175 @@
+package expiry
+
+import (
+	"cmp"
+	"flag"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/zeebo/blake3"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/tests/testkit/expirytest"
+	"github.com/stemedb/stemedb/tests/testkit/querytest"
+)
+
+var (
+	firstSeed = flag.Uint64("seed", 1, "the seed of the first history")
+	histories = flag.Uint64("histories", 24, "how many histories are tried")
+)
+
+func TestExpiryChangesNoAnswerFromTheHorizonOn(t *testing.T) {
+	var claims, expired, exact, loose int
+	for seed := *firstSeed; seed < *firstSeed+*histories; seed++ {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			w := newTwins(t, seed)
+			for i := range 600 {
+				w.step()
+				w.pass(pick[uint64](w, 0, 0, 0, 1, 1, 2))
+				if i%20 == 19 {
+					w.sweep()
+					e, l := w.compare()
+					exact, loose = exact+e, loose+l
+				}
+			}
+			claims, expired = claims+len(w.claims), expired+int(expirytest.State(t, w.thin.Store).Expired)
+		})
+	}
+
+	t.Logf("%d of %d claims expired; %d answers were compared exactly, and %d by their sources' values", expired, claims, exact, loose)
+	if *histories >= 10 && (expired < claims/5 || exact < loose/2) {
+		t.Error("the histories try too little")
+	}
+}
+
+// read is a way to ask.
+type read struct {
+	query.Ask
+	lens    string
+	knownAt *uint64
+}
+
+// compare asks both twins each question in several ways, and returns how many answers it has compared.
+func (w *twins) compare() (exact, loose int) {
+	for _, q := range allQuestions() {
+		names := w.joined(q)
+		if slices.ContainsFunc(names, func(name assertion.Question) bool { return w.disturbed[name] }) {
+			loose += w.compareSources(q)
+			continue
+		}
+
+		w.mustAgree(read{Ask: querytest.Ask(q.Subject, q.Predicate)}, withoutHistory)
+		for range 4 {
+			w.mustAgree(w.someRead(q, names), withoutHistory)
+		}
+		exact += 5
+	}
+	return exact, loose
+}
+
+// someRead is for the present, or for any time at which the question is whole. That includes all since the horizon.
+func (w *twins) someRead(q assertion.Question, names []assertion.Question) read {
+	r, past := read{Ask: querytest.Ask(q.Subject, q.Predicate)}, w.past(names...)
+	between := func(from uint64) *uint64 {
+		from = max(from, querytest.Now)
+		return new(from + w.random.Uint64N(w.now()-from+1))
+	}
+	if horizon := w.now() - keptSeconds; past.AsOf > horizon || past.KnownAt > horizon {
+		w.t.Fatalf("%v is whole only from %+v on, but the horizon is %d", q, past, horizon)
+	}
+
+	if w.oneIn(2) {
+		r.Filter.AsOf = between(past.AsOf)
+	}
+	if at := between(max(past.KnownAt, past.AsOf)); w.oneIn(3) && *at < w.now() {
+		r.knownAt = at
+	}
+
+	pick(w,
+		func() {},
+		func() {
+			r.lens = pick(w, "recency", "consensus", "authority", "confidence", "votes", "layered")
+		},
+		func() { r.AgentVoices = true },
+		func() { r.Aliases = false },
+		func() { r.Filter.MinConfidence = pick(w, 0.5, 0.95) },
+		func() { r.Filter.SourceClass = new(assertion.Expert) },
+		func() { r.Filter.Agent = new(assertion.AgentOf(w.key("ann"))) },
+		func() { r.Filter.Superseded = true },
+	)()
+	return r
+}
+
+// compareSources compares only what each source says now.
+func (w *twins) compareSources(q assertion.Question) int {
+	for _, source := range sources {
+		r := read{Ask: querytest.Ask(q.Subject, q.Predicate)}
+		r.Filter.Source = new(assertion.Hash(blake3.Sum256([]byte(source))))
+		w.mustAgree(r, func(a v1.Answer) any {
+			var values []string
+			for _, value := range slices.Concat(a.Shown, a.Against) {
+				values = append(values, fmt.Sprint(strings.ToLower(value.Value.String()), value.Denied))
+			}
+			slices.Sort(values)
+			return values
+		})
+	}
+	return len(sources)
+}
+
+func (w *twins) mustAgree(r read, part func(v1.Answer) any) {
+	w.t.Helper()
+	whole, thin := querytest.AsJSON(part(w.answer(w.whole, r))), querytest.AsJSON(part(w.answer(w.thin, r)))
+	if whole == thin {
+		return
+	}
+
+	other := "level"
+	if r.Filter.Predicate == other {
+		other = "state"
+	}
+	story := slices.DeleteFunc(w.story, func(line string) bool { return strings.Contains(line, " "+other+"}") })
+	w.t.Fatalf("%s\nat %d, the read %s by the lens %q, known at %s, gives\n%s\nbut with expiry\n%s",
+		strings.Join(story, "\n"), w.now()-querytest.Now, querytest.AsJSON(r.Ask), r.lens, querytest.AsJSON(r.knownAt), whole, thin)
+}
+
+func (w *twins) answer(f *querytest.Fixture, r read) v1.Answer {
+	f.Options = query.Options{At: w.now()}
+	for _, at := range []*uint64{r.knownAt, r.Filter.AsOf} {
+		if at != nil {
+			f.Options.At = *at
+		}
+	}
+	f.Options.Consistency.KnownAt = r.knownAt
+
+	request := query.AnswerRequest{Ask: r.Ask, Lens: f.Lens(cmp.Or(r.lens, assertion.DefaultLens))}
+	return querytest.Run(f, query.Reader.Answer, request).Answer
+}
+
+// withoutHistory leaves out the earlier values and the counts of claims. It rounds, because sums of floats depend
+// on the way in which a question is read.
+func withoutHistory(a v1.Answer) any {
+	a.Previously, a.Unlisted, a.UnlistedAtLeast = nil, 0, false
+	a.Text, _, _ = strings.Cut(a.Text, ", previously")
+	if a.Settled != nil {
+		a.Settled.Since = 0
+	}
+
+	round := func(numbers ...*float64) {
+		for _, n := range numbers {
+			*n = math.Round(*n*1e6) / 1e6
+		}
+	}
+	round(&a.Dissent, &a.ConflictScore, &a.Share)
+	for _, values := range [][]v1.AnswerValue{a.Shown, a.Against, a.Compatible} {
+		for i := range values {
+			round(&values[i].Dissent, &values[i].Support, &values[i].Share)
+		}
+	}
+	return a
+}
