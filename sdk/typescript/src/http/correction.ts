@@ -1,16 +1,22 @@
 // Storing a claim in place of others.
-import type { Client } from "../client.js";
 import { ApiError } from "../errors.js";
 import { encodeClaim, type SignedClaim } from "../signing/claim.js";
 import type { Signer } from "../signing/key.js";
 import { cosign, signSupersession } from "../signing/sign.js";
-import type { Schemas } from "../types.js";
+import type { Query, Schemas } from "../types.js";
 import type { CallOptions } from "./transport.js";
 
 /** A claim with the name of its source, which is sent but not signed. */
 export type NamedClaim = SignedClaim & { source?: string };
 
 type Stored = Schemas["AssertResponse"];
+
+/** The methods of the client that a correction calls. */
+interface Client {
+  assert(claim: SignedClaim, options?: CallOptions): Promise<Stored>;
+  get(hash: string, query: undefined, options: CallOptions): Promise<Schemas["AssertionDetail"]>;
+  all(query: Query<"/v1/query">, options: CallOptions): AsyncIterable<Schemas["Assertion"]>;
+}
 
 interface Correction {
   key: Signer;

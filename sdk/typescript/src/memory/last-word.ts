@@ -5,7 +5,7 @@ import { hashOf, type NamedClaim, sendCorrection, withEvent } from "../http/corr
 import { signSupersession } from "../signing/sign.js";
 import type { Schemas } from "../types.js";
 import type { Author } from "./author.js";
-import type { Remembered } from "./memory.js";
+import type { Remembered } from "./types.js";
 
 /** One call of `remember` or `correct`. */
 interface LastWord {

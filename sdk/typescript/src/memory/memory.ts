@@ -1,12 +1,12 @@
 import { defaultKey, PrivateNode, setting } from "#platform";
-import { Client, type ClientOptions } from "../client.js";
+import { Client } from "../client.js";
 import type { NamedClaim } from "../http/correction.js";
 import { refuse } from "../signing/fields.js";
 import type { Signer } from "../signing/key.js";
 import { markList } from "../signing/list.js";
-import { type ClaimDraft, signClaim, signSupersession, unixSeconds } from "../signing/sign.js";
+import { signClaim, signSupersession, unixSeconds } from "../signing/sign.js";
 import type { Value } from "../signing/value.js";
-import type { Query, Schemas } from "../types.js";
+import type { Query } from "../types.js";
 import type { Author } from "./author.js";
 import { Followed } from "./chains.js";
 import { Explanation, type Fact, PASSAGE, show } from "./facts.js";
@@ -21,34 +21,7 @@ import { type ContextOptions, context, type Recalled, type RecallOptions, recall
 import { type Question, Scope } from "./scope.js";
 import type { RememberedText } from "./text-result.js";
 import { rememberText, type Text, type TextOptions } from "./texts.js";
-
-export interface MemoryOptions extends ClientOptions {
-  /** The nodes. By default `STEMEDB_URL`, or http://localhost:18180. `apiKey` defaults to `STEMEDB_API_KEY`. */
-  url?: string | readonly string[];
-  /** Instead of `url`, starts or joins a private node on this folder. Only in Node, on Linux and macOS. */
-  path?: string;
-  /** Names the key, which is made at first use and kept: in the folder of `path`, in the keyring, or in IndexedDB. */
-  agent?: string;
-  /** A key to use instead, by default `STEMEDB_SIGNING_KEY`. Edge runtimes need it, since they have nowhere to keep one. */
-  key?: Signer;
-  /** Separates users: subjects are stored as `scope/subject`, and only those are read. */
-  scope?: string;
-  /** Keeps a new name as it is, even if one in use differs from it only in case, spaces, `_` or `-`. */
-  exactNames?: boolean;
-  /** Extracts claims from the texts that `rememberText` stores: a function, or an OpenAI-compatible address. */
-  model?: Model | ChatModel | string;
-}
-
-/** Further fields of the claim, such as `source_class`, `confidence` (by default 1) or `timestamp`. */
-export type RememberOptions = Omit<ClaimDraft, "subject" | "predicate" | "value" | "source" | "source_hash">;
-
-/** What became of a value. For a list, `hash` is that of its first value. */
-export type Remembered = Schemas["AssertResponse"] & {
-  /** Which spellings were used instead, which values were replaced, and why the value does not count. */
-  notes?: string[];
-  /** For each value of a list. */
-  results?: Schemas["BatchResult"][];
-};
+import type { MemoryOptions, Remembered, RememberOptions } from "./types.js";
 
 /** Names in the spelling that is in use, with notes on those that differ from the given ones. */
 interface Names {

@@ -1,9 +1,9 @@
 // Warning of options that a call does not take. Refusing them would break programs that work today.
 import { warn } from "#platform";
 import type { ForgetOptions } from "./forgetting.js";
-import type { MemoryOptions } from "./memory.js";
 import type { ContextOptions, RecallOptions } from "./recall.js";
 import type { TextOptions } from "./texts.js";
+import type { MemoryOptions } from "./types.js";
 
 /** The compiler checks that the names are exactly those of the type. */
 const namesOf = <Options>(names: Record<keyof Options, 0>) => Object.keys(names);
