@@ -236,3 +236,44 @@ test("writes and a watch go on when the leader that they use is killed", async (
   }
   assert.deepEqual(seen, [0, 1, 2, 3, 4, 5]);
 });
+
+test("each kind of value is read back as it was meant, or refused by name", async () => {
+  class Money {}
+  class Day extends Date {}
+  enum Size {
+    Large = 3,
+  }
+  enum Field {
+    Size = "size",
+  }
+  const cases: [given: unknown, wanted: string | number | boolean | RegExp][] = [
+    [Size.Large, 3],
+    [Field.Size, "size"],
+    [false, false],
+    [-0, 0],
+    [6.02e23, 6.02e23],
+    [2 ** 53, 2 ** 53],
+    [new Day("2024-03-01T02:00:00.5+02:00"), "2024-03-01T00:00:00.5Z"],
+    [new Date(Number.NaN), /valid Date/],
+    [Number.NaN, /finite/],
+    [7310554420917760013n, /not BigInt/],
+    [new Money(), /not Money/],
+    [new (class Tag extends String {})("price"), /not Tag/],
+    [new Set([1]), /not Set/],
+    [new Float32Array([19.99]), /not Float32Array/],
+    [[null], /not null/],
+  ];
+
+  const shop = db.writer("kinds of values", { key: await Key.generate() });
+  for (const [at, [given, wanted]] of cases.entries()) {
+    const question = { subject: `kind of value ${at}`, predicate: Field.Size };
+    const written = shop.set(question.subject, question.predicate, given as Value);
+    await (wanted instanceof RegExp ? assert.rejects(written, wanted) : written);
+
+    const { assertions } = await db.query({ ...question, limit: Size.Large });
+    assert.deepEqual(
+      assertions.map(({ object }) => object.value),
+      wanted instanceof RegExp ? [] : [wanted],
+    );
+  }
+});

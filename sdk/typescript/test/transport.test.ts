@@ -99,6 +99,55 @@ test("requests and watches keep to Retry-After", async (t) => {
   assert.equal((await new Client((await scripted(t, limited(1), ok)).url).query()).index, 7);
 });
 
+test("a watch warns once while it is refused", async (t) => {
+  const full = json({ code: "overloaded", detail: "128 watches are open" }, 503);
+  for (const [refusals, wanted] of [
+    [3, 0],
+    [5, 2],
+  ] as const) {
+    const outage = [...Array(refusals).fill(full), events(event("change", "5.0", {}))];
+    const node = await scripted(t, ...outage, ...outage, json({ code: "key_revoked" }, 401));
+    const clock = t.mock.method(performance, "now", () => 1000 * node.requests.length);
+    const warnings: string[] = [];
+    const db = new Client(node.url, { onWarning: (message) => warnings.push(message) });
+
+    const watch = db.watch({ after: "4" });
+    await watch.next();
+    await watch.next();
+    await assert.rejects(watch.next(), { code: "key_revoked" });
+    clock.mock.restore();
+    assert.deepEqual(
+      warnings.map((each) => each.endsWith("128 watches are open")),
+      Array(wanted).fill(true),
+    );
+  }
+});
+
+test("requests opt out of a framework's cache, in a way that the runtime takes", async (t) => {
+  const sent: object[] = [];
+  t.mock.method(globalThis, "fetch", async (_url: unknown, { cache, next }: RequestInit & { next?: object }) => {
+    sent.push({ cache, next });
+    return Response.json({});
+  });
+  await new Client("http://127.0.0.1:1").query();
+  await new Client("http://127.0.0.1:1", { fetch }).assert(claim);
+
+  const original = Object.getOwnPropertyDescriptor(globalThis, "navigator");
+  t.after(() => Object.defineProperty(globalThis, "navigator", original ?? { value: undefined }));
+  Object.defineProperty(globalThis, "navigator", { value: { userAgent: "Cloudflare-Workers" }, configurable: true });
+  await new Client("http://127.0.0.1:1").query();
+
+  const inNode = { cache: "no-store", next: undefined };
+  assert.deepEqual(sent, [inNode, inNode, { cache: undefined, next: { revalidate: 0 } }]);
+});
+
+test("Next.js gets back the error with which it stops prerendering", async (t) => {
+  const signal = Object.assign(new Error("Dynamic server usage"), { digest: "DYNAMIC_SERVER_USAGE" });
+  const fetch = t.mock.fn(() => Promise.reject(signal));
+  await assert.rejects(new Client("http://127.0.0.1:1", { fetch }).query(), (error) => error === signal);
+  assert.equal(fetch.mock.callCount(), 1);
+});
+
 test("the rate of every node is used before a pause", async (t) => {
   const limited = json({ code: "rate_limited" }, 429, { "Retry-After": 30 }); // a pause would outlast the deadline
   const nodes = [await scripted(t, limited), await scripted(t, limited), await scripted(t, ok)];

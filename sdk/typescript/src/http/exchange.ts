@@ -1,3 +1,4 @@
+import { uncached } from "#platform";
 import { ApiError, type Problem, StemeDBError, UnreachableError } from "../errors.js";
 import { chunksOf } from "../streams.js";
 import { retryAfterMs } from "./retry.js";
@@ -44,7 +45,8 @@ export class Exchange {
   /** Sends the request, and returns the headers of a successful answer. */
   async send(fetcher: typeof fetch, target: string, init: RequestInit): Promise<Headers> {
     // Following a redirect would hand the API key to whoever it points to.
-    const pending = fetcher(this.endpoint + target, { ...init, redirect: "manual", signal: this.#controller.signal });
+    const options: RequestInit = { ...init, ...uncached(), redirect: "manual", signal: this.#controller.signal };
+    const pending = fetcher(this.endpoint + target, options);
     this.#response = await this.#within(this.patienceMs, pending);
     const { ok, status, headers } = this.#response;
     if (ok) return headers;
@@ -115,10 +117,19 @@ export class Exchange {
     } catch (cause) {
       this.signal?.throwIfAborted();
       if (cause instanceof StemeDBError && cause.code === "private_node") throw cause; // another attempt would not help
+      if (isFrameworkSignal(cause)) throw cause;
       throw new UnreachableError(this.endpoint, this.hung ? `silent for ${Math.round(patienceMs)} ms` : cause);
     } finally {
       settled = true;
       clearTimeout(timer);
     }
   }
+}
+
+/**
+ * When Next.js prerenders a page, its fetch throws at an uncached request. It must get that very error back, and then
+ * renders the page for each visitor. It marks such errors with a `digest`, and React marks its own with `$$typeof`.
+ */
+function isFrameworkSignal(error: unknown): boolean {
+  return error instanceof Error && ("digest" in error || "$$typeof" in error);
 }

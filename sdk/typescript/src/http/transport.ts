@@ -32,7 +32,7 @@ export interface TransportOptions extends Pick<CallOptions, "timeoutMs"> {
   headers?: Record<string, string> | (() => Record<string, string>);
   /** Replaces the global `fetch`, for example to use a proxy or your own certificate authority. */
   fetch?: typeof fetch;
-  /** Takes the warning that a write does not count, once for each reason. By default, it is printed. */
+  /** Takes the warnings that a write does not count, or that a watch keeps being refused. By default, they are printed. */
   onWarning?: (message: string) => void;
 }
 
@@ -48,6 +48,8 @@ export interface Call extends CallOptions {
   fresh?: boolean;
   /** The only cluster that may answer. */
   cluster?: string;
+  /** Learns of each refusal that may pass. */
+  onRefusal?: (refusal: ApiError) => void;
 }
 
 export const MAX_PROOFS = 5;
@@ -173,6 +175,7 @@ export class Transport {
         if (refusal?.code === "building") continue; // a private node has held the request, and is making progress
         if (!isTransient(error) || (call.once && !hadNoEffect(error))) throw error;
         if ((call.method ?? "GET") === "GET" && refusal?.status === 503) refusedRead = refusal;
+        if (refusal) call.onRefusal?.(refusal);
         failures++;
 
         // One bad certificate fails no request that the other nodes can serve.

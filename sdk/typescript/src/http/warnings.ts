@@ -1,13 +1,17 @@
 import { warn } from "#platform";
+import type { ApiError } from "../errors.js";
 import type { Schemas } from "../types.js";
 
-/** Logs the first write that does not count for each reason. */
+/** How long nodes may refuse a watch without a warning. An ordinary failover is shorter. */
+const QUIET_REFUSALS_MS = 3000;
+
+/** Logs the first write that does not count for each reason, and watches that the nodes keep refusing. */
 export class Warnings {
   readonly #logged = new Set<string>();
-  readonly #log: (message: string) => void;
+  readonly #log: typeof warn;
 
-  constructor(log = (message: string) => warn(message, "WriteWarning")) {
-    this.#log = log;
+  constructor(log?: (message: string) => void) {
+    this.#log = log ? (message) => log(message) : warn;
   }
 
   /** Takes the reason in a result, which has none if the write counts. */
@@ -18,6 +22,23 @@ export class Warnings {
     this.#logged.add(why.reason);
     this.#log(
       `a write to StemeDB does not count (${why.reason}): ${why.detail}; ${why.fix} (logged once for each reason)`,
+      "WriteWarning",
     );
+  }
+
+  /** Returns a function that takes the refusals of one watch until a node accepts it, and warns once if they last. */
+  ofWatch(): (refusal: ApiError) => void {
+    let since: number | undefined;
+    let logged = false;
+    return ({ message }) => {
+      since ??= performance.now();
+      if (logged || performance.now() - since < QUIET_REFUSALS_MS) return;
+
+      logged = true;
+      this.#log(
+        `StemeDB keeps refusing a watch, which gets no changes until a retry succeeds: ${message}`,
+        "WatchWarning",
+      );
+    };
   }
 }

@@ -52,8 +52,10 @@ async function* follow(transport: Transport, { cluster_id, ...query }: Query<"/v
   let resume = query;
   let cluster = cluster_id || transport.seen.origin(query.after);
   let connected = false;
-  const learnCluster = (headers: Headers) => {
+  let onRefusal = transport.warnings.ofWatch();
+  const onOpen = (headers: Headers) => {
     connected = true;
+    onRefusal = transport.warnings.ofWatch();
     cluster ||= headers.get(CLUSTER_HEADER) ?? undefined;
   };
   if (!query.after && query.since === undefined) {
@@ -65,8 +67,8 @@ async function* follow(transport: Transport, { cluster_id, ...query }: Query<"/v
   for (let pauses = 0; ; pauses++) {
     let askedMs = 0;
     try {
-      const call = { ...options, path: "/v1/watch", query: resume, cluster };
-      for await (const message of connect(transport, call, learnCluster)) {
+      const call = { ...options, path: "/v1/watch", query: resume, cluster, onRefusal };
+      for await (const message of connect(transport, call, onOpen)) {
         if (message.event === "problem") throw new ApiError(JSON.parse(message.data), transport.endpoints.preferred);
         if (message.id) resume = { ...query, since: undefined, after: message.id };
         pauses = 0;

@@ -1,4 +1,5 @@
 // Calling the model that extracts claims.
+import { uncached } from "#platform";
 import { StemeDBError } from "../errors.js";
 import { retryAfterMs } from "../http/retry.js";
 import { refuse } from "../signing/fields.js";
@@ -69,6 +70,7 @@ function overHttp({ url, name, apiKey, headers, timeoutMs = 300_000, parameters 
   /** Sends a request, and again while the service is busy or failing. */
   async function post(request: object, [pause, ...later] = PAUSES_MS): Promise<{ status: number; body: string }> {
     const response = await fetch(target, {
+      ...uncached(),
       method: "POST",
       headers: { "Content-Type": "application/json", ...(apiKey && { Authorization: `Bearer ${apiKey}` }), ...headers },
       body: JSON.stringify(request),

@@ -10,3 +10,10 @@ export function setting(name: string): string | undefined {
 export function warn(message: string, type: string): void {
   process.emitWarning(message, type);
 }
+
+/** Options of fetch that keep a framework from caching answers, as Next.js 14 does whatever their headers say. */
+export function uncached(): object {
+  // A bundle for Node may run in Cloudflare's runtime, which refuses `cache` with older compatibility dates.
+  const cloudflare = globalThis.navigator?.userAgent === "Cloudflare-Workers";
+  return cloudflare ? { next: { revalidate: 0 } } : { cache: "no-store" };
+}

@@ -89,7 +89,8 @@ class Command {
 
   #keepProcessAlive(keep: boolean): void {
     const { stdin, stdout, stderr } = this.#child;
-    for (const handle of [this.#child, ...([stdin, stdout, stderr] as Socket[])]) handle[keep ? "ref" : "unref"]();
+    const pipes = [stdin, stdout, stderr] as Partial<Socket>[]; // in Bun, they lack these methods
+    for (const handle of [this.#child, ...pipes]) handle[keep ? "ref" : "unref"]?.();
   }
 }
 

@@ -31,3 +31,8 @@ export function setting(_name: string): string | undefined {
 export function warn(message: string, type: string): void {
   console.warn(`${type}: ${message}`);
 }
+
+/** Next.js's own way to opt out of its cache. Other runtimes ignore it, whereas Cloudflare's may refuse `cache`. */
+export function uncached(): object {
+  return { next: { revalidate: 0 } };
+}

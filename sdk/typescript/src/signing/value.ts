@@ -19,7 +19,13 @@ export function toObject(value: Value): ObjectValue {
   if (typeof value === "number") return { type: "Number", value };
   if (typeof value === "boolean") return { type: "Boolean", value };
   if (fields.isObject(value) && "type" in value) return value;
-  return fields.refuse("object_invalid", "value", "must be a string, a number, a boolean or reference(name)");
+
+  const type = value == null ? value : (Object(value).constructor?.name ?? "Object");
+  return fields.refuse(
+    "object_invalid",
+    "value",
+    `must be a string, a number, a boolean or reference(name), not ${type}`,
+  );
 }
 
 /** Reads `{type, value}` or the short form `{Number: 1}`. */
