@@ -81,9 +81,10 @@ func setupCommand() *cobra.Command {
 		Long: `Install a bundle from "stemedb prepare" on this machine, and start the node under systemd. Run it as
 root. BUNDLE is a file, or - for standard input.
 
-A running node is restarted, unless only its certificate is new. If it was ready, the command waits
-until it is ready again. The bundle's settings become a block at the top of settings.env. Your own
-lines below it are kept, and override it.`,
+A running node is restarted, unless only its certificate and the settings of a first start change.
+If it was ready, the command waits until it is ready again, unless its certificate had expired. The
+bundle's settings become a block at the top of settings.env. Your own lines below it are kept, and
+override it.`,
 		Example: `  stemedb setup db1.bundle
   stemedb setup db1.bundle --no-start --settings-dir db1/settings --data-dir db1/data`,
 		RunE: func(cmd *cobra.Command, args []string) error {

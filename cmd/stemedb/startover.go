@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/signal"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -74,7 +76,7 @@ func (p *process) startOver(ran time.Duration) error {
 	p.logQueue.Flush(logPatience)
 	program, err := os.Executable()
 	if err == nil { // files are closed on the way, but for the standard ones and those that the process was given
-		err = syscall.Exec(program, os.Args, withStartedOver(os.Environ(), times))
+		err = syscall.Exec(program, os.Args, withStartedOver(withoutRemovedRootKey(os.Environ()), times))
 	}
 	return &exitcode.Error{Code: exitError, Err: fmt.Errorf("%w; the new process could not be started: %w: start the node again", p.again, err)}
 }
@@ -112,6 +114,20 @@ func withStartedOver(environ []string, times int) []string {
 		}
 	}
 	return append(env, startedOverEnv+"="+strconv.Itoa(times))
+}
+
+// withoutRemovedRootKey drops the variable that names the file of the root key, if that file is gone. `stemedb setup`
+// removes it from a running node, whose cluster has the key by then, and the new process would fail to read it.
+func withoutRemovedRootKey(environ []string) []string {
+	return slices.DeleteFunc(environ, func(pair string) bool {
+		path, found := strings.CutPrefix(pair, "STEMEDB_ROOT_API_KEY_FILE=")
+		if !found || path == "" {
+			return false
+		}
+
+		_, err := os.Stat(path)
+		return errors.Is(err, fs.ErrNotExist)
+	})
 }
 
 // startsOver notes that an error means to start over, and reports whether it does.

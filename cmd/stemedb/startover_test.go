@@ -104,3 +104,12 @@ func TestTheWaitBeforeAStartGrows(t *testing.T) {
 		t.Errorf("the environment is %v", env)
 	}
 }
+
+func TestANodeStartsOverWithoutARootKeyThatWasRemoved(t *testing.T) {
+	dir := t.TempDir()
+	for path, want := range map[string]int{dir: 2, "": 2, dir + "/root.key": 1} {
+		if env := withoutRemovedRootKey([]string{"A=" + path, "STEMEDB_ROOT_API_KEY_FILE=" + path}); len(env) != want {
+			t.Errorf("with the file %q, the environment is %v", path, env)
+		}
+	}
+}

@@ -9,6 +9,7 @@
 //   - kubernetes.go: the secret that takes the place of the bundles on Kubernetes.
 //   - bundle.go: the format of a bundle.
 //   - install.go, settings_file.go and service.go: the files of a node, and its start under systemd.
+//   - restart.go: whether a running node has to be restarted for a bundle.
 //
 // # Invariants
 //

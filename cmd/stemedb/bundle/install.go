@@ -38,12 +38,13 @@ type Machine struct {
 // record says which bundle is installed.
 type record struct {
 	edition
-	// Started is the fingerprint of all that a node reads only when it starts, once Install has started it with that.
+	// Started is the fingerprint of all that a node reads only when it starts, once Install has started it with
+	// that, or with files that differ only in the settings of a first start.
 	Started string `json:"started,omitempty"`
 }
 
 // Install checks a bundle against the machine, puts its files in place, and starts the node or
-// restarts it. A node that gets nothing but a new certificate keeps running.
+// restarts it. A member of a cluster keeps running if only its certificate and the settings of a first start change.
 func (m *Machine) Install(ctx context.Context, b *Bundle) error {
 	certificate, err := b.verify()
 	if err != nil {
@@ -72,7 +73,8 @@ func (m *Machine) Install(ctx context.Context, b *Bundle) error {
 	if text, err := os.ReadFile(m.path(recordFile)); err == nil && json.Unmarshal(text, &installed) != nil {
 		installed = record{} // the authority then tells whose node this is
 	}
-	if err := cmp.Or(m.checkAddress(ctx, effective), m.checkData(b, installed, valueOf(effective, "data-dir"))); err != nil {
+	dataDir := valueOf(effective, "data-dir")
+	if err := cmp.Or(m.checkAddress(ctx, effective), m.checkData(b, installed, dataDir)); err != nil {
 		return err
 	}
 	files := map[string]string{certs.CAFile: b.Authorities, gossipFile: strings.Join(b.GossipKeys, "\n") + "\n", settingsFile: newBlock + own}
@@ -80,9 +82,12 @@ func (m *Machine) Install(ctx context.Context, b *Bundle) error {
 		files[adminKeyFile] = b.AdminKey + "\n"
 	}
 	readAtStart := fingerprint(encode(files))
-	if installed.Started != readAtStart {
+	restart := m.needsRestart(installed, files, dataDir)
+	installed.Started = readAtStart
+	if restart {
 		installed.Started = ""
 	}
+	expired := m.certificateHasExpired()
 	files[certificateFile], files[recordFile] = b.Certificate, string(encode(record{b.edition, installed.Started}))
 	if err := m.replace(b, files, own); err != nil {
 		return err
@@ -94,7 +99,7 @@ func (m *Machine) Install(ctx context.Context, b *Bundle) error {
 	if m.NoStart {
 		fmt.Fprintf(m.Out, "Start the node, or restart it if it runs and more than its certificate is new. Without systemd: set -a; . %s; stemedb serve\n", m.path(settingsFile))
 	} else {
-		if err := m.start(ctx, effective, fingerprint(certificate.Raw), installed.Started == ""); err != nil {
+		if err := m.start(ctx, effective, fingerprint(certificate.Raw), restart, expired); err != nil {
 			return err
 		}
 		if err := atomicfile.WriteBytes(m.path(recordFile), encode(record{b.edition, readAtStart})); err != nil {
@@ -104,7 +109,7 @@ func (m *Machine) Install(ctx context.Context, b *Bundle) error {
 	if valueOf(effective, "root-api-key-file") == m.path(adminKeyFile) {
 		return nil
 	}
-	return os.RemoveAll(m.path(adminKeyFile)) // not sooner, because a node that starts over reads it again
+	return os.RemoveAll(m.path(adminKeyFile))
 }
 
 func (m *Machine) path(name string) string { return filepath.Join(m.SettingsDir, name) }
@@ -148,12 +153,17 @@ func (m *Machine) checkAddress(ctx context.Context, effective []settings.Effecti
 	return err
 }
 
-// checkData refuses a bundle that does not continue what the machine has.
-func (m *Machine) checkData(b *Bundle, installed record, dataDir string) error {
-	var who identity.Identity
+// identityIn returns whose data a folder holds. It is empty if the folder has none.
+func identityIn(dataDir string) (who identity.Identity) {
 	if text, err := os.ReadFile(filepath.Join(dataDir, identity.FileName)); err == nil {
 		_ = json.Unmarshal(text, &who) // the node repairs a damaged one
 	}
+	return who
+}
+
+// checkData refuses a bundle that does not continue what the machine has.
+func (m *Machine) checkData(b *Bundle, installed record, dataDir string) error {
+	who := identityIn(dataDir)
 	trusted, _ := os.ReadFile(m.path(certs.CAFile))
 	ours := installed.Folder == b.Folder || len(trusted) > 0 && strings.Contains(b.Authorities, string(trusted))
 	const startAfresh = "To set up a new node here, stop the old one and move its data away. If it is to join a cluster that exists, `stemedb set-aside` does that"

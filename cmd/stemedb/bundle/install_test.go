@@ -9,8 +9,10 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stemedb/stemedb/cmd/stemedb/settings"
+	"github.com/stemedb/stemedb/internal/certs"
 )
 
 // testMachine has the package's settings, and a systemd that starts its fake node.
@@ -59,7 +61,7 @@ func (m *testMachine) write(name, text string) {
 }
 
 func (m *testMachine) holdsDataOf(name string) {
-	must(m.t, os.WriteFile(filepath.Join(m.data, "node.json"), []byte(`{"node_id": "`+name+`"}`), 0o600))
+	must(m.t, os.WriteFile(filepath.Join(m.data, "node.json"), []byte(`{"node_id": "`+name+`", "cluster_id": "c1"}`), 0o600))
 }
 
 func (m *testMachine) install(b *Bundle) {
@@ -114,11 +116,14 @@ func TestANodeIsRestartedUnlessOnlyItsCertificateIsNew(t *testing.T) {
 			t.Errorf("after %+v: %v, want a %s", r, m.verbs, want)
 		}
 	}
-	next(Request{}, "restart") // it takes the admin key away
+	next(Request{}, "start") // although it takes the admin key away
 	if s := m.server(); s.RootAPIKey != "" || s.Node.BootstrapExpect != 0 || m.files()[adminKeyFile] != "" {
 		t.Error("the node can still found a cluster")
 	}
 	next(Request{}, "start")
+	next(Request{Settings: []string{"backup-keep=3"}}, "restart")
+	m.write(settingsFile, m.files()[settingsFile]+"GOMEMLIMIT=1GiB\n")
+	next(Request{}, "restart")
 	next(Request{Rotate: []string{theGossipKey}}, "restart")
 
 	c.prepare(Request{Rotate: []string{theGossipKey}})
@@ -126,6 +131,50 @@ func TestANodeIsRestartedUnlessOnlyItsCertificateIsNew(t *testing.T) {
 	refused(t, m.Install(t.Context(), c.bundle("db1")), "systemd has failed")
 	m.fails = ""
 	next(Request{}, "restart")
+	next(Request{Nodes: []string{"db2=127.0.0.2"}}, "start") // which changes only the addresses to join
+}
+
+func TestTheSettingsOfAFirstStartRestartANodeWithoutACluster(t *testing.T) {
+	m := newMachine(t)
+	c := prepared(t, "db1="+m.node.address, "db2=127.0.0.2")
+	m.install(c.bundle("db1"))
+
+	c.prepare(Request{Nodes: []string{"db2=127.0.0.3"}})
+	m.install(c.bundle("db1"))
+	if strings.Join(m.verbs, " ") != "restart restart" {
+		t.Error(m.verbs)
+	}
+}
+
+func TestANodeWhoseCertificateHadExpiredNeedNotBecomeReadyAgain(t *testing.T) {
+	m := newMachine(t)
+	c := prepared(t, "db1="+m.node.address)
+	m.install(c.bundle("db1"))
+	m.node.ready.Store(true)
+
+	longAgo := time.Now().Add(-48 * time.Hour)
+	authority, err := certs.NewAuthority("test", longAgo, year)
+	must(t, err)
+	issued, err := authority.NewNode("db1", []string{"localhost"}, longAgo, time.Hour)
+	must(t, err)
+	expired, err := issued.PEM()
+	must(t, err)
+	m.write(certificateFile, string(expired))
+
+	m.Systemctl = func(ctx context.Context, args ...string) (string, error) {
+		switch args[0] {
+		case "restart":
+			m.node.ready.Store(false)
+		case "is-active":
+			return "", errors.New("the command should not have waited")
+		}
+		return m.systemctl(ctx, args...)
+	}
+	c.prepare(Request{Settings: []string{"backup-keep=3"}})
+	m.install(c.bundle("db1"))
+	if !strings.Contains(m.out.String(), "will be ready once") || m.node.ready.Load() {
+		t.Error(&m.out)
+	}
 }
 
 func TestANodeThatEndsAgainIsReported(t *testing.T) {

@@ -54,8 +54,9 @@ func (m *Machine) checkService(ctx context.Context) error {
 }
 
 // start starts the node, and waits until it runs. A node that was ready must become so again, so
-// that a loop over the nodes never has two of them down.
-func (m *Machine) start(ctx context.Context, effective []settings.Effective, certificate string, restart bool) error {
+// that a loop over the nodes never has two of them down. That is not demanded if its old certificate
+// had expired, because it cannot connect to the other nodes until they have new certificates too.
+func (m *Machine) start(ctx context.Context, effective []settings.Effective, certificate string, restart, expired bool) error {
 	name, served := valueOf(effective, "node-id"), valueOf(effective, "http-tls-cert")
 	host, port, _ := net.SplitHostPort(valueOf(effective, "http-addr"))
 	if host == "" || net.ParseIP(host).IsUnspecified() {
@@ -88,7 +89,7 @@ func (m *Machine) start(ctx context.Context, effective []settings.Effective, cer
 		case seen.ready:
 			fmt.Fprintf(m.Out, "%s is ready.\n", name)
 			return nil
-		case seen.lacks != "" && !before.ready:
+		case seen.lacks != "" && (!before.ready || expired):
 			fmt.Fprintf(m.Out, "%s runs, and will be ready once it is part of the cluster. `stemectl cluster wait` says what it waits for.\n", name)
 			return nil
 		default:
