@@ -15,6 +15,10 @@ x-hardened: &hardened
   read_only: true
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
+  # By default, Docker lets a container's log grow until the disk is full.
+  logging:
+    driver: json-file
+    options: {max-size: 50m, max-file: "5"}
 
 x-node: &node
   <<: *hardened

@@ -39,6 +39,8 @@ type call struct {
 	account *limits.Account
 	// prepaid says that an earlier request has paid for this one; see ChargeOnce.
 	prepaid bool
+	// probe says that the request only asks whether the node is alive or ready.
+	probe bool
 	// needsTurn says that the request has yet to wait in line; see AwaitTurn.
 	needsTurn bool
 	// failure is why the request counts as one of its sender although it is

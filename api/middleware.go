@@ -81,7 +81,7 @@ func (s *Server) logRequest(c *call, code string, took time.Duration) {
 	request, response := c.Request(), c.Response()
 	route := s.routeOf(c)
 	level := slog.LevelInfo
-	if c.prepaid {
+	if c.prepaid || c.probe && response.Status == http.StatusOK {
 		level = slog.LevelDebug
 	}
 	if response.Status >= http.StatusInternalServerError {

@@ -91,6 +91,7 @@ func (s *Server) serve(r route) echo.HandlerFunc {
 		}
 		c.decodePath()
 		c.prepaid = prepaid(c.Request())
+		c.probe = r.access == auth.Probe
 		if err := s.authorize(c, &r); err != nil {
 			return err
 		}

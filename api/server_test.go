@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"log/slog"
 	"net/http"
 	"strings"
 	"testing"
@@ -270,6 +271,21 @@ func TestAccessLog(t *testing.T) {
 	}
 	if strings.Contains(f.log.String(), "secret") || strings.Contains(f.log.String(), "Semaglutide") {
 		t.Errorf("the log repeats what a client sent: %s", f.log)
+	}
+}
+
+func TestSuccessfulProbesAreLoggedOnlyAtDebugLevel(t *testing.T) {
+	for path, want := range map[string]string{
+		"/livez": "DEBUG", "/readyz": "DEBUG", "/v1/health": "DEBUG", "/readyz?unknown=1": "INFO", "/v1/subjects": "INFO",
+	} {
+		var log strings.Builder
+		f := newFixture(t, func(c *api.Config) {
+			c.Logger = slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelDebug}))
+		})
+		f.do(http.MethodGet, path, "")
+		if !strings.Contains(log.String(), "level="+want+" msg=request") {
+			t.Errorf("%s is not logged as %s: %s", path, want, &log)
+		}
 	}
 }
 

@@ -156,3 +156,28 @@ func TestTheRefusalGetsThroughIfTheLastNodeBecomesUnreadyMeanwhile(t *testing.T)
 		}
 	})
 }
+
+// A node logs neither paths nor query strings, because no erasure reaches a log.
+func TestTheLogsHaveNoNames(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
+	forEachBalancer(t, func(t *testing.T, b *balancer) {
+		sent := 0
+		for _, state := range []nodeState{ready, cutOff, hangingUp, dead} {
+			b.set(state, state, state)
+			for _, target := range []string{"/v1/answer?subject=Jane+Doe", "/v1/subjects/Jane%20Doe", "/console/link?Jane", "/metrics?Jane"} {
+				_, err := b.try("PATCH "+target, "Jane Doe")
+				if err != nil && state == hangingUp {
+					continue // HAProxy may hang up too, and then logs nothing
+				}
+
+				must(t, err)
+				sent++
+			}
+		}
+
+		wait.For(t, "every request is logged", func() bool { return strings.Count(b.logged(), " PATCH ") >= sent })
+		if logged := b.logged(); strings.Contains(logged, "Jane") || !strings.Contains(logged, " id-of-node") {
+			t.Error("the log has a name, or lacks the request ids")
+		}
+	})
+}

@@ -108,6 +108,7 @@ func (n *mockNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if hook != nil {
 		hook()
 	}
+	w.Header().Set("X-Request-Id", "id-of-"+n.name)
 	answers := state == ready || state != recovering && r.URL.Query().Get("consistency") == "local"
 	switch {
 	case r.URL.Path == "/livez":
@@ -203,7 +204,15 @@ func startBalancer(t *testing.T, file string, changes []change) *balancer {
 	}
 	must(t, os.WriteFile(dir+"/config", []byte(config), 0o600))
 	process.Args = append(process.Args, args...)
-	process.Stderr = t.Output()
+	output, err := os.OpenFile(dir+"/log", os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
+	must(t, err)
+	defer output.Close()
+	process.Stdout, process.Stderr = output, output
+	t.Cleanup(func() {
+		if t.Failed() {
+			t.Log(b.logged())
+		}
+	})
 	must(t, process.Start())
 	t.Cleanup(func() { _ = process.Wait() })
 	wait.For(t, "the load balancer answers", func() bool {
@@ -212,6 +221,13 @@ func startBalancer(t *testing.T, file string, changes []change) *balancer {
 	})
 	b.set(ready, ready, ready)
 	return b
+}
+
+// logged returns all that the load balancer has written to its logs.
+func (b *balancer) logged() string {
+	text, err := os.ReadFile(b.dir + "/log")
+	must(b.t, err)
+	return string(text)
 }
 
 // issueCertificate makes one certificate for the load balancer and the nodes, and a client that trusts it.
@@ -268,6 +284,7 @@ func (b *balancer) adapt(config string, ofTheTest []change) string {
 	changes := []change{
 		{`/etc/ssl/stemedb-ca.pem`, b.dir + "/ca.pem"},
 		{`(/etc/haproxy|/etc/nginx/tls|/run/secrets)/\S+\.pem`, b.dir + "/pair.pem"},
+		{`/var/log/nginx/\S+`, b.dir + "/log"},
 		{`bind :(18)?443`, "bind " + b.dir + "/api"},
 		{`bind \S*:18404`, "bind " + b.dir + "/statistics"},
 		{`listen 443`, "listen unix:" + b.dir + "/api"},

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"go.yaml.in/yaml/v3"
+
 	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
@@ -96,6 +98,26 @@ func TestComposeVariables(t *testing.T) {
 	for name := range example {
 		if !used[name] {
 			t.Errorf(".env.example names %s, which docker-compose.yml does not use", name)
+		}
+	}
+}
+
+func TestComposeRotatesTheLogOfEveryService(t *testing.T) {
+	var compose struct {
+		Services map[string]struct {
+			Logging struct{ Options map[string]string }
+		}
+	}
+	if err := yaml.Unmarshal(read(t, "docker-compose.yml"), &compose); err != nil {
+		t.Fatal(err)
+	}
+
+	if len(compose.Services) == 0 {
+		t.Fatal("docker-compose.yml has no services")
+	}
+	for name, service := range compose.Services {
+		if options := service.Logging.Options; options["max-size"] == "" || options["max-file"] == "" {
+			t.Errorf("the log of %s grows without a bound", name)
 		}
 	}
 }

@@ -44,7 +44,7 @@ reload_balancers() {
   {
     echo "daemon off; master_process off; pid $PWD/nginx.pid; error_log stderr; events {} http { access_log off;"
     for kind in client_body proxy fastcgi uwsgi scgi; do echo "${kind}_temp_path $PWD/$kind;"; done
-    sed "s#/etc/ssl#$PWD/etc/ssl#; s#/etc/nginx/tls#$PWD#; s#listen 443#listen ${NETWORK}10:18444#" ~/cluster/nginx.conf
+    sed "s#/etc/ssl#$PWD/etc/ssl#; s#/etc/nginx/tls#$PWD#; s#/var/log/nginx#$PWD#; s#listen 443#listen ${NETWORK}10:18444#" ~/cluster/nginx.conf
     echo "}"
   } > nginx.conf
   debian nginx -e stderr -p "$PWD" -c "$PWD/nginx.conf" < /dev/null >> journal 2>&1 &
