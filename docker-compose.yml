@@ -1,7 +1,7 @@
 # Three nodes behind HAProxy on one machine, with Prometheus; Alertmanager and
 # Grafana behind profiles. `make up-docker` builds the image, writes keys and
 # certificates into deploy/secrets/, and starts all but Alertmanager. See
-# docs/operate/install.md, also if your machine has SELinux.
+# docs/operate/install.md, and docs/reference/platforms.md if your machine has SELinux.
 #
 # .env.example lists the variables. All ports are published on loopback unless
 # STEMEDB_BIND says otherwise. Only HAProxy's API port may be shown to others:

@@ -20,7 +20,7 @@ var releasedPages = strings.Fields(`operate/auth operate/backup operate/defense 
 	runbooks/quorum-lost runbooks/slow-fsync`)
 
 // movedPages are those that versions 0.1 and 0.2 name, and that have moved since. The commits of
-// those versions have them, so a row on the page on upgrading is enough to lead to today's page.
+// those versions have them, so a row on the page on older versions is enough to lead to today's page.
 var movedPages = strings.Fields(`auth backup containers defense export install lenses limits mcp
 	operations receipts search-index security settings signing tracing truth`)
 
@@ -35,10 +35,10 @@ func TestReleasedPathsLeadToAPage(t *testing.T) {
 			t.Errorf("%s is missing, but a released version names it", page)
 		}
 	}
-	upgrading := read(t, "docs/operate/upgrading.md")
+	older := read(t, "docs/reference/older-versions.md")
 	for _, name := range movedPages {
-		if page := "docs/" + name + ".md"; !strings.Contains(upgrading, "\n| `"+page+"` | [") {
-			t.Errorf("docs/operate/upgrading.md does not say where %s is now", page)
+		if page := "docs/" + name + ".md"; !strings.Contains(older, "\n| `"+page+"` | [") {
+			t.Errorf("docs/reference/older-versions.md does not say where %s is now", page)
 		}
 	}
 }

@@ -119,12 +119,12 @@ func TestNamedProblemsExist(t *testing.T) {
 	}
 }
 
-// The command of docs/operate/security.md for three machines is accepted, and lets
+// The command of docs/reference/security.md for three machines is accepted, and lets
 // others reach each port.
 func TestTheCommandForThreeMachines(t *testing.T) {
-	command := regexp.MustCompile(`(?s)\n(STEMEDB_TLS_CERT=.*?)\nstemedb serve (.*?)\n\n`).FindStringSubmatch(read(t, "docs/operate/security.md"))
+	command := regexp.MustCompile(`(?s)\n(STEMEDB_TLS_CERT=.*?)\nstemedb serve (.*?)\n\n`).FindStringSubmatch(read(t, "docs/reference/security.md"))
 	if command == nil {
-		t.Fatal("docs/operate/security.md has no such command")
+		t.Fatal("docs/reference/security.md has no such command")
 	}
 	now, dir := time.Now(), t.TempDir()
 	ca, err := certs.NewAuthority("test", now, 2*time.Hour)

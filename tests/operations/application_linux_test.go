@@ -137,7 +137,7 @@ func (a *application) setUpCluster(network string) (group int) {
 begin() { "before_$1"; }
 end() { expect "the status of $1" "$2" 0; }
 `
-	commands := script(sectionsOf(a.T, manual, "First start", "Connecting", "Load balancers"))
+	commands := script(firstStart(a.T) + sectionsOf(a.T, manual, "Connecting", "Load balancers"))
 	shell := newShell(a.T, a.Context(), a.dir, network, prelude+commands+`expect_servers "db1 db2 db3"`)
 	output, err := os.Create(filepath.Join(a.dir, "session"))
 	a.must(err)

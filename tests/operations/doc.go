@@ -1,5 +1,6 @@
-// Package operations follows docs/operate/operations.md, a cluster's backup and restore in docs/operate/backup.md,
-// the upgrade in docs/operate/upgrading.md and then, as a drill, docs/runbooks/standby.md.
+// Package operations follows the first start in docs/operate/production.md, docs/operate/operations.md, a cluster's
+// backup and restore in docs/operate/backup.md, docs/runbooks/lost-admin-key.md, the upgrade in
+// docs/operate/upgrading.md and then, as a drill, docs/runbooks/standby.md.
 // It runs their code blocks, in order and in one shell, against real nodes.
 //
 // A machine is a folder and a loopback address. The test changes only the pages' addresses
@@ -14,7 +15,7 @@
 // both programs. Outside CI, the test does without them if it has not run.
 //
 // TestTheProductionPageCanBeFollowed follows docs/operate/production.md in the same way, with a real S3 server
-// and the checks in testdata/production.sh.
+// and the checks in testdata/production.sh. It then renews the certificates, loses all machines, and restores on new ones.
 //
 // TestAnApplicationRunsOnTheDefaults runs two replicas of cmd/price-tracker on such a cluster, through retractions, an
 // erasure and a killed leader. Its load is short and light, unless flags say otherwise:

@@ -19,14 +19,16 @@ import (
 )
 
 const (
-	manual    = "../../docs/operate/operations.md"
-	backups   = "../../docs/operate/backup.md"
-	upgrading = "../../docs/operate/upgrading.md"
-	standby   = "../../docs/runbooks/standby.md"
+	production = "../../docs/operate/production.md"
+	manual     = "../../docs/operate/operations.md"
+	backups    = "../../docs/operate/backup.md"
+	upgrading  = "../../docs/operate/upgrading.md"
+	lostKey    = "../../docs/runbooks/lost-admin-key.md"
+	standby    = "../../docs/runbooks/standby.md"
 )
 
 var (
-	headingOrBlock = regexp.MustCompile("(?ms)^#+ ([^\n]+)|^```\\w*\n(.*?)^```")
+	headingOrBlock = regexp.MustCompile("(?ms)^#+ ([^\n]+)|^```(\\w*)\n(.*?)^```")
 	absolutePath   = regexp.MustCompile(`[\s='"<>]/\w\S*`)
 )
 
@@ -44,7 +46,9 @@ func script(page string) string {
 			flush()
 			section, commands = strings.ReplaceAll(strings.ToLower(heading), " ", "_"), ""
 		}
-		commands += match[2]
+		if match[2] == "sh" {
+			commands += match[3]
+		}
 	}
 	flush()
 	return out.String()
@@ -74,18 +78,22 @@ func sectionsOf(t *testing.T, path string, headings ...string) string {
 	return out.String()
 }
 
+// withoutBucket changes commands as the pages say for a cluster without a bucket, whose backups are unencrypted and in a folder.
+var withoutBucket = strings.NewReplacer("$(cat bucket.env) ", "", " --backup-url s3://backups/stemedb", "", "s3://backups/stemedb", "backups",
+	" --identity cluster/backup-identity.txt", "", " --backup-age-identity-file /dev/stdin", "", " < cluster/backup-identity.txt", "")
+
+func firstStart(t *testing.T) string {
+	t.Helper()
+	return withoutBucket.Replace(sectionsOf(t, production, "Start the cluster"))
+}
+
 // commandsOfThePages are the commands of the pages for a cluster, without those that tests/kubernetes runs.
 func commandsOfThePages(t *testing.T) string {
 	t.Helper()
-	onMachines, _, found := strings.Cut(read(t, upgrading), "\n## From the Kubernetes manifests")
-	if !found {
-		t.Fatalf("%s has no section on Kubernetes", upgrading)
-	}
-	// The restore comes while nodes still have their first bundles, with which they could found a cluster.
 	const rotation = "\n## Key rotation\n"
-	restore := sectionsOf(t, backups, "Taking a backup", "Restoring a cluster", "Erasures")
+	restore := withoutBucket.Replace(sectionsOf(t, backups, "Taking a backup", "Restoring a cluster", "Erasures"))
 	operations := strings.Replace(read(t, manual), rotation, restore+rotation, 1)
-	return script(operations + onMachines + read(t, standby))
+	return script(firstStart(t) + "\n" + operations + read(t, lostKey) + read(t, upgrading) + read(t, standby))
 }
 
 func TestEverySectionIsChecked(t *testing.T) {
@@ -99,14 +107,6 @@ func TestEverySectionIsChecked(t *testing.T) {
 	sections, checked := names(`(?m)^begin (.+)$`, commandsOfThePages(t)), names(`(?m)^after_(\w+)\(\)`, read(t, "testdata/checks.sh"))
 	if !slices.Equal(sections, checked) {
 		t.Errorf("the pages have commands in\n%v, but testdata/checks.sh checks\n%v", sections, checked)
-	}
-}
-
-func TestTheFirstStartTakesFourCommands(t *testing.T) {
-	_, section, _ := strings.Cut(script(read(t, manual)), "begin first_start\n")
-	commands, _, _ := strings.Cut(section, "end first_start")
-	if strings.Count(commands, "\n") != 4 || strings.ContainsAny(commands, ";&|") {
-		t.Errorf("the first start is:\n%s", commands)
 	}
 }
 

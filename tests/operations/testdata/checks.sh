@@ -64,16 +64,14 @@ secret() { awk '$1 == "secret" {print $2}' "$1"; }
 admin_key() { sed -n 's/^api-key = //p' cluster/client.conf; }
 holders() { { grep -rlF -- "$1" "${@:2}" || true; } | xargs; } # TEXT PATH...
 
-before_first_start() {
+before_start_the_cluster() {
   echo "$THIS_VERSION" > stemedb.deb
   for node in db1 db2 db3; do scp stemedb.deb $node: && ssh $node apt-get install -y ./stemedb.deb; done
   ssh db1 'echo STEMEDB_BACKUP_KEEP=3 >> etc/stemedb/settings.env'
   stemectl keys generate agent.pem
   touch acknowledged
 }
-after_first_start() {
-  stemectl --client-file cluster/client.conf cluster wait
-  export STEMECTL_CLIENT_FILE=cluster/client.conf
+after_start_the_cluster() {
   expect voters "$(voters)" "db1 db2 db3"
   refused api_key_missing stemectl --api-key= subjects
   expect "files with the authority's key" "$(holders "$(sed -n 2p cluster/authority-1/ca-key.pem)" machines/*/etc cluster/*.bundle)" ""
@@ -81,8 +79,37 @@ after_first_start() {
   expect "what doctor says of encryption" "$(stemectl doctor | grep -v '^fail  *space ' | grep -c -e encryption -e '^fail' || true)" 0
 }
 
-before_connecting() { unset STEMECTL_CLIENT_FILE; }
+before_connecting() {
+  stemectl keys create --name shop --role write > app-key.txt
+  unset STEMECTL_CLIENT_FILE
+}
 after_connecting() { STEMEDB_API_KEY=$(secret app-key.txt) write_claim; }
+
+setting_of() { # NUMBER_OF_THE_NODE SETTING
+  curl -fsS --cacert cluster/ca.pem -H "X-API-Key: $(admin_key)" "https://$NETWORK$1:18180/v1/admin/settings" |
+    sed -nE "s/.*\"name\":\"$2\",[^}]*\"value\":\"([^\"]*)\".*/\1/p"
+}
+after_changing_a_setting() {
+  expect "backup-keep, which db1 overrides" "$(for i in 1 2 3; do setting_of $i backup-keep; done | xargs)" "3 30 30"
+}
+
+# db1 takes a setting with which db2 cannot start. A roll-back that began with db1 would lose the majority.
+failing_roll_out() (
+  fail() { return 1; }
+  roll_out "${nodes[@]}"
+)
+before_rolling_back_a_setting() {
+  mkdir machines/db{1,3}/audit
+  stemedb prepare cluster --set audit-file=audit/reads.ndjson
+  refused "Stopped at db2" failing_roll_out
+  ssh db2 '! runs'
+  expect "the setting on db1" "$(setting_of 1 audit-file)" audit/reads.ndjson
+  untouched=$(cat machines/db3/pid)
+}
+after_rolling_back_a_setting() {
+  expect "the setting" "$(for i in 1 2 3; do setting_of $i audit-file; done | xargs)" ""
+  expect "the process of db3" "$(cat machines/db3/pid)" "$untouched"
+}
 
 before_load_balancers() { install_balancers; }
 after_load_balancers() { test_balancers; }
@@ -117,16 +144,21 @@ after_a_machine_is_lost() {
 
 after_taking_a_backup() { cp acknowledged backed-up; }
 
-before_restoring_a_cluster() { old_cluster=$(cluster_id); }
+before_restoring_a_cluster() {
+  old_cluster=$(cluster_id)
+  backup=$(basename backups/stemedb-backup-*)
+  scp -r backups db1:
+}
 after_restoring_a_cluster() {
   [ "$(cluster_id)" != "$old_cluster" ]
   expect voters "$(voters)" "db1 db2 db3"
   expect "the restored claims" "$(values Ledger)" "$(cat backed-up)"
   cp backed-up acknowledged
+  ssh db1 rm -r backups
 }
 
-before_api_keys() { id=$(awk '$1 == "id" {print $2}' app-key.txt); }
 after_api_keys() {
+  stemectl keys rotate "$(awk '$1 == "id" {print $2}' app-key.txt)" --overlap 0 > new-app-key.txt
   expect "old keys that are the new one" "$(holders "$(admin_key)" cluster/old-root-keys.txt)" ""
   STEMEDB_API_KEY=$(awk '{print $3}' cluster/old-root-keys.txt) write_claim
   for i in 1 2 3; do # a node that accepts the new secret refuses the old one
@@ -137,13 +169,13 @@ after_api_keys() {
   STEMEDB_API_KEY=$(secret new-app-key.txt) write_claim
 }
 
-before_a_lost_admin_key() {
+before_without_any_admin_key() {
   lost_key=$(admin_key)
   sed -i '/^api-key/d' cluster/client.conf
   refused api_key_missing stemectl keys list
   cp machines/db1/etc/stemedb/settings.env usual-settings.env
 }
-after_a_lost_admin_key() {
+after_without_any_admin_key() {
   cmp machines/db1/etc/stemedb/settings.env usual-settings.env
   for i in 1 2 3; do
     stemectl --url "https://$NETWORK$i:18180" keys list > /dev/null
@@ -165,13 +197,14 @@ after_ca_and_gossip_key() {
   cmp cluster/ca.pem machines/lb/etc/ssl/stemedb-ca.pem
   expect "files with the old gossip key" "$(holders "$old_gossip_key" machines/db[123]/etc cluster)" ""
   expect "nodes with an admin key" "$(compgen -G 'machines/db[123]/etc/stemedb/root.key' || true)" ""
-  expect "the operator's own setting" "$(grep -c ^STEMEDB_BACKUP_KEEP=3 machines/db1/etc/stemedb/settings.env)" 1
+  expect "the operator's own setting" "$(grep -cx STEMEDB_BACKUP_KEEP=3 machines/db1/etc/stemedb/settings.env)" 1
   expect voters "$(voters)" "db1 db2 db3"
 }
 
 served_certificate() { openssl s_client -connect "$NETWORK$1:18180" < /dev/null 2> /dev/null | sed -n '/BEGIN CERT/,/END CERT/p'; }
 before_certificates() { old_certificate=$(served_certificate 1) processes=$(cat machines/db[123]/pid); }
-after_certificates() {
+after_certificates() { expect_renewed; }
+expect_renewed() {
   [ "$(served_certificate 1)" != "$old_certificate" ]
   for i in 1 2 3; do
     expect "the certificate of db$i" "$(served_certificate $i)" "$(openssl x509 -in machines/db$i/etc/stemedb/node.pem)"

@@ -42,7 +42,8 @@ systemctl() {
     "enable stemedb") ;;
     "is-active stemedb") runs ;;
     "start stemedb") runs || start_node ;;
-    "stop stemedb" | "disable --now stemedb") stop_node TERM 0 ;;
+    "stop stemedb") if [ -e pid ]; then stop_node TERM 0; fi ;;
+    "disable --now stemedb") stop_node TERM 0 ;;
     "restart stemedb")
       if runs; then stop_node TERM 0; fi
       start_node

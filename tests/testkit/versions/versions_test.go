@@ -57,9 +57,9 @@ func TestTheFloorIsTheFormatOfAReleasedVersion(t *testing.T) {
 		t.Errorf("the floor is format %d, which no version up to %s writes", floor.Format, Previous.Name)
 	}
 
-	for _, got := range find(t, "docs/operate/upgrading.md", `cluster\s+version\s+below\s+(\d+)`) {
+	for _, got := range find(t, "docs/reference/older-versions.md", `cluster\s+version\s+below\s+(\d+)`) {
 		if got != fmt.Sprint(floor.Format) {
-			t.Errorf("the page on upgrading says that the floor is %s, want %d", got, floor.Format)
+			t.Errorf("the page on older versions says that the floor is %s, want %d", got, floor.Format)
 		}
 	}
 }
@@ -78,6 +78,7 @@ func TestFilesNameTheCurrentVersion(t *testing.T) {
 		"docs/start/memory.md":                 `stemedb-(\d[\w.-]*)\.tgz`,
 		"sdk/typescript/README.md":             `stemedb-(\d[\w.-]*)\.tgz`,
 		"docs/operate/kubernetes.md":           `version=(\d\S*)`,
+		"docs/reference/platforms.md":          `stemedb-(\d[\w.-]*)-linux`,
 		"docs/operate/install.md":              `stemedb[_:](\d[a-z\d.-]*)`,
 	} {
 		want := version.Number()
