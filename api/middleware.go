@@ -84,7 +84,7 @@ func (s *Server) logRequest(c *call, code string, took time.Duration) {
 	if c.prepaid || c.probe && response.Status == http.StatusOK {
 		level = slog.LevelDebug
 	}
-	if response.Status >= http.StatusInternalServerError {
+	if response.Status >= http.StatusInternalServerError && route != "/readyz" { // "not ready" is that route's answer
 		level = slog.LevelWarn
 	}
 	ctx := request.Context()

@@ -1,19 +1,19 @@
 package main
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"os/signal"
+	"strconv"
 	"strings"
-	"sync"
 	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/stemedb/stemedb/cmd/stemedb/settings"
 	"github.com/stemedb/stemedb/internal/exitcode"
@@ -27,6 +27,8 @@ const (
 	// devRestartPause leaves the time to look at a cluster that lacks a node.
 	devRestartPause    = 10 * time.Second
 	devMaxRestartPause = time.Minute
+	// devQuietStart is how long a person waits for the banner before the nodes' warnings are shown.
+	devQuietStart = 20 * time.Second
 )
 
 // devCluster is a cluster of child processes on loopback.
@@ -35,6 +37,8 @@ type devCluster struct {
 	basePort int
 	dataDir  string
 	out      io.Writer
+	// terminal says that a person reads the output.
+	terminal bool
 }
 
 func devCommand() *cobra.Command {
@@ -43,7 +47,8 @@ func devCommand() *cobra.Command {
 		Use: "dev", Short: "Run a local cluster for development",
 		Long: `Run a cluster on loopback for development. By default it has three processes, with HTTP on ports
 18180, 18190 and 18200. Each node's node-to-node and gossip ports are its HTTP port plus 2 and plus
-3. HTTP is not encrypted. A line is printed when all nodes are ready.
+3. HTTP is not encrypted. A line is printed when all nodes are ready. On a terminal, the address of
+the console follows, and the nodes log only warnings unless STEMEDB_LOG_LEVEL is set.
 
 The id of each process is printed, so that you can kill one. The others carry on, and it starts
 again after 10 seconds. While it fails at its start, that pause doubles up to a minute. Only a node
@@ -54,7 +59,7 @@ settings of "stemedb serve" as environment variables.`,
 		Example: `  stemedb dev
   stemedb dev --nodes 1 --data-dir data`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			d.out = cmd.ErrOrStderr()
+			d.out, d.terminal = cmd.ErrOrStderr(), onTerminal()
 			if err := d.validate(); err != nil {
 				return err
 			}
@@ -83,30 +88,62 @@ func (d *devCluster) validate() error {
 func (d *devCluster) run(ctx context.Context) error {
 	ctx, stop := signal.NotifyContext(ctx, syscall.SIGINT, syscall.SIGTERM)
 	defer stop()
+	folder := d.dataDir
 	if d.dataDir == "" {
 		tmp, err := os.MkdirTemp("", "stemedb-dev-")
 		if err != nil {
 			return fmt.Errorf("make a folder for the data: %w", err)
 		}
 		defer os.RemoveAll(tmp)
-		d.dataDir = tmp
+		d.dataDir, folder = tmp, "a temporary folder"
 	}
-	lines := &lineWriter{out: d.out}
-	cluster, err := d.prepare(lines)
+
+	env := devEnvironment(os.Environ())
+	view, err := d.view(env)
 	if err != nil {
 		return err
 	}
+	if view.quiet {
+		env = append(env, "STEMEDB_LOG_LEVEL=warn")
+	}
+
+	lines := &lineWriter{out: d.out, holding: view.quiet}
+	cluster, err := d.prepare(lines, env)
+	if err != nil {
+		return err
+	}
+
+	starting := true
 	supervisor := localcluster.Supervisor{
 		Cluster: cluster, Pause: devRestartPause, MaxPause: devMaxRestartPause,
 		Ready: func() {
+			starting = false
 			lines.print("dev", "To see a node fail, kill one of the processes "+processIDs(cluster)+".")
 			lines.print("ready", strings.Join(cluster.URLs(), " "))
+			if d.terminal {
+				fmt.Print(banner("http://localhost:"+strconv.Itoa(d.basePort), folder, view.auth, "STEMEDB_LOG_LEVEL=info"))
+			}
+			lines.release(isAboutForming)
 		},
-		Say: func(sentence string) { lines.print("dev", sentence) },
+		Say: func(sentence string) {
+			if !starting || !view.quiet {
+				lines.print("dev", sentence)
+			}
+		},
 	}
+	slowStart := time.AfterFunc(devQuietStart, func() { lines.release(nil) })
 	err = supervisor.Run(ctx)
+	slowStart.Stop()
 	stop() // a second Ctrl-C ends the program at once
-	return errors.Join(err, supervisor.Stop(devStopTime), cluster.Close())
+
+	if view.quiet { // the nodes miss each other while they stop
+		lines.hold()
+	}
+	err = errors.Join(err, supervisor.Stop(devStopTime), cluster.Close())
+	if err != nil {
+		lines.release(nil)
+	}
+	return err
 }
 
 func processIDs(cluster *localcluster.Cluster) string {
@@ -117,7 +154,7 @@ func processIDs(cluster *localcluster.Cluster) string {
 	return strings.Join(ids, ", ")
 }
 
-func (d *devCluster) prepare(lines *lineWriter) (*localcluster.Cluster, error) {
+func (d *devCluster) prepare(lines *lineWriter, env []string) (*localcluster.Cluster, error) {
 	self, err := os.Executable()
 	if err != nil {
 		return nil, fmt.Errorf("find this program: %w", err)
@@ -131,9 +168,38 @@ func (d *devCluster) prepare(lines *lineWriter) (*localcluster.Cluster, error) {
 		ports = append(ports, port)
 	}
 	return localcluster.New(localcluster.Options{
-		Binary: self, Dir: d.dataDir, Ports: ports, Env: devEnvironment(os.Environ()),
+		Binary: self, Dir: d.dataDir, Ports: ports, Env: env,
 		Output: func(n *localcluster.Node) io.WriteCloser { return &prefixWriter{name: n.Name, to: lines} },
 	})
+}
+
+// devView is what the nodes' settings mean for a person at a terminal.
+type devView struct {
+	// quiet says that nobody has chosen a log level, and auth that commands need an API key.
+	quiet, auth bool
+}
+
+func (d *devCluster) view(env []string) (view devView, _ error) {
+	if !d.terminal {
+		return view, nil
+	}
+
+	flags := pflag.NewFlagSet("serve", pflag.ContinueOnError)
+	settings.AddFlags(flags)
+	effective, err := settings.Resolve(flags, env)
+	if err != nil {
+		return view, err
+	}
+
+	for _, e := range effective {
+		switch e.Name {
+		case "log-level":
+			view.quiet = e.From == settings.FromDefault
+		case "auth-enabled":
+			view.auth, _ = strconv.ParseBool(e.Value) // the nodes refuse a wrong value
+		}
+	}
+	return view, nil
 }
 
 // devEnvironment leaves out what is each node's own, and makes the log readable
@@ -156,45 +222,4 @@ func devEnvironment(environ []string) []string {
 		}
 	}
 	return env
-}
-
-// lineWriter prints whole lines of several nodes without mixing them.
-type lineWriter struct {
-	mu  sync.Mutex
-	out io.Writer
-}
-
-func (w *lineWriter) print(name, line string) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	fmt.Fprintf(w.out, "%s | %s\n", name, line)
-}
-
-// prefixWriter passes whole lines on, with a name before each.
-type prefixWriter struct {
-	name    string
-	to      *lineWriter
-	pending []byte
-}
-
-// Write implements io.Writer.
-func (w *prefixWriter) Write(p []byte) (int, error) {
-	w.pending = append(w.pending, p...)
-	for {
-		line, rest, whole := bytes.Cut(w.pending, []byte("\n"))
-		if !whole {
-			return len(p), nil
-		}
-		w.to.print(w.name, string(line))
-		w.pending = rest
-	}
-}
-
-// Close prints a last line that has no end.
-func (w *prefixWriter) Close() error {
-	if len(w.pending) > 0 {
-		w.to.print(w.name, string(w.pending))
-		w.pending = nil
-	}
-	return nil
 }

@@ -38,14 +38,20 @@ func greeting(s *settings.Server, listening net.Addr) string {
 	if ip := net.ParseIP(host); ip.IsUnspecified() || host == "127.0.0.1" {
 		host = "localhost"
 	}
-	url, flags := "http://"+net.JoinHostPort(host, port), ""
+	url := "http://" + net.JoinHostPort(host, port)
 	if s.HTTPCertificate != nil { // which is for the name that others use
 		url = "https://" + s.HTTPAdvertise(listening)
 	}
+	return banner(url, s.Node.DataDir, s.AuthEnabled, "--log-level info")
+}
+
+// banner is the text of a greeting. verbose is how to ask the command for its whole log.
+func banner(url, dataDir string, auth bool, verbose string) string {
+	flags := ""
 	if url != cli.DefaultURL {
 		flags = " --url " + url
 	}
-	if s.AuthEnabled {
+	if auth {
 		flags += " --api-key KEY"
 	}
 	return fmt.Sprintf(`
@@ -55,6 +61,6 @@ StemeDB %s is running, with its data in %s.
   Write    stemectl assert Everest height 8849 --source survey%s
   Ask      stemectl ask Everest height%[4]s
 
-Ctrl-C stops it. With --log-level info, it logs all that it does.
-`, version.Number(), s.Node.DataDir, url, flags)
+Ctrl-C stops it. With %[5]s, it logs all that it does.
+`, version.Number(), dataDir, url, flags, verbose)
 }

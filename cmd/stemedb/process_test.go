@@ -14,6 +14,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/creack/pty"
+
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/internal/localcluster"
 	"github.com/stemedb/stemedb/tests/clustertest"
@@ -128,6 +130,52 @@ func TestDevRunsAClusterAndLeavesNothing(t *testing.T) {
 			}
 			dev(t, blocks[0].Port, end)
 		})
+	}
+}
+
+func TestDevGreetsAPerson(t *testing.T) {
+	blocks, err := localcluster.ReserveBlocks(1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	block := blocks[0]
+	defer block.Release()
+
+	screen, terminal, err := pty.Open()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer screen.Close()
+
+	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, clustertest.Binary(t, "stemedb"), "dev", "--nodes=1", "--base-port="+strconv.Itoa(block.Port))
+	cmd.Env = append(localcluster.CleanEnv(), "TMPDIR="+t.TempDir())
+	cmd.Stdout, cmd.Stderr = terminal, terminal
+	if err := errors.Join(cmd.Start(), terminal.Close()); err != nil {
+		t.Fatal(err)
+	}
+
+	var shown strings.Builder
+	for lines := bufio.NewScanner(screen); lines.Scan(); {
+		fmt.Fprintln(&shown, lines.Text())
+		if strings.HasPrefix(lines.Text(), "Ctrl-C stops it") {
+			_ = cmd.Process.Signal(syscall.SIGINT)
+		}
+	}
+	if err := cmd.Wait(); err != nil {
+		t.Errorf("dev ended with %v", err)
+	}
+
+	for _, want := range []string{fmt.Sprintf("Console  http://localhost:%d/console", block.Port), "authentication is off"} {
+		if !strings.Contains(shown.String(), want) {
+			t.Errorf("the screen lacks %q:\n%s", want, &shown)
+		}
+	}
+	for _, noise := range []string{"level=INFO", "/readyz", "runs as process"} {
+		if strings.Contains(shown.String(), noise) {
+			t.Errorf("the screen has %q:\n%s", noise, &shown)
+		}
 	}
 }
 
