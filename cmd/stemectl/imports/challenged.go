@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
@@ -42,7 +43,7 @@ func TellOfChallenged(a *shell.App, cmd *cobra.Command) error {
 		return nil
 	}
 	screen := a.Screen(cmd)
-	shell.Say(screen, "To review %s: %s", table.Count(challenged, "challenged decision"), shell.Command(screen, "disputes --open"))
+	shell.Say(screen, "To review %s: %s", table.Count(challenged, "challenged decision"), shell.Command(screen, shell.DisputesWith(v1.VerdictChallenged)))
 	return screen.Flush()
 }
 

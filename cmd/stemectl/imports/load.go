@@ -202,7 +202,7 @@ func printLoad(w io.Writer, r *job.Report, where string) {
 	printChangedAnswers(w, r.Answers)
 	printLeftovers(w, &r.Leftovers)
 	if r.Challenged > 0 {
-		shell.Say(w, "decisions that are challenged and need another look: %d; %s%s lists them", r.Challenged, shell.Hint(w, "stemectl conflicts --open"), where)
+		shell.Say(w, "decisions that are challenged and need another look: %d; stemectl %s%s lists them", r.Challenged, shell.DisputesWith(v1.VerdictChallenged), where)
 	}
 	switch {
 	case !r.Changed && r.Leftovers.Count() > 0:

@@ -33,7 +33,7 @@ func (s *loadSummary) show(a *shell.App, cmd *cobra.Command, c *client.Client, w
 	unwritten := writeOutputs()
 	s.printWarnings(screen)
 	if !s.DryRun {
-		s.printOpenWork(screen, countOpenDisputes(cmd, c))
+		s.printOpenWork(screen, s.countWaitingPairs(cmd, c), countOpenDisputes(cmd, c))
 	}
 	s.printOutcome(screen)
 	err = screen.Flush()
@@ -53,6 +53,20 @@ func countOpenDisputes(cmd *cobra.Command, c *client.Client) int {
 		return 0
 	}
 	return open.Total
+}
+
+// countWaitingPairs returns 0 unless this job has pairs that wait. It then counts those of all jobs, since they share a queue.
+func (s *loadSummary) countWaitingPairs(cmd *cobra.Command, c *client.Client) int {
+	if s.Matches == nil || s.Matches.Waiting == 0 {
+		return 0
+	}
+
+	queue, err := rows.Waiting(cmd.Context(), c)
+	if err != nil {
+		fmt.Fprintf(cmd.ErrOrStderr(), "warning: the doubtful pairs of other jobs could not be counted: %v\n", err)
+		return s.Matches.Waiting
+	}
+	return len(queue.Pairs)
 }
 
 func (s *loadSummary) printChanges(w io.Writer) {
@@ -120,10 +134,10 @@ func (s *loadSummary) printWarnings(w io.Writer) {
 	sayCount(w, "Add --verbose to see %s on how the columns were read.", s.guesses, "note")
 }
 
-func (s *loadSummary) printOpenWork(w io.Writer, disputes int) {
+func (s *loadSummary) printOpenWork(w io.Writer, pairs, disputes int) {
 	if m := s.Matches; m != nil {
-		if m.Waiting > 0 {
-			shell.Say(w, "To review %s of records: %s", table.Count(m.Waiting, "doubtful pair"), shell.Command(w, "names pairs"))
+		if pairs > 0 {
+			shell.Say(w, "To review %s of records: %s", table.Count(pairs, "doubtful pair"), shell.Command(w, "names pairs"))
 		}
 		printStillToCome(w, m.More)
 	}

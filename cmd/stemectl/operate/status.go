@@ -85,7 +85,7 @@ func (s *status) print(w io.Writer, a *shell.App) {
 		shell.Row(w, "answers", got.Counts.Total)
 		shell.Row(w, "open disputes", got.Counts.Open)
 		if got.Counts.Open > 0 {
-			shell.Row(w, "", "stemectl disputes --open"+a.WhereIn(w)+" lists them")
+			shell.Row(w, "", "stemectl "+shell.DisputesWith(v1.WaitingVerdicts()...)+a.WhereIn(w)+" lists them")
 		}
 		if got.Outdated {
 			shell.Row(w, "counted", shell.Moment(got.CountedAt))

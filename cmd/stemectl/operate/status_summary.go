@@ -38,6 +38,7 @@ func (s *status) say(w io.Writer, a *shell.App) {
 }
 
 func sayDisputes(w io.Writer, got *v1.VerdictsResponse, where string) {
+	list := "stemectl " + shell.DisputesWith(v1.WaitingVerdicts()...) + where
 	switch {
 	case got.Counting:
 		shell.Say(w, "The answers are being counted. Ask again in a moment.")
@@ -45,9 +46,9 @@ func sayDisputes(w io.Writer, got *v1.VerdictsResponse, where string) {
 	case got.Counts.Open == 0:
 		shell.Say(w, "No dispute waits for a decision.")
 	case got.Counts.Open == 1:
-		shell.Say(w, "1 dispute waits for a decision. To see it, run: stemectl disputes --open%s", where)
+		shell.Say(w, "1 dispute waits for a decision. To see it, run: %s", list)
 	default:
-		shell.Say(w, "%d disputes wait for a decision. To list them, run: stemectl disputes --open%s", got.Counts.Open, where)
+		shell.Say(w, "%d disputes wait for a decision. To list them, run: %s", got.Counts.Open, list)
 	}
 	if got.Outdated {
 		shell.Say(w, "The answers were counted at %s, and may have changed since.", shell.Moment(got.CountedAt))

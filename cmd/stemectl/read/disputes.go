@@ -21,6 +21,7 @@ func DisputesCommand(a *shell.App) *cobra.Command {
 	var f shell.SelectFlags
 	var q client.Query
 	var sort string
+	var verdicts []string
 	var open, outvoted bool
 	var wait time.Duration
 	var out Output
@@ -39,7 +40,7 @@ func DisputesCommand(a *shell.App) *cobra.Command {
 			if q, err = f.Query(); err != nil {
 				return err
 			}
-			q.Sort, q.OmitSettled, q.Outvoted = sort, open, outvoted
+			q.Sort, q.Verdicts, q.OmitSettled, q.Outvoted = sort, verdicts, open, outvoted
 			out.Path = cmp.Or(a.OutputFile(cmd), out.Path)
 			if out.Path == "" && out.Format == "" && !out.ExactCSV {
 				return nil // a list for people
@@ -66,6 +67,7 @@ func DisputesCommand(a *shell.App) *cobra.Command {
 	f.AddQuestions(cmd)
 	flags := cmd.Flags()
 	flags.BoolVar(&open, "open", false, "leave out the questions that a standing rule decides, and settled ones unless they are challenged")
+	flags.StringSliceVar(&verdicts, "verdict", nil, "list only these verdicts, unless a standing rule decides the question; disputed,tied,challenged are those that wait for a decision")
 	flags.BoolVar(&outvoted, "outvoted", false, "list only the questions on which a preferred source is outvoted")
 	flags.StringVar(&sort, "sort", v1.SortByDissent, "what to order by, highest first: dissent or conflict_score; truth begins where the truth model disagrees")
 	shell.TruthWaitFlag(cmd, &wait)
@@ -155,10 +157,10 @@ type ruleTests struct {
 }
 
 // testsFor returns the tests of the best candidate, if a query asks for the head of the open disputes. There are
-// none if it selects subjects or a source, since the questions may not pass those filters.
+// none if it selects subjects, verdicts or a source, since the questions may not pass those filters.
 func testsFor(ctx context.Context, c *client.Client, q client.Query, candidates []v1.RuleCandidate) (tests ruleTests, _ error) {
 	i := slices.IndexFunc(candidates, func(c v1.RuleCandidate) bool { return q.Predicate == "" || q.Predicate == c.Predicate })
-	if i < 0 || !q.OmitSettled || q.Outvoted || q.Cursor != "" || q.Subject != "" || q.Source != nil {
+	if i < 0 || !q.OmitSettled || len(q.Verdicts) > 0 || q.Outvoted || q.Cursor != "" || q.Subject != "" || q.Source != nil {
 		return tests, nil
 	}
 	tests.candidate = candidates[i]

@@ -84,7 +84,7 @@ func printSources(w io.Writer, a *v1.Answer, signers *shell.AgentNames) {
 	if a.UnlistedAtLeast {
 		shell.Row(w, "", "and at least "+table.Count(a.Unlisted, "other value"))
 	} else if a.Unlisted > 0 {
-		shell.Row(w, "", "and "+table.Count(a.Unlisted, "other value")+shell.Hint(w, "; stemectl skeptic lists them"))
+		shell.Row(w, "", "and "+table.Count(a.Unlisted, "other value")+shell.Hint(w, "; stemectl skeptic lists all values"))
 	}
 }
 

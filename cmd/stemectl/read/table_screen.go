@@ -3,6 +3,7 @@ package read
 import (
 	"cmp"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -43,14 +44,13 @@ type screenTable struct {
 	labelPredicate string
 	page           []*v1.TableRow
 	printed        int
-	// marked counts the marks that were printed, by verdict, and hiddenMarks those in the columns that are left out.
-	marked      map[string]int
-	hiddenMarks int
+	// marked counts the marks that were printed, by verdict, and hidden those in the columns that are left out.
+	marked, hidden map[string]int
 }
 
 // showTable prints the first rows of the resolved table, and says what is left out.
 func showTable(a *shell.App, cmd *cobra.Command, c *client.Client, q client.TableQuery, layout sheet.Layout) error {
-	t := &screenTable{screen: a.Screen(cmd), layout: layout, keepsColumns: a.Verbose || len(q.Show) > 0, marked: map[string]int{}}
+	t := &screenTable{screen: a.Screen(cmd), layout: layout, keepsColumns: a.Verbose || len(q.Show) > 0, marked: map[string]int{}, hidden: map[string]int{}}
 	t.addLabels = func(rows []*v1.TableRow) {
 		labelIDs(a, cmd, c, rows, func(row **v1.TableRow) (string, *string) { return (*row).Subject, &(*row).Label })
 	}
@@ -66,7 +66,7 @@ func showTable(a *shell.App, cmd *cobra.Command, c *client.Client, q client.Tabl
 		return err
 	}
 	t.printPage()
-	t.printLegend()
+	t.printLegend(end, q)
 	t.printOmissions(end, q)
 	PrintNotes(t.screen, tableNotes(end, q))
 	return t.screen.Flush()
@@ -278,27 +278,52 @@ func (t *screenTable) countMarks(row *v1.TableRow) {
 		switch {
 		case !presentation.Waits(cell.Verdict, cell.Rule):
 		case slices.Contains(t.leftOut, predicate):
-			t.hiddenMarks++
+			t.hidden[cell.Verdict]++
 		default:
 			t.marked[cell.Verdict]++
 		}
 	}
 }
 
-func (t *screenTable) printLegend() {
-	var legend []string
+func (t *screenTable) printLegend(end *v1.TableEnd, q client.TableQuery) {
+	var legend, verdicts []string
+	hidden := 0
 	for _, verdict := range v1.WaitingVerdicts() {
 		if n := t.marked[verdict]; n > 0 {
 			legend = append(legend, fmt.Sprintf("%s %s (%s)", presentation.Mark(verdict), verdict, table.Count(n, "cell")))
 		}
+		if t.marked[verdict]+t.hidden[verdict] > 0 {
+			verdicts = append(verdicts, verdict)
+		}
+		hidden += t.hidden[verdict]
 	}
-	if t.hiddenMarks > 0 {
-		legend = append(legend, table.Count(t.hiddenMarks, "open dispute")+" in other columns")
+	if hidden > 0 {
+		legend = append(legend, table.Count(hidden, "open dispute")+" in other columns")
 	}
-	if len(legend) > 0 {
-		shell.Row(t.screen)
-		shell.Say(t.screen, "%s. To review: %s", strings.Join(legend, ", "), shell.Command(t.screen, "disputes --open"))
+	if len(legend) == 0 {
+		return
 	}
+
+	filters, same := disputeFilters(q)
+	review := "To review"
+	if !same || end.Rows < end.Total {
+		review = "To review all such answers, also outside this view"
+	}
+	shell.Row(t.screen)
+	shell.Say(t.screen, "%s. %s: %s", strings.Join(legend, ", "), review, shell.Command(t.screen, shell.DisputesWith(verdicts...)+filters))
+}
+
+// disputeFilters returns the flags that narrow the dispute list like a table, and whether they express all of its query.
+func disputeFilters(q client.TableQuery) (flags string, same bool) {
+	if prefix := strings.TrimSuffix(q.Subject, "*"); prefix != "" {
+		flags += " --subject " + shell.Argument(prefix+"*")
+	}
+	if len(q.Show) == 1 {
+		flags += " --predicate " + shell.Argument(q.Show[0])
+	}
+
+	expressed := client.Query{Subject: q.Subject, Limit: q.Limit, Consistency: q.Consistency}
+	return flags, len(q.Show) <= 1 && len(q.Where) == 0 && q.Contains == "" && reflect.DeepEqual(q.Query, expressed)
 }
 
 func (t *screenTable) printOmissions(end *v1.TableEnd, q client.TableQuery) {

@@ -231,3 +231,9 @@ func columnWidth(lines []screenLine, column int) (width int) {
 	}
 	return width
 }
+
+// DisputesWith is the command, without the program's name, that lists the open disputes with these verdicts. It is the
+// one to name beside a count of verdicts, since --open also lists the disputes that a value clearly leads.
+func DisputesWith(verdicts ...string) string {
+	return "disputes --verdict " + strings.Join(verdicts, ",")
+}
