@@ -160,15 +160,24 @@ func (e *entry) read(path string) error {
 	return nil
 }
 
-// quickReference shows for each area the newest result of its rows, and the last run
-// in which all of them were green. The figures and the newest hour-long run follow.
+// quickReference shows for each area the newest result of its rows, and the last run in which all of them
+// were green. The rows that were asked for stand apart from our own. The figures and the newest hour-long run follow.
 func quickReference(archive []entry, folder string) string {
 	var b strings.Builder
 	b.WriteString("\n| area | status | last verified |\n|---|---|---|\n")
-	for _, area := range areas {
-		status, verified := areaStatus(area, archive, folder)
-		fmt.Fprintf(&b, "| %s | %s | %s |\n", area, status, verified)
+	for _, own := range []bool{false, true} {
+		fmt.Fprintf(&b, "| **%s** | | |\n", originHeading(own))
+		for _, area := range areas {
+			rows := rowsOf(area, own)
+			if len(rows) == 0 {
+				continue
+			}
+
+			status, verified := statusOf(rows, archive, folder)
+			fmt.Fprintf(&b, "| %s | %s | %s |\n", areaLabel(area, rows), status, verified)
+		}
 	}
+
 	hour := "There is no report of the hour-long run."
 	if i := slices.IndexFunc(archive, func(e entry) bool { return e.kind == kindHour }); i >= 0 {
 		hour = fmt.Sprintf("The newest hour-long run is that of [%s](%s/%s). %s", archive[i].date, folder, archive[i].file, archive[i].summary)
@@ -176,10 +185,30 @@ func quickReference(archive []entry, folder string) string {
 	return b.String() + newestFigures(archive) + "\n" + hour + "\n\n"
 }
 
+func originHeading(own bool) string {
+	if own {
+		return "Our own, stricter rows"
+	}
+	return "Rows that were asked for"
+}
+
+// areaLabel names the rows too, unless they are all that the area has.
+func areaLabel(area string, rows []Row) string {
+	if len(rowsOf(area, !rows[0].Own)) == 0 {
+		return area
+	}
+
+	var names []string
+	for _, r := range rows {
+		names = append(names, "`"+r.Name+"`")
+	}
+	return area + ": " + strings.Join(names, ", ")
+}
+
 // newestFigures shows the colour and the figures of each load row in its newest run.
 func newestFigures(archive []entry) string {
 	var b strings.Builder
-	for _, r := range rowsOf(areaLoad) {
+	for _, r := range slices.Concat(rowsOf(areaLoad, false), rowsOf(areaLoad, true)) {
 		i := slices.IndexFunc(archive, func(e entry) bool {
 			_, ran := e.green[r.Name]
 			return ran
@@ -199,7 +228,7 @@ func newestFigures(archive []entry) string {
 	return "\n| load row | status | judged | only reported |\n|---|---|---|---|\n" + b.String()
 }
 
-func areaStatus(area string, archive []entry, folder string) (status, verified string) {
+func statusOf(rows []Row, archive []entry, folder string) (status, verified string) {
 	const unknown = "no report" // older reports are removed, so there may have been such a run
 	verified = unknown
 	newest := map[string]bool{}
@@ -210,7 +239,7 @@ func areaStatus(area string, archive []entry, folder string) (status, verified s
 			}
 		}
 		all := true
-		for _, r := range rowsOf(area) {
+		for _, r := range rows {
 			all = all && e.green[r.Name]
 		}
 		if all && verified == unknown {
@@ -218,7 +247,6 @@ func areaStatus(area string, archive []entry, folder string) (status, verified s
 		}
 	}
 	var red, missing []string
-	rows := rowsOf(area)
 	for _, r := range rows {
 		switch green, ran := newest[r.Name]; {
 		case !ran:
@@ -240,8 +268,9 @@ func areaStatus(area string, archive []entry, folder string) (status, verified s
 	return "green", verified
 }
 
-func rowsOf(area string) []Row {
-	return slices.DeleteFunc(Rows(), func(r Row) bool { return r.Area != area })
+// rowsOf returns either our own rows of an area, or those that were asked for.
+func rowsOf(area string, own bool) []Row {
+	return slices.DeleteFunc(Rows(), func(r Row) bool { return r.Area != area || r.Own != own })
 }
 
 // checklist lists the rows with the commands behind them.

@@ -147,6 +147,18 @@ func TestQuickReference(t *testing.T) {
 	}
 }
 
+func TestRowsThatWereAskedForStandApartFromOurOwn(t *testing.T) {
+	for red, want := range map[string][2]string{
+		"load-readers":    {"red: load-readers; the other rows are green | no report", "green | [2026-03-05]"},
+		"load-concurrent": {"green | [2026-03-05]", "red: load-concurrent; the other rows are green | no report"},
+	} {
+		asked, own, _ := strings.Cut(pageWith(t, reportOf(5, []string{red})), "| **Our own, stricter rows** |")
+		if !strings.Contains(asked, "| Load testing: `load-sustained`, `load-readers` | "+want[0]) || !strings.Contains(own, "`load-failover` | "+want[1]) {
+			t.Errorf("with a red %s, want %q in\n%s\nand %q in\n%.400s", red, want[0], asked, want[1], own)
+		}
+	}
+}
+
 func TestArchive(t *testing.T) {
 	dir := t.TempDir()
 	for _, r := range []*Report{reportOf(5, nil), reportOf(6, []string{"port", "restart"})} {

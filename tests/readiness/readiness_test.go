@@ -63,7 +63,7 @@ func TestRowsAreComplete(t *testing.T) {
 		}
 	}
 	for _, area := range areas {
-		if len(rowsOf(area)) == 0 {
+		if len(rowsOf(area, false)) == 0 {
 			t.Errorf("%s has no row", area)
 		}
 	}
@@ -235,7 +235,7 @@ func TestChoose(t *testing.T) {
 	if err != nil || len(rows) != 2 {
 		t.Errorf("%d rows, %v", len(rows), err)
 	}
-	if rows, err = Choose([]string{"load", "load-readers"}); err != nil || len(rows) != len(rowsOf(areaLoad))-1 {
+	if rows, err = Choose([]string{"load", "load-readers"}); err != nil || len(rows) != len(rowsOf(areaLoad, false))+len(rowsOf(areaLoad, true))-1 {
 		t.Errorf("load is every load row but that of the failover: %d rows, %v", len(rows), err)
 	}
 	if rows, err = Choose(nil); err != nil || len(rows) != len(Rows()) {

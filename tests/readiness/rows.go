@@ -27,6 +27,8 @@ type Row struct {
 	// Group, if set, is a name that --row takes for this row and others.
 	Group string
 	Area  string
+	// Own marks a row that the requirements do not ask for, so that all of its limits are our own.
+	Own bool
 	// Shows is what has been seen when the row is green.
 	Shows string
 	// Package and Tests make a command of `go test`: each of the tests must run and
@@ -176,7 +178,7 @@ func Hour() Row {
 func loadRows() []Row {
 	slow := fault{"one commit in twenty takes 0.25 s", beforeCommit("if time.Now().UnixMicro()%20 == 0 { time.Sleep(250 * time.Millisecond) }"), "write p99 is"}
 	return []Row{
-		{Name: "load-baseline", Group: "load", Area: areaLoad,
+		{Name: "load-baseline", Group: "load", Area: areaLoad, Own: true,
 			Shows:  "one node takes 10,000 claims with a p99 below 200 ms",
 			Script: onOneNode + "baseline",
 			Fault:  slow},
@@ -189,26 +191,26 @@ func loadRows() []Row {
 			Shows:  "on one node, the p99 of 100 readers is less than twice that of one reader, each at ten reads a second",
 			Script: onOneNode + "readers",
 			Fault:  fault{"the node answers one request at a time, and takes 1.5 ms for each", oneAtATime, "read p99 of all readers / one reader is"}},
-		{Name: "load-concurrent", Group: "load", Area: areaLoad,
+		{Name: "load-concurrent", Group: "load", Area: areaLoad, Own: true,
 			Shows:  "on one node beside 1,000 writes a second, the median of 100 readers less than doubles, their p99 is below 50 ms, and that of the writes below 200 ms",
 			Script: onOneNode + "concurrent --rounds 5 --duration {round}",
 			Fault: fault{"writes take every core for 0.2 s of every second",
 				beforeCommit("for range 64 { go func() { for time.Now().UnixMilli()%1000 < 200 {} }() }"), "read p99 under both loads is"}},
-		{Name: "load-mixed", Group: "load", Area: areaLoad,
+		{Name: "load-mixed", Group: "load", Area: areaLoad, Own: true,
 			Shows:  "one node keeps a p99 below 200 ms under mixed reads and writes, and with every claim on one question",
 			Script: onOneNode + "mixed,hotspot --duration {others}",
 			Fault:  slow},
-		{Name: "load-overload", Group: "load", Area: areaLoad,
+		{Name: "load-overload", Group: "load", Area: areaLoad, Own: true,
 			Shows:  "one node that is offered three times its capacity serves at least 70 % of that capacity, answers its probes within a second, stores no refused write, and recovers within ten seconds",
 			Script: `go run ./tests/bench overload -nodes 1 -cpus 0 -times 3 -duration {others} -results "${LOAD_TEST_RESULTS:-}"`,
 			Fault: fault{"every request begins to compute on arrival", []edit{
 				{"api/overload.go", "s.config.Line != nil && r.waitsInLine()", "false"},
 			}, "served at 3 times the capacity is"}},
-		{Name: "load-three-nodes", Group: "load", Area: areaLoad,
+		{Name: "load-three-nodes", Group: "load", Area: areaLoad, Own: true,
 			Shows:  "under the loads of load-baseline, load-sustained and load-concurrent, three nodes lose no claim and fail no request; their speed is only reported",
 			Script: "scripts/run-load-test.sh --nodes 3 --report-speed --scenario baseline,sustained,concurrent --duration {others},sustained={sustained}",
 			Fault:  fault{"claims are stored under another hash", []edit{misfiled}, "acknowledged claims are lost"}},
-		{Name: "load-failover", Area: areaLoad,
+		{Name: "load-failover", Area: areaLoad, Own: true,
 			Shows:  "writes go on within 1.2 s of the leader's death under load, and every node has every claim",
 			Script: "scripts/run-load-test.sh --nodes 3 --scenario failover --duration {others}",
 			Fault: fault{"followers take no notice that the leader has ended, and wait for 5 s", []edit{
