@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 )
 
 // ErrIncompleteTable says that a table stopped before its end, so rows may be missing.
@@ -27,6 +28,8 @@ type TableQuery struct {
 	Entities []string
 	// Contains keeps the rows that have a name with all of its words in it, whatever their case and accents.
 	Contains string
+	// Imports, if there are any, keep the rows on which a source of one of these imports has a current claim.
+	Imports []assertion.Hash
 	// VerdictOn is the predicate whose cell must have one of the Verdicts. By default any cell will do.
 	VerdictOn string
 	// NoTotal lets the node stop at the end of an unsorted page instead of counting all rows.
@@ -78,6 +81,9 @@ func (c *Client) TableValues(q TableQuery) url.Values {
 	}
 	if q.Contains != "" {
 		v.Set("contains", q.Contains)
+	}
+	for _, id := range q.Imports {
+		v.Add("import", id.String())
 	}
 	if q.NoTotal {
 		v.Set("total", "false")

@@ -15,6 +15,9 @@ const (
 // MaxTableEntities bounds how often the parameter entity of GET /v1/table may be given.
 const MaxTableEntities = 100
 
+// MaxTableImports bounds how often the parameter import of GET /v1/table may be given.
+const MaxTableImports = 50
+
 // WaitingVerdicts returns the verdicts of the questions that wait for a person's decision.
 func WaitingVerdicts() []string { return []string{VerdictDisputed, VerdictTied, VerdictChallenged} }
 

@@ -3,8 +3,8 @@
 //
 // # What it owns
 //
-//   - Which rows and columns a table has (table_entities.go, table_columns.go). To filter by verdict without
-//     resolving every row, it asks a VerdictIndex, which package disputes implements.
+//   - Which rows and columns a table has (table_entities.go, table_imports.go, table_columns.go). To filter by
+//     verdict without resolving every row, it asks a VerdictIndex, which package disputes implements.
 //   - Where a page begins: at an offset, or behind a name without reading the rows before it
 //     (TestAPageAfterANameIsThatPartOfTheWholeList).
 //   - Which cells are made from a lone claim, without the lens (table_lone.go).

@@ -31,6 +31,8 @@ type TableRequest struct {
 	Entities []string
 	// Contains keeps the entities that have a name or a label with all of its words in it, whatever their case and accents.
 	Contains string
+	// Imports, if there are any, keep the entities on which one of their sources has a current claim.
+	Imports []assertion.Hash
 	// Verdicts, if there are any, keep the rows with such a cell: on the predicate VerdictOn, or
 	// else in any column.
 	Verdicts  []string
@@ -57,6 +59,8 @@ type Table struct {
 	columns    map[string]*tableColumn
 	end        v1.TableEnd
 	labels     label.AnyRow
+	// sources are those of the request's imports.
+	sources map[assertion.Hash]bool
 	// filled are the columns in which a row that was sent has an answer, and unanswered those in which none can.
 	filled, unanswered map[string]bool
 	// plain says that every visible claim counts, so that one without a period or a denial is enough
@@ -83,6 +87,11 @@ func (m *Maker) Table(r query.Reader, req TableRequest) (*Table, error) {
 		return nil, err
 	}
 	table := &Table{r: r, maker: m, req: req, columns: map[string]*tableColumn{}, filled: map[string]bool{}, unanswered: map[string]bool{}}
+	table.sources, err = sourcesOf(r, req.Imports)
+	if err != nil {
+		return nil, err
+	}
+
 	table.plain = !retracted && r.KnownAt == nil && !query.Narrowed(req.Filter) && req.Lens.Name() == query.DefaultLens
 	for _, text := range req.Where {
 		c, err := find.ParseCondition(r, text)
@@ -125,6 +134,12 @@ func (t *Table) Write(ctx context.Context, send func(v1.TableLine) error) error 
 	if err != nil {
 		return err
 	}
+
+	list, err = t.imported(list)
+	if err != nil {
+		return err
+	}
+
 	list = t.containing(list)
 	header, sample, err := t.header(list(""))
 	if err != nil {

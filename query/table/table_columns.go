@@ -55,7 +55,7 @@ func (t *Table) header(entities pass.Walk) (_ *v1.TableHeader, sample pass.Walk,
 
 // hasWholePrefix reports whether the table is about every entity that has a name with the prefix of its filter.
 func (t *Table) hasWholePrefix() bool {
-	return !t.req.Exact && len(t.req.Entities) == 0 && t.req.Contains == ""
+	return !t.req.Exact && len(t.req.Entities) == 0 && t.req.Contains == "" && len(t.req.Imports) == 0
 }
 
 // answeredPredicates returns, sorted, the predicates that have an answer for any entity. It resolves

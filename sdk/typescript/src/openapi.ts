@@ -11506,6 +11506,8 @@ export interface operations {
                  * @example glutide
                  */
                 contains?: string;
+                /** @description The id of an import. Only rows on which one of its sources has a current claim; the cells still weigh all sources. May be repeated. */
+                import?: string[];
                 /** @description Only rows with a cell that has one of these verdicts, separated by commas. */
                 verdict?: string;
                 /** @description The predicate that `verdict` tests. Default: any column. */
