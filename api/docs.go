@@ -8,10 +8,12 @@ import (
 	"html/template"
 	"maps"
 	"net/http"
+	"net/url"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/guard/auth"
 )
 
@@ -117,7 +119,7 @@ func curl(method, path string, o *docOperation) string {
 		case p.In == inPath:
 			path = strings.ReplaceAll(path, "{"+p.Name+"}", fmt.Sprint(p.Example))
 		case p.Required:
-			query = append(query, p.Name+"="+fmt.Sprint(p.Example))
+			query = append(query, p.Name+"="+url.QueryEscape(fmt.Sprint(p.Example)))
 		}
 	}
 	target := "http://localhost:18180" + path
@@ -132,7 +134,16 @@ func curl(method, path string, o *docOperation) string {
 		return command
 	}
 	media := slices.Sorted(maps.Keys(o.RequestBody.Content))
-	return command + " -H 'Content-Type: " + media[0] + "' --data-binary @body"
+	return command + " -H 'Content-Type: " + media[0] + "' --data-binary " + curlBody(media[0], o.RequestBody.Content[media[0]].Example)
+}
+
+// curlBody is an example in JSON as one word of a shell. Other bodies are left to a file.
+func curlBody(media string, example json.RawMessage) string {
+	var body bytes.Buffer
+	if media != v1.MediaJSON || json.Compact(&body, example) != nil {
+		return "@body"
+	}
+	return "'" + strings.ReplaceAll(body.String(), "'", `'\''`) + "'"
 }
 
 func schemaName(c docContent) string {

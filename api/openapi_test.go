@@ -6,6 +6,7 @@ import (
 	"mime"
 	"net/http"
 	"net/http/httptest"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -674,6 +675,18 @@ func TestDocsPage(t *testing.T) {
 		if !strings.Contains(page, wanted) {
 			t.Errorf("%s is not on the page", wanted)
 		}
+	}
+	folded := strings.Count(page, `<details class="operation">`)
+	if commands := strings.Count(page, `<pre class="curl"><code>curl `); folded != len(f.server.Routes()) || commands != folded {
+		t.Errorf("%d operations are folded and %d have a command, of %d", folded, commands, len(f.server.Routes()))
+	}
+	for _, link := range regexp.MustCompile(`href="#([^"]+)"`).FindAllStringSubmatch(page, -1) {
+		if !strings.Contains(page, ` id="`+link[1]+`"`) {
+			t.Errorf("the link to #%s leads nowhere", link[1])
+		}
+	}
+	if !strings.Contains(page, "/v1/predicates&#39; -H &#39;Content-Type: application/json&#39; --data-binary &#39;{&#34;name&#34;:") {
+		t.Error("the command that describes a predicate lacks its body")
 	}
 	for _, foreign := range []string{"<script", "<link", "src=", "@import", "url(", "https://"} {
 		if strings.Contains(page, foreign) {
