@@ -2,11 +2,13 @@ package console
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/memories"
 )
 
 const (
@@ -36,6 +38,11 @@ type frontView struct {
 
 // Empty reports whether there are known to be no answers.
 func (f *frontView) Empty() bool { return f.Counts.Total == 0 && !f.Counting && !f.Outdated }
+
+// OnlyMemories reports whether all of the newest claims were stored as memories.
+func (f *frontView) OnlyMemories() bool {
+	return !slices.ContainsFunc(f.Memories, func(row memoryRow) bool { return !memories.Remembered(row.Assertion) })
+}
 
 func frontPage(v *visit) (*page, error) {
 	began := time.Now()

@@ -9,12 +9,19 @@ import (
 	"sync"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/console/tableview"
 )
 
 type tableView struct {
 	tableview.Address
+	// DataSetName is empty if all subjects are shown.
+	DataSetName string
+	DataSets    []dataSetChoices
+	imports     []v1.Import
+	importSets  []tableview.ImportSet
+
 	// Choices are the predicates that the form offers, and FormFilters its filters, the last one empty.
 	Choices     []columnChoice
 	FormFilters []tableview.Filter
@@ -27,7 +34,11 @@ type tableView struct {
 	Columns []tableColumn
 	// Omitted counts the columns for which there is no room.
 	Omitted int
-	Rows    []tableRow
+	// Unfilled counts those that are left out because they have no answer on this page.
+	Unfilled int
+	// Listed says that each subject is listed with its answers, because a grid would be mostly empty.
+	Listed bool
+	Rows   []tableRow
 	// Heading is that of the first column. Predicates counts the Columns and those that are merged into the first.
 	Heading    tableColumn
 	Predicates int
@@ -68,7 +79,7 @@ type tableRow struct {
 
 type tableCell struct {
 	answer
-	URL string
+	Column, URL string
 }
 
 var errTooWide = errors.New("the table has more columns than a page")
@@ -83,10 +94,18 @@ func tablePage(v *visit) (*page, error) {
 	counting.Go(func() { _, _ = counted() }) // the result is taken below
 	defer counting.Wait()
 
-	var err error
-	if view.Address, err = tableview.Parse(v.params); err != nil {
+	err := view.findImportSets(v)
+	if err != nil {
+		return nil, err
+	}
+
+	view.Address, err = tableview.Parse(v.params)
+	switch {
+	case err != nil:
 		err = badRequest("%v", err)
-	} else {
+	case len(v.params) == 0:
+		err = view.open(v, consistency, counted)
+	default:
 		view.respell(v)
 		err = view.read(v, consistency, counted)
 	}
@@ -102,7 +121,39 @@ func tablePage(v *visit) (*page, error) {
 		return nil, err
 	}
 	view.offer(v, counts)
-	return p, nil
+	return p, view.offerDataSets(v)
+}
+
+// open shows the data set that was imported last. It shows all subjects if the store is large, if nothing was
+// imported, or if nothing is left of that data set.
+func (view *tableView) open(v *visit, consistency client.Consistency, counted func() (*v1.VerdictsResponse, error)) error {
+	counts, err := counted()
+	if err != nil {
+		return err
+	}
+
+	if len(view.imports) > 0 && isSmall(counts) {
+		latest := *view
+		latest.Import = view.imports[0].ID
+		if err := latest.read(v, consistency, counted); err != nil {
+			return err
+		}
+
+		if latest.Total > 0 {
+			*view = latest
+			return nil
+		}
+	}
+	return view.read(v, consistency, counted)
+}
+
+// query asks for the rows of all pages.
+func (view *tableView) query() client.TableQuery {
+	query := view.Query()
+	if !view.Import.IsZero() {
+		query.Imports = view.importSet().IDs()
+	}
+	return query
 }
 
 // respell reads the entities in the spelling in use, so that "metformin" finds Metformin.
@@ -120,7 +171,7 @@ func (view *tableView) respell(v *visit) {
 
 // read fills in the page's rows. Columns that were not chosen come in the order of the imports.
 func (view *tableView) read(v *visit, consistency client.Consistency, counted func() (*v1.VerdictsResponse, error)) error {
-	query := view.Query()
+	query := view.query()
 	order, err := view.order(counted)
 	if err != nil {
 		return err
@@ -129,57 +180,97 @@ func (view *tableView) read(v *visit, consistency client.Consistency, counted fu
 	query.With, query.Limit, query.Consistency = v1.TableWithAnswers, rowsPerPage, consistency
 	query.Cursor = strconv.Itoa((view.Page - 1) * rowsPerPage)
 	// The rows of the whole table are the entities, which the node keeps counted.
-	query.NoTotal = !view.Narrowed()
-	var columns []v1.TableColumn
-	var rows []*v1.TableRow
-	var subjects []string
-	ask := func() (*v1.TableEnd, error) {
-		return v.api.Table(v.ctx, query, func(h *v1.TableHeader) error {
-			columns = h.Columns
-			if len(columns) > tableview.MaxColumns {
-				return errTooWide
-			}
-			return nil
-		}, func(row *v1.TableRow) error {
-			v.noteLabel(row.Subject, row.Label)
-			rows = append(rows, row)
-			subjects = append(subjects, row.Subject)
-			return nil
-		})
-	}
-	end, err := ask()
-	if err != nil && !errors.Is(err, errTooWide) {
+	query.NoTotal = view.OnPage(1) == tableview.Whole
+	got, err := v.readTable(query)
+	tooWide := errors.Is(err, errTooWide)
+	if err != nil && !tooWide {
 		return err
 	}
+
 	counts, err := counted()
 	if err != nil {
 		return err
 	}
+
+	all, shown := got.columns, got.columns
 	if len(view.Show) == 0 {
-		if err := v.sortColumns(columns, answersByPredicate(counts)); err != nil {
+		if err := v.sortColumns(all, view.orderingImports(), answersByPredicate(counts)); err != nil {
 			return err
 		}
-		for _, c := range first(tableview.MaxColumns, columns) {
-			query.Show = append(query.Show, c.Predicate)
+		if !tooWide {
+			shown, view.Listed = fitColumns(all, got.rows)
+			view.Unfilled = len(all) - len(shown)
 		}
 	}
-	view.Omitted = max(len(columns)-tableview.MaxColumns, 0)
-	if view.Omitted > 0 {
-		query.NoTotal = false
-		if end, err = ask(); err != nil {
+
+	if len(shown) > tableview.MaxColumns && !view.Listed {
+		// The rows are chosen by the first columns of the whole table, so that its pages fit together.
+		all, view.Omitted, view.Unfilled = all[:tableview.MaxColumns], len(all)-tableview.MaxColumns, 0
+		query.Show, query.NoTotal, shown = predicatesOf(all), false, all
+		got, err = v.readTable(query)
+		if err != nil {
 			return err
 		}
 	}
+
+	end := got.end
 	if end.AtLeast {
 		end.Total, view.Uncounted, view.TotalBehind = max(end.Total, counts.Entities), counts.Counting, v.behind("The subjects", counts.Freshness)
 	}
-	v.readLabels(subjects)
-	view.layOut(columns, rows, v.labels)
+	v.readLabels(got.subjects)
+	view.layOut(shown, got.rows, v.labels)
 	view.showLabelsOnce(order)
 	view.paginate(end)
-	view.CSV, view.Excel = view.download(v, query.Show, "csv"), view.download(v, query.Show, "xlsx")
+
+	var inFile []string // none stands for all, whose names might not fit into an address
+	if len(all) <= tableview.MaxColumns {
+		inFile = predicatesOf(all)
+	}
+	view.CSV, view.Excel = view.download(v, inFile, "csv"), view.download(v, inFile, "xlsx")
 	view.AllColumns = view.download(v, nil, "csv")
 	return nil
+}
+
+// orderingImports are those whose files give the columns their order.
+func (view *tableView) orderingImports() []v1.Import {
+	if view.Import.IsZero() {
+		return view.imports
+	}
+	return view.importSet().Imports
+}
+
+// tableContent is one page of a table, as the API has sent it.
+type tableContent struct {
+	columns  []v1.TableColumn
+	rows     []*v1.TableRow
+	subjects []string
+	end      *v1.TableEnd
+}
+
+// readTable stops with errTooWide at more answers than the cells of a full page. The columns are known by then.
+func (v *visit) readTable(query client.TableQuery) (got tableContent, err error) {
+	room := rowsPerPage * tableview.MaxColumns
+	got.end, err = v.api.Table(v.ctx, query, func(h *v1.TableHeader) error {
+		got.columns = h.Columns
+		return nil
+	}, func(row *v1.TableRow) error {
+		room -= len(row.Cells)
+		if room < 0 {
+			return errTooWide
+		}
+
+		v.noteLabel(row.Subject, row.Label)
+		got.rows, got.subjects = append(got.rows, row), append(got.subjects, row.Subject)
+		return nil
+	})
+	return got, err
+}
+
+func predicatesOf(columns []v1.TableColumn) (predicates []string) {
+	for _, c := range columns {
+		predicates = append(predicates, c.Predicate)
+	}
+	return predicates
 }
 
 func answersByPredicate(counts *v1.VerdictsResponse) map[string]int {
@@ -217,6 +308,7 @@ func (view *tableView) layOut(columns []v1.TableColumn, rows []*v1.TableRow, lab
 			}
 			cells[x] = &tableCell{
 				answer: answer{cell.Answer},
+				Column: c.Predicate,
 				URL:    address("/console/question", "subject", row.Subject, "predicate", c.Predicate, "lens", view.Lens),
 			}
 			if cells[x].NeedsAttention() {
@@ -256,7 +348,7 @@ func (view *tableView) paginate(end *v1.TableEnd) {
 // download is the address of all pages of the view as a file. It has the verdicts and the rival
 // values too, since a value alone would hide a dispute.
 func (view *tableView) download(v *visit, columns []string, format string) string {
-	query := view.Query()
+	query := view.query()
 	query.Show = columns
 	if v.Leaderless {
 		query.Consistency = v.consistency()
@@ -291,8 +383,15 @@ func (view *tableView) offer(v *visit, counts *v1.VerdictsResponse) {
 	}
 }
 
-// Narrowed reports whether the view differs from the whole table.
-func (view *tableView) Narrowed() bool { return view.OnPage(1) != tableview.Path }
+// Narrowed reports whether the view differs from its whole data set.
+func (view *tableView) Narrowed() bool { return view.OnPage(1) != view.Unfiltered() }
+
+// AmongAll is the address of the same view without its import.
+func (view *tableView) AmongAll() string {
+	wider := view.Address
+	wider.Import = assertion.Hash{}
+	return wider.OnPage(1)
+}
 
 // SortColumn is the predicate that the rows are sorted by, if any.
 func (view *tableView) SortColumn() string { return strings.TrimPrefix(view.Sort, "-") }

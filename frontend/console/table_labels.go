@@ -9,9 +9,13 @@ import (
 	"github.com/stemedb/stemedb/frontend/console/tableview"
 )
 
-// maxSortedUnasked bounds the subjects of a table that opens in the order of its labels, since every page
-// then reads all of them.
-const maxSortedUnasked = 10_000
+// maxReadUnasked bounds the subjects of a table that opens in the order of its labels, or on a data set, since
+// every page may then read all of them.
+const maxReadUnasked = 10_000
+
+func isSmall(counts *v1.VerdictsResponse) bool {
+	return !counts.Counting && counts.Entities <= maxReadUnasked
+}
 
 // order returns the parameter sort for the page. A search by name reads all labels anyway.
 func (view *tableView) order(counted func() (*v1.VerdictsResponse, error)) (string, error) {
@@ -19,7 +23,7 @@ func (view *tableView) order(counted func() (*v1.VerdictsResponse, error)) (stri
 		return cmp.Or(view.Sort, tableview.ByLabel), nil
 	}
 	counts, err := counted()
-	if err != nil || counts.Counting || counts.Entities > maxSortedUnasked {
+	if err != nil || !isSmall(counts) {
 		return "", err
 	}
 	return tableview.ByLabel, nil

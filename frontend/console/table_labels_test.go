@@ -13,10 +13,10 @@ func TestALargeTableIsSortedByLabelOnlyOnRequest(t *testing.T) {
 		entities int
 		want     string
 	}{
-		{tableview.Address{}, maxSortedUnasked, tableview.ByLabel},
-		{tableview.Address{}, maxSortedUnasked + 1, ""},
-		{tableview.Address{Contains: "port"}, maxSortedUnasked + 1, tableview.ByLabel},
-		{tableview.Address{Sort: tableview.ByLabel}, maxSortedUnasked + 1, tableview.ByLabel},
+		{tableview.Address{}, maxReadUnasked, tableview.ByLabel},
+		{tableview.Address{}, maxReadUnasked + 1, ""},
+		{tableview.Address{Contains: "port"}, maxReadUnasked + 1, tableview.ByLabel},
+		{tableview.Address{Sort: tableview.ByLabel}, maxReadUnasked + 1, tableview.ByLabel},
 		{tableview.Address{Sort: "height", Contains: "port"}, 1, "height"},
 	} {
 		view := tableView{Address: c.address}

@@ -9,7 +9,6 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/console/tableview"
-	"github.com/stemedb/stemedb/internal/bookkeeping"
 )
 
 // This file finds the order in which jobs and imports give their columns. The log has it, because the claims of
@@ -18,24 +17,16 @@ import (
 
 // The bounds of what is read to find the order.
 const (
-	orderImports = 20
 	orderSources = 8
 	orderClaims  = 300
 	orderRows    = 3
 )
 
-// importedOrder lists the predicates of the latest imports: those of a job's first source, then those that its
-// second source adds, and so on. It does not depend on the view, so columns keep their order from page to page.
-func (v *visit) importedOrder() ([]string, error) {
-	if v.Leaderless {
-		return nil, nil
-	}
-	found, err := v.api.Imports(v.ctx, nil, "", orderImports)
-	if err != nil {
-		return nil, err
-	}
+// importedOrder lists the predicates of some imports: those of a job's first source, then those that its
+// second source adds, and so on. It does not depend on the rows, so columns keep their order from page to page.
+func (v *visit) importedOrder(imports []v1.Import) ([]string, error) {
 	var order []string
-	for _, source := range first(orderSources, sourcesInJobOrder(found.Imports)) {
+	for _, source := range first(orderSources, sourcesInJobOrder(imports)) {
 		claims, err := v.sampleOf(source)
 		if err != nil {
 			return nil, err
@@ -51,9 +42,6 @@ func sourcesInJobOrder(imports []v1.Import) []assertion.Hash {
 	positions := map[assertion.Hash]uint64{}
 	for _, made := range slices.Backward(imports) {
 		for _, source := range made.Sources {
-			if made.State != v1.ImportComplete || bookkeeping.IsSource(source.Name) {
-				continue
-			}
 			if positions[source.SourceHash] == 0 {
 				sources = append(sources, source.SourceHash)
 				positions[source.SourceHash] = math.MaxUint64
@@ -95,8 +83,8 @@ func (v *visit) sampleOf(source assertion.Hash) ([]v1.Assertion, error) {
 }
 
 // sortColumns puts columns into the order of the imports. The others follow, those with most answers first.
-func (v *visit) sortColumns(columns []v1.TableColumn, answers map[string]int) error {
-	order, err := v.importedOrder()
+func (v *visit) sortColumns(columns []v1.TableColumn, imports []v1.Import, answers map[string]int) error {
+	order, err := v.importedOrder(imports)
 	if err != nil {
 		return err
 	}

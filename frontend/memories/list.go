@@ -40,7 +40,7 @@ func (l *List) takes(ctx context.Context, claim *v1.Assertion) bool {
 	if assertion.IsAgentName(claim.Subject, claim.Predicate) {
 		return false
 	}
-	if marked := remembered(claim); marked || !l.Unmarked {
+	if marked := Remembered(claim); marked || !l.Unmarked {
 		return marked
 	}
 	if l.imported == nil {

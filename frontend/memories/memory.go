@@ -37,8 +37,8 @@ func field(claim *v1.Assertion, name string) (text string) {
 	return text
 }
 
-// remembered reports whether a claim was evidently stored as a memory, by an SDK, an MCP tool or an Editor.
-func remembered(claim *v1.Assertion) bool {
+// Remembered reports whether a claim was evidently stored as a memory, by an SDK, an MCP tool or an Editor.
+func Remembered(claim *v1.Assertion) bool {
 	return assertion.IsPassage(claim.Predicate) || CorrectedBy(claim) != "" || StoredByAgent(claim)
 }
 

@@ -1,11 +1,13 @@
 package pages
 
 import (
+	"net/http"
 	"strings"
 	"testing"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
 func TestTheFrontPageBeginsWithWhatNeedsADecision(t *testing.T) {
@@ -28,6 +30,19 @@ func TestTheFrontPageBeginsWithWhatNeedsADecision(t *testing.T) {
 		}
 		p.in("disputes").shows("t/drug").click("Review 1 open dispute").in("queue").shows("t/drug")
 	}
+}
+
+func TestTheFrontPageCallsOnlyMemoriesMemories(t *testing.T) {
+	s := start(t, 1)
+	b := s.signIn(rootKey)
+	b.counted("/").click("API reference").status(http.StatusOK).shows("curl 'http://localhost:18180/v1/health'")
+
+	remembered := map[string]string{"agent": claimtest.Agent("ada").Short()}
+	s.state("ada", draft("Jon", "city", assertion.Text("Graz"), "chat").Metadata(remembered))
+	b.counted("/").shows("Newest memories", "API reference")
+
+	s.dispute("drug")
+	b.counted("/").shows("Newest claims").lacks("memories")
 }
 
 func TestSearchShowsJoinedSubjectsUnderOneName(t *testing.T) {

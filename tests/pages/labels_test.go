@@ -59,7 +59,7 @@ func TestRowsWithIDsShowTheirLabelsOnceAndAreSortedByThem(t *testing.T) {
 		}
 	}
 
-	p := b.counted("/console/table").shows("Germany DE", "France FR", "Alice", "in 3 columns").lacks("Alice user")
+	p := b.counted("/console/table?all=true").shows("Germany DE", "France FR", "Alice", "in 3 columns").lacks("Alice user")
 	wantOrder(p, "CZ FR DE AA user")
 	if all := text(p.in("table").root); strings.Count(all, "Germany") != 1 || strings.Count(all, "France") != 1 {
 		t.Errorf("a label is repeated in %s", all)

@@ -265,7 +265,7 @@ func (p *page) press(label string, typed ...string) *page {
 	return p.b.send(http.MethodPost, cmp.Or(attribute(button, "formaction"), attribute(form, "action")), values.Encode())
 }
 
-// crawl calls check for a page and for those that are up to depth links away.
+// crawl calls check for a page and for those of the console that are up to depth links away.
 func (b *browser) crawl(path string, depth int, check func(*page)) {
 	seen, level := map[string]bool{path: true}, []string{path}
 	for range depth + 1 {
@@ -279,7 +279,7 @@ func (b *browser) crawl(path string, depth int, check func(*page)) {
 			for _, a := range elements(p.root, "a") {
 				link, err := p.Request.URL.Parse(attribute(a, "href"))
 				b.must(nil, err)
-				if to := link.RequestURI(); link.Host == p.Request.URL.Host && !seen[to] {
+				if to := link.RequestURI(); link.Host == p.Request.URL.Host && link.Path != "/docs" && !seen[to] {
 					seen[to], next = true, append(next, to)
 				}
 			}

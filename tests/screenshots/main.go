@@ -81,10 +81,12 @@ func run(o options) error {
 	for _, p := range []picture{
 		{name: "overview", address: example + "/", height: 778},
 		{name: "table", address: example + "/console/table", height: 712},
+		{name: "list", address: corpus + "/console/table?entity=Semaglutide:*", height: 600},
 		{name: "work", address: example + "/console/work", height: 756},
 		{name: "sources", address: example + "/console/sources", shows: `<td data-label="Reliability"><b>`, height: 470},
 		{name: "memory", address: memory + "/console/memory", height: 550},
-		{name: "question", address: corpus + "/console/question?" + question.Encode(), height: 912},
+		{name: "question", address: corpus + "/console/question?" + question.Encode(), height: 990},
+		{name: "answer", address: corpus + "/console/question?" + question.Encode(), height: 518},
 		{name: "cluster", address: corpus + "/console/cluster", height: 500, dark: true},
 	} {
 		if o.serve > 0 {

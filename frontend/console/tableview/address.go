@@ -16,6 +16,8 @@ import (
 const (
 	// Path is that of the table's page.
 	Path = "/console/table"
+	// Whole is the address of all subjects. Without any parameter, the page chooses a data set.
+	Whole = Path + "?all=true"
 	// MaxColumns bounds the cells of a page.
 	MaxColumns = 40
 	// ByLabel is the API's name for the order of the rows' labels.
@@ -36,6 +38,8 @@ var Operators = []Operator{
 
 // Address is a view of the table. Its parameters are the fields of the page's form.
 type Address struct {
+	// Import is any import of the data set that is shown, or zero.
+	Import assertion.Hash
 	// Entities are names, or prefixes that end in *.
 	Entities, Show []string
 	// Contains are words that a row's name must have in it. Their parameter is find, because a field
@@ -71,6 +75,12 @@ func Parse(params url.Values) (a Address, err error) {
 	}
 	if params.Get("lens") != assertion.DefaultLens {
 		a.Lens = params.Get("lens")
+	}
+	if params.Has("import") {
+		a.Import, err = assertion.ParseHash(params.Get("import"))
+		if err != nil {
+			return a, errors.New("the import in the address must be an id of 64 hexadecimal digits; choose a data set from the menu")
+		}
 	}
 	columns, operators, values := params["column"], params["op"], params["value"]
 	if len(operators) != len(columns) || len(values) != len(columns) {
@@ -135,7 +145,29 @@ func (a Address) String() string {
 	if a.Page > 1 {
 		params.Set("page", strconv.Itoa(a.Page))
 	}
-	return strings.TrimSuffix(Path+"?"+params.Encode(), "?")
+	if !a.Import.IsZero() {
+		params.Set("import", a.Import.String())
+	}
+	if query := params.Encode(); query != "" {
+		return Path + "?" + query
+	}
+	return Whole
+}
+
+// Prefix is the pattern NAME* if the view selects its subjects by one such pattern, and otherwise empty.
+func (a Address) Prefix() string {
+	if len(a.Entities) == 1 && strings.HasSuffix(a.Entities[0], "*") {
+		return a.Entities[0]
+	}
+	return ""
+}
+
+// Unfiltered is the address of the view's data set as a whole.
+func (a Address) Unfiltered() string {
+	if a.Import.IsZero() && a.Prefix() != "" {
+		return Address{Entities: a.Entities}.String()
+	}
+	return Address{Import: a.Import}.String()
 }
 
 // OnPage is the address of a page of the view, counted from 1.
@@ -156,11 +188,11 @@ func (a Address) Without(filter int) string {
 	return a.OnPage(1)
 }
 
-// Query asks for the rows of all pages.
+// Query asks for the rows of all pages. The caller adds the imports of the data set.
 func (a Address) Query() (q client.TableQuery) {
 	q.Entities, q.Show, q.Sort, q.Lens, q.VerdictOn = a.Entities, a.Show, a.Sort, a.Lens, a.VerdictOn
 	q.Contains = a.Contains
-	if len(a.Entities) == 1 && strings.HasSuffix(a.Entities[0], "*") { // as a subject, a prefix may select any number
+	if a.Prefix() != "" { // as a subject, a prefix may select any number
 		q.Entities, q.Subject = nil, a.Entities[0]
 	}
 	for _, f := range a.Filters {

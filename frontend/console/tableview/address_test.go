@@ -10,6 +10,9 @@ func TestAnAddressKeepsItsView(t *testing.T) {
 	for given, want := range map[string]string{
 		"entity=b%0D%0Aa*&entity=b&lens=default&page=1": "entity=b&entity=a%2A",
 		"entity=*walnut*&sort=-price":                   "find=walnut&sort=-price",
+		"find=&entity=":                                 "all=true",
+		"page=2&all=true":                               "page=2",
+		"import=" + strings.Repeat("ab", 32):            "import=" + strings.Repeat("ab", 32),
 		"entity=*":                                      "entity=%2A",
 		"find=+*oak*&entity=north/*":                    "entity=north%2F%2A&find=oak",
 		"column=&op=%3D&value=&column=p&op=any&value=7": "column=p&op=any&value=",

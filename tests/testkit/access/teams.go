@@ -74,7 +74,7 @@ func TeamRoutes() map[string]Calls {
 		"GET /v1/sources/{hash}/impact":  {"/v1/sources/{source}/impact", "/v1/sources/{shared}/impact"},
 		"GET /v1/subjects":               {"", "?limit=1", "?prefix={prefix}"},
 		"GET /v1/subjects/{name}":        {"/v1/subjects/{subject}"},
-		"GET /v1/table":                  {"", "?format=csv", "?subject={prefix}*"},
+		"GET /v1/table":                  {"", "?format=csv", "?subject={prefix}*", "?import={import}"},
 		"GET /v1/trace/{hash}":           {"/v1/trace/{claim}"},
 		"GET /v1/trust/{agent}":          {"/v1/trust/{agent}"},
 		"GET /v1/verdicts":               {"", "?subject={prefix}"},
@@ -169,7 +169,7 @@ func TeamPages() map[string]Calls {
 		"GET /console/state/names":       {"?field=subject&subject={prefix}", "?field=predicate&predicate=z", "?field=source&source=z"},
 		"GET /console/state/near":        {question},
 		"GET /console/static/{name}":     {Bare},
-		"GET /console/table":             {"", "?subject={prefix}*"},
+		"GET /console/table":             {"", "?all=true", "?entity={prefix}*", "?import={import}"},
 		"GET /console/table/file":        {"?format=csv"},
 		"GET /console/work":              {"", "?kind=new", "?kind=names", "?kind=recurring", "?kind=pairs", "?kind=quarantine"},
 

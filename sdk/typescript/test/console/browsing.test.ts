@@ -58,6 +58,16 @@ test("seeing what is in the database takes no click", async (t) => {
   assert.equal(await visitor.count("#table td > a.is-tied"), counts.tied);
 });
 
+test("the table opens on the example, and offers all subjects", async (t) => {
+  const { visitor, press, follow } = await begin(t);
+  await follow("Table");
+  await visitor.sees("#data-sets summary", "Example table");
+  await press(visitor.page.locator("#data-sets summary"));
+  await visitor.audit();
+  await follow("All subjects");
+  await visitor.sees("#data-sets summary", "All subjects");
+});
+
 const PHONE = { viewport: { width: 360, height: 640 } };
 
 test("the first row of data is within the first screen", async (t) => {
