@@ -100,6 +100,7 @@ func problemKinds() []problemKind {
 		{v1.CodeUnknownLens, bad, "There is no such lens", 0},
 		{v1.CodeBadCursor, bad, "The cursor is not one of this query", 0},
 		{v1.CodeHistoryMismatch, conflict, "The position is from another cluster, or from before a restore", 0},
+		{v1.CodeHistoryExpired, http.StatusGone, "The history of the question at that time has expired", 0},
 		{v1.CodeAssertionNotFound, notFound, "The claim does not exist", 0},
 		{v1.CodeErased, http.StatusGone, "The content was erased", 0},
 		{v1.CodeTargetNotFound, notFound, "What the entry is about does not exist", 0},

@@ -1,11 +1,13 @@
 package api
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/stemedb/stemedb/api/proof"
 	"github.com/stemedb/stemedb/api/v1"
@@ -53,8 +55,10 @@ func logRecordsRoute() route {
 		path: "/v1/log/records", access: auth.Audit, handler: (*Server).logRecords,
 		id: "logRecords", summary: "Every leaf of the tree, with the record that this node stores for it",
 		description: "Streams NDJSON: a checkpoint, a line for each leaf and for each record without one, and `{\"end\":true}`. An answer without that line is not whole. It counts as an export while it runs.",
-		answers:     []answerDoc{{http.StatusOK, "The lines.", v1.MediaNDJSON, ""}},
-		codes:       []string{v1.CodeOverloaded},
+		params: []paramDoc{{in: inQuery, name: "expired", schema: `{"type":"boolean","default":false}`, example: "true",
+			description: "The reader knows that the records of expired claims are missing. Without this, the request is refused once any claim has expired."}},
+		answers: []answerDoc{{http.StatusOK, "The lines.", v1.MediaNDJSON, ""}},
+		codes:   []string{v1.CodeOverloaded, v1.CodeHistoryExpired},
 	})
 }
 
@@ -133,16 +137,37 @@ func (s *Server) proveInclusion(c *call) error {
 	return prove(c, c.query.consistency(), func(v View) (*v1.InclusionProof, error) {
 		claim, err := records.ClaimInScope(v, hash, c.scope)
 		if err != nil {
-			return nil, err
+			return nil, explainUnprovable(v, err)
 		}
 		return s.prover.Inclusion(c.waitContext(), v, claim.Commit.Position, size(v))
 	})
 }
 
+// explainUnprovable says that a claim which is not found may have expired. The node cannot tell, since it keeps only
+// the hash of the claim's leaf.
+func explainUnprovable(v View, err error) error {
+	state := v.Expiry()
+	if state.Expired == 0 || !errors.Is(err, cluster.ErrNotFound) || errors.Is(err, cluster.ErrErased) {
+		return err
+	}
+
+	horizon := time.Unix(int64(state.Logged.Time), 0).UTC().Format(time.RFC3339)
+	return &fault.Error{Code: v1.CodeAssertionNotFound,
+		Detail: fmt.Sprintf("%s; if it was stored by %s and has been replaced, it may have expired, and no new proof of it can be made", fault.Of(err).Detail, horizon),
+		Fix:    "check the hash, or use a proof or receipt that was saved earlier, which still verifies"}
+}
+
 func (s *Server) logRecords(c *call) error {
 	var head *v1.CheckpointResponse
+	knowsExpiry := c.query.flag("expired", false)
 	return s.streamState(c, c.query.signedRead(), assertion.Act{Action: "log_records"},
 		func(v View) (err error) {
+			if expired := v.Expiry().Expired; expired > 0 && !knowsExpiry {
+				return &fault.Error{Code: v1.CodeHistoryExpired,
+					Detail: fmt.Sprintf("%d replaced claims have expired, and a verifier before version 0.8 would report each of them as a lost record", expired),
+					Fix:    "upgrade the verifier, or check without --full; a program that allows for expired claims sends expired=true"}
+			}
+
 			head, err = s.prover.Checkpoint(c.waitContext(), v)
 			return err
 		},

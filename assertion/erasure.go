@@ -41,6 +41,9 @@ type Erasure struct {
 	Lifts  []Block `json:"lifts,omitempty"`
 	// Owners keep sources with their teams, and need TeamFormat. Every team reads erasures, so JSON leaves them out.
 	Owners []SourceOwner `json:"-"`
+	// Expired describes claims that had expired before the erasure. It needs the format of expiry, and an entry
+	// without Blocks, Lifts and Owners.
+	Expired *ExpiredClaims `json:"-"`
 }
 
 // Erases reports whether the entry names content to remove, and does not merely make or lift blocks.
@@ -66,6 +69,9 @@ func (e *Erasure) KeepTo(format uint16) {
 	}
 	if format < TeamFormat {
 		e.Owners = nil
+	}
+	if format < expiryFormat {
+		e.Expired = nil
 	}
 }
 
@@ -111,6 +117,13 @@ func (e *Erasure) Validate() error {
 		return fault("claims", fmt.Sprintf("a list has more than %d hashes", MaxErased), "split the erasure into parts")
 	case max(len(e.Blocks), len(e.Lifts)) > MaxBlocks:
 		return fault("blocks", fmt.Sprintf("a list has more than %d blocks", MaxBlocks), "split the erasure into parts")
+	case e.Expired != nil && len(e.Blocks)+len(e.Lifts)+len(e.Owners) > 0:
+		return fault("expired", "the entry has blocks or owners too", "split the erasure into parts")
+	}
+	if e.Expired != nil {
+		if err := e.Expired.validate(); err != nil {
+			return err
+		}
 	}
 	for _, block := range slices.Concat(e.Blocks, e.Lifts) {
 		if err := block.validate(); err != nil {
@@ -124,11 +137,14 @@ func (e *Erasure) Validate() error {
 // [[index, offset, hash, fields], …]], with the words as a seventh element if there are any.
 // Blocks and lifts, each [[of, hash, length], …], follow the words if there are any of either.
 // Owners, as [[source, [mark, …]], …], follow those if there are any.
+// The description of expired claims follows the words, in place of all three.
 // The error is always nil.
 func (e *Erasure) MarshalBinary() ([]byte, error) {
 	elements := 6 + min(len(e.Words), 1)
 	if len(e.Blocks)+len(e.Lifts)+len(e.Owners) > 0 {
 		elements = 9 + min(len(e.Owners), 1)
+	} else if e.Expired != nil {
+		elements = expiredElements
 	}
 	b := appendArray(beginRecord(64+len(e.Reason)+48*(len(e.Names)+len(e.Claims)+len(e.Redactions))), elements)
 	b = appendText(appendUint(appendText(b, e.ID), uint64(e.Part)), e.Reason)
@@ -141,6 +157,9 @@ func (e *Erasure) MarshalBinary() ([]byte, error) {
 	}
 	if elements > 6 {
 		b = appendNameHashes(b, e.Words)
+	}
+	if elements == expiredElements {
+		b = appendExpired(b, e.Expired)
 	}
 	if elements >= 9 {
 		b = appendBlocks(appendBlocks(b, e.Blocks), e.Lifts)
@@ -196,11 +215,15 @@ func (e *Erasure) UnmarshalBinary(b []byte) error {
 	}
 	if elements == 7 {
 		decoded.Words = names(1)
+	} else if elements == expiredElements {
+		decoded.Words = names(0)
+		r.array(5, 5)
+		decoded.Expired = &ExpiredClaims{Until: r.uint(), History: hash(), Erased: r.blocks(), InTeam: r.blocks(), Kept: names(0)}
 	} else if elements > 7 {
 		decoded.Words, decoded.Blocks, decoded.Lifts = names(0), r.blocks(), r.blocks()
 		if elements == 10 {
 			decoded.Owners = r.owners()
-		} else if elements != 9 || len(decoded.Blocks)+len(decoded.Lifts) == 0 {
+		} else if len(decoded.Blocks)+len(decoded.Lifts) == 0 {
 			r.fail("an erasure of %d elements without blocks", elements)
 		}
 	}

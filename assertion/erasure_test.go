@@ -53,6 +53,8 @@ func TestRecordsOfErasures(t *testing.T) {
 		&Erasure{ID: "a", Reason: "r", Words: HashWords("Jane Doe")},
 		&Erasure{ID: "a", Reason: "r", Blocks: []Block{{BlockPrefix, Hash{1}, 6}}},
 		&Erasure{ID: "a", Reason: "r", Words: HashWords("Jane Doe"), Lifts: []Block{{Of: BlockValue}}},
+		&Erasure{ID: "a", Reason: "r", Expired: &ExpiredClaims{Until: 9, History: Hash{1}, Erased: []Block{{BlockPrefix, Hash{2}, 6}},
+			InTeam: []Block{{Of: BlockValue}}, Kept: []NameHash{HashName("n")}}},
 		TombstoneOf(&Supersession{Superseded: Hash{1}, Type: Retracts, Timestamp: 9}),
 	} {
 		record, _ := e.MarshalBinary()

@@ -62,18 +62,20 @@ func (e *Expiry) UnmarshalBinary(b []byte) error {
 // stored before any such claim goes, so that a verifier knows where records may be missing.
 type Horizon struct {
 	// Index is the last log index that was committed by Time.
-	Index uint64
+	Index uint64 `json:"index"`
 	// Time is in Unix seconds.
-	Time uint64
+	Time uint64 `json:"time"`
+	// Leaves is how many leaves the tree had after Index. Only a horizon in the history has it.
+	Leaves uint64 `json:"leaves"`
 }
 
 // Kind implements Entry.
 func (*Horizon) Kind() Kind { return KindHorizon }
 
-// MarshalBinary returns the record, [index, time]; the error is always nil.
+// MarshalBinary returns the record, [index, time, leaves]; the error is always nil.
 func (h *Horizon) MarshalBinary() ([]byte, error) {
-	b := appendArray(beginRecord(24), 2)
-	return appendUint(appendUint(b, h.Index), h.Time), nil
+	b := appendArray(beginRecord(32), 3)
+	return appendUint(appendUint(appendUint(b, h.Index), h.Time), h.Leaves), nil
 }
 
 // UnmarshalBinary reads a record and accepts only the bytes that MarshalBinary writes;
@@ -84,8 +86,8 @@ func (h *Horizon) UnmarshalBinary(b []byte) error {
 		return err
 	}
 
-	r.array(2, 2)
-	decoded := Horizon{Index: r.uint(), Time: r.uint()}
+	r.array(3, 3)
+	decoded := Horizon{Index: r.uint(), Time: r.uint(), Leaves: r.uint()}
 	if err := r.done(); err != nil {
 		return err
 	}

@@ -179,6 +179,9 @@ func FormatOf(e Entry) uint16 {
 		}
 		return e.Role.format()
 	case *Erasure:
+		if e.Expired != nil {
+			return expiryFormat
+		}
 		if len(e.Owners) > 0 {
 			return TeamFormat
 		}

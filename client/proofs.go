@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"errors"
 	"io"
 	"net/http"
 	"net/url"
@@ -38,7 +39,16 @@ func (c *Client) LogRecords(ctx context.Context, want Consistency) (io.ReadClose
 	v := url.Values{}
 	c.freshness(v, want)
 	var answer opened
-	if err := c.do(ctx, call{method: http.MethodGet, path: "/v1/log/records", query: v, slow: true}, &answer); err != nil {
+	open := func() error {
+		return c.do(ctx, call{method: http.MethodGet, path: "/v1/log/records", query: v, slow: true}, &answer)
+	}
+
+	err := open()
+	if errors.Is(err, Code(v1.CodeHistoryExpired)) { // only now, because a node before version 0.8 refuses the parameter
+		v.Set("expired", "true")
+		err = open()
+	}
+	if err != nil {
 		return nil, err
 	}
 	return answer.Body, nil

@@ -216,9 +216,13 @@ func (c command) withAct(record []byte) (command, error) {
 	return c, nil
 }
 
-// OnlyRecordsBackups reports whether a command holds nothing but the acts of backups.
+// OnlyRecordsBackups reports whether a command holds nothing but the acts of backups. A step of expiry that removes
+// nothing counts too, since the leader of an idle cluster goes on writing those.
 func OnlyRecordsBackups(data []byte) bool {
 	c, err := decodeCommand(data)
+	if err == nil && c.kind == commandExpiry {
+		return len(c.step.Groups) == 0
+	}
 	if err != nil || c.kind != commandWrite {
 		return false
 	}

@@ -144,9 +144,11 @@ func (b *Batch) Format() uint16 { return b.head.format }
 
 // RenameCluster gives the cluster another name, for a recovery that makes a new
 // cluster of one node's data; never while a log is applied.
+//
+// It pauses expiry. The state may have been restored for the sake of its history, or may lack a later end of expiry.
 func (b *Batch) RenameCluster(id string) error {
 	b.head.cluster = id
-	return b.writeOnly.Set(keyClusterID, []byte(id), nil)
+	return errors.Join(b.writeOnly.Set(keyClusterID, []byte(id), nil), b.pauseExpiry())
 }
 
 // Applied returns the last entry that SetApplied has set.

@@ -12,7 +12,7 @@ import (
 // erase applies an erasure. Hashes that are not in the index are marked as erased too, because a restored backup
 // may be older than the records that they name.
 func (b *Batch) erase(e *assertion.Erasure, c assertion.Commit) error {
-	if err := b.pinOwners(e.Owners); err != nil {
+	if err := errors.Join(b.pinOwners(e.Owners), b.noteUnlisted(e)); err != nil {
 		return err
 	}
 	if !e.Erases() { // its blocks are read from the entry itself

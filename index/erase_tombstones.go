@@ -11,6 +11,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/erasure"
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
@@ -20,6 +21,7 @@ var keyPurge = []byte{spaceMeta, 'g'}
 // erasedFilter holds the first eight bytes of every erased hash, so that new entries need
 // no look-up. The keys below aboutErased decide.
 type erasedFilter struct {
+	// used says that anything was erased, which may be only claims that had expired.
 	used     atomic.Bool
 	mu       sync.RWMutex
 	prefixes map[uint64]struct{}
@@ -28,7 +30,8 @@ type erasedFilter struct {
 func (f *erasedFilter) add(h assertion.Hash) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if !f.used.Swap(true) {
+	f.used.Store(true)
+	if f.prefixes == nil {
 		f.prefixes = map[uint64]struct{}{}
 	}
 	f.prefixes[binary.BigEndian.Uint64(h[:])] = struct{}{}
@@ -70,31 +73,34 @@ func (d *DB) anyErased(r pebble.Reader, hashes ...*assertion.Hash) (bool, error)
 }
 
 // isErased reports whether an entry was erased, or belongs to a claim that was.
-func (d *DB) isErased(r pebble.Reader, e assertion.Entry) (bool, error) {
+func (d *DB) isErased(r pebble.Reader, unlisted *erasure.Unlisted, e assertion.Entry) (bool, error) {
 	var claim, successor *assertion.Hash
 	switch e := e.(type) {
 	case *assertion.Correction:
 		for _, s := range e.Supersessions {
-			if barred, err := d.isErased(r, s); err != nil || barred {
+			if barred, err := d.isErased(r, unlisted, s); err != nil || barred {
 				return barred, err
 			}
 		}
-		return d.isErased(r, e.Claim)
+		return d.isErased(r, unlisted, e.Claim)
 	case *assertion.Transaction:
 		for _, a := range e.Claims {
-			if barred, err := d.isErased(r, a); err != nil || barred {
+			if barred, err := d.isErased(r, unlisted, a); err != nil || barred {
 				return barred, err
 			}
 		}
 		return false, nil
 	case *assertion.Settlements:
 		for i := range e.Decisions {
-			if barred, err := d.isErased(r, e.Settlement(i)); err != nil || barred {
+			if barred, err := d.isErased(r, unlisted, e.Settlement(i)); err != nil || barred {
 				return barred, err
 			}
 		}
 		return false, nil
 	case *assertion.Assertion:
+		if unlisted.Has(e) {
+			return true, nil
+		}
 		claim = e.ParentHash
 	case *assertion.Vote:
 		claim = &e.AssertionHash
@@ -116,7 +122,7 @@ func (b *Batch) refuseErased(e assertion.Entry, c assertion.Commit) (bool, error
 	if !b.db.erased.used.Load() {
 		return false, nil
 	}
-	barred, err := b.db.isErased(b.readable, e)
+	barred, err := b.db.isErased(b.readable, b.head.unlisted, e)
 	if err != nil || !barred {
 		return false, err
 	}
@@ -143,7 +149,7 @@ func (d *DB) ErasedResults(entries []assertion.Entry) (map[int]cluster.Result, e
 		if admitted, ok := e.(*assertion.Admitted); ok {
 			e = admitted.Entry
 		}
-		barred, err := d.isErased(shared.snapshot, e)
+		barred, err := d.isErased(shared.snapshot, shared.head.unlisted, e)
 		if err != nil {
 			return nil, err
 		}

@@ -117,8 +117,7 @@ func (b *Batch) Expire(step *expiry.Step) error {
 
 	if state.Expired > before && (step.Horizon.Index > state.Logged.Index || step.Horizon.Time > state.Logged.Time) {
 		state.Logged = assertion.Horizon{Index: max(step.Horizon.Index, state.Logged.Index), Time: max(step.Horizon.Time, state.Logged.Time)}
-		commit := assertion.Commit{Position: assertion.Position{Index: applied.Index}, At: applied.CommittedAt}
-		if err := b.insert(&state.Logged, commit, ""); err != nil {
+		if err := b.logHorizon(&state.Logged); err != nil {
 			return err
 		}
 	}
@@ -127,6 +126,28 @@ func (b *Batch) Expire(step *expiry.Step) error {
 	if step.Cursor.Compare(state.Cursor) > 0 {
 		state.Cursor = step.Cursor
 	}
+	return b.saveExpiry(state)
+}
+
+// logHorizon completes a horizon, and adds it to the history.
+func (b *Batch) logHorizon(h *assertion.Horizon) (err error) {
+	h.Leaves, err = b.db.leavesThrough(b.db.db, h.Index, b.head.leaves)
+	if err != nil {
+		return err
+	}
+
+	applied := b.head.applied
+	return b.insert(h, assertion.Commit{Position: assertion.Position{Index: applied.Index}, At: applied.CommittedAt}, "")
+}
+
+// pauseExpiry stops an expiry that runs, until an administrator sets it again.
+func (b *Batch) pauseExpiry() error {
+	state := b.Expiry()
+	if !state.Runs() {
+		return nil
+	}
+
+	state.Paused = true
 	return b.saveExpiry(state)
 }
 

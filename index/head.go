@@ -8,6 +8,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/erasure"
 	"github.com/stemedb/stemedb/index/expiry"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/lthash"
@@ -47,6 +48,8 @@ type head struct {
 	keys    *assertion.KeyHistory
 	work    pendingWork
 	expiry  *expiry.State // nil until an administrator sets it; it is replaced, and never changed
+	// unlisted recognises the erased claims that had expired before their erasure. It is nil if there can be none.
+	unlisted *erasure.Unlisted
 }
 
 // write puts the head into a batch. The cluster's name and command format
@@ -112,6 +115,9 @@ func (d *DB) readHead(r pebble.Reader) (*head, error) {
 		return nil, err
 	}
 	if h.expiry, err = d.readExpiry(r); err != nil {
+		return nil, err
+	}
+	if h.unlisted, err = d.readUnlisted(r); err != nil {
 		return nil, err
 	}
 	h.keys, err = d.readKeys(r)

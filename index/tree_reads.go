@@ -94,6 +94,31 @@ func (d *DB) countLeaves(r pebble.Reader) (size uint64, err error) {
 	return size, err
 }
 
+// leavesThrough returns how many leaves a tree of some size had after a log index.
+func (d *DB) leavesThrough(r pebble.Reader, index, size uint64) (leaves uint64, err error) {
+	err = d.withRuns(r, func(it leafRunIterator) error {
+		for high := size; leaves < high; {
+			run, err := it.holding(leaves + (high-leaves)/2)
+			if err != nil {
+				return err
+			}
+
+			later := run.first
+			for ; later < run.end(); later++ {
+				if at, _ := run.leaf(later); at.position().Index > index {
+					high = later
+					break
+				}
+			}
+			if later > run.first {
+				leaves = later
+			}
+		}
+		return nil
+	})
+	return leaves, err
+}
+
 // TreeSize is the number of leaves in the tree over the history. It is 0 before proof.Format.
 func (v *View) TreeSize() uint64 { return v.head.leaves }
 

@@ -120,7 +120,14 @@ func (d *DB) eachRecord(from pebble.Reader, visit func(*storedRecord) error) (er
 
 // WalkTree visits every leaf in order, with the record that is stored for it, and every record
 // that has no leaf. It judges none of them: that is for proof.CheckRecords, outside the node.
+// If claims have expired, the first item says so.
 func (v *View) WalkTree(visit func(*proof.Item) error) error {
+	if state := v.Expiry(); state.Expired > 0 {
+		if err := visit(&proof.Item{Expired: &proof.Expired{Horizon: state.Logged, Claims: state.Expired}}); err != nil {
+			return err
+		}
+	}
+
 	var failed error
 	next, stop := iter.Pull(func(yield func(*storedRecord) bool) {
 		failed = v.db.eachRecord(v.snapshot, func(r *storedRecord) error {

@@ -33,9 +33,9 @@ func (w *Writer) Erase(ctx context.Context, req Request, what v1.EraseRequest) (
 		return nil, x.failure(err)
 	}
 	found := x.planner.Summary
-	answer := &v1.EraseResponse{DryRun: x.request.DryRun, Claims: found.Claims, Mentions: found.Mentions, Passages: found.Passages, Entries: found.Entries,
+	answer := &v1.EraseResponse{DryRun: x.request.DryRun, Claims: found.Claims, Mentions: found.Mentions, Passages: found.Passages, Unknown: found.Unknown, Entries: found.Entries,
 		Subjects: found.Subjects, Affected: found.Affected, Kept: found.Kept, Index: x.index}
-	if found.Claims+len(found.Entries) == 0 { // a later round may have found something
+	if found.Claims+found.Unknown+len(found.Entries) == 0 { // a later round may have found something
 		answer.Earlier = x.earlier
 	}
 	addKeptRows(answer, x.rows)
@@ -113,6 +113,9 @@ func (x *erasureRun) run(ctx context.Context) error {
 		if err := x.discard(ctx, plan.Stages); err != nil {
 			return err
 		}
+		if err := x.changeSetting(ctx, plan.Setting); err != nil {
+			return err
+		}
 		parts := plan.Parts(x.id, x.request.Reason, x.parts)
 		if err := x.write(ctx, parts); err != nil || len(parts) == 0 || round == eraseRounds {
 			return err
@@ -173,6 +176,18 @@ func (x *erasureRun) discard(ctx context.Context, stages []assertion.Hash) (err 
 		_, err = x.config.Store.Write(bounded, x.by.Caller, &assertion.Publication{Stage: stages[i], Action: assertion.Discard})
 		cancel()
 	}
+	return err
+}
+
+// changeSetting takes erased names out of the setting of expiry.
+func (x *erasureRun) changeSetting(ctx context.Context, entries []assertion.Entry) error {
+	if len(entries) == 0 {
+		return nil
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, x.config.Timeout)
+	defer cancel()
+	_, err := x.config.Store.Write(ctx, x.by.Caller, entries...)
 	return err
 }
 

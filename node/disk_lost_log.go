@@ -39,6 +39,9 @@ func (l *partialDataError) resolve(cfg *Config) error {
 			return fmt.Errorf("recover %s: %w", cfg.DataDir, err)
 		}
 		cfg.Logger.Warn(r.Warning)
+		if r.ExpiryPaused {
+			cfg.Logger.Warn(recovery.PausedExpiry)
+		}
 		return nil
 	case cfg.Alone:
 		return errHasPeers

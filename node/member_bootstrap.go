@@ -291,6 +291,9 @@ func restoreFirst(ctx context.Context, cfg *Config) error {
 		return fmt.Errorf("restore %s on the first start: %w", cfg.RestoreFrom, err)
 	}
 	cfg.Logger.Info("restored a backup as a new cluster", "from", r.From, "cluster", r.ClusterID, "node", r.NodeID, "index", r.Index, "assertions", r.Assertions, "digest", r.Digest, "later_erasures", r.Erasures)
+	if r.ExpiryPaused {
+		cfg.Logger.Warn(recovery.PausedExpiry)
+	}
 	for _, change := range r.KeyChanges {
 		cfg.Logger.Info("applied a later change of a signing key", "change", change.String())
 	}

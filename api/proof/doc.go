@@ -15,7 +15,8 @@
 //   - The bytes of a leaf never change their meaning. Another form would get another first byte.
 //   - A leaf holds no text, and no hash of a text that is easier to guess than the entry's own hash.
 //   - No signed text can be taken for another: the first line of an export's signature is no origin.
-//   - CheckRecords needs memory for what was erased, but not for what is stored.
+//   - CheckRecords needs memory for what was erased, but not for what is stored or has expired.
+//   - A record may be missing without an erasure only below a horizon that the tree itself has.
 //
 // # What it must never do
 //

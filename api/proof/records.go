@@ -23,6 +23,8 @@ type Item struct {
 	Record *Record
 	// Erased is the leaf of a record that an erasure has removed or rewritten.
 	Erased *Leaf
+	// Expired, if it is not nil, is all that the item has. It comes before the leaves.
+	Expired *Expired
 }
 
 // line is the JSON form of an Item, or the end of them.
@@ -40,6 +42,9 @@ type line struct {
 	Erased   []byte `json:"erased,omitempty"`
 	Withheld []byte `json:"withheld,omitempty"`
 
+	// Expired is on a line without a position, at which an older verifier stops.
+	Expired *Expired `json:"expired,omitempty"`
+
 	End bool `json:"end,omitempty"`
 }
 
@@ -54,6 +59,8 @@ func WriteRecords(to io.Writer, head *v1.CheckpointResponse, walk func(visit fun
 	err := walk(func(item *Item) error {
 		l := line{Position: v1.FormatPosition(item.Position), Hash: item.Hash}
 		switch r := item.Record; {
+		case item.Expired != nil:
+			l = line{Expired: item.Expired}
 		case item.Erased != nil:
 			l.Erased = item.Erased.Append(nil)
 		case r == nil:
@@ -84,6 +91,10 @@ const maxFaults = 10
 type Report struct {
 	// Records counts those that match their leaves, and Erased the leaves that an erasure accounts for.
 	Records, Erased uint64
+	// Expired counts the leaves below the Horizon whose records are gone. Nothing proves what those records were.
+	Expired uint64
+	// Horizon is the newest one in the history, and zero if no claim has expired.
+	Horizon assertion.Horizon
 	// Faults counts what is wrong, and First describes the first of it.
 	Faults uint64
 	First  []string
@@ -110,8 +121,8 @@ func (r *Report) fault(format string, args ...any) {
 
 // CheckRecords reads what WriteRecords wrote. It checks that the leaves make up the tree of the
 // checkpoint, that every record has a leaf, and that every leaf has its record, unless an erasure
-// in the tree names it. The checkpoint is returned for the caller to check. progress is told how
-// many leaves were read. An error means that the check did not come to its end.
+// in the tree names it or it lies below a horizon of expiry in the tree. The checkpoint is returned for the caller
+// to check. progress is told how many leaves were read. An error means that the check did not come to its end.
 func CheckRecords(in io.Reader, progress func(leaves uint64)) (*v1.CheckpointResponse, *Report, error) {
 	lines := bufio.NewScanner(in)
 	lines.Buffer(make([]byte, 1<<16), maxLine)
@@ -151,6 +162,7 @@ type checking struct {
 	gone       []goneLeaf
 	claims     map[assertion.Hash]bool
 	redactions map[redacted]redaction
+	gaps       gaps
 }
 
 type goneLeaf struct {
@@ -172,6 +184,11 @@ const (
 )
 
 func (c *checking) take(l *line) error {
+	if l.Expired != nil && c.size == 0 {
+		c.gaps.stated = l.Expired
+		return nil
+	}
+
 	position, err := v1.ParsePosition(l.Position)
 	if err != nil {
 		return err
@@ -194,6 +211,9 @@ func (c *checking) take(l *line) error {
 		if leaf, err = ParseLeaf(l.Withheld); err == nil && leaf.Kind != assertion.KindAPIKey {
 			err = fmt.Errorf("the node withholds a %s", leaf.Kind)
 		}
+	case c.gaps.allows(index):
+		c.Expired++
+		return nil
 	default:
 		c.fault("the record at position %s (leaf %d) is missing", l.Position, index)
 		return nil
@@ -221,6 +241,7 @@ func (c *checking) note(index uint64, leaf *Leaf, entry assertion.Entry, erased 
 		return
 	}
 	c.Records++
+	c.gaps.see(entry)
 	erasure, ok := entry.(*assertion.Erasure)
 	if !ok {
 		return
@@ -247,6 +268,7 @@ func (c *checking) add(hash tlog.Hash) {
 }
 
 func (c *checking) finish(checkpoint *v1.Checkpoint) {
+	c.gaps.finish(&c.Report)
 	for _, g := range c.gone {
 		extent := c.redactions[redacted{g.Commit.Position, g.Entry}]
 		if g.Claim != (assertion.Hash{}) && c.claims[g.Claim] || extent == entirely || extent == inPart && c.rewritten[g.Commit.Position] > g.index {

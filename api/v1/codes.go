@@ -18,6 +18,8 @@ const (
 	// CodeHistoryMismatch: a position or log index is from another cluster, or from
 	// before a restore.
 	CodeHistoryMismatch = "history_mismatch"
+	// CodeHistoryExpired: a question was asked about a time whose replaced claims have expired.
+	CodeHistoryExpired = "history_expired"
 
 	// CodeChangedSince: the condition of a write does not hold. Problem.Questions says where.
 	CodeChangedSince = "changed_since"

@@ -50,7 +50,11 @@ type EraseResponse struct {
 	Mentions int `json:"mentions"`
 	// Passages is how many of the claims are passages, if old texts were asked for.
 	Passages int `json:"passages,omitempty"`
-	// Entries counts the other entries that are removed or blanked, by kind.
+	// Unknown counts the hashes that match no stored claim. They are erased only on a cluster where claims have
+	// expired, so that a restore does not bring such a claim back.
+	Unknown int `json:"unknown,omitempty"`
+	// Entries counts the other entries that are removed or blanked, by kind. Its key expiry counts the prefixes that the
+	// setting of expiry loses.
 	Entries map[string]int `json:"entries"`
 	// Subjects are the subjects that lose all their claims.
 	Subjects []string `json:"subjects,omitempty"`
@@ -93,4 +97,7 @@ type ErasureEvent struct {
 	Claims []assertion.Hash `json:"claims,omitempty"`
 	// Positions are the positions of other events that were removed or blanked.
 	Positions []string `json:"positions,omitempty"`
+	// ExpiredUntil is set if the erasure also covers claims that had expired, whose hashes it cannot list. A copy then
+	// deletes all its claims that are dated up to this time, in Unix seconds, and reads them again.
+	ExpiredUntil uint64 `json:"expired_until,omitempty"`
 }

@@ -73,6 +73,9 @@ func printRecovery(cmd *cobra.Command, r recovery.Report, dataDir string) error 
 	if r.Warning != "" {
 		cmd.PrintErrln("warning:", r.Warning)
 	}
+	if r.ExpiryPaused {
+		cmd.PrintErrln("note:", recovery.PausedExpiry)
+	}
 	if r.NewClusterID == "" && r.Kept != "" {
 		_, err := fmt.Fprintln(out, "\nnothing could be read: the node founds an empty cluster when you start it")
 		return err

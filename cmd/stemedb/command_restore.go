@@ -172,6 +172,12 @@ func printRestored(cmd *cobra.Command, r recovery.Restored, withAPIKeyChanges, f
 	if err == nil && r.Erasures > 0 {
 		_, err = fmt.Fprintf(out, "erasures    %d applied that came after the backup\n", r.Erasures)
 	}
+	if err == nil && r.Expired > 0 {
+		_, err = fmt.Fprintf(out, "            they also cover claims that had expired before them: %d\n", r.Expired)
+	}
+	if err == nil && r.ExpiryPaused {
+		_, err = fmt.Fprintf(out, "note        %s\n", recovery.PausedExpiry)
+	}
 	if err == nil && r.Replaced != "" {
 		_, err = fmt.Fprintf(out, "replaced    %s\n", r.Replaced)
 	}

@@ -61,19 +61,27 @@ func (p *Planner) quotesErasedSource(view View, act *assertion.Act) (bool, error
 		return false, nil
 	}
 
-	for i, mark := range act.Detail { // the name of the key may have a quotation mark too, so try each
-		if mark != '"' {
-			continue
-		}
-		quoted, err := strconv.QuotedPrefix(act.Detail[i:])
-		if err != nil {
-			continue
-		}
-
-		name, _ := strconv.Unquote(quoted) // QuotedPrefix has checked it
+	for _, name := range quotedIn(act.Detail) {
 		if goes, err := p.takesSourceName(view, name); goes || err != nil {
 			return goes, err
 		}
 	}
 	return false, nil
+}
+
+// quotedIn returns the names that the detail of an audit event may quote.
+func quotedIn(detail string) (names []string) {
+	for i, mark := range detail { // the name of a key may have a quotation mark too, so try each
+		if mark != '"' {
+			continue
+		}
+		quoted, err := strconv.QuotedPrefix(detail[i:])
+		if err != nil {
+			continue
+		}
+
+		name, _ := strconv.Unquote(quoted) // QuotedPrefix has checked it
+		names = append(names, name)
+	}
+	return names
 }

@@ -12,6 +12,8 @@
 //   - Which names in the sources of an API key become hashes (api_keys.go).
 //   - Which stages go, because they hold such a claim or entry (staged.go).
 //   - Which passages and extracted claims go because of their age (retention.go).
+//   - How the claims are recognised that had expired before an erasure (expired.go), and which prefixes the
+//     setting of expiry loses (expiry_setting.go).
 //   - The order of the parts of an erasure (plan.go), and whether more are to come (progress.go).
 //   - What erasures and rejections block for later editions (blocks.go), and which claims that
 //     keeps out (check.go).

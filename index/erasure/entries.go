@@ -102,7 +102,7 @@ func (p *Planner) fieldsOf(view View, entry assertion.Entry) (fields uint64, err
 		if err != nil {
 			return 0, err
 		}
-		if quotes {
+		if quotes || p.quotesErasedPrefix(e) {
 			fields |= assertion.FieldActDetail
 		}
 	case *assertion.Label:

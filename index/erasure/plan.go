@@ -23,11 +23,19 @@ type Plan struct {
 	Mentioning []assertion.Question
 	// Stages are to be discarded before the parts are written.
 	Stages []assertion.Hash
+	// Setting changes that of expiry. It is written before the parts too, so that their purge removes the old one.
+	Setting []assertion.Entry
+	// Expired goes before all other parts, so that no expired claim comes back while those are written.
+	Expired *assertion.ExpiredClaims
 }
 
 // Parts splits the plan into log entries, numbered from first. Claims go before
 // redactions: once an alias is gone, a second try would not find the claims behind it.
 func (p *Plan) Parts(id, reason string, first uint32) (parts []*assertion.Erasure) {
+	for _, expired := range expiredParts(p.Expired) {
+		parts = append(parts, &assertion.Erasure{ID: id, Part: first + uint32(len(parts)), Reason: reason, Expired: expired})
+	}
+
 	for rest := *p; len(rest.Names)+len(rest.Words)+len(rest.Claims)+len(rest.Redactions)+len(rest.First)+len(rest.Blocks)+len(rest.Owners) > 0; {
 		part := &assertion.Erasure{ID: id, Part: first + uint32(len(parts)), Reason: reason}
 		part.Owners, part.Redactions = take(&rest.Owners), take(&rest.First)
@@ -63,7 +71,9 @@ type Summary struct {
 	Claims, Mentions int
 	// Passages counts those of the claims that a Retention takes as passages.
 	Passages int
-	// Entries counts redactions by kind.
+	// Unknown counts the requested hashes that are recorded without a claim, because that may have expired.
+	Unknown int
+	// Entries counts redactions by kind, and the prefixes that the setting of expiry loses.
 	Entries map[string]int
 	// Subjects lose all their claims, Affected subjects only some.
 	Subjects, Affected []string

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/expiry"
 	"github.com/stemedb/stemedb/index/scope"
 	"github.com/stemedb/stemedb/internal/chat"
 	"github.com/stemedb/stemedb/internal/cluster"
@@ -18,6 +19,9 @@ type View interface {
 	scope.View
 	Applied() cluster.Applied
 	Format() uint16
+	Expiry() expiry.State
+	TreeSize() uint64
+	LeafHashes(from, to uint64) ([]assertion.Hash, error)
 	Unfinished() ([]*cluster.Stage, error)
 	WalkStaged(id assertion.Hash, visit func(assertion.Entry, assertion.Hash) error) error
 	Transitions(claim assertion.Hash) ([]*assertion.Claim, error)
@@ -55,6 +59,8 @@ type Planner struct {
 	names   *names
 	reused  reusedIDs
 	team    team
+	// spared are the longer names within which an erased one is no mention, for describeExpired.
+	spared []assertion.NameHash
 	// shown are the values that an alias for one predicate shows as one of the names.
 	shown map[aliasName]bool
 	// orphans are the aliases that go because only the erased team has a use for them.
@@ -117,6 +123,8 @@ func newPlanner(ctx context.Context, view View, r Request, n *names, t team) (*P
 		return p, nil
 	}
 	// The subjects that stay must be known before any text is read.
+	state := view.Expiry()
+	expired := state.Expired > 0 || state.Runs()
 	for cursor := ""; ; {
 		subjects, next, err := view.Subjects("", cursor, page)
 		err = cmp.Or(err, ctx.Err())
@@ -124,7 +132,9 @@ func newPlanner(ctx context.Context, view View, r Request, n *names, t team) (*P
 			return nil, err
 		}
 		for _, subject := range subjects {
-			p.takesSubject(subject)
+			if !p.takesSubject(subject) && expired {
+				p.noteSpared(subject)
+			}
 		}
 		cursor = next
 		if cursor == "" {
@@ -150,8 +160,9 @@ func (p *Planner) Mentions(text string) bool {
 }
 
 // Next plans what a view has beyond the views of earlier calls. A requested claim that
-// never existed is a cluster.ErrNotFound. No stage of the view may be in the middle of publishing.
+// is not there is a cluster.ErrNotFound, unless it may have expired. No stage of the view may be in the middle of publishing.
 func (p *Planner) Next(ctx context.Context, view View) (*Plan, error) {
+	seen := p.scanned
 	p.scopes = p.scopes[:0]
 	for _, prefix := range p.request.Prefixes {
 		p.scopes = append(p.scopes, scope.New(ctx, view, prefix, new(scope.Cache)))
@@ -190,17 +201,26 @@ func (p *Planner) Next(ctx context.Context, view View) (*Plan, error) {
 		return nil, err
 	}
 	for _, h := range p.request.Claims {
-		if missing[h] != nil && !p.claims[h] {
+		if missing[h] == nil || p.claims[h] {
+			continue
+		}
+		if view.Expiry().Expired == 0 {
 			return nil, missing[h]
 		}
+
+		p.claims[h] = true
+		p.plan.Claims = append(p.plan.Claims, h)
+		p.Summary.Unknown++
 	}
+	p.examineSetting(view)
 	p.scanned = assertion.EndOf(view.Applied().Index)
 	plan := p.plan
 	p.plan, p.again = Plan{}, true
 	// Transitions go before their parents, by which a second try would find them.
 	slices.Reverse(plan.Claims)
 	var err error
-	if view.Format() >= assertion.TeamFormat {
+	plan.Expired, err = p.describeExpired(view, seen)
+	if err == nil && view.Format() >= assertion.TeamFormat {
 		plan.Owners, err = scope.OwnersToPin(ctx, view, plan.Claims)
 	}
 	return &plan, err

@@ -123,7 +123,7 @@ func lost(e assertion.Entry, fields uint64) string {
 
 func (s *store) summary(p *erasure.Planner, want string) {
 	s.Helper()
-	if got := strings.Replace(fmt.Sprintf("%+v", p.Summary), " Passages:0", "", 1); got != want {
+	if got := strings.Replace(fmt.Sprintf("%+v", p.Summary), " Passages:0 Unknown:0", "", 1); got != want {
 		s.Errorf("the summary is\n%s, want\n%s", got, want)
 	}
 }

@@ -44,7 +44,7 @@ func (r *BackupRecord) CurrentUntil(history History, now time.Time) (time.Time, 
 		return r.changed, nil
 	}
 
-	data := slices.DeleteFunc(assertion.RecordKinds(), func(k assertion.Kind) bool { return k == assertion.KindAct })
+	data := slices.DeleteFunc(assertion.RecordKinds(), func(k assertion.Kind) bool { return k == assertion.KindAct || k == assertion.KindHorizon })
 	changes, _, err := history.Records(assertion.EndOf(r.index), 1, data...)
 	if err != nil {
 		return time.Time{}, fmt.Errorf("look for changes since the newest backup: %w", err)

@@ -17,7 +17,8 @@
 //     (node.TestANodeWithoutPeersRecoversInPlace).
 //   - Read and BackupState, which open the contents of a data directory or a backup.
 //   - Erasures outside a running cluster. A restore applies erasures that are later than its
-//     backup, and Purge applies them to data that was set aside or replaced.
+//     backup, and Purge applies them to data that was set aside or replaced. Both also search for the claims
+//     that had expired before an erasure (TestARestoreErasesWhatHadExpired).
 //   - The later revocations and successions of signing keys, which a restore takes from the other
 //     backups of the same cluster (TestARestoreAppliesLaterKeyChanges).
 //   - The later changes of API keys, from the same place. A restore names them, and applies revocations
@@ -38,6 +39,7 @@
 //     (node.TestAStateIsNotContinuedByAnotherHistory).
 //   - The new cluster has a new id, so that nodes of the old one cannot mix with it. A recovered
 //     member keeps its promises, while a restored node is a new member.
+//   - A new cluster has paused expiry, whether it was restored or recovered.
 //   - Files that root creates belong to the owner of the data directory
 //     (node.TestTheDataStaysItsOwners).
 //

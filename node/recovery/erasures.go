@@ -164,12 +164,12 @@ func FindErasures(ctx context.Context, locations []string) (all Erasures, err er
 }
 
 // applyErasures erases from a restored state what the request, the backups beside the
-// restored one and the given data directories know to be erased. It returns the
-// number of erasures that were new. Damage in those places must not prevent a restore.
-func (r *RestoreRequest) applyErasures(ctx context.Context, state *fsm.FSM, clusterID string, dataDirs []string) (int, error) {
+// restored one and the given data directories know to be erased. It returns the number of erasures that were
+// new, and of the claims that they had not listed. Damage in those places must not prevent a restore.
+func (r *RestoreRequest) applyErasures(ctx context.Context, state *fsm.FSM, clusterID string, dataDirs []string) (erasures, expired int, _ error) {
 	store, _, err := backup.Locate(r.Path, r.Keys)
 	if err != nil {
-		return 0, err
+		return 0, 0, err
 	}
 	all, err := storedErasures(ctx, store, clusterID)
 	for _, dataDir := range dataDirs {
@@ -179,15 +179,24 @@ func (r *RestoreRequest) applyErasures(ctx context.Context, state *fsm.FSM, clus
 	if err != nil {
 		r.Progress(fmt.Sprintf("warning: later erasures may be missing, so check them afterwards: %v", err))
 	}
-	missing, err := append(all, r.Erasures...).missingIn(state)
+	related, unrelated, err := all.byHistory(state)
 	if err != nil {
-		return 0, err
+		return 0, 0, err
+	}
+	missing, err := append(related, r.Erasures...).missingIn(state)
+	if err != nil {
+		return 0, 0, err
 	}
 	ids := map[string]bool{}
 	for _, e := range missing {
 		ids[e.ID] = true
 	}
-	return len(ids), errors.Join(missing.applyTo(ctx, state), ctx.Err())
+
+	expired, err = missing.applyWithExpired(ctx, state)
+	if err != nil {
+		return 0, 0, err
+	}
+	return len(ids), expired, errors.Join(r.warnOfUnrelated(ctx, state, unrelated), ctx.Err())
 }
 
 func (all Erasures) missingIn(state *fsm.FSM) (Erasures, error) {
@@ -205,7 +214,11 @@ func (all Erasures) applyTo(ctx context.Context, state *fsm.FSM) error {
 	if err != nil || len(all) == 0 {
 		return err
 	}
-	if err := errors.Join(log.raiseFormat(assertion.ErasureFormat), log.endStages(ctx)); err != nil {
+	format := uint16(assertion.ErasureFormat)
+	if i := slices.IndexFunc(all, describesExpired); i >= 0 { // the restored cluster must go on refusing such claims
+		format = assertion.FormatOf(all[i])
+	}
+	if err := errors.Join(log.raiseFormat(format), log.endStages(ctx)); err != nil {
 		return err
 	}
 	for _, e := range all {

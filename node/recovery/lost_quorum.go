@@ -37,6 +37,8 @@ type Report struct {
 	// Applied is the log index that the state has reached, Assertions what it
 	// holds.
 	Applied, Assertions uint64
+	// ExpiryPaused says that the old cluster had a setting of expiry, which does not run in the new one.
+	ExpiryPaused bool
 
 	lost    string // why the log cannot be used
 	reached uint64 // the last entry that it is known to have had
@@ -186,6 +188,9 @@ func (r *Report) makeNew(data *stoppedNode) error {
 		return fmt.Errorf("recover: %w: correct this and run the command again; the node does not start before", err)
 	}
 	r.Applied, _, r.Assertions = data.state.Current()
+	if r.ExpiryPaused, err = hasPausedExpiry(data.state); err != nil {
+		return err
+	}
 	return identity.SetStateOwner(data.DataDir, member) // a lost log's was another one
 }
 

@@ -136,7 +136,7 @@ func purgeData(ctx context.Context, cfg *Config, r PurgeRequest) (err error) {
 	if err := missing.applyByName(ctx, state); err != nil {
 		return err
 	}
-	if err := missing.applyTo(ctx, state); err != nil {
+	if _, err := missing.applyWithExpired(ctx, state); err != nil {
 		return err
 	}
 	if err := state.Rewrite(ctx); err != nil {

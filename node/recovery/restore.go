@@ -73,6 +73,10 @@ type Restored struct {
 	// Erasures counts the later erasures that were applied; Index, Assertions and Digest
 	// include their effect.
 	Erasures int
+	// Expired counts the claims that those erasures cover without listing them, because they had expired before.
+	Expired int
+	// ExpiryPaused says that the backup has a setting of expiry, which does not run in the new cluster.
+	ExpiryPaused bool
 	// Index and Digest also include the effect of the later changes of keys that were applied.
 	Later
 }
@@ -193,7 +197,7 @@ func (p *restoreTarget) build(ctx context.Context, cfg *Config, plan []backup.Fo
 		return err
 	}
 	// Any cluster with backups in the same store may descend from this backup.
-	if out.Erasures, err = r.applyErasures(ctx, state, "", former); err != nil {
+	if out.Erasures, out.Expired, err = r.applyErasures(ctx, state, "", former); err != nil {
 		return err
 	}
 	if out.APIKeys, err = r.applyAPIKeyChangesToNewCluster(state, keys.api); err != nil {
@@ -221,6 +225,9 @@ func (p *restoreTarget) build(ctx context.Context, cfg *Config, plan []backup.Fo
 	if err := state.RenameCluster(who.ClusterID, fsm.FormatVersion, sole(member, out.Address)); err != nil {
 		return fmt.Errorf("rename the cluster: %w", err)
 	}
+	if out.ExpiryPaused, err = hasPausedExpiry(state); err != nil {
+		return err
+	}
 	mark := r.mark(cfg, plan) + "\n" + fmt.Sprintf(reachedFormat, point.Index, point.CommittedAt)
 	if err := found(&staged, state, at.Term, member, mark); err != nil {
 		return err
@@ -231,6 +238,9 @@ func (p *restoreTarget) build(ctx context.Context, cfg *Config, plan []backup.Fo
 	}
 	if len(out.KeyChanges) > 0 {
 		act.Detail += fmt.Sprintf("; later changes of signing keys applied: %d", len(out.KeyChanges))
+	}
+	if out.ExpiryPaused {
+		act.Detail += "; expiry paused"
 	}
 	if r.SkipKeyChanges {
 		act.Detail += "; later changes of signing keys skipped"
@@ -372,7 +382,7 @@ func BackupState(ctx context.Context, dir string, r RestoreRequest) (_ *fsm.FSM,
 		r.Progress("a later backup adds that the signing key " + change.String())
 	}
 	// Only its own cluster's: these erasures may go on into a running cluster.
-	if _, err := r.applyErasures(ctx, state, plan[0].Metadata.ClusterID, nil); err != nil {
+	if _, _, err := r.applyErasures(ctx, state, plan[0].Metadata.ClusterID, nil); err != nil {
 		return nil, none, errors.Join(err, state.Close())
 	}
 	later.APIKeys, err = r.applyAPIKeyChanges(state, keys.api)

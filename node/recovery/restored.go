@@ -77,6 +77,9 @@ func (r *Restored) read(cfg *Config, plan []backup.Found, reached string) (err e
 		}
 	}
 	r.describe(at, point, plan)
+	if r.ExpiryPaused, err = hasPausedExpiry(state); err != nil {
+		return err
+	}
 	r.Keys, err = validAPIKeys(state)
 	return err
 }

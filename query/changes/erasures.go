@@ -44,6 +44,9 @@ func erasedClaims(e *assertion.Erasure) []assertion.Hash {
 // erasureEvent leaves out the reason and the hashes of names, which are for administrators.
 func erasureEvent(e *assertion.Erasure) *v1.ErasureEvent {
 	event := &v1.ErasureEvent{ID: e.ID, Claims: erasedClaims(e)}
+	if e.Expired != nil {
+		event.ExpiredUntil = e.Expired.Until
+	}
 	for _, r := range e.Redactions {
 		event.Positions = append(event.Positions, v1.FormatPosition(r.Position))
 	}

@@ -176,7 +176,7 @@ func (f *eraseFlags) print(w io.Writer, e *v1.EraseResponse) {
 		shell.Row(w, "No text was stored that long ago.")
 	case e.Earlier != nil:
 		shell.Row(w, erasedEarlier(e.Earlier))
-	case e.Claims == 0 && len(e.Entries) == 0:
+	case e.Claims+e.Unknown == 0 && len(e.Entries) == 0:
 		shell.Row(w, "No stored record matches: it is erased already, or spelled differently.")
 	case e.DryRun:
 		shell.Row(w, "This would be erased:")
@@ -200,6 +200,9 @@ func (f *eraseFlags) printCounts(w io.Writer, e *v1.EraseResponse) {
 		shell.Row(w, "claims", fmt.Sprintf("%d, including %d on other subjects", e.Claims, e.Mentions))
 	default:
 		shell.Row(w, "claims", e.Claims)
+	}
+	if e.Unknown > 0 {
+		shell.Row(w, "unknown hashes", fmt.Sprintf("%d, whose claims may have expired", e.Unknown))
 	}
 	for _, kind := range slices.Sorted(maps.Keys(e.Entries)) {
 		shell.Row(w, kind+" entries", e.Entries[kind])

@@ -22,12 +22,19 @@ func (f *eraseFlags) say(w io.Writer, e *v1.EraseResponse) {
 		shell.Say(w, "%s", erasedEarlier(e.Earlier))
 	case e.Claims == 0 && f.texts.wanted:
 		shell.Say(w, "Nothing to erase: no text was stored that long ago.")
+	case e.Claims == 0 && len(e.Entries) == 0 && e.Unknown > 0:
 	case e.Claims == 0 && len(e.Entries) == 0:
 		shell.Say(w, "No stored record matches: it is erased already, or spelled differently.")
 	case e.DryRun:
 		shell.Say(w, "This would erase %s.", f.erasedText(e))
 	default:
 		shell.Say(w, "Erased %s.", f.erasedText(e))
+	}
+	if e.Unknown > 0 {
+		shell.Say(w, "No stored claim matches %d of the hashes. Such a claim may have expired, and the erasure keeps restores from bringing it back.", e.Unknown)
+	}
+	if e.Entries[assertion.KindExpiry.String()] > 0 {
+		shell.Say(w, "If expiry has no other prefix, that turns it off. Check it with stemectl cluster expiry show.")
 	}
 	if e.ID != "" {
 		shell.Say(w, "The erasure is recorded as %s.", e.ID)
@@ -80,6 +87,7 @@ var entryNouns = map[string][2]string{
 	assertion.KindAlias.String():        {"alias", "aliases"},
 	assertion.KindDecision.String():     {"review", "reviews"},
 	assertion.KindEpoch.String():        {"epoch", "epochs"},
+	assertion.KindExpiry.String():       {"prefix in the setting of expiry", "prefixes in the setting of expiry"},
 	assertion.KindLabel.String():        {"gold label", "gold labels"},
 	assertion.KindSettlement.String():   {"decision", "decisions"},
 	assertion.KindSource.String():       {"description of a source", "descriptions of sources"},

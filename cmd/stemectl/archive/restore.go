@@ -101,6 +101,8 @@ type restoreRun struct {
 	yes, withKeys bool
 
 	sender *restoring.Sender
+	// format is the running cluster's command format, or 0 if it does not say.
+	format uint16
 	// newest has the position of the newest entry on each thing of which only that one counts.
 	newest map[string]assertion.Position
 	voids  *assertion.VoidList
@@ -148,6 +150,12 @@ func (r *restoreRun) run(cmd *cobra.Command) (err error) {
 	if r.request.ApplyAPIKeyChanges && !slices.ContainsFunc(later.APIKeys, recovery.APIKeyChange.ShutsOut) {
 		fmt.Fprintln(cmd.ErrOrStderr(), "note: "+recovery.NothingToApply)
 	}
+	if cluster.CommandFormat != nil {
+		r.format = uint16(cluster.CommandFormat.Current)
+	}
+	if err := noteExpiredErasures(cmd, db, view); err != nil {
+		return err
+	}
 	if err := r.askForConsent(cmd, state, cluster); err != nil {
 		return err
 	}
@@ -169,6 +177,38 @@ func (r *restoreRun) run(cmd *cobra.Command) (err error) {
 		return fmt.Errorf("%w: %d records were added before; repeating the command is safe", err, r.done.Added)
 	}
 	return r.report(cmd)
+}
+
+// noteExpiredErasures names the erasures that are new to the cluster, and could not list all their claims. A restore
+// erases nothing there by a name, which may be somebody else's.
+func noteExpiredErasures(cmd *cobra.Command, db *client.Client, view *index.View) error {
+	parts, err := view.Erasures()
+	if err != nil {
+		return err
+	}
+
+	var ids []string
+	for _, part := range parts {
+		if part.Entry.Expired != nil && !slices.Contains(ids, part.Entry.ID) {
+			ids = append(ids, part.Entry.ID)
+		}
+	}
+	if len(ids) == 0 {
+		return nil
+	}
+
+	known, err := db.Erasures(cmd.Context())
+	if err != nil {
+		return err
+	}
+	ids = slices.DeleteFunc(ids, func(id string) bool {
+		return slices.ContainsFunc(known.Erasures, func(e v1.Erasure) bool { return e.ID == id })
+	})
+	if len(ids) > 0 {
+		fmt.Fprintf(cmd.ErrOrStderr(), "note: these erasures could not list the claims that had expired before them: %s\n"+
+			"if this cluster has older data from the same source, erase those names here again\n", strings.Join(ids, ", "))
+	}
+	return nil
 }
 
 // readBackup builds the state of the backup in a folder.
@@ -288,8 +328,12 @@ func (r *restoreRun) add(ctx context.Context, view *index.View, e assertion.Even
 		if len(owner) <= assertion.MaxActor {
 			admission.Authority = owner
 		}
-	case assertion.KindNodeKey, assertion.KindTrust, assertion.KindTruth, assertion.KindClock: // the cluster makes its own
+	case assertion.KindNodeKey, assertion.KindTrust, assertion.KindTruth, assertion.KindClock, assertion.KindHorizon: // the cluster makes its own
 		return nil
+	case assertion.KindErasure:
+		if erasure, ok := entry.(*assertion.Erasure); ok && erasure.Expired != nil && assertion.FormatOf(erasure) > r.format {
+			return nil // noteExpiredErasures has said what to do
+		}
 	case assertion.KindAPIKey: // see addAPIKeys
 		if !r.withKeys {
 			r.done.LeftOut++

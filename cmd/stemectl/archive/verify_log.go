@@ -27,8 +27,8 @@ and trusts the node keys that the cluster has then. Later runs also trust a new 
 node has signed a history that includes it. --keys and --node-key name the trusted keys instead.
 
 With --full, the command also reads every record of the node that answers, and checks it against the
-tree. Only what a logged erasure names may be missing. Run it against each node, with the API key
-of an auditor or an administrator.
+tree. Only what a logged erasure names may be missing, and records below a logged horizon of expiry.
+Run it against each node, with the API key of an auditor or an administrator.
 
 After a restore the command fails and reports the new cluster id, until you accept that.`,
 		Example: "  stemectl verify-log\n  stemectl verify-log audit/checkpoint.json --full --url https://db2.example.com:18180",
@@ -85,6 +85,10 @@ func printLogCheck(w io.Writer, r *logcheck.Result, path string) {
 	}
 	if r.Full != nil {
 		shell.Row(w, "records", fmt.Sprintf("%d match their leaves; logged erasures account for %d", r.Full.Records, r.Full.Erased))
+	}
+	if r.Full != nil && r.Full.Expired > 0 {
+		shell.Row(w, "expired", fmt.Sprintf("%d from before the logged horizon of %s", r.Full.Expired, shell.Moment(r.Full.Horizon)))
+		shell.Row(w, "not proved", "what those records said, and that all of them were replaced claims")
 	}
 	for _, in := range r.Included {
 		shell.Row(w, "includes", fmt.Sprintf("%s as leaf %d, committed at %s", in.Claim.Short(), in.Proof.LeafIndex, shell.Moment(in.CommittedAt)))

@@ -119,6 +119,10 @@ func sayLogCheck(w io.Writer, r *logcheck.Result, file string) {
 	if r.Full != nil {
 		shell.Say(w, "Checked the node's records against it: %d match, and logged erasures account for %d.", r.Full.Records, r.Full.Erased)
 	}
+	if r.Full != nil && r.Full.Expired > 0 {
+		shell.Say(w, "Expiry accounts for %s from before the logged horizon of %s.", table.Count(int(r.Full.Expired), "record"), shell.Moment(r.Full.Horizon))
+		shell.Say(w, "Only their leaves are left, so this does not prove what they said, or that all of them were replaced claims.")
+	}
 	for _, in := range r.Included {
 		shell.Say(w, "It includes the claim %s, which was committed at %s.", in.Claim.Short(), shell.Moment(in.CommittedAt))
 	}

@@ -52,6 +52,9 @@ type Included struct {
 type Records struct {
 	Records uint64 `json:"records"`
 	Erased  uint64 `json:"erased"`
+	// Expired counts the records that are gone below the Horizon of expiry, which is in Unix seconds.
+	Expired uint64 `json:"expired,omitempty"`
+	Horizon uint64 `json:"horizon,omitempty"`
 }
 
 type check struct {
@@ -124,7 +127,7 @@ func (c *check) checkRecords(ctx context.Context, want client.Consistency) error
 	if err != nil {
 		return err
 	}
-	c.head, c.Result.Full = head, &Records{report.Records, report.Erased}
+	c.head, c.Result.Full = head, &Records{report.Records, report.Erased, report.Expired, report.Horizon.Time}
 	if err := report.Err(); err != nil {
 		return fmt.Errorf("%s: %w\nkeep a copy of this node's data directory, and check the other nodes", c.signer(), err)
 	}

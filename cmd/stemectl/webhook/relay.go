@@ -242,7 +242,7 @@ func (r *Relay) handle(ctx context.Context, e *v1.Event) error {
 		return err
 	}
 
-	if r.Copy && e.Erasure != nil && len(e.Erasure.Claims)+len(e.Erasure.Positions) > 0 {
+	if r.Copy && e.Erasure != nil && (len(e.Erasure.Claims)+len(e.Erasure.Positions) > 0 || e.Erasure.ExpiredUntil > 0) {
 		return r.postErasure(ctx, e)
 	}
 	r.state.Position = e.Position

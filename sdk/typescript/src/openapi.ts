@@ -669,6 +669,30 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/cluster/expiry": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * How far expiry has come, and which old claims it holds
+         * @description Counts the claims from before the horizon, a page of questions at a time. With `seconds`, it previews another setting and changes nothing. With authentication on: the role admin.
+         */
+        get: operations["expiry"];
+        put?: never;
+        /**
+         * Let replaced claims expire, or turn that off
+         * @description What has expired does not come back. Expiry is no erasure, since current values and some old ones stay. It needs cluster version 9. With authentication on: the role admin.
+         */
+        post: operations["setExpiry"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/cluster/join": {
         parameters: {
             query?: never;
@@ -3519,7 +3543,7 @@ export interface components {
             dry_run?: boolean;
             /** @description The last erasure with the same reason that did some of this request's work. It is set only if nothing is left to erase, as after a retry, and never for old texts. */
             earlier?: components["schemas"]["Erasure"];
-            /** @description Counts the other entries that are removed or blanked, by kind. */
+            /** @description Counts the other entries that are removed or blanked, by kind. Its key expiry counts the prefixes that the setting of expiry loses. */
             entries: {
                 [key: string]: number;
             };
@@ -3537,6 +3561,8 @@ export interface components {
             rows?: components["schemas"]["LabelledRow"][];
             /** @description The subjects that lose all their claims. */
             subjects?: string[];
+            /** @description Counts the hashes that match no stored claim. They are erased only on a cluster where claims have expired, so that a restore does not bring such a claim back. */
+            unknown?: number;
             /** @description Counts those that did not fit into the list. */
             unlisted_rows?: number;
         };
@@ -3556,6 +3582,8 @@ export interface components {
         /** @description Tells readers of the feed which of their copies to erase. */
         ErasureEvent: {
             claims?: components["schemas"]["Hash"][];
+            /** @description Set if the erasure also covers claims that had expired, whose hashes it cannot list. A copy then deletes all its claims that are dated up to this time, in Unix seconds, and reads them again. */
+            expired_until?: number;
             id: string;
             /** @description The positions of other events that were removed or blanked. */
             positions?: string[];
@@ -3620,6 +3648,49 @@ export interface components {
             outdated?: boolean;
             /** @description An edition or an undo keeps it out of answers. An import can bring it back. */
             withdrawn?: boolean;
+        };
+        /** @description The setting by which replaced claims expire, and how far that has come. */
+        Expiry: {
+            /** @description Counts the claims that have expired under this and all earlier settings. */
+            expired: number;
+            /** @description The time up to which claims may expire, in Unix seconds. It is absent if expiry is off. */
+            horizon?: number;
+            index: number;
+            /** @description How long the oldest claim that expiry has yet to look at is overdue. */
+            lag_seconds: number;
+            /** @description How long replaced claims are kept, or 0 if expiry is off. */
+            seconds: number;
+            /** @description `off`, `running`, or `paused` after a restore. */
+            state: string;
+            /** @description The prefixes that it is for, each with a * at its end. Without them, it is for all subjects. */
+            subjects?: string[];
+        };
+        /** @description The body of POST /v1/cluster/expiry. It replaces the setting, and resumes a paused expiry. */
+        ExpiryRequest: {
+            /** @description How long replaced claims are kept, from 10 seconds to 100 years. 0 turns expiry off. */
+            seconds: number;
+            /** @description Up to 32 prefixes, each with a * at its end. Without them, expiry is for all subjects. */
+            subjects?: string[];
+        };
+        /** @description Answers GET /v1/cluster/expiry. */
+        ExpiryResponse: {
+            /** @description Counts the claims that have expired under this and all earlier settings. */
+            expired: number;
+            /** @description The time up to which claims may expire, in Unix seconds. It is absent if expiry is off. */
+            horizon?: number;
+            index: number;
+            /** @description How long the oldest claim that expiry has yet to look at is overdue. */
+            lag_seconds: number;
+            /** @description Continues the counting with further questions. */
+            next_cursor?: string;
+            /** @description Counts the claims from before the horizon on the questions of this page. It is absent if expiry is off and no preview was asked for. */
+            old?: components["schemas"]["OldClaims"];
+            /** @description How long replaced claims are kept, or 0 if expiry is off. */
+            seconds: number;
+            /** @description `off`, `running`, or `paused` after a restore. */
+            state: string;
+            /** @description The prefixes that it is for, each with a * at its end. Without them, it is for all subjects. */
+            subjects?: string[];
         };
         /** @description How an answer came about. */
         Explanation: {
@@ -3928,6 +3999,14 @@ export interface components {
             /** @description True if the backup was removed, but a bucket with versioning still keeps its files. */
             old_versions?: boolean;
             path: string;
+        };
+        /** @description Counts the old claims that stay for one reason. */
+        HeldClaims: {
+            claims: number;
+            /** @description Explains the reason to people. */
+            detail: string;
+            /** @description One word, such as `current`, `recent` or `imported`. */
+            reason: string;
         };
         /** @description One step of a chain. */
         Hop: {
@@ -4698,6 +4777,16 @@ export interface components {
             Boolean: boolean;
         } | {
             Reference: string;
+        };
+        /** @description What becomes of the claims that were stored and dated up to a horizon. */
+        OldClaims: {
+            /** @description Counts the claims that expire, and `questions` the questions that lose any. */
+            expiring: number;
+            /** @description Has the rest, by the reason for which they stay. */
+            held: components["schemas"]["HeldClaims"][];
+            /** @description In Unix seconds. */
+            horizon: number;
+            questions: number;
         };
         /** @description Selects passages by when the cluster stored them, whatever date they were given. */
         OldTexts: {
@@ -7955,6 +8044,80 @@ export interface operations {
             };
         };
     };
+    expiry: {
+        parameters: {
+            query?: {
+                /**
+                 * @description How long the previewed setting keeps replaced claims.
+                 * @example 7776000
+                 */
+                seconds?: number;
+                /** @description With `seconds`: a prefix of the subjects that it is for, with a * at its end. */
+                subjects?: string[];
+                /** @description `next_cursor` of the page before. */
+                cursor?: string;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The setting, and the counts of this page. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ExpiryResponse"];
+                };
+            };
+        };
+    };
+    setExpiry: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description The setting. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "seconds": 7776000,
+                 *       "subjects": [
+                 *         "device/*"
+                 *       ]
+                 *     }
+                 */
+                "application/json": components["schemas"]["ExpiryRequest"];
+            };
+        };
+        responses: {
+            /** @description The new setting. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Expiry"];
+                };
+            };
+        };
+    };
     joinMember: {
         parameters: {
             query?: never;
@@ -10287,6 +10450,11 @@ export interface operations {
     logRecords: {
         parameters: {
             query?: {
+                /**
+                 * @description The reader knows that the records of expired claims are missing. Without this, the request is refused once any claim has expired.
+                 * @example true
+                 */
+                expired?: boolean;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
                  * @example linearizable

@@ -6,5 +6,6 @@ REPEATED = (
     "names",
     "path",
     "show",
+    "subjects",
     "where",
 )

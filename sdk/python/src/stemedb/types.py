@@ -177,6 +177,21 @@ class Existing(TypedDict):
     ages: NotRequired[bool]
 
 
+class Expiry(TypedDict):
+    state: str
+    seconds: int
+    subjects: NotRequired[list[str]]
+    horizon: NotRequired[int]
+    lag_seconds: int
+    expired: int
+    index: int
+
+
+class ExpiryRequest(TypedDict):
+    seconds: int
+    subjects: NotRequired[list[str]]
+
+
 class Finding(TypedDict):
     code: str
     rule: NotRequired[str]
@@ -211,6 +226,12 @@ class HeldBackup(TypedDict):
     path: str
     gone_at: NotRequired[int]
     old_versions: NotRequired[bool]
+
+
+class HeldClaims(TypedDict):
+    reason: str
+    claims: int
+    detail: str
 
 
 class ImportCounts(TypedDict):
@@ -442,6 +463,13 @@ class ObjectInput4(TypedDict):
 
 
 ObjectInput: TypeAlias = Object | ObjectInput1 | ObjectInput2 | ObjectInput3 | ObjectInput4
+
+
+class OldClaims(TypedDict):
+    horizon: int
+    expiring: int
+    questions: int
+    held: list[HeldClaims]
 
 
 class OldTexts(TypedDict):
@@ -1605,6 +1633,7 @@ class EraseResponse(TypedDict):
     claims: int
     mentions: int
     passages: NotRequired[int]
+    unknown: NotRequired[int]
     entries: dict[str, int]
     subjects: NotRequired[list[str]]
     affected: NotRequired[list[str]]
@@ -1619,11 +1648,24 @@ class ErasureEvent(TypedDict):
     id: str
     claims: NotRequired[list[Hash]]
     positions: NotRequired[list[str]]
+    expired_until: NotRequired[int]
 
 
 class Example(TypedDict):
     subject: str
     value: Object
+
+
+class ExpiryResponse(TypedDict):
+    state: str
+    seconds: int
+    subjects: NotRequired[list[str]]
+    horizon: NotRequired[int]
+    lag_seconds: int
+    expired: int
+    index: int
+    old: NotRequired[OldClaims]
+    next_cursor: NotRequired[str]
 
 
 class ExtractRequest(TypedDict):
