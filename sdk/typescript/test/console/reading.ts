@@ -33,7 +33,7 @@ async function pagesOf(site: Site): Promise<[path: string, text: string][]> {
     ["/console/decisions", "Dredged last spring"],
     [address("entity", { name: "Oban" }), "Island ferry"],
     [address("predicate", { name: "verdict" }), "1 question"],
-    ["/console/table", "subjects in"],
+    ["/console/table", "to see its evidence"],
     ["/console/memory", "Island ferry"],
     ["/console/sources", "Coverage"],
     [`/console/claim/${derived}`, "Provenance"],
