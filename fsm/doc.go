@@ -17,12 +17,15 @@
 //     the same keys on every node.
 //   - The database folder of the index, and its replacement by a snapshot.
 //   - The snapshot store.
+//   - The new name and members of a cluster that is recovered, which are set outside the log
+//     (rename_cluster.go).
 //
 // # Invariants
 //
 //   - Applying is deterministic: it uses no clock, random number or map order. An entry's
 //     committed_at is the proposer's clock, but never less than that of the entry before.
-//   - The records of a command are applied in their order, except that transactions come last.
+//   - The records of a command are applied in their order, except that conditional writes
+//     (transactions) come last.
 //   - An entry at or below the stored applied index is skipped. Every entry therefore takes effect
 //     exactly once, however often raft hands it over after a restart.
 //   - What was applied never changes. If an entry at or below the applied index has another term
@@ -35,8 +38,8 @@
 //     snapshot is flushed and synced before raft hears of it, since raft may truncate the log up to
 //     there.
 //   - A snapshot is a hard-linked checkpoint at exactly one index, so its cost does not depend on
-//     the size of the database. It becomes a stream, with a checksum for each file and one over
-//     everything, only when a follower needs it.
+//     the size of the database, except on a disk without hard links. It becomes a stream, with a
+//     checksum for each file and one over everything, only when a follower needs it.
 //   - Raft labels a snapshot with the last entry that it handed to this process. After a start,
 //     that entry is behind the stored state until the log has been handed over again, so no
 //     snapshot is taken meanwhile. An earlier version may have taken one then, which holds more
@@ -63,15 +66,12 @@
 //
 // # Cost
 //
-// BenchmarkIngest measures the processor time of a claim, from decoding to compaction:
+// BenchmarkIngest measures the CPU time of a claim, from decoding to compaction:
 //
 //	GOGC=50 go test ./fsm -run '^$' -bench Ingest -benchtime 200000x
 //
-// In batches of 100, flushes and compactions take a third of it, and inserts into Pebble's
-// memtable a quarter. Both grow with the number of keys that a claim writes.
-//
-// On two cores of a shared EPYC with a real disk, a snapshot takes 8-12 ms at 1,000, 10,000
-// and 100,000 claims alike (BenchmarkSnapshot).
+// Much of that goes to Pebble's memtable, flushes and compactions, so it grows with the number of keys
+// that a claim writes. BenchmarkSnapshot measures snapshots of databases of several sizes.
 //
 // # What it must never do
 //

@@ -1,6 +1,6 @@
 // Package index is one node's local index of claims, on Pebble.
 //
-// Start with the writes in claim_writes.go and the layout of the keys in keyspace.go.
+// README.md is a tour for newcomers, and this comment is the contract.
 // A voice is one unit of support for a value: a source, or one signer of a source if a read asks
 // for agents to be counted separately.
 //
@@ -12,16 +12,18 @@
 //     The claims of a named text are also found by its name (text_names.go).
 //   - The support of the values of every question (support.go and the files that share its prefix).
 //     support_rules.go has its rules, and begins with a worked example.
-//     These are sums by source class, with and without decay, both for values that exclude each
-//     other and for values that can coexist. Every write updates them, so the cost of the lenses
+//     A question with a few plain claims has only a list of them (support_inline.go). After 24 to 32
+//     claims it gets sums by source class, with and without decay, both for values that exclude each
+//     other and for values that can coexist. Every write then updates them, so the cost of the lenses
 //     skeptic, consensus and layered depends on the number of distinct values and not on the number
-//     of claims. From command format 5 on, a question with a few plain claims has only a list of
-//     them instead (support_inline.go). It gets its sums after 24 to 32 claims, by a hash of its names.
+//     of claims.
 //     The sums know whether their claims may include guesses (support_guesses.go). Each question
 //     records whether its sums have lists or copies (support_lists_copies.go), and the strongest
 //     sources are found beside them (support_evidence.go).
 //     The same keys lead to the latest claims of a long history (support_history.go, support_summary.go).
-//   - All other log entries, such as votes, epochs, supersessions, sources, aliases and labels.
+//   - What a question is like, without reading a claim (question_sizes.go). Package query chooses from
+//     that how to read it.
+//   - All other log entries, such as votes, supersessions, aliases, schemas, decisions and API keys.
 //     An alias for one predicate has lookups of its own, so it never joins subjects (aliases_values.go).
 //     They are stored in log order and found through one space of lookups (entry_lookups.go). A
 //     view can therefore show what was known at any committed_at (known_at.go), and the feed is a
@@ -36,7 +38,9 @@
 //   - The history of signing keys, in memory (key_history.go). Views leave out what it voids, and
 //     the sums count each signature for the first key in its chain of rotated keys. A succession or
 //     revocation takes effect at once, and leaves a job to count the affected claims again
-//     (key_history_recount.go). Before SliceFormat it does that in its own batch.
+//     (key_history_recount.go).
+//   - What is needed to apply the logs of older command formats as their versions did, such as doing
+//     a job's work in its own batch before SliceFormat.
 //   - Background jobs: work of any size that a record has left. Later entries of the log do it in
 //     bounded parts, which are called slices (work.go).
 //   - Stages, which hold the records of a load until it is published (stage.go). Slices then store
@@ -89,8 +93,7 @@
 //   - Only an erasure changes stored content (erase.go). Afterwards no live key or value holds the
 //     content, even in views of the past, and it is never stored again (erase_tombstones.go).
 //   - A signing key that nobody owns adds no voice.
-//   - Until the command format is raised, a node can go back to the previous version. It cannot go
-//     back to 0.1, whose sums are removed when the index is opened (legacy.go).
+//   - Until the command format is raised, the previous version can still open the index.
 //   - Retracting a source only adds it to a set. Its voices are subtracted from the sums when they
 //     are read.
 //   - Damage on disk is an error (ErrCorrupt), which is reported once and remembered. It never
@@ -100,22 +103,10 @@
 //
 // Let a clock influence what is stored, verify a signature, choose an answer, or know raft.
 //
-// # Sizes and costs
+// # Costs
 //
-// Measured by
+// `make costs` counts the keys and the allocations of each operation. This command measures the size
+// on disk and the time of reads, up to a million claims, and package fsm measures writes:
 //
-//	go test ./index -run xxx -bench 'Read$|Tally|View' -million
-//
-// on 2 cores (AMD EPYC), with one signer a claim, small values and 128 MiB of
-// cache. The figures of reads at a million claims include reading blocks that the
-// cache does not hold. Package fsm has the cost of writes.
-//
-//	disk for each claim, compacted, at 10 k / 100 k / 1 M   319 / 383 / 267 B
-//	Get by hash, random, at 10 k / 100 k / 1 M     4.6 / 5.4 / 8.2 µs
-//	first page of 100 claims of a subject          0.23 / 0.24 / 0.24 ms
-//	Tally of one question with 100 k / 1 M claims  16 / 25 µs
-//
-// By `make bench-reads`, a view, the tally and the lens, both in one run: skeptic,
-// consensus and layered take 15, 14 and 26 µs on a question with 1 k claims and
-// 1.10, 1.11 and 1.06 times that with 1 M.
+//	go test ./index -run '^$' -bench 'Read$|Tally|View' -million
 package index

@@ -35,7 +35,7 @@ const (
 // deviation of the sign test.
 //
 // Without labels no measure that we know of tells which method is right: the
-// likelihood of the data prefers a popular mistake (docs/design/truth-methods.md has the
+// likelihood of the data prefers a popular mistake (docs/reference/truth-methods.md has the
 // figures), so the default stays.
 func choose(p *problem) []choice {
 	out := make([]choice, len(p.predicates))

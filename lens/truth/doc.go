@@ -5,7 +5,7 @@
 //
 // It owns
 //   - the methods: PopAccu, Accu, PooledInvestment and CRH, one file each, as
-//     their authors published them but for the departures that docs/design/truth-methods.md
+//     their authors published them but for the departures that docs/reference/truth-methods.md
 //     lists, and for one more: an agent's reliability is learnt over all
 //     predicates first and then on each predicate, where it stays close to the
 //     overall figure if the predicate gives little evidence;

@@ -11,7 +11,7 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
-// The example of docs/design/truth-methods.md: weights 1, 3 and 1 give depths 1, 4 and 1.
+// The example of docs/reference/truth-methods.md: weights 1, 3 and 1 give depths 1, 4 and 1.
 func TestMedianWorked(t *testing.T) {
 	got := medianBeliefs([]float64{101, 9.8, 10.1}, []weightedVoice{{0, 0.5, 1}, {1, 0.5, 1}, {2, 0.75, 1}})
 	near(t, "10.1", got[2], 4.0/6)

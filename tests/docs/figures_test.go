@@ -32,7 +32,7 @@ func TestFigures(t *testing.T) {
 		"docs/reference/trust.md": {
 			write("At most %d agents and %d pairs", trust.MaxAgents, trust.MaxRecords),
 		},
-		"docs/design/truth-methods.md": {
+		"docs/reference/truth-methods.md": {
 			write("up to %d claims", truth.MaxClaims), write("At most %d rates", truth.MaxRecords), write("least %d claims", truth.MinVoices),
 		},
 	}
