@@ -97,7 +97,7 @@ func (m *Machine) Install(ctx context.Context, b *Bundle) error {
 	}
 	fmt.Fprintf(m.Out, "The bundle of %s is installed, and its certificate is valid until %s.\n", b.name(), date(certificate.NotAfter))
 	if m.NoStart {
-		fmt.Fprintf(m.Out, "Start the node, or restart it if it runs and more than its certificate is new. Without systemd: set -a; . %s; stemedb serve\n", m.path(settingsFile))
+		fmt.Fprintf(m.Out, "Unless you are about to restore a backup, start the node. Restart it if it runs and more than its certificate is new. Without systemd: set -a; . %s; stemedb serve\n", m.path(settingsFile))
 	} else {
 		if err := m.start(ctx, effective, fingerprint(certificate.Raw), restart, expired); err != nil {
 			return err
