@@ -119,7 +119,7 @@ var (
 	}, ", ")
 	corsAnswerHeaders = strings.Join([]string{
 		v1.HeaderNode, v1.HeaderIndex, v1.HeaderConsistency, v1.HeaderRequestID, "Retry-After", v1.HeaderQuotaLimit, v1.HeaderQuotaRemaining, v1.HeaderQuotaReset,
-		v1.HeaderCluster, v1.HeaderScope, v1.HeaderTotal, v1.HeaderNextCursor, v1.HeaderNextAfter, v1.HeaderNote,
+		v1.HeaderCluster, v1.HeaderScope, v1.HeaderTotal, v1.HeaderNextCursor, v1.HeaderNextAfter, v1.HeaderNote, v1.HeaderCompleteFrom,
 	}, ", ")
 )
 

@@ -38,7 +38,7 @@ func (s *Server) problem(c *call, f *fault.Error) *v1.Problem {
 	return &v1.Problem{
 		Type: "/docs#" + k.code, Title: k.title, Status: k.status, Detail: f.Detail, Instance: c.Request().URL.Path,
 		Code: k.code, Field: f.Field, Fix: f.Fix, RequestID: c.id, TraceID: traceID(c), Checks: f.Checks, Work: f.Work,
-		DidYouMean: f.DidYouMean, Decision: f.Decision, Questions: f.Questions, Lines: f.Lines,
+		DidYouMean: f.DidYouMean, Decision: f.Decision, Questions: f.Questions, Lines: f.Lines, HistoryExpired: f.Horizon,
 	}
 }
 
@@ -53,6 +53,7 @@ func (s *Server) fail(c *call, err error) string {
 	if c.Response().Committed {
 		return problem.Code // too late: the client has a part of another answer
 	}
+	s.hintAtExpiry(c, problem)
 	if problem.Status == http.StatusUnauthorized {
 		c.Response().Header()["Www-Authenticate"] = []string{`Bearer realm="StemeDB"`}
 	}

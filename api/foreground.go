@@ -33,7 +33,7 @@ func (s *Server) clientLoad() pace.Load {
 	defer cancel()
 	_ = s.withView(ctx, cluster.Consistency{Level: cluster.Local}, func(v View) error { // the work itself meets the error
 		stages, err := v.Unfinished()
-		load.Writes, load.Claims, load.Loading = v.Applied().Index, v.Count(), v.Work().Stages > 0
+		load.Writes, load.Claims, load.Loading = v.Applied().Index, v.CountWithExpired(), v.Work().Stages > 0
 		for _, stage := range stages {
 			load.Loading = load.Loading || stage.State == cluster.Open && s.now() < stage.ActiveAt+stageSilence
 		}

@@ -160,7 +160,7 @@ func pastParams() []paramDoc {
 			description: "Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. " +
 				"A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present for the current one."},
 		{in: inQuery, name: "known_at", schema: `{"type":"string"}`,
-			description: "The state as it was committed by then. For a time that has passed, the answer never changes. " + endForms},
+			description: "The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. " + endForms},
 	}
 }
 

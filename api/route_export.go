@@ -22,7 +22,7 @@ func exportRoute() route {
 	return route{
 		method: http.MethodGet, path: "/v1/export", access: auth.Admin, handler: (*Server).export, // of everything, at the cost of one read
 		id: "export", tag: tagHistory, summary: "Everything signed, as a file that verifies offline",
-		description: "Streams the claims with all signatures, and what else answers rest on, at one log index, as NDJSON: a header, records, a trailer with counts and hashes. An answer that ends without a trailer is not whole. Claims that the content defence hides are left out, but not hidden transitions of exported claims, which are in effect. docs/reference/export-format.md has the format.",
+		description: "Streams the claims with all signatures, and what else answers rest on, at one log index, as NDJSON: a header, records, a trailer with counts and hashes. An answer that ends without a trailer is not whole. Claims that the content defence hides are left out, but not hidden transitions of exported claims, which are in effect. If replaced claims have expired, the header " + v1.HeaderCompleteFrom + " has the position after which none is missing. docs/reference/export-format.md has the format.",
 		params: slices.Concat([]paramDoc{
 			{in: inQuery, name: "subject", schema: nameSchema, example: "Semaglutide", description: "Only claims on this subject, or prefix with `*`, under any of its names, and what bears on them."},
 			{in: inQuery, name: "predicate", schema: nameSchema, example: "nausea_rate", description: "Only claims on this predicate, under any of its names, and what bears on them."},
@@ -50,7 +50,8 @@ const (
 func (s *Server) export(c *call) error {
 	demand, request, signed := c.query.consistency(), parseExport(&c.query), c.query.flag("signed", false)
 	demand.After, demand.Receipt, request.Version = request.Since, signed, s.config.Version
-	count := func(View) error {
+	count := func(v View) error {
+		sayCompleteFrom(c, v)
 		s.metrics.queries.WithLabelValues("export").Inc()
 		return nil
 	}

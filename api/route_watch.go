@@ -27,7 +27,7 @@ func watchRoute() route {
 	return route{
 		method: http.MethodGet, path: watchPath, access: auth.Read, scope: optionalPrefix, handler: (*Server).watch,
 		id: "watch", tag: tagHistory, summary: "Follow changes as server-sent events",
-		description: "Each event has its position in the log as id: reconnect with Last-Event-ID or `after`, to whatever node, and nothing is missed or repeated. Filters select claims, and subject and predicate decisions too; without any, every change is told. With `lens` only changes of the answer to the question are told, after each connect the present one first, with `first`. A stream begins with an id, and a comment is sent after 15 s of silence. A node that is cut off or far behind ends its watches and refuses new ones. With `Accept: text/event-stream` or Last-Event-ID, a 503 comes as the event `problem` with the status 200, so that an EventSource tries again.",
+		description: "Each event has its position in the log as id: reconnect with Last-Event-ID or `after`, to whatever node, and nothing is missed or repeated, except for replaced claims that have expired meanwhile. The header " + v1.HeaderCompleteFrom + " and the field `complete_from` of an event then say from where on the stream is complete. Filters select claims, and subject and predicate decisions too; without any, every change is told. With `lens` only changes of the answer to the question are told, after each connect the present one first, with `first`. A stream begins with an id, and a comment is sent after 15 s of silence. A node that is cut off or far behind ends its watches and refuses new ones. With `Accept: text/event-stream` or Last-Event-ID, a 503 comes as the event `problem` with the status 200, so that an EventSource tries again.",
 		params: slices.Concat([]paramDoc{
 			{in: inQuery, name: "after", schema: positionSchema, example: "0", description: "The position to continue after; by default now."},
 			sinceParam(), clusterIDParam(),
@@ -100,6 +100,7 @@ func (s *Server) watch(c *call) error {
 	if err := s.auditRead(c, c.store.Health(w.ctx).Index, cluster.Local, nil); err != nil {
 		return err
 	}
+	_ = s.peek(w.ctx, func(v View) { sayCompleteFrom(c, v) }) // the events say it too
 	if !beginEvents(c) {
 		return nil
 	}

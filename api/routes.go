@@ -180,6 +180,9 @@ func (r *route) refusals() (codes []string) {
 	if r.knows("cluster_id") {
 		codes = append(append(codes, readCodes()...), v1.CodeHistoryMismatch)
 	}
+	if r.knows("as_of") && r.knows("subject") {
+		codes = append(codes, v1.CodeHistoryExpired)
+	}
 	if r.knows("decay") { // it is parsed like the field of a predicate's description, and fails with the same code
 		codes = append(codes, assertion.CodeInvalidField)
 	}

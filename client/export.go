@@ -49,5 +49,13 @@ func (c *Client) openExport(ctx context.Context, query url.Values) (io.ReadClose
 	if err := c.do(ctx, call{method: http.MethodGet, path: "/v1/export", query: query, slow: true}, &answer); err != nil {
 		return nil, err
 	}
-	return answer.Body, nil
+	return &ExportBody{ReadCloser: answer.Body, CompleteFrom: answer.Header.Get(v1.HeaderCompleteFrom)}, nil
+}
+
+// ExportBody is the reader that [Client.Export] returns.
+type ExportBody struct {
+	io.ReadCloser
+	// CompleteFrom is the position in the log after which no claim is missing. Up to there, the export lacks the
+	// replaced claims that have expired, and the file does not say so. It is empty if none has.
+	CompleteFrom string
 }

@@ -205,8 +205,9 @@ func (b *Batch) commitToPebble() error {
 		return fmt.Errorf("commit to the index: %w", b.db.checkCorruption(err))
 	}
 	b.db.writer.support.trim(b.head.applied.Index)
+	b.db.hashes.restartIfHalfDead(b.head.count)
 	for _, filter := range [...]*keyFilter{b.db.hashes, b.db.questions} {
-		if err := filter.load(b.db.db, before.count, b.head.count); err != nil {
+		if err := filter.load(b.db.db, before.countWithExpired(), b.head.countWithExpired()); err != nil {
 			return fmt.Errorf("read the keys of the index: %w", b.db.checkCorruption(err))
 		}
 	}

@@ -33,6 +33,9 @@ const (
 	// costs more than a hash, because it goes to a random place.
 	hashesPerClaim    = 32
 	questionsPerClaim = 8
+
+	// leastDeadKeys is how many fingerprints of deleted keys are not worth loading the others again.
+	leastDeadKeys = 1 << 16
 )
 
 // newKeyFilter returns the filter of an index that has so many claims, with no key loaded.
@@ -73,7 +76,19 @@ func (f *keyFilter) insert(k []byte) {
 	f.known.add(keyFingerprint(k))
 }
 
-// load loads further keys after a commit that has changed the number of claims from before to now.
+// restartIfHalfDead begins to load the keys again once most fingerprints are of deleted ones, since none can be
+// taken out. live is the number of keys. The writer calls it between two batches.
+func (f *keyFilter) restartIfHalfDead(live uint64) {
+	if f.known.len() <= 2*live+leastDeadKeys {
+		return
+	}
+
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.next, f.known = f.prefix, newFingerprintSet(live)
+}
+
+// load loads further keys after a commit that has changed the number of claims, with the expired ones, from before to now.
 func (f *keyFilter) load(r pebble.Reader, before, now uint64) error {
 	if now <= before || bytes.Equal(f.next, f.end) {
 		return nil

@@ -60,6 +60,14 @@ func (s *fingerprintSet) contains(fingerprint uint64) bool {
 	return false
 }
 
+// len counts the fingerprints, apart from those that it seemed to contain already.
+func (s *fingerprintSet) len() (n uint64) {
+	for i := range s.tables {
+		n += uint64(s.tables[i].count)
+	}
+	return n
+}
+
 func (s *fingerprintSet) add(fingerprint uint64) {
 	newest := len(s.tables) - 1
 	for i := range newest {

@@ -124,3 +124,21 @@ func TestAFilterWorksInALargeIndex(t *testing.T) {
 		}
 	}
 }
+
+func TestAFilterDropsItsFingerprintsWhenMostAreOfDeletedKeys(t *testing.T) {
+	db := reopenedWithQuestions(t, 100)
+	fill(t, db, 100, 10, 10, onOwnQuestion)
+	random := rand.New(rand.NewPCG(1, 2))
+	for range 2 * leastDeadKeys {
+		db.hashes.known.add(random.Uint64())
+	}
+
+	fill(t, db, 110, 10, 2, onOwnQuestion)
+	if n := db.hashes.known.len(); n > 120 {
+		t.Errorf("the filter of 120 claims has %d fingerprints", n)
+	}
+	hashKeyOf := func(i int) []byte { return hashKey(onOwnQuestion(i).ContentHash()) }
+	if stored, others := countExcluded(db.hashes, hashKeyOf, 0, 120), countExcluded(db.hashes, hashKeyOf, 120, 220); stored > 0 || others < 90 {
+		t.Errorf("it excludes %d stored hashes, and %d of 100 new ones", stored, others)
+	}
+}

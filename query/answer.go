@@ -82,11 +82,17 @@ func (r Reader) Answer(req AnswerRequest) (*v1.AnswerResponse, error) {
 // ResolveOneOfMany is resolve for one of many questions in a response. A question that is too large for the node's
 // memory must not fail the others, so it comes back without any claims and is marked as Unanswered. So does one of more
 // than worthARetry claims that does not fit beside other reads. A caller that sets a.Scan gets the error instead.
+// A question whose past has expired is marked for every caller.
 func (r Reader) ResolveOneOfMany(a Ask, l lens.Lens) (QuestionInput, *lens.Resolution, error) {
 	if err := r.Ctx.Err(); err != nil {
 		return QuestionInput{}, nil, err
 	}
 	q, resolution, err := r.resolve(a, l)
+	if expired := expiredRefusal(err); expired != nil {
+		q = r.unanswered(a, expired)
+		resolution, err = ResolveBy(q.Lens, q.Input)
+		return q, resolution, err
+	}
 	if err == nil || a.Scan != 0 {
 		return q, resolution, err
 	}
@@ -108,14 +114,13 @@ func (r Reader) ResolveOneOfMany(a Ask, l lens.Lens) (QuestionInput, *lens.Resol
 	if err := r.Meter.Drop(); err != nil { // it fails if the response itself is too large
 		return q, nil, err
 	}
-	q = QuestionInput{Input: lens.Weigh(a.Filter.Subject, a.Filter.Predicate, nil, r.At, lens.Grouping{}, lens.Rules{}), Lens: plainLens, Unanswered: true}
-	q.Truncated = true
+	q = r.unanswered(a, nil)
 	resolution, err = ResolveBy(q.Lens, q.Input)
 	return q, resolution, err
 }
 
 // IsUnanswered reports whether an Answer stands for a question that ResolveOneOfMany could not read.
-func IsUnanswered(a *v1.Answer) bool { return a.Reason == unansweredReason }
+func IsUnanswered(a *v1.Answer) bool { return a.Reason == unansweredReason || a.HistoryExpired != nil }
 
 // Lacks reports whether a question is known to have no answer.
 func (q *QuestionInput) Lacks(resolution *lens.Resolution) bool {
@@ -151,10 +156,14 @@ func (r Reader) AnswersOf(a Ask, l lens.Lens, subject string, predicates []strin
 	return answers, nil
 }
 
-// Outcome returns the Answer to a question in the form that diffs and watches have.
+// Outcome returns the Answer to a question in the form that diffs and watches have. If its past has expired,
+// the Answer says so.
 func (r Reader) Outcome(a Ask, l lens.Lens, more lens.Needs) (lens.Input, FullOutcome, error) {
 	a.WithSources = true
 	q, err := r.InputFor(a, l, more)
+	if expired := expiredRefusal(err); expired != nil {
+		q, err = r.unanswered(a, expired), nil
+	}
 	if err != nil {
 		return q.Input, FullOutcome{}, err
 	}
@@ -185,7 +194,7 @@ func (r Reader) AnswerFrom(a Ask, q *QuestionInput, resolution *lens.Resolution)
 	}
 	out := &v1.Answer{
 		Subject: a.Filter.Subject, Predicate: a.Filter.Predicate, Text: q.Rules.Text(j, MaxWords), Lens: resolution.Explanation.Lens,
-		Verdict: string(j.Verdict), Dissent: j.Dissent, Settled: q.Settled, Truncated: q.Truncated,
+		Verdict: string(j.Verdict), Dissent: j.Dissent, Settled: q.Settled, Truncated: q.Truncated, HistoryExpired: q.Expired,
 		Status: string(conflict.Status), ConflictScore: conflict.Score, Aged: conflict.Aged,
 		Values: resolution.Explanation.Values, Voices: resolution.Explanation.Voices, Shown: []v1.AnswerValue{},
 	}

@@ -82,8 +82,30 @@ func (r Reader) resolvedPage(a Ask, l lens.Lens, cursor string, limit int) (*v1.
 // page reads one page of the claims that a question or a selection has. Under
 // several names of one entity the claims of each name follow each other.
 func (r Reader) page(a Ask, cursor string, limit int) (*v1.QueryResponse, error) {
+	if err := r.requirePastOfList(a); err != nil {
+		return nil, err
+	}
+
 	page, _, err := r.pageOf(a, []string{a.Filter.Predicate}, cursor, limit)
 	return page, err
+}
+
+// requirePastOfList refuses a list of the claims on one question at a time before its horizon.
+func (r Reader) requirePastOfList(a Ask) error {
+	f := a.Filter
+	if f.Subject == "" || f.SubjectPrefix || f.Predicate == "" || r.View.Expiry().Expired == 0 {
+		return nil
+	}
+
+	names, _, err := r.SubjectNames(a)
+	if err != nil {
+		return err
+	}
+	_, questions, err := r.RulesOf(a, names)
+	if err != nil {
+		return err
+	}
+	return r.requirePast(a, questions)
 }
 
 // pageOf is page under several names of the predicate, too. It also returns the claims of the page.
@@ -129,7 +151,7 @@ func (r Reader) pageOf(a Ask, predicates []string, cursor string, limit int) (_ 
 		case at+1 < lists:
 			page.NextCursor = paging.JoinCursor(at+1, "")
 		}
-		return page, listed, nil
+		break
 	}
-	return page, listed, nil
+	return page, listed, r.markThinned(page)
 }

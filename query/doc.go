@@ -18,6 +18,7 @@
 //     and whether from stored sums, its latest claims or all of them (resolve*.go, package prepared). One function,
 //     decide in resolve_ways.go, chooses among those ways. Every answer goes through this one path, so that all reads agree.
 //     The lenses do the arithmetic.
+//   - What becomes of a question that is asked about a time whose claims have expired (expired.go).
 //   - The one exception: when a lone claim is the answer without a lens (lone_claim.go).
 //   - Which decisions stand on a question, and whether they are challenged (decision_rulings.go,
 //     decision_challenge.go). The state in which one was made is in its record, or else found in the log

@@ -1,6 +1,7 @@
 package query
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -19,7 +20,7 @@ type challenger struct {
 // could not be checked because the question has too many claims. names is as for SourcesOf.
 func (r Reader) completeReason(reason string, q *QuestionInput, j *lens.Judgement, names map[assertion.Hash]string) (string, error) {
 	if q.Unanswered {
-		return unansweredReason, nil
+		return cmp.Or(q.expiredReason, unansweredReason), nil
 	}
 	if reason == "" {
 		return "", nil

@@ -21,8 +21,11 @@ type QuestionInput struct {
 	Settled *v1.Settled
 	// Lens is the one that InputFor was given, or else the predicate's own.
 	Lens lens.Lens
-	// Unanswered says that the question was too large to be read, so that the input is empty.
-	Unanswered bool
+	// Unanswered says that the question could not be read, so that the input is empty. It was too large, unless
+	// Expired has the horizon before which it was asked.
+	Unanswered    bool
+	Expired       *v1.QuestionHorizon
+	expiredReason string
 	// written is the support of the values as they are written, if the reader wants sources and the input is from sums.
 	written []assertion.ValueTally
 	// listed says that the claims were not scanned, but found through what the index keeps about the question.
@@ -104,6 +107,9 @@ func (r Reader) Input(a Ask, needs lens.Needs) (q QuestionInput, err error) {
 	}
 	rules, questions, err := r.RulesOf(a, names)
 	if err != nil {
+		return q, err
+	}
+	if err := r.requirePast(a, questions); err != nil {
 		return q, err
 	}
 	q.Lens, rules.Description = a.lensAndRules(rules.Description)

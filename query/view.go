@@ -38,6 +38,7 @@ type View interface {
 	PassView
 	PositionView
 	OldClaimsView
+	ExpiryView
 	continuity.View
 	effects.View
 	scope.View

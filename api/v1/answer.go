@@ -91,6 +91,9 @@ type Answer struct {
 	Findings []assertion.Finding `json:"findings,omitempty"`
 	// Truncated says that the answer rests on the newest claims only.
 	Truncated bool `json:"truncated,omitempty"`
+	// HistoryExpired says that the question was asked about a time before this horizon, in a read of many questions.
+	// The answer is then empty and truncated, which does not mean that there was none.
+	HistoryExpired *QuestionHorizon `json:"history_expired,omitempty"`
 }
 
 // StandingRule says which rule in the description of a predicate has chosen an answer. It has

@@ -23,6 +23,9 @@ type FeedResponse struct {
 	Index uint64 `json:"index"`
 	// ClusterID is the cluster that the positions belong to: send it as cluster_id.
 	ClusterID string `json:"cluster_id,omitempty"`
+	// CompleteFrom is the position after which the feed has every event. Up to there, it lacks the replaced claims
+	// that have expired. It is absent if none has.
+	CompleteFrom string `json:"complete_from,omitempty"`
 }
 
 // Event is one change, in the order of the log. Exactly one of the fields that hold an entry is
@@ -41,6 +44,9 @@ type Event struct {
 	//
 	// It is a pointer so that the struct stays comparable.
 	Questions *[]assertion.Question `json:"questions,omitempty"`
+	// CompleteFrom is the position after which a watch has every event. It is set only if the watch may have passed
+	// over expired claims on its way to this event.
+	CompleteFrom string `json:"complete_from,omitempty"`
 
 	// Assertion is a new claim, or for a cosignature the claim with its new
 	// signatures only.

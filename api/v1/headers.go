@@ -62,6 +62,9 @@ const (
 	// HeaderNextAfter is TableEnd.NextAfter in the same way, encoded as in a query string.
 	HeaderNextAfter = "X-Stemedb-Next-After"
 
+	// HeaderCompleteFrom is FeedResponse.CompleteFrom for an export or a watch.
+	HeaderCompleteFrom = "X-Stemedb-Complete-From"
+
 	// HeaderBackupSize tells how many bytes a backup has before compression, 0 if
 	// that is not known.
 	HeaderBackupSize = "X-Stemedb-Backup-Size"

@@ -307,6 +307,8 @@ type DiffResponse struct {
 	Index     uint64 `json:"index"`
 	// DidYouMean lists similar names that have an answer, if these have none.
 	DidYouMean []Suggestion `json:"did_you_mean,omitempty"`
+	// Expired counts the questions on this page that have history_expired. Any of them makes the diff truncated.
+	Expired int `json:"expired,omitempty"`
 }
 
 // QuestionDiff is one question at two times.
@@ -335,6 +337,9 @@ type QuestionDiff struct {
 	// Truncated says that there are more claims than are listed, or more claims on the question
 	// than were compared.
 	Truncated bool `json:"truncated,omitempty"`
+	// HistoryExpired says that one of the times, or both, lie before this horizon. The answer at such a time is
+	// not known, and no claims are listed.
+	HistoryExpired *QuestionHorizon `json:"history_expired,omitempty"`
 }
 
 // CellDiff has the value and the verdict of one cell of the resolved table at two times.

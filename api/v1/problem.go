@@ -42,6 +42,8 @@ type Problem struct {
 	Questions []assertion.Question `json:"questions,omitempty"`
 	// Lines are those of a conditional write that would not count.
 	Lines []UncountedLine `json:"lines,omitempty"`
+	// HistoryExpired says from when on a question can be asked, if the request was about an earlier time.
+	HistoryExpired *QuestionHorizon `json:"history_expired,omitempty"`
 }
 
 // UncountedLine is a claim that has stopped a conditional write, because it would not count.

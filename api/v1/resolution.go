@@ -17,6 +17,8 @@ type QueryResponse struct {
 	Index uint64 `json:"index"`
 	// DidYouMean lists similar names that have an answer, if these have none.
 	DidYouMean []Suggestion `json:"did_you_mean,omitempty"`
+	// Thinned are the questions on this page whose earlier claims are not all there, because some have expired.
+	Thinned []ThinnedQuestion `json:"thinned,omitempty"`
 }
 
 // Resolution is what a lens makes of the claims on one question.

@@ -106,7 +106,7 @@ type TableCell struct {
 	// Value is a number, a boolean or a text, a list of those if several hold, or null if the answer
 	// is that nobody knows. Of tied values it is the first, and a denial is a text such as "not flu".
 	Value   any    `json:"value"`
-	Verdict string `json:"verdict" constraint:"enum=confirmed|single_source|leading|disputed|tied|settled|challenged"`
+	Verdict string `json:"verdict" constraint:"enum=confirmed|single_source|leading|disputed|tied|settled|challenged|expired"`
 	// Typed is the value in the type of its column. It is left out if that is Value itself.
 	Typed *TypedValue `json:"typed,omitempty"`
 	// Rule is the standing rule of the predicate that chose the value, if one did.
@@ -117,6 +117,8 @@ type TableCell struct {
 	Rivals []string `json:"rivals,omitempty"`
 	// Answer is the whole answer, if it was asked for. Its shown values are not limited to 100.
 	Answer *Answer `json:"answer,omitempty"`
+	// HistoryExpired says that the table is of a time before this horizon. The verdict is then expired, and the value null.
+	HistoryExpired *QuestionHorizon `json:"history_expired,omitempty"`
 }
 
 // TypedValue is an answer in the type of its column.

@@ -2,6 +2,7 @@ package console
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 	"time"
 
@@ -18,6 +19,8 @@ type historyView struct {
 	Known bool
 	// Sampled says that the question was not resolved after every claim.
 	Sampled bool
+	// ExpiredBefore, unless it is 0, is the time before which the history has expired.
+	ExpiredBefore uint64
 	// Periods are newest first.
 	Periods []period
 	// Events are the periods and the decisions in one list, newest first.
@@ -74,9 +77,16 @@ func (v *visit) history(query client.Query, known bool, current answer) (*histor
 			view.Periods = slices.Insert(view.Periods, 0, period{From: at, Answer: a, URL: url, Latest: latest})
 		}
 	}
-	for _, at := range sample(times, historySamples) {
-		*bound = &at
+	for pending := sample(times, historySamples); len(pending) > 0; {
+		at := pending[0]
+		pending, *bound = pending[1:], &at
 		then, err := v.api.Answer(v.ctx, query)
+		if from := horizonOn(axis, err); from > at { // the history begins again there
+			later, _ := slices.BinarySearch(times, from+1)
+			pending = sample(slices.Concat([]uint64{from}, times[later:]), historySamples)
+			view.ExpiredBefore, view.Periods = from, nil
+			continue
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -92,6 +102,18 @@ func (v *visit) history(query client.Query, known bool, current answer) (*histor
 	}
 	slices.SortStableFunc(view.Events, func(a, b historyEvent) int { return cmp.Compare(b.At, a.At) })
 	return view, nil
+}
+
+// horizonOn returns from when on a question can be asked along an axis, if an error says that its history has expired.
+func horizonOn(axis string, err error) uint64 {
+	refusal, ok := errors.AsType[*client.Error](err)
+	switch {
+	case !ok || refusal.HistoryExpired == nil:
+		return 0
+	case axis == "known_at":
+		return refusal.HistoryExpired.KnownAt
+	}
+	return refusal.HistoryExpired.AsOf
 }
 
 // changeTimes are the times up to end at which claims began or ceased to count.

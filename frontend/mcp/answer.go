@@ -43,6 +43,9 @@ func (l layout) answerCell(subject, predicate string, a *v1.Answer, more ...stri
 	if a == nil {
 		return row{text: quote(predicate) + ": the node sent no answer"}
 	}
+	if a.HistoryExpired != nil {
+		return row{text: quote(predicate) + ": unknown, because its history at that time has expired"}
+	}
 	words := func(v v1.AnswerValue) string {
 		text := l.words(v)
 		if strings.HasSuffix(text, "…") {

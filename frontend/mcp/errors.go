@@ -39,6 +39,8 @@ func (t tool) nextStep(err error) string {
 	case !refused:
 	case refusal.Code == v1.CodeSearchDisabled, refusal.Code == v1.CodeSearchUnavailable:
 		return "describe {} lists the predicates; find and ask work without the search index"
+	case refusal.Code == v1.CodeHistoryExpired:
+		return "call " + t.name + " again with a later " + refusal.Field + " or none; tell the user that the earlier answer is no longer known"
 	case refusal.Code == v1.CodeErased:
 		return "do not store it again in any form; tell the user that an administrator has erased it"
 	case refusal.Code == v1.CodeOutOfScope && refusal.Field == auth.FieldClass:

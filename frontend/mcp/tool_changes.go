@@ -43,7 +43,9 @@ func (c *call) changes(ctx context.Context) (string, error) {
 		heading = "No answer changed"
 	}
 	p.say("%s from %s to %s", heading, timeText(got.From), timeText(got.To))
-	if got.Truncated {
+	if got.Expired > 0 {
+		p.say("Note: some history has expired, so changes may be missing; give a later time")
+	} else if got.Truncated {
 		p.say("Note: too much to compare it all; give a subject or a later time")
 	}
 	for i := range got.Questions {
@@ -68,6 +70,8 @@ func (l layout) changeNotes(change *v1.QuestionDiff) (notes []string) {
 		return nil
 	case change.Successor != "":
 		notes = append(notes, "merged into "+excerpt(change.Successor, assertion.MaxNameBytes))
+	case before.HistoryExpired != nil:
+		return []string{"the earlier answer has expired"}
 	case before.Verdict == v1.VerdictNone:
 		notes = append(notes, "new")
 	case len(after.Previously) > 0 && after.Previously[0].Text == before.Text: // the answer says so

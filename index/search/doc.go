@@ -22,8 +22,8 @@
 //
 // # Invariants
 //
-//   - A document is a function of the store's state. The feed only says which documents to
-//     compute again, so replaying it is harmless, and an index that has caught up equals
+//   - A document is a function of the store's state. The feed and the list of thinned questions only say
+//     which documents to compute again, so replaying them is harmless, and an index that has caught up equals
 //     one built from nothing. The exception is a question with more claims or values than a document
 //     holds: until it is read again, it keeps the terms of visible claims that newer ones have pushed out.
 //   - Embeddings are kept while there is no service, and a first service needs no rebuild.

@@ -137,7 +137,7 @@ func (u *pendingBatch) extend(q assertion.Question, s *summary) (extended bool, 
 	f := &facts{Question: q, partial: s.Partial}
 	for _, a := range added {
 		claim, err := a.read(u.view)
-		if errors.Is(err, cluster.ErrNotFound) { // it was erased since
+		if errors.Is(err, cluster.ErrNotFound) { // it was erased or has expired since
 			return false, nil
 		}
 		if err != nil || !s.admits(claim, u.embeds()) {

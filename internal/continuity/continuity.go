@@ -17,6 +17,7 @@ type View interface {
 	Digest() assertion.Hash
 	TermsAt(index uint64) (lowest, highest uint64, err error)
 	Get(h assertion.Hash) (*assertion.Claim, error)
+	MayHaveExpired(at assertion.Position) bool
 	TreeSize() uint64
 	LeafHashes(from, to uint64) ([]assertion.Hash, error)
 }
@@ -106,7 +107,8 @@ func (m *Mark) hasAnchor(view View) (bool, error) {
 	}
 	claim, err := view.Get(m.Anchor)
 	if errors.Is(err, cluster.ErrNotFound) {
-		return errors.Is(err, cluster.ErrErased), nil
+		return errors.Is(err, cluster.ErrErased) || view.MayHaveExpired(m.AnchorAt.Position), nil
 	}
-	return err == nil && claim.Commit == m.AnchorAt, err
+	// An expired claim that is sent again is stored anew.
+	return err == nil && (claim.Commit == m.AnchorAt || claim.Commit.Index > m.Seen.Index && view.MayHaveExpired(m.AnchorAt.Position)), err
 }

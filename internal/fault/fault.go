@@ -22,6 +22,7 @@ type Error struct {
 	Decision   *v1.PastDecision
 	Questions  []assertion.Question
 	Lines      []v1.UncountedLine
+	Horizon    *v1.QuestionHorizon
 }
 
 func (e *Error) Error() string { return e.Code + ": " + e.Detail }

@@ -36,6 +36,7 @@ const (
 // learner remembers what the last model was learnt from.
 type learner struct {
 	index, claims uint64
+	expired       uint64        // how many claims had expired by then
 	at            time.Time     // when it was learnt
 	took          time.Duration // how long that took
 	model         *truth.Model
@@ -52,7 +53,7 @@ func (t *Truth) learn(ctx context.Context, view *index.View, quiet, always bool)
 	t.steps.Store(0)
 	began, worker := time.Now(), t.foreground.Budget().Worker(pace.Truth, t.awaited)
 	model, err := learnFrom(view, truth.MaxClaims, func() error { return t.step(ctx, worker) })
-	learnt := learner{index: view.Applied().Index, claims: view.Count(), at: time.Now(), took: time.Since(began) - worker.Paused, model: model, midway: !quiet}
+	learnt := learner{index: view.Applied().Index, claims: view.Count(), expired: view.Expiry().Expired, at: time.Now(), took: time.Since(began) - worker.Paused, model: model, midway: !quiet}
 	if err := errors.Join(err, view.Close()); err != nil {
 		return err
 	}
@@ -123,7 +124,10 @@ func (l *learner) due(view *index.View, quiet bool) (bool, error) {
 	}
 	labelled := slices.ContainsFunc(labels, func(r assertion.Recorded[*assertion.Label]) bool { return r.Commit.Index > l.index })
 	applied := view.Applied().Index
-	more := view.Count() - l.claims
+	if view.CountWithExpired() < l.claims+l.expired { // claims have been erased
+		return true, nil
+	}
+	more := view.CountWithExpired() - (l.claims + l.expired)
 	grown := float64(more) > truthGrowth*float64(l.claims) || more > 0 && view.Count() <= truthSmall
 	enough := uint64(truthSettled*float64(l.claims)) + 1
 	if view.Count() <= truthSmall {

@@ -167,7 +167,7 @@ func (d *DiffRequest) comparePage(before, after query.Reader, timeIsUp func() bo
 		if err != nil {
 			return err
 		}
-		if !d.OnlyChanged || !question.SameAnswer() {
+		if !d.OnlyChanged || !question.SameAnswer() || question.HistoryExpired != nil {
 			budget.Add(paging.JSONSize(question))
 		}
 	}
@@ -210,7 +210,9 @@ func (d *DiffRequest) add(before, after query.Reader, q assertion.Question, out 
 		return nil, err
 	}
 	out.Truncated = out.Truncated || short
-	if question.SameAnswer() && (d.OnlyChanged || len(question.Added)+len(question.Removed) == 0) {
+	if question.HistoryExpired != nil {
+		out.Expired++
+	} else if question.SameAnswer() && (d.OnlyChanged || len(question.Added)+len(question.Removed) == 0) {
 		out.Unchanged++
 		return question, nil
 	}
@@ -318,6 +320,9 @@ func (d *DiffRequest) question(before, after query.Reader, q assertion.Question)
 			out.Cell.Before = nil
 		}
 		leaveOnlyRemoval(out)
+		return out, short, nil
+	}
+	if out.HistoryExpired != nil {
 		return out, short, nil
 	}
 	var cut bool

@@ -70,7 +70,8 @@ func compareAnswers(q assertion.Question, then, now *comparedAnswer) *v1.Questio
 	}
 	sameValues := query.SameValues(&now.input, then.FullOutcome, now.FullOutcome)
 	out.Changed = !sameValues || !sameValue(out.Cell.Before, out.Cell.After)
-	out.TableOnly = out.Changed && sameValues && out.Before.SameVerdict(&out.After)
+	out.HistoryExpired = cmp.Or(out.After.Answer.HistoryExpired, out.Before.Answer.HistoryExpired)
+	out.TableOnly = out.Changed && sameValues && out.Before.SameVerdict(&out.After) && out.HistoryExpired == nil
 	return out
 }
 

@@ -72,7 +72,32 @@ func (t *chunk) readPart() error {
 		}
 	}
 	t.complete = true
-	return cmp.Or(t.AddDecisions(), t.renamedValues())
+	return cmp.Or(t.AddDecisions(), t.renamedValues(), t.addExpired())
+}
+
+// maxExpiredListed bounds the questions that a diff lists only because their past has expired.
+const maxExpiredListed = v1.MaxLimit
+
+// addExpired adds to the first chunk the questions whose history at the earlier time has expired, since all claims
+// that they got in between may be gone. The questions that an import has touched are known without that.
+func (t *chunk) addExpired() error {
+	d := t.diff
+	if d.Cursor.chunk != "" || d.span != nil {
+		return nil
+	}
+
+	a := d.Ask
+	if d.Axis == AxisAsOf {
+		a.Filter.AsOf = &d.From
+	}
+	listed := 0
+	return t.before.EachExpired(a, func(q assertion.Question) bool {
+		if t.selects(q.Predicate) {
+			t.add(q.Subject, q.Predicate)
+			listed++
+		}
+		return listed < maxExpiredListed
+	})
 }
 
 // readNextEvents adds the questions of the events of one part.

@@ -32,7 +32,7 @@ func Feed(r query.Reader, req FeedRequest) (_ *v1.FeedResponse, err error) {
 			return nil, err
 		}
 	}
-	out := &v1.FeedResponse{Events: []v1.Event{}, More: true, Index: r.Index(), ClusterID: r.View.ClusterID()}
+	out := &v1.FeedResponse{Events: []v1.Event{}, More: true, Index: r.Index(), ClusterID: r.View.ClusterID(), CompleteFrom: query.CompleteFrom(r.View)}
 	hurried, cancel := r.Within(req.TimeLimit)
 	defer cancel()
 	for limit := req.Limit; out.More && len(out.Events) == 0 && (limit == req.Limit || hurried.Ctx.Err() == nil); limit = v1.MaxLimit + 1 {

@@ -32,6 +32,8 @@ type Watch struct {
 	last     *v1.Outcome
 	reported query.FullOutcome
 	purged   uint64
+	// completeFrom is for the next event that is sent, if the watch has been where claims have expired.
+	completeFrom string
 	// These are all names of what is watched.
 	subjects   []string
 	predicates []string
@@ -51,6 +53,9 @@ func WatchEvents(r query.Reader, w *Watch, send func(v1.Event) (full bool, err e
 	}
 	if err != nil {
 		return false, false, err
+	}
+	if w.After.Compare(r.View.Expiry().Last) < 0 {
+		w.completeFrom = query.CompleteFrom(r.View)
 	}
 	selectEvent := func(e *assertion.Event) (*v1.Event, error) { return w.event(r, e) }
 	if w.All {
@@ -74,6 +79,10 @@ func WatchEvents(r query.Reader, w *Watch, send func(v1.Event) (full bool, err e
 		}
 		if event == nil {
 			continue
+		}
+		event.CompleteFrom = w.completeFrom
+		if w.After.Compare(r.View.Expiry().Last) >= 0 {
+			w.completeFrom = ""
 		}
 		if full, err := send(*event); full || err != nil {
 			return full, false, err

@@ -19,7 +19,7 @@
 //     that (resolve.go). A private node builds the list on demand (needs.go).
 //   - The ledger, which has the verdict on every question under the positions of its records (ledger.go).
 //     By those, an erasure resolves again what it has touched, and the few questions whose records are
-//     not all linked (erasure.go).
+//     not all linked (erasure.go). It is built again when most of its links are of expired claims.
 //   - The file from which both continue after a restart (cache*.go). It holds no
 //     name and no value, so the names of the disputes are read from the index again (cache_names.go).
 //   - The last counts by verdict and reports on sources, for reads that cannot wait (background_counts.go). They

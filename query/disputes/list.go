@@ -64,6 +64,8 @@ type disputeState struct {
 	nextChangeAt uint64
 	ledger       *verdictLedger
 	sourceSets   sourceSets
+	// expiredAtStart is how many claims had expired when the ledger was begun, or 0 if it was loaded.
+	expiredAtStart uint64
 	// needs are those of the lenses that have resolved its questions.
 	needs lens.Needs
 }
@@ -255,8 +257,11 @@ func (s *disputeState) update(r query.Reader, rerank bool, enough func() bool) (
 	return fmt.Errorf("update the list of conflicts: %w", err)
 }
 
-// backlogTooLong is the reason to rebuild that a large load gives.
-const backlogTooLong = "more claims are waiting than it has handled"
+// These are the reasons to rebuild that a large load and expiry give.
+const (
+	backlogTooLong = "more claims are waiting than it has handled"
+	mostlyExpired  = "most of the claims that it has handled have expired"
+)
 
 // reasonToRebuild says why the log does not lead from the list's last state to that of a Reader, or is the longer
 // way there. It is empty if the log is to be followed, or if there is no list yet.
@@ -272,6 +277,8 @@ func (s *disputeState) reasonToRebuild(r query.Reader, basis disputeBasis) strin
 		return "the clock was set back"
 	case s.sweepIsShorter(r):
 		return backlogTooLong
+	case s.ledgerIsHalfDead(r):
+		return mostlyExpired
 	}
 	return ""
 }
@@ -280,15 +287,29 @@ func (s *disputeState) reasonToRebuild(r query.Reader, basis disputeBasis) strin
 // sweep is then the shorter way. It resolves each question once, whereas the log brings it up again for every
 // source, and for a description that comes after its claims.
 func (s *disputeState) sweepIsShorter(r query.Reader) bool {
-	waiting := max(r.View.Count(), s.log.handledClaims) - s.log.handledClaims
+	waiting := max(r.View.CountWithExpired(), s.log.handledClaims) - s.log.handledClaims
 	if r.Publishing() || waiting <= uint64(r.Engine.Limits.Backlog) {
 		return false
 	}
 	handled := uint64(s.ledger.records.Len())
 	if s.sweep.done { // it has also been through the claims that it does not link, such as passages
-		handled = max(handled, s.log.handledClaims)
+		handled = max(handled, s.log.handledClaims-min(s.log.handledClaims, r.View.Expiry().Expired))
 	}
 	return waiting > handled
+}
+
+// ledgerIsHalfDead reports whether most links of the ledger are of claims that have expired. No event tells which
+// those are. A new ledger costs about as much as the remaining claims, so it is paid for by the expired ones.
+func (s *disputeState) ledgerIsHalfDead(r query.Reader) bool {
+	expired := r.View.Expiry().Expired
+	expired -= min(expired, s.expiredAtStart)
+	if !s.sweep.done || expired <= uint64(r.Engine.Limits.Backlog) {
+		return false
+	}
+
+	links := uint64(s.ledger.records.Len())
+	dead := min(expired, links-min(links, r.View.Count()))
+	return dead > max(links/2, uint64(r.Engine.Limits.Backlog))
 }
 
 // startAgain is restart, and logs its reason if that discards any work. A load overtakes an unfinished
@@ -315,6 +336,7 @@ func (s *disputeState) restart(r query.Reader) {
 	s.known = map[uint32]*dispute{}
 	s.nextChangeAt = query.Forever
 	s.ledger = newVerdictLedger()
+	s.expiredAtStart = r.View.Expiry().Expired
 	s.sourceSets = sourceSets{}
 	s.file.noteResolved(s.progress())
 }

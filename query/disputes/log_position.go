@@ -47,7 +47,7 @@ func (p logProgress) resume() logPosition {
 }
 
 func endOfLog(r query.Reader) logPosition {
-	return logProgress{read: tail.At(assertion.EndOf(r.Index()), r.View.Horizon()), handledClaims: r.View.Count()}.resume()
+	return logProgress{read: tail.At(assertion.EndOf(r.Index()), r.View.Horizon()), handledClaims: r.View.CountWithExpired()}.resume()
 }
 
 func (p *logPosition) progress() logProgress {
@@ -143,7 +143,7 @@ func (p *logPosition) follow(r query.Reader, needs lens.Needs, known map[uint32]
 	p.unfinishedEvent = t.Remainder()
 	p.beforeEvent = before
 	if !more && !r.Publishing() {
-		p.handledClaims = r.View.Count()
+		p.handledClaims = r.View.CountWithExpired()
 	}
 	return false, nil
 }

@@ -107,6 +107,13 @@ func matching(r query.Reader, f FindRequest, conditions []*Condition, out *v1.Fi
 	if m.unanswered.count > 0 {
 		cut = append(cut, fmt.Sprintf("a question is unanswered for %s, %s", m.unanswered, query.WhyUnanswered))
 	}
+	expired, err := expiredSubjects(r, f, conditions)
+	if err != nil {
+		return nil, err
+	}
+	if expired.count > 0 {
+		cut = append(cut, fmt.Sprintf("a question is unanswered for %s, %s", expired, query.WhyExpired))
+	}
 	out.Total, out.Candidates, out.Truncated, out.Notes = m.ranking.Total, m.tested, len(cut) > 0, cut
 	for i, subjects := range m.outweighed {
 		if subjects.count > 0 {
@@ -115,6 +122,21 @@ func matching(r query.Reader, f FindRequest, conditions []*Condition, out *v1.Fi
 	}
 	out.Notes = append(out.Notes, m.ranking.Notes(f.Sort)...)
 	return m.ranking.Subjects(), nil
+}
+
+// expiredSubjects returns those that cannot be tested or sorted at the time of a request. They need not be among the
+// candidates, because the claim that would have made them one may have expired.
+func expiredSubjects(r query.Reader, f FindRequest, conditions []*Condition) (subjects nameSample, _ error) {
+	last := ""
+	err := r.EachExpired(f.Ask, func(q assertion.Question) bool {
+		tested := q.Predicate == f.Sort || slices.ContainsFunc(conditions, func(c *Condition) bool { return c.concerns(q.Predicate) })
+		if tested && q.Subject != last {
+			subjects.add(q.Subject)
+			last = q.Subject
+		}
+		return true
+	})
+	return subjects, err
 }
 
 // matcher tests the candidates of one request.
@@ -145,7 +167,7 @@ func (m *matcher) test(subject string) error {
 			resolved[predicate] = q
 		}
 		switch {
-		case partly:
+		case partly, q.Expired:
 		case q.unanswered:
 			m.unanswered.add(subject)
 		case q.truncated:
@@ -181,6 +203,8 @@ type Tested struct {
 	Held, lost            []assertion.ObjectValue
 	status                lens.Status
 	truncated, unanswered bool
+	// Expired says that it is unanswered because its past has expired.
+	Expired bool
 }
 
 func ToTest(r query.Reader, a query.Ask, l lens.Lens) (out Tested, err error) {
@@ -199,5 +223,6 @@ func ToTest(r query.Reader, a query.Ask, l lens.Lens) (out Tested, err error) {
 		}
 	}
 	out.status, out.truncated, out.unanswered = resolution.Conflict.Status, q.Truncated, q.Unanswered
+	out.Expired = q.Expired != nil
 	return out, nil
 }

@@ -106,7 +106,7 @@ func (w *walker) forwards(subject, predicate string) (hops []v1.Hop, _ error) {
 	a.WithSources = true
 	q, resolution, err := w.ResolveOneOfMany(a, w.request.Lens)
 	if q.Unanswered {
-		w.cut(fmt.Sprintf("%.80q of %.80q is unanswered, %s", predicate, subject, query.WhyUnanswered))
+		w.cut(fmt.Sprintf("%.80q of %.80q is unanswered, %s", predicate, subject, query.WhyNot(q.Expired)))
 	}
 	if err != nil || resolution.Judgement.Verdict == lens.Unclaimed {
 		return nil, err

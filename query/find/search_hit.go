@@ -50,7 +50,7 @@ func (r *hitReader) hit(c search.Candidate, confirmed *search.Hit) (*v1.SearchHi
 		return nil, err
 	}
 	q, resolution := whole.QuestionInput, whole.resolution
-	if confirmed.Value == nil {
+	if confirmed.Value == nil || q.Expired != nil {
 		return searchHit(r.Reader, c, a, &q, resolution)
 	}
 	value, counts := q.Listed(resolution.Judgement, *confirmed.Value)

@@ -142,7 +142,7 @@ func (f *factList) answer(name, q assertion.Question) (*v1.Answer, error) {
 
 func (f *factList) addAnswer(name assertion.Question, a *v1.Answer, relevant bool) error {
 	if query.IsUnanswered(a) {
-		f.warnOfUnanswered(questionOf(a))
+		f.warnOfUnanswered(a)
 		return nil
 	}
 
@@ -170,9 +170,9 @@ func (f *factList) addAnswer(name assertion.Question, a *v1.Answer, relevant boo
 	return f.addValues(name, a, timed, relevant)
 }
 
-func (f *factList) warnOfUnanswered(q assertion.Question) {
+func (f *factList) warnOfUnanswered(a *v1.Answer) {
 	out := f.matches.Response
-	warning := fmt.Sprintf("%.80q of %.80q is unanswered, %s", q.Predicate, q.Subject, query.WhyUnanswered)
+	warning := fmt.Sprintf("%.80q of %.80q is unanswered, %s", a.Predicate, a.Subject, query.WhyNot(a.HistoryExpired))
 	if !slices.Contains(out.Warnings, warning) {
 		out.Warnings = append(out.Warnings, warning)
 	}

@@ -70,8 +70,10 @@ type Table struct {
 	likely atomic.Pointer[string]
 	// candidates, unless nil, has every entity with one of the wanted verdicts.
 	candidates EntitySet
-	// tied, challenged and truncated count such cells among the rows that were sent.
-	tied, challenged, truncated int
+	// tied, challenged, truncated and expired count such cells among the rows that were sent.
+	tied, challenged, truncated, expired int
+	// untested says that a row was to be selected or sorted by a question whose past has expired.
+	untested atomic.Bool
 	// ruled counts those whose value is a preferred source's, and outvoted those of them that the evidence is against.
 	ruled, outvoted int
 	// unlearnt says that the lens truth had no model for one of them.
@@ -168,6 +170,9 @@ func (t *Table) Write(ctx context.Context, send func(v1.TableLine) error) error 
 		}
 		for predicate, cell := range row.cells {
 			t.filled[predicate] = true
+			if cell.HistoryExpired != nil {
+				t.expired++
+			}
 			if cell.Rule != nil && cell.Rule.Prefer != "" {
 				t.ruled++
 				if cell.Rule.Outvoted {
@@ -299,6 +304,9 @@ func (t *Table) match(r query.Reader, name string) (m tableMatch, err error) {
 			return nil, err
 		}
 		q, err := find.ToTest(r, a, t.req.Lens)
+		if q.Expired {
+			t.untested.Store(true)
+		}
 		return q.Held, err
 	}
 	for _, c := range t.conditions {
@@ -357,7 +365,11 @@ func (t *Table) hasVerdict(r query.Reader, name string) (_ bool, err error) {
 	}
 	for i := 0; i < len(predicates) && err == nil; i++ {
 		var resolution *lens.Resolution
-		_, resolution, err = r.ResolveOneOfMany(t.req.About(name, predicates[i]), t.req.Lens)
+		var q query.QuestionInput
+		q, resolution, err = r.ResolveOneOfMany(t.req.About(name, predicates[i]), t.req.Lens)
+		if q.Expired != nil {
+			t.untested.Store(true)
+		}
 		if err == nil && slices.Contains(t.req.Verdicts, string(resolution.Judgement.Verdict)) {
 			return true, nil
 		}
@@ -407,7 +419,7 @@ func (t *Table) row(r query.Reader, name string) (row tableRow, err error) {
 	for _, predicate := range predicates {
 		a := t.req.About(name, predicate)
 		q, resolution, err := t.resolveCell(r, a, subjects)
-		if err == nil && resolution.Judgement.Verdict != lens.Unclaimed {
+		if err == nil && hasCell(&q, resolution) {
 			row.cells[predicate], err = t.cell(r, a, &q, resolution, &row)
 		}
 		if err != nil {
@@ -466,6 +478,12 @@ func (t *Table) addNotes() error {
 	if t.truncated > 0 {
 		newest := fmt.Sprintf(" on only the newest %d claims", v1.MaxScannedClaims)
 		t.end.Notes = append(t.end.Notes, cellsNote(t.truncated, "rests"+newest, "rest"+newest))
+	}
+	if t.expired > 0 {
+		t.end.Notes = append(t.end.Notes, cellsNote(t.expired, "is empty "+query.WhyExpired, "are empty because their history at that time has expired"))
+	}
+	if t.untested.Load() {
+		t.end.Notes = append(t.end.Notes, "rows may be missing or out of order, because the history of a question that selects or sorts them has expired")
 	}
 	for _, predicate := range t.namedPredicates() {
 		if predicate == "" || t.filled[predicate] {

@@ -104,6 +104,9 @@ func cellValue(values []any) any {
 // CellOf returns the value and the verdict that a table has for an outcome, or nil if that gives no cell.
 // No header says that its column has lists, so a list of one text is also given as a list, in Typed.
 func CellOf(rules *lens.Rules, outcome query.FullOutcome) *v1.TableCell {
+	if horizon := outcome.Answer.HistoryExpired; horizon != nil {
+		return &v1.TableCell{Verdict: v1.VerdictExpired, HistoryExpired: horizon}
+	}
 	if outcome.Answer.Verdict == v1.VerdictNone {
 		return nil
 	}
@@ -116,8 +119,26 @@ func CellOf(rules *lens.Rules, outcome query.FullOutcome) *v1.TableCell {
 	return cell
 }
 
+// hasCell reports whether a question has an answer, or may have had one that has expired.
+func hasCell(q *query.QuestionInput, resolution *lens.Resolution) bool {
+	return resolution.Judgement.Verdict != lens.Unclaimed || q.Expired != nil
+}
+
+// expiredCell stands for the answer to a question whose past has expired.
+func (t *Table) expiredCell(r query.Reader, a query.Ask, q *query.QuestionInput, resolution *lens.Resolution) (cell v1.TableCell, err error) {
+	cell = v1.TableCell{Verdict: v1.VerdictExpired, HistoryExpired: q.Expired}
+	if t.req.Answers {
+		cell.Answer, err = r.AnswerFrom(a, q, resolution)
+	}
+	return cell, err
+}
+
 // cell puts a resolved question into the form of a table. It decides nothing.
 func (t *Table) cell(r query.Reader, a query.Ask, q *query.QuestionInput, resolution *lens.Resolution, row *tableRow) (v1.TableCell, error) {
+	if q.Expired != nil {
+		return t.expiredCell(r, a, q, resolution)
+	}
+
 	j, column := resolution.Judgement, t.columns[a.Filter.Predicate]
 	shown, cell := q.Taken(j), v1.TableCell{Verdict: string(j.Verdict)}
 	if len(shown) < len(j.Shown) {

@@ -13,7 +13,6 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/paging"
-	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/find"
 	"github.com/stemedb/stemedb/query/pass"
@@ -231,8 +230,8 @@ func (t *Table) isAnswered(r query.Reader, name, predicate string) (bool, error)
 	if err := pass.ReadAhead(r, a, []string{predicate}); err != nil {
 		return false, err
 	}
-	_, resolution, err := r.ResolveOneOfMany(a, t.req.Lens)
-	return err == nil && resolution.Judgement.Verdict != lens.Unclaimed, err
+	q, resolution, err := r.ResolveOneOfMany(a, t.req.Lens)
+	return err == nil && hasCell(&q, resolution), err
 }
 
 // plainlyAnswered reports whether a question of a plain table is sure to have an answer.

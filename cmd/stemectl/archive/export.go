@@ -165,6 +165,9 @@ func exportSigned(a *shell.App, cmd *cobra.Command, c *client.Client, q client.E
 	if err != nil {
 		return err
 	}
+	if sent, ok := body.(*client.ExportBody); ok && sent.CompleteFrom != "" {
+		cmd.PrintErrf("note: replaced claims up to position %s have expired, and are not in this export; a cluster that imports it cannot tell that the past before then is incomplete\n", sent.CompleteFrom)
+	}
 	if x.signer != nil {
 		x.signatureFile = signatureFile
 	}

@@ -42,6 +42,10 @@ func (t *tableExport) answers(ctx context.Context) error {
 
 // answer writes a row for each value of an answer.
 func (t *tableExport) answer(r *v1.TableRow, a *v1.Answer) error {
+	if a.HistoryExpired != nil {
+		return t.row(r.Subject, a.Predicate, nil, nil, nil, nil, nil, nil, nil, a.Lens, v1.VerdictExpired, nil, read.LabelCell(r.Label))
+	}
+
 	var settled any
 	if a.Settled != nil {
 		settled, _ = cellOf(a.Settled.Value)

@@ -152,6 +152,7 @@ func eachChange(q client.Query, whole bool, page func(client.Query) (*v1.DiffRes
 		} else {
 			all.NextCursor = next.NextCursor
 			all.Unchanged += next.Unchanged
+			all.Expired += next.Expired
 			all.Truncated = all.Truncated || next.Truncated
 		}
 		for i := range next.Questions {
@@ -192,7 +193,7 @@ func printDiff(w io.Writer, got *v1.DiffResponse, onlyChanged bool) {
 		printDiffRows(w, got.Questions, many)
 	}
 	for _, d := range got.Questions {
-		if d.Truncated && shell.Detailed(w) {
+		if d.Truncated && d.HistoryExpired == nil && shell.Detailed(w) {
 			shell.Row(w, fmt.Sprintf("the counts for %s %s are lower bounds: more claims changed than one answer lists", d.Subject, d.Predicate))
 		}
 	}
@@ -203,7 +204,9 @@ func printDiff(w io.Writer, got *v1.DiffResponse, onlyChanged bool) {
 	case onlyChanged && got.Unchanged > 0:
 		shell.Row(w, "answers that stayed the same are left out; --changed=false lists those whose claims changed")
 	}
-	if got.Truncated {
+	if got.Expired > 0 {
+		sayNote(w, expiredDiffNote)
+	} else if got.Truncated {
 		shell.Remark(w, "there is more than is listed: name a --subject and a --predicate",
 			"More has changed than can be listed. Name a --subject and a --predicate.")
 	}

@@ -47,10 +47,12 @@ func writeDiff(cmd *cobra.Command, c *client.Client, o Output, q client.Query, p
 		if err != nil {
 			return err
 		}
-		if got.Truncated && q.Limit == 0 {
+		switch {
+		case got.Expired > 0:
+			cmd.PrintErrln("note: " + expiredDiffNote)
+		case got.Truncated && q.Limit == 0:
 			return errors.New("more has changed than a diff can compare, so the file would lack changes: narrow it with --subject and --predicate, or read the whole table again")
-		}
-		if got.Truncated {
+		case got.Truncated:
 			cmd.PrintErrln("there is more than is listed: name a --subject and a --predicate")
 		}
 		didYouMean(cmd.ErrOrStderr(), got.DidYouMean)

@@ -44,6 +44,8 @@ func contrast(before, after *v1.Answer) (string, string) {
 func verdictChange(d *v1.QuestionDiff) string {
 	before, after := orEmpty(d.Before.Answer).Verdict, orEmpty(d.After.Answer).Verdict
 	switch {
+	case orEmpty(d.After.Answer).HistoryExpired != nil:
+		return v1.VerdictExpired
 	case after == v1.VerdictNone:
 		return "removed"
 	case before == after || before == v1.VerdictNone:

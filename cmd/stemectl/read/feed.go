@@ -29,10 +29,17 @@ func FeedCommand(a *shell.App) *cobra.Command {
 				if err != nil {
 					return nil, err
 				}
+
+				var got *v1.FeedResponse
 				if a.WantsAll(cmd) {
-					return wholeFeed(ctx, c, start, f.Consistency())
+					got, err = wholeFeed(ctx, c, start, f.Consistency())
+				} else {
+					got, err = c.Feed(ctx, start, limit, f.Consistency())
 				}
-				return c.Feed(ctx, start, limit, f.Consistency())
+				if err == nil && isBefore(start, got.CompleteFrom) {
+					cmd.PrintErrln(expiredEventsNote(got.CompleteFrom))
+				}
+				return got, err
 			}, printFeed)
 		},
 	}

@@ -139,6 +139,9 @@ func printRelated(w io.Writer, got *v1.AnswerResponse) {
 
 // answerText is what an answer says, in about as many characters as are given.
 func answerText(a *v1.Answer, most int) string {
+	if a.HistoryExpired != nil {
+		return expiredText
+	}
 	if a.Verdict == v1.VerdictNone {
 		return shell.Value(nil)
 	}
@@ -148,7 +151,7 @@ func answerText(a *v1.Answer, most int) string {
 // answerCell is an answer and its verdict in one cell of a table.
 func answerCell(a *v1.Answer) string {
 	if a.Verdict == v1.VerdictNone {
-		return shell.Value(nil)
+		return answerText(a, shell.CellWidth)
 	}
 	return fmt.Sprintf("%s (%s)", answerText(a, shell.CellWidth), verdictCell(a))
 }

@@ -12,7 +12,13 @@ import (
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 )
 
-var claimPages = shell.PagesOf(func(p *v1.QueryResponse) (*[]v1.Assertion, *string) { return &p.Assertions, &p.NextCursor })
+var claimPages = shell.Pages[v1.QueryResponse]{
+	Next: func(page *v1.QueryResponse) *string { return &page.NextCursor },
+	Append: func(all, page *v1.QueryResponse) {
+		all.Assertions = append(all.Assertions, page.Assertions...)
+		all.Thinned = joinThinned(all.Thinned, page.Thinned)
+	},
+}
 
 func QueryCommand(a *shell.App) *cobra.Command {
 	var f shell.SelectFlags
@@ -62,6 +68,7 @@ resolve that question to one answer and give the reason for it.`,
 					listClaims(w, answer.Assertions, registeredNames(cmd.Context(), c, answer.Assertions, q.Consistency))
 				}
 				sayIfEmpty(w, len(answer.Assertions), "No claims were found.")
+				sayThinned(w, answer.Thinned)
 				shell.More(w, answer.NextCursor)
 				didYouMean(w, answer.DidYouMean)
 			})

@@ -129,9 +129,14 @@ func printChanges(cmd *cobra.Command, c *client.Client, after string, q client.Q
 // columns have fixed widths.
 func showChanges(a *shell.App, cmd *cobra.Command, c *client.Client, after string, q client.Query) error {
 	shell.Say(cmd.ErrOrStderr(), "Watching for changes. Press Ctrl-C to stop.")
+	toldOfExpiry := false
 	for change, err := range c.Watch(cmd.Context(), after, q) {
 		if err != nil {
 			return err
+		}
+		if e := change.Event; e != nil && e.CompleteFrom != "" && !toldOfExpiry {
+			cmd.PrintErrln(expiredEventsNote(e.CompleteFrom))
+			toldOfExpiry = true
 		}
 		if change.Resolution == nil && isBookkeeping(change.Event) && !a.Verbose && !assertion.IsMatching(q.Predicate) {
 			continue

@@ -91,6 +91,9 @@ func summary(d *v1.QuestionDiff) string {
 }
 
 func answer(o *v1.Outcome) string {
+	if o.Answer != nil && o.Answer.HistoryExpired != nil {
+		return "expired history"
+	}
 	if o.Answer != nil && o.Answer.Verdict != v1.VerdictNone {
 		return fmt.Sprintf("%.200s (%s)", o.Answer.Text, o.Answer.Verdict)
 	}

@@ -3,6 +3,7 @@
 // A Relay follows the log. For every second in which something was committed it asks for the
 // diff of that second. What was known at a past second never changes, so a relay that starts
 // again from its state file computes the same changes, and skips those it has posted.
+// Only expiry changes the past. A question whose history has expired is posted in the second from which on it is whole.
 // It never continues in another cluster, such as a restored one, unless it is told where.
 //
 // It does the same for every second in which the period of a claim begins or ends (periods.go). It finds those by

@@ -171,7 +171,7 @@ func (p *periods) addClaim(claim *v1.Assertion) {
 	}
 }
 
-// get returns nil for a claim that has been erased.
+// get returns nil for a claim that has been erased or has expired.
 func (p *periods) get(ctx context.Context, hash assertion.Hash) (*v1.Assertion, error) {
 	claim, err := p.cluster.Get(ctx, hash, client.Consistency{})
 	if errors.Is(err, client.Code(v1.CodeErased)) || errors.Is(err, client.Code(v1.CodeAssertionNotFound)) {

@@ -39,6 +39,8 @@ type Relay struct {
 
 	state   state
 	periods periods
+	// toldOfExpiry says that the Log has heard of expired history.
+	toldOfExpiry bool
 }
 
 // longestWait bounds the wait for a period, because a timer notices neither a suspended machine nor a corrected clock.

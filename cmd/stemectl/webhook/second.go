@@ -101,7 +101,11 @@ func (r *Relay) diff(ctx context.Context, q client.Query, at uint64, visit func(
 		if err != nil {
 			return err
 		}
-		if diff.Truncated {
+		switch {
+		case diff.Expired > 0 && !r.toldOfExpiry:
+			fmt.Fprintf(r.Log, "after position %s some history has expired: such a question is posted again from its horizon on\n", r.state.Position)
+			r.toldOfExpiry = true
+		case diff.Truncated && diff.Expired == 0:
 			fmt.Fprintf(r.Log, "after position %s more changed than a diff compares: some changes may be missing\n", r.state.Position)
 		}
 

@@ -1238,7 +1238,7 @@ export interface paths {
         };
         /**
          * Everything signed, as a file that verifies offline
-         * @description Streams the claims with all signatures, and what else answers rest on, at one log index, as NDJSON: a header, records, a trailer with counts and hashes. An answer that ends without a trailer is not whole. Claims that the content defence hides are left out, but not hidden transitions of exported claims, which are in effect. docs/reference/export-format.md has the format. With authentication on: the role admin.
+         * @description Streams the claims with all signatures, and what else answers rest on, at one log index, as NDJSON: a header, records, a trailer with counts and hashes. An answer that ends without a trailer is not whole. Claims that the content defence hides are left out, but not hidden transitions of exported claims, which are in effect. If replaced claims have expired, the header X-Stemedb-Complete-From has the position after which none is missing. docs/reference/export-format.md has the format. With authentication on: the role admin.
          */
         get: operations["export"];
         put?: never;
@@ -2186,7 +2186,7 @@ export interface paths {
         };
         /**
          * Follow changes as server-sent events
-         * @description Each event has its position in the log as id: reconnect with Last-Event-ID or `after`, to whatever node, and nothing is missed or repeated. Filters select claims, and subject and predicate decisions too; without any, every change is told. With `lens` only changes of the answer to the question are told, after each connect the present one first, with `first`. A stream begins with an id, and a comment is sent after 15 s of silence. A node that is cut off or far behind ends its watches and refuses new ones. With `Accept: text/event-stream` or Last-Event-ID, a 503 comes as the event `problem` with the status 200, so that an EventSource tries again. With authentication on: the role read-only, write, reviewer, auditor or admin.
+         * @description Each event has its position in the log as id: reconnect with Last-Event-ID or `after`, to whatever node, and nothing is missed or repeated, except for replaced claims that have expired meanwhile. The header X-Stemedb-Complete-From and the field `complete_from` of an event then say from where on the stream is complete. Filters select claims, and subject and predicate decisions too; without any, every change is told. With `lens` only changes of the answer to the question are told, after each connect the present one first, with `first`. A stream begins with an id, and a comment is sent after 15 s of silence. A node that is cut off or far behind ends its watches and refuses new ones. With `Accept: text/event-stream` or Last-Event-ID, a 503 comes as the event `problem` with the status 200, so that an EventSource tries again. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["watch"];
         put?: never;
@@ -2352,6 +2352,8 @@ export interface components {
             dissent?: number;
             /** @description What the content defence found in claims for the listed values. */
             findings?: components["schemas"]["Finding"][];
+            /** @description The question was asked about a time before this horizon, in a read of many questions. The answer is then empty and truncated, which does not mean that there was none. */
+            history_expired?: components["schemas"]["QuestionHorizon"];
             /** @description The lens that ranked the values. */
             lens?: string;
             /** @description The value of the newest evidence, if that contradicts a shown value. In a tie, it may be one of them. */
@@ -2416,6 +2418,8 @@ export interface components {
             dissent?: number;
             /** @description What the content defence found in claims for the listed values. */
             findings?: components["schemas"]["Finding"][];
+            /** @description The question was asked about a time before this horizon, in a read of many questions. The answer is then empty and truncated, which does not mean that there was none. */
+            history_expired?: components["schemas"]["QuestionHorizon"];
             index: number;
             /** @description What people call the subject, if that is the key of a row of matched records. */
             label?: string;
@@ -3387,6 +3391,8 @@ export interface components {
             axis: string;
             /** @description Lists similar names that have an answer, if these have none. */
             did_you_mean?: components["schemas"]["Suggestion"][];
+            /** @description Counts the questions on this page that have history_expired. Any of them makes the diff truncated. */
+            expired?: number;
             /** @description The earlier time on `axis`, in Unix seconds. */
             from: number;
             index: number;
@@ -3601,6 +3607,8 @@ export interface components {
             /** @description The id of the admin API key that authorised an entry other than a claim to change something that its signer does not own, or that nobody owns. Decisions and descriptions of predicates have it from version 0.3 on. */
             authority?: string;
             committed_at: number;
+            /** @description The position after which a watch has every event. It is set only if the watch may have passed over expired claims on its way to this event. */
+            complete_from?: string;
             computed?: components["schemas"]["ComputedRef"];
             /** @description The review of a quarantined claim. */
             decision?: components["schemas"]["DecisionContent"];
@@ -3799,6 +3807,8 @@ export interface components {
         FeedResponse: {
             /** @description The cluster that the positions belong to: send it as cluster_id. */
             cluster_id?: string;
+            /** @description The position after which the feed has every event. Up to there, it lacks the replaced claims that have expired. It is absent if none has. */
+            complete_from?: string;
             events: components["schemas"]["Event"][];
             /** @description The log index of the state that answered. */
             index: number;
@@ -5017,6 +5027,8 @@ export interface components {
             field?: string;
             /** @description What to do. */
             fix?: string;
+            /** @description From when on a question can be asked, if the request was about an earlier time. */
+            history_expired?: components["schemas"]["QuestionHorizon"];
             /** @description The path of the request. */
             instance: string;
             /** @description Those of a conditional write that would not count. */
@@ -5152,6 +5164,8 @@ export interface components {
             receipt?: components["schemas"]["Receipt"];
             /** @description The lens's answer, if a lens was asked for. */
             resolution?: components["schemas"]["Resolution"];
+            /** @description The questions on this page whose earlier claims are not all there, because some have expired. */
+            thinned?: components["schemas"]["ThinnedQuestion"][];
         };
         /** @description What claims answer: a subject and a predicate. */
         QuestionContent: {
@@ -5168,6 +5182,8 @@ export interface components {
             cell?: components["schemas"]["CellDiff"];
             /** @description The shown values, the winner or the value in the resolved table are different. */
             changed: boolean;
+            /** @description One of the times, or both, lie before this horizon. The answer at such a time is not known, and no claims are listed. */
+            history_expired?: components["schemas"]["QuestionHorizon"];
             /** @description What people call the subject, if that is the key of a row of matched records. */
             label?: string;
             predicate: string;
@@ -5180,6 +5196,13 @@ export interface components {
             table_only?: boolean;
             /** @description There are more claims than are listed, or more claims on the question than were compared. */
             truncated?: boolean;
+        };
+        /** @description From when on a question can be asked, after some of its replaced claims have expired. */
+        QuestionHorizon: {
+            /** @description The earliest as_of that is answered, in Unix seconds. */
+            as_of: number;
+            /** @description The earliest known_at that is answered, in Unix seconds. */
+            known_at: number;
         };
         /** @description A question with and without a source, under a lens. */
         QuestionImpact: {
@@ -6385,6 +6408,8 @@ export interface components {
         TableCell: {
             /** @description The whole answer, if it was asked for. Its shown values are not limited to 100. */
             answer?: components["schemas"]["Answer"];
+            /** @description The table is of a time before this horizon. The verdict is then expired, and the value null. */
+            history_expired?: components["schemas"]["QuestionHorizon"];
             /** @description The values that are tied with `value`, and the 10 strongest against it, in words, if they were asked for. */
             rivals?: string[];
             /** @description The standing rule of the predicate that chose the value, if one did. */
@@ -6396,7 +6421,7 @@ export interface components {
             /** @description A number, a boolean or a text, a list of those if several hold, or null if the answer is that nobody knows. Of tied values it is the first, and a denial is a text such as "not flu". */
             value: unknown;
             /** @enum {string} */
-            verdict: "confirmed" | "single_source" | "leading" | "disputed" | "tied" | "settled" | "challenged";
+            verdict: "confirmed" | "single_source" | "leading" | "disputed" | "tied" | "settled" | "challenged" | "expired";
         };
         /** @description A predicate of a table. */
         TableColumn: {
@@ -6510,6 +6535,12 @@ export interface components {
             replaced?: components["schemas"]["ForgetResponse"];
             /** @description Parts that earlier calls on the conversation have stored, and that the model has yet to read. */
             unread?: components["schemas"]["Hash"][][];
+        };
+        /** @description A question that has lost replaced claims to expiry. */
+        ThinnedQuestion: {
+            horizon: components["schemas"]["QuestionHorizon"];
+            predicate: string;
+            subject: string;
         };
         /** @description The answer of one source class. */
         TierResult: {
@@ -7019,7 +7050,7 @@ export interface operations {
     goldLabels: {
         parameters: {
             query?: {
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -7490,7 +7521,7 @@ export interface operations {
                 receipt?: boolean;
                 /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present for the current one. */
                 as_of?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -7695,7 +7726,7 @@ export interface operations {
             query?: {
                 /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present for the current one. */
                 as_of?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -8403,7 +8434,7 @@ export interface operations {
                 newest_row?: string;
                 /** @description Lists the aliases that hold for only this predicate, or with `*` for any one predicate. Without it, only those that hold for all are listed. */
                 predicate?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -8511,7 +8542,7 @@ export interface operations {
     concept: {
         parameters: {
             query?: {
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -8700,7 +8731,7 @@ export interface operations {
                 aliases?: boolean;
                 /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present for the current one. */
                 as_of?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -9248,7 +9279,7 @@ export interface operations {
             query?: {
                 /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present for the current one. */
                 as_of?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -9532,7 +9563,7 @@ export interface operations {
                 voices?: "sources" | "agents";
                 /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present for the current one. */
                 as_of?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
@@ -9647,7 +9678,7 @@ export interface operations {
                 voices?: "sources" | "agents";
                 /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present for the current one. */
                 as_of?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
@@ -10236,7 +10267,7 @@ export interface operations {
                 receipt?: boolean;
                 /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present for the current one. */
                 as_of?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -10662,7 +10693,7 @@ export interface operations {
                 receipt?: boolean;
                 /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present for the current one. */
                 as_of?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
@@ -11015,7 +11046,7 @@ export interface operations {
                 receipt?: boolean;
                 /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present for the current one. */
                 as_of?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
@@ -11118,7 +11149,7 @@ export interface operations {
                 limit?: number;
                 /** @description `next_cursor` of the page before. */
                 cursor?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -11194,7 +11225,7 @@ export interface operations {
     source: {
         parameters: {
             query?: {
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -11523,7 +11554,7 @@ export interface operations {
                 voices?: "sources" | "agents";
                 /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present for the current one. */
                 as_of?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
@@ -11803,7 +11834,7 @@ export interface operations {
                 voices?: "sources" | "agents";
                 /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present for the current one. */
                 as_of?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -11941,7 +11972,7 @@ export interface operations {
                 depth?: number;
                 /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present for the current one. */
                 as_of?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -12070,7 +12101,7 @@ export interface operations {
                 predicate?: string;
                 /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present for the current one. */
                 as_of?: string;
-                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.

@@ -525,17 +525,28 @@ class Reads:
         predicate: str | None = None,
         since: int | None = None,
         **options: Unpack[Consistency],
-    ) -> None:
-        """Write an export to a file, which appears once it is complete. Needs an admin API key."""
+    ) -> str | None:
+        """Write an export to a file, which appears once it is complete. Needs an admin API key.
+
+        If replaced claims have expired, it returns the position after which none is missing.
+        """
+        complete_from: str | None = None
+
+        async def save(node: str, reply: Reply, partial: Path) -> None:
+            nonlocal complete_from
+            complete_from = reply.headers.get("x-stemedb-complete-from")
+            await _save_export(node, reply, partial)
+
         query = {"subject": subject, "predicate": predicate, "since": since, **options}
         with_states = Call("GET", "/v1/export", {"states": True, **query}, fresh=True)
         try:
-            await self._download(with_states, path, _save_export)
+            await self._download(with_states, path, save)
         except APIError as refusal:
             if refusal.code != "unknown_parameter":
                 raise
             # The node is of version 0.4, whose decisions have no states.
-            await self._download(Call("GET", "/v1/export", query, fresh=True), path, _save_export)
+            await self._download(Call("GET", "/v1/export", query, fresh=True), path, save)
+        return complete_from
 
     async def _download(
         self,

@@ -541,6 +541,11 @@ class QuestionContent(TypedDict):
     predicate: str
 
 
+class QuestionHorizon(TypedDict):
+    as_of: int
+    known_at: int
+
+
 QuestionImpact = TypedDict(
     "QuestionImpact",
     {
@@ -1061,6 +1066,12 @@ class TextRequest(TypedDict):
     agent_id: AgentID
     source: NotRequired[str]
     source_class: NotRequired[SourceClass]
+
+
+class ThinnedQuestion(TypedDict):
+    subject: str
+    predicate: str
+    horizon: QuestionHorizon
 
 
 class Winner(TypedDict):
@@ -2277,6 +2288,7 @@ class Answer(TypedDict):
     settled: NotRequired[Settled]
     findings: NotRequired[list[Finding]]
     truncated: NotRequired[bool]
+    history_expired: NotRequired[QuestionHorizon]
 
 
 class AssertionDetail(TypedDict):
@@ -2684,6 +2696,7 @@ class Problem(TypedDict):
     decision: NotRequired[PastDecision]
     questions: NotRequired[list[QuestionContent]]
     lines: NotRequired[list[UncountedLine]]
+    history_expired: NotRequired[QuestionHorizon]
 
 
 class QuarantineResponse(TypedDict):
@@ -2821,13 +2834,21 @@ class SettlementContent(TypedDict):
 class TableCell(TypedDict):
     value: Any
     verdict: Literal[
-        "confirmed", "single_source", "leading", "disputed", "tied", "settled", "challenged"
+        "confirmed",
+        "single_source",
+        "leading",
+        "disputed",
+        "tied",
+        "settled",
+        "challenged",
+        "expired",
     ]
     typed: NotRequired[TypedValue]
     rule: NotRequired[StandingRule]
     sources: NotRequired[list[str]]
     rivals: NotRequired[list[str]]
     answer: NotRequired[Answer]
+    history_expired: NotRequired[QuestionHorizon]
 
 
 class TableRow(TypedDict):
@@ -2892,6 +2913,7 @@ class Event(TypedDict):
     committed_at: int
     authority: NotRequired[str]
     questions: NotRequired[list[QuestionContent]]
+    complete_from: NotRequired[str]
     assertion: NotRequired[Assertion]
     vote: NotRequired[VoteContent]
     epoch: NotRequired[EpochContent]
@@ -2932,6 +2954,7 @@ class FeedResponse(TypedDict):
     more: NotRequired[bool]
     index: int
     cluster_id: NotRequired[str]
+    complete_from: NotRequired[str]
 
 
 class FollowResponse(TypedDict):
@@ -2974,6 +2997,7 @@ class QuestionDiff(TypedDict):
     added: list[Assertion]
     removed: list[Assertion]
     truncated: NotRequired[bool]
+    history_expired: NotRequired[QuestionHorizon]
 
 
 class Receipt(TypedDict):
@@ -3074,6 +3098,7 @@ class AnswerResponse(TypedDict):
     settled: NotRequired[Settled]
     findings: NotRequired[list[Finding]]
     truncated: NotRequired[bool]
+    history_expired: NotRequired[QuestionHorizon]
     label: NotRequired[str]
     other_spellings: NotRequired[list[Suggestion]]
     narrower: NotRequired[list[NarrowerAnswer]]
@@ -3106,6 +3131,7 @@ DiffResponse = TypedDict(
         "truncated": NotRequired[bool],
         "index": int,
         "did_you_mean": NotRequired[list[Suggestion]],
+        "expired": NotRequired[int],
     },
 )
 
@@ -3153,3 +3179,4 @@ class QueryResponse(TypedDict):
     next_cursor: NotRequired[str]
     index: int
     did_you_mean: NotRequired[list[Suggestion]]
+    thinned: NotRequired[list[ThinnedQuestion]]
