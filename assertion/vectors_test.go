@@ -119,6 +119,13 @@ func vectorInputs() []signingVector {
 		claim("empty metadata and lists", `"object":{"Text":""},"source_metadata":{},"vector":[],"derived_from":[],"epoch":null`),
 		claim("metadata in UTF-16 order, without NFC",
 			`"object":{"Boolean":true},"source_metadata":{"\ufb01":1e21,"\ud83d\ude00":1e-7,"9":"e\u0301<\u2028\n","10":null}`),
+		// A library with later tables would reorder the first marks, and compose the rest.
+		claim("characters that Unicode 15.0 lacks",
+			`"object":{"Text":"e\u0897\u0323 e\u0301\u1add \ud801\uddd2\u0307 \ud804\udfc2\ud804\udfc2 \ud81b\udd67\ud81b\udd67"}`),
+		claim("31 combining marks that Unicode 15.0 lacks", `"object":{"Text":"a`+repeat(`\u0897`, 31)+`"}`),
+		// A library with earlier tables would leave these in their order, and not compose across them.
+		claim("combining marks that are new in Unicode 15.0",
+			`"object":{"Text":"e\ud803\udefd\u0316\u0301 a\ud838\udc8f\u0323\u0301 o\ud839\udcec\ud807\udf41\u0308"}`),
 	}
 }
 
