@@ -16,6 +16,9 @@ import (
 // maxRivals bounds the other records that are shown with a pair.
 const maxRivals = 3
 
+// aboutAsSimilar is the share of a pair's similarity that its rival must reach. It leaves room for a longer name.
+const aboutAsSimilar = 2.0 / 3
+
 // Queue is what waits for a person.
 type Queue struct {
 	// Pairs has the likeliest first.
@@ -101,24 +104,35 @@ func stillToCome(doubts map[string]doubt) (more int) {
 	return more
 }
 
+// partner is the other record of a pair.
+type partner struct {
+	name       string
+	similarity float64
+}
+
 // tiedPartners has the records that each record forms a tied pair with, the likeliest first.
-func tiedPartners(doubts map[string]doubt) map[string][]string {
-	partners := map[string][]string{}
+func tiedPartners(doubts map[string]doubt) map[string][]partner {
+	partners := map[string][]partner{}
 	for _, d := range slices.SortedFunc(maps.Values(doubts), likeliestFirst) {
 		if d.Tied {
-			partners[d.first] = append(partners[d.first], d.second)
-			partners[d.second] = append(partners[d.second], d.first)
+			partners[d.first] = append(partners[d.first], partner{d.second, d.Similarity})
+			partners[d.second] = append(partners[d.second], partner{d.first, d.Similarity})
 		}
 	}
 	return partners
 }
 
 // rivals returns records of other rows that tie with one of a pair. Those of the pair's own sources come first.
-func (l *layout) rivals(p Pair, tied map[string][]string) []Record {
+// A record may also have ties in a third source, among records that are all unlike it. Those are no rivals.
+func (l *layout) rivals(p Pair, tied map[string][]partner) []Record {
 	var own, others []Record
 	shown := map[string]bool{"": true, p.A.Key: true, p.B.Key: true}
-	for _, name := range slices.Concat(tied[p.A.Name], tied[p.B.Name]) {
-		r := l.record(name)
+	for _, other := range slices.Concat(tied[p.A.Name], tied[p.B.Name]) {
+		if other.similarity < aboutAsSimilar*p.Similarity {
+			continue
+		}
+
+		r := l.record(other.name)
 		switch {
 		case shown[r.Key]:
 		case r.Source == p.A.Source || r.Source == p.B.Source:

@@ -69,8 +69,13 @@ func TestWhichRivalsAreShown(t *testing.T) {
 		"c:2 b:2 d:2":     "b:2 c:2 ",
 		"c:2 b:2 b:3 b:4": "b:2 b:3 b:4 ",
 	} {
+		partners := []partner{{"b:4", 0.4}} // which is far less similar than the pair
+		for name := range strings.FieldsSeq(tied) {
+			partners = append(partners, partner{name, 0.8})
+		}
+
 		got := ""
-		for _, r := range l.rivals(Pair{A: l.record("a:1"), B: l.record("b:1")}, map[string][]string{"a:1": strings.Fields(tied)}) {
+		for _, r := range l.rivals(Pair{A: l.record("a:1"), B: l.record("b:1"), Similarity: 0.9}, map[string][]partner{"a:1": partners}) {
 			got += r.Name + " "
 		}
 		same(t, tied, got, want)
