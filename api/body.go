@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"mime"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/stemedb/stemedb/api/v1"
@@ -150,7 +151,7 @@ func decodeStrictly(body []byte, into any) error {
 	f := &fault.Error{Code: assertion.CodeInvalidField, Detail: err.Error(), Fix: "send the fields that /docs lists, with their types"}
 	var mistyped *json.UnmarshalTypeError
 	if errors.As(err, &mistyped) {
-		f.Field, f.Detail = mistyped.Field, "cannot be a JSON "+fault.Excerpt(mistyped.Value)
+		f.Field, f.Detail = withoutIndexes(mistyped.Field), "cannot be a JSON "+fault.Excerpt(mistyped.Value)
 		if f.Field == "vector" && strings.HasPrefix(mistyped.Value, "number ") { // the value is named only if it overflows
 			f.Code, f.Detail, f.Fix = assertion.CodeVectorInvalid, "a component is beyond single precision", "scale the embedding down"
 		}
@@ -158,6 +159,12 @@ func decodeStrictly(body []byte, into any) error {
 		f.Code, f.Field, f.Detail = assertion.CodeUnknownField, fault.Excerpt(strings.Trim(name, `"`)), "no field of this request"
 	}
 	return f
+}
+
+// withoutIndexes returns the field at a path such as vector.3. Since Go 1.27, a path also has the indexes in lists.
+func withoutIndexes(path string) string {
+	isIndex := func(part string) bool { return strings.Trim(part, "0123456789") == "" }
+	return fault.Excerpt(strings.Join(slices.DeleteFunc(strings.Split(path, "."), isIndex), "."))
 }
 
 func tooLarge(limit int64) error {

@@ -10,5 +10,12 @@
 // characters never change. It promises less about their categories and cases, so a test compares every code point
 // with a digest of what 15.0 says.
 //
+// These follow Go's tables, since each runs on one node or in one client, and only its result is proposed or shown:
+//   - the content defence (guard/defense)
+//   - cutting texts into passages, and checking a model's quotations (internal/prose, query/texts)
+//   - choosing the lines of a memory's context, suggestions of names, and the filters of lists in query
+//   - the importer's parsers and its matching of records
+//   - which characters a message or a terminal escapes
+//
 // The package imports nothing of this module, so that assertion may use it. Its results must never change.
 package unicode15

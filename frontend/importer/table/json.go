@@ -151,7 +151,8 @@ func parseMembers(raw string) (members []member, err error) {
 	if _, err := decoder.Token(); err != nil {
 		return nil, err
 	}
-	for decoder.More() {
+	// At the end of the text, More depends on the version of Go.
+	for decoder.More() && strings.TrimSpace(raw[decoder.InputOffset():]) != "" {
 		if len(members) == maxColumns {
 			return nil, fmt.Errorf("more than %d keys", maxColumns)
 		}

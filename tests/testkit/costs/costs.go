@@ -4,6 +4,7 @@ import (
 	"math"
 	"runtime"
 	"runtime/debug"
+	"strings"
 	"testing"
 )
 
@@ -62,10 +63,18 @@ func fitting(measured float64, u Unit) float64 {
 	return math.Ceil(limit)
 }
 
+// budgetedGo is the version of Go for which the budgets of memory hold. Go 1.27, for example, has another encoding/json.
+const budgetedGo = "go1.26"
+
 // Check fails the test if what an operation has cost exceeds its budget, or lies so
 // far below it that the budget no longer constrains it.
 func Check(t testing.TB, operation string, u Unit, measured float64) {
 	t.Helper()
+	if (u == Allocations || u == Bytes) && !strings.HasPrefix(runtime.Version(), budgetedGo) {
+		t.Logf("%s: %.6g %s, which have a budget only with %s", operation, measured, u, budgetedGo)
+		return
+	}
+
 	for _, b := range budgets() {
 		if b.Operation == operation && b.Unit == u {
 			b.check(t, measured)
