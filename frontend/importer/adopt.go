@@ -40,11 +40,16 @@ type adopter struct {
 	// settings are those of the sources so far, and kept are the notes on those that differ from the mapping.
 	settings map[string]sourceSettings
 	kept     []string
+	// amounts are those that the sources have stated, for the columns in which some are respelled.
+	amounts map[sourceColumn]*statedAmounts
 }
 
 // adopt adapts the claims of some rows.
 func (a *adopter) adopt(ctx context.Context, rows []mapping.MappedRow) error {
 	if err := a.adoptSpellings(ctx, rows); err != nil {
+		return err
+	}
+	if err := a.keepAmounts(ctx, rows); err != nil {
 		return err
 	}
 	return a.adoptSettings(ctx, rows)

@@ -11,6 +11,7 @@ import (
 	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/frontend/literal"
 	"github.com/stemedb/stemedb/internal/display"
+	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
 // Unsigned is a claim with the cell that it came from and the name of its source.
@@ -33,6 +34,15 @@ type Unsigned struct {
 
 // Value is the claim's object for a preview.
 func (u Unsigned) Value() string { return display.Value(u.Claim.Object) }
+
+// AsWritten returns the amount in the claim's cell, if that was respelled only because answers would not guess its decimal mark.
+func (u Unsigned) AsWritten() (assertion.ObjectValue, bool) {
+	cell := table.Cell{Text: u.cell}
+	if u.kind != table.Text || !u.typedBy.SparesGuess(cell.Trimmed()) {
+		return assertion.ObjectValue{}, false
+	}
+	return assertion.Text(unicode15.NFC(cell.Trimmed())), true
+}
 
 // MappedRow is a row with what the mapping makes of it.
 type MappedRow struct {

@@ -185,7 +185,7 @@ func TestAnAmountInTheUnitOfItsPredicateIsANumber(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	same(t, "a plain import of texts", outcomes(t, plan), []string{"a v='€1.250'", "b v='3.50'"})
+	same(t, "a plain import of texts", outcomes(t, plan), []string{"a v='€1.25'", "b v='3.50'"})
 
 	plan, err = plainImport(t, "", "s,v a,€1.250 b,€7", &knownCluster{description: assertion.Predicate{Type: assertion.TypeNumber, Unit: "EUR"}})
 	if err != nil {

@@ -139,6 +139,9 @@ func openPlan(ctx context.Context, file *table.File, mapper *Mapper) (*Plan, err
 	return p, nil
 }
 
+// Earliest returns the oldest timestamp among the claims.
+func (p *Plan) Earliest() uint64 { return p.earliest }
+
 // Unread reports whether the rows have yet to be read. Until then the plan has no FirstClaims, and
 // only the counts that Assume has given it.
 func (p *Plan) Unread() bool { return p.unread }

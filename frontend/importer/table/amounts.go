@@ -12,6 +12,7 @@ import (
 
 // An amount or a range is stored as a text, which answers read without knowing its file. They take "1,250 kg" for
 // 1250 kg, so a column with a decimal comma stores "1.25 kg". "2,5 kg" can mean only one thing, and stays as it is.
+// They do not guess at "$12.695", so a column that is known to have a decimal point stores "$12.6950".
 
 // maxAmountBytes is the length of the longest text that answers read as an amount.
 const maxAmountBytes = 128
@@ -128,6 +129,19 @@ func respell(reader *measure.Reader, text, mark string) string {
 	return unambiguous(text, mark)
 }
 
+// needsGuess reports whether a text is an amount that answers read only once its ambiguous numbers are respelled.
+func needsGuess(reader *measure.Reader, text, mark string) bool {
+	return IsAmbiguous(text) && !isNumber(text) &&
+		math.IsNaN(sizeOf(reader, text)) && !math.IsNaN(sizeOf(reader, unambiguous(text, mark)))
+}
+
+// SparesGuess reports whether Respell changes a text although answers have the column's decimal mark, because they
+// would not guess it. Up to version 0.7, such a text was stored as it was written.
+func (c *Column) SparesGuess(text string) bool {
+	return c.Amounts != nil && c.Amounts.DecimalComma() == (c.DecimalMark == ",") && (c.MarkIsCertain() || c.markSeenBefore) &&
+		needsGuess(c.Amounts, text, c.DecimalMark)
+}
+
 // ObserveAmount notes what a cell that stays a text says about the decimal mark. It is called while InferColumns
 // assigns the cell, with the text that the file has.
 func (c *Column) ObserveAmount(row Row, cell Cell) {
@@ -179,6 +193,9 @@ func (c *Column) Respell(cell Cell) Cell {
 
 	text := cell.Trimmed()
 	respelled := respell(c.Amounts, text, c.markFor(cell))
+	if c.SparesGuess(text) {
+		respelled = unambiguous(text, c.DecimalMark)
+	}
 	if respelled != text && c.staysText(cell) {
 		cell.Text = respelled
 	}

@@ -18,6 +18,8 @@ func TestTheDecimalMarkHoldsForEveryNumberOfAColumn(t *testing.T) {
 	kilos, texts := described(false), Column{Type: Text, Amounts: measure.NewReader(nil)}
 	withComma := texts
 	withComma.DecimalMark = ","
+	withPoint := texts
+	withPoint.DecimalMark = "."
 
 	for _, c := range []struct {
 		rows   string
@@ -40,6 +42,14 @@ func TestTheDecimalMarkHoldsForEveryNumberOfAColumn(t *testing.T) {
 		{"1,250 kg;x", described(true), Value{}, "['1,250 kg']"},
 		{"1.250 kg\tx|2.5 kg\tx", described(true), Value{}, "['1.25 kg' '2.5 kg']"},
 		{"1.200 €;x|7.500 Sitze;x|1.200;x|Raum 1.200;x", withComma, Value{}, "['1200 €' '7500 Sitze' '1.200' 'Raum 1.200']"},
+
+		{"$3.459\tx|$3.50\tx|$2.500\tx|$1,250\tx|3.459 kg\tx", texts, Value{}, "['$3.4590' '$3.50' '$2.5' '$1,250' '3.459 kg']"},
+		{"$3.459\tx|1.200 €\tx", texts, Value{}, "['$3.459' '1.200 €']"},
+		{"$3.459;x|< 1.000 EUR;x|$1.125-$1,250;x|$1.125M;x|1.200;x|Room 1.200;x", withPoint, Value{}, "['$3.4590' '< 1 EUR' '$1.1250-$1250' '$1.125M' '1.200' 'Room 1.200']"},
+		{"$3.459\tx", texts, Value{Type: Text, Text: "$3.50"}, "['$3.4590']"},
+		{"$3.459;x", texts, Value{Type: Text, Text: "$3.4590"}, "['$3.4590'] with a warning"},
+		{"$3.459\tx", texts, Value{Type: Text, Text: "$3.459"}, "['$3.459']"},
+		{"$3.459\tx", texts, Value{Type: Text, Text: "$3,400"}, "['$3.459']"},
 
 		{"1,250;x", kilos, Value{Type: Number, Number: 1250}, "[1250] with a warning"},
 		{"1,250;4,5", kilos, Value{Type: Number, Number: 1250}, "[1250] with a warning"},

@@ -63,6 +63,8 @@ type Column struct {
 	markGiven       bool // the caller has set DecimalMark
 	// markRecalled says that only the last edition speaks for the decimal mark, in a file that may have either.
 	markRecalled bool
+	// markSeenBefore says that the last edition shows the decimal mark of the amounts at which answers would have to guess.
+	markSeenBefore bool
 	// commaLikely says that the decimal mark is a comma, or that the file suggests one and the column does not say.
 	commaLikely bool
 	// recalledTypes says that the last edition has overruled the file on the types.

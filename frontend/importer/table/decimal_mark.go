@@ -148,6 +148,7 @@ func (c *Column) chooseMark(file fileMarks, earlier *recall) (sure bool, _ error
 	if err != nil {
 		return false, err
 	}
+	c.markSeenBefore = !c.MarkIsCertain() && earlier.showsMark(c)
 	if recalled != "" && (!c.Repeats || recalled != own) { // a file that went through before has had its misfits refused
 		err = earlier.checkMark(c)
 	}

@@ -163,13 +163,27 @@ func (r *recall) markOfAmounts(c *Column, factor float64) string {
 		}
 
 		for _, mark := range []string{".", ","} {
-			text := respell(c.Amounts, s.Text, mark)
-			if text == stored.Text || withinFactor(factor, sizeOf(c.Amounts, text), size) {
+			if respell(c.Amounts, s.Text, mark) == stored.Text || withinFactor(factor, sizeOf(c.Amounts, unambiguous(s.Text, mark)), size) {
 				return mark
 			}
 		}
 		return ""
 	}))
+}
+
+// showsMark reports whether the last edition has amounts of a similar size in the places of those at which answers
+// would have to guess. A price of $3.459 then stays a number on a day when no $3.50 is in the file.
+func (r *recall) showsMark(c *Column) bool {
+	guessed := slices.DeleteFunc(slices.Clone(c.doubts.amounts.kept), func(s *specimen) bool {
+		return !needsGuess(c.Amounts, s.Text, c.DecimalMark)
+	})
+
+	return len(r.poll(guessed, c.DecimalMark, func(s *specimen, stored Value) string {
+		if withinFactor(nearFactor, sizeOf(c.Amounts, unambiguous(s.Text, c.DecimalMark)), sizeOf(c.Amounts, stored.Text)) {
+			return c.DecimalMark
+		}
+		return ""
+	})) > 0
 }
 
 // mark returns the decimal mark of the last edition, or "" if its values do not show it. own is the
