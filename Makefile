@@ -16,6 +16,11 @@ export GOTOOLCHAIN := $(call go_env,GOTOOLCHAIN)
 export GOFLAGS     := $(call go_env,GOFLAGS)
 export CGO_ENABLED := 0
 
+# Whatever is shipped or checked for vulnerabilities is built by the newest patch release, which Go downloads once.
+# RELEASE_GO=local takes the installed Go instead. All other targets download no toolchain.
+RELEASE_GO ?= go$(shell cat scripts/go-version)
+dist image up-docker test-dist test-docker vuln: export GOTOOLCHAIN := $(RELEASE_GO)
+
 # Property tests try the same inputs in every run. make test-random tries others.
 export RAPID_SEED := 1
 

@@ -3,11 +3,11 @@
 # source it from the root of the repository. So can you, in sh, bash or zsh: . scripts/go-env.sh
 
 # github.com/cockroachdb/swiss, which Pebble needs, does not compile with Go 1.28 or later. Such a Go is
-# told to use the toolchain of go.mod, which it downloads once. An older Go is left alone.
+# told to use the toolchain of scripts/go-version, which it downloads once. An older Go is left alone.
 if [ -z "${GOTOOLCHAIN:-}" ]; then
   go_minor=$("${GO:-go}" env GOVERSION | sed -n 's/^[a-z ]*go1\.\([0-9]*\).*/\1/p')
   if [ "${go_minor:-0}" -ge 28 ]; then
-    GOTOOLCHAIN=$(awk '$1 == "go" { name = "go" $2 } $1 == "toolchain" { name = $2; exit } END { print name }' go.mod)
+    GOTOOLCHAIN=go$(cat scripts/go-version)
     export GOTOOLCHAIN
   fi
 fi

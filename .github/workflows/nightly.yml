@@ -26,7 +26,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version-file: go.mod
+          go-version-file: scripts/go-version
           cache: false # root has caches of its own
       # Only root can mount the storm's disks. Otherwise it would leave out their faults.
       - run: sudo env "PATH=$PATH" make test-random
@@ -40,8 +40,26 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version-file: go.mod
+          go-version-file: scripts/go-version
       - run: make fuzz
+
+  next-go:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+        with:
+          go-version: 1.27.x
+          check-latest: true
+      - run: make test
+      - name: Share a cluster and its data with a build of the released Go
+        run: |
+          . scripts/go-env.sh
+          GOTOOLCHAIN="go$(cat scripts/go-version)" go build -o "$RUNNER_TEMP/stemedb" ./cmd/stemedb
+          STEMEDB_TEST_OTHER_BUILD="$RUNNER_TEMP/stemedb" go test -vet=off -v -run TestBuildsOfTwoGoVersions ./tests/clustertest
 
   macos:
     runs-on: macos-15
@@ -52,7 +70,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version-file: go.mod
+          go-version-file: scripts/go-version
       - run: make demo test
 
   public-images:
@@ -64,7 +82,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version-file: go.mod
+          go-version-file: scripts/go-version
       - run: make up-docker
       # make up-docker only warns if Grafana fails. Grafana may load its dashboards after it begins to answer.
       - name: Ask Grafana for the dashboard, and for data from Prometheus

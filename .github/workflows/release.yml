@@ -20,7 +20,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version-file: go.mod
+          go-version-file: scripts/go-version
           cache: false # a release takes nothing from other runs
       - run: make dist VERSION="${GITHUB_REF_NAME#v}"
       - name: Publish the release

@@ -32,7 +32,8 @@ func newClone(t *testing.T) (*shell, string) {
 	s.standIn("stemectl", report)
 
 	output, passed := s.run(clone, `cp "$CHECKOUT"/{Makefile,.env.example} .
-		echo 'go 1.26.3' >go.mod
+		echo 'go 1.26.0' >go.mod
+		echo 1.26.3 >scripts/go-version
 		mkdir -p bin deploy/secrets/{ca,http-ca}
 		ln -s "$(command -v stemectl)" bin/
 		cd deploy/secrets
@@ -56,9 +57,19 @@ func TestOnlyAGoThatIsTooNewSwitchesItsToolchain(t *testing.T) {
 		got, _ := s.run(clone, env+" make build")
 		matches(t, got, "^built for darwin/arm64 by "+want+":")
 	}
+}
 
-	got, _ := s.run(clone, "echo 'toolchain go1.27.1' >>go.mod; INSTALLED=go1.28.0 make build")
-	matches(t, got, " by go1.27.1:")
+func TestOnlyWhatIsShippedIsBuiltByTheNewestPatchRelease(t *testing.T) {
+	s, clone := newClone(t)
+	for command, want := range map[string]string{
+		"make build":                   "itself",
+		"make image":                   "go1.26.3",
+		"GOTOOLCHAIN=local make image": "go1.26.3",
+		"make image RELEASE_GO=local":  "local",
+	} {
+		got, _ := s.run(clone, command)
+		matches(t, got, "built for [a-z0-9/]+ by "+want+":")
+	}
 }
 
 func TestEveryScriptThatRunsGoSetsItUp(t *testing.T) {

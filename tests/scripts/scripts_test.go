@@ -129,3 +129,29 @@ func TestNoToolIsBuiltWithoutTheDatabaseOfVulnerabilities(t *testing.T) {
 	}
 	matches(t, got, `^SKIPPED: .*could not resolve host`)
 }
+
+func TestOnlyAcceptedAdvisoriesPass(t *testing.T) {
+	const accepted = `Vulnerability #1: GO-2026-6875\n    Echo\nVulnerability #2: GO-2026-6872\n`
+	for _, c := range []struct {
+		report, status string
+		passes         bool
+		want           string
+	}{
+		{`No vulnerabilities found.`, "0", true, `No vulnerabilities found`},
+		{accepted, "3", true, `Accepted, .*: GO-2026-6875 GO-2026-6872`},
+		{accepted + `Vulnerability #3: GO-2026-68721\n`, "3", false, `Not accepted: GO-2026-68721\. `},
+		{accepted, "1", false, `Echo`},
+		{`findings in another format`, "3", false, `another format`},
+	} {
+		s, clone := newClone(t)
+		s.standIn("govulncheck", `printf "$REPORT"; exit "$STATUS"`)
+		got, passed := s.run(clone, `echo true >scripts/tool.sh
+			mkdir -p .cache/govulncheck
+			ln -s "$(command -v govulncheck)" .cache/govulncheck/
+			REPORT='`+c.report+`' STATUS=`+c.status+` scripts/govulncheck.sh`)
+		if passed != c.passes {
+			t.Errorf("%s with the status %s: passed: %v", c.report, c.status, passed)
+		}
+		matches(t, got, c.want)
+	}
+}
