@@ -115,6 +115,18 @@ func (f *FSM) checkCopy(fresh *index.DB) error {
 	return nil
 }
 
+// CompactFrom is index.DB.CompactFrom. It returns nil if the database was replaced meanwhile.
+func (f *FSM) CompactFrom(ctx context.Context, from []byte, size uint64) (next []byte, err error) {
+	err = f.flushWith(func(db *index.DB) (err error) {
+		next, err = db.CompactFrom(ctx, from, size)
+		return err
+	})
+	return next, err
+}
+
+// RemoveOlderSnapshots removes all snapshots but the newest. Errors: ErrInUse.
+func (f *FSM) RemoveOlderSnapshots() error { return f.snapshots.keepNewest() }
+
 // RenewSnapshot takes the newest snapshot again, from the present files. Raft takes none
 // until it has handed over an entry. ErrReplaying if the state is ahead of that snapshot.
 func (f *FSM) RenewSnapshot() error {

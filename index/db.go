@@ -275,6 +275,10 @@ func (d *DB) FlushAhead(bytesPerSecond int64) error {
 // the applied entry, by hard links: its cost does not depend on the size of the
 // index. Nothing may be written meanwhile.
 func (d *DB) Checkpoint(dir string) error {
+	// Otherwise only the next batch would close them, and until then compactions keep what they show.
+	if err := d.snapshots.closeUnused(); err != nil {
+		return fmt.Errorf("close the views that are no longer read: %w", err)
+	}
 	if err := d.Flush(); err != nil {
 		return err
 	}

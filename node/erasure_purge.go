@@ -4,10 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 	"time"
-
-	"github.com/hashicorp/raft"
 
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/index"
@@ -90,7 +87,9 @@ type purger struct {
 	}
 	snapshots interface {
 		freeAllReplaced()
-		takeSnapshot(ctx context.Context) error
+		reclaimSpace(ctx context.Context) error
+		releaseOldTables(ctx context.Context) error
+		snapshotPresentFiles(ctx context.Context) error
 	}
 
 	// Its own state.
@@ -108,6 +107,8 @@ type purge struct {
 	generation uint64
 	// snapshottedAt is since when the newest snapshot is known to be one of that database, or zero.
 	snapshottedAt time.Time
+	// compacted says that the index was compacted to make room for its copy.
+	compacted bool
 }
 
 // keepPurged purges after each erasure, at each start, and after a snapshot was installed,
@@ -206,8 +207,8 @@ func (p *purge) rewriteAudit(ctx context.Context) error {
 }
 
 func (p *purge) rewriteState(ctx context.Context) error {
-	ctx, stop := p.whileDiskIsFine(ctx)
-	defer stop()
+	ctx, unguard := p.disk.Guard(ctx)
+	defer unguard()
 	for {
 		generation := p.fsm.Generation()
 		_, purged, err := p.fsm.PurgeIndexes()
@@ -218,41 +219,17 @@ func (p *purge) rewriteState(ctx context.Context) error {
 			p.generation = generation
 			return nil
 		}
-		if err := p.spaceForCopy(p.fsm); err != nil {
+		if err := p.makeRoomForCopy(ctx); err != nil {
 			return err
 		}
-		if err := p.fsm.Rewrite(ctx); err != nil {
+
+		copying, stop := p.whileDiskIsFine(ctx)
+		err = p.fsm.Rewrite(copying)
+		stop()
+		if err != nil {
 			return err
 		}
 	}
-}
-
-// whileDiskIsFine ends a copy, and so frees its space, when the disk runs low or fails.
-func (p *purge) whileDiskIsFine(ctx context.Context) (context.Context, func()) {
-	ctx, cancel := context.WithCancelCause(ctx)
-	var watch sync.WaitGroup
-	watch.Go(func() {
-		if p.waitUntil(ctx, func() bool { return p.storage.DiskTrouble() != nil }) {
-			cancel(p.storage.DiskTrouble())
-		}
-	})
-	return ctx, func() {
-		cancel(nil)
-		watch.Wait()
-	}
-}
-
-// spaceForCopy keeps a purge from filling the disks of all nodes at once.
-func (p *purge) spaceForCopy(state *fsm.FSM) error {
-	space := p.disk.View()
-	needed := p.cfg.MinFreeDisk
-	if metrics := state.Metrics(); metrics != nil {
-		needed += metrics.DiskSpaceUsage()
-	}
-	if space.Size > 0 && space.Free < needed {
-		return fmt.Errorf("%w: a copy of the index needs %d free bytes, and there are %d", cluster.ErrDiskSpace, needed, space.Free)
-	}
-	return nil
 }
 
 func (p *purge) replaceSnapshots(ctx context.Context) error {
@@ -260,10 +237,7 @@ func (p *purge) replaceSnapshots(ctx context.Context) error {
 		return errPurgeWaits
 	}
 	if p.snapshottedAt.IsZero() && !p.fsm.Purged() {
-		err := p.snapshots.takeSnapshot(ctx)
-		if errors.Is(err, raft.ErrNothingNewToSnapshot) {
-			err = p.fsm.RenewSnapshot()
-		}
+		err := p.snapshots.snapshotPresentFiles(ctx)
 		if errors.Is(err, fsm.ErrReplaying) {
 			return fmt.Errorf("%w for a leader", errPurgeWaits)
 		}
@@ -307,7 +281,7 @@ func (p *purge) rewriteLog(ctx context.Context) error {
 		p.log.Warn("removing a damaged raft log that may hold erased content", "folder", folder)
 		err = errors.Join(err, ownfiles.RemoveAll(ownfiles.Disk{}, folder))
 	}
-	err = errors.Join(err, p.storage.DiskTrouble())
+	err = errors.Join(err, p.disk.Err(), p.spaceFor("a copy of the raft log", p.logs.BytesAfter(p.index)))
 	if err != nil {
 		return err
 	}
@@ -352,7 +326,7 @@ func (p *purge) awaitFollowers(ctx context.Context, index uint64) {
 }
 
 func (p *purge) rewriteSetAside(ctx context.Context) error {
-	if err := p.storage.DiskTrouble(); err != nil {
+	if err := p.disk.Err(); err != nil {
 		return err
 	}
 	request := recovery.PurgeRequest{Erasures: p.erasures, CheckSpace: p.spaceForCopy, DiscardDamaged: p.cfg.Alone}
@@ -371,10 +345,13 @@ func (p *purge) awaitSearch(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, purgePatience)
 	defer cancel()
 	err := p.cfg.Derived.PurgeSearch(ctx)
-	if err != nil && ctx.Err() != nil {
-		return fmt.Errorf("%w for its rebuild", errPurgeWaits)
+	if err == nil || ctx.Err() == nil {
+		return err
 	}
-	return err
+	if err := p.storage.DiskTrouble(); err != nil { // it is not rebuilt on such a disk
+		return err
+	}
+	return fmt.Errorf("%w for its rebuild", errPurgeWaits)
 }
 
 // awaitRewrite lets a full backup wait for files without erased content. If the rewrite is

@@ -20,8 +20,12 @@ import (
 // blockedAfter is how many failures in a row make a step count as blocked.
 const blockedAfter = 3
 
-var descPurgePending = prometheus.NewDesc("stemedb_purge_pending",
-	"1 while this node's files may still hold erased content, else 0.", nil, nil)
+var (
+	descPurgePending = prometheus.NewDesc("stemedb_purge_pending",
+		"1 while this node's files may still hold erased content, else 0.", nil, nil)
+	descPurgeBlocked = prometheus.NewDesc("stemedb_purge_blocked",
+		"1 while a step of removing erased content from this node's files keeps failing, else 0.", nil, nil)
+)
 
 // purgeProgress is how far the current purge has come.
 type purgeProgress struct {
@@ -107,7 +111,7 @@ func (p *purger) purgeReport() *transport.PurgeReport {
 // Purging reports whether this node's files may hold erased content that it is still able to remove.
 func (p *purger) Purging() bool {
 	report := p.purgeReport()
-	return len(report.Remaining) > 0 && !report.Blocked && p.storage.DiskTrouble() == nil
+	return len(report.Remaining) > 0 && !report.Blocked && p.disk.Err() == nil
 }
 
 // answerPurge reports the progress, after starting the purge over if again is set.

@@ -158,7 +158,7 @@ type collector struct {
 func (c *collector) Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{descAssertions, descPending, descActsWaiting, descActsLost, descNodes, descInfo, descIsLeader, descApplied, descCommit, descTerm, descFormat,
 		descVoters, descVotersAlive, descDigestAgrees, descDiskFree, descDiskSize, descDiskLow, descDiskWritesRefused, descDiskMinFree, descDiskUnavailable, descDiskWaiting, descAside,
-		descClockAhead, descClockFar, descPurgePending, descExpiryLag, descMemberHealthy, descDigestUnknown, descSnapshotSize, descSnapshotSent, descCatchUpFailing,
+		descClockAhead, descClockFar, descPurgePending, descPurgeBlocked, descExpiryLag, descMemberHealthy, descDigestUnknown, descSnapshotSize, descSnapshotSent, descCatchUpFailing,
 		descBackupCurrent, descBackupFailing} {
 		ch <- d
 	}
@@ -219,7 +219,9 @@ func (c *collector) Collect(ch chan<- prometheus.Metric) {
 	if space.Trouble == nil { // a look at the files may hang like the disk
 		c.logs.Collect(ch)
 		c.collectIndex(ch)
-		gauge(descPurgePending, indicator(len(c.purger.purgeReport().Remaining) > 0))
+		purge := c.purger.purgeReport()
+		gauge(descPurgePending, indicator(len(purge.Remaining) > 0))
+		gauge(descPurgeBlocked, indicator(purge.Blocked))
 	}
 }
 

@@ -27,8 +27,6 @@ const (
 	expiryWarn = 30 * 24 * time.Hour
 	syncWarn   = 0.02 // seconds, mean of the log's fdatasync
 	syncFail   = 0.2
-	spaceWarn  = 0.15 // of the data directory's file system, free
-	spaceFail  = 0.05
 )
 
 const useAnotherKey = "give a valid --api-key that may read and is not restricted to a prefix"
@@ -76,6 +74,7 @@ func diagnose(seen []Sighting, closed map[port]string, now time.Time) Diagnosis 
 		d.certificates(s, now)
 		d.disk(s)
 		d.space(s)
+		d.purge(s)
 		d.aside(s)
 		d.embedding(s)
 		d.keys(s)
@@ -106,6 +105,7 @@ func diagnose(seen []Sighting, closed map[port]string, now time.Time) Diagnosis 
 	d.unseen(seen, views[0])
 	d.obstacles(seen)
 	d.backups(seen, now)
+	d.size(seen)
 	d.settings(seen)
 	for _, p := range slices.SortedFunc(maps.Keys(closed), func(a, b port) int { return strings.Compare(a.address, b.address) }) {
 		d.add("ports", p.node, Warn, "open it between the nodes, if they cannot reach it either; from elsewhere it need not be open",
@@ -265,32 +265,6 @@ func (d *Diagnosis) aside(s *Sighting) {
 	if folders := s.Metrics["stemedb_data_aside_folders"]; folders > 0 {
 		d.add("data set aside", s.Health.Node, Warn, "take in what only it has: docs/runbooks/divergence.md", "it was rebuilt from the others, and keeps what it had before in %.0f folders aside-* of its data directory", folders)
 	}
-}
-
-// space looks at what is free where the data directory is.
-func (d *Diagnosis) space(s *Sighting) {
-	if s.Metrics == nil || s.Cluster == nil && s.recovering() {
-		return // other findings say so
-	}
-	size := s.Metrics["stemedb_disk_size_bytes"]
-	if size == 0 {
-		d.unknown("space", s.Health.Node, "watch the free space by other means", "the data directory's file system does not tell its size")
-		return
-	}
-	free, least, verdict := s.Metrics["stemedb_disk_free_bytes"], s.Metrics["stemedb_disk_min_free_bytes"], OK
-	if s.Metrics["stemedb_disk_low"] == 1 {
-		d.add("space", s.Health.Node, Fail, "free some space, or enlarge the file system: docs/runbooks/disk-space.md",
-			"%s are free where its data directory is, less than its minimum of %s: it does not lead, and writes are refused while fewer than a majority have more", quantity(free), quantity(least))
-		return
-	}
-	switch {
-	case free < spaceFail*size:
-		verdict = Fail
-	case free < spaceWarn*size:
-		verdict = Warn
-	}
-	d.add("space", s.Health.Node, verdict, "free some space, or enlarge the file system: a node needs space for every write",
-		"%.0f %% of the data directory's file system are free, %s", 100*free/size, quantity(free))
 }
 
 // clocks compares the nodes with each other and with this machine.

@@ -21,7 +21,7 @@
 //   - Trouble ends only when no write hangs or is refused, and a probe that began after the trouble
 //     was last seen has succeeded (TestAProbeThatFailsOrHangsIsTrouble).
 //   - Reasons name no path, because clients read them (TestTheFailureOfAProbeNamesNoPath).
-//   - Only the package's own goroutines, Run, Confirm, Wait, a Freer and the looks of Files
+//   - Only the package's own goroutines, Run, Confirm, Wait, FreeNow, a Freer and the looks of Files
 //     ever wait for the disk.
 //
 // # Hazards

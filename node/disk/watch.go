@@ -321,6 +321,12 @@ func (w *Watch) Guard(ctx context.Context) (context.Context, func()) {
 	return ctx, func() { unhook(); cancel(nil) }
 }
 
+// FreeNow asks the file system how many bytes are free, which View tells only as of the last probe.
+func (w *Watch) FreeNow() (free uint64, known bool) {
+	free, size, err := w.cfg.Disk.Space()
+	return free, err == nil && size > 0
+}
+
 // View is the disk as it was seen last.
 type View struct {
 	Trouble    error  // wraps cluster.ErrDisk while the disk hangs or fails

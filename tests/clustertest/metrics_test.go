@@ -50,6 +50,7 @@ var constants = map[string]string{
 	"stemedb_command_format":             "every node understands the same from the start",
 	"stemedb_expiry_lag_seconds":         "expiry is off; TestExpiryReportsItsLagWhileItIsPaused in package node moves it",
 	"stemedb_purge_pending":              "nothing is erased; TestErasureWithinReplacedData moves it",
+	"stemedb_purge_blocked":              "nothing is erased; the tests of node move it",
 
 	"stemedb_catch_up_snapshot_size_bytes": "no scrape needs to meet a transfer; TestTheDashboardsShowSlowAndCutOffNodes moves it",
 	"stemedb_catch_up_snapshot_sent_bytes": "as above",
