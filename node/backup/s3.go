@@ -33,7 +33,7 @@ const (
 type bucket struct {
 	bucketAddress
 
-	client  *minio.Client
+	client  *regionalClient
 	network *http.Transport
 	outages outages
 
@@ -78,7 +78,7 @@ func openBucket(location string) (*bucket, error) {
 	return address.connect()
 }
 
-// findEndpoint returns where requests go, and the region for which they are signed. That is "" if the
+// findEndpoint returns where requests go, and the region for which the first one is signed. That is "" if the
 // library is to discover it, which not every store besides Amazon's supports.
 func findEndpoint(p profile) (u *url.URL, region string, err error) {
 	endpoint, err := p.endpoint("S3")
@@ -119,7 +119,7 @@ func (a bucketAddress) connect() (*bucket, error) {
 	}
 	network.Proxy = proxyFor
 	network.ResponseHeaderTimeout = 0 // it would run while the kernel still sends the request
-	client, err := minio.New(u.Host, &minio.Options{
+	client, err := newRegionalClient(u.Host, minio.Options{
 		Creds: credentials.New(provider), Region: region, Secure: u.Scheme == "https", MaxRetries: s3Retries, Transport: stallGuard{network},
 	})
 	if err != nil {
@@ -136,7 +136,7 @@ func (b *bucket) failed(err error) error {
 	if err == nil {
 		return nil
 	}
-	where := fmt.Sprintf("bucket %s at %s", b.name, b.client.EndpointURL().Host)
+	where := fmt.Sprintf("bucket %s at %s", b.name, b.client.host)
 	if code := minio.ToErrorResponse(err).Code; code != "" { // the text that follows is each store's own
 		where += ": " + code
 	}
@@ -145,21 +145,44 @@ func (b *bucket) failed(err error) error {
 
 // objects are what lies below a prefix.
 func (b *bucket) objects(ctx context.Context, prefix string) (all []minio.ObjectInfo, err error) {
-	options := minio.ListObjectsOptions{Prefix: prefix, Recursive: true}
 	err = b.outages.outlast(ctx, func() (advanced bool, err error) {
-		all = all[:0] // not every store can continue after a key
-		for o := range b.client.ListObjectsIter(ctx, b.name, options) {
-			if o.Err != nil {
-				return false, o.Err
-			}
-			all = append(all, o)
-		}
-		return false, context.Cause(ctx)
+		all, err = b.list(ctx, minio.ListObjectsOptions{Prefix: prefix, Recursive: true}) // not every store can continue after a key
+		return false, err
 	})
 	if err != nil {
 		return nil, b.failed(err)
 	}
 	return all, nil
+}
+
+// list makes one attempt at a listing.
+func (b *bucket) list(ctx context.Context, options minio.ListObjectsOptions) (all []minio.ObjectInfo, err error) {
+	err = b.client.do(func(c *minio.Client) error {
+		all = nil
+		for o := range c.ListObjectsIter(ctx, b.name, options) {
+			if o.Err != nil {
+				return o.Err
+			}
+			all = append(all, o)
+		}
+		return context.Cause(ctx)
+	})
+	return all, err
+}
+
+// isMissing reports whether a request for an object has failed because there is no such object. Some stores
+// answer that as they answer a lack of rights, so after any refusal the listing decides.
+func (b *bucket) isMissing(ctx context.Context, key string, err error) bool {
+	refusal := minio.ToErrorResponse(err)
+	if refusal.Code == minio.NoSuchKey {
+		return true
+	}
+	if refusal.StatusCode == 0 || mayPass(err) {
+		return false
+	}
+
+	listed, err := b.objects(ctx, key)
+	return err == nil && !slices.ContainsFunc(listed, func(o minio.ObjectInfo) bool { return o.Key == key })
 }
 
 // files are the objects below a prefix without the empty ones that web consoles make to
@@ -258,10 +281,10 @@ func (b *bucket) Remove(ctx context.Context, name string) error {
 	return nil
 }
 
-// remove deletes an object. Some stores answer 404 if it is gone already.
+// remove deletes an object. Some stores refuse that if it is gone already.
 func (b *bucket) remove(ctx context.Context, key string) error {
-	err := b.client.RemoveObject(ctx, b.name, key, minio.RemoveObjectOptions{})
-	if err != nil && minio.ToErrorResponse(err).Code != minio.NoSuchKey {
+	err := b.client.do(func(c *minio.Client) error { return c.RemoveObject(ctx, b.name, key, minio.RemoveObjectOptions{}) })
+	if err != nil && !b.isMissing(ctx, key, err) {
 		return fmt.Errorf("remove %s: %w", key, b.failed(err))
 	}
 	return nil
@@ -346,8 +369,10 @@ func (u *upload) put(ctx context.Context, name string, content []byte, isNew boo
 	u.tags[key] = "" // it may be there after a failure, too
 	var info minio.UploadInfo
 	err := u.bucket.outages.outlast(ctx, func() (advanced bool, err error) {
-		info, err = u.bucket.client.PutObject(ctx, u.bucket.name, key, bytes.NewReader(content), int64(len(content)), o)
-		return false, err
+		return false, u.bucket.client.do(func(c *minio.Client) (err error) {
+			info, err = c.PutObject(ctx, u.bucket.name, key, bytes.NewReader(content), int64(len(content)), o)
+			return err
+		})
 	})
 	switch code := minio.ToErrorResponse(err).Code; {
 	case err == nil:
@@ -413,7 +438,7 @@ func (o objects) Open(name string) (fs.File, error) {
 		return &fetchedObject{bytes.NewReader(content), objectInfo{name, int64(len(content))}}, nil
 	}
 	content, err := o.bucket.fetch(o.ctx, o.folder+name)
-	if minio.ToErrorResponse(err).Code == minio.NoSuchKey {
+	if err != nil && o.bucket.isMissing(o.ctx, o.folder+name, err) {
 		return nil, missing(fs.ErrNotExist)
 	}
 	if err != nil {
@@ -435,7 +460,7 @@ func (b *bucket) fetch(ctx context.Context, key string) ([]byte, error) {
 				return false, err
 			}
 		}
-		body, info, header, err := minio.Core{Client: b.client}.GetObject(ctx, b.name, key, options)
+		body, info, header, err := b.get(ctx, key, options)
 		if err != nil {
 			return false, err
 		}
@@ -450,6 +475,15 @@ func (b *bucket) fetch(ctx context.Context, key string) ([]byte, error) {
 		return advanced, err
 	})
 	return content.Bytes(), err
+}
+
+// get begins one download.
+func (b *bucket) get(ctx context.Context, key string, options minio.GetObjectOptions) (body io.ReadCloser, info minio.ObjectInfo, header http.Header, err error) {
+	err = b.client.do(func(c *minio.Client) (err error) {
+		body, info, header, err = minio.Core{Client: c}.GetObject(ctx, b.name, key, options)
+		return err
+	})
+	return body, info, header, err
 }
 
 // ReadDir implements fs.ReadDirFS.

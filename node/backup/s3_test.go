@@ -1,12 +1,14 @@
 package backup
 
 import (
+	"errors"
 	"fmt"
 	"io/fs"
 	"net/http"
 	"net/http/httptest"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 )
 
@@ -60,5 +62,88 @@ func TestS3NeedsTheSecret(t *testing.T) {
 	t.Setenv("AWS_SECRET_KEY", "")
 	if _, err := openBucket("bucket"); err == nil || !strings.Contains(err.Error(), "AWS_SECRET_ACCESS_KEY is not set") {
 		t.Errorf("without a secret: %v", err)
+	}
+}
+
+func TestTheListingSaysWhetherARefusedFileExists(t *testing.T) {
+	for _, refusal := range []struct {
+		status int
+		code   string
+	}{{http.StatusForbidden, "AccessDenied"}, {http.StatusNotFound, "NotFound"}} {
+		var unlistable atomic.Bool
+		b, err := mockedBucket(t, "bucket/prefix", accessKey, func(w http.ResponseWriter, r *http.Request) {
+			if r.URL.Query().Has("prefix") && !unlistable.Load() {
+				fmt.Fprint(w, "<ListBucketResult><Contents><Key>prefix/old/state.age</Key><Size>9</Size></Contents></ListBucketResult>")
+				return
+			}
+			w.WriteHeader(refusal.status)
+			fmt.Fprintf(w, "<Error><Code>%s</Code></Error>", refusal.code)
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		files := b.Open(t.Context(), "old")
+		for name, missing := range map[string]bool{extraName: true, "state": true, "state.age": false} {
+			if _, err := files.Open(name); err == nil || errors.Is(err, fs.ErrNotExist) != missing {
+				t.Errorf("%s of %s: %v", refusal.code, name, err)
+			}
+			if err := b.remove(t.Context(), "prefix/old/"+name); (err == nil) != missing {
+				t.Errorf("%s on removing %s: %v", refusal.code, name, err)
+			}
+		}
+
+		unlistable.Store(true)
+		if _, err := files.Open(extraName); err == nil || errors.Is(err, fs.ErrNotExist) {
+			t.Errorf("%s without a listing: %v", refusal.code, err)
+		}
+	}
+}
+
+func TestEveryRequestFollowsTheStoreToItsRegion(t *testing.T) {
+	refusals := map[string]http.HandlerFunc{
+		"in the body": func(w http.ResponseWriter, _ *http.Request) {
+			w.WriteHeader(http.StatusBadRequest)
+			fmt.Fprint(w, "<Error><Code>AuthorizationHeaderMalformed</Code><Region>right</Region></Error>")
+		},
+		"in a header": func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("X-Amz-Bucket-Region", "right")
+			w.WriteHeader(http.StatusMovedPermanently)
+			fmt.Fprint(w, "<Error><Code>PermanentRedirect</Code></Error>")
+		},
+	}
+	requests := map[string]func(*bucket) error{
+		"list":   func(b *bucket) error { _, err := b.Names(t.Context()); return err },
+		"fetch":  func(b *bucket) error { _, err := b.fetch(t.Context(), "file"); return err },
+		"remove": func(b *bucket) error { return b.remove(t.Context(), "file") },
+		"put": func(b *bucket) error {
+			return (&upload{bucket: b, name: "new", tags: map[string]string{}}).put(t.Context(), "file", []byte("content"), false)
+		},
+		"old versions": func(b *bucket) error { _, err := b.OldVersions(t.Context(), Erased{Index: 1}); return err },
+	}
+
+	for how, refuse := range refusals {
+		for name, request := range requests {
+			var refused atomic.Int32
+			b, err := mockedBucket(t, "bucket", accessKey+"AWS_REGION=wrong", func(w http.ResponseWriter, r *http.Request) {
+				switch {
+				case !strings.Contains(r.Header.Get("Authorization"), "/right/s3/"):
+					refused.Add(1)
+					refuse(w, r)
+				case r.Method == http.MethodDelete:
+					w.WriteHeader(http.StatusNoContent)
+				case r.URL.Query().Has("versioning"):
+					fmt.Fprint(w, "<VersioningConfiguration/>")
+				default:
+					serveObject(w, r, []byte("<ListBucketResult/>"), "tag", func(int) {})
+				}
+			})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if err := errors.Join(request(b), request(b)); err != nil || refused.Load() != 1 {
+				t.Errorf("%s, with the region %s: %d refusals, %v", name, how, refused.Load(), err)
+			}
+		}
 	}
 }

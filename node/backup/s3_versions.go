@@ -47,13 +47,27 @@ func (b *bucket) OldVersions(ctx context.Context, e Erased) (held []Held, err er
 // each name to the version of the manifest, or to "" if there is none.
 func (b *bucket) removedBackups(ctx context.Context) (map[string]string, error) {
 	// Credentials may allow only one of the two requests, so a refusal of the first decides nothing.
-	versioning, err := b.client.GetBucketVersioning(ctx, b.name)
+	var versioning minio.BucketVersioningConfiguration
+	err := b.client.do(func(c *minio.Client) (err error) {
+		versioning, err = c.GetBucketVersioning(ctx, b.name)
+		return err
+	})
 	if err == nil && versioning.Status == "" {
 		return nil, nil
 	}
+
+	var manifests map[string]string
+	err = b.client.do(func(c *minio.Client) (err error) {
+		manifests, err = b.listRemoved(ctx, c)
+		return err
+	})
+	return manifests, err
+}
+
+func (b *bucket) listRemoved(ctx context.Context, c *minio.Client) (map[string]string, error) {
 	manifests := map[string]string{}
 	counts := map[string]bool{}
-	for o := range b.client.ListObjectsIter(ctx, b.name, minio.ListObjectsOptions{Prefix: b.prefix, Recursive: true, WithVersions: true}) {
+	for o := range c.ListObjectsIter(ctx, b.name, minio.ListObjectsOptions{Prefix: b.prefix, Recursive: true, WithVersions: true}) {
 		name, file, ours := b.splitKey(o.Key)
 		switch {
 		case minio.ToErrorResponse(o.Err).Code == minio.NotImplemented: // the store has no versions
@@ -76,7 +90,7 @@ func (b *bucket) removedBackups(ctx context.Context) (map[string]string, error) 
 }
 
 func (b *bucket) oldManifest(ctx context.Context, name, version string) ([]byte, error) {
-	body, _, _, err := minio.Core{Client: b.client}.GetObject(ctx, b.name, b.prefix+name+"/"+MetadataName, minio.GetObjectOptions{VersionID: version})
+	body, _, _, err := b.get(ctx, b.prefix+name+"/"+MetadataName, minio.GetObjectOptions{VersionID: version})
 	if err != nil {
 		return nil, err
 	}

@@ -156,6 +156,10 @@ func (f *folder) reportBackups(out io.Writer, r Request, before *folder) {
 		fmt.Fprintln(out, "The nodes get no access key, so they need a role or credentials of their own.")
 	}
 
+	if region := f.Bucket["AWS_REGION"]; region != "" {
+		fmt.Fprintf(out, "They try the region %s first, as this machine would. If the store names another one, they use that.\n", region)
+	}
+
 	if f.newIdentity != nil {
 		fmt.Fprintf(out, "Only %s can decrypt the backups. No node gets it, so keep a copy in a safe place.\n", f.path(identityFile))
 	}
