@@ -65,8 +65,11 @@ func (s *Server) backup(c *call) error {
 	s.recordAct(c, act) // now, since the data leaves the node even if the stream is cut off
 	began := time.Now()
 	err = s.stream(ctx, c, b)
-	if err != nil && !want.Log { // so that it does not count as the newest backup
+	if err != nil { // so that it does not count as the newest backup
 		act.Action = cluster.BackupCutOff
+		if want.Log {
+			act.Action = cluster.LogBackupCutOff
+		}
 		s.recordAct(c, act)
 	}
 	log := s.config.Logger.With("index", b.Index(), "log_only", want.Log, "by", auth.Actor(c.key))

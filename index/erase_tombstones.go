@@ -184,6 +184,11 @@ func resultHash(e assertion.Entry) (assertion.Hash, error) {
 // Erased reports whether the entry with a hash was erased, whatever time the view is of.
 func (v *View) Erased(h assertion.Hash) (bool, error) { return v.db.anyErased(v.snapshot, &h) }
 
+// EntryErased reports whether an entry was erased, or belongs to a claim that was.
+func (v *View) EntryErased(e assertion.Entry) (bool, error) {
+	return v.db.isErased(v.snapshot, v.head.unlisted, e)
+}
+
 // missing is the error for a claim that is not in the index.
 func (v *View) missing(h assertion.Hash) error {
 	switch erased, err := v.Erased(h); {

@@ -2,11 +2,11 @@ package node
 
 import (
 	"cmp"
-	"fmt"
 	"time"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/fsm"
+	"github.com/stemedb/stemedb/node/acts"
 	"github.com/stemedb/stemedb/node/backup"
 	"github.com/stemedb/stemedb/node/raftlog"
 )
@@ -23,7 +23,7 @@ const (
 // backupLog says which entries stay in the log for the next log backup. It goes by the acts of backups,
 // which are replicated, so every node keeps the same entries and a new leader can continue the chain.
 //
-// It only limits what a snapshot removes. A purge cuts the log without asking.
+// It only limits what a snapshot removes. A purge tries one log backup, and then cuts the log without asking.
 type backupLog struct {
 	*nodeInfo
 	logs *raftlog.Store
@@ -122,7 +122,7 @@ func (l *backupLog) nextBackup() (after uint64, expected bool, err error) {
 			return false
 		}
 		act := r.Entry
-		if act.Topic != assertion.ActBackup || act.Action != string(backup.Log) && act.Action != actKeepLog {
+		if !acts.OnOwnBackup(r) || act.Action != string(backup.Log) && act.Action != actKeepLog {
 			return true
 		}
 		after = storedThrough(act)
@@ -136,7 +136,9 @@ func (l *backupLog) nextBackup() (after uint64, expected bool, err error) {
 // The API records a backup before it sends it, and never learns whether it was stored. So its acts
 // vouch only for the backup that they continue.
 func storedThrough(act *assertion.Act) uint64 {
-	var end, continued uint64
-	_, _ = fmt.Sscanf(act.Detail, "at log index %d, continuing %d", &end, &continued) // what is missing stays 0
+	end, continued, found := acts.BackupIndexes(act)
+	if !found { // it only asks to keep the log, or an erasure has blanked it
+		return 0
+	}
 	return cmp.Or(continued, end)
 }

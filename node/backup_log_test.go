@@ -1,9 +1,12 @@
 package node
 
 import (
+	"context"
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -89,6 +92,88 @@ func TestOnlyACutLogLeavesAGapBetweenScheduledBackups(t *testing.T) {
 	})
 }
 
+// hangingStore takes no further backups once it is told to hang.
+type hangingStore struct {
+	backup.Store
+	hangs   atomic.Bool
+	release chan struct{}
+}
+
+func (s *hangingStore) Create(ctx context.Context, at time.Time) (backup.Destination, error) {
+	if s.hangs.Load() {
+		<-s.release
+	}
+	return s.Store.Create(ctx, at)
+}
+
+// backedUpCluster has three claims in a full backup, and takes a log backup only once an hour.
+func backedUpCluster(t *testing.T, store backup.Store) (leader *Node, claims []assertion.Hash) {
+	c := startCluster(t, 3, func(_ int, cfg *Config) {
+		cfg.MinFreeDisk = 0
+		cfg.Backups = jobs.BackupSchedule{Store: store, Interval: 24 * time.Hour, LogInterval: time.Hour, Keep: 2}
+	})
+	leader = c.leader()
+	waitBackedUp(t, store, 0)
+	claims = write(t, leader, 0, 3)
+	if err := leader.backups.SaveLog(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	return leader, claims
+}
+
+// waitExtraBackup waits until the purge is over, and the only extra backup in the store is one that follows it.
+func waitExtraBackup(t *testing.T, n *Node, store backup.Store) {
+	t.Helper()
+	waitPurged(t, n)
+	waitFor(t, func() bool {
+		all, _ := backup.List(t.Context(), store)
+		extras := slices.DeleteFunc(all, func(f backup.Found) bool { return !f.Extra })
+		return len(extras) == 1 && extras[0].Metadata.PurgedIndex == n.storage.PurgeIndex()
+	})
+}
+
+func TestAnErasureLeavesAGapOnlyIfTheLogHoldsWhatItErases(t *testing.T) {
+	for name, test := range map[string]struct {
+		erasesRecent bool
+		windows      int
+	}{"backed-up claims": {false, 1}, "a claim since the last backup": {true, 2}} {
+		t.Run(name, func(t *testing.T) {
+			sim.Run(t, func(t *testing.T) {
+				store := backup.Folder(t.TempDir())
+				n, claims := backedUpCluster(t, store)
+				for i, claim := range claims {
+					recent := write(t, n, 10+i, 1)
+					if test.erasesRecent && i == len(claims)-1 {
+						claim = recent[0]
+					}
+					erase(t, n, claim)
+					waitExtraBackup(t, n, store)
+				}
+
+				write(t, n, 20, 1)
+				if err := n.backups.SaveLog(t.Context()); err != nil {
+					t.Fatal(err)
+				}
+				if windows := backup.Windows(waitBackedUp(t, store, 4)); len(windows) != test.windows {
+					t.Errorf("the windows are %+v, want %d", windows, test.windows)
+				}
+			})
+		})
+	}
+}
+
+func TestAPurgeDoesNotWaitForAStoreThatHangs(t *testing.T) {
+	sim.Run(t, func(t *testing.T) {
+		store := &hangingStore{Store: backup.Folder(t.TempDir()), release: make(chan struct{})}
+		defer close(store.release)
+		n, claims := backedUpCluster(t, store)
+
+		store.hangs.Store(true)
+		erase(t, n, claims[0])
+		waitPurged(t, n)
+	})
+}
+
 func TestTheLogIsKeptOnceALogBackupWasAskedFor(t *testing.T) {
 	const limit = 512 << 10
 	for name, end := range map[string]func(*testing.T, *Node, *testDisk){
@@ -138,6 +223,7 @@ func TestTheLogIsKeptOnceALogBackupWasAskedFor(t *testing.T) {
 func TestWhatTheActOfALogBackupVouchesFor(t *testing.T) {
 	for detail, want := range map[string]uint64{
 		"at log index 20, scheduled": 20, "at log index 20, continuing 10": 10, "at log index 20": 20, "for the next log backup": 0, "": 0,
+		"at log index 20, continuing 99999999999999999999": 0, "at log index 2x": 0,
 	} {
 		if got := storedThrough(&assertion.Act{Detail: detail}); got != want {
 			t.Errorf("%q: %d, want %d", detail, got, want)

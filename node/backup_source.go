@@ -41,7 +41,7 @@ type Backup struct {
 	source *backupSource
 }
 
-// backupSource prepares backups of the running node, one at a time.
+// backupSource prepares backups of the running node, one at a time apart from the schedule's log backups.
 type backupSource struct {
 	*nodeInfo
 	logs *raftlog.Store
@@ -71,19 +71,47 @@ func (s *backupSource) Backup(ctx context.Context, r BackupRequest) (*Backup, er
 	if !s.backingUp.CompareAndSwap(false, true) {
 		return nil, fmt.Errorf("%w: this node is taking another backup", cluster.ErrOverloaded)
 	}
+	content, err := s.prepare(ctx, r)
+	if err != nil {
+		s.backingUp.Store(false)
+		return nil, err
+	}
+	return &Backup{content, s}, nil
+}
+
+// scheduledLog prepares a log backup of the schedule. It does not wait for other backups, which may take hours
+// that a purge does not give it. It never copies erased content to the store, and returns ErrLogGap instead.
+func (s *backupSource) scheduledLog(ctx context.Context, r backup.Request) (*recovery.Content, error) {
+	content, err := s.prepare(ctx, BackupRequest{
+		Kind: backup.Log, After: r.After, AfterTerm: r.AfterTerm, AfterCommittedAt: r.AfterCommittedAt, AfterDigest: r.AfterDigest, Until: r.Until,
+	})
+	if err != nil {
+		return nil, err
+	}
+
+	erased, err := s.fsm.LogHoldsErased(ctx, s.logs, content.Head.FirstIndex, content.Head.Index)
+	if erased {
+		err = fmt.Errorf("%w: the entries since the last backup hold erased content", cluster.ErrLogGap)
+	}
+	if err != nil {
+		return nil, errors.Join(err, content.Close())
+	}
+	return content, nil
+}
+
+func (s *backupSource) prepare(ctx context.Context, r BackupRequest) (*recovery.Content, error) {
 	began := s.cfg.Now().UTC().Truncate(time.Second)
 	content, err := s.backupContent(ctx, r)
 	if errors.Is(err, cluster.ErrLogGap) || errors.Is(err, cluster.ErrLogUnchanged) {
 		s.expectLogBackups(ctx)
 	}
 	if err != nil {
-		s.backingUp.Store(false)
 		return nil, err
 	}
 	content.Head.Node = s.id
 	content.Head.SoftwareVersion = s.cfg.Version
 	content.Head.Timestamp = began
-	return &Backup{content, s}, nil
+	return content, nil
 }
 
 // expectLogBackups makes all nodes keep their logs, unless they do already. Otherwise a busy cluster, whose

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/stemedb/stemedb/fsm"
@@ -15,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/node/catchup"
 	"github.com/stemedb/stemedb/node/disk"
 	"github.com/stemedb/stemedb/node/identity"
+	"github.com/stemedb/stemedb/node/jobs"
 	"github.com/stemedb/stemedb/node/raftlog"
 	"github.com/stemedb/stemedb/node/recovery"
 )
@@ -66,6 +68,7 @@ type purger struct {
 	fsm          *fsm.FSM
 	identityFile *identity.File
 	followers    *catchup.Followers
+	backups      *jobs.Backups
 	acts         *acts.Recorder
 
 	consensus  *consensusState
@@ -95,6 +98,8 @@ type purger struct {
 	// Its own state.
 	purging purgeProgress    // the steps that are left of removing content from the files
 	erasing erasure.Progress // whether further log entries of an erasure are expected
+
+	logBackups sync.WaitGroup // those that purges have asked for, and may no longer wait for
 }
 
 // purge is the work that one erasure, or several in a row, leave to this node.
@@ -109,11 +114,14 @@ type purge struct {
 	snapshottedAt time.Time
 	// compacted says that the index was compacted to make room for its copy.
 	compacted bool
+	// logBackupTried says that this node, as the leader, has tried to back up the log before it is cut.
+	logBackupTried bool
 }
 
 // keepPurged purges after each erasure, at each start, and after a snapshot was installed,
 // which may come from a leader that had not purged yet.
 func (p *purger) keepPurged() {
+	defer p.logBackups.Wait()
 	current := &purge{}
 	seen := uint64(0)
 	for ; p.tick(p.ctx); p.idle.wait(p.ctx) {
@@ -207,6 +215,8 @@ func (p *purge) rewriteAudit(ctx context.Context) error {
 }
 
 func (p *purge) rewriteState(ctx context.Context) error {
+	p.backUpLog(ctx) // now, because the next snapshot may cut the log, and a full backup waits for this step
+
 	ctx, unguard := p.disk.Guard(ctx)
 	defer unguard()
 	for {
@@ -274,6 +284,7 @@ func (p *purge) rewriteLog(ctx context.Context) error {
 	if err != nil || covered < p.index {
 		return errors.Join(err, errors.New("no snapshot covers the erasure"))
 	}
+	p.backUpLog(ctx) // in case this node has only just begun to lead
 	p.awaitFollowers(ctx, covered)
 	// A member without a logDeficit has every committed entry of the logs that it once cut off.
 	damaged, err := recovery.DamagedLogs(p.cfg.DataDir)

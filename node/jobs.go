@@ -14,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/node/backup"
 	"github.com/stemedb/stemedb/node/floor"
 	"github.com/stemedb/stemedb/node/jobs"
+	"github.com/stemedb/stemedb/node/recovery"
 )
 
 // jobHost runs the jobs that learn trust and truth, and is the node as package jobs sees it. It implements
@@ -36,6 +37,7 @@ type jobHost struct {
 	}
 	backupSource interface {
 		Backup(ctx context.Context, r BackupRequest) (*Backup, error)
+		scheduledLog(ctx context.Context, r backup.Request) (*recovery.Content, error)
 	}
 
 	// Its own state.
@@ -78,25 +80,23 @@ func (h *jobHost) StoreBackup(ctx context.Context, store backup.Store) (path str
 		return "", nil, err
 	}
 	defer func() { err = errors.Join(err, destination.Close()) }()
-	m, err = h.writeAndRecord(ctx, b, destination)
+	m, err = h.writeAndRecord(ctx, b.Content, destination)
 	return destination.Path(), m, err
 }
 
 func (h *jobHost) WriteLog(ctx context.Context, r backup.Request, sink backup.Sink) (*backup.Metadata, error) {
-	b, err := h.backupSource.Backup(ctx, BackupRequest{
-		Kind: backup.Log, After: r.After, AfterTerm: r.AfterTerm, AfterCommittedAt: r.AfterCommittedAt, AfterDigest: r.AfterDigest, Until: r.Until,
-	})
+	content, err := h.backupSource.scheduledLog(ctx, r)
 	if err != nil {
 		return nil, err
 	}
 
-	m, err := h.writeAndRecord(ctx, b, sink)
-	return m, errors.Join(err, b.Close())
+	m, err := h.writeAndRecord(ctx, content, sink)
+	return m, errors.Join(err, content.Close())
 }
 
-// writeAndRecord writes a scheduled backup, and then its act, whose detail storedThrough reads.
-func (h *jobHost) writeAndRecord(ctx context.Context, b *Backup, sink backup.Sink) (*backup.Metadata, error) {
-	m, err := b.WriteTo(ctx, sink)
+// writeAndRecord writes a scheduled backup, and then its act, whose detail acts.BackupIndexes reads.
+func (h *jobHost) writeAndRecord(ctx context.Context, content *recovery.Content, sink backup.Sink) (*backup.Metadata, error) {
+	m, err := content.WriteTo(ctx, sink, backup.Options{Rate: h.cfg.BackupRate})
 	if err != nil {
 		return nil, err
 	}

@@ -151,7 +151,7 @@ type collector struct {
 	}
 
 	// Its own state.
-	backupRecord acts.BackupRecord
+	fullBackups, allBackups acts.BackupRecord
 }
 
 // Describe implements prometheus.Collector for what is read at scrape time.
@@ -159,7 +159,7 @@ func (c *collector) Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{descAssertions, descPending, descActsWaiting, descActsLost, descNodes, descInfo, descIsLeader, descApplied, descCommit, descTerm, descFormat,
 		descVoters, descVotersAlive, descDigestAgrees, descDiskFree, descDiskSize, descDiskLow, descDiskWritesRefused, descDiskMinFree, descDiskUnavailable, descDiskWaiting, descAside,
 		descClockAhead, descClockFar, descPurgePending, descPurgeBlocked, descExpiryLag, descMemberHealthy, descDigestUnknown, descSnapshotSize, descSnapshotSent, descCatchUpFailing,
-		descBackupCurrent, descBackupFailing} {
+		descBackupCurrent, descBackupNewest, descBackupFailing} {
 		ch <- d
 	}
 	c.logs.Describe(ch)

@@ -1,10 +1,16 @@
 package node
 
-import "github.com/prometheus/client_golang/prometheus"
+import (
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/stemedb/stemedb/node/acts"
+)
 
 var (
 	descBackupCurrent = prometheus.NewDesc("stemedb_backup_current_timestamp_seconds",
 		"Unix time up to which the newest full backup in the replicated log has all data: the present if nothing has changed since, and 0 if there is none.", nil, nil)
+	descBackupNewest = prometheus.NewDesc("stemedb_backup_newest_timestamp_seconds",
+		"Unix time up to which the newest backup of any kind has all data: the present if nothing has changed since, and 0 if there is none. A disaster would lose what came later.", nil, nil)
 	descBackupFailing = prometheus.NewDesc("stemedb_backup_failing",
 		"1 while this node leads and its last attempt at a scheduled backup has failed, else 0.", nil, nil)
 )
@@ -19,10 +25,12 @@ func (c *collector) collectBackupHealth(ch chan<- prometheus.Metric) {
 	}
 	defer view.Close()
 
-	until, err := c.backupRecord.CurrentUntil(view, c.cfg.Now())
-	if err != nil {
-		c.log.Warn("the age of the newest backup is unknown", "error", err)
-		return
+	for desc, record := range map[*prometheus.Desc]*acts.BackupRecord{descBackupCurrent: &c.fullBackups, descBackupNewest: &c.allBackups} {
+		until, err := record.CurrentUntil(view, c.cfg.Now())
+		if err != nil {
+			c.log.Warn("the age of the newest backup is unknown", "error", err)
+			return
+		}
+		ch <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, float64(max(until.Unix(), 0)))
 	}
-	ch <- prometheus.MustNewConstMetric(descBackupCurrent, prometheus.GaugeValue, float64(max(until.Unix(), 0)))
 }

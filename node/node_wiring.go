@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/stemedb/stemedb/internal/tracing"
+	"github.com/stemedb/stemedb/node/acts"
 	"github.com/stemedb/stemedb/node/catchup"
 	"github.com/stemedb/stemedb/node/health"
 	"github.com/stemedb/stemedb/node/jobs"
@@ -236,7 +237,7 @@ func (n *Node) wireOperations() {
 		nodeInfo: n.nodeInfo, files: n.storage.files, disk: n.storage.disk, logs: n.storage.logs, fsm: n.storage.fsm,
 		identityFile: n.identityFile, followers: n.followers, acts: n.acts, consensus: &n.consensus, peers: &n.peers,
 		life: &n.life, divergence: &n.divergence, proposer: &n.proposer, storage: &n.storage, replayer: &n.replayer,
-		snapshots: &n.snapshots,
+		snapshots: &n.snapshots, backups: n.backups,
 	}
 	n.backupSource = backupSource{
 		nodeInfo: n.nodeInfo, logs: n.storage.logs, fsm: n.storage.fsm, acts: n.acts, reader: &n.reader, purger: &n.purger,
@@ -275,7 +276,7 @@ func (n *Node) wireStatus() {
 	n.collector = collector{
 		nodeInfo: n.nodeInfo, disk: n.storage.disk, logs: n.storage.logs, fsm: n.storage.fsm, acts: n.acts, backups: n.backups,
 		consensus: &n.consensus, peers: &n.peers, divergence: &n.divergence, clock: &n.clock, space: &n.space,
-		purger: &n.purger, health: &n.health,
+		purger: &n.purger, health: &n.health, allBackups: acts.BackupRecord{WithLogs: true},
 	}
 	n.rpc = rpcHandler{
 		nodeInfo: n.nodeInfo, raftNet: n.raftNet, gossip: n.gossip, roster: n.roster, consensus: &n.consensus, syncs: &n.syncs,

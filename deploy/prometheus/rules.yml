@@ -300,6 +300,17 @@ groups:
           summary: "No scheduled backup has succeeded for twice its interval"
           runbook: docs/runbooks/backup.md
 
+      # What a disaster would lose. Without log backups, StemedbBackupTooOld and StemedbBackupMissing watch that.
+      - alert: StemedbBackupBehind
+        expr: |
+          time() - max by (namespace, cluster) (stemedb_backup_newest_timestamp_seconds{job="stemedb"} > 0 and stemedb_cluster_is_leader{job="stemedb"} == 1)
+          > (2 * max by (namespace, cluster) (stemedb_backup_log_interval_seconds{job="stemedb"}) > 0)
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "Recent writes are in no backup, and a disaster would lose them"
+          runbook: docs/runbooks/backup.md
+
       - alert: StemedbBackupFailing
         expr: max by (namespace, cluster) (stemedb_backup_failing{job="stemedb"}) == 1
         for: 15m

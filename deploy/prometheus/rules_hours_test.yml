@@ -179,6 +179,31 @@ tests:
       - {series: 'stemedb_backup_current_timestamp_seconds{instance="a", job="stemedb"}', values: '0+120x800'}
     alert_rule_test:
       - {eval_time: 26h, alertname: StemedbBackupMissing}
+  - name: log backups stall after an hour
+    interval: 2m
+    input_series:
+      - {series: 'stemedb_backup_log_interval_seconds{instance="a", job="stemedb"}', values: '600x70'}
+      - {series: 'stemedb_cluster_is_leader{instance="a", job="stemedb"}', values: '1x70'}
+      - {series: 'stemedb_backup_newest_timestamp_seconds{instance="a", job="stemedb"}', values: '0+120x30 3600x40'}
+      - {series: 'stemedb_cluster_is_leader{instance="b", job="stemedb"}', values: '0x70'}
+      - {series: 'stemedb_backup_newest_timestamp_seconds{instance="b", job="stemedb"}', values: '0+120x70'}
+    alert_rule_test:
+      - {eval_time: 100m, alertname: StemedbBackupBehind}
+      - eval_time: 120m
+        alertname: StemedbBackupBehind
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: "Recent writes are in no backup, and a disaster would lose them"
+              runbook: docs/runbooks/backup.md
+  - name: there are no log backups to stall
+    interval: 2m
+    input_series:
+      - {series: 'stemedb_backup_log_interval_seconds{instance="a", job="stemedb"}', values: '0x70'}
+      - {series: 'stemedb_cluster_is_leader{instance="a", job="stemedb"}', values: '1x70'}
+      - {series: 'stemedb_backup_newest_timestamp_seconds{instance="a", job="stemedb"}', values: '1x70'}
+    alert_rule_test:
+      - {eval_time: 120m, alertname: StemedbBackupBehind}
   - name: every attempt fails
     interval: 2m
     input_series:

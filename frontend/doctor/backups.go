@@ -1,6 +1,7 @@
 package doctor
 
 import (
+	"fmt"
 	"slices"
 	"time"
 )
@@ -11,26 +12,37 @@ const (
 	nightlyBackupAge = 26 * time.Hour
 	// backupDuration is the time that a scheduled backup is given to finish.
 	backupDuration = time.Hour
+	// logBackupDelay is by how much more than two intervals the log backups may be behind.
+	logBackupDelay = 30 * time.Minute
 )
 
 const (
 	backupIntervalMetric = "stemedb_backup_interval_seconds"
 	backupCurrentMetric  = "stemedb_backup_current_timestamp_seconds"
+	backupNewestMetric   = "stemedb_backup_newest_timestamp_seconds"
+	logIntervalMetric    = "stemedb_backup_log_interval_seconds"
 )
 
-// backups reports what keeps the schedule from working, or else judges the newest full backup.
+// backups reports what keeps the schedule from working, or else judges the newest backups.
 func (d *Diagnosis) backups(seen []Sighting, now time.Time) {
-	var interval time.Duration
+	var interval, logInterval time.Duration
 	hasClaims := false
 	for _, s := range seen {
 		hasClaims = hasClaims || s.Health != nil && s.Health.AssertionsCount > 0
 		interval = max(interval, time.Duration(s.Metrics[backupIntervalMetric])*time.Second)
+		logInterval = max(logInterval, time.Duration(s.Metrics[logIntervalMetric])*time.Second)
 	}
 
 	newest, recorded := NewestBackup(seen)
 	have := "no full backup is on record"
 	if !newest.IsZero() {
 		have = "the newest full backup has all data up to " + newest.UTC().Format(time.RFC3339)
+	}
+
+	var atRisk time.Duration
+	if until, _ := onRecord(seen, backupNewestMetric); until > 0 {
+		atRisk = max(now.Sub(time.Unix(int64(until), 0)), 0).Truncate(time.Second)
+		have += fmt.Sprintf("; the newest backup of any kind is %v behind, which is what a disaster would lose", atRisk)
 	}
 
 	limit := nightlyBackupAge
@@ -54,7 +66,7 @@ func (d *Diagnosis) backups(seen []Sighting, now time.Time) {
 	case !hasClaims:
 	case newest.IsZero() && !recorded:
 		d.unknown("backup", "", "look with `stemectl backup list`", "the metrics of the examined nodes tell of no backup since their start, and nothing of the time before")
-	case now.Sub(newest) > limit:
+	case now.Sub(newest) > limit, logInterval > 0 && atRisk > 2*logInterval+logBackupDelay:
 		d.add("backup", "", Warn, fix, "%s", have)
 	default:
 		d.add("backup", "", OK, "", "%s", have)
@@ -77,22 +89,29 @@ func leaderAmong(seen []Sighting) *Sighting {
 }
 
 // NewestBackup returns the time up to which the newest full backup has all data, or zero, and whether any node
-// has reported the replicated record of backups. That is taken from the node which has applied the most,
-// because to one that is behind the state seems unchanged.
+// has reported the replicated record of backups.
 func NewestBackup(seen []Sighting) (newest time.Time, recorded bool) {
-	var byRecord, witnessed float64
-	var applied uint64
+	seconds, recorded := onRecord(seen, backupCurrentMetric)
 	for _, s := range seen {
-		witnessed = max(witnessed, s.Metrics["stemedb_backup_last_success_timestamp_seconds"], s.Metrics["stemedb_backup_last_sent_timestamp_seconds"])
-		if until, ok := s.Metrics[backupCurrentMetric]; ok && s.Health.Index >= applied {
-			byRecord = until
-			applied = s.Health.Index
-			recorded = true
-		}
+		seconds = max(seconds, s.Metrics["stemedb_backup_last_success_timestamp_seconds"], s.Metrics["stemedb_backup_last_sent_timestamp_seconds"])
 	}
 
-	if seconds := max(byRecord, witnessed); seconds > 0 {
+	if seconds > 0 {
 		newest = time.Unix(int64(seconds), 0)
 	}
 	return newest, recorded
+}
+
+// onRecord returns a metric of the replicated record of backups. It is taken from the node which has applied
+// the most, because to one that is behind the state seems unchanged.
+func onRecord(seen []Sighting, metric string) (value float64, found bool) {
+	var applied uint64
+	for _, s := range seen {
+		if v, ok := s.Metrics[metric]; ok && s.Health.Index >= applied {
+			value = v
+			applied = s.Health.Index
+			found = true
+		}
+	}
+	return value, found
 }

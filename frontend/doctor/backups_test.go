@@ -51,6 +51,14 @@ func TestARecentBackupDoesNotHideABrokenSchedule(t *testing.T) {
 		"a leader of 0.6 has failed": {func(s []Sighting) { s[0].Metrics["stemedb_backup_failures_total"] = 1 }, Warn, "unknown"},
 		"the leader has no schedule": {func(s []Sighting) { s[0].Metrics[backupIntervalMetric] = 0 }, Warn, "no backup-url"},
 		"the leader was not asked":   {func(s []Sighting) { s[0] = Sighting{} }, Warn, "unknown"},
+		"the last log backup is recent": {func(s []Sighting) {
+			s[2].Metrics[logIntervalMetric] = 600
+			s[2].Metrics[backupNewestMetric] = float64(diagnosed.Unix() - 90)
+		}, OK, "of any kind is 1m30s behind"},
+		"log backups have stalled": {func(s []Sighting) {
+			s[2].Metrics[logIntervalMetric] = 600
+			s[2].Metrics[backupNewestMetric] = float64(diagnosed.Unix() - 3600)
+		}, Warn, "of any kind is 1h0m0s behind"},
 		"only nodes that are behind see no change": {func(s []Sighting) {
 			s[0].Health.Index = 9
 			s[0].Metrics[backupCurrentMetric] = 1

@@ -36,3 +36,6 @@ type LinkReport struct {
 
 // BackupCutOff is the action of the act which says that a node could not finish sending its last full backup.
 const BackupCutOff = "cut_off"
+
+// LogBackupCutOff says the same of a log backup.
+const LogBackupCutOff = "log_cut_off"

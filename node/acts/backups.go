@@ -1,8 +1,11 @@
 package acts
 
 import (
+	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
+	"strconv"
 	"sync"
 	"time"
 
@@ -19,9 +22,12 @@ type History interface {
 	Records(after assertion.Position, limit int, kinds ...assertion.Kind) (events []assertion.Event, more bool, err error)
 }
 
-// BackupRecord finds the newest full backup among the acts, whoever has taken it. Acts are not indexed by topic,
-// so it remembers what it has found. The zero value is ready for use.
+// BackupRecord finds the newest backup among the acts, whoever has taken it. Acts are not indexed by topic,
+// so it remembers what it has found. The zero value is ready for use, and looks for full backups.
 type BackupRecord struct {
+	// WithLogs lets log backups count too.
+	WithLogs bool
+
 	mu sync.Mutex
 	// searched is the position of the newest act that has been looked at.
 	searched assertion.Position
@@ -31,7 +37,7 @@ type BackupRecord struct {
 	changed time.Time
 }
 
-// CurrentUntil returns the time up to which the newest full backup has all data: that of the first change after
+// CurrentUntil returns the time up to which the newest backup has all data: that of the first change after
 // it, or now if there was none. It is zero if this cluster has no backup.
 func (r *BackupRecord) CurrentUntil(history History, now time.Time) (time.Time, error) {
 	r.mu.Lock()
@@ -68,7 +74,7 @@ func (r *BackupRecord) catchUp(history History) error {
 		if act.Commit.Compare(newest) > 0 {
 			newest = act.Commit.Position
 		}
-		outdated = onFullBackup(act) || beginsCluster(act)
+		outdated = r.bearsOn(act) || beginsCluster(act)
 		return !outdated
 	})
 	if err != nil {
@@ -76,7 +82,7 @@ func (r *BackupRecord) catchUp(history History) error {
 	}
 
 	if outdated {
-		index, err := newestBackup(history)
+		index, err := r.newestBackup(history)
 		if err != nil {
 			return err
 		}
@@ -87,10 +93,54 @@ func (r *BackupRecord) catchUp(history History) error {
 	return nil
 }
 
-// onFullBackup tells whether an act is about a full backup, and was not copied in from another cluster.
-func onFullBackup(act recordedAct) bool {
-	a := act.Entry
-	return act.Authority == "" && a.Topic == assertion.ActBackup && (a.Action == v1.BackupFull || a.Action == cluster.BackupCutOff)
+// OnOwnBackup tells whether an act is about a backup, and was not copied in from another cluster.
+func OnOwnBackup(act assertion.Recorded[*assertion.Act]) bool {
+	return act.Authority == "" && act.Entry.Topic == assertion.ActBackup
+}
+
+// backupDetail is how all versions begin the detail of a backup's act.
+var backupDetail = regexp.MustCompile(`^at log index (\d+)(?:, continuing (\d+))?(?:,|$)`)
+
+// BackupIndexes returns the log index with which the backup of an act ends, and that of the backup which it
+// continues, or 0 if it does not say. It reports whether the act names a backup at all.
+func BackupIndexes(act *assertion.Act) (end, continued uint64, found bool) {
+	match := backupDetail.FindStringSubmatch(act.Detail)
+	if match == nil {
+		return 0, 0, false
+	}
+
+	end, err := strconv.ParseUint(match[1], 10, 64)
+	if err != nil {
+		return 0, 0, false
+	}
+	continued, err = strconv.ParseUint(cmp.Or(match[2], "0"), 10, 64)
+	if err != nil {
+		return 0, 0, false
+	}
+	return end, continued, true
+}
+
+// backupOf returns the kind of backup that an act says was begun or cut off, or "".
+func backupOf(act recordedAct) (kind string, cutOff bool) {
+	if !OnOwnBackup(act) {
+		return "", false
+	}
+
+	switch action := act.Entry.Action; action {
+	case v1.BackupFull, v1.BackupLog:
+		return action, false
+	case cluster.BackupCutOff:
+		return v1.BackupFull, true
+	case cluster.LogBackupCutOff:
+		return v1.BackupLog, true
+	}
+	return "", false
+}
+
+// bearsOn tells whether an act is about a kind of backup that counts.
+func (r *BackupRecord) bearsOn(act recordedAct) bool {
+	kind, _ := backupOf(act)
+	return kind == v1.BackupFull || kind == v1.BackupLog && r.WithLogs
 }
 
 // beginsCluster tells whether an act is that of the restore which created this cluster.
@@ -98,23 +148,27 @@ func beginsCluster(act recordedAct) bool {
 	return act.Authority == "" && act.Entry.Topic == assertion.ActRestore && act.Entry.Action == "new_cluster"
 }
 
-// newestBackup returns the log index of this cluster's newest full backup that was not cut off, or 0.
-func newestBackup(history History) (index uint64, _ error) {
-	cutOff := map[string]bool{} // by node, each of which takes one backup at a time
+// newestBackup returns the furthest log index that a backup of this cluster has reached without being cut off, or 0.
+// That need not be the last one on record, since a full backup takes its time.
+func (r *BackupRecord) newestBackup(history History) (index uint64, _ error) {
+	type sender struct{ node, kind string } // each sends one backup at a time
+	wasCutOff := map[sender]bool{}
+
 	err := history.Acts(assertion.Position{}, func(act recordedAct) bool {
-		a := act.Entry
-		switch {
-		case beginsCluster(act):
-			return false // earlier backups are those of the cluster that this one replaces
-		case !onFullBackup(act):
-		case a.Action == cluster.BackupCutOff:
-			cutOff[a.Node] = true
-		case cutOff[a.Node]:
-			delete(cutOff, a.Node)
-		default:
-			_, err := fmt.Sscanf(a.Detail, "at log index %d", &index) // as all versions write it
-			return err != nil
+		// Backups before a restore are those of the cluster that this one replaces.
+		if beginsCluster(act) || act.Commit.Index <= index {
+			return false
 		}
+		if !r.bearsOn(act) {
+			return true
+		}
+
+		kind, cutOff := backupOf(act)
+		by := sender{act.Entry.Node, kind}
+		if end, _, found := BackupIndexes(act.Entry); found && !cutOff && !wasCutOff[by] {
+			index = max(index, end)
+		}
+		wasCutOff[by] = cutOff
 		return true
 	})
 	return index, err

@@ -72,3 +72,37 @@ func TestUntilWhenTheNewestBackupHasAllData(t *testing.T) {
 		}
 	}
 }
+
+func TestLogBackupsCountForTheNewestBackupOfAnyKind(t *testing.T) {
+	now := time.Unix(100, 0)
+	for steps, want := range map[string]time.Time{
+		"claim full claim log":                       now,
+		"claim full claim log claim claim":           time.Unix(5, 0),
+		"claim full claim log claim log log_cut_off": time.Unix(5, 0),
+		"claim full claim full log cut_off":          now,
+		"claim full claim log@elsewhere":             time.Unix(3, 0),
+		"claim full claim keep_log":                  time.Unix(3, 0),
+		"claim full log new_cluster":                 {},
+	} {
+		var h history
+		var got time.Time
+		record := &BackupRecord{WithLogs: true}
+		for step := range strings.FieldsSeq(steps) {
+			h = h.with(step)
+			got, _ = record.CurrentUntil(h, now)
+		}
+		if !got.Equal(want) {
+			t.Errorf("%s: %v, want %v", steps, got, want)
+		}
+	}
+}
+
+func TestASlowFullBackupDoesNotHideALaterLogBackup(t *testing.T) {
+	h := history{}.with("claim").with("claim").with("log").with("full")
+	h[3].Entry.(*assertion.Act).Detail = "at log index 1, scheduled"
+
+	now := time.Unix(100, 0)
+	if got, err := (&BackupRecord{WithLogs: true}).CurrentUntil(h, now); err != nil || !got.Equal(now) {
+		t.Errorf("%v (%v), want %v", got, err, now)
+	}
+}

@@ -6,7 +6,7 @@
 //     passes through [Recorder.Write], so no route and no job can leave such an entry unnamed.
 //   - The acts that the log cannot take yet, because there is no leader, or the node is stopped or
 //     does not serve yet. They wait in a file of the data directory (waiting.go).
-//   - What the acts say of the newest full backup (backups.go).
+//   - What the acts say of the newest backup (backups.go).
 //
 // # Invariants
 //

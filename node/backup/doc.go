@@ -40,13 +40,15 @@
 //     unless its Keys allow that.
 //   - A request to a bucket ends only when it stops making progress. A download continues where it
 //     broke off, and a bucket that has just worked may fail for two minutes (s3_progress.go).
+//   - Requests go to the region that the store names (s3_region.go). A file that cannot be fetched is
+//     missing only if the store or its listing says so.
 //   - Prune lets a backup go only if its cluster keeps a full one that has just passed Check. A
 //     backup that cannot be checked counts neither as sound nor as damaged.
 //   - Without Options.SeparateErasures, the manifest is exactly that of version 0.6, which takes any
 //     other field or visible file for damage.
 //   - Only Found.Erasures keeps erasure records in memory, so a listing does not grow with them.
 //   - No chain or plan joins two backups that contradict each other (history.go).
-//   - An extra backup never makes the schedule remove a scheduled one.
+//   - An extra backup never makes the schedule remove a scheduled one, or a log backup that continues one.
 //   - Reading checks each byte again, also of a backup that Verify has accepted.
 //
 // # What it must never do

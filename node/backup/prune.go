@@ -181,12 +181,31 @@ func surplus(all []Found, keep Keep, spared map[string]bool) []Found {
 	}
 
 	var logs []Found
+	chained := chainedTo(kept, all)
 	for _, f := range all {
-		if f.Metadata != nil && f.Metadata.Kind == Log && !spared[f.Name] && losesBase(f.Metadata, kept, gone, keep) {
+		if f.Metadata != nil && f.Metadata.Kind == Log && !spared[f.Name] && !chained[f.Name] && losesBase(f.Metadata, kept, gone, keep) {
 			logs = append(logs, f)
 		}
 	}
 	return append(gone, logs...)
+}
+
+// chainedTo returns the names of the log backups that continue one of some full backups without a gap, whichever
+// other full backups lie on the way. All are in the order of List.
+func chainedTo(bases, all []Found) map[string]bool {
+	var ends []*Metadata
+	for _, f := range bases {
+		ends = append(ends, f.Metadata)
+	}
+
+	chained := map[string]bool{}
+	for _, f := range all {
+		if f.Metadata != nil && slices.ContainsFunc(ends, f.Metadata.follows) {
+			chained[f.Name] = true
+			ends = append(ends, f.Metadata)
+		}
+	}
+	return chained
 }
 
 // losesBase reports whether a log backup is older than all full backups that its cluster keeps, or continues

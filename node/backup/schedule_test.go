@@ -10,11 +10,15 @@ import (
 	"time"
 )
 
-// withExtras is series, in which E is a sound extra backup and B a damaged one.
+// withExtras is series, in which E is a sound extra backup and B a damaged one. C is a log backup that
+// begins before the full backup in front of it, and so closes the gap to the log backups before that.
 func withExtras(letters string) (all []Found, check func(Found) error) {
-	all, check = series(strings.NewReplacer("E", "S", "B", "D").Replace(letters))
+	all, check = series(strings.NewReplacer("E", "S", "B", "D", "C", "L").Replace(letters))
 	for i := range all {
 		all[i].Extra = letters[i] == 'E' || letters[i] == 'B'
+		if letters[i] == 'C' {
+			all[i].Metadata.FirstIndex--
+		}
 	}
 	return all, check
 }
@@ -30,6 +34,8 @@ func TestWhatTheScheduleKeeps(t *testing.T) {
 		{"SSEEEEEEE", two, "SS......E"},
 		{"SLELELSLELEL", two, "SL..ELSL..EL"},
 		{"SLELSLELS", two, "....SLELS"},
+		{"SLECLECLEL", two, "SL.CL.CLEL"},
+		{"SLECLELEL", two, "SL.CL..EL"},
 		{"ELEL", two, "..EL"},
 		{"SLELBL", two, "SLELBL"},
 		{"SLELBLE", two, "SL....E"},

@@ -27,6 +27,9 @@ type simulatedYear struct {
 	commits []uint64 // the commit time of each log entry, by index
 	cut     uint64   // the last entry that the log has lost
 	erased  Erased
+	// saved are the erasures whose purges found the log in a backup, and lost the entries that any cut has lost for good.
+	saved []uint64
+	lost  map[uint64]bool
 
 	stored    []Found
 	downUntil time.Time
@@ -50,16 +53,17 @@ func TestAYearOfBackups(t *testing.T) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			y := &simulatedYear{
 				T: t, dice: rand.New(rand.NewPCG(uint64(seed), 0)), rules: rules, now: time.Unix(1_700_000_000, 0), commits: []uint64{0},
-				promises: map[uint64]time.Time{}, seen: map[string]int{},
+				promises: map[uint64]time.Time{}, seen: map[string]int{}, lost: map[uint64]bool{},
 			}
 			y.write()
 			for day := range 365 {
 				y.liveDay(day%60 >= 48)
 				y.checkWindows()
+				y.checkChains()
 			}
 
 			t.Log(y.seen)
-			for _, event := range []string{"erasure", "outage", "new leader", "stand-in", "unchanged", "closed gap", "kept promise", "restore"} {
+			for _, event := range []string{"erasure", "outage", "new leader", "stand-in", "unchanged", "closed gap", "kept promise", "restore", "erasure in a whole chain", "erasure of a recent write"} {
 				if y.seen[event] == 0 && (event != "closed gap" || rules.Full > 1) {
 					t.Errorf("the year had no %s", event)
 				}
@@ -83,7 +87,7 @@ func (y *simulatedYear) liveDay(idle bool) {
 			y.erase()
 		}
 		if y.happens("low disk", 10*yearDay) {
-			y.cut = y.last()
+			y.cutLog()
 		}
 		if y.happens("new leader", yearDay) {
 			y.leader = simulatedLeader{}
@@ -117,12 +121,37 @@ func (y *simulatedYear) last() uint64 { return uint64(len(y.commits) - 1) }
 
 func (y *simulatedYear) write() { y.commits = append(y.commits, uint64(y.now.Unix())) }
 
+// erase takes a random one of the last hundred writes, so it sometimes takes one that is in no backup yet.
 func (y *simulatedYear) erase() {
+	target := y.last() - y.dice.Uint64N(min(y.last(), 100))
 	y.write()
 	y.erased = Erased{ClusterID: "c", Index: y.last(), At: y.now}
-	y.cut = y.last()
+
+	switch links := chain(y.stored, "c"); {
+	case len(links) == 0 || y.now.Before(y.downUntil):
+	case target > links[len(links)-1].Metadata.Index || !y.isLogged(target):
+		y.seen["erasure of a recent write"]++
+	default:
+		y.saveLog()
+		y.saved = append(y.saved, y.last())
+	}
+	y.cutLog()
 	y.leader.fullDue = y.now
 	y.announce()
+}
+
+func (y *simulatedYear) cutLog() {
+	for entry := y.cut + 1; entry <= y.last(); entry++ {
+		y.lost[entry] = !y.isLogged(entry)
+	}
+	y.cut = y.last()
+}
+
+// isLogged reports whether a log backup holds an entry, or the log is past it anyway.
+func (y *simulatedYear) isLogged(entry uint64) bool {
+	return entry <= y.cut || slices.ContainsFunc(y.stored, func(f Found) bool {
+		return f.Metadata.Kind == Log && f.Metadata.FirstIndex <= entry && entry <= f.Metadata.Index
+	})
 }
 
 func (y *simulatedYear) announce() {
@@ -174,20 +203,26 @@ func (y *simulatedYear) decide() {
 }
 
 func (y *simulatedYear) backUpLog() {
+	if !y.saveLog() {
+		y.leader.chainBroken = true
+		y.leader.fullDue = y.now
+		y.seen["stand-in"]++
+	}
+}
+
+// saveLog reports whether the log continues the backups.
+func (y *simulatedYear) saveLog() bool {
 	links := chain(y.stored, "c")
 	if request, found := gapBefore(y.stored, links); found && request.After >= y.cut {
 		y.store(y.backup(Log, request.After+1, request.Until.Index))
 		y.seen["closed gap"]++
 	}
 
-	switch after := links[len(links)-1].Metadata.Index; {
-	case after < y.cut:
-		y.leader.chainBroken = true
-		y.leader.fullDue = y.now
-		y.seen["stand-in"]++
-	case after < y.last():
+	after := links[len(links)-1].Metadata.Index
+	if y.cut <= after && after < y.last() {
 		y.store(y.backup(Log, after+1, y.last()))
 	}
+	return y.cut <= after
 }
 
 func (y *simulatedYear) backup(kind Kind, first, last uint64) Found {
@@ -199,6 +234,7 @@ func (y *simulatedYear) backup(kind Kind, first, last uint64) Found {
 
 func (y *simulatedYear) store(f Found) {
 	y.stored = append(y.stored, f)
+	slices.SortStableFunc(y.stored, func(a, b Found) int { return a.Metadata.Compare(b.Metadata) })
 	if f.Metadata.Kind == Log || f.Extra {
 		return
 	}
@@ -260,6 +296,25 @@ func (y *simulatedYear) checkWindows() {
 	for _, w := range windows {
 		y.restore(w.Last, w.From)
 		y.restore(w.Last, w.To)
+	}
+}
+
+// checkChains restores to each erasure that follows a kept scheduled backup, unless an entry between the two was
+// cut from the log before it was saved. The extra backups that have come and gone since must make no difference.
+func (y *simulatedYear) checkChains() {
+	windows := Windows(y.stored)
+	for _, base := range y.scheduled[max(len(y.scheduled)-y.rules.Full, 0):] {
+		for entry := base.Metadata.Index + 1; entry <= y.cut && !y.lost[entry]; entry++ {
+			if _, isErasure := slices.BinarySearch(y.saved, entry); !isErasure {
+				continue
+			}
+			i := slices.IndexFunc(windows, func(w Window) bool { return w.From <= base.Metadata.CommittedAt && y.commits[entry] <= w.To })
+			if i < 0 {
+				y.Fatalf("%v: the chain of %s no longer reaches the erasure at entry %d", y.now, base.Name, entry)
+			}
+			y.restore(windows[i].Last, max(y.commits[entry]-1, windows[i].From))
+			y.seen["erasure in a whole chain"]++
+		}
 	}
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/network"
 	"github.com/stemedb/stemedb/internal/timing"
 	"github.com/stemedb/stemedb/node/backup"
 )
@@ -158,6 +159,8 @@ type Backups struct {
 	Log  *slog.Logger
 
 	state backupState
+	// extending is held during a log backup, so that two do not continue the same backup.
+	extending network.Mutex
 
 	// running is held by Run, since that of the term before may still be ending. It guards the rest.
 	running sync.Mutex
@@ -284,26 +287,37 @@ func (b *Backups) list(ctx context.Context) ([]backup.Found, error) {
 // backUpLog takes a log backup. If the log cannot continue the backups, it leaves it to backupIfDue to take a full one.
 func (b *Backups) backUpLog(ctx context.Context) (next time.Time, err error) {
 	next = b.Now().Add(b.Schedule.LogInterval)
+	err = b.SaveLog(ctx)
+	b.chainBroken = backup.NeedsFull(err)
+	if b.chainBroken {
+		b.Log.Warn("a full backup has to stand in for the log backup", "reason", err)
+		return next, nil
+	}
+	return next, err
+}
+
+// SaveLog takes a log backup now, if the log has anything new. It may be called while Run takes a full backup.
+func (b *Backups) SaveLog(ctx context.Context) error {
+	b.extending.Lock()
+	defer b.extending.Unlock()
+
 	all, err := b.list(ctx)
 	if err != nil {
-		return next, err
+		return err
 	}
 
 	source := func(r backup.Request, sink backup.Sink) (*backup.Metadata, error) {
 		return b.Source.WriteLog(ctx, r, sink)
 	}
 	taken, err := backup.ExtendChain(ctx, b.Schedule.Store, all, b.Source.ClusterID(), source)
-	b.chainBroken = backup.NeedsFull(err)
-	switch {
-	case b.chainBroken:
-		b.Log.Warn("a full backup has to stand in for the log backup", "reason", err)
-	case errors.Is(err, cluster.ErrLogUnchanged):
-	case err != nil:
-		return next, fmt.Errorf("log backup: %w", err)
-	default:
-		b.Log.Info("took the scheduled log backup", "path", taken.Path, "index", taken.Index, "bytes", taken.TotalBytes)
+	if errors.Is(err, cluster.ErrLogUnchanged) {
+		return nil
 	}
-	return next, nil
+	if err != nil {
+		return fmt.Errorf("log backup: %w", err)
+	}
+	b.Log.Info("took the scheduled log backup", "path", taken.Path, "index", taken.Index, "bytes", taken.TotalBytes)
+	return nil
 }
 
 // backupIfDue takes a full backup if one is due, and removes what is not to be kept.
@@ -469,6 +483,8 @@ func (b *Backups) remove(ctx context.Context, old []backup.Found, now time.Time)
 var (
 	descBackupInterval = prometheus.NewDesc("stemedb_backup_interval_seconds",
 		"How often the leader is to take a backup by itself; 0 if it is not to.", nil, nil)
+	descBackupLogInterval = prometheus.NewDesc("stemedb_backup_log_interval_seconds",
+		"How often the leader is to take a log backup by itself; 0 if it is not to.", nil, nil)
 	descBackupSuccess = prometheus.NewDesc("stemedb_backup_last_success_timestamp_seconds",
 		"When, in unix seconds, a scheduled backup last held the state, or was last seen to still hold it, as this node knows from when it led; 0 if it knows of none.", nil, nil)
 	descBackupAge = prometheus.NewDesc("stemedb_backup_age_seconds",
@@ -483,7 +499,7 @@ var (
 
 // Describe implements prometheus.Collector.
 func (b *Backups) Describe(ch chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{descBackupInterval, descBackupSuccess, descBackupAge, descBackupSize, descBackupDamages, descBackupFailures} {
+	for _, d := range []*prometheus.Desc{descBackupInterval, descBackupLogInterval, descBackupSuccess, descBackupAge, descBackupSize, descBackupDamages, descBackupFailures} {
 		ch <- d
 	}
 }
@@ -493,9 +509,11 @@ func (b *Backups) Collect(ch chan<- prometheus.Metric) {
 	send := func(d *prometheus.Desc, t prometheus.ValueType, v float64) {
 		ch <- prometheus.MustNewConstMetric(d, t, v)
 	}
-	interval, at := time.Duration(0), 0.0
+	var interval, logInterval time.Duration
+	var at float64
 	if b.Schedule.Store != nil {
 		interval = b.Schedule.Interval
+		logInterval = b.Schedule.LogInterval
 	}
 	success, size, failures := b.state.get()
 	if !success.IsZero() {
@@ -503,6 +521,7 @@ func (b *Backups) Collect(ch chan<- prometheus.Metric) {
 		send(descBackupAge, prometheus.GaugeValue, b.Now().Sub(success).Seconds())
 	}
 	send(descBackupInterval, prometheus.GaugeValue, interval.Seconds())
+	send(descBackupLogInterval, prometheus.GaugeValue, logInterval.Seconds())
 	send(descBackupSuccess, prometheus.GaugeValue, at)
 	send(descBackupSize, prometheus.GaugeValue, float64(size))
 	send(descBackupDamages, prometheus.CounterValue, float64(b.state.damagesFound()))

@@ -125,14 +125,6 @@ func OfLog(logs raft.LogStore, state *index.View, digests RecentDigests, r backu
 
 // endWith shortens the manifest of a log backup, so that it ends where a full backup does.
 func endWith(head, full *backup.Metadata, logs raft.LogStore, state *index.View, digests RecentDigests) error {
-	erased, err := state.PurgeIndex()
-	if err != nil {
-		return err
-	}
-	if erased >= head.FirstIndex {
-		return fmt.Errorf("%w: the entries up to %d are being purged", cluster.ErrLogGap, erased)
-	}
-
 	// Only a backup of this node's history can be continued.
 	rest, err := OfLog(logs, state, digests, full.Continuation())
 	if err != nil && !errors.Is(err, cluster.ErrLogUnchanged) {

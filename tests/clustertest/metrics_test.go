@@ -59,6 +59,8 @@ var constants = map[string]string{
 	"stemedb_backup_interval_seconds":               "a setting",
 	"stemedb_backup_last_success_timestamp_seconds": "one backup is taken, which may be before the first scrape; TestScheduledBackups moves it",
 	"stemedb_backup_current_timestamp_seconds":      "as above",
+	"stemedb_backup_newest_timestamp_seconds":       "as above",
+	"stemedb_backup_log_interval_seconds":           "a setting",
 	"stemedb_backup_failing":                        "none fails; TestDoctorOnBackups moves it",
 	"stemedb_backup_size_bytes":                     "as above",
 	"stemedb_backup_last_sent_timestamp_seconds":    "no client takes a backup; the tests of api move it",

@@ -59,8 +59,10 @@
 - {series: 'stemedb_setting_checksum{setting="defense"}', value: 12}
 
 - {series: 'stemedb_backup_interval_seconds', value: 3600}
+- {series: 'stemedb_backup_log_interval_seconds', value: 600}
 - {series: 'stemedb_backup_last_success_timestamp_seconds', value: 1, per_second: 1}
 - {series: 'stemedb_backup_current_timestamp_seconds', value: 1, per_second: 1}
+- {series: 'stemedb_backup_newest_timestamp_seconds', value: 1, per_second: 1}
 - {series: 'stemedb_backup_last_sent_timestamp_seconds', value: 1, per_second: 1}
 - {series: 'stemedb_backup_failing', value: 0}
 - {series: 'stemedb_backup_damages_total', value: 0}

@@ -1,0 +1,42 @@
+package node
+
+import (
+	"context"
+	"time"
+)
+
+// logBackupPatience is how long a purge waits for the log backup that comes before it.
+const logBackupPatience = 10 * time.Second
+
+// backUpLog lets the leader's schedule save the entries that this purge is about to cut from the log, so that
+// the times before the erasure and after it stay in one chain of backups. It tries once. The erasure matters
+// more than that chain, so the purge goes on whatever the outcome, and also if the store hangs.
+func (p *purge) backUpLog(ctx context.Context) {
+	if p.logBackupTried || !p.cfg.Backups.TakesLogs() || !p.consensus.leads() || p.logs.Purged(p.index) {
+		return
+	}
+	p.logBackupTried = true
+
+	ctx, cancel := context.WithTimeout(ctx, logBackupPatience)
+	defer cancel()
+	done := make(chan error, 1)
+	p.logBackups.Go(func() { done <- p.saveLog(ctx) })
+
+	var err error
+	select {
+	case err = <-done:
+	case <-ctx.Done():
+		err = context.Cause(ctx)
+	}
+	if err != nil && p.ctx.Err() == nil {
+		p.log.Warn("the log was not backed up before the purge, so the times since the last backup cannot be restored", "reason", err)
+	}
+}
+
+func (p *purge) saveLog(ctx context.Context) error {
+	// The backup has to end with an entry that stays, because the next one is compared with it.
+	if err := p.commitSuccessor(ctx); err != nil {
+		return err
+	}
+	return p.backups.SaveLog(ctx)
+}
