@@ -165,7 +165,7 @@ func TestTheFeedAndAWatchTellEveryKind(t *testing.T) {
 		}
 	}
 	for _, k := range assertion.RecordKinds() {
-		if told[k.String()] == slices.Contains(strings.Fields("clock api_key sign_out act"), k.String()) {
+		if told[k.String()] == slices.Contains(strings.Fields("clock api_key sign_out act horizon"), k.String()) {
 			t.Errorf("whether the feed has a %s is %t", k, told[k.String()])
 		}
 	}
