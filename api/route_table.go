@@ -44,7 +44,7 @@ func tableRoute() route {
 				description: "A name, or a prefix that ends in `*`, to have rows for. May be repeated, and takes the place of `subject`."},
 			{in: inQuery, name: "contains", schema: nameSchema, example: "glutide",
 				description: "Only rows that have a name, an alias or a label with every word of this text in it. Case and accents do not matter."},
-			{in: inQuery, name: "import", schema: fmt.Sprintf(`{"type":"array","items":%s,"maxItems":%d}`, hashSchema, v1.MaxTableImports), repeated: true,
+			{in: inQuery, name: "imports", schema: fmt.Sprintf(`{"type":"array","items":%s,"maxItems":%d}`, hashSchema, v1.MaxTableImports), repeated: true,
 				description: "The id of an import. Only rows on which one of its sources has a current claim; the cells still weigh all sources. May be repeated."},
 			verdictParam("Only rows with a cell that has one of these verdicts, separated by commas."),
 			{in: inQuery, name: "verdict_on", schema: nameSchema, description: "The predicate that `verdict` tests. Default: any column."},
@@ -112,10 +112,10 @@ func parseTable(c *call) table.TableRequest {
 	if q.Has("contains") && (t.Contains == "" || len(t.Contains) > assertion.MaxNameBytes) {
 		q.refuse(fault.Invalid("contains", fmt.Sprintf("not 1 to %d bytes", assertion.MaxNameBytes), "give a part of a name, or leave it out"))
 	}
-	for _, text := range q.terms("import", v1.MaxTableImports) {
+	for _, text := range q.terms("imports", v1.MaxTableImports) {
 		id, err := assertion.ParseHash(text)
 		if err != nil {
-			q.refuse(fault.Invalid("import", err.Error(), "give an id that /v1/imports lists"))
+			q.refuse(fault.Invalid("imports", err.Error(), "give an id that /v1/imports lists"))
 		}
 		t.Imports = append(t.Imports, id)
 	}

@@ -83,7 +83,7 @@ func (c *Client) TableValues(q TableQuery) url.Values {
 		v.Set("contains", q.Contains)
 	}
 	for _, id := range q.Imports {
-		v.Add("import", id.String())
+		v.Add("imports", id.String())
 	}
 	if q.NoTotal {
 		v.Set("total", "false")

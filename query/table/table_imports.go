@@ -34,7 +34,7 @@ func sourcesOf(r query.Reader, imports []assertion.Hash) (map[assertion.Hash]boo
 			return nil, err
 		}
 		if !found {
-			return nil, fault.Invalid("import", fmt.Sprintf("there is no import %s", id), "give an id that /v1/imports lists")
+			return nil, fault.Invalid("imports", fmt.Sprintf("there is no import %s", id), "give an id that /v1/imports lists")
 		}
 	}
 	return sources, nil

@@ -146,8 +146,7 @@ def test_other_parameters(db: Client, key: Key, name: str) -> None:
         assert len(db.query(name, min_confidence=Rate.HALF, **each)["assertions"]) == 3
 
     plain: Any = Colour.RED
-    with pytest.raises(InvalidError, match=r"predicate: got Colour\.RED"):
-        db.answer(name, plain)
+    assert db.answer(name, plain)["predicate"] == "Colour.RED"  # as data frames store it
 
 
 @pytest.mark.parametrize(

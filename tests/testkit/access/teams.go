@@ -74,7 +74,7 @@ func TeamRoutes() map[string]Calls {
 		"GET /v1/sources/{hash}/impact":  {"/v1/sources/{source}/impact", "/v1/sources/{shared}/impact"},
 		"GET /v1/subjects":               {"", "?limit=1", "?prefix={prefix}"},
 		"GET /v1/subjects/{name}":        {"/v1/subjects/{subject}"},
-		"GET /v1/table":                  {"", "?format=csv", "?subject={prefix}*", "?import={import}"},
+		"GET /v1/table":                  {"", "?format=csv", "?subject={prefix}*", "?imports={import}"},
 		"GET /v1/trace/{hash}":           {"/v1/trace/{claim}"},
 		"GET /v1/trust/{agent}":          {"/v1/trust/{agent}"},
 		"GET /v1/verdicts":               {"", "?subject={prefix}"},

@@ -58,6 +58,10 @@ def import_dataframe(
     note_time(options.get("timestamp"), "timestamp")
     columns = _columns(frame)
     mapping = _mapping(frame, columns, source, options)
+    for key in ("timestamp_column", "valid_from_column", "valid_until_column"):
+        for cell in columns.get(mapping.get(key, ""), ()):
+            note_time(cell, mapping[key])
+
     command = [find_program("stemectl", "import_dataframe"), "import", "--snapshot", "-o", "json"]
     command += [f"--{name.replace('_', '-')}" for name in _SWITCHES if options.get(name)]
     if "keyring" in options:
@@ -92,11 +96,11 @@ def import_dataframe(
 
 def _columns(frame: "pd.DataFrame") -> dict[str, Any]:
     """The columns by name, after the levels of the index that have a name of their own."""
-    names = [printed(label, "columns") for label in frame.columns]
+    names = [printed(label) for label in frame.columns]
     if frame.columns.nlevels > 1 or len(set(names)) < len(names):
         raise ValueError("each column needs one name of its own; rename or flatten them")
     levels = {
-        printed(name, "index"): frame.index.get_level_values(at)
+        printed(name): frame.index.get_level_values(at)
         for at, name in enumerate(frame.index.names)
         if name is not None
     }
@@ -111,7 +115,7 @@ def _subject(frame: "pd.DataFrame", columns: dict[str, Any]) -> list[str]:
     if index.names == [None] and index.dtype.kind in "iu":
         raise ValueError("row numbers change between editions: name the column of ids in subject=")
     names = [
-        f"$index{at}" if name is None else printed(name, "index")
+        f"$index{at}" if name is None else printed(name)
         for at, name in enumerate(index.names)
     ]
     for at, name in enumerate(names):
@@ -146,8 +150,8 @@ def _mapping(
 
 def _names(given: object) -> list[str]:
     if given is None or isinstance(given, str | int):
-        return [] if given is None else [printed(given, "columns")]
-    return [printed(name, "columns") for name in given]  # type: ignore[attr-defined]
+        return [] if given is None else [printed(given)]
+    return [printed(name) for name in given]  # type: ignore[attr-defined]
 
 
 def _write_rows(path: Path, columns: dict[str, Any], mapping: dict[str, Any]) -> None:
@@ -192,7 +196,7 @@ def _other(cell: Any) -> Any:
     import pandas as pd
 
     if isinstance(cell, Mapping):
-        return {printed(key, "key"): _plain(value) for key, value in cell.items()}
+        return {printed(key): _plain(value) for key, value in cell.items()}
     if isinstance(cell, list | tuple | np.ndarray):
         return [_plain(each) for each in cell]
     if isinstance(cell, set | frozenset):

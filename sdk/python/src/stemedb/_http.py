@@ -131,7 +131,7 @@ def _parameter_text(name: str, value: object) -> str:
             return encoded.decode()
         case Iterator():  # a retry would find it used up
             raise TypeError(f"{name} cannot be an iterator; give a list")
-    return _scalars.printed(value, name)
+    return _scalars.printed(value)
 
 
 def encode_json(value: object) -> bytes:

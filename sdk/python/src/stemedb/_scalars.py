@@ -4,10 +4,7 @@ import numbers
 import sys
 from collections.abc import Iterator
 from decimal import Decimal
-from enum import Enum
 from typing import Any, TypeGuard
-
-from .errors import InvalidError
 
 
 def content(value: object) -> object:
@@ -23,13 +20,9 @@ def content(value: object) -> object:
     return value
 
 
-def printed(value: object, field: str) -> str:
+def printed(value: object) -> str:
     """A name or a parameter as text."""
-    plain = content(value)
-    if isinstance(plain, Enum) and type(plain).__str__ is Enum.__str__:
-        detail = f"got {plain} of the enum {type(plain).__name__}; give its value or its name"
-        raise InvalidError("invalid_field", field, detail)
-    return str(plain)
+    return str(content(value))
 
 
 def is_number(value: object) -> TypeGuard[numbers.Real | Decimal]:

@@ -64,7 +64,7 @@ def from_dataframe(
         raise ValueError("two columns have the same name; rename one")
     long = "predicate" in frame.columns and "value" in frame.columns
     claims: list[Claim] = []
-    names: dict[Any, str] = {each: _scalars.printed(each, "columns") for each in frame.columns}
+    names: dict[Any, str] = {each: _scalars.printed(each) for each in frame.columns}
     records = frame.to_dict("records")
     for position, (column, name) in enumerate(names.items()):
         if name not in (subject, "predicate", *_FIELDS):  # only values are sent as they print
@@ -85,7 +85,7 @@ def from_dataframe(
 def _row_claims(
     cells: dict[str, Any], subject_column: str, long: bool, defaults: dict[str, Any]
 ) -> Iterator[Claim]:
-    subject = _name(cells.pop(subject_column, ""), "subject")
+    subject = _name(cells.pop(subject_column, ""))
     own = {field: cells.pop(field) for field in _FIELDS & cells.keys()}
     if "source" in own or "source_hash" in own:
         own = {"source": None, "source_hash": None, **own}
@@ -100,14 +100,14 @@ def _row_claims(
         source = options.pop("source")
         if values:
             values, marked = _lists.marked(values, cast(ClaimOptions, options))
-            name = _name(predicate, "predicate")
+            name = _name(predicate)
             yield from (Claim(subject, name, each, source, **marked) for each in values)
 
 
-def _name(cell: object, field: str) -> str:
+def _name(cell: object) -> str:
     if isinstance(cell, float) and cell.is_integer():
         cell = int(cell)
-    return _scalars.printed(cell, field).strip()
+    return _scalars.printed(cell).strip()
 
 
 def _value(cell: Any) -> Any:
