@@ -14,7 +14,7 @@
 //   - ApplyBatch, which turns all entries that raft hands over into one index batch. The batch
 //     holds both the data and the applied position (index, term and committed_at). An entry that
 //     continues a background job (a slice, see index/work.go) begins a new batch, so that it reads
-//     the same keys on every node.
+//     the same keys on every node. A step of expiry has a batch of its own for the same reason.
 //   - The database folder of the index, and its replacement by a snapshot.
 //   - The snapshot store.
 //   - The new name and members of a cluster that is recovered, which are set outside the log

@@ -33,6 +33,8 @@
 //     step, and what it does to a claim, is decided apart from the storage (import_rules.go).
 //   - Which claims are imported, so that they do not fade by default (imported_claims.go).
 //     What they add to the sums is found when those are read (support_imported.go).
+//   - The state of expiry, the removal of the claims that package expiry has chosen, and a mark on each
+//     question that has lost some (expiry_writes.go, expiry_reads.go).
 //   - The condition of a conditional write, which has no keys of its own (transaction.go).
 //   - Administrative acts (acts.go), which the digest and the feed leave out.
 //   - The history of signing keys, in memory (key_history.go). Views leave out what it voids, and
@@ -90,7 +92,7 @@
 //     claim costs the same as adding one, and a removed claim leaves nothing behind. The time of a
 //     read enters only when a sum is evaluated, as the factor 2^(−T / half-life). The sums are
 //     rebuilt only after version 0.1 has written to the index (legacy.go).
-//   - Only an erasure changes stored content (erase.go). Afterwards no live key or value holds the
+//   - Only expiry and erasure remove stored content. After an erasure (erase.go) no live key or value holds the
 //     content, even in views of the past, and it is never stored again (erase_tombstones.go).
 //   - A signing key that nobody owns adds no voice.
 //   - Until the command format is raised, the previous version can still open the index.

@@ -134,6 +134,10 @@ func (v *View) PlanExpiry(q assertion.Question, horizon assertion.Horizon, check
 		return nil, err
 	}
 
+	newest, err := v.newestToPlan(q, horizon)
+	if err != nil {
+		return nil, err
+	}
 	claims, err := v.snapshot.NewIter(nil)
 	if err != nil {
 		return nil, v.db.checkCorruption(err)
@@ -141,7 +145,7 @@ func (v *View) PlanExpiry(q assertion.Question, horizon assertion.Horizon, check
 
 	reader := expiryReader{view: v, question: q, horizon: horizon, claims: claims}
 	planner, read := expiry.NewPlanner(holds), 0
-	prefix, newest := key(spaceQuestion, question(q.Subject, q.Predicate)), newOrder(horizon.Time, pastEveryClaim())
+	prefix := key(spaceQuestion, question(q.Subject, q.Predicate))
 	err = v.db.walkGroupsFrom(v.snapshot, prefix, slices.Concat(prefix, newest[:]), orderLen, func(k, _ []byte) (bool, error) {
 		read++
 		if read%claimsPerCheck == 0 {
@@ -154,13 +158,36 @@ func (v *View) PlanExpiry(q assertion.Question, horizon assertion.Horizon, check
 		if err != nil {
 			return false, err
 		}
-		planner.Add(c)
+
+		if c.Timestamp > horizon.Time {
+			planner.AddNewer(c.Claim)
+		} else {
+			planner.Add(c)
+		}
 		return false, nil
 	})
 	if err := errors.Join(err, v.db.checkCorruption(claims.Close())); err != nil {
 		return nil, err
 	}
 	return planner.Plan(), nil
+}
+
+// newestToPlan returns the order from which on the rule reads a question. That is the horizon, unless a later claim
+// may be a copy.
+func (v *View) newestToPlan(q assertion.Question, horizon assertion.Horizon) (orderKey, error) {
+	old := newOrder(horizon.Time, pastEveryClaim())
+	if v.certainlyLacks([]byte{spaceDerived}) {
+		return old, nil
+	}
+
+	t, err := v.storedState(question(q.Subject, q.Predicate))
+	if err != nil || t.inline && t.qualified == 0 { // a copy ends an inline list
+		return old, err
+	}
+	if t.qualified > 0 || !t.composition.whole || t.composition.copies > 0 {
+		return orderKey{}, nil
+	}
+	return old, nil
 }
 
 // expiryReader reads the claims on one question for the rule. It passes by the cache of claims, from which old ones

@@ -31,7 +31,10 @@ type Expiry struct {
 	LagSeconds uint64 `json:"lag_seconds"`
 	// Expired counts the claims that have expired under this and all earlier settings.
 	Expired uint64 `json:"expired"`
-	Index   uint64 `json:"index"`
+	// ThinnedUntil is the latest horizon under which any have, in Unix seconds. It lies after Horizon if an earlier
+	// setting was shorter. All history since then is whole.
+	ThinnedUntil uint64 `json:"thinned_until,omitempty"`
+	Index        uint64 `json:"index"`
 }
 
 // ExpiryResponse answers GET /v1/cluster/expiry.

@@ -10,7 +10,7 @@
 // The readings before the base expire, except for those that an answer may read:
 //
 //   - The first reading of the stretch.
-//   - For each of the last 12 values, its last reading, and the reading before that run of it began.
+//   - For each value of the base and the 12 before those, its last reading, and the reading before that run of it began.
 //   - The reading after each of those.
 //
 // Keeping only the base would not do. On a fact that changes, a value overtakes another only if its run began after

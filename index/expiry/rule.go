@@ -12,7 +12,8 @@ import (
 )
 
 const (
-	// recentValues is how many of the last values of a stretch keep their readings. An answer lists ten earlier ones.
+	// recentValues is how many values of a stretch keep their readings, besides those of its base. That is more than an
+	// answer looks at, so that it need not step over the deleted keys of all older ones.
 	recentValues = 12
 	// maxPerSecond bounds the claims of one second that are held in memory, and so the size of a reading in a Step.
 	maxPerSecond = 5000
@@ -37,6 +38,8 @@ type Plan struct {
 	// Expiring counts the claims that expire. If they are very many, the stretches list only some of them.
 	Expiring uint64
 	Held     Counts
+	// Young counts the claims that had to be read although they are not old.
+	Young uint64
 }
 
 // Stretch lists the claims that expire because one base has replaced them.
@@ -99,10 +102,21 @@ func (p *Planner) Add(c Claim) {
 		p.timestamp = c.Timestamp
 	}
 	p.noteOnSource(c.Claim)
+	if c.Late {
+		p.plan.Young++
+	}
 
 	p.second = append(p.second, p.factOf(c))
 	if p.crowded || len(p.second) > maxPerSecond {
 		p.holdCrowd()
+	}
+}
+
+// AddNewer takes a claim that is dated after the horizon. The caller may leave those out unless one may be a copy.
+func (p *Planner) AddNewer(c *assertion.Claim) {
+	p.plan.Young++
+	if len(c.DerivedFrom) > 0 {
+		p.noteOnSource(c)
 	}
 }
 
@@ -192,6 +206,8 @@ type source struct {
 	open bool
 	// seen has its last values, and running those of them that every reading has had since their last one.
 	seen, running map[uint64]bool
+	// wanted is how many values it follows, or 0 until its base has been read.
+	wanted int
 	// newer is the reading that was read last. Whether it is kept also depends on the next one.
 	newer []Dated
 	keep  bool
@@ -256,7 +272,7 @@ func (p *Planner) beginStretch(s *source, reading []fact, base assertion.Positio
 
 	clear(s.seen)
 	clear(s.running)
-	s.open, s.style = true, style
+	s.open, s.style, s.wanted = true, style, 0
 	s.stretches = append(s.stretches, Stretch{Base: base})
 	p.continueStretch(s, reading)
 	s.why = why
@@ -282,7 +298,7 @@ func (p *Planner) continueStretch(s *source, reading []fact) {
 // follow notes the values of a reading. It reports whether that is the last reading of a recent value, or the one
 // before the run of such a value began.
 func (s *source) follow(reading []fact) (needed bool) {
-	if len(s.running) == 0 && len(s.seen) >= recentValues {
+	if len(s.running) == 0 && s.wanted > 0 && len(s.seen) >= s.wanted {
 		return false
 	}
 
@@ -291,11 +307,15 @@ func (s *source) follow(reading []fact) (needed bool) {
 		values[reading[i].value] = true
 	}
 
+	if s.wanted == 0 {
+		s.wanted = len(values) + recentValues
+	}
+
 	before := len(s.running)
 	maps.DeleteFunc(s.running, func(value uint64, _ bool) bool { return !values[value] })
 	needed = len(s.running) < before
 
-	if len(s.seen) < recentValues {
+	if len(s.seen) < s.wanted {
 		for value := range values {
 			if !s.seen[value] {
 				s.seen[value], s.running[value] = true, true

@@ -75,9 +75,9 @@ func TestWhatAStretchKeeps(t *testing.T) {
 		"a a a b b b a a a c c c":           "a . a b . b a . a c . c",
 		"ab ab ab ab":                       "ab .. .. ab",
 		"a a a ab ab ab b b b":              "a . a ab .. ab b . b",
-		"a b c d e f g h i j k l m n o p q": "a . . . e f g h i j k l m n o p q",
+		"a b c d e f g h i j k l m n o p q": "a . . d e f g h i j k l m n o p q",
 		"x x x x abcdefghijklm":             "x . . x abcdefghijklm",
-		"x x y m m m m abcdefghijklm":       "x . y m . . m abcdefghijklm",
+		"x x y m m m m abcdefghijklm":       "x x y m . . m abcdefghijklm",
 	} {
 		claims := history(words)
 		if got := left(claims, planOf(expiry.Question{}, claims)); got != want {
@@ -217,7 +217,7 @@ func TestThinningKeepsRunsAndIsBoundedAndFinal(t *testing.T) {
 		if slices.ContainsFunc(claims, func(c expiry.Claim) bool { return gone[c.Commit.Position] && seconds[c.Timestamp] }) {
 			t.Fatalf("a part of a reading goes: %s", left(claims, plan))
 		}
-		if len(seconds) > 4*15+1 {
+		if len(seconds) > 4*20 {
 			t.Fatalf("%d readings stay", len(seconds))
 		}
 		if again := planOf(expiry.Question{}, rest); again.Expiring != 0 {

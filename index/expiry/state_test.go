@@ -97,7 +97,9 @@ func TestStepsHoldWholeReadingsAndRoundTrip(t *testing.T) {
 		for _, c := range claims {
 			seconds[c.Commit.Position] = c.Timestamp
 		}
-		listed := queue.Add(planOf(expiry.Question{}, claims))
+		plan := planOf(expiry.Question{}, claims)
+		queue.Add(plan)
+		listed := int(plan.Expiring)
 
 		last := uint64(0)
 		for queue.Len() > 0 {

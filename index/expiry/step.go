@@ -34,15 +34,12 @@ type Queue struct {
 // Len is the number of claims in the queue.
 func (q *Queue) Len() int { return q.claims }
 
-// Add appends the stretches of a plan, and returns how many claims they list.
-func (q *Queue) Add(plan *Plan) (claims int) {
-	for _, s := range plan.Stretches {
-		claims += len(s.Claims)
-	}
-
+// Add appends the stretches of a plan.
+func (q *Queue) Add(plan *Plan) {
 	q.stretches = append(q.stretches, plan.Stretches...)
-	q.claims += claims
-	return claims
+	for _, s := range plan.Stretches {
+		q.claims += len(s.Claims)
+	}
 }
 
 // Take removes a number of claims from the queue, or a few more to the end of a reading.

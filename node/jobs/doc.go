@@ -9,6 +9,8 @@
 //     or labelled, or on demand. Of many claims it reads only those that can be compared, and of too many
 //     a sample in which every source is heard (truth_sample.go).
 //   - When learning begins, within the node's budget for background work (truth_schedule.go).
+//   - The expiry of replaced claims: when the horizon moves and how the work gives way to requests (expiry.go),
+//     and which questions are planned (expiry_sweep.go). Package index/expiry has the rule.
 //   - Scheduled backups (scheduled_backups.go): their timers and retries, and the metrics
 //     stemedb_backup_…. Package backup decides which full backup is due, and which old ones go.
 //

@@ -17,12 +17,18 @@ import (
 // many claims as were stored during the last one, which keeps up with any steady rate.
 const (
 	leastStep       = 128
-	largestStep     = 4096
+	largestStep     = 2048
 	removedPerWrite = 2
+	// leastWork is for how long expiry works before it rests.
+	leastWork = 5 * time.Millisecond
 )
 
-// expiryRetry is how long a leader waits after a sweep that has failed.
-const expiryRetry = time.Second
+const (
+	// expiryRetry is how long a leader waits after a sweep that has failed.
+	expiryRetry = time.Second
+	// firstPause bounds the pause after a leader's first sweep, in which it may not move the horizon yet.
+	firstPause = 30 * time.Second
+)
 
 // ExpiryNode is the node, as expiry needs it.
 type ExpiryNode interface {
@@ -36,7 +42,7 @@ type ExpiryNode interface {
 // KeepExpiring lets replaced claims expire, until ctx ends. The leader runs it for its term, and now is its wall clock.
 func KeepExpiring(ctx context.Context, node ExpiryNode, now func() uint64, log *slog.Logger) {
 	paced := &pacedLog{ExpiryNode: node, size: leastStep}
-	job := expiryJob{node: node, now: now, sweeper: NewSweeper(paced)}
+	job := expiryJob{node: node, now: now, paced: paced, sweeper: NewSweeper(paced)}
 
 	failing := false
 	for ctx.Err() == nil {
@@ -55,6 +61,7 @@ func KeepExpiring(ctx context.Context, node ExpiryNode, now func() uint64, log *
 type expiryJob struct {
 	node    ExpiryNode
 	now     func() uint64
+	paced   *pacedLog
 	sweeper *Sweeper
 
 	// setting is that of the last sweep, and moved is when its horizon was chosen.
@@ -69,6 +76,7 @@ func (j *expiryJob) round(ctx context.Context) error {
 		return err
 	}
 	state := v.Expiry()
+	j.paced.rested, j.paced.stored = time.Now(), v.TreeSize()
 	if err := v.Close(); err != nil {
 		return err
 	}
@@ -78,8 +86,9 @@ func (j *expiryJob) round(ctx context.Context) error {
 		return nil
 	}
 
+	pause := state.Interval()
 	if j.moved.IsZero() || state.Setting != j.setting {
-		j.setting, j.moved = state.Setting, time.Now()
+		j.setting, j.moved, pause = state.Setting, time.Now(), min(pause, firstPause)
 	}
 	until := state.NextHorizon(j.now(), time.Since(j.moved))
 	j.moved = time.Now()
@@ -88,7 +97,7 @@ func (j *expiryJob) round(ctx context.Context) error {
 		return err
 	}
 
-	ctx, cancel := context.WithDeadline(ctx, j.moved.Add(state.Interval()))
+	ctx, cancel := context.WithDeadline(ctx, j.moved.Add(pause))
 	defer cancel()
 	j.node.WaitExpirySetting(ctx)
 	return nil
@@ -98,40 +107,47 @@ func (j *expiryJob) round(ctx context.Context) error {
 type pacedLog struct {
 	ExpiryNode
 	size int
+	// rested is when the last rest ended, and stored how many records the cluster had ever stored after the last step.
+	rested time.Time
+	stored uint64
 }
 
 func (l *pacedLog) StepSize() int { return l.size }
 
-// Expire rests after a step for as long as that took, unless expiry would then fall behind the writes.
-func (l *pacedLog) Expire(ctx context.Context, step *expiry.Step) error {
-	before, err := l.stored()
-	if err != nil {
-		return err
+// GiveWay rests for as long as expiry has worked, unless it would then fall behind the writes.
+func (l *pacedLog) GiveWay(ctx context.Context) error {
+	worked := time.Since(l.rested)
+	if worked < leastWork {
+		return context.Cause(ctx)
+	}
+	if l.size == largestStep {
+		worked = 0
 	}
 
-	began := time.Now()
+	err := timing.Sleep(ctx, worked)
+	l.rested = time.Now()
+	return err
+}
+
+// Expire sends a step, and sizes the next one.
+func (l *pacedLog) Expire(ctx context.Context, step *expiry.Step) error {
 	if err := l.ExpiryNode.Expire(ctx, step); err != nil {
 		return err
 	}
-	if l.size < largestStep {
-		if err := timing.Sleep(ctx, time.Since(began)); err != nil {
-			return err
-		}
+	if err := l.GiveWay(ctx); err != nil {
+		return err
 	}
 
-	after, err := l.stored()
+	v, err := l.View()
 	if err != nil {
 		return err
 	}
-	l.size = min(max(removedPerWrite*int(after-before), leastStep), largestStep)
-	return nil
-}
-
-// stored is how many records the cluster has ever stored.
-func (l *pacedLog) stored() (uint64, error) {
-	v, err := l.View()
-	if err != nil {
-		return 0, err
+	written := v.TreeSize() - l.stored
+	if v.Work().Jobs > 0 { // what an edition stores never expires, and it must not be delayed
+		written = 0
 	}
-	return v.TreeSize(), v.Close()
+
+	l.stored = v.TreeSize()
+	l.size = int(min(max(removedPerWrite*written, leastStep), largestStep))
+	return v.Close()
 }

@@ -203,6 +203,46 @@ func TestASweepKeepsToItsPrefixesAndItsHorizon(t *testing.T) {
 	}
 }
 
+func TestACopyAfterTheHorizonHoldsItsSource(t *testing.T) {
+	for source, want := range map[assertion.Hash]uint64{expirytest.Update("", 0, 0).SourceHash: 0, {1}: 8} {
+		x := newExpiring(t)
+		x.Clock += 100
+		x.write(expirytest.Update("tank", 1, x.Clock, func(a *assertion.Assertion) { a.SourceHash, a.DerivedFrom = source, []assertion.Hash{{2}} }))
+		expirytest.Set(t, x.Log, 10)
+		if got := x.sweep(jobs.NewSweeper(x), 0); got != want {
+			t.Errorf("%d claims expire, want %d", got, want)
+		}
+	}
+}
+
+func TestAQuestionWhoseStepHadNoEffectIsPlannedAgain(t *testing.T) {
+	x := newExpiring(t)
+	expirytest.Set(t, x.Log, 10)
+	x.beforeStep = func() { holders()["a vote"].write(x) }
+	s := jobs.NewSweeper(x)
+	if first, second := x.sweep(s, 20), x.sweep(s, 2); first != 0 || second != 7 {
+		t.Errorf("%d and then %d claims have expired", first, second)
+	}
+}
+
+func TestALongHistoryExpiresInTheOrderOfTheLog(t *testing.T) {
+	for window := 1; window < 30; window += 4 {
+		x := newExpiring(t)
+		for range 10 {
+			x.write(expirytest.Update("pump", 1, x.Clock+2), expirytest.Update("vat", 1, x.Clock), expirytest.Update("vat", 1, x.Clock-100))
+		}
+		expirytest.Set(t, x.Log, 10)
+		s := jobs.NewSweeper(x)
+		s.Window = window
+
+		var afterFirst expiry.State
+		x.beforeStep = func() { x.beforeStep = func() { afterFirst = expirytest.State(t, x.Log) } }
+		if got := x.sweep(s, 20); got != 8+8+17 || afterFirst.Cursor.Index == 0 && window < 10 {
+			t.Errorf("in windows of %d claims, %d expire, and the first step leaves the state %+v", window, got, afterFirst)
+		}
+	}
+}
+
 func TestAClaimThatIsSentAgainExpiresAgain(t *testing.T) {
 	x := newExpiring(t)
 	plain := expirytest.Update("tank", 1, x.updates[4].Timestamp, func(a *assertion.Assertion) { a.SourceMetadata = nil })

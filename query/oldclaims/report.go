@@ -55,7 +55,7 @@ func Report(r query.Reader, request Request) (*v1.ExpiryResponse, error) {
 // Status gives the state of expiry at the reader's time.
 func Status(r query.Reader, _ struct{}) (*v1.Expiry, error) {
 	state := r.View.Expiry()
-	status := &v1.Expiry{State: v1.ExpiryOff, Expired: state.Expired, Index: r.Index()}
+	status := &v1.Expiry{State: v1.ExpiryOff, Expired: state.Expired, ThinnedUntil: state.Logged.Time, Index: r.Index()}
 	if state.Seconds == 0 {
 		return status, nil
 	}
@@ -144,7 +144,7 @@ func (c *counter) count(q assertion.Question, horizon assertion.Horizon) error {
 	}
 
 	c.at.After = q
-	c.room -= min(c.room, max(plan.Expiring+plan.Held.Total(), 1))
+	c.room -= min(c.room, max(plan.Expiring+plan.Held.Total()+plan.Young, 1))
 	return nil
 }
 

@@ -29,7 +29,7 @@ type restriction struct {
 var restrictions = []restriction{
 	{[]string{"frontend"}, []string{"frontend", "client", "guard", "lens", "internal", "assertion"},
 		"front ends call the HTTP API, so that access rules apply to them"},
-	{[]string{"api", "ingest", "query", "guard"}, []string{"ingest", "query", "guard", "index/search", "index/effects", "index/erasure", "index/scope", "index/shape", "index/tail", "index/timeline", "lens", "internal", "assertion"},
+	{[]string{"api", "ingest", "query", "guard"}, []string{"ingest", "query", "guard", "index/search", "index/effects", "index/erasure", "index/expiry", "index/scope", "index/shape", "index/tail", "index/timeline", "lens", "internal", "assertion"},
 		"these layers declare interfaces for what they need of a node, and cmd/stemedb connects them"},
 	{[]string{"client", "api/v1", "api/export", "api/proof", "api/receipt"}, []string{"lens", "internal", "assertion"},
 		"programs that use the Go SDK must not depend on the server"},

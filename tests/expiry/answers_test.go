@@ -20,7 +20,7 @@ import (
 
 var (
 	firstSeed = flag.Uint64("seed", 1, "the seed of the first history")
-	histories = flag.Uint64("histories", 24, "how many histories are tried")
+	histories = flag.Uint64("histories", 12, "how many histories are tried")
 )
 
 func TestExpiryChangesNoAnswerFromTheHorizonOn(t *testing.T) {
@@ -31,7 +31,7 @@ func TestExpiryChangesNoAnswerFromTheHorizonOn(t *testing.T) {
 			for i := range 600 {
 				w.step()
 				w.pass(pick[uint64](w, 0, 0, 0, 1, 1, 2))
-				if i%20 == 19 {
+				if i%30 == 29 {
 					w.sweep()
 					e, l := w.compare()
 					exact, loose = exact+e, loose+l

@@ -66,7 +66,7 @@ type writer struct {
 func newTwins(t *testing.T, seed uint64) *twins {
 	w := &twins{t: t, random: rand.New(rand.NewPCG(seed, 126)), whole: querytest.Empty(t), thin: querytest.Empty(t),
 		writers: map[cell]*writer{}, keys: map[string]int{}, disturbed: map[assertion.Question]bool{}, retracted: map[assertion.Question]bool{}}
-	w.rare, w.values = pick(w, 12, 40, 150), pick(w, 2, 4, 30)
+	w.rare, w.values = pick(w, 16, 80, 400), pick(w, 2, 4, 30)
 	w.whole.Store.RaiseFormat(t, 9)
 	w.thin.Store.RaiseFormat(t, 9)
 
@@ -266,14 +266,12 @@ func (w *twins) deny(c cell, by *writer) {
 	}
 }
 
-// copy keeps to sources that have not been thinned, because a copy has a voice if its source ever gave the value.
+// copy reaches into the past, because a copy has a voice if its source has ever given the value at first hand.
 func (w *twins) copy(c cell, by *writer) {
 	original := w.someStored()
-	if c.source != "register" || w.past(questionOf(original)) != (expiry.Past{}) && w.writers[cell{questionOf(original), c.source}] != nil {
-		return
-	}
-
 	c.Question = questionOf(original)
+	w.disturb(c.Question)
+
 	copier := *by
 	copier.values = []assertion.ObjectValue{original.Object}
 	w.say(c, &copier, w.now(), true, "", func(a *assertion.Assertion) { a.DerivedFrom = []assertion.Hash{original.ContentHash()} })

@@ -185,7 +185,7 @@ func printExpiry(w io.Writer, e *v1.ExpiryResponse) {
 	case v1.ExpiryOff:
 		shell.Row(w, "Expiry is off, so all claims are kept.")
 		if e.Expired > 0 {
-			shell.Say(w, "While it was on, %s expired.", amount(e.Expired, "claim"))
+			shell.Say(w, "While it was on, %s from before %s expired.", amount(e.Expired, "claim"), shell.Moment(e.ThinnedUntil+1))
 		}
 		return
 	case v1.ExpiryPaused:
@@ -199,6 +199,9 @@ func printExpiry(w io.Writer, e *v1.ExpiryResponse) {
 		progress = "is behind by " + (time.Duration(e.LagSeconds) * time.Second).String()
 	}
 	shell.Say(w, "The horizon is %s, and expiry %s.", shell.Moment(e.Horizon), progress)
+	if e.ThinnedUntil > e.Horizon {
+		shell.Say(w, "An earlier setting has thinned the history up to %s.", shell.Moment(e.ThinnedUntil))
+	}
 	shell.Say(w, "Expired so far: %s. Waiting to expire: %s.", amount(e.Expired, "claim"), amount(e.Old.Expiring, "claim"))
 	printHeld(w, e.Old)
 }

@@ -99,6 +99,9 @@ func (l *Log) View() (*index.View, error) { return l.DB.View() }
 // StepSize is that of a step of expiry. It is small, so that tests have several.
 func (l *Log) StepSize() int { return 16 }
 
+// GiveWay does not pause, since no request waits.
+func (l *Log) GiveWay(ctx context.Context) error { return context.Cause(ctx) }
+
 // Expire applies a step of expiry.
 func (l *Log) Expire(_ context.Context, step *expiry.Step) error {
 	l.Entries++
