@@ -116,7 +116,7 @@ BENCH_CLIENT := BenchmarkWritesUnderLimits|http[.].*persistConn
 .DEFAULT_GOAL := help
 .PHONY: help help-all build build-tests up up-docker demo test test-quick test-essential test-system test-sdk test-sdk-typescript test-console sdk-typescript-types
 .PHONY: console-script check-console-script test-sdk-python test-sdk-openapi test-sdk-writers sdk-python-types test-random test-race test-race-rest test-cluster test-docker storm simulate simulate-servers fuzz
-.PHONY: bench bench-all bench-growth bench-scale bench-keys bench-editions bench-peers load-test readiness readiness-hour bench-reads bench-cliffs bench-console screenshots bench-recall bench-match bench-limits costs
+.PHONY: bench bench-all bench-growth bench-scale bench-updates bench-keys bench-editions bench-peers load-test readiness readiness-hour bench-reads bench-cliffs bench-console screenshots bench-recall bench-match bench-limits costs
 .PHONY: test-kubernetes test-postgres test-dashboards dashboard-tools datasets mutants test-jobs lens-bench compat lint typecheck-darwin vuln fmt docs site schemas rules image dist test-dist clean
 
 EVERYDAY := demo|build|up|up-docker|test|test-quick|lint|fmt|clean|help-all
@@ -268,6 +268,9 @@ bench-growth: ## Memory over an hour, then writes, restart and a newcomer at 5,0
 
 bench-scale: ## One node with 20 million small claims: writes, a new node, restarts, reads, memory; about an hour; ARGS=-h lists options
 	$(GO) run ./tests/bench scale $(ARGS)
+
+bench-updates: ## A million updates of 1,000 questions on three nodes, with and without expiry: disk, memory and CPU time; ARGS=-h lists options
+	$(GO) run ./tests/bench updates $(ARGS)
 
 bench-keys: ## Rotate and revoke a key with two thirds of CLAIMS=1000000 claims, beside their import; BINARY= is another server
 	$(GO) run ./tests/bench cluster -only keys -claims '$(CLAIMS)' -binary '$(BINARY)'

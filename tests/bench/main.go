@@ -22,6 +22,7 @@ import (
 	"github.com/stemedb/stemedb/tests/bench/peerbench"
 	"github.com/stemedb/stemedb/tests/bench/recallbench"
 	"github.com/stemedb/stemedb/tests/bench/scalebench"
+	"github.com/stemedb/stemedb/tests/bench/updatebench"
 	"github.com/stemedb/stemedb/tests/bench/writegap"
 )
 
@@ -36,6 +37,7 @@ var benchmarks = []benchmark{
 	{"cluster", "", "writes, reads, failures, growth and key changes on three nodes", clusterbench.Command},
 	{"peers", "", "a comparison with rqlite, DuckDB and the newest release; make bench-peers adds etcd", peerbench.Command},
 	{"scale", "", "one node with 20 million claims: writes, a new node, restarts, reads and memory", scalebench.Command},
+	{"updates", "", "the disk, memory and CPU time of a million updates, with and without expiry", updatebench.Command},
 	{"recall", "FOLDER", "how often search finds the evidence of LoCoMo, beside SQLite's FTS5", recallbench.Command},
 	{"match", "", "how well records without a shared key are matched, and how the cost grows", matchbench.Command},
 	{"lens", "[FOLDER…]", "how often each lens finds the known answer", lensbench.Command},

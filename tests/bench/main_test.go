@@ -13,6 +13,7 @@ func TestCommandLinesThatMeasureNothing(t *testing.T) {
 	}{
 		"":                        {2, "backup-drill"},
 		"clusters":                {2, "Usage: bench NAME"},
+		"updates -updates 1000":   {2, "multiple of 5000"},
 		"scale -h":                {0, "-claims"},
 		"scale -claim 5":          {2, "not defined: -claim"},
 		"peers -only reads write": {2, `unexpected argument "write"`},

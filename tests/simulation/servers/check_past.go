@@ -30,7 +30,12 @@ func knownAt(path string, second int64) string { return fmt.Sprint(path, "&known
 
 // readPast asks what was known a moment ago, while writes of that time may still be under way.
 func (u *user) readPast(context.Context) error {
-	path := knownAt(oneOf(u.random, pastPaths...), time.Now().Unix()-1)
+	paths := pastPaths
+	if u.plan.expiry {
+		paths = paths[1:] // the whole table has subjects whose past expires
+	}
+
+	path := knownAt(oneOf(u.random, paths...), time.Now().Unix()-1)
 	after := u.transport.newestIndex()
 	body, err := u.get(u.anyMachine(), path)
 	if err != nil {

@@ -86,7 +86,7 @@ func (s *simulation) feed() ([]v1.Event, error) {
 }
 
 // compareEvents demands that a watch has had each event of the feed once and in order, and besides only
-// events that were erased since.
+// events that were erased or have expired since.
 func compareEvents(watched, feed []v1.Event) error {
 	seen := map[string]bool{}
 	for _, event := range watched {
@@ -95,6 +95,7 @@ func compareEvents(watched, feed []v1.Event) error {
 			return fmt.Errorf("a watch has repeated %s", asJSON(event))
 		case len(feed) > 0 && feed[0].Position == event.Position && feed[0].CommittedAt == event.CommittedAt:
 			feed = feed[1:]
+		case event.Assertion != nil && mayExpire(event.Assertion.Subject):
 		case !erasedBy(feed, event):
 			return fmt.Errorf("a watch has had %.200s where the feed has %s", asJSON(event), asJSON(feed[:min(len(feed), 1)]))
 		}

@@ -5,6 +5,7 @@
 //
 // A seed gives a plan (plan.go): the number of nodes, their settings, the faults, and the actions that clients
 // choose from. Every fifth seed has five nodes, and every fourth has no UDP and rolls a disk back.
+// Half of the seeds let replaced claims expire.
 //
 // In its run (simulate.go), two users work through the Go SDK and the commands of stemectl while faults
 // follow each other (faults.go, faults_disk.go). One node then rebuilds its derived files, and all are compared.
@@ -20,6 +21,7 @@
 //   - What was known at some time changes only by an erasure (check_past.go).
 //   - Answers, tables, disputes and searches are the same on all nodes (check_nodes.go).
 //   - Watches that move between nodes get exactly the events of the feed (check_watch.go).
+//   - Expiry comes to an end after any faults, and changes no answer or conditional write (check_expiry.go).
 //   - Once the purge is done, no data directory holds an erased name (check_erasure.go).
 //   - Backups that were taken during faults can be verified (actions_admin.go).
 //   - No loop of requests spins, and a running node answers its operator at once (check_progress.go). A busy

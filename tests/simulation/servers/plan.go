@@ -16,6 +16,7 @@ type plan struct {
 	seed     uint64
 	nodes    int
 	noUDP    bool
+	expiry   bool
 	matching bool     // whether the shared job matches its rows by name
 	flags    []string // of stemedb serve
 	faults   [faultsPerSeed]fault
@@ -26,7 +27,7 @@ type plan struct {
 
 func drawPlan(seed uint64) plan {
 	r := rand.New(rand.NewPCG(seed, 0))
-	p := plan{seed: seed, nodes: 3, noUDP: seed%4 == 0, matching: oneIn(r, 4), sliceSteps: oneOf[uint16](r, 50, 200, index.SliceSteps)}
+	p := plan{seed: seed, nodes: 3, noUDP: seed%4 == 0, expiry: seed%4 < 2, matching: oneIn(r, 4), sliceSteps: oneOf[uint16](r, 50, 200, index.SliceSteps)}
 	if seed%5 == 0 {
 		p.nodes = 5
 	}
@@ -58,8 +59,8 @@ func drawPlan(seed uint64) plan {
 
 // String implements fmt.Stringer.
 func (p plan) String() string {
-	return fmt.Sprintf("seed %d: %d nodes, UDP blocked: %t, slices of %d steps, flags %v, faults %q, actions %q",
-		p.seed, p.nodes, p.noUDP, p.sliceSteps, p.flags, p.faults, p.actions)
+	return fmt.Sprintf("seed %d: %d nodes, UDP blocked: %t, expiry: %t, slices of %d steps, flags %v, faults %q, actions %q",
+		p.seed, p.nodes, p.noUDP, p.expiry, p.sliceSteps, p.flags, p.faults, p.actions)
 }
 
 func oneOf[T any](r *rand.Rand, from ...T) T { return from[r.IntN(len(from))] }

@@ -29,7 +29,7 @@ func TestTheSeedsOfCIDrawEverything(t *testing.T) {
 		plans += drawPlan(1 + seed).String()
 	}
 
-	wanted := []string{"3 nodes", "5 nodes", "UDP blocked: true", "UDP blocked: false", "=wal", "=boltdb"}
+	wanted := []string{"3 nodes", "5 nodes", "UDP blocked: true", "UDP blocked: false", "expiry: true", "expiry: false", "=wal", "=boltdb"}
 	for _, f := range faults {
 		wanted = append(wanted, `"`+f.name+`"`)
 	}

@@ -18,6 +18,8 @@ type simulation struct {
 	users   []*user
 	watches []*watch
 	markers []assertion.Hash // the claims that faults have written
+	// lastReading is the value that the meter has set last.
+	lastReading int
 }
 
 // simulate runs a plan in the working directory.
@@ -45,6 +47,9 @@ func simulate(t *testing.T, p plan, serve Serve) {
 	}
 	background.Go(func() { s.checkTraffic(ctx) })
 
+	if p.expiry {
+		s.setExpiry(ctx)
+	}
 	s.work(ctx)
 	s.check(ctx)
 }
@@ -60,6 +65,9 @@ func (s *simulation) work(ctx context.Context) {
 		working.Go(func() { u.work(ctx, over) })
 	}
 	working.Go(func() { s.contend(ctx, over) })
+	if s.plan.expiry {
+		working.Go(func() { s.meter(ctx, over) })
+	}
 
 	for _, f := range s.plan.faults {
 		time.Sleep(upTo(s.random, 2*time.Second))
@@ -76,6 +84,9 @@ func (s *simulation) check(ctx context.Context) {
 		return
 	}
 	s.checkErasures(ctx)
+	if s.plan.expiry {
+		s.checkExpiry()
+	}
 
 	rebuilt := oneOf(s.random, s.machines...)
 	s.stop(rebuilt)
