@@ -53,7 +53,9 @@ type snapshotter struct {
 }
 
 // run works until the node stops.
-func (s *snapshotter) run() { runAll(s.takeSnapshots, s.freeReplacedFiles, s.watchKeptLog) }
+func (s *snapshotter) run() {
+	runAll(s.takeSnapshots, s.freeReplacedFiles, s.watchKeptLog, s.keepReclaimingExpired)
+}
 
 // takeSnapshots takes a snapshot whenever one is due, so that the raft log can let
 // entries go. The nodes look at different times, so that they do not take theirs
