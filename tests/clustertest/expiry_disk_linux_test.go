@@ -26,7 +26,7 @@ func TestExpiryBringsWritesBackToFullDisks(t *testing.T) {
 	for _, n := range c.Nodes {
 		dir := filepath.Join(c.Dir, "disk-of-"+n.Name)
 		c.do(os.Mkdir(dir, 0o755))
-		small := mountDisk(t, dir, 320)
+		small := mountDisk(t, dir, 176)
 		t.Cleanup(func() {
 			c.KillAll()
 			c.do(small.Unmount())

@@ -2,6 +2,7 @@ package clustertest
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -169,4 +170,42 @@ func TestAThinnedClusterIsProvedCopiedAndRestored(t *testing.T) {
 	if exit != 0 || !strings.Contains(output, "expiry is paused") || !c.expiryIsPaused() {
 		t.Errorf("after a recovery, expiry is not paused: exit code %d, %s", exit, output)
 	}
+}
+
+func TestBackupsShrinkWithExpiry(t *testing.T) {
+	suite.System(t, suite.Slow)
+	t.Parallel()
+	c := Start(t, Options{Nodes: 1, Settings: map[string]string{"defense": "off"}})
+	db := c.Client()
+	backupBytes := func() (size int64) {
+		path, _ := createBackup(c, t.TempDir())
+		files, err := os.ReadDir(path)
+		c.do(err)
+		for _, file := range files {
+			info, err := file.Info()
+			c.do(err)
+			size += info.Size()
+		}
+		return size
+	}
+
+	const updates, perBatch = 6000, 500
+	start := uint64(time.Now().Unix()) - updates
+	var batch []*assertion.Assertion
+	for i := range uint64(updates) {
+		batch = append(batch, expirytest.Update(fmt.Sprint("device/", i%10), float64(i), start+i))
+		if len(batch)%perBatch == 0 {
+			_, err := db.AssertBatch(t.Context(), batch[len(batch)-perBatch:])
+			c.do(err)
+		}
+	}
+	before := backupBytes()
+
+	c.expireUntilGone(nil)
+	c.WaitFor("the claims have expired", func() bool { return c.MustStatus(c.Nodes[0]).AssertionsCount < updates/20 })
+	c.WaitFor("a full backup has half of its size", func() bool {
+		after := backupBytes()
+		t.Logf("a full backup had %d bytes, and has %d", before, after)
+		return after <= before/2
+	})
 }
