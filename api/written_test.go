@@ -67,7 +67,7 @@ func TestAWriteNamesTheSignersOfWhatMayBeStored(t *testing.T) {
 // A kind that exists only in commands may carry signed records, which assertion.Signers does not look into.
 func TestEveryKindOfCommandShowsItsSigners(t *testing.T) {
 	unwrapped := []assertion.Kind{assertion.KindAdmitted, assertion.KindCorrection, assertion.KindTransaction}
-	unsigned := []assertion.Kind{assertion.KindSettlements, assertion.KindPublication}
+	unsigned := []assertion.Kind{assertion.KindSettlements, assertion.KindPublication, assertion.KindExpiry}
 	known := slices.Concat(assertion.RecordKinds(), unwrapped, unsigned)
 	for kind := assertion.KindAssertion; kind.Known(); kind++ {
 		if !slices.Contains(known, kind) {
