@@ -3672,6 +3672,8 @@ export interface components {
             state: string;
             /** @description The prefixes that it is for, each with a * at its end. Without them, it is for all subjects. */
             subjects?: string[];
+            /** @description The latest horizon under which any have, in Unix seconds. It lies after `horizon` if an earlier setting was shorter. All history since then is whole. */
+            thinned_until?: number;
         };
         /** @description The body of POST /v1/cluster/expiry. It replaces the setting, and resumes a paused expiry. */
         ExpiryRequest: {
@@ -3699,6 +3701,8 @@ export interface components {
             state: string;
             /** @description The prefixes that it is for, each with a * at its end. Without them, it is for all subjects. */
             subjects?: string[];
+            /** @description The latest horizon under which any have, in Unix seconds. It lies after `horizon` if an earlier setting was shorter. All history since then is whole. */
+            thinned_until?: number;
         };
         /** @description How an answer came about. */
         Explanation: {
@@ -11706,7 +11710,7 @@ export interface operations {
                  */
                 contains?: string;
                 /** @description The id of an import. Only rows on which one of its sources has a current claim; the cells still weigh all sources. May be repeated. */
-                import?: string[];
+                imports?: string[];
                 /** @description Only rows with a cell that has one of these verdicts, separated by commas. */
                 verdict?: string;
                 /** @description The predicate that `verdict` tests. Default: any column. */

@@ -3,6 +3,7 @@
 # These are sent once for each value. Other lists are joined by commas.
 REPEATED = (
     "entity",
+    "imports",
     "names",
     "path",
     "show",

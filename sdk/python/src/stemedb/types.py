@@ -184,6 +184,7 @@ class Expiry(TypedDict):
     horizon: NotRequired[int]
     lag_seconds: int
     expired: int
+    thinned_until: NotRequired[int]
     index: int
 
 
@@ -1674,6 +1675,7 @@ class ExpiryResponse(TypedDict):
     horizon: NotRequired[int]
     lag_seconds: int
     expired: int
+    thinned_until: NotRequired[int]
     index: int
     old: NotRequired[OldClaims]
     next_cursor: NotRequired[str]
