@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
+	"strings"
 
 	"github.com/hashicorp/raft"
 
@@ -12,6 +14,9 @@ import (
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/cluster"
 )
+
+// copyName sets the checkpoints of copies apart from those of snapshots.
+const copyName = "copy-"
 
 // Copy is the state at exactly one log index, to be read while the FSM goes on.
 // Close it: it keeps files from being removed.
@@ -38,7 +43,7 @@ func (f *FSM) Copy(bytesPerSecond int64) (*Copy, error) {
 	}
 	f.applying.Lock()
 	defer f.applying.Unlock()
-	c, err := f.checkpoint("copy-")
+	c, err := f.checkpoint(copyName)
 	if err != nil {
 		return nil, err
 	}
@@ -58,6 +63,15 @@ func (f *FSM) Copy(bytesPerSecond int64) (*Copy, error) {
 		return nil, errors.Join(err, c.remove())
 	}
 	return out, nil
+}
+
+// HasCopies reports whether a Copy is open, which keeps the tables that it links on the disk.
+func (f *FSM) HasCopies() (bool, error) {
+	names, err := f.options.FS.List(f.databases.dir)
+	if err != nil {
+		return false, fmt.Errorf("look for copies of the state: %w", err)
+	}
+	return slices.ContainsFunc(names, func(name string) bool { return strings.HasPrefix(name, checkpointPrefix+copyName) }), nil
 }
 
 // FlushAhead flushes what was applied while entries go on being applied: they wait

@@ -3,10 +3,13 @@ package node
 import (
 	"context"
 	"errors"
+	"fmt"
 
 	"github.com/hashicorp/raft"
 
 	"github.com/stemedb/stemedb/fsm"
+	"github.com/stemedb/stemedb/internal/bytesize"
+	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 // Deleted keys take space until their tables are compacted, and those tables take space for as long as a
@@ -18,40 +21,74 @@ const compactionShare = 4
 // reclaimSpace gives the space of deleted keys back to the disk. It compacts the index part by part, and
 // replaces the snapshots after each, so it never needs room for all live data.
 //
-// Errors: fsm.ErrReplaying while no snapshot can be taken.
+// Errors: fsm.ErrReplaying while no snapshot can be taken, and cluster.ErrDiskSpace if going on would use up
+// space instead. Try again later in both cases.
 func (s *snapshotter) reclaimSpace(ctx context.Context) error {
-	if err := s.releaseOldTables(ctx); err != nil {
+	if err := s.releaseAllOldTables(ctx); err != nil {
 		return err
 	}
 
+	// A disk that is already below the reserve has no other way out, so it may use half of what it has.
+	free, _ := s.disk.FreeNow()
+	least := min(s.cfg.MinFreeDisk/reserveShare, free/2)
+
 	var from []byte
-	for more := true; more; more = from != nil {
-		free, _ := s.disk.FreeNow()
+	for {
 		next, err := s.fsm.CompactFrom(ctx, from, free/compactionShare)
 		if err != nil {
 			return err
 		}
-		if err := s.releaseOldTables(ctx); err != nil {
+		if err := s.releaseAllOldTables(ctx); err != nil {
 			return err
 		}
+		if next == nil {
+			return nil
+		}
 		from = next
+
+		var known bool
+		free, known = s.disk.FreeNow()
+		if known && free < least {
+			return fmt.Errorf("%w: compacting the index has left only %s free", cluster.ErrDiskSpace, bytesize.Text(int64(free)))
+		}
 	}
-	return nil
+}
+
+// releaseAllOldTables is like releaseOldTables, but returns ErrDiskSpace if a backup or a transfer keeps tables.
+// A compaction would then only add to what the disk holds.
+func (s *snapshotter) releaseAllOldTables(ctx context.Context) error {
+	copied, err := s.fsm.HasCopies()
+	if err != nil {
+		return err
+	}
+	if copied {
+		return fmt.Errorf("%w: compacting the index frees nothing until the running full backup has ended", cluster.ErrDiskSpace)
+	}
+
+	err = s.keepOneSnapshot(ctx)
+	if errors.Is(err, fsm.ErrInUse) {
+		return fmt.Errorf("%w: compacting the index frees nothing until the transfer of a snapshot has ended", cluster.ErrDiskSpace)
+	}
+	return err
 }
 
 // releaseOldTables leaves one snapshot, which links only the tables that the index uses now. One that is being
 // sent to another node stays too.
 func (s *snapshotter) releaseOldTables(ctx context.Context) error {
+	if err := s.keepOneSnapshot(ctx); !errors.Is(err, fsm.ErrInUse) {
+		return err
+	}
+	return nil
+}
+
+// keepOneSnapshot replaces all snapshots by one of the present files. Errors: fsm.ErrInUse, fsm.ErrReplaying.
+func (s *snapshotter) keepOneSnapshot(ctx context.Context) error {
 	if err := s.snapshotPresentFiles(ctx); err != nil {
 		return err
 	}
 
-	err := s.fsm.RemoveOlderSnapshots()
-	s.freer.FreeAll()
-	if errors.Is(err, fsm.ErrInUse) {
-		return nil
-	}
-	return err
+	defer s.freer.FreeAll()
+	return s.fsm.RemoveOlderSnapshots()
 }
 
 // snapshotPresentFiles takes a snapshot even if raft sees no reason for one.

@@ -32,6 +32,9 @@ func (p *purge) makeRoomForCopy(ctx context.Context) error {
 	if errors.Is(err, fsm.ErrReplaying) {
 		return fmt.Errorf("%w for a leader", errPurgeWaits)
 	}
+	if errors.Is(err, cluster.ErrDiskSpace) && p.spaceForCopy(p.fsm) == nil {
+		return nil // the copy fits without the compaction
+	}
 	if err != nil {
 		return err
 	}

@@ -2,6 +2,7 @@ package node
 
 import (
 	"encoding/hex"
+	"errors"
 	"io/fs"
 	"math/rand/v2"
 	"os"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/node/backup"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/sim"
 )
@@ -96,5 +98,37 @@ func TestAnErasureGivesALowDiskItsSpaceBack(t *testing.T) {
 		waitPurged(t, n)
 		write(t, n, claims, 1)
 		mustHold(t, n, cluster.Consistency{}, hashes[claims-1:])
+	})
+}
+
+func TestCompactingWaitsWhileABackupKeepsTheOldTables(t *testing.T) {
+	const minimum = 1 << 20
+	sim.Run(t, func(t *testing.T) {
+		disk := new(stateDisk)
+		disk.size.Store(1 << 30)
+		n := startCluster(t, 1, func(_ int, cfg *Config) {
+			disk.dir = filepath.Join(cfg.DataDir, "state")
+			cfg.disk, cfg.MinFreeDisk = disk, minimum
+		}).nodes[0]
+		write(t, n, 0, 50)
+
+		running, err := n.Backup(t.Context(), BackupRequest{Kind: backup.Full})
+		if err != nil {
+			t.Fatal(err)
+		}
+		used := disk.used()
+		disk.size.Store(used + minimum/10)
+
+		p := &purge{purger: &n.purger}
+		if err := p.makeRoomForCopy(t.Context()); !errors.Is(err, cluster.ErrDiskSpace) || p.compacted || disk.used() > used {
+			t.Errorf("beside a backup: %v, compacted: %v, and %d bytes grew to %d", err, p.compacted, used, disk.used())
+		}
+
+		if err := running.Close(); err != nil {
+			t.Fatal(err)
+		}
+		if err := n.snapshots.reclaimSpace(t.Context()); err != nil {
+			t.Errorf("after the backup, with a tenth of the minimum free: %v", err)
+		}
 	})
 }

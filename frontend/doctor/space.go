@@ -44,7 +44,7 @@ func (d *Diagnosis) space(s *Sighting) {
 
 	if index := s.Metrics["stemedb_index_disk_bytes"]; free < index+least {
 		d.add("space", s.Health.Node, Warn, makeRoom,
-			"a copy of its index (%s) no longer fits above the minimum of %s, so the purge after an erasure may be blocked", quantity(index), quantity(least))
+			"a copy of its index (%s) no longer fits above the minimum of %s, so the purge after an erasure may be blocked, or make the node refuse writes while it copies", quantity(index), quantity(least))
 	}
 }
 
