@@ -2,6 +2,7 @@ package fsm
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -25,7 +26,8 @@ func (f *FSM) ErasedResults(entries []assertion.Entry) map[int]cluster.Result {
 	return results
 }
 
-// LogHoldsErased reports whether some entries of the log hold anything that an erasure has removed since.
+// LogHoldsErased reports whether some entries of the log may hold anything that an erasure has removed since, or would
+// have removed if it had been stored.
 //
 // Errors: cluster.ErrLogGap if one of those entries is gone.
 func (f *FSM) LogHoldsErased(ctx context.Context, logs raft.LogStore, first, last uint64) (bool, error) {
@@ -97,6 +99,7 @@ func recordIsErased(view *index.View, record []byte) (bool, error) {
 	}
 
 	// An erasure removes staged records by discarding their stage, and does not name them.
+	waits := false
 	if member := admission.Member; member != nil && member.Staged {
 		stage, err := view.Stage(member.Import)
 		if err != nil {
@@ -105,6 +108,7 @@ func recordIsErased(view *index.View, record []byte) (bool, error) {
 		if stage != nil && stage.State == cluster.Discarded {
 			return true, nil
 		}
+		waits = stage != nil && (stage.State == cluster.Open || stage.State == cluster.Publishing) // erasures search those
 	}
 
 	var e assertion.Entry
@@ -116,5 +120,35 @@ func recordIsErased(view *index.View, record []byte) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	return view.EntryErased(e)
+
+	erased, err := view.EntryErased(e)
+	if err != nil || erased || waits {
+		return erased, err
+	}
+	return lacksClaimOf(view, e)
+}
+
+// lacksClaimOf reports whether an entry has a claim that is not stored, such as one that was refused when it was
+// applied. No erasure could find that claim, so it may be about anybody who was erased.
+func lacksClaimOf(view *index.View, e assertion.Entry) (bool, error) {
+	var claims []*assertion.Assertion
+	switch e := e.(type) {
+	case *assertion.Assertion:
+		claims = append(claims, e)
+	case *assertion.Correction:
+		claims = append(claims, e.Claim)
+	case *assertion.Transaction:
+		claims = e.Claims
+	}
+
+	for _, claim := range claims {
+		_, err := view.Get(claim.ContentHash())
+		if errors.Is(err, cluster.ErrNotFound) {
+			return true, nil
+		}
+		if err != nil {
+			return false, err
+		}
+	}
+	return false, nil
 }

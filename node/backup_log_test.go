@@ -230,3 +230,25 @@ func TestWhatTheActOfALogBackupVouchesFor(t *testing.T) {
 		}
 	}
 }
+
+func TestASlowLogBackupGoesOnUntilThePurgeCutsTheLog(t *testing.T) {
+	sim.Run(t, func(t *testing.T) {
+		store := &hangingStore{Store: backup.Folder(t.TempDir()), release: make(chan struct{})}
+		n, _ := backedUpCluster(t, store)
+		before, err := backup.List(t.Context(), store)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		write(t, n, 10, 1)
+		store.hangs.Store(true)
+		p := &purge{purger: &n.purger, index: n.purger.fsm.AppliedIndex()}
+		p.backUpLog(t.Context())
+		close(store.release)
+		p.logBackups.Wait()
+
+		if after, err := backup.List(t.Context(), store); err != nil || len(after) != len(before)+1 {
+			t.Errorf("%d backups (%v), want %d", len(after), err, len(before)+1)
+		}
+	})
+}

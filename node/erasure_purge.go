@@ -99,7 +99,8 @@ type purger struct {
 	purging purgeProgress    // the steps that are left of removing content from the files
 	erasing erasure.Progress // whether further log entries of an erasure are expected
 
-	logBackups sync.WaitGroup // those that purges have asked for, and may no longer wait for
+	logBackups       sync.WaitGroup // those that purges have asked for, and may no longer wait for
+	cancelLogBackups []context.CancelFunc
 }
 
 // purge is the work that one erasure, or several in a row, leave to this node.
@@ -296,6 +297,7 @@ func (p *purge) rewriteLog(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	p.abandonLogBackups()
 	if err = p.logs.Purge(ctx, p.index); errors.Is(err, raftlog.ErrReopen) {
 		p.life.requestRestart(err)
 	}

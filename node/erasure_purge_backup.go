@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// logBackupPatience is how long a purge waits for the log backup that comes before it.
+// logBackupPatience is how long a purge waits for the log backup that comes before it. The backup then goes on
+// beside the purge, until the log is cut.
 const logBackupPatience = 10 * time.Second
 
 // backUpLog lets the leader's schedule save the entries that this purge is about to cut from the log, so that
@@ -17,20 +18,28 @@ func (p *purge) backUpLog(ctx context.Context) {
 	}
 	p.logBackupTried = true
 
-	ctx, cancel := context.WithTimeout(ctx, logBackupPatience)
-	defer cancel()
-	done := make(chan error, 1)
-	p.logBackups.Go(func() { done <- p.saveLog(ctx) })
+	saving, cancel := context.WithCancel(p.ctx)
+	p.cancelLogBackups = append(p.cancelLogBackups, cancel)
+	p.logBackups.Go(func() {
+		defer cancel()
+		if err := p.saveLog(saving); err != nil && p.ctx.Err() == nil {
+			p.log.Warn("the log was not backed up before the purge, so the times since the last backup cannot be restored", "reason", err)
+		}
+	})
 
-	var err error
 	select {
-	case err = <-done:
+	case <-saving.Done():
 	case <-ctx.Done():
-		err = context.Cause(ctx)
+	case <-time.After(logBackupPatience):
 	}
-	if err != nil && p.ctx.Err() == nil {
-		p.log.Warn("the log was not backed up before the purge, so the times since the last backup cannot be restored", "reason", err)
+}
+
+// abandonLogBackups ends the backups that purges have asked for, because their entries are about to be cut.
+func (p *purger) abandonLogBackups() {
+	for _, cancel := range p.cancelLogBackups {
+		cancel()
 	}
+	p.cancelLogBackups = nil
 }
 
 func (p *purge) saveLog(ctx context.Context) error {

@@ -80,23 +80,27 @@ func (h *jobHost) StoreBackup(ctx context.Context, store backup.Store) (path str
 		return "", nil, err
 	}
 	defer func() { err = errors.Join(err, destination.Close()) }()
-	m, err = h.writeAndRecord(ctx, b.Content, destination)
+	m, err = h.writeAndRecord(ctx, b.Content, destination, h.cfg.BackupRate)
 	return destination.Path(), m, err
 }
 
-func (h *jobHost) WriteLog(ctx context.Context, r backup.Request, sink backup.Sink) (*backup.Metadata, error) {
+func (h *jobHost) WriteLog(ctx context.Context, r backup.Request, sink backup.Sink, throttled bool) (*backup.Metadata, error) {
 	content, err := h.backupSource.scheduledLog(ctx, r)
 	if err != nil {
 		return nil, err
 	}
 
-	m, err := h.writeAndRecord(ctx, content, sink)
+	var rate int64
+	if throttled {
+		rate = h.cfg.BackupRate
+	}
+	m, err := h.writeAndRecord(ctx, content, sink, rate)
 	return m, errors.Join(err, content.Close())
 }
 
 // writeAndRecord writes a scheduled backup, and then its act, whose detail acts.BackupIndexes reads.
-func (h *jobHost) writeAndRecord(ctx context.Context, content *recovery.Content, sink backup.Sink) (*backup.Metadata, error) {
-	m, err := content.WriteTo(ctx, sink, backup.Options{Rate: h.cfg.BackupRate})
+func (h *jobHost) writeAndRecord(ctx context.Context, content *recovery.Content, sink backup.Sink, rate int64) (*backup.Metadata, error) {
+	m, err := content.WriteTo(ctx, sink, backup.Options{Rate: rate})
 	if err != nil {
 		return nil, err
 	}

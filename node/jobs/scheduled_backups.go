@@ -144,8 +144,8 @@ type BackupSource interface {
 	PurgeIndexes() (due, purged uint64, err error)
 	// StoreBackup takes a full backup into a store.
 	StoreBackup(context.Context, backup.Store) (path string, m *backup.Metadata, err error)
-	// WriteLog writes a log backup, as a backup.Source does.
-	WriteLog(context.Context, backup.Request, backup.Sink) (*backup.Metadata, error)
+	// WriteLog writes a log backup, as a backup.Source does. Only a throttled one keeps to the rate of backups.
+	WriteLog(ctx context.Context, r backup.Request, sink backup.Sink, throttled bool) (*backup.Metadata, error)
 }
 
 // Backups takes scheduled backups, and is the prometheus.Collector of their metrics. Every exported
@@ -159,7 +159,8 @@ type Backups struct {
 	Log  *slog.Logger
 
 	state backupState
-	// extending is held during a log backup, so that two do not continue the same backup.
+	// extending is held during a log backup, so that two do not continue the same backup, and while backups
+	// are removed, so that none sees half of a chain.
 	extending network.Mutex
 
 	// running is held by Run, since that of the term before may still be ending. It guards the rest.
@@ -219,7 +220,9 @@ func (b *Backups) Run(ctx context.Context) {
 	for ctx.Err() == nil {
 		if mark := b.erasureMark(); mark != seen || full.left() == 0 {
 			seen = mark
+			stop := b.backUpLogMeanwhile(ctx, &log, full.err)
 			b.attempt(ctx, &full, b.backupIfDue)
+			stop()
 			b.state.setErrors(full.err, log.err)
 		}
 
@@ -237,6 +240,42 @@ func (b *Backups) Run(ctx context.Context) {
 			wait = min(wait, log.left())
 		}
 		b.await(ctx, wait, seen)
+	}
+}
+
+// backUpLogMeanwhile follows the timer of log backups beside a full backup and its pruning, which may take hours.
+// The timer is its own until stop returns, which waits for a log backup that has begun.
+func (b *Backups) backUpLogMeanwhile(ctx context.Context, timer *backupTimer, fullErr error) (stop func()) {
+	if !b.Schedule.TakesLogs() {
+		return func() {}
+	}
+
+	needsFull := false
+	step := func(ctx context.Context) (time.Time, error) {
+		next := b.Now().Add(timer.interval)
+		err := b.extendChain(ctx, true)
+		needsFull = backup.NeedsFull(err)
+		if needsFull {
+			return next, nil
+		}
+		return next, err
+	}
+
+	waiting, cancel := context.WithCancel(ctx)
+	var meanwhile sync.WaitGroup
+	meanwhile.Go(func() {
+		// One that is due already leaves the first turn to the full backup, which it may have to continue.
+		for wait := cmp.Or(timer.left(), timer.interval); timing.Sleep(waiting, wait) == nil && waiting.Err() == nil; wait = timer.left() {
+			b.attempt(ctx, timer, step)
+			b.state.setErrors(fullErr, timer.err)
+		}
+	})
+	return func() {
+		cancel()
+		meanwhile.Wait()
+		if needsFull { // the next attempt shows whether the full backup has mended that
+			timer.due = time.Time{}
+		}
 	}
 }
 
@@ -287,7 +326,7 @@ func (b *Backups) list(ctx context.Context) ([]backup.Found, error) {
 // backUpLog takes a log backup. If the log cannot continue the backups, it leaves it to backupIfDue to take a full one.
 func (b *Backups) backUpLog(ctx context.Context) (next time.Time, err error) {
 	next = b.Now().Add(b.Schedule.LogInterval)
-	err = b.SaveLog(ctx)
+	err = b.extendChain(ctx, true)
 	b.chainBroken = backup.NeedsFull(err)
 	if b.chainBroken {
 		b.Log.Warn("a full backup has to stand in for the log backup", "reason", err)
@@ -296,8 +335,11 @@ func (b *Backups) backUpLog(ctx context.Context) (next time.Time, err error) {
 	return next, err
 }
 
-// SaveLog takes a log backup now, if the log has anything new. It may be called while Run takes a full backup.
-func (b *Backups) SaveLog(ctx context.Context) error {
+// SaveLog takes a log backup now and at full speed, if the log has anything new. It may be called while Run takes
+// a full backup.
+func (b *Backups) SaveLog(ctx context.Context) error { return b.extendChain(ctx, false) }
+
+func (b *Backups) extendChain(ctx context.Context, throttled bool) error {
 	b.extending.Lock()
 	defer b.extending.Unlock()
 
@@ -307,7 +349,7 @@ func (b *Backups) SaveLog(ctx context.Context) error {
 	}
 
 	source := func(r backup.Request, sink backup.Sink) (*backup.Metadata, error) {
-		return b.Source.WriteLog(ctx, r, sink)
+		return b.Source.WriteLog(ctx, r, sink, throttled)
 	}
 	taken, err := backup.ExtendChain(ctx, b.Schedule.Store, all, b.Source.ClusterID(), source)
 	if errors.Is(err, cluster.ErrLogUnchanged) {
@@ -464,6 +506,9 @@ func (b *Backups) noteFindings(findings []backup.Finding) error {
 
 // remove removes some backups, and those that were abandoned before they were finished.
 func (b *Backups) remove(ctx context.Context, old []backup.Found, now time.Time) error {
+	b.extending.Lock()
+	defer b.extending.Unlock()
+
 	gone, err := b.Schedule.Store.Leftovers(ctx, now.Add(-backupAbandoned))
 	if err != nil {
 		return fmt.Errorf("look for backups that were not finished: %w", err)

@@ -48,7 +48,7 @@ func (s idleSource) StoreBackup(ctx context.Context, store backup.Store) (string
 	return place.Path(), m, errors.Join(err, place.Close())
 }
 
-func (idleSource) WriteLog(context.Context, backup.Request, backup.Sink) (*backup.Metadata, error) {
+func (idleSource) WriteLog(context.Context, backup.Request, backup.Sink, bool) (*backup.Metadata, error) {
 	return nil, cluster.ErrLogUnchanged
 }
 
@@ -305,3 +305,60 @@ func TestDamagedBackupsPushOutNoSoundOnes(t *testing.T) {
 		}
 	}
 }
+
+// slowSource takes hours for a full backup, and notes for each log backup whether it is throttled.
+type slowSource struct {
+	BackupSource
+	throttled chan bool
+}
+
+func (slowSource) StoreBackup(ctx context.Context, _ backup.Store) (string, *backup.Metadata, error) {
+	<-ctx.Done()
+	return "", nil, ctx.Err()
+}
+
+func (s slowSource) WriteLog(_ context.Context, _ backup.Request, _ backup.Sink, throttled bool) (*backup.Metadata, error) {
+	s.throttled <- throttled
+	return nil, cluster.ErrLogUnchanged
+}
+
+func TestLogBackupsGoOnBesideAFullBackup(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := hourlyBackups(t, backup.Folder(t.TempDir()))
+		if _, err := b.backupIfDue(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		all, err := b.list(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		source := slowSource{changedSource{b.Source}, make(chan bool, 100)}
+		b.Source = source
+		b.Schedule.LogInterval = 10 * time.Minute
+		time.Sleep(2 * time.Hour)
+		ctx, stop := context.WithTimeout(t.Context(), 55*time.Minute)
+		defer stop()
+		b.Run(ctx)
+		if success, _, _ := b.state.get(); !success.Equal(all[0].Metadata.Timestamp) {
+			t.Fatalf("no full backup was running: the last success is at %v", success)
+		}
+
+		if err := b.SaveLog(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		close(source.throttled)
+		var got []bool
+		for throttled := range source.throttled {
+			got = append(got, throttled)
+		}
+		if want := []bool{true, true, true, true, true, false}; !slices.Equal(got, want) {
+			t.Errorf("the log backups were throttled as in %v, want %v", got, want)
+		}
+	})
+}
+
+// changedSource has purged an erasure that no backup knows of, so a full backup is due.
+type changedSource struct{ BackupSource }
+
+func (changedSource) PurgeIndexes() (due, purged uint64, err error) { return 2, 2, nil }
