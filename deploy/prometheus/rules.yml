@@ -301,10 +301,18 @@ groups:
           runbook: docs/runbooks/backup.md
 
       # What a disaster would lose. Without log backups, StemedbBackupTooOld and StemedbBackupMissing watch that.
+      # Without a schedule, log backups are expected if one is ahead of the full backups, or was so half a day ago.
       - alert: StemedbBackupBehind
         expr: |
           time() - max by (namespace, cluster) (stemedb_backup_newest_timestamp_seconds{job="stemedb"} > 0 and stemedb_cluster_is_leader{job="stemedb"} == 1)
-          > (2 * max by (namespace, cluster) (stemedb_backup_log_interval_seconds{job="stemedb"}) > 0)
+          > (
+            2 * max by (namespace, cluster) (stemedb_backup_log_interval_seconds{job="stemedb"}) > 0
+            or 1800 + (max by (namespace, cluster) (stemedb_backup_log_interval_seconds{job="stemedb"}) == 0)
+            and max by (namespace, cluster) (
+              stemedb_backup_newest_timestamp_seconds{job="stemedb"} - stemedb_backup_current_timestamp_seconds{job="stemedb"} > 60
+              or stemedb_backup_newest_timestamp_seconds{job="stemedb"} offset 12h - stemedb_backup_current_timestamp_seconds{job="stemedb"} offset 12h > 60
+            )
+          )
         for: 30m
         labels: {severity: warning}
         annotations:

@@ -196,12 +196,45 @@ tests:
             exp_annotations:
               summary: "Recent writes are in no backup, and a disaster would lose them"
               runbook: docs/runbooks/backup.md
+  - name: the timer of log backups dies after an hour
+    interval: 2m
+    input_series:
+      - {series: 'stemedb_backup_log_interval_seconds{instance="a", job="stemedb"}', values: '0x70'}
+      - {series: 'stemedb_cluster_is_leader{instance="a", job="stemedb"}', values: '1x70'}
+      - {series: 'stemedb_backup_newest_timestamp_seconds{instance="a", job="stemedb"}', values: '0+120x30 3600x40'}
+      - {series: 'stemedb_backup_current_timestamp_seconds{instance="a", job="stemedb"}', values: '1x70'}
+    alert_rule_test:
+      - {eval_time: 116m, alertname: StemedbBackupBehind}
+      - eval_time: 124m
+        alertname: StemedbBackupBehind
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: "Recent writes are in no backup, and a disaster would lose them"
+              runbook: docs/runbooks/backup.md
+  - name: the timer of log backups dies just before a full backup
+    interval: 4m
+    input_series:
+      - {series: 'stemedb_backup_log_interval_seconds{instance="a", job="stemedb"}', values: '0x220'}
+      - {series: 'stemedb_cluster_is_leader{instance="a", job="stemedb"}', values: '1x220'}
+      - {series: 'stemedb_backup_newest_timestamp_seconds{instance="a", job="stemedb"}', values: '0+240x195 46800x25'}
+      - {series: 'stemedb_backup_current_timestamp_seconds{instance="a", job="stemedb"}', values: '1x194 46800x26'}
+    alert_rule_test:
+      - {eval_time: 836m, alertname: StemedbBackupBehind}
+      - eval_time: 844m
+        alertname: StemedbBackupBehind
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: "Recent writes are in no backup, and a disaster would lose them"
+              runbook: docs/runbooks/backup.md
   - name: there are no log backups to stall
     interval: 2m
     input_series:
       - {series: 'stemedb_backup_log_interval_seconds{instance="a", job="stemedb"}', values: '0x70'}
       - {series: 'stemedb_cluster_is_leader{instance="a", job="stemedb"}', values: '1x70'}
       - {series: 'stemedb_backup_newest_timestamp_seconds{instance="a", job="stemedb"}', values: '1x70'}
+      - {series: 'stemedb_backup_current_timestamp_seconds{instance="a", job="stemedb"}', values: '1x70'}
     alert_rule_test:
       - {eval_time: 120m, alertname: StemedbBackupBehind}
   - name: every attempt fails

@@ -14,6 +14,8 @@ const (
 	backupDuration = time.Hour
 	// logBackupDelay is by how much more than two intervals the log backups may be behind.
 	logBackupDelay = 30 * time.Minute
+	// timedLogBackupAge is how far behind the log backups may be if a timer takes them.
+	timedLogBackupAge = time.Hour
 )
 
 const (
@@ -40,7 +42,9 @@ func (d *Diagnosis) backups(seen []Sighting, now time.Time) {
 	}
 
 	var atRisk time.Duration
-	if until, _ := onRecord(seen, backupNewestMetric); until > 0 {
+	until, _ := onRecord(seen, backupNewestMetric)
+	fullUntil, _ := onRecord(seen, backupCurrentMetric)
+	if until > 0 {
 		atRisk = max(now.Sub(time.Unix(int64(until), 0)), 0).Truncate(time.Second)
 		have += fmt.Sprintf("; the newest backup of any kind is %v behind, which is what a disaster would lose", atRisk)
 	}
@@ -68,6 +72,8 @@ func (d *Diagnosis) backups(seen []Sighting, now time.Time) {
 		d.unknown("backup", "", "look with `stemectl backup list`", "the metrics of the examined nodes tell of no backup since their start, and nothing of the time before")
 	case now.Sub(newest) > limit, logInterval > 0 && atRisk > 2*logInterval+logBackupDelay:
 		d.add("backup", "", Warn, fix, "%s", have)
+	case logInterval == 0 && until > fullUntil && atRisk > timedLogBackupAge:
+		d.add("backup", "", Warn, "check the timer that takes them: docs/runbooks/backup.md", "log backups have stopped: %s", have)
 	default:
 		d.add("backup", "", OK, "", "%s", have)
 	}

@@ -41,6 +41,16 @@ func TestClaimsNeedARecentBackup(t *testing.T) {
 	}
 }
 
+// behindBy makes the newest full backup and the newest one of any kind lack so many seconds.
+func behindBy(full, newest int64) func([]Sighting) {
+	return func(seen []Sighting) {
+		for _, s := range seen {
+			s.Metrics[backupCurrentMetric] = float64(diagnosed.Unix() - full)
+			s.Metrics[backupNewestMetric] = float64(diagnosed.Unix() - newest)
+		}
+	}
+}
+
 func TestARecentBackupDoesNotHideABrokenSchedule(t *testing.T) {
 	for name, tc := range map[string]struct {
 		change          func([]Sighting)
@@ -59,6 +69,9 @@ func TestARecentBackupDoesNotHideABrokenSchedule(t *testing.T) {
 			s[2].Metrics[logIntervalMetric] = 600
 			s[2].Metrics[backupNewestMetric] = float64(diagnosed.Unix() - 3600)
 		}, Warn, "of any kind is 1h0m0s behind"},
+		"a timer's log backups have stopped": {behindBy(7200, 3700), Warn, "log backups have stopped"},
+		"a timer's log backups go on":        {behindBy(7200, 3500), OK, "58m20s behind"},
+		"there are only full backups":        {behindBy(7200, 7200), OK, "2h0m0s behind"},
 		"only nodes that are behind see no change": {func(s []Sighting) {
 			s[0].Health.Index = 9
 			s[0].Metrics[backupCurrentMetric] = 1
