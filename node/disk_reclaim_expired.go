@@ -24,6 +24,8 @@ const (
 	// restPerReclaim is how many times as long as it took a node waits before it reclaims space again. Otherwise one
 	// whose disk stays low beside a steady expiry would do nothing but compact.
 	restPerReclaim = 3
+	// restAfterFailure is the pause after an attempt that has failed, as it does while a backup holds the tables.
+	restAfterFailure = 5 * time.Second
 )
 
 // expiryCounts are the claims that have expired and that are left, and all records that were ever stored.
@@ -95,6 +97,7 @@ func (s *snapshotter) reclaimExpired(space *expiredSpace) error {
 	case s.disk.Err() != nil:
 	case compact && !began.Before(space.restUntil):
 		if err := s.reclaimSpace(s.ctx); err != nil {
+			space.restUntil = time.Now().Add(restAfterFailure)
 			return err
 		}
 		space.reclaimed, space.restUntil = counts.expired, time.Now().Add(restPerReclaim*time.Since(began))
