@@ -14,7 +14,7 @@ import (
 )
 
 func TestARecordMayBeMissingOnlyBelowALoggedHorizon(t *testing.T) {
-	logged := assertion.Horizon{Index: 3, Time: 1000, Leaves: 3}
+	logged := assertion.Horizon{Index: 3, Time: 1_800_000_003, Leaves: 3}
 	stated := func(h assertion.Horizon, claims uint64) *proof.Expired {
 		return &proof.Expired{Horizon: h, Claims: claims}
 	}
@@ -51,6 +51,34 @@ func TestARecordMayBeMissingOnlyBelowALoggedHorizon(t *testing.T) {
 		}
 		if c.fault != "" && (report.Faults != 1 || !strings.Contains(report.First[0], c.fault)) {
 			t.Errorf("%s: %+v, want only %q", name, report, c.fault)
+		}
+	}
+}
+
+func TestAHorizonCoversOnlyWhatWasCommittedByThen(t *testing.T) {
+	const start = 1_800_000_000 // a record is committed as many seconds later as its index says
+	for name, c := range map[string]struct {
+		horizon assertion.Horizon
+		fault   string
+	}{
+		"an honest one":         {assertion.Horizon{Index: 4, Time: start + 4, Leaves: 4}, ""},
+		"all leaves to come":    {assertion.Horizon{Index: 9, Time: start + 5, Leaves: 1 << 63}, "beyond its own record"},
+		"a time still to come":  {assertion.Horizon{Index: 4, Time: start + 7, Leaves: 4}, "beyond its own record"},
+		"leaves of later times": {assertion.Horizon{Index: 4, Time: start + 2, Leaves: 4}, "covers leaf 2"},
+		"leaves of later index": {assertion.Horizon{Index: 3, Time: start + 4, Leaves: 4}, "covers leaf 3"},
+	} {
+		n := node{t: t}
+		for i := range 5 {
+			n.store(uint64(i+1), claimtest.Claim(i))
+		}
+		n.store(2, claimtest.Claim(9)) // a later version, as an erasure adds
+		n.store(6, &c.horizon)
+		n.items[0].Record = nil
+		n.items = slices.Insert(n.items, 0, proof.Item{Expired: &proof.Expired{Horizon: c.horizon, Claims: 1}})
+
+		report := check(t, n.lines())
+		if (report.Faults == 0) != (c.fault == "") || !strings.Contains(strings.Join(report.First, ""), c.fault) {
+			t.Errorf("%s: %+v, want %q", name, report, c.fault)
 		}
 	}
 }

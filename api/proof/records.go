@@ -236,12 +236,12 @@ func (c *checking) note(index uint64, leaf *Leaf, entry assertion.Entry, erased 
 	} else {
 		c.rewritten[position] = index
 	}
+	c.gaps.see(index, leaf.Commit, entry)
 	if erased {
 		c.gone = append(c.gone, goneLeaf{index, *leaf})
 		return
 	}
 	c.Records++
-	c.gaps.see(entry)
 	erasure, ok := entry.(*assertion.Erasure)
 	if !ok {
 		return
