@@ -16,20 +16,32 @@ type Expiry struct {
 	Horizon uint64
 	// Pause stops the expiry that is set until it is set again. The other fields are then ignored.
 	Pause bool
+	// Amends, if it is not 0, is the log index of the setting that this one was derived from. It then takes effect
+	// only if that is still the newest, and does not end a pause.
+	Amends uint64
 }
 
 // Kind implements Entry.
 func (*Expiry) Kind() Kind { return KindExpiry }
 
-// MarshalBinary returns the record, [seconds, horizon, pause, [prefix, …]]; the error is always nil.
+// MarshalBinary returns the record, [seconds, horizon, pause, [prefix, …]], with Amends at its end unless that is 0;
+// the error is always nil.
 func (e *Expiry) MarshalBinary() ([]byte, error) {
-	b := appendArray(beginRecord(64), 4)
+	elements := 4
+	if e.Amends != 0 {
+		elements++
+	}
+
+	b := appendArray(beginRecord(64), elements)
 	b = appendUint(b, e.Seconds)
 	b = appendUint(b, e.Horizon)
 	b = appendBool(b, e.Pause)
 	b = appendArray(b, len(e.Prefixes))
 	for _, prefix := range e.Prefixes {
 		b = appendText(b, prefix)
+	}
+	if e.Amends != 0 {
+		b = appendUint(b, e.Amends)
 	}
 	return b, nil
 }
@@ -43,12 +55,18 @@ func (e *Expiry) UnmarshalBinary(b []byte) error {
 	}
 
 	var decoded Expiry
-	r.array(4, 4)
+	elements := r.array(4, 5)
 	decoded.Seconds = r.uint()
 	decoded.Horizon = r.uint()
 	decoded.Pause = r.bool()
 	for range r.array(0, math.MaxUint8) {
 		decoded.Prefixes = append(decoded.Prefixes, r.text())
+	}
+	if elements == 5 {
+		decoded.Amends = r.uint()
+		if decoded.Amends == 0 {
+			r.fail("a log index of 0, which must be left out")
+		}
 	}
 	if err := r.done(); err != nil {
 		return err

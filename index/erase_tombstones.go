@@ -98,7 +98,7 @@ func (d *DB) isErased(r pebble.Reader, unlisted *erasure.Unlisted, e assertion.E
 		}
 		return false, nil
 	case *assertion.Assertion:
-		if unlisted.Has(e) {
+		if unlisted.Refuses(e) {
 			return true, nil
 		}
 		claim = e.ParentHash

@@ -56,9 +56,13 @@ func (b *Batch) saveExpiry(state expiry.State) error {
 	return b.writeOnly.Set(keyExpiry, raw, nil)
 }
 
-// setExpiry changes the setting. The outcome is Exists if that is to stop an expiry which is stopped already.
+// setExpiry changes the setting. The outcome is Exists if that is to stop an expiry which is stopped already, or
+// to amend a setting that has been replaced.
 func (b *Batch) setExpiry(e *assertion.Expiry, c assertion.Commit) (cluster.Outcome, error) {
 	state := b.Expiry()
+	if e.Amends != 0 && e.Amends != state.Setting.Index {
+		return cluster.Exists, nil
+	}
 	if e.Pause && !state.Runs() || !e.Pause && e.Seconds == 0 && state.Seconds == 0 {
 		return cluster.Exists, nil
 	}

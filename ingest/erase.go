@@ -34,7 +34,7 @@ func (w *Writer) Erase(ctx context.Context, req Request, what v1.EraseRequest) (
 	}
 	found := x.planner.Summary
 	answer := &v1.EraseResponse{DryRun: x.request.DryRun, Claims: found.Claims, Mentions: found.Mentions, Passages: found.Passages, Unknown: found.Unknown, Entries: found.Entries,
-		Subjects: found.Subjects, Affected: found.Affected, Kept: found.Kept, Index: x.index}
+		Subjects: found.Subjects, Affected: found.Affected, Kept: found.Kept, ExpiredUntil: x.expiredUntil, Index: x.index}
 	if found.Claims+found.Unknown+len(found.Entries) == 0 { // a later round may have found something
 		answer.Earlier = x.earlier
 	}
@@ -56,6 +56,8 @@ type erasureRun struct {
 	parts   uint32 // written so far
 	index   uint64
 	earlier *v1.Erasure
+	// expiredUntil is the date up to which the erasure covers claims that had expired, or 0.
+	expiredUntil uint64
 	// rows lose their labels, and stay.
 	rows []v1.LabelledRow
 }
@@ -113,12 +115,23 @@ func (x *erasureRun) run(ctx context.Context) error {
 		if err := x.discard(ctx, plan.Stages); err != nil {
 			return err
 		}
-		if err := x.changeSetting(ctx, plan.Setting); err != nil {
+		outdated, err := x.changeSetting(ctx, plan.Setting)
+		if err != nil {
 			return err
 		}
 		parts := plan.Parts(x.id, x.request.Reason, x.parts)
-		if err := x.write(ctx, parts); err != nil || len(parts) == 0 || round == eraseRounds {
+		if err := x.write(ctx, parts); err != nil {
 			return err
+		}
+		if plan.Expired != nil {
+			x.expiredUntil = plan.Expired.Until
+		}
+
+		switch {
+		case outdated && round == eraseRounds:
+			return fmt.Errorf("%w: the setting of expiry keeps changing, and may still have an erased name", cluster.ErrOutcomeUnknown)
+		case !outdated && len(parts) == 0, round == eraseRounds:
+			return nil
 		}
 		if plan, err = x.plan(ctx); err != nil {
 			return err
@@ -179,16 +192,20 @@ func (x *erasureRun) discard(ctx context.Context, stages []assertion.Hash) (err 
 	return err
 }
 
-// changeSetting takes erased names out of the setting of expiry.
-func (x *erasureRun) changeSetting(ctx context.Context, entries []assertion.Entry) error {
+// changeSetting takes erased names out of the setting of expiry. outdated says that it did not, because the setting
+// has changed since the plan.
+func (x *erasureRun) changeSetting(ctx context.Context, entries []assertion.Entry) (outdated bool, _ error) {
 	if len(entries) == 0 {
-		return nil
+		return false, nil
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, x.config.Timeout)
 	defer cancel()
-	_, err := x.config.Store.Write(ctx, x.by.Caller, entries...)
-	return err
+	written, err := x.config.Store.Write(ctx, x.by.Caller, entries...)
+	if err != nil {
+		return false, err
+	}
+	return !written.Results[0].Outcome.Stored(), nil
 }
 
 // begin refuses what the state does not allow, and makes the planner.

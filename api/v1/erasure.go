@@ -53,6 +53,9 @@ type EraseResponse struct {
 	// Unknown counts the hashes that match no stored claim. They are erased only on a cluster where claims have
 	// expired, so that a restore does not bring such a claim back.
 	Unknown int `json:"unknown,omitempty"`
+	// ExpiredUntil is the date up to which the erasure also covers claims that had expired, and which it cannot list.
+	// It is absent from a dry run.
+	ExpiredUntil uint64 `json:"expired_until,omitempty"`
 	// Entries counts the other entries that are removed or blanked, by kind. Its key expiry counts the prefixes that the
 	// setting of expiry loses.
 	Entries map[string]int `json:"entries"`

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/expiry"
@@ -13,7 +14,7 @@ import (
 // An erasure lists its claims by their hashes, and cannot list those that have expired. But old backups have them, and
 // clients may send them again. So once claims have expired, an erasure of names or prefixes also records what it has
 // looked for, as assertion.ExpiredClaims. It then covers every claim that it would have taken, and that could have
-// expired before it.
+// expired before it. A restore erases all of those, but a running cluster refuses only some: see Unlisted.Refuses.
 
 // describeExpired returns what a plan must record of expired claims, or nil if the planner can have missed none.
 // seen is the position up to which earlier plans have read.
@@ -147,14 +148,18 @@ func (t target) isMentionedBy(a *assertion.Assertion) bool {
 		t.names.blocked(shownBlock(aliasName{a.Predicate, valueText(a.Object)}))
 }
 
-// search is what one erasure has looked for. It never changes.
+// search is what one erasure has looked for. It never changes. Its targets are built when a claim first needs them,
+// because each further part of the erasure replaces it.
 type search struct {
 	assertion.ExpiredClaims
-	erased, inTeam target
+	erased, inTeam func() target
 }
 
 func newSearch(described assertion.ExpiredClaims) *search {
-	return &search{described, newTarget(described.Erased, described.Kept), newTarget(described.InTeam, described.Kept)}
+	lazy := func(blocks []assertion.Block) func() target {
+		return sync.OnceValue(func() target { return newTarget(blocks, described.Kept) })
+	}
+	return &search{described, lazy(described.Erased), lazy(described.InTeam)}
 }
 
 func (s *search) takes(a *assertion.Assertion) bool {
@@ -162,20 +167,19 @@ func (s *search) takes(a *assertion.Assertion) bool {
 		return false
 	}
 
-	ofTeam := len(s.inTeam.prefixLengths) == 0 || s.inTeam.hasPrefixOf(a.Subject)
-	return s.erased.covers(a.Subject) || s.erased.isMentionedBy(a) || ofTeam && s.inTeam.isMentionedBy(a)
+	erased, inTeam := s.erased(), s.inTeam()
+	ofTeam := len(inTeam.prefixLengths) == 0 || inTeam.hasPrefixOf(a.Subject)
+	return erased.covers(a.Subject) || erased.isMentionedBy(a) || ofTeam && inTeam.isMentionedBy(a)
 }
 
 // Unlisted recognises the claims that some erasures would have listed if they had not expired before. It never
 // changes, so it is safe for concurrent use. A nil one recognises none.
-//
-// Nodes refuse such claims when they apply the log, so this rule is a part of the log's format.
 type Unlisted struct {
 	// searches are by the ids of their erasures.
 	searches map[string]*search
 	// until and suspects are those of all searches together. They let most claims pass at the cost of one.
 	until    uint64
-	suspects target
+	suspects func() target
 }
 
 // With returns what is recognised after further parts of erasures. Lifting the block of a name or a prefix ends the
@@ -201,12 +205,16 @@ func (u *Unlisted) With(parts ...*assertion.Erasure) *Unlisted {
 		return u
 	}
 
-	var all []assertion.Block
 	for _, s := range next.searches {
 		next.until = max(next.until, s.Until)
-		all = append(append(all, s.Erased...), s.InTeam...)
 	}
-	next.suspects = newTarget(all, nil)
+	next.suspects = sync.OnceValue(func() target {
+		var all []assertion.Block
+		for _, s := range next.searches {
+			all = append(append(all, s.Erased...), s.InTeam...)
+		}
+		return newTarget(all, nil)
+	})
 	return next
 }
 
@@ -232,9 +240,30 @@ func (u *Unlisted) lift(isLifted blockSet) {
 	}
 }
 
-// Has reports whether one of the erasures covers a claim.
+// Refuses reports whether a claim could have expired before an erasure that covers its subject. Nodes go by this when
+// they apply the log, so it is a part of the log's format.
+//
+// A mention is no reason. It may be of a namesake, and a team could test guesses of the names that others have erased.
+func (u *Unlisted) Refuses(a *assertion.Assertion) bool {
+	if !u.mayHaveExpired(a) || !u.suspects().covers(a.Subject) {
+		return false
+	}
+
+	for _, s := range u.searches {
+		if a.Timestamp <= s.Until && s.erased().covers(a.Subject) {
+			return true
+		}
+	}
+	return false
+}
+
+func (u *Unlisted) mayHaveExpired(a *assertion.Assertion) bool {
+	return u != nil && len(u.searches) > 0 && a.Timestamp <= u.until && expiry.IsPlain(&assertion.Claim{Assertion: *a, Stage: a.Lifecycle})
+}
+
+// Has reports whether one of the erasures covers a claim, by its subject or by a mention.
 func (u *Unlisted) Has(a *assertion.Assertion) bool {
-	if u == nil || a.Timestamp > u.until || !u.suspect(a) || !expiry.IsPlain(&assertion.Claim{Assertion: *a, Stage: a.Lifecycle}) {
+	if !u.mayHaveExpired(a) || !u.suspect(a) {
 		return false
 	}
 
@@ -248,13 +277,14 @@ func (u *Unlisted) Has(a *assertion.Assertion) bool {
 
 // suspect is true for every claim that a search takes. It spares no lookalike, which is one for only some erasures.
 func (u *Unlisted) suspect(a *assertion.Assertion) bool {
-	mentions := u.suspects.names.anywhere.Mentions
+	suspects := u.suspects()
+	mentions := suspects.names.anywhere.Mentions
 	text := valueText(a.Object)
 	if plain, ok := a.Object.Text(); ok {
 		text = plain
 	}
 
-	return u.suspects.covers(a.Subject) || u.suspects.isMentionedBy(a) || mentions(text) || mentions(a.Predicate) || mentions(string(a.SourceMetadata))
+	return suspects.covers(a.Subject) || suspects.isMentionedBy(a) || mentions(text) || mentions(a.Predicate) || mentions(string(a.SourceMetadata))
 }
 
 // Plan finds the claims that the erasures cover in a state from before them.

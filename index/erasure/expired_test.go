@@ -65,8 +65,8 @@ func (s *store) eraseNow(r erasure.Request) (*erasure.Plan, erasure.Summary) {
 	return plan, p.Summary
 }
 
-// A twin without expiry shows what an erasure would have taken. Exactly that must go from a backup, and be refused
-// when it is sent again.
+// A twin without expiry shows what an erasure would have taken. Exactly that must go from a backup. If it is sent
+// again, it is refused only for its hash or its subject.
 func TestAnErasureCoversWhatItWouldHaveListed(t *testing.T) {
 	subjects := []string{"Jane Doe", "jane_doe:home", "Jane Doe-Smith", "case", "legal/case", "legal/Jane Doe/car", "legal/Jane Doe-Smith",
 		"hr/case", "jo-king@example.org", "jo_king@example.org"}
@@ -104,7 +104,8 @@ func TestAnErasureCoversWhatItWouldHaveListed(t *testing.T) {
 			s.must(err)
 		}
 
-		want, err := backup.planner(request).Next(t.Context(), backup.view())
+		twin := backup.planner(request)
+		want, err := twin.Next(t.Context(), backup.view())
 		backup.must(err)
 		if want.Expired != nil {
 			t.Errorf("%+v: a cluster without expiry describes expired claims", request)
@@ -124,8 +125,9 @@ func TestAnErasureCoversWhatItWouldHaveListed(t *testing.T) {
 			goes := slices.Contains(want.Claims, c.ContentHash())
 			inBackup := slices.Contains(found.Claims, c.ContentHash())
 			refused := thinned.write(c) == cluster.Erased
-			if inBackup != goes || refused != goes {
-				t.Fatalf("%+v and %s %s = %v: found %t and refused %t, want %t", request, c.Subject, c.Predicate, c.Object, inBackup, refused, goes)
+			barred := slices.Contains(plan.Claims, c.ContentHash()) || slices.Contains(twin.Summary.Subjects, c.Subject)
+			if inBackup != goes || refused != barred {
+				t.Fatalf("%+v and %s %s = %v: found %t and refused %t, want %t and %t", request, c.Subject, c.Predicate, c.Object, inBackup, refused, goes, barred)
 			}
 		}
 	}
@@ -146,14 +148,15 @@ func (s *store) withHistory(subject, second string) (expires *assertion.Assertio
 
 func TestNewClaimsAndLiftedNamesAreAccepted(t *testing.T) {
 	s := storeWithExpiry(t)
-	jane, john := s.withHistory("car", "Jane Doe"), s.withHistory("boat", "John Roe")
+	jane, john := s.withHistory("Jane Doe/car", "red"), s.withHistory("John Roe/boat", "blue")
 	s.expire()
 
-	if plan, _ := s.eraseNow(erasure.Request{Subjects: []string{"Jane Doe", "John Roe"}}); len(plan.Claims) > 0 {
-		t.Fatalf("the names are in %d stored claims", len(plan.Claims))
-	}
-	if got := s.write(update(t, "car", "owner", assertion.Text("Jane Doe"), s.log.Clock)); got != cluster.Created {
+	s.eraseNow(erasure.Request{Subjects: []string{"Jane Doe", "John Roe"}})
+	if got := s.write(update(t, "Jane Doe/car", "owner", assertion.Text("green"), s.log.Clock)); got != cluster.Created {
 		t.Errorf("a new claim: %v", got)
+	}
+	if got := s.write(update(t, "hr/guess", "owner", assertion.Text("Jane Doe"), jane.Timestamp)); got != cluster.Created {
+		t.Errorf("an old claim that mentions a name: %v", got)
 	}
 
 	parts, err := s.view().Erasures()
@@ -250,6 +253,36 @@ func TestTheSettingOfExpiryLosesErasedPrefixes(t *testing.T) {
 		}
 		if restored := erasure.SettingAfter(before, plan.Parts("e", "reason", 0)); !reflect.DeepEqual(restored, plan.Setting) {
 			t.Errorf("%s: a restore would write %+v, not %+v", name, restored, plan.Setting)
+		}
+	}
+}
+
+func TestAnErasureLeavesALaterSettingOfExpiryAlone(t *testing.T) {
+	for name, later := range map[string]*assertion.Expiry{
+		"off":    {},
+		"paused": {Pause: true},
+		"longer": {Seconds: 600, Prefixes: []string{"device/", "jane_doe/"}},
+	} {
+		s := storeWithExpiry(t)
+		expirytest.Set(t, s.log, 60, "device/", "jane_doe/")
+		p := s.planner(erasure.Request{Subjects: []string{"Jane Doe"}})
+		stale, err := p.Next(t.Context(), s.view())
+		s.must(err)
+
+		s.write(later)
+		want := expirytest.State(t, s.log)
+		if outcome := s.write(stale.Setting[0]); outcome.Stored() || !reflect.DeepEqual(expirytest.State(t, s.log), want) {
+			t.Errorf("%s: the stale entry has the outcome %v, and leaves %+v", name, outcome, expirytest.State(t, s.log))
+		}
+
+		plan, err := p.Next(t.Context(), s.view())
+		s.must(err)
+		for _, e := range plan.Setting {
+			s.write(e)
+		}
+		got := expirytest.State(t, s.log)
+		if got.Seconds != want.Seconds || got.Paused != want.Paused || slices.Contains(got.Prefixes, "jane_doe/") || p.Summary.Entries["expiry"] != 1 {
+			t.Errorf("%s: the next plan leaves %+v, and counts %v", name, got, p.Summary.Entries)
 		}
 	}
 }

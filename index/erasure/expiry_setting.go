@@ -9,23 +9,19 @@ import (
 
 // The setting of expiry has prefixes of subjects, and those may name whoever is erased.
 
-// settingWithout returns the entries that take some prefixes out of the setting, and how many those are. Without its
-// last prefix the setting would be for all subjects, so expiry then ends.
-func settingWithout(state expiry.State, goes func(prefix string) bool) (entries []assertion.Entry, removed int) {
+// settingWithout returns the entry that takes some prefixes out of the setting, or none if it has none of them. Without
+// its last prefix the setting would be for all subjects, so expiry then ends.
+func settingWithout(state expiry.State, goes func(prefix string) bool) []assertion.Entry {
 	rest := slices.DeleteFunc(slices.Clone(state.Prefixes), goes)
-	removed = len(state.Prefixes) - len(rest)
-	switch {
-	case removed == 0:
-		return nil, 0
-	case len(rest) == 0:
-		return []assertion.Entry{new(assertion.Expiry)}, removed
+	if len(rest) == len(state.Prefixes) {
+		return nil
 	}
 
-	entries = append(entries, &assertion.Expiry{Seconds: state.Seconds, Prefixes: rest, Horizon: state.Horizon})
-	if state.Paused {
-		entries = append(entries, &assertion.Expiry{Pause: true})
+	amended := &assertion.Expiry{Amends: state.Setting.Index}
+	if len(rest) > 0 {
+		amended.Seconds, amended.Prefixes, amended.Horizon = state.Seconds, rest, state.Horizon
 	}
-	return entries, removed
+	return []assertion.Entry{amended}
 }
 
 // SettingAfter returns the entries that take what some erasures name out of a setting from before them.
@@ -36,8 +32,7 @@ func SettingAfter(state expiry.State, parts []*assertion.Erasure) []assertion.En
 	}
 
 	erased := newTarget(blocks, nil)
-	entries, _ := settingWithout(state, func(prefix string) bool { return erased.covers(prefix) || erased.isIn(prefix) })
-	return entries
+	return settingWithout(state, func(prefix string) bool { return erased.covers(prefix) || erased.isIn(prefix) })
 }
 
 // takesPrefix reports whether a prefix of subjects lies within what is erased, or mentions it.
@@ -47,10 +42,14 @@ func (p *Planner) takesPrefix(prefix string) bool {
 }
 
 func (p *Planner) examineSetting(view View) {
-	entries, removed := settingWithout(view.Expiry(), p.takesPrefix)
-	if removed > 0 {
-		p.plan.Setting = entries
-		p.Summary.Entries[assertion.KindExpiry.String()] += removed
+	state := view.Expiry()
+	p.plan.Setting = settingWithout(state, p.takesPrefix)
+
+	for _, prefix := range state.Prefixes { // an earlier plan has counted it if the setting changed before that was written
+		if p.takesPrefix(prefix) && !slices.Contains(p.unset, prefix) {
+			p.unset = append(p.unset, prefix)
+			p.Summary.Entries[assertion.KindExpiry.String()]++
+		}
 	}
 }
 

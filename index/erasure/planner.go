@@ -61,6 +61,8 @@ type Planner struct {
 	team    team
 	// spared are the longer names within which an erased one is no mention, for describeExpired.
 	spared []assertion.NameHash
+	// unset are the prefixes that the setting of expiry loses.
+	unset []string
 	// shown are the values that an alias for one predicate shows as one of the names.
 	shown map[aliasName]bool
 	// orphans are the aliases that go because only the erased team has a use for them.

@@ -55,7 +55,8 @@ func (s State) With(e *assertion.Expiry, c assertion.Commit) State {
 		return s
 	}
 
-	s.Seconds, s.Prefixes, s.Paused = e.Seconds, e.Prefixes, false
+	s.Seconds, s.Prefixes = e.Seconds, e.Prefixes
+	s.Paused = s.Paused && e.Amends != 0 && e.Seconds > 0
 	s.Horizon, s.Cursor = min(e.Horizon, s.Target(c.At)), assertion.Position{}
 	return s
 }

@@ -247,11 +247,11 @@ func TestARestoreErasesWhatHadExpired(t *testing.T) {
 				}
 			})
 
-			// This one was never stored, but it is as old as those that had expired.
+			// This one was never stored, but it is as old as those that had expired. Only its subject can bar it.
 			similar := *expired
 			similar.Confidence = 0.25
 			if refused := node.state.ErasedResults([]assertion.Entry{expired, &similar}); refused[0].Outcome != cluster.Erased ||
-				(refused[1].Outcome == cluster.Erased) != (len(tc.request.Claims) == 0) {
+				(refused[1].Outcome == cluster.Erased) != (tc.subject != "") {
 				t.Errorf("sent again to the restored node: %v", refused)
 			}
 			succeed(t, node.state.Close())

@@ -204,6 +204,9 @@ func (f *eraseFlags) printCounts(w io.Writer, e *v1.EraseResponse) {
 	if e.Unknown > 0 {
 		shell.Row(w, "unknown hashes", fmt.Sprintf("%d, whose claims may have expired", e.Unknown))
 	}
+	if e.ExpiredUntil > 0 {
+		shell.Row(w, "expired claims", "covered, but not listed; "+oldCopiesNote)
+	}
 	for _, kind := range slices.Sorted(maps.Keys(e.Entries)) {
 		shell.Row(w, kind+" entries", e.Entries[kind])
 	}

@@ -15,6 +15,9 @@ import (
 	"github.com/stemedb/stemedb/internal/series"
 )
 
+// oldCopiesNote is for an erasure that covers expired claims.
+const oldCopiesNote = "a copy that a webhook of version 0.7 keeps may still have them, so rebuild it"
+
 // say tells a person what was erased, or would be, and what stays.
 func (f *eraseFlags) say(w io.Writer, e *v1.EraseResponse) {
 	switch {
@@ -32,6 +35,9 @@ func (f *eraseFlags) say(w io.Writer, e *v1.EraseResponse) {
 	}
 	if e.Unknown > 0 {
 		shell.Say(w, "No stored claim matches %d of the hashes. Such a claim may have expired, and the erasure keeps restores from bringing it back.", e.Unknown)
+	}
+	if e.ExpiredUntil > 0 {
+		shell.Say(w, "The erasure cannot list the claims that had expired. %s", shell.AsSentence(oldCopiesNote))
 	}
 	if e.Entries[assertion.KindExpiry.String()] > 0 {
 		shell.Say(w, "If expiry has no other prefix, that turns it off. Check it with stemectl cluster expiry show.")

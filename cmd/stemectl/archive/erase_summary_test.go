@@ -28,3 +28,18 @@ If one of these names means the same person, add it with --subject.
 		t.Errorf("got\n%s\nwant\n%s", out.String(), want)
 	}
 }
+
+func TestAnErasureOfExpiredClaimsWarnsOfOldCopies(t *testing.T) {
+	for _, until := range []uint64{0, 1000} {
+		var said, printed strings.Builder
+		answer := &v1.EraseResponse{ID: "e", ExpiredUntil: until}
+		new(eraseFlags).say(&said, answer)
+		new(eraseFlags).print(&printed, answer)
+
+		for _, out := range []string{said.String(), printed.String()} {
+			if strings.Contains(out, "0.7") != (until > 0) {
+				t.Errorf("with expired_until %d: %s", until, out)
+			}
+		}
+	}
+}
