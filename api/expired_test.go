@@ -103,13 +103,22 @@ func TestReadsOfManyQuestionsMarkAThinnedOne(t *testing.T) {
 			t.Errorf("find has %+v", found)
 		}
 
+		followed := w.do(http.MethodGet, "/v1/follow?subject=5&path=^level&"+past, "").Body.String()
+		if !strings.Contains(followed, `"truncated":true`) || !strings.Contains(followed, "may lack subjects") {
+			t.Errorf("follow has %s", followed)
+		}
+		if !fetched[v1.DescribeResponse](w.fixture, "/v1/subjects/5?"+past).Truncated {
+			t.Error("describe has all that refers to a value which has expired")
+		}
+
 		listed := fetched[v1.QueryResponse](w.fixture, "/v1/query?subject=a/*&"+past)
 		prints(t, "the thinned questions of a list", listed.Thinned, fmt.Sprintf("[{a/thin level {%d %d}}]", w.last, w.last))
 
 		for _, selection := range []string{"subject=a/*", "subject=a/thin", "subject=a/thin&predicate=level"} {
 			diff := fetched[v1.DiffResponse](w.fixture, fmt.Sprintf("/v1/diff?%s&changed=true&axis=%s&from=%d&to=%d", selection, axis, at, at+10))
 			i := slices.IndexFunc(diff.Questions, func(d v1.QuestionDiff) bool { return d.Subject == "a/thin" })
-			if i < 0 || diff.Questions[i].HistoryExpired == nil || !diff.Truncated || diff.Expired != 1 {
+			listed := i >= 0 && diff.Questions[i].HistoryExpired != nil // among many, only a touched question is
+			if listed == (selection == "subject=a/*") || !diff.Truncated || !diff.Expired {
 				t.Errorf("the diff of %s along %s: %+v", selection, axis, diff)
 			}
 		}
@@ -123,7 +132,7 @@ func TestATeamLearnsNothingOfTheThinnedQuestionsOfAnother(t *testing.T) {
 	w := withThinnedQuestions(t, guarded(t))
 	key := "X-API-Key: " + w.newKey(v1.KeyRequest{Role: assertion.RoleReadOnly, SubjectPrefix: "a/whole"}).Secret
 	at := w.first + 55
-	for _, target := range []string{"diff?from=%d", "diff?axis=as_of&from=%d", "find?where=level:5&as_of=%d", "table?known_at=%d"} {
+	for _, target := range []string{"diff?from=%d", "diff?axis=as_of&from=%d", "find?where=level:5&as_of=%d", "table?known_at=%d", "follow?subject=a/whole&path=^level&as_of=%d"} {
 		got := w.do(http.MethodGet, "/v1/"+fmt.Sprintf(target, at), "", key)
 		if body := got.Body.String(); got.Code != http.StatusOK || strings.Contains(body, "/thin") || strings.Contains(body, "expired") {
 			t.Errorf("%s: %d %s", target, got.Code, body)

@@ -307,8 +307,9 @@ type DiffResponse struct {
 	Index     uint64 `json:"index"`
 	// DidYouMean lists similar names that have an answer, if these have none.
 	DidYouMean []Suggestion `json:"did_you_mean,omitempty"`
-	// Expired counts the questions on this page that have history_expired. Any of them makes the diff truncated.
-	Expired int `json:"expired,omitempty"`
+	// Expired says that the history of some questions at the earlier time has expired, so the diff is truncated. A diff
+	// of many subjects lists such a question only if a record that is left touches it.
+	Expired bool `json:"expired,omitempty"`
 }
 
 // QuestionDiff is one question at two times.

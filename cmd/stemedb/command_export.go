@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/internal/atomicfile"
 	"github.com/stemedb/stemedb/internal/exitcode"
 	"github.com/stemedb/stemedb/node/recovery"
+	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/exporter"
 )
 
@@ -30,11 +31,15 @@ The export includes every entry in the node's log, even those whose outcome no c
 Damaged records are left out and reported.`,
 		Example: "  stemedb export all.ndjson --data-dir /var/lib/stemedb",
 		RunE: withSettings(func(cmd *cobra.Command, args []string, s *settings.Server) error {
-			trailer, err := exportStopped(cmd.Context(), offline(cmd, s), args[0], func(left *export.Unsound) {
+			trailer, completeFrom, err := exportStopped(cmd.Context(), offline(cmd, s), args[0], func(left *export.Unsound) {
 				_, _ = fmt.Fprintf(cmd.ErrOrStderr(), "left out, since it is damaged: %v\n", left)
 			})
 			if err != nil {
 				return &exitcode.Error{Code: exitError, Err: err}
+			}
+
+			if completeFrom != "" {
+				cmd.PrintErrln(exporter.ExpiredNote(completeFrom))
 			}
 
 			out := cmd.OutOrStdout()
@@ -51,12 +56,13 @@ Damaged records are left out and reported.`,
 }
 
 // exportStopped writes the export to a new file, which is kept only if it is complete, or into a pipe or device.
-func exportStopped(ctx context.Context, config recovery.Config, path string, unsound func(*export.Unsound)) (trailer *export.Trailer, err error) {
+func exportStopped(ctx context.Context, config recovery.Config, path string, unsound func(*export.Unsound)) (trailer *export.Trailer, completeFrom string, err error) {
 	err = atomicfile.WriteOutput(ctx, path, atomicfile.WriteNew, func(w io.Writer) error {
 		return recovery.Export(config, func(v *index.View) (err error) {
+			completeFrom = query.CompleteFrom(v)
 			trailer, err = exporter.Write(v, w, exporter.Request{Version: config.Version, Unsound: unsound})
 			return err
 		})
 	})
-	return trailer, err
+	return trailer, completeFrom, err
 }

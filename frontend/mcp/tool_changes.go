@@ -43,7 +43,7 @@ func (c *call) changes(ctx context.Context) (string, error) {
 		heading = "No answer changed"
 	}
 	p.say("%s from %s to %s", heading, timeText(got.From), timeText(got.To))
-	if got.Expired > 0 {
+	if got.Expired {
 		p.say("Note: some history has expired, so changes may be missing; give a later time")
 	} else if got.Truncated {
 		p.say("Note: too much to compare it all; give a subject or a later time")

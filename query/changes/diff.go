@@ -174,7 +174,8 @@ func (d *DiffRequest) comparePage(before, after query.Reader, timeIsUp func() bo
 	slices.SortFunc(out.Questions, func(a, b v1.QuestionDiff) int {
 		return cmp.Or(cmp.Compare(a.Subject, b.Subject), cmp.Compare(a.Predicate, b.Predicate))
 	})
-	out.Truncated = out.Truncated || list.chunk.truncated
+	out.Expired = out.Expired || list.chunk.expired
+	out.Truncated = out.Truncated || list.chunk.truncated || out.Expired
 	if list.mayHave(position) {
 		out.NextCursor = list.cursorBehind(position - 1).String()
 		d.Lists.put(list)
@@ -211,7 +212,7 @@ func (d *DiffRequest) add(before, after query.Reader, q assertion.Question, out 
 	}
 	out.Truncated = out.Truncated || short
 	if question.HistoryExpired != nil {
-		out.Expired++
+		out.Expired = true
 	} else if question.SameAnswer() && (d.OnlyChanged || len(question.Added)+len(question.Removed) == 0) {
 		out.Unchanged++
 		return question, nil

@@ -32,6 +32,8 @@ type chunk struct {
 	// next is where the next chunk begins, "" if there is none. It is known once the events are read.
 	next      string
 	truncated bool
+	// expired says that questions may be missing because their claims have expired.
+	expired bool
 }
 
 // attach lets the chunk read for a request.
@@ -72,15 +74,12 @@ func (t *chunk) readPart() error {
 		}
 	}
 	t.complete = true
-	return cmp.Or(t.AddDecisions(), t.renamedValues(), t.addExpired())
+	return cmp.Or(t.AddDecisions(), t.renamedValues(), t.markExpired())
 }
 
-// maxExpiredListed bounds the questions that a diff lists only because their past has expired.
-const maxExpiredListed = v1.MaxLimit
-
-// addExpired adds to the first chunk the questions whose history at the earlier time has expired, since all claims
-// that they got in between may be gone. The questions that an import has touched are known without that.
-func (t *chunk) addExpired() error {
+// markExpired marks the first chunk if the history of a question at the earlier time has expired, since all claims
+// that it got in between may be gone. The questions that an import has touched are known without that.
+func (t *chunk) markExpired() error {
 	d := t.diff
 	if d.Cursor.chunk != "" || d.span != nil {
 		return nil
@@ -90,13 +89,9 @@ func (t *chunk) addExpired() error {
 	if d.Axis == AxisAsOf {
 		a.Filter.AsOf = &d.From
 	}
-	listed := 0
 	return t.before.EachExpired(a, func(q assertion.Question) bool {
-		if t.selects(q.Predicate) {
-			t.add(q.Subject, q.Predicate)
-			listed++
-		}
-		return listed < maxExpiredListed
+		t.expired = t.selects(q.Predicate)
+		return !t.expired
 	})
 }
 

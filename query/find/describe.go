@@ -175,6 +175,13 @@ func referrers(r query.Reader, a query.Ask, l lens.Lens) (referrers []v1.Referre
 	if err != nil {
 		return nil, false, err
 	}
+
+	expired, err := firstExpired(r, a, isEntity)
+	if err != nil {
+		return nil, false, err
+	}
+	complete = complete && expired == ""
+
 	for _, question := range questions {
 		q, err := ToTest(r, a.About(question.Subject, question.Predicate), l)
 		if err != nil {

@@ -139,6 +139,19 @@ func expiredSubjects(r query.Reader, f FindRequest, conditions []*Condition) (su
 	return subjects, err
 }
 
+// firstExpired returns a subject in the reader's scope that cannot be tested for a condition at the time of an Ask, or
+// "" if there is none.
+func firstExpired(r query.Reader, a query.Ask, c *Condition) (subject string, _ error) {
+	a.Filter.Subject = r.Scope
+	err := r.EachExpired(a, func(q assertion.Question) bool {
+		if c.concerns(q.Predicate) {
+			subject = q.Subject
+		}
+		return subject == ""
+	})
+	return subject, err
+}
+
 // matcher tests the candidates of one request.
 type matcher struct {
 	query.Reader

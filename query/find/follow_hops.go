@@ -188,6 +188,15 @@ func (w *walker) backwards(entity, predicate string) ([]v1.Hop, error) {
 	if !complete {
 		w.cut(fmt.Sprintf("a hop backwards along %.80q considered only some of the subjects, at most %d; find lists them all", predicate, v1.MaxFindCandidates))
 	}
+
+	expired, err := firstExpired(w.Reader, w.request.Ask, isEntity)
+	if err != nil {
+		return nil, err
+	}
+	if expired != "" {
+		w.cut(fmt.Sprintf("a hop backwards along %.80q may lack subjects such as %.80q, %s", predicate, expired, query.WhyExpired))
+	}
+
 	var held, rivals []v1.Hop
 	for _, question := range questions {
 		hops, err := w.hopsFrom(step{question.Subject, predicate, false}, false)

@@ -22,6 +22,7 @@ import (
 	"github.com/stemedb/stemedb/cmd/stemectl/read"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/internal/atomicfile"
+	"github.com/stemedb/stemedb/query/exporter"
 )
 
 func ExportCommand(a *shell.App) *cobra.Command {
@@ -166,7 +167,7 @@ func exportSigned(a *shell.App, cmd *cobra.Command, c *client.Client, q client.E
 		return err
 	}
 	if sent, ok := body.(*client.ExportBody); ok && sent.CompleteFrom != "" {
-		cmd.PrintErrf("note: replaced claims up to position %s have expired, and are not in this export; a cluster that imports it cannot tell that the past before then is incomplete\n", sent.CompleteFrom)
+		cmd.PrintErrln(exporter.ExpiredNote(sent.CompleteFrom))
 	}
 	if x.signer != nil {
 		x.signatureFile = signatureFile

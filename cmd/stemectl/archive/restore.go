@@ -21,6 +21,7 @@ import (
 	"github.com/stemedb/stemedb/frontend/restoring"
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/index/expiry"
 	"github.com/stemedb/stemedb/index/scope"
 	"github.com/stemedb/stemedb/node/recovery"
 )
@@ -156,6 +157,7 @@ func (r *restoreRun) run(cmd *cobra.Command) (err error) {
 	if err := noteExpiredErasures(cmd, db, view); err != nil {
 		return err
 	}
+	noteThinning(cmd.ErrOrStderr(), view.Expiry())
 	if err := r.askForConsent(cmd, state, cluster); err != nil {
 		return err
 	}
@@ -177,6 +179,14 @@ func (r *restoreRun) run(cmd *cobra.Command) (err error) {
 		return fmt.Errorf("%w: %d records were added before; repeating the command is safe", err, r.done.Added)
 	}
 	return r.report(cmd)
+}
+
+// noteThinning says that the cluster does not learn which questions of the backup have lost claims.
+func noteThinning(w io.Writer, backup expiry.State) {
+	if backup.Expired > 0 {
+		fmt.Fprintf(w, "note: replaced claims from before %s have expired, and are not in this backup; "+
+			"this cluster will answer that past from the claims that are left, and cannot tell that it is incomplete\n", shell.Moment(backup.Logged.Time))
+	}
 }
 
 // noteExpiredErasures names the erasures that are new to the cluster, and could not list all their claims. A restore

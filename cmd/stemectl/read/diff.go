@@ -152,7 +152,7 @@ func eachChange(q client.Query, whole bool, page func(client.Query) (*v1.DiffRes
 		} else {
 			all.NextCursor = next.NextCursor
 			all.Unchanged += next.Unchanged
-			all.Expired += next.Expired
+			all.Expired = all.Expired || next.Expired
 			all.Truncated = all.Truncated || next.Truncated
 		}
 		for i := range next.Questions {
@@ -204,7 +204,7 @@ func printDiff(w io.Writer, got *v1.DiffResponse, onlyChanged bool) {
 	case onlyChanged && got.Unchanged > 0:
 		shell.Row(w, "answers that stayed the same are left out; --changed=false lists those whose claims changed")
 	}
-	if got.Expired > 0 {
+	if got.Expired {
 		sayNote(w, expiredDiffNote)
 	} else if got.Truncated {
 		shell.Remark(w, "there is more than is listed: name a --subject and a --predicate",

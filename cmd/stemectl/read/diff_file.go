@@ -48,7 +48,7 @@ func writeDiff(cmd *cobra.Command, c *client.Client, o Output, q client.Query, p
 			return err
 		}
 		switch {
-		case got.Expired > 0:
+		case got.Expired:
 			cmd.PrintErrln("note: " + expiredDiffNote)
 		case got.Truncated && q.Limit == 0:
 			return errors.New("more has changed than a diff can compare, so the file would lack changes: narrow it with --subject and --predicate, or read the whole table again")

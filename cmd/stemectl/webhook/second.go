@@ -102,10 +102,10 @@ func (r *Relay) diff(ctx context.Context, q client.Query, at uint64, visit func(
 			return err
 		}
 		switch {
-		case diff.Expired > 0 && !r.toldOfExpiry:
+		case diff.Expired && !r.toldOfExpiry:
 			fmt.Fprintf(r.Log, "after position %s some history has expired: such a question is posted again from its horizon on\n", r.state.Position)
 			r.toldOfExpiry = true
-		case diff.Truncated && diff.Expired == 0:
+		case diff.Truncated && !diff.Expired:
 			fmt.Fprintf(r.Log, "after position %s more changed than a diff compares: some changes may be missing\n", r.state.Position)
 		}
 
