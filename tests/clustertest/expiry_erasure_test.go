@@ -81,6 +81,7 @@ func TestAnErasedPersonStaysErasedAfterExpiry(t *testing.T) {
 	}
 	c.waitPurged()
 	createBackup(c, backups)
+	c.mustBeRidOfPerson()
 	c.Restart(n)
 	mustStayErased(secret) // no erasure lists the mention until a restore has found it
 
