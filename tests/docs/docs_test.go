@@ -179,7 +179,7 @@ func TestTheIndexLeadsToEveryPage(t *testing.T) {
 }
 
 func TestNamedSettingsExist(t *testing.T) {
-	known := append(slices.Clone(clientVariables), "STEMEDB_TEST_CLAIMS", "STEMEDB_TEST_RACE", // of tests/clustertest
+	known := append(slices.Clone(clientVariables), "STEMEDB_TEST_CLAIMS", "STEMEDB_TEST_RACE", "STEMEDB_TEST_OTHER_BUILD", // of tests/clustertest
 		"STEMEDB_TEST_PROJECT", "STEMEDB_TEST_STATISTICS",
 		"STEMEDB_TEST_COMPOSE", "STEMEDB_TEST_FRONT", "STEMEDB_TEST_CA", "STEMEDB_TEST_NODES", "STEMEDB_TEST_IMAGES") // of tests/containers
 	for _, s := range settings.All() {

@@ -3391,8 +3391,8 @@ export interface components {
             axis: string;
             /** @description Lists similar names that have an answer, if these have none. */
             did_you_mean?: components["schemas"]["Suggestion"][];
-            /** @description Counts the questions on this page that have history_expired. Any of them makes the diff truncated. */
-            expired?: number;
+            /** @description The history of some questions at the earlier time has expired, so the diff is truncated. A diff of many subjects lists such a question only if a record that is left touches it. */
+            expired?: boolean;
             /** @description The earlier time on `axis`, in Unix seconds. */
             from: number;
             index: number;
@@ -3553,6 +3553,8 @@ export interface components {
             entries: {
                 [key: string]: number;
             };
+            /** @description The date up to which the erasure also covers claims that had expired, and which it cannot list. It is absent from a dry run. */
+            expired_until?: number;
             /** @description Absent if nothing was written. */
             id?: string;
             /** @description A log index at which the erasure is complete. */

@@ -1646,6 +1646,7 @@ class EraseResponse(TypedDict):
     mentions: int
     passages: NotRequired[int]
     unknown: NotRequired[int]
+    expired_until: NotRequired[int]
     entries: dict[str, int]
     subjects: NotRequired[list[str]]
     affected: NotRequired[list[str]]
@@ -3133,7 +3134,7 @@ DiffResponse = TypedDict(
         "truncated": NotRequired[bool],
         "index": int,
         "did_you_mean": NotRequired[list[Suggestion]],
-        "expired": NotRequired[int],
+        "expired": NotRequired[bool],
     },
 )
 
