@@ -52,7 +52,7 @@ func TestAWatchWaitsForALeaderToCheckItsPosition(t *testing.T) {
 		f.store.demands = nil // those of the writes
 		f.store.readErr = cluster.ErrNoLeader
 		w := watching(t, f, "/v1/watch", "Last-Event-ID: 1")
-		f.awaitReads(2)
+		f.awaitReads(3) // the second one only looks at the state of expiry
 		f.store.mu.Lock()
 		f.store.readErr = verdict
 		f.store.mu.Unlock()
@@ -60,7 +60,7 @@ func TestAWatchWaitsForALeaderToCheckItsPosition(t *testing.T) {
 			t.Errorf("the event is %s %s, want %s", name, data, want)
 		}
 		f.store.mu.Lock()
-		if f.store.demands[1].After != 1 {
+		if f.store.demands[2].After != 1 {
 			t.Errorf("the position was not checked again: %+v", f.store.demands)
 		}
 		f.store.mu.Unlock()

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/query"
 )
 
@@ -25,15 +24,19 @@ func (s *Server) hintAtExpiry(c *call, problem *v1.Problem) {
 	})
 }
 
-// peek looks at this node's state, unless it would have to wait for that.
+// peek looks at this node's state of expiry. It never waits, because that state holds no content.
 func (s *Server) peek(ctx context.Context, look func(View)) error {
-	ctx, cancel := context.WithTimeout(ctx, loadPatience)
-	defer cancel()
+	store, err := s.store()
+	if err != nil {
+		return err
+	}
+	v, err := store.ReadAccess(ctx)
+	if err != nil {
+		return err
+	}
 
-	return s.withView(ctx, cluster.Consistency{Level: cluster.Local}, func(v View) error {
-		look(v)
-		return nil
-	})
+	look(v)
+	return v.Close()
 }
 
 // sayCompleteFrom sets the header that says from where on a stream of records is complete, if any claim has expired.

@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/index/erasure"
+	"github.com/stemedb/stemedb/internal/chat"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/unicode15"
@@ -101,6 +102,10 @@ func (x *erasureRun) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if plan.Expired != nil {
+		x.expiredUntil = plan.Expired.Until
+	}
+
 	x.earlier, err = x.findEarlier(ctx, plan)
 	if err != nil {
 		return err
@@ -225,6 +230,7 @@ func (x *erasureRun) begin(ctx context.Context, view View) (err error) {
 	if err != nil {
 		return err
 	}
+	request.TraceOf = chat.TraceOf
 	x.planner, err = erasure.NewPlanner(ctx, view, request)
 	if err == nil && x.planner.Mentions(r.Reason) {
 		return &fault.Error{Code: assertion.CodeInvalidField, Field: "reason",

@@ -111,7 +111,7 @@ func (r Reader) newestBehind(a Ask, matches ...v1.FindMatch) ([]assertion.Hash, 
 func (r Reader) newestOfEach(questions []Ask) (hashes []assertion.Hash, err error) {
 	questions = paging.First(questions, maxAuditedClaims)
 	for _, question := range questions {
-		page, err := r.page(question, "", maxAuditedClaims/len(questions))
+		page, _, err := r.pageOf(question, []string{question.Filter.Predicate}, "", maxAuditedClaims/len(questions)) // also in an expired past
 		if err != nil {
 			return nil, err
 		}

@@ -45,7 +45,7 @@ func (r Reader) requirePast(a Ask, questions []assertion.Question) error {
 	return &fault.Error{
 		Code: v1.CodeHistoryExpired, Field: field, Horizon: horizonOf(past),
 		Detail: fmt.Sprintf("the history of %.80q of %.80q before %s has expired", a.Filter.Predicate, a.Filter.Subject, moment(from)),
-		Fix:    fmt.Sprintf("ask about %s or later; a backup from before the expiry may still have the earlier claims", moment(from)),
+		Fix:    fmt.Sprintf("ask about %s or later; a cluster that is restored from an older backup may still have the earlier claims", moment(from)),
 	}
 }
 

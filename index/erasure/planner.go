@@ -10,7 +10,6 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/expiry"
 	"github.com/stemedb/stemedb/index/scope"
-	"github.com/stemedb/stemedb/internal/chat"
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
@@ -48,6 +47,9 @@ type Request struct {
 	Prefixes []string
 	// Texts, if not nil, is all that the request erases.
 	Texts *Retention
+	// TraceOf, if not nil, returns a further hash to bar with a claim, so that a conversation does not store an erased
+	// message again. The caller gives it, because the index must not depend on the memory.
+	TraceOf func(*assertion.Assertion) (assertion.Hash, bool)
 }
 
 // Planner finds what a request erases, in one view after another.
@@ -338,8 +340,10 @@ func (p *Planner) takeFamily(view View, c *assertion.Claim) error {
 	}
 	p.claims[c.Hash] = true
 	p.plan.Claims = append(p.plan.Claims, c.Hash)
-	if trace, ok := chat.TraceOf(&c.Assertion); ok { // so that its conversation does not store it again
-		p.plan.Claims = append(p.plan.Claims, trace)
+	if traceOf := p.request.TraceOf; traceOf != nil {
+		if trace, ok := traceOf(&c.Assertion); ok {
+			p.plan.Claims = append(p.plan.Claims, trace)
+		}
 	}
 	if assertion.IsPassage(c.Predicate) {
 		p.passages[c.Hash] = c.SourceHash

@@ -329,7 +329,8 @@ func (s *source) follow(reading []fact) (needed bool) {
 // settle holds the reading that was read last, or lets it expire.
 func (p *Planner) settle(s *source) {
 	n := len(s.newer)
-	switch stretch := &s.stretches[len(s.stretches)-1]; {
+	stretch := &s.stretches[len(s.stretches)-1]
+	switch {
 	case s.keep:
 		p.plan.Held[s.why] += uint64(n)
 	case p.listed+n > maxPlanned:

@@ -27,7 +27,8 @@ func (s *store) expire(q assertion.Question) {
 	check(s.t, err)
 
 	var queue expiry.Queue
-	claims := queue.Add(plan)
+	queue.Add(plan)
+	claims := queue.Len()
 	if claims == 0 {
 		s.t.Fatal("no claim expires")
 	}

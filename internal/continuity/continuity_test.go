@@ -27,6 +27,8 @@ func (s state) TermsAt(uint64) (lowest, highest uint64, err error) { return s.te
 
 func (s state) Get(assertion.Hash) (*assertion.Claim, error) { return &s.claim, s.missing }
 
+func (s state) MayHaveExpired(assertion.Position) bool { return false }
+
 func (s state) LeafHashes(from, to uint64) ([]assertion.Hash, error) { return s.leaves[from:to], nil }
 
 func TestAMarkIsContinuedOnlyByItsOwnHistory(t *testing.T) {

@@ -29,8 +29,8 @@ func Report(r query.Reader, request Request) (*v1.ExpiryResponse, error) {
 	}
 	response := &v1.ExpiryResponse{Expiry: *status}
 
-	setting := request.Preview
-	if state := r.View.Expiry(); setting == nil {
+	setting, state := request.Preview, r.View.Expiry()
+	if setting == nil {
 		setting = &assertion.Expiry{Seconds: state.Seconds, Prefixes: state.Prefixes, Horizon: state.Horizon}
 	}
 	if setting.Seconds == 0 {
@@ -151,7 +151,8 @@ func (c *counter) count(q assertion.Question, horizon assertion.Horizon) error {
 func (c *counter) result() *v1.OldClaims {
 	old := &v1.OldClaims{Horizon: c.at.Horizon, Expiring: c.expiring, Questions: c.questions, Held: []v1.HeldClaims{}}
 	for number, claims := range c.held {
-		if reason := expiry.Reason(number); claims > 0 {
+		reason := expiry.Reason(number)
+		if claims > 0 {
 			old.Held = append(old.Held, v1.HeldClaims{Reason: reason.String(), Claims: claims, Detail: reason.Meaning()})
 		}
 	}

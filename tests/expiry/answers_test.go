@@ -155,6 +155,11 @@ func (w *twins) answer(f *querytest.Fixture, r read) v1.Answer {
 // on the way in which a question is read.
 func withoutHistory(a v1.Answer) any {
 	a.Previously, a.Unlisted, a.UnlistedAtLeast = nil, 0, false
+	for i := range a.Against {
+		if overtaken := &a.Against[i]; overtaken.Share == 0 { // it also lists the sources that gave it earlier
+			overtaken.Sources = nil
+		}
+	}
 	a.Text, _, _ = strings.Cut(a.Text, ", previously")
 	if a.Settled != nil {
 		a.Settled.Since = 0

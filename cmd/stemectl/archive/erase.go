@@ -176,6 +176,8 @@ func (f *eraseFlags) print(w io.Writer, e *v1.EraseResponse) {
 		shell.Row(w, "No text was stored that long ago.")
 	case e.Earlier != nil:
 		shell.Row(w, erasedEarlier(e.Earlier))
+	case e.Claims+e.Unknown == 0 && len(e.Entries) == 0 && e.ExpiredUntil > 0:
+		shell.Row(w, "No stored record matches, but expired claims may. Erasing the name keeps backups from bringing those back.")
 	case e.Claims+e.Unknown == 0 && len(e.Entries) == 0:
 		shell.Row(w, "No stored record matches: it is erased already, or spelled differently.")
 	case e.DryRun:

@@ -26,6 +26,8 @@ func (f *eraseFlags) say(w io.Writer, e *v1.EraseResponse) {
 	case e.Claims == 0 && f.texts.wanted:
 		shell.Say(w, "Nothing to erase: no text was stored that long ago.")
 	case e.Claims == 0 && len(e.Entries) == 0 && e.Unknown > 0:
+	case e.Claims == 0 && len(e.Entries) == 0 && e.ExpiredUntil > 0:
+		shell.Say(w, "No stored record matches, but expired claims may. Erasing the name keeps backups from bringing those back.")
 	case e.Claims == 0 && len(e.Entries) == 0:
 		shell.Say(w, "No stored record matches: it is erased already, or spelled differently.")
 	case e.DryRun:

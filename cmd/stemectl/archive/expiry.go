@@ -43,7 +43,7 @@ Expiry is no erasure: current values and some old ones stay. To remove a person 
 		RunE: func(cmd *cobra.Command, args []string) error {
 			kept, err := unixtime.ParseLength(args[0], time.Now())
 			if err != nil {
-				return shell.Usage(err)
+				return shell.Usage(fmt.Errorf("%w; to keep all claims, run stemectl cluster expiry off", err))
 			}
 			if kept < 10*time.Second {
 				return shell.Usage(fmt.Errorf("%q is less than ten seconds; to keep all claims, run stemectl cluster expiry off", args[0]))
@@ -177,6 +177,9 @@ func printPreview(w io.Writer, request v1.ExpiryRequest, preview *v1.ExpiryRespo
 
 	old := preview.Old
 	shell.Say(w, "At once, %s on %s would expire. The horizon would be %s.", amount(old.Expiring, "claim"), amount(old.Questions, "question"), shell.Moment(old.Horizon))
+	if len(old.Held) == 0 {
+		shell.Row(w, "These subjects have no claim that is so old. If you expected some, check the spelling, and give each prefix its own --subjects.")
+	}
 	printHeld(w, old)
 }
 
@@ -190,6 +193,8 @@ func printExpiry(w io.Writer, e *v1.ExpiryResponse) {
 		return
 	case v1.ExpiryPaused:
 		shell.Say(w, "Expiry is paused, because this cluster was restored. To resume it, run: stemectl cluster expiry set %s", settingArguments(&e.Expiry))
+		shell.Row(w, "That first shows what would expire, which includes all that has become old meanwhile.")
+		return
 	default:
 		shell.Say(w, "%s expire after %s.", replacedClaimsOf(e.Subjects), lengthOf(e.Seconds))
 	}

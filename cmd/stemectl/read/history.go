@@ -25,6 +25,8 @@ type history struct {
 	DidYouMean []v1.Suggestion `json:"did_you_mean,omitempty"`
 	// MoreDecisions says that earlier decisions are left out.
 	MoreDecisions bool `json:"more_decisions,omitempty"`
+	// Thinned has the questions whose expired claims are left out.
+	Thinned []v1.ThinnedQuestion `json:"thinned,omitempty"`
 
 	asked assertion.Question
 	// words writes a value for the reader.
@@ -92,7 +94,7 @@ func readHistory(ctx context.Context, c *client.Client, q client.Query, whole bo
 	if err != nil {
 		return nil, err
 	}
-	h := &history{Events: []historyEvent{}, NextCursor: page.NextCursor, DidYouMean: page.DidYouMean, words: words}
+	h := &history{Events: []historyEvent{}, NextCursor: page.NextCursor, DidYouMean: page.DidYouMean, Thinned: page.Thinned, words: words}
 	h.asked = assertion.Question{Subject: q.Subject, Predicate: q.Predicate}
 	if len(page.Assertions) == 0 && q.Predicate == "" { // a name that looks like a hash comes first
 		if hash, err := c.ExpandHashAt(ctx, v1.HashOfClaim, q.Subject, q.Consistency); err == nil {
@@ -228,6 +230,7 @@ func printHistory(w io.Writer, h *history, signers *shell.AgentNames) {
 		shell.Remark(w, "there are earlier decisions; stemectl decisions --history lists them all",
 			"To list the earlier decisions too, run: "+shell.Command(w, "answer decisions --history"))
 	}
+	sayThinned(w, h.Thinned)
 	didYouMean(w, h.DidYouMean)
 	shell.More(w, h.NextCursor)
 }
