@@ -115,8 +115,7 @@ def _subject(frame: "pd.DataFrame", columns: dict[str, Any]) -> list[str]:
     if index.names == [None] and index.dtype.kind in "iu":
         raise ValueError("row numbers change between editions: name the column of ids in subject=")
     names = [
-        f"$index{at}" if name is None else printed(name)
-        for at, name in enumerate(index.names)
+        f"$index{at}" if name is None else printed(name) for at, name in enumerate(index.names)
     ]
     for at, name in enumerate(names):
         columns.setdefault(name, index.get_level_values(at))
