@@ -97,6 +97,9 @@ func TestReadsOfManyQuestionsMarkAThinnedOne(t *testing.T) {
 		if len(described.Answers) != 1 || described.Answers[0].HistoryExpired == nil || !described.Answers[0].Truncated || len(described.Answers[0].Shown) > 0 {
 			t.Errorf("describe has %+v", described.Answers)
 		}
+		if audited := w.do(http.MethodGet, "/v1/subjects/a%2Fthin?"+past, "", "X-Agent-Id: "+strings.Repeat("ab", 32)); audited.Code != http.StatusOK {
+			t.Errorf("if it is audited, describe gets %s", audited.Body)
+		}
 
 		found := fetched[v1.FindResponse](w.fixture, "/v1/find?subject=a/*&where=level:5&"+past)
 		if len(found.Matches) != 1 || !found.Truncated || !strings.Contains(fmt.Sprint(found.Notes), "a/thin") {

@@ -94,7 +94,7 @@ func (s *snapshotter) reclaimExpired(space *expiredSpace) error {
 	disk, began := s.disk.View(), time.Now()
 	compact, expiring := space.look(counts, disk.Low)
 	switch {
-	case s.disk.Err() != nil:
+	case disk.Trouble != nil:
 	case compact && !began.Before(space.restUntil):
 		if err := s.reclaimSpace(s.ctx); err != nil {
 			space.restUntil = time.Now().Add(restAfterFailure)

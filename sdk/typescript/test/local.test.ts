@@ -99,10 +99,15 @@ test("a lost log gives a warning, and closing purges what was erased while other
   const path = temporaryFolder();
   const warnings: string[] = [];
   t.mock.method(process, "emitWarning", (message: string, name: string) => warnings.push(`${name}: ${message}`));
-  const holders = () =>
-    readdirSync(path, { recursive: true, encoding: "utf8" })
-      .filter((name) => !name.includes("probe") && statSync(join(path, name)).isFile())
-      .filter((name) => readFileSync(join(path, name)).includes("celadon-7"));
+  const holds = (name: string) => {
+    try {
+      return statSync(join(path, name)).isFile() && readFileSync(join(path, name)).includes("celadon-7");
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === "ENOENT") return false; // the node has removed it meanwhile
+      throw error;
+    }
+  };
+  const holders = () => readdirSync(path, { recursive: true, encoding: "utf8" }).filter(holds);
   const first = new Memory({ path });
   await first.remember("Kiln", "glaze", "celadon-7", "notes");
   await first.close();
