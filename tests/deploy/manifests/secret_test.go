@@ -24,7 +24,10 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
-const kubernetesPage = "docs/operate/kubernetes.md"
+const (
+	kubernetesPage = "docs/operate/kubernetes.md"
+	referencePage  = "docs/reference/cluster.md"
+)
 
 func must(t *testing.T, err error) {
 	t.Helper()
@@ -87,7 +90,7 @@ func TestThePreparedSecretFitsTheManifests(t *testing.T) {
 	names = append(names, env["STEMEDB_ADVERTISE_ADDR"], monitor.TLSConfig.ServerName)
 	for _, service := range m.services[1:] {
 		names = append(names, service.Name+".db.svc")
-		if !strings.Contains(string(read(t, kubernetesPage)), "`https://"+service.Name+".db.svc:18180`") {
+		if !strings.Contains(string(read(t, kubernetesPage))+string(read(t, referencePage)), "`https://"+service.Name+".db.svc:18180`") {
 			t.Errorf("the manual does not have the address of the service %s", service.Name)
 		}
 	}
@@ -150,7 +153,7 @@ func TestTheNetworkPolicyPassesWhatThePodsNeed(t *testing.T) {
 		port := fmt.Sprint(p.ContainerPort, " ", cmp.Or(p.Protocol, corev1.ProtocolTCP))
 		want = append(want, "from nodes "+port, "to nodes "+port)
 	}
-	bucket := regexp.MustCompile(`reach the ports (\d+) and (\d+)`).FindStringSubmatch(string(read(t, kubernetesPage)))
+	bucket := regexp.MustCompile(`reach the ports (\d+) and (\d+)`).FindStringSubmatch(string(read(t, referencePage)))
 	if bucket == nil {
 		t.Fatal("the manual does not say which ports a bucket may have")
 	}
