@@ -68,6 +68,10 @@ func (s *snapshotter) keepReclaimingExpired() {
 	var space expiredSpace
 	failing := false
 	for timing.Sleep(s.ctx, expiredInterval) == nil {
+		if s.disk.Err() != nil { // a look at the files may hang like the disk
+			continue
+		}
+
 		applied := s.fsm.AppliedIndex()
 		err := s.reclaimExpired(&space)
 		if err != nil && !failing && s.ctx.Err() == nil && space.seen.expired > 0 && !errors.Is(err, fsm.ErrReplaying) {
@@ -94,7 +98,6 @@ func (s *snapshotter) reclaimExpired(space *expiredSpace) error {
 	disk, began := s.disk.View(), time.Now()
 	compact, expiring := space.look(counts, disk.Low)
 	switch {
-	case disk.Trouble != nil:
 	case compact && !began.Before(space.restUntil):
 		if err := s.reclaimSpace(s.ctx); err != nil {
 			space.restUntil = time.Now().Add(restAfterFailure)
