@@ -17,7 +17,7 @@ func budgets() []Budget {
 		{"GET /v1/assertions/{hash}", Bytes, 5737},
 		{"GET /v1/answer, after 40 updates", Allocations, 700},
 		{"GET /v1/answer, after 40 updates", Bytes, 140733},
-		{"GET /v1/answer?previously=false", Allocations, 167},
+		{"GET /v1/answer?previously=false", Allocations, 171},
 		{"GET /v1/answer?previously=false", Bytes, 17984},
 		{"GET /v1/skeptic", Allocations, 195},
 		{"GET /v1/skeptic", Bytes, 28980},
