@@ -40,9 +40,12 @@ func (g stallGuard) RoundTrip(r *http.Request) (*http.Response, error) {
 		cancel(nil)
 	}
 	r = r.WithContext(ctx)
-	if r.Body != nil && r.Body != http.NoBody {
+	sending, sentAll := context.WithCancel(ctx)
+	defer sentAll()
+	hasBody := r.Body != nil && r.Body != http.NoBody
+	if hasBody {
 		sent := 0
-		r.Body = &watchedBody{ReadCloser: r.Body, ctx: ctx, moved: func(bytes int) {
+		r.Body = &watchedBody{ReadCloser: r.Body, ctx: ctx, closed: sentAll, moved: func(bytes int) {
 			sent += bytes
 			stall.Reset(s3Stall + time.Duration(sent)*time.Second/s3SlowestRate)
 		}}
@@ -53,6 +56,10 @@ func (g stallGuard) RoundTrip(r *http.Request) (*http.Response, error) {
 		end()
 		return nil, err
 	}
+	if hasBody && response.StatusCode/100 == 3 {
+		<-sending.Done() // after a redirect the client closes the body, which is not safe while the transport uses it
+	}
+
 	stall.Reset(s3Stall)
 	response.Body = &watchedBody{ReadCloser: response.Body, ctx: ctx, moved: func(int) { stall.Reset(s3Stall) }, closed: end}
 	return response, nil
