@@ -1,7 +1,6 @@
 package api
 
 import (
-	"context"
 	"time"
 
 	"github.com/stemedb/stemedb/api/v1"
@@ -16,27 +15,13 @@ func (s *Server) hintAtExpiry(c *call, problem *v1.Problem) {
 		return
 	}
 
-	_ = s.peek(c.Request().Context(), func(v View) { // the problem stands without the hint
+	_ = s.viewingAccess(c.Request().Context(), func(v View) error { // the problem stands without the hint
 		if state := v.Expiry(); state.Expired > 0 {
 			horizon := time.Unix(int64(state.Logged.Time), 0).UTC().Format(time.RFC3339)
 			problem.Detail += "; it may have expired, as replaced claims up to " + horizon + " have"
 		}
+		return nil
 	})
-}
-
-// peek looks at this node's state of expiry. It never waits, because that state holds no content.
-func (s *Server) peek(ctx context.Context, look func(View)) error {
-	store, err := s.store()
-	if err != nil {
-		return err
-	}
-	v, err := store.ReadAccess(ctx)
-	if err != nil {
-		return err
-	}
-
-	look(v)
-	return v.Close()
 }
 
 // sayCompleteFrom sets the header that says from where on a stream of records is complete, if any claim has expired.

@@ -100,7 +100,10 @@ func (s *Server) watch(c *call) error {
 	if err := s.auditRead(c, c.store.Health(w.ctx).Index, cluster.Local, nil); err != nil {
 		return err
 	}
-	_ = s.peek(w.ctx, func(v View) { sayCompleteFrom(c, v) }) // the events say it too
+	_ = s.viewingAccess(w.ctx, func(v View) error { // the events say it too
+		sayCompleteFrom(c, v)
+		return nil
+	})
 	if !beginEvents(c) {
 		return nil
 	}

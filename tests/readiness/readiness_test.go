@@ -235,7 +235,8 @@ func TestChoose(t *testing.T) {
 	if err != nil || len(rows) != 2 {
 		t.Errorf("%d rows, %v", len(rows), err)
 	}
-	if rows, err = Choose([]string{"load", "load-readers"}); err != nil || len(rows) != len(rowsOf(areaLoad, false))+len(rowsOf(areaLoad, true))-1 {
+	rows, err = Choose([]string{"load", "load-readers"})
+	if err != nil || len(rows) != len(rowsOf(areaLoad, false))+len(rowsOf(areaLoad, true))-1 {
 		t.Errorf("load is every load row but that of the failover: %d rows, %v", len(rows), err)
 	}
 	if rows, err = Choose(nil); err != nil || len(rows) != len(Rows()) {
