@@ -20,9 +20,12 @@ import (
 )
 
 // memberlist does not wait for a probe that is under way when it shuts down. It
-// ends by itself, some seconds later if the other side is gone too.
+// ends by itself, some seconds later if the other side is gone too, and so does
+// the ping over TCP that it falls back on.
 func TestMain(m *testing.M) {
-	goleak.VerifyTestMain(m, goleak.IgnoreTopFunction("github.com/hashicorp/memberlist.(*Memberlist).probeNode"))
+	goleak.VerifyTestMain(m,
+		goleak.IgnoreAnyFunction("github.com/hashicorp/memberlist.(*Memberlist).probeNode"),
+		goleak.IgnoreAnyFunction("github.com/hashicorp/memberlist.(*Memberlist).sendPingAndWaitForAck"))
 }
 
 func TestANodeComesBackUnderItsNameAtAnotherAddress(t *testing.T) {
