@@ -1,11 +1,13 @@
 package compare
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
@@ -50,6 +52,9 @@ func (c *comparer) leaveOutBlocked(ctx context.Context, part *chunk) error {
 			a := claim.Claim
 			c.result.setDate(claim.Unsigned)
 			request.Claims = append(request.Claims, v1.CheckedClaim{Subject: a.Subject, Predicate: a.Predicate, Object: &a.Object, Hash: new(a.ContentHash())})
+			if claim.former != "" { // it may have been removed in that spelling
+				request.Claims = append(request.Claims, v1.CheckedClaim{Subject: a.Subject, Predicate: a.Predicate, Object: new(assertion.Text(claim.former))})
+			}
 		}
 	}
 	blocked, err := c.screen.Blocked(ctx, request)
@@ -66,12 +71,18 @@ func (c *comparer) removeBlocked(part *chunk, keys []cellKey, blocked map[int]v1
 		both := part.cells[key]
 		var allowed []fileClaim
 		for _, claim := range both.file {
-			if block, isBlocked := blocked[asked]; isBlocked {
-				c.countLeftOut(claim.Row, block.Why)
+			why := blocked[asked].Why
+			asked++
+			if claim.former != "" {
+				why = cmp.Or(why, blocked[asked].Why)
+				asked++
+			}
+
+			if why != "" {
+				c.countLeftOut(claim.Row, why)
 			} else {
 				allowed = append(allowed, claim)
 			}
-			asked++
 		}
 		both.file = allowed
 		if len(allowed)+len(both.stored) == 0 {

@@ -39,3 +39,14 @@ func TestAClaimIsCheckedUnderTheHashThatItWouldGet(t *testing.T) {
 		t.Errorf("left out %+v", got.Report.LeftOut)
 	}
 }
+
+func TestAnAmountStaysOutIfItWasErasedBeforeItWasRespelled(t *testing.T) {
+	c := newCluster(t)
+	c.blocked = map[string]string{"$12.695": v1.BlockedErased, "$2.1250": v1.BlockedErased, "$4.25": v1.BlockedRejected}
+	got := c.edition(rows("a,$12.695 b,$1.125 c,$2.125 d,$3.50 e,$4.25", 100))
+
+	c.expect("b=$1.1250@100 d=$3.50@100")
+	if want := (LeftOut{Rows: 3, Erased: 2, Rejected: 1}); got.Report.LeftOut != want {
+		t.Errorf("left out %+v, want %+v", got.Report.LeftOut, want)
+	}
+}

@@ -53,6 +53,8 @@ type fileClaim struct {
 	mapping.Unsigned
 	// content is only set if the cluster has claims to compare it with.
 	content content
+	// former is the amount as version 0.7 stored it, if it is respelled now.
+	former string
 }
 
 // storedClaim is a claim that the cluster has, and that counts.

@@ -29,7 +29,7 @@ func statedRows(rows []string) (stated []fileClaim) {
 			panic(err)
 		}
 		for _, claim := range list {
-			stated = append(stated, fileClaim{mapping.Unsigned{Claim: claim, Number: len(stated)}, contentOf(claim)})
+			stated = append(stated, fileClaim{Unsigned: mapping.Unsigned{Claim: claim, Number: len(stated)}, content: contentOf(claim)})
 		}
 	}
 	return stated

@@ -107,7 +107,11 @@ func (c *cluster) CheckBlocks(_ context.Context, r v1.BlockCheckRequest) (*v1.Bl
 		if claim.Object == nil {
 			continue
 		}
-		if why := cmp.Or(c.blocked[display.Value(*claim.Object)], c.blocked[claim.Hash.String()]); why != "" {
+		why := c.blocked[display.Value(*claim.Object)]
+		if claim.Hash != nil {
+			why = cmp.Or(why, c.blocked[claim.Hash.String()])
+		}
+		if why != "" {
 			out.Blocked = append(out.Blocked, v1.Blocked{Claim: i, Why: why})
 		}
 	}

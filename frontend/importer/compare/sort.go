@@ -21,7 +21,7 @@ const chunkCells = v1.MaxBatchClaims
 // The kinds of records. Each begins with its kind and the hash of its source.
 const (
 	blankRecord     = iota // a row has an empty cell; the subject follows
-	fileRecord             // the claim's number, that of its row, and its record follow
+	fileRecord             // the claim's number, that of its row, its former spelling with its length, and its record follow
 	storedRecord           // the claim's log index, its hash and its record follow
 	sharedRecord           // as storedRecord, for a claim that another key has signed too
 	takenOverRecord        // as storedRecord, for a claim of the signer from whom the source is taken over
@@ -75,6 +75,12 @@ func (c *sortedCells) addBlank(s *Source, subject string) {
 func (c *sortedCells) addFromFile(s *Source, u *mapping.Unsigned) {
 	c.begin(fileRecord, s, keyOf(u.Claim))
 	c.value = binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(c.value, uint64(u.Number)), uint64(u.Row))
+
+	var former string
+	if written, respelled := u.AsWritten(); respelled {
+		former = written.String()
+	}
+	c.value = append(binary.AppendUvarint(c.value, uint64(len(former))), former...)
 	c.end(u.Claim)
 }
 
@@ -147,8 +153,11 @@ func (part *chunk) add(kind byte, record []byte) error {
 	number, record := binary.BigEndian.Uint64(record), record[numberBytes:] // or the log index, of a stored claim
 	var hash assertion.Hash
 	var row uint64
+	var former string
 	if kind == fileRecord {
 		row, record = binary.BigEndian.Uint64(record), record[numberBytes:]
+		length, read := binary.Uvarint(record)
+		former, record = string(record[read:][:length]), record[read:][length:]
 	} else {
 		hash, record = assertion.Hash(record), record[len(hash):]
 	}
@@ -163,7 +172,7 @@ func (part *chunk) add(kind byte, record []byte) error {
 		part.cells[key] = both
 	}
 	if kind == fileRecord {
-		both.file = append(both.file, fileClaim{Unsigned: mapping.Unsigned{Claim: claim, Number: int(number), Row: int(row)}})
+		both.file = append(both.file, fileClaim{Unsigned: mapping.Unsigned{Claim: claim, Number: int(number), Row: int(row)}, former: former})
 		return nil
 	}
 	if len(both.stored) == 0 { // the file's claims have all come by now
