@@ -93,6 +93,13 @@ func TestReadsOfManyQuestionsMarkAThinnedOne(t *testing.T) {
 		prints(t, "the table", cells, "map[a/thin:<nil> expired true a/whole:5 single_source false]")
 		prints(t, "its notes", notes, "1 cell is empty because its history at that time has expired")
 
+		for query, lacksRows := range map[string]bool{"subject=a/*": false, "subject=a/*&where=level:5": true, "subject=a/*&sort=level": true} {
+			table := w.do(http.MethodGet, "/v1/table?"+query+"&"+past, "").Body.String()
+			if strings.Contains(table, `"expired":true`) != lacksRows {
+				t.Errorf("the table of %s is %s", query, table)
+			}
+		}
+
 		described := fetched[v1.DescribeResponse](w.fixture, "/v1/subjects/a%2Fthin?"+past)
 		if len(described.Answers) != 1 || described.Answers[0].HistoryExpired == nil || !described.Answers[0].Truncated || len(described.Answers[0].Shown) > 0 {
 			t.Errorf("describe has %+v", described.Answers)

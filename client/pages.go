@@ -11,13 +11,15 @@ import (
 
 // Rows walks the rows of a table, page by page, until the end or the first error. Limit is the size of a page,
 // by default v1.MaxLimit. Each page is read whole before its first row is yielded, so the loop may take its time
-// and write. Unless the table is sorted, a row that stays in it is yielded exactly once.
+// and write. Unless the table is sorted, a row that stays in it is yielded exactly once. The client logs a warning
+// if rows may be missing because their past has expired.
 func (c *Client) Rows(ctx context.Context, q TableQuery) iter.Seq2[*v1.TableRow, error] {
 	return func(yield func(*v1.TableRow, error) bool) {
 		q := q
 		q.NoTotal = true
 
 		var rows []*v1.TableRow
+		warned := false
 		read := func(page FindQuery) (pageEnd, error) {
 			q.FindQuery, rows = page, nil
 			end, err := c.Table(ctx, q, func(*v1.TableHeader) error { return nil }, func(row *v1.TableRow) error {
@@ -26,6 +28,11 @@ func (c *Client) Rows(ctx context.Context, q TableQuery) iter.Seq2[*v1.TableRow,
 			})
 			if err != nil {
 				return pageEnd{}, err
+			}
+
+			if end.Expired && !warned {
+				warned = true
+				c.warnings.log(ctx, "rows of a StemeDB table may be missing or out of order, because their history at that time has expired")
 			}
 			return pageEnd{len(rows), end.NextCursor, end.NextAfter}, nil
 		}

@@ -2,6 +2,7 @@ package client
 
 import (
 	"encoding/json"
+	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"slices"
@@ -13,7 +14,7 @@ import (
 )
 
 // listNode pages through the names a to e. Each letter of versions says how it answers one request: as a new or as an old node.
-func listNode(t *testing.T, versions string, asked *[]string) *Client {
+func listNode(t *testing.T, versions string, asked *[]string, options ...Option) *Client {
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		q, lines := r.URL.Query(), json.NewEncoder(w)
 		old := versions[min(len(*asked), len(versions)-1)] == 'o'
@@ -44,11 +45,11 @@ func listNode(t *testing.T, versions string, asked *[]string) *Client {
 		for _, name := range names {
 			_ = lines.Encode(v1.TableLine{Row: &v1.TableRow{Subject: name}})
 		}
-		_ = lines.Encode(v1.TableLine{End: &v1.TableEnd{NextCursor: page.NextCursor, NextAfter: page.NextAfter}})
+		_ = lines.Encode(v1.TableLine{End: &v1.TableEnd{NextCursor: page.NextCursor, NextAfter: page.NextAfter, Expired: q.Has("as_of")}})
 	}))
 	t.Cleanup(node.Close)
 
-	c, err := New([]string{node.URL})
+	c, err := New([]string{node.URL}, options...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -89,6 +90,22 @@ func TestPagesContinueBehindANameOrElseByTheOffset(t *testing.T) {
 
 		if rows != tc.names || matches != tc.names || strings.Join(rowsAsked, ",") != tc.asked || !slices.Equal(matchesAsked, rowsAsked) {
 			t.Errorf("%s: the rows %s by %q, and the matches %s by %q", name, rows, rowsAsked, matches, matchesAsked)
+		}
+	}
+}
+
+func TestRowsWarnOnceOfAnExpiredPast(t *testing.T) {
+	for asOf, want := range map[*uint64]int{nil: 0, new(uint64(5)): 1} {
+		var log strings.Builder
+		c := listNode(t, "n", new([]string), WithLogger(slog.New(slog.NewTextHandler(&log, nil))))
+		for _, err := range c.Rows(t.Context(), TableQuery{FindQuery: FindQuery{Query: Query{AsOf: asOf}}}) {
+			if err != nil {
+				t.Fatal(err)
+			}
+		}
+
+		if strings.Count(log.String(), "has expired") != want {
+			t.Errorf("the log has %q, want %d warnings", &log, want)
 		}
 	}
 }

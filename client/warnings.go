@@ -9,8 +9,8 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 )
 
-// WithLogger sets where the client warns of writes that do not count, once for each reason, and of
-// watches that the nodes keep refusing. The default is slog.Default.
+// WithLogger sets where the client warns of writes that do not count, once for each reason, of watches
+// that the nodes keep refusing, and of rows whose past has expired. The default is slog.Default.
 func WithLogger(logger *slog.Logger) Option { return func(c *Client) { c.warnings.logger = logger } }
 
 // warnings logs the first write that does not count for each reason.

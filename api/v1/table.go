@@ -140,6 +140,9 @@ type TableEnd struct {
 	NextCursor string `json:"next_cursor,omitempty"`
 	// NextAfter is the last subject of an unsorted page, if more follow. As `after`, it continues behind that name.
 	NextAfter string `json:"next_after,omitempty"`
+	// Expired says that rows may be missing or out of order, because the past of a question that selects or sorts them
+	// has expired.
+	Expired bool `json:"expired,omitempty"`
 	// Notes say what a reader of the values alone would miss, such as ties.
 	Notes []string `json:"notes,omitempty"`
 }

@@ -483,6 +483,7 @@ func (t *Table) addNotes() error {
 		t.end.Notes = append(t.end.Notes, cellsNote(t.expired, "is empty "+query.WhyExpired, "are empty because their history at that time has expired"))
 	}
 	if t.untested.Load() {
+		t.end.Expired = true
 		t.end.Notes = append(t.end.Notes, "rows may be missing or out of order, because the history of a question that selects or sorts them has expired")
 	}
 	for _, predicate := range t.namedPredicates() {

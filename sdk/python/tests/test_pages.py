@@ -1,5 +1,6 @@
 """Reading all pages of a table or of a find."""
 
+import json
 import re
 
 import pytest
@@ -44,3 +45,17 @@ def test_pages_continue_by_the_offset_where_a_node_does_not_know_after(fake: Fak
 
         with pytest.raises(APIError, match="unknown_parameter"):
             next(db.find_pages("p", after="a"))
+
+
+@pytest.mark.parametrize("expired", [False, True])
+def test_rows_warn_once_of_an_expired_past(
+    fake: FakeNodes, caplog: pytest.LogCaptureFixture, expired: bool
+) -> None:
+    def page(**end: str) -> Answer:
+        header = {"header": {"columns": [], "index": 1}}
+        last = {"end": {"total": 0, "expired": expired, **end}}
+        return Answer(f"{json.dumps(header)}\n{json.dumps(last)}\n")
+
+    with Client(fake.play(page(next_cursor="1"), page())) as db:
+        assert list(db.rows("state=free")) == []
+    assert caplog.text.count("has expired") == int(expired)

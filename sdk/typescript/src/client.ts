@@ -257,18 +257,24 @@ export class Client {
 
   /**
    * The rows of a table, which it reads in pages of `limit` rows. The loop may take its time and write. Unless the table
-   * is sorted, a row that stays in it is yielded exactly once.
+   * is sorted, a row that stays in it is yielded exactly once. It warns if rows may be missing from an expired past.
    */
   async *rows(
     query: Omit<Query<"/v1/table">, "format" | "total"> = {},
     options?: CallOptions,
   ): AsyncGenerator<Schemas["TableRow"]> {
+    let warned = false;
     const pages = readPages(query, async (next) => {
       const rows: Schemas["TableRow"][] = [];
-      let end = {};
+      let end: Partial<Schemas["TableEnd"]> = {};
       for await (const line of this.table({ ...next, total: false }, options)) {
         if (line.row) rows.push(line.row);
         end = line.end ?? end;
+      }
+
+      if (end.expired && !warned) {
+        warned = true;
+        this.#transport.warnings.noteExpiredRows();
       }
       return { value: rows, entries: rows.length, end };
     });

@@ -6448,6 +6448,8 @@ export interface components {
         TableEnd: {
             /** @description The rows after this page were not counted, because total=false was given. */
             at_least?: boolean;
+            /** @description Rows may be missing or out of order, because the past of a question that selects or sorts them has expired. */
+            expired?: boolean;
             /** @description The last subject of an unsorted page, if more follow. As `after`, it continues behind that name. */
             next_after?: string;
             next_cursor?: string;

@@ -394,3 +394,15 @@ test("pages continue by the offset where a node does not know after", async (t) 
   assert.deepEqual(starts, ["cursor=3", "after=a", "cursor=4", "cursor=5"]);
   await assert.rejects(db.findPages({ where: ["p"], after: "a" }).next(), { code: "unknown_parameter" });
 });
+
+test("rows warn once of an expired past", async (t) => {
+  for (const expired of [false, true]) {
+    const page = (end: object) => events(`${JSON.stringify({ end: { rows: 0, total: 0, expired, ...end } })}\n`);
+    const { url } = await scripted(t, page({ next_cursor: "1" }), page({}));
+    const warnings: string[] = [];
+    const db = new Client(url, { onWarning: (message) => warnings.push(message) });
+
+    assert.equal((await db.rows({ where: ["state=free"] }).next()).done, true);
+    assert.equal(warnings.length, Number(expired));
+  }
+});

@@ -14,6 +14,7 @@ from ._http import Call, encode_json, read_json, segment
 from ._io import Reply
 from ._pages import PAGE_SIZE, PageEnd, read_pages
 from ._source_report import read_source_report
+from ._warnings import note_expired_rows
 from .errors import APIError, InvalidError, UnreachableError
 from .options import Consistency, Filters, Page, Read, Search, Time
 from .table import Table, read_table, warn_of_changed_cells
@@ -275,7 +276,7 @@ class Reads:
         """Yield the rows of `table`, which it reads in pages of `limit` rows.
 
         The loop may take its time and write. Unless the table is sorted, a row that stays in it is
-        yielded exactly once.
+        yielded exactly once. A warning is logged if rows may be missing from an expired past.
         """
         options.setdefault("limit", PAGE_SIZE)
         query = {"where": where or None, "subject": subject, "sort": sort, "show": show}
@@ -289,7 +290,12 @@ class Reads:
             page = await self._cluster.send(call, read_table)
             return page, PageEnd(len(page.rows), page.next_cursor, page.next_after)
 
+        warned = False
         async for page in read_pages(read, after, options.get("cursor")):
+            if page.expired and not warned:
+                warned = True
+                note_expired_rows()
+
             for row in page.rows:
                 yield row
 

@@ -57,6 +57,14 @@ class WatchRefusals:
             )
 
 
+def note_expired_rows() -> None:
+    """Log that a loop over the rows of a table may not see all of them."""
+    _LOGGER.warning(
+        "rows of a StemeDB table may be missing or out of order, "
+        "because their history at that time has expired"
+    )
+
+
 def note_time(moment: object, field: str) -> None:
     """Log the first time without a zone, unless the program's zone is UTC all year round."""
     if not isinstance(moment, datetime) or moment.tzinfo or not (time.timezone or time.altzone):

@@ -46,6 +46,7 @@ class Table:
 
     `schema`, if it is set, has the columns together with the described ones that have no answer.
     `next_after` is the `after` of the next page, if there is one and the table is not sorted.
+    `expired` says that rows may be missing or out of order, because their past has expired.
     """
 
     columns: list[TableColumn]
@@ -57,6 +58,7 @@ class Table:
     with_sources: bool = False
     schema: list[TableColumn] | None = None
     next_after: str | None = None
+    expired: bool = False
 
     def to_pandas(self, *, verdicts: bool = False) -> "pd.DataFrame":
         """Return the values, indexed by subject, with one type in each column.
@@ -175,7 +177,8 @@ async def read_table(node: str, reply: Reply) -> Table:
                 cursor, notes = end.get("next_cursor"), end.get("notes", [])
                 columns, index, schema = header["columns"], header["index"], header.get("schema")
                 table = Table(columns, rows, end["total"], cursor, notes, index, schema=schema)
-                table = replace(table, next_after=end.get("next_after"))
+                expired = end.get("expired", False)
+                table = replace(table, next_after=end.get("next_after"), expired=expired)
     if table is None:
         raise UnreachableError(f"the table from {node} broke off before its end")
     return table

@@ -1037,6 +1037,7 @@ class TableEnd(TypedDict):
     at_least: NotRequired[bool]
     next_cursor: NotRequired[str]
     next_after: NotRequired[str]
+    expired: NotRequired[bool]
     notes: NotRequired[list[str]]
 
 

@@ -32,7 +32,7 @@ export interface TransportOptions extends Pick<CallOptions, "timeoutMs"> {
   headers?: Record<string, string> | (() => Record<string, string>);
   /** Replaces the global `fetch`, for example to use a proxy or your own certificate authority. */
   fetch?: typeof fetch;
-  /** Takes the warnings that a write does not count, or that a watch keeps being refused. By default, they are printed. */
+  /** Takes the warnings, such as that a write does not count or that a watch keeps being refused. By default, they are printed. */
   onWarning?: (message: string) => void;
 }
 

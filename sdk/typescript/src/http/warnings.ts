@@ -5,7 +5,7 @@ import type { Schemas } from "../types.js";
 /** How long nodes may refuse a watch without a warning. An ordinary failover is shorter. */
 const QUIET_REFUSALS_MS = 3000;
 
-/** Logs the first write that does not count for each reason, and watches that the nodes keep refusing. */
+/** Logs the first write that does not count for each reason, watches that keep being refused, and expired rows. */
 export class Warnings {
   readonly #logged = new Set<string>();
   readonly #log: typeof warn;
@@ -23,6 +23,14 @@ export class Warnings {
     this.#log(
       `a write to StemeDB does not count (${why.reason}): ${why.detail}; ${why.fix} (logged once for each reason)`,
       "WriteWarning",
+    );
+  }
+
+  /** Says that a loop over the rows of a table may not see all of them. */
+  noteExpiredRows(): void {
+    this.#log(
+      "rows of a StemeDB table may be missing or out of order, because their history at that time has expired",
+      "TableWarning",
     );
   }
 
