@@ -21,6 +21,7 @@ ONLY_WHEN_VARIED = {
     "until",
     "source",
     "import",
+    "imports",
     "agent_name",
     "unchanged_since",
 }
@@ -39,7 +40,7 @@ BEYOND_SCHEMAS = [
     r"invalid_parameter person",
     # Fields and parameters that need or exclude each other.
     r"invalid_parameter (max_stale|tolerance|hierarchy|explain|receipt|source|after_\w+)",
-    r"invalid_parameter (import|unchanged_since|agent_name)",
+    r"invalid_parameter (imports?|unchanged_since|agent_name)",
     r"invalid_field (erasures|messages|texts)",
     r"missing_parameter (max_stale|subject|predicate|where|agent_id|from)",
     r"missing_parameter (after|after_index)",
