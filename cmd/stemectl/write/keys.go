@@ -295,7 +295,14 @@ replace its description.`,
 	f.add(cmd)
 	cmd.Flags().StringVar(&f.agent, "agent", "", "id of the agent that must sign everything written with the API key")
 	shell.HashFlag(cmd, v1.HashOfAgent, "agent")
-	cmd.Flags().StringVar(&f.subjects, "subjects", "", "restrict the API key to one tenant: the subjects with this prefix")
+	cmd.Flags().Func("subjects", "restrict the API key to one tenant: the subjects that begin with this `string`", func(prefix string) error {
+		// Released versions take the last one, so a script may rely on that.
+		if f.subjects != "" && f.subjects != prefix {
+			cmd.PrintErrf("warning: an API key has only one prefix, so --subjects %q replaces %q; create a key for each\n", prefix, f.subjects)
+		}
+		f.subjects = prefix
+		return nil
+	})
 	return cmd
 }
 
