@@ -266,6 +266,13 @@ func TestBoundAndRestrictedKeys(t *testing.T) {
 			t.Errorf("%s: %d", name, got)
 		}
 	}
+	for secret, namesAgent := range map[string]bool{bound: true, scoped: false} {
+		foreign := signed(claim(func(a *assertion.Assertion) { a.Subject = "Aspirin" }), "y")
+		body := f.do(http.MethodPost, "/v1/assert", text(t, foreign), jsonType, "X-API-Key: "+secret).Body.String()
+		if !strings.Contains(body, "use another key") || strings.Contains(body, "sign as the agent") != namesAgent {
+			t.Errorf("the advice does not fit the key: %s", body)
+		}
+	}
 	if after, _ := f.store.state(); after != before {
 		t.Error("a refusal stored something")
 	}

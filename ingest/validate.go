@@ -58,7 +58,11 @@ func (w *write) mayStore(e assertion.Entry) error {
 	}
 	err := auth.CheckEntry(w.Key, e, w.subjectOf)
 	if errors.Is(err, auth.ErrOutOfScope) {
-		return fault.OutOfScope("", err.Error(), "sign as the agent that the key is bound to, on a subject in its scope, or use another key")
+		fix := "write on a subject in the key's scope, or use another key"
+		if w.Key.AgentID != nil {
+			fix = "sign as the agent that the key is bound to, on a subject in its scope, or use another key"
+		}
+		return fault.OutOfScope("", err.Error(), fix)
 	}
 	if err != nil {
 		return err
