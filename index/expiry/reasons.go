@@ -25,7 +25,7 @@ const (
 
 // The names are part of the API.
 var reasons = [endOfReasons]struct{ name, meaning string }{
-	Current:  {"current", "No later set or unset has replaced them."},
+	Current:  {"current", "No set or unset of a later second has replaced them."},
 	Recent:   {"recent", "Answers still read them, as the first or one of the last values of their source."},
 	Varying:  {"varying", "The signer, class, confidence or stage of their source changes around them."},
 	Special:  {"special", "They, or a claim of the same second, have a period, cosigner, retraction, finding or the like."},
