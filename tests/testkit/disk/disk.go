@@ -15,6 +15,10 @@ import (
 // ErrUnable means that file systems cannot be mounted here.
 var ErrUnable = errors.New("a file system cannot be mounted here (it takes root, a loop device, mkfs.ext4, mount and fsfreeze)")
 
+// errNotMounted keeps Freeze and CutPower from a disk that Repower could not mount again. The kernel
+// would apply them to the file system that holds the empty folder, which is the machine's own.
+var errNotMounted = errors.New("the disk is not mounted")
+
 // thawAfter is when a disk is thawed whatever becomes of who has frozen it, in
 // seconds.
 const thawAfter = "180"
@@ -24,8 +28,9 @@ type Disk struct {
 	// Dir is where it is mounted.
 	Dir string
 
-	image  string
-	thawer *exec.Cmd // while it is frozen
+	image   string
+	mounted bool
+	thawer  *exec.Cmd // while it is frozen
 }
 
 // Mount makes a file system of a size in MiB in the file NAME.img below a folder,
@@ -56,7 +61,14 @@ func run(name string, args ...string) error {
 	return nil
 }
 
-func (d *Disk) mount() error { return run("mount", "-o", "loop", d.image, d.Dir) }
+func (d *Disk) mount() error {
+	if err := run("mount", "-o", "loop", d.image, d.Dir); err != nil {
+		return err
+	}
+
+	d.mounted = true
+	return nil
+}
 
 // umount waits up to five seconds for a busy disk. A process that another test has just forked holds
 // copies of all open files until it starts its program.
@@ -64,7 +76,11 @@ func (d *Disk) umount() error {
 	deadline := time.Now().Add(5 * time.Second)
 	for {
 		err := run("umount", d.Dir)
-		if err == nil || !strings.Contains(err.Error(), "busy") || time.Now().After(deadline) {
+		if err == nil {
+			d.mounted = false
+			return nil
+		}
+		if !strings.Contains(err.Error(), "busy") || time.Now().After(deadline) {
 			return err
 		}
 		time.Sleep(20 * time.Millisecond)
@@ -79,6 +95,10 @@ func (d *Disk) Unmount() error { return errors.Join(d.Thaw(), d.umount(), d.remo
 
 // Freeze makes every write to the disk wait.
 func (d *Disk) Freeze() error {
+	if !d.mounted {
+		return fmt.Errorf("freeze %s: %w", d.Dir, errNotMounted)
+	}
+
 	d.thawer = exec.Command("sh", "-c", `sleep "$1" && fsfreeze -u "$2"`, "sh", thawAfter, d.Dir)
 	d.thawer.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // it outlives this process
 	if err := d.thawer.Start(); err != nil {
@@ -151,6 +171,10 @@ func (d *Disk) Sync() error { return run("sync", "-f", d.Dir) }
 // CutPower stops the disk where it is. Its users see errors, and have to end
 // before Repower.
 func (d *Disk) CutPower() error {
+	if !d.mounted {
+		return fmt.Errorf("cut the power of %s: %w", d.Dir, errNotMounted)
+	}
+
 	if err := shutdown(d.Dir); err != nil {
 		return fmt.Errorf("cut the power of a disk: %w", err)
 	}

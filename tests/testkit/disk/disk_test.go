@@ -67,6 +67,31 @@ func TestAPowerCutKeepsWhatWasSynced(t *testing.T) {
 	}
 }
 
+func TestADiskThatIsNotMountedAgainSparesTheFileSystemBelow(t *testing.T) {
+	// The file system below is a disk too, so that a failure does not stop the machine's own.
+	below := mounted(t)
+	d, err := Mount(below.Dir, "inner", 8)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := os.Remove(d.image); err != nil {
+		t.Error(err)
+	}
+	if err := d.Repower(); err == nil {
+		t.Fatal("a disk without its file was mounted")
+	}
+
+	if err := errors.Join(d.Freeze(), d.Thaw()); !errors.Is(err, errNotMounted) {
+		t.Errorf("Freeze gives %v", err)
+	}
+	if err := d.CutPower(); !errors.Is(err, errNotMounted) {
+		t.Errorf("CutPower gives %v", err)
+	}
+	if err := os.WriteFile(filepath.Join(below.Dir, "file"), nil, 0o600); err != nil {
+		t.Errorf("the file system below takes no file: %v", err)
+	}
+}
+
 func TestAFullDiskHasSpaceAgain(t *testing.T) {
 	d := mounted(t)
 	if err := d.Fill("all", 0); err != nil {
