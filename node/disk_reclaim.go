@@ -4,12 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/hashicorp/raft"
 
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/internal/bytesize"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/timing"
 )
 
 // Deleted keys take space until their tables are compacted, and those tables take space for as long as a
@@ -98,4 +100,36 @@ func (s *snapshotter) snapshotPresentFiles(ctx context.Context) error {
 		return s.fsm.RenewSnapshot()
 	}
 	return err
+}
+
+// nearlyFull reports whether less than half of the minimum is free.
+func (s *snapshotter) nearlyFull() bool {
+	space := s.disk.View()
+	return space.Low && space.Free < s.cfg.MinFreeDisk/2
+}
+
+// nearlyFullInterval is how often a node looks whether its disk is nearly full.
+const nearlyFullInterval = time.Second
+
+// keepRemovingOlderSnapshots leaves only the newest snapshot on a disk that is nearly full, until the node stops.
+//
+// Pebble goes on compacting after writes are refused, and the snapshots keep the tables that it replaces. That can
+// take the last byte. Taking a snapshot then fails or waits, but removing one needs no space, so this runs apart from
+// that work, and also while the disk is in trouble.
+func (s *snapshotter) keepRemovingOlderSnapshots() {
+	failing := false
+	for range timing.Ticks(s.ctx, nearlyFullInterval) {
+		if !s.nearlyFull() {
+			continue
+		}
+
+		err := s.fsm.RemoveOlderSnapshots()
+		if errors.Is(err, fsm.ErrInUse) { // it goes once its transfer has ended
+			continue
+		}
+		if err != nil && !failing {
+			s.log.Warn("the older snapshot was not removed to make space; it is tried again", "error", err)
+		}
+		failing = err != nil
+	}
 }

@@ -104,7 +104,7 @@ func (s *snapshotter) reclaimExpired(space *expiredSpace) error {
 			return err
 		}
 		space.reclaimed, space.restUntil = counts.expired, time.Now().Add(restPerReclaim*time.Since(began))
-	case expiring && disk.Low && disk.Free < s.cfg.MinFreeDisk/2:
+	case expiring && s.nearlyFull():
 		return s.releaseOldTables(s.ctx) // Pebble compacts by itself meanwhile, and the snapshots keep what it replaces
 	}
 	return nil

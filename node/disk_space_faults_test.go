@@ -496,3 +496,35 @@ func holdLog(n *Node) (let func()) {
 // waitsForLog tells whether a write to the raft log is held up: the probes of a disk
 // that does not hang take no time.
 func (n *Node) waitsForLog() bool { return n.storage.disk.View().Waiting > 50*time.Millisecond }
+
+func TestAFullDiskGetsTheSpaceOfTheOlderSnapshot(t *testing.T) {
+	sim.Run(t, func(t *testing.T) {
+		c, disks := startOnDisks(t, 1)
+		n, d := c.leader(), disks[0]
+		snapshots := func() []*raft.SnapshotMeta {
+			taken, err := n.snapshots.fsm.SnapshotStore().List()
+			if err != nil {
+				t.Fatal(err)
+			}
+			return taken
+		}
+		writeAndSnapshot(t, n, 0)
+		writeAndSnapshot(t, n, 10)
+		newest := snapshots()[0].ID
+
+		d.free.Store(minFree / 2)
+		time.Sleep(time.Minute) // of simulated time
+		if taken := snapshots(); len(taken) != 2 {
+			t.Fatalf("with half of the minimum free, the node has %d snapshots", len(taken))
+		}
+
+		d.set(nil, true)
+		defer d.set(nil, false)
+		waitFor(t, func() bool { return errors.Is(n.DiskTrouble(), cluster.ErrDisk) })
+		d.free.Store(0)
+		waitFor(t, func() bool { return len(snapshots()) == 1 })
+		if left := snapshots()[0].ID; left != newest {
+			t.Errorf("the snapshot %s is left, and the newest was %s", left, newest)
+		}
+	})
+}
