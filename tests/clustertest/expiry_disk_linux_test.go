@@ -20,13 +20,14 @@ import (
 
 func TestExpiryBringsWritesBackToFullDisks(t *testing.T) {
 	suite.System(t, suite.Slow)
+	// One compaction can rewrite all of so small an index, so the minimum must leave room for a copy of it.
 	c := New(t, Options{Settings: map[string]string{
-		"min-free-disk": "33554432", "log-bytes": "16777216", "memtable-bytes": "8388608", "snapshot-interval": "1s", "defense": "off",
+		"min-free-disk": "100663296", "log-bytes": "16777216", "memtable-bytes": "8388608", "snapshot-interval": "1s", "defense": "off",
 	}})
 	for _, n := range c.Nodes {
 		dir := filepath.Join(c.Dir, "disk-of-"+n.Name)
 		c.do(os.Mkdir(dir, 0o755))
-		small := mountDisk(t, dir, 176)
+		small := mountDisk(t, dir, 248)
 		t.Cleanup(func() {
 			c.KillAll()
 			c.do(small.Unmount())
@@ -44,11 +45,16 @@ func TestExpiryBringsWritesBackToFullDisks(t *testing.T) {
 
 	// The values are long, so that the disks fill within a minute or two.
 	random, report := rand.NewChaCha8([32]byte{}), make([]byte, 2000)
+	// The claims of one second stay or go together. Each round has a second of its own, so that the
+	// number of claims that stay does not depend on the speed of the machine.
+	const devices, keptEach = 100, 15
+	date := time.Now().Add(-24 * time.Hour)
 	update := func() error {
-		rows := make([]client.Row, 100)
+		date = date.Add(time.Second)
+		rows := make([]client.Row, devices)
 		for i := range rows {
 			_, _ = random.Read(report) // it never fails
-			rows[i] = client.Row{Subject: fmt.Sprint("device/", i), Predicate: "report", Value: hex.EncodeToString(report)}
+			rows[i] = client.Row{Subject: fmt.Sprint("device/", i), Predicate: "report", Value: hex.EncodeToString(report), Timestamp: date}
 		}
 		_, err := writer.SetMany(t.Context(), rows)
 		return err
@@ -70,9 +76,9 @@ func TestExpiryBringsWritesBackToFullDisks(t *testing.T) {
 
 	_, err = c.Client(c.Nodes...).SetExpiry(t.Context(), v1.ExpiryRequest{Seconds: new(uint64(10))})
 	c.do(err)
-	c.WaitFor("all disks have room again", func() bool {
+	c.WaitFor("the claims have expired, and all disks have room again", func() bool {
 		status := c.Status(c.Nodes[0])
-		return status != nil && status.AssertionsCount < full/2 && !slices.ContainsFunc(status.Members, func(m v1.Member) bool { return m.Disk != "ok" })
+		return status != nil && status.AssertionsCount <= devices*keptEach && !slices.ContainsFunc(status.Members, func(m v1.Member) bool { return m.Disk != "ok" })
 	})
 	c.WaitFor("a write is taken", func() bool { return update() == nil })
 	c.WaitEqual()
