@@ -226,7 +226,35 @@ func (s *SnapshotStore) reap() error {
 	if err != nil {
 		return err
 	}
-	for _, m := range metas[min(s.retain, len(metas)):] {
+	return s.removeUnused(metas[min(s.retain, len(metas)):])
+}
+
+// RemoveSpareSnapshots removes the snapshots before the newest one, which needs no free space. It does nothing
+// while the newest lacks files or is not installed yet. Unlike RemoveOlderSnapshots, it leaves alone a snapshot
+// whose description cannot be read, since on a disk in trouble that may be the newest. One that is being read stays too.
+func (f *FSM) RemoveSpareSnapshots() error {
+	s := f.snapshots
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	metas, err := s.List()
+	if err != nil {
+		return err
+	}
+	if len(metas) < 2 || metas[0].Index > f.AppliedIndex() {
+		return nil
+	}
+
+	if _, err := s.read(metas[0].ID); err != nil {
+		return err
+	}
+
+	return s.removeUnused(metas[1:])
+}
+
+// removeUnused removes those of the snapshots that nobody reads. The caller holds mu.
+func (s *SnapshotStore) removeUnused(metas []*raft.SnapshotMeta) error {
+	for _, m := range metas {
 		if s.inUse[m.ID] > 0 {
 			continue
 		}

@@ -165,6 +165,74 @@ func TestSnapshotInUseIsKept(t *testing.T) {
 	}
 }
 
+func TestASpareSnapshotGoesOnlyIfTheNewestCanReplaceIt(t *testing.T) {
+	// hide moves a file of a snapshot away, and returns a function that puts it back.
+	hide := func(t *testing.T, dir string, m *raft.SnapshotMeta, pattern string) func() {
+		paths, _ := filepath.Glob(filepath.Join(dir, snapshotsName, m.ID, pattern))
+		away := filepath.Join(t.TempDir(), "away")
+		succeed(t, os.Rename(paths[0], away))
+		return func() { succeed(t, os.Rename(away, paths[0])) }
+	}
+
+	for name, begin := range map[string]func(t *testing.T, f *FSM, dir string, older, newest *raft.SnapshotMeta) (end func()){
+		"the newest cannot be read": func(t *testing.T, _ *FSM, dir string, _, newest *raft.SnapshotMeta) func() {
+			return hide(t, dir, newest, metaName)
+		},
+		"the newest lacks a table": func(t *testing.T, _ *FSM, dir string, _, newest *raft.SnapshotMeta) func() {
+			return hide(t, dir, newest, "*.sst")
+		},
+		"the older is being sent": func(t *testing.T, f *FSM, _ string, older, _ *raft.SnapshotMeta) func() {
+			_, reader, err := f.SnapshotStore().Open(older.ID)
+			succeed(t, err)
+			return func() { succeed(t, reader.Close()) }
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			dir, logs := t.TempDir(), testLog(t, 20)
+			f := mustOpen(t, dir, small(vfs.Default))
+			defer mustClose(t, f)
+			feed(t, f, logs[:10], 10)
+			older := mustSnapshot(t, f)
+			feed(t, f, logs[10:], 10)
+			newest := mustSnapshot(t, f)
+
+			end := begin(t, f, dir, older, newest)
+			if err := f.RemoveSpareSnapshots(); err != nil && !errors.Is(err, ErrDamagedSnapshot) {
+				t.Error(err)
+			}
+			end()
+			if got := listed(t, f); !cmp.Equal(got, []uint64{newest.Index, older.Index}) {
+				t.Fatalf("listed %v, want both", got)
+			}
+
+			succeed(t, f.RemoveSpareSnapshots())
+			if got := listed(t, f); !cmp.Equal(got, []uint64{newest.Index}) {
+				t.Errorf("afterwards listed %v, want only %d", got, newest.Index)
+			}
+		})
+	}
+}
+
+func TestASnapshotThatIsNotInstalledYetMakesNoneSpare(t *testing.T) {
+	logs := testLog(t, 20)
+	leader, follower := mustOpen(t, "a", small(vfs.NewMem())), mustOpen(t, "b", small(vfs.NewMem()))
+	defer mustClose(t, leader)
+	defer mustClose(t, follower)
+	feed(t, follower, logs[:10], 10)
+	own := mustSnapshot(t, follower)
+	feed(t, leader, logs, 10)
+	sent, stream := streamOf(t, leader)
+
+	sink, err := follower.SnapshotStore().Create(sent.Version, sent.Index, sent.Term, sent.Configuration, sent.ConfigurationIndex, nil)
+	succeed(t, err)
+	_, err = sink.Write(stream)
+	succeed(t, err, sink.Close(), follower.RemoveSpareSnapshots())
+
+	if got := listed(t, follower); !cmp.Equal(got, []uint64{sent.Index, own.Index}) {
+		t.Errorf("listed %v, want both", got)
+	}
+}
+
 func TestSnapshotReaderStopsEarly(t *testing.T) {
 	f := mustOpen(t, "a", small(vfs.NewMem()))
 	defer mustClose(t, f)

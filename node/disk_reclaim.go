@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/internal/bytesize"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/timing"
+	"github.com/stemedb/stemedb/node/disk"
 )
 
 // Deleted keys take space until their tables are compacted, and those tables take space for as long as a
@@ -108,25 +109,22 @@ func (s *snapshotter) nearlyFull() bool {
 	return space.Low && space.Free < s.cfg.MinFreeDisk/2
 }
 
-// nearlyFullInterval is how often a node looks whether its disk is nearly full.
+// nearlyFullInterval is how often a node checks whether its disk is nearly full.
 const nearlyFullInterval = time.Second
 
-// keepRemovingOlderSnapshots leaves only the newest snapshot on a disk that is nearly full, until the node stops.
+// keepRemovingSpareSnapshots leaves only the newest snapshot on a disk that is nearly full, until the node stops.
 //
 // Pebble goes on compacting after writes are refused, and the snapshots keep the tables that it replaces. That can
-// take the last byte. Taking a snapshot then fails or waits, but removing one needs no space, so this runs apart from
-// that work, and also while the disk is in trouble.
-func (s *snapshotter) keepRemovingOlderSnapshots() {
+// fill the disk completely. Taking a snapshot then fails or waits, but removing one needs no space. So this has a
+// goroutine of its own, and also works while the disk is in trouble.
+func (s *snapshotter) keepRemovingSpareSnapshots() {
 	failing := false
 	for range timing.Ticks(s.ctx, nearlyFullInterval) {
-		if !s.nearlyFull() {
+		if !s.nearlyFull() || errors.Is(s.disk.Err(), disk.ErrLost) {
 			continue
 		}
 
-		err := s.fsm.RemoveOlderSnapshots()
-		if errors.Is(err, fsm.ErrInUse) { // it goes once its transfer has ended
-			continue
-		}
+		err := s.fsm.RemoveSpareSnapshots()
 		if err != nil && !failing {
 			s.log.Warn("the older snapshot was not removed to make space; it is tried again", "error", err)
 		}

@@ -54,7 +54,7 @@ type snapshotter struct {
 
 // run works until the node stops.
 func (s *snapshotter) run() {
-	runAll(s.takeSnapshots, s.freeReplacedFiles, s.watchKeptLog, s.keepReclaimingExpired, s.keepRemovingOlderSnapshots)
+	runAll(s.takeSnapshots, s.freeReplacedFiles, s.watchKeptLog, s.keepReclaimingExpired, s.keepRemovingSpareSnapshots)
 }
 
 // takeSnapshots takes a snapshot whenever one is due, so that the raft log can let

@@ -45,8 +45,8 @@ func TestExpiryBringsWritesBackToFullDisks(t *testing.T) {
 
 	// The values are long, so that the disks fill within a minute or two.
 	random, report := rand.NewChaCha8([32]byte{}), make([]byte, 2000)
-	// The claims of one second stay or go together. Each round has a second of its own, so that the
-	// number of claims that stay does not depend on the speed of the machine.
+	// Claims that are dated in the same second expire together. Each round has a second of its own, so that
+	// the number that stay does not depend on the speed of the machine: the first, and those of the last values.
 	const devices, keptEach = 100, 15
 	date := time.Now().Add(-24 * time.Hour)
 	update := func() error {

@@ -15,8 +15,8 @@ import (
 // ErrUnable means that file systems cannot be mounted here.
 var ErrUnable = errors.New("a file system cannot be mounted here (it takes root, a loop device, mkfs.ext4, mount and fsfreeze)")
 
-// errNotMounted keeps Freeze and CutPower from a disk that Repower could not mount again. The kernel
-// would apply them to the file system that holds the empty folder, which is the machine's own.
+// errNotMounted is returned by Freeze and CutPower for a disk that Repower could not mount again. The
+// kernel would apply them to the file system that holds the empty folder, which is the machine's own.
 var errNotMounted = errors.New("the disk is not mounted")
 
 // thawAfter is when a disk is thawed whatever becomes of who has frozen it, in
