@@ -86,7 +86,7 @@ func TestNodesOfTwoVersionsRefuseAConditionalWrite(t *testing.T) {
 	t.Parallel()
 	c := New(t, Options{})
 	old, current := c.Nodes[0], c.Nodes[1]
-	old.Binary = BinaryOf(t, versions.Previous, "stemedb")
+	old.Binary = BinaryOf(t, versions.V07, "stemedb")
 	c.do(c.Cluster.Start())
 	c.WaitReady()
 

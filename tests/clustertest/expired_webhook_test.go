@@ -21,7 +21,7 @@ import (
 func TestTheReleasedProgramCopiesAndExportsAThinnedNode(t *testing.T) {
 	suite.System(t, suite.OldReleases)
 	t.Parallel()
-	released := BinaryOf(t, versions.Previous, "stemectl")
+	released := BinaryOf(t, versions.V07, "stemectl")
 	w := newWebhookCopy(t)
 	dated := uint64(time.Now().Unix()) - 1000
 	update := func(subject string, value int, at uint64) {

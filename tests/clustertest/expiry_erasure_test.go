@@ -107,7 +107,7 @@ func TestAThinnedClusterIsProvedCopiedAndRestored(t *testing.T) {
 	t.Parallel()
 	c := Start(t, Options{Nodes: 1})
 	c.WaitNodeKeys()
-	n, db, oldCtl := c.Nodes[0], c.Client(), BinaryOf(t, versions.Previous, "stemectl")
+	n, db, oldCtl := c.Nodes[0], c.Client(), BinaryOf(t, versions.V07, "stemectl")
 	old := c.ctlOf(oldCtl, n)
 	file := func(name string) string { return filepath.Join(c.Dir, name) }
 
@@ -140,7 +140,7 @@ func TestAThinnedClusterIsProvedCopiedAndRestored(t *testing.T) {
 	full, _ := createBackup(c, file("backups"))
 
 	imported, merged, released := Start(t, Options{Nodes: 1, Name: "imported"}), Start(t, Options{Nodes: 1, Name: "merged"}), New(t, Options{Nodes: 1, Name: "released"})
-	released.startReleased(versions.Previous)
+	released.startReleased(versions.V07)
 	imported.expect(imported.Nodes[0], 0, "", "import", file("all.ndjson"))
 	released.ctlOf(oldCtl, released.Nodes...)("import", file("all.ndjson"))
 	putBack(merged, full)

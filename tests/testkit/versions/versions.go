@@ -35,12 +35,14 @@ var (
 	V06 = Release{"0.6", 7, "2578fc67586b3f01674b6496804b35760d85bdd6"}
 	// V07 is version 0.7.
 	V07 = Release{"0.7", 8, "0025ec6464ef51738c647ca2832e46be905302fe"}
+	// V08 is version 0.8.
+	V08 = Release{"0.8", 9, "5dc3dbfd7700237025c806e89ed53212b8460670"}
 
 	// Released lists every released version, oldest first. The current version opens the data of each.
-	Released = []Release{V01, V02, V03, V04, V05, V06, V07}
+	Released = []Release{V01, V02, V03, V04, V05, V06, V07, V08}
 	// Previous is the newest released version. Rolling upgrades and going back are supported
 	// between it and the current version.
-	Previous = V07
+	Previous = V08
 	// Older lists the released versions before Previous, oldest first.
 	Older = Released[:len(Released)-1]
 )
