@@ -43,8 +43,8 @@ func ProcessorSeconds(nodes ...*localcluster.Node) (total float64, err error) {
 }
 
 // Retry repeats a request for as long as the node is starting or catching up, and returns any other error.
-func Retry(ctx context.Context, n *localcluster.Node, request func(*client.Client) error) error {
-	db, err := client.New([]string{n.URL}, client.WithAttempts(1))
+func Retry(ctx context.Context, n *localcluster.Node, request func(*client.Client) error, options ...client.Option) error {
+	db, err := client.New([]string{n.URL}, append([]client.Option{client.WithAttempts(1)}, options...)...)
 	if err != nil {
 		return err
 	}
@@ -76,14 +76,14 @@ func mayPass(err error) bool {
 }
 
 // AwaitDisputes waits for the first page of a node's disputes, and returns how many there are in all.
-func AwaitDisputes(ctx context.Context, n *localcluster.Node) (total int, err error) {
+func AwaitDisputes(ctx context.Context, n *localcluster.Node, options ...client.Option) (total int, err error) {
 	err = Retry(ctx, n, func(db *client.Client) error {
 		page, err := db.Conflicts(ctx, client.Query{})
 		if err == nil {
 			total = page.Total
 		}
 		return err
-	})
+	}, options...)
 	return total, err
 }
 

@@ -23,6 +23,9 @@ const (
 	// The short forms ask with previously=false.
 	shortUpdates = "application: updates, each read back as a short answer"
 	shortAnswers = "application: short answers"
+	// Full speed spreads what a node does periodically over many requests, so pacedAnswers come at pacedRate.
+	pacedAnswers = "application: answers at 200 a second"
+	pacedRate    = 200
 
 	// slowestUpdate only ends a load that hangs.
 	slowestUpdate = 100 * time.Millisecond
@@ -69,26 +72,27 @@ func application(ctx context.Context, t *trial) error {
 	if err := t.measureUpdates(ctx, applicationUpdates, false); err != nil {
 		return err
 	}
-	if err := t.measureAnswers(ctx, applicationAnswers, false); err != nil {
+	if err := t.measureAnswers(ctx, applicationAnswers, false, 0); err != nil {
 		return err
 	}
-	if t.cluster.name == nameBaseline { // version 0.7 has no short answers
-		return nil
+	if err := t.measureAnswers(ctx, pacedAnswers, false, pacedRate); err != nil {
+		return err
 	}
 
 	// These come before the next updates, so that both forms of answers are read from the same data.
-	if err := t.measureAnswers(ctx, shortAnswers, true); err != nil {
+	if err := t.measureAnswers(ctx, shortAnswers, true, 0); err != nil {
 		return err
 	}
 	return t.measureUpdates(ctx, shortUpdates, true)
 }
 
-func (t *trial) measureAnswers(ctx context.Context, label string, short bool) error {
+// measureAnswers reads so many answers a second, or as many as it can if rate is 0.
+func (t *trial) measureAnswers(ctx context.Context, label string, short bool, rate float64) error {
 	newest := t.data.records[t.stored-applicationQuestions : t.stored]
 	answer := func(ctx context.Context, worker int, k uint64) error {
 		return t.toLeader(ctx, worker, t.readCurrent(newest[k*stride%applicationQuestions], short))
 	}
-	return t.throughput(ctx, label, load{Load: loadtest.Load{Workers: defaultClients, Do: answer}})
+	return t.throughput(ctx, label, load{Load: loadtest.Load{Workers: defaultClients, Rate: rate, Do: answer}})
 }
 
 // measureUpdates writes the next updates, and after each one reads its question. It goes by their number and not by

@@ -4,11 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"runtime"
 	"sync"
-	"syscall"
 	"time"
 
 	"github.com/stemedb/stemedb/client"
@@ -34,80 +32,22 @@ const (
 // cluster is the running nodes of a system.
 type cluster struct {
 	system
-	size      int
-	processes *localcluster.Cluster
-	ports     []*localcluster.Block
-	client    *http.Client
-	nodes     []endpoint
-	leader    int // as of the last waitFor
+	size       int
+	processes  *localcluster.Cluster
+	ports      []*localcluster.Block
+	tls        certificate // zero on bare nodes
+	rootSecret string      // of StemeDB in production
+
+	client      *http.Client
+	etcdClients []EtcdClient
+	// The loads go to nodes, and the checks to operators. In production, these have other credentials.
+	nodes, operators []endpoint
+	watches          watches
+
+	leader int // as of the last waitFor
 	// indexed is how many records the search index had at the last waitFor, and since when.
 	indexed   int
 	indexedAt time.Time
-}
-
-// start runs the nodes with their data and logs in dir. Call close even if it fails.
-func (c *cluster) start(ctx context.Context, dir string) (err error) {
-	c.client = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 256, DisableCompression: true}}
-	if c.ports, err = localcluster.ReserveBlocks(c.size); err != nil {
-		return err
-	}
-	options := localcluster.Options{
-		Binary: c.binary, Dir: dir, Arguments: c.arguments, Settings: c.settings, Env: localcluster.CleanEnv(),
-		Output: func(*localcluster.Node) io.WriteCloser { return localcluster.StandardError{} },
-	}
-	for _, block := range c.ports {
-		options.Ports = append(options.Ports, block.Port)
-	}
-	if c.processes, err = localcluster.New(options); err != nil {
-		return err
-	}
-	for _, n := range c.processes.Nodes {
-		// The log goes straight to a file: through a pipe, each line would wake the client.
-		n.Wrap = []string{"sh", "-c", `exec "$@" >"$0" 2>&1`, n.DataDir + ".log"}
-	}
-	syscall.Sync() // what the trial before has left for the disk
-	ctx, cancel := context.WithTimeout(ctx, patience)
-	defer cancel()
-	if err := errors.Join(c.processes.Start(), c.processes.WaitReady(ctx)); err != nil {
-		return err
-	}
-
-	for _, n := range c.processes.Nodes {
-		node := endpoint{client: c.client, url: n.URL}
-		if c.dial != nil {
-			node.etcd, err = c.dial(n.URL)
-			if err != nil {
-				return err
-			}
-		}
-		c.nodes = append(c.nodes, node)
-	}
-
-	for _, r := range c.schema() {
-		if err := c.nodes[0].send(ctx, r); err != nil {
-			return err
-		}
-	}
-	return c.waitFor(ctx, 0)
-}
-
-func (c *cluster) close() error {
-	var errs []error
-	if c.client != nil {
-		c.client.CloseIdleConnections()
-	}
-	for _, node := range c.nodes {
-		if node.etcd != nil {
-			errs = append(errs, node.etcd.Close())
-		}
-	}
-	if c.processes != nil {
-		errs = append(errs, c.processes.Close())
-	}
-	for _, block := range c.ports {
-		errs = append(errs, block.Release())
-	}
-	return errors.Join(errs...)
 }
 
 // waitFor waits until there is a leader, and every live node holds exactly so many
@@ -140,7 +80,7 @@ func (c *cluster) searchAll(ctx context.Context) error {
 	var searches sync.WaitGroup
 	for i, n := range c.processes.Nodes {
 		if n.Running() {
-			searches.Go(func() { errs[i] = c.nodes[i].send(ctx, anySearch) })
+			searches.Go(func() { errs[i] = c.operators[i].send(ctx, anySearch) })
 		}
 	}
 	searches.Wait()
@@ -153,7 +93,7 @@ func (c *cluster) catchUp(ctx context.Context, records int) error {
 	if err := c.waitFor(ctx, records); err != nil {
 		return err
 	}
-	if _, ours := c.protocol.(stemedb); !ours {
+	if !c.ours() {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, patience)
@@ -161,20 +101,20 @@ func (c *cluster) catchUp(ctx context.Context, records int) error {
 	errs := make([]error, c.size)
 	var waits sync.WaitGroup
 	for i, n := range c.processes.Nodes {
-		waits.Go(func() { errs[i] = awaitDisputesAndProofs(ctx, n) })
+		waits.Go(func() { errs[i] = c.awaitDisputesAndProofs(ctx, n) })
 	}
 	waits.Wait()
 	return errors.Join(errs...)
 }
 
-func awaitDisputesAndProofs(ctx context.Context, n *localcluster.Node) error {
-	if _, err := harness.AwaitDisputes(ctx, n); err != nil {
+func (c *cluster) awaitDisputesAndProofs(ctx context.Context, n *localcluster.Node) error {
+	if _, err := harness.AwaitDisputes(ctx, n, c.asOperator()...); err != nil {
 		return err
 	}
 	return harness.Retry(ctx, n, func(db *client.Client) error {
 		_, err := db.Checkpoint(ctx, client.Consistency{})
 		return err
-	})
+	}, c.asOperator()...)
 }
 
 func (c *cluster) check(ctx context.Context, records int) (leader status, err error) {
@@ -182,7 +122,7 @@ func (c *cluster) check(ctx context.Context, records int) (leader status, err er
 		if !n.Running() {
 			continue
 		}
-		switch s, err := c.status(ctx, c.nodes[i]); {
+		switch s, err := c.status(ctx, c.operators[i]); {
 		case err != nil:
 			return status{}, err
 		case s.records != records:

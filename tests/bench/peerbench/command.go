@@ -25,7 +25,9 @@ const (
 	nameRqlite   = "rqlite"
 	nameBaseline = "baseline"
 	nameStemeDB  = "stemedb"
-	nameDuckDB   = "duckdb"
+	// nameTLS is StemeDB on bare nodes with TLS, which shows what production adds.
+	nameTLS    = "stemedb-tls"
+	nameDuckDB = "duckdb"
 )
 
 type config struct {
@@ -34,6 +36,7 @@ type config struct {
 	workloads  []workload
 	jobs       []job
 	skipped    []string // what the report says was left out, and why
+	bare       bool
 	nodes      int
 	rounds     int
 	duration   time.Duration
@@ -70,9 +73,10 @@ func CommandWithEtcd(flags *flag.FlagSet, dial DialEtcd) harness.Run {
 // declare declares the flags, and returns a function that reads them once they are parsed.
 func declare(flags *flag.FlagSet) func() (*config, error) {
 	c := &config{settings: map[string]string{}}
-	systems := flags.String("systems", "", "some of etcd,rqlite,baseline,stemedb,duckdb; default: all that are available")
+	systems := flags.String("systems", "", "some of etcd,rqlite,baseline,stemedb-tls,stemedb,duckdb; default: all that are available")
 	only := flags.String("only", "", "some of "+strings.Join(workloadNames(), ",")+
 		"; the part before a hyphen stands for all that begin so; default: all that can run, except concurrent, searchable and tenfold")
+	flags.BoolVar(&c.bare, "bare", false, "run without TLS, authentication, watches and a full audit log, as rqlite, concurrent and the airports always do")
 	flags.IntVar(&c.nodes, "nodes", 3, "nodes of each cluster, 1 or 3; concurrent and the airports always have one")
 	flags.IntVar(&c.rounds, "rounds", 5, "number of rounds; the tables show medians and ranges")
 	flags.DurationVar(&c.duration, "duration", 10*time.Second, "length of each load, without the time in which the nodes then catch up")
@@ -136,7 +140,11 @@ func (c *config) selectSystems(list string) error {
 	if c.rqlite != "" {
 		c.systems = append(c.systems, nameRqlite)
 	}
-	c.systems = append(c.systems, nameBaseline, nameStemeDB)
+	c.systems = append(c.systems, nameBaseline)
+	if !c.bare {
+		c.systems = append(c.systems, nameTLS)
+	}
+	c.systems = append(c.systems, nameStemeDB)
 	if c.python != "" {
 		c.systems = append(c.systems, nameDuckDB)
 	}
@@ -159,7 +167,9 @@ func (c *config) selectSystems(list string) error {
 	return nil
 }
 
-func (c *config) takesLoads(system string) bool { return len(c.workloads) > 0 && system != nameDuckDB }
+func (c *config) takesLoads(system string) bool {
+	return len(c.workloads) > 0 && system != nameDuckDB && system != nameTLS
+}
 
 func (c *config) jobsOf(system string) []job {
 	return slices.DeleteFunc(slices.Clone(c.jobs), func(j job) bool { return !slices.Contains(j.systems, system) })
@@ -184,12 +194,25 @@ func (c *config) system(ctx context.Context, name string) (s system, err error) 
 			s, err = c.version(ctx, versions.Previous.Build)
 			s.title = "version " + versions.Previous.Name
 		}
+	case nameTLS:
+		s, err = c.version(ctx, c.Program)
+		s.title, s.settings = "bare StemeDB with TLS", c.settings
 	default:
 		s, err = c.version(ctx, c.Program)
 		s.title, s.settings = "StemeDB", c.settings
 	}
-	s.name = name
+	s.name, s.deployment = name, c.deploymentOf(name)
 	return s, err
+}
+
+func (c *config) deploymentOf(system string) deployment {
+	switch {
+	case c.bare || system == nameRqlite:
+		return bare
+	case system == nameTLS:
+		return bareWithTLS
+	}
+	return production
 }
 
 // version is the version of StemeDB whose programs a function finds or builds.
@@ -210,8 +233,11 @@ func (t *trial) runTrial(ctx context.Context, s system) error {
 		}
 	}
 	for _, j := range t.config.jobsOf(s.name) {
+		s := s
 		if j.nodes == nodesByFlag {
 			j.nodes = t.config.nodes
+		} else {
+			s.deployment = bare
 		}
 		if err := t.run(ctx, s, j.nodes, j.run); err != nil {
 			return fmt.Errorf("%s: %w", j.name, err)
@@ -263,6 +289,12 @@ func run(ctx context.Context, c *config, out, progress io.Writer) error {
 	}
 	if len(c.workloads) > 0 {
 		fmt.Fprintf(out, "Loads of %v on clusters of %d, with values of %d bytes.\n", c.duration, c.nodes, c.valueBytes)
+	}
+	if c.bare {
+		fmt.Fprintln(out, "All nodes are bare: they have no TLS, authentication or watches.")
+	} else {
+		fmt.Fprintf(out, "Nodes run as in production, with TLS, authentication and %d watches, and StemeDB's with %d API keys and a full audit log.\n", otherWatches, otherKeys)
+		fmt.Fprintln(out, "Those of rqlite, concurrent and the airports are bare.")
 	}
 	if slices.Contains(results.metrics, rateOf(applicationUpdates)) {
 		fmt.Fprintf(out, "The application begins with %d values for each of its %d questions, and each load writes %d updates.\n",

@@ -7,9 +7,12 @@
 //   - rqlite stores whole claims, with a unique binary hash and indexes on the question,
 //     predicate, source, agent and time, and reads them by their hash. etcd stores only a
 //     key and the value, so it is the bound for a store without indexes.
-//   - Each system runs as three processes on loopback, or one, with its default settings,
-//     fsync included, and logs to files. StemeDB verifies every signature, and has
-//     search, the content defence and the access log on.
+//   - Each system runs as three processes on loopback, or one, syncs its log, and logs to files.
+//     StemeDB verifies every signature, and has search, the content defence and the access log on.
+//   - Unless -bare is given, StemeDB and etcd run as in production (deployment.go). Both use TLS
+//     for clients and between nodes, authenticate an application that is no administrator, and
+//     hold 400 watches on the leader. StemeDB also charges quotas, knows 2,000 other API keys, and
+//     removes an old record from its full audit log for each read.
 //   - In each round the systems take turns, and the order rotates. A trial starts a
 //     new cluster and ends by killing and deleting it, so one system's background
 //     work never runs during another's trial.

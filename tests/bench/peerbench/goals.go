@@ -26,6 +26,11 @@ func ofBaseline(m metric, relation string) goal {
 	return goal{m, relation, 1, cell{nameBaseline, m}}
 }
 
+// ofBareNode is the goal that production adds little to the CPU time of a load.
+func ofBareNode(label string) goal {
+	return goal{busiestOf(label), atMost, 1.6, cell{nameTLS, busiestOf(label)}}
+}
+
 func ofOneCopy(label string, factor float64) goal {
 	return goal{ofCopies(10, label), atMost, factor, cell{nameStemeDB, ofCopies(1, label)}}
 }
@@ -53,8 +58,15 @@ var goals = []goal{
 	ofBaseline(rateOf(pointReads), atLeast),
 	ofBaseline(rateOf(applicationUpdates), atLeast),
 	ofBaseline(rateOf(applicationAnswers), atLeast),
-	{costOf(shortAnswers), atMost, 0.4, cell{nameBaseline, costOf(applicationAnswers)}},
-	{rateOf(shortUpdates), atLeast, 1, cell{nameBaseline, rateOf(applicationUpdates)}},
+	ofBaseline(rateOf(shortUpdates), atLeast),
+	ofBaseline(rateOf(shortAnswers), atLeast),
+	ofBareNode(applicationUpdates),
+	ofBareNode(applicationAnswers),
+	ofBareNode(pacedAnswers),
+	ofBareNode(shortUpdates),
+	ofBareNode(shortAnswers),
+	{rateOf(writesBy16), atLeast, 0.7, cell{nameEtcd, rateOf(writesBy16)}},
+	{rateOf(shortAnswers), atLeast, 0.5, cell{nameEtcd, rateOf(shortAnswers)}},
 	ofBaseline(airportsTable, atMost),
 	ofBaseline(failoverGap, atMost),
 }

@@ -2,6 +2,7 @@ package peerbench
 
 import (
 	"context"
+	"errors"
 	"flag"
 	"io"
 	"net/http"
@@ -99,11 +100,11 @@ func TestALossAgainstTheBaselineMissesItsGoal(t *testing.T) {
 	}
 }
 
-func TestAShortAnswerIsJudgedByTheFullAnswerOfTheBaseline(t *testing.T) {
-	for cost, want := range map[float64]string{400: "met", 401: "**missed**"} {
-		r := report{systems: []system{{name: nameBaseline}, {name: nameStemeDB}}}
-		r.add(nameBaseline, costOf(applicationAnswers), 1000)
-		r.add(nameStemeDB, costOf(shortAnswers), cost)
+func TestProductionIsJudgedByABareNodeWithTLS(t *testing.T) {
+	for cost, want := range map[float64]string{1600: "met", 1601: "**missed**"} {
+		r := report{systems: []system{{name: nameTLS}, {name: nameStemeDB}}}
+		r.add(nameTLS, busiestOf(shortAnswers), 1000)
+		r.add(nameStemeDB, busiestOf(shortAnswers), cost)
 		if got := r.verdicts(); len(got) != 1 || !slices.Contains(got[0], want) {
 			t.Errorf("with %g µs: %q, want %s", cost, got, want)
 		}
@@ -114,6 +115,48 @@ func TestConcurrentNeedsNoAirports(t *testing.T) {
 	c, err := parseFlags([]string{"-only=concurrent"})
 	if err != nil || len(c.jobs) != 1 || len(c.workloads) != 0 || !slices.Equal(c.systems, []string{nameBaseline, nameStemeDB}) {
 		t.Errorf("%+v, %v", c, err)
+	}
+}
+
+func TestNodesRunAsInProductionUnlessTheyAreBare(t *testing.T) {
+	for flags, want := range map[string][]deployment{
+		"-etcd path -rqlite path":       {production, bare, production, bareWithTLS, production},
+		"-etcd path -rqlite path -bare": {bare, bare, bare, bare},
+	} {
+		c, err := parseFlags(strings.Fields(flags))
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		var got []deployment
+		for _, name := range c.systems {
+			got = append(got, c.deploymentOf(name))
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("%s: %v have the deployments %v, want %v", flags, c.systems, got, want)
+		}
+	}
+}
+
+func TestAWatchThatEndsIsNoticed(t *testing.T) {
+	var w watches
+	defer w.close()
+
+	broken := make(chan error)
+	err := w.open(t.Context(), func(ctx context.Context, i int) (func() error, error) {
+		if i == otherWatches-1 {
+			return func() error { return <-broken }, nil
+		}
+		return func() error { <-ctx.Done(); return nil }, nil
+	})
+	if err := errors.Join(err, w.check()); err != nil {
+		t.Error(err)
+	}
+
+	broken <- io.ErrUnexpectedEOF
+	w.readers.Wait()
+	if err := w.check(); !errors.Is(err, io.ErrUnexpectedEOF) {
+		t.Errorf("after a watch has broken: %v", err)
 	}
 }
 
@@ -131,7 +174,7 @@ func TestFlagsSelectSystemsAndWorkloads(t *testing.T) {
 	}
 	for _, bad := range []string{
 		"-systems rqlite", "-only write", "-rounds 0", "-updates 0", "-duration 1ms",
-		"-nodes 2", "-nodes 1 -only failover", "-only airports", "-only tenfold", "-python path -systems duckdb",
+		"-nodes 2", "-nodes 1 -only failover", "-only airports", "-only tenfold", "-python path -systems duckdb", "-bare -systems stemedb-tls",
 	} {
 		if _, err := parseFlags(strings.Fields(bad)); err == nil {
 			t.Errorf("%s was accepted", bad)
@@ -186,7 +229,7 @@ func TestBatchesHaveTheFormThatTheNodeOffers(t *testing.T) {
 func TestEveryWorkloadRunsAgainstStemeDB(t *testing.T) {
 	suite.System(t, suite.Slow)
 	suite.NeedProc(t)
-	c, err := parseFlags([]string{"-systems=stemedb", "-rounds=1", "-duration=10ms", "-value=32", "-history=1", "-updates=20", "-dir=" + t.TempDir()})
+	c, err := parseFlags([]string{"-systems=stemedb-tls,stemedb", "-rounds=1", "-duration=10ms", "-value=32", "-history=1", "-updates=20", "-dir=" + t.TempDir()})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -194,7 +237,7 @@ func TestEveryWorkloadRunsAgainstStemeDB(t *testing.T) {
 	if err := run(t.Context(), c, &out, t.Output()); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{batchesOf100, applicationUpdates, applicationAnswers, shortUpdates, shortAnswers, p99WithWrites.label, failoverGap.label, busiestOf(batchesOf100).label, tableBurst, "Skipped airports: no folder"} {
+	for _, want := range []string{batchesOf100, applicationUpdates, applicationAnswers, shortUpdates, shortAnswers, pacedAnswers, "at most 1.6 × bare StemeDB with TLS", p99WithWrites.label, failoverGap.label, busiestOf(batchesOf100).label, tableBurst, "Skipped airports: no folder"} {
 		if !shows(&out, want) {
 			t.Errorf("no %q in:\n%s", want, &out)
 		}

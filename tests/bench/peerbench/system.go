@@ -23,10 +23,17 @@ type system struct {
 	binary      string
 	stemectl    string // of a version of StemeDB that loads the airports
 	// Either arguments makes the command line, or it is StemeDB's with these settings.
-	arguments func(n *localcluster.Node, all []*localcluster.Node) []string
-	settings  map[string]string
+	arguments  func(n *localcluster.Node, all []*localcluster.Node, tls certificate) []string
+	settings   map[string]string
+	deployment deployment
 	// dial is nil unless the system is etcd.
 	dial DialEtcd
+}
+
+// ours reports whether the system is a version of StemeDB.
+func (s system) ours() bool {
+	_, ours := s.protocol.(stemedb)
+	return ours
 }
 
 // protocol is the API of a system.
@@ -66,6 +73,7 @@ type request struct {
 type endpoint struct {
 	client *http.Client
 	url    string
+	apiKey string
 	etcd   EtcdClient
 }
 
@@ -85,7 +93,8 @@ func (e endpoint) decode(ctx context.Context, r request, into any) error {
 	return json.Unmarshal(answer, into)
 }
 
-func (e endpoint) fetch(ctx context.Context, r request) ([]byte, error) {
+// open sends a request over HTTP. The caller closes the body of the response.
+func (e endpoint) open(ctx context.Context, r request) (*http.Response, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, e.url+r.path, bytes.NewReader(r.body))
 	if err != nil {
 		return nil, err
@@ -94,7 +103,14 @@ func (e endpoint) fetch(ctx context.Context, r request) ([]byte, error) {
 		req.Method = http.MethodPost
 		req.Header.Set("Content-Type", cmp.Or(r.mediaType, "application/json"))
 	}
-	resp, err := e.client.Do(req)
+	if e.apiKey != "" {
+		req.Header.Set("Authorization", "Bearer "+e.apiKey)
+	}
+	return e.client.Do(req)
+}
+
+func (e endpoint) fetch(ctx context.Context, r request) ([]byte, error) {
+	resp, err := e.open(ctx, r)
 	if err != nil {
 		return nil, err
 	}
@@ -108,7 +124,7 @@ func (e endpoint) fetch(ctx context.Context, r request) ([]byte, error) {
 	}
 	has := func(text string) bool { return bytes.Contains(answer, []byte(text)) }
 	if resp.StatusCode >= http.StatusMultipleChoices || !has(r.want) || slices.ContainsFunc(r.faults, has) {
-		return nil, fmt.Errorf("%s %s: unexpected answer: %s %.500s", req.Method, req.URL, resp.Status, answer)
+		return nil, fmt.Errorf("%s %s: unexpected answer: %s %.500s", resp.Request.Method, resp.Request.URL, resp.Status, answer)
 	}
 	return answer, nil
 }

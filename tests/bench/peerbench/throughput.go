@@ -15,7 +15,7 @@ func busiestOf(label string) metric {
 	return metric{tableProcessor, label + " (µs on the busiest node)"}
 }
 
-// effort is what a closed loop took.
+// effort is what a load took.
 type effort struct {
 	records int
 	// loadSeconds last until the last answer. After writes, catchUpSeconds follow until the derived work is done.
@@ -24,7 +24,7 @@ type effort struct {
 	before, after []float64
 }
 
-// throughput runs a closed loop, and notes its rate and what it costs.
+// throughput runs a load, and notes what it costs. It also notes the rate, unless the load has a fixed one.
 func (t *trial) throughput(ctx context.Context, label string, l load) (err error) {
 	// What an earlier load has left to do must not count for this one.
 	if err := t.cluster.catchUp(ctx, t.expectedRecords()); err != nil {
@@ -51,16 +51,27 @@ func (t *trial) throughput(ctx context.Context, label string, l load) (err error
 	if e.after, err = t.cluster.idleProcessorSeconds(); err != nil {
 		return err
 	}
-	e.report(label, t.note)
+	if err := t.cluster.watches.check(); err != nil {
+		return err
+	}
+
+	if l.Rate == 0 {
+		e.reportRates(label, t.note)
+	}
+	e.reportCosts(label, t.note)
 	return nil
 }
 
-func (e effort) report(label string, note func(metric, float64)) {
+func (e effort) reportRates(label string, note func(metric, float64)) {
 	records := float64(e.records)
 	note(rateOf(label), records/(e.loadSeconds+e.catchUpSeconds))
 	if e.catchUpSeconds > 0 {
 		note(burstOf(label), records/e.loadSeconds)
 	}
+}
+
+func (e effort) reportCosts(label string, note func(metric, float64)) {
+	records := float64(e.records)
 	var all, busiest float64
 	for i := range e.after {
 		used := e.after[i] - e.before[i]

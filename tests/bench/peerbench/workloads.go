@@ -98,7 +98,7 @@ func warmUp(ctx context.Context, t *trial) error {
 	if _, err = t.measure(ctx, l); err != nil {
 		return err
 	}
-	if _, ours := t.cluster.protocol.(stemedb); ours {
+	if t.cluster.ours() {
 		t.cluster.protocol, err = negotiate(ctx, t.cluster.nodes[t.cluster.leader], t.data.records[:batch])
 	}
 	return err
@@ -146,7 +146,7 @@ func latency(ctx context.Context, t *trial) error {
 	writer.Go(func() { written, writeErr = steady(writing) })
 	withWrites, err := steady(reading)
 	writer.Wait()
-	if err := errors.Join(err, writeErr); err != nil {
+	if err := errors.Join(err, writeErr, t.cluster.watches.check()); err != nil {
 		return err
 	}
 	t.note(p99Alone, alone.P99)

@@ -2,6 +2,9 @@ package main
 
 import (
 	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
 	"fmt"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -16,8 +19,16 @@ type member struct {
 	url    string
 }
 
-func dial(url string) (peerbench.EtcdClient, error) {
-	client, err := clientv3.New(clientv3.Config{Endpoints: []string{url}, Logger: zap.NewNop()})
+func dial(url string, roots *x509.CertPool, user, password string) (peerbench.EtcdClient, error) {
+	config := clientv3.Config{Endpoints: []string{url}, Logger: zap.NewNop()}
+	if roots != nil {
+		config.TLS = &tls.Config{RootCAs: roots}
+	}
+	if password != "" {
+		config.Username, config.Password = user, password
+	}
+
+	client, err := clientv3.New(config)
 	if err != nil {
 		return nil, fmt.Errorf("connect to etcd at %s: %w", url, err)
 	}
@@ -60,6 +71,48 @@ func (m member) Status(ctx context.Context) (leader bool, keys int, err error) {
 		return false, 0, err
 	}
 	return status.Leader == status.Header.MemberId, int(all.Count), nil
+}
+
+func (m member) EnableAuth(ctx context.Context, user, password string) error {
+	for _, name := range []string{"root", user} { // each has a role of the same name
+		if _, err := m.client.RoleAdd(ctx, name); err != nil {
+			return err
+		}
+		if _, err := m.client.UserAdd(ctx, name, password); err != nil {
+			return err
+		}
+		if _, err := m.client.UserGrantRole(ctx, name, name); err != nil {
+			return err
+		}
+	}
+
+	const allKeys = "\x00" // as both ends of a range
+	if _, err := m.client.RoleGrantPermission(ctx, user, allKeys, allKeys, clientv3.PermissionType(clientv3.PermReadWrite)); err != nil {
+		return err
+	}
+
+	_, err := m.client.AuthEnable(ctx)
+	return err
+}
+
+func (m member) Watch(ctx context.Context, key string, prefix bool) (wait func() error, err error) {
+	options := []clientv3.OpOption{clientv3.WithCreatedNotify()}
+	if prefix {
+		options = append(options, clientv3.WithPrefix())
+	}
+
+	responses := m.client.Watch(ctx, key, options...)
+	first := <-responses
+	if !first.Created || first.Canceled {
+		return nil, errors.Join(fmt.Errorf("%s has not created the watch of %s", m.url, key), first.Err())
+	}
+
+	return func() (last error) {
+		for response := range responses {
+			last = response.Err()
+		}
+		return last
+	}, nil
 }
 
 func (m member) Close() error { return m.client.Close() }
