@@ -66,7 +66,7 @@ func startLoad(ctx context.Context, name string, nodes []*node) (*load, error) {
 		return nil, err
 	}
 	ctx, cancel := context.WithCancel(ctx)
-	l := &load{nodes: nodes, name: name, key: key, h: history.New(), contended: contention.NewHistory(false), cancel: cancel}
+	l := &load{nodes: nodes, name: name, key: key, h: history.New(), contended: contention.NewHistory(), cancel: cancel}
 	for id := range writers + readers {
 		step := l.write
 		if id >= writers {

@@ -3,11 +3,10 @@ package servers
 import (
 	"context"
 	"os"
-	"slices"
-	"strings"
 	"sync"
 	"time"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/tests/testkit/contention"
 )
 
@@ -20,29 +19,54 @@ const (
 	conditionalConflicts = "conditional writes: in conflict"
 )
 
-// contend lets three clients compete by conditional writes until over is closed, and then judges their history.
+// contend lets three clients compete by conditional writes until over is closed.
 func (s *simulation) contend(ctx context.Context, over <-chan struct{}) {
-	erases := slices.ContainsFunc(s.plan.actions, func(a action) bool { return strings.HasPrefix(a.name, "erase") })
-	history := contention.NewHistory(erases)
-
 	var all sync.WaitGroup
 	for _, name := range []string{"cat", "dan", "eve"} {
-		competitor, err := contention.NewClient(name, s.sdk(rootSecret, s.machines...), history)
+		competitor, err := contention.NewClient(name, s.sdk(rootSecret, s.machines...), s.contended)
 		must(err)
 		all.Go(func() { s.compete(ctx, competitor, over) })
 	}
 	all.Wait()
+}
 
-	writes, conflicts, unknowns := history.Counts()
+// checkContention judges the history of the conditional writes.
+func (s *simulation) checkContention() {
+	writes, conflicts, unknowns := s.contended.Counts()
 	for what, n := range map[string]int{conditionalWrites: writes, conditionalConflicts: conflicts, "conditional writes: unknown": unknowns} {
 		for range n {
 			s.count(what)
 		}
 	}
-	if err := history.Check(time.Minute); err != nil {
-		must(history.Write(os.Stdout))
-		s.failf("conditional writes: %v", err)
+
+	var feed []v1.Event
+	read := s.eventually(patience, func() (err error) {
+		feed, err = s.feed()
+		return err
+	})
+	if !read {
+		return
 	}
+
+	erasures := erasuresIn(feed)
+	if err := s.contended.Check(time.Minute, erasures...); err != nil {
+		must(s.contended.Write(os.Stdout))
+		s.failf("conditional writes: %v; the erasures are %v", err, erasures)
+	}
+}
+
+// erasuresIn returns each part of each erasure in a feed. Servers and clients share the simulated clock.
+func erasuresIn(feed []v1.Event) (erasures []contention.Erasure) {
+	for _, event := range feed {
+		if event.Erasure == nil {
+			continue
+		}
+
+		position, err := v1.ParsePosition(event.Position)
+		must(err)
+		erasures = append(erasures, contention.Erasure{Index: position.Index, NotBefore: time.Unix(int64(event.CommittedAt), 0)})
+	}
+	return erasures
 }
 
 func (s *simulation) compete(ctx context.Context, competitor *contention.Client, over <-chan struct{}) {

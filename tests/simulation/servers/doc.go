@@ -16,7 +16,7 @@
 //
 //   - No acknowledged claim, edition, alias, decision or change of an API key is lost (check_writes.go).
 //   - Three more clients increment a counter and claim a device by conditional writes, and their history is
-//     linearizable (check_contention.go).
+//     linearizable. A conflict needs a change, or an erasure since the write's condition (check_contention.go).
 //   - No default read is older than an earlier response, and no response has the status 500 (http.go).
 //   - What was known at some time changes only by an erasure (check_past.go).
 //   - Answers, tables, disputes and searches are the same on all nodes (check_nodes.go).

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/tests/testkit/contention"
 )
 
 // simulation is the run of one seed.
@@ -18,6 +19,8 @@ type simulation struct {
 	users   []*user
 	watches []*watch
 	markers []assertion.Hash // the claims that faults have written
+	// contended is the history of the conditional writes.
+	contended *contention.History
 	// lastReading is the value that the meter has set last.
 	lastReading int
 }
@@ -38,6 +41,7 @@ func simulate(t *testing.T, p plan, serve Serve) {
 	defer cancel()
 
 	s.users = newUsers(s.cluster)
+	s.contended = contention.NewHistory()
 	s.watches = []*watch{{resumeEvery: time.Hour}, {resumeEvery: 3 * time.Second}}
 	for _, w := range s.watches {
 		background.Go(func() { w.follow(ctx, s.cluster) })
@@ -83,6 +87,7 @@ func (s *simulation) check(ctx context.Context) {
 	if !s.awaitReady() {
 		return
 	}
+	s.checkContention()
 	s.checkErasures(ctx)
 	if s.plan.expiry {
 		s.checkExpiry()

@@ -94,7 +94,7 @@ func (c *Client) read(ctx context.Context, subject string) error {
 
 func (c *Client) write(ctx context.Context, subject string) error {
 	seen := c.known[subject]
-	op := operation{seen: seen.state, next: state{number: seen.number + 1}}
+	op := operation{seen: seen.state, next: state{number: seen.number + 1}, since: seen.index}
 	rows := []client.Row{{Subject: subject, Predicate: numberPredicate, Value: op.next.number}}
 	switch {
 	case subject == counter:

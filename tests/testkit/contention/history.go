@@ -36,27 +36,49 @@ const (
 type operation struct {
 	outcome    outcome
 	seen, next state
+	// since is the log index in a write's condition.
+	since uint64
+	ended time.Time
+}
+
+// String implements fmt.Stringer.
+func (op operation) String() string {
+	if op.outcome == read {
+		return fmt.Sprintf("read %+v", op.seen)
+	}
+	return fmt.Sprintf("%s: %+v at log index %d to %+v", op.outcome, op.seen, op.since, op.next)
+}
+
+// Erasure is the log entry of an erasure, or of one of its parts.
+type Erasure struct {
+	Index uint64
+	// NotBefore is the earliest time at which it can have been committed, by the clients' clock.
+	NotBefore time.Time
+}
+
+// mayConflictWith tells whether the erasure can have come between a write's condition and its answer.
+func (e Erasure) mayConflictWith(write operation) bool {
+	return e.Index > write.since && !e.NotBefore.After(write.ended)
 }
 
 // History is what the clients asked and were told. It is safe for concurrent use.
 type History struct {
-	// erasures says that anything may be erased meanwhile, which can make any write conflict.
-	erasures bool
-	began    time.Time
+	began time.Time
 
 	mu       sync.Mutex
 	objects  map[string][]porcupine.Operation
 	outcomes map[outcome]int
 }
 
-// NewHistory begins a history. With erasures, a write may conflict although its object has not changed.
-func NewHistory(erasures bool) *History {
-	return &History{erasures: erasures, began: time.Now(), objects: map[string][]porcupine.Operation{}, outcomes: map[outcome]int{}}
+// NewHistory begins a history.
+func NewHistory() *History {
+	return &History{began: time.Now(), objects: map[string][]porcupine.Operation{}, outcomes: map[outcome]int{}}
 }
 
 // record adds an operation that began at a time and has ended now.
 func (h *History) record(subject string, begun time.Time, op operation) {
-	timed := porcupine.Operation{Input: op, Call: begun.Sub(h.began).Nanoseconds(), Return: time.Since(h.began).Nanoseconds()}
+	op.ended = time.Now()
+	timed := porcupine.Operation{Input: op, Call: begun.Sub(h.began).Nanoseconds(), Return: op.ended.Sub(h.began).Nanoseconds()}
 	if op.outcome == unknown {
 		timed.Return = math.MaxInt64
 	}
@@ -74,14 +96,14 @@ func (h *History) Counts() (writes, conflicts, unknowns int) {
 	return h.outcomes[stored], h.outcomes[conflicted], h.outcomes[unknown]
 }
 
-func (h *History) step(current, input, _ any) (possible bool, after any) {
-	op := input.(operation)
+func step(current state, op operation, erasures []Erasure) (possible bool, after state) {
 	unchanged := current == op.seen
 	switch {
 	case op.outcome == read:
 		return unchanged, current
 	case op.outcome == conflicted:
-		return !unchanged || h.erasures, current
+		erased := slices.ContainsFunc(erasures, func(e Erasure) bool { return e.mayConflictWith(op) })
+		return !unchanged || erased, current
 	case unchanged:
 		return true, op.next
 	default:
@@ -89,13 +111,17 @@ func (h *History) step(current, input, _ any) (possible bool, after any) {
 	}
 }
 
-// Check judges the history, in at most a time for each object. Its errors are those of package history.
-func (h *History) Check(within time.Duration) error {
+// Check judges the history, in at most a time for each object. It needs all erasures that the cluster has
+// committed meanwhile. Its errors are those of package history.
+func (h *History) Check(within time.Duration, erasures ...Erasure) error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 
 	var errs []error
-	model := porcupine.Model{Init: func() any { return state{} }, Step: h.step}
+	model := porcupine.Model{
+		Init: func() any { return state{} },
+		Step: func(current, input, _ any) (bool, any) { return step(current.(state), input.(operation), erasures) },
+	}
 	for _, subject := range slices.Sorted(maps.Keys(h.objects)) {
 		switch porcupine.CheckOperationsTimeout(model, h.objects[subject], within) {
 		case porcupine.Illegal:
@@ -115,7 +141,7 @@ func (h *History) Write(w io.Writer) error {
 	byCall := func(a, b porcupine.Operation) int { return cmp.Compare(a.Call, b.Call) }
 	for _, subject := range slices.Sorted(maps.Keys(h.objects)) {
 		for _, op := range slices.SortedFunc(slices.Values(h.objects[subject]), byCall) {
-			if _, err := fmt.Fprintf(w, "%s %v – %v %+v\n", subject, time.Duration(op.Call), time.Duration(op.Return), op.Input); err != nil {
+			if _, err := fmt.Fprintf(w, "%s %v – %v %v\n", subject, time.Duration(op.Call), time.Duration(op.Return), op.Input); err != nil {
 				return err
 			}
 		}
