@@ -24,8 +24,8 @@ const (
 	DefaultClusterPort = 18182
 
 	helloTimeout = 2 * time.Second
-	// seekInterval is the pause between attempts of a node that is not part of
-	// a cluster yet, joinedInterval that of one which is.
+	// seekInterval is the pause between attempts of a node that is not part of a cluster yet, or has not
+	// found all of its members. joinedInterval is that of any other node.
 	seekInterval   = 250 * time.Millisecond
 	joinedInterval = 5 * time.Second
 )
@@ -116,7 +116,7 @@ func (d *discovery) discover() {
 			d.logOnce(complaints, "enter", err)
 		}
 		pause := seekInterval
-		if done {
+		if done && d.gossipKnowsMembers() {
 			pause = joinedInterval
 		}
 		select {
@@ -321,6 +321,16 @@ func (d *discovery) connectGossip(peers []peer) error {
 		return fmt.Errorf("gossip with %s fails, which a closed port or another gossip key can cause: %w", strings.Join(missing, ", "), err)
 	}
 	return nil
+}
+
+// gossipKnowsMembers tells whether gossip has heard of every member since this node started. Until then it has no
+// address to which it could send that member this node's reports.
+func (d *discovery) gossipKnowsMembers() bool {
+	unknown := d.consensus.configured()
+	for _, member := range d.gossip.Members() {
+		delete(unknown, member.NodeID)
+	}
+	return len(unknown) == 0
 }
 
 // ensureMembership makes this node a member at its present address. Whether it becomes a

@@ -79,7 +79,7 @@ func (r *reporter) reportOnce() {
 		CommitIndex: commit, SentAtMillis: r.cfg.Now().UnixMilli(),
 		MemberID: r.memberID(), Starts: r.progress.starts(), Process: r.process, TipTerm: own.Term, TipIndex: own.Index,
 		Standing: standing,
-	})
+	}, configured)
 	r.history.compareStates()
 	r.announce()
 	r.replayer.noteRecovery(applied, commit)

@@ -77,8 +77,8 @@ func TestANodeFollowsItsName(t *testing.T) {
 		t.Errorf("the port has changed: %s became %s", before, b.Addr())
 	}
 	wait.For(t, "reports travel both ways", func() bool {
-		a.Publish(Report{NodeID: "a"})
-		b.Publish(Report{NodeID: "b"})
+		a.Publish(Report{NodeID: "a"}, nil)
+		b.Publish(Report{NodeID: "b"}, nil)
 		return len(a.heard()) > 0 && len(b.heard()) > 0
 	})
 	wait.For(t, "b knows of the member that died during the move", func() bool { return b.state("gone") == Dead })

@@ -9,17 +9,18 @@
 //     or left when it said goodbye before its end or within lateGoodbye after. There is no suspect
 //     state, because memberlist does not report suspicions.
 //   - A node's description of itself (Meta, at most 512 bytes encoded), and its reports. Each
-//     report is one UDP packet to every live member, and may be lost. It also goes over TCP to each
-//     member that has not just confirmed that packets reach it. There it carries the node's Meta, and
-//     a recipient that has another one on record exchanges lists with the sender.
+//     report is one UDP packet, which may be lost, to every live member and to every known member of
+//     raft's configuration, whatever its state. It also goes over TCP to each of them that has not
+//     just confirmed that packets reach it. There it carries the node's Meta, and a recipient that has
+//     another one on record, or takes the sender for dead, exchanges lists with it.
 //   - Carrying the data that all nodes share (Shared). Every 200 ms, local changes go to every live
 //     member in packets that may be lost. All of the data is sent when two nodes exchange their
 //     lists, and a node that has just joined a cluster asks for it at once.
 //   - The address that the node advertises. If that is given as a name, it is looked up every second.
 //     When the name gets a new address, the node says goodbye and joins again with that one, because
 //     memberlist cannot change the address of a live member.
-//   - Keeping clusters apart. A node of another cluster is refused, whether it joins or a third
-//     node mentions it. A node without a cluster is accepted by any, since it has to find one.
+//   - Keeping clusters apart. A node of another cluster is refused, whether it joins, reports or is
+//     mentioned by a third. A node without a cluster is accepted by any, since it has to find one.
 //     Shared data travels only between nodes that are known to be in the same cluster.
 //
 // # Times

@@ -351,6 +351,9 @@ type delegate struct {
 
 var errOtherCluster = errors.New("the node belongs to another cluster")
 
+// differentClusters compares two cluster ids. A node that has none yet fits any cluster.
+func differentClusters(a, b string) bool { return a != "" && b != "" && a != b }
+
 // admit refuses a node of another cluster.
 func (d delegate) admit(n *memberlist.Node) error {
 	meta, err := decodeMeta(n.Meta)
@@ -359,7 +362,7 @@ func (d delegate) admit(n *memberlist.Node) error {
 	}
 	d.g.mu.Lock()
 	own := d.g.meta.ClusterID
-	foreign := own != "" && meta.ClusterID != "" && own != meta.ClusterID
+	foreign := differentClusters(own, meta.ClusterID)
 	first := foreign && d.g.refused[n.Name] != meta.ClusterID
 	if first && len(d.g.refused) < maxRefused {
 		d.g.refused[n.Name] = meta.ClusterID

@@ -101,7 +101,7 @@ func TestReportsReachEveryLiveMember(t *testing.T) {
 	want := Report{NodeID: "a", Index: 7, Term: 2, Digest: assertion.Hash{9}, CommitIndex: 8, SentAtMillis: 5,
 		Standing: cluster.SelfReport{Measured: true, Lag: time.Second, Problem: "is behind"}}
 	wait.For(t, "b hears a's report", func() bool {
-		a.Publish(want) // best effort: said again until it is heard
+		a.Publish(want, nil) // best effort: said again until it is heard
 		return len(b.heard()) > 0
 	})
 	if got := b.heard()[0]; got != want {

@@ -93,7 +93,7 @@ func TestEverythingAtOnce(t *testing.T) {
 		}
 		wg.Go(func() {
 			for range 200 {
-				p.Publish(Report{NodeID: p.config.NodeID, Index: 1})
+				p.Publish(Report{NodeID: p.config.NodeID, Index: 1}, nil)
 				_, _ = p.Addr(), p.Members()
 			}
 		})
@@ -113,7 +113,7 @@ func TestAfterShutdownNothingIsDone(t *testing.T) {
 	if err := a.SetMeta(Meta{}); !errors.Is(err, ErrClosed) {
 		t.Errorf("set metadata: %v, want ErrClosed", err)
 	}
-	a.Publish(Report{NodeID: "a"})
+	a.Publish(Report{NodeID: "a"}, nil)
 	a.Leave(time.Second)
 	if err := a.Shutdown(); err != nil {
 		t.Errorf("a second shutdown: %v", err)

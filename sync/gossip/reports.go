@@ -1,5 +1,7 @@
 package gossip
 
+import "time"
+
 const (
 	// packetRounds is for how many of this node's own reports the arrival of a packet counts as recent.
 	packetRounds = 3
@@ -17,6 +19,9 @@ type envelope struct {
 	PacketsArrive bool `cbor:"31,keyasint,omitempty"`
 	// Meta is the sender's. It is set exactly if the report travels over TCP.
 	Meta *Meta `cbor:"32,keyasint,omitempty"`
+	// ClusterID is the sender's, since a dead member's address may have passed to another cluster. Nodes up to
+	// version 0.8 neither send nor read it.
+	ClusterID string `cbor:"33,keyasint,omitempty"`
 }
 
 // link is what this node knows of how reports travel between it and one member. Gossip.mu guards it.
@@ -29,8 +34,8 @@ type link struct {
 	onlyTCP int
 	// outdated says that such a report has contradicted this node's record of the member.
 	outdated bool
-	// sending says that a report is on its way to the member over TCP.
-	sending bool
+	// sendingSince is when the newest report over TCP set out, or zero if it is no longer on its way.
+	sendingSince time.Time
 }
 
 // linkTo needs g.mu held, and the name of a known member.
@@ -41,8 +46,9 @@ func (g *Gossip) linkTo(name string) *link {
 	return g.links[name]
 }
 
-// Publish sends a report to every live member, without waiting for anyone.
-func (g *Gossip) Publish(r Report) {
+// Publish sends a report to every live member, without waiting for anyone. It also goes to the last address of
+// each member that is named in configured, because one may still count as dead long after its link is back.
+func (g *Gossip) Publish(r Report, configured map[string]bool) {
 	if g.enter() != nil {
 		return
 	}
@@ -52,7 +58,7 @@ func (g *Gossip) Publish(r Report) {
 	for _, m := range g.Members() {
 		g.mu.Lock()
 		l := g.linkTo(m.NodeID)
-		e := envelope{Report: r, Round: round, PacketsArrive: round <= l.incomingUntil}
+		e := envelope{Report: r, Round: round, PacketsArrive: round <= l.incomingUntil, ClusterID: g.meta.ClusterID}
 		outdated := l.outdated
 		l.outdated = false
 		g.mu.Unlock()
@@ -60,7 +66,7 @@ func (g *Gossip) Publish(r Report) {
 		if outdated { // memberlist announces changes in packets, and otherwise only every 30 s
 			g.exchange(m.GossipAddr)
 		}
-		if m.State == Alive && m.NodeID != g.config.NodeID {
+		if m.NodeID != g.config.NodeID && (m.State == Alive || configured[m.NodeID]) {
 			g.send(m, e)
 			g.repeatOverTCP(m, e)
 		}
@@ -84,7 +90,7 @@ func (g *Gossip) send(to Member, e envelope) {
 	}
 }
 
-// receive passes another node's report on, unless that or a later one has come already.
+// receive passes another node's report on, unless that or a later one has come already, or it is from another cluster.
 func (g *Gossip) receive(e envelope) {
 	g.receiving.Lock()
 	defer g.receiving.Unlock()
@@ -99,6 +105,10 @@ func (g *Gossip) receive(e envelope) {
 func (g *Gossip) noteArrival(e envelope) (news bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
+
+	if differentClusters(g.meta.ClusterID, e.ClusterID) {
+		return false
+	}
 
 	sender, known := g.members[e.NodeID]
 	if !known {

@@ -18,3 +18,17 @@ func TestAReportThatComesTwiceOrLateIsDropped(t *testing.T) {
 		t.Errorf("heard the reports %v, want %v", heard, want)
 	}
 }
+
+func TestAReportFromAnotherClusterIsDropped(t *testing.T) {
+	var heard []uint64
+	g := &Gossip{meta: Meta{ClusterID: "own"}, members: map[string]Member{"a": {State: Alive}}, links: map[string]*link{}}
+	g.config.OnReport = func(r Report) { heard = append(heard, r.Index) }
+
+	// Version 0.8 names no cluster.
+	for i, cluster := range []string{"own", "other", ""} {
+		g.receive(envelope{Report: Report{NodeID: "a", Index: uint64(i)}, ClusterID: cluster})
+	}
+	if want := []uint64{0, 2}; !slices.Equal(heard, want) {
+		t.Errorf("heard the reports %v, want %v", heard, want)
+	}
+}
