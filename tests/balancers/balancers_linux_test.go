@@ -33,12 +33,12 @@ func (b *balancer) expectAnswers(request, body string, nodes ...string) {
 		node, rest, _ := strings.Cut(got.body, " ")
 		// The host must arrive with its port, because a node recognises its own origin by it.
 		if got.status != http.StatusOK || rest != frontHost+":8443 "+body {
-			b.t.Fatalf("%s is answered with %d %.200s", request, got.status, got.body)
+			b.t.Fatalf("%.100s is answered with %d %.200s", request, got.status, got.body)
 		}
 		answered[node] = true
 	}
 	if got := slices.Sorted(maps.Keys(answered)); !slices.Equal(got, nodes) {
-		b.t.Errorf("%s is answered by %v, want %v", request, got, nodes)
+		b.t.Errorf("%.100s is answered by %v, want %v", request, got, nodes)
 	}
 }
 
@@ -155,6 +155,39 @@ func TestTheRefusalGetsThroughIfTheLastNodeBecomesUnreadyMeanwhile(t *testing.T)
 			}
 		}
 	})
+}
+
+// A node accepts 32 KiB of URL and headers, and net/http allows it 4 KiB more.
+func TestTheLongestURLsGetThrough(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
+	long := strings.Repeat("%D0%AF", (36<<10)/6)
+	requests := []string{
+		"GET /v1/table?entity=" + long, "GET /v1/query?subject=" + long, "GET /v1/subjects/" + long,
+		"GET " + redirecting + "?entity=" + long, write + "?" + long,
+	}
+
+	forEachBalancer(t, func(_ *testing.T, b *balancer) {
+		for _, request := range requests {
+			b.expectAnswers(request, "", "node1", "node2", "node3")
+		}
+
+		b.useHTTP2()
+		for _, request := range requests {
+			b.expectAnswers(request, "", "node1", "node2", "node3")
+		}
+
+		b.set(refusing, refusing, ready)
+		b.expectAnswers(requests[1], "", "node3")
+	})
+}
+
+// useHTTP2 makes the client offer HTTP/2 from now on, which HAProxy accepts.
+func (b *balancer) useHTTP2() {
+	old := b.client.Transport.(*http.Transport)
+	transport := &http.Transport{TLSClientConfig: old.TLSClientConfig.Clone(), DialContext: old.DialContext, ForceAttemptHTTP2: true}
+	b.t.Cleanup(transport.CloseIdleConnections)
+	old.CloseIdleConnections()
+	b.client.Transport = transport
 }
 
 // A node logs neither paths nor query strings, because no erasure reaches a log.

@@ -8,14 +8,15 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/stemedb/stemedb/api"
 	"github.com/stemedb/stemedb/tests/testkit/suite"
 	"github.com/stemedb/stemedb/tests/testkit/wait"
 )
 
-// slots is how many requests HAProxy lets the three nodes work on at once, after the change fewSlots.
+// slots is how many requests of one kind HAProxy lets the three nodes work on at once, after the change fewSlots.
 const slots = 6
 
-var fewSlots = change{`maxconn 64\b`, "maxconn 2"}
+var fewSlots = change{`maxconn 256\b`, "maxconn 2"}
 
 // sendMany sends a request several times at once. Each must succeed by the time that all is done.
 func (b *balancer) sendMany(all *sync.WaitGroup, count int, request, body string) {
@@ -39,6 +40,13 @@ func (b *balancer) waitForRequests(count int) {
 	})
 }
 
+// fillSlots sends as many requests of a kind as HAProxy lets through, and waits until the nodes have them.
+func (b *balancer) fillSlots(all *sync.WaitGroup, request string) {
+	b.t.Helper()
+	b.sendMany(all, slots, request, "")
+	b.waitForRequests(slots)
+}
+
 // watch opens a watch until the test ends, and returns its status and its first line.
 func (b *balancer) watch() (status int, line string) {
 	b.t.Helper()
@@ -48,9 +56,12 @@ func (b *balancer) watch() (status int, line string) {
 	response, err := b.client.Do(r)
 	must(b.t, err)
 	b.t.Cleanup(func() { response.Body.Close() })
-	line, err = bufio.NewReader(response.Body).ReadString('\n')
-	must(b.t, err)
-	return response.StatusCode, strings.TrimSpace(line)
+
+	lines := bufio.NewScanner(response.Body)
+	if !lines.Scan() {
+		b.t.Fatalf("a watch is answered with %d and no line: %v", response.StatusCode, lines.Err())
+	}
+	return response.StatusCode, lines.Text()
 }
 
 func TestRequestsWaitForBusyNodes(t *testing.T) {
@@ -63,9 +74,10 @@ func TestRequestsWaitForBusyNodes(t *testing.T) {
 		b.sendMany(&all, each, write, "{}")
 		if b.checks {
 			wait.For(t, "the excess is in the queue", func() bool {
-				return b.statistics("qcur")["nodes/BACKEND"] == strconv.Itoa(2*each-slots)
+				queues, excess := b.statistics("qcur"), strconv.Itoa(each-slots)
+				return queues["nodes/BACKEND"] == excess && queues["writes/BACKEND"] == excess
 			})
-			b.waitForRequests(slots)
+			b.waitForRequests(2 * slots)
 		} else {
 			b.waitForRequests(2 * each)
 		}
@@ -74,53 +86,106 @@ func TestRequestsWaitForBusyNodes(t *testing.T) {
 	}, fewSlots, change{`timeout queue \w+`, "timeout queue 60s"})
 }
 
+// expectOverloaded checks that HAProxy refuses a request in the words of an overloaded node.
+func (b *balancer) expectOverloaded(request string) {
+	b.t.Helper()
+	got, err := b.try(request, "")
+	if err != nil || got.status != http.StatusServiceUnavailable || got.retryAfter != "1" || !strings.Contains(got.body, `"code":"overloaded"`) {
+		b.t.Errorf("%s is answered with %+v, %v", request, got, err)
+	}
+}
+
 func TestHAProxyRefusesAsANodeDoesWhenItsQueueStands(t *testing.T) {
 	suite.System(t, suite.OtherPrograms)
-	forEachBalancer(t, func(t *testing.T, b *balancer) {
+	forEachBalancer(t, func(_ *testing.T, b *balancer) {
 		if !b.checks {
 			return // nginx has no queue
 		}
 
-		var all sync.WaitGroup
-		b.set(busy, busy, busy)
-		b.sendMany(&all, slots, write, "{}")
-		b.waitForRequests(slots)
+		for _, request := range []string{write, defaultRead, localRead, "GET /v1/search"} {
+			var all sync.WaitGroup
+			b.set(busy, busy, busy)
+			b.fillSlots(&all, request)
+			b.expectOverloaded(request)
 
-		got, err := b.try(write, "{}")
-		if err != nil || got.status != http.StatusServiceUnavailable || got.retryAfter != "1" || !strings.Contains(got.body, `"code":"overloaded"`) {
-			t.Errorf("the excess is answered with %+v, %v", got, err)
+			b.set(ready, ready, ready)
+			all.Wait()
 		}
-
-		b.set(ready, ready, ready)
-		all.Wait()
 	}, fewSlots)
 }
 
-func TestHAProxyRepeatsNoReadWhileManyRequestsAreUnderWay(t *testing.T) {
+func TestHAProxyRefusesAsANodeDoesWhenAllNodesAreDead(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
+	forEachBalancer(t, func(_ *testing.T, b *balancer) {
+		if !b.checks {
+			return
+		}
+
+		b.set(dead, dead, dead)
+		b.expectOverloaded(write)
+		b.expectOverloaded("GET /v1/export")
+	})
+}
+
+func TestHAProxyRepeatsNoReadWhileManyAreUnderWay(t *testing.T) {
 	suite.System(t, suite.OtherPrograms)
 	forEachBalancer(t, func(t *testing.T, b *balancer) {
 		if !b.checks {
 			return
 		}
 
-		var all sync.WaitGroup
-		b.set(busy, busy, busy)
-		b.sendMany(&all, 3, write, "{}")
-		b.waitForRequests(3)
-		all.Go(func() {
-			got, err := b.try(defaultRead, "")
-			if err != nil || got.status != http.StatusServiceUnavailable {
-				t.Errorf("the read is answered with %+v, %v", got, err)
-			}
-		})
-		b.waitForRequests(1)
+		for _, requests := range [][2]string{
+			{"POST /v1/spellings", defaultRead},
+			{"POST /v1/search", "GET /v1/search"},
+			{"POST /v1/spellings?consistency=local", localRead},
+		} {
+			var all sync.WaitGroup
+			b.set(busy, busy, busy)
+			b.sendMany(&all, 3, requests[0], "{}")
+			b.waitForRequests(3)
+			all.Go(func() {
+				got, err := b.try(requests[1], "")
+				if err != nil || got != refused {
+					t.Errorf("%s is answered with %+v, %v", requests[1], got, err)
+				}
+			})
+			b.waitForRequests(1)
 
-		b.set(refusingReads, refusingReads, refusingReads)
-		all.Wait()
-		if repeated := b.takeRequests(); repeated != 0 {
-			t.Errorf("the read was repeated %d times", repeated)
+			b.set(refusingReads, refusingReads, refusingReads)
+			all.Wait()
+			if repeated := b.takeRequests(); repeated != 0 {
+				t.Errorf("%s was repeated %d times", requests[1], repeated)
+			}
 		}
 	}, change{`(be_conn ge) \d+`, "$1 3"})
+}
+
+// A node closes new connections when all that it allows are in use, and those may be a probe's or an operator's.
+func TestHAProxyLeavesANodeSomeConnections(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
+	forEachBalancer(t, func(t *testing.T, b *balancer) {
+		if !b.checks {
+			return
+		}
+
+		total := 0
+		for server, limit := range b.statistics("slim") {
+			// A backup server stands in for the first one, and the backend alive gets no requests.
+			if !strings.HasSuffix(server, "1") || strings.HasPrefix(server, "alive/") {
+				continue
+			}
+
+			count, err := strconv.Atoi(limit)
+			if err != nil {
+				t.Fatalf("%s has no limit: %v", server, err)
+			}
+			total += count
+		}
+
+		if total == 0 || total >= api.DefaultMaxConnections {
+			t.Errorf("a node may get %d requests at once, and allows %d connections", total, api.DefaultMaxConnections)
+		}
+	})
 }
 
 func TestNoRequestFailsWhenAllNodesMissTheirChecks(t *testing.T) {
@@ -203,8 +268,8 @@ func TestDownloadsAndUploadsTakeNoSlots(t *testing.T) {
 			b.sendMany(&all, 1, request, body)
 		}
 		b.waitForRequests(len(streams))
-		b.sendMany(&all, slots, defaultRead, "")
-		b.waitForRequests(slots)
+		b.fillSlots(&all, defaultRead)
+		b.fillSlots(&all, write)
 		b.set(ready, ready, ready)
 		all.Wait()
 	}, fewSlots)

@@ -35,6 +35,7 @@ const (
 	refusing                // passes /readyz, but refuses as cutOff does: the check has not noticed yet
 	refusingReads           // is ready, but refuses every GET
 	cutOff                  // is not ready, and answers only local reads
+	leaderless              // is not ready, answers local reads and /v1/health, and keeps other requests waiting until its state changes
 	recovering              // is not ready, and answers nothing but /livez
 	hangingUp               // passes /readyz, but closes the connection after it has read a request
 	busy                    // passes /readyz, but keeps other requests waiting until its state changes
@@ -43,12 +44,17 @@ const (
 	dead
 )
 
+// passesReadyz reports what a node says to /readyz, if it answers at all.
+func (s nodeState) passesReadyz() bool { return s != cutOff && s != leaderless && s != recovering }
+
 const (
 	root      = "../.."
 	frontHost = "db.example.com"
 	refusal   = `{"code":"no_leader"}`
 
 	eventStream = "text/event-stream"
+	// redirecting is a page whose answer names the URL of the request in a header, as a redirect of the console does.
+	redirecting = "/console/table"
 )
 
 // mockNode answers with its name, the host that was asked for and the body that it received.
@@ -96,11 +102,14 @@ func (n *mockNode) receive(r *http.Request) (state nodeState, hook func()) {
 		n.requests++
 		hook, n.hook = n.hook, nil
 	}
-	for n.state == hung || n.state == frozen || n.state == busy && !probe {
+	needsLeader := !probe && r.URL.Path != "/v1/health" && !isLocal(r)
+	for n.state == hung || n.state == frozen || n.state == busy && !probe || n.state == leaderless && needsLeader {
 		n.changed.Wait()
 	}
 	return n.state, hook
 }
+
+func isLocal(r *http.Request) bool { return r.URL.Query().Get("consistency") == "local" }
 
 func (n *mockNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	body, _ := io.ReadAll(r.Body)
@@ -109,12 +118,16 @@ func (n *mockNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		hook()
 	}
 	w.Header().Set("X-Request-Id", "id-of-"+n.name)
-	answers := state == ready || state != recovering && r.URL.Query().Get("consistency") == "local"
+	if r.URL.Path == redirecting {
+		w.Header().Set("Location", r.RequestURI)
+	}
+
+	answers := state == ready || state != recovering && isLocal(r)
 	switch {
-	case r.URL.Path == "/livez":
+	case r.URL.Path == "/livez", r.URL.Path == "/v1/health" && state == leaderless:
 		answers = true
 	case r.URL.Path == "/readyz":
-		answers = state != cutOff && state != recovering
+		answers = state.passesReadyz()
 	case state == refusingReads:
 		answers = r.Method != http.MethodGet
 	case state == hangingUp:
@@ -143,27 +156,37 @@ func (n *mockNode) serveWatch(w http.ResponseWriter, r *http.Request, accepts bo
 	<-r.Context().Done()
 }
 
-// balancer is a load balancer with one of the files of deploy/, in front of three mock nodes.
+// balancer is a load balancer with one of the files of deploy/, in front of three nodes, usually mocks.
 // It listens on sockets in a folder, so that it needs no free port.
 type balancer struct {
-	t      *testing.T
-	dir    string
-	checks bool // whether it asks the nodes' probes
-	nodes  []*mockNode
-	client *http.Client
+	t           *testing.T
+	file        string
+	dir         string
+	certificate tls.Certificate
+	checks      bool // whether it asks the nodes' probes
+	nodes       []*mockNode
+	client      *http.Client
 }
 
 // change is a regular expression, and what replaces it in a file.
 type change [2]string
+
+// files are those of deploy/. Only the first is for nodes without TLS.
+var files = []string{"haproxy/haproxy.cfg", "haproxy/haproxy-tls.cfg", "nginx/stemedb.conf"}
 
 // forEachBalancer runs a test with each of the files. They mostly wait for checks, so all three
 // run at once, whatever -parallel says.
 func forEachBalancer(t *testing.T, test func(t *testing.T, b *balancer), changes ...change) {
 	t.Parallel()
 	var all sync.WaitGroup
-	for _, file := range []string{"haproxy/haproxy.cfg", "haproxy/haproxy-tls.cfg", "nginx/stemedb.conf"} {
+	for _, file := range files {
 		all.Go(func() {
-			t.Run(filepath.Base(file), func(t *testing.T) { test(t, startBalancer(t, file, changes)) })
+			t.Run(filepath.Base(file), func(t *testing.T) {
+				b := newBalancer(t, file)
+				b.start(b.startNodes(), changes)
+				b.set(ready, ready, ready)
+				test(t, b)
+			})
 		})
 	}
 	all.Wait()
@@ -176,24 +199,31 @@ func must(t *testing.T, err error) {
 	}
 }
 
-func startBalancer(t *testing.T, file string, changes []change) *balancer {
+// newBalancer prepares a load balancer and its client. Nothing runs yet.
+func newBalancer(t *testing.T, file string) *balancer {
 	t.Helper()
-	program := filepath.Dir(file)
+	dir, err := os.MkdirTemp("", "lb") //nolint:usetesting // the path of a socket must be short
+	must(t, err)
+	t.Cleanup(func() { os.RemoveAll(dir) })
+
+	b := &balancer{t: t, file: file, dir: dir, checks: filepath.Dir(file) == "haproxy"}
+	b.certificate = b.issueCertificate()
+	return b
+}
+
+// start runs the load balancer in front of the nodes at three addresses, and waits until it answers.
+func (b *balancer) start(addresses []string, changes []change) {
+	t, dir, program := b.t, b.dir, filepath.Dir(b.file)
+	t.Helper()
 	process, err := debian.Command(t.Context(), root, program)
 	if err != nil {
 		suite.Missing(t, err)
 	}
 	must(t, err)
-	dir, err := os.MkdirTemp("", "lb") //nolint:usetesting // the path of a socket must be short
-	must(t, err)
-	t.Cleanup(func() { os.RemoveAll(dir) })
-	b := &balancer{t: t, dir: dir, checks: program == "haproxy"}
-	certificate := b.issueCertificate()
-	b.startNodes(certificate, file != "haproxy/haproxy.cfg")
 
-	shipped, err := os.ReadFile(filepath.Join(root, "deploy", file))
+	shipped, err := os.ReadFile(filepath.Join(root, "deploy", b.file))
 	must(t, err)
-	config := b.adapt(string(shipped), changes)
+	config := b.adapt(string(shipped), addresses, changes)
 	args := []string{"-db", "-f", dir + "/config"}
 	if program == "nginx" {
 		args = []string{"-e", "stderr", "-p", dir, "-c", dir + "/config"}
@@ -219,8 +249,6 @@ func startBalancer(t *testing.T, file string, changes []change) *balancer {
 		response, err := b.client.Get("https://" + frontHost + "/livez")
 		return err == nil && response.Body.Close() == nil
 	})
-	b.set(ready, ready, ready)
-	return b
 }
 
 // logged returns all that the load balancer has written to its logs.
@@ -259,7 +287,7 @@ func (b *balancer) issueCertificate() tls.Certificate {
 }
 
 // startNodes gives the nodes a loopback address of their own, so that no other test takes the port of a dead one.
-func (b *balancer) startNodes(certificate tls.Certificate, withTLS bool) {
+func (b *balancer) startNodes() (addresses []string) {
 	address := fmt.Sprintf("127.%d.%d.1:0", 1+rand.IntN(254), rand.IntN(256))
 	for i := range 3 {
 		listener, err := net.Listen("tcp", address)
@@ -267,20 +295,22 @@ func (b *balancer) startNodes(certificate tls.Certificate, withTLS bool) {
 		n := &mockNode{name: fmt.Sprint("node", i+1)}
 		n.changed = sync.NewCond(&n.mu)
 		n.server = &httptest.Server{Listener: listener, Config: &http.Server{Handler: n, ErrorLog: log.New(io.Discard, "", 0)}}
-		if withTLS {
-			n.server.TLS = &tls.Config{Certificates: []tls.Certificate{certificate}, GetConfigForClient: n.greet}
+		if b.file != files[0] {
+			n.server.TLS = &tls.Config{Certificates: []tls.Certificate{b.certificate}, GetConfigForClient: n.greet}
 			n.server.StartTLS()
 		} else {
 			n.server.Start()
 		}
 		b.t.Cleanup(func() { n.become(dead) })
 		b.nodes = append(b.nodes, n)
+		addresses = append(addresses, listener.Addr().String())
 	}
+	return addresses
 }
 
 // adapt changes the addresses and paths of a file. It also lengthens time limits, so that a busy
 // machine neither makes a node look dead, nor hides that nginx has left a node out.
-func (b *balancer) adapt(config string, ofTheTest []change) string {
+func (b *balancer) adapt(config string, addresses []string, ofTheTest []change) string {
 	changes := []change{
 		{`/etc/ssl/stemedb-ca.pem`, b.dir + "/ca.pem"},
 		{`(/etc/haproxy|/etc/nginx/tls|/run/secrets)/\S+\.pem`, b.dir + "/pair.pem"},
@@ -295,8 +325,8 @@ func (b *balancer) adapt(config string, ofTheTest []change) string {
 		{`maxconn 8192`, "maxconn 512\nnbthread 1"}, // which is cheaper to start
 		{`fail_timeout=\w+`, "fail_timeout=1h"},
 	}
-	for i, n := range b.nodes {
-		changes = append(changes, change{fmt.Sprintf(`(10\.0\.0\.|node)%d:18180`, i+1), n.server.Listener.Addr().String()})
+	for i, address := range addresses {
+		changes = append(changes, change{fmt.Sprintf(`(10\.0\.0\.|node)%d:18180`, i+1), address})
 	}
 	for _, c := range append(changes, ofTheTest...) {
 		config = regexp.MustCompile(c[0]).ReplaceAllString(config, c[1])
@@ -346,7 +376,7 @@ func (b *balancer) hasSeen(states ...nodeState) bool {
 		state := states[server[number]-'1']
 		usable := state != dead && state != hung && state != frozen
 		if !strings.Contains(server, "alive") {
-			usable = usable && state != cutOff && state != recovering
+			usable = usable && state.passesReadyz()
 		}
 		if strings.HasPrefix(status, "UP") != usable {
 			return false
@@ -375,6 +405,8 @@ func (b *balancer) try(request, body string) (answer, error) {
 	if err != nil {
 		return answer{}, err
 	}
+	r.Header.Set("Content-Type", "application/json")
+
 	response, err := b.client.Do(r)
 	if err != nil {
 		return answer{}, err
