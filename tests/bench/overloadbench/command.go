@@ -32,7 +32,7 @@ const (
 
 type bench struct {
 	harness.Setup
-	nodes                 int
+	nodes, maxconn        int
 	processors            float64
 	multiples             string
 	duration, pause       time.Duration
@@ -51,6 +51,7 @@ func Command(flags *flag.FlagSet) harness.Run {
 	flags.DurationVar(&b.pause, "pause", 0, "stop the nodes for so long in the second quarter of each step; clients then wait longer")
 	flags.BoolVar(&b.tls, "tls", false, "connect with TLS")
 	flags.BoolVar(&b.haproxy, "haproxy", false, "connect through HAProxy, with TLS on both of its sides")
+	flags.IntVar(&b.maxconn, "maxconn", shippedMaxconn, "with -haproxy, how many requests each backend gives a node at once")
 	flags.BoolVar(&b.retries, "retries", false, "let the Go SDK retry, as it does by default")
 	flags.StringVar(&b.results, "results", "", "folder for a report in the JSON of load-test")
 	return b.run
@@ -74,7 +75,7 @@ func (b *bench) run(ctx context.Context) (err error) {
 	urls := c.nodes.URLs()
 	var proxy *haproxy
 	if b.haproxy {
-		if proxy, err = c.startHAProxy(ctx); err != nil {
+		if proxy, err = c.startHAProxy(ctx, b.maxconn); err != nil {
 			return err
 		}
 		defer proxy.stop()

@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/http"
 	"os"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -17,14 +18,18 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/debian"
 )
 
+// shippedMaxconn is how many requests each backend of the prepared file gives a node at once.
+const shippedMaxconn = 256
+
 // haproxy is a running HAProxy in front of the cluster.
 type haproxy struct {
 	url, statistics string
 	stop            func()
 }
 
-// startHAProxy changes only the paths, the user and the listening addresses of the prepared file.
-func (c *cluster) startHAProxy(ctx context.Context) (*haproxy, error) {
+// startHAProxy changes only the paths, the user and the listening addresses of the prepared file, and the
+// number of requests that a backend gives a node at once.
+func (c *cluster) startHAProxy(ctx context.Context, maxconn int) (*haproxy, error) {
 	prepared, err := os.ReadFile(c.path("haproxy.cfg"))
 	if err != nil {
 		return nil, err
@@ -34,7 +39,7 @@ func (c *cluster) startHAProxy(ctx context.Context) (*haproxy, error) {
 	config := strings.NewReplacer(
 		"/etc/ssl/stemedb-ca.pem", c.path("ca.pem"), "/etc/haproxy/stemedb.pem", c.path("pair.pem"),
 		"bind :443", "bind "+front, "127.0.0.1:18404", statistics, "user haproxy", "", "group haproxy", "",
-	).Replace(string(prepared))
+	).Replace(withMaxconn(string(prepared), maxconn))
 	if err := os.WriteFile(c.path("local.cfg"), []byte(config), 0o600); err != nil {
 		return nil, err
 	}
@@ -63,6 +68,11 @@ func (c *cluster) startHAProxy(ctx context.Context) (*haproxy, error) {
 			return nil, fmt.Errorf("HAProxy does not answer: %w", err)
 		}
 	}
+}
+
+// withMaxconn replaces shippedMaxconn throughout a file, as the manual says to do for small nodes.
+func withMaxconn(config string, maxconn int) string {
+	return regexp.MustCompile(fmt.Sprintf(` %d\b`, shippedMaxconn)).ReplaceAllString(config, fmt.Sprint(" ", maxconn))
 }
 
 // outages asks HAProxy how often one of its backends has had no server left.
