@@ -35,6 +35,7 @@ type Client struct {
 
 	preferred atomic.Uint32 // endpoint that answered last; at first, any of them
 	hangs     hangs
+	credits   retryCredits
 	seen      seen
 	origins   origins
 	form      batchForm

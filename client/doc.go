@@ -34,10 +34,17 @@
 // demands. Each node grants a share of an API key's rate, so the client asks the others
 // before it waits for that. Other 4xx answers are returned at once.
 //
+// Retries must not multiply an overload, so one after `overloaded` costs a credit. The calls of
+// a client share its credits, and earn them by being served. A call that finds none pauses. If it
+// still finds none, it goes on as if that attempt had been refused too. Failing it at once would
+// lose most of a burst that the nodes can work off. Watches need no credits, since their number
+// does not grow while they are refused.
+//
 // If a node accepts a request and does not answer, the client waits for a part of the
-// context's remaining time, and at least a second. It then sends the request to another
-// node, and starts with that node from then on. With two or three nodes, set deadlines
-// to twice the time that the slowest answer takes to begin.
+// context's remaining time. That is at least 1.5 seconds, or as little as one second to leave half
+// a second for another node. It then sends the request to that node, and starts with it from
+// then on. With two or three nodes, set deadlines to twice the time that the slowest answer
+// takes to begin.
 //
 // # Time limits
 //

@@ -26,6 +26,11 @@ const (
 	// sound nodes keep requests waiting for about a second, and a busy one takes half a
 	// second for its slowest answers: with less, sound nodes would be left.
 	shortestSilence = time.Second
+	// refusalWait outlasts the refusal of an overloaded node, which comes after a little over a
+	// second. A client that left earlier would have to dial again, and would retry without a credit.
+	// A try gets that long as far as it leaves reserveForNextNode.
+	refusalWait        = 1500 * time.Millisecond
+	reserveForNextNode = 500 * time.Millisecond
 	// hungFor is how long a node that hung is passed over while there are others. It is
 	// less than the default attempts ride out, so that they come back to a node that was
 	// paused for a moment, should the others fail.
@@ -46,10 +51,13 @@ func (c *Client) patience(ctx context.Context, k call) time.Duration {
 		tries = 1 // no other try follows
 	}
 	share := longestSilence/time.Duration(tries) + time.Duration(len(k.body))*time.Second/slowestUpload
+	forRefusal := refusalWait
 	if end, bounded := ctx.Deadline(); bounded {
-		share = min(share, time.Until(end)/time.Duration(tries))
+		left := time.Until(end)
+		share = min(share, left/time.Duration(tries))
+		forRefusal = min(forRefusal, left-reserveForNextNode)
 	}
-	return max(share, shortestSilence)
+	return max(share, forRefusal, shortestSilence)
 }
 
 // probe returns what tells a node that works on a call from one that hangs, or nil if the call is not slow.

@@ -429,7 +429,7 @@ func TestAWatchLeavesANode(t *testing.T) {
 }
 
 func TestPatience(t *testing.T) {
-	const s = time.Second
+	const s, ms = time.Second, time.Millisecond
 	for _, tc := range []struct {
 		nodes, hang int
 		limit       time.Duration // 0: none
@@ -444,7 +444,12 @@ func TestPatience(t *testing.T) {
 		{nodes: 3, hang: 1, limit: 10 * s, want: 10 * s},
 		{nodes: 3, hang: 2, limit: 10 * s, want: 5 * s},
 		{nodes: 3, hang: 3, limit: 10 * s, want: 5 * s},
+		{nodes: 3, limit: 2500 * ms, want: 1500 * ms},
+		{nodes: 3, limit: 2 * s, want: 1500 * ms},
+		{nodes: 3, limit: 1900 * ms, want: 1400 * ms},
+		{nodes: 3, limit: 1400 * ms, want: s},
 		{nodes: 3, limit: s, want: s},
+		{nodes: 5, limit: 3 * s, want: 1500 * ms},
 		{nodes: 5, limit: 9 * s, want: 3 * s},
 		{nodes: 5, hang: 1, limit: 9 * s, want: 9 * s / 2},
 		{nodes: 5, hang: 2, limit: 9 * s, want: 9 * s},

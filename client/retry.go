@@ -23,8 +23,16 @@ const (
 
 // do sends a request until a node answers it, and decodes the answer into out;
 // a *[]byte takes it as it is, an *opened as it comes. After a fault that may pass, or
-// a node that hangs, it goes round the other endpoints, then pauses.
-func (c *Client) do(ctx context.Context, k call, out any) error {
+// a node that hangs, it goes round the other endpoints, then pauses. A retry after
+// `overloaded` also needs a credit. An attempt that has none even after a pause is not sent.
+func (c *Client) do(ctx context.Context, k call, out any) (result error) {
+	paid := false // whether the call has spent a credit
+	defer func() {
+		if wasServed(result) {
+			c.credits.earn(paid)
+		}
+	}()
+
 	at := int(c.preferred.Load())
 	var asked time.Duration // longest Retry-After since the last pause
 	pauses, proofs := 0, 0
@@ -75,29 +83,59 @@ func (c *Client) do(ctx context.Context, k call, out any) error {
 		}
 		err = cmp.Or(refused, err)
 		if attempt >= c.attempts {
-			return fmt.Errorf("gave up after %d attempts: %w", attempt, err)
+			return c.gaveUp(err)
 		}
 		asked = max(asked, next.after)
 		if !next.limited {
 			at = c.hangs.after(at)
 		}
-		if next.limited || attempt%len(c.endpoints) == 0 {
+		paused := next.limited || attempt%len(c.endpoints) == 0
+		if paused {
 			pauses++
-			pause := max(backoff(pauses), asked)
-			c.announcePause(began, pause, err)
-			if stop := c.pause(ctx, pause); stop != nil {
-				return fmt.Errorf("%w; stopped waiting to try again: %w", err, stop)
+			if stop := c.pauseAfter(ctx, err, began, max(backoff(pauses), asked)); stop != nil {
+				return stop
 			}
 			asked = 0
 		}
+
+		for next.overloaded && !c.credits.spend() {
+			if paused { // the attempt counts as refused; moving on spreads a burst over all nodes
+				attempt++
+				at = c.hangs.after(at)
+			}
+			if attempt >= c.attempts {
+				return c.gaveUp(err)
+			}
+
+			paused = true
+			if stop := c.pauseAfter(ctx, err, began, creditPause(next.after)); stop != nil {
+				return stop
+			}
+		}
+		paid = paid || next.overloaded
 	}
+}
+
+func (c *Client) gaveUp(failure error) error {
+	return fmt.Errorf("gave up after %d attempts: %w", c.attempts, failure)
+}
+
+// pauseAfter waits after a failure of a call that began at the given time. It returns the call's error if the
+// context ends first.
+func (c *Client) pauseAfter(ctx context.Context, failure error, began time.Time, pause time.Duration) error {
+	c.announcePause(began, pause, failure)
+	if stop := c.pause(ctx, pause); stop != nil {
+		return fmt.Errorf("%w; stopped waiting to try again: %w", failure, stop)
+	}
+	return nil
 }
 
 // prospect is what a fault means for the next attempt.
 type prospect struct {
-	again   bool          // it may pass
-	limited bool          // the caller is over its limit, at every node alike
-	after   time.Duration // how long to wait because the server asks for it
+	again      bool          // it may pass
+	limited    bool          // the caller is over its limit, at every node alike
+	overloaded bool          // the node has too much to do, so another attempt needs a credit
+	after      time.Duration // how long to wait because the server asks for it
 }
 
 func outlook(err error) prospect {
@@ -105,7 +143,7 @@ func outlook(err error) prospect {
 	if !errors.As(err, &refusal) {
 		return prospect{again: errors.Is(err, ErrUnreachable)}
 	}
-	p := prospect{after: refusal.RetryAfter}
+	p := prospect{after: refusal.RetryAfter, overloaded: refusal.Code == v1.CodeOverloaded}
 	switch refusal.Status {
 	case http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout:
 		p.again = true
