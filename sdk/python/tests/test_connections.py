@@ -1,13 +1,17 @@
 """What one call of a client may not take from the others."""
 
 import asyncio
+import functools
 import platform
 import socket
 import ssl
+import threading
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import AsyncExitStack, ExitStack, aclosing, closing
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
+import httpx2
 import pytest
 
 from fake_node import OK, FakeNodes
@@ -39,6 +43,41 @@ def test_watches_of_asyncio_leave_connections_too(
             return (await db.answer(name, "price"))["text"]
 
     assert asyncio.run(price()) == "20"
+
+
+@pytest.mark.parametrize("blocking", [True, False])
+def test_all_connections_are_kept(blocking: bool, monkeypatch: pytest.MonkeyPatch) -> None:
+    # Otherwise they would expire on a slow machine.
+    monkeypatch.setattr(httpx2, "Limits", functools.partial(httpx2.Limits, keepalive_expiry=None))
+    all_open, connections = threading.Barrier(MAX_REQUESTS), set()
+
+    class Handler(BaseHTTPRequestHandler):
+        protocol_version = "HTTP/1.1"
+
+        def do_GET(self) -> None:
+            connections.add(self.connection)
+            all_open.wait(60)
+            self.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}")
+
+    class Server(ThreadingHTTPServer):
+        request_queue_size = MAX_REQUESTS
+
+    async def with_tasks(url: str) -> None:
+        async with AsyncClient(url) as db:
+            for _ in range(2):
+                await asyncio.gather(*(db.health() for _ in range(MAX_REQUESTS)))
+
+    def with_threads(url: str) -> None:
+        with Client(url) as db, ThreadPoolExecutor(MAX_REQUESTS) as threads:
+            for _ in range(2):
+                list(threads.map(lambda _: db.health(), range(MAX_REQUESTS)))
+
+    with Server(("127.0.0.1", 0), Handler) as server, ExitStack() as stack:
+        threading.Thread(target=server.serve_forever, args=(0.01,)).start()
+        stack.callback(server.shutdown)
+        url = f"http://127.0.0.1:{server.server_port}"
+        with_threads(url) if blocking else asyncio.run(with_tasks(url))
+    assert len(connections) == MAX_REQUESTS
 
 
 def test_a_hung_handshake_holds_up_no_other_thread(

@@ -11,10 +11,12 @@ from typing import Any, TypeAlias, TypeVar
 
 import httpx2
 
+from ._credits import RetryCredits, credit_pause
 from ._http import Call, base_url, encode_json, read_json
 from ._io import IO, Probe, Reply
 from ._local import LocalNode
 from ._old_node import NODE_HEADER, not_understood, old_version
+from ._process import PerProcess
 from ._route import MAX_REQUESTS, Route
 from ._seen import Place, Seen
 from ._tls import FirstRound, remedy
@@ -42,6 +44,8 @@ _SLOWEST_UPLOAD = 100 << 10
 # In seconds; the same as in the Go SDK.
 _FIRST_PAUSE, _LONGEST_PAUSE = 0.025, 2.0
 _SHORTEST_SILENCE, _LONGEST_SILENCE = 1.0, 30.0
+# An attempt outlasts an overloaded node's refusal, as far as that leaves time for another node.
+_REFUSAL_WAIT, _RESERVE_FOR_NEXT_NODE = 1.5, 0.5
 _LONGEST_WORK = 24 * 60 * 60  # the silence of a slow call whose node goes on answering probes
 _LONGEST_RETRY_AFTER = 30
 _SKIP_HUNG_NODE_FOR = 5
@@ -72,6 +76,7 @@ class Cluster:
         self._max_work = options.get("max_work", 26)
         self._read_your_writes = options.get("read_your_writes", True)
         self._hung_until = dict.fromkeys(self._nodes, 0.0)
+        self._credits = PerProcess(RetryCredits)
         self.seen = Seen()
         self.warnings = Warnings()
         self.preferred = random.choice(self._nodes)  # so that many clients spread out
@@ -107,21 +112,29 @@ class Cluster:
         return await self.send(Call("POST", path, body=encode_json(given)), read_json)
 
     async def send(self, call: Call, read: Reader[T]) -> T:
-        """Go round the nodes, pausing after each round, until one answers."""
+        """Go round the nodes, pausing after each round, until one answers.
+
+        A retry after `overloaded` also needs a credit. An attempt that has none even after a pause
+        is not sent.
+        """
         deadline = time.monotonic() + self._timeout
         node, attempts, pauses, asked = self.preferred, 0, 0, 0.0
         reported: APIError | UnreachableError | None = None
         first_round = FirstRound(self.size)
+        credits, paid = self._credits.get(), False
         while True:
             try:
-                return await self._attempt(node, call, read, deadline)
+                answer = await self._attempt(node, call, read, deadline)
+                credits.earn(paid)
+                return answer
             except (APIError, UnreachableError) as error:
                 if not is_transient(error) or not (call.idempotent or _had_no_effect(error)):
+                    credits.earn(paid, error)
                     raise
-                building = isinstance(error, APIError) and error.code == "building"
-                if building and not self._absolute:
+                code = error.code if isinstance(error, APIError) else ""
+                if code == "building" and not self._absolute:
                     deadline = time.monotonic() + self._timeout
-                if building and time.monotonic() + _SHORTEST_SILENCE < deadline:
+                if code == "building" and time.monotonic() + _SHORTEST_SILENCE < deadline:
                     continue  # a private node has held the request, and is making progress
                 first_round.raise_if_hopeless(error)
                 attempts += 1
@@ -133,11 +146,14 @@ class Cluster:
                 if limited or attempts % len(self._nodes) == 0:
                     wait = backoff(pauses, asked)
                     pauses, asked = pauses + 1, 0.0
-                if attempts >= self._attempts or time.monotonic() + wait >= deadline:
-                    reported.add_note(f"gave up after attempt {attempts}")
-                    raise reported from reported.__cause__
-            if wait:
-                await self.io.sleep(wait)
+            await self._pause_or_give_up(wait, attempts, deadline, reported)
+
+            while code == "overloaded" and not credits.spend():
+                if wait:  # the attempt counts as refused; moving on spreads a burst over all nodes
+                    attempts, node = attempts + 1, self._after(node)
+                wait = credit_pause(retry_after(reported))
+                await self._pause_or_give_up(wait, attempts, deadline, reported)
+            paid = paid or code == "overloaded"
 
     @asynccontextmanager
     async def open(
@@ -185,10 +201,23 @@ class Cluster:
 
     def leave(self, node: str) -> str:
         """Move on to the next node, past those that have just hung, and return it."""
+        self.preferred = following = self._after(node)
+        return following
+
+    def _after(self, node: str) -> str:
         start, hung = self._nodes.index(node) + 1, self._hung()
         ring = self._nodes[start:] + self._nodes[:start]
-        self.preferred = following = next((each for each in ring if each not in hung), ring[0])
-        return following
+        return next((each for each in ring if each not in hung), ring[0])
+
+    async def _pause_or_give_up(
+        self, wait: float, attempts: int, deadline: float, failure: APIError | UnreachableError
+    ) -> None:
+        """Wait for the next attempt, or raise the failure if there will be none."""
+        if attempts >= self._attempts or time.monotonic() + wait >= deadline:
+            failure.add_note(f"gave up after attempt {attempts}")
+            raise failure from failure.__cause__
+        if wait:
+            await self.io.sleep(wait)
 
     async def _raise_refusal(self, node: str, call: Call, reply: Reply) -> None:
         """Raise the problem in a reply, with the node's version if that accounts for it."""
@@ -230,7 +259,8 @@ class Cluster:
             shares = 1
         upload = len(call.body or b"") / _SLOWEST_UPLOAD
         share = min(_LONGEST_SILENCE / shares + upload, left / shares)
-        return min(left, max(share, _SHORTEST_SILENCE))
+        for_refusal = min(_REFUSAL_WAIT, left - _RESERVE_FOR_NEXT_NODE)
+        return min(left, max(share, for_refusal, _SHORTEST_SILENCE))
 
     async def _attempt(self, node: str, call: Call, read: Reader[T], deadline: float) -> T:
         proofs = 0

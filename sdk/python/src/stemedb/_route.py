@@ -13,7 +13,6 @@ import httpx2
 from ._tls import CA_VARIABLE
 
 MAX_REQUESTS = 100  # at once, apart from streams; further ones wait
-_MAX_IDLE = 20
 
 # For plain HTTP. Each HTTP client would otherwise load all certificate authorities, which is slow.
 _TRUST_NOBODY = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
@@ -71,7 +70,7 @@ class Route:
     def _options(self, transport: type[Any], streams: bool) -> dict[str, Any]:
         # A stream could wait for ever for another one to end, so only the nodes limit their number.
         most = None if streams else MAX_REQUESTS
-        limits = httpx2.Limits(max_connections=most, max_keepalive_connections=_MAX_IDLE)
+        limits = httpx2.Limits(max_connections=most, max_keepalive_connections=most)
         options = {"verify": self._verify, "limits": limits}
 
         near = [node for node in self._nodes if _is_this_machine(urlsplit(node).hostname or "")]

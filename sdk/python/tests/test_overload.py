@@ -1,0 +1,158 @@
+"""Retries after `overloaded` cost credits."""
+
+import asyncio
+import pickle
+from collections.abc import AsyncGenerator, AsyncIterator
+from contextlib import asynccontextmanager, suppress
+from selectors import DefaultSelector
+from types import SimpleNamespace
+from typing import Any
+
+import httpx2
+import pytest
+
+from fake_node import OK, FakeNodes, problem
+from stemedb import APIError, AsyncClient, Client
+from stemedb._credits import RetryCredits
+from stemedb._http import Call
+from stemedb._io import Reply
+
+OVERLOADED = problem(503, "overloaded", 1)
+NODES = [f"http://127.0.0.1:{port}" for port in (1, 2, 3)]  # which are never dialled
+
+
+@pytest.fixture(autouse=True)
+def clock(monkeypatch: pytest.MonkeyPatch) -> SimpleNamespace:
+    """The time of the clients, which passes only while they pause."""
+    clock = SimpleNamespace(now=0.0)
+    clock.monotonic = lambda: clock.now
+
+    async def sleep(_: object, seconds: float) -> None:
+        clock.now += seconds
+
+    monkeypatch.setattr("stemedb._io.BlockingIO.sleep", sleep)
+    monkeypatch.setattr("stemedb._cluster.time", clock)
+    monkeypatch.setattr("stemedb._credits.time", clock)
+    return clock
+
+
+def simulated_loop(clock: SimpleNamespace) -> asyncio.AbstractEventLoop:
+    """An event loop that moves the clock on instead of waiting."""
+
+    class Selector(DefaultSelector):
+        def select(self, timeout: float | None = None) -> list[Any]:
+            clock.now += timeout or 0
+            return super().select(0)
+
+    class Loop(asyncio.SelectorEventLoop):
+        def time(self) -> float:
+            return float(clock.now)
+
+    return Loop(Selector())
+
+
+def simulated_nodes(db: AsyncClient, per_second: float, status: int = 200) -> list[object]:
+    """Let each node refuse the requests that would wait for over a second. Lists all requests."""
+    requests: list[object] = []
+    idle_at: dict[object, float] = {}
+
+    async def chunks(body: bytes) -> AsyncIterator[bytes]:
+        yield body
+
+    @asynccontextmanager
+    async def send(request: httpx2.Request, *_: object) -> AsyncGenerator[Reply, None]:
+        requests.append(request)
+        now = asyncio.get_running_loop().time()
+        done = max(idle_at.get(request.url.port, 0), now) + 1 / per_second
+        if done <= now + 1:
+            idle_at[request.url.port] = done
+            await asyncio.sleep(done - now)
+            yield Reply(status, httpx2.Headers(), chunks(b'{"code": "not_found"}'))
+            return
+
+        await asyncio.sleep(1.1)
+        yield Reply(503, httpx2.Headers({"Retry-After": "1"}), chunks(b'{"code": "overloaded"}'))
+
+    vars(db._cluster.io)["send"] = send
+    return requests
+
+
+def test_credits(clock: SimpleNamespace) -> None:
+    credits = RetryCredits()
+
+    def retries_after(calls: int, retried: bool, status: int | None = None) -> int:
+        error = APIError({"code": "any", "status": status}, "") if status else None
+        for _ in range(calls):
+            credits.earn(retried, error)
+        return sum(iter(credits.spend, False))
+
+    assert retries_after(0, False) == 1
+    assert retries_after(1, True) == 2
+    assert retries_after(35, False) == 3
+    assert [retries_after(1, True, status) for status in (404, 429, 503)] == [2, 0, 0]
+    assert retries_after(1000, True) == 64
+    clock.now += 4.9
+    assert retries_after(0, False) == 0
+    clock.now += 3600
+    assert retries_after(0, False) == 1
+
+
+@pytest.mark.parametrize(("calls", "status"), [(1000, 200), (500, 404)])
+def test_a_burst_is_worked_off(clock: SimpleNamespace, calls: int, status: int) -> None:
+    db = AsyncClient(NODES)
+    requests = simulated_nodes(db, 60, status)
+
+    async def burst() -> list[object]:
+        return [*await asyncio.gather(*(db.health() for _ in range(calls)), return_exceptions=True)]
+
+    with asyncio.Runner(loop_factory=lambda: simulated_loop(clock)) as runner:
+        results = runner.run(burst())
+    assert {each.status if isinstance(each, APIError) else 200 for each in results} == {status}
+    assert len(requests) < 3 * calls
+
+
+def test_refused_calls_add_few_requests_and_can_be_cancelled(clock: SimpleNamespace) -> None:
+    db = AsyncClient(NODES)
+    requests = simulated_nodes(db, 0.5)
+
+    async def give_up() -> None:
+        with suppress(TimeoutError):
+            await asyncio.wait_for(asyncio.gather(*(db.health() for _ in range(100))), 10)
+
+    with asyncio.Runner(loop_factory=lambda: simulated_loop(clock)) as runner:
+        runner.run(give_up())
+    assert (len(requests), clock.now) == (102, pytest.approx(10))
+
+
+def test_a_lone_call_outlasts_an_overload(fake: FakeNodes, clock: SimpleNamespace) -> None:
+    Client(fake.play(*[OVERLOADED] * 5, OK, nodes=3)).health()
+    assert clock.now >= 20
+
+
+def test_an_election_needs_no_credits(fake: FakeNodes, clock: SimpleNamespace) -> None:
+    Client(fake.play(OVERLOADED, *[problem(503, "no_leader")] * 9, OK, nodes=3)).health()
+    assert clock.now < 5
+
+
+@pytest.mark.parametrize(("options", "longest"), [({"attempts": 3}, 3.25), ({"timeout": 4}, 4)])
+def test_the_wait_for_a_credit_is_bounded(
+    fake: FakeNodes, clock: SimpleNamespace, options: dict[str, Any], longest: float
+) -> None:
+    with pytest.raises(APIError, match="overloaded"):
+        Client(fake.play(OVERLOADED, OVERLOADED, OK, nodes=3), **options).health()
+    assert len(fake.requests) == 2
+    assert 1 <= clock.now <= longest
+
+
+def test_a_pickled_client_has_credits_of_its_own(fake: FakeNodes, clock: SimpleNamespace) -> None:
+    db = Client(fake.play(OVERLOADED, OK, nodes=2))
+    db._core._cluster._credits.get().spend()
+    pickle.loads(pickle.dumps(db)).health()
+    assert clock.now == 0
+
+
+@pytest.mark.parametrize(
+    ("left", "patience"), [(10, 5), (2.5, 1.5), (2, 1.5), (1.9, 1.4), (1.4, 1), (0.5, 0.5)]
+)
+def test_an_attempt_outlasts_a_refusal_if_there_is_time(left: float, patience: float) -> None:
+    assert AsyncClient(NODES)._cluster._patience(Call("GET", "/"), left) == pytest.approx(patience)
