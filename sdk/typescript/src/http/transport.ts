@@ -6,6 +6,7 @@ import { unixSeconds } from "../signing/sign.js";
 import { solveWork, type Work } from "../signing/work.js";
 import { sleep } from "../sleep.js";
 import type { Schemas } from "../types.js";
+import { creditPauseMs, RetryCredits, wasServed } from "./credits.js";
 import { Endpoints } from "./endpoints.js";
 import { Exchange } from "./exchange.js";
 import { NODE_HEADER, notUnderstood, oldVersion } from "./old-node.js";
@@ -48,6 +49,8 @@ export interface Call extends CallOptions {
   fresh?: boolean;
   /** The only cluster that may answer. */
   cluster?: string;
+  /** Its retries need no credits. That suits watches, whose number does not grow while they are refused. */
+  freeRetries?: boolean;
   /** Learns of each refusal that may pass. */
   onRefusal?: (refusal: ApiError) => void;
 }
@@ -58,6 +61,9 @@ const DEFAULT_MAX_WORK_BITS = 24;
 const LONGEST_SILENCE_MS = 30_000;
 /** Healthy nodes keep requests waiting about this long during an election. */
 const SHORTEST_SILENCE_MS = 1000;
+/** An attempt outlasts an overloaded node's refusal, as far as that leaves the reserve for another node. */
+const REFUSAL_WAIT_MS = 1500;
+const RESERVE_FOR_NEXT_NODE_MS = 500;
 /** fetch does not report the progress of an upload, so large bodies get extra time at this rate. */
 const UPLOAD_BYTES_PER_MS = 100;
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
@@ -72,6 +78,7 @@ export class Transport {
   readonly endpoints: Endpoints;
   readonly seen: Seen;
   readonly warnings: Warnings;
+  readonly #credits: RetryCredits;
   readonly #scope?: string;
   readonly #check?: Check;
   readonly #options: TransportOptions;
@@ -86,6 +93,7 @@ export class Transport {
     this.endpoints = view?.of.endpoints ?? new Endpoints(urls);
     this.seen = view?.of.seen ?? new Seen();
     this.warnings = view?.of.warnings ?? new Warnings(options.onWarning);
+    this.#credits = view ? view.of.#credits : new RetryCredits();
     this.#scope = view?.scope;
     this.#check = view?.check;
     this.#options = options;
@@ -162,9 +170,12 @@ export class Transport {
     let refusedRead: ApiError | undefined; // it says more than another node's silence
     let tlsFailure: unknown;
     let answered = false;
+    let paid = false; // whether the call has spent a credit
     for (;;) {
       try {
-        return await this.#attempt(endpoint, call, progress, read);
+        const answer = await this.#attempt(endpoint, call, progress, read);
+        this.#credits.earn(paid);
+        return answer;
       } catch (error) {
         progress.lastFailure = error;
         const refusal = error instanceof ApiError ? error : undefined;
@@ -173,6 +184,7 @@ export class Transport {
           continue;
         }
         if (refusal?.code === "building") continue; // a private node has held the request, and is making progress
+        if (wasServed(error)) this.#credits.earn(paid);
         if (!isTransient(error) || (call.once && !hadNoEffect(error))) throw error;
         if ((call.method ?? "GET") === "GET" && refusal?.status === 503) refusedRead = refusal;
         if (refusal) call.onRefusal?.(refusal);
@@ -187,10 +199,24 @@ export class Transport {
         const limited = isLimitedEverywhere(error);
         askedMs = Math.max(askedMs, askedPauseMs(error));
         if (!limited) endpoint = this.endpoints.after(endpoint);
-        if (limited || failures % this.endpoints.urls.length === 0) {
+        let paused = limited || failures % this.endpoints.urls.length === 0;
+        if (paused) {
           await sleep(pauseMs(pauses++, askedMs), progress.signal);
           askedMs = 0;
         }
+        if (refusal?.code !== "overloaded" || call.freeRetries) continue;
+
+        while (!this.#credits.spend()) {
+          if (paused) {
+            // The attempt counts as refused. Moving on spreads a burst over all nodes.
+            failures++;
+            endpoint = this.endpoints.after(endpoint);
+          }
+          if (failures >= this.#attempts) throw refusal;
+          await sleep(creditPauseMs(askedPauseMs(refusal)), progress.signal);
+          paused = true;
+        }
+        paid = true;
       }
     }
   }
@@ -277,7 +303,10 @@ export class Transport {
     const shares = call.once || this.#attempts === 1 ? 1 : this.endpoints.attemptsToHealthy();
     const longest = LONGEST_SILENCE_MS / shares + uploadMs;
     if (shares === 1) return longest;
-    return Math.max(Math.min(longest, (deadline - performance.now()) / shares), SHORTEST_SILENCE_MS);
+
+    const leftMs = deadline - performance.now();
+    const forRefusalMs = Math.min(REFUSAL_WAIT_MS, leftMs - RESERVE_FOR_NEXT_NODE_MS);
+    return Math.max(Math.min(longest, leftMs / shares), forRefusalMs, SHORTEST_SILENCE_MS);
   }
 
   #headers(call: Call, work?: Work): Headers {

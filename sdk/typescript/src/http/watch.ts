@@ -67,7 +67,7 @@ async function* follow(transport: Transport, { cluster_id, ...query }: Query<"/v
   for (let pauses = 0; ; pauses++) {
     let askedMs = 0;
     try {
-      const call = { ...options, path: "/v1/watch", query: resume, cluster, onRefusal };
+      const call = { ...options, path: "/v1/watch", query: resume, cluster, onRefusal, freeRetries: true };
       for await (const message of connect(transport, call, onOpen)) {
         if (message.event === "problem") throw new ApiError(JSON.parse(message.data), transport.endpoints.preferred);
         if (message.id) resume = { ...query, since: undefined, after: message.id };
