@@ -116,7 +116,7 @@ BENCH_CLIENT := BenchmarkWritesUnderLimits|http[.].*persistConn
 .DEFAULT_GOAL := help
 .PHONY: help help-all build build-tests up up-docker demo test test-quick test-essential test-system test-sdk test-sdk-typescript test-console sdk-typescript-types
 .PHONY: console-script check-console-script test-sdk-python test-sdk-openapi test-sdk-writers sdk-python-types test-random test-race test-race-rest test-cluster test-docker storm simulate simulate-servers fuzz
-.PHONY: bench bench-all bench-growth bench-scale bench-updates bench-keys bench-editions bench-peers load-test readiness readiness-hour bench-reads bench-cliffs bench-console screenshots bench-recall bench-match bench-limits costs
+.PHONY: bench bench-all bench-growth bench-scale bench-updates bench-keys bench-editions bench-peers load-test readiness readiness-hour bench-reads bench-cliffs bench-console screenshots bench-recall bench-match bench-limits bench-retries costs
 .PHONY: test-kubernetes test-postgres test-dashboards dashboard-tools datasets mutants test-jobs lens-bench compat lint typecheck-darwin vuln fmt docs site schemas rules image dist test-dist clean
 
 EVERYDAY := demo|build|up|up-docker|test|test-quick|lint|fmt|clean|help-all
@@ -315,6 +315,11 @@ bench-recall: ## Compare full-text search, semantic search (with EMBEDDING_URL) 
 
 bench-match: ## Grade entity resolution on made-up sets and on the real ones in the folder MATCHING, and time 100,000 records
 	$(GO) run ./tests/bench match -data '$(MATCHING)'
+
+bench-retries: $(PYTHON_TOOLS) $(NODE_MODULES) ## Overload three nodes through an SDK, without and with its retries: ARGS='-sdk python'; needs root
+	$(NPM) run build
+	$(NPM) run build:dev
+	$(GO) run ./tests/bench overload -retries -cpus 0.1 -times 3 -duration 12s $(ARGS)
 
 bench-limits: ## Profile writes at 2,000 a second: what keys, quotas, breakers and the content defence take
 	$(GO) test -run '^$$' -bench '^BenchmarkWritesUnderLimits$$' -benchtime 40000x -o bin/limits.test ./cmd/stemedb -limits-profile $(CURDIR)/bin/limits.prof

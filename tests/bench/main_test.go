@@ -23,6 +23,7 @@ func TestCommandLinesThatMeasureNothing(t *testing.T) {
 		"scale -claims 1500":      {2, "multiples of 1000"},
 		"scale -only load":        {2, "-only load"},
 		"overload -cpus 0.001":    {2, "-cpus 0 or at least"},
+		"overload -sdk python":    {2, "with -retries"},
 		"data":                    {2, "-into"},
 		"data airport":            {2, "not one of the sets airports,"},
 		"recall":                  {2, "locomo10.json"},

@@ -37,6 +37,9 @@ type bench struct {
 	multiples             string
 	duration, pause       time.Duration
 	tls, haproxy, retries bool
+	sdk                   string
+	clients               int
+	patience              time.Duration
 	results               string
 }
 
@@ -52,7 +55,10 @@ func Command(flags *flag.FlagSet) harness.Run {
 	flags.BoolVar(&b.tls, "tls", false, "connect with TLS")
 	flags.BoolVar(&b.haproxy, "haproxy", false, "connect through HAProxy, with TLS on both of its sides")
 	flags.IntVar(&b.maxconn, "maxconn", shippedMaxconn, "with -haproxy, how many requests each backend gives a node at once")
-	flags.BoolVar(&b.retries, "retries", false, "let the Go SDK retry, as it does by default")
+	flags.BoolVar(&b.retries, "retries", false, "offer each multiple without and then with the SDK's retries, and compare the two")
+	flags.StringVar(&b.sdk, "sdk", goSDK, "with -retries, the SDK: go, python or typescript")
+	flags.IntVar(&b.clients, "clients", 12, "with -retries, the number of clients that share the load")
+	flags.DurationVar(&b.patience, "patience", 2*time.Second, "time after which a client gives up on a request")
 	flags.StringVar(&b.results, "results", "", "folder for a report in the JSON of load-test")
 	return b.run
 }
@@ -64,6 +70,12 @@ func (b *bench) run(ctx context.Context) (err error) {
 	}
 	if b.nodes < 1 || b.duration < time.Second || b.processors != 0 && b.processors < 0.01 {
 		return cli.UsageError("-nodes must be at least 1, -duration at least 1s, and -cpus 0 or at least 0.01")
+	}
+	if b.sdk != goSDK && (driverCommands[b.sdk] == nil || !b.retries) {
+		return cli.UsageError("-sdk must be go, or with -retries python or typescript")
+	}
+	if b.clients < 1 || b.patience <= 0 {
+		return cli.UsageError("-clients and -patience must be positive")
 	}
 
 	c := &cluster{size: b.nodes, tls: b.tls || b.haproxy, inCgroups: b.processors > 0}
@@ -82,12 +94,11 @@ func (b *bench) run(ctx context.Context) (err error) {
 		urls = []string{proxy.url}
 	}
 
-	app, err := newApplication(c, urls, b.retries)
+	app, err := newApplication(ctx, c, urls, b.patience+3*b.pause)
 	if err != nil {
 		return err
 	}
-	defer app.close()
-	app.patience += 3 * b.pause
+	defer func() { err = errors.Join(err, app.close()) }()
 
 	m, err := b.measure(ctx, c, app, multiples)
 	if err != nil {
@@ -131,26 +142,13 @@ func (b *bench) measure(ctx context.Context, c *cluster, app *application, multi
 		return nil, errors.Join(ctx.Err(), errors.New("the nodes answered nothing: raise -cpus"))
 	}
 
-	if err := c.limitWhenIdle(ctx, b.processors); err != nil {
+	offer := b.offerMultiples
+	if b.retries {
+		offer = b.compareRetries
+	}
+	if err := offer(ctx, c, app, m, multiples); err != nil {
 		return nil, err
 	}
-	m.before = app.offer(ctx, lightLoad*m.capacity, lightDuration)
-
-	for _, multiple := range multiples {
-		if err := timing.Sleep(ctx, stepPause); err != nil {
-			return nil, err
-		}
-
-		s, err := b.runStep(ctx, c, app, multiple, m.capacity)
-		if err != nil {
-			return nil, err
-		}
-		m.steps = append(m.steps, s)
-	}
-
-	// The light load goes on meanwhile, as an application's would.
-	app.offer(ctx, lightLoad*m.capacity, recoveryTime-lightDuration/4)
-	m.after = app.offer(ctx, lightLoad*m.capacity, lightDuration)
 
 	if err := c.limit(float64(runtime.NumCPU())); err != nil {
 		return nil, err
@@ -159,6 +157,31 @@ func (b *bench) measure(ctx context.Context, c *cluster, app *application, multi
 	var err error
 	m.writes, err = app.verify(ctx)
 	return m, err
+}
+
+// offerMultiples runs a step for each multiple of the capacity, and a light load before and after them.
+func (b *bench) offerMultiples(ctx context.Context, c *cluster, app *application, m *measurement, multiples []float64) error {
+	if err := c.limitWhenIdle(ctx, b.processors); err != nil {
+		return err
+	}
+	m.before = app.offer(ctx, lightLoad*m.capacity, lightDuration)
+
+	for _, multiple := range multiples {
+		if err := timing.Sleep(ctx, stepPause); err != nil {
+			return err
+		}
+
+		s, err := b.runStep(ctx, c, app, multiple, m.capacity)
+		if err != nil {
+			return err
+		}
+		m.steps = append(m.steps, s)
+	}
+
+	// The light load goes on meanwhile, as an application's would.
+	app.offer(ctx, lightLoad*m.capacity, recoveryTime-lightDuration/4)
+	m.after = app.offer(ctx, lightLoad*m.capacity, lightDuration)
+	return nil
 }
 
 func (b *bench) runStep(ctx context.Context, c *cluster, app *application, multiple, capacity float64) (step, error) {

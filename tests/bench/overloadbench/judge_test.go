@@ -34,6 +34,35 @@ func TestWhatFailsARun(t *testing.T) {
 	}
 }
 
+func TestWhatFailsAComparisonOfRetries(t *testing.T) {
+	for _, tc := range []struct {
+		multiple                   float64
+		clients, served, elections int
+		want                       string
+	}{
+		{3, 12, 65, 0, ""},
+		{3, 12, 64, 0, "served with retries"},
+		{3, 1000, 45, 0, ""},
+		{3, 1000, 44, 0, "served with retries"},
+		{3, 12, 100, 1, "elections with retries"},
+		{5, 12, 1, 1, ""}, // only reported
+	} {
+		without, with := &tally{duration: time.Second}, &tally{duration: time.Second}
+		without.servedMeanwhile.Store(100)
+		with.servedMeanwhile.Store(int64(tc.served))
+		m := &measurement{comparisons: []comparison{{
+			clientSetup: clientSetup{count: tc.clients},
+			without:     step{tally: without, multiple: tc.multiple},
+			with:        step{tally: with, multiple: tc.multiple, elections: tc.elections},
+		}}}
+
+		missed := strings.Join(m.report(false).Missed(), "\n")
+		if (missed == "") != (tc.want == "") || !strings.Contains(missed, tc.want) {
+			t.Errorf("%+v: missed %q", tc, missed)
+		}
+	}
+}
+
 func TestOnlyBackendsWithoutAServerAreOutages(t *testing.T) {
 	got, err := countOutages(strings.NewReader("# pxname,svname,chkdown\napi,FRONTEND,\nnodes,db1,7\nnodes,BACKEND,2\nalive,BACKEND,1\n"))
 	if got != 3 || err != nil {

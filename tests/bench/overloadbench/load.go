@@ -32,9 +32,9 @@ const (
 // application sends the load, and remembers what became of its writes.
 type application struct {
 	cluster  *cluster
-	clients  []*client.Client // one for each URL
-	retries  bool
-	patience time.Duration
+	urls     []string
+	setup    clientSetup
+	clients  clients
 	firstDay uint64
 	updates  atomic.Uint64
 
@@ -42,27 +42,35 @@ type application struct {
 	acknowledged, refused []assertion.Hash
 }
 
-func newApplication(c *cluster, urls []string, retries bool) (*application, error) {
-	a := &application{cluster: c, retries: retries, patience: 2 * time.Second, firstDay: uint64(time.Now().Add(-24 * time.Hour).Unix())}
-	for i := range urls {
-		endpoints, options := urls[i:i+1], []client.Option{client.WithAttempts(1)}
-		if retries {
-			endpoints, options = slices.Concat(urls[i:], urls[:i]), nil
-		}
-
-		db, err := c.client(endpoints, options...)
-		if err != nil {
-			return nil, err
-		}
-		a.clients = append(a.clients, db)
+// newApplication returns one with a Go client for each URL, which does not retry. The caller closes it.
+func newApplication(ctx context.Context, c *cluster, urls []string, patience time.Duration) (*application, error) {
+	a := &application{cluster: c, urls: urls, firstDay: uint64(time.Now().Add(-24 * time.Hour).Unix())}
+	if err := a.connect(ctx, clientSetup{sdk: goSDK, count: len(urls), patience: patience}); err != nil {
+		return nil, err
 	}
 	return a, nil
 }
 
-func (a *application) close() {
-	for _, db := range a.clients {
-		db.Close()
+// connect replaces the clients.
+func (a *application) connect(ctx context.Context, setup clientSetup) error {
+	if err := a.close(); err != nil {
+		return err
 	}
+
+	var err error
+	a.setup = setup
+	a.clients, err = setup.start(ctx, a.cluster, a.urls)
+	return err
+}
+
+func (a *application) close() error {
+	open := a.clients
+	if open == nil {
+		return nil
+	}
+
+	a.clients = nil
+	return open.close()
 }
 
 func subjectOf(n uint64) string { return fmt.Sprint("device-", n%questions) }
@@ -92,27 +100,23 @@ func (a *application) storeHistories(ctx context.Context) error {
 
 // request sends one request, and gives up on it after the patience of a client.
 func (a *application) request(ctx context.Context, n uint64, write bool) error {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	defer time.AfterFunc(a.patience, cancel).Stop() // with a deadline, the SDK would give up shortly before it
-
-	db := a.clients[n%uint64(len(a.clients))]
+	r := request{Client: int(n % uint64(a.setup.count)), Subject: subjectOf(n)}
 	if !write {
-		_, err := db.Answer(ctx, client.Query{Subject: subjectOf(n), Predicate: "status"})
-		return err
+		return a.clients.send(ctx, r)
 	}
 
 	claim, err := a.nextUpdate()
 	if err != nil {
 		return err
 	}
-	_, err = db.Assert(ctx, claim)
+	r.Claim = claim
+	err = a.clients.send(ctx, r)
 
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if err == nil {
 		a.acknowledged = append(a.acknowledged, claim.ContentHash())
-	} else if isRefusal(err) && !a.retries { // an earlier attempt may have stored it
+	} else if isRefusal(err) && !a.setup.retries { // an earlier attempt may have stored it
 		a.refused = append(a.refused, claim.ContentHash())
 	}
 	return err
@@ -162,6 +166,9 @@ func (a *application) offer(ctx context.Context, rate float64, duration time.Dur
 			if counts {
 				counted.add(write, time.Since(due), err)
 			}
+			if ended := time.Since(began); err == nil && ended >= duration/4 && ended < duration {
+				counted.servedMeanwhile.Add(1)
+			}
 		})
 	}
 	clients.Wait()
@@ -204,6 +211,9 @@ func (a *application) countStored(ctx context.Context, hashes []assertion.Hash) 
 // tally counts what became of the requests of a load.
 type tally struct {
 	duration time.Duration
+	// servedMeanwhile counts the successes within that time, whenever their requests began. It leaves out what a
+	// patient client gets only after the load has ended.
+	servedMeanwhile atomic.Int64
 
 	mu                         sync.Mutex
 	reads, writes              int // that succeeded
@@ -235,6 +245,10 @@ func (t *tally) add(write bool, took time.Duration, err error) {
 	if err == nil {
 		t.latenciesMS = append(t.latenciesMS, took.Seconds()*1000)
 	}
+}
+
+func (t *tally) servedPerSecond() float64 {
+	return float64(t.servedMeanwhile.Load()) / t.duration.Seconds()
 }
 
 // percentileMS returns 0 if nothing has succeeded.

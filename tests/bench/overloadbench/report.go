@@ -31,7 +31,8 @@ type measurement struct {
 	processors    float64
 	capacity      float64 // in requests a second
 	steps         []step
-	before, after *tally // at a light load
+	before, after *tally       // at a light load
+	comparisons   []comparison // with -retries, instead of the steps and the light load
 	writes        writeCheck
 	outages       int // how often a backend of HAProxy had no server left
 }
@@ -60,7 +61,15 @@ func (m *measurement) summary() string {
 
 func (m *measurement) print(w io.Writer) {
 	fmt.Fprintf(w, "%s\n%s\n", harness.Machine(), m.summary())
+	if len(m.comparisons) > 0 {
+		m.printComparisons(w)
+	} else {
+		m.printSteps(w)
+	}
+	fmt.Fprintf(w, "%d of %d acknowledged writes were lost, and %d of %d refused ones were stored.\n", m.writes.lost, m.writes.acknowledged, m.writes.storedAnyway, m.writes.refused)
+}
 
+func (m *measurement) printSteps(w io.Writer) {
 	whole := func(v float64) string { return fmt.Sprintf("%.0f", v) }
 	var rows [][]string
 	for _, s := range m.steps {
@@ -79,19 +88,27 @@ func (m *measurement) print(w io.Writer) {
 		}
 	}
 	fmt.Fprintf(w, "At a light load, the median was %.1f ms before, and %.1f ms %v after the last step.\n", m.before.percentileMS(50), m.after.percentileMS(50), recoveryTime)
-	fmt.Fprintf(w, "%d of %d acknowledged writes were lost, and %d of %d refused ones were stored.\n", m.writes.lost, m.writes.acknowledged, m.writes.storedAnyway, m.writes.refused)
 }
 
 // targets judges a run. One with pauses has slow probes and elections by design.
 func (m *measurement) targets(paused bool) []loadtest.Target {
-	slowdown := m.after.percentileMS(50) / max(m.before.percentileMS(50), 0.001)
 	targets := []loadtest.Target{
 		none("acknowledged claims lost", m.writes.lost),
 		none("refused claims stored", m.writes.storedAnyway),
 		none("times that HAProxy had no server left", m.outages),
+	}
+	if len(m.comparisons) > 0 {
+		for _, c := range m.comparisons {
+			targets = append(targets, c.targets(paused)...)
+		}
+		return targets
+	}
+
+	slowdown := m.after.percentileMS(50) / max(m.before.percentileMS(50), 0.001)
+	targets = append(targets,
 		none("requests that did not succeed after the overload", m.after.refused+m.after.abandoned+m.after.failed),
 		below("median latency after the overload / before", slowdown, recoveryFactor, "x"),
-	}
+	)
 
 	mostJudged := 2.0
 	if m.nodes == 1 {
