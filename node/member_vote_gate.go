@@ -288,8 +288,8 @@ func (g *raftGate) mayVote() error {
 func (g *raftGate) mayConfirmLeader() error { return errors.Join(g.mayTalkTo(""), g.mayVote()) }
 
 // checkRepeatedVote refuses a candidate whom raft would grant the vote unseen, because it seems to have
-// it already. A candidate asks only once in a term, so this is another one: raft remembers the
-// vote by an address, which may have passed to another member, and in two writes, between which
+// it already. A candidate asks again only if its connection broke, so this may well be another one: raft
+// remembers the vote by an address, which may have passed to another member, and in two writes, between which
 // a crash leaves an earlier candidate under the new term (hashicorp/raft issue 661).
 func (g *raftGate) checkRepeatedVote(r *raft.RequestVoteRequest) error {
 	voted, err := g.logs.GetUint64([]byte(raftlog.KeyVoteTerm))

@@ -31,7 +31,8 @@
 //     current address, and lets raft send and receive only what RaftRules allow. It sends an entry
 //     while the leader is still syncing it (raft_send_ahead.go), and lets followers work in batches
 //     (raft_append_pace.go). Distant followers get raft's pipeline instead. It sizes appends by
-//     bytes (raft_append_size.go), and keeps a transfer from costing the lease (raft_contact.go).
+//     bytes (raft_append_size.go), and keeps a transfer from costing the lease (raft_contact.go). It
+//     asks for a vote again if a pooled connection turns out to be broken (raft_votes.go).
 //
 // # Invariants
 //
@@ -58,6 +59,6 @@
 // # What it must never do
 //
 // Judge who leads, who belongs to the cluster or what a request means, all of which is up to the
-// Handler. Retry a request that may have been sent. Send plain text once it has certificates, or
+// Handler. Retry a call that may have been sent. Send plain text once it has certificates, or
 // accept an unverified peer.
 package transport

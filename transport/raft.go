@@ -184,33 +184,6 @@ func (r *RaftTransport) sendAppend(id raft.ServerID, target raft.ServerAddress, 
 	return r.NetworkTransport.AppendEntries(id, r.to(id, target), args, resp)
 }
 
-// RequestVote implements raft.Transport.
-func (r *RaftTransport) RequestVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestVoteRequest, resp *raft.RequestVoteResponse) error {
-	if err := r.mayAsk(id, args); err != nil {
-		return err
-	}
-	network := r.NetworkTransport
-	if r.rules.ElectionTimeout != nil && r.rules.ElectionTimeout() > raftTimeout {
-		network = r.bulk // a voter with a slow disk takes several syncs, and says meanwhile that it is busy
-	}
-	return network.RequestVote(id, r.to(id, target), args, resp)
-}
-
-// RequestPreVote implements raft.WithPreVote.
-func (r *RaftTransport) RequestPreVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse) error {
-	if err := r.mayAsk(id, args); err != nil {
-		return err
-	}
-	return r.NetworkTransport.RequestPreVote(id, r.to(id, target), args, resp)
-}
-
-func (r *RaftTransport) mayAsk(member raft.ServerID, request any) error {
-	if r.rules.Say == nil {
-		return nil
-	}
-	return r.rules.Say(member, request)
-}
-
 // InstallSnapshot implements raft.Transport.
 func (r *RaftTransport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress, args *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
 	return r.bulk.InstallSnapshot(id, r.to(id, target), args, resp, data)
