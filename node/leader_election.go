@@ -83,34 +83,61 @@ func (e *fastElection) watchLeaderProcess() {
 // campaignIfLeaderDied makes this node a candidate after its connection to the leader has ended. It does nothing
 // if the leader turns out to be alive, if another node takes over, or if another one is better suited. ctx ends
 // when there is a new leader.
+//
+// Raft dates a follower's contact with the leader when it has stored an entry, which can be after the leader's
+// end. So a contact within silenceLimit of that end only delays the election. A later one shows a leader that lives.
 func (e *fastElection) campaignIfLeaderDied(ctx context.Context, leader raft.Server, cause error) {
 	silence := e.silenceLimit()
+	silentBy := time.Now().Add(2 * silence)
 	deadline := time.After(e.cfg.HeartbeatTimeout) // from there on raft sees to it
+	pause := silence
 	for {
 		select {
-		case <-time.After(silence):
+		case <-time.After(pause):
 		case <-deadline:
 			return
 		case <-ctx.Done():
 			return
 		}
-		if e.disk.Err() != nil || e.gate.mayConfirmLeader() != nil || e.divergence.err() != nil || e.life.isStopping() || e.consensus.State() != raft.Follower || e.leaderSilence() < silence {
-			return // this node is not to lead, or it was the connection that broke, not the leader
-		}
-		if e.gate.checkDeferred() != nil {
-			return
-		}
-		own := candidate{id: e.member, last: e.consensus.LastIndex(), silent: true, wrong: e.clock.checkMemberClock(e.member) != nil}
-		others, lives := e.pollVoters(ctx, leader)
-		switch shouldStand(own, others, lives, e.consensus.servers()) {
+
+		asked := time.Now()
+		switch e.judge(ctx, leader) {
 		case yes:
 			e.campaign(leader, cause)
 			return
 		case no:
 			return
 		case later: // the better candidate may be gone as well
+			pause = silence
+		case leaderHeard:
+			if !asked.Before(silentBy) {
+				return // it was the connection that broke, not the leader
+			}
+			pause = silence / 10
 		}
 	}
+}
+
+// judge decides whether this node stands for election now. It asks the other voters only if it could.
+func (e *fastElection) judge(ctx context.Context, leader raft.Server) electionVerdict {
+	if !e.mayLead() {
+		return no
+	}
+	if e.leaderSilence() < e.silenceLimit() {
+		return leaderHeard
+	}
+
+	own := candidate{id: e.member, last: e.consensus.LastIndex(), silent: true, wrong: e.clock.checkMemberClock(e.member) != nil}
+	others, lives := e.pollVoters(ctx, leader)
+	return shouldStand(own, others, lives, e.consensus.servers())
+}
+
+// mayLead tells whether this node is a follower that nothing keeps from leading.
+func (e *fastElection) mayLead() bool {
+	if e.disk.Err() != nil || e.divergence.err() != nil || e.life.isStopping() {
+		return false
+	}
+	return e.consensus.State() == raft.Follower && e.gate.mayConfirmLeader() == nil && e.gate.checkDeferred() == nil
 }
 
 // silenceLimit is how long a follower must have heard nothing from the leader before it acts. Raft's heartbeats
@@ -182,8 +209,9 @@ func (e *fastElection) pollVoters(ctx context.Context, leader raft.Server) (othe
 type electionVerdict int
 
 const (
-	no    electionVerdict = iota // somebody hears the leader, or there would be no majority
-	later                        // another voter comes before it
+	no          electionVerdict = iota // the leader's process answers, or there would be no majority
+	leaderHeard                        // a voter has heard the leader a moment ago
+	later                              // another voter comes before it
 	yes
 )
 
@@ -205,7 +233,7 @@ func shouldStand(own candidate, others []candidate, lives bool, config []raft.Se
 	best := own
 	for _, other := range others {
 		if !other.silent {
-			return no
+			return leaderHeard
 		}
 		if other.before(best) {
 			best = other
