@@ -327,7 +327,7 @@ bench-limits: ## Profile writes at 2,000 a second: what keys, quotas, breakers a
 	@echo 'of it limits:'; $(GO) tool pprof -top -cum -nodecount 14 -relative_percentages -ignore '$(BENCH_CLIENT)' -show '$(LIMITS)' bin/limits.test bin/limits.prof 2>/dev/null | tail -n +5
 
 costs: ## Print what operations cost in allocations, bytes, keys, log entries and syncs, beside the budgets
-	@$(GO) test -v -count=1 -run '^TestCost' ./api ./assertion ./node ./fsm ./index ./index/search ./query ./query/changes ./query/counts | grep -E 'cost: |budgets.go|^(ok|FAIL)'
+	@$(GO) test -v -count=1 -run '^TestCost' ./api ./assertion ./node ./fsm ./guard/auditlog ./index ./index/search ./query ./query/changes ./query/counts | grep -E 'cost: |budgets.go|^(ok|FAIL)'
 	@$(GO) test -v -count=1 -timeout 30m -run '^TestCostOfALongHistory$$' ./api -long-histories | awk '/cost: |^(ok|FAIL)/; /^ok/ { ok = 1 } END { exit !ok }'
 
 lens-bench: ## Test every lens on claim sets with known answers, generated and in DATASETS

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -54,34 +55,43 @@ type Log struct {
 	// db is replaced under both locks, and nil once it is closed.
 	db      *pebble.DB
 	files   sync.RWMutex // held by readers
-	writing sync.Mutex   // held by writers; guards redact too
+	writing sync.Mutex   // held by writers; guards redact and count too
 	redact  Redactor
+	count   int
+	// trimmed is an id up to which all entries are gone. Iterators end before it, because Pebble
+	// would step over the tombstone of every such entry that it has not compacted yet.
+	trimmed atomic.Uint64
+	// steps counts the keys and tombstones that iterators have passed.
+	steps atomic.Uint64
 
 	dir     string
 	options Options
 	fs      ownfs.FS
-	queue   chan Entry
 	done    sync.WaitGroup
-	last    atomic.Uint64 // newest id given out
 	dropped atomic.Uint64
-	count   int // of the goroutine that writes
 	// closeWithin is how long Close waits for the disk.
 	closeWithin time.Duration
 
-	mu     sync.RWMutex // guards queue against being closed
+	mu     sync.Mutex // guards the next three
+	queue  []Entry    // in the order of their ids
+	last   uint64     // newest id given out
 	closed bool
+	// These wake the writer: the queue has an entry, it has enough for a commit, or the log is being closed.
+	nonEmpty, full, closing chan struct{}
 }
 
 // The keyspace: newest first, since ids are inverted.
 const (
 	spaceEntry = 'e' // ^id → length of agent, agent, data
-	spaceAgent = 'a' // agent 0 ^id
+	spaceAgent = 'a' // agent 0 ^id, for an entry that has an agent
 )
 
 func entryKey(id uint64) []byte { return binary.BigEndian.AppendUint64([]byte{spaceEntry}, ^id) }
 
+func agentPrefix(agent string) []byte { return append(append([]byte{spaceAgent}, agent...), 0) }
+
 func agentKey(agent string, id uint64) []byte {
-	return binary.BigEndian.AppendUint64(append(append([]byte{spaceAgent}, agent...), 0), ^id)
+	return binary.BigEndian.AppendUint64(agentPrefix(agent), ^id)
 }
 
 func idOf(key []byte) uint64 { return ^binary.BigEndian.Uint64(key[len(key)-8:]) }
@@ -100,7 +110,8 @@ func Open(dir string, o Options) (*Log, error) {
 	if o.Logger == nil {
 		o.Logger = slog.Default()
 	}
-	l := &Log{dir: dir, fs: ownfs.Over(o.FS), options: o, queue: make(chan Entry, o.Queue), closeWithin: closeLimit}
+	l := &Log{dir: dir, fs: ownfs.Over(o.FS), options: o, closeWithin: closeLimit}
+	l.nonEmpty, l.full, l.closing = make(chan struct{}, 1), make(chan struct{}, 1), make(chan struct{})
 	if err := l.cleanUpSwap(); err != nil {
 		return nil, fmt.Errorf("open the audit log in %s: %w", dir, err)
 	}
@@ -128,15 +139,25 @@ func (l *Log) load(dir string) (err error) {
 	if err != nil {
 		return fmt.Errorf("open the audit log in %s: %w", dir, err)
 	}
+
 	l.count = 0
-	err = l.walk([]byte{spaceEntry}, nil, func(key, _ []byte) bool {
-		l.last.Store(max(l.last.Load(), idOf(key)))
+	var oldest uint64
+	err = l.walk([]byte{spaceEntry}, 0, func(key, _ []byte) bool {
+		oldest = idOf(key)
+		l.last = max(l.last, oldest)
 		l.count++
 		return true
 	})
 	if err != nil {
 		return errors.Join(err, l.db.Close())
 	}
+
+	// Version 0.8 also wrote an agent's key for each entry without an agent, which trim would leave behind.
+	if err := l.db.DeleteRange(agentPrefix(""), []byte{spaceAgent, 1}, pebble.NoSync); err != nil {
+		return errors.Join(err, l.db.Close())
+	}
+
+	l.trimmed.Store(max(oldest, 1) - 1)
 	return nil
 }
 
@@ -155,115 +176,6 @@ func (l *Log) beginAnew(dir string, damage error) error {
 	return nil
 }
 
-// Record queues an entry and returns its id. It never waits: if the queue is
-// full, or the log is paused, the entry is dropped, and ok is false.
-func (l *Log) Record(agent string, data []byte) (id uint64, ok bool) {
-	l.mu.RLock()
-	defer l.mu.RUnlock()
-	if l.closed {
-		return 0, false
-	}
-	if l.paused() {
-		l.dropped.Add(1)
-		return 0, false
-	}
-	select {
-	case l.queue <- Entry{ID: l.nextID(), Agent: agent, Data: data}:
-		return l.last.Load(), true
-	default:
-		l.dropped.Add(1)
-		return 0, false
-	}
-}
-
-func (l *Log) paused() bool { return l.options.Paused != nil && l.options.Paused() }
-
-func (l *Log) nextID() uint64 {
-	for {
-		last := l.last.Load()
-		id := max(uint64(max(l.options.Now().UnixMicro(), 0)), last+1)
-		if l.last.CompareAndSwap(last, id) {
-			return id
-		}
-	}
-}
-
-// Dropped counts the entries that found the queue full, or the log paused then or
-// when they were to be written.
-func (l *Log) Dropped() uint64 { return l.dropped.Load() }
-
-// write is the goroutine behind Record.
-func (l *Log) write() {
-	for first := range l.queue {
-		entries := append([]Entry{first}, l.waiting()...)
-		if err := l.store(entries); err != nil {
-			l.options.Logger.Error("audit entries were lost", "entries", len(entries), "error", err)
-		}
-	}
-}
-
-func (l *Log) store(entries []Entry) (err error) {
-	l.writing.Lock()
-	defer l.writing.Unlock()
-	if l.db == nil || l.paused() {
-		l.dropped.Add(uint64(len(entries)))
-		return nil
-	}
-	batch := l.db.NewBatch()
-	for _, e := range entries {
-		err = errors.Join(err, l.put(batch, e))
-	}
-	l.count += len(entries)
-	return errors.Join(err, l.trim(batch), batch.Commit(pebble.NoSync), batch.Close())
-}
-
-func (l *Log) put(to pebble.Writer, e Entry) error {
-	if l.redact != nil {
-		e.Data = l.redact(e.Data)
-	}
-	value := append(binary.AppendUvarint(nil, uint64(len(e.Agent))), e.Agent...)
-	return errors.Join(to.Set(entryKey(e.ID), append(value, e.Data...), pebble.NoSync), to.Set(agentKey(e.Agent, e.ID), nil, pebble.NoSync))
-}
-
-// waiting takes what else is queued, so that it is written together.
-func (l *Log) waiting() (entries []Entry) {
-	for len(entries) < 256 {
-		select {
-		case e, ok := <-l.queue:
-			if !ok {
-				return entries
-			}
-			entries = append(entries, e)
-		default:
-			return entries
-		}
-	}
-	return entries
-}
-
-// trim removes the oldest entries over the bound.
-func (l *Log) trim(batch *pebble.Batch) (err error) {
-	if l.count <= l.options.MaxEntries {
-		return nil
-	}
-	it, err := l.db.NewIter(&pebble.IterOptions{LowerBound: []byte{spaceEntry}, UpperBound: []byte{spaceEntry + 1}})
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, it.Close()) }()
-	for ok := it.Last(); ok && l.count > l.options.MaxEntries; ok = it.Prev() {
-		e, err := decode(it.Key(), it.Value())
-		if err != nil {
-			return err
-		}
-		if err := errors.Join(batch.Delete(it.Key(), nil), batch.Delete(agentKey(e.Agent, e.ID), nil)); err != nil {
-			return err
-		}
-		l.count--
-	}
-	return it.Error()
-}
-
 func decode(key, value []byte) (Entry, error) {
 	length, n := binary.Uvarint(value)
 	if n <= 0 || uint64(len(value)-n) < length {
@@ -275,6 +187,8 @@ func decode(key, value []byte) (Entry, error) {
 
 // Get returns the entry of an id, or ErrNotFound.
 func (l *Log) Get(id uint64) (Entry, error) {
+	l.flush()
+
 	l.files.RLock()
 	defer l.files.RUnlock()
 	if l.db == nil {
@@ -298,6 +212,8 @@ func (l *Log) get(id uint64) (Entry, error) {
 // Page returns up to limit entries, of one agent if it is not "", newest first,
 // beginning with those older than before; 0 is no bound.
 func (l *Log) Page(agent string, before uint64, limit int) (entries []Entry, err error) {
+	l.flush()
+
 	l.files.RLock()
 	defer l.files.RUnlock()
 	if l.db == nil {
@@ -305,14 +221,10 @@ func (l *Log) Page(agent string, before uint64, limit int) (entries []Entry, err
 	}
 	prefix := []byte{spaceEntry}
 	if agent != "" {
-		prefix = append(append([]byte{spaceAgent}, agent...), 0)
-	}
-	var from []byte
-	if before > 0 {
-		from = binary.BigEndian.AppendUint64(append([]byte(nil), prefix...), ^before+1)
+		prefix = agentPrefix(agent)
 	}
 	var failed error
-	err = l.walk(prefix, from, func(key, value []byte) bool {
+	err = l.walk(prefix, before, func(key, value []byte) bool {
 		if len(entries) == limit {
 			return false
 		}
@@ -329,20 +241,34 @@ func (l *Log) Page(agent string, before uint64, limit int) (entries []Entry, err
 	return entries, errors.Join(err, failed)
 }
 
-// walk visits the keys of a prefix from a key on, until visit says to stop.
-func (l *Log) walk(prefix, from []byte, visit func(key, value []byte) bool) (err error) {
-	end := append([]byte(nil), prefix...)
-	end[len(end)-1]++
-	if from == nil {
-		from = prefix
+// walk visits the keys of a prefix, newest first, until visit says to stop. It begins with those older than
+// before; 0 is no bound.
+func (l *Log) walk(prefix []byte, before uint64, visit func(key, value []byte) bool) error {
+	return l.iterate(prefix, before, func(it *pebble.Iterator) {
+		for ok := it.First(); ok && visit(it.Key(), it.Value()); {
+			ok = it.Next()
+		}
+	})
+}
+
+// iterate calls use with an iterator over the keys of a prefix whose ids lie between trimmed and before. A before
+// of 0 is no bound.
+func (l *Log) iterate(prefix []byte, before uint64, use func(*pebble.Iterator)) error {
+	newest, trimmed := before-1, l.trimmed.Load()
+	if newest <= trimmed {
+		return nil
 	}
-	it, err := l.db.NewIter(&pebble.IterOptions{LowerBound: from, UpperBound: end})
+
+	it, err := l.db.NewIter(&pebble.IterOptions{
+		LowerBound: binary.BigEndian.AppendUint64(slices.Clone(prefix), ^newest),
+		UpperBound: binary.BigEndian.AppendUint64(slices.Clone(prefix), ^trimmed),
+	})
 	if err != nil {
 		return fmt.Errorf("read the audit log: %w", err)
 	}
-	for ok := it.First(); ok && visit(it.Key(), it.Value()); {
-		ok = it.Next()
-	}
+
+	use(it)
+	l.steps.Add(it.Stats().InternalStats.PointCount)
 	if err := errors.Join(it.Error(), it.Close()); err != nil {
 		return fmt.Errorf("read the audit log: %w", err)
 	}
@@ -362,7 +288,7 @@ func (l *Log) Close() error {
 		return nil
 	}
 	l.closed = true
-	close(l.queue)
+	close(l.closing)
 	l.mu.Unlock()
 	if l.paused() {
 		l.options.Logger.Warn("the audit log is left as it is: its disk is in trouble, or has little space")

@@ -16,7 +16,7 @@ import (
 
 func open(t *testing.T, fs vfs.FS, most int) *Log {
 	t.Helper()
-	l, err := Open("audit", Options{FS: fs, MaxEntries: most, Now: func() time.Time { return time.Unix(1, 0) }})
+	l, err := Open("node/audit", Options{FS: fs, MaxEntries: most, Now: func() time.Time { return time.Unix(1, 0) }})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -90,7 +90,7 @@ func TestEntriesAreKeptAndBounded(t *testing.T) {
 
 // A full queue drops rather than waits.
 func TestRecordNeverWaits(t *testing.T) {
-	l := &Log{options: Options{Now: time.Now}, queue: make(chan Entry, 1)} // nobody writes
+	l := &Log{options: Options{Now: time.Now, Queue: 1}} // nobody writes
 	if _, ok := l.Record("a", nil); !ok {
 		t.Error("dropped with room in the queue")
 	}
@@ -101,7 +101,7 @@ func TestRecordNeverWaits(t *testing.T) {
 
 func TestAPausedLogDrops(t *testing.T) {
 	paused := true
-	l := &Log{options: Options{Now: time.Now, Paused: func() bool { return paused }}, queue: make(chan Entry, 1)}
+	l := &Log{options: Options{Now: time.Now, Queue: 1, Paused: func() bool { return paused }}}
 	if _, ok := l.Record("a", nil); ok || l.Dropped() != 1 || len(l.queue) != 0 {
 		t.Errorf("queued while it was paused, or not counted: %d", l.Dropped())
 	}
@@ -115,37 +115,25 @@ func TestAPausedLogDrops(t *testing.T) {
 // a disk is not closed.
 func TestAPausedLogLeavesTheDiskAlone(t *testing.T) {
 	var full atomic.Bool
-	entered, leave := make(chan struct{}), make(chan struct{})
-	looks := 0 // of the goroutine that writes
-	l, err := Open("audit", Options{FS: vfs.NewMem(), Now: time.Now, Logger: slog.New(slog.DiscardHandler), Paused: func() bool {
-		looks++
-		if looks == 2 { // Record has looked once
-			close(entered)
-			<-leave
-		}
-		return full.Load()
-	}})
+	l, err := Open("audit", Options{FS: vfs.NewMem(), Logger: slog.New(slog.DiscardHandler), Paused: full.Load})
 	if err != nil {
 		t.Fatal(err)
 	}
+
+	l.writing.Lock() // which keeps the entry in the queue
 	if _, ok := l.Record("a", nil); !ok {
-		t.Fatal("dropped without need")
+		t.Error("dropped without need")
 	}
-	<-entered
 	full.Store(true)
-	close(leave)
-	l.mu.Lock()
-	l.closed = true
-	close(l.queue)
-	l.mu.Unlock()
-	l.done.Wait()
+	l.writing.Unlock()
+
 	if got := page(t, l, "", 0, 10); got != "" || l.Dropped() != 1 {
 		t.Errorf("written: %q, dropped: %d", got, l.Dropped())
 	}
-	l.closed, l.queue = false, make(chan Entry)
 	if err := l.Close(); err != nil {
 		t.Error(err)
 	}
+	l.done.Wait()
 	if got := page(t, l, "", 0, 10); got != "" { // the database is open still
 		t.Errorf("written: %q", got)
 	}

@@ -6,6 +6,9 @@
 // counted. The newest entries may be lost with the process, and no guarantee of the cluster depends
 // on them.
 //
+// Entries are written in groups, because waking the writer and committing cost more than an entry does
+// (write.go). A read of the log first writes what is queued, so it sees every entry that was recorded before it.
+//
 // An erasure takes the words out of all earlier entries (erasure.go).
 //
 // Lines hands the same entries to a log collector, on the same terms. No erasure reaches that copy.

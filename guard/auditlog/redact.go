@@ -71,7 +71,7 @@ func (l *Log) copyTo(ctx context.Context, dir string) error {
 		return err
 	}
 	var failed error
-	err = l.walk([]byte{spaceEntry}, nil, func(key, value []byte) bool {
+	err = l.walk([]byte{spaceEntry}, 0, func(key, value []byte) bool {
 		var e Entry
 		if e, failed = decode(key, value); failed == nil {
 			failed = errors.Join(l.put(target, e), ctx.Err())

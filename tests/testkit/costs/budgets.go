@@ -36,6 +36,10 @@ func budgets() []Budget {
 		{"an answer, three shops", KeysRead, 93},
 		{"a short answer, three shops", KeysRead, 17},
 
+		// guard/auditlog: after it has removed ten times as many entries as it holds. Tombstones count as keys.
+		{"an entry in a full audit log", KeysRead, 3},
+		{"all 100 entries of a full audit log", KeysRead, 100},
+
 		// assertion: one claim with a text of 256 bytes and one signer.
 		{"read a claim from JSON", Allocations, 37},
 		{"read a claim from JSON", Bytes, 1764},
