@@ -18,6 +18,8 @@ type KeyHistory struct {
 	places         map[AgentID]successionRank
 	// bans has the key's own ban first, if there is one, and then those that void successions passed on.
 	bans map[AgentID][]*Ban
+	// earlier is shared with the histories that it holds.
+	earlier *earlierHistories
 }
 
 type successionRank struct {
@@ -49,7 +51,7 @@ func NewKeyHistory(changes []Recorded[Entry]) *KeyHistory {
 		return nil
 	}
 	h := &KeyHistory{changes: changes, next: map[AgentID]Recorded[*Succession]{}, previous: map[AgentID]Recorded[*Succession]{},
-		places: map[AgentID]successionRank{}, bans: map[AgentID][]*Ban{}}
+		places: map[AgentID]successionRank{}, bans: map[AgentID][]*Ban{}, earlier: new(earlierHistories)}
 	var successions []Recorded[*Succession]
 	for _, c := range changes {
 		switch e := c.Entry.(type) {
@@ -153,8 +155,10 @@ func (h *KeyHistory) With(change Recorded[Entry]) *KeyHistory {
 
 // Before returns the history as it was before the first change that is too late.
 func (h *KeyHistory) Before(late func(Commit) bool) *KeyHistory {
-	if n := slices.IndexFunc(h.Changes(), func(c Recorded[Entry]) bool { return late(c.Commit) }); n >= 0 {
-		return NewKeyHistory(h.changes[:n])
+	for n := range h.Changes() {
+		if late(h.changes[n].Commit) {
+			return h.earlier.of(h.changes[:n])
+		}
 	}
 	return h
 }

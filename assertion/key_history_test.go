@@ -3,12 +3,14 @@ package assertion_test
 import (
 	"fmt"
 	"maps"
+	"math/rand/v2"
 	"reflect"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/tests/testkit/costs"
 )
 
 // In these tests a key is a letter, and a history is a list of changes, of which the first is at
@@ -200,6 +202,54 @@ func TestAHistoryAsItWas(t *testing.T) {
 	if got := standing(assertion.NewKeyHistory(h.Changes())); got != "cd, "+banned {
 		t.Errorf("adding to an earlier history has changed the later one to %q", got)
 	}
+}
+
+// successions is a history in which each change brings a line of its own.
+func successions(n int) *assertion.KeyHistory {
+	changes := make([]assertion.Recorded[assertion.Entry], n)
+	for i := range changes {
+		old := assertion.AgentID{1, byte(i), byte(i >> 8)}
+		successor := assertion.AgentID{2, byte(i), byte(i >> 8)}
+		changes[i].Entry = &assertion.Succession{AgentID: old, Successor: successor}
+		changes[i].Commit.Position = logIndex(uint64(i))
+	}
+	return assertion.NewKeyHistory(changes)
+}
+
+func firstChanges(h *assertion.KeyHistory, n int) *assertion.KeyHistory {
+	return h.Before(func(c assertion.Commit) bool { return c.Index >= uint64(n) })
+}
+
+func TestEarlierHistoriesDoNotDependOnWhatWasAskedBefore(t *testing.T) {
+	const changes = 40 // more than are kept
+	h := successions(changes)
+	random := rand.New(rand.NewPCG(1, 2))
+
+	for range 500 {
+		outer, inner := random.IntN(changes+1), random.IntN(changes+1)
+		got := firstChanges(firstChanges(h, outer), inner)
+		for i, change := range h.Changes() {
+			if known := !got.Alone(change.Entry.(*assertion.Succession).Successor); known != (i < min(outer, inner)) {
+				t.Fatalf("before %d and then before %d, it is %t that change %d is known", outer, inner, known, i)
+			}
+		}
+
+		// A history that continues an earlier one differently has a past of its own.
+		other := assertion.Recorded[assertion.Entry]{Entry: resigns('x')}
+		last := assertion.Recorded[assertion.Entry]{Entry: resigns('y'), Commit: assertion.Commit{Position: logIndex(changes)}}
+		if !firstChanges(got.With(other).With(last), changes).Revoked(letter('x')) {
+			t.Fatal("a history has the past of another one")
+		}
+	}
+}
+
+func TestCostOfEarlierKeyHistories(t *testing.T) {
+	h := successions(1000)
+	costs.CheckMemory(t, "signing keys at ten past times in turn", 10, 10, func() {
+		for i := range 10 {
+			firstChanges(h, 99*(i+1))
+		}
+	})
 }
 
 func TestWhichChangesAddNothing(t *testing.T) {
