@@ -2,7 +2,6 @@ package index
 
 import (
 	"bytes"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"slices"
@@ -25,26 +24,6 @@ func (v *View) Thinned(subject, predicate string) (expiry.Past, error) {
 
 	t, err := v.db.readThinning(v.snapshot, question(subject, predicate))
 	return t.Past, err
-}
-
-// WalkThinned visits the questions that have lost claims to expiry after a log index, until visit returns false. Each
-// comes once, with the log index at which it last did, and in that order. No event of the feed tells of this.
-func (v *View) WalkThinned(after uint64, visit func(q assertion.Question, index uint64) bool) error {
-	if v.db.used.lacks(aboutThinnedAt) {
-		return nil
-	}
-
-	prefix := lookup(aboutThinnedAt)
-	return v.db.walkGroupsFrom(v.snapshot, prefix, thinnedAtKey(after+1, nil), 0, func(k, _ []byte) (bool, error) {
-		q, err := questionIn(k[min(len(k), len(prefix)+8):])
-		if err != nil {
-			return false, v.db.checkCorruption(err)
-		}
-		if !visit(q, binary.BigEndian.Uint64(k[len(prefix):])) {
-			return false, errStop
-		}
-		return false, nil
-	})
 }
 
 // questionIn reads the names that begin a part of a key.

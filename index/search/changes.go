@@ -42,10 +42,6 @@ type changes struct {
 	changed, renamed uint64
 	// reached is the last log entry that the chunk covers in full, applied the store's last.
 	reached, applied uint64
-	// thinned is the log index up to which the chunk has the questions that expiry has thinned, and moreThinned
-	// says that others follow.
-	thinned     uint64
-	moreThinned bool
 }
 
 // readingEvents runs a read of what events have changed, and gives up the index if that fails. A
@@ -65,7 +61,7 @@ func readingEvents(read func() error) error {
 func (f *follower) readChanges(ctx context.Context, view *index.View) (*changes, error) {
 	c := &changes{Changes: effects.Changes{Wanted: indexed}, last: f.at.Position, applied: view.Applied().Index}
 	c.sourcesAt = map[assertion.Hash]assertion.Position{}
-	err := readingEvents(func() error { return errors.Join(f.readFeed(ctx, view, c), f.readThinned(view, c)) })
+	err := readingEvents(func() error { return f.readFeed(ctx, view, c) })
 	if err != nil || c.reached < c.applied || view.LacksSums() {
 		return c, cmp.Or(err, ctx.Err())
 	}
@@ -98,24 +94,6 @@ func (f *follower) readFeed(ctx context.Context, view *index.View, c *changes) (
 		err = errors.New("an entry may have changed any document")
 	}
 	return err
-}
-
-// readThinned adds the next questions that have lost claims to expiry, so that their documents shrink.
-func (f *follower) readThinned(view *index.View, c *changes) error {
-	c.thinned = f.at.Thinned
-	taken := 0
-	return view.WalkThinned(c.thinned, func(q assertion.Question, index uint64) bool {
-		c.moreThinned = taken >= f.config.batch() && index > c.thinned
-		if c.moreThinned {
-			return false
-		}
-
-		c.Touch(q.Subject, q.Predicate)
-		c.thinned, c.changed = index, max(c.changed, index)
-		c.events++
-		taken++
-		return true
-	})
 }
 
 // dropNewSources keeps only the sources that had a claim before the chunk. The claims of the others may all

@@ -35,8 +35,6 @@ type checkpoint struct {
 	Cursor string
 	// Position is how much of the feed the documents reflect.
 	tail.Position
-	// Thinned is the log index up to which they reflect expiry, of which the feed says nothing.
-	Thinned uint64 `json:",omitzero"`
 
 	// Mark describes the newest state that any document was read from.
 	continuity.Mark

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/expiry"
 	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
@@ -62,7 +63,10 @@ func (r *Result) Confirm(c Candidate) (_ *Hit, err error) {
 		}
 	}
 	if len(r.matcher.words) > 0 || HasDirection(r.query.Vector) {
-		hit.Reasons = r.reasons(c, f, &hit)
+		hit.Reasons, err = r.reasons(c, f, &hit)
+		if err != nil {
+			return nil, err
+		}
 		if len(hit.Reasons) == 0 {
 			return nil, nil
 		}
@@ -88,7 +92,7 @@ func (r *Result) WouldMatch(quarantined *assertion.Claim) bool {
 	})
 }
 
-func (r *Result) reasons(c Candidate, f *facts, hit *Hit) []Reason {
+func (r *Result) reasons(c Candidate, f *facts, hit *Hit) ([]Reason, error) {
 	texts := f.texts
 	if hit.Alone || r.divided[c.doc] != nil { // the other values are other hits
 		texts = slices.DeleteFunc(slices.Clone(texts), func(t fieldText) bool { return t.field == fieldValue })
@@ -101,10 +105,31 @@ func (r *Result) reasons(c Candidate, f *facts, hit *Hit) []Reason {
 	case n == nil:
 	case n.claim != nil:
 		reasons = append(reasons, Reason{Field: "vector", Text: n.value, Similarity: &n.similarity, Claim: n.claim})
-	case n.embedded == hashOf(f.sentence()):
-		reasons = append(reasons, Reason{Field: "meaning", Text: excerpt(f.sentence(), nil), Similarity: &n.similarity})
+	default:
+		holds, err := r.embeddingHolds(n, f)
+		if err != nil {
+			return nil, err
+		}
+		if holds {
+			reasons = append(reasons, Reason{Field: "meaning", Text: excerpt(f.sentence(), nil), Similarity: &n.similarity})
+		}
 	}
-	return reasons
+	return reasons, nil
+}
+
+// embeddingHolds reports whether the embedding of a neighbour stands for what the view shows of its question. Expiry may
+// change the older values in a sentence without renewing the document, so a thinned question keeps its embedding
+// unless that may have been made from erased text.
+func (r *Result) embeddingHolds(n *neighbour, f *facts) (bool, error) {
+	if n.embedded == hashOf(f.sentence()) {
+		return true, nil
+	}
+	if r.outdated {
+		return false, nil
+	}
+
+	past, err := r.reader.view.Thinned(f.Subject, f.Predicate)
+	return past != expiry.Past{}, err
 }
 
 // selectedClaims returns the visible claims on a question that pass the filter.

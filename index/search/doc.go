@@ -22,10 +22,11 @@
 //
 // # Invariants
 //
-//   - A document is a function of the store's state. The feed and the list of thinned questions only say
-//     which documents to compute again, so replaying them is harmless, and an index that has caught up equals
-//     one built from nothing. The exception is a question with more claims or values than a document
-//     holds: until it is read again, it keeps the terms of visible claims that newer ones have pushed out.
+//   - A document is a function of the store's state. The feed only says which documents to compute again, so
+//     replaying it is harmless, and an index that has caught up equals one built from nothing. There are two
+//     exceptions, which last until updates have the question read again. A document keeps the terms of visible
+//     claims that newer ones have pushed out of it. It also keeps those of claims that have expired, because
+//     rewriting it would cost as much as it has values. An erasure drops both, since it rebuilds the whole index.
 //   - Embeddings are kept while there is no service, and a first service needs no rebuild.
 //   - Every batch carries its checkpoint: after a crash the index continues from the last
 //     batch that reached the disk. An index that fails on an event is discarded and built again.

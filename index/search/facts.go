@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/expiry"
 	"github.com/stemedb/stemedb/lens/measure"
 )
 
@@ -21,6 +22,7 @@ type View interface {
 	Predicate(name string) (*assertion.Recorded[*assertion.Predicate], error)
 	Settlement(subject, predicate string) (*assertion.Recorded[*assertion.Settlement], error)
 	Source(h assertion.Hash) (assertion.SourceRecord, error)
+	Thinned(subject, predicate string) (expiry.Past, error)
 	LacksSums() bool
 }
 

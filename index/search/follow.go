@@ -122,9 +122,6 @@ func (f *follower) build(ctx context.Context) error {
 		err := f.viewing(ctx, func(view *index.View) (err error) {
 			if f.at.After == (assertion.Position{}) {
 				f.at.Position = tail.At(assertion.EndOf(view.Applied().Index), view.Horizon())
-				if view.Expiry().Expired > 0 {
-					f.at.Thinned = view.Applied().Index
-				}
 			}
 			questions, next, err = questionsAfter(view, f.at.Cursor, maxTouched*f.config.batch())
 			return err
@@ -149,7 +146,7 @@ func (f *follower) keepUp(ctx context.Context) error {
 			return err
 		}
 		f.publish(f.open, c.reached, f.retired)
-		if c.reached == c.applied && !c.moreThinned {
+		if c.reached == c.applied {
 			if err := f.waitForEntry(ctx, c.applied+1); err != nil {
 				return err
 			}
@@ -185,7 +182,7 @@ func (f *follower) advance(ctx context.Context) (c *changes, err error) {
 	if err := f.spread(ctx, c); err != nil {
 		return nil, err
 	}
-	return c, f.catchUp(ctx, c, func(at *checkpoint) { at.Position, at.Thinned = c.last, c.thinned })
+	return c, f.catchUp(ctx, c, func(at *checkpoint) { at.Position = c.last })
 }
 
 func (f *follower) waitForEntry(ctx context.Context, logIndex uint64) error {

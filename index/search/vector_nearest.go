@@ -158,7 +158,7 @@ func (r *Result) rescore(stored record, code []uint64) (best *neighbour, err err
 		if len(vectors[i].Claim) > 0 {
 			hash := assertion.Hash(vectors[i].Claim)
 			claim, err := r.reader.view.Get(hash)
-			if errors.Is(err, cluster.ErrNotFound) { // the index is ahead of the view
+			if errors.Is(err, cluster.ErrNotFound) { // it has expired, or the index is ahead of the view
 				continue
 			}
 			if err != nil {

@@ -91,6 +91,7 @@ func budgets() []Budget {
 		{"index a claim with a new value", ClaimsRead, 1.6},
 		{"index a claim with a vector and a title", ClaimsRead, 2.6},
 		{"index a claim that retracts the last", ClaimsRead, 0.3},
+		{"follow the expiry of claims", ClaimsRead, 0},
 
 		// query: what signers add. They take no read of the index.
 		{"one signer, for each source of an answer", Allocations, 2},
