@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -107,8 +108,21 @@ const accessStateAge = 250 * time.Millisecond
 type accessCache struct {
 	company  auth.Company // set before the Store is attached
 	cached   atomic.Pointer[accessState]
-	reading  sync.Mutex // one request at a time reads the keys
 	watching watchers
+
+	reading sync.Mutex // one request at a time reads the keys; guards the next two
+	// ring was made from keys.
+	keys []*assertion.APIKey
+	ring *auth.Keyring
+}
+
+// ringOf returns the ring of some states of keys. It is made anew only if they have changed, which a View
+// shows by returning other pointers.
+func (a *accessCache) ringOf(keys []*assertion.APIKey) *auth.Keyring {
+	if a.ring == nil || !slices.Equal(keys, a.keys) {
+		a.keys, a.ring = keys, auth.NewKeyring(keys)
+	}
+	return a.ring
 }
 
 // accessState is the cluster's keys and the trust in agents as this node knows them.
@@ -140,7 +154,7 @@ func (s *Server) accessState(ctx context.Context) (*accessState, error) {
 		if err != nil {
 			return err
 		}
-		now.ring = auth.NewKeyring(keys)
+		now.ring = s.access.ringOf(keys)
 		scores, err := s.engine.Scores(v)
 		now.scores = scores.WithKeys(v.Keys())
 		return err

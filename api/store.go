@@ -85,7 +85,8 @@ type View interface {
 type keyView interface {
 	// APIKeys returns the newest state of every API key, by id, whatever time the view is of.
 	APIKeys() ([]*assertion.APIKey, error)
-	// APIKeyStates returns every state that an API key has had, by id and then by revision.
+	// APIKeyStates returns every state that an API key has had, by id and then by revision. The caller
+	// must not change them, and mostly gets the same pointers again until a key changes.
 	APIKeyStates() ([]*assertion.APIKey, error)
 	// APIKey returns the newest state of one key, or cluster.ErrNotFound.
 	APIKey(id string) (*assertion.APIKey, error)

@@ -1,6 +1,8 @@
 package index
 
 import (
+	"sync"
+
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
 )
@@ -32,7 +34,7 @@ func (b *Batch) judgeAPIKey(k *assertion.APIKey, record []byte) (cluster.Outcome
 }
 
 // APIKeys returns the newest state of every API key, by id. Keys are not a
-// matter of what was known: it is the state of now.
+// matter of what was known: it is the state of now. The caller must not change the keys.
 func (v *View) APIKeys() (newest []*assertion.APIKey, err error) {
 	states, err := v.APIKeyStates()
 	for i, state := range states {
@@ -43,9 +45,42 @@ func (v *View) APIKeys() (newest []*assertion.APIKey, err error) {
 	return newest, err
 }
 
-// APIKeyStates returns every state that an API key has had, by id and then by revision.
+// apiKeyCache holds the decoded API keys from one change of them to the next.
+type apiKeyCache struct {
+	// since is the first log index whose state has these keys.
+	since uint64
+
+	mu     sync.Mutex
+	filled bool
+	states []*assertion.APIKey
+}
+
+// outdateAPIKeys empties the cache if the batch changes an API key. It must come before the commit, so that no view
+// of the new state finds the old keys.
+func (b *Batch) outdateAPIKeys() {
+	if b.changesAPIKeys {
+		b.db.apiKeys.Store(&apiKeyCache{since: max(b.head.applied.Index, b.db.writer.head.applied.Index+1)})
+	}
+}
+
+// APIKeyStates returns every state that an API key has had, by id and then by revision. They are read once for
+// each change of a key, and views get the same pointers until the next one. The caller must not change them.
 func (v *View) APIKeyStates() ([]*assertion.APIKey, error) {
-	return v.apiKeyStates(lookup(aboutAPIKey))
+	cache := v.db.apiKeys.Load()
+	if !v.committed() || v.head.applied.Index < cache.since {
+		return v.apiKeyStates(lookup(aboutAPIKey))
+	}
+
+	cache.mu.Lock()
+	defer cache.mu.Unlock()
+	if !cache.filled {
+		states, err := v.apiKeyStates(lookup(aboutAPIKey))
+		if err != nil {
+			return nil, err
+		}
+		cache.states, cache.filled = states, true
+	}
+	return cache.states, nil
 }
 
 // APIKeyHistory is APIKeyStates with the place of each state in the log.

@@ -2,10 +2,15 @@ package index
 
 import (
 	"errors"
+	"fmt"
+	"math/rand/v2"
+	"reflect"
+	"sync/atomic"
 	"testing"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/tests/testkit/costs"
 )
 
 func TestAStateOfAnAPIKeyFollowsOnlyTheOneBefore(t *testing.T) {
@@ -46,4 +51,59 @@ func TestAStateOfAnAPIKeyFollowsOnlyTheOneBefore(t *testing.T) {
 	if _, err := v.APIKey("k"); !errors.Is(err, cluster.ErrNotFound) {
 		t.Errorf("a key that does not exist gives %v", err)
 	}
+}
+
+func TestOldAndNewViewsHaveTheAPIKeysOfTheirStates(t *testing.T) {
+	s, random := newLedger(t), rand.New(rand.NewPCG(1, 2))
+	views := []*View{s.viewAt(0)}
+	revisions := map[string]uint64{}
+
+	for step := range 100 {
+		stored, err := views[len(views)-1].APIKeyHistory()
+		succeed(t, err)
+
+		switch choice := random.IntN(3); {
+		case choice == 0 || len(stored) == 0:
+			id := fmt.Sprint("k", random.IntN(3))
+			revisions[id]++
+			s.store(&assertion.APIKey{ID: id, Revision: revisions[id], Name: fmt.Sprint("name ", step), Role: assertion.RoleReadOnly})
+		case choice == 1:
+			key := stored[random.IntN(len(stored))]
+			hash, err := assertion.EntryHash(key.Entry)
+			succeed(t, err)
+			s.store(&assertion.Erasure{ID: fmt.Sprint("e", step), Reason: "r", Redactions: []assertion.Redaction{{Position: key.Commit.Position, Hash: hash, Fields: 1}}})
+		default:
+			s.store(&assertion.Alias{Name: fmt.Sprint("name ", step), Canonical: "other"})
+		}
+		views = append(views, s.viewAt(0))
+
+		// The view that fills the cache may be an old one.
+		for _, v := range []*View{views[random.IntN(len(views))], views[len(views)-2], views[len(views)-1]} {
+			got, err := v.APIKeyStates()
+			succeed(t, err)
+			want, err := v.apiKeyStates(lookup(aboutAPIKey))
+			succeed(t, err)
+			if !reflect.DeepEqual(got, want) {
+				t.Fatalf("after step %d, the view of index %d has other keys than are stored", step, v.Applied().Index)
+			}
+		}
+	}
+}
+
+func TestCostOfAPIKeys(t *testing.T) {
+	s := newLedger(t)
+	s.store(&assertion.APIKey{ID: "k", Revision: 1, Role: assertion.RoleReadOnly})
+	_, err := s.viewAt(0).APIKeys()
+	succeed(t, err)
+	s.store(&assertion.Alias{Name: "a", Canonical: "b"})
+
+	var read atomic.Int64
+	v := s.viewAt(0)
+	v.CountKeys(&read)
+	keys, err := v.APIKeys()
+	succeed(t, err)
+	if len(keys) != 1 {
+		t.Errorf("%d keys, want one", len(keys))
+	}
+	costs.Check(t, "all API keys, after a write that changes none", costs.KeysRead, float64(read.Load()))
 }

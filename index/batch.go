@@ -36,6 +36,8 @@ type Batch struct {
 	// invalidatesCaches says that the batch has an entry which may change how any number of claims are read, such
 	// as an undo. Whatever was cached about claims must then be read again.
 	invalidatesCaches bool
+	// changesAPIKeys says that the batch stores or deletes a state of an API key.
+	changesAPIKeys bool
 	// copiesUpdated is how many derived claims the batch has updated (support_derived.go).
 	copiesUpdated int
 	// run is that of the last record that came for an import (stage.go).
@@ -190,6 +192,7 @@ func (b *Batch) commitToPebble() error {
 	before, size := b.db.writer.head, all.Len()
 	b.db.journal.Load().record(all)
 	b.db.changes.record(b.db.writer.changed, before.applied.Index, b.head.applied.Index, b.invalidatesCaches)
+	b.outdateAPIKeys()
 	writes := all.Reader() // a large batch gives its bytes away when it is committed
 	if err := all.Commit(pebble.NoSync); err != nil {
 		return fmt.Errorf("commit to the index: %w", b.db.checkCorruption(err))

@@ -74,6 +74,7 @@ type DB struct {
 
 	snapshots sharedSnapshots
 	keys      atomic.Pointer[assertion.KeyHistory] // the last that was read
+	apiKeys   atomic.Pointer[apiKeyCache]
 
 	hashes, questions *keyFilter
 	claims            *claimCache
@@ -127,6 +128,7 @@ func Open(dir string, o Options) (*DB, error) {
 	// are fewer, blocks take it: the sum bounds the memory of both.
 	cache := o.CacheBytes - supportBytes - claimBytes + usualMemTables*int64(o.MemTableBytes)
 	d := &DB{options: o, cache: pebble.NewCache(cache), claims: newClaimCache(claimBytes), files: &pacedFS{FS: o.FS}}
+	d.apiKeys.Store(new(apiKeyCache))
 	d.snapshots.unused = make(chan struct{}, 1)
 	d.writable, d.refuse = context.WithCancelCause(context.Background())
 	d.files.background = backgroundPace{written: d.written.Load, busy: pace.NewGauge().Busy, behind: d.behind}

@@ -110,6 +110,9 @@ func identity(e assertion.Entry, record []byte) assertion.Hash {
 // append writes an entry, its leaf and the keys that find it.
 func (b *Batch) append(e assertion.Entry, record []byte, s seq, at uint64, authority string) error {
 	b.noteEntry(e, s)
+	if e.Kind() == assertion.KindAPIKey {
+		b.changesAPIKeys = true
+	}
 	if inDigest(e.Kind()) {
 		b.head.digest.Add(b.db.writer.entryDigests.entry(e.Kind(), record, authority))
 	}

@@ -48,6 +48,9 @@ func (b *Batch) deleteEntry(e recordedEntry) error {
 	if err != nil {
 		return err
 	}
+	if e.Entry.Kind() == assertion.KindAPIKey {
+		b.changesAPIKeys = true
+	}
 	if inDigest(e.Entry.Kind()) {
 		b.head.digest.Remove(b.db.writer.entryDigests.entry(e.Entry.Kind(), record, e.Authority))
 	}

@@ -123,6 +123,7 @@ func budgets() []Budget {
 		{"skeptic, 7 values", KeysRead, 15},
 		{"consensus, 7 values", KeysRead, 15},
 		{"layered, 7 values", KeysRead, 15},
+		{"all API keys, after a write that changes none", KeysRead, 0},
 		{"page of 100", KeysRead, 202},
 		{"page of 100, by question", KeysRead, 202},
 		{"hints, a new source for each of 7 values in turn", KeysRead, 93},
