@@ -16,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/query"
 )
 
 func auditQueriesRoute() route {
@@ -173,4 +174,32 @@ func (s *Server) auditRead(c *call, index uint64, level cluster.Level, claims []
 	}
 	s.config.AuditLines.Record(data)
 	return nil
+}
+
+// tableAudit records the read of a table once it has sent as many claims as a record holds, or has ended.
+type tableAudit struct {
+	record   func([]assertion.Hash) error
+	claims   []assertion.Hash
+	recorded bool
+}
+
+// add takes the next row, which may be nil.
+func (a *tableAudit) add(row *v1.TableRow) error {
+	if a.recorded || row == nil {
+		return nil
+	}
+
+	a.claims = query.AppendCited(a.claims, row)
+	if len(a.claims) < query.MaxAuditedClaims {
+		return nil
+	}
+	return a.finish()
+}
+
+func (a *tableAudit) finish() error {
+	if a.recorded {
+		return nil
+	}
+	a.recorded = true
+	return a.record(a.claims)
 }

@@ -3,15 +3,18 @@ package api_test
 import (
 	"fmt"
 	"net/http"
+	"regexp"
 	"strings"
 	"testing"
 
+	"github.com/stemedb/stemedb/api"
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/query"
 )
 
 // Every way of reading claims leaves a record when it names an agent: with the
-// claims that the answer shows, or the newest on its questions.
+// claims that the response cites, or the newest on its questions.
 func TestEveryReadOfClaimsIsAudited(t *testing.T) {
 	f := newFixture(t)
 	nausea(f)
@@ -33,14 +36,14 @@ func TestEveryReadOfClaimsIsAudited(t *testing.T) {
 		return f.audited(done)[0]
 	}
 	for target, claims := range map[string]int{
-		fmt.Sprintf("/v1/diff?subject=Semaglutide&axis=as_of&from=%d&to=%d", now-50*day, now): 4,
+		fmt.Sprintf("/v1/diff?subject=Semaglutide&axis=as_of&from=%d&to=%d", now-50*day, now): 6,
 		"/v1/feed":                    8,
 		"/v1/feed?after=8":            0,
 		"/v1/constraints?subject=svc": 2,
 		"/v1/follow?subject=Semaglutide&path=nausea_rate": 6,
 		"/v1/skeptic?" + question:                         6,
 		"/v1/layered?" + question:                         6,
-		"/v1/conflicts":                                   0,
+		"/v1/conflicts":                                   6,
 		"/v1/query?subject=svc&limit=1":                   1,
 		"/v1/trace/" + constrained[0].String():            1,
 	} {
@@ -60,6 +63,52 @@ func TestEveryReadOfClaimsIsAudited(t *testing.T) {
 	f.do(http.MethodGet, "/v1/diff?subject=Semaglutide&from=1&to=2", "")        // by nobody
 	if got := record("/v1/subjects"); len(f.audited(done)) != done || got.Path != "/v1/subjects" {
 		t.Errorf("%+v", f.audited(done))
+	}
+}
+
+// citedClaim finds where a response has the hash of a claim, by the field's name.
+var citedClaim = regexp.MustCompile(`"claim":"([0-9a-f]{64})"`)
+
+func TestEveryRouteRecordsTheClaimsThatItCites(t *testing.T) {
+	s, reads := newStocked(t, 2), smallReads()
+	reads["GET /v1/table"] = []smallRead{small("?subject=red/item/0003&with=answers"), small("?with=answers")}
+	root := "X-API-Key: " + rootSecret
+
+	citing := 0
+	for _, route := range api.ReadRoutes() {
+		for _, r := range reads[route.Method+" "+route.Path] {
+			if route.Path == "/v1/watch" || !route.Takes("consistency") {
+				continue
+			}
+
+			target, body, _ := strings.Cut(s.names.Replace(r.target(route)), " ")
+			response := s.do(route.Method, target, body, root, jsonType).Body.String()
+			cited := map[string]bool{}
+			for _, match := range citedClaim.FindAllStringSubmatch(response, -1) {
+				cited[match[1]] = true
+			}
+			if len(cited) == 0 {
+				continue
+			}
+			citing++
+
+			record := s.audited(1, root)[0]
+			recorded := 0
+			for _, hash := range record.Claims {
+				if !strings.Contains(response, hash.String()) {
+					t.Errorf("%s: the response does not have the recorded claim %s", target, hash)
+				}
+				if cited[hash.String()] {
+					recorded++
+				}
+			}
+			if recorded < len(cited) && len(record.Claims) != query.MaxAuditedClaims {
+				t.Errorf("%s cites %d claims, and its record has %d of them", target, len(cited), recorded)
+			}
+		}
+	}
+	if citing < 10 {
+		t.Errorf("only %d responses cite claims", citing)
 	}
 }
 

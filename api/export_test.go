@@ -44,5 +44,8 @@ func ReadRoutes() (out []ReadRoute) {
 	return out
 }
 
+// ForgetAccessState does what accessStateAge does by passing.
+func (s *Server) ForgetAccessState() { s.forgetAccessState() }
+
 // HeavyReads is the pool that limits the server's heavy reads.
 func (s *Server) HeavyReads() *heavyread.Pool { return s.heavy }

@@ -69,9 +69,14 @@ func (s *Server) beginRead(c *call, index uint64, level cluster.Level, claims []
 	if err := s.auditRead(c, index, level, claims); err != nil {
 		return err
 	}
+	setState(c, index, level)
+	return nil
+}
+
+// setState sets the headers that describe the state of a read.
+func setState(c *call, index uint64, level cluster.Level) {
 	setIndex(c, index)
 	c.Response().Header()[v1.HeaderConsistency] = []string{level.String()}
-	return nil
 }
 
 // consistency reads what a read demands of the state.

@@ -11,6 +11,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/internal/unicode15"
@@ -51,15 +52,20 @@ func (s *Server) sourceReport(c *call) error {
 	if c.query.Has("sort") && !slices.Contains(v1.SourceOrders(), request.Sort) {
 		c.query.refuse(fault.Invalid("sort", "not an order of sources", "use one of "+strings.Join(v1.SourceOrders(), ", ")))
 	}
-	return s.serveLongRead(c, func(r query.Reader) (func() error, error) {
-		return func() error {
-			return s.sendLines(c, func(ctx context.Context, send func(any) error) error {
-				report, err := s.tracker.SourceReport(ctx, r, request)
-				if err != nil {
-					return err
-				}
-				return send(v1.SourceReportLine{Report: report})
-			})
-		}, request.AwaitNeeds(r)
+	return s.serveLongRead(c, func(r query.Reader, level cluster.Level) error {
+		if err := request.AwaitNeeds(r); err != nil {
+			return err
+		}
+		if err := s.beginRead(c, r.Index(), level, nil); err != nil {
+			return err
+		}
+
+		return s.sendLines(c, func(ctx context.Context, send func(any) error) error {
+			report, err := s.tracker.SourceReport(ctx, r, request)
+			if err != nil {
+				return err
+			}
+			return send(v1.SourceReportLine{Report: report})
+		})
 	})
 }

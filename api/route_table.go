@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -134,40 +135,47 @@ func (s *Server) table(c *call) error {
 	file := parseTableFile(&c.query, &request)
 	request.Strict, request.IDs = c.query.flag("strict", false), c.query.flag("ids", false)
 	request.Typed = request.Strict || !request.Answers
-	return s.serveLongRead(c, func(r query.Reader) (func() error, error) {
+	return s.serveLongRead(c, func(r query.Reader, level cluster.Level) error {
 		rows, err := s.tracker.Tables().Table(r, request)
-		if err == nil {
-			err = rows.AwaitNeeds()
+		if err != nil {
+			return err
 		}
-		return func() error {
-			if file != nil {
-				return s.sendTableFile(c, rows, file)
+		if err := rows.AwaitNeeds(); err != nil {
+			return err
+		}
+
+		setState(c, r.Index(), level)
+		audit := tableAudit{record: func(claims []assertion.Hash) error { return s.auditRead(c, r.Index(), level, claims) }}
+		if file != nil || !request.Answers { // it cites no claims
+			if err := audit.finish(); err != nil {
+				return err
 			}
-			return s.sendLines(c, func(ctx context.Context, send func(any) error) error {
-				return rows.Write(ctx, func(line v1.TableLine) error { return send(line) })
+		}
+		if file != nil {
+			return s.sendTableFile(c, rows, file)
+		}
+
+		err = s.sendLines(c, func(ctx context.Context, send func(any) error) error {
+			return rows.Write(ctx, func(line v1.TableLine) error {
+				if err := audit.add(line.Row); err != nil {
+					return err
+				}
+				return send(line)
 			})
-		}, err
+		})
+		return cmp.Or(err, audit.finish())
 	})
 }
 
-// serveLongRead answers a read that goes through many entities, unless prepare refuses it. Only waiting
-// for the state is subject to the timeout of a request.
-func (s *Server) serveLongRead(c *call, prepare func(query.Reader) (respond func() error, err error)) error {
+// serveLongRead answers a read that goes through many entities. Only waiting for the state is subject to the timeout
+// of a request. respond has to record the read, as beginRead does.
+func (s *Server) serveLongRead(c *call, respond func(query.Reader, cluster.Level) error) error {
 	options := s.readOptions(c)
 	if c.query.err != nil {
 		return c.query.err
 	}
 	options.Consistency.After = c.after
-	return s.engine.With(c.waitContext(), options, func(r query.Reader) error {
-		respond, err := prepare(r)
-		if err != nil {
-			return err
-		}
-		if err := s.beginRead(c, r.Index(), options.Consistency.Level, nil); err != nil {
-			return err
-		}
-		return respond()
-	})
+	return s.engine.With(c.waitContext(), options, func(r query.Reader) error { return respond(r, options.Consistency.Level) })
 }
 
 // lineProducer makes the lines of a streamed response, and passes each to send.

@@ -50,6 +50,13 @@ func TestAResponseNamesAtMostAHundredOfItsClaims(t *testing.T) {
 	label, blog := v1.Assertion{Hash: f.Label.ContentHash()}, v1.Assertion{Hash: f.Blog.ContentHash()}
 	rule := querytest.ClaimOf("policy: billing forbidden mongo")
 	f.Write(rule)
+
+	var many []assertion.Hash
+	for i := range byte(101) {
+		many = append(many, assertion.Hash{1, i})
+	}
+	decidedBy := func(claims ...assertion.Hash) v1.Answer { return v1.Answer{Settled: &v1.Settled{Evidence: claims}} }
+
 	for _, c := range []struct {
 		response any
 		want     []assertion.Hash
@@ -57,10 +64,13 @@ func TestAResponseNamesAtMostAHundredOfItsClaims(t *testing.T) {
 		{&v1.TraceResponse{Conclusions: []v1.Conclusion{{Assertion: blog}}}, []assertion.Hash{blog.Hash}},
 		{&v1.QuarantineResponse{Claims: []v1.QuarantinedClaim{{Assertion: blog}}}, []assertion.Hash{blog.Hash}},
 		{&v1.DiffResponse{Questions: []v1.QuestionDiff{{Added: []v1.Assertion{label}, Removed: []v1.Assertion{blog}}}}, []assertion.Hash{label.Hash, blog.Hash}},
-		{&v1.SearchResponse{Hits: []v1.SearchHit{{Subject: "Ozempic", Predicate: "dose"}}}, []assertion.Hash{blog.Hash, label.Hash}},
+		{&v1.SearchResponse{Hits: []v1.SearchHit{{Matched: []v1.SearchMatch{{}, {Claim: &blog.Hash}}}}}, []assertion.Hash{blog.Hash}},
+		{&v1.SearchResponse{Context: &v1.Context{Sections: []v1.ContextSection{{Lines: []v1.ContextLine{{Subject: "Ozempic", Predicate: "dose"}}}}}}, []assertion.Hash{blog.Hash, label.Hash}},
 		{&v1.LintResponse{Findings: []v1.LintFinding{{}, {Claim: &label.Hash}}}, []assertion.Hash{label.Hash}},
 		{&v1.ConstraintsResponse{}, []assertion.Hash{rule.ContentHash()}},
-		{&v1.QueryResponse{Assertions: slices.Repeat([]v1.Assertion{blog}, 101)}, slices.Repeat([]assertion.Hash{blog.Hash}, 100)},
+		{&v1.QueryResponse{Assertions: slices.Repeat([]v1.Assertion{blog}, 101)}, []assertion.Hash{blog.Hash}},
+		{&v1.ForgetResponse{Claims: many}, many[:100]},
+		{&v1.DescribeResponse{Answers: []v1.Answer{decidedBy(many...), decidedBy(blog.Hash)}}, slices.Concat(many[:1], []assertion.Hash{blog.Hash}, many[1:99])},
 	} {
 		got := querytest.Run(f, func(r query.Reader, a query.Ask) ([]assertion.Hash, error) { return r.ClaimsBehind(a, c.response) }, querytest.Ask("billing", ""))
 		if !slices.Equal(got, c.want) {

@@ -2733,7 +2733,7 @@ export interface components {
             agent_id?: components["schemas"]["AgentID"];
             /** @description The time on the node's clock, in Unix seconds. */
             asked_at: number;
-            /** @description The claims that the answer shows, at most 100: those of a list, a chain, a page of the feed or a diff. Answers, searches and lists of subjects show no claims, so their records list the newest claims on their questions, whether they counted or not. The list is empty for answers that hold only figures (conflicts, impact) or are not about claims, and for a watch, which is recorded when it begins. */
+            /** @description The claims that the response cites, at most 100, such as the sources of an answer or the claims of a list. A skeptic's or layered result that cites none, constraints, a context and a list of subjects have the newest claims on their questions, whether they counted or not. The list is empty for other responses without claims, and for an export and a watch, which are recorded when they begin. */
             claims: components["schemas"]["Hash"][];
             /** @description How fresh that state had to be. */
             consistency: string;

@@ -35,6 +35,7 @@ func budgets() []Budget {
 		{"a short answer, a counter", KeysRead, 11},
 		{"an answer, three shops", KeysRead, 93},
 		{"a short answer, three shops", KeysRead, 17},
+		{"what the audit log adds to a read of answers", KeysRead, 0},
 
 		// guard/auditlog: after it has removed ten times as many entries as it holds. Tombstones count as keys.
 		{"an entry in a full audit log", KeysRead, 3},

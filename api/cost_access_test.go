@@ -1,0 +1,74 @@
+package api_test
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/stemedb/stemedb/api"
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/tests/testkit/costs"
+)
+
+func TestCostOfAuditingAnAnswer(t *testing.T) {
+	q := newUpdatedQuestion(t, boundedShapes()[0], 120)
+	keysRead := func(target string, headers ...string) int64 {
+		q.keys.Store(0)
+		if w := q.do(http.MethodGet, target, "", headers...); w.Code != http.StatusOK {
+			t.Fatalf("%s: %s", target, w.Body)
+		}
+		return q.keys.Load()
+	}
+
+	for _, target := range []string{
+		"/v1/answer?subject=host&predicate=state",
+		"/v1/answer?subject=host&predicate=state&previously=false",
+		"/v1/answer?subject=host&predicate=unknown",
+		"/v1/subjects/host",
+		"/v1/follow?subject=host&path=state",
+		"/v1/search?q=host",
+	} {
+		keysRead(target) // which fills the caches
+		plain := keysRead(target)
+		audited := keysRead(target, "X-Agent-Id: "+strings.Repeat("ab", 32))
+		costs.Check(t, "what the audit log adds to a read of answers", costs.KeysRead, float64(audited-plain))
+	}
+}
+
+// accessCountingStore counts the keys of the index that authentication reads.
+type accessCountingStore struct{ countingStore }
+
+func (s accessCountingStore) ReadAccess(ctx context.Context) (api.View, error) {
+	return s.Read(ctx, cluster.Consistency{Level: cluster.Local})
+}
+
+func TestCostOfOtherAPIKeys(t *testing.T) {
+	if costs.Race {
+		t.Skip("the race detector allocates too")
+	}
+
+	measure := func(others int) costs.Work {
+		f := guarded(t)
+		secret := f.newKey(v1.KeyRequest{Role: assertion.RoleWrite}).Secret
+		var keys []assertion.Entry
+		for i := range others {
+			keys = append(keys, &assertion.APIKey{ID: fmt.Sprint("k", i), Revision: 1, Role: assertion.RoleReadOnly})
+		}
+		f.record(keys...)
+
+		var read atomic.Int64
+		f.server.Attach("n1", accessCountingStore{countingStore{f.store, &read}})
+		return costs.Measure(&read, func() {
+			f.server.ForgetAccessState()
+			if _, err := f.server.Identify(t.Context(), secret); err != nil {
+				t.Fatal(err)
+			}
+		})
+	}
+	costs.CheckGrowth(t, "checking whether an API key has changed", measure(50), measure(500))
+}

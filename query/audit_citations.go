@@ -1,0 +1,247 @@
+package query
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// AppendCited adds the claims that a response or a row of a table cites to those of an audit record, until that has
+// MaxAuditedClaims different ones. The questions take turns, so that one with many sources does not crowd out the others.
+func AppendCited(hashes []assertion.Hash, response any) []assertion.Hash {
+	c := citationsIn(response)
+	for rank, more := 0, true; more; rank++ {
+		more = false
+		for _, cited := range c {
+			if len(hashes) == MaxAuditedClaims {
+				return hashes
+			}
+			if rank >= len(cited) {
+				continue
+			}
+
+			more = true
+			if hash := cited[rank]; !hash.IsZero() && !slices.Contains(hashes, hash) {
+				hashes = append(hashes, hash)
+			}
+		}
+	}
+	return hashes
+}
+
+// citations are the hashes of the claims that a response cites. A response about many questions has a list for each.
+type citations [][]assertion.Hash
+
+// citationsIn finds the claims that a response cites. It reads nothing but the response.
+func citationsIn(response any) (c citations) {
+	c.nextQuestion()
+
+	switch body := response.(type) {
+	case *v1.AnswerResponse:
+		c.addAnswer(&body.Answer)
+		c.addReceipt(body.Receipt)
+	case *v1.QueryResponse:
+		c.addClaims(body.Assertions)
+		c.addResolution(body.Resolution)
+		c.addReceipt(body.Receipt)
+	case *v1.SkepticResponse:
+		c.addResolution(&v1.Resolution{Beside: body.Beside, Explanation: body.Explanation})
+		c.addReceipt(body.Receipt)
+	case *v1.LayeredResponse:
+		c.addResolution(&v1.Resolution{Beside: body.Beside, Winner: body.Winner, Explanation: body.Explanation})
+		c.addReceipt(body.Receipt)
+	case *v1.DescribeResponse:
+		c.addAnswers(body.Answers)
+	case *v1.FindResponse:
+		for i := range body.Matches {
+			c.addAnswers(body.Matches[i].Answers)
+		}
+	case *v1.FollowResponse:
+		for _, chain := range body.Chains {
+			for _, hop := range chain.Hops {
+				c.nextQuestion()
+				c.addAnswer(hop.Answer)
+			}
+		}
+	case *v1.SearchResponse:
+		for i := range body.Hits {
+			c.nextQuestion()
+			c.addHit(&body.Hits[i])
+		}
+	case *v1.ConflictsResponse:
+		for i := range body.Questions {
+			c.nextQuestion()
+			c.addAnswer(body.Questions[i].Answer)
+		}
+	case *v1.DiffResponse:
+		for i := range body.Questions {
+			question := &body.Questions[i]
+			c.nextQuestion()
+			c.addClaims(question.Added)
+			c.addClaims(question.Removed)
+			c.addAnswer(question.After.Answer)
+			c.addAnswer(question.Before.Answer)
+		}
+	case *v1.TableRow:
+		for _, column := range slices.Sorted(maps.Keys(body.Cells)) {
+			c.nextQuestion()
+			c.addAnswer(body.Cells[column].Answer)
+		}
+	case *v1.AssertionDetail:
+		c.add(body.Hash)
+	case *v1.TraceResponse:
+		for i := range body.Nodes {
+			c.add(body.Nodes[i].Hash)
+		}
+		for i := range body.Conclusions {
+			c.add(body.Conclusions[i].Assertion.Hash)
+		}
+	case *v1.QuarantineResponse:
+		for i := range body.Claims {
+			c.add(body.Claims[i].Hash)
+		}
+	case *v1.FeedResponse:
+		for i := range body.Events {
+			if claim := body.Events[i].Assertion; claim != nil {
+				c.add(claim.Hash)
+			}
+		}
+	case *v1.LintResponse:
+		for i := range body.Findings {
+			c.addOptional(body.Findings[i].Claim)
+		}
+	case *v1.ImportRecordsResponse:
+		for i := range body.Records {
+			c.add(body.Records[i].Claim)
+		}
+	case *v1.DecisionsResponse:
+		for i := range body.Decisions {
+			c.add(body.Decisions[i].Evidence...)
+		}
+	case *v1.DecisionHistoryResponse:
+		for i := range body.Decisions {
+			c.add(body.Decisions[i].Evidence...)
+		}
+	case *v1.ForgetResponse:
+		c.addForgetPlan(body)
+	case *v1.TextResponse:
+		c.addForgetPlan(body.Replaced)
+	case *v1.ExtractResponse:
+		for i := range body.Claims {
+			c.add(body.Claims[i].Replaces...)
+		}
+	}
+	return c
+}
+
+func (c *citations) nextQuestion() { *c = append(*c, nil) }
+
+// add adds to the list of the last question.
+func (c citations) add(hashes ...assertion.Hash) { c[len(c)-1] = append(c[len(c)-1], hashes...) }
+
+func (c citations) addOptional(hash *assertion.Hash) {
+	if hash != nil {
+		c.add(*hash)
+	}
+}
+
+func (c citations) addClaims(claims []v1.Assertion) {
+	for i := range claims {
+		c.add(claims[i].Hash)
+	}
+}
+
+func (c *citations) addAnswers(answers []v1.Answer) {
+	for i := range answers {
+		c.nextQuestion()
+		c.addAnswer(&answers[i])
+	}
+}
+
+func (c citations) addAnswer(answer *v1.Answer) {
+	if answer == nil {
+		return
+	}
+
+	for _, values := range [][]v1.AnswerValue{answer.Shown, answer.Against, answer.Compatible, answer.Previously} {
+		for i := range values {
+			c.addSources(values[i].Sources)
+		}
+	}
+	if answer.Settled != nil {
+		c.add(answer.Settled.Evidence...)
+	}
+}
+
+func (c citations) addSources(sources []v1.AnswerSource) {
+	for i := range sources {
+		c.add(sources[i].Claim)
+	}
+}
+
+func (c citations) addResolution(resolution *v1.Resolution) {
+	if resolution == nil {
+		return
+	}
+
+	if resolution.Winner != nil {
+		c.addOptional(resolution.Winner.Claim)
+	}
+	for i := range resolution.RunnersUp {
+		c.addOptional(resolution.RunnersUp[i].Claim)
+	}
+	for i := range resolution.Explanation.Weights {
+		c.add(resolution.Explanation.Weights[i].Claim)
+	}
+	if resolution.Settled != nil {
+		c.add(resolution.Settled.Evidence...)
+	}
+}
+
+func (c citations) addReceipt(receipt *v1.Receipt) {
+	if receipt != nil {
+		c.add(receipt.Statement.Claims...)
+	}
+}
+
+func (c citations) addHit(hit *v1.SearchHit) {
+	if hit.Value != nil {
+		c.addSources(hit.Value.Sources)
+	}
+	c.addAnswer(hit.Answer)
+	for i := range hit.Matched {
+		c.addOptional(hit.Matched[i].Claim)
+	}
+
+	c.addDrawn(hit.Drawn)
+	for i := range hit.Reply {
+		c.addAnswer(&hit.Reply[i].Answer)
+		c.addDrawn(hit.Reply[i].Drawn)
+	}
+}
+
+func (c citations) addDrawn(drawn []v1.Drawn) {
+	for i := range drawn {
+		c.addAnswer(&drawn[i].Answer)
+	}
+}
+
+func (c citations) addForgetPlan(plan *v1.ForgetResponse) {
+	if plan == nil {
+		return
+	}
+
+	c.add(plan.Claims...)
+	c.add(plan.Restores...)
+	for i := range plan.Resumed {
+		c.add(plan.Resumed[i].Replaces...)
+	}
+	for _, stated := range slices.Concat(plan.Others, plan.Conclusions) {
+		c.add(stated.Hash)
+	}
+	for _, reply := range plan.Replies {
+		c.add(reply.Hash)
+	}
+}
