@@ -7,9 +7,15 @@
 // new work, and the line moves exactly as fast as the node has CPU time for. That needs no setting, and a request
 // holds nothing of the Line while it computes or waits for the cluster.
 //
+// There is a turn for each of Go's processors but one. A node that gets far fewer CPUs than GOMAXPROCS says thus
+// begins more requests at once than it can compute, and Raft waits longer.
+//
+// A turn costs CPU time, which is wasted on a few requests. So when a turn ends and at most 16 requests are waiting,
+// new ones need no turn for 2 ms. A backlog that arrives just then delays Raft by no more than what begins in that time.
+//
 // # What it owns
 //
-//   - The turn, and the timer that refuses requests (line.go).
+//   - The turns, and the timer that refuses requests (line.go).
 //   - Who goes next (queue.go). Senders alternate, so a flood from one API key does not crowd out another.
 //     A sender's routes share its turns in proportion to their requests, but each gets five a second, so that a
 //     bulk load finishes beside a flood from the same key. On a route the oldest request goes first, or the

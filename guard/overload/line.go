@@ -20,6 +20,12 @@ const (
 	checkInterval = 100 * time.Millisecond
 	// maxIdle is how long after the last request the checks go on.
 	maxIdle = time.Second
+
+	// shortLine is how many waiting requests are too few to be a backlog.
+	shortLine = 16
+	// bypassTime is how long requests need no turn once a turn has found the line short. It is a time and not a
+	// number of requests, so that Raft waits no longer for them on a slow node than on a fast one.
+	bypassTime = 2 * time.Millisecond
 )
 
 // ErrRefused is the error of a request that got no turn. Nothing of it has been done.
@@ -32,17 +38,21 @@ var ErrRefused error = &fault.Error{
 // Line makes the requests of a node take turns. It is safe for concurrent use.
 type Line struct {
 	maxLength int
-	log       *slog.Logger
-	refusals  prometheus.Counter
+	// turns is how many requests can have a turn at once.
+	turns    int
+	log      *slog.Logger
+	refusals prometheus.Counter
 	// yield lets all goroutines run that are ready. Tests replace it.
 	yield func()
 
 	mu sync.Mutex
-	// taken says that a request has the turn. Others wait only while it is true.
-	taken   bool
-	queue   queue
-	trend   trend
-	summary summary
+	// taken counts the requests that have a turn. Others wait only while all turns are taken.
+	taken int
+	// bypassUntil is the end of the time in which new requests need no turn.
+	bypassUntil time.Time
+	queue       queue
+	trend       trend
+	summary     summary
 
 	// timer calls check. It is nil until the first request.
 	timer *time.Timer
@@ -58,32 +68,39 @@ func NewLine(maxLength int, log *slog.Logger) *Line {
 		Name: "stemedb_overload_refusals_total",
 		Help: "Requests that waited for CPU time and were refused with 503 overloaded, or whose clients gave up meanwhile.",
 	})
-	return &Line{maxLength: maxLength, log: log, refusals: refusals, yield: runtime.Gosched}
+	return &Line{maxLength: maxLength, turns: turnsFor(runtime.GOMAXPROCS(0)), log: log, refusals: refusals, yield: runtime.Gosched}
 }
+
+// turnsFor gives a turn to each processor but one. Go's scheduler takes about 80 µs to hand a turn over, however
+// many processors are idle, so a single turn would keep only a few of them at work.
+func turnsFor(processors int) int { return max(processors-1, 1) }
 
 // Collector has the metric of the Line.
 func (l *Line) Collector() prometheus.Collector { return l.refusals }
 
-// Pass takes a turn and returns true if no other request is in line. Otherwise it returns false at once, and
-// the caller must Wait.
+// Pass returns true if the request may begin, because it needs no turn or has had a free one. Otherwise it returns
+// false at once, and the caller must Wait.
 func (l *Line) Pass() bool {
 	l.mu.Lock()
-	free := l.arrive(time.Now())
+	admitted, hasTurn := l.arrive(time.Now())
 	l.mu.Unlock()
 
-	if free {
+	if hasTurn {
 		l.useTurn()
 	}
-	return free
+	return admitted
 }
 
-// Wait returns nil when the request has had its turn, and ErrRefused if it gets none or ctx ends first.
+// Wait returns nil when the request may begin, and ErrRefused if it gets no turn or ctx ends first.
 func (l *Line) Wait(ctx context.Context, request Request) error {
 	l.mu.Lock()
 	now := time.Now()
-	if l.arrive(now) {
+	admitted, hasTurn := l.arrive(now)
+	if admitted {
 		l.mu.Unlock()
-		l.useTurn()
+		if hasTurn {
+			l.useTurn()
+		}
 		return nil
 	}
 
@@ -102,23 +119,30 @@ func (l *Line) Wait(ctx context.Context, request Request) error {
 	return nil
 }
 
-// arrive takes the turn if it is free, and reports whether it was. The caller holds mu.
-func (l *Line) arrive(now time.Time) bool {
+// arrive admits a request that need not wait. If it has taken a turn for that, the request must use it. The caller
+// holds mu.
+func (l *Line) arrive(now time.Time) (admitted, hasTurn bool) {
 	switch {
 	case !l.checking:
 		l.lastCheck = now
 		l.scheduleCheck()
-	case now.Sub(l.lastCheck) >= 2*checkInterval: // the timer's goroutine is stuck behind TLS handshakes or the like
+	case now.Sub(l.lastCheck) >= 2*checkInterval: // the timer's goroutine is stuck behind a burst of new connections
 		l.refuseIfOverloaded(now)
 	}
 	l.lastRequest = now
 
-	free := !l.taken
-	l.taken = true
-	return free
+	if now.Before(l.bypassUntil) {
+		return true, false
+	}
+	if l.taken == l.turns {
+		return false, false
+	}
+
+	l.taken++
+	return true, true
 }
 
-// awaitTurn reports whether the request has got the turn.
+// awaitTurn reports whether the request has got a turn.
 func (l *Line) awaitTurn(ctx context.Context, w *waiter) bool {
 	select {
 	case chosen := <-w.outcome:
@@ -140,19 +164,24 @@ func (l *Line) awaitTurn(ctx context.Context, w *waiter) bool {
 	return false
 }
 
-// useTurn returns when everything that was ready to run has run.
+// useTurn returns when everything that was ready to run has run. By then any backlog has joined the line, so a short
+// line shows that there is none.
 func (l *Line) useTurn() {
 	l.yield()
 
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
+	if l.queue.length() <= shortLine {
+		l.bypassUntil = time.Now().Add(bypassTime)
+	}
 	l.passTurnOn()
 }
 
 // passTurnOn gives the turn to the next request, if one is waiting. The caller holds mu.
 func (l *Line) passTurnOn() {
 	if l.queue.length() == 0 {
-		l.taken = false
+		l.taken--
 		l.trend.noteEmpty()
 		return
 	}
@@ -198,7 +227,7 @@ func (l *Line) check() {
 	}
 
 	l.checking = false
-	if l.taken || !l.summary.isEmpty() || now.Sub(l.lastRequest) < maxIdle {
+	if l.taken > 0 || !l.summary.isEmpty() || now.Sub(l.lastRequest) < maxIdle {
 		l.scheduleCheck()
 	}
 	l.mu.Unlock()

@@ -41,11 +41,12 @@ type result struct {
 
 func newNode(t *testing.T, log *slog.Logger) *node {
 	n := &node{Line: NewLine(10_000, log), results: map[Request]*result{}}
+	n.turns = 1
 	n.yield = func() { time.Sleep(time.Second / capacity) }
 
 	t.Cleanup(func() {
 		n.Close()
-		if n.taken || n.queue.length()+len(n.queue.senders)+n.queue.rotation.Len() != 0 {
+		if n.taken > 0 || n.queue.length()+len(n.queue.senders)+n.queue.rotation.Len() != 0 {
 			t.Error("the line is not empty")
 		}
 	})
@@ -295,8 +296,49 @@ func TestTheSummaryAccountsForEveryRefusal(t *testing.T) {
 	})
 }
 
+func TestEachProcessorButOneHasATurn(t *testing.T) {
+	for processors, want := range map[int]int{1: 1, 2: 1, 3: 2, 16: 15} {
+		synctest.Test(t, func(t *testing.T) {
+			n := newNode(t, silent)
+			n.turns, n.maxLength = turnsFor(processors), 0
+			n.burst(flood, 100)
+			if got := n.resultOf(flood); got.served != want {
+				t.Errorf("%d processors: %+v", processors, got)
+			}
+		})
+	}
+}
+
+func TestRequestsNeedNoTurnForAMomentAfterAShortLine(t *testing.T) {
+	const firstTurn = time.Second / capacity
+	for _, test := range []struct {
+		waiting int
+		after   time.Duration
+		passes  bool
+	}{
+		{0, bypassTime - 1, true},
+		{0, bypassTime, false},
+		{shortLine, bypassTime - 1, true},
+		{shortLine, bypassTime, false},
+		{shortLine + 1, 1, false},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			n := newNode(t, silent)
+			n.burst(flood, 1+test.waiting)
+			time.Sleep(firstTurn + test.after)
+
+			late := Request{Sender: Sender{APIKey: "late"}}
+			n.ask(late)
+			if got := n.resultOf(late); got.served != 1 || (got.longestWait == 0) != test.passes {
+				t.Errorf("%+v: %+v", test, got)
+			}
+		})
+	}
+}
+
 // The Line relies on how Go schedules a goroutine that yields, which no specification promises. Here a backlog
-// of requests is ready at once, and a goroutine that stands for Raft must get a processor throughout.
+// of requests is ready at once, and a goroutine that stands for Raft must get a processor throughout. The backlog
+// comes at the worst moment, when requests need no turn. A slower machine lets fewer of them through.
 func TestABacklogDoesNotDelayOtherGoroutines(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	line := NewLine(10_000, silent)
@@ -314,8 +356,11 @@ func TestABacklogDoesNotDelayOtherGoroutines(t *testing.T) {
 				t.Error(err)
 			}
 			begun.Add(1)
+			spin(bypassTime / 20)
 		})
 	}
+	runtime.Gosched()
+	line.Pass()
 	close(start)
 
 	most := int32(0)
@@ -331,11 +376,23 @@ func TestABacklogDoesNotDelayOtherGoroutines(t *testing.T) {
 	}
 }
 
-func TestATurnWithoutALineAllocatesNothing(t *testing.T) {
+func spin(duration time.Duration) {
+	began := time.Now()
+	for time.Since(began) < duration {
+		continue
+	}
+}
+
+func TestARequestWithoutALineAllocatesNothing(t *testing.T) {
 	line := NewLine(1, silent)
 	defer line.Close()
 
-	if allocations := testing.AllocsPerRun(100, func() { line.Pass() }); allocations != 0 {
+	withAndWithoutATurn := func() {
+		line.bypassUntil = time.Time{}
+		line.Pass()
+		line.Pass()
+	}
+	if allocations := testing.AllocsPerRun(100, withAndWithoutATurn); allocations != 0 {
 		t.Errorf("%v allocations", allocations)
 	}
 }
