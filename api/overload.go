@@ -3,9 +3,11 @@ package api
 import (
 	"bytes"
 	"context"
+	"crypto/tls"
 	"errors"
 	"io"
 	"net/http"
+	"time"
 
 	"github.com/stemedb/stemedb/guard/overload"
 )
@@ -114,6 +116,29 @@ func (c *call) refundRead() {
 	if !c.prepaid {
 		noteRefunded(c.Request())
 	}
+}
+
+// AwaitHandshakeTurn is the GetConfigForClient of a server of HTTPServer, and leaves its tls.Config as it is. It runs
+// when a client's hello has been read and before any key is computed, so a client that is silent or stalls is not
+// in the line.
+func (s *Server) AwaitHandshakeTurn(hello *tls.ClientHelloInfo) (*tls.Config, error) {
+	if s.config.Line == nil {
+		return nil, nil
+	}
+
+	// By then net/http has given the handshake up, without ending its context.
+	ctx, cancel := context.WithTimeout(hello.Context(), readHeaderTimeout)
+	defer cancel()
+
+	err := s.config.Line.Wait(ctx, overload.Request{
+		Sender: overload.Sender{Handshakes: true}, Kind: overload.Kind{ByName: hello.ServerName != ""}, Arrived: time.Now(),
+	})
+	if err != nil {
+		// This makes net/http just close the connection. An error would cost a log line, and send an alert that
+		// the client takes for a fault of TLS.
+		panic(http.ErrAbortHandler)
+	}
+	return nil, nil
 }
 
 // gotNoTurn reports whether a request has ended in the line, which logs a summary of those.

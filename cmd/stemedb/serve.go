@@ -284,6 +284,7 @@ func (p *process) listen(server *api.Server) (net.Addr, error) {
 	serve := p.web.Serve
 	p.web.TLSConfig = p.settings.HTTPTLS()
 	if p.web.TLSConfig != nil {
+		p.web.TLSConfig.GetConfigForClient = server.AwaitHandshakeTurn
 		serve = func(l net.Listener) error { return p.web.ServeTLS(l, "", "") }
 	}
 	go func() { p.webEnded <- serve(server.Limit(listener)) }()

@@ -20,6 +20,7 @@
 //     A sender's routes share its turns in proportion to their requests, but each gets five a second, so that a
 //     bulk load finishes beside a flood from the same key. On a route the oldest request goes first, or the
 //     newest once they have waited for 200 ms, because its client is the most likely to be still there.
+//     TLS handshakes count as one sender, which gets at least every ninth turn, because probes are among them.
 //   - Whether the node is overloaded, or is only working off a backlog (trend.go).
 //   - The log's summary of the refusals, by sender (summary.go).
 //

@@ -66,7 +66,7 @@ type Line struct {
 func NewLine(maxLength int, log *slog.Logger) *Line {
 	refusals := prometheus.NewCounter(prometheus.CounterOpts{
 		Name: "stemedb_overload_refusals_total",
-		Help: "Requests that waited for CPU time and were refused with 503 overloaded, or whose clients gave up meanwhile.",
+		Help: "Requests and TLS handshakes that waited for CPU time and were refused, or whose clients gave up meanwhile.",
 	})
 	return &Line{maxLength: maxLength, turns: turnsFor(runtime.GOMAXPROCS(0)), log: log, refusals: refusals, yield: runtime.Gosched}
 }

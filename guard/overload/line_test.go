@@ -22,6 +22,8 @@ const capacity = 100
 
 var (
 	flood  = Request{Sender: Sender{APIKey: "flood"}, Kind: Kind{Route: "/v1/answer"}}
+	dials  = Request{Sender: Sender{Handshakes: true}, Kind: Kind{ByName: true}}
+	probe  = Request{Sender: dials.Sender}
 	silent = slog.New(slog.DiscardHandler)
 )
 
@@ -194,6 +196,69 @@ func TestAFloodCrowdsOutNeitherOtherSendersNorABulkLoad(t *testing.T) {
 		for _, request := range []Request{other, bulk} {
 			if got := n.resultOf(request); got.refused != 0 {
 				t.Errorf("%+v: %+v", request, got)
+			}
+		}
+	})
+}
+
+func TestAFloodOfHandshakesCrowdsOutNeitherRequestsNorProbes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var log strings.Builder
+		n := newNode(t, slog.New(slog.NewTextHandler(&log, nil)))
+		connected := Request{Sender: Sender{APIKey: "connected"}}
+
+		n.clients.Go(func() { n.offer(dials, 5, 10*time.Second, 1) })
+		n.clients.Go(func() { n.offer(connected, 0.3, 10*time.Second, 2) })
+		for range 10 {
+			time.Sleep(time.Second / 2)
+			n.ask(probe)
+		}
+
+		for _, request := range []Request{connected, probe} {
+			if got := n.resultOf(request); got.refused != 0 {
+				t.Errorf("%+v: %+v", request, got)
+			}
+		}
+
+		n.Close()
+		if !strings.Contains(log.String(), "tls_handshakes=true refused=") {
+			t.Errorf("the log does not name the handshakes: %s", log.String())
+		}
+	})
+}
+
+func TestHandshakesWaitForFewSendersAndStarveNone(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		senders := rapid.IntRange(1, 5*maxAheadOfHandshakes).Draw(t, "senders")
+		var q queue
+		now := time.Now()
+		for i := range senders {
+			q.add(Request{Sender: Sender{APIKey: fmt.Sprint(i)}}, now)
+		}
+		q.add(probe, now)
+
+		// Each sender has another request as soon as one is served.
+		gap := min(senders, maxAheadOfHandshakes)
+		served := map[Sender]int{}
+		for turn := range senders * (gap + 1) {
+			w := q.next(now)
+			if rapid.Bool().Draw(t, "the next one is there already") {
+				q.add(w.request, now)
+				q.remove(w)
+			} else {
+				q.remove(w)
+				q.add(w.request, now)
+			}
+
+			served[w.request.Sender]++
+			if w.request.Sender.Handshakes != (turn%(gap+1) == gap) {
+				t.Fatalf("turn %d went to %+v", turn, w.request.Sender)
+			}
+		}
+
+		for i := range senders {
+			if got := served[Sender{APIKey: fmt.Sprint(i)}]; got != gap {
+				t.Errorf("sender %d got %d turns, and not %d", i, got, gap)
 			}
 		}
 	})

@@ -10,12 +10,18 @@ import (
 // how long a lane waits at most for its sender's next turn.
 const shortWait = 200 * time.Millisecond
 
+// maxAheadOfHandshakes is how many senders get a turn between two handshakes. A probe needs a new connection, and
+// must not fail because many senders are waiting.
+const maxAheadOfHandshakes = 8
+
 // Sender is who has sent a request. Only one of its fields is set.
 type Sender struct {
 	// APIKey is the id of the request's key.
 	APIKey string
 	// Address is where a request without a key came from.
 	Address string
+	// Handshakes stands for all clients that are in their TLS handshake, and so have not yet said who they are.
+	Handshakes bool
 }
 
 // Kind groups the requests of a sender.
@@ -24,6 +30,9 @@ type Kind struct {
 	Route string
 	// Large says that the request has a large body. It sets a bulk load apart from single writes on its route.
 	Large bool
+	// ByName says that a handshake names a host. It sets clients apart from the probes of Kubernetes, which dial
+	// an IP address.
+	ByName bool
 }
 
 // Request is what the Line knows of a request.
@@ -57,6 +66,7 @@ type lane struct {
 
 // senderQueue holds the lanes of one sender, none of which is empty.
 type senderQueue struct {
+	sender     Sender
 	lanes      []*lane
 	inRotation *list.Element
 }
@@ -101,10 +111,25 @@ func (q *queue) senderQueueOf(sender Sender) *senderQueue {
 		q.senders = map[Sender]*senderQueue{}
 	}
 
-	added := new(senderQueue)
+	added := &senderQueue{sender: sender}
 	added.inRotation = q.rotation.PushBack(added)
+	q.sendBack(added)
 	q.senders[sender] = added
 	return added
+}
+
+// sendBack puts a sender behind those that get a turn before its next one.
+func (q *queue) sendBack(s *senderQueue) {
+	q.rotation.MoveToBack(s.inRotation)
+	if !s.sender.Handshakes || q.rotation.Len() <= maxAheadOfHandshakes {
+		return
+	}
+
+	behind := q.rotation.Front()
+	for range maxAheadOfHandshakes {
+		behind = behind.Next()
+	}
+	q.rotation.MoveBefore(s.inRotation, behind)
 }
 
 func (s *senderQueue) laneOf(kind Kind, now time.Time) *lane {
@@ -121,9 +146,8 @@ func (s *senderQueue) laneOf(kind Kind, now time.Time) *lane {
 
 // next chooses the request that gets the turn, which the caller removes. The queue must not be empty.
 func (q *queue) next(now time.Time) *waiter {
-	first := q.rotation.Front()
-	q.rotation.MoveToBack(first)
-	sender := first.Value.(*senderQueue) //nolint:forcetypeassert // the list holds nothing else
+	sender := q.rotation.Front().Value.(*senderQueue) //nolint:forcetypeassert // the list holds nothing else
+	q.sendBack(sender)
 
 	chosen := sender.nextLane(now)
 	chosen.lastTurn = now

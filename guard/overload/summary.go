@@ -45,11 +45,7 @@ func (s *summary) writeTo(log *slog.Logger, now time.Time) {
 	period := slog.Duration("period", now.Sub(s.since).Round(time.Millisecond))
 
 	for _, sender := range senders[:named] {
-		who := slog.String("api_key", sender.APIKey)
-		if sender.APIKey == "" {
-			who = slog.String("remote", sender.Address)
-		}
-		log.Warn(summaryMessage, who, slog.Int("refused", s.refused[sender]), period)
+		log.Warn(summaryMessage, sender.logAttr(), slog.Int("refused", s.refused[sender]), period)
 	}
 
 	rest := 0
@@ -58,5 +54,16 @@ func (s *summary) writeTo(log *slog.Logger, now time.Time) {
 	}
 	if rest > 0 {
 		log.Warn(summaryMessage, slog.Int("other_senders", len(senders)-named), slog.Int("refused", rest), period)
+	}
+}
+
+func (s Sender) logAttr() slog.Attr {
+	switch {
+	case s.Handshakes:
+		return slog.Bool("tls_handshakes", true)
+	case s.APIKey != "":
+		return slog.String("api_key", s.APIKey)
+	default:
+		return slog.String("remote", s.Address)
 	}
 }
