@@ -22,10 +22,21 @@ func displayed(effective []settings.Effective) []v1.Setting {
 	return all
 }
 
+// resolveSettings are the effective settings of a command that has settings.AddFlags.
+func resolveSettings(cmd *cobra.Command) ([]settings.Effective, error) {
+	effective, err := settings.Resolve(cmd.Flags(), os.Environ())
+	if err != nil {
+		return nil, err
+	}
+
+	settings.FitToMemory(effective, memoryLimit())
+	return effective, nil
+}
+
 // readSettings are the settings of a command that has settings.AddFlags, as they
 // are effective and as the server takes them.
 func readSettings(cmd *cobra.Command) ([]settings.Effective, *settings.Server, error) {
-	effective, err := settings.Resolve(cmd.Flags(), os.Environ())
+	effective, err := resolveSettings(cmd)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -55,7 +66,7 @@ Secrets are masked; apart from that, the YAML output can be used as a settings f
 contradict each other are still printed, and then reported with exit code 78.`,
 		Example: "  stemedb config --data-dir /var/lib/stemedb --output json",
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			effective, err := settings.Resolve(cmd.Flags(), os.Environ())
+			effective, err := resolveSettings(cmd)
 			if err != nil {
 				return err
 			}

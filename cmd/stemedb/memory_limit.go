@@ -9,6 +9,8 @@ import (
 	"slices"
 
 	"github.com/KimMachineGun/automemlimit/memlimit"
+
+	"github.com/stemedb/stemedb/node"
 )
 
 const (
@@ -16,9 +18,41 @@ const (
 	// does not count. They get a tenth of its limit, and at least leastReserve.
 	reservePart  = 10
 	leastReserve = 64 << 20
-	// baseMemory is what a node needs besides its index's cache and memtables.
-	baseMemory = 100 << 20
+	// baseMemory is what a node needs besides its index's cache and memtables, leastReserve included.
+	baseMemory = 150 << 20
 )
+
+// memoryLimit is the least of GOMEMLIMIT, the container's limit and the machine's memory, as far as they are known.
+func memoryLimit() uint64 {
+	limit := uint64(math.MaxInt64)
+	if os.Getenv("GOMEMLIMIT") != "" {
+		limit = uint64(debug.SetMemoryLimit(-1))
+	}
+
+	for _, read := range []memlimit.Provider{memlimit.FromCgroup, memlimit.FromSystem} {
+		if known, err := read(); err == nil {
+			limit = min(limit, known)
+		}
+	}
+	return limit
+}
+
+// minimumMemory is the formula of docs/reference/cluster.md. Beside the memtable that is written, one is being
+// flushed, and one is kept for reuse or held by a read.
+func minimumMemory(config node.Config) uint64 {
+	index := uint64(config.CacheBytes) + 3*config.MemTableBytes
+	return index + index*leastGarbagePercent/100 + baseMemory
+}
+
+func warnIfShortOfMemory(log *slog.Logger, config node.Config, limit uint64) {
+	needed := minimumMemory(config)
+	if limit >= needed {
+		return
+	}
+
+	log.Warn("the node has less memory than the settings need, so it may slow down or be killed as its data grows: "+
+		"raise the limit, or lower cache-bytes and memtable-bytes", "memory_bytes", limit, "needed_bytes", needed)
+}
 
 // memoryNeeds is what the settings and the build say about a node's memory.
 type memoryNeeds struct {
@@ -29,8 +63,10 @@ type memoryNeeds struct {
 }
 
 // limitMemory makes the collector work harder before the container's limit is reached, unless
-// GOMEMLIMIT is set.
+// GOMEMLIMIT is set. It warns if the settings do not fit.
 func (p *process) limitMemory() {
+	warnIfShortOfMemory(p.log, p.settings.Node, memoryLimit())
+
 	build, ok := debug.ReadBuildInfo()
 	needs := memoryNeeds{
 		index: uint64(p.settings.Node.CacheBytes) + 2*p.settings.Node.MemTableBytes,
@@ -74,9 +110,5 @@ func (n memoryNeeds) goLimit(log *slog.Logger, variable string, containerLimit f
 	// A limit near zero would make Go do little else than collect, so it keeps a quarter in any case.
 	limit := min(max(total-min(reserve, total), total/4), math.MaxInt64)
 	log.Info("Go's memory limit is taken from the container", "container_bytes", total, "limit_bytes", limit)
-	if needed := n.index + baseMemory; total < needed {
-		log.Warn("the container has less memory than the settings need, so the node may slow down or be killed as its data grows: "+
-			"raise the limit, or lower cache-bytes and memtable-bytes", "container_bytes", total, "needed_bytes", needed)
-	}
 	return int64(limit), true
 }

@@ -11,16 +11,72 @@ import (
 	"testing"
 
 	"github.com/KimMachineGun/automemlimit/memlimit"
+	"github.com/spf13/pflag"
 
+	"github.com/stemedb/stemedb/cmd/stemedb/settings"
 	"github.com/stemedb/stemedb/tests/clustertest"
 )
 
+const mib = 1 << 20
+
+func TestANodeWarnsIfItsSettingsDoNotFitItsMemory(t *testing.T) {
+	usual := []string{"STEMEDB_CACHE_BYTES=134217728", "STEMEDB_MEMTABLE_BYTES=67108864"}
+	for _, test := range []struct {
+		limit   uint64
+		environ []string
+		warns   bool
+	}{
+		{240 * mib, nil, true},
+		{256 * mib, nil, false},
+		{384 * mib, nil, false},
+		{math.MaxInt64, nil, false},
+		{384 * mib, usual, true},
+		{566*mib - 1, usual, true},
+		{566 * mib, usual, false},
+		{9000 * mib, []string{fmt.Sprint("STEMEDB_CACHE_BYTES=", 8000*mib)}, true},
+	} {
+		effective, err := settings.Resolve(new(pflag.FlagSet), append(test.environ, "STEMEDB_DATA_DIR=data"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		settings.FitToMemory(effective, test.limit)
+		s, err := settings.Build(effective)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		var log strings.Builder
+		warnIfShortOfMemory(slog.New(slog.NewTextHandler(&log, nil)), s.Node, test.limit)
+		if strings.Contains(log.String(), "lower cache-bytes") != test.warns {
+			t.Errorf("%+v: the log has %q", test, log.String())
+		}
+	}
+}
+
+func TestANodeFitsItsDefaultsToGOMEMLIMIT(t *testing.T) {
+	t.Parallel()
+	c := clustertest.New(t, clustertest.Options{Nodes: 1, Settings: map[string]string{"memtable-bytes": "67108864"}})
+	n := c.Nodes[0]
+	n.Env = []string{"GOMEMLIMIT=256MiB"}
+	c.Restart(n)
+
+	shown, err := c.Client().Document(t.Context(), 0, "/v1/admin/settings")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{`"cache-bytes","value":"33554432","from":"default"`, `"memtable-bytes","value":"67108864","from":"flag"`} {
+		if !strings.Contains(string(shown), want) {
+			t.Errorf("the settings lack %s: %s", want, shown)
+		}
+	}
+
+	if warning := c.WaitLog(n, 0, "less memory than the settings need"); !strings.Contains(warning, `"memory_bytes":268435456`) {
+		t.Errorf("the warning is %s", warning)
+	}
+}
+
 func TestGoGetsItsShareOfTheContainersMemory(t *testing.T) {
-	const (
-		mib      = 1 << 20
-		taken    = "taken from the container"
-		tooSmall = "lower cache-bytes"
-	)
+	const taken = "taken from the container"
 	for name, test := range map[string]struct {
 		variable  string
 		container uint64
@@ -32,12 +88,10 @@ func TestGoGetsItsShareOfTheContainersMemory(t *testing.T) {
 	}{
 		"a large container keeps a tenth": {container: 2000 * mib, want: 1800 * mib, says: "container_bytes=2097152000 limit_bytes=1887436800"},
 		"a small one keeps 64 MiB":        {container: 500 * mib, want: 436 * mib, says: taken},
-		"just enough for the settings":    {container: 356 * mib, want: 292 * mib, says: taken},
-		"a byte too little":               {container: 356*mib - 1, want: 292*mib - 1, says: tooSmall, warns: true},
-		"less than the reserve":           {container: 40 * mib, want: 10 * mib, says: tooSmall, warns: true},
+		"less than the reserve":           {container: 40 * mib, want: 10 * mib, says: taken},
 		"more than Go can take":           {container: math.MaxUint64, want: math.MaxInt64, says: taken},
 		"cgo keeps the index outside":     {container: 2000 * mib, cgo: true, want: 1544 * mib, says: taken},
-		"cgo in a small container":        {container: 300 * mib, cgo: true, want: 75 * mib, says: tooSmall, warns: true},
+		"cgo in a small container":        {container: 300 * mib, cgo: true, want: 75 * mib, says: taken},
 		"GOMEMLIMIT wins":                 {variable: "3GiB", container: 2000 * mib, says: "value=3GiB"},
 		"GOMEMLIMIT switches it off":      {variable: "off", container: 2000 * mib, says: "value=off"},
 		"the limit is max":                {err: memlimit.ErrNoLimit},

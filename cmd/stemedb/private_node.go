@@ -29,6 +29,7 @@ const privateKeyName = "private node (local/api-key)"
 // servePrivately runs the node that the users of `stemedb local` share.
 func servePrivately(cmd *cobra.Command, dataDir string) error {
 	effective := settings.Private(dataDir, os.Environ())
+	settings.FitToMemory(effective, memoryLimit())
 	s, err := settings.Build(effective)
 	if err != nil {
 		return err

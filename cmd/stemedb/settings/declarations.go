@@ -322,9 +322,9 @@ func limitSettings(d node.Config) []Setting {
 				s.Node.CacheBytes, err = strconv.ParseInt(v, 10, 64)
 				return err
 			},
-			Help: "Memory for the index's caches. An eighth, up to 1 GiB, holds recently written keys. A quarter, up to 256 MiB, holds recently used claims, and the rest holds blocks."},
+			Help: "Memory for the index's caches. An eighth, up to 1 GiB, holds recently written keys. A quarter, up to 256 MiB, holds recently used claims, and the rest holds blocks. The default is at most an eighth of the node's memory limit."},
 		{Name: "memtable-bytes", Default: strconv.FormatUint(d.MemTableBytes, 10), Kind: Bytes, set: unsigned(func(s *Server) *uint64 { return &s.Node.MemTableBytes }),
-			Help: "Data that the index buffers before writing it to disk. This bounds what a restart replays."},
+			Help: "Data that the index buffers before writing it to disk. This bounds what a restart replays. The default is at most a sixteenth of the node's memory limit."},
 		{Name: "disk-timeout", Default: d.DiskTimeout.String(), Kind: Duration, set: duration(func(s *Server) *time.Duration { return &s.Node.DiskTimeout }),
 			Help: "Time after which a disk write counts as hung, and the node stops serving until it completes. Short values cause elections on busy disks; long ones let a hung leader block writes. At least 100ms, or 0 for never."},
 		{Name: "min-free-disk", Default: strconv.FormatUint(d.MinFreeDisk, 10), Kind: Bytes, set: unsigned(func(s *Server) *uint64 { return &s.Node.MinFreeDisk }),

@@ -5,7 +5,8 @@
 // # Invariants
 //
 //   - Precedence is flag, environment, file, default; every effective value
-//     knows which of them it comes from.
+//     knows which of them it comes from. So a value that was set is never taken for
+//     the default, which FitToMemory lowers.
 //   - A name that is not understood is an error that says which name was
 //     probably meant: a setting with a typing mistake must not be silently off.
 //   - The value of a secret is never printed.
