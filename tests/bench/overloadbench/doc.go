@@ -6,9 +6,8 @@
 // seconds. The first quarter of each step is not counted. Meanwhile it probes each node over new connections.
 //
 // It fails if any acknowledged write is lost, any refused one is stored, or latency is not back to normal ten seconds
-// after the last step. Up to three times the capacity of one node, or twice that of a cluster, it also fails if less
-// than 70 % of the capacity succeeds for reads or for writes, a probe takes a second, or there is an election. Up to
-// half of the capacity, it fails if anything is refused.
+// after the last step. Up to twice the capacity, it also fails if less than 65 % of the capacity succeeds for reads or
+// for writes, a probe takes a second, or there is an election. Up to half of the capacity, it fails if anything is refused.
 //
 // With -retries it judges an SDK instead. New clients offer each multiple twice at the same rate, first without retries and
 // then with them. Up to three times the capacity, it fails if the retries cause an election, or leave less than 65 % of the

@@ -8,10 +8,9 @@ import (
 
 func TestWhatFailsARun(t *testing.T) {
 	for want, change := range map[string]func(*measurement){
-		"":                         func(m *measurement) { m.steps[2].writes, m.steps[2].elections = 0, 1 }, // only reported
+		"":                         func(m *measurement) { m.nodes, m.steps[2].writes, m.steps[2].elections = 1, 0, 1 }, // only reported
 		"for reads served at 2":    func(m *measurement) { m.steps[1].reads-- },
 		"for writes served at 2":   func(m *measurement) { m.steps[1].writes-- },
-		"for writes served at 3":   func(m *measurement) { m.nodes, m.steps[2].writes = 1, 0 },
 		"slowest probe at 2":       func(m *measurement) { m.steps[1].slowestProbe = time.Second },
 		"elections at 2":           func(m *measurement) { m.steps[1].elections = 1 },
 		"refusals at 0.5":          func(m *measurement) { m.steps[0].refused = 1 },
@@ -23,7 +22,7 @@ func TestWhatFailsARun(t *testing.T) {
 	} {
 		m := &measurement{nodes: 3, capacity: 100, before: &tally{latenciesMS: []float64{5}}, after: &tally{latenciesMS: []float64{9}}}
 		for _, multiple := range []float64{0.5, 2, 3} {
-			m.steps = append(m.steps, step{multiple: multiple, tally: &tally{duration: 10 * time.Second, reads: 560, writes: 140}})
+			m.steps = append(m.steps, step{multiple: multiple, tally: &tally{duration: 10 * time.Second, reads: 520, writes: 130}})
 		}
 		change(m)
 

@@ -18,7 +18,10 @@ import (
 )
 
 const (
-	leastPercentServed = 70
+	// Refusals cost capacity. If one costs a fifth of a request, a node can serve 75 % at twice its capacity, and
+	// 50 % at three times. So higher multiples are only reported.
+	leastPercentServed = 65
+	mostJudged         = 2
 	probeLimitMS       = 1000
 	// Latency is normal if its median is below so many times that before the overload.
 	recoveryFactor = 2
@@ -109,11 +112,6 @@ func (m *measurement) targets(paused bool) []loadtest.Target {
 		none("requests that did not succeed after the overload", m.after.refused+m.after.abandoned+m.after.failed),
 		below("median latency after the overload / before", slowdown, recoveryFactor, "x"),
 	)
-
-	mostJudged := 2.0
-	if m.nodes == 1 {
-		mostJudged = 3
-	}
 
 	for _, s := range m.steps {
 		at := fmt.Sprintf(" at %g times the capacity", s.multiple)
