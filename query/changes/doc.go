@@ -10,6 +10,13 @@
 // A watch of all events lets its client keep a copy (watch_all.go). Each event names the questions to read again. If
 // they are unknown or too many it names none, and the client reads all of its selection.
 //
+// A Dispatcher reads the feed once for the watches that have caught up (dispatch.go). It finds the watches that an
+// event may concern by the event's questions under all their names (dispatch_audience.go), so it holds no names
+// that an alias could outdate. It may wake too many watches, but never too few, because each still selects its
+// events by itself. It hands over positions and not records, so a slow watch holds little memory, and nothing that
+// has been erased meanwhile. A watch that is behind the Dispatcher, or leaves a page of positions unread, reads the
+// feed by itself until it has caught up.
+//
 // A page of the diff of an import reads only as much of the import as it needs to fill (diff_list.go). The next
 // page goes on from there if a ListCache still has the list, and otherwise reads its chunk again up to the cursor.
 package changes

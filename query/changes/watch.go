@@ -12,7 +12,8 @@ import (
 )
 
 // Watch is the state of one client that follows the log. The client's connection calls
-// WatchEvents, and with a lens also WatchAnswer, whenever the log has grown.
+// WatchEvents, and with a lens also WatchAnswer, whenever the log has grown. With a Dispatcher it
+// waits to be woken instead, and asks Collect which of them to call.
 type Watch struct {
 	// After is the position up to which the client has been told everything.
 	After assertion.Position
@@ -37,45 +38,103 @@ type Watch struct {
 	// These are all names of what is watched.
 	subjects   []string
 	predicates []string
+
+	// examined is the log index of the state that the watch has last read by itself, and horizon is that state's.
+	// caughtUp says that it has come to the end of that state, and is not beyond it.
+	examined, horizon uint64
+	caughtUp          bool
+	// subscription is nil while the watch reads by itself. spans are the events that it has collected and not yet
+	// read. No other event up to afterSpans concerns it.
+	subscription *subscription
+	spans        []span
+	afterSpans   assertion.Position
 }
+
+// NextIndex is the log index for which a watch without a subscription has to wait. During a publication, it is
+// beyond the one that follows After.
+func (w *Watch) NextIndex() uint64 { return max(w.After.Index, w.examined) + 1 }
 
 // WatchEvents passes the next events to send, until that reports that it is full. more says that
 // there may be further events. With a lens nothing is sent, and touched says that the answer may
 // have changed.
 func WatchEvents(r query.Reader, w *Watch, send func(v1.Event) (full bool, err error)) (more, touched bool, err error) {
-	var events []assertion.Event
-	end := r.View.Horizon()
-	if w.Lens == nil {
-		events, more, err = inOrder(r, w.After, r.Engine.Limits.Events)
-	} else if touched, err = tail.PublishedBehind(r.View, w.After.Index); err == nil {
-		end = r.Index()
-		events, more, err = r.View.Feed(w.After, r.Engine.Limits.Events)
+	if len(w.spans) > 0 {
+		more, err = w.sendSpans(r, send)
+		return more, false, err
 	}
+
+	w.examined, w.horizon, w.caughtUp = r.Index(), r.View.Horizon(), false
+	end := w.horizon
+	if w.Lens == nil {
+		more, err = w.sendPage(r, send)
+	} else {
+		end = w.examined
+		more, touched, err = w.examinePage(r)
+	}
+	if more || err != nil {
+		return more, touched, err
+	}
+
+	if end > w.After.Index {
+		w.After = assertion.EndOf(end) // entries without an event
+	}
+	w.caughtUp = w.After.Index == end
+	return false, touched, nil
+}
+
+// examinePage reads the next page of the feed for a watch with a lens.
+func (w *Watch) examinePage(r query.Reader) (more, touched bool, err error) {
+	touched, err = tail.PublishedBehind(r.View, w.After.Index)
 	if err != nil {
 		return false, false, err
 	}
+	events, more, err := r.View.Feed(w.After, r.Engine.Limits.Events)
+	if err != nil {
+		return false, false, err
+	}
+
+	for i := range events {
+		w.After = events[i].Commit.Position
+		touched = touched || w.mayChangeAnswer(&events[i])
+	}
+	return more, touched, nil
+}
+
+// sendPage reads the next page of the feed for a watch without a lens.
+func (w *Watch) sendPage(r query.Reader, send func(v1.Event) (full bool, err error)) (more bool, err error) {
+	events, more, err := inOrder(r, w.After, r.Engine.Limits.Events)
+	if err != nil {
+		return false, err
+	}
+
+	full, err := w.sendSelected(r, events, send)
+	if err != nil {
+		return false, err
+	}
+	return more || full, nil
+}
+
+// sendSelected sends those of the events after w.After that the watch selects, until the client is full.
+func (w *Watch) sendSelected(r query.Reader, events []assertion.Event, send func(v1.Event) (full bool, err error)) (full bool, err error) {
 	if w.After.Compare(r.View.Expiry().Last) < 0 {
 		w.completeFrom = query.CompleteFrom(r.View)
 	}
 	selectEvent := func(e *assertion.Event) (*v1.Event, error) { return w.event(r, e) }
 	if w.All {
 		selectEvent = newAllEvents(r, w).event
-	} else if w.Lens == nil && w.Claims != nil && len(events) > 0 {
+	} else if w.Claims != nil && len(events) > 0 {
 		f := *w.Claims
 		if err := watchNames(r, w, query.Ask{Filter: f, Aliases: w.Aliases && f.Subject != "" && !f.SubjectPrefix}); err != nil {
-			return false, false, err
+			return false, err
 		}
 	}
+
 	for i := range events {
 		e := &events[i]
 		w.After = e.Commit.Position
-		if w.Lens != nil {
-			touched = touched || w.mayChangeAnswer(e)
-			continue
-		}
 		event, err := selectEvent(e)
 		if err != nil {
-			return false, false, err
+			return false, err
 		}
 		if event == nil {
 			continue
@@ -85,13 +144,10 @@ func WatchEvents(r query.Reader, w *Watch, send func(v1.Event) (full bool, err e
 			w.completeFrom = ""
 		}
 		if full, err := send(*event); full || err != nil {
-			return full, false, err
+			return full, err
 		}
 	}
-	if !more && end > w.After.Index {
-		w.After = assertion.EndOf(end) // entries without an event
-	}
-	return more, touched, nil
+	return false, nil
 }
 
 // event returns what the client of a Watch without All is sent for an event, or nil.
@@ -111,8 +167,8 @@ func (w *Watch) event(r query.Reader, e *assertion.Event) (*v1.Event, error) {
 	return &event, err
 }
 
-// mayChangeAnswer reports whether an event may change the watched answer. Every watch asks this of every
-// event, so it reads nothing to find the question of one that is no claim.
+// mayChangeAnswer reports whether an event may change the watched answer. It reads nothing to find the question of
+// one that is no claim, because a new answer costs less than that may.
 func (w *Watch) mayChangeAnswer(e *assertion.Event) bool {
 	if claim := e.Stated(); claim != nil {
 		return slices.Contains(w.predicates, claim.Predicate) && slices.Contains(w.subjects, claim.Subject)
@@ -171,6 +227,7 @@ func WatchAnswer(r query.Reader, w *Watch) (_ *v1.ResolutionChange, err error) {
 		return nil, err
 	}
 	w.After = assertion.EndOf(r.Index())
+	w.examined, w.horizon, w.caughtUp = r.Index(), r.View.Horizon(), true
 	purged, err := r.View.PurgeIndex()
 	if err != nil {
 		return nil, err

@@ -90,8 +90,7 @@ func (a *allEvents) affected(e *assertion.Event) (questions map[assertion.Questi
 		}
 	}
 
-	touched := Touched{Reader: a.Reader, Wanted: compared, Renews: Renewing(a.Engine, nil), ChunkSize: a.Engine.Limits.ChunkSize,
-		Questions: map[assertion.Question]bool{}}
+	touched := touchedByEvents(a.Reader)
 	if err := touched.Event(e); err != nil {
 		return nil, false, err
 	}
@@ -104,6 +103,12 @@ func (a *allEvents) affected(e *assertion.Event) (questions map[assertion.Questi
 		return nil, false, nil
 	}
 	return touched.Questions, touched.Unread == "", nil
+}
+
+// touchedByEvents returns an empty Touched for the answers with the default decay.
+func touchedByEvents(r query.Reader) *Touched {
+	return &Touched{Reader: r, Wanted: compared, Renews: Renewing(r.Engine, nil), ChunkSize: r.Engine.Limits.ChunkSize,
+		Questions: map[assertion.Question]bool{}}
 }
 
 // aliasMayAffect reports whether an alias may change a selected answer. No index finds the claims whose value
