@@ -11,6 +11,7 @@
 //     that may do (authorize.go), and what the request costs (quotas.go).
 //   - Which requests wait in the line of package overload, and when (overload.go).
 //   - Which reads are heavy, and so have to share the processors (heavy_reads.go).
+//   - When a watch wakes: for its own events, for a heartbeat, and when it has to end (watch_hub.go).
 //   - Errors: each becomes an HTTP response in errors.go, by the table in error_codes.go.
 //   - The port: time-outs, the number of open connections, and which host names and origins may
 //     use it (cors_origins.go).

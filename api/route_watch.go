@@ -111,6 +111,7 @@ func (s *Server) watch(c *call) error {
 	defer cancel()
 	defer context.AfterFunc(s.draining, cancel)()
 	w.ctx = ctx
+	defer w.leaveHub()
 	err = w.run() // ends with an error only
 	if w.ctx.Err() == nil {
 		w.problem(err)
@@ -128,8 +129,10 @@ type watch struct {
 	unchecked bool
 	// id is the position up to which every event is queued or sent. After may be further, if a read has failed.
 	id string
-	// examined is the log index of the state whose events were read last. During a publication, After stays behind it.
-	examined uint64
+	// hub is nil until the watch has first come to the end of the log.
+	hub *watchHub
+	// woken holds a value if the hub has called wake since the watch last slept.
+	woken chan struct{}
 	// lastSent is when the client last got anything.
 	lastSent time.Time
 	buf      bytes.Buffer
@@ -139,7 +142,7 @@ func (s *Server) newWatch(c *call) (*watch, error) {
 	if err := c.ready(); err != nil {
 		return nil, err
 	}
-	w := &watch{server: s, call: c, ctx: c.Request().Context()}
+	w := &watch{server: s, call: c, ctx: c.Request().Context(), woken: make(chan struct{}, 1)}
 	after := resumesAfter(c.Request())
 	if after == "" && !c.query.Has("after") {
 		w.After = assertion.EndOf(c.store.Health(w.ctx).Index) // from now on
@@ -275,16 +278,59 @@ func (w *watch) run() error {
 			}
 			resolved = time.Now()
 		}
+		subscribed := !more && w.subscribe() // before the flush, during which the hub may read on
 		w.id = v1.FormatPosition(w.After)
 		if err := w.flush(); err != nil {
 			return err
 		}
-		if more {
-			continue
+
+		switch {
+		case subscribed:
+			err = w.sleep(resolved)
+		case !more:
+			_, err = w.wait(w.NextIndex())
 		}
-		if _, err := w.wait(max(w.After.Index, w.examined) + 1); err != nil {
+		if err != nil {
 			return err
 		}
+	}
+}
+
+// subscribe has the hub read the feed for the watch, and reports whether it does.
+func (w *watch) subscribe() bool {
+	if w.hub == nil {
+		w.hub = w.server.watchHub.join(w)
+	}
+	return w.hub.dispatcher.Subscribe(&w.Watch, w.call.scope, w.wake)
+}
+
+func (w *watch) leaveHub() {
+	if w.hub != nil {
+		w.server.watchHub.leave(w)
+	}
+}
+
+// sleep returns when the hub wakes the watch, which it does at the latest for a heartbeat, or to renew an answer.
+func (w *watch) sleep(resolved time.Time) error {
+	since := w.lastSent
+	if w.Lens != nil && resolved.Before(since) {
+		since = resolved
+	}
+	w.hub.wakeAt(w, since.Add(heartbeat))
+
+	select {
+	case <-w.ctx.Done():
+		return w.ctx.Err()
+	case <-w.woken:
+		return nil
+	}
+}
+
+// wake ends the present or the next sleep. Any goroutine may call it.
+func (w *watch) wake() {
+	select {
+	case w.woken <- struct{}{}:
+	default:
 	}
 }
 
@@ -339,8 +385,12 @@ func (w *watch) withReader(throttle *heavyread.Read, read func(query.Reader) err
 
 // page queues the next events. Its results are those of changes.WatchEvents.
 func (w *watch) page() (more, touched bool, err error) {
+	mustRead, touched := w.Collect()
+	if !mustRead {
+		return false, touched, nil
+	}
+
 	err = w.withReader(nil, func(r query.Reader) (err error) {
-		w.examined = r.Index()
 		more, touched, err = changes.WatchEvents(r, &w.Watch, func(event v1.Event) (full bool, err error) {
 			err = w.send(v1.WatchEvent, event.Position, event)
 			return w.buf.Len() >= paging.MaxBytes, err // as JSON, events may be several times their stored size

@@ -65,6 +65,7 @@ type Server struct {
 	heavy      *heavyread.Pool
 	exports    chan struct{} // holds one for each that runs
 	watches    chan struct{}
+	watchHub   currentHub
 	// lingering holds one for each refused request of which the body is read on.
 	lingering chan struct{}
 	audit     atomic.Pointer[auditlog.Log]

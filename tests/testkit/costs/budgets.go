@@ -106,6 +106,11 @@ func budgets() []Budget {
 		{"an answer in pages of 10, of a load's removed values", KeysRead, 12.9},
 		{"an answer in pages of 10, between two times", KeysRead, 17.4},
 
+		// api: what all watches of a node read together.
+		{"400 watches, for an update of another subject", KeysRead, 1},
+		{"400 watches, for an edition of other subjects", KeysRead, 21},
+		{"a watch, for a batch with a claim for each of 400", KeysRead, 3},
+
 		// query/counts: whether a write counts, after any number of updates.
 		{"counts, a new question", KeysRead, 0},
 		{"counts, a restated value", KeysRead, 0},
