@@ -118,13 +118,13 @@ func (r *Result) reasons(c Candidate, f *facts, hit *Hit) ([]Reason, error) {
 }
 
 // embeddingHolds reports whether the embedding of a neighbour stands for what the view shows of its question. Expiry may
-// change the older values in a sentence without renewing the document, so a thinned question keeps its embedding
-// unless that may have been made from erased text.
+// change the older values in a sentence without renewing the document, so a thinned question keeps its embedding.
+// If the search index is behind, the difference may also come from a retraction or an erasure, so it does not.
 func (r *Result) embeddingHolds(n *neighbour, f *facts) (bool, error) {
 	if n.embedded == hashOf(f.sentence()) {
 		return true, nil
 	}
-	if r.outdated {
+	if r.behind {
 		return false, nil
 	}
 

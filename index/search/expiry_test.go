@@ -164,6 +164,12 @@ func TestAThinnedQuestionIsStillFoundByItsEmbedding(t *testing.T) {
 		t.Errorf("found %+v, want the question without its expired value", hits)
 	}
 
+	snapshot.index--
+	if hits, _ := r.hits(snapshot, query); hits != nil {
+		t.Errorf("an embedding that may lack a change finds %+v", hits)
+	}
+
+	snapshot.index++
 	snapshot.outdated = true
 	if hits, _ := r.hits(snapshot, query); hits != nil {
 		t.Errorf("an embedding from before an erasure finds %+v", hits)

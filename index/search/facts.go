@@ -7,11 +7,13 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/expiry"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/lens/measure"
 )
 
 // View is the part of a store's state that documents are made from.
 type View interface {
+	Applied() cluster.Applied
 	Get(h assertion.Hash) (*assertion.Claim, error)
 	Claims(f assertion.Filter, most, scan int) (claims []*assertion.Claim, scanned int, truncated bool, err error)
 	Newest(subject, predicate string, most, scan int) (claims []*assertion.Claim, truncated bool, err error)

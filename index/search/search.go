@@ -64,13 +64,14 @@ type Result struct {
 	neighbours map[uint32]*neighbour
 	// divided are the questions whose values were ranked one by one.
 	divided map[uint32]*facts
-	// outdated says that the snapshot is from before an erasure.
-	outdated bool
+	// behind says that the snapshot may lack a change that the view has, or is from before an erasure.
+	behind bool
 }
 
 // Search ranks questions. Confirm each candidate before showing it.
 func (s *Snapshot) Search(view View, q Query) (*Result, error) {
-	r := &Result{query: q, reader: newFactReader(view), neighbours: map[uint32]*neighbour{}, divided: map[uint32]*facts{}, outdated: s.outdated}
+	r := &Result{query: q, reader: newFactReader(view), neighbours: map[uint32]*neighbour{}, divided: map[uint32]*facts{}}
+	r.behind = s.outdated || s.index < view.Applied().Index
 	if err := s.read(func() error { return r.find(s) }); err != nil {
 		return nil, err
 	}
