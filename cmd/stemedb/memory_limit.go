@@ -46,6 +46,9 @@ func minimumMemory(config node.Config) uint64 {
 
 func warnIfShortOfMemory(log *slog.Logger, config node.Config, limit uint64) {
 	needed := minimumMemory(config)
+	if limit == uint64(debug.SetMemoryLimit(-1)) { // Go's own limit leaves out the reserve
+		needed -= leastReserve
+	}
 	if limit >= needed {
 		return
 	}
