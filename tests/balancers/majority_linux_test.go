@@ -53,9 +53,9 @@ func (b *balancer) expectSuccess(request string) {
 }
 
 // Writes wait for five seconds on a real node, so at this rate they would fill the 64 slots that small nodes get.
+// The test runs alone, because requests that wait for the CPU could miss the balancers' own time limits.
 func TestLocalReadsPassBesideWritesWhenARealClusterHasNoMajority(t *testing.T) {
 	suite.System(t, suite.OtherPrograms)
-	t.Parallel()
 	const writesPerSecond, seconds, leastPercent = 30, 8, 98
 
 	c := clustertest.Start(t, clustertest.Options{Settings: map[string]string{"allowed-hosts": frontHost}})

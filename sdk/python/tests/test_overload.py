@@ -2,6 +2,7 @@
 
 import asyncio
 import pickle
+import random
 from collections.abc import AsyncGenerator, AsyncIterator
 from contextlib import asynccontextmanager, suppress
 from selectors import DefaultSelector
@@ -19,6 +20,11 @@ from stemedb._io import Reply
 
 OVERLOADED = problem(503, "overloaded", 1)
 NODES = [f"http://127.0.0.1:{port}" for port in (1, 2, 3)]  # which are never dialled
+
+
+@pytest.fixture(autouse=True)
+def seeded_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(random, "uniform", random.Random(1).uniform)
 
 
 @pytest.fixture(autouse=True)

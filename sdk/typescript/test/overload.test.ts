@@ -44,6 +44,13 @@ function simulate(t: TestContext, nodes: Node[], options: ClientOptions = {}): S
   Object.defineProperty(performance, "now", { value: () => nowMs, configurable: true });
   t.after(() => Reflect.deleteProperty(performance, "now"));
 
+  // The pauses are the same in every run. This is the generator of Park and Miller.
+  let state = 1;
+  t.mock.method(Math, "random", () => {
+    state = (state * 48271) % 2147483647;
+    return state / 2147483647;
+  });
+
   const requests: Simulation["requests"] = [];
   const urls = nodes.map((_, node) => `http://127.0.0.1:${node + 1}`);
   const db = new Client(urls, {
