@@ -25,13 +25,14 @@ type Batch struct {
 	observed int
 	// sources are those of the batch's new claims, whose keys are in the write-only batch.
 	sources          map[assertion.Hash]struct{}
-	sums             map[sumsName]*valueSums   // touched values; written at Commit
-	questionStates   map[string]*questionState // touched questions by name; written at Commit
-	agents           map[string]*agentRecord   // agents on questions by key; written at Commit
-	awaitingOriginal map[assertion.Hash][]seq  // new claims that are derived from ones that are not there
-	erasedFrom       map[string]*questionState // questions that lost claims to an erasure
-	termChanges      []termChange              // changes of the term
-	head             *head                     // as if the batch were committed now; the views' from then on
+	sums             map[sumsName]*valueSums     // touched values; written at Commit
+	questionStates   map[string]*questionState   // touched questions by name; written at Commit
+	agents           map[string]*agentRecord     // agents on questions by key; written at Commit
+	awaitingOriginal map[assertion.Hash][]seq    // new claims that are derived from ones that are not there
+	erasedFrom       map[string]*questionState   // questions that lost claims to an erasure
+	withdrawn        map[blockID]*withdrawnBlock // touched marks of withdrawn claims; written at Commit
+	termChanges      []termChange                // changes of the term
+	head             *head                       // as if the batch were committed now; the views' from then on
 	closed           bool
 	// invalidatesCaches says that the batch has an entry which may change how any number of claims are read, such
 	// as an undo. Whatever was cached about claims must then be read again.
@@ -171,7 +172,7 @@ func (b *Batch) Commit() error {
 	if err := errors.Join(b.noteSupport(), b.noteTexts(), b.writeSupport(), b.writeAgents(), b.dropEmptyQuestions()); err != nil {
 		return err
 	}
-	if err := errors.Join(b.writeTermChanges(), b.writeRun(b.writeOnly)); err != nil {
+	if err := errors.Join(b.writeWithdrawn(), b.writeTermChanges(), b.writeRun(b.writeOnly)); err != nil {
 		return err
 	}
 	if err := b.head.write(b.writeOnly); err != nil {

@@ -31,6 +31,10 @@
 //   - The steps of imports, by which editions withdraw claims and imports are undone
 //     (import_writes.go). Each team has its own editions of a source (editions.go). Who may take a
 //     step, and what it does to a claim, is decided apart from the storage (import_rules.go).
+//   - What lets a scan for visible claims skip those that editions have withdrawn (scan_skip.go). On a question or a
+//     subject it finds the visible ones from their support (visible_claims.go). From command format 10 on, withdrawn
+//     claims are marked by their position (withdrawn.go), and a question says which claims its latest publication
+//     has hidden (hidden_range.go). Skipping changes no result, only how many claims count as read.
 //   - Which claims are imported, so that they do not fade by default (imported_claims.go).
 //     What they add to the sums is found when those are read (support_imported.go).
 //   - The state of expiry, the removal of the claims that package expiry has chosen, and a mark on each

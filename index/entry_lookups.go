@@ -56,6 +56,7 @@ const (
 	aboutKeyChange     = 'K' // sequence of a succession or revocation
 	aboutJob           = 'W' // sequence of a record whose work is unfinished, and the id of its stage if it has one → where that goes on
 	aboutVisibility    = 'T' // claim, sequence of the step that withdrew or restored it → visibilityChange
+	aboutWithdrawn     = '-' // blockID → withdrawnBlock
 	aboutStage         = 'G' // id of a stage or of a plain import → storedStage
 	aboutUnfinished    = 'O' // id of a stage that has records, or of a plain import without steps
 	aboutUnstagedRun   = 'R' // id of a plain import, sequence of the first claim of a run → sequence of the last

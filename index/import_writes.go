@@ -22,7 +22,7 @@ import (
 //	     + aboutActiveEdition  S 2 → no takeover
 //	     + aboutNamedStep      G 2
 //	     + aboutVisibility     C 2 → hidden from 1 May
-//	     C is stored as superseded, and no other edition may name G.
+//	     C is stored as superseded and marked as withdrawn (withdrawn.go), and no other edition may name G.
 //	3. An undo names E.
 //	     - aboutActiveEdition  S 2
 //	     + aboutNamedStep      E 3
@@ -235,7 +235,10 @@ func (w *visibilityWriter) writeClaim(s *storedClaim, owned bool) error {
 	if err := w.batch.readable.Set(lookup(aboutVisibility, s.claim.Hash[:], change.at[:]), change.encode(), nil); err != nil {
 		return err
 	}
-	return w.batch.setSuperseded(s, change.hides)
+	if err := w.batch.setSuperseded(s, change.hides); err != nil || !change.hides {
+		return err
+	}
+	return w.batch.markWithdrawn(s.seq, w.step.Commit.Index)
 }
 
 // currentVisibilityChange returns a claim's latest change by an import, or nil if a supersession has come since.

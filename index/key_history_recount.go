@@ -129,10 +129,15 @@ func (b *Batch) uncountVoices(s *storedClaim) error {
 // recountVoices reverses uncountVoices, after it has recomputed the claim's state from the records that are not
 // void.
 func (b *Batch) recountVoices(v *View, s *storedClaim) error {
-	was := s.claim.Review
+	was, wasSuperseded := s.claim.Review, s.claim.Superseded
 	b.removeFromDigest(s)
 	if err := v.recomputeState(s); err != nil {
 		return err
+	}
+	if wasSuperseded && !s.claim.Superseded {
+		if err := b.unmarkWithdrawn(s.seq); err != nil {
+			return err
+		}
 	}
 	if err := errors.Join(b.save(s), b.listVoices(s, s.claim.Signatures), b.noteReview(s, was)); err != nil || !s.claim.Visible() {
 		return err

@@ -51,10 +51,12 @@ func (c *supportCache) noteIrregular(question seq) {
 // questionID returns the number of a question with sums, if the cache has it.
 func (c *supportCache) questionID(q []byte) (id seq, known bool) {
 	raw, known := c.load(questionStateKey(q))
-	if !known || len(raw) < seqLen || raw[0] == inlineMark {
+	n := numberReader{b: raw}
+	decodeHiddenRange(&n)
+	if !known || len(n.b) < seqLen || n.b[0] == inlineMark {
 		return id, false
 	}
-	return seq(raw), true
+	return seq(n.b), true
 }
 
 // copyOf returns the value of a key in the newest state that the writer has seen, if the cache has it.

@@ -45,7 +45,9 @@ type aheadQuestion struct {
 	// Its claims are those from one index up to another, unless it is skipped.
 	from, to int
 	skipped  bool
-	state    []byte
+	// mostlyHidden says that it is skipped because most of its claims are hidden.
+	mostlyHidden bool
+	state        []byte
 }
 
 type aheadClaim struct {
@@ -138,7 +140,9 @@ func (v *View) listAhead(questions []assertion.Question) error {
 			if len(c.Key()) < 2+orderLen {
 				return fmt.Errorf("%w: key %x is too short", ErrCorrupt, c.Key())
 			}
-			v.listQuestion(q)
+			if err := v.listQuestion(q); err != nil {
+				return err
+			}
 		}
 		switch {
 		case c.err != nil || a.full():
@@ -152,15 +156,21 @@ func (v *View) listAhead(questions []assertion.Question) error {
 	return nil
 }
 
-// listQuestion lists the question that the pass stands at, and moves behind it. It skips a large one, and a
-// reserved one that was not asked for by name.
-func (v *View) listQuestion(asked assertion.Question) {
+// listQuestion lists the question that the pass stands at, and moves behind it. It skips a large one, one whose
+// claims are mostly hidden, and a reserved one that was not asked for by name.
+func (v *View) listQuestion(asked assertion.Question) (err error) {
 	a, c := v.pass.ahead, &v.pass.questions
 	length := len(c.Key())
 	q := aheadQuestion{key: string(c.Key()[1 : length-orderLen]), from: len(a.claims)}
 	q.skipped = asked.Predicate == "" && assertion.IsReserved(q.predicate(asked.Subject))
 	for ok := true; ok && len(c.Key()) == length && string(c.Key()[1:length-orderLen]) == q.key; ok = c.next() {
-		q.skipped = q.skipped || len(a.claims)-q.from == aheadOfQuestion
+		listed := len(a.claims) - q.from
+		q.mostlyHidden, err = v.isMostlyHidden(&q, listed+1)
+		if err != nil {
+			return err
+		}
+
+		q.skipped = q.skipped || q.mostlyHidden || listed == aheadOfQuestion
 		if q.skipped {
 			a.claims = a.claims[:q.from]
 			c.seek(v, upperBound(c.Key()[:length-orderLen]), 1, 1)
@@ -170,6 +180,46 @@ func (v *View) listQuestion(asked assertion.Question) {
 	}
 	q.to = len(a.claims)
 	a.add(q)
+	return nil
+}
+
+// isMostlyHidden reports whether more than half of so many claims on a question must be hidden. To find out, it may
+// read the question's state. It does not look in an index in which no import has withdrawn a claim.
+func (v *View) isMostlyHidden(q *aheadQuestion, claims int) (bool, error) {
+	if claims <= hiddenBeforeSkip || v.db.used.lacks(aboutVisibility) {
+		return false, nil
+	}
+	if _, ok := v.firstUnknownIndex(); !ok {
+		return false, nil
+	}
+
+	if err := v.readStateAhead(q); err != nil {
+		return false, err
+	}
+	if len(q.state) == 0 {
+		return true, nil
+	}
+
+	t, err := decodeQuestionState(q.state)
+	if err != nil {
+		return false, err
+	}
+	visible, known := t.visibleClaims()
+	return known && claims > 2*visible, nil
+}
+
+// readStateAhead fills in the state of a question, unless it is there.
+func (v *View) readStateAhead(q *aheadQuestion) error {
+	if len(q.state) > 0 {
+		return nil
+	}
+
+	raw, err := v.seekState(questionStateKey([]byte(q.key)))
+	if err != nil && !errors.Is(err, pebble.ErrNotFound) {
+		return err
+	}
+	q.state = v.pass.ahead.keep(raw)
+	return nil
 }
 
 func (q *aheadQuestion) predicate(subject string) string {
@@ -232,6 +282,9 @@ func (it *Iterator) beginAhead() bool {
 		return false
 	}
 	q, known := p.ahead.find(question(f.Subject, f.Predicate))
+	if q != nil && q.mostlyHidden {
+		return it.beginOnCandidates()
+	}
 	if q == nil || q.skipped {
 		return known && q == nil
 	}
@@ -268,11 +321,9 @@ func (v *View) stateOf(k []byte) ([]byte, error) {
 		return v.seekState(k)
 	}
 	for i := 0; !a.hasStates && i < len(a.questions); i++ {
-		raw, err := v.seekState(questionStateKey([]byte(a.questions[i].key)))
-		if err != nil && !errors.Is(err, pebble.ErrNotFound) {
+		if err := v.readStateAhead(&a.questions[i]); err != nil {
 			return nil, err
 		}
-		a.questions[i].state = a.keep(raw)
 	}
 	a.hasStates = true
 	if q == nil || len(q.state) == 0 {

@@ -28,8 +28,9 @@ type Iterator struct {
 	prefix   []byte
 	ahead    []aheadClaim     // is walked instead if iter is nil, and begins with the current claim
 	from     *readAheadBuffer // what that is a part of, or nil
+	skip     *skipState       // nil until hidden claims are met (scan_skip.go)
 	started  bool
-	resume   []byte // key after which to begin
+	resume   []byte // key after which to begin, or to go on after a leap
 	claim    *assertion.Claim
 	scanned  int
 	most     int  // claims to read at most; 0 is no bound
@@ -158,16 +159,29 @@ func (it *Iterator) Next() bool {
 			it.err = it.view.db.checkCorruption(err)
 			return false
 		}
+
+		withdrawn, err := it.leapOverRun(o)
+		if err != nil {
+			it.err = err
+			return false
+		}
+		if withdrawn {
+			it.scanned++
+			continue
+		}
+
 		it.claim, it.err = it.read(o.seq())
 		if it.err != nil {
 			return false
 		}
-		if it.claim == nil {
-			continue
+		if it.claim != nil {
+			it.scanned++
+			if it.filter.Match(it.claim) {
+				return true
+			}
 		}
-		it.scanned++
-		if it.filter.Match(it.claim) {
-			return true
+		if it.claim == nil || !it.claim.Visible() {
+			it.err = it.passHidden(o)
 		}
 	}
 	return false
@@ -200,7 +214,10 @@ func (it *Iterator) read(s seq) (*assertion.Claim, error) {
 
 // load reads the current claim. It may return nil for one that the filter's agent has not signed.
 func (it *Iterator) load(s seq) (*storedClaim, error) {
-	if it.iter == nil && it.ahead[0].stored != nil {
+	if it.onCandidates() && it.skip.candidates[0].loaded != nil {
+		return it.skip.candidates[0].loaded, nil
+	}
+	if len(it.ahead) > 0 && it.ahead[0].stored != nil {
 		stored, err := decodeStoredOn(it.filter.Subject, it.filter.Predicate, s, it.ahead[0].stored)
 		return stored, it.view.db.checkCorruption(err)
 	}
@@ -212,6 +229,9 @@ func (it *Iterator) load(s seq) (*storedClaim, error) {
 }
 
 func (it *Iterator) order() (orderKey, error) {
+	if it.onCandidates() {
+		return it.skip.candidates[0].order, nil
+	}
 	if it.iter == nil {
 		return it.ahead[0].order, nil
 	}
@@ -219,7 +239,7 @@ func (it *Iterator) order() (orderKey, error) {
 }
 
 func (it *Iterator) advance() bool {
-	if it.iter == nil {
+	if it.iter == nil && !it.onCandidates() {
 		if it.started && len(it.ahead) > 0 {
 			it.ahead = it.ahead[1:]
 		}
@@ -228,6 +248,8 @@ func (it *Iterator) advance() bool {
 	}
 	var ok bool
 	switch {
+	case it.onCandidates():
+		ok = it.advanceOnCandidates()
 	case it.merged != nil:
 		ok = it.advanceMerged()
 	case it.started:
@@ -241,7 +263,7 @@ func (it *Iterator) advance() bool {
 		}
 	}
 	it.started = true
-	if !ok {
+	if !ok && it.iter != nil {
 		it.err = it.view.db.checkCorruption(it.iter.Error())
 	}
 	return ok
@@ -278,6 +300,9 @@ func (it *Iterator) advanceMerged() bool {
 
 // appendCursorKey appends the key that a cursor has for the current claim.
 func (it *Iterator) appendCursorKey(b []byte) []byte {
+	if it.onCandidates() {
+		return append(append(b, it.skip.group...), it.skip.candidates[0].order[:]...)
+	}
 	return append(append(b, it.prefix...), it.iter.Key()[len(it.prefix):]...)
 }
 
@@ -285,7 +310,7 @@ func (it *Iterator) appendCursorKey(b []byte) []byte {
 func (it *Iterator) Claim() *assertion.Claim { return it.claim }
 
 // Scanned is how many claims were read so far, matching or not, of those that
-// were known.
+// were known. A run of withdrawn claims that was skipped counts as one.
 func (it *Iterator) Scanned() int { return it.scanned }
 
 // Err is the error that ended the iteration, nil at a regular end.

@@ -85,6 +85,11 @@ func (b *Batch) setSuperseded(s *storedClaim, hides bool) error {
 	if s.claim.Superseded == hides {
 		return nil
 	}
+	if !hides {
+		if err := b.unmarkWithdrawn(s.seq); err != nil {
+			return err
+		}
+	}
 	return b.updateClaim(s, func() {
 		s.claim.Superseded = hides
 		s.stateChanged = s.stateChanged || !hides // so that a view of the past looks what was known

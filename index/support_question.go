@@ -32,6 +32,8 @@ type questionState struct {
 	summary storedSummary
 	// confidences tell a reader whether the sums may include guesses (support_guesses.go).
 	confidences storedConfidences
+	// hidden is nil until a publication hides one of its claims (hidden_range.go).
+	hidden *hiddenRange
 }
 
 // visibleValues is the least number of values that the visible claims give. The sums leave copies out, so they
@@ -50,6 +52,9 @@ const inlineMark = 'r'
 func questionStateKey(q []byte) []byte { return supportKey(supportQuestion, q) }
 
 func (t *questionState) append(b []byte) []byte {
+	if t.hidden != nil {
+		b = t.hidden.append(b)
+	}
 	if t.inline {
 		b = append(b, inlineMark)
 	}
@@ -65,11 +70,12 @@ func (t *questionState) append(b []byte) []byte {
 
 // decodeQuestionState returns a state whose inline list is a part of b.
 func decodeQuestionState(b []byte) (t questionState, err error) {
-	t.inline = len(b) > 0 && b[0] == inlineMark
-	if t.inline {
-		b = b[1:]
-	}
 	n := numberReader{b: b}
+	t.hidden = decodeHiddenRange(&n)
+	t.inline = len(n.b) > 0 && n.b[0] == inlineMark
+	if t.inline {
+		n.byte()
+	}
 	copy(t.id[:], n.take(seqLen))
 	t.qualified, t.pendingOriginals, t.values, t.rank = n.uvarint(), n.uvarint(), n.uvarint(), uint16(n.uvarint())
 	if !t.inline {
@@ -126,6 +132,9 @@ func (b *Batch) countOrUncount(s *storedClaim, each func(*Batch, *questionState,
 	t, err := b.questionStateOf(s)
 	if err != nil {
 		return err
+	}
+	if by != 1 {
+		b.noteHidden(t, s.order())
 	}
 	if s.claim.Qualified() {
 		t.qualified += uint64(by)
