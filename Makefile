@@ -316,7 +316,7 @@ bench-recall: ## Compare full-text search, semantic search (with EMBEDDING_URL) 
 bench-match: ## Grade entity resolution on made-up sets and on the real ones in the folder MATCHING, and time 100,000 records
 	$(GO) run ./tests/bench match -data '$(MATCHING)'
 
-bench-retries: $(PYTHON_TOOLS) $(NODE_MODULES) ## Overload three nodes through an SDK, without and with its retries: ARGS='-sdk python'; needs root
+bench-retries: $(PYTHON_TOOLS) $(NODE_MODULES) ## Overload three nodes through an SDK, without and with its retries: ARGS='-sdk python -cpus 0.05'; needs root
 	$(NPM) run build
 	$(NPM) run build:dev
 	$(GO) run ./tests/bench overload -retries -cpus 0.1 -times 3 -duration 12s $(ARGS)

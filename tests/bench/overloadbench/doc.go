@@ -12,7 +12,8 @@
 // With -retries it judges an SDK instead. New clients offer each multiple twice at the same rate, first without retries and
 // then with them. Up to three times the capacity, it fails if the retries cause an election, or leave less than 65 % of the
 // successes, or 45 % with 1,000 clients or more. The Python and TypeScript clients run in one process (driver.go), and get
-// their claims signed. A Python client sends 100 requests at once, so too few of them would hold the load back.
+// their claims signed. A Python client sends 100 requests at once, so too few of them would hold the load back. That process
+// has one CPU at most, so the run also fails if it falls behind; smaller nodes need less load.
 //
 // A CPU limit needs Linux, and root for cgroups of its own, which it removes again. HAProxy is the one that
 // scripts/debian-programs.sh fetches, with the file that `stemedb prepare` writes.

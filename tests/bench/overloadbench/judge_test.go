@@ -37,20 +37,22 @@ func TestWhatFailsAComparisonOfRetries(t *testing.T) {
 	for _, tc := range []struct {
 		multiple                   float64
 		clients, served, elections int
+		latencyMS                  float64
 		want                       string
 	}{
-		{3, 12, 65, 0, ""},
-		{3, 12, 64, 0, "served with retries"},
-		{3, 1000, 45, 0, ""},
-		{3, 1000, 44, 0, "served with retries"},
-		{3, 12, 100, 1, "elections with retries"},
-		{5, 12, 1, 1, ""}, // only reported
+		{3, 12, 65, 0, 2000, ""},
+		{3, 12, 64, 0, 1, "served with retries"},
+		{3, 1000, 45, 0, 1, ""},
+		{3, 1000, 44, 0, 1, "served with retries"},
+		{3, 12, 100, 1, 1, "elections with retries"},
+		{3, 12, 100, 0, 2200, "delay of the clients"},
+		{5, 12, 1, 1, 1, ""}, // only reported
 	} {
-		without, with := &tally{duration: time.Second}, &tally{duration: time.Second}
+		without, with := &tally{duration: time.Second}, &tally{duration: time.Second, latenciesMS: []float64{tc.latencyMS}}
 		without.servedMeanwhile.Store(100)
 		with.servedMeanwhile.Store(int64(tc.served))
 		m := &measurement{comparisons: []comparison{{
-			clientSetup: clientSetup{count: tc.clients},
+			clientSetup: clientSetup{count: tc.clients, patience: 2 * time.Second},
 			without:     step{tally: without, multiple: tc.multiple},
 			with:        step{tally: with, multiple: tc.multiple, elections: tc.elections},
 		}}}

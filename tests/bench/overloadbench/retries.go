@@ -20,6 +20,8 @@ const (
 	mostJudgedWithRetries  = 3 // times the capacity
 )
 
+const clientDelayLimitMS = 200
+
 // comparison is one rate, offered by the same SDK without and with retries.
 type comparison struct {
 	clientSetup
@@ -94,6 +96,12 @@ func (c comparison) targets(paused bool) []loadtest.Target {
 
 	at, kept := fmt.Sprintf(" at %g times the capacity", c.with.multiple), c.percentKept()
 	targets := []loadtest.Target{{Name: "served with retries / without" + at, Value: kept, Limit: least, Unit: "%", AtLeast: true, Met: kept >= least}}
+
+	// Clients that lack CPU time begin their requests late, and so offer less than they should.
+	slowest := max(c.without.percentileMS(99), c.with.percentileMS(99))
+	lateness := max(slowest-c.patience.Seconds()*1000, 0)
+	targets = append(targets, below("delay of the clients themselves (lower -cpus if they cannot keep up)"+at, lateness, clientDelayLimitMS, "ms"))
+
 	if !paused {
 		targets = append(targets, none("elections with retries"+at, c.with.elections))
 	}
