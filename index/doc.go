@@ -74,7 +74,7 @@
 //     hints in the response to a write (own_claims_cache.go) also come from that cache, and on a
 //     question with many claims from the keys of its sums (own_claims_walk.go).
 //   - A cache of the claims that were read recently, from which each view gets only its own state of a
-//     claim (claim_cache.go).
+//     claim (claim_cache.go), and one of the API keys, which lasts until a batch changes a key (api_keys.go).
 //   - How flushes and compactions write (table_buffer.go), and how fast they run while requests are
 //     served (flush_pace.go, compaction_pace.go).
 //
