@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"math"
 	"net/http"
+	"strings"
 	"testing"
 
 	"github.com/zeebo/blake3"
@@ -104,5 +105,30 @@ func TestCostOfAShortAnswer(t *testing.T) {
 			q.fetch("/v1/answer?subject=host&predicate=state&previously=" + form.previously)
 			costs.Check(t, form.name, costs.KeysRead, float64(q.keys.Load()))
 		}
+	}
+}
+
+func TestCostOfAuditingAnAnswer(t *testing.T) {
+	q := newUpdatedQuestion(t, boundedShapes()[0], 120)
+	keysRead := func(target string, headers ...string) int64 {
+		q.keys.Store(0)
+		if w := q.do(http.MethodGet, target, "", headers...); w.Code != http.StatusOK {
+			t.Fatalf("%s: %s", target, w.Body)
+		}
+		return q.keys.Load()
+	}
+
+	for _, target := range []string{
+		"/v1/answer?subject=host&predicate=state",
+		"/v1/answer?subject=host&predicate=state&previously=false",
+		"/v1/answer?subject=host&predicate=unknown",
+		"/v1/subjects/host",
+		"/v1/follow?subject=host&path=state",
+		"/v1/search?q=host",
+	} {
+		keysRead(target) // which fills the caches
+		plain := keysRead(target)
+		audited := keysRead(target, "X-Agent-Id: "+strings.Repeat("ab", 32))
+		costs.Check(t, "what the audit log adds to a read of answers", costs.KeysRead, float64(audited-plain))
 	}
 }

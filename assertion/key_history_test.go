@@ -10,7 +10,6 @@ import (
 	"testing"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/tests/testkit/costs"
 )
 
 // In these tests a key is a letter, and a history is a list of changes, of which the first is at
@@ -245,11 +244,16 @@ func TestEarlierHistoriesDoNotDependOnWhatWasAskedBefore(t *testing.T) {
 
 func TestCostOfEarlierKeyHistories(t *testing.T) {
 	h := successions(1000)
-	costs.CheckMemory(t, "signing keys at ten past times in turn", 10, 10, func() {
+	allocations := testing.AllocsPerRun(100, func() {
 		for i := range 10 {
 			firstChanges(h, 99*(i+1))
 		}
 	})
+
+	t.Logf("cost: signing keys at ten past times in turn, after 1,000 successions: %.0f allocations", allocations)
+	if allocations > 0 {
+		t.Errorf("%.0f allocations: earlier histories are built again", allocations)
+	}
 }
 
 func TestWhichChangesAddNothing(t *testing.T) {

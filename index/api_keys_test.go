@@ -5,12 +5,10 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"reflect"
-	"sync/atomic"
 	"testing"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/tests/testkit/costs"
 )
 
 func TestAStateOfAnAPIKeyFollowsOnlyTheOneBefore(t *testing.T) {
@@ -88,22 +86,4 @@ func TestOldAndNewViewsHaveTheAPIKeysOfTheirStates(t *testing.T) {
 			}
 		}
 	}
-}
-
-func TestCostOfAPIKeys(t *testing.T) {
-	s := newLedger(t)
-	s.store(&assertion.APIKey{ID: "k", Revision: 1, Role: assertion.RoleReadOnly})
-	_, err := s.viewAt(0).APIKeys()
-	succeed(t, err)
-	s.store(&assertion.Alias{Name: "a", Canonical: "b"})
-
-	var read atomic.Int64
-	v := s.viewAt(0)
-	v.CountKeys(&read)
-	keys, err := v.APIKeys()
-	succeed(t, err)
-	if len(keys) != 1 {
-		t.Errorf("%d keys, want one", len(keys))
-	}
-	costs.Check(t, "all API keys, after a write that changes none", costs.KeysRead, float64(read.Load()))
 }

@@ -282,3 +282,21 @@ func TestABatchAsksTheFiltersOfTheLowestLevel(t *testing.T) {
 		t.Errorf("a claim that is there: %x, %v", stored, err)
 	}
 }
+
+func TestCostOfAPIKeys(t *testing.T) {
+	s := newLedger(t)
+	s.store(&assertion.APIKey{ID: "k", Revision: 1, Role: assertion.RoleReadOnly})
+	_, err := s.viewAt(0).APIKeys()
+	succeed(t, err)
+	s.store(&assertion.Alias{Name: "a", Canonical: "b"})
+
+	var read atomic.Int64
+	v := s.viewAt(0)
+	v.CountKeys(&read)
+	keys, err := v.APIKeys()
+	succeed(t, err)
+	if len(keys) != 1 {
+		t.Errorf("%d keys, want one", len(keys))
+	}
+	costs.Check(t, "all API keys, after a write that changes none", costs.KeysRead, float64(read.Load()))
+}

@@ -3,6 +3,7 @@ package search
 import (
 	"fmt"
 	"log/slog"
+	"reflect"
 	"testing"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -88,4 +89,20 @@ func (s *store) lastChanges() *changes {
 		}
 	}
 	return c
+}
+
+func TestCostOfExpiry(t *testing.T) {
+	r := newMeter(t, 300, "zebra").start(Config{})
+	r.mustFind(Query{Text: "zebra"}, "meter/note")
+	contents, read := r.contents(), r.claimsRead.Load()
+
+	r.expire(meterNote)
+	r.mustFind(Query{Text: "zebra"})
+	r.mustFind(Query{Text: "zebra", ByValue: true})
+	r.mustFind(Query{Text: "299"}, "meter/note")
+
+	costs.Check(t, "follow the expiry of claims", costs.ClaimsRead, float64(r.claimsRead.Load()-read))
+	if !reflect.DeepEqual(r.contents(), contents) {
+		t.Error("the document was written again")
+	}
 }

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"net/http/httptest"
 	"path/filepath"
-	"reflect"
 	"sync/atomic"
 	"testing"
 
@@ -13,7 +12,6 @@ import (
 	"github.com/stemedb/stemedb/index/erasure"
 	"github.com/stemedb/stemedb/index/expiry"
 	"github.com/stemedb/stemedb/index/search/embedding"
-	"github.com/stemedb/stemedb/tests/testkit/costs"
 	"github.com/stemedb/stemedb/tests/testkit/remnants"
 	"github.com/stemedb/stemedb/tests/testkit/wait"
 )
@@ -68,22 +66,6 @@ func newMeter(t *testing.T, readings int, text string) *store {
 	claims[4] = reading(4, assertion.Text(text))
 	s.write(claims...)
 	return s
-}
-
-func TestCostOfExpiry(t *testing.T) {
-	r := newMeter(t, 300, "zebra").start(Config{})
-	r.mustFind(Query{Text: "zebra"}, "meter/note")
-	contents, read := r.contents(), r.claimsRead.Load()
-
-	r.expire(meterNote)
-	r.mustFind(Query{Text: "zebra"})
-	r.mustFind(Query{Text: "zebra", ByValue: true})
-	r.mustFind(Query{Text: "299"}, "meter/note")
-
-	costs.Check(t, "follow the expiry of claims", costs.ClaimsRead, float64(r.claimsRead.Load()-read))
-	if !reflect.DeepEqual(r.contents(), contents) {
-		t.Error("the document was written again")
-	}
 }
 
 func TestUpdatesDropExpiredValuesFromADocument(t *testing.T) {

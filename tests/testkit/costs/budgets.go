@@ -59,10 +59,6 @@ func budgets() []Budget {
 		{"write a claim as JSON", Allocations, 9},
 		{"write a claim as JSON", Bytes, 1882},
 
-		// assertion: after 1,000 successions.
-		{"signing keys at ten past times in turn", Allocations, 0},
-		{"signing keys at ten past times in turn", Bytes, 0},
-
 		// node: the log, of claims with a text of 256 bytes.
 		{"1,000 claims, one after the other", Entries, 1000},
 		{"1,000 claims, one after the other", Syncs, 2000},
