@@ -101,8 +101,8 @@ func (d *Dispatcher) Unsubscribe(w *Watch) {
 	}
 }
 
-// EndSubscriptions makes every watch read by itself until it subscribes again. Call it if Advance has failed, so
-// that each watch either gets past the cause or reports it to its client.
+// EndSubscriptions makes every watch read by itself until it subscribes again. Call it if Advance cannot be called,
+// so that each watch either gets past the cause or reports it to its client.
 func (d *Dispatcher) EndSubscriptions() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -138,7 +138,30 @@ func (d *Dispatcher) reached(s *subscription) assertion.Position {
 }
 
 // Advance dispatches the next page of the feed, and reports whether the state may have another. The reader has no scope.
+// If it fails or panics, it leaves the rest of the state to the watches, because the same page may fail again.
 func (d *Dispatcher) Advance(r query.Reader) (more bool, err error) {
+	succeeded := false
+	defer func() {
+		if !succeeded {
+			d.giveUp(r)
+		}
+	}()
+
+	more, err = d.dispatchPage(r)
+	succeeded = err == nil
+	return more, err
+}
+
+// giveUp ends all subscriptions, and passes over the rest of a state.
+func (d *Dispatcher) giveUp(r query.Reader) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+
+	d.endAll()
+	d.skipTo(r.Index(), r.View.Horizon())
+}
+
+func (d *Dispatcher) dispatchPage(r query.Reader) (more bool, err error) {
 	from, _ := d.next.Resumed(r.View)
 	kinds := d.subscribedKinds(r, from)
 	if kinds == 0 {

@@ -1,6 +1,7 @@
 package changes_test
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/changes"
 	"github.com/stemedb/stemedb/tests/testkit/expirytest"
@@ -425,5 +427,34 @@ func TestAWatchFollowsAnEntityWithTooManyNames(t *testing.T) {
 	c.catchUp()
 	if len(c.got) != 1 {
 		t.Errorf("the events are %v, want the claim", c.got)
+	}
+}
+
+// unreadablePage fails whenever a dispatcher reads from before a log index.
+type unreadablePage struct {
+	query.View
+	index uint64
+}
+
+func (v unreadablePage) FeedItems(after assertion.Position, limit int, kinds ...assertion.Kind) ([]cluster.FeedItem, bool, error) {
+	if after.Index < v.index {
+		return nil, false, errors.New("the page is unreadable")
+	}
+	return v.View.FeedItems(after, limit, kinds...)
+}
+
+func TestADispatcherGetsPastAPageThatAlwaysFails(t *testing.T) {
+	f := querytest.New(t)
+	d := newDispatcher(f)
+	c := subscribed(f, d, changes.Watch{Claims: &assertion.Filter{Subject: "loft"}})
+	f.Wrap = func(v query.View) query.View { return unreadablePage{v, 2} }
+
+	for i := range 3 {
+		f.Write(querytest.Rent("loft", float64(i), "lease", 100))
+		_, err := querytest.Try(f, func(r query.Reader, d *changes.Dispatcher) (bool, error) { return d.Advance(r) }, d)
+		c.catchUp()
+		if (err != nil) != (i == 0) || len(c.got) != i+1 || !c.asleep {
+			t.Fatalf("write %d: the error is %v, and the watch has %d events (subscribed: %t)", i, err, len(c.got), c.asleep)
+		}
 	}
 }
