@@ -200,11 +200,22 @@ func (h *watchHub) wakeRefused(ctx context.Context) error {
 	requests := maps.Clone(h.withKey)
 	h.mu.Unlock()
 	for w, request := range requests {
-		if _, err := h.server.identify(request); err != nil {
+		if err := h.checkKey(request, state.ring, now); err != nil {
 			w.wake()
 		}
 	}
 	return nil
+}
+
+// checkKey is Server.identify without asking the leader about an unknown secret, for which all watches would wait.
+func (h *watchHub) checkKey(r *http.Request, ring *auth.Keyring, now uint64) error {
+	if session, ok := r.Context().Value(sessionKey{}).(*auth.Session); ok {
+		_, err := h.server.resume(r.Context(), session)
+		return err
+	}
+
+	_, err := ring.Identify(presentedSecret(r), now)
+	return err
 }
 
 // wakeDue wakes the watches whose time has come.

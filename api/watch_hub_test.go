@@ -240,6 +240,7 @@ func TestASleepingWatchEndsWithItsKey(t *testing.T) {
 		ofExpiring := n.watch("subject=loft", "X-API-Key: "+expiring.Secret)
 
 		read[v1.KeyResponse](t, n.do(http.MethodDelete, "/v1/keys/"+revoked.ID, "", "X-API-Key: "+rootSecret), http.StatusOK)
+		synctest.Wait() // so that the next commit has a round of its own
 		n.record(querytest.Rent("attic", 700, "lease", now))
 		if ofRevoked.count(`"code":"`+v1.CodeAPIKeyRevoked) != 1 || ofExpiring.count("event: ") != 0 {
 			t.Errorf("after the next commit, the revoked key got %s and the other one %s", &ofRevoked.text, &ofExpiring.text)
