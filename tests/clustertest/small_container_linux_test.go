@@ -22,7 +22,7 @@ func inMemoryLimit(t *testing.T, bytes int) []string {
 		parent, limitFile = parent+"/memory", "memory.limit_in_bytes"
 	}
 
-	group, err := os.MkdirTemp(parent, "stemedb-test-")
+	group, err := os.MkdirTemp(parent, "stemedb-test-") //nolint:usetesting // it makes a cgroup
 	if err != nil {
 		suite.Missing(t, fmt.Errorf("this test needs root, to make a cgroup: %w", err))
 	}
