@@ -88,11 +88,13 @@ func TestEveryBudgetIsMeasured(t *testing.T) {
 	var tests strings.Builder
 	root := filepath.Join("..", "..", "..")
 	err := filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
-		if err != nil || d.Name() != "cost_test.go" {
+		if err != nil || !strings.HasSuffix(d.Name(), "_test.go") {
 			return err
 		}
 		source, err := os.ReadFile(path)
-		tests.Write(source)
+		if strings.Contains(string(source), "\nfunc TestCost") {
+			tests.Write(source)
+		}
 		return err
 	})
 	if err != nil {
@@ -105,7 +107,7 @@ func TestEveryBudgetIsMeasured(t *testing.T) {
 	seen := map[row]bool{}
 	for _, b := range budgets() {
 		if !strings.Contains(tests.String(), strconv.Quote(b.Operation)) {
-			t.Errorf("no cost_test.go measures %q", b.Operation)
+			t.Errorf("no file with a TestCost… measures %q", b.Operation)
 		}
 		if seen[row{b.Operation, b.Unit}] {
 			t.Errorf("two rows for the %s of %q", b.Unit, b.Operation)
