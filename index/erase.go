@@ -65,6 +65,12 @@ func (b *Batch) uncount(s *storedClaim) error {
 	if err != nil {
 		return err
 	}
+
+	t.hidden = nil // which may name the claim
+	if err := b.unmarkWithdrawn(s.seq); err != nil {
+		return err
+	}
+
 	if b.erasedFrom == nil {
 		b.erasedFrom = map[string]*questionState{}
 	}

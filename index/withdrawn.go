@@ -12,7 +12,7 @@ import (
 // A bitmap by position marks those that imports have withdrawn, so that a scan of any list can leap over a run of them
 // (scan_skip.go). Taking them off the lists would not do, since an iterator also steps over deleted keys.
 //
-// A claim without a mark may be withdrawn too, by hand or before withdrawnFormat. The mark of an erased claim stays.
+// A claim without a mark may be withdrawn too, by hand or before withdrawnFormat.
 
 // withdrawnFormat is the first command format whose versions keep these marks, and hiddenRange. Both only save work.
 // They are not in the digest or the tree, and cost a slice nothing of its budget.
@@ -85,7 +85,7 @@ func (b *Batch) markWithdrawn(claim seq, step uint64) error {
 	return nil
 }
 
-// unmarkWithdrawn is for every claim that is no longer superseded, whether it has a mark or not.
+// unmarkWithdrawn is for every claim that is erased or no longer superseded, whether it has a mark or not.
 func (b *Batch) unmarkWithdrawn(claim seq) error {
 	if b.head.format < withdrawnFormat {
 		return nil
