@@ -181,9 +181,11 @@ func (c *cursor) seek(v *View, target []byte, shared, steps int) bool {
 	return c.moved(c.SeekGE(c.floor))
 }
 
+// next moves to the next key. Unlike Next, NextPrefix seeks past the old versions of a key that compactions have not
+// yet removed, of which the state of a question gets some with each edition. A prefix is a whole key in this index.
 func (c *cursor) next() bool {
 	c.floor = append(append(c.floor[:0], c.Key()...), 0)
-	return c.moved(c.Next())
+	return c.moved(c.NextPrefix())
 }
 
 func (c *cursor) moved(ok bool) bool {
