@@ -14,7 +14,6 @@ import (
 func updatedDevices(t testing.TB, devices int) *fixture {
 	t.Helper()
 	f := measured(t)
-	f.store.RaiseFormat(t, assertion.CompleteFormat)
 	signatures := []assertion.Signature{{AgentID: claimtest.Agent("owner"), Timestamp: now, Version: 2}} // the index verifies none
 
 	const updates = 40

@@ -37,11 +37,10 @@ type priceLists struct {
 	keys   atomic.Int64
 }
 
-// newPriceLists returns a server at the first cluster version that marks withdrawn claims. Its client has an API key that may be restricted to a prefix.
+// newPriceLists returns a server. Its client has an API key that may be restricted to a prefix.
 func newPriceLists(t *testing.T, prefix string) *priceLists {
 	p := &priceLists{t: t, prefix: prefix, folder: t.TempDir(), fixture: guarded(t, func(c *api.Config) { c.Now = time.Now })} // as the importer dates its signatures
 	p.store.Clock = max(p.store.Clock, uint64(time.Now().Unix()))
-	p.store.RaiseFormat(t, 10)
 	p.server.Attach("n1", countingStore{store: p.store, keys: &p.keys})
 	p.secret = p.newKey(v1.KeyRequest{Role: assertion.RoleWrite, SubjectPrefix: prefix, QuotaPerHour: assertion.MaxKeyQuota}).Secret
 

@@ -186,7 +186,6 @@ type updatedQuestion struct {
 
 func newUpdatedQuestion(t *testing.T, shape historyShape, updates int) *updatedQuestion {
 	q := &updatedQuestion{fixture: newFixture(t), shape: shape, owner: claimtest.Agent("owner")}
-	q.store.RaiseFormat(t, assertion.CompleteFormat)
 	description := &assertion.Predicate{Name: "state", Values: assertion.ValuesOne, Changes: shape.changes}
 	if shape.many {
 		description.Values = assertion.ValuesMany

@@ -23,7 +23,6 @@ type thinned struct {
 }
 
 func withThinnedQuestions(t *testing.T, f *fixture) *thinned {
-	f.store.RaiseFormat(t, 9)
 	w := &thinned{fixture: f, first: f.store.Clock + 10}
 	for i := range uint64(40) {
 		w.last = w.first + 10*i

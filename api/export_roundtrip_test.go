@@ -48,7 +48,6 @@ func waryNode(t testing.TB, authenticates bool) *fixture {
 		open = guarded
 	}
 	f := open(t, inspecting)
-	f.store.RaiseFormat(t, assertion.DecisionStateFormat)
 	return f
 }
 
@@ -433,8 +432,6 @@ func TestAnImportKeepsAStatusThatPrecedesTheClaimsOfItsSource(t *testing.T) {
 
 func TestAnImportKeepsTheOrderOfCompleteListsOfOneSecond(t *testing.T) {
 	origin, copied := waryNode(t, true), waryNode(t, true)
-	origin.store.RaiseFormat(t, assertion.CompleteFormat)
-	copied.store.RaiseFormat(t, assertion.CompleteFormat)
 	origin.record(&assertion.Predicate{Name: claim().Predicate, Values: assertion.ValuesMany})
 
 	for event := range 5 {

@@ -59,7 +59,7 @@ type store struct {
 
 func newStore(t testing.TB) *store {
 	t.Helper()
-	return &store{Log: indextest.NewServed(t, now), changed: make(chan struct{})}
+	return &store{Log: indextest.New(t, now), changed: make(chan struct{})}
 }
 
 func (s *store) Write(ctx context.Context, caller cluster.Caller, entries ...assertion.Entry) (cluster.WriteResult, error) {

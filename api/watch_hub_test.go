@@ -135,7 +135,6 @@ func unwatchedWork(t *testing.T, watches int) map[string]watchWork {
 	work := map[string]watchWork{}
 	synctest.Test(t, func(t *testing.T) {
 		n := newWatchedNode(newFixture(t))
-		n.store.RaiseFormat(t, 9)
 		first, second := querytest.Rent("loft", 700, "listing", now-9), querytest.Rent("attic", 800, "listing", now-8)
 		n.record(&assertion.Alias{Name: "garret", Canonical: "attic"})
 		for i := range 30 {

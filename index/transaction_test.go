@@ -23,9 +23,7 @@ type conditionLog struct {
 }
 
 func newConditionLog(t *testing.T) *conditionLog {
-	l := &conditionLog{Log: indextest.New(t, conditionTime), t: t}
-	l.RaiseFormat(t, 9)
-	return l
+	return &conditionLog{Log: indextest.New(t, conditionTime), t: t}
 }
 
 func (l *conditionLog) says(signer string, edits ...func(*assertion.Assertion)) *assertion.Assertion {

@@ -14,7 +14,6 @@ import (
 func TestAnErasureFollowsASettingOfExpiryThatChanges(t *testing.T) {
 	for _, changes := range []int{0, 1, 3, 5} { // the four rounds write the setting four times, and the erasure once
 		f, store, _ := newHooked(t)
-		f.Log.RaiseFormat(t, assertion.FormatOf(new(assertion.Expiry)))
 		set := func(ctx context.Context, n int) error {
 			_, err := f.Log.Write(ctx, cluster.Caller{}, &assertion.Expiry{Seconds: uint64(100 + n), Prefixes: []string{"device/", "jane_doe/"}})
 			return err

@@ -29,7 +29,7 @@ type fixture struct {
 }
 
 func newFixture(t *testing.T, options ...func(*ingest.Config)) *fixture {
-	f := &fixture{Log: indextest.NewServed(t, now), t: t}
+	f := &fixture{Log: indextest.New(t, now), t: t}
 	config := ingest.Config{
 		Store:  f,
 		Open:   func(ctx context.Context, c cluster.Consistency) (ingest.View, error) { return f.Read(ctx, c) },

@@ -8,6 +8,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/ingest"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/tests/testkit/indextest"
 )
 
 func alsoCalled(name string, aliases ...string) *assertion.Predicate {
@@ -42,7 +43,9 @@ func TestTheWriterOfAnOverlapIsWarned(t *testing.T) {
 func TestConditionsOnOverlappingNamesFollowTheFormat(t *testing.T) {
 	onHue := settles("Alder", "red")
 	onHue.Predicate = "hue"
-	f := newFixture(t).holds(alsoCalled("colour", "hue"), alsoCalled("hue"), onHue)
+	f := newFixture(t)
+	f.Log = indextest.NewAtVersion(t, now, 7)
+	f.holds(alsoCalled("colour", "hue"), alsoCalled("hue"), onHue)
 	settle := func(subject string) error {
 		_, err := f.Put(t.Context(), ingest.Request{}, settles(subject, "green").If(0))
 		return err

@@ -62,8 +62,7 @@ func TestAnUpdateGoesAndComesWithItsSource(t *testing.T) {
 			return s
 		}
 		f := newFixture(t)
-		f.Log = indextest.New(t, now)
-		f.RaiseFormat(t, format)
+		f.Log = indextest.NewAtVersion(t, now, format)
 		f.holds(passage, graz, porto, own(assertion.Replaces, new(porto.ContentHash())))
 		for _, retracted := range []bool{true, true, false, true, false} {
 			_, err := f.Put(t.Context(), ingest.Request{}, &assertion.SourceStatus{Source: query.SourceHash("chat"), Retracted: retracted, Reason: "a test"})

@@ -2,7 +2,6 @@ package query_test
 
 import (
 	"crypto/ed25519"
-	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -194,10 +193,6 @@ func TestEveryWayOfCountingGivesTheSameAnswer(t *testing.T) {
 		for _, size := range sizes {
 			t.Run(fmt.Sprint(trait, " ", size), func(t *testing.T) {
 				f, c := querytest.Empty(t), &crowd{Rand: rand.New(rand.NewPCG(uint64(i), uint64(size))), trait: trait, size: size}
-				batch, err := f.Store.DB.NewBatch()
-				if err != nil || errors.Join(batch.RaiseFormat(5), batch.Commit(), batch.Close()) != nil {
-					t.Fatal("cannot raise the format", err)
-				}
 				for _, upTo := range []int{size / 2, size} {
 					var claims []assertion.Entry
 					for len(c.claims) < upTo {

@@ -320,7 +320,6 @@ func TestAReasonSaysThatTooManyClaimsCannotBeCheckedForGuesses(t *testing.T) {
 
 func BenchmarkADecidedQuestionOf20000Claims(b *testing.B) {
 	f := querytest.Empty(b)
-	f.Store.RaiseFormat(b, assertion.DecisionStateFormat)
 	d := &desk{Fixture: f, format: assertion.DecisionStateFormat}
 	for part := range 40 {
 		var crowd []assertion.Entry

@@ -23,8 +23,7 @@ type desk struct {
 }
 
 func newDesk(t *testing.T, format uint16) *desk {
-	f := querytest.Empty(t)
-	f.Store.RaiseFormat(t, format)
+	f := querytest.EmptyAtVersion(t, format)
 	return &desk{f, disputes.NewTracker(f.Engine), format}
 }
 

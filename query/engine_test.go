@@ -32,6 +32,11 @@ func TestATracedReadHasASpanForEachLargerReadOfTheIndex(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+	f.Write(manySources(40, 700, now)...) // enough to be read from the sums
+	if _, err := query.Run(ctx, engine, options, query.Reader.Skeptic, query.SkepticRequest{Ask: querytest.Ask("loft", "rent")}); err != nil {
+		t.Fatal(err)
+	}
+
 	var got []string
 	for _, span := range recorder.Ended() {
 		line := span.Name()
@@ -40,7 +45,7 @@ func TestATracedReadHasASpanForEachLargerReadOfTheIndex(t *testing.T) {
 		}
 		got = append(got, line)
 	}
-	want := []string{"index page stemedb.claims=1", "index scan stemedb.claims=1 stemedb.scanned=1", "index tally", "resolve stemedb.endpoint=query"}
+	want := []string{"index page stemedb.claims=1", "index scan stemedb.claims=1", "index scan stemedb.claims=1 stemedb.scanned=1", "index tally", "resolve stemedb.endpoint=query"}
 	got = query.SortedSet(got)
 	if !slices.Equal(got, want) {
 		t.Errorf("the spans are %q, want %q", got, want)

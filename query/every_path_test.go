@@ -10,7 +10,6 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/shape"
 	"github.com/stemedb/stemedb/lens"
-	"github.com/stemedb/stemedb/node/floor"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
@@ -77,7 +76,6 @@ func TestAgeingLetsNoGuessWinOnAnyPath(t *testing.T) {
 	sure := func(confidence float64) func(*assertion.Assertion) { return hearsay("rent", confidence) }
 	for _, sources := range []int{2, query.SampledForSources + 1} {
 		f := querytest.Empty(t)
-		f.Store.RaiseFormat(t, floor.Format)
 		f.Write(manySources(sources, 700, now-4e7, sure(1))...)
 		f.Write(querytest.Rent("loft", 800, "guess", now, sure(0.1)))
 		if got := onEveryPath(t, f, "loft", query.ParsedDefaultLens); got.Text != "700" {
@@ -132,7 +130,6 @@ func TestAQuestionThatIsTooLargeIsNotScannedForGuesses(t *testing.T) {
 // The sums alone would allow that some of the newer claims are certain, and the others guesses.
 func TestAQuestionWithoutGuessesIsNotScannedForThem(t *testing.T) {
 	f := querytest.Empty(t)
-	f.Store.RaiseFormat(t, floor.Format)
 	f.Write(manySources(query.SampledForSources+1, 700, now-4e7, hearsay("rent", 0.6))...)
 	f.Write(manySources(2, 800, now, hearsay("rent", 0.4))...)
 	got := querytest.Run(f, func(r query.Reader, a query.Ask) (query.QuestionInput, error) {
@@ -150,7 +147,6 @@ func TestAQuestionWithoutGuessesIsNotScannedForThem(t *testing.T) {
 func TestAgeingLetsNoGuessLiftAProhibition(t *testing.T) {
 	for _, sources := range []int{1, query.SampledForSources + 1} {
 		f := querytest.Empty(t)
-		f.Store.RaiseFormat(t, floor.Format)
 		f.Write(manySources(sources, 700, now-4e7, hearsay(lens.Forbidden, 1))...)
 		f.Write(querytest.Rent("loft", 700, "guess", now, hearsay(lens.MustUse, 0.1)))
 		got := querytest.Run(f, query.Reader.Constraints, querytest.Ask("loft", "")).Constraints

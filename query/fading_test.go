@@ -120,7 +120,6 @@ func TestAnImportThatRepeatsAClaimKeepsItFromFadingUntilItIsUndone(t *testing.T)
 				t.Errorf("%s, beside %d others: the rent is %s, and the claim is %+v", when, bystanders, got.Text, existing)
 			}
 		}
-		f.Store.RaiseFormat(t, assertion.RepeatedFormat)
 		expect("before the import", "800", true)
 		step := querytest.Importing(old, func(s *assertion.ImportStep) { s.Action = assertion.ImportRepeated })
 		if assertion.FormatOf(step) != assertion.RepeatedFormat {

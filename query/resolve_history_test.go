@@ -19,7 +19,6 @@ import (
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/lens"
-	"github.com/stemedb/stemedb/node/floor"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/find"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
@@ -43,7 +42,6 @@ type randomHistory struct {
 func newRandomHistory(t *testing.T, seed uint64) *randomHistory {
 	h := &randomHistory{Rand: rand.New(rand.NewPCG(seed, 0)), f: querytest.Empty(t), traits: map[string]bool{}, clock: now,
 		last: map[int][]int{}, agents: [2]assertion.AgentID{claimtest.Agent("owner"), claimtest.Agent("other")}}
-	h.f.Store.RaiseFormat(t, floor.Format)
 	h.sources = 1 + h.IntN(4)
 	h.values = []int{2, 5, 16, 40, 1000}[h.IntN(5)]
 	for _, trait := range []string{"changes", "steady", "fast", "lists", "complete", "hearsay"} {

@@ -40,6 +40,7 @@ func TestOnlyListsCopiesAndChangingFactsAreScanned(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			f := querytest.New(t)
 			f.Write(original)
+			f.Write(manySources(40, 700, now-900)...) // more than a question lists inline
 			f.Write(c.entries...)
 			got := querytest.Run(f, query.Reader.Query, query.Request{Ask: querytest.Ask("loft", "rent"), Lens: f.Lens("skeptic"), Limit: 1}).Resolution.Explanation.Source
 			if (got == string(lens.FromScan)) != c.scanned {

@@ -1,7 +1,6 @@
 package query_test
 
 import (
-	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -18,10 +17,6 @@ import (
 func TestPositionsAndNamesBreakTiesInEveryWayOfCounting(t *testing.T) {
 	for _, size := range []int{4, 202} {
 		f := querytest.Empty(t)
-		batch, err := f.Store.DB.NewBatch()
-		if err != nil || errors.Join(batch.RaiseFormat(assertion.PositionFormat), batch.Commit(), batch.Close()) != nil {
-			t.Fatal("cannot raise the format", err)
-		}
 		edition := func(name string, position, date uint64) assertion.Entry {
 			step := &assertion.ImportStep{Import: query.SourceHash(fmt.Sprint(name, position)), Source: query.SourceHash(name), Action: assertion.ImportEdition,
 				Timestamp: date, Position: position, Last: true}

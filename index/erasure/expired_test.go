@@ -26,12 +26,6 @@ func update(t *testing.T, subject, predicate string, value assertion.ObjectValue
 	return a
 }
 
-func storeWithExpiry(t *testing.T) *store {
-	s := newStore(t)
-	s.log.RaiseFormat(t, assertion.FormatOf(new(assertion.Expiry)))
-	return s
-}
-
 func (s *store) write(e assertion.Entry) cluster.Outcome {
 	s.Helper()
 	written, err := s.log.Write(s.Context(), cluster.Caller{}, e)
@@ -83,7 +77,7 @@ func TestAnErasureCoversWhatItWouldHaveListed(t *testing.T) {
 
 	for seed, request := range requests {
 		random := rand.New(rand.NewPCG(uint64(seed), 1))
-		thinned, backup := storeWithExpiry(t), storeWithExpiry(t)
+		thinned, backup := newStore(t), newStore(t)
 		entries := []assertion.Entry{&assertion.Alias{Name: "J. D.", Canonical: "Jane Doe", Predicate: "owner"},
 			&assertion.Alias{Name: "S-4711", Canonical: "Jane Doe", Predicate: "owner"}}
 		var claims []*assertion.Assertion
@@ -147,7 +141,7 @@ func (s *store) withHistory(subject, second string) (expires *assertion.Assertio
 }
 
 func TestNewClaimsAndLiftedNamesAreAccepted(t *testing.T) {
-	s := storeWithExpiry(t)
+	s := newStore(t)
 	jane, john := s.withHistory("Jane Doe/car", "red"), s.withHistory("John Roe/boat", "blue")
 	s.expire()
 
@@ -168,7 +162,7 @@ func TestNewClaimsAndLiftedNamesAreAccepted(t *testing.T) {
 }
 
 func TestAnUnknownHashIsErasedOnceClaimsHaveExpired(t *testing.T) {
-	s := storeWithExpiry(t)
+	s := newStore(t)
 	secret := s.withHistory("db", "hunter2")
 	if _, err := s.planner(erasure.Request{Claims: []assertion.Hash{{1}}}).Next(t.Context(), s.view()); !errors.Is(err, cluster.ErrNotFound) {
 		t.Errorf("before anything has expired: %v", err)
@@ -186,7 +180,7 @@ func TestAnUnknownHashIsErasedOnceClaimsHaveExpired(t *testing.T) {
 }
 
 func TestAClaimThatExpiresBetweenTwoPlansIsDescribed(t *testing.T) {
-	s := storeWithExpiry(t)
+	s := newStore(t)
 	p := s.planner(erasure.Request{Subjects: []string{"Jane Doe"}})
 	described := func() bool {
 		plan, err := p.Next(t.Context(), s.view())
@@ -203,7 +197,7 @@ func TestAClaimThatExpiresBetweenTwoPlansIsDescribed(t *testing.T) {
 }
 
 func TestAnInterruptedErasureSparesLongerNames(t *testing.T) {
-	s := storeWithExpiry(t)
+	s := newStore(t)
 	var others []assertion.Entry
 	for i := range 2 * assertion.MaxErased {
 		others = append(others, update(t, fmt.Sprint("Acme plant ", i), "open", assertion.Boolean(true), now))
@@ -237,7 +231,7 @@ func TestTheSettingOfExpiryLosesErasedPrefixes(t *testing.T) {
 		"somebody else":   {jane, []string{"Jane Doerr/"}, []string{"Jane Doerr/"}},
 		"a prefix":        {erasure.Request{Prefixes: []string{"legal/"}}, []string{"legal/roth/", "leg"}, []string{"leg"}},
 	} {
-		s := storeWithExpiry(t)
+		s := newStore(t)
 		expirytest.Set(t, s.log, 60, c.set...)
 		s.write(&assertion.Expiry{Pause: true})
 		s.write(&assertion.Act{ID: "a", Topic: assertion.ActCluster, Action: "set_expiry", Detail: fmt.Sprintf("prefixes %q", c.set)})
@@ -263,7 +257,7 @@ func TestAnErasureLeavesALaterSettingOfExpiryAlone(t *testing.T) {
 		"paused": {Pause: true},
 		"longer": {Seconds: 600, Prefixes: []string{"device/", "jane_doe/"}},
 	} {
-		s := storeWithExpiry(t)
+		s := newStore(t)
 		expirytest.Set(t, s.log, 60, "device/", "jane_doe/")
 		p := s.planner(erasure.Request{Subjects: []string{"Jane Doe"}})
 		stale, err := p.Next(t.Context(), s.view())

@@ -57,7 +57,6 @@ func reading(n int, value assertion.ObjectValue) *assertion.Assertion {
 // newMeter returns a store with some readings. All are numbers but for the fifth, which is a text that can expire.
 func newMeter(t *testing.T, readings int, text string) *store {
 	s := newStore(t)
-	s.apply(func(b *index.Batch) error { return b.RaiseFormat(9) })
 
 	var claims []assertion.Entry
 	for n := range readings {

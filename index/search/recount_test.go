@@ -25,7 +25,6 @@ func (s *store) apply(do func(*index.Batch) error) {
 // The follower reads past the slices for the sake of other writes, and must come back to them.
 func TestAPublicationIsFoundOnceItHasEnded(t *testing.T) {
 	s, stage := newStore(t), assertion.Hash{1}
-	s.apply(func(b *index.Batch) error { return b.RaiseFormat(index.SliceFormat) })
 	s.write(indextest.Staged(stage, claim("a", "note", "staged"), claim("b", "note", "staged"))...)
 	s.write(indextest.Publishing(stage))
 	r := s.start(Config{})
@@ -41,7 +40,6 @@ func TestAPublicationIsFoundOnceItHasEnded(t *testing.T) {
 // A document that was written during a publication has not seen it, however late that was.
 func TestAWriteDuringAPublicationDoesNotHideIt(t *testing.T) {
 	s, stage := newStore(t), assertion.Hash{1}
-	s.apply(func(b *index.Batch) error { return b.RaiseFormat(index.SliceFormat) })
 	var staged, others []assertion.Entry
 	for i := range 3 * maxEvents {
 		staged = append(staged, claim(fmt.Sprint("s", i), "note", "staged"))
@@ -63,7 +61,6 @@ func TestAWriteDuringAPublicationDoesNotHideIt(t *testing.T) {
 func TestDocumentsMadeDuringARecountAreMadeAgain(t *testing.T) {
 	s := newStore(t)
 	apply := s.apply
-	apply(func(b *index.Batch) error { return b.RaiseFormat(index.SliceFormat) })
 	succession := &assertion.Succession{Timestamp: epoch}
 	succession.Sign(claimtest.Key("old"), claimtest.Key("new"))
 	entries := []assertion.Entry{succession}

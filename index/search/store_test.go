@@ -11,13 +11,13 @@ import (
 	"time"
 
 	"github.com/RoaringBitmap/roaring/v2"
-	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/indextest"
 )
 
 const epoch = 1_800_000_000
@@ -41,10 +41,7 @@ func check(t testing.TB, err error) {
 
 func newStore(t testing.TB, entries ...assertion.Entry) *store {
 	t.Helper()
-	db, err := index.Open("index", index.Options{FS: vfs.NewMem(), Logger: slog.New(slog.DiscardHandler)})
-	check(t, err)
-	t.Cleanup(func() { check(t, db.Close()) })
-	s := &store{t: t, db: db}
+	s := &store{t: t, db: indextest.New(t, epoch).DB}
 	for chunk := range slices.Chunk(entries, 1000) {
 		s.write(chunk...)
 	}
@@ -69,34 +66,10 @@ func (s *store) DiskTrouble() error {
 
 func (s *store) write(entries ...assertion.Entry) {
 	s.t.Helper()
-	batch, err := s.db.NewBatch()
-	check(s.t, err)
-	defer batch.Close()
 	n := s.applied.Load() + 1
-	for i, entry := range entries {
-		commit := assertion.Commit{Position: assertion.Position{Index: n, Offset: uint16(i)}, At: epoch + n}
-		var admission assertion.Admission
-		if admitted, ok := entry.(*assertion.Admitted); ok {
-			entry, admission = admitted.Entry, admitted.Admission
-		}
-		if admission.Member != nil {
-			record, _ := assertion.AppendEntry(nil, entries[i])
-			_, _, err := batch.Stage(record, commit)
-			check(s.t, err)
-			continue
-		}
-		if a, ok := entry.(*assertion.Assertion); ok {
-			_, err := batch.Assert(a, a.ContentHash(), commit, admission)
-			check(s.t, err)
-			continue
-		}
-		record, err := entry.MarshalBinary()
-		check(s.t, err)
-		_, _, err = batch.Put(entry, record, commit, admission)
-		check(s.t, err)
-	}
-	batch.SetApplied(cluster.Applied{Index: n, Term: 1, CommittedAt: epoch + n})
-	check(s.t, batch.Commit())
+	log := indextest.Log{DB: s.db, Entries: n - 1, Clock: epoch + n}
+	_, err := log.Write(s.t.Context(), cluster.Caller{}, entries...)
+	check(s.t, err)
 	s.applied.Store(n)
 }
 

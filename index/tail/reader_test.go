@@ -26,13 +26,7 @@ type history struct {
 }
 
 func newHistory(t *testing.T) *history {
-	h := &history{T: t, log: indextest.New(t, 1_800_000_000)}
-	batch, err := h.log.DB.NewBatch()
-	h.must(err)
-	defer batch.Close()
-	h.must(batch.RaiseFormat(index.SliceFormat))
-	h.must(batch.Commit())
-	return h
+	return &history{T: t, log: indextest.New(t, 1_800_000_000)}
 }
 
 func (h *history) must(err error) {

@@ -24,7 +24,6 @@ type expiring struct {
 
 func newExpiring(t *testing.T) *expiring {
 	x := &expiring{Log: indextest.New(t, 1_800_000_000), t: t}
-	x.RaiseFormat(t, 9)
 	x.updates = x.update("tank", 10)
 	return x
 }

@@ -20,7 +20,7 @@ type history struct {
 	log *indextest.Log
 }
 
-func newHistory(t *testing.T) history { return history{t, indextest.NewServed(t, now)} }
+func newHistory(t *testing.T) history { return history{t, indextest.New(t, now)} }
 
 func (h history) write(entries ...assertion.Entry) {
 	h.Helper()

@@ -32,7 +32,7 @@ type loaded struct {
 
 func newLoaded(t *testing.T, shape loadShape) *loaded {
 	t.Helper()
-	l := &loaded{Fixture: querytest.Fixture{TB: t, Store: indextest.NewServed(t, now), Options: query.Options{At: now}}.Restarted()}
+	l := &loaded{Fixture: querytest.Fixture{TB: t, Store: indextest.New(t, now), Options: query.Options{At: now}}.Restarted()}
 	l.Store.Entries++ // the first entry of a cluster's log raises the format
 	var stored, added, gone []*assertion.Assertion
 	var aliases []assertion.Entry

@@ -110,8 +110,7 @@ type world struct {
 var worldSubjects = slices.Concat(kindtest.Subjects, []string{"loft", "attic", "meter/1"})
 
 func newWorld(t *testing.T, seed uint64) *world {
-	story, f := telling(t)
-	story.RaiseFormat(t, 9)
+	_, f := telling(t)
 	w := &world{Fixture: f, random: rand.New(rand.NewPCG(seed, 1))}
 	if seed%2 == 1 {
 		f.LowerLimits(3)
@@ -194,7 +193,6 @@ func (w *world) updateMeter() {
 // installSnapshot replaces the index by that of another node, which is well ahead.
 func (w *world) installSnapshot(t *testing.T) {
 	w.Store = indextest.NewStory(t).Log
-	w.Store.RaiseFormat(t, 9)
 	for _, change := range w.done {
 		change(w.Store)
 	}

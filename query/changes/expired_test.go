@@ -48,7 +48,6 @@ func TestACopyEndsWithTheRightAnswersFromAnyPositionBeforeAnExpiry(t *testing.T)
 	for seed := range uint64(8) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		f := querytest.Empty(t)
-		f.Store.RaiseFormat(t, 9)
 		start := f.Store.Clock
 
 		live := &meterCopy{f: f, answers: map[string]string{}}

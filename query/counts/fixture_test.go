@@ -29,7 +29,6 @@ type fixture struct {
 func newFixture(t testing.TB) *fixture {
 	t.Helper()
 	f := &fixture{Fixture: querytest.Empty(t), subject: "host"}
-	f.Store.RaiseFormat(t, assertion.CompleteFormat)
 	f.Write(&assertion.Predicate{Name: "many", Values: assertion.ValuesMany}, &assertion.Predicate{Name: "changes", Values: assertion.ValuesOne, Changes: true})
 	return f
 }

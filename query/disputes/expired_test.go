@@ -13,7 +13,6 @@ import (
 
 func TestTheListIsBuiltAgainOnceWhenMostOfItsClaimsHaveExpired(t *testing.T) {
 	f := tracking(querytest.Empty(t))
-	f.Store.RaiseFormat(t, 9)
 	f.Engine.Limits.Backlog = 20
 	var log bytes.Buffer
 	f.Engine.UseLogger(slog.New(slog.NewTextHandler(&log, nil)))

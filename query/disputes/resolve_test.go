@@ -2,12 +2,10 @@ package disputes_test
 
 import (
 	"encoding/json"
-	"errors"
 	"maps"
 	"testing"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/table"
@@ -25,21 +23,8 @@ func (v readingView) Claims(f assertion.Filter, most, scan int) ([]*assertion.Cl
 	return v.View.Claims(f, most, scan)
 }
 
-// useInlineLists raises the command format, so that new questions list their claims.
-func (f *fixture) useInlineLists() {
-	f.Helper()
-	batch, err := f.Store.DB.NewBatch()
-	if err == nil {
-		err = errors.Join(batch.RaiseFormat(index.SliceFormat-1), batch.Commit(), batch.Close())
-	}
-	if err != nil {
-		f.Fatal(err)
-	}
-}
-
 func TestASingleClaimIsCountedWithoutBeingRead(t *testing.T) {
 	f := tracking(querytest.Empty(t))
-	f.useInlineLists()
 	offer := func(subject, predicate string, value assertion.ObjectValue, source, metadata string) *assertion.Assertion {
 		a := querytest.Offer(subject, predicate, value, source, "")
 		if metadata != "" {

@@ -66,9 +66,6 @@ func TestVerdictsAgreeWithTheTable(t *testing.T) {
 	flats, predicates := []string{"a", "b", "c"}, []string{"rent", "price"}
 	for seed := range uint64(40) {
 		f, random := newFixture(t), rand.New(rand.NewPCG(seed, 3))
-		if seed%3 > 0 {
-			f.useInlineLists()
-		}
 		if seed >= 20 {
 			f.LowerLimits(1 + int(seed%5))
 		}

@@ -14,7 +14,6 @@ import (
 
 func withUpdates(t *testing.T) *querytest.Fixture {
 	f := querytest.Empty(t)
-	f.Store.RaiseFormat(t, 9)
 	for range 5 {
 		for _, subject := range []string{"a/1", "a/2", "b/1", "c/1", "c/2"} {
 			f.Write(expirytest.Update(subject, 1, f.Store.Clock))

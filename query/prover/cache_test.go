@@ -8,7 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/stemedb/stemedb/api/proof"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/cluster"
@@ -33,7 +32,7 @@ func (v countingView) LeafHashes(from, to uint64) ([]assertion.Hash, error) {
 func grownViews(t *testing.T, id string, clock uint64, tiles int) (views []*index.View) {
 	log := indextest.New(t, clock)
 	b := must(log.DB.NewBatch())
-	must(0, errors.Join(b.SetClusterID(id), b.RaiseFormat(proof.Format), b.Commit(), b.Close()))
+	must(0, errors.Join(b.SetClusterID(id), b.Commit(), b.Close()))
 	for n := range tiles {
 		var entries []assertion.Entry
 		for i := range tile {

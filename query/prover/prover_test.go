@@ -42,7 +42,7 @@ func asBytes(path []assertion.Hash) (out [][]byte) {
 }
 
 func TestAnIndependentLibraryAcceptsTheProofs(t *testing.T) {
-	log, p, ctx := indextest.New(t, 1_800_000_000), prover.New(sign), t.Context()
+	log, p, ctx := indextest.NewAtVersion(t, 1_800_000_000, proof.Format-1), prover.New(sign), t.Context()
 	view := func() *index.View {
 		v := must(log.Read(ctx, cluster.Consistency{}))
 		t.Cleanup(func() { v.Close() })
@@ -116,7 +116,7 @@ func (leafless) LeafAt(assertion.Position) (proof.Leaf, uint64, error) {
 }
 
 func TestARecordWithoutALeafIsNotProved(t *testing.T) {
-	log, p, ctx := indextest.New(t, 1_800_000_000), prover.New(sign), t.Context()
+	log, p, ctx := indextest.NewAtVersion(t, 1_800_000_000, proof.Format-1), prover.New(sign), t.Context()
 	must(log.Write(ctx, cluster.Caller{}, &assertion.NodeKey{NodeID: "n1", Key: claimtest.Agent("node")}))
 	b := must(log.DB.NewBatch())
 	must(0, errors.Join(b.RaiseFormat(proof.Format), b.Commit(), b.Close()))

@@ -1,7 +1,6 @@
 package table_test
 
 import (
-	"errors"
 	"fmt"
 	"io"
 	"math/rand/v2"
@@ -10,7 +9,6 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/table"
@@ -36,20 +34,6 @@ func (v loneView) Claims(f assertion.Filter, most, scan int) ([]*assertion.Claim
 		v.read.Add(1)
 	}
 	return v.View.Claims(f, most, scan)
-}
-
-// listingClaims returns an empty store in a command format by which small questions list their claims.
-func listingClaims(t testing.TB) *fixture {
-	t.Helper()
-	f := tracking(querytest.Empty(t))
-	batch, err := f.Store.DB.NewBatch()
-	if err == nil {
-		err = errors.Join(batch.RaiseFormat(index.SliceFormat-1), batch.Commit(), batch.Close())
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	return f
 }
 
 // linesThrough returns all that a table sends when it reads through a loneView.
@@ -107,7 +91,7 @@ func TestALoneClaimGivesTheSameCellAsTheLens(t *testing.T) {
 	flats := []string{"a", "t/b", "t/c", "t/d"}
 	var read atomic.Int64
 	for seed := range uint64(30) {
-		f := listingClaims(t)
+		f := tracking(querytest.Empty(t))
 		random := rand.New(rand.NewPCG(seed, 3))
 		editions := querytest.EditionHistory(seed, 30)
 		var claims []*assertion.Assertion

@@ -67,8 +67,6 @@ func newTwins(t *testing.T, seed uint64) *twins {
 	w := &twins{t: t, random: rand.New(rand.NewPCG(seed, 126)), whole: querytest.Empty(t), thin: querytest.Empty(t),
 		writers: map[cell]*writer{}, keys: map[string]int{}, disturbed: map[assertion.Question]bool{}, retracted: map[assertion.Question]bool{}}
 	w.rare, w.values = pick(w, 16, 80, 400), pick(w, 2, 4, 30)
-	w.whole.Store.RaiseFormat(t, 9)
-	w.thin.Store.RaiseFormat(t, 9)
 
 	expirytest.Set(t, w.thin.Store, keptSeconds)
 	w.whole.Store.Entries++

@@ -12,7 +12,6 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/ingest"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/query"
@@ -39,7 +38,6 @@ func TestACalmVerdictHidesNothing(t *testing.T) {
 	for first, end := *seed, *seed+histories; first < end; first += historiesOfIndex {
 		t.Run(fmt.Sprint("from ", first), func(t *testing.T) {
 			f := querytest.Empty(t)
-			f.Store.RaiseFormat(t, fsm.FormatVersion)
 			for number := first; number < min(first+historiesOfIndex, end); number++ {
 				h := newHistory(f, number, seen)
 				if fault := h.unfold(); fault != "" {

@@ -11,10 +11,10 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/index/expiry"
 	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/node/floor"
 )
 
 // Log treats each call of Write as one entry of a log. Calls must not overlap.
@@ -24,8 +24,14 @@ type Log struct {
 	Entries, Clock uint64
 }
 
-// New returns an empty Log, which is closed at the end of the test.
+// New returns an empty Log at the newest cluster version. It is closed at the end of the test.
 func New(t testing.TB, clock uint64) *Log {
+	t.Helper()
+	return NewAtVersion(t, clock, fsm.FormatVersion)
+}
+
+// NewAtVersion is New for a test of older data.
+func NewAtVersion(t testing.TB, clock uint64, version uint16) *Log {
 	t.Helper()
 	db, err := index.Open("index", index.Options{FS: vfs.NewMem(), Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
@@ -36,23 +42,22 @@ func New(t testing.TB, clock uint64) *Log {
 			t.Error(err)
 		}
 	})
-	return &Log{DB: db, Clock: clock}
-}
 
-// NewServed is New for an index in the oldest command format that a node serves.
-func NewServed(t testing.TB, clock uint64) *Log {
-	t.Helper()
-	log := New(t, clock)
-	log.RaiseFormat(t, floor.Format)
+	log := &Log{DB: db, Clock: clock}
+	log.RaiseFormat(t, version)
 	return log
 }
 
-// RaiseFormat raises the command format without an entry of the log. A new index has the first one.
+// RaiseFormat raises the cluster version without an entry of the log.
 func (l *Log) RaiseFormat(t testing.TB, format uint16) {
 	t.Helper()
 	batch, err := l.DB.NewBatch()
 	if err != nil {
 		t.Fatal(err)
+	}
+
+	if batch.Format() > format {
+		t.Errorf("the index is at cluster version %d already, so it cannot be raised to %d: begin it with NewAtVersion", batch.Format(), format)
 	}
 	if err := errors.Join(batch.RaiseFormat(format), batch.Commit(), batch.Close()); err != nil {
 		t.Fatal(err)

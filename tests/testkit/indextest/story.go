@@ -9,8 +9,7 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/kindtest"
 )
 
-// Story is a Log for the examples of package kindtest. It has the format in which a change of keys
-// leaves its work to slices.
+// Story is a Log for the examples of package kindtest.
 type Story struct {
 	*Log
 	t testing.TB
@@ -19,7 +18,7 @@ type Story struct {
 // NewStory returns a Story that has been told some examples.
 func NewStory(t testing.TB, examples ...kindtest.Example) Story {
 	t.Helper()
-	s := Story{NewServed(t, kindtest.Start), t}
+	s := Story{New(t, kindtest.Start), t}
 	s.Entries++ // the first entry of a cluster's log raises the format
 	for _, e := range examples {
 		s.Tell(e.Entry)

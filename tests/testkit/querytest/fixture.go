@@ -34,6 +34,12 @@ func Empty(t testing.TB) *Fixture {
 	return Fixture{TB: t, Store: indextest.New(t, Now), Options: query.Options{At: Now}}.Restarted()
 }
 
+// EmptyAtVersion is Empty for a test of older data.
+func EmptyAtVersion(t testing.TB, version uint16) *Fixture {
+	t.Helper()
+	return Fixture{TB: t, Store: indextest.NewAtVersion(t, Now, version), Options: query.Options{At: Now}}.Restarted()
+}
+
 // New returns a Fixture in which a label and a blog disagree about a dose, under two names of one drug.
 func New(t testing.TB) *Fixture {
 	t.Helper()
