@@ -38,7 +38,7 @@ func TestKeptClaimsEqualThoseReadAfresh(t *testing.T) {
 			story.DB.ShortenChangeLog(2)
 		}
 		mark := story.Present().Mark()
-		for i, e := range kindtest.History(seed / 2) {
+		for i, e := range kindtest.Shuffled(seed / 2) {
 			story.Tell(e.Entry)
 			if seed > 0 && i%3 != 0 {
 				continue

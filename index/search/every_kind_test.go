@@ -18,7 +18,7 @@ func TestFollowingEveryKindEqualsBuilding(t *testing.T) {
 		s.applied.Store(story.Entries)
 		r, erased := s.start(Config{smallBatch: c.batch}), false
 		r.current()
-		history := kindtest.History(c.seed)
+		history := kindtest.Shuffled(c.seed)
 		for i, e := range history[2:] {
 			story.Tell(e.Entry)
 			story.Recount(1)

@@ -159,7 +159,7 @@ func TestFollowersMissNothingInAnyOrder(t *testing.T) {
 		if !slices.ContainsFunc(views, func(v countingView) bool { return v.Horizon() < v.Applied().Index }) {
 			t.Fatal("the publication took a single slice")
 		}
-		for _, example := range kindtest.History(seed) {
+		for _, example := range kindtest.Shuffled(seed) {
 			h.write(example.Entry)
 			step()
 		}

@@ -116,7 +116,7 @@ func newWorld(t *testing.T, seed uint64) *world {
 		f.LowerLimits(3)
 	}
 
-	for _, e := range kindtest.History(seed / 2) {
+	for _, e := range kindtest.Shuffled(seed / 2) {
 		w.scripted[0] = append(w.scripted[0], e.Entry)
 	}
 	w.scripted[1] = querytest.EditionHistory(seed, 30)

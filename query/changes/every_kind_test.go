@@ -66,7 +66,7 @@ func TestDiffsOfASubjectAPrefixAndEverythingAgreeOnEveryKind(t *testing.T) {
 			f.LowerLimits(c.limit)
 		}
 		noticed := 0
-		for _, e := range kindtest.History(c.seed) {
+		for _, e := range kindtest.Shuffled(c.seed) {
 			story.Tell(e.Entry)
 			d := changes.DiffRequest{Ask: querytest.Ask("", c.predicate), Lens: f.Lens(c.lens), Axis: c.axis, To: story.Clock - 1, Limit: 10}
 			d.From = d.To - c.span*kindtest.Tick

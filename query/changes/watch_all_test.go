@@ -114,7 +114,7 @@ func TestACopyFollowsEveryKind(t *testing.T) {
 			copies = append(copies, newWatchedCopy(f, filter, subjects, kindtest.Predicates))
 		}
 
-		for i, e := range kindtest.History(seed / 2) {
+		for i, e := range kindtest.Shuffled(seed / 2) {
 			story.Tell(e.Entry)
 			if seed >= 4 && i%3 != 0 { // the watch is behind
 				continue

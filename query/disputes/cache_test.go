@@ -209,7 +209,7 @@ func TestASavedListFollowsEveryKind(t *testing.T) {
 	for seed := range uint64(2) {
 		c, random := newCached(t), rand.New(rand.NewPCG(seed, 7))
 		c.Store.Clock, c.Options.At = kindtest.Start, kindtest.Start+1000*kindtest.Tick
-		for _, e := range kindtest.History(seed) {
+		for _, e := range kindtest.Shuffled(seed) {
 			c.put(e.Entry)
 			c.Store.Clock += kindtest.Tick
 			c = c.randomStep(random).reopened()

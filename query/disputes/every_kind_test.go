@@ -27,7 +27,7 @@ func TestDisputesAndVerdictsFollowEveryKind(t *testing.T) {
 				f.LowerLimits(limit)
 			}
 			f.Options.At = kindtest.Start + 1000*kindtest.Tick // so that nothing is resolved again for its age
-			for i, e := range kindtest.History(seed) {
+			for i, e := range kindtest.Shuffled(seed) {
 				story.Tell(e.Entry)
 				if i%int(seed+1) != 0 {
 					continue

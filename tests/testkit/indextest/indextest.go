@@ -85,6 +85,24 @@ func (l *Log) Write(_ context.Context, _ cluster.Caller, entries ...assertion.En
 	return result, batch.Commit()
 }
 
+// Replay applies entries of another log in one batch, as a node does that catches up.
+func (l *Log) Replay(records ...assertion.Recorded[assertion.Entry]) error {
+	batch, err := l.DB.NewBatch()
+	if err != nil {
+		return err
+	}
+	defer batch.Close()
+
+	for _, r := range records {
+		if _, _, err := put(batch, r.Entry, r.Commit); err != nil {
+			return err
+		}
+		l.Entries, l.Clock = r.Commit.Index, r.Commit.At
+		batch.SetApplied(cluster.Applied{Index: l.Entries, Term: 1, CommittedAt: l.Clock})
+	}
+	return batch.Commit()
+}
+
 // Slice does up to a number of steps of the work that earlier entries have left, and returns what is left.
 func (l *Log) Slice(steps int) (cluster.Work, error) {
 	l.Entries++

@@ -197,9 +197,9 @@ func Examples() []Example {
 	return *s
 }
 
-// History returns the Examples for the seed 0. For another seed, the claims at their beginning are
+// Shuffled returns the Examples for the seed 0. For another seed, the claims at their beginning are
 // followed by a random choice of examples, some of which an index refuses or has already.
-func History(seed uint64) []Example {
+func Shuffled(seed uint64) []Example {
 	examples := Examples()
 	if seed == 0 {
 		return examples

@@ -74,6 +74,37 @@ func (f *Fixture) Write(entries ...assertion.Entry) {
 	f.Store.Clock += 10
 }
 
+// Index returns the Store, for package historytest.
+func (f *Fixture) Index() *indextest.Log { return f.Store }
+
+// WithBasis returns a single decision, with a condition or without, as a node would write it now.
+func (f *Fixture) WithBasis(decision assertion.Entry) assertion.Entry {
+	f.Helper()
+	err := f.Engine.With(f.Context(), query.Options{At: f.Store.Clock}, func(r query.Reader) error {
+		asked, conditional := decision.(*assertion.Settlements)
+		if !conditional {
+			asked = decision.(*assertion.Settlement).If(0)
+		}
+
+		based, adds, last, err := r.WithBasis(*asked.Settlement(0))
+		switch {
+		case err != nil:
+			return err
+		case conditional:
+			decision = based.If(asked.Decisions[0].LastDecision)
+		case adds:
+			decision = based.If(last)
+		default:
+			decision = based
+		}
+		return nil
+	})
+	if err != nil {
+		f.Fatal(err)
+	}
+	return decision
+}
+
 // Lens returns the lens of a name.
 func (f *Fixture) Lens(name string) lens.Lens {
 	f.Helper()
