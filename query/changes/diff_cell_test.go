@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"io"
 	"maps"
-	"math/rand/v2"
 	"testing"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -12,30 +11,24 @@ import (
 	"github.com/stemedb/stemedb/query/changes"
 	"github.com/stemedb/stemedb/query/disputes"
 	"github.com/stemedb/stemedb/query/table"
+	"github.com/stemedb/stemedb/tests/testkit/historytest"
+	"github.com/stemedb/stemedb/tests/testkit/kindtest"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
 	"github.com/stemedb/stemedb/tests/testkit/tabletest"
 )
 
 func TestApplyingADiffToTheEarlierTableGivesTheLaterOne(t *testing.T) {
-	flats, predicates := []string{"a", "b", "c"}, []string{"rent", "price"}
-	for seed := range uint64(20) {
-		f, random := querytest.Empty(t), rand.New(rand.NewPCG(seed, 7))
-		tables := disputes.NewTracker(f.Engine).Tables()
-		var claims []*assertion.Assertion
+	profile := kindtest.Profile{}.Excluding("it changes answers without a write", "period").
+		Excluding("it also changes the earlier table", "erasure", "erasure of a name").
+		Excluding("it changes its parent, but the feed hides it", "quarantined transition")
+	kindtest.EachSeed(t, 20, func(t *testing.T, seed uint64) {
+		f := querytest.Empty(t)
+		h, tables := historytest.New(f, seed, profile), disputes.NewTracker(f.Engine).Tables()
 		copied := map[assertion.Question]string{}
 		for step := range 25 {
 			d := changes.DiffRequest{Ask: querytest.Ask("", ""), Lens: f.Lens("skeptic"), Axis: changes.AxisKnown, From: f.Store.Clock - 1,
 				ToPresent: true, OnlyChanged: true, Limit: 100}
-			for written := 0; written <= step%3; {
-				earlier := len(claims)
-				entry := querytest.RandomChange(random, f.Store.Clock, flats, predicates, &claims)
-				if claim, isClaim := entry.(*assertion.Assertion); isClaim && claim.Qualified() { // a period changes answers without a write
-					claims = claims[:earlier]
-					continue
-				}
-				f.Write(entry)
-				written++
-			}
+			h.Steps(1 + step%3)
 			d.To = f.Store.Clock - 1
 			f.Options.At = d.To
 			got, err := changes.Diff(t.Context(), f.Engine, f.Options, d)
@@ -59,10 +52,10 @@ func TestApplyingADiffToTheEarlierTableGivesTheLaterOne(t *testing.T) {
 				}
 			}
 			if !maps.Equal(copied, want) {
-				t.Fatalf("seed %d, step %d: the copy is %v, and the table %v", seed, step, copied, want)
+				t.Fatalf("step %d: the copy is %v, and the table %v", step, copied, want)
 			}
 		}
-	}
+	})
 }
 
 func TestAMergedRowNamesItsSuccessor(t *testing.T) {

@@ -14,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/changes"
 	"github.com/stemedb/stemedb/tests/testkit/expirytest"
+	"github.com/stemedb/stemedb/tests/testkit/historytest"
 	"github.com/stemedb/stemedb/tests/testkit/indextest"
 	"github.com/stemedb/stemedb/tests/testkit/kindtest"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
@@ -93,18 +94,14 @@ func advanceToEnd(f *querytest.Fixture, d *changes.Dispatcher) {
 	}
 }
 
-// world writes a random history with every kind of record, editions that are published in slices, erasures and expiry.
+// world writes a random history, mixed with the examples of every kind.
 type world struct {
 	*querytest.Fixture
-	random *rand.Rand
-	// scripted are entries that have to come in their order.
-	scripted [2][]assertion.Entry
-	claims   []*assertion.Assertion
-	// listed is what the last published edition has added. publishing says that it is under way.
-	listed     []*assertion.Assertion
-	publishing bool
+	random   *rand.Rand
+	history  *kindtest.History
+	examples []kindtest.Example
 	// done repeats each change on another log.
-	done []func(*indextest.Log)
+	done []func(*historytest.Index)
 }
 
 var worldSubjects = slices.Concat(kindtest.Subjects, []string{"loft", "attic", "meter/1"})
@@ -116,67 +113,57 @@ func newWorld(t *testing.T, seed uint64) *world {
 		f.LowerLimits(3)
 	}
 
-	for _, e := range kindtest.Shuffled(seed / 2) {
-		w.scripted[0] = append(w.scripted[0], e.Entry)
-	}
-	w.scripted[1] = querytest.EditionHistory(seed, 30)
+	w.examples = kindtest.Shuffled(seed / 2)
+	w.history = kindtest.NewHistory(t, worldDriver{w}, w.random.IntN, kindtest.Profile{
+		Subjects: []string{"team/loft", "team/attic", "other/barn", "loft", "attic"}, Predicates: []string{"rent", "area", "size", "city"},
+		Ages: []uint64{0, 100, 1e7}, Weights: map[string]int{"edition": 15, "publication": 15, "slice": 15, "erasure": 5}})
 	return w
 }
 
 func pick[T any](w *world, from ...T) T { return from[w.random.IntN(len(from))] }
 
-func (w *world) do(change func(*indextest.Log)) {
+func (w *world) do(change func(*historytest.Index)) {
 	w.done = append(w.done, change)
-	change(w.Store)
+	change(historytest.Of(w.Fixture))
 }
 
-func (w *world) write(entries ...assertion.Entry) {
-	w.do(func(log *indextest.Log) { (&querytest.Fixture{TB: w.TB, Store: log}).Write(entries...) })
+func (w *world) write(entries ...assertion.Entry) (stored bool) {
+	w.do(func(x *historytest.Index) { stored = x.Write(entries...) })
+	return stored
+}
+
+// worldDriver applies the history of a world.
+type worldDriver struct{ w *world }
+
+func (d worldDriver) Now() (time, index uint64)            { return historytest.Of(d.w.Fixture).Now() }
+func (d worldDriver) Decide(decision assertion.Entry) bool { return d.Write(d.w.WithBasis(decision)) }
+func (d worldDriver) Slice(steps int)                      { d.w.do(func(x *historytest.Index) { x.Slice(steps) }) }
+func (d worldDriver) Sweep()                               { d.w.do((*historytest.Index).Sweep) }
+
+// Write leaves out what is refused as erased. That makes no event, but a watch that sleeps through it leaves out
+// its earlier answer once more, as after an erasure.
+func (d worldDriver) Write(entries ...assertion.Entry) bool {
+	refused, err := d.w.Store.DB.ErasedResults(entries)
+	if err != nil {
+		d.w.Fatal(err)
+	}
+	return len(refused) == 0 && d.w.write(entries...)
+}
+
+func (d worldDriver) Erase(claims []assertion.Hash, subjects, prefixes []string) {
+	d.w.do(func(x *historytest.Index) { x.Erase(claims, subjects, prefixes) })
 }
 
 func (w *world) change() {
-	clock := w.Store.Clock
-	script := &w.scripted[pick(w, 0, 0, 0, 1)]
 	switch choice := w.random.IntN(40); {
-	case w.publishing && choice%2 == 0:
-		steps := pick(w, 20, 100, 1000)
-		w.do(func(log *indextest.Log) {
-			work, err := log.Slice(steps)
-			if err != nil {
-				w.Fatal(err)
-			}
-			w.publishing = work.Stages > 0
-		})
-	case choice < 24 && len(*script) > 0:
-		w.write((*script)[0])
-		*script = (*script)[1:]
-	case choice == 24 && len(w.claims) > 0:
-		w.write(&assertion.Erasure{ID: fmt.Sprint(clock), Reason: "on request", Claims: []assertion.Hash{pick(w, w.claims...).ContentHash()}})
-	case choice > 24 && choice < 28 && !w.publishing:
-		w.publishEdition()
-	case choice == 28:
+	case choice < 18 && len(w.examples) > 0:
+		w.write(w.examples[0].Entry)
+		w.examples = w.examples[1:]
+	case choice == 18:
 		w.updateMeter()
 	default:
-		var entries []assertion.Entry
-		for range 1 + w.random.IntN(4) {
-			flats := []string{"team/loft", "team/attic", "other/barn"}
-			entries = append(entries, querytest.RandomChange(w.random, clock, flats, []string{"area", "size", "city"}, &w.claims))
-		}
-		w.write(entries...)
+		w.history.Step()
 	}
-}
-
-func (w *world) publishEdition() {
-	clock, gone := w.Store.Clock, w.listed
-	w.listed = nil
-	for i := range 3 {
-		w.listed = append(w.listed, querytest.Rent(pick(w, worldSubjects...), float64(i), "listing", clock))
-	}
-
-	stage := kindtest.Source(fmt.Sprint(clock))
-	records := indextest.Edition(stage, w.listed[0].SourceHash, clock, w.listed, gone)
-	w.write(append(indextest.Staged(stage, records...), indextest.Publishing(stage))...)
-	w.publishing = true
 }
 
 // updateMeter writes a history of which most expires at once.
@@ -184,9 +171,9 @@ func (w *world) updateMeter() {
 	for i := range 25 {
 		w.write(expirytest.Update("meter/1", float64(i), w.Store.Clock))
 	}
-	w.do(func(log *indextest.Log) {
-		expirytest.Set(w, log, 10, "meter/")
-		expirytest.Sweep(w, log)
+	w.do(func(x *historytest.Index) {
+		expirytest.Set(w, x.Log, 10, "meter/")
+		expirytest.Sweep(w, x.Log)
 	})
 }
 
@@ -194,7 +181,7 @@ func (w *world) updateMeter() {
 func (w *world) installSnapshot(t *testing.T) {
 	w.Store = indextest.NewStory(t).Log
 	for _, change := range w.done {
-		change(w.Store)
+		change(historytest.Of(w.Fixture))
 	}
 	for range 15 {
 		w.change()
@@ -326,7 +313,7 @@ func withoutCompleteFrom(events []string) (bare []string) {
 
 func TestWatchesGetTheSameWithAndWithoutADispatcher(t *testing.T) {
 	const steps, snapshotAt = 130, 70
-	for seed := range uint64(6) {
+	kindtest.EachSeed(t, 6, func(t *testing.T, seed uint64) {
 		w := newWorld(t, seed)
 		w.change()
 		d := newDispatcher(w.Fixture)
@@ -371,7 +358,7 @@ func TestWatchesGetTheSameWithAndWithoutADispatcher(t *testing.T) {
 		if events < 5*steps || asleep < steps*len(watches)/4 {
 			t.Errorf("seed %d compares too little: %d events, and watches slept through %d steps", seed, events, asleep)
 		}
-	}
+	})
 }
 
 // subscribed returns a client that sleeps at the end of the log.

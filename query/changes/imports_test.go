@@ -4,11 +4,14 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"strings"
 	"testing"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/changes"
+	"github.com/stemedb/stemedb/tests/testkit/historytest"
+	"github.com/stemedb/stemedb/tests/testkit/kindtest"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
 )
 
@@ -36,29 +39,39 @@ func TestDiffsAndWatchesNoticeThatAClaimIsImported(t *testing.T) {
 	}
 }
 
+func namesOf(r query.Reader, subject string) ([]string, error) {
+	names, _, err := r.SubjectNames(querytest.Ask(subject, ""))
+	return names, err
+}
+
 func TestADiffOfEverythingMissesNoEffectOfAnEdition(t *testing.T) {
-	for seed := range uint64(9) {
+	profile := kindtest.Editions().Excluding("it changes answers without a write, which a diff of everything does not list", "period").
+		Excluding("it changes its parent, but the feed hides it", "quarantined transition")
+	kindtest.EachSeed(t, 9, func(t *testing.T, seed uint64) {
 		f := querytest.Empty(t)
-		f.Options.At = now + 1000
-		for i, e := range querytest.EditionHistory(seed, 60) {
-			f.Write(e)
-			d := changes.DiffRequest{Lens: f.Lens("skeptic"), Axis: changes.AxisKnown, To: f.Store.Clock - 1, Limit: 10, OnlyChanged: true}
-			d.From = d.To - 10*(1+seed%3)
+		h := historytest.New(f, seed, profile)
+		for step := range 60 {
+			h.Step()
+			d := changes.DiffRequest{Ask: querytest.Ask("", ""), Lens: f.Lens("skeptic"), Axis: changes.AxisKnown, To: f.Store.Clock - 1, Limit: 10, OnlyChanged: true}
+			d.From, f.Options.At = d.To-10*(1+seed%3), d.To
 			if seed >= 6 {
 				d.Decay = new(assertion.Decay)
 			}
 			each := map[assertion.Question]string{}
-			for _, flat := range []string{"loft", "attic", "cellar"} {
+			for _, flat := range h.Profile.Subjects {
 				maps.Copy(each, diffed(f, d, flat))
 			}
-			for q := range diffed(f, d, "") {
-				delete(each, q)
+			for q := range diffed(f, d, "") { // which lists a question under only one of its names
+				for _, q.Subject = range querytest.Run(f, namesOf, q.Subject) {
+					delete(each, q)
+				}
 			}
+			maps.DeleteFunc(each, func(_ assertion.Question, change string) bool { return strings.Contains(change, `"successor":`) })
 			if len(each) > 0 {
-				t.Fatalf("seed %d, after entry %d, %+v: the diff of everything lacks %v", seed, i, e, each)
+				t.Fatalf("step %d: the diff of everything lacks %v", step, each)
 			}
 		}
-	}
+	})
 }
 
 func TestADiffComparesOnlyTheChangedCellsOfAnEdition(t *testing.T) {

@@ -26,6 +26,7 @@ import (
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/disputes"
 	"github.com/stemedb/stemedb/query/table"
+	"github.com/stemedb/stemedb/tests/testkit/historytest"
 	"github.com/stemedb/stemedb/tests/testkit/indextest"
 	"github.com/stemedb/stemedb/tests/testkit/kindtest"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
@@ -89,30 +90,9 @@ func (c *cached) save() {
 	}
 }
 
-// erasureOf plans an erasure as a node does. It returns no parts if there is nothing to erase.
-func (f *fixture) erasureOf(request erasure.Request) []*assertion.Erasure {
-	f.Helper()
-	view, err := f.Store.DB.View()
-	if err != nil {
-		f.Fatal(err)
-	}
-	defer view.Close()
-	planner, err := erasure.NewPlanner(f.Context(), view, request)
-	if err != nil {
-		f.Fatal(err)
-	}
-	plan, err := planner.Next(f.Context(), view)
-	if err != nil {
-		return nil // the claim was never stored
-	}
-	return plan.Parts(fmt.Sprint("e", f.Store.Entries), "a test", 0)
-}
-
 func (f *fixture) erase(request erasure.Request) {
 	f.Helper()
-	for _, part := range f.erasureOf(request) {
-		f.Write(part)
-	}
+	historytest.Of(f).Erase(request.Claims, request.Subjects, request.Prefixes)
 }
 
 // listing is all that the list and the ledger decide, apart from the order of the disputes.
@@ -165,44 +145,24 @@ func (c *cached) randomStep(random *rand.Rand) *cached {
 }
 
 func TestAListThatIsSavedAndReopenedEqualsANewOne(t *testing.T) {
-	flats, predicates := []string{"loft", "attic", "cellar"}, []string{"rent", "size"}
-	for seed := range uint64(seedsOfSavedLists) {
+	profile := kindtest.Editions()
+	profile.Weights = map[string]int{"edition": 15, "erasure": 14, "erasure of a name": 14, "slice": 15}
+	kindtest.EachSeed(t, seedsOfSavedLists, func(t *testing.T, seed uint64) {
 		c, random := newCached(t), rand.New(rand.NewPCG(seed, 6))
 		if seed%2 == 1 {
 			c.LowerLimits(1 + int(seed%5))
 		}
-		var claims []*assertion.Assertion
-		editions := querytest.EditionHistory(seed, 60)
+
+		h := historytest.New(c.Restarted(), seed, profile)
 		for step := range 60 {
-			switch kind := random.IntN(24); {
-			case kind < 2 && len(claims) > 0:
-				c.erase(erasure.Request{Claims: []assertion.Hash{claims[random.IntN(len(claims))].ContentHash()}})
-			case kind == 2:
-				names := slices.Concat(flats, predicates, []string{"Lyons", "Paris"})
-				c.erase(erasure.Request{Subjects: []string{names[random.IntN(len(names))]}})
-			case kind == 3:
-				c.erase(erasure.Request{Prefixes: []string{flats[random.IntN(len(flats))]}})
-			case kind == 4 && len(claims) > 0 && step > 30:
-				revocation := &assertion.Revocation{AgentID: claims[random.IntN(len(claims))].Signatures[0].AgentID, After: new(assertion.LogPoint)}
-				c.Write(&assertion.Admitted{Entry: revocation, Admission: assertion.Admission{Authority: "admin"}})
-			case kind == 5:
-				c.Write(&assertion.Settlement{Subject: flats[random.IntN(3)], Predicate: predicates[random.IntN(2)], Value: new(assertion.Reference("Lyons")), Reason: "a test"})
-			case kind < 11:
-				c.Write(editions[0])
-				editions = editions[1:]
-			default:
-				c.Write(querytest.RandomChange(random, c.Store.Clock, flats, predicates, &claims))
-			}
-			if _, err := c.Store.Slice(1 + random.IntN(8)); err != nil {
-				t.Fatal(err)
-			}
+			h.Step()
 			c.Options.At = c.Store.Clock
 			c = c.randomStep(random)
 			if random.IntN(6) == 0 || step == 59 {
-				c.checkAgainstNew(fmt.Sprintf("with seed %d after step %d", seed, step))
+				c.checkAgainstNew(fmt.Sprint("after step ", step))
 			}
 		}
-	}
+	})
 }
 
 func TestASavedListFollowsEveryKind(t *testing.T) {

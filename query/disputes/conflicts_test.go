@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"math/rand/v2"
 	"reflect"
 	"slices"
 	"testing"
@@ -17,6 +16,8 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/disputes"
+	"github.com/stemedb/stemedb/tests/testkit/historytest"
+	"github.com/stemedb/stemedb/tests/testkit/kindtest"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
 	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
@@ -97,40 +98,39 @@ func TestConflictsFindASourceAmongManyClaims(t *testing.T) {
 // builds, and it has exactly the questions whose answers are disputed.
 func TestConflictsFollowTheLog(t *testing.T) {
 	suite.System(t, suite.Slow)
-	flats, predicates := []string{"a", "b", "c"}, []string{"rent", "price"}
-	for seed := range uint64(40) {
-		f, random := newFixture(t), rand.New(rand.NewPCG(seed, 1))
-		f.Engine.UseLogger(slog.New(slog.NewTextHandler(failOnWrite{t}, nil)))
+	kindtest.EachSeed(t, 40, func(t *testing.T, seed uint64) {
+		f := newFixture(t)
+		f.Engine.UseLogger(slog.New(slog.NewTextHandler(failOnWrite{t}, &slog.HandlerOptions{Level: slog.LevelWarn})))
 		if seed >= 20 {
 			f.LowerLimits(1 + int(seed%5))
 		}
-		var claims []*assertion.Assertion
+		h := historytest.New(f, seed, kindtest.Profile{})
 		for step := range 40 {
-			f.Write(querytest.RandomChange(random, f.Store.Clock, flats, predicates, &claims))
+			h.Step()
 			f.Options.At = f.Store.Clock
 			for range seed % 4 {
 				f.advance()
 			}
-			if random.IntN(2) == 0 {
+			if h.Random.OneIn(2) {
 				continue
 			}
 			all := disputes.ConflictsRequest{Limit: 100}
 			got, again := querytest.Run(f.Fixture, f.tracker.Conflicts, all).Questions, f.restarted()
 			if want := querytest.Run(again.Fixture, again.tracker.Conflicts, all).Questions; !reflect.DeepEqual(got, want) {
-				t.Fatalf("seed %d, step %d: %q, but after a restart %q", seed, step, f.disputes(all), again.disputes(all))
+				t.Fatalf("step %d: %q, but after a restart %q", step, f.disputes(all), again.disputes(all))
 			}
-			for _, flat := range flats {
-				for _, predicate := range predicates {
-					a := querytest.Run(f.Fixture, query.Reader.Answer, query.AnswerRequest{Ask: querytest.Ask(flat, predicate), Lens: f.Lens("skeptic")}).Answer
+			for _, flat := range h.Profile.Subjects {
+				for _, predicate := range h.Profile.Predicates {
+					a := querytest.Run(f.Fixture, query.Reader.Answer, query.AnswerRequest{Ask: querytest.Ask(flat, predicate), Lens: query.ParsedDefaultLens}).Answer
 					listed := querytest.Run(f.Fixture, f.tracker.Conflicts, disputes.ConflictsRequest{Limit: 100, Filter: querytest.Ask(flat, predicate).Filter}).Questions
 					disputed := a.Status == "Agreed" || a.Status == "Contested" || a.Verdict == v1.VerdictChallenged
 					if len(listed) > 1 || disputed != (len(listed) == 1) || disputed && (listed[0].Answer.Verdict != a.Verdict || listed[0].Answer.Text != a.Text) {
-						t.Fatalf("seed %d, step %d: %s %s is %s (%s), and listed as %+v", seed, step, flat, predicate, a.Text, a.Verdict, listed)
+						t.Fatalf("step %d: %s %s is %s (%s), and listed as %+v", step, flat, predicate, a.Text, a.Verdict, listed)
 					}
 				}
 			}
 		}
-	}
+	})
 }
 
 // cancellingView counts the questions that are looked at, and ends the read after some.

@@ -11,6 +11,8 @@ import (
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/disputes"
+	"github.com/stemedb/stemedb/tests/testkit/historytest"
+	"github.com/stemedb/stemedb/tests/testkit/kindtest"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
 )
 
@@ -57,22 +59,23 @@ func TestAnEditionResolvesOnlyItsChangedCells(t *testing.T) {
 }
 
 func TestDisputesFollowEditions(t *testing.T) {
-	for seed := range uint64(12) {
+	kindtest.EachSeed(t, 12, func(t *testing.T, seed uint64) {
 		f := tracking(querytest.Empty(t))
-		f.Options.At = now + 1000
 		f.Engine.UseLogger(slog.New(slog.NewTextHandler(failOnWrite{t}, nil)))
 		if seed%2 == 1 {
 			f.LowerLimits(3)
 		}
-		for i, e := range querytest.EditionHistory(seed, 80) {
-			f.Write(e)
+		h := historytest.New(f, seed, kindtest.Editions().Excluding("it may make a list that is behind start again", "erasure", "erasure of a name", "many updates"))
+		for i := range 80 {
+			h.Step()
+			f.Options.At = f.Store.Clock
 			if i%int(seed%4+1) != 0 {
 				if _, _, err := f.tracker.AdvanceDisputes(t.Context(), f.Options.At, func() bool { return true }); err != nil {
 					t.Fatal(err)
 				}
 			} else if got, want := f.allVerdicts(), f.restarted().allVerdicts(); got != want {
-				t.Fatalf("seed %d, after entry %d, %+v:\n%s\nbut built afresh:\n%s", seed, i, e, got, want)
+				t.Fatalf("step %d:\n%s\nbut built afresh:\n%s", i, got, want)
 			}
 		}
-	}
+	})
 }

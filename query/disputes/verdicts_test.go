@@ -3,16 +3,16 @@ package disputes_test
 import (
 	"encoding/json"
 	"maps"
-	"math/rand/v2"
 	"slices"
 	"testing"
 
 	"github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/disputes"
 	"github.com/stemedb/stemedb/query/table"
+	"github.com/stemedb/stemedb/tests/testkit/historytest"
+	"github.com/stemedb/stemedb/tests/testkit/kindtest"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
 	"github.com/stemedb/stemedb/tests/testkit/suite"
 	"github.com/stemedb/stemedb/tests/testkit/tabletest"
@@ -50,7 +50,8 @@ func verdictsOf(t tabletest.Written) map[string]int {
 	for _, row := range t.Rows {
 		counts["entities"]++
 		for predicate, cell := range row.Cells {
-			if cell.Verdict == v1.VerdictDisputed || cell.Verdict == v1.VerdictTied || cell.Verdict == v1.VerdictChallenged {
+			disputed := cell.Verdict == v1.VerdictDisputed || cell.Verdict == v1.VerdictTied
+			if disputed && !cell.Rule.Decides() || cell.Verdict == v1.VerdictChallenged {
 				counts[row.Subject+" "+predicate+" is open"] = 1
 			}
 			for _, name := range []string{predicate + " " + cell.Verdict, predicate + " total", " " + cell.Verdict, " total"} {
@@ -63,42 +64,41 @@ func verdictsOf(t tabletest.Written) map[string]int {
 
 func TestVerdictsAgreeWithTheTable(t *testing.T) {
 	suite.System(t, suite.Slow)
-	flats, predicates := []string{"a", "b", "c"}, []string{"rent", "price"}
-	for seed := range uint64(40) {
-		f, random := newFixture(t), rand.New(rand.NewPCG(seed, 3))
+	kindtest.EachSeed(t, 40, func(t *testing.T, seed uint64) {
+		f := newFixture(t)
 		if seed >= 20 {
 			f.LowerLimits(1 + int(seed%5))
 		}
-		var claims []*assertion.Assertion
+		h := historytest.New(f, seed, kindtest.Profile{})
 		for step := range 40 {
-			f.Write(querytest.RandomChange(random, f.Store.Clock, flats, predicates, &claims))
-			if step%16 == 0 { // a decision needs no claim
-				f.Write(&assertion.Settlement{Subject: flats[random.IntN(3)], Predicate: predicates[random.IntN(2)], Value: new(assertion.Reference("Lyon")), Reason: "a test"})
-			}
+			h.Step()
 			f.Options.At = f.Store.Clock
 			for range seed % 4 {
 				f.advance()
 			}
-			if random.IntN(2) == 0 {
+			if h.Random.OneIn(2) {
 				continue
 			}
 			var req table.TableRequest
+			req.Lens = query.ParsedDefaultLens // which a schema may replace
 			if want, got, anew := verdictsOf(f.table(req)), f.verdicts(""), f.restarted().verdicts(""); !maps.Equal(got, want) || !maps.Equal(anew, want) {
-				t.Fatalf("seed %d, step %d: the table has %v, the counts are %v, and after a restart %v", seed, step, want, got, anew)
+				t.Fatalf("step %d: the table has %v, the counts are %v, and after a restart %v", step, want, got, anew)
 			}
 			verdict := v1.CellVerdicts()[step%7]
 			if seed%2 == 0 {
 				want := slices.DeleteFunc(f.table(req).Rows, func(row v1.TableRow) bool {
 					return !slices.ContainsFunc(slices.Collect(maps.Values(row.Cells)), func(c v1.TableCell) bool { return c.Verdict == verdict })
 				})
-				if got := f.table(table.TableRequest{Verdicts: []string{verdict}}).Rows; len(got) != len(want) || len(got) > 0 && querytest.AsJSON(got) != querytest.AsJSON(want) {
-					t.Fatalf("seed %d, step %d: the rows with the verdict %s are %v, want %v", seed, step, verdict, got, want)
+				selecting := req
+				selecting.Verdicts = []string{verdict}
+				if got := f.table(selecting).Rows; len(got) != len(want) || len(got) > 0 && querytest.AsJSON(got) != querytest.AsJSON(want) {
+					t.Fatalf("step %d: the rows with the verdict %s are %v, want %v", step, verdict, got, want)
 				}
 			}
 			req.Filter = query.Under("b", "")
 			if want, got := verdictsOf(f.table(req)), f.verdicts("b"); !maps.Equal(got, want) {
-				t.Fatalf("seed %d, step %d: the table of a prefix has %v, the counts are %v", seed, step, want, got)
+				t.Fatalf("step %d: the table of a prefix has %v, the counts are %v", step, want, got)
 			}
 		}
-	}
+	})
 }

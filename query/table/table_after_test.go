@@ -2,7 +2,6 @@ package table_test
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"sync/atomic"
 	"testing"
@@ -11,6 +10,8 @@ import (
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/find"
 	"github.com/stemedb/stemedb/query/table"
+	"github.com/stemedb/stemedb/tests/testkit/historytest"
+	"github.com/stemedb/stemedb/tests/testkit/kindtest"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
 )
 
@@ -34,17 +35,17 @@ func (f *fixture) matches(req table.TableRequest) (subjects []string, nextAfter 
 // Aliases give rows main names on both sides of the prefix, and after may be any text.
 func TestAPageAfterANameIsThatPartOfTheWholeList(t *testing.T) {
 	names := []string{"a", "m", "m/", "m/a", "m/a b", "m/b", "m/é", "m0", "z"}
-	for seed := range uint64(10) {
-		f, random := newFixture(t), rand.New(rand.NewPCG(seed, 3))
-		var claims []*assertion.Assertion
+	kindtest.EachSeed(t, 10, func(t *testing.T, seed uint64) {
+		f := newFixture(t)
+		h := historytest.New(f, seed, kindtest.Profile{Subjects: names, Weights: map[string]int{"alias": 15}})
 		for step := range 40 {
-			f.Write(querytest.RandomChange(random, f.Store.Clock, names, []string{"rent", "price"}, &claims))
+			h.Step()
 			f.Options.At = f.Store.Clock
 
 			var req table.TableRequest
-			req.Filter, req.Window.Limit = query.Under([]string{"", "m/"}[random.IntN(2)], ""), 100
+			req.Filter, req.Window.Limit = query.Under(kindtest.Pick(h.Random, "", "m/"), ""), 100
 			read := f.subjects
-			switch random.IntN(5) {
+			switch h.Random(5) {
 			case 0:
 				req.Contains = "a"
 			case 1:
@@ -57,7 +58,7 @@ func TestAPageAfterANameIsThatPartOfTheWholeList(t *testing.T) {
 			whole, _ := read(req)
 
 			for _, req.After = range append(names, "l", "m/aa", "zz") {
-				req.Window.Limit = 1 + random.IntN(3)
+				req.Window.Limit = 1 + h.Random(3)
 				want := slices.DeleteFunc(slices.Clone(whole), func(name string) bool { return name <= req.After })
 				wantNext := ""
 				if len(want) > req.Window.Limit {
@@ -65,11 +66,11 @@ func TestAPageAfterANameIsThatPartOfTheWholeList(t *testing.T) {
 					wantNext = want[len(want)-1]
 				}
 				if got, next := read(req); !slices.Equal(got, want) || next != wantNext {
-					t.Fatalf("seed %d, step %d, after %q: %q and then %q, of %q", seed, step, req.After, got, next, whole)
+					t.Fatalf("step %d, after %q: %q and then %q, of %q", step, req.After, got, next, whole)
 				}
 			}
 		}
-	}
+	})
 }
 
 func TestALatePageListsNoMoreNamesThanTheFirst(t *testing.T) {

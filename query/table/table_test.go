@@ -3,7 +3,6 @@ package table_test
 import (
 	"fmt"
 	"io"
-	"math/rand/v2"
 	"slices"
 	"sync/atomic"
 	"testing"
@@ -13,6 +12,9 @@ import (
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/disputes"
 	"github.com/stemedb/stemedb/query/table"
+	"github.com/stemedb/stemedb/tests/testkit/expirytest"
+	"github.com/stemedb/stemedb/tests/testkit/historytest"
+	"github.com/stemedb/stemedb/tests/testkit/kindtest"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
 	"github.com/stemedb/stemedb/tests/testkit/scenario"
 	"github.com/stemedb/stemedb/tests/testkit/tabletest"
@@ -43,22 +45,21 @@ func TestScenarios(t *testing.T) {
 
 // A table reads ahead, and counts most rows without resolving them. Neither may show.
 func TestTableAgreesWithSingleAnswers(t *testing.T) {
-	flats, predicates := []string{"a", "b", "c"}, []string{"rent", "price"}
-	for seed := range uint64(20) {
-		f, random := newFixture(t), rand.New(rand.NewPCG(seed, 2))
-		var claims []*assertion.Assertion
+	kindtest.EachSeed(t, 20, func(t *testing.T, seed uint64) {
+		f := newFixture(t)
+		h := historytest.New(f, seed, kindtest.Profile{})
 		for step := range 30 {
-			f.Write(querytest.RandomChange(random, f.Store.Clock, flats, predicates, &claims))
+			h.Step()
 			f.Options.At = f.Store.Clock
 			var req table.TableRequest
 			req.Answers = true
 			if step%3 == 0 {
-				req.Filter.AsOf = new(f.Store.Clock - random.Uint64N(200))
+				req.Filter.AsOf = new(max(f.Store.Clock-uint64(h.Random(200)), expirytest.State(t, f.Store).Logged.Time))
 			}
 			whole := f.table(req)
 			req.Window.Limit = 1
 			if f.table(req).Total != len(whole.Rows) {
-				t.Fatalf("seed %d, step %d: a total of %d for %d rows", seed, step, f.table(req).Total, len(whole.Rows))
+				t.Fatalf("step %d: a total of %d for %d rows", step, f.table(req).Total, len(whole.Rows))
 			}
 			for _, row := range whole.Rows {
 				for _, predicate := range whole.Columns {
@@ -66,12 +67,12 @@ func TestTableAgreesWithSingleAnswers(t *testing.T) {
 					a.Filter.AsOf = req.Filter.AsOf
 					alone := querytest.Run(f.Fixture, query.Reader.Answer, query.AnswerRequest{Ask: a, Lens: f.Lens("skeptic")}).Answer
 					if cell, ok := row.Cells[predicate]; ok != (alone.Verdict != v1.VerdictNone) || ok && querytest.AsJSON(cell.Answer) != querytest.AsJSON(alone) {
-						t.Fatalf("seed %d, step %d: %s, but asked alone %s", seed, step, querytest.AsJSON(cell), querytest.AsJSON(alone))
+						t.Fatalf("step %d: %s, but asked alone %s", step, querytest.AsJSON(cell), querytest.AsJSON(alone))
 					}
 				}
 			}
 		}
-	}
+	})
 }
 
 func TestTableFindsColumnsAndClaimsBeyondWhatItReadsAhead(t *testing.T) {

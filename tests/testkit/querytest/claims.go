@@ -3,11 +3,9 @@ package querytest
 import (
 	"encoding/json"
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/zeebo/blake3"
 
@@ -60,44 +58,6 @@ func Supersede(a *assertion.Assertion, how assertion.SupersessionType, at uint64
 	s := &assertion.Supersession{Superseded: a.ContentHash(), Type: how, Reason: "a test", Timestamp: at}
 	s.Sign(claimtest.Key("owner"))
 	return s
-}
-
-// RandomChange returns a claim on one of the flats, or an entry that bears on earlier ones. It adds new
-// claims to those that it is given.
-func RandomChange(random *rand.Rand, clock uint64, flats, predicates []string, claims *[]*assertion.Assertion) assertion.Entry {
-	pick := func(from ...string) string { return from[random.IntN(len(from))] }
-	value, undo := assertion.Reference(pick("Lyon", "Lyons", "Paris")), random.IntN(2) == 0
-	kind := random.IntN(14)
-	if len(*claims) > 0 {
-		old := (*claims)[random.IntN(len(*claims))]
-		switch kind {
-		case 0:
-			return Supersede(old, []assertion.SupersessionType{assertion.Retracts, assertion.Restores}[random.IntN(2)], clock)
-		case 1:
-			return Rent(old.Subject, 0, "advert", clock, func(a *assertion.Assertion) {
-				a.Predicate, a.Object, a.ParentHash, a.Lifecycle = old.Predicate, old.Object, new(old.ContentHash()), assertion.Deprecated
-			})
-		case 2:
-			return &assertion.SourceStatus{Source: old.SourceHash, Retracted: undo, Reason: "a test"}
-		case 3:
-			return &assertion.Settlement{Subject: old.Subject, Predicate: old.Predicate, Value: &value, Reason: "a test"}
-		}
-	}
-	switch kind {
-	case 4:
-		return &assertion.Alias{Name: flats[0], Canonical: pick(flats[1:]...), Removed: undo}
-	case 5, 6:
-		return &assertion.Alias{Name: "Lyons", Canonical: "Lyon", Removed: undo}
-	case 7:
-		order := random.Perm(len(predicates)) // so that descriptions overlap
-		aliases := []string{predicates[order[1]]}[:random.IntN(2)]
-		return &assertion.Predicate{Name: predicates[order[0]], Aliases: aliases, Values: pick(assertion.ValuesOne, assertion.ValuesMany), Removed: undo && len(aliases) == 0}
-	}
-	soon := time.Unix(int64(clock)+35, 0).UTC().Format(time.RFC3339)
-	metadata := pick("", "", "", `{"denies":true}`, `{"valid_from":"`+soon+`"}`, `{"valid_until":"`+soon+`"}`)
-	claim := Offer(pick(flats...), pick(predicates...), value, pick("one", "two", "three"), metadata)
-	*claims = append(*claims, claim)
-	return claim
 }
 
 // ClaimOf makes a claim out of "source: subject predicate value", where the value may begin with

@@ -2,7 +2,6 @@ package querytest
 
 import (
 	"fmt"
-	"math/rand/v2"
 
 	"github.com/zeebo/blake3"
 
@@ -55,32 +54,4 @@ func Undo(step *assertion.ImportStep) *assertion.ImportStep {
 	undo := &assertion.ImportStep{Import: step.Import, Source: step.Source, Action: assertion.ImportUndo, Hashes: []assertion.Hash{step.Hash()}, Timestamp: Now}
 	undo.Sign(claimtest.Key("owner"))
 	return undo
-}
-
-// EditionHistory returns claims of three sources on the rents and sizes of three flats, mixed with
-// editions, their undoing, and descriptions by which age counts or does not.
-func EditionHistory(seed uint64, length int) (history []assertion.Entry) {
-	random, standing := rand.New(rand.NewPCG(seed, 9)), map[string][]*assertion.ImportStep{}
-	pick := func(from ...string) string { return from[random.IntN(len(from))] }
-	for i := range uint64(length) {
-		source, predicate, date := pick("one", "two", "three"), pick("rent", "size"), Now-1e7+i*1e5
-		switch kind, made := random.IntN(12), standing[source]; {
-		case kind < 4:
-			edition := Edition(source, date, func(e *assertion.ImportStep) {
-				if len(made) > 0 && random.IntN(6) > 0 {
-					e.Position, e.KeepsDates = made[len(made)-1].Position, made[len(made)-1].KeepsDates
-				} else {
-					e.Position, e.KeepsDates = random.Uint64N(4), random.IntN(4) == 0
-				}
-			})
-			history, standing[source] = append(history, edition), append(made, edition)
-		case kind == 4 && len(made) > 0:
-			history, standing[source] = append(history, Undo(made[len(made)-1])), made[:len(made)-1]
-		case kind == 5:
-			history = append(history, &assertion.Predicate{Name: "rent", Values: assertion.ValuesOne, Decay: pick("", "none", "3d"), Changes: random.IntN(3) == 0})
-		default:
-			history = append(history, Rent(pick("loft", "attic", "cellar"), float64(random.IntN(3)), source, date, func(a *assertion.Assertion) { a.Predicate = predicate }))
-		}
-	}
-	return history
 }

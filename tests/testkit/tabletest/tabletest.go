@@ -22,11 +22,13 @@ type Written struct {
 	Rows    []v1.TableRow
 }
 
-// Read returns a table by the lens skeptic, with aliases.
+// Read returns a table with aliases, by the lens skeptic unless the request has another.
 func Read(f *querytest.Fixture, tables *table.Maker, req table.TableRequest) (got Written) {
 	f.Helper()
 	req.Aliases = true
-	req.Lens = f.Lens("skeptic")
+	if req.Lens == nil {
+		req.Lens = f.Lens("skeptic")
+	}
 	err := f.Engine.With(f.Context(), f.Options, func(r query.Reader) error {
 		t, err := tables.Table(r, req)
 		if err != nil {
