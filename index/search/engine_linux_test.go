@@ -7,7 +7,7 @@ import (
 )
 
 func TestALackOfDescriptorsDoesNotDiscardTheIndex(t *testing.T) {
-	saved := newStore(t, history(8, 5)...).start(Config{})
+	saved := newStore(t).tell(8, 5).start(Config{})
 	saved.saveAndStop()
 	var usual syscall.Rlimit
 	check(t, syscall.Getrlimit(syscall.RLIMIT_NOFILE, &usual))

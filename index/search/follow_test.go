@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"sync"
@@ -14,71 +13,74 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/historytest"
+	"github.com/stemedb/stemedb/tests/testkit/indextest"
+	"github.com/stemedb/stemedb/tests/testkit/kindtest"
 	"github.com/stemedb/stemedb/tests/testkit/wait"
 )
 
-// history makes every kind of entry that bears on documents, about few enough names that
-// the entries meet.
-func history(seed uint64, length int) (entries []assertion.Entry) {
-	random := rand.New(rand.NewPCG(seed, 0))
-	pick := func(kind string, n int) string { return fmt.Sprint(kind, random.IntN(n)) }
-	claims := []*assertion.Assertion{claim("first", "p0", "0")}
-	entries = append(entries, claims[0])
-	for len(entries) < length {
-		old, yes := *claims[random.IntN(len(claims))], random.IntN(2) == 0
-		var entry assertion.Entry
-		switch kind := random.IntN(14); kind {
-		case 0:
-			entry = retraction(&old)
-		case 1:
-			entry = &assertion.SourceStatus{Source: old.SourceHash, Retracted: yes, Reason: "r"}
-		case 2:
-			entry = &assertion.Source{Hash: old.SourceHash, Title: pick("title", 9)}
-		case 3:
-			entry = &assertion.Alias{Name: pick("s", 4), Canonical: pick("s1", 2), Removed: yes}
-		case 4:
-			names := random.Perm(5)
-			entry = &assertion.Predicate{Name: fmt.Sprint("p", names[0]), Aliases: []string{fmt.Sprint("p", names[1])},
-				Description: pick("about", 9), Type: assertion.TypeNumber, Values: assertion.ValuesOne, Removed: random.IntN(4) == 0}
-		case 5:
-			entry = &assertion.Decision{Claim: old.ContentHash(), Approved: yes, Reviewer: "r", Reason: "r"}
-		case 6:
-			entry = &assertion.Settlement{Subject: old.Subject, Predicate: old.Predicate, Value: new(assertion.Text(pick("v", 9))), Reason: "r"}
-		case 7:
-			old.Signatures = []assertion.Signature{{AgentID: claimtest.Agent(pick("cosigner", 3)), Version: assertion.SignatureV2}}
-			entry = &old
-		case 8:
-			old.ParentHash, old.Lifecycle = new(old.ContentHash()), assertion.Rejected
-			entry = &old
-		default:
-			fresh := claim(pick("s", 12), pick("p", 5), pick("", 20), random.Float32(), 1)
-			claims, entry = append(claims, fresh), fresh
-			if kind == 9 {
-				entry = quarantined(fresh)
-			}
-		}
-		entries = append(entries, entry)
+// history is a random one in a store, about few enough names that its entries meet.
+type history struct {
+	*kindtest.History
+	store  *store
+	driver *historytest.Index
+}
+
+func (s *store) history(seed uint64) history {
+	profile := kindtest.Profile{Subjects: []string{"s0", "s1", "s2", "s3", "t/4", "t/5"}, Predicates: []string{"p0", "p1", "p2", "p3"},
+		Sources: []string{"one", "two", "three", "four", "five", "six", "seven"}, Weights: map[string]int{"vector": 50, "source": 5}}.
+		Excluding("it changes its parent, but the feed hides it", "quarantined transition").
+		Excluding("a document keeps the terms of expired claims until it is read again", "expiry")
+	driver := &historytest.Index{T: s.t, Log: &indextest.Log{DB: s.db, Entries: s.applied.Load(), Clock: epoch + s.applied.Load() + 1}, Tick: 1}
+	return history{kindtest.NewHistory(s.t, driver, kindtest.Seeded(seed), profile), s, driver}
+}
+
+func (h history) step() {
+	h.Step()
+	h.store.applied.Store(h.driver.Log.Entries)
+}
+
+// finishWork is needed before a comparison, since documents differ while claims are counted again.
+func (h history) finishWork() {
+	h.driver.Slice(kindtest.AllSteps)
+	h.store.applied.Store(h.driver.Log.Entries)
+}
+
+// tell adds the beginning of a history to the store.
+func (s *store) tell(seed uint64, steps int) *store {
+	if steps == 0 {
+		return s
 	}
-	return entries
+
+	h := s.history(seed)
+	h.Exclude("a saved index is not resumed after it", "erasure", "erasure of a name")
+	for step := range steps {
+		h.step()
+		if step%50 == 49 || step == steps-1 {
+			h.finishWork()
+		}
+	}
+	return s
 }
 
 func TestFollowingEqualsBuilding(t *testing.T) {
-	for seed := range uint64(3) {
+	kindtest.EachSeed(t, 3, func(t *testing.T, seed uint64) {
 		r := newStore(t, claim("kept", "p", "kept")).start(Config{})
-		for i, entry := range history(seed, 240) {
-			r.write(entry)
-			if i%(int(seed)+1) == 0 {
+		h := r.history(seed)
+		for step := range 240 {
+			h.step()
+			if step%(int(seed%3)+1) == 0 {
 				r.current()
 			}
-			if i%12 == 11 {
+			if step%12 == 11 {
+				h.finishWork()
 				r.mustEqualFresh()
 			}
 		}
 		if n := r.failures.Load(); n > 0 {
-			t.Errorf("seed %d: the index started over %d times", seed, n)
+			t.Errorf("the index started over %d times", n)
 		}
-	}
+	})
 }
 
 func TestChangesLargerThanABatch(t *testing.T) {
@@ -166,33 +168,26 @@ func TestInterruptedBuildContinues(t *testing.T) {
 }
 
 func TestIndexOnDiskIsResumedOrRebuilt(t *testing.T) {
-	entries := history(7, 200)
-	storeOf := func(t *testing.T, entries []assertion.Entry) *store {
-		s := newStore(t)
-		for _, entry := range entries {
-			s.write(entry)
-		}
-		return s
-	}
-	saved := storeOf(t, entries[:100]).start(Config{})
+	saved := newStore(t).tell(7, 100).start(Config{})
 	saved.saveAndStop()
 	flip := func(data []byte) []byte { data[len(data)/2] ^= 1; return data }
 	halve := func(data []byte) []byte { return data[:len(data)/2] }
 	for name, tc := range map[string]struct {
-		log     []assertion.Entry
-		files   string
-		damage  func([]byte) []byte
-		resumes bool
+		// The log has some steps of the saved history, and then some of another one.
+		same, other int
+		files       string
+		damage      func([]byte) []byte
+		resumes     bool
 	}{
-		"the same state":           {log: entries[:100], resumes: true},
-		"an older index":           {log: entries, resumes: true},
-		"an older store":           {log: entries[:50]},
-		"another history":          {log: history(8, 100)},
-		"a longer, forked history": {log: append(entries[:50:50], history(8, 100)...)},
-		"a flipped bit":            {log: entries, files: "*.zap", damage: flip},
-		"a short segment":          {log: entries, files: "*.zap", damage: halve},
-		"a garbled manifest":       {log: entries, files: "CURRENT", damage: flip},
-		"an empty manifest":        {log: entries, files: "CURRENT", damage: func([]byte) []byte { return nil }},
+		"the same state":           {same: 100, resumes: true},
+		"an older index":           {same: 200, resumes: true},
+		"an older store":           {same: 50},
+		"another history":          {other: 100},
+		"a longer, forked history": {same: 50, other: 100},
+		"a flipped bit":            {same: 200, files: "*.zap", damage: flip},
+		"a short segment":          {same: 200, files: "*.zap", damage: halve},
+		"a garbled manifest":       {same: 200, files: "CURRENT", damage: flip},
+		"an empty manifest":        {same: 200, files: "CURRENT", damage: func([]byte) []byte { return nil }},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
@@ -200,7 +195,7 @@ func TestIndexOnDiskIsResumedOrRebuilt(t *testing.T) {
 			if tc.damage != nil {
 				rewrite(t, filepath.Join(dir, tc.files), tc.damage)
 			}
-			r := storeOf(t, tc.log).start(Config{Dir: dir})
+			r := newStore(t).tell(7, tc.same).tell(8, tc.other).start(Config{Dir: dir})
 			r.mustEqualFresh()
 			if resumed := r.rebuilds.Load() == 0; resumed != tc.resumes {
 				t.Errorf("resumed: %t, want %t", resumed, tc.resumes)
@@ -234,7 +229,7 @@ func TestDamageUnderARunningIndex(t *testing.T) {
 			r.write(claim("one", "more", "claim"))
 		},
 	} {
-		r := newStore(t, history(1, 50)...).start(Config{})
+		r := newStore(t).tell(1, 50).start(Config{})
 		check(t, r.current().engine.Flush(t.Context()))
 		damage(r)
 		wait.For(t, "the "+name+" index is rebuilt", func() bool { return r.rebuilds.Load() > 1 })
