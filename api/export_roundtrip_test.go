@@ -23,11 +23,15 @@ import (
 	"github.com/stemedb/stemedb/guard/defense"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/historytest"
+	"github.com/stemedb/stemedb/tests/testkit/kindtest"
 )
 
 const asRoot = "X-API-Key: " + rootSecret
 
-func isSpam(a *assertion.Assertion) bool { return bytes.Contains(a.SourceMetadata, []byte("spam")) }
+func isSpam(a *assertion.Assertion) bool {
+	return bytes.Contains(a.SourceMetadata, []byte(kindtest.Spam))
+}
 
 // wary quarantines what has spam in its metadata, unless an editor signs it.
 type wary struct{}
@@ -51,180 +55,78 @@ func waryNode(t testing.TB, authenticates bool) *fixture {
 	return f
 }
 
-// The few names of a history, so that its steps meet.
-var (
-	historySubjects   = []string{"Kiln", "Oven"}
-	historyPredicates = []string{"glaze", "coating"}
-	historyAgents     = []string{"ann", "ben", "editor"}
-	historyValues     = []assertion.ObjectValue{assertion.Text("matt"), assertion.Text("Matt"), assertion.Text("Oven"), assertion.Number(3)}
-	historySources    = []assertion.Hash{{1}, {2}, {3}}
-)
+// exportable is the profile of what is exported and imported again. It has few names, so that its steps meet.
+func exportable() kindtest.Profile {
+	return historytest.OverHTTP(kindtest.Profile{Subjects: []string{"Kiln", "Oven"}, Predicates: []string{"glaze", "coating"}, Signers: []string{"ann", "ben", "editor"},
+		Values:  []assertion.ObjectValue{assertion.Text("matt"), assertion.Text("Matt"), assertion.Text("Oven"), assertion.Number(3)},
+		Classes: []assertion.SourceClass{assertion.Regulatory, assertion.Anecdotal}, Ages: []uint64{100, 200, 9_000_000},
+		Weights: map[string]int{"claim": 35, "quarantine": 30, "transition": 20, "quarantined transition": 8, "review": 12, "cosignature": 10, "replacement": 8, "decision": 10}})
+}
 
-// chronicle sends random requests to a node. Some are refused, which is part of a history too.
+// chronicle sends a history to a node. It leaves out what an export does not keep.
 type chronicle struct {
-	*rapid.T
-	node   *fixture
-	claims []assertion.Assertion // without signatures
-	epochs []assertion.Hash
-	// itemized says that decisions get a basis, as they do since version 0.4, and older that one has none.
-	itemized, older bool
+	*historytest.HTTP
+	// leader does what the fixture's store does not do by itself.
+	leader *historytest.Index
+	spam   map[assertion.Hash]bool
+	// edited has the sources that have had an edition.
+	edited map[assertion.Hash]bool
+	// older says that a decision has no basis.
+	older bool
+	// joinsValues says that there is an alias of a value.
+	joinsValues bool
 }
 
-func oneOf[T any](h *chronicle, label string, from ...T) T {
-	return rapid.SampledFrom(from).Draw(h.T, label)
-}
-
-func (h *chronicle) sometimes(label string) bool { return oneOf(h, label, false, false, true) }
-func (h *chronicle) agent() string               { return oneOf(h, "agent", historyAgents...) }
-func (h *chronicle) time() uint64                { return now - oneOf[uint64](h, "age", 100, 200, 9_000_000) }
-
-func (h *chronicle) earlier() assertion.Assertion {
-	return h.claims[rapid.IntRange(0, len(h.claims)-1).Draw(h.T, "claim")]
-}
-
-func (h *chronicle) earlierHash() *assertion.Hash {
-	a := h.earlier()
-	return new(a.ContentHash())
-}
-
-func (h *chronicle) post(path string, body any) (stored bool) {
-	answer := h.node.do(http.MethodPost, path, text(h.node.t, body), jsonType, asRoot)
-	h.Logf("%s %s: %d", path, text(h.node.t, body), answer.Code)
-	if answer.Code == http.StatusBadRequest || answer.Code >= http.StatusInternalServerError {
-		h.Fatalf("%s: %s", path, answer.Body)
-	}
-	return answer.Code < http.StatusMultipleChoices
-}
-
-func (h *chronicle) send(a assertion.Assertion) {
-	unsigned := a
-	if h.post("/v1/assert", signed(&a, h.agent())) {
-		h.claims = append(h.claims, unsigned)
+func newChronicle(t testing.TB, node *fixture) *chronicle {
+	t.Helper()
+	return &chronicle{
+		HTTP:   &historytest.HTTP{T: t, Client: inprocess.Client(node.server, nil), URL: "http://localhost", APIKey: rootSecret, Clock: node.store.LogTime},
+		leader: &historytest.Index{T: t, Log: node.store.Log}, spam: map[assertion.Hash]bool{}, edited: map[assertion.Hash]bool{},
 	}
 }
 
-func (h *chronicle) metadata() json.RawMessage {
-	spam := []byte(`{"note":"spam"}`)
-	return oneOf(h, "metadata", nil, spam, spam, []byte(`{"denies":true}`), []byte(`{"valid_until":1000}`))
-}
+func (c *chronicle) Slice(steps int) { c.leader.Slice(steps) }
 
-func (h *chronicle) state() {
-	a := claim(func(a *assertion.Assertion) {
-		a.Subject, a.Predicate, a.Object = oneOf(h, "subject", historySubjects...), oneOf(h, "predicate", historyPredicates...), oneOf(h, "value", historyValues...)
-		a.SourceHash, a.SourceClass = oneOf(h, "source", historySources...), oneOf(h, "class", assertion.Regulatory, assertion.Anecdotal)
-		a.Timestamp, a.SourceMetadata = h.time(), h.metadata()
-	})
-	if len(h.claims) > 0 && h.sometimes("derived") {
-		// An export leaves out a hidden original, and its copies then count separately.
-		if original := h.earlier(); !isSpam(&original) {
-			a.DerivedFrom = []assertion.Hash{original.ContentHash()}
+func (c *chronicle) Write(entries ...assertion.Entry) bool {
+	for _, a := range kindtest.ClaimsIn(entries...) {
+		c.spam[a.ContentHash()] = isSpam(a)
+		if len(a.DerivedFrom) > 0 && c.spam[a.DerivedFrom[0]] { // the copies of a hidden original would count separately
+			return false
+		}
+		if c.edited[a.SourceHash] { // an export has the editions after all claims, so they would cover later ones too
+			return false
 		}
 	}
-	if len(h.epochs) > 0 && h.sometimes("in an epoch") {
-		a.Epoch = new(oneOf(h, "epoch", h.epochs...))
+	if step, ok := kindtest.Unwrapped(entries[len(entries)-1]).(*assertion.ImportStep); ok && step.Action == assertion.ImportEdition {
+		c.edited[step.Source] = true
 	}
-	h.send(*a)
-}
 
-func (h *chronicle) cosign() { h.send(h.earlier()) }
-
-func (h *chronicle) transition() {
-	a := h.earlier()
-	a.ParentHash = new(a.ContentHash())
-	a.Lifecycle, a.Timestamp, a.SourceMetadata = oneOf(h, "stage", assertion.Lifecycles()...), h.time(), h.metadata()
-	h.send(a)
-}
-
-func (h *chronicle) review() {
-	suspects := slices.DeleteFunc(slices.Clone(h.claims), func(a assertion.Assertion) bool { return !isSpam(&a) })
-	if len(suspects) == 0 {
-		return
-	}
-	suspect := oneOf(h, "suspect", suspects...)
-	verdict := oneOf(h, "verdict", "/approve", "/approve", "/reject")
-	if h.older { // an export does not tell what support such a decision has lost by a rejection, as docs/reference/export-format.md says
-		verdict = "/approve"
-	}
-	h.post(fmt.Sprint("/v1/admin/quarantine/", suspect.ContentHash(), verdict), v1.DecisionRequest{Reason: "read"})
-}
-
-func (h *chronicle) supersede() {
-	s := &assertion.Supersession{Superseded: *h.earlierHash(), Reason: "checked", Timestamp: h.time(),
-		Type: oneOf(h, "type", assertion.Replaces, assertion.Replaces, assertion.Refines, assertion.Retracts, assertion.Restores)}
-	if s.Type == assertion.Replaces || s.Type == assertion.Refines {
-		s.By = h.earlierHash()
-		if *s.By == s.Superseded {
-			return
+	switch e := entries[0].(type) {
+	case *assertion.Settlement:
+		c.older = true
+		e.Evidence = c.withoutSpam(e.Evidence)
+	case *assertion.Alias:
+		c.joinsValues = c.joinsValues || !slices.Contains(exportable().Subjects, e.Name) || !slices.Contains(exportable().Subjects, e.Canonical)
+	case *assertion.Decision: // an export does not tell what support an older decision has lost by a rejection
+		if c.older && !e.Approved {
+			return false
 		}
 	}
-	s.Sign(claimtest.Key(h.agent()))
-	h.post("/v1/supersede", s)
+	return c.HTTP.Write(entries...)
 }
 
-func (h *chronicle) vote() {
-	h.post("/v1/vote", vote(h.agent(), *h.earlierHash(), oneOf(h, "weight", 1, 0.25)))
+func (c *chronicle) Decide(decision assertion.Entry) bool {
+	switch e := decision.(type) {
+	case *assertion.Settlement:
+		e.Evidence = c.withoutSpam(e.Evidence)
+	case *assertion.Settlements:
+		e.Decisions[0].Evidence = c.withoutSpam(e.Decisions[0].Evidence)
+	}
+	return c.HTTP.Decide(decision)
 }
 
-func (h *chronicle) epoch() {
-	var older *assertion.Hash
-	if len(h.epochs) > 0 {
-		older = new(oneOf(h, "epoch", h.epochs...))
-	}
-	if e := epoch(h.agent(), fmt.Sprint("edition ", len(h.epochs)), older); h.post("/v1/epoch", e) {
-		h.epochs = append(h.epochs, e.Hash())
-	}
-}
-
-func (h *chronicle) source() {
-	hash := oneOf(h, "source", historySources...)
-	if action := oneOf(h, "action", "retract", "reinstate", "register"); action != "register" {
-		h.post(fmt.Sprint("/v1/sources/", hash, "/", action), map[string]string{"reason": "audited"})
-	} else {
-		h.post("/v1/sources", &assertion.Source{Hash: hash, Title: oneOf(h, "title", "first", "second"), SourceClass: assertion.Expert})
-	}
-}
-
-func (h *chronicle) alias() {
-	first := oneOf(h, "alias", 0, 1)
-	h.post("/v1/concepts/aliases", &assertion.Alias{Name: historySubjects[first], Canonical: historySubjects[1-first], Removed: h.sometimes("removed")})
-}
-
-func (h *chronicle) describe() {
-	first := oneOf(h, "predicate", 0, 1)
-	p := &assertion.Predicate{Name: historyPredicates[first], Values: oneOf(h, "values", assertion.ValuesOne, assertion.ValuesMany),
-		Type: oneOf(h, "type", "", assertion.TypeCode, assertion.TypeEntity), Removed: h.sometimes("removed")}
-	if h.sometimes("has another name") {
-		p.Aliases = []string{historyPredicates[1-first]}
-	}
-	if h.itemized {
-		p.Prefer = oneOf(h, "prefer", nil, []string{}, []string{historySources[0].String()}, []string{historySources[2].String(), historySources[1].String()})
-		p.Lens = oneOf(h, "own lens", "", assertion.DefaultLens, "recency")
-	}
-	h.post("/v1/predicates", p)
-}
-
-func (h *chronicle) decide() {
-	s := &assertion.Settlement{Subject: oneOf(h, "subject", historySubjects...), Predicate: oneOf(h, "predicate", historyPredicates...), Reason: "agreed", By: "the guild"}
-	if !h.sometimes("reopens") {
-		s.Value = new(oneOf(h, "value", historyValues...))
-	}
-	if h.sometimes("follows a claim") {
-		a := h.earlier()
-		s.Subject, s.Predicate, s.Value = a.Subject, a.Predicate, &a.Object
-		if !isSpam(&a) { // an export leaves out hidden claims
-			s.Evidence = []assertion.Hash{a.ContentHash()}
-		}
-	}
-	if h.itemized {
-		h.post("/v1/decisions", s)
-		return
-	}
-	h.older = true
-	h.node.do(http.MethodPost, "/v1/decisions", text(h.node.t, s), jsonType, asRoot, v1.HeaderVerbatim+": true")
-}
-
-func (h *chronicle) erase() {
-	h.post("/v1/erasures", v1.EraseRequest{Hashes: []assertion.Hash{*h.earlierHash()}, Reason: "ticket 7"})
+func (c *chronicle) withoutSpam(claims []assertion.Hash) []assertion.Hash {
+	return slices.DeleteFunc(claims, func(claim assertion.Hash) bool { return c.spam[claim] })
 }
 
 // imported returns a fresh node that has imported an export of another one, without a refusal.
@@ -309,9 +211,9 @@ func sameAnswers(fail rapid.TB, origin, fresh *fixture, targets ...string) {
 // everyQuestion asks all that a history can bear on, with one lens besides the skeptic and layered.
 func everyQuestion(lensName string) []string {
 	targets := []string{"/v1/decisions", "/v1/concepts/aliases", "/v1/directory", "/v1/query?include=superseded,retracted"}
-	for _, subject := range historySubjects {
+	for _, subject := range exportable().Subjects {
 		targets = append(targets, "/v1/subjects/"+subject)
-		for _, predicate := range historyPredicates {
+		for _, predicate := range exportable().Predicates {
 			question := "?subject=" + subject + "&predicate=" + predicate
 			targets = append(targets, "/v1/answer"+question, "/v1/skeptic"+question, "/v1/layered"+question+"&aliases=false", "/v1/query"+question+"&lens="+lensName)
 		}
@@ -319,41 +221,38 @@ func everyQuestion(lensName string) []string {
 	return targets
 }
 
-// oneRun closes the nodes of one run of a property when that run ends.
+// oneRun is one run of a property: it fails that run, and closes its nodes when it ends.
 type oneRun struct {
 	testing.TB
 	run *rapid.T
 }
 
-func (o oneRun) Cleanup(f func()) { o.run.Cleanup(f) }
+func (o oneRun) Cleanup(f func())                  { o.run.Cleanup(f) }
+func (o oneRun) Fatal(what ...any)                 { o.run.Fatal(what...) }
+func (o oneRun) Fatalf(format string, what ...any) { o.run.Fatalf(format, what...) }
 
 // Whatever has happened in a cluster, a fresh one that imports its export answers the same.
 func TestAnExportGivesTheSameAnswers(t *testing.T) {
 	lenses := slices.DeleteFunc(lens.Names(), func(name string) bool { return name == "constraints" }) // it answers other predicates
+	profile := exportable().Excluding("the fixture's clock stands still, so nothing would get old", "expiry")
 	rapid.Check(t, func(rt *rapid.T) {
 		scope := oneRun{t, rt}
-		h := &chronicle{T: rt, node: waryNode(scope, true)}
-		steps := []func(){h.state, h.state, h.state, h.cosign, h.cosign, h.transition, h.transition, h.review, h.review, h.supersede, h.supersede,
-			h.vote, h.epoch, h.source, h.alias, h.describe, h.decide, h.decide, h.erase}
-		h.state()
-		raised := oneOf(h, "a basis from step", 0, 0, 15, -1)
-		for step := range rapid.IntRange(10, 40).Draw(rt, "steps") {
-			if step == raised {
-				h.itemized = true
-			}
-			steps[rapid.IntRange(0, len(steps)-1).Draw(rt, "step")]()
-		}
-		fresh := imported(scope, rt, h.node, "", !h.sometimes("without authentication"), oneOf(h, "batch", 500, 2))
-		if h.sometimes("imports twice") {
-			importAll(scope, rt, h.node, fresh, "", 500)
-		}
-		sameAnswers(rt, h.node, fresh, everyQuestion(oneOf(h, "lens", lenses...))...)
+		node, random := waryNode(scope, true), kindtest.Random(func(n int) int { return rapid.IntRange(0, n-1).Draw(rt, "choice") })
+		driver := newChronicle(scope, node)
+		kindtest.NewHistory(rt, driver, random, profile).Steps(10 + random(31))
 
-		question := "?subject=" + oneOf(h, "subject", historySubjects...) + "&predicate=" + oneOf(h, "predicate", historyPredicates...)
+		fresh := imported(scope, rt, node, "", !random.OneIn(3), kindtest.Pick(random, 500, 2))
+		if random.OneIn(3) {
+			importAll(scope, rt, node, fresh, "", 500)
+		}
+		sameAnswers(rt, node, fresh, everyQuestion(kindtest.Pick(random, lenses...))...)
+
+		question := "?subject=" + kindtest.Pick(random, profile.Subjects...) + "&predicate=" + kindtest.Pick(random, profile.Predicates...)
 		part := waryNode(scope, true)
-		// A record that needs one outside the selection is refused, as docs/reference/export-format.md says.
-		if refusals := importInto(scope, rt, h.node, part, question, 500); len(refusals) == 0 {
-			sameAnswers(rt, h.node, part, "/v1/answer"+question)
+		// A record that needs one outside the selection is refused, as docs/reference/export-format.md says. And a
+		// selection lacks the aliases that spell one of its values in another case.
+		if refusals := importInto(scope, rt, node, part, question, 500); len(refusals) == 0 && !driver.joinsValues {
+			sameAnswers(rt, node, part, "/v1/answer"+question)
 		}
 	})
 }

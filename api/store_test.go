@@ -80,7 +80,9 @@ func (s *store) Write(ctx context.Context, caller cluster.Caller, entries ...ass
 	}()
 	written, err := s.Log.Write(ctx, caller, entries...)
 	if p, ok := entries[0].(*assertion.Publication); ok && p.Action != assertion.NoteBases && err == nil { // as a leader would
-		_, err = s.Slice(index.SliceSteps)
+		for left := (cluster.Work{Stages: 1}); err == nil && left.Stages > 0; {
+			left, err = s.Slice(index.SliceSteps)
+		}
 	}
 	return written, err
 }
