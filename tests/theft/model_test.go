@@ -3,7 +3,6 @@ package theft
 import (
 	"context"
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"testing"
 
@@ -11,7 +10,9 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/historytest"
 	"github.com/stemedb/stemedb/tests/testkit/indextest"
+	"github.com/stemedb/stemedb/tests/testkit/kindtest"
 )
 
 const modelTime = 1_700_000_000
@@ -27,6 +28,7 @@ func byAdministrator(e assertion.Entry) assertion.Entry {
 // counted is the answer to the question from its sums, from its claims, and as a view of the past has it.
 func counted(t *testing.T, log *indextest.Log) (ways [3]string) {
 	log.Clock = modelTime + 1
+	defer func() { log.Clock = modelTime }()
 	engine := query.New(func(ctx context.Context, c cluster.Consistency) (query.View, error) { return log.Read(ctx, c) }, nil, nil)
 	for way := range ways {
 		ask := query.Ask{Filter: assertion.Filter{Subject: "s", Predicate: "p"}, AgentVoices: true, Explain: way == 1}
@@ -44,74 +46,81 @@ func counted(t *testing.T, log *indextest.Log) (ways [3]string) {
 	return ways
 }
 
-// randomHistory has claims, copies, co-signatures, retractions, transitions and successions.
-func randomHistory(r *rand.Rand) (entries []assertion.Entry) {
-	who := func() string { return []string{"victim", "victim", "a", "b", "c"}[r.IntN(5)] }
-	var claims []*assertion.Assertion
-	for i := range 40 {
-		at := uint64(modelTime - 1000 + i)
-		claim := draft("s", "p", fmt.Sprint("value ", r.IntN(3)), fmt.Sprint("source ", r.IntN(3)), at)
-		var earlier *assertion.Assertion
-		kind := 0
-		if len(claims) > 0 {
-			earlier, kind = claims[r.IntN(len(claims))], r.IntN(9)
-		}
-		switch kind {
-		case 3:
-			claim.Object, claim.DerivedFrom = earlier.Object, []assertion.Hash{earlier.ContentHash()}
-			fallthrough
-		case 0, 1, 2:
-			claims = append(claims, signed(who(), claim))
-			entries = append(entries, claims[len(claims)-1])
-		case 4:
-			entries = append(entries, signed(who(), earlier))
-		case 5, 6:
-			entries = append(entries, retraction(who(), earlier, at))
-		case 7:
-			claim.Object, claim.SourceHash, claim.ParentHash, claim.Lifecycle = earlier.Object, earlier.SourceHash, new(earlier.ContentHash()), assertion.Rejected
-			entries = append(entries, signed(who(), claim))
-		case 8:
-			if old, next := who(), who(); old != next {
-				entries = append(entries, succession(old, next, at))
-			}
+// recording gives each entry a log index of its own, and keeps those that were stored.
+type recording struct {
+	*historytest.Index
+	stored []assertion.Recorded[assertion.Entry]
+}
+
+func (r *recording) Decide(decision assertion.Entry) bool { return r.Write(decision) }
+
+func (r *recording) Write(entries ...assertion.Entry) bool {
+	before := len(r.stored)
+	for _, e := range entries {
+		at := r.Log.Clock
+		if r.Index.Write(e) {
+			r.stored = append(r.stored, assertion.Recorded[assertion.Entry]{Entry: e, Commit: assertion.Commit{Position: assertion.Position{Index: r.Log.Entries}, At: at}})
 		}
 	}
-	return entries
+	return len(r.stored) > before
+}
+
+func signersOf(e assertion.Entry) []assertion.AgentID {
+	if claims := kindtest.ClaimsIn(e); len(claims) > 0 {
+		return assertion.Signers(claims[0])
+	}
+	if tombstone, ok := e.(*assertion.Tombstone); ok {
+		return assertion.Signers(tombstone.StandIn())
+	}
+	return assertion.Signers(kindtest.Unwrapped(e))
 }
 
 func TestRevocationLeavesWhatIsNotVoid(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(30) {
-		r := rand.New(rand.NewPCG(seed, 1))
-		log, together, clean := indextest.New(t, modelTime), indextest.New(t, modelTime), indextest.New(t, modelTime)
-		entries, places, stored := randomHistory(r), []assertion.Position{}, []bool{}
-		for _, e := range entries {
-			result := write(t, log, e)
-			places, stored = append(places, assertion.Position{Index: result.Index}), append(stored, result.Results[0].Outcome.Stored())
+	profile := kindtest.Profile{Subjects: []string{"s"}, Predicates: []string{"p"}, Signers: []string{"victim", "victim", "a", "b", "c"},
+		Weights: map[string]int{"cosignature": 15, "retraction": 20, "rotation": 15, "copy": 20, "transition": 15}}.
+		Excluding("the test revokes a key itself", "revocation").
+		Excluding("the model cannot leave out half of an entry", "two signers").
+		Excluding("it names positions or states of its own log, so it cannot be copied to another", "conditional write", "conditional decision",
+			"publication", "erasure", "erasure of a name", "expiry")
+
+	kindtest.EachSeed(t, 30, func(t *testing.T, seed uint64) {
+		log, together, clean := indextest.New(t, modelTime-1000), indextest.New(t, modelTime), indextest.New(t, modelTime)
+		recorded := &recording{Index: &historytest.Index{T: t, Log: log, Tick: 1}}
+		h := kindtest.NewHistory(t, recorded, kindtest.Seeded(seed), profile)
+		h.Steps(40)
+
+		entries := recorded.stored
+		point := kindtest.Pick(h.Random, entries...).Commit.Index
+		for _, after := range []uint64{kindtest.Pick(h.Random, entries...).Commit.Index, point} {
+			h.Note("revoke the victim's first key after entry %d", after)
+			recorded.Write(byAdministrator(&assertion.Revocation{AgentID: claimtest.Agent("victim"), After: new(assertion.LogPoint(assertion.EndOf(after)))}))
 		}
-		revocation := func(after assertion.Position) assertion.Entry {
-			return byAdministrator(&assertion.Revocation{AgentID: claimtest.Agent("victim"), After: (*assertion.LogPoint)(&after)})
-		}
-		point := r.IntN(len(entries))
-		write(t, log, revocation(places[r.IntN(len(entries))]))
-		write(t, log, revocation(places[point]))
 		// In one batch, a revocation must find what is not committed yet.
-		write(t, together, append(slices.Clone(entries), revocation(assertion.Position{Index: places[0].Index, Offset: uint16(point)}))...)
+		if err := together.Replay(recorded.stored...); err != nil {
+			t.Fatal(err)
+		}
 
 		view := must(log.Read(t.Context(), cluster.Consistency{}))
 		keys := view.Keys()
 		if err := view.Close(); err != nil {
 			t.Fatal(err)
 		}
-		for i, e := range entries {
-			void := slices.ContainsFunc(assertion.Signers(e), func(key assertion.AgentID) bool { return i > point && keys.Revoked(key) })
-			if stored[i] && !void {
-				write(t, clean, e)
+
+		for _, r := range entries {
+			if r.Commit.Index <= point || !slices.ContainsFunc(signersOf(r.Entry), keys.Revoked) {
+				clean.Clock = r.Commit.At
+				write(t, clean, r.Entry)
 			}
 		}
-		got, want := counted(t, log), counted(t, clean)
-		if got != counted(t, together) || got != [3]string{want[1], want[1], want[1]} {
-			t.Errorf("seed %d: the answers are %q, in one batch %q, and without what is void %q", seed, got, counted(t, together), want)
+
+		for _, when := range []string{"before", "after"} {
+			got, want := counted(t, log), counted(t, clean)
+			if got != counted(t, together) || got != [3]string{want[1], want[1], want[1]} {
+				t.Fatalf("%s the slices, the answers are %q, in one batch %q, and without what is void %q", when, got, counted(t, together), want)
+			}
+			recorded.Slice(kindtest.AllSteps)
+			(&historytest.Index{T: t, Log: together}).Slice(kindtest.AllSteps)
 		}
-	}
+	})
 }
