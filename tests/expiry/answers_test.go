@@ -2,47 +2,39 @@ package expiry
 
 import (
 	"cmp"
-	"flag"
 	"fmt"
 	"math"
 	"slices"
 	"strings"
 	"testing"
 
-	"github.com/zeebo/blake3"
-
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/expirytest"
+	"github.com/stemedb/stemedb/tests/testkit/kindtest"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
 )
 
-var (
-	firstSeed = flag.Uint64("seed", 1, "the seed of the first history")
-	histories = flag.Uint64("histories", 12, "how many histories are tried")
-)
-
 func TestExpiryChangesNoAnswerFromTheHorizonOn(t *testing.T) {
-	var claims, expired, exact, loose int
-	for seed := *firstSeed; seed < *firstSeed+*histories; seed++ {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			w := newTwins(t, seed)
-			for i := range 600 {
-				w.step()
-				w.pass(pick[uint64](w, 0, 0, 0, 1, 1, 2))
-				if i%30 == 29 {
-					w.sweep()
-					e, l := w.compare()
-					exact, loose = exact+e, loose+l
-				}
+	var histories, claims, expired, exact, loose int
+	kindtest.EachSeed(t, 12, func(t *testing.T, seed uint64) {
+		w := newTwins(t, seed)
+		for i := range 600 {
+			w.history.Step()
+			w.pass(pick[uint64](w, 0, 0, 0, 1, 1, 2))
+			if i%30 == 29 {
+				w.Sweep()
+				e, l := w.compare()
+				exact, loose = exact+e, loose+l
 			}
-			claims, expired = claims+len(w.claims), expired+int(expirytest.State(t, w.thin.Store).Expired)
-		})
-	}
+		}
+		histories, claims, expired = histories+1, claims+len(w.claims), expired+int(expirytest.State(t, w.thin.Store).Expired)
+	})
 
 	t.Logf("%d of %d claims expired; %d answers were compared exactly, and %d by their sources' values", expired, claims, exact, loose)
-	if *histories >= 10 && (expired < claims/5 || exact < loose/2) {
+	if histories >= 10 && (expired < claims/5 || exact < loose/2) {
 		t.Error("the histories try too little")
 	}
 }
@@ -77,7 +69,7 @@ func (w *twins) someRead(q assertion.Question, names []assertion.Question) read 
 	r, past := read{Ask: querytest.Ask(q.Subject, q.Predicate)}, w.past(names...)
 	between := func(from uint64) *uint64 {
 		from = max(from, querytest.Now)
-		return new(from + w.random.Uint64N(w.now()-from+1))
+		return new(from + uint64(w.history.Random(int(w.now()-from+1))))
 	}
 	if horizon := w.now() - keptSeconds; past.AsOf > horizon || past.KnownAt > horizon {
 		w.t.Fatalf("%v is whole only from %+v on, but the horizon is %d", q, past, horizon)
@@ -99,7 +91,7 @@ func (w *twins) someRead(q assertion.Question, names []assertion.Question) read 
 		func() { r.Aliases = false },
 		func() { r.Filter.MinConfidence = pick(w, 0.5, 0.95) },
 		func() { r.Filter.SourceClass = new(assertion.Expert) },
-		func() { r.Filter.Agent = new(assertion.AgentOf(w.key("ann"))) },
+		func() { r.Filter.Agent = new(claimtest.Agent("ann")) },
 		func() { r.Filter.Superseded = true },
 	)()
 	return r
@@ -109,7 +101,7 @@ func (w *twins) someRead(q assertion.Question, names []assertion.Question) read 
 func (w *twins) compareSources(q assertion.Question) int {
 	for _, source := range sources {
 		r := read{Ask: querytest.Ask(q.Subject, q.Predicate)}
-		r.Filter.Source = new(assertion.Hash(blake3.Sum256([]byte(source))))
+		r.Filter.Source = new(kindtest.Source(source))
 		w.mustAgree(r, func(a v1.Answer) any {
 			var values []string
 			for _, value := range slices.Concat(a.Shown, a.Against) {
@@ -129,13 +121,8 @@ func (w *twins) mustAgree(r read, part func(v1.Answer) any) {
 		return
 	}
 
-	other := "level"
-	if r.Filter.Predicate == other {
-		other = "state"
-	}
-	story := slices.DeleteFunc(w.story, func(line string) bool { return strings.Contains(line, " "+other+"}") })
-	w.t.Fatalf("%s\nat %d, the read %s by the lens %q, known at %s, gives\n%s\nbut with expiry\n%s",
-		strings.Join(story, "\n"), w.now()-querytest.Now, querytest.AsJSON(r.Ask), r.lens, querytest.AsJSON(r.knownAt), whole, thin)
+	w.t.Fatalf("at %d, the read %s by the lens %q, known at %s, gives\n%s\nbut with expiry\n%s",
+		w.now(), querytest.AsJSON(r.Ask), r.lens, querytest.AsJSON(r.knownAt), whole, thin)
 }
 
 func (w *twins) answer(f *querytest.Fixture, r read) v1.Answer {

@@ -3,21 +3,17 @@ package expiry
 import (
 	"context"
 	"fmt"
-	"math/rand/v2"
 	"slices"
-	"strings"
 	"testing"
-	"time"
-
-	"github.com/zeebo/blake3"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/expiry"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node/jobs"
-	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/expirytest"
+	"github.com/stemedb/stemedb/tests/testkit/historytest"
 	"github.com/stemedb/stemedb/tests/testkit/indextest"
+	"github.com/stemedb/stemedb/tests/testkit/kindtest"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
 )
 
@@ -29,49 +25,50 @@ var (
 
 const keptSeconds = 12
 
-// twins are two indexes with the same log, in one of which claims expire.
+// updates is a profile in which a source's way of writing seldom changes, so that claims expire.
+func updates(random kindtest.Random) kindtest.Profile {
+	rare := kindtest.Pick(random, 1, 5, 25)
+	p := kindtest.Profile{Subjects: subjects, Predicates: predicates, Sources: append([]string{"sensor", "sensor", "gauge"}, sources...),
+		Confidences: []float64{1, 1, 0.9, 0.3}, Classes: []assertion.SourceClass{assertion.Expert, assertion.Expert, assertion.Community},
+		Ages: []uint64{0}, Span: keptSeconds, Habit: 64 * rare, Repeats: 3, Seldom: 4 * rare, Sparse: kindtest.Pick(random, 2, 6),
+		Weights: map[string]int{"claim": 70, "set": 93, "list": 20}}
+	for i := range kindtest.Pick(random, 2, 4, 30) { // each value has two spellings
+		value := fmt.Sprintf("ode %c%c", 'a'+i/26, 'a'+i%26)
+		p.Values = append(p.Values, assertion.Text("m"+value), assertion.Text("m"+value), assertion.Text("m"+value), assertion.Text("M"+value))
+	}
+
+	return p.Excluding("the test sets it for one twin, and sweeps", "expiry").
+		Excluding("what is erased with a claim depends on which claims are left, so the twins would need different entries", "erasure", "erasure of a name")
+}
+
+// twins are two indexes with the same log, in one of which claims expire. They are the driver of their history,
+// and leave out what docs/reference/expiry.md makes no promise for.
 type twins struct {
+	*historytest.Index
 	t           *testing.T
-	random      *rand.Rand
+	history     *kindtest.History
 	whole, thin *querytest.Fixture
 	sweeper     *jobs.Sweeper
 
-	// rare is how seldom anything but an update happens, and values is how many different ones there are.
-	rare, values int
-	writers      map[cell]*writer
-	keys         map[string]int
-	claims       []*assertion.Assertion
-	events       int
+	claims  []*assertion.Assertion
+	byHash  map[assertion.Hash]*assertion.Assertion
+	aliased bool
 	// disturbed has the questions whose thinned past a later write has reached into, and retracted those of them on
-	// which that was a retraction.
+	// which that write has hidden a claim.
 	disturbed, retracted map[assertion.Question]bool
-	story                []string
-}
-
-// cell is one source on one question.
-type cell struct {
-	assertion.Question
-	source string
-}
-
-// writer is how a cell is written. It changes seldom, so that there are runs.
-type writer struct {
-	signer     string
-	confidence float64
-	class      assertion.SourceClass
-	values     []assertion.ObjectValue
-	last       *assertion.Assertion
 }
 
 func newTwins(t *testing.T, seed uint64) *twins {
-	w := &twins{t: t, random: rand.New(rand.NewPCG(seed, 126)), whole: querytest.Empty(t), thin: querytest.Empty(t),
-		writers: map[cell]*writer{}, keys: map[string]int{}, disturbed: map[assertion.Question]bool{}, retracted: map[assertion.Question]bool{}}
-	w.rare, w.values = pick(w, 16, 80, 400), pick(w, 2, 4, 30)
+	w := &twins{t: t, whole: querytest.Empty(t), thin: querytest.Empty(t),
+		byHash: map[assertion.Hash]*assertion.Assertion{}, disturbed: map[assertion.Question]bool{}, retracted: map[assertion.Question]bool{}}
+	random := kindtest.Seeded(seed)
+	w.Index = &historytest.Index{T: t, Log: w.thin.Store}
+	w.history = kindtest.NewHistory(t, w, random, updates(random))
 
 	expirytest.Set(t, w.thin.Store, keptSeconds)
 	w.whole.Store.Entries++
 	w.sweeper = jobs.NewSweeper(thinLog{w.thin.Store, w.whole.Store})
-	w.write("a schema", &assertion.Predicate{Name: "state", Values: assertion.ValuesOne, Changes: true, RivalsWithin: pick(w, "0s", "3s")})
+	w.Write(&assertion.Predicate{Name: "state", Values: assertion.ValuesOne, Changes: true, RivalsWithin: pick(w, "0s", "3s")})
 	return w
 }
 
@@ -86,9 +83,9 @@ func (l thinLog) Expire(ctx context.Context, step *expiry.Step) error {
 	return l.Log.Expire(ctx, step)
 }
 
-func pick[T any](w *twins, from ...T) T { return from[w.random.IntN(len(from))] }
+func pick[T any](w *twins, from ...T) T { return kindtest.Pick(w.history.Random, from...) }
 
-func (w *twins) oneIn(n int) bool { return w.random.IntN(n) == 0 }
+func (w *twins) oneIn(n int) bool { return w.history.Random.OneIn(n) }
 
 func (w *twins) now() uint64 { return w.thin.Store.Clock }
 
@@ -97,17 +94,158 @@ func (w *twins) pass(seconds uint64) {
 	w.thin.Store.Clock += seconds
 }
 
-func (w *twins) write(what string, entries ...assertion.Entry) {
-	w.t.Helper()
-	w.story = append(w.story, fmt.Sprintf("%d: %s", w.now()-querytest.Now, what))
-	for _, f := range []*querytest.Fixture{w.whole, w.thin} {
-		if _, err := f.Store.Write(w.t.Context(), cluster.Caller{}, entries...); err != nil {
-			w.t.Fatal(err)
+func (w *twins) Decide(decision assertion.Entry) bool { return w.Write(w.thin.WithBasis(decision)) }
+
+func (w *twins) Slice(steps int) {
+	w.Index.Slice(steps)
+	(&historytest.Index{T: w.t, Log: w.whole.Store}).Slice(steps)
+	w.Log.Entries = max(w.Log.Entries, w.whole.Store.Entries) // one may have needed more slices
+	w.whole.Store.Entries = w.Log.Entries
+}
+
+// Write gives both twins what the one with expiry takes.
+func (w *twins) Write(entries ...assertion.Entry) bool {
+	for _, e := range entries {
+		if !w.admits(kindtest.Unwrapped(e)) {
+			return false
+		}
+	}
+	w.noteClaims(kindtest.ClaimsIn(entries...))
+
+	stored := w.Index.Write(entries...)
+	if _, conditional := entries[0].(*assertion.Transaction); conditional && !stored {
+		entries = nil // a condition on the expired past may fail although it holds
+	}
+	if _, err := w.whole.Store.Write(w.t.Context(), cluster.Caller{}, entries...); err != nil {
+		w.t.Fatal(err)
+	}
+	return stored
+}
+
+// admits reports whether the twins must still agree after an entry, and notes which questions it disturbs.
+func (w *twins) admits(entry assertion.Entry) bool {
+	switch e := entry.(type) {
+	case *assertion.Assertion:
+		return w.admitsClaim(e)
+	case *assertion.Transaction:
+		return w.admitsClaim(e.Claims[0])
+	case *assertion.Correction:
+		return w.admitsClaim(e.Claim) && w.admits(e.Supersessions[0])
+	case *assertion.Supersession:
+		return (e.By == nil || !w.expired(*e.By)) && w.mayHide(e.Superseded)
+	case *assertion.Tombstone:
+		return w.mayHide(*e.Supersedes)
+	case *assertion.Decision:
+		return w.mayHide(e.Claim)
+	case *assertion.Settlement:
+		return !slices.ContainsFunc(e.Evidence, w.expired)
+	case *assertion.Settlements:
+		return w.admits(e.Settlement(0))
+	case *assertion.Vote:
+		return !w.expired(e.AssertionHash)
+	case *assertion.ImportStep:
+		return w.admitsStep(e)
+	case *assertion.Revocation: // from before the horizon, it may bring back a value that was not the previous one
+		return e.After == nil || e.After.Index == w.Log.Entries
+	case *assertion.Alias: // what was thinned apart cannot be joined exactly
+		if slices.Contains(subjects, e.Name) {
+			w.join()
+		}
+	case *assertion.Predicate:
+		if len(e.Aliases) > 0 {
+			w.join()
+		}
+	}
+	return true
+}
+
+func (w *twins) admitsClaim(a *assertion.Assertion) bool {
+	if earlier := w.byHash[a.ContentHash()]; earlier != nil && !slices.Equal(earlier.Signatures, a.Signatures) { // a co-signature
+		w.disturb(questionOf(a))
+		return !w.expired(a.ContentHash())
+	}
+	if a.ParentHash != nil {
+		return w.mayHide(*a.ParentHash)
+	}
+
+	for _, original := range a.DerivedFrom { // a copy has a voice if its source has ever given the value at first hand
+		if w.expired(original) {
+			return false
+		}
+		w.disturb(questionOf(a))
+	}
+	return true
+}
+
+func (w *twins) admitsStep(step *assertion.ImportStep) bool {
+	switch step.Action {
+	case assertion.ImportGone:
+		return w.mayHide(step.Hashes[0])
+	case assertion.ImportEdition, assertion.ImportUndo:
+		return true
+	}
+	return !w.expired(step.Hashes[0])
+}
+
+// mayHide reports whether a claim may be hidden. Several such writes on a thinned question may find a gap.
+func (w *twins) mayHide(claim assertion.Hash) bool {
+	a := w.byHash[claim]
+	if a == nil || w.retracted[questionOf(a)] || w.expired(claim) {
+		return false
+	}
+
+	w.disturb(questionOf(a))
+	w.retracted[questionOf(a)] = w.disturbed[questionOf(a)]
+	return true
+}
+
+// noteClaims notes the claims of a write. They disturb their question if they are late, unless they are
+// all that their source has said in that second, sent again.
+func (w *twins) noteClaims(claims []*assertion.Assertion) {
+	if len(claims) == 0 {
+		return
+	}
+
+	first, ofThatSecond := claims[0], 0
+	for _, a := range w.claims {
+		if questionOf(a) == questionOf(first) && a.SourceHash == first.SourceHash && a.Timestamp == first.Timestamp {
+			ofThatSecond++
+		}
+	}
+	replayed := w.byHash[first.ContentHash()] != nil && ofThatSecond == len(claims)
+	if !replayed && first.Timestamp <= w.past(questionOf(first)).AsOf {
+		w.disturb(questionOf(first))
+	}
+
+	for _, a := range claims {
+		if w.byHash[a.ContentHash()] == nil {
+			w.claims, w.byHash[a.ContentHash()] = append(w.claims, a), a
 		}
 	}
 }
 
-func (w *twins) sweep() {
+// disturb notes that a write reaches into the thinned past of a question, if it has one.
+func (w *twins) disturb(q assertion.Question) {
+	w.disturbed[q] = w.disturbed[q] || w.past(q) != expiry.Past{}
+}
+
+func (w *twins) join() {
+	w.aliased = true
+	for _, q := range allQuestions() {
+		w.disturb(q)
+	}
+}
+
+// joined returns the questions that may be, or have been, one with a question.
+func (w *twins) joined(q assertion.Question) []assertion.Question {
+	if w.aliased {
+		return allQuestions()
+	}
+	return []assertion.Question{q}
+}
+
+func (w *twins) Sweep() {
+	w.history.Note("sweep")
 	state := expirytest.State(w.t, w.thin.Store)
 	if err := w.sweeper.Sweep(w.t.Context(), state, state.Target(w.now())); err != nil {
 		w.t.Fatal(err)
@@ -132,15 +270,16 @@ func (w *twins) past(questions ...assertion.Question) (past expiry.Past) {
 	return past
 }
 
-func (w *twins) expired(a *assertion.Assertion) bool {
+// expired reports whether an earlier claim is missing in the thin twin.
+func (w *twins) expired(claim assertion.Hash) bool {
 	v, err := w.thin.Store.View()
 	if err != nil {
 		w.t.Fatal(err)
 	}
 	defer v.Close()
 
-	_, err = v.Get(a.ContentHash())
-	return err != nil
+	_, err = v.Get(claim)
+	return err != nil && w.byHash[claim] != nil
 }
 
 func allQuestions() (all []assertion.Question) {
@@ -154,227 +293,4 @@ func allQuestions() (all []assertion.Question) {
 
 func questionOf(a *assertion.Assertion) assertion.Question {
 	return assertion.Question{Subject: a.Subject, Predicate: a.Predicate}
-}
-
-// disturb notes that a write reaches into the thinned past of a question, if it has one.
-func (w *twins) disturb(q assertion.Question) {
-	w.disturbed[q] = w.disturbed[q] || w.past(q) != expiry.Past{}
-}
-
-func (w *twins) key(signer string) assertion.PrivateKey {
-	return claimtest.Key(fmt.Sprint(signer, w.keys[signer]))
-}
-
-// value has two spellings of each meaning.
-func (w *twins) value() assertion.ObjectValue {
-	return assertion.Text(fmt.Sprint(pick(w, "mode ", "mode ", "mode ", "Mode "), string(rune('a'+w.random.IntN(w.values)/26)), string(rune('a'+w.random.IntN(w.values)%26))))
-}
-
-func (w *twins) someCell() (cell, *writer) {
-	c := cell{pick(w, allQuestions()...), pick(w, "sensor", "sensor", "sensor", "gauge", "gauge", "register")}
-	by := w.writers[c]
-	if by == nil || w.oneIn(4*w.rare) {
-		by = &writer{signer: pick(w, "ann", "ann", "bob"), confidence: pick(w, 1, 1, 0.9, 0.3), class: pick(w, assertion.Expert, assertion.Expert, assertion.Community)}
-		w.writers[c] = by
-	}
-
-	if by.values == nil || w.oneIn(3) {
-		by.values = []assertion.ObjectValue{w.value()}
-		if other := w.value(); w.oneIn(5) && other != by.values[0] {
-			by.values = append(by.values, other)
-		}
-	}
-	return c, by
-}
-
-// say stores what a cell's writer says. The metadata may be empty.
-func (w *twins) say(c cell, by *writer, at uint64, complete bool, metadata string, edits ...func(*assertion.Assertion)) {
-	var claims []*assertion.Assertion
-	for _, value := range by.values {
-		a := &assertion.Assertion{Subject: c.Subject, Predicate: c.Predicate, Object: value, Confidence: by.confidence, SourceClass: by.class,
-			SourceHash: blake3.Sum256([]byte(c.source)), Timestamp: at}
-		if metadata != "" {
-			a.SourceMetadata = []byte(metadata)
-		}
-		for _, edit := range edits {
-			edit(a)
-		}
-		claims = append(claims, a)
-	}
-
-	w.events++
-	err := assertion.MarkLists(claims...)
-	if complete {
-		err = assertion.MarkComplete(fmt.Sprint(w.events), claims...)
-	}
-	if err != nil {
-		w.t.Fatal(err)
-	}
-
-	var entries []assertion.Entry
-	for _, a := range claims {
-		a.Sign(w.key(by.signer), at)
-		entries = append(entries, a)
-	}
-	w.claims, by.last = append(w.claims, claims...), claims[0]
-	w.write(fmt.Sprintf("%v by %s, %v, %v, at %d: %v complete=%t %s", c, by.signer, by.confidence, by.class, at-querytest.Now, by.values, complete, metadata), entries...)
-}
-
-// someStored returns a claim that both twins have.
-func (w *twins) someStored() *assertion.Assertion {
-	for {
-		if a := pick(w, w.claims...); !w.expired(a) {
-			return a
-		}
-	}
-}
-
-func date(seconds uint64) string { return time.Unix(int64(seconds), 0).UTC().Format(time.RFC3339) }
-
-// step writes an update, or now and then something else.
-func (w *twins) step() {
-	c, by := w.someCell()
-	if by.last == nil || !w.oneIn(w.rare/4) {
-		w.say(c, by, w.now(), !w.oneIn(15), "")
-		return
-	}
-
-	pick(w,
-		func() { w.say(c, by, w.now()+uint64(w.random.IntN(8)), true, "") },
-		func() {
-			w.say(c, by, w.now(), w.oneIn(2), fmt.Sprintf(`{"valid_until":%q}`, date(w.now()+uint64(w.random.IntN(40)))))
-		},
-		func() {
-			w.say(c, by, w.now(), w.oneIn(2), fmt.Sprintf(`{"valid_from":%q}`, date(w.now()+uint64(w.random.IntN(40)))))
-		},
-		func() { w.deny(c, by) },
-		func() { w.copy(c, by) },
-		func() { w.late(c, by) },
-		func() { w.retract(c, by) },
-		w.replay, w.replay, w.vote, w.describe, w.alias, w.rotate, w.edition,
-		func() {
-			w.write(fmt.Sprint("a decision on ", c), &assertion.Settlement{Subject: c.Subject, Predicate: c.Predicate, Value: &by.values[0], Reason: "seen"})
-		},
-	)()
-}
-
-func (w *twins) deny(c cell, by *writer) {
-	if w.oneIn(2) {
-		w.say(c, by, w.now(), false, `{"denies":true}`)
-	}
-}
-
-// copy reaches into the past, because a copy has a voice if its source has ever given the value at first hand.
-func (w *twins) copy(c cell, by *writer) {
-	original := w.someStored()
-	c.Question = questionOf(original)
-	w.disturb(c.Question)
-
-	copier := *by
-	copier.values = []assertion.ObjectValue{original.Object}
-	w.say(c, &copier, w.now(), true, "", func(a *assertion.Assertion) { a.DerivedFrom = []assertion.Hash{original.ContentHash()} })
-}
-
-func (w *twins) late(c cell, by *writer) {
-	at := w.now() - uint64(w.random.IntN(4*keptSeconds))
-	if at <= w.past(c.Question).AsOf {
-		w.disturb(c.Question)
-	}
-	last := by.last
-	w.say(c, by, at, w.oneIn(2), "")
-	by.last = last
-}
-
-// retract takes back a current claim. Several retractions on a thinned question may find a gap.
-func (w *twins) retract(c cell, by *writer) {
-	if w.retracted[c.Question] || w.expired(by.last) {
-		return
-	}
-	w.disturb(c.Question)
-	w.retracted[c.Question] = w.disturbed[c.Question]
-
-	s := &assertion.Supersession{Superseded: by.last.ContentHash(), Type: assertion.Retracts, Reason: "wrong", Timestamp: w.now()}
-	s.Sign(w.key(by.signer))
-	w.write(fmt.Sprint("a retraction on ", c), s)
-}
-
-// replay sends again what a source said in some second. A part of that is a late claim.
-func (w *twins) replay() {
-	one := pick(w, w.claims...)
-	var again []assertion.Entry
-	for _, a := range w.claims {
-		if questionOf(a) == questionOf(one) && a.SourceHash == one.SourceHash && a.Timestamp == one.Timestamp {
-			again = append(again, a)
-		}
-	}
-
-	if len(again) > 1 && w.oneIn(4) {
-		again = []assertion.Entry{one}
-		w.disturb(questionOf(one))
-	}
-	w.write(fmt.Sprintf("a replay of %d claims on %v at %d", len(again), questionOf(one), one.Timestamp-querytest.Now), again...)
-}
-
-func (w *twins) vote() {
-	on := w.someStored()
-	vote := &assertion.Vote{AssertionHash: on.ContentHash(), Weight: 1, Timestamp: w.now()}
-	vote.Sign(claimtest.Key(pick(w, "cy", "di")))
-	w.write(fmt.Sprint("a vote on ", questionOf(on), on.Timestamp-querytest.Now), vote)
-}
-
-func (w *twins) describe() {
-	p := &assertion.Predicate{Name: pick(w, predicates...), Values: assertion.ValuesOne, Changes: w.oneIn(2)}
-	if p.Changes {
-		p.RivalsWithin = pick(w, "0s", "3s", "10s")
-	} else if w.oneIn(2) {
-		p.Values = assertion.ValuesMany
-	}
-	w.write("the schema "+querytest.AsJSON(p), p)
-}
-
-// alias joins or parts the two subjects, or two values. What was thinned apart cannot be joined exactly.
-func (w *twins) alias() {
-	if w.oneIn(2) {
-		w.write("an alias of values", &assertion.Alias{Name: "mode aa", Canonical: "mode ab", Predicate: pick(w, predicates...), Removed: w.oneIn(3)})
-		return
-	}
-
-	removed := !w.oneIn(3)
-	if !removed {
-		for _, q := range allQuestions() {
-			w.disturb(q)
-		}
-	}
-	w.write(fmt.Sprint("an alias, removed: ", removed), &assertion.Alias{Name: "vat", Canonical: "tank", Removed: removed})
-}
-
-func (w *twins) rotate() {
-	signer := pick(w, "ann", "bob")
-	old := w.key(signer)
-	w.keys[signer]++
-
-	succession := &assertion.Succession{Timestamp: w.now()}
-	succession.Sign(old, w.key(signer))
-	w.write("a rotation of "+signer, succession)
-	if w.oneIn(2) { // or else expiry runs beside the unfinished job
-		for _, f := range []*querytest.Fixture{w.whole, w.thin} {
-			if _, err := f.Store.Slice(1 << 15); err != nil {
-				w.t.Fatal(err)
-			}
-		}
-	}
-}
-
-func (w *twins) edition() {
-	step := &assertion.ImportStep{Import: blake3.Sum256(fmt.Append(nil, w.events)), Source: blake3.Sum256([]byte("register")), Action: assertion.ImportEdition, Timestamp: w.now()}
-	step.Sign(w.key("ann"))
-	w.write("an edition", step)
-}
-
-// joined returns the questions that may be, or have been, one with a question.
-func (w *twins) joined(q assertion.Question) []assertion.Question {
-	if !slices.ContainsFunc(w.story, func(line string) bool { return strings.HasSuffix(line, "an alias, removed: false") }) {
-		return []assertion.Question{q}
-	}
-	return slices.DeleteFunc(allQuestions(), func(other assertion.Question) bool { return other.Predicate != q.Predicate })
 }
