@@ -2,9 +2,8 @@ package answers
 
 import (
 	"context"
-	"flag"
+	"net/http"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -16,23 +15,21 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/tests/clustertest"
+	"github.com/stemedb/stemedb/tests/testkit/historytest"
+	"github.com/stemedb/stemedb/tests/testkit/kindtest"
 	"github.com/stemedb/stemedb/tests/testkit/mcptest"
 	"github.com/stemedb/stemedb/tests/testkit/suite"
-)
-
-var (
-	histories = flag.Int("histories", 80, "how many random histories to try")
-	seed      = flag.Uint64("seed", 1, "which ones")
 )
 
 // node is a real node, with the ways to ask it.
 type node struct {
 	*testing.T
-	api   *client.Client
-	url   string
-	mcp   *mcptest.Agent
-	sdks  []*sdk
-	began time.Time
+	api    *client.Client
+	url    string
+	mcp    *mcptest.Agent
+	sdks   []*sdk
+	began  time.Time
+	driver kindtest.Driver
 }
 
 func (n *node) must(_ any, err error) {
@@ -50,15 +47,12 @@ func TestEveryWayOfAskingAgrees(t *testing.T) {
 	n.mcp = mcptest.OverHTTP(t, n.url+"/mcp", "")
 	n.startSDKs()
 	cluster.WaitFor("the newest command format", func() bool { _, err := n.api.RaiseFormat(t.Context()); return err == nil })
-	for _, d := range descriptions {
-		n.must(nil, d.Normalize())
-		n.must(n.api.DescribePredicate(t.Context(), &d))
-	}
+	n.driver = &historytest.HTTP{T: t, Client: http.DefaultClient, URL: n.url, Clock: func() uint64 { return uint64(n.began.Unix()) }}
 	n.must(n.api.SetAlias(t.Context(), &assertion.Alias{Name: "lots", Canonical: "Plenty"}))
 
 	answers, verdicts, changed := map[*history]*v1.Answer{}, map[string]int{}, 0
-	for number := range *histories {
-		h := newHistory(n, number)
+	for _, seed := range kindtest.Seeds(t, 80) {
+		h := newHistory(n, seed)
 		h.checkLaw()
 		answers[h] = h.answer(h.question())
 		verdicts[answers[h].Verdict]++
@@ -70,8 +64,12 @@ func TestEveryWayOfAskingAgrees(t *testing.T) {
 			changed++
 		}
 		if t.Failed() {
-			t.Fatalf("history %d:\n%s", number, strings.Join(h.steps, "\n"))
+			t.Fatalf("the history of seed %d was:\n%s", seed, h.told)
 		}
+	}
+
+	for h := range answers { // the erasure of a value also bears on earlier histories
+		answers[h] = h.answer(h.question())
 	}
 	n.checkConflicts(answers)
 	n.checkExport(answers)
@@ -142,9 +140,12 @@ func (h *history) checkRoutes(want *v1.Answer) {
 
 	skeptic, err := h.api.Skeptic(ctx, h.question())
 	h.must(nil, err)
-	if skeptic.Verdict != want.Verdict || skeptic.Status != want.Status {
-		h.Errorf("/v1/skeptic says %s and %s, the answer %s and %s", skeptic.Verdict, skeptic.Status, want.Verdict, want.Status)
+	bySkeptic := h.question()
+	bySkeptic.Lens = "skeptic" // a schema may choose another one for the answer
+	if answer := h.answer(bySkeptic); skeptic.Verdict != answer.Verdict || skeptic.Status != answer.Status {
+		h.Errorf("/v1/skeptic says %s and %s, the answer %s and %s", skeptic.Verdict, skeptic.Status, answer.Verdict, answer.Status)
 	}
+
 	h.checkReceipt("", want)
 	other := h.question()
 	other.Lens = pick(h, "authority", "consensus", "recency", "layered", "confidence", "votes", "epoch,skeptic")
@@ -175,7 +176,7 @@ func (h *history) checkChanges(want *v1.Answer) {
 
 	watching, stop := context.WithCancel(ctx)
 	defer stop()
-	q.Lens = "skeptic"
+	q.Lens = assertion.DefaultLens
 	for change, err := range h.api.Watch(watching, "", q) {
 		h.must(nil, err)
 		h.same("watch", want, change.Resolution.After.Answer)
@@ -201,14 +202,11 @@ var badness = map[string]int{v1.VerdictConfirmed: 1, v1.VerdictSingleSource: 2, 
 // shown, the first never worsens the verdict and the second never improves it.
 func (h *history) checkLaw() {
 	before := h.answer(h.question())
-	if len(before.Shown) != 1 || badness[before.Verdict] == 0 || h.IntN(3) == 0 {
+	if len(before.Shown) != 1 || badness[before.Verdict] == 0 || h.told.Random.OneIn(3) {
 		return
 	}
-	supports, metadata := h.IntN(2) == 0, map[string]any(nil)
-	if supports == before.Denied {
-		metadata = map[string]any{assertion.MetaDenies: true}
-	}
-	h.state("another source of "+h.subjects[0], metadata, nil, before.Value)
+	supports := h.told.Random.OneIn(2)
+	h.addSource(before.Value, supports == before.Denied)
 	after := h.answer(h.question())
 	if worse := badness[after.Verdict] - badness[before.Verdict]; after.Text == before.Text && (supports && worse > 0 || !supports && worse < 0) {
 		h.Errorf("%q was %s and is %s after the last claim", before.Text, before.Verdict, after.Verdict)
@@ -240,7 +238,7 @@ func (n *node) checkConflicts(answers map[*history]*v1.Answer) {
 		}
 		// An update that waits for a second source has no dissent, and a decision may have some of its own.
 		if disputed && len(want.Against) > 0 && got == nil || !disputed && want.Settled == nil && got != nil {
-			n.Errorf("%s is %s, and listed: %v\n%s", h.subjects[0], want.Verdict, got != nil, strings.Join(h.steps, "\n"))
+			n.Errorf("%s is %s, and listed: %v\n%s", h.subjects[0], want.Verdict, got != nil, h.told)
 		}
 	}
 	for subject := range listed {

@@ -118,7 +118,7 @@ func (n *node) checkExport(answers map[*history]*v1.Answer) {
 			want = append(want, cell+" "+answer.Verdict)
 		}
 		if got := rows[h.subjects[0]]; strings.Join(got, "|") != strings.Join(want, "|") {
-			n.Errorf("the export has %q for %s, want %q\n%s", got, h.subjects[0], want, strings.Join(h.steps, "\n"))
+			n.Errorf("the export has %q for %s, want %q\n%s", got, h.subjects[0], want, h.told)
 		}
 		delete(rows, h.subjects[0])
 	}
@@ -148,7 +148,9 @@ func (n *node) checkWebhook(answers map[*history]*v1.Answer) {
 	for changes := json.NewDecoder(bufio.NewReader(posted)); len(waiting) > 0; {
 		var change v1.QuestionDiff
 		if err := changes.Decode(&change); err != nil {
-			n.Errorf("%d answers were not posted: %v", len(waiting), err)
+			for _, h := range waiting {
+				n.Errorf("%q (%s) was not posted: %v\n%s", answers[h].Text, answers[h].Verdict, err, h.told)
+			}
 			break
 		}
 		// The last second may come in a later post, so an earlier state of a question is no fault.

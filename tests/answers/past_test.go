@@ -11,13 +11,13 @@ import (
 func (h *history) checkPast() *v1.Answer {
 	// Claims are 0, 3, 40 or 400 days old, so some are from that very day.
 	at := h.began.UTC().AddDate(0, 0, -pick(h, 1, 3, 3, 40, 100))
-	if h.IntN(2) == 0 {
+	if h.told.Random.OneIn(2) {
 		h.asOfText, at = at.Format(time.DateOnly), at.Truncate(24*time.Hour).Add(24*time.Hour-time.Second)
 	} else {
 		at = at.Add(pick(h, -time.Second, 0))
 		h.asOfText = at.Format(time.RFC3339)
 	}
-	h.note("ask as of %s", h.asOfText)
+	h.told.Note("ask as of %s", h.asOfText)
 	h.asOf = new(uint64(at.Unix()))
 	defer func() { h.asOf, h.asOfText = nil, "" }()
 
