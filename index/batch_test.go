@@ -34,7 +34,7 @@ func TestThePositionBeforeATime(t *testing.T) {
 
 func TestTheLeafOfARecordIsFoundByItsPosition(t *testing.T) {
 	s := newLedger(t)
-	s.raise(t, proof.Format)
+	raiseTo(t, s.db, proof.Format)
 	var positions []assertion.Position
 	for entry := range 9 {
 		s.inBatch(func(b *Batch, c assertion.Commit) error {

@@ -203,7 +203,7 @@ func BenchmarkReads(b *testing.B) {
 		}
 		defer db.Close()
 		dbs = append(dbs, db)
-		raiseFormat(b, db)
+		raiseTo(b, db, supportFormat)
 		fill(b, db, 0, n, 500, spelled)
 		// Compacted, lest what the writes have left to do is measured with the reads.
 		if err := errors.Join(db.Flush(), db.db.Compact(b.Context(), []byte{0}, []byte{0xff}, true)); err != nil {

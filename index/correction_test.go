@@ -11,7 +11,7 @@ import (
 // Entries from before correctionFormat apply as they did, which leaves the question without an answer.
 func TestAWithdrawnClaimCorrectsNothingFromItsFormatOn(t *testing.T) {
 	for format, withdraws := range map[uint16]bool{correctionFormat - 1: true, correctionFormat: false} {
-		s := newLedger(t)
+		s := newLedgerAt(t, firstFormat)
 		b, err := s.db.NewBatch()
 		if err != nil {
 			t.Fatal(err)

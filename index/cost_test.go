@@ -11,6 +11,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/zeebo/blake3"
 
+	"github.com/stemedb/stemedb/api/proof"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/lens"
@@ -46,24 +47,12 @@ func stocked(t *testing.T, n int) *DB {
 			t.Error(err)
 		}
 	})
-	raiseFormat(t, db)
+	raiseTo(t, db, supportFormat)
 	fill(t, db, 0, n, 500, one)
 	if err := errors.Join(db.Flush(), db.db.Compact(t.Context(), []byte{0}, []byte{0xff}, true)); err != nil {
 		t.Fatal(err)
 	}
 	return db
-}
-
-// raiseFormat goes to the first format that version 0.1 cannot apply.
-func raiseFormat(t testing.TB, db *DB) {
-	t.Helper()
-	b, err := db.NewBatch()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := errors.Join(b.RaiseFormat(supportFormat), b.Commit(), b.Close()); err != nil {
-		t.Fatal(err)
-	}
 }
 
 // one is plain, but all claims are on one question.
@@ -159,7 +148,7 @@ func TestCostOfHints(t *testing.T) {
 				t.Fatal(err)
 			}
 			defer db.Close()
-			raiseFormat(t, db)
+			raiseTo(t, db, supportFormat)
 			stored := 0
 			for _, n := range []int{700, 1400} {
 				fill(t, db, stored, n-stored, 700, claim)
@@ -217,7 +206,7 @@ func TestPagesOfSettlementsSeek(t *testing.T) {
 // question that claims of several values are on.
 func TestCostOfWrites(t *testing.T) {
 	db := stocked(t, 1000)
-	startTree(t, db)
+	raiseTo(t, db, proof.Format)
 	fresh := func(i int) *assertion.Assertion { return one(2000 + i) }
 	later := func(i int) *assertion.Assertion {
 		a := fresh(i)

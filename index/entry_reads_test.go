@@ -8,86 +8,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/cockroachdb/pebble/v2/vfs"
 	"pgregory.net/rapid"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/tests/testkit/kindtest"
 )
-
-// drawEntry draws an entry of any kind that bears on answers, mostly about what
-// is there.
-func drawEntry(t *rapid.T, claims []*assertion.Assertion, epochs []assertion.Hash) assertion.Entry {
-	signer := testSigningKeys[rapid.IntRange(0, len(testSigningKeys)-1).Draw(t, "signer")]
-	weight := rapid.SampledFrom([]float64{0, 0.25, 1}).Draw(t, "weight")
-	when := rapid.Uint64Range(testNow-5, testNow+5).Draw(t, "when")
-	name := rapid.SampledFrom([]string{"a", "b", "c"})
-	kind := rapid.IntRange(0, 10).Draw(t, "kind")
-	if len(claims) == 0 && kind < 9 {
-		kind = 9
-	}
-	var target *assertion.Assertion
-	if len(claims) > 0 {
-		target = rapid.SampledFrom(claims).Draw(t, "target")
-	}
-	switch kind {
-	case 0:
-		v := &assertion.Vote{AssertionHash: target.ContentHash(), Weight: weight, Timestamp: when}
-		v.Sign(signer)
-		return v
-	case 1, 2:
-		s := &assertion.Supersession{Superseded: target.ContentHash(), Type: assertion.Retracts, Timestamp: when}
-		if rapid.IntRange(0, 2).Draw(t, "restores") == 0 {
-			s.Type = assertion.Restores
-			s.Sign(signer)
-			return s
-		}
-		if by := rapid.SampledFrom(claims).Draw(t, "by").ContentHash(); by != s.Superseded {
-			s.By, s.Type = &by, rapid.SampledFrom([]assertion.SupersessionType{assertion.Replaces, assertion.Refines}).Draw(t, "type")
-		}
-		s.Sign(signer)
-		return s
-	case 3:
-		return &assertion.SourceStatus{Source: target.SourceHash, Retracted: rapid.Bool().Draw(t, "retracted"), Reason: "r"}
-	case 4:
-		return &assertion.Alias{Name: name.Draw(t, "alias"), Canonical: name.Draw(t, "canonical") + "x", Removed: rapid.Bool().Draw(t, "removed")}
-	case 5:
-		e := &assertion.Epoch{Name: name.Draw(t, "epoch"), Timestamp: when}
-		if len(epochs) > 0 {
-			h := rapid.SampledFrom(epochs).Draw(t, "older")
-			e.Supersedes, e.SupersessionType = &h, rapid.SampledFrom([]assertion.SupersessionType{assertion.Replaces, assertion.Refines}).Draw(t, "type")
-		}
-		e.Sign(signer)
-		return e
-	case 6: // a transition
-		a := drawAssertion(t)
-		h := target.ContentHash()
-		a.Subject, a.Predicate, a.Object, a.SourceHash = target.Subject, target.Predicate, target.Object, target.SourceHash
-		a.ParentHash, a.Signatures = &h, nil
-		a.Sign(signer, a.Timestamp)
-		return a
-	case 7: // a co-signature
-		a := *target
-		a.Signatures = nil
-		a.Sign(signer, 1)
-		return &a
-	case 8:
-		return &assertion.Decision{Claim: target.ContentHash(), Approved: rapid.Bool().Draw(t, "approved"), Reviewer: "ops", Reason: "r"}
-	}
-	return drawAssertion(t)
-}
-
-// drawAdmission draws what the node that takes in an entry may have concluded.
-func drawAdmission(t *rapid.T) (a assertion.Admission) {
-	if rapid.IntRange(0, 2).Draw(t, "found") == 0 {
-		a.Findings = []assertion.Finding{{Code: "pattern", Rule: "casino"}}
-		a.Quarantine = rapid.Bool().Draw(t, "quarantine")
-	}
-	if rapid.IntRange(0, 4).Draw(t, "admin") == 0 {
-		a.Authority = "ops-1"
-	}
-	return a
-}
 
 // remembered is everything that answers rest on, as text.
 func remembered(t *rapid.T, v *View) string {
@@ -117,7 +43,7 @@ func remembered(t *rapid.T, v *View) string {
 		}
 	}
 	must(it.Close())
-	for _, name := range []string{"a", "ax", "b", "c"} {
+	for _, name := range []string{"s", "sa", "t"} {
 		names, _, err := v.Aliases(name)
 		must(err)
 		slices.Sort(names)
@@ -152,35 +78,18 @@ func compareHashes(a, b assertion.Hash) int { return cmp.Compare(a.String(), b.S
 // they are read, equal the plain scan.
 func TestThePastNeverChanges(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		db, err := Open("db", Options{FS: vfs.NewMem(), MemTableBytes: 1 << 20})
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer db.Close()
-		var claims []*assertion.Assertion
-		var epochs []assertion.Hash
-		past := map[uint64]string{}
-		clock, log := uint64(1000), uint64(0)
-		for range rapid.IntRange(1, 25).Draw(t, "entries") {
-			log++
-			clock += rapid.Uint64Range(0, 2).Draw(t, "pause")
-			e := drawEntry(t, claims, epochs)
-			outcome := put(t, db, e, assertion.Commit{Position: assertion.Position{Index: log}, At: clock}, drawAdmission(t))
-			if outcome == cluster.Created || outcome == cluster.Quarantined {
-				switch e := e.(type) {
-				case *assertion.Assertion:
-					claims = append(claims, e)
-				case *assertion.Epoch:
-					epochs = append(epochs, e.Hash())
-				}
-			}
-			viewing(t, db, func(v *View) {
-				past[clock] = remembered(t, v) // the last entry of a second counts
+		x, past := newReplica(t, newestFormat), map[uint64]string{}
+		x.around = func(o *operation, apply func() cluster.Outcome) {
+			apply()
+			viewing(t, x.db, func(v *View) {
+				past[o.c.At] = remembered(t, v) // the last entry of a second counts
 				checkTallies(t, v)
 			})
 		}
+		x.history(forSums(keepingThePast())).Steps(1 + x.random(25))
+
 		for at, want := range past {
-			viewing(t, db, func(v *View) {
+			viewing(t, x.db, func(v *View) {
 				v.KnownAt(at)
 				if got := remembered(t, v); got != want {
 					t.Errorf("as known at %d:\n%s\nit was\n%s", at, got, want)
@@ -212,20 +121,7 @@ func put(t rapid.TB, db *DB, e assertion.Entry, c assertion.Commit, admission as
 		t.Fatal(err)
 	}
 	defer batch.Close()
-	var outcome cluster.Outcome
-	if a, ok := e.(*assertion.Assertion); ok {
-		outcome, err = batch.Assert(a, a.ContentHash(), c, admission)
-	} else {
-		record, encoded := e.MarshalBinary()
-		if encoded != nil {
-			t.Fatal(encoded)
-		}
-		outcome, _, err = batch.Put(e, record, c, admission)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	batch.SetApplied(cluster.Applied{Index: c.Index, Term: 1, CommittedAt: c.At})
+	outcome := applyOne(t, batch, operation{e: e, c: c, ad: admission})
 	if err := batch.Commit(); err != nil {
 		t.Fatal(err)
 	}
@@ -240,23 +136,31 @@ func checkTallies(t *rapid.T, v *View) {
 		marked[string(k[len(markKey(0, nil)):])] = true
 		return false, nil
 	})
-	if several, err2 := v.HasSeveralValues(); err != nil || err2 != nil || several != (len(marked) > 0) {
+	if several, err2 := v.HasSeveralValues(); err != nil || err2 != nil || several != (len(marked) > 0 || v.recounting()) {
 		t.Fatalf("several values: %t, with the marks %v: %v, %v", several, marked, err, err2)
 	}
-	for _, subject := range []string{"a", "ab", "b"} {
+	for _, subject := range []string{"s", "sa", "t"} {
 		for _, predicate := range []string{"p", "q"} {
 			for _, at := range []uint64{testNow - 1000, testNow + 2, testNow + 5*365*86400} {
-				it := v.Scan(assertion.Filter{Subject: subject, Predicate: predicate})
+				it := v.Scan(assertion.Filter{Subject: subject, Predicate: predicate, Retracted: true})
 				var claims []*assertion.Claim
+				special := v.recounting()
 				for it.Next() {
-					claims = append(claims, it.Claim())
+					c := it.Claim()
+					special = special || needsScan(c, at) || len(c.DerivedFrom) > 0
+					if !c.Qualified() && !c.SourceRetracted {
+						claims = append(claims, byFirstKeys(c))
+					}
 				}
 				if err := it.Close(); err != nil {
 					t.Fatal(err)
 				}
-				got, err := v.tally(subject, predicate, at)
-				if err != nil {
-					t.Fatal(err)
+				got, ok, err := v.Support(subject, predicate, at, assertion.Counting{})
+				if err != nil || !ok && !special {
+					t.Fatalf("%s %s: no sums, %v", subject, predicate, err)
+				}
+				if !ok {
+					continue
 				}
 				want := assertion.Count(subject, predicate, claims, max(at, v.Applied().CommittedAt), assertion.Counting{})
 				if diff := tallyDiff(got, want); diff != "" {
@@ -273,47 +177,41 @@ func checkTallies(t *rapid.T, v *View) {
 // The feed has every claim, signature and entry once, in the order of the log,
 // whatever the size of its pages, and claims as they first were.
 func TestTheFeedIsTheLog(t *testing.T) {
+	profile := keepingThePast().Excluding("the feed hides it, at least at its own place in the log", "quarantine", "review", "publication", "bookkeeping")
 	rapid.Check(t, func(t *rapid.T) {
-		db, err := Open("db", Options{FS: vfs.NewMem(), MemTableBytes: 1 << 20})
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer db.Close()
-		var claims []*assertion.Assertion
-		var want []string
-		for log := uint64(1); log <= uint64(rapid.IntRange(1, 20).Draw(t, "entries")); log++ {
-			e := drawEntry(t, claims, nil)
-			outcome := put(t, db, e, assertion.Commit{Position: assertion.Position{Index: log}, At: log}, assertion.Admission{})
-			kind := e.Kind()
-			switch a, ok := e.(*assertion.Assertion); {
-			case outcome == cluster.Cosigned:
-				kind = assertion.KindCosignature
-			case outcome != cluster.Created:
-				continue
-			case ok:
-				claims = append(claims, a)
+		x := newReplica(t, newestFormat)
+		x.history(profile).Steps(1 + x.random(20))
+
+		var want, got []string
+		for i, o := range x.log {
+			if x.outcomes[i] == cluster.Cosigned {
+				want = append(want, fmt.Sprint(o.c.Index, assertion.KindCosignature))
+			} else if o.e != nil && x.outcomes[i] == cluster.Created {
+				want = append(want, fmt.Sprint(o.c.Index, kindtest.Example{Entry: o.e, Kind: o.e.Kind()}.Record()))
 			}
-			want = append(want, fmt.Sprintf("%d %s", log, kind))
 		}
-		var got []string
-		page := rapid.IntRange(1, 5).Draw(t, "page")
-		viewing(t, db, func(v *View) {
+
+		page := 1 + x.random(5)
+		viewing(t, x.db, func(v *View) {
 			for after, more := (assertion.Position{}), true; more; {
 				events, _, err := v.Feed(after, page)
-				if err != nil {
-					t.Fatal(err)
-				}
+				x.must(err)
 				for _, e := range events {
 					if e.Claim != nil && e.Claim.Stage != e.Claim.Lifecycle {
 						t.Errorf("a claim of the feed has the later stage %s", e.Claim.Stage)
 					}
-					got = append(got, fmt.Sprintf("%d %s", e.Commit.Index, e.Kind))
+					if e.Commit.Position.Compare(after) <= 0 {
+						t.Fatalf("the event at %v comes after %v", e.Commit.Position, after)
+					}
+					if e.Commit.Offset == 0 { // the others belong to the same entry
+						got = append(got, fmt.Sprint(e.Commit.Index, e.Kind))
+					}
 					after = e.Commit.Position
 				}
 				more = len(events) > 0
 			}
 		})
-		if strings.Join(got, "\n") != strings.Join(want, "\n") {
+		if !slices.Equal(got, want) {
 			t.Fatalf("feed %q, log %q", got, want)
 		}
 	})
@@ -321,34 +219,29 @@ func TestTheFeedIsTheLog(t *testing.T) {
 
 // An entry has signers from the moment at which it is stored.
 func TestSignersOfWhatIsStored(t *testing.T) {
+	profile := fewQuestions().Excluding("its records are stored by later slices", "publication")
 	rapid.Check(t, func(t *rapid.T) {
-		db, err := Open("db", Options{FS: vfs.NewMem(), MemTableBytes: 1 << 20})
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer db.Close()
-		var claims []*assertion.Assertion
-		for log := uint64(1); log <= uint64(rapid.IntRange(1, 20).Draw(t, "entries")); log++ {
-			e := drawEntry(t, claims, nil)
-			before, err := db.Signers(e)
-			if err != nil {
-				t.Fatal(err)
+		x := newReplica(t, newestFormat)
+		x.around = func(o *operation, apply func() cluster.Outcome) {
+			if len(assertion.Signers(o.e)) == 0 {
+				apply()
+				return
 			}
-			outcome := put(t, db, e, assertion.Commit{Position: assertion.Position{Index: log}, At: log}, assertion.Admission{})
-			after, err := db.Signers(e)
-			if err != nil {
-				t.Fatal(err)
-			}
-			if a, ok := e.(*assertion.Assertion); ok && outcome == cluster.Created {
-				claims = append(claims, a)
-			}
-			for _, agent := range assertion.Signers(e) {
-				known := outcome == cluster.Exists
+
+			before, err := x.db.Signers(o.e)
+			x.must(err)
+			outcome := apply()
+			after, err := x.db.Signers(o.e)
+			x.must(err)
+
+			for _, agent := range assertion.Signers(o.e) {
+				known := outcome == cluster.Exists || outcome == cluster.Held
 				stored := known || outcome.Stored()
 				if slices.Contains(after, agent) != stored || known && !slices.Contains(before, agent) || outcome == cluster.Created && len(before) > 0 {
-					t.Fatalf("%s is %s: signed by %v before, by %v after", e.Kind(), outcome, before, after)
+					t.Fatalf("%s is %s: signed by %v before, by %v after", o.e.Kind(), outcome, before, after)
 				}
 			}
 		}
+		x.history(profile).Steps(1 + x.random(20))
 	})
 }

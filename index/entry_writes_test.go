@@ -16,7 +16,9 @@ type ledger struct {
 	now uint64
 }
 
-func newLedger(t *testing.T) *ledger {
+func newLedger(t *testing.T) *ledger { return newLedgerAt(t, newestFormat) }
+
+func newLedgerAt(t *testing.T, format uint16) *ledger {
 	t.Helper()
 	db, err := Open("db", Options{FS: vfs.NewMem()})
 	if err != nil {
@@ -27,6 +29,7 @@ func newLedger(t *testing.T) *ledger {
 			t.Error(err)
 		}
 	})
+	raiseTo(t, db, format)
 	return &ledger{t, db, shelfTime}
 }
 
@@ -34,24 +37,7 @@ func (s *ledger) put(e assertion.Entry, authority string) cluster.Outcome {
 	s.t.Helper()
 	s.now++
 	c := assertion.Commit{Position: assertion.Position{Index: s.now - shelfTime}, At: s.now}
-	correction, ok := e.(*assertion.Correction)
-	if !ok {
-		return put(s.t, s.db, e, c, assertion.Admission{Authority: authority})
-	}
-	b, err := s.db.NewBatch()
-	if err != nil {
-		s.t.Fatal(err)
-	}
-	defer b.Close()
-	outcome, err := b.Correct(correction, correction.Claim.ContentHash(), c, assertion.Admission{Authority: authority})
-	if err != nil {
-		s.t.Fatal(err)
-	}
-	b.SetApplied(cluster.Applied{Index: c.Index, Term: 1, CommittedAt: c.At})
-	if err := b.Commit(); err != nil {
-		s.t.Fatal(err)
-	}
-	return outcome
+	return put(s.t, s.db, e, c, assertion.Admission{Authority: authority})
 }
 
 func (s *ledger) view(look func(*View)) {

@@ -4,136 +4,33 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"log/slog"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
 
-	"github.com/cockroachdb/pebble/v2/vfs"
 	"pgregory.net/rapid"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/erasure"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/tests/testkit/kindtest"
 	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 const person = "Zelda Quimby"
 
-// erasable is an index of the format with erasures, and the log that was applied to it.
-type erasable struct {
-	t        *rapid.T
-	db       *DB
-	fs       vfs.FS
-	log      []operation
-	outcomes []cluster.Outcome
-	claims   []*assertion.Assertion
-	hashes   []assertion.Hash
-}
-
-func newErasable(t *rapid.T) *erasable {
-	x := &erasable{t: t, fs: vfs.NewMem()}
-	x.open()
-	t.Cleanup(func() { x.db.Close() })
-	return x
-}
-
-func (x *erasable) must(err error) {
-	x.t.Helper()
-	if err != nil {
-		x.t.Fatal(err)
-	}
-}
-
-func (x *erasable) open() {
-	var err error
-	x.db, err = Open("db", Options{FS: x.fs, MemTableBytes: 1 << 20, Logger: slog.New(slog.DiscardHandler)})
-	x.must(err)
-}
-
-// apply commits one batch. The format is raised by the first erasure, so that the legacy
-// spaces have held the content too.
-func (x *erasable) apply(operations ...operation) {
-	b, err := x.db.NewBatch()
-	x.must(err)
-	defer b.Close()
-	for _, o := range operations {
-		x.must(b.RaiseFormat(assertion.FormatOf(o.e)))
-		x.log, x.outcomes = append(x.log, o), append(x.outcomes, applyOne(x.t, b, o))
-	}
-	x.must(b.Commit())
-}
-
-func (x *erasable) put(e assertion.Entry, admission assertion.Admission) cluster.Outcome {
-	index := uint64(len(x.log) + 1)
-	x.apply(operation{e, assertion.Commit{Position: assertion.Position{Index: index}, At: testNow + index}, admission})
-	outcome := x.outcomes[index-1]
-	if a, ok := e.(*assertion.Assertion); ok && outcome.Stored() {
-		x.claims, x.hashes = append(x.claims, a), append(x.hashes, a.ContentHash())
-	}
-	return outcome
-}
-
-func (x *erasable) erase(r erasure.Request) (plan *erasure.Plan) {
-	viewing(x.t, x.db, func(v *View) {
-		planner, err := erasure.NewPlanner(x.t.Context(), v, r)
-		x.must(err)
-		plan, err = planner.Next(x.t.Context(), v)
-		x.must(err)
-	})
-	for _, part := range plan.Parts(fmt.Sprint(len(x.log)), "ticket 1", 0) {
-		x.put(part, assertion.Admission{Authority: "ops"})
-	}
-	return plan
-}
-
-// draw returns an entry of any kind, which often has the person in one of its texts.
-func (x *erasable) draw() assertion.Entry {
-	t := x.t
-	or := func(harmless string) string {
-		return rapid.SampledFrom([]string{harmless, harmless, harmless, harmless, person, "zelda_quimby:home"}).Draw(t, "text")
-	}
-	switch rapid.IntRange(0, 2).Draw(t, "group") {
-	case 0:
-		a := drawStatement(t, x.hashes, testNow)
-		a.Subject, a.Predicate = or(a.Subject), or(a.Predicate)
-		if rapid.IntRange(0, 3).Draw(t, "refers") == 0 {
-			a.Object = assertion.Reference(or("s"))
-		}
-		return a
-	case 1:
-		e := drawEntry(t, x.claims, nil)
-		switch e := e.(type) {
-		case *assertion.Supersession:
-			e.Reason = or("r")
-		case *assertion.SourceStatus:
-			e.Reason = or("r")
-		case *assertion.Decision:
-			e.Reason = or("r")
-		case *assertion.Epoch:
-			e.Name = or("e")
-		}
-		return e
-	}
-	value := assertion.Text(or("v"))
-	derived := drawStatement(t, nil, testNow)
-	if len(x.claims) > 0 {
-		from := rapid.SampledFrom(x.claims).Draw(t, "from")
-		derived.Subject, derived.Predicate, derived.Object = from.Subject, from.Predicate, from.Object
-		derived.DerivedFrom = []assertion.Hash{from.ContentHash()}
-	}
-	return rapid.SampledFrom([]assertion.Entry{
-		derived, derived,
-		&assertion.Alias{Name: or("unrelated"), Canonical: "ZQ", Removed: rapid.Bool().Draw(t, "removed")}, // no name of drawEntry
-		&assertion.Label{Subject: or("s"), Predicate: or("p"), Object: value},
-		&assertion.Settlement{Subject: or("s"), Predicate: "p", Value: &value, Reason: or("r"), By: or("b")},
-		&assertion.Source{Hash: assertion.Hash{1}, URI: or("u"), Title: or("t"), Content: or("c")},
-		&assertion.Predicate{Name: or("d"), Description: or("d"), Aliases: []string{or("e")}},
-	}).Draw(t, "entry")
+// mentioning is a profile in which the person is in many names and texts.
+func mentioning() kindtest.Profile {
+	p := fewQuestions()
+	p.Subjects, p.Predicates = []string{"s", "s", "s", "s", "t", person, "zelda_quimby:home"}, []string{"p", "q", "p", "q", person}
+	p.Values, p.Texts = append(p.Values, assertion.Reference(person), assertion.Text(person)), []string{"r", "r", person, "zelda_quimby:home"}
+	maps.Copy(p.Weights, map[string]int{"erasure": 15, "copy": 25, "source": 4, "input of trust": 4})
+	return forSums(p).Excluding("an old model keeps the name of a predicate whose claims were erased by their hashes before", "trust", "truth")
 }
 
 // check compares the totals with a recount, reads every past state, and looks for the person.
-func (x *erasable) check() (state string) {
+func (x *replica) check() (state string) {
 	t := x.t
 	checkSupport(t, x.db, testNow+1000, true)
 	viewing(t, x.db, func(v *View) {
@@ -158,7 +55,7 @@ func (x *erasable) check() (state string) {
 		_, _, err = v.Reviews(assertion.ReviewPending, assertion.Position{}, 1000)
 		x.must(err)
 		state = remembered(t, v) + v.Digest().String()
-		for at := 0; at < len(x.log); at += 5 {
+		for at := 0; at < len(x.log); at += 8 {
 			v.KnownAt(testNow + uint64(at))
 			state += remembered(t, v)
 		}
@@ -167,11 +64,12 @@ func (x *erasable) check() (state string) {
 }
 
 // known describes each claim as a view of the past computes it.
-func (x *erasable) known() map[assertion.Hash]string {
+func (x *replica) known() map[assertion.Hash]string {
 	claims := map[assertion.Hash]string{}
 	viewing(x.t, x.db, func(v *View) {
 		v.KnownAt(testNow + 1000)
-		for _, h := range x.hashes {
+		for _, a := range x.claims {
+			h := a.ContentHash()
 			c, err := v.Get(h)
 			if !errors.Is(err, cluster.ErrErased) {
 				x.must(err)
@@ -184,15 +82,14 @@ func (x *erasable) known() map[assertion.Hash]string {
 
 func TestAnErasureLeavesNothingAndChangesNothingElse(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		x := newErasable(t)
-		for range rapid.IntRange(20, 50).Draw(t, "entries") {
-			x.put(x.draw(), drawAdmission(t))
-			if len(x.hashes) > 0 && rapid.IntRange(0, 9).Draw(t, "erase") == 9 {
-				x.erase(erasure.Request{Claims: []assertion.Hash{rapid.SampledFrom(x.hashes).Draw(t, "hash")}})
-			}
-		}
+		format := rapid.SampledFrom([]uint16{newestFormat, firstFormat}).Draw(t, "format")
+		x := newReplica(t, format)
+		x.history(mentioning().Excluding("an alias of the person is meant to be erased too", "alias", "value alias")).Steps(20 + x.random(31))
+		x.finishWork()
+
 		before := x.known()
-		x.erase(erasure.Request{Subjects: []string{person}})
+		x.Erase(nil, []string{person}, nil)
+		x.finishWork()
 		after := x.known()
 		for h, was := range before {
 			if after[h] != was && !strings.Contains(was, "uimby") {
@@ -200,13 +97,12 @@ func TestAnErasureLeavesNothingAndChangesNothingElse(t *testing.T) {
 			}
 		}
 
-		x.must(errors.Join(x.db.Flush(), x.db.Close()))
-		x.open()
-		for i, claim := range x.claims {
+		x.reopen()
+		for _, claim := range x.claims {
 			barred, err := x.db.ErasedResults([]assertion.Entry{claim})
 			x.must(err)
-			erased := after[x.hashes[i]] == ""
-			if erased != (len(barred) == 1) || erased && x.put(claim, assertion.Admission{}) != cluster.Erased {
+			erased := after[claim.ContentHash()] == ""
+			if erased != (len(barred) == 1) || erased && x.add(operation{e: claim}) != cluster.Erased {
 				t.Fatalf("erased: %t, but sent again: %v", erased, barred)
 			}
 		}
@@ -216,7 +112,7 @@ func TestAnErasureLeavesNothingAndChangesNothingElse(t *testing.T) {
 			}
 		})
 
-		follower := newErasable(t)
+		follower := newReplica(t, format)
 		for batch := range slices.Chunk(x.log, rapid.IntRange(2, 100).Draw(t, "batch")) {
 			follower.apply(batch...)
 		}
@@ -250,7 +146,7 @@ func TestErasingAClaimThatManyRepeat(t *testing.T) {
 		"the remaining copies go": {SliceFormat, maxCopiesPerUpdate + 1, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
-			l := newLedger(t)
+			l := newLedgerAt(t, firstFormat)
 			b, err := l.db.NewBatch()
 			if err == nil {
 				err = errors.Join(b.RaiseFormat(c.format), b.Commit(), b.Close())
@@ -281,8 +177,8 @@ func TestErasingAClaimThatManyRepeat(t *testing.T) {
 }
 
 func TestTheVotesOnAClaimAreErasedBeforeItInBoundedParts(t *testing.T) {
-	l, claim := newLedger(t), plain(0)
-	raiseFormat(t, l.db)
+	l, claim := newLedgerAt(t, firstFormat), plain(0)
+	raiseTo(t, l.db, supportFormat)
 	fill(t, l.db, 0, 2, 2, plain)
 	at := uint64(10)
 	store := func(e assertion.Entry) {

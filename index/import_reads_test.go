@@ -49,7 +49,6 @@ func TestWhichQuestionsAnEditionMayRenew(t *testing.T) {
 
 func TestEditionsOfOtherSourcesCostAQuestionNothing(t *testing.T) {
 	s := newLedger(t)
-	s.inBatch(func(b *Batch, _ assertion.Commit) error { return b.RaiseFormat(assertion.TeamFormat) })
 	sizes := map[string]int{"roll": minInlineClaims, "sums": maxInlineClaims + 1}
 	for subject, n := range sizes {
 		for source := range n {

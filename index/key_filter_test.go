@@ -31,7 +31,7 @@ func reopenedWithQuestions(t *testing.T, n int) *DB {
 	if err != nil {
 		t.Fatal(err)
 	}
-	raiseFormat(t, db)
+	raiseTo(t, db, supportFormat)
 	fill(t, db, 0, n, 500, onOwnQuestion)
 	if err := errors.Join(db.Flush(), db.Close()); err != nil {
 		t.Fatal(err)

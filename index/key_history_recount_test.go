@@ -3,13 +3,14 @@ package index
 import (
 	"errors"
 	"fmt"
-	"slices"
+	"maps"
 	"testing"
 
 	"pgregory.net/rapid"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/tests/testkit/kindtest"
 )
 
 // slice commits one slice, and returns how many keys it wrote and what is left.
@@ -25,29 +26,8 @@ func slice(t rapid.TB, db *DB, steps int) (written int, left cluster.Work) {
 	return int(b.writeOnly.Count() + b.readable.Count()), b.Work()
 }
 
-// drawStep draws a step of an import on some of the claims or earlier steps.
-func drawStep(t *rapid.T, x *erasable) assertion.Entry {
-	claim := rapid.SampledFrom(x.claims).Draw(t, "claim")
-	step := &assertion.ImportStep{Import: assertion.Hash{byte(len(x.log))}, Source: claim.SourceHash, Timestamp: testNow, Hashes: x.hashes,
-		Action: rapid.SampledFrom([]assertion.ImportAction{assertion.ImportAdded, assertion.ImportGone, assertion.ImportRestored}).Draw(t, "action")}
-	signer := rapid.SampledFrom(testSigningKeys).Draw(t, "importer")
-	for i := len(x.log) - 1; i >= 0; i-- {
-		if last, ok := x.log[i].e.(*assertion.ImportStep); ok {
-			if last.Action != assertion.ImportUndo && rapid.IntRange(0, 3).Draw(t, "names the last") > 0 {
-				step.Import, step.Source, step.Hashes, step.Action = last.Import, last.Source, []assertion.Hash{last.Hash()}, assertion.ImportUndo
-				if last.Action == assertion.ImportGone {
-					step.Action = assertion.ImportEdition
-				}
-			}
-			break
-		}
-	}
-	step.Sign(signer)
-	return step
-}
-
 // seenWhileRecounting is what readers learn from a view without its sums.
-func seenWhileRecounting(t *rapid.T, x *erasable) (seen string) {
+func seenWhileRecounting(t *rapid.T, x *replica) (seen string) {
 	viewing(t, x.db, func(v *View) {
 		predicates, err := v.Predicates("s", 10)
 		x.must(err)
@@ -69,37 +49,32 @@ func seenWhileRecounting(t *rapid.T, x *erasable) (seen string) {
 // Wherever the slices fall among the other entries, every outcome and every read is that of an index
 // which applies each change of keys at once. In the end the sums and the digest are too.
 func TestSlicesEqualOneLargeEntry(t *testing.T) {
+	profile := fewQuestions().Excluding("the older format has none", "publication").Excluding("the test makes smaller ones", "slice")
+	maps.Copy(profile.Weights, map[string]int{"rotation": 16, "revocation": 10, "erasure": 6, "edition": 10, "import": 8, "undo": 8})
 	rapid.Check(t, func(t *rapid.T) {
-		atOnce, sliced := newErasable(t), newErasable(t)
-		atOnce.raise(SliceFormat - 1)
-		sliced.raise(SliceFormat)
-		for index := range rapid.Uint64Range(20, 70).Draw(t, "entries") {
-			e, admission := drawForInlineList(t, atOnce.claims, index+1), drawAdmission(t)
-			if len(atOnce.claims) > 0 && rapid.IntRange(0, 5).Draw(t, "step") == 5 {
-				e, admission.Authority = drawStep(t, atOnce), "ops"
+		atOnce, sliced := newReplica(t, SliceFormat-1), newReplica(t, SliceFormat)
+		atOnce.around = func(o *operation, apply func() cluster.Outcome) {
+			if r, ok := o.e.(*assertion.Revocation); ok && !r.Signed() && atOnce.random.OneIn(4) { // as from an export
+				r.Voids = []assertion.Voided{{Hash: kindtest.Pick(atOnce.random, atOnce.claims...).ContentHash(), AgentID: r.AgentID}}
 			}
-			switch e := e.(type) {
-			case *assertion.Revocation:
-				admission.Authority = "ops"
-				if rapid.IntRange(0, 3).Draw(t, "listed") == 3 {
-					e.Voids = []assertion.Voided{{Hash: rapid.SampledFrom(atOnce.hashes).Draw(t, "voided"), AgentID: e.AgentID}}
-				}
-			case *assertion.Erasure: // a claim goes together with its transitions
-				if slices.ContainsFunc(atOnce.claims, func(a *assertion.Assertion) bool { return a.ParentHash != nil }) {
-					continue
-				}
+
+			want := apply()
+			sliced.apply(*o)
+			if got := sliced.outcomes[len(sliced.log)-1]; got != want {
+				t.Fatalf("entry %d is %v, want %v", o.c.Index, got, want)
 			}
-			if got, want := sliced.put(e, admission), atOnce.put(e, admission); got != want {
-				t.Fatalf("a %s is %v, want %v", e.Kind(), got, want)
-			}
-			if steps := rapid.SampledFrom([]int{0, 0, 0, 1, 20, 60}).Draw(t, "steps"); steps > 0 {
+		}
+
+		h := atOnce.history(profile)
+		for step := range 20 + atOnce.random(51) {
+			h.Step()
+			if steps := kindtest.Pick(h.Random, 0, 0, 0, 1, 20, 60); steps > 0 {
 				slice(t, sliced.db, steps)
 			}
-			if rapid.IntRange(0, 40).Draw(t, "reopened") == 40 {
-				sliced.must(errors.Join(sliced.db.Flush(), sliced.db.Close()))
-				sliced.open()
+			if h.Random.OneIn(41) {
+				sliced.reopen()
 			}
-			if index%4 == 0 {
+			if step%4 == 0 {
 				if got, want := seenWhileRecounting(t, sliced), seenWhileRecounting(t, atOnce); got != want {
 					t.Fatalf("readers see\n%s\nwant\n%s", got, want)
 				}
@@ -124,7 +99,7 @@ func TestSlicesEqualOneLargeEntry(t *testing.T) {
 }
 
 func TestASliceMustBeginItsBatch(t *testing.T) {
-	b, err := newLedger(t).db.NewBatch()
+	b, err := newLedgerAt(t, firstFormat).db.NewBatch()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,21 +9,21 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/tests/testkit/kindtest"
 )
 
 // cutOff is what bounded reads make of some filters, as text: what a scan finds
 // before its bound, whether that ended it, and every page with its cursor.
 func cutOff(t *rapid.T, v *View, most int) string {
 	var out strings.Builder
-	agent, source := assertion.AgentOf(testSigningKeys[0]), assertion.Hash{1}
+	agent, source := assertion.AgentOf(testSigningKeys[0]), kindtest.Source("one")
 	everything := assertion.Filter{Lifecycles: assertion.Lifecycles(), Superseded: true, Retracted: true}
 	ofAgent := everything
 	ofAgent.Agent = &agent
 	asOf := uint64(testNow)
 	for _, f := range []assertion.Filter{
-		{}, everything, ofAgent, {Agent: &agent}, {Source: &source}, {Subject: "a"}, {Subject: "a", SubjectPrefix: true},
-		{Subject: "a", Predicate: "p"}, {Predicate: "q", AsOf: &asOf}, {MinConfidence: 0.5},
+		{}, everything, ofAgent, {Agent: &agent}, {Source: &source}, {Subject: "s"}, {Subject: "s", SubjectPrefix: true},
+		{Subject: "s", Predicate: "p"}, {Predicate: "q", AsOf: &asOf}, {MinConfidence: 0.5},
 	} {
 		it := v.Scan(f)
 		it.StopAfter(most)
@@ -53,29 +53,19 @@ func cutOff(t *rapid.T, v *View, most int) string {
 // and signatures arrive later.
 func TestBoundsCutThePastOffAtTheSamePlace(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		db, err := Open("db", Options{FS: vfs.NewMem(), MemTableBytes: 1 << 20})
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer db.Close()
-		most := rapid.IntRange(1, 4).Draw(t, "bound")
-		var claims []*assertion.Assertion
-		past := map[uint64]string{}
-		clock, log := uint64(1000), uint64(0)
-		for range rapid.IntRange(1, 25).Draw(t, "entries") {
-			log += rapid.Uint64Range(1, 3).Draw(t, "entries without a claim")
-			clock += rapid.Uint64Range(0, 2).Draw(t, "pause")
-			e := drawEntry(t, claims, nil)
-			outcome := put(t, db, e, assertion.Commit{Position: assertion.Position{Index: log}, At: clock}, assertion.Admission{})
-			if a, ok := e.(*assertion.Assertion); ok && outcome == cluster.Created {
-				claims = append(claims, a)
-			}
-			viewing(t, db, func(v *View) {
-				v.KnownAt(clock)
-				past[clock] = cutOff(t, v, most) // the last entry of a second counts
+		x, past := newReplica(t, newestFormat), map[uint64]string{}
+		most := 1 + x.random(4)
+		h := x.history(keepingThePast())
+		for range 1 + x.random(25) {
+			h.Step()
+			viewing(t, x.db, func(v *View) {
+				v.KnownAt(x.clock)
+				past[x.clock] = cutOff(t, v, most)
 			})
+			x.clock++
 		}
-		viewing(t, db, func(v *View) {
+
+		viewing(t, x.db, func(v *View) {
 			for at, want := range past {
 				v.KnownAt(at)
 				if got := cutOff(t, v, most); got != want {

@@ -32,7 +32,7 @@ func TestAnOldViewFindsItsOwnClaimsWhateverFollows(t *testing.T) {
 		"a claim retracted": {supersede(0, onSource(0, 1), assertion.Retracts, shelfTime), false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s, first := newLedger(t), onSource(0, 0)
+			s, first := newLedgerAt(t, inlineFormat-1), onSource(0, 0) // so that even a small question has sums
 			for _, a := range []*assertion.Assertion{first, onSource(0, 1), onSource(1, 2)} {
 				s.put(a, "")
 			}

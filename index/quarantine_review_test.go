@@ -29,6 +29,7 @@ func newShelf(t *testing.T) *shelf {
 			t.Error(err)
 		}
 	})
+	raiseTo(t, db, newestFormat)
 	return &shelf{t: t, db: db}
 }
 

@@ -10,7 +10,7 @@ import (
 
 func TestNamesAndPositionsLeadToEachOther(t *testing.T) {
 	s := newLedger(t)
-	s.raise(t, inlineFormat)
+	raiseTo(t, s.db, inlineFormat)
 	at := map[assertion.Entry]assertion.Position{}
 	put := func(entries ...assertion.Entry) {
 		for _, e := range entries {

@@ -9,7 +9,7 @@ import (
 
 func TestQuestionSizesAreKnownWithoutReadingClaims(t *testing.T) {
 	s := newLedger(t)
-	s.raise(t, inlineFormat)
+	raiseTo(t, s.db, inlineFormat)
 	for i, subject := range []string{"b", "a", "b", "ab", "c"} {
 		a := onSource(i, i)
 		a.Subject = subject

@@ -26,7 +26,7 @@ func TestTheSumsRuleOutGuessesOnlyIfThereAreNone(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newLedger(t)
-			s.raise(t, inlineFormat)
+			raiseTo(t, s.db, inlineFormat)
 			s.store(c.first)
 			expect(t, printed(s.viewAt(0).MayHaveGuesses("a", "p")), "true") // an inline list cannot tell
 

@@ -1,7 +1,6 @@
 package index
 
 import (
-	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -10,12 +9,6 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 )
-
-func (s *ledger) raise(t *testing.T, format uint16) {
-	b, err := s.db.NewBatch()
-	succeed(t, err)
-	succeed(t, errors.Join(b.RaiseFormat(format), b.Commit(), b.Close()))
-}
 
 // isInline also checks the question's count and hints against a scan of its claims.
 func (s *ledger) isInline(t *testing.T, a *assertion.Assertion) (inline bool) {
@@ -53,8 +46,8 @@ func fullAt(subject, predicate string, length int) int {
 }
 
 func TestAQuestionGetsSumsWhenItsInlineListIsFull(t *testing.T) {
-	s := newLedger(t)
-	s.raise(t, inlineFormat)
+	s := newLedgerAt(t, firstFormat)
+	raiseTo(t, s.db, inlineFormat)
 	for i := range maxInlineClaims + 2 {
 		a := onSource(i%3, i)
 		s.put(a, "")
@@ -84,8 +77,8 @@ func TestQuestionsThatGrowInStepGetTheirSumsInEqualShares(t *testing.T) {
 }
 
 func TestNewSumsAreWrittenOnceAndNotLookedUp(t *testing.T) {
-	s := newLedger(t)
-	s.raise(t, inlineFormat)
+	s := newLedgerAt(t, firstFormat)
+	raiseTo(t, s.db, inlineFormat)
 	for i := range minInlineClaims {
 		s.store(stating(ann, "a", "p", fmt.Sprint(i), func(a *assertion.Assertion) { a.Timestamp += uint64(i) }))
 	}
@@ -127,8 +120,8 @@ func TestWhatEndsAnInlineList(t *testing.T) {
 		"a copy":          {copied, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := newLedger(t)
-			s.raise(t, inlineFormat)
+			s := newLedgerAt(t, firstFormat)
+			raiseTo(t, s.db, inlineFormat)
 			for source := range 3 {
 				s.put(onSource(0, source), "")
 			}
@@ -144,11 +137,11 @@ func TestWhatEndsAnInlineList(t *testing.T) {
 
 // A node may go back to a version without inline lists until the format is raised.
 func TestOnlyQuestionsFromAfterTheRaiseHaveInlineLists(t *testing.T) {
-	s, later := newLedger(t), onSource(0, 2)
+	s, later := newLedgerAt(t, firstFormat), onSource(0, 2)
 	later.Subject = "another subject"
-	s.raise(t, inlineFormat-1)
+	raiseTo(t, s.db, inlineFormat-1)
 	s.put(onSource(0, 0), "")
-	s.raise(t, inlineFormat)
+	raiseTo(t, s.db, inlineFormat)
 	s.put(onSource(0, 1), "")
 	s.put(later, "")
 	if old, fresh := s.isInline(t, onSource(0, 0)), s.isInline(t, later); old || !fresh {

@@ -18,7 +18,7 @@ func TestAQuestionOfAnOlderVersionIsSurveyedOnce(t *testing.T) {
 	db, err := Open("db", options)
 	succeed(t, err)
 	s := &ledger{t, db, shelfTime}
-	s.raise(t, inlineFormat)
+	raiseTo(t, s.db, inlineFormat)
 	copyOn := func(source int) *assertion.Assertion {
 		a := onSource(0, source)
 		a.DerivedFrom = []assertion.Hash{{1}}

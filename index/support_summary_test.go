@@ -26,7 +26,7 @@ func TestAMissingSummaryIsMadeUpForOnce(t *testing.T) {
 		db, err := Open("db", options)
 		succeed(t, err)
 		s := &ledger{t, db, shelfTime}
-		s.raise(t, inlineFormat)
+		raiseTo(t, s.db, inlineFormat)
 		for n := range updates {
 			s.put(update(n, "web", 0.5+0.25*float64(n%2)), "")
 		}

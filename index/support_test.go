@@ -136,6 +136,21 @@ func TestSupportEqualsThePlainCount(t *testing.T) {
 	})
 }
 
+// byFirstKeys returns a claim as if each agent had signed with its first key, since assertion.Count knows no successions.
+func byFirstKeys(c *assertion.Claim) *assertion.Claim {
+	same := *c
+	same.Signatures = slices.Clone(c.Signatures)
+	for i := range same.Signatures {
+		same.Signatures[i].AgentID, _ = c.Voice(i)
+	}
+	return &same
+}
+
+// needsScan reports whether a claim may keep the sums of its question from answering at a time.
+func needsScan(c *assertion.Claim, at uint64) bool {
+	return c.Imported || c.Qualified() && c.Qualifiers().HoldsAt(at)
+}
+
 // checkSupport holds the sums of every question against the plain count. They need not
 // answer where claims are derived and sources retracted.
 func checkSupport(t *rapid.T, db *DB, now uint64, derived bool) {
@@ -143,12 +158,13 @@ func checkSupport(t *rapid.T, db *DB, now uint64, derived bool) {
 		for _, predicate := range []string{"p", "q"} {
 			var visible []*assertion.Claim
 			it := v.Scan(assertion.Filter{Subject: "s", Predicate: predicate, Retracted: true})
-			special, elsewhen := false, 0
+			at := now + rapid.Uint64Range(0, 100_000_000).Draw(t, "later")
+			special, elsewhen := v.recounting(), 0
 			for it.Next() {
 				c := it.Claim()
-				special = special || derived && c.SourceRetracted
-				if !c.SourceRetracted && !c.Qualified() { // they hold until 2024 only
-					visible = append(visible, c)
+				special = special || derived && c.SourceRetracted || needsScan(c, at)
+				if !c.SourceRetracted && !c.Qualified() {
+					visible = append(visible, byFirstKeys(c))
 				} else if !c.SourceRetracted {
 					elsewhen++
 				}
@@ -159,7 +175,6 @@ func checkSupport(t *rapid.T, db *DB, now uint64, derived bool) {
 			if len(visible) > 0 {
 				checkOtherClaims(t, v, &visible[0].Assertion)
 			}
-			at := now + rapid.Uint64Range(0, 100_000_000).Draw(t, "later")
 			for _, many := range []bool{false, true} {
 				for _, decay := range []assertion.Decay{{}, assertion.NoDecay()} {
 					for _, join := range []func([]assertion.ValueTally) []int{nil, joinHalves} {

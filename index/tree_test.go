@@ -17,7 +17,6 @@ import (
 	"github.com/stemedb/stemedb/api/proof"
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/index/erasure"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
@@ -28,12 +27,6 @@ func succeed(t fataler, err error) {
 	if err != nil {
 		t.Fatal(err)
 	}
-}
-
-func startTree(t fataler, db *DB) {
-	b, err := db.NewBatch()
-	succeed(t, err)
-	succeed(t, errors.Join(b.RaiseFormat(proof.Format), b.Commit(), b.Close()))
 }
 
 // audit checks the records of an index against its leaves, as verify-log does.
@@ -57,16 +50,9 @@ func audit(t fataler, db *DB) (leaves []assertion.Hash, report *proof.Report) {
 
 func TestTheTreeOnlyGrowsAndAccountsForEveryRecord(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		x := newErasable(t)
+		x := newReplica(t, firstFormat)
+		h := x.history(mentioning().Excluding("it would start the tree too early", "publication"))
 		var before []assertion.Hash
-		grow := func(entries int) {
-			for range entries {
-				x.put(x.draw(), drawAdmission(t))
-				if len(x.hashes) > 0 && rapid.IntRange(0, 9).Draw(t, "erase") == 9 {
-					x.erase(erasure.Request{Claims: []assertion.Hash{rapid.SampledFrom(x.hashes).Draw(t, "hash")}})
-				}
-			}
-		}
 		check := func() {
 			leaves, report := audit(t, x.db)
 			if report.Err() != nil || len(leaves) < len(before) || !slices.Equal(leaves[:len(before)], before) {
@@ -74,29 +60,20 @@ func TestTheTreeOnlyGrowsAndAccountsForEveryRecord(t *testing.T) {
 			}
 			before = leaves
 		}
-		grow(rapid.IntRange(0, 20).Draw(t, "before"))
+		h.Steps(x.random(21))
 		raisedAt := len(x.log)
-		startTree(t, x.db)
+		raiseTo(t, x.db, proof.Format)
 		check()
-		grow(25)
+		h.Steps(25)
 		check()
-		x.erase(erasure.Request{Subjects: []string{person}})
+		x.Erase(nil, []string{person}, nil)
 		check()
 		x.check()
 
-		// Another node applies all of it in one batch.
-		other := newErasable(t)
-		b, err := other.db.NewBatch()
-		x.must(err)
-		defer b.Close()
-		for i, o := range x.log {
-			x.must(b.RaiseFormat(assertion.FormatOf(o.e)))
-			if i == raisedAt {
-				x.must(b.RaiseFormat(proof.Format))
-			}
-			applyOne(t, b, o)
-		}
-		x.must(b.Commit())
+		// Another node applies it in few batches, and raises the format in the middle of one.
+		other := newReplica(t, firstFormat)
+		other.treeFrom = uint64(raisedAt + 1)
+		other.apply(x.log...)
 		if leaves, _ := audit(t, other.db); !slices.Equal(leaves, before) {
 			t.Fatal("the leaves depend on the batches")
 		}
@@ -111,7 +88,7 @@ func TestTheTreeStartsAnewAfterACrash(t *testing.T) {
 		return db
 	}
 	db := open()
-	raiseFormat(t, db)
+	raiseTo(t, db, supportFormat)
 	fill(t, db, 0, claims, 100, plain)
 	if found, err := db.hasPrefix(db.db, []byte{spaceTree}); err != nil || found {
 		t.Fatalf("there are leaves before the format is raised (%v)", err)
@@ -125,7 +102,7 @@ func TestTheTreeStartsAnewAfterACrash(t *testing.T) {
 	if leaves, _ := audit(t, db); len(leaves) != 0 {
 		t.Fatalf("%d leaves are read before the format is raised", len(leaves))
 	}
-	startTree(t, db)
+	raiseTo(t, db, proof.Format)
 	if leaves, report := audit(t, db); len(leaves) != claims || report.Err() != nil {
 		t.Errorf("%d leaves for %d claims: %v", len(leaves), claims, report.Err())
 	}
@@ -206,7 +183,7 @@ func TestEditedRecordsFailTheAudit(t *testing.T) {
 			db, err := Open("db", Options{FS: vfs.NewMem(), MemTableBytes: 1 << 20})
 			succeed(t, err)
 			defer db.Close()
-			startTree(t, db)
+			raiseTo(t, db, proof.Format)
 			succeed(t, inBatch(func(b *Batch) error {
 				for i, e := range history {
 					commit := at(uint64(i + 1))

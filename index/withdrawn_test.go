@@ -9,7 +9,8 @@ import (
 
 func TestNothingIsMarkedUntilEveryNodeKnowsTheMarks(t *testing.T) {
 	for _, format := range []uint16{withdrawnFormat - 1, withdrawnFormat} {
-		s := newImports().ledger(t)
+		x, s := newImports(), newLedgerAt(t, withdrawnFormat-1)
+		s.store(x.a, x.b, x.bobs, x.elsewhere, x.added, x.first, x.gone)
 		s.inBatch(func(b *Batch, _ assertion.Commit) error {
 			if err := b.RaiseFormat(format); err != nil {
 				return err
