@@ -76,8 +76,7 @@ func TestKnownAnswersNeverChange(t *testing.T) {
 		Values:      []assertion.ObjectValue{assertion.Number(0), assertion.Number(1), assertion.Number(2), assertion.Number(3)},
 		Confidences: []float64{0.2, 0.5, 0.9}, Classes: assertion.SourceClasses(), Signers: []string{"ann", "ben", "cy"}, Ages: []uint64{0, 100, 900},
 		Weights: map[string]int{"vote": 10, "epoch": 10, "trust": 10, "truth": 10},
-	}.Excluding("it is meant to change the past", "erasure", "erasure of a name", "expiry").
-		Excluding("with as_of, a claim with a period is lost from the past once it is hidden", "period")
+	}.Excluding("it is meant to change the past", "erasure", "erasure of a name", "expiry")
 
 	kindtest.EachSeed(t, 8, func(t *testing.T, seed uint64) {
 		f := newFixture(t)

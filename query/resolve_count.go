@@ -295,7 +295,7 @@ func (r Reader) scan(a Ask, questions []assertion.Question, most int) (*scanResu
 			if err != nil {
 				return nil, err
 			}
-			f.Timed = qualified > 0
+			f.Timed = qualified > 0 || r.KnownAt != nil // the count is that of the present
 		}
 		more, read, cut, err := r.View.Claims(f, most-len(s.claims), most)
 		if err != nil {
