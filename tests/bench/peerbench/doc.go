@@ -24,8 +24,8 @@
 //     search index, the list of disputes and the tree for proofs. Reads wait for these, so
 //     that the work does not pause. Processor time counts until the nodes are idle again.
 //   - After each load every live node must hold exactly as many records as were
-//     acknowledged, and a sample is read back. A failed request fails the run,
-//     except while the leader is being replaced.
+//     acknowledged, and a sample is read back. A failed request fails the run, except while the
+//     leader is being replaced. One that is refused as overloaded is sent again.
 //   - The application has a cluster of its own, and each of its reads must return the newest value.
 //     All systems get the same number of updates. etcd's plain read stands beside both forms of answers.
 //   - The airports go into one new node. Both versions of StemeDB must store as many

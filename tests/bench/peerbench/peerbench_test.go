@@ -204,6 +204,25 @@ func TestAFailureWithStatus200IsNoAcknowledgement(t *testing.T) {
 	}
 }
 
+func TestOnlyARefusalForOverloadIsRepeated(t *testing.T) {
+	codes := make(chan string, 3)
+	for _, code := range []string{v1.CodeOverloaded, v1.CodeOverloaded, v1.CodeNoLeader} {
+		codes <- code
+	}
+	close(codes)
+
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.WriteHeader(http.StatusServiceUnavailable)
+		io.WriteString(w, `{"code":"`+<-codes+`"}`)
+	}))
+	defer server.Close()
+
+	err := endpoint{client: server.Client(), url: server.URL}.send(t.Context(), request{path: "/"})
+	if err == nil || !strings.Contains(err.Error(), v1.CodeNoLeader) {
+		t.Errorf("got %v, want the third answer", err)
+	}
+}
+
 func TestBatchesHaveTheFormThatTheNodeOffers(t *testing.T) {
 	claim, err := loadtest.SignedClaims(32)
 	if err != nil {

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -77,12 +78,20 @@ type endpoint struct {
 	etcd   EtcdClient
 }
 
+var errOverloaded = errors.New("the node is overloaded")
+
+// send repeats a request that a node has refused as overloaded, as an SDK does. The time for that counts against the system.
 func (e endpoint) send(ctx context.Context, r request) error {
 	if r.grpc != nil {
 		return r.grpc(ctx, e.etcd)
 	}
-	_, err := e.fetch(ctx, r)
-	return err
+
+	for {
+		_, err := e.fetch(ctx, r)
+		if !errors.Is(err, errOverloaded) {
+			return err
+		}
+	}
 }
 
 func (e endpoint) decode(ctx context.Context, r request, into any) error {
@@ -123,6 +132,9 @@ func (e endpoint) fetch(ctx context.Context, r request) ([]byte, error) {
 		return nil, err
 	}
 	has := func(text string) bool { return bytes.Contains(answer, []byte(text)) }
+	if resp.StatusCode == http.StatusServiceUnavailable && has(`"code":"overloaded"`) {
+		return nil, fmt.Errorf("%s %s: %w", resp.Request.Method, resp.Request.URL, errOverloaded)
+	}
 	if resp.StatusCode >= http.StatusMultipleChoices || !has(r.want) || slices.ContainsFunc(r.faults, has) {
 		return nil, fmt.Errorf("%s %s: unexpected answer: %s %.500s", resp.Request.Method, resp.Request.URL, resp.Status, answer)
 	}
