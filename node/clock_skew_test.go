@@ -117,9 +117,13 @@ func TestALeaderWhoseClockTurnsWrongHandsOver(t *testing.T) {
 			}
 			return true
 		})
-		if _, err := c.leader().ChangeMembers(t.Context(), MemberRequest{Action: transport.ActionTransfer, NodeID: wrong.id}); !errors.Is(err, cluster.ErrMembership) || !strings.Contains(err.Error(), "clock") {
-			t.Errorf("a transfer to a node whose clock is wrong: %v, want ErrMembership", err)
-		}
+		waitFor(t, func() bool { // until the new leader has probed the node, it refuses for that reason
+			_, err := c.leader().ChangeMembers(t.Context(), MemberRequest{Action: transport.ActionTransfer, NodeID: wrong.id})
+			if !errors.Is(err, cluster.ErrMembership) {
+				t.Fatalf("a transfer to a node whose clock is wrong: %v, want ErrMembership", err)
+			}
+			return strings.Contains(err.Error(), "clock")
+		})
 
 		// It leaves elections to the others.
 		patience := func(want time.Duration) {
