@@ -21,6 +21,7 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/costs"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 var longHistories = flag.Bool("long-histories", false, "measure questions after 10,000 and 100,000 updates, as make costs does")
@@ -342,6 +343,9 @@ func compareHistories(t *testing.T, shape historyShape, bounded bool, lengths ..
 		}
 	}
 }
+
+// make costs runs this test with other flags.
+var _ = suite.Alone(TestCostOfALongHistory)
 
 func TestCostOfALongHistory(t *testing.T) {
 	lengths := []int{400}

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // request is what a generated client sends to an operation: the required parameters and
@@ -48,6 +49,7 @@ func (c *contract) request(method, path string, all bool) (target, body string) 
 }
 
 func TestDefaultsAndExamplesAreAccepted(t *testing.T) {
+	suite.NoRace(t, suite.ManyInputs)
 	f := newFixture(t)
 	searchable(f)
 	c := newContract(t, f)
@@ -75,6 +77,7 @@ func TestDefaultsAndExamplesAreAccepted(t *testing.T) {
 }
 
 func TestTheDocumentNamesOnlyLoopback(t *testing.T) {
+	suite.NoRace(t, suite.ManyInputs)
 	document := newFixture(t).get("/openapi.json").Body.String()
 	for _, found := range regexp.MustCompile(`\d+(\.\d+){3}|https?://[^/:"]+`).FindAllString(document, -1) {
 		host := found[strings.LastIndexByte(found, '/')+1:]

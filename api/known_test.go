@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/historytest"
 	"github.com/stemedb/stemedb/tests/testkit/kindtest"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // knownAnswers are the answers to one question as known at a time, by every lens
@@ -71,6 +72,7 @@ func withoutIndex(v any) any {
 
 // Whatever is written later, an answer with known_at stays the same, by every lens.
 func TestKnownAnswersNeverChange(t *testing.T) {
+	suite.NoRace(t, suite.ManyInputs)
 	profile := kindtest.Profile{
 		Subjects: []string{"Semaglutide", "Semaglutide", "Ozempic"}, Predicates: []string{"nausea_rate", "nausea_rate", "nausea"},
 		Values:      []assertion.ObjectValue{assertion.Number(0), assertion.Number(1), assertion.Number(2), assertion.Number(3)},

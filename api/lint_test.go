@@ -7,6 +7,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // linted returns a line for each finding of every page, sorted.
@@ -66,6 +67,7 @@ func TestLintFindsNamesInDifferentChunks(t *testing.T) {
 }
 
 func TestLintComparesAllPredicates(t *testing.T) {
+	suite.NoRace(t, suite.MuchData)
 	f := newFixture(t)
 	entries := []assertion.Entry{fact("a", "Width", 1), fact("a", "width", 1), fact("a", "zirconium", 1), fact("a", "zirconum", 1)}
 	for i := range 10_050 {

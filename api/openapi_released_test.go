@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // restatedInDocument lists what the document of 0.2 says and today's does not, each with its reason.
@@ -37,6 +39,7 @@ func kindsPattern(near string) string {
 // The document keeps every constraint, default, example and description of 0.2. TestReleasedRoutes
 // checks only what would break a program.
 func TestDocumentLosesNothing(t *testing.T) {
+	suite.NoRace(t, suite.ManyInputs)
 	file, err := os.Open("testdata/released/0.2/openapi.json.gz")
 	if err != nil {
 		t.Fatal(err)

@@ -589,6 +589,7 @@ func membersErr(err error) func(*fixture) {
 // good or bad, is one that the document allows.
 func TestEveryRouteKeepsItsDocument(t *testing.T) {
 	suite.System(t, suite.Slow)
+	suite.NoRace(t, suite.ManyInputs)
 	walk := calls(t)
 	routes := newFixture(t).server.Routes()
 	c, documented := newContract(t, newFixture(t)), 0

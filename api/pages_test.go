@@ -59,6 +59,7 @@ func largeLists(f *fixture) {
 // Every list of large entries comes in bounded pages, whose cursors lead to each entry once.
 func TestPagesAreBoundedByBytes(t *testing.T) {
 	suite.System(t, suite.Slow)
+	suite.NoRace(t, suite.MuchData)
 	f := newFixture(t)
 	largeLists(f)
 	searchable(f)

@@ -13,6 +13,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // corrected are, for each released version, the changes that stay although programs may
@@ -30,6 +32,7 @@ var widened = map[string]bool{"AssertionInput": true, "PrepareResponse": true}
 // field and code of its OpenAPI document is there and of the same type, and a
 // request needs no more than it did.
 func TestReleasedRoutes(t *testing.T) {
+	suite.NoRace(t, suite.ManyInputs)
 	documents, err := filepath.Glob("testdata/released/*/openapi.json.gz")
 	if err != nil || len(documents) == 0 {
 		t.Fatalf("no released document: %v", err)

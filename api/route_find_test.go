@@ -8,6 +8,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 func matchedSubjects(got v1.FindResponse) (subjects []string) {
@@ -69,6 +70,7 @@ func TestFindRefusesBadConditions(t *testing.T) {
 }
 
 func TestFindCountsEveryMatch(t *testing.T) {
+	suite.NoRace(t, suite.MuchData)
 	f := newFixture(t)
 	var entries []assertion.Entry
 	for i := range 2100 {

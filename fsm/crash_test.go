@@ -176,6 +176,7 @@ func recovers(disk vfs.FS, logs []*raft.Log, want map[uint64]outline, truncated 
 // snapshots taken: nothing that raft was told to be durable is lost, nothing is
 // applied twice, and the replay leads to the same state.
 func TestP0CrashRecoveryAtEveryDiskOperation(t *testing.T) {
+	suite.NoRace(t, suite.ManyInputs)
 	logs := testLog(t, 32)
 	want := outlines(t, logs)
 	for name, cfg := range crashConfigs(1) {
@@ -215,6 +216,7 @@ func TestP0CrashRecoveryAtEveryDiskOperation(t *testing.T) {
 
 // The check above would notice a disk that does not sync.
 func TestP0CrashRecoveryNeedsSync(t *testing.T) {
+	suite.NoRace(t, suite.ManyInputs)
 	logs := testLog(t, 40)
 	want := outlines(t, logs)
 	for name, syncing := range map[string]bool{"sync on": true, "sync off": false} {
@@ -246,6 +248,7 @@ func TestP0CrashRecoveryNeedsSync(t *testing.T) {
 // with the new one raft's snapshot too.
 func TestP0CrashRecoveryWithinInstall(t *testing.T) {
 	suite.System(t, suite.Slow)
+	suite.NoRace(t, suite.ManyInputs)
 	logs := testLog(t, 30)
 	want := outlines(t, logs)
 	leader := mustOpen(t, "leader", small(vfs.NewMem()))

@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // victimEnv makes the test binary the process that a test kills; its value is
@@ -49,6 +51,7 @@ func victim(dir string) {
 // last one left is a state of the log, not before its newest snapshot, and the
 // next one goes on from there.
 func TestCrashRecoveryAfterKills(t *testing.T) {
+	suite.SlowRace(t)
 	logs := testLog(t, victimEntries)
 	want := outlines(t, logs)
 	rng := rand.New(rand.NewPCG(3, 4))

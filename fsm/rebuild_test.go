@@ -11,6 +11,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // rewrite gives the files of a folder whose names have a beginning or an end in common
@@ -98,6 +99,7 @@ func rebuilding(t *testing.T, dir string, first uint64) *FSM {
 // A state that the disk has damaged is that of the newest snapshot at the next start,
 // and the log leads on from there. What was damaged stays until that is in a snapshot.
 func TestADamagedStateIsBuiltAnew(t *testing.T) {
+	suite.SlowRace(t)
 	logs := testLog(t, 120)
 	want := outlines(t, logs)
 	for name, damage := range stateDamages {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // Without any snapshot the whole log is there and brings back the whole state.
@@ -224,6 +225,7 @@ func zeroMiddle(raw []byte) []byte {
 // A damaged database is refused at the start, or the first read that meets the
 // damage fails and nothing is served any more. It never answers wrongly.
 func TestTornTableIsNeverServed(t *testing.T) {
+	suite.SlowRace(t)
 	logs := testLog(t, 400)
 	for name, change := range map[string]func([]byte) []byte{"truncated": truncate, "zeroed": zeroMiddle, "emptied": func([]byte) []byte { return nil }} {
 		t.Run(name, func(t *testing.T) {

@@ -11,6 +11,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/zeebo/blake3"
 	"pgregory.net/rapid"
+
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 func TestStreamRoundTrip(t *testing.T) {
@@ -71,6 +73,7 @@ func mustRead(t fataler, fs vfs.FS, path string) []byte {
 // Any changed bit, any missing or additional byte: the stream is refused and
 // the state stays as it was.
 func TestDamagedStreamIsRefused(t *testing.T) {
+	suite.SlowRace(t)
 	leader := mustOpen(t, "leader", small(vfs.NewMem()))
 	defer mustClose(t, leader)
 	feed(t, leader, testLog(t, 60), 10)

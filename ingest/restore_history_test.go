@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/history"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // copiedEntry makes the entry for a word: "sky=red" is a decision, "sky=" a reopening, "sky.hue=red" a
@@ -219,6 +220,7 @@ func TestARestoreThatFailsHalfwayCanBeRepeated(t *testing.T) {
 }
 
 func TestAHistoryMayBeLongerThanARequest(t *testing.T) {
+	suite.NoRace(t, suite.MuchData)
 	f := newFixture(t)
 	var entries []string
 	for i := range 5000 {

@@ -16,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/node/jobs"
 	"github.com/stemedb/stemedb/tests/testkit/logtest"
 	"github.com/stemedb/stemedb/tests/testkit/sim"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // waitBackedUp waits until the last backup in a store has so many claims, and returns all backups.
@@ -175,6 +176,7 @@ func TestAPurgeDoesNotWaitForAStoreThatHangs(t *testing.T) {
 }
 
 func TestTheLogIsKeptOnceALogBackupWasAskedFor(t *testing.T) {
+	suite.SlowRace(t)
 	const limit = 512 << 10
 	for name, end := range map[string]func(*testing.T, *Node, *testDisk){
 		"until the disk is about to run low": func(_ *testing.T, _ *Node, d *testDisk) { d.free.Store(2*minFree - 1) },

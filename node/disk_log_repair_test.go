@@ -343,6 +343,7 @@ func flipAfter(text string, bytesOn int) func([]byte) []byte {
 // A node whose disk has damaged its log while it was down comes back with everything: as
 // the member that it was, or as another one if nothing of the log can be read.
 func TestANodeWithADamagedLogComesBack(t *testing.T) {
+	suite.SlowRace(t)
 	logtest.EachKind(t, func(t *testing.T, kind string) {
 		sim.Run(t, func(t *testing.T) {
 			c := startCluster(t, 3, func(_ int, cfg *Config) { cfg.LogStore, cfg.LogSegmentBytes = kind, logtest.SmallSegment })

@@ -17,9 +17,11 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/logtest"
 	"github.com/stemedb/stemedb/tests/testkit/sim"
 	"github.com/stemedb/stemedb/tests/testkit/strays"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 func TestANodeWithoutPeersRecoversInPlace(t *testing.T) {
+	suite.SlowRace(t)
 	putBack := func(cfg *Config, older, name string) error {
 		path := filepath.Join(cfg.DataDir, name)
 		return errors.Join(os.RemoveAll(path), os.CopyFS(path, os.DirFS(filepath.Join(older, name))))

@@ -11,11 +11,13 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/tests/testkit/logtest"
 	"github.com/stemedb/stemedb/tests/testkit/sim"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // The settings that count entries allow the whole log here; only its bytes make
 // snapshots due.
 func TestTheLogStaysWithinItsBytes(t *testing.T) {
+	suite.SlowRace(t)
 	logtest.EachKind(t, func(t *testing.T, kind string) {
 		sim.Run(t, func(t *testing.T) {
 			const bytes = 256 << 10

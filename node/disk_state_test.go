@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/tests/testkit/sim"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // changeFiles changes the contents of files and keeps what else they are: snapshots
@@ -54,6 +55,7 @@ func half(content []byte) []byte { return content[:len(content)/2] }
 // A member whose state alone is damaged keeps its vote, wherever the state comes from:
 // the others elect a leader that needs it.
 func TestADamagedStateDoesNotCostTheVote(t *testing.T) {
+	suite.SlowRace(t)
 	for name, damage := range map[string]func(t *testing.T, state string){
 		"the state": func(t *testing.T, state string) {
 			for _, path := range globbed(t, filepath.Join(state, "db-*", "*.sst")) {

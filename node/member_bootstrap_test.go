@@ -253,6 +253,7 @@ func TestSpareJoinAddressesOnlyDelayTheFirstStart(t *testing.T) {
 }
 
 func TestANodeThatHasHeardOfAClusterFoundsNoOther(t *testing.T) {
+	suite.SlowRace(t)
 	for name, witness := range map[string]int{"the proposer": 0, "another founder": 2} {
 		t.Run(name, func(t *testing.T) {
 			sim.Run(t, func(t *testing.T) {

@@ -179,6 +179,7 @@ func (c *crowd) change(strongest assertion.Hash) assertion.Entry {
 // earlier values, version 0.3 inspected 256 claims, and 1,000 are read for the values that were replaced.
 func TestEveryWayOfCountingGivesTheSameAnswer(t *testing.T) {
 	suite.System(t, suite.Slow)
+	suite.NoRace(t, suite.ManyInputs)
 	taken := map[string]bool{}
 	for i, trait := range []string{"plain", "corrections", "a list", "a copy", "periods", "readings", "co-signers", "editions",
 		"revocations", "retracted sources", "a decision", "many values", "a rule",

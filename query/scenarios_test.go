@@ -13,9 +13,11 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
 	"github.com/stemedb/stemedb/tests/testkit/scenario"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 func TestScenarios(t *testing.T) {
+	suite.NoRace(t, suite.ManyInputs)
 	scenario.Run(t, map[string]scenario.Command{
 		"answer": reading(func(c *scenario.Call, r query.Reader) (any, error) {
 			return r.Answer(query.AnswerRequest{Ask: askOf(c), Lens: c.Lens()})

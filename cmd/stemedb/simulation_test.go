@@ -9,9 +9,13 @@ import (
 
 	"github.com/stemedb/stemedb/cmd/stemedb/logqueue"
 	"github.com/stemedb/stemedb/tests/simulation/servers"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 var simulationOptions = servers.Flags(flag.CommandLine)
+
+// make simulate-servers runs this test with other flags.
+var _ = suite.Alone(TestSimulatedServers)
 
 // The simulation starts here because no other package can assemble a server.
 func TestSimulatedServers(t *testing.T) { servers.Run(t, simulationOptions, serveSimulated) }

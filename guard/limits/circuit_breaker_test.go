@@ -12,6 +12,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/limits"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // principals are compared by name.
@@ -259,6 +260,7 @@ func TestFailuresOnAllNodesCountTogether(t *testing.T) {
 }
 
 func TestBreakersAreBounded(t *testing.T) {
+	suite.NoRace(t, suite.MuchData)
 	b, open := limits.NewBreakers(), agent(0)
 	fail(b, open, 5, noon)
 	for i := range 40_000 {
@@ -287,6 +289,7 @@ func TestBreakersAreBounded(t *testing.T) {
 }
 
 func TestOpenBreakersAreNotForgotten(t *testing.T) {
+	suite.NoRace(t, suite.MuchData)
 	b := limits.NewBreakers()
 	for i := range 20_000 {
 		fail(b, agent(i), 5, noon)

@@ -72,6 +72,7 @@ func subjectOf(c *assertion.Assertion) string   { return c.Subject }
 func predicateOf(c *assertion.Assertion) string { return c.Predicate }
 
 func TestMangledNames(t *testing.T) {
+	suite.NoRace(t, suite.ManyInputs)
 	t.Run("corpus subjects", func(t *testing.T) { findMangled(t, corpus(t), subjectOf) })
 	t.Run("corpus predicates", func(t *testing.T) { findMangled(t, corpus(t), predicateOf) })
 	for _, set := range []struct{ name, file, column string }{

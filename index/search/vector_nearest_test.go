@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 var vectorCount = flag.Int("vectors", 5000, "vectors of TestRecall")
@@ -29,6 +30,7 @@ func TestNearestByCosineAmongOneLength(t *testing.T) {
 // TestRecall prints how many of the ten nearest vectors a search finds. Vectors without any
 // structure are the worst case for one-bit codes.
 func TestRecall(t *testing.T) {
+	suite.NoRace(t, suite.MuchData)
 	const length, queries = 384, 20
 	for name, least := range map[string]float64{"clustered": 0.95, "unstructured": 0.7} {
 		t.Run(name, func(t *testing.T) {

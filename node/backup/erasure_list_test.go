@@ -10,6 +10,8 @@ import (
 	"slices"
 	"testing"
 	"testing/fstest"
+
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // received is a Source whose backup passes through a stream, as that of a running node does.
@@ -38,6 +40,7 @@ func added(t *testing.T, s Store, m Metadata, o Options) Found {
 }
 
 func TestErasuresAreReadOnlyOnDemandAndWithoutAnIdentity(t *testing.T) {
+	suite.NoRace(t, suite.MuchData)
 	_, recipient := identity(t)
 	for _, separate := range []bool{false, true} {
 		for _, size := range []int{100, SegmentBytes - 1, SegmentBytes, SegmentBytes + 1} {
@@ -64,6 +67,7 @@ func TestErasuresAreReadOnlyOnDemandAndWithoutAnIdentity(t *testing.T) {
 }
 
 func TestAnOldManifestIsReadInLittleMemory(t *testing.T) {
+	suite.NoRace(t, suite.MuchData)
 	m := full(7)
 	m.Erasures = slices.Repeat([][]byte{noise(1, 32<<10)}, 256)
 	files := written(t, m, []byte("state"))

@@ -49,6 +49,7 @@ type simulatedLeader struct {
 
 func TestAYearOfBackups(t *testing.T) {
 	suite.System(t, suite.Slow)
+	suite.NoRace(t, suite.MuchData)
 	for seed, rules := range []Retention{{yearDay, 7, 0}, {yearDay, 1, 0}, {yearDay, 3, 0}, {yearDay, 2, 100 * time.Hour}, {yearDay, 5, 30 * time.Hour}} {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			y := &simulatedYear{

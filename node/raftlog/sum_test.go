@@ -13,6 +13,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/stemedb/stemedb/tests/testkit/logtest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // The field for a checksum is the store's business: who appends an entry and who reads
@@ -59,6 +60,7 @@ func TestAnEntryIsStoredWithAChecksum(t *testing.T) {
 // Whatever the disk does to the files of a log that is open, an entry is read as it
 // was written, or not at all, and none is taken for one that was never there.
 func TestAnOpenLogReturnsNoDamage(t *testing.T) {
+	suite.NoRace(t, suite.ManyInputs)
 	const last = 300
 	logtest.EachKind(t, func(t *testing.T, kind string) {
 		dir := t.TempDir()

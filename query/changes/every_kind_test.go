@@ -14,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/indextest"
 	"github.com/stemedb/stemedb/tests/testkit/kindtest"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 func telling(t *testing.T, examples ...kindtest.Example) (indextest.Story, *querytest.Fixture) {
@@ -46,6 +47,7 @@ func diffed(f *querytest.Fixture, d changes.DiffRequest, subject string) map[ass
 }
 
 func TestDiffsOfASubjectAPrefixAndEverythingAgreeOnEveryKind(t *testing.T) {
+	suite.NoRace(t, suite.ManyInputs)
 	for _, c := range []struct {
 		seed, span            uint64
 		limit                 int

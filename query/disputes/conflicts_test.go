@@ -98,6 +98,7 @@ func TestConflictsFindASourceAmongManyClaims(t *testing.T) {
 // builds, and it has exactly the questions whose answers are disputed.
 func TestConflictsFollowTheLog(t *testing.T) {
 	suite.System(t, suite.Slow)
+	suite.NoRace(t, suite.ManyInputs)
 	kindtest.EachSeed(t, 40, func(t *testing.T, seed uint64) {
 		f := newFixture(t)
 		f.Engine.UseLogger(slog.New(slog.NewTextHandler(failOnWrite{t}, &slog.HandlerOptions{Level: slog.LevelWarn})))

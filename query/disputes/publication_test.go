@@ -18,6 +18,7 @@ import (
 	"github.com/stemedb/stemedb/query/table"
 	"github.com/stemedb/stemedb/tests/testkit/indextest"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // twins are a store that publishes in small slices, and one that gets the same records in one entry
@@ -117,6 +118,7 @@ func (w *twins) publish(id assertion.Hash, records []assertion.Entry) {
 }
 
 func TestNoReadShowsAPartOfAPublication(t *testing.T) {
+	suite.NoRace(t, suite.MuchData)
 	for seed := range uint64(6) {
 		open := func() *fixture {
 			return tracking(querytest.Fixture{TB: t, Store: indextest.NewStory(t).Log, Options: query.Options{At: now + 10_000}}.Restarted())

@@ -12,10 +12,12 @@ import (
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/disputes"
 	"github.com/stemedb/stemedb/tests/testkit/scenario"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 	"github.com/stemedb/stemedb/tests/testkit/tabletest"
 )
 
 func TestScenarios(t *testing.T) {
+	suite.NoRace(t, suite.ManyInputs)
 	scenario.Run(t, map[string]scenario.Command{
 		"table":     tabletest.Command,
 		"conflicts": conflictsCommand,

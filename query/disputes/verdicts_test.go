@@ -64,6 +64,7 @@ func verdictsOf(t tabletest.Written) map[string]int {
 
 func TestVerdictsAgreeWithTheTable(t *testing.T) {
 	suite.System(t, suite.Slow)
+	suite.NoRace(t, suite.ManyInputs)
 	kindtest.EachSeed(t, 40, func(t *testing.T, seed uint64) {
 		f := newFixture(t)
 		if seed >= 20 {

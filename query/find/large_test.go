@@ -15,6 +15,7 @@ import (
 
 func TestFindCoversMoreCandidatesThanItCollects(t *testing.T) {
 	suite.System(t, suite.Slow)
+	suite.NoRace(t, suite.MuchData)
 	f := querytest.New(t)
 	f.Lakes(20_100)
 	f.Write(&assertion.Alias{Name: "lake:1", Canonical: "lake:2"},

@@ -9,9 +9,11 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/query/find"
 	"github.com/stemedb/stemedb/tests/testkit/scenario"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 func TestScenarios(t *testing.T) {
+	suite.NoRace(t, suite.ManyInputs)
 	scenario.Run(t, map[string]scenario.Command{
 		"find":      findCommand,
 		"which":     whichCommand,

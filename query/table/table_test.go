@@ -17,6 +17,7 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/kindtest"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
 	"github.com/stemedb/stemedb/tests/testkit/scenario"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 	"github.com/stemedb/stemedb/tests/testkit/tabletest"
 )
 
@@ -40,11 +41,13 @@ func (f *fixture) table(req table.TableRequest) tabletest.Written {
 }
 
 func TestScenarios(t *testing.T) {
+	suite.NoRace(t, suite.ManyInputs)
 	scenario.Run(t, map[string]scenario.Command{"table": tabletest.Command})
 }
 
 // A table reads ahead, and counts most rows without resolving them. Neither may show.
 func TestTableAgreesWithSingleAnswers(t *testing.T) {
+	suite.NoRace(t, suite.ManyInputs)
 	kindtest.EachSeed(t, 20, func(t *testing.T, seed uint64) {
 		f := newFixture(t)
 		h := historytest.New(f, seed, kindtest.Profile{})

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/tests/testkit/sim"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // The defaults are what make test tries. make simulate sets all of these.
@@ -25,6 +26,9 @@ var (
 	repeat    = flag.Int("repeat", 1, "how often to try each state")
 	showLogs  = flag.Bool("logs", false, "print the logs of the nodes")
 )
+
+// make simulate runs this test with other flags.
+var _ = suite.Alone(TestRandomStates)
 
 func TestRandomStates(t *testing.T) {
 	if *states < 1 || *repeat < 1 {

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// Reason says why a test is a system test.
+// Reason says why a test has a mark.
 type Reason string
 
 const (
@@ -19,13 +19,22 @@ const (
 	LargeLibraries Reason = "it compiles large libraries"
 	// Slow is for tests that take long because they wait for faults or go through much data.
 	Slow Reason = "it takes long"
+	// MuchData is for tests of sizes and limits, which need large inputs.
+	MuchData Reason = "it goes through much data"
+	// ManyInputs is for tests that repeat one check for many cases, such as every route or random histories.
+	ManyInputs Reason = "it tries many inputs"
 )
+
+// RunBy is the message with which a test is left to another target of the Makefile.
+func (why Reason) RunBy(target string) string {
+	return string(why) + ", so make " + target + " runs it"
+}
 
 // System marks a test as one that `make test-system` runs, and `make test` skips.
 func System(t testing.TB, why Reason) {
 	t.Helper()
 	if testing.Short() {
-		t.Skipf("%s, so make test-system runs it", why)
+		t.Skip(why.RunBy("test-system"))
 	}
 }
 
@@ -33,7 +42,7 @@ func System(t testing.TB, why Reason) {
 func Essential(t testing.TB, why Reason) {
 	t.Helper()
 	if testing.Short() {
-		t.Skipf("%s, so make test-essential runs it", why)
+		t.Skip(why.RunBy("test-essential"))
 	}
 }
 
