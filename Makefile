@@ -76,48 +76,16 @@ LDFLAGS  := -s -w -X $(MODULE)/internal/version.number=$(VERSION) -X $(MODULE)/i
 COMPILE  := GO=$(GO) scripts/compile.sh -ldflags '$(LDFLAGS)'
 BUILD    := $(COMPILE) -o bin/
 
-# Packages with goroutines of their own: what the race detector is for. The longest first. Every run of CI
-# repeats only the tests of those that accept, replicate and apply a write.
-RACY_CLUSTER := ./node/... ./fsm/... ./ingest ./sync/... ./transport/... ./guard/auth ./guard/limits ./internal/heavyread ./internal/demand
-RACY_OTHERS  := ./api ./query ./query/changes ./query/find ./query/table ./query/disputes ./index/search ./index/search/segments ./frontend/mcp ./api/export ./client/... ./tests/testkit/sim
-# The index starts no goroutine. These are its tests that read beside the writer.
-INDEX_READERS := TestViewsHaveTheHead|TestSignersOfAClaim|TestOwnClaimsAreReadDuringWrites
-# These tests are about sizes, costs or many random inputs, and not about goroutines. The race detector makes
-# them ten times as slow, so they run only without it.
-BULKY := TestCost|TestScenarios|TestRecall|TestMangledNames|TestPagesAreBoundedByBytes|TestP0CrashRecovery
-BULKY := $(BULKY)|TestEveryWayOfCounting|TestVerdictsAgreeWithTheTable|TestTableAgreesWithSingleAnswers|TestConflictsFollowTheLog
-BULKY := $(BULKY)|TestFindCoversMoreCandidates|TestDiffsOfASubjectAPrefix|TestAnOpenLogReturnsNoDamage|TestNoReadShowsAPart
-BULKY := $(BULKY)|TestEveryRouteKeepsItsDocument|TestKnownAnswersNeverChange|TestReleasedRoutes|TestLintComparesAllPredicates|TestFindCountsEveryMatch
-BULKY := $(BULKY)|TestTheDocumentNamesOnlyLoopback|TestDocumentLosesNothing|TestDefaultsAndExamplesAreAccepted
-BULKY := $(BULKY)|TestAYearOfBackups|TestErasuresAreReadOnlyOnDemand|TestAnOldManifestIsRead|TestAHistoryMayBeLonger
-BULKY := $(BULKY)|TestBreakersAreBounded|TestOpenBreakersAreNotForgotten
-# These tests of node and fsm take about ten seconds or more under the race detector, so test-race leaves them to test-race-rest.
-SLOW_RACY := TestANodeThatHasHeardOfACluster|TestTheLogStaysWithinItsBytes|TestTheLogIsKeptOnce|TestANodeWithADamagedLogComesBack
-SLOW_RACY := $(SLOW_RACY)|TestANodeWithoutPeersRecoversInPlace|TestADamagedStateDoesNotCostTheVote|TestADamagedStateIsBuiltAnew
-SLOW_RACY := $(SLOW_RACY)|TestCrashRecoveryAfterKills|TestDamagedStreamIsRefused|TestTornTableIsNeverServed
-RACE := -vet=off -race -timeout 30m -p 3
-# go test starts packages in this order. Long tests that mostly wait come first, beside the longest
-# of those that compute, so that the processor has work from the start and none is left alone at the end.
-LONG       := ./tests/clustertest ./node ./tests/operations ./fsm ./tests/storm ./index ./tests/pages ./sync/gossip
-# The build with the next command format differs only in how commands are written. These slow
-# tests of fsm are about its files, so the ordinary build is enough for them.
-FSM_FILES  := Crash|Damaged|Torn|PowerFailure|TestRaft|TestCost
+# The runner chooses tests by their marks, and packages by their source: see tests/runner/doc.go.
+# -vet=off: make lint has the checks of go vet, and each run of them analyses every dependency once more.
+RUNNER   := $(GO) run ./tests/runner
 # Pure logic: their tests start no node, and compile neither Pebble nor Raft.
 QUICK      := ./assertion ./lens/... $(addprefix ./api/,export proof receipt v1) $(addprefix ./frontend/importer/,mapping match table) \
   $(addprefix ./internal/,bytesize detcbor display lthash prose spelling unicode15 unixtime)
-# Whole clusters: real ports, real disks, real processes.
-CLUSTER    := ./node/... ./tests/clustertest/... ./cmd/...
-
-# What holds a write to limits, in a profile.
-LIMITS := api[.].*[.](authorize|admit|finishCharge)$$|ingest[.].*[.]inspect$$|stemedb/guard/(auth|limits|defense)[.]
-# The client's part of that profile.
-BENCH_CLIENT := BenchmarkWritesUnderLimits|http[.].*persistConn
 
 .DEFAULT_GOAL := help
-.PHONY: help help-all build build-tests up up-docker demo test test-quick test-essential test-system test-sdk test-sdk-typescript test-console sdk-typescript-types
-.PHONY: console-script check-console-script test-sdk-python test-sdk-openapi test-sdk-writers sdk-python-types test-random test-race test-race-rest test-cluster test-docker storm simulate simulate-servers fuzz
-.PHONY: bench bench-all bench-growth bench-scale bench-updates bench-keys bench-editions bench-peers load-test readiness readiness-hour bench-reads bench-cliffs bench-console screenshots bench-recall bench-match bench-limits bench-retries costs
-.PHONY: test-kubernetes test-postgres test-dashboards dashboard-tools datasets mutants test-jobs lens-bench compat lint typecheck-darwin vuln fmt docs site schemas rules image dist test-dist clean
+# Every target but those of files at the end is phony.
+.PHONY: $(shell sed -n 's/^\([a-z-]*\):.*/\1/p' Makefile)
 
 EVERYDAY := demo|build|up|up-docker|test|test-quick|lint|fmt|clean|help-all
 list_targets = awk -F ':.*\#\# ' '/^($(1)):.*\#\# / {printf "  %-20s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -144,23 +112,22 @@ demo: ## Real claims into a real cluster: answers, a killed leader, nothing lost
 	@$(BUILD) ./cmd/stemedb ./cmd/stemectl ./cmd/pharma-ingest ./tests/demo
 	bin/demo --bin bin
 
-# -vet=off: make lint has the checks of go vet, and each run of them analyses every dependency once more.
 # GOGC: the linker and the tests have small heaps, which Go would collect many times a second.
 test test-quick test-essential test-system lint typecheck-darwin compat build-tests: export GOGC := 300
 test: ## Run the tests that need only Go, with real three-node clusters
 	@echo 'This takes many minutes, above all the first time. For the packages of pure logic, there is make test-quick.'
 	@GO=$(GO) scripts/compile.sh ./cmd/stemedb ./cmd/stemectl
-	$(GO) run ./tests/runner -vet=off -timeout 15m -p 4 -parallel 3 $(LONG) ./...
+	$(RUNNER) -vet=off -timeout 15m -p 4 -parallel 3 ./...
 
 test-quick: ## Run the tests of the packages of pure logic, which start no node; QUICK= names others
-	$(GO) run ./tests/runner -vet=off $(QUICK)
+	$(RUNNER) -vet=off $(QUICK)
 
 test-essential: ## Run the examples of the manual, the checks of manifests and dashboards, and the tests against the newest release
-	$(GO) run ./tests/runner -essential -vet=off -timeout 20m -p 3 -parallel 3 ./tests/operations ./...
+	$(RUNNER) -essential -vet=off -timeout 20m -p 3 -parallel 3 ./...
 
 test-system: ## Run the other Go tests: old releases, other servers, fault injection and whatever takes long
-	$(GO) run ./tests/runner -system -vet=off -timeout 45m -p 3 -parallel 3 $(LONG) ./...
-	$(GO) test -vet=off -tags stemedb_next_format -skip '$(FSM_FILES)' ./fsm
+	$(RUNNER) -system -vet=off -timeout 45m -p 3 -parallel 3 ./...
+	$(GO) test -vet=off -tags stemedb_next_format ./fsm
 
 test-random: ## Run the property tests and a fault injection test with a new seed, which it prints: SEED= CHECKS=100
 	scripts/test-random.sh '$(SEED)' '$(CHECKS)'
@@ -175,13 +142,10 @@ test-sdk-typescript: build check-console-script ## Lint, type-check and test the
 test-console: build check-console-script ## Drive the console in Chromium against three nodes; needs Node 20+
 	$(NPM) run test:console
 
-test-dashboards: dashboard-tools ## Check the text and colour of the panels in each state of a real cluster; needs Node 20+ and Debian's apt-get
+test-dashboards: $(DISPLAY_DIR)/node_modules/.package-lock.json ## Check the text and colour of the panels, with tools that make test-system then uses too; needs Node 20+ and Debian's apt-get
+	npm --prefix $(DISPLAY_DIR) run lint
 	scripts/debian-programs.sh
 	$(GO) test -count=1 -vet=off ./tests/dashboards/...
-	$(GO) test -count=1 -vet=off -run 'TestTheDashboards|TestANodeWithAnotherState' ./tests/clustertest
-
-dashboard-tools: $(DISPLAY_DIR)/node_modules/.package-lock.json ## Install Grafana's package and lint its script, so that make test-system checks the panels too; needs Node 20+
-	npm --prefix $(DISPLAY_DIR) run lint
 
 schemas: ## Generate api/schemas.json from the types of api/v1, and the types of both SDKs from it
 	scripts/schemas.sh
@@ -217,21 +181,15 @@ sdk-python-types: build $(PYTHON_TOOLS) ## Generate the Python SDK's types and p
 test-race test-race-rest: export GOGC := 300
 test-race test-race-rest: export CGO_ENABLED := 1
 test-race test-race-rest: export RAPID_CHECKS := 10
-test-race: ## Run the tests of the packages that make a cluster under the race detector
-	$(GO) run ./tests/runner $(RACE) -skip '$(BULKY)|$(SLOW_RACY)' $(RACY_CLUSTER)
+test-race: ## Run the layers that accept, replicate and apply a write under the race detector
+	$(RUNNER) -race-first -vet=off -timeout 30m -p 3 ./...
 
-test-race-rest: ## Run their slow tests under the race detector, and the other packages with goroutines
-	$(GO) run ./tests/runner -system $(RACE) -skip '$(BULKY)' $(RACY_CLUSTER) $(RACY_OTHERS)
-	$(GO) run ./tests/runner $(RACE) -run '$(SLOW_RACY)' ./node ./fsm
-	$(GO) run ./tests/runner $(RACE) -skip '$(BULKY)' $(RACY_OTHERS)
-	$(GO) test -vet=off -race -run '$(INDEX_READERS)|TestGoroutinesThatShareAnInput' ./index ./lens
+test-race-rest: ## Run their slow tests under the race detector, and all other packages with goroutines
+	$(RUNNER) -race-rest -vet=off -timeout 45m -p 3 -parallel 3 ./...
 
 build-tests: ## Compile the packages of all tests and of test-race ahead of time, without linking them
 	$(GO) list -export -test ./... >/dev/null
-	CGO_ENABLED=1 $(GO) list -export -test -race $(RACY_CLUSTER) >/dev/null
-
-test-cluster: ## Run the whole-cluster tests alone
-	$(GO) test -vet=off -count=1 -timeout 20m -parallel 3 $(CLUSTER)
+	CGO_ENABLED=1 $(GO) list -export -test -race $$($(RUNNER) -race-first -list ./...) >/dev/null
 
 test-docker: image ## make up-docker with images made here: ingest, ask, faults of nodes and links, upgrades; needs a Docker engine
 	STEMEDB_IMAGE=$(IMAGE) scripts/test-docker.sh
@@ -245,10 +203,10 @@ storm: ## Break a cluster in random ways under load: SEED= FAULTS= NODES=3,5 STO
 
 simulate: export GOGC := 300
 simulate: ## Report the random states of the network in which service does not return, in simulated time: SEED= STATES=100 NODES=3,5 REPEAT=1 ARGS=-logs
-	$(GO) test -C tests/simulation -vet=off -timeout 0 -run '^TestRandomStates$$' -seed '$(SEED)' -states '$(STATES)' -nodes '$(NODES)' -repeat '$(REPEAT)' $(ARGS)
+	$(GO) test -C tests/simulation -vet=off -timeout 0 -alone -seed '$(SEED)' -states '$(STATES)' -nodes '$(NODES)' -repeat '$(REPEAT)' $(ARGS)
 
 simulate-servers: ## Run whole servers and their clients through random faults, in simulated time: SEED= SEEDS=50 REPEAT=1 JOBS=2
-	$(GO) test -C cmd/stemedb -vet=off -timeout 0 -run '^TestSimulatedServers$$' -servers.seed '$(SEED)' -servers.seeds '$(SEEDS)' \
+	$(GO) test -C cmd/stemedb -vet=off -timeout 0 -alone -servers.seed '$(SEED)' -servers.seeds '$(SEEDS)' \
 	  -servers.repeat '$(REPEAT)' -servers.jobs '$(JOBS)' -servers.journals '$(CURDIR)/.cache/simulation' $(ARGS)
 
 mutants: ## Count how many of COUNT=100 small mistakes the tests of their own package notice: SEED= PACKAGES= ONLY= CHECKOUT=
@@ -298,15 +256,6 @@ readiness: ## Run the production-readiness checklist for about 15 minutes; a dat
 readiness-hour: ## Write 1,000 claims a second to one node for an hour; a dated report beside that of the checklist
 	scripts/verify-production-readiness.sh --hour --verbose
 
-bench-reads: ## Answer one question by skeptic, consensus, layered with 1,000 and 1,000,000 claims
-	$(GO) test -run '^$$' -bench '^BenchmarkReads$$' -timeout 20m ./index -million
-
-bench-cliffs: ## Answer a question of 20,000 claims while it is written to: plain, with a denial, an alias, periods and so on
-	$(GO) test -run '^$$' -bench '^BenchmarkLargeQuestion$$' -benchtime 200x -count 5 ./query
-
-bench-console: ## Time the console's page of a question with 1,000 claims
-	$(GO) test -run '^$$' -bench . ./tests/pages
-
 screenshots: build ## Take the pictures of the console in docs/images; needs Chromium
 	$(GO) run ./tests/screenshots
 
@@ -321,14 +270,9 @@ bench-retries: $(PYTHON_TOOLS) $(NODE_MODULES) ## Overload three nodes through a
 	$(NPM) run build:dev
 	$(GO) run ./tests/bench overload -retries -cpus 0.1 -times 3 -duration 12s $(ARGS)
 
-bench-limits: ## Profile writes at 2,000 a second: what keys, quotas, breakers and the content defence take
-	$(GO) test -run '^$$' -bench '^BenchmarkWritesUnderLimits$$' -benchtime 40000x -o bin/limits.test ./cmd/stemedb -limits-profile $(CURDIR)/bin/limits.prof
-	@echo 'the server:'; $(GO) tool pprof -top -nodecount 1 -relative_percentages -ignore '$(BENCH_CLIENT)' bin/limits.test bin/limits.prof 2>/dev/null | grep Total
-	@echo 'of it limits:'; $(GO) tool pprof -top -cum -nodecount 14 -relative_percentages -ignore '$(BENCH_CLIENT)' -show '$(LIMITS)' bin/limits.test bin/limits.prof 2>/dev/null | tail -n +5
-
 costs: ## Print what operations cost in allocations, bytes, keys, log entries and syncs, beside the budgets
-	@$(GO) test -v -count=1 -run '^TestCost' ./api ./assertion ./node ./fsm ./guard/auditlog ./index ./index/search ./query ./query/changes ./query/counts | grep -E 'cost: |budgets.go|^(ok|FAIL)'
-	@$(GO) test -v -count=1 -timeout 30m -run '^TestCostOfALongHistory$$' ./api -long-histories | awk '/cost: |^(ok|FAIL)/; /^ok/ { ok = 1 } END { exit !ok }'
+	@$(RUNNER) -costs -vet=off -count=1 ./...
+	@$(GO) test -v -vet=off -count=1 -timeout 30m ./api -alone -long-histories | awk '/cost: |^(ok|FAIL)/; /^ok/ { ok = 1 } END { exit !ok }'
 
 lens-bench: ## Test every lens on claim sets with known answers, generated and in DATASETS
 	$(GO) run ./tests/bench lens -data '$(DATASETS)'
@@ -358,7 +302,6 @@ fmt: .cache/golangci-lint ## Format the code, and move steps that are hidden in 
 
 docs: ## Check the documentation: links, settings, targets, and the examples by running them
 	$(GO) test -vet=off -timeout 30m ./tests/docs ./tests/tutorials ./tests/operations
-	$(GO) test -vet=off -run 'Doc|Page|OpenSSL' ./api ./assertion ./cmd/stemedb/settings
 
 site: $(SITE_TOOLS) ## Build the manual as a searchable website in .cache/site/html; needs Python 3.11+
 	$(SITE_TOOLS)/bin/python docs/site/build.py .cache/site

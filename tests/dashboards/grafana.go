@@ -24,7 +24,7 @@ type Grafana struct {
 	answers  *json.Decoder
 }
 
-// GrafanaInstalled reports whether `make dashboard-tools` has run.
+// GrafanaInstalled reports whether `make test-dashboards` has run.
 func GrafanaInstalled() bool {
 	_, err := os.Stat(filepath.Join(displayFolder, "node_modules", ".package-lock.json"))
 	return err == nil
@@ -54,7 +54,7 @@ func StartGrafana(t testing.TB) *Grafana {
 		err = g.answers.Decode(new([]any))
 	}
 	if err != nil {
-		t.Fatalf("display.js does not answer: %v: run make dashboard-tools", err)
+		t.Fatalf("display.js does not answer: %v: run make test-dashboards", err)
 	}
 	return g
 }

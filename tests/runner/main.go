@@ -20,11 +20,53 @@ func main() {
 
 func run(args []string, out io.Writer) error {
 	start := time.Now()
-	args, err := goTestArguments(args)
+	first := slices.IndexFunc(args, func(arg string) bool { return strings.HasPrefix(arg, "./") })
+	if first < 0 {
+		return errors.New("name the packages after the flags, with paths that begin with ./")
+	}
+
+	flags, patterns := args[:first], args[first:]
+	packages, err := findPackages(patterns)
 	if err != nil {
 		return err
 	}
-	cmd := exec.Command("go", args...)
+
+	selection, chosen := selections[args[0]]
+	if chosen {
+		flags = flags[1:]
+	} else {
+		selection = ordinaryTests
+	}
+
+	passes := slices.DeleteFunc(selection(packages), func(p pass) bool { return len(p.packages) == 0 })
+	if len(passes) == 0 {
+		return fmt.Errorf("there is no test to run in %s", strings.Join(patterns, " "))
+	}
+	if slices.Contains(flags, "-list") {
+		for _, p := range passes {
+			fmt.Fprintln(out, strings.Join(p.packages, "\n"))
+		}
+		return nil
+	}
+
+	r := newReport(out)
+	r.showCosts = args[0] == "-costs"
+	if !chosen {
+		r.noteUnbuilt(packages)
+	}
+
+	var failures []error
+	for _, p := range passes {
+		failures = append(failures, goTest(slices.Concat(p.flags, flags, p.packages), r))
+	}
+
+	failures = append(failures, r.summarize(time.Since(start)))
+	return errors.Join(failures...)
+}
+
+// goTest runs go test, and gives its results to a report.
+func goTest(args []string, r *report) error {
+	cmd := exec.Command("go", append([]string{"test", "-json"}, args...)...)
 	cmd.Stderr = os.Stderr
 	events, err := cmd.StdoutPipe()
 	if err != nil {
@@ -33,33 +75,10 @@ func run(args []string, out io.Writer) error {
 	if err := cmd.Start(); err != nil {
 		return fmt.Errorf("start go test: %w", err)
 	}
-	r := newReport(out)
+
 	readErr := r.read(events)
-	waitErr := cmd.Wait()
-	r.summarize(time.Since(start))
-	if waitErr != nil {
-		waitErr = fmt.Errorf("the tests did not pass: %w", waitErr)
+	if err := cmd.Wait(); err != nil {
+		return errors.Join(readErr, fmt.Errorf("the tests did not pass: %w", err))
 	}
-	return errors.Join(readErr, waitErr)
-}
-
-// marks maps the runner's flags to the call that marks the tests which they select.
-var marks = map[string]string{"-essential": "suite.Essential", "-system": "suite.System"}
-
-// goTestArguments turns the runner's arguments into those of the go command.
-func goTestArguments(args []string) ([]string, error) {
-	first := slices.IndexFunc(args, func(arg string) bool { return strings.HasPrefix(arg, "./") })
-	if first < 0 {
-		return nil, errors.New("name the packages after the flags, with paths that begin with ./")
-	}
-	mark := marks[args[0]]
-	packages, tests, err := findTests(args[first:], mark)
-	if err != nil {
-		return nil, err
-	}
-	if mark == "" {
-		return slices.Concat([]string{"test", "-json", "-short"}, args[:first], packages), nil
-	}
-	only := "-run=^(" + strings.Join(tests, "|") + ")$"
-	return slices.Concat([]string{"test", "-json", only}, args[1:first], packages), nil
+	return readErr
 }

@@ -10,7 +10,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"time"
 )
 
 const module = "github.com/stemedb/stemedb/"
@@ -33,14 +32,16 @@ type report struct {
 	out io.Writer
 	// running holds the output of the tests that have not ended, by package and test.
 	running map[string]map[string][]string
-	passed  int
+	// passed counts the tests of each package, without their subtests.
+	passed  map[string]int
 	failed  []string
-	// skipped holds the names of tests by reason and package.
-	skipped map[string]map[string][]string
+	skipped []skip
+	// showCosts prints what the tests have measured, also if they pass.
+	showCosts bool
 }
 
 func newReport(out io.Writer) *report {
-	return &report{out: out, running: map[string]map[string][]string{}, skipped: map[string]map[string][]string{}}
+	return &report{out: out, running: map[string]map[string][]string{}, passed: map[string]int{}}
 }
 
 // read handles events until their stream ends. A line that is no event is printed as it is.
@@ -68,6 +69,9 @@ func (r *report) handle(e event) {
 	case "build-output":
 		fmt.Fprint(r.out, e.Output)
 	case "output":
+		if _, cost, ok := strings.Cut(e.Output, ": cost: "); ok && r.showCosts {
+			fmt.Fprint(r.out, cost)
+		}
 		if r.running[e.Package] == nil {
 			r.running[e.Package] = map[string][]string{}
 		}
@@ -89,17 +93,13 @@ func (r *report) endTest(e event) {
 	switch e.Action {
 	case "pass":
 		if !strings.Contains(e.Test, "/") {
-			r.passed++
+			r.passed[e.Package]++
 		}
 	case "fail":
 		r.failed = append(r.failed, e.Package+" "+e.Test)
 		fmt.Fprintf(r.out, "=== %s in %s\n%s", e.Test, e.Package, strings.Join(output, ""))
 	case "skip":
-		reason := lastMessage(output)
-		if r.skipped[reason] == nil {
-			r.skipped[reason] = map[string][]string{}
-		}
-		r.skipped[reason][e.Package] = append(r.skipped[reason][e.Package], e.Test)
+		r.skipped = append(r.skipped, skip{e.Package, e.Test, lastMessage(output)})
 	}
 }
 
@@ -124,7 +124,7 @@ func (r *report) endPackage(e event) {
 		if strings.Contains(strings.Join(left[""], ""), "(cached)") {
 			took = "(cached)"
 		}
-		fmt.Fprintf(r.out, "ok    %-40s %s\n", e.Package, took)
+		r.printPassed(e.Package, took)
 	case "fail":
 		for _, test := range slices.Sorted(maps.Keys(left)) {
 			if test != "" {
@@ -134,21 +134,5 @@ func (r *report) endPackage(e event) {
 		}
 		r.failed = append(r.failed, e.Package)
 		fmt.Fprintf(r.out, "FAIL  %-40s %.1fs\n", e.Package, e.Elapsed)
-	}
-}
-
-func (r *report) summarize(took time.Duration) {
-	skipped := 0
-	for _, reason := range slices.Sorted(maps.Keys(r.skipped)) {
-		fmt.Fprintf(r.out, "\nSkipped: %s\n", reason)
-		for _, pkg := range slices.Sorted(maps.Keys(r.skipped[reason])) {
-			tests := r.skipped[reason][pkg]
-			skipped += len(tests)
-			fmt.Fprintf(r.out, "  %s: %s\n", pkg, strings.Join(tests, ", "))
-		}
-	}
-	fmt.Fprintf(r.out, "\n%d tests passed and %d were skipped, in %s.\n", r.passed, skipped, took.Round(time.Second))
-	if len(r.failed) > 0 {
-		fmt.Fprintf(r.out, "These failed:\n  %s\n", strings.Join(r.failed, "\n  "))
 	}
 }

@@ -7,15 +7,22 @@ import (
 	"testing"
 )
 
+const sampleSuite = `package suite
+import "testing"
+const Slow = "it takes long"
+func System(t *testing.T, why string) { if testing.Short() { t.Skip(why + ", so make test-system runs it") } }
+var Essential = System
+`
+
 // inModule makes a module with packages of one test file each, and goes there.
 func inModule(t *testing.T, tests map[string]string) {
 	t.Helper()
 	files := map[string]string{
 		"go.mod":         "module sample\n\ngo 1.26\n",
-		"suite/suite.go": "package suite\nimport \"testing\"\nfunc System(t *testing.T) { if testing.Short() { t.Skip(\"it takes long\") } }\nvar Essential = System\n",
+		"suite/suite.go": sampleSuite,
 	}
 	for name, body := range tests {
-		files[name+"/a_test.go"] = "package " + name + "\nimport (\"testing\"; \"sample/suite\")\nvar _ = suite.System\n" + body
+		files[name+"/a_test.go"] = "package " + filepath.Base(name) + "\nimport (\"testing\"; \"sample/suite\")\nvar _ = suite.System\n" + body
 	}
 	t.Chdir(t.TempDir())
 	for name, text := range files {
@@ -42,9 +49,9 @@ func expect(t *testing.T, output string, wanted, unwanted []string) {
 
 func TestEachTestRunsInOneTarget(t *testing.T) {
 	inModule(t, map[string]string{
-		"both":   `func TestQuick(t *testing.T) { t.Log("chatter") }; func TestLong(t *testing.T) { suite.System(t) }; func TestLonger(t *testing.T) { suite.System(t) }`,
+		"both":   `func TestQuick(t *testing.T) { t.Log("chatter") }; func TestLong(t *testing.T) { suite.System(t, suite.Slow) }; func TestLonger(t *testing.T) { suite.System(t, suite.Slow) }`,
 		"quick":  `func TestLongName(t *testing.T) {}; func TestTool(t *testing.T) { t.Log("first"); t.Skip("no strace") }`,
-		"manual": `func TestMain(m *testing.M) { m.Run() }; func TestPage(t *testing.T) { suite.Essential(t) }`,
+		"manual": `func TestMain(m *testing.M) { m.Run() }; func TestPage(t *testing.T) { suite.Essential(t, suite.Slow) }`,
 		"fuzzed": `func FuzzInput(f *testing.F) { f.Fuzz(func(*testing.T, string) {}) }`,
 		"unused": `func BenchmarkOnly(b *testing.B) { neverCompiled() }`,
 	})
@@ -52,8 +59,17 @@ func TestEachTestRunsInOneTarget(t *testing.T) {
 	if err := run([]string{"-vet=off", "./..."}, &quick); err != nil {
 		t.Fatal(err, &quick)
 	}
-	expect(t, quick.String(), []string{"ok    sample/both ", "ok    sample/quick ", "ok    sample/fuzzed ", "3 tests passed and 3 were skipped",
-		"Skipped: it takes long\n  sample/both: TestLong, TestLonger\n", "Skipped: no strace\n  sample/quick: TestTool\n"}, []string{"chatter", "failed", "sample/suite", "sample/manual"})
+	expect(t, quick.String(), []string{
+		"ok    sample/both ", "ok    sample/quick ", "ok    sample/fuzzed ", "skip  sample/manual ", "3 tests passed and 4 were skipped",
+		"skipped 2 of 3 tests\n", "skipped 1 of 1 tests\n",
+		"    2  it takes long, so make test-system runs it\n    1  it takes long, so make test-essential runs it\n    1  no strace\n",
+	}, []string{"chatter", "failed", "sample/suite", "sample/unused", "TestLong"})
+	names, err := os.ReadFile(skippedFile)
+	if err != nil {
+		t.Fatal(err)
+	}
+	expect(t, string(names), []string{"sample/both\tTestLonger\tit takes long", "sample/manual\tTestPage\t", "sample/quick\tTestTool\tno strace\n"}, nil)
+
 	if err := run([]string{"-essential", "-vet=off", "./..."}, &essential); err != nil {
 		t.Fatal(err, &essential)
 	}
@@ -79,8 +95,21 @@ func TestEveryKindOfFailureIsShown(t *testing.T) {
 }
 
 func TestASystemTestMustBeMarkedInItsOwnFunction(t *testing.T) {
-	inModule(t, map[string]string{"hidden": `func start(t *testing.T) { suite.System(t) }; func TestLong(t *testing.T) { start(t) }`})
-	if _, _, err := findTests([]string{"./..."}, ""); err == nil || !strings.Contains(err.Error(), "outside a test function") {
+	inModule(t, map[string]string{"hidden": `func start(t *testing.T) { suite.System(t, suite.Slow) }; func TestLong(t *testing.T) { start(t) }`})
+	if _, err := findPackages([]string{"./..."}); err == nil || !strings.Contains(err.Error(), "outside a test function") {
 		t.Errorf("got %v", err)
 	}
+}
+
+func TestCostsAreFoundAndPrinted(t *testing.T) {
+	inModule(t, map[string]string{
+		"reads": `func TestCostOfAPage(t *testing.T) { t.Log("chatter"); t.Log("cost: 7 keys") }; func TestOther(t *testing.T) { t.Fail() }`,
+		"quota": `func TestCostly(t *testing.T) { t.Fail() }`,
+	})
+
+	var out strings.Builder
+	if err := run([]string{"-costs", "-vet=off", "./..."}, &out); err != nil {
+		t.Fatal(err, &out)
+	}
+	expect(t, out.String(), []string{"7 keys\nok    sample/reads ", "1 tests passed"}, []string{"chatter", "sample/quota"})
 }
