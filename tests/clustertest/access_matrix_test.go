@@ -3,6 +3,7 @@ package clustertest
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"io"
 	"net/http"
 	"strings"
@@ -11,10 +12,10 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/tests/testkit/access"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
-	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // routesOf reads the routes that a node documents: method and path.
@@ -61,24 +62,39 @@ func ask(t *testing.T, n *Node, method, target, secret string) (status int, body
 	return answer.StatusCode, body
 }
 
+// expiringKey returns the secret of an admin key that expires soon. If a slow machine lets that time pass
+// before the key is made, the next one gets longer.
+func (c *Cluster) expiringKey(root *client.Client) (secret string) {
+	c.t.Helper()
+	seconds := uint64(1)
+	c.WaitFor("a key is made before it expires", func() bool {
+		seconds *= 2
+		made, err := root.CreateAPIKey(c.t.Context(), v1.KeyRequest{Role: assertion.RoleAdmin, ExpiresAt: uint64(time.Now().Unix()) + seconds})
+		if errors.Is(err, client.Code(assertion.CodeAPIKeyInvalid)) || errors.Is(err, client.Code(v1.CodeOutcomeUnknown)) {
+			return false
+		}
+		c.do(err)
+
+		secret = made.Secret
+		return true
+	})
+	return secret
+}
+
 // Over real HTTP, through the leader and a follower: every route that a node
 // documents × every kind of key gets what the fixed table says. Then one team calls
 // every route, MCP tool and console page, finds nothing of another, and changes none of its answers.
 func TestEveryRouteByEveryKindOfKey(t *testing.T) {
-	suite.System(t, suite.Slow)
 	t.Parallel()
-	c := Start(t, Options{Settings: map[string]string{"auth-enabled": "true", "root-api-key": rootSecret,
-		"meter-enabled": "false", "breakers-enabled": "false", "admission-enabled": "false"}})
+	c := Start(t, Options{Settings: withOneLeader(map[string]string{"auth-enabled": "true", "root-api-key": rootSecret,
+		"meter-enabled": "false", "breakers-enabled": "false", "admission-enabled": "false"})})
 	root := as(t, rootSecret, c.Nodes[0])
 	secrets := map[string]string{"no key": "", "bad key": "stemedb_0123456789abcdef_" + strings.Repeat("0", 64), "admin": rootSecret}
 	for kind, want := range map[string]v1.KeyRequest{
 		"read-only": {Role: assertion.RoleReadOnly}, "write": {Role: assertion.RoleWrite}, "revoked": {Role: assertion.RoleAdmin},
 		"reviewer": {Role: assertion.RoleReviewer}, "auditor": {Role: assertion.RoleAuditor}, "backup": {Role: assertion.RoleBackup},
-		"expired": {Role: assertion.RoleAdmin}, "wrong scope": {Role: assertion.RoleWrite, SubjectPrefix: "elsewhere"},
+		"wrong scope": {Role: assertion.RoleWrite, SubjectPrefix: "elsewhere"},
 	} {
-		if kind == "expired" {
-			want.ExpiresAt = uint64(time.Now().Unix()) + 5
-		}
 		made := c.newKey(root, want)
 		secrets[kind] = made.Secret
 		if kind == "revoked" {
@@ -87,6 +103,8 @@ func TestEveryRouteByEveryKindOfKey(t *testing.T) {
 			}
 		}
 	}
+	secrets["expired"] = c.expiringKey(root)
+
 	leader := c.Leader()
 	follower := others(c, leader)[0]
 	refusals := map[string]string{"no key": v1.CodeAPIKeyMissing, "bad key": v1.CodeAPIKeyUnknown, "revoked": v1.CodeAPIKeyRevoked, "expired": v1.CodeAPIKeyExpired}
@@ -97,8 +115,11 @@ func TestEveryRouteByEveryKindOfKey(t *testing.T) {
 				return code(t, err) == want
 			})
 		}
-		for _, kind := range []string{"read-only", "write", "wrong scope"} {
-			c.WaitFor(n.Name+" knows the key of "+kind, func() bool { _, err := as(t, secrets[kind], n).Lenses(t.Context()); return err == nil })
+		for _, kind := range []string{"read-only", "write", "wrong scope", "reviewer", "auditor", "backup"} {
+			c.WaitFor(n.Name+" knows the key of "+kind, func() bool {
+				_, err := as(t, secrets[kind], n).Lenses(t.Context())
+				return code(t, err) != v1.CodeAPIKeyUnknown
+			})
 		}
 	}
 	table := access.Expected()

@@ -119,7 +119,6 @@ func (c *Cluster) restored(backup string, flags ...string) (output string) {
 }
 
 func TestBackupUnderLoadAndRestoreToEveryPoint(t *testing.T) {
-	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := Start(t, Options{Settings: map[string]string{"snapshot-threshold": "300", "snapshot-interval": "100ms"}})
 	old := c.MustStatus(c.Nodes[0]).ClusterID

@@ -86,6 +86,14 @@ var calm = map[string]string{
 // not wait for long when it starts again.
 var single = map[string]string{"raft-heartbeat-timeout": "200ms", "raft-election-timeout": "200ms", "raft-leader-lease": "200ms"}
 
+// withOneLeader adds to some settings those with which no stall of the machine changes the leader.
+// They are for tests that never lose it.
+func withOneLeader(settings map[string]string) map[string]string {
+	all := map[string]string{"raft-heartbeat-timeout": "1m", "raft-election-timeout": "1m", "raft-leader-lease": "1m", "disk-timeout": "0s"}
+	maps.Copy(all, settings)
+	return all
+}
+
 // Binary is a built program of this module, the server if name is "stemedb".
 func Binary(t testing.TB, name string, flags ...string) string {
 	t.Helper()

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"maps"
 	"net"
 	"net/http"
 	"os"
@@ -97,9 +98,11 @@ type metering struct {
 	*Cluster
 	t     *testing.T
 	certs *NodeCertificates
+	// backupDir receives the scheduled backups.
+	backupDir string
 	// dbs are clients of one node each with the root key, which make one attempt.
 	dbs map[*Node]*client.Client
-	// traced is the node whose syncs are traced, nil if that is not possible.
+	// traced is the node whose syncs are traced, if any.
 	traced *Node
 	// next numbers the claims.
 	next int
@@ -109,55 +112,87 @@ type metering struct {
 	families map[string]Family
 }
 
+// startMetering starts a cluster with these settings besides those that all steps need. With strace,
+// the syncs of the first node are traced.
+func startMetering(t *testing.T, more map[string]string, strace bool) *metering {
+	t.Helper()
+	m := &metering{t: t, certs: NewNodeCertificates(t, 12*time.Hour), backupDir: filepath.Join(t.TempDir(), "backups"),
+		seen: map[string]map[float64]bool{}, families: map[string]Family{}, dbs: map[*Node]*client.Client{}}
+
+	settings := m.certs.Settings()
+	maps.Copy(settings, map[string]string{
+		"auth-enabled": "true", "auth-open-metrics": "true", "root-api-key": rootSecret, "sync-interval": reportInterval.String(),
+		"backup-url": m.backupDir,
+		"log-store":  "boltdb", // it has every metric of a wal log, and some more
+	})
+	maps.Copy(settings, more)
+
+	m.Cluster = Start(t, Options{Settings: settings, Wrap: func(dir string, n *Node) []string {
+		if n.Name != "node1" || !strace {
+			return nil
+		}
+		m.traced = n
+		return traceSyncs(dir, n)
+	}})
+	for _, n := range m.Nodes {
+		m.dbs[n] = as(t, rootSecret, n, client.WithAttempts(1))
+	}
+	return m
+}
+
+// meteringStep does something to the cluster, and compares the metrics with it.
+type meteringStep struct {
+	name string
+	run  func()
+}
+
+// run takes the steps until one fails.
+func (m *metering) run(steps []meteringStep) {
+	for _, step := range steps {
+		began := time.Now()
+		step.run()
+		m.t.Logf("%s: %v", step.name, time.Since(began).Round(time.Millisecond))
+		if m.t.Failed() {
+			m.t.FailNow()
+		}
+	}
+}
+
 // TestMetrics scrapes a cluster through writes, reads, refusals, a paused, a dead
 // and a damaged node, and compares each number with what the test itself has
 // counted. Not parallel: much of it is about times.
 func TestMetrics(t *testing.T) {
 	suite.System(t, suite.OtherPrograms)
-	m := &metering{t: t, certs: NewNodeCertificates(t, 12*time.Hour), seen: map[string]map[float64]bool{}, families: map[string]Family{}, dbs: map[*Node]*client.Client{}}
-	settings := m.certs.Settings()
-	for name, value := range map[string]string{
-		"auth-enabled": "true", "auth-open-metrics": "true", "root-api-key": rootSecret, "sync-interval": reportInterval.String(),
+	m := startMetering(t, map[string]string{
 		"http-max-connections": strconv.Itoa(maxConnections), "memtable-bytes": "1048576",
-		"log-store":                    "boltdb", // it has every metric of a wal log, and some more
-		"backup-url":                   filepath.Join(t.TempDir(), "backups"),
 		"autopilot-stabilization-time": "10s", // a demoted voter stays one until the others have shown it
-	} {
-		settings[name] = value
-	}
-	m.Cluster = Start(t, Options{Settings: settings, Wrap: func(dir string, n *Node) []string {
-		if n.Name != "node1" || !canTrace() {
-			return nil
-		}
-		return traceSyncs(dir, n)
-	}})
-	if canTrace() {
-		m.traced = m.Nodes[0]
-	}
-	for _, n := range m.Nodes {
-		m.dbs[n] = as(t, rootSecret, n, client.WithAttempts(1))
-	}
-	for _, step := range []struct {
-		name string
-		run  func()
-	}{
-		{"backup", func() { m.backup(settings["backup-url"]) }}, {"writes", m.writes}, {"reads", m.reads}, {"defence", m.defence}, {"limits", m.limits}, {"labels", m.labels},
+	}, canTrace())
+
+	m.run([]meteringStep{
+		{"backup", m.backup}, {"writes", m.writes}, {"reads", m.reads}, {"defence", m.defence}, {"limits", m.limits}, {"labels", m.labels},
 		{"overload", m.overload}, {"connections", m.connections}, {"disk", m.disk}, {"certificate", m.certificate}, {"reports", m.reports},
 		{"convergence", m.convergence}, {"pause", m.pause}, {"leader", m.leader}, {"membership", m.membership}, {"death", m.death},
 		{"damage", m.damage},
-	} {
-		began := time.Now()
-		step.run()
-		t.Logf("%s: %v", step.name, time.Since(began).Round(time.Millisecond))
-		if t.Failed() {
-			t.FailNow()
-		}
-	}
+	})
 	m.parts()
 	m.format()
 	m.forms()
 	m.page()
 	m.changes()
+}
+
+// This takes those steps of TestMetrics that are quick, and that hold however slow the machine is.
+func TestMetricsCountWhatHappens(t *testing.T) {
+	t.Parallel()
+	m := startMetering(t, withOneLeader(nil), false)
+
+	m.run([]meteringStep{
+		{"backup", m.backup}, {"writes", m.writes}, {"reads", m.reads}, {"defence", m.defence}, {"labels", m.labels},
+		{"leader", m.leader}, {"death", m.death},
+	})
+	m.parts()
+	m.format()
+	m.forms()
 }
 
 // scrape reads the metrics of a node.
@@ -191,10 +226,20 @@ func (m *metering) scrapeAll() map[*Node]Scrape {
 	return all
 }
 
-// grown compares how much series of a node have grown with what they should have.
+// grown compares how much series of a node have grown with what they should have. It waits for those
+// that are too low, because a node may count a request after it has answered.
 func (m *metering) grown(n *Node, before Scrape, want map[string]float64) Scrape {
 	m.t.Helper()
-	after := m.scrape(n)
+	var after Scrape
+	for series, more := range want {
+		m.WaitFor(fmt.Sprintf("%s: %s grows by %v", n.Name, series, more), func() bool {
+			if after.Values == nil || after.Values[series]-before.Values[series] < more {
+				after = m.scrape(n)
+			}
+			return after.Values[series]-before.Values[series] >= more
+		})
+	}
+
 	for series, more := range want {
 		if got := after.Values[series] - before.Values[series]; got != more {
 			m.t.Errorf("%s: %s grew by %v, want %v", n.Name, series, got, more)
@@ -308,7 +353,7 @@ func (m *metering) writes() {
 		}
 	}
 	if m.traced == nil {
-		m.t.Log("strace may not trace here: the syncs are not compared with the system calls")
+		m.t.Log("without strace, the syncs are not compared with the system calls")
 	}
 }
 
@@ -624,9 +669,9 @@ func (m *metering) scrapedWhen(n *Node, what string, good func(Scrape) bool) (fo
 
 // backup compares what the leader says of the backup that it takes at its start
 // with the backup.
-func (m *metering) backup(dir string) {
+func (m *metering) backup() {
 	var all []backup.Found
-	m.WaitFor("a backup", func() bool { all = m.backups(dir); return len(all) == 1 })
+	m.WaitFor("a backup", func() bool { all = m.backups(m.backupDir); return len(all) == 1 })
 	leader, taken := m.Leader(), all[0].Metadata
 	m.shows(leader, "stemedb_backup_last_success_timestamp_seconds", float64(taken.Timestamp.Unix()))
 	m.shows(leader, "stemedb_backup_size_bytes", float64(taken.TotalBytes))

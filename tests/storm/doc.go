@@ -8,7 +8,7 @@
 // A failure names the command that repeats the schedule, and a folder with the
 // schedule, the history and the nodes' logs. The schedule is the same each time,
 // but the timing of a run is not, so a failure may take several runs to reproduce.
-// make test-system includes two short storms that together contain every kind of fault.
+// make test includes one storm of a dozen faults, and make test-system two that together contain every kind.
 //
 // # The load
 //

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/tests/testkit/history"
+	"github.com/stemedb/stemedb/tests/testkit/relay"
 	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
@@ -46,6 +47,31 @@ func TestStorm(t *testing.T) {
 				t.Fatal(err)
 			}
 		})
+	}
+}
+
+// everydayStorm is the storm of `make test`. It has just enough faults for every part of the load. It has
+// no faults of disks, which need root, and no trials, which hold the cluster to times.
+var everydayStorm = Options{Seed: 1, Faults: faultsPerPair, KeyClaims: fewestKeyClaims, Nodes: 3, LogStore: "boltdb", Kinds: []string{
+	"kill", "pause", "snapshot", "replace", "restore", "emptied-disk",
+	"isolation", "partition", "one-way-cut", "loss", "delay", "reordering",
+}}
+
+func TestEverydayStorm(t *testing.T) {
+	t.Parallel()
+	o := everydayStorm
+	o.Log = t.Output()
+
+	if err := relay.Available(); err != nil {
+		if suite.InCI() {
+			t.Fatal(err)
+		}
+		t.Logf("the network is left alone: %v", err)
+		o.Kinds = slices.DeleteFunc(slices.Clone(o.Kinds), func(kind string) bool { return kindOf(kind).network })
+	}
+
+	if err := Run(t.Context(), o); err != nil {
+		t.Fatal(err)
 	}
 }
 
