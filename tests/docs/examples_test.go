@@ -34,7 +34,7 @@ func TestTheGoCodeOfTheSDKGuideIsFromItsExamples(t *testing.T) {
 
 func TestTheGoCodeOfTheApplicationGuideIsThePriceTrackers(t *testing.T) {
 	var code string
-	for _, name := range []string{"main", "handlers", "prices", "cache"} {
+	for _, name := range []string{"main", "handlers", "prices", "cache", "service_test"} {
 		code += read(t, "cmd/price-tracker/"+name+".go")
 	}
 	blocks := regexp.MustCompile("(?s)```go\n(.*?)```").FindAllStringSubmatch(read(t, "docs/start/application.md"), -1)
