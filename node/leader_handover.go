@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -136,10 +137,10 @@ func (h *handover) transferTarget(req MemberRequest) (raft.Server, error) {
 	if target.Suffrage != raft.Voter {
 		return raft.Server{}, fmt.Errorf("%w: %s is a non-voter: promote it first", cluster.ErrMembership, req.NodeID)
 	}
-	if err := h.health.caughtUp(string(target.ID)); err != nil && !req.Force {
-		return raft.Server{}, err
-	}
-	if err := errors.Join(h.peers.checkMemberDisk(string(target.ID)), h.clock.checkMemberClock(string(target.ID))); err != nil && !req.Force {
+
+	id := string(target.ID)
+	unfit := cmp.Or(h.health.caughtUp(id), errors.Join(h.peers.checkMemberDisk(id), h.clock.checkMemberClock(id)))
+	if err := unlessForced(req, unfit, h.peers.answersHeartbeats(id)); err != nil {
 		return raft.Server{}, err
 	}
 	return target, nil

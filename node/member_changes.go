@@ -78,14 +78,19 @@ func (m *membership) addServer(ctx context.Context, req MemberRequest, id, addre
 func (m *membership) admit(ctx context.Context, req MemberRequest) (MemberResponse, error) {
 	var understands uint16
 	hello, err := m.peers.hello(ctx, req.ClusterAddr)
+	if err == nil && hello.ClusterID != "" && hello.ClusterID != m.identity.ClusterID() {
+		// Such a node would never follow this cluster, so even force may not make it a member.
+		return MemberResponse{}, fmt.Errorf("%w: the node at %s belongs to cluster %s (a node that first starts without --join makes a cluster of its own): "+
+			"start it with --join on an empty data directory; if you need its data, keep that, and see docs/runbooks/quorum-lost.md for how to make one cluster of two",
+			cluster.ErrMembership, req.ClusterAddr, hello.ClusterID)
+	}
+
 	if !req.Force {
 		switch {
 		case err != nil:
 			return MemberResponse{}, fmt.Errorf("%w: no node answers at %s: start it first: %w", cluster.ErrMembership, req.ClusterAddr, err)
 		case hello.NodeID != req.NodeID:
 			return MemberResponse{}, fmt.Errorf("%w: the node at %s is called %s, not %s", cluster.ErrMembership, req.ClusterAddr, hello.NodeID, req.NodeID)
-		case hello.ClusterID != "" && hello.ClusterID != m.identity.ClusterID():
-			return MemberResponse{}, fmt.Errorf("%w: the node at %s belongs to cluster %s: keep its data, and see docs/runbooks/quorum-lost.md for how to make one cluster of two", cluster.ErrMembership, req.ClusterAddr, hello.ClusterID)
 		}
 		understands = hello.CommandFormat
 	}

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -35,10 +36,9 @@ func (m *membership) promote(ctx context.Context, req MemberRequest) (MemberResp
 		return MemberResponse{NodeID: req.NodeID, Index: index}, err
 	}
 	m.health.awaitReport(ctx, req)
-	if err := m.health.caughtUp(string(server.ID)); err != nil && !req.Force {
-		return MemberResponse{}, err
-	}
-	if err := m.peers.checkMemberDisk(string(server.ID)); err != nil && !req.Force {
+	id := string(server.ID)
+	unfit := cmp.Or(m.health.caughtUp(id), m.peers.checkMemberDisk(id))
+	if err := unlessForced(req, unfit, m.peers.answersHeartbeats(id)); err != nil {
 		return MemberResponse{}, err
 	}
 	if err := quorumGuard(withSuffrage(m.peers.memberStates(), string(server.ID), true), "promoting "+req.NodeID, req.Force); err != nil {

@@ -45,6 +45,19 @@ func quorumGuard(after []memberState, what string, force bool) error {
 	return nil
 }
 
+// unlessForced is for the refusal of a precaution about a member, and drops it if the request has force. The
+// refusal offers force only if the member answers, since one that does not can neither vote nor lead.
+func unlessForced(req MemberRequest, refusal error, answers bool) error {
+	switch {
+	case refusal == nil || req.Force:
+		return nil
+	case answers:
+		return fmt.Errorf("%w; force skips this precaution", refusal)
+	default:
+		return refusal
+	}
+}
+
 // without returns the members but one.
 func without(members []memberState, id string) []memberState {
 	return slices.DeleteFunc(slices.Clone(members), func(s memberState) bool { return s.id == id })

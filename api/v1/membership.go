@@ -9,7 +9,7 @@ type ClusterChange struct {
 	Node string `json:"node,omitempty"`
 	// ClusterAddr is the node-to-node address of a node that joins.
 	ClusterAddr string `json:"cluster_addr,omitempty"`
-	// Force skips the safety checks, except for the one that keeps the last voter.
+	// Force skips the safety checks, except those that keep the last voter and refuse a node of another cluster.
 	Force bool `json:"force,omitempty"`
 }
 
