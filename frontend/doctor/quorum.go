@@ -41,6 +41,19 @@ func Problem(m v1.Member) string {
 	}
 }
 
+// A member measures its lag with a probe each second, so one that has applied the whole log reports up to a second.
+// The report of another member may have waited for the next probe, and on a busy machine for a little longer.
+const (
+	probeAge  = 1.5
+	reportAge = 3
+)
+
+// Behind tells whether a member's lag is more than the age of its last probe: it lacks entries of the log,
+// or it has not been able to ask for a while.
+func Behind(m v1.Member) bool {
+	return m.LagSeconds > reportAge || m.LagEntries > 0 && m.LagSeconds > probeAge
+}
+
 // State is a member's state in one word.
 func State(m v1.Member) string {
 	switch {

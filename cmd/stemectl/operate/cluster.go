@@ -42,7 +42,7 @@ func clusterStatusCommand(a *shell.App) *cobra.Command {
 				if a.Brief(cmd) {
 					sayCluster(w, answer)
 				} else {
-					clusterTable(w, answer)
+					clusterTable(w, answer, a.ForPeople(cmd))
 				}
 			})
 		},
@@ -59,7 +59,7 @@ func noteOutage(cmd *cobra.Command, c *v1.Cluster) {
 	}
 }
 
-func clusterTable(w io.Writer, c *v1.Cluster) {
+func clusterTable(w io.Writer, c *v1.Cluster, forPeople bool) {
 	shell.Row(w, "cluster", c.ClusterID)
 	shell.Row(w, "seen by", c.Node)
 	shell.Row(w, "leader", shell.OrNone(c.Leader))
@@ -75,14 +75,18 @@ func clusterTable(w io.Writer, c *v1.Cluster) {
 		shell.Row(w, "recovering", c.Recovering)
 	}
 	shell.Row(w)
-	memberTable(w, c)
+	memberTable(w, c, forPeople)
 }
 
 // memberCells are the figures of a member in a table. Those that may be out of date are left out.
 type memberCells struct{ applied, lag, digest, disk, search string }
 
-func cellsOf(m v1.Member) memberCells {
+func cellsOf(m v1.Member, forPeople bool) memberCells {
 	cells := memberCells{applied: fmt.Sprint(m.AppliedIndex), lag: fmt.Sprintf("%.1fs", m.LagSeconds), digest: "agrees", disk: shell.OrNone(m.Disk), search: cmp.Or(m.Search, "unknown")}
+	if forPeople && !doctor.Behind(m) {
+		cells.lag = "none"
+	}
+
 	switch {
 	case !doctor.Reported(m):
 		cells.applied, cells.lag, cells.digest = "–", "–", "unknown"
@@ -97,10 +101,10 @@ func cellsOf(m v1.Member) memberCells {
 	return cells
 }
 
-func memberTable(w io.Writer, c *v1.Cluster) {
+func memberTable(w io.Writer, c *v1.Cluster, forPeople bool) {
 	shell.Row(w, "NODE", "STATE", "SUFFRAGE", "LEADER", "APPLIED", "LAG", "DIGEST", "DISK", "HTTP", "CLUSTER", "VERSION", "SEARCH")
 	for _, m := range c.Members {
-		cells := cellsOf(m)
+		cells := cellsOf(m, forPeople)
 		leader := ""
 		if m.Leader {
 			leader = "leader"
@@ -148,7 +152,7 @@ func nodeKeysCommand(a *shell.App) *cobra.Command {
 
 func changeCommands(a *shell.App) []*cobra.Command {
 	return []*cobra.Command{
-		changeCommand(a, "join NODE", "Add a running node that was started without --join", "node4 --cluster-addr 192.0.2.4:18182"),
+		changeCommand(a, "join NODE", "Add a removed node again (start a new node with --join instead)", "node4 --cluster-addr 192.0.2.4:18182"),
 		changeCommand(a, "remove NODE", "Remove a node permanently, unless that would cost the quorum", "node4"),
 		changeCommand(a, "promote NODE", "Make a non-voter a voter now", "node4"),
 		changeCommand(a, "demote NODE", "Make a voter a non-voter until it is promoted", "node4"),
@@ -180,7 +184,7 @@ func changeCommand(a *shell.App, use, short, exampleArguments string) *cobra.Com
 		}
 	}
 	if action != "snapshot" {
-		cmd.Flags().BoolVar(&change.Force, "force", false, "skip all safety checks except the one that keeps the last voter; this may cost the quorum")
+		cmd.Flags().BoolVar(&change.Force, "force", false, "skip the safety checks, which may cost the quorum; the last voter stays, and a node of another cluster is refused")
 	}
 	return cmd
 }
@@ -217,7 +221,7 @@ func membersCommand(a *shell.App) *cobra.Command {
 				if a.Brief(cmd) {
 					sayMembers(w, answer)
 				} else {
-					memberTable(w, answer)
+					memberTable(w, answer, a.ForPeople(cmd))
 				}
 			})
 		},

@@ -54,7 +54,7 @@ func sayCluster(w io.Writer, c *v1.Cluster) {
 func sayMembers(w io.Writer, c *v1.Cluster) {
 	shell.Row(w, "NODE", "STATE", "ROLE", "LAG", "DATA", "DISK", "ADDRESS", "VERSION")
 	for _, m := range c.Members {
-		cells := cellsOf(m)
+		cells := cellsOf(m, true)
 		shell.Row(w, m.Node, doctor.State(m), doctor.Role(m), cells.lag, cells.digest, cells.disk, m.HTTPAddr, m.Version)
 	}
 	printMemberNotes(w, c)

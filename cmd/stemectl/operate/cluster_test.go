@@ -22,7 +22,7 @@ func TestMemberTableTellsUnknownFromDifferent(t *testing.T) {
 		{State: "dead", Disk: "ok"}:                                                "–\t–\tunknown\t–",
 	} {
 		var out strings.Builder
-		memberTable(&out, &v1.Cluster{Members: []v1.Member{member}})
+		memberTable(&out, &v1.Cluster{Members: []v1.Member{member}}, false)
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("%+v: want %q in\n%s", member, want, &out)
 		}
@@ -57,6 +57,27 @@ func TestClusterStatusNotesWhatItsTableHides(t *testing.T) {
 		err := cmd.ExecuteContext(t.Context())
 		if err != nil || !regexp.MustCompile(want).MatchString(notes.String()) || !strings.Contains(out.String(), "converged") || strings.Contains(out.String(), "note") {
 			t.Errorf("%v, want the notes %s:\n%s%s", err, want, &out, &notes)
+		}
+	}
+}
+
+func TestOnlyAMemberThatIsBehindShowsAPersonItsLag(t *testing.T) {
+	for _, c := range []struct {
+		name         string
+		seconds      float64
+		entries      uint64
+		person, pipe string
+	}{
+		{"idle", 0.9, 0, "none", "0.9s"},
+		{"idle, as another follower has heard", 1.9, 0, "none", "1.9s"},
+		{"keeping up with writes", 0.9, 40, "none", "0.9s"},
+		{"behind the writes", 1.9, 4000, "1.9s", "1.9s"},
+		{"without a leader to ask", 12, 0, "12.0s", "12.0s"},
+	} {
+		member := v1.Member{State: "alive", DigestAgrees: true, AppliedIndex: 9, LagSeconds: c.seconds, LagEntries: c.entries}
+		person, pipe := cellsOf(member, true).lag, cellsOf(member, false).lag
+		if person != c.person || pipe != c.pipe {
+			t.Errorf("%s: a person sees %s and a pipe %s, want %s and %s", c.name, person, pipe, c.person, c.pipe)
 		}
 	}
 }

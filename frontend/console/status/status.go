@@ -25,6 +25,9 @@ type Node struct {
 // Role is its part in the cluster.
 func (n Node) Role() string { return doctor.Role(n.Member) }
 
+// Behind tells whether its lag is worth showing.
+func (n Node) Behind() bool { return doctor.Behind(n.Member) }
+
 // Backups are the scheduled ones.
 type Backups struct {
 	Interval time.Duration
