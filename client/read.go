@@ -47,6 +47,8 @@ type Query struct {
 	AsOf, KnownAt *uint64
 	// IncludeSuperseded and IncludeRetracted show what is left out otherwise.
 	IncludeSuperseded, IncludeRetracted bool
+	// IncludeQuarantined also shows the claims that await a review, or were rejected.
+	IncludeQuarantined bool
 	// NoAliases reads a question under the one name only.
 	NoAliases bool
 	// Tolerance ("0.5", "1%") and Hierarchy count values as one that differ only
@@ -135,6 +137,9 @@ func (c *Client) values(q Query) url.Values {
 	}
 	if q.IncludeRetracted {
 		include = append(include, "retracted")
+	}
+	if q.IncludeQuarantined {
+		include = append(include, "quarantined")
 	}
 	set("include", strings.Join(include, ","))
 	for name, on := range map[string]bool{"hierarchy": q.Hierarchy, "explain": q.Explain, "receipt": q.Receipt} {

@@ -64,8 +64,8 @@ The subject may be the label of a row of matched records. If several rows have i
 			err = shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (got *v1.AnswerResponse, err error) {
 				q.Receipt = q.Receipt || proofFile != ""
 				got, shared, err = answerOrLabel(ctx, cmd, c, q)
-				if err == nil && got.Verdict == v1.VerdictNone && len(got.DidYouMean) == 0 && got.Label == "" {
-					err = explainEmpty(a, cmd, q)
+				if err == nil && got.Verdict == v1.VerdictNone {
+					err = explainNoAnswer(a, cmd, c, q, got)
 				}
 				if err == nil && proofFile != "" && len(shared.Rows) > 0 {
 					err = errors.New(shared.Note)
@@ -107,6 +107,17 @@ The subject may be the label of a row of matched records. If several rows have i
 	return cli.FlagArguments(cmd, "subject", "predicate")
 }
 
+// explainNoAnswer adds to an answer without claims what the answer itself does not say.
+func explainNoAnswer(a *shell.App, cmd *cobra.Command, c *client.Client, q client.Query, got *v1.AnswerResponse) error {
+	if len(got.DidYouMean) == 0 && got.Label == "" {
+		return explainEmpty(a, cmd, q)
+	}
+
+	q.Subject = got.Subject
+	nameCheck{a, cmd, c, q.Consistency}.noteQuarantine(cmd.Context(), q)
+	return nil
+}
+
 // askAbout shows all about a subject, or searches for its words if there is no such subject.
 func askAbout(a *shell.App, cmd *cobra.Command, q client.Query) error {
 	c, err := a.Client()
@@ -140,6 +151,13 @@ func askAbout(a *shell.App, cmd *cobra.Command, q client.Query) error {
 	if isUnknown || errors.Is(err, client.Code(v1.CodeOutOfScope)) {
 		if err := checkDatedQuestion(a, cmd); err != nil {
 			return err
+		}
+	}
+	if isUnknown {
+		about := q
+		about.Subject = name
+		if (nameCheck{a, cmd, c, q.Consistency}).noteQuarantine(cmd.Context(), about) {
+			searchable = false // the subject exists, so its name is no text to search for
 		}
 	}
 	if isUnknown && cmd.Flags().NArg() > 0 && mayRefuse(a, cmd) { // a script gets the search's note

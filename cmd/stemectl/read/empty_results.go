@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
@@ -76,10 +77,10 @@ type nameCheck struct {
 	consistency client.Consistency
 }
 
-// claimed reports whether any claim, even a retracted one, matches a query. It is false if the node does not tell.
+// claimed reports whether any claim, even a retracted or quarantined one, matches a query. It is false if the node does not tell.
 func (n nameCheck) claimed(ctx context.Context, q client.Query) bool {
 	q.Limit, q.Consistency = 1, n.consistency
-	q.Lifecycles, q.IncludeSuperseded, q.IncludeRetracted = assertion.Lifecycles(), true, true
+	q.Lifecycles, q.IncludeSuperseded, q.IncludeRetracted, q.IncludeQuarantined = assertion.Lifecycles(), true, true, true
 	got, err := n.c.Query(ctx, q)
 	return err == nil && len(got.Assertions) > 0
 }
@@ -119,6 +120,10 @@ func explainEmpty(a *shell.App, cmd *cobra.Command, q client.Query) error {
 	}
 	defer c.Close()
 	ctx, n := cmd.Context(), nameCheck{a, cmd, c, q.Consistency}
+	if n.noteQuarantine(ctx, q) {
+		return nil
+	}
+
 	name := strings.TrimSuffix(q.Subject, "*")
 	var note string
 	if name == "" || n.claimed(ctx, client.Query{Subject: q.Subject}) {
@@ -134,6 +139,31 @@ func explainEmpty(a *shell.App, cmd *cobra.Command, q client.Query) error {
 		fmt.Fprintln(cmd.ErrOrStderr(), "note:", note)
 	}
 	return nil
+}
+
+// noteQuarantine says so, and reports true, if a read has found nothing while a claim that it asked for is in
+// quarantine. The node shows such claims to every API key that may read their subject, and to no other.
+func (n nameCheck) noteQuarantine(ctx context.Context, q client.Query) bool {
+	got, err := n.c.Query(ctx, client.Query{
+		Subject: q.Subject, Predicate: q.Predicate, Source: q.Source, Agent: q.Agent, SourceClass: q.SourceClass,
+		AsOf: q.AsOf, KnownAt: q.KnownAt, NoAliases: q.NoAliases, Consistency: q.Consistency, IncludeQuarantined: true,
+	})
+	if err != nil {
+		return false
+	}
+
+	inState := func(state assertion.Review) bool {
+		return slices.ContainsFunc(got.Assertions, func(claim v1.Assertion) bool { return claim.Review == state.String() })
+	}
+	switch {
+	case inState(assertion.ReviewPending):
+		n.cmd.PrintErrf("note: a claim waits in quarantine, so it is left out; a reviewer finds it with stemectl claim quarantine list%s\n", n.app.Where())
+	case inState(assertion.ReviewRejected):
+		n.cmd.PrintErrf("note: a claim was rejected in quarantine, so it is left out; a reviewer finds it with stemectl claim quarantine list --state rejected%s\n", n.app.Where())
+	default:
+		return false
+	}
+	return true
 }
 
 // aboutPredicate is the note for a predicate that no claim has.
