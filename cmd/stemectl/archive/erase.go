@@ -151,6 +151,9 @@ func (f *eraseFlags) erase(a *shell.App, cmd *cobra.Command, hashes []string) er
 		}
 		erased, err := c.Erase(ctx, f.request)
 		f.files.recorded = err == nil && (erased.ID != "" || erased.Earlier != nil)
+		if err == nil && !a.ForPeople(cmd) && f.previewsClaims(erased) { // a person has it in the summary
+			cmd.PrintErrln("note:", forGoodNote)
+		}
 		return erased, err
 	}, f.say, details)
 }

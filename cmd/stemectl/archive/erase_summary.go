@@ -18,6 +18,9 @@ import (
 // oldCopiesNote is for an erasure that covers expired claims.
 const oldCopiesNote = "a copy that a webhook of version 0.7 keeps may still have them, so rebuild it"
 
+// forGoodNote is for those who erase a bad import in order to load it again.
+const forGoodNote = "The same rows can never be loaded again. To take back a wrong import instead, run stemectl source imports undo."
+
 // say tells a person what was erased, or would be, and what stays.
 func (f *eraseFlags) say(w io.Writer, e *v1.EraseResponse) {
 	switch {
@@ -57,6 +60,15 @@ func (f *eraseFlags) say(w io.Writer, e *v1.EraseResponse) {
 		shell.Say(w, samePersonHint)
 	}
 	f.printRows(w, e)
+
+	if f.previewsClaims(e) {
+		shell.Say(w, "%s", forGoodNote)
+	}
+}
+
+// previewsClaims reports whether a response shows claims that an import may have stored, and that are not erased yet.
+func (f *eraseFlags) previewsClaims(e *v1.EraseResponse) bool {
+	return e.DryRun && e.Claims > 0 && !f.texts.wanted
 }
 
 // erasedEarlier says why a repeated erasure finds nothing.
