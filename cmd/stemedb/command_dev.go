@@ -121,7 +121,7 @@ func (d *devCluster) run(ctx context.Context) error {
 			lines.print("dev", "To see a node fail, kill one of the processes "+processIDs(cluster)+".")
 			lines.print("ready", strings.Join(cluster.URLs(), " "))
 			if d.terminal {
-				fmt.Print(banner("http://localhost:"+strconv.Itoa(d.basePort), folder, view.auth, "STEMEDB_LOG_LEVEL=info"))
+				fmt.Print(banner(d.localURLs(), folder, view.auth, "STEMEDB_LOG_LEVEL=info"))
 			}
 			lines.release(isAboutForming)
 		},
@@ -144,6 +144,15 @@ func (d *devCluster) run(ctx context.Context) error {
 		lines.release(nil)
 	}
 	return err
+}
+
+// localURLs are the addresses of the nodes as a person types them.
+func (d *devCluster) localURLs() []string {
+	var urls []string
+	for i := range d.nodes {
+		urls = append(urls, "http://localhost:"+strconv.Itoa(d.basePort+localcluster.PortStep*i))
+	}
+	return urls
 }
 
 func processIDs(cluster *localcluster.Cluster) string {

@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"net"
 	"os"
+	"strings"
 
 	"golang.org/x/term"
 
@@ -42,14 +43,17 @@ func greeting(s *settings.Server, listening net.Addr) string {
 	if s.HTTPCertificate != nil { // which is for the name that others use
 		url = "https://" + s.HTTPAdvertise(listening)
 	}
-	return banner(url, s.Node.DataDir, s.AuthEnabled, "--log-level info")
+	return banner([]string{url}, s.Node.DataDir, s.AuthEnabled, "--log-level info")
 }
 
-// banner is the text of a greeting. verbose is how to ask the command for its whole log.
-func banner(url, dataDir string, auth bool, verbose string) string {
-	flags := ""
-	if url != cli.DefaultURL {
-		flags = " --url " + url
+// banner is the text of a greeting from the nodes at urls. verbose is how to ask the command for its whole log.
+func banner(urls []string, dataDir string, auth bool, verbose string) string {
+	var connect, flags string
+	switch {
+	case len(urls) > 1: // stemectl must know them all, or it fails when the first is killed
+		connect = "  Connect  export STEMEDB_URL=" + strings.Join(urls, ",") + "\n"
+	case urls[0] != cli.DefaultURL:
+		flags = " --url " + urls[0]
 	}
 	if auth {
 		flags += " --api-key KEY"
@@ -58,9 +62,9 @@ func banner(url, dataDir string, auth bool, verbose string) string {
 StemeDB %s is running, with its data in %s.
 
   Console  %s/console
-  Write    stemectl assert Everest height 8849 --source survey%s
-  Ask      stemectl ask Everest height%[4]s
+%s  Write    stemectl assert Everest height 8849 --source survey%s
+  Ask      stemectl ask Everest height%[5]s
 
-Ctrl-C stops it. With %[5]s, it logs all that it does.
-`, version.Number(), dataDir, url, flags, verbose)
+Ctrl-C stops it. With %[6]s, it logs all that it does.
+`, version.Number(), dataDir, urls[0], connect, flags, verbose)
 }

@@ -43,3 +43,20 @@ func TestWhatAPersonSeesOfServe(t *testing.T) {
 		}
 	}
 }
+
+func TestTheBannerOfAClusterNamesEveryNode(t *testing.T) {
+	cluster := devCluster{nodes: 3, basePort: 9000}
+	got := banner(cluster.localURLs(), "data", false, "more")
+
+	want := `
+  Console  http://localhost:9000/console
+  Connect  export STEMEDB_URL=http://localhost:9000,http://localhost:9010,http://localhost:9020
+  Write    stemectl assert Everest height 8849 --source survey
+  Ask      stemectl ask Everest height
+
+Ctrl-C stops it. With more, it logs all that it does.
+`
+	if !strings.HasSuffix(got, want) {
+		t.Errorf("the banner is%s\nand should end with%s", got, want)
+	}
+}

@@ -22,12 +22,17 @@ import (
 // usualPorts are those of `stemedb dev`; others are taken if they are in use.
 var usualPorts = []int{18180, 18190, 18200}
 
-// nextStep uses only a program that the demo has run, and none of its data.
+// nextStep uses only programs that the demo has run, and none of its data.
 const nextStep = `
-Next, start a cluster of your own. While it runs, open its console at http://localhost:%d,
-or follow docs/start/tutorial.md in another terminal:
+Next, start a cluster of your own, which is empty at first:
 
     %s dev
+
+In another terminal, load the claims of this demo, which the README's picture shows:
+
+    %s --with-conflicts
+
+Then open the console at http://localhost:%d, or follow docs/start/tutorial.md.
 `
 
 func main() {
@@ -42,7 +47,7 @@ func main() {
 		os.Exit(1)
 	}
 	fmt.Printf("\nAll steps came out as they should, in %.0f s. Everything that the demo started is stopped and removed.\n", time.Since(began).Seconds())
-	fmt.Printf(nextStep, usualPorts[0], filepath.Join(*bin, "stemedb"))
+	fmt.Printf(nextStep, filepath.Join(*bin, "stemedb"), filepath.Join(*bin, "pharma-ingest"), usualPorts[0])
 }
 
 func run(ctx context.Context, bin string) (err error) {
