@@ -3030,7 +3030,7 @@ export interface components {
         ClusterChange: {
             /** @description The node-to-node address of a node that joins. */
             cluster_addr?: string;
-            /** @description Skips the safety checks, except for the one that keeps the last voter. */
+            /** @description Skips the safety checks, except those that keep the last voter and refuse a node of another cluster. */
             force?: boolean;
             /** @description The member that the action is about. Without it, transfer chooses the best voter, and snapshot uses the answering node. */
             node?: string;
