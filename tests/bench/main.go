@@ -1,5 +1,5 @@
 // Command bench runs the benchmarks of StemeDB. Each is a subcommand, with a package of its own in
-// this folder. Run it from the root of the checkout, as in `go run ./tests/bench cluster -h`.
+// this folder. Run it from the root of the checkout, as in `go run ./tests/bench peers -h`.
 package main
 
 import (
@@ -13,7 +13,6 @@ import (
 	"syscall"
 
 	"github.com/stemedb/stemedb/tests/bench/backupdrill"
-	"github.com/stemedb/stemedb/tests/bench/clusterbench"
 	"github.com/stemedb/stemedb/tests/bench/datasets"
 	"github.com/stemedb/stemedb/tests/bench/harness"
 	"github.com/stemedb/stemedb/tests/bench/lensbench"
@@ -34,10 +33,11 @@ type benchmark struct {
 }
 
 var benchmarks = []benchmark{
-	{"cluster", "", "writes, reads, failures, growth and key changes on three nodes", clusterbench.Command},
-	{"peers", "", "a comparison with rqlite, DuckDB and the newest release; make bench-peers adds etcd", peerbench.Command},
+	{"peers", "", "a comparison with rqlite, DuckDB, the newest release and the other log store; make bench-peers adds etcd", peerbench.Command},
 	{"scale", "", "one node with 20 million claims: writes, a new node, restarts, reads and memory", scalebench.Command},
-	{"updates", "", "the disk, memory and CPU time of a million updates, with and without expiry", updatebench.Command},
+	{"keys", "", "a rotation and a revocation of a key with most of a million claims", scalebench.KeysCommand},
+	{"editions", "", "an edition that withdraws a million claims, and its undo", scalebench.EditionsCommand},
+	{"updates", "", "the disk, memory and CPU time of updates, with and without expiry", updatebench.Command},
 	{"recall", "FOLDER", "how often search finds the evidence of LoCoMo, beside SQLite's FTS5", recallbench.Command},
 	{"match", "", "how well records without a shared key are matched, and how the cost grows", matchbench.Command},
 	{"lens", "[FOLDER…]", "how often each lens finds the known answer", lensbench.Command},

@@ -12,14 +12,16 @@ func TestCommandLinesThatMeasureNothing(t *testing.T) {
 		text string
 	}{
 		"":                        {2, "backup-drill"},
-		"clusters":                {2, "Usage: bench NAME"},
+		"cluster":                 {2, "Usage: bench NAME"},
 		"updates -updates 1000":   {2, "multiple of 5000"},
 		"scale -h":                {0, "-claims"},
 		"scale -claim 5":          {2, "not defined: -claim"},
 		"peers -only reads write": {2, `unexpected argument "write"`},
 		"peers -etcd path":        {2, "run make bench-peers"},
 		"peers -nodes 2":          {2, "must be 1 or 3"},
-		"cluster -only all":       {2, "-only all"},
+		"keys -claims 29":         {2, "at least 30"},
+		"editions -nodes 0":       {2, "-nodes and -idle positive"},
+		"updates -duration 9s":    {2, "at least 10s"},
 		"scale -claims 1500":      {2, "multiples of 1000"},
 		"scale -only load":        {2, "-only load"},
 		"overload -cpus 0.001":    {2, "-cpus 0 or at least"},

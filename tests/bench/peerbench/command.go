@@ -7,6 +7,7 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
 	"github.com/stemedb/stemedb/internal/cli"
+	"github.com/stemedb/stemedb/node/raftlog"
 	"github.com/stemedb/stemedb/tests/bench/airports"
 	"github.com/stemedb/stemedb/tests/bench/harness"
 	"github.com/stemedb/stemedb/tests/testkit/versions"
@@ -26,7 +28,9 @@ const (
 	nameBaseline = "baseline"
 	nameStemeDB  = "stemedb"
 	// nameTLS is StemeDB on bare nodes with TLS, which shows what production adds.
-	nameTLS    = "stemedb-tls"
+	nameTLS = "stemedb-tls"
+	// nameBolt is StemeDB with its other log store. It takes part only if it is named.
+	nameBolt   = "stemedb-boltdb"
 	nameDuckDB = "duckdb"
 )
 
@@ -73,7 +77,7 @@ func CommandWithEtcd(flags *flag.FlagSet, dial DialEtcd) harness.Run {
 // declare declares the flags, and returns a function that reads them once they are parsed.
 func declare(flags *flag.FlagSet) func() (*config, error) {
 	c := &config{settings: map[string]string{}}
-	systems := flags.String("systems", "", "some of etcd,rqlite,baseline,stemedb-tls,stemedb,duckdb; default: all that are available")
+	systems := flags.String("systems", "", "some of etcd,rqlite,baseline,stemedb-tls,stemedb-boltdb,stemedb,duckdb; default: all that are available, except stemedb-boltdb")
 	only := flags.String("only", "", "some of "+strings.Join(workloadNames(), ",")+
 		"; the part before a hyphen stands for all that begin so; default: all that can run, except concurrent, searchable and tenfold")
 	flags.BoolVar(&c.bare, "bare", false, "run without TLS, authentication, watches and a full audit log, as rqlite, concurrent and the airports always do")
@@ -144,11 +148,11 @@ func (c *config) selectSystems(list string) error {
 	if !c.bare {
 		c.systems = append(c.systems, nameTLS)
 	}
-	c.systems = append(c.systems, nameStemeDB)
+	c.systems = append(c.systems, nameBolt, nameStemeDB)
 	if c.python != "" {
 		c.systems = append(c.systems, nameDuckDB)
 	}
-	wanted := c.systems
+	wanted := slices.DeleteFunc(slices.Clone(c.systems), func(name string) bool { return name == nameBolt })
 	if list != "" {
 		wanted = strings.Split(list, ",")
 	}
@@ -197,6 +201,10 @@ func (c *config) system(ctx context.Context, name string) (s system, err error) 
 	case nameTLS:
 		s, err = c.version(ctx, c.Program)
 		s.title, s.settings = "bare StemeDB with TLS", c.settings
+	case nameBolt:
+		s, err = c.version(ctx, c.Program)
+		s.title, s.settings = "StemeDB with boltdb", maps.Clone(c.settings)
+		s.settings["log-store"] = raftlog.Bolt
 	default:
 		s, err = c.version(ctx, c.Program)
 		s.title, s.settings = "StemeDB", c.settings

@@ -1,4 +1,4 @@
-// Package peerbench compares StemeDB with etcd, rqlite, DuckDB and its own previous release,
+// Package peerbench compares StemeDB with etcd, rqlite, DuckDB, its previous release and its other log store,
 // judges the goals in goals.go, and prints the comparison as Markdown. `make bench-peers` runs it. It
 // needs Linux, where it reads the nodes' processor time from /proc.
 //

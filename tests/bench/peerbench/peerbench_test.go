@@ -138,6 +138,25 @@ func TestNodesRunAsInProductionUnlessTheyAreBare(t *testing.T) {
 	}
 }
 
+func TestOnlyOneOfTwoSystemsHasTheOtherLogStore(t *testing.T) {
+	c, err := parseFlags([]string{"-systems=stemedb,stemedb-boltdb", "-set=search=false", "-binary=sh"})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	var got []string
+	for _, name := range c.systems {
+		s, err := c.system(t.Context(), name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		got = append(got, s.settings["search"]+" "+s.settings["log-store"])
+	}
+	if want := []string{"false boltdb", "false "}; !slices.Equal(got, want) {
+		t.Errorf("%v have the settings %q, want %q", c.systems, got, want)
+	}
+}
+
 func TestAWatchThatEndsIsNoticed(t *testing.T) {
 	var w watches
 	defer w.close()

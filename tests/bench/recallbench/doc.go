@@ -9,4 +9,7 @@
 //
 // The folder personal has 40 further questions that share no word with their evidence, and 1,000 other
 // passages. A model wrote them, before the fusion of rankings was tuned.
+//
+// To add semantic search, start `python -m stemedb.meaning` and give its URL. The benchmark then fails if
+// a figure is worse than with words alone, or if fewer than 28 personal questions are answered.
 package recallbench

@@ -1,9 +1,10 @@
-package clusterbench
+package scalebench
 
 import (
 	"context"
 	"crypto/ed25519"
 	"errors"
+	"flag"
 	"fmt"
 	"time"
 
@@ -11,8 +12,8 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
-	"github.com/stemedb/stemedb/node/raftlog"
 	"github.com/stemedb/stemedb/tests/bench/harness"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
 const (
@@ -29,25 +30,17 @@ const (
 	largeSubject     = "Keys:large"
 )
 
-// measureKeys measures what a rotation and a revocation do to a cluster, compared with the
-// import of the claims that they concern.
-func measureKeys(ctx context.Context, c *config, t *table) error {
-	return eachRound(ctx, c, t, keysOf, c.logStores(raftlog.WAL))
+// KeysCommand declares the flags of `bench keys`. It fails if a goal is missed.
+func KeysCommand(flags *flag.FlagSet) harness.Run {
+	return phasesCommand(flags, fewestKeyClaims, (*phasedRun).measureKeys)
 }
 
-func keysOf(ctx context.Context, c *config, t *table, store string) error {
-	n, err := startNodes(ctx, c, store)
-	if err != nil {
-		return err
-	}
-	defer n.Close()
-	db, err := patientClient(n.URLs()...)
-	if err != nil {
-		return err
-	}
-	defer db.Close()
-	k := keyed{old: n.source.keys[0], successor: n.source.keys[1], triples: c.claims / inTriple}
-	t.fact("%s: %d claims, %d of them from one key", store, k.triples*inTriple, k.triples*(inTriple-1))
+// measureKeys measures what a rotation and a revocation do to a cluster, compared with the
+// import of the claims that they concern.
+func (r *phasedRun) measureKeys(ctx context.Context) error {
+	k := newKeyed(r.claims / inTriple)
+	r.say("%d claims, %d of them from one key", k.triples*inTriple, k.triples*(inTriple-1))
+
 	var phases []phase
 	for _, step := range []struct {
 		name string
@@ -58,27 +51,21 @@ func keysOf(ctx context.Context, c *config, t *table, store string) error {
 		{"rotation", k.rotate, backing{voices: inTriple, agents: 1}},
 		{"revocation", k.revoke, backing{voices: 1, agents: 1}},
 	} {
-		p, err := n.measurePhase(ctx, t, step.name, func(ctx context.Context) error {
-			if err := step.do(ctx, db); err != nil {
+		p, err := r.measurePhase(ctx, step.name, func(ctx context.Context) error {
+			if err := step.do(ctx, r.db); err != nil {
 				return err
 			}
-			return k.verify(ctx, n, step.want, 1) // the work has not ended until every node shows it
-		})
-		if err == nil {
-			err = errors.Join(k.verify(ctx, n, step.want, checkedQuestions), awaitCompactions(ctx, n))
-		}
+			return r.verify(ctx, k.expected(step.want, 1)) // the work has not ended until every node shows it
+		}, k.expected(step.want, checkedQuestions))
 		if err != nil {
 			return fmt.Errorf("%s: %w", step.name, err)
 		}
 		phases = append(phases, p)
 	}
-	if err := k.refused(ctx, db); err != nil {
-		return err
-	}
-	if _, err := n.agree(ctx); err != nil {
-		return err
-	}
-	return judge(t, false, phases[0], phases[1:]...)
+
+	r.judgeGaps(phases[0], phases[1:])
+	r.judgeCosts(phases[0], phases[1:])
+	return k.refused(ctx, r.db)
 }
 
 // keyed makes the claims of two keys by their number. They come in triples, which state one value
@@ -86,6 +73,10 @@ func keysOf(ctx context.Context, c *config, t *table, store string) error {
 type keyed struct {
 	old, successor ed25519.PrivateKey
 	triples        int
+}
+
+func newKeyed(triples int) keyed {
+	return keyed{old: claimtest.Key("old"), successor: claimtest.Key("successor"), triples: triples}
 }
 
 func subjectOfTriple(triple int) string {
@@ -103,23 +94,39 @@ func (k keyed) signed(i int) (*assertion.Assertion, error) {
 	if subject == largeSubject {
 		source = i
 	}
-	return client.NewClaim(subject, predicate, assertion.Number(1)).Source(fmt.Sprint("source ", source), assertion.Observational).At(1_700_000_000).Sign(key)
+	return client.NewClaim(subject, phasePredicate, assertion.Number(1)).Source(fmt.Sprint("source ", source), assertion.Observational).At(1_700_000_000).Sign(key)
 }
 
 // store imports all claims. The first is stored alone, because the revocation begins with it.
 func (k keyed) store(ctx context.Context, db *client.Client) error {
-	if _, err := send(ctx, db, k.signed, 0, 1); err != nil {
+	if err := k.send(ctx, db, 0, 1); err != nil {
 		return err
 	}
 	const size = v1.MaxBatchClaims
 	claims := k.triples * inTriple
 	load := loadtest.Load{Workers: importers, Count: uint64((claims - 1 + size - 1) / size), Do: func(ctx context.Context, _ int, request uint64) error {
 		first := 1 + int(request)*size
-		_, err := send(ctx, db, k.signed, first, min(size, claims-first))
-		return err
+		return k.send(ctx, db, first, min(size, claims-first))
 	}}
 	_, err := harness.Measure(ctx, load, size)
 	return err
+}
+
+// send stores one batch, which begins with claim first.
+func (k keyed) send(ctx context.Context, db *client.Client, first, size int) (err error) {
+	claims := make([]*assertion.Assertion, size)
+	for i := range claims {
+		claims[i], err = k.signed(first + i)
+		if err != nil {
+			return err
+		}
+	}
+
+	answer, err := db.AssertBatch(ctx, claims)
+	if err != nil {
+		return err
+	}
+	return harness.CheckBatch(answer, size)
 }
 
 // rotate makes the key with most of the claims the successor of the other.
@@ -161,9 +168,6 @@ func (k keyed) refused(ctx context.Context, db *client.Client) error {
 	return fmt.Errorf("write with the revoked key: %w", err)
 }
 
-// backing is what stands behind the value of a question.
-type backing struct{ voices, agents uint64 }
-
 // expected returns what the large question and up to so many small ones must show, if each
 // triple counts as given. The small ones are spread evenly from the last to the first.
 func (k keyed) expected(each backing, small int) map[string]backing {
@@ -177,36 +181,4 @@ func (k keyed) expected(each backing, small int) map[string]backing {
 		want[subjectOfTriple(triple)] = each
 	}
 	return want
-}
-
-// verify asks every node for the large question and for small ones, with linearizable reads.
-func (k keyed) verify(ctx context.Context, n *nodes, each backing, small int) error {
-	for _, node := range n.Nodes {
-		if err := shows(ctx, node.URL, k.expected(each, small)); err != nil {
-			return fmt.Errorf("%s: %w", node.Name, err)
-		}
-	}
-	return nil
-}
-
-func shows(ctx context.Context, url string, want map[string]backing) error {
-	db, err := patientClient(url)
-	if err != nil {
-		return err
-	}
-	defer db.Close()
-	for subject, due := range want {
-		answer, err := db.Skeptic(ctx, client.Query{Subject: subject, Predicate: predicate})
-		if err != nil {
-			return fmt.Errorf("ask for %s: %w", subject, err)
-		}
-		got := backing{voices: answer.Voices}
-		for _, value := range answer.Claims {
-			got.agents += value.Keys
-		}
-		if got != due {
-			return fmt.Errorf("WRONG: %s has %d voices of %d agents, and should have %d of %d", subject, got.voices, got.agents, due.voices, due.agents)
-		}
-	}
-	return nil
 }

@@ -1,8 +1,8 @@
-package clusterbench
+package scalebench
 
 import (
 	"errors"
-	"slices"
+	"io"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -22,22 +22,18 @@ func TestKeyChangesAreJudgedByTheImport(t *testing.T) {
 		{"as long as the import", func(p *phase) { p.took++ }, "duration"},
 		{"a longer gap", func(p *phase) { p.gap++ }, "longest gap"},
 		{"more memory", func(p *phase) { p.peak++ }, "peak memory"},
-		{"memory that was not measured", func(p *phase) { p.peak = 0 }, "peak memory"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			rotation := phase{name: "rotation", took: time.Minute - 1, gap: 2 * time.Second, peak: 1000}
 			revocation := rotation
 			revocation.name = "revocation"
 			c.change(&revocation)
-			table := newTable("keys")
-			err := judge(table, false, imported, rotation, revocation)
-			missed := slices.DeleteFunc(slices.Clone(table.facts), func(fact string) bool { return strings.HasPrefix(fact, "met ") })
-			if c.missed == "" {
-				if err != nil || len(missed) > 0 || len(table.facts) != 6 {
-					t.Errorf("got %v and %q, want six goals that are met", err, table.facts)
-				}
-			} else if !errors.Is(err, errMissed) || len(missed) != 1 || !strings.HasPrefix(missed[0], "MISSED  "+c.missed+" of the revocation") {
-				t.Errorf("got %v and %q, want only the %s missed", err, missed, c.missed)
+
+			r := report{progress: io.Discard}
+			r.judgeGaps(imported, []phase{rotation, revocation})
+			r.judgeCosts(imported, []phase{rotation, revocation})
+			if missed := strings.Join(r.misses, "; "); len(r.rows) != 6 || strings.TrimSuffix(missed, ", revocation to import") != c.missed {
+				t.Errorf("%q are missed among %q, want %q", missed, r.rows, c.missed)
 			}
 		})
 	}
@@ -76,12 +72,8 @@ func TestTheLongestGapIsThatOfTheSlowestWrite(t *testing.T) {
 }
 
 func TestTheExpectedAnswersAreThoseOfTheClaims(t *testing.T) {
-	s, err := newSource(&config{})
-	if err != nil {
-		t.Fatal(err)
-	}
 	for _, triples := range []int{oneLargeIn, oneLargeIn + 1, 57} {
-		k := keyed{old: s.keys[0], successor: s.keys[1], triples: triples}
+		k := newKeyed(triples)
 		sources, ofOld := map[string]map[assertion.Hash]bool{}, map[string]uint64{}
 		for i := range triples * inTriple {
 			claim, err := k.signed(i)

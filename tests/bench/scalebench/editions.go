@@ -1,9 +1,10 @@
-package clusterbench
+package scalebench
 
 import (
 	"bufio"
 	"context"
 	"errors"
+	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -13,26 +14,17 @@ import (
 	"github.com/stemedb/stemedb/frontend/importer/compare"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	files "github.com/stemedb/stemedb/frontend/importer/table"
-	"github.com/stemedb/stemedb/node/raftlog"
+	"github.com/stemedb/stemedb/tests/bench/harness"
 )
+
+// EditionsCommand declares the flags of `bench editions`. It fails if a goal is missed.
+func EditionsCommand(flags *flag.FlagSet) harness.Run {
+	return phasesCommand(flags, 1, (*phasedRun).measureEditions)
+}
 
 // measureEditions measures what withdrawing nearly all claims of a source does to a cluster, and what
 // undoing that does, compared with their import.
-func measureEditions(ctx context.Context, c *config, t *table) error {
-	return eachRound(ctx, c, t, editionsOf, c.logStores(raftlog.WAL))
-}
-
-func editionsOf(ctx context.Context, c *config, t *table, store string) (err error) {
-	n, err := startNodes(ctx, c, store)
-	if err != nil {
-		return err
-	}
-	defer n.Close()
-	db, err := patientClient(n.URLs()...)
-	if err != nil {
-		return err
-	}
-	defer db.Close()
+func (r *phasedRun) measureEditions(ctx context.Context) (err error) {
 	dir, err := os.MkdirTemp("", "stemedb-editions-")
 	if err != nil {
 		return err
@@ -42,7 +34,8 @@ func editionsOf(ctx context.Context, c *config, t *table, store string) (err err
 	if err != nil {
 		return err
 	}
-	t.fact("%s: an edition withdraws %d claims", store, c.claims)
+	r.say("an edition withdraws %d claims", r.claims)
+
 	var last importer.Summary
 	var phases []phase
 	for _, step := range []struct {
@@ -50,26 +43,22 @@ func editionsOf(ctx context.Context, c *config, t *table, store string) (err err
 		do     func(context.Context) error
 		voices uint64 // of the last row afterwards
 	}{
-		{"import", func(ctx context.Context) (err error) { last, err = edition(ctx, db, dir, c.claims+1); return err }, 1},
-		{"withdrawal", func(ctx context.Context) (err error) { last, err = edition(ctx, db, dir, 1); return err }, 0},
+		{"import", func(ctx context.Context) (err error) { last, err = edition(ctx, r.db, dir, r.claims+1); return err }, 1},
+		{"withdrawal", func(ctx context.Context) (err error) { last, err = edition(ctx, r.db, dir, 1); return err }, 0},
 		{"undo", func(ctx context.Context) error {
-			_, err := importer.Undo(ctx, db, *last.Import, keys, false)
+			_, err := importer.Undo(ctx, r.db, *last.Import, keys, false)
 			return err
 		}, 1},
 	} {
-		p, err := n.measurePhase(ctx, t, step.name, step.do)
-		for i := 0; i < len(n.Nodes) && err == nil; i++ {
-			err = shows(ctx, n.Nodes[i].URL, map[string]backing{fmt.Sprint("Row:", c.claims): {step.voices, step.voices}})
-		}
+		p, err := r.measurePhase(ctx, step.name, step.do, map[string]backing{fmt.Sprint("Row:", r.claims): {step.voices, step.voices}})
 		if err != nil {
 			return fmt.Errorf("%s: %w", step.name, err)
 		}
 		phases = append(phases, p)
 	}
-	if _, err := n.agree(ctx); err != nil {
-		return err
-	}
-	return judge(t, true, phases[0], phases[1:]...)
+
+	r.judgeGaps(phases[0], phases[1:])
+	return nil
 }
 
 // edition imports a file of so many rows as all that its source states. dir has the file and the keyring.
@@ -79,7 +68,7 @@ func edition(ctx context.Context, db *client.Client, dir string, rows int) (s im
 		return s, err
 	}
 	w := bufio.NewWriter(file)
-	fmt.Fprintln(w, "id,"+predicate)
+	fmt.Fprintln(w, "id,"+phasePredicate)
 	for row := range rows {
 		fmt.Fprintf(w, "Row:%d,1\n", row)
 	}
@@ -91,7 +80,7 @@ func edition(ctx context.Context, db *client.Client, dir string, rows int) (s im
 		return s, err
 	}
 	defer in.Close()
-	plan, err := in.Plan(ctx, mapping.Mapping{SubjectColumn: "id", ValueColumns: []string{predicate}, Source: "register", SourceClass: "Expert", Confidence: 1}, dir)
+	plan, err := in.Plan(ctx, mapping.Mapping{SubjectColumn: "id", ValueColumns: []string{phasePredicate}, Source: "register", SourceClass: "Expert", Confidence: 1}, dir)
 	if err != nil {
 		return s, err
 	}
