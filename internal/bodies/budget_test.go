@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/iotest"
 	"testing/synctest"
@@ -19,20 +20,20 @@ import (
 type asked struct {
 	release func()
 	err     error
-	done    bool
+	done    atomic.Bool // a timer may end the call, which the race detector does not order after an earlier look
 }
 
 func ask(ctx context.Context, p *pool, sender string, bytes int64) *asked {
 	a := new(asked)
 	go func() {
 		a.release, a.err = p.take(ctx, sender, bytes)
-		a.done = true
+		a.done.Store(true)
 	}()
 	synctest.Wait()
 	return a
 }
 
-func (a *asked) holds() bool { return a.done && a.err == nil }
+func (a *asked) holds() bool { return a.done.Load() && a.err == nil }
 
 func (a *asked) end() {
 	a.release()
@@ -43,12 +44,12 @@ func TestTheExcessWaitsAndIsThenRefused(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := newPool(100, time.Second)
 		first, second, third := ask(t.Context(), p, "a", 60), ask(t.Context(), p, "b", 60), ask(t.Context(), p, "c", 60)
-		if !first.holds() || second.done || third.done {
+		if !first.holds() || second.done.Load() || third.done.Load() {
 			t.Fatalf("at first: %+v, %+v, %+v", first, second, third)
 		}
 		first.end()
 		first.end() // gives nothing back a second time
-		if !second.holds() || third.done {
+		if !second.holds() || third.done.Load() {
 			t.Fatalf("after the first: %+v, %+v", second, third)
 		}
 		time.Sleep(time.Second)
@@ -85,7 +86,7 @@ func TestSmallRequestsDoNotKeepALargeOneOut(t *testing.T) {
 		large, givenUp := ask(t.Context(), p, "b", 5000), ask(ctx, p, "c", 5000)
 		later := ask(t.Context(), p, "a", 10)
 		small.end()
-		if !large.holds() || later.done {
+		if !large.holds() || later.done.Load() {
 			t.Fatalf("one larger than the pool is answered alone: %+v, %+v", large, later)
 		}
 		cancel()
@@ -102,7 +103,7 @@ func TestASendersRequestsKeepTheirOrder(t *testing.T) {
 		p := newPool(100, time.Second)
 		small, large, later := ask(t.Context(), p, "a", 10), ask(t.Context(), p, "a", 95), ask(t.Context(), p, "a", 10)
 		small.end()
-		if !large.holds() || later.done {
+		if !large.holds() || later.done.Load() {
 			t.Errorf("the large one got %+v, and the one after it %+v", large, later)
 		}
 		large.end()
