@@ -6,7 +6,6 @@ GO       ?= go
 IMAGE    ?= stemedb:$(VERSION)
 FUZZTIME ?= 5s
 FUZZGUIDE ?= all
-CLAIMS   ?= 1000000
 CHECKS   ?= 100
 HISTORIES ?= 2000
 
@@ -23,6 +22,9 @@ dist image up-docker test-dist test-docker vuln: export GOTOOLCHAIN := $(RELEASE
 
 # Property tests try the same inputs in every run. make test-random tries others.
 export RAPID_SEED := 1
+
+# What make bench runs. Some systems set NAME in the environment, so only the command line counts.
+NAME :=
 
 # What make mutants draws from: packages of a checkout, and of their files those whose names match ONLY.
 COUNT    ?= 100
@@ -113,7 +115,7 @@ demo: ## Real claims into a real cluster: answers, a killed leader, nothing lost
 	bin/demo --bin bin
 
 # GOGC: the linker and the tests have small heaps, which Go would collect many times a second.
-test test-quick test-essential test-system lint typecheck-darwin compat build-tests: export GOGC := 300
+test test-quick test-essential test-system lint compat build-tests: export GOGC := 300
 test: ## Run the tests that need only Go, with real three-node clusters
 	@echo 'This takes many minutes, above all the first time. For the packages of pure logic, there is make test-quick.'
 	@GO=$(GO) scripts/compile.sh ./cmd/stemedb ./cmd/stemectl
@@ -134,12 +136,11 @@ test-random: ## Run the property tests and a fault injection test with a new see
 
 test-sdk: test-sdk-python test-sdk-typescript test-sdk-openapi test-sdk-writers ## Lint, type-check and test the SDKs against real nodes; needs Python 3.11+ and Node 20+
 
-test-sdk-typescript: build check-console-script ## Lint, type-check and test the TypeScript SDK; needs Node 20+ and Chromium
+test-sdk-typescript: build $(NODE_MODULES) ## Lint, type-check and test the TypeScript SDK, and drive the console against three nodes; needs Node 20+ and Chromium
+	$(NPM) run bundle -- --check
 	$(NPM) run types -- --check
 	$(NPM) run lint
 	$(NPM) test
-
-test-console: build check-console-script ## Drive the console in Chromium against three nodes; needs Node 20+
 	$(NPM) run test:console
 
 test-dashboards: $(DISPLAY_DIR)/node_modules/.package-lock.json ## Check the text and colour of the panels, with tools that make test-system then uses too; needs Node 20+ and Debian's apt-get
@@ -147,18 +148,12 @@ test-dashboards: $(DISPLAY_DIR)/node_modules/.package-lock.json ## Check the tex
 	scripts/debian-programs.sh
 	$(GO) test -count=1 -vet=off ./tests/dashboards/...
 
-schemas: ## Generate api/schemas.json from the types of api/v1, and the types of both SDKs from it
+generate: $(PYTHON_TOOLS) $(NODE_MODULES) ## Generate api/schemas.json from api/v1, the types of both SDKs, and the console's script; needs Python and Node
 	scripts/schemas.sh
-	$(MAKE) sdk-python-types sdk-typescript-types
-
-sdk-typescript-types: build $(NODE_MODULES) ## Generate the TypeScript SDK's types from /openapi.json
+	$(MAKE) build
+	$(WITH_PYTHON) scripts/python-types.sh
 	$(NPM) run types
-
-console-script: $(NODE_MODULES) ## Bundle the console's script from sdk/typescript
 	$(NPM) run bundle
-
-check-console-script: $(NODE_MODULES) ## Fail if the console's script is not what console-script would write
-	$(NPM) run bundle -- --check
 
 test-sdk-python: build $(PYTHON_TOOLS) ## The Python part of test-sdk
 	$(WITH_PYTHON) scripts/python-types.sh --check
@@ -175,9 +170,6 @@ test-sdk-writers: $(PYTHON_TOOLS) $(NODE_MODULES) ## Write random histories thro
 	$(NPM) run build:dev
 	$(WITH_PYTHON) $(GO) test -count=1 -vet=off -timeout 30m ./tests/writers -sdks -histories '$(HISTORIES)' -seed '$(SEED)'
 
-sdk-python-types: build $(PYTHON_TOOLS) ## Generate the Python SDK's types and parameters from the API's schemas
-	$(WITH_PYTHON) scripts/python-types.sh
-
 test-race test-race-rest: export GOGC := 300
 test-race test-race-rest: export CGO_ENABLED := 1
 test-race test-race-rest: export RAPID_CHECKS := 10
@@ -187,7 +179,8 @@ test-race: ## Run the layers that accept, replicate and apply a write under the 
 test-race-rest: ## Run their slow tests under the race detector, and all other packages with goroutines
 	$(RUNNER) -race-rest -vet=off -timeout 45m -p 3 -parallel 3 ./...
 
-build-tests: ## Compile the packages of all tests and of test-race ahead of time, without linking them
+build-tests: ## Type-check all packages for macOS, and compile all tests and those of test-race ahead of time, without linking them
+	$(GO) run ./tests/typecheck darwin arm64
 	$(GO) list -export -test ./... >/dev/null
 	CGO_ENABLED=1 $(GO) list -export -test -race $$($(RUNNER) -race-first -list ./...) >/dev/null
 
@@ -215,26 +208,18 @@ mutants: ## Count how many of COUNT=100 small mistakes the tests of their own pa
 fuzz: ## Run every fuzz target for FUZZTIME (5s)
 	scripts/fuzz.sh $(FUZZTIME) $(FUZZGUIDE)
 
-bench: ## Measure writes against three nodes with each log store, beside raft and that log store alone
-	$(GO) run ./tests/bench cluster
-
-bench-all: ## Writes, batches, reads, write gaps, and what 5,000,000 stored claims change: medians of 5 rounds, about an hour
-	$(GO) run ./tests/bench cluster -only writes,batches,reads,gaps,stored -rounds 5
-
-bench-growth: ## Memory over an hour, then writes, restart and a newcomer at 5,000,000 claims; about 80 minutes
-	$(GO) run ./tests/bench cluster -only stored -steady 1h -rounds 5 -duration 2s
+# ARGS with -sdk has the SDKs for Python and TypeScript as clients, so they are prepared first.
+WITH_SDKS := $(findstring -sdk,$(ARGS))
+LOG_STORES := peers -systems stemedb-boltdb,stemedb -only writes-1,writes-16,batches-100 -rounds 3 -duration 3s
+bench: $(if $(WITH_SDKS),$(PYTHON_TOOLS) $(NODE_MODULES)) ## Compare the two log stores on three nodes, or run the benchmark NAME= of tests/bench/README.md with ARGS=
+	$(if $(WITH_SDKS),$(NPM) run build && $(NPM) run build:dev)
+	$(GO) run ./tests/bench $(or $(NAME),$(LOG_STORES)) $(ARGS)
 
 bench-scale: ## One node with 20 million small claims: writes, a new node, restarts, reads, memory; about an hour; ARGS=-h lists options
 	$(GO) run ./tests/bench scale $(ARGS)
 
 bench-updates: ## A million updates of 1,000 questions on three nodes, with and without expiry: disk, memory and CPU time; ARGS=-h lists options
 	$(GO) run ./tests/bench updates $(ARGS)
-
-bench-keys: ## Rotate and revoke a key with two thirds of CLAIMS=1000000 claims, beside their import; BINARY= is another server
-	$(GO) run ./tests/bench cluster -only keys -claims '$(CLAIMS)' -binary '$(BINARY)'
-
-bench-editions: ## Withdraw CLAIMS=1000000 claims by an edition and undo it, beside their import; BINARY= is another server
-	$(GO) run ./tests/bench cluster -only editions -claims '$(CLAIMS)' -binary '$(BINARY)'
 
 datasets: ## Fetch the public data of the benchmarks into .cache/data, and derive their inputs; SETS= names some; needs pip
 	$(GO) run ./tests/bench data -into '$(DATASETS)' $(SETS)
@@ -250,14 +235,11 @@ bench-peers: .cache/etcd $(DUCKDB) ## Compare with etcd, the newest release, rql
 load-test: ## Load a three-node cluster for about 7 minutes; dated results in uat/production-readiness/results
 	scripts/run-load-test.sh
 
-readiness: ## Run the production-readiness checklist for about 15 minutes; a dated report in uat/production-readiness/results
+readiness: ## Run the production-readiness checklist for about 25 minutes; a dated report in uat/production-readiness/results
 	scripts/verify-production-readiness.sh
 
-readiness-hour: ## Write 1,000 claims a second to one node for an hour; a dated report beside that of the checklist
+readiness-hour: ## Write 1,000 claims a second to three nodes for an hour; a dated report beside that of the checklist
 	scripts/verify-production-readiness.sh --hour --verbose
-
-screenshots: build ## Take the pictures of the console in docs/images; needs Chromium
-	$(GO) run ./tests/screenshots
 
 bench-recall: ## Compare full-text search, semantic search (with EMBEDDING_URL) and SQLite's FTS5 on LoCoMo, whose data is in the folder LOCOMO; needs sqlite3
 	$(GO) run ./tests/bench recall -embedding-url '$(EMBEDDING_URL)' $(LOCOMO)
@@ -265,20 +247,12 @@ bench-recall: ## Compare full-text search, semantic search (with EMBEDDING_URL) 
 bench-match: ## Grade entity resolution on made-up sets and on the real ones in the folder MATCHING, and time 100,000 records
 	$(GO) run ./tests/bench match -data '$(MATCHING)'
 
-bench-retries: $(PYTHON_TOOLS) $(NODE_MODULES) ## Overload three nodes through an SDK, without and with its retries: ARGS='-sdk python -cpus 0.05'; needs root
-	$(NPM) run build
-	$(NPM) run build:dev
-	$(GO) run ./tests/bench overload -retries -cpus 0.1 -times 3 -duration 12s $(ARGS)
-
 costs: ## Print what operations cost in allocations, bytes, keys, log entries and syncs, beside the budgets
 	@$(RUNNER) -costs -vet=off -count=1 ./...
 	@$(GO) test -v -vet=off -count=1 -timeout 30m ./api -alone -long-histories | awk '/cost: |^(ok|FAIL)/; /^ok/ { ok = 1 } END { exit !ok }'
 
 lens-bench: ## Test every lens on claim sets with known answers, generated and in DATASETS
 	$(GO) run ./tests/bench lens -data '$(DATASETS)'
-
-test-jobs: ## Run the job files in docs/examples/jobs on their real data in DATASETS, which takes minutes
-	$(GO) test -count=1 -timeout 30m -v ./tests/jobs -data '$(abspath $(DATASETS))'
 
 compat: ## Check that programs written against the released versions keep working
 	scripts/compat.sh
@@ -289,9 +263,6 @@ lint: .cache/golangci-lint .cache/actionlint ## Run actionlint, golangci-lint wi
 	.cache/actionlint/actionlint -shellcheck= -pyflakes= .github/workflows/*.yml
 	$(GOLANGCI) run ./...
 	cd deploy/packaging && $(GO) mod tidy -diff && ../../$(GOLANGCI) run ./...
-
-typecheck-darwin: ## Type-check all packages and their tests for macOS
-	$(GO) run ./tests/typecheck darwin arm64
 
 vuln: ## Look for known vulnerabilities that the code reaches
 	scripts/govulncheck.sh

@@ -13,7 +13,7 @@ import (
 	"github.com/stemedb/stemedb/guard/auth"
 )
 
-// schemas are the components of the OpenAPI document. `make schemas` generates them from the
+// schemas are the components of the OpenAPI document. `make generate` generates them from the
 // types of api/v1, and a test validates real answers against them.
 //
 //go:embed schemas.json

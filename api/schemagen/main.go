@@ -55,7 +55,7 @@ func generate(root string) ([]byte, error) {
 	}
 	for _, name := range src.structs["v1"] {
 		if g.schemas[name] == nil {
-			return nil, fmt.Errorf("v1.%s is missing from bodies.go: run make schemas", name)
+			return nil, fmt.Errorf("v1.%s is missing from bodies.go: run make generate", name)
 		}
 	}
 	for name, t := range g.types {

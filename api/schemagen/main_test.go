@@ -22,7 +22,7 @@ func TestSchemasAreCurrent(t *testing.T) {
 		t.Fatal(err)
 	}
 	if !bytes.Equal(generated, committed) {
-		t.Error("api/schemas.json does not match the Go types and their comments: run make schemas")
+		t.Error("api/schemas.json does not match the Go types and their comments: run make generate")
 	}
 }
 

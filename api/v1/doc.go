@@ -14,7 +14,7 @@
 //   - Lists are never null in an answer: none is [].
 //
 // The comments and constraint tags of the structs are published in the OpenAPI document.
-// After changing one, run `make schemas`; api/schemagen/doc.go explains the rules.
+// After changing one, run `make generate`; api/schemagen/doc.go explains the rules.
 //
 // The package holds data only. It never computes an answer, does I/O, or
 // imports anything of the project but assertion.

@@ -4,5 +4,7 @@
 // and that the table reaches SQLite and DuckDB with its types.
 //
 // The data is not part of the repository, and loading it takes minutes. The tests are therefore
-// skipped unless -data names its folder, as make test-jobs does.
+// skipped unless -data names its folder:
+//
+//	go test -count=1 -timeout 30m -v ./tests/jobs -data "$PWD/.cache/data"
 package jobs

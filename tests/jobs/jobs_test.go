@@ -31,11 +31,11 @@ type example struct {
 func start(t *testing.T, name string) *example {
 	t.Helper()
 	if *data == "" {
-		t.Skip("skipped: it takes minutes and needs data from outside the repository; make test-jobs runs it")
+		t.Skip("it takes minutes and needs public data, so go test ./tests/jobs -timeout 30m -data FOLDER runs it")
 	}
 	dir := filepath.Join(*data, name)
 	if _, err := os.Stat(dir); err != nil {
-		t.Skipf("skipped: its data is missing, which make datasets fetches: %v", err)
+		t.Skipf("its data is missing, which make datasets fetches: %v", err)
 	}
 	cluster, err := localcluster.Temporary(t.Context(), 1, nil)
 	if err != nil {

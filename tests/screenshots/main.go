@@ -1,7 +1,7 @@
 // Command screenshots takes the pictures of the console in docs/images. It starts three nodes with
 // the demonstration corpus, one with the example table and one with an agent's memory, and has
-// Chromium draw each page. Run it with `make screenshots`. The pictures use DejaVu Sans, which
-// Debian falls back to unless the font Inter is installed.
+// Chromium draw each page. Run `make build && go run ./tests/screenshots`. The pictures use
+// DejaVu Sans, which Debian falls back to unless the font Inter is installed.
 package main
 
 import (

@@ -20,10 +20,10 @@ const { outputFiles, metafile } = await build({
 const inputs = Object.values(metafile.outputs).flatMap((output) => Object.keys(output.inputs));
 const libraries = new Set(inputs.flatMap((path) => /^node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(path)?.[1] ?? []));
 
-let script = "// Code generated from sdk/typescript/console by `make console-script`. DO NOT EDIT.\n";
+let script = "// Code generated from sdk/typescript/console by `make generate`. DO NOT EDIT.\n";
 script += outputFiles.map(({ text }) => text).join("");
 for (const library of [...libraries].sort()) {
   const licence = await readFile(join(PACKAGE, "node_modules", library, "LICENSE"), "utf8");
   script += `/*! Includes ${library}:\n\n${licence.trim()}\n*/\n`;
 }
-await update("frontend/console/static/console.js", script, "console-script");
+await update("frontend/console/static/console.js", script);

@@ -23,5 +23,5 @@ for (const operations of Object.values<Record<string, Operation>>(document.paths
 }
 
 const types = astToString(await openapiTS(document, { defaultNonNullable: false, emptyObjectsUnknown: true }));
-const header = "// Code generated from /openapi.json by `make sdk-typescript-types`. DO NOT EDIT.\n\n";
-await update("sdk/typescript/src/openapi.ts", header + types, "sdk-typescript-types");
+const header = "// Code generated from /openapi.json by `make generate`. DO NOT EDIT.\n\n";
+await update("sdk/typescript/src/openapi.ts", header + types);

@@ -1,4 +1,4 @@
-// Code generated from /openapi.json by `make sdk-typescript-types`. DO NOT EDIT.
+// Code generated from /openapi.json by `make generate`. DO NOT EDIT.
 
 export interface paths {
     "/debug/pprof/{profile}": {

@@ -66,7 +66,7 @@ func startDriver(ctx context.Context, s clientSetup, c *cluster, urls []string) 
 	}
 
 	failed := func(err error) error {
-		return fmt.Errorf("start the %s clients, which `make bench-retries` prepares: %w", s.sdk, err)
+		return fmt.Errorf("start the %s clients, which `make bench NAME=overload` prepares: %w", s.sdk, err)
 	}
 	if err := process.Start(); err != nil {
 		return nil, failed(err)
