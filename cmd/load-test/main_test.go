@@ -78,10 +78,11 @@ func TestWrongCommandLines(t *testing.T) {
 		{[]string{"--rate", "-1"}, "--rate"},
 		{[]string{"--duration", "soon"}, "--duration"},
 		{[]string{"--duration", "fast=1h"}, "--duration"},
+		{[]string{"--secure", "--api-url", "http://127.0.0.1:1"}, "--secure is for the nodes"},
 		{[]string{"--readers", "0"}, "--readers"},
 		{[]string{"--assertions", "-1"}, "--assertions"},
 		{[]string{"--scenario", "concurrent", "--rounds", "4"}, "5 or more"},
-		{[]string{"--rounds", "5"}, "only the scenarios concurrent and readers"},
+		{[]string{"--rounds", "5"}, "only the scenarios concurrent, readers and contention"},
 		{[]string{"surplus"}, "surplus"},
 	} {
 		_, err := execute(t, c.args...)

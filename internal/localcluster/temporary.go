@@ -2,6 +2,8 @@ package localcluster
 
 import (
 	"context"
+	"crypto/rand"
+	"crypto/x509"
 	"errors"
 	"io"
 	"maps"
@@ -13,6 +15,10 @@ import (
 // folder that are given back when it is closed.
 type TemporaryCluster struct {
 	*Cluster
+	// RootCAs and RootKey are what a client needs. They are set only if the cluster is secure.
+	RootCAs *x509.CertPool
+	RootKey string
+
 	dir    string
 	blocks []*Block
 }
@@ -31,6 +37,15 @@ func Temporary(ctx context.Context, nodes int, settings map[string]string) (*Tem
 // that the nodes' data goes into a new folder of; empty means that for temporary
 // files.
 func TemporaryOf(ctx context.Context, binary, dir string, nodes int, settings map[string]string) (*TemporaryCluster, error) {
+	return temporary(ctx, binary, dir, nodes, settings, false)
+}
+
+// SecureTemporaryOf is TemporaryOf with authentication, and with TLS for clients and between the nodes.
+func SecureTemporaryOf(ctx context.Context, binary, dir string, nodes int, settings map[string]string) (*TemporaryCluster, error) {
+	return temporary(ctx, binary, dir, nodes, settings, true)
+}
+
+func temporary(ctx context.Context, binary, dir string, nodes int, settings map[string]string, secure bool) (*TemporaryCluster, error) {
 	t := &TemporaryCluster{}
 	var err error
 	if t.dir, err = os.MkdirTemp(dir, "stemedb-cluster-"); err != nil {
@@ -46,6 +61,11 @@ func TemporaryOf(ctx context.Context, binary, dir string, nodes int, settings ma
 	for name, value := range settings {
 		options.Settings[name] = value
 	}
+	if secure {
+		if err := t.secure(&options); err != nil {
+			return nil, errors.Join(err, t.Close())
+		}
+	}
 	for _, b := range t.blocks {
 		options.Ports = append(options.Ports, b.Port)
 	}
@@ -58,6 +78,23 @@ func TemporaryOf(ctx context.Context, binary, dir string, nodes int, settings ma
 		return nil, errors.Join(err, t.Close())
 	}
 	return t, nil
+}
+
+// secure makes a certificate and a root key. They go into the environment, so that neither the list of
+// processes nor Settings shows the secret.
+func (t *TemporaryCluster) secure(o *Options) error {
+	c, err := NewCertificate(t.dir)
+	if err != nil {
+		return err
+	}
+
+	t.RootCAs, t.RootKey = c.Roots, rand.Text()+rand.Text()
+	o.RootCAs = c.Roots
+	o.Settings["auth-enabled"] = "true"
+	o.Env = append(o.Env, "STEMEDB_ROOT_API_KEY="+t.RootKey,
+		"STEMEDB_TLS_CERT="+c.CertFile, "STEMEDB_TLS_KEY="+c.KeyFile, "STEMEDB_TLS_CA="+c.CAFile,
+		"STEMEDB_HTTP_TLS_CERT="+c.CertFile, "STEMEDB_HTTP_TLS_KEY="+c.KeyFile)
+	return nil
 }
 
 // Dir is the folder of the nodes' data.

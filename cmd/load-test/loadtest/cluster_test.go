@@ -56,6 +56,29 @@ func TestOnRealNodes(t *testing.T) {
 	}
 	t.Run("every scenario", func(t *testing.T) { runEveryScenario(t, server) })
 	t.Run("keys and quotas", func(t *testing.T) { runWithKeysAndQuotas(t, server) })
+	t.Run("secure", func(t *testing.T) { runSecure(t, server) })
+}
+
+// Each cluster of a run has its own certificate and key, and the report shows neither.
+func runSecure(t *testing.T, server string) {
+	t.Helper()
+	o := tiny(t, server, Sustained, Failover)
+	o.Secure, o.Metered, o.Rate, o.ReadRate, o.Concurrency = true, true, 60, 60, 3
+	report, err := Run(t.Context(), o)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for _, r := range report.Results {
+		mustBeClean(t, r)
+	}
+	c := report.Cluster
+	if len(report.Results) != 2 || !c.Secure || !c.Metering || !strings.HasPrefix(c.URLs[0], "https://") {
+		t.Errorf("%d results on %+v", len(report.Results), c)
+	}
+	if got, want := flags(c.Settings), "--auth-enabled=true --log-level=error --meter-enabled=true"; got != want {
+		t.Errorf("the report shows the settings %s, want %s", got, want)
+	}
 }
 
 func runEveryScenario(t *testing.T, server string) {

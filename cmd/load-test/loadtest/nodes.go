@@ -123,8 +123,8 @@ const rolesWithin = 30 * time.Second
 
 // Roles are the indexes of the leader and of a follower among the nodes, which it
 // waits for as long as an election may take. It sends no API key: health needs none.
-func Roles(ctx context.Context, urls []string) (leader, follower int, err error) {
-	c, err := client.New(urls)
+func Roles(ctx context.Context, urls []string, options ...client.Option) (leader, follower int, err error) {
+	c, err := client.New(urls, options...)
 	if err != nil {
 		return 0, 0, err
 	}

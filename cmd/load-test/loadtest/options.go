@@ -22,17 +22,21 @@ const (
 	Hotspot    = "hotspot"    // every claim on one (subject, predicate)
 	Failover   = "failover"   // the leader is killed on the way
 	Readers    = "readers"    // one reader and many readers in turn, without writes
+	Contention = "contention" // the same, but the one reader sends as many reads as the many
 	All        = "all"
 )
 
-// Scenarios are those that All stands for. Readers is not one of them, because a short duration
-// would leave it too few reads.
+// Scenarios are those that All stands for. Readers and Contention are not among them, because a short duration
+// would leave them too few reads.
 var Scenarios = []string{Baseline, Sustained, Concurrent, Mixed, Hotspot, Failover}
 
 // knownScenarios are those that can be named, in the order in which they run.
-var knownScenarios = []string{Baseline, Sustained, Concurrent, Readers, Mixed, Hotspot, Failover}
+var knownScenarios = []string{Baseline, Sustained, Concurrent, Readers, Contention, Mixed, Hotspot, Failover}
 
-// readsOfAReader is how many reads a second each reader of the scenario readers sends by default.
+// scenariosWithRounds are those that Options.Rounds is for.
+var scenariosWithRounds = []string{Concurrent, Readers, Contention}
+
+// readsOfAReader is how many reads a second each of the many readers sends by default.
 const readsOfAReader = 10
 
 // Unset, of a number in Options, leaves the choice to the scenario.
@@ -48,7 +52,9 @@ type Options struct {
 	// their data: a new folder in it, which is removed at the end.
 	Server, Dir string
 	// Nodes is how many nodes an own cluster has.
-	Nodes     int
+	Nodes int
+	// Secure gives an own cluster TLS and authentication, and the load an application's API key.
+	Secure    bool
 	Scenarios []string
 	// ReportSpeed lets a run pass that misses only targets of speed: latencies, gaps
 	// and rates. They are measured and shown as ever.
@@ -64,8 +70,8 @@ type Options struct {
 	Assertions int
 	// Readers and Concurrency are how many reads and writes are under way at most.
 	Readers, Concurrency int
-	// Rounds is how often the scenarios concurrent and readers run their phases, to be judged by
-	// medians. With 0, concurrent runs them once and readers five times.
+	// Rounds is how often the scenarios with rounds run their phases, to be judged by
+	// medians. With 0, concurrent runs them once and the others five times.
 	Rounds int
 	// Batch is how many claims a request has.
 	Batch int
@@ -112,6 +118,9 @@ func (o *Options) Check() (left []string, err error) {
 		}
 		left = append(left, "failover was left out: "+why)
 		o.Scenarios = slices.DeleteFunc(o.Scenarios, func(s string) bool { return s == Failover })
+	}
+	if len(o.URLs) > 0 && o.Secure {
+		return nil, errors.New("--secure is for the nodes that load-test starts: with --api-url, give --api-key and --ca instead")
 	}
 	if len(o.URLs) > 0 {
 		if _, err := client.New(o.URLs); err != nil {
@@ -160,8 +169,8 @@ func (o *Options) checkNumbers() error {
 		return fmt.Errorf("--concurrency %d is not positive", o.Concurrency)
 	case o.Rounds != 0 && o.Rounds < leastRounds:
 		return fmt.Errorf("--rounds %d: give %d or more, so that the median says something", o.Rounds, leastRounds)
-	case o.Rounds != 0 && !slices.Contains(o.Scenarios, Concurrent) && !slices.Contains(o.Scenarios, Readers):
-		return errors.New("--rounds: only the scenarios concurrent and readers have rounds, so add one of them to --scenario")
+	case o.Rounds != 0 && !slices.ContainsFunc(o.Scenarios, func(s string) bool { return slices.Contains(scenariosWithRounds, s) }):
+		return errors.New("--rounds: only the scenarios concurrent, readers and contention have rounds, so add one of them to --scenario")
 	case !slices.Contains([]string{"linearizable", "bounded", "local"}, o.Consistency):
 		return fmt.Errorf("--consistency %q is none of linearizable, bounded, local", o.Consistency)
 	}
@@ -222,6 +231,7 @@ func (o *Options) plan(scenario string) plan {
 		Sustained:  {duration: 5 * time.Minute, rate: 1000},
 		Concurrent: {duration: 30 * time.Second, rate: 1000, readRate: 1000, readers: 100, rounds: o.Rounds, calm: calmFor, settle: settleFor},
 		Readers:    {duration: 20 * time.Second, assertions: 10_000, readers: 100, rounds: max(o.Rounds, leastRounds), calm: calmFor, settle: settleFor},
+		Contention: {duration: 10 * time.Second, assertions: 10_000, readers: 100, rounds: max(o.Rounds, leastRounds), calm: calmFor, settle: settleFor},
 		Mixed:      {duration: 30 * time.Second},
 		Hotspot:    {duration: 30 * time.Second},
 		Failover:   {duration: 20 * time.Second, rate: 500},
@@ -235,7 +245,7 @@ func (o *Options) plan(scenario string) plan {
 	choose(&p.assertions, o.Assertions)
 	choose(&p.rate, o.Rate)
 	choose(&p.readers, o.Readers)
-	if scenario == Readers {
+	if scenario == Readers || scenario == Contention {
 		p.readRate = float64(readsOfAReader * p.readers)
 	}
 	choose(&p.readRate, o.ReadRate)

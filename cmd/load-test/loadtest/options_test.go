@@ -56,8 +56,8 @@ func TestAllLeavesTheFailoverOfAGivenClusterOut(t *testing.T) {
 
 func TestReadersRunOnlyIfTheyAreNamed(t *testing.T) {
 	o := Defaults()
-	o.Scenarios = []string{Readers, All}
-	if _, err := o.Check(); err != nil || !slices.Equal(o.Scenarios, knownScenarios) || slices.Contains(Scenarios, Readers) {
+	o.Scenarios = []string{Readers, Contention, All}
+	if _, err := o.Check(); err != nil || !slices.Equal(o.Scenarios, knownScenarios) || slices.Contains(Scenarios, Readers) || slices.Contains(Scenarios, Contention) {
 		t.Errorf("%v, %v", o.Scenarios, err)
 	}
 }

@@ -2,13 +2,18 @@ package loadtest
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"time"
 
 	"golang.org/x/sys/unix"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/internal/localcluster"
+	"github.com/stemedb/stemedb/internal/timing"
 )
 
 const (
@@ -26,13 +31,42 @@ func startOwn(ctx context.Context, o *Options) (*localcluster.TemporaryCluster, 
 	if _, err := os.Stat(o.Server); err != nil {
 		return nil, fmt.Errorf("the program of the nodes is needed to start a cluster: %w; name it with --server, or give the URLs of a running cluster with --api-url", err)
 	}
-	c, err := localcluster.TemporaryOf(ctx, o.Server, o.Dir, o.Nodes, map[string]string{
+
+	start := localcluster.TemporaryOf
+	if o.Secure {
+		start = localcluster.SecureTemporaryOf
+	}
+	c, err := start(ctx, o.Server, o.Dir, o.Nodes, map[string]string{
 		"meter-enabled": fmt.Sprint(o.Metered), "auth-enabled": "false",
 	})
 	if err != nil {
 		return nil, fmt.Errorf("start a cluster: %w", err)
 	}
 	return c, nil
+}
+
+// applicationKey makes an API key with the role write and a quota that no load uses up. The root key
+// would skip the quotas, and so cost less than an application's.
+func applicationKey(ctx context.Context, c *localcluster.TemporaryCluster) (string, error) {
+	admin, err := client.New(c.URLs(), client.WithRootCAs(c.RootCAs), client.WithAPIKey(c.RootKey))
+	if err != nil {
+		return "", err
+	}
+	defer admin.Close()
+
+	ctx, cancel := context.WithTimeout(ctx, readyWithin)
+	defer cancel()
+	for {
+		key, err := admin.CreateAPIKey(ctx, v1.KeyRequest{Name: "load-test", Role: assertion.RoleWrite, QuotaPerHour: assertion.MaxKeyQuota})
+		if err == nil {
+			return key.Secret, nil
+		}
+
+		// The root key is stored a moment after the nodes are ready.
+		if !errors.Is(err, client.Code(v1.CodeAPIKeyUnknown)) || timing.Sleep(ctx, 100*time.Millisecond) != nil {
+			return "", fmt.Errorf("make the API key of the load: %w", err)
+		}
+	}
 }
 
 // diskNeeded is the free space, in bytes, that the scenarios are to have.
@@ -103,7 +137,7 @@ func killLeader(ctx context.Context, c *localcluster.TemporaryCluster, due func(
 			return nil, Event{}, fmt.Errorf("the leader was not killed: %w", context.Cause(ctx))
 		}
 	}
-	leader, _, err := Roles(ctx, c.URLs())
+	leader, _, err := Roles(ctx, c.URLs(), client.WithRootCAs(c.RootCAs))
 	if err != nil {
 		return nil, Event{}, fmt.Errorf("find the leader to kill: %w", err)
 	}

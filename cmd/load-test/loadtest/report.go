@@ -41,9 +41,11 @@ type Program struct {
 type Cluster struct {
 	// Own says that this program started the nodes, on the machine that it runs
 	// on.
-	Own   bool     `json:"own"`
-	URLs  []string `json:"urls"`
-	Nodes []Node   `json:"nodes"`
+	Own bool `json:"own"`
+	// Secure says that it started them with TLS, and sent an API key.
+	Secure bool     `json:"secure,omitempty"`
+	URLs   []string `json:"urls"`
+	Nodes  []Node   `json:"nodes"`
 	// Metering says that at least one node enforces quotas.
 	Metering bool `json:"metering"`
 	// Settings are those of the nodes of an own cluster that are not the defaults.

@@ -77,6 +77,9 @@ func (s *scenario) acknowledge(r request, i int, hash *assertion.Hash, status v1
 	return nil
 }
 
+// kindsOfRead is how many different requests read sends.
+const kindsOfRead = 3
+
 // read asks for a claim, for the values of a question, or for the claims on a subject, in turn.
 func (s *scenario) read(ctx context.Context, w *worker, k uint64) error {
 	i, stored := s.ledger.any()
@@ -86,9 +89,9 @@ func (s *scenario) read(ctx context.Context, w *worker, k uint64) error {
 	q := client.Query{Consistency: s.options.consistency()}
 	subject, predicate := s.corpus.question(i)
 	switch {
-	case k%3 == 0 && stored:
+	case k%kindsOfRead == 0 && stored:
 		return s.readClaim(ctx, w, i, q.Consistency)
-	case k%3 == 1:
+	case k%kindsOfRead == 1:
 		q.Subject, q.Predicate = subject, predicate
 		_, err := w.lean.send("/v1/skeptic?"+parameters(q.Consistency)+"&subject="+url.QueryEscape(subject)+"&predicate="+predicate, nil)
 		if errors.Is(err, errAskTheSDK) {

@@ -40,18 +40,31 @@ const (
 type phasePlan struct {
 	name        string
 	write, read bool
-	oneReader   bool // only one of the readers reads, at its share of the rate
+	readers     readerPlan
 }
 
-// The phases of the scenarios concurrent and readers.
+// readerPlan says how many of a scenario's readers read in a phase, and how often.
+type readerPlan int
+
+const (
+	allAtTheRate readerPlan = iota
+	oneAtItsShare
+	oneAtTheRate
+	allWithoutPauses
+)
+
+// The phases of the scenarios concurrent, readers and contention.
 var (
 	writersAlone = phasePlan{name: "writers alone", write: true}
 	readersAlone = phasePlan{name: "readers alone", read: true}
 	bothLoads    = phasePlan{name: "both", write: true, read: true}
 
 	claimsToRead = phasePlan{name: "claims to read", write: true}
-	oneReader    = phasePlan{name: "one reader", read: true, oneReader: true}
+	oneReader    = phasePlan{name: "one reader", read: true, readers: oneAtItsShare}
 	allReaders   = phasePlan{name: "all readers", read: true}
+
+	oneBusyReader   = phasePlan{name: "one reader", read: true, readers: oneAtTheRate}
+	unpausedReaders = phasePlan{name: "readers without pauses", read: true, readers: allWithoutPauses}
 
 	concurrentPhases = []phasePlan{writersAlone, readersAlone, bothLoads}
 )
@@ -91,10 +104,10 @@ func ConcurrentRound(ctx context.Context, urls []string, duration time.Duration)
 	return result.Phases[slices.Index(concurrentPhases, readersAlone)], result.Phases[slices.Index(concurrentPhases, bothLoads)], nil
 }
 
-// compareReaders stores claims, and then lets one reader and all readers read them in turn.
-func (s *scenario) compareReaders(ctx context.Context) error {
+// compareReaders stores claims, and then lets the readers of some phases read them in turn.
+func (s *scenario) compareReaders(ctx context.Context, phases ...phasePlan) error {
 	s.phase(ctx, claimsToRead)
-	return s.inRounds(ctx, []phasePlan{oneReader, allReaders}, time.Now().Add(s.plan.settle))
+	return s.inRounds(ctx, phases, time.Now().Add(s.plan.settle))
 }
 
 // inRounds repeats the phases, and begins no earlier than settled. Each phase starts on idle

@@ -37,26 +37,34 @@ func Run(ctx context.Context, o Options) (*Report, error) {
 	// The leader is killed in a cluster that nothing else is measured on.
 	shared := slices.DeleteFunc(slices.Clone(o.Scenarios), func(s string) bool { return s == Failover })
 	if len(shared) > 0 {
-		err = r.runOn(ctx, &o, p, shared)
+		err = r.runOn(ctx, o, p, shared)
 	}
 	if err == nil && slices.Contains(o.Scenarios, Failover) {
-		err = r.runOn(ctx, &o, p, []string{Failover})
+		err = r.runOn(ctx, o, p, []string{Failover})
 	}
 	return r, err
 }
 
 // runOn runs scenarios on one cluster: that of the options, or a new one.
-func (r *Report) runOn(ctx context.Context, o *Options, p *progress, scenarios []string) (err error) {
+func (r *Report) runOn(ctx context.Context, o Options, p *progress, scenarios []string) (err error) {
 	urls := o.URLs
 	var own *localcluster.TemporaryCluster
 	if len(urls) == 0 {
-		if own, err = startOwn(ctx, o); err != nil {
+		if own, err = startOwn(ctx, &o); err != nil {
 			return err
 		}
 		defer func() { err = errors.Join(err, own.Close()) }()
 		urls = own.URLs()
 	}
-	n, err := openNodes(urls, o)
+	if o.Secure {
+		o.RootCAs = own.RootCAs
+		o.APIKey, err = applicationKey(ctx, own)
+		if err != nil {
+			return err
+		}
+	}
+
+	n, err := openNodes(urls, &o)
 	if err != nil {
 		return err
 	}
@@ -65,7 +73,7 @@ func (r *Report) runOn(ctx context.Context, o *Options, p *progress, scenarios [
 	if err != nil {
 		return err
 	}
-	cluster.Own = own != nil
+	cluster.Own, cluster.Secure = own != nil, o.Secure
 	if cluster.Own {
 		cluster.Settings, cluster.FileSystem = own.Settings(), fileSystem(own.Dir())
 	}
@@ -77,7 +85,7 @@ func (r *Report) runOn(ctx context.Context, o *Options, p *progress, scenarios [
 		return ErrMetered
 	}
 	for _, name := range scenarios {
-		s := &scenario{name: name, options: o, plan: o.plan(name), nodes: n, own: own, progress: p}
+		s := &scenario{name: name, options: &o, plan: o.plan(name), nodes: n, own: own, progress: p}
 		result, err := s.run(ctx)
 		if err != nil {
 			return fmt.Errorf("scenario %s: %w", name, err)

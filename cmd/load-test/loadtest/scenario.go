@@ -141,7 +141,9 @@ func (s *scenario) phases(ctx context.Context) error {
 	case Concurrent:
 		return s.concurrent(ctx)
 	case Readers:
-		return s.compareReaders(ctx)
+		return s.compareReaders(ctx, oneReader, allReaders)
+	case Contention:
+		return s.compareReaders(ctx, oneBusyReader, allReaders, unpausedReaders)
 	case Mixed:
 		s.mixed(ctx)
 	case Failover:
@@ -169,11 +171,27 @@ func (s *scenario) writeLoad() Load {
 
 // readLoad is the load of the scenario's readers. They end with the writers if
 // the time is not bounded.
-func (s *scenario) readLoad() Load {
-	return Load{
+func (s *scenario) readLoad(readers readerPlan) Load {
+	l := Load{
 		Workers: s.plan.readers, Rate: s.plan.readRate, Duration: cmp.Or(s.plan.duration, 24*time.Hour), Punctual: s.plan.rounds > 0,
 		Do: func(ctx context.Context, worker int, k uint64) error { return s.read(ctx, s.readers[worker], k) },
 	}
+
+	switch readers {
+	case allAtTheRate:
+	case oneAtItsShare:
+		l.Workers, l.Rate = 1, l.Rate/float64(l.Workers)
+	case oneAtTheRate:
+		// It asks the nodes in turn, as the many do, because a follower answers later than the leader.
+		connections := uint64(min(len(s.nodes.urls), len(s.readers)))
+		l.Workers = 1
+		l.Do = func(ctx context.Context, _ int, k uint64) error {
+			return s.read(ctx, s.readers[k/kindsOfRead%connections], k)
+		}
+	case allWithoutPauses:
+		l.Rate = 0
+	}
+	return l
 }
 
 // requests is how many requests are to be signed at most; 0: nobody knows.
@@ -193,11 +211,7 @@ func (s *scenario) requests() uint64 {
 func (s *scenario) phase(ctx context.Context, run phasePlan) {
 	p := &Phase{Name: run.name}
 	var writes, reads *Recorder
-	w, r := s.writeLoad(), s.readLoad()
-	if run.oneReader {
-		r.Rate /= float64(r.Workers)
-		r.Workers = 1
-	}
+	w, r := s.writeLoad(), s.readLoad(run.readers)
 	reading, endReading := context.WithCancel(ctx)
 	defer endReading()
 	var loads sync.WaitGroup

@@ -65,6 +65,8 @@ func judge(r *Result) []Target {
 		return append(targets, judgeConcurrent(r.Phases)...)
 	case Readers:
 		return append(targets, judgeReaders(r.Phases)...)
+	case Contention:
+		return append(targets, judgeContention(r.Phases)...)
 	case Failover:
 		for _, p := range r.Phases {
 			targets = append(targets, below("longest time without an acknowledged write", p.Writes.LongestGapMS, failoverStallMS, "ms"))
@@ -193,11 +195,42 @@ func judgeReaders(phases []*Phase) []Target {
 	return append(targets, judgeRatio("read p99 of all readers / one reader", all.p99s, one.p99s))
 }
 
+// judgeContention compares all readers with one that sends as many reads. Both sides must hold the rate: a lone
+// reader that falls behind waits for itself, which would flatter the ratio.
+func judgeContention(phases []*Phase) []Target {
+	one, _ := latenciesIn(phases, oneBusyReader)
+	all, _ := latenciesIn(phases, allReaders)
+	unpaused, _ := latenciesIn(phases, unpausedReaders)
+	return append(judgeReaders(phases),
+		judgeRates("rate held by one reader", one.rates, heldRate*one.asked),
+		judgeRates("rate held by all readers", all.rates, heldRate*all.asked),
+		onlyReported(judgeRounds("read p99 of one reader", one.p99s, latencyLimitMS)),
+		onlyReported(judgeRounds("read p99 of all readers", all.p99s, latencyLimitMS)),
+		onlyReported(judgeRates("rate without pauses", unpaused.rates, all.asked)),
+		onlyReported(judgeRounds("read median without pauses", unpaused.medians, latencyLimitMS)),
+		onlyReported(judgeRounds("read p99 without pauses", unpaused.p99s, latencyLimitMS)),
+	)
+}
+
+// judgeRates holds the median of the rounds' rates to a lower limit.
+func judgeRates(name string, rates []float64, limit float64) Target {
+	if !everyRoundMeasured(rates) {
+		return Target{Name: name, Limit: limit, Unit: "/s", AtLeast: true, Note: nothingMeasured}
+	}
+
+	t := atLeast(name, Median(rates), limit, "/s")
+	t.Spread = spreadOf(rates, "rounds")
+	return t
+}
+
 // latencies has one median and one p99 of a load for each round, in milliseconds. Both are 0 for a
 // round in which no operation succeeded.
 type latencies struct {
 	medians, p99s []float64
 	operations    uint64 // in all rounds
+	// rates are the operations a second of each round, and asked is how many were due.
+	rates []float64
+	asked float64
 }
 
 func (l *latencies) add(m *Measurement) {
@@ -211,6 +244,7 @@ func (l *latencies) add(m *Measurement) {
 	l.medians = append(l.medians, p50)
 	l.p99s = append(l.p99s, p99)
 	l.operations += m.Operations
+	l.rates, l.asked = append(l.rates, m.PerSecond), m.AskedPerSecond
 }
 
 // latenciesIn collects the latencies of one phase from all rounds.

@@ -28,6 +28,8 @@ func sound(scenario string) *Result {
 		r.Phases = []*Phase{{Name: "writers alone", Writes: m(KindWrite)}, {Name: "readers alone", Reads: m(KindRead)}, {Name: "both", Writes: m(KindWrite), Reads: m(KindRead)}}
 	case Readers:
 		r.Phases = []*Phase{{Name: "claims to read", Writes: m(KindWrite)}, {Name: "one reader, round 1", Reads: m(KindRead)}, {Name: "all readers, round 1", Reads: m(KindRead)}}
+	case Contention:
+		r.Phases = append(sound(Readers).Phases, &Phase{Name: "readers without pauses, round 1", Reads: m(KindRead)})
 	case Mixed:
 		r.Phases = []*Phase{{Writes: m(KindWrite), Reads: m(KindRead)}}
 	default:

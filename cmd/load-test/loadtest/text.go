@@ -102,6 +102,9 @@ func (r *Report) facts() [][2]string {
 	where := "a running cluster"
 	if r.Cluster.Own {
 		where = "started by this program on the same machine, fsync on"
+		if r.Cluster.Secure {
+			where += ", with TLS and an API key"
+		}
 		if r.Cluster.FileSystem != "" {
 			where += ", data on " + r.Cluster.FileSystem
 		}

@@ -35,8 +35,8 @@ type cluster struct {
 	size       int
 	processes  *localcluster.Cluster
 	ports      []*localcluster.Block
-	tls        certificate // zero on bare nodes
-	rootSecret string      // of StemeDB in production
+	tls        localcluster.Certificate // zero on bare nodes
+	rootSecret string                   // of StemeDB in production
 
 	client      *http.Client
 	etcdClients []EtcdClient

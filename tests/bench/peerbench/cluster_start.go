@@ -48,13 +48,13 @@ func (c *cluster) start(ctx context.Context, dir string) (err error) {
 // prepare makes the nodes and their files, without starting them.
 func (c *cluster) prepare(dir string) (err error) {
 	if c.deployment != bare {
-		c.tls, err = newCertificate(dir)
+		c.tls, err = localcluster.NewCertificate(dir)
 		if err != nil {
 			return err
 		}
 	}
 	c.client = &http.Client{Transport: &http.Transport{
-		MaxIdleConnsPerHost: 256, DisableCompression: true, TLSClientConfig: &tls.Config{RootCAs: c.tls.roots},
+		MaxIdleConnsPerHost: 256, DisableCompression: true, TLSClientConfig: &tls.Config{RootCAs: c.tls.Roots},
 	}}
 
 	oursInProduction := c.ours() && c.deployment == production
@@ -63,7 +63,7 @@ func (c *cluster) prepare(dir string) (err error) {
 	}
 
 	options := localcluster.Options{
-		Binary: c.binary, Dir: dir, RootCAs: c.tls.roots, Env: localcluster.CleanEnv(),
+		Binary: c.binary, Dir: dir, RootCAs: c.tls.Roots, Env: localcluster.CleanEnv(),
 		Output: func(*localcluster.Node) io.WriteCloser { return localcluster.StandardError{} },
 	}
 	if c.ours() {
@@ -123,7 +123,7 @@ func (c *cluster) connect(etcdUser, secret string) (nodes []endpoint, err error)
 	for _, n := range c.processes.Nodes {
 		node := endpoint{client: c.client, url: n.URL, apiKey: secret}
 		if c.dial != nil {
-			node.etcd, err = c.dial(n.URL, c.tls.roots, etcdUser, secret)
+			node.etcd, err = c.dial(n.URL, c.tls.Roots, etcdUser, secret)
 			if err != nil {
 				return nil, err
 			}

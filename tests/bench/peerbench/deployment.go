@@ -2,14 +2,9 @@ package peerbench
 
 import (
 	"context"
-	"crypto/x509"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"sync"
-	"time"
-
-	"github.com/stemedb/stemedb/internal/certs"
 )
 
 // deployment says how the nodes of a system are set up.
@@ -31,35 +26,6 @@ const (
 	// otherKeys belong to tenants, and no load uses them.
 	otherKeys = 2000
 )
-
-// certificate is the one that all nodes of a cluster share, since all of them are on 127.0.0.1.
-type certificate struct {
-	certFile, keyFile, caFile string
-	roots                     *x509.CertPool
-}
-
-// newCertificate writes the files of a certificate from a new CA into dir.
-func newCertificate(dir string) (certificate, error) {
-	const valid = 24 * time.Hour
-	now, dir := time.Now(), filepath.Join(dir, "tls")
-
-	authority, err := certs.NewAuthority("peerbench", now, 2*valid)
-	if err != nil {
-		return certificate{}, err
-	}
-	node, err := authority.NewNode("node", []string{"127.0.0.1"}, now, valid)
-	if err != nil {
-		return certificate{}, err
-	}
-	if err := node.Write(dir, false); err != nil {
-		return certificate{}, err
-	}
-
-	var c certificate
-	c.certFile, c.keyFile, c.caFile = node.Files(dir)
-	c.roots, err = certs.ReadPool(c.caFile)
-	return c, err
-}
 
 // Watch opens watch number i, which lasts as long as ctx. wait discards its events, and returns why it has ended.
 type Watch func(ctx context.Context, i int) (wait func() error, err error)

@@ -10,12 +10,12 @@ import (
 	"github.com/stemedb/stemedb/internal/localcluster"
 )
 
-func etcdArguments(n *localcluster.Node, all []*localcluster.Node, tls certificate) []string {
+func etcdArguments(n *localcluster.Node, all []*localcluster.Node, tls localcluster.Certificate) []string {
 	args, scheme := []string{"--name=" + n.Name, "--data-dir=" + n.DataDir}, "http://"
-	if tls.roots != nil {
+	if tls.Roots != nil {
 		scheme = "https://"
-		args = append(args, "--cert-file="+tls.certFile, "--key-file="+tls.keyFile,
-			"--peer-cert-file="+tls.certFile, "--peer-key-file="+tls.keyFile, "--peer-trusted-ca-file="+tls.caFile, "--peer-client-cert-auth")
+		args = append(args, "--cert-file="+tls.CertFile, "--key-file="+tls.KeyFile,
+			"--peer-cert-file="+tls.CertFile, "--peer-key-file="+tls.KeyFile, "--peer-trusted-ca-file="+tls.CAFile, "--peer-client-cert-auth")
 	}
 
 	var members []string

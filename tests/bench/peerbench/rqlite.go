@@ -9,7 +9,7 @@ import (
 	"github.com/stemedb/stemedb/internal/localcluster"
 )
 
-func rqliteArguments(n *localcluster.Node, all []*localcluster.Node, _ certificate) []string {
+func rqliteArguments(n *localcluster.Node, all []*localcluster.Node, _ localcluster.Certificate) []string {
 	args := []string{"-node-id=" + n.Name, "-http-addr=" + n.HTTPAddr, "-raft-addr=" + n.ClusterAddr}
 	if len(all) == 1 {
 		return append(args, n.DataDir)

@@ -28,8 +28,8 @@ const auditEntries = 100_000
 func (c *cluster) stemedbSettings() map[string]string {
 	settings := map[string]string{}
 	if c.deployment != bare {
-		settings["tls-cert"], settings["tls-key"], settings["tls-ca"] = c.tls.certFile, c.tls.keyFile, c.tls.caFile
-		settings["http-tls-cert"], settings["http-tls-key"] = c.tls.certFile, c.tls.keyFile
+		settings["tls-cert"], settings["tls-key"], settings["tls-ca"] = c.tls.CertFile, c.tls.KeyFile, c.tls.CAFile
+		settings["http-tls-cert"], settings["http-tls-key"] = c.tls.CertFile, c.tls.KeyFile
 	}
 	if c.deployment == production {
 		settings["auth-enabled"], settings["root-api-key"] = "true", c.rootSecret
@@ -41,7 +41,7 @@ func (c *cluster) stemedbSettings() map[string]string {
 
 // asOperator are the options of a Go client that may ask for everything.
 func (c *cluster) asOperator() []client.Option {
-	return []client.Option{client.WithRootCAs(c.tls.roots), client.WithAPIKey(c.rootSecret)}
+	return []client.Option{client.WithRootCAs(c.tls.Roots), client.WithAPIKey(c.rootSecret)}
 }
 
 // fillAuditLog gives a node that has not started yet the records of as many answers as it keeps.

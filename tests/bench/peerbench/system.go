@@ -24,7 +24,7 @@ type system struct {
 	binary      string
 	stemectl    string // of a version of StemeDB that loads the airports
 	// Either arguments makes the command line, or it is StemeDB's with these settings.
-	arguments  func(n *localcluster.Node, all []*localcluster.Node, tls certificate) []string
+	arguments  func(n *localcluster.Node, all []*localcluster.Node, tls localcluster.Certificate) []string
 	settings   map[string]string
 	deployment deployment
 	// dial is nil unless the system is etcd.
