@@ -126,7 +126,7 @@ func (o *Outcome) judged() string {
 }
 
 // reported describes what changes no colour: the rates that were not reached or else the slowest figure that is only
-// reported, and the CPU time that the host took.
+// reported, the CPU time that the host took, and for a red row how busy the CPUs were.
 func (o *Outcome) reported() string {
 	var parts []string
 	unjudged := slices.DeleteFunc(o.figures(), func(f figure) bool { return !f.Reported })
@@ -141,6 +141,12 @@ func (o *Outcome) reported() string {
 
 	if share, peak, known := o.stolen(); known {
 		parts = append(parts, fmt.Sprintf("the host took %.1f %% of the CPU time, and %.0f %% at worst", 100*share, 100*peak))
+	}
+	for _, s := range o.scenarios() {
+		if !o.Passed && len(s.Processors) > 0 { // the usual cause, since the nodes and the tester share them
+			busy, _, _ := loadtest.ProcessorShares(s.Processors)
+			parts = append(parts, fmt.Sprintf("the CPUs were %.0f %% busy during %s", 100*busy, s.Scenario))
+		}
 	}
 	return strings.Join(parts, "; ")
 }

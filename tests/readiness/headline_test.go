@@ -14,7 +14,7 @@ func concurrentRun(day int, stolen float64, targets ...loadtest.Target) *Report 
 	o := r.Outcomes[0]
 	o.Load = &loadtest.Report{Results: []*loadtest.Result{{
 		Scenario: "concurrent", Targets: targets,
-		Processors: []loadtest.ProcessorSample{{AtSeconds: 1}, {AtSeconds: 2, Stolen: stolen}},
+		Processors: []loadtest.ProcessorSample{{AtSeconds: 1, Busy: 0.6}, {AtSeconds: 2, Busy: 0.7, Stolen: stolen}},
 	}}}
 	o.Passed = o.Load.Passed()
 	return r
@@ -48,7 +48,7 @@ func TestThePageAndTheSummariesShowFiguresBesideColours(t *testing.T) {
 	const against = " x against `< 2 x` (1.4 to 4.5 in 5 rounds)"
 	page := pageWith(t, concurrentRun(5, 0.02, ratioOf(1.99)), concurrentRun(6, 0.3, ratioOf(4.2)), reportOf(7, nil, "port"))
 	for _, want := range []string{
-		"| `load-concurrent` | red | concurrent: the ratio is 4.2" + against + " | the host took 15.0 % of the CPU time, and 30 % at worst |",
+		"#load-concurrent): concurrent: the ratio is 4.2" + against + "; the host took 15.0 % of the CPU time, and 30 % at worst; the CPUs were 65 % busy during concurrent |",
 		"Missed in load-concurrent: concurrent: the ratio is 4.2" + against + ". The host took CPU time away during load-concurrent (up to 30 %).",
 		"least margin is load-concurrent, in concurrent: the ratio is 1.99" + against + ". The host took less than 10 %",
 		"| 1 of 1 rows are green. |",
@@ -76,10 +76,11 @@ func TestFiguresThatAreOnlyReportedHaveTheirOwnColumn(t *testing.T) {
 		}
 
 		want := "| green | " + judged + " | concurrent: the ratio is 4.2 x (1.4 to 4.5 in 5 rounds); the host took"
-		for _, text := range []string{report, pageWith(t, r)} {
-			if !strings.Contains(text, want) {
-				t.Errorf("want %q in\n%s", want, text)
-			}
+		if !strings.Contains(report, want) {
+			t.Errorf("want %q in\n%s", want, report)
+		}
+		if page := pageWith(t, r); !strings.Contains(page, "| green: "+judged+" |") {
+			t.Errorf("want %q in\n%s", judged, page)
 		}
 		if strings.Contains(r.Summary(), ratio.Name) {
 			t.Errorf("the summary gives a margin that is not judged: %s", r.Summary())

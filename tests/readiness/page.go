@@ -1,7 +1,6 @@
 package readiness
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -13,8 +12,8 @@ import (
 	"time"
 )
 
-// RewritePage regenerates three parts of the page: the checklist from the rows, and the
-// quick reference and the archive from the Markdown reports in the folder results.
+// RewritePage regenerates the tables of the page: the commands from the rows, and the
+// results and the archive from the Markdown reports in the folder results.
 func RewritePage(page, results string, usual time.Duration) error {
 	raw, err := os.ReadFile(page)
 	if err != nil {
@@ -30,7 +29,8 @@ func RewritePage(page, results string, usual time.Duration) error {
 	}
 	text := string(raw)
 	for name, part := range map[string]string{
-		"quick reference": quickReference(archive, filepath.ToSlash(folder)),
+		"quick reference": resultTable(rowsOnPage(false), archive, filepath.ToSlash(folder), load(usual)),
+		"own rows":        resultTable(rowsOnPage(true), archive, filepath.ToSlash(folder), load(usual)),
 		"checklist":       checklist(load(usual)),
 		"archive":         archiveTable(archive, filepath.ToSlash(folder)),
 	} {
@@ -57,13 +57,12 @@ func replacePart(page, name, part string) (string, error) {
 
 // entry is one report of the archive.
 type entry struct {
-	file     string
-	date     string
-	kind     string // what stands between date and time in its name; empty without a time
-	summary  string
-	green    map[string]bool   // by row, for the rows of the checklist that the run covered
-	judged   map[string]string // what decided their colours
-	reported map[string]string // their figures that decide nothing
+	file    string
+	date    string
+	kind    string // what stands between date and time in its name; empty without a time
+	summary string
+	version string
+	rows    map[string]result // those of the checklist that the run covered
 }
 
 var dated = regexp.MustCompile(`^(\d{4}-\d{2}-\d{2})-.+\.md$`)
@@ -132,9 +131,13 @@ func timeOfDay(file string) string {
 	return ""
 }
 
-// rowLine matches a line in the table of rows of a readiness report. The figures stand between the
-// colour and the seconds. A report without their two columns gives only its colours.
-var rowLine = regexp.MustCompile(`(?m)^\| [^|]+ \| (\S+) \| (green|RED) \|(?: ([^|\n]*) \| ([^|\n]*) \| [\d.]+ \|)?`)
+var (
+	// rowLine matches a line in a report's table of rows, and targetLine one in its table of load targets.
+	rowLine    = regexp.MustCompile(`(?m)^\| [^|]+ \| (\S+) \| (green|RED) \| ([^|\n]*) \| ([^|\n]*) \| [\d.]+ \| (.*) \|$`)
+	targetLine = regexp.MustCompile(`(?m)^\| (\S+) \| \d+ \| \S+ \| ([^|\n]+) \| [^|\n]+ \| ([^|\n]*) \| ([^|\n]*) \|`)
+	// Reports of 0.8 name their version only as that of load-test.
+	versionLine = regexp.MustCompile(`(?m)^\| (?:version \||program \| load-test) ([^ ,]+)`)
+)
 
 // read reads a report of the checklist or of a load test. Both begin with a heading and a
 // paragraph that sums up the result.
@@ -143,142 +146,36 @@ func (e *entry) read(path string) error {
 	if err != nil {
 		return err
 	}
-	blocks := strings.SplitN(string(raw), "\n\n", 3)
+
+	text := string(raw)
+	blocks := strings.SplitN(text, "\n\n", 3)
 	if len(blocks) < 2 || !strings.HasPrefix(blocks[0], "# ") {
 		return errors.New("it must begin with a heading and a paragraph that sums up the result")
 	}
 	e.summary = strings.Join(strings.Fields(blocks[1]), " ")
-	e.green = map[string]bool{}
-	e.judged = map[string]string{}
-	e.reported = map[string]string{}
-	table, _, _ := strings.Cut(string(raw), "\n## ") // the output of the commands follows
-	for _, m := range rowLine.FindAllStringSubmatch(table, -1) {
-		e.green[m[1]] = m[2] == "green"
-		e.judged[m[1]] = m[3]
-		e.reported[m[1]] = m[4]
+	if m := versionLine.FindStringSubmatch(text); m != nil {
+		e.version = m[1]
+	}
+
+	tables, _, _ := strings.Cut(text, "\n"+sectionsFollow) // the output of the commands may look like anything
+	e.rows = map[string]result{}
+	for _, m := range rowLine.FindAllStringSubmatch(tables, -1) {
+		e.rows[m[1]] = result{green: m[2] == "green", judged: m[3], reported: m[4], command: m[5], values: map[string]string{}}
+	}
+	for _, m := range targetLine.FindAllStringSubmatch(tables, -1) {
+		if r, ran := e.rows[m[1]]; ran {
+			r.values[m[2]] = m[3] + m[4] // it is either judged or only reported
+		}
 	}
 	return nil
 }
 
-// quickReference shows for each area the newest result of its rows, and the last run in which all of them
-// were green. The rows that were asked for stand apart from our own. The figures and the newest hour-long run follow.
-func quickReference(archive []entry, folder string) string {
-	var b strings.Builder
-	b.WriteString("\n| area | status | last verified |\n|---|---|---|\n")
-	for _, own := range []bool{false, true} {
-		fmt.Fprintf(&b, "| **%s** | | |\n", originHeading(own))
-		for _, area := range areas {
-			rows := rowsOf(area, own)
-			if len(rows) == 0 {
-				continue
-			}
-
-			status, verified := statusOf(rows, archive, folder)
-			fmt.Fprintf(&b, "| %s | %s | %s |\n", areaLabel(area, rows), status, verified)
-		}
-	}
-
-	hour := "There is no report of the hour-long run."
-	if i := slices.IndexFunc(archive, func(e entry) bool { return e.kind == kindHour }); i >= 0 {
-		hour = fmt.Sprintf("The newest hour-long run is that of [%s](%s/%s). %s", archive[i].date, folder, archive[i].file, archive[i].summary)
-	}
-	return b.String() + newestFigures(archive) + "\n" + hour + "\n\n"
-}
-
-func originHeading(own bool) string {
-	if own {
-		return "Our own, stricter rows"
-	}
-	return "Rows that were asked for"
-}
-
-// areaLabel names the rows too, unless they are all that the area has.
-func areaLabel(area string, rows []Row) string {
-	if len(rowsOf(area, !rows[0].Own)) == 0 {
-		return area
-	}
-
-	var names []string
-	for _, r := range rows {
-		names = append(names, "`"+r.Name+"`")
-	}
-	return area + ": " + strings.Join(names, ", ")
-}
-
-// newestFigures shows the colour and the figures of each load row in its newest run.
-func newestFigures(archive []entry) string {
-	var b strings.Builder
-	for _, r := range slices.Concat(rowsOf(areaLoad, false), rowsOf(areaLoad, true)) {
-		i := slices.IndexFunc(archive, func(e entry) bool {
-			_, ran := e.green[r.Name]
-			return ran
-		})
-		if i < 0 {
-			continue
-		}
-		colour := "red"
-		if archive[i].green[r.Name] {
-			colour = "green"
-		}
-		fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", r.Name, colour, cmp.Or(archive[i].judged[r.Name], "see the report"), archive[i].reported[r.Name])
-	}
-	if b.Len() == 0 {
-		return ""
-	}
-	return "\n| load row | status | judged | only reported |\n|---|---|---|---|\n" + b.String()
-}
-
-func statusOf(rows []Row, archive []entry, folder string) (status, verified string) {
-	const unknown = "no report" // older reports are removed, so there may have been such a run
-	verified = unknown
-	newest := map[string]bool{}
-	for _, e := range archive {
-		for row, green := range e.green {
-			if _, seen := newest[row]; !seen {
-				newest[row] = green
-			}
-		}
-		all := true
-		for _, r := range rows {
-			all = all && e.green[r.Name]
-		}
-		if all && verified == unknown {
-			verified = fmt.Sprintf("[%s](%s/%s)", e.date, folder, e.file)
-		}
-	}
-	var red, missing []string
-	for _, r := range rows {
-		switch green, ran := newest[r.Name]; {
-		case !ran:
-			missing = append(missing, r.Name)
-		case !green:
-			red = append(red, r.Name)
-		}
-	}
-	switch {
-	case len(red) > 0 && len(red) < len(rows) && len(missing) == 0:
-		return "red: " + strings.Join(red, ", ") + "; the other rows are green", verified
-	case len(red) > 0:
-		return "red: " + strings.Join(red, ", "), verified
-	case len(missing) == len(rows):
-		return "not run", verified
-	case len(missing) > 0:
-		return "not run: " + strings.Join(missing, ", "), verified
-	}
-	return "green", verified
-}
-
-// rowsOf returns either our own rows of an area, or those that were asked for.
-func rowsOf(area string, own bool) []Row {
-	return slices.DeleteFunc(Rows(), func(r Row) bool { return r.Area != area || r.Own != own })
-}
-
-// checklist lists the rows with the commands behind them.
+// checklist lists the commands behind the rows.
 func checklist(d load) string {
 	var b strings.Builder
-	b.WriteString("\n| area | row | what it shows | command |\n|---|---|---|---|\n")
-	for _, r := range Rows() {
-		fmt.Fprintf(&b, "| %s | `%s` | %s | %s |\n", r.Area, r.Name, r.Shows, code(r.command(d)))
+	b.WriteString("\n| row | command |\n|---|---|\n")
+	for _, r := range append(Rows(), Hour()) {
+		fmt.Fprintf(&b, "| `%s` | %s |\n", r.Name, code(r.command(d)))
 	}
 	return b.String() + "\n"
 }

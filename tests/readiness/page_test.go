@@ -33,7 +33,7 @@ func reportOf(day int, red []string, only ...string) *Report {
 
 func hourOf(day int) *Report {
 	r := reportOf(day, nil)
-	r.Outcomes = []*Outcome{{Row: Hour().Name, Passed: true}}
+	r.Outcomes = []*Outcome{{Row: Hour().Name, Command: Hour().Script, Passed: true}}
 	return r
 }
 
@@ -95,7 +95,7 @@ func pageWith(t *testing.T, reports ...*Report) string {
 	t.Helper()
 	dir := t.TempDir()
 	var text strings.Builder
-	for _, part := range []string{"quick reference", "checklist", "archive"} {
+	for _, part := range []string{"quick reference", "own rows", "checklist", "archive"} {
 		text.WriteString("before " + part + "\n<!-- " + part + ": written by scripts/verify-production-readiness.sh -->\nSTALE " + part + "\n<!-- end of " + part + " -->\n")
 	}
 	mustWrite(t, dir, "README.md", text.String())
@@ -118,45 +118,6 @@ func pageWith(t *testing.T, reports ...*Report) string {
 		t.Errorf("the page keeps what it must not, or loses what it must:\n%s", first)
 	}
 	return first
-}
-
-func TestQuickReference(t *testing.T) {
-	const at5, at6 = "[2026-03-05](results/2026-03-05-production-readiness-102030.md)", "[2026-03-06](results/2026-03-06-production-readiness-102030.md)"
-	all := func() *Report { return reportOf(5, nil) }
-	for name, tc := range map[string]struct {
-		reports []*Report
-		want    string
-	}{
-		"nothing has run":          {nil, "| Crash recovery | not run | no report |"},
-		"all green":                {[]*Report{all()}, "| Crash recovery | green | " + at5 + " |"},
-		"then one red":             {[]*Report{all(), reportOf(6, []string{"restart"})}, "| Crash recovery | red: restart; the other rows are green | " + at5 + " |"},
-		"then only others":         {[]*Report{all(), reportOf(6, nil, "port")}, "| Crash recovery | green | " + at5 + " |"},
-		"then one red, alone":      {[]*Report{all(), reportOf(6, []string{"restart"}, "restart")}, "| Crash recovery | red: restart; the other rows are green | " + at5 + " |"},
-		"a red one repaired alone": {[]*Report{reportOf(5, []string{"restart"}), reportOf(6, nil, "restart")}, "| Crash recovery | green | no report |"},
-		"green again":              {[]*Report{reportOf(5, []string{"restart"}), reportOf(6, nil)}, "| Crash recovery | green | " + at6 + " |"},
-		"a part of it":             {[]*Report{reportOf(5, nil, "backup-drill")}, "| Backup and restore | not run: backup-damage | no report |"},
-		"no hour":                  {[]*Report{all()}, "There is no report of the hour-long run."},
-		"the hour": {[]*Report{hourOf(3), hourOf(4), all()},
-			"[2026-03-04](results/2026-03-04-load-hour-102030.md). The hour of 1,000 writes a second on one node is green."},
-	} {
-		t.Run(name, func(t *testing.T) {
-			if page := pageWith(t, tc.reports...); !strings.Contains(page, tc.want+"\n") {
-				t.Errorf("want the line\n%s\nin\n%s", tc.want, page)
-			}
-		})
-	}
-}
-
-func TestRowsThatWereAskedForStandApartFromOurOwn(t *testing.T) {
-	for red, want := range map[string][2]string{
-		"load-readers":    {"red: load-readers; the other rows are green | no report", "green | [2026-03-05]"},
-		"load-concurrent": {"green | [2026-03-05]", "red: load-concurrent; the other rows are green | no report"},
-	} {
-		asked, own, _ := strings.Cut(pageWith(t, reportOf(5, []string{red})), "| **Our own, stricter rows** |")
-		if !strings.Contains(asked, "| Load testing: `load-sustained`, `load-readers` | "+want[0]) || !strings.Contains(own, "`load-failover` | "+want[1]) {
-			t.Errorf("with a red %s, want %q in\n%s\nand %q in\n%.400s", red, want[0], asked, want[1], own)
-		}
-	}
 }
 
 func TestArchive(t *testing.T) {
@@ -226,7 +187,7 @@ func TestReportsReadBack(t *testing.T) {
 		t.Error("what a command has written ends its fence")
 	}
 	var back entry
-	if err := back.read(path); err != nil || len(back.green) != len(Rows()) || back.green["restart"] || !back.green["port"] {
+	if err := back.read(path); err != nil || len(back.rows) != len(Rows()) || back.rows["restart"].green || !back.rows["port"].green {
 		t.Errorf("%+v, %v", back, err)
 	}
 }

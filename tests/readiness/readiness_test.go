@@ -63,7 +63,7 @@ func TestRowsAreComplete(t *testing.T) {
 		}
 	}
 	for _, area := range areas {
-		if len(rowsOf(area, false)) == 0 {
+		if !slices.ContainsFunc(rowsOnPage(false), func(r Row) bool { return r.Area == area }) {
 			t.Errorf("%s has no row", area)
 		}
 	}
@@ -236,7 +236,7 @@ func TestChoose(t *testing.T) {
 		t.Errorf("%d rows, %v", len(rows), err)
 	}
 	rows, err = Choose([]string{"load", "load-readers"})
-	if err != nil || len(rows) != len(rowsOf(areaLoad, false))+len(rowsOf(areaLoad, true))-1 {
+	if err != nil || len(rows) != len(loadRows())-1 {
 		t.Errorf("load is every load row but that of the failover: %d rows, %v", len(rows), err)
 	}
 	if rows, err = Choose(nil); err != nil || len(rows) != len(Rows()) {

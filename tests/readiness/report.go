@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
+	"github.com/stemedb/stemedb/internal/version"
 )
 
 // Report is a run of the checklist.
@@ -88,7 +89,7 @@ func (r *Report) kind() string {
 func (r *Report) Summary() string {
 	text := fmt.Sprintf("%d of %d rows are green.", len(r.Outcomes)-len(r.Red()), len(r.Outcomes))
 	if r.kind() == kindHour {
-		text = "The hour of 1,000 writes a second on one node is " + strings.ToLower(r.Outcomes[0].verdict()) + "."
+		text = "The hour of 1,000 writes a second on three nodes is " + strings.ToLower(r.Outcomes[0].verdict()) + "."
 	} else if red := r.Red(); len(red) > 0 {
 		text += " Red: " + strings.Join(red, ", ") + "."
 	}
@@ -119,19 +120,22 @@ func (r *Report) Write(folder string) (string, error) {
 	return path, os.WriteFile(path, []byte(text), 0o644)
 }
 
-// markdown renders the report. The archive reads its first paragraph and its table of rows.
+// sectionsFollow is the line that ends a report's tables.
+const sectionsFollow = "Each row follows, with its figures or with what its command wrote last.\n"
+
+// markdown renders the report. The page is made from its first paragraph and its tables.
 func (r *Report) markdown() (string, error) {
 	var b strings.Builder
 	fmt.Fprintf(&b, "# Production readiness, %s\n\n", r.Started.Format("2006-01-02 15:04 MST"))
-	fmt.Fprintf(&b, "%s\n\n| | |\n|---|---|\n| commit | %s |\n| took | %v |\n| machine | %s |\n| software | %s |\n\n",
-		r.Summary(), r.tree(), r.Ended.Sub(r.Started), r.Machine, r.Go)
+	fmt.Fprintf(&b, "%s\n\n| | |\n|---|---|\n| version | %s |\n| commit | %s |\n| took | %v |\n| machine | %s |\n| software | %s |\n\n",
+		r.Summary(), version.Number(), r.tree(), r.Ended.Sub(r.Started), r.Machine, r.Go)
 	b.WriteString("| area | row | result | judged | only reported | s | command |\n|---|---|---|---|---|---|---|\n")
 	rows := rowsByName()
 	for _, o := range r.Outcomes {
 		fmt.Fprintf(&b, "| %s | %s | %s | %s | %s | %.1f | %s |\n", rows[o.Row].Area, o.Row, o.verdict(), o.judged(), o.reported(), o.Seconds, code(o.Command))
 	}
 	b.WriteString(speedTable(r.Outcomes))
-	b.WriteString("\nEach row follows, with its figures or with what its command wrote last.\n")
+	b.WriteString("\n" + sectionsFollow)
 	for _, o := range r.Outcomes {
 		fmt.Fprintf(&b, "\n## %s\n\n%s: %s.\n\n", o.Row, o.verdict(), rows[o.Row].Shows)
 		if !o.Passed {

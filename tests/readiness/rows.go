@@ -31,6 +31,8 @@ type Row struct {
 	Own bool
 	// Shows is what has been seen when the row is green.
 	Shows string
+	// Figure, if set, is what the page shows of a load. Each {name} in it stands for the value of that target.
+	Figure string
 	// Package and Tests make a command of `go test`: each of the tests must run and
 	// pass, none may be skipped. Without them Script is the command, for bash.
 	Package string
@@ -158,39 +160,66 @@ func beforeCommit(statements string) []edit {
 	}
 }
 
-// oneAtATime makes requests queue for a lock, which one reader never has to wait for.
-var oneAtATime = []edit{
+// idleConnectionsWait delays readers that pause, which a lone reader at the full rate never does. A longer
+// delay at two nodes would make its connection to the third count as idle.
+var idleConnectionsWait = []edit{
 	{"api/authorize.go", "package api\n", "package api\n\nimport (\n\tfaultSync \"sync\"\n\tfaultTime \"time\"\n)\n"},
-	{"api/authorize.go", "// authorize lets a request through", "var faultLock faultSync.Mutex\n\n// authorize lets a request through"},
+	{"api/authorize.go", "// authorize lets a request through", "var faultSeen faultSync.Map\n\n// authorize lets a request through"},
 	{"api/authorize.go", "\tif s.config.Auth.open(r.access) {\n",
-		"\tfaultLock.Lock()\n\tfaultTime.Sleep(1500 * faultTime.Microsecond)\n\tfaultLock.Unlock()\n\tif s.config.Auth.open(r.access) {\n"},
+		"\tif last, ok := faultSeen.Load(c.Request().RemoteAddr); ok && faultTime.Since(last.(faultTime.Time)) > 50*faultTime.Millisecond {\n" +
+			"\t\tfaultTime.Sleep(15 * faultTime.Millisecond)\n\t}\n\tfaultSeen.Store(c.Request().RemoteAddr, faultTime.Now())\n\tif s.config.Auth.open(r.access) {\n"},
 }
 
-const onOneNode = "scripts/run-load-test.sh --nodes 1 --scenario "
+const (
+	loadTest  = "scripts/run-load-test.sh "
+	onOneNode = loadTest + "--nodes 1 --scenario "
+	// asShipped gives the nodes TLS, authentication and quotas, and the load an application's API key.
+	asShipped = "--secure --metered "
+
+	sustainedFigure = "p99 {write p99} at {rate held}"
+	readersFigure   = "{read p99 of all readers / one reader}, which is {read p99 of all readers} to {read p99 of one reader}. " +
+		"Without pauses they read {rate without pauses} with a p99 of {read p99 without pauses}"
+)
 
 // Hour is the row that takes too long for the checklist, and is run by itself.
 func Hour() Row {
 	return Row{Name: kindHour, Area: areaLoad,
-		Shows:  "one node takes 1,000 writes a second for an hour, with a p99 below 200 ms overall and in 99 % of the windows, no gap above 400 ms, and flat memory",
-		Script: onOneNode + "sustained --duration 1h"}
+		Shows:  "three nodes take 1,000 writes a second for an hour, with a p99 below 200 ms",
+		Figure: sustainedFigure,
+		Script: loadTest + "--nodes 3 " + asShipped + "--scenario sustained --duration 1h"}
 }
 
 func loadRows() []Row {
 	slow := fault{"one commit in twenty takes 0.25 s", beforeCommit("if time.Now().UnixMicro()%20 == 0 { time.Sleep(250 * time.Millisecond) }"), "write p99 is"}
+	stalls := fault{"the leader stalls for 0.6 s of every 3 s",
+		beforeCommit("for time.Now().UnixMilli()%3000 < 600 { time.Sleep(10 * time.Millisecond) }"), "share of windows with a p99 below 200 ms is"}
+	contends := fault{"a connection that was idle for 50 ms waits 15 ms for its answer", idleConnectionsWait, "read p99 of all readers / one reader is"}
+
 	return []Row{
+		{Name: "load-sustained", Group: "load", Area: areaLoad,
+			Shows:  "three nodes take 1,000 writes a second in a short run, with a p99 below 200 ms",
+			Figure: sustainedFigure,
+			Script: loadTest + "--nodes 3 " + asShipped + "--scenario sustained --duration {sustained}",
+			Fault:  stalls},
+		{Name: "load-readers", Group: "load", Area: areaLoad,
+			Shows:  "on three nodes, the p99 of 100 readers is less than twice that of one reader",
+			Figure: readersFigure,
+			Script: loadTest + "--nodes 3 " + asShipped + "--scenario contention",
+			Fault:  contends},
+		{Name: "load-sustained-1", Group: "load", Area: areaLoad,
+			Shows:  "one node takes 1,000 writes a second in a short run, with a p99 below 200 ms",
+			Figure: sustainedFigure,
+			Script: loadTest + "--nodes 1 " + asShipped + "--scenario sustained --duration {sustained}",
+			Fault:  stalls},
+		{Name: "load-readers-1", Group: "load", Area: areaLoad,
+			Shows:  "on one node, the p99 of 100 readers is less than twice that of one reader",
+			Figure: readersFigure,
+			Script: loadTest + "--nodes 1 " + asShipped + "--scenario contention",
+			Fault:  contends},
 		{Name: "load-baseline", Group: "load", Area: areaLoad, Own: true,
 			Shows:  "one node takes 10,000 claims with a p99 below 200 ms",
 			Script: onOneNode + "baseline",
 			Fault:  slow},
-		{Name: "load-sustained", Group: "load", Area: areaLoad,
-			Shows:  "one node takes 1,000 writes a second with a p99 below 200 ms overall and in 99 % of the windows, with no gap above 400 ms, and within its bound on memory",
-			Script: onOneNode + "sustained --duration {sustained}",
-			Fault: fault{"the node stalls for 0.6 s of every 3 s",
-				beforeCommit("for time.Now().UnixMilli()%3000 < 600 { time.Sleep(10 * time.Millisecond) }"), "share of windows with a p99 below 200 ms is"}},
-		{Name: "load-readers", Group: "load", Area: areaLoad,
-			Shows:  "on one node, the p99 of 100 readers is less than twice that of one reader, each at ten reads a second",
-			Script: onOneNode + "readers",
-			Fault:  fault{"the node answers one request at a time, and takes 1.5 ms for each", oneAtATime, "read p99 of all readers / one reader is"}},
 		{Name: "load-concurrent", Group: "load", Area: areaLoad, Own: true,
 			Shows:  "on one node beside 1,000 writes a second, the median of 100 readers less than doubles, their p99 is below 50 ms, and that of the writes below 200 ms",
 			Script: onOneNode + "concurrent --rounds 5 --duration {round}",

@@ -58,7 +58,7 @@ func main() {
 func run(ctx context.Context) error {
 	var chosen names
 	flag.Var(&chosen, "row", "run this row only; may be repeated, or hold several separated by commas")
-	hour := flag.Bool("hour", false, "instead of the checklist, run 1,000 writes a second on one node for an hour")
+	hour := flag.Bool("hour", false, "instead of the checklist, run 1,000 writes a second on three nodes for an hour")
 	list := flag.Bool("list", false, "list the rows with their commands, and run none")
 	selfTest := flag.Bool("self-test", false, "break the tree for each row, in a copy, and see the row red")
 	length := flag.Duration("load-duration", 0, "how long the scenario sustained runs; the others no longer than 20s a phase (default 30s, with --self-test 10s)")

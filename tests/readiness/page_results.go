@@ -1,0 +1,94 @@
+package readiness
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// result is what a report says about one row.
+type result struct {
+	green    bool
+	judged   string // what decided its colour
+	reported string // its figures that decide nothing
+	command  string // as a cell of a table
+	// values are those of its load's targets, by name.
+	values map[string]string
+}
+
+// rowsOnPage returns either our own rows or the required ones. The loads come first, because they have figures.
+func rowsOnPage(own bool) []Row {
+	var loads, others []Row
+	for _, r := range append([]Row{Hour()}, Rows()...) {
+		switch {
+		case r.Own != own:
+		case r.Area == areaLoad:
+			loads = append(loads, r)
+		default:
+			others = append(others, r)
+		}
+	}
+	return append(loads, others...)
+}
+
+// resultTable shows each row with its target, and with the figure, the date and the version of its newest run.
+func resultTable(rows []Row, archive []entry, folder string, usual load) string {
+	var b strings.Builder
+	b.WriteString("\n| area | row | target | our figure | date |\n|---|---|---|---|---|\n")
+	for _, r := range rows {
+		figure, date := "**not run**", ""
+		newest := slices.IndexFunc(archive, func(e entry) bool {
+			_, ran := e.rows[r.Name]
+			return ran
+		})
+		if newest >= 0 {
+			e := archive[newest]
+			report := folder + "/" + e.file
+			figure = e.rows[r.Name].describe(&r, report, usual)
+			date = fmt.Sprintf("[%s](%s), %s", e.date, report, e.version)
+		}
+
+		fmt.Fprintf(&b, "| %s | `%s` | %s | %s | %s |\n", r.Area, r.Name, r.Shows, figure, date)
+	}
+	return b.String() + "\n"
+}
+
+// describe gives the colour and the figures of a row. A run with another command says nothing about the row
+// as it is now, so it is marked, and a load's flags say how it differed.
+func (r result) describe(row *Row, report string, usual load) string {
+	text := "green"
+	details := []string{cmp.Or(r.fill(row.Figure), r.judged)}
+	if !r.green {
+		text = fmt.Sprintf("[**red**](%s#%s)", report, row.Name)
+		details = []string{r.judged, r.fill(row.Figure), r.reported}
+	}
+
+	details = slices.DeleteFunc(details, func(detail string) bool { return detail == "" })
+	if len(details) > 0 {
+		text += ": " + strings.Join(details, "; ")
+	}
+
+	if r.command == code(row.command(usual)) {
+		return text
+	}
+	if flags, isLoad := strings.CutPrefix(r.command, "`"+loadTest); isLoad {
+		return "**not run in this form.** With `" + flags + " it was " + text
+	}
+	return "**not run in this form.** With another command it was " + text
+}
+
+var placeholder = regexp.MustCompile(`\{[^}]+\}`)
+
+// fill puts the values into a Row.Figure. It returns nothing if the run lacks one of them.
+func (r result) fill(figure string) string {
+	for _, name := range placeholder.FindAllString(figure, -1) {
+		value, measured := r.values[strings.Trim(name, "{}")]
+		if !measured {
+			return ""
+		}
+		figure = strings.ReplaceAll(figure, name, value)
+	}
+	return figure
+}

@@ -1,0 +1,104 @@
+package readiness
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
+	"github.com/stemedb/stemedb/internal/version"
+)
+
+// sustainedRun is a run of load-sustained on the fifth day.
+func sustainedRun(p99 float64) *Report {
+	r := reportOf(5, nil, "load-sustained")
+	o := r.Outcomes[0]
+	o.Load = &loadtest.Report{Results: []*loadtest.Result{{Scenario: "sustained", Targets: []loadtest.Target{
+		{Name: "write p99", Value: p99, Limit: 200, Below: true, Met: p99 < 200, Unit: "ms"},
+		{Name: "rate held", Value: 999, Limit: 990, AtLeast: true, Met: true, Reported: true, Unit: "/s"},
+	}}}}
+	o.Passed = o.Load.Passed()
+	return r
+}
+
+func withCommand(r *Report, command string) *Report {
+	r.Outcomes[0].Command = command
+	return r
+}
+
+func TestThePageShowsTheNewestRunOfEachRow(t *testing.T) {
+	const (
+		whole5, whole6 = "results/2026-03-05-production-readiness-102030.md", "results/2026-03-06-production-readiness-102030.md"
+		some5, some6   = "results/2026-03-05-production-readiness-rows-102030.md", "results/2026-03-06-production-readiness-rows-102030.md"
+	)
+	all := reportOf(5, nil)
+	noRate := sustainedRun(20)
+	noRate.Outcomes[0].Load.Results[0].Targets[1].Name = "another"
+
+	for name, c := range map[string]struct {
+		reports             []*Report
+		row, figure, report string
+	}{
+		"nothing has run":  {nil, "restart", "**not run**", ""},
+		"green":            {[]*Report{all}, "wal-recovery", "green", whole5},
+		"then red":         {[]*Report{all, reportOf(6, []string{"restart"})}, "restart", "[**red**](" + whole6 + "#restart)", whole6},
+		"then only others": {[]*Report{all, reportOf(6, nil, "port")}, "restart", "green", whole5},
+		"fixed alone":      {[]*Report{reportOf(5, []string{"restart"}), reportOf(6, nil, "restart")}, "restart", "green", some6},
+		"no hour":          {[]*Report{all}, "load-hour", "**not run**", ""},
+		"the hour":         {[]*Report{hourOf(3), hourOf(4), all}, "load-hour", "green", "results/2026-03-04-load-hour-102030.md"},
+		"a load":           {[]*Report{sustainedRun(20)}, "load-sustained", "green: p99 20 ms at 999 /s", some5},
+		"a figure missing": {[]*Report{noRate}, "load-sustained", "green: sustained: write p99 is 20 ms against `< 200 ms` (measured once)", some5},
+		"a red load": {[]*Report{sustainedRun(300)}, "load-sustained",
+			"[**red**](" + some5 + "#load-sustained): sustained: write p99 is 300 ms against `< 200 ms` (measured once); p99 300 ms at 999 /s", some5},
+		"another load": {[]*Report{withCommand(sustainedRun(20), loadTest+"--nodes 1")}, "load-sustained",
+			"**not run in this form.** With `--nodes 1` it was green: p99 20 ms at 999 /s", some5},
+		"another script": {[]*Report{withCommand(reportOf(5, nil, "port"), "true")}, "port", "**not run in this form.** With another command it was green", some5},
+	} {
+		t.Run(name, func(t *testing.T) {
+			date := ""
+			if c.report != "" {
+				date = "[" + strings.TrimPrefix(c.report, "results/")[:10] + "](" + c.report + "), " + version.Number()
+			}
+
+			want := "| `" + c.row + "` | " + rowsByName()[c.row].Shows + " | " + c.figure + " | " + date + " |\n"
+			if page := pageWith(t, c.reports...); !strings.Contains(page, want) {
+				t.Errorf("want\n%sin\n%s", want, page)
+			}
+		})
+	}
+}
+
+// A name that load-test does not have would silently leave the page without that figure.
+func TestFiguresNameTargetsOfLoadTest(t *testing.T) {
+	source := mustRead(t, root+"/cmd/load-test/loadtest/targets.go") + `"write p99"` // that one is put together
+	for _, r := range rowsByName() {
+		for _, name := range placeholder.FindAllString(r.Figure, -1) {
+			if !strings.Contains(source, `"`+strings.Trim(name, "{}")+`"`) {
+				t.Errorf("row %s shows %s, which is no target of load-test", r.Name, name)
+			}
+		}
+	}
+}
+
+func TestThePageBeginsWithTheRequiredRowsAndIsShort(t *testing.T) {
+	const mostWords, mostBeforeTheTable = 1500, 60
+	page := mustRead(t, root+"/uat/production-readiness/README.md")
+
+	// The tables that are written by hand count too, so that prose cannot hide in them.
+	prose := regexp.MustCompile(`(?s)<!-- [a-z ]+: written by .*?<!-- end of [a-z ]+ -->`).ReplaceAllString(page, "")
+	if words := len(strings.Fields(strings.ReplaceAll(prose, "|", " "))); words > mostWords {
+		t.Errorf("the page has %d words beside its generated tables, and may have %d", words, mostWords)
+	}
+
+	before, rest, _ := strings.Cut(page, "\n|")
+	if words := len(strings.Fields(before)); words > mostBeforeTheTable {
+		t.Errorf("%d words come before the first table, and only %d may", words, mostBeforeTheTable)
+	}
+
+	first, _, _ := strings.Cut(rest, "\n\n")
+	for name, r := range rowsByName() {
+		if strings.Contains(first, "| `"+name+"` |") == r.Own {
+			t.Errorf("the first table must have the required rows and no others, which is not so for %s", name)
+		}
+	}
+}
