@@ -15,7 +15,6 @@ import (
 
 	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
 	"github.com/stemedb/stemedb/internal/cli"
-	"github.com/stemedb/stemedb/node/raftlog"
 	"github.com/stemedb/stemedb/tests/bench/airports"
 	"github.com/stemedb/stemedb/tests/bench/harness"
 	"github.com/stemedb/stemedb/tests/testkit/versions"
@@ -204,7 +203,7 @@ func (c *config) system(ctx context.Context, name string) (s system, err error) 
 	case nameBolt:
 		s, err = c.version(ctx, c.Program)
 		s.title, s.settings = "StemeDB with boltdb", maps.Clone(c.settings)
-		s.settings["log-store"] = raftlog.Bolt
+		s.settings["log-store"] = "boltdb"
 	default:
 		s, err = c.version(ctx, c.Program)
 		s.title, s.settings = "StemeDB", c.settings
