@@ -36,7 +36,11 @@ func putOnRealPorts(b *testing.B, cfg *Config) {
 func BenchmarkAssert(b *testing.B) {
 	for _, callers := range []int{1, 16, 100} {
 		b.Run(fmt.Sprintf("callers=%d", callers), func(b *testing.B) {
-			c := startCluster(b, 3, func(_ int, cfg *Config) { putOnRealPorts(b, cfg) })
+			c := startCluster(b, 3, func(_ int, cfg *Config) {
+				putOnRealPorts(b, cfg)
+				usual := DefaultConfig()
+				cfg.LogSegmentBytes, cfg.CacheBytes = usual.LogSegmentBytes, usual.CacheBytes
+			})
 			leader := c.leader()
 			key := claimtest.Key(0)
 			claims := make([]*assertion.Assertion, b.N)

@@ -69,6 +69,8 @@ func (c *testCluster) config(i, expect int, tweak func(int, *Config)) Config {
 	cfg.SyncInterval = 100 * time.Millisecond
 	cfg.TrustInterval = 50 * time.Millisecond
 	cfg.TruthInterval = time.Hour // tests that learn say so
+	// Each start reads a whole segment and clears the slots of a cache, however little a test stores.
+	cfg.LogSegmentBytes, cfg.CacheBytes = 1<<20, 8<<20
 	cfg.Logger = slog.New(slog.NewTextHandler(testLog{c.t}, &slog.HandlerOptions{Level: slog.LevelWarn})).With("test", c.t.Name())
 	if tweak != nil {
 		tweak(i, &cfg)
