@@ -17,6 +17,7 @@ import (
 
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/internal/localcluster"
+	"github.com/stemedb/stemedb/tests/clustertest"
 	"github.com/stemedb/stemedb/tests/testkit/clitest"
 	"github.com/stemedb/stemedb/tests/testkit/disk"
 	"github.com/stemedb/stemedb/tests/testkit/suite"
@@ -44,13 +45,14 @@ func TestTheOtherCommandsOnATerminal(t *testing.T) {
 
 func runScripts(t *testing.T, dir string) {
 	t.Helper()
+	server := clustertest.Binary(t, "stemedb")
 	testscript.Run(t, testscript.Params{
 		Dir: dir,
 		// hashof NAME sets the variable NAME to the hash in the last output.
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){"hashof": hashOf, "idof": idOf, "shortof": shortOf, "doctor": doctorPasses},
 		Setup: func(env *testscript.Env) error {
 			// What is computed of a script's claims would be an entry at any time.
-			cluster, err := localcluster.Temporary(context.Background(), 1, map[string]string{"trust-interval": "1h", "truth-interval": "1h"})
+			cluster, err := localcluster.TemporaryOf(context.Background(), server, "", 1, map[string]string{"trust-interval": "1h", "truth-interval": "1h"})
 			if err != nil {
 				return err
 			}
@@ -61,6 +63,8 @@ func runScripts(t *testing.T, dir string) {
 			})
 			env.Setenv("STEMEDB_URL", cluster.URLs()[0])
 			env.Setenv("STEMEDB_KEYRING", env.WorkDir+"/keys")
+			// Scripts start over a thousand short commands, each of which would collect its garbage while it starts.
+			env.Setenv("GOGC", "400")
 			return nil
 		},
 	})
