@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -120,7 +121,8 @@ func (c *Cluster) restored(backup string, flags ...string) (output string) {
 
 func TestBackupUnderLoadAndRestoreToEveryPoint(t *testing.T) {
 	t.Parallel()
-	c := Start(t, Options{Settings: map[string]string{"snapshot-threshold": "300", "snapshot-interval": "100ms"}})
+	// A write that a new leader makes the client repeat is acknowledged with a later index than its own.
+	c := Start(t, Options{Settings: withOneLeader(map[string]string{"snapshot-threshold": "300", "snapshot-interval": "100ms"})})
 	old := c.MustStatus(c.Nodes[0]).ClusterID
 	dir := filepath.Join(c.Dir, "backups")
 	written := &acks{indexes: map[assertion.Hash]uint64{}}
@@ -169,9 +171,12 @@ func TestBackupUnderLoadAndRestoreToEveryPoint(t *testing.T) {
 		t.Errorf("restore on a running node: exit code %d, %s", exit, output)
 	}
 
-	// Onto three empty nodes.
+	// Onto three empty nodes, which need elections.
 	c.KillAll()
 	c.wipe()
+	for _, n := range c.Nodes {
+		maps.Copy(n.Settings, calm)
+	}
 	output := c.restored(full)
 	if !strings.Contains(output, m.Digest.String()) {
 		t.Errorf("the backup has digest %s, the restore says %s", m.Digest, output)

@@ -682,6 +682,10 @@ func (m *metering) backup() {
 	for _, n := range m.Nodes {
 		m.shows(n, "stemedb_backup_interval_seconds", (24 * time.Hour).Seconds())
 		m.shows(n, "stemedb_backup_failures_total", 0)
+
+		// An act that came later would be counted with the writes of the next step.
+		m.WaitFor(n.Name+" has the act of the backup", func() bool { return m.scrape(n).Values["stemedb_backup_newest_timestamp_seconds"] > 0 })
+		m.shows(n, "stemedb_acts_waiting", 0)
 	}
 }
 
