@@ -13,7 +13,6 @@ import (
 	"github.com/stemedb/stemedb/internal/chat"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/display"
-	"github.com/stemedb/stemedb/internal/extracted"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/internal/series"
 	"github.com/stemedb/stemedb/query/periods"
@@ -94,7 +93,7 @@ func (w wording) factLine(a *v1.Answer, timed []periods.Period, detailed bool) (
 	} else if origin != "" {
 		notes = append(notes, origin)
 	}
-	age, err := w.age(a.Shown, detailed)
+	age, err := w.age(a, detailed)
 	notes = append(notes, age...)
 	if a.Unlisted > 0 || a.Truncated {
 		notes = append(notes, "more is not listed")
@@ -102,20 +101,19 @@ func (w wording) factLine(a *v1.Answer, timed []periods.Period, detailed bool) (
 	return withNotes(w.statement(a), append(notes, flags(a.Findings)...)), err
 }
 
-// age returns the date of some values for a detailed line, and otherwise their month if they are old and may have passed.
-func (w wording) age(values []v1.AnswerValue, detailed bool) ([]string, error) {
-	newest := newestOf(values)
+// age returns the date of the shown values for a detailed line, and otherwise their month if they are old and may have passed.
+func (w wording) age(a *v1.Answer, detailed bool) ([]string, error) {
+	newest := newestOf(a.Shown)
 	if detailed && newest > 0 {
 		return []string{timeText(newest, time.DateOnly)}, nil
 	}
 	if newest == 0 || newest+recentSeconds > w.At {
 		return nil, nil
 	}
-	for _, source := range sourcesOf(values) {
-		claim, err := w.View.Get(source.Claim)
-		if err != nil || extracted.Lasting(&claim.Assertion) {
-			return nil, err
-		}
+
+	named, _, err := w.historiesOf(questionOf(a))
+	if err != nil || slices.ContainsFunc(named, func(h *history) bool { return h.lasting }) {
+		return nil, err
 	}
 	return []string{timeText(newest, "2006-01")}, nil
 }

@@ -244,6 +244,10 @@ func (f *factList) addOthers(within assertion.Filter) error {
 			return err
 		}
 	}
+	if err := known.shareLasting(); err != nil {
+		return err
+	}
+
 	var lasting, first, second []*history
 	for _, h := range known.questions {
 		inScope := within.SubjectPrefix && strings.HasPrefix(h.Subject, within.Subject)

@@ -5,35 +5,19 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/periods"
 )
 
 // periodsOf reads the periods of an answer if the survey has seen one, under any name of the question.
 func (s *survey) periodsOf(a *v1.Answer) ([]periods.Period, error) {
-	subjects, err := query.SubjectField.Joined(s.Reader, a.Subject)
+	named, whole, err := s.historiesOf(questionOf(a))
 	if err != nil {
 		return nil, err
 	}
-
-	predicates, _, err := s.PredicateNames(a.Predicate)
-	if err != nil {
-		return nil, err
+	if whole && !slices.ContainsFunc(named, func(h *history) bool { return h.timed }) {
+		return nil, nil
 	}
-
-	for _, subject := range subjects {
-		if err := s.readSubject(subject); err != nil {
-			return nil, err
-		}
-
-		for _, predicate := range predicates {
-			h := s.byName[assertion.Question{Subject: subject, Predicate: predicate}]
-			if h != nil && h.timed || !s.subjects[subject] {
-				return periods.Of(s.Reader, a)
-			}
-		}
-	}
-	return nil, nil
+	return periods.Of(s.Reader, a)
 }
 
 // periodNotes puts the periods of a line into words.

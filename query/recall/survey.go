@@ -41,7 +41,7 @@ type history struct {
 	newest uint64
 	// answered says that there is a visible claim or a decision.
 	answered bool
-	// lasting says that a visible claim matters however old it is.
+	// lasting says that a claim matters however old it is. So does whatever has corrected or updated it.
 	lasting bool
 	// timed says that a visible claim has a period.
 	timed bool
@@ -151,6 +151,52 @@ func (s *survey) history(q assertion.Question) *history {
 	return s.byName[q]
 }
 
+// historiesOf returns what is known of a question under each of its names. whole says that the survey has read their subjects.
+func (s *survey) historiesOf(q assertion.Question) (found []*history, whole bool, _ error) {
+	subjects, err := query.SubjectField.Joined(s.Reader, q.Subject)
+	if err != nil {
+		return nil, false, err
+	}
+
+	predicates, _, err := s.PredicateNames(q.Predicate)
+	if err != nil {
+		return nil, false, err
+	}
+
+	whole = true
+	for _, subject := range subjects {
+		if err := s.readSubject(subject); err != nil {
+			return nil, false, err
+		}
+		whole = whole && s.subjects[subject]
+
+		for _, predicate := range predicates {
+			if h := s.byName[assertion.Question{Subject: subject, Predicate: predicate}]; h != nil {
+				found = append(found, h)
+			}
+		}
+	}
+	return found, whole, nil
+}
+
+// shareLasting makes a question lasting under all its names, since a correction may stand under another one.
+func (s *survey) shareLasting() error {
+	for _, h := range slices.Clone(s.questions) {
+		if !h.lasting || h.answered {
+			continue
+		}
+
+		named, _, err := s.historiesOf(h.Question)
+		if err != nil {
+			return err
+		}
+		for _, other := range named {
+			other.lasting = true
+		}
+	}
+	return nil
+}
+
 func (h *history) add(c *assertion.Claim) {
 	said := c.Qualifiers()
 	stated := statement{claim: c.Hash, value: c.Object, denies: said.Denies, hidden: !c.Visible() || c.SourceRetracted, derived: len(c.DerivedFrom) > 0}
@@ -158,9 +204,7 @@ func (h *history) add(c *assertion.Claim) {
 		h.answered, h.newest = true, max(h.newest, c.Timestamp)
 		h.timed = h.timed || said.Timed()
 	}
-	if !stated.hidden || h.timed { // a temporary update matters as much as what it has replaced
-		h.lasting = h.lasting || extracted.Lasting(&c.Assertion)
-	}
+	h.lasting = h.lasting || extracted.Lasting(&c.Assertion)
 	known := slices.ContainsFunc(h.values, func(other statement) bool {
 		return other.value == stated.value && other.denies == stated.denies && other.hidden == stated.hidden
 	})
