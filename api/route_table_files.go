@@ -63,6 +63,7 @@ func (s *Server) sendTableFile(c *call, rows *table.Table, file *tableFile) erro
 		panic(http.ErrAbortHandler)
 	}
 	header.Del("Content-Disposition")
+	header.Del(v1.HeaderNote)
 	if errors.Is(err, sheet.ErrTooLarge) {
 		return fault.Invalid("format", err.Error(), "ask for csv or parquet")
 	}
@@ -72,7 +73,22 @@ func (s *Server) sendTableFile(c *call, rows *table.Table, file *tableFile) erro
 	return err
 }
 
+// announceExpiry adds a note for a file that is sent before its end is known, because most clients cannot read trailers.
+func announceExpiry(header http.Header, rows *table.Table) error {
+	note, err := rows.ExpiryForecast()
+	if note != "" {
+		header.Set(v1.HeaderNote, strconv.QuoteToASCII(note))
+	}
+	return err
+}
+
 func (f *tableFile) write(ctx context.Context, c *call, rows *table.Table, to *exportStream) error {
+	if f.format.Name == "csv" { // the other formats wait for their last row
+		if err := announceExpiry(c.Response().Header(), rows); err != nil {
+			return err
+		}
+	}
+
 	var out sheet.Writer
 	defer func() {
 		if out != nil {
@@ -100,6 +116,10 @@ func (f *tableFile) write(ctx context.Context, c *call, rows *table.Table, to *e
 
 // setTableEnd puts the end of a table into headers, or into trailers if the headers have been sent.
 func setTableEnd(c *call, end *v1.TableEnd) {
+	if !c.Response().Committed {
+		c.Response().Header().Del(v1.HeaderNote) // the exact notes replace that of announceExpiry
+	}
+
 	add := func(name, value string) {
 		if c.Response().Committed {
 			name = http.TrailerPrefix + name

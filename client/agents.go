@@ -130,7 +130,7 @@ func (c *Client) NamedAgents(ctx context.Context, want Consistency) (*NamedAgent
 	out := &NamedAgents{ByID: map[assertion.AgentID]string{}, byName: map[string][]assertion.AgentID{}}
 	q := Query{Subject: AgentSubjectPrefix + "*", Predicate: AgentNamePredicate, NoAliases: true, Limit: v1.MaxLimit, Consistency: want}
 	read := 0
-	for claim, err := range c.All(ctx, q) { // newest first for each subject
+	for claim, err := range c.claims(ctx, q, nil) { // newest first for each subject
 		read++
 		if err != nil || read > maxNameClaims {
 			out.Truncated = err == nil

@@ -54,7 +54,7 @@ func (c correction) leftAround(ctx context.Context, old *v1.AssertionDetail) (le
 		IncludeSuperseded: true, NoAliases: true}
 	list := old.Signed().List()
 	passed := false
-	for other, err := range c.client.All(ctx, q) { // newest first
+	for other, err := range c.client.claims(ctx, q, nil) { // newest first
 		if err != nil {
 			return left, err
 		}

@@ -9,6 +9,7 @@ import (
 	"strconv"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/internal/gaps"
 )
 
 // ExportQuery selects what an export holds; the zero value is everything.
@@ -23,7 +24,8 @@ type ExportQuery struct {
 }
 
 // Export opens an export, the lines that docs/reference/export-format.md describes; the caller
-// reads it to its end and closes it. Whether it is whole shows its last line.
+// reads it to its end and closes it. Whether it is whole shows its last line. The client logs a warning if it
+// lacks claims that have expired.
 func (c *Client) Export(ctx context.Context, q ExportQuery) (io.ReadCloser, error) {
 	v := c.values(Query{Subject: q.Subject, Predicate: q.Predicate, Consistency: q.Consistency})
 	if q.Since > 0 {
@@ -39,12 +41,25 @@ func (c *Client) Export(ctx context.Context, q ExportQuery) (io.ReadCloser, erro
 	body, err := c.openExport(ctx, v)
 	if errors.Is(err, Code(v1.CodeUnknownParameter)) { // a node of version 0.4, whose decisions have no states
 		v.Del("states")
-		return c.openExport(ctx, v)
+		body, err = c.openExport(ctx, v)
 	}
-	return body, err
+	if err != nil {
+		return nil, err
+	}
+
+	if lacksExpired(q.Since, body.CompleteFrom) {
+		c.warnings.ofGaps(ctx).Warn(gaps.Thinned)
+	}
+	return body, nil
 }
 
-func (c *Client) openExport(ctx context.Context, query url.Values) (io.ReadCloser, error) {
+// lacksExpired reports whether an export of what follows a log index begins before the position from which it is complete.
+func lacksExpired(since uint64, completeFrom string) bool {
+	position, err := v1.ParsePosition(completeFrom)
+	return err == nil && since < position.Index
+}
+
+func (c *Client) openExport(ctx context.Context, query url.Values) (*ExportBody, error) {
 	var answer opened
 	if err := c.do(ctx, call{method: http.MethodGet, path: "/v1/export", query: query, slow: true}, &answer); err != nil {
 		return nil, err

@@ -7,19 +7,20 @@ import (
 	"strconv"
 
 	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/internal/gaps"
 )
 
 // Rows walks the rows of a table, page by page, until the end or the first error. Limit is the size of a page,
 // by default v1.MaxLimit. Each page is read whole before its first row is yielded, so the loop may take its time
 // and write. Unless the table is sorted, a row that stays in it is yielded exactly once. The client logs a warning
-// if rows may be missing because their past has expired.
+// if the table is incomplete, because a past has expired or cells are truncated.
 func (c *Client) Rows(ctx context.Context, q TableQuery) iter.Seq2[*v1.TableRow, error] {
 	return func(yield func(*v1.TableRow, error) bool) {
 		q := q
 		q.NoTotal = true
 
 		var rows []*v1.TableRow
-		warned := false
+		warner := c.warnings.ofGaps(ctx)
 		read := func(page FindQuery) (pageEnd, error) {
 			q.FindQuery, rows = page, nil
 			end, err := c.Table(ctx, q, func(*v1.TableHeader) error { return nil }, func(row *v1.TableRow) error {
@@ -30,10 +31,7 @@ func (c *Client) Rows(ctx context.Context, q TableQuery) iter.Seq2[*v1.TableRow,
 				return pageEnd{}, err
 			}
 
-			if end.Expired && !warned {
-				warned = true
-				c.warnings.log(ctx, "rows of a StemeDB table may be missing or out of order, because their history at that time has expired")
-			}
+			warner.Warn(gaps.Own(end)...)
 			return pageEnd{len(rows), end.NextCursor, end.NextAfter}, nil
 		}
 

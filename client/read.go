@@ -12,6 +12,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/gaps"
 )
 
 // Consistency is how fresh a read must be. The zero value is linearizable.
@@ -192,15 +193,28 @@ func (c *Client) Query(ctx context.Context, q Query) (*v1.QueryResponse, error) 
 }
 
 // All walks every claim that q selects, page by page, until the end or the
-// first error.
+// first error. The client logs a warning if the list lacks claims that have expired.
 func (c *Client) All(ctx context.Context, q Query) iter.Seq2[*v1.Assertion, error] {
 	return func(yield func(*v1.Assertion, error) bool) {
+		warner := c.warnings.ofGaps(ctx)
+		c.claims(ctx, q, func(page *v1.QueryResponse) { warner.Warn(gaps.Own(page)...) })(yield)
+	}
+}
+
+// claims is All without the warning. It shows each page to onPage, unless that is nil.
+func (c *Client) claims(ctx context.Context, q Query, onPage func(*v1.QueryResponse)) iter.Seq2[*v1.Assertion, error] {
+	return func(yield func(*v1.Assertion, error) bool) {
+		q := q
 		for {
 			page, err := c.Query(ctx, q)
 			if err != nil {
 				yield(nil, err)
 				return
 			}
+			if onPage != nil {
+				onPage(page)
+			}
+
 			for i := range page.Assertions {
 				if !yield(&page.Assertions[i], nil) {
 					return

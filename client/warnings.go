@@ -7,10 +7,11 @@ import (
 	"sync"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/internal/gaps"
 )
 
 // WithLogger sets where the client warns of writes that do not count, once for each reason, of watches
-// that the nodes keep refusing, and of rows whose past has expired. The default is slog.Default.
+// that the nodes keep refusing, and of what an iterator or an export lacks, as after expiry. The default is slog.Default.
 func WithLogger(logger *slog.Logger) Option { return func(c *Client) { c.warnings.logger = logger } }
 
 // warnings logs the first write that does not count for each reason.
@@ -36,6 +37,11 @@ func (w *warnings) note(ctx context.Context, why *v1.WhyNot) {
 
 func (w *warnings) log(ctx context.Context, message string, attributes ...any) {
 	cmp.Or(w.logger, slog.Default()).WarnContext(ctx, message, attributes...)
+}
+
+// ofGaps returns the warner for a read that hands on less than the whole response.
+func (w *warnings) ofGaps(ctx context.Context) *gaps.Warner {
+	return &gaps.Warner{Log: func(gap gaps.Gap) { w.log(ctx, "a result from StemeDB is incomplete: "+string(gap)) }}
 }
 
 // noteBatch takes the results of a batch, which may be nil.

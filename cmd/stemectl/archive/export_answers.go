@@ -43,7 +43,7 @@ func (t *tableExport) answers(ctx context.Context) error {
 // answer writes a row for each value of an answer.
 func (t *tableExport) answer(r *v1.TableRow, a *v1.Answer) error {
 	if a.HistoryExpired != nil {
-		return t.row(r.Subject, a.Predicate, nil, nil, nil, nil, nil, nil, nil, a.Lens, v1.VerdictExpired, nil, read.LabelCell(r.Label))
+		return t.out.Row(r.Subject, a.Predicate, nil, nil, nil, nil, nil, nil, nil, a.Lens, v1.VerdictExpired, nil, read.LabelCell(r.Label))
 	}
 
 	var settled any
@@ -58,7 +58,7 @@ func (t *tableExport) answer(r *v1.TableRow, a *v1.Answer) error {
 		if v.Denied {
 			value, kind = v.Text, "denial"
 		}
-		if err := t.row(r.Subject, a.Predicate, settled, value, kind, v.Share, v.Voices, a.Status, a.ConflictScore, a.Lens, a.Verdict, a.Dissent, read.LabelCell(r.Label)); err != nil {
+		if err := t.out.Row(r.Subject, a.Predicate, settled, value, kind, v.Share, v.Voices, a.Status, a.ConflictScore, a.Lens, a.Verdict, a.Dissent, read.LabelCell(r.Label)); err != nil {
 			return err
 		}
 	}

@@ -29,7 +29,7 @@ type tableExport struct {
 	query     client.Query
 	ofAnswers bool
 	log       io.Writer
-	row       func(cells ...any) error
+	out       *read.RowOutput
 	sources   map[assertion.Hash]string
 }
 
@@ -39,32 +39,44 @@ func (t *tableExport) run(cmd *cobra.Command, to read.Output) error {
 		columns, fill = answerColumns, t.answers
 	}
 	return to.Write(cmd, sheet.Texts(columns...), func(out *read.RowOutput) error {
-		t.log, t.row = cmd.ErrOrStderr(), out.Row
+		t.log, t.out = cmd.ErrOrStderr(), out
 		return fill(cmd.Context())
 	})
 }
 
 func (t *tableExport) claims(ctx context.Context) error {
-	for claim, err := range t.client.All(ctx, t.query) {
+	for q := t.query; ; {
+		page, err := t.client.Query(ctx, q)
 		if err != nil {
 			return err
 		}
-		source, err := t.sourceOf(ctx, claim)
-		if err != nil {
-			return err
+
+		t.out.From(page)
+		for i := range page.Assertions {
+			if err := t.claim(ctx, &page.Assertions[i]); err != nil {
+				return err
+			}
 		}
-		agents := make([]string, len(claim.Signatures))
-		for i, s := range claim.Signatures {
-			agents[i] = s.AgentID.String()
+		if page.NextCursor == "" {
+			return nil
 		}
-		value, kind := cellOf(claim.Object)
-		err = t.row(claim.Subject, claim.Predicate, value, kind, source, claim.SourceClass.String(), claim.Confidence,
-			time.Unix(int64(claim.Timestamp), 0).UTC(), strings.Join(agents, " "), string(claim.SourceMetadata), claim.SourceHash.String(), claim.Hash.String())
-		if err != nil {
-			return err
-		}
+		q.Cursor = page.NextCursor
 	}
-	return nil
+}
+
+func (t *tableExport) claim(ctx context.Context, claim *v1.Assertion) error {
+	source, err := t.sourceOf(ctx, claim)
+	if err != nil {
+		return err
+	}
+
+	agents := make([]string, len(claim.Signatures))
+	for i, s := range claim.Signatures {
+		agents[i] = s.AgentID.String()
+	}
+	value, kind := cellOf(claim.Object)
+	return t.out.Row(claim.Subject, claim.Predicate, value, kind, source, claim.SourceClass.String(), claim.Confidence,
+		time.Unix(int64(claim.Timestamp), 0).UTC(), strings.Join(agents, " "), string(claim.SourceMetadata), claim.SourceHash.String(), claim.Hash.String())
 }
 
 // sourceOf names a claim's source for people: as its metadata does, as it is registered, or by hash.

@@ -42,6 +42,9 @@ func writeDiff(cmd *cobra.Command, c *client.Client, o Output, q client.Query, p
 			if err != nil {
 				return err
 			}
+			if d.HistoryExpired == nil { // for which there is a note below
+				out.From(d)
+			}
 			return out.Row(append(changeInWords(d)[first:], plain...)...)
 		})
 		if err != nil {

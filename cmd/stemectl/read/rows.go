@@ -14,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/internal/atomicfile"
+	"github.com/stemedb/stemedb/internal/gaps"
 	"github.com/stemedb/stemedb/internal/sheet"
 )
 
@@ -77,6 +78,16 @@ type RowOutput struct {
 	format  sheet.Format
 	columns []v1.TableColumn
 	Row     func(cells ...any) error
+	gaps    []gaps.Gap
+}
+
+// From takes a response, or a part of one, that rows are made of. A warning names what it lacks.
+func (o *RowOutput) From(response any) {
+	for _, gap := range gaps.All(response) {
+		if !slices.Contains(o.gaps, gap) {
+			o.gaps = append(o.gaps, gap)
+		}
+	}
 }
 
 // Write writes the rows that fill makes, and says how many they were and whether cells were changed.
@@ -91,6 +102,7 @@ func (o Output) Write(cmd *cobra.Command, columns []v1.TableColumn, fill func(*R
 	}
 	rows, toTerminal := 0, o.Path == "-" && !shell.Redirected(cmd)
 	var out sheet.Writer
+	var to *RowOutput
 	err := shell.WriteOutput(cmd, o.Path, atomicfile.WriteDocument, func(w io.Writer) error {
 		end := func() error { return nil }
 		if o.Format == "json" {
@@ -98,7 +110,7 @@ func (o Output) Write(cmd *cobra.Command, columns []v1.TableColumn, fill func(*R
 			w, end, format.Name = array, array.end, "ndjson"
 		}
 		// The header waits for the first row, so that a request that is refused writes nothing.
-		to := &RowOutput{format: format, columns: columns}
+		to = &RowOutput{format: format, columns: columns}
 		begin := func() (err error) {
 			if out == nil {
 				out, err = sheet.New(w, format, to.columns)
@@ -141,5 +153,6 @@ func (o Output) Write(cmd *cobra.Command, columns []v1.TableColumn, fill func(*R
 		shell.Say(stderr, "Wrote %s.", table.Count(rows, "row"))
 	}
 	PrintNotes(cmd.ErrOrStderr(), sheet.Notes(out))
+	shell.GapWarner(cmd).Warn(to.gaps...)
 	return nil
 }

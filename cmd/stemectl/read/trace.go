@@ -60,6 +60,9 @@ func printTrace(w io.Writer, got *v1.TraceResponse) {
 		}
 		shell.Row(w, n.Depth, n.Hash.Short(), text, relations[n.Hash], stage, len(n.Votes), source)
 	}
+	if got.Truncated && shell.OnScreen(w) {
+		shell.Say(w, "The chain goes on beyond these claims. Raise --depth, or trace one of them.")
+	}
 	PrintConclusions(w, got.Conclusions, got.ConclusionsTruncated)
 }
 

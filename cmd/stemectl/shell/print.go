@@ -21,6 +21,8 @@ import (
 
 // Show prints an answer: as JSON for programs, or by table for people.
 func (a *App) Show(cmd *cobra.Command, answer any, table func(w io.Writer)) error {
+	defer a.warnOfGaps(cmd, answer)
+
 	out := cmd.OutOrStdout()
 	switch {
 	case a.Output == "json":

@@ -5,6 +5,7 @@ import { readPages } from "./http/pages.js";
 import { sourceReportOf } from "./http/source-report.js";
 import { tableLines } from "./http/table.js";
 import { type Call, type CallOptions, Transport, type TransportOptions } from "./http/transport.js";
+import { marksOfFile } from "./http/warnings.js";
 import { type Change, watch } from "./http/watch.js";
 import type { SignedClaim } from "./signing/claim.js";
 import { refuse, string } from "./signing/fields.js";
@@ -165,11 +166,13 @@ export class Client {
     return this.#read("/v1/query", query, options);
   }
 
-  /** The claims of every page of a query. */
+  /** The claims of every page of a query. It warns if some have expired. */
   async *all(query: Query<"/v1/query"> = {}, options?: CallOptions): AsyncGenerator<Schemas["Assertion"]> {
+    const noteGaps = this.#transport.warnings.ofGaps(options);
     let cursor = query.cursor;
     do {
       const page = await this.query({ ...query, cursor }, options);
+      noteGaps(page);
       yield* page.assertions;
       cursor = page.next_cursor;
     } while (cursor);
@@ -257,13 +260,13 @@ export class Client {
 
   /**
    * The rows of a table, which it reads in pages of `limit` rows. The loop may take its time and write. Unless the table
-   * is sorted, a row that stays in it is yielded exactly once. It warns if rows may be missing from an expired past.
+   * is sorted, a row that stays in it is yielded exactly once. It warns of an expired past and of truncated cells.
    */
   async *rows(
     query: Omit<Query<"/v1/table">, "format" | "total"> = {},
     options?: CallOptions,
   ): AsyncGenerator<Schemas["TableRow"]> {
-    let warned = false;
+    const noteGaps = this.#transport.warnings.ofGaps(options);
     const pages = readPages(query, async (next) => {
       const rows: Schemas["TableRow"][] = [];
       let end: Partial<Schemas["TableEnd"]> = {};
@@ -272,18 +275,15 @@ export class Client {
         end = line.end ?? end;
       }
 
-      if (end.expired && !warned) {
-        warned = true;
-        this.#transport.warnings.noteExpiredRows();
-      }
+      noteGaps(end);
       return { value: rows, entries: rows.length, end };
     });
     for await (const rows of pages) yield* rows;
   }
 
-  /** The bytes of the table in a `format` such as CSV, Parquet or xlsx. Throws if the connection is cut. */
+  /** The bytes of the table in a `format` such as CSV, Parquet or xlsx. It warns as `rows` does, and throws if it is cut off. */
   tableFile(query: Query<"/v1/table">, options?: CallOptions): AsyncGenerator<Uint8Array> {
-    return this.#transport.stream({ ...options, path: "/v1/table", ...this.#fresh(query) });
+    return this.#file("/v1/table", query, options);
   }
 
   /** How many answers have each verdict, in total and by predicate. */
@@ -424,10 +424,12 @@ export class Client {
     return watch(this.#transport, query, options);
   }
 
-  /** The bytes of an export, to save or to pass to `verifyExport` or `readExport`. Needs an admin API key. */
+  /**
+   * The bytes of an export, to save or to pass to `verifyExport` or `readExport`. It warns if claims are left out because
+   * they have expired. Needs an admin API key.
+   */
   export(query?: Query<"/v1/export">, options?: CallOptions): AsyncGenerator<Uint8Array> {
-    const stream = (asked: Query<"/v1/export">) =>
-      this.#transport.stream({ ...options, path: "/v1/export", ...this.#fresh(asked) });
+    const stream = (asked: Query<"/v1/export">) => this.#file("/v1/export", asked, options, query?.since);
     // A node of version 0.4 refuses the parameter, and its decisions have no states.
     return unlessParameterIsUnknown(stream({ states: true, ...query }), stream({ ...query }));
   }
@@ -475,6 +477,12 @@ export class Client {
 
   #read<T>(path: string, query?: object, options?: CallOptions): Promise<T> {
     return this.#transport.json({ ...options, path, ...this.#fresh(query) });
+  }
+
+  #file(path: string, query: object, options?: CallOptions, since?: number): AsyncGenerator<Uint8Array> {
+    const noteGaps = this.#transport.warnings.ofGaps(options);
+    const call = { ...options, path, ...this.#fresh(query) };
+    return this.#transport.stream(call, undefined, (headers) => noteGaps(marksOfFile(headers, since)));
   }
 
   async #write(path: Route<"post">, body: object, options?: CallOptions): Promise<Stored> {

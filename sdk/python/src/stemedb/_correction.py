@@ -94,7 +94,7 @@ async def _marks_in_place_of(
     mark = old["source_metadata"].get(_MARK)
 
     passed = added = earlier = False
-    async with aclosing(client.claims(old["subject"], old["predicate"], **mine)) as claims:
+    async with aclosing(client._claims(old["subject"], old["predicate"], mine)) as claims:
         async for other in claims:  # newest first
             if other["timestamp"] < old["timestamp"] and (earlier or not added):
                 break

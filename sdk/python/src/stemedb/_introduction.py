@@ -97,7 +97,7 @@ class Introduction:
 async def _names(client: AsyncClient, subject: str) -> dict[str, str]:
     """Return the newest name of each agent, by its id."""
     names, read = dict[str, str](), 0
-    async with aclosing(client.claims(subject, "name", aliases=False)) as claims:
+    async with aclosing(client._claims(subject, "name", {"aliases": False})) as claims:
         async for claim in claims:
             if _is_own_name(claim):
                 agent_id = claim["subject"].removeprefix("agent:")

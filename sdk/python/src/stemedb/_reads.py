@@ -4,6 +4,7 @@ import ast
 import os
 import tempfile
 from collections.abc import AsyncGenerator, Callable, Coroutine, Iterable, Mapping, Sequence
+from contextlib import aclosing
 from dataclasses import replace
 from pathlib import Path
 from typing import Literal, TypeVar, Unpack, cast
@@ -14,7 +15,7 @@ from ._http import Call, encode_json, read_json, segment
 from ._io import Reply
 from ._pages import PAGE_SIZE, PageEnd, read_pages
 from ._source_report import read_source_report
-from ._warnings import note_expired_rows
+from ._warnings import Gaps
 from .errors import APIError, InvalidError, UnreachableError
 from .options import Consistency, Filters, Page, Read, Search, Time
 from .table import Table, read_table, warn_of_changed_cells
@@ -51,14 +52,24 @@ class Reads:
     async def claims(
         self, subject: str | None = None, predicate: str | None = None, **options: Unpack[Read]
     ) -> AsyncGenerator[types.Assertion, None]:
-        """Yield the claims of every page of `query`."""
+        """Yield the claims of every page of `query`. A warning is logged if some have expired."""
+        async with aclosing(self._claims(subject, predicate, options, Gaps())) as claims:
+            async for claim in claims:
+                yield claim
+
+    async def _claims(
+        self, subject: str | None, predicate: str | None, options: Read, gaps: Gaps | None = None
+    ) -> AsyncGenerator[types.Assertion, None]:
         while True:
             page = await self.query(subject, predicate, **options)
+            if gaps:
+                gaps.note(page)
+
             for claim in page["assertions"]:
                 yield claim
             if not page.get("next_cursor"):
                 return
-            options["cursor"] = page["next_cursor"]
+            options = {**options, "cursor": page["next_cursor"]}
 
     async def answer(
         self,
@@ -276,7 +287,7 @@ class Reads:
         """Yield the rows of `table`, which it reads in pages of `limit` rows.
 
         The loop may take its time and write. Unless the table is sorted, a row that stays in it is
-        yielded exactly once. A warning is logged if rows may be missing from an expired past.
+        yielded exactly once. A warning is logged if a past has expired or cells are truncated.
         """
         options.setdefault("limit", PAGE_SIZE)
         query = {"where": where or None, "subject": subject, "sort": sort, "show": show}
@@ -290,12 +301,9 @@ class Reads:
             page = await self._cluster.send(call, read_table)
             return page, PageEnd(len(page.rows), page.next_cursor, page.next_after)
 
-        warned = False
+        gaps = Gaps()
         async for page in read_pages(read, after, options.get("cursor")):
-            if page.expired and not warned:
-                warned = True
-                note_expired_rows()
-
+            gaps.note(page._marks)
             for row in page.rows:
                 yield row
 
@@ -320,6 +328,7 @@ class Reads:
         """Stream the table to a .csv, .parquet or .xlsx file, which appears once it is complete.
 
         `exact_csv` leaves out the apostrophe before texts that a spreadsheet would run.
+        A warning is logged if a past has expired or cells are truncated.
         """
         extension = Path(path).suffix.lower().removeprefix(".")
         if extension not in ("csv", "parquet", "xlsx"):
@@ -534,7 +543,8 @@ class Reads:
     ) -> str | None:
         """Write an export to a file, which appears once it is complete. Needs an admin API key.
 
-        If replaced claims have expired, it returns the position after which none is missing.
+        If replaced claims have expired, it returns the position after which none is missing, and
+        logs a warning if the export begins before that.
         """
         complete_from: str | None = None
 
@@ -552,6 +562,9 @@ class Reads:
                 raise
             # The node is of version 0.4, whose decisions have no states.
             await self._download(Call("GET", "/v1/export", query, fresh=True), path, save)
+
+        if complete_from:
+            Gaps().note({"thinned": int(since or 0) < int(complete_from.partition(".")[0])})
         return complete_from
 
     async def _download(
@@ -583,8 +596,9 @@ async def _save(_node: str, reply: Reply, path: Path) -> bytes:
 
 async def _save_table(node: str, reply: Reply, path: Path) -> None:
     await _save(node, reply, path)
-    notes = reply.headers.get_list("X-Stemedb-Note")
-    warn_of_changed_cells((ast.literal_eval(note) for note in notes), stacklevel=2)
+    notes = [ast.literal_eval(note) for note in reply.headers.get_list("X-Stemedb-Note")]
+    Gaps().note({"notes": notes})
+    warn_of_changed_cells(notes, stacklevel=2)
 
 
 async def _save_export(node: str, reply: Reply, path: Path) -> None:

@@ -1,14 +1,24 @@
 """Warning of what is no error, but is probably not what the program means."""
 
 import logging
+import re
 import time
+from collections.abc import Mapping
 from datetime import datetime
+from typing import Any
 
 from .errors import APIError, UnreachableError
 from .types import WhyNot
 
 _LOGGER = logging.getLogger("stemedb")
 _QUIET_REFUSALS = 3  # seconds; an ordinary failover is shorter
+
+_EXPIRED = (
+    "rows or values may be missing or out of order, because their history at that time has expired"
+)
+_THINNED = "replaced claims that have expired are left out"
+_TRUNCATED_CELLS = "some cells are truncated, so they rest on only the newest claims"
+_TRUNCATED_NOTE = re.compile(r"only the newest \d+ claims$")
 
 _FIRST_NAIVE_TIME: dict[str, object] = {}
 
@@ -57,12 +67,28 @@ class WatchRefusals:
             )
 
 
-def note_expired_rows() -> None:
-    """Log that a loop over the rows of a table may not see all of them."""
-    _LOGGER.warning(
-        "rows of a StemeDB table may be missing or out of order, "
-        "because their history at that time has expired"
-    )
+class Gaps:
+    """Logs what the responses of one read lack, once for each reason.
+
+    Whatever hands on less than a whole response, such as its rows or a file, passes it to `note`.
+    """
+
+    def __init__(self) -> None:
+        self._logged: set[str] = set()
+
+    def note(self, response: Mapping[str, Any]) -> None:
+        """Take a response, or those of its members that mark it as incomplete."""
+        notes = response.get("notes", ())  # names may stand anywhere but at their end
+        expired = response.get("expired") or any(note.endswith("has expired") for note in notes)
+        marks = {
+            _EXPIRED: expired,
+            _THINNED: response.get("thinned"),
+            _TRUNCATED_CELLS: any(map(_TRUNCATED_NOTE.search, notes)),
+        }
+        for gap, marked in marks.items():
+            if marked and gap not in self._logged:
+                self._logged.add(gap)
+                _LOGGER.warning("a result from StemeDB is incomplete: %s", gap)
 
 
 def note_time(moment: object, field: str) -> None:

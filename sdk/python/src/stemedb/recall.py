@@ -15,6 +15,7 @@ from .facts import Fact, _hit, _show
 _MOST_FACTS = 1000
 _SHORTEST_FACT = 6  # tokens
 _OLD_NODE = "repeats and the assistant's words are not set apart; upgrade the node to version 0.5"
+_STOPPED_EARLY = "the search was truncated, so results may be missing; add words"
 _UNSENDABLE = re.compile("[\0\ud800-\udfff]")
 _AGENT_ID = re.compile("[0-9a-f]{64}")
 
@@ -77,7 +78,11 @@ def _recalled(scope: Scope, found: types.SearchResponse) -> Recalled:
 async def _recall(
     client: AsyncClient, scope: Scope, words: str, limit: int, filters: RecallFilters
 ) -> Recalled:
-    return _recalled(scope, await _search(client, scope, words, "recall", limit, filters))
+    found = await _search(client, scope, words, "recall", limit, filters)
+    recalled = _recalled(scope, found)
+    if found.get("truncated") and found.get("next_cursor") and len(recalled) < limit:
+        recalled.warnings.append(_STOPPED_EARLY)
+    return recalled
 
 
 async def _context(

@@ -9,6 +9,7 @@ from decimal import Decimal
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ._io import Reply
+from ._warnings import Gaps
 from .errors import StemeDBError, UnreachableError
 from .types import TableCell, TableColumn, TableHeader, TableLine, TableRow
 
@@ -66,10 +67,10 @@ class Table:
         That is the described type, or else the one that holds all values. A cell that does not fit
         is empty, and a warning says so. `verdicts` adds columns such as `price.verdict`. If the
         table was read with its sources, they are in columns such as `price.sources`.
+        A warning is logged if a past has expired or cells are truncated.
         """
         import pandas as pd
 
-        warn_of_changed_cells(self.notes, stacklevel=3)
         data = {
             name: pd.Series(cells, dtype=object if listed else _TYPES[kind][0])
             for name, (kind, listed, cells) in self._by_column(verdicts).items()
@@ -80,7 +81,6 @@ class Table:
         """Return the columns of `to_pandas` as an Arrow table, with the subjects first."""
         import pyarrow as pa
 
-        warn_of_changed_cells(self.notes, stacklevel=3)
         arrays = {}
         for name, (kind, listed, cells) in self._by_column(verdicts).items():
             item = pa.type_for_alias(_TYPES[kind][1])
@@ -88,7 +88,15 @@ class Table:
             arrays[name] = pa.array(values, pa.list_(item) if listed else item)
         return pa.table(arrays)
 
+    @property
+    def _marks(self) -> dict[str, object]:
+        return {"expired": self.expired, "notes": self.notes}
+
     def _by_column(self, verdicts: bool) -> dict[str, _Column]:
+        """Return the bare values, and warn of what they do not show."""
+        Gaps().note(self._marks)
+        warn_of_changed_cells(self.notes, stacklevel=4)
+
         columns = self.schema or self.columns
         predicates = [column["predicate"] for column in columns]
         sources = self.with_sources or any(

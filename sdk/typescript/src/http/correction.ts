@@ -70,7 +70,8 @@ export function withEvent(key: Signer, claim: NamedClaim, event: string, notBefo
   return withMarks(key, { ...claim, timestamp: Math.max(claim.timestamp, notBefore) }, { [EVENT]: event });
 }
 
-async function withMarks(key: Signer, { source, ...claim }: NamedClaim, marks: object): Promise<NamedClaim> {
+/** Signs a copy with further names in its metadata. */
+export async function withMarks(key: Signer, { source, ...claim }: NamedClaim, marks: object): Promise<NamedClaim> {
   const source_metadata = { ...claim.source_metadata, ...marks };
   return { ...(await cosign(key, { ...claim, source_metadata })), source };
 }
@@ -97,7 +98,7 @@ async function takePlace(
   if (old.subject !== subject || old.predicate !== predicate || old.source_hash !== source_hash) return claim;
 
   const mine = { subject, predicate, source_hash, agent_id: key.agentId, include: "superseded", aliases: false };
-  const marks = await marksInPlaceOf(old, client.all(mine, options), targets);
+  const marks = await marksInPlaceOf(old, client.all(mine, { ...options, warn: false }), targets);
   return marks ? withMarks(key, claim, marks) : claim;
 }
 

@@ -19,7 +19,7 @@ export interface CallOptions {
   signal?: AbortSignal;
   /** The time for a request with all its retries; for a stream, until it begins. Unlimited by default. */
   timeoutMs?: number;
-  /** With `false`, no warning is logged if this write does not count. Its result still says so. */
+  /** With `false`, no warning is logged if this write does not count, or if this read is incomplete. */
   warn?: boolean;
 }
 

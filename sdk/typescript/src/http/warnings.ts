@@ -5,7 +5,43 @@ import type { Schemas } from "../types.js";
 /** How long nodes may refuse a watch without a warning. An ordinary failover is shorter. */
 const QUIET_REFUSALS_MS = 3000;
 
-/** Logs the first write that does not count for each reason, watches that keep being refused, and expired rows. */
+/** The members by which a response says that it is incomplete. */
+interface Marks {
+  expired?: boolean;
+  thinned?: readonly unknown[];
+  notes?: readonly string[];
+}
+
+// Names may stand anywhere in a note but at its end.
+const GAPS: { gap: string; type: string; isIn: (marks: Marks) => unknown }[] = [
+  {
+    gap: "rows or values may be missing or out of order, because their history at that time has expired",
+    type: "TableWarning",
+    isIn: ({ expired, notes }) => expired || notes?.some((note) => note.endsWith("has expired")),
+  },
+  {
+    gap: "some cells are truncated, so they rest on only the newest claims",
+    type: "TableWarning",
+    isIn: ({ notes }) => notes?.some((note) => /only the newest \d+ claims$/.test(note)),
+  },
+  {
+    gap: "replaced claims that have expired are left out",
+    type: "ExpiryWarning",
+    isIn: ({ thinned }) => thinned?.length,
+  },
+];
+
+/** The marks that a file has in its headers. An export has only what follows the log index `since`. */
+export function marksOfFile(headers: Headers, since = 0): Marks {
+  const quoted = headers.get("X-Stemedb-Note")?.match(/"(?:[^"\\]|\\.)*"/g) ?? [];
+  const completeFrom = headers.get("X-Stemedb-Complete-From") ?? "0";
+  return {
+    notes: quoted.map((note) => note.slice(1, -1)),
+    thinned: since < Number.parseInt(completeFrom, 10) ? [completeFrom] : [],
+  };
+}
+
+/** Logs the first write that does not count for each reason, watches that keep being refused, and incomplete results. */
 export class Warnings {
   readonly #logged = new Set<string>();
   readonly #log: typeof warn;
@@ -26,12 +62,20 @@ export class Warnings {
     );
   }
 
-  /** Says that a loop over the rows of a table may not see all of them. */
-  noteExpiredRows(): void {
-    this.#log(
-      "rows of a StemeDB table may be missing or out of order, because their history at that time has expired",
-      "TableWarning",
-    );
+  /**
+   * Returns a function that takes the responses of one read, and warns once of each thing that they lack. Whatever hands
+   * on less than a whole response, such as its rows or a file, passes it there.
+   */
+  ofGaps(options?: { warn?: boolean }): (marks: Marks) => void {
+    const logged = new Set<string>();
+    return (marks) => {
+      for (const { gap, type, isIn } of GAPS) {
+        if (options?.warn === false || logged.has(gap) || !isIn(marks)) continue;
+
+        logged.add(gap);
+        this.#log(`a result from StemeDB is incomplete: ${gap}`, type);
+      }
+    };
   }
 
   /** Returns a function that takes the refusals of one watch until a node accepts it, and warns once if they last. */

@@ -95,11 +95,8 @@ export class Introduction {
 async function namesOf(client: Client, subjects: string): Promise<Map<string, string>> {
   const names = new Map<string, string>();
   let read = 0;
-  for await (const { subject, object, signatures } of client.all({
-    subject: subjects,
-    predicate: "name",
-    aliases: false,
-  })) {
+  const query = { subject: subjects, predicate: "name", aliases: false };
+  for await (const { subject, object, signatures } of client.all(query, { warn: false })) {
     const id = signatures.find(({ agent_id }) => subject === `agent:${agent_id}`)?.agent_id;
     if (id && object.type === "Text" && !names.has(id)) names.set(id, String(object.value).trim());
     if (++read === MAX_NAMES) break;

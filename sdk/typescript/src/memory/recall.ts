@@ -39,9 +39,11 @@ export interface ContextOptions extends RecallFilters {
   countTokens?: (text: string) => number;
 }
 
+const DEFAULT_LIMIT = 10;
 const MOST_FACTS = 1000;
 const SHORTEST_FACT = 6; // tokens
 const OLD_NODE = "repeats and the assistant's words are not set apart; upgrade the node to version 0.5";
+const STOPPED_EARLY = "the search was truncated, so results may be missing; add words";
 
 function parameters({ source, agent, since, until }: RecallFilters) {
   const time = (at: RecallFilters["since"]) =>
@@ -58,7 +60,7 @@ async function search(
   scope: Scope,
   words: string,
   by: "recall" | "context",
-  { limit = 10, ...filters }: RecallOptions,
+  { limit = DEFAULT_LIMIT, ...filters }: RecallOptions,
 ): Promise<Schemas["SearchResponse"]> {
   const subject = scope.prefix ? `${scope.prefix}*` : undefined;
   const q = words.replace(/[\p{Cs}\0]/gu, " ").trim() || undefined;
@@ -86,7 +88,12 @@ function recalled(scope: Scope, found: Schemas["SearchResponse"]): Recalled {
 }
 
 export async function recall(client: Client, scope: Scope, words: string, options: RecallOptions): Promise<Recalled> {
-  return recalled(scope, await search(client, scope, words, "recall", options));
+  const found = await search(client, scope, words, "recall", options);
+  const results = recalled(scope, found);
+  if (found.truncated && found.next_cursor && results.length < (options.limit ?? DEFAULT_LIMIT)) {
+    results.warnings.push(STOPPED_EARLY);
+  }
+  return results;
 }
 
 export async function context(

@@ -1,0 +1,29 @@
+package shell
+
+import (
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/stemedb/stemedb/internal/gaps"
+)
+
+// GapWarner warns on standard error of what the responses behind the output of a command lack.
+func GapWarner(cmd *cobra.Command) *gaps.Warner {
+	return &gaps.Warner{Log: func(gap gaps.Gap) { cmd.PrintErrln("warning: this result is incomplete: " + string(gap)) }}
+}
+
+// warnOfGaps follows the rows of a response. JSON has the marks itself, and a screen has words for those of the
+// response as a whole. In a pipe such words reach only a program.
+func (a *App) warnOfGaps(cmd *cobra.Command, response any) {
+	if a.Output == "json" {
+		return
+	}
+
+	found := gaps.All(response)
+	if a.ForPeople(cmd) {
+		onScreen := gaps.Own(response)
+		found = slices.DeleteFunc(found, func(gap gaps.Gap) bool { return slices.Contains(onScreen, gap) })
+	}
+	GapWarner(cmd).Warn(found...)
+}

@@ -1,0 +1,108 @@
+package gaps
+
+import (
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// A Gap says what a response lacks, and why.
+type Gap string
+
+// The gaps that a response can have.
+const (
+	Expired   Gap = "rows or values may be missing or out of order, because their history at that time has expired"
+	Thinned   Gap = "replaced claims that have expired are left out"
+	Truncated Gap = "it is truncated at a limit, so rows may be missing, or values may rest on only the newest claims"
+	// TruncatedCells is the gap of a table, which never lacks rows for a limit.
+	TruncatedCells Gap = "some cells are truncated, so they rest on only the newest claims"
+)
+
+// A table and a search by conditions have some of their marks only as notes. These patterns match the end of a
+// note, because names stand before that.
+var (
+	expiredNote   = regexp.MustCompile(`has expired$`)
+	truncatedNote = regexp.MustCompile(`only the newest \d+ claims$`)
+)
+
+// Own returns the gaps that a response marks in its own fields.
+func Own(response any) []Gap { return find(reflect.ValueOf(response), false) }
+
+// All returns those of Own, and those of the entries of a response, such as its answers. A gap may be repeated.
+func All(response any) []Gap { return find(reflect.ValueOf(response), true) }
+
+func find(v reflect.Value, deep bool) (found []Gap) {
+	switch v.Kind() {
+	case reflect.Pointer:
+		return find(v.Elem(), deep)
+	case reflect.Struct:
+		return ofStruct(v, deep)
+	case reflect.Slice:
+		if kind := v.Type().Elem().Kind(); kind != reflect.Struct && kind != reflect.Pointer {
+			return nil
+		}
+		for i := range v.Len() {
+			found = append(found, find(v.Index(i), deep)...)
+		}
+	}
+	return found
+}
+
+func ofStruct(v reflect.Value, deep bool) []Gap {
+	var own, inner []Gap
+	for i := range v.NumField() {
+		field, value := v.Type().Field(i), v.Field(i)
+		name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
+		own = append(own, marked(name, value)...)
+		if field.IsExported() && (deep || field.Anonymous) {
+			inner = append(inner, find(value, deep)...)
+		}
+	}
+
+	if slices.Contains(own, Expired) { // which is also marked as truncated, for older clients
+		own = slices.DeleteFunc(own, func(gap Gap) bool { return gap == Truncated })
+	}
+	return append(own, inner...)
+}
+
+// marked returns the gaps that one field marks.
+func marked(name string, value reflect.Value) (found []Gap) {
+	isTrue := value.Kind() == reflect.Bool && value.Bool()
+	switch {
+	case name == "expired" && isTrue, name == "history_expired" && !value.IsZero():
+		return []Gap{Expired}
+	case name == "truncated" && isTrue:
+		return []Gap{Truncated}
+	case name == "thinned" && value.Kind() == reflect.Slice && value.Len() > 0:
+		return []Gap{Thinned}
+	case name != "notes":
+		return nil
+	}
+
+	notes, _ := value.Interface().([]string)
+	if slices.ContainsFunc(notes, expiredNote.MatchString) {
+		found = append(found, Expired)
+	}
+	if slices.ContainsFunc(notes, truncatedNote.MatchString) {
+		found = append(found, TruncatedCells)
+	}
+	return found
+}
+
+// Warner warns once of each gap in the responses of one read.
+type Warner struct {
+	// Log takes a warning.
+	Log  func(Gap)
+	told []Gap
+}
+
+// Warn takes the gaps of a response.
+func (w *Warner) Warn(gaps ...Gap) {
+	for _, gap := range gaps {
+		if !slices.Contains(w.told, gap) {
+			w.told = append(w.told, gap)
+			w.Log(gap)
+		}
+	}
+}

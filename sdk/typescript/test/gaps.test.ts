@@ -1,0 +1,54 @@
+// Whatever hands on less than a whole response warns of its marks.
+import assert from "node:assert/strict";
+import { type TestContext, test } from "node:test";
+import { Client, Memory } from "stemedb";
+import { serve } from "./support/system.js";
+
+/** Reads from a node that has two pages with some notes, and returns the warnings. */
+async function warningsOf(t: TestContext, notes: string[], read: (db: Client) => AsyncIterable<unknown>) {
+  const url = await serve(t, async (request, response) => {
+    const next_cursor = request.url?.includes("cursor") ? undefined : "1";
+    response.setHeader("X-Stemedb-Complete-From", request.url?.startsWith("/v1/export") ? "7.2" : []);
+    const quoted = notes.map((note) => JSON.stringify(note));
+    response.setHeader("X-Stemedb-Note", request.url?.includes("format=csv") ? quoted : []);
+    response.end(`${JSON.stringify({ assertions: [], thinned: [{}], next_cursor, end: { notes, next_cursor } })}\n`);
+  });
+
+  const warnings: string[] = [];
+  for await (const _ of read(new Client(url, { onWarning: (message) => warnings.push(message) })));
+  return warnings;
+}
+
+test("the rows and the files of a table warn once of each mark", async (t) => {
+  const other = '"milk has expired", "tea" has no answer in any column';
+  const marked = [
+    "1 cell is empty because its history at that time has expired",
+    other,
+    "2 cells rest on only the newest 100000 claims",
+  ];
+  for (const read of [(db: Client) => db.rows(), (db: Client) => db.tableFile({ format: "csv" })]) {
+    assert.match((await warningsOf(t, marked, read)).join("\n"), /^.*has expired\n.*truncated.*$/);
+    assert.deepEqual(await warningsOf(t, [other], read), []);
+  }
+});
+
+test("claims and exports warn that some have expired", async (t) => {
+  const reads: [(db: Client) => AsyncIterable<unknown>, number][] = [
+    [(db) => db.all(), 1],
+    [(db) => db.all({}, { warn: false }), 0],
+    [(db) => db.export(), 1],
+    [(db) => db.export({ since: 6 }), 1],
+    [(db) => db.export({ since: 7 }), 0],
+  ];
+  for (const [read, want] of reads) assert.equal((await warningsOf(t, [], read)).length, want, String(read));
+});
+
+test("a recall says that it has stopped early", async (t) => {
+  for (const truncated of [false, true]) {
+    const page = JSON.stringify({ hits: [], total: 9, truncated, next_cursor: "1" });
+    const url = await serve(t, async (_, response) => void response.end(page));
+
+    const found = await new Memory({ url }).recall("tea", { source: "chat" });
+    assert.equal(found.warnings.length, Number(truncated));
+  }
+});
