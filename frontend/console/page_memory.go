@@ -246,6 +246,6 @@ func correctMemory(ctx context.Context, e *memories.Editor, form url.Values) (st
 		return "correct-same", nil
 	}
 
-	dropped, err := e.Correct(ctx, value)
-	return withDetail("correct", memories.DroppedText(dropped)), err
+	done, err := e.Correct(ctx, value)
+	return withDetail("correct", done.String()), err
 }

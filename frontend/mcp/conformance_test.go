@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -131,7 +132,13 @@ func (s memoryStep) claims(t *testing.T, c *client.Client, prefix string) []v1.A
 }
 
 func (s memoryStep) answer(t *testing.T, c *client.Client, prefix string) string {
-	answer, err := c.Answer(t.Context(), s.question(prefix))
+	q := s.question(prefix)
+	asOf, _ := s.Options["as_of"].(string)
+	if err := q.SetPast(asOf, "", time.Now()); err != nil {
+		t.Fatal(err)
+	}
+
+	answer, err := c.Answer(t.Context(), q)
 	if err != nil {
 		t.Fatal(err)
 	}

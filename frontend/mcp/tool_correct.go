@@ -54,6 +54,10 @@ func (c *call) correct(ctx context.Context) (string, error) {
 	if err := markLists(drafts); err != nil {
 		return "", err
 	}
+	drafts, err = c.keepPeriods(drafts, targets, own)
+	if err != nil {
+		return "", err
+	}
 
 	dateLast(drafts, drafts[0].question(), own.Assertions)
 	for _, d := range drafts {
@@ -75,7 +79,9 @@ func (c *call) correct(ctx context.Context) (string, error) {
 // storeCorrection withdraws the targets with the last of the new values, unless an earlier one was quarantined.
 func (c *call) storeCorrection(ctx context.Context, drafts []draft, targets []v1.Assertion) (reports []string, _ error) {
 	named := len(drafts[0].corrects) > 0
-	drafts[0].corrects = nil
+	for i := range drafts {
+		drafts[i].corrects = nil
+	}
 
 	last := &drafts[len(drafts)-1]
 	for _, old := range targets {

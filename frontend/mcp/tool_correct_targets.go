@@ -9,6 +9,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/frontend/corrections"
 )
 
 // targets returns the claims that a correction withdraws. own is what ownClaims has read.
@@ -85,7 +86,7 @@ func (c *call) replaceOneValue(drafts []draft, standing []v1.Assertion, many boo
 
 	var named, rest, outdated []v1.Assertion
 	for _, old := range standing { // newest first
-		outdates := func(newer v1.Assertion) bool { return takesPlaceOf(newer.Signed(), old.Signed(), many) }
+		outdates := func(newer v1.Assertion) bool { return corrections.TakesPlaceOf(newer.Signed(), old.Signed(), many) }
 		switch {
 		case slices.ContainsFunc(rest, outdates): // it stays in the history
 		case slices.ContainsFunc(named, outdates):
@@ -100,7 +101,7 @@ func (c *call) replaceOneValue(drafts []draft, standing []v1.Assertion, many boo
 		return nil, fmt.Errorf("replaces: that is not one of your current values, which are: %s", enumerate(rest, 0, c.budget/2, hashAndValue))
 	}
 
-	mark := listToJoin(named, drafts[0].claim.SourceHash)
+	mark := corrections.ListToJoin(named, drafts[0].claim.SourceHash)
 	for _, d := range drafts {
 		if mark == "" || d.claim.Qualifiers().Denies {
 			continue
@@ -128,32 +129,6 @@ func (c *call) namedValue() (func(assertion.ObjectValue) bool, error) {
 		return nil, fmt.Errorf("replaces: %w", failure)
 	}
 	return func(value assertion.ObjectValue) bool { return slices.Contains(forms, value) }, nil
-}
-
-// takesPlaceOf reports whether a signer's newer claim has made an older one a previous value.
-func takesPlaceOf(newer, older *assertion.Assertion, many bool) bool {
-	if newer.SourceHash != older.SourceHash || many && !newer.Complete() {
-		return false
-	}
-	if newer.Qualifiers().Denies || !reflect.DeepEqual(newer.Qualifiers(), older.Qualifiers()) {
-		return false
-	}
-	list, olderList := newer.List(), older.List()
-	return !assertion.StandsApart(list) && !assertion.StandsApart(olderList) && (list == "" || list != olderList)
-}
-
-// listToJoin returns the list mark under which a value from a source holds together with the rest of the list
-// of the claims that it replaces. It is empty if they are in none.
-func listToJoin(replaced []v1.Assertion, source assertion.Hash) (mark string) {
-	for _, old := range replaced {
-		switch list := old.Signed().List(); {
-		case list != "" && old.SourceHash == source:
-			return list
-		case list != "":
-			mark = assertion.AlsoList + old.Hash.Short()
-		}
-	}
-	return mark
 }
 
 // droppedValues names what the targets state and the drafts do not, within a width.

@@ -2,20 +2,33 @@ package memories
 
 import (
 	"fmt"
+	"strings"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/internal/display"
 	"github.com/stemedb/stemedb/internal/series"
 )
 
-// The sentence of DroppedText names values of up to droppedValueRunes each, until it has about droppedTextBytes.
+// The sentence of droppedText names values of up to droppedValueRunes each, until it has about droppedTextBytes.
 const (
 	droppedValueRunes = 80
 	droppedTextBytes  = 2000
 )
 
-// DroppedText names the values that Editor.Correct has returned. It is empty if there are none.
-func DroppedText(dropped []v1.Assertion) string {
+// String tells a person what a correction has done besides. It is empty if there is nothing to tell.
+func (c Correction) String() string {
+	text := droppedText(c.Dropped)
+	if period := c.Period.String(); period != "" {
+		text += " It keeps the period of what it replaces (" + period + ")."
+	}
+	if c.Opposed {
+		text += " Other claims stand against it. The question was not settled, because a decision would outlast that period."
+	}
+	return strings.TrimSpace(text)
+}
+
+// droppedText names the values of some claims. It is empty if there are none.
+func droppedText(dropped []v1.Assertion) string {
 	var named []string
 	seen := map[string]bool{}
 	size := 0

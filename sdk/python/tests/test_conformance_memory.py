@@ -56,6 +56,9 @@ def play(memory: Memory, step: dict[str, Any], texts: dict[str, str], scope: str
                 f"{each['object']['value']} {each['source_class']} {each['confidence']:g}"
                 for each in memory.client.claims(f"{scope}/{args[0]}", args[1])
             )
+        case "answer" if options:
+            answer = memory.client.answer(f"{scope}/{args[0]}", args[1], **options)
+            return f"[{', '.join(sorted(each['text'] for each in answer['shown']))}]"
         case "answer":
             return f"[{', '.join(sorted(each.text for each in memory.explain(*args).shown))}]"
         case "recall":

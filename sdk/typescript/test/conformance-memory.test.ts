@@ -35,7 +35,10 @@ async function play(memory: Memory, step: Step, texts: Map<unknown, string>, sco
   switch (step.do) {
     case "remember":
     case "correct": {
-      const { status, notes = [] } = await memory[step.do](...args, options);
+      const { valid_from, valid_until, ...rest }: Record<string, unknown> = { ...options };
+      const period = { ...(valid_from ? { valid_from } : {}), ...(valid_until ? { valid_until } : {}) };
+      const given = valid_from || valid_until ? { ...rest, source_metadata: period } : options;
+      const { status, notes = [] } = await memory[step.do](...args, given);
       return [status, ...notes].join("\nNote: ");
     }
     case "alias":
@@ -45,7 +48,9 @@ async function play(memory: Memory, step: Step, texts: Map<unknown, string>, sco
       return assertions.map((each) => `${each.object.value} ${each.source_class} ${each.confidence}`).join("\n");
     }
     case "answer": {
-      const values = (await memory.explain(args[0], args[1])).shown.map(({ text }) => text);
+      const past = { subject: `${scope}/${args[0]}`, predicate: args[1], ...options };
+      const answer = await (options ? memory.client.answer(past) : memory.explain(args[0], args[1]));
+      const values = (answer.shown ?? []).map(({ text }) => text);
       return `[${values.sort().join(", ")}]`;
     }
     case "remember_text": {

@@ -1,11 +1,13 @@
 """What an agent has said on a question, and which of it a correction takes back."""
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any, Self
 
-from ._correction import COMPLETE, EVENT, with_event
+from . import _periods
+from ._correction import COMPLETE, EVENT, _marked, with_event
 from ._lists import _MARK
+from ._periods import Period, period_of
 from ._scope import Scope
 from .claim import Claim, ClaimOptions, source_hash
 from .client import AsyncClient
@@ -28,6 +30,8 @@ class OwnClaims:
     question: tuple[str, str]
     agent_id: str
     targets: list[Assertion]
+    # For each period of a value that is singled out: what it passes on, and the list to join then.
+    places: dict[Period, tuple[Period, dict[str, str]]] = field(default_factory=dict)
 
     @classmethod
     async def read(
@@ -60,6 +64,9 @@ class OwnClaims:
                 outdated.append(old)
             elif dict(old["object"]) == wanted:
                 named.append(old)
+                later = [newer for newer in rest if _outranks(newer, old, many)]
+                place = _periods.of_named(old, later), _list_to_join([old], source_hash(source))
+                self.places.setdefault(period_of(old), place)
             else:
                 rest.append(old)
 
@@ -82,6 +89,25 @@ class OwnClaims:
         if not earlier or earlier[0]["source_hash"] != hashed:  # a text only shares the name
             return {}
         return {"source_class": earlier[0]["source_class"], "confidence": earlier[0]["confidence"]}
+
+    def keep_periods(self, claims: list[Claim]) -> tuple[list[Claim], list[str]]:
+        """Give claims the period of what they replace, unless they have one, and name it.
+
+        A value that was singled out may have had several periods. Each then gets its own claims.
+        """
+        if Period.of(_metadata(claims[0]._fields)).marks:
+            return claims, []
+
+        kept, named = list[Claim](), list[str]()
+        for claim in claims:
+            places = [*self.places.values()]
+            for period, joined in places or [
+                (_periods.of_current(claim, claims, self.targets), {})
+            ]:
+                # With one place, the claims have joined their list already.
+                kept.append(_marked(claim, {**(joined if len(places) > 1 else {}), **period.marks}))
+                named.append(str(period))
+        return kept, [text for text in dict.fromkeys(named) if text]
 
     def spare(self, claim: Claim) -> Claim:
         """Leave a claim standing that the correction only repeats, and return it as it is stored.
@@ -173,10 +199,15 @@ def _qualifiers(claim: Mapping[str, Any]) -> tuple[bool, Any, Any]:
 
 def _takes_place_of(newer: Assertion, older: Assertion, many: bool) -> bool:
     """Whether a signer's newer claim has made an older one a previous value."""
+    return _outranks(newer, older, many) and period_of(newer) == period_of(older)
+
+
+def _outranks(newer: Assertion, older: Assertion, many: bool) -> bool:
+    """Whether a signer's newer claim replaces an older one while both hold."""
     complete = _metadata(newer).get(COMPLETE) is True
     if newer["source_hash"] != older["source_hash"] or (many and not complete):
         return False
-    if _metadata(newer).get("denies") is True or _qualifiers(newer) != _qualifiers(older):
+    if _metadata(newer).get("denies") is True or _metadata(older).get("denies") is True:
         return False
     mark, older_mark = _list_of(newer), _list_of(older)
     if mark.startswith(_APART) or older_mark.startswith(_APART):

@@ -32,6 +32,10 @@ _NOTHING_REPLACED = (
     "this replaced nothing: the agent's key has no other claim on the question, "
     "and the claims of other keys stay"
 )
+_PERIOD_KEPT = (
+    "this keeps the period of what it replaces ({}); "
+    "for another one, give valid_from or valid_until"
+)
 
 
 class _Names(NamedTuple):
@@ -177,7 +181,8 @@ class AsyncMemory:
         With `replaces`, only that value goes, and the rest of its list stays. `notes` names the
         values that were dropped. If there was nothing to replace, the value is stored all the same.
         Class and confidence default to those of the agent's last claim from this source.
-        A correction that cannot count withdraws nothing.
+        Unless you give a period, that of the replaced value is kept, and one that has ended only
+        with `replaces`. A correction that cannot count withdraws nothing.
         """
         names = await self._names(subject, predicate, source)
         self._claims(names, value, options)  # refuses invalid input
@@ -193,8 +198,9 @@ class AsyncMemory:
         given = cast(ClaimOptions, {k: v for k, v in options.items() if v is not None})
         options = {**await own.inherited(names.source), **given}
 
-        claims = [own.spare(each) for each in self._claims(names, value, options)]
-        listed = isinstance(value, list | tuple)
+        claims, periods = own.keep_periods(self._claims(names, value, options))
+        claims = [own.spare(each) for each in claims]
+        listed = isinstance(value, list | tuple) or len(claims) > 1
         targets = [old["hash"] for old in own.targets]
         word = LastWord(self._inside, self.key, claims, listed, dated, targets, reason)
         answer = await word.store()
@@ -202,6 +208,8 @@ class AsyncMemory:
         kept = targets if answer["status"] == "quarantined" else answer.get("kept", [])
         if dropped := own.dropped(claims, kept):
             names.notes.append(f"this replaces {', '.join(dropped)}")
+        if periods:
+            names.notes.append(_PERIOD_KEPT.format(", and ".join(periods)))
         if not targets:
             names.notes.append(_NOTHING_REPLACED)
         return await self._remembered(answer, names, named=set(targets) - set(kept))

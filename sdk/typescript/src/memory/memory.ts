@@ -125,8 +125,9 @@ export class Memory {
   /**
    * Replaces everything that this agent has said on the question, also with earlier keys. With `replaces`, only that
    * value goes, and the rest of its list stays. `notes` names the values that were dropped, or says that there were
-   * none. Class and confidence default to those of the agent's last claim from this source. A correction that cannot
-   * count withdraws nothing.
+   * none. Class and confidence default to those of the agent's last claim from this source. Unless you give a period,
+   * that of the replaced value is kept, and one that has ended only with `replaces`. A correction that cannot count
+   * withdraws nothing.
    */
   async correct(
     subject: string,
@@ -148,14 +149,20 @@ export class Memory {
     options.source_class ??= last?.source_class;
     options.confidence ??= last?.confidence;
 
+    const { claims: timed, periods } = await own.keepPeriods(await this.#claims(names, value, options));
     const claims: NamedClaim[] = [];
-    for (const claim of await this.#claims(names, value, options)) claims.push(await own.spare(claim));
+    for (const claim of timed) claims.push(await own.spare(claim));
     const corrects = own.hashes;
-    const answer = await storeLastWord(author, { claims, listed: Array.isArray(value), dated, corrects, reason });
+    const listed = Array.isArray(value) || claims.length > 1;
+    const answer = await storeLastWord(author, { claims, listed, dated, corrects, reason });
 
     const kept = answer.status === "quarantined" ? corrects : (answer.kept ?? []);
     const dropped = own.dropped(claims, kept);
     if (dropped.length > 0) names.notes.push(`this replaces ${dropped.join(", ")}`);
+    if (periods.length > 0) {
+      const remedy = "for another one, give valid_from or valid_until in source_metadata";
+      names.notes.push(`this keeps the period of what it replaces (${periods.join(", and ")}); ${remedy}`);
+    }
     if (corrects.length === 0) names.notes.push(NOTHING_REPLACED);
     const withdrawn = corrects.filter((hash) => !kept.includes(hash));
     return this.#remembered(answer, names, withdrawn);

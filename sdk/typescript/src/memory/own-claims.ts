@@ -1,12 +1,13 @@
 // What an agent has said on a question, and which of it a correction takes back.
 import type { Client } from "../client.js";
-import { COMPLETE, EVENT, hashOf, LIST, type NamedClaim, withEvent } from "../http/correction.js";
+import { COMPLETE, EVENT, hashOf, LIST, type NamedClaim, withEvent, withMarks } from "../http/correction.js";
 import { sourceHash } from "../signing/claim.js";
 import { refuse } from "../signing/fields.js";
 import { normalObject, type ObjectValue, type Value } from "../signing/value.js";
 import type { Schemas } from "../types.js";
 import type { Author } from "./author.js";
 import { show } from "./facts.js";
+import { type Period, periodOf, periodOfCurrent, periodOfNamed, periodText, samePeriod } from "./periods.js";
 import type { Question } from "./scope.js";
 
 type Stored = Schemas["Assertion"];
@@ -20,6 +21,8 @@ export class OwnClaims {
   readonly #author: Author;
   readonly #question: Question;
   #targets: Stored[];
+  /** For each period of a value that is singled out: what it passes on, and the list to join then. */
+  readonly #places: { stated: Period; period: Period; joined: Record<string, string> }[] = [];
 
   private constructor(author: Author, question: Question, targets: Stored[]) {
     this.#author = author;
@@ -33,7 +36,7 @@ export class OwnClaims {
     const claims: Stored[] = [];
     const mine = { ...question, ...scope.reading, agent_id: key.agentId, limit: 1000 };
     // The lens brings in the aliases of the predicate. The node lists the claims name by name.
-    for await (const claim of client.all({ ...mine, lens: "default" })) claims.push(claim);
+    for await (const claim of client.all({ ...mine, lens: "default" }, { warn: false })) claims.push(claim);
     claims.sort((a, b) => b.timestamp - a.timestamp || b.log_index - a.log_index);
 
     const keys = [key.agentId];
@@ -65,8 +68,15 @@ export class OwnClaims {
       const outdates = (newer: Stored) => takesPlaceOf(newer, old, many);
       if (rest.some(outdates)) continue; // it stays in the history
       if (named.some(outdates)) outdated.push(old);
-      else if (equal(old.object, wanted)) named.push(old);
-      else rest.push(old);
+      else if (!equal(old.object, wanted)) rest.push(old);
+      else {
+        named.push(old);
+        const stated = periodOf(old);
+        if (this.#places.some((place) => samePeriod(place.stated, stated))) continue;
+
+        const later = rest.filter((newer) => outranks(newer, old, many));
+        this.#places.push({ stated, period: periodOfNamed(old, later), joined: listToJoin([old], sourceHash(source)) });
+      }
     }
 
     if (named.length === 0) {
@@ -89,6 +99,28 @@ export class OwnClaims {
     const mine = { ...this.#question, ...scope.reading, agent_id: key.agentId, source_hash };
     const { assertions } = await client.query({ ...literally(mine), include: "superseded", limit: 1 });
     return assertions.find(hasSource); // a text only shares the name
+  }
+
+  /**
+   * Gives claims the period of what they replace, unless they have one, and names it. A value that was singled out may
+   * have had several periods. Each then gets its own claims.
+   */
+  async keepPeriods(claims: NamedClaim[]): Promise<{ claims: NamedClaim[]; periods: string[] }> {
+    if (claims.some((claim) => periodText(periodOf(claim)))) return { claims, periods: [] };
+
+    const kept: NamedClaim[] = [];
+    const named = new Set<string>();
+    for (const claim of claims) {
+      const places = this.#places.length
+        ? this.#places
+        : [{ period: periodOfCurrent(claim, claims, this.#targets), joined: {} }];
+      for (const { period, joined } of places) {
+        const list = places.length > 1 ? joined : {}; // with one place, the claims have joined their list already
+        kept.push(await withMarks(this.#author.key, claim, { ...list, ...period.marks }));
+        named.add(periodText(period));
+      }
+    }
+    return { claims: kept, periods: [...named].filter(Boolean) };
   }
 
   /**
@@ -158,11 +190,15 @@ function listOf(claim: Stored): string {
 
 /** Whether a signer's newer claim has made an older one a previous value. */
 function takesPlaceOf(newer: Stored, older: Stored, many: boolean): boolean {
+  return outranks(newer, older, many) && samePeriod(periodOf(newer), periodOf(older));
+}
+
+/** Whether a signer's newer claim replaces an older one while both hold. */
+function outranks(newer: Stored, older: Stored, many: boolean): boolean {
   const says = newer.source_metadata ?? {};
   const said = older.source_metadata ?? {};
   if (newer.source_hash !== older.source_hash || (many && says[COMPLETE] !== true)) return false;
   if (says.denies === true || said.denies === true) return false;
-  if (says.valid_from !== said.valid_from || says.valid_until !== said.valid_until) return false;
 
   const marks = [listOf(newer), listOf(older)];
   if (marks.some((mark) => mark.startsWith(APART) || mark.startsWith(ALSO))) return false;
