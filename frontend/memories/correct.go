@@ -76,7 +76,7 @@ func (e *Editor) correctPassage(ctx context.Context, text assertion.ObjectValue)
 			dropped = append(dropped, found.Assertion)
 		}
 	}
-	if err := e.replace(ctx, claim, corrected, copies); err != nil {
+	if err := e.replace(ctx, claim, copies); err != nil {
 		return nil, err
 	}
 	return dropped, e.retract(ctx, corrected, unfounded)

@@ -55,7 +55,7 @@ func (e *Editor) correctValue(ctx context.Context, value assertion.ObjectValue) 
 	// A decision has no period, so it would keep a value beyond its end.
 	mayDecide := holdsNow && (claim.Qualifiers().Until == nil || before.Settled != nil)
 	if mayDecide {
-		if err := e.replace(ctx, claim, corrected, outdated); err != nil {
+		if err := e.replace(ctx, claim, outdated); err != nil {
 			return done, err
 		}
 		return done, e.uphold(ctx, claim, beside)
@@ -130,14 +130,14 @@ func (e *Editor) replaceInList(ctx context.Context, claim *assertion.Assertion, 
 		return !inList || slices.Contains(outdated, c.Hash) || !corrections.PeriodOf(&c).Equal(corrections.PeriodOf(m))
 	})
 	if len(rest) == 0 {
-		return e.replace(ctx, claim, corrected, outdated)
+		return e.replace(ctx, claim, outdated)
 	}
 
 	store := func(claim *assertion.Assertion, replaced ...assertion.Hash) error {
 		if err := claim.JoinList(m.Hash.Short()); err != nil {
 			return err
 		}
-		return e.replace(ctx, claim, corrected, replaced)
+		return e.replace(ctx, claim, replaced)
 	}
 	if err := store(claim, outdated...); err != nil {
 		return err
