@@ -60,7 +60,7 @@ type Ruling struct {
 	Opposed bool `json:"opposed,omitempty"`
 	// Changed says that a source which contradicted the value now does so with another value.
 	Changed bool `json:"changed,omitempty"`
-	// Repeated says that a source has contradicted the value again, on a fact that changes.
+	// Repeated says that a source has contradicted the value again: after agreeing with it, or on a fact that changes.
 	Repeated bool `json:"repeated,omitempty"`
 	// Weakened says that the value has lost at least half of its support.
 	Weakened bool `json:"weakened,omitempty"`

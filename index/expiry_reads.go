@@ -103,7 +103,7 @@ const claimsPerCheck = 64
 
 // PlanExpiry applies the rule of expiry to a question. It reads all of its claims that are dated up to the horizon,
 // and ends if check fails, which it calls now and then.
-func (v *View) PlanExpiry(q assertion.Question, horizon assertion.Horizon, check func() error) (*expiry.Plan, error) {
+func (v *View) PlanExpiry(q assertion.Question, horizon assertion.Horizon, decided expiry.Agreements, check func() error) (*expiry.Plan, error) {
 	if err := check(); err != nil {
 		return nil, err
 	}
@@ -141,6 +141,7 @@ func (v *View) PlanExpiry(q assertion.Question, horizon assertion.Horizon, check
 		if c.Timestamp > horizon.Time {
 			planner.AddNewer(c.Claim)
 		} else {
+			c.Agrees = decided.Of(c.Claim)
 			planner.Add(c)
 		}
 		return false, nil

@@ -182,7 +182,8 @@ func (j *judge) challenge(r assertion.Ruling, s shownValue, oneOfSeveral bool) (
 	}{
 		{r.Opposed && r.Compared, "A source that did not contradict %s when it was made now does."},
 		{r.Changed, "A source that contradicted %s now does so with another value."},
-		{r.Repeated, "A source has contradicted %s again, and this is a fact that changes."},
+		{r.Repeated && j.in.changes(), "A source has contradicted %s again, and this is a fact that changes."},
+		{r.Repeated && !j.in.changes(), "A source has agreed with %s since it was made, but contradicts it now."},
 		{r.Weakened && !r.Abandoned, "At least half of the support for %s is gone."},
 		{r.Abandoned, "The question had sources when %s was made, and has none left that gives a value."},
 		{r.Lapsed, "A claim that %s cites has stopped counting, and its source no longer says the same."},

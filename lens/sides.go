@@ -118,6 +118,15 @@ func dateIfAny(date uint64, origin dateOrigin) uint64 {
 // Equality returns a test of whether two values count as one, whatever other values the question has.
 func (in *Input) Equality() func(a, b assertion.ObjectValue) bool { return in.equality() }
 
+// Agreement returns a test of whether a claim says what was decided, whether that claim still counts or not.
+// It needs only the rules of the input.
+func (in *Input) Agreement(v assertion.DecidedValue) func(*assertion.Claim) bool {
+	d := sideSorter{in: in, decided: v, values: in.relations(), same: in.Equality(), bearings: map[side]bearing{}}
+	return func(c *assertion.Claim) bool {
+		return d.bearingOfValue(side{c.Object, c.Qualifiers().Denies}) == supports
+	}
+}
+
 // Changes reports whether the question is about a fact that changes.
 func (in *Input) Changes() bool { return in.changes() }
 

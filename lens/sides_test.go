@@ -73,7 +73,7 @@ func TestAComparedRulingIsChallengedOnItsGroundsAlone(t *testing.T) {
 		"": {},
 		"A source that did not contradict the decision when it was made now does.":     {Opposed: true},
 		"A source that contradicted the decision now does so with another value.":      {Changed: true},
-		"A source has contradicted the decision again, and this is a fact that chang":  {Repeated: true},
+		"A source has agreed with the decision since it was made, but contradicts it":  {Repeated: true},
 		"At least half of the support for the decision is gone.":                       {Weakened: true},
 		"The question had sources when the decision was made, and has none left that ": {Abandoned: true, Weakened: true},
 	} {

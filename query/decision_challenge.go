@@ -8,6 +8,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"sync"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -17,7 +18,8 @@ import (
 
 // One rule challenges a decision: it compares the sources for and against each decided value when it was
 // decided with those of now. This file has the rule. The earlier state comes from the decision itself
-// (decision_state.go), or else from the log (decision_past.go).
+// (decision_state.go), or else from the log (decision_past.go). A source that has agreed in between and gone back
+// looks the same in both states, so its claims since the decision are read too (decision_relapse.go).
 
 // earlierState is what the sources said about a value when it was decided. It never changes once it is made.
 type earlierState struct {
@@ -108,6 +110,9 @@ func (then *earlierState) compare(in *lens.Input, now lens.Sides, decided assert
 	ruling.Weakened = then.hasLostHalf(now, decided)
 	ruling.Abandoned = then.stated && !now.Stated || then.known && !now.Known
 	same, compared := in.Equality(), 0
+	relapsed := sync.OnceValue(func() map[assertion.Hash]bool {
+		return then.relapsedSources(in, now, assertion.DecidedValue{Value: ruling.Value, Denied: ruling.Denied}, decided)
+	})
 	for testimony := range now.Against {
 		if compared >= enoughRivals && challenger != nil {
 			break
@@ -126,7 +131,7 @@ func (then *earlierState) compare(in *lens.Input, now lens.Sides, decided assert
 			ruling.Opposed = true
 		case !said:
 			ruling.Changed = true
-		case testimony.Date > lastSaid && in.Changes():
+		case testimony.Date > lastSaid && in.Changes(), relapsed()[c.NamedSource()]:
 			ruling.Repeated = true
 		default:
 			continue

@@ -1,7 +1,6 @@
 package query
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -200,7 +199,7 @@ func (r Reader) RulesOf(a Ask, names []string) (rules lens.Rules, questions []as
 	if aliased, err := r.View.HasAliases(); err != nil {
 		return rules, nil, err
 	} else if aliased {
-		rules.Alias = commonNameOfValue(r.View, a.Filter.Predicate, rules.Description)
+		rules.Alias = measure.CommonNames(r.View, a.Filter.Predicate, rules.Description)
 	}
 	for _, subject := range names {
 		for _, predicate := range predicates {
@@ -231,46 +230,6 @@ func ShowsUnknown(rules *lens.Rules, v assertion.ObjectValue) bool {
 		return false
 	}
 	return !measure.ShownAsWritten(v, rules.Description) || rules.Words(lens.Value{Object: v}) == "unknown"
-}
-
-// commonNameOfValue is View.CommonValue for all spellings of a value. An alias of "New York" also holds for
-// "new york", since the two are one value. It does not if such spellings name different entities.
-func commonNameOfValue(view View, predicate string, description *assertion.Predicate) func(string) string {
-	predicates := assertion.PredicateNames(predicate, description)
-	lookUp := func(value string) (common string) {
-		common = view.CommonValue(predicates, value)
-		if common != "" || value == "" {
-			return common
-		}
-		others, err := view.AliasSpellings(value)
-		if err != nil || len(others) == 0 { // a value that cannot be placed stays a value of its own
-			return ""
-		}
-		reader := measure.NewReader(description)
-		for _, other := range others {
-			if reader.Read(assertion.Text(other)) != reader.Read(assertion.Text(value)) {
-				continue
-			}
-			name := view.CommonValue(predicates, other)
-			common = cmp.Or(common, name)
-			if name != "" && name != common {
-				return ""
-			}
-		}
-		return common
-	}
-	var known map[string]string // a lens asks about each value many times
-	return func(value string) string {
-		common, asked := known[value]
-		if asked {
-			return common
-		}
-		if known == nil {
-			known = map[string]string{}
-		}
-		known[value] = lookUp(value)
-		return known[value]
-	}
 }
 
 // originals finds the claims on the same question that some claims are derived from, directly or

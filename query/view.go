@@ -65,7 +65,7 @@ type OldClaimsView interface {
 	ExpiryLag(now uint64) (uint64, error)
 	HorizonOf(at uint64) (assertion.Horizon, error)
 	WalkQuestionsFrom(prefix string, after assertion.Question, visit func(assertion.Question) (more bool, err error)) error
-	PlanExpiry(q assertion.Question, horizon assertion.Horizon, check func() error) (*expiry.Plan, error)
+	PlanExpiry(q assertion.Question, horizon assertion.Horizon, decided expiry.Agreements, check func() error) (*expiry.Plan, error)
 }
 
 // ClaimView reads claims.

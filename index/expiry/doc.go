@@ -12,6 +12,7 @@
 //   - The first reading of the stretch.
 //   - For each value of the base and the 12 before those, its last reading, and the reading before that run of it began.
 //   - The reading after each of those.
+//   - The last reading that agrees with a decided value, by which a source that has gone back challenges the decision.
 //
 // Keeping only the base would not do. On a fact that changes, a value overtakes another only if its run began after
 // the other was last stated. Values are compared exactly here, but by their meaning in answers, and keeping

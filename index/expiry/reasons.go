@@ -30,7 +30,7 @@ var reasons = [endOfReasons]struct{ name, meaning string }{
 	Varying:  {"varying", "The signer, class, confidence or stage of their source changes around them."},
 	Special:  {"special", "They, or a claim of the same second, have a period, cosigner, retraction, finding or the like."},
 	Cited:    {"cited", "A vote, a correction or a copy refers to them."},
-	Decided:  {"decided", "They were stored before the last decision or gold label on their question."},
+	Decided:  {"decided", "They were stored before the last decision or gold label on their question, or agree with that decision."},
 	Aliased:  {"aliased", "Their question has several names, or had them when they were stored."},
 	Imported: {"imported", "Their source has imports."},
 	Denied:   {"denied", "Their source has a denial on the question."},

@@ -30,6 +30,22 @@ type Claim struct {
 	Changed bool
 	// Cited says that another record refers to it, and SourceImports that its source has imports.
 	Cited, SourceImports bool
+	// Agrees has the decided values of its question that it agrees with.
+	Agrees []assertion.DecidedValue
+}
+
+// Agreements has a test for each decided value of a question, which says whether a claim agrees with it. Package
+// decided makes them.
+type Agreements map[assertion.DecidedValue]func(*assertion.Claim) bool
+
+// Of returns the decided values that a claim agrees with, in no order.
+func (a Agreements) Of(c *assertion.Claim) (values []assertion.DecidedValue) {
+	for value, agrees := range a {
+		if agrees(c) {
+			values = append(values, value)
+		}
+	}
+	return values
 }
 
 // Plan says what becomes of the old claims on one question.
@@ -82,6 +98,7 @@ type fact struct {
 	style                 Style
 	value                 uint64
 	complete, late, cited bool
+	agrees                []assertion.DecidedValue
 	// unfit says that it can be part of no stretch, for the reason.
 	unfit  bool
 	reason Reason
@@ -134,7 +151,7 @@ func (p *Planner) noteOnSource(c *assertion.Claim) {
 }
 
 func (p *Planner) factOf(c Claim) fact {
-	f := fact{commit: c.Commit, style: StyleOf(c.Claim), late: c.Late, cited: c.Cited}
+	f := fact{commit: c.Commit, style: StyleOf(c.Claim), late: c.Late, cited: c.Cited, agrees: c.Agrees}
 	f.reason, f.unfit = p.question.Holds(c.Commit.Index)
 
 	switch {
@@ -206,6 +223,8 @@ type source struct {
 	open bool
 	// seen has its last values, and running those of them that every reading has had since their last one.
 	seen, running map[uint64]bool
+	// agreed has the decided values that one of its readings agrees with.
+	agreed []assertion.DecidedValue
 	// wanted is how many values it follows, or 0 until its base has been read.
 	wanted int
 	// newer is the reading that was read last. Whether it is kept also depends on the next one.
@@ -272,7 +291,7 @@ func (p *Planner) beginStretch(s *source, reading []fact, base assertion.Positio
 
 	clear(s.seen)
 	clear(s.running)
-	s.open, s.style, s.wanted = true, style, 0
+	s.open, s.style, s.wanted, s.agreed = true, style, 0, nil
 	s.stretches = append(s.stretches, Stretch{Base: base})
 	p.continueStretch(s, reading)
 	s.why = why
@@ -286,6 +305,9 @@ func (p *Planner) continueStretch(s *source, reading []fact) {
 
 	stretch := &s.stretches[len(s.stretches)-1]
 	s.keep, s.why = needed, Recent
+	if s.noteAgreement(reading) && !needed {
+		s.keep, s.why = true, Decided
+	}
 	for i := range reading {
 		s.newer = append(s.newer, Dated{reading[i].commit.Position, p.timestamp})
 		stretch.Committed = max(stretch.Committed, reading[i].commit.At)
@@ -324,6 +346,18 @@ func (s *source) follow(reading []fact) (needed bool) {
 		}
 	}
 	return needed
+}
+
+// noteAgreement reports whether a reading is the last of its stretch to agree with a decided value.
+func (s *source) noteAgreement(reading []fact) (last bool) {
+	for i := range reading {
+		for _, value := range reading[i].agrees {
+			if !slices.Contains(s.agreed, value) {
+				s.agreed, last = append(s.agreed, value), true
+			}
+		}
+	}
+	return last
 }
 
 // settle holds the reading that was read last, or lets it expire.

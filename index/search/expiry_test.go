@@ -30,7 +30,7 @@ func (s *store) expire(q assertion.Question) {
 	state := view.Expiry()
 	horizon, err := view.HorizonOf(state.Target(view.Applied().CommittedAt))
 	check(s.t, err)
-	plan, err := view.PlanExpiry(q, horizon, s.t.Context().Err)
+	plan, err := view.PlanExpiry(q, horizon, nil, s.t.Context().Err)
 	check(s.t, err)
 
 	var queue expiry.Queue

@@ -8,6 +8,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/index/expiry"
+	"github.com/stemedb/stemedb/index/expiry/decided"
 )
 
 const (
@@ -212,8 +213,13 @@ func (w *sweep) matters(v *index.View, q assertion.Question, c *assertion.Claim)
 // thin plans a question, and sends steps for as long as there is enough for one. It returns how many claims should expire.
 func (w *sweep) thin(ctx context.Context, q assertion.Question, horizon assertion.Horizon) (claims uint64, _ error) {
 	var plan *expiry.Plan
-	err := w.read(func(v *index.View) (err error) {
-		plan, err = v.PlanExpiry(q, horizon, func() error { return w.log.GiveWay(ctx) })
+	err := w.read(func(v *index.View) error {
+		agreements, err := decided.Agreements(v, q)
+		if err != nil {
+			return err
+		}
+
+		plan, err = v.PlanExpiry(q, horizon, agreements, func() error { return w.log.GiveWay(ctx) })
 		return err
 	})
 	if err != nil {

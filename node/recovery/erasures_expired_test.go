@@ -97,7 +97,7 @@ func (c *expiring) expire(claims ...*assertion.Assertion) {
 		succeed(c.t, err)
 
 		for _, a := range claims {
-			plan, err := v.PlanExpiry(assertion.Question{Subject: a.Subject, Predicate: a.Predicate}, step.Horizon, c.t.Context().Err)
+			plan, err := v.PlanExpiry(assertion.Question{Subject: a.Subject, Predicate: a.Predicate}, step.Horizon, nil, c.t.Context().Err)
 			succeed(c.t, err)
 			queue.Add(plan)
 		}

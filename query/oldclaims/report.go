@@ -7,6 +7,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/expiry"
+	"github.com/stemedb/stemedb/index/expiry/decided"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/query"
 )
@@ -132,7 +133,12 @@ func (c *counter) countBelow(prefixes []string) error {
 }
 
 func (c *counter) count(q assertion.Question, horizon assertion.Horizon) error {
-	plan, err := c.View.PlanExpiry(q, horizon, c.Step)
+	agreements, err := decided.Agreements(c.View, q)
+	if err != nil {
+		return err
+	}
+
+	plan, err := c.View.PlanExpiry(q, horizon, agreements, c.Step)
 	if err != nil {
 		return err
 	}

@@ -41,7 +41,9 @@ type ledger struct {
 
 // state is the claims that count at one moment, and the rules by which they are compared.
 type state struct {
-	claims    []entry
+	claims []entry
+	// visible also has the claims that were replaced, or whose period has ended.
+	visible   []entry
 	tolerance float64
 	changes   bool
 }
@@ -49,14 +51,11 @@ type state struct {
 // at returns what counts at a time: the last word of each agent on each source. An agent either gives
 // values or denies them, and its denials do not replace each other.
 func (l *ledger) at(now uint64) state {
-	var valid []entry
-	for _, e := range l.entries {
-		if !e.retracted && !l.revoked[e.agent] && !l.withdrawn[e.source] && e.from <= now && (e.until == 0 || now < e.until) {
-			valid = append(valid, e)
-		}
-	}
-	valid = withoutInterim(valid)
-	s := state{tolerance: l.tolerance, changes: l.changes}
+	visible := slices.DeleteFunc(slices.Clone(l.entries), func(e entry) bool {
+		return e.retracted || l.revoked[e.agent] || l.withdrawn[e.source] || e.from > now
+	})
+	valid := withoutInterim(slices.DeleteFunc(slices.Clone(visible), func(e entry) bool { return e.until != 0 && e.until <= now }))
+	s := state{visible: visible, tolerance: l.tolerance, changes: l.changes}
 	for _, e := range valid {
 		replaced := slices.ContainsFunc(valid, func(later entry) bool {
 			return later.source == e.source && later.agent == e.agent && later.made > e.made && (!e.denies || later.value == e.value)
@@ -144,6 +143,9 @@ func (r *ruling) ground(now state) string {
 		if !repeats {
 			return e.source + " contradicts it as it did not then"
 		}
+		if r.relapsed(now, e.source) {
+			return e.source + " has agreed since, and contradicts it now"
+		}
 	}
 	had := slices.DeleteFunc(r.then.supporting(r.value), func(e entry) bool { return r.then.mayBeOutdated(e, r.then.claims) })
 	if len(had) > 0 && weight(r.remainingSupport(now)) <= weight(had)/2+1e-9 {
@@ -159,6 +161,17 @@ func (r *ruling) ground(now state) string {
 		return "no source is left"
 	}
 	return ""
+}
+
+// relapsed reports whether a source has given the decided value since the decision, other than by giving it all along.
+func (r *ruling) relapsed(now state, source string) bool {
+	ofSource := func(e entry) bool { return e.source == source }
+	if slices.ContainsFunc(r.then.supporting(r.value), ofSource) && slices.ContainsFunc(now.supporting(r.value), ofSource) {
+		return false
+	}
+	return slices.ContainsFunc(now.visible, func(e entry) bool {
+		return ofSource(e) && e.made >= r.made && e.value != noValue && !e.denies && now.near(e.value, r.value)
+	})
 }
 
 // remainingSupport returns the claims for a decided value, and the earlier ones of the sources that have repeated
