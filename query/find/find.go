@@ -87,7 +87,7 @@ func matching(r query.Reader, f FindRequest, conditions []*Condition, out *v1.Fi
 	}
 	hurried, cancel := r.Within(f.Patience)
 	defer cancel()
-	m := matcher{Reader: hurried, request: f, conditions: conditions, outweighed: make([]nameSample, len(conditions)),
+	m := matcher{Reader: hurried, request: f, conditions: conditions, outweighed: make([]nameSample, len(conditions)), ties: TieCounts{},
 		ranking: NewRanking(ScalesOf(description), f.Descending, f.Window.Offset+f.Window.Limit)}
 	var cut []string
 	switch err := eachCandidate(hurried, f.Ask, conditions, m.test); {
@@ -120,6 +120,7 @@ func matching(r query.Reader, f FindRequest, conditions []*Condition, out *v1.Fi
 			out.Notes = append(out.Notes, outweighedNote(conditions[i], subjects))
 		}
 	}
+	out.Notes = append(out.Notes, m.ties.Notes(conditions, out.Truncated)...)
 	out.Notes = append(out.Notes, m.ranking.Notes(f.Sort)...)
 	return m.ranking.Subjects(), nil
 }
@@ -161,6 +162,7 @@ type matcher struct {
 	tested     int
 	// outweighed has for each condition the subjects on which only a losing value meets it.
 	outweighed []nameSample
+	ties       TieCounts
 	// partlyRead are the subjects with a question that has more claims than were read, and unanswered those with one
 	// that could not be read at all.
 	partlyRead, unanswered nameSample
@@ -189,6 +191,7 @@ func (m *matcher) test(subject string) error {
 		partly = partly || q.truncated
 		return q, err
 	}
+	var byTie []*Condition
 	for i, c := range m.conditions {
 		q, err := resolve(c.Predicate)
 		if err != nil {
@@ -201,11 +204,15 @@ func (m *matcher) test(subject string) error {
 			}
 			return nil
 		}
+		if c.DependsOnTie(q) {
+			byTie = append(byTie, c)
+		}
 	}
 	q, err := resolve(m.request.Sort)
 	if err == nil {
 		m.tested++
 		m.ranking.Add(subject, q.Held)
+		m.ties.Add(byTie)
 	}
 	return err
 }
@@ -213,7 +220,9 @@ func (m *matcher) test(subject string) error {
 // Tested are the values of a question that a condition is tested on.
 type Tested struct {
 	// Held are the shown values that are neither denied nor unknown, and lost are all others.
-	Held, lost            []assertion.ObjectValue
+	Held, lost []assertion.ObjectValue
+	// outcomes has what Held would be if each side of a tie won.
+	outcomes              [][]assertion.ObjectValue
 	status                lens.Status
 	truncated, unanswered bool
 	// Expired says that it is unanswered because its past has expired.
@@ -236,6 +245,6 @@ func ToTest(r query.Reader, a query.Ask, l lens.Lens) (out Tested, err error) {
 		}
 	}
 	out.status, out.truncated, out.unanswered = resolution.Conflict.Status, q.Truncated, q.Unanswered
-	out.Expired = q.Expired != nil
+	out.Expired, out.outcomes = q.Expired != nil, outcomesOfTie(&q.Rules, j.Shown)
 	return out, nil
 }

@@ -72,6 +72,8 @@ type Table struct {
 	candidates EntitySet
 	// tied, challenged, truncated and expired count such cells among the rows that were sent.
 	tied, challenged, truncated, expired int
+	// ties counts the rows of all pages that meet a condition only by a tie.
+	ties find.TieCounts
 	// untested says that a row was to be selected or sorted by a question whose past has expired.
 	untested atomic.Bool
 	// ruled counts those whose value is a preferred source's, and outvoted those of them that the evidence is against.
@@ -88,7 +90,7 @@ func (m *Maker) Table(r query.Reader, req TableRequest) (*Table, error) {
 	if err != nil {
 		return nil, err
 	}
-	table := &Table{r: r, maker: m, req: req, columns: map[string]*tableColumn{}, filled: map[string]bool{}, unanswered: map[string]bool{}}
+	table := &Table{r: r, maker: m, req: req, columns: map[string]*tableColumn{}, filled: map[string]bool{}, unanswered: map[string]bool{}, ties: find.TieCounts{}}
 	table.sources, err = sourcesOf(r, req.Imports)
 	if err != nil {
 		return nil, err
@@ -227,6 +229,7 @@ func (t *Table) page(entities pass.Walk) pass.Walk {
 				return nil
 			}
 			t.end.Total++
+			t.ties.Add(m.byTie)
 			if t.end.Total > t.req.Window.Offset && t.end.Total <= end {
 				return visit(name)
 			}
@@ -256,6 +259,7 @@ func (t *Table) sorted(entities pass.Walk, end int, visit func(string) error) er
 	err = pass.InOrderAhead(t.r, entities, 1, t.tested(), t.match, func(name string, m tableMatch) error {
 		if m.matches {
 			order.Add(name, m.sortedBy)
+			t.ties.Add(m.byTie)
 		}
 		return nil
 	})
@@ -271,6 +275,8 @@ func (t *Table) sorted(entities pass.Walk, end int, visit func(string) error) er
 type tableMatch struct {
 	matches  bool
 	sortedBy []assertion.ObjectValue
+	// byTie are the conditions that it meets only by a tie.
+	byTie []*find.Condition
 }
 
 // tested is what match is likely to read of an entity.
@@ -295,23 +301,27 @@ func (t *Table) match(r query.Reader, name string) (m tableMatch, err error) {
 			return m, err
 		}
 	}
-	held := func(predicate string) ([]assertion.ObjectValue, error) {
+	resolve := func(predicate string) (find.Tested, error) {
 		if kept, err := pass.WithoutAgentName(r, t.req.Filter.Subject, name, []string{predicate}); err != nil || len(kept) == 0 {
-			return nil, err
+			return find.Tested{}, err
 		}
 		a := t.req.About(name, predicate)
 		if err := pass.ReadAhead(r, a, []string{predicate}); err != nil {
-			return nil, err
+			return find.Tested{}, err
 		}
 		q, err := find.ToTest(r, a, t.req.Lens)
 		if q.Expired {
 			t.untested.Store(true)
 		}
-		return q.Held, err
+		return q, err
 	}
 	for _, c := range t.conditions {
-		if values, err := held(c.Predicate); err != nil || !c.MetBy(values) {
+		q, err := resolve(c.Predicate)
+		if err != nil || !c.MetBy(q.Held) {
 			return m, err
+		}
+		if c.DependsOnTie(q) {
+			m.byTie = append(m.byTie, c)
 		}
 	}
 	if len(t.req.Verdicts) > 0 {
@@ -320,9 +330,11 @@ func (t *Table) match(r query.Reader, name string) (m tableMatch, err error) {
 		}
 	}
 	if t.req.Sort != "" {
-		if m.sortedBy, err = held(t.req.Sort); err != nil {
+		q, err := resolve(t.req.Sort)
+		if err != nil {
 			return m, err
 		}
+		m.sortedBy = q.Held
 	}
 	m.matches = len(t.conditions)+len(t.req.Verdicts) > 0 || len(m.sortedBy) > 0 && t.columns[t.req.Sort] != nil
 	if m.matches {
@@ -463,6 +475,7 @@ func cellsNote(n int, ofOne, ofSeveral string) string {
 
 func (t *Table) addNotes() error {
 	t.noteMisfits()
+	t.end.Notes = append(t.end.Notes, t.ties.Notes(t.conditions, t.end.AtLeast)...)
 	if t.unlearnt {
 		t.end.Notes = append(t.end.Notes, "no reliability has been learnt yet, so the truth lens answers like consensus")
 	}

@@ -13,6 +13,7 @@ func (t *Table) sortedByLabel(entities pass.Walk, end int, visit func(string) er
 	err := pass.InOrderAhead(t.r, entities, 1, t.tested(), t.matchWithLabel, func(name string, m tableMatch) error {
 		if m.matches {
 			order.Add(name, m.sortedBy)
+			t.ties.Add(m.byTie)
 		}
 		return nil
 	})
