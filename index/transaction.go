@@ -92,37 +92,51 @@ func (b *Batch) judgeTransaction(t *assertion.Transaction, hashes []assertion.Ha
 
 // ChangedSince returns those questions of some claims on which something has changed, after a log index, what one of
 // their signers says for their source. They are in the order of the claims. Aliases count within the prefix scope.
-func (v *View) ChangedSince(claims []*assertion.Assertion, index uint64, scope string) (changed []assertion.Question, _ error) {
-	horizon, err := v.HorizonAt(index)
-	if err != nil {
-		return nil, err
-	}
-
+// erased says that there is a later erasure, which may have changed any question, since nothing tells what it was about.
+//
+// The index 0 asks only on which questions a signer has a claim, whether that counts or not.
+func (v *View) ChangedSince(claims []*assertion.Assertion, index uint64, scope string) (changed []assertion.Question, erased bool, _ error) {
 	// A publication that is under way counts, because applying will not look at its records again.
 	stored := &View{db: v.db, snapshot: v.snapshot, head: v.head}
 	cells, err := stored.cellsOf(claims, scope)
 	if err != nil {
-		return nil, err
+		return nil, false, err
+	}
+	if index == 0 {
+		changed, err = questionsWhere(cells, stored.hasOwnClaim)
+		return changed, false, err
+	}
+
+	horizon, err := v.HorizonAt(index)
+	if err != nil {
+		return nil, false, err
 	}
 	if err := stored.markDoubts(cells, horizon); err != nil {
-		return nil, err
+		return nil, false, err
 	}
 
 	history := changeHistory{now: stored, index: index, horizon: horizon, scope: scope}
+	doubted := slices.DeleteFunc(cells, func(c *signerCell) bool { return !c.doubted })
+	changed, err = questionsWhere(doubted, history.changed)
+	return changed, history.erased, err
+}
+
+// questionsWhere returns the questions of the cells that pass a test, each once.
+func questionsWhere(cells []*signerCell, test func(*signerCell) (bool, error)) (questions []assertion.Question, _ error) {
 	for _, cell := range cells {
-		if !cell.doubted || slices.Contains(changed, cell.Question) {
+		if slices.Contains(questions, cell.Question) {
 			continue
 		}
 
-		differs, err := history.changed(cell)
+		passes, err := test(cell)
 		if err != nil {
 			return nil, err
 		}
-		if differs {
-			changed = append(changed, cell.Question)
+		if passes {
+			questions = append(questions, cell.Question)
 		}
 	}
-	return changed, nil
+	return questions, nil
 }
 
 // cellID names what one signer says for one source on one question.

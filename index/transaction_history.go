@@ -12,7 +12,6 @@ import (
 //   - The signer has signed a claim of the cell, with any key of its line and under any name of the question.
 //   - A record has withdrawn, restored, reviewed or moved such a claim, or has retracted or reinstated the source.
 //   - An alias, a succession or a revocation has changed which claims and records belong to the cell.
-//   - Anything was erased, because nothing tells which questions an erasure was about.
 type changeHistory struct {
 	now *View
 	// horizon is HorizonAt of index.
@@ -45,8 +44,8 @@ func (h *changeHistory) load() error {
 }
 
 func (h *changeHistory) changed(cell *signerCell) (bool, error) {
-	if err := h.load(); err != nil || h.erased {
-		return h.erased, err
+	if err := h.load(); err != nil {
+		return false, err
 	}
 
 	changed, err := h.sourceChanged(cell.source)
@@ -70,6 +69,21 @@ func (h *changeHistory) changed(cell *signerCell) (bool, error) {
 			})
 			if err != nil || changed {
 				return changed, err
+			}
+		}
+	}
+	return false, nil
+}
+
+// hasOwnClaim reports whether any stored claim belongs to a cell. One that was erased has left no trace, but expiry
+// always leaves a later claim of the same signer.
+func (v *View) hasOwnClaim(cell *signerCell) (bool, error) {
+	present := changeHistory{now: v, then: v}
+	for _, subject := range cell.names.subjects {
+		for _, predicate := range cell.names.predicates {
+			found, err := present.anyOwnClaim(cell, question(subject, predicate), func(*storedClaim) (bool, error) { return true, nil })
+			if err != nil || found {
+				return found, err
 			}
 		}
 	}

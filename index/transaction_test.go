@@ -106,7 +106,7 @@ func (l *conditionLog) changed(since uint64, scope string, claims ...*assertion.
 		l.t.Fatal(err)
 	}
 	defer v.Close()
-	changed, err := v.ChangedSince(claims, since, scope)
+	changed, _, err := v.ChangedSince(claims, since, scope)
 	if err != nil {
 		l.t.Fatal(err)
 	}
@@ -187,9 +187,6 @@ func changingCases() map[string]conditionCase {
 		"a revocation that voids a retraction": func(l *conditionLog, own *assertion.Assertion) (_, _ entries) {
 			return entries{asAdmin(l.supersedes("other", assertion.Retracts, own))}, entries{voidsAfter("other", 0)}
 		},
-		"an erasure": func(_ *conditionLog, own *assertion.Assertion) (_, _ entries) {
-			return nil, entries{&assertion.Erasure{ID: "1", Reason: "r", Claims: []assertion.Hash{own.ContentHash()}}}
-		},
 	}
 }
 
@@ -232,6 +229,9 @@ func harmlessCases() map[string]conditionCase {
 		"an edition that withdraws another question": func(l *conditionLog, own *assertion.Assertion) (_, _ entries) {
 			colour := l.says("owner", namedAs("phone", "colour"))
 			return entries{colour}, indextest.Edition(assertion.Hash{7}, own.SourceHash, conditionTime, nil, []*assertion.Assertion{colour})
+		},
+		"an erasure, which is reported by itself": func(_ *conditionLog, own *assertion.Assertion) (_, _ entries) {
+			return nil, entries{&assertion.Erasure{ID: "1", Reason: "r", Claims: []assertion.Hash{own.ContentHash()}}}
 		},
 		"an earlier erasure": func(*conditionLog, *assertion.Assertion) (_, _ entries) {
 			return entries{&assertion.Erasure{ID: "1", Reason: "r", Claims: []assertion.Hash{{9}}}}, entries{&assertion.Predicate{Name: "colour"}}

@@ -199,12 +199,12 @@ func (w *write) checkCondition(v View, c *conditionalWrite) (err error) {
 		}
 	}
 
-	changed, err := v.ChangedSince(c.claims, *w.UnchangedSince, w.scope())
+	changed, erased, err := v.ChangedSince(c.claims, *w.UnchangedSince, w.scope())
 	if err != nil {
 		return err
 	}
-	if len(changed) > 0 {
-		return changedSince(*w.UnchangedSince, changed)
+	if len(changed) > 0 || erased {
+		return c.conflict(*w.UnchangedSince, changed, erased)
 	}
 
 	c.checked = v.Applied().Index
@@ -241,14 +241,45 @@ func (c *conditionalWrite) findEarlierTry(v View) (index uint64, _ error) {
 	return index, nil
 }
 
-func changedSince(index uint64, questions []assertion.Question) error {
+// conflict is the refusal for a condition that does not hold. After an erasure it lists every question of the write,
+// because any of them may have lost a claim.
+func (c *conditionalWrite) conflict(index uint64, changed []assertion.Question, erased bool) error {
+	f := &fault.Error{Code: v1.CodeChangedSince, Field: "unchanged_since", Questions: changed,
+		Fix: "read again, and repeat the write with the index of that answer"}
+	if erased {
+		f.Questions = c.questions()
+	}
+
+	switch {
+	case len(changed) == 0:
+		f.Detail = fmt.Sprintf("an erasure since the log index %d counts as a change of every question, so nothing was stored; "+
+			"no other change was found on %s", index, nameQuestions(f.Questions))
+	case index == 0:
+		f.Detail = fmt.Sprintf("this signer has already written %s for this source, so nothing was stored", nameQuestions(changed))
+		f.Fix = "to change what it says, read the question, and repeat the write with the index of that answer"
+	default:
+		f.Detail = fmt.Sprintf("what this signer says on %s has changed since the log index %d, so nothing was stored", nameQuestions(changed), index)
+	}
+	return f
+}
+
+// questions returns those of the claims, each once.
+func (c *conditionalWrite) questions() (questions []assertion.Question) {
+	for _, claim := range c.claims {
+		q := assertion.Question{Subject: claim.Subject, Predicate: claim.Predicate}
+		if !slices.Contains(questions, q) {
+			questions = append(questions, q)
+		}
+	}
+	return questions
+}
+
+func nameQuestions(questions []assertion.Question) string {
 	names := fmt.Sprintf("(%q, %q)", fault.Excerpt(questions[0].Subject), fault.Excerpt(questions[0].Predicate))
 	if len(questions) > 1 {
 		names += fmt.Sprintf(" and %d more", len(questions)-1)
 	}
-	return &fault.Error{Code: v1.CodeChangedSince, Field: "unchanged_since", Questions: questions,
-		Detail: fmt.Sprintf("what this signer says on %s has changed since the log index %d, so nothing was stored", names, index),
-		Fix:    "read again, and repeat the write with the index of that answer"}
+	return names
 }
 
 // refuseUncounted refuses the write if one of its claims would not count. Other signers never stop it, and nothing

@@ -39,8 +39,9 @@ type View interface {
 	LastSettlements(subjects, predicates []string, before assertion.Position) ([]assertion.Recorded[*assertion.Settlement], error)
 	// AliasHistory returns every record that has set or removed an alias, oldest first.
 	AliasHistory(a *assertion.Alias) ([]assertion.Recorded[*assertion.Alias], error)
-	// ChangedSince returns the questions of some claims on which their signers' statements have changed after a log index.
-	ChangedSince(claims []*assertion.Assertion, index uint64, scope string) ([]assertion.Question, error)
+	// ChangedSince returns the questions of some claims on which their signers' statements have changed after a log index,
+	// and whether anything was erased since. For the index 0 they are those on which a signer has a claim.
+	ChangedSince(claims []*assertion.Assertion, index uint64, scope string) (changed []assertion.Question, erased bool, err error)
 	// APIKeys returns the newest state of every API key.
 	APIKeys() ([]*assertion.APIKey, error)
 	// SignedOutThrough returns the expiry up to which all sessions of an identity have ended, or 0.
