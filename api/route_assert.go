@@ -52,7 +52,7 @@ func batchRoute() route {
 			{in: inQuery, name: "standing", schema: `{"type":"boolean","default":false}`,
 				description: "Name the denials and announced periods that complete claims leave in place. Nodes that do not know complete claims refuse this parameter."},
 			{in: inQuery, name: "unchanged_since", schema: `{"type":"integer","minimum":0}`,
-				description: "The log index of an answer or a write. The claims are then stored together or not at all, and only if nothing has changed since what their signer says for their source on their questions. Each needs an event id, and must count. At most 512 claims and 256 KiB."},
+				description: "The log index of a read or of a conditional write. The claims are then stored together or not at all, and only if nothing has changed since what their signer says for their source on their questions. With 0, the signer must have said nothing there. Each needs an event id, and must count. At most 512 claims and 256 KiB."},
 			{in: inQuery, name: "cluster_id", schema: `{"type":"string","minLength":1}`,
 				description: "The cluster that `unchanged_since` is from. Any other cluster, such as a restored one, refuses the write. The header `X-Stemedb-Cluster` does the same."},
 		},

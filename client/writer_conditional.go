@@ -18,8 +18,9 @@ const (
 )
 
 // UnchangedSince returns a Writer whose calls have a condition, and store all of their rows or none. The condition is
-// that nothing has changed what this signer says for this source on their questions since a log index, such as that of
-// an answer or of a write. Other sources and other signers never conflict.
+// that nothing has changed what this signer says for this source on their questions since a log index. Take that from
+// a read or from a conditional write. With 0, the signer must have said nothing there. Other sources and other signers
+// never conflict.
 //
 // If something has, the error wraps an *Error with the code v1.CodeChangedSince, whose Questions name it. A row that
 // would be refused or quarantined, or would not count, fails the call too. A call takes v1.MaxConditionalClaims values.

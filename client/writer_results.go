@@ -14,7 +14,8 @@ type Written struct {
 	Status v1.Status
 	// Hashes has the hash of the claim for each distinct value. If the row was signed twice, those of the first try follow.
 	Hashes []assertion.Hash
-	// Index is a log index at which reads see the row.
+	// Index is a log index at which reads see the row. Only that of a conditional write is safe for UnchangedSince,
+	// because any other may lie behind a concurrent change.
 	Index uint64
 	// Counts is true if the source said just this when the row was committed. If not, WhyNot or Err has the reason.
 	Counts bool

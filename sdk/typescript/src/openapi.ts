@@ -5660,7 +5660,7 @@ export interface components {
             opposed?: boolean;
             /** @description A row of matched records was split since, or merged with one that was decided differently. */
             regrouped?: boolean;
-            /** @description A source has contradicted the value again, on a fact that changes. */
+            /** @description A source has contradicted the value again: after agreeing with it, or on a fact that changes. */
             repeated?: boolean;
             value: components["schemas"]["Object"];
             /** @description The value has lost at least half of its support. */
@@ -7635,7 +7635,7 @@ export interface operations {
                 after_index?: number;
                 /** @description Name the denials and announced periods that complete claims leave in place. Nodes that do not know complete claims refuse this parameter. */
                 standing?: boolean;
-                /** @description The log index of an answer or a write. The claims are then stored together or not at all, and only if nothing has changed since what their signer says for their source on their questions. Each needs an event id, and must count. At most 512 claims and 256 KiB. */
+                /** @description The log index of a read or of a conditional write. The claims are then stored together or not at all, and only if nothing has changed since what their signer says for their source on their questions. With 0, the signer must have said nothing there. Each needs an event id, and must count. At most 512 claims and 256 KiB. */
                 unchanged_since?: number;
                 /** @description The cluster that `unchanged_since` is from. Any other cluster, such as a restored one, refuses the write. The header `X-Stemedb-Cluster` does the same. */
                 cluster_id?: string;

@@ -20,7 +20,7 @@ def parameters(unchanged_since: object, cluster_id: object) -> dict[str, object]
 
     whole = not isinstance(unchanged_since, bool)
     if not (whole and isinstance(unchanged_since, numbers.Integral)) or unchanged_since < 0:
-        detail = f"got {unchanged_since!r:.50}; give the index of an answer, a table or a write"
+        detail = f"got {unchanged_since!r:.50}; give the index of a read or of a conditional write"
         raise InvalidError("invalid_field", "unchanged_since", detail)
 
     if cluster_id is not None:

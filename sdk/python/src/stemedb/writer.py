@@ -45,7 +45,7 @@ class Written(TypedDict):
     status: str  # exists only if nothing of the row was new
     hash: str  # of the claim for the first value
     hashes: list[str]  # for each distinct value; if it was signed twice, then for the first try
-    index: int  # a log index at which reads see the row
+    index: int  # at which reads see the row; safe as a condition only if this write had one
     counts: bool  # the source said just this when the row was committed
     why_not: NotRequired[WhyNot]
     standing: list[StandingClaim]  # the signer's denials and announced periods that stay
@@ -153,10 +153,11 @@ class AsyncWriter:
         An invalid row raises InvalidError before anything is sent. If a row is refused or
         quarantined, or a request fails, WriteError says which rows were stored.
 
-        With `unchanged_since`, the `index` of an answer, a table or a write, the rows are one
+        With `unchanged_since`, the `index` of a read or of a conditional write, the rows are one
         transaction. If anything has changed since then what this signer says for this source on
-        any of their questions, it raises ChangedSinceError. Other sources and other signers never
-        conflict. With the `cluster_id` that the index is from, it also fails after a restore.
+        any of their questions, it raises ChangedSinceError. With 0, the signer must have said
+        nothing there. Other sources and other signers never conflict. With the `cluster_id` that
+        the index is from, it also fails after a restore.
         """
         condition = _condition.parameters(unchanged_since, cluster_id)
         statements = list(self._statements(rows, conditional=bool(condition)))

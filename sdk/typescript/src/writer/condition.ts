@@ -8,8 +8,9 @@ import type { Statement } from "./statement.js";
 /** Makes a write conditional, and its rows one transaction. */
 export interface Condition {
   /**
-   * The `index` of an answer, a table or a write. If anything has changed since then what this signer says for this
-   * source on any of the questions, nothing is stored. Other sources and other signers never conflict.
+   * The `index` of a read or of a conditional write. If anything has changed since then what this signer says for this
+   * source on any of the questions, nothing is stored. With 0, the signer must have said nothing there. Other sources
+   * and other signers never conflict.
    */
   unchanged_since?: number;
   /** The cluster that the index is from, so that the write fails after a restore. */
@@ -31,7 +32,7 @@ export function conditionOf(options: Condition): Condition | undefined {
   }
 
   if (!Number.isSafeInteger(unchanged_since) || unchanged_since < 0) {
-    refuse("invalid_field", "unchanged_since", "give the index of an answer, a table or a write");
+    refuse("invalid_field", "unchanged_since", "give the index of a read or of a conditional write");
   }
   if (cluster_id != null) string(cluster_id, "cluster_id");
   return { unchanged_since, cluster_id };

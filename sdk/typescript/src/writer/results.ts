@@ -12,7 +12,7 @@ export interface Written {
   hash: string;
   /** One for each distinct value. If the row was signed twice, those of the first try follow. */
   hashes: string[];
-  /** A log index at which reads see the row. */
+  /** A log index at which reads see the row. It is safe for `unchanged_since` only if this write was conditional. */
   index: number;
   /** Whether the source said just this when the row was committed. */
   counts: boolean;
