@@ -42,10 +42,15 @@ func (d *DB) eachTeam(r pebble.Reader, source assertion.Hash, visit func(team st
 	})
 }
 
+// HasEditions is false if no source has ever had an edition. It reads nothing.
+func (v *View) HasEditions() bool {
+	return !v.db.used.lacks(aboutEdition) || !v.db.used.lacks(aboutTeam)
+}
+
 // Editions returns the latest edition of each team on a source that is dated up to until and not undone.
 // The caller must not change them.
 func (v *View) Editions(source assertion.Hash, until uint64) (editions assertion.Editions, err error) {
-	if v.db.used.lacks(aboutEdition) && v.db.used.lacks(aboutTeam) {
+	if !v.HasEditions() {
 		return nil, nil
 	}
 	if held, ok := v.editions[source]; ok && held.until == until {
@@ -137,7 +142,7 @@ func (v *View) EditionBefore(edition *assertion.ImportStep) (index uint64, previ
 // MayBeRenewed reports whether a source with an edition may have a claim on a question. It takes a few
 // seeks for each source of the question at most, however many others have editions.
 func (v *View) MayBeRenewed(subject, predicate string) (may bool, err error) {
-	if used := !v.db.used.lacks(aboutEdition) || !v.db.used.lacks(aboutTeam); !used || v.recounting() {
+	if used := v.HasEditions(); !used || v.recounting() {
 		return used, nil
 	}
 	raw, err := v.stateOf(questionStateKey(question(subject, predicate)))

@@ -9,7 +9,7 @@ import (
 // its successors until an administrator takes it over, although anybody may record the next edition.
 // The caller must not change them.
 func (v *View) Speakers(source assertion.Hash, until uint64) (speakers assertion.Editions, err error) {
-	if v.Keys() == nil || v.db.used.lacks(aboutEdition) && v.db.used.lacks(aboutTeam) {
+	if v.Keys() == nil || !v.HasEditions() {
 		return v.Editions(source, until)
 	}
 	if held, ok := v.speakers[source]; ok && held.until == until {

@@ -24,8 +24,8 @@
 //     Each is refused or stored by itself, and their results come in the same order. A restore keeps
 //     the order too, but makes a separate call for decisions that had a log entry of their own.
 //   - A batch with a condition is stored as a whole or not at all (conditional.go).
-//   - Whatever this node concludes about an entry, such as a quarantine, goes into the log with
-//     it, so that every node applies the same.
+//   - Whatever this node concludes about an entry, such as a quarantine or the standing rules that a
+//     description copies, goes into the log with it, so that every node applies the same.
 //   - A failure after the proposal is reported as an unknown outcome, never as a refusal. A failure
 //     to add hints to a response does not fail the write.
 //   - A refusal is a fault.Error, which has a code but no HTTP status.

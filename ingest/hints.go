@@ -39,6 +39,12 @@ func (w *write) addHints(claim *assertion.Assertion, answer *v1.AssertResponse) 
 				return err
 			}
 		}
+		unpreferred, err := w.unpreferred(r, claim)
+		if err != nil {
+			return err
+		}
+		answer.Warnings = unpreferred[claim]
+
 		own, err := r.OwnClaims(claim, answer.Index, w.corrected)
 		answer.OwnClaims = own.Claims
 		if err != nil || answer.Status != v1.StatusCreated {
@@ -57,7 +63,7 @@ func (w *write) addHints(claim *assertion.Assertion, answer *v1.AssertResponse) 
 			answer.Replaced = replaced[claim]
 		}
 		warnings, err := r.NameWarnings(claim)
-		answer.Warnings = warnings[claim]
+		answer.Warnings = append(answer.Warnings, warnings[claim]...)
 		return err
 	})
 	if mayOverrule {
@@ -175,8 +181,25 @@ func (w *write) warnBatch(index uint64, claims []*assertion.Assertion, indexes [
 		for i, claim := range claims {
 			results[indexes[i]].Warnings, results[indexes[i]].Replaced = warnings[claim], replaced[claim]
 		}
+		if err != nil {
+			return err
+		}
+
+		unpreferred, err := w.unpreferred(r, created...)
+		for i, claim := range claims {
+			results[indexes[i]].Warnings = append(results[indexes[i]].Warnings, unpreferred[claim]...)
+		}
 		return err
 	})
+}
+
+// unpreferred returns warnings for the claims that a standing rule ignores because of their signer. Staged claims
+// get none, since their own edition may take the source over.
+func (w *write) unpreferred(r query.Reader, claims ...*assertion.Assertion) (map[*assertion.Assertion][]v1.NameWarning, error) {
+	if w.staged() {
+		return nil, nil
+	}
+	return r.UnpreferredWarnings(claims...)
 }
 
 // hintBatch adds to the results of a batch the present state of the claims that were stored already. It waits
@@ -188,9 +211,11 @@ func (w *write) hintBatch(index uint64, claims []*assertion.Assertion, indexes [
 	if !slices.ContainsFunc(results, existed) {
 		return
 	}
-	w.readForHintsAt(index, func(r query.Reader) (err error) {
+	w.readForHintsAt(index, func(r query.Reader) error {
+		unpreferred, err := w.unpreferred(r, claims...)
 		for i := 0; i < len(claims) && err == nil; i++ {
 			if result := &results[indexes[i]]; existed(*result) {
+				result.Warnings = unpreferred[claims[i]]
 				result.Existing, result.Hint, err = r.Existing(claims[i], *result.Hash)
 			}
 		}

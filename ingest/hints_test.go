@@ -159,12 +159,12 @@ func TestRemovingAnAliasTellsWhichOthersStillJoinItsNames(t *testing.T) {
 func TestADescriptionWarnsOfAPreferredSourceWithoutClaims(t *testing.T) {
 	w := newWatched(t)
 	w.must(errorOf(w.Put(t.Context(), ingest.Request{}, &assertion.Predicate{Name: "colour", Values: assertion.ValuesOne})))
-	w.called("write predicate", "read local 1")
+	w.called("read", "write predicate", "read local 1")
 	answer, err := w.Put(t.Context(), ingest.Request{}, &assertion.Predicate{Name: "colour", Values: assertion.ValuesOne, Prefer: []string{"an atlas"}})
 	if err != nil || len(answer.Warnings) != 1 || answer.Warnings[0].Name != "an atlas" {
 		t.Errorf("%+v, %v", answer, err)
 	}
-	w.called("write predicate", "read local 2")
+	w.called("read", "write predicate", "read local 2")
 }
 
 func TestTheResponseNamesTheAssistantsClaimsThatAreOverruled(t *testing.T) {

@@ -23,7 +23,7 @@ type Inspector interface {
 // whatever it knows by then.
 func (w *write) inspect(ctx context.Context, entries []assertion.Entry, admitted []limits.EntryResult) error {
 	key := w.Key
-	var described *descriptions
+	var described *describedPredicates
 	for i, e := range entries {
 		a := &admitted[i].Admission
 		a.Authority = w.authority(ctx, e)
@@ -47,7 +47,7 @@ func (w *write) inspect(ctx context.Context, entries []assertion.Entry, admitted
 		signer.Vouched = w.Vouch && auth.May(key, auth.Write) && auth.May(key, auth.Review)
 		signer.Lenient = w.Lenient
 		if described == nil {
-			described = &descriptions{Writer: w.Writer}
+			described = &describedPredicates{Writer: w.Writer}
 		}
 		signer.Predicates = described
 		signer.Scope = w.scope()
@@ -60,8 +60,8 @@ func (w *write) inspect(ctx context.Context, entries []assertion.Entry, admitted
 	return nil
 }
 
-// descriptions tell the content defence how the predicates of one request are described on this node.
-type descriptions struct {
+// describedPredicates tell the content defence how the predicates of one request are described on this node.
+type describedPredicates struct {
 	*Writer
 	// The claims of a batch alternate between few predicates, so the latest answers are kept.
 	latest [8]struct {
@@ -72,7 +72,7 @@ type descriptions struct {
 }
 
 // HasManyValues says yes if the description cannot be read, which is the cautious answer. A local read does not wait.
-func (d *descriptions) HasManyValues(predicate string) (many bool) {
+func (d *describedPredicates) HasManyValues(predicate string) (many bool) {
 	for _, known := range d.latest[:min(d.reads, len(d.latest))] {
 		if known.predicate == predicate {
 			return known.many

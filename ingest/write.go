@@ -135,6 +135,9 @@ func (w *write) validateAndPut(entry assertion.Entry) (*v1.AssertResponse, error
 	if status, ok := entry.(*assertion.SourceStatus); ok {
 		return w.setStatus(status)
 	}
+	if description, ok := entry.(*assertion.Predicate); ok {
+		return w.describe(description)
+	}
 	return w.put(entry)
 }
 

@@ -11,6 +11,28 @@ import (
 	"github.com/stemedb/stemedb/internal/fault"
 )
 
+// Descriptions returns the description that applies to a name, and the one that was written under it if an
+// overlap makes that differ. The other fields are left empty.
+func (r Reader) Descriptions(name string) (*v1.Predicate, error) {
+	known := &v1.Predicate{Name: name}
+	applies, err := r.View.Predicate(name)
+	if err != nil {
+		return nil, err
+	}
+	if applies != nil {
+		known.Description, known.Authority = applies.Entry, applies.Authority
+	}
+
+	written, err := r.View.WrittenDescription(name)
+	if err != nil {
+		return nil, err
+	}
+	if written != nil && (applies == nil || !slices.Equal(written.Entry.Names(), applies.Entry.Names())) {
+		known.Written = written.Entry
+	}
+	return known, nil
+}
+
 // OverlapWarnings has a warning for each name of a stored description that another description lists too.
 func (r Reader) OverlapWarnings(d *assertion.Predicate) ([]v1.NameWarning, error) {
 	var warnings []v1.NameWarning
@@ -22,7 +44,7 @@ func (r Reader) OverlapWarnings(d *assertion.Predicate) ([]v1.NameWarning, error
 		if len(listing) < 2 {
 			continue
 		}
-		names, _, err := r.PredicateNames(name)
+		names, owner, err := r.PredicateNames(name)
 		if err != nil {
 			return nil, err
 		}
@@ -32,7 +54,7 @@ func (r Reader) OverlapWarnings(d *assertion.Predicate) ([]v1.NameWarning, error
 		for _, each := range listing {
 			other := each.Entry
 			if other.Name == name && name != names[0] {
-				remedy = overriddenRemedy(other, names)
+				remedy = overriddenRemedy(other, owner, names)
 			}
 		}
 		w.Message = fmt.Sprintf("%s, and belongs to %.80q, which was described last; %s", overlapText(name, w.Existing), names[0], remedy)
@@ -89,8 +111,11 @@ func (r Reader) DropInheritedAliases(d *assertion.Predicate) error {
 }
 
 // overriddenRemedy says what has become of a description whose name is now among those of another predicate.
-func overriddenRemedy(d *assertion.Predicate, names []string) string {
+func overriddenRemedy(d, owner *assertion.Predicate, names []string) string {
 	text := "its own schema and standing rules no longer apply"
+	if owner != nil && (d.Prefer != nil || d.Lens != "") && slices.Equal(d.Prefer, owner.Prefer) && d.Lens == owner.Lens {
+		text = "its own schema no longer applies"
+	}
 	left := slices.DeleteFunc(slices.Clone(d.Aliases), func(alias string) bool { return slices.Contains(names, alias) })
 	if len(left) > 0 {
 		text += ", and it is no longer joined with " + QuoteAll(left)

@@ -296,6 +296,8 @@ type ImportView interface {
 	Editions(source assertion.Hash, until uint64) (assertion.Editions, error)
 	// Speakers returns the edition of each team whose signer speaks for a source. It ignores scopes.
 	Speakers(source assertion.Hash, until uint64) (assertion.Editions, error)
+	// HasEditions is false if no source has ever had an edition. It reads nothing.
+	HasEditions() bool
 	// SourceName returns the text that a source's hash was made from, or "". It ignores scopes, so it
 	// may be shown only to a reader who has the source.
 	SourceName(source assertion.Hash) (string, error)

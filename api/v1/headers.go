@@ -31,8 +31,8 @@ const (
 	HeaderStage = "X-Stage"
 	// HeaderImport, with the id of an import, has the cluster note that the request's new claims belong to it.
 	HeaderImport = "X-Import"
-	// HeaderVerbatim, with the value true, stores decisions as they are sent. The node then adds no
-	// basis, so that a decision of an older format keeps its meaning.
+	// HeaderVerbatim, with the value true, stores decisions and descriptions of predicates as they are sent.
+	// The node then adds no basis and copies no standing rules, so that what was stored before keeps its meaning.
 	HeaderVerbatim = "X-Verbatim"
 	// HeaderPrefer, with the value PreferMinimal, leaves warnings, hints and replaced values out of the results of a batch.
 	// On any write, it skips the check whether the write counts.

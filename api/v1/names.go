@@ -23,10 +23,12 @@ func (s Suggestion) String() string {
 
 // NameWarning says that a stored claim is the first with its subject or predicate, while the
 // same name is in use with another spelling, or a similar name is. In the answer to the removal of
-// an alias, it says that the names are still joined.
+// an alias, it says that the names are still joined. Field tells the other kinds apart.
 type NameWarning struct {
 	// Field is subject or predicate, prefer for a preferred source that is not known, aliases for a name that
 	// several descriptions list, or alias for an alias that affects several predicates, or both values and subjects.
+	// It is schema for a description that drops a type, a unit or an alias, rules for one that gets the standing rules
+	// of a name, and source for a claim that is not preferred because another key signs its source's editions.
 	Field string `json:"field"`
 	// Name is the spelling in the claim.
 	Name string `json:"name"`
@@ -35,3 +37,11 @@ type NameWarning struct {
 	// Message says all of this in a sentence.
 	Message string `json:"message"`
 }
+
+// The values of NameWarning.Field for writes that change answers in a way that their author may not expect.
+// The SDKs log these.
+const (
+	WarningSchema = "schema"
+	WarningRules  = "rules"
+	WarningSource = "source"
+)

@@ -48,8 +48,8 @@ type AssertResponse struct {
 	// Overruled are the signer's claims from an assistant's words that this one takes the place of.
 	// They count until the signer supersedes them, which a memory does at once.
 	Overruled []OwnClaim `json:"overruled,omitempty"`
-	// Warnings are present if the claim introduces a name that resembles one in use, if an alias
-	// may do more or less than was meant, or if the names of a removed alias are still joined.
+	// Warnings are present if the claim introduces a name that resembles one in use, if a claim, an alias or a
+	// description may do more or less than was meant, or if the names of a removed alias are still joined.
 	Warnings []NameWarning `json:"warnings,omitempty"`
 	// Hint says how to bring back a claim that exists but was retracted.
 	Hint string `json:"hint,omitempty"`
@@ -157,7 +157,7 @@ type BatchResult struct {
 	// Overruled are the signer's claims from an assistant's words that this one takes the place of.
 	// They count until the signer supersedes them, which a memory does at once.
 	Overruled []OwnClaim `json:"overruled,omitempty"`
-	// Warnings are present if the claim introduces a name that resembles one in use, or if one of the
+	// Warnings are present if the claim introduces a name that resembles one in use, or if it or one of the
 	// first ten aliases of a batch may do more or less than was meant.
 	Warnings []NameWarning `json:"warnings,omitempty"`
 	// Hint says how to bring back a claim that exists but was retracted.

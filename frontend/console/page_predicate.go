@@ -81,7 +81,7 @@ func (v *visit) describe(d *assertion.Predicate) error {
 	}
 
 	for _, warning := range answer.Warnings {
-		if warning.Field == "aliases" {
+		if warning.Field != "prefer" {
 			v.warnings = append(v.warnings, warning.Message)
 		}
 	}

@@ -97,7 +97,7 @@ func (u *undoing) restoreNames(ctx context.Context, out *Undone) error {
 			if !before.Removed && d.Lens != "" {
 				before.Lens = cmp.Or(before.Lens, assertion.DefaultLens)
 			}
-			answer, err := u.node.DescribePredicate(ctx, before)
+			answer, err := u.node.DescribePredicate(client.Verbatim(ctx), before)
 			if err != nil {
 				return fmt.Errorf("describe %s as before: %w", table.Name(d.Name), err)
 			}

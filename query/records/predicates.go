@@ -1,7 +1,6 @@
 package records
 
 import (
-	"slices"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -59,23 +58,12 @@ func predicatesInScope(r query.Reader, after string, limit int) (own []string, _
 
 // describedPredicate is what is known of a predicate.
 func describedPredicate(r query.Reader, name string) (*v1.Predicate, error) {
-	out := &v1.Predicate{Name: name, Types: map[string]int{}}
-	described, err := r.View.Predicate(name)
+	out, err := r.Descriptions(name)
 	if err != nil {
 		return nil, err
 	}
-	var description *assertion.Predicate
-	if described != nil {
-		description, out.Description, out.Authority = described.Entry, described.Entry, described.Authority
-	}
-
-	written, err := r.View.WrittenDescription(name)
-	if err != nil {
-		return nil, err
-	}
-	if written != nil && (description == nil || !slices.Equal(written.Entry.Names(), description.Names())) {
-		out.Written = written.Entry
-	}
+	description := out.Description
+	out.Types = map[string]int{}
 
 	claims, more, err := sample(r, name)
 	if err != nil {

@@ -1660,7 +1660,7 @@ export interface paths {
         put?: never;
         /**
          * Describe a predicate
-         * @description How its values are read and compared: type, unit, one value or many, tolerance, whether evidence ages, and other names that ask for it. It changes no claim. It replaces the whole description, except that the standing rules `prefer` and `lens` stay unless it names them. With `removed` the description is taken back. With authentication on: the role reviewer or admin.
+         * @description How its values are read and compared: type, unit, one value or many, tolerance, whether evidence ages, and other names that ask for it. It changes no claim. It replaces the whole description, except that the standing rules `prefer` and `lens` stay unless it names them. If it has and names none, it gets those of a name that it takes over from another predicate, except with the header `X-Verbatim: true`. With `removed` the description is taken back. With authentication on: the role reviewer or admin.
          */
         post: operations["describePredicate"];
         delete?: never;
@@ -2551,7 +2551,7 @@ export interface components {
             status: "created" | "exists" | "cosigned" | "quarantined";
             /** @description A chain of other aliases that still joins the two names of a removed alias. */
             still_joined_by?: components["schemas"]["AliasContent"][];
-            /** @description Present if the claim introduces a name that resembles one in use, if an alias may do more or less than was meant, or if the names of a removed alias are still joined. */
+            /** @description Present if the claim introduces a name that resembles one in use, if a claim, an alias or a description may do more or less than was meant, or if the names of a removed alias are still joined. */
             warnings?: components["schemas"]["NameWarning"][];
             /** @description Present if `counts` is false. */
             why_not?: components["schemas"]["WhyNot"];
@@ -2830,7 +2830,7 @@ export interface components {
             standing?: components["schemas"]["StandingClaim"][];
             /** @enum {string} */
             status: "created" | "exists" | "cosigned" | "quarantined" | "refused";
-            /** @description Present if the claim introduces a name that resembles one in use, or if one of the first ten aliases of a batch may do more or less than was meant. */
+            /** @description Present if the claim introduces a name that resembles one in use, or if it or one of the first ten aliases of a batch may do more or less than was meant. */
             warnings?: components["schemas"]["NameWarning"][];
             /** @description Present if `counts` is false. */
             why_not?: components["schemas"]["WhyNot"];
@@ -4716,11 +4716,11 @@ export interface components {
             dry_run?: boolean;
             successor: components["schemas"]["AgentID"];
         };
-        /** @description A stored claim is the first with its subject or predicate, while the same name is in use with another spelling, or a similar name is. In the answer to the removal of an alias, it says that the names are still joined. */
+        /** @description A stored claim is the first with its subject or predicate, while the same name is in use with another spelling, or a similar name is. In the answer to the removal of an alias, it says that the names are still joined. Field tells the other kinds apart. */
         NameWarning: {
             /** @description The other names, at most 5. */
             existing: string[];
-            /** @description Subject or predicate, prefer for a preferred source that is not known, aliases for a name that several descriptions list, or alias for an alias that affects several predicates, or both values and subjects. */
+            /** @description Subject or predicate, prefer for a preferred source that is not known, aliases for a name that several descriptions list, or alias for an alias that affects several predicates, or both values and subjects. It is schema for a description that drops a type, a unit or an alias, rules for one that gets the standing rules of a name, and source for a claim that is not preferred because another key signs its source's editions. */
             field: string;
             /** @description All of this in a sentence. */
             message: string;

@@ -117,6 +117,9 @@ func budgets() []Budget {
 		{"counts, one more of many values", KeysRead, 13},
 		{"counts, a complete list of three", KeysRead, 23},
 
+		// query: what a cluster with editions adds to a write whose source is not preferred.
+		{"hints, whether a claim is preferred", KeysRead, 2},
+
 		// query/recall
 		{"a context in a scope of 2,000 facts", KeysRead, 6390},
 

@@ -120,6 +120,8 @@ func (d *HTTP) send(entry assertion.Entry) bool {
 		return d.post(fmt.Sprint("/v1/sources/", e.Source, action), map[string]string{"reason": e.Reason}, nil)
 	case *assertion.Settlement:
 		return d.post("/v1/decisions", e, http.Header{v1.HeaderVerbatim: {"true"}})
+	case *assertion.Predicate:
+		return d.post("/v1/predicates", e, http.Header{v1.HeaderVerbatim: {"true"}})
 	case *assertion.ImportStep:
 		return d.post("/v1/imports", v1.ImportStepsRequest{Steps: []assertion.ImportStep{*e}, AsAdmin: asAdmin}, header)
 	case *assertion.Publication:
@@ -153,13 +155,15 @@ var routes = map[assertion.Kind]string{
 	assertion.KindAlias:        "/v1/concepts/aliases",
 	assertion.KindLabel:        "/v1/admin/gold",
 	assertion.KindSeeds:        "/v1/trust/seeds",
-	assertion.KindPredicate:    "/v1/predicates",
 	assertion.KindSuccession:   "/v1/successions",
 	assertion.KindRevocation:   "/v1/revocations",
 }
 
 // Decide implements kindtest.Driver.
 func (d *HTTP) Decide(decision assertion.Entry) bool {
+	if decision.Kind() == assertion.KindPredicate {
+		return d.post("/v1/predicates", decision, nil)
+	}
 	if decision.Kind() == assertion.KindSettlements {
 		return d.post("/v1/decisions/batch", decision, nil)
 	}

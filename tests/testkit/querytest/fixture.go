@@ -7,6 +7,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/descriptions"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
@@ -77,10 +78,19 @@ func (f *Fixture) Write(entries ...assertion.Entry) {
 // Index returns the Store, for package historytest.
 func (f *Fixture) Index() *indextest.Log { return f.Store }
 
-// WithBasis returns a single decision, with a condition or without, as a node would write it now.
+// WithBasis returns a single decision, with a condition or without, or a schema, as a node would write it now.
 func (f *Fixture) WithBasis(decision assertion.Entry) assertion.Entry {
 	f.Helper()
 	err := f.Engine.With(f.Context(), query.Options{At: f.Store.Clock}, func(r query.Reader) error {
+		if schema, ok := decision.(*assertion.Predicate); ok {
+			write, err := descriptions.Prepare(schema, r.Descriptions)
+			if err != nil {
+				return err
+			}
+			decision = write.Description
+			return nil
+		}
+
 		asked, conditional := decision.(*assertion.Settlements)
 		if !conditional {
 			asked = decision.(*assertion.Settlement).If(0)

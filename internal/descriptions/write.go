@@ -1,0 +1,134 @@
+package descriptions
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"slices"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/series"
+)
+
+// Write is what becomes of a description that somebody asks to store.
+type Write struct {
+	// Description is the one to store. It has the standing rules that are copied from another predicate.
+	Description *assertion.Predicate
+	// Replaces is the one that was last written under the same name, or nil.
+	Replaces *assertion.Predicate
+	// Unchanged says that the log has it already. Storing it again moves no name.
+	Unchanged bool
+	// Warnings say which rules are copied, and which types, units and aliases are dropped.
+	Warnings []v1.NameWarning
+}
+
+// Prepare works out what it means to store p. It does not change p, and calls read for each of its names.
+func Prepare(p *assertion.Predicate, read func(name string) (*v1.Predicate, error)) (*Write, error) {
+	own, err := read(p.Name)
+	if err != nil {
+		return nil, err
+	}
+
+	w := &Write{Description: p, Replaces: cmp.Or(own.Written, own.Description)}
+	if w.Replaces != nil && w.Replaces.Name != p.Name { // that of a predicate which has this name as an alias
+		w.Replaces = nil
+	}
+	if w.Replaces == nil {
+		w.Unchanged = p.Removed
+	} else {
+		w.Unchanged = same(w.Replaces, p.Keeping(w.Replaces).InForce())
+	}
+	if w.Unchanged || p.Removed {
+		return w, nil
+	}
+
+	seen := map[string]bool{}
+	for _, name := range p.Names() {
+		known := own
+		if name != p.Name {
+			known, err = read(name)
+			if err != nil {
+				return nil, err
+			}
+		}
+
+		before := known.Description
+		if before == nil || seen[before.Name] {
+			continue
+		}
+		seen[before.Name] = true
+		w.copyRules(name, before)
+		w.warnOfDropped(name, before)
+	}
+	return w, nil
+}
+
+func same(a, b *assertion.Predicate) bool {
+	first, _ := a.MarshalBinary() // which never fails
+	second, _ := b.MarshalBinary()
+	return bytes.Equal(first, second)
+}
+
+// namesRules reports whether a description sets or clears a standing rule. It may be nil.
+func namesRules(d *assertion.Predicate) bool { return d != nil && (d.Prefer != nil || d.Lens != "") }
+
+// copyRules takes the standing rules of the description that has applied to a name so far, unless there are some already.
+func (w *Write) copyRules(name string, before *assertion.Predicate) {
+	if !namesRules(before) || namesRules(w.Description) || namesRules(w.Replaces) {
+		return
+	}
+	w.Description = w.Description.Keeping(before)
+
+	var rules []string
+	if before.Prefer != nil {
+		rules = append(rules, "prefer "+series.Join(quoted(before.Prefer), "then"))
+	}
+	if before.Lens != "" {
+		rules = append(rules, "lens "+series.Quote(before.Lens))
+	}
+
+	taken := series.Quote(name)
+	if name != before.Name {
+		taken += " from " + series.Quote(before.Name)
+	}
+	w.warn(v1.WarningRules, name, fmt.Sprintf("%s takes over the name %s, so it gets a copy of that name's standing rules: %s",
+		series.Quote(w.Description.Name), taken, series.Join(rules, "and")))
+}
+
+// warnOfDropped says what the description that has applied to a name so far has, and the new one lacks.
+func (w *Write) warnOfDropped(name string, before *assertion.Predicate) {
+	p := w.Description
+	var dropped []string
+	if before.Type != "" && p.Type == "" {
+		dropped = append(dropped, "the type "+string(before.Type))
+	}
+	if before.Unit != "" && p.Unit == "" {
+		dropped = append(dropped, "the unit "+before.Unit)
+	}
+	if before.Name == p.Name {
+		for _, alias := range slices.DeleteFunc(OwnAliases(before, w.Replaces), p.Has) {
+			dropped = append(dropped, "the alias "+series.Quote(alias))
+		}
+	}
+	if len(dropped) > 0 {
+		w.warn(v1.WarningSchema, name, fmt.Sprintf("%s loses %s, because the new schema of %s replaces the whole old one; repeat what should stay",
+			series.Quote(name), series.Join(dropped, "and"), series.Quote(p.Name)))
+	}
+
+	if !p.Has(before.Name) {
+		w.warn(v1.WarningSchema, name, fmt.Sprintf("%s loses the alias %s to the new schema of %s, so the claims under the two names are no longer read together",
+			series.Quote(before.Name), series.Quote(name), series.Quote(p.Name)))
+	}
+}
+
+func (w *Write) warn(field, name, message string) {
+	w.Warnings = append(w.Warnings, v1.NameWarning{Field: field, Name: name, Existing: []string{}, Message: message})
+}
+
+func quoted(texts []string) (all []string) {
+	for _, text := range texts {
+		all = append(all, series.Quote(text))
+	}
+	return all
+}
