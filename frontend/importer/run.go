@@ -244,7 +244,7 @@ func (r *run) tally(row mapping.MappedRow, results []v1.BatchResult) error {
 func (r *run) warnOfName(warning v1.NameWarning) {
 	switch {
 	case warning.Field == "subject" && r.plan.Mapping().Rename != nil:
-	case r.options.SimilarName != nil:
+	case r.options.SimilarName != nil && warning.Field != v1.WarningSource:
 		r.options.SimilarName(warning.Message)
 	default:
 		r.options.warn(warning.Message)

@@ -70,6 +70,7 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) (err er
 		return shell.Usage(errors.New("--edition does not take --resume: an interrupted edition changes nothing, so run it again"))
 	}
 	f.readConsents()
+	f.fromStdin = path == "-"
 	if !f.isEdition && (len(f.editionOptions.Consents) > 0 || f.editionOptions.TakeOver) {
 		return shell.Usage(errors.New("--allow-removals, --allow-earlier, --allow-cut-off and --take-over need --edition"))
 	}
@@ -140,7 +141,7 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) (err er
 	case !f.dryRun:
 		result, err = f.send(a, cmd, plan, in.Path, "", f.step(cmd.Context(), plan))
 	case f.isEdition:
-		result, err = f.compare(a, plan, &remarks{out: f.meter}, f.step(cmd.Context(), plan))
+		result, err = f.compare(a, cmd, plan, &remarks{out: f.meter}, f.step(cmd.Context(), plan))
 	default:
 		if err := f.previewLimits(cmd.Context(), a, plan); err != nil {
 			return err
@@ -218,7 +219,7 @@ type importResult struct {
 }
 
 // compare is the dry run of an edition. It explains the file in remarks.
-func (f *importFlags) compare(a *shell.App, plan *mapping.Plan, remarks *remarks, step job.Step) (*importResult, error) {
+func (f *importFlags) compare(a *shell.App, cmd *cobra.Command, plan *mapping.Plan, remarks *remarks, step job.Step) (*importResult, error) {
 	c, err := a.Client()
 	if err != nil {
 		return nil, err
@@ -228,7 +229,7 @@ func (f *importFlags) compare(a *shell.App, plan *mapping.Plan, remarks *remarks
 		remarks.refused(refusal)
 	}
 	defer f.meter.During("comparing")()
-	summary, err := step(importer.Options{Node: c, Edition: &f.editionOptions, Speller: c, Adopt: f.adopt,
+	summary, err := step(importer.Options{Node: c, Edition: &f.editionOptions, Speller: c, Adopt: f.adopt, AcceptUnpreferred: f.acceptUnpreferred(cmd, f.meter),
 		IgnoreQuota: f.ignoreQuota, Budget: f.budget, Warned: func(note string) { remarks.say("note: " + note) }})
 	if errors.Is(err, importer.ErrNoEdition) {
 		err = noEdition(err)
@@ -262,7 +263,7 @@ func (f *importFlags) send(a *shell.App, cmd *cobra.Command, plan *mapping.Plan,
 	done := stderr.During("importing")
 	summary, err := step(importer.Options{
 		BatchSize: f.batch, Workers: f.workers, StatePath: f.state, Speller: c, Adopt: f.adopt, NoVouch: f.noVouch, IgnoreQuota: f.ignoreQuota,
-		Node: c, Edition: edition, StopAtOtherSigner: f.proposed, Publishing: publishing(stderr),
+		Node: c, Edition: edition, StopAtOtherSigner: f.proposed, AcceptUnpreferred: f.acceptUnpreferred(cmd, stderr), Publishing: publishing(stderr),
 		Progress: func(s importer.Summary) { stderr.Share(s.Rows-s.Skipped, s.Skipped, plan.Rows, "rows") },
 		Warned:   remarks.note, SimilarName: remarks.similarName,
 		Refused: func(r mapping.Refusal) error {

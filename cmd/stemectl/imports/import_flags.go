@@ -46,6 +46,10 @@ type importFlags struct {
 	isEdition            bool
 	editionOptions       compare.Options
 	consents             map[compare.Consent]*bool
+	// fromStdin says that the file is standard input, which then cannot answer a question.
+	fromStdin bool
+	// unpreferred has the warnings of first editions that were printed.
+	unpreferred []compare.Unpreferred
 	// budget is set if several files are imported one after another.
 	budget *importer.Budget
 	// brief says that a person reads the report, and has not asked for the details.
@@ -60,7 +64,7 @@ type importFlags struct {
 func (f *importFlags) declare(flags *pflag.FlagSet) {
 	flags.SortFlags = false
 	flags.BoolVar(&f.dryRun, "dry-run", false, "show what was understood and the first claims, and store nothing")
-	flags.BoolVar(&f.yes, "yes", false, "accept the proposed mapping without asking")
+	flags.BoolVar(&f.yes, "yes", false, "accept the proposed mapping, and an edition that ends other keys' overrides, without asking")
 	flags.BoolVar(&f.isEdition, "edition", false, "the file is all that its sources now state: store what differs, and retract what is gone")
 	f.declareEdition(flags)
 	flags.StringVar(&f.refused, "refused", "", "file for refused rows and cells (default: NAME.refused.csv next to the input)")

@@ -7,6 +7,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"github.com/stemedb/stemedb/internal/timing"
 )
 
@@ -58,11 +60,23 @@ func (m *Meter) EndLine() { _, _ = m.Write(nil) }
 func (m *Meter) Write(p []byte) (int, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	m.eraseLine()
+	return m.out.Write(p)
+}
+
+func (m *Meter) eraseLine() {
 	if m.status || m.lineOpen {
 		fmt.Fprintf(m.out, "\r%*s\r", statusWidth, "")
 		m.status, m.lineOpen = false, false
 	}
-	return m.out.Write(p)
+}
+
+// Prompt asks a question, and shows no progress until it is answered.
+func (m *Meter) Prompt(cmd *cobra.Command, question string) (string, error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.eraseLine()
+	return Prompt(cmd, question)
 }
 
 // statusWidth fits any terminal, on which a longer line would wrap and could not be replaced.

@@ -14,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/internal/descriptions"
 	"github.com/stemedb/stemedb/internal/spelling"
 	"github.com/stemedb/stemedb/lens/measure"
 )
@@ -45,6 +46,33 @@ func (b *ClusterLookup) Description(ctx context.Context, predicate string) (*ass
 	}
 	b.keep(predicate, d)
 	return d, nil
+}
+
+// Preferred returns the sources that a predicate will prefer once the job is loaded. A job need not state them,
+// since stored rules stay, and those of a name that it takes over are copied.
+func (b *ClusterLookup) Preferred(ctx context.Context, predicate string) ([]assertion.Hash, error) {
+	d, err := b.Description(ctx, predicate)
+	if err != nil {
+		return nil, err
+	}
+	if b.Node == nil || !slices.Contains(b.Descriptions, d) {
+		return d.Preferred(), nil
+	}
+
+	write, err := PrepareDescription(ctx, b.Node, d)
+	if err != nil {
+		return nil, err
+	}
+	return write.Description.Keeping(write.Replaces).Preferred(), nil
+}
+
+// PrepareDescription says what a cluster would make of a description.
+func PrepareDescription(ctx context.Context, node *client.Client, d *assertion.Predicate) (*descriptions.Write, error) {
+	write, err := descriptions.Prepare(d, func(name string) (*v1.Predicate, error) { return node.Predicate(ctx, name, client.Consistency{}) })
+	if err != nil {
+		return nil, fmt.Errorf("read the description of %s: %w", table.Name(d.Name), err)
+	}
+	return write, nil
 }
 
 func (b *ClusterLookup) keep(predicate string, d *assertion.Predicate) {

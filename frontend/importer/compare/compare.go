@@ -21,7 +21,7 @@ import (
 // ErrNoEdition means that an edition was not begun, because it needs the user's consent or another key.
 var ErrNoEdition = errors.New("nothing was stored")
 
-// Reader reads what a cluster has stored. Apart from Description, its methods are those of client.Client.
+// Reader reads what a cluster has stored. Apart from Description and Preferred, its methods are those of client.Client.
 type Reader interface {
 	Imports(ctx context.Context, source *assertion.Hash, cursor string, limit int) (*v1.ImportsResponse, error)
 	Query(ctx context.Context, q client.Query) (*v1.QueryResponse, error)
@@ -30,6 +30,8 @@ type Reader interface {
 	SourceUnchanged(ctx context.Context, source assertion.Hash, since uint64) (bool, error)
 	// Description returns the description that a predicate will have when the edition counts, or nil.
 	Description(ctx context.Context, predicate string) (*assertion.Predicate, error)
+	// Preferred returns the sources that a predicate will prefer then.
+	Preferred(ctx context.Context, predicate string) ([]assertion.Hash, error)
 }
 
 // Options are what a user or a job chooses for an edition.
@@ -83,9 +85,11 @@ type comparer struct {
 	result  *Comparison
 	sources map[assertion.Hash]*source
 	// rules are those of the predicates so far.
-	rules   map[string]valueRules
-	refused refusedParts
-	later   laterPages
+	rules map[string]valueRules
+	// preferred has the sources that predicates prefer, as far as other keys have made claims under them.
+	preferred map[string][]assertion.Hash
+	refused   refusedParts
+	later     laterPages
 	// screen finds the blocked claims, and blockedRows are the rows that have some.
 	screen      delivery.Screen
 	blockedRows map[int]bool
@@ -105,11 +109,14 @@ type source struct {
 	lackingCells, emptiedCells int
 	// newest is the date of its latest edition, or of its newest stored claim if that is later.
 	newest uint64
+	// othersClaims counts the claims of other keys that its first edition leaves alone, and othersPreferred those of
+	// them whose predicates prefer it.
+	othersClaims, othersPreferred int
 }
 
 func newComparer(r Request, reader Reader) *comparer {
 	return &comparer{
-		Request: r, reader: reader, columns: columnCounts{},
+		Request: r, reader: reader, columns: columnCounts{}, preferred: map[string][]assertion.Hash{},
 		result: &Comparison{
 			Report: Report{First: true, Changes: []Change{}}, KeepsDates: r.Plan.Dated(), history: map[sourceCell][]assertion.Hash{},
 			Memo: Memo{Index: r.Index, StatingSources: map[string]bool{}, StatedPredicates: map[string]bool{}},
@@ -147,6 +154,7 @@ func Compare(ctx context.Context, r Request, reader Reader) (*Comparison, error)
 	}
 	for _, s := range c.byName() {
 		c.decideEdition(s)
+		c.reportOthersClaims(s)
 	}
 	if line := c.refused.unknownLine; line > 0 && c.result.Report.Kept > 0 {
 		c.remark("the subject of line %d cannot be read, so all that the file lacks is kept; correct that line and import the file again", line)

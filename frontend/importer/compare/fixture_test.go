@@ -127,6 +127,10 @@ func (c *cluster) Description(_ context.Context, predicate string) (*assertion.P
 	return c.descriptions[predicate], c.called("Description")
 }
 
+func (c *cluster) Preferred(_ context.Context, predicate string) ([]assertion.Hash, error) {
+	return c.descriptions[predicate].Preferred(), c.called("Preferred")
+}
+
 // store adds a claim, unless it is there already. The claims are kept newest first.
 func (c *cluster) store(claim assertion.Assertion, by assertion.AgentID) {
 	hash := claim.ContentHash()

@@ -22,7 +22,7 @@ func (c *comparer) readStored(ctx context.Context, s *source, sorted *sortedCell
 	if s.Latest != nil {
 		newest = s.Latest.Timestamp
 	}
-	ofOthers, checked := 0, false
+	checked := false
 	err := c.eachStored(ctx, s, q, func(a *v1.Assertion) error {
 		claim := a.Signed()
 		own, err := c.isOwn(ctx, s, claim.HasSigner)
@@ -30,8 +30,7 @@ func (c *comparer) readStored(ctx context.Context, s *source, sorted *sortedCell
 			return err
 		}
 		if !own && !s.takesAll && !slices.ContainsFunc(s.takenKeys, claim.HasSigner) {
-			ofOthers++
-			return nil
+			return c.noteOthersClaim(ctx, s, a.Predicate)
 		}
 		kind, err := c.storedKind(ctx, s, claim, own)
 		if err != nil {
@@ -46,10 +45,6 @@ func (c *comparer) readStored(ctx context.Context, s *source, sorted *sortedCell
 		checked = true
 		return c.checkUnmatched(ctx, s, a.Subject)
 	})
-	if ofOthers > 0 && s.Latest == nil {
-		c.remark("other signing keys have made %s on the source %s, which editions leave as they are; an administrator can replace them with --take-over",
-			table.Count(ofOthers, "claim"), table.Quote(s.Name))
-	}
 	return newest, err
 }
 

@@ -144,7 +144,7 @@ func (l *load) compare(ctx context.Context) (err error) {
 		return err
 	}
 	r := &l.report
-	if r.Predicates, err = comparePredicates(ctx, l.node, l.wantedDescriptions()); err != nil {
+	if err := l.comparePredicates(ctx); err != nil {
 		return err
 	}
 	stored, err := l.match(ctx)

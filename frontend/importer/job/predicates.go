@@ -1,8 +1,6 @@
 package job
 
 import (
-	"bytes"
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -14,8 +12,9 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer/basis"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/lens"
@@ -115,27 +114,26 @@ func decodeAs[T any](node *yaml.Node) (value T, _ error) {
 	return value, err
 }
 
-// comparePredicates returns the descriptions that the cluster lacks.
-func comparePredicates(ctx context.Context, node *client.Client, wanted []*assertion.Predicate) ([]PredicateChange, error) {
-	changes := []PredicateChange{}
-	for _, p := range wanted {
-		known, err := node.Predicate(ctx, p.Name, client.Consistency{})
+// comparePredicates reports the descriptions that the cluster lacks, with the standing rules that they copy from
+// the names that they take over. So a dry run shows those too.
+func (l *load) comparePredicates(ctx context.Context) error {
+	r := &l.report
+	r.Predicates = []PredicateChange{}
+	for _, p := range l.wantedDescriptions() {
+		write, err := basis.PrepareDescription(ctx, l.node, p)
 		if err != nil {
-			return nil, fmt.Errorf("read the description of %s: %w", table.Name(p.Name), err)
+			return err
 		}
-		stored := cmp.Or(known.Written, known.Description)
-		if stored != nil && stored.Name != p.Name { // that of a predicate which has this name as an alias
-			stored = nil
+		if write.Unchanged {
+			continue
 		}
-		if stored == nil && !p.Removed || stored != nil && !sameDescription(stored, p.Keeping(stored).InForce()) {
-			changes = append(changes, PredicateChange{stored, p})
+
+		r.Predicates = append(r.Predicates, PredicateChange{write.Replaces, write.Description})
+		for _, warning := range write.Warnings {
+			if warning.Field == v1.WarningRules || warning.Name != p.Name { // the change itself shows what p's own name loses
+				r.Warnings = append(r.Warnings, warning.Message)
+			}
 		}
 	}
-	return changes, nil
-}
-
-func sameDescription(a, b *assertion.Predicate) bool {
-	first, _ := a.MarshalBinary() // which never fails
-	second, _ := b.MarshalBinary()
-	return bytes.Equal(first, second)
+	return nil
 }
