@@ -29,7 +29,7 @@ func (c *Client) AssertWithSource(ctx context.Context, a *assertion.Assertion, s
 		return nil, err
 	}
 
-	c.warnings.note(ctx, result.WhyNot)
+	c.warnings.note(ctx, result.WhyNot, result.Warnings)
 	return result, nil
 }
 

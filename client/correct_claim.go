@@ -47,7 +47,7 @@ func (c *Client) CorrectClaim(ctx context.Context, key ed25519.PrivateKey, claim
 		}
 	}
 
-	c.warnings.note(ctx, result.WhyNot)
+	c.warnings.note(ctx, result.WhyNot, result.Warnings)
 	return result, nil
 }
 

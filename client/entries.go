@@ -16,7 +16,7 @@ func (c *Client) put(ctx context.Context, path string, entry any) (*v1.AssertRes
 		return nil, err
 	}
 
-	c.warnings.note(ctx, result.WhyNot)
+	c.warnings.note(ctx, result.WhyNot, result.Warnings)
 	return result, nil
 }
 

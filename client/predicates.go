@@ -11,7 +11,8 @@ import (
 )
 
 // DescribePredicate says how the values of a predicate are read and compared. It replaces the
-// whole description, except for the standing rules that p does not name.
+// whole description, except for the standing rules that p does not name. If it has and names none, it
+// gets those of a name that it takes over. To change only the rules, use SetRules.
 func (c *Client) DescribePredicate(ctx context.Context, p *assertion.Predicate) (*v1.AssertResponse, error) {
 	return c.put(ctx, "/v1/predicates", p)
 }

@@ -4,8 +4,8 @@ import "context"
 
 type verbatimKey struct{}
 
-// Verbatim returns a context in which decisions are stored exactly as they are sent. Use it to repeat a
-// decision that a cluster has stored before, so that one of an older format keeps its meaning.
+// Verbatim returns a context in which decisions and descriptions of predicates are stored exactly as they are
+// sent. Use it to repeat one that a cluster has stored before, so that it keeps its meaning.
 func Verbatim(ctx context.Context) context.Context {
 	return context.WithValue(ctx, verbatimKey{}, true)
 }

@@ -10,18 +10,23 @@ import (
 	"github.com/stemedb/stemedb/internal/gaps"
 )
 
-// WithLogger sets where the client warns of writes that do not count, once for each reason, of watches
+// WithLogger sets where the client warns of writes that do not count, once for each reason, of claims that
+// are not preferred because of their signer, of schemas that drop a type, a unit or an alias or that copy rules, of watches
 // that the nodes keep refusing, and of what an iterator or an export lacks, as after expiry. The default is slog.Default.
 func WithLogger(logger *slog.Logger) Option { return func(c *Client) { c.warnings.logger = logger } }
 
 // warnings logs the first write that does not count for each reason.
 type warnings struct {
 	logger *slog.Logger
-	logged sync.Map // of v1.WhyNotReason
+	logged sync.Map // of v1.WhyNotReason, and of the names of sources
 }
 
-// note takes the reason in a result, which is nil if the write counts.
-func (w *warnings) note(ctx context.Context, why *v1.WhyNot) {
+// note takes the reason in a result, which is nil if the write counts, and the node's warnings.
+func (w *warnings) note(ctx context.Context, why *v1.WhyNot, others []v1.NameWarning) {
+	for _, warning := range others {
+		w.noteWarning(ctx, warning)
+	}
+
 	if why == nil || why.Reason == v1.ReasonLaterDate {
 		return
 	}
@@ -33,6 +38,18 @@ func (w *warnings) note(ctx context.Context, why *v1.WhyNot) {
 
 	w.log(ctx, "a write to StemeDB does not count; this is logged once for each reason",
 		"reason", why.Reason, "detail", why.Detail, "fix", why.Fix)
+}
+
+// noteWarning logs what a schema drops or copies, and the first claim of each source that is not preferred.
+func (w *warnings) noteWarning(ctx context.Context, warning v1.NameWarning) {
+	switch warning.Field {
+	case v1.WarningSchema, v1.WarningRules:
+		w.log(ctx, "a schema in StemeDB has changed in more than was stated", "detail", warning.Message)
+	case v1.WarningSource:
+		if _, logged := w.logged.LoadOrStore(warning.Name, true); !logged {
+			w.log(ctx, "a write to StemeDB is not preferred; this is logged once for each source", "detail", warning.Message)
+		}
+	}
 }
 
 func (w *warnings) log(ctx context.Context, message string, attributes ...any) {
@@ -51,6 +68,6 @@ func (w *warnings) noteBatch(ctx context.Context, batch *v1.BatchResponse) {
 	}
 
 	for i := range batch.Results {
-		w.note(ctx, batch.Results[i].WhyNot)
+		w.note(ctx, batch.Results[i].WhyNot, batch.Results[i].Warnings)
 	}
 }

@@ -35,7 +35,7 @@ func (c *Client) AssertJSON(ctx context.Context, body []byte) (*v1.AssertRespons
 		return nil, err
 	}
 
-	c.warnings.note(ctx, result.WhyNot)
+	c.warnings.note(ctx, result.WhyNot, result.Warnings)
 	return result, nil
 }
 

@@ -148,7 +148,7 @@ func (w *Writer) write(ctx context.Context, statements []*statement) ([]Written,
 	for i, s := range statements {
 		results[i] = s.outcome()
 		if results[i].Err == nil {
-			w.client.warnings.note(ctx, results[i].WhyNot)
+			w.client.warnings.note(ctx, results[i].WhyNot, results[i].Warnings)
 		}
 	}
 	return results, nil

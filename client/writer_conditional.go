@@ -82,7 +82,7 @@ func (w *Writer) writeTogether(ctx context.Context, statements []*statement) ([]
 	for i, s := range statements {
 		s.hashes = s.hashes[:len(s.claims)] // a first try was not stored
 		results[i] = s.outcome()
-		w.client.warnings.note(ctx, results[i].WhyNot)
+		w.client.warnings.note(ctx, results[i].WhyNot, results[i].Warnings)
 	}
 	return results, nil
 }

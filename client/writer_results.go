@@ -22,6 +22,8 @@ type Written struct {
 	WhyNot *v1.WhyNot
 	// Standing are the signer's denials and announced periods that stay; at most ten.
 	Standing []v1.StandingClaim
+	// Warnings are those of the node, such as that the row is not preferred because another key signs its source's editions.
+	Warnings []v1.NameWarning
 	// Err is an *Error if one of the values was refused or quarantined. The code of the latter is "quarantined".
 	Err error
 }
@@ -53,7 +55,7 @@ func newWriteError(results []Written, cause error) *WriteError {
 
 // writtenOf joins the results of the claims of one row.
 func writtenOf(lines []v1.BatchResult, index uint64) Written {
-	w := Written{Status: v1.StatusExists, Index: index, Standing: lines[0].Standing}
+	w := Written{Status: v1.StatusExists, Index: index, Standing: lines[0].Standing, Warnings: lines[0].Warnings}
 	for i := range lines {
 		line := &lines[i]
 		if w.Err == nil && line.Status != v1.StatusExists {

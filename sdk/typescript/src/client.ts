@@ -2,6 +2,7 @@ import { assertBatch, type Claims } from "./http/batch.js";
 import { correct } from "./http/correction.js";
 import { unlessParameterIsUnknown } from "./http/old-node.js";
 import { readPages } from "./http/pages.js";
+import { editableSchema } from "./http/schema.js";
 import { sourceReportOf } from "./http/source-report.js";
 import { tableLines } from "./http/table.js";
 import { type Call, type CallOptions, Transport, type TransportOptions } from "./http/transport.js";
@@ -85,7 +86,7 @@ export class Client {
     for (const hash of [corrects].flat()) targets.push(await this.expandHash(hash, options));
 
     const result = await correct(this, { key, claim, targets, reason }, options);
-    if (options.warn !== false) this.#transport.warnings.note(result.why_not);
+    this.#transport.warnings.note(result, options);
     return result;
   }
 
@@ -124,9 +125,26 @@ export class Client {
     return this.#write("/v1/sources", source, options);
   }
 
-  /** Says how the values of a predicate are read and compared. Needs a reviewer API key. */
+  /**
+   * Says how the values of a predicate are read and compared. Needs a reviewer API key. What you leave out is reset,
+   * apart from the standing rules, and a warning is logged if that drops a type, a unit or an alias. A schema without
+   * rules gets those of a name that it takes over as an alias.
+   */
   describePredicate(description: Body<"/v1/predicates">, options?: CallOptions): Promise<Stored> {
     return this.#write("/v1/predicates", description, options);
+  }
+
+  /**
+   * Changes the standing rules of a predicate, and keeps the rest of its schema. Needs a reviewer API key. A rule that
+   * you leave out stays, and an empty one is cleared. An alias stands for the predicate that it belongs to.
+   */
+  async setRules(
+    predicate: string,
+    { prefer, lens }: { prefer?: readonly string[]; lens?: string },
+    options?: CallOptions,
+  ): Promise<Stored> {
+    const schema = await editableSchema(predicate, (name) => this.predicates({ name, limit: 1 }, options));
+    return this.describePredicate({ ...schema, prefer: prefer as string[] | undefined, lens }, options);
   }
 
   /** Joins two names of one entity, or with `removed` separates them. Needs a reviewer API key. */
@@ -470,7 +488,7 @@ export class Client {
       const answer = await this.supersede(entry, { ...options, warn: false });
       if (answer.status === "exists") continue;
 
-      this.#transport.warnings.note(answer.why_not, options);
+      this.#transport.warnings.note(answer, options);
       return answer;
     }
   }
@@ -487,7 +505,7 @@ export class Client {
 
   async #write(path: Route<"post">, body: object, options?: CallOptions): Promise<Stored> {
     const result = await this.#transport.json<Stored>({ ...options, method: "POST", path, body: JSON.stringify(body) });
-    this.#transport.warnings.note(result.why_not, options);
+    this.#transport.warnings.note(result, options);
     return result;
   }
 

@@ -24,7 +24,7 @@ async def store(cluster: Cluster, claims: Iterable[Claim], *, warn: bool = True)
                 result["line"] = len(results) + 1
                 results.append(result)
                 if warn:
-                    cluster.warnings.note(result.get("why_not"))
+                    cluster.warnings.note(result.get("why_not"), result.get("warnings", ()))
     except StemeDBError as error:
         message = f"claim {len(results) + 1} and those after it may not be stored: {error}"
         raise BatchError(message, results) from error

@@ -235,9 +235,10 @@ def _refusals(path: Path, frame: "pd.DataFrame") -> list[dict[str, Any]]:
 
 
 def _warn(report: dict[str, Any]) -> None:
-    """Say what was not stored as it stands in the frame, since few read a report."""
+    """Say what was not stored as it stands, or is no longer preferred: few read a report."""
     lossy = ("warning: ", "rows with the same subject")
     losses = [line for line in report["understood"] if line.startswith(lossy)]
+    losses += [each["message"] for each in report.get("edition", {}).get("unpreferred", ())]
     if report["refused"]:
         first = [f"; row {r['row']}, {r['column']}: {r['reason']}" for r in report["refusals"][:3]]
         losses.append(f"rows and cells that are refused: {report['refused']}{''.join(first)}")

@@ -3,12 +3,12 @@
 import logging
 import re
 import time
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from datetime import datetime
 from typing import Any
 
 from .errors import APIError, UnreachableError
-from .types import WhyNot
+from .types import NameWarning, WhyNot
 
 _LOGGER = logging.getLogger("stemedb")
 _QUIET_REFUSALS = 3  # seconds; an ordinary failover is shorter
@@ -24,13 +24,17 @@ _FIRST_NAIVE_TIME: dict[str, object] = {}
 
 
 class Warnings:
-    """Logs the first write that does not count for each reason."""
+    """Logs the first write that does not count for each reason, and other surprises of writes."""
 
     def __init__(self) -> None:
         self._first: dict[str, WhyNot] = {}
+        self._first_unpreferred: dict[str, NameWarning] = {}
 
-    def note(self, why: WhyNot | None) -> None:
-        """Take the reason in a result, which is None if the write counts."""
+    def note(self, why: WhyNot | None, others: Iterable[NameWarning] = ()) -> None:
+        """Take the reason in a result, which is None if the write counts, and its warnings."""
+        for warning in others:
+            self._note_warning(warning)
+
         if why is None or why["reason"] == "later_date":
             return
 
@@ -42,6 +46,15 @@ class Warnings:
                 why["detail"],
                 why["fix"],
             )
+
+    def _note_warning(self, warning: NameWarning) -> None:
+        """Log what a schema drops or copies, and each source's first unpreferred claim."""
+        if warning["field"] in ("schema", "rules"):
+            _LOGGER.warning("StemeDB: %s", warning["message"])
+        elif warning["field"] == "source":
+            first = self._first_unpreferred.setdefault(warning["name"], warning)
+            if first is warning:
+                _LOGGER.warning("StemeDB: %s (logged once for each source)", warning["message"])
 
 
 class WatchRefusals:

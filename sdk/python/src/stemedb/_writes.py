@@ -10,9 +10,12 @@ from ._http import segment
 from ._reads import Reads
 from .claim import Claim, source_hash
 from .entries import Entry, Supersession, Vote
+from .errors import InvalidError
 from .keys import Key
-from .types import AssertResponse, BatchResponse
+from .types import AssertResponse, BatchResponse, Predicate, PredicatesResponse
 from .values import Value, object_of
+
+_CONSTRAINTS = ("must_use", "forbidden", "requires")  # which have many values unless described
 
 
 class Writes(Reads):
@@ -40,7 +43,7 @@ class Writes(Reads):
         given = [corrects] if isinstance(corrects, str) else corrects
         targets = [await self.expand_hash(old) for old in given]
         result = await _correction.correct(self, claim, targets, key, reason)
-        self._cluster.warnings.note(result.get("why_not"))
+        self._cluster.warnings.note(result.get("why_not"), result.get("warnings", ()))
         return result
 
     async def retract(self, claim_hash: str, key: Key, reason: str = "") -> AssertResponse:
@@ -96,9 +99,41 @@ class Writes(Reads):
         With `loose_text=True`, accents and punctuation make no difference between texts.
         `rivals_within="1h"` shortens the day within which changing values are rivals.
         The standing rules `prefer=["a", "b"]` and `lens="recency"` stay unless you name them,
-        and an empty one clears the rule. Everything else that you leave out is reset.
+        and an empty one clears the rule. Everything else that you leave out is reset, and a
+        warning is logged if that drops a type, a unit or an alias. To change only the rules, use
+        `set_rules`. A schema without rules gets those of a name that it takes over as an alias.
         """
         return await self._store("/v1/predicates", {"name": name, "values": "one", **description})
+
+    async def set_rules(
+        self, predicate: str, *, prefer: str | Sequence[str] | None = None, lens: str | None = None
+    ) -> AssertResponse:
+        """Change the standing rules, and keep the rest of the schema. Needs a reviewer API key.
+
+        A rule that you leave out stays, and an empty one is cleared. If `predicate` is an alias,
+        the rules are set for the predicate that it belongs to.
+        """
+        if isinstance(prefer, str):
+            prefer = [prefer] if prefer else []
+        rules = {"prefer": None if prefer is None else list(prefer), "lens": lens}
+        return await self._store("/v1/predicates", await self._editable_schema(predicate) | rules)
+
+    async def _editable_schema(self, name: str) -> dict[str, object]:
+        """The schema that applies to a name, in a form that changes nothing if it is written."""
+        known = await self._predicate(name)
+        if "description" not in known:
+            return {"name": name, "values": "many" if name in _CONSTRAINTS else "one"}
+
+        schema = known["description"]
+        owner = known if schema["name"] == name else await self._predicate(schema["name"])
+        written = owner.get("written", schema).get("aliases", [])  # the others are inherited
+        return {**schema, "aliases": [a for a in schema.get("aliases", []) if a in written]}
+
+    async def _predicate(self, name: str) -> Predicate:
+        if not name:
+            raise InvalidError("predicate_invalid", "name", "must not be empty")
+        page = await self._get(PredicatesResponse, "/v1/predicates", {}, name=name, limit=1)
+        return page["predicates"][0]
 
     async def settle(
         self,
@@ -159,5 +194,5 @@ class Writes(Reads):
 
     async def _store(self, path: str, body: Mapping[str, object]) -> AssertResponse:
         result = cast(AssertResponse, await self._cluster.write(path, body))
-        self._cluster.warnings.note(result.get("why_not"))
+        self._cluster.warnings.note(result.get("why_not"), result.get("warnings", ()))
         return result

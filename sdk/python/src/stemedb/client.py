@@ -147,6 +147,7 @@ class Client:
     reinstate_source = blocking(AsyncClient.reinstate_source)
     set_alias = blocking(AsyncClient.set_alias)
     describe_predicate = blocking(AsyncClient.describe_predicate)
+    set_rules = blocking(AsyncClient.set_rules)
     settle = blocking(AsyncClient.settle)
     reopen = blocking(AsyncClient.reopen)
 

@@ -13,7 +13,7 @@ from ._io import blocking
 from ._statement import Statement
 from .errors import APIError, InvalidError, NodeTooOldError, StemeDBError
 from .keys import KEY_VARIABLE, Key, _key_of_environment
-from .types import BatchResult, StandingClaim, WhyNot
+from .types import BatchResult, NameWarning, StandingClaim, WhyNot
 from .values import Value
 
 _MAX_SOURCE_BYTES = 2048
@@ -49,6 +49,7 @@ class Written(TypedDict):
     counts: bool  # the source said just this when the row was committed
     why_not: NotRequired[WhyNot]
     standing: list[StandingClaim]  # the signer's denials and announced periods that stay
+    warnings: NotRequired[list[NameWarning]]  # such as that the row is not preferred
     failure: NotRequired[BatchResult]  # of the first value that was refused or quarantined
 
 
@@ -236,7 +237,7 @@ class AsyncWriter:
         for statement, result in results.items():
             _conclude(statement, result)
             if "failure" not in result:
-                self._cluster.warnings.note(result.get("why_not"))
+                self._cluster.warnings.note(result.get("why_not"), result.get("warnings", ()))
         return list(results.values())
 
     async def _send(
@@ -353,6 +354,8 @@ def _written(statement: Statement, lines: list[BatchResult], index: int) -> Writ
         "counts": False,
         "standing": lines[0].get("standing", []),
     }
+    if "warnings" in lines[0]:
+        result["warnings"] = lines[0]["warnings"]
 
     for line in lines:
         if "failure" not in result and line["status"] != "exists":

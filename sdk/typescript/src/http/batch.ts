@@ -18,7 +18,7 @@ export async function assertBatch(transport: Transport, claims: Claims, options?
       const { results, index } = await sendBatch(transport, part, options);
       for (const result of results) {
         all.results.push({ ...result, line: all.results.length + 1 });
-        transport.warnings.note(result.why_not, options);
+        transport.warnings.note(result, options);
       }
       all.index = Math.max(all.index, index);
     }

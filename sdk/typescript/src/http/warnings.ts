@@ -41,18 +41,22 @@ export function marksOfFile(headers: Headers, since = 0): Marks {
   };
 }
 
-/** Logs the first write that does not count for each reason, watches that keep being refused, and incomplete results. */
+/** Logs writes that do not count or have side effects, watches that keep being refused, and incomplete results. */
 export class Warnings {
   readonly #logged = new Set<string>();
+  readonly #unpreferred = new Set<string>();
   readonly #log: typeof warn;
 
   constructor(log?: (message: string) => void) {
     this.#log = log ? (message) => log(message) : warn;
   }
 
-  /** Takes the reason in a result, which has none if the write counts. */
-  note(why: Schemas["WhyNot"] | undefined, options?: { warn?: boolean }): void {
+  /** Takes the result of a write. Of those that do not count, it logs the first for each reason. */
+  note(result: Pick<Schemas["AssertResponse"], "why_not" | "warnings">, options?: { warn?: boolean }): void {
     if (options?.warn === false) return;
+    for (const warning of result.warnings ?? []) this.#noteWarning(warning);
+
+    const why = result.why_not;
     if (!why || why.reason === "later_date" || this.#logged.has(why.reason)) return;
 
     this.#logged.add(why.reason);
@@ -60,6 +64,16 @@ export class Warnings {
       `a write to StemeDB does not count (${why.reason}): ${why.detail}; ${why.fix} (logged once for each reason)`,
       "WriteWarning",
     );
+  }
+
+  /** Logs what a schema drops or copies, and the first claim of each source that is not preferred. */
+  #noteWarning({ field, name, message }: Schemas["NameWarning"]): void {
+    if (field === "schema" || field === "rules") {
+      this.#log(`StemeDB: ${message}`, "SchemaWarning");
+    } else if (field === "source" && !this.#unpreferred.has(name)) {
+      this.#unpreferred.add(name);
+      this.#log(`StemeDB: ${message} (logged once for each source)`, "WriteWarning");
+    }
   }
 
   /**

@@ -19,6 +19,8 @@ export interface Written {
   why_not?: Schemas["WhyNot"];
   /** The signer's denials and announced periods that stay. */
   standing: Schemas["StandingClaim"][];
+  /** Those of the node, such as that the row is not preferred because another key signs its source's editions. */
+  warnings?: Schemas["NameWarning"][];
   /** The result of the first value that was refused or quarantined. */
   failure?: Line;
 }
@@ -57,6 +59,7 @@ export class ChangedSinceError extends WriteError {
 export function writtenOf({ hashes }: Statement, lines: Line[], index: number): Written {
   const standing = lines[0]?.standing ?? [];
   const result: Written = { status: "exists", hash: hashes[0] as string, hashes, index, counts: false, standing };
+  if (lines[0]?.warnings) result.warnings = lines[0].warnings;
 
   for (const line of lines) {
     if (!result.failure && line.status !== "exists") result.status = line.status;

@@ -155,7 +155,7 @@ export class Writer {
   #finish(results: Results, options?: CallOptions): Written[] {
     for (const [statement, result] of results) {
       conclude(statement, result);
-      if (!result.failure) this.#transport.warnings.note(result.why_not, options);
+      if (!result.failure) this.#transport.warnings.note(result, options);
     }
     return [...results.values()];
   }

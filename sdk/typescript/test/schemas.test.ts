@@ -1,0 +1,74 @@
+// Changing one part of a schema, and the warnings about overrides.
+import assert from "node:assert/strict";
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import { Client, Key } from "stemedb";
+import { Cluster } from "./support/cluster.js";
+import { program } from "./support/paths.js";
+import { run, temporaryFolder } from "./support/system.js";
+
+const cluster = await Cluster.start({ size: 1 });
+after(() => cluster.stop());
+
+function connect() {
+  const logged: string[] = [];
+  const db = new Client(cluster.urls, { onWarning: (message) => logged.push(message) });
+  const known = async (name: string) => (await db.predicates({ name })).predicates[0];
+  return { db, logged, known };
+}
+
+test("setRules keeps the rest of a schema", async () => {
+  const { db, logged, known } = connect();
+  const schema = { name: "weight", aliases: ["mass"], type: "number" as const, unit: "kg", values: "one" as const };
+  await db.describePredicate({ ...schema, lens: "recency" });
+
+  await db.setRules("mass", { prefer: ["a", "b"] });
+  assert.deepEqual((await known("weight"))?.description, { ...schema, lens: "recency", prefer: ["a", "b"] });
+  await db.setRules("weight", { lens: "" });
+  assert.deepEqual((await known("weight"))?.description, { ...schema, prefer: ["a", "b"] });
+  await db.setRules("weight", { prefer: [] });
+  assert.deepEqual((await known("weight"))?.description, schema);
+
+  await db.setRules("requires", { prefer: ["a"] });
+  assert.equal((await known("requires"))?.description?.values, "many");
+  assert.deepEqual(logged, []);
+});
+
+test("setRules moves no name", async () => {
+  const { db, known } = connect();
+  await db.describePredicate({ name: "hue", aliases: ["tint"] });
+  await db.describePredicate({ name: "colour", aliases: ["hue", "tone"] });
+  await db.describePredicate({ name: "shade", aliases: ["tone"] });
+
+  await db.setRules("tint", { prefer: ["staff"] });
+  assert.deepEqual((await known("colour"))?.written?.aliases, ["hue"]);
+  assert.deepEqual((await known("tint"))?.description?.prefer, ["staff"]);
+  assert.equal((await known("tone"))?.description?.name, "shade");
+});
+
+test("what a schema drops or copies is logged", async () => {
+  const { db, logged } = connect();
+  await db.describePredicate({ name: "depth", type: "number", unit: "m" });
+  await db.describePredicate({ name: "depth", prefer: ["staff"] });
+  await db.describePredicate({ name: "draught", aliases: ["depth"] });
+  assert.equal(logged.length, 2);
+  assert.match(logged.join("\n"), /loses the type number and the unit m.*\n.*standing rules: prefer "staff"/);
+});
+
+test("a write that is not preferred because of its key is logged once", async () => {
+  const { db, logged } = connect();
+  const folder = temporaryFolder();
+  const sheet = join(folder, "sale.csv");
+  await writeFile(sheet, "sku,price\ntoaster,9\n");
+  const flags = ["--source=staff", "--edition", "--yes", `--keyring=${folder}/keys`, `--url=${cluster.urls[0]}`];
+  await run(program("stemectl"), ["import", sheet, ...flags]);
+  await db.setRules("price", { prefer: ["staff"] });
+
+  const form = db.writer("staff", { key: await Key.generate(), source_class: "Observational" });
+  for (const price of [45, 40]) {
+    const { warnings } = await form.set("kettle", "price", price);
+    assert.match(warnings?.[0]?.message ?? "", /another key signs/);
+  }
+  assert.equal(logged.length, 1);
+});

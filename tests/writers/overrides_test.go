@@ -1,0 +1,45 @@
+package writers
+
+import (
+	"log/slog"
+	"strings"
+	"testing"
+	"time"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/querytest"
+)
+
+func TestTheClientLogsDroppedUnitsAndUnpreferredWrites(t *testing.T) {
+	var log strings.Builder
+	db, err := client.New(startNode(t).Endpoints(), client.WithLogger(slog.New(slog.NewTextHandler(&log, nil))))
+	must(t, err)
+	defer db.Close()
+
+	for _, p := range []assertion.Predicate{{Type: assertion.TypeNumber, Unit: "kg"}, {Prefer: []string{"staff"}}} {
+		p.Name, p.Values = "weight", assertion.ValuesOne
+		_, err = db.DescribePredicate(t.Context(), &p)
+		must(t, err)
+	}
+	_, err = db.RecordImport(t.Context(), []assertion.ImportStep{*querytest.Edition("staff", uint64(time.Now().Unix()))}, false)
+	must(t, err)
+
+	form, err := db.Writer("staff", assertion.Observational, claimtest.Key("form"))
+	must(t, err)
+	for _, subject := range []string{"kettle", "mixer"} {
+		written, err := form.Set(t.Context(), subject, "weight", 2)
+		must(t, err)
+		if len(written.Warnings) != 1 || written.Warnings[0].Field != v1.WarningSource || !written.Counts {
+			t.Errorf("got %+v", written)
+		}
+	}
+
+	for _, text := range []string{"the unit kg", "another key signs"} {
+		if strings.Count(log.String(), text) != 1 {
+			t.Errorf("%q is not logged once:\n%s", text, &log)
+		}
+	}
+}
