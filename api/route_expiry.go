@@ -26,6 +26,8 @@ func expiryRoute() route {
 				example: "7776000", description: "How long the previewed setting keeps replaced claims."},
 			{in: inQuery, name: "subjects", schema: `{"type":"array","items":{"type":"string"}}`, repeated: true,
 				description: "With `seconds`: a prefix of the subjects that it is for, with a * at its end."},
+			{in: inQuery, name: "sample", schema: `{"type":"boolean","default":false}`,
+				description: "Looks only at the last claims that have passed the horizon, which is quick however many are old. It cannot preview."},
 			cursorParam(),
 		},
 		answers: []answerDoc{{http.StatusOK, "The setting, and the counts of this page.", v1.MediaJSON, "ExpiryResponse"}},
@@ -35,8 +37,12 @@ func expiryRoute() route {
 
 func parseExpiry(c *call) oldclaims.Request {
 	q := c.query
-	request := oldclaims.Request{Cursor: q.Get("cursor")}
+	request := oldclaims.Request{Cursor: q.Get("cursor"), Sample: c.query.flag("sample", false)}
 	if !q.Has("seconds") && !q.Has("subjects") {
+		return request
+	}
+	if request.Sample {
+		c.query.refuse(fault.Invalid("sample", "a sample shows what the present setting has done, so it cannot preview another", "leave out either sample, or seconds and subjects"))
 		return request
 	}
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/expiry"
 	"github.com/stemedb/stemedb/ingest"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/query"
@@ -129,6 +130,14 @@ func (n attachedStore) WaitApplied(ctx context.Context, index uint64) error {
 		return err
 	}
 	return store.WaitApplied(ctx, index)
+}
+
+func (n attachedStore) ExpirySetting() expiry.State {
+	store, err := n.store()
+	if err != nil { // the write fails with the same error
+		return expiry.State{}
+	}
+	return store.ExpirySetting()
 }
 
 func (n attachedStore) Signers(e assertion.Entry) ([]assertion.AgentID, error) {

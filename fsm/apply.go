@@ -96,7 +96,7 @@ func (f *FSM) apply(logs []*raft.Log, responses []any) (err error) {
 		return err
 	}
 	defer batch.Close()
-	setting := batch.Expiry().Setting
+	before := batch.Expiry()
 	var states []appliedState
 	var skipped *raft.Log
 	for i, log := range logs {
@@ -130,7 +130,8 @@ func (f *FSM) apply(logs []*raft.Log, responses []any) (err error) {
 	}
 	f.format.Store(uint32(batch.Format()))
 	f.noteWork(batch.Work())
-	if batch.Expiry().Setting != setting {
+	if after := batch.Expiry(); after.Setting != before.Setting || after.Paused != before.Paused {
+		f.expiry.Store(new(after))
 		signal(f.expirySignal)
 	}
 	f.position.publishAll(states)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/index/expiry"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/ownfiles/ownfs"
 )
@@ -89,10 +90,11 @@ type FSM struct {
 	closing sync.WaitGroup // databases that were swapped out and still have views
 
 	position     appliedHistory
-	lastFromRaft atomic.Uint64 // last entry that raft has handed over, 0 before the first
-	format       atomic.Uint32 // of the database that is served
-	jobs         atomic.Uint64 // that are unfinished in the database that is served
-	jobSignal    chan struct{} // holds an element if there has been a job since it was last emptied
+	lastFromRaft atomic.Uint64                // last entry that raft has handed over, 0 before the first
+	format       atomic.Uint32                // of the database that is served
+	expiry       atomic.Pointer[expiry.State] // of the database that is served
+	jobs         atomic.Uint64                // that are unfinished in the database that is served
+	jobSignal    chan struct{}                // holds an element if there has been a job since it was last emptied
 	// expirySignal has a value after the setting of expiry has changed.
 	expirySignal chan struct{}
 	failure      atomic.Pointer[error]
@@ -229,6 +231,7 @@ func (f *FSM) publishStored() error {
 	}
 	defer v.Close()
 	f.format.Store(uint32(v.Format()))
+	f.expiry.Store(new(v.Expiry()))
 	f.noteWork(v.Work())
 	f.position.reset(appliedState{v.Applied().Index, v.Digest(), v.Count()})
 	return nil
@@ -315,6 +318,14 @@ func (f *FSM) noteWork(w cluster.Work) {
 	if w.Jobs > 0 {
 		signal(f.jobSignal)
 	}
+}
+
+// ExpirySetting is the state of expiry as of the last change of its setting, or later. It never waits.
+func (f *FSM) ExpirySetting() expiry.State {
+	if state := f.expiry.Load(); state != nil {
+		return *state
+	}
+	return expiry.State{}
 }
 
 // WaitExpirySetting waits until the setting of expiry may have changed, or ctx ends. It serves one caller at a time.

@@ -33,5 +33,6 @@ func (f *FSM) RenameCluster(id string, format uint16, members raft.Configuration
 	}
 	f.StoreConfiguration(at, members)
 	f.format.Store(uint32(batch.Format()))
+	f.expiry.Store(new(batch.Expiry()))
 	return nil
 }

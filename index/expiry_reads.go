@@ -117,39 +117,45 @@ func (v *View) PlanExpiry(q assertion.Question, horizon assertion.Horizon, decid
 	if err != nil {
 		return nil, err
 	}
-	claims, err := v.snapshot.NewIter(nil)
-	if err != nil {
-		return nil, v.db.checkCorruption(err)
-	}
 
-	reader := expiryReader{view: v, question: q, horizon: horizon, claims: claims}
 	planner, read := expiry.NewPlanner(holds), 0
-	prefix := key(spaceQuestion, question(q.Subject, q.Predicate))
-	err = v.db.walkGroupsFrom(v.snapshot, prefix, slices.Concat(prefix, newest[:]), orderLen, func(k, _ []byte) (bool, error) {
-		read++
-		if read%claimsPerCheck == 0 {
-			if err := check(); err != nil {
-				return false, err
-			}
-		}
-
-		c, err := reader.read(orderKey(k[len(k)-orderLen:]).seq())
-		if err != nil {
-			return false, err
-		}
-
+	err = v.walkForExpiry(q, horizon, newest, func(c expiry.Claim) error {
 		if c.Timestamp > horizon.Time {
 			planner.AddNewer(c.Claim)
 		} else {
 			c.Agrees = decided.Of(c.Claim)
 			planner.Add(c)
 		}
-		return false, nil
+
+		read++
+		if read%claimsPerCheck == 0 {
+			return check()
+		}
+		return nil
 	})
-	if err := errors.Join(err, v.db.checkCorruption(claims.Close())); err != nil {
+	if err != nil {
 		return nil, err
 	}
 	return planner.Plan(), nil
+}
+
+// walkForExpiry visits all claims on a question from an order on, newest first, until visit returns errStop.
+func (v *View) walkForExpiry(q assertion.Question, horizon assertion.Horizon, newest orderKey, visit func(expiry.Claim) error) error {
+	claims, err := v.snapshot.NewIter(nil)
+	if err != nil {
+		return v.db.checkCorruption(err)
+	}
+
+	reader := expiryReader{view: v, question: q, horizon: horizon, claims: claims}
+	prefix := key(spaceQuestion, question(q.Subject, q.Predicate))
+	err = v.db.walkGroupsFrom(v.snapshot, prefix, slices.Concat(prefix, newest[:]), orderLen, func(k, _ []byte) (bool, error) {
+		c, err := reader.read(orderKey(k[len(k)-orderLen:]).seq())
+		if err != nil {
+			return false, err
+		}
+		return false, visit(c)
+	})
+	return errors.Join(err, v.db.checkCorruption(claims.Close()))
 }
 
 // newestToPlan returns the order from which on the rule reads a question. That is the horizon, unless a later claim
@@ -178,9 +184,9 @@ type expiryReader struct {
 	horizon  assertion.Horizon
 	claims   *pebble.Iterator
 
-	// source is that of the last claim, and imports says whether it has any.
-	source  *assertion.Hash
-	imports bool
+	// source is that of the last claim, and imported the log index up to which its imports hold its claims.
+	source   *assertion.Hash
+	imported uint64
 }
 
 func (r *expiryReader) read(at seq) (expiry.Claim, error) {
@@ -201,13 +207,14 @@ func (r *expiryReader) read(at seq) (expiry.Claim, error) {
 
 	if r.source == nil || *r.source != s.claim.SourceHash {
 		r.source = &s.claim.SourceHash
-		r.imports, err = v.hasImports(s.claim.SourceHash)
+		r.imported, err = v.importsHoldThrough(s.claim.SourceHash)
 		if err != nil {
 			return expiry.Claim{}, err
 		}
 	}
 
-	c := expiry.Claim{Claim: &s.claim, Late: at.position().Index > r.horizon.Index, Changed: s.hasChanged(), SourceImports: r.imports}
+	index := at.position().Index
+	c := expiry.Claim{Claim: &s.claim, Late: index > r.horizon.Index, Changed: s.hasChanged(), HeldByImport: index <= r.imported}
 	c.Cited, err = v.isCited(s.claim.Hash)
 	return c, err
 }
@@ -234,82 +241,4 @@ func (v *View) isCited(claim assertion.Hash) (bool, error) {
 		}
 	}
 	return false, nil
-}
-
-// expiryHolds reads what holds the claims of a whole question.
-func (v *View) expiryHolds(q assertion.Question) (holds expiry.Question, err error) {
-	holds.Aliased, err = v.hasOtherNames(q)
-	if err != nil || holds.Aliased {
-		return holds, err
-	}
-
-	renamings, err := v.descriptionsWithAliases(q.Predicate)
-	if err != nil {
-		return holds, err
-	}
-	subject := []byte(q.Subject)
-	holds.Renamed, err = v.lastIndexBelow(append(renamings, lookup(aboutAlias, subject, zero), lookup(aboutCanonical, subject, zero))...)
-	if err != nil {
-		return holds, err
-	}
-
-	names := question(q.Subject, q.Predicate)
-	holds.Decided, err = v.lastIndexBelow(lookup(aboutSettlement, names), lookup(aboutLabel, names))
-	return holds, err
-}
-
-func (v *View) hasOtherNames(q assertion.Question) (bool, error) {
-	for _, about := range [...]byte{aboutAlias, aboutCanonical} {
-		aliases, err := v.aliasesInForce(about, q.Subject)
-		if len(aliases) > 0 || err != nil {
-			return true, err
-		}
-	}
-
-	described, err := v.Predicate(q.Predicate)
-	return described != nil && len(described.Entry.Aliases) > 0, err
-}
-
-// descriptionsWithAliases returns the prefixes that find the descriptions of each predicate that has ever joined a
-// name with another.
-func (v *View) descriptionsWithAliases(predicate string) (prefixes [][]byte, _ error) {
-	if v.db.used.lacks(aboutOtherName) {
-		return nil, nil
-	}
-
-	listing := lookup(aboutOtherName, []byte(predicate), zero)
-	err := v.db.walkGroups(v.snapshot, listing, seqLen, func(k, _ []byte) (bool, error) {
-		prefixes = append(prefixes, lookup(aboutPredicate, k[len(listing):len(k)-seqLen]))
-		return true, nil
-	})
-	if err != nil {
-		return nil, err
-	}
-
-	own := lookup(aboutPredicate, []byte(predicate), zero)
-	err = walkBackwards(v, own, nil, func(d recordedPredicate) (bool, error) {
-		if len(d.Entry.Aliases) > 0 {
-			prefixes = append(prefixes, own)
-		}
-		return len(d.Entry.Aliases) == 0, nil
-	})
-	return prefixes, err
-}
-
-// lastIndexBelow returns the highest log index among the lookups below some prefixes, or 0.
-func (v *View) lastIndexBelow(prefixes ...[]byte) (last uint64, _ error) {
-	for _, prefix := range prefixes {
-		if v.certainlyLacks(prefix) {
-			continue
-		}
-
-		err := v.db.walkGroups(v.snapshot, prefix, seqLen, func(k, _ []byte) (bool, error) {
-			last = max(last, seq(k[len(k)-seqLen:]).position().Index)
-			return false, nil
-		})
-		if err != nil {
-			return 0, err
-		}
-	}
-	return last, nil
 }

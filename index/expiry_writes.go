@@ -14,7 +14,7 @@ import (
 )
 
 // Package expiry explains which claims expire. An expired claim leaves nothing but its leaf: it needs no tombstone,
-// because it cannot win if it is sent again.
+// because it cannot win if it is sent again. Where a retraction would let it win, it is not stored (WouldRevive).
 
 // keyExpiry holds the expiry.State, once an administrator has set any.
 var keyExpiry = []byte{spaceMeta, 'E'}
@@ -63,7 +63,8 @@ func (b *Batch) setExpiry(e *assertion.Expiry, c assertion.Commit) (cluster.Outc
 	if e.Amends != 0 && e.Amends != state.Setting.Index {
 		return cluster.Exists, nil
 	}
-	if e.Pause && !state.Runs() || !e.Pause && e.Seconds == 0 && state.Seconds == 0 {
+	endsWideHolds := b.head.format >= expiry.NarrowHoldsFormat && !state.IsNarrow(b.head.format)
+	if e.Pause && !state.Runs() || !e.Pause && e.Seconds == 0 && state.Seconds == 0 && !endsWideHolds {
 		return cluster.Exists, nil
 	}
 
@@ -72,7 +73,7 @@ func (b *Batch) setExpiry(e *assertion.Expiry, c assertion.Commit) (cluster.Outc
 			return 0, err
 		}
 	}
-	return cluster.Created, b.saveExpiry(state.With(e, c))
+	return cluster.Created, b.saveExpiry(state.With(e, c, b.head.format))
 }
 
 // markSuccessor holds the claim that a supersession puts in the place of another. Without that claim, an import of
@@ -220,8 +221,8 @@ func (b *Batch) loadReplaced(base *assertion.Claim, positions []assertion.Positi
 	if err != nil {
 		return nil, err
 	}
-	imports, err := v.hasImports(base.SourceHash)
-	if err != nil || imports {
+	imported, err := v.importsHoldThrough(base.SourceHash)
+	if err != nil || base.Commit.Index <= imported {
 		return nil, err
 	}
 
@@ -235,7 +236,7 @@ func (b *Batch) loadReplaced(base *assertion.Claim, positions []assertion.Positi
 
 		c := &s.claim
 		_, held := holds.Holds(at.Index)
-		if held || c.Subject != base.Subject || c.Predicate != base.Predicate || c.Timestamp >= base.Timestamp || expiry.StyleOf(c) != expiry.StyleOf(base) {
+		if held || at.Index <= imported || c.Subject != base.Subject || c.Predicate != base.Predicate || c.Timestamp >= base.Timestamp || expiry.StyleOf(c) != expiry.StyleOf(base) {
 			return nil, nil
 		}
 

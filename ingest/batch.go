@@ -88,6 +88,7 @@ func (w *write) assertBatch(lines []Line) (*v1.BatchResponse, error) {
 			result.Status, result.Findings = status(outcome.Outcome), outcome.Admission.Findings
 		}
 	}
+	claims, indexes = w.reportExpired(claims, indexes, results)
 	if !w.NoHints {
 		w.judgeBatch(index, claims, indexes, results)
 		w.warnBatch(index, claims, indexes, results)

@@ -66,14 +66,17 @@ func (w *write) storeConditional(c *conditionalWrite) (index uint64, _ error) {
 		return 0, err
 	}
 
+	w.conditional, w.allOrNothing = c, true
+	written, err := w.store(c.entries())
+	return written.Index, err
+}
+
+func (c *conditionalWrite) entries() []assertion.Entry {
 	entries := make([]assertion.Entry, len(c.claims))
 	for i, claim := range c.claims {
 		entries[i] = claim
 	}
-
-	w.conditional, w.allOrNothing = c, true
-	written, err := w.store(entries)
-	return written.Index, err
+	return entries
 }
 
 // confirmRetry returns the refusal of a limit, unless an earlier try has stored the write. Its sender would take the
@@ -153,6 +156,9 @@ func inLine(number int, f *fault.Error) error {
 // The condition is checked last, and so in the newer state. If it holds, the signers' claims were the same when
 // the write was judged. If not, that is the cause of whatever the judging has found.
 func (w *write) checkConditional(c *conditionalWrite) error {
+	if _, err := w.findExpired(c.entries()); err != nil {
+		return err
+	}
 	if err := w.foresee(c); err != nil {
 		return err
 	}
@@ -181,6 +187,9 @@ func (w *write) foresee(c *conditionalWrite) error {
 		judged, err := counts.JudgeOwn(r, next)
 		for i := range c.results {
 			c.results[i].WhyNot, c.results[i].Standing = judged[i].WhyNot, judged[i].Standing
+			if w.expired[c.claims[i]] {
+				c.results[i].WhyNot = whyExpired()
+			}
 		}
 		return err
 	})

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/expiry"
 	"github.com/stemedb/stemedb/ingest"
 	"github.com/stemedb/stemedb/internal/cluster"
 )
@@ -63,6 +64,8 @@ type farBehind struct{}
 func (farBehind) Write(context.Context, cluster.Caller, ...assertion.Entry) (cluster.WriteResult, error) {
 	return cluster.WriteResult{Index: 99, Results: []cluster.Result{{Outcome: cluster.Created}}}, nil
 }
+
+func (farBehind) ExpirySetting() expiry.State { return expiry.State{} }
 
 func (farBehind) WaitApplied(context.Context, uint64) error { return cluster.ErrMinIndex }
 

@@ -8,6 +8,7 @@
 //  2. Charge it to a quota, or check its proof of work.
 //  3. Inspect a claim with the content defence.
 //  4. Propose it to the cluster, and report the outcome, and whether the write counts (counts.go).
+//     A claim that would bring back a retracted value from an expired past is not proposed (expired.go).
 //
 // While the node lacks processor time, single claims that arrive steadily wait for each other for up to 20 ms
 // before their signatures are checked, because the remaining steps are much cheaper for a group (gathering.go).

@@ -75,7 +75,13 @@ func (r *restore) writeEntry(hasHistories bool) error {
 		fill = r.fillWithRetries
 	}
 	entry := &logEntry{decisions: map[history.Key]*assertion.Settlement{}, current: map[history.Key]bool{}}
-	if err := r.config.Open.With(ctx, cluster.Consistency{}, func(view View) error { return fill(entry, view) }); err != nil {
+	err := r.config.Open.With(ctx, cluster.Consistency{}, func(view View) error {
+		if err := fill(entry, view); err != nil {
+			return err
+		}
+		return r.leaveOutExpired(entry, view)
+	})
+	if err != nil {
 		return err
 	}
 	return r.commit(ctx, entry)

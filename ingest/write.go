@@ -63,9 +63,18 @@ func (w *write) propose(entries []assertion.Entry, results []limits.EntryResult)
 		return w.proposeConditional(results)
 	}
 
+	checked, err := w.findExpired(entries)
+	if err != nil {
+		return 0, err
+	}
+
 	sent, indexes := make([]assertion.Entry, 0, len(entries)), make([]int, 0, len(entries))
 	for i, e := range entries {
 		if results[i].Refused != nil {
+			continue
+		}
+		if claim, ok := e.(*assertion.Assertion); ok && w.expired[claim] {
+			results[i].Result, results[i].Admission.Findings = cluster.Result{Outcome: cluster.Exists, Hash: claim.ContentHash()}, nil
 			continue
 		}
 		if w.corrected != nil { // let in as its claim is
@@ -77,7 +86,7 @@ func (w *write) propose(entries []assertion.Entry, results []limits.EntryResult)
 		sent, indexes = append(sent, e), append(indexes, i)
 	}
 	if len(sent) == 0 {
-		return 0, nil
+		return checked, nil
 	}
 	written, err := w.send(sent...)
 	if err != nil {
@@ -169,6 +178,10 @@ func (w *write) put(entry assertion.Entry, along ...assertion.Entry) (*v1.Assert
 		return answer, f
 	}
 	answer.Hash, answer.Status, answer.Findings = outcome.Hash, status(outcome.Outcome), outcome.Admission.Findings
+	if len(w.expired) > 0 {
+		answer.Counts, answer.WhyNot = new(false), whyExpired()
+		return answer, nil
+	}
 	w.judge(entry, answer)
 	if claim, ok := entry.(*assertion.Assertion); ok && answer.Status != v1.StatusQuarantined {
 		w.addHints(claim, answer)

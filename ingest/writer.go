@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/limits"
 	"github.com/stemedb/stemedb/index/erasure"
+	"github.com/stemedb/stemedb/index/expiry"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/spacing"
 	"github.com/stemedb/stemedb/internal/tracing"
@@ -42,6 +43,8 @@ type View interface {
 	// ChangedSince returns the questions of some claims on which their signers' statements have changed after a log index,
 	// and whether anything was erased since. For the index 0 they are those on which a signer has a claim.
 	ChangedSince(claims []*assertion.Assertion, index uint64, scope string) (changed []assertion.Question, erased bool, err error)
+	// WouldRevive returns those of some claims that may have expired, and would bring back a retracted value.
+	WouldRevive(claims []*assertion.Assertion) (map[*assertion.Assertion]bool, error)
 	// APIKeys returns the newest state of every API key.
 	APIKeys() ([]*assertion.APIKey, error)
 	// SignedOutThrough returns the expiry up to which all sessions of an identity have ended, or 0.
@@ -60,6 +63,8 @@ type Store interface {
 	Write(ctx context.Context, caller cluster.Caller, entries ...assertion.Entry) (cluster.WriteResult, error)
 	// WaitApplied waits until this node has applied a log index. It returns ErrMinIndex if ctx ends first.
 	WaitApplied(ctx context.Context, index uint64) error
+	// ExpirySetting is the state of expiry on this node, as of the last change of its setting or later. It never waits.
+	ExpirySetting() expiry.State
 }
 
 // Config is what a Writer is made of. Only Inspector, Crowded and Tracer may be nil.
@@ -170,6 +175,8 @@ type write struct {
 	corrected *assertion.Correction
 	// conditional is nil unless the claims go to the log as a transaction.
 	conditional *conditionalWrite
+	// expired has the claims that are kept out of the log (expired.go).
+	expired map[*assertion.Assertion]bool
 	// gathering is zero unless the gate has put the claim into a group.
 	gathering cluster.Gathering
 	// batchSubjects has the subjects of the claims in a restricted key's batch, which later lines may name as parents.

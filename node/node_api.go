@@ -6,6 +6,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/index/expiry"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/demand"
 	"github.com/stemedb/stemedb/node/disk"
@@ -105,6 +106,9 @@ func (n *Node) Health() Health { return n.status.Health() }
 
 // Cluster is the cluster as this node sees it; it never waits.
 func (n *Node) Cluster() Cluster { return n.status.Cluster() }
+
+// ExpirySetting is the state of expiry as of the last change of its setting that this node has applied; it never waits.
+func (n *Node) ExpirySetting() expiry.State { return n.storage.fsm.ExpirySetting() }
 
 // Examine returns what Config.Examine says on the member of a name.
 func (n *Node) Examine(ctx context.Context, name string) ([]byte, error) {

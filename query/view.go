@@ -66,6 +66,7 @@ type OldClaimsView interface {
 	HorizonOf(at uint64) (assertion.Horizon, error)
 	WalkQuestionsFrom(prefix string, after assertion.Question, visit func(assertion.Question) (more bool, err error)) error
 	PlanExpiry(q assertion.Question, horizon assertion.Horizon, decided expiry.Agreements, check func() error) (*expiry.Plan, error)
+	SampleExpiry(check func() error) (passed uint64, held expiry.Counts, err error)
 }
 
 // ClaimView reads claims.

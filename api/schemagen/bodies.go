@@ -88,6 +88,7 @@ func bodies() []any {
 		v1.Existing{},
 		v1.ExpiryRequest{},
 		v1.ExpiryResponse{},
+		v1.ExpirySample{},
 		v1.Expiry{},
 		v1.Explanation{},
 		v1.ExtractRequest{},

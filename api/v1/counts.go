@@ -11,6 +11,8 @@ const (
 	ReasonQuarantined WhyNotReason = "quarantined"
 	// ReasonRetracted: this very claim was retracted or corrected.
 	ReasonRetracted WhyNotReason = "retracted"
+	// ReasonExpired: the claim is dated in an expired past, where what replaced it was retracted. It is not stored.
+	ReasonExpired WhyNotReason = "expired"
 	// ReasonSourceRetracted: the claim's source is retracted.
 	ReasonSourceRetracted WhyNotReason = "source_retracted"
 	// ReasonHidden: its stage, a revocation or an empty period keeps the claim out of answers.
@@ -36,8 +38,8 @@ const (
 
 // WhyNot says why a source does not say just what was written.
 type WhyNot struct {
-	// Reason is one of quarantined, retracted, source_retracted, hidden, later_date, newer_statement, slower_clock,
-	// values_remain, other_signer, still_stated, restored and unchecked. Later versions may add others.
+	// Reason is one of quarantined, retracted, expired, source_retracted, hidden, later_date, newer_statement,
+	// slower_clock, values_remain, other_signer, still_stated, restored and unchecked. Later versions may add others.
 	Reason WhyNotReason `json:"reason"`
 	// Detail is the reason in words.
 	Detail string `json:"detail"`

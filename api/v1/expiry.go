@@ -25,6 +25,9 @@ type Expiry struct {
 	Seconds uint64 `json:"seconds"`
 	// Subjects are the prefixes that it is for, each with a * at its end. Without them, it is for all subjects.
 	Subjects []string `json:"subjects,omitempty"`
+	// WideHolds says that any import holds all claims of its source, and any alias all questions with its names. That is
+	// so for a setting from before cluster version 10, until expiry is turned off. If it is off, it tells of the next setting.
+	WideHolds bool `json:"wide_holds,omitempty"`
 	// Horizon is the time up to which claims may expire, in Unix seconds. It is absent if expiry is off.
 	Horizon uint64 `json:"horizon,omitempty"`
 	// LagSeconds is how long the oldest claim that expiry has yet to look at is overdue.
@@ -43,6 +46,8 @@ type ExpiryResponse struct {
 	// Old counts the claims from before the horizon on the questions of this page. It is absent if expiry is off and
 	// no preview was asked for.
 	Old *OldClaims `json:"old,omitempty"`
+	// Sample comes instead of Old if it was asked for.
+	Sample *ExpirySample `json:"sample,omitempty"`
 	// NextCursor continues the counting with further questions.
 	NextCursor string `json:"next_cursor,omitempty"`
 }
@@ -55,6 +60,14 @@ type OldClaims struct {
 	Expiring  uint64 `json:"expiring"`
 	Questions uint64 `json:"questions"`
 	// Held has the rest, by the reason for which they stay.
+	Held []HeldClaims `json:"held"`
+}
+
+// ExpirySample estimates what becomes of the claims that pass the horizon, from the last thousand.
+type ExpirySample struct {
+	// Passed is the size of the sample.
+	Passed uint64 `json:"passed"`
+	// Held has those that stay, by reason. It leaves out the current and recent values, which every source keeps.
 	Held []HeldClaims `json:"held"`
 }
 

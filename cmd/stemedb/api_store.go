@@ -63,6 +63,12 @@ func (s store) Cluster(context.Context) v1.Cluster {
 		AppliedIndex: c.AppliedIndex, AssertionsCount: c.Assertions, Digest: c.Digest, Converged: c.Converged, Recovering: c.Recovering,
 		CommandFormat: &v1.CommandFormat{Current: int(c.Format.Current), Possible: int(c.Format.Possible)}, BackupError: c.BackupError,
 	}
+	switch setting := s.ExpirySetting(); {
+	case setting.Runs():
+		out.Expiry = v1.ExpiryRunning
+	case setting.Paused:
+		out.Expiry = v1.ExpiryPaused
+	}
 	if !c.Format.Raised.IsZero() {
 		out.CommandFormat.RaisedAt = uint64(c.Format.Raised.Unix())
 	}

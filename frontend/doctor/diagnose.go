@@ -106,6 +106,7 @@ func diagnose(seen []Sighting, closed map[port]string, now time.Time) Diagnosis 
 	d.obstacles(seen)
 	d.backups(seen, now)
 	d.size(seen)
+	d.expiry(seen)
 	d.settings(seen)
 	for _, p := range slices.SortedFunc(maps.Keys(closed), func(a, b port) int { return strings.Compare(a.address, b.address) }) {
 		d.add("ports", p.node, Warn, "open it between the nodes, if they cannot reach it either; from elsewhere it need not be open",

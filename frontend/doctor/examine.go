@@ -71,6 +71,9 @@ type Sighting struct {
 	keyProblem string
 	// refused are the API keys that a limit of the node is refusing.
 	refused []v1.Key
+	// expiry has a sample, or is nil. expiryUnknown says why the node has failed to give one.
+	expiry        *v1.ExpiryResponse
+	expiryUnknown string
 }
 
 // recovering tells whether the node answers nothing that needs its state yet, a check of
@@ -132,6 +135,9 @@ func Look(ctx context.Context, c *client.Client, i int, plain *http.Client) Sigh
 	}
 	if !s.Open && s.Health.Leader != "" { // listing the keys needs a leader
 		s.refused = refusedKeys(ctx, c, i)
+	}
+	if s.Cluster != nil && s.Cluster.Expiry == v1.ExpiryRunning && s.Health.Leader != "" {
+		s.sampleExpiry(ctx, c, i)
 	}
 	return s
 }

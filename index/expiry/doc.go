@@ -21,7 +21,8 @@
 // # What it owns
 //
 //   - That rule (rule.go), and the reasons for which a claim is held in spite of it (reasons.go).
-//   - Which settings are valid (setting.go), the replicated state, and how the horizon moves (state.go).
+//   - Which late claims are not stored, because they would bring back a retracted value (retracted.go).
+//   - Which settings are valid (setting.go), the replicated state, which holds apply, and how the horizon moves (state.go).
 //   - The command by which the leader has claims removed (step.go). It lists positions, so the rule can be
 //     corrected without a new format.
 //

@@ -31,8 +31,8 @@ var reasons = [endOfReasons]struct{ name, meaning string }{
 	Special:  {"special", "They, or a claim of the same second, have a period, cosigner, retraction, finding or the like."},
 	Cited:    {"cited", "A vote, a correction or a copy refers to them."},
 	Decided:  {"decided", "They were stored before the last decision or gold label on their question, or agree with that decision."},
-	Aliased:  {"aliased", "Their question has several names, or had them when they were stored."},
-	Imported: {"imported", "Their source has imports."},
+	Aliased:  {"aliased", "Their question has claims under several names, or had those names when they were stored."},
+	Imported: {"imported", "They were stored before the last import of their source had ended."},
 	Denied:   {"denied", "Their source has a denial on the question."},
 	Copied:   {"copied", "Their source has a copy of another claim on the question."},
 	Crowded:  {"crowded", "Their question has more than 5,000 claims in one second."},
@@ -41,8 +41,19 @@ var reasons = [endOfReasons]struct{ name, meaning string }{
 // String returns the name of the reason in the API.
 func (r Reason) String() string { return reasons[r].name }
 
-// Meaning is a sentence about the claims that are held for the reason.
-func (r Reason) Meaning() string { return reasons[r].meaning }
+// wideMeanings replace those above under wide holds.
+var wideMeanings = map[Reason]string{
+	Aliased:  "Their question has several names, or had them when they were stored.",
+	Imported: "Their source has imports.",
+}
+
+// Meaning is a sentence about the claims that are held for the reason, under narrow holds or wide ones.
+func (r Reason) Meaning(narrow bool) string {
+	if wide, differs := wideMeanings[r]; differs && !narrow {
+		return wide
+	}
+	return reasons[r].meaning
+}
 
 // Counts says how many old claims are held for each reason.
 type Counts [endOfReasons]uint64
@@ -97,7 +108,7 @@ func StyleOf(c *assertion.Claim) Style {
 
 // Question is what holds the claims of a whole question.
 type Question struct {
-	// Aliased says that it has several names now.
+	// Aliased says that the names which it has now hold all of it.
 	Aliased bool
 	// Renamed is the log index at which its names last changed, and Decided that of its last decision or gold label.
 	// Either may be 0.

@@ -11,6 +11,17 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
+// For example, one source sets these values, one a second, and all of them are old:
+//
+//	second  1 2 3 4 5 6 7 8 9 10 11 12
+//	value   a a a b b b a a a c  c  c
+//	stays   a . a b . b a . a c  .  c
+//
+// Second 12 is the base, and second 1 is the first reading of the stretch. Each value keeps its last reading, which is
+// 12 for c, 9 for a and 6 for b. It also keeps the one before that run began: 9, 6 and 3. The readings after those are
+// 10, 7 and 4, which tell since when the source gave each value. Nothing needs 2, 5, 8 and 11, so they expire, and
+// so would any further readings in the middle of a run.
+
 const (
 	// recentValues is how many values of a stretch keep their readings, besides those of its base. That is more than an
 	// answer looks at, so that it need not step over the deleted keys of all older ones.
@@ -28,8 +39,8 @@ type Claim struct {
 	Late bool
 	// Changed says that it has not always been as it is now, as after a restoration or a change of its stage.
 	Changed bool
-	// Cited says that another record refers to it, and SourceImports that its source has imports.
-	Cited, SourceImports bool
+	// Cited says that another record refers to it, and HeldByImport that an import of its source holds it.
+	Cited, HeldByImport bool
 	// Agrees has the decided values of its question that it agrees with.
 	Agrees []assertion.DecidedValue
 }
@@ -118,7 +129,7 @@ func (p *Planner) Add(c Claim) {
 		p.endSecond()
 		p.timestamp = c.Timestamp
 	}
-	p.noteOnSource(c.Claim)
+	p.NoteOnSource(c.Claim)
 	if c.Late {
 		p.plan.Young++
 	}
@@ -133,12 +144,12 @@ func (p *Planner) Add(c Claim) {
 func (p *Planner) AddNewer(c *assertion.Claim) {
 	p.plan.Young++
 	if len(c.DerivedFrom) > 0 {
-		p.noteOnSource(c)
+		p.NoteOnSource(c)
 	}
 }
 
-// noteOnSource notes what a claim means for the other claims of its source.
-func (p *Planner) noteOnSource(c *assertion.Claim) {
+// NoteOnSource notes what a claim means for the other claims of its source. Add does that too.
+func (p *Planner) NoteOnSource(c *assertion.Claim) {
 	q := c.Qualifiers()
 	switch {
 	case q.Denies: // it would count again if the later claim of its value expired
@@ -156,7 +167,7 @@ func (p *Planner) factOf(c Claim) fact {
 
 	switch {
 	case f.unfit:
-	case c.SourceImports:
+	case c.HeldByImport:
 		f.reason, f.unfit = Imported, true
 	case c.Late:
 		f.reason, f.unfit = Current, true

@@ -158,7 +158,7 @@ func TestOnlyACompleteClaimIsABase(t *testing.T) {
 func TestTheClaimsOfASourceWithImportsStay(t *testing.T) {
 	claims := history("a a a a")
 	for i := range claims {
-		claims[i].SourceImports = true
+		claims[i].HeldByImport = true
 	}
 	if plan := planOf(expiry.Question{}, claims); plan.Expiring != 0 || plan.Held[expiry.Imported] != 4 {
 		t.Errorf("the plan is %+v", plan)

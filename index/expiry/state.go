@@ -12,6 +12,13 @@ import (
 // expiry catches up after an outage.
 const maxSpeed = 2
 
+// NarrowHoldsFormat is the first command format in which a setting may have narrow holds.
+//
+// Wide holds keep all claims of a source with an import, and of a question with an alias. Narrow ones keep a source's
+// claims up to its last import, and the questions that have claims under two names. Version 0.8 has promised the wide
+// ones, so a setting passes them on until an administrator turns expiry off.
+const NarrowHoldsFormat = 10
+
 // State is what the cluster has replicated about expiry. The zero value is that of a cluster that never set it.
 // Its JSON is part of the layout of the index.
 type State struct {
@@ -19,6 +26,8 @@ type State struct {
 	Seconds  uint64   `json:"seconds"`
 	Prefixes []string `json:"prefixes"`
 	Paused   bool     `json:"paused"`
+	// Narrow records that the holds are narrow. It is left out otherwise, so that older versions store the same.
+	Narrow bool `json:"narrow,omitempty"`
 	// Setting is where the setting was last changed. A step that was planned before that has no effect.
 	Setting assertion.Position `json:"setting"`
 
@@ -43,12 +52,28 @@ func (s *State) Covers(subject string) bool {
 	return len(s.Prefixes) == 0 || slices.ContainsFunc(s.Prefixes, func(prefix string) bool { return strings.HasPrefix(subject, prefix) })
 }
 
-// With returns the state after a change of the setting.
+// IsNarrow reports whether the setting has narrow holds in a cluster with a command format. If expiry is off, it tells
+// of the next setting.
+func (s *State) IsNarrow(format uint16) bool {
+	// An erasure that takes the last prefix ends a setting too. Unlike an administrator's request, it gives no horizon.
+	endedByErasure := s.Setting != assertion.Position{} && s.Horizon == 0
+	return format >= NarrowHoldsFormat && (s.Narrow || s.Seconds == 0 && !endedByErasure)
+}
+
+// MayHaveExpired is false for a claim that cannot have expired by a time, even in steps that this state does not know yet.
+func (s *State) MayHaveExpired(a *assertion.Assertion, now uint64) bool {
+	return a.Timestamp < s.Logged.Time || s.Seconds > 0 && a.Timestamp < s.Target(now) && s.Covers(a.Subject)
+}
+
+// With returns the state after a change of the setting, in a cluster with a command format.
 //
 // Each setting begins with its own horizon, which may be earlier than the last one's. Otherwise a short duration
 // for some subjects would carry over to others. Both the node that took the request and the leader must find that
 // time to be past, so that one wrong clock does no harm.
-func (s State) With(e *assertion.Expiry, c assertion.Commit) State {
+func (s State) With(e *assertion.Expiry, c assertion.Commit, format uint16) State {
+	turnedOff := e.Seconds == 0 && e.Amends == 0 && !e.Pause
+	s.Narrow = s.IsNarrow(format) || turnedOff && format >= NarrowHoldsFormat
+
 	s.Setting = c.Position
 	if e.Pause {
 		s.Paused = s.Seconds > 0

@@ -54,21 +54,21 @@ func TestASettingBeginsWithItsOwnHorizon(t *testing.T) {
 	at := func(index, time uint64) assertion.Commit {
 		return assertion.Commit{Position: assertion.Position{Index: index}, At: time}
 	}
-	short := expiry.State{}.With(&assertion.Expiry{Seconds: 10, Prefixes: []string{"a"}, Horizon: 990}, at(1, 1000))
+	short := expiry.State{}.With(&assertion.Expiry{Seconds: 10, Prefixes: []string{"a"}, Horizon: 990}, at(1, 1000), 10)
 	short.Cursor.Index, short.Expired = 7, 3
 
-	long := short.With(&assertion.Expiry{Seconds: 500, Horizon: 500}, at(8, 1000))
+	long := short.With(&assertion.Expiry{Seconds: 500, Horizon: 500}, at(8, 1000), 10)
 	if long.Horizon != 500 || long.Cursor.Index != 0 || long.Expired != 3 || !long.Covers("b") || short.Covers("b") {
 		t.Errorf("after a longer duration for all subjects, the state is %+v", long)
 	}
 	for _, clocks := range [][2]uint64{{1000, 9000}, {9000, 1000}} {
-		if s := long.With(&assertion.Expiry{Seconds: 100, Horizon: clocks[0] - 100}, at(9, clocks[1])); s.Horizon != 900 {
+		if s := long.With(&assertion.Expiry{Seconds: 100, Horizon: clocks[0] - 100}, at(9, clocks[1]), 10); s.Horizon != 900 {
 			t.Errorf("with the clocks %v the horizon is %d", clocks, s.Horizon)
 		}
 	}
 
-	paused := short.With(&assertion.Expiry{Pause: true}, at(9, 1000))
-	resumed := paused.With(&assertion.Expiry{Seconds: 10}, at(10, 1000))
+	paused := short.With(&assertion.Expiry{Pause: true}, at(9, 1000), 10)
+	resumed := paused.With(&assertion.Expiry{Seconds: 10}, at(10, 1000), 10)
 	if paused.Runs() || paused.Seconds != 10 || paused.Setting == short.Setting || !resumed.Runs() {
 		t.Errorf("after a pause, the state is %+v", paused)
 	}

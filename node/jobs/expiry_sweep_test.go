@@ -121,20 +121,23 @@ func holders() map[string]holder {
 		"a gold label": {func(x *expiring) {
 			x.write(&assertion.Label{Subject: "tank", Predicate: "level", Object: assertion.Number(1)})
 		}, 0},
-		"an alias":                {func(x *expiring) { x.write(&assertion.Alias{Name: "tank", Canonical: "vat"}) }, 0},
-		"an alias of the subject": {func(x *expiring) { x.write(&assertion.Alias{Name: "vat", Canonical: "tank"}) }, 0},
-		"a removed alias": {func(x *expiring) {
-			x.write(&assertion.Alias{Name: "vat", Canonical: "tank"})
-			x.write(&assertion.Alias{Name: "vat", Canonical: "tank", Removed: true})
+		"an alias": {func(x *expiring) {
+			x.claimOn("vat", "level")
+			x.alias("tank", "vat")
 		}, 0},
-		"an alias of the predicate": {func(x *expiring) { x.write(&assertion.Predicate{Name: "level", Aliases: []string{"depth"}}) }, 0},
-		"a predicate that was an alias": {func(x *expiring) {
-			x.write(&assertion.Predicate{Name: "depth", Aliases: []string{"level"}})
-			x.write(&assertion.Predicate{Name: "depth"})
+		"a removed alias": {func(x *expiring) {
+			x.claimOn("vat", "level")
+			x.alias("vat", "tank")
+			x.unalias("vat", "tank")
+		}, 0},
+		"an alias of the predicate": {func(x *expiring) {
+			x.claimOn("tank", "depth")
+			x.describe("level", "depth")
 		}, 0},
 		"a predicate that had an alias": {func(x *expiring) {
-			x.write(&assertion.Predicate{Name: "level", Aliases: []string{"depth"}})
-			x.write(&assertion.Predicate{Name: "level"})
+			x.claimOn("tank", "depth")
+			x.describe("level", "depth")
+			x.describe("level")
 		}, 0},
 		"an import": {func(x *expiring) {
 			x.write(signed(&assertion.ImportStep{Source: x.updates[0].SourceHash, Action: assertion.ImportAdded, Hashes: []assertion.Hash{hash(x, 0)}, Timestamp: x.Clock}))

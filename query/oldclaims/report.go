@@ -20,6 +20,8 @@ type Request struct {
 	// Preview, if not nil, is counted by instead of the cluster's setting.
 	Preview *assertion.Expiry
 	Cursor  string
+	// Sample asks for a sample instead of the counts.
+	Sample bool
 }
 
 // Report gives the state of expiry, and counts the old claims on a page of questions.
@@ -38,6 +40,12 @@ func Report(r query.Reader, request Request) (*v1.ExpiryResponse, error) {
 		return response, nil
 	}
 
+	if request.Sample {
+		passed, held, err := r.View.SampleExpiry(r.Step)
+		response.Sample = &v1.ExpirySample{Passed: passed, Held: byReason(&held, status)}
+		return response, err
+	}
+
 	c := counter{Reader: r, at: cursor{Horizon: setting.Horizon}, room: claimsPerPage}
 	if err := c.at.read(request.Cursor); err != nil {
 		return nil, err
@@ -46,7 +54,7 @@ func Report(r query.Reader, request Request) (*v1.ExpiryResponse, error) {
 		return nil, err
 	}
 
-	response.Old = c.result()
+	response.Old = &v1.OldClaims{Horizon: c.at.Horizon, Expiring: c.expiring, Questions: c.questions, Held: byReason(&c.held, status)}
 	if c.more {
 		response.NextCursor, err = c.at.write()
 	}
@@ -57,6 +65,7 @@ func Report(r query.Reader, request Request) (*v1.ExpiryResponse, error) {
 func Status(r query.Reader, _ struct{}) (*v1.Expiry, error) {
 	state := r.View.Expiry()
 	status := &v1.Expiry{State: v1.ExpiryOff, Expired: state.Expired, ThinnedUntil: state.Logged.Time, Index: r.Index()}
+	status.WideHolds = !state.IsNarrow(r.View.Format())
 	if state.Seconds == 0 {
 		return status, nil
 	}
@@ -154,13 +163,13 @@ func (c *counter) count(q assertion.Question, horizon assertion.Horizon) error {
 	return nil
 }
 
-func (c *counter) result() *v1.OldClaims {
-	old := &v1.OldClaims{Horizon: c.at.Horizon, Expiring: c.expiring, Questions: c.questions, Held: []v1.HeldClaims{}}
-	for number, claims := range c.held {
+func byReason(counts *expiry.Counts, setting *v1.Expiry) []v1.HeldClaims {
+	held := []v1.HeldClaims{}
+	for number, claims := range counts {
 		reason := expiry.Reason(number)
 		if claims > 0 {
-			old.Held = append(old.Held, v1.HeldClaims{Reason: reason.String(), Claims: claims, Detail: reason.Meaning()})
+			held = append(held, v1.HeldClaims{Reason: reason.String(), Claims: claims, Detail: reason.Meaning(!setting.WideHolds)})
 		}
 	}
-	return old
+	return held
 }

@@ -84,6 +84,7 @@ func setExpiry(a *shell.App, cmd *cobra.Command, request v1.ExpiryRequest, confi
 		return c.SetExpiry(ctx, request)
 	}, func(w io.Writer, set *v1.Expiry) {
 		shell.Say(w, "%s now expire after %s. stemectl cluster expiry show says how far that has come.", replacedClaimsOf(set.Subjects), lengthOf(set.Seconds))
+		printWideHolds(w, set)
 	})
 }
 
@@ -175,6 +176,8 @@ func printPreview(w io.Writer, request v1.ExpiryRequest, preview *v1.ExpiryRespo
 		shell.Say(w, "That replaces the setting of %s for %s.", lengthOf(preview.Seconds), subjectsOf(preview.Subjects))
 	}
 
+	printWideHolds(w, &preview.Expiry)
+
 	old := preview.Old
 	shell.Say(w, "At once, %s on %s would expire. The horizon would be %s.", amount(old.Expiring, "claim"), amount(old.Questions, "question"), shell.Moment(old.Horizon))
 	if len(old.Held) == 0 {
@@ -194,6 +197,7 @@ func printExpiry(w io.Writer, e *v1.ExpiryResponse) {
 	case v1.ExpiryPaused:
 		shell.Say(w, "Expiry is paused, because this cluster was restored. To resume it, run: stemectl cluster expiry set %s", settingArguments(&e.Expiry))
 		shell.Row(w, "That first shows what would expire, which includes all that has become old meanwhile.")
+		printWideHolds(w, &e.Expiry)
 		return
 	default:
 		shell.Say(w, "%s expire after %s.", replacedClaimsOf(e.Subjects), lengthOf(e.Seconds))
@@ -208,7 +212,15 @@ func printExpiry(w io.Writer, e *v1.ExpiryResponse) {
 		shell.Say(w, "An earlier setting has thinned the history up to %s.", shell.Moment(e.ThinnedUntil))
 	}
 	shell.Say(w, "Expired so far: %s. Waiting to expire: %s.", amount(e.Expired, "claim"), amount(e.Old.Expiring, "claim"))
+	printWideHolds(w, &e.Expiry)
 	printHeld(w, e.Old)
+}
+
+func printWideHolds(w io.Writer, e *v1.Expiry) {
+	if e.WideHolds {
+		shell.Say(w, "The setting keeps the old holds of version 0.8: any import holds all claims of its source, and any alias all questions with its names.")
+		shell.Say(w, "Narrower holds let more claims expire, and need cluster version 10. To get them, run stemectl cluster expiry off, and then set it again.")
+	}
 }
 
 func printHeld(w io.Writer, old *v1.OldClaims) {

@@ -16,8 +16,9 @@ func DoctorCommand(a *shell.App) *cobra.Command {
 	return &cobra.Command{
 		Use: "doctor", Short: "Check the cluster for problems and say how to fix them",
 		Long: `Check the cluster for problems and say how to fix them. The checks cover readiness, leader, quorum,
-digests, lag, clocks, versions, certificates, ports, exposure, disks, backups and settings. With an
+digests, lag, clocks, versions, certificates, ports, exposure, disks, backups, expiry and settings. With an
 admin or auditor key, it also names the API keys that a quota, a rate or a circuit breaker is refusing.
+With an admin key, it warns if most of the claims that should expire are held.
 A check without recent data warns that it is unknown. If the quorum is lost, only that is reported.
 
 Give the --url of every node, and an API key that is not restricted to a prefix if the cluster

@@ -57,6 +57,10 @@ func isTroubled(c *v1.Cluster) bool {
 	return c.Leader == "" || slices.ContainsFunc(c.Members, func(m v1.Member) bool { return m.State != "alive" || doctor.Problem(m) != "" })
 }
 
+func (s *status) hasPausedExpiry() bool {
+	return s.Cluster != nil && s.Cluster.Expiry == v1.ExpiryPaused
+}
+
 func (s *status) print(w io.Writer, a *shell.App) {
 	if a.DataDir != "" {
 		shell.Row(w, "folder", a.DataDir)
@@ -75,6 +79,9 @@ func (s *status) print(w io.Writer, a *shell.App) {
 	}
 	if s.Cluster != nil {
 		shell.Row(w, "claims", s.Cluster.AssertionsCount)
+	}
+	if s.hasPausedExpiry() {
+		shell.Row(w, "expiry", shell.Hint(w, "paused: run stemectl cluster expiry show"+a.WhereIn(w)))
 	}
 	switch got := s.Answers; {
 	case got == nil:

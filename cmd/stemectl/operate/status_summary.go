@@ -32,6 +32,9 @@ func (s *status) say(w io.Writer, a *shell.App) {
 	if len(held) > 0 {
 		shell.Say(w, "The database holds %s.", strings.Join(held, ", and has "))
 	}
+	if s.hasPausedExpiry() {
+		shell.Say(w, "Expiry is paused, so replaced claims are kept. To see how to resume it, run: stemectl cluster expiry show%s", a.Where())
+	}
 	if got != nil {
 		sayDisputes(w, got, a.Where())
 	}

@@ -3019,6 +3019,8 @@ export interface components {
             converged: boolean;
             /** @description The digest of the answering node's state at `applied_index`. */
             digest: components["schemas"]["Hash"];
+            /** @description `running` or `paused`. It is absent if replaced claims do not expire, and in answers of versions before 0.9. */
+            expiry?: string;
             leader: string;
             members: components["schemas"]["Member"][];
             node: string;
@@ -3676,6 +3678,8 @@ export interface components {
             subjects?: string[];
             /** @description The latest horizon under which any have, in Unix seconds. It lies after `horizon` if an earlier setting was shorter. All history since then is whole. */
             thinned_until?: number;
+            /** @description Any import holds all claims of its source, and any alias all questions with its names. That is so for a setting from before cluster version 10, until expiry is turned off. If it is off, it tells of the next setting. */
+            wide_holds?: boolean;
         };
         /** @description The body of POST /v1/cluster/expiry. It replaces the setting, and resumes a paused expiry. */
         ExpiryRequest: {
@@ -3697,6 +3701,8 @@ export interface components {
             next_cursor?: string;
             /** @description Counts the claims from before the horizon on the questions of this page. It is absent if expiry is off and no preview was asked for. */
             old?: components["schemas"]["OldClaims"];
+            /** @description Comes instead of `old` if it was asked for. */
+            sample?: components["schemas"]["ExpirySample"];
             /** @description How long replaced claims are kept, or 0 if expiry is off. */
             seconds: number;
             /** @description `off`, `running`, or `paused` after a restore. */
@@ -3705,6 +3711,15 @@ export interface components {
             subjects?: string[];
             /** @description The latest horizon under which any have, in Unix seconds. It lies after `horizon` if an earlier setting was shorter. All history since then is whole. */
             thinned_until?: number;
+            /** @description Any import holds all claims of its source, and any alias all questions with its names. That is so for a setting from before cluster version 10, until expiry is turned off. If it is off, it tells of the next setting. */
+            wide_holds?: boolean;
+        };
+        /** @description Estimates what becomes of the claims that pass the horizon, from the last thousand. */
+        ExpirySample: {
+            /** @description Has those that stay, by reason. It leaves out the current and recent values, which every source keeps. */
+            held: components["schemas"]["HeldClaims"][];
+            /** @description The size of the sample. */
+            passed: number;
         };
         /** @description How an answer came about. */
         Explanation: {
@@ -6846,7 +6861,7 @@ export interface components {
             detail: string;
             /** @description What the writer can do about it. */
             fix: string;
-            /** @description One of quarantined, retracted, source_retracted, hidden, later_date, newer_statement, slower_clock, values_remain, other_signer, still_stated, restored and unchecked. Later versions may add others. */
+            /** @description One of quarantined, retracted, expired, source_retracted, hidden, later_date, newer_statement, slower_clock, values_remain, other_signer, still_stated, restored and unchecked. Later versions may add others. */
             reason: string;
             /** @description The lowest timestamp with which a new claim would replace them, if a timestamp can help. */
             wins_at?: number;
@@ -8093,6 +8108,8 @@ export interface operations {
                 seconds?: number;
                 /** @description With `seconds`: a prefix of the subjects that it is for, with a * at its end. */
                 subjects?: string[];
+                /** @description Looks only at the last claims that have passed the horizon, which is quick however many are old. It cannot preview. */
+                sample?: boolean;
                 /** @description `next_cursor` of the page before. */
                 cursor?: string;
                 /**

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"sync/atomic"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -22,6 +23,8 @@ type Log struct {
 	DB *index.DB
 	// Entries is the index of the last entry, and Clock the time that the next one is committed at.
 	Entries, Clock uint64
+
+	expiry atomic.Pointer[expiry.State]
 }
 
 // New returns an empty Log at the newest cluster version. It is closed at the end of the test.
@@ -82,6 +85,9 @@ func (l *Log) Write(_ context.Context, _ cluster.Caller, entries ...assertion.En
 		result.Results = append(result.Results, cluster.Result{Hash: hash, Outcome: outcome})
 	}
 	batch.SetApplied(cluster.Applied{Index: l.Entries, Term: 1, CommittedAt: l.Clock})
+	if batch.Expiry().Setting != l.ExpirySetting().Setting {
+		l.expiry.Store(new(batch.Expiry()))
+	}
 	return result, batch.Commit()
 }
 
@@ -118,6 +124,14 @@ func (l *Log) Slice(steps int) (cluster.Work, error) {
 
 // View opens a view of the present, which the caller closes.
 func (l *Log) View() (*index.View, error) { return l.DB.View() }
+
+// ExpirySetting is the state of expiry after the last Write that has changed its setting. It may overlap with other calls.
+func (l *Log) ExpirySetting() expiry.State {
+	if state := l.expiry.Load(); state != nil {
+		return *state
+	}
+	return expiry.State{}
+}
 
 // StepSize is that of a step of expiry. It is small, so that tests have several.
 func (l *Log) StepSize() int { return 16 }

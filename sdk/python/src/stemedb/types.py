@@ -181,6 +181,7 @@ class Expiry(TypedDict):
     state: str
     seconds: int
     subjects: NotRequired[list[str]]
+    wide_holds: NotRequired[bool]
     horizon: NotRequired[int]
     lag_seconds: int
     expired: int
@@ -1670,17 +1671,9 @@ class Example(TypedDict):
     value: Object
 
 
-class ExpiryResponse(TypedDict):
-    state: str
-    seconds: int
-    subjects: NotRequired[list[str]]
-    horizon: NotRequired[int]
-    lag_seconds: int
-    expired: int
-    thinned_until: NotRequired[int]
-    index: int
-    old: NotRequired[OldClaims]
-    next_cursor: NotRequired[str]
+class ExpirySample(TypedDict):
+    passed: int
+    held: list[HeldClaims]
 
 
 class ExtractRequest(TypedDict):
@@ -2364,6 +2357,7 @@ class Cluster(TypedDict):
     recovering: NotRequired[str]
     members: list[Member]
     command_format: NotRequired[CommandFormat]
+    expiry: NotRequired[str]
     backup_error: NotRequired[str]
 
 
@@ -2476,6 +2470,21 @@ class Drawn(TypedDict):
     standing: Literal["current", "disputed", "outdated"]
     answer: Answer
     repeated: NotRequired[bool]
+
+
+class ExpiryResponse(TypedDict):
+    state: str
+    seconds: int
+    subjects: NotRequired[list[str]]
+    wide_holds: NotRequired[bool]
+    horizon: NotRequired[int]
+    lag_seconds: int
+    expired: int
+    thinned_until: NotRequired[int]
+    index: int
+    old: NotRequired[OldClaims]
+    sample: NotRequired[ExpirySample]
+    next_cursor: NotRequired[str]
 
 
 class Explanation(TypedDict):
