@@ -18,10 +18,13 @@ import (
 )
 
 func TestExpiryChangesNoAnswerFromTheHorizonOn(t *testing.T) {
-	var histories, claims, expired, exact, loose int
+	var histories, claims, expired, leftOut, exact, loose int
 	kindtest.EachSeed(t, 12, func(t *testing.T, seed uint64) {
 		w := newTwins(t, seed)
 		for i := range 600 {
+			if i == 150 && !w.oneIn(4) {
+				w.history.Exclude("each import holds all that came before it", "import and updates")
+			}
 			w.history.Step()
 			w.pass(pick[uint64](w, 0, 0, 0, 1, 1, 2))
 			if i%30 == 29 {
@@ -31,10 +34,11 @@ func TestExpiryChangesNoAnswerFromTheHorizonOn(t *testing.T) {
 			}
 		}
 		histories, claims, expired = histories+1, claims+len(w.claims), expired+int(expirytest.State(t, w.thin.Store).Expired)
+		leftOut += w.leftOut
 	})
 
-	t.Logf("%d of %d claims expired; %d answers were compared exactly, and %d by their sources' values", expired, claims, exact, loose)
-	if histories >= 10 && (expired < claims/5 || exact < loose/2) {
+	t.Logf("%d of %d claims expired, and %d were not stored again; %d answers were compared exactly, and %d by their sources' values", expired, claims, leftOut, exact, loose)
+	if histories >= 10 && (expired < claims/5 || leftOut == 0 || exact < loose/2) {
 		t.Error("the histories try too little")
 	}
 }

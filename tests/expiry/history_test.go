@@ -8,6 +8,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/expiry"
+	"github.com/stemedb/stemedb/ingest"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node/jobs"
 	"github.com/stemedb/stemedb/tests/testkit/expirytest"
@@ -18,20 +19,33 @@ import (
 )
 
 var (
-	subjects   = []string{"tank", "vat"}
+	subjects   = []string{"tank", "vat", kindtest.SpareName("tank")}
 	predicates = []string{"level", "state"}
 	sources    = []string{"sensor", "gauge", "register"}
 )
 
-const keptSeconds = 12
+const (
+	keptSeconds = 12
+	// mostRetracted is how many values are retracted in the thinned past of a question. The manual allows for a dozen,
+	// but here they have two spellings and come in lists.
+	mostRetracted = 4
+)
 
 // updates is a profile in which a source's way of writing seldom changes, so that claims expire.
 func updates(random kindtest.Random) kindtest.Profile {
 	rare := kindtest.Pick(random, 1, 5, 25)
-	p := kindtest.Profile{Subjects: subjects, Predicates: predicates, Sources: append([]string{"sensor", "sensor", "gauge"}, sources...),
+	p := kindtest.Profile{Subjects: slices.Repeat(subjects[:2], 100), Predicates: predicates, Sources: append([]string{"sensor", "sensor", "gauge"}, sources...),
 		Confidences: []float64{1, 1, 0.9, 0.3}, Classes: []assertion.SourceClass{assertion.Expert, assertion.Expert, assertion.Community},
 		Ages: []uint64{0}, Span: keptSeconds, Habit: 64 * rare, Repeats: 3, Seldom: 4 * rare, Sparse: kindtest.Pick(random, 2, 6),
-		Weights: map[string]int{"claim": 70, "set": 93, "list": 20}}
+		Weights: map[string]int{"claim": 70, "set": 93, "list": 20, "job again": 1, "retraction of a value": 1}}
+	if random.OneIn(2) { // or else the spare name stays unused
+		p.Subjects = append(p.Subjects, subjects[2])
+	}
+	for _, name := range []string{"import and updates", "passing alias"} {
+		if random.OneIn(2) {
+			p.Weights[name] = 1
+		}
+	}
 	for i := range kindtest.Pick(random, 2, 4, 30) { // each value has two spellings
 		value := fmt.Sprintf("ode %c%c", 'a'+i/26, 'a'+i%26)
 		p.Values = append(p.Values, assertion.Text("m"+value), assertion.Text("m"+value), assertion.Text("m"+value), assertion.Text("M"+value))
@@ -49,18 +63,23 @@ type twins struct {
 	history     *kindtest.History
 	whole, thin *querytest.Fixture
 	sweeper     *jobs.Sweeper
+	// writer takes claims for the thin twin as a node does, and leftOut counts those that it has not stored.
+	writer  *ingest.Writer
+	leftOut int
 
-	claims  []*assertion.Assertion
-	byHash  map[assertion.Hash]*assertion.Assertion
-	aliased bool
-	// disturbed has the questions whose thinned past a later write has reached into, and retracted those of them on
-	// which that write has hidden a claim.
-	disturbed, retracted map[assertion.Question]bool
+	claims []*assertion.Assertion
+	byHash map[assertion.Hash]*assertion.Assertion
+	// aliased says that there has been an alias, and mixed that one may have joined claims.
+	aliased, mixed bool
+	// disturbed has the questions whose thinned past a later write has reached into, and retracted counts the
+	// values that such writes have hidden.
+	disturbed map[assertion.Question]bool
+	retracted map[assertion.Question]int
 }
 
 func newTwins(t *testing.T, seed uint64) *twins {
 	w := &twins{t: t, whole: querytest.Empty(t), thin: querytest.Empty(t),
-		byHash: map[assertion.Hash]*assertion.Assertion{}, disturbed: map[assertion.Question]bool{}, retracted: map[assertion.Question]bool{}}
+		byHash: map[assertion.Hash]*assertion.Assertion{}, disturbed: map[assertion.Question]bool{}, retracted: map[assertion.Question]int{}}
 	random := kindtest.Seeded(seed)
 	w.Index = &historytest.Index{T: t, Log: w.thin.Store}
 	w.history = kindtest.NewHistory(t, w, random, updates(random))
@@ -68,6 +87,7 @@ func newTwins(t *testing.T, seed uint64) *twins {
 	expirytest.Set(t, w.thin.Store, keptSeconds)
 	w.whole.Store.Entries++
 	w.sweeper = jobs.NewSweeper(thinLog{w.thin.Store, w.whole.Store})
+	w.writer = newWriter(t, w.thin.Store)
 	w.Write(&assertion.Predicate{Name: "state", Values: assertion.ValuesOne, Changes: true, RivalsWithin: pick(w, "0s", "3s")})
 	return w
 }
@@ -105,21 +125,39 @@ func (w *twins) Slice(steps int) {
 
 // Write gives both twins what the one with expiry takes.
 func (w *twins) Write(entries ...assertion.Entry) bool {
-	for _, e := range entries {
-		if !w.admits(kindtest.Unwrapped(e)) {
-			return false
-		}
+	if !w.admitsAll(entries) {
+		return false
 	}
 	w.noteClaims(kindtest.ClaimsIn(entries...))
 
-	stored := w.Index.Write(entries...)
-	if _, conditional := entries[0].(*assertion.Transaction); conditional && !stored {
+	stored, entries := w.writeThin(entries)
+	w.remember(kindtest.ClaimsIn(entries...))
+	if !stored && slices.ContainsFunc(entries, func(e assertion.Entry) bool { return e.Kind() == assertion.KindTransaction }) {
 		entries = nil // a condition on the expired past may fail although it holds
 	}
 	if _, err := w.whole.Store.Write(w.t.Context(), cluster.Caller{}, entries...); err != nil {
 		w.t.Fatal(err)
 	}
 	return stored
+}
+
+// admitsAll is admits for a write. Of all the claims of a value, a retraction finds only those that are left.
+func (w *twins) admitsAll(entries []assertion.Entry) bool {
+	if s, ok := entries[0].(*assertion.Supersession); ok && len(entries) > 1 {
+		newest := w.byHash[s.Superseded]
+		if newest == nil || w.retracted[questionOf(newest)] >= mostRetracted {
+			return false
+		}
+
+		q := questionOf(newest)
+		w.disturb(q)
+		if w.disturbed[q] {
+			w.retracted[q]++
+		}
+		return true
+	}
+
+	return !slices.ContainsFunc(entries, func(e assertion.Entry) bool { return !w.admits(kindtest.Unwrapped(e)) })
 }
 
 // admits reports whether the twins must still agree after an entry, and notes which questions it disturbs.
@@ -148,7 +186,11 @@ func (w *twins) admits(entry assertion.Entry) bool {
 	case *assertion.Revocation: // from before the horizon, it may bring back a value that was not the previous one
 		return e.After == nil || e.After.Index == w.Log.Entries
 	case *assertion.Alias: // what was thinned apart cannot be joined exactly
-		if slices.Contains(subjects, e.Name) {
+		spare := max(e.Name, e.Canonical)
+		used := slices.ContainsFunc(w.claims, func(a *assertion.Assertion) bool { return a.Subject == spare })
+		if spare == kindtest.SpareName(min(e.Name, e.Canonical)) && !used && !w.mixed {
+			w.aliased = true
+		} else if slices.Contains(subjects, e.Name) || slices.Contains(subjects, e.Canonical) {
 			w.join()
 		}
 	case *assertion.Predicate:
@@ -190,33 +232,38 @@ func (w *twins) admitsStep(step *assertion.ImportStep) bool {
 // mayHide reports whether a claim may be hidden. Several such writes on a thinned question may find a gap.
 func (w *twins) mayHide(claim assertion.Hash) bool {
 	a := w.byHash[claim]
-	if a == nil || w.retracted[questionOf(a)] || w.expired(claim) {
+	if a == nil || w.retracted[questionOf(a)] > 0 || w.expired(claim) {
 		return false
 	}
 
 	w.disturb(questionOf(a))
-	w.retracted[questionOf(a)] = w.disturbed[questionOf(a)]
+	if w.disturbed[questionOf(a)] {
+		w.retracted[questionOf(a)] = mostRetracted
+	}
 	return true
 }
 
 // noteClaims notes the claims of a write. They disturb their question if they are late, unless they are
-// all that their source has said in that second, sent again.
+// all that their source has said in their seconds, sent again.
 func (w *twins) noteClaims(claims []*assertion.Assertion) {
 	if len(claims) == 0 {
 		return
 	}
 
-	first, ofThatSecond := claims[0], 0
+	first, last, ofThatTime := claims[0], claims[len(claims)-1], 0
 	for _, a := range w.claims {
-		if questionOf(a) == questionOf(first) && a.SourceHash == first.SourceHash && a.Timestamp == first.Timestamp {
-			ofThatSecond++
+		if questionOf(a) == questionOf(first) && a.SourceHash == first.SourceHash && a.Timestamp >= first.Timestamp && a.Timestamp <= last.Timestamp {
+			ofThatTime++
 		}
 	}
-	replayed := w.byHash[first.ContentHash()] != nil && ofThatSecond == len(claims)
-	if !replayed && first.Timestamp <= w.past(questionOf(first)).AsOf {
+	isNew := func(a *assertion.Assertion) bool { return w.byHash[a.ContentHash()] == nil }
+	replayed := !slices.ContainsFunc(claims, isNew) && ofThatTime == len(claims)
+	if !replayed && first.Timestamp <= w.past(w.joined(questionOf(first))...).AsOf {
 		w.disturb(questionOf(first))
 	}
+}
 
+func (w *twins) remember(claims []*assertion.Assertion) {
 	for _, a := range claims {
 		if w.byHash[a.ContentHash()] == nil {
 			w.claims, w.byHash[a.ContentHash()] = append(w.claims, a), a
@@ -226,11 +273,11 @@ func (w *twins) noteClaims(claims []*assertion.Assertion) {
 
 // disturb notes that a write reaches into the thinned past of a question, if it has one.
 func (w *twins) disturb(q assertion.Question) {
-	w.disturbed[q] = w.disturbed[q] || w.past(q) != expiry.Past{}
+	w.disturbed[q] = w.disturbed[q] || w.past(w.joined(q)...) != expiry.Past{}
 }
 
 func (w *twins) join() {
-	w.aliased = true
+	w.aliased, w.mixed = true, true
 	for _, q := range allQuestions() {
 		w.disturb(q)
 	}

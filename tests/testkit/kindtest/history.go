@@ -93,9 +93,10 @@ type History struct {
 
 	// These are what the driver has stored. Some of it may since have been erased, or have expired.
 	claims, suspects []claim
+	updates          []claim
 	withdrawn        []claim
 	epochs           []assertion.Hash
-	aliases          []assertion.Alias
+	aliases, spare   []assertion.Alias
 	imports          map[string][]*assertion.ImportStep // by source, without those that were undone
 	lastDecisions    map[assertion.Question]uint64
 	expires          bool

@@ -13,6 +13,9 @@ import (
 // newClaim is the operation that has traits. No history is without it.
 const newClaim = "claim"
 
+// onRequest is the weight of a row that only combines other rows on a long series of claims. A profile must give it a weight.
+const onRequest = 0
+
 // operations are all that can happen to a database. A step is one of them, drawn by weight.
 var operations = []struct {
 	name   string
@@ -22,6 +25,10 @@ var operations = []struct {
 	{newClaim, 70, (*History).state},
 	{"many updates", 2, (*History).updateOften},
 	{"replay", 2, (*History).replay},
+	{"job again", onRequest, (*History).repeatJob},
+	{"retraction of a value", onRequest, (*History).retractValue},
+	{"import and updates", onRequest, (*History).importThenUpdate},
+	{"passing alias", onRequest, (*History).passAlias},
 	{"cosignature", 3, (*History).cosign},
 	{"retraction", 5, (*History).retract},
 	{"replacement", 2, (*History).replace},
@@ -55,8 +62,10 @@ var operations = []struct {
 }
 
 // updateOften gives a cell more claims than a question lists inline, and than expiry keeps.
-func (h *History) updateOften() {
-	c, complete := h.earlier(), h.weights["set"] > 0 && !h.Random.OneIn(4)
+func (h *History) updateOften() { h.updateLike(h.earlier()) }
+
+func (h *History) updateLike(c claim) {
+	complete := h.weights["set"] > 0 && !h.Random.OneIn(4)
 	var claims []claim
 	for second := range uint64(24) {
 		s := h.plain(cell{c.Subject, c.Predicate, c.source})
@@ -67,6 +76,7 @@ func (h *History) updateOften() {
 
 	if h.write(fmt.Sprintf("%s signs an update in each of the last 24 seconds, like %v", c.signer, c), asEntries(claims)...) {
 		h.claims = append(h.claims, claims[0], claims[len(claims)-1]) // more would crowd out the other claims as targets
+		h.updates = append(h.updates, claims...)
 	}
 }
 
@@ -279,8 +289,9 @@ func (h *History) importer(source string) string {
 	return h.Profile.Signers[int(Source(source)[0])%len(h.Profile.Signers)]
 }
 
-func (h *History) listInImport() {
-	c := h.earlier()
+func (h *History) listInImport() { h.list(h.earlier()) }
+
+func (h *History) list(c claim) {
 	signer := h.ownerOf(c)
 	step := &assertion.ImportStep{Import: Source(h.newID()), Source: c.SourceHash, Hashes: []assertion.Hash{c.ContentHash()}, Timestamp: h.now(), File: h.text(),
 		Action: Pick(h.Random, assertion.ImportAdded, assertion.ImportAdded, assertion.ImportRepeated, assertion.ImportRestored)}
@@ -300,8 +311,7 @@ type edition struct {
 	records []assertion.Entry
 }
 
-func (h *History) nextEdition() *edition {
-	source := h.source()
+func (h *History) nextEdition(source string) *edition {
 	e, signer, date := &edition{source: source, id: Source(h.newID())}, h.importer(source), h.now()-Pick(h.Random, h.Profile.Ages...)
 	add := func(step assertion.ImportStep) assertion.Hash {
 		step.Import, step.Source, step.Timestamp = e.id, Source(source), date
@@ -343,8 +353,10 @@ func (h *History) remember(e *edition) {
 	}
 }
 
-func (h *History) loadEdition() {
-	e := h.nextEdition()
+func (h *History) loadEdition() { h.loadEditionOf(h.source()) }
+
+func (h *History) loadEditionOf(source string) {
+	e := h.nextEdition(source)
 	if h.write(e.words, e.records...) {
 		h.remember(e)
 	}
@@ -352,7 +364,7 @@ func (h *History) loadEdition() {
 
 // publishEdition stages an edition and publishes it, which later slices may have to finish.
 func (h *History) publishEdition() {
-	e := h.nextEdition()
+	e := h.nextEdition(h.source())
 	var staged []assertion.Entry
 	for _, record := range e.records {
 		staged = append(staged, &assertion.Admitted{Entry: record, Admission: assertion.Admission{Member: &assertion.Membership{Import: e.id, Staged: true}}})

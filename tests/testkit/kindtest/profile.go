@@ -89,12 +89,12 @@ func usualWeights() map[string]int {
 func (p Profile) check() error {
 	weights := usualWeights()
 	for name, weight := range p.Weights {
-		if weights[name] == 0 || weight < 1 {
+		if _, known := weights[name]; !known || weight < 1 {
 			return fmt.Errorf("the profile gives %q the weight %d: name an operation or a trait, and use Without to exclude it", name, weight)
 		}
 	}
 	for name, reason := range p.Without {
-		if weights[name] == 0 || reason == "" || name == newClaim {
+		if _, known := weights[name]; !known || reason == "" || name == newClaim {
 			return fmt.Errorf("the profile excludes %q: name a trait or an operation other than %q, and give a reason", name, newClaim)
 		}
 	}
@@ -105,7 +105,7 @@ func (p Profile) check() error {
 func (p Profile) weights(random Random) map[string]int {
 	weights := usualWeights()
 	for _, name := range slices.Sorted(maps.Keys(weights)) {
-		if p.Sparse > 1 && name != newClaim && random(p.Sparse) > 0 {
+		if p.Sparse > 1 && name != newClaim && weights[name] != onRequest && random(p.Sparse) > 0 {
 			weights[name] = 0
 		}
 	}
