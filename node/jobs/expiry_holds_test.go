@@ -146,3 +146,20 @@ func TestTurningExpiryOffNarrowsTheHoldsOfASettingThatAnErasureHasEnded(t *testi
 		t.Errorf("%d claims expire, want 8", got)
 	}
 }
+
+func TestAClaimThatAgreesWithADecisionUnderAnUnusedAliasStays(t *testing.T) {
+	for decided, want := range map[float64]uint64{5: 14, 99: 15} {
+		x := &expiring{Log: indextest.New(t, 1_800_000_000), t: t}
+		x.alias("tank", "vat")
+		x.describe("depth", "level")
+		x.write(&assertion.Settlement{Subject: "vat", Predicate: "depth", Value: new(assertion.Number(decided)), Reason: "r"})
+		for value := range 30 {
+			x.write(expirytest.Update("tank", float64(value), x.Clock))
+		}
+
+		expirytest.Set(t, x.Log, 10)
+		if got := x.sweep(jobs.NewSweeper(x), 20); got != want {
+			t.Errorf("with a decision for %v, %d claims expire, want %d", decided, got, want)
+		}
+	}
+}

@@ -10,6 +10,7 @@ import (
 // View is the state of an index. Package index documents the methods.
 type View interface {
 	measure.Aliases
+	Aliases(name string) (names []string, joins []assertion.Recorded[*assertion.Alias], err error)
 	Predicate(name string) (*assertion.Recorded[*assertion.Predicate], error)
 	LastSettlements(subjects, predicates []string, before assertion.Position) ([]assertion.Recorded[*assertion.Settlement], error)
 }
@@ -17,8 +18,8 @@ type View interface {
 // Agreements returns the tests for the values of a question's last decision, and of the one before, which an undo
 // brings back. They compare values by the present schema and aliases.
 func Agreements(v View, q assertion.Question) (expiry.Agreements, error) {
-	values, err := lastValues(v, q)
-	if err != nil || len(values) == 0 {
+	subjects, _, err := v.Aliases(q.Subject)
+	if err != nil {
 		return nil, err
 	}
 
@@ -27,8 +28,14 @@ func Agreements(v View, q assertion.Question) (expiry.Agreements, error) {
 		return nil, err
 	}
 	var rules lens.Rules
+	predicates := []string{q.Predicate}
 	if described != nil {
-		rules.Description = described.Entry
+		rules.Description, predicates = described.Entry, described.Entry.Names()
+	}
+
+	values, err := lastValues(v, subjects, predicates)
+	if err != nil || len(values) == 0 {
+		return nil, err
 	}
 	rules.Alias = measure.CommonNames(v, q.Predicate, rules.Description)
 
@@ -40,11 +47,11 @@ func Agreements(v View, q assertion.Question) (expiry.Agreements, error) {
 	return agreements, nil
 }
 
-// lastValues returns those of the last two decisions or reopenings.
-func lastValues(v View, q assertion.Question) (values []assertion.DecidedValue, _ error) {
+// lastValues returns those of the last two decisions or reopenings, under any name of a question.
+func lastValues(v View, subjects, predicates []string) (values []assertion.DecidedValue, _ error) {
 	before := assertion.EndOfLog()
 	for range 2 {
-		last, err := v.LastSettlements([]string{q.Subject}, []string{q.Predicate}, before)
+		last, err := v.LastSettlements(subjects, predicates, before)
 		if err != nil || len(last) == 0 {
 			return values, err
 		}
