@@ -16,7 +16,7 @@ func TestRowsAndFilesWarnOfTheMarksThatTheyDrop(t *testing.T) {
 		"/v1/query":      `{"assertions":[],"thinned":[{}]}`,
 		"/v1/find":       `{"matches":[{"subject":"s","answers":[` + answer + `]}]}`,
 		"/v1/conflicts":  `{"questions":[{"answer":` + answer + `}]}`,
-		"/v1/diff":       `{"questions":[{"truncated":true,"cell":{},"changed":false}]}`,
+		"/v1/diff":       `{"questions":[{"after":{"answer":` + answer + `},"cell":{},"changed":false}]}`,
 		"/v1/subjects/s": `{"totals":{"answers":1},"answers":[{"truncated":true,"history_expired":{}}]}`,
 	}
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

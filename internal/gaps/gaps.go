@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
 )
 
 // A Gap says what a response lacks, and why.
@@ -60,10 +62,23 @@ func ofStruct(v reflect.Value, deep bool) []Gap {
 		}
 	}
 
-	if slices.Contains(own, Expired) { // which is also marked as truncated, for older clients
+	// An expired past is also marked as truncated, for older clients.
+	if slices.Contains(own, Truncated) && (slices.Contains(own, Expired) || keepsItsRows(v.Interface())) {
 		own = slices.DeleteFunc(own, func(gap Gap) bool { return gap == Truncated })
 	}
 	return append(own, inner...)
+}
+
+// keepsItsRows reports whether the mark truncated of a response, or of an entry, is about something other than its rows.
+func keepsItsRows(response any) bool {
+	switch r := response.(type) {
+	case v1.SearchResponse: // only the total is an estimate
+		return r.NextCursor != ""
+	case v1.QuestionDiff: // only its lists of claims are cut, or else the whole diff is marked too
+		return true
+	default:
+		return false
+	}
 }
 
 // marked returns the gaps that one field marks.
