@@ -57,14 +57,15 @@ class OwnClaims:
         many = resolution["explanation"].get("many", False)
 
         named, rest, outdated = list[Assertion](), list[Assertion](), list[Assertion]()
+        history = list[Assertion]()
         for old in self.targets:
             if any(_takes_place_of(newer, old, many) for newer in rest):
-                continue  # it stays in the history
-            if any(_takes_place_of(newer, old, many) for newer in named):
+                history.append(old)
+            elif any(_takes_place_of(newer, old, many) for newer in named):
                 outdated.append(old)
             elif dict(old["object"]) == wanted:
                 named.append(old)
-                later = [newer for newer in rest if _outranks(newer, old, many)]
+                later = [newer for newer in rest + history if _outranks(newer, old, many)]
                 place = _periods.of_named(old, later), _list_to_join([old], source_hash(source))
                 self.places.setdefault(period_of(old), place)
             else:

@@ -64,17 +64,18 @@ export class OwnClaims {
     const named: Stored[] = [];
     const rest: Stored[] = [];
     const outdated: Stored[] = [];
+    const history: Stored[] = [];
     for (const old of this.#targets) {
       const outdates = (newer: Stored) => takesPlaceOf(newer, old, many);
-      if (rest.some(outdates)) continue; // it stays in the history
-      if (named.some(outdates)) outdated.push(old);
+      if (rest.some(outdates)) history.push(old);
+      else if (named.some(outdates)) outdated.push(old);
       else if (!equal(old.object, wanted)) rest.push(old);
       else {
         named.push(old);
         const stated = periodOf(old);
         if (this.#places.some((place) => samePeriod(place.stated, stated))) continue;
 
-        const later = rest.filter((newer) => outranks(newer, old, many));
+        const later = [...rest, ...history].filter((newer) => outranks(newer, old, many));
         this.#places.push({ stated, period: periodOfNamed(old, later), joined: listToJoin([old], sourceHash(source)) });
       }
     }
