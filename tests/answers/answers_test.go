@@ -39,8 +39,7 @@ func (n *node) must(_ any, err error) {
 	}
 }
 
-func TestEveryWayOfAskingAgrees(t *testing.T) {
-	suite.System(t, suite.OtherPrograms)
+func startNode(t *testing.T) *node {
 	cluster := clustertest.Start(t, clustertest.Options{Nodes: 1, Settings: map[string]string{"defense": "off"}})
 	cluster.WaitNodeKeys()
 	n := &node{T: t, api: cluster.Client(), url: cluster.URLs()[0], began: time.Now()}
@@ -49,10 +48,16 @@ func TestEveryWayOfAskingAgrees(t *testing.T) {
 	cluster.WaitFor("the newest command format", func() bool { _, err := n.api.RaiseFormat(t.Context()); return err == nil })
 	n.driver = &historytest.HTTP{T: t, Client: http.DefaultClient, URL: n.url, Clock: func() uint64 { return uint64(n.began.Unix()) }}
 	n.must(n.api.SetAlias(t.Context(), &assertion.Alias{Name: "lots", Canonical: "Plenty"}))
+	return n
+}
+
+func TestEveryWayOfAskingAgrees(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
+	n := startNode(t)
 
 	answers, verdicts, changed := map[*history]*v1.Answer{}, map[string]int{}, 0
 	for _, seed := range kindtest.Seeds(t, 80) {
-		h := newHistory(n, seed)
+		h := newHistory(n, seed, withoutExpiry)
 		h.checkLaw()
 		answers[h] = h.answer(h.question())
 		verdicts[answers[h].Verdict]++

@@ -53,8 +53,12 @@ func (d apart) Write(entries ...assertion.Entry) bool {
 	return d.Driver.Write(entries...)
 }
 
+func withoutExpiry(p kindtest.Profile) kindtest.Profile {
+	return p.Excluding("it would change answers while they are compared, so it has a test of its own", "expiry")
+}
+
 // newHistory has names of its own, since all histories share one node.
-func newHistory(n *node, seed uint64) *history {
+func newHistory(n *node, seed uint64, adapt func(kindtest.Profile) kindtest.Profile) *history {
 	random := kindtest.Seeded(seed)
 	own := func(names ...string) []string {
 		for i := range names {
@@ -68,8 +72,8 @@ func newHistory(n *node, seed uint64) *history {
 		Sources: own("label", "trial", "review", "blog"), Signers: own("ann", "ann", "ben"), Classes: assertion.SourceClasses(),
 		Confidences: []float64{0.1, 0.8, 0.8, 1}, Ages: []uint64{0, 0, 3 * day, 40 * day, 400 * day}, Span: 50 * day,
 		Weights: map[string]int{"claim": 100, "schema": 30, "list": 20, "denial": 20}}).
-		Excluding("it would change answers while they are compared", "dated ahead", "expiry")
-	h.told = kindtest.NewHistory(quiet{n.T}, apart{n.driver, h}, random, profile)
+		Excluding("it would change answers while they are compared", "dated ahead")
+	h.told = kindtest.NewHistory(quiet{n.T}, apart{n.driver, h}, random, adapt(profile))
 	h.told.Steps(1 + random(12))
 
 	h.joinNames()

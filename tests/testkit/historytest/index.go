@@ -51,11 +51,29 @@ func (x *Index) Now() (time, index uint64) { return x.Log.Clock, x.Log.Entries }
 
 // Write implements kindtest.Driver.
 func (x *Index) Write(entries ...assertion.Entry) bool {
+	if t, ok := entries[0].(*assertion.Transaction); ok && t.Checked == 0 {
+		x.checkAbsence(t)
+	}
+
 	result, err := x.Log.Write(x.T.Context(), cluster.Caller{}, entries...)
 	x.must(err)
 
 	x.Log.Clock += x.Tick
 	return result.Results[0].Outcome.Stored()
+}
+
+// checkAbsence does what a node does before the log with the condition 0. If that holds, the transaction is checked
+// up to the present. Otherwise the log refuses it.
+func (x *Index) checkAbsence(t *assertion.Transaction) {
+	view, err := x.Log.View()
+	x.must(err)
+	defer view.Close()
+
+	taken, _, err := view.ChangedSince(t.Claims, 0, t.Scope)
+	x.must(err)
+	if len(taken) == 0 {
+		t.Checked = x.Log.Entries
+	}
 }
 
 // Decide implements kindtest.Driver.

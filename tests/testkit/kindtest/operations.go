@@ -24,6 +24,7 @@ var operations = []struct {
 }{
 	{newClaim, 70, (*History).state},
 	{"many updates", 2, (*History).updateOften},
+	{"create if absent", 3, (*History).createIfAbsent},
 	{"replay", 2, (*History).replay},
 	{"job again", onRequest, (*History).repeatJob},
 	{"retraction of a value", onRequest, (*History).retractValue},
@@ -44,6 +45,7 @@ var operations = []struct {
 	{"decision", 5, (*History).decide},
 	{"conditional decision", 2, (*History).decideIf},
 	{"decision without basis", 2, (*History).decideWithoutBasis},
+	{"relapse", 2, (*History).relapse},
 	{"import", 2, (*History).listInImport},
 	{"edition", 4, (*History).loadEdition},
 	{"publication", 2, (*History).publishEdition},
