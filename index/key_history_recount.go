@@ -192,13 +192,15 @@ func (v *View) countValuesByReading(subject, predicate string) (values, qualifie
 			qualified++
 		} else if !c.Ownerless() {
 			distinct[c.Object] = true
+		} else if len(c.DerivedFrom) > 0 { // as in visibleValues, any copy makes one value
+			values = 1
 		}
 		if it.Scanned() > maxOutlined && len(distinct) > 0 || qualified > maxOutlined {
 			qualified = max(qualified, 1)
 			break
 		}
 	}
-	return uint64(len(distinct)), qualified, it.Close()
+	return max(values, uint64(len(distinct))), qualified, it.Close()
 }
 
 // predicatesByReading is Predicates for a view that cannot rely on the sums.
