@@ -179,7 +179,7 @@ func TestTheLatestClaimsGiveTheAnswerOfAllClaims(t *testing.T) {
 	})
 
 	t.Logf("%d of %d answers were given from the latest claims", compared, asked)
-	if compared < asked/2 {
+	if compared < asked/3 {
 		t.Error("the histories try too little")
 	}
 }

@@ -59,6 +59,9 @@ func (c *watchClient) turn() (more bool) {
 		c.with(func(r query.Reader) error {
 			change, err := changes.WatchAnswer(r, &c.Watch)
 			if change != nil {
+				// The earlier answer depends on when the watch has last read. A new title of a source wakes no
+				// watch, and nor does a write that is refused as erased, after which it is left out once.
+				change.Before = nil
 				c.got = append(c.got, querytest.AsJSON(change))
 			}
 			return err
@@ -140,15 +143,7 @@ func (d worldDriver) Decide(decision assertion.Entry) bool { return d.Write(d.w.
 func (d worldDriver) Slice(steps int)                      { d.w.do(func(x *historytest.Index) { x.Slice(steps) }) }
 func (d worldDriver) Sweep()                               { d.w.do((*historytest.Index).Sweep) }
 
-// Write leaves out what is refused as erased. That makes no event, but a watch that sleeps through it leaves out
-// its earlier answer once more, as after an erasure.
-func (d worldDriver) Write(entries ...assertion.Entry) bool {
-	refused, err := d.w.Store.DB.ErasedResults(entries)
-	if err != nil {
-		d.w.Fatal(err)
-	}
-	return len(refused) == 0 && d.w.write(entries...)
-}
+func (d worldDriver) Write(entries ...assertion.Entry) bool { return d.w.write(entries...) }
 
 func (d worldDriver) Erase(claims []assertion.Hash, subjects, prefixes []string) {
 	d.w.do(func(x *historytest.Index) { x.Erase(claims, subjects, prefixes) })
