@@ -47,6 +47,10 @@ func (s *assertSummary) say(w io.Writer, stored *v1.AssertResponse) {
 		shell.Say(w, "To let it count, run: stemectl claim quarantine approve %s --reason TEXT%s", hash, s.where)
 		return
 	case v1.StatusExists:
+		if stored.WhyNot != nil && stored.WhyNot.Reason == v1.ReasonExpired {
+			shell.Say(w, "Did not store %s%s.", what, dated)
+			return
+		}
 		shell.Say(w, "%s was stored already (claim %s).", what, hash)
 	case v1.StatusCosigned:
 		shell.Say(w, "Added your signature to %s, which was stored already (claim %s).", what, hash)
