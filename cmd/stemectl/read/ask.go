@@ -61,11 +61,12 @@ The subject may be the label of a row of matched records. If several rows have i
 			}
 			var shared v1.Spelling
 			var printed *v1.Answer
+			var quarantined bool
 			err = shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (got *v1.AnswerResponse, err error) {
 				q.Receipt = q.Receipt || proofFile != ""
 				got, shared, err = answerOrLabel(ctx, cmd, c, q)
 				if err == nil && got.Verdict == v1.VerdictNone {
-					err = explainNoAnswer(a, cmd, c, q, got)
+					quarantined, err = explainNoAnswer(a, cmd, c, q, got)
 				}
 				if err == nil && proofFile != "" && len(shared.Rows) > 0 {
 					err = errors.New(shared.Note)
@@ -84,6 +85,11 @@ The subject may be the label of a row of matched records. If several rows have i
 				}
 				if got.Label != "" {
 					shell.Row(w, "row", rowlabel.Text(got.Subject, got.Label))
+				}
+				if quarantined && a.ForPeople(cmd) && proofFile == "" {
+					shell.Row(w, "answer", "none: a claim is held in quarantine")
+					shell.Row(w, "verdict", got.Verdict)
+					return
 				}
 				printed = &got.Answer
 				PrintVerdict(w, &got.Answer)
@@ -108,14 +114,15 @@ The subject may be the label of a row of matched records. If several rows have i
 }
 
 // explainNoAnswer adds to an answer without claims what the answer itself does not say.
-func explainNoAnswer(a *shell.App, cmd *cobra.Command, c *client.Client, q client.Query, got *v1.AnswerResponse) error {
-	if len(got.DidYouMean) == 0 && got.Label == "" {
-		return explainEmpty(a, cmd, q)
+func explainNoAnswer(a *shell.App, cmd *cobra.Command, c *client.Client, q client.Query, got *v1.AnswerResponse) (quarantined bool, _ error) {
+	answered := q
+	answered.Subject = got.Subject
+	quarantined = nameCheck{a, cmd, c, q.Consistency}.noteQuarantine(cmd.Context(), answered)
+	if quarantined || len(got.DidYouMean) > 0 || got.Label != "" {
+		return quarantined, nil
 	}
 
-	q.Subject = got.Subject
-	nameCheck{a, cmd, c, q.Consistency}.noteQuarantine(cmd.Context(), q)
-	return nil
+	return false, explainEmpty(a, cmd, q)
 }
 
 // askAbout shows all about a subject, or searches for its words if there is no such subject.
