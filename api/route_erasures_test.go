@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/lens/truth"
 )
 
 const erasePerson = `{"subjects":["Zelda Quimby"],"reason":"ticket 1"}`
@@ -159,10 +160,16 @@ func TestErasingByHashTakesCopiesOfTheValue(t *testing.T) {
 
 func TestErasingASubjectTakesItsOwnSourcesAndModels(t *testing.T) {
 	f := newFixture(t)
+	model, err := (&truth.Model{Predicates: []truth.Predicate{}, Agents: []truth.Agent{}, Copies: []truth.Copy{},
+		Records: []truth.Record{{Predicate: "owes person:eva_roth", Voices: 1}}}).Encode()
+	if err != nil {
+		t.Fatal(err)
+	}
+
 	own := note("person:eva_roth", "a")
 	f.record(own, signed(claim(func(a *assertion.Assertion) { a.Predicate = "owes person:eva_roth" }), "x"),
 		&assertion.Source{Hash: own.SourceHash, Title: "Interview with Eva Roth"}, &assertion.Source{Hash: assertion.Hash{7}, Title: "Poems by Eva Roth"},
-		&assertion.Computed{Of: assertion.KindTruth, Data: []byte("towes person:eva_rothd")})
+		&assertion.Computed{Of: assertion.KindTruth, Data: model})
 	got := read[v1.EraseResponse](t, f.erase(`{"subjects":["person:eva_roth"],"reason":"r"}`), http.StatusOK)
 	prints(t, "erased", fmt.Sprint(got.Claims, got.Entries, got.Kept), "2 map[source:1 truth:1] [eva_roth]")
 	if feed := f.get("/v1/feed").Body.String(); strings.Contains(feed, "Interview") || strings.Contains(feed, "computed") {

@@ -26,7 +26,7 @@ func mentioning() kindtest.Profile {
 	p.Subjects, p.Predicates = []string{"s", "s", "s", "s", "t", person, "zelda_quimby:home"}, []string{"p", "q", "p", "q", person}
 	p.Values, p.Texts = append(p.Values, assertion.Reference(person), assertion.Text(person)), []string{"r", "r", person, "zelda_quimby:home"}
 	maps.Copy(p.Weights, map[string]int{"erasure": 15, "copy": 25, "source": 4, "input of trust": 4})
-	return forSums(p).Excluding("an old model keeps the name of a predicate whose claims were erased by their hashes before", "trust", "truth")
+	return forSums(p)
 }
 
 // check compares the totals with a recount, reads every past state, and looks for the person.

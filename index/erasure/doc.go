@@ -8,6 +8,7 @@
 //   - Which claims of a matched record are those of whoever had its id before (reused_ids.go).
 //   - Which texts go with a prefix (prefixes.go), and what keeps an erasure of names to one team (team.go).
 //   - Which values an alias shows as the person, and which aliases only an erased team uses (aliases.go).
+//   - Which predicates a model of trust or truth names (models.go).
 //   - Which facts go with the passage that they were extracted from (extracted.go).
 //   - Which names in the sources of an API key become hashes (api_keys.go).
 //   - Which stages go, because they hold such a claim or entry (staged.go).

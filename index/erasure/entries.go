@@ -1,7 +1,6 @@
 package erasure
 
 import (
-	"bytes"
 	"math"
 	"slices"
 
@@ -73,11 +72,7 @@ func (p *Planner) erasesEntirely(entry assertion.Entry) bool {
 	case *assertion.Supersession: // the reason may quote the claim that took the other's place
 		return e.By != nil && p.claims[*e.By] || p.takesText(e.Reason)
 	case *assertion.Computed: // models name agents and predicates, but no subjects or values
-		for predicate := range p.predicates {
-			if bytes.Contains(e.Data, []byte(predicate)) {
-				return true
-			}
-		}
+		return slices.ContainsFunc(textsOfModel(e), p.takesText)
 	}
 	return false
 }

@@ -79,8 +79,6 @@ type Planner struct {
 	values map[statement]bool
 	// passages has the sources of the passages among the claims.
 	passages map[assertion.Hash]assertion.Hash
-	// predicates are those that mention a name.
-	predicates map[string]bool
 }
 
 type statement struct {
@@ -117,7 +115,7 @@ func newPlanner(ctx context.Context, view View, r Request, n *names, t team) (*P
 	n.makeMatchers()
 	p := &Planner{
 		Summary: Summary{Entries: map[string]int{}}, request: r, names: n, plan: Plan{Names: n.hashes, Words: n.words, Blocks: n.blocks},
-		claims: map[assertion.Hash]bool{}, values: map[statement]bool{}, predicates: map[string]bool{},
+		claims: map[assertion.Hash]bool{}, values: map[statement]bool{},
 		passages: map[assertion.Hash]assertion.Hash{}, team: t,
 	}
 	for _, prefix := range r.Prefixes {

@@ -52,9 +52,6 @@ func (p *Planner) takeStaged(ctx context.Context, view View) error {
 
 // takesClaim reports whether a claim is about what goes, or mentions it.
 func (p *Planner) takesClaim(a *assertion.Assertion) bool {
-	inPredicate := p.takesText(a.Predicate)
-	if inPredicate {
-		p.predicates[a.Predicate] = true
-	}
+	inPredicate := p.takesText(a.Predicate) // before the subject, so that the summary lists the lookalikes in both
 	return p.takesSubject(a.Subject) || inPredicate || p.takesValue(a.Predicate, a.Object) || p.takesText(string(a.SourceMetadata))
 }

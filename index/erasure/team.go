@@ -39,6 +39,8 @@ func (t *team) turnTo(e assertion.Event) (err error) {
 		t.hasRecord = t.scope.HasSubject(entry.Subject)
 	case *assertion.Act:
 		t.hasRecord = t.scope.HasSubject(entry.Subject)
+	case *assertion.Computed: // it is learnt from the claims of all teams
+		t.hasRecord = true
 	default:
 		t.hasRecord, err = t.scope.Tells(&e)
 	}
