@@ -74,6 +74,7 @@ func TestFollowingEqualsBuilding(t *testing.T) {
 			}
 			if step%12 == 11 {
 				h.finishWork()
+				r.await(t.Context(), r.applied.Load(), true) // after an erasure, the old index stands in for a while
 				r.mustEqualFresh()
 			}
 		}
