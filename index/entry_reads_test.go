@@ -186,7 +186,7 @@ func TestTheFeedIsTheLog(t *testing.T) {
 		for i, o := range x.log {
 			if x.outcomes[i] == cluster.Cosigned {
 				want = append(want, fmt.Sprint(o.c.Index, assertion.KindCosignature))
-			} else if o.e != nil && x.outcomes[i] == cluster.Created {
+			} else if o.e != nil && x.outcomes[i].Stored() { // a transition even if it is quarantined
 				want = append(want, fmt.Sprint(o.c.Index, kindtest.Example{Entry: o.e, Kind: o.e.Kind()}.Record()))
 			}
 		}

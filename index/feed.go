@@ -19,6 +19,9 @@ import (
 // claim that the content defence hides is no event; the review that shows it
 // is one, and from then on it is also found at its own position. The exception is a publication that
 // is under way: its records appear when it ends, at their positions (Horizon, and package tail).
+//
+// A transition is an event even if it is hidden, because it has changed its parent. Whoever passes
+// events on to a client must leave it out.
 func (v *View) Feed(after assertion.Position, limit int, kinds ...assertion.Kind) (events []assertion.Event, more bool, err error) {
 	return v.events(after, limit, false, kinds)
 }
@@ -76,11 +79,11 @@ func (v *View) walkFeed(after assertion.Position, limit int, all bool, kinds []a
 			it.SeekGE(key(it.Key()[0], next[:]))
 			continue
 		}
-		shown := !claim || all || !hiddenByReview(it.Value())
-		if !claim {
+		var shown bool
+		if claim {
+			shown, err = v.visitClaim(s, it.Value(), all, visitClaim)
+		} else {
 			shown, err = v.visitEntry(s, it.Value(), all, visitEntry)
-		} else if shown {
-			err = visitClaim(s, it.Value())
 		}
 		if err != nil {
 			return false, err
@@ -91,6 +94,20 @@ func (v *View) walkFeed(after assertion.Position, limit int, all bool, kinds []a
 		it.Next()
 	}
 	return claims.Valid() || entries.Valid(), nil
+}
+
+// visitClaim passes on a stored claim, unless it is hidden, is no transition, and not all are wanted.
+func (v *View) visitClaim(s seq, raw []byte, all bool, visit func(seq, []byte) error) (shown bool, err error) {
+	if !all && hiddenByReview(raw) {
+		stored, err := decodeStored(s, raw)
+		if err != nil {
+			return false, v.db.checkCorruption(err)
+		}
+		if !stored.claim.Transition() {
+			return false, nil
+		}
+	}
+	return true, visit(s, raw)
 }
 
 // visitEntry passes on a stored entry, unless it is concealed and not all are wanted.

@@ -206,11 +206,11 @@ func TestWhatJoinsAClaimCannotBeQuarantined(t *testing.T) {
 			t.Errorf("it took effect: %+v, %v", c, err)
 		}
 	})
-	// A transition repeats the text and shows it nowhere: it takes effect.
+	// A transition repeats the text and shows it to no client. It takes effect, so followers of the log need its event.
 	if got := s.put(moving(0, a, assertion.Deprecated), 2, held); got != cluster.Quarantined {
 		t.Errorf("a transition that would be quarantined is %s", got)
 	}
-	s.want("deprecated", s.shown("x"), "subject, 0 claims, 0 values, 1 events")
+	s.want("deprecated", s.shown("x"), "subject, 0 claims, 0 values, 2 events")
 }
 
 // moving is a transition of a claim by a signer.

@@ -29,7 +29,6 @@ type history struct {
 func (s *store) history(seed uint64) history {
 	profile := kindtest.Profile{Subjects: []string{"s0", "s1", "s2", "s3", "t/4", "t/5"}, Predicates: []string{"p0", "p1", "p2", "p3"},
 		Sources: []string{"one", "two", "three", "four", "five", "six", "seven"}, Weights: map[string]int{"vector": 50, "source": 5}}.
-		Excluding("it changes its parent, but the feed hides it", "quarantined transition").
 		Excluding("a document keeps the terms of expired claims until it is read again", "expiry")
 	driver := &historytest.Index{T: s.t, Log: &indextest.Log{DB: s.db, Entries: s.applied.Load(), Clock: epoch + s.applied.Load() + 1}, Tick: 1}
 	return history{kindtest.NewHistory(s.t, driver, kindtest.Seeded(seed), profile), s, driver}

@@ -19,8 +19,7 @@ import (
 
 func TestApplyingADiffToTheEarlierTableGivesTheLaterOne(t *testing.T) {
 	profile := kindtest.Profile{}.Excluding("it changes answers without a write", "period").
-		Excluding("it also changes the earlier table", "erasure", "erasure of a name").
-		Excluding("it changes its parent, but the feed hides it", "quarantined transition")
+		Excluding("it also changes the earlier table", "erasure", "erasure of a name")
 	kindtest.EachSeed(t, 20, func(t *testing.T, seed uint64) {
 		f := querytest.Empty(t)
 		h, tables := historytest.New(f, seed, profile), disputes.NewTracker(f.Engine).Tables()

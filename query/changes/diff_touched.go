@@ -202,8 +202,8 @@ func (t *chunk) byTimestamp(cursor string) (next string, err error) {
 // through the earlier ones, in search of periods that begin or end in between.
 func (t *chunk) datedClaims(cursor string) (string, error) {
 	f := t.diff.Filter
-	f.Subject, f.SubjectPrefix, f.AsOf = "", false, &t.diff.To // with a prefix they would come by name
-	f.Transitions, f.Lifecycles = true, assertion.Lifecycles()
+	f.Subject, f.SubjectPrefix, f.AsOf = "", false, &t.diff.To                      // with a prefix they would come by name
+	f.Transitions, f.Quarantined, f.Lifecycles = true, true, assertion.Lifecycles() // a quarantined transition takes effect too
 	if len(t.predicates) > 1 {
 		f.Predicate = ""
 	}
@@ -217,6 +217,9 @@ func (t *chunk) datedClaims(cursor string) (string, error) {
 			dated := c.Timestamp > t.diff.From
 			if !dated && !t.diff.Ahead {
 				return "", nil
+			}
+			if c.Review.Hides() && !c.Transition() && !t.diff.Filter.Quarantined {
+				continue
 			}
 			if dated || t.diff.crosses(c.Qualifiers()) {
 				t.add(c.Subject, c.Predicate)

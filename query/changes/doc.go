@@ -8,7 +8,8 @@
 // query apply.
 //
 // A watch of all events lets its client keep a copy (watch_all.go). Each event names the questions to read again. If
-// they are unknown or too many it names none, and the client reads all of its selection.
+// they are unknown or too many it names none, and the client reads all of its selection. A quarantined transition
+// changes its parent, so diffs and watches follow it, but no client gets its content (mayRead).
 //
 // A Dispatcher reads the feed once for the watches that have caught up (dispatch.go). It finds the watches that an
 // event may concern by the event's questions under all their names (dispatch_audience.go), so it holds no names

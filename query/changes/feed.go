@@ -83,9 +83,20 @@ func inOrder(r query.Reader, after assertion.Position, limit int) ([]assertion.E
 	return events, more, err
 }
 
-// addEvent adds an event to a page, if the reader's scope is told of it.
+// isHidden reports whether an event is a transition that the content defence hides. It has changed its parent all the same.
+func isHidden(e *assertion.Event) bool { return e.Claim != nil && e.Claim.Review.Hides() }
+
+// mayRead reports whether a reader may have the content of an event.
+func mayRead(r query.Reader, e *assertion.Event) (bool, error) {
+	if isHidden(e) {
+		return false, nil
+	}
+	return r.Inside.Tells(e)
+}
+
+// addEvent adds an event to a page, if the reader may have it.
 func addEvent(r query.Reader, e *assertion.Event, page *v1.FeedResponse) error {
-	if told, err := r.Inside.Tells(e); !told || err != nil {
+	if told, err := mayRead(r, e); !told || err != nil {
 		return err
 	}
 	event, err := fromEvent(e)

@@ -45,8 +45,7 @@ func namesOf(r query.Reader, subject string) ([]string, error) {
 }
 
 func TestADiffOfEverythingMissesNoEffectOfAnEdition(t *testing.T) {
-	profile := kindtest.Editions().Excluding("it changes answers without a write, which a diff of everything does not list", "period").
-		Excluding("it changes its parent, but the feed hides it", "quarantined transition")
+	profile := kindtest.Editions().Excluding("it changes answers without a write, which a diff of everything does not list", "period")
 	kindtest.EachSeed(t, 9, func(t *testing.T, seed uint64) {
 		f := querytest.Empty(t)
 		h := historytest.New(f, seed, profile)

@@ -155,7 +155,7 @@ func (w *Watch) event(r query.Reader, e *assertion.Event) (*v1.Event, error) {
 	if w.Claims != nil && !w.matches(e, r.View.Keys()) {
 		return nil, nil
 	}
-	told, err := r.Inside.Tells(e)
+	told, err := mayRead(r, e)
 	if err != nil {
 		return nil, err
 	}

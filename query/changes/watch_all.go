@@ -16,6 +16,10 @@ import (
 // maxQuestionBytes bounds the questions of one event as JSON, so that the event fits the buffer of every client.
 const maxQuestionBytes = 64 << 10
 
+// kindHiddenTransition is the kind of event for a quarantined transition, which is sent without its content. Clients
+// expect a claim in every event of the kind "assertion".
+const kindHiddenTransition = "quarantined_transition"
+
 // allEvents selects the events of one page for a Watch with All. It asks package effects which questions an event
 // affects, so it may name too many, but never too few.
 type allEvents struct {
@@ -49,7 +53,7 @@ func (a *allEvents) event(e *assertion.Event) (*v1.Event, error) {
 		return nil, nil
 	}
 
-	told, err := a.Inside.Tells(e)
+	told, err := mayRead(a.Reader, e)
 	if err != nil {
 		return nil, err
 	}
@@ -59,6 +63,9 @@ func (a *allEvents) event(e *assertion.Event) (*v1.Event, error) {
 
 	// A record outside the scope, such as an edition for several teams, may affect claims inside it. It is sent without its content.
 	event := v1.Event{Position: v1.FormatPosition(e.Commit.Position), Kind: e.Kind.String(), CommittedAt: e.Commit.At}
+	if isHidden(e) {
+		event.Kind = kindHiddenTransition
+	}
 	if told {
 		event, err = fromEvent(e)
 		if err != nil {

@@ -127,8 +127,7 @@ func TestACopyFollowsEveryKind(t *testing.T) {
 }
 
 func TestACopyFollowsRandomChanges(t *testing.T) {
-	profile := kindtest.Profile{Subjects: []string{"north/1", "north/2", "south/1"}, Predicates: []string{"town", "city", "place"}}.
-		Excluding("it changes its parent, but the feed hides it", "quarantined transition")
+	profile := kindtest.Profile{Subjects: []string{"north/1", "north/2", "south/1"}, Predicates: []string{"town", "city", "place"}}
 	kindtest.EachSeed(t, 20, func(t *testing.T, seed uint64) {
 		_, f := telling(t)
 		filter := assertion.Filter{Subject: []string{"north/", "south/"}[seed%2], SubjectPrefix: true, Predicate: []string{"", "town", "city"}[seed%3]}

@@ -149,7 +149,9 @@ func (r *Relay) watch(ctx context.Context) error {
 	timer := time.AfterFunc(r.untilDue(), stop)
 	defer timer.Stop()
 
-	for change, err := range r.Cluster.Watch(watching, r.state.Position, client.Query{Consistency: r.sameCluster()}) {
+	// Only a watch of all events hears of a quarantined transition, which changes an answer too.
+	everything := client.Query{Consistency: r.sameCluster(), AllEvents: true}
+	for change, err := range r.Cluster.Watch(watching, r.state.Position, everything) {
 		if err != nil {
 			return err
 		}
