@@ -69,8 +69,6 @@ type chronicle struct {
 	// leader does what the fixture's store does not do by itself.
 	leader *historytest.Index
 	spam   map[assertion.Hash]bool
-	// edited has the sources that have had an edition.
-	edited map[assertion.Hash]bool
 	// older says that a decision has no basis.
 	older bool
 	// joinsValues says that there is an alias of a value.
@@ -81,7 +79,7 @@ func newChronicle(t testing.TB, node *fixture) *chronicle {
 	t.Helper()
 	return &chronicle{
 		HTTP:   &historytest.HTTP{T: t, Client: inprocess.Client(node.server, nil), URL: "http://localhost", APIKey: rootSecret, Clock: node.store.LogTime},
-		leader: &historytest.Index{T: t, Log: node.store.Log}, spam: map[assertion.Hash]bool{}, edited: map[assertion.Hash]bool{},
+		leader: &historytest.Index{T: t, Log: node.store.Log}, spam: map[assertion.Hash]bool{},
 	}
 }
 
@@ -93,12 +91,6 @@ func (c *chronicle) Write(entries ...assertion.Entry) bool {
 		if len(a.DerivedFrom) > 0 && c.spam[a.DerivedFrom[0]] { // the copies of a hidden original would count separately
 			return false
 		}
-		if c.edited[a.SourceHash] { // an export has the editions after all claims, so they would cover later ones too
-			return false
-		}
-	}
-	if step, ok := kindtest.Unwrapped(entries[len(entries)-1]).(*assertion.ImportStep); ok && step.Action == assertion.ImportEdition {
-		c.edited[step.Source] = true
 	}
 
 	switch e := entries[0].(type) {

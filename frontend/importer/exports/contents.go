@@ -20,6 +20,7 @@ type contents struct {
 	// sent, those that it contains become true.
 	replacements map[assertion.Hash]bool
 	decisions    *decisions
+	editions     *editions
 	deferred     *deferredRecords
 }
 
@@ -27,7 +28,8 @@ type contents struct {
 func readContents(in io.Reader, to *spool) (*contents, error) {
 	c := &contents{
 		demand: delivery.NewDemand(), approvals: map[assertion.Hash]*assertion.Decision{}, replacements: map[assertion.Hash]bool{},
-		decisions: newDecisions(), deferred: &deferredRecords{void: map[assertion.Voided]bool{}},
+		decisions: newDecisions(), editions: &editions{lastClaims: map[assertion.Hash]uint64{}},
+		deferred: &deferredRecords{void: map[assertion.Voided]bool{}},
 	}
 	report, err := export.Read(in, export.Options{Each: func(records []export.Record, _ int) error {
 		for i := range records {
@@ -42,7 +44,7 @@ func readContents(in io.Reader, to *spool) (*contents, error) {
 		return nil, err
 	}
 	c.header, c.trailer = report.Header, report.Trailer
-	c.decisions.plan(c.since())
+	c.decisions.plan(c.since(), c.editions.end())
 	return c, nil
 }
 
@@ -50,6 +52,7 @@ func (c *contents) note(r *export.Record) {
 	c.deferred.note(r)
 	if !c.deferred.has(r) {
 		c.decisions.note(r)
+		c.editions.note(r)
 	}
 	switch e := r.Entry.(type) {
 	case *assertion.Decision:

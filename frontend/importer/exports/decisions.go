@@ -35,6 +35,7 @@ type decisions struct {
 	broughtBack map[int]*decision
 	// hiding are the waiting records that hid or restored claims before a decision that lists no claims.
 	// The cluster works out the earlier state of such a decision from its log, so they are sent before it.
+	// So are those up to an edition that is sent among the claims (editions.go).
 	hiding []export.Record
 	// firstClaims has the position of the first claim of each source.
 	firstClaims map[assertion.Hash]assertion.Position
@@ -76,13 +77,14 @@ func mayHide(r *export.Record) bool {
 	return kind == assertion.KindSourceStatus || export.Section(kind) == export.Section(assertion.KindSupersession)
 }
 
-// plan is called once all records of a file that begins after a log index are noted.
-func (d *decisions) plan(since uint64) {
-	var lastUnlisted assertion.Position
+// plan is called once all records of a file that begins after a log index are noted. What may hide claims is sent
+// at its own position at least up to inOrderUntil.
+func (d *decisions) plan(since uint64, inOrderUntil assertion.Position) {
 	histories := map[assertion.Question][]*decision{}
 	for _, one := range d.waiting {
-		if one.Value != nil && (one.State() == nil || !one.State().Listed) {
-			lastUnlisted = one.position
+		unlisted := one.Value != nil && (one.State() == nil || !one.State().Listed)
+		if unlisted && one.position.Compare(inOrderUntil) > 0 {
+			inOrderUntil = one.position
 		}
 		question := assertion.Question{Subject: one.Subject, Predicate: one.Predicate}
 		histories[question] = append(histories[question], one)
@@ -90,7 +92,7 @@ func (d *decisions) plan(since uint64) {
 	for _, history := range histories {
 		d.chooseOverruling(history, since)
 	}
-	d.hiding = slices.DeleteFunc(d.hiding, func(r export.Record) bool { return r.Commit.Compare(lastUnlisted) >= 0 })
+	d.hiding = slices.DeleteFunc(d.hiding, func(r export.Record) bool { return r.Commit.Compare(inOrderUntil) >= 0 })
 	slices.SortFunc(d.hiding, func(a, b export.Record) int { return a.Commit.Compare(b.Commit.Position) })
 }
 

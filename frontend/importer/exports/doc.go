@@ -8,6 +8,7 @@
 //   - Nothing is sent before the whole file has been verified.
 //   - Claims and decisions reach the cluster's log in the order of the original log. The node checks
 //     the histories of decisions, and chooses their log entries.
+//   - An edition reaches it before the claims of its source that came later (editions.go).
 //   - Other records are sent concurrently only with those of their kind that are about something else.
 //   - A record that the cluster refuses is counted, and the import goes on.
 //   - An import is resumable: a state file records how many lines were answered without a gap.

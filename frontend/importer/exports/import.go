@@ -102,7 +102,7 @@ type run struct {
 	// restorer sends the decisions, and overrulingNow are those that must be sent before their turn.
 	restorer      *restoring.Sender
 	overrulingNow []*decision
-	// sentEarly has the lines that were sent before their turn in the file, because a decision needed them.
+	// sentEarly has the lines that were sent before their turn in the file, because a decision or an edition needed them.
 	sentEarly map[int]bool
 
 	mu      sync.Mutex
@@ -185,9 +185,12 @@ func (r *run) sendPart(ctx context.Context, records []export.Record) error {
 	return nil
 }
 
-// sendClaims queues claims, each after the decisions of earlier log entries.
+// sendClaims queues claims, each after the decisions and editions of earlier log entries.
 func (r *run) sendClaims(ctx context.Context, records []export.Record) error {
 	for i := range records {
+		if err := r.sendEditionsBefore(ctx, records[i].Commit.Index); err != nil {
+			return err
+		}
 		if err := r.sendDecisionsBefore(ctx, assertion.Position{Index: records[i].Commit.Index}); err != nil {
 			return err
 		}
