@@ -232,6 +232,14 @@ func (w *visibilityWriter) writeClaim(s *storedClaim, owned bool) error {
 		return nil
 	}
 
+	overtaken, err := w.batch.isOvertaken(w.step, s)
+	if err != nil {
+		return err
+	}
+	if overtaken {
+		return nil
+	}
+
 	if err := w.batch.readable.Set(lookup(aboutVisibility, s.claim.Hash[:], change.at[:]), change.encode(), nil); err != nil {
 		return err
 	}
@@ -239,6 +247,30 @@ func (w *visibilityWriter) writeClaim(s *storedClaim, owned bool) error {
 		return err
 	}
 	return w.batch.markWithdrawn(s.seq, w.step.Commit.Index)
+}
+
+// logOrderFormat is the first command format in which a slice leaves a claim to the records that follow its step.
+const logOrderFormat = 10
+
+// isOvertaken reports whether a record after a step has hidden or restored a claim. That can happen between the slices
+// of a publication. The later record must then decide, as it does in views of the past, which go by positions.
+func (b *Batch) isOvertaken(step recordedStep, s *storedClaim) (overtaken bool, err error) {
+	if b.head.format < logOrderFormat || step.Commit.Offset < sliceOffset || !s.claim.Superseded && !s.stateChanged {
+		return false, nil
+	}
+
+	last, err := b.newestVisibilityChange(s.claim.Hash)
+	if err != nil {
+		return false, err
+	}
+	if last != nil && last.at.position().Compare(step.Commit.Position) > 0 {
+		return true, nil
+	}
+
+	err = b.walkSupersessions(s.claim.Hash, func(byHand recordedEntry, _ bool) {
+		overtaken = byHand.Commit.Compare(step.Commit.Position) > 0
+	})
+	return overtaken, err
 }
 
 // currentVisibilityChange returns a claim's latest change by an import, or nil if a supersession has come since.

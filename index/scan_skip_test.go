@@ -150,8 +150,8 @@ func (s *shops) finishWork() {
 	}
 }
 
-// restore writes records that may bring claims back, but not during a publication. That could withdraw such a claim
-// afterwards by a step with an earlier position, and views of the past would then disagree with the stored state.
+// restore writes records that may bring claims back, but not during a publication. The two indexes would then differ,
+// because below format 10 a slice must withdraw such a claim again, as version 0.8 does (stage_overtaken_test.go).
 func (s *shops) restore(records ...assertion.Entry) {
 	s.finishWork()
 	s.write(records...)

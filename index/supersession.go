@@ -78,6 +78,10 @@ func (b *Batch) applySupersession(e *assertion.Supersession) error {
 	if err != nil {
 		return err
 	}
+
+	if !hides && !target.claim.Superseded && b.head.format >= logOrderFormat { // a slice may be about to withdraw it
+		return b.updateClaim(target, func() { target.stateChanged = true })
+	}
 	return b.setSuperseded(target, hides)
 }
 
