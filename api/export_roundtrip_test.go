@@ -71,8 +71,8 @@ type chronicle struct {
 	spam   map[assertion.Hash]bool
 	// older says that a decision has no basis.
 	older bool
-	// joinsValues says that there is an alias of a value.
-	joinsValues bool
+	// reachesOut says that an alias may let an answer depend on a subject that a selection lacks.
+	reachesOut bool
 }
 
 func newChronicle(t testing.TB, node *fixture) *chronicle {
@@ -97,8 +97,9 @@ func (c *chronicle) Write(entries ...assertion.Entry) bool {
 	case *assertion.Settlement:
 		c.older = true
 		e.Evidence = c.withoutSpam(e.Evidence)
-	case *assertion.Alias:
-		c.joinsValues = c.joinsValues || !slices.Contains(exportable().Subjects, e.Name) || !slices.Contains(exportable().Subjects, e.Canonical)
+	case *assertion.Alias: // a value is not shown under an alias that has claims, and a decision may rest on the claims of a former name
+		fromSubject, toSubject := slices.Contains(exportable().Subjects, e.Name), slices.Contains(exportable().Subjects, e.Canonical)
+		c.reachesOut = c.reachesOut || fromSubject != toSubject || fromSubject && e.Removed
 	case *assertion.Decision: // an export does not tell what support an older decision has lost by a rejection
 		if c.older && !e.Approved {
 			return false
@@ -241,9 +242,8 @@ func TestAnExportGivesTheSameAnswers(t *testing.T) {
 
 		question := "?subject=" + kindtest.Pick(random, profile.Subjects...) + "&predicate=" + kindtest.Pick(random, profile.Predicates...)
 		part := waryNode(scope, true)
-		// A record that needs one outside the selection is refused, as docs/reference/export-format.md says. And a
-		// selection lacks the aliases that spell one of its values in another case.
-		if refusals := importInto(scope, rt, node, part, question, 500); len(refusals) == 0 && !driver.joinsValues {
+		// A record that needs one outside the selection is refused, as docs/reference/export-format.md says.
+		if refusals := importInto(scope, rt, node, part, question, 500); len(refusals) == 0 && !driver.reachesOut {
 			sameAnswers(rt, node, part, "/v1/answer"+question)
 		}
 	})

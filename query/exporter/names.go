@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/spelling"
 )
 
 // narrowed reports whether claims are chosen by what they are about.
@@ -52,9 +53,9 @@ func (x *exportRun) findNames() (err error) {
 	}
 	links, valueLinks := aliasLinks{}, aliasLinks{}
 	for _, a := range x.aliases {
-		valueLinks.add(a.Entry)
+		valueLinks.add(spelling.Loose(a.Entry.Name), spelling.Loose(a.Entry.Canonical)) // it holds for other spellings too
 		if a.Entry.Predicate == "" {
-			links.add(a.Entry)
+			links.add(a.Entry.Name, a.Entry.Canonical)
 		}
 	}
 	needed := map[string]bool{}
@@ -77,7 +78,7 @@ func (x *exportRun) findNames() (err error) {
 			if !ok {
 				name, _ = value.Text()
 			}
-			valueLinks.reach(name, values)
+			valueLinks.reach(spelling.Loose(name), values)
 		}
 		return nil
 	}, assertion.KindAssertion, assertion.KindLabel, assertion.KindSettlement)
@@ -88,6 +89,7 @@ func (x *exportRun) findNames() (err error) {
 }
 
 // keepAliasesOf drops the aliases that join none of some subjects and values, and those for a predicate that is not in use.
+// The values are given by their spelling.Loose keys.
 func (x *exportRun) keepAliasesOf(subjects, values map[string]bool) error {
 	inUse := maps.Clone(x.stated)
 	for predicate := range x.stated {
@@ -104,9 +106,9 @@ func (x *exportRun) keepAliasesOf(subjects, values map[string]bool) error {
 	}
 	x.aliases = slices.DeleteFunc(x.aliases, func(a assertion.Recorded[*assertion.Alias]) bool {
 		if a.Entry.Predicate != "" {
-			return !inUse[a.Entry.Predicate] || !values[a.Entry.Name]
+			return !inUse[a.Entry.Predicate] || !values[spelling.Loose(a.Entry.Name)]
 		}
-		return !subjects[a.Entry.Name] && !values[a.Entry.Name]
+		return !subjects[a.Entry.Name] && !values[spelling.Loose(a.Entry.Name)]
 	})
 	return nil
 }
@@ -159,8 +161,8 @@ func (x *exportRun) selectedValue(e *assertion.Event) (predicate string, _ *asse
 // aliasLinks has, for each name, those that one alias joins it with.
 type aliasLinks map[string][]string
 
-func (l aliasLinks) add(a *assertion.Alias) {
-	l[a.Name], l[a.Canonical] = append(l[a.Name], a.Canonical), append(l[a.Canonical], a.Name)
+func (l aliasLinks) add(name, canonical string) {
+	l[name], l[canonical] = append(l[name], canonical), append(l[canonical], name)
 }
 
 // reach adds to found all names of an entity that has several.
