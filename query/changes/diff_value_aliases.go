@@ -7,6 +7,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/spelling"
 	"github.com/stemedb/stemedb/query"
 )
 
@@ -31,7 +32,7 @@ func (t *chunk) renamedValues() error {
 	}
 	s := valueSearch{chunk: t, names: map[string]bool{}}
 	for _, name := range slices.Concat(t.Entities...) {
-		s.names[name] = true
+		s.names[spelling.Loose(name)] = true
 	}
 	s.left = v1.MaxScannedClaims
 	if complete, err := s.inSelection(); complete || err != nil {
@@ -49,6 +50,7 @@ func (t *chunk) renamedValues() error {
 // valueSearch looks for claims whose value is one of some names.
 type valueSearch struct {
 	*chunk
+	// names are spelling.Loose keys, since an alias holds for the other spellings of its names too.
 	names map[string]bool
 	left  int // claims that may still be read
 }
@@ -99,7 +101,7 @@ func (s *valueSearch) in(names assertion.Filter) (complete bool, err error) {
 		reference, _ := c.Object.Reference()
 		text, _ := c.Object.Text()
 		s.left--
-		if s.names[cmp.Or(reference, text)] {
+		if s.names[spelling.Loose(cmp.Or(reference, text))] {
 			s.add(c.Subject, c.Predicate)
 		}
 		return true
