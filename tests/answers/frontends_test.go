@@ -140,7 +140,8 @@ func (n *node) checkWebhook(answers map[*history]*v1.Answer) {
 	// The relay makes a diff for each second in which the histories were written.
 	ctx, stop := context.WithTimeout(n.Context(), 2*time.Minute+time.Since(n.began))
 	defer stop()
-	relay := n.stemectl(ctx, "watch", "--webhook", receiver.URL, "--state", filepath.Join(n.TempDir(), "state"), "--since", fmt.Sprint(n.began.Unix()-10))
+	// Without --copy it would not post the new text of a value that an alias has only renamed.
+	relay := n.stemectl(ctx, "watch", "--webhook", receiver.URL, "--copy", "--state", filepath.Join(n.TempDir(), "state"), "--since", fmt.Sprint(n.began.Unix()-10))
 	relay.Stderr = n.Output()
 	posted, err := relay.StdoutPipe() // it prints what the receiver has accepted
 	n.must(nil, err)
