@@ -102,6 +102,12 @@ func (l *questionList) readPart() error {
 	if err := l.chunk.readPart(); err != nil {
 		return err
 	}
+	if !l.chunk.diff.Aliases {
+		if err := l.chunk.addDecidedAliases(); err != nil {
+			return err
+		}
+	}
+
 	part, err := l.chunk.joined()
 	if err != nil {
 		return err

@@ -118,9 +118,13 @@ func (t *chunk) readNextEvents() (err error) {
 
 // renamedSubjects adds what a diff of each end of an alias alone would compare.
 func (t *chunk) renamedSubjects(entities [][]string) error {
-	if !t.diff.Aliases || t.diff.beginsEmpty() {
+	if t.diff.beginsEmpty() {
 		return nil
 	}
+	if !t.diff.Aliases {
+		return t.addDecisionsOf(slices.Concat(entities...))
+	}
+
 	before := newComparedState(t.before)
 	after := newComparedState(t.Reader)
 	done := map[string]bool{}
@@ -145,6 +149,21 @@ func (t *chunk) renamedSubjects(entities [][]string) error {
 		}
 	}
 	return nil
+}
+
+// addDecisionsOf adds the decided questions of some subjects, which their aliases may challenge.
+func (t *chunk) addDecisionsOf(subjects []string) error {
+	for _, subject := range query.SortedSet(subjects) {
+		predicates, err := t.diff.settledPredicates(t.Reader, subject)
+		if err != nil {
+			return err
+		}
+
+		for _, predicate := range predicates {
+			t.add(subject, predicate)
+		}
+	}
+	return t.Step()
 }
 
 // addMergedRow adds the cells of the row that a name was in, if that row has been merged into another.

@@ -53,6 +53,7 @@ func TestADiffOfEverythingMissesNoEffectOfAnEdition(t *testing.T) {
 			h.Step()
 			d := changes.DiffRequest{Ask: querytest.Ask("", ""), Lens: f.Lens("skeptic"), Axis: changes.AxisKnown, To: f.Store.Clock - 1, Limit: 10, OnlyChanged: true}
 			d.From, f.Options.At = d.To-10*(1+seed%3), d.To
+			d.Aliases = seed%2 == 1
 			if seed >= 6 {
 				d.Decay = new(assertion.Decay)
 			}

@@ -2,6 +2,7 @@ package changes
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -126,6 +127,37 @@ func (t *Touched) AddDecisions() error {
 			t.add(q.Subject, q.Predicate)
 		}
 		return nil
+	})
+}
+
+// addDecidedAliases adds the Questions under those of their other names that have decisions. A reader that does not
+// follow aliases needs that, because the claims under every name can challenge a decision.
+func (t *Touched) addDecidedAliases() error {
+	decided := map[string][]string{}
+	for _, q := range slices.Collect(maps.Keys(t.Questions)) {
+		names, err := lookUpOnce(decided, q.Subject, t.decidedAliasesOf)
+		if err != nil {
+			return err
+		}
+
+		for _, name := range names {
+			t.add(name, q.Predicate)
+		}
+	}
+	return nil
+}
+
+func (t *Touched) decidedAliasesOf(subject string) ([]string, error) {
+	names, _, err := t.View.Aliases(subject)
+	if err != nil {
+		return nil, err
+	}
+
+	return paging.Keep(names, len(names), func(name string) (bool, error) {
+		if name == subject {
+			return false, nil
+		}
+		return t.View.HasSettlements(name)
 	})
 }
 

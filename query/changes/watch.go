@@ -219,7 +219,9 @@ func watchNames(r query.Reader, w *Watch, a query.Ask) (err error) {
 // WatchAnswer answers the watched question. It returns nil if the answer is the same as the last
 // one. The watch continues after the state that was read.
 func WatchAnswer(r query.Reader, w *Watch) (_ *v1.ResolutionChange, err error) {
-	if err := watchNames(r, w, w.Ask); err != nil {
+	everyName := w.Ask
+	everyName.Aliases = true // even if the answer leaves out their claims, those can challenge a decision
+	if err := watchNames(r, w, everyName); err != nil {
 		return nil, err
 	}
 	in, outcome, err := r.Outcome(w.Ask, w.Lens, 0)

@@ -104,6 +104,11 @@ func (a *allEvents) affected(e *assertion.Event) (questions map[assertion.Questi
 	if err := touched.AddDecisions(); err != nil {
 		return nil, false, err
 	}
+	if !a.watch.Aliases {
+		if err := touched.addDecidedAliases(); err != nil {
+			return nil, false, err
+		}
+	}
 
 	// A predicate that has lost an alias has also lost that one's answers, on subjects where it has no claim itself.
 	if len(touched.Questions) > 0 && len(touched.Predicates) > 1 && slices.ContainsFunc(touched.Predicates, a.selectsPredicate) {
@@ -127,6 +132,17 @@ func (a *allEvents) aliasMayAffect(alias *assertion.Alias) (bool, error) {
 			return false, err
 		}
 		if len(selected) > 0 {
+			return true, nil
+		}
+
+		if a.watch.Aliases {
+			continue
+		}
+		decided, err := touchedByEvents(a.Reader).decidedAliasesOf(name)
+		if err != nil {
+			return false, err
+		}
+		if slices.ContainsFunc(decided, a.selectsSubject) {
 			return true, nil
 		}
 	}
