@@ -389,7 +389,9 @@ type LogView interface {
 	HorizonAt(index uint64) (uint64, error)
 	// Erasures returns every part of every erasure, in log order.
 	Erasures() ([]assertion.Recorded[*assertion.Erasure], error)
-	// PurgeIndex rises with every erasure.
+	// ErasureParts is their number.
+	ErasureParts() (int, error)
+	// PurgeIndex rises with every erasure, and with every write that is refused as erased.
 	PurgeIndex() (uint64, error)
 	NodeKeys() ([]assertion.Recorded[*assertion.NodeKey], error)
 }

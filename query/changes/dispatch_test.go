@@ -59,8 +59,7 @@ func (c *watchClient) turn() (more bool) {
 		c.with(func(r query.Reader) error {
 			change, err := changes.WatchAnswer(r, &c.Watch)
 			if change != nil {
-				// The earlier answer depends on when the watch has last read. A new title of a source wakes no
-				// watch, and nor does a write that is refused as erased, after which it is left out once.
+				// The earlier answer depends on when the watch has last read, and a new title of a source wakes no watch.
 				change.Before = nil
 				c.got = append(c.got, querytest.AsJSON(change))
 			}

@@ -32,7 +32,9 @@ type Watch struct {
 	// keeps a value from creeping away in steps that are each within a tolerance.
 	last     *v1.Outcome
 	reported query.FullOutcome
-	purged   uint64
+	// purged and erasureParts are those of the state in which last was read.
+	purged       uint64
+	erasureParts int
 	// completeFrom is for the next event that is sent, if the watch has been where claims have expired.
 	completeFrom string
 	// These are all names of what is watched.
@@ -234,7 +236,15 @@ func WatchAnswer(r query.Reader, w *Watch) (_ *v1.ResolutionChange, err error) {
 	if err != nil {
 		return nil, err
 	}
-	before, first, erased := w.last, w.last == nil, purged != w.purged
+	parts := w.erasureParts
+	if purged != w.purged { // which a write that is refused as erased does too
+		parts, err = r.View.ErasureParts()
+		if err != nil {
+			return nil, err
+		}
+	}
+
+	before, first, erased := w.last, w.last == nil, parts != w.erasureParts
 	var near []v1.Suggestion
 	if first && outcome.Winner == nil { // before the answer counts as reported, so that a failure can be retried
 		near, err = r.Suggest(w.Ask)
@@ -244,7 +254,7 @@ func WatchAnswer(r query.Reader, w *Watch) (_ *v1.ResolutionChange, err error) {
 	}
 
 	same := !first && w.reported.SameVerdict(outcome.Outcome) && query.SameValues(&in, w.reported, outcome)
-	w.last, w.purged = outcome.Outcome, purged
+	w.last, w.purged, w.erasureParts = outcome.Outcome, purged, parts
 	if !same || erased {
 		w.reported = outcome
 	}
