@@ -36,7 +36,7 @@ func keepingThePast() kindtest.Profile {
 
 // forSums returns a profile for a test that compares the sums with a plain count.
 func forSums(p kindtest.Profile) kindtest.Profile {
-	return p.Excluding("the sums do not count the copy of such a claim when its source is retracted", "ownerless")
+	return p.Excluding("only version 0.1 stored one. The sums keep its copy silent if its source is retracted, but no answer counts copies from sums", "ownerless")
 }
 
 // operation is one entry of a log: a record, or else a slice of so many steps.

@@ -126,6 +126,7 @@ func (v *View) WalkOwnClaims(a *assertion.Assertion, agent assertion.AgentID, qu
 // WalkOwnOtherValues visits the visible claims of an agent on the question of a that state another value, newest
 // first, until visit returns false. It leaves out those that a replaces, which are on its source and
 // not newer. Where no key leads to the agent's claims, it looks at the newest scan on the question.
+// It is for hints, and may leave out a claim that has been hidden since the view was opened.
 func (v *View) WalkOwnOtherValues(a *assertion.Assertion, agent assertion.AgentID, scan int, visit func(*assertion.Claim) bool) (err error) {
 	filter := assertion.Filter{Subject: a.Subject, Predicate: a.Predicate, Agent: &agent}
 	var last *assertion.Claim // a second way of finding them continues after it

@@ -53,6 +53,27 @@ func TestAnOldViewFindsItsOwnClaimsWhateverFollows(t *testing.T) {
 	}
 }
 
+// A hint takes the newest inline list, which saves a read. It names nothing that the view lacks, and leaves
+// out only what no longer counts.
+func TestTheHintOfAnOldViewLeavesOutWhatWasRetractedSince(t *testing.T) {
+	s, first := newLedgerAt(t, inlineFormat), onSource(0, 0)
+	kept, retracted := onSource(0, 1), onSource(0, 2)
+	s.store(first, kept, retracted)
+
+	s.view(func(old *View) {
+		s.store(supersede(0, retracted, assertion.Retracts, shelfTime), onSource(0, 3))
+
+		var hinted []assertion.Hash
+		succeed(t, old.WalkOwnOtherValues(first, first.Signatures[0].AgentID, 100, func(c *assertion.Claim) bool {
+			hinted = append(hinted, c.Hash)
+			return true
+		}))
+		if len(hinted) != 1 || hinted[0] != kept.ContentHash() {
+			t.Errorf("the hint names %v, want only %v", hinted, kept.ContentHash())
+		}
+	})
+}
+
 func TestOwnClaimsAreFoundAfterTheCacheHasLostThem(t *testing.T) {
 	for name, lose := range map[string]func(*testing.T, *ledger){
 		"a batch is abandoned": func(t *testing.T, s *ledger) {
