@@ -45,7 +45,8 @@ func namesOf(r query.Reader, subject string) ([]string, error) {
 }
 
 func TestADiffOfEverythingMissesNoEffectOfAnEdition(t *testing.T) {
-	profile := kindtest.Editions().Excluding("it changes answers without a write, which a diff of everything does not list", "period")
+	profile := kindtest.Editions().Excluding("it changes answers without a write, which a diff of everything does not list", "period").
+		Excluding("a diff that begins in an expired past is truncated", "expiry")
 	kindtest.EachSeed(t, 9, func(t *testing.T, seed uint64) {
 		f := querytest.Empty(t)
 		h := historytest.New(f, seed, profile)
