@@ -120,7 +120,7 @@ func TestARenamedPredicateKeepsItsRules(t *testing.T) {
 	copied := 0
 	kindtest.EachSeed(t, 8, func(t *testing.T, seed uint64) {
 		f := querytest.Empty(t)
-		h := historytest.New(f, seed, kindtest.Profile{Predicates: []string{"a", "b", "c"}, Weights: map[string]int{"schema": 200}})
+		h := historytest.New(f, seed, kindtest.Profile{Predicates: []string{"a", "b", "c"}, Weights: map[string]int{"schema": 200, "renaming": 50}})
 		for round := range 6 {
 			h.Steps(5)
 			old := kindtest.Pick(h.Random, h.Profile.Predicates...)

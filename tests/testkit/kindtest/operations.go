@@ -13,7 +13,7 @@ import (
 // newClaim is the operation that has traits. No history is without it.
 const newClaim = "claim"
 
-// onRequest is the weight of a row that only combines other rows on a long series of claims. A profile must give it a weight.
+// onRequest is the weight of a row that only combines other rows, mostly on a long series of claims. A profile must give it a weight.
 const onRequest = 0
 
 // operations are all that can happen to a database. A step is one of them, drawn by weight.
@@ -42,6 +42,7 @@ var operations = []struct {
 	{"alias", 6, (*History).joinSubjects},
 	{"value alias", 6, (*History).joinValues},
 	{"schema", 8, (*History).describePredicate},
+	{"renaming", onRequest, (*History).renamePredicate},
 	{"decision", 5, (*History).decide},
 	{"conditional decision", 2, (*History).decideIf},
 	{"decision without basis", 2, (*History).decideWithoutBasis},
@@ -234,6 +235,25 @@ func (h *History) describePredicate() {
 		p = assertion.Predicate{Name: p.Name, Values: assertion.ValuesOne, Removed: true}
 	}
 	h.write(fmt.Sprintf("the schema %+v", p), &p)
+}
+
+// renamePredicate makes a predicate an alias of another, with a schema that leaves the standing rules to the node.
+// Mostly the old name has some, and the new one has none.
+func (h *History) renamePredicate() {
+	old, name := h.predicate(), h.predicate()
+	if old == name {
+		return
+	}
+
+	if !h.Random.OneIn(4) {
+		h.write("remove the schema of "+name, &assertion.Predicate{Name: name, Values: assertion.ValuesOne, Removed: true})
+		ruled := &assertion.Predicate{Name: old, Values: assertion.ValuesOne, Prefer: []string{h.source()}, Lens: Pick(h.Random, "", "", "recency")}
+		h.write(fmt.Sprintf("the schema %+v", *ruled), ruled)
+	}
+
+	renamed := &assertion.Predicate{Name: name, Aliases: []string{old}, Values: assertion.ValuesOne, Changes: h.Random.OneIn(3)}
+	h.Note("rename %s to %s, which changes: %t", old, name, renamed.Changes)
+	h.outcome(h.driver.Decide(renamed))
 }
 
 // settlement is mostly on a question that has a claim. It may deny a value, or reopen the question.
