@@ -23,7 +23,7 @@ func describeRoute() route {
 	return accept(v1.MaxAssertBytes, describedPredicate, route{
 		path: "/v1/predicates", access: auth.Describe,
 		id: "describePredicate", tag: tagKnowledge, summary: "Describe a predicate",
-		description: "How its values are read and compared: type, unit, one value or many, tolerance, whether evidence ages, and other names that ask for it. It changes no claim. It replaces the whole description, except that the standing rules `prefer` and `lens` stay unless it names them. If it has and names none, it gets those of a name that it takes over from another predicate, except with the header `X-Verbatim: true`. With `removed` the description is taken back.",
+		description: "How its values are read and compared: type, unit, one value or many, tolerance, whether evidence ages, and other names that ask for it. It changes no claim. It replaces the whole description, except that the standing rules `prefer` and `lens` stay unless it names them. If it has and names none, it gets those of a name that it takes over from another predicate, except in a stage, or with the header `X-Verbatim: true` or `Prefer: return=minimal`. With `removed` the description is taken back.",
 		body:        entryBody("PredicateContent", `{"name": "nausea_rate", "description": "Share of patients who report nausea", "aliases": ["nausea incidence"], "type": "number", "unit": "%", "values": "one"}`),
 		codes:       []string{assertion.CodePredicateInvalid, v1.CodeFormatTooLow},
 	})

@@ -9,8 +9,11 @@ import (
 
 // describe stores the description of a predicate, with the standing rules of a name that it takes over. They are
 // copied here and not by the log, so that descriptions which are stored already, or are restored, keep their meaning.
+//
+// Nothing is copied for a write that is staged or wants no hints. That is how clients, also older ones, import
+// exports and undo loads, and they could not be told of a copy. A job states the rules that it copies.
 func (w *write) describe(asked *assertion.Predicate) (*v1.AssertResponse, error) {
-	if w.Verbatim || asked.Removed {
+	if w.Verbatim || w.Staged || w.NoHints || asked.Removed {
 		return w.put(asked)
 	}
 

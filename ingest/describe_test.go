@@ -27,3 +27,19 @@ func TestRulesAreCopiedBeforeTheLogUnlessAWriteIsVerbatim(t *testing.T) {
 		}
 	}
 }
+
+// Older clients import an export without hints, and stage an undo. Neither sends X-Verbatim.
+func TestImportsAndUndosOfOlderClientsCopyNoRules(t *testing.T) {
+	for name, req := range map[string]ingest.Request{
+		"without hints": {NoHints: true},
+		"staged":        {Staged: true, Import: assertion.NewStageID().String()},
+	} {
+		f := newFixture(t).holds(&assertion.Predicate{Name: "hue", Values: assertion.ValuesOne, Prefer: []string{"staff"}})
+		_, err := f.Put(t.Context(), req, alsoCalled("colour", "hue"))
+		f.must(err)
+
+		if got := f.sent[0].Entry.(*assertion.Predicate).Prefer; got != nil {
+			t.Errorf("%s: the log gets the preferred sources %q", name, got)
+		}
+	}
+}

@@ -138,7 +138,7 @@ type Request struct {
 	Staged bool
 	Import string
 	// NoHints asks that the results of a batch have no warnings, hints or replaced values, and that no
-	// result says whether the write counts.
+	// result says whether the write counts. A description then copies no rules.
 	NoHints bool
 	// Standing asks for v1.BatchResult.Standing.
 	Standing bool

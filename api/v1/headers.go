@@ -35,7 +35,7 @@ const (
 	// The node then adds no basis and copies no standing rules, so that what was stored before keeps its meaning.
 	HeaderVerbatim = "X-Verbatim"
 	// HeaderPrefer, with the value PreferMinimal, leaves warnings, hints and replaced values out of the results of a batch.
-	// On any write, it skips the check whether the write counts.
+	// On any write, it skips the check whether the write counts. A description then copies no standing rules.
 	HeaderPrefer  = "Prefer"
 	PreferMinimal = "return=minimal"
 	// HeaderQuotaLimit, HeaderQuotaRemaining and HeaderQuotaReset tell who is

@@ -1660,7 +1660,7 @@ export interface paths {
         put?: never;
         /**
          * Describe a predicate
-         * @description How its values are read and compared: type, unit, one value or many, tolerance, whether evidence ages, and other names that ask for it. It changes no claim. It replaces the whole description, except that the standing rules `prefer` and `lens` stay unless it names them. If it has and names none, it gets those of a name that it takes over from another predicate, except with the header `X-Verbatim: true`. With `removed` the description is taken back. With authentication on: the role reviewer or admin.
+         * @description How its values are read and compared: type, unit, one value or many, tolerance, whether evidence ages, and other names that ask for it. It changes no claim. It replaces the whole description, except that the standing rules `prefer` and `lens` stay unless it names them. If it has and names none, it gets those of a name that it takes over from another predicate, except in a stage, or with the header `X-Verbatim: true` or `Prefer: return=minimal`. With `removed` the description is taken back. With authentication on: the role reviewer or admin.
          */
         post: operations["describePredicate"];
         delete?: never;
