@@ -23,7 +23,7 @@ func (f *importFlags) acceptUnpreferred(cmd *cobra.Command, meter *shell.Meter) 
 				fmt.Fprintln(meter, "warning: "+one.Message)
 			}
 		}
-		if len(f.unpreferred) == warned || f.dryRun || f.yes || f.fromStdin || !shell.OnTerminal(cmd) {
+		if len(f.unpreferred) == warned || f.dryRun || f.yes || f.fromStdin || !isInteractive(cmd) {
 			return nil
 		}
 
@@ -36,6 +36,12 @@ func (f *importFlags) acceptUnpreferred(cmd *cobra.Command, meter *shell.Meter) 
 		}
 		return nil
 	}
+}
+
+// isInteractive reports whether no stream is redirected. A script that captures the output still inherits the
+// terminal as its input, and would wait for the answer to a question that nobody sees.
+func isInteractive(cmd *cobra.Command) bool {
+	return shell.OnTerminal(cmd) && !shell.Redirected(cmd) && shell.IsTerminal(cmd.ErrOrStderr())
 }
 
 func isYes(answer string) bool { return slices.Contains([]string{"y", "yes"}, strings.ToLower(answer)) }
