@@ -29,7 +29,7 @@ func readContents(in io.Reader, to *spool) (*contents, error) {
 	c := &contents{
 		demand: delivery.NewDemand(), approvals: map[assertion.Hash]*assertion.Decision{}, replacements: map[assertion.Hash]bool{},
 		decisions: newDecisions(), editions: &editions{lastClaims: map[assertion.Hash]uint64{}},
-		deferred: &deferredRecords{void: map[assertion.Voided]bool{}},
+		deferred: &deferredRecords{void: map[assertion.Voided]bool{}, voidSigned: map[assertion.Hash]bool{}},
 	}
 	report, err := export.Read(in, export.Options{Each: func(records []export.Record, _ int) error {
 		for i := range records {

@@ -16,7 +16,9 @@ import (
 // revocations come last. Void retractions and steps of imports come just before them, where they
 // cannot get in the way of valid ones.
 type deferredRecords struct {
-	void                     map[assertion.Voided]bool
+	void map[assertion.Voided]bool
+	// voidSigned has the hashes of those signatures.
+	voidSigned               map[assertion.Hash]bool
 	retractions, revocations []export.Record
 }
 
@@ -24,7 +26,7 @@ type deferredRecords struct {
 func (d *deferredRecords) note(r *export.Record) {
 	if v, ok := r.Entry.(*assertion.Revocation); ok {
 		for _, voided := range v.Voids {
-			d.void[voided] = true
+			d.void[voided], d.voidSigned[voided.Hash] = true, true
 		}
 		d.revocations = append(d.revocations, *r)
 	} else if d.has(r) {
@@ -36,6 +38,19 @@ func (d *deferredRecords) isVoid(r *export.Record) bool {
 	return len(d.void) > 0 && slices.ContainsFunc(assertion.Signers(r.Entry), func(key assertion.AgentID) bool {
 		return d.void[assertion.Voided{Hash: r.Hash, AgentID: key}]
 	})
+}
+
+// actsOnVoidSigned reports whether a record changes a claim that has a void signature. If that was the first one, the
+// next signer owns the claim, but here only once the revocation has been sent.
+func (d *deferredRecords) actsOnVoidSigned(r *export.Record) bool {
+	switch e := r.Entry.(type) {
+	case *assertion.Assertion:
+		return e.ParentHash != nil && d.voidSigned[*e.ParentHash]
+	case *assertion.Supersession:
+		return d.voidSigned[e.Superseded]
+	default:
+		return false
+	}
 }
 
 func (d *deferredRecords) has(r *export.Record) bool {

@@ -13,7 +13,7 @@ func TestAVoidTransitionEndsItsBatch(t *testing.T) {
 	transition := claimtest.Claim(1)
 	transition.ParentHash = &assertion.Hash{1}
 	records := []export.Record{{Entry: transition}, {Entry: claimtest.Claim(2)}, {Entry: transition}}
-	s := &run{contents: &contents{deferred: &deferredRecords{void: map[assertion.Voided]bool{}}}}
+	s := &run{contents: &contents{deferred: &deferredRecords{void: map[assertion.Voided]bool{}, voidSigned: map[assertion.Hash]bool{}}}}
 	var ends []bool
 	for i := range records {
 		r := &records[i]

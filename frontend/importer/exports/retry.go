@@ -1,6 +1,7 @@
 package exports
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/stemedb/stemedb/api/export"
@@ -19,12 +20,13 @@ func (r *run) tryAgain(ctx context.Context, record *export.Record, code string) 
 	switch {
 	case code == v1.CodeContentRefused && record.Kind == assertion.KindCosignature && r.approvals[record.Hash] != nil:
 		status, err = r.cosignApproved(ctx, record)
-	case code == v1.CodeNotOwner && record.Authority != "":
-		// A cluster without authentication has no admin key that could overrule an owner.
+	case code == v1.CodeNotOwner && (record.Authority != "" || r.deferred.actsOnVoidSigned(record) && !r.deferred.isVoid(record)):
+		// A cluster without authentication has no admin key that could overrule an owner, and a revoked key is
+		// still the owner until the end of the import.
 		// Restoring skips the content defence, and the file does not say whether a transition was hidden.
 		// So it waits for a review, or for its approval later in the file. It takes effect either way.
 		quarantine := record.Kind == assertion.KindAssertion || r.approvals[record.Hash] != nil
-		status, err = r.restore(ctx, record.Entry, assertion.Admission{Authority: record.Authority, Quarantine: quarantine})
+		status, err = r.restore(ctx, record.Entry, assertion.Admission{Authority: cmp.Or(record.Authority, importing), Quarantine: quarantine})
 		if quarantine && status == v1.StatusCreated {
 			status = v1.StatusQuarantined
 		}
@@ -61,7 +63,7 @@ func (r *run) needsTombstone(e *assertion.Supersession, code string) bool {
 // mayNeedSecondTry reports whether a claim may need tryAgain. Its batch then ends with it,
 // so that later claims do not overtake it.
 func (r *run) mayNeedSecondTry(record *export.Record) bool {
-	if claim, ok := record.Entry.(*assertion.Assertion); ok && claim.ParentHash != nil && r.deferred.isVoid(record) {
+	if claim, ok := record.Entry.(*assertion.Assertion); ok && claim.ParentHash != nil && (r.deferred.isVoid(record) || r.deferred.actsOnVoidSigned(record)) {
 		return true
 	}
 	return record.Authority != "" || record.Kind == assertion.KindCosignature && r.approvals[record.Hash] != nil
