@@ -11,6 +11,7 @@
 //
 //   - The first reading of the stretch.
 //   - For each value of the base and the 12 before those, its last reading, and the reading before that run of it began.
+//   - The last reading of each of its last 13 different lists.
 //   - The reading after each of those.
 //   - The last reading that agrees with a decided value, by which a source that has gone back challenges the decision.
 //

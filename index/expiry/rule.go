@@ -234,6 +234,8 @@ type source struct {
 	open bool
 	// seen has its last values, and running those of them that every reading has had since their last one.
 	seen, running map[uint64]bool
+	// lists has a sum of the values of each of its last different readings.
+	lists []uint64
 	// agreed has the decided values that one of its readings agrees with.
 	agreed []assertion.DecidedValue
 	// wanted is how many values it follows, or 0 until its base has been read.
@@ -302,7 +304,7 @@ func (p *Planner) beginStretch(s *source, reading []fact, base assertion.Positio
 
 	clear(s.seen)
 	clear(s.running)
-	s.open, s.style, s.wanted, s.agreed = true, style, 0, nil
+	s.open, s.style, s.wanted, s.agreed, s.lists = true, style, 0, nil, nil
 	s.stretches = append(s.stretches, Stretch{Base: base})
 	p.continueStretch(s, reading)
 	s.why = why
@@ -328,10 +330,10 @@ func (p *Planner) continueStretch(s *source, reading []fact) {
 	}
 }
 
-// follow notes the values of a reading. It reports whether that is the last reading of a recent value, or the one
-// before the run of such a value began.
+// follow notes the values of a reading. It reports whether that is the last reading of a recent value or list, or the
+// one before the run of such a value began.
 func (s *source) follow(reading []fact) (needed bool) {
-	if len(s.running) == 0 && s.wanted > 0 && len(s.seen) >= s.wanted {
+	if len(s.running) == 0 && s.wanted > 0 && len(s.seen) >= s.wanted && len(s.lists) > recentValues {
 		return false
 	}
 
@@ -356,7 +358,22 @@ func (s *source) follow(reading []fact) (needed bool) {
 			}
 		}
 	}
-	return needed
+	return s.noteList(values) || needed
+}
+
+// noteList reports whether a reading is the last with just these values. The run of a value that is spelled in several
+// ways begins after a reading that lacks it. Its values may all have been seen in later lists, but never without it.
+func (s *source) noteList(values map[uint64]bool) (last bool) {
+	var sum uint64
+	for value := range values {
+		sum += value
+	}
+
+	if len(s.lists) > recentValues || slices.Contains(s.lists, sum) {
+		return false
+	}
+	s.lists = append(s.lists, sum)
+	return true
 }
 
 // noteAgreement reports whether a reading is the last of its stretch to agree with a decided value.
