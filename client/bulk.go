@@ -12,6 +12,7 @@ type withoutHintsKey struct{}
 
 // WithoutHints returns a context in which the results of batches have no warnings, hints or replaced
 // values, and no result says whether the write counts. That saves the node the reads for them.
+// A description of a predicate then copies no standing rules.
 func WithoutHints(ctx context.Context) context.Context {
 	return context.WithValue(ctx, withoutHintsKey{}, true)
 }
