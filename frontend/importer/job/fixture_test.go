@@ -29,6 +29,7 @@ import (
 	"github.com/stemedb/stemedb/frontend/inprocess"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/index/expiry"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/tests/testkit/indextest"
 )
@@ -73,6 +74,8 @@ func (s *store) Read(ctx context.Context, c cluster.Consistency) (api.View, erro
 func (s *store) ReadAccess(ctx context.Context) (api.View, error) {
 	return s.Read(ctx, cluster.Consistency{})
 }
+
+func (s *store) ExpirySetting() expiry.State { return s.log.ExpirySetting() }
 
 func (s *store) entries() uint64 {
 	s.mu.Lock()
