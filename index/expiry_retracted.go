@@ -8,9 +8,14 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
-// maxReplacementsRead bounds the claims of a question that WouldRevive reads. Those beyond it could only show
-// that a claim is replaced anyway, or hold back a further one.
-const maxReplacementsRead = 100_000
+const (
+	// maxReplacementsRead bounds the claims of a question that WouldRevive reads. Those beyond it could only show
+	// that a claim is replaced anyway, or hold back a further one.
+	maxReplacementsRead = 100_000
+	// maxReadOnceReplaced is how many more it reads once every signer has a claim that replaces the older ones. Otherwise
+	// a job that fills in a long history backwards would read all of that again for each write.
+	maxReadOnceReplaced = 1000
+)
 
 // WouldRevive returns those of some arriving claims that must not be stored, because they may have expired and would
 // bring back a value that was retracted since (expiry.Replacements). It reads each question once.
@@ -57,13 +62,21 @@ func (v *View) findReviving(q assertion.Question, arriving []*assertion.Assertio
 	}
 
 	filter := assertion.Filter{Subject: q.Subject, Predicate: q.Predicate, AsOf: &past.AsOf, Current: true, Superseded: true, Retracted: true}
+	replaced, left := map[*expiry.Replacements]bool{}, maxReadOnceReplaced
 	_, err = v.Walk(filter, maxReplacementsRead, func(c *assertion.Claim) bool {
 		for i := range c.Signatures {
 			if own := later[signerOf(&c.Assertion, i)]; own != nil {
 				own.Add(c)
+				if own.HasCounting() {
+					replaced[own] = true
+				}
 			}
 		}
-		return c.Timestamp > oldest
+
+		if len(replaced) == len(later) {
+			left--
+		}
+		return c.Timestamp > oldest && left >= 0
 	})
 	if err != nil {
 		return err

@@ -36,6 +36,10 @@ func (r *Replacements) Add(c *assertion.Claim) {
 	}
 }
 
+// HasCounting reports whether one of the claims is complete and counts. If they come newest first, the older ones then
+// bear only on claims that it replaces.
+func (r *Replacements) HasCounting() bool { return r.counting > 0 }
+
 // Revives reports whether a plain claim of the signer would bring back what was retracted. It would if all later
 // complete claims are retracted. If one of them still replaces it, it is left out only if its own value was retracted
 // later, since it would count once the newer values are retracted too.
