@@ -66,7 +66,8 @@ func (w *write) reportExpired(claims []*assertion.Assertion, indexes []int, resu
 
 // leaveOutExpired takes the expired claims out of a log entry, and counts them as existing.
 func (r *restore) leaveOutExpired(entry *logEntry, view View) error {
-	if view.Expiry().Expired == 0 {
+	r.thinned = view.Expiry().Expired > 0
+	if !r.thinned {
 		return nil
 	}
 
@@ -87,4 +88,11 @@ func (r *restore) leaveOutExpired(entry *logEntry, view View) error {
 		return expired[claim]
 	})
 	return nil
+}
+
+// retractsExpired reports whether a record retracts a claim that leaveOutExpired has taken out, perhaps in an earlier
+// request. A log has the claims that it retracts, and one that is missing for another reason was refused itself.
+func (r *restore) retractsExpired(e assertion.Entry, outcome cluster.Outcome) bool {
+	s, ok := e.(*assertion.Supersession)
+	return ok && s.Type == assertion.Retracts && outcome == cluster.TargetNotFound && r.thinned
 }

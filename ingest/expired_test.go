@@ -140,6 +140,28 @@ func TestAnOlderBackupDoesNotBringBackARetractedValue(t *testing.T) {
 	}
 }
 
+func TestABackupMayRetractTheClaimsThatAreLeftOut(t *testing.T) {
+	thinned, readings := stuckMeter(t)
+	var records [][]byte
+	for _, e := range []assertion.Entry{readings[15], retracts("writer", readings[15])} {
+		record, err := assertion.AppendEntry(nil, e)
+		thinned.must(err)
+		records = append(records, record)
+	}
+
+	r, err := thinned.Restore(t.Context(), ingest.Request{}, records)
+	thinned.must(err)
+	if r.Existing != 2 || len(r.Refused) > 0 {
+		t.Errorf("the restore says %+v", r)
+	}
+
+	r, err = newFixture(t).Restore(t.Context(), ingest.Request{}, records[1:])
+	thinned.must(err)
+	if len(r.Refused) != 1 {
+		t.Errorf("without expiry, the restore of a retraction alone says %+v", r)
+	}
+}
+
 func TestAConditionalWriteIntoARetractedPastIsRefused(t *testing.T) {
 	f, _ := stuckMeter(t)
 	claim := expirytest.Update("tank", 999, dayOf(15), func(a *assertion.Assertion) { f.must(a.MarkEvent("e")) })

@@ -99,7 +99,9 @@ type restore struct {
 	// stored caches the cluster's histories, including the records that are about to be written.
 	stored map[history.Key]*storedHistory
 	// retries are the decisions whose conditions have failed in the last log entry.
-	retries  []restoredItem
+	retries []restoredItem
+	// thinned says that claims of the cluster have expired.
+	thinned  bool
 	logLevel slog.Level
 }
 
@@ -278,6 +280,8 @@ func (r *restore) count(item restoredItem, outcome cluster.Outcome) {
 	switch {
 	case item.entry.Kind() == assertion.KindAct: // the counts leave out the audit
 	case outcome == cluster.Outdated, outcome == cluster.Erased: // the cluster has something newer
+		r.answer.Existing++
+	case r.retractsExpired(item.entry, outcome):
 		r.answer.Existing++
 	case refusal != nil:
 		r.refuse(item.position, refusal)

@@ -163,6 +163,9 @@ func (r *run) finishBatch(ctx context.Context) error {
 }
 
 func (r *run) countClaim(ctx context.Context, record *export.Record, result *v1.BatchResult) error {
+	if result.WhyNot != nil && result.WhyNot.Reason == v1.ReasonExpired {
+		r.expired[record.Hash] = true
+	}
 	if result.Status != v1.StatusRefused {
 		r.countStored(result.Status)
 		return nil

@@ -104,6 +104,8 @@ type run struct {
 	overrulingNow []*decision
 	// sentEarly has the lines that were sent before their turn in the file, because a decision or an edition needed them.
 	sentEarly map[int]bool
+	// expired has the claims that the cluster has kept out of its expired past.
+	expired map[assertion.Hash]bool
 
 	mu      sync.Mutex
 	summary SignedSummary
@@ -136,6 +138,7 @@ func prepare(ctx context.Context, file *contents, to Cluster, o SignedOptions) (
 	overlaps := o.Workers > 1 && !delivery.QuotasMayApply(ctx, to)
 	r := &run{
 		contents: file, options: o, to: to, state: state, claims: newClaimQueue(to, overlaps), sentEarly: map[int]bool{},
+		expired: map[assertion.Hash]bool{},
 		summary: SignedSummary{Records: file.trailer.Lines - 1, Digest: file.trailer.Digest},
 	}
 	r.restorer = restoring.NewSender(decisionSender{to}, r.countDecisions)

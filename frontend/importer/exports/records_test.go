@@ -38,6 +38,15 @@ func TestEachKindGoesToItsRoute(t *testing.T) {
 	})
 }
 
+func TestAClaimThatExpiryKeepsOutNeedsNoRetraction(t *testing.T) {
+	log := logOf(claim("a"), retracts("a"))
+	const requests = "claims a, supersession a"
+	checkScenarios(t, map[string]scenario{
+		"it is kept out": {log: log, replies: replies{"claim a": "expired", "supersession a": v1.CodeTargetNotFound}, requests: requests, outcome: "2 exist"},
+		"it is missing":  {log: log, replies: replies{"supersession a": v1.CodeTargetNotFound}, requests: requests, outcome: "1 created, 1 refused, line 3"},
+	})
+}
+
 func TestStepsThatOnlyListNewClaimsShareARequest(t *testing.T) {
 	added := func(file string) *assertion.ImportStep { return step(file, 1, assertion.ImportAdded, 1) }
 	var full original

@@ -33,6 +33,8 @@ func (r *run) tryAgain(ctx context.Context, record *export.Record, code string) 
 	case code == v1.CodeNotOwner && r.deferred.isVoid(record), code == v1.CodeSuccessionConflict:
 		// The record relies on a void succession or conflicts with one, and the revocation is sent only at the end.
 		status, err = r.restore(ctx, record.Entry, assertion.Admission{Authority: importing})
+	case code == v1.CodeTargetNotFound && supersession != nil && supersession.Type == assertion.Retracts && r.expired[supersession.Superseded]:
+		status = v1.StatusExists // the claim does not count, which is all that the record asks for
 	case supersession != nil && r.needsTombstone(supersession, code):
 		// The replacing claim is hidden or erased. A tombstone has the effect without it.
 		status, err = r.restore(ctx, assertion.TombstoneOf(supersession), assertion.Admission{Authority: record.Authority})

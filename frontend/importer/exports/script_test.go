@@ -184,7 +184,7 @@ func batchRequest(ctx context.Context) (request *http.Request) {
 // everything, except where its replies say otherwise.
 type script struct {
 	// replies has the first answer to a request, or to a record of one, as in "claim a". An answer is a
-	// status, a review, "diverged", the code of a refusal, or "down" for an error that stops an import.
+	// status, a review, "diverged", "expired", the code of a refusal, or "down" for an error that stops an import.
 	replies map[string]string
 
 	mu       sync.Mutex
@@ -227,6 +227,9 @@ func (s *script) batch(kind, request string, names []string) (*v1.BatchResponse,
 	answer := &v1.BatchResponse{Index: 7}
 	for _, name := range names {
 		result := v1.BatchResult{Status: v1.Status(s.reply(kind + " " + name))}
+		if result.Status == v1.Status(v1.ReasonExpired) {
+			result = v1.BatchResult{Status: v1.StatusExists, WhyNot: &v1.WhyNot{Reason: v1.ReasonExpired}}
+		}
 		if !isStatus(string(result.Status)) {
 			result = v1.BatchResult{Status: v1.StatusRefused, Code: string(result.Status)}
 		}
