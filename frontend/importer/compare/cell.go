@@ -70,6 +70,8 @@ type storedClaim struct {
 	shared bool
 	// full marks a claim that has no room for another signature.
 	full bool
+	// replaced marks a claim that is older than a complete one. It may expire before the edition is published.
+	replaced bool
 }
 
 // cell has the claims of the file in its order, and those of the cluster newest first.
@@ -78,6 +80,8 @@ type cell struct {
 	stored []storedClaim
 	// lastLogIndex is the highest log index of the stored claims.
 	lastLogIndex uint64
+	// lastSet is the date of the newest complete claim among them.
+	lastSet uint64
 }
 
 // cellChange is what an edition has to do about a cell.
@@ -200,7 +204,7 @@ func (c *cellChange) planChanges(of *cell, rules valueRules, date uint64) {
 	last := lastValue(of.file)
 	inFile, isLast := contentsOf(of.file), contentsOf(last)
 	stays := func(h storedClaim) bool {
-		if inFile[h.content] {
+		if inFile[h.content] && (!h.replaced || h.timestamp == date) { // the same claim cannot be stored twice
 			return !h.takenOver || !h.full || h.timestamp == date
 		}
 		// A new value replaces only what its own signer has said, so the other key would go on giving the old one.

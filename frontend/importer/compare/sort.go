@@ -183,7 +183,11 @@ func (part *chunk) add(kind byte, record []byte) error {
 	both.stored = append(both.stored, storedClaim{
 		hash: hash, content: contentOf(claim), timestamp: claim.Timestamp, value: claim.Object, list: claim.List(),
 		takenOver: kind == takenOverRecord || kind == fullRecord, shared: kind == sharedRecord, full: kind == fullRecord,
+		replaced: claim.Timestamp < both.lastSet,
 	})
+	if claim.Complete() {
+		both.lastSet = max(both.lastSet, claim.Timestamp)
+	}
 	both.lastLogIndex = max(both.lastLogIndex, number)
 	return nil
 }
