@@ -29,6 +29,8 @@ type run struct {
 	onResult func(*mapping.Unsigned, *v1.BatchResult) error
 	// countsOutdated says that Summary.Outdated is counted.
 	countsOutdated bool
+	// warnedOfExpiry says that the user knows why some claims are not stored.
+	warnedOfExpiry bool
 
 	paced    *delivery.Pacer
 	order    order
@@ -259,6 +261,12 @@ func (r *run) tallyExisting(result *v1.BatchResult) {
 		s.Exists, s.Restored = s.Exists-1, s.Restored+1
 	case result.Hint != "":
 		s.Retracted++
+	case result.WhyNot != nil && result.WhyNot.Reason == v1.ReasonExpired:
+		s.Retracted++
+		if !r.warnedOfExpiry {
+			r.warnedOfExpiry = true
+			r.options.warn("some claims were not stored, and count as retracted: " + result.WhyNot.Detail + "; " + result.WhyNot.Fix)
+		}
 	case was != nil && was.Outdated && r.countsOutdated:
 		s.Outdated++
 	}
