@@ -78,7 +78,7 @@ func TestChangesUnderOtherNames(t *testing.T) {
 		"predicate=nausea_rate":            "Semaglutide",
 		"predicate=nausea_rate&axis=as_of": "Semaglutide",
 		"subject=Sema*":                    "Semaglutide",
-		"subject=Sema*&aliases=false":      "",
+		"subject=Sema*&aliases=false":      "Semaglutide", // claims under any name challenge its decision
 	} {
 		prints(t, query, f.changedSubjects(fmt.Sprintf("from=%d&to=%d&%s", now+5, now+10, query)), want)
 	}
