@@ -303,3 +303,15 @@ func TestAResultAgreesWithTheAnswer(t *testing.T) {
 		}
 	}
 }
+
+// Retracting by the source would take the writer's own claims too.
+func TestTheAdviceOnAnotherSignerNamesItsClaim(t *testing.T) {
+	f := newFixture(t)
+	imported := f.claims("one", "x by=ben at=-900")
+	f.store(imported)
+
+	why := querytest.Run(f.Fixture, counts.Judge, f.store(f.claims("one", "y")))[0].WhyNot
+	if !strings.HasSuffix(why.Fix, "stemectl retract "+imported[0].ContentHash().Short()) {
+		t.Errorf("the advice is %q", why.Fix)
+	}
+}
