@@ -64,3 +64,28 @@ func TestConditionsOnOverlappingNamesFollowTheFormat(t *testing.T) {
 	f.RaiseFormat(t, 8)
 	f.must(settle("Alder"))
 }
+
+func TestARenamingIsAdvisedAgainstOnlyIfItLosesRules(t *testing.T) {
+	for name, c := range map[string]struct {
+		before, after []string
+		advises       bool
+	}{
+		"no rules":     {},
+		"copied rules": {before: []string{"staff"}},
+		"other rules":  {before: []string{"staff"}, after: []string{"shop"}, advises: true},
+	} {
+		old, renamed := alsoCalled("hue"), alsoCalled("colour", "hue")
+		old.Prefer, renamed.Prefer = c.before, c.after
+		f := newFixture(t).holds(old)
+		answer, err := f.Put(t.Context(), ingest.Request{}, renamed)
+		f.must(err)
+
+		got := ""
+		for _, warning := range answer.Warnings {
+			got += warning.Message
+		}
+		if !strings.Contains(got, `belongs to "colour"`) || strings.Contains(got, "remove either") != c.advises {
+			t.Errorf("%s: the warnings are %q", name, got)
+		}
+	}
+}

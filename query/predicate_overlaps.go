@@ -112,11 +112,17 @@ func (r Reader) DropInheritedAliases(d *assertion.Predicate) error {
 
 // overriddenRemedy says what has become of a description whose name is now among those of another predicate.
 func overriddenRemedy(d, owner *assertion.Predicate, names []string) string {
+	hasRules := d.Prefer != nil || d.Lens != ""
+	sameRules := owner != nil && slices.Equal(d.Prefer, owner.Prefer) && d.Lens == owner.Lens
 	text := "its own schema and standing rules no longer apply"
-	if owner != nil && (d.Prefer != nil || d.Lens != "") && slices.Equal(d.Prefer, owner.Prefer) && d.Lens == owner.Lens {
+	if hasRules && sameRules {
 		text = "its own schema no longer applies"
 	}
+
 	left := slices.DeleteFunc(slices.Clone(d.Aliases), func(alias string) bool { return slices.Contains(names, alias) })
+	if len(left) == 0 && (sameRules || !hasRules) { // an ordinary renaming, which needs no remedy
+		return text
+	}
 	if len(left) > 0 {
 		text += ", and it is no longer joined with " + QuoteAll(left)
 	}
