@@ -27,7 +27,7 @@ func (l linter) checkClaims(chunk string) (findings []v1.LintFinding, next strin
 	if err != nil {
 		return nil, "", err
 	}
-	checker := claimChecker{l, map[assertion.Question]assertion.Hash{}}
+	checker := claimChecker{l, map[assertion.Question]assertion.Hash{}, map[assertion.Question]map[saying]bool{}}
 	checks := []struct {
 		kind, fix string
 		problem   func(*assertion.Claim, *assertion.Predicate) (string, error)
@@ -68,17 +68,66 @@ type claimChecker struct {
 	linter
 	// staleAt caches newestIfStale.
 	staleAt map[assertion.Question]assertion.Hash
+	// current caches currentValues.
+	current map[assertion.Question]map[saying]bool
 }
 
-func (claimChecker) misfit(claim *assertion.Claim, d *assertion.Predicate) (string, error) {
+// saying is a value that a source gives.
+type saying struct {
+	source assertion.Hash
+	value  assertion.ObjectValue
+}
+
+func (c claimChecker) misfit(claim *assertion.Claim, d *assertion.Predicate) (string, error) {
 	if d == nil || measure.NewReader(d).Fits(claim.Object) {
 		return "", nil
 	}
+	replaced, err := c.replaced(claim)
+	if err != nil || replaced {
+		return "", err
+	}
+
 	problem := fmt.Sprintf("%q is not of type %s", fault.Excerpt(display.Value(claim.Object)), d.Type)
 	if d.Unit != "" {
 		problem += " in " + d.Unit
 	}
 	return problem, nil
+}
+
+// replaced reports whether it is certain that the value of a claim has become an earlier one. A denial and
+// a claim with a period are not among the current values even if nothing has replaced them.
+func (c claimChecker) replaced(claim *assertion.Claim) (bool, error) {
+	qualifiers := claim.Qualifiers()
+	if qualifiers.Denies || qualifiers.Timed() {
+		return false, nil
+	}
+
+	q := assertion.Question{Subject: claim.Subject, Predicate: claim.Predicate}
+	current, known := c.current[q]
+	if !known {
+		var err error
+		current, err = c.currentValues(q)
+		if err != nil {
+			return false, err
+		}
+		c.current[q] = current
+	}
+	return current != nil && !current[saying{claim.SourceHash, claim.Object}], nil
+}
+
+// currentValues returns what the sources give on a question now, or nil if not all of its claims can be read.
+func (c claimChecker) currentValues(q assertion.Question) (map[saying]bool, error) {
+	ask := query.Ask{Filter: assertion.Filter{Subject: q.Subject, Predicate: q.Predicate}, Aliases: true, Scan: query.ShortScan}
+	in, err := c.Input(ask, lens.NeedsClaims)
+	if err != nil || in.Truncated {
+		return nil, err
+	}
+
+	current := map[saying]bool{}
+	for claim := range in.Current() {
+		current[saying{claim.SourceHash, claim.Object}] = true
+	}
+	return current, nil
 }
 
 // stale reports a question once, at its newest claim.

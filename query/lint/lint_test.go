@@ -165,3 +165,29 @@ func TestATypingErrorIsFoundOnceAcrossChunks(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestAMisfitIsListedUntilItIsReplaced(t *testing.T) {
+	rent := func(value, source string, at uint64) *assertion.Assertion {
+		return querytest.Rent("loft", 0, source, at, func(a *assertion.Assertion) { a.Object = assertion.Text(value) })
+	}
+
+	for name, c := range map[string]struct {
+		later   *assertion.Assertion
+		changes bool
+		want    int
+	}{
+		"replaced":                {later: rent("900", "a", now)},
+		"unset":                   {later: rent("unknown", "a", now)},
+		"replaced by another one": {later: rent("dear", "a", now), want: 1},
+		"outvoted":                {later: rent("900", "b", now), want: 1},
+		"a fact that has changed": {later: rent("900", "b", now), changes: true},
+	} {
+		f := querytest.Empty(t)
+		f.Write(&assertion.Predicate{Name: "rent", Values: assertion.ValuesOne, Type: assertion.TypeNumber, Changes: c.changes}, rent("cheap", "a", now-500_000), c.later)
+
+		got := findings(f, lint.LintRequest{Kinds: []string{v1.LintMisfit}, Limit: 10})
+		if len(got) != c.want {
+			t.Errorf("%s: %q", name, got)
+		}
+	}
+}
