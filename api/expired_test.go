@@ -116,7 +116,8 @@ func TestReadsOfManyQuestionsMarkAThinnedOne(t *testing.T) {
 		if !strings.Contains(followed, `"truncated":true`) || !strings.Contains(followed, "may lack subjects") {
 			t.Errorf("follow has %s", followed)
 		}
-		if !fetched[v1.DescribeResponse](w.fixture, "/v1/subjects/5?"+past).Truncated {
+		referred := fetched[v1.DescribeResponse](w.fixture, "/v1/subjects/5?"+past)
+		if !referred.Truncated || !referred.Expired {
 			t.Error("describe has all that refers to a value which has expired")
 		}
 

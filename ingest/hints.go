@@ -193,7 +193,7 @@ func (w *write) warnBatch(index uint64, claims []*assertion.Assertion, indexes [
 	})
 }
 
-// unpreferred returns warnings for the claims that a standing rule ignores because of their signer. Staged claims
+// unpreferred returns warnings for the claims that a standing rule ignores because of their value or signer. Staged claims
 // get none, since their own edition may take the source over.
 func (w *write) unpreferred(r query.Reader, claims ...*assertion.Assertion) (map[*assertion.Assertion][]v1.NameWarning, error) {
 	if w.staged() {

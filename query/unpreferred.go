@@ -8,23 +8,24 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/lens/measure"
 )
 
 // UnpreferredWarnings returns a warning for each claim whose predicate prefers its source, but which that rule ignores
-// because another key signs the source's editions. For a source that is not preferred, it reads only descriptions.
+// because its value does not fit the type, or because another key signs the source's editions. For a source that is not
+// preferred, it reads only descriptions.
 func (r Reader) UnpreferredWarnings(claims ...*assertion.Assertion) (map[*assertion.Assertion][]v1.NameWarning, error) {
-	if !r.View.HasEditions() {
-		return nil, nil
-	}
-
-	warnings, described := map[*assertion.Assertion][]v1.NameWarning{}, map[string]*assertion.Predicate{}
+	var warnings map[*assertion.Assertion][]v1.NameWarning // most writes need none
+	described := map[string]*assertion.Predicate{}
 	for _, a := range claims {
 		description, known := described[a.Predicate]
 		if !known {
-			var err error
-			_, description, err = r.PredicateNames(a.Predicate)
+			stored, err := r.View.Predicate(a.Predicate)
 			if err != nil {
 				return nil, err
+			}
+			if stored != nil {
+				description = stored.Entry
 			}
 			described[a.Predicate] = description
 		}
@@ -33,20 +34,39 @@ func (r Reader) UnpreferredWarnings(claims ...*assertion.Assertion) (map[*assert
 		if position < 0 || !r.Sees(a.Subject) {
 			continue
 		}
-		speaks, err := r.speaksForSource(a)
+		why, err := r.whyUnpreferred(a, description)
 		if err != nil {
 			return nil, err
 		}
-		if speaks {
+		if why == "" {
 			continue
 		}
 
+		if warnings == nil {
+			warnings = map[*assertion.Assertion][]v1.NameWarning{}
+		}
 		name := description.Prefer[position]
 		warnings[a] = []v1.NameWarning{{Field: v1.WarningSource, Name: name, Existing: []string{},
-			Message: fmt.Sprintf("%.80q prefers the source %.80q, but not this claim, because another key signs that source's editions; "+
-				"give such writes a source of their own, and list both in prefer", a.Predicate, name)}}
+			Message: fmt.Sprintf("%.80q prefers the source %.80q, but not this claim, because %s", a.Predicate, name, why)}}
 	}
 	return warnings, nil
+}
+
+// whyUnpreferred says why a rule that prefers the source of a claim ignores it, and what to do. It is "" if the rule counts it.
+func (r Reader) whyUnpreferred(a *assertion.Assertion, d *assertion.Predicate) (string, error) {
+	if !measure.NewReader(d).Fits(a.Object) {
+		kind := string(d.Type)
+		if d.Unit != "" {
+			kind += " in " + d.Unit
+		}
+		return "its value is not of type " + kind + "; state a value that is, or other sources will answer", nil
+	}
+
+	speaks, err := r.speaksForSource(a)
+	if err != nil || speaks {
+		return "", err
+	}
+	return "another key signs that source's editions; give such writes a source of their own, and list both in prefer", nil
 }
 
 // speaksForSource reports whether a rule that prefers the source of a claim counts that claim.

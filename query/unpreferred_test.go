@@ -76,6 +76,20 @@ func TestAClaimIsWarnedOfIfAnotherKeySignsThePreferredSourcesEditions(t *testing
 	}
 }
 
+func TestAPreferredSourceIsWarnedOfAValueThatDoesNotFit(t *testing.T) {
+	f := querytest.Empty(t)
+	f.Write(&assertion.Predicate{Name: "price", Values: assertion.ValuesOne, Type: assertion.TypeNumber, Unit: "EUR", Prefer: []string{"staff"}})
+
+	for value, misfit := range map[string]bool{"cheap": true, "$5": true, "": true, "5": false, "5 EUR": false, "unknown": false} {
+		for _, source := range []string{"staff", "shop"} {
+			got := unpreferredWarning(f, querytest.Says("kettle", "price", value, source))
+			if strings.Contains(got, "is not of type number in EUR") != (misfit && source == "staff") {
+				t.Errorf("%q from %s gets the warning %q", value, source, got)
+			}
+		}
+	}
+}
+
 func TestCostOfTheWarningOfAnUnpreferredClaim(t *testing.T) {
 	f := querytest.Empty(t)
 	f.Write(querytest.Edition("staff", querytest.Now), querytest.Edition("shop", querytest.Now),

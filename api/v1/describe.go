@@ -22,6 +22,9 @@ type DescribeResponse struct {
 	Totals DescribeTotals `json:"totals"`
 	// Truncated says that a bound was reached, so lists and totals may be incomplete.
 	Truncated bool `json:"truncated,omitempty"`
+	// Expired says that ReferredBy may be incomplete, because the history of a question at that time has expired.
+	// Truncated is then set too.
+	Expired bool `json:"expired,omitempty"`
 	// DidYouMean lists similar subjects if this one has no answers.
 	DidYouMean []Suggestion `json:"did_you_mean,omitempty"`
 	// NextCursor continues all three lists.

@@ -28,7 +28,8 @@ type NameWarning struct {
 	// Field is subject or predicate, prefer for a preferred source that is not known, aliases for a name that
 	// several descriptions list, or alias for an alias that affects several predicates, or both values and subjects.
 	// It is schema for a description that drops a type, a unit or an alias, rules for one that gets the standing rules
-	// of a name, and source for a claim that is not preferred because another key signs its source's editions.
+	// of a name, and source for a claim that is not preferred because it does not fit the type, or because another key signs
+	// its source's editions.
 	Field string `json:"field"`
 	// Name is the spelling in the claim.
 	Name string `json:"name"`

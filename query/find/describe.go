@@ -37,7 +37,15 @@ func Describe(r query.Reader, req DescribeRequest) (*v1.DescribeResponse, error)
 	if err != nil {
 		return nil, err
 	}
-	referrers, allReferrers, err := referrers(r, a, l)
+	isEntity, err := newCondition(r, clause{operator: ":", operand: a.Filter.Subject})
+	if err != nil {
+		return nil, err
+	}
+	referrers, allReferrers, err := referrers(r, a, l, isEntity)
+	if err != nil {
+		return nil, err
+	}
+	expired, err := firstExpired(r, a, isEntity)
 	if err != nil {
 		return nil, err
 	}
@@ -49,7 +57,8 @@ func Describe(r query.Reader, req DescribeRequest) (*v1.DescribeResponse, error)
 		Subject: names[0], Canonical: query.CanonicalName(names, joins), Aliases: names[1:], Lens: l.Name(),
 		Answers: paging.Present(answers), Narrower: paging.InWindow(w, narrower), ReferredBy: paging.InWindow(w, referrers),
 		Totals:     v1.DescribeTotals{Answers: len(predicates), Narrower: len(narrower), ReferredBy: len(referrers)},
-		Truncated:  !allPredicates || !allNarrower || !allReferrers,
+		Truncated:  !allPredicates || !allNarrower || !allReferrers || expired != "",
+		Expired:    expired != "",
 		NextCursor: w.Next(max(len(predicates), len(narrower), len(referrers))), Index: r.Index(),
 	}
 	if _, out.Label, err = label.Among(r, names); err != nil {
@@ -166,21 +175,11 @@ func narrowerSubjects(r query.Reader, a query.Ask, names []string) (subjects []s
 }
 
 // referrers returns the questions that have a name of the entity among their values.
-func referrers(r query.Reader, a query.Ask, l lens.Lens) (referrers []v1.Referrer, complete bool, err error) {
-	isEntity, err := newCondition(r, clause{operator: ":", operand: a.Filter.Subject})
-	if err != nil {
-		return nil, false, err
-	}
+func referrers(r query.Reader, a query.Ask, l lens.Lens, isEntity *Condition) (referrers []v1.Referrer, complete bool, err error) {
 	questions, complete, err := questionsMeeting(r, a, isEntity)
 	if err != nil {
 		return nil, false, err
 	}
-
-	expired, err := firstExpired(r, a, isEntity)
-	if err != nil {
-		return nil, false, err
-	}
-	complete = complete && expired == ""
 
 	for _, question := range questions {
 		q, err := ToTest(r, a.About(question.Subject, question.Predicate), l)

@@ -63,6 +63,7 @@ var entityPages = shell.Pages[v1.DescribeResponse]{
 		all.Answers = append(all.Answers, page.Answers...)
 		all.Narrower = append(all.Narrower, page.Narrower...)
 		all.ReferredBy = append(all.ReferredBy, page.ReferredBy...)
+		all.Expired = all.Expired || page.Expired
 		all.Truncated = all.Truncated || page.Truncated
 	},
 }
@@ -106,7 +107,10 @@ func entityTable(w io.Writer, got *v1.DescribeResponse) {
 		}
 		shell.Row(w, answer.Predicate, answerText(&answer, shell.CellWidth), answer.Verdict, answer.Voices, newest, rivalsCell(&answer))
 	}
-	if got.Truncated {
+	switch {
+	case got.Expired:
+		shell.Remark(w, "truncated: the lists may be incomplete", "The lists may be incomplete, because some history at that time has expired.")
+	case got.Truncated:
 		shell.Remark(w, "truncated: the lists may be incomplete", "The subject has too much to read at once, so the lists may be incomplete.")
 	}
 	didYouMean(w, got.DidYouMean)

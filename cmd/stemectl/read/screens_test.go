@@ -56,3 +56,18 @@ func TestALongTableIsPrintedInPages(t *testing.T) {
 		t.Errorf("%d rows are held, and the table begins with\n%.100s", len(table.page), got)
 	}
 }
+
+func TestASubjectSaysWhyItsListsMayBeIncomplete(t *testing.T) {
+	for expired, want := range map[bool]string{false: "too much to read", true: "has expired"} {
+		var out strings.Builder
+		cmd := &cobra.Command{}
+		cmd.SetOut(&out)
+		screen := new(shell.App).Screen(cmd)
+		entityTable(screen, &v1.DescribeResponse{Subject: "hut", Truncated: true, Expired: expired})
+
+		err := screen.Flush()
+		if err != nil || !strings.Contains(out.String(), want) {
+			t.Errorf("got %q, %v", out.String(), err)
+		}
+	}
+}

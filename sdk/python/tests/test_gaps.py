@@ -12,6 +12,7 @@ from stemedb import Client, Memory
 NOTES = {
     "1 cell is empty because its history at that time has expired": "has expired",
     "2 cells rest on only the newest 100000 claims": "truncated",
+    "1 row matches price<60 only by a tie with a value that does not": "only by a tie",
     '"milk has expired" has no answer in any column': "",
 }
 READERS: dict[str, Callable[[Client, Path], object]] = {

@@ -3365,6 +3365,8 @@ export interface components {
             canonical: string;
             /** @description Lists similar subjects if this one has no answers. */
             did_you_mean?: components["schemas"]["Suggestion"][];
+            /** @description `referred_by` may be incomplete, because the history of a question at that time has expired. Truncated is then set too. */
+            expired?: boolean;
             index: number;
             /** @description What people call the entity, if it is a row of matched records. */
             label?: string;
@@ -4735,7 +4737,7 @@ export interface components {
         NameWarning: {
             /** @description The other names, at most 5. */
             existing: string[];
-            /** @description Subject or predicate, prefer for a preferred source that is not known, aliases for a name that several descriptions list, or alias for an alias that affects several predicates, or both values and subjects. It is schema for a description that drops a type, a unit or an alias, rules for one that gets the standing rules of a name, and source for a claim that is not preferred because another key signs its source's editions. */
+            /** @description Subject or predicate, prefer for a preferred source that is not known, aliases for a name that several descriptions list, or alias for an alias that affects several predicates, or both values and subjects. It is schema for a description that drops a type, a unit or an alias, rules for one that gets the standing rules of a name, and source for a claim that is not preferred because it does not fit the type, or because another key signs its source's editions. */
             field: string;
             /** @description All of this in a sentence. */
             message: string;

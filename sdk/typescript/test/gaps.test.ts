@@ -25,9 +25,10 @@ test("the rows and the files of a table warn once of each mark", async (t) => {
     "1 cell is empty because its history at that time has expired",
     other,
     "2 cells rest on only the newest 100000 claims",
+    "1 row matches price<60 only by a tie with a value that does not",
   ];
   for (const read of [(db: Client) => db.rows(), (db: Client) => db.tableFile({ format: "csv" })]) {
-    assert.match((await warningsOf(t, marked, read)).join("\n"), /^.*has expired\n.*truncated.*$/);
+    assert.match((await warningsOf(t, marked, read)).join("\n"), /^.*has expired\n.*truncated.*\n.*only by a tie.*$/);
     assert.deepEqual(await warningsOf(t, [other], read), []);
   }
 });

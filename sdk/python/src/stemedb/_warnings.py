@@ -19,6 +19,8 @@ _EXPIRED = (
 _THINNED = "replaced claims that have expired are left out"
 _TRUNCATED_CELLS = "some cells are truncated, so they rest on only the newest claims"
 _TRUNCATED_NOTE = re.compile(r"only the newest \d+ claims$")
+_TIED = "some rows match only by a tie, so their value may not meet the condition"
+_TIED_NOTE = re.compile(r"only by a tie with a value that does not$")
 
 _FIRST_NAIVE_TIME: dict[str, object] = {}
 
@@ -97,6 +99,7 @@ class Gaps:
             _EXPIRED: expired,
             _THINNED: response.get("thinned"),
             _TRUNCATED_CELLS: any(map(_TRUNCATED_NOTE.search, notes)),
+            _TIED: any(map(_TIED_NOTE.search, notes)),
         }
         for gap, marked in marks.items():
             if marked and gap not in self._logged:

@@ -67,7 +67,7 @@ class Table:
         That is the described type, or else the one that holds all values. A cell that does not fit
         is empty, and a warning says so. `verdicts` adds columns such as `price.verdict`. If the
         table was read with its sources, they are in columns such as `price.sources`.
-        A warning is logged if a past has expired or cells are truncated.
+        A warning is logged if a past has expired, cells are truncated or rows match only by a tie.
         """
         import pandas as pd
 

@@ -2443,6 +2443,7 @@ class DescribeResponse(TypedDict):
     referred_by: list[Referrer]
     totals: DescribeTotals
     truncated: NotRequired[bool]
+    expired: NotRequired[bool]
     did_you_mean: NotRequired[list[Suggestion]]
     next_cursor: NotRequired[str]
     index: int

@@ -25,6 +25,11 @@ const GAPS: { gap: string; type: string; isIn: (marks: Marks) => unknown }[] = [
     isIn: ({ notes }) => notes?.some((note) => /only the newest \d+ claims$/.test(note)),
   },
   {
+    gap: "some rows match only by a tie, so their value may not meet the condition",
+    type: "TableWarning",
+    isIn: ({ notes }) => notes?.some((note) => note.endsWith("only by a tie with a value that does not")),
+  },
+  {
     gap: "replaced claims that have expired are left out",
     type: "ExpiryWarning",
     isIn: ({ thinned }) => thinned?.length,
