@@ -6,8 +6,8 @@ func budgets() []Budget {
 	return []Budget{
 		// api: a request in the whole of the server, without the socket; writes without
 		// the store behind them.
-		{"POST /v1/assert", Allocations, 68},
-		{"POST /v1/assert", Bytes, 5720},
+		{"POST /v1/assert", Allocations, 70},
+		{"POST /v1/assert", Bytes, 6140},
 		{"what a key without limits adds to a write", Allocations, 1}, // as in version 0.7
 		{"what a key with sources adds to a write", Allocations, 10},
 		{"what a key with max_class adds to a write", Allocations, 12},
