@@ -162,12 +162,20 @@ func (b *Batch) dropEmptyQuestions() error {
 	return nil
 }
 
+// ownerlessUseFormat is the first command format in which an ownerless claim, which gives no value, keeps the
+// state of its question through an erasure in the same batch.
+const ownerlessUseFormat = 10
+
 // inUse reports whether claims still need a questionState. It may miss hidden claims that are new
 // in the batch; those get one when they are shown.
 func (b *Batch) inUse(q []byte, t *questionState) (used bool, err error) {
 	if t.values+t.qualified+t.pendingOriginals > 0 {
 		return true, nil
 	}
+	if b.head.format >= ownerlessUseFormat && t.composition.claims > 0 {
+		return true, nil
+	}
+
 	if used, err = b.db.hasPrefix(b.readable, supportKey(supportDerived, t.id[:])); err != nil || used {
 		return used, err
 	}

@@ -22,7 +22,7 @@ func TestInlineListsEqualSums(t *testing.T) {
 		for range 1 + h.Random(8) {
 			h.Steps(1 + h.Random(10))
 			for batch := range slices.Chunk(summed.log[len(inline.log):], 1+h.Random(10)) {
-				inline.apply(batch...)
+				applyErasuresAfterOwnerless(inline, batch)
 			}
 			if h.Random.OneIn(10) {
 				inline.reopen()
@@ -42,6 +42,20 @@ func TestInlineListsEqualSums(t *testing.T) {
 			})
 		}
 	})
+}
+
+// applyErasuresAfterOwnerless applies a batch, but ends it between an ownerless claim and an erasure. Before
+// ownerlessUseFormat, the erasure would drop the state of that claim's question.
+func applyErasuresAfterOwnerless(x *replica, batch []operation) {
+	start, ownerless := 0, false
+	for i, o := range batch {
+		if _, erases := o.e.(*assertion.Erasure); erases && ownerless {
+			x.apply(batch[start:i]...)
+			start, ownerless = i, false
+		}
+		ownerless = ownerless || slices.ContainsFunc(kindtest.ClaimsIn(o.e), (*assertion.Assertion).Ownerless)
+	}
+	x.apply(batch[start:]...)
 }
 
 func compareQuestion(t *rapid.T, got, want *View, predicate string) {
