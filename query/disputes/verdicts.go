@@ -96,10 +96,12 @@ func (c *answerCounts) addRow(r query.Reader, row *v1.TableRow) error {
 	c.entities++
 	for predicate, cell := range row.Cells {
 		verdict := lens.AnswerVerdict(cell.Verdict)
-		c.counts.add(predicate, indexInTally(verdict, cell.Rule.Decides()), 1)
-		if !awaitsDecision(verdict) || cell.Rule.Decides() {
+		tallied := indexInTally(verdict, cell.Rule.Decides())
+		c.counts.add(predicate, tallied, 1)
+		if !awaitsDecision(verdict) || tallied == ruledDisputes {
 			continue
 		}
+
 		subjects, _, err := r.SubjectNames(askOfDispute(assertion.Question{Subject: row.Subject, Predicate: predicate}))
 		if err != nil {
 			return err
