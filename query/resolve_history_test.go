@@ -116,8 +116,16 @@ func (h *randomHistory) compareRoutes(a query.Ask, l lens.Lens, want *v1.Answer)
 		return
 	}
 	found := querytest.Run(h.f, find.Find, find.FindRequest{Ask: a, Lens: l, Where: []string{fmt.Sprint("rent=", number)}, Window: page})
-	if found.Total != 1 || querytest.AsJSON(found.Matches[0].Answers) != querytest.AsJSON(described) {
+	if found.Total != 1 {
 		h.f.Fatalf("find gives %s\nwant %s", querytest.AsJSON(found), querytest.AsJSON(want))
+	}
+
+	renamed := *want
+	if a.Aliases { // find lists an entity under its main name
+		renamed.Subject = querytest.Run(h.f, query.SubjectField.Joined, "loft")[0]
+	}
+	if querytest.AsJSON(found.Matches[0].Answers) != querytest.AsJSON([]*v1.Answer{&renamed}) {
+		h.f.Fatalf("find gives %s\nwant %s", querytest.AsJSON(found), querytest.AsJSON(renamed))
 	}
 }
 

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"strings"
 	"testing"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -39,11 +38,6 @@ func TestDiffsAndWatchesNoticeThatAClaimIsImported(t *testing.T) {
 	}
 }
 
-func namesOf(r query.Reader, subject string) ([]string, error) {
-	names, _, err := r.SubjectNames(querytest.Ask(subject, ""))
-	return names, err
-}
-
 func TestADiffOfEverythingMissesNoEffectOfAnEdition(t *testing.T) {
 	profile := kindtest.Editions().Excluding("it changes answers without a write, which a diff of everything does not list", "period").
 		Excluding("a diff that begins in an expired past is truncated", "expiry")
@@ -59,15 +53,12 @@ func TestADiffOfEverythingMissesNoEffectOfAnEdition(t *testing.T) {
 				d.Decay = new(assertion.Decay)
 			}
 			each := map[assertion.Question]string{}
-			for _, flat := range h.Profile.Subjects {
-				maps.Copy(each, diffed(f, d, flat))
+			for _, flat := range h.Profile.Subjects { // a diff of everything lists a question only under its main name
+				maps.Copy(each, diffed(f, d, querytest.Run(f, query.SubjectField.Joined, flat)[0]))
 			}
-			for q := range diffed(f, d, "") { // which lists a question under only one of its names
-				for _, q.Subject = range querytest.Run(f, namesOf, q.Subject) {
-					delete(each, q)
-				}
+			for q := range diffed(f, d, "") {
+				delete(each, q)
 			}
-			maps.DeleteFunc(each, func(_ assertion.Question, change string) bool { return strings.Contains(change, `"successor":`) })
 			if len(each) > 0 {
 				t.Fatalf("step %d: the diff of everything lacks %v", step, each)
 			}

@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/changes"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/expirytest"
 	"github.com/stemedb/stemedb/tests/testkit/historytest"
 	"github.com/stemedb/stemedb/tests/testkit/kindtest"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
@@ -44,11 +45,19 @@ type watchedCopy struct {
 	*querytest.Fixture
 	filter assertion.Filter
 	watch  *changes.Watch
-	held   map[assertion.Question]string
+	held   map[assertion.Question]heldQuestion
+	// expired is how many claims had expired at the last check.
+	expired uint64
+}
+
+// heldQuestion has the selected claims that count, and the answer if the filter has only names.
+type heldQuestion struct {
+	claims []string
+	answer string
 }
 
 func newWatchedCopy(f *querytest.Fixture, filter assertion.Filter, subjects, predicates []string) *watchedCopy {
-	c := &watchedCopy{f, filter, watchAll(filter), map[assertion.Question]string{}}
+	c := &watchedCopy{f, filter, watchAll(filter), map[assertion.Question]heldQuestion{}, 0}
 	for _, subject := range subjects {
 		for _, predicate := range predicates {
 			if strings.HasPrefix(subject, filter.Subject) && strings.HasPrefix(predicate, filter.Predicate) {
@@ -60,35 +69,41 @@ func newWatchedCopy(f *querytest.Fixture, filter assertion.Filter, subjects, pre
 	return c
 }
 
-// read returns the selected claims that count, and the answer if the filter has only names.
-func (c *watchedCopy) read(q assertion.Question) string {
-	return querytest.Run(c.Fixture, func(r query.Reader, ask query.Ask) (string, error) {
+func (c *watchedCopy) read(q assertion.Question) heldQuestion {
+	return querytest.Run(c.Fixture, func(r query.Reader, ask query.Ask) (held heldQuestion, _ error) {
 		in, outcome, err := r.Outcome(ask, c.Lens("skeptic"), lens.NeedsClaims)
 		if err != nil {
-			return "", err
+			return held, err
 		}
-		var parts []string
+
 		for _, claim := range in.Stated {
-			parts = append(parts, claim.Hash.Short())
+			held.claims = append(held.claims, claim.Hash.Short())
 		}
-		slices.Sort(parts)
+		slices.Sort(held.claims)
 		if !query.Narrowed(c.filter) {
-			parts = append(parts, outcome.Answer.Text, outcome.Answer.Verdict)
+			held.answer = outcome.Answer.Text + " " + outcome.Answer.Verdict
 		}
-		return strings.Join(parts, " "), nil
+		return held, nil
 	}, query.Ask{Filter: c.filter, Aliases: true}.About(q.Subject, q.Predicate))
 }
 
 func (c *watchedCopy) followAndCheck(after string) {
 	c.Helper()
 	events := newEvents(c.Fixture, c.watch)
+	expired := expirytest.State(c, c.Store).Expired
 	for q, held := range c.held {
 		named := slices.ContainsFunc(events, func(e v1.Event) bool { return e.Questions == nil || slices.Contains(*e.Questions, q) })
-		c.held[q] = c.read(q)
-		if !named && held != c.held[q] {
-			c.Fatalf("after %s, the copy of %+v has %q for %v, but the database %q", after, c.filter, held, q, c.held[q])
+		stored := c.read(q)
+		if expired > c.expired { // claims expire without an event, since that changes no answer
+			held.claims = slices.DeleteFunc(held.claims, func(claim string) bool { return !slices.Contains(stored.claims, claim) })
 		}
+
+		if !named && (held.answer != stored.answer || !slices.Equal(held.claims, stored.claims)) {
+			c.Fatalf("after %s, the copy of %+v has %q for %v, but the database %q", after, c.filter, held, q, stored)
+		}
+		c.held[q] = stored
 	}
+	c.expired = expired
 }
 
 func TestACopyFollowsEveryKind(t *testing.T) {
