@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
+	"math"
 	"slices"
 	"testing"
 
@@ -65,7 +66,9 @@ func TestDisputesFollowEditions(t *testing.T) {
 		if seed%2 == 1 {
 			f.LowerLimits(3)
 		}
-		h := historytest.New(f, seed, kindtest.Editions().Excluding("it may make a list that is behind start again", "erasure", "erasure of a name", "many updates"))
+		f.Engine.Limits.Backlog = math.MaxInt32 // or else a few claims in a row would be a reason to start again
+
+		h := historytest.New(f, seed, kindtest.Editions().Excluding("it may make a list that is behind start again", "erasure", "erasure of a name"))
 		for i := range 80 {
 			h.Step()
 			f.Options.At = f.Store.Clock
