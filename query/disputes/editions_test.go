@@ -6,6 +6,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -59,10 +60,24 @@ func TestAnEditionResolvesOnlyItsChangedCells(t *testing.T) {
 	}
 }
 
+// publishingLog lets the list start again for an entry about a claim that a publication still hides, since the list
+// cannot find that claim's question.
+type publishingLog struct {
+	failOnWrite
+	index *historytest.Index
+}
+
+func (l publishingLog) Write(line []byte) (int, error) {
+	if strings.Contains(string(line), "may bear on any answer") && l.index.Publishing() {
+		return len(line), nil
+	}
+	return l.failOnWrite.Write(line)
+}
+
 func TestDisputesFollowEditions(t *testing.T) {
 	kindtest.EachSeed(t, 12, func(t *testing.T, seed uint64) {
 		f := tracking(querytest.Empty(t))
-		f.Engine.UseLogger(slog.New(slog.NewTextHandler(failOnWrite{t}, nil)))
+		f.Engine.UseLogger(slog.New(slog.NewTextHandler(publishingLog{failOnWrite{t}, historytest.Of(f)}, nil)))
 		if seed%2 == 1 {
 			f.LowerLimits(3)
 		}
