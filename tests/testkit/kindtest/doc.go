@@ -7,8 +7,7 @@
 // A History is a random one. It draws from one table of operations (operations.go), and gives each new claim
 // some of the traits in traits.go, so that features meet. A test gives it a Profile and a Driver, and keeps only its
 // comparison. Every operation and trait is on unless the profile excludes it with a reason, so a new row meets
-// every older comparison. The rows of series.go only combine others, so a profile must ask for them.
-// Package historytest has the drivers for an index and for HTTP.
+// every older comparison. Package historytest has the drivers for an index and for HTTP.
 //
 // A failed test prints its history in words. RAPID_SEED varies the tests that draw through rapid, and HISTORY_SEEDS the others:
 //

@@ -13,9 +13,6 @@ import (
 // newClaim is the operation that has traits. No history is without it.
 const newClaim = "claim"
 
-// onRequest is the weight of a row that only combines other rows, mostly on a long series of claims. A profile must give it a weight.
-const onRequest = 0
-
 // operations are all that can happen to a database. A step is one of them, drawn by weight.
 var operations = []struct {
 	name   string
@@ -26,10 +23,10 @@ var operations = []struct {
 	{"many updates", 2, (*History).updateOften},
 	{"create if absent", 3, (*History).createIfAbsent},
 	{"replay", 2, (*History).replay},
-	{"job again", onRequest, (*History).repeatJob},
-	{"retraction of a value", onRequest, (*History).retractValue},
-	{"import and updates", onRequest, (*History).importThenUpdate},
-	{"passing alias", onRequest, (*History).passAlias},
+	{"job again", 1, (*History).repeatJob},
+	{"retraction of a value", 1, (*History).retractValue},
+	{"import and updates", 1, (*History).importThenUpdate},
+	{"passing alias", 1, (*History).passAlias},
 	{"cosignature", 3, (*History).cosign},
 	{"retraction", 5, (*History).retract},
 	{"replacement", 2, (*History).replace},
@@ -42,7 +39,7 @@ var operations = []struct {
 	{"alias", 6, (*History).joinSubjects},
 	{"value alias", 6, (*History).joinValues},
 	{"schema", 8, (*History).describePredicate},
-	{"renaming", onRequest, (*History).renamePredicate},
+	{"renaming", 1, (*History).renamePredicate},
 	{"decision", 5, (*History).decide},
 	{"conditional decision", 2, (*History).decideIf},
 	{"decision without basis", 2, (*History).decideWithoutBasis},

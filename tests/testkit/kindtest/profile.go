@@ -105,7 +105,7 @@ func (p Profile) check() error {
 func (p Profile) weights(random Random) map[string]int {
 	weights := usualWeights()
 	for _, name := range slices.Sorted(maps.Keys(weights)) {
-		if p.Sparse > 1 && name != newClaim && weights[name] != onRequest && random(p.Sparse) > 0 {
+		if p.Sparse > 1 && name != newClaim && random(p.Sparse) > 0 {
 			weights[name] = 0
 		}
 	}
