@@ -34,7 +34,7 @@ func longHistory(random kindtest.Random) kindtest.Profile {
 		Sources: []string{"shop 0", "shop 1", "shop 2", "shop 3"}[:1+random(4)], Signers: kindtest.Pick(random, []string{"ann"}, []string{"ann"}, []string{"ann", "ben"}),
 		Confidences: []float64{0.9, 0.8}, Classes: []assertion.SourceClass{kindtest.Pick(random, assertion.Expert, assertion.Anecdotal)},
 		Ages: []uint64{0}, Span: 60_000, Habit: kindtest.Pick(random, 1000, 1000, 1000, 10), Repeats: kindtest.Pick(random, 1, 1, 8),
-		Sparse: kindtest.Pick(random, 8, 40), Weights: map[string]int{"claim": 200, "slice": 20}}
+		Sparse: kindtest.Pick(random, 8, 40, 40), Weights: map[string]int{"claim": 200, "slice": 20}}
 	if random.OneIn(2) {
 		p.Weights["set"] = kindtest.Pick(random, 100, 100, 80)
 	}
@@ -129,6 +129,18 @@ func (h *randomHistory) compareRoutes(a query.Ask, l lens.Lens, want *v1.Answer)
 	}
 }
 
+// dropSourcesOfEarlierNone allows for a limit of the latest claims. Among many values, they find who else has given an
+// earlier value only in the spellings that they have met. Of such a profile's values, only "none" has two.
+func dropSourcesOfEarlierNone(answers ...*v1.Answer) {
+	for _, a := range answers {
+		for i := range a.Previously {
+			if v := &a.Previously[i]; v.Text == "none" {
+				v.Value, v.Sources = assertion.Reference(lens.NoValue), nil
+			}
+		}
+	}
+}
+
 func TestTheLatestClaimsGiveTheAnswerOfAllClaims(t *testing.T) {
 	halfLife, err := assertion.ParseDecay("2d")
 	if err != nil {
@@ -140,7 +152,7 @@ func TestTheLatestClaimsGiveTheAnswerOfAllClaims(t *testing.T) {
 		random := kindtest.Seeded(seed)
 		profile := longHistory(random)
 		h := newRandomHistory(t, random, profile)
-		for _, updates := range []int{50, 1, 2, 10, 30, 3, 250 * (random(5) / 4)} {
+		for _, updates := range []int{80, 1, 2, 10, 30, 3, 250 * (random(5) / 4)} {
 			h.update(updates)
 
 			l := h.f.Lens(kindtest.Pick(random, assertion.DefaultLens, assertion.DefaultLens, "recency", "layered"))
@@ -177,6 +189,9 @@ func TestTheLatestClaimsGiveTheAnswerOfAllClaims(t *testing.T) {
 				got.Unlisted = want.Unlisted
 				got.UnlistedAtLeast = false
 			}
+			if len(profile.Values) > 10 {
+				dropSourcesOfEarlierNone(got, want)
+			}
 			if querytest.AsJSON(got) != querytest.AsJSON(want) {
 				t.Fatalf("from the latest claims:\n got %s\nwant %s", querytest.AsJSON(got), querytest.AsJSON(want))
 			}
@@ -187,7 +202,7 @@ func TestTheLatestClaimsGiveTheAnswerOfAllClaims(t *testing.T) {
 	})
 
 	t.Logf("%d of %d answers were given from the latest claims", compared, asked)
-	if compared < asked/3 {
+	if compared < asked/2 {
 		t.Error("the histories try too little")
 	}
 }
