@@ -21,13 +21,13 @@ func TestExpiryChangesNoAnswerFromTheHorizonOn(t *testing.T) {
 	var histories, claims, expired, leftOut, exact, loose int
 	kindtest.EachSeed(t, 12, func(t *testing.T, seed uint64) {
 		w := newTwins(t, seed)
-		for i := range 600 {
+		for i := range 900 {
 			if i == 150 && !w.oneIn(4) {
 				w.history.Exclude("each import holds all that came before it", "import and updates")
 			}
 			w.history.Step()
 			w.pass(pick[uint64](w, 0, 0, 0, 1, 1, 2))
-			if i%30 == 29 {
+			if i%45 == 44 {
 				w.Sweep()
 				e, l := w.compare()
 				exact, loose = exact+e, loose+l
@@ -38,7 +38,7 @@ func TestExpiryChangesNoAnswerFromTheHorizonOn(t *testing.T) {
 	})
 
 	t.Logf("%d of %d claims expired, and %d were not stored again; %d answers were compared exactly, and %d by their sources' values", expired, claims, leftOut, exact, loose)
-	if histories >= 10 && (expired < claims/10 || leftOut == 0 || exact < loose/2) {
+	if histories >= 10 && (expired < claims/5 || leftOut == 0 || exact < loose/2) {
 		t.Error("the histories try too little")
 	}
 }

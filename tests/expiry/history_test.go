@@ -31,13 +31,16 @@ const (
 	mostRetracted = 4
 )
 
-// updates is a profile in which a source's way of writing seldom changes, so that claims expire.
+// updates is a profile in which a source's way of writing seldom changes, and a few series are long, so that claims expire.
 func updates(random kindtest.Random) kindtest.Profile {
-	rare := kindtest.Pick(random, 1, 5, 25)
-	p := kindtest.Profile{Subjects: slices.Repeat(subjects[:2], 100), Predicates: predicates, Sources: append([]string{"sensor", "sensor", "gauge"}, sources...),
+	rare, busy := kindtest.Pick(random, 1, 5, 25), kindtest.Pick(random, predicates...)
+	p := kindtest.Profile{
+		Subjects:    slices.Repeat([]string{"tank", "tank", "tank", "tank", "vat"}, 40),
+		Predicates:  append([]string{busy, busy}, predicates...),
+		Sources:     append(slices.Repeat([]string{"sensor", "sensor", "sensor", "gauge"}, 2), sources...),
 		Confidences: []float64{1, 1, 0.9, 0.3}, Classes: []assertion.SourceClass{assertion.Expert, assertion.Expert, assertion.Community},
 		Ages: []uint64{0}, Span: keptSeconds, Habit: 64 * rare, Repeats: 3, Seldom: 4 * rare, Sparse: kindtest.Pick(random, 2, 6),
-		Weights: map[string]int{"claim": 70, "set": 93, "list": 20, "job again": 1, "retraction of a value": 1}}
+		Weights: map[string]int{"claim": 70, "set": 93, "list": 10, "job again": 1, "retraction of a value": 1}}
 	if random.OneIn(2) { // or else the spare name stays unused
 		p.Subjects = append(p.Subjects, subjects[2])
 	}
