@@ -1,7 +1,6 @@
 package records
 
 import (
-
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/paging"
