@@ -140,7 +140,7 @@ func TestOffersDoNoHarmInSmallCrowds(t *testing.T) {
 
 func TestHarmOfOffers(t *testing.T) {
 	if *offerRuns == 0 {
-		t.Skip("skipped: it takes minutes; -offer-runs=5 runs it")
+		t.Skip("it takes minutes, so go test ./tests/bench/lensbench -offer-runs=5 runs it")
 	}
 	stops := []int{10, 20, 40, 80, 150}
 	for _, order := range []struct {

@@ -130,7 +130,7 @@ func TestReviewsPayOffOnFlights(t *testing.T) {
 
 func TestReviewsOfOtherClaimSets(t *testing.T) {
 	if *reviewRuns == 0 {
-		t.Skip("skipped: it takes minutes; -review-runs=100 runs it")
+		t.Skip("it takes minutes, so go test ./tests/bench/lensbench -review-runs=100 runs it")
 	}
 	others, err := Flights(folderWith(t, "flights-small"), "aa", "ua", "CO")
 	if err != nil {
