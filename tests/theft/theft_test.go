@@ -138,6 +138,15 @@ func (s *site) expect(when string, want []string) {
 	}
 }
 
+// awaitTrust waits until the leader has computed the trust with the thief's endorsement, or without it. Only the
+// lens trust follows a revocation with that delay.
+func (s *site) awaitTrust(endorsed bool) {
+	s.cluster.WaitFor("the trust to be computed", func() bool {
+		accomplice := must(s.node.Trust(s.Context(), claimtest.Agent("accomplice"), client.Query{}))
+		return (accomplice.Endorsed != nil) == endorsed
+	})
+}
+
 // steal does all that a thief can do with the surveyor's key, and returns the first record.
 func (s *site) steal(open, steel, others *assertion.Assertion) (first assertion.Hash, lie *assertion.Assertion) {
 	ctx := s.Context()
@@ -170,6 +179,7 @@ func TestTheft(t *testing.T) {
 	}
 	before := s.everything()
 	first, lie := s.steal(open, steel, others)
+	s.awaitTrust(true)
 	stolen := s.everything()
 	forged := must(s.node.Answer(ctx, client.Query{Subject: "bridge/elm", Predicate: "state", Receipt: true})).Receipt
 
@@ -187,6 +197,7 @@ func TestTheft(t *testing.T) {
 	during := uint64(time.Now().Unix())
 	must(s.node.Answer(ctx, client.Query{Subject: "bridge/elm", Predicate: "state", KnownAt: &during})) // waits that second out
 	must(s.node.RevokeSigningKey(ctx, v1.RevokeRequest{AgentID: surveyor, From: &first}))
+	s.awaitTrust(false)
 	s.expect("after the revocation", before)
 	if got := must(s.node.Answer(ctx, client.Query{Subject: "bridge/elm", Predicate: "state", KnownAt: &during})).Answer.Text; got != "closed" {
 		t.Errorf("what was known during the theft is now %q", got)
@@ -211,9 +222,11 @@ func TestTheft(t *testing.T) {
 	}
 
 	must(s.node.RevokeSigningKey(ctx, v1.RevokeRequest{AgentID: surveyor, After: fmt.Sprint(must(s.node.Feed(ctx, "", 1, client.Consistency{})).Index)}))
+	s.awaitTrust(true)
 	s.expect("with the point behind the theft", stolen)
 	must(s.node.RevokeSigningKey(ctx, v1.RevokeRequest{AgentID: surveyor, From: &first}))
 	must(s.node.NameSuccessor(ctx, v1.NameSuccessorRequest{AgentID: surveyor, Successor: claimtest.Agent("heir")}))
+	s.awaitTrust(false)
 	s.expect("with the point corrected again", before)
 	if names := must(s.node.AgentNames(ctx, []assertion.AgentID{claimtest.Agent("heir"), claimtest.Agent("thief")}, client.Consistency{})); len(names) != 1 || names[claimtest.Agent("heir")] != "Surveyor" {
 		t.Errorf("the names are %v", names)
@@ -233,6 +246,7 @@ func TestTheft(t *testing.T) {
 		if got := must(exports.Signed(ctx, bytes.NewReader(file), other.node, exports.SignedOptions{BatchSize: 500, Workers: 2})); got.Refused+got.VoidLeftOut > 0 {
 			t.Errorf("%s did %+v", run, got)
 		}
+		other.awaitTrust(false)
 		other.expect("after "+run, s.everything())
 	}
 }
