@@ -6,9 +6,13 @@ import (
 	"net"
 	"net/http"
 	"sync"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 )
+
+// evictionAge is how long a connection may wait for a request and still count as in use.
+const evictionAge = 500 * time.Millisecond
 
 // connections bounds the HTTP connections that are open at once. At the limit, a new connection evicts the one
 // that has waited longest for a request. The new one is closed only if every connection has a request under way.
@@ -20,7 +24,15 @@ type connections struct {
 
 	mu      sync.Mutex
 	open    map[net.Conn]*list.Element // nil while a request is under way
-	waiting list.List                  // of net.Conn, the longest waiting first
+	waiting list.List                  // of waitingConn, the longest waiting first
+	// closed is signalled when a connection has been closed.
+	closed chan struct{}
+}
+
+// waitingConn is a connection without a request under way.
+type waitingConn struct {
+	net.Conn
+	since time.Time
 }
 
 // limitedListener is a listener whose connections are bounded.
@@ -40,11 +52,38 @@ func (l limitedListener) Accept() (net.Conn, error) {
 		if err != nil {
 			return nil, err
 		}
+
+		l.awaitRoom()
 		if l.admit(conn) {
 			return conn, nil
 		}
 		_ = conn.Close()
 	}
+}
+
+// awaitRoom holds a new connection back while the one that it would evict is in use, for at most evictionAge.
+// Further ones wait in the kernel's backlog meanwhile. Otherwise, in a burst of connections, each would be evicted
+// before its request has arrived, and its client would connect again and evict the next.
+func (c *connections) awaitRoom() {
+	until := c.evictableAt()
+	for c.count() >= c.most && time.Now().Before(until) {
+		select {
+		case <-c.closed:
+		case <-time.After(time.Until(until)):
+		}
+	}
+}
+
+// evictableAt is when the longest waiting connection reaches evictionAge, or zero if none is waiting.
+func (c *connections) evictableAt() time.Time {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	oldest := c.waiting.Front()
+	if oldest == nil {
+		return time.Time{}
+	}
+	return oldest.Value.(waitingConn).since.Add(evictionAge) //nolint:forcetypeassert // the list holds nothing else
 }
 
 // admit registers a new connection, and makes room for it if necessary.
@@ -57,12 +96,12 @@ func (c *connections) admit(conn net.Conn) bool {
 			c.refused.Inc()
 			return false
 		}
-		victim := c.waiting.Remove(oldest).(net.Conn) //nolint:forcetypeassert // the list holds nothing else
+		victim := c.waiting.Remove(oldest).(waitingConn).Conn //nolint:forcetypeassert // the list holds nothing else
 		delete(c.open, victim)
 		_ = victim.Close()
 		c.evicted.Inc()
 	}
-	c.open[conn] = c.waiting.PushBack(conn)
+	c.open[conn] = c.waiting.PushBack(waitingConn{conn, time.Now()})
 	return true
 }
 
@@ -84,9 +123,13 @@ func (c *connections) note(conn net.Conn, state http.ConnState) {
 	}
 	switch state {
 	case http.StateNew, http.StateIdle:
-		c.open[conn] = c.waiting.PushBack(conn)
+		c.open[conn] = c.waiting.PushBack(waitingConn{conn, time.Now()})
 	case http.StateClosed, http.StateHijacked:
 		delete(c.open, conn)
+		select {
+		case c.closed <- struct{}{}:
+		default:
+		}
 	case http.StateActive:
 	}
 }
@@ -100,7 +143,7 @@ func (c *connections) count() int {
 
 func newConnections(most int) *connections {
 	return &connections{
-		most: most, open: map[net.Conn]*list.Element{},
+		most: most, open: map[net.Conn]*list.Element{}, closed: make(chan struct{}, 1),
 		evicted: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "stemedb_http_connections_evicted_total",
 			Help: "Connections without a request under way that were closed to make room for a new one.",
