@@ -18,8 +18,9 @@ import (
 // oldCopiesNote is for an erasure that covers expired claims.
 const oldCopiesNote = "a copy that a webhook of version 0.7 keeps may still have them, so rebuild it"
 
-// forGoodNote is for those who erase a bad import in order to load it again.
-const forGoodNote = "The same rows can never be loaded again. To take back a wrong import instead, run stemectl source imports undo."
+// forGoodNote is for those who erase a bad import in order to load it again, and for those who must keep a row out.
+const forGoodNote = "The same rows can never be loaded again from an unchanged file or an edition, but a plain import of a changed file stores them anew. " +
+	"To take back a wrong import instead, run: stemectl source imports undo IMPORT"
 
 // say tells a person what was erased, or would be, and what stays.
 func (f *eraseFlags) say(w io.Writer, e *v1.EraseResponse) {
