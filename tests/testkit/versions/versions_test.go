@@ -75,18 +75,15 @@ func TestFilesNameTheCurrentVersion(t *testing.T) {
 		"sdk/typescript/package.json":          npm,
 		"sdk/typescript/package-lock.json":     npm,
 		"sdk/python/pyproject.toml":            `(?m)(?:^version = "|stemedb-bin==)([\w.]+)`,
-		"docs/start/memory.md":                 `stemedb-(\d[\w.-]*)\.tgz`,
+		"docs/start/memory.md":                 `stemedb-(\d[\w.-]*)(?:\.tgz|-py3)`,
 		"sdk/typescript/README.md":             `stemedb-(\d[\w.-]*)\.tgz`,
 		"docs/operate/kubernetes.md":           `version=(\d\S*)`,
 		"docs/reference/platforms.md":          `stemedb-(\d[\w.-]*)-linux`,
 		"docs/operate/install.md":              `stemedb[_:](\d[a-z\d.-]*)`,
 	} {
 		want := version.Number()
-		if filepath.Ext(file) == ".toml" {
-			want = strings.Replace(want, "-dev", ".dev0", 1) // PEP 440
-		}
 		for _, got := range find(t, file, expression) {
-			if got != want {
+			if strings.Replace(got, ".dev0", "-dev", 1) != want { // Python spells the suffix as PEP 440 says
 				t.Errorf("%s names version %s, want %s", file, got, want)
 			}
 		}
