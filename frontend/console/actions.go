@@ -38,7 +38,7 @@ var notices = map[string]string{
 	"part":             "The record has a row of its own now, and later loads keep it apart.",
 	"demo":             "The example table is loaded. Its towns are made up. To remove it, open its import from the front page and undo that.",
 	"demo-not-empty":   "The database has answers by now, so nothing more was loaded.",
-	"correct":          "The memory is corrected. Agents recall it this way from now on.",
+	"correct":          "The memory is corrected.",
 	"correct-same":     "That is what the memory says already, so nothing was changed.",
 	"forget":           "The memory is forgotten. Agents no longer recall it, but it stays in the history.",
 	"forget-elsewhere": "The memory is forgotten, but another claim or a text still says the same. Search for it here to forget that too.",

@@ -65,5 +65,5 @@ func (d *Diagnosis) heldClaims(e *v1.ExpiryResponse) {
 	if e.WideHolds && (most.Reason == "imported" || most.Reason == "aliased") {
 		fix = "the setting has the wide holds of version 0.8, and `stemectl cluster expiry show` says how to narrow them: docs/runbooks/expiry.md"
 	}
-	d.add("expiry", "", Warn, fix, "%d of the last %d claims that have passed the horizon are held, mostly as %s. %s", held, e.Sample.Passed, most.Reason, most.Detail)
+	d.add("expiry", "", Warn, fix, "%d of the last %d claims that have passed the horizon are held, most for the reason %q. %s", held, e.Sample.Passed, most.Reason, most.Detail)
 }

@@ -23,7 +23,7 @@ func TestDoctorOnExpiry(t *testing.T) {
 		"no answer":        {Sighting{expiryUnknown: "timeout"}, Warn, "unknown: "},
 		"half are held":    {sampled(false, 1000, 400, 100), OK, "expiry runs"},
 		"few claims":       {sampled(false, 20, 20, 0), OK, "expiry runs"},
-		"most are held":    {sampled(false, 1000, 400, 101), Warn, "501 of the last 1000 claims that have passed the horizon are held, mostly as imported. Their source"},
+		"most are held":    {sampled(false, 1000, 400, 101), Warn, "501 of the last 1000 claims that have passed the horizon are held, most for the reason \"imported\". Their source"},
 		"by the old holds": {sampled(true, 1000, 900, 0), Warn, "wide holds of version 0.8"},
 		"by another":       {sampled(true, 1000, 0, 900), Warn, "counts all held claims"},
 	} {

@@ -152,7 +152,7 @@ func nodeKeysCommand(a *shell.App) *cobra.Command {
 
 func changeCommands(a *shell.App) []*cobra.Command {
 	return []*cobra.Command{
-		changeCommand(a, "join NODE", "Add a removed node again (start a new node with --join instead)", "node4 --cluster-addr 192.0.2.4:18182"),
+		changeCommand(a, "join NODE", "Add a removed node again (a new node joins with stemedb serve --join)", "node4 --cluster-addr 192.0.2.4:18182"),
 		changeCommand(a, "remove NODE", "Remove a node permanently, unless that would cost the quorum", "node4"),
 		changeCommand(a, "promote NODE", "Make a non-voter a voter now", "node4"),
 		changeCommand(a, "demote NODE", "Make a voter a non-voter until it is promoted", "node4"),

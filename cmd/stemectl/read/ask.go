@@ -87,7 +87,7 @@ The subject may be the label of a row of matched records. If several rows have i
 					shell.Row(w, "row", rowlabel.Text(got.Subject, got.Label))
 				}
 				if quarantined && a.ForPeople(cmd) && proofFile == "" {
-					shell.Row(w, "answer", "none: a claim is held in quarantine")
+					shell.Row(w, "answer", "none: quarantine keeps a claim out")
 					shell.Row(w, "verdict", got.Verdict)
 					return
 				}

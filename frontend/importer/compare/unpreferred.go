@@ -47,7 +47,7 @@ func (c *comparer) reportOthersClaims(s *source) {
 	case s.othersPreferred > 0 && s.NeedsEdition:
 		c.result.Report.Unpreferred = append(c.result.Report.Unpreferred, Unpreferred{Source: s.Name, Claims: s.othersPreferred,
 			Message: fmt.Sprintf("the first edition of the source %s leaves %s by other signing keys unpreferred, and their later ones too, "+
-				"because prefer then counts only the edition's key; give the file a source of its own, and list both in prefer",
+				"because the standing rule then counts only the edition's key; give the file a source of its own, and list both in prefer",
 				table.Quote(s.Name), table.Count(s.othersPreferred, "claim"))})
 	case s.othersClaims > 0:
 		c.remark("other signing keys have made %s on the source %s, which editions leave as they are; an administrator can replace them with --take-over",
