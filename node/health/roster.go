@@ -50,12 +50,14 @@ func (r *Roster) Answered(id string) {
 	r.members[id] = member
 }
 
-// Failed notes that a heartbeat has not reached a member.
+// Failed notes that a heartbeat has not reached a member. Its last report no longer counts, because
+// it may come back as a new process that lacks what was written meanwhile.
 func (r *Roster) Failed(id string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	member := r.members[id]
 	member.failed = true
+	member.reported = time.Time{}
 	r.members[id] = member
 }
 

@@ -49,6 +49,33 @@ func TestAFailureKeepsTheTimeOfTheLastAnswer(t *testing.T) {
 	}
 }
 
+func TestAMemberThatComesBackMustReportAgain(t *testing.T) {
+	r, pass := newRoster()
+	problem := func() string {
+		return Member{Answers: r.InContact("a"), Standing: r.Standing("l", "a")}.Problem(defaultLimit)
+	}
+
+	for _, step := range []struct {
+		what string
+		do   func()
+		want string
+	}{
+		{"an answer", func() { r.Answered("a") }, Unreported},
+		{"a report", func() { r.Reported("a", cluster.SelfReport{Measured: true}) }, ""},
+		{"another's failure", func() { r.Failed("b") }, ""},
+		{"its death", func() { r.Failed("a") }, Unreachable},
+		{"the answer of its next process", func() { r.Answered("a") }, Unreported},
+		{"that one's first report", func() { r.Reported("a", cluster.SelfReport{Measured: true, Problem: Behind}) }, Behind},
+		{"it has caught up", func() { r.Reported("a", cluster.SelfReport{Measured: true}) }, ""},
+	} {
+		pass(100 * time.Millisecond)
+		step.do()
+		if got := problem(); got != step.want {
+			t.Errorf("after %s: its problem is %q, want %q", step.what, got, step.want)
+		}
+	}
+}
+
 func TestASelfReportAgesAndFallsBackOnTheLeadersView(t *testing.T) {
 	r, pass := newRoster()
 	expect := func(what, leader string, want cluster.SelfReport) {
