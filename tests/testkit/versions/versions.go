@@ -37,12 +37,14 @@ var (
 	V07 = Release{"0.7", 8, "0025ec6464ef51738c647ca2832e46be905302fe"}
 	// V08 is version 0.8.
 	V08 = Release{"0.8", 9, "5dc3dbfd7700237025c806e89ed53212b8460670"}
+	// V09 is version 0.9.
+	V09 = Release{"0.9", 10, "73a40649bcdbc0366c0f3ee201e51da8cce62793"}
 
 	// Released lists every released version, oldest first. The current version opens the data of each.
-	Released = []Release{V01, V02, V03, V04, V05, V06, V07, V08}
+	Released = []Release{V01, V02, V03, V04, V05, V06, V07, V08, V09}
 	// Previous is the newest released version. Rolling upgrades and going back are supported
 	// between it and the current version.
-	Previous = V08
+	Previous = V09
 	// Older lists the released versions before Previous, oldest first.
 	Older = Released[:len(Released)-1]
 )
