@@ -58,12 +58,6 @@ func Make(in lens.Input, l lens.Lens, r *lens.Resolution, s State, votes Votes, 
 		Hierarchy: in.Grouping.Hierarchy, Names: in.Aliases, At: in.At, Index: s.Index, CommittedAt: s.CommittedAt, Digest: s.Digest,
 		Answer: answerOf(&in, r), TrustHash: r.Explanation.TrustHash, TruthHash: r.Explanation.TruthHash, Claims: []assertion.Hash{},
 	}, Evidence: v1.ReceiptEvidence{Claims: []v1.Assertion{}}}
-	for version := lens.RulesV5; version < in.Version; version++ {
-		if followsByVersion(version, &in, l, out.Statement.Answer) {
-			out.Statement.Version = version
-			break
-		}
-	}
 	if (in.Grouping.Tolerance != lens.Tolerance{}) {
 		out.Statement.Tolerance = in.Grouping.Tolerance.String()
 	}
@@ -94,24 +88,6 @@ func Make(in lens.Input, l lens.Lens, r *lens.Resolution, s State, votes Votes, 
 	return out, nil
 }
 
-// followsByVersion reports whether the rules of an earlier version give the same answer, so that the programs of
-// that release can verify its receipt.
-func followsByVersion(version int, in *lens.Input, l lens.Lens, answer v1.ReceiptAnswer) bool {
-	if d := in.Rules.Description; d != nil && d.LooseText && d.Type == assertion.TypeCode && version < lens.RulesV7 {
-		return false // those programs do not know this description
-	}
-
-	rules := in.Rules
-	rules.Version = version
-	former := lens.Weigh(in.Subject, in.Predicate, in.Stated, in.At, in.Grouping, rules)
-	former.Votes = in.Votes
-	former.Trust = in.Trust
-	former.Truth = in.Truth
-	former.SupersededEpochs = in.SupersededEpochs
-	r, err := l.Resolve(former)
-	return err == nil && compare(answer, answerOf(&former, r)) == nil
-}
-
 func answerOf(in *lens.Input, r *lens.Resolution) v1.ReceiptAnswer {
 	a := v1.ReceiptAnswer{Confidence: r.Confidence, ConflictScore: r.Conflict.Score, Disagreement: r.Conflict.Disagreement,
 		Status: string(r.Conflict.Status), Values: r.Explanation.Values, Voices: r.Explanation.Voices}
@@ -120,7 +96,7 @@ func answerOf(in *lens.Input, r *lens.Resolution) v1.ReceiptAnswer {
 	}
 	if j := r.Judgement; j != nil {
 		wording := in.Rules
-		wording.Version = min(in.Version, lens.RulesV5) // the signed text keeps its form, so that 0.5 can verify it
+		wording.Version = min(in.Version, lens.RulesV5) // every receipt since RulesV5 has signed this wording
 		a.Text = wording.Text(j, len(j.Shown))
 		a.Verdict = string(j.Verdict)
 		a.Dissent = j.Dissent

@@ -34,7 +34,7 @@ type Report struct {
 // caller to check, against the cluster's list. The error wraps ErrInvalid.
 func Verify(r *v1.Receipt) (*Report, error) {
 	s := &r.Statement
-	if s.Version < lens.RulesV1 || s.Version > lens.RulesV7 {
+	if s.Version < lens.RulesV1 || s.Version > lens.RulesV8 {
 		return nil, invalid("version %d is not known here: a newer stemectl may know it", s.Version)
 	}
 	message, err := digest(statementContext, s)
