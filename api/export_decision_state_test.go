@@ -55,7 +55,7 @@ func TestAnImportKeepsTheStateOfADecision(t *testing.T) {
 		for _, e := range c.after {
 			origin.record(e)
 		}
-		importAll(t, t, origin, origin, "?states=false", 500)
+		importAll(t, t, origin, origin, "", 500)
 		if got, copied := origin.answerOn("Kiln").Verdict, imported(t, t, origin, "", true, 500).answerOn("Kiln").Verdict; got != c.want || copied != c.want {
 			t.Errorf("%s: %s in the origin and %s in the copy, want %s", name, got, copied, c.want)
 		}
@@ -69,7 +69,7 @@ func TestWhoIsShownTheStateOfADecision(t *testing.T) {
 	f.record(own, foreign, statedBy("ann", "a/oven", 1), &assertion.Alias{Name: "b/kiln", Canonical: "a/kiln"})
 	f.settleOnOne("a/kiln")
 	f.settleOnOne("a/oven")
-	for target, want := range map[string]int{"/v1/export?states=true": 2, "/v1/export?states=true&subject=a/*": 1, "/v1/export": 0, "/v1/feed": 0} {
+	for target, want := range map[string]int{"/v1/export?states=true": 2, "/v1/export?states=true&subject=a/*": 1, "/v1/export": 2, "/v1/feed": 0} {
 		body := f.do(http.MethodGet, target, "", asRoot).Body.String()
 		if got := strings.Count(body, `"state":{`); got != want || !strings.Contains(body, `"sourced"`) {
 			t.Errorf("%s has %d states, want %d:\n%s", target, got, want, body)

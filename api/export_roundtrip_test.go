@@ -145,9 +145,6 @@ func importInto(t testing.TB, fail rapid.TB, from, to *fixture, selection string
 		fail.Fatal(err)
 	}
 	defer db.Close()
-	if !strings.Contains(selection, "states=") {
-		selection = "?states=true&" + strings.TrimPrefix(selection, "?")
-	}
 	file := from.do(http.MethodGet, "/v1/export"+selection, "", asRoot).Body.Bytes()
 	_, err = exports.Signed(t.Context(), bytes.NewReader(file), db, exports.SignedOptions{BatchSize: batch, Workers: 2,
 		Refused: func(line int, err error) { refusals = append(refusals, fmt.Sprintf("line %d: %v", line, err)) }})

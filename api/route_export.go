@@ -27,8 +27,8 @@ func exportRoute() route {
 			{in: inQuery, name: "subject", schema: nameSchema, example: "Semaglutide", description: "Only claims on this subject, or prefix with `*`, under any of its names, and what bears on them."},
 			{in: inQuery, name: "predicate", schema: nameSchema, example: "nausea_rate", description: "Only claims on this predicate, under any of its names, and what bears on them."},
 			{in: inQuery, name: "since", schema: `{"type":"integer","minimum":0}`, example: "0", description: "Only what was committed after this log index, such as that of an earlier export. A question that was decided since comes with all its decisions."},
-			{in: inQuery, name: "blocks", schema: `{"type":"boolean","default":false}`, description: "Adds the hashes of what erasures and rejections keep out of editions. Programs of version 0.3 cannot read a file that has any."},
-			{in: inQuery, name: "states", schema: `{"type":"boolean","default":false}`, description: "Adds to each decision the hashes of the claims for and against it when it was made, so that a copy challenges it on the same grounds. Programs of version 0.4 cannot read a file that has any."},
+			{in: inQuery, name: "blocks", schema: `{"type":"boolean"}`, description: "Has no effect. A node of version 0.9 needs it to include the blocks of erasures and rejections."},
+			{in: inQuery, name: "states", schema: `{"type":"boolean"}`, description: "Has no effect. A node of version 0.9 needs it to include the states of decisions."},
 			{in: inQuery, name: "signed", schema: `{"type":"boolean","default":false}`, description: "Adds a line after the trailer, whose field `stemedb_signature` is the node's signature over all bytes before that line. Keep it in a separate file."},
 		}, consistencyParams()),
 		answers: []answerDoc{{http.StatusOK, "The lines of an export.", v1.MediaNDJSON, ""}},
@@ -124,7 +124,10 @@ func (s *Server) streamState(c *call, demand cluster.Consistency, act assertion.
 }
 
 func parseExport(q *queryString) exporter.Request {
-	req := exporter.Request{Filter: q.selection(), Blocks: q.flag("blocks", false), States: q.flag("states", false)}
+	q.flag("blocks", true) // only their values are checked
+	q.flag("states", true)
+
+	req := exporter.Request{Filter: q.selection()}
 	if q.Has("since") {
 		var err error
 		if req.Since, err = strconv.ParseUint(q.Get("since"), 10, 64); err != nil {

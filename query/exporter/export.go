@@ -48,10 +48,6 @@ type Request struct {
 	// Since leaves out what was committed up to this log index, except for the earlier decisions on
 	// questions that were decided again.
 	Since uint64
-	// Blocks adds what erasures and rejections keep out of editions. Programs of version 0.3 cannot read that.
-	Blocks bool
-	// States adds to each decision what the sources said when it was made. Programs of version 0.4 cannot read that.
-	States bool
 	// Version is that of the software, for the header.
 	Version string
 	// Unsound, if not nil, has every record verified. One that a disk or memory has damaged would
@@ -345,12 +341,12 @@ func (x *exportRun) decisions() error {
 // showsState reports whether the export has the state of a decision, which may be nil. That of a team has
 // none that is about claims outside its prefix.
 func (x *exportRun) showsState(s *assertion.DecisionState) bool {
-	return x.States && s != nil && (x.team == nil || x.team.HasSubject(s.Within))
+	return s != nil && (x.team == nil || x.team.HasSubject(s.Within))
 }
 
 // blocks writes those that are in force. Nobody knows whose they are, so a selection has none.
 func (x *exportRun) blocks() error {
-	if !x.Blocks || x.narrowed() {
+	if x.narrowed() {
 		return nil
 	}
 	parts, err := x.view.Erasures()
