@@ -13,7 +13,7 @@ func (c *Client) CheckBlocks(ctx context.Context, r v1.BlockCheckRequest) (*v1.B
 	return sendJSON[v1.BlockCheckResponse](ctx, c, http.MethodPost, "/v1/blocks/check", r)
 }
 
-// Blocks lists the erasures and rejections that keep rows out of editions; it needs the role auditor or admin.
+// Blocks lists the erasures and rejections that keep rows out of imports; it needs the role auditor or admin.
 func (c *Client) Blocks(ctx context.Context) (*v1.BlocksResponse, error) {
 	return get[v1.BlocksResponse](ctx, c, "/v1/blocks", nil)
 }

@@ -68,10 +68,10 @@ func (w *Writer) CheckBlocks(ctx context.Context, req Request, asked v1.BlockChe
 	return answer, err
 }
 
-// refuseBlocked keeps blocked claims out of a stage, since a person may have removed them after the
-// client asked. It returns the others with their indexes in results.
+// refuseBlocked keeps blocked claims out of an import. An edition has asked before, but a person may have
+// removed them since. It returns the others with their indexes in results.
 func (w *write) refuseBlocked(claims []*assertion.Assertion, indexes []int, results []v1.BatchResult) (kept []*assertion.Assertion, at []int, _ error) {
-	if !w.Staged || len(claims) == 0 {
+	if w.Import == "" || len(claims) == 0 {
 		return claims, indexes, nil
 	}
 	asked, positions := map[assertion.Hash][]v1.CheckedClaim{}, map[assertion.Hash][]int{}
@@ -86,8 +86,7 @@ func (w *write) refuseBlocked(claims []*assertion.Assertion, indexes []int, resu
 				return err
 			}
 			for _, b := range answer.Blocked {
-				refuse(&results[positions[source][b.Claim]], &fault.Error{Code: v1.CodeErased,
-					Detail: "this was " + b.Why + ", so no edition may state it", Fix: "leave it out, or have the block lifted"})
+				refuseAsBlocked(&results[positions[source][b.Claim]], b.Why)
 			}
 		}
 		return nil
@@ -100,7 +99,16 @@ func (w *write) refuseBlocked(claims []*assertion.Assertion, indexes []int, resu
 	return kept, at, err
 }
 
-// ListBlocks lists the erasures and rejections that keep something out of editions.
+// refuseAsBlocked gives all blocked claims one code. WhyNot tells a rejection from an erasure.
+func refuseAsBlocked(result *v1.BatchResult, why string) {
+	refuse(result, &fault.Error{Code: v1.CodeErased, Detail: "this was " + why + ", so no import may state it", Fix: "leave it out, or have the block lifted"})
+	if why == v1.BlockedRejected {
+		result.Counts = new(false)
+		result.WhyNot = &v1.WhyNot{Reason: v1.ReasonQuarantined, Detail: result.Detail, Fix: "have a reviewer approve the rejected claim"}
+	}
+}
+
+// ListBlocks lists the erasures and rejections that keep something out of imports.
 func (w *Writer) ListBlocks(ctx context.Context) (*v1.BlocksResponse, error) {
 	out := &v1.BlocksResponse{Blocks: []v1.BlockOrigin{}}
 	return out, w.withBlocks(ctx, func(view View, blocks *erasure.Blocks) error {

@@ -68,7 +68,7 @@ func TestBlocksAreListedAndLifted(t *testing.T) {
 	}
 }
 
-func TestAStageTakesNothingThatIsBlocked(t *testing.T) {
+func TestAnImportTakesNothingThatIsBlocked(t *testing.T) {
 	f, staged := erasable(t), ingest.Request{Staged: true, Import: assertion.Hash{1}.String()}
 	send := func(req ingest.Request, claims ...*assertion.Assertion) (codes string) {
 		var lines []ingest.Line
@@ -102,8 +102,11 @@ func TestAStageTakesNothingThatIsBlocked(t *testing.T) {
 	if got := send(staged, says("ann", "Jane Doe", "blue"), says("ben", "Bob", "secret"), says("ann", "Bob", "secret", later)); got != "erased,,erased," || len(f.sent) != 1 {
 		t.Errorf("staged: %q, and %d entries reached the log", got, len(f.sent))
 	}
+	if got := send(ingest.Request{Import: staged.Import}, says("ann", "Jane Doe", "blue"), says("ann", "Rut", "blue")); got != "erased,," {
+		t.Errorf("in a plain import: %q", got)
+	}
 	if got := send(ingest.Request{}, says("ann", "Jane Doe", "blue")); got != "," {
-		t.Errorf("outside an edition: %q", got)
+		t.Errorf("outside an import: %q", got)
 	}
 }
 

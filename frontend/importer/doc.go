@@ -32,6 +32,7 @@
 //   - An import that a quota is sure to stop changes nothing (ErrQuota).
 //   - If the cluster refuses a cell, a plain import goes on, and an edition is not published. A fault of the
 //     file, the keyring or the cluster stops either.
+//   - What a person has erased or rejected is left out and counted. That is no refusal.
 //   - An import vouches for its file unless told not to; the node decides whether it may.
 //   - With a state file, a plain import records how many rows were answered without a gap, with their hash.
 //     The next run skips those rows only if they still have that hash.

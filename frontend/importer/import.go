@@ -89,6 +89,8 @@ type Summary struct {
 	// Flagged claims count in answers, which show what the content defence found in them.
 	Flagged int `json:"flagged,omitempty"`
 	Refused int `json:"refused"` // rows and cells
+	// LeftOut counts what a plain import has not stored, because a person has removed it. Edition has the count of an edition.
+	LeftOut compare.LeftOut `json:"left_out,omitzero"`
 	// Replaced counts the values that stopped counting, because their source now gives another.
 	Replaced int `json:"replaced,omitempty"`
 	// MoreReplaced says that a node has not named all of those, so that Replaced may be too low.
@@ -121,7 +123,7 @@ func runWith(ctx context.Context, plan *mapping.Plan, keys signers, to Sender, o
 	if err != nil {
 		return Summary{}, err
 	}
-	p.countsOutdated = importedBefore
+	p.countsOutdated, p.countsLeftOut = importedBefore, true
 	err = p.store(ctx, to)
 	return p.summary, err
 }
@@ -197,7 +199,7 @@ func (p *plainImport) store(ctx context.Context, to Sender) error {
 	if err := p.sendAll(ctx, to); err != nil {
 		return err
 	}
-	recorder, err := newSettingsRecorder(ctx, p.adopter, p.team, p.summary.Refused > 0)
+	recorder, err := newSettingsRecorder(ctx, p.adopter, p.team, p.summary.LeftOut.Erased > 0)
 	if err != nil {
 		return err
 	}

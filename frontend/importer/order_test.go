@@ -139,7 +139,7 @@ func TestNothingThatDependsOnAFailedBatchIsSent(t *testing.T) {
 }
 
 func TestALimitHoldsBackTheLaterRowsOfItsSource(t *testing.T) {
-	for code, want := range map[string]string{v1.CodeQuotaExceeded: "heard", v1.CodeCircuitOpen: "heard", v1.CodeErased: "gone heard"} {
+	for code, want := range map[string]string{v1.CodeQuotaExceeded: "heard", v1.CodeCircuitOpen: "heard", v1.CodeContentRefused: "gone heard"} {
 		stored, s, err := importRows(t, &slowNode{refuses: map[string]string{"docked": code}}, 1,
 			"ferry,status,harbour,1999-01-01,docked", "ferry,status,harbour,1999-01-01,gone", "tug,status,radio,1999-01-01,heard")
 		if err != nil || stored != want || s.Created+s.Refused != 4 {

@@ -29,6 +29,8 @@ type run struct {
 	onResult func(*mapping.Unsigned, *v1.BatchResult) error
 	// countsOutdated says that Summary.Outdated is counted.
 	countsOutdated bool
+	// countsLeftOut says that a blocked claim is counted in Summary.LeftOut, and is no refusal.
+	countsLeftOut bool
 	// warnedOfExpiry says that the user knows why some claims are not stored.
 	warnedOfExpiry bool
 
@@ -201,7 +203,12 @@ func (r *run) tally(row mapping.MappedRow, results []v1.BatchResult) error {
 	s.Nulls += row.Nulls
 	s.Claims += row.Repeated + row.Unchanged
 	s.Exists += row.Repeated + row.Unchanged
+	leftOutBefore := s.LeftOut
 	for i, result := range results {
+		if r.countsLeftOut && result.Code == v1.CodeErased {
+			r.tallyLeftOut(&result)
+			continue
+		}
 		if r.onResult != nil {
 			if err := r.onResult(&row.Claims[i], &result); err != nil {
 				return err
@@ -230,6 +237,10 @@ func (r *run) tally(row mapping.MappedRow, results []v1.BatchResult) error {
 			r.warnOfName(warning)
 		}
 	}
+	if s.LeftOut != leftOutBefore {
+		s.LeftOut.Rows++
+	}
+
 	for _, refusal := range row.Refusals {
 		s.Refused++
 		if r.options.Refused != nil {
@@ -250,6 +261,14 @@ func (r *run) warnOfName(warning v1.NameWarning) {
 		r.options.SimilarName(warning.Message)
 	default:
 		r.options.warn(warning.Message)
+	}
+}
+
+func (r *run) tallyLeftOut(result *v1.BatchResult) {
+	if result.WhyNot != nil && result.WhyNot.Reason == v1.ReasonQuarantined {
+		r.summary.LeftOut.Rejected++
+	} else {
+		r.summary.LeftOut.Erased++
 	}
 }
 

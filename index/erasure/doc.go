@@ -25,7 +25,7 @@
 //   - A subject that merely contains the name may be somebody else. It is reported, and stays. So does
 //     an address or an id that differs from the erased one only in its marks.
 //   - Repeating an interrupted erasure finds the rest of it.
-//   - A block holds no name and no content, and changes no answer. Only editions heed it.
+//   - A block holds no name and no content, and changes no answer. Only imports heed it.
 //   - A key that is restricted to a prefix is told only of blocks on subjects with that prefix.
 //
 // # What it must never do

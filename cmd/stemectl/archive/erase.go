@@ -35,7 +35,7 @@ func EraseCommand(a *shell.App) *cobra.Command {
 API key.
 
 It shows what will be erased and asks for confirmation. Hashes, signatures and times remain, so
-anyone who guesses the content can confirm the guess. Later editions leave out what was erased, until
+anyone who guesses the content can confirm the guess. Later imports leave out what was erased, until
 you lift that block. With --texts, it erases the passages that were stored long ago and the claims
 that were extracted from them. The full procedure is in docs/runbooks/erasure.md.`,
 		Example: `  stemectl erase --subject "Jane Doe" --dry-run
@@ -89,7 +89,7 @@ that were extracted from them. The full procedure is in docs/runbooks/erasure.md
 	flags.BoolVar(&f.request.DryRun, "dry-run", false, "only show what would be erased")
 	flags.BoolVar(&f.yes, "yes", false, "do not ask for confirmation")
 	flags.BoolVar(&f.list, "list", false, "list past erasures")
-	flags.BoolVar(&f.blocks, "blocks", false, "list the erasures and rejections that keep rows out of editions")
+	flags.BoolVar(&f.blocks, "blocks", false, "list the erasures and rejections that keep rows out of imports")
 	flags.BoolVar(&f.lift, "lift", false, "erase nothing, but lift the blocks of the erasures with the given ids, or of --subject")
 	f.files.addFlags(cmd)
 	f.texts.addFlags(cmd)

@@ -19,8 +19,7 @@ import (
 const oldCopiesNote = "a copy that a webhook of version 0.7 keeps may still have them, so rebuild it"
 
 // forGoodNote is for those who erase a bad import in order to load it again, and for those who must keep a row out.
-const forGoodNote = "The same rows can never be loaded again from an unchanged file or an edition, but a plain import of a changed file stores them anew. " +
-	"To take back a wrong import instead, run: stemectl source imports undo IMPORT"
+const forGoodNote = "Later imports leave these rows out. To take back a wrong import instead, run: stemectl source imports undo IMPORT"
 
 // say tells a person what was erased, or would be, and what stays.
 func (f *eraseFlags) say(w io.Writer, e *v1.EraseResponse) {
@@ -164,7 +163,7 @@ func sayLifted(w io.Writer, got *v1.LiftResponse, where string) {
 		shell.Say(w, "To lift the block of a rejection, use stemectl claim quarantine approve.")
 		return
 	}
-	shell.Say(w, "Lifted the blocks on %s. Later editions may store that data again.", series.Join(parts, "and"))
+	shell.Say(w, "Lifted the blocks on %s. Later imports may store that data again.", series.Join(parts, "and"))
 }
 
 // say tells a person where erased content may still be.

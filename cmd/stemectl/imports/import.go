@@ -324,6 +324,9 @@ func (r *importResult) print(w io.Writer) {
 	shell.Row(w, "empty values", r.Nulls)
 	shell.Row(w, "skipped rows", r.Skipped)
 	shell.Row(w, "refused", r.Refused)
+	if r.LeftOut.Rows > 0 {
+		shell.Row(w, "left out", r.LeftOut.String())
+	}
 	if r.Restored > 0 {
 		shell.Row(w, "restored", r.Restored)
 	}

@@ -86,6 +86,9 @@ func (r *importResult) summarizeClaims(w io.Writer) {
 	} else {
 		sayCount(w, "That replaces %s from the same source.", r.Replaced, "earlier value")
 	}
+	if r.LeftOut.Rows > 0 {
+		shell.Say(w, "Left out %s.", r.LeftOut.String())
+	}
 }
 
 func (r *importResult) summarizeEdition(w io.Writer) {
