@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"net"
 	"net/url"
 	"strings"
 
@@ -21,6 +22,11 @@ type AuthConfig struct {
 	// OpenDocs and OpenMetrics take the demand back for documentation and
 	// metrics.
 	OpenDocs, OpenMetrics bool
+	// CheckUser, if not nil, is asked once for each connection whether its user may be served. See Server.Guard.
+	CheckUser func(net.Conn) error
+	// MayServe, if not nil, says whether a node that demands no key may serve its database. It is asked only
+	// once the Store is attached, and not for routes about the node itself or the state of the cluster.
+	MayServe func(context.Context) error
 }
 
 // open reports whether a request needs no key.
@@ -40,6 +46,9 @@ func (a AuthConfig) open(demand auth.Access) bool {
 // read.
 func (s *Server) authorize(c *call, r *route) error {
 	if s.config.Auth.open(r.access) {
+		if err := s.mayServe(c, r); err != nil {
+			return err
+		}
 		return r.inScope(c)
 	}
 	key, err := s.identify(c.Request())
@@ -57,6 +66,14 @@ func (s *Server) authorize(c *call, r *route) error {
 		return &fault.Error{Code: v1.CodeForbidden, Detail: fmt.Sprintf("%s has the role %s, this takes %s", auth.Holder(key), key.Role, r.access.Holders()), Fix: "use a key with such a role"}
 	}
 	return r.inScope(c)
+}
+
+// mayServe applies AuthConfig.MayServe. Operators can still find out why a node does not serve.
+func (s *Server) mayServe(c *call, r *route) error {
+	if s.config.Auth.MayServe == nil || c.store == nil || r.tag == tagOperations || r.access == auth.Probe || r.access == auth.Status {
+		return nil
+	}
+	return s.config.Auth.MayServe(c.Request().Context())
 }
 
 // noteUse remembers the last use of an API key. A person has none.

@@ -15,8 +15,8 @@ import (
 	"github.com/stemedb/stemedb/internal/fault"
 )
 
-// Guard keeps the pages of other sites from using a browser against this node. It belongs
-// around everything that the HTTP port serves, the console and MCP included.
+// Guard keeps the pages of other sites from using a browser against this node, and applies
+// AuthConfig.CheckUser. It belongs around everything that the HTTP port serves, the console and MCP included.
 //
 // A page can send a form to any address, so a request that may change something is refused if
 // it has a foreign Origin. A page can also point its own name at this machine (DNS rebinding),
@@ -24,7 +24,10 @@ import (
 // are not nil a request must name one of them or loopback; "*" stands for every name.
 func (s *Server) Guard(next http.Handler, hosts []string) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		refusal := s.checkHost(r, hosts)
+		refusal := s.checkUser(r)
+		if refusal == nil {
+			refusal = s.checkHost(r, hosts)
+		}
 		if refusal == nil {
 			refusal = s.checkOrigin(r)
 		}

@@ -171,7 +171,7 @@ func (s *Server) HTTPServer(addr string) *http.Server {
 		Addr: addr, Handler: s,
 		ReadHeaderTimeout: readHeaderTimeout, ReadTimeout: readTimeout, WriteTimeout: writeTimeout,
 		IdleTimeout: idleTimeout, MaxHeaderBytes: maxHeaderBytes,
-		Protocols: new(http.Protocols), ConnState: s.connections.note,
+		Protocols: new(http.Protocols), ConnState: s.connections.note, ConnContext: s.withUserCheck,
 		ErrorLog: slog.NewLogLogger(s.config.Logger.Handler(), slog.LevelWarn),
 	}
 	server.Protocols.SetHTTP1(true)

@@ -220,6 +220,9 @@ type Config struct {
 	Now func() time.Time
 	// Network is how the node reaches the others and is reached by them; nil means the real one.
 	Network network.Network
+	// AdmitPeer and AdmitGossip, if not nil, are asked whether the user behind a connection to the node-to-node
+	// port or the gossip port may be served.
+	AdmitPeer, AdmitGossip func(net.Conn) error
 
 	// disk stands in for the disk of the data directory in tests; nil is that one.
 	disk disk.Disk

@@ -325,7 +325,7 @@ func findExistingCluster(ctx context.Context, cfg *Config) (string, error) {
 	if len(cfg.Join) == 0 {
 		return "", nil
 	}
-	t, err := transport.Listen(transport.Config{Addr: cfg.ClusterAddr, Advertise: cfg.AdvertiseHost, TLS: cfg.TLS, Network: cfg.Network, Logger: cfg.Logger})
+	t, err := transport.Listen(transport.Config{Addr: cfg.ClusterAddr, Advertise: cfg.AdvertiseHost, TLS: cfg.TLS, Admit: cfg.AdmitPeer, Network: cfg.Network, Logger: cfg.Logger})
 	if err != nil {
 		return "", fmt.Errorf("listen for the other nodes: %w", err)
 	}

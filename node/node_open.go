@@ -78,7 +78,7 @@ func (n *Node) open() (err error) {
 		return fmt.Errorf("the data directory is that of cluster %s and calls itself %s: a recovery was interrupted; run `stemedb recover` again", stored, who.ClusterID)
 	}
 	n.transport, err = transport.Listen(transport.Config{
-		Addr: cfg.ClusterAddr, Alone: cfg.Alone, Advertise: cfg.AdvertiseHost, TLS: cfg.TLS, Network: cfg.Network, Logger: n.log,
+		Addr: cfg.ClusterAddr, Alone: cfg.Alone, Advertise: cfg.AdvertiseHost, TLS: cfg.TLS, Admit: cfg.AdmitPeer, Network: cfg.Network, Logger: n.log,
 		ClusterID: n.identity.ClusterID, Member: n.identity.knownMemberID, Unnamed: func() bool { return !n.storage.floor.Reached() },
 	})
 	if err != nil {
@@ -202,7 +202,7 @@ func (n *Node) startSync() (err error) {
 	n.gossip, err = gossip.Start(gossip.Config{
 		NodeID: n.id, BindAddr: n.cfg.GossipAddr, Alone: n.cfg.Alone, AdvertiseAddr: host, Meta: n.reporter.announced, Logger: n.log,
 		Key: n.cfg.GossipKey, SecondaryKeys: n.cfg.GossipSecondaryKeys,
-		Shared: n.cfg.Shared, Now: n.cfg.Now, Network: n.cfg.Network,
+		Shared: n.cfg.Shared, Now: n.cfg.Now, Network: n.cfg.Network, Admit: n.cfg.AdmitGossip,
 		OnReport: func(r gossip.Report) {
 			n.progress.noteReport(r)
 			n.roster.Reported(r.Of(), r.Standing)

@@ -53,6 +53,14 @@ func (t *Transport) greet(conn *ownedConn) (kind byte, stream net.Conn, err erro
 		return 0, nil, fmt.Errorf("read the first byte: %w", err)
 	}
 	stream = &replayConn{Conn: conn, first: first[:]}
+
+	if t.cfg.Admit != nil {
+		if err := t.cfg.Admit(conn); err != nil {
+			t.refuse(conn, preface(answerOtherUser, protocolVersion))
+			return 0, nil, fmt.Errorf("%w: %s", err, otherUserFix)
+		}
+	}
+
 	switch {
 	case looksHTTP(first[0]):
 		t.refuse(conn, t.httpAnswer())

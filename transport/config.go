@@ -62,6 +62,8 @@ type Config struct {
 	// TLS returns the settings that secure the next connection, in either direction (see
 	// MutualTLS). Nil means plain text.
 	TLS func() *tls.Config
+	// Admit, if not nil, is asked once for each accepted connection whether its user may be served.
+	Admit func(net.Conn) error
 	// ClusterID names this node's cluster, "" while it has none; nil always says
 	// "". A raft connection of another cluster is refused: a node whose address
 	// once belonged to another cluster must not hear that one's leader.

@@ -35,7 +35,11 @@ const (
 	answerUnknownKind byte = 0x84
 	answerFull        byte = 0x85
 	answerOtherMember byte = 0x86 // a raft connection that means another member, or another cluster
+	answerOtherUser   byte = 0x87 // Config.Admit has refused it
 )
+
+// otherUserFix is what both sides say about answerOtherUser.
+const otherUserFix = "run all nodes as one user, give them certificates (tls-cert, tls-key, tls-ca) and a gossip key, or start them with --allow-insecure"
 
 const (
 	prefaceSize  = 8
@@ -74,6 +78,8 @@ func checkAnswer(b []byte) error {
 		return fmt.Errorf("%w: it demands TLS and this node has none; give this node a certificate, key and CA of the cluster", ErrProtocol)
 	case answerNeedsPlain:
 		return fmt.Errorf("%w: it has no certificate and this node demands TLS; give that node a certificate, key and CA of the cluster", ErrProtocol)
+	case answerOtherUser:
+		return fmt.Errorf("%w: it has no certificate, so it serves only its own user and root; %s", ErrProtocol, otherUserFix)
 	case answerFull:
 		return errors.New("it has too many open connections")
 	case answerOtherMember:

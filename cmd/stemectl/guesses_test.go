@@ -266,7 +266,7 @@ func inProcess(t *testing.T, args ...string) (string, int) {
 }
 
 func TestFirstGuesses(t *testing.T) {
-	cluster, err := localcluster.Temporary(t.Context(), 1, map[string]string{"trust-interval": "1h", "truth-interval": "1h"})
+	cluster, err := localcluster.Temporary(t.Context(), 1, map[string]string{"auth-enabled": "false", "trust-interval": "1h", "truth-interval": "1h"})
 	if err != nil {
 		t.Fatal(err)
 	}

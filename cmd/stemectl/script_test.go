@@ -52,7 +52,7 @@ func runScripts(t *testing.T, dir string) {
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){"hashof": hashOf, "idof": idOf, "shortof": shortOf, "doctor": doctorPasses},
 		Setup: func(env *testscript.Env) error {
 			// What is computed of a script's claims would be an entry at any time.
-			cluster, err := localcluster.TemporaryOf(context.Background(), server, "", 1, map[string]string{"trust-interval": "1h", "truth-interval": "1h"})
+			cluster, err := localcluster.TemporaryOf(context.Background(), server, "", 1, map[string]string{"auth-enabled": "false", "trust-interval": "1h", "truth-interval": "1h"})
 			if err != nil {
 				return err
 			}

@@ -200,12 +200,10 @@ func (d *devCluster) view(env []string) (view devView, _ error) {
 		return view, err
 	}
 
+	view.auth = settings.RequireAPIKeys(effective)
 	for _, e := range effective {
-		switch e.Name {
-		case "log-level":
+		if e.Name == "log-level" {
 			view.quiet = e.From == settings.FromDefault
-		case "auth-enabled":
-			view.auth, _ = strconv.ParseBool(e.Value) // the nodes refuse a wrong value
 		}
 	}
 	return view, nil

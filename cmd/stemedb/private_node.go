@@ -53,6 +53,9 @@ func (p *process) waitForUsers(ctx context.Context, n *node.Node, listening net.
 		if onTerminal() {
 			fmt.Print(greeting(p.settings, listening))
 		}
+		if p.open != nil {
+			return p.wait(n, p.open.ended)
+		}
 		return p.wait(n, nil)
 	}
 	ctx, cancel := context.WithCancel(ctx)

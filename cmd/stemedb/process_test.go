@@ -167,10 +167,8 @@ func TestDevGreetsAPerson(t *testing.T) {
 		t.Errorf("dev ended with %v", err)
 	}
 
-	for _, want := range []string{fmt.Sprintf("Console  http://localhost:%d/console", block.Port), "authentication is off"} {
-		if !strings.Contains(shown.String(), want) {
-			t.Errorf("the screen lacks %q:\n%s", want, &shown)
-		}
+	if want := fmt.Sprintf("Console  http://localhost:%d/console", block.Port); !strings.Contains(shown.String(), want) {
+		t.Errorf("the screen lacks %q:\n%s", want, &shown)
 	}
 	for _, noise := range []string{"level=INFO", "/readyz", "runs as process"} {
 		if strings.Contains(shown.String(), noise) {

@@ -29,6 +29,7 @@ import (
 	"github.com/stemedb/stemedb/internal/demand"
 	"github.com/stemedb/stemedb/internal/exitcode"
 	"github.com/stemedb/stemedb/internal/localnode"
+	"github.com/stemedb/stemedb/internal/localuser"
 	"github.com/stemedb/stemedb/internal/network"
 	"github.com/stemedb/stemedb/internal/openfiles"
 	"github.com/stemedb/stemedb/internal/version"
@@ -84,11 +85,15 @@ type process struct {
 	search   *search.Index
 	private  *localnode.Node // nil unless this is a private node
 	demand   *demand.Node    // likewise
+	open     *openByDefault  // nil if the settings say whether API keys are required
+	users    localuser.Checker
 	// stopDerived ends the work of keepDerived, and waits for it.
 	stopDerived func()
 	// stopCaches saves the caches a last time.
 	stopCaches func()
-	signals    chan os.Signal
+	// stopKeyWatch ends the watch of open, if there is one.
+	stopKeyWatch func()
+	signals      chan os.Signal
 	// again is why the node has to start over, nil while it has not. signalled is true
 	// if a signal came while it stopped for that: it does not start again then.
 	again     error
@@ -101,6 +106,9 @@ func (p *process) serve(ctx context.Context) error {
 	boundGarbage()
 	p.limitMemory()
 	p.bodies = bodies.ForProcess()
+	if p.settings.OpenByDefault {
+		p.open = newOpenByDefault()
+	}
 
 	registry, metrics, err := newRegistry()
 	if err != nil {
@@ -139,7 +147,7 @@ func (p *process) serve(ctx context.Context) error {
 	defer closeLine()
 	server, err := api.New(api.Config{
 		Version: version.Number(), AcceptV1: p.settings.AcceptV1, AgeByClass: p.settings.AgeByClass, Logger: p.log, LogLevel: p.settings.LogLevel,
-		Auth:          api.AuthConfig{Enabled: p.settings.AuthEnabled, OpenDocs: p.settings.AuthOpenDocs, OpenMetrics: p.settings.AuthOpenMetrics},
+		Auth:          p.authConfig(),
 		AccessLogSkip: p.settings.AccessLogSkip(),
 		Inspector:     inspector,
 		AuditLines:    auditLines,
@@ -176,6 +184,7 @@ func (p *process) serve(ctx context.Context) error {
 		config.Searches = files.searches
 	}
 	config.Tracer = traces.tracer
+	p.checkUsersOfPeers(&config)
 
 	n, signalled, err := p.start(ctx, config)
 	if p.startsOver(err) {
@@ -196,6 +205,9 @@ func (p *process) serve(ctx context.Context) error {
 	server.UseCompany(p.company(ctx, n))
 	served, endRootKey := p.ensureRootKey(ctx, n)
 	defer endRootKey()
+	if p.open != nil {
+		served, p.stopKeyWatch = p.open.guard(ctx, served)
+	}
 	p.stopCaches = p.keepCaches(server, n)
 	server.Attach(n.ID(), served)
 	p.stopDerived = p.keepDerived(server, n)
@@ -217,6 +229,16 @@ func (p *process) serve(ctx context.Context) error {
 		failure = errors.Join(failure, audit.Close())
 	}
 	return failure
+}
+
+// authConfig says whom the API serves.
+func (p *process) authConfig() api.AuthConfig {
+	s := p.settings
+	config := api.AuthConfig{Enabled: s.AuthEnabled, OpenDocs: s.AuthOpenDocs, OpenMetrics: s.AuthOpenMetrics, CheckUser: p.userCheck(s.AuthEnabled)}
+	if p.open != nil {
+		config.MayServe = p.open.mayServe
+	}
+	return config
 }
 
 // maxConnections is the setting, or fewer if the log and the index would be left without files.
@@ -368,6 +390,9 @@ func (p *process) stop(n *node.Node, graceful bool) error {
 	if err := p.web.Shutdown(ctx); err != nil {
 		errs = append(errs, fmt.Errorf("requests did not end within %v: %w", p.settings.ShutdownTimeout, err), p.web.Close())
 	}
+	if p.open != nil {
+		p.stopKeyWatch()
+	}
 	p.stopDerived()
 	p.stopCaches()
 	p.stopSearch()
@@ -386,11 +411,11 @@ func (p *process) exitAtOnce(sig os.Signal) {
 
 // warnAboutExposure says once what protects this node and what does not.
 func (p *process) warnAboutExposure(listening net.Addr) {
-	if !p.settings.AuthEnabled {
+	if !p.settings.AuthEnabled && p.userCheck(false) == nil {
 		p.log.Warn("authentication is off: whoever reaches the HTTP port may read and write", "http_addr", listening.String())
 	}
 	if !p.settings.AuthEnabled && p.settings.RootAPIKey != "" {
-		p.log.Warn("the root API key protects nothing, because authentication is off: set STEMEDB_AUTH_ENABLED=true on every node")
+		p.log.Warn("the root API key protects nothing, because auth-enabled is false: remove that setting")
 	}
 	if !p.settings.AuthEnabled && (p.settings.HostNames(listening) == nil || slices.Contains(p.settings.AllowedHosts, "*")) {
 		p.log.Warn("the node answers to every host name without authentication, so a web page can reach it through a visitor's browser (DNS rebinding): list its names in allowed-hosts, such as localhost", "http_addr", listening.String())

@@ -74,9 +74,13 @@ func (p *process) startOver(ran time.Duration) error {
 	}
 	p.log.Info("starting over", "times", times)
 	p.logQueue.Flush(logPatience)
+	environ := withoutRemovedRootKey(os.Environ())
+	if p.settings.AuthEnabled { // which may have followed from that key alone
+		environ = withVariable(environ, "STEMEDB_AUTH_ENABLED", "true")
+	}
 	program, err := os.Executable()
 	if err == nil { // files are closed on the way, but for the standard ones and those that the process was given
-		err = syscall.Exec(program, os.Args, withStartedOver(withoutRemovedRootKey(os.Environ()), times))
+		err = syscall.Exec(program, os.Args, withStartedOver(environ, times))
 	}
 	return &exitcode.Error{Code: exitError, Err: fmt.Errorf("%w; the new process could not be started: %w: start the node again", p.again, err)}
 }
@@ -107,13 +111,17 @@ func pauseBefore(times int) time.Duration {
 }
 
 func withStartedOver(environ []string, times int) []string {
+	return withVariable(environ, startedOverEnv, strconv.Itoa(times))
+}
+
+func withVariable(environ []string, name, value string) []string {
 	var env []string
 	for _, pair := range environ {
-		if !strings.HasPrefix(pair, startedOverEnv+"=") {
+		if !strings.HasPrefix(pair, name+"=") {
 			env = append(env, pair)
 		}
 	}
-	return append(env, startedOverEnv+"="+strconv.Itoa(times))
+	return append(env, name+"="+value)
 }
 
 // withoutRemovedRootKey drops the variable that names the file of the root key, if that file is gone. `stemedb setup`

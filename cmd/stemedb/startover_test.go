@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/cmd/stemedb/logqueue"
+	"github.com/stemedb/stemedb/cmd/stemedb/settings"
 	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
@@ -26,7 +27,7 @@ func replaced(t *testing.T) *process {
 	t.Helper()
 	queue := logqueue.New(os.Stdout, func(uint64) {})
 	t.Cleanup(func() { queue.Flush(logPatience) })
-	p := &process{log: slog.New(slog.NewTextHandler(queue, nil)), logQueue: queue, signals: make(chan os.Signal, 2), again: errors.New("it is a test")}
+	p := &process{settings: new(settings.Server), log: slog.New(slog.NewTextHandler(queue, nil)), logQueue: queue, signals: make(chan os.Signal, 2), again: errors.New("it is a test")}
 	signal.Notify(p.signals, syscall.SIGINT, syscall.SIGTERM)
 	t.Cleanup(func() { signal.Stop(p.signals) })
 	return p

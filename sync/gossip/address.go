@@ -36,7 +36,7 @@ func (g *Gossip) open(host string) error {
 	}
 	mc.Transport = noNetwork{}
 	if !g.config.Alone {
-		port, err := listenForStreams(g.ctx, g.config.Network, g.bindHost, g.bindPort, mc.Logger)
+		port, err := listenForStreams(g.ctx, g.config.Network, g.config.Admit, g.bindHost, g.bindPort, mc.Logger)
 		if err != nil {
 			return fmt.Errorf("open the gossip port %s: %w", g.config.BindAddr, err)
 		}

@@ -47,6 +47,8 @@ type Config struct {
 	AdvertiseAddr string
 	// Network looks names up and opens the port; nil means the real one.
 	Network network.Network
+	// Admit, if not nil, is asked once for each accepted TCP connection whether its user may be served.
+	Admit func(net.Conn) error
 	// Key, 16, 24 or 32 bytes, encrypts and authenticates all messages (AES-GCM).
 	Key []byte
 	// SecondaryKeys are accepted from other nodes too, but never used for sending.

@@ -27,6 +27,7 @@ type streams struct {
 	network.GossipPort
 
 	network  network.Network
+	admit    func(net.Conn) error // Config.Admit
 	accepted chan net.Conn
 	open     chan struct{}   // holds one for each accepted connection that is open
 	ctx      context.Context // its end closes all connections
@@ -37,7 +38,7 @@ type streams struct {
 }
 
 // listenForStreams opens the gossip port. Connections end with ctx.
-func listenForStreams(ctx context.Context, on network.Network, host string, port int, logger *log.Logger) (*streams, error) {
+func listenForStreams(ctx context.Context, on network.Network, admit func(net.Conn) error, host string, port int, logger *log.Logger) (*streams, error) {
 	opened, err := on.ListenForGossip(host, port, logger)
 	for attempt := 1; err != nil && port == 0 && attempt < portAttempts; attempt++ {
 		opened, err = on.ListenForGossip(host, port, logger)
@@ -45,7 +46,7 @@ func listenForStreams(ctx context.Context, on network.Network, host string, port
 	if err != nil {
 		return nil, err
 	}
-	s := &streams{GossipPort: opened, network: on, accepted: make(chan net.Conn), stopped: make(chan struct{})}
+	s := &streams{GossipPort: opened, network: on, admit: admit, accepted: make(chan net.Conn), stopped: make(chan struct{})}
 	s.open = make(chan struct{}, openfiles.OfProcess().Gossip)
 	s.ctx, s.cancel = context.WithCancel(ctx)
 	s.passing.Go(s.passOn)
@@ -64,8 +65,13 @@ func (s *streams) passOn() {
 	}
 }
 
-// pass closes a connection if this port's share of open files is used up. The other side tries again.
+// pass closes a connection that is not admitted, or if this port's share of open files is used up. The other side tries again.
 func (s *streams) pass(conn net.Conn) {
+	if s.admit != nil && s.admit(conn) != nil {
+		_ = conn.Close()
+		return
+	}
+
 	select {
 	case s.open <- struct{}{}:
 	default:

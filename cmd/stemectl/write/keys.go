@@ -316,7 +316,7 @@ func createAPIKey(a *shell.App, cmd *cobra.Command, want v1.KeyRequest) error {
 		return err
 	}
 	if checksNoKeys(cmd.Context(), c) {
-		cmd.PrintErrln("warning: this node checks no API keys, so anybody may do everything; to change that, start it with --auth-enabled")
+		cmd.PrintErrln("warning: this node checks no API keys, so anybody may do everything; to change that, start it with --auth-enabled=true")
 	}
 
 	err = a.Tell(cmd, key, func(w io.Writer) { sayCreatedAPIKey(w, key) }, func(w io.Writer) { secretTable(w, key) })

@@ -26,7 +26,7 @@ var clusterWide = append([]string{
 func checksums(effective []Effective, authEnabled bool) map[string]uint32 {
 	sums := map[string]uint32{}
 	for _, e := range effective {
-		if slices.Contains(followAuth, e.Name) {
+		if e.Name == "auth-enabled" || slices.Contains(followAuth, e.Name) {
 			e.Value = cmp.Or(e.Value, strconv.FormatBool(authEnabled))
 		}
 		if slices.Contains(clusterWide, e.Name) {

@@ -3,6 +3,7 @@ package settings
 import (
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 )
@@ -30,6 +31,35 @@ func TestSettingsThatAreMeantForEveryNodeAreCompared(t *testing.T) {
 		compared := slices.Contains(clusterWide, s.Name)
 		if compared && s.Secret || !compared && strings.Contains(s.Help, "same value on every node") {
 			t.Errorf("%s is compared: %v", s.Name, compared)
+		}
+	}
+}
+
+func TestARootKeySwitchesAuthenticationOnUnlessThatIsFalse(t *testing.T) {
+	const rootKey = "--root-api-key=7d1e4b09c6a35f82e0b79d4c1a68f3e5"
+	built := func(args ...string) *Server {
+		_, s, err := resolve(t, append(args, "--data-dir=data"), nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return s
+	}
+
+	for _, tc := range []struct {
+		args              []string
+		on, openByDefault bool
+	}{
+		{nil, false, true},
+		{[]string{rootKey}, true, false},
+		{[]string{"--auth-enabled"}, true, false},
+		{[]string{rootKey, "--auth-enabled=false"}, false, false},
+	} {
+		s := built(tc.args...)
+		if s.AuthEnabled != tc.on || s.Meter != tc.on || s.OpenByDefault != tc.openByDefault {
+			t.Errorf("%v: authentication %t, quotas %t, open by default %t", tc.args, s.AuthEnabled, s.Meter, s.OpenByDefault)
+		}
+		if !maps.Equal(s.Checksums, built("--auth-enabled="+strconv.FormatBool(tc.on)).Checksums) {
+			t.Errorf("%v: the checksums differ from those of a node that states the same", tc.args)
 		}
 	}
 }

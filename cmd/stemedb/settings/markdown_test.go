@@ -42,7 +42,7 @@ looks for a cluster at the ` + "`join`" + ` addresses, and bootstraps a new one 
 | 0 | The node shut down cleanly after a signal. |
 | 1 | Startup or shutdown failed, or a second signal interrupted the shutdown. |
 | 2 | The process crashed, for example on a failing disk. A restart may help. |
-| 78 | The command line or a setting is wrong. |
+| 78 | The command line or a setting is wrong, or the database has API keys and neither auth-enabled nor a root key is set. |
 | 79 | The node failed and its data needs attention. The last log line says why. |
 `)
 	return b.String()

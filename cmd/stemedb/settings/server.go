@@ -15,6 +15,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"strings"
 	"time"
 
@@ -58,6 +59,8 @@ type Server struct {
 	AcceptV1        bool
 	AgeByClass      bool
 	AuthEnabled     bool
+	// OpenByDefault says that authentication is off only because neither auth-enabled nor a root key is given.
+	OpenByDefault   bool
 	AuthOpenDocs    bool
 	AuthOpenMetrics bool
 	RootAPIKey      string
@@ -107,8 +110,8 @@ type Server struct {
 	backupIdentityFile           string
 	backupAllowUnencrypted       bool
 
-	bootstrapByJoin            bool
-	meter, admission, breakers *bool
+	bootstrapByJoin                  bool
+	auth, meter, admission, breakers *bool
 }
 
 // inPlainWords replaces the wording of Go's parsers by what a kind of setting takes.
@@ -136,11 +139,30 @@ func Build(effective []Effective) (*Server, error) {
 	if err := errors.Join(errs...); err != nil {
 		return nil, err
 	}
+
+	s.AuthEnabled = RequireAPIKeys(effective)
+	s.OpenByDefault = s.auth == nil && !s.AuthEnabled
 	if err := s.finish(); err != nil {
 		return nil, err
 	}
 	s.Checksums = checksums(effective, s.AuthEnabled)
 	return s, nil
+}
+
+// RequireAPIKeys returns the value of auth-enabled or, if it has none, whether a root key is given.
+func RequireAPIKeys(effective []Effective) bool {
+	rootKey := false
+	for _, e := range effective {
+		switch {
+		case e.Value == "":
+		case e.Name == "auth-enabled":
+			on, _ := strconv.ParseBool(e.Value) // Build refuses a wrong value
+			return on
+		case e.Name == "root-api-key", e.Name == "root-api-key-file":
+			rootKey = true
+		}
+	}
+	return rootKey
 }
 
 // finish derives what depends on several settings and checks the whole.
@@ -429,7 +451,7 @@ func (s *Server) checkExposure() error {
 	}
 	var errs []error
 	if !s.AuthEnabled {
-		errs = append(errs, beyondLoopback("http-addr", s.HTTPAddr, "authentication is off (auth-enabled)"))
+		errs = append(errs, beyondLoopback("http-addr", s.HTTPAddr, "authentication is off (root-api-key, auth-enabled)"))
 	}
 	if s.Node.TLS == nil {
 		errs = append(errs, beyondLoopback("cluster-addr", s.Node.ClusterAddr, "node-to-node TLS is off (tls-cert, tls-key, tls-ca)"))
