@@ -20,6 +20,12 @@ eventually() {
   done
 }
 
+use_root_key() {
+  STEMEDB_API_KEY=$(cat /etc/stemedb/root.key)
+  export STEMEDB_API_KEY
+  stemectl cluster wait
+}
+
 # import_well NAME: two surveys that disagree.
 import_well() {
   printf 'well,survey,depth\n%s,spring,41.5\n%s,autumn,44.5\n' "$1" "$1" >wells.csv

@@ -16,6 +16,7 @@ nothing_runs() {
   fails systemctl is-active "${units[@]}"
   test -z "$(find /etc/systemd/system -path '*.wants/stemedb*')"
 }
+status_for() { setpriv --reuid "$1" curl -s -o /dev/null -w '%{http_code}' "http://localhost:18180$2"; }
 eventually systemctl is-active test.target
 
 : Installing starts nothing.
@@ -26,13 +27,25 @@ says 'stemedb 700' stat -c '%U %a' /var/lib/stemedb
 says --bootstrap-expect man stemedb-serve
 says stemectl bash -c '. /usr/share/bash-completion/completions/stemectl; complete -p'
 
-: Start, import, ask, open the console.
+: Start, import, ask. Only the holder of the new root key gets in.
+says 'root:stemedb 640' stat -c '%U:%G %a' /etc/stemedb/root.key /etc/stemedb/settings.env
 systemctl enable --now stemedb
+use_root_key
 import_well North
+says 401 status_for nobody /v1/subjects
+says 401 status_for root /v1/subjects
 knows_well North
 stemectl export wells.xlsx
 stemectl import wells.xlsx --subject-column subject --source-column source_hash --predicate copied --object-column value
 says 44.5 stemectl skeptic --subject North --predicate copied
+
+: Without API keys the node serves only its own user and root, although its unit forbids netlink.
+echo STEMEDB_AUTH_ENABLED=false >>/etc/stemedb/settings.env
+systemctl restart stemedb
+eventually says 200 status_for nobody /readyz
+says 200 status_for nobody /metrics
+says 403 status_for nobody /v1/subjects
+says 200 status_for stemedb /v1/subjects
 says '<form' curl -fsS -H 'Accept: text/html' http://localhost:18180/
 says 44.5 curl -fsS 'http://localhost:18180/console/question?subject=North&predicate=depth'
 
@@ -48,6 +61,7 @@ test "$(grep Seccomp_filters "$process/status")" != "$(grep Seccomp_filters /pro
 echo '# edited' >>/etc/stemedb/settings.env
 says 'systemctl restart stemedb' install_from /next
 grep edited /etc/stemedb/settings.env
+test "$(grep -c ROOT_API_KEY /etc/stemedb/settings.env)" = 1
 serves_version() { curl -fsS http://localhost:18180/metrics | grep "^stemedb_build_info.*,version=\"$1\""; }
 systemctl is-enabled stemedb
 systemctl restart stemedb
@@ -57,10 +71,10 @@ knows_well North
 : The settings for a cluster, with TLS and API keys.
 stemedb certs ca --out ca
 stemedb certs node --ca ca --name node1 --host localhost --host 127.0.0.1 --out node1
-for key in gossip root; do head -c 32 /dev/urandom | sha256sum | cut -c-64 >$key.key; done
-install -m 640 -g stemedb node1/* gossip.key root.key /etc/stemedb/
+head -c 32 /dev/urandom | sha256sum | cut -c-64 >gossip.key
+install -m 640 -g stemedb node1/* gossip.key /etc/stemedb/
 sed 's/=db1.*/=localhost/; s/EXPECT=3/EXPECT=1/' /usr/share/stemedb/cluster.env >/etc/stemedb/settings.env
-sed -i "s/^#STEME/STEME/; s/db1.*/localhost:18180/; s/API_KEY=/&$(cat root.key)/" /etc/stemedb/backup.env
+sed -i "s/^#STEME/STEME/; s/db1.*/localhost:18180/" /etc/stemedb/backup.env
 systemctl restart stemedb
 set -a && . /etc/stemedb/backup.env && set +a
 eventually stemectl keys list
@@ -89,12 +103,14 @@ test -s /etc/stemedb/root.key
 install_from /next
 nothing_runs
 systemctl start stemedb
+use_root_key
 knows_well South
 
 : The backups hold both imports.
 systemctl stop stemedb
 rm -r /var/lib/stemedb
 systemctl start stemedb
+stemectl cluster wait
 fails knows_well North
 backups=(/var/backups/stemedb/stemedb-backup-*)
 test "${#backups[@]}" = 2
