@@ -81,12 +81,10 @@ The scenarios, with their default load and their targets:
   concurrent  1,000 claims a second, 100 readers with 1,000 reads a second, each
               alone and both together for 30 s; together, the median of reads
               less than doubles, their p99 < 50 ms, that of writes < 200 ms
-  readers     one reader and 100 readers, each with 10 reads a second, in 5 rounds
-              of 20 s; 1,000 reads on each side, p99 less than doubles; it is not
-              a part of all
-  contention  the same in rounds of 10 s, but the one reader sends 1,000 reads a
-              second too, and both sides must hold that rate; it also reports 100
-              readers that do not pause; it is not a part of all
+  contention  one reader and 100 readers, each side with 1,000 reads a second, in 5
+              rounds of 10 s; both sides hold that rate, and the p99 less than
+              doubles; it also reports 100 readers that do not pause; it is not a
+              part of all
   mixed       one write in five operations, closed loop, 30 s; p99 < 200 ms
   hotspot     every claim on one (subject, predicate), closed loop, 30 s; p99 < 200 ms
   failover    500 claims a second for 20 s, the leader killed after half of it;
@@ -149,7 +147,7 @@ asked for and quotas are on.`,
 	f.BoolVar(&o.ReportSpeed, "report-speed", false, "only report latencies and rates; lost claims, failed requests and growing memory still fail the run")
 	f.StringVar(&o.APIKey, "api-key", "", "API key, sent as X-API-Key (default: the variable "+apiKeyVar+")")
 	f.StringVar(&ca, "ca", "", "PEM file with the CA certificates to trust for https (default: the system's)")
-	f.StringSliceVar(&o.Scenarios, "scenario", o.Scenarios, "baseline, sustained, concurrent, mixed, hotspot, failover, all (those six), readers or contention; several in a list")
+	f.StringSliceVar(&o.Scenarios, "scenario", o.Scenarios, "baseline, sustained, concurrent, mixed, hotspot, failover, all (those six) or contention; several in a list")
 	chosen(f, func() {
 		f.StringSliceVar(&durations, "duration", nil, "how long each phase runs (baseline ends by --assertions); SCENARIO=DURATION for one of several")
 	})
@@ -163,7 +161,7 @@ asked for and quotas are on.`,
 		f.IntVar(&o.Assertions, "assertions", o.Assertions, "end each phase after this many claims")
 	})
 	chosen(f, func() { f.IntVar(&o.Readers, "readers", o.Readers, "number of readers that run alongside the writers") })
-	f.IntVar(&o.Rounds, "rounds", 0, "run the phases of concurrent, readers and contention this often (5 or more), each once the nodes have caught up, and judge the medians")
+	f.IntVar(&o.Rounds, "rounds", 0, "run the phases of concurrent and contention this often (5 or more), each once the nodes have caught up, and judge the medians")
 	f.IntVar(&o.Batch, "batch", o.Batch, "number of claims per request")
 	chosen(f, func() {
 		f.IntVar(&o.Concurrency, "concurrency", o.Concurrency, "maximum number of concurrent write requests; 16 in a closed loop, 256 in an open one")

@@ -82,7 +82,7 @@ func TestWrongCommandLines(t *testing.T) {
 		{[]string{"--readers", "0"}, "--readers"},
 		{[]string{"--assertions", "-1"}, "--assertions"},
 		{[]string{"--scenario", "concurrent", "--rounds", "4"}, "5 or more"},
-		{[]string{"--rounds", "5"}, "only the scenarios concurrent, readers and contention"},
+		{[]string{"--rounds", "5"}, "only the scenarios concurrent and contention"},
 		{[]string{"surplus"}, "surplus"},
 	} {
 		_, err := execute(t, c.args...)

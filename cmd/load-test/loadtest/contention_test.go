@@ -34,7 +34,7 @@ func TestALoneReaderAtTheFullRateSendsEveryKindOfReadToEveryNode(t *testing.T) {
 	s.ledger.acknowledge(0)
 
 	var got []string
-	for _, p := range []phasePlan{oneBusyReader, allReaders, unpausedReaders} {
+	for _, p := range []phasePlan{oneReader, allReaders, unpausedReaders} {
 		l := s.readLoad(p.readers)
 		got = append(got, fmt.Sprintf("%d at %g", l.Workers, l.Rate))
 	}
@@ -71,7 +71,7 @@ func TestContentionIsJudgedOnlyIfBothSidesHoldTheRate(t *testing.T) {
 		"all fall behind":      {reads(1000, 300), reads(989, 500), reads(5000, 40), []string{"rate held by all readers"}},
 		"slow without a pause": {reads(1000, 1), reads(1000, 1), reads(300, 900), nil},
 	} {
-		round := []*Phase{{Name: oneBusyReader.name, Reads: c.one}, {Name: allReaders.name, Reads: c.all}, {Name: unpausedReaders.name, Reads: c.unpaused}}
+		round := []*Phase{{Name: oneReader.name, Reads: c.one}, {Name: allReaders.name, Reads: c.all}, {Name: unpausedReaders.name, Reads: c.unpaused}}
 
 		var missed []string
 		values := map[string]float64{}

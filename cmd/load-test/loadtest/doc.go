@@ -25,7 +25,7 @@
 //   - Reads alternate between a claim by its hash, the skeptic's answer to a question,
 //     and ten claims on a subject. Each is about a claim that is chosen at random.
 //   - With Options.Rounds, the scenario concurrent repeats its three phases, and each latency is
-//     the median of those of the rounds. The scenarios readers and contention always run in rounds.
+//     the median of those of the rounds. The scenario contention always runs in rounds.
 //     The lone reader of the first reads as often as each of the many, so it mostly meets a CPU
 //     that sleeps. That of the second reads as often as all of them, one request at a time, so
 //     that only the number of readers differs. In rounds the tester keeps out of the

@@ -21,20 +21,19 @@ const (
 	Mixed      = "mixed"      // one write in five operations
 	Hotspot    = "hotspot"    // every claim on one (subject, predicate)
 	Failover   = "failover"   // the leader is killed on the way
-	Readers    = "readers"    // one reader and many readers in turn, without writes
 	Contention = "contention" // the same, but the one reader sends as many reads as the many
 	All        = "all"
 )
 
-// Scenarios are those that All stands for. Readers and Contention are not among them, because a short duration
+// Scenarios are those that All stands for. Contention is not among them, because a short duration
 // would leave them too few reads.
 var Scenarios = []string{Baseline, Sustained, Concurrent, Mixed, Hotspot, Failover}
 
 // knownScenarios are those that can be named, in the order in which they run.
-var knownScenarios = []string{Baseline, Sustained, Concurrent, Readers, Contention, Mixed, Hotspot, Failover}
+var knownScenarios = []string{Baseline, Sustained, Concurrent, Contention, Mixed, Hotspot, Failover}
 
 // scenariosWithRounds are those that Options.Rounds is for.
-var scenariosWithRounds = []string{Concurrent, Readers, Contention}
+var scenariosWithRounds = []string{Concurrent, Contention}
 
 // readsOfAReader is how many reads a second each of the many readers sends by default.
 const readsOfAReader = 10
@@ -170,7 +169,7 @@ func (o *Options) checkNumbers() error {
 	case o.Rounds != 0 && o.Rounds < leastRounds:
 		return fmt.Errorf("--rounds %d: give %d or more, so that the median says something", o.Rounds, leastRounds)
 	case o.Rounds != 0 && !slices.ContainsFunc(o.Scenarios, func(s string) bool { return slices.Contains(scenariosWithRounds, s) }):
-		return errors.New("--rounds: only the scenarios concurrent, readers and contention have rounds, so add one of them to --scenario")
+		return errors.New("--rounds: only the scenarios concurrent and contention have rounds, so add one of them to --scenario")
 	case !slices.Contains([]string{"linearizable", "bounded", "local"}, o.Consistency):
 		return fmt.Errorf("--consistency %q is none of linearizable, bounded, local", o.Consistency)
 	}
@@ -230,7 +229,6 @@ func (o *Options) plan(scenario string) plan {
 		Baseline:   {assertions: 10_000},
 		Sustained:  {duration: 5 * time.Minute, rate: 1000},
 		Concurrent: {duration: 30 * time.Second, rate: 1000, readRate: 1000, readers: 100, rounds: o.Rounds, calm: calmFor, settle: settleFor},
-		Readers:    {duration: 20 * time.Second, assertions: 10_000, readers: 100, rounds: max(o.Rounds, leastRounds), calm: calmFor, settle: settleFor},
 		Contention: {duration: 10 * time.Second, assertions: 10_000, readers: 100, rounds: max(o.Rounds, leastRounds), calm: calmFor, settle: settleFor},
 		Mixed:      {duration: 30 * time.Second},
 		Hotspot:    {duration: 30 * time.Second},
@@ -245,7 +243,7 @@ func (o *Options) plan(scenario string) plan {
 	choose(&p.assertions, o.Assertions)
 	choose(&p.rate, o.Rate)
 	choose(&p.readers, o.Readers)
-	if scenario == Readers || scenario == Contention {
+	if scenario == Contention {
 		p.readRate = float64(readsOfAReader * p.readers)
 	}
 	choose(&p.readRate, o.ReadRate)

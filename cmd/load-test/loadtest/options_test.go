@@ -56,23 +56,23 @@ func TestAllLeavesTheFailoverOfAGivenClusterOut(t *testing.T) {
 
 func TestReadersRunOnlyIfTheyAreNamed(t *testing.T) {
 	o := Defaults()
-	o.Scenarios = []string{Readers, Contention, All}
-	if _, err := o.Check(); err != nil || !slices.Equal(o.Scenarios, knownScenarios) || slices.Contains(Scenarios, Readers) || slices.Contains(Scenarios, Contention) {
+	o.Scenarios = []string{Contention, All}
+	if _, err := o.Check(); err != nil || !slices.Equal(o.Scenarios, knownScenarios) || slices.Contains(Scenarios, Contention) {
 		t.Errorf("%v, %v", o.Scenarios, err)
 	}
 }
 
 func TestReadersSendTenReadsASecondAndEnoughOfThem(t *testing.T) {
 	o := Defaults()
-	p := o.plan(Readers)
-	if p.readers != 100 || p.readRate != 1000 || readsOfAReader*p.duration.Seconds()*float64(p.rounds) < leastReads {
+	p := o.plan(Contention)
+	if p.readers != 100 || p.readRate != 1000 || p.readRate*p.duration.Seconds()*float64(p.rounds) < leastReads {
 		t.Errorf("by default: %+v", p)
 	}
-	o.Scenarios, o.Readers, o.Rounds = []string{Readers}, 30, 7
+	o.Scenarios, o.Readers, o.Rounds = []string{Contention}, 30, 7
 	if _, err := o.Check(); err != nil {
 		t.Fatal(err)
 	}
-	p = o.plan(Readers)
+	p = o.plan(Contention)
 	if p.readRate != 300 || p.rounds != 7 {
 		t.Errorf("30 readers in 7 rounds: %+v", p)
 	}

@@ -169,7 +169,7 @@ func (r *Result) plots() []template.HTML {
 				m.over("p50", func(w Window) float64 { return w.P50 }), m.over("p99", func(w Window) float64 { return w.P99 }),
 				m.over("max", func(w Window) float64 { return w.Max }),
 			}
-			if r.Scenario != Failover && r.Scenario != Concurrent && r.Scenario != Readers {
+			if r.Scenario != Failover && r.Scenario != Concurrent && r.Scenario != Contention {
 				latency.limit = latencyLimitMS
 			}
 			all = append(all, latency.svg())

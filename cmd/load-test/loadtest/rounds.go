@@ -48,22 +48,19 @@ type readerPlan int
 
 const (
 	allAtTheRate readerPlan = iota
-	oneAtItsShare
 	oneAtTheRate
 	allWithoutPauses
 )
 
-// The phases of the scenarios concurrent, readers and contention.
+// The phases of the scenarios concurrent and contention.
 var (
 	writersAlone = phasePlan{name: "writers alone", write: true}
 	readersAlone = phasePlan{name: "readers alone", read: true}
 	bothLoads    = phasePlan{name: "both", write: true, read: true}
 
-	claimsToRead = phasePlan{name: "claims to read", write: true}
-	oneReader    = phasePlan{name: "one reader", read: true, readers: oneAtItsShare}
-	allReaders   = phasePlan{name: "all readers", read: true}
-
-	oneBusyReader   = phasePlan{name: "one reader", read: true, readers: oneAtTheRate}
+	claimsToRead    = phasePlan{name: "claims to read", write: true}
+	oneReader       = phasePlan{name: "one reader", read: true, readers: oneAtTheRate}
+	allReaders      = phasePlan{name: "all readers", read: true}
 	unpausedReaders = phasePlan{name: "readers without pauses", read: true, readers: allWithoutPauses}
 
 	concurrentPhases = []phasePlan{writersAlone, readersAlone, bothLoads}
@@ -104,10 +101,10 @@ func ConcurrentRound(ctx context.Context, urls []string, duration time.Duration)
 	return result.Phases[slices.Index(concurrentPhases, readersAlone)], result.Phases[slices.Index(concurrentPhases, bothLoads)], nil
 }
 
-// compareReaders stores claims, and then lets the readers of some phases read them in turn.
-func (s *scenario) compareReaders(ctx context.Context, phases ...phasePlan) error {
+// contention stores claims, and then lets one reader and many read them in turn.
+func (s *scenario) contention(ctx context.Context) error {
 	s.phase(ctx, claimsToRead)
-	return s.inRounds(ctx, phases, time.Now().Add(s.plan.settle))
+	return s.inRounds(ctx, []phasePlan{oneReader, allReaders, unpausedReaders}, time.Now().Add(s.plan.settle))
 }
 
 // inRounds repeats the phases, and begins no earlier than settled. Each phase starts on idle

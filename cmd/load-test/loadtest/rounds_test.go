@@ -204,7 +204,7 @@ func TestRoundsAreJudgedByTheirMedians(t *testing.T) {
 	}
 }
 
-func TestOneReaderReadsAsOftenAsEachOfMany(t *testing.T) {
+func TestOneReaderReadsAsOftenAsAllTogether(t *testing.T) {
 	n := serveNode(t, func(w http.ResponseWriter, r *http.Request) {
 		switch r.URL.Path {
 		case "/metrics":
@@ -223,7 +223,7 @@ func TestOneReaderReadsAsOftenAsEachOfMany(t *testing.T) {
 	})
 	o := Defaults()
 	o.Duration, o.Assertions, o.Rate, o.Readers, o.ReadRate, o.Concurrency = 8*time.Millisecond, 4, 1000, 4, 1000, 2
-	s := &scenario{name: Readers, options: &o, plan: o.plan(Readers), nodes: n, progress: &progress{}, result: &Result{}}
+	s := &scenario{name: Contention, options: &o, plan: o.plan(Contention), nodes: n, progress: &progress{}, result: &Result{}}
 	s.plan.calm, s.plan.settle = time.Millisecond, time.Millisecond
 	if err := s.prepare(t.Context()); err != nil {
 		t.Fatal(err)
@@ -234,13 +234,16 @@ func TestOneReaderReadsAsOftenAsEachOfMany(t *testing.T) {
 	}
 	var got []string
 	for _, p := range s.result.Phases {
+		if strings.HasPrefix(p.Name, unpausedReaders.name) { // whose number depends on the machine
+			continue
+		}
 		for _, m := range p.measurements() {
 			got = append(got, fmt.Sprintf("%s: %d %ss by %d", p.Name, m.Operations, m.Kind, m.Workers))
 		}
 	}
 	want := []string{"claims to read: 4 writes by 2"}
 	for round := 1; round <= leastRounds; round++ {
-		want = append(want, fmt.Sprintf("one reader, round %d: 2 reads by 1", round), fmt.Sprintf("all readers, round %d: 8 reads by 4", round))
+		want = append(want, fmt.Sprintf("one reader, round %d: 8 reads by 1", round), fmt.Sprintf("all readers, round %d: 8 reads by 4", round))
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("the phases are %q, want %q", got, want)

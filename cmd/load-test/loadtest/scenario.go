@@ -140,10 +140,8 @@ func (s *scenario) phases(ctx context.Context) error {
 	switch s.name {
 	case Concurrent:
 		return s.concurrent(ctx)
-	case Readers:
-		return s.compareReaders(ctx, oneReader, allReaders)
 	case Contention:
-		return s.compareReaders(ctx, oneBusyReader, allReaders, unpausedReaders)
+		return s.contention(ctx)
 	case Mixed:
 		s.mixed(ctx)
 	case Failover:
@@ -179,8 +177,6 @@ func (s *scenario) readLoad(readers readerPlan) Load {
 
 	switch readers {
 	case allAtTheRate:
-	case oneAtItsShare:
-		l.Workers, l.Rate = 1, l.Rate/float64(l.Workers)
 	case oneAtTheRate:
 		// It asks the nodes in turn, as the many do, because a follower answers later than the leader.
 		connections := uint64(min(len(s.nodes.urls), len(s.readers)))

@@ -63,8 +63,6 @@ func judge(r *Result) []Target {
 	switch r.Scenario {
 	case Concurrent:
 		return append(targets, judgeConcurrent(r.Phases)...)
-	case Readers:
-		return append(targets, judgeReaders(r.Phases)...)
 	case Contention:
 		return append(targets, judgeContention(r.Phases)...)
 	case Failover:
@@ -198,7 +196,7 @@ func judgeReaders(phases []*Phase) []Target {
 // judgeContention compares all readers with one that sends as many reads. Both sides must hold the rate: a lone
 // reader that falls behind waits for itself, which would flatter the ratio.
 func judgeContention(phases []*Phase) []Target {
-	one, _ := latenciesIn(phases, oneBusyReader)
+	one, _ := latenciesIn(phases, oneReader)
 	all, _ := latenciesIn(phases, allReaders)
 	unpaused, _ := latenciesIn(phases, unpausedReaders)
 	return append(judgeReaders(phases),

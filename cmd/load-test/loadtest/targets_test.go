@@ -26,10 +26,9 @@ func sound(scenario string) *Result {
 	switch scenario {
 	case Concurrent:
 		r.Phases = []*Phase{{Name: "writers alone", Writes: m(KindWrite)}, {Name: "readers alone", Reads: m(KindRead)}, {Name: "both", Writes: m(KindWrite), Reads: m(KindRead)}}
-	case Readers:
-		r.Phases = []*Phase{{Name: "claims to read", Writes: m(KindWrite)}, {Name: "one reader, round 1", Reads: m(KindRead)}, {Name: "all readers, round 1", Reads: m(KindRead)}}
 	case Contention:
-		r.Phases = append(sound(Readers).Phases, &Phase{Name: "readers without pauses, round 1", Reads: m(KindRead)})
+		r.Phases = []*Phase{{Name: "claims to read", Writes: m(KindWrite)}, {Name: "one reader, round 1", Reads: m(KindRead)}, {Name: "all readers, round 1", Reads: m(KindRead)}}
+		r.Phases = append(r.Phases, &Phase{Name: "readers without pauses, round 1", Reads: m(KindRead)})
 	case Mixed:
 		r.Phases = []*Phase{{Writes: m(KindWrite), Reads: m(KindRead)}}
 	default:
@@ -61,7 +60,7 @@ func TestReportedSpeedDoesNotDecide(t *testing.T) {
 		"behind":        {Sustained, func(r *Result) { r.Phases[0].Writes.PerSecond = 700 }, true},
 		"slowed down":   {Concurrent, func(r *Result) { r.Phases[2].Reads.P99 = 80 }, true},
 		"bad windows":   {Sustained, func(r *Result) { r.Phases[0].Writes.Series[0].P99 = 900 }, true},
-		"few reads":     {Readers, func(r *Result) { r.Phases[1].Reads.Operations = 999 }, false},
+		"few reads":     {Contention, func(r *Result) { r.Phases[1].Reads.Operations = 999 }, false},
 		"lost":          {Baseline, func(r *Result) { r.Verification.Lost = 1 }, false},
 		"unread":        {Baseline, func(r *Result) { r.Verification.Unread = 1 }, false},
 		"a failed read": {Concurrent, func(r *Result) { r.Phases[2].Reads.Failed = 1 }, false},
@@ -158,13 +157,13 @@ func TestEachFaultMissesItsTarget(t *testing.T) {
 		{"no reads alone", Concurrent, func(r *Result) { r.Phases[1].Reads.Operations = 0 }, "read median under both"},
 		{"no loaded reads", Concurrent, func(r *Result) { last(r).Reads.Operations = 0 }, "read p99 under both"},
 		{"no loaded writes", Concurrent, func(r *Result) { last(r).Writes.Operations = 0 }, "write p99 under both"},
-		{"many readers almost double the p99", Readers, func(r *Result) { last(r).Reads.P99 = 19.9 }, ""},
-		{"many readers double the p99", Readers, func(r *Result) { last(r).Reads.P99 = 20 }, "read p99 of all readers"},
-		{"just enough reads", Readers, func(r *Result) { r.Phases[1].Reads.Operations, last(r).Reads.Operations = 1000, 1000 }, ""},
-		{"one reader reads too little", Readers, func(r *Result) { r.Phases[1].Reads.Operations = 999 }, "number of reads by one"},
-		{"all readers read too little", Readers, func(r *Result) { last(r).Reads.Operations = 999 }, "number of reads by all"},
-		{"no lone reader", Readers, func(r *Result) { r.Phases = slices.Delete(r.Phases, 1, 2) }, "read p99 of all readers"},
-		{"a failed read of many", Readers, func(r *Result) { last(r).Reads.Failed = 1 }, "read failed requests"},
+		{"many readers almost double the p99", Contention, func(r *Result) { r.Phases[2].Reads.P99 = 19.9 }, ""},
+		{"many readers double the p99", Contention, func(r *Result) { r.Phases[2].Reads.P99 = 20 }, "read p99 of all readers"},
+		{"just enough reads", Contention, func(r *Result) { r.Phases[1].Reads.Operations, r.Phases[2].Reads.Operations = 1000, 1000 }, ""},
+		{"one reader reads too little", Contention, func(r *Result) { r.Phases[1].Reads.Operations = 999 }, "number of reads by one"},
+		{"all readers read too little", Contention, func(r *Result) { r.Phases[2].Reads.Operations = 999 }, "number of reads by all"},
+		{"no lone reader", Contention, func(r *Result) { r.Phases = slices.Delete(r.Phases, 1, 2) }, "read p99 of all readers"},
+		{"a failed read of many", Contention, func(r *Result) { r.Phases[2].Reads.Failed = 1 }, "read failed requests"},
 		{"gap", Failover, func(r *Result) { last(r).Writes.LongestGapMS = 1200 }, "longest time without"},
 		{"gap just within", Failover, func(r *Result) { last(r).Writes.LongestGapMS = 1199 }, ""},
 	} {
