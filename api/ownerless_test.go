@@ -33,7 +33,7 @@ func TestKeysThatNobodyOwnsAreRefused(t *testing.T) {
 	if p.Field != "signatures[0].agent_id" || p.Fix == "" {
 		t.Errorf("%+v", p)
 	}
-	for _, agent := range assertion.OwnerlessAgents() {
+	for _, agent := range []assertion.AgentID{{}, {1}, {31: 0x80}, notCanonical()} {
 		a := claim()
 		a.Signatures = []assertion.Signature{{AgentID: agent, Version: assertion.SignatureV2}}
 		refused(t, f.assert(text(t, a)), http.StatusBadRequest, assertion.CodeAgentOwnerless)
@@ -56,7 +56,7 @@ func TestKeysThatNobodyOwnsAreRefused(t *testing.T) {
 			t.Errorf("%s: %+v", path, p)
 		}
 	}
-	alien := assertion.OwnerlessAgents()[47] // of no small order: its encoding is not canonical
+	alien := notCanonical()
 	refused(t, f.do(http.MethodPost, "/v1/trust/endorsements", text(t, assertion.Endorsement{AgentID: claimtest.Agent("alice"), Endorsed: alien, Timestamp: now, Signature: some}), jsonType),
 		http.StatusBadRequest, assertion.CodeEndorsementInvalid)
 	refused(t, f.do(http.MethodPost, "/v1/trust/seeds", text(t, assertion.Seeds{Agents: []assertion.AgentID{alien}}), jsonType), http.StatusBadRequest, assertion.CodeInvalidField)
@@ -153,4 +153,12 @@ func TestRestoreLeavesOutSignaturesOfNobody(t *testing.T) {
 	if stored := read[v1.AssertionDetail](t, f.get("/v1/assertions/"+claim().ContentHash().String()), http.StatusOK); len(stored.Signatures) != 1 || stored.Signatures[0].Ownerless {
 		t.Errorf("%+v", stored)
 	}
+}
+
+// notCanonical returns an id that is of no small order, but that no key pair has because of its encoding.
+func notCanonical() (id assertion.AgentID) {
+	for i := range id {
+		id[i] = 0xff
+	}
+	return id
 }

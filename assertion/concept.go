@@ -50,13 +50,6 @@ func IsConceptPath(s string) bool {
 	return true
 }
 
-// PathContains reports whether the concept path ancestor stands above
-// descendant: scheme://a contains scheme://a/b, not itself and not scheme://ab.
-func PathContains(ancestor, descendant string) bool {
-	return IsConceptPath(ancestor) && IsConceptPath(descendant) &&
-		len(descendant) > len(ancestor)+1 && strings.HasPrefix(descendant, ancestor) && descendant[len(ancestor)] == '/'
-}
-
 // ValueAliasFormat is the command format from which on an alias may have a Predicate.
 const ValueAliasFormat uint16 = 7
 

@@ -268,14 +268,6 @@ func TestConceptPaths(t *testing.T) {
 			t.Errorf("%q: %t", path, !want)
 		}
 	}
-	for _, pair := range []struct {
-		above, below string
-		want         bool
-	}{{"geo://us/mn", "geo://us/mn/minneapolis", true}, {"geo://us/mn", "geo://us/mno", false}, {"geo://us/mn", "geo://us/mn", false}, {"us/mn", "us/mn/x", false}} {
-		if PathContains(pair.above, pair.below) != pair.want {
-			t.Errorf("%q contains %q: %t", pair.above, pair.below, !pair.want)
-		}
-	}
 	for scheme, want := range map[string]SourceClass{"fda": Regulatory, "RFC": Regulatory, "ietf": Regulatory, "peer": Clinical, "pubmed": Clinical,
 		"code": Expert, "wiki": Expert, "community": Community, "blog": Anecdotal, "anon": Anecdotal} {
 		if class, ok := SchemeClass(scheme + "://x"); !ok || class != want {

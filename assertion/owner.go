@@ -43,27 +43,6 @@ func (a AgentID) Ownerless() bool {
 	return y == order8[0] || y == order8[1]
 }
 
-// OwnerlessAgents returns every id that is Ownerless: 48, of which 14 are of small
-// order.
-func OwnerlessAgents() (all []AgentID) {
-	order8 := ofOrder8()
-	ys := []coordinate{{0}, {1}, order8[0], order8[1]}
-	for i := range uint64(20) {
-		ys = append(ys, coordinate{lowestOfPrime - 1 + i, math.MaxUint64, math.MaxUint64, math.MaxInt64})
-	}
-	for _, y := range ys {
-		for _, sign := range []uint64{0, signOfX} {
-			var a AgentID
-			for i, word := range y {
-				binary.LittleEndian.PutUint64(a[8*i:], word)
-			}
-			binary.LittleEndian.PutUint64(a[24:], y[3]|sign)
-			all = append(all, a)
-		}
-	}
-	return all
-}
-
 // coordinate is the y of a point in four words, the lowest first.
 type coordinate [4]uint64
 

@@ -1,6 +1,8 @@
 package assertion
 
 import (
+	"encoding/binary"
+	"math"
 	"slices"
 	"testing"
 
@@ -24,8 +26,29 @@ func ownerlessByArithmetic(a AgentID) bool {
 	return point.IsSmallOrder() || *again.SetEdwardsPoint(&point) != encoded
 }
 
+// ownerlessAgents returns every id that is Ownerless: 48, of which 14 are of small
+// order.
+func ownerlessAgents() (all []AgentID) {
+	order8 := ofOrder8()
+	ys := []coordinate{{0}, {1}, order8[0], order8[1]}
+	for i := range uint64(20) {
+		ys = append(ys, coordinate{lowestOfPrime - 1 + i, math.MaxUint64, math.MaxUint64, math.MaxInt64})
+	}
+	for _, y := range ys {
+		for _, sign := range []uint64{0, signOfX} {
+			var a AgentID
+			for i, word := range y {
+				binary.LittleEndian.PutUint64(a[8*i:], word)
+			}
+			binary.LittleEndian.PutUint64(a[24:], y[3]|sign)
+			all = append(all, a)
+		}
+	}
+	return all
+}
+
 func TestOwnerlessAgentsAreThoseOfTheCurve(t *testing.T) {
-	all, distinct, small := OwnerlessAgents(), map[AgentID]bool{}, 0
+	all, distinct, small := ownerlessAgents(), map[AgentID]bool{}, 0
 	for _, a := range all {
 		distinct[a] = true
 		if !a.Ownerless() || a.Owned() || !ownerlessByArithmetic(a) {
@@ -47,7 +70,7 @@ func TestOwnerlessIsWhatTheCurveSays(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		a := AgentOf(testKey(rapid.Byte().Draw(t, "key")))
 		if rapid.Bool().Draw(t, "near") {
-			a = rapid.SampledFrom(OwnerlessAgents()).Draw(t, "agent")
+			a = rapid.SampledFrom(ownerlessAgents()).Draw(t, "agent")
 			a[rapid.SampledFrom([]int{0, 0, 0, 1, 7, 8, 16, 24, 30, 31}).Draw(t, "byte")] ^= rapid.Byte().Draw(t, "change")
 		}
 		if got, want := a.Ownerless(), ownerlessByArithmetic(a); got != want {

@@ -59,14 +59,6 @@ type ConstraintsResult struct {
 	Conflicts []string
 }
 
-// Constraints resolves the three questions of a subject together. Values of one
-// predicate do not exclude each other: each is a constraint of its own, and is
-// contradicted only by what another predicate says of the same thing. It reads
-// the tallies, which are given by predicate. They do not tell guesses apart, as ConstraintsOf does.
-func Constraints(tallies map[string]*assertion.Tally) ConstraintsResult {
-	return inOrder(constraintsIn(tallies))
-}
-
 // constraintsIn returns the things that some tallies name, each with the verdict by its support.
 func constraintsIn(tallies map[string]*assertion.Tally) map[assertion.ObjectValue]*Constraint {
 	things := map[assertion.ObjectValue]*Constraint{}

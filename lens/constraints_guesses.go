@@ -7,7 +7,8 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// ConstraintsOf is Constraints for the inputs of the three questions, which are given by predicate. It leaves out
+// ConstraintsOf resolves the three questions of a subject together, from their inputs by predicate. Values of one predicate
+// do not exclude each other: each is contradicted only by what another predicate says of the same thing. It leaves out
 // the values that are denied, and ageing lets no guess win between what asks for a thing and what forbids it.
 // If that may be at stake, it calls weigh for each input from sums, to get one with the claims.
 func ConstraintsOf(inputs map[string]Input, weigh func(predicate string) (Input, error)) (ConstraintsResult, error) {

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/lens"
 )
 
@@ -22,13 +21,16 @@ func TestWhichConstraintHolds(t *testing.T) {
 		{"a sure=0.4: x", "b sure=0.7: x", "c sure=0.5: x", []string{"requires x"}, 1},
 		{"a sure=0: x", "b sure=0: y", "c sure=0: z", []string{"must_use x", "forbidden y", "requires z"}, 0},
 	} {
-		tallies := map[string]*assertion.Tally{}
+		inputs := map[string]lens.Input{}
 		for predicate, claims := range map[string]string{lens.MustUse: c.mustUse, lens.Forbidden: c.forbidden, lens.Requires: c.requires} {
 			if claims != "" {
-				tallies[predicate] = weigh(story(t, claims), lens.Rules{}).Tally
+				inputs[predicate] = weigh(story(t, claims), lens.Rules{})
 			}
 		}
-		r := lens.Constraints(tallies)
+		r, err := lens.ConstraintsOf(inputs, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
 		var got []string
 		for _, constraint := range r.Constraints {
 			got = append(got, fmt.Sprint(constraint.Verdict, " ", constraint.Object))

@@ -90,15 +90,6 @@ func TestTheFiguresOfEachValue(t *testing.T) {
 	if want := []string{"1: 0.60, share 0.88, 1 voices, 30d", "2: 0.08, share 0.12, 2 voices, 0d", "3: 0.08, share 0.00, 1 voices, 9d"}; !slices.Equal(got, want) {
 		t.Errorf("got %q\nwant %q", got, want)
 	}
-	if class, ok := in.StrongestClass(j); class != assertion.Regulatory || !ok {
-		t.Errorf("the strongest class is %s (%t)", class, ok)
-	}
-	if _, ok := in.StrongestClass(&lens.Judgement{}); ok {
-		t.Error("no answer has a strongest class")
-	}
-	if class, _ := in.StrongestClass(&lens.Judgement{Shown: j.Rivals}); class != assertion.Anecdotal {
-		t.Errorf("the strongest class of the rival is %s", class)
-	}
 }
 
 func TestWhichValuesHold(t *testing.T) {

@@ -178,13 +178,15 @@ func TestEpochUncoversEarlierClaims(t *testing.T) {
 // = 0.125 is overruled by forbidden 0.45 × 0.5 = 0.225.
 func TestGoldenConstraints(t *testing.T) {
 	tls, md5, sha := assertion.Reference("TLS"), assertion.Reference("MD5"), assertion.Reference("SHA-1")
-	tally := func(all ...said) *assertion.Tally { return input(all...).Tally }
-	result := lens.Constraints(map[string]*assertion.Tally{
-		lens.MustUse: tally(said{"r", "1", tls, assertion.Regulatory, 0.8, 0, 1}),
-		lens.Forbidden: tally(said{"e", "2", tls, assertion.Expert, 0.8, 0, 2}, said{"e", "2b", md5, assertion.Expert, 0.9, 0, 3},
+	result, err := lens.ConstraintsOf(map[string]lens.Input{
+		lens.MustUse: input(said{"r", "1", tls, assertion.Regulatory, 0.8, 0, 1}),
+		lens.Forbidden: input(said{"e", "2", tls, assertion.Expert, 0.8, 0, 2}, said{"e", "2b", md5, assertion.Expert, 0.9, 0, 3},
 			said{"f", "3", sha, assertion.Expert, 0.5, 0, 4}),
-		lens.Requires: tally(said{"c", "4", sha, assertion.Community, 0.5, 0, 5}),
-	})
+		lens.Requires: input(said{"c", "4", sha, assertion.Community, 0.5, 0, 5}),
+	}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
 	verdicts := map[assertion.ObjectValue]lens.Verdict{}
 	for _, c := range result.Constraints {
 		verdicts[c.Object] = c.Verdict

@@ -482,13 +482,3 @@ func (in *Input) Spellings(v Value) []assertion.ObjectValue {
 	}
 	return append([]assertion.ObjectValue{v.Object}, in.Tally.Others[v.Object]...)
 }
-
-// StrongestClass returns the strongest source class behind the first shown value of a Judgement.
-func (in *Input) StrongestClass(j *Judgement) (class assertion.SourceClass, ok bool) {
-	for _, c := range in.candidates() {
-		if len(j.Shown) > 0 && (c.Object == j.Shown[0].Object || j.Preferred != nil && slices.Contains(c.Others, j.Shown[0].Object)) {
-			return c.Tiers[0].Class, true
-		}
-	}
-	return class, false
-}

@@ -142,9 +142,6 @@ func TestAPreferredValueIsFoundInEverySpelling(t *testing.T) {
 	if behind := in.Behind(whole.Judgement.Shown[0], 5); len(behind) != 3 {
 		t.Errorf("%d claims are behind it", len(behind))
 	}
-	if class, ok := in.StrongestClass(whole.Judgement); !ok || class != assertion.Regulatory {
-		t.Errorf("its strongest class is %v (%v)", class, ok)
-	}
 }
 
 func TestTheLensOfADescription(t *testing.T) {

@@ -5,7 +5,6 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/lens"
-	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
 func TestAReceiptNamesTheRulesThatMadeIt(t *testing.T) {
