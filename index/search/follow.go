@@ -101,7 +101,7 @@ func (f *follower) readCheckpoint(s *Snapshot) (err error) {
 		}
 	}
 	// Without two names to compare, the fingerprint decides which embeddings stay.
-	if f.at.Format < oldestFormat || f.at.Format > formatVersion || f.at.Model != model && f.at.Model != "" && model != "" {
+	if f.at.Format != formatVersion || f.at.Model != model && f.at.Model != "" && model != "" {
 		return fmt.Errorf("%w: it was built by another version or with another embedding model", errUnusable)
 	}
 	f.at.Model = cmp.Or(model, f.at.Model)

@@ -274,29 +274,3 @@ func TestAnIndexThatFailsOnAnEventIsBuiltAgain(t *testing.T) {
 	wait.For(t, "a second build", func() bool { return r.rebuilds.Load() == 2 })
 	r.mustEqualFresh()
 }
-
-func TestAnOlderIndexIsKeptUnlessTextIsLoose(t *testing.T) {
-	for _, loose := range []bool{false, true} {
-		view, err := newStore(t, &assertion.Predicate{Name: "phone", Values: assertion.ValuesOne, LooseText: loose}).db.View()
-		check(t, err)
-		at := checkpoint{Format: oldestFormat}
-		err = at.observe(view)
-		view.Close()
-		if errors.Is(err, errUnusable) != loose || (at.Format == formatVersion) == loose {
-			t.Errorf("loose text %t: format %d, %v", loose, at.Format, err)
-		}
-	}
-}
-
-func TestAnOlderIndexIsKeptUnlessDescriptionsOverlap(t *testing.T) {
-	for alias, overlaps := range map[string]bool{"tint": false, "hue": true} {
-		view, err := newStore(t, &assertion.Predicate{Name: "hue", LooseText: true}, &assertion.Predicate{Name: "colour", Aliases: []string{alias}}).db.View()
-		check(t, err)
-		at := checkpoint{Format: looseTextFormat}
-		err = at.observe(view)
-		view.Close()
-		if errors.Is(err, errUnusable) != overlaps {
-			t.Errorf("with the alias %s: %v", alias, err)
-		}
-	}
-}

@@ -19,7 +19,7 @@ import (
 
 const manifestName = "CURRENT"
 
-// segmentName is named as in version 0.3, so that a node which goes back to that version removes the file.
+// segmentName is the name of a segment's file.
 func segmentName(number uint64) string { return fmt.Sprintf("%012x.zap", number) }
 
 // manifest is a saved state. Its file has a checksum in front.

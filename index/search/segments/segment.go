@@ -38,7 +38,6 @@ func Exhausted(err error) bool {
 	return errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE) || errors.Is(err, syscall.ENOMEM)
 }
 
-// checksums are not those of version 0.3, which therefore deletes our segments as damaged ones of its own.
 var checksums = crc32.MakeTable(crc32.Castagnoli)
 
 // Segment is a set of documents with their terms. What its methods return is valid until the
