@@ -56,7 +56,7 @@ func logRecordsRoute() route {
 		id: "logRecords", summary: "Every leaf of the tree, with the record that this node stores for it",
 		description: "Streams NDJSON: a checkpoint, a line for each leaf and for each record without one, and `{\"end\":true}`. An answer without that line is not whole. It counts as an export while it runs.",
 		params: []paramDoc{{in: inQuery, name: "expired", schema: `{"type":"boolean","default":false}`, example: "true",
-			description: "The reader knows that the records of expired claims are missing. Without this, the request is refused once any claim has expired."}},
+			description: "Changes nothing. Clients of version 0.9 send it."}},
 		answers: []answerDoc{{http.StatusOK, "The lines.", v1.MediaNDJSON, ""}},
 		codes:   []string{v1.CodeOverloaded, v1.CodeHistoryExpired},
 	})
@@ -159,15 +159,8 @@ func explainUnprovable(v View, err error) error {
 
 func (s *Server) logRecords(c *call) error {
 	var head *v1.CheckpointResponse
-	knowsExpiry := c.query.flag("expired", false)
 	return s.streamState(c, c.query.signedRead(), assertion.Act{Action: "log_records"},
 		func(v View) (err error) {
-			if expired := v.Expiry().Expired; expired > 0 && !knowsExpiry {
-				return &fault.Error{Code: v1.CodeHistoryExpired,
-					Detail: fmt.Sprintf("%d replaced claims have expired, and a verifier before version 0.8 would report each of them as a lost record", expired),
-					Fix:    "upgrade the verifier, or check without --full; a program that allows for expired claims sends expired=true"}
-			}
-
 			head, err = s.prover.Checkpoint(c.waitContext(), v)
 			return err
 		},

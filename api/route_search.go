@@ -160,7 +160,7 @@ func (q *queryString) searchCursor(request v1.SearchRequest) find.SearchCursor {
 	for _, name := range []string{"subject", "predicate", "source", "source_hash", "source_class", "agent_id", "status", "min_similarity", "by"} {
 		fmt.Fprintln(asked, q.Get(name))
 	}
-	fmt.Fprint(asked, q.Get("time"), q.Get("agent_name")) // without these, nodes of version 0.3 get the same sum
+	fmt.Fprint(asked, q.Get("time"), q.Get("agent_name"))
 	from := find.SearchCursor{Search: asked.Sum32()}
 	if q.Has("cursor") {
 		q.refuse(from.Continue(q.Get("cursor")))

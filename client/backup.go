@@ -3,10 +3,8 @@ package client
 import (
 	"context"
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -25,7 +23,7 @@ type BackupOptions struct {
 	// asks for everything that the log still holds.
 	After, AfterTerm uint64
 	// AfterCommittedAt and AfterDigest are committed_at and digest in the manifest of that backup. With
-	// them, a node refuses to continue another history. Nodes before version 0.7 do not compare them.
+	// them, a node refuses to continue another history.
 	AfterCommittedAt uint64
 	AfterDigest      assertion.Hash
 	// SeparateErasures lets the node put the list of erasures into files beside the manifest.
@@ -59,25 +57,16 @@ func (c *Client) Backup(ctx context.Context, o BackupOptions) (*Backup, error) {
 		query.Set("after_term", strconv.FormatUint(o.AfterTerm, 10))
 	}
 
-	extended := maps.Clone(query)
 	if o.LogOnly && o.AfterCommittedAt != 0 {
-		extended.Set("after_committed_at", strconv.FormatUint(o.AfterCommittedAt, 10))
+		query.Set("after_committed_at", strconv.FormatUint(o.AfterCommittedAt, 10))
 	}
 	if o.LogOnly && !o.AfterDigest.IsZero() {
-		extended.Set("after_digest", o.AfterDigest.String())
+		query.Set("after_digest", o.AfterDigest.String())
 	}
 	if o.SeparateErasures {
-		extended.Set("separate_erasures", "true")
+		query.Set("separate_erasures", "true")
 	}
 
-	b, err := c.openBackup(ctx, extended)
-	if errors.Is(err, Code(v1.CodeUnknownParameter)) { // a node before version 0.7
-		return c.openBackup(ctx, query)
-	}
-	return b, err
-}
-
-func (c *Client) openBackup(ctx context.Context, query url.Values) (*Backup, error) {
 	var answer opened
 	if err := c.do(ctx, call{method: http.MethodGet, path: backupPath, query: query, slow: true}, &answer); err != nil {
 		return nil, err
@@ -101,7 +90,7 @@ func (c *Client) Restore(ctx context.Context, records [][]byte) (*v1.RestoreResp
 }
 
 // RestoreInOrder is Restore for records that say where they stood in their log, so that histories of
-// any length can be copied. It needs a node of version 0.5 or later.
+// any length can be copied.
 func (c *Client) RestoreInOrder(ctx context.Context, request v1.RestoreRequest) (*v1.RestoreResponse, error) {
 	return exchange[v1.RestoreResponse](ctx, c, call{method: http.MethodPost, path: "/v1/cluster/restore", slow: true}, request)
 }

@@ -26,7 +26,7 @@ type batchQueryKey struct{}
 //
 // The claim must be new: it must get a higher log index than one that you know from an earlier answer.
 // Otherwise, or if it does not arrive in time, the batch fails with v1.CodeTargetNotFound and nothing
-// of it is stored. It needs a node of version 0.5 or later.
+// of it is stored.
 func AfterClaim(ctx context.Context, claim assertion.Hash, earlierIndex uint64) context.Context {
 	return context.WithValue(ctx, batchQueryKey{}, url.Values{"after": {claim.String()}, "after_index": {strconv.FormatUint(earlierIndex, 10)}})
 }

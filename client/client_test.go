@@ -360,27 +360,6 @@ func TestExport(t *testing.T) {
 	}
 }
 
-func TestANodeThatKnowsNoStatesIsExportedWithoutThem(t *testing.T) {
-	node, _ := server(t, func(_ int32, w http.ResponseWriter, r *http.Request) {
-		if r.URL.Query().Has("states") {
-			problem(w, http.StatusBadRequest, v1.CodeUnknownParameter)
-			return
-		}
-		_, _ = io.WriteString(w, r.URL.Query().Encode())
-	})
-	body, err := newClient(t, []string{node.URL}).Export(t.Context(), ExportQuery{Since: 7})
-	if err != nil {
-		t.Fatal(err)
-	}
-	got, err := io.ReadAll(body)
-	if want := "blocks=true&since=7"; err != nil || string(got) != want {
-		t.Errorf("%q, %v; want %q", got, err, want)
-	}
-	if err := body.Close(); err != nil {
-		t.Error(err)
-	}
-}
-
 func TestAWholeExportAsksForBlocks(t *testing.T) {
 	node, _ := server(t, func(_ int32, w http.ResponseWriter, r *http.Request) {
 		_, _ = io.WriteString(w, r.URL.Query().Encode())

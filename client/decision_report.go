@@ -40,15 +40,6 @@ func (c *Client) RecentDecisionReport(ctx context.Context, want Consistency) (*v
 	return c.DecisionReport(ctx, DecisionReportQuery{Limit: 100, NoPreview: true, Consistency: want})
 }
 
-// BestOffer returns the best rule that RecentDecisionReport offers, or nil if there is none.
-func (c *Client) BestOffer(ctx context.Context, want Consistency) (*v1.RuleOffer, error) {
-	report, err := c.RecentDecisionReport(ctx, want)
-	if err != nil || len(report.Offers) == 0 {
-		return nil, err
-	}
-	return &report.Offers[0], nil
-}
-
 // ErrNotOnOffer means that the report on the decisions has no offer with some ID.
 var ErrNotOnOffer = errors.New("no such rule is on offer")
 

@@ -68,7 +68,7 @@
 //
 // # Older nodes
 //
-// The client works with nodes of version 0.4 and later, and a Writer needs 0.7. If an older node than the client does not
+// The client works with nodes of its own version and of the previous one. If a node of a lower version does not
 // understand a request, the error is ErrNodeTooOld and names the node's version. Upgrade nodes before clients.
 //
 // # Restores

@@ -2,7 +2,6 @@ package client
 
 import (
 	"context"
-	"errors"
 	"io"
 	"net/http"
 	"net/url"
@@ -39,10 +38,6 @@ func (c *Client) Export(ctx context.Context, q ExportQuery) (io.ReadCloser, erro
 		v.Set("blocks", "true")
 	}
 	body, err := c.openExport(ctx, v)
-	if errors.Is(err, Code(v1.CodeUnknownParameter)) { // a node of version 0.4, whose decisions have no states
-		v.Del("states")
-		body, err = c.openExport(ctx, v)
-	}
 	if err != nil {
 		return nil, err
 	}

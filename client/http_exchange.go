@@ -94,9 +94,6 @@ func (c *Client) try(ctx context.Context, endpoint string, patience time.Duratio
 	}
 	c.seen.note(current, k.method, resp.Header)
 	c.form.note(resp.Header)
-	if scopeIgnored(req, resp) {
-		return errors.Join(fmt.Errorf("%s: %w", endpoint, ErrScopeIgnored), resp.Body.Close())
-	}
 	if stream, ok := out.(*opened); ok && resp.StatusCode/100 == 2 {
 		resp.Body = pulse.leave(resp.Body, longestSilence)
 		*stream = opened{endpoint, resp}
@@ -116,7 +113,7 @@ func (c *Client) try(ctx context.Context, endpoint string, patience time.Duratio
 		if k.forVersion {
 			return refusal
 		}
-		return c.explainRefusal(caller, k.path, refusal, resp.Header)
+		return c.explainRefusal(caller, refusal, resp.Header)
 	}
 	if raw, ok := out.(*[]byte); ok {
 		*raw = body

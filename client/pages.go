@@ -2,7 +2,6 @@ package client
 
 import (
 	"context"
-	"errors"
 	"iter"
 	"strconv"
 
@@ -77,7 +76,7 @@ type pageEnd struct {
 }
 
 // readPages reads one page after the other, and yields after each. It continues behind the last name where
-// it can, and else by the offset: in a sorted list, and at a node of version 0.7.
+// it can, and else by the offset, as in a sorted list.
 func readPages(q FindQuery, read func(FindQuery) (pageEnd, error)) iter.Seq[error] {
 	return func(yield func(error) bool) {
 		if q.Limit == 0 {
@@ -88,10 +87,6 @@ func readPages(q FindQuery, read func(FindQuery) (pageEnd, error)) iter.Seq[erro
 
 		for {
 			end, err := read(q)
-			if refusal, ok := errors.AsType[*Error](err); ok && refusal.Code == v1.CodeUnknownParameter && refusal.Field == "after" && q.After != first {
-				q.After, q.Cursor = first, strconv.Itoa(offset)
-				end, err = read(q)
-			}
 			if !yield(err) || err != nil || end.cursor == "" {
 				return
 			}

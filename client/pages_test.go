@@ -13,17 +13,11 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 )
 
-// listNode pages through the names a to e. Each letter of versions says how it answers one request: as a new or as an old node.
-func listNode(t *testing.T, versions string, asked *[]string, options ...Option) *Client {
+// listNode pages through the names a to e.
+func listNode(t *testing.T, asked *[]string, options ...Option) *Client {
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		q, lines := r.URL.Query(), json.NewEncoder(w)
-		old := versions[min(len(*asked), len(versions)-1)] == 'o'
 		*asked = append(*asked, q.Get("after")+q.Get("cursor"))
-		if old && q.Has("after") {
-			w.WriteHeader(http.StatusBadRequest)
-			_ = lines.Encode(v1.Problem{Status: http.StatusBadRequest, Code: v1.CodeUnknownParameter, Field: "after"})
-			return
-		}
 
 		offset, _ := strconv.Atoi(q.Get("cursor"))
 		names := slices.DeleteFunc(strings.Split("abcde", ""), func(name string) bool { return name <= q.Get("after") })[offset:]
@@ -31,7 +25,7 @@ func listNode(t *testing.T, versions string, asked *[]string, options ...Option)
 		if len(names) > 2 {
 			names, page.NextCursor = names[:2], strconv.Itoa(offset+2)
 		}
-		if page.NextCursor != "" && !old && !q.Has("sort") {
+		if page.NextCursor != "" && !q.Has("sort") {
 			page.NextAfter = names[1]
 		}
 
@@ -58,28 +52,23 @@ func listNode(t *testing.T, versions string, asked *[]string, options ...Option)
 
 func TestPagesContinueBehindANameOrElseByTheOffset(t *testing.T) {
 	for name, tc := range map[string]struct {
-		versions     string
 		query        FindQuery
 		names, asked string // an error is a !
 	}{
-		"new nodes":             {"n", FindQuery{}, "abcde", ",b,d"},
-		"old nodes":             {"o", FindQuery{}, "abcde", ",2,4"},
-		"an old node between":   {"noon", FindQuery{}, "abcde", ",b,2,4"},
-		"an old node at last":   {"nno", FindQuery{}, "abcde", ",b,d,4"},
-		"sorted":                {"n", FindQuery{Sort: "size"}, "abcde", ",2,4"},
-		"from a cursor":         {"no", FindQuery{Query: Query{Cursor: "1"}}, "bcde", "1,c,3"},
-		"from a name":           {"n", FindQuery{After: "a"}, "bcde", "a,c"},
-		"from a name, old node": {"o", FindQuery{After: "a"}, "!", "a"},
+		"in the order of names": {FindQuery{}, "abcde", ",b,d"},
+		"sorted":                {FindQuery{Sort: "size"}, "abcde", ",2,4"},
+		"from a cursor":         {FindQuery{Query: Query{Cursor: "1"}}, "bcde", "1,c"},
+		"from a name":           {FindQuery{After: "a"}, "bcde", "a,c"},
 	} {
 		var rowsAsked, matchesAsked []string
 		rows, matches := "", ""
-		for row, err := range listNode(t, tc.versions, &rowsAsked).Rows(t.Context(), TableQuery{FindQuery: tc.query}) {
+		for row, err := range listNode(t, &rowsAsked).Rows(t.Context(), TableQuery{FindQuery: tc.query}) {
 			if err != nil {
 				row = &v1.TableRow{Subject: "!"}
 			}
 			rows += row.Subject
 		}
-		for page, err := range listNode(t, tc.versions, &matchesAsked).FindPages(t.Context(), tc.query) {
+		for page, err := range listNode(t, &matchesAsked).FindPages(t.Context(), tc.query) {
 			if err != nil {
 				page = &v1.FindResponse{Matches: []v1.FindMatch{{Subject: "!"}}}
 			}
@@ -97,7 +86,7 @@ func TestPagesContinueBehindANameOrElseByTheOffset(t *testing.T) {
 func TestRowsWarnOnceOfAnExpiredPast(t *testing.T) {
 	for asOf, want := range map[*uint64]int{nil: 0, new(uint64(5)): 1} {
 		var log strings.Builder
-		c := listNode(t, "n", new([]string), WithLogger(slog.New(slog.NewTextHandler(&log, nil))))
+		c := listNode(t, new([]string), WithLogger(slog.New(slog.NewTextHandler(&log, nil))))
 		for _, err := range c.Rows(t.Context(), TableQuery{FindQuery: FindQuery{Query: Query{AsOf: asOf}}}) {
 			if err != nil {
 				t.Fatal(err)

@@ -41,8 +41,7 @@ func (c *Client) Predicate(ctx context.Context, name string, want Consistency) (
 	return &answer.Predicates[0], nil
 }
 
-// PredicatesNamed is Predicate for several names, in as few requests as their length allows. It fails
-// with the code unknown_parameter on a node of version 0.4.
+// PredicatesNamed is Predicate for several names, in as few requests as their length allows.
 func (c *Client) PredicatesNamed(ctx context.Context, names []string) (all []v1.Predicate, _ error) {
 	const maxQueryBytes = 6000 // proxies commonly allow 8 KiB for the whole request line
 	for len(names) > 0 {

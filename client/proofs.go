@@ -2,7 +2,6 @@ package client
 
 import (
 	"context"
-	"errors"
 	"io"
 	"net/http"
 	"net/url"
@@ -36,19 +35,11 @@ func (c *Client) ProveInclusion(ctx context.Context, claim assertion.Hash, size 
 
 // LogRecords opens the leaves and records of one node, for proof.CheckRecords. The caller closes them.
 func (c *Client) LogRecords(ctx context.Context, want Consistency) (io.ReadCloser, error) {
-	v := url.Values{}
+	v := url.Values{"expired": {"true"}} // without it, a node of 0.9 refuses once claims have expired
 	c.freshness(v, want)
-	var answer opened
-	open := func() error {
-		return c.do(ctx, call{method: http.MethodGet, path: "/v1/log/records", query: v, slow: true}, &answer)
-	}
 
-	err := open()
-	if errors.Is(err, Code(v1.CodeHistoryExpired)) { // only now, because a node before version 0.8 refuses the parameter
-		v.Set("expired", "true")
-		err = open()
-	}
-	if err != nil {
+	var answer opened
+	if err := c.do(ctx, call{method: http.MethodGet, path: "/v1/log/records", query: v, slow: true}, &answer); err != nil {
 		return nil, err
 	}
 	return answer.Body, nil

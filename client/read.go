@@ -66,7 +66,7 @@ type Query struct {
 	// Receipt asks for the node's signed statement of the answer.
 	Receipt bool
 	// OmitPreviously makes Answer leave out the values that held before, which is much quicker for a question that
-	// is often updated. A node before version 0.8 refuses it with ErrNodeTooOld.
+	// is often updated.
 	OmitPreviously bool
 	// Sort is the order of Conflicts: v1.SortByConflict, the default, v1.SortByDissent or v1.SortByTruth.
 	Sort string
@@ -394,7 +394,7 @@ func (c *Client) Aliases(ctx context.Context, q Query) (*v1.AliasesResponse, err
 }
 
 // NewestRowAlias lists at most one alias, which has the newest row key of the job that matches records under a
-// prefix. Nodes of version 0.4 refuse it with v1.CodeUnknownParameter.
+// prefix.
 func (c *Client) NewestRowAlias(ctx context.Context, prefix string) (*v1.AliasesResponse, error) {
 	v := c.values(Query{})
 	v.Set("newest_row", prefix)

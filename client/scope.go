@@ -2,15 +2,11 @@ package client
 
 import (
 	"context"
-	"errors"
 	"net/http"
 	"net/url"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 )
-
-// ErrScopeIgnored is met while a cluster is being upgraded. A write may have been stored all the same.
-var ErrScopeIgnored = errors.New("the node is older than version 0.3 and cannot keep to a scope; upgrade it")
 
 type scopeKey struct{}
 
@@ -24,9 +20,4 @@ func passScope(req *http.Request) {
 	if prefix, _ := req.Context().Value(scopeKey{}).(string); prefix != "" {
 		req.Header.Set(v1.HeaderScope, url.PathEscape(prefix))
 	}
-}
-
-// scopeIgnored reports whether an answer may tell of subjects outside the scope of its request.
-func scopeIgnored(req *http.Request, resp *http.Response) bool {
-	return resp.StatusCode/100 == 2 && resp.Header.Get(v1.HeaderScope) != req.Header.Get(v1.HeaderScope)
 }

@@ -38,10 +38,10 @@ type Search struct {
 	// values has a hit for each one that matches.
 	ByValue bool
 	// Recall is ByValue for a memory: repeats of a passage fold into the newest, the assistant's passages
-	// come last, and a passage that names an outdated value is marked. It needs a node of version 0.5.
+	// come last, and a passage that names an outdated value is marked.
 	Recall bool
-	// Context asks for the lines of a prompt instead of hits, with up to Limit facts. It needs a node of
-	// version 0.5, and cannot be combined with Predicate, Status or Cursor.
+	// Context asks for the lines of a prompt instead of hits, with up to Limit facts. It cannot be
+	// combined with Predicate, Status or Cursor.
 	Context bool
 	// Limit is 1 to 1000; 0 is the server's default of 20.
 	Limit  int

@@ -2,7 +2,6 @@ package client
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -29,14 +28,9 @@ type Spelling struct {
 }
 
 // Spellings asks under which spelling to write or read names, by the rule that
-// v1.SpellingsRequest states. Most callers want AdoptSpellings. A node that knows no labels is asked without them.
+// v1.SpellingsRequest states. Most callers want AdoptSpellings.
 func (c *Client) Spellings(ctx context.Context, req v1.SpellingsRequest) (*v1.SpellingsResponse, error) {
-	got, err := readByPost[v1.SpellingsResponse](ctx, c, "/v1/spellings", req)
-	if req.Labels != "" && errors.Is(err, Code(assertion.CodeUnknownField)) { // the node is of version 0.4
-		req.Labels = ""
-		return c.Spellings(ctx, req)
-	}
-	return got, err
+	return readByPost[v1.SpellingsResponse](ctx, c, "/v1/spellings", req)
 }
 
 // AdoptSpellings replaces names by the spellings that are in use, and returns notes for the user
@@ -71,10 +65,6 @@ func (c *Client) AdoptSpellings(ctx context.Context, how Spelling, names ...*Nam
 	}
 	return notes, nil
 }
-
-// DefaultConfidence is the confidence for a claim whose author gives none. It is 1 in every cluster
-// that this client works with, so no request is made.
-func (c *Client) DefaultConfidence(context.Context) (float64, error) { return 1, nil }
 
 func (n *Names) fields() [3]*string { return [3]*string{&n.Subject, &n.Predicate, &n.Source} }
 

@@ -39,25 +39,3 @@ func TestAdoptSpellings(t *testing.T) {
 		t.Errorf("got %s, %v", got, err)
 	}
 }
-
-func TestANodeWithoutLabelsIsAskedWithoutThem(t *testing.T) {
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		var req v1.SpellingsRequest
-		if json.NewDecoder(r.Body).Decode(&req) != nil || req.Labels != "" {
-			w.Header().Set("Content-Type", "application/problem+json")
-			w.WriteHeader(http.StatusBadRequest)
-			fmt.Fprint(w, `{"status":400,"code":"unknown_field","field":"labels"}`)
-			return
-		}
-		_ = json.NewEncoder(w).Encode(v1.SpellingsResponse{Subjects: []v1.Spelling{{Given: "rye", Use: "Rye"}}})
-	}))
-	t.Cleanup(server.Close)
-	c, err := client.New([]string{server.URL})
-	if err != nil {
-		t.Fatal(err)
-	}
-	names := client.Names{Subject: "rye"}
-	if _, err := c.AdoptSpellings(t.Context(), client.Spelling{Labels: v1.LabelsForRead}, &names); err != nil || names.Subject != "Rye" {
-		t.Errorf("got %+v, %v", names, err)
-	}
-}

@@ -217,7 +217,7 @@ func (w *watch) stream(ctx context.Context, endpoint string) error {
 		if err != nil {
 			return w.client.noAnswer(endpoint, err)
 		}
-		return w.client.explainRefusal(ctx, "/v1/watch", problemOf(endpoint, resp, body), resp.Header)
+		return w.client.explainRefusal(ctx, problemOf(endpoint, resp, body), resp.Header)
 	}
 	w.cluster = cmp.Or(w.cluster, resp.Header.Get(v1.HeaderCluster))
 	w.refusedSince, w.warned = time.Time{}, false

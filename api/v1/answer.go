@@ -72,7 +72,7 @@ type Answer struct {
 	Rivals []assertion.ObjectValue `json:"rivals,omitempty"`
 	// Denied says that Value does not hold, because its denials outweigh it.
 	Denied bool `json:"denied,omitempty"`
-	// Status is the verdict in the words of version 0.2, ignoring any decision: Unanimous, Agreed,
+	// Status is the verdict in fewer grades, ignoring any decision: Unanimous, Agreed,
 	// Contested, or NoClaims. A passage is Quoted or Contested.
 	Status        string  `json:"status"`
 	ConflictScore float64 `json:"conflict_score"`
@@ -164,7 +164,7 @@ type AnswerSource struct {
 	Cited       string                `json:"cited,omitempty"`
 	SourceClass assertion.SourceClass `json:"source_class"`
 	// Signers are the signing keys of the claim, in the order in which they have signed. Signatures that a revocation
-	// has voided are left out. Nodes before version 0.8 leave the field out.
+	// has voided are left out.
 	Signers Signers `json:"signers,omitempty" constraint:"maxItems=assertion.MaxSignatures"`
 	// Speaker is who has said it, if the claim was drawn from a message that has a name.
 	Speaker string `json:"speaker,omitempty"`

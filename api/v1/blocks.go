@@ -3,7 +3,7 @@ package v1
 import "github.com/stemedb/stemedb/assertion"
 
 // BlockCheckRequest is the body of POST /v1/blocks/check. It asks which of some claims an edition
-// must leave out. Nodes of version 0.3 answer 404; leave nothing out then.
+// must leave out.
 //
 //schema:closed
 type BlockCheckRequest struct {

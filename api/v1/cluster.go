@@ -96,8 +96,7 @@ type Member struct {
 	// heard.
 	LagEntries uint64 `json:"lag_entries"`
 	// LagSeconds is the age of the newest read index that the member has obtained and applied. It
-	// stays near or below 1 on a healthy node. For a member of version 0.4, it is how long the oldest
-	// commit that the member lacks has been known.
+	// stays near or below 1 on a healthy node.
 	LagSeconds float64 `json:"lag_seconds" constraint:"minimum=0"`
 	// Disk is one of "ok", "low" (less is free than the node's minimum) and "unavailable" (the disk
 	// hangs or fails, and the node takes part in nothing). It is absent if gossip knows nothing of

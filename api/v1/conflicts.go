@@ -35,8 +35,7 @@ type ContestedQuestion struct {
 	Predicate string `json:"predicate"`
 	// Label is what people call the subject, if that is the key of a row of matched records.
 	Label string `json:"label,omitempty"`
-	// Answer is the answer to the question, with its decision if it is settled. Nodes before
-	// version 0.3 leave it out.
+	// Answer is the answer to the question, with its decision if it is settled.
 	Answer        *Answer `json:"answer,omitempty"`
 	ConflictScore float64 `json:"conflict_score"`
 	Disagreement  float64 `json:"disagreement"`

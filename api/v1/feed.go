@@ -15,8 +15,7 @@ type FeedResponse struct {
 	// is there at the end of the feed too, for asking again later.
 	Next string `json:"next"`
 	// More says that the page is full and further events may follow at once. A page of large
-	// events is full before it reaches the limit. Nodes of version 0.2 never set it, so continue
-	// until a page is empty. With a scope, an empty page has it if there was no time to pass over
+	// events is full before it reaches the limit. With a scope, an empty page has it if there was no time to pass over
 	// all events of other scopes.
 	More bool `json:"more,omitempty"`
 	// Index is the log index of the state that answered.

@@ -24,7 +24,7 @@ type ForgetRequest struct {
 	All bool `json:"all,omitempty"`
 	// Erase asks for what an erasure must remove: the claims of every agent, withdrawn ones too.
 	Erase bool `json:"erase,omitempty"`
-	// Records asks for the records to sign. Nodes of version 0.4 refuse it.
+	// Records asks for the records to sign.
 	Records bool `json:"records,omitempty"`
 	// Cursor is the next_cursor of the page before.
 	Cursor string `json:"cursor,omitempty"`

@@ -45,10 +45,9 @@ const (
 	HeaderQuotaRemaining = "X-Quota-Remaining"
 	HeaderQuotaReset     = "X-Quota-Reset"
 	// HeaderScope brings a percent-encoded prefix of subjects. Reads, and the warnings on writes, then
-	// keep to those subjects as they do for an API key with that prefix. The answer has the header too,
-	// except from nodes of version 0.2, which ignore it.
+	// keep to those subjects as they do for an API key with that prefix. The answer has the header too.
 	HeaderScope = "X-Stemedb-Scope"
-	// HeaderAcceptPost, in the answer to a batch of claims, names MediaClaims. Older nodes may leave it out.
+	// HeaderAcceptPost, in the answer to a batch of claims, names MediaClaims.
 	HeaderAcceptPost = "Accept-Post"
 	// HeaderAgentID names the agent on whose behalf a request is made. Nothing
 	// proves it; it is for the audit of queries.

@@ -325,7 +325,7 @@ type QuestionDiff struct {
 	TableOnly bool `json:"table_only,omitempty"`
 	// Successor is the subject that this one has been merged into, so that its own row has left the table.
 	Successor string `json:"successor,omitempty"`
-	// Cell is what the resolved table has at both times. Nodes before version 0.6 leave it out.
+	// Cell is what the resolved table has at both times.
 	Cell   *CellDiff `json:"cell,omitempty"`
 	Before Outcome   `json:"before"`
 	After  Outcome   `json:"after"`
@@ -356,7 +356,7 @@ func (d *QuestionDiff) SameAnswer() bool { return !d.Changed && d.Before.SameVer
 
 // Outcome is the short form of a resolution.
 type Outcome struct {
-	// Answer is the whole answer. The other fields are a part of it, for clients of version 0.2.
+	// Answer is the whole answer. The other fields are a part of it.
 	Answer *Answer `json:"answer,omitempty"`
 	// Settled is an administrator's decision on the question.
 	Settled *Settled `json:"settled,omitempty"`
@@ -390,7 +390,7 @@ func (o *Outcome) SameVerdict(other *Outcome) bool {
 // shown values in any order, and the same winner unless both show theirs. A watch of an answer
 // reports when one of these changes. Only a node also knows which spellings are one value.
 func (o *Outcome) SameAnswer(other *Outcome) bool {
-	if o.Answer == nil || other.Answer == nil { // from a node of version 0.2
+	if o.Answer == nil || other.Answer == nil {
 		return o.SameVerdict(other) && o.SameWinner(other)
 	}
 	return o.SameVerdict(other) && slices.Equal(o.shownTexts(), other.shownTexts()) && (o.showsWinner() && other.showsWinner() || o.SameWinner(other))

@@ -104,9 +104,9 @@ type ImportsResponse struct {
 	// CommittedAt is the cluster's time of its last change.
 	CommittedAt uint64 `json:"committed_at"`
 	ClusterID   string `json:"cluster_id"`
-	// Recorded says that imports are recorded. It is always true from version 0.5 on.
+	// Recorded says that imports are recorded. It is always true.
 	Recorded bool `json:"recorded"`
-	// Positions says that editions may have a position, and that there are stages. It is always true from version 0.5 on.
+	// Positions says that editions may have a position, and that there are stages. It is always true.
 	Positions bool `json:"positions,omitempty"`
 	// Edition is the hash of the current edition of the source that was asked for. A stage names it as its basis.
 	Edition assertion.Hash `json:"edition,omitzero"`

@@ -20,7 +20,7 @@ type RecurringPair struct {
 	Values []string `json:"values"`
 	// Count is the number of those disputes.
 	Count int `json:"count"`
-	// Predicates has the predicate of those disputes. Version 0.4 counts all predicates together, and lists up to 5.
+	// Predicates has the predicate of those disputes.
 	Predicates []string `json:"predicates"`
 	// Subjects are at most 3 of theirs, as examples.
 	Subjects []string `json:"subjects"`

@@ -43,7 +43,7 @@ type SearchResponse struct {
 // SearchHit is a question that a search found, with the skeptic's answer to it. In a search by value
 // it may be a single value of a question.
 type SearchHit struct {
-	// Answer is the whole answer. The fields from Leading on are a part of it, for clients of version 0.2.
+	// Answer is the whole answer. The fields from Leading on are a part of it.
 	Answer    *Answer `json:"answer,omitempty"`
 	Subject   string  `json:"subject"`
 	Predicate string  `json:"predicate"`

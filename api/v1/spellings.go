@@ -4,8 +4,7 @@ package v1
 const MaxSpellings = 1000
 
 // SpellingsRequest is the body of POST /v1/spellings. It asks under which spelling to write or
-// read some names. A tool sends it before it signs claims, and before it asks a question. Nodes of
-// version 0.2 answer 404; use the names as given then.
+// read some names. A tool sends it before it signs claims, and before it asks a question.
 //
 // A name is replaced by one in use that differs only in letter case or in the choice among space,
 // _ and -. A DOI is replaced by the form in which it is in use, such as its doi.org address. Of
@@ -30,7 +29,7 @@ type SpellingsRequest struct {
 	// Labels asks for the labels of the subjects that are keys of matched rows, and looks for rows that are
 	// labelled with the first 20 subjects which have no claims. For a read, a label that only one row has is
 	// replaced by its key, even with exact. For a write it never is. A read with exact also gets the labels of
-	// the ids of other tables. Nodes of version 0.4 refuse this field.
+	// the ids of other tables.
 	Labels string `json:"labels,omitempty" constraint:"enum=read|write"`
 }
 
@@ -40,13 +39,11 @@ type SpellingsResponse struct {
 	Predicates []Spelling `json:"predicates"`
 	Sources    []Spelling `json:"sources"`
 	Index      uint64     `json:"index"`
-	// DefaultConfidence is for the claims whose author gives no confidence. It is always 1 from version 0.5
-	// on. Older nodes may leave it out.
+	// DefaultConfidence is for the claims whose author gives no confidence. It is always 1.
 	DefaultConfidence float64 `json:"default_confidence,omitempty" constraint:"minimum=0,maximum=1"`
 }
 
-// CautiousConfidence is the default of agents' tools and the console while the cluster names no
-// DefaultConfidence. Version 0.3 accepts it from every agent.
+// CautiousConfidence is that of the claim with which an agent gives its name.
 const CautiousConfidence = 0.8
 
 // Spelling says how to write one name.

@@ -53,8 +53,7 @@ type ImportRecord struct {
 	Source      *ImportSource        `json:"source,omitempty"`
 	Alias       *assertion.Alias     `json:"alias,omitempty"`
 	Description *assertion.Predicate `json:"description,omitempty"`
-	// ValueAlias is an alias for one predicate. It has a field of its own, so that clients of version 0.4
-	// do not take it for one that holds everywhere.
+	// ValueAlias is an alias for one predicate.
 	ValueAlias *assertion.Alias `json:"value_alias,omitempty"`
 	// Before is the description that the load replaced, if there was one.
 	Before *assertion.Predicate `json:"before,omitempty"`

@@ -32,18 +32,18 @@ type TextRequest struct {
 	// Extract says that a model is to read the text or the new messages. Vote on each passage that it has
 	// read, or a later call returns the passage for the model again.
 	Extract bool `json:"extract,omitempty"`
-	// PromptBudget is the one that POST /v1/texts/extract will get. It decides how large the parts are. Nodes of version 0.5 refuse it.
+	// PromptBudget is the one that POST /v1/texts/extract will get. It decides how large the parts are.
 	PromptBudget int `json:"prompt_budget,omitempty" constraint:"minimum=2000,maximum=100000"`
 	// Timestamp is the time of the messages that have none, in Unix seconds. The default is now.
 	Timestamp *uint64 `json:"timestamp,omitempty"`
 	// WrittenTime is Timestamp as the user has written it, if that was in ISO 8601. It tells whether the time had a
-	// zone, and which. Nodes of version 0.4 refuse it.
+	// zone, and which.
 	WrittenTime string `json:"written_time,omitempty"`
 	// UTCOffset is the caller's time zone, in seconds east of UTC. It gives the speaker's date for a time in UTC or in
-	// Unix seconds, and is the zone of a time without one that would otherwise be in the future. Nodes of version 0.4 refuse it.
+	// Unix seconds, and is the zone of a time without one that would otherwise be in the future.
 	UTCOffset int `json:"utc_offset,omitempty"`
 	// Replace says that new words under the id of a stored message replace the old ones, and that the caller carries
-	// out `replaced`. Without it, the old words stay. Nodes of version 0.4 refuse it.
+	// out `replaced`. Without it, the old words stay.
 	Replace bool `json:"replace,omitempty"`
 	// AgentID is the agent that will sign the passages.
 	AgentID assertion.AgentID `json:"agent_id"`
@@ -95,15 +95,15 @@ type ExtractRequest struct {
 	AgentID assertion.AgentID `json:"agent_id"`
 	// Reply is what the model answered. Leave it out to get the messages for the model.
 	Reply *string `json:"reply,omitempty"`
-	// Instructions of the caller's own are added to those for the model. Nodes of version 0.4 refuse them.
+	// Instructions of the caller's own are added to those for the model.
 	Instructions string `json:"instructions,omitempty"`
 	// PromptBudget bounds the messages for the model, without Instructions. It is a number of tokens from 2,000 to
-	// 100,000, by default 3,200. Nodes of version 0.5 refuse it.
+	// 100,000, by default 3,200.
 	PromptBudget int `json:"prompt_budget,omitempty" constraint:"minimum=2000,maximum=100000"`
 	// Exact keeps the model's names, even if one in use differs only in spelling.
 	Exact bool `json:"exact,omitempty"`
 	// Forget offers the model an action for a person's request to forget something, and says that the caller carries
-	// out `forget` of the response. Nodes of version 0.6 refuse it.
+	// out `forget` of the response.
 	Forget bool `json:"forget,omitempty"`
 }
 

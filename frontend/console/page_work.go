@@ -106,9 +106,6 @@ type task struct {
 
 func workPage(v *visit) (*page, error) {
 	name := v.Param("kind")
-	if name == "contested" { // an address of version 0.2
-		name = ""
-	}
 	kinds := slices.DeleteFunc(slices.Clone(workKinds), func(k workKind) bool {
 		return k.Name == "quarantine" && !v.Reviewer()
 	})

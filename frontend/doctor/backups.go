@@ -65,8 +65,6 @@ func (d *Diagnosis) backups(seen []Sighting, now time.Time) {
 		d.unknown("backup", "", "give the leader's --url too", "only the leader can tell whether the schedule works; %s", have)
 	case interval > 0 && leader.Metrics[backupIntervalMetric] == 0:
 		d.add("backup", leader.Cluster.Node, Warn, "set the same backup-url on every node", "it leads and has no backup-url, so no scheduled backups are taken; %s", have)
-	case interval > 0 && leader.mayHideBackupError():
-		d.unknown("backup", leader.Cluster.Node, fix, "scheduled backups have failed, and its version does not tell whether they still do; %s", have)
 	case !hasClaims:
 	case newest.IsZero() && !recorded:
 		d.unknown("backup", "", "look with `stemectl backup list`", "the metrics of the examined nodes tell of no backup since their start, and nothing of the time before")
@@ -77,12 +75,6 @@ func (d *Diagnosis) backups(seen []Sighting, now time.Time) {
 	default:
 		d.add("backup", "", OK, "", "%s", have)
 	}
-}
-
-// mayHideBackupError tells whether a node up to version 0.6, which only counts failures, has had any.
-func (s *Sighting) mayHideBackupError() bool {
-	_, tells := s.Metrics["stemedb_backup_failing"]
-	return !tells && s.Metrics["stemedb_backup_failures_total"] > 0
 }
 
 // leaderAmong returns the sighting of the leader, or nil if it was not examined.

@@ -58,7 +58,6 @@ func TestARecentBackupDoesNotHideABrokenSchedule(t *testing.T) {
 	}{
 		"all nodes have restarted":   {func([]Sighting) {}, OK, "all data up to 2027"},
 		"attempts fail":              {func(s []Sighting) { s[0].Cluster.BackupError = "AccessDenied" }, Warn, "AccessDenied"},
-		"a leader of 0.6 has failed": {func(s []Sighting) { s[0].Metrics["stemedb_backup_failures_total"] = 1 }, Warn, "unknown"},
 		"the leader has no schedule": {func(s []Sighting) { s[0].Metrics[backupIntervalMetric] = 0 }, Warn, "no backup-url"},
 		"the leader was not asked":   {func(s []Sighting) { s[0] = Sighting{} }, Warn, "unknown"},
 		"the last log backup is recent": {func(s []Sighting) {

@@ -1,5 +1,5 @@
 // Package doctor examines the nodes of a cluster and says what is wrong and what to do.
-// `stemectl doctor`, `stemectl debug` and the console show its findings.
+// `stemectl cluster doctor`, `stemectl cluster debug` and the console show its findings.
 //
 // [Look] collects what one node reports over HTTP, and a [Report] holds the same for a node
 // that another node asks. [Diagnose] judges the reports together.

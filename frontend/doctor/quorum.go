@@ -9,9 +9,9 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 )
 
-// olderLagLimit is the lag in seconds beyond which a member is behind, where a node of version 0.4
-// reports on it. Newer nodes name the problem themselves.
-const olderLagLimit = 8
+// lagLimit is the lag in seconds beyond which a member is behind, where the node that reports
+// on it has no judgement of the leader.
+const lagLimit = 8
 
 // Answers tells whether a member is running and connected. Raft's contact decides, and gossip
 // only where that is unknown.
@@ -34,7 +34,7 @@ func Problem(m v1.Member) string {
 		return ""
 	case m.Disk == "unavailable" || m.Disk == "low":
 		return "has trouble with its disk"
-	case m.Recovering || m.LagSeconds > olderLagLimit:
+	case m.Recovering || m.LagSeconds > lagLimit:
 		return "has not caught up with the leader"
 	default:
 		return ""

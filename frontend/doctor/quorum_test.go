@@ -23,7 +23,7 @@ func TestTheStateOfAMemberAndTheNotesOnIt(t *testing.T) {
 		{v1.Member{State: "alive", Reachable: yes, Transfer: snapshot}, "alive", "n is receiving a snapshot from the leader: 1.0 MiB of 4.0 MiB (25 %)"},
 		{v1.Member{State: "alive", Reachable: yes, Transfer: &v1.Transfer{}}, "alive", "n is receiving the log from the leader"},
 		{v1.Member{State: "alive", Transfer: &v1.Transfer{Snapshot: true, Problem: "no room"}}, "alive", "n has trouble receiving a snapshot from the leader: no room"},
-		// A node of version 0.4 reports these.
+		// A node without a judgement of the leader reports these.
 		{v1.Member{State: "left"}, "left", ""},
 		{v1.Member{State: "alive", LagSeconds: 1, LagEntries: 5000}, "alive", ""},
 		{v1.Member{State: "alive", LagSeconds: 20, LagEntries: 1}, "alive", "n has not caught up with the leader"},

@@ -277,20 +277,7 @@ func TestTheEditionsOfARestrictedKey(t *testing.T) {
 	u.run("t/a,1 t/b,2 other,3") // which is for the node to refuse
 }
 
-func TestAnOldClusterIsRefused(t *testing.T) {
-	old := newUser(t)
-	old.tooOld = true
-	_, edition := old.try("a,1")
-	old.expectWrites()
-	old.options.Edition = nil
-	_, plain := old.try("a,1")
-	_, undo := Undo(t.Context(), old.client, assertion.Hash{1}, old.keyring, false)
-	_, rights := ReadRights(t.Context(), old.client)
-	for _, err := range []error{edition, plain, undo, rights} {
-		old.expectError(err, errOldCluster, "raise-format")
-	}
-	old.expectWrites()
-
+func TestTheRightsOfTheKeyAreRead(t *testing.T) {
 	u := newUser(t)
 	u.rights = &v1.KeyRights{Review: true}
 	if got := must(ReadRights(t.Context(), u.client)); *got != *u.rights {

@@ -35,7 +35,6 @@ type fakeNode struct {
 
 	// The tests set the rest.
 	rights       *v1.KeyRights
-	tooOld       bool
 	descriptions map[string]*assertion.Predicate
 	// keys are one signer's keys, from the first to the last.
 	keys []assertion.AgentID
@@ -255,7 +254,7 @@ func (n *fakeNode) query(r *http.Request) v1.QueryResponse {
 }
 
 func (n *fakeNode) listImports(source, unchangedSince string) v1.ImportsResponse {
-	out := v1.ImportsResponse{Index: n.index, ClusterID: fmt.Sprintf("%p", n), Recorded: true, Positions: !n.tooOld, Rights: n.rights}
+	out := v1.ImportsResponse{Index: n.index, ClusterID: fmt.Sprintf("%p", n), Recorded: true, Positions: true, Rights: n.rights}
 	if source == "" {
 		out.Imports = slices.Clone(n.unfinished)
 	}

@@ -2,7 +2,6 @@ package importer
 
 import (
 	"context"
-	"errors"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -10,18 +9,10 @@ import (
 	"github.com/stemedb/stemedb/frontend/importer/basis"
 )
 
-// errOldCluster protects against a cluster that would ignore the stage, and store half an edition.
-var errOldCluster = errors.New("importing needs a cluster of version 0.4 or later whose format is raised: " +
-	"upgrade its nodes, and run stemectl cluster raise-format")
-
 // readState reads the cluster's id and log index, and the rights of the API key. They come with the first
 // page of any source's imports, so a caller that needs such a page anyway names its source.
 func readState(ctx context.Context, node basis.ImportLister, source assertion.Hash) (*v1.ImportsResponse, error) {
-	state, err := node.Imports(ctx, &source, "", basis.ImportsPerPage)
-	if err == nil && !state.Positions {
-		return nil, errOldCluster
-	}
-	return state, err
+	return node.Imports(ctx, &source, "", basis.ImportsPerPage)
 }
 
 // ReadRights returns the rights of the client's API key, or nil if the cluster needs no key.

@@ -137,7 +137,7 @@ func TestTheRepeatedEditionIsThatOfTheLastComparison(t *testing.T) {
 
 func TestAStageThatMayNotBeOpenedHasChangedNothing(t *testing.T) {
 	u := newUser(t)
-	u.refuse = map[string]string{"note": v1.CodeForbidden, "discard": v1.CodeForbidden} // as version 0.4 answers a reviewer
+	u.refuse = map[string]string{"note": v1.CodeForbidden, "discard": v1.CodeForbidden}
 	tx := Begin(u.client, u.keyring)
 	u.expectError(tx.Abandon(t.Context(), tx.Open(t.Context())), ErrAborted, v1.CodeForbidden)
 	u.expectWrites("note")

@@ -52,9 +52,6 @@ type call struct {
 func (t tool) handler(config Config) sdk.ToolHandler {
 	return func(ctx context.Context, request *sdk.CallToolRequest) (*sdk.CallToolResult, error) {
 		text, failed := t.answer(ctx, config, request.Params.Arguments)
-		if t.v01 && !failed {
-			return &sdk.CallToolResult{Content: []sdk.Content{&sdk.TextContent{Text: text}}, StructuredContent: json.RawMessage(text)}, nil
-		}
 		content := &sdk.TextContent{Text: shorten(text, maxAnswerBytes)}
 		return &sdk.CallToolResult{Content: []sdk.Content{content}, IsError: failed}, nil
 	}
@@ -66,7 +63,7 @@ func (t tool) answer(ctx context.Context, config Config, raw json.RawMessage) (t
 		return err.Error(), true
 	}
 	args, err := decodeArguments(t.params, raw)
-	if err == nil && !t.v01 {
+	if err == nil {
 		err = args.refuseSmallNumbers("as_of", "known_at")
 	}
 	if err != nil {
@@ -96,7 +93,7 @@ func (t tool) answer(ctx context.Context, config Config, raw json.RawMessage) (t
 	if err == nil && t.effect == signs {
 		c.introduce(ctx)
 	}
-	if t.effect != reads && !t.v01 { // render places the notes of a read
+	if t.effect != reads { // render places the notes of a read
 		text = strings.Join(append([]string{text}, c.notes...), "\n")
 	}
 	if err == nil {

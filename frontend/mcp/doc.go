@@ -9,8 +9,7 @@
 //   - A tool is declared next to its handler. Its parameters yield both its schema
 //     and the decoding of its arguments.
 //   - Answers are short text, one item a line, within the caller's budget. Whatever
-//     is cut or left out is followed by the call that reads on. Only the unlisted
-//     tools of version 0.1 answer in JSON.
+//     is cut or left out is followed by the call that reads on.
 //   - Stored text cannot forge a line or a part of one: it is quoted if it contains
 //     a separator or anything unprintable. Quarantined text is never shown.
 //   - Every tool prints a question's v1.Answer through answerCell, and judges nothing itself.

@@ -32,7 +32,7 @@ func (t tool) nextStep(err error) string {
 	switch {
 	case errors.Is(err, errNoNode), errors.Is(err, client.ErrUnreachable), errors.Is(err, context.DeadlineExceeded):
 		return "ask the user to start a node (stemedb serve) or to check --url, then call " + t.name + " again"
-	case errors.Is(err, client.ErrNodeTooOld), errors.Is(err, client.ErrScopeIgnored):
+	case errors.Is(err, client.ErrNodeTooOld):
 		return "ask the user to upgrade the node, then call " + t.name + " again"
 	case errors.Is(err, errNotOwner), errors.Is(err, client.Code(v1.CodeNotOwner)):
 		return "to disagree, call state with your own value and source"

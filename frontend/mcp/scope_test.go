@@ -110,14 +110,13 @@ func TestNothingOfOneScopeShowsInAnother(t *testing.T) {
 		`follow {"subject":"harbour","path":["depth"]}`: "Leads to 4",
 		`trace {"hash":"` + theirs + `"}`:               "not_found", `vote {"hash":"` + theirs + `"}`: "not_found", `retract {"hash":"` + theirs + `"}`: "not_found",
 		`retract {"text":"` + text + `"}`: "retracted nothing", `retract {` + question + `,"value":"5"}`: "retracted nothing",
-		`query {` + question + `}`: "", `skeptic {` + question + `}`: "", `layered {` + question + `}`: "",
 	} {
 		called[strings.Fields(call)[0]] = true
 		keepsToScope(t, mine, call, want)
 	}
 	for _, call := range []string{
 		`state {"subject":"harbour zebr","predicate":"zebr_count","value":"1","source":"notes"}`, `correct {` + question + `,"value":"5","source":"chart"}`,
-		`assert {` + question + `,"value":"6","source":"log"}`, `settle {` + question + `,"value":"6","reason":"measured"}`,
+		`state {` + question + `,"value":"6","source":"log"}`, `settle {` + question + `,"value":"6","reason":"measured"}`,
 		`remember {"text":"It is 7 deep.","claims":[{` + question + `,"value":7,"quote":"7 deep"}]}`, `retract {"all":true}`,
 	} {
 		called[strings.Fields(call)[0]] = true

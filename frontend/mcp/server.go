@@ -70,7 +70,7 @@ func New(config Config) *sdk.Server {
 	hidden := map[string]bool{}
 	for _, t := range tools() {
 		server.AddTool(t.declaration(), t.handler(config))
-		hidden[t.name] = t.v01 || t.available(config) != nil
+		hidden[t.name] = t.available(config) != nil
 	}
 	server.AddReceivingMiddleware(hideTools(hidden))
 	server.AddPrompt(extractPrompt(), extractHandler(config))

@@ -10,10 +10,10 @@ import (
 
 // tools returns every tool, listed or not.
 func tools() []tool {
-	return append([]tool{
+	return []tool{
 		searchTool(), describeTool(), askTool(), followTool(), findTool(), conflictsTool(), traceTool(), changesTool(),
 		stateTool(), rememberTool(), correctTool(), retractTool(), voteTool(), settleTool(),
-	}, v01Tools()...)
+	}
 }
 
 // hideTools leaves tools out of the list; they can still be called.
@@ -40,9 +40,7 @@ type tool struct {
 	destructive bool
 	// ownNames says that it looks after the scope and the spelling of its names itself.
 	ownNames bool
-	// v01 marks a tool of version 0.1, which is not listed and answers in JSON.
-	v01 bool
-	run func(*call, context.Context) (string, error)
+	run      func(*call, context.Context) (string, error)
 }
 
 func (t tool) declaration() *sdk.Tool {

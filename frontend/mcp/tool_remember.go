@@ -112,19 +112,14 @@ func (c *call) markRead(ctx context.Context, passages []assertion.Hash) error {
 	return nil
 }
 
-// prepareText adds what nodes know from version 0.5 on, and asks an older one again without that.
+// prepareText adds the caller's time zone to a request.
 func (c *call) prepareText(ctx context.Context, req v1.TextRequest) (*v1.TextResponse, error) {
-	full := req
-	full.Replace = req.Conversation != ""
-	_, full.UTCOffset = time.Now().Zone()
+	req.Replace = req.Conversation != ""
+	_, req.UTCOffset = time.Now().Zone()
 	if isTimeOfDay(c.args.text("time")) {
-		full.WrittenTime = c.args.text("time")
+		req.WrittenTime = c.args.text("time")
 	}
-	text, err := c.Client.PrepareText(ctx, full)
-	if errors.Is(err, client.Code(assertion.CodeUnknownField)) {
-		return c.Client.PrepareText(ctx, req)
-	}
-	return text, err
+	return c.Client.PrepareText(ctx, req)
 }
 
 func (c *call) textRequest() (req v1.TextRequest, err error) {

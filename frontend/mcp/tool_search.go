@@ -138,11 +138,6 @@ func (c *call) similarSources(ctx context.Context, name string) (names []string)
 func (c *call) listHits(ctx context.Context, s client.Search) (string, error) {
 	s.Recall = true
 	got, err := c.Client.Search(ctx, s)
-	if isOldSearch(err) {
-		s.Recall, s.ByValue = false, true
-		c.notes = append(c.notes, oldSearchNote)
-		got, err = c.Client.Search(ctx, s)
-	}
 	if err != nil {
 		return "", err
 	}

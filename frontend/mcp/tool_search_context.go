@@ -15,9 +15,8 @@ const (
 	// contextTokens is the default budget of a context, as in the SDKs.
 	contextTokens = 1000
 	// shortestFact is the size of a short line in bytes.
-	shortestFact  = 20
-	pagingAdvice  = ` Add "context":false to page through the hits.`
-	oldSearchNote = "Note: repeats and the assistant's words are not set apart; ask the user to upgrade the node to version 0.5."
+	shortestFact = 20
+	pagingAdvice = ` Add "context":false to page through the hits.`
 )
 
 // wantsContext reports whether a search is to give the facts first. In a scope, a plain query does by default.
@@ -25,12 +24,6 @@ func (c *call) wantsContext(s client.Search) bool {
 	paged := c.args["cursor"] != nil || c.args["limit"] != nil
 	plain := s.Text != "" && s.Subject == c.Prefix+"*" && s.Predicate == "" && s.Status == nil && !paged
 	return argument(c.args, "context", c.Prefix != "" && plain)
-}
-
-// isOldSearch reports whether a node has refused a search because it is of version 0.4 or older.
-func isOldSearch(err error) bool {
-	refusal, ok := errors.AsType[*client.Error](err)
-	return ok && refusal.Code == v1.CodeInvalidParameter && refusal.Field == "by"
 }
 
 // giveContext answers a search with what the SDKs' context gives.
@@ -45,9 +38,6 @@ func (c *call) giveContext(ctx context.Context, s client.Search) (string, error)
 	asked := s
 	asked.Context, asked.Limit = true, min(budget/shortestFact, v1.MaxLimit)
 	got, err := c.Client.Search(ctx, asked)
-	if isOldSearch(err) {
-		return c.listHits(ctx, s)
-	}
 	if err != nil {
 		return "", err
 	}

@@ -3,8 +3,6 @@ package mcp
 import (
 	"encoding/json"
 	"fmt"
-	"net/http"
-	"net/http/httptest"
 	"os"
 	"strings"
 	"testing"
@@ -49,23 +47,6 @@ func TestBudgetConformance(t *testing.T) {
 			t.Errorf("%s: got\n%s\nwant\n%s", c.Name, got, want)
 		}
 	}
-}
-
-func TestSearchWorksWithAnOlderNode(t *testing.T) {
-	old := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if by := r.URL.Query().Get("by"); by == "recall" || by == "context" {
-			w.WriteHeader(http.StatusBadRequest)
-			fmt.Fprint(w, `{"status":400,"code":"invalid_parameter","field":"by"}`)
-			return
-		}
-		fmt.Fprint(w, `{"hits":[],"total":0}`)
-	}))
-	defer old.Close()
-	c, err := client.New([]string{old.URL})
-	if err != nil {
-		t.Fatal(err)
-	}
-	signingAgent(t, c, "").Call(`search {"query":"pier","context":true}`, "0 hits", "upgrade the node")
 }
 
 func TestAContextRefusesFiltersInTheWordsOfTheTool(t *testing.T) {

@@ -41,7 +41,7 @@ func TestTools(t *testing.T) {
 		"disagreement": testDisagreement, "decision": testDecision, "correction": testCorrection, "many values": testManyValues,
 		"lists": testLists, "own claims": testOwnClaims, "last word": testLastWord, "spellings": testSpellings, "denial": testDenial,
 		"cited":  testCited,
-		"follow": testFollow, "near names": testNearNames, "bad input": testBadInput, "poison": testPoison, "prompt": testPrompt, "tools of 0.1": testV01Tools,
+		"follow": testFollow, "near names": testNearNames, "bad input": testBadInput, "poison": testPoison, "prompt": testPrompt,
 		"labels": testLabels,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, c) })
@@ -297,7 +297,7 @@ func TestTextAnswersFitAMessage(t *testing.T) {
 	flood := conflictsTool()
 	flood.run = func(*call, context.Context) (string, error) { return strings.Repeat("<", 1<<20), nil }
 	result, err := flood.handler(Config{})(t.Context(), &sdk.CallToolRequest{Params: &sdk.CallToolParamsRaw{}})
-	if encoded, _ := json.Marshal(result); err != nil || result.IsError || len(encoded) > maxResultBytes {
+	if encoded, _ := json.Marshal(result); err != nil || result.IsError || len(encoded) > 1<<20 {
 		t.Errorf("%d bytes, %v", len(encoded), err)
 	}
 }

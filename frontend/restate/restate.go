@@ -52,13 +52,12 @@ func (when When) applies(stored *v1.AssertResponse) bool {
 	why := stored.WhyNot
 	withdrawn := stored.Hint != "" || why != nil && why.Reason == v1.ReasonRetracted
 	outdated := why != nil && why.WinsAt > 0
-	unjudged := stored.Status == v1.StatusExists && stored.Counts == nil // by a node of version 0.6
 
 	switch when {
 	case IfWithdrawn:
 		return withdrawn
 	case IfOutdated:
-		return withdrawn || outdated || unjudged
+		return withdrawn || outdated
 	default:
 		return false
 	}

@@ -23,7 +23,6 @@ func TestStore(t *testing.T) {
 		date      uint64
 	}{
 		"a repeat that counts":        {IfOutdated, responses{{Status: v1.StatusExists, Counts: new(true)}}, 1, 100},
-		"a repeat on an old node":     {IfOutdated, responses{{Status: v1.StatusExists}}, 2, 100},
 		"a return":                    {IfOutdated, responses{because(v1.ReasonNewerStatement, 100)}, 2, 100},
 		"withdrawn, and a slow clock": {IfOutdated, responses{withdrawn, slow}, 3, 105},
 		"always overtaken":            {IfOutdated, responses{slow, slow, slow, slow}, 3, 105},

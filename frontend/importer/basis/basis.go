@@ -83,7 +83,7 @@ func (b *ClusterLookup) keep(predicate string, d *assertion.Predicate) {
 }
 
 // ReadDescriptions reads those of several predicates together, so that Description need not ask for each.
-// A node of version 0.4 refuses that, and Description then does ask for each.
+// If the node refuses one of the names, Description does ask for each.
 func (b *ClusterLookup) ReadDescriptions(ctx context.Context, predicates []string) error {
 	unknown := slices.DeleteFunc(slices.Clone(predicates), func(name string) bool {
 		_, known := b.described[name]

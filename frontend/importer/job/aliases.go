@@ -10,7 +10,6 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
@@ -174,9 +173,6 @@ func (l *load) compareAliases(ctx context.Context, stored []v1.Alias) (importer.
 	slices.Sort(predicates)
 	for _, predicate := range slices.Compact(predicates) {
 		ofPredicate, err := importer.ReadAliasesOf(ctx, l.node, predicate)
-		if errors.Is(err, client.Code(v1.CodeUnknownParameter)) {
-			return nil, fmt.Errorf("an alias for one predicate needs nodes of version 0.5: %w", err)
-		}
 		if err != nil {
 			return nil, err
 		}

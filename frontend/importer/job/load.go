@@ -122,11 +122,6 @@ func (l *load) listAnswers(ctx context.Context) {
 	if r.Answers, err = l.transaction.ChangedAnswers(ctx); err != nil {
 		r.Warnings = append(r.Warnings, fmt.Sprintf("the load is complete, but the changed answers could not be listed (stemectl answer diff --import %s): %v", l.transaction.ID.Short(), err))
 	}
-	for _, s := range r.Sources {
-		if s.Edition.Editions > 0 && !s.Edition.First { // where programs for version 0.3 look
-			s.Edition.Answers = r.Answers
-		}
-	}
 }
 
 func (l *load) compare(ctx context.Context) (err error) {
@@ -189,11 +184,6 @@ func (l *load) compare(ctx context.Context) (err error) {
 // stage stages the whole load, and reports whether it is recorded as an import that can be undone.
 func (l *load) stage(ctx context.Context) (undoable bool, _ error) {
 	mayRecord := l.rights == nil || l.rights.Write
-	if !mayRecord { // on version 0.4 such a key can stage, but neither publish nor discard
-		if err := l.transaction.Open(ctx); err != nil {
-			return false, fmt.Errorf("open a stage, for which nodes of version 0.4 demand the role write: %w", err)
-		}
-	}
 	if err := l.store(l.transaction.Context(ctx)); err != nil || !mayRecord {
 		return false, err
 	}

@@ -11,7 +11,6 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
@@ -92,10 +91,6 @@ func (l *layout) readAnswers(ctx context.Context, node *client.Client) (answers,
 // readLastRound returns the highest round of the keys with a prefix, retired ones included.
 func readLastRound(ctx context.Context, node *client.Client, prefix string) (int, error) {
 	newest, err := node.NewestRowAlias(ctx, prefix)
-	if errors.Is(err, client.Code(v1.CodeUnknownParameter)) { // the node is of version 0.4
-		stored, err := importer.ReadAliases(ctx, node)
-		return lastRound(stored, prefix), err
-	}
 	if err != nil {
 		return 0, fmt.Errorf("read the newest key of a row: %w", err)
 	}

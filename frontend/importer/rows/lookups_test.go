@@ -3,27 +3,18 @@ package rows_test
 import (
 	"net/http"
 	"slices"
-	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 )
 
-// listWatcher counts the requests for all aliases or all answers. With old, it makes the node refuse
-// what version 0.4 does not know.
-type listWatcher struct {
-	old   bool
-	lists int
-}
+// listWatcher counts the requests for all aliases or all answers.
+type listWatcher struct{ lists int }
 
 func (w *listWatcher) RoundTrip(r *http.Request) (*http.Response, error) {
 	asked := r.URL.Query()
 	if r.Method == http.MethodGet && (r.URL.Path == "/v1/concepts/aliases" && !asked.Has("newest_row") || r.URL.Path == "/v1/decisions/history" && !asked.Has("subject")) {
 		w.lists++
-	}
-	if w.old {
-		r = r.Clone(r.Context())
-		r.URL.RawQuery = strings.Replace(r.URL.RawQuery, "newest_row", "unknown", 1)
 	}
 	return http.DefaultTransport.RoundTrip(r)
 }
@@ -46,9 +37,8 @@ func reviewReadsOnlyItsRows(s *site) {
 	if waiting == 0 || len(s.waiting()) != 0 || watcher.lists != 0 {
 		s.Errorf("%d pairs waited and %d are left, after %d requests for whole lists", waiting, len(s.waiting()), watcher.lists)
 	}
-	watcher.old = true
 	s.part("survey:2")
-	if got := []int{roundOf("|4"), roundOf("|3"), roundOf("|2")}; !slices.Equal(got, []int{2, 3, 4}) || watcher.lists != 1 {
+	if got := []int{roundOf("|4"), roundOf("|3"), roundOf("|2")}; !slices.Equal(got, []int{2, 3, 4}) || watcher.lists != 0 {
 		s.Errorf("the new rows have the rounds %v, after %d requests for whole lists", got, watcher.lists)
 	}
 }

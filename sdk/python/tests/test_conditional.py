@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 
-from fake_node import DROP, Answer, FakeNodes, problem
+from fake_node import DROP, FakeNodes, problem
 from nodes import cluster
 from stemedb import (
     AsyncClient,
@@ -19,7 +19,6 @@ from stemedb import (
     Client,
     InvalidError,
     Key,
-    NodeTooOldError,
     WriteError,
 )
 from stemedb.writer import Row
@@ -159,19 +158,6 @@ def test_an_index_of_another_cluster_is_refused(db: Client, key: Key, name: str)
     with pytest.raises(WriteError) as raised:
         shop.unset(name, "price", unchanged_since=index, cluster_id="0" * len(own))
     assert raised.value.code == "history_mismatch"
-
-
-@pytest.mark.parametrize("field", ["unchanged_since", "cluster_id"])
-def test_an_old_node_gets_no_unconditional_write(fake: FakeNodes, key: Key, field: str) -> None:
-    refusal = problem(400, "unknown_parameter", field=field)
-    refusal.headers["X-Stemedb-Node"] = "a"
-    with (
-        Client(fake.play(refusal, Answer({}))) as db,
-        pytest.raises(NodeTooOldError, match=r"0\.7"),
-    ):
-        db.writer("shop", key=key).set("kettle", "price", 20, unchanged_since=7, cluster_id="c")
-
-    assert len([request for request in fake.requests if request.body]) == 1
 
 
 def test_it_is_never_split(db: Client, key: Key, name: str) -> None:

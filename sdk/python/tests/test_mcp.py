@@ -101,8 +101,6 @@ def test_reading(session: Session, server: str, large_question: dict[str, str]) 
             assert ("state" in tools) == (server != "node")
             assert len(await call(client, "ask", **large_question)) < 8000
             assert "harbour" in await call(client, "ask", **large_question, max_tokens=10_000_000)
-            for unlisted in ("query", "skeptic"):
-                assert "harbour" in await call(client, unlisted, **large_question)
             assert (await client.call_tool("ask", {})).is_error
             assert "(tied" in await call(client, "search", query="port logbook")
             prompt = await client.get_prompt("extract_claims", {"text": "The port closed."})

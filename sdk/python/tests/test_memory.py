@@ -193,11 +193,10 @@ def test_a_memory_is_as_sure_as_any_other_tool(url: str, name: str) -> None:
 @pytest.mark.parametrize(
     ("code", "version", "too_old"),
     [
-        ("unknown_field", "0.4.0", True),
-        ("not_found", "0.2.0", True),
-        ("unknown_lens", "0.3.0", True),
-        ("unknown_lens", "0.4.0", False),
-        ("unknown_field", "0.5.0", False),
+        ("unknown_field", "0.9.0", True),
+        ("method_not_allowed", "0.4.0", True),
+        ("not_found", "0.9.0", False),
+        ("unknown_lens", "0.9.0", False),
         ("unknown_field", "0.10.0", False),
         ("unknown_field", "nightly", False),
         ("forbidden", "0.4.0", False),
@@ -213,12 +212,6 @@ def test_an_error_names_the_version_of_an_older_node(
     error = pickle.loads(pickle.dumps(raised.value))
     assert (error.code, isinstance(error, NodeTooOldError)) == (code, too_old)
     assert (f"has version {version}; upgrade it" in str(error)) == too_old
-
-
-def test_a_key_with_a_scope_learns_that_a_node_is_too_old_to_plan(fake: FakeNodes) -> None:
-    refusal = Answer({"code": "unknown_field", "field": "records"}, 400, {"X-Stemedb-Node": "b"})
-    with pytest.raises(NodeTooOldError, match=r"has version 0\.4 or older; upgrade it"):
-        Memory(fake.play(refusal, Answer({"code": "out_of_scope"}, 403))).forget_text("ab" * 8)
 
 
 def test_a_refusal_stands_if_the_node_does_not_tell_its_version(fake: FakeNodes) -> None:

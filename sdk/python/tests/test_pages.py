@@ -1,12 +1,11 @@
 """Reading all pages of a table or of a find."""
 
 import json
-import re
 
 import pytest
 
-from fake_node import Answer, FakeNodes, problem
-from stemedb import APIError, Client, Key
+from fake_node import Answer, FakeNodes
+from stemedb import Client, Key
 
 
 def test_a_loop_may_change_the_rows_that_it_has_read(db: Client, key: Key, name: str) -> None:
@@ -29,22 +28,6 @@ def test_a_loop_may_change_the_rows_that_it_has_read(db: Client, key: Key, name:
     first = db.table(subject=name, limit=2)
     assert db.table(subject=name, after=first.next_after).rows[0]["subject"] == berths[2]
     assert [row["subject"] for row in db.rows(subject=name, sort="state", limit=2)] == berths
-
-
-def test_pages_continue_by_the_offset_where_a_node_does_not_know_after(fake: FakeNodes) -> None:
-    def page(subject: str, **end: str) -> Answer:
-        return Answer({"matches": [{"subject": subject}], **end})
-
-    refusal = problem(400, "unknown_parameter", field="after")
-    first, second = page("a", next_cursor="4", next_after="a"), page("b", next_cursor="5")
-    with Client(fake.play(first, refusal, second, page("c"), refusal)) as db:
-        seen = [each["matches"][0]["subject"] for each in db.find_pages("p", cursor="3")]
-        starts = [re.findall(r"(?:after|cursor)=\w+", request.path) for request in fake.requests]
-        assert seen == ["a", "b", "c"]
-        assert starts == [["cursor=3"], ["after=a"], ["cursor=4"], ["cursor=5"]]
-
-        with pytest.raises(APIError, match="unknown_parameter"):
-            next(db.find_pages("p", after="a"))
 
 
 @pytest.mark.parametrize("expired", [False, True])

@@ -2,7 +2,6 @@ from datetime import date
 
 import pytest
 
-from fake_node import Answer, FakeNodes, problem
 from stemedb import AgentKeyWarning, Claim, InvalidError, Key, Memory
 from stemedb._budget import estimate_tokens
 
@@ -63,20 +62,6 @@ def test_context_keeps_to_its_budget_and_leaves_room_for_what_was_said(url: str,
         assert "flickers" in block
         assert " of 2000 facts" in block.splitlines()[-1]
         assert 0.8 * budget < estimate_tokens(block) <= budget
-
-
-def test_an_older_node_gives_its_search_results_with_a_note(fake: FakeNodes) -> None:
-    value = {"value": {"type": "Text", "value": "grey"}, "text": "grey", "sources": [], "newest": 0}
-    answer = {"subject": "pier", "predicate": "colour", "status": "Unanimous", "shown": [value]}
-    answer["text"] = "grey"
-    found = Answer({"hits": [{"answer": answer, "top": []}], "total": 1})
-    refusal = problem(400, "invalid_parameter", field="by")
-    memory = Memory(fake.play(refusal, found, refusal, found))
-    assert [each.value for each in memory.recall("pier")] == ["grey"]
-    block = memory.context("pier")
-    assert '"pier" "colour" = "grey"' in block
-    assert "upgrade the node" in block
-    assert ["by=value" in each.path for each in fake.requests] == [False, True] * 2
 
 
 def test_any_message_is_searched_for(url: str, name: str) -> None:

@@ -237,13 +237,6 @@ def test_a_broken_export_leaves_no_file(fake: FakeNodes, tmp_path: Path) -> None
     assert not list(tmp_path.iterdir())
 
 
-def test_a_node_that_knows_no_states_is_exported(fake: FakeNodes, tmp_path: Path) -> None:
-    lines = '{"stemedb_export":1}\n{"end":true,"lines":1}\n'
-    Client(fake.play(problem(400, "unknown_parameter"), Answer(lines))).export(tmp_path / "export")
-    assert (tmp_path / "export").read_text() == lines
-    assert [request.path for request in fake.requests] == ["/v1/export?states=true", "/v1/export"]
-
-
 def test_https_needs_a_trusted_authority(
     fake: FakeNodes, tmp_path: Path, pauses: list[float], monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -9,9 +9,9 @@ from typing import Any
 
 import pytest
 
-from fake_node import DROP, Answer, FakeNodes, problem
+from fake_node import DROP, Answer, FakeNodes
 from nodes import STEMEDB
-from stemedb import Client, InvalidError, Key, NodeTooOldError, WriteError
+from stemedb import Client, InvalidError, Key, WriteError
 
 
 def test_the_key_comes_from_the_environment_and_is_never_made(
@@ -66,13 +66,6 @@ def test_a_failed_request_names_the_rows_before_it(fake: FakeNodes, key: Key) ->
     assert {json.loads(line)["subject"] for line in fake.requests[0].body.splitlines()} == {"a"}
 
 
-def test_an_old_node_that_hides_its_version(fake: FakeNodes, key: Key) -> None:
-    refusal = problem(400, "unknown_parameter", field="standing")
-    refusal.headers["X-Stemedb-Node"] = "a"
-    with Client(fake.play(refusal)) as db, pytest.raises(NodeTooOldError, match=r"0\.6 or older"):
-        db.writer("shop", key=key).unset("kettle", "price")
-
-
 def test_a_short_answer_leaves_out_earlier_values(db: Client, name: str, key: Key) -> None:
     shop = db.writer(f"shop {name}", key=key)
     shop.set(name, "price", 20)
@@ -81,18 +74,6 @@ def test_a_short_answer_leaves_out_earlier_values(db: Client, name: str, key: Ke
     full, short = db.answer(name, "price"), db.answer(name, "price", previously=False)
     assert [value["text"] for value in full["previously"]] == ["20"]
     assert (short["text"], "previously" in short) == ("22", False)
-
-
-def test_only_a_short_answer_needs_a_new_node(fake: FakeNodes) -> None:
-    refusal = problem(400, "unknown_parameter", field="previously")
-    refusal.headers["X-Stemedb-Node"] = "a"
-    with Client(fake.play(Answer({"index": 1}), refusal)) as db:
-        db.answer("kettle", "price")
-        with pytest.raises(NodeTooOldError, match=r"0\.7 or older"):
-            db.answer("kettle", "price", previously=False)
-
-    assert "previously" not in fake.requests[0].path
-    assert "previously=false" in fake.requests[1].path
 
 
 def test_an_unchecked_row_goes_to_the_next_node(fake: FakeNodes, key: Key) -> None:

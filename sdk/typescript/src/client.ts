@@ -1,6 +1,5 @@
 import { assertBatch, type Claims } from "./http/batch.js";
 import { correct } from "./http/correction.js";
-import { unlessParameterIsUnknown } from "./http/old-node.js";
 import { readPages } from "./http/pages.js";
 import { editableSchema } from "./http/schema.js";
 import { sourceReportOf } from "./http/source-report.js";
@@ -199,7 +198,7 @@ export class Client {
   /**
    * The answer to a question, with its verdict, sources, rivals and reason. A date in `as_of`, such as `"2024-05-31"`,
    * means the end of that day in UTC, and may lie in the future. `previously: false` leaves out the values that held
-   * before, which is much quicker for a question that is often updated. A node before version 0.8 refuses that.
+   * before, which is much quicker for a question that is often updated.
    */
   answer(query: Query<"/v1/answer">, options?: CallOptions): Promise<Answer<"/v1/answer">> {
     return this.#read("/v1/answer", query, options);
@@ -447,9 +446,7 @@ export class Client {
    * they have expired. Needs an admin API key.
    */
   export(query?: Query<"/v1/export">, options?: CallOptions): AsyncGenerator<Uint8Array> {
-    const stream = (asked: Query<"/v1/export">) => this.#file("/v1/export", asked, options, query?.since);
-    // A node of version 0.4 refuses the parameter, and its decisions have no states.
-    return unlessParameterIsUnknown(stream({ states: true, ...query }), stream({ ...query }));
+    return this.#file("/v1/export", { states: true, ...query }, options, query?.since);
   }
 
   /**

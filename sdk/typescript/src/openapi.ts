@@ -2375,7 +2375,7 @@ export interface components {
             share: number;
             /** @description The values that answer the question, a decided one first; at most 100. */
             shown?: components["schemas"]["AnswerValue"][];
-            /** @description The verdict in the words of version 0.2, ignoring any decision: Unanimous, Agreed, Contested, or NoClaims. A passage is Quoted or Contested. */
+            /** @description The verdict in fewer grades, ignoring any decision: Unanimous, Agreed, Contested, or NoClaims. A passage is Quoted or Contested. */
             status: string;
             subject?: string;
             /** @description The answer in a few words, such as "20 mg", "peanuts, soy" or "not flu". It is empty if the verdict is none. */
@@ -2454,7 +2454,7 @@ export interface components {
             share: number;
             /** @description The values that answer the question, a decided one first; at most 100. */
             shown?: components["schemas"]["AnswerValue"][];
-            /** @description The verdict in the words of version 0.2, ignoring any decision: Unanimous, Agreed, Contested, or NoClaims. A passage is Quoted or Contested. */
+            /** @description The verdict in fewer grades, ignoring any decision: Unanimous, Agreed, Contested, or NoClaims. A passage is Quoted or Contested. */
             status: string;
             subject?: string;
             /** @description The answer in a few words, such as "20 mg", "peanuts, soy" or "not flu". It is empty if the verdict is none. */
@@ -2488,7 +2488,7 @@ export interface components {
             hash: components["schemas"]["Hash"];
             /** @description The source's title or URI, as the claim gives it or as it is registered. Without either, it is the first digits of the hash. */
             name: string;
-            /** @description The signing keys of the claim, in the order in which they have signed. Signatures that a revocation has voided are left out. Nodes before version 0.8 leave the field out. */
+            /** @description The signing keys of the claim, in the order in which they have signed. Signatures that a revocation has voided are left out. */
             signers?: components["schemas"]["AgentID"][];
             source_class: components["schemas"]["SourceClass"];
             /** @description Who has said it, if the claim was drawn from a message that has a name. */
@@ -2835,7 +2835,7 @@ export interface components {
             /** @description Present if `counts` is false. */
             why_not?: components["schemas"]["WhyNot"];
         };
-        /** @description The body of POST /v1/blocks/check. It asks which of some claims an edition must leave out. Nodes of version 0.3 answer 404; leave nothing out then. */
+        /** @description The body of POST /v1/blocks/check. It asks which of some claims an edition must leave out. */
         BlockCheckRequest: {
             /** @description The key that would sign them. Without it, no claim is reported as pending. */
             agent_id?: components["schemas"]["AgentID"];
@@ -3167,7 +3167,7 @@ export interface components {
         };
         /** @description A question on which sources disagree, under the main names of its subject and predicate. */
         ContestedQuestion: {
-            /** @description The answer to the question, with its decision if it is settled. Nodes before version 0.3 leave it out. */
+            /** @description The answer to the question, with its decision if it is settled. */
             answer?: components["schemas"]["Answer"];
             conflict_score: number;
             disagreement: number;
@@ -3785,13 +3785,13 @@ export interface components {
             agent_id: components["schemas"]["AgentID"];
             /** @description Keeps the model's names, even if one in use differs only in spelling. */
             exact?: boolean;
-            /** @description Offers the model an action for a person's request to forget something, and says that the caller carries out `forget` of the response. Nodes of version 0.6 refuse it. */
+            /** @description Offers the model an action for a person's request to forget something, and says that the caller carries out `forget` of the response. */
             forget?: boolean;
-            /** @description Of the caller's own are added to those for the model. Nodes of version 0.4 refuse them. */
+            /** @description Of the caller's own are added to those for the model. */
             instructions?: string;
             /** @description Stored passages of one text, in their order. */
             passages: components["schemas"]["Hash"][];
-            /** @description Bounds the messages for the model, without `instructions`. It is a number of tokens from 2,000 to 100,000, by default 3,200. Nodes of version 0.5 refuse it. */
+            /** @description Bounds the messages for the model, without `instructions`. It is a number of tokens from 2,000 to 100,000, by default 3,200. */
             prompt_budget?: number;
             /** @description What the model answered. Leave it out to get the messages for the model. */
             reply?: string;
@@ -3835,7 +3835,7 @@ export interface components {
             events: components["schemas"]["Event"][];
             /** @description The log index of the state that answered. */
             index: number;
-            /** @description The page is full and further events may follow at once. A page of large events is full before it reaches the limit. Nodes of version 0.2 never set it, so continue until a page is empty. With a scope, an empty page has it if there was no time to pass over all events of other scopes. */
+            /** @description The page is full and further events may follow at once. A page of large events is full before it reaches the limit. With a scope, an empty page has it if there was no time to pass over all events of other scopes. */
             more?: boolean;
             /** @description The position after which the feed continues: send it as after. It is there at the end of the feed too, for asking again later. */
             next: string;
@@ -3930,7 +3930,7 @@ export interface components {
             /** @description The hash of one passage of a text. It selects that and the claims that were extracted from it. */
             passage?: components["schemas"]["Hash"];
             predicate?: string;
-            /** @description Asks for the records to sign. Nodes of version 0.4 refuse it. */
+            /** @description Asks for the records to sign. */
             records?: boolean;
             /** @description The hash of a claim on the question from `forget` of POST /v1/texts/extract. It selects what the person has asked to forget, and the messages that state it. Sign its retractions with the reason "a person asked to forget it". */
             request?: components["schemas"]["Hash"];
@@ -4133,7 +4133,7 @@ export interface components {
             log_index: number;
             /** @description That of the claim, or else of the edition. */
             source?: components["schemas"]["ImportSource"];
-            /** @description An alias for one predicate. It has a field of its own, so that clients of version 0.4 do not take it for one that holds everywhere. */
+            /** @description An alias for one predicate. */
             value_alias?: components["schemas"]["AliasContent"];
         };
         /** @description Answers GET /v1/imports/{id}/records. */
@@ -4254,9 +4254,9 @@ export interface components {
             imports: components["schemas"]["Import"][];
             index: number;
             next_cursor?: string;
-            /** @description Editions may have a position, and that there are stages. It is always true from version 0.5 on. */
+            /** @description Editions may have a position, and that there are stages. It is always true. */
             positions?: boolean;
-            /** @description Imports are recorded. It is always true from version 0.5 on. */
+            /** @description Imports are recorded. It is always true. */
             recorded: boolean;
             /** @description Those of the API key, which an importer can check before it begins. They are absent if the request needs no API key. */
             rights?: components["schemas"]["KeyRights"];
@@ -4693,7 +4693,7 @@ export interface components {
             http_addr: string;
             /** @description How many log entries the member is behind, as far as the answering node has heard. */
             lag_entries: number;
-            /** @description The age of the newest read index that the member has obtained and applied. It stays near or below 1 on a healthy node. For a member of version 0.4, it is how long the oldest commit that the member lacks has been known. */
+            /** @description The age of the newest read index that the member has obtained and applied. It stays near or below 1 on a healthy node. */
             lag_seconds: number;
             leader: boolean;
             node: string;
@@ -4830,7 +4830,7 @@ export interface components {
         };
         /** @description The short form of a resolution. */
         Outcome: {
-            /** @description The whole answer. The other fields are a part of it, for clients of version 0.2. */
+            /** @description The whole answer. The other fields are a part of it. */
             answer?: components["schemas"]["Answer"];
             confidence: number;
             conflict_score: number;
@@ -5201,7 +5201,7 @@ export interface components {
             added: components["schemas"]["Assertion"][];
             after: components["schemas"]["Outcome"];
             before: components["schemas"]["Outcome"];
-            /** @description What the resolved table has at both times. Nodes before version 0.6 leave it out. */
+            /** @description What the resolved table has at both times. */
             cell?: components["schemas"]["CellDiff"];
             /** @description The shown values, the winner or the value in the resolved table are different. */
             changed: boolean;
@@ -5408,7 +5408,7 @@ export interface components {
             count: number;
             /** @description Why the reader cannot make the values equal, if that is so. */
             obstacle?: string;
-            /** @description Has the predicate of those disputes. Version 0.4 counts all predicates together, and lists up to 5. */
+            /** @description Has the predicate of those disputes. */
             predicates: string[];
             /** @description At most 3 of theirs, as examples. */
             subjects: string[];
@@ -5689,7 +5689,7 @@ export interface components {
             aged?: boolean;
             /** @description The hit stands for `value` only, because the predicate has many values or the question has more than ten. Answer then leaves out the values that have no bearing on it, and the question may be in further hits. */
             alone?: boolean;
-            /** @description The whole answer. The fields from `leading` on are a part of it, for clients of version 0.2. */
+            /** @description The whole answer. The fields from `leading` on are a part of it. */
             answer?: components["schemas"]["Answer"];
             conflict_score: number;
             /** @description The current answers to the questions on which claims were drawn from a passage, the outdated and disputed ones first; at most 10. */
@@ -6266,12 +6266,12 @@ export interface components {
             /** @description The name to write and to read. */
             use?: string;
         };
-        /** @description The body of POST /v1/spellings. It asks under which spelling to write or read some names. A tool sends it before it signs claims, and before it asks a question. Nodes of version 0.2 answer 404; use the names as given then. */
+        /** @description The body of POST /v1/spellings. It asks under which spelling to write or read some names. A tool sends it before it signs claims, and before it asks a question. */
         SpellingsRequest: {
             /** @description Keeps every name as it is, except that the forms of a DOI are still one source. */
             exact?: boolean;
             /**
-             * @description Asks for the labels of the subjects that are keys of matched rows, and looks for rows that are labelled with the first 20 subjects which have no claims. For a read, a label that only one row has is replaced by its key, even with exact. For a write it never is. A read with exact also gets the labels of the ids of other tables. Nodes of version 0.4 refuse this field.
+             * @description Asks for the labels of the subjects that are keys of matched rows, and looks for rows that are labelled with the first 20 subjects which have no claims. For a read, a label that only one row has is replaced by its key, even with exact. For a write it never is. A read with exact also gets the labels of the ids of other tables.
              * @enum {string}
              */
             labels?: "read" | "write";
@@ -6284,7 +6284,7 @@ export interface components {
         };
         /** @description Answers POST /v1/spellings. Each list has one entry per name sent, in order. */
         SpellingsResponse: {
-            /** @description For the claims whose author gives no confidence. It is always 1 from version 0.5 on. Older nodes may leave it out. */
+            /** @description For the claims whose author gives no confidence. It is always 1. */
             default_confidence?: number;
             index: number;
             predicates: components["schemas"]["Spelling"][];
@@ -6528,9 +6528,9 @@ export interface components {
             history?: unknown[];
             /** @description A text that does not grow. A plain text is one message without a speaker. */
             messages?: components["schemas"]["TextMessage"][];
-            /** @description The one that POST /v1/texts/extract will get. It decides how large the parts are. Nodes of version 0.5 refuse it. */
+            /** @description The one that POST /v1/texts/extract will get. It decides how large the parts are. */
             prompt_budget?: number;
-            /** @description New words under the id of a stored message replace the old ones, and that the caller carries out `replaced`. Without it, the old words stay. Nodes of version 0.4 refuse it. */
+            /** @description New words under the id of a stored message replace the old ones, and that the caller carries out `replaced`. Without it, the old words stay. */
             replace?: boolean;
             /** @description What people call the text. Texts of one name are one voice, together with the source of that name. */
             source?: string;
@@ -6538,9 +6538,9 @@ export interface components {
             source_class?: components["schemas"]["SourceClass"];
             /** @description The time of the messages that have none, in Unix seconds. The default is now. */
             timestamp?: number;
-            /** @description The caller's time zone, in seconds east of UTC. It gives the speaker's date for a time in UTC or in Unix seconds, and is the zone of a time without one that would otherwise be in the future. Nodes of version 0.4 refuse it. */
+            /** @description The caller's time zone, in seconds east of UTC. It gives the speaker's date for a time in UTC or in Unix seconds, and is the zone of a time without one that would otherwise be in the future. */
             utc_offset?: number;
-            /** @description `timestamp` as the user has written it, if that was in ISO 8601. It tells whether the time had a zone, and which. Nodes of version 0.4 refuse it. */
+            /** @description `timestamp` as the user has written it, if that was in ISO 8601. It tells whether the time had a zone, and which. */
             written_time?: string;
         };
         /** @description Answers POST /v1/texts/prepare. */
@@ -9427,9 +9427,9 @@ export interface operations {
                  * @example 0
                  */
                 since?: number;
-                /** @description Adds the hashes of what erasures and rejections keep out of editions. Programs of version 0.3 cannot read a file that has any. */
+                /** @description Has no effect. A node of version 0.9 needs it to include the blocks of erasures and rejections. */
                 blocks?: boolean;
-                /** @description Adds to each decision the hashes of the claims for and against it when it was made, so that a copy challenges it on the same grounds. Programs of version 0.4 cannot read a file that has any. */
+                /** @description Has no effect. A node of version 0.9 needs it to include the states of decisions. */
                 states?: boolean;
                 /** @description Adds a line after the trailer, whose field `stemedb_signature` is the node's signature over all bytes before that line. Keep it in a separate file. */
                 signed?: boolean;
@@ -10509,7 +10509,7 @@ export interface operations {
         parameters: {
             query?: {
                 /**
-                 * @description The reader knows that the records of expired claims are missing. Without this, the request is refused once any claim has expired.
+                 * @description Changes nothing. Clients of version 0.9 send it.
                  * @example true
                  */
                 expired?: boolean;

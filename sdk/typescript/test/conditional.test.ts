@@ -144,17 +144,6 @@ test("an index of another cluster is refused", async () => {
   await assert.rejects(shop.unset("lid", "price", other), { code: "history_mismatch" });
 });
 
-test("an old node gets no unconditional write", async () => {
-  for (const field of ["unchanged_since", "cluster_id"]) {
-    const { writer, sent } = scripted({ status: 400, code: "unknown_parameter", field });
-    await assert.rejects(writer.set("kettle", "price", 20, { unchanged_since: 7, cluster_id: "c" }), {
-      name: "NodeTooOldError",
-      version: "0.7 or older",
-    });
-    assert.equal(sent.length, 1);
-  }
-});
-
 test("it is never split", async () => {
   const set = (count: number) => shop.set("host", "ports", [...Array(count).keys()], { unchanged_since: 0 });
   await assert.rejects(set(513), { name: "ValidationError", code: "too_large" });

@@ -81,7 +81,6 @@ test("twenty claims of 60 KB leave the connection usable", async (t) => {
       assert.equal(tools.includes("state"), server !== "node");
       assert.ok((await call(client, "ask", question)).length < 8000);
       assert.match(await call(client, "ask", { ...question, max_tokens: 10_000_000 }), /harbour/);
-      for (const unlisted of ["query", "skeptic"]) assert.match(await call(client, unlisted, question), /harbour/);
       assert.match(await call(client, "search", { query: "port logbook" }), /\(tied/);
       const prompt = await client.getPrompt({ name: "extract_claims", arguments: { text: "The port closed." } });
       assert.match(JSON.stringify(prompt), /logbook/);

@@ -250,15 +250,6 @@ test("a watch leaves nodes that are behind at once, and misses nothing", async (
   );
 });
 
-test("a node that knows no states is exported without them", async (t) => {
-  const { url, requests } = await scripted(t, json({ code: "unknown_parameter" }, 400), events("lines"));
-  assert.equal(await text(new Client(url).export()), "lines");
-  assert.deepEqual(
-    requests.map((request) => request.url),
-    ["/v1/export?states=true", "/v1/export"],
-  );
-});
-
 test("a request that reads the whole database waits for as long as its node runs", async (t) => {
   t.mock.timers.enable({ apis: ["setTimeout"] });
   const calls: Record<string, (db: Client) => Promise<unknown>> = {
@@ -331,11 +322,10 @@ test("a watch resumes after its last whole event, and does not repeat an answer"
 
 test("an error names the version of a node that is too old for a request", async (t) => {
   for (const [code, version, tooOld] of [
-    ["unknown_field", "0.4.0", true],
-    ["not_found", "0.2.0", true],
-    ["unknown_lens", "0.3.0", true],
-    ["unknown_lens", "0.4.0", false],
-    ["unknown_field", "0.5.0", false],
+    ["unknown_field", "0.9.0", true],
+    ["method_not_allowed", "0.4.0", true],
+    ["not_found", "0.9.0", false],
+    ["unknown_lens", "0.9.0", false],
     ["unknown_field", "0.10.0", false],
     ["unknown_field", "nightly", false],
     ["unknown_field", undefined, false],
@@ -353,46 +343,6 @@ test("an error names the version of a node that is too old for a request", async
       return true;
     });
   }
-});
-
-test("only a short answer needs a new node", async (t) => {
-  const refusal = json({ code: "unknown_parameter", field: "previously" }, 400, { "X-Stemedb-Node": "b" });
-  const { url, requests } = await scripted(t, ok, refusal);
-  const db = new Client(url);
-  await db.answer({ subject: "loft", predicate: "rent" });
-  const short = db.answer({ subject: "loft", predicate: "rent", previously: false });
-  await assert.rejects(short, { name: "NodeTooOldError", version: "0.7 or older" });
-  assert.doesNotMatch(requests[0]?.url ?? "", /previously/);
-  assert.match(requests[1]?.url ?? "", /previously=false/);
-});
-
-test("a key with a scope learns that a node is too old to plan forgetting", async (t) => {
-  const refusal = json({ code: "unknown_field", field: "records" }, 400, { "X-Stemedb-Node": "b" });
-  const { url } = await scripted(t, refusal, json({ code: "out_of_scope" }, 403));
-  const body = { agent_id: "ab".repeat(32), all: true, records: true };
-  const planning = new Client(url).request("post", "/v1/forget/prepare", { body });
-  await assert.rejects(planning, { name: "NodeTooOldError", version: "0.4 or older" });
-});
-
-test("pages continue by the offset where a node does not know after", async (t) => {
-  const page = (subject: string, end: object) => json({ matches: [{ subject }], ...end });
-  const refusal = json({ code: "unknown_parameter", field: "after", status: 400 }, 400);
-  const { url, requests } = await scripted(
-    t,
-    page("a", { next_cursor: "4", next_after: "a" }),
-    refusal,
-    page("b", { next_cursor: "5" }),
-    page("c", {}),
-    refusal,
-  );
-  const db = new Client(url);
-  const seen = [];
-  for await (const { matches } of db.findPages({ where: ["p"], cursor: "3" })) seen.push(matches[0]?.subject);
-
-  assert.deepEqual(seen, ["a", "b", "c"]);
-  const starts = requests.map((request) => request.url?.match(/(after|cursor)=\w+/g)?.join());
-  assert.deepEqual(starts, ["cursor=3", "after=a", "cursor=4", "cursor=5"]);
-  await assert.rejects(db.findPages({ where: ["p"], after: "a" }).next(), { code: "unknown_parameter" });
 });
 
 test("rows warn once of an expired past", async (t) => {

@@ -109,25 +109,21 @@ func TeamRoutes() map[string]Calls {
 	}
 }
 
-// TeamTools has the arguments for every MCP tool, including those of version 0.1.
+// TeamTools has the arguments for every MCP tool.
 func TeamTools() map[string]Calls {
 	const asked, stated = `{"subject":"{subject}","predicate":"price"}`, `{"subject":"{subject}","predicate":"size","value":"3","source":"call"}`
 	return map[string]Calls{
 		"ask":       {asked},
-		"assert":    {stated},
 		"changes":   {`{"since":"8h"}`, `{"since":"8h","subject":"{subject}"}`},
 		"conflicts": {`{}`, `{"subject":"{prefix}*"}`},
 		"correct":   {`{"subject":"{subject}","predicate":"size","value":"4","source":"call"}`},
 		"describe":  {`{}`, `{"subject":"{subject}"}`},
 		"find":      {`{"where":["price>0"]}`},
 		"follow":    {`{"subject":"{subject}","path":["owner","price"]}`},
-		"layered":   {asked},
-		"query":     {asked},
 		"remember":  {`{"text":"The deal is on."}`},
 		"retract":   {`{"subject":"{subject}","predicate":"size"}`},
 		"search":    {`{"query":"price"}`, `{"source":"https://wiki.example/42"}`, `{"agent":"{agent}"}`},
 		"settle":    {`{"subject":"{subject}","predicate":"price","value":"1","reason":"checked"}`},
-		"skeptic":   {asked},
 		"state":     {`{"claims":[` + stated + `]}`},
 		"trace":     {`{"hash":"{claim}"}`},
 		"vote":      {`{"hash":"{claim}"}`},

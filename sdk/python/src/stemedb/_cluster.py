@@ -227,7 +227,7 @@ class Cluster:
             if call is not _STATUS and not_understood(refusal, reply):
                 # A load balancer may ask another node, so this one is looked up by its name.
                 status = await self._status(node)
-                version = old_version(status, reply.headers[NODE_HEADER], call.path, refusal)
+                version = old_version(status, reply.headers[NODE_HEADER])
                 if version:
                     raise NodeTooOldError(refusal.problem, node, version) from None
             raise

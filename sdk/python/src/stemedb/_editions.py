@@ -62,7 +62,7 @@ def import_dataframe(
         for cell in columns.get(mapping.get(key, ""), ()):
             note_time(cell, mapping[key])
 
-    command = [find_program("stemectl", "import_dataframe"), "import", "--snapshot", "-o", "json"]
+    command = [find_program("stemectl", "import_dataframe"), "import", "--edition", "-o", "json"]
     command += [f"--{name.replace('_', '-')}" for name in _SWITCHES if options.get(name)]
     if "keyring" in options:
         command.append(f"--keyring={Path(options['keyring']).expanduser()}")

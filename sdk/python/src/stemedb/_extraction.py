@@ -12,7 +12,6 @@ from ._text_result import ExtractedClaim, ForgottenValue, RememberedText, _note_
 from .claim import Claim
 from .client import AsyncClient
 from .entries import Vote
-from .errors import APIError
 from .forgetting import _Plan
 from .keys import Key
 
@@ -60,13 +59,13 @@ class _Extraction:
             request["instructions"] = self.instructions
         if self.prompt_budget:
             request["prompt_budget"] = self.prompt_budget
-        step = await self._send(request)
+        step = await _prepare(self.client, "/v1/texts/extract", self.key, request)
         for _ in range(_ATTEMPTS):
             messages = step.get("messages") or step.get("retry")
             if not messages:
                 break
             request["reply"] = await self.ask(messages, step.get("schema"))
-            step = await self._send(request)
+            step = await _prepare(self.client, "/v1/texts/extract", self.key, request)
             result.notes += [each for each in step.get("notes", []) if each not in result.notes]
             for each in step["claims"]:
                 await self._store_claim(each, result)
@@ -74,16 +73,6 @@ class _Extraction:
             if "malformed" not in step and "retry" not in step:
                 await self._mark_read(part, result)
         return cast(types.ExtractResponse, step)
-
-    async def _send(self, request: dict[str, object]) -> Any:
-        """Ask a node of version 0.6 again without the action forget."""
-        try:
-            return await _prepare(self.client, "/v1/texts/extract", self.key, request)
-        except APIError as error:
-            if error.code != "unknown_field" or "forget" not in request:
-                raise
-        del request["forget"]
-        return await self._send(request)
 
     async def _forget(self, drafts: list[dict[str, Any]], result: RememberedText) -> None:
         """Carry out people's requests. All are stored first, so a later call can finish them."""

@@ -6,7 +6,7 @@ import warnings
 from pathlib import Path
 
 from .errors import AgentKeyWarning, StemeDBError
-from .keys import Key, Keyring, default_key
+from .keys import Key, Keyring
 
 
 def choose_key(program: str, folder: Path, agent: str, given: Key | None) -> Key:
@@ -21,8 +21,6 @@ def choose_key(program: str, folder: Path, agent: str, given: Key | None) -> Key
         command, input=json.dumps(request).encode(), capture_output=True, check=False
     )
     problem = ended.stderr.decode(errors="replace").strip()
-    if ended.returncode and "unknown flag" in problem:  # version 0.4 keeps no keys in a folder
-        return given or default_key(agent)
     if ended.returncode:
         raise StemeDBError(problem or f"{program} ended with status {ended.returncode}")
     answer = json.loads(ended.stdout)

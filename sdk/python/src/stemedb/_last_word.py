@@ -45,8 +45,7 @@ class LastWord:
             return False
         if self.dated:  # it keeps its hash, unless it is a correction back
             return self.corrects is not None and _withdrawn(answer)
-        unjudged = answer["status"] == "exists" and "counts" not in answer  # by version 0.6
-        return _withdrawn(answer) or _wins_at(answer) > 0 or unjudged
+        return _withdrawn(answer) or _wins_at(answer) > 0
 
     async def _send(self) -> Remembered:
         targets = list(self.corrects or ())

@@ -65,8 +65,6 @@ class _Command:
             _warn(answer.get("warnings", ()))
             return Access(answer["url"], answer["api_key"])
         problem = (line + output.read()).decode(errors="replace").strip()
-        if "unknown command" in problem:
-            problem = f"{program} is too old: path= needs version 0.3 or later"
         raise StemeDBError(problem or f"{program} ended with status {self.process.wait()}")
 
 

@@ -3,8 +3,6 @@
 from collections.abc import AsyncGenerator, Awaitable, Callable
 from typing import NamedTuple, TypeVar
 
-from .errors import APIError
-
 P = TypeVar("P")
 
 PAGE_SIZE = 1000
@@ -25,8 +23,7 @@ async def read_pages(
 ) -> AsyncGenerator[P, None]:
     """Yield each page that `read(after, cursor)` returns.
 
-    It continues behind the last name where it can, and else by the offset: in a sorted list, and
-    at a node of version 0.7.
+    It continues behind the last name where it can, and else by the offset, as in a sorted list.
     """
     first, skipped, seen = after, cursor or "0", 0
 
@@ -34,13 +31,7 @@ async def read_pages(
         return str(int(skipped) + seen)
 
     while True:
-        try:
-            page, end = await read(after, cursor)
-        except APIError as refusal:
-            if (refusal.code, refusal.field) != ("unknown_parameter", "after") or after == first:
-                raise
-            page, end = await read(first, offset())
-
+        page, end = await read(after, cursor)
         yield page
         if not end.cursor:
             return

@@ -16,7 +16,7 @@ from ._io import Reply
 from ._pages import PAGE_SIZE, PageEnd, read_pages
 from ._source_report import read_source_report
 from ._warnings import Gaps
-from .errors import APIError, InvalidError, UnreachableError
+from .errors import InvalidError, UnreachableError
 from .options import Consistency, Filters, Page, Read, Search, Time
 from .table import Table, read_table, warn_of_changed_cells
 
@@ -83,7 +83,7 @@ class Reads:
         """Return the answer to a question, with its verdict, sources, rivals and reason.
 
         `previously=False` leaves out the values that held before, which is much quicker for a
-        question that is often updated. A node before version 0.8 refuses that as too old.
+        question that is often updated.
         """
         query: dict[str, object] = {"subject": subject, "predicate": predicate, "lens": lens}
         if not previously:
@@ -553,15 +553,14 @@ class Reads:
             complete_from = reply.headers.get("x-stemedb-complete-from")
             await _save_export(node, reply, partial)
 
-        query = {"subject": subject, "predicate": predicate, "since": since, **options}
-        with_states = Call("GET", "/v1/export", {"states": True, **query}, fresh=True)
-        try:
-            await self._download(with_states, path, save)
-        except APIError as refusal:
-            if refusal.code != "unknown_parameter":
-                raise
-            # The node is of version 0.4, whose decisions have no states.
-            await self._download(Call("GET", "/v1/export", query, fresh=True), path, save)
+        query = {
+            "subject": subject,
+            "predicate": predicate,
+            "since": since,
+            "states": True,
+            **options,
+        }
+        await self._download(Call("GET", "/v1/export", query, fresh=True), path, save)
 
         if complete_from:
             Gaps().note({"thinned": int(since or 0) < int(complete_from.partition(".")[0])})

@@ -71,7 +71,7 @@ class AsyncClient(Writes):
 
         What differs is stored and what is gone is withdrawn, all at once. Each row is a subject,
         named by the column `subject` or else the index, and each other column is a predicate.
-        This runs `stemectl import --snapshot`, which comes with the extra `local`.
+        This runs `stemectl import --edition`, which comes with the extra `local`.
         """
         node, ca = await self._cluster.variables(), self._cluster.route.ca
         return await self._cluster.io.wait_for(

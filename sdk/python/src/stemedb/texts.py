@@ -22,7 +22,7 @@ from ._text_result import (
 )
 from .claim import Claim
 from .client import AsyncClient, _BlockingCore
-from .errors import APIError, BatchError, InvalidError
+from .errors import BatchError, InvalidError
 from .forgetting import _Plan
 from .keys import Key
 
@@ -100,19 +100,14 @@ class _Writer:
         return result
 
     async def _prepare(self, request: dict[str, object], time: object) -> types.TextResponse:
-        """Add what nodes know from version 0.5 on, and ask an older one again without that."""
+        """Add the caller's time zone to a request."""
         added = {
             "replace": "conversation" in request,
             "utc_offset": localtime().tm_gmtoff,
             "written_time": time.isoformat() if isinstance(time, datetime) else "",
         }
         full = request | {name: value for name, value in added.items() if value}
-        try:
-            prepared = await _prepare(self.client, "/v1/texts/prepare", self.key, full)
-        except APIError as error:
-            if error.code != "unknown_field" or full == request:
-                raise
-            prepared = await _prepare(self.client, "/v1/texts/prepare", self.key, request)
+        prepared = await _prepare(self.client, "/v1/texts/prepare", self.key, full)
         return cast(types.TextResponse, prepared)
 
     async def _store_passages(self, prepared: types.TextResponse, result: RememberedText) -> None:

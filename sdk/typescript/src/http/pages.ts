@@ -1,6 +1,3 @@
-// Reading all pages of a table or of a find.
-import { ApiError } from "../errors.js";
-
 const PAGE_SIZE = 1000;
 
 interface Paging {
@@ -17,8 +14,8 @@ interface Page<T> {
 }
 
 /**
- * Each page that `read` returns. It continues behind the last name where it can, and else by the offset: in a sorted
- * list, and at a node of version 0.7.
+ * Each page that `read` returns. It continues behind the last name where it can, and else by the offset, as in a sorted
+ * list.
  */
 export async function* readPages<Q extends Paging, T>(
   query: Q,
@@ -29,19 +26,10 @@ export async function* readPages<Q extends Paging, T>(
   const byOffset = (): Q => ({ ...first, cursor: String(offset) });
 
   for (let next: Q = first; ; ) {
-    const behindName = next.after !== first.after;
-    const { value, entries, end } = await read(next).catch((error: unknown) => {
-      if (behindName && refusesAfter(error)) return read(byOffset());
-      throw error;
-    });
-
+    const { value, entries, end } = await read(next);
     yield value;
     if (!end.next_cursor) return;
     offset += entries;
     next = end.next_after ? { ...first, after: end.next_after, cursor: undefined } : byOffset();
   }
-}
-
-function refusesAfter(error: unknown): boolean {
-  return error instanceof ApiError && error.code === "unknown_parameter" && error.problem.field === "after";
 }

@@ -264,7 +264,7 @@ export class Transport {
       else if (isTransient(error)) this.endpoints.leave(endpoint);
       if (!(error instanceof ApiError && exchange.headers && notUnderstood(error, exchange.headers))) throw error;
       const told = await this.#versionOf(endpoint, exchange.headers.get(NODE_HEADER), progress.signal);
-      const version = oldVersion(told, call.path, error);
+      const version = oldVersion(told);
       throw version ? new NodeTooOldError(error, version) : error;
     }
   }

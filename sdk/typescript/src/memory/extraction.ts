@@ -1,6 +1,6 @@
 // Stating the claims that a model finds in stored passages.
 import { warn } from "#platform";
-import { messageOf, StemeDBError } from "../errors.js";
+import { messageOf } from "../errors.js";
 import { encodeClaim } from "../signing/claim.js";
 import { cosign, signVote } from "../signing/sign.js";
 import type { Schemas } from "../types.js";
@@ -53,15 +53,7 @@ async function consult(author: Author, passages: string[], reader: Reader, resul
     agent_id: author.key.agentId,
     forget: true,
   };
-  const send = async (reply?: string): Promise<Schemas["ExtractResponse"]> => {
-    try {
-      return await author.client.request("post", "/v1/texts/extract", { body: { ...body, reply } });
-    } catch (error) {
-      if (!(error instanceof StemeDBError && error.code === "unknown_field" && body.forget)) throw error;
-      body.forget = undefined; // a node of version 0.6 has no such action
-      return send(reply);
-    }
-  };
+  const send = (reply?: string) => author.client.request("post", "/v1/texts/extract", { body: { ...body, reply } });
   let step = await send();
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     const messages = step.messages ?? step.retry;

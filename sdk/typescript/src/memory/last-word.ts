@@ -36,9 +36,7 @@ export async function storeLastWord(author: Author, word: LastWord): Promise<Rem
 function signsAgain({ dated, corrects }: LastWord, answer: Remembered): boolean {
   if (answer.status === "quarantined") return false;
   if (dated) return corrects !== undefined && withdrawn(answer); // it keeps its hash, unless it is a correction back
-
-  const unjudged = answer.status === "exists" && answer.counts === undefined; // by a node of version 0.6
-  return withdrawn(answer) || answer.why_not?.wins_at !== undefined || unjudged;
+  return withdrawn(answer) || answer.why_not?.wins_at !== undefined;
 }
 
 function withdrawn({ hint, why_not }: Remembered): boolean {

@@ -68,20 +68,14 @@ export async function rememberText(
   return result;
 }
 
-/** Adds what nodes know from version 0.5 on, and asks an older one again without that. */
+/** Adds the caller's time zone to a request. */
 async function prepare(client: Client, body: Schemas["TextRequest"], time: TextOptions["timestamp"]) {
   const added = {
     replace: body.conversation ? true : undefined,
     utc_offset: Math.round(-60 * new Date().getTimezoneOffset()) || undefined,
     written_time: typeof time === "string" ? time : undefined,
   };
-  try {
-    return await client.request("post", "/v1/texts/prepare", { body: { ...body, ...added } });
-  } catch (error) {
-    const unknown = error instanceof StemeDBError && error.code === "unknown_field";
-    if (!unknown || !Object.values(added).some(Boolean)) throw error;
-    return client.request("post", "/v1/texts/prepare", { body });
-  }
+  return client.request("post", "/v1/texts/prepare", { body: { ...body, ...added } });
 }
 
 async function storePassages({ client, key }: Author, drafts: Schemas["PreparedAssertion"][], result: RememberedText) {

@@ -20,12 +20,10 @@ export async function chooseKey(program: string, folder: string, agent: string, 
   return given ?? (answer.file ? loadKey(answer.file) : defaultKey(agent));
 }
 
-/** The answer is empty from version 0.4, which keeps no keys in a folder. */
 function ask(program: string, folder: string, request: object): Promise<{ file?: string; warning?: string }> {
   return new Promise((resolve, reject) => {
     const child = execFile(program, ["local", "--choose-key", "--data-dir", folder], (error, output, problem) => {
       if (!error) resolve(JSON.parse(output));
-      else if (problem.includes("unknown flag")) resolve({});
       else reject(new StemeDBError("private_node", problem.trim() || error.message));
     });
     child.stdin?.on("error", () => {}); // a program that does not read has ended, and says why

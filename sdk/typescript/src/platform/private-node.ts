@@ -71,7 +71,6 @@ class Command {
       });
       child.once("close", (code, signal) => {
         this.ended = true;
-        if (problem.includes("unknown command")) problem = `${program} is too old: path needs version 0.3 or later`;
         reject(failure(problem.trim() || `${program} ended with status ${code ?? signal}`));
       });
     });
