@@ -29,7 +29,7 @@ x-node: &node
   stop_grace_period: 30s
   # No node is ready until a majority runs, so no service may wait for this check.
   healthcheck:
-    test: ["CMD", "/stemectl", "ready", "--url", "http://127.0.0.1:18180"]
+    test: ["CMD", "/stemectl", "cluster", "ready", "--url", "http://127.0.0.1:18180"]
     interval: 5s
     timeout: 5s
     retries: 6

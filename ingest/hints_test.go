@@ -32,7 +32,7 @@ func hints(own, replaced []v1.OwnClaim, warnings []v1.NameWarning, hint string) 
 	for _, warning := range warnings {
 		words = append(words, fmt.Sprintf("%s resembles %s", warning.Name, warning.Existing))
 	}
-	if strings.Contains(hint, "stemectl supersede --restore") {
+	if strings.Contains(hint, "stemectl claim supersede --restore") {
 		words = append(words, "can be restored")
 	}
 	return strings.Join(words, ", ")

@@ -305,7 +305,7 @@ func (r Reader) Existing(a *assertion.Assertion, h assertion.Hash) (existing *v1
 	}
 	all, err := r.View.Supersessions(h)
 	existing.Withdrawn = len(all) > 0 && all[len(all)-1].Entry.ByImport()
-	return existing, "this claim was retracted or replaced, and does not count; to bring it back: stemectl supersede --restore --key KEY " + // pipes keep the old name
+	return existing, "this claim was retracted or replaced, and does not count; to bring it back: stemectl claim supersede --restore --key KEY " +
 		h.String() + " (POST /v1/supersede with type Restores)", err
 }
 

@@ -197,6 +197,12 @@ var others = []cli.Correction{
 	{Typed: settings + " set lens|default-lens|default_lens LENS", Meant: []string{setLens}, Note: lensNote},
 	{Typed: "lens|lenses set|use|default LENS PREDICATE", Meant: []string{setLens}, Note: lensNote},
 
+	// Values.
+	{Typed: "assert SUBJECT PREDICATE --number|--boolean=VALUE", Error: "unknown flag", Meant: []string{"assert SUBJECT PREDICATE VALUE"}},
+	{Typed: "assert SUBJECT PREDICATE --text=VALUE", Error: "unknown flag", Meant: []string{"assert SUBJECT PREDICATE VALUE --type text"}},
+	{Typed: "assert SUBJECT PREDICATE --reference=VALUE", Error: "unknown flag", Meant: []string{"assert SUBJECT PREDICATE VALUE --type reference"}},
+	{Typed: "settle SUBJECT PREDICATE --object|--number|--text", Error: "unknown flag", Meant: []string{"settle SUBJECT PREDICATE VALUE"}},
+
 	// Reading.
 	{Typed: queries + "|find PREDICATE OPERATOR VALUE", CarryOut: true, Meant: []string{"answer find PREDICATE+OPERATOR+VALUE", "table --where PREDICATE+OPERATOR+VALUE"}},
 	{Typed: queries + "|find OPERATOR VALUE --where|--filter=PREDICATE", Meant: []string{"answer find PREDICATE+OPERATOR+VALUE", "table --where PREDICATE+OPERATOR+VALUE"}},

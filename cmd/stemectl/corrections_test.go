@@ -4,8 +4,6 @@ import (
 	"os"
 	"strings"
 	"testing"
-
-	"github.com/stemedb/stemedb/internal/cli"
 )
 
 // everydayGuesses are what somebody who has read only the beginning of the README tries for everyday tasks. They
@@ -209,7 +207,7 @@ func TestEveryCorrectionGivesValidLines(t *testing.T) {
 			if err == nil {
 				err = cmd.ParseFlags(rest)
 			}
-			if err != nil || !cmd.Runnable() || cli.AsShown(cmd) != cmd {
+			if err != nil || !cmd.Runnable() {
 				t.Errorf("%q gives %q, which is not a line as the help shows it: %v", c.Typed, line, err)
 			}
 		}

@@ -156,10 +156,10 @@ func addHints(root *cobra.Command, a *shell.App) {
 		cmd, verbs := below(root, opposite), verbsFor(grammar.Phrases, below(root, path).Name())
 		cmd.SuggestFor = append(cmd.SuggestFor, negated(append(verbs, strings.Fields(hints[path])...)...)...)
 	}
-	for _, cmd := range everywhere(root, a, readers...) {
-		cli.TakesAnyWord(cmd)
+	for _, path := range readers {
+		cli.TakesAnyWord(below(root, path))
 	}
-	for _, cmd := range everywhere(root, a, "table", "backup export") {
+	for _, cmd := range []*cobra.Command{below(root, "table"), below(root, "backup export")} {
 		run := cmd.RunE
 		cmd.RunE = func(cmd *cobra.Command, args []string) error {
 			if len(args) == 1 {
@@ -188,9 +188,8 @@ func addHints(root *cobra.Command, a *shell.App) {
 		}
 		return ""
 	})
-	for _, cmd := range everywhere(root, a, "backup restore") {
-		advise(cmd, func(path string, err error) string { return aboutRestore(a, cmd, path, err) })
-	}
+	restore := below(root, "backup restore")
+	advise(restore, func(path string, err error) string { return aboutRestore(a, restore, path, err) })
 }
 
 func isTable(file string) bool {
@@ -247,26 +246,11 @@ func advise(cmd *cobra.Command, about func(arg string, err error) string) {
 	}
 }
 
-// everywhere returns the commands at some paths, and their hidden twins without a noun.
-func everywhere(root *cobra.Command, a *shell.App, paths ...string) (commands []*cobra.Command) {
-	for _, path := range paths {
-		shown := below(root, path)
-		commands = append(commands, shown)
-		for name, withNoun := range a.CommandPaths {
-			rest, isBelow := strings.CutPrefix(path+" ", withNoun+" ")
-			if isBelow && below(root, name+" "+rest) != shown { // an alias leads to the same command
-				commands = append(commands, below(root, name+" "+rest))
-			}
-		}
-	}
-	return commands
-}
-
 // below returns the command at a path such as "backup create".
 func below(root *cobra.Command, path string) *cobra.Command {
-	cmd, rest, err := root.Find(strings.Fields(path))
-	if err != nil || len(rest) > 0 {
-		panic(errors.Join(fmt.Errorf("there is no command %q", path), err))
+	cmd := cli.Find(root, strings.Fields(path)...)
+	if cmd == nil {
+		panic(fmt.Errorf("there is no command %q", path))
 	}
 	return cmd
 }

@@ -35,7 +35,7 @@ var firstGuesses = []guess{
 	{`assert Everest country Nepal`, 0, `the source is "signer [0-9a-f]{12}"`},
 	{`assert "Dead Sea" height -430.5 --source survey`, 0, `created`},
 	{`assert --subject K2 --predicate height --value 8611 --source survey --json`, 0, `"status": "created"`},
-	{`assert K2 height --object '{"Number":8612}' --source atlas`, 0, `created`},
+	{`assert K2 height --value 8612 --source atlas`, 0, `created`},
 	{`add K2 climbed true --source survey`, 0, `created`},
 	{`set K2 postcode 01234 --source survey`, 0, `created`},
 	{`put K2 grid 42 --type text --source survey`, 0, `created`},
@@ -82,7 +82,7 @@ var firstGuesses = []guess{
 	{`disputes list --open`, 0, `2 found`},
 	{`disputes K2 height`, 0, `K2 +height(?s).*1 found`},
 	{`settle Everest height 8849 --reason "the newest survey"`, 0, `created`},
-	{`resolve K2 height --number 8611 -m "as on the map"`, 0, `created`},
+	{`resolve K2 height --value 8611 -m "as on the map"`, 0, `created`},
 	{`disputes settle "Dead Sea" height -431 -m "it sinks"`, 0, `created`},
 	{`decisions list`, 0, `Dead Sea +height +-431(?s).*K2`},
 	{`decisions K2 height`, 0, `REASON\n[^\n]*as on the map\n$`},
@@ -164,8 +164,8 @@ var traps = []guess{
 	{`backup`, 0, `Usage:`},
 	{`table --subject '*hot*'`, 0, `--contains finds any part`},
 	{`conflicts --limit 1`, 0, `found`},
-	{`settle --subject K2 --predicate grid --object '{"Text":"42"}' --deny '{"Text":"43"}' --reason map`, 0, `created`},
-	{`assert --subject K2 --predicate name --text 2 --source map --key keys/default.pem -o json`, 0, `"created"`},
+	{`settle --subject K2 --predicate grid --value 42 --type text --deny '{"Text":"43"}' --reason map`, 0, `created`},
+	{`assert --subject K2 --predicate name --value 2 --type text --source map --key keys/default.pem -o json`, 0, `"created"`},
 	{`--limit 1 query --subject K2 --predicate name --decay none -o=json`, 0, `"value": "2"`},
 
 	// A mistake changes nothing.
@@ -182,7 +182,8 @@ var traps = []guess{
 	{`assert Nowhere height 1 --key ""`, 2, `--key is empty`},
 	{`assert Nowhere height ""`, 2, `it is empty`},
 	{`assert Nowhere height 1 --source`, 2, `needs an argument`},
-	{`assert Nowhere height 1 --number 2`, 2, `cannot be used together`},
+	{`assert Nowhere height --number 2`, 2, `stemectl assert Nowhere height 2`},
+	{`assert Nowhere height --text 2`, 2, `stemectl assert Nowhere height 2 --type text`},
 	{`assert Nowhere height tall --type number`, 2, `not a number`},
 	{`assert Nowhere height very tall`, 2, `but got 4`},
 	{`history Nowhere`, 0, `no such claim`},
@@ -205,8 +206,6 @@ var traps = []guess{
 	// Notes and errors name the next step.
 	{`assert Roquefort milk sheep --source dairy`, 0, `created`},
 	{`assert Roquefort milk goat --source blog`, 0, `\ndiffers from +sheep by dairy .*\n +each source counts`},
-	{`assert --subject Feta --predicate milk --text sheep --source dairy --key keys/default.pem`, 0, `created`},
-	{`assert --subject Feta --predicate milk --text cow --source blog --key keys/default.pem`, 0, `you also say +sheep`},
 	{`ask sheep`, 0, `no subject(?s).*Roquefort +milk`},
 	{`ask goat`, 0, `no subject(?s).*Roquefort +milk`},
 	{`assert sheep legs 4 --source dairy`, 0, `created`},
@@ -217,7 +216,7 @@ var traps = []guess{
 	{`export milk.xlsx`, 0, `stemectl table -o FILE.xlsx`},
 	{`settle Roquefort milk shep -m label`, 0, `no source states "shep"(?s).*created`},
 	{`settle Roquefort milk Sheep -m label`, 0, `^status +created`},
-	{`undecide Roquefort milk`, 2, `stemectl reopen SUBJECT PREDICATE --reason TEXT`},
+	{`undecide Roquefort milk`, 2, `stemectl answer reopen SUBJECT PREDICATE --reason TEXT`},
 	{`unresolve Roquefort milk -m doubt`, 0, `created`},
 	{`unset Roquefort milk`, 2, `\n  stemectl retract Roquefort milk\n`},
 	{`unimport huts.csv`, 2, `\n  stemectl source imports undo huts.csv\n`},
@@ -329,18 +328,6 @@ func TestEveryPhraseMeansACommand(t *testing.T) {
 		if cmd := below(root, path); !cmd.Runnable() || flag != "" && cmd.Flag(flag) == nil {
 			t.Errorf("%q means %q, which cannot be run", phrase, meaning)
 		}
-	}
-}
-
-func TestATwinIsFoundByItsPath(t *testing.T) {
-	root, a := newRoot()
-	below(root, "status").Short = below(root, "names pairs row").Short
-	var got []string
-	for _, cmd := range everywhere(root, a, "names pairs row", "claim list", "source list") {
-		got = append(got, strings.TrimPrefix(cmd.CommandPath(), "stemectl "))
-	}
-	if want := []string{"names pairs row", "pairs row", "claim list", "query", "source list"}; !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
 	}
 }
 

@@ -45,9 +45,9 @@ func TestMCP(t *testing.T) {
 	piped := asStemectl(exec.CommandContext(t.Context(), entry.Command, entry.Args...))
 	piped.Stdin = strings.NewReader(`{"jsonrpc":"2.0","id":1,"method":"initialize","params":{"protocolVersion":"2025-06-18"}}
 {"jsonrpc":"2.0","method":"notifications/initialized"}
-{"jsonrpc":"2.0","id":2,"method":"tools/call","params":{"name":"query","arguments":{"subject":"Aspirin","predicate":"dose"}}}
+{"jsonrpc":"2.0","id":2,"method":"tools/call","params":{"name":"ask","arguments":{"subject":"Aspirin","predicate":"dose"}}}
 `)
-	if out, err := piped.CombinedOutput(); err != nil || !strings.Contains(string(out), `"structuredContent":{"answer":`) {
+	if out, err := piped.CombinedOutput(); err != nil || !strings.Contains(string(out), `"id":2,"result":{"content":`) {
 		t.Errorf("a call just before the end of the input: %v: %s", err, out)
 	}
 

@@ -11,7 +11,7 @@ import (
 )
 
 func TestReadySaysWhatEachNodeWaitsFor(t *testing.T) {
-	args := []string{"ready"}
+	args := []string{"cluster", "ready"}
 	for _, reason := range []string{"the disk hangs", "", "entries are missing"} {
 		node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			if reason == "" {

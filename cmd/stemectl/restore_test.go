@@ -41,7 +41,7 @@ func TestARestoreKeepsTheChallengesOfDecisions(t *testing.T) {
 	origin.run(rootSecret, "keys generate "+key, 0, ".")
 	for _, subject := range []string{"Mill", "Barn", "Loft"} {
 		settle(subject, 1, "counted")
-		origin.run(rootSecret, fmt.Sprintf("assert --key %s --subject %s --predicate beds --number 2 --source guide", key, subject), 0, ".")
+		origin.run(rootSecret, fmt.Sprintf("assert --key %s --subject %s --predicate beds --value 2 --source guide", key, subject), 0, ".")
 	}
 	settle("Barn", 1, "counted again")
 	settle("Loft", 3, "a slip")

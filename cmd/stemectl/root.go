@@ -1,6 +1,7 @@
 package main
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -17,8 +18,7 @@ import (
 
 func newRoot() (*cobra.Command, *shell.App) {
 	root, a := shell.NewRoot()
-	a.CommandPaths = map[string]string{"conflicts": "disputes"}
-	t := tree{root: root, app: a}
+	t := tree{app: a}
 	claim := noun("claim", "List, inspect, follow, review and erase single claims", "claim list Everest", "claims")
 	answer := noun("answer", "Find, compare and explain answers, and review decisions", "answer diff --from today", "answers")
 	names := noun("names", "List and join subjects, and set the schemas of predicates", "names alias Sagarmatha Everest", "name")
@@ -54,13 +54,8 @@ func newRoot() (*cobra.Command, *shell.App) {
 	version := cli.VersionCommand("stemectl")
 	version.Hidden = true // the help has --version
 	root.AddCommand(version)
-	below(root, "lenses").Aliases = []string{"lens"}
-	below(root, "predicate").Aliases, below(root, "subjects").Aliases, below(root, "imports").Aliases = []string{"predicates"}, []string{"subject"}, []string{"editions"}
-	shell.PrintsSecrets(keys, below(root, "signing-keys"), below(root, "console"), below(root, "mcp"), below(root, "debug"), below(cluster, "debug"))
-	for _, undo := range everywhere(root, a, "source imports undo") {
-		undo.PostRunE = func(cmd *cobra.Command, _ []string) error { return imports.TellOfChallenged(a, cmd) }
-	}
-	t.usePathsInHelp()
+	shell.PrintsSecrets(keys, below(root, "console"), below(root, "mcp"), below(cluster, "debug"))
+	below(source, "imports undo").PostRunE = func(cmd *cobra.Command, _ []string) error { return imports.TellOfChallenged(a, cmd) }
 	addHints(root, a)
 	return root, a
 }
@@ -70,38 +65,31 @@ type declaration func(*shell.App) *cobra.Command
 // underNoun are the commands that have another name under their noun.
 var underNoun = map[string]string{"query": "list", "get": "show", "subjects": "list", "verify": "verify-export"}
 
+// otherShortNames are further words for some commands without their noun.
+var otherShortNames = map[string][]string{"lenses": {"lens"}, "predicate": {"predicates"}, "subjects": {"subject"}, "imports": {"editions"}}
+
 // tree puts commands under nouns.
-type tree struct {
-	root *cobra.Command
-	app  *shell.App
-}
+type tree struct{ app *shell.App }
 
 func noun(name, short, example string, aliases ...string) *cobra.Command {
 	return &cobra.Command{Use: name, Short: short, Example: "  stemectl " + example, Aliases: aliases}
 }
 
-// under adds commands to a noun. Each can also be called without the noun, as in earlier versions.
+// under adds commands to a noun. Each can also be called without the noun, by the name that it is declared with.
 func (t tree) under(noun *cobra.Command, heading string, declarations ...declaration) {
 	var shown []*cobra.Command
 	for _, declare := range declarations {
-		cmd, short := declare(t.app), declare(t.app)
+		cmd := declare(t.app)
+		cli.SetShortNames(cmd, slices.Concat([]string{cmd.Name()}, cmd.Aliases, otherShortNames[cmd.Name()])...)
 		if name := underNoun[cmd.Name()]; name != "" {
 			cmd.Use = name + strings.TrimPrefix(cmd.Use, cmd.Name())
 		}
-		short.Hidden, shown, t.app.CommandPaths[short.Name()] = true, append(shown, cmd), noun.Name()+" "+cmd.Name()
-		t.root.AddCommand(short)
+		shown = append(shown, cmd)
 	}
 	if heading == "" {
 		noun.AddCommand(shown...)
 	} else {
 		cli.AddGroup(noun, heading, shown...)
-	}
-}
-
-// usePathsInHelp writes the nouns into descriptions and examples, whose declarations do not know them.
-func (t tree) usePathsInHelp() {
-	for _, cmd := range cli.Visible(t.root) {
-		cmd.Long, cmd.Example = t.app.WithNouns(cmd.Long), t.app.WithNouns(cmd.Example)
 	}
 }
 

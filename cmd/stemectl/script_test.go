@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/internal/cli"
 	"github.com/stemedb/stemedb/internal/localcluster"
 	"github.com/stemedb/stemedb/tests/clustertest"
 	"github.com/stemedb/stemedb/tests/testkit/clitest"
@@ -125,17 +126,21 @@ func TestCommandLine(t *testing.T) {
 
 // TestACommandIsInTheFileNamedLikeIt lets a reader find it.
 func TestACommandIsInTheFileNamedLikeIt(t *testing.T) {
-	for _, cmd := range rootCommand().Commands() {
-		if slices.Contains([]string{"version", "claim", "answer", "names"}, cmd.Name()) { // in internal/cli and root.go
+	root := rootCommand()
+	for _, cmd := range cli.Tree(root) {
+		name := cmd.Name()
+		if short := cli.ShortNames(cmd); len(short) > 0 {
+			name = short[0]
+		} else if cmd.Parent() != root || slices.Contains([]string{"version", "claim", "answer", "names"}, name) { // in internal/cli and root.go
 			continue
 		}
-		file := strings.ReplaceAll(cmd.Name(), "-", "_") + ".go"
+		file := strings.ReplaceAll(name, "-", "_") + ".go"
 		found, _ := filepath.Glob(filepath.Join("*", file))
 		if !slices.ContainsFunc(found, func(path string) bool {
 			source, err := os.ReadFile(path)
-			return err == nil && regexp.MustCompile(`(Use: |\(a, )"`+cmd.Name()+`[ "]`).Match(source)
+			return err == nil && regexp.MustCompile(`(Use: |\(a, )"`+name+`[ "]`).Match(source)
 		}) {
-			t.Errorf("no package declares `stemectl %s` in a file named %s", cmd.Name(), file)
+			t.Errorf("no package declares `stemectl %s` in a file named %s", name, file)
 		}
 	}
 }

@@ -43,8 +43,11 @@ type idleTree struct {
 }
 
 func newIdleTree() *idleTree {
-	root, a := newRoot()
-	tree := &idleTree{root: root, readers: everywhere(root, a, readers...)}
+	root := rootCommand()
+	tree := &idleTree{root: root}
+	for _, path := range readers {
+		tree.readers = append(tree.readers, below(root, path))
+	}
 	root.PersistentPreRunE = nil
 	root.SetOut(io.Discard)
 	root.SetErr(io.Discard)
@@ -88,7 +91,7 @@ func (tree *idleTree) runsAsWritten(t *testing.T, typed bool, cmd *cobra.Command
 func knownWords(root *cobra.Command) []string {
 	texts := slices.Concat([]string{"help"}, slices.Collect(maps.Keys(grammar.Phrases)), slices.Collect(maps.Keys(grammar.Guesses)))
 	for _, cmd := range cli.Tree(root) {
-		texts = slices.Concat(texts, []string{cmd.Name()}, cmd.Aliases, cmd.SuggestFor)
+		texts = slices.Concat(texts, []string{cmd.Name()}, cmd.Aliases, cli.ShortNames(cmd), cmd.SuggestFor)
 	}
 	for _, c := range corrections {
 		texts = append(texts, strings.ReplaceAll(c.Typed, "|", " "))
@@ -111,18 +114,42 @@ func argumentLists(cmd *cobra.Command, first string) (lists [][]string) {
 
 func pathOf(cmd *cobra.Command) string { return strings.TrimPrefix(cmd.CommandPath(), "stemectl ") }
 
+// waysToCall returns the commands by their paths, with and without their nouns.
+func waysToCall(root *cobra.Command) map[string]*cobra.Command {
+	ways := map[string]*cobra.Command{}
+	for _, cmd := range cli.Tree(root) {
+		ways[pathOf(cmd)] = cmd
+		if short := cli.ShortNames(cmd); len(short) > 0 {
+			for _, sub := range cli.Tree(cmd) {
+				ways[short[0]+strings.TrimPrefix(pathOf(sub), pathOf(cmd))] = sub
+			}
+		}
+	}
+	return ways
+}
+
+func TestAShortNameMeansOneCommand(t *testing.T) {
+	root := rootCommand()
+	for _, cmd := range cli.Tree(root) {
+		for _, name := range cli.ShortNames(cmd) {
+			if found := below(root, name); found != cmd {
+				t.Errorf("%s is short for %s, but calls %s", name, pathOf(cmd), pathOf(found))
+			}
+		}
+	}
+}
+
 // TestAVerbAsTheFirstArgument tries every command that takes arguments with every word that looks like a verb.
 func TestAVerbAsTheFirstArgument(t *testing.T) {
 	t.Chdir(t.TempDir())
 	tree := newIdleTree()
 	verbs := slices.DeleteFunc(knownWords(tree.root), func(word string) bool { return !cli.IsCommandLike(word) })
 	tried := 0
-	for _, cmd := range cli.Tree(tree.root) {
+	for path, cmd := range waysToCall(tree.root) {
 		if !cmd.Runnable() || cmd.HasSubCommands() { // after which a verb has always been a subcommand
 			continue
 		}
-		path := pathOf(cmd)
-		wereVerbs := strings.Fields(verbsOf04[path] + " " + verbsOf04[pathOf(cli.AsShown(cmd))])
+		wereVerbs := strings.Fields(verbsOf04[path] + " " + verbsOf04[pathOf(cmd)])
 		for _, verb := range verbs {
 			for _, args := range argumentLists(cmd, verb) {
 				tried++

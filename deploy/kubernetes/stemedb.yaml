@@ -155,7 +155,7 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /data}
             - {name: secrets, mountPath: /secrets, readOnly: true}
-            - {name: tmp, mountPath: /tmp} # for stemectl restore and import
+            - {name: tmp, mountPath: /tmp} # for stemectl backup restore and import
       volumes:
         - {name: tmp, emptyDir: {}}
         - name: secrets

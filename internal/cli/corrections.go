@@ -13,7 +13,7 @@ import (
 type Correction struct {
 	// Typed is the guess, such as "source prefer|trust SOURCE --for=PREDICATE". A word may have alternatives. A name in
 	// capitals stands for an argument, and NAME... for all that remain. Arguments at the end may be missing, unless
-	// the grammar has a Shape for their name. A flag must be present. A command under a noun also matches by the name of its hidden twin.
+	// the grammar has a Shape for their name. A flag must be present. A command under a noun also matches by its short name.
 	Typed string
 	// Meant are the command lines, without the program's name. Names are replaced by the arguments of the guess, or by
 	// its flags of that name, and A+B joins two with a space, as A+>+B does with an operator between them. The other
@@ -63,7 +63,7 @@ func repeatsMistake(advice string, err error, flags []givenFlag) bool {
 	})
 }
 
-// matchLine compares a line with a correction, also under the name of its command's hidden twin.
+// matchLine compares a line with a correction, also under the short name of its command.
 func (g Grammar) matchLine(c Correction, typed parsedLine) (values map[string]string, ok bool) {
 	values, ok = g.match(c.Typed, slices.Concat(typed.path, typed.args), typed.given)
 	if short := typed.withoutNoun(); !ok && short != nil {
@@ -129,21 +129,6 @@ func expand(template string, values map[string]string) (words []string, complete
 		words = append(words, word)
 	}
 	return words, complete && len(unused) == 0
-}
-
-// withoutNoun returns the words of a line with the hidden twin of its command, or nil if that has none.
-func (r parsedLine) withoutNoun() []string {
-	if len(r.path) < 2 {
-		return nil
-	}
-	root := r.cmd.Root()
-	shown := parsedLine{cmd: root}.take(r.path[:2]...).cmd
-	for _, twin := range root.Commands() {
-		if twin.Hidden && twin.Short == shown.Short {
-			return slices.Concat([]string{twin.Name()}, r.path[2:], r.args)
-		}
-	}
-	return nil
 }
 
 func didYouMean(lines ...string) string {
@@ -241,7 +226,6 @@ func (g Grammar) flagWords(cmd *cobra.Command, flags []givenFlag) (words []strin
 // complete writes the line of a command with the arguments and the flags of a guess. If the arguments do not suit
 // the command, or some are missing, their names stand in for them.
 func (g Grammar) complete(cmd *cobra.Command, args []string, flags []givenFlag) string {
-	cmd = AsShown(cmd)
 	names := argumentNames(cmd)
 	suits := len(args) <= len(names) || takes(cmd, len(args))
 	if suits && len(args) > 0 {
@@ -261,17 +245,6 @@ func (g Grammar) complete(cmd *cobra.Command, args []string, flags []givenFlag) 
 		}
 	}
 	return strings.Join(append(line, g.flagWords(cmd, flags)...), " ")
-}
-
-// AsShown returns the command under the path at which the help shows it. A hidden command has such a twin if a
-// visible one has the same summary.
-func AsShown(cmd *cobra.Command) *cobra.Command {
-	visible := Visible(cmd.Root())
-	i := slices.IndexFunc(visible, func(other *cobra.Command) bool { return other.Short == cmd.Short })
-	if i < 0 || slices.Contains(visible, cmd) {
-		return cmd
-	}
-	return visible[i]
 }
 
 var plainArgument = regexp.MustCompile(`^[\w./:,-]+$`)

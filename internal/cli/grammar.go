@@ -90,7 +90,7 @@ func TakesAnyWord(cmd *cobra.Command) {
 func (g Grammar) Run(ctx context.Context, root *cobra.Command, args []string) error {
 	typed, ok := g.split(root, nil, args)
 	if !ok {
-		root.SetArgs(args)
+		root.SetArgs(g.withNoun(root, args))
 		return Execute(ctx, root)
 	}
 	g.literal = !g.IsTyped(root)
@@ -108,7 +108,7 @@ func (g Grammar) Run(ctx context.Context, root *cobra.Command, args []string) er
 	if checkSubcommand(line.cmd, line.args) == nil { // unlike for help and completion, which Execute adds
 		args = slices.Concat(line.path, line.flags, []string{"--"}, line.args)
 	}
-	root.SetArgs(append([]string{}, args...)) // nil would mean the arguments of the process
+	root.SetArgs(g.withNoun(root, args))
 	if err := Execute(ctx, root); err != nil {
 		return g.advise(err, typed, other)
 	}
@@ -168,12 +168,12 @@ func (g Grammar) refuse(typed, line parsedLine) error {
 		return nil
 	}
 	advice := g.correct(typed, func(c Correction) bool { return c.Error == "" })
-	literal := slices.Concat([]string{AsShown(line.cmd).CommandPath()}, g.flagWords(line.cmd, typed.given), line.implied, []string{"--"})
+	literal := slices.Concat([]string{line.cmd.CommandPath()}, g.flagWords(line.cmd, typed.given), line.implied, []string{"--"})
 	for _, arg := range line.args {
 		literal = append(literal, Quote(arg))
 	}
 	return UsageError(fmt.Sprintf("nothing was done, because %q looks like a command, but %q would take it as a name%s\n\nIf it is a name, put -- before it:\n  %s",
-		line.args[0], AsShown(line.cmd).CommandPath(), advice, strings.Join(literal, " ")))
+		line.args[0], line.cmd.CommandPath(), advice, strings.Join(literal, " ")))
 }
 
 // doubts reports whether the first argument of a line is taken for a verb, although the command would take it as a name.
@@ -253,7 +253,7 @@ func (r parsedLine) failsAsName() bool {
 	return r.openArguments() != 1
 }
 
-// exclusiveFlags is the annotation in which cobra lists the flags that exclude each other, such as --value and --number.
+// exclusiveFlags is the annotation in which cobra lists the flags that exclude each other, such as --value and --file.
 const exclusiveFlags = "cobra_annotation_mutually_exclusive"
 
 // openArguments counts the arguments of [FlagArguments] that the line does not give by a flag.
@@ -274,9 +274,8 @@ var pathName = regexp.MustCompile(`FILE|DIR|FOLDER`)
 // take adds words: to the path as long as they name subcommands, and then to the arguments.
 func (r parsedLine) take(words ...string) *parsedLine {
 	for _, word := range words {
-		subs := r.cmd.Commands()
-		if i := slices.IndexFunc(subs, func(sub *cobra.Command) bool { return sub.Name() == word || sub.HasAlias(word) }); i >= 0 && len(r.args) == 0 {
-			r.cmd, r.path = subs[i], append(slices.Clip(r.path), word)
+		if sub := subcommand(r.cmd, word); sub != nil && len(r.args) == 0 {
+			r.cmd, r.path = sub, append(slices.Clip(r.path), word)
 		} else {
 			r.args = append(slices.Clip(r.args), word)
 		}
@@ -368,7 +367,7 @@ func (g Grammar) namesArgument(cmd *cobra.Command, typed string) bool {
 func (g Grammar) isMeant(typed, other parsedLine) bool {
 	switch {
 	case len(typed.args) == 0: // a plural lists, and a noun alone prints its help
-		return typed.path[len(typed.path)-1] != typed.cmd.Name() || typed.foreign && !typed.cmd.Runnable()
+		return typed.path[len(typed.path)-1] != typed.name() || typed.foreign && !typed.cmd.Runnable()
 	case !g.literal && typed.beginsWithVerb() && typed.fits(): // with further arguments, the verb may be a name, so refuse asks
 		return len(typed.args) == 1
 	case typed.cmd.Annotations[flagArguments] != "" && IsVerb(typed.args[0]):
@@ -417,7 +416,7 @@ func (g Grammar) withVerb(start, r parsedLine) *parsedLine {
 	if guess != "" && g.literal {
 		return nil
 	}
-	if meant := start.meaning(cmp.Or(guess, g.Phrases[r.cmd.Name()+" "+verb]), rest); meant != nil {
+	if meant := start.meaning(cmp.Or(guess, g.Phrases[r.name()+" "+verb]), rest); meant != nil {
 		return meant
 	}
 	r.args = nil

@@ -137,7 +137,7 @@ func (l linter) nearNames(field *query.NameField, kind string, groups [][]string
 			leaders = append(leaders, same[0])
 			if len(same) > 1 {
 				findings = append(findings, v1.LintFinding{Kind: kind, Names: same, Joinable: true,
-					Message: query.QuoteAll(same) + " differ only in case, spaces or underscores", Fix: "join them: stemectl lint --join"}) // pipes keep the old name
+					Message: query.QuoteAll(same) + " differ only in case, spaces or underscores", Fix: "join them: stemectl names lint --join"})
 			}
 		}
 		if len(leaders) > 1 {

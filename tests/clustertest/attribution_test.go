@@ -24,12 +24,12 @@ func TestDecisionsRecordTheirKeyAfterAnUpgrade(t *testing.T) {
 	}
 	question := []string{"--subject", "Weir", "--predicate", "height"}
 	old := c.ctlOf(BinaryOf(t, versions.V02, "stemectl"), n)
-	old(append([]string{"settle", "--object", `{"Number":2}`, "--reason", "in m", "--by", "Noor"}, question...)...)
+	old(append([]string{"settle", "--value", "2", "--reason", "in m", "--by", "Noor"}, question...)...)
 	c.become(n, current)
 	run(`by "Noor";`, append([]string{"skeptic"}, question...)...)
 	run("Weir height 2 Noor - ", "decisions")
 
-	run("created", append([]string{"settle", "--force", "--object", `{"Number":2}`, "--reason", "in cm", "--by", "Noor"}, question...)...)
+	run("created", append([]string{"settle", "--force", "--value", "2", "--reason", "in cm", "--by", "Noor"}, question...)...)
 	run("created", "predicate", "set", "height", "--type", "number", "--unit", "cm")
 	run(`by "Noor" with key root;`, append([]string{"skeptic"}, question...)...)
 	run("Weir height 2 Noor root ", "decisions")

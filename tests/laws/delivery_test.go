@@ -146,7 +146,7 @@ func noteName(i int) string { return fmt.Sprint("note", i) }
 func (d *delivery) state(n note, source, signer string) {
 	_, key := d.key(signer)
 	arguments := []string{"assert", "--key", key, "--source", d.prefix + source, "--class", "Expert", "--timestamp", n.date + "T00:00:00Z",
-		"--subject", d.prefix + n.subject, "--predicate", d.prefix + n.predicate, "--text", n.value, fmt.Sprint("--denies=", n.denies)}
+		"--subject", d.prefix + n.subject, "--predicate", d.prefix + n.predicate, "--type", "text", "--value", n.value, fmt.Sprint("--denies=", n.denies)}
 	if n.from != "" {
 		arguments = append(arguments, "--valid-from", n.from)
 	}
@@ -163,7 +163,7 @@ func (d *delivery) decide(w *world) {
 }
 
 func (d *delivery) settle(one decision) {
-	d.stemectl("settle", "--subject", d.prefix+one.subject, "--predicate", d.prefix+one.predicate, "--object", fmt.Sprintf(`{"Text":%q}`, one.value), "--reason", "checked")
+	d.stemectl("settle", "--subject", d.prefix+one.subject, "--predicate", d.prefix+one.predicate, "--type", "text", "--value", one.value, "--reason", "checked")
 }
 
 // table is what stemectl table prints, without the prefix.

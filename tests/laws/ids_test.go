@@ -208,7 +208,7 @@ func checkIDs(d *delivery) {
 	}
 	companies := shuffled(d.dice, slices.Sorted(maps.Keys(keys)))
 	for _, company := range companies[:2*len(events)] {
-		d.stemectl("settle", "--subject", keys[company], "--predicate", "staff", "--object", fmt.Sprintf(`{"Text":%q}`, decisionOn(company)), "--reason", "counted")
+		d.stemectl("settle", "--subject", keys[company], "--predicate", "staff", "--type", "text", "--value", decisionOn(company), "--reason", "counted")
 	}
 	var touched []int
 	for some := range slices.Chunk(companies[:2*len(events)], len(events)) {

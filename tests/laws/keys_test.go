@@ -62,7 +62,7 @@ func (f *follower) followSeasons() {
 		var pairs []rows.Answer
 		for _, company := range some {
 			records := before.recordsOf(company)
-			f.stemectl("settle", "--subject", keys[records[0]], "--predicate", "staff", "--object", fmt.Sprintf(`{"Text":%q}`, decisionOn(company)), "--reason", "counted")
+			f.stemectl("settle", "--subject", keys[records[0]], "--predicate", "staff", "--type", "text", "--value", decisionOn(company), "--reason", "counted")
 			for _, other := range records[1:] {
 				pairs = append(pairs, rows.Answer{A: base + records[0], B: base + other})
 			}

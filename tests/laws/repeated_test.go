@@ -15,7 +15,7 @@ func TestAPlainImportStopsTheAgeingOfAClaimThatItRepeats(t *testing.T) {
 		for _, claim := range [][4]string{{"crm", signer, "Graz", "2016-05-01"}, {"chat", "chat", "Porto", "2024-05-01"}} {
 			_, key := d.key(claim[1])
 			d.stemectl("assert", "--key", key, "--source", d.prefix+claim[0], "--class", "Anecdotal", "--timestamp", claim[3]+"T00:00:00Z",
-				"--subject", d.prefix+q.subject, "--predicate", d.prefix+q.predicate, "--text", claim[2])
+				"--subject", d.prefix+q.subject, "--predicate", d.prefix+q.predicate, "--type", "text", "--value", claim[2])
 		}
 		expect := func(when, city string) {
 			t.Helper()

@@ -104,7 +104,7 @@
 //   - No term has two leaders: the relay sees the term and the sender of every heartbeat,
 //     append and snapshot.
 //   - Nothing diverges: all nodes have one digest at one log index, are ready, and
-//     `stemectl cluster status` and `stemectl doctor` find nothing that fails.
+//     `stemectl cluster status` and `stemectl cluster doctor` find nothing that fails.
 //   - The cluster heals: once the network has healed and a majority is well, writes go on
 //     and every node that is back catches up, within a bound and without an operator.
 //   - Service returns: during a trial, a write succeeds within 30 s of the last change, plus 25

@@ -38,15 +38,15 @@ It shows what will be erased and asks for confirmation. Hashes, signatures and t
 anyone who guesses the content can confirm the guess. Later imports leave out what was erased, until
 you lift that block. With --texts, it erases the passages that were stored long ago and the claims
 that were extracted from them. The full procedure is in docs/runbooks/erasure.md.`,
-		Example: `  stemectl erase --subject "Jane Doe" --dry-run
-  stemectl erase --subject "Jane Doe" --reason "GDPR Art. 17, ticket 4711"
-  stemectl erase --subject "Jane Doe" --prefix legal/ --dry-run
-  stemectl erase --subject 'legal/*' --dry-run
-  stemectl erase 40b0e8ce4901 --reason "a password was stored by mistake"
-  stemectl erase --texts --older-than 90d --prefix support/
-  stemectl erase --status
-  stemectl erase --blocks
-  stemectl erase --lift --subject "Jane Doe" --reason "new consent, ticket 4712"`,
+		Example: `  stemectl claim erase --subject "Jane Doe" --dry-run
+  stemectl claim erase --subject "Jane Doe" --reason "GDPR Art. 17, ticket 4711"
+  stemectl claim erase --subject "Jane Doe" --prefix legal/ --dry-run
+  stemectl claim erase --subject 'legal/*' --dry-run
+  stemectl claim erase 40b0e8ce4901 --reason "a password was stored by mistake"
+  stemectl claim erase --texts --older-than 90d --prefix support/
+  stemectl claim erase --status
+  stemectl claim erase --blocks
+  stemectl claim erase --lift --subject "Jane Doe" --reason "new consent, ticket 4712"`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			named := len(args)+len(f.sources)+len(f.request.Subjects) > 0
 			if err := f.texts.addTo(cmd, &f.request, named); err != nil {
@@ -132,7 +132,7 @@ func (f *eraseFlags) erase(a *shell.App, cmd *cobra.Command, hashes []string) er
 	path, where := cmd.CommandPath(), a.WhereForPrograms()
 	preview, details := f.print, f.print
 	if a.ForPeople(cmd) {
-		path, where = "stemectl claim erase", a.Where()
+		where = a.Where()
 		preview, details = f.say, f.printCounts // the summary has the names
 	}
 	f.command, f.listCommand = path+where, cmd.Root().Name()+" claim list"+where
@@ -210,7 +210,7 @@ func (f *eraseFlags) printCounts(w io.Writer, e *v1.EraseResponse) {
 		shell.Row(w, "unknown hashes", fmt.Sprintf("%d, whose claims may have expired", e.Unknown))
 	}
 	if e.ExpiredUntil > 0 {
-		shell.Row(w, "expired claims", "covered, but not listed; "+oldCopiesNote)
+		shell.Row(w, "expired claims", "covered, but not listed")
 	}
 	for _, kind := range slices.Sorted(maps.Keys(e.Entries)) {
 		shell.Row(w, kind+" entries", e.Entries[kind])

@@ -42,7 +42,7 @@ func liftBlocks(a *shell.App, cmd *cobra.Command, request v1.LiftRequest) error 
 		return c.LiftBlocks(ctx, request)
 	}, func(w io.Writer, got *v1.LiftResponse) { sayLifted(w, got, a.Where()) }, func(w io.Writer, got *v1.LiftResponse) {
 		if got.Subjects+got.Prefixes+got.Values == 0 {
-			shell.Row(w, shell.Hint(w, "No block matches. stemectl erase --blocks lists them, and stemectl quarantine approve lifts that of a rejection."))
+			shell.Row(w, "No block matches. stemectl claim erase --blocks lists them, and stemectl claim quarantine approve lifts that of a rejection.")
 			return
 		}
 		shell.Row(w, "lifted subjects", got.Subjects)

@@ -15,9 +15,6 @@ import (
 	"github.com/stemedb/stemedb/internal/series"
 )
 
-// oldCopiesNote is for an erasure that covers expired claims.
-const oldCopiesNote = "a copy that a webhook of version 0.7 keeps may still have them, so rebuild it"
-
 // forGoodNote is for those who erase a bad import in order to load it again, and for those who must keep a row out.
 const forGoodNote = "Later imports leave these rows out. To take back a wrong import instead, run: stemectl source imports undo IMPORT"
 
@@ -42,7 +39,7 @@ func (f *eraseFlags) say(w io.Writer, e *v1.EraseResponse) {
 		shell.Say(w, "No stored claim matches %d of the hashes. Such a claim may have expired, and the erasure keeps restores from bringing it back.", e.Unknown)
 	}
 	if e.ExpiredUntil > 0 {
-		shell.Say(w, "The erasure cannot list the claims that had expired. %s", shell.AsSentence(oldCopiesNote))
+		shell.Say(w, "The erasure cannot list the claims that had expired.")
 	}
 	if e.Entries[assertion.KindExpiry.String()] > 0 {
 		shell.Say(w, "If expiry has no other prefix, that turns it off. Check it with stemectl cluster expiry show.")

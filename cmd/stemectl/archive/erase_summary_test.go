@@ -29,7 +29,7 @@ If one of these names means the same person, add it with --subject.
 	}
 }
 
-func TestAnErasureOfExpiredClaimsWarnsOfOldCopies(t *testing.T) {
+func TestAnErasureOfExpiredClaimsSaysThatItCannotListThem(t *testing.T) {
 	for _, until := range []uint64{0, 1000} {
 		var said, printed strings.Builder
 		answer := &v1.EraseResponse{ID: "e", ExpiredUntil: until}
@@ -37,7 +37,7 @@ func TestAnErasureOfExpiredClaimsWarnsOfOldCopies(t *testing.T) {
 		new(eraseFlags).print(&printed, answer)
 
 		for _, out := range []string{said.String(), printed.String()} {
-			if strings.Contains(out, "0.7") != (until > 0) {
+			if strings.Contains(out, " list") != (until > 0) {
 				t.Errorf("with expired_until %d: %s", until, out)
 			}
 		}

@@ -34,7 +34,7 @@ func ExportCommand(a *shell.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "export [FILE]", Short: "Export signed data, or write claims or answers to a spreadsheet",
 		Long: `Export all claims with their signatures, and everything else that answers depend on. The result is
-NDJSON, which "stemectl verify" checks offline and "stemectl import" loads into another cluster. The
+NDJSON, which "stemectl backup verify-export" checks offline and "stemectl import" loads into another cluster. The
 file appears only once it is complete. Without FILE, or with -, it goes to standard output, but to a
 terminal only with - or --format. A signed export needs an admin API key.
 
@@ -46,7 +46,7 @@ compare clusters without keeping files, export to - and discard standard output.
 
 As csv or xlsx, the export has a row for each claim that queries show. With --answers, in any
 format, it has a row for each value of each answer. A read-only API key is enough for both.`,
-		Example: "  stemectl export all.ndjson\n  stemectl export answers.xlsx --answers --lens authority",
+		Example: "  stemectl backup export all.ndjson\n  stemectl backup export answers.xlsx --answers --lens authority",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := shell.Required(len(args) == 1 || format == "csv" || format == "ndjson" || shell.Redirected(cmd), "FILE is missing: name a file, or - for standard output"); err != nil {
 				return err

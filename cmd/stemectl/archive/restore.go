@@ -66,7 +66,7 @@ apply those changes too, unless a thief has made them.
 Erasures in the backup, and in later backups of the same cluster in the same folder, are applied to
 the running cluster too. So are the revocations and successions of signing keys in those later
 backups, unless you give --skip-key-changes. The exit code is 6 if some records were refused.`,
-		Example: "  stemectl restore backups/stemedb-backup-20260102-030405",
+		Example: "  stemectl backup restore backups/stemedb-backup-20260102-030405",
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			if r.request.ApplyAPIKeyChanges && !r.withKeys {
 				return shell.Usage(errors.New("--apply-api-key-changes needs --with-keys, without which a restore changes no API key: give both, or neither"))
@@ -171,9 +171,6 @@ func (r *restoreRun) run(cmd *cobra.Command) (err error) {
 	}
 	if err == nil {
 		err = r.sender.Flush(ctx)
-	}
-	if errors.Is(err, client.ErrNodeTooOld) {
-		return fmt.Errorf("restoring needs nodes of version 0.5 or later, and %d records were added: %w", r.done.Added, err)
 	}
 	if err != nil {
 		return fmt.Errorf("%w: %d records were added before; repeating the command is safe", err, r.done.Added)

@@ -22,7 +22,7 @@ func VerifyCommand(a *shell.App) *cobra.Command {
 	var require bool
 	cmd := &cobra.Command{
 		Use: "verify FILE", Short: "Check the hashes and signatures of an export offline",
-		Long: `Check a file written by "stemectl export" without contacting a node. FILE may be - for standard
+		Long: `Check a file written by "stemectl backup export" without contacting a node. FILE may be - for standard
 input.
 
 The command checks the hash and signatures of every claim, vote, epoch, supersession and
@@ -32,9 +32,9 @@ line of the first error and the number of errors.
 Only the node's signature, in FILE.sig, shows that nothing was left out. Without that file the
 command passes and says "not signed". With --require-signature it fails instead, and the signer must
 be in the list given by --keys, or equal --node-key. Either of those implies --require-signature.`,
-		Example: `  stemectl verify all.ndjson
+		Example: `  stemectl backup verify-export all.ndjson
   stemectl cluster keys -o json > node-keys.json
-  stemectl verify all.ndjson --require-signature --keys node-keys.json`,
+  stemectl backup verify-export all.ndjson --require-signature --keys node-keys.json`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := shell.Required(signatureFile != "-", "--signature takes a file"); err != nil {
 				return err

@@ -31,7 +31,7 @@ tree. Only what a logged erasure names may be missing, and records below a logge
 Run it against each node, with the API key of an auditor or an administrator.
 
 After a restore the command fails and reports the new cluster id, until you accept that.`,
-		Example: "  stemectl verify-log\n  stemectl verify-log audit/checkpoint.json --full --url https://db2.example.com:18180",
+		Example: "  stemectl cluster verify-log\n  stemectl cluster verify-log audit/checkpoint.json --full --url https://db2.example.com:18180",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 1 {
 				o.Path = args[0]

@@ -35,7 +35,7 @@ exactly what was signed.
 The node key that signed the receipt must be in the list given by --keys, or equal --node-key.`,
 		Example: `  stemectl cluster keys -o json > node-keys.json
   stemectl ask Semaglutide nausea_rate --receipt -o json > answer.json
-  stemectl verify-receipt answer.json --keys node-keys.json`,
+  stemectl answer verify-receipt answer.json --keys node-keys.json`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			known := 0
 			for _, given := range []bool{keys.File != "", keys.Key != "", anyKey} {

@@ -16,8 +16,8 @@ func TestAnIncompleteCountOfChangedAnswersSaysSo(t *testing.T) {
 	}{
 		{importer.ChangedAnswers{}, "0", ""},
 		{importer.ChangedAnswers{Count: 1, First: one}, "1", "loft"},
-		{importer.ChangedAnswers{Count: 3, First: one}, "3", "and 2 more answers: stemectl diff --import "},
-		{importer.ChangedAnswers{Count: 3, First: one, AtLeast: true}, "at least 3", "and at least 2 more answers: stemectl diff --import "},
+		{importer.ChangedAnswers{Count: 3, First: one}, "3", "and 2 more answers: stemectl answer diff --import "},
+		{importer.ChangedAnswers{Count: 3, First: one, AtLeast: true}, "at least 3", "and at least 2 more answers: stemectl answer diff --import "},
 		{importer.ChangedAnswers{Count: 1, First: one, AtLeast: true}, "at least 1", "Not all answers were compared"},
 		{importer.ChangedAnswers{AtLeast: true}, "none among those that were compared", "Not all answers were compared"},
 	} {

@@ -42,9 +42,9 @@ that you can correct and import. Each source signs with its own signing key from
 Importing a file again adds nothing.
 
 With --edition the file is a new edition: all that its sources now state. Only what differs is stored,
-and what is gone is retracted. "stemectl imports" lists imports, and undoes one.
+and what is gone is retracted. "stemectl source imports" lists imports, and undoes one.
 
-A file written by "stemectl export" needs no mapping. It is verified completely, and then its
+A file written by "stemectl backup export" needs no mapping. It is verified completely, and then its
 records are stored with their signatures.`,
 		Example: `  stemectl import trials.xlsx
   stemectl import trials.xlsx --subject-column drug --source-column study --value-columns rate,lot \

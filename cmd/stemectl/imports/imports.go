@@ -29,9 +29,9 @@ func ImportsCommand(a *shell.App) *cobra.Command {
 	var limit int
 	cmd := &cobra.Command{
 		Use: "imports", Short: "List the imports and editions, or undo one", SuggestFor: []string{"undo", "editions"},
-		Example: `  stemectl imports
-  stemectl imports --source "price list"
-  stemectl imports undo 5f0c91ab27d3`,
+		Example: `  stemectl source imports
+  stemectl source imports --source "price list"
+  stemectl source imports undo 5f0c91ab27d3`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			var of *assertion.Hash
 			if source != "" {
@@ -39,15 +39,9 @@ func ImportsCommand(a *shell.App) *cobra.Command {
 			}
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.ImportsResponse, error) {
 				pages := shell.PagesOf(func(p *v1.ImportsResponse) (*[]v1.Import, *string) { return &p.Imports, &p.NextCursor })
-				got, err := pages.Read(ctx, a.WantsAll(cmd), client.Query{Cursor: cursor, Limit: limit}, func(ctx context.Context, page client.Query) (*v1.ImportsResponse, error) {
+				return pages.Read(ctx, a.WantsAll(cmd), client.Query{Cursor: cursor, Limit: limit}, func(ctx context.Context, page client.Query) (*v1.ImportsResponse, error) {
 					return c.Imports(ctx, of, page.Cursor, page.Limit)
 				})
-				if err == nil && a.Output == "json" { // which keeps the fields of version 0.4
-					for i := range got.Imports {
-						got.Imports[i].Internal = v1.ImportCounts{}
-					}
-				}
-				return got, err
 			}, func(w io.Writer, got *v1.ImportsResponse) { printImports(w, got, shell.OnScreen(w) && of == nil) })
 		},
 	}
@@ -99,11 +93,11 @@ A load is undone as a whole, with its aliases and schemas. The history keeps eve
 and you can import the file again afterwards. Editions of a source are undone newest first.
 You need the keyring that signed the import, or --as-admin.
 
-IMPORT is an id that "stemectl imports" lists. With the word last, the name of a file or the name of a
+IMPORT is an id that "stemectl source imports" lists. With the word last, the name of a file or the name of a
 source, it is the newest such import that is not undone yet.`,
-		Example: `  stemectl imports undo last
-  stemectl imports undo prices.csv
-  stemectl imports undo 5f0c91ab27d3`,
+		Example: `  stemectl source imports undo last
+  stemectl source imports undo prices.csv
+  stemectl source imports undo 5f0c91ab27d3`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			keys, err := client.OpenKeyring(keyring)
 			if err != nil {
@@ -266,7 +260,7 @@ func printChangedAnswers(w io.Writer, answers *importer.ChangedAnswers) {
 			shell.Row(w, rowlabel.Text(d.Subject, d.Label), d.Predicate, read.OutcomeText(&d.Before), read.OutcomeText(&d.After))
 		}
 	}
-	command := shell.Hint(w, "stemectl diff --import "+answers.Import.Short())
+	command := "stemectl answer diff --import " + answers.Import.Short()
 	rest := answers.Count - len(answers.First)
 	switch {
 	case rest > 0 && answers.AtLeast:

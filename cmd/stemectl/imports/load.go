@@ -54,10 +54,10 @@ anything is stored.
 
 In the place of a file, a source can have a "url", with "headers", or a "command" that prints the
 table. Both take secrets from the environment, as ${NAME}. Outputs are written after the load, and
-their keys are the flags of "stemectl table" and "stemectl conflicts".
+their keys are the flags of "stemectl table" and "stemectl disputes".
 
 If the sources share no key, "match: {by: [name, lat, lon]}" at the top level joins their records into
-rows (entity resolution), and "stemectl pairs" lists the doubtful matches.
+rows (entity resolution), and "stemectl names pairs" lists the doubtful matches.
 
 Where sources are tied or spell a value differently, the one that the job names first comes first.
 
@@ -199,7 +199,7 @@ func printLoad(w io.Writer, r *job.Report, where string) {
 			printUnderstood(w, s.Understood)
 		}
 	}
-	printSourceChanges(w, r.Sources, r.Answers == nil)
+	printSourceChanges(w, r.Sources)
 	printChangedAnswers(w, r.Answers)
 	printLeftovers(w, &r.Leftovers)
 	if r.Challenged > 0 {
@@ -215,7 +215,7 @@ func printLoad(w io.Writer, r *job.Report, where string) {
 	case r.DryRun:
 		shell.Row(w, "dry run, nothing was stored")
 	case r.Import != nil:
-		shell.Row(w, shell.Hint(w, "to take the whole load back: stemectl imports undo ")+r.Import.Short()+where)
+		shell.Row(w, "to take the whole load back: stemectl source imports undo "+r.Import.Short()+where)
 	}
 }
 
@@ -231,7 +231,7 @@ func printJobWarnings(w io.Writer, r *job.Report) {
 		shell.Remark(w, "standing rule that stays, but that the job lacks: "+rule, "The job does not list this standing rule, which stays in force: "+rule)
 	}
 	for _, warning := range r.Warnings {
-		shell.Row(w, "warning: "+shell.Hint(w, warning))
+		shell.Row(w, "warning: "+warning)
 	}
 }
 
@@ -240,7 +240,7 @@ func printAliasWarnings(w io.Writer, aliases *job.AliasChanges) {
 		shell.Row(w, fmt.Sprintf("aliases that are left out, because they were erased: %d", n))
 	}
 	if n := aliases.Unlisted; n > 0 {
-		shell.Row(w, shell.Hint(w, fmt.Sprintf("aliases that the job does not list, but that lead to its names: %d; they stay until stemectl alias --remove", n)))
+		shell.Row(w, fmt.Sprintf("aliases that the job does not list, but that lead to its names: %d; they stay until stemectl names alias --remove", n))
 	}
 }
 
@@ -267,7 +267,7 @@ func printLeftovers(w io.Writer, left *job.Leftovers) {
 	}
 }
 
-func printSourceChanges(w io.Writer, sources []job.SourceReport, withAnswers bool) {
+func printSourceChanges(w io.Writer, sources []job.SourceReport) {
 	if len(sources) > 0 {
 		shell.Row(w, "SOURCE", "ADDED", "CHANGED", "REMOVED", "UNCHANGED", "EDITION")
 	}
@@ -279,9 +279,6 @@ func printSourceChanges(w io.Writer, sources []job.SourceReport, withAnswers boo
 	for _, s := range sources {
 		printUnchangedSource(w, &s)
 		printChanges(w, s.Edition)
-		if withAnswers {
-			printChangedAnswers(w, s.Edition.Answers)
-		}
 	}
 }
 

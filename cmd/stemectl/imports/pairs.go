@@ -26,10 +26,10 @@ func PairsCommand(a *shell.App) *cobra.Command {
 		Long: `List the pairs of records that a job with "match" could not decide, the likeliest first. They are not
 joined until you answer. A record is named SOURCE:ID. An answer changes the table at once and outlasts
 every later edition. It needs a reviewer or admin API key, but not the job's files or keyring.`,
-		Example: `  stemectl pairs
-  stemectl pairs --csv pairs.csv
-  stemectl pairs answer pairs.csv
-  stemectl pairs part atlas:17`,
+		Example: `  stemectl names pairs
+  stemectl names pairs --csv pairs.csv
+  stemectl names pairs answer pairs.csv
+  stemectl names pairs part atlas:17`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			c, err := a.Client()
 			if err != nil {
@@ -79,7 +79,7 @@ type changeRows func(ctx context.Context, c *client.Client, args []string, by ro
 func answerCommand(a *shell.App, use, short, example string, change changeRows) *cobra.Command {
 	var by rows.Author
 	cmd := &cobra.Command{
-		Use: use, Short: short, Example: "  stemectl pairs " + strings.Fields(use)[0] + " " + example,
+		Use: use, Short: short, Example: "  stemectl names pairs " + strings.Fields(use)[0] + " " + example,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*rows.Changes, error) {
 				changes, err := change(ctx, c, args, by)
@@ -109,7 +109,7 @@ func answerCommand(a *shell.App, use, short, example string, change changeRows) 
 
 func rowCommand(a *shell.App) *cobra.Command {
 	return &cobra.Command{
-		Use: "row NAME", Short: "Show the records of the row that has this key or record", Example: "  stemectl pairs row atlas:17",
+		Use: "row NAME", Short: "Show the records of the row that has this key or record", Example: "  stemectl names pairs row atlas:17",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*[]shownRecord, error) {
 				records, err := rows.Records(ctx, c, args[0])
@@ -153,7 +153,7 @@ func printMatches(w io.Writer, r *rows.Report, where string) {
 	printRowChanges(w, r.Changes)
 	shell.Row(w, fmt.Sprintf("matched: %s in %s; %d joined, %d parted", table.Count(r.Records, "record"), table.Count(r.Rows, "row"), len(r.Joined), len(r.Parted)))
 	if r.Waiting > 0 {
-		shell.Say(w, "pairs that wait for a person: %d; %s%s lists them", r.Waiting, shell.Hint(w, "stemectl pairs"), where)
+		shell.Say(w, "pairs that wait for a person: %d; %s%s lists them", r.Waiting, "stemectl names pairs", where)
 	}
 	printStillToCome(w, r.More)
 }

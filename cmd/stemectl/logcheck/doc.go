@@ -1,4 +1,4 @@
-// Package logcheck is "stemectl verify-log": it holds a cluster to the checkpoint that was saved last.
+// Package logcheck is "stemectl cluster verify-log": it holds a cluster to the checkpoint that was saved last.
 //
 // It owns the file with that checkpoint, and the rule of which node keys are trusted: those that the
 // user names, those that the first checkpoint includes, and those that a later checkpoint includes

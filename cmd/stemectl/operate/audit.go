@@ -27,7 +27,7 @@ The kinds are ` + kindsOfActs() + `.
 
 Events that cannot be replicated yet wait on the node that recorded them, and only that node lists
 them. Without a leader, add --consistency local.`,
-		Example: "  stemectl audit\n  stemectl audit --kind api_key --since 2026-01-01\n  stemectl audit --by alice --subject 'sales/*'",
+		Example: "  stemectl cluster audit\n  stemectl cluster audit --kind api_key --since 2026-01-01\n  stemectl cluster audit --by alice --subject 'sales/*'",
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {
 			q.Consistency = f.Consistency()
 			if q.Since, q.Until, err = shell.Period(q.Since, q.Until); err != nil {

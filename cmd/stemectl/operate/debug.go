@@ -22,17 +22,17 @@ import (
 func DebugCommand(a *shell.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "debug", Short: "Collect information for a bug report",
-		Example: "  stemectl debug dump",
+		Example: "  stemectl cluster debug dump",
 	}
 	var file string
 	dump := &cobra.Command{
 		Use: "dump", Short: "Write a support bundle with the state of every node",
 		Long: `Write a support bundle (tar.gz) with the state of every node given by --url: health, readiness,
-members, metrics and the findings of "stemectl doctor". With an admin API key it also has the
+members, metrics and the findings of "stemectl cluster doctor". With an admin API key it also has the
 effective settings and the leader's view of the members.
 
 Secrets are masked. The bundle contains no claims, but it does contain addresses and node names.`,
-		Example: "  stemectl debug dump --file bundle.tar.gz",
+		Example: "  stemectl cluster debug dump --file bundle.tar.gz",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if file == "" {
 				file = "stemedb-debug-" + time.Now().UTC().Format("20060102T150405Z") + ".tar.gz"

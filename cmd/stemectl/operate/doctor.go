@@ -23,7 +23,7 @@ A check without recent data warns that it is unknown. If the quorum is lost, onl
 
 Give the --url of every node, and an API key that is not restricted to a prefix if the cluster
 requires one. The exit code is 7 if a check fails; warnings do not count.`,
-		Example: "  stemectl doctor --url http://localhost:18180,http://localhost:18190,http://localhost:18200",
+		Example: "  stemectl cluster doctor --url http://localhost:18180,http://localhost:18190,http://localhost:18200",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			_, d, err := examine(cmd.Context(), a)
 			if err != nil {

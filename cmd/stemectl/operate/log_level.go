@@ -15,8 +15,8 @@ func LogLevelCommand(a *shell.App) *cobra.Command {
 	return &cobra.Command{
 		Use: "log-level [LEVEL]", Short: "Show a node's log level, or change it until the next restart",
 		Long: "Show a node's log level, or change it until the next restart. LEVEL is debug, info, warn or error.",
-		Example: `  stemectl log-level
-  stemectl log-level debug`,
+		Example: `  stemectl cluster log-level
+  stemectl cluster log-level debug`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := shell.Required(len(a.URLs) == 1, "the log level belongs to one node: give exactly one --url"); err != nil {
 				return err

@@ -30,7 +30,7 @@ func StatusCommand(a *shell.App) *cobra.Command {
 	return &cobra.Command{
 		Use: "status", Short: "Show whether the database runs, and what waits for a decision",
 		Long: `Show whether the database runs, how much it holds, and how many answers wait for a decision.
-"stemectl cluster status" shows each node, and "stemectl doctor" looks for problems.`,
+"stemectl cluster status" shows each node, and "stemectl cluster doctor" looks for problems.`,
 		Example: "  stemectl status",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return shell.FetchAndTell(a, cmd, func(ctx context.Context, c *client.Client) (s *status, err error) {
@@ -74,14 +74,14 @@ func (s *status) print(w io.Writer, a *shell.App) {
 		shell.Row(w, "nodes", fmt.Sprintf("%d of %d alive", alive, len(s.Cluster.Members)))
 		shell.Row(w, "leader", shell.OrNone(s.Cluster.Leader))
 		if isTroubled(s.Cluster) {
-			shell.Row(w, "warning", shell.Hint(w, "something is wrong: run stemectl doctor"))
+			shell.Row(w, "warning", "something is wrong: run stemectl cluster doctor")
 		}
 	}
 	if s.Cluster != nil {
 		shell.Row(w, "claims", s.Cluster.AssertionsCount)
 	}
 	if s.hasPausedExpiry() {
-		shell.Row(w, "expiry", shell.Hint(w, "paused: run stemectl cluster expiry show"+a.WhereIn(w)))
+		shell.Row(w, "expiry", "paused: run stemectl cluster expiry show"+a.WhereIn(w))
 	}
 	switch got := s.Answers; {
 	case got == nil:

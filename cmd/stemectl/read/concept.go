@@ -14,7 +14,7 @@ import (
 func ConceptCommand(a *shell.App) *cobra.Command {
 	return &cobra.Command{
 		Use: "concept NAME", Short: "Show a subject's names, predicates, parent and children",
-		Example: "  stemectl concept Semaglutide",
+		Example: "  stemectl names concept Semaglutide",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.ConceptResponse, error) {
 				return c.Concept(ctx, args[0], client.Query{})

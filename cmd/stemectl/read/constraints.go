@@ -15,7 +15,7 @@ func ConstraintsCommand(a *shell.App) *cobra.Command {
 	var f shell.SelectFlags
 	cmd := &cobra.Command{
 		Use: "constraints", Short: "Show what a subject must use, must not use and requires",
-		Example: "  stemectl constraints --subject payment-service",
+		Example: "  stemectl answer constraints --subject payment-service",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			q, err := f.Query()
 			if err != nil {

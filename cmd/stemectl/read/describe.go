@@ -20,7 +20,7 @@ func DescribeCommand(a *shell.App) *cobra.Command {
 	var f shell.AnswerFlags
 	cmd := &cobra.Command{
 		Use: "describe [NAME]", Short: "Show everything known about a subject, or list the predicates",
-		Example: "  stemectl describe\n  stemectl describe Semaglutide --lens authority",
+		Example: "  stemectl answer describe\n  stemectl answer describe Semaglutide --lens authority",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			q, err := f.Query()
 			if err != nil {

@@ -24,7 +24,7 @@ func DiffCommand(a *shell.App) *cobra.Command {
 	var file Output
 	cmd := &cobra.Command{
 		Use: "diff", Short: "Show which answers have changed since a given time", SuggestFor: []string{"history"},
-		Example: "  stemectl diff --from today\n  stemectl diff --subject 'Sema*' --from 2026-01-01 --to 2026-02-01\n  stemectl diff --import last -o changes.csv",
+		Example: "  stemectl answer diff --from today\n  stemectl answer diff --subject 'Sema*' --from 2026-01-01 --to 2026-02-01\n  stemectl answer diff --import last -o changes.csv",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			q := f.Query()
 			q.Subject, q.Predicate, q.Lens, q.NoAliases = subject, predicate, lens, noAliases

@@ -15,9 +15,6 @@ import (
 	"github.com/stemedb/stemedb/internal/sheet"
 )
 
-// errOlderNode is only a warning without --exact-csv, so that scripts written for 0.5 keep working during an upgrade.
-var errOlderNode = errors.New("a node before version 0.6 lists neither every changed cell nor its plain values: give --url a node that is upgraded")
-
 // writeDiff writes a sheet of changes to the command's output. It has the columns that a pipe gets, and beside them
 // plain ones by which a program can keep a copy of the table.
 func writeDiff(cmd *cobra.Command, c *client.Client, o Output, q client.Query, page func(client.Query) (*v1.DiffResponse, error)) error {
@@ -28,16 +25,9 @@ func writeDiff(cmd *cobra.Command, c *client.Client, o Output, q client.Query, p
 		first = 1
 	}
 	waiting := sync.OnceValues(func() (map[string]rows.Pair, error) { return rows.WaitingByKey(cmd.Context(), c) })
-	warnOfOlderNode := sync.OnceFunc(func() { cmd.PrintErrln("warning:", errOlderNode) })
 	o.Path = "-"
 	return o.Write(cmd, columns[first:], func(out *RowOutput) error {
 		got, err := eachChange(q, q.Limit == 0, page, func(d *v1.QuestionDiff) error {
-			if d.Cell == nil {
-				if o.ExactCSV {
-					return errOlderNode
-				}
-				warnOfOlderNode()
-			}
 			plain, err := plainChange(d, waiting)
 			if err != nil {
 				return err

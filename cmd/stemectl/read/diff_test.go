@@ -56,22 +56,7 @@ func TestAFileOfChangesHasThemAllOrFails(t *testing.T) {
 	if err != nil || strings.Count(got, "\n") != v1.MaxLimit+2 || !strings.HasSuffix(got, ",Pump,10000000,+a\tb,tied,,\n") {
 		t.Errorf("the file ends with %q, %v", got[len(got)-100:], err)
 	}
-	for want, last := range map[string]v1.DiffResponse{"would lack changes": {Truncated: true}, "before version 0.6": {Questions: []v1.QuestionDiff{{Subject: "Pump"}}}} {
-		if _, err := write(last); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("got %v, want %s", err, want)
-		}
-	}
-}
-
-func TestAFileOfChangesFromAnOlderNodeComesWithAWarning(t *testing.T) {
-	var out, notes strings.Builder
-	cmd := new(cobra.Command)
-	cmd.SetOut(&out)
-	cmd.SetErr(&notes)
-	err := writeDiff(cmd, nil, Output{Format: "csv"}, client.Query{}, func(client.Query) (*v1.DiffResponse, error) {
-		return &v1.DiffResponse{Questions: []v1.QuestionDiff{{Subject: "Pump"}, {Subject: "Valve"}}}, nil
-	})
-	if err != nil || !strings.HasSuffix(out.String(), ",Valve,,,,,\n") || strings.Count(notes.String(), "before version 0.6") != 1 {
-		t.Errorf("wrote %q and said %q, %v", out.String(), notes.String(), err)
+	if _, err := write(v1.DiffResponse{Truncated: true}); err == nil || !strings.Contains(err.Error(), "would lack changes") {
+		t.Errorf("a truncated diff gives %v", err)
 	}
 }

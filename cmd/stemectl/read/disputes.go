@@ -111,7 +111,7 @@ func listDisputes(a *shell.App, cmd *cobra.Command, q client.Query, wait time.Du
 	}, func(w io.Writer, got *v1.ConflictsResponse) {
 		conflictTable(w, got, tests, open)
 		if q.Predicate != "" && q.OmitSettled && !q.Outvoted && got.Total > 1 {
-			shell.Remark(w, "to believe a source on all of them, and in its later editions: stemectl predicate set PREDICATE --prefer SOURCE",
+			shell.Remark(w, "to believe a source on all of them, and in its later editions: stemectl names predicate set PREDICATE --prefer SOURCE",
 				"To believe one source on all of them, run: "+shell.Command(w, "names predicate set "+shell.Argument(q.Predicate)+" --prefer SOURCE"))
 		}
 	})

@@ -181,7 +181,7 @@ func (n nameCheck) aboutPredicate(ctx context.Context, subject, predicate string
 // aboutSubject is the note for a subject that no claim has. ifCondition is the note if the name is a condition.
 func (n nameCheck) aboutSubject(ctx context.Context, name, predicate, ifCondition string) string {
 	quoted, there := shell.Argument(name), n.app.Where()
-	path := cli.AsShown(n.cmd).CommandPath()
+	path := n.cmd.CommandPath()
 	switch {
 	case ifCondition != "":
 		return ifCondition
@@ -217,7 +217,7 @@ func aboutMisplaced(a *shell.App, cmd *cobra.Command, name string) string {
 	case slices.Contains(Formats(), extensionOf(name)):
 		return fmt.Sprintf("%.80q is taken as a name; to read that file, run stemectl import %s%s, and to write it, give -o %[2]s", name, quoted, there)
 	case cli.IsCommandLike(name) || name == "all":
-		return fmt.Sprintf("%q is taken as a name; stemectl table%s shows all answers, and %s --help explains this command", name, there, cli.AsShown(cmd).CommandPath())
+		return fmt.Sprintf("%q is taken as a name; stemectl table%s shows all answers, and %s --help explains this command", name, there, cmd.CommandPath())
 	}
 	return ""
 }

@@ -22,7 +22,7 @@ func FeedCommand(a *shell.App) *cobra.Command {
 	var limit int
 	cmd := &cobra.Command{
 		Use: "feed", Short: "Read the change feed, in commit order", SuggestFor: []string{"log", "history"},
-		Example: "  stemectl feed --since 8h --limit 20",
+		Example: "  stemectl claim feed --since 8h --limit 20",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.FeedResponse, error) {
 				start, err := shell.StartOfFeed(ctx, c, after, since)

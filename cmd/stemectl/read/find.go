@@ -23,8 +23,8 @@ func FindCommand(a *shell.App) *cobra.Command {
 
 A condition is a predicate, one of : = != < <= > >= ~ (contains), and a value.
 A predicate alone asks for any answer. Quote < and > for the shell.`,
-		Example: `  stemectl find 'nausea_rate<20' --sort nausea_rate --lens authority
-  stemectl find drug_class:GLP1ReceptorAgonist --show nausea_rate`,
+		Example: `  stemectl answer find 'nausea_rate<20' --sort nausea_rate --lens authority
+  stemectl answer find drug_class:GLP1ReceptorAgonist --show nausea_rate`,
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			q.Where = append(q.Where, args...)
 			if err := shell.Required(len(q.Where) > 0 || q.Sort != "", "give a condition such as treats:obesity, or --sort"); err != nil {

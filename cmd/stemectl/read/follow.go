@@ -23,8 +23,8 @@ subjects that have this one as their value.
 
 Each chain has the verdict of its weakest hop. Where an answer is disputed, a further chain shows
 where its rival leads.`,
-		Example: `  stemectl follow Semaglutide manufacturer country
-  stemectl follow GLP1ReceptorAgonist ^drug_class nausea_rate`,
+		Example: `  stemectl answer follow Semaglutide manufacturer country
+  stemectl answer follow GLP1ReceptorAgonist ^drug_class nausea_rate`,
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			if q.Query, err = f.Query(); err != nil {
 				return err

@@ -16,7 +16,7 @@ func GetCommand(a *shell.App) *cobra.Command {
 	var f shell.ReadFlags
 	cmd := &cobra.Command{
 		Use: "get HASH", Short: "Show one claim by its hash", SuggestFor: []string{"show", "claim"},
-		Example:     "  stemectl get 40b0e8ce4901",
+		Example:     "  stemectl claim show 40b0e8ce4901",
 		Annotations: shell.HashArgument(v1.HashOfClaim),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			h := shell.Hash(args[0])

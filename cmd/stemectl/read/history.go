@@ -60,7 +60,7 @@ func HistoryCommand(a *shell.App) *cobra.Command {
 		Long: `Show the newest claims on a question, on a subject or on anything, or the claim that has a hash. Each
 comes with what became of it, and the decisions stand among them.
 
-To see how answers have changed in a period, run "stemectl diff".`,
+To see how answers have changed in a period, run "stemectl answer diff".`,
 		Example: "  stemectl history Everest height\n  stemectl history Everest\n  stemectl history 40b0e8ce4901",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			q, err := f.Query()
@@ -227,7 +227,7 @@ func printHistory(w io.Writer, h *history, signers *shell.AgentNames) {
 			shell.Shorten(e.Value, 60), shell.Shorten(e.Source, 40), hash, shell.Shorten(e.Note, 60))...)
 	}
 	if h.MoreDecisions {
-		shell.Remark(w, "there are earlier decisions; stemectl decisions --history lists them all",
+		shell.Remark(w, "there are earlier decisions; stemectl answer decisions --history lists them all",
 			"To list the earlier decisions too, run: "+shell.Command(w, "answer decisions --history"))
 	}
 	sayThinned(w, h.Thinned)

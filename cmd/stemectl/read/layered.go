@@ -16,7 +16,7 @@ func LayeredCommand(a *shell.App) *cobra.Command {
 	var f shell.SelectFlags
 	cmd := &cobra.Command{
 		Use: "layered", Short: "Show each source class's answer to one question",
-		Example: "  stemectl layered --subject Semaglutide --predicate nausea_rate",
+		Example: "  stemectl answer layered --subject Semaglutide --predicate nausea_rate",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			q, err := f.Question()
 			if err != nil {

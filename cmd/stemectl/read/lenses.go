@@ -14,7 +14,7 @@ import (
 func LensesCommand(a *shell.App) *cobra.Command {
 	return &cobra.Command{
 		Use: "lenses", Short: "List the lenses with their rules; --verbose adds the formulas",
-		Example: "  stemectl lenses",
+		Example: "  stemectl answer lenses",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.LensesResponse, error) {
 				return c.Lenses(ctx)

@@ -35,7 +35,7 @@ func LintCommand(a *shell.App) *cobra.Command {
 	var f lintFlags
 	cmd := &cobra.Command{
 		Use: "lint", Short: "Report similar names, misfit values, and stale or orphaned claims",
-		Example: "  stemectl lint\n  stemectl lint --join",
+		Example: "  stemectl names lint\n  stemectl names lint --join",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := shell.Required(f.limit > 0, "--limit must be at least 1"); err != nil {
 				return err
@@ -121,7 +121,7 @@ func lintTable(w io.Writer, report *lintReport) {
 	var headings []string
 	lines := map[string][]string{}
 	for _, finding := range report.Findings {
-		heading, line := fmt.Sprintf("%s (%s)", finding.Kind, shell.Hint(w, finding.Fix)), finding.Message
+		heading, line := fmt.Sprintf("%s (%s)", finding.Kind, finding.Fix), finding.Message
 		if lines[heading] == nil {
 			headings = append(headings, heading)
 		}

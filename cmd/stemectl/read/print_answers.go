@@ -84,7 +84,7 @@ func printSources(w io.Writer, a *v1.Answer, signers *shell.AgentNames) {
 	if a.UnlistedAtLeast {
 		shell.Row(w, "", "and at least "+table.Count(a.Unlisted, "other value"))
 	} else if a.Unlisted > 0 {
-		shell.Row(w, "", "and "+table.Count(a.Unlisted, "other value")+shell.Hint(w, "; stemectl skeptic lists all values"))
+		shell.Row(w, "", "and "+table.Count(a.Unlisted, "other value")+"; stemectl answer skeptic lists all values")
 	}
 }
 
@@ -130,7 +130,7 @@ func printRelated(w io.Writer, got *v1.AnswerResponse) {
 		shell.Row(w, "narrower", shell.Shorten(n.Subject, 60)+": "+answerCell(&v1.Answer{Text: n.Text, Verdict: n.Verdict}))
 	}
 	if got.NarrowerTruncated {
-		shell.Row(w, "narrower", shell.Hint(w, "there are more; stemectl describe lists them"))
+		shell.Row(w, "narrower", "there are more; stemectl answer describe lists them")
 	}
 	for _, s := range got.OtherSpellings {
 		shell.Row(w, "also spelled", fmt.Sprintf("%q has claims that are not counted here", s))

@@ -27,8 +27,8 @@ func QueryCommand(a *shell.App) *cobra.Command {
 		Use: "query", Short: "List claims, or answer one question through a lens", SuggestFor: []string{"claims"},
 		Long: `List the claims that match the flags, newest first. With --lens, --subject and --predicate, also
 resolve that question to one answer and give the reason for it.`,
-		Example: `  stemectl query --subject Semaglutide
-  stemectl query --subject Semaglutide --predicate nausea_rate --lens authority`,
+		Example: `  stemectl claim list --subject Semaglutide
+  stemectl claim list --subject Semaglutide --predicate nausea_rate --lens authority`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			q, err := f.Query()
 			if err != nil {

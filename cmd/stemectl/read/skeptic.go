@@ -18,7 +18,7 @@ func SkepticCommand(a *shell.App) *cobra.Command {
 	var f shell.SelectFlags
 	cmd := &cobra.Command{
 		Use: "skeptic", Short: "Show all values claimed for one question, and how contested it is",
-		Example: "  stemectl skeptic --subject Semaglutide --predicate nausea_rate",
+		Example: "  stemectl answer skeptic --subject Semaglutide --predicate nausea_rate",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			q, err := f.Question()
 			if err != nil {

@@ -17,7 +17,7 @@ func SubjectsCommand(a *shell.App) *cobra.Command {
 	var prefix string
 	cmd := &cobra.Command{
 		Use: "subjects", Short: "List the subjects and their predicates",
-		Example: "  stemectl subjects --prefix Sema",
+		Example: "  stemectl names list --prefix Sema",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			var names subjectNames
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.SubjectsResponse, error) {

@@ -24,7 +24,7 @@ func TableCommand(a *shell.App) *cobra.Command {
 		Long: `Write a row for each subject and a column for each predicate, all from one state and with decisions
 applied. The file appears only once it is complete. Without FILE, or with -, the table goes to standard
 output. A terminal shows its first 50 rows in columns, unless you give --format, and marks the cells
-that wait for a decision. Conditions and sorting are those of "stemectl find".
+that wait for a decision. Conditions and sorting are those of "stemectl answer find".
 
 In Parquet, SQL and xlsx, a column has the type that its predicate's schema gives. A cell that
 does not fit is left empty, and a note says so.`,

@@ -18,7 +18,7 @@ func TraceCommand(a *shell.App) *cobra.Command {
 	var depth int
 	cmd := &cobra.Command{
 		Use: "trace HASH", Short: "Show where a claim comes from and what became of it", SuggestFor: []string{"history"},
-		Example:     "  stemectl trace 40b0e8ce4901",
+		Example:     "  stemectl claim trace 40b0e8ce4901",
 		Annotations: shell.HashArgument(v1.HashOfClaim),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			h := shell.Hash(args[0])

@@ -14,7 +14,7 @@ func VerdictsCommand(a *shell.App) *cobra.Command {
 	var f shell.SelectFlags
 	cmd := &cobra.Command{
 		Use: "verdicts", Short: "Count the answers by verdict, for each predicate and in total",
-		Example: "  stemectl verdicts\n  stemectl verdicts --subject 'Sema*'",
+		Example: "  stemectl answer verdicts\n  stemectl answer verdicts --subject 'Sema*'",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			q, err := f.Query()
 			if err != nil {

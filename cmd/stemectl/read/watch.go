@@ -35,9 +35,9 @@ erasures and whatever else makes those claims count or stop counting.
 With --webhook, each change of an answer is posted as JSON. You can watch one question, a subject, a
 prefix or everything. When you run the same command again, it resumes where it stopped. With a secret,
 the posts are signed as Standard Webhooks specifies. Add --copy if the receiver stores the answers.`,
-		Example: `  stemectl watch --subject 'Semaglutide*' --events all
-  stemectl watch --subject Semaglutide --predicate nausea_rate --lens default
-  stemectl watch --subject 'Semaglutide*' --webhook http://localhost:8080/changes`,
+		Example: `  stemectl claim watch --subject 'Semaglutide*' --events all
+  stemectl claim watch --subject Semaglutide --predicate nausea_rate --lens default
+  stemectl claim watch --subject 'Semaglutide*' --webhook http://localhost:8080/changes`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := shell.Required(a.Streams(), "a watch has no end, so it prints only lines of JSON: instead of --output, add > FILE"); err != nil {
 				return err

@@ -9,7 +9,6 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"time"
 
@@ -43,8 +42,6 @@ type App struct {
 	timeout      time.Duration
 	cancel       context.CancelFunc // ends the bound on the command
 	OnWait       func(reason error)
-	// CommandPaths says where the help shows a command, by the name that it has without a noun.
-	CommandPaths map[string]string
 	// ClientOptions let a test put the client on a simulated network.
 	ClientOptions []client.Option
 }
@@ -188,18 +185,6 @@ func clusterAsGiven(flags *pflag.FlagSet) string {
 		urls = " --url URL"
 	}
 	return urls + cli.FlagsAsGiven(flags, "ca", clientFileFlag)
-}
-
-var namedCommand = regexp.MustCompile(`stemectl [a-z-]+`)
-
-// WithNouns names the commands in a text as the help shows them.
-func (a *App) WithNouns(text string) string {
-	return namedCommand.ReplaceAllStringFunc(text, func(named string) string {
-		if path := a.CommandPaths[strings.TrimPrefix(named, "stemectl ")]; path != "" {
-			return "stemectl " + path
-		}
-		return named
-	})
 }
 
 // Argument quotes a path or URL for a POSIX shell.

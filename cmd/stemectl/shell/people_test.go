@@ -42,37 +42,29 @@ func shownBy(t *testing.T, onTerminal bool, show func(*cobra.Command)) string {
 func TestOnlyAPersonGetsTheSummary(t *testing.T) {
 	const summary, details = "Stored \\x1b[2J.\n", "status  created\n"
 	for _, c := range []struct {
-		name              string
-		app               App
-		onTerminal        bool
-		forPeople, brief  bool
-		want, wantCommand string
+		name             string
+		app              App
+		onTerminal       bool
+		forPeople, brief bool
+		want             string
 	}{
-		{"a terminal", App{Output: "table"}, true, true, true, summary, "stemectl cluster doctor"},
-		{"a terminal with --verbose", App{Output: "table", Verbose: true}, true, true, false, summary + "\n" + details, "stemectl cluster doctor"},
-		{"a terminal with --json", App{Output: "json"}, true, false, false, "\"created\"\n", "stemectl doctor"},
-		{"a terminal with -o csv", App{Output: "table", format: "csv"}, true, false, false, "status\tcreated\n", "stemectl doctor"},
-		{"a terminal with -o FILE", App{Output: "table", format: "table", file: "out.txt"}, true, false, false, details, "stemectl doctor"},
-		{"a terminal with the command's own file", App{Output: "table", file: "all.ndjson"}, true, true, true, summary, "stemectl cluster doctor"},
-		{"a pipe", App{Output: "table"}, false, false, false, details, "stemectl doctor"},
-		{"a pipe with --verbose", App{Output: "table", Verbose: true}, false, false, false, details, "stemectl doctor"},
+		{"a terminal", App{Output: "table"}, true, true, true, summary},
+		{"a terminal with --verbose", App{Output: "table", Verbose: true}, true, true, false, summary + "\n" + details},
+		{"a terminal with --json", App{Output: "json"}, true, false, false, "\"created\"\n"},
+		{"a terminal with -o csv", App{Output: "table", format: "csv"}, true, false, false, "status\tcreated\n"},
+		{"a terminal with -o FILE", App{Output: "table", format: "table", file: "out.txt"}, true, false, false, details},
+		{"a terminal with the command's own file", App{Output: "table", file: "all.ndjson"}, true, true, true, summary},
+		{"a pipe", App{Output: "table"}, false, false, false, details},
+		{"a pipe with --verbose", App{Output: "table", Verbose: true}, false, false, false, details},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			got := shownBy(t, c.onTerminal, func(cmd *cobra.Command) {
 				if forPeople, brief := c.app.ForPeople(cmd), c.app.Brief(cmd); forPeople != c.forPeople || brief != c.brief {
 					t.Errorf("ForPeople is %v, and Brief is %v", forPeople, brief)
 				}
-				c.app.CommandPaths = map[string]string{"doctor": "cluster doctor"}
-				checkHint := func(w io.Writer) {
-					if command := Hint(w, "stemectl doctor"); command != c.wantCommand {
-						t.Errorf("a hint names %q, want %q", command, c.wantCommand)
-					}
-				}
 				err := c.app.Tell(cmd, "created", func(w io.Writer) {
-					checkHint(w)
 					Say(w, "Stored %s.", "\x1b[2J")
 				}, func(w io.Writer) {
-					checkHint(w)
 					Row(w, "status", "created")
 				})
 				if err != nil {

@@ -43,7 +43,7 @@ func PrintStored(w io.Writer, answer *v1.AssertResponse) {
 		Row(w, "you also say", fmt.Sprintf("%s (%s); to replace it, add --corrects %s", ValueFor(w, &own.Object), Day(own.Timestamp), own.Hash.Short()))
 	}
 	if max(len(answer.Replaced), len(answer.OwnClaims)) == v1.MaxOwnClaims {
-		Row(w, "", "there may be more such claims; stemectl query lists them all") // pipes keep the old name
+		Row(w, "", "there may be more such claims; stemectl claim list lists them all")
 	}
 	for _, warning := range answer.Warnings {
 		Row(w, "warning", warning.Message)
@@ -73,11 +73,11 @@ func (a *App) Cluster(cmd *cobra.Command) (answer *v1.Cluster, err error) {
 	return nil, err
 }
 
-// PerNode makes a command that asks every endpoint by itself and prints a row for each, or for a person
+// PerNode makes a command below cluster that asks every endpoint by itself and prints a row for each, or for a person
 // a sentence. It reports every node that did not answer well, and fails with the last one's error.
 func PerNode[T any](a *App, use, short string, header []any, ask func(*client.Client, context.Context, int) (*T, error), cells func(*T) []any, sentence func(url string, answer *T) string) *cobra.Command {
 	return &cobra.Command{
-		Use: use, Short: short, Example: "  stemectl " + use,
+		Use: use, Short: short, Example: "  stemectl cluster " + use,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			c, err := a.Client()
 			if err != nil {
@@ -130,11 +130,11 @@ func withChecks(err error) error {
 	return err
 }
 
-// Document makes a command that prints a document of the first node that
+// Document makes a command below cluster that prints a document of the first node that
 // answers.
 func Document(a *App, use, short string, path string) *cobra.Command {
 	return &cobra.Command{
-		Use: use, Short: short, Example: "  stemectl " + use,
+		Use: use, Short: short, Example: "  stemectl cluster " + use,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			c, err := a.Client()
 			if err != nil {

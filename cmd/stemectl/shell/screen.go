@@ -113,14 +113,6 @@ func Remark(w io.Writer, forPrograms, forPeople string) {
 	}
 }
 
-// Hint returns a text that names commands. For a person it names them as the help does, and programs get it unchanged.
-func Hint(w io.Writer, text string) string {
-	if s, ok := w.(*Screen); ok {
-		return s.app.WithNouns(text)
-	}
-	return text
-}
-
 // Command returns a command line that a person can run against the same database.
 func Command(w io.Writer, arguments string) string {
 	if s, ok := w.(*Screen); ok {

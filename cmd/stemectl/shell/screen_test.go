@@ -11,7 +11,7 @@ import (
 func onScreen(t *testing.T, width int, verbose bool, printer func(io.Writer)) string {
 	t.Helper()
 	var out strings.Builder
-	app := &App{DataDir: "db", CommandPaths: map[string]string{"pairs": "names pairs"}}
+	app := &App{DataDir: "db"}
 	screen := &Screen{Width: width, Verbose: verbose, out: &out, app: app}
 	printer(screen)
 	err := screen.Flush()
@@ -30,7 +30,7 @@ func TestOnePrinterWritesForPeopleAndForPrograms(t *testing.T) {
 		Headings(w, "EMPTY", "TABLE", "HERE")
 		Paragraph(w, "why", "it is a long text, which takes two lines")
 		Remark(w, "2 found", "Found 2 rows.")
-		Row(w, Hint(w, "see stemectl pairs"))
+		Row(w, "see stemectl names pairs")
 		More(w, "abc")
 	}
 	const brief = "NAME  VALUE               DATE\n" +
@@ -45,7 +45,7 @@ func TestOnePrinterWritesForPeopleAndForPrograms(t *testing.T) {
 	printer(&piped)
 	for got, parts := range map[string][]string{
 		onScreen(t, 30, true, printer): {"VOICES  DATE\n", "too long for the table  2", "add --cursor abc\n"},
-		piped.String():                 {"VOICES\tNOTE\tDATE\n", "EMPTY\t", "which takes", "\n2 found\nsee stemectl pairs\nmore: --cursor abc\n"},
+		piped.String():                 {"VOICES\tNOTE\tDATE\n", "EMPTY\t", "which takes", "\n2 found\nsee stemectl names pairs\nmore: --cursor abc\n"},
 	} {
 		for _, part := range parts {
 			if !strings.Contains(got, part) {

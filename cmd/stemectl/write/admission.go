@@ -15,7 +15,7 @@ import (
 func AdmissionCommand(a *shell.App) *cobra.Command {
 	return &cobra.Command{
 		Use: "admission AGENT", Short: "Show an agent's quota, proof of work and circuit breaker", SuggestFor: []string{"quota"},
-		Example:     "  stemectl admission 7d3a91c04be2",
+		Example:     "  stemectl keys admission 7d3a91c04be2",
 		Annotations: shell.HashArgument(v1.HashOfAgent),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			agent := shell.Agent(args[0])

@@ -22,9 +22,9 @@ func AliasCommand(a *shell.App) *cobra.Command {
 		Long: `Join two names, or separate them again. Without --predicate, the alias joins the subjects with these
 names and makes the two values equal in every predicate. With --predicate, it only makes two values
 of that predicate equal, and CANONICAL is the one that is shown.`,
-		Example: `  stemectl alias Ozempic Semaglutide
-  stemectl alias Ozempic Semaglutide --remove
-  stemectl alias CA Canada --predicate country`,
+		Example: `  stemectl names alias Ozempic Semaglutide
+  stemectl names alias Ozempic Semaglutide --remove
+  stemectl names alias CA Canada --predicate country`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			alias := &assertion.Alias{Name: args[0], Canonical: args[1], Predicate: strings.TrimSpace(predicate), Removed: remove}
 			if cmd.Flags().Changed("predicate") && alias.Predicate == "" {

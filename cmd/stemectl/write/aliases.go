@@ -15,8 +15,8 @@ func AliasesCommand(a *shell.App) *cobra.Command {
 	var predicate string
 	cmd := &cobra.Command{
 		Use: "aliases", Short: "List the names that are joined",
-		Example: `  stemectl aliases
-  stemectl aliases --predicate country`,
+		Example: `  stemectl names aliases
+  stemectl names aliases --predicate country`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			q := f.Query()
 			q.Predicate = predicate

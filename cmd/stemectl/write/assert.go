@@ -33,8 +33,7 @@ signing key that signed the original, or an admin API key.`,
 		Example: `  stemectl assert Everest height 8849 --source "survey of 2020"
   stemectl assert Semaglutide nausea_rate "15.8 %" --source "Ozempic label" --class regulatory \
     --confidence 0.95 --key me.pem`,
-		RunE: func(cmd *cobra.Command, args []string) error {
-			asIn03 := len(args) == 0 && len(keyFiles) > 0 // which keeps its output for programs
+		RunE: func(cmd *cobra.Command, _ []string) error {
 			ownWord := f.file == "" && !cmd.Flags().Changed("source")
 			if ownWord {
 				f.source = "signer"
@@ -88,7 +87,7 @@ signing key that signed the original, or an admin API key.`,
 				if err != nil {
 					return nil, err
 				}
-				if f.file == "" && (a.ForPeople(cmd) || !asIn03 && a.Output != "json") {
+				if f.file == "" && a.Output != "json" {
 					stored.OwnClaims, summary.rivals = bySource(ctx, c, claim, stored.OwnClaims)
 					if len(summary.rivals) > 0 || agreement.MayBeNumber(claim.Object) {
 						answer = answerAfter(ctx, c, claim)

@@ -18,12 +18,12 @@ import (
 func BreakersCommand(a *shell.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "breakers", Short: "List and reset the circuit breakers that block failing callers",
-		Example: "  stemectl breakers list",
+		Example: "  stemectl keys breakers list",
 	}
 	cmd.AddCommand(
 		&cobra.Command{
 			Use: "list", Short: "List the circuit breakers that a node knows",
-			Example: "  stemectl breakers list",
+			Example: "  stemectl keys breakers list",
 			RunE: func(cmd *cobra.Command, _ []string) error {
 				return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.CircuitBreakersResponse, error) {
 					return c.CircuitBreakers(ctx)
@@ -47,8 +47,8 @@ func BreakersCommand(a *shell.App) *cobra.Command {
 		&cobra.Command{
 			Use: "reset WHO", Short: "Unblock a caller on every node",
 			Long: `Unblock a caller by closing its circuit breaker on every node. WHO is an agent id, or a name as
-"stemectl breakers list" shows it: agent:HEX, key:ID (an API key) or address:IP.`,
-			Example: "  stemectl breakers reset address:192.0.2.7",
+"stemectl keys breakers list" shows it: agent:HEX, key:ID (an API key) or address:IP.`,
+			Example: "  stemectl keys breakers reset address:192.0.2.7",
 			RunE: func(cmd *cobra.Command, args []string) error {
 				return shell.CallAndTell(a, cmd, (*client.Client).ResetCircuitBreaker, args[0], sayBreakerReset, func(w io.Writer, got *v1.CircuitBreakerReset) {
 					state := "was closed"

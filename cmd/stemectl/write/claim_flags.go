@@ -48,7 +48,7 @@ func (f *claimFlags) add(cmd *cobra.Command) {
 	flags.StringVar(&f.validUntil, "valid-until", "", "end of the time for which the claim is valid, exclusive")
 	flags.BoolVar(&f.denies, "denies", false, "state that this value is not the answer")
 	flags.StringVar(&f.file, "file", "", "take the claim from a JSON file instead, - for standard input")
-	cmd.MarkFlagsMutuallyExclusive(append([]string{"file"}, valueFlagNames...)...)
+	cmd.MarkFlagsMutuallyExclusive("file", "value")
 	cmd.MarkFlagsMutuallyExclusive("file", "unit")
 }
 
@@ -79,7 +79,7 @@ func (f *claimFlags) claim(cmd *cobra.Command) (*assertion.Assertion, error) {
 	if err := f.addUnit(cmd); err != nil {
 		return nil, err
 	}
-	object, err := f.one(cmd)
+	object, err := f.one()
 	if err != nil {
 		return nil, err
 	}

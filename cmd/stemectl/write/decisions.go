@@ -20,7 +20,7 @@ func DecisionsCommand(a *shell.App) *cobra.Command {
 	var q client.HistoryQuery
 	cmd := &cobra.Command{
 		Use: "decisions", Short: "List the settled questions and their decisions",
-		Example: "  stemectl decisions\n  stemectl decisions --history --by Ada --since 2026-01-01\n  stemectl decisions report",
+		Example: "  stemectl answer decisions\n  stemectl answer decisions --history --by Ada --since 2026-01-01\n  stemectl answer decisions report",
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {
 			if q.Since, _, err = shell.Period(q.Since, ""); err != nil {
 				return err
@@ -51,7 +51,7 @@ func labelsOf(ctx context.Context, c *client.Client, subjects []string, forPeopl
 	if forPeople {
 		lookUp = rowlabel.ForPeople
 	}
-	labels, _ := lookUp(ctx, c, subjects) // a node of version 0.4 has none, and the keys will do
+	labels, _ := lookUp(ctx, c, subjects) // if that fails, the keys will do
 	return labels
 }
 

@@ -28,7 +28,7 @@ func decisionReportCommand(a *shell.App) *cobra.Command {
 	var all bool
 	cmd := &cobra.Command{
 		Use: "report", Short: "Score lenses and sources on the decisions, and offer standing rules",
-		Example: "  stemectl decisions report",
+		Example: "  stemectl answer decisions report",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (report *v1.DecisionReport, err error) {
 				err = shell.AwaitTruth(cmd, wait, func() (_ bool, err error) {
@@ -62,7 +62,7 @@ func printDecisionReport(w io.Writer, report *v1.DecisionReport, all bool) {
 	for i := range report.Offers {
 		shell.Row(w)
 		printOffer(w, "On offer", &report.Offers[i])
-		shell.Row(w, shell.Hint(w, "To accept it, run: stemectl decisions accept ")+report.Offers[i].ID)
+		shell.Row(w, "To accept it, run: stemectl answer decisions accept "+report.Offers[i].ID)
 	}
 	for _, c := range report.Candidates {
 		shell.Row(w)
@@ -98,7 +98,7 @@ func acceptRuleCommand(a *shell.App) *cobra.Command {
 	var q client.DecisionReportQuery
 	cmd := &cobra.Command{
 		Use: "accept ID", Short: "Accept a standing rule that the report offers",
-		Example: "  stemectl decisions accept truth",
+		Example: "  stemectl answer decisions accept truth",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.RuleOffer, error) {
 				return c.AcceptRule(ctx, args[0], q)

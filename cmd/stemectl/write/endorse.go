@@ -15,7 +15,7 @@ func EndorseCommand(a *shell.App) *cobra.Command {
 	var weight float64
 	cmd := &cobra.Command{
 		Use: "endorse AGENT", Short: "Endorse another agent, which passes some of your trust on to it",
-		Example:     "  stemectl endorse 7d3a91c04be2 --key me.pem --weight 0.8",
+		Example:     "  stemectl keys endorse 7d3a91c04be2 --key me.pem --weight 0.8",
 		Annotations: shell.HashArgument(v1.HashOfAgent),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			agent := shell.Agent(args[0])

@@ -16,8 +16,8 @@ func EpochCommand(a *shell.App) *cobra.Command {
 	var supersedes, kind string
 	cmd := &cobra.Command{
 		Use: "epoch NAME", Short: "Declare an epoch, a named state of knowledge to which claims can belong",
-		Example: `  stemectl epoch "guideline 2025" --key me.pem
-  stemectl epoch "guideline 2026" --key me.pem --supersedes 9c1f27d5a3e8`,
+		Example: `  stemectl claim epoch "guideline 2025" --key me.pem
+  stemectl claim epoch "guideline 2026" --key me.pem --supersedes 9c1f27d5a3e8`,
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			e := &assertion.Epoch{Name: args[0], Supersedes: shell.OptionalHash(supersedes)}
 			if e.Supersedes != nil {

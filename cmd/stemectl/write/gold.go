@@ -18,10 +18,10 @@ func GoldCommand(a *shell.App) *cobra.Command {
 	var remove bool
 	cmd := &cobra.Command{
 		Use: "gold", Short: "List or set gold labels: known answers that calibrate trust",
-		Example: `  stemectl gold
-  stemectl gold Everest height 8849`,
+		Example: `  stemectl answer gold
+  stemectl answer gold Everest height 8849`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			value, err := f.one(cmd)
+			value, err := f.one()
 			if err != nil {
 				return err
 			}

@@ -33,7 +33,7 @@ func KeysCommand(a *shell.App) *cobra.Command {
 A signing key is a local file with which an agent signs its claims. An API key is a secret with
 which the cluster admits a request; managing API keys needs an admin API key. The node keys, with
 which nodes sign receipts, are listed by "stemectl cluster keys". To rotate or revoke a signing key,
-see "stemectl signing-keys".`,
+see "stemectl keys signing-keys".`,
 		Example: `  stemectl keys generate me.pem
   stemectl keys create --name ingest --role write`,
 	}
@@ -443,12 +443,12 @@ func signOutPersonCommand(a *shell.App) *cobra.Command {
 		Use: "sign-out ADDRESS", Short: "End all of a person's single sign-on sessions",
 		Long: `End all of a person's single sign-on (SSO) sessions, on all nodes. This command needs the role admin.
 
-"stemectl audit --kind sign_in" shows who has signed in. The person can sign in again as long as the
+"stemectl cluster audit --kind sign_in" shows who has signed in. The person can sign in again as long as the
 identity provider and the rules allow it, and API keys that they created stay valid.`,
 		Example: "  stemectl keys sign-out lee@example.com",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return shell.CallAndTell(a, cmd, (*client.Client).SignOutPerson, args[0], saySignedOut, func(w io.Writer, got *v1.SignOutResponse) {
-				last := shell.Hint(w, "none in the last 12 hours; check the address with: stemectl audit --kind sign_in")
+				last := "none in the last 12 hours; check the address with: stemectl cluster audit --kind sign_in"
 				if got.LastSignInAt != 0 {
 					last = shell.Moment(got.LastSignInAt)
 				}

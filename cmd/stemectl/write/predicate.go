@@ -22,8 +22,8 @@ import (
 func PredicateCommand(a *shell.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "predicate", Short: "List the predicates, or set their schemas",
-		Example: `  stemectl predicate list
-  stemectl predicate set nausea_rate --type number --unit %`,
+		Example: `  stemectl names predicate list
+  stemectl names predicate set nausea_rate --type number --unit %`,
 	}
 	cmd.AddCommand(predicateListCommand(a), predicateSetCommand(a), predicateImportCommand(a))
 	return cmd
@@ -34,7 +34,7 @@ func predicateListCommand(a *shell.App) *cobra.Command {
 	var limit int
 	cmd := &cobra.Command{
 		Use: "list", Short: "List the predicates with their schemas and the types in use",
-		Example: "  stemectl predicate list",
+		Example: "  stemectl names predicate list",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.PredicatesResponse, error) {
 				pages := shell.PagesOf(func(p *v1.PredicatesResponse) (*[]v1.Predicate, *string) { return &p.Predicates, &p.Next })
@@ -84,7 +84,7 @@ func predicateListCommand(a *shell.App) *cobra.Command {
 				}
 				if sampled > 0 {
 					shell.Say(w, "+ only the newest %d claims were looked at; %s", sampled,
-						shell.Hint(w, "stemectl describe counts all subjects, and stemectl lint checks all values"))
+						"stemectl answer describe counts all subjects, and stemectl names lint checks all values")
 				}
 				if answer.Next != "" {
 					shell.Row(w, "more: --after "+answer.Next)
@@ -105,10 +105,10 @@ func predicateSetCommand(a *shell.App) *cobra.Command {
 		Use: "set NAME", Short: "Set a predicate's schema: type, unit, tolerance, ageing and rules",
 		Long: `Set a predicate's schema. This replaces the whole schema, except that the standing rules --prefer
 and --lens stay unless you give them. If you give nothing but those, the rest stays too.`,
-		Example: `  stemectl predicate set nausea_rate --type number --unit % --alias "nausea incidence"
-  stemectl predicate set treats --many --type entity
-  stemectl predicate set price --changes --rivals-within 1h
-  stemectl predicate set currency --prefer codes,geonames`,
+		Example: `  stemectl names predicate set nausea_rate --type number --unit % --alias "nausea incidence"
+  stemectl names predicate set treats --many --type entity
+  stemectl names predicate set price --changes --rivals-within 1h
+  stemectl names predicate set currency --prefer codes,geonames`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			p.Name, p.Type, p.Values, p.Removed = args[0], assertion.ValueType(kind), assertion.ValuesOne, remove
 			if !remove {
@@ -160,7 +160,7 @@ func predicateImportCommand(a *shell.App) *cobra.Command {
 		Use: "import FILE", Short: "Import the schemas of several predicates from a file",
 		Long: `Import the schemas of several predicates from a file with one JSON object per line. FILE may be - for
 standard input.`,
-		Example: `  echo '{"name":"treats","values":"many"}' | stemectl predicate import -`,
+		Example: `  echo '{"name":"treats","values":"many"}' | stemectl names predicate import -`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			raw, err := shell.ReadInput(cmd, args[0], assertion.MaxJSONBytes+1)
 			if err != nil {

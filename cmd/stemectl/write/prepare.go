@@ -14,7 +14,7 @@ func PrepareCommand(a *shell.App) *cobra.Command {
 	var f claimFlags
 	cmd := &cobra.Command{
 		Use: "prepare", Short: "Print the canonical bytes and hash of a claim without storing it",
-		Example: `  stemectl prepare Semaglutide nausea_rate 15.8 --source "Ozempic label"`,
+		Example: `  stemectl claim prepare Semaglutide nausea_rate 15.8 --source "Ozempic label"`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			claim, err := f.claim(cmd)
 			if err != nil {

@@ -18,8 +18,8 @@ import (
 func QuarantineCommand(a *shell.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "quarantine", Short: "Review the claims that the content defence keeps out of answers", SuggestFor: []string{"review"},
-		Example: `  stemectl quarantine list
-  stemectl quarantine approve 40b0e8ce4901 --reason "quotes an attack, but is harmless"`,
+		Example: `  stemectl claim quarantine list
+  stemectl claim quarantine approve 40b0e8ce4901 --reason "quotes an attack, but is harmless"`,
 	}
 	cmd.AddCommand(quarantineListCommand(a),
 		reviewCommand(a, "approve", "approved", "Approve a quarantined claim, so that answers include it", (*client.Client).ApproveClaim),
@@ -32,8 +32,8 @@ func quarantineListCommand(a *shell.App) *cobra.Command {
 	var limit int
 	cmd := &cobra.Command{
 		Use: "list", Short: "List the quarantined claims",
-		Example: `  stemectl quarantine list
-  stemectl quarantine list --state rejected`,
+		Example: `  stemectl claim quarantine list
+  stemectl claim quarantine list --state rejected`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			var review assertion.Review
 			if err := review.UnmarshalText([]byte(state)); err != nil || review == assertion.NotQuarantined {
@@ -87,8 +87,8 @@ func reviewCommand(a *shell.App, verb, participle, short string, review func(c *
 	var reason, ofImport string
 	cmd := &cobra.Command{
 		Use: verb + " [HASH]", Short: short,
-		Example: "  stemectl quarantine " + verb + ` 40b0e8ce4901 --reason "checked against the source"
-  stemectl quarantine ` + verb + ` --import 5f0c91ab27d3 --reason "read all of them"`,
+		Example: "  stemectl claim quarantine " + verb + ` 40b0e8ce4901 --reason "checked against the source"
+  stemectl claim quarantine ` + verb + ` --import 5f0c91ab27d3 --reason "read all of them"`,
 		Annotations: shell.HashArgument(v1.HashOfClaim),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := shell.Required((len(args) == 0) != (ofImport == ""), "give either the HASH of a claim or --import"); err != nil {

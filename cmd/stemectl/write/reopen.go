@@ -12,7 +12,7 @@ func ReopenCommand(a *shell.App) *cobra.Command {
 	var s assertion.Settlement
 	cmd := &cobra.Command{
 		Use: "reopen", Short: "Reopen a settled question, so that the claims answer it again",
-		Example: `  stemectl reopen Everest height --reason "it was measured again"`,
+		Example: `  stemectl answer reopen Everest height --reason "it was measured again"`,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return storeDecision(a, cmd, &s, false) },
 	}
 	questionFlags(cmd, &s)

@@ -51,7 +51,7 @@ keyring of the import, or an admin API key. To retract all that a source says, s
   stemectl retract Everest height 8848 --source "old atlas" --reason "measured again"
   stemectl retract 40b0e8ce4901 --undo`,
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
-			if r.request.Value, err = r.one(cmd); err != nil {
+			if r.request.Value, err = r.one(); err != nil {
 				return err
 			}
 			_, notHash := assertion.ParseHashPrefix(strings.ToLower(r.request.Subject))
@@ -107,7 +107,7 @@ func (r *retraction) line(cmd *cobra.Command) string {
 	for _, arg := range append([]string{r.request.Subject, r.request.Predicate}, r.written...) {
 		line += " " + shell.Argument(arg)
 	}
-	return line + cli.FlagsAsGiven(cmd.Flags(), slices.Concat(valueFlagNames[1:], []string{"type", "reason"})...)
+	return line + cli.FlagsAsGiven(cmd.Flags(), "type", "reason")
 }
 
 // adviseOnSources gives the line of the command for each source that still states a value.
@@ -218,7 +218,7 @@ func (r *retraction) print(w io.Writer, done *retracted) {
 		claim := &done.Claims[i]
 		shell.Row(w, label, fmt.Sprintf("%s: %s %s %s", claim.Hash.Short(), claim.Subject, claim.Predicate, shell.ValueFor(w, &claim.Object)))
 	}
-	printStillStated(w, done.StillStated, shell.Hint(w, "stemectl reopen"))
+	printStillStated(w, done.StillStated, "stemectl answer reopen")
 	shell.PrintWhyNot(w, done.WhyNot)
 	if len(done.Texts) > 0 {
 		shell.Row(w, "still stated", "by the stored texts "+strings.Join(done.Texts, ", "))

@@ -24,7 +24,7 @@ func SettleCommand(a *shell.App) *cobra.Command {
 	var force bool
 	cmd := &cobra.Command{
 		Use: "settle", Short: "Decide the answer to a question, and say why",
-		Long: `Settle a question with a decision, which every answer shows first until you run "stemectl reopen".
+		Long: `Settle a question with a decision, which every answer shows first until you run "stemectl answer reopen".
 
 The values that you give are the whole answer. If the predicate's schema allows
 many values, you accept or deny only those that you name: earlier decisions on other values stay,
@@ -32,7 +32,7 @@ and the rest is judged by the evidence.`,
 		Example: `  stemectl settle Everest height 8849 --reason "the newest survey"
   stemectl settle "Plum pie" contains --value egg --value flour --deny nuts --reason "asked the baker"`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			accepted, err := f.all(cmd)
+			accepted, err := f.all()
 			if err != nil {
 				return err
 			}

@@ -19,8 +19,8 @@ import (
 func SigningKeysCommand(a *shell.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "signing-keys", Short: "Rotate and revoke the signing keys of agents",
-		Example: `  stemectl signing-keys rotate old.pem new.pem
-  stemectl signing-keys revoke 7d3a91c04be2 --since 2026-03-01T09:00:00Z --dry-run`,
+		Example: `  stemectl keys signing-keys rotate old.pem new.pem
+  stemectl keys signing-keys revoke 7d3a91c04be2 --since 2026-03-01T09:00:00Z --dry-run`,
 	}
 	cmd.AddCommand(listSigningKeysCommand(a), rotateSigningKeyCommand(a), revokeSigningKeyCommand(a), nameSuccessorCommand(a))
 	return cmd
@@ -29,7 +29,7 @@ func SigningKeysCommand(a *shell.App) *cobra.Command {
 func listSigningKeysCommand(a *shell.App) *cobra.Command {
 	return &cobra.Command{
 		Use: "list [AGENT]", Short: "List the keys that were rotated or revoked, or all keys of one agent",
-		Example: "  stemectl signing-keys list", Annotations: shell.HashArgument(v1.HashOfAgent),
+		Example: "  stemectl keys signing-keys list", Annotations: shell.HashArgument(v1.HashOfAgent),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			var agent *assertion.AgentID
 			if len(args) > 0 {
@@ -86,7 +86,7 @@ func rotateSigningKeyCommand(a *shell.App) *cobra.Command {
 
 OLD and NEW are files with signing keys; NEW is created if it does not exist. The new key inherits the
 agent's name, its trust and the right to correct its claims. All that the old key signed stays in effect.`,
-		Example: "  stemectl signing-keys rotate old.pem new.pem",
+		Example: "  stemectl keys signing-keys rotate old.pem new.pem",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			old, err := client.LoadKey(args[0])
 			if err != nil {
@@ -163,8 +163,8 @@ func revokeSigningKeyCommand(a *shell.App) *cobra.Command {
 With --key, a key revokes itself from now on. With AGENT, an administrator revokes it, and may choose an
 earlier point. Everything that the key signed after the point is void, including successions and what those
 successors signed, and what it retracted comes back. Repeat the command with another point to correct it.`,
-		Example: `  stemectl signing-keys revoke 7d3a91c04be2 --from 3f9a1c2b7d4e --dry-run
-  stemectl signing-keys revoke --key me.pem`,
+		Example: `  stemectl keys signing-keys revoke 7d3a91c04be2 --from 3f9a1c2b7d4e --dry-run
+  stemectl keys signing-keys revoke --key me.pem`,
 		Annotations: shell.HashArgument(v1.HashOfAgent),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := shell.Required((len(args) == 0) != (keyFile == ""), "give either the id of an agent, or your own key with --key"); err != nil {
@@ -220,7 +220,7 @@ func nameSuccessorCommand(a *shell.App) *cobra.Command {
 		Long: `Name the successor of a lost or revoked key, as an administrator.
 
 SUCCESSOR is the full agent id that "stemectl keys generate" prints. This does not revoke the old key.`,
-		Example: "  stemectl signing-keys succeed 7d3a91c04be2 \"$NEW_AGENT_ID\"", Annotations: shell.HashArgument(v1.HashOfAgent),
+		Example: "  stemectl keys signing-keys succeed 7d3a91c04be2 \"$NEW_AGENT_ID\"", Annotations: shell.HashArgument(v1.HashOfAgent),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			req.AgentID = shell.Agent(args[0])
 			if req.Successor, err = assertion.ParseAgentID(args[1]); err != nil {

@@ -19,9 +19,9 @@ func SupersedeCommand(a *shell.App) *cobra.Command {
 	var refines, restore bool
 	cmd := &cobra.Command{
 		Use: "supersede HASH", Short: "Retract, replace, refine or restore one of your claims",
-		Example: `  stemectl supersede 40b0e8ce4901 --key me.pem --reason "typing error"
-  stemectl supersede 40b0e8ce4901 --key me.pem --restore --reason "it was right"
-  stemectl supersede 40b0e8ce4901 --key me.pem --by 9c1f27d5a3e8 --reason "new table"`,
+		Example: `  stemectl claim supersede 40b0e8ce4901 --key me.pem --reason "typing error"
+  stemectl claim supersede 40b0e8ce4901 --key me.pem --restore --reason "it was right"
+  stemectl claim supersede 40b0e8ce4901 --key me.pem --by 9c1f27d5a3e8 --reason "new table"`,
 		Annotations: shell.HashArgument(v1.HashOfClaim),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			h := shell.Hash(args[0])

@@ -16,7 +16,7 @@ func TrustCommand(a *shell.App) *cobra.Command {
 	var predicate string
 	cmd := &cobra.Command{
 		Use: "trust AGENT", Short: "Show how far an agent is trusted, and why",
-		Example:     "  stemectl trust 7d3a91c04be2",
+		Example:     "  stemectl keys trust 7d3a91c04be2",
 		Annotations: shell.HashArgument(v1.HashOfAgent),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			agent := shell.Agent(args[0])

@@ -15,50 +15,20 @@ import (
 
 // valueFlags give a value in the same way to every command that takes SUBJECT PREDICATE VALUE.
 type valueFlags struct {
-	written, objects []string
-	kind             string
-	text, reference  string
-	number           float64
-	boolean          bool
+	written []string
+	kind    string
 }
-
-// valueFlagNames are the ways to give a value. All but the first are from earlier versions, and not in the help.
-var valueFlagNames = []string{"value", "object", "text", "number", "boolean", "reference"}
 
 // add declares the flags, and the arguments that stand for them and for the command's --subject and --predicate.
 func (f *valueFlags) add(cmd *cobra.Command, usage string) {
 	flags := cmd.Flags()
 	flags.StringArrayVar(&f.written, "value", nil, usage)
 	flags.StringVar(&f.kind, "type", "", "read the value as text, number, boolean or reference (default: as it is written)")
-	flags.StringArrayVar(&f.objects, "object", nil, "")
-	flags.StringVar(&f.text, "text", "", "")
-	flags.Float64Var(&f.number, "number", 0, "")
-	flags.BoolVar(&f.boolean, "boolean", false, "")
-	flags.StringVar(&f.reference, "reference", "", "")
-	for _, name := range valueFlagNames[1:] {
-		flags.Lookup(name).Hidden = true
-	}
-	cmd.MarkFlagsMutuallyExclusive(valueFlagNames...)
 	cli.FlagArguments(cmd, "subject", "predicate", "value")
 }
 
 // all returns the values that were given.
-func (f *valueFlags) all(cmd *cobra.Command) (values []assertion.ObjectValue, _ error) {
-	switch given := cmd.Flags().Changed; {
-	case given("text"):
-		values = append(values, assertion.Text(f.text))
-	case given("number"):
-		values = append(values, assertion.Number(f.number))
-	case given("boolean"):
-		values = append(values, assertion.Boolean(f.boolean))
-	case given("reference"):
-		values = append(values, assertion.Reference(f.reference))
-	case given("object"):
-		return f.readObjects("--object", f.objects)
-	}
-	if len(values) > 0 && f.kind != "" {
-		return nil, shell.Usage(errors.New("--type goes with VALUE, not with a flag that names a type itself"))
-	}
+func (f *valueFlags) all() (values []assertion.ObjectValue, _ error) {
 	for _, text := range f.written {
 		value, err := f.read(text)
 		if err != nil {
@@ -70,18 +40,18 @@ func (f *valueFlags) all(cmd *cobra.Command) (values []assertion.ObjectValue, _ 
 }
 
 // one returns the only value, or nil if none was given.
-func (f *valueFlags) one(cmd *cobra.Command) (*assertion.ObjectValue, error) {
-	values, err := f.all(cmd)
+func (f *valueFlags) one() (*assertion.ObjectValue, error) {
+	values, err := f.all()
 	if err != nil || len(values) == 0 {
 		return nil, err
 	}
-	return &values[len(values)-1], shell.Required(len(f.written) < 2, "this command takes one value: run it once for each")
+	return &values[0], shell.Required(len(f.written) < 2, "this command takes one value: run it once for each")
 }
 
 func (f *valueFlags) read(text string) (assertion.ObjectValue, error) {
 	value, err := literal.Value(text, f.kind)
-	if text == "" { // as from a variable that is not set
-		err = errors.New(`it is empty; for an empty text, give --text ""`)
+	if text == "" && f.kind != "text" { // as from a variable that is not set
+		err = errors.New("it is empty; for an empty text, add --type text")
 	}
 	if err != nil {
 		return value, shell.Usage(fmt.Errorf("the value: %w", err))

@@ -15,7 +15,7 @@ func VoteCommand(a *shell.App) *cobra.Command {
 	var weight float64
 	cmd := &cobra.Command{
 		Use: "vote HASH", Short: "Vote for a claim",
-		Example:     "  stemectl vote 40b0e8ce4901 --key me.pem --weight 0.8",
+		Example:     "  stemectl claim vote 40b0e8ce4901 --key me.pem --weight 0.8",
 		Annotations: shell.HashArgument(v1.HashOfClaim),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			h := shell.Hash(args[0])

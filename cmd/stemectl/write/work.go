@@ -19,7 +19,7 @@ func WorkCommand() *cobra.Command {
 		Use: "work", Short: "Compute a proof of work and print it as HTTP headers",
 		Long: `Compute a proof of work and print it as HTTP headers. This is for clients that do not use an SDK;
 assert and import compute their own. A proof is valid for one request within 5 minutes.`,
-		Example: "  stemectl work --agent 7d3a91c04be2 --bits 16",
+		Example: "  stemectl keys work --agent 7d3a91c04be2 --bits 16",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			id, err := assertion.ParseAgentID(agent)
 			if err != nil {

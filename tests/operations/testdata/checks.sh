@@ -45,7 +45,7 @@ eventually() {
 says() { grep -q "$1" <<< "$("${@:2}" 2>&1 || true)"; } # MESSAGE COMMAND...
 
 claim() { # SUBJECT VALUE [FLAG...]
-  stemectl assert --key agent.pem --subject "$1" --predicate entry --number "$2" \
+  stemectl assert --key agent.pem --subject "$1" --predicate entry --value "$2" \
     --source "page $2" --class Expert --confidence 0.9 "${@:3}"
 }
 

@@ -6,7 +6,7 @@ source "$(dirname "$0")/node.sh"
 start
 same "the number of claims of a new node" "$(get /v1/health | field assertions_count)" 0
 for i in 1 2 3; do
-  claim alice --subject Semaglutide --predicate nausea_rate --number "$i" --source "study $i" >/dev/null
+  claim alice --subject Semaglutide --predicate nausea_rate --value "$i" --source "study $i" >/dev/null
 done
 health=$(get /v1/health)
 same "the status" "$(field status <<<"$health")" ok

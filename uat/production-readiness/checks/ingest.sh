@@ -4,7 +4,7 @@
 source "$(dirname "$0")/node.sh"
 
 start
-answer=$(claim alice --subject Semaglutide --predicate nausea_rate --number 44.2 --class Clinical --source trial --confidence 0.9)
+answer=$(claim alice --subject Semaglutide --predicate nausea_rate --value 44.2 --class Clinical --source trial --confidence 0.9)
 same "the status of a new claim" "$(field status <<<"$answer")" created
 hash=$(field hash <<<"$answer")
 stored=$(get "/v1/assertions/$hash")

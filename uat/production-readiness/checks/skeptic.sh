@@ -5,11 +5,11 @@ source "$(dirname "$0")/node.sh"
 
 start
 at=$(date +%s)
-claim alice --subject Zelvatide --predicate nausea_rate --number 15.8 --class Clinical --source one --confidence 0.9 --timestamp "$at" >/dev/null
+claim alice --subject Zelvatide --predicate nausea_rate --value 15.8 --class Clinical --source one --confidence 0.9 --timestamp "$at" >/dev/null
 answer=$(get '/v1/skeptic?subject=Zelvatide&predicate=nausea_rate')
 same "the status of one value" "$(field status <<<"$answer")" Unanimous
 same "its conflict score" "$(field conflict_score <<<"$answer")" 0
-claim bob --subject Zelvatide --predicate nausea_rate --number 44.2 --class Clinical --source two --confidence 0.9 --timestamp "$at" >/dev/null
+claim bob --subject Zelvatide --predicate nausea_rate --value 44.2 --class Clinical --source two --confidence 0.9 --timestamp "$at" >/dev/null
 answer=$(get '/v1/skeptic?subject=Zelvatide&predicate=nausea_rate')
 same "the status of two values" "$(field status <<<"$answer")" Contested
 same "their conflict score" "$(field conflict_score <<<"$answer")" 1
