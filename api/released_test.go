@@ -8,53 +8,38 @@ import (
 	"io"
 	"os"
 	"path"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stemedb/stemedb/tests/testkit/suite"
+	"github.com/stemedb/stemedb/tests/testkit/versions"
 )
 
-// corrected are, for each released version, the changes that stay although programs may
-// notice, each with its reason: what that version did was wrong.
-var corrected = map[string]map[string]string{"0.1": {
-	"GET /openapi.json, answer 200 as application/json is of type object, not string": "it has always been an object",
-	"ReceiptStatement.version is <nil>, not 1":                                        "receipts say by which rules their claims are counted, and version 1 counted keys instead of sources",
-}}
-
-// widened are schemas that have become the first of several choices. Only a program
-// that sends another choice is answered with another: prepare takes batches.
-var widened = map[string]bool{"AssertionInput": true, "PrepareResponse": true}
-
-// Programs written against a released version go on: every route, parameter,
-// field and code of its OpenAPI document is there and of the same type, and a
-// request needs no more than it did.
+// Programs that were written for the previous release go on: every route, parameter, field and code of its
+// OpenAPI document is there and of the same type, and a request needs no more than it did.
 func TestReleasedRoutes(t *testing.T) {
 	suite.NoRace(t, suite.ManyInputs)
-	documents, err := filepath.Glob("testdata/released/*/openapi.json.gz")
-	if err != nil || len(documents) == 0 {
-		t.Fatalf("no released document: %v", err)
+	intended, err := versions.IntendedBreaks("..")
+	if err != nil {
+		t.Fatal(err)
 	}
-	for _, document := range documents {
-		version := filepath.Base(filepath.Dir(document))
-		t.Run(version, func(t *testing.T) {
-			file, err := os.Open(document)
-			if err != nil {
-				t.Fatal(err)
-			}
-			defer file.Close()
-			released, err := gzip.NewReader(file)
-			if err != nil {
-				t.Fatal(err)
-			}
-			for _, change := range breaks(t, released, newFixture(t).get("/openapi.json").Body) {
-				if corrected[version][change] == "" && !defaultLensChanged.MatchString(change) {
-					t.Error(change)
-				}
-			}
-		})
+
+	file, err := os.Open(versions.RecordFile("..", "openapi.json.gz"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer file.Close()
+	released, err := gzip.NewReader(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for _, change := range breaks(t, released, newFixture(t).get("/openapi.json").Body) {
+		if intended[change] == "" {
+			t.Error(change)
+		}
 	}
 }
 
@@ -243,10 +228,6 @@ func (c *comparison) schema(where string, old, today *openAPISchema, request boo
 		c.seen[key] = true
 		old = c.old.Components.Schemas[where]
 	}
-	if len(old.OneOf) == 0 && len(today.OneOf) > 0 && widened[where] {
-		c.schema(where, old, today.OneOf[0], request)
-		return
-	}
 	if old.Type != today.Type {
 		c.add("%s is of type %s, not %s", where, today.Type, old.Type)
 	}
@@ -287,7 +268,3 @@ func (c *comparison) schema(where string, old, today *openAPISchema, request boo
 		c.add("%s is %v by default, not %v", where, today.Default, old.Default)
 	}
 }
-
-// defaultLensChanged matches the lens named default, which is the skeptic unless a standing rule says
-// otherwise. That it is not consensus is a correction of 0.3: two blogs could outvote a regulator.
-var defaultLensChanged = regexp.MustCompile(`\blens\b.* is default( by default)?, not (consensus|skeptic)$|/lens/example is skeptic, not consensus$`)

@@ -1,29 +1,25 @@
 #!/usr/bin/env bash
 # record-release.sh VERSION COMMIT
-# Records what a released version offers to other programs in api/testdata/released/VERSION.
+# Records what a release offers to other programs in api/testdata/released/VERSION, in place of the previous one.
 # It needs the tools that `make test-sdk` installs. It starts a node on PORT, by default 18180.
 set -euo pipefail
 
-# The Go packages that other programs may import.
-released_packages="assertion lens client api/v1 api/export api/proof api/receipt"
 port=${PORT:-18180}
 
 [ $# -eq 2 ] || { echo "usage: $0 VERSION COMMIT" >&2; exit 2; }
 cd "$(dirname "$0")/.."
 . scripts/go-env.sh
-scripts/tool.sh apidiff
 root=$PWD
 record=$root/api/testdata/released/$1
 source=$(mktemp -d)
 node=
 trap '[ -z "$node" ] || { kill "$node"; wait "$node"; }; rm -rf "$source"' EXIT
 git archive "$2" | tar -x -C "$source"
-mkdir -p "$record"
+rm -rf api/testdata/released/*/
+mkdir "$record"
+: >api/testdata/released/breaks.txt
 
 cd "$source"
-for package in $released_packages; do
-  "$root/.cache/apidiff/apidiff" -w "$record/${package//\//-}.export" "github.com/stemedb/stemedb/$package"
-done
 go build -buildvcs=false -ldflags=-s -o bin/ ./cmd/...
 bin/stemedb dev --nodes 1 --base-port "$port" >node.log 2>&1 &
 node=$!
@@ -35,7 +31,7 @@ done
 curl -fsS "http://127.0.0.1:$port/openapi.json" | gzip -9n >"$record/openapi.json.gz"
 
 cd "$root"
-go test -vet=off -run '^TestReleasedNames$' ./tests/compat -source "$source" -record "$record/names.txt"
+go test -vet=off -run '^TestReleased(Go)?Names$' ./tests/compat -source "$source" -record "$record"
 PYTHONPATH=$source/sdk/python/src .cache/sdk-python/bin/python sdk/python/tests/test_released.py >"$record/python.txt"
 ln -s "$root/sdk/typescript/node_modules" "$source/sdk/typescript/"
 npm --prefix sdk/typescript run -s build:dev

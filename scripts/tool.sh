@@ -32,7 +32,6 @@ build_etcd() { go build -C tests/bench/etcd -ldflags=-s -o "$1/etcd" .; }
 for name in "$@"; do
   case $name in
     actionlint) go_tool "$name" github.com/rhysd/actionlint/cmd/actionlint@v1.7.12 ;;
-    apidiff) go_tool "$name" golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f ;;
     golangci-lint) go_tool "$name" github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0 ;;
     govulncheck) go_tool "$name" golang.org/x/vuln/cmd/govulncheck@v1.9.0 ;;
     etcd) cached "$name" "$(go env GOVERSION; cat tests/bench/etcd/*)" build_etcd ;;

@@ -1,8 +1,6 @@
 package compat
 
 import (
-	"flag"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -17,37 +15,13 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
-var (
-	source = flag.String("source", "", "folder with the source of a release, and its programs in bin/")
-	record = flag.String("record", "", "file to write the names of that release to")
-)
-
 func TestReleasedNames(t *testing.T) {
 	suite.System(t, suite.Slow)
 	if *record != "" {
-		released := names(t, *source, func(name string) string { return filepath.Join(*source, "bin", name) })
-		if err := os.WriteFile(*record, []byte(strings.Join(released, "\n")+"\n"), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		write(t, "names.txt", names(t, *source, func(name string) string { return filepath.Join(*source, "bin", name) }))
 		return
 	}
-	program := func(name string) string { return clustertest.Binary(t, name) }
-	today := names(t, "../..", program)
-	lists, err := filepath.Glob("../../api/testdata/released/*/names.txt")
-	if err != nil || len(lists) == 0 {
-		t.Fatalf("no list of released names: %v", err)
-	}
-	for _, list := range lists {
-		for name := range strings.Lines(read(t, list)) {
-			name = strings.TrimSpace(name)
-			if !slices.Contains(today, name) {
-				today = append(today, hidden(t, program, name)...)
-			}
-			if !slices.Contains(today, name) {
-				t.Errorf("%s, which version %s has, is gone", name, filepath.Base(filepath.Dir(list)))
-			}
-		}
-	}
+	checkKept(t, "names.txt", names(t, checkout, func(name string) string { return clustertest.Binary(t, name) }))
 }
 
 // names lists what one version offers. Its settings are the flags of `stemedb serve`, and other
@@ -101,32 +75,6 @@ func commands(t *testing.T, program string, path []string, parent []byte) []stri
 	return found
 }
 
-// hidden looks for a command or a flag that the help does not list. For a command, it returns its flags too.
-func hidden(t *testing.T, program func(name string) string, name string) []string {
-	t.Helper()
-	words := strings.Fields(name)
-	if words[0] == "metric" || words[0] == "tool" {
-		return nil
-	}
-	isFlag := strings.HasPrefix(words[len(words)-1], "-")
-	args := append(slices.Clone(words[1:]), "--help")
-	if isFlag { // with a value that flags of most types take
-		args[len(args)-2] += "=1"
-	}
-	// A word that a command takes as an argument would print that command's help.
-	help, err := exec.CommandContext(t.Context(), program(words[0]), args...).Output()
-	switch {
-	case err != nil:
-		return nil
-	case isFlag:
-		return []string{name}
-	}
-	if last := words[len(words)-1]; !regexp.MustCompile(`(?m)^(Usage:\n.* |Aliases:\n.* )` + last + `\b`).Match(help) {
-		return nil
-	}
-	return commands(t, program(words[0]), words, nil)
-}
-
 // tools lists the MCP tools and their arguments.
 func tools(t *testing.T, stemectl string) (found []string) {
 	t.Helper()
@@ -143,13 +91,4 @@ func tools(t *testing.T, stemectl string) (found []string) {
 		}
 	}
 	return found
-}
-
-func read(t *testing.T, path string) string {
-	t.Helper()
-	content, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(content)
 }

@@ -1,4 +1,4 @@
-"""The public names of each released version still exist. Run as a program, this lists them."""
+"""The public names of the previous release still exist. Run as a program, this lists them."""
 
 import importlib
 import inspect
@@ -41,10 +41,9 @@ def public_names() -> set[str]:
 
 
 def test_released_names_exist() -> None:
-    lists = list(RELEASED.glob("*/python.txt"))
-    assert lists
-    for released in lists:
-        assert set(released.read_text().split()) - public_names() == set()
+    [released] = RELEASED.glob("*/python.txt")
+    intended = set((RELEASED / "breaks.txt").read_text().splitlines())
+    assert set(released.read_text().split()) - public_names() - intended == set()
 
 
 if __name__ == "__main__":

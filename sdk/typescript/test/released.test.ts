@@ -1,21 +1,21 @@
 import assert from "node:assert/strict";
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { test } from "node:test";
 import { publicNames } from "../scripts/names.js";
 
-test("the public names of each released version still exist", () => {
-  const released = "../../api/testdata/released";
-  const lists = readdirSync(released)
-    .map((version) => join(released, version, "typescript.txt"))
-    .filter((list) => existsSync(list));
-  assert.ok(lists.length > 0);
-  const today = new Set(publicNames(resolve(".")));
-  for (const list of lists) {
-    const names = readFileSync(list, "utf8").trim().split("\n");
-    assert.deepEqual(
-      names.filter((name) => !today.has(name)),
-      [],
-    );
-  }
+const RELEASED = "../../api/testdata/released";
+
+const lines = (...path: string[]) =>
+  readFileSync(join(RELEASED, ...path), "utf8")
+    .trim()
+    .split("\n");
+
+test("the public names of the previous release still exist", () => {
+  const version = readdirSync(RELEASED, { withFileTypes: true }).find((entry) => entry.isDirectory());
+  assert.ok(version);
+
+  const allowed = new Set([...publicNames(resolve(".")), ...lines("breaks.txt")]);
+  const gone = lines(version.name, "typescript.txt").filter((name) => !allowed.has(name));
+  assert.deepEqual(gone, []);
 });
