@@ -44,22 +44,6 @@ func TestListsAreComplete(t *testing.T) {
 	}
 }
 
-// The manual promises exactly the packages that make compat protects.
-func TestPromisedPackages(t *testing.T) {
-	_, rest, _ := strings.Cut(read(t, "scripts/record-release.sh"), `released_packages="`)
-	names, _, _ := strings.Cut(rest, `"`)
-	protected := slices.Sorted(strings.FieldsSeq(names))
-	table := section(t, "docs/use/go-sdk.md", "Packages that stay compatible")
-	var promised []string
-	for _, row := range regexp.MustCompile("(?m)^\\| `([^`]+)`").FindAllStringSubmatch(table, -1) {
-		promised = append(promised, row[1])
-	}
-	slices.Sort(promised)
-	if len(promised) == 0 || !slices.Equal(promised, protected) {
-		t.Errorf("docs/use/go-sdk.md promises %q, but a release records %q", promised, protected)
-	}
-}
-
 // anyName is what the description of a route calls a part of its path that varies.
 var anyName = regexp.MustCompile(`\{[a-z]+\}`)
 

@@ -57,9 +57,9 @@ func TestTheFloorIsTheFormatOfAReleasedVersion(t *testing.T) {
 		t.Errorf("the floor is format %d, which no version up to %s writes", floor.Format, Previous.Name)
 	}
 
-	for _, got := range find(t, "docs/reference/older-versions.md", `cluster\s+version\s+below\s+(\d+)`) {
+	for _, got := range find(t, "docs/reference/older-data.md", `cluster\s+version\s+below\s+(\d+)`) {
 		if got != fmt.Sprint(floor.Format) {
-			t.Errorf("the page on older versions says that the floor is %s, want %d", got, floor.Format)
+			t.Errorf("the page on older data says that the floor is %s, want %d", got, floor.Format)
 		}
 	}
 }
@@ -86,6 +86,20 @@ func TestFilesNameTheCurrentVersion(t *testing.T) {
 			if strings.Replace(got, ".dev0", "-dev", 1) != want { // Python spells the suffix as PEP 440 says
 				t.Errorf("%s names version %s, want %s", file, got, want)
 			}
+		}
+	}
+}
+
+// An SDK calls a node too old if it does not understand a request, and has a lower version than this.
+func TestTheSDKsKnowTheirOwnVersion(t *testing.T) {
+	want := strings.Split(version.Number(), ".")[1]
+	for file, expression := range map[string]string{
+		"client/old_node.go":                  `ownMinor = (\d+)`,
+		"sdk/python/src/stemedb/_old_node.py": `_OWN_VERSION = \(0, (\d+)\)`,
+		"sdk/typescript/src/http/old-node.ts": `OWN_MINOR = (\d+)`,
+	} {
+		if got := find(t, file, expression)[0]; got != want {
+			t.Errorf("%s has version 0.%s, want 0.%s", file, got, want)
 		}
 	}
 }
