@@ -36,8 +36,8 @@ func TestReadySaysWhatEachNodeWaitsFor(t *testing.T) {
 	}
 	printed := fmt.Sprint(&problems, err)
 	for _, want := range []string{
-		args[2] + ")\n  state: the disk hangs\n  leader: none is known",
-		args[6] + ")\n  state: entries are missing\n  leader: none is known",
+		args[3] + ")\n  state: the disk hangs\n  leader: none is known",
+		args[7] + ")\n  state: entries are missing\n  leader: none is known",
 	} {
 		if strings.Count(printed, want) != 1 {
 			t.Errorf("want %q once in:\n%s", want, printed)
