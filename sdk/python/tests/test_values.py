@@ -202,15 +202,37 @@ def set_zone() -> Iterator[Callable[[str], None]]:
 
 TIME_USES: dict[str, Callable[[Client, Key, str, Any], object]] = {
     "value": lambda db, key, s, t: db.writer(s, key=key).set(s, "due", t, timestamp=5)["hash"],
-    "date": lambda db, key, s, t: db.writer(s, key=key).set(s, "p", 1, timestamp=t)["hash"],
     "period": lambda db, key, s, t: db.writer(s, key=key).set(s, "p", 1, valid_from=t)["counts"],
-    "claim": lambda db, key, s, t: Claim(s, "p", 1, s, timestamp=t),
     "claim's period": lambda db, key, s, t: Claim(s, "p", 1, s, valid_until=t).value,
     "query": lambda db, key, s, t: db.answer(s, "p", as_of=t)["text"],
     "frame": lambda db, key, s, t: from_dataframe(
         pd.DataFrame({"subject": [s], "p": [1], "timestamp": [t]}), key, source=s
     ),
 }
+
+
+TIMESTAMPS: dict[str, Callable[[Client, Key, str, Any], object]] = {
+    "set": lambda db, key, s, t: db.writer(s, key=key).set(s, "p", 1, timestamp=t)["hash"],
+    "claim": lambda db, key, s, t: Claim(s, "p", 1, s, timestamp=t),
+    "default of a frame": lambda db, key, s, t: from_dataframe(
+        pd.DataFrame({"subject": [s], "p": [1]}), key, source=s, timestamp=t
+    ),
+}
+
+
+@pytest.mark.parametrize("use", TIMESTAMPS)
+def test_a_timestamp_needs_a_zone_unless_the_machine_is_in_utc(
+    db: Client, key: Key, name: str, set_zone: Callable[[str], None], use: str
+) -> None:
+    naive = datetime(2024, 3, 1, 10)
+    set_zone("UTC0")
+    in_utc = TIMESTAMPS[use](db, key, name, naive)
+
+    for zone in "PST8", "JST-9", "GMT0BST":
+        set_zone(zone)
+        assert TIMESTAMPS[use](db, key, name, naive.replace(tzinfo=UTC)) == in_utc
+        with pytest.raises(InvalidError, match="no time zone"):
+            TIMESTAMPS[use](db, key, name, naive)
 
 
 @pytest.mark.parametrize("use", TIME_USES)

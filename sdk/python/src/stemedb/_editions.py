@@ -16,6 +16,7 @@ from pathlib import Path, PurePath
 from typing import TYPE_CHECKING, Any, TypedDict
 
 from ._local import find_program
+from ._normalize import zoned
 from ._scalars import content, narrow_cells, printed, widened
 from ._warnings import note_time
 from .errors import EditionWarning, StemeDBError
@@ -55,7 +56,7 @@ def import_dataframe(
     """Run stemectl with the variables in `node`, and return its report."""
     if unknown := options.keys() - EditionOptions.__optional_keys__:
         raise TypeError(f"unexpected keyword argument {min(unknown)!r}")
-    note_time(options.get("timestamp"), "timestamp")
+    zoned(options.get("timestamp"))
     columns = _columns(frame)
     mapping = _mapping(frame, columns, source, options)
     for key in ("timestamp_column", "valid_from_column", "valid_until_column"):

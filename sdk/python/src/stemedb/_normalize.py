@@ -18,7 +18,7 @@ from typing import Any
 import rfc8785
 
 from . import _scalars
-from ._warnings import note_time
+from ._warnings import is_ambiguous, note_time
 from .errors import InvalidError
 
 MAX_NAME_BYTES = 512
@@ -117,6 +117,17 @@ def fraction(value: object, field: str, code: str) -> float:
     if not 0 <= double <= 1:
         raise InvalidError(code, field, f"is {double}; give a number from 0 to 1")
     return double
+
+
+def zoned(value: object) -> object:
+    """The timestamp of a write, which decides what it replaces, so its zone is never guessed."""
+    if is_ambiguous(value):
+        detail = (
+            f"{value} has no time zone, and this machine's is not UTC; use datetime.now(UTC), "
+            ".astimezone() for a local time, or .replace(tzinfo=UTC)"
+        )
+        raise InvalidError("invalid_field", "timestamp", detail)
+    return value
 
 
 def timestamp(value: object, field: str = "timestamp") -> int:

@@ -51,7 +51,8 @@ class Statement:
         )
 
         self.dated = "timestamp" in fields
-        self.timestamp = _normalize.timestamp(_time(fields.get("timestamp", now), "timestamp"))
+        date_given = _normalize.zoned(fields.get("timestamp", now))
+        self.timestamp = _normalize.timestamp(_time(date_given, "timestamp"))
         self.hashes: list[str] = []  # of the claims, and then of an earlier try
         self.make_claims(self.timestamp)
 

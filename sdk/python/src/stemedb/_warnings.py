@@ -107,9 +107,15 @@ class Gaps:
                 _LOGGER.warning("a result from StemeDB is incomplete: %s", gap)
 
 
+def is_ambiguous(moment: object) -> bool:
+    """Whether it is a datetime without a zone, and the program's zone is not always UTC."""
+    naive = isinstance(moment, datetime) and moment.utcoffset() is None
+    return naive and bool(time.timezone or time.altzone)
+
+
 def note_time(moment: object, field: str) -> None:
-    """Log the first time without a zone, unless the program's zone is UTC all year round."""
-    if not isinstance(moment, datetime) or moment.tzinfo or not (time.timezone or time.altzone):
+    """Log the first ambiguous time that is taken as UTC."""
+    if not is_ambiguous(moment):
         return
 
     mine = object()

@@ -212,7 +212,7 @@ def _normalize_options(fields: dict[str, Any]) -> None:
     fields["confidence"] = _normalize.fraction(
         fields["confidence"], "confidence", "confidence_out_of_range"
     )
-    fields["timestamp"] = _normalize.timestamp(fields["timestamp"])
+    fields["timestamp"] = _normalize.timestamp(_normalize.zoned(fields["timestamp"]))
     if fields["source_class"] == "PeerReviewed":
         fields["source_class"] = "Clinical"
     if "source_metadata" in fields:

@@ -1,10 +1,10 @@
 """Claims from and to pandas, which is imported only when one of these functions is called."""
 
 from collections.abc import Iterable, Iterator
-from datetime import date
+from datetime import date, datetime
 from typing import TYPE_CHECKING, Any, Unpack, cast
 
-from . import _lists, _scalars
+from . import _lists, _normalize, _scalars
 from .claim import Claim, ClaimOptions
 from .errors import InvalidError
 from .keys import Key
@@ -91,6 +91,8 @@ def _row_claims(
         own = {"source": None, "source_hash": None, **own}
     if isinstance(own.get("timestamp"), float):  # integers in a column with gaps
         own["timestamp"] = int(own["timestamp"])
+    if isinstance(own.get("timestamp"), datetime):  # a cell without a zone is in UTC
+        own["timestamp"] = _normalize.timestamp(own["timestamp"])
     if long:
         cells = {cells.get("predicate", ""): cells["value"]} if "value" in cells else {}
     for predicate, cell in cells.items():

@@ -47,7 +47,7 @@ class Entry(ABC):
     def content(self) -> bytes:
         """The canonical CBOR of all fields but the signature."""
         items = self._items(_normalize.binary(self.agent_id, "agent_id"))
-        return _cbor.encode([*items, _normalize.timestamp(self.timestamp)])
+        return _cbor.encode([*items, _normalize.timestamp(_normalize.zoned(self.timestamp))])
 
     @property
     def hash(self) -> str:

@@ -79,7 +79,7 @@ class _Writer:
     ) -> RememberedText:
         ask = None if model is None else _asker(model, isinstance(self.client, _BlockingCore))
         history = plain_history(text)
-        timestamp = _parsed(timestamp, "timestamp")
+        timestamp = _parsed(_normalize.zoned(timestamp), "timestamp")
         when = {} if timestamp is None else {"timestamp": _seconds(timestamp, "timestamp")}
         request = {**request, "extract": ask is not None, "prompt_budget": self.prompt_budget}
         request = {name: value for name, value in request.items() if value}

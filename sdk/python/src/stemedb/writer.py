@@ -22,7 +22,7 @@ _Values: TypeAlias = Value | date | Collection[Value | date]
 
 
 class SetOptions(TypedDict, total=False):
-    """The optional fields of a row. A time without a zone is in UTC."""
+    """The optional fields of a row. A datetime as `timestamp` needs a zone."""
 
     timestamp: date | str | float | None  # when the source said it; without it, a new event
     valid_from: date | str | None
