@@ -131,8 +131,7 @@ func (a *App) ExpandHash(cmd *cobra.Command, kind v1.HashKind, text string) (ass
 	return hash, err
 }
 
-// SourceArg reads a source that is given by its hash, full or short, or by its
-// name. A name that looks like a short hash, as a PubMed id does, comes first.
+// SourceArg reads a source that is given by its hash, full or short, or by its name.
 func (a *App) SourceArg(cmd *cobra.Command, text string) (assertion.Hash, error) {
 	if hash, err := assertion.ParseHash(text); err == nil {
 		return hash, nil
@@ -142,17 +141,5 @@ func (a *App) SourceArg(cmd *cobra.Command, text string) (assertion.Hash, error)
 		return assertion.Hash{}, err
 	}
 	defer c.Close()
-	if text, err = a.sourceInUse(cmd, text); err != nil {
-		return assertion.Hash{}, err
-	}
-	named := client.SourceHash(text)
-	_, unknown := c.Source(cmd.Context(), named, client.Query{})
-	if !errors.Is(unknown, client.Code(v1.CodeNotFound)) {
-		return named, unknown
-	}
-	hash, err := c.ExpandHash(cmd.Context(), v1.HashOfSource, text)
-	if malformed := new(assertion.Error); errors.As(err, &malformed) {
-		return hash, fmt.Errorf("the source %.80q: %w", text, unknown)
-	}
-	return hash, err
+	return c.FindSource(cmd.Context(), text)
 }
