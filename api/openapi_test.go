@@ -341,6 +341,9 @@ func calls(t *testing.T) map[string][]call {
 			{target: "/v1/trust/" + claimtest.Agent("x").String(), prepare: func(f *fixture) { f.post("/v1/trust/endorsements", endorsement("x", "y")) }},
 			{target: "/v1/trust/" + claimtest.Agent("x").String(), prepare: computeTrust}, {target: "/v1/trust/1"},
 		},
+		"PATCH /v1/predicates": {
+			{target: "/v1/predicates", body: `{"name":"p","type":"number","unit":null}`, headers: bearer}, {target: "/v1/predicates", body: `{"name":"p","type":"number","allow":["red"]}`, headers: bearer},
+		},
 		"POST /v1/predicates": {
 			{target: "/v1/predicates", body: `{"name":"p","type":"number","unit":"mg"}`, headers: bearer}, {target: "/v1/predicates", body: `{"name":"p","type":"number","unit":"euros"}`, headers: bearer},
 		},

@@ -18,7 +18,7 @@ func decisionReportRoute() route {
 		id: "decisionReport", tag: tagKnowledge, summary: "How lenses and sources would have done on the decisions",
 		description: "Counts the wins and losses of each lens, and of each source for each predicate, and offers the best as standing rules. " +
 			"A source that has not been tested on answers like those that it would overturn is a candidate instead, with the questions to decide next. " +
-			"Nothing is stored: to accept an offer, send its descriptions to POST /v1/predicates.",
+			"Nothing is stored: to accept an offer, send its descriptions to PATCH /v1/predicates.",
 		params: []paramDoc{
 			{in: inQuery, name: "limit", schema: fmt.Sprintf(`{"type":"integer","minimum":1,"maximum":%d,"default":%d}`, review.MaxDecisions, review.DefaultDecisions),
 				description: "How many of the newest decisions and reopenings are read."},

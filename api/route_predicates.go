@@ -9,11 +9,9 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/descriptions"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/unicode15"
-	"github.com/stemedb/stemedb/lens"
-	"github.com/stemedb/stemedb/lens/currency"
-	"github.com/stemedb/stemedb/lens/measure"
 	"github.com/stemedb/stemedb/query/find"
 	"github.com/stemedb/stemedb/query/lint"
 	"github.com/stemedb/stemedb/query/records"
@@ -22,8 +20,8 @@ import (
 func describeRoute() route {
 	return accept(v1.MaxAssertBytes, describedPredicate, route{
 		path: "/v1/predicates", access: auth.Describe,
-		id: "describePredicate", tag: tagKnowledge, summary: "Describe a predicate",
-		description: "How its values are read and compared: type, unit, one value or many, tolerance, whether evidence ages, and other names that ask for it. It changes no claim. It replaces the whole description, except that the standing rules `prefer` and `lens` stay unless it names them. If it has and names none, it gets those of a name that it takes over from another predicate, except in a stage, or with the header `X-Verbatim: true` or `Prefer: return=minimal`. With `removed` the description is taken back.",
+		id: "describePredicate", tag: tagKnowledge, summary: "Replace a predicate's whole schema",
+		description: "How its values are read and compared: type, unit, one value or many, tolerance, whether evidence ages, and other names that ask for it. It changes no claim. It replaces the whole description, except that the standing rules `prefer` and `lens` stay unless it names them. If it has and names none, it gets those of a name that it takes over from another predicate, except in a stage, or with the header `X-Verbatim: true` or `Prefer: return=minimal`. Another unit is refused while plain numbers are stored in the present one, except in a stage or with `X-Verbatim`. With `removed` the description is taken back.",
 		body:        entryBody("PredicateContent", `{"name": "nausea_rate", "description": "Share of patients who report nausea", "aliases": ["nausea incidence"], "type": "number", "unit": "%", "values": "one"}`),
 		codes:       []string{assertion.CodePredicateInvalid, v1.CodeFormatTooLow},
 	})
@@ -34,12 +32,24 @@ func describedPredicate(_ *call, body []byte) (assertion.Entry, error) {
 	if err != nil {
 		return nil, err
 	}
-	if p.Unit != "" && !measure.KnowsUnit(p.Unit) && !currency.IsCode(p.Unit) {
-		return nil, &assertion.Error{Code: assertion.CodePredicateInvalid, Field: "unit", Detail: "no unit that is known here",
-			Fix: "use a UCUM code such as mg, %, h or mmol/L, or a currency such as USD"}
-	}
-	_, err = lens.Described(p)
-	return p, err
+	return p, descriptions.Check(p)
+}
+
+func changePredicateRoute() route {
+	r := describeRoute()
+	r.method, r.id, r.summary = http.MethodPatch, "changePredicate", "Change a predicate's schema"
+	r.description = "A field that is left out stays, and null clears it. A new type drops the fields that cannot go with it. " +
+		"A change under an alias goes to the predicate that has the alias. A name without a schema begins with that of a name that it takes as an alias. " +
+		"Another unit is refused while plain numbers are stored in the present one."
+	r.body = entryBody("PredicateChange", `{"name": "nausea_rate", "type": "number", "unit": "%", "allow": ["0 to 100"], "tolerance": null}`)
+	r.handler = storeBody(v1.MaxAssertBytes, func(c *call, body []byte) (*v1.AssertResponse, error) {
+		name, fields, err := descriptions.DecodeChange(body)
+		if err != nil {
+			return nil, err
+		}
+		return c.server.writer.ChangePredicate(c.Request().Context(), c.writeRequest(), name, fields)
+	})
+	return r
 }
 
 func predicatesRoute() route {

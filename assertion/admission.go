@@ -50,11 +50,14 @@ type Admission struct {
 	Act *Act
 	// Member names the import that the entry is sent for, if the client has named one.
 	Member *Membership
+	// DescribedBefore, unless it is 0, is the condition of a description that the node has made from stored ones. The log
+	// refuses it if one of its names was described at this log index or later.
+	DescribedBefore uint64
 }
 
 // Plain reports whether the admission says nothing.
 func (a *Admission) Plain() bool {
-	return a.Authority == "" && len(a.Findings) == 0 && !a.Quarantine && a.Work == nil && a.Act == nil && a.Member == nil
+	return a.Authority == "" && len(a.Findings) == 0 && !a.Quarantine && a.Work == nil && a.Act == nil && a.Member == nil && a.DescribedBefore == 0
 }
 
 // Admitted is an entry with its admission. One whose admission is plain goes to
@@ -70,7 +73,7 @@ func (*Admitted) Kind() Kind { return KindAdmitted }
 // MarshalBinary returns the record: the version byte, the CBOR array [authority,
 // [[code, rule], …], quarantine, work or null, tag], then the entry as
 // AppendEntry writes it. Work is [agent, nonce, timestamp]. An act is a sixth element. A
-// membership is a seventh, behind the act or null.
+// membership is a seventh, behind the act or null. DescribedBefore is an eighth, behind the membership or null.
 func (a *Admitted) MarshalBinary() ([]byte, error) {
 	b := appendAdmission(beginRecord(256), &a.Admission)
 	return AppendEntry(b, a.Entry)
@@ -78,6 +81,8 @@ func (a *Admitted) MarshalBinary() ([]byte, error) {
 
 func appendAdmission(b []byte, a *Admission) []byte {
 	switch {
+	case a.DescribedBefore > 0:
+		b = appendArray(b, 8)
 	case a.Member != nil:
 		b = appendArray(b, 7)
 	case a.Act != nil:
@@ -99,11 +104,16 @@ func appendAdmission(b []byte, a *Admission) []byte {
 	b = appendUint(b, a.Tag)
 	if a.Act != nil {
 		b = appendAct(b, a.Act)
-	} else if a.Member != nil {
+	} else if a.Member != nil || a.DescribedBefore > 0 {
 		b = append(b, cborNull)
 	}
 	if a.Member != nil {
 		b = appendMembership(b, a.Member)
+	} else if a.DescribedBefore > 0 {
+		b = append(b, cborNull)
+	}
+	if a.DescribedBefore > 0 {
+		b = appendUint(b, a.DescribedBefore)
 	}
 	return b
 }
@@ -169,7 +179,7 @@ func DecodeAdmitted(b []byte) (a Admission, entry []byte, err error) {
 	if err != nil {
 		return a, nil, err
 	}
-	elements := r.array(5, 7)
+	elements := r.array(5, 8)
 	a.Authority = r.text()
 	if len(a.Authority) > MaxActor {
 		r.fail("an authority of %d bytes", len(a.Authority))
@@ -184,11 +194,17 @@ func DecodeAdmitted(b []byte) (a Admission, entry []byte, err error) {
 		a.Work.Timestamp = r.uint()
 	}
 	a.Tag = r.uint()
-	if elements == 6 || elements == 7 && !r.null() {
+	if elements == 6 || elements > 6 && !r.null() {
 		a.Act = r.act()
 	}
-	if elements == 7 {
+	if elements == 7 || elements > 7 && !r.null() {
 		a.Member = new(r.membership())
+	}
+	if elements == 8 {
+		a.DescribedBefore = r.uint()
+		if a.DescribedBefore == 0 {
+			r.fail("a condition without a log index")
+		}
 	}
 	if r.err != nil {
 		return a, nil, r.err

@@ -140,6 +140,10 @@ const optionsFormat uint16 = 5
 // looseCodeFormat is the command format from which on the description of a code may set LooseText.
 const looseCodeFormat uint16 = 8
 
+// SchemaChangeFormat is the command format from which on a description may set Allow, and may be stored
+// under the condition Admission.DescribedBefore.
+const SchemaChangeFormat uint16 = 11
+
 // FormatOf is the command format from which on the log may hold an entry: members of a
 // cluster that writes a lower one may not understand it.
 func FormatOf(e Entry) uint16 {
@@ -199,6 +203,9 @@ func FormatOf(e Entry) uint16 {
 			return ValueAliasFormat
 		}
 	case *Predicate:
+		if len(e.Allow) > 0 {
+			return SchemaChangeFormat
+		}
 		if e.LooseText && e.Type == TypeCode {
 			return looseCodeFormat
 		}
@@ -235,6 +242,9 @@ func FormatOf(e Entry) uint16 {
 			return RolesFormat
 		}
 	case *Admitted:
+		if e.Admission.DescribedBefore > 0 {
+			return max(SchemaChangeFormat, FormatOf(e.Entry))
+		}
 		if e.Admission.Member != nil {
 			return max(StageFormat, FormatOf(e.Entry))
 		}

@@ -25,6 +25,11 @@ const (
 // Numeric reports whether the values are numbers, whole or not.
 func (t ValueType) Numeric() bool { return t == TypeNumber || t == TypeInteger }
 
+// Textual reports whether the values are compared as texts, as they also are without a type.
+func (t ValueType) Textual() bool {
+	return t == "" || t == TypeText || t == TypeEntity || t == TypeCode
+}
+
 // What Predicate.Values and Predicate.DateOrder may be.
 const (
 	ValuesOne  = "one"  // values exclude each other
@@ -54,6 +59,8 @@ const (
 	maxPredicateAliases     = 32
 	maxPredicateDescription = 1024
 	maxUnit                 = 64
+	maxAllowed              = 300
+	maxAllowedBytes         = 128
 	predicateFields         = 11 // in a record without the optional ones
 )
 
@@ -101,6 +108,11 @@ type Predicate struct {
 	// RivalsWithin shortens the day within which statements on a fact that changes are rivals, as in
 	// 1h, 30m or 0s. It needs Changes.
 	RivalsWithin string `json:"rivals_within,omitempty"`
+	// Allow are the possible values and ranges, as in red, 0 to 100 or >=0. A writer's set and an edition
+	// refuse any other value. It changes no answer.
+	//
+	// See measure.Checker.
+	Allow []string `json:"allow,omitempty" constraint:"maxItems=300,minLength=1"`
 	// Prefer are sources, by name or hash, of which the first that answers a question gives its
 	// value. They stay if a write leaves the field out, and an empty list
 	// clears them.
@@ -135,6 +147,7 @@ func DecodePredicateJSON(b []byte) (*Predicate, error) {
 			{"changes", false, readBool(&p.Changes)},
 			{"loose_text", false, readBool(&p.LooseText)},
 			{"rivals_within", false, readString(&p.RivalsWithin)},
+			{"allow", false, readList(&p.Allow, readString)},
 			{"prefer", false, p.readPrefer},
 			{"lens", false, p.readLens},
 			{"removed", false, readBool(&p.Removed)},
@@ -176,6 +189,15 @@ func (p *Predicate) Normalize() (err error) {
 			return err
 		}
 	}
+	for i := range p.Allow {
+		p.Allow[i], err = normalText(strings.TrimSpace(p.Allow[i]), CodePredicateInvalid, fmt.Sprintf("allow[%d]", i))
+		if err != nil {
+			return err
+		}
+	}
+	if len(p.Allow) == 0 {
+		p.Allow = nil
+	}
 	slices.Sort(p.Aliases)
 	p.Aliases = slices.Compact(p.Aliases)
 	if len(p.Aliases) == 0 {
@@ -213,7 +235,7 @@ func (p *Predicate) Validate() error {
 		return refuse("decimal_comma", "only numbers have a decimal comma", setNumber)
 	case p.DateOrder != "" && p.Type != TypeDate:
 		return refuse("date_order", "only dates have an order of day and month", "set type to date, or leave it out")
-	case p.LooseText && !slices.Contains([]ValueType{"", TypeText, TypeEntity, TypeCode}, p.Type):
+	case p.LooseText && !p.Type.Textual():
 		return refuse("loose_text", "only texts, entities and codes can be compared loosely", "set type to text, entity or code, or leave it out")
 	case len(p.Unit) > maxUnit || strings.ContainsFunc(p.Unit, func(c rune) bool { return c <= ' ' || c > '~' }):
 		return refuse("unit", quoted(p.Unit)+" is no UCUM code", "use a code such as mg, %, mmol/L or [degF]")
@@ -231,7 +253,30 @@ func (p *Predicate) Validate() error {
 			return recode(err, CodeInvalidField, CodePredicateInvalid)
 		}
 	}
+	if err := p.validateAllow(); err != nil {
+		return err
+	}
 	return p.validateRules()
+}
+
+// validateAllow leaves it to package lens/measure whether the values fit the type.
+func (p *Predicate) validateAllow() error {
+	if len(p.Allow) > maxAllowed {
+		return &Error{Code: CodePredicateInvalid, Field: "allow",
+			Detail: fmt.Sprintf("%d values, more than %d", len(p.Allow), maxAllowed), Fix: "give a range, or check the values in your program"}
+	}
+
+	for i, text := range p.Allow {
+		field := fmt.Sprintf("allow[%d]", i)
+		if text == "" || len(text) > maxAllowedBytes {
+			return &Error{Code: CodePredicateInvalid, Field: field,
+				Detail: fmt.Sprintf("%d bytes, but an allowed value has 1 to %d", len(text), maxAllowedBytes), Fix: "give a value or a range, as in red or 0 to 100"}
+		}
+		if err := checkText(text, CodePredicateInvalid, field); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (p *Predicate) validateNames() error {
@@ -272,8 +317,9 @@ func validTolerance(s string) bool {
 func (p *Predicate) Has(name string) bool { return name == p.Name || slices.Contains(p.Aliases, name) }
 
 // MarshalBinary returns the record, the array of the fields in the order of the
-// type, except that Changes, LooseText, RivalsWithin, Lens and Prefer come last, and only up to the
-// last one that is set, so that other records are those of earlier versions. The error is always nil.
+// type, except that Changes, LooseText, RivalsWithin, Lens, Prefer and Allow come last, and only up to the
+// last one that is set, so that other records are those of earlier versions. Before Allow, a Prefer that is
+// left out is null. The error is always nil.
 func (p *Predicate) MarshalBinary() ([]byte, error) {
 	size := 64 + len(p.Name) + len(p.Description) + len(p.Unit) + len(p.Tolerance) + len(p.Decay)
 	for _, alias := range p.Aliases {
@@ -303,19 +349,42 @@ func (p *Predicate) MarshalBinary() ([]byte, error) {
 			b = appendText(b, p.RivalsWithin)
 		case 3:
 			b = appendText(b, p.Lens)
+		case 4:
+			b = appendTextsOrNull(b, p.Prefer)
 		default:
-			b = appendArray(b, len(p.Prefer))
-			for _, source := range p.Prefer {
-				b = appendText(b, source)
-			}
+			b = appendTextsOrNull(b, p.Allow)
 		}
 	}
 	return b, nil
 }
 
+func appendTextsOrNull(b []byte, texts []string) []byte {
+	if texts == nil {
+		return append(b, cborNull)
+	}
+
+	b = appendArray(b, len(texts))
+	for _, text := range texts {
+		b = appendText(b, text)
+	}
+	return b
+}
+
+func (r *cborReader) textsOrNull(least, most int) []string {
+	if r.null() {
+		return nil
+	}
+
+	texts := make([]string, r.array(least, most))
+	for i := range texts {
+		texts[i] = r.text()
+	}
+	return texts
+}
+
 // optionalFields is how many of the optional fields the record has.
 func (p *Predicate) optionalFields() (n int) {
-	for i, set := range [...]bool{p.Changes, p.LooseText, p.RivalsWithin != "", p.Lens != "", p.Prefer != nil} {
+	for i, set := range [...]bool{p.Changes, p.LooseText, p.RivalsWithin != "", p.Lens != "", p.Prefer != nil, len(p.Allow) > 0} {
 		if set {
 			n = i + 1
 		}
@@ -331,7 +400,7 @@ func (p *Predicate) UnmarshalBinary(b []byte) error {
 	if err != nil {
 		return err
 	}
-	fields := r.array(predicateFields, predicateFields+5)
+	fields := r.array(predicateFields, predicateFields+6)
 	decoded.Name = r.text()
 	decoded.Description = r.text()
 	for i := range r.array(0, maxPredicateAliases) {
@@ -358,11 +427,10 @@ func (p *Predicate) UnmarshalBinary(b []byte) error {
 			decoded.RivalsWithin = r.text()
 		case 3:
 			decoded.Lens = r.text()
+		case 4:
+			decoded.Prefer = r.textsOrNull(0, maxPreferred)
 		default:
-			decoded.Prefer = make([]string, r.array(0, maxPreferred))
-			for n := range decoded.Prefer {
-				decoded.Prefer[n] = r.text()
-			}
+			decoded.Allow = r.textsOrNull(1, maxAllowed)
 		}
 	}
 	if fields > predicateFields+decoded.optionalFields() {

@@ -55,8 +55,8 @@ func (c *Client) AcceptRule(ctx context.Context, id string, q DecisionReportQuer
 		return nil, fmt.Errorf("%.80q: %w; the report on the decisions lists those that are", id, ErrNotOnOffer)
 	}
 	offer := &report.Offers[i]
-	for i := range offer.Descriptions {
-		if _, err := c.DescribePredicate(ctx, &offer.Descriptions[i]); err != nil {
+	for i, d := range offer.Descriptions {
+		if _, err := c.SetRules(ctx, d.Name, d.Prefer, d.Lens); err != nil {
 			return nil, fmt.Errorf("the rule was not set for %s: %w", strings.Join(offer.Predicates()[i:], ", "), err)
 		}
 	}

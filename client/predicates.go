@@ -3,6 +3,8 @@ package client
 import (
 	"context"
 	"fmt"
+	"maps"
+	"net/http"
 	"net/url"
 
 	"github.com/stemedb/stemedb/api/v1"
@@ -10,10 +12,34 @@ import (
 	"github.com/stemedb/stemedb/internal/descriptions"
 )
 
-// DescribePredicate says how the values of a predicate are read and compared. It replaces the
-// whole description, except for the standing rules that p does not name. If it has and names none, it
-// gets those of a name that it takes over. To change only the rules, use SetRules.
+// DescribePredicate says how the values of a predicate are read and compared. It sets the fields that p sets, and keeps
+// the others, so clearing one takes ChangePredicate. In a Verbatim context it is ReplacePredicate.
 func (c *Client) DescribePredicate(ctx context.Context, p *assertion.Predicate) (*v1.AssertResponse, error) {
+	if ctx.Value(verbatimKey{}) != nil {
+		return c.ReplacePredicate(ctx, p)
+	}
+	return c.ChangePredicate(ctx, p.Name, descriptions.FieldsOf(p))
+}
+
+// ChangePredicate changes some fields of a predicate's schema, and keeps the others. The fields have their JSON names,
+// and nil clears one, as in {"type": "number", "tolerance": nil}. An alias stands for the predicate that has it.
+func (c *Client) ChangePredicate(ctx context.Context, name string, fields map[string]any) (*v1.AssertResponse, error) {
+	body := map[string]any{}
+	maps.Copy(body, fields)
+	body["name"] = name
+
+	result, err := sendJSON[v1.AssertResponse](ctx, c, http.MethodPatch, "/v1/predicates", body)
+	if err != nil {
+		return nil, err
+	}
+
+	c.warnings.note(ctx, result.WhyNot, result.Warnings)
+	return result, nil
+}
+
+// ReplacePredicate replaces the whole schema of a predicate, except for the standing rules that p does not name. If it
+// has and names none, it gets those of a name that it takes over.
+func (c *Client) ReplacePredicate(ctx context.Context, p *assertion.Predicate) (*v1.AssertResponse, error) {
 	return c.put(ctx, "/v1/predicates", p)
 }
 
@@ -70,15 +96,5 @@ func (c *Client) PredicatesNamed(ctx context.Context, names []string) (all []v1.
 // prefer and an empty lens stay as they are, while an empty list and assertion.DefaultLens clear
 // them.
 func (c *Client) SetRules(ctx context.Context, predicate string, prefer []string, lens string) (*v1.AssertResponse, error) {
-	known, err := c.Predicate(ctx, predicate, Consistency{})
-	if err != nil {
-		return nil, err
-	}
-	d, err := descriptions.Editable(known, func(name string) (*v1.Predicate, error) { return c.Predicate(ctx, name, Consistency{}) })
-	if err != nil {
-		return nil, err
-	}
-
-	d.Prefer, d.Lens = prefer, lens
-	return c.DescribePredicate(ctx, d)
+	return c.DescribePredicate(ctx, &assertion.Predicate{Name: predicate, Prefer: prefer, Lens: lens})
 }

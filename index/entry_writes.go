@@ -46,6 +46,11 @@ func (b *Batch) Put(e assertion.Entry, record []byte, c assertion.Commit, admiss
 			return cluster.StageClosed, hash, err
 		}
 	}
+	if p, ok := e.(*assertion.Predicate); ok && admission.DescribedBefore > 0 {
+		if changed, err := b.describedSince(p, admission.DescribedBefore); changed || err != nil {
+			return cluster.Outdated, hash, err
+		}
+	}
 	outcome, err := b.judge(e, hash, record, admission.Authority)
 	if outcome != cluster.Exists && b.revoked(e) {
 		return cluster.Revoked, hash, err

@@ -206,7 +206,7 @@ func (x *replica) Write(entries ...assertion.Entry) bool {
 	return x.outcomes[first].Stored()
 }
 
-func (x *replica) Decide(decision assertion.Entry) bool { return x.Write(decision) }
+func (x *replica) Decide(decision assertion.Entry) bool { return x.Write(kindtest.Unaided(decision)) }
 
 func (x *replica) Slice(steps int) {
 	x.add(operation{steps: steps})

@@ -41,6 +41,36 @@ func (b *Batch) keepRules(e assertion.Entry, record []byte) (assertion.Entry, []
 	return e, record, err
 }
 
+// LastDescribed returns the log index of the newest description that lists one of some names, or is written or removed
+// under one. It is 0 if there is none.
+func (v *View) LastDescribed(names []string) (index uint64, _ error) {
+	for _, name := range names {
+		own, found, err := v.latest(lookup(aboutPredicate, []byte(name), zero))
+		if err != nil {
+			return 0, err
+		}
+		if found {
+			index = max(index, own.Commit.Index)
+		}
+
+		listing, err := v.DescriptionsListing(name)
+		if err != nil {
+			return 0, err
+		}
+		if len(listing) > 0 {
+			index = max(index, listing[0].Commit.Index)
+		}
+	}
+	return index, nil
+}
+
+// describedSince reports whether a name of a description was described at a log index or later.
+func (b *Batch) describedSince(p *assertion.Predicate, index uint64) (bool, error) {
+	v := &View{db: b.db, snapshot: b.readable, head: b.head}
+	last, err := v.LastDescribed(p.Names())
+	return last >= index, err
+}
+
 // Settlement returns what was decided on a question, nil if it is open.
 func (v *View) Settlement(subject, predicate string) (*assertion.Recorded[*assertion.Settlement], error) {
 	if v.db.used.lacks(aboutSettlement) {

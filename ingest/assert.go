@@ -38,6 +38,13 @@ func (w *write) assert(body []byte) (*v1.AssertResponse, error) {
 		return nil, err
 	}
 	if len(supersessions) == 0 {
+		misfits, err := w.findMisfits(claim)
+		if err != nil {
+			return nil, err
+		}
+		if misfits[claim] != nil {
+			return nil, misfits[claim]
+		}
 		return w.put(claim)
 	}
 	w.corrected = &assertion.Correction{Claim: claim, Supersessions: supersessions}

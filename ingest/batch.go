@@ -54,10 +54,14 @@ func (w *write) assertBatch(lines []Line) (*v1.BatchResponse, error) {
 	if err := w.awaitPredecessor(); err != nil {
 		return nil, err
 	}
+	claims, indexes, err := w.refuseMisfits(claims, indexes, results)
+	if err != nil {
+		return nil, err
+	}
 	if w.UnchangedSince != nil {
 		return w.assertIfUnchanged(claims, results)
 	}
-	claims, indexes, err := w.refuseBlocked(claims, indexes, results)
+	claims, indexes, err = w.refuseBlocked(claims, indexes, results)
 	if err != nil {
 		return nil, err
 	}

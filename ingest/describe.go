@@ -1,35 +1,139 @@
 package ingest
 
 import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/descriptions"
+	"github.com/stemedb/stemedb/internal/display"
+	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/query"
 )
 
-// describe stores the description of a predicate, with the standing rules of a name that it takes over. They are
-// copied here and not by the log, so that descriptions which are stored already, or are restored, keep their meaning.
-//
-// Nothing is copied for a write that is staged or wants no hints. That is how clients, also older ones, import
-// exports and undo loads, and they could not be told of a copy. A job states the rules that it copies.
+// errSchemasChanged says that the log has refused a schema, because one that it was made from has changed.
+var errSchemasChanged = errors.New("a schema has changed since it was read")
+
+// ChangePredicate changes some fields of a schema and keeps the others, by the rules of descriptions.Apply. The log gets
+// the whole new schema. Its results are like those of Put.
+func (w *Writer) ChangePredicate(ctx context.Context, req Request, name string, fields descriptions.Fields) (*v1.AssertResponse, error) {
+	return w.begin(ctx, req).storeSchema(func(r query.Reader) (*assertion.Predicate, error) {
+		p, err := descriptions.Apply(name, fields, r.Descriptions)
+		if err != nil {
+			return nil, err
+		}
+		return p, descriptions.Check(p)
+	})
+}
+
+// describe stores a whole schema. One from an export, an undo or a job is stored as it is. A job has made the checks
+// itself, because only it knows which claims it replaces.
 func (w *write) describe(asked *assertion.Predicate) (*v1.AssertResponse, error) {
-	if w.Verbatim || w.Staged || w.NoHints || asked.Removed {
+	if w.Verbatim || w.Staged {
 		return w.put(asked)
 	}
+	return w.storeSchema(func(query.Reader) (*assertion.Predicate, error) { return asked, nil })
+}
 
-	var prepared *descriptions.Write
-	err := w.config.Engine.With(w.waitContext(), query.Options{}, func(r query.Reader) (err error) {
-		prepared, err = descriptions.Prepare(asked, r.Descriptions)
+// storeSchema stores the schema that build makes from the current state. If another node changes that state in
+// between, the log refuses it, and it is made again. That ends with the request's time limit at the latest.
+func (w *write) storeSchema(build func(query.Reader) (*assertion.Predicate, error)) (*v1.AssertResponse, error) {
+	ctx := w.waitContext()
+	select {
+	case w.schemaLock <- struct{}{}:
+		defer func() { <-w.schemaLock }()
+	case <-ctx.Done():
+		return nil, busyWithSchemas(ctx)
+	}
+
+	for pause := time.Millisecond; ; pause = min(2*pause, time.Second) {
+		prepared, err := w.prepareSchema(build)
+		if err != nil {
+			return nil, err
+		}
+
+		answer, err := w.put(prepared.Description)
+		if err == nil {
+			answer.Warnings = append(prepared.Warnings, answer.Warnings...)
+		}
+		if !errors.Is(err, errSchemasChanged) {
+			return answer, err
+		}
+
+		select {
+		case <-time.After(pause): // the other schema may belong to a load that is still being published
+		case <-ctx.Done():
+			return nil, busyWithSchemas(ctx)
+		}
+	}
+}
+
+func busyWithSchemas(ctx context.Context) error {
+	return fmt.Errorf("%w: another change of a schema is under way (%w)", cluster.ErrOverloaded, ctx.Err())
+}
+
+// prepareSchema builds and checks a schema, and adds the standing rules of a name that it takes over. They are copied
+// here and not by the log, so that schemas which are stored already, or are restored, keep their meaning.
+func (w *write) prepareSchema(build func(query.Reader) (*assertion.Predicate, error)) (prepared *descriptions.Write, _ error) {
+	err := w.config.Engine.With(w.waitContext(), query.Options{}, func(r query.Reader) error {
+		p, err := build(r)
+		if err != nil {
+			return err
+		}
+		if err := w.mayStore(p); err != nil {
+			return err
+		}
+
+		if r.View.Format() >= assertion.SchemaChangeFormat && !w.Staged {
+			last, err := r.View.LastDescribed(p.Names())
+			if err != nil {
+				return err
+			}
+			w.describedBefore = last + 1
+		}
+		if err := checkUnits(r, p); err != nil {
+			return err
+		}
+
+		if w.NoHints { // its sender could not be told of a copy
+			prepared = &descriptions.Write{Description: p}
+			return nil
+		}
+		prepared, err = descriptions.Prepare(p, r.Descriptions)
 		return err
 	})
+	return prepared, err
+}
+
+// checkUnits refuses a schema under which a stored value would be another amount.
+func checkUnits(r query.Reader, p *assertion.Predicate) error {
+	changes, err := descriptions.UnitChanges(p, r.Descriptions)
 	if err != nil {
-		return nil, err
+		return err
 	}
 
-	answer, err := w.put(prepared.Description)
-	if err != nil {
-		return answer, err
+	for _, c := range changes {
+		subject, value, err := r.FindValue(c.Name, c.Changes)
+		if err != nil {
+			return err
+		}
+		if value == nil {
+			continue
+		}
+
+		becomes := "lose its unit"
+		if c.After.Unit != "" {
+			becomes = "be in " + c.After.Unit
+		}
+		return &fault.Error{Code: assertion.CodePredicateInvalid, Field: "unit",
+			Detail: fmt.Sprintf("%.80q of %.80q is stored as %s, which is in %s and would then %s",
+				c.Name, subject, fault.Excerpt(display.Value(*value)), c.Before.Unit, becomes),
+			Fix: fmt.Sprintf("keep the unit %s, to which values with a unit of their own convert, or use a new predicate without an alias; "+
+				"if %[1]s was a mistake, first clear the unit of %.80q (--unit '')", c.Before.Unit, c.Before.Name)}
 	}
-	answer.Warnings = append(prepared.Warnings, answer.Warnings...)
-	return answer, nil
+	return nil
 }

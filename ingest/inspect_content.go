@@ -26,7 +26,7 @@ func (w *write) inspect(ctx context.Context, entries []assertion.Entry, admitted
 	var described *describedPredicates
 	for i, e := range entries {
 		a := &admitted[i].Admission
-		a.Authority = w.authority(ctx, e)
+		a.Authority, a.DescribedBefore = w.authority(ctx, e), w.describedBefore
 		var err error
 		if a.Member, err = w.importRefOf(e); err != nil {
 			return err

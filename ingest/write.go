@@ -171,6 +171,9 @@ func (w *write) put(entry assertion.Entry, along ...assertion.Entry) (*v1.Assert
 	if outcome.Refused != nil {
 		return answer, outcome.Refused
 	}
+	if w.describedBefore > 0 && outcome.Outcome == cluster.Outdated {
+		return answer, errSchemasChanged
+	}
 	if w.corrected != nil && (outcome.Outcome == cluster.NotOwner || outcome.Outcome == cluster.TargetNotFound) {
 		entry = w.corrected.Supersessions[0] // the claim itself is no transition
 	}

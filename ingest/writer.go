@@ -100,6 +100,8 @@ type Writer struct {
 	// historyLock is held by a restore from reading histories until it has added to them. It protects
 	// the records that cannot have a condition from other restores at this node.
 	historyLock chan struct{}
+	// schemaLock is held from reading the schemas until a new one is stored, so that changes at this node need no retry.
+	schemaLock chan struct{}
 }
 
 // New returns a Writer.
@@ -108,7 +110,7 @@ func New(config Config) *Writer {
 	if config.Crowded == nil {
 		config.Crowded = func() bool { return false }
 	}
-	w := &Writer{config: config, metrics: newMetrics(), historyLock: make(chan struct{}, 1)}
+	w := &Writer{config: config, metrics: newMetrics(), historyLock: make(chan struct{}, 1), schemaLock: make(chan struct{}, 1)}
 	w.verifier.check = func(claims []*assertion.Assertion) []error { return assertion.VerifyBatch(claims, w.verification()) }
 	w.gate.check, w.gate.spacer.Policy = w.verifier.check, spacing.Processors(config.Crowded)
 	return w
@@ -175,6 +177,8 @@ type write struct {
 	corrected *assertion.Correction
 	// conditional is nil unless the claims go to the log as a transaction.
 	conditional *conditionalWrite
+	// describedBefore is the condition of a schema, as in assertion.Admission.
+	describedBefore uint64
 	// expired has the claims that are kept out of the log (expired.go).
 	expired map[*assertion.Assertion]bool
 	// gathering is zero unless the gate has put the claim into a group.

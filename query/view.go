@@ -242,6 +242,8 @@ type QuestionView interface {
 	Predicate(name string) (*assertion.Recorded[*assertion.Predicate], error)
 	// These tell of descriptions that overlap; package index documents them.
 	WrittenDescription(name string) (*assertion.Recorded[*assertion.Predicate], error)
+	// LastDescribed returns the log index at which one of some names was last described, or 0.
+	LastDescribed(names []string) (uint64, error)
 	DescriptionsListing(name string) ([]*assertion.Recorded[*assertion.Predicate], error)
 	NamesInConditions(predicate string) ([]string, error)
 	// Settlement returns the decision on a question, or nil. SettlementAt returns the one that was

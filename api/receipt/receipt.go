@@ -62,7 +62,7 @@ func Make(in lens.Input, l lens.Lens, r *lens.Resolution, s State, votes Votes, 
 		out.Statement.Tolerance = in.Grouping.Tolerance.String()
 	}
 	if in.Version >= lens.RulesV2 {
-		out.Statement.Description, out.Statement.AgentVoices = in.Rules.Description, in.Rules.Agents
+		out.Statement.Description, out.Statement.AgentVoices = withoutAllow(in.Rules.Description), in.Rules.Agents
 		if in.Rules.Decay != nil {
 			out.Statement.Decay = in.Rules.Decay.String()
 		}
@@ -242,4 +242,15 @@ func digest(context string, v any) (h assertion.Hash, err error) {
 	_, _ = hasher.Write(canonical)
 	hasher.Sum(h[:0])
 	return h, nil
+}
+
+// withoutAllow leaves out the allowed values, on which no answer depends. The description may be nil.
+func withoutAllow(d *assertion.Predicate) *assertion.Predicate {
+	if d == nil || d.Allow == nil {
+		return d
+	}
+
+	plain := *d
+	plain.Allow = nil
+	return &plain
 }

@@ -79,6 +79,25 @@ func unions() jsonschema.Definitions {
 	}
 }
 
+// predicateChange returns the body of PATCH /v1/predicates, given the schema of a whole description.
+func predicateChange(whole *jsonschema.Schema) *jsonschema.Schema {
+	change := *whole
+	change.Description = "A change of a predicate's schema. A field that is left out stays, and null clears it."
+	change.Properties = jsonschema.NewProperties()
+
+	for pair := whole.Properties.Oldest(); pair != nil; pair = pair.Next() {
+		if pair.Key == "name" {
+			change.Properties.Set(pair.Key, pair.Value)
+			continue
+		}
+
+		field := *pair.Value
+		field.Description, field.Default = "", nil
+		change.Properties.Set(pair.Key, &jsonschema.Schema{Description: pair.Value.Description, AnyOf: []*jsonschema.Schema{&field, {Type: "null"}}})
+	}
+	return &change
+}
+
 // object returns the schema of an object that has exactly the named properties.
 func object(names []string, schemas ...*jsonschema.Schema) *jsonschema.Schema {
 	properties := jsonschema.NewProperties()

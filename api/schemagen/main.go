@@ -67,6 +67,7 @@ func generate(root string) ([]byte, error) {
 	g.schemas["TierResult"].Properties.Set("winner", g.schemas["TierValue"])
 	// Generated clients know the body of POST /v1/decisions as SettlementContent.
 	g.schemas["SettlementContent"].Properties.Set("last_decision", g.schemas["SettleRequest"].Properties.Value("last_decision"))
+	g.schemas["PredicateChange"] = predicateChange(g.schemas["PredicateContent"])
 	for _, name := range []string{"TierValue", "Beside", "Backing", "SettleRequest"} {
 		delete(g.schemas, name)
 	}

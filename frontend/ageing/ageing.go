@@ -7,7 +7,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/internal/descriptions"
+	"github.com/stemedb/stemedb/internal/cli"
 )
 
 // Node is the part of a client that Advise needs.
@@ -19,10 +19,10 @@ type Node interface {
 // Advice says what an answer would be without ageing, and how to choose.
 type Advice struct {
 	Without *v1.Answer
-	// Lasting is the predicate's schema for a fact that never changes.
-	Lasting *assertion.Predicate
-	// Changing is its schema for a fact that changes. It is nil if the predicate has many values, which rules that out.
-	Changing *assertion.Predicate
+	// Lasting is the command for a fact that never changes.
+	Lasting string
+	// Changing is the one for a fact that changes. It is empty if the predicate has many values, which rules that out.
+	Changing string
 }
 
 // Advise returns the advice on the answer to a query. It is nil if the answer would be the same without ageing, or if
@@ -43,24 +43,18 @@ func Advise(ctx context.Context, node Node, q client.Query, answer *v1.Answer) (
 		return nil, nil
 	}
 
-	read := func(name string) (*v1.Predicate, error) { return node.Predicate(ctx, name, q.Consistency) }
-	known, err := read(answer.Predicate)
+	known, err := node.Predicate(ctx, answer.Predicate, q.Consistency)
 	if err != nil {
 		return nil, err
 	}
-	schema, err := descriptions.Editable(known, read)
-	if err != nil {
-		return nil, err
-	}
+	schema := assertion.DescriptionOf(known.Name, known.Description)
 	if schema.Decay != "" || schema.Changes {
 		return nil, nil
 	}
 
-	advice := &Advice{Without: &without.Answer, Lasting: new(*schema)}
-	advice.Lasting.Decay = q.Decay
+	advice := &Advice{Without: &without.Answer, Lasting: cli.PredicateCommand(schema.Name, "--ageing none")}
 	if !assertion.ManyValued(schema.Name, schema) {
-		advice.Changing = schema
-		advice.Changing.Changes = true
+		advice.Changing = cli.PredicateCommand(schema.Name, "--changes")
 	}
 	return advice, nil
 }

@@ -75,11 +75,11 @@ func TestAdvise(t *testing.T) {
 				return
 			}
 
-			if d := advice.Lasting; d.Decay != "none" || d.Changes || d.Name != "town" {
-				t.Errorf("for a lasting fact: %+v", d)
+			if advice.Lasting != "stemectl names predicate set town --ageing none" {
+				t.Errorf("for a lasting fact: %s", advice.Lasting)
 			}
-			if d := advice.Changing; (d != nil) != (c.schemas == 2) || d != nil && (d.Decay != "" || !d.Changes) {
-				t.Errorf("for a changing fact: %+v", d)
+			if (advice.Changing == "stemectl names predicate set town --changes") != (c.schemas == 2) {
+				t.Errorf("for a changing fact: %s", advice.Changing)
 			}
 		})
 	}

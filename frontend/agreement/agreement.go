@@ -18,6 +18,8 @@ type Advice struct {
 	// Difference is a sentence on how they differ, and Condition says when the description is right.
 	Difference, Condition string
 	Description           assertion.Predicate
+	// Flags are those with which stemectl makes that description of the stored one.
+	Flags string
 }
 
 var numbers = measure.NewReader(&assertion.Predicate{Type: assertion.TypeNumber})
@@ -62,7 +64,7 @@ func asLooseText(values []assertion.ObjectValue, d assertion.Predicate) *Advice 
 	if !allEqual(values, &d) {
 		return nil
 	}
-	return &Advice{"The values differ only in accents, punctuation or spaces.", "If those do not matter", d}
+	return &Advice{"The values differ only in accents, punctuation or spaces.", "If those do not matter", d, "--loose-text"}
 }
 
 // asLooseCode advises a code with loose text if all values would then be one.
@@ -75,7 +77,7 @@ func asLooseCode(values []assertion.ObjectValue, d assertion.Predicate) *Advice 
 	if !allEqual(values, &d) {
 		return nil
 	}
-	return &Advice{"The values differ only in spaces, brackets or hyphens.", "If they are codes in which those do not matter", d}
+	return &Advice{"The values differ only in spaces, brackets or hyphens.", "If they are codes in which those do not matter", d, "--type code --loose-text"}
 }
 
 func allEqual(values []assertion.ObjectValue, d *assertion.Predicate) bool {
@@ -107,7 +109,7 @@ func asNumbers(values []assertion.ObjectValue, d assertion.Predicate) *Advice {
 		if strings.TrimRight(text, "0.,") == strings.TrimRight(other, "0.,") {
 			how = "differ only by final zeros"
 		}
-		return &Advice{fmt.Sprintf("%s and %s %s.", other, text, how), "If they are numbers, and not versions or codes", d}
+		return &Advice{fmt.Sprintf("%s and %s %s.", other, text, how), "If they are numbers, and not versions or codes", d, "--type number"}
 	}
 	return nil
 }

@@ -181,7 +181,7 @@ func joinNames(v *visit, form url.Values) error {
 	}
 
 	d.Aliases = slices.DeleteFunc(append(d.Aliases, names...), func(name string) bool { return name == d.Name })
-	return v.describe(d)
+	return v.changeSchema(d.Name, map[string]any{"aliases": d.Aliases})
 }
 
 func separateNames(v *visit, form url.Values) error {

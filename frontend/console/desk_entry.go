@@ -6,7 +6,6 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/frontend/agreement"
-	"github.com/stemedb/stemedb/internal/descriptions"
 	"github.com/stemedb/stemedb/internal/display"
 )
 
@@ -64,9 +63,6 @@ func (v *visit) disputeEntry(a answer, lastDecision uint64) disputeEntry {
 	if agreement.Advise(a.Answer, nil) != nil { // so most entries need no request
 		known := v.predicate(a.Predicate) // the dispute list has main names
 		e.Advice = agreement.Advise(a.Answer, known.Description)
-		if e.Advice != nil {
-			e.Advice.Description.Aliases = descriptions.OwnAliases(&e.Advice.Description, known.Written)
-		}
 	}
 
 	// A button names one value, so the values of a list are offered on the question's page only.

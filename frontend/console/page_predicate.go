@@ -2,8 +2,8 @@ package console
 
 import (
 	"cmp"
+	"encoding/json"
 	"net/url"
-	"slices"
 	"strings"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
@@ -19,6 +19,12 @@ type predicateView struct {
 	Behind  *behind
 	// Unlisted says that there are too many predicates to tell whether it has answers.
 	Unlisted bool
+}
+
+// Shown is the schema that the form is filled with, so that only what the visitor edits is sent.
+func (p predicateView) Shown() (string, error) {
+	raw, err := json.Marshal(p.Form)
+	return string(raw), err
 }
 
 func predicatePage(v *visit) (*page, error) {
@@ -60,22 +66,21 @@ func describePredicate(v *visit, form url.Values) error {
 		Name: form.Get("name"), Description: field("description"), Type: assertion.ValueType(field("type")),
 		Unit: field("unit"), Values: field("values"), Tolerance: field("tolerance"), Decay: field("decay"),
 		DecimalComma: form.Has("decimal_comma"), DateOrder: field("date_order"), Changes: form.Has("changes"), LooseText: form.Has("loose_text"),
-		Aliases: lines("aliases"), RivalsWithin: field("rivals_within"),
+		Aliases: lines("aliases"), RivalsWithin: field("rivals_within"), Allow: lines("allow"), Prefer: lines("prefer"), Lens: field("lens"),
 	}
-	// A rule is sent only if the visitor has edited it, because somebody else may have set it since.
-	if prefer := lines("prefer"); !slices.Equal(prefer, form["preferred"]) {
-		d.Prefer = append([]string{}, prefer...)
+	if len(d.Prefer) == 0 {
+		d.Prefer = nil
 	}
-	if field("lens") != field("lens_before") {
-		d.Lens = cmp.Or(field("lens"), assertion.DefaultLens)
+
+	var shown assertion.Predicate
+	if err := json.Unmarshal([]byte(cmp.Or(form.Get("shown"), "{}")), &shown); err != nil {
+		return badRequest("The form is damaged. Open the page again.")
 	}
-	return v.describe(d)
+	return v.changeSchema(d.Name, descriptions.Difference(&shown, d))
 }
 
-func (v *visit) describe(d *assertion.Predicate) error {
-	slices.Sort(d.Aliases)
-	d.Aliases = slices.Compact(d.Aliases)
-	answer, err := v.api.DescribePredicate(v.ctx, d)
+func (v *visit) changeSchema(name string, fields descriptions.Fields) error {
+	answer, err := v.api.ChangePredicate(v.ctx, name, fields)
 	if err != nil {
 		return err
 	}

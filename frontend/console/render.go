@@ -12,7 +12,6 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/presentation"
-	"github.com/stemedb/stemedb/internal/cli"
 	"github.com/stemedb/stemedb/internal/display"
 )
 
@@ -42,7 +41,7 @@ func parsePage(name string) (*template.Template, error) {
 	return template.New("").Funcs(template.FuncMap{
 		"address": address, "clip": clip, "visible": visible, "sentence": sentence, "words": words,
 		"day": day, "moment": moment, "percent": percent, "count": count, "digits": presentation.Digits, "fixed": fixed,
-		"finding": findingText, "attribution": v1.Attribution, "schemaCommand": cli.PredicateCommand, "classes": assertion.SourceClasses,
+		"finding": findingText, "attribution": v1.Attribution, "classes": assertion.SourceClasses,
 		"classExample": classExample, "classAgeing": classAgeing, "fullStop": fullStop, "listedValue": listedValue, "subject": subjectName,
 		"agreement": presentation.Agreement, "reliability": presentation.Reliability, "copying": presentation.Copying,
 		"display": display.Value, "list": func(items ...string) []string { return items },

@@ -107,6 +107,9 @@ func (l layout) predicateText(entry *v1.DirectoryEntry) string {
 		if d.RivalsWithin != "" {
 			notes = append(notes, "statements within "+d.RivalsWithin+" are rivals")
 		}
+		if len(d.Allow) > 0 {
+			notes = append(notes, "allows "+enumerate(d.Allow, 0, l.valueWidth(), quote))
+		}
 		if len(d.Prefer) > 0 {
 			notes = append(notes, "prefers "+enumerate(d.Prefer, 0, l.valueWidth(), quote))
 		}

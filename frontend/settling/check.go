@@ -42,6 +42,9 @@ func Objection(ctx context.Context, node Node, s *assertion.Settlement, now *v1.
 			}
 			return fmt.Sprintf("%.80q does not fit %q, whose values have the type %s", display.Value(v.Value), s.Predicate, kind), nil
 		}
+		if problem := measure.NewChecker(p.Description).Disallowed(v.Value); problem != "" && !v.Denied {
+			return fmt.Sprintf("%.80q %s of %q", display.Value(v.Value), problem, s.Predicate), nil
+		}
 		if expected.Type == "" && p.Types[assertion.KindText.String()] == p.Claims && amongWords(v.Value, now) {
 			return fmt.Sprintf("the %s %s does not fit %q, whose values have the type text", strings.ToLower(v.Value.Kind().String()), display.Value(v.Value), s.Predicate), nil
 		}

@@ -1,5 +1,6 @@
-// Package descriptions prepares the description of a predicate for being changed and written again, and says what
-// such a write does: which standing rules it copies, and what it drops (write.go). A node and a job share that rule.
+// Package descriptions has the rules for writing the schema of a predicate, which a node and a job share: how a
+// change of some fields becomes a whole schema (change.go), whether that is valid (check.go), which standing rules it
+// copies (write.go), and which names it gives another unit (units.go).
 //
 // Where descriptions overlap, neither form that a node reports can be written back. The one that applies has
 // inherited aliases, which would become its own. The written one may list names that a newer description has
@@ -8,6 +9,7 @@
 // # Invariants
 //
 //   - Writing what Editable returns moves no name to another predicate.
+//   - Apply changes only the fields that are named, and those that cannot go with them.
 //
 // # What it must never do
 //

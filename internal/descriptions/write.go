@@ -19,7 +19,7 @@ type Write struct {
 	Replaces *assertion.Predicate
 	// Unchanged says that the log has it already. Storing it again moves no name.
 	Unchanged bool
-	// Warnings say which rules are copied, and which types, units and aliases are dropped.
+	// Warnings say which rules are copied, and which aliases are lost.
 	Warnings []v1.NameWarning
 }
 
@@ -30,10 +30,7 @@ func Prepare(p *assertion.Predicate, read func(name string) (*v1.Predicate, erro
 		return nil, err
 	}
 
-	w := &Write{Description: p, Replaces: cmp.Or(own.Written, own.Description)}
-	if w.Replaces != nil && w.Replaces.Name != p.Name { // that of a predicate which has this name as an alias
-		w.Replaces = nil
-	}
+	w := &Write{Description: p, Replaces: writtenUnder(own)}
 	if w.Replaces == nil {
 		w.Unchanged = p.Removed
 	} else {
@@ -59,9 +56,18 @@ func Prepare(p *assertion.Predicate, read func(name string) (*v1.Predicate, erro
 		}
 		seen[before.Name] = true
 		w.copyRules(name, before)
-		w.warnOfDropped(name, before)
+		w.warnOfSeparated(name, before)
 	}
 	return w, nil
+}
+
+// writtenUnder returns the description that was last written under a name, whether or not it applies, or nil.
+func writtenUnder(known *v1.Predicate) *assertion.Predicate {
+	d := cmp.Or(known.Written, known.Description)
+	if d == nil || d.Name != known.Name { // that of a predicate which has this name as an alias
+		return nil
+	}
+	return d
 }
 
 func same(a, b *assertion.Predicate) bool {
@@ -96,24 +102,13 @@ func (w *Write) copyRules(name string, before *assertion.Predicate) {
 		series.Quote(w.Description.Name), taken, series.Join(rules, "and")))
 }
 
-// warnOfDropped says what the description that has applied to a name so far has, and the new one lacks.
-func (w *Write) warnOfDropped(name string, before *assertion.Predicate) {
+// warnOfSeparated says which names are no longer read together with the predicate that has had a name so far.
+func (w *Write) warnOfSeparated(name string, before *assertion.Predicate) {
 	p := w.Description
-	var dropped []string
-	if before.Type != "" && p.Type == "" {
-		dropped = append(dropped, "the type "+string(before.Type))
-	}
-	if before.Unit != "" && p.Unit == "" {
-		dropped = append(dropped, "the unit "+before.Unit)
-	}
-	if before.Name == p.Name {
-		for _, alias := range slices.DeleteFunc(OwnAliases(before, w.Replaces), p.Has) {
-			dropped = append(dropped, "the alias "+series.Quote(alias))
-		}
-	}
-	if len(dropped) > 0 {
-		w.warn(v1.WarningSchema, name, fmt.Sprintf("%s loses %s, because the new schema of %s replaces the whole old one; repeat what should stay",
-			series.Quote(name), series.Join(dropped, "and"), series.Quote(p.Name)))
+	lost := slices.DeleteFunc(OwnAliases(before, w.Replaces), p.Has)
+	if before.Name == p.Name && len(lost) > 0 {
+		w.warn(v1.WarningSchema, name, fmt.Sprintf("%s is no longer read together with %s, because the new aliases replace the old ones",
+			series.Quote(name), series.Join(quoted(lost), "and")))
 	}
 
 	if !p.Has(before.Name) {

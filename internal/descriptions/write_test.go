@@ -22,9 +22,9 @@ func schema(t *testing.T, text string) *assertion.Predicate {
 	fields := map[string]any{"name": words[0]}
 	for _, word := range words[1:] {
 		switch key, value, _ := strings.Cut(word, "="); key {
-		case "aliases", "prefer":
+		case "aliases", "prefer", "allow":
 			fields[key] = strings.Fields(strings.ReplaceAll(value, ",", " "))
-		case "removed":
+		case "removed", "changes", "loose_text":
 			fields[key] = true
 		default:
 			fields[key] = value
@@ -77,9 +77,7 @@ func TestWhatAWriteCopiesAndDrops(t *testing.T) {
 		{"it has the name already", "old prefer=a; new aliases=old", "new aliases=old type=code", "", ""},
 		{"a repeated schema moves no name", "old; new aliases=old type=code prefer=a", "old", "a", ""},
 		{"a removal", "old type=code aliases=x prefer=a", "old removed", "", ""},
-		{"only a rule is given", "w type=number unit=kg aliases=x,y", "w prefer=a aliases=y", "a", `"w" loses the type number, the unit kg and the alias "x"`},
-		{"another type and unit", "w type=number unit=kg", "w type=integer unit=g", "", ""},
-		{"a renaming without the unit", "old type=number unit=kg", "new type=number aliases=old", "", `"old" loses the unit kg`},
+		{"only a rule is given", "w type=number unit=kg aliases=x,y", "w prefer=a aliases=y", "a", `"w" is no longer read together with "x"`},
 		{"an inherited alias stays", "old aliases=x; new aliases=old", "new aliases=old type=code", "", ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -56,6 +56,9 @@
 //     begins with + or 0 loses its spaces, hyphens and brackets. A code loses only its spaces, brackets and inner hyphens.
 //   - A value that is none of the type is read as a text.
 //
+// A Checker says which values a schema rules out, and ChangesAmount which ones a new unit would change. No answer
+// depends on either.
+//
 // The package is pure, and no text makes it panic or take long: one of more than
 // 128 bytes is no number and no date. A change of what a value reads as changes
 // answers, so it is a new version of the rules that receipts name. NewVersion6Reader, NewVersion5Reader, NewFormerReader,

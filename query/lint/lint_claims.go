@@ -27,7 +27,7 @@ func (l linter) checkClaims(chunk string) (findings []v1.LintFinding, next strin
 	if err != nil {
 		return nil, "", err
 	}
-	checker := claimChecker{l, map[assertion.Question]assertion.Hash{}, map[assertion.Question]map[saying]bool{}}
+	checker := claimChecker{l, map[assertion.Question]assertion.Hash{}, map[assertion.Question]map[saying]bool{}, map[string]*measure.Checker{}}
 	checks := []struct {
 		kind, fix string
 		problem   func(*assertion.Claim, *assertion.Predicate) (string, error)
@@ -70,6 +70,8 @@ type claimChecker struct {
 	staleAt map[assertion.Question]assertion.Hash
 	// current caches currentValues.
 	current map[assertion.Question]map[saying]bool
+	// checkers has one for each predicate.
+	checkers map[string]*measure.Checker
 }
 
 // saying is a value that a source gives.
@@ -79,19 +81,21 @@ type saying struct {
 }
 
 func (c claimChecker) misfit(claim *assertion.Claim, d *assertion.Predicate) (string, error) {
-	if d == nil || measure.NewReader(d).Fits(claim.Object) {
+	checker := c.checkers[claim.Predicate]
+	if checker == nil {
+		checker = measure.NewChecker(d)
+		c.checkers[claim.Predicate] = checker
+	}
+
+	problem := checker.Misfit(claim.Object)
+	if problem == "" {
 		return "", nil
 	}
 	replaced, err := c.replaced(claim)
 	if err != nil || replaced {
 		return "", err
 	}
-
-	problem := fmt.Sprintf("%q is not of type %s", fault.Excerpt(display.Value(claim.Object)), d.Type)
-	if d.Unit != "" {
-		problem += " in " + d.Unit
-	}
-	return problem, nil
+	return fmt.Sprintf("%q %s", fault.Excerpt(display.Value(claim.Object)), problem), nil
 }
 
 // replaced reports whether it is certain that the value of a claim has become an earlier one. A denial and

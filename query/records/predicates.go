@@ -69,15 +69,15 @@ func describedPredicate(r query.Reader, name string) (*v1.Predicate, error) {
 		return nil, err
 	}
 	out.Claims, out.More = len(claims), more
-	values, subjects, seen := measure.NewReader(description), map[string]bool{}, map[assertion.ObjectValue]bool{}
+	values, subjects, seen := measure.NewChecker(description), map[string]bool{}, map[assertion.ObjectValue]bool{}
 	for _, claim := range claims {
 		subjects[claim.Subject] = true
 		out.Types[claim.Object.Kind().String()]++
-		if description == nil || description.Type == "" || seen[claim.Object] || len(out.Misfits) == v1.MaxMisfits {
+		if description == nil || seen[claim.Object] || len(out.Misfits) == v1.MaxMisfits {
 			continue
 		}
 		seen[claim.Object] = true
-		if !values.Fits(claim.Object) {
+		if values.Misfit(claim.Object) != "" {
 			out.Misfits = append(out.Misfits, claim.Object)
 		}
 	}

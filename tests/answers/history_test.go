@@ -101,7 +101,7 @@ func (h *history) joinNames() {
 	}
 	schema.Name, schema.Aliases = h.predicates[0], h.predicates[1:]
 	h.must(h.api.DescribePredicate(h.Context(), &assertion.Predicate{Name: h.predicates[1], Removed: true}))
-	h.must(h.api.DescribePredicate(h.Context(), &schema))
+	h.must(h.api.ReplacePredicate(h.Context(), &schema))
 }
 
 // addSource stores a claim of a new source.

@@ -121,6 +121,7 @@ func TestEveryAdministrativeRouteLeavesAnAct(t *testing.T) {
 		{"POST /v1/admin/revocations", "", `{"agent_id":"` + claimtest.Agent("lost").String() + `"}`, "signing_key revoke"},
 		{"POST /v1/admin/successions", "", `{"agent_id":"` + claimtest.Agent("lost").String() + `","successor":"` + claimtest.Agent("heir").String() + `"}`, "signing_key succeed"},
 		{"POST /v1/predicates", "", `{"name":"height","type":"number"}`, "predicate describe"},
+		{"PATCH /v1/predicates", "", `{"name":"height","unit":"m"}`, "predicate describe"},
 		{"POST /v1/sources", "", `{"hash":"` + source + `","title":"Survey","source_class":"Expert"}`, "source describe"},
 		{"POST /v1/sources/{hash}/retract", source, `{"reason":"forged"}`, "source retract"},
 		{"POST /v1/sources/{hash}/reinstate", source, `{"reason":"genuine"}`, "source reinstate"},

@@ -130,6 +130,7 @@ func everyWrite() []routeCall {
 		{"POST /v1/decisions/undo", "", `{` + question + `,"log_index":{decided},` + reason + `}`},
 		{"POST /v1/admin/gold", "", `{` + question + `,"object":` + secret + `}`},
 		{"POST /v1/predicates", "", `{"name":"price","description":"what {public} pays"}`},
+		{"PATCH /v1/predicates", "", `{"name":"price","description":"what {public} is charged"}`},
 		{"POST /v1/trust/endorsements", "", "{endorsement}"},
 		{"POST /v1/trust/seeds", "", `{"agents":["{agent}"]}`},
 		{"POST /v1/successions", "", "{succession}"},

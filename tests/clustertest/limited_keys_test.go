@@ -186,7 +186,7 @@ func (w *limitedWriter) limitedRoutes() map[string]func(path string) {
 var unlimitedRoutes = []string{
 	"POST /v1/epoch", "POST /v1/vote", "POST /v1/trust/endorsements", "POST /v1/successions", "POST /v1/revocations",
 	"POST /v1/admin/quarantine/{hash}/reject", "POST /v1/admin/quarantine/{hash}/approve", "POST /v1/concepts/aliases",
-	"POST /v1/concepts/aliases/batch", "POST /v1/decisions", "POST /v1/decisions/batch", "POST /v1/decisions/undo", "POST /v1/predicates",
+	"POST /v1/concepts/aliases/batch", "POST /v1/decisions", "POST /v1/decisions/batch", "POST /v1/decisions/undo", "POST /v1/predicates", "PATCH /v1/predicates",
 }
 
 func (w *limitedWriter) tryRoutes() {

@@ -66,7 +66,7 @@ func TestAnExactTableAgreesWithItself(t *testing.T) {
 		}
 		if c.Type != "" {
 			r.check(c.Normalize())
-			_, err := r.api.DescribePredicate(t.Context(), &c.Predicate)
+			_, err := r.api.ReplacePredicate(t.Context(), &c.Predicate)
 			r.check(err)
 		}
 		for row := range 40 {

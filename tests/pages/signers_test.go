@@ -33,6 +33,6 @@ func TestPagesSayWhoSignedAndWhenAgeingDecides(t *testing.T) {
 	hearsay(1924, "plaque", 100)
 	hearsay(1942, "quiz", 0)
 	b.open(question("bridge", "opened")).shows("Ageing decides this answer",
-		"stemectl names predicate set opened --type integer --ageing none", "stemectl names predicate set opened --type integer --changes")
+		"stemectl names predicate set opened --ageing none", "stemectl names predicate set opened --changes")
 	b.open(question("bridge", "opened") + "&decay=none").lacks("Ageing decides")
 }

@@ -52,7 +52,7 @@ type recording struct {
 	stored []assertion.Recorded[assertion.Entry]
 }
 
-func (r *recording) Decide(decision assertion.Entry) bool { return r.Write(decision) }
+func (r *recording) Decide(decision assertion.Entry) bool { return r.Write(kindtest.Unaided(decision)) }
 
 func (r *recording) Write(entries ...assertion.Entry) bool {
 	before := len(r.stored)

@@ -13,13 +13,13 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
 )
 
-func TestTheClientLogsDroppedUnitsAndUnpreferredWrites(t *testing.T) {
+func TestTheClientLogsLostAliasesAndUnpreferredWrites(t *testing.T) {
 	var log strings.Builder
 	db, err := client.New(startNode(t).Endpoints(), client.WithLogger(slog.New(slog.NewTextHandler(&log, nil))))
 	must(t, err)
 	defer db.Close()
 
-	for _, p := range []assertion.Predicate{{Type: assertion.TypeNumber, Unit: "kg"}, {Prefer: []string{"staff"}}} {
+	for _, p := range []assertion.Predicate{{Aliases: []string{"mass"}}, {Aliases: []string{"heft"}, Prefer: []string{"staff"}}} {
 		p.Name, p.Values = "weight", assertion.ValuesOne
 		_, err = db.DescribePredicate(t.Context(), &p)
 		must(t, err)
@@ -37,7 +37,7 @@ func TestTheClientLogsDroppedUnitsAndUnpreferredWrites(t *testing.T) {
 		}
 	}
 
-	for _, text := range []string{"the unit kg", "another key signs"} {
+	for _, text := range []string{"no longer read together", "another key signs"} {
 		if strings.Count(log.String(), text) != 1 {
 			t.Errorf("%q is not logged once:\n%s", text, &log)
 		}

@@ -342,6 +342,9 @@ func settingsOf(p *assertion.Predicate) (settings map[string]any) {
 	if p.Prefer != nil { // with commas, so that it can be copied into a job
 		settings["prefer"] = "[" + strings.Join(p.Prefer, ", ") + "]"
 	}
+	if p.Allow != nil {
+		settings["allow"] = "[" + strings.Join(p.Allow, ", ") + "]"
+	}
 	return settings
 }
 

@@ -6,7 +6,6 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/ageing"
-	"github.com/stemedb/stemedb/internal/cli"
 )
 
 // AdviseOnAgeing tells a person if the default ageing has decided the answer to a query, and gives the commands that
@@ -30,9 +29,9 @@ func (a *App) AdviseOnAgeing(cmd *cobra.Command, q client.Query, answer *v1.Answ
 	Row(w)
 	Say(w, "note: Ageing decides this answer. Without it, the answer would be %s (%s).", Shorten(advice.Without.Text, CellWidth), advice.Without.Verdict)
 	Say(w, "If this fact never changes, so that old claims should keep their weight, run:")
-	Say(w, "  %s%s", cli.PredicateCommand(advice.Lasting), a.Where())
-	if advice.Changing != nil {
+	Say(w, "  %s%s", advice.Lasting, a.Where())
+	if advice.Changing != "" {
 		Say(w, "If it changes, so that the newest value should hold, run:")
-		Say(w, "  %s%s", cli.PredicateCommand(advice.Changing), a.Where())
+		Say(w, "  %s%s", advice.Changing, a.Where())
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/agreement"
 	"github.com/stemedb/stemedb/internal/cli"
-	"github.com/stemedb/stemedb/internal/descriptions"
 )
 
 // AdviseOnSpellings gives the command that would make the values of a dispute agree, if there is one. It writes
@@ -29,12 +28,6 @@ func (a *App) AdviseOnSpellings(cmd *cobra.Command, answer *v1.Answer, want clie
 		return
 	}
 
-	own, err := descriptions.Editable(predicate, func(name string) (*v1.Predicate, error) { return c.Predicate(cmd.Context(), name, want) })
-	if err != nil {
-		return
-	}
-	advice.Description.Aliases = own.Aliases
-
 	Say(cmd.ErrOrStderr(), "note: %s %s, run:", advice.Difference, advice.Condition)
-	Say(cmd.ErrOrStderr(), "  %s%s", cli.PredicateCommand(&advice.Description), a.Where())
+	Say(cmd.ErrOrStderr(), "  %s%s", cli.PredicateCommand(advice.Description.Name, advice.Flags), a.Where())
 }

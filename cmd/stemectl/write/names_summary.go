@@ -89,7 +89,7 @@ func predicateSummary(p *assertion.Predicate, onlyRules bool) summaryFunc {
 	return either("Set the schema of "+series.Quote(p.Name)+": "+strings.Join(parts, ", ")+".", predicate+" has this schema already")
 }
 
-// descriptionTexts lists all that a description says, because it replaces the whole earlier one.
+// descriptionTexts lists all that a description says, apart from its standing rules.
 func descriptionTexts(p *assertion.Predicate) []string {
 	texts := []string{"one value"}
 	if p.Values == assertion.ValuesMany {
@@ -102,6 +102,7 @@ func descriptionTexts(p *assertion.Predicate) []string {
 		{p.Type != "", "type " + string(p.Type)},
 		{p.Unit != "", "unit " + p.Unit},
 		{p.Tolerance != "", "tolerance " + p.Tolerance},
+		{len(p.Allow) > 0, "allowing " + shell.Shorten(strings.Join(p.Allow, ","), shell.CellWidth)},
 		{p.Changes, "changes over time"},
 		{p.RivalsWithin != "", "rivals within " + p.RivalsWithin},
 		{p.Decay != "", "ageing " + p.Decay},

@@ -17,6 +17,8 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/internal/cli"
+	"github.com/stemedb/stemedb/internal/descriptions"
 )
 
 func PredicateCommand(a *shell.App) *cobra.Command {
@@ -62,6 +64,9 @@ func predicateListCommand(a *shell.App) *cobra.Command {
 						if d.RivalsWithin != "" {
 							values += ", rivals within " + d.RivalsWithin
 						}
+						if len(d.Allow) > 0 {
+							values += ", allow " + shell.Shorten(strings.Join(d.Allow, ","), shell.CellWidth)
+						}
 						if len(d.Prefer) > 0 {
 							values += ", prefer " + shell.Shorten(strings.Join(d.Prefer, " then "), shell.CellWidth)
 						}
@@ -103,14 +108,15 @@ func predicateSetCommand(a *shell.App) *cobra.Command {
 	var many, remove bool
 	cmd := &cobra.Command{
 		Use: "set NAME", Short: "Set a predicate's schema: type, unit, tolerance, ageing and rules",
-		Long: `Set a predicate's schema. This replaces the whole schema, except that the standing rules --prefer
-and --lens stay unless you give them. If you give nothing but those, the rest stays too.`,
+		Long: `Set the parts of a predicate's schema that you give. The others stay. An empty flag clears its
+part, as in --unit '' or --many=false, and a new type drops what cannot go with it.`,
 		Example: `  stemectl names predicate set nausea_rate --type number --unit % --alias "nausea incidence"
+  stemectl names predicate set nausea_rate --allow "0 to 100"
   stemectl names predicate set treats --many --type entity
   stemectl names predicate set price --changes --rivals-within 1h
   stemectl names predicate set currency --prefer codes,geonames`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			p.Name, p.Type, p.Values, p.Removed = args[0], assertion.ValueType(kind), assertion.ValuesOne, remove
+			p.Name, p.Type, p.Removed = args[0], assertion.ValueType(kind), remove
 			if !remove {
 				p.Name = strings.TrimSpace(p.Name)
 			}
@@ -126,26 +132,21 @@ and --lens stay unless you give them. If you give nothing but those, the rest st
 					p.Prefer[i] = hash.String()
 				}
 			}
-			onlyRules := p.Prefer != nil || p.Lens != ""
-			cmd.LocalFlags().VisitAll(func(f *pflag.Flag) { onlyRules = onlyRules && (!f.Changed || f.Name == "prefer" || f.Name == "lens") })
-			return store(a, cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
-				if onlyRules {
-					return c.SetRules(ctx, p.Name, p.Prefer, p.Lens)
-				}
-				return c.DescribePredicate(ctx, &p)
-			}, predicateSummary(&p, onlyRules))
+
+			return changeSchema(a, cmd, &p)
 		},
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&p.Description, "description", "", "what it means, in a sentence")
-	flags.StringSliceVar(&p.Aliases, "alias", nil, "another name for the predicate; may be repeated")
+	flags.StringSliceVar(&p.Aliases, "alias", nil, "the other names of the predicate; may be repeated")
 	flags.StringVar(&kind, "type", "", "type of its values: text, number, integer, boolean, entity, date, code")
 	flags.StringVar(&p.Unit, "unit", "", "unit of its numbers, a UCUM code such as mg, %, h, or a currency such as USD")
+	flags.StringSliceVar(&p.Allow, "allow", nil, "the possible values or ranges, as in red,green or '0 to 100' or '>=0'; set and editions refuse others")
 	flags.BoolVar(&many, "many", false, "a subject can have several values that do not contradict each other")
 	flags.BoolVar(&p.Changes, "changes", false, "the value changes over time, so the newest one holds; cannot be combined with --many")
 	flags.StringVar(&p.RivalsWithin, "rivals-within", "", "with --changes, statements within this time are rivals: 0s, 30m, 1h (default: a day)")
-	flags.StringSliceVar(&p.Prefer, "prefer", nil, "sources, by name or hash, of which the first that answers gives the value; '' clears the rule")
-	flags.StringVar(&p.Lens, "lens", "", "lens that ranks its values unless a request names one; '' clears the rule")
+	flags.StringSliceVar(&p.Prefer, "prefer", nil, "sources, by name or hash, of which the first that answers gives the value")
+	flags.StringVar(&p.Lens, "lens", "", "lens that ranks its values unless a request names one")
 	flags.BoolVar(&p.LooseText, "loose-text", false, "texts that differ only in accents and punctuation count as the same value, and so do codes with and without gaps")
 	flags.StringVar(&p.Tolerance, "tolerance", "", "numbers within this distance count as the same value: 0.5 or 1%")
 	flags.StringVar(&p.Decay, "ageing", "", "how its evidence ages: class, none, or a half-life as in 180d")
@@ -155,39 +156,72 @@ and --lens stay unless you give them. If you give nothing but those, the rest st
 	return cmd
 }
 
+// changeSchema sends the fields of p whose flags were given, and tells a person what the schema has become.
+func changeSchema(a *shell.App, cmd *cobra.Command, p *assertion.Predicate) error {
+	given, fields := descriptions.FieldsOf(p), descriptions.Fields{}
+	onlyRules := p.Prefer != nil || p.Lens != ""
+	cmd.LocalNonPersistentFlags().VisitAll(func(f *pflag.Flag) {
+		if f.Changed {
+			field := cli.SchemaField(f.Name)
+			fields[field] = given[field]
+			onlyRules = onlyRules && (field == "prefer" || field == "lens")
+		}
+	})
+
+	shown := *p
+	return store(a, cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
+		stored, err := c.ChangePredicate(ctx, p.Name, fields)
+		if err != nil || p.Removed || !a.ForPeople(cmd) {
+			return stored, err
+		}
+
+		// The change is stored, so if this read fails, the summary has only what was given.
+		known, err := c.Predicate(ctx, p.Name, client.Consistency{})
+		if err == nil && known.Description != nil {
+			shown = *known.Description
+			shown.Prefer, shown.Lens = p.Prefer, p.Lens
+		}
+		return stored, nil
+	}, func(w io.Writer, stored *v1.AssertResponse) { predicateSummary(&shown, onlyRules)(w, stored) })
+}
+
 func predicateImportCommand(a *shell.App) *cobra.Command {
 	return &cobra.Command{
 		Use: "import FILE", Short: "Import the schemas of several predicates from a file",
 		Long: `Import the schemas of several predicates from a file with one JSON object per line. FILE may be - for
-standard input.`,
+standard input. A field that a line leaves out stays, and null clears it.`,
 		Example: `  echo '{"name":"treats","values":"many"}' | stemectl names predicate import -`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			raw, err := shell.ReadInput(cmd, args[0], assertion.MaxJSONBytes+1)
 			if err != nil {
 				return fmt.Errorf("read the schemas: %w", err)
 			}
-			var all []*assertion.Predicate
+			type change struct {
+				name   string
+				fields descriptions.Fields
+			}
+			var all []change
 			line := 0
 			for text := range strings.Lines(string(raw)) {
 				line++
 				if strings.TrimSpace(text) == "" {
 					continue
 				}
-				p, err := assertion.DecodePredicateJSON([]byte(text))
+				name, fields, err := descriptions.DecodeChange([]byte(text))
 				if err == nil {
-					err = p.Validate()
+					err = descriptions.CheckChange(name, fields)
 				}
 				if err != nil {
 					return fmt.Errorf("line %d: %w; no schema was set", line, err)
 				}
-				all = append(all, p)
+				all = append(all, change{name, fields})
 			}
 			unchanged, warnings := 0, []v1.NameWarning(nil)
 			return shell.FetchAndTell(a, cmd, func(ctx context.Context, c *client.Client) (*json.RawMessage, error) {
 				for i, p := range all {
-					stored, err := c.DescribePredicate(ctx, p)
+					stored, err := c.ChangePredicate(ctx, p.name, p.fields)
 					if err != nil {
-						return nil, fmt.Errorf("%s, after %d others: %w", p.Name, i, err)
+						return nil, fmt.Errorf("%s, after %d others: %w", p.name, i, err)
 					}
 					warnings = append(warnings, stored.Warnings...)
 					if stored.Status == v1.StatusExists {

@@ -309,7 +309,7 @@ func (s *site) setAlias(name, canonical string) {
 func (s *site) describe(p assertion.Predicate) {
 	s.Helper()
 	p.Values = assertion.ValuesOne
-	s.done(s.admin.DescribePredicate(s.Context(), &p))
+	s.done(s.admin.ReplacePredicate(s.Context(), &p))
 }
 
 func (s *site) description(name string) *assertion.Predicate {

@@ -193,7 +193,7 @@ func (l *load) stage(ctx context.Context) (undoable bool, _ error) {
 func (l *load) store(ctx context.Context) error {
 	r := &l.report
 	for _, change := range r.Predicates {
-		if _, err := l.node.DescribePredicate(ctx, change.After); err != nil {
+		if _, err := l.node.ReplacePredicate(ctx, change.After); err != nil {
 			return fmt.Errorf("describe %s: %w", table.Name(change.After.Name), err)
 		}
 	}

@@ -3,7 +3,6 @@ package job
 import (
 	"context"
 	"fmt"
-	"strings"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -49,7 +48,7 @@ func (l *load) checkClaimsOn(ctx context.Context, predicate string) error {
 		if affected && !pruned && !l.transaction.Compared(claim.SourceHash) && differs(claim.Object) {
 			return fmt.Errorf("the job would change %s from %s to %s, so claims from outside the job would read differently, such as %s for %s: "+
 				`keep that type and unit under "predicates", give the job's column another name with "fields", `+
-				"or first change the description for all claims with stemectl names predicate set",
+				"or, if the change is right for all claims, first clear the type with stemectl names predicate set --type ''",
 				table.Name(predicate), typeAndUnit(before), typeAndUnit(after), table.Quote(display.Value(claim.Object)), table.Quote(claim.Subject))
 		}
 	}
@@ -82,11 +81,7 @@ func readsDifferently(before, after assertion.Predicate) func(assertion.ObjectVa
 	before.LooseText = false
 	after.LooseText = false
 	old, next := measure.NewReader(&before), measure.NewReader(&after)
-	unitless := measure.NewReader(&assertion.Predicate{Type: assertion.TypeNumber})
-
-	oneUnit := next.Read(assertion.Text("1 " + strings.Trim(before.Unit, "{}")))
-	converts := oneUnit.Type == assertion.TypeNumber && oneUnit.Unit == ""
-	sameUnit := before.Unit == "" || before.Unit == after.Unit || converts && oneUnit.Low == 1
+	changesAmount := measure.ChangesAmount(&before, &after)
 
 	return func(v assertion.ObjectValue) bool {
 		was, is := old.Span(v), next.Span(v)
@@ -95,8 +90,8 @@ func readsDifferently(before, after assertion.Predicate) func(assertion.ObjectVa
 			return false
 		case !next.Fits(v):
 			return true
-		case was.Type == assertion.TypeNumber && !sameUnit:
-			return !converts || unitless.Fits(v)
+		case was.Type == assertion.TypeNumber && changesAmount != nil:
+			return changesAmount(v)
 		case was.Type == assertion.TypeNumber, was.Type == assertion.TypeDate:
 			return was != is
 		}

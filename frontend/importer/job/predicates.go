@@ -3,7 +3,6 @@ package job
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"maps"
 	"reflect"
@@ -17,9 +16,7 @@ import (
 	"github.com/stemedb/stemedb/frontend/importer/basis"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
-	"github.com/stemedb/stemedb/lens"
-	"github.com/stemedb/stemedb/lens/currency"
-	"github.com/stemedb/stemedb/lens/measure"
+	"github.com/stemedb/stemedb/internal/descriptions"
 )
 
 // PredicateChange is a description that differs from the stored one.
@@ -63,7 +60,7 @@ func readPredicate(name string, keys map[string]yaml.Node) (*assertion.Predicate
 			return nil, fmt.Errorf(`line %d: unknown key %q: write "values: %[2]s"`, node.Line, key)
 		case !known:
 			return nil, fmt.Errorf("line %d: unknown key %s: the keys are %s", node.Line, table.Quote(key), strings.Join(slices.Sorted(maps.Keys(kinds)), ", "))
-		case key == "aliases":
+		case key == "aliases" || key == "allow":
 			fields[key], err = decodeAs[mapping.OneOrMore](&node)
 		case key == "prefer":
 			var sources mapping.OneOrMore
@@ -88,14 +85,7 @@ func readPredicate(name string, keys map[string]yaml.Node) (*assertion.Predicate
 	if err != nil {
 		return nil, err
 	}
-	if err := p.Validate(); err != nil {
-		return nil, err
-	}
-	if p.Unit != "" && !measure.KnowsUnit(p.Unit) && !currency.IsCode(p.Unit) {
-		return nil, errors.New("the unit " + table.Quote(p.Unit) + " is unknown: use a UCUM code such as mg, % or [ft_i], or a currency such as USD")
-	}
-	_, err = lens.Described(p)
-	return p, err
+	return p, descriptions.Check(p)
 }
 
 // descriptionKinds has the keys of a description in a job, and what they take.

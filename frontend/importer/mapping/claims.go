@@ -109,6 +109,9 @@ func (p *Plan) cellClaims(row *table.Row, object field, shared *assertion.Assert
 		if value.Type == "" {
 			continue
 		}
+		if err := column.checkAllowed(cell, value); err != nil {
+			return err
+		}
 		in.claims = append(in.claims, *shared) // if this reallocates, pointers to the earlier claims stay valid
 		claim := &in.claims[len(in.claims)-1]
 		claim.Object = column.object(value)

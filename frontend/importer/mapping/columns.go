@@ -43,6 +43,8 @@ type valueColumn struct {
 	amounts  *amountColumn
 	// typeDescribed says that this description gives a type.
 	typeDescribed bool
+	// checker is nil unless the file is an edition, and the description says which values are allowed.
+	checker *measure.Checker
 
 	percentages percentages
 }

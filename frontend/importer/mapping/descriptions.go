@@ -2,6 +2,7 @@ package mapping
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -39,12 +40,15 @@ func (p *Plan) describe(ctx context.Context, c *valueColumn, cell table.Cell) er
 		return nil
 	}
 	c.lookedUp = true
-	if c.reference || c.ordered != nil && *c.ordered {
-		return nil
-	}
 	d, err := p.lookup.Description(ctx, p.predicateOf(c))
 	if d == nil {
 		return err
+	}
+	if d.Allow != nil && (p.Basis != nil || fromEdition) {
+		c.checker = measure.NewChecker(d)
+	}
+	if c.reference || c.ordered != nil && *c.ordered {
+		return nil
 	}
 	c.typeDescribed = d.Type != ""
 	if c.Amounts != nil || d.Type.Numeric() {
@@ -59,6 +63,17 @@ func (p *Plan) describe(ctx context.Context, c *valueColumn, cell table.Cell) er
 	}
 	if d.Type == assertion.TypeDate && (c.Type == table.Text || c.Type == table.Auto) {
 		c.dates = p.newDateColumn(c, table.DateFormat(d.DateOrder))
+	}
+	return nil
+}
+
+// checkAllowed refuses a value of an edition that its predicate's schema rules out.
+func (c *valueColumn) checkAllowed(cell table.Cell, value table.Value) error {
+	if c.checker == nil {
+		return nil
+	}
+	if problem := c.checker.Disallowed(c.object(value)); problem != "" {
+		return fmt.Errorf("%s %s: correct it, or change allow in the predicate's schema", table.Quote(cell.Trimmed()), problem)
 	}
 	return nil
 }

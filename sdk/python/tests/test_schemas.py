@@ -9,7 +9,7 @@ import pandas as pd
 import pytest
 
 from nodes import STEMECTL
-from stemedb import AsyncClient, Client, EditionWarning, Key
+from stemedb import AsyncClient, Client, EditionWarning, Key, StemeDBError, source_hash
 
 
 def known(db: Client, name: str) -> Any:
@@ -60,15 +60,36 @@ def test_set_rules_can_be_awaited(db: Client, url: str, name: str) -> None:
     assert known(db, name)["description"] == {"name": name, "values": "one", "prefer": ["staff"]}
 
 
-def test_what_a_schema_drops_or_copies_is_logged(
-    db: Client, name: str, caplog: pytest.LogCaptureFixture
-) -> None:
-    db.describe_predicate(name, type="number", unit="kg")
-    db.describe_predicate(name, prefer=["staff"])
+def test_a_change_touches_only_what_it_names(db: Client, name: str) -> None:
+    db.describe_predicate(name, type="number", unit="kg", values="many", tolerance="1")
     db.describe_predicate(name + "2", aliases=[name])
-    dropped, copied = caplog.messages
-    assert "loses the type number and the unit kg" in dropped
-    assert 'standing rules: prefer "staff"' in copied
+    db.describe_predicate(name, tolerance=None, allow="0 to 9")
+
+    schema = {"type": "number", "unit": "kg", "values": "many", "allow": ["0 to 9"]}
+    assert known(db, name)["description"] == {"name": name + "2", "aliases": [name], **schema}
+
+
+def test_set_refuses_a_misfit(db: Client, key: Key, name: str) -> None:
+    db.describe_predicate(name, type="integer", values="many", allow=[1, 2, 3])
+    writer = db.writer(name, key=key)
+    writer.set(name, name, 1)
+
+    with pytest.raises(StemeDBError, match="not among the allowed values"):
+        writer.set(name, name, [2, 4])
+    assert db.answer(name, name)["text"] == "1"
+
+
+def test_a_source_is_given_by_its_name_or_hash(db: Client, key: Key, name: str) -> None:
+    like_a_hash = source_hash(name + "x")[:8]
+    for source in name + " a/b", like_a_hash:
+        db.writer(source, key=key).set(name, name, 1)
+        for given in source, source_hash(source), source_hash(source)[:10]:
+            assert db.retract_source(given, "forged")["hash"] == source_hash(source)
+            db.reinstate_source(given, "genuine")
+            assert db.impact(given)["questions"][0]["subject"] == name
+
+    with pytest.raises(StemeDBError, match="not_found"):
+        db.retract_source(name + " a typing error", "forged")
 
 
 def test_a_sheet_under_the_source_of_a_form_warns(

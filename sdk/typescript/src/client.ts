@@ -1,7 +1,7 @@
 import { assertBatch, type Claims } from "./http/batch.js";
 import { correct } from "./http/correction.js";
 import { readPages } from "./http/pages.js";
-import { editableSchema } from "./http/schema.js";
+import { findSource } from "./http/source-name.js";
 import { sourceReportOf } from "./http/source-report.js";
 import { tableLines } from "./http/table.js";
 import { type Call, type CallOptions, Transport, type TransportOptions } from "./http/transport.js";
@@ -125,12 +125,11 @@ export class Client {
   }
 
   /**
-   * Says how the values of a predicate are read and compared. Needs a reviewer API key. What you leave out is reset,
-   * apart from the standing rules, and a warning is logged if that drops a type, a unit or an alias. A schema without
-   * rules gets those of a name that it takes over as an alias.
+   * Says how the values of a predicate are read and compared. Needs a reviewer API key. What you leave out stays, and
+   * null clears it. An alias stands for the predicate that has it.
    */
-  describePredicate(description: Body<"/v1/predicates">, options?: CallOptions): Promise<Stored> {
-    return this.#write("/v1/predicates", description, options);
+  describePredicate(description: Body<"/v1/predicates", "patch">, options?: CallOptions): Promise<Stored> {
+    return this.#write("/v1/predicates", description, options, "PATCH");
   }
 
   /**
@@ -142,8 +141,7 @@ export class Client {
     { prefer, lens }: { prefer?: readonly string[]; lens?: string },
     options?: CallOptions,
   ): Promise<Stored> {
-    const schema = await editableSchema(predicate, (name) => this.predicates({ name, limit: 1 }, options));
-    return this.describePredicate({ ...schema, prefer: prefer as string[] | undefined, lens }, options);
+    return this.describePredicate({ name: predicate, prefer: prefer as string[] | undefined, lens }, options);
   }
 
   /** Joins two names of one entity, or with `removed` separates them. Needs a reviewer API key. */
@@ -367,13 +365,13 @@ export class Client {
     return this.#read(fill("/v1/trace/{hash}", hash), query, options);
   }
 
-  /** A source, by its `sourceHash`. */
+  /** A source, by its name or hash. */
   async source(
     hash: string,
     query?: Query<"/v1/sources/{hash}">,
     options?: CallOptions,
   ): Promise<Answer<"/v1/sources/{hash}">> {
-    return this.#read(fill("/v1/sources/{hash}", hash), query, options);
+    return this.#read(fill("/v1/sources/{hash}", await findSource(this, hash, options)), query, options);
   }
 
   /** What each source covers and how it has done, the most reliable first. */
@@ -381,13 +379,13 @@ export class Client {
     return sourceReportOf(this.#transport.stream({ ...options, path: "/v1/source-report", ...this.#fresh(query) }));
   }
 
-  /** What rests on a source, and which answers would change without it. */
+  /** What rests on a source, by its name or hash, and which answers would change without it. */
   async impact(
     hash: string,
     query?: Query<"/v1/sources/{hash}/impact">,
     options?: CallOptions,
   ): Promise<Answer<"/v1/sources/{hash}/impact">> {
-    return this.#read(fill("/v1/sources/{hash}/impact", hash), query, options);
+    return this.#read(fill("/v1/sources/{hash}/impact", await findSource(this, hash, options)), query, options);
   }
 
   /** How far an agent is trusted. */
@@ -500,8 +498,8 @@ export class Client {
     return this.#transport.stream(call, undefined, (headers) => noteGaps(marksOfFile(headers, since)));
   }
 
-  async #write(path: Route<"post">, body: object, options?: CallOptions): Promise<Stored> {
-    const result = await this.#transport.json<Stored>({ ...options, method: "POST", path, body: JSON.stringify(body) });
+  async #write(path: Route<"post">, body: object, options?: CallOptions, method = "POST"): Promise<Stored> {
+    const result = await this.#transport.json<Stored>({ ...options, method, path, body: JSON.stringify(body) });
     this.#transport.warnings.note(result, options);
     return result;
   }

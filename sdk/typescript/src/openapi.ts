@@ -1094,7 +1094,7 @@ export interface paths {
         };
         /**
          * How lenses and sources would have done on the decisions
-         * @description Counts the wins and losses of each lens, and of each source for each predicate, and offers the best as standing rules. A source that has not been tested on answers like those that it would overturn is a candidate instead, with the questions to decide next. Nothing is stored: to accept an offer, send its descriptions to POST /v1/predicates. With authentication on: the role read-only, write, reviewer, auditor or admin.
+         * @description Counts the wins and losses of each lens, and of each source for each predicate, and offers the best as standing rules. A source that has not been tested on answers like those that it would overturn is a candidate instead, with the questions to decide next. Nothing is stored: to accept an offer, send its descriptions to PATCH /v1/predicates. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["decisionReport"];
         put?: never;
@@ -1659,14 +1659,18 @@ export interface paths {
         get: operations["predicates"];
         put?: never;
         /**
-         * Describe a predicate
-         * @description How its values are read and compared: type, unit, one value or many, tolerance, whether evidence ages, and other names that ask for it. It changes no claim. It replaces the whole description, except that the standing rules `prefer` and `lens` stay unless it names them. If it has and names none, it gets those of a name that it takes over from another predicate, except in a stage, or with the header `X-Verbatim: true` or `Prefer: return=minimal`. With `removed` the description is taken back. With authentication on: the role reviewer or admin.
+         * Replace a predicate's whole schema
+         * @description How its values are read and compared: type, unit, one value or many, tolerance, whether evidence ages, and other names that ask for it. It changes no claim. It replaces the whole description, except that the standing rules `prefer` and `lens` stay unless it names them. If it has and names none, it gets those of a name that it takes over from another predicate, except in a stage, or with the header `X-Verbatim: true` or `Prefer: return=minimal`. Another unit is refused while plain numbers are stored in the present one, except in a stage or with `X-Verbatim`. With `removed` the description is taken back. With authentication on: the role reviewer or admin.
          */
         post: operations["describePredicate"];
         delete?: never;
         options?: never;
         head?: never;
-        patch?: never;
+        /**
+         * Change a predicate's schema
+         * @description A field that is left out stays, and null clears it. A new type drops the fields that cannot go with it. A change under an alias goes to the predicate that has the alias. A name without a schema begins with that of a name that it takes as an alias. Another unit is refused while plain numbers are stored in the present one. With authentication on: the role reviewer or admin.
+         */
+        patch: operations["changePredicate"];
         trace?: never;
     };
     "/v1/query": {
@@ -4910,10 +4914,48 @@ export interface components {
             /** @description The description that was written under this name, if an overlap with another one makes it differ from the one that applies. */
             written?: components["schemas"]["PredicateContent"];
         };
+        /** @description A change of a predicate's schema. A field that is left out stays, and null clears it. */
+        PredicateChange: {
+            /** @description Other names that ask for this predicate: sorted, each once, at most 32. */
+            aliases?: string[] | null;
+            /** @description The possible values and ranges, as in red, 0 to 100 or >=0. A writer's set and an edition refuse any other value. It changes no answer. */
+            allow?: string[] | null;
+            /** @description The value changes over time, so that the newest one holds and older ones are shown as previous values. It cannot be combined with many values. */
+            changes?: boolean | null;
+            /** @description The order of day and month, either dmy or mdy. Without it, 05/03/2024 is not read as a date. */
+            date_order?: ("dmy" | "mdy") | null;
+            /** @description How evidence ages: class, none, or a half-life as in 180d. If it is empty, the description says nothing about decay. */
+            decay?: string | null;
+            /** @description Reads 1,234 as a little more than one. */
+            decimal_comma?: boolean | null;
+            /** @description For people: NFC without NUL, up to 1,024 bytes. */
+            description?: string | null;
+            /** @description Ranks the values unless a request names another lens. It stays if a write leaves the field out, and an empty text or the word default clears it. */
+            lens?: string | null;
+            /** @description Makes texts equal regardless of accents and punctuation, except where these belong to a number, as in 1.5 and -3. The type must be text, entity, code or none. In a code, only spaces, brackets and inner hyphens are ignored. */
+            loose_text?: boolean | null;
+            /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
+            name: string;
+            /** @description Sources, by name or hash, of which the first that answers a question gives its value. They stay if a write leaves the field out, and an empty list clears them. */
+            prefer?: string[] | null;
+            /** @description Takes the description back, with its standing rules. */
+            removed?: boolean | null;
+            /** @description Shortens the day within which statements on a fact that changes are rivals, as in 1h, 30m or 0s. It needs `changes`. */
+            rivals_within?: string | null;
+            /** @description How far numbers may lie apart and still be one value: a distance, or a part of the larger magnitude in per cent. */
+            tolerance?: string | null;
+            type?: ("text" | "number" | "integer" | "boolean" | "entity" | "date" | "code") | null;
+            /** @description The UCUM code of the unit that numbers are in. */
+            unit?: string | null;
+            /** @description Whether the values exclude each other (one) or not (many). */
+            values?: ("one" | "many") | null;
+        };
         /** @description Describes a predicate: what it means, what else it is called, and how its values are to be read and compared. The newest description of a name counts, and it bears on no stored claim. */
         PredicateContent: {
             /** @description Other names that ask for this predicate: sorted, each once, at most 32. */
             aliases?: string[];
+            /** @description The possible values and ranges, as in red, 0 to 100 or >=0. A writer's set and an edition refuse any other value. It changes no answer. */
+            allow?: string[];
             /** @description The value changes over time, so that the newest one holds and older ones are shown as previous values. It cannot be combined with many values. */
             changes?: boolean;
             /**
@@ -10614,6 +10656,51 @@ export interface operations {
                  *     }
                  */
                 "application/json": components["schemas"]["PredicateContent"];
+            };
+        };
+        responses: {
+            /** @description The entry changes nothing: it is there already. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AssertResponse"];
+                };
+            };
+            /** @description The entry is new. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AssertResponse"];
+                };
+            };
+        };
+    };
+    changePredicate: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description The entry. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "name": "nausea_rate",
+                 *       "type": "number",
+                 *       "unit": "%",
+                 *       "allow": [
+                 *         "0 to 100"
+                 *       ],
+                 *       "tolerance": null
+                 *     }
+                 */
+                "application/json": components["schemas"]["PredicateChange"];
             };
         };
         responses: {

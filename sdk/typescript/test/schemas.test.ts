@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { Client, Key } from "stemedb";
+import { Client, Key, sourceHash } from "stemedb";
 import { Cluster } from "./support/cluster.js";
 import { program } from "./support/paths.js";
 import { run, temporaryFolder } from "./support/system.js";
@@ -47,13 +47,28 @@ test("setRules moves no name", async () => {
   assert.equal((await known("tone"))?.description?.name, "shade");
 });
 
-test("what a schema drops or copies is logged", async () => {
-  const { db, logged } = connect();
-  await db.describePredicate({ name: "depth", type: "number", unit: "m" });
-  await db.describePredicate({ name: "depth", prefer: ["staff"] });
+test("a change touches only what it names", async () => {
+  const { db, known } = connect();
+  await db.describePredicate({ name: "depth", type: "number", unit: "m", tolerance: "1" });
   await db.describePredicate({ name: "draught", aliases: ["depth"] });
-  assert.equal(logged.length, 2);
-  assert.match(logged.join("\n"), /loses the type number and the unit m.*\n.*standing rules: prefer "staff"/);
+  await db.describePredicate({ name: "depth", tolerance: null, allow: [">=0"] });
+
+  const schema = { name: "draught", aliases: ["depth"], type: "number", unit: "m", values: "one", allow: [">=0"] };
+  assert.deepEqual((await known("depth"))?.description, schema);
+
+  const gauge = db.writer("gauge", { key: await Key.generate() });
+  await assert.rejects(gauge.set("quay", "depth", -2), /not among the allowed values/);
+});
+
+test("a source is given by its name or hash", async () => {
+  const { db } = connect();
+  for (const name of ["tide tables/2026", "31234567"]) {
+    await db.writer(name, { key: await Key.generate() }).set("quay", "tide", 3);
+    for (const given of [name, sourceHash(name), sourceHash(name).slice(0, 10)]) {
+      assert.equal((await db.source(given)).hash, sourceHash(name));
+      assert.equal((await db.impact(given)).questions[0]?.subject, "quay");
+    }
+  }
 });
 
 test("a write that is not preferred because of its key is logged once", async () => {

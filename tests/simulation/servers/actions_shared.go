@@ -149,7 +149,7 @@ func (u *user) describe(ctx context.Context) error {
 		return u.runf(ctx, "predicate set %s", oneOf(u.random, "height --type number --unit m", "height --tolerance 1.5", "colour --loose-text", "near --type entity"))
 	}
 
-	flags := oneOf(u.random, "--many", "--changes --rivals-within 0s", "--remove", "--ageing 30d", "--description timber",
+	flags := oneOf(u.random, "--many --changes=false", "--many=false --changes --rivals-within 0s", "--remove", "--ageing 30d", "--description timber",
 		"--prefer "+oneOf(u.random, sharedSources...), "--lens "+oneOf(u.random, "recency", "authority", "trust", "truth", "consensus"))
 	return u.runf(ctx, "predicate set %s %s", oneOf(u.random, sharedPredicates...), flags)
 }

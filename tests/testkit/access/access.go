@@ -90,7 +90,8 @@ func Expected() map[string]auth.Access {
 		"POST /v1/decisions/batch":                 auth.Review,
 		"POST /v1/decisions/undo":                  auth.Review,
 
-		"POST /v1/predicates": auth.Describe,
+		"POST /v1/predicates":  auth.Describe,
+		"PATCH /v1/predicates": auth.Describe,
 
 		"POST /v1/imports/{hash}": auth.Publish, // each record has needed its own right when it was staged
 

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"strconv"
 	"testing"
@@ -41,11 +42,15 @@ func (d *HTTP) must(err error) {
 
 // post reports whether the node has accepted a request. It may refuse one for what it holds, but not as malformed.
 func (d *HTTP) post(path string, body any, header http.Header) bool {
+	return d.request(http.MethodPost, path, body, header)
+}
+
+func (d *HTTP) request(method, path string, body any, header http.Header) bool {
 	text, isText := body.([]byte)
 	if !isText {
 		text = d.encode(body)
 	}
-	request, err := http.NewRequestWithContext(d.T.Context(), http.MethodPost, d.URL+path, bytes.NewReader(text))
+	request, err := http.NewRequestWithContext(d.T.Context(), method, d.URL+path, bytes.NewReader(text))
 	d.must(err)
 
 	request.Header.Set("Content-Type", "application/json")
@@ -62,7 +67,9 @@ func (d *HTTP) post(path string, body any, header http.Header) bool {
 	answer, err := io.ReadAll(response.Body)
 	d.must(err)
 
-	if response.StatusCode == http.StatusBadRequest || response.StatusCode == http.StatusTooManyRequests || response.StatusCode >= http.StatusInternalServerError {
+	// These two refusals depend on the stored claims and schemas.
+	changesAmount, misfit := bytes.Contains(answer, []byte("keep the unit")), bytes.Contains(answer, []byte("does not fit the schema"))
+	if response.StatusCode == http.StatusBadRequest && !changesAmount && !misfit || response.StatusCode == http.StatusTooManyRequests || response.StatusCode >= http.StatusInternalServerError {
 		d.T.Fatalf("%s %s: %s", path, text, answer)
 	}
 	if index, err := strconv.ParseUint(response.Header.Get(v1.HeaderIndex), 10, 64); err == nil {
@@ -161,6 +168,11 @@ var routes = map[assertion.Kind]string{
 
 // Decide implements kindtest.Driver.
 func (d *HTTP) Decide(decision assertion.Entry) bool {
+	if change, ok := decision.(kindtest.SchemaChange); ok {
+		body := maps.Clone(change.Fields)
+		body["name"] = change.Name
+		return d.request(http.MethodPatch, "/v1/predicates", body, nil)
+	}
 	if decision.Kind() == assertion.KindPredicate {
 		return d.post("/v1/predicates", decision, nil)
 	}

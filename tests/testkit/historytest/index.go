@@ -81,7 +81,7 @@ func (x *Index) Decide(decision assertion.Entry) bool {
 	if x.WithBasis != nil {
 		decision = x.WithBasis(decision)
 	}
-	return x.Write(decision)
+	return x.Write(kindtest.Unaided(decision))
 }
 
 // Erase implements kindtest.Driver.

@@ -22,7 +22,7 @@ func newChecking(t *testing.T, stored map[assertion.Kind]int) checking {
 	return checking{&historytest.Index{T: t, Log: indextest.New(t, kindtest.Start), Tick: kindtest.Tick}, stored}
 }
 
-func (c checking) Decide(decision assertion.Entry) bool { return c.Write(decision) }
+func (c checking) Decide(decision assertion.Entry) bool { return c.Write(kindtest.Unaided(decision)) }
 
 func (c checking) Write(entries ...assertion.Entry) bool {
 	for _, entry := range entries {

@@ -211,6 +211,11 @@ func (h *History) join(alias assertion.Alias) {
 }
 
 func (h *History) describePredicate() {
+	if h.Random.OneIn(4) {
+		h.changeSchema()
+		return
+	}
+
 	p := Pick(h.Random, assertion.Predicate{}, assertion.Predicate{}, assertion.Predicate{}, assertion.Predicate{LooseText: true},
 		assertion.Predicate{Type: assertion.TypeNumber, Unit: "mg"}, assertion.Predicate{Type: assertion.TypeNumber, Unit: "mg", Tolerance: "1"},
 		assertion.Predicate{Type: assertion.TypeEntity}, assertion.Predicate{Type: assertion.TypeCode}, assertion.Predicate{Type: assertion.TypeDate})

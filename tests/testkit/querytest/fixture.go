@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/indextest"
+	"github.com/stemedb/stemedb/tests/testkit/kindtest"
 )
 
 // Now is the time at which the log of a Fixture begins, and at which it reads unless Options.At is changed.
@@ -82,6 +83,13 @@ func (f *Fixture) Index() *indextest.Log { return f.Store }
 func (f *Fixture) WithBasis(decision assertion.Entry) assertion.Entry {
 	f.Helper()
 	err := f.Engine.With(f.Context(), query.Options{At: f.Store.Clock}, func(r query.Reader) error {
+		if change, ok := decision.(kindtest.SchemaChange); ok {
+			var err error
+			decision, err = descriptions.Apply(change.Name, change.Fields, r.Descriptions)
+			if err != nil {
+				return err
+			}
+		}
 		if schema, ok := decision.(*assertion.Predicate); ok {
 			write, err := descriptions.Prepare(schema, r.Descriptions)
 			if err != nil {

@@ -2,6 +2,7 @@
 
 import ast
 import os
+import re
 import tempfile
 from collections.abc import AsyncGenerator, Callable, Coroutine, Iterable, Mapping, Sequence
 from contextlib import aclosing
@@ -16,7 +17,8 @@ from ._io import Reply
 from ._pages import PAGE_SIZE, PageEnd, read_pages
 from ._source_report import read_source_report
 from ._warnings import Gaps
-from .errors import InvalidError, UnreachableError
+from .claim import source_hash as hash_of_source
+from .errors import APIError, InvalidError, UnreachableError
 from .options import Consistency, Filters, Page, Read, Search, Time
 from .table import Table, read_table, warn_of_changed_cells
 
@@ -436,10 +438,30 @@ class Reads:
     async def impact(
         self, source_hash: str, *, lens: str | None = None, **options: Unpack[Page]
     ) -> types.ImpactResponse:
-        """Return what rests on a source, and which answers would change without it."""
-        return await self._get(
-            types.ImpactResponse, f"/v1/sources/{segment(source_hash)}/impact", options, lens=lens
-        )
+        """Return what rests on a source, by name or hash, and what would change without it."""
+        path = await self._source_path(source_hash)
+        return await self._get(types.ImpactResponse, f"{path}/impact", options, lens=lens)
+
+    async def _source_path(self, source: str) -> str:
+        """Return the route of a source that is given by its name, or its whole or short hash.
+
+        A name that looks like a short hash, as a PubMed id does, comes first.
+        """
+        if re.fullmatch("[0-9a-f]{64}", source):
+            return f"/v1/sources/{source}"
+
+        if re.search(r"10\.\d+(/|%2[fF])", source):  # a DOI may be stored in another form
+            spelled = await self.spellings(sources=[source], exact=True)
+            source = next((each["use"] for each in spelled.get("sources", ())), source)
+
+        named = f"/v1/sources/{hash_of_source(source)}"
+        try:
+            await self._cluster.read(named)
+        except APIError as error:
+            if error.code != "not_found" or not re.fullmatch("[0-9a-f]{6,}", source):
+                raise
+            return f"/v1/sources/{source}"
+        return named
 
     async def trust(
         self, agent_id: str, predicate: str | None = None, **options: Unpack[Consistency]

@@ -5,17 +5,14 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any, cast
 
-from . import _batch, _correction
-from ._http import segment
+from . import _batch, _correction, _scalars
+from ._http import Call, encode_json, read_json
 from ._reads import Reads
 from .claim import Claim, source_hash
 from .entries import Entry, Supersession, Vote
-from .errors import InvalidError
 from .keys import Key
-from .types import AssertResponse, BatchResponse, Predicate, PredicatesResponse
+from .types import AssertResponse, BatchResponse
 from .values import Value, object_of
-
-_CONSTRAINTS = ("must_use", "forbidden", "requires")  # which have many values unless described
 
 
 class Writes(Reads):
@@ -72,13 +69,14 @@ class Writes(Reads):
         return await self._store("/v1/sources", {"hash": source_hash(source), **body})
 
     async def retract_source(self, source_hash: str, reason: str) -> AssertResponse:
-        """Take every claim on a source out of the answers. Needs an admin API key."""
-        return await self._store(f"/v1/sources/{segment(source_hash)}/retract", {"reason": reason})
+        """Take every claim on a source, by name or hash, out of the answers. Needs an admin key."""
+        path = await self._source_path(source_hash)
+        return await self._store(f"{path}/retract", {"reason": reason})
 
     async def reinstate_source(self, source_hash: str, reason: str) -> AssertResponse:
         """Undo `retract_source`. Needs an admin API key."""
-        path = f"/v1/sources/{segment(source_hash)}/reinstate"
-        return await self._store(path, {"reason": reason})
+        path = await self._source_path(source_hash)
+        return await self._store(f"{path}/reinstate", {"reason": reason})
 
     async def set_alias(
         self, alias: str, canonical: str, *, removed: bool = False, predicate: str | None = None
@@ -95,15 +93,21 @@ class Writes(Reads):
     async def describe_predicate(self, /, name: str, **description: Any) -> AssertResponse:
         """Say how values compare, as in `type="number", unit="%"`. Needs a reviewer API key.
 
+        What you leave out stays, and None clears it. An alias stands for the predicate that has it.
+
         With `changes=True`, the newest value holds and older ones become previous values.
         With `loose_text=True`, accents and punctuation make no difference between texts.
         `rivals_within="1h"` shortens the day within which changing values are rivals.
-        The standing rules `prefer=["a", "b"]` and `lens="recency"` stay unless you name them,
-        and an empty one clears the rule. Everything else that you leave out is reset, and a
-        warning is logged if that drops a type, a unit or an alias. To change only the rules, use
-        `set_rules`. A schema without rules gets those of a name that it takes over as an alias.
+        `allow="0 to 100"` or `allow=["red", "green"]` makes a writer's `set` refuse other values.
+        `prefer=["a", "b"]` and `lens="recency"` are the standing rules.
         """
-        return await self._store("/v1/predicates", {"name": name, "values": "one", **description})
+        for field in {"aliases", "allow", "prefer"} & description.keys():
+            description[field] = _texts(description[field])
+
+        call = Call("PATCH", "/v1/predicates", body=encode_json({"name": name, **description}))
+        result = cast(AssertResponse, await self._cluster.send(call, read_json))
+        self._cluster.warnings.note(result.get("why_not"), result.get("warnings", ()))
+        return result
 
     async def set_rules(
         self, predicate: str, *, prefer: str | Sequence[str] | None = None, lens: str | None = None
@@ -113,27 +117,9 @@ class Writes(Reads):
         A rule that you leave out stays, and an empty one is cleared. If `predicate` is an alias,
         the rules are set for the predicate that it belongs to.
         """
-        if isinstance(prefer, str):
-            prefer = [prefer] if prefer else []
-        rules = {"prefer": None if prefer is None else list(prefer), "lens": lens}
-        return await self._store("/v1/predicates", await self._editable_schema(predicate) | rules)
-
-    async def _editable_schema(self, name: str) -> dict[str, object]:
-        """The schema that applies to a name, in a form that changes nothing if it is written."""
-        known = await self._predicate(name)
-        if "description" not in known:
-            return {"name": name, "values": "many" if name in _CONSTRAINTS else "one"}
-
-        schema = known["description"]
-        owner = known if schema["name"] == name else await self._predicate(schema["name"])
-        written = owner.get("written", schema).get("aliases", [])  # the others are inherited
-        return {**schema, "aliases": [a for a in schema.get("aliases", []) if a in written]}
-
-    async def _predicate(self, name: str) -> Predicate:
-        if not name:
-            raise InvalidError("predicate_invalid", "name", "must not be empty")
-        page = await self._get(PredicatesResponse, "/v1/predicates", {}, name=name, limit=1)
-        return page["predicates"][0]
+        rules = {"prefer": prefer, "lens": lens}
+        given = {rule: value for rule, value in rules.items() if value is not None}
+        return await self.describe_predicate(predicate, **given)
 
     async def settle(
         self,
@@ -196,3 +182,13 @@ class Writes(Reads):
         result = cast(AssertResponse, await self._cluster.write(path, body))
         self._cluster.warnings.note(result.get("why_not"), result.get("warnings", ()))
         return result
+
+
+def _texts(given: object) -> list[str]:
+    """Return one value or several as the list of texts that a schema takes."""
+    if given is None or given == "":
+        return []
+
+    several = isinstance(given, Iterable) and not isinstance(given, str)
+    values = cast(Iterable[object], given) if several else [given]
+    return [_scalars.printed(each) for each in values]

@@ -499,7 +499,32 @@ class Parameter(TypedDict):
 Alias1: TypeAlias = str
 
 
+AllowItem: TypeAlias = str
+
+
 PreferItem: TypeAlias = str
+
+
+class PredicateChange(TypedDict):
+    name: str
+    description: NotRequired[str | None]
+    aliases: NotRequired[list[Alias1] | None]
+    type: NotRequired[
+        Literal["text", "number", "integer", "boolean", "entity", "date", "code"] | None
+    ]
+    unit: NotRequired[str | None]
+    values: NotRequired[Literal["one", "many"] | None]
+    tolerance: NotRequired[str | None]
+    decay: NotRequired[str | None]
+    decimal_comma: NotRequired[bool | None]
+    date_order: NotRequired[Literal["dmy", "mdy"] | None]
+    changes: NotRequired[bool | None]
+    loose_text: NotRequired[bool | None]
+    rivals_within: NotRequired[str | None]
+    allow: NotRequired[list[AllowItem] | None]
+    prefer: NotRequired[list[PreferItem] | None]
+    lens: NotRequired[str | None]
+    removed: NotRequired[bool | None]
 
 
 class PredicateContent(TypedDict):
@@ -516,6 +541,7 @@ class PredicateContent(TypedDict):
     changes: NotRequired[bool]
     loose_text: NotRequired[bool]
     rivals_within: NotRequired[str]
+    allow: NotRequired[list[AllowItem]]
     prefer: NotRequired[list[PreferItem]]
     lens: NotRequired[str]
     removed: NotRequired[bool]

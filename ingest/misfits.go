@@ -1,0 +1,125 @@
+package ingest
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/display"
+	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/lens/measure"
+)
+
+// A writer's set, whose claims are marked as complete, is refused if its value does not fit the predicate's schema.
+// Plain claims are not, and neither are those of an imported export, which is sent without hints.
+
+// findMisfits returns the refusal of each claim of a set with a misfit. A list is refused as a whole, since a part
+// of it would replace the earlier list.
+func (w *write) findMisfits(claims ...*assertion.Assertion) (map[*assertion.Assertion]*fault.Error, error) {
+	if w.Verbatim || w.NoHints || w.Staged || !slices.ContainsFunc(claims, setsValue) {
+		return nil, nil
+	}
+
+	misfits, err := w.misfitsAt(cluster.Local, claims)
+	if err == nil && len(misfits) > 0 { // the schema may have been changed through another node a moment ago
+		misfits, err = w.misfitsAt(cluster.Linearizable, claims)
+	}
+	if err != nil || len(misfits) == 0 {
+		return nil, err
+	}
+
+	lists := map[listID]*fault.Error{}
+	for _, claim := range claims {
+		if misfits[claim] != nil && claim.List() != "" {
+			lists[listOf(claim)] = misfits[claim]
+		}
+	}
+	for _, claim := range claims {
+		if refusal := lists[listOf(claim)]; refusal != nil {
+			misfits[claim] = refusal
+		}
+	}
+	return misfits, nil
+}
+
+func setsValue(claim *assertion.Assertion) bool {
+	return claim.Complete() && claim.ParentHash == nil && !claim.Qualifiers().Denies
+}
+
+// listID is the same for all claims of one list.
+type listID struct {
+	subject, predicate, mark string
+	source                   assertion.Hash
+	timestamp                uint64
+}
+
+func listOf(claim *assertion.Assertion) listID {
+	return listID{claim.Subject, claim.Predicate, claim.List(), claim.SourceHash, claim.Timestamp}
+}
+
+// misfitsAt leaves out the claims that are stored already, so that a retry is never refused.
+func (w *write) misfitsAt(level cluster.Level, claims []*assertion.Assertion) (misfits map[*assertion.Assertion]*fault.Error, _ error) {
+	err := w.config.Open.With(w.waitContext(), cluster.Consistency{Level: level}, func(v View) error {
+		checkers := map[string]*measure.Checker{}
+		for _, claim := range claims {
+			checker, known := checkers[claim.Predicate]
+			if !known {
+				described, err := v.Predicate(claim.Predicate)
+				if err != nil {
+					return err
+				}
+				if described != nil {
+					checker = measure.NewChecker(described.Entry)
+				}
+				checkers[claim.Predicate] = checker
+			}
+			if checker == nil {
+				continue
+			}
+
+			problem := checker.Misfit(claim.Object)
+			if problem == "" || !setsValue(claim) {
+				continue
+			}
+
+			_, err := v.Get(claim.ContentHash())
+			if err == nil || errors.Is(err, cluster.ErrErased) {
+				continue
+			}
+			if !errors.Is(err, cluster.ErrNotFound) {
+				return err
+			}
+
+			if misfits == nil {
+				misfits = map[*assertion.Assertion]*fault.Error{}
+			}
+			misfits[claim] = &fault.Error{Code: assertion.CodeObjectInvalid, Field: "object",
+				Detail: fmt.Sprintf("%q %s, so it does not fit the schema of %.80q", fault.Excerpt(display.Value(claim.Object)), problem, claim.Predicate),
+				Fix:    "set a value that fits, change the schema, or record it as a plain claim with assert"}
+		}
+		return nil
+	})
+	return misfits, err
+}
+
+// refuseMisfits refuses the misfits of a batch in results, and returns the other claims with their indexes there.
+func (w *write) refuseMisfits(claims []*assertion.Assertion, indexes []int, results []v1.BatchResult) (others []*assertion.Assertion, at []int, _ error) {
+	misfits, err := w.findMisfits(claims...)
+	if err != nil || len(misfits) == 0 {
+		return claims, indexes, err
+	}
+
+	for i, claim := range claims {
+		if refusal := misfits[claim]; refusal != nil {
+			result := &results[indexes[i]]
+			result.Hash = new(claim.ContentHash())
+			refuse(result, refusal)
+			continue
+		}
+		others, at = append(others, claim), append(at, indexes[i])
+	}
+	return others, at, nil
+}
