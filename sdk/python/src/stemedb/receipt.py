@@ -55,7 +55,7 @@ def verify_receipt(
 
 def _verify(receipt: Mapping[str, Any], trusted: set[str]) -> ReceiptReport:
     statement, evidence, node_key = receipt["statement"], receipt["evidence"], receipt["node_key"]
-    if statement["version"] not in (1, 2, 3, 4, 5, 6, 7):
+    if statement["version"] not in (1, 2, 3, 4, 5, 6, 7, 8):
         raise ValueError("its version is unknown; upgrade this package")
     if node_key not in trusted:
         raise ValueError("it is not signed with one of the given node keys")

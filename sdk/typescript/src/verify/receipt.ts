@@ -58,7 +58,7 @@ export async function verifyReceipt(receipt: Receipt, nodeKeys: NodeKeys): Promi
 async function checkStatement({ statement, evidence, node_key, signature }: Receipt, nodeKeys: NodeKeys) {
   check(nodeKeys, "pass the keys of the cluster's nodes, from client.nodeKeys()");
   check(
-    [1, 2, 3, 4, 5, 6, 7].includes(statement.version),
+    [1, 2, 3, 4, 5, 6, 7, 8].includes(statement.version),
     `version ${statement.version} is unknown; a newer SDK may know it`,
   );
   if ("cluster_id" in nodeKeys) check(nodeKeys.cluster_id === statement.cluster_id, "it is from another cluster");
