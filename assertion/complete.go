@@ -15,6 +15,10 @@ const (
 	// MetaEvent is a random text. It makes a claim a new event although the same was stated before in the
 	// same second, and says that its timestamp comes from a clock and not from the source.
 	MetaEvent = "stemedb:event"
+	// MetaAmends holds the id of an agent. The claim is then an administrator's correction of a part of that agent's
+	// answer on the source. It counts as a part of that answer, until the agent replaces it. It needs a list mark,
+	// which keeps it out of the sums: that of the agent's list, if there is one.
+	MetaAmends = "stemedb:amends"
 )
 
 // CompleteFormat is the command format from which on a claim may be Complete. Nodes that do not know
@@ -31,6 +35,13 @@ func (a *Assertion) Event() string {
 		return ""
 	}
 	return id
+}
+
+// Amends returns the agent in the claim's MetaAmends, if it has one.
+func (a *Assertion) Amends() (agent AgentID, found bool) {
+	mark := a.mark(MetaAmends)
+	found = mark != nil && json.Unmarshal(mark, &agent) == nil
+	return agent, found
 }
 
 // MarkEvent makes an unsigned claim a new event. The id should be random, and a retry must keep it.

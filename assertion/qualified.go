@@ -65,6 +65,26 @@ func (q Qualifiers) HoldsAt(at uint64) bool {
 	return (q.From == nil || *q.From <= int64(at)) && (q.Until == nil || int64(at) < *q.Until)
 }
 
+// ReportsEnd reports whether the claim has no start, and an end that had passed at its own date. It then says that a
+// fact is over, while "10 until Sunday" says nothing about the time after Sunday.
+func (a *Assertion) ReportsEnd() bool {
+	q := a.Qualifiers()
+	return q.From == nil && q.Until != nil && *q.Until <= int64(a.Timestamp)
+}
+
+// Shortens reports whether the claim gives its end to an older one with the same signer, source and value. It does if
+// both state the same start, or if it reports an end that falls into the older one's period.
+func (a *Assertion) Shortens(older *Assertion) bool {
+	q, o := a.Qualifiers(), older.Qualifiers()
+	if q.Until == nil || q.Denies != o.Denies {
+		return false
+	}
+
+	within := (o.From == nil || *o.From < *q.Until) && (o.Until == nil || *q.Until < *o.Until)
+	sameStart := q.From != nil && o.From != nil && *q.From == *o.From
+	return within && (sameStart || a.ReportsEnd())
+}
+
 // ValidityBound reads a value of MetaValidFrom or MetaValidUntil as unix seconds; nil for what is no time.
 func ValidityBound(v any) *int64 {
 	var text string

@@ -253,7 +253,7 @@ func (c *supportCounter) close() error {
 }
 
 // countQualified counts the claims with a period or a denial, which are not in the sums. If one of them holds at
-// the given time, the sums cannot answer. It assumes that without looking if there are very many.
+// the given time, or may end a fact that is in the sums, those cannot answer. It assumes that without looking if there are very many.
 func (c *supportCounter) countQualified(at uint64) (n int, holds bool, err error) {
 	looked := 0
 	err = c.each(supportKey(supportQualified, c.question[:]), func(k, _ []byte) error {
@@ -265,7 +265,7 @@ func (c *supportCounter) countQualified(at uint64) (n int, holds bool, err error
 		looked++
 		switch {
 		case err != nil:
-		case looked > maxQualified || !claim.SourceRetracted && claim.Qualifiers().HoldsAt(at):
+		case looked > maxQualified || !claim.SourceRetracted && (claim.Qualifiers().HoldsAt(at) || claim.ReportsEnd()):
 			holds, err = true, errStop
 		case !claim.SourceRetracted:
 			n++

@@ -82,3 +82,14 @@ func TestAnAdministratorsKeyIsRecordedWithWhatChangesTheWorkOfOthers(t *testing.
 		}
 	}
 }
+
+func TestOnlyAnAdministratorAmendsAnotherAgentsAnswer(t *testing.T) {
+	amendment := says("ben", "sky", "blue", func(a *assertion.Assertion) {
+		a.SourceMetadata = fmt.Appendf(nil, `{%q:%q,%q:"one"}`, assertion.MetaAmends, claimtest.Agent("ann"), assertion.MetaList)
+	})
+	for role, code := range map[assertion.Role]string{assertion.RoleAdmin: "", assertion.RoleWrite: v1.CodeOutOfScope} {
+		if _, err := newWatched(t).Assert(t.Context(), with(role, ""), []byte(text(t, amendment))); codeOf(err) != code {
+			t.Errorf("with the role %s: %v, want %q", role, err, code)
+		}
+	}
+}

@@ -68,6 +68,12 @@ func (w *write) mayStore(e assertion.Entry) error {
 		return err
 	}
 
+	if claim, isClaim := e.(*assertion.Assertion); isClaim && !auth.May(w.Key, auth.Admin) {
+		if _, amends := claim.Amends(); amends {
+			return fault.OutOfScope("source_metadata", assertion.MetaAmends+" adds a value to another agent's answer, which takes an admin API key", "leave it out")
+		}
+	}
+
 	if w.Key.Limited() {
 		if err := w.sourceLimits().entry(e); err != nil {
 			return err

@@ -15,6 +15,12 @@ type sourceAnswer struct {
 	values map[assertion.ObjectValue]bool
 }
 
+// precedes reports whether the answer was given before a claim. An amendment stands for one that was.
+func (a *sourceAnswer) precedes(c *assertion.Claim) bool {
+	_, amends := a.claim.Amends()
+	return amends || a.claim.Commit.Compare(c.Commit.Position) < 0
+}
+
 // sourceAnswers returns the answers of the sources, if any of them is a list of several values. A
 // predicate with many values has none, because a source need not give all of its values.
 func (in *Input) sourceAnswers() (all []sourceAnswer) {
@@ -24,6 +30,7 @@ func (in *Input) sourceAnswers() (all []sourceAnswer) {
 	positions, anyList := map[row]int{}, false
 	var also []statement
 	for _, s := range in.statements {
+		s.agent = in.answeringAgent(&s)
 		if s.denies || in.Rules.IsUnknown(s.value) {
 			continue
 		} else if in.Version >= RulesV4 && assertion.IsAlso(s.list) {
@@ -48,7 +55,7 @@ func (in *Input) sourceAnswers() (all []sourceAnswer) {
 	for n, s := range also { // it joins what its agent had answered, or else is an answer by itself
 		joined := false
 		for i := 0; i < len(all) && n*len(all) < maxContested; i++ {
-			if b := all[i]; b.agent == s.agent && b.claim.Commit.Compare(s.claim.Commit.Position) < 0 {
+			if b := all[i]; b.agent == s.agent && b.precedes(s.claim) {
 				b.values[s.value], joined = true, true
 				anyList = anyList || len(b.values) > 1
 			}

@@ -25,7 +25,8 @@ const many, changes, mg = `"values":"many"`, `"changes":true`, `"type":"number",
 // told makes claims from lines such as "label Regulatory 3d: 20" or "blog by=ben copies=0: not a + b".
 // Before the colon stand the source, and optionally its class, the age, the agent, the confidence,
 // a co-signer (also=), a period (from=, until=) and the number of the claim that this one copies. Values joined by + are a list.
-// The words apart and too give it a mark of assertion.ApartList or assertion.AlsoList, and complete signs it as complete.
+// The words apart and too give it a mark of assertion.ApartList or assertion.AlsoList, complete signs it as complete,
+// and amends= names the agent whose answer it amends.
 func told(t rapid.TB, lines ...string) (claims []*assertion.Claim) {
 	for n, line := range lines {
 		who, what, _ := strings.Cut(line, ": ")
@@ -52,6 +53,8 @@ func told(t rapid.TB, lines ...string) (claims []*assertion.Claim) {
 				metadata[assertion.MetaValidFrom] = value
 			case name == "until":
 				metadata[assertion.MetaValidUntil] = value
+			case name == "amends":
+				metadata[assertion.MetaAmends] = agentNamed(value)
 			case name == "complete":
 				metadata[assertion.MetaComplete] = true
 			case name == "apart":

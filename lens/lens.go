@@ -75,7 +75,10 @@ type Input struct {
 	// statements are those that count, by RulesV3. The others were replaced by their own source,
 	// overtaken by one of updates, or held in a period that has ended.
 	statements, replaced, overtaken, ended []statement
-	updates                                []update
+	// endedDenials are the denials whose period has ended, and endings the result of Endings.
+	endedDenials []statement
+	endings      []Ending
+	updates      []update
 	// ties has what the tie rule knows of the values that count.
 	ties *tieTable
 	// preferable are those of the preferred sources, if the input is from sums.

@@ -40,7 +40,7 @@ type entry struct {
 	renewal                                   uint32
 	denies, listed, derived, edited, imported bool
 	dating                                    dateOrigin
-	complete                                  bool
+	complete, amends                          bool
 	// first marks one entry of each claim. It is silent if no signer of the claim counts.
 	first, silent bool
 
@@ -148,6 +148,7 @@ func (p *Prepared) number(claims []*assertion.Claim) []*entry {
 		named := c.NamedSource()
 		e.source, e.value, e.derived = number(&n.sources, named), number(&n.values, c.Object), e.derived || named != c.SourceHash
 		e.complete = c.Complete()
+		_, e.amends = c.Amends()
 		e.edited = p.editions[c.SourceHash] != nil
 		if assertion.Covers(p.editions[c.SourceHash], c) {
 			e.edition = p.editions[c.SourceHash].Entry

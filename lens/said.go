@@ -20,10 +20,10 @@ func Said(predicate string, claims []*assertion.Claim, at uint64, rules Rules) [
 }
 
 // said returns those of the timely statements that their source has not replaced. It also returns the timely
-// ones again, without those that an announcement has replaced and with the repetitions by editions.
+// ones again, without those that are ended or that an announcement has replaced, and with the repetitions by editions.
 func (in *Input) said(timely []statement) (current, history []statement) {
-	timely = in.withoutInterim(timely)
-	current = in.unreplaced(timely)
+	timely = in.withoutInterim(in.withoutEnded(timely))
+	current = in.withoutLapsedAmendments(in.unreplaced(timely))
 	if len(in.Rules.Editions) > 0 && in.renews() {
 		timely = in.renew(timely, current)
 	}

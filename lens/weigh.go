@@ -113,7 +113,7 @@ func (s *statement) counted() *assertion.Claim {
 }
 
 // statementsInPeriod returns the statements that hold at the time of the answer, newest first. Those whose
-// period has ended go to in.ended.
+// period has ended go to in.ended or in.endedDenials.
 func (in *Input) statementsInPeriod() []statement {
 	timely := make([]statement, 0, len(in.Stated))
 	claims := append(make([]*assertion.Claim, 0, few.Inline), in.Stated...)
@@ -123,8 +123,11 @@ func (in *Input) statementsInPeriod() []statement {
 		if !q.HoldsAt(in.At) {
 			in.Elsewhen++
 			into = &in.ended
-			if q.Denies || q.Until == nil || *q.Until > int64(in.At) {
+			if q.Until == nil || *q.Until > int64(in.At) {
 				continue
+			}
+			if q.Denies {
+				into = &in.endedDenials
 			}
 		}
 		list, source := c.List(), in.sourceOf(c)

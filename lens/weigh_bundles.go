@@ -1,6 +1,7 @@
 package lens
 
 import (
+	"math"
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -14,7 +15,7 @@ import (
 type bundler struct {
 	in            *Input
 	many, changes bool
-	also          bool // some entry joins the answers of its agent on other sources
+	also          bool // some entry joins the answers of its agent on other sources, or those of another agent
 	preferred     []assertion.Hash
 	sources       []sourceState
 	speakers      []speakerState
@@ -39,6 +40,8 @@ type speakerState struct {
 	denies, hasList bool
 	// announces says that one of its entries is an announcement.
 	announces bool
+	// reportsEnd, startedAndOver and startedAndHolds say that it has an entry of that kind, which may end or be ended.
+	reportsEnd, startedAndOver, startedAndHolds bool
 	// hasComplete says that one of its entries is complete.
 	hasComplete bool
 	// hasRows says that it may have rows of one file under different names or periods. last is the entry that
@@ -111,6 +114,8 @@ func (in *Input) bundled() (timely []statement) {
 			in.unbundled = append(in.unbundled, e.claim)
 		}
 		switch {
+		case single && ended && e.denies && !e.silent:
+			in.endedDenials = append(in.endedDenials, e.statement())
 		case e.silent, !holds && (e.denies || !ended):
 		case single && holds:
 			s := e.statement()
@@ -177,17 +182,34 @@ func (b *bundler) scanEntries() {
 			speaker.hasRows = speaker.hasRows || questionOf(last.claim) != questionOf(e.claim) || e.edited && (last.from != e.from || last.until != e.until)
 		}
 		speaker.announces = speaker.announces || e.isAnnouncement()
+		speaker.notePeriod(e, int64(b.in.At))
 		speaker.hasComplete = speaker.hasComplete || e.complete
-		speaker.last, b.also = e, b.also || e.listed && assertion.IsAlso(e.claim.List())
+		speaker.last, b.also = e, b.also || e.amends || e.listed && assertion.IsAlso(e.claim.List())
 		speaker.entries, speaker.denies, speaker.hasList = speaker.entries+1, speaker.denies || e.denies, speaker.hasList || e.listed
 	}
+}
+
+func (s *speakerState) notePeriod(e *entry, at int64) {
+	switch {
+	case e.from == math.MinInt64:
+		s.reportsEnd = s.reportsEnd || e.until <= min(at, int64(e.timestamp))
+	case e.until <= at:
+		s.startedAndOver = true
+	case e.from <= at:
+		s.startedAndHolds = true
+	}
+}
+
+// mayHaveEnded reports whether one of the speaker's entries may have ended another.
+func (s *speakerState) mayHaveEnded() bool {
+	return s.reportsEnd || s.startedAndOver && s.startedAndHolds
 }
 
 // needsOwnStatement reports whether the rules must see an entry by itself, together with the others of its speaker.
 func (b *bundler) needsOwnStatement(e *entry) bool {
 	source, speaker := &b.sources[e.source], &b.speakers[e.speaker]
 	return b.also || source.copies || b.changes && (source.shared || len(b.preferred) > 0 && slices.Contains(b.preferred, e.claim.SourceHash)) ||
-		speaker.hasList || speaker.hasRows || (speaker.denies || speaker.announces || b.many && speaker.hasComplete) && speaker.entries > 1
+		speaker.hasList || speaker.hasRows || (speaker.denies || speaker.announces || speaker.mayHaveEnded() || b.many && speaker.hasComplete) && speaker.entries > 1
 }
 
 // isCurrent reports whether no newer entry of its speaker has replaced or repeated one. It must be

@@ -104,15 +104,13 @@ func (then *earlierState) hasLostHalf(now lens.Sides, decided assertion.Position
 const enoughRivals = 1000
 
 // compare notes in a ruling how the sides of its value differ from what they were. It returns the
-// strongest of the contrary claims that challenge the value, or nil if none does.
-func (then *earlierState) compare(in *lens.Input, now lens.Sides, decided assertion.Position, ruling *assertion.Ruling) (challenger *assertion.Claim) {
+// strongest of the contrary claims that challenge the value, or nil if none does. relapsed is as in decision_relapse.go.
+func (then *earlierState) compare(in *lens.Input, now lens.Sides, decided assertion.Position, relapsed func() map[assertion.Hash]bool,
+	ruling *assertion.Ruling) (challenger *assertion.Claim) {
 	ruling.Compared = true
 	ruling.Weakened = then.hasLostHalf(now, decided)
 	ruling.Abandoned = then.stated && !now.Stated || then.known && !now.Known
 	same, compared := in.Equality(), 0
-	relapsed := sync.OnceValue(func() map[assertion.Hash]bool {
-		return then.relapsedSources(in, now, assertion.DecidedValue{Value: ruling.Value, Denied: ruling.Denied}, decided)
-	})
 	for testimony := range now.Against {
 		if compared >= enoughRivals && challenger != nil {
 			break
@@ -173,8 +171,16 @@ func (r Reader) noteChallenges(a Ask, q *QuestionInput, names []string, values [
 			continue
 		}
 		sides := now.Sides(v.DecidedValue, wholeAnswer(v.by.Entry))
-		if c := then.compare(now.Input, sides, v.by.Commit.Position, ruling); c != nil {
+		var readErr error
+		relapsed := sync.OnceValue(func() (sources map[assertion.Hash]bool) {
+			sources, readErr = r.relapsedSources(now, then, sides, v)
+			return sources
+		})
+		if c := then.compare(now.Input, sides, v.by.Commit.Position, relapsed, ruling); c != nil {
 			q.challengers = append(q.challengers, challenger{v.Value, c})
+		}
+		if readErr != nil {
+			return readErr
 		}
 		if !listed {
 			r.completeByBasis(now, sides, v, ruling)
@@ -185,7 +191,7 @@ func (r Reader) noteChallenges(a Ask, q *QuestionInput, names []string, values [
 		}
 		before := then.lapsed
 		if basis := v.by.Entry.Basis; basis != nil {
-			before = basis.Lapsed
+			before = slices.Concat(basis.Lapsed, endedBefore(now.Input, v.by))
 		}
 		ruling.Lapsed = slices.ContainsFunc(lapsed, func(h assertion.Hash) bool { return !slices.Contains(before, h) })
 	}
@@ -257,7 +263,7 @@ func (r Reader) exceedsScan(questions []assertion.Question) (exceeds bool, err e
 }
 
 // earlierStateOf returns the state in which a value was decided, or nil if the question is too large to
-// tell. listed says that all of it comes from the decision.
+// tell. listed says that the counts in the decision's basis have nothing to add to it.
 func (r Reader) earlierStateOf(past *pastReader, v decidedValue) (then *earlierState, listed bool, err error) {
 	if !past.now.hasEveryClaim() {
 		return nil, false, nil
@@ -266,6 +272,10 @@ func (r Reader) earlierStateOf(past *pastReader, v decidedValue) (then *earlierS
 	if state == nil || at < 0 || !r.seesState(state) {
 		then, err = past.stateOf(v)
 		return then, false, err
+	}
+	if countsEnded(state, at, endedBefore(past.now.Input, v.by)) {
+		then, err = past.stateOf(v)
+		return then, true, err
 	}
 	if state.Listed {
 		then, err = r.listedState(past.now.Input, state.Values[at])
@@ -278,6 +288,29 @@ func (r Reader) earlierStateOf(past *pastReader, v decidedValue) (then *earlierS
 	stored := *then // the claims may have been erased since, or be missing from a copy
 	stored.support, stored.stated, stored.known = state.Values[at].Support, state.Stated, state.Known
 	return &stored, state.Listed, nil
+}
+
+// endedBefore returns the claims that newer ones had already ended when a decision was made.
+func endedBefore(now *lens.Input, s settlement) (ended []assertion.Hash) {
+	at := s.Commit.At
+	if state := s.Entry.State(); state != nil {
+		at = state.At
+	}
+
+	for _, e := range now.Endings() {
+		if e.By.Commit.Compare(s.Commit.Position) < 0 && !e.By.Qualifiers().HoldsAt(at) {
+			ended = append(ended, e.Claim.Hash)
+		}
+	}
+	return ended
+}
+
+// countsEnded reports whether the state of a decided value may count claims that had been ended, as one from before
+// lens.RulesV8 does. Compared with that, they would seem to have gone since, and challenge the decision.
+func countsEnded(state *assertion.DecisionState, at int, ended []assertion.Hash) bool {
+	return slices.ContainsFunc(ended, func(h assertion.Hash) bool {
+		return !state.Listed || slices.Contains(state.Values[at].For, h) || slices.Contains(state.Values[at].Against, h)
+	})
 }
 
 // countedBasis returns the basis of a decided value, and the value's position in it. It returns nil if

@@ -72,10 +72,23 @@ func TestASourceThatGoesBackChallengesTheDecision(t *testing.T) {
 			d.says("advert", "Ghent")
 			d.expects("Liege", v1.VerdictSettled, "")
 		},
-		"an edition retracts the agreement": func(d *desk) {
+		"editions agree and go back": func(d *desk) {
 			agreed := d.says("advert", "Liege")
-			d.Write(indextest.Edition(assertion.Hash{1}, agreed.SourceHash, d.Store.Clock, nil, []*assertion.Assertion{agreed})...)
-			d.says("advert", "Ghent")
+			back := d.says("advert", "Ghent")
+			edition := indextest.Edition(assertion.Hash{1}, agreed.SourceHash, d.Store.Clock, []*assertion.Assertion{back}, []*assertion.Assertion{agreed})
+			d.Write(edition...)
+			d.expects("Liege", v1.VerdictChallenged, wentBack)
+
+			d.decides("Liege")
+			d.Write(indextest.Edition(assertion.Hash{2}, agreed.SourceHash, d.Store.Clock, nil, nil)...)
+			d.expects("Liege", v1.VerdictSettled, "")
+		},
+		"the edition that has agreed is undone": func(d *desk) {
+			agreed := querytest.Rent("loft", 0, "advert", d.Store.Clock, func(a *assertion.Assertion) { a.Predicate, a.Object = "city", assertion.Text("Liege") })
+			edition := indextest.Edition(assertion.Hash{1}, agreed.SourceHash, d.Store.Clock, []*assertion.Assertion{agreed}, nil)
+			d.Write(edition...)
+			d.Write(indextest.Undos(edition, d.Store.Clock)...)
+			d.Write(indextest.Edition(assertion.Hash{2}, agreed.SourceHash, d.Store.Clock, nil, nil)...)
 			d.expects("Liege", v1.VerdictSettled, "")
 		},
 		"the question is large": func(d *desk) {
@@ -96,6 +109,27 @@ func TestASourceThatGoesBackChallengesTheDecision(t *testing.T) {
 			story(d)
 		})
 	}
+}
+
+func TestAnEndChallengesOnlyTheDecisionsBeforeIt(t *testing.T) {
+	d := newDesk(t, assertion.DecisionStateFormat)
+	open := d.states("advert", "owner", "Liege", nil)
+	d.decides("Liege", open)
+	d.states("advert", "owner", "Liege", during("valid_until", d.Store.Clock-1000))
+	d.expects("Liege", v1.VerdictChallenged, "")
+
+	// Before version 8 of the rules, the open claim went on counting, and a decision listed it.
+	decided, err := querytest.Try(d.Fixture, query.Reader.StoredIn, d.Store.Entries-1)
+	if err != nil || len(decided) != 1 {
+		t.Fatal(decided, err)
+	}
+	former := decided[0].Entry
+	former.Reason, former.Basis.State.At = "checked again", d.Store.Clock
+	d.Write(former)
+	d.expects("Liege", v1.VerdictSettled, "")
+
+	d.says("lease", "Ghent")
+	d.expects("Liege", v1.VerdictChallenged, "")
 }
 
 func TestASourceThatTakesBackItsDenialChallengesTheDecision(t *testing.T) {

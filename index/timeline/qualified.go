@@ -7,8 +7,8 @@ import (
 )
 
 // A qualified claim has a period or a denial. The index keeps those apart from the statements, and all of them are
-// selected. One that does not hold at the time of the answer bears on no other claim. One that holds bears only on
-// the claims of its own speaker, or of its source if the fact changes.
+// selected. One that does not hold at the time of the answer bears on no other claim, unless it has ended it. One that
+// holds bears only on the claims of its own speaker, or of its source if the fact changes.
 
 // addQualified selects the qualified claims, and notes for each speaker which of them hold.
 func (s *Selection) addQualified() error {
@@ -18,6 +18,9 @@ func (s *Selection) addQualified() error {
 		}
 		s.claims = append(s.claims, c)
 		if !c.Qualifiers().HoldsAt(s.rules.At) {
+			if s.mayHaveEnded(c) { // what counts instead may be anywhere
+				return ErrNeedsAllClaims
+			}
 			continue
 		}
 
@@ -31,6 +34,18 @@ func (s *Selection) addQualified() error {
 		}
 	}
 	return nil
+}
+
+// mayHaveEnded reports whether a claim that does not hold may have ended one that would.
+func (s *Selection) mayHaveEnded(c *assertion.Claim) bool {
+	onSource := func(speaker Speaker) bool { return speaker.Source == c.SourceHash }
+	if c.ReportsEnd() && slices.ContainsFunc(s.history.Speakers, onSource) {
+		return true
+	}
+
+	return slices.ContainsFunc(s.history.Qualified, func(older *assertion.Claim) bool {
+		return older.SourceHash == c.SourceHash && assertion.NewerClaim(c, older) && older.Qualifiers().HoldsAt(s.rules.At) && c.Shortens(&older.Assertion)
+	})
 }
 
 func (s *Selection) noteSpeakers(c *assertion.Claim) error {

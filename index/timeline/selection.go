@@ -65,7 +65,7 @@ func (s *Selection) add(e *Entry) (*assertion.Claim, error) {
 	if err != nil {
 		return nil, err
 	}
-	if s.misleads(e.Speaker, c) {
+	if _, amends := c.Amends(); amends || s.misleads(e.Speaker, c) { // an amendment depends on another speaker
 		return nil, ErrNeedsAllClaims
 	}
 	s.loaded[e.Position] = c

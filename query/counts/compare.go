@@ -104,7 +104,8 @@ func (h *history) newerClaims(s *statement, relevant []*claim, own bool) (newer 
 	for _, c := range relevant {
 		later := c.newerThan(s.oldest) || s.dateOf(c) > s.oldest.Timestamp
 		repeats := len(s.claims) == 1 && h.meaningOf(c) == h.meaningOf(s.oldest) // one value of a list does replace the list
-		if !later || s.isInList(c) || repeats {
+		ends := !c.qualifiers.HoldsAt(s.at)
+		if !later || !ends && (s.isInList(c) || repeats) {
 			continue
 		}
 		for _, agent := range c.agents {

@@ -268,8 +268,20 @@ func (h *history) relevantTo(s *statement) (relevant []*claim, alone bool) {
 	signers := lookbacks{start: h.lookbackFor(s)}
 	further := 0
 	alone = true
+	var over []*claim
 	for _, c := range h.claims {
+		if s.follows(c) && period(c.qualifiers)[1] <= int64(s.at) {
+			over = append(over, c)
+		}
 		if !s.sees(c) {
+			continue
+		}
+
+		if end := h.endOf(c, over); end != nil { // only the lens knows whether it still replaces older claims
+			if !slices.Contains(relevant, end) {
+				relevant = append(relevant, end)
+			}
+			relevant, alone = append(relevant, c), false
 			continue
 		}
 
@@ -291,6 +303,17 @@ func (h *history) relevantTo(s *statement) (relevant []*claim, alone bool) {
 		}
 	}
 	return relevant, alone
+}
+
+// endOf returns the one among some newer claims that has ended a claim, or nil.
+func (h *history) endOf(c *claim, newer []*claim) *claim {
+	for _, end := range newer {
+		sameSigner := slices.ContainsFunc(end.agents, func(agent assertion.AgentID) bool { return slices.Contains(c.agents, agent) })
+		if sameSigner && h.meaningOf(end) == h.meaningOf(c) && end.Shortens(&c.Assertion) {
+			return end
+		}
+	}
+	return nil
 }
 
 // mayOutlastNewer reports whether a claim can matter although its signer has given a newer value: as a denial, the

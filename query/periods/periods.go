@@ -76,7 +76,7 @@ func Of(r query.Reader, a *v1.Answer) ([]Period, error) {
 	for _, c := range q.visible {
 		said := c.Qualifiers()
 		ended := said.Until != nil && *said.Until <= int64(r.At)
-		if !said.Timed() || !ended && !said.HoldsAt(r.At) || q.outlasted(c) {
+		if !said.Timed() || !ended && !said.HoldsAt(r.At) || q.outlasted(c) || q.shortened(c) {
 			continue
 		}
 
@@ -201,6 +201,14 @@ func (q *question) agree(a, b *assertion.Claim) bool {
 // outlasted reports whether a newer claim gives the same value without an end.
 func (q *question) outlasted(c *assertion.Claim) bool {
 	return q.saidSince(c, func(newer *assertion.Claim) bool { return q.agree(newer, c) })
+}
+
+// shortened reports whether a newer claim of the same source gives a claim an earlier end.
+func (q *question) shortened(c *assertion.Claim) bool {
+	newer := q.visible[:slices.Index(q.visible, c)]
+	return slices.ContainsFunc(newer, func(end *assertion.Claim) bool {
+		return end.SourceHash == c.SourceHash && end.HasVoice(c.Signatures[0].AgentID) && end.Shortens(&c.Assertion) && q.agree(end, c)
+	})
 }
 
 // saidSince reports whether a newer claim without an end passes a test. The assistant does not overrule a person.

@@ -44,6 +44,7 @@ var operations = []struct {
 	{"conditional decision", 2, (*History).decideIf},
 	{"decision without basis", 2, (*History).decideWithoutBasis},
 	{"relapse", 2, (*History).relapse},
+	{"shortened period", 3, (*History).shorten},
 	{"import", 2, (*History).listInImport},
 	{"edition", 4, (*History).loadEdition},
 	{"publication", 2, (*History).publishEdition},

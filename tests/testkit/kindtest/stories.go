@@ -2,6 +2,7 @@ package kindtest
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/stemedb/stemedb/assertion"
 )
@@ -47,6 +48,42 @@ func (h *History) relapse() {
 	says(c.Object) // expiry keeps the first claim after a decision anyway
 	says(append([]assertion.ObjectValue{decided, decided}, between...)...)
 	says(c.Object)
+}
+
+// shorten lets a source give an end to a value: to one that it has given before, or to a new one with a start.
+func (h *History) shorten() {
+	if h.weights["period"] == 0 {
+		return
+	}
+
+	c := h.earlier()
+	date := func(spans ...int64) string {
+		return time.Unix(int64(h.now())+Pick(h.Random, spans...)*int64(h.Profile.Span), 0).UTC().Format(time.RFC3339)
+	}
+	says := func(period map[string]any) {
+		s := h.plain(cell{c.Subject, c.Predicate, c.source})
+		s.signer, s.Timestamp, s.values, s.metadata = c.signer, h.now(), []assertion.ObjectValue{c.Object}, period
+		s.complete = h.has("set")
+		if c.Qualifiers().Denies {
+			s.metadata[assertion.MetaDenies] = true
+		}
+
+		claims := h.signed(s)
+		if h.write(fmt.Sprintf("%s signs %v, dated %d %s", s.signer, claims, s.Timestamp, claims[0].SourceMetadata), asEntries(claims)...) {
+			h.claims = append(h.claims, claims...)
+		}
+	}
+
+	shorter := map[string]any{assertion.MetaValidUntil: date(-4, -1, 0, 1)}
+	if h.Random.OneIn(2) {
+		shorter[assertion.MetaValidFrom] = date(-8)
+		longer := map[string]any{assertion.MetaValidFrom: date(-8)}
+		if h.Random.OneIn(2) {
+			longer[assertion.MetaValidUntil] = date(1000)
+		}
+		says(longer)
+	}
+	says(shorter)
 }
 
 // createIfAbsent writes on the condition that the signer has said nothing there. Before that, a claim may be erased,
