@@ -157,10 +157,11 @@ func smallReads() map[string][]smallRead {
 		"GET /v1/log/inclusion/{hash}": {small("/v1/log/inclusion/{claim}")},
 		"GET /v1/log/records":          {everything("", "it sends every leaf of the tree")},
 
-		"POST /v1/assert/prepare": {small(` {"subject":"red/item/0003","predicate":"price","object":{"type":"Number","value":1},"confidence":0.5,"source":"x","source_class":"Expert","timestamp":1}`)},
-		"POST /v1/texts/prepare":  {small(` {"messages":[{"text":"The deal is on."}],"source":"chat","agent_id":"{agent}"}`)},
-		"POST /v1/texts/extract":  {small(` {"passages":["{passage}"],"agent_id":"{agent}"}`).except("no key lists the predicates of a team, so it reads up to 100,000 of its claims", restricted)},
-		"POST /v1/forget/prepare": {small(` {"subject":"red/item/0003","predicate":"price","records":true,"agent_id":"{agent}"}`)},
+		"POST /v1/assert/prepare":  {small(` {"subject":"red/item/0003","predicate":"price","object":{"type":"Number","value":1},"confidence":0.5,"source":"x","source_class":"Expert","timestamp":1}`)},
+		"POST /v1/texts/prepare":   {small(` {"messages":[{"text":"The deal is on."}],"source":"chat","agent_id":"{agent}"}`)},
+		"POST /v1/texts/extract":   {small(` {"passages":["{passage}"],"agent_id":"{agent}"}`).except("no key lists the predicates of a team, so it reads up to 100,000 of its claims", restricted)},
+		"POST /v1/correct/prepare": {small(` {"claims":[{"subject":"red/item/0003","predicate":"price","object":{"type":"Number","value":1},"confidence":1,"source_class":"Expert","source_hash":"1111111111111111111111111111111111111111111111111111111111111111","lifecycle":"Proposed","timestamp":1,"signatures":[]}],"agent_id":"{agent}"}`)},
+		"POST /v1/forget/prepare":  {small(` {"subject":"red/item/0003","predicate":"price","records":true,"agent_id":"{agent}"}`)},
 
 		"GET /v1/trust/{agent}":          {small("/v1/trust/{agent}")},
 		"GET /v1/admission/status":       {small("?agent_id={agent}")},

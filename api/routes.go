@@ -55,7 +55,7 @@ func routes() []route {
 		importsRoute(), importRoute(), recordImportRoute(), stageRoute(), importRecordsRoute(),
 		aliasesRoute(), joinNamesRoute(), aliasBatchRoute(), conceptRoute(), spellingsRoute(), predicatesRoute(), describeRoute(), changePredicateRoute(), decisionsRoute(), settleRoute(),
 		settleAllRoute(), undoDecisionRoute(), decisionHistoryRoute(), decisionPreviewRoute(), decisionReportRoute(),
-		prepareTextRoute(), extractRoute(), prepareForgetRoute(),
+		prepareTextRoute(), extractRoute(), prepareForgetRoute(), prepareCorrectionRoute(),
 		// Answers.
 		searchRoute(), searchByVectorRoute(),
 		answerRoute(), claimRoute(), queryRoute(), skepticRoute(), layeredRoute(), constraintsRoute(), conflictsRoute(), recurringRoute(), verdictsRoute(), subjectsRoute(), lensesRoute(),

@@ -15,7 +15,7 @@ import (
 
 // Correct stores a signed claim together with signed supersessions of others that it takes the
 // place of. With none it is Assert. If the claim cannot count, the others stay, and the response
-// lists them in Kept. That happens to a claim that was withdrawn before: use CorrectClaim to go back to one.
+// lists them in Kept. That happens to a claim that was withdrawn before: CorrectClaim plans for that.
 func (c *Client) Correct(ctx context.Context, a *assertion.Assertion, others ...*assertion.Supersession) (*v1.AssertResponse, error) {
 	return c.AssertWithSource(ctx, a, "", others...)
 }
@@ -51,10 +51,14 @@ func (c *Client) sendClaim(ctx context.Context, a *assertion.Assertion, source s
 
 // SupersedeBy signs that a claim takes the place of others, for Correct to send with it.
 func SupersedeBy(key ed25519.PrivateKey, claim *assertion.Assertion, reason string, others ...assertion.Hash) ([]*assertion.Supersession, error) {
-	by, now := claim.ContentHash(), uint64(time.Now().Unix())
+	return supersedeAsOf(uint64(time.Now().Unix()), key, claim, reason, others)
+}
+
+func supersedeAsOf(date uint64, key ed25519.PrivateKey, claim *assertion.Assertion, reason string, others []assertion.Hash) ([]*assertion.Supersession, error) {
+	by := claim.ContentHash()
 	out := make([]*assertion.Supersession, len(others))
 	for i, h := range others {
-		s := &assertion.Supersession{Superseded: h, By: &by, Type: assertion.Replaces, Reason: reason, Timestamp: now}
+		s := &assertion.Supersession{Superseded: h, By: &by, Type: assertion.Replaces, Reason: reason, Timestamp: date}
 		if err := s.Normalize(); err != nil {
 			return nil, err
 		}

@@ -229,8 +229,8 @@ func (v *visit) editorName() string {
 	return cmp.Or(v.Key.Name, v.Key.ID)
 }
 
-func forgetMemory(ctx context.Context, e *memories.Editor, _ url.Values) (string, error) {
-	saidElsewhere, err := e.Forget(ctx)
+func forgetMemory(ctx context.Context, e *memories.Editor, form url.Values) (string, error) {
+	saidElsewhere, err := e.Forget(ctx, form.Has("earlier"))
 	if saidElsewhere {
 		return "forget-elsewhere", err
 	}
@@ -238,14 +238,15 @@ func forgetMemory(ctx context.Context, e *memories.Editor, _ url.Values) (string
 }
 
 func correctMemory(ctx context.Context, e *memories.Editor, form url.Values) (string, error) {
-	value, err := memories.Typed(form.Get("value"), e.Memory.Object)
+	value, err := memories.Typed(withHidden(form.Get("value"), e.Memory.Object.String()), e.Memory.Object)
 	if err != nil {
 		return "", badRequest("Nothing was changed, because %v.", err)
 	}
-	if value == e.Memory.Object && !qualifiers(e.Memory).Denies {
+	affirms := form.Has("holds")
+	if value == e.Memory.Object && (!affirms || !qualifiers(e.Memory).Denies) {
 		return "correct-same", nil
 	}
 
-	done, err := e.Correct(ctx, value)
+	done, err := e.Correct(ctx, value, affirms)
 	return withDetail("correct", done.String()), err
 }

@@ -54,6 +54,19 @@ func clip(limit int, text string) string {
 
 func visible(text string) string { return clip(math.MaxInt, text) }
 
+// withHidden undoes visible in a text that a person has edited, for the hidden characters that the original has.
+func withHidden(edited, original string) string {
+	for _, r := range original {
+		if !hidden(r) {
+			continue
+		}
+		if spelled := visible(string(r)); strings.Contains(edited, spelled) && !strings.Contains(original, spelled) {
+			edited = strings.ReplaceAll(edited, spelled, string(r))
+		}
+	}
+	return edited
+}
+
 // words makes the name of a predicate read as prose.
 func words(name string) string {
 	return cmp.Or(strings.TrimSpace(strings.ReplaceAll(name, "_", " ")), name)

@@ -25,16 +25,14 @@ const maxClockDifference = 24 * 60 * 60
 
 // checker compares the records of a plan with the request.
 type checker struct {
-	api   *client.Client
 	scope string
 	req   v1.ForgetRequest
-	// subjects and predicates have the names for which aliases were read, with those aliases.
-	subjects, predicates map[string][]string
+	names *client.QuestionNames
 }
 
 func newChecker(api *client.Client, scope string, req v1.ForgetRequest) *checker {
 	req.Subject, req.Predicate = unicode15.NFC(req.Subject), unicode15.NFC(req.Predicate)
-	return &checker{api: api, scope: scope, req: req, subjects: map[string][]string{}, predicates: map[string][]string{}}
+	return &checker{scope: scope, req: req, names: api.QuestionNames()}
 }
 
 // page checks each record, and that the page retracts exactly the claims that it lists.
@@ -92,9 +90,9 @@ func (c *checker) isAskedFor(ctx context.Context, r *v1.ForgetRecord) (bool, err
 		if r.Cause == nil || !isValid(r.Cause) || !c.isOfText(r.Cause) {
 			return false, nil
 		}
-		return c.isOnQuestion(ctx, &r.Claim, r.Cause.Subject, r.Cause.Predicate)
+		return c.names.IsOn(ctx, &r.Claim, r.Cause.Subject, r.Cause.Predicate)
 	case c.req.Subject != "" && !c.isOfMessage(&r.Claim):
-		return c.isOnQuestion(ctx, &r.Claim, c.req.Subject, c.req.Predicate)
+		return c.names.IsOn(ctx, &r.Claim, c.req.Subject, c.req.Predicate)
 	case c.req.All:
 		return c.scope != "", nil
 	default:
@@ -122,27 +120,6 @@ func (c *checker) isOfMessage(claim *assertion.Assertion) bool {
 	default:
 		return assertion.TextID(claim.SourceHash) == text && len(claim.DerivedFrom) > 0
 	}
-}
-
-// isOnQuestion reports whether a claim is on a question. Another name must be an alias that ordinary reads follow too.
-func (c *checker) isOnQuestion(ctx context.Context, claim *assertion.Assertion, subject, predicate string) (bool, error) {
-	if _, read := c.subjects[subject]; !read && claim.Subject != subject {
-		answer, err := c.api.Skeptic(ctx, client.Query{Subject: subject, Predicate: predicate, Limit: 1})
-		if err != nil {
-			return false, err
-		}
-		c.subjects[subject] = answer.Explanation.Aliases
-	}
-	if _, read := c.predicates[predicate]; !read && claim.Predicate != predicate {
-		known, err := c.api.Predicate(ctx, predicate, client.Consistency{})
-		if err != nil {
-			return false, err
-		}
-		c.predicates[predicate] = assertion.PredicateNames(predicate, known.Description)
-	}
-	sameSubject := claim.Subject == subject || slices.Contains(c.subjects[subject], claim.Subject)
-	samePredicate := claim.Predicate == predicate || slices.Contains(c.predicates[predicate], claim.Predicate)
-	return sameSubject && samePredicate, nil
 }
 
 // isValid normalises a claim, and reports whether it has a hash.

@@ -44,8 +44,8 @@ type draft struct {
 	source, time string
 	// period is valid_from and valid_until.
 	period [2]string
-	// list is the mark of a corrected claim from the same source, if that was one of a list.
-	list string
+	// planned says that the node has planned it as a correction, so that it is stored as it is.
+	planned bool
 	// update says that the fact has changed.
 	update bool
 	// again says when the claim is signed once more, so that it counts.
@@ -81,7 +81,6 @@ func (c *call) newDrafts(ctx context.Context, args arguments) (drafts []draft, e
 
 // markLists marks the values that a source gives together. Values that were observed at different
 // times, or hold for different periods, are a history, not a list.
-// A single value that corrects one of a list takes its place there.
 func markLists(drafts []draft) error {
 	byTime := map[[3]string][]*assertion.Assertion{}
 	for _, d := range drafts {
@@ -91,13 +90,6 @@ func markLists(drafts []draft) error {
 	for _, claims := range byTime {
 		if err := assertion.MarkLists(claims...); err != nil {
 			return err
-		}
-	}
-	for _, d := range drafts {
-		if d.list != "" && d.claim.List() == "" && !d.claim.Qualifiers().Denies {
-			if err := d.claim.JoinList(d.list); err != nil {
-				return err
-			}
 		}
 	}
 	return nil
@@ -146,12 +138,8 @@ func (c *call) newDraft(ctx context.Context, args arguments, text string) (d dra
 		return d, err
 	}
 	for _, h := range d.corrects {
-		old, err := c.ownClaim(ctx, h)
-		if err != nil {
+		if _, err := c.ownClaim(ctx, h); err != nil {
 			return d, fmt.Errorf("corrects %s: %w", hashText(h), err)
-		}
-		if old.SourceHash == d.claim.SourceHash && old.Subject == d.claim.Subject && old.Predicate == d.claim.Predicate {
-			d.list = cmp.Or(d.list, old.Signed().List())
 		}
 	}
 	return d, nil

@@ -9,10 +9,9 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/restate"
 )
 
-// maxOwnClaims bounds the claims that one correction looks at. If there are more, its
+// maxOwnClaims bounds the claims that one update looks at. If there are more, its
 // answer names those that still count.
 const maxOwnClaims = 1000
 
@@ -42,62 +41,30 @@ func (c *call) correct(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	own, err := c.ownClaims(ctx, drafts[0].claim)
-	if err != nil {
-		return "", err
-	}
-
-	targets, err := c.targets(ctx, drafts, own)
-	if err != nil {
-		return "", err
-	}
 	if err := markLists(drafts); err != nil {
 		return "", err
 	}
-	drafts, err = c.keepPeriods(drafts, targets, own)
+	plan, err := c.planCorrection(ctx, drafts)
 	if err != nil {
 		return "", err
 	}
 
-	dateLast(drafts, drafts[0].question(), own.Assertions)
-	for _, d := range drafts {
-		c.inherit(d.claim, slices.Concat(targets, own.Assertions))
-		if err := keepEvent(d.claim, targets); err != nil {
-			return "", err
-		}
-		hash := d.claim.ContentHash()
-		targets = slices.DeleteFunc(targets, func(old v1.Assertion) bool { return old.Hash == hash })
-	}
-	if len(targets) == 0 {
+	drafts = c.draftsOf(plan, drafts)
+	drafts[len(drafts)-1].dropped = droppedValues(plan, c.budget/2)
+	if len(plan.Withdrawn) == 0 {
 		c.notes = append(c.notes, "Note: this replaced nothing, because none of your current claims on the question differs from it")
 	}
 
-	reports, err := c.storeCorrection(ctx, drafts, targets)
+	reports, err := c.storeCorrection(ctx, drafts)
 	return strings.Join(reports, "\n"), err
 }
 
 // storeCorrection withdraws the targets with the last of the new values, unless an earlier one was quarantined.
-func (c *call) storeCorrection(ctx context.Context, drafts []draft, targets []v1.Assertion) (reports []string, _ error) {
-	named := len(drafts[0].corrects) > 0
-	for i := range drafts {
-		drafts[i].corrects = nil
-	}
-
+func (c *call) storeCorrection(ctx context.Context, drafts []draft) (reports []string, _ error) {
 	last := &drafts[len(drafts)-1]
-	for _, old := range targets {
-		last.corrects = append(last.corrects, old.Hash)
-	}
-	last.dropped = droppedValues(targets, drafts, c.budget/2)
-
-	// Repeating a dated call that names its targets by hash must not bring back a value that was corrected since.
-	repeated := named && !slices.ContainsFunc(targets, func(old v1.Assertion) bool { return !old.Superseded })
 	c.budget /= len(drafts)
 	for i := range drafts {
-		d := drafts[i]
-		if d.again == restate.Never && !repeated {
-			d.again = restate.IfWithdrawn
-		}
-		stored, report, err := c.storeAndReport(ctx, d, drafts[i+1:])
+		stored, report, err := c.storeAndReport(ctx, drafts[i], drafts[i+1:])
 		if err != nil {
 			return reports, err
 		}
@@ -147,39 +114,4 @@ func dateLast(drafts []draft, question assertion.Question, own []v1.Assertion) {
 			d.claim.Timestamp = max(d.claim.Timestamp, own[0].Timestamp)
 		}
 	}
-}
-
-// inherit fills in what the agent left out from the first of its earlier claims that has the same source.
-// A corrected typo must not demote the source to the default class.
-func (c *call) inherit(claim *assertion.Assertion, earlier []v1.Assertion) {
-	i := slices.IndexFunc(earlier, func(e v1.Assertion) bool { return e.SourceHash == claim.SourceHash })
-	if i < 0 {
-		return
-	}
-	if c.args["source_class"] == nil {
-		claim.SourceClass = earlier[i].SourceClass
-	}
-	if c.args["confidence"] == nil {
-		claim.Confidence = earlier[i].Confidence
-	}
-}
-
-// keepEvent turns a claim into the current one that differs from it only by the mark of a second signing. So
-// repeating a correction back stores nothing.
-func keepEvent(claim *assertion.Assertion, earlier []v1.Assertion) error {
-	for _, old := range earlier {
-		event := old.Signed().Event()
-		if event == "" || old.Superseded || old.Object != claim.Object {
-			continue
-		}
-		marked := *claim
-		if err := marked.MarkEvent(event); err != nil {
-			return err
-		}
-		if marked.ContentHash() == old.Hash {
-			*claim = marked
-			break
-		}
-	}
-	return nil
 }

@@ -56,6 +56,10 @@ func (c *call) state(ctx context.Context, claims []arguments) (string, error) {
 	if err := c.addOutdated(ctx, drafts); err != nil {
 		return "Nothing was stored.", err
 	}
+	drafts, numbers, err := c.planNamed(ctx, drafts, numbers)
+	if err != nil {
+		return "Nothing was stored.", err
+	}
 	lines, err := c.storeAll(ctx, drafts)
 	if err != nil && len(drafts) > 1 {
 		lines = append(lines, fmt.Sprintf("Stopped at claim %d of %d; send it and the rest again, with all values of an unfinished list.",
@@ -111,8 +115,11 @@ func omitPremature(stored *v1.AssertResponse, d draft, later []draft) {
 
 // store signs a claim and sends it with its corrections. Afterwards d.claim is what was stored.
 func (c *call) store(ctx context.Context, d draft) (*v1.AssertResponse, error) {
+	if d.planned {
+		return c.Client.ReplaceClaims(ctx, c.Key, d.claim, d.source, d.reason, d.corrects...)
+	}
 	return restate.Store(d.claim, d.again, []assertion.PrivateKey{c.Key}, func() (*v1.AssertResponse, error) {
-		return c.Client.CorrectClaim(ctx, c.Key, d.claim, d.source, d.reason, d.corrects...)
+		return c.Client.CorrectAs(ctx, v1.CorrectRequest{Corrects: d.corrects, Update: true}, d.claim, d.source, d.reason, c.Key)
 	})
 }
 

@@ -6,37 +6,37 @@ import (
 	"slices"
 	"strings"
 
-	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/corrections"
 	"github.com/stemedb/stemedb/frontend/forgetting"
 	"github.com/stemedb/stemedb/internal/prose"
 )
 
 const (
 	corrected = "Corrected in the console"
-	// Source is that of a corrected value. The agent's own source has not said it.
+	// Source is that of a corrected value. The agent's own source has not said it. A value of a list keeps that
+	// source all the same, so that it stays in the list.
 	Source = "Correction in the console"
 )
 
 // Correction says what Editor.Correct has done besides replacing the memory.
 type Correction struct {
-	// Dropped are the claims with other values that it has withdrawn.
-	Dropped []v1.Assertion
-	// Period is the one that the new value has kept.
-	Period corrections.Period
+	// Dropped are the other values that it has withdrawn.
+	Dropped []assertion.ObjectValue
+	// Periods are those that the new value has kept.
+	Periods []string
 	// Opposed says that other claims stand against the new value, which no decision upholds because of its period.
 	Opposed bool
 }
 
-// Correct puts a value, or another text for a passage, in the place of the memory.
-func (e *Editor) Correct(ctx context.Context, value assertion.ObjectValue) (Correction, error) {
+// Correct puts a value, or another text for a passage, in the place of the memory. If that is a denial, the
+// value is denied too, unless affirms says that it holds.
+func (e *Editor) Correct(ctx context.Context, value assertion.ObjectValue, affirms bool) (Correction, error) {
 	if assertion.IsPassage(e.Memory.Predicate) {
 		dropped, err := e.correctPassage(ctx, value)
 		return Correction{Dropped: dropped}, err
 	}
-	return e.correctValue(ctx, value)
+	return e.correctValue(ctx, value, affirms)
 }
 
 // draft begins the correction. It names what it corrects, so that going back to an earlier value is a new claim.
@@ -51,7 +51,7 @@ func (e *Editor) draft(value assertion.ObjectValue, fields map[string]json.RawMe
 
 // correctPassage keeps the passage's place in its text. Extracted claims go unless their quotation
 // is still there. What those had updated stays outdated, since the new words may update it too.
-func (e *Editor) correctPassage(ctx context.Context, text assertion.ObjectValue) (dropped []v1.Assertion, _ error) {
+func (e *Editor) correctPassage(ctx context.Context, text assertion.ObjectValue) (dropped []assertion.ObjectValue, _ error) {
 	m := e.Memory
 	claim, err := e.draft(text, metadata(m)).SourceHash(m.SourceHash, m.SourceClass).At(m.Timestamp).Build()
 	if err != nil {
@@ -73,7 +73,7 @@ func (e *Editor) correctPassage(ctx context.Context, text assertion.ObjectValue)
 			copies = append(copies, h)
 		case strings.TrimSpace(quote) == "" || words.Locate(quote) == nil:
 			unfounded = append(unfounded, h)
-			dropped = append(dropped, found.Assertion)
+			dropped = append(dropped, found.Object)
 		}
 	}
 	if err := e.replace(ctx, claim, copies); err != nil {

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/display"
 	"github.com/stemedb/stemedb/internal/series"
 )
@@ -18,8 +18,8 @@ const (
 // String tells a person what a correction has done besides. It is empty if there is nothing to tell.
 func (c Correction) String() string {
 	text := droppedText(c.Dropped)
-	if period := c.Period.String(); period != "" {
-		text += " It keeps the period of what it replaces (" + period + ")."
+	if len(c.Periods) > 0 {
+		text += " It keeps the period of what it replaces (" + strings.Join(c.Periods, ", and ") + ")."
 	}
 	if c.Opposed {
 		text += " Other claims stand against it. The question was not settled, because a decision would outlast that period."
@@ -27,13 +27,13 @@ func (c Correction) String() string {
 	return strings.TrimSpace(text)
 }
 
-// droppedText names the values of some claims. It is empty if there are none.
-func droppedText(dropped []v1.Assertion) string {
+// droppedText names some values. It is empty if there are none.
+func droppedText(dropped []assertion.ObjectValue) string {
 	var named []string
 	seen := map[string]bool{}
 	size := 0
-	for _, claim := range dropped {
-		text := display.Value(claim.Object)
+	for _, value := range dropped {
+		text := display.Value(value)
 		if seen[text] {
 			continue
 		}

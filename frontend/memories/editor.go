@@ -101,7 +101,7 @@ func (e *Editor) retract(ctx context.Context, reason string, claims []assertion.
 // replace signs a claim and stores it in place of others. The first of these go in the same instant.
 func (e *Editor) replace(ctx context.Context, claim *assertion.Assertion, others []assertion.Hash) error {
 	claim.Sign(e.key, e.now)
-	stored, err := e.api.CorrectClaim(client.Vouch(ctx), e.key, claim, "", corrected, others...)
+	stored, err := e.api.ReplaceClaims(client.Vouch(ctx), e.key, claim, "", corrected, others...)
 	switch {
 	case err != nil:
 		return err

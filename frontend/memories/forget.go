@@ -14,11 +14,20 @@ const forgotten = "Forgotten in the console"
 
 // Forget retracts the memory: a passage with the claims that were extracted from it, or a value as
 // often as its agent has stated it. It reports whether another claim or a text still says the same.
-func (e *Editor) Forget(ctx context.Context) (saidElsewhere bool, _ error) {
+// With earlierToo, the agent's previous values go first, since they would count again.
+func (e *Editor) Forget(ctx context.Context, earlierToo bool) (saidElsewhere bool, _ error) {
 	requests, err := e.requests(ctx)
 	if err != nil {
 		return false, err
 	}
+	if earlierToo {
+		earlier, err := e.previousValues(ctx)
+		if err != nil {
+			return false, err
+		}
+		requests = append(earlier, requests...)
+	}
+
 	var others []v1.StillStated
 	var retracted []assertion.Hash
 	for _, request := range requests { // each plan is made after the one before has been carried out
@@ -46,6 +55,20 @@ func (e *Editor) Forget(ctx context.Context) (saidElsewhere bool, _ error) {
 	}
 	stays := func(o v1.StillStated) bool { return !slices.Contains(retracted, o.Hash) }
 	return saidElsewhere || slices.ContainsFunc(others, stays), nil
+}
+
+// previousValues returns a request to forget each value that the answer lists as an earlier one.
+func (e *Editor) previousValues(ctx context.Context) (requests []v1.ForgetRequest, _ error) {
+	answer, err := e.api.Answer(ctx, e.question())
+	if err != nil {
+		return nil, err
+	}
+
+	m := e.Memory
+	for _, old := range answer.Previously {
+		requests = append(requests, v1.ForgetRequest{AgentID: m.Signatures[0].AgentID, Subject: m.Subject, Predicate: m.Predicate, Value: &old.Value})
+	}
+	return requests, nil
 }
 
 // undecide takes the value out of a decision, which would keep it in the answer.

@@ -15,9 +15,7 @@ type When int
 const (
 	// Never is for a dated claim, which keeps its hash.
 	Never When = iota
-	// IfWithdrawn is for a dated correction, which may go back to a claim that was retracted or replaced.
-	IfWithdrawn
-	// IfOutdated is for an undated claim, which is its author's last word. It includes IfWithdrawn.
+	// IfOutdated is for an undated claim, which is its author's last word.
 	IfOutdated
 )
 
@@ -39,7 +37,7 @@ func Store(claim *assertion.Assertion, when When, keys []assertion.PrivateKey, s
 		}
 
 		claim.Signatures = nil
-		if stored.WhyNot != nil && when == IfOutdated {
+		if stored.WhyNot != nil {
 			claim.Timestamp = max(claim.Timestamp, stored.WhyNot.WinsAt)
 		}
 		if err := claim.MarkEvent(newEvent()); err != nil {
@@ -53,14 +51,7 @@ func (when When) applies(stored *v1.AssertResponse) bool {
 	withdrawn := stored.Hint != "" || why != nil && why.Reason == v1.ReasonRetracted
 	outdated := why != nil && why.WinsAt > 0
 
-	switch when {
-	case IfWithdrawn:
-		return withdrawn
-	case IfOutdated:
-		return withdrawn || outdated
-	default:
-		return false
-	}
+	return when == IfOutdated && (withdrawn || outdated)
 }
 
 func newEvent() string {

@@ -27,7 +27,6 @@ func TestStore(t *testing.T) {
 		"withdrawn, and a slow clock": {IfOutdated, responses{withdrawn, slow}, 3, 105},
 		"always overtaken":            {IfOutdated, responses{slow, slow, slow, slow}, 3, 105},
 		"another signer":              {IfOutdated, responses{because(v1.ReasonOtherSigner, 0)}, 1, 100},
-		"a dated correction back":     {IfWithdrawn, responses{withdrawn, slow}, 2, 100},
 		"a dated claim":               {Never, responses{withdrawn}, 1, 100},
 	} {
 		claim, err := client.NewClaim("gate", "state", assertion.Text("open")).Source("desk", assertion.Expert).At(100).Build()

@@ -319,6 +319,9 @@ func (w wording) replacedBy(old assertion.Hash, values []v1.AnswerValue) (replac
 		if err != nil {
 			return false, err
 		}
+		if successor != nil && v1.Corrects(&successor.Assertion) { // the old value was never true
+			return false, nil
+		}
 		replaced = replaced || successor != nil && slices.ContainsFunc(values, func(v v1.AnswerValue) bool { return v.Value == successor.Object })
 	}
 	return replaced, nil

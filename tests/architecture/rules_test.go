@@ -40,7 +40,7 @@ var replication = []string{"fsm", "transport", "sync"}
 
 // features lists the folders of what is built on top of the claims. Replication must not depend on any of them.
 var features = map[string][]string{
-	"the memory": {"query/recall", "query/texts", "internal/chat", "internal/extracted", "frontend/memories", "frontend/corrections", "frontend/forgetting"},
+	"the memory": {"query/recall", "query/texts", "internal/chat", "internal/extracted", "frontend/memories", "query/corrections", "frontend/forgetting"},
 	"tables":     {"query/table", "internal/sheet", "frontend/importer"},
 	"search":     {"index/search", "query/find"},
 	"review":     {"query/review", "query/disputes", "frontend/settling"},

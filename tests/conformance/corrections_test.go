@@ -24,6 +24,7 @@ type correctionStep struct {
 	Of, Set, Answer []string
 	Replaced        []string
 	Day             uint64
+	Undated         bool
 	Status          v1.Status
 	Kept            int
 }
@@ -60,6 +61,9 @@ func (c corrections) play(t *testing.T, db *client.Client) {
 
 func (s correctionStep) take(t *testing.T, db *client.Client, q client.Query, hashes map[string]assertion.Hash) (*v1.AssertResponse, error) {
 	key, date := claimtest.Key("painter"), 1_700_000_000+86_400*s.Day
+	if s.Undated {
+		date = uint64(time.Now().Unix())
+	}
 	var targets []assertion.Hash
 	for _, name := range s.Of {
 		targets = append(targets, hashes[name])

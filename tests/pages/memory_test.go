@@ -150,8 +150,28 @@ func (b *browser) editValues() {
 	b.answers("Bo", "city", "Graz single_source")
 
 	b.edit("correct", b.remember("ada", "Bo", "allergy", "a call", text("nuts"), text("soy")), "egg")
-	b.edit("forget", b.answers("Bo", "allergy", "egg, soy settled"), "")
-	b.answers("Bo", "allergy", "soy settled")
+	b.edit("forget", b.answers("Bo", "allergy", "egg, soy single_source"), "")
+	b.answers("Bo", "allergy", "soy single_source")
+
+	// The agent's next list replaces a corrected one.
+	b.edit("correct", b.remember("ada", "Bo", "pets", "a call", text("kat"), text("dog")), "cat")
+	b.answers("Bo", "pets", "cat, dog single_source")
+	b.remember("ada", "Bo", "pets", "a call", text("fish"))
+	b.answers("Bo", "pets", "fish single_source")
+
+	b.remember("ada", "Bo", "home", "a call", text("Graz"))
+	moved := b.remember("ada", "Bo", "home", "a call", text("Porto"))
+	b.open("/console/memory?scope=/").shows("Graz may count again")
+	b.send(http.MethodPost, "/console/forget", url.Values{"back": {"/console/memory"}, "hash": {moved.String()}, "earlier": {"on"}}.Encode())
+	b.answers("Bo", "home", "none")
+
+	denial := b.state("ada", draft("Bo", "eats", text("pork"), "a call").Metadata(map[string]any{assertion.MetaDenies: true}))
+	b.edit("correct", denial, "pork").shows("nothing was changed")
+	b.edit("correct", denial, "beef")
+	b.answers("Bo", "eats", "not beef single_source")
+
+	b.edit("correct", b.remember("ada", "Bo", "name", "a call", text("Bo\u200fb")), "Bo[U+200F]bby")
+	b.answers("Bo", "name", "Bo\u200fbby single_source")
 
 	// The same requests over the network overrule nobody.
 	other := b.remember("ada", "Bo", "car", "a call", text("van"))

@@ -25,6 +25,8 @@ type statement struct {
 	row
 	hashes    []assertion.Hash
 	retracted bool
+	// corrects says that it has its date and period from the statement that it has corrected, and is no row of a job.
+	corrects bool
 }
 
 // The periods of rows are past, present or announced.
@@ -112,7 +114,7 @@ func (m *writerModel) set(do, source string, rows ...row) error {
 
 // record adds a row to the model, and checks its result. later are the rows that follow it in its call.
 func (m *writerModel) record(source string, r row, got result, later ...row) error {
-	earlier := slices.IndexFunc(m.stated[source], func(s *statement) bool { return r.Timestamp != 0 && reflect.DeepEqual(s.row, r) })
+	earlier := slices.IndexFunc(m.stated[source], func(s *statement) bool { return r.Timestamp != 0 && !s.corrects && reflect.DeepEqual(s.row, r) })
 	if earlier < 0 {
 		m.stated[source] = append(m.stated[source], &statement{row: r, hashes: got.Hashes})
 	} else if got.Status != v1.StatusExists || !slices.Equal(got.Hashes, m.stated[source][earlier].hashes) {
@@ -139,7 +141,7 @@ func (m *writerModel) record(source string, r row, got result, later ...row) err
 func (m *writerModel) rerun(source string) error {
 	rows := []row{}
 	for _, s := range m.stated[source] {
-		if s.Timestamp != 0 {
+		if s.Timestamp != 0 && !s.corrects {
 			rows = append(rows, s.row)
 		}
 	}
@@ -207,6 +209,7 @@ func (m *writerModel) correct(source string, s *statement) error {
 		return nil
 	}
 	m.withdraw(source, s)
-	m.stated[source] = append(m.stated[source], &statement{row: r, hashes: []assertion.Hash{results[0].Hash}})
+	r.Timestamp, r.ValidFrom, r.ValidUntil = s.Timestamp, s.ValidFrom, s.ValidUntil
+	m.stated[source] = append(m.stated[source], &statement{row: r, hashes: []assertion.Hash{results[0].Hash}, corrects: true})
 	return nil
 }

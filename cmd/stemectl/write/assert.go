@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -73,17 +74,19 @@ signing key that signed the original, or an admin API key.`,
 				again = restate.IfOutdated
 			}
 			summary := &assertSummary{claim: claim, isOwnWord: ownWord, isDated: f.timestamp != "", corrected: shell.Hashes(corrects), where: a.Where()}
+			store := func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
+				if len(corrects) > 0 {
+					req := v1.CorrectRequest{Corrects: summary.corrected, Dated: new(again == restate.Never)}
+					return correct(ctx, c, req, summary, reason, keys)
+				}
+				return restate.Store(claim, again, keys, func() (*v1.AssertResponse, error) { return c.AssertWithSource(ctx, claim, summary.source) })
+			}
 			var answer *v1.Answer
 			err = storeAndPrint(a, cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
 				if f.file == "" {
 					summary.source = f.source
 				}
-				stored, err := restate.Store(claim, again, keys, func() (*v1.AssertResponse, error) {
-					if len(corrects) == 0 {
-						return c.AssertWithSource(ctx, claim, summary.source)
-					}
-					return c.CorrectClaim(ctx, keys[0], claim, summary.source, reason, summary.corrected...)
-				})
+				stored, err := store(ctx, c)
 				if err != nil {
 					return nil, err
 				}
@@ -111,11 +114,23 @@ signing key that signed the original, or an admin API key.`,
 	f.add(cmd)
 	cmd.Flags().BoolVar(&adopt, "adopt", false, shell.AdoptUsage)
 	cmd.MarkFlagsMutuallyExclusive("adopt", "file")
-	cmd.Flags().StringSliceVar(&corrects, "corrects", nil, "hashes of your earlier claims that this one replaces")
+	cmd.Flags().StringSliceVar(&corrects, "corrects", nil, "hashes of your earlier claims whose place this one takes, with their date and period")
 	shell.HashFlag(cmd, v1.HashOfClaim, "corrects")
 	cmd.Flags().StringVar(&reason, "reason", "", "why the earlier claims are replaced (with --corrects)")
 	cmd.Flags().StringSliceVar(&keyFiles, "key", nil, shell.KeyUsage+"; repeat it to sign with several")
 	return cmd
+}
+
+// correct stores the claim of a summary in the place of others, and notes there if it has taken an earlier day from them.
+func correct(ctx context.Context, c *client.Client, req v1.CorrectRequest, summary *assertSummary, reason string, keys []assertion.PrivateKey) (*v1.AssertResponse, error) {
+	today := shell.Day(summary.claim.Timestamp)
+	for _, key := range keys {
+		summary.claim.Sign(key, uint64(time.Now().Unix()))
+	}
+
+	stored, err := c.CorrectAs(ctx, req, summary.claim, summary.source, reason, keys...)
+	summary.isDated = summary.isDated || shell.Day(summary.claim.Timestamp) != today
+	return stored, err
 }
 
 // rival is a claim with another value from another source, as it is printed.

@@ -31,7 +31,9 @@ def test_corrections(case: dict[str, Any], db: Client, key: Key, name: str) -> N
                 hashes.update(zip(step["set"], written["hashes"], strict=True))
                 return written
 
-        claim = Claim(name, predicate, step["value"], "paint log", timestamp=date)
+        claim = Claim(name, predicate, step["value"], "paint log")
+        if not step.get("undated"):
+            claim = Claim(name, predicate, step["value"], "paint log", timestamp=date)
         if step["do"] == "assert":
             return db.assert_claim(claim.sign(key))
         return db.correct(claim, targets, key)

@@ -72,8 +72,9 @@ export class Client {
   }
 
   /**
-   * Stores a claim in place of up to 16 earlier ones of the same agent, all at once. If it cannot count, they stay, and
-   * `kept` lists them. Going back to a claim that was withdrawn stores a new one, so take its `hash` from the result.
+   * Stores a claim in the place of earlier ones of the same agent, of which up to 16 go at once. It takes their period
+   * unless it has one, and their date unless its own is more than five minutes old, so take its `hash` from the result.
+   * If it cannot count, they stay, and `kept` lists them.
    */
   async correct(
     key: Signer,
@@ -84,7 +85,7 @@ export class Client {
     const targets = [];
     for (const hash of [corrects].flat()) targets.push(await this.expandHash(hash, options));
 
-    const result = await correct(this, { key, claim, targets, reason }, options);
+    const result = await correct(this, { key, claim, targets, reason }, {}, options);
     this.#transport.warnings.note(result, options);
     return result;
   }

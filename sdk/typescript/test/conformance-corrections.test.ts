@@ -12,6 +12,7 @@ interface Step {
   value: string;
   set: string[];
   day?: number;
+  undated?: boolean;
   of?: string[];
   as?: string;
   answer: string[];
@@ -31,7 +32,7 @@ async function take(
   predicate: string,
   hashes: Map<unknown, string>,
 ): Promise<{ status: string; hash: string; kept?: string[]; replaced?: { object: { value: unknown } }[] }> {
-  const timestamp = 1_700_000_000 + 86_400 * (step.day ?? 0);
+  const timestamp = step.undated ? undefined : 1_700_000_000 + 86_400 * (step.day ?? 0);
   const targets = (step.of ?? []).map((name) => hashes.get(name) ?? "");
   if (step.do === "retract" || step.do === "restore") return db[step.do](key, targets[0] ?? "");
   if (step.do === "set") {

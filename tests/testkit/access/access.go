@@ -67,6 +67,7 @@ func Expected() map[string]auth.Access {
 		"POST /v1/assert/prepare":        auth.Read, // stores nothing
 		"POST /v1/texts/prepare":         auth.Read,
 		"POST /v1/texts/extract":         auth.Read,
+		"POST /v1/correct/prepare":       auth.Read,
 		"POST /v1/forget/prepare":        auth.Read,
 
 		"POST /v1/assert":             auth.Write,

@@ -4,7 +4,7 @@ import logging
 from dataclasses import dataclass
 from typing import Any, cast
 
-from . import types
+from . import _correction, types
 from ._models import _Asker, _CutOffError
 from ._prepare import _prepare
 from ._scope import Scope
@@ -15,7 +15,6 @@ from .entries import Vote
 from .forgetting import _Plan
 from .keys import Key
 
-_MAX_CORRECTED = 16  # by one request
 _ATTEMPTS = 2
 _ASKED_TO_FORGET = "a person asked to forget it"  # nodes rely on these words
 _log = logging.getLogger("stemedb")
@@ -110,11 +109,10 @@ class _Extraction:
         if not replaces and claim.hash in (each.hash for each in result.claims):
             return  # the second reply has repeated it
         subject = self.scope.shown_name(claim.subject)
-        stored = await self.client.correct(claim, replaces[:_MAX_CORRECTED], self.key)
+        stored = await _correction.correct(self.client, claim, replaces, self.key, "", update=True)
+        self.client._cluster.warnings.note(stored.get("why_not"), stored.get("warnings", ()))
         if stored["status"] == "quarantined" or stored.get("kept"):
             replaces = []
-        for start in range(_MAX_CORRECTED, len(replaces), _MAX_CORRECTED):
-            await self.client.correct(claim, replaces[start : start + _MAX_CORRECTED], self.key)
         _note_findings(f"the claim on {subject!r} {claim.predicate!r}", stored, result)
         metadata = content["source_metadata"]
         result.claims.append(

@@ -10,10 +10,10 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from . import types
+from ._question_names import QuestionNames, hash_of
 from ._scope import Scope
-from .claim import Claim
 from .client import AsyncClient
-from .errors import InvalidError, VerificationError
+from .errors import VerificationError
 from .facts import _PASSAGE
 
 _FAULTY = "the node's plan for forgetting is faulty, so nothing was signed"
@@ -29,9 +29,10 @@ class Checker:
     client: AsyncClient
     scope: Scope
     request: Mapping[str, Any]
-    # The names for which aliases were read, with those aliases.
-    _subjects: dict[str, list[str]] = field(default_factory=dict)
-    _predicates: dict[str, list[str]] = field(default_factory=dict)
+    _names: QuestionNames = field(init=False)
+
+    def __post_init__(self) -> None:
+        self._names = QuestionNames(self.client)
 
     async def check(self, page: types.ForgetResponse) -> None:
         """Raise VerificationError unless every record of a page may be signed."""
@@ -46,7 +47,7 @@ class Checker:
 
     async def _problem(self, record: Mapping[str, Any]) -> str:
         claim, replacement = record["claim"], record.get("replacement")
-        if _hash(claim) != record["superseded"]:
+        if hash_of(claim) != record["superseded"]:
             return "shows another claim"
         if abs(record["timestamp"] - time.time()) > _MAX_CLOCK_DIFFERENCE:
             return "is dated more than a day from now; check the clocks here and on the node"
@@ -68,14 +69,14 @@ class Checker:
                 metadata = claim.get("source_metadata") or {}
                 return record["type"] == "Retracts" and "stemedb:message" in metadata
             question = (self.request["subject"], self.request["predicate"])
-            return await self._is_on_question(claim, *question)
+            return await self._names.is_on(claim, *question)
         if record["type"] != "Retracts":
             if cause is None or not self._is_of_text(cause):
                 return False
-            return await self._is_on_question(claim, cause["subject"], cause["predicate"])
+            return await self._names.is_on(claim, cause["subject"], cause["predicate"])
         if "subject" in self.request and not self._is_of_message(claim):
             subject, predicate = self.request["subject"], self.request["predicate"]
-            return await self._is_on_question(claim, subject, predicate)
+            return await self._names.is_on(claim, subject, predicate)
         return "all" in self.request or self._is_of_text(claim)
 
     def _is_of_text(self, claim: Mapping[str, Any]) -> bool:
@@ -96,26 +97,6 @@ class Checker:
                 return first <= int(place[2]) <= last
         return False
 
-    async def _is_on_question(self, claim: Mapping[str, Any], subject: str, predicate: str) -> bool:
-        """Another name must be an alias that ordinary reads follow too."""
-        if claim["subject"] != subject and subject not in self._subjects:
-            answer = await self.client.skeptic(subject, predicate, limit=1)
-            self._subjects[subject] = answer["explanation"].get("aliases", [])
-        if claim["predicate"] != predicate and predicate not in self._predicates:
-            known = await self.client.request("GET", "/v1/predicates", name=predicate)
-            description = known["predicates"][0].get("description", {"name": predicate})
-            self._predicates[predicate] = [description["name"], *description.get("aliases", ())]
-        subjects = [subject, *self._subjects.get(subject, ())]
-        predicates = [predicate, *self._predicates.get(predicate, ())]
-        return claim["subject"] in subjects and claim["predicate"] in predicates
-
-
-def _hash(claim: Mapping[str, Any]) -> str | None:
-    try:
-        return Claim.from_json(claim).hash
-    except InvalidError:
-        return None
-
 
 def _only_lacks_period(replacement: Mapping[str, Any], old: Mapping[str, Any]) -> bool:
     """Whether a replacement is the old claim without its period of validity.
@@ -128,5 +109,5 @@ def _only_lacks_period(replacement: Mapping[str, Any], old: Mapping[str, Any]) -
     again = (replacement.get("source_metadata") or {}).get("again")
     if isinstance(again, int):
         metadata["again"] = again
-    expected = _hash({**old, "source_metadata": metadata})
-    return not replacement.get("signatures") and _hash(replacement) == expected
+    expected = hash_of({**old, "source_metadata": metadata})
+    return not replacement.get("signatures") and hash_of(replacement) == expected

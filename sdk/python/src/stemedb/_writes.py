@@ -32,14 +32,14 @@ class Writes(Reads):
     async def correct(
         self, claim: Claim, corrects: str | Sequence[str], key: Key, reason: str = ""
     ) -> AssertResponse:
-        """Sign and store a claim that replaces up to 16 of yours, all at once.
+        """Sign and store a claim in the place of some of yours. Up to 16 go at once.
 
-        If it cannot count, they stay, and `kept` lists them. Going back to a claim that was
-        withdrawn stores a new one, so take its `hash` from the result.
+        It takes their date and their period unless it has its own, so take its `hash` from the
+        result. If it cannot count, they stay, and `kept` lists them.
         """
         given = [corrects] if isinstance(corrects, str) else corrects
         targets = [await self.expand_hash(old) for old in given]
-        result = await _correction.correct(self, claim, targets, key, reason)
+        result = await _correction.correct(self, claim, targets, key, reason, dated=claim._dated)
         self._cluster.warnings.note(result.get("why_not"), result.get("warnings", ()))
         return result
 

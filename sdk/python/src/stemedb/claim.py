@@ -104,6 +104,7 @@ class Claim:
         _move_qualifiers_to_metadata(fields)
         _normalize_options(fields)
         self._fields = fields
+        self._dated = options.get("timestamp") is not None
         self._content = _encode(fields)
         self._signatures: tuple[Signature, ...] = ()
 

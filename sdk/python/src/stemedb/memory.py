@@ -6,14 +6,12 @@ from contextlib import suppress
 from datetime import datetime
 from typing import Any, ClassVar, Literal, NamedTuple, Self, Unpack, cast
 
-from . import _lists, types
+from . import _correction, _lists, types
 from ._forget_recalled import selections
 from ._introduction import Introduction
 from ._io import blocking
 from ._last_word import LastWord
 from ._models import _asker
-from ._own_claims import OwnClaims
-from ._own_claims import claims_on as _claims_on
 from ._scope import Scope
 from .chains import Followed, _followed
 from .claim import Claim, ClaimOptions
@@ -32,6 +30,7 @@ _NOTHING_REPLACED = (
     "this replaced nothing: the agent's key has no other claim on the question, "
     "and the claims of other keys stay"
 )
+_INHERITED = ("source_class", "confidence", "denies")
 _PERIOD_KEPT = (
     "this keeps the period of what it replaces ({}); "
     "for another one, give valid_from or valid_until"
@@ -178,41 +177,56 @@ class AsyncMemory:
     ) -> Remembered:
         """Replace everything that this agent has said on the question, also with earlier keys.
 
-        With `replaces`, only that value goes, and the rest of its list stays. `notes` names the
-        values that were dropped. If there was nothing to replace, the value is stored all the same.
+        With `replaces`, only that value goes. The new one takes its date and its place in a list,
+        and is denied if that was. `notes` names the values that were dropped.
+        If there was nothing to replace, the value is stored all the same.
         Class and confidence default to those of the agent's last claim from this source.
         Unless you give a period, that of the replaced value is kept, and one that has ended only
         with `replaces`. A correction that cannot count withdraws nothing.
         """
         names = await self._names(subject, predicate, source)
-        self._claims(names, value, options)  # refuses invalid input
+        given = self._claims(names, value, options)
         await self._check_new_key()
-        own = await OwnClaims.read(self._inside, self._scope, names.question, self.key.agent_id)
 
         dated = options.get("timestamp") is not None
-        if not dated and own.targets:
-            options["timestamp"] = max(int(time.time()), own.targets[0]["timestamp"])
+        stated = {**options.get("source_metadata", {}), **options}
+        left_open = [name for name in _INHERITED if stated.get(name) is None]
+        choices: dict[str, object] = {"dated": dated, "inherit": left_open}
         if replaces is not None:
-            joined = await own.narrow_to(replaces, names.source)
-            options["source_metadata"] = {**joined, **options.get("source_metadata", {})}
-        given = cast(ClaimOptions, {k: v for k, v in options.items() if v is not None})
-        options = {**await own.inherited(names.source), **given}
+            choices["replaces"] = [object_of(self._scope.stored_value(replaces))]
+        plan = await _correction.plan(self._inside, self.key, given, **choices)
+        if replaces is not None and not plan.claims:
+            current = ", ".join(self._statements(plan.response.get("current", ()))) or "none"
+            detail = f"{_show(replaces)} is not one of the agent's current values: {current}"
+            raise InvalidError("object_invalid", "replaces", detail)
 
-        claims, periods = own.keep_periods(self._claims(names, value, options))
-        claims = [own.spare(each) for each in claims]
-        listed = isinstance(value, list | tuple) or len(claims) > 1
-        targets = [old["hash"] for old in own.targets]
-        word = LastWord(self._inside, self.key, claims, listed, dated, targets, reason)
+        listed = isinstance(value, list | tuple) or len(plan.claims) > 1
+        targets = plan.targets
+        word = LastWord(self._inside, self.key, plan.claims, listed, dated, targets, reason)
         answer = await word.store()
 
         kept = targets if answer["status"] == "quarantined" else answer.get("kept", [])
-        if dropped := own.dropped(claims, kept):
+        again = self._statements({"claim": each._fields} for each in plan.claims)
+        gone = self._statements(c for c in plan.response["withdrawn"] if c["hash"] not in kept)
+        if dropped := [text for text in gone if text not in again]:
             names.notes.append(f"this replaces {', '.join(dropped)}")
-        if periods:
+        if periods := plan.response.get("periods"):
             names.notes.append(_PERIOD_KEPT.format(", and ".join(periods)))
         if not targets:
             names.notes.append(_NOTHING_REPLACED)
         return await self._remembered(answer, names, named=set(targets) - set(kept))
+
+    def _statements(self, planned: Iterable[Mapping[str, Any]]) -> list[str]:
+        """Put what the claims in a plan state into words, each once."""
+        texts = []
+        for each in planned:
+            marks = each["claim"].get("source_metadata") or {}
+            text = _show(self._scope.shown_value(each["claim"]["object"]))
+            for word in ("from", "until"):
+                if bound := marks.get(f"valid_{word}"):
+                    text += f" {word} {_show(bound)}"
+            texts.append(f"not {text}" if marks.get("denies") is True else text)
+        return list(dict.fromkeys(texts))
 
     async def remember_text(
         self,
@@ -350,7 +364,9 @@ class AsyncMemory:
         answer = await self._inside.answer(*question, **self._scope.reading)
         reading: Read = {**self._scope.reading, "limit": limit}
         values = (await self._inside.skeptic(*question, **reading))["claims"]
-        claims = await _claims_on(self._inside, question, reading)
+        # Without a lens, a name that ends in * would be a prefix.
+        lens = "default" if question[0].endswith("*") else None
+        claims = (await self._inside.query(*question, lens=lens, **reading))["assertions"]
         return _explanation(self._scope, answer, values, claims, notes)
 
     async def follow(self, subject: str, *path: str, **options: Unpack[Read]) -> Followed:

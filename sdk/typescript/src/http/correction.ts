@@ -1,68 +1,104 @@
-// Storing a claim in place of others.
-import { ApiError } from "../errors.js";
+// Checking the node's plan for a correction, and storing a claim in place of others.
+import type { Client } from "../client.js";
+import { VerificationError } from "../errors.js";
 import { encodeClaim, type SignedClaim } from "../signing/claim.js";
 import type { Signer } from "../signing/key.js";
-import { cosign, signSupersession } from "../signing/sign.js";
-import type { Query, Schemas } from "../types.js";
+import { cosign, signSupersession, unixSeconds } from "../signing/sign.js";
+import type { Schemas } from "../types.js";
+import { hashOf, QuestionNames } from "./question-names.js";
 import type { CallOptions } from "./transport.js";
 
 /** A claim with the name of its source, which is sent but not signed. */
 export type NamedClaim = SignedClaim & { source?: string };
 
 type Stored = Schemas["AssertResponse"];
-
-/** The methods of the client that a correction calls. */
-interface Client {
-  assert(claim: SignedClaim, options?: CallOptions): Promise<Stored>;
-  get(hash: string, query: undefined, options: CallOptions): Promise<Schemas["AssertionDetail"]>;
-  all(query: Query<"/v1/query">, options: CallOptions): AsyncIterable<Schemas["Assertion"]>;
-}
+type Change = Schemas["PlannedClaim"];
+type Choices = Omit<Schemas["CorrectRequest"], "agent_id" | "claims">;
 
 interface Correction {
   key: Signer;
   claim: NamedClaim;
   targets: readonly string[];
   reason?: string;
+  /** Whether the targets were wrong. They then go as of the claim's own date, so that no earlier day has both. */
+  wasWrong?: boolean;
 }
 
-// Marks in source_metadata
-export const EVENT = "stemedb:event";
-export const COMPLETE = "stemedb:complete";
-export const LIST = "stemedb:list";
-
-export function hashOf({ source: _name, ...signed }: NamedClaim): string {
-  return encodeClaim(signed).hash;
+/** A plan that has been checked: the signed claims, and the hashes of those to withdraw. */
+interface Plan {
+  claims: NamedClaim[];
+  targets: string[];
+  response: Schemas["CorrectResponse"];
 }
 
-/** Sends a correction, and signs it anew if it goes back to a claim that was stored before. */
-export async function correct(client: Client, correction: Correction, options: CallOptions): Promise<Stored> {
-  const { key } = correction;
-  const [target] = correction.targets;
-  const cosigned = correction.claim.signatures.some(({ agent_id }) => agent_id !== key.agentId);
-  if (!target || cosigned) return sendCorrection(client, correction, options);
+const EVENT = "stemedb:event";
+const MARKS = [EVENT, "stemedb:list", "stemedb:complete", "stemedb:corrects"];
+const PERIOD = ["valid_from", "valid_until"];
+const MAX_CORRECTED_AT_ONCE = 16;
+/** How far a planned date may be ahead of this machine's clock. */
+const MAX_AHEAD = 24 * 60 * 60;
+const FAULTY = "the node's plan for the correction is faulty, so nothing was signed";
 
-  const claim = await takePlace(client, correction, target, options);
-  const result = await sendCorrection(client, { ...correction, claim }, options);
-  if (!(await goesBack(client, claim, target, result, options))) return result;
-
-  // The mark follows from the call, so that repeating it stores no further claim.
-  const marked = await withEvent(key, claim, target.slice(0, 16));
-  return sendCorrection(client, { ...correction, claim: marked }, options);
-}
-
-/** Sends one request, and logs no warning. */
-export async function sendCorrection(
+/** @throws VerificationError if the node's plan changes what the choices do not leave open */
+export async function planCorrection(
   client: Client,
-  { key, claim, targets, reason }: Correction,
+  key: Signer,
+  given: readonly NamedClaim[],
+  choices: Choices,
   options?: CallOptions,
-): Promise<Stored> {
-  const by = hashOf(claim);
-  const supersessions = [];
-  for (const superseded of targets) {
-    supersessions.push(await signSupersession(key, { superseded, by, type: "Replaces", reason }));
+): Promise<Plan> {
+  const unsigned = given.map(({ source: _name, ...claim }) => ({ ...claim, signatures: [] }));
+  const body = { ...choices, agent_id: key.agentId, claims: unsigned };
+  const response = await client.request("post", "/v1/correct/prepare", { ...options, body });
+
+  const nothingFound = choices.replaces && response.claims.length + response.withdrawn.length === 0;
+  if (!nothingFound && !given.every((_, i) => response.claims.some(({ of }) => of === i))) {
+    throw new VerificationError(`${FAULTY}: it leaves out a value`);
   }
-  const body = targets.length > 0 ? { ...claim, supersessions } : claim;
-  return client.assert(body, { ...options, warn: false });
+  for (const change of response.claims) {
+    const problem = problemOf(given[change.of], change, choices);
+    if (problem) throw new VerificationError(`${FAULTY}: it changes ${problem}`);
+  }
+  await checkWithdrawn(client, given[0] as NamedClaim, choices, response.withdrawn);
+
+  const claims: NamedClaim[] = [];
+  for (const { of, marks, ...fields } of response.claims) {
+    claims.push(await withMarks(key, { ...(given[of] as NamedClaim), ...fields }, marks));
+  }
+  return { claims, targets: response.withdrawn.map(({ hash }) => hash), response };
+}
+
+function problemOf(given: NamedClaim | undefined, change: Change, choices: Choices): string | undefined {
+  if (!given) return "a claim that was not given";
+  const { dated, update, inherit = [] } = choices;
+  for (const name of ["source_class", "confidence", "source_hash"] as const) {
+    if (change[name] !== given[name] && !inherit.includes(name)) return name;
+  }
+
+  const tooLate = change.timestamp > unixSeconds() + MAX_AHEAD;
+  if (change.timestamp !== given.timestamp && (dated || update || tooLate)) return "the date";
+
+  const allowed = [...MARKS, ...inherit.filter((name) => name === "denies")];
+  if (!update && !PERIOD.some((name) => given.source_metadata?.[name])) allowed.push(...PERIOD, "update");
+  const unexpected = Object.keys(change.marks ?? {}).find((name) => !allowed.includes(name));
+  return unexpected === undefined ? undefined : JSON.stringify(unexpected);
+}
+
+/** Only named claims may go. If none is named, they must be on the question. */
+async function checkWithdrawn(
+  client: Client,
+  given: NamedClaim,
+  { corrects }: Choices,
+  withdrawn: readonly Schemas["CorrectedClaim"][],
+): Promise<void> {
+  const names = new QuestionNames(client);
+  for (const { hash, claim } of withdrawn) {
+    const asked = corrects
+      ? corrects.includes(hash)
+      : claim && hashOf(claim) === hash && (await names.isOn(claim, given));
+    if (!asked)
+      throw new VerificationError(`${FAULTY}: the claim ${hash.slice(0, 12)} is not what was to be corrected`);
+  }
 }
 
 /** Signs a copy that a node takes for a new claim. */
@@ -70,83 +106,68 @@ export function withEvent(key: Signer, claim: NamedClaim, event: string, notBefo
   return withMarks(key, { ...claim, timestamp: Math.max(claim.timestamp, notBefore) }, { [EVENT]: event });
 }
 
-/** Signs a copy with further names in its metadata. */
-export async function withMarks(key: Signer, { source, ...claim }: NamedClaim, marks: object): Promise<NamedClaim> {
-  const source_metadata = { ...claim.source_metadata, ...marks };
-  return { ...(await cosign(key, { ...claim, source_metadata })), source };
+async function withMarks(key: Signer, { source, ...claim }: NamedClaim, marks?: object): Promise<NamedClaim> {
+  const marked = marks ? { ...claim, source_metadata: { ...claim.source_metadata, ...marks } } : claim;
+  return { ...(await cosign(key, marked)), source };
 }
 
-/**
- * Marks the correction of what a writer has set. If it replaces all of that, it is complete too, or else the values
- * from before would come back. If it replaces a part of a list, it joins the rest. If values were added since and none
- * can come back, it gets no mark, so that the added ones stay.
- */
-async function takePlace(
+/** Plans and stores the correction of named claims. One that other keys have signed cannot change. */
+export async function correct(
   client: Client,
-  { key, claim, targets }: Correction,
-  target: string,
-  options: CallOptions,
-): Promise<NamedClaim> {
-  if ([LIST, COMPLETE, "denies"].some((name) => claim.source_metadata?.[name])) return claim;
-  const old = await client.get(target, undefined, options).catch((error) => {
-    if (error instanceof ApiError && error.status === 404) return undefined; // the node will refuse the correction
-    throw error;
-  });
+  correction: Correction,
+  choices: Choices,
+  options?: CallOptions,
+): Promise<Stored> {
+  const { key, claim, targets } = correction;
+  const cosigned = claim.signatures.some(({ agent_id }) => agent_id !== key.agentId);
+  if (targets.length === 0 || cosigned) return replace(client, correction, options);
 
-  const { subject, predicate, source_hash } = claim;
-  if (old?.source_metadata?.[COMPLETE] !== true) return claim;
-  if (old.subject !== subject || old.predicate !== predicate || old.source_hash !== source_hash) return claim;
-
-  const mine = { subject, predicate, source_hash, agent_id: key.agentId, include: "superseded", aliases: false };
-  const marks = await marksInPlaceOf(old, client.all(mine, { ...options, warn: false }), targets);
-  return marks ? withMarks(key, claim, marks) : claim;
-}
-
-/** Chooses the marks by what the correction leaves of its signer's claims on the source, which come newest first. */
-async function marksInPlaceOf(
-  old: Schemas["AssertionDetail"],
-  claims: AsyncIterable<Schemas["Assertion"]>,
-  targets: readonly string[],
-): Promise<object | undefined> {
-  const list = old.source_metadata?.[LIST];
-  let passed = false;
-  let added = false;
-  let earlier = false;
-  for await (const other of claims) {
-    if (other.timestamp < old.timestamp && (earlier || !added)) break;
-    passed ||= other.hash === old.hash || other.timestamp < old.timestamp;
-    if (targets.includes(other.hash)) continue;
-
-    if (list && other.timestamp === old.timestamp && other.source_metadata?.[LIST] === list) return { [LIST]: list };
-    earlier ||= passed && !other.superseded;
-    added ||= !passed && isAdditionTo(old, other);
+  const plan = await planCorrection(client, key, [claim], { ...choices, corrects: [...targets] }, options);
+  // There is a claim for each period of the targets.
+  for (const each of plan.claims.slice(0, -1)) {
+    const stored = await replace(client, { key, claim: each, targets: [] }, options);
+    if (isHidden(stored)) return { ...stored, kept: plan.targets };
   }
-  return added && !earlier ? undefined : { [COMPLETE]: true };
+  const last = plan.claims.at(-1) as NamedClaim;
+  return replace(client, { ...correction, claim: last, targets: plan.targets, wasWrong: !choices.update }, options);
 }
 
-/** Ignores what came after `old` was withdrawn, so that repeating a correction gives it the same marks. */
-function isAdditionTo(old: Schemas["AssertionDetail"], later: Schemas["Assertion"]): boolean {
-  const inTime = old.supersessions.every(({ log_index }) => later.log_index < log_index);
-  return inTime && later.source_metadata?.[COMPLETE] !== true;
-}
-
-/** Whether the correction has failed only because the same claim was stored before. */
-async function goesBack(
+/** Stores a claim as it is, and withdraws others with it. It logs no warning. */
+export async function replace(
   client: Client,
-  claim: NamedClaim,
-  target: string,
-  result: Stored,
-  options: CallOptions,
-): Promise<boolean> {
-  const why = result.why_not;
-  if (why && result.kept) {
-    const sameSecond = why.wins_at !== undefined && why.wins_at <= claim.timestamp;
-    return sameSecond || why.reason === "retracted" || why.reason === "restored";
+  { key, claim, targets, reason, wasWrong }: Correction,
+  options?: CallOptions,
+): Promise<Stored> {
+  const { source: _name, ...signed } = claim;
+  const by = encodeClaim(signed).hash;
+  const timestamp = wasWrong ? Math.min(unixSeconds(), claim.timestamp) : undefined;
+  const all = [];
+  for (const superseded of targets) {
+    all.push(await signSupersession(key, { superseded, by, type: "Replaces", reason, timestamp }));
   }
-  if (!result.hint) return false;
 
-  // The claim is withdrawn, and so is what it corrects. If an earlier call has put this very claim in its place, this
-  // call is a late repeat of that one.
-  const { supersessions } = await client.get(target, undefined, options);
-  return !supersessions.some(({ by, log_index }) => by === result.hash && log_index < result.index);
+  const quietly = { ...options, warn: false };
+  const body = all.length > 0 ? { ...claim, supersessions: all.slice(0, MAX_CORRECTED_AT_ONCE) } : claim;
+  const first = await client.assert(body, quietly);
+  const rest = targets.slice(MAX_CORRECTED_AT_ONCE);
+  if (rest.length === 0) return first;
+  if (failsDespite(first, rest)) return { ...first, kept: [...(first.kept ?? []), ...rest] };
+
+  for (const supersession of all.slice(MAX_CORRECTED_AT_ONCE)) await client.supersede(supersession, quietly);
+  const { index, counts, why_not, kept, own_claims } = await client.assert(body, quietly);
+  return { ...first, index, counts, why_not, kept, own_claims };
+}
+
+/** Whether a correction cannot count even if the rest of its targets are withdrawn. */
+function failsDespite(answer: Stored, rest: readonly string[]): boolean {
+  const inTheWay = answer.why_not?.claims?.[0]?.hash ?? "";
+  return isHidden(answer) || (answer.kept !== undefined && !rest.includes(inTheWay));
+}
+
+export function isHidden(answer: Stored): boolean {
+  return answer.status === "quarantined" || isWithdrawn(answer);
+}
+
+export function isWithdrawn({ hint, why_not }: Stored): boolean {
+  return hint !== undefined || why_not?.reason === "retracted";
 }

@@ -1,6 +1,7 @@
 // Stating the claims that a model finds in stored passages.
 import { warn } from "#platform";
 import { messageOf } from "../errors.js";
+import { correct } from "../http/correction.js";
 import { encodeClaim } from "../signing/claim.js";
 import { cosign, signVote } from "../signing/sign.js";
 import type { Schemas } from "../types.js";
@@ -16,7 +17,6 @@ interface Reader {
   promptBudget?: number;
 }
 
-const MAX_CORRECTED_AT_ONCE = 16;
 const ATTEMPTS = 2;
 
 /** Adds the claims of each part to the result. */
@@ -81,11 +81,8 @@ async function storeClaim({ client, scope, key }: Author, draft: Schemas["Extrac
   const { hash } = encodeClaim(claim);
   const repeated = result.claims.some((each) => each.hash === hash); // by the second reply
   if (repeated && replaces.length === 0) return;
-  const stored = await client.correct(key, claim, replaces.slice(0, MAX_CORRECTED_AT_ONCE));
+  const stored = await correct(client, { key, claim, targets: replaces }, { update: true });
   const replaced = stored.status === "quarantined" || stored.kept ? [] : replaces;
-  for (let start = MAX_CORRECTED_AT_ONCE; start < replaced.length; start += MAX_CORRECTED_AT_ONCE) {
-    await client.correct(key, claim, replaced.slice(start, start + MAX_CORRECTED_AT_ONCE));
-  }
   const [subject, { predicate }] = [scope.shownName(assertion.subject), assertion];
   noteFindings(`the claim on ${JSON.stringify(subject)} ${JSON.stringify(predicate)}`, stored, result);
   const { denies, quote } = assertion.source_metadata ?? {};

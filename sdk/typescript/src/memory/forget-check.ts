@@ -1,12 +1,12 @@
 // Checking that the node's records for forgetting are about what was asked for. The node alone decides which names are
 // aliases, and which values count as the same.
 import type { Client } from "../client.js";
-import { ValidationError, VerificationError } from "../errors.js";
-import { encodeClaim } from "../signing/claim.js";
+import { VerificationError } from "../errors.js";
+import { hashOf, QuestionNames } from "../http/question-names.js";
 import { unixSeconds } from "../signing/sign.js";
 import type { Schemas } from "../types.js";
 import { PASSAGE } from "./facts.js";
-import type { Question, Scope } from "./scope.js";
+import type { Scope } from "./scope.js";
 
 type Planned = Schemas["ForgetRecord"];
 type Content = Planned["claim"];
@@ -19,15 +19,15 @@ const PLACE = /text:([0-9a-f]{16})#([0-9]+)$/;
 
 /** Compares the pages of a plan with its request. */
 export class Checker {
-  /** The names for which aliases were read, with those aliases. */
-  readonly #subjects = new Map<string, string[]>();
-  readonly #predicates = new Map<string, string[]>();
+  readonly #names: QuestionNames;
 
   constructor(
-    private readonly client: Client,
+    client: Client,
     private readonly scope: Scope,
     private readonly request: Schemas["ForgetRequest"],
-  ) {}
+  ) {
+    this.#names = new QuestionNames(client);
+  }
 
   /** @throws VerificationError unless every record of the page may be signed */
   async check({ records = [], claims }: Schemas["ForgetResponse"]): Promise<void> {
@@ -63,11 +63,11 @@ export class Checker {
     const { subject, predicate, all, request } = this.request;
     if (request && subject && predicate) {
       // A person's request also takes the messages with the value.
-      if (claim.predicate !== PASSAGE) return this.#isOnQuestion(claim, { subject, predicate });
+      if (claim.predicate !== PASSAGE) return this.#names.isOn(claim, { subject, predicate });
       return type === "Retracts" && Boolean(claim.source_metadata?.["stemedb:message"]);
     }
-    if (type !== "Retracts") return cause !== undefined && this.#isOfText(cause) && this.#isOnQuestion(claim, cause);
-    if (subject && predicate && !this.#isOfMessage(claim)) return this.#isOnQuestion(claim, { subject, predicate });
+    if (type !== "Retracts") return cause !== undefined && this.#isOfText(cause) && this.#names.isOn(claim, cause);
+    if (subject && predicate && !this.#isOfMessage(claim)) return this.#names.isOn(claim, { subject, predicate });
     return all || this.#isOfText(claim);
   }
 
@@ -82,30 +82,6 @@ export class Checker {
     if (claim.predicate !== PASSAGE) return Boolean(claim.derived_from?.length);
     const { first, last } = Object(claim.source_metadata?.["stemedb:message"]);
     return first <= Number(number) && Number(number) <= last;
-  }
-
-  /** Another name must be an alias that ordinary reads follow too. */
-  async #isOnQuestion(claim: Content, { subject, predicate }: Question): Promise<boolean> {
-    if (claim.subject !== subject && !this.#subjects.has(subject)) {
-      const { explanation } = await this.client.skeptic({ subject, predicate, limit: 1 });
-      this.#subjects.set(subject, explanation.aliases ?? []);
-    }
-    if (claim.predicate !== predicate && !this.#predicates.has(predicate)) {
-      const description = (await this.client.predicates({ name: predicate })).predicates[0]?.description;
-      this.#predicates.set(predicate, description ? [description.name, ...(description.aliases ?? [])] : []);
-    }
-    const subjects = [subject, ...(this.#subjects.get(subject) ?? [])];
-    const predicates = [predicate, ...(this.#predicates.get(predicate) ?? [])];
-    return subjects.includes(claim.subject) && predicates.includes(claim.predicate);
-  }
-}
-
-function hashOf(claim: unknown): string | undefined {
-  try {
-    return encodeClaim(claim).hash;
-  } catch (error) {
-    if (error instanceof ValidationError) return undefined;
-    throw error;
   }
 }
 

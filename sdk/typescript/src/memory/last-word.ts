@@ -1,8 +1,7 @@
 // Storing a value or a list of a Memory so that it counts, if signing once more can do that.
 import { bytesToHex, randomBytes } from "@noble/hashes/utils.js";
 import { BatchError, StemeDBError } from "../errors.js";
-import { hashOf, type NamedClaim, sendCorrection, withEvent } from "../http/correction.js";
-import { signSupersession } from "../signing/sign.js";
+import { isHidden, isWithdrawn, type NamedClaim, replace, withEvent } from "../http/correction.js";
 import type { Schemas } from "../types.js";
 import type { Author } from "./author.js";
 import type { Remembered } from "./types.js";
@@ -12,12 +11,11 @@ interface LastWord {
   claims: readonly NamedClaim[];
   listed: boolean;
   dated: boolean;
-  /** Absent for `remember`. */
+  /** Absent for `remember`, which no node has planned. */
   corrects?: readonly string[];
   reason?: string;
 }
 
-const MAX_CORRECTED_AT_ONCE = 16;
 /** It allows for a withdrawn claim, and then for a faster clock that the first response did not mention. */
 const MAX_TRIES = 3;
 
@@ -26,7 +24,7 @@ export async function storeLastWord(author: Author, word: LastWord): Promise<Rem
   let answer = await send(author, word);
   for (let tries = 1; tries < MAX_TRIES && signsAgain(word, answer); tries++) {
     const event = bytesToHex(randomBytes(8));
-    const date = word.dated ? 0 : answer.why_not?.wins_at;
+    const date = answer.why_not?.wins_at;
     const claims = await Promise.all(word.claims.map((claim) => withEvent(author.key, claim, event, date)));
     answer = await send(author, { ...word, claims });
   }
@@ -34,47 +32,22 @@ export async function storeLastWord(author: Author, word: LastWord): Promise<Rem
 }
 
 function signsAgain({ dated, corrects }: LastWord, answer: Remembered): boolean {
-  if (answer.status === "quarantined") return false;
-  if (dated) return corrects !== undefined && withdrawn(answer); // it keeps its hash, unless it is a correction back
-  return withdrawn(answer) || answer.why_not?.wins_at !== undefined;
-}
+  if (answer.status === "quarantined" || dated || corrects) return false;
 
-function withdrawn({ hint, why_not }: Remembered): boolean {
-  return hint !== undefined || why_not?.reason === "retracted";
+  return isWithdrawn(answer) || answer.why_not?.wins_at !== undefined;
 }
 
 async function send({ client, key }: Author, { claims, listed, corrects = [], reason }: LastWord): Promise<Remembered> {
-  const first = corrects.slice(0, MAX_CORRECTED_AT_ONCE);
-  const rest = corrects.slice(MAX_CORRECTED_AT_ONCE);
-  const claim = claims.at(-1) as NamedClaim;
-  const correct = (targets: string[]) => sendCorrection(client, { key, claim, targets, reason });
+  const correction = { key, claim: claims.at(-1) as NamedClaim, targets: corrects, reason, wasWrong: true };
+  if (!listed) return replace(client, correction);
 
   // All of a list must be stored before anything makes room for it.
-  const answer: Remembered = listed ? asOne(await client.assertBatch(claims, { warn: false })) : await correct(first);
-  if (listed && first.length > 0) {
-    if (hidden(answer)) answer.kept = first;
-    else updateReport(answer, await correct(first));
-  }
+  const answer = asOne(await client.assertBatch(claims, { warn: false }));
+  if (corrects.length === 0) return answer;
+  if (isHidden(answer)) return { ...answer, kept: [...corrects] };
 
-  if (rest.length === 0) return answer;
-  if (failsDespite(answer, rest)) return { ...answer, kept: [...(answer.kept ?? []), ...rest] };
-
-  const by = hashOf(claim);
-  for (const superseded of rest) {
-    await client.supersede(await signSupersession(key, { superseded, by, type: "Replaces", reason }), { warn: false });
-  }
-  updateReport(answer, await correct(answer.kept ? first : []));
+  updateReport(answer, await replace(client, correction));
   return answer;
-}
-
-function hidden(answer: Remembered): boolean {
-  return answer.status === "quarantined" || withdrawn(answer);
-}
-
-/** Whether a correction cannot count even if the rest of its targets are withdrawn. */
-function failsDespite(answer: Remembered, rest: readonly string[]): boolean {
-  const inTheWay = answer.why_not?.claims?.[0]?.hash ?? "";
-  return hidden(answer) || (answer.kept !== undefined && !rest.includes(inTheWay));
 }
 
 /** Takes over what a later request has found out about the same statement. */

@@ -1,11 +1,11 @@
 import { defaultKey, PrivateNode, setting } from "#platform";
 import { Client } from "../client.js";
-import type { NamedClaim } from "../http/correction.js";
+import { type NamedClaim, planCorrection } from "../http/correction.js";
 import { refuse } from "../signing/fields.js";
 import type { Signer } from "../signing/key.js";
 import { markList } from "../signing/list.js";
 import { signClaim, signSupersession, unixSeconds } from "../signing/sign.js";
-import type { Value } from "../signing/value.js";
+import { normalObject, type Value } from "../signing/value.js";
 import type { Query } from "../types.js";
 import type { Author } from "./author.js";
 import { Followed } from "./chains.js";
@@ -16,7 +16,6 @@ import { DEFAULT_AGENT, Introduction } from "./introduction.js";
 import { storeLastWord } from "./last-word.js";
 import { askerOf, type ChatModel, type Model } from "./model.js";
 import { checkOptions } from "./options.js";
-import { literally, OwnClaims } from "./own-claims.js";
 import { type ContextOptions, context, type Recalled, type RecallOptions, recall } from "./recall.js";
 import { type Question, Scope } from "./scope.js";
 import type { RememberedText } from "./text-result.js";
@@ -124,7 +123,8 @@ export class Memory {
 
   /**
    * Replaces everything that this agent has said on the question, also with earlier keys. With `replaces`, only that
-   * value goes, and the rest of its list stays. `notes` names the values that were dropped, or says that there were
+   * value goes. The new one takes its date and its place in a list, and is denied if that was.
+   * `notes` names the values that were dropped, or says that there were
    * none. Class and confidence default to those of the agent's last claim from this source. Unless you give a period,
    * that of the replaced value is kept, and one that has ended only with `replaces`. A correction that cannot count
    * withdraws nothing.
@@ -138,26 +138,28 @@ export class Memory {
   ): Promise<Remembered> {
     const names = await this.#names(subject, predicate, source);
     const author = await this.#author();
-    const own = await OwnClaims.read(author, names.question);
+    const given = await this.#claims(names, value, options);
 
     const dated = options.timestamp !== undefined;
-    options.timestamp ??= Math.max(unixSeconds(), own.newest);
-    if (replaces !== undefined) {
-      options.source_metadata = { ...(await own.narrowTo(replaces, names.source)), ...options.source_metadata };
+    const stated: Record<string, unknown> = { ...options, denies: options.source_metadata?.denies };
+    const inherit = ["source_class", "confidence", "denies"].filter((name) => stated[name] === undefined);
+    const wrong = replaces === undefined ? undefined : normalObject(this.#scope.storedValue(replaces));
+    const plan = await planCorrection(author.client, author.key, given, { dated, inherit, replaces: wrong && [wrong] });
+    const { claims, targets: corrects } = plan;
+    const { current = [], periods = [] } = plan.response;
+    if (wrong && claims.length === 0) {
+      const values = this.#statements(current).join(", ") || "none";
+      const detail = `${show(this.#scope.shownValue(wrong))} is not one of the agent's current values: ${values}`;
+      refuse("object_invalid", "replaces", detail);
     }
-    const last = await own.lastFrom(names.source);
-    options.source_class ??= last?.source_class;
-    options.confidence ??= last?.confidence;
 
-    const { claims: timed, periods } = await own.keepPeriods(await this.#claims(names, value, options));
-    const claims: NamedClaim[] = [];
-    for (const claim of timed) claims.push(await own.spare(claim));
-    const corrects = own.hashes;
     const listed = Array.isArray(value) || claims.length > 1;
     const answer = await storeLastWord(author, { claims, listed, dated, corrects, reason });
 
     const kept = answer.status === "quarantined" ? corrects : (answer.kept ?? []);
-    const dropped = own.dropped(claims, kept);
+    const again = this.#statements(claims.map((claim) => ({ claim })));
+    const gone = this.#statements(plan.response.withdrawn.filter(({ hash }) => !kept.includes(hash)));
+    const dropped = gone.filter((text) => !again.includes(text));
     if (dropped.length > 0) names.notes.push(`this replaces ${dropped.join(", ")}`);
     if (periods.length > 0) {
       const remedy = "for another one, give valid_from or valid_until in source_metadata";
@@ -166,6 +168,20 @@ export class Memory {
     if (corrects.length === 0) names.notes.push(NOTHING_REPLACED);
     const withdrawn = corrects.filter((hash) => !kept.includes(hash));
     return this.#remembered(answer, names, withdrawn);
+  }
+
+  /** Puts what the claims in a plan state into words, each once. */
+  #statements(planned: readonly { claim?: Pick<NamedClaim, "object" | "source_metadata"> }[]): string[] {
+    const texts = new Set<string>();
+    for (const { claim } of planned) {
+      if (!claim) continue;
+      const { denies, valid_from, valid_until } = claim.source_metadata ?? {};
+      let text = show(this.#scope.shownValue(claim.object));
+      if (valid_from) text += ` from ${show(String(valid_from))}`;
+      if (valid_until) text += ` until ${show(String(valid_until))}`;
+      texts.add(denies === true ? `not ${text}` : text);
+    }
+    return [...texts];
   }
 
   /**
@@ -357,4 +373,9 @@ export class Memory {
     const notes = [...names.notes, ...replaced, ...(await this.#introduction.make(this.client, await this.key()))];
     return notes.length > 0 ? { ...answer, notes } : answer;
   }
+}
+
+/** Keeps a query to one subject. Without a lens, a name that ends in `*` would be a prefix. */
+function literally<Q extends { subject: string }>(query: Q): Q {
+  return query.subject.endsWith("*") ? { ...query, lens: "default" } : query;
 }

@@ -8,13 +8,12 @@ import (
 
 	"pgregory.net/rapid"
 
-	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 )
 
 // history draws claims of one signer and source, newest first, with any bounds between 2020 and 2026.
-func history(t *rapid.T) []v1.Assertion {
-	claims := make([]v1.Assertion, rapid.IntRange(1, 5).Draw(t, "claims"))
+func history(t *rapid.T) []*assertion.Claim {
+	claims := make([]*assertion.Claim, rapid.IntRange(1, 5).Draw(t, "claims"))
 	for i := range claims {
 		fields := map[string]string{}
 		from := rapid.IntRange(2020, 2025).Draw(t, "from")
@@ -25,6 +24,7 @@ func history(t *rapid.T) []v1.Assertion {
 			fields[assertion.MetaValidUntil] = strconv.Itoa(rapid.IntRange(from+1, 2026).Draw(t, "until"))
 		}
 
+		claims[i] = new(assertion.Claim)
 		claims[i].Object, claims[i].Timestamp = assertion.Number(float64(i)), uint64(100-i)
 		claims[i].SourceMetadata, _ = json.Marshal(fields)
 	}
@@ -37,16 +37,13 @@ func TestANamedClaimPassesOnEveryYearInWhichItWasTheAnswerAndNoneOutsideItsPerio
 	rapid.Check(t, func(t *rapid.T) {
 		claims := history(t)
 		named := rapid.IntRange(0, len(claims)-1).Draw(t, "named")
-		correction := &assertion.Assertion{SourceMetadata: []byte(`{}`)}
-		if err := OfNamed(&claims[named], claims, false).Give(correction); err != nil {
-			t.Fatal(err)
-		}
+		passed := periodOfNamed(claims[named], claims, false)
 
 		for year := 2019; year <= 2027; year++ {
-			holds := func(c v1.Assertion) bool { return c.Signed().Qualifiers().HoldsAt(startOf(year)) }
-			kept := correction.Qualifiers().HoldsAt(startOf(year))
+			holds := func(c *assertion.Claim) bool { return c.Qualifiers().HoldsAt(startOf(year)) }
+			kept := passed.holdsAt(startOf(year))
 			if kept && !holds(claims[named]) || !kept && slices.IndexFunc(claims, holds) == named {
-				t.Fatalf("%s holds in %d: %v", correction.SourceMetadata, year, kept)
+				t.Fatalf("%s holds in %d: %v", passed, year, kept)
 			}
 		}
 	})
@@ -56,13 +53,13 @@ func TestACorrectionThatNamesNothingNeverGetsAPeriodThatHasEnded(t *testing.T) {
 	now := startOf(2023)
 	rapid.Check(t, func(t *rapid.T) {
 		replaced := history(t)
-		var claims []*assertion.Assertion
+		var claims []assertion.Assertion
 		for _, value := range rapid.SliceOfNDistinct(rapid.IntRange(0, 6), 1, 3, rapid.ID).Draw(t, "values") {
-			claims = append(claims, &assertion.Assertion{Object: assertion.Number(float64(value))})
+			claims = append(claims, assertion.Assertion{Object: assertion.Number(float64(value))})
 		}
 
-		got := OfCurrent(claims[0], claims, replaced, now)
-		hadAnswer := slices.ContainsFunc(replaced, func(c v1.Assertion) bool { return c.Signed().Qualifiers().HoldsAt(now) })
+		got := periodOfCurrent(&claims[0], claims, replaced, now)
+		hadAnswer := slices.ContainsFunc(replaced, func(c *assertion.Claim) bool { return c.Qualifiers().HoldsAt(now) })
 		if got.end() <= int64(now) || len(claims) == 1 && hadAnswer && got.start() > int64(now) {
 			t.Fatalf("the correction holds %s", got)
 		}
