@@ -37,6 +37,7 @@ func TestLinksAreASortedSet(t *testing.T) {
 	for name, position := range map[string]func(i uint64) assertion.Position{
 		"rising":       func(i uint64) assertion.Position { return assertion.Position{Index: i / 3, Offset: uint16(i % 3)} },
 		"falling":      func(i uint64) assertion.Position { return assertion.Position{Index: 70_000 - i} },
+		"across a gap": func(i uint64) assertion.Position { return assertion.Position{Index: i%2*(1<<53-1<<20) + i*7} },
 		"one position": func(uint64) assertion.Position { return assertion.Position{Index: 5, Offset: math.MaxUint16} },
 		"scattered": func(uint64) assertion.Position {
 			return assertion.Position{Index: random.Uint64N(3)<<30 + random.Uint64N(900), Offset: uint16(random.IntN(3))}

@@ -22,28 +22,26 @@ type Links struct {
 	generation uint64
 }
 
-// leaf has sorted links, and is never empty. A link consists of 64 bits for the position and 32 for the
-// number. The links of one leaf have the same first 32 bits, so that the rest fits into a word.
+// leaf has sorted links, and is never empty. A link consists of 80 bits for the position and 32 for the
+// number. The links of one leaf have the same first 48 bits, so that the rest fits into a word.
 type leaf struct {
-	high       uint32
+	high       uint64
 	first      uint64 // words[0], which a search among the leaves need not fetch
 	words      []uint64
 	generation uint64
 }
 
-func pack(at assertion.Position, n uint32) (high uint32, word uint64) {
-	key := at.Index<<16 | uint64(at.Offset)
-	return uint32(key >> 32), key<<32 | uint64(n)
+func pack(at assertion.Position, n uint32) (high, word uint64) {
+	return at.Index >> 16, at.Index<<48 | uint64(at.Offset)<<32 | uint64(n)
 }
 
-func unpack(high uint32, word uint64) (assertion.Position, uint32) {
-	key := uint64(high)<<32 | word>>32
-	return assertion.Position{Index: key >> 16, Offset: uint16(key)}, uint32(word)
+func unpack(high, word uint64) (assertion.Position, uint32) {
+	return assertion.Position{Index: high<<16 | word>>48, Offset: uint16(word >> 32)}, uint32(word)
 }
 
 // locate returns the leaf in which a link belongs, and its place there. If no leaf has its first bits,
 // it returns the leaf that would follow.
-func (l *Links) locate(high uint32, word uint64) (i, idx int, exists bool) {
+func (l *Links) locate(high, word uint64) (i, idx int, exists bool) {
 	i = sort.Search(len(l.leaves), func(i int) bool {
 		f := &l.leaves[i]
 		return f.high > high || f.high == high && f.first > word
@@ -85,7 +83,7 @@ func (l *Links) Add(at assertion.Position, n uint32) {
 	}
 }
 
-func (l *Links) insertLeaf(i int, high uint32, words []uint64) {
+func (l *Links) insertLeaf(i int, high uint64, words []uint64) {
 	l.leaves = slices.Insert(l.leaves, i, leaf{high, words[0], words, l.generation})
 }
 
@@ -143,7 +141,7 @@ func (l *Links) Freeze() Links {
 func (l *Links) Encode(e *cachefile.Encoder) {
 	e.Count(len(l.leaves))
 	for _, f := range l.leaves {
-		e.Uint(uint64(f.high))
+		e.Uint(f.high)
 		e.Count(len(f.words))
 		var last uint64
 		for _, word := range f.words {
@@ -158,7 +156,7 @@ func (l *Links) Encode(e *cachefile.Encoder) {
 func DecodeLinks(d *cachefile.Decoder, limit uint32) Links {
 	l := Links{leaves: make([]leaf, d.Count())}
 	for i := range l.leaves {
-		high := uint32(d.Uint())
+		high := d.Uint()
 		words := make([]uint64, d.Count())
 		if len(words) == 0 {
 			d.Fail()
