@@ -40,6 +40,7 @@ type actionRouter struct {
 	}
 	format interface {
 		raiseFormat(ctx context.Context, req MemberRequest) (MemberResponse, error)
+		checkNoOlderMember() error
 	}
 	handover interface {
 		transfer(ctx context.Context, req MemberRequest) (MemberResponse, error)
@@ -74,6 +75,9 @@ func (r *actionRouter) ChangeMembers(ctx context.Context, req MemberRequest) (Me
 		req.By = assertion.Actor{Type: assertion.ActorNode, ID: r.id}
 	}
 	response, err := r.changeMembers(ctx, req)
+	if err == nil && !response.Changed && req.Action == transport.ActionRaiseFormat {
+		return response, r.format.checkNoOlderMember()
+	}
 	if err == nil && response.Changed && !response.Recorded {
 		req.NodeID = cmp.Or(response.NodeID, req.NodeID)
 		r.acts.Record(ctx, callerOf(req), memberAct(req))

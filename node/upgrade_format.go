@@ -182,12 +182,27 @@ func (r *formatRaiser) raiseFormat(ctx context.Context, req MemberRequest) (Memb
 		response.Changed = true
 		response.Detail = fmt.Sprintf("the cluster writes command format %d: versions that do not understand it cannot be members any more", to)
 	case to < fsm.FormatVersion:
-		return response, fmt.Errorf("%w: the cluster writes command format %d, and not every member is known to understand %d: upgrade or start these, or remove them: %s",
-			cluster.ErrMembership, r.fsm.Format(), fsm.FormatVersion, strings.Join(outdatedServers(servers, members), ", "))
+		return response, r.errOlderMembers(servers, members)
 	default:
 		response.Detail = fmt.Sprintf("the cluster writes command format %d, the newest that its nodes understand", to)
 	}
 	return response, nil
+}
+
+// checkNoOlderMember is for a leader's answer that there was nothing to raise. An older leader takes its own format for
+// the newest one.
+func (r *formatRaiser) checkNoOlderMember() error {
+	servers := r.consensus.servers()
+	members := r.gossip.Members()
+	if max(r.fsm.Format(), commonFormat(servers, members)) >= fsm.FormatVersion {
+		return nil
+	}
+	return r.errOlderMembers(servers, members)
+}
+
+func (r *formatRaiser) errOlderMembers(servers []raft.Server, members []gossip.Member) error {
+	return fmt.Errorf("%w: the cluster writes command format %d, and not every member is known to understand %d: upgrade or start these, or remove them: %s",
+		cluster.ErrMembership, r.fsm.Format(), fsm.FormatVersion, strings.Join(outdatedServers(servers, members), ", "))
 }
 
 // recordFormat raises the format, and records who has asked for that. The members are locked.

@@ -14,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/doctor"
+	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/internal/cli"
 )
 
@@ -199,12 +200,37 @@ func showChange(w io.Writer, got *v1.ClusterChanged) {
 func raiseFormatCommand(a *shell.App) *cobra.Command {
 	return &cobra.Command{
 		Use: "raise-format", Short: "Raise the cluster version, which rules out a downgrade",
-		Long:    "Raise the cluster version (command format) to the newest one. Afterwards no node can be downgraded.",
+		Long:    "Raise the cluster version (command format) to the newest one. Afterwards no node can be downgraded. The command fails if an older member prevents that.",
 		Example: "  stemectl cluster raise-format",
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return shell.FetchAndTell(a, cmd, func(ctx context.Context, db *client.Client) (*v1.ClusterChanged, error) { return db.RaiseFormat(ctx) }, sayRaisedFormat, showChange)
+			return shell.FetchAndTell(a, cmd, func(ctx context.Context, db *client.Client) (*v1.ClusterChanged, error) {
+				changed, err := db.RaiseFormat(ctx)
+				if err != nil || changed.Status == v1.ChangeDone {
+					return changed, err
+				}
+
+				status, err := a.Cluster(cmd)
+				if err != nil {
+					return nil, err
+				}
+				return changed, checkNoOlderMember(status)
+			}, sayRaisedFormat, showChange)
 		},
 	}
+}
+
+// checkNoOlderMember is for the answer that there was nothing to raise. An older node takes its own format for the newest one.
+func checkNoOlderMember(c *v1.Cluster) error {
+	if c.CommandFormat == nil || max(c.CommandFormat.Current, c.CommandFormat.Possible) >= int(fsm.FormatVersion) {
+		return nil
+	}
+
+	var versions []string
+	for _, m := range c.Members {
+		versions = append(versions, m.Node+" has "+cmp.Or(m.Version, "an unknown version"))
+	}
+	return fmt.Errorf("the cluster version stays at %d, because not every member understands %d (%s): upgrade and restart the older ones, and run this again",
+		c.CommandFormat.Current, fsm.FormatVersion, strings.Join(versions, ", "))
 }
 
 func membersCommand(a *shell.App) *cobra.Command {
