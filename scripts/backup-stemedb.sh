@@ -7,7 +7,8 @@
 # A running cluster is backed up through the API of the node at --url (STEMEDB_URL,
 # default http://localhost:18180) with an admin API key (STEMEDB_API_KEY). Where no node
 # answers there, and a data directory is given (--data-dir, STEMEDB_DATA_DIR), its
-# files are: those of a node that is stopped.
+# files are: those of a node that is stopped. A node that answers for another database
+# than the one in that directory is refused.
 #
 #   --output DIR   folder of backups, ./backups by default, or s3://BUCKET/PREFIX
 #   --wal-only     only the log after the last backup in that folder. If the log
@@ -48,7 +49,7 @@ while [ $# -gt 0 ]; do
   case $1 in
     --output) output=$2 ;;
     --recipient) recipients=${recipients:+$recipients,}$2 ;;
-    --data-dir) data=$2 ;;
+    --data-dir) [ -n "$2" ] || { echo "$0: --data-dir is empty: name a data directory, or leave it out" >&2; exit 2; }; data=$2 ;;
     *) probe+=("$1" "$2"); online+=("$1" "$2") ;;
   esac
   shift 2
@@ -59,9 +60,23 @@ if [ -n "$recipients" ]; then
 fi
 
 stemectl=$(tool stemectl)
-# A node that answers at all is asked, also one that is not ready: it says why.
-if [ -z "$data" ] || "$stemectl" "${probe[@]}" >/dev/null 2>&1; then
+if [ -z "$data" ]; then
   exec "$stemectl" "${online[@]}" --dir "$output"
+fi
+# A node that answers at all is asked, also one that is not ready: it says why.
+if "$stemectl" "${probe[@]}" >/dev/null 2>&1; then
+  cluster=$(sed -n 's/.*"cluster_id":"\([^"]*\)".*/\1/p' "$data/node.json") || true
+  if [ -z "$cluster" ]; then
+    echo "$0: $data/node.json does not say which database is in $data: run this as its owner, or give no data directory to back up the node that answers" >&2
+    exit 1
+  fi
+
+  status=0
+  "$stemectl" "${online[@]}" --dir "$output" --cluster-id "$cluster" || status=$?
+  if [ "$status" -ne 0 ]; then
+    echo "$0: $data holds the cluster $cluster: if the node that answers serves another, give the right --url, or run: stemedb backup --data-dir $data" >&2
+  fi
+  exit "$status"
 fi
 stemedb=$(tool stemedb)
 echo "no node answers: backing up the files of the stopped node in $data" >&2

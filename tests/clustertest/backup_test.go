@@ -507,6 +507,12 @@ func TestBackupScripts(t *testing.T) {
 		}
 	}
 	nothingNew()
+	nothingNew("--data-dir", n.DataDir)
+	other := t.TempDir()
+	c.do(os.WriteFile(filepath.Join(other, "node.json"), []byte(`{"node_id":"n","cluster_id":"another"}`), 0o600))
+	if output, exit := run("backup-stemedb.sh", "--data-dir", other); exit == 0 || !strings.Contains(output, "holds the cluster another") {
+		t.Errorf("another database's directory: exit code %d, %s", exit, output)
+	}
 	third := c.Write(200, 20)
 	c.KillAll()
 	if output, exit := run("backup-stemedb.sh", "--wal-only", "--data-dir", n.DataDir); exit != 0 || !strings.Contains(output, "60 claims") {
