@@ -36,7 +36,7 @@ func TestOnlyAQuorumRefusesACluster(t *testing.T) {
 
 func TestLastEventIDBeyondTheLogIsRefused(t *testing.T) {
 	f := newFixture(t)
-	f.store.readErr = cluster.ErrBeyondLog
+	f.store.readErr = cluster.ErrNotInLog
 	refused(t, f.do(http.MethodGet, "/v1/watch?after=1", "", "Last-Event-ID: 70.2"), http.StatusConflict, v1.CodeHistoryMismatch)
 	if got := f.store.demands[len(f.store.demands)-1].After; got != 70 {
 		t.Errorf("the store was asked about the index %d", got)
@@ -45,7 +45,7 @@ func TestLastEventIDBeyondTheLogIsRefused(t *testing.T) {
 
 // An election is no reason to refuse a watch.
 func TestAWatchWaitsForALeaderToCheckItsPosition(t *testing.T) {
-	for want, verdict := range map[string]error{`"position":"2`: nil, v1.CodeHistoryMismatch: cluster.ErrBeyondLog} {
+	for want, verdict := range map[string]error{`"position":"2`: nil, v1.CodeHistoryMismatch: cluster.ErrNotInLog} {
 		f := newFixture(t)
 		f.put(valued("a", 1))
 		f.put(valued("b", 2))

@@ -30,7 +30,7 @@ func backupRoute() route {
 			{in: inQuery, name: "after_term", schema: `{"type":"integer","minimum":0,"default":0}`, description: "The term of that entry; refused if it is another one here. 0: not checked."},
 			{in: inQuery, name: "after_committed_at", schema: `{"type":"integer","minimum":0,"default":0}`, description: "The commit time of that entry; refused if it is another one here. The backup then records it in the file `.previous.json`. 0: not checked."},
 			{in: inQuery, name: "after_digest", schema: hashSchema, description: "The digest after that entry; refused if the node remembers another one."},
-			{in: inQuery, name: "separate_erasures", schema: `{"type":"boolean","default":false}`, description: "Lets the node put the list of erasures into files beside the manifest, which it does from command format 8 on."},
+			{in: inQuery, name: "separate_erasures", schema: `{"type":"boolean","default":false}`, description: "Has no effect: the list of erasures is always in files beside the manifest. A node of version 0.9 needs it for that."},
 		}, consistencyParams()),
 		answers: []answerDoc{{http.StatusOK, "The backup. " + v1.HeaderBackupSize + " tells how many bytes there are before compression, 0 if that is not known.", v1.MediaTar, ""}},
 		codes:   append(readCodes(), v1.CodeLogGap, v1.CodeLogUnchanged, v1.CodeOverloaded),
@@ -88,7 +88,8 @@ func (s *Server) backup(c *call) error {
 }
 
 func (q *queryString) backup() BackupRequest {
-	r := BackupRequest{Consistency: q.consistency(), SeparateErasures: q.flag("separate_erasures", false)}
+	r := BackupRequest{Consistency: q.consistency()}
+	q.flag("separate_erasures", false) // clients send it for nodes of version 0.9
 	switch kind := q.Get("kind"); {
 	case kind == v1.BackupLog:
 		r.Log = true
@@ -153,8 +154,6 @@ type BackupRequest struct {
 	// AfterCommittedAt and AfterDigest are that entry's commit time, and the digest after it. Zero is not compared.
 	AfterCommittedAt uint64
 	AfterDigest      assertion.Hash
-	// SeparateErasures says that the caller can read a list of erasures beside the manifest.
-	SeparateErasures bool
 	// Consistency is what the state must satisfy that is backed up.
 	Consistency cluster.Consistency
 }

@@ -160,7 +160,7 @@ func (s *Server) newWatch(c *call) (*watch, error) {
 		return nil, behind
 	case after != "" && w.After.Index > 0:
 		err := w.checkPosition(c.waitContext())
-		if errors.Is(err, cluster.ErrBeyondLog) {
+		if errors.Is(err, cluster.ErrNotInLog) {
 			return nil, err
 		}
 		w.unchecked = err != nil // the stream waits for an election to end
@@ -174,7 +174,7 @@ func (s *Server) newWatch(c *call) (*watch, error) {
 	})
 }
 
-// checkPosition fails with cluster.ErrBeyondLog if the log does not reach the watch's position.
+// checkPosition fails with cluster.ErrNotInLog if the log does not reach the watch's position.
 func (w *watch) checkPosition(ctx context.Context) error {
 	return w.server.withView(ctx, cluster.Consistency{Level: cluster.Local, After: w.After.Index}, func(View) error { return nil })
 }

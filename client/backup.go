@@ -26,8 +26,6 @@ type BackupOptions struct {
 	// them, a node refuses to continue another history.
 	AfterCommittedAt uint64
 	AfterDigest      assertion.Hash
-	// SeparateErasures lets the node put the list of erasures into files beside the manifest.
-	SeparateErasures bool
 	// Consistency is what the state must satisfy that is backed up.
 	Consistency Consistency
 }
@@ -63,9 +61,7 @@ func (c *Client) Backup(ctx context.Context, o BackupOptions) (*Backup, error) {
 	if o.LogOnly && !o.AfterDigest.IsZero() {
 		query.Set("after_digest", o.AfterDigest.String())
 	}
-	if o.SeparateErasures {
-		query.Set("separate_erasures", "true")
-	}
+	query.Set("separate_erasures", "true") // or a node of version 0.9 puts them into the manifest
 
 	var answer opened
 	if err := c.do(ctx, call{method: http.MethodGet, path: backupPath, query: query, slow: true}, &answer); err != nil {

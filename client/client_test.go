@@ -386,7 +386,7 @@ func TestBackup(t *testing.T) {
 		t.Fatal(err)
 	}
 	got, err := io.ReadAll(b)
-	if want := "/v1/cluster/backup?after=7&after_term=2&kind=log"; err != nil || string(got) != want {
+	if want := "/v1/cluster/backup?after=7&after_term=2&kind=log&separate_erasures=true"; err != nil || string(got) != want {
 		t.Errorf("%q, %v; want %q", got, err, want)
 	}
 	if b.Endpoint != s.URL || b.Index != 9 || b.Size != 1234 || c.SeenIndex() != 9 {

@@ -73,7 +73,7 @@
 //
 // # Restores
 //
-// A restored cluster has a new id and a shorter log. The client notices that, and
-// carries on with the indexes of the new log. A watch or feed cannot carry on without
+// A restored cluster has a new id, and a gap in its log where writes were lost. The client notices that, and
+// carries on with the new log. A watch or feed cannot carry on without
 // missing changes, so it ends with v1.CodeHistoryMismatch.
 package client

@@ -23,8 +23,8 @@ func logPositionOf(answer http.Header) logPosition {
 	return logPosition{answer.Get(v1.HeaderCluster), index}
 }
 
-// seen is how far a client has seen the log. A restore starts a new cluster with a shorter
-// log, and answers of the old one may still arrive, so each cluster has an index of its own.
+// seen is how far a client has seen the log. A restore starts a new cluster,
+// and answers of the old one may still arrive, so each cluster has an index of its own.
 type seen struct {
 	mu      sync.Mutex
 	current string // the cluster that reads are meant for

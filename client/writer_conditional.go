@@ -30,8 +30,8 @@ func (w *Writer) UnchangedSince(index uint64) *Writer {
 	return &conditional
 }
 
-// InCluster returns a Writer that only one cluster takes writes from. Any other, such as a restored one in
-// which the index of UnchangedSince means something else, refuses them with v1.CodeHistoryMismatch.
+// InCluster returns a Writer that only one cluster takes writes from. Any other, such as a restored one,
+// refuses them with v1.CodeHistoryMismatch.
 func (w *Writer) InCluster(id string) *Writer {
 	bound := *w
 	bound.clusterID = id

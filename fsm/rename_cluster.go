@@ -6,6 +6,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 // RenameCluster makes the state that of another cluster, outside the log. It is
@@ -35,4 +36,42 @@ func (f *FSM) RenameCluster(id string, format uint16, members raft.Configuration
 	f.format.Store(uint32(batch.Format()))
 	f.expiry.Store(new(batch.Expiry()))
 	return nil
+}
+
+// SkipTo makes the log continue after a higher index, outside the log; see index.Batch.SkipTo. Like RenameCluster it
+// is for a node that does not run, and a snapshot must follow.
+func (f *FSM) SkipTo(start uint64, clusterID string) error {
+	f.applying.Lock()
+	defer f.applying.Unlock()
+	if err := f.usable(); err != nil {
+		return err
+	}
+
+	batch, err := f.db.NewBatch()
+	if err != nil {
+		return err
+	}
+	defer batch.Close()
+
+	if err := batch.SkipTo(start, clusterID); err != nil {
+		return err
+	}
+	if err := batch.Commit(); err != nil {
+		return err
+	}
+
+	f.lastFromRaft.Store(start)
+	f.position.reset(appliedState{start, batch.Digest(), batch.Count()})
+	return nil
+}
+
+// Gaps are those of the applied state, or none if that cannot be read.
+func (f *FSM) Gaps() cluster.Gaps {
+	view, err := f.View()
+	if err != nil {
+		return nil
+	}
+	defer view.Close()
+
+	return view.Gaps()
 }

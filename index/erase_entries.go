@@ -156,3 +156,35 @@ func (b *Batch) judgeTombstone(t *assertion.Tombstone) (cluster.Outcome, error) 
 		return outcome, err
 	})
 }
+
+// CountHeld counts the records that the view has among those that erasures name.
+func (v *View) CountHeld(claims []assertion.Hash, redactions []assertion.Redaction) (int, error) {
+	held := map[assertion.Hash]bool{}
+	for _, h := range claims {
+		_, err := v.db.get(v.snapshot, hashKey(h))
+		if err == nil {
+			held[h] = true
+		} else if !errors.Is(err, pebble.ErrNotFound) {
+			return 0, err
+		}
+	}
+
+	for _, r := range redactions {
+		e, err := v.EntryAt(r.Position)
+		if err != nil {
+			return 0, err
+		}
+		if e == nil {
+			continue
+		}
+
+		hash, err := assertion.EntryHash(e)
+		if err != nil {
+			return 0, err
+		}
+		if hash == r.Hash {
+			held[hash] = true
+		}
+	}
+	return len(held), nil
+}

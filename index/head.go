@@ -40,6 +40,7 @@ const firstFormat = 1
 type head struct {
 	applied cluster.Applied
 	cluster string
+	gaps    cluster.Gaps
 	format  uint16 // of commands, as the cluster writes them
 	count   uint64
 	pending uint64 // quarantined claims that nobody has reviewed
@@ -118,6 +119,9 @@ func (d *DB) readHead(r pebble.Reader) (*head, error) {
 		return nil, err
 	}
 	if h.unlisted, err = d.readUnlisted(r); err != nil {
+		return nil, err
+	}
+	if h.gaps, err = d.readGaps(r); err != nil {
 		return nil, err
 	}
 	h.keys, err = d.readKeys(r)

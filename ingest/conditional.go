@@ -172,12 +172,19 @@ func (w *write) checkConditional(c *conditionalWrite) error {
 	return c.refuseUncounted()
 }
 
+// lostIndex refuses a condition whose log index this cluster does not have.
+func lostIndex(field string, cause error) error {
+	return &fault.Error{Code: v1.CodeHistoryMismatch, Field: field, Detail: cause.Error(), Fix: "read the questions again, and give the index of that answer"}
+}
+
 // foresee notes in the results whether each claim would count if it were committed next.
 func (w *write) foresee(c *conditionalWrite) error {
 	return w.config.Engine.With(w.waitContext(), query.Options{At: w.config.Now(), Scope: w.scope()}, func(r query.Reader) error {
 		if *w.UnchangedSince > r.Index() {
-			return &fault.Error{Code: v1.CodeHistoryMismatch, Field: "unchanged_since", Fix: "read the questions again, and give the index of that answer",
-				Detail: fmt.Sprintf("the log ends at %d, so %d is from another cluster or from before a restore", r.Index(), *w.UnchangedSince)}
+			return lostIndex("unchanged_since", fmt.Errorf("%w: the log ends at %d, and not at %d or later", cluster.ErrNotInLog, r.Index(), *w.UnchangedSince))
+		}
+		if err := r.View.Gaps().Check(*w.UnchangedSince); err != nil {
+			return lostIndex("unchanged_since", err)
 		}
 
 		next := counts.Write{Index: r.Index() + 1, Standing: w.Standing}

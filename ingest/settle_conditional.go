@@ -19,6 +19,9 @@ import (
 
 // settleIf stores one decision that has a condition. A refusal tells what was decided instead.
 func (w *write) settleIf(s *assertion.Settlements) (*v1.AssertResponse, error) {
+	if err := w.checkLastDecisions(s); err != nil {
+		return nil, err
+	}
 	if err := w.addBases(s); err != nil {
 		return nil, err
 	}
@@ -50,6 +53,18 @@ func (w *write) settleIf(s *assertion.Settlements) (*v1.AssertResponse, error) {
 	return answer, &refusal
 }
 
+// checkLastDecisions refuses conditions that name a decision which a restore has lost.
+func (w *write) checkLastDecisions(s *assertion.Settlements) error {
+	return w.readAfter(0, func(r query.Reader) error {
+		for i := range s.Decisions {
+			if err := r.View.Gaps().Check(s.Decisions[i].LastDecision); err != nil {
+				return lostIndex("last_decision", err)
+			}
+		}
+		return nil
+	})
+}
+
 // scope is the prefix of the subjects that the request may see.
 func (w *write) scope() string { return cmp.Or(w.Scope, auth.Scope(w.Key)) }
 
@@ -65,6 +80,9 @@ func (w *Writer) SettleAll(ctx context.Context, req Request, s *assertion.Settle
 
 func (w *write) settleAll(s *assertion.Settlements) (*v1.DecidedResponse, error) {
 	if err := cmp.Or(w.mayStore(s), w.validate(s)); err != nil {
+		return nil, err
+	}
+	if err := w.checkLastDecisions(s); err != nil {
 		return nil, err
 	}
 	if err := w.addBases(s); err != nil {

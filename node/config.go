@@ -75,8 +75,9 @@ type Config struct {
 	// it, so that all can have the same settings. Only a node without others to
 	// join may leave it open: several that restore would be several clusters.
 	RestoreNode string
-	// ApplyAPIKeyChanges is as in recovery.RestoreRequest, for that restore.
-	ApplyAPIKeyChanges bool
+	// These are as in recovery.RestoreRequest, for that restore.
+	ApplyAPIKeyChanges           *bool
+	AcceptErasures, SkipErasures []string
 	// RestoreKeys open that backup if it is encrypted.
 	RestoreKeys backup.Keys
 

@@ -106,3 +106,31 @@ func TestANodeWithoutPeersRecoversInPlace(t *testing.T) {
 		}
 	}
 }
+
+// A node that was killed before its first flush has an empty state, so only its identity shows that it had data.
+func TestALoneNodeWithoutItsLogRefusesToStart(t *testing.T) {
+	for _, lost := range [][]string{{"raft-wal"}, raftlog.Files()} {
+		sim.Run(t, func(t *testing.T) {
+			c := startCluster(t, 1, func(_ int, cfg *Config) { cfg.Join, cfg.LogStore = nil, raftlog.WAL })
+			cfg := &c.configs[0]
+			write(t, c.leader(), 0, 1)
+			c.halt(0)
+			for _, name := range append(lost, "state") {
+				if err := os.RemoveAll(filepath.Join(cfg.DataDir, name)); err != nil {
+					t.Fatal(err)
+				}
+			}
+
+			for range 2 {
+				if _, err := Start(t.Context(), *cfg); err == nil || !strings.Contains(err.Error(), "stemedb recover") {
+					t.Fatalf("without %v: %v", lost, err)
+				}
+			}
+			if r, err := recovery.Recover(cfg.Offline(), true); err != nil || !r.LogLost {
+				t.Fatalf("without %v: %+v, %v", lost, r, err)
+			}
+			c.start(0)
+			c.waitReady()
+		})
+	}
+}

@@ -285,12 +285,13 @@ func restoreFirst(ctx context.Context, cfg *Config) error {
 		return nil
 	}
 	r, err := recovery.Restore(ctx, cfg.Offline(), recovery.RestoreRequest{
-		Path: cfg.RestoreFrom, Keys: cfg.RestoreKeys, ApplyAPIKeyChanges: cfg.ApplyAPIKeyChanges, Progress: func(what string) { cfg.Logger.Info(what) },
+		Path: cfg.RestoreFrom, Keys: cfg.RestoreKeys, ApplyAPIKeyChanges: cfg.ApplyAPIKeyChanges, AcceptErasures: cfg.AcceptErasures, SkipErasures: cfg.SkipErasures,
+		Progress: func(what string) { cfg.Logger.Info(what) },
 	})
 	if err != nil {
 		return fmt.Errorf("restore %s on the first start: %w", cfg.RestoreFrom, err)
 	}
-	cfg.Logger.Info("restored a backup as a new cluster", "from", r.From, "cluster", r.ClusterID, "node", r.NodeID, "index", r.Index, "assertions", r.Assertions, "digest", r.Digest, "later_erasures", r.Erasures)
+	cfg.Logger.Info("restored a backup as a new cluster", "from", r.From, "cluster", r.ClusterID, "node", r.NodeID, "index", r.Point, "continues", r.Continues, "assertions", r.Assertions, "digest", r.Digest, "later_erasures", r.Erasures)
 	if r.ExpiryPaused {
 		cfg.Logger.Warn(recovery.PausedExpiry)
 	}
@@ -300,17 +301,8 @@ func restoreFirst(ctx context.Context, cfg *Config) error {
 	for _, change := range r.APIKeys {
 		cfg.Logger.Warn("an API key was changed after the backup", "key", change.Key.ID, "applied", change.Applied, "change", change.String())
 	}
-
-	if cfg.ApplyAPIKeyChanges && !slices.ContainsFunc(r.APIKeys, recovery.APIKeyChange.ShutsOut) {
-		cfg.Logger.Warn(recovery.NothingToApply)
-	}
-
-	validKey := "an API key of the backup gives access; if it was revoked or rotated since, do that again"
-	if cfg.ApplyAPIKeyChanges {
-		validKey = "an API key of the backup gives access; if it was revoked or rotated after the newest backup, do that again"
-	}
 	for _, k := range r.Keys {
-		cfg.Logger.Warn(validKey, "key", k.ID, "name", k.Name, "role", k.Role.String())
+		cfg.Logger.Warn("an API key of the backup gives access; if it was revoked or rotated after the newest backup, do that again", "key", k.ID, "name", k.Name, "role", k.Role.String())
 	}
 	return nil
 }

@@ -32,6 +32,7 @@ type identityKeeper struct {
 	identityFile *identity.File
 
 	consensus *consensusState
+	storage   interface{ hasPeers() bool }
 	promised  interface {
 		load(logs raft.StableStore, now time.Time) error
 		promisedTo() string
@@ -74,7 +75,7 @@ func (k *identityKeeper) findMember() error {
 	switch {
 	case k.fresh && applied > 0:
 		return &partialDataError{reason: "the raft log is lost: it is empty, and the state has entries up to " + fmt.Sprint(applied)}
-	case k.fresh && k.cfg.Alone && k.identityFile.Get().ClusterID != "" && k.hadEntries():
+	case k.fresh && k.identityFile.Get().ClusterID != "" && k.lostOnlyLog():
 		return &partialDataError{reason: "the raft log is lost"}
 	case applied > reach:
 		return &partialDataError{reason: fmt.Sprintf("the raft log is older than the state: it ends at %d, and the state has entries up to %d", reach, applied)}
@@ -93,6 +94,17 @@ func (k *identityKeeper) findMember() error {
 		return fmt.Errorf("keep the member's id: %w", err)
 	}
 	return k.matchState()
+}
+
+// lostOnlyLog tells whether a node of a cluster, which has an empty log and an empty state, had the only log that there
+// was. Its state is empty too if it was killed before the first flush. A node with peers waits for them instead.
+func (k *identityKeeper) lostOnlyLog() bool {
+	if k.cfg.Alone {
+		return k.hadEntries()
+	}
+
+	asides, _ := identity.Asides(k.cfg.DataDir) // a node sets its data aside only to get it from its peers again
+	return (k.hadEntries() || !k.isNewcomer() && len(asides) == 0) && !k.storage.hasPeers()
 }
 
 // hadEntries tells whether the log of this data directory is known to have had entries.

@@ -46,7 +46,7 @@ func (n *Node) wireToStores() {
 	}
 	n.identity = identityKeeper{
 		nodeInfo: n.nodeInfo, files: n.storage.files, logs: n.storage.logs, fsm: n.storage.fsm, identityFile: n.identityFile,
-		consensus: &n.consensus, promised: &n.promised,
+		consensus: &n.consensus, storage: &n.storage, promised: &n.promised,
 	}
 	n.gate = raftGate{
 		nodeInfo: n.nodeInfo, logs: n.storage.logs, fsm: n.storage.fsm, floor: n.storage.floor, consensus: &n.consensus,

@@ -125,8 +125,14 @@ func (r *reader) readAt(ctx context.Context, c cluster.Consistency) (*index.View
 			return nil, fmt.Errorf("%w: the log ends at %d, the read wants %d", cluster.ErrMinIndexBeyondLog, end, c.MinIndex)
 		}
 	}
-	if err != nil || c.KnownAt == nil {
-		return view, err
+	if err != nil {
+		return nil, err
+	}
+	if err := view.Gaps().Check(c.MinIndex, c.After); err != nil {
+		return nil, errors.Join(err, view.Close())
+	}
+	if c.KnownAt == nil {
+		return view, nil
 	}
 	ctx, span := tracing.Start(ctx, r.tracer, "known state")
 	view, err = r.readKnown(ctx, view, *c.KnownAt)
@@ -142,7 +148,7 @@ func (r *reader) checkCommitted(ctx context.Context, index, known uint64) error 
 	}
 	end, err := r.freshIndex(ctx, cluster.Consistency{})
 	if err == nil && index > end {
-		return fmt.Errorf("%w: it has the index %d, and the log ends at %d", cluster.ErrBeyondLog, index, end)
+		return fmt.Errorf("%w: it has the index %d, and the log ends at %d", cluster.ErrNotInLog, index, end)
 	}
 	return err
 }

@@ -48,6 +48,9 @@ func TestARecoveredNodeWaitsForNobody(t *testing.T) {
 		mustHold(t, c.leader(), cluster.Consistency{}, hashes)
 		write(t, c.leader(), 5, 5)
 		is := c.nodes[0]
+		if _, err := is.Read(t.Context(), cluster.Consistency{MinIndex: owed.Index}); !errors.Is(err, cluster.ErrNotInLog) {
+			t.Errorf("a read after an entry that only the lost nodes had: %v", err)
+		}
 		if is.member != left.member {
 			t.Errorf("the recovered member is %s, it was %s", is.member, left.member)
 		}

@@ -210,10 +210,7 @@ func (v *statusView) entriesBehind(status convergence.Status) (applied, behind u
 	for _, peer := range status.Peers {
 		commit = max(commit, peer.CommitIndex)
 	}
-	if commit > applied {
-		behind = commit - applied
-	}
-	return applied, behind
+	return applied, v.fsm.Gaps().Entries(applied, commit)
 }
 
 // Health is the node's own state in short; it never waits.

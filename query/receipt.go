@@ -3,6 +3,7 @@ package query
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/stemedb/stemedb/api/receipt"
 	"github.com/stemedb/stemedb/api/v1"
@@ -94,6 +95,10 @@ func (r Reader) NodeKeys(struct{}) (*v1.NodeKeysResponse, error) {
 	if out.Revoked, err = r.voidKeysInside(); err != nil {
 		return nil, err
 	}
+	for _, gap := range r.View.Gaps() {
+		out.FormerClusterIDs = append(out.FormerClusterIDs, gap.ClusterID)
+	}
+	out.FormerClusterIDs = slices.Compact(out.FormerClusterIDs) // an interrupted recovery may have left two gaps
 	for i, k := range keys {
 		out.Keys[i] = v1.NodeKey{NodeKey: *k.Entry, Commit: v1.FromCommit(k.Commit)}
 	}

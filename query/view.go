@@ -53,6 +53,8 @@ type StateView interface {
 	// Digest is the hash over all of its records.
 	Digest() assertion.Hash
 	ClusterID() string
+	// Gaps are the log indexes that restores and recoveries have skipped.
+	Gaps() cluster.Gaps
 	// Format is the command format that the cluster writes.
 	Format() uint16
 	// Count is the number of claims.

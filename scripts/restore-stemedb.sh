@@ -3,7 +3,7 @@
 # node alone, which the others join after `stemedb set-aside`.
 #
 #   scripts/restore-stemedb.sh BACKUP [--data-dir DIR] [--force] [--skip-key-changes]
-#                              [--apply-api-key-changes] [--to-index N | --to-time TIME]
+#                              [--apply-api-key-changes[=false]] [--to-index N | --to-time TIME]
 #                              [flags of stemedb serve]
 #
 # BACKUP is a folder stemedb-backup-YYYYMMDD-HHMMSS: of a full backup, or of a log
@@ -12,8 +12,8 @@
 # never removes anything. Everything is read and checked first. An interrupted
 # restore leaves what was there before, or is recognised and must be run again.
 #
-# --apply-api-key-changes keeps API keys revoked and rotated as later backups have
-# them. Give it unless a thief has changed keys.
+# It applies the cluster's later erasures and revocations, and stops with advice where
+# only you can decide.
 #
 # Give the name and the node-to-node address that the node will have: --node-id,
 # --cluster-addr, --advertise-addr, or their variables (docs/reference/settings.md).

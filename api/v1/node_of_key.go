@@ -8,9 +8,9 @@ import (
 )
 
 // NodeOf returns the node whose key has signed something in the name of a cluster. It fails if that
-// is another cluster, or if the key is not listed.
+// is neither this cluster nor a former one, or if the key is not listed.
 func (r *NodeKeysResponse) NodeOf(clusterID string, signer assertion.AgentID) (string, error) {
-	if r.ClusterID != clusterID {
+	if r.ClusterID != clusterID && !slices.Contains(r.FormerClusterIDs, clusterID) {
 		return "", fmt.Errorf("it is of the cluster %s, the keys are of %s", clusterID, r.ClusterID)
 	}
 	i := slices.IndexFunc(r.Keys, func(k NodeKey) bool { return k.Key == signer })

@@ -63,9 +63,12 @@ type GoldLabel struct {
 
 // NodeKeysResponse answers GET /v1/cluster/keys with the node keys, which sign receipts.
 type NodeKeysResponse struct {
-	ClusterID string    `json:"cluster_id"`
-	Keys      []NodeKey `json:"keys"`
-	Index     uint64    `json:"index"`
+	ClusterID string `json:"cluster_id"`
+	// FormerClusterIDs are the clusters that this one was restored or recovered from, the oldest first. What the
+	// listed keys have signed in their name holds too.
+	FormerClusterIDs []string  `json:"former_cluster_ids,omitempty"`
+	Keys             []NodeKey `json:"keys"`
+	Index            uint64    `json:"index"`
 	// Revoked are the signing keys of agents whose earlier signatures an administrator has voided.
 	Revoked []VoidKey `json:"revoked,omitempty"`
 }

@@ -179,9 +179,6 @@ func (s store) Backup(ctx context.Context, r api.BackupRequest) (api.Backup, err
 	if err != nil {
 		return nil, err
 	}
-	if !r.SeparateErasures {
-		b.InlineErasures = true
-	}
 	return streamed{b}, nil
 }
 

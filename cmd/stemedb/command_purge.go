@@ -22,6 +22,7 @@ import (
 	"github.com/stemedb/stemedb/internal/exitcode"
 	"github.com/stemedb/stemedb/internal/localnode"
 	"github.com/stemedb/stemedb/internal/ownfiles"
+	"github.com/stemedb/stemedb/node/backup"
 	"github.com/stemedb/stemedb/node/datadir"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/node/recovery"
@@ -54,7 +55,7 @@ Start the member instead; members purge their own files.`,
 			}
 			ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
 			defer stop()
-			if err := purgeRetired(ctx, offline(cmd, s), from); err != nil {
+			if err := purgeRetired(ctx, offline(cmd, s), from, s.BackupKeys); err != nil {
 				return &exitcode.Error{Code: exitError, Err: err}
 			}
 			if warning := ownfiles.NotPurged(args[0]); warning != "" {
@@ -70,17 +71,17 @@ Start the member instead; members purge their own files.`,
 }
 
 func addErasuresFrom(cmd *cobra.Command, locations *[]string) {
-	cmd.Flags().StringArrayVar(locations, "erasures-from", nil, "a data directory, or a folder or bucket of backups, whose erasures to apply; may be repeated")
+	cmd.Flags().StringArrayVar(locations, "erasures-from", nil, "a data directory, or a folder or bucket of backups, whose erasures to apply (encrypted ones need --backup-age-identity-file); may be repeated")
 }
 
-func purgeRetired(ctx context.Context, config recovery.Config, from []string) error {
+func purgeRetired(ctx context.Context, config recovery.Config, from []string, keys backup.Keys) error {
 	if recovery.CheckMayFound(config.DataDir) != nil {
 		return fmt.Errorf("the data of %s was set aside: purge each folder before-restore-* in it instead", config.DataDir)
 	}
 	if _, err := os.Stat(filepath.Join(config.DataDir, identity.FileName)); err != nil {
 		return fmt.Errorf("%s holds no node's data: %w", config.DataDir, err)
 	}
-	erasures, err := recovery.FindErasures(ctx, from)
+	erasures, err := recovery.FindErasures(ctx, from, keys)
 	if err != nil {
 		return err
 	}

@@ -24,7 +24,6 @@ import (
 func restoreCommand() *cobra.Command {
 	var r recovery.RestoreRequest
 	var toTime string
-	var erasuresFrom []string
 	cmd := &cobra.Command{
 		Use: "restore BACKUP", Short: "Restore a backup as the first node of a new cluster",
 		Long: `Restore a backup into the data directory of a stopped node. The result is a new cluster with a new
@@ -41,28 +40,30 @@ Everything is read and checked before anything is written. The data directory mu
 --force is given, which moves its data into a folder before-restore-TIME inside it. An interrupted
 restore either leaves the previous state, or is recognised as incomplete and must be run again.
 
-Later erasures are applied too: those listed by the backups in the same folder, those of the
-data that was set aside, and those of --erasures-from. So are the later revocations and successions
-of signing keys that this cluster's backups in the same folder know, unless --skip-key-changes is given.
+The cluster's later erasures are applied too: those listed by its backups in the same folder, by
+the data that was set aside, and by --erasures-from. The restore stops if another cluster's erasures
+there would remove something, or if a list cannot be read. --accept-erasures or --skip-erasures
+then decides.
 
-API keys are as they were at the restored point, and those that are valid again are listed. With
---apply-api-key-changes, their later revocations and rotations in those backups are applied too, and
-listed with who made them. No key is added, and the restore stops if no admin key would remain.
-Leave that flag out if a thief has changed keys.`,
-		Example: "  stemedb restore /srv/backups/stemedb-backup-20260102-030405 --data-dir /var/lib/stemedb --apply-api-key-changes",
+From the same backups and data it applies the later revocations and successions of signing keys,
+unless --skip-key-changes is given, and the later revocations and narrowings of API keys. If an API
+key was rotated, or no admin key would remain, it stops and lists who changed what.
+--apply-api-key-changes, true or false, then decides.`,
+		Example: "  stemedb restore /srv/backups/stemedb-backup-20260102-030405 --data-dir /var/lib/stemedb",
 		RunE: withSettings(func(cmd *cobra.Command, args []string, s *settings.Server) (err error) {
+			if err := cli.CheckRestorePoint(cmd.Flags()); err != nil {
+				return err
+			}
 			if toTime != "" {
 				if r.Target.Time, err = restorePoint(toTime); err != nil {
 					return fmt.Errorf("--to-time: %w", err)
 				}
 			}
 			r.Path, r.Keys, r.ApplyAPIKeyChanges = args[0], s.BackupKeys, s.Node.ApplyAPIKeyChanges
+			r.AcceptErasures, r.SkipErasures = s.Node.AcceptErasures, s.Node.SkipErasures
 			r.Progress = func(what string) { fmt.Fprintln(cmd.ErrOrStderr(), what) }
 			ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
 			defer stop()
-			if r.Erasures, err = recovery.FindErasures(ctx, erasuresFrom); err != nil {
-				return &exitcode.Error{Code: exitError, Err: err}
-			}
 			out, err := recovery.Restore(ctx, offline(cmd, s), r)
 			if several, ok := errors.AsType[*backup.SeveralError](err); ok {
 				flags := givenFlags(cmd, func(string) bool { return true })
@@ -71,7 +72,7 @@ Leave that flag out if a thief has changed keys.`,
 			if err != nil {
 				return &exitcode.Error{Code: exitError, Err: err}
 			}
-			return printRestored(cmd, out, r.ApplyAPIKeyChanges, onTerminal())
+			return printRestored(cmd, out, onTerminal())
 		}),
 	}
 	settings.AddFlags(cmd.Flags())
@@ -79,7 +80,7 @@ Leave that flag out if a thief has changed keys.`,
 	cmd.Flags().Uint64Var(&r.Target.Index, "to-index", 0, "restore up to this log index")
 	cmd.Flags().StringVar(&toTime, "to-time", "", "for point-in-time recovery, restore up to this commit time: "+unixtime.Forms+"; a year, month or date means its end in UTC")
 	cmd.Flags().BoolVar(&r.SkipKeyChanges, "skip-key-changes", false, "do not apply later revocations and successions of signing keys")
-	addErasuresFrom(cmd, &erasuresFrom)
+	addErasuresFrom(cmd, &r.ErasuresFrom)
 	cmd.MarkFlagsMutuallyExclusive("to-index", "to-time")
 	return cmd
 }
@@ -120,10 +121,11 @@ func givenFlags(cmd *cobra.Command, wanted func(name string) bool) (line string)
 // isForServe reports whether the restored node needs a flag of the restore. It does not need those for reading backups.
 func isForServe(flag string) bool {
 	isSetting := slices.ContainsFunc(settings.All(), func(s settings.Setting) bool { return s.Name == flag })
-	return flag == settings.ConfigFlag || isSetting && flag != "backup-age-identity-file" && flag != "apply-api-key-changes"
+	forRestore := []string{"backup-age-identity-file", "apply-api-key-changes", "accept-erasures", "skip-erasures"}
+	return flag == settings.ConfigFlag || isSetting && !slices.Contains(forRestore, flag)
 }
 
-func printRestored(cmd *cobra.Command, r recovery.Restored, withAPIKeyChanges, forPeople bool) error {
+func printRestored(cmd *cobra.Command, r recovery.Restored, forPeople bool) error {
 	out := cmd.OutOrStdout()
 	next := "any other nodes need `stemedb set-aside` before they start: they then join this one"
 	if forPeople {
@@ -143,17 +145,13 @@ func printRestored(cmd *cobra.Command, r recovery.Restored, withAPIKeyChanges, f
 		}
 	}
 	_, err := fmt.Fprintf(out, "from        cluster %s\nlog index   %d\ncommitted   %s\nassertions  %d\ndigest      %s\nnode        %s at %s\ncluster     %s\n",
-		r.From, r.Index, time.Unix(int64(r.CommittedAt), 0).UTC().Format(time.RFC3339), r.Assertions, r.Digest, r.NodeID, r.Address, r.ClusterID)
-	if err == nil && r.Reached != r.Index {
-		_, err = fmt.Fprintf(out, "reached     log index %d of the backups, at the commit time above\n", r.Reached)
-	}
-	backups := "the backup"
-	if withAPIKeyChanges {
-		backups = "the newest backup"
+		r.From, r.Point, time.Unix(int64(r.CommittedAt), 0).UTC().Format(time.RFC3339), r.Assertions, r.Digest, r.NodeID, r.Address, r.ClusterID)
+	if err == nil {
+		_, err = fmt.Fprintf(out, "continues   after log index %d\n", r.Continues)
 	}
 	for _, k := range r.Keys {
 		if err == nil {
-			_, err = fmt.Fprintf(out, "API key     %s (%s, %q) gives access; if it was revoked or rotated after %s, do that again\n", k.ID, k.Role, k.Name, backups)
+			_, err = fmt.Fprintf(out, "API key     %s (%s, %q) gives access; if it was revoked or rotated after the newest backup, do that again\n", k.ID, k.Role, k.Name)
 		}
 	}
 	for _, change := range r.APIKeys {
@@ -161,12 +159,9 @@ func printRestored(cmd *cobra.Command, r recovery.Restored, withAPIKeyChanges, f
 			_, err = fmt.Fprintf(out, "later       the API key %s\n", change)
 		}
 	}
-	if err == nil && withAPIKeyChanges && !slices.ContainsFunc(r.APIKeys, recovery.APIKeyChange.ShutsOut) {
-		_, err = fmt.Fprintf(out, "note        %s\n", recovery.NothingToApply)
-	}
 	for _, change := range r.KeyChanges {
 		if err == nil {
-			_, err = fmt.Fprintf(out, "signing key %s, as a later backup knows\n", change)
+			_, err = fmt.Fprintf(out, "signing key %s, after the backup\n", change)
 		}
 	}
 	if err == nil && r.Erasures > 0 {

@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/node/recovery"
 )
 
@@ -16,32 +15,28 @@ func TestARestoreTellsAPersonHowToStartTheNode(t *testing.T) {
 		var out strings.Builder
 		cmd := restoreCommand()
 		cmd.SetOut(&out)
-		if err := cmd.ParseFlags([]string{"--data-dir", "my data", "--force", "--root-api-key", "hidden", "--backup-age-identity-file", "key.txt"}); err != nil {
+		if err := cmd.ParseFlags([]string{"--data-dir", "my data", "--force", "--root-api-key", "hidden", "--backup-age-identity-file", "key.txt", "--skip-erasures", "c2"}); err != nil {
 			t.Fatal(err)
 		}
-		err := printRestored(cmd, recovery.Restored{Assertions: 7, Backups: []string{"b"}}, false, forPeople)
+		err := printRestored(cmd, recovery.Restored{Assertions: 7, Backups: []string{"b"}}, forPeople)
 		if got := out.String(); err != nil || !strings.HasPrefix(got, want[0]) || !strings.HasSuffix(got, want[1]) {
 			t.Errorf("got %v and\n%s\nwant the beginning and the end %q", err, got, want)
 		}
 	}
 }
 
-func TestARestoreSaysIfItHasNoChangeOfAnAPIKeyToApply(t *testing.T) {
-	key := &assertion.APIKey{ID: "k", Name: "web", Role: assertion.RoleWrite}
-	for _, c := range []struct {
-		later       recovery.APIKeyAction
-		asked, says bool
-	}{{recovery.Updated, true, true}, {recovery.Updated, false, false}, {recovery.Rotated, true, false}} {
-		restored := recovery.Restored{Keys: []*assertion.APIKey{key}}
-		restored.APIKeys = []recovery.APIKeyChange{{Key: key, Action: c.later}}
-		var out strings.Builder
+func TestARestoreRefusesAnEmptySelection(t *testing.T) {
+	for want, args := range map[string][]string{
+		"the path of the backup is empty": {""},
+		`--to-time is ""`:                 {"backups", "--to-time", ""},
+		`--to-index is "0"`:               {"backups", "--to-index", "0"},
+		"name a backup":                   {"backups", "--restore-from", ""},
+	} {
 		cmd := restoreCommand()
-		cmd.SetOut(&out)
-
-		err := printRestored(cmd, restored, c.asked, false)
-		got := out.String()
-		if err != nil || strings.Contains(got, recovery.NothingToApply) != c.says || !strings.Contains(got, `"web") gives access; if it was revoked`) {
-			t.Errorf("%+v: %v and\n%s", c, err, got)
+		cmd.SilenceErrors, cmd.SilenceUsage = true, true
+		cmd.SetArgs(append(args, "--data-dir", t.TempDir()))
+		if err := cmd.ExecuteContext(t.Context()); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: %v, want %s", args, err, want)
 		}
 	}
 }

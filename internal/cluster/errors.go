@@ -53,9 +53,9 @@ var (
 	// ErrMinIndexBeyondLog is an ErrMinIndex for an index that no node has, because
 	// the cluster's log is shorter.
 	ErrMinIndexBeyondLog = fmt.Errorf("%w, and neither has any other node", ErrMinIndex)
-	// ErrBeyondLog means that the read continues from a position that this cluster
-	// cannot have handed out.
-	ErrBeyondLog = errors.New("the position lies beyond the end of the log, so it is from another cluster, or from before a restore")
+	// ErrNotInLog means that a request names a log index that this cluster does not have: one beyond the end
+	// of its log, or in a Gap.
+	ErrNotInLog = errors.New("the log index is from another cluster, or from before a restore")
 	// ErrFutureState means that the read asks for a state that lies ahead.
 	ErrFutureState = errors.New("that state lies in the future")
 	// ErrNotFound means that what is asked for is not there.

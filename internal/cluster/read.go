@@ -33,10 +33,10 @@ type Consistency struct {
 	Level Level
 	// MaxStale bounds the staleness of a Bounded read; 0 makes it linearizable.
 	MaxStale time.Duration
-	// MinIndex makes the read wait until the node has applied that log index.
+	// MinIndex makes the read wait until the node has applied that log index. In a Gap it fails with ErrNotInLog.
 	MinIndex uint64
 	// After is the log index that the read continues from. The read does not wait
-	// for it, but fails with ErrBeyondLog if the cluster has not committed it.
+	// for it, but fails with ErrNotInLog if the cluster has not committed it.
 	After uint64
 	// KnownAt, if not nil, asks for the state as it was committed at that time,
 	// unix seconds. It never changes later, whatever Level.

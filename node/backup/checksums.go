@@ -13,7 +13,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// checksumsName is the file that lists the segments of an encrypted backup as they are stored. The
+// checksumsName is the file that lists the encrypted files of a backup as they are stored. The
 // manifest lists them as they were before encryption. The list is a hidden file of its own because
 // version 0.4 refuses unknown fields in a manifest, and unknown files that are not hidden.
 const checksumsName = ".stored-checksums.json"
@@ -48,7 +48,7 @@ func encodeChecksums(manifest []byte, files []File) ([]byte, error) {
 	return json.MarshalIndent(storedChecksums{Files: files, Seal: sealOfChecksums(m, files)}, "", "  ")
 }
 
-// readChecksums returns the segments of an encrypted backup as they were stored. A restore does not
+// readChecksums returns the encrypted files of a backup as they were stored. A restore does not
 // need the list, so damage to it is ErrNoChecksums and not ErrDamaged.
 func readChecksums(stored fs.FS, m *Metadata) ([]File, error) {
 	raw, err := readFile(stored, checksumsName, maxMetadataBytes)
@@ -79,13 +79,15 @@ func (f Found) Check(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	files := f.Metadata.Files
-	for _, listed := range files {
+	for _, listed := range f.Metadata.listedFiles() {
 		if entries[listed.Name] == nil {
 			return errLacks(listed.Name)
 		}
 	}
-	if slices.ContainsFunc(files, func(listed File) bool { return isSealed(entries[listed.Name]) }) {
+
+	sealed := func(listed File) bool { return isSealed(entries[listed.Name]) }
+	files := f.Metadata.Files
+	if slices.ContainsFunc(f.Metadata.listedFiles(), sealed) {
 		files, err = readChecksums(stored, f.Metadata)
 		if err != nil {
 			return err
@@ -98,6 +100,9 @@ func (f Found) Check(ctx context.Context) error {
 		if err := checkFile(stored, listed); err != nil {
 			return err
 		}
+	}
+	if slices.ContainsFunc(f.Metadata.ErasureList.files(), sealed) { // it was among the files
+		return nil
 	}
 	return f.Metadata.ErasureList.read(stored, discard)
 }

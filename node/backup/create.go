@@ -30,8 +30,6 @@ type Options struct {
 	// Done, if not nil, is told after each segment how much of the content is
 	// stored.
 	Done func(bytes int64)
-	// SeparateErasures writes the erasure records beside the manifest, where version 0.6 cannot read them.
-	SeparateErasures bool
 }
 
 // Write writes a backup into a sink: what content writes, cut into segments, and
@@ -51,14 +49,14 @@ func Write(ctx context.Context, sink Sink, m Metadata, content func(io.Writer) e
 
 	m.FileCount = len(m.Files)
 	m.ErasureCount = len(m.Erasures)
-	if o.SeparateErasures && m.ErasureCount > 0 {
+	if m.ErasureCount > 0 {
 		list, err := writeErasureList(ctx, sink, m.Erasures)
 		if err != nil {
 			return nil, err
 		}
 		m.ErasureList = list
-		m.Erasures = nil
 	}
+	m.Erasures = nil
 
 	m.FormatVersion = m.version()
 	raw, err := m.encode()
@@ -69,7 +67,6 @@ func Write(ctx context.Context, sink Sink, m Metadata, content func(io.Writer) e
 		return nil, err
 	}
 
-	m.Erasures = nil
 	if err := commit(ctx, sink, &m, raw); err != nil {
 		return nil, err
 	}

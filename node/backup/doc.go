@@ -19,7 +19,7 @@
 //     a restore could not use the log (TakeLog).
 //   - The rules of the leader's schedule, as functions of plain values: which full backup is due
 //     (schedule.go), which ones stay (prune.go), and to which times they restore (windows.go).
-//   - Encryption of segments, by age, between the format and a store. An encrypted backup also
+//   - Encryption of segments and erasure lists, by age, between the format and a store. An encrypted backup also
 //     lists the checksums of its stored files, so that Check needs no identity.
 //   - Which backups may hold erased content, and when pruning will have removed them. In a bucket
 //     with versioning, that includes those which were removed.
@@ -44,8 +44,8 @@
 //     missing only if the store or its listing says so.
 //   - Prune lets a backup go only if its cluster keeps a full one that has just passed Check. A
 //     backup that cannot be checked counts neither as sound nor as damaged.
-//   - Without Options.SeparateErasures, the manifest is exactly that of version 0.6, which takes any
-//     other field or visible file for damage.
+//   - A manifest gets no new field, and a backup no new visible file, without a command format: version 0.9 takes
+//     them for damage.
 //   - Only Found.Erasures keeps erasure records in memory, so a listing does not grow with them.
 //   - No chain or plan joins two backups that contradict each other (history.go).
 //   - An extra backup never makes the schedule remove a scheduled one, or a log backup that continues one.

@@ -29,7 +29,7 @@ var (
 // sealedSuffix ends the names of encrypted files.
 const sealedSuffix = ".age"
 
-// Keys are what segments are encrypted for and opened with, both by age. Manifests
+// Keys are what segments and lists of erasures are encrypted for and opened with, both by age. Manifests
 // are never encrypted: who keeps backups in order need not be able to read them.
 type Keys struct {
 	// AllowUnencrypted permits a backup without recipients in a store that holds
@@ -70,7 +70,27 @@ func ParseKeys(recipients []string, identityFile string) (k Keys, err error) {
 type encryptedStore struct {
 	Store
 	keys Keys
+	// plainErasures leaves the lists of erasures in new backups unencrypted.
+	plainErasures bool
 }
+
+// encryptedErasuresFormat is the command format from which no node of version 0.9, which takes an encrypted list of
+// erasures for damage, has to read a new backup.
+const encryptedErasuresFormat = 11
+
+// ForFormat returns a store from OpenStore that writes the backups of a cluster with a command format.
+func ForFormat(store Store, format uint16) Store {
+	s, ok := store.(encryptedStore)
+	if !ok {
+		return store
+	}
+
+	s.plainErasures = format < encryptedErasuresFormat
+	return s
+}
+
+// isContent reports whether a file of a backup is one that may be encrypted.
+func isContent(name string) bool { return isSegment(name) || isErasureFile(name) }
 
 // CheckEncryption returns ErrUnencrypted if a store from OpenStore would refuse a new
 // backup: it has no recipients, and any backup in it, of whatever cluster, is encrypted.
@@ -100,7 +120,7 @@ func (s encryptedStore) Create(ctx context.Context, at time.Time) (Destination, 
 	if err != nil || len(s.keys.recipients) == 0 {
 		return destination, err
 	}
-	return &encryptingDestination{Destination: destination, recipients: s.keys.recipients}, nil
+	return &encryptingDestination{Destination: destination, recipients: s.keys.recipients, plainErasures: s.plainErasures}, nil
 }
 
 // Open implements Store.
@@ -111,8 +131,9 @@ func (s encryptedStore) Open(ctx context.Context, name string) fs.FS {
 // encryptingDestination encrypts what is put into a destination, and adds the checksums of the encrypted files.
 type encryptingDestination struct {
 	Destination
-	recipients []age.Recipient
-	stored     []File
+	recipients    []age.Recipient
+	plainErasures bool
+	stored        []File
 }
 
 // Put implements Sink.
@@ -122,7 +143,7 @@ func (s *encryptingDestination) Put(ctx context.Context, name string, content []
 			return err
 		}
 	}
-	if !isSegment(name) {
+	if !isContent(name) || s.plainErasures && isErasureFile(name) {
 		return s.Destination.Put(ctx, name, content)
 	}
 	out, err := encrypt(content, s.recipients)
@@ -191,7 +212,7 @@ type decryptingFS struct {
 // Open implements fs.FS.
 func (o decryptingFS) Open(name string) (fs.File, error) {
 	f, err := o.FS.Open(name)
-	if !errors.Is(err, fs.ErrNotExist) || !isSegment(name) {
+	if !errors.Is(err, fs.ErrNotExist) || !isContent(name) {
 		return f, err
 	}
 	missing := err

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io/fs"
 	"slices"
+	"strings"
 
 	"github.com/zeebo/blake3"
 
@@ -25,6 +26,10 @@ type ErasureList struct {
 const maxErasureListBytes = 64 << 30
 
 func erasureFileName(number int) string { return fmt.Sprintf("erasures-%06d.bin", number) }
+
+func isErasureFile(name string) bool {
+	return strings.HasPrefix(name, "erasures-") && strings.HasSuffix(name, ".bin")
+}
 
 // files returns the names and sizes of the files of a list, which may be nil.
 func (l *ErasureList) files() (files []File) {
@@ -118,9 +123,9 @@ func (f Found) ForErasures() Found {
 }
 
 // Erasures reads the records of the erasures that a usable backup holds, so that a restore of an
-// older one can apply them. It needs no identity.
+// older one can apply them.
 //
-// Errors: ErrDamaged, and those of the store.
+// Errors: ErrDamaged, ErrEncrypted, ErrWrongKey, and those of the store.
 func (f Found) Erasures() (records [][]byte, err error) {
 	if f.Metadata.ErasureCount == 0 {
 		return nil, nil

@@ -2,7 +2,6 @@ package backup
 
 import (
 	"bytes"
-	"encoding/json"
 	"errors"
 	"os"
 	"path/filepath"
@@ -39,30 +38,69 @@ func added(t *testing.T, s Store, m Metadata, o Options) Found {
 	return f
 }
 
-func TestErasuresAreReadOnlyOnDemandAndWithoutAnIdentity(t *testing.T) {
+// ofVersion2 returns the files of a backup as versions 0.4 to 0.9 could write it, with the erasures in the manifest.
+func ofVersion2(t *testing.T, m Metadata) fstest.MapFS {
+	t.Helper()
+	erasures := m.Erasures
+	m.Erasures = nil
+	files := written(t, m, []byte("state"))
+	old, err := ReadMetadata(files)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	old.FormatVersion, old.Erasures = erasuresVersion, erasures
+	files[MetadataName].Data, err = old.encode()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return files
+}
+
+func TestErasuresAreEncryptedFromFormat11On(t *testing.T) {
 	suite.NoRace(t, suite.MuchData)
-	_, recipient := identity(t)
-	for _, separate := range []bool{false, true} {
+	file, recipient := identity(t)
+	for format, want := range map[uint16]error{10: nil, 11: ErrEncrypted} {
 		for _, size := range []int{100, SegmentBytes - 1, SegmentBytes, SegmentBytes + 1} {
-			m := full(7)
+			m, dir := full(7), t.TempDir()
 			m.Erasures = [][]byte{noise(1, size-2*4-9), noise(2, 9)}
-			s := openStore(t, t.TempDir(), parseKeys(t, []string{recipient}, ""))
-			f := added(t, s, m, Options{SeparateErasures: separate})
-			if got := f.Metadata; got.Erasures != nil || got.ErasureCount != 2 || got.FormatVersion != 2+boolean(separate) {
+			f := added(t, ForFormat(openStore(t, dir, parseKeys(t, []string{recipient}, "")), format), m, Options{})
+			if got := f.Metadata; got.Erasures != nil || got.ErasureCount != 2 || got.FormatVersion != erasureListVersion {
 				t.Errorf("version %d holds %d of %d records", got.FormatVersion, len(got.Erasures), got.ErasureCount)
 			}
-
-			records, err := f.Erasures()
-			err = errors.Join(err, f.Complete(), f.Check(t.Context()))
-			if err != nil || !slices.EqualFunc(records, m.Erasures, bytes.Equal) {
-				t.Errorf("separate %v, %d bytes: %d records, %v", separate, size, len(records), err)
+			if err := errors.Join(f.Complete(), f.Check(t.Context())); err != nil {
+				t.Errorf("format %d, %d bytes, without an identity: %v", format, size, err)
+			}
+			if _, err := f.Erasures(); !errors.Is(err, want) {
+				t.Errorf("format %d, %d bytes, read without an identity: %v", format, size, err)
 			}
 
-			manifest, err := os.Stat(filepath.Join(f.Path, MetadataName))
-			if err != nil || separate && manifest.Size() > 1000 {
-				t.Errorf("the manifest grows: %v, %v", manifest, err)
+			records, err := Find(t.Context(), openStore(t, dir, parseKeys(t, nil, file)), f.Name).Erasures()
+			if err != nil || !slices.EqualFunc(records, m.Erasures, bytes.Equal) {
+				t.Errorf("format %d, %d bytes: %d records, %v", format, size, len(records), err)
+			}
+
+			stored, _ := filepath.Glob(filepath.Join(f.Path, "erasures-*"))
+			err = os.WriteFile(stored[0], []byte("rot"), 0o600)
+			if checked := f.Check(t.Context()); err != nil || !errors.Is(checked, ErrDamaged) {
+				t.Errorf("format %d, %d bytes, damaged: %v, %v", format, size, checked, err)
 			}
 		}
+	}
+}
+
+func TestTheErasuresInAManifestOfVersion2AreRead(t *testing.T) {
+	m := full(7)
+	m.Erasures = [][]byte{{1, 2}, {3}}
+	files := ofVersion2(t, m)
+	old, err := Verify(files)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	records, err := Found{Metadata: old, files: files}.Erasures()
+	if err != nil || !slices.EqualFunc(records, m.Erasures, bytes.Equal) {
+		t.Errorf("%v, %v", records, err)
 	}
 }
 
@@ -70,7 +108,7 @@ func TestAnOldManifestIsReadInLittleMemory(t *testing.T) {
 	suite.NoRace(t, suite.MuchData)
 	m := full(7)
 	m.Erasures = slices.Repeat([][]byte{noise(1, 32<<10)}, 256)
-	files := written(t, m, []byte("state"))
+	files := ofVersion2(t, m)
 
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
@@ -84,20 +122,22 @@ func TestAnOldManifestIsReadInLittleMemory(t *testing.T) {
 func TestEveryByteBesideTheManifestMatters(t *testing.T) {
 	m := logOf(4, 5)
 	m.Erasures = [][]byte{{1, 2}, {3}}
+	logWithErasures := m
 	m.Previous = &Previous{CommittedAt: 1003}
-	for _, separate := range []bool{false, true} {
-		sink := &memory{files: fstest.MapFS{}}
-		if _, err := received(t, m, Options{SeparateErasures: separate})(Request{}, sink); err != nil {
-			t.Fatal(err)
-		}
-		if got, err := Verify(sink.files); err != nil || *got.Previous != *m.Previous {
-			t.Fatalf("undamaged: %+v, %v", got, err)
+	sink := &memory{files: fstest.MapFS{}}
+	if _, err := received(t, m, Options{})(Request{}, sink); err != nil {
+		t.Fatal(err)
+	}
+
+	for _, files := range []fstest.MapFS{sink.files, ofVersion2(t, logWithErasures)} {
+		if _, err := Verify(files); err != nil {
+			t.Fatalf("undamaged: %v", err)
 		}
 
-		for name, file := range sink.files {
+		for name, file := range files {
 			for at := range file.Data {
 				file.Data[at] ^= 1 << (at % 8)
-				if _, err := Verify(sink.files); !known(err) {
+				if _, err := Verify(files); !known(err) {
 					t.Fatalf("byte %d of %s is changed: %v", at, name, err)
 				}
 				file.Data[at] ^= 1 << (at % 8)
@@ -109,7 +149,7 @@ func TestEveryByteBesideTheManifestMatters(t *testing.T) {
 func TestABackupWithoutItsErasureListIsDamaged(t *testing.T) {
 	m := full(7)
 	m.Erasures = [][]byte{{1}}
-	f := added(t, Folder(t.TempDir()), m, Options{SeparateErasures: true})
+	f := added(t, Folder(t.TempDir()), m, Options{})
 	if err := os.Remove(filepath.Join(f.Path, erasureFileName(0))); err != nil {
 		t.Fatal(err)
 	}
@@ -123,51 +163,23 @@ func TestABackupWithoutItsErasureListIsDamaged(t *testing.T) {
 	}
 }
 
-func TestWhatIsNewIsHiddenFromVersion06(t *testing.T) {
-	fields := []string{"format_version", "kind", "cluster_id", "node", "first_index", "previous_term", "index", "term", "committed_at", "timestamp",
-		"assertion_count", "digest", "software_version", "erasures", "purged_index", "content_bytes", "file_count", "total_bytes", "files", "blake3"}
-	for _, m := range []Metadata{full(7), continuing(full(7), 9, 1009)} {
-		m.Erasures = [][]byte{{1}}
-		f := added(t, MarkExtra(Folder(t.TempDir())), m, Options{})
-		if f.Extra != (m.Kind == Full) {
-			t.Errorf("a %s backup is extra: %v", m.Kind, f.Extra)
-		}
-		if visible, _ := filepath.Glob(filepath.Join(f.Path, "[^.]*")); len(visible) != 2 {
-			t.Errorf("it has the files %v", visible)
-		}
-
-		raw, _ := os.ReadFile(filepath.Join(f.Path, MetadataName))
-		var manifest map[string]any
-		if err := json.Unmarshal(raw, &manifest); err != nil {
-			t.Fatal(err)
-		}
-		for name := range manifest {
-			if !slices.Contains(fields, name) {
-				t.Errorf("version 0.6 does not know the field %s", name)
-			}
-		}
-	}
-}
-
 func TestErasuresOutliveADamagedHiddenFile(t *testing.T) {
 	m := continuing(full(7), 9, 1009)
 	m.Erasures = [][]byte{{1}}
-	for _, separate := range []bool{false, true} {
-		s := Folder(t.TempDir())
-		f := added(t, s, m, Options{SeparateErasures: separate})
-		if err := os.WriteFile(filepath.Join(f.Path, previousName), []byte("rot"), 0o600); err != nil {
-			t.Fatal(err)
-		}
+	s := Folder(t.TempDir())
+	f := added(t, s, m, Options{})
+	if err := os.WriteFile(filepath.Join(f.Path, previousName), []byte("rot"), 0o600); err != nil {
+		t.Fatal(err)
+	}
 
-		damaged := Find(t.Context(), s, f.Name)
-		f = damaged.ForErasures()
-		if !errors.Is(damaged.Err, ErrDamaged) || f.Err != nil {
-			t.Fatalf("for a chain: %v; for its erasures: %v", damaged.Err, f.Err)
-		}
+	damaged := Find(t.Context(), s, f.Name)
+	f = damaged.ForErasures()
+	if !errors.Is(damaged.Err, ErrDamaged) || f.Err != nil {
+		t.Fatalf("for a chain: %v; for its erasures: %v", damaged.Err, f.Err)
+	}
 
-		records, err := f.Erasures()
-		if err != nil || !slices.EqualFunc(records, m.Erasures, bytes.Equal) {
-			t.Errorf("separate %v: %v, %v", separate, records, err)
-		}
+	records, err := f.Erasures()
+	if err != nil || !slices.EqualFunc(records, m.Erasures, bytes.Equal) {
+		t.Errorf("%v, %v", records, err)
 	}
 }

@@ -17,10 +17,10 @@ import (
 // FormatVersion is the version of the format of segments, and of manifests without erasures.
 const FormatVersion = 1
 
-// erasuresVersion is that of manifests with erasures, which older software must not ignore.
+// erasuresVersion is that of manifests with the erasures in them, which are only read, or with only a PurgedIndex.
 const erasuresVersion = 2
 
-// erasureListVersion is that of manifests with an ErasureList, which version 0.6 cannot read.
+// erasureListVersion is that of manifests with an ErasureList.
 const erasureListVersion = 3
 
 // MetadataName is the file name of the manifest.

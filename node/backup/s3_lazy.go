@@ -21,7 +21,7 @@ func OpenStoreLazily(location string, keys Keys) (Store, error) {
 	if err != nil {
 		return nil, fmt.Errorf("backups in %s: %w", location, err)
 	}
-	return encryptedStore{&lazyBucket{bucketAddress: address}, keys}, nil
+	return encryptedStore{Store: &lazyBucket{bucketAddress: address}, keys: keys}, nil
 }
 
 // lazyBucket tries to open its bucket at each use, until that succeeds.

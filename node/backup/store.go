@@ -56,12 +56,12 @@ func OpenStore(location string, keys Keys) (Store, error) {
 		if err != nil {
 			return nil, fmt.Errorf("backups in %s: %w", location, err)
 		}
-		return encryptedStore{s, keys}, nil
+		return encryptedStore{Store: s, keys: keys}, nil
 	}
 	if scheme, _, ok := strings.Cut(location, "://"); ok {
 		return nil, fmt.Errorf("backups in %s: %s is no kind of store: give the path of a folder, or s3://BUCKET/PREFIX", location, scheme)
 	}
-	return encryptedStore{Folder(location), keys}, nil
+	return encryptedStore{Store: Folder(location), keys: keys}, nil
 }
 
 // Locate returns the store that holds the backup at a location, and its name.

@@ -98,6 +98,14 @@ func Open(dir, name string, log *slog.Logger) (*File, error) {
 	return f, f.finishMove(log)
 }
 
+// Peek returns as much of the identity in a data directory as can be read. Unlike Open, it repairs nothing.
+func Peek(dir string) (who Identity) {
+	if raw, err := os.ReadFile(filepath.Join(dir, FileName)); err == nil {
+		_ = json.Unmarshal(raw, &who) // the node repairs a damaged one
+	}
+	return who
+}
+
 // Create stores an identity in a data directory.
 func Create(dir string, who Identity) (*File, error) {
 	if err := checkName(who.NodeID); err != nil {

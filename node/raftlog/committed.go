@@ -77,6 +77,15 @@ func readCommitted(dir string) (was committedRecord, says bool, err error) {
 	return was, crc32.Checksum(said, castagnoli) == binary.BigEndian.Uint32(sum), nil
 }
 
+// LastCommitted returns the index in the record of a data directory, or 0 if that cannot be read.
+func LastCommitted(dir string) uint64 {
+	was, says, _ := readCommitted(dir) // says is false after an error
+	if !says {
+		return 0
+	}
+	return was.index
+}
+
 // OpenCommitted opens or creates the record beside the log.
 func (s *Store) OpenCommitted() (*Committed, error) { return s.openCommitted(thisBoot()) }
 

@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -13,13 +15,17 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
-// ErrNoAdminKey means that the later changes of API keys would lock the operator out.
-var ErrNoAdminKey = errors.New("no admin key would remain")
+var (
+	// ErrDoubtfulAPIKeys means that only the operator knows whether the later changes of API keys should apply.
+	ErrDoubtfulAPIKeys = errors.New("later changes of API keys are in doubt")
+	// ErrNoAdminKey means that those changes would lock the operator out.
+	ErrNoAdminKey = errors.New("no admin key would remain")
+)
 
 // APIKeyAction is what a change has done to an API key.
 type APIKeyAction string
 
-// The actions. A restore can apply only the first two, which shut somebody out.
+// The actions. A restore creates no key, and of an update it applies only what takes a right away.
 const (
 	Revoked APIKeyAction = "revoked"
 	Rotated APIKeyAction = "rotated"
@@ -37,14 +43,9 @@ type APIKeyChange struct {
 	// By is who made it. It is zero if the audit log does not say.
 	By      assertion.Actor
 	Applied bool
+	// Doubtful marks a rotation that was left out because the request does not decide on it.
+	Doubtful bool
 }
-
-// ShutsOut reports whether the change makes a secret invalid.
-func (c APIKeyChange) ShutsOut() bool { return c.Action == Revoked || c.Action == Rotated }
-
-// NothingToApply tells somebody who has asked for the later changes of API keys that there are none. The backup that has
-// them may be missing, or be in another folder.
-const NothingToApply = "no later backup in the same folder has a revocation or rotation of an API key, so --apply-api-key-changes changes nothing"
 
 // Description says in one line what was done to which key, by whom and when.
 func (c APIKeyChange) Description() string {
@@ -64,6 +65,8 @@ func (c APIKeyChange) Description() string {
 func (c APIKeyChange) String() string {
 	result := "the restore leaves that out"
 	switch {
+	case c.Applied && c.Action == Updated:
+		result = "the restore applies what that takes away"
 	case c.Applied:
 		result = "the restore applies that"
 	case c.Action == Revoked:
@@ -113,72 +116,96 @@ func apiKeyChangesIn(view *index.View, after uint64) ([]APIKeyChange, error) {
 	return changes, nil
 }
 
-// planAPIKeyChanges compares the keys of a restored state with all changes that the backups know. It returns
-// the changes that the restored state lacks, in the order of the old log, and the states that apply them.
+// changesByKey divides a list of changes.
+func changesByKey(all []APIKeyChange) map[string][]APIKeyChange {
+	byKey := map[string][]APIKeyChange{}
+	for _, change := range all {
+		byKey[change.Key.ID] = append(byKey[change.Key.ID], change)
+	}
+	return byKey
+}
+
+// planAPIKeyChanges compares the keys of a restored state with all changes that are known. It returns the changes
+// that the restored state lacks, in the order of the old log, and the states that apply them. apply is
+// RestoreRequest.ApplyAPIKeyChanges.
 //
 // Of a key that was created later, only the creation is returned, and only if the key is still valid. Keys
 // that have expired are left alone, because nobody gets in with them.
-func planAPIKeyChanges(restored []*assertion.APIKey, all []APIKeyChange, apply bool, now uint64) (later []APIKeyChange, states []*assertion.APIKey) {
-	held := map[string]*assertion.APIKey{}
+func planAPIKeyChanges(restored []*assertion.APIKey, all []APIKeyChange, apply *bool, now uint64) (later []APIKeyChange, states []*assertion.APIKey) {
+	byKey := changesByKey(all)
 	for _, key := range restored {
-		held[key.ID] = key
-	}
-	newest := map[string]*assertion.APIKey{}
-	for _, change := range all {
-		newest[change.Key.ID] = change.Key
-	}
-
-	for _, change := range all {
-		id := change.Key.ID
-		key := held[id]
-		if key == nil && change.Action == Created && usable(newest[id], now) {
-			later = append(later, change)
-		}
-		if key == nil || change.Key.Revision <= key.Revision {
+		changes := slices.DeleteFunc(byKey[key.ID], func(c APIKeyChange) bool { return c.Key.Revision <= key.Revision })
+		delete(byKey, key.ID)
+		if len(changes) == 0 || !usable(key, now) {
 			continue
 		}
 
-		named := *change.Key
-		named.Name = key.Name // as the restored cluster lists it; an erasure may have taken the other one
-		change.Key = &named
-
-		change.Applied = apply && change.ShutsOut()
-		if change.Applied {
-			states = append(states, statesUpTo(key, change.Key)...)
-			held[id] = states[len(states)-1]
+		newest := changes[len(changes)-1].Key
+		result := *key
+		if apply == nil || *apply {
+			result = key.NarrowedTo(newest)
 		}
-		if change.Applied || usable(key, now) {
-			later = append(later, change)
+		if apply != nil && *apply {
+			result.Secret, result.Previous, result.PreviousUntil = newest.Secret, newest.Previous, newest.PreviousUntil
+		}
+		if !sameKey(&result, key) {
+			states = append(states, statesUpTo(key.Revision, newest.Revision, result)...)
+		}
+
+		for _, change := range changes {
+			later = append(later, change.judged(key, &result, apply == nil, now))
 		}
 	}
 
+	for _, changes := range byKey {
+		if usable(changes[len(changes)-1].Key, now) {
+			later = append(later, changes[0])
+		}
+	}
 	slices.SortStableFunc(later, func(a, b APIKeyChange) int { return a.Commit.Compare(b.Commit.Position) })
 	return later, states
 }
 
-// statesUpTo returns the states that give a key the secrets and the revocation of a later one, and change nothing
-// else. Revisions keep their numbers, by which a running cluster and console sessions know them. So an
-// update that is left out becomes a state that changes nothing.
-func statesUpTo(key, later *assertion.APIKey) (states []*assertion.APIKey) {
-	for revision := key.Revision + 1; revision <= later.Revision; revision++ {
-		state := *key
-		state.Revision = revision
-		states = append(states, &state)
+// judged says what has become of a change, given its key as it was restored and as it results.
+func (c APIKeyChange) judged(restored, result *assertion.APIKey, undecided bool, now uint64) APIKeyChange {
+	switch c.Action {
+	case Revoked:
+		c.Applied = result.Revoked
+	case Rotated:
+		c.Applied = result.Secret != restored.Secret || !usable(result, now)
+		c.Doubtful = undecided && !c.Applied
+	case Updated, Created:
+		c.Applied = !sameKey(new(restored.NarrowedTo(c.Key)), restored) && !sameKey(new(restored.NarrowedTo(result)), restored)
 	}
 
-	last := states[len(states)-1]
-	last.Secret, last.Previous, last.PreviousUntil, last.Revoked = later.Secret, later.Previous, later.PreviousUntil, later.Revoked
+	named := *c.Key
+	named.Name = restored.Name // as the restored cluster lists it; an erasure may have taken the other one
+	c.Key = &named
+	return c
+}
+
+func sameKey(a, b *assertion.APIKey) bool { return reflect.DeepEqual(a, b) }
+
+// statesUpTo returns the states that take a key from one revision to a later one, with a result. Revisions keep their
+// numbers, by which a running cluster and console sessions know them.
+func statesUpTo(from, to uint64, result assertion.APIKey) (states []*assertion.APIKey) {
+	for revision := from + 1; revision <= to; revision++ {
+		state := result
+		state.Revision = revision
+		state.Revoked = result.Revoked && revision == to // no state follows a revocation
+		states = append(states, &state)
+	}
 	return states
 }
 
 func usable(key *assertion.APIKey, now uint64) bool { return !key.Revoked && !key.Expired(now) }
 
-// applyAPIKeyChanges returns the changes that a restored state lacks. If the request says so, it appends the
-// revocations and rotations among them to that state.
+// applyAPIKeyChanges returns the changes that a restored state lacks, and appends those that the request lets apply.
 //
 // Apply the later erasures first. They find a record by its place in the old log, so they would miss the new states,
-// which repeat the name and the sources of their key.
-func (r *RestoreRequest) applyAPIKeyChanges(state *fsm.FSM, all []APIKeyChange) ([]APIKeyChange, error) {
+// which repeat the name and the sources of their key. For the same reason, a key that gets its first list of sources
+// gets their hashes if something was erased.
+func (r *RestoreRequest) applyAPIKeyChanges(state *fsm.FSM, all []APIKeyChange, erased bool) ([]APIKeyChange, error) {
 	restored, err := apiKeysOf(state)
 	if err != nil {
 		return nil, err
@@ -188,55 +215,65 @@ func (r *RestoreRequest) applyAPIKeyChanges(state *fsm.FSM, all []APIKeyChange) 
 		return nil, err
 	}
 
+	if erased {
+		all = withHashedSources(all)
+	}
 	later, states := planAPIKeyChanges(restored, all, r.ApplyAPIKeyChanges, log.now)
 	for _, key := range states {
+		if err := log.raiseFormat(assertion.FormatOf(key)); err != nil {
+			return nil, err
+		}
+
 		outcome, err := log.write(key)
 		if err != nil {
 			return nil, fmt.Errorf("apply revision %d of the API key %s: %w", key.Revision, key.ID, err)
 		}
 		if outcome != cluster.Created {
-			return nil, fmt.Errorf("revision %d of the API key %s is refused as %v: restore without --apply-api-key-changes, and repeat the changes by hand", key.Revision, key.ID, outcome)
+			return nil, fmt.Errorf("revision %d of the API key %s is refused as %v: restore with --apply-api-key-changes=false, and repeat the changes by hand", key.Revision, key.ID, outcome)
 		}
 	}
 	return later, nil
 }
 
-// applyAPIKeyChangesToNewCluster is applyAPIKeyChanges for a state that will have no other admin keys than its own.
-func (r *RestoreRequest) applyAPIKeyChangesToNewCluster(state *fsm.FSM, all []APIKeyChange) ([]APIKeyChange, error) {
-	before, err := apiKeysOf(state)
-	if err != nil {
-		return nil, err
+func withHashedSources(all []APIKeyChange) (hashed []APIKeyChange) {
+	for _, change := range all {
+		change.Key = new(*change.Key)
+		for i := range change.Key.ListedSources() {
+			assertion.Redact(change.Key, assertion.FieldOfListedSource(i))
+		}
+		hashed = append(hashed, change)
 	}
-
-	later, err := r.applyAPIKeyChanges(state, all)
-	if err != nil {
-		return nil, err
-	}
-
-	after, err := apiKeysOf(state)
-	if err != nil {
-		return nil, err
-	}
-	return later, CheckAdminRemains(before, after, later)
+	return hashed
 }
 
-// CheckAdminRemains returns ErrNoAdminKey if a cluster has a usable admin key before some changes, and none after them.
-func CheckAdminRemains(before, after []*assertion.APIKey, changes []APIKeyChange) error {
-	now := uint64(time.Now().Unix())
-	isAdmin := func(key *assertion.APIKey) bool { return key.Role == assertion.RoleAdmin && usable(key, now) }
-	if !slices.ContainsFunc(before, isAdmin) || slices.ContainsFunc(after, isAdmin) {
+// CheckAPIKeyChanges is for a restore that was not told whether to apply the changes that lead from one list of keys to
+// another. It returns ErrDoubtfulAPIKeys, with all changes, if they may be a thief's: a rotation would hand a key
+// to that thief, and without an admin key the operator would be locked out.
+func CheckAPIKeyChanges(before, after []*assertion.APIKey, changes []APIKeyChange) error {
+	reason := CheckAdminRemains(before, after)
+	if reason == nil && slices.ContainsFunc(changes, func(c APIKeyChange) bool { return c.Doubtful }) {
+		reason = errors.New("a key was rotated")
+	}
+	if reason == nil {
 		return nil
 	}
 
-	reasons := ""
+	var list strings.Builder
 	for _, change := range changes {
-		wasAdmin := slices.ContainsFunc(before, func(key *assertion.APIKey) bool { return key.ID == change.Key.ID && isAdmin(key) })
-		if wasAdmin && change.Action == Revoked {
-			reasons += change.Description() + "; "
-		}
+		list.WriteString("\n  " + change.Description())
 	}
-	return fmt.Errorf("%w, so nothing was restored: %srestore without --apply-api-key-changes, create a new admin key, and repeat the revocations and rotations by hand",
-		ErrNoAdminKey, reasons)
+	return fmt.Errorf("%w, because %w, so nothing was restored:%s\ngive --apply-api-key-changes if these changes are yours, or --apply-api-key-changes=false "+
+		"to have all keys as they were at the restored point", ErrDoubtfulAPIKeys, reason, &list)
+}
+
+// CheckAdminRemains returns ErrNoAdminKey if a cluster has a usable admin key before some changes, and none after them.
+func CheckAdminRemains(before, after []*assertion.APIKey) error {
+	now := uint64(time.Now().Unix())
+	isAdmin := func(key *assertion.APIKey) bool { return key.Role == assertion.RoleAdmin && usable(key, now) }
+	if slices.ContainsFunc(before, isAdmin) && !slices.ContainsFunc(after, isAdmin) {
+		return ErrNoAdminKey
+	}
+	return nil
 }
 
 // apiKeysOf returns the newest state of each API key.

@@ -3,7 +3,6 @@ package recovery
 import (
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"reflect"
 	"slices"
@@ -15,6 +14,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/node/backup"
+	"github.com/stemedb/stemedb/node/identity"
 )
 
 // keyLog makes a history of API keys.
@@ -47,28 +47,40 @@ func toAdmin(key *assertion.APIKey) { key.Role = assertion.RoleAdmin }
 func revoke(key *assertion.APIKey)  { key.Revoked = true }
 func rotate(key *assertion.APIKey)  { key.Secret[0]++ }
 
-func TestARestoreNamesOrAppliesLaterChangesOfAPIKeys(t *testing.T) {
+// validKeys describes each by its id, role and secret.
+func validKeys(out Restored) string {
+	var valid []string
+	for _, key := range out.Keys {
+		valid = append(valid, fmt.Sprint(key.ID, " ", key.Role, " ", key.Secret[0]))
+	}
+	return strings.Join(valid, ", ")
+}
+
+func TestARestoreGivesNobodyAccessBack(t *testing.T) {
 	l := newKeyLog(t)
 	l.change("root", "root", toAdmin)
 	l.change("leaked", "root", asItIs)
 	l.change("app", "root", asItIs)
+	l.change("former", "root", toAdmin)
 	early := l.logs
 	l.change("app", "thief", toAdmin)
 	l.change("backdoor", "thief", toAdmin)
+	l.change("leaked", "root", rotate)
 	l.change("leaked", "root", revoke)
-	l.change("app", "root", rotate)
+	l.change("former", "root", func(key *assertion.APIKey) { key.Role = assertion.RoleReadOnly })
 
-	changes := []string{"app updated thief", "backdoor created thief", "leaked revoked root", "app rotated root"}
+	const shut = "app write 0, former read-only 0, root admin 0"
 	for name, tc := range map[string]struct {
 		first   uint64 // of the later backup
 		request RestoreRequest
 		valid   string
 	}{
-		"without the flag":     {0, RestoreRequest{}, "app write 0, leaked write 0, root admin 0"},
-		"a full backup":        {0, RestoreRequest{ApplyAPIKeyChanges: true}, "app write 1, root admin 0"},
-		"a log backup":         {5, RestoreRequest{ApplyAPIKeyChanges: true}, "app write 1, root admin 0"},
-		"a point in time":      {5, RestoreRequest{ApplyAPIKeyChanges: true, Target: backup.Target{Index: 4}}, "app write 1, root admin 0"},
-		"signing keys skipped": {5, RestoreRequest{ApplyAPIKeyChanges: true, SkipKeyChanges: true}, "app write 1, root admin 0"},
+		"a full backup":        {0, RestoreRequest{}, shut},
+		"a log backup":         {6, RestoreRequest{}, shut},
+		"a point in time":      {6, RestoreRequest{Target: backup.Target{Index: 5}}, shut},
+		"signing keys skipped": {6, RestoreRequest{SkipKeyChanges: true}, shut},
+		"on request":           {0, RestoreRequest{ApplyAPIKeyChanges: new(true)}, shut},
+		"declined":             {0, RestoreRequest{ApplyAPIKeyChanges: new(false)}, "app write 0, former admin 0, leaked write 0, root admin 0"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
@@ -76,49 +88,91 @@ func TestARestoreNamesOrAppliesLaterChangesOfAPIKeys(t *testing.T) {
 			taken(t, dir, l.logs, tc.first, nil)
 			out, _, _, _ := restoredKeys(t, tc.request)
 
-			var valid, listed []string
-			for _, key := range out.Keys {
-				valid = append(valid, fmt.Sprint(key.ID, " ", key.Role, " ", key.Secret[0]))
-			}
+			var listed []string
 			for _, change := range out.APIKeys {
 				listed = append(listed, fmt.Sprint(change.Key.ID, " ", change.Action, " ", change.By.ID))
-				if strings.Contains(change.String(), "valid again") != (change.ShutsOut() && !tc.request.ApplyAPIKeyChanges) {
+				if change.Applied != (tc.valid == shut && change.By.ID == "root") {
 					t.Errorf("it says: %s", change)
 				}
 			}
-			if strings.Join(valid, ", ") != tc.valid || !slices.Equal(listed, changes) {
-				t.Errorf("valid are %q, and listed %q", valid, listed)
+			changes := []string{"app updated thief", "backdoor created thief", "leaked rotated root", "leaked revoked root", "former updated root"}
+			if validKeys(out) != tc.valid || !slices.Equal(listed, changes) {
+				t.Errorf("valid are %q, and listed %q", validKeys(out), listed)
 			}
 		})
 	}
 }
 
-func TestARestoreKeepsAnAdminKey(t *testing.T) {
+func TestARestoreStopsAtChangesThatMayBeAThiefs(t *testing.T) {
+	for name, tc := range map[string]struct {
+		change        func(*assertion.APIKey)
+		says, applied string
+	}{
+		"a rotation":             {rotate, "was rotated by the API key newer", "root admin 1"},
+		"the last admin revoked": {revoke, "was revoked by the API key newer", ""},
+		"the last admin demoted": {func(key *assertion.APIKey) { key.Role = assertion.RoleWrite }, "no admin key would remain", "root write 0"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newKeyLog(t)
+			l.change("root", "root", toAdmin)
+			dir := t.TempDir()
+			request := RestoreRequest{Path: taken(t, dir, l.logs, 0, nil), Replace: true}
+			l.change("newer", "root", toAdmin)
+			l.change("root", "newer", tc.change)
+			taken(t, dir, l.logs, 0, nil)
+
+			cfg := testConfig(filepath.Join(t.TempDir(), "data"))
+			for apply, want := range map[bool]string{true: tc.applied, false: "root admin 0"} {
+				request.ApplyAPIKeyChanges = &apply
+				if out, err := Restore(t.Context(), cfg, request); err != nil || validKeys(out) != want {
+					t.Errorf("with %v, valid are %q: %v", apply, validKeys(out), err)
+				}
+			}
+
+			before := namesIn(t, cfg.DataDir)
+			request.ApplyAPIKeyChanges = nil
+			_, err := Restore(t.Context(), cfg, request)
+			if after := namesIn(t, cfg.DataDir); !errors.Is(err, ErrDoubtfulAPIKeys) || !strings.Contains(err.Error(), tc.says) || !slices.Equal(after, before) {
+				t.Errorf("%v; the data directory had %s, and has %s", err, before, after)
+			}
+		})
+	}
+}
+
+func TestARestoreLearnsOfRevocationsFromTheDataThatItReplaces(t *testing.T) {
 	l := newKeyLog(t)
-	l.change("root", "root", toAdmin)
-	dir := t.TempDir()
-	request := RestoreRequest{Path: taken(t, dir, l.logs, 0, nil), Replace: true}
-	l.change("newer", "root", toAdmin)
-	l.change("root", "newer", revoke)
-	taken(t, dir, l.logs, 0, nil)
+	for _, id := range []string{"a", "b", "c"} {
+		l.change(id, "root", asItIs)
+	}
+	path := taken(t, t.TempDir(), l.logs, 0, nil)
+	l.change("a", "root", revoke)
+	flushed := len(l.logs)
+	l.change("b", "root", revoke) // only in the log
 
-	cfg := testConfig(filepath.Join(t.TempDir(), "data"))
-	if _, err := Restore(t.Context(), cfg, request); err != nil {
-		t.Fatal(err)
-	}
-	files := func() string {
-		entries, err := os.ReadDir(cfg.DataDir)
-		return fmt.Sprint(entries, err)
-	}
-	before := files()
+	for name, tc := range map[string]struct {
+		clusterID, valid string
+		setAside         bool
+	}{
+		"replaced":          {"c1", "c write 0", false},
+		"set aside before":  {"c1", "c write 0", true},
+		"another cluster's": {"c2", "a write 0, b write 0, c write 0", false},
+	} {
+		cfg := testConfig(t.TempDir())
+		state, err := cfg.openState()
+		succeed(t, err)
+		logs, err := cfg.openLog()
+		succeed(t, err)
+		_, err = identity.Create(cfg.DataDir, identity.Identity{NodeID: "n1", ClusterID: tc.clusterID})
+		succeed(t, err, state.Replay(l.logs[:flushed]), logs.StoreLogs(l.logs), state.Close(), logs.Close())
+		if tc.setAside {
+			_, err := SetAside(cfg.DataDir)
+			succeed(t, err)
+		}
 
-	request.ApplyAPIKeyChanges = true // which makes it another restore than the one that is done
-	_, err := Restore(t.Context(), cfg, request)
-	if !errors.Is(err, ErrNoAdminKey) || !strings.Contains(err.Error(), "was revoked by the API key newer") || files() != before {
-		t.Errorf("%v; the data directory had %s, and has %s", err, before, files())
-	}
-	if err := CheckAdminRemains(nil, nil, nil); err != nil {
-		t.Errorf("a cluster without authentication: %v", err)
+		out, err := Restore(t.Context(), cfg, RestoreRequest{Path: path, Replace: !tc.setAside})
+		if err != nil || validKeys(out) != tc.valid {
+			t.Errorf("%s: valid are %q: %v", name, validKeys(out), err)
+		}
 	}
 }
 
@@ -127,7 +181,7 @@ func TestLaterChangesOfAPIKeysBringNoErasedNameBack(t *testing.T) {
 	l := newKeyLog(t)
 	l.change("app", "root", func(key *assertion.APIKey) { key.Name, key.Sources = name, &[]string{name} })
 	dir := t.TempDir()
-	request := RestoreRequest{Path: taken(t, dir, l.logs, 0, nil), ApplyAPIKeyChanges: true}
+	request := RestoreRequest{Path: taken(t, dir, l.logs, 0, nil), ApplyAPIKeyChanges: new(true), ErasuresFrom: []string{t.TempDir()}}
 
 	key, erased := l.keys["app"], &assertion.Erasure{ID: "e", Reason: "asked"}
 	for _, field := range []uint64{assertion.FieldOfListedSource(0), 1} { // the second is the key's name
@@ -136,7 +190,7 @@ func TestLaterChangesOfAPIKeysBringNoErasedNameBack(t *testing.T) {
 		erased.Redactions = append(erased.Redactions, assertion.Redaction{Position: assertion.Position{Index: 2}, Hash: hash, Fields: field})
 		assertion.Redact(&key, field)
 	}
-	request.Erasures = Erasures{erased}
+	succeed(t, Erasures{erased}.Save(request.ErasuresFrom[0]))
 	l.change("app", "root", rotate)
 	taken(t, dir, l.logs, 3, nil)
 
@@ -170,7 +224,7 @@ func TestLaterChangesOfAPIKeysOnlyShutOut(t *testing.T) {
 		var restored []*assertion.APIKey
 		want := map[string]assertion.APIKey{}
 		for _, id := range []string{"a", "b", "c"} {
-			states := []APIKeyChange{{Key: &assertion.APIKey{ID: id, Revision: 1}, Action: Created}}
+			states := []APIKeyChange{{Key: &assertion.APIKey{ID: id, Revision: 1, Role: assertion.RoleWrite, RatePerSecond: 1}, Action: Created}}
 			for _, action := range rapid.SliceOfN(rapid.SampledFrom([]APIKeyAction{Updated, Rotated, Revoked}), 0, 5).Draw(t, "actions") {
 				next := *states[len(states)-1].Key
 				if next.Revoked {
@@ -190,7 +244,7 @@ func TestLaterChangesOfAPIKeysOnlyShutOut(t *testing.T) {
 			}
 		}
 
-		_, states := planAPIKeyChanges(restored, all, true, 0)
+		_, states := planAPIKeyChanges(restored, all, new(true), 0)
 		got := map[string]assertion.APIKey{}
 		for i, state := range slices.Concat(restored, states) {
 			if before := got[state.ID]; i >= len(restored) && (before.Revoked || state.Revision != before.Revision+1) {
@@ -205,8 +259,8 @@ func TestLaterChangesOfAPIKeysOnlyShutOut(t *testing.T) {
 		if !reflect.DeepEqual(got, want) {
 			t.Fatalf("got %+v, want %+v", got, want)
 		}
-		if _, states := planAPIKeyChanges(restored, all, false, 0); len(states) > 0 {
-			t.Fatalf("without the flag: %+v", states)
+		if _, states := planAPIKeyChanges(restored, all, new(false), 0); len(states) > 0 {
+			t.Fatalf("declined: %+v", states)
 		}
 	})
 }

@@ -17,16 +17,11 @@ import (
 	"github.com/stemedb/stemedb/node/raftlog"
 )
 
-// erasureListFormat is the command format from which no node of version 0.6 has to read a new backup.
-const erasureListFormat = 8
-
 // Content is what a backup holds, ready to be written. Close it.
 type Content struct {
 	// Head is the manifest as far as the content says it. Who takes the backup adds the
 	// node, the version and the time.
 	Head backup.Metadata
-	// InlineErasures keeps the erasure records in the manifest, where version 0.6 reads them.
-	InlineErasures bool
 
 	size  int64
 	write func(io.Writer) error
@@ -41,8 +36,6 @@ func OfState(state *fsm.Copy) *Content {
 			Index: state.Applied.Index, Term: state.Applied.Term, CommittedAt: state.Applied.CommittedAt,
 			Erasures: copyErasures(state.Erasures, 0).records(), PurgedIndex: state.PurgedIndex,
 		},
-		InlineErasures: state.Format < erasureListFormat,
-
 		size: state.Size(), write: state.Stream, close: state.Close,
 	}
 }
@@ -120,7 +113,7 @@ func OfLog(logs raft.LogStore, state *index.View, digests RecentDigests, r backu
 	}
 
 	write := func(w io.Writer) error { return writeEntries(w, logs, head.FirstIndex, head.Index) }
-	return &Content{Head: head, InlineErasures: state.Format() < erasureListFormat, write: write}, nil
+	return &Content{Head: head, write: write}, nil
 }
 
 // endWith shortens the manifest of a log backup, so that it ends where a full backup does.
@@ -198,7 +191,6 @@ func (c *Content) Size() int64 { return c.size }
 
 // WriteTo writes the backup into a sink.
 func (c *Content) WriteTo(ctx context.Context, sink backup.Sink, o backup.Options) (*backup.Metadata, error) {
-	o.SeparateErasures = !c.InlineErasures
 	return backup.Write(ctx, sink, c.Head, c.write, o)
 }
 
@@ -236,6 +228,7 @@ func Backup(ctx context.Context, cfg Config, store backup.Store, logOnly bool) (
 	if at.ClusterID == "" {
 		return taken, fmt.Errorf("node %s has never been part of a cluster: there is nothing to back up", node)
 	}
+	store = backup.ForFormat(store, full.Format())
 	source := func(r backup.Request, sink backup.Sink) (*backup.Metadata, error) {
 		content, err := full.content(ctx, data.logs, r)
 		if err != nil {

@@ -54,8 +54,8 @@ func TestALogBackupContinuesOnlyTheSameEntry(t *testing.T) {
 		if !errors.Is(err, tc.want) {
 			t.Errorf("%s: %v, want %v", name, err, tc.want)
 		}
-		if err == nil && ((content.Head.Previous != nil) != (tc.at != 0) || !content.InlineErasures) {
-			t.Errorf("%s: it continues %v, with inline erasures: %v", name, content.Head.Previous, content.InlineErasures)
+		if err == nil && (content.Head.Previous != nil) != (tc.at != 0) {
+			t.Errorf("%s: it continues %v", name, content.Head.Previous)
 		}
 	}
 }

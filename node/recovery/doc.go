@@ -16,14 +16,14 @@
 //     old log is kept, and the next start finishes an interrupted replacement
 //     (node.TestANodeWithoutPeersRecoversInPlace).
 //   - Read and BackupState, which open the contents of a data directory or a backup.
-//   - Erasures outside a running cluster. A restore applies erasures that are later than its
-//     backup, and Purge applies them to data that was set aside or replaced. Both also search for the claims
-//     that had expired before an erasure (TestARestoreErasesWhatHadExpired).
+//   - Erasures outside a running cluster. A restore applies its cluster's erasures that are later than its
+//     backup, and stops at those of others (erasure_search.go). Purge applies erasures to data that was set aside or
+//     replaced. Both also search for the claims that had expired before an erasure (TestARestoreErasesWhatHadExpired).
 //   - The later revocations and successions of signing keys, which a restore takes from the other
-//     backups of the same cluster (TestARestoreAppliesLaterKeyChanges).
-//   - The later changes of API keys, from the same place. A restore names them, and applies revocations
-//     and rotations only on request, since a thief may have made them. It adds no key and no right
-//     (TestLaterChangesOfAPIKeysOnlyShutOut), and keeps an admin key (TestARestoreKeepsAnAdminKey).
+//     backups and the former data of the same cluster (TestARestoreAppliesLaterKeyChanges).
+//   - The later changes of API keys, from the same places. A restore applies what takes access away, and adds no key
+//     and no right (TestLaterChangesOfAPIKeysOnlyShutOut). It stops where a thief may be behind them
+//     (TestARestoreStopsAtChangesThatMayBeAThiefs).
 //
 // # Invariants
 //
@@ -39,6 +39,8 @@
 //     (node.TestAStateIsNotContinuedByAnotherHistory).
 //   - The new cluster has a new id, so that nodes of the old one cannot mix with it. A recovered
 //     member keeps its promises, while a restored node is a new member.
+//   - A new cluster reuses no log index. Its gap comes before whatever is added to the state (gap.go,
+//     TestEachLineOfRestoresKeepsItsErasuresAndItsIndexes).
 //   - A new cluster has paused expiry, whether it was restored or recovered.
 //   - Files that root creates belong to the owner of the data directory
 //     (node.TestTheDataStaysItsOwners).

@@ -116,87 +116,12 @@ func savedErasures(dir string) (Erasures, error) {
 	return decodeErasures(records)
 }
 
-// storedErasures returns the erasures that the backups in a store list, of one cluster
-// or, for "", of all. With an error it still returns those that could be read.
-func storedErasures(ctx context.Context, store backup.Store, clusterID string) (all Erasures, err error) {
-	found, err := backup.List(ctx, store)
-	for _, f := range found {
-		f = f.ForErasures()
-		if f.Err == nil && (clusterID == "" || f.Metadata.ClusterID == clusterID) {
-			var listed Erasures
-			listed, f.Err = erasuresIn(f)
-			all = append(all, listed.without(all)...)
-		}
-		if f.Err != nil {
-			err = errors.Join(err, fmt.Errorf("%s: %w", f.Path, f.Err))
-		}
-	}
-	return all, err
-}
-
 func erasuresIn(f backup.Found) (Erasures, error) {
 	records, err := f.Erasures()
 	if err != nil {
 		return nil, err
 	}
 	return decodeErasures(records)
-}
-
-// FindErasures reads the erasures in data directories and stores of backups. A location
-// without any is an error.
-func FindErasures(ctx context.Context, locations []string) (all Erasures, err error) {
-	for _, location := range locations {
-		store, err := backup.OpenStore(location, backup.Keys{})
-		if err != nil {
-			return nil, err
-		}
-		saved, savedErr := savedErasures(location)
-		stored, storedErr := storedErasures(ctx, store, "")
-		if err := errors.Join(savedErr, storedErr); err != nil {
-			return nil, err
-		}
-		if len(saved)+len(stored) == 0 {
-			return nil, fmt.Errorf("%s lists no erasure: name a node's data directory, or a folder or bucket with a backup from after the erasure", location)
-		}
-		all = slices.Concat(all, saved, stored)
-	}
-	return all, nil
-}
-
-// applyErasures erases from a restored state what the request, the backups beside the
-// restored one and the given data directories know to be erased. It returns the number of erasures that were
-// new, and of the claims that they had not listed. Damage in those places must not prevent a restore.
-func (r *RestoreRequest) applyErasures(ctx context.Context, state *fsm.FSM, clusterID string, dataDirs []string) (erasures, expired int, _ error) {
-	store, _, err := backup.Locate(r.Path, r.Keys)
-	if err != nil {
-		return 0, 0, err
-	}
-	all, err := storedErasures(ctx, store, clusterID)
-	for _, dataDir := range dataDirs {
-		saved, savedErr := savedErasures(dataDir)
-		all, err = append(all, saved...), errors.Join(err, savedErr)
-	}
-	if err != nil {
-		r.Progress(fmt.Sprintf("warning: later erasures may be missing, so check them afterwards: %v", err))
-	}
-	related, unrelated, err := all.byHistory(state)
-	if err != nil {
-		return 0, 0, err
-	}
-	missing, err := append(related, r.Erasures...).missingIn(state)
-	if err != nil {
-		return 0, 0, err
-	}
-	ids := map[string]bool{}
-	for _, e := range missing {
-		ids[e.ID] = true
-	}
-
-	expired, err = missing.applyWithExpired(ctx, state)
-	if err != nil {
-		return 0, 0, err
-	}
-	return len(ids), expired, errors.Join(r.warnOfUnrelated(ctx, state, unrelated), ctx.Err())
 }
 
 func (all Erasures) missingIn(state *fsm.FSM) (Erasures, error) {

@@ -27,24 +27,6 @@ func inView[T any](state *fsm.FSM, read func(*index.View) (T, error)) (result T,
 
 func describesExpired(e *assertion.Erasure) bool { return e.Expired != nil }
 
-// byHistory sets apart the descriptions of expired claims that are of an unrelated cluster. Clusters may share a store
-// of backups, and a name that one of them has erased may be somebody else's in the other.
-func (all Erasures) byHistory(state *fsm.FSM) (related, unrelated Erasures, _ error) {
-	history, err := inView(state, func(v *index.View) (assertion.Hash, error) { return erasure.HistoryOf(v) })
-	if err != nil {
-		return nil, nil, err
-	}
-
-	for _, e := range all {
-		if describesExpired(e) && e.Expired.History != history && history != (assertion.Hash{}) {
-			unrelated = append(unrelated, e)
-		} else {
-			related = append(related, e)
-		}
-	}
-	return related, unrelated, nil
-}
-
 // findExpired plans the erasure of the claims in a state that the erasures describe without listing them.
 func (all Erasures) findExpired(ctx context.Context, state *fsm.FSM) (*erasure.Plan, error) {
 	// A lift is left out, since it brings nothing back that was erased.
@@ -107,19 +89,6 @@ func (all Erasures) applyToSetting(state *fsm.FSM) error {
 		_, err = log.write(entries[i])
 	}
 	return err
-}
-
-// warnOfUnrelated says if the erasures of an unrelated cluster would take claims from a state. That cluster may have got
-// its data from this one by an import.
-func (r *RestoreRequest) warnOfUnrelated(ctx context.Context, state *fsm.FSM, unrelated Erasures) error {
-	plan, err := unrelated.findExpired(ctx, state)
-	if err != nil || len(plan.Claims) == 0 {
-		return err
-	}
-
-	r.Progress(fmt.Sprintf("warning: a cluster with another history has erased names that occur in %d claims of this backup, which stay; "+
-		"if that cluster has its data from this one, repeat its erasures, or name its backups with --erasures-from", len(plan.Claims)))
-	return nil
 }
 
 // PausedExpiry is what a restore or a recovery says if the cluster had expiry set.

@@ -3,6 +3,8 @@ package recovery
 import (
 	"bytes"
 	"cmp"
+	"crypto/rand"
+	"errors"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -35,19 +37,21 @@ type expiring struct {
 	heads []backup.Metadata
 }
 
-func newExpiring(t *testing.T, clock uint64) *expiring {
+func newExpiring(t *testing.T, clock uint64) *expiring { return newCluster(t, "c1", clock) }
+
+func newCluster(t *testing.T, id string, clock uint64) *expiring {
 	c := &expiring{t: t, cfg: testConfig(filepath.Join(t.TempDir(), "data")), clock: clock}
 	var err error
 	c.state, err = c.cfg.openState()
 	succeed(t, err)
 
-	c.apply(fsm.EncodeClusterInit(clock, "c1"))
+	c.apply(fsm.EncodeClusterInit(clock, id))
 	c.apply(fsm.EncodeFormat(clock, fsm.FormatVersion))
 	return c
 }
 
 func (c *expiring) apply(command []byte) {
-	entry := &raft.Log{Index: uint64(len(c.logs) + 1), Term: 1, Type: raft.LogCommand, Data: command}
+	entry := &raft.Log{Index: c.state.AppliedIndex() + 1, Term: 1, Type: raft.LogCommand, Data: command}
 	succeed(c.t, c.state.Apply(entry).(*fsm.Response).Err)
 
 	at, err := headOf(c.state)
@@ -121,7 +125,7 @@ func (c *expiring) erase(r erasure.Request) (parts Erasures) {
 	for _, e := range plan.Setting {
 		c.write(e)
 	}
-	parts = plan.Parts("e", "reason", 0)
+	parts = plan.Parts(rand.Text(), "reason", 0)
 	for _, part := range parts {
 		c.write(part)
 	}
@@ -186,7 +190,7 @@ func TestRestoresAroundAnExpiryAreExactAndPaused(t *testing.T) {
 			target = backup.Target{Time: want.CommittedAt}
 		}
 		node, out := restoredNode(t, RestoreRequest{Path: base, Target: target})
-		if out.Digest != want.Digest || out.Assertions != want.AssertionCount || out.Index != want.Index || out.ExpiryPaused != (want.Index > uint64(unset)) {
+		if out.Digest != want.Digest || out.Assertions != want.AssertionCount || out.Point != want.Index || out.ExpiryPaused != (want.Index > uint64(unset)) {
 			t.Errorf("restored %+v, want %+v", out, want)
 		}
 
@@ -270,25 +274,23 @@ func TestARestoreErasesWhatHadExpired(t *testing.T) {
 }
 
 func TestAnUnrelatedClustersErasureTakesNothingByName(t *testing.T) {
-	ours, theirs := newExpiring(t, 1000), newExpiring(t, 5000)
+	ours, theirs := newExpiring(t, 1000), newCluster(t, "c2", 5000)
 	ours.update("device/1", "x")
 	theirs.write(&assertion.Expiry{Seconds: 10})
 	theirs.expire(theirs.update("device/1", "y"))
-	erasures := theirs.erase(erasure.Request{Prefixes: []string{"device/"}})
+	theirs.erase(erasure.Request{Prefixes: []string{"device/"}})
 	succeed(t, ours.state.Close(), theirs.state.Close())
 
 	dir := t.TempDir()
 	path := taken(t, dir, ours.logs, 0, nil)
 	taken(t, dir, theirs.logs, 0, nil)
 
-	var said strings.Builder
-	node, out := restoredNode(t, RestoreRequest{Path: path, Progress: func(what string) { said.WriteString(what) }})
-	succeed(t, node.state.Close())
-	if out.Assertions != 20 || !strings.Contains(said.String(), "occur in 20 claims") {
-		t.Errorf("%+v, after %s", out, &said)
+	_, err := Restore(t.Context(), testConfig(t.TempDir()), RestoreRequest{Path: path})
+	if !errors.Is(err, ErrDoubtfulErasures) || !strings.Contains(err.Error(), "erased 20 of") {
+		t.Errorf("without a decision: %v", err)
 	}
 
-	node, out = restoredNode(t, RestoreRequest{Path: path, Erasures: erasures})
+	node, out := restoredNode(t, RestoreRequest{Path: path, AcceptErasures: []string{"c2"}})
 	succeed(t, node.state.Close())
 	if out.Assertions != 0 || out.Expired != 20 {
 		t.Errorf("on request: %+v", out)

@@ -16,6 +16,8 @@ import (
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node/backup"
+	"github.com/stemedb/stemedb/node/datadir"
+	"github.com/stemedb/stemedb/node/raftlog"
 )
 
 // KeyChange is a succession or revocation from after the point of a restore, as the old cluster
@@ -39,6 +41,8 @@ func (c KeyChange) String() string {
 
 // Later are the changes of keys from after the point of a restore.
 type Later struct {
+	// Point is the last log index that came from the backups.
+	Point uint64
 	// KeyChanges are the revocations and successions of signing keys that were applied, in order.
 	KeyChanges []KeyChange
 	// APIKeys are the changes of API keys, in order. Each says whether it was applied.
@@ -51,7 +55,7 @@ type keyHistories struct {
 	api     []APIKeyChange
 }
 
-// keySearch looks for the newest histories of keys in the backups of one cluster. Manifests do not
+// keySearch looks for the newest histories of keys in the backups and the data of one cluster. Manifests do not
 // list them, since released versions would refuse that. So they come from a state that exists only for
 // this purpose: that of the newest full backup, with those later log entries that change keys.
 type keySearch struct {
@@ -66,24 +70,124 @@ type keySearch struct {
 	read    map[string]bool
 }
 
-// laterKeys returns the newest histories of keys that the backups of a plan's cluster know, or
-// none if they know no more than the restore will. It uses the folder dir for a while. Backups that
-// cannot be read are reported, and do not prevent a restore.
-func (r *RestoreRequest) laterKeys(ctx context.Context, dir string, o fsm.Options, plan []backup.Found) (none keyHistories, _ error) {
-	store, name, err := backup.Locate(r.Path, r.Keys)
-	if err != nil {
-		return none, err
+// merge adds what another state knows beyond this. Of two histories of a key, the longer one counts, or the one that
+// ends with its revocation.
+func (h *keyHistories) merge(other keyHistories) {
+	if len(other.signing.Changes()) > len(h.signing.Changes()) {
+		h.signing = other.signing
 	}
-	last := plan[len(plan)-1]
-	s := keySearch{dir: dir, options: o, say: r.Progress, reached: last.Metadata.Index, changes: map[uint64]*raft.Log{}, read: map[string]bool{}}
-	if last.Metadata.Kind == backup.Log && (r.Target != backup.Target{} || last.Name != name) {
+
+	own, others := changesByKey(h.api), changesByKey(other.api)
+	for id, changes := range others {
+		known := own[id]
+		revoked := len(known) > 0 && known[len(known)-1].Key.Revoked
+		if !revoked && (len(changes) > len(known) || len(changes) == len(known) && changes[len(changes)-1].Key.Revoked) {
+			own[id] = changes
+		}
+	}
+
+	h.api = nil
+	for _, id := range slices.Sorted(maps.Keys(own)) {
+		h.api = append(h.api, own[id]...)
+	}
+}
+
+// laterKeys returns the newest histories of keys that the restored cluster's backups and former data know. It uses the
+// folder of cfg's state for a while. What cannot be read is reported, and does not prevent a restore.
+func (r *RestoreRequest) laterKeys(ctx context.Context, cfg *Config, b *backups, former []formerNode) (keyHistories, error) {
+	last := b.last()
+	s := keySearch{dir: cfg.statePath(), options: cfg.State, say: r.Progress, reached: last.Metadata.Index, changes: map[uint64]*raft.Log{}, read: map[string]bool{}}
+	if last.Metadata.Kind == backup.Log && (r.Target != backup.Target{} || last.Name != b.chosen) {
 		s.reached = last.Metadata.FirstIndex - 1
 	}
-	all, err := backup.List(ctx, store)
-	s.warn(err)
+
+	keys, err := s.inBackups(ctx, b)
+	if err != nil {
+		return keys, err
+	}
+
+	for _, n := range former {
+		if n.clusterID() != b.clusterID() {
+			continue
+		}
+
+		found, err := s.inFormerNode(*cfg, n)
+		if err != nil {
+			s.warn(fmt.Errorf("%s: %w", n[0], err))
+		}
+		keys.merge(found)
+
+		if err := os.RemoveAll(s.dir); err != nil {
+			return keys, err
+		}
+	}
+	return keys, context.Cause(ctx)
+}
+
+// inFormerNode returns the histories in a node's state and log. With an error it returns those that could be read.
+func (s *keySearch) inFormerNode(cfg Config, n formerNode) (keys keyHistories, err error) {
+	state, err := s.forkState(cfg, n)
+	if err != nil {
+		return keys, err
+	}
+	defer func() { err = errors.Join(err, state.Close()) }()
+
+	entries, logErr := keyEntries(cfg, n, state.AppliedIndex())
+	keys, err = s.histories(state, entries)
+	return keys, errors.Join(err, logErr)
+}
+
+// forkState copies a node's state into the search's folder, so that the node's data stays usable.
+func (s *keySearch) forkState(cfg Config, n formerNode) (_ *fsm.FSM, err error) {
+	cfg.DataDir = n.folderWith(datadir.StateFolder)
+	if cfg.DataDir == "" {
+		return fsm.Open(s.dir, s.options)
+	}
+
+	s.say("reading the keys of " + cfg.DataDir)
+	state, err := cfg.openState()
+	if err != nil {
+		return nil, err
+	}
+	defer state.Close() // nothing was written to it
+
+	whole, err := state.Copy(0)
+	if err != nil {
+		return nil, err
+	}
+	defer whole.Close() // the next opening removes what is left
+
+	return whole.Fork(s.dir, s.options)
+}
+
+// keyEntries returns the entries of a node's log after an index that change keys, as far as it can be read.
+func keyEntries(cfg Config, n formerNode, after uint64) (entries []*raft.Log, _ error) {
+	cfg.DataDir, _ = n.log()
+	if cfg.DataDir == "" {
+		return nil, nil
+	}
+
+	logs, err := cfg.openLog()
+	if err != nil {
+		return nil, err
+	}
+	err = raftlog.Each(logs, after+1, func(entry *raft.Log) error {
+		if entry.Type == raft.LogCommand && fsm.ChangesKeys(entry.Data) {
+			entries = append(entries, entry)
+		}
+		return nil
+	})
+	return entries, errors.Join(err, logs.Close())
+}
+
+// inBackups returns the newest histories that the backups of the restored cluster know, or none if they know no
+// more than the restore will.
+func (s *keySearch) inBackups(ctx context.Context, b *backups) (none keyHistories, _ error) {
+	last := b.last()
+	s.warn(b.listErr)
 	fulls, later := []*backup.Found{nil}, false // without a full backup, the log begins with an empty state
 	var otherHistory error
-	for _, f := range all {
+	for _, f := range b.beside {
 		switch {
 		case f.Err != nil:
 			s.warn(fmt.Errorf("%s: %w", f.Path, f.Err))
@@ -105,10 +209,10 @@ func (r *RestoreRequest) laterKeys(ctx context.Context, dir string, o fsm.Option
 	for i := len(fulls) - 1; later && i >= 0 && ctx.Err() == nil; i-- {
 		keys, err := s.from(ctx, fulls[i])
 		if err == nil {
-			return keys, errors.Join(os.RemoveAll(dir), context.Cause(ctx))
+			return keys, errors.Join(os.RemoveAll(s.dir), context.Cause(ctx))
 		}
 		s.warn(err)
-		if err := os.RemoveAll(dir); err != nil {
+		if err := os.RemoveAll(s.dir); err != nil {
 			return none, err
 		}
 	}
@@ -144,9 +248,15 @@ func (s *keySearch) from(ctx context.Context, full *backup.Found) (keys keyHisto
 		return keys, err
 	}
 	defer func() { err = errors.Join(err, state.Close()) }()
-	// The log also holds changes that were refused. Applying it refuses them again.
+	return s.histories(state, entries)
+}
+
+// histories applies log entries to a state, and returns its histories. The log also holds changes that were refused.
+// Applying it refuses them again.
+func (s *keySearch) histories(state *fsm.FSM, entries []*raft.Log) (keys keyHistories, _ error) {
+	begins := state.AppliedIndex()
 	if err := state.Replay(entries); err != nil {
-		return keys, fmt.Errorf("apply the log backups after log index %d: %w", begins, err)
+		return keys, fmt.Errorf("apply the log after index %d: %w", begins, err)
 	}
 	view, err := state.View()
 	if err != nil {
@@ -192,9 +302,9 @@ func (s *keySearch) entriesAfter(ctx context.Context, begins uint64) (entries []
 	return entries
 }
 
-// applyKeyChanges appends the changes of a history that a restored state lacks to that state, and
+// applyKeyChanges appends the changes of a history from after the restored point to a state, and
 // returns them. It does nothing if the request skips them.
-func (r *RestoreRequest) applyKeyChanges(ctx context.Context, state *fsm.FSM, later *assertion.KeyHistory) (applied []KeyChange, err error) {
+func (r *RestoreRequest) applyKeyChanges(ctx context.Context, state *fsm.FSM, point uint64, later *assertion.KeyHistory) (applied []KeyChange, err error) {
 	if r.SkipKeyChanges {
 		return nil, nil
 	}
@@ -203,7 +313,7 @@ func (r *RestoreRequest) applyKeyChanges(ctx context.Context, state *fsm.FSM, la
 	if err != nil {
 		return nil, err
 	}
-	points := movedPoints{end: assertion.EndOf(log.index)}
+	points := movedPoints{end: assertion.EndOf(point)}
 	for _, change := range later.Changes() {
 		if change.Commit.Compare(points.end) <= 0 {
 			continue

@@ -133,7 +133,7 @@ func TestAPointBehindTheRestoreKeepsItsMeaning(t *testing.T) {
 		taken(t, dir, appended(t, busy, revocation("old", point)), 3, nil)
 		out, keys, visible, _ := restoredKeys(t, RestoreRequest{Path: path}, claim)
 		next, ban := claimtest.Agent("next"), keys.BanOf(claimtest.Agent("old"))
-		if keys.Inherits(next, claimtest.Agent("old")) != inherits || keys.Revoked(next) == inherits || !visible[0] || ban.After.Index >= out.Index {
+		if keys.Inherits(next, claimtest.Agent("old")) != inherits || keys.Revoked(next) == inherits || !visible[0] || ban.After.Index >= out.Continues {
 			t.Errorf("revoked after %d, which became %v: the successor is revoked: %v; the claim is visible: %v", point, ban.After, keys.Revoked(next), visible)
 		}
 	}

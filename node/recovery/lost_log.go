@@ -102,6 +102,9 @@ func (r *Report) examineLog(data *stoppedNode, state backup.Metadata, snapshot u
 	if has, had := max(last, snapshot), max(r.reached, state.Index); has < had {
 		r.lost = cmp.Or(r.lost, fmt.Sprintf("the raft log ends with entry %d, and had %d", has, had))
 	}
+	if who := data.who.Get(); max(last, state.Index) == 0 && who.ClusterID != "" && !who.Newcomer {
+		r.lost = cmp.Or(r.lost, "the raft log is lost")
+	}
 	_, err = data.logs.Get([]byte(raftlog.KeyVote))
 	return r.damaged(err)
 }
@@ -137,6 +140,16 @@ func (r *Report) replaceLog(data *stoppedNode) error {
 	if data.logs, err = data.openLog(); err != nil || data.state.AppliedIndex() == 0 {
 		return err
 	}
+
+	kept, err := headOf(data.state)
+	if err != nil {
+		return err
+	}
+	r.Applied, r.LastIndex, r.LastTerm = kept.Index, kept.Index, kept.Term
+	if err := r.skipIndexes(data); err != nil {
+		return err
+	}
+
 	erasures, err := lostErasures(data)
 	if err != nil {
 		return err
@@ -144,9 +157,7 @@ func (r *Report) replaceLog(data *stoppedNode) error {
 	if err := errors.Join(erasures.applyTo(context.Background(), data.state), data.state.FlushAhead(0)); err != nil {
 		return err
 	}
-	at, err := headOf(data.state)
-	r.LastIndex, r.LastTerm = at.Index, at.Term
-	if err == nil && begun.Purged > 0 { // so that no purge removes the kept log for an old erasure
+	if begun.Purged > 0 { // so that no purge removes the kept log for an old erasure
 		err = data.logs.SetPurged(begun.Purged)
 	}
 	return errors.Join(err, data.logs.Set([]byte(raftlog.KeyMember), []byte(identity.NewMember(r.NodeID))))

@@ -42,6 +42,7 @@ type Report struct {
 
 	lost    string // why the log cannot be used
 	reached uint64 // the last entry that it is known to have had
+	skipped bool   // an interrupted recovery has made its gap, but not the snapshot after it
 }
 
 // OtherLog is how far the log of another member reached when this node last heard of it.
@@ -126,6 +127,14 @@ func (r *Report) inspect(data *stoppedNode) error {
 	if len(snapshots) > 0 {
 		snapshot = snapshots[0].Index
 	}
+	if gaps := data.state.Gaps(); len(gaps) > 0 {
+		gap := gaps[len(gaps)-1]
+		r.skipped = gap.Start == at.Index && gap.Last == snapshot
+	}
+	if r.skipped {
+		snapshot = at.Index
+	}
+
 	r.LastIndex, r.LastTerm = at.Index, at.Term
 	if data.who.Get().Recovery != (identity.Recovery{}) { // the log may have moved in part
 		r.lost = ErrUnfinished.Error()
@@ -177,6 +186,10 @@ func (r *Report) makeNew(data *stoppedNode) error {
 		if err := r.beginAfterState(data, alone); err != nil {
 			return err
 		}
+	} else if r.skipped {
+		if err := data.state.StoreSnapshot(); err != nil {
+			return err
+		}
 	}
 	conf := raft.DefaultConfig()
 	conf.LocalID = raft.ServerID(member)
@@ -187,11 +200,31 @@ func (r *Report) makeNew(data *stoppedNode) error {
 	if err != nil {
 		return fmt.Errorf("recover: %w: correct this and run the command again; the node does not start before", err)
 	}
-	r.Applied, _, r.Assertions = data.state.Current()
+	if !r.LogLost { // otherwise replaceLog has done it
+		r.Applied, _, _ = data.state.Current()
+		if err := r.skipIndexes(data); err != nil {
+			return err
+		}
+		if err := data.state.StoreSnapshot(); err != nil {
+			return err
+		}
+	}
+
+	_, _, r.Assertions = data.state.Current()
 	if r.ExpiryPaused, err = hasPausedExpiry(data.state); err != nil {
 		return err
 	}
 	return identity.SetStateOwner(data.DataDir, member) // a lost log's was another one
+}
+
+// skipIndexes makes the gap after the state, which has all that is kept of the log. The identity still names the old
+// cluster, even if an interrupted recovery has renamed the state.
+func (r *Report) skipIndexes(data *stoppedNode) error {
+	known := []uint64{r.reached}
+	for _, other := range r.Others {
+		known = append(known, other.LastIndex)
+	}
+	return skipIndexes(data.state, cmp.Or(data.who.Get().ClusterID, r.ClusterID), data.state.Format(), known...)
 }
 
 // beginAfterState makes a snapshot of the state what a new log begins after.

@@ -41,13 +41,17 @@ type RestoreRequest struct {
 	Target backup.Target
 	// Replace sets aside what the data directory holds, instead of refusing it.
 	Replace bool
-	// Erasures are applied in addition to those that the restore finds by itself.
-	Erasures Erasures
+	// ErasuresFrom are data directories and stores of backups in which to look for later erasures too.
+	ErasuresFrom []string
+	// AcceptErasures are other clusters whose erasures apply. SkipErasures are other clusters and unreadable lists
+	// to do without, by the names that ErrDoubtfulErasures gives.
+	AcceptErasures, SkipErasures []string
 	// SkipKeyChanges leaves out the later revocations and successions of signing keys that the
 	// cluster's other backups know.
 	SkipKeyChanges bool
-	// ApplyAPIKeyChanges applies the later revocations and rotations of API keys that those backups know.
-	ApplyAPIKeyChanges bool
+	// ApplyAPIKeyChanges says whether the later changes of API keys apply. If it is nil, those that take access away
+	// do, and the restore stops where CheckAPIKeyChanges does.
+	ApplyAPIKeyChanges *bool
 	// Progress, if not nil, is told what is being done.
 	Progress func(what string)
 }
@@ -57,12 +61,10 @@ type Restored struct {
 	NodeID, Address, ClusterID string
 	// Backups are the folders that were applied, in order.
 	Backups []string
-	// From is the cluster that the backup is of, Index the log index that the
-	// state is of. Reached is the last index that came from the backups, and
-	// CommittedAt the time of its commit, unix seconds.
+	// From is the cluster that the backup is of, and CommittedAt the time of the commit at Later.Point, in
+	// unix seconds. The new cluster's writes follow Continues.
 	From        string
-	Index       uint64
-	Reached     uint64
+	Continues   uint64
 	CommittedAt uint64
 	Assertions  uint64
 	Digest      assertion.Hash
@@ -70,15 +72,17 @@ type Restored struct {
 	Keys []*assertion.APIKey
 	// Replaced is where the data is that was there before, "" if there was none.
 	Replaced string
-	// Erasures counts the later erasures that were applied; Index, Assertions and Digest
+	// Erasures counts the later erasures that were applied; Assertions and Digest
 	// include their effect.
 	Erasures int
 	// Expired counts the claims that those erasures cover without listing them, because they had expired before.
 	Expired int
 	// ExpiryPaused says that the backup has a setting of expiry, which does not run in the new cluster.
 	ExpiryPaused bool
-	// Index and Digest also include the effect of the later changes of keys that were applied.
+	// Digest also includes the effect of the later changes of keys that were applied.
 	Later
+
+	formerAPIKeys []*assertion.APIKey // before those changes
 }
 
 // Restore makes the data directory of one node of a backup: a new cluster of
@@ -89,7 +93,7 @@ type Restored struct {
 // recognised, never served, and can be repeated. One that has come to its end and is
 // repeated before the node was started changes nothing.
 //
-// Errors: datadir.ErrInUse, ErrNotEmpty, ErrNoAdminKey, and those of backup.Plan and
+// Errors: datadir.ErrInUse, ErrNotEmpty, ErrDoubtfulErasures, ErrDoubtfulAPIKeys, and those of backup.Plan and
 // backup.Verify.
 func Restore(ctx context.Context, cfg Config, r RestoreRequest) (out Restored, err error) {
 	if out.Address, err = cfg.soleAddress("restore"); err != nil {
@@ -117,13 +121,11 @@ func Restore(ctx context.Context, cfg Config, r RestoreRequest) (out Restored, e
 			}
 		}
 	}
-	if err := r.chooseBackup(ctx); err != nil {
-		return out, err
-	}
-	plan, err := checkedPlan(ctx, r)
+	b, err := r.findBackups(ctx)
 	if err != nil {
 		return out, err
 	}
+	plan := b.plan
 	for _, f := range plan {
 		out.Backups = append(out.Backups, f.Path)
 	}
@@ -145,7 +147,7 @@ func Restore(ctx context.Context, cfg Config, r RestoreRequest) (out Restored, e
 			err = errors.Join(err, discardUnfinished(cfg.DataDir))
 		}
 	}()
-	if err := target.build(ctx, &cfg, plan, r, &out); err != nil {
+	if err := target.build(ctx, &cfg, b, r, &out); err != nil {
 		return out, err
 	}
 	out.Replaced, err = target.commit()
@@ -168,41 +170,34 @@ func lockOccupied(dir string) (io.Closer, error) {
 }
 
 // build makes the node in the staging folder.
-func (p *restoreTarget) build(ctx context.Context, cfg *Config, plan []backup.Found, r RestoreRequest, out *Restored) (err error) {
+func (p *restoreTarget) build(ctx context.Context, cfg *Config, b *backups, r RestoreRequest, out *Restored) (err error) {
 	staged := *cfg
 	staged.DataDir = p.staging
-	former, err := p.formerData()
+	former, err := p.formerNodes()
 	if err != nil {
 		return err
 	}
-	for _, dir := range former {
-		if kind, err := raftlog.KindOf(dir); err == nil && staged.Log.Kind == "" {
-			staged.Log.Kind = kind // the service's settings may name it
-		}
+	for _, n := range former {
+		_, kind := n.log()
+		staged.Log.Kind = cmp.Or(staged.Log.Kind, kind) // the service's settings may name it
 	}
-	keys, err := r.laterKeys(ctx, staged.statePath(), staged.State, plan)
-	if err != nil {
-		return err
-	}
-	state, err := restoreState(ctx, &staged, plan, r)
+
+	state, point, err := r.restoreWithLater(ctx, &staged, b, former, out)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, state.Close()) }()
-	point, err := headOf(state) // before what came later moves the index on
-	if err != nil {
-		return err
+
+	if r.ApplyAPIKeyChanges == nil {
+		after, err := apiKeysOf(state)
+		if err != nil {
+			return err
+		}
+		if err := CheckAPIKeyChanges(out.formerAPIKeys, after, out.APIKeys); err != nil {
+			return err
+		}
 	}
-	if out.KeyChanges, err = r.applyKeyChanges(ctx, state, keys.signing); err != nil {
-		return err
-	}
-	// Any cluster with backups in the same store may descend from this backup.
-	if out.Erasures, out.Expired, err = r.applyErasures(ctx, state, "", former); err != nil {
-		return err
-	}
-	if out.APIKeys, err = r.applyAPIKeyChangesToNewCluster(state, keys.api); err != nil {
-		return err
-	}
+
 	if err := state.Rewrite(ctx); err != nil {
 		return fmt.Errorf("purge erased content: %w", err)
 	}
@@ -213,7 +208,7 @@ func (p *restoreTarget) build(ctx context.Context, cfg *Config, plan []backup.Fo
 	if out.Keys, err = validAPIKeys(state); err != nil {
 		return err
 	}
-	out.describe(at, point, plan)
+	out.describe(at, point, b.plan)
 	who := identity.Identity{ClusterID: identity.NewCluster()}
 	if who.NodeID, err = restoredName(cfg, former); err != nil {
 		return err
@@ -228,7 +223,7 @@ func (p *restoreTarget) build(ctx context.Context, cfg *Config, plan []backup.Fo
 	if out.ExpiryPaused, err = hasPausedExpiry(state); err != nil {
 		return err
 	}
-	mark := r.mark(cfg, plan) + "\n" + fmt.Sprintf(reachedFormat, point.Index, point.CommittedAt)
+	mark := r.mark(cfg, b.plan) + "\n" + fmt.Sprintf(reachedFormat, point.Index, point.CommittedAt)
 	if err := found(&staged, state, at.Term, member, mark); err != nil {
 		return err
 	}
@@ -245,14 +240,75 @@ func (p *restoreTarget) build(ctx context.Context, cfg *Config, plan []backup.Fo
 	if r.SkipKeyChanges {
 		act.Detail += "; later changes of signing keys skipped"
 	}
-	if r.ApplyAPIKeyChanges {
-		act.Detail += "; later revocations and rotations of API keys applied"
+	if len(r.AcceptErasures) > 0 {
+		act.Detail += "; erasures of other clusters accepted"
+	}
+	if len(r.SkipErasures) > 0 {
+		act.Detail += "; some later erasures skipped"
+	}
+	if slices.ContainsFunc(out.APIKeys, func(c APIKeyChange) bool { return c.Applied }) {
+		act.Detail += "; later changes of API keys applied"
 	}
 	if err := acts.Leave(staged.DataDir, who.NodeID, act); err != nil {
 		return err
 	}
 	_, err = identity.Create(staged.DataDir, who)
 	return err
+}
+
+// restoreWithLater builds the state of the backups, and returns it with the point that they have reached. After a gap,
+// it adds the later erasures and changes of keys, and tells of them in out.
+func (r *RestoreRequest) restoreWithLater(ctx context.Context, cfg *Config, b *backups, former []formerNode, out *Restored) (_ *fsm.FSM, point backup.Metadata, err error) {
+	keys, err := r.laterKeys(ctx, cfg, b, former)
+	if err != nil {
+		return nil, point, err
+	}
+	state, err := restoreState(ctx, cfg, b.plan, *r)
+	if err != nil {
+		return nil, point, err
+	}
+	defer func() {
+		if err != nil {
+			err = errors.Join(err, state.Close())
+		}
+	}()
+
+	point, err = headOf(state)
+	if err != nil {
+		return nil, point, err
+	}
+	if err := skipIndexes(state, point.ClusterID, fsm.FormatVersion, usedIndexes(b, former)...); err != nil {
+		return nil, point, err
+	}
+
+	out.Point = point.Index
+	out.KeyChanges, err = r.applyKeyChanges(ctx, state, point.Index, keys.signing)
+	if err != nil {
+		return nil, point, err
+	}
+	out.Erasures, out.Expired, err = r.applyErasures(ctx, state, b, former)
+	if err != nil {
+		return nil, point, err
+	}
+	out.formerAPIKeys, err = apiKeysOf(state)
+	if err != nil {
+		return nil, point, err
+	}
+	out.APIKeys, err = r.applyAPIKeyChanges(state, keys.api, out.Erasures > 0)
+	return state, point, err
+}
+
+// usedIndexes are the log indexes that the backups and the former data have reached, in whatever cluster.
+func usedIndexes(b *backups, former []formerNode) (indexes []uint64) {
+	for _, f := range b.beside {
+		if f.Metadata != nil {
+			indexes = append(indexes, f.Metadata.Index)
+		}
+	}
+	for _, n := range former {
+		indexes = append(indexes, n.lastCommitted())
+	}
+	return indexes
 }
 
 // matches compares a state that a whole backup has led to with its manifest.
@@ -357,74 +413,25 @@ func BackupState(ctx context.Context, dir string, r RestoreRequest) (_ *fsm.FSM,
 	if r.Progress == nil {
 		r.Progress = func(string) {}
 	}
-	if err := r.chooseBackup(ctx); err != nil {
-		return nil, none, err
-	}
-	plan, err := checkedPlan(ctx, r)
+	b, err := r.findBackups(ctx)
 	if err != nil {
 		return nil, none, err
 	}
+
+	// Other clusters are none of its business: what it has may go on into a running cluster, which has its own erasures.
+	b.beside = slices.DeleteFunc(b.beside, func(f backup.Found) bool { return f.Metadata != nil && f.Metadata.ClusterID != b.clusterID() })
+
+	var out Restored
 	cfg := &Config{DataDir: dir, State: fsm.Options{Logger: slog.New(slog.DiscardHandler)}}
-	keys, err := r.laterKeys(ctx, cfg.statePath(), cfg.State, plan)
+	state, _, err := r.restoreWithLater(ctx, cfg, b, nil, &out)
 	if err != nil {
 		return nil, none, err
 	}
-	state, err := restoreState(ctx, cfg, plan, r)
-	if err != nil {
-		return nil, none, err
-	}
-	var later Later
-	later.KeyChanges, err = r.applyKeyChanges(ctx, state, keys.signing)
-	if err != nil {
-		return nil, none, errors.Join(err, state.Close())
-	}
-	for _, change := range later.KeyChanges {
+
+	for _, change := range out.KeyChanges {
 		r.Progress("a later backup adds that the signing key " + change.String())
 	}
-	// Only its own cluster's: these erasures may go on into a running cluster.
-	if _, _, err := r.applyErasures(ctx, state, plan[0].Metadata.ClusterID, nil); err != nil {
-		return nil, none, errors.Join(err, state.Close())
-	}
-	later.APIKeys, err = r.applyAPIKeyChanges(state, keys.api)
-	if err != nil {
-		return nil, none, errors.Join(err, state.Close())
-	}
-	return state, later, nil
-}
-
-// chooseBackup replaces the path of a store by that of its backup, and says which that is.
-func (r *RestoreRequest) chooseBackup(ctx context.Context) error {
-	path, err := backup.Choose(ctx, r.Path, r.Keys)
-	if err != nil {
-		return err
-	}
-	if path != r.Path {
-		r.Progress("Using the backup " + path + ".")
-	}
-	r.Path = path
-	return nil
-}
-
-// checkedPlan is the plan of a restore, of which every byte was checked.
-func checkedPlan(ctx context.Context, r RestoreRequest) ([]backup.Found, error) {
-	store, name, err := backup.Locate(r.Path, r.Keys)
-	if err != nil {
-		return nil, err
-	}
-	plan, err := backup.Plan(ctx, store, name, r.Target)
-	if err != nil {
-		return nil, err
-	}
-	for _, f := range plan {
-		r.Progress("checking " + f.Path)
-		if _, err := backup.Verify(f.FS()); err != nil {
-			return nil, fmt.Errorf("%s: %w", f.Path, err)
-		}
-		if ctx.Err() != nil {
-			return nil, context.Cause(ctx)
-		}
-	}
-	return plan, nil
+	return state, out.Later, nil
 }
 
 // contextReader is a reader that ends with its context.
@@ -442,12 +449,12 @@ func (r *contextReader) Read(p []byte) (int, error) {
 }
 
 // restoredName is that of the node: the one that the setting gives, or the one in its former data, or a new one.
-func restoredName(cfg *Config, former []string) (string, error) {
-	newest := slices.IndexFunc(former, func(dir string) bool { return has(dir, identity.FileName) })
+func restoredName(cfg *Config, former []formerNode) (string, error) {
+	newest := slices.IndexFunc(former, func(n formerNode) bool { return n.folderWith(identity.FileName) != "" })
 	if cfg.NodeID != "" || newest < 0 {
 		return cmp.Or(cfg.NodeID, identity.NewNode()), nil
 	}
-	who, err := identity.Open(former[newest], "", cfg.Logger)
+	who, err := identity.Open(former[newest].folderWith(identity.FileName), "", cfg.Logger)
 	if err != nil {
 		return "", err
 	}

@@ -145,16 +145,14 @@ func TestRestoreToAPointChecksEachBackupAgainstItsManifest(t *testing.T) {
 		}, backup.Target{Index: 1}, errAny, "no name yet"},
 	} {
 		dir := t.TempDir()
-		state, _, err := BackupState(t.Context(), filepath.Join(t.TempDir(), "state"), RestoreRequest{Path: test.take(dir), Target: test.to})
+		state, later, err := BackupState(t.Context(), filepath.Join(t.TempDir(), "state"), RestoreRequest{Path: test.take(dir), Target: test.to})
 		if test.want == nil {
 			if err != nil {
 				t.Errorf("%s: %v", what, err)
 				continue
 			}
-			at, err := headOf(state)
-			err = errors.Join(err, state.Close())
-			if err != nil || at.Index != test.to.Index {
-				t.Errorf("%s: the state is that of %d, %v", what, at.Index, err)
+			if err := state.Close(); err != nil || later.Point != test.to.Index {
+				t.Errorf("%s: the state is that of %d, %v", what, later.Point, err)
 			}
 			continue
 		}

@@ -10,7 +10,7 @@ import (
 )
 
 // reachedFormat is the second line of a stored mark: the last index that came from the backups, and its
-// commit time. The state no longer shows them once later erasures are applied.
+// commit time. The state has moved on from both.
 const reachedFormat = "reached %d at %d"
 
 // mark tells restores from each other: by what they restore, to which point, as which
@@ -20,14 +20,14 @@ func (r *RestoreRequest) mark(cfg *Config, plan []backup.Found) string {
 	for _, f := range plan {
 		mark += " " + f.Metadata.Seal.String()
 	}
-	if len(r.Erasures) > 0 {
-		mark += " without " + r.Erasures.Version()
+	if len(r.ErasuresFrom)+len(r.AcceptErasures)+len(r.SkipErasures) > 0 {
+		mark += fmt.Sprintf(" with erasures from %q of %q but not %q", r.ErasuresFrom, r.AcceptErasures, r.SkipErasures)
 	}
 	if r.SkipKeyChanges {
 		mark += " without later key changes"
 	}
-	if r.ApplyAPIKeyChanges {
-		mark += " with later changes of API keys"
+	if r.ApplyAPIKeyChanges != nil {
+		mark += fmt.Sprintf(" with later changes of API keys: %v", *r.ApplyAPIKeyChanges)
 	}
 	return mark
 }
@@ -86,6 +86,6 @@ func (r *Restored) read(cfg *Config, plan []backup.Found, reached string) (err e
 
 // describe fills in what a state is, the point that it was restored to, and the cluster that the backups are of.
 func (r *Restored) describe(at, point backup.Metadata, plan []backup.Found) {
-	r.From, r.Index, r.Assertions, r.Digest = plan[0].Metadata.ClusterID, at.Index, at.AssertionCount, at.Digest
-	r.Reached, r.CommittedAt = point.Index, point.CommittedAt
+	r.From, r.Continues, r.Assertions, r.Digest = plan[0].Metadata.ClusterID, at.Index, at.AssertionCount, at.Digest
+	r.Point, r.CommittedAt = point.Index, point.CommittedAt
 }

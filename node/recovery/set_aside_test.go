@@ -104,7 +104,7 @@ func TestEitherCommandFinishesAnInterruptedMove(t *testing.T) {
 			if out.NodeID != "old" || out.Erasures != 1 || kind != raftlog.Bolt {
 				t.Errorf("after %d moves, the name, erasure or log store of the old node is forgotten: %+v with %s", moved, out, kind)
 			}
-			if out.Reached != 2 || out.CommittedAt > 1001 {
+			if out.Point != 2 || out.CommittedAt > 1001 {
 				t.Errorf("the later erasure has moved the point that the restore reports: %+v", out)
 			}
 			if !os.SameFile(before, after) {

@@ -93,12 +93,6 @@ func restoredNames() []string {
 	return slices.Concat([]string{datadir.StateFolder, acts.FileName}, raftlog.Files(), []string{identity.FileName})
 }
 
-// formerData returns the places that may hold what the node had before, the newest first.
-func (p *restoreTarget) formerData() ([]string, error) {
-	folders, err := beforeRestores(p.dataDir)
-	return append([]string{p.dataDir, filepath.Join(p.dataDir, movingName)}, folders...), err
-}
-
 // commit puts what was built into its place. It returns the folder with the data that was there, if any.
 func (p *restoreTarget) commit() (replaced string, err error) {
 	if err := errors.Join(datadir.KeepOwners(p.dataDir, p.staging), fsync.Path(p.staging)); err != nil {

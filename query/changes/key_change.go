@@ -55,6 +55,8 @@ func PlanRevocation(r query.Reader, req v1.RevokeRequest) (*KeyChange, error) {
 			err = invalidKeyChange("after", err.Error(), "take a position from the feed")
 		} else if after.Index > r.Index() {
 			err = invalidKeyChange("after", fmt.Sprintf("the log ends at index %d", r.Index()), "leave it out to revoke the key from now on")
+		} else {
+			err = r.View.Gaps().Check(after.Index)
 		}
 	}
 	if err != nil {

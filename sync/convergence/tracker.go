@@ -11,6 +11,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/sync/gossip"
 )
 
@@ -36,6 +37,8 @@ type Config struct {
 	// DigestAt returns this node's own digest at a log index, if it is still
 	// remembered.
 	DigestAt func(uint64) (assertion.Hash, bool)
+	// Gaps returns the log indexes that count as no entries; nil means that there are none.
+	Gaps func() cluster.Gaps
 	// Now is the clock; nil is time.Now.
 	Now func() time.Time
 	// Interval is how often nodes report.
@@ -106,6 +109,9 @@ type commit struct {
 func New(c Config) (*Tracker, error) {
 	if c.Now == nil {
 		c.Now = time.Now
+	}
+	if c.Gaps == nil {
+		c.Gaps = func() cluster.Gaps { return nil }
 	}
 	if c.Logger == nil {
 		c.Logger = slog.Default()
@@ -297,7 +303,7 @@ func (t *Tracker) refresh(now time.Time) {
 
 func (t *Tracker) lag(p *peer) uint64 {
 	if t.commit > p.report.Index {
-		return t.commit - p.report.Index
+		return t.config.Gaps().Entries(p.report.Index, t.commit)
 	}
 	return 0
 }

@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/node/backup"
 	"github.com/stemedb/stemedb/tests/testkit/suite"
@@ -59,24 +58,4 @@ func TestBackupsAfterADiskWasRolledBack(t *testing.T) {
 	c.restored(last)
 	c.MustHold(n, client.Consistency{}, kept)
 	c.mustLack(n, lost)
-}
-
-func TestOnlyAClientThatAsksGetsTheErasuresBesideTheManifest(t *testing.T) {
-	suite.System(t, suite.Slow)
-	t.Parallel()
-	c := Start(t, Options{Nodes: 1})
-	_, err := c.Client().Erase(t.Context(), v1.EraseRequest{Hashes: c.Write(0, 1), Reason: "asked for"})
-	c.do(err)
-	if _, m := createBackup(c, t.TempDir()); m.ErasureList == nil {
-		t.Errorf("stemectl gets a manifest of version %d", m.FormatVersion)
-	}
-
-	stream, err := c.Client().Backup(t.Context(), client.BackupOptions{})
-	c.do(err)
-	defer stream.Close()
-	m, err := backup.Receive(t.Context(), stream, backup.NewStream(io.Discard), nil)
-	c.do(err)
-	if m.FormatVersion != 2 || m.ErasureCount != 1 {
-		t.Errorf("an older client gets a manifest of version %d with %d erasures", m.FormatVersion, m.ErasureCount)
-	}
 }

@@ -78,7 +78,7 @@ func TestAFirstStartCanKeepALeakedKeyOut(t *testing.T) {
 	createBackup(source, backups)
 	source.KillAll()
 
-	c := Start(t, Options{Nodes: 1, Settings: withKeys("restore-from", early, "apply-api-key-changes", "true")})
+	c := Start(t, Options{Nodes: 1, Settings: withKeys("restore-from", early)})
 	status, answer := c.request(c.Nodes[0], leaked.Secret, "GET /v1/subjects", "")
 	if status != http.StatusUnauthorized || !strings.Contains(answer, v1.CodeAPIKeyRevoked) {
 		t.Errorf("the leaked secret gets %d %s", status, answer)

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/webhook"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
@@ -63,29 +64,41 @@ func TestClientsNoticeARestore(t *testing.T) {
 	c.wipe()
 	c.restored(saved)
 
-	// Without a cluster's id, only the length of the log gives the restore away.
+	// Without a cluster's id, the gap in the log gives the restore away.
 	if err := firstOf(ctx, c.Client(), page.Next, client.Query{}); !errors.Is(err, mismatch) {
-		t.Errorf("a watch beyond the log: %v", err)
+		t.Errorf("a watch in the gap: %v", err)
 	}
 	if _, err := c.Client().Feed(ctx, page.Next, 0, client.Consistency{Level: "local"}); !errors.Is(err, mismatch) {
-		t.Errorf("a feed beyond the log: %v", err)
+		t.Errorf("a feed in the gap: %v", err)
 	}
 	if _, err := c.Client().Export(ctx, client.ExportQuery{Since: oldIndex}); !errors.Is(err, mismatch) {
-		t.Errorf("an export beyond the log: %v", err)
+		t.Errorf("an export in the gap: %v", err)
 	}
 	_, err = c.Client().Get(ctx, kept[0], client.Consistency{MinIndex: oldIndex})
-	if !errors.Is(err, client.Code(v1.CodeMinIndexNotReached)) || !strings.Contains(err.Error(), "the log ends at") || strings.Contains(err.Error(), "gave up") {
-		t.Errorf("a min_index beyond the log: %v", err)
+	if !errors.Is(err, mismatch) || strings.Contains(err.Error(), "gave up") {
+		t.Errorf("a min_index in the gap: %v", err)
 	}
 
-	if _, err := running.Get(ctx, kept[0], client.Consistency{Level: "local"}); err != nil || running.SeenIndex() >= oldIndex {
+	if _, err := running.Get(ctx, kept[0], client.Consistency{Level: "local"}); err != nil || running.SeenIndex() <= oldIndex {
 		t.Errorf("a running client: %v, at index %d after %d", err, running.SeenIndex(), oldIndex)
 	}
 	if err := <-relayed; !errors.Is(err, mismatch) {
 		t.Errorf("a running webhook: %v", err)
 	}
 
-	write(running, 200, 25) // the old positions now exist again
+	write(running, 200, 25) // more than were lost
+	if _, err := c.inventory().UnchangedSince(oldIndex).Set(ctx, "phone", "holder", "Cy"); !errors.Is(err, mismatch) {
+		t.Errorf("a condition: %v", err)
+	}
+	decision := &assertion.Settlement{Subject: "phone", Predicate: "holder", Value: new(assertion.Text("Cy")), Reason: "seen"}
+	if _, err := c.Client().SettleIf(ctx, decision, oldIndex); !errors.Is(err, mismatch) {
+		t.Errorf("a decision: %v", err)
+	}
+	keys, err := c.Client().NodeKeys(ctx, client.Consistency{})
+	c.do(err)
+	if _, err := keys.NodeOf(old.ClusterID, keys.Keys[0].Key); err != nil {
+		t.Errorf("what was signed before: %v", err)
+	}
 	if _, err := running.Feed(ctx, page.Next, 0, client.Consistency{}); !errors.Is(err, mismatch) {
 		t.Errorf("a running feed: %v", err)
 	}
@@ -95,7 +108,7 @@ func TestClientsNoticeARestore(t *testing.T) {
 	for _, args := range [][]string{
 		{"watch", "--after", page.Next}, {"feed", "--after", page.Next}, {"export", "-", "--since", strconv.FormatUint(oldIndex, 10)},
 	} {
-		if output, exit := stemectl(c, append(args, "--cluster-id", old.ClusterID)...); exit != 4 || !strings.Contains(output, "restored") {
+		if output, exit := stemectl(c, args...); exit != 4 || !strings.Contains(output, "restored") {
 			t.Errorf("%v: exit code %d, %s", args, exit, output)
 		}
 	}

@@ -135,12 +135,19 @@ func createBackup(a *shell.App, cmd *cobra.Command, into *backupLocation, logOnl
 	}
 	defer c.Close()
 	source := backupSource(cmd, c, want)
-	if !logOnly {
+	if !logOnly && len(into.recipients) == 0 {
 		return backup.TakeFull(store, source)
 	}
+
 	running, err := a.Cluster(cmd)
 	if err != nil {
 		return backup.Taken{}, err
+	}
+	if running.CommandFormat != nil {
+		store = backup.ForFormat(store, uint16(running.CommandFormat.Current))
+	}
+	if !logOnly {
+		return backup.TakeFull(store, source)
 	}
 	return backup.TakeLog(cmd.Context(), store, running.ClusterID, source, func(what string) {
 		if !a.Brief(cmd) { // the summary says which kind it is, and why
@@ -157,7 +164,7 @@ func backupSource(cmd *cobra.Command, c *client.Client, want client.Consistency)
 	return func(r backup.Request, sink backup.Sink) (*backup.Metadata, error) {
 		stream, err := c.Backup(cmd.Context(), client.BackupOptions{
 			LogOnly: r.Kind == backup.Log, After: r.After, AfterTerm: r.AfterTerm, AfterCommittedAt: r.AfterCommittedAt, AfterDigest: r.AfterDigest,
-			SeparateErasures: true, Consistency: want,
+			Consistency: want,
 		})
 		var refusal *client.Error
 		switch {

@@ -3,6 +3,7 @@ package archive
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -11,8 +12,16 @@ import (
 	"github.com/stemedb/stemedb/node/backup"
 )
 
-// In JSON, each backup has its erasure records. They can take hundreds of megabytes, so those of
-// one backup are printed before the next ones are read.
+// In JSON, each backup has its erasure records, unless they are encrypted. They can take hundreds of megabytes, so
+// those of one backup are printed before the next ones are read.
+
+func readableErasures(f backup.Found) ([][]byte, error) {
+	records, err := f.Erasures()
+	if errors.Is(err, backup.ErrEncrypted) || errors.Is(err, backup.ErrWrongKey) {
+		return nil, nil
+	}
+	return records, err
+}
 
 // withErasures returns a copy that has the erasure records of f, or says why it does not.
 func (l listed) withErasures(f backup.Found) listed {
@@ -22,7 +31,7 @@ func (l listed) withErasures(f backup.Found) listed {
 
 	m := *l.Metadata
 	f.Metadata = &m
-	records, err := f.Erasures()
+	records, err := readableErasures(f)
 	if err != nil {
 		l.Error = cmp.Or(l.Error, err.Error())
 		return l
@@ -47,7 +56,7 @@ func addErasures(ctx context.Context, done backup.Taken) error {
 
 	f := backup.Find(ctx, store, name)
 	f.Metadata = done.Metadata
-	done.Metadata.Erasures, err = f.Erasures()
+	done.Metadata.Erasures, err = readableErasures(f)
 	if err != nil {
 		return fmt.Errorf("%s was stored, but its erasures cannot be read back: %w", done.Path, err)
 	}

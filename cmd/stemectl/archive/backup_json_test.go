@@ -21,7 +21,7 @@ func TestBackupsHaveTheirErasuresInJSON(t *testing.T) {
 	for i := range uint64(3) {
 		head := backup.Metadata{Kind: backup.Full, ClusterID: "c", Index: i + 1, Erasures: records}
 		done, err := backup.TakeFull(backup.Folder(dir), func(_ backup.Request, sink backup.Sink) (*backup.Metadata, error) {
-			return backup.Write(t.Context(), sink, head, content, backup.Options{SeparateErasures: i > 0})
+			return backup.Write(t.Context(), sink, head, content, backup.Options{})
 		})
 		if err != nil {
 			t.Fatal(err)

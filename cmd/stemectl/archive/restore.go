@@ -23,6 +23,7 @@ import (
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/index/expiry"
 	"github.com/stemedb/stemedb/index/scope"
+	"github.com/stemedb/stemedb/internal/cli"
 	"github.com/stemedb/stemedb/node/recovery"
 )
 
@@ -45,6 +46,7 @@ func RestoreCommand(a *shell.App) *cobra.Command {
 	r := &restoreRun{app: a}
 	var from backupLocation
 	var toTime string
+	var applyKeyChanges bool
 	cmd := &cobra.Command{
 		Use: "restore BACKUP", Short: "Add the contents of a backup to the running cluster",
 		Long: `Add the claims, signatures, votes and other records of a backup that the running cluster lacks. This
@@ -59,17 +61,23 @@ the cluster has none or just its beginning. Added records are committed now, so 
 states do not show them.
 
 API keys are left out unless you give --with-keys. An API key that the cluster already knows then
-takes only later revisions, and a revoked one stays revoked. Keys that later backups in the same
-folder know as revoked or rotated are listed, with who changed them. Add --apply-api-key-changes to
-apply those changes too, unless a thief has made them.
+takes only later revisions, and a revoked one stays revoked. Their revocations and narrowings in later
+backups in the same folder are applied too. If one of them was rotated later, the command stops and
+lists who changed what. --apply-api-key-changes, true or false, then decides.
 
 Erasures in the backup, and in later backups of the same cluster in the same folder, are applied to
 the running cluster too. So are the revocations and successions of signing keys in those later
 backups, unless you give --skip-key-changes. The exit code is 6 if some records were refused.`,
 		Example: "  stemectl backup restore backups/stemedb-backup-20260102-030405",
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
-			if r.request.ApplyAPIKeyChanges && !r.withKeys {
+			if applyKeyChanges && !r.withKeys {
 				return shell.Usage(errors.New("--apply-api-key-changes needs --with-keys, without which a restore changes no API key: give both, or neither"))
+			}
+			if cmd.Flags().Changed("apply-api-key-changes") || !r.withKeys {
+				r.request.ApplyAPIKeyChanges = &applyKeyChanges
+			}
+			if err := cli.CheckRestorePoint(cmd.Flags()); err != nil {
+				return shell.Usage(err)
 			}
 			if toTime != "" {
 				if r.request.Target.Time, _, err = shell.EndTime("to-time", toTime); err != nil {
@@ -88,7 +96,8 @@ backups, unless you give --skip-key-changes. The exit code is 6 if some records 
 	cmd.Flags().BoolVar(&r.yes, "yes", false, "do not ask for confirmation")
 	cmd.Flags().BoolVar(&r.withKeys, "with-keys", false, "add the API keys of the backup that the cluster does not know, and later revisions of those that it knows")
 	cmd.Flags().BoolVar(&r.request.SkipKeyChanges, "skip-key-changes", false, "do not add later revocations and successions of signing keys")
-	cmd.Flags().BoolVar(&r.request.ApplyAPIKeyChanges, "apply-api-key-changes", false, "with --with-keys, also apply later revocations and rotations of those keys")
+	cmd.Flags().BoolVar(&applyKeyChanges, "apply-api-key-changes", false, "with --with-keys, whether to apply the later changes of those keys, rotations included")
+	cmd.Flags().StringSliceVar(&r.request.SkipErasures, "skip-erasures", nil, "name of a later backup whose erasures cannot be read, to do without them; may be repeated")
 	cmd.Flags().Uint64Var(&r.request.Target.Index, "to-index", 0, "restore up to this log index")
 	cmd.Flags().StringVar(&toTime, "to-time", "", "for point-in-time recovery, restore up to this commit time: "+shell.EndForms)
 	cmd.MarkFlagsMutuallyExclusive("to-index", "to-time")
@@ -147,9 +156,6 @@ func (r *restoreRun) run(cmd *cobra.Command) (err error) {
 	}
 	for _, change := range keyChanges {
 		fmt.Fprintln(cmd.ErrOrStderr(), "after the backup, the API key "+change)
-	}
-	if r.request.ApplyAPIKeyChanges && !slices.ContainsFunc(later.APIKeys, recovery.APIKeyChange.ShutsOut) {
-		fmt.Fprintln(cmd.ErrOrStderr(), "note: "+recovery.NothingToApply)
 	}
 	if cluster.CommandFormat != nil {
 		r.format = uint16(cluster.CommandFormat.Current)
@@ -231,9 +237,9 @@ func (r *restoreRun) readBackup(cmd *cobra.Command, dir string) (*fsm.FSM, recov
 
 // askForConsent says what the restore will do, and asks for a confirmation unless --yes was given.
 func (r *restoreRun) askForConsent(cmd *cobra.Command, state *fsm.FSM, into *v1.Cluster) error {
-	at, digest, count := state.Current()
+	_, digest, count := state.Current()
 	if !r.app.Brief(cmd) {
-		fmt.Fprintf(cmd.ErrOrStderr(), "the backup holds %d claims at log index %d, digest %s\nthe cluster %s holds %d claims; nothing that is added can be taken back, and erasures in the backup apply here too\n", count, at, digest, into.ClusterID, into.AssertionsCount)
+		fmt.Fprintf(cmd.ErrOrStderr(), "the backup holds %d claims at log index %d, digest %s\nthe cluster %s holds %d claims; nothing that is added can be taken back, and erasures in the backup apply here too\n", count, r.later.Point, digest, into.ClusterID, into.AssertionsCount)
 	} else if !r.yes {
 		shell.Say(cmd.ErrOrStderr(), "The backup holds %s, and the cluster %s holds %d.", table.Count(int(count), "claim"), into.ClusterID, into.AssertionsCount)
 		shell.Say(cmd.ErrOrStderr(), "Nothing that is added can be taken back, and erasures in the backup apply here too.")

@@ -14,7 +14,7 @@ import (
 )
 
 // previewAPIKeys says what --with-keys will make of the later changes of API keys in this cluster. It
-// refuses to apply them if they would leave it no admin key.
+// refuses those that are in doubt, and those that would leave it no admin key.
 func (r *restoreRun) previewAPIKeys(ctx context.Context, db *client.Client, view *index.View) (lines []string, err error) {
 	if !r.withKeys || len(r.later.APIKeys) == 0 {
 		return nil, nil
@@ -33,10 +33,22 @@ func (r *restoreRun) previewAPIKeys(ctx context.Context, db *client.Client, view
 		before = append(before, &listed.Keys[i].APIKey)
 	}
 	after, lines := mergeAPIKeys(before, states, r.later.APIKeys)
-	if r.request.ApplyAPIKeyChanges {
-		err = recovery.CheckAdminRemains(before, after, r.later.APIKeys)
+	if r.request.ApplyAPIKeyChanges == nil {
+		lacking := slices.DeleteFunc(slices.Clone(r.later.APIKeys), func(change recovery.APIKeyChange) bool {
+			return slices.ContainsFunc(before, func(key *assertion.APIKey) bool { return key.ID == change.Key.ID && !takes(key, change) })
+		})
+		return lines, recovery.CheckAPIKeyChanges(before, after, lacking)
 	}
-	return lines, err
+
+	if err := recovery.CheckAdminRemains(before, after); err != nil && *r.request.ApplyAPIKeyChanges {
+		return nil, fmt.Errorf("%w, so nothing was restored: create another admin key first, and restore with that one", err)
+	}
+	return lines, nil
+}
+
+// takes reports whether a cluster that has a state of a key, which may be nil, would take a change of it.
+func takes(key *assertion.APIKey, change recovery.APIKeyChange) bool {
+	return key == nil || !key.Revoked && key.Revision < change.Key.Revision
 }
 
 // mergeAPIKeys returns the keys that a cluster will have once it has got some states, and a line for each later change
@@ -58,7 +70,7 @@ func mergeAPIKeys(before, states []*assertion.APIKey, later []recovery.APIKeyCha
 	for _, change := range later {
 		key := own[change.Key.ID]
 		switch {
-		case key == nil || !key.Revoked && key.Revision < change.Key.Revision:
+		case takes(key, change):
 			lines = append(lines, change.String())
 		case !key.Revoked && change.Action == recovery.Revoked:
 			lines = append(lines, change.Description()+"; this cluster has changed the key by itself and keeps it valid, so revoke it")

@@ -153,17 +153,9 @@ func (m *Machine) checkAddress(ctx context.Context, effective []settings.Effecti
 	return err
 }
 
-// identityIn returns whose data a folder holds. It is empty if the folder has none.
-func identityIn(dataDir string) (who identity.Identity) {
-	if text, err := os.ReadFile(filepath.Join(dataDir, identity.FileName)); err == nil {
-		_ = json.Unmarshal(text, &who) // the node repairs a damaged one
-	}
-	return who
-}
-
 // checkData refuses a bundle that does not continue what the machine has.
 func (m *Machine) checkData(b *Bundle, installed record, dataDir string) error {
-	who := identityIn(dataDir)
+	who := identity.Peek(dataDir)
 	trusted, _ := os.ReadFile(m.path(certs.CAFile))
 	ours := installed.Folder == b.Folder || len(trusted) > 0 && strings.Contains(b.Authorities, string(trusted))
 	const startAfresh = "To set up a new node here, stop the old one and move its data away. If it is to join a cluster that exists, `stemedb set-aside` does that"

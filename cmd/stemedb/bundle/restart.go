@@ -9,6 +9,7 @@ import (
 
 	"github.com/stemedb/stemedb/cmd/stemedb/settings"
 	"github.com/stemedb/stemedb/internal/certs"
+	"github.com/stemedb/stemedb/node/identity"
 )
 
 // firstStartSettings are those with which a node bootstraps a cluster or finds one. A member knows its cluster from its data.
@@ -19,7 +20,7 @@ func (m *Machine) needsRestart(installed record, files map[string]string, dataDi
 	if installed.Started == fingerprint(encode(files)) {
 		return false
 	}
-	if identityIn(dataDir).ClusterID == "" {
+	if identity.Peek(dataDir).ClusterID == "" {
 		return true
 	}
 

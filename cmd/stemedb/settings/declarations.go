@@ -67,8 +67,12 @@ func nodeSettings(d node.Config) []Setting {
 			Help: "Backup (a folder or s3://BUCKET/PREFIX/NAME) to restore as a new cluster, instead of bootstrapping an empty one. Ignored if the node has data or finds a cluster."},
 		{Name: "restore-node", Kind: Name, set: text(func(s *Server) *string { return &s.Node.RestoreNode }),
 			Help: "The node-id of the node that performs the restore; the others wait and join it. Required on every node if both restore-from and join are set."},
-		{Name: "apply-api-key-changes", Default: "false", Kind: Boolean, set: boolean(func(s *Server) *bool { return &s.Node.ApplyAPIKeyChanges }),
-			Help: "Makes restore-from and `stemedb restore` apply the later revocations and rotations of API keys that the cluster's other backups have. Leave it off if a thief has changed keys."},
+		{Name: "apply-api-key-changes", Kind: Boolean, set: optionalBoolean(func(s *Server) **bool { return &s.Node.ApplyAPIKeyChanges }),
+			Help: "Whether restore-from and `stemedb restore` apply the later changes of API keys, rotations included. Default: they apply revocations and narrowings, and stop if a key was rotated or no admin key would remain."},
+		{Name: "accept-erasures", Kind: List, set: list(func(s *Server) *[]string { return &s.Node.AcceptErasures }),
+			Help: "Ids of other clusters whose erasures restore-from and `stemedb restore` apply, such as one that was restored from the same backup before."},
+		{Name: "skip-erasures", Kind: List, set: list(func(s *Server) *[]string { return &s.Node.SkipErasures }),
+			Help: "Ids of other clusters, and names of unreadable backups, whose erasures restore-from and `stemedb restore` leave out."},
 		{Name: "non-voter", Default: "false", Kind: Boolean, set: boolean(func(s *Server) *bool { return &s.Node.NonVoter }),
 			Help: "Makes the node a permanent read replica, which holds all data but never votes."},
 		{Name: "autopilot-stabilization-time", Default: d.Stabilization.String(), Kind: Duration, set: duration(func(s *Server) *time.Duration { return &s.Node.Stabilization }),
@@ -292,7 +296,7 @@ func backupSettings(d node.Config) []Setting {
 		{Name: "backup-allow-unencrypted", Default: "false", Kind: Boolean, set: boolean(func(s *Server) *bool { return &s.backupAllowUnencrypted }),
 			Help: "Allows unencrypted backups in a folder or bucket that holds encrypted ones."},
 		{Name: "backup-age-identity-file", Kind: Path, set: text(func(s *Server) *string { return &s.backupIdentityFile }),
-			Help: "File with the age identities that decrypt a backup for restore-from and `stemedb restore`."},
+			Help: "File with the age identities that decrypt a backup for restore-from, `stemedb restore` and `stemedb purge`."},
 		{Name: "backup-rate", Default: strconv.FormatInt(d.BackupRate, 10), Kind: Bytes,
 			set: func(s *Server, v string) (err error) {
 				s.Node.BackupRate, err = strconv.ParseInt(v, 10, 64)

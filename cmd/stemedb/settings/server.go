@@ -129,6 +129,9 @@ func Build(effective []Effective) (*Server, error) {
 	var errs []error
 	for _, e := range effective {
 		err := e.set(s, e.Value)
+		if e.Name == "restore-from" && e.From == FromFlag && e.Value == "" { // the node would begin an empty cluster
+			err = errors.New("name a backup, or leave the flag out")
+		}
 		if err == nil && e.Kind == Path {
 			err = checkPath(e.Value)
 		}

@@ -91,6 +91,19 @@ func boolean(field func(*Server) *bool) func(*Server, string) error {
 	return func(s *Server, v string) (err error) { *field(s), err = strconv.ParseBool(v); return err }
 }
 
+// optionalBoolean leaves the field nil if the setting is not given.
+func optionalBoolean(field func(*Server) **bool) func(*Server, string) error {
+	return func(s *Server, v string) error {
+		if v == "" {
+			return nil
+		}
+
+		value, err := strconv.ParseBool(v)
+		*field(s) = &value
+		return err
+	}
+}
+
 func duration(field func(*Server) *time.Duration) func(*Server, string) error {
 	return func(s *Server, v string) (err error) { *field(s), err = time.ParseDuration(v); return err }
 }

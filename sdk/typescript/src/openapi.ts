@@ -4782,6 +4782,8 @@ export interface components {
         /** @description Answers GET /v1/cluster/keys with the node keys, which sign receipts. */
         NodeKeysResponse: {
             cluster_id: string;
+            /** @description The clusters that this one was restored or recovered from, the oldest first. What the listed keys have signed in their name holds too. */
+            former_cluster_ids?: string[];
             index: number;
             keys: components["schemas"]["NodeKey"][];
             /** @description The signing keys of agents whose earlier signatures an administrator has voided. */
@@ -8081,7 +8083,7 @@ export interface operations {
                 after_committed_at?: number;
                 /** @description The digest after that entry; refused if the node remembers another one. */
                 after_digest?: string;
-                /** @description Lets the node put the list of erasures into files beside the manifest, which it does from command format 8 on. */
+                /** @description Has no effect: the list of erasures is always in files beside the manifest. A node of version 0.9 needs it for that. */
                 separate_erasures?: boolean;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.

@@ -1956,6 +1956,7 @@ class NarrowerAnswer(TypedDict):
 
 class NodeKeysResponse(TypedDict):
     cluster_id: str
+    former_cluster_ids: NotRequired[list[str]]
     keys: list[NodeKey]
     index: int
     revoked: NotRequired[list[VoidKey]]

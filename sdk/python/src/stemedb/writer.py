@@ -157,8 +157,8 @@ class AsyncWriter:
         With `unchanged_since`, the `index` of a read or of a conditional write, the rows are one
         transaction. If anything has changed since then what this signer says for this source on
         any of their questions, it raises ChangedSinceError. With 0, the signer must have said
-        nothing there. Other sources and other signers never conflict. With the `cluster_id` that
-        the index is from, it also fails after a restore.
+        nothing there. Other sources and other signers never conflict. It also fails if a restore
+        has lost the index, or if `cluster_id` names another cluster.
         """
         condition = _condition.parameters(unchanged_since, cluster_id)
         statements = list(self._statements(rows, conditional=bool(condition)))

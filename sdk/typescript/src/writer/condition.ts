@@ -13,7 +13,7 @@ export interface Condition {
    * and other signers never conflict.
    */
   unchanged_since?: number;
-  /** The cluster that the index is from, so that the write fails after a restore. */
+  /** The cluster that the index is from, so that the write fails in any other. */
   cluster_id?: string;
 }
 
