@@ -37,7 +37,7 @@ func (c *Client) diffValues(q Query, from uint64) url.Values {
 func (c *Client) FeedSince(ctx context.Context, since uint64, limit int, want Consistency) (*v1.FeedResponse, error) {
 	v := c.values(Query{Limit: limit, Consistency: want})
 	v.Set("since", strconv.FormatUint(since, 10))
-	return c.feed(ctx, v)
+	return get[v1.FeedResponse](ctx, c, "/v1/feed", v)
 }
 
 // PositionBefore returns the position to give Watch so that it starts at a time, in unix seconds.
@@ -53,7 +53,5 @@ func (c *Client) PositionBefore(ctx context.Context, since uint64) (string, erro
 	if err != nil {
 		return "", err
 	}
-	position := strconv.FormatUint(first.Index-1, 10)
-	c.origins.remember(position, page.ClusterID) // the same position may be remembered from before a restore
-	return position, nil
+	return strconv.FormatUint(first.Index-1, 10), nil
 }

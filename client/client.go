@@ -37,7 +37,6 @@ type Client struct {
 	hangs     hangs
 	credits   retryCredits
 	seen      seen
-	origins   origins
 	form      batchForm
 	warnings  warnings
 }

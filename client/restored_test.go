@@ -53,14 +53,3 @@ func TestBackupCarriesOnAfterARestore(t *testing.T) {
 		t.Errorf("the backup is of index %d, and %d were started", b.Index, backups.Load())
 	}
 }
-
-func TestPositionBeforeBelongsToTheRestoredCluster(t *testing.T) {
-	c, _ := restored(t)
-	position, err := c.PositionBefore(t.Context(), 1)
-	if err != nil || position != "21" {
-		t.Fatalf("position %q, %v", position, err)
-	}
-	if _, err := c.Feed(t.Context(), position, 0, Consistency{}); err != nil {
-		t.Error(err)
-	}
-}

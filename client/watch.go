@@ -19,32 +19,20 @@ import (
 )
 
 // Feed returns one page of changes after a position of the log, "" for its
-// beginning. A position from before a restore is refused, as in Watch.
+// beginning. A position that a restore has lost is refused with v1.CodeHistoryMismatch.
 func (c *Client) Feed(ctx context.Context, after string, limit int, want Consistency) (*v1.FeedResponse, error) {
 	v := c.values(Query{Limit: limit, Consistency: want})
 	if after != "" {
 		v.Set("after", after)
 	}
-	return c.feed(ctx, v)
-}
-
-func (c *Client) feed(ctx context.Context, v url.Values) (*v1.FeedResponse, error) {
-	k := call{method: http.MethodGet, path: "/v1/feed", query: v}
-	if !v.Has("cluster_id") {
-		k.cluster = c.origins.of(v.Get("after"))
-	}
-	page, err := exchange[v1.FeedResponse](ctx, c, k, nil)
-	if err == nil {
-		c.origins.remember(page.Next, page.ClusterID)
-	}
-	return page, err
+	return get[v1.FeedResponse](ctx, c, "/v1/feed", v)
 }
 
 // Change is one event of a watch; Event or Resolution is set.
 type Change struct {
 	// Position is the place in the log to resume after.
 	Position string
-	// ClusterID is the cluster that Position belongs to. Keep the two together.
+	// ClusterID is the cluster that Position belongs to.
 	ClusterID  string
 	Event      *v1.Event
 	Resolution *v1.ResolutionChange
@@ -58,11 +46,10 @@ type Change struct {
 // An error that another try would not resolve ends it. If the nodes keep refusing it for
 // another reason, such as too many watches, it logs one warning and keeps trying.
 //
-// After a restore it ends with v1.CodeHistoryMismatch, because its position means nothing
-// in the new log. With a position that an earlier process has saved, give q.ClusterID too.
+// A restore ends it with v1.CodeHistoryMismatch, and so does a position that a restore has lost.
 func (c *Client) Watch(ctx context.Context, after string, q Query) iter.Seq2[Change, error] {
 	return func(yield func(Change, error) bool) {
-		after, cluster := after, cmp.Or(q.ClusterID, c.origins.of(after))
+		after, cluster := after, q.ClusterID
 		if after == "" { // a node that is asked after a failure must not begin later
 			now, err := c.now(ctx, q.Subject)
 			if err != nil {
@@ -82,7 +69,6 @@ func (c *Client) Watch(ctx context.Context, after string, q Query) iter.Seq2[Cha
 		}
 		w := &watch{client: c, query: v, after: after, cluster: cluster, yield: yield}
 		w.run(ctx)
-		c.origins.remember(w.after, w.cluster)
 	}
 }
 

@@ -403,14 +403,9 @@ export class Client {
     return this.#read("/v1/diff", query, options);
   }
 
-  /** One page of changes in the order of the log. A position from before a restore is refused, as in `watch`. */
-  async feed(query?: Query<"/v1/feed">, options?: CallOptions): Promise<Answer<"/v1/feed">> {
-    const { seen } = this.#transport;
-    const cluster = query?.cluster_id ? undefined : seen.origin(query?.after);
-    const call = { ...options, path: "/v1/feed", cluster, ...this.#fresh(query) };
-    const page = await this.#transport.json<Answer<"/v1/feed">>(call);
-    seen.remember(page.next, page.cluster_id);
-    return page;
+  /** One page of changes in the order of the log. A position that a restore has lost is refused, as in `watch`. */
+  feed(query?: Query<"/v1/feed">, options?: CallOptions): Promise<Answer<"/v1/feed">> {
+    return this.#read("/v1/feed", query, options);
   }
 
   /** The keys that nodes sign receipts with. */
@@ -433,8 +428,8 @@ export class Client {
    * and whatever else may make a selected claim count or stop counting. Then read each event's `questions` again, or
    * everything if it lacks them.
    *
-   * After a restore it throws an `ApiError` with the code `history_mismatch`. With a position that an earlier process
-   * has saved, give its `cluster_id` too.
+   * After a restore, and from a position that a restore has lost, it throws an `ApiError` with the code
+   * `history_mismatch`.
    */
   watch(query: Query<"/v1/watch"> = {}, options?: CallOptions): AsyncGenerator<Change> {
     return watch(this.#transport, query, options);

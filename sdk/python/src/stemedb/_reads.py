@@ -514,13 +514,11 @@ class Reads:
     ) -> types.FeedResponse:
         """Return a page of changes after a log position or since a time; continue after `next`.
 
-        A position from before a restore is refused, as in `watch`.
+        A position that a restore has lost is refused, as in `watch`.
         """
         query = {"after": after, "since": since, "limit": limit, **options}
-        origin = "" if options.get("cluster_id") else self._cluster.seen.origin(after)
-        call = Call("GET", "/v1/feed", query, fresh=True, cluster=origin)
+        call = Call("GET", "/v1/feed", query, fresh=True)
         page: types.FeedResponse = await self._cluster.send(call, read_json)
-        self._cluster.seen.remember(page["next"], page.get("cluster_id", ""))
         return page
 
     def watch(
@@ -541,8 +539,8 @@ class Reads:
         Then read each event's `questions` again, or everything if it lacks them.
 
         The watch moves to another node when one is lost, and misses and repeats nothing. After a
-        restore it raises an APIError with the code history_mismatch. With a position that an
-        earlier process has saved, give the `cluster_id` that `health` or `feed` returned then.
+        restore, and from a position that a restore has lost, it raises an APIError with the code
+        history_mismatch. With a `cluster_id`, so does any other cluster.
         """
         query = {"subject": subject, "predicate": predicate, "after": after, "since": since}
         return _watch.follow(self._cluster, {**query, "events": events, **filters}, cluster_id)

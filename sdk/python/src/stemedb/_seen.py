@@ -6,8 +6,6 @@ from ._http import CLUSTER_HEADER, header_number
 from ._io import Reply
 from ._process import PerProcess, new_lock
 
-_MAX_ORIGINS = 256
-
 
 class Place(NamedTuple):
     """A log index with the cluster whose log it is in."""
@@ -21,15 +19,14 @@ class Place(NamedTuple):
 
 
 class Seen:
-    """The highest log index seen in each cluster, and the clusters that positions came from.
+    """The highest log index seen in each cluster.
 
-    A restore starts a new cluster with a shorter log, and answers of the old one may still arrive.
+    A restore starts a new cluster, and answers of the old one may still arrive.
     """
 
     def __init__(self) -> None:
         self.current = ""  # the cluster that reads are meant for
         self._indexes: dict[str, int] = {}
-        self._origins: dict[str, str] = {}  # the oldest first
         self._lock = PerProcess(new_lock)
 
     def highest(self, cluster: str = "") -> Place:
@@ -62,17 +59,3 @@ class Seen:
         with self._lock.get():
             if self._indexes.get(end.cluster) == doubted:
                 self._indexes[end.cluster] = end.log_index
-
-    def remember(self, position: str, cluster: str) -> None:
-        """Record where a feed or watch ended, so that continuing from there notices a restore."""
-        if not cluster or position.partition(".")[0] == "0":  # every log has the same beginning
-            return
-        with self._lock.get():
-            self._origins.pop(position, None)
-            self._origins[position] = cluster
-            if len(self._origins) > _MAX_ORIGINS:
-                del self._origins[next(iter(self._origins))]
-
-    def origin(self, position: object) -> str:
-        """Return the cluster of a position, or "" if it is not known."""
-        return self._origins.get(str(position), "")

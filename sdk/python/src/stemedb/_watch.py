@@ -22,7 +22,7 @@ async def follow(
     """Yield the data of each event, until an error comes that retrying would not resolve."""
     query = dict(parameters)
     call = Call("GET", "/v1/watch", query)
-    call.cluster = cluster_id or cluster.seen.origin(query.get("after"))
+    call.cluster = cluster_id or ""
     if query.get("after") is None and query.get("since") is None:
         # Pin "now", or a second connection would start later than the first.
         now = await _now(cluster, query.get("subject"))
@@ -52,8 +52,6 @@ async def follow(
             refusals.note(error)
             asked = max(asked, retry_after(error))
             limited = is_limited_everywhere(error)
-        finally:
-            cluster.seen.remember(str(query.get("after") or 0), call.cluster)
         failures += 1
         if limited or failures % cluster.size == 0:
             await cluster.io.sleep(backoff(pauses, asked))

@@ -1,5 +1,4 @@
 export const CLUSTER_HEADER = "X-Stemedb-Cluster";
-const MAX_ORIGINS = 256;
 
 /** A log index with the cluster whose log it is in. */
 export interface Place {
@@ -12,15 +11,13 @@ export function placeOf(answer: Headers): Place {
 }
 
 /**
- * The highest log index seen in each cluster, and the clusters that positions came from. A restore starts a new
- * cluster with a shorter log, and answers of the old one may still arrive.
+ * The highest log index seen in each cluster. A restore starts a new cluster, and answers of the old one may
+ * still arrive.
  */
 export class Seen {
   /** The cluster that reads are meant for. */
   current = "";
   readonly #indexes = new Map<string, number>();
-  /** The oldest first. */
-  readonly #origins = new Map<string, string>();
 
   /** The highest index seen in a cluster, by default in the current one. */
   highest(meant?: string): Place {
@@ -48,19 +45,5 @@ export class Seen {
    */
   lower(doubted: number, end: Place): void {
     if (this.#indexes.get(end.cluster) === doubted) this.#indexes.set(end.cluster, end.index);
-  }
-
-  /** Records where a feed or watch ended, so that continuing from there notices a restore. */
-  remember(position?: string, cluster?: string): void {
-    if (!cluster || !position || Number.parseInt(position, 10) === 0) return; // every log has the same beginning
-    this.#origins.delete(position);
-    this.#origins.set(position, cluster);
-    const [oldest = ""] = this.#origins.keys();
-    if (this.#origins.size > MAX_ORIGINS) this.#origins.delete(oldest);
-  }
-
-  /** The cluster of a position, if it is known. */
-  origin(position = ""): string | undefined {
-    return this.#origins.get(position);
   }
 }

@@ -50,7 +50,7 @@ export async function* watch(
 /** The events of as many connections as it takes, each resuming where the last one ended. */
 async function* follow(transport: Transport, { cluster_id, ...query }: Query<"/v1/watch">, options: CallOptions) {
   let resume = query;
-  let cluster = cluster_id || transport.seen.origin(query.after);
+  let cluster = cluster_id || undefined;
   let connected = false;
   let onRefusal = transport.warnings.ofWatch();
   const onOpen = (headers: Headers) => {
@@ -82,8 +82,6 @@ async function* follow(transport: Transport, { cluster_id, ...query }: Query<"/v
         askedMs = askedPauseMs(failure);
         transport.endpoints.leave(failure.endpoint);
       }
-    } finally {
-      transport.seen.remember(resume.after, cluster);
     }
     await sleep(pauseMs(pauses, askedMs), options.signal);
   }
