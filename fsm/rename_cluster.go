@@ -61,17 +61,13 @@ func (f *FSM) SkipTo(start uint64, clusterID string) error {
 	}
 
 	f.lastFromRaft.Store(start)
-	f.position.reset(appliedState{start, batch.Digest(), batch.Count()})
-	return nil
+	return f.publishStored()
 }
 
-// Gaps are those of the applied state, or none if that cannot be read.
+// Gaps are those of the applied state. It never waits.
 func (f *FSM) Gaps() cluster.Gaps {
-	view, err := f.View()
-	if err != nil {
-		return nil
+	if gaps := f.gaps.Load(); gaps != nil {
+		return *gaps
 	}
-	defer view.Close()
-
-	return view.Gaps()
+	return nil
 }
