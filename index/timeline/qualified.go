@@ -12,15 +12,14 @@ import (
 
 // addQualified selects the qualified claims, and notes for each speaker which of them hold.
 func (s *Selection) addQualified() error {
+	var others []*assertion.Claim
 	for _, c := range s.history.Qualified {
 		if len(c.DerivedFrom) > 0 {
 			return ErrNeedsAllClaims
 		}
 		s.claims = append(s.claims, c)
 		if !c.Qualifiers().HoldsAt(s.rules.At) {
-			if s.mayHaveEnded(c) { // what counts instead may be anywhere
-				return ErrNeedsAllClaims
-			}
+			others = append(others, c)
 			continue
 		}
 
@@ -33,6 +32,10 @@ func (s *Selection) addQualified() error {
 			return err
 		}
 	}
+
+	if slices.ContainsFunc(others, s.mayHaveEnded) { // what counts instead may be anywhere
+		return ErrNeedsAllClaims
+	}
 	return nil
 }
 
@@ -43,8 +46,8 @@ func (s *Selection) mayHaveEnded(c *assertion.Claim) bool {
 		return true
 	}
 
-	return slices.ContainsFunc(s.history.Qualified, func(older *assertion.Claim) bool {
-		return older.SourceHash == c.SourceHash && assertion.NewerClaim(c, older) && older.Qualifiers().HoldsAt(s.rules.At) && c.Shortens(&older.Assertion)
+	return slices.ContainsFunc(s.holding, func(older *assertion.Claim) bool {
+		return older.SourceHash == c.SourceHash && assertion.NewerClaim(c, older) && c.Shortens(&older.Assertion)
 	})
 }
 
