@@ -3,35 +3,54 @@ package corrections
 import (
 	"cmp"
 	"encoding/json"
+	"fmt"
 	"maps"
 	"slices"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/fault"
 )
 
 // place plans each new claim, once for each period among the named claims.
-func (p *planner) place() (planned []v1.PlannedClaim) {
-	places := p.named
+func (p *planner) place() (planned []v1.PlannedClaim, _ error) {
+	places := newestOfEachPeriod(p.named)
 	if p.Update || p.given().Qualifiers().Timed() {
 		places = places[:min(len(places), 1)]
 	}
-	places = keep(places, func(old *assertion.Claim) bool { return p.withPeriodOf(old)[0] == old })
+	if n := len(places) * len(p.Claims); n > v1.MaxBatchClaims {
+		return nil, &fault.Error{Code: assertion.CodeInvalidField, Field: "claims", Fix: "correct one period at a time",
+			Detail: fmt.Sprintf("stating each value for each corrected period takes %d claims, more than %d", n, v1.MaxBatchClaims)}
+	}
 
 	for i := range p.Claims {
+		if err := p.Step(); err != nil {
+			return nil, err
+		}
 		if len(places) == 0 {
 			planned = append(planned, p.inPlaceOfAll(i))
 		}
 		for _, old := range places {
+			if err := p.Step(); err != nil {
+				return nil, err
+			}
 			planned = append(planned, p.inPlaceOf(i, old))
 		}
 	}
-	return planned
+	return planned, nil
 }
 
-// withPeriodOf returns the named claims that have the same period as one of them.
-func (p *planner) withPeriodOf(old *assertion.Claim) []*assertion.Claim {
-	return keep(p.named, func(c *assertion.Claim) bool { return periodOf(&c.Assertion).equal(periodOf(&old.Assertion)) })
+// newestOfEachPeriod takes claims that come newest first.
+func newestOfEachPeriod(claims []*assertion.Claim) (newest []*assertion.Claim) {
+	seen := map[[2]int64]bool{}
+	for _, c := range claims {
+		when := periodOf(&c.Assertion)
+		if bounds := [2]int64{when.start(), when.end()}; !seen[bounds] {
+			seen[bounds] = true
+			newest = append(newest, c)
+		}
+	}
+	return newest
 }
 
 // unchanged plans a claim as it was given.
@@ -97,7 +116,7 @@ func (p *planner) inPlaceOf(i int, old *assertion.Claim) v1.PlannedClaim {
 
 	when := periodOf(given)
 	if !given.Qualifiers().Timed() && !p.onlyDropsPeriod(given, old) {
-		when = periodOfNamed(old, p.staying(), p.out.Many)
+		when = periodOfNamed(old, p.staying, p.out.Many)
 		p.give(&planned, when)
 	}
 	if !p.isDated() {
@@ -127,7 +146,7 @@ func (p *planner) give(planned *v1.PlannedClaim, when period) {
 // dateOf returns the timestamp with which a claim from a source stands where an old one stood among the agent's others.
 func (p *planner) dateOf(old *assertion.Claim, when period, source assertion.Hash) uint64 {
 	date, replaced := old.Timestamp, false
-	rivals := keep(p.staying(), func(c *assertion.Claim) bool { return periodOf(&c.Assertion).overlaps(when) })
+	rivals := keep(p.staying, func(c *assertion.Claim) bool { return periodOf(&c.Assertion).overlaps(when) })
 	for _, c := range rivals {
 		if !assertion.NewerClaim(c, old) || !outranks(c, old, p.out.Many) {
 			continue
@@ -155,7 +174,7 @@ func (p *planner) joinList(planned *v1.PlannedClaim, old *assertion.Claim) {
 		return
 	}
 
-	hasRest := slices.ContainsFunc(p.staying(), func(c *assertion.Claim) bool { return inOneList(c, old) })
+	hasRest := slices.ContainsFunc(p.staying, func(c *assertion.Claim) bool { return inOneList(c, old) })
 	joins := hasRest || !p.Update && assertion.StandsApart(old.List())
 	switch {
 	case joins && old.SourceHash == planned.SourceHash:
@@ -171,7 +190,7 @@ func (p *planner) joinList(planned *v1.PlannedClaim, old *assertion.Claim) {
 // before would come back. If there are none, it does without, so that values which were added since stay.
 func (p *planner) mustBeComplete(old *assertion.Claim) bool {
 	added, earlier := false, false
-	for _, c := range p.staying() {
+	for _, c := range p.staying {
 		switch {
 		case c.SourceHash != old.SourceHash:
 		case assertion.NewerClaim(old, c):
@@ -192,7 +211,7 @@ func (p *planner) amend(planned *v1.PlannedClaim, old *assertion.Claim) {
 		agent = old.Signatures[0].AgentID
 	}
 	together := func(c *assertion.Claim) bool { return !c.Qualifiers().Denies && holdTogether(c, old) }
-	isPart := old.Complete() && p.out.Many || !p.out.Many && slices.ContainsFunc(p.staying(), together)
+	isPart := old.Complete() && p.out.Many || !p.out.Many && slices.ContainsFunc(p.staying, together)
 	if old.Qualifiers().Denies || !amends && !isPart && !p.isPast(old) {
 		return
 	}

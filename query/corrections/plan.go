@@ -29,6 +29,8 @@ type planner struct {
 	lastOnSource *assertion.Claim
 	// named are the claims that the request singles out, and targets all that go.
 	named, targets []*assertion.Claim
+	// staying are those of own that are no targets.
+	staying []*assertion.Claim
 	// missing are the named hashes without a claim.
 	missing []assertion.Hash
 }
@@ -44,10 +46,15 @@ func Prepare(r query.Reader, req v1.CorrectRequest) (*v1.CorrectResponse, error)
 		return nil, err
 	}
 
-	if current, found := p.chooseTargets(); !found {
+	current, err := p.chooseTargets()
+	if err != nil {
+		return nil, err
+	}
+	if len(req.Replaces) > 0 && len(p.named) == 0 {
 		out.Current = describe(current)
 		return out, nil
 	}
+
 	if err := p.planClaims(); err != nil {
 		return nil, err
 	}
@@ -69,7 +76,10 @@ func (p *planner) planClaims() error {
 		return nil
 	}
 
-	p.out.Claims = p.place()
+	p.out.Claims, err = p.place()
+	if err != nil {
+		return err
+	}
 	for i := range p.out.Claims {
 		if err := p.makeItCount(&p.out.Claims[i]); err != nil {
 			return err

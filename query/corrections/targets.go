@@ -6,12 +6,12 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// chooseTargets finds the claims that go. If the request names a value that is not current, it returns those that are.
-func (p *planner) chooseTargets() (current []*assertion.Claim, found bool) {
+// chooseTargets finds the claims that go. If the request names a value, it returns the other current claims.
+func (p *planner) chooseTargets() (current []*assertion.Claim, err error) {
+	p.staying = p.own
 	switch {
 	case len(p.Replaces) > 0:
-		current = p.chooseByValue()
-		return current, len(p.named) > 0
+		current, err = p.chooseByValue()
 	case p.Overrule && len(p.named) > 0:
 		p.targets = append(slices.Clone(p.named), p.inTheWayOf(p.named[0])...)
 	case len(p.Corrects) > 0:
@@ -19,14 +19,24 @@ func (p *planner) chooseTargets() (current []*assertion.Claim, found bool) {
 	default:
 		p.targets = slices.Clone(p.own)
 	}
-	return nil, true
+
+	goes := map[assertion.Hash]bool{}
+	for _, c := range p.targets {
+		goes[c.Hash] = true
+	}
+	p.staying = keep(p.own, func(c *assertion.Claim) bool { return !goes[c.Hash] })
+	return current, err
 }
 
 // chooseByValue picks the current claims with a value of Replaces, and the outdated ones that would count again
 // without them. It returns the other current ones.
-func (p *planner) chooseByValue() (rest []*assertion.Claim) {
+func (p *planner) chooseByValue() (rest []*assertion.Claim, _ error) {
 	var outdated []*assertion.Claim
 	for _, old := range p.own {
+		if err := p.Step(); err != nil {
+			return nil, err
+		}
+
 		outdates := func(newer *assertion.Claim) bool { return takesPlaceOf(newer, old, p.out.Many) }
 		switch {
 		case slices.ContainsFunc(rest, outdates): // it stays in the history
@@ -40,7 +50,7 @@ func (p *planner) chooseByValue() (rest []*assertion.Claim) {
 	}
 
 	p.targets = slices.Concat(p.named, outdated)
-	return rest
+	return rest, nil
 }
 
 // inTheWayOf returns the agent's other claims that would stand against an administrator's correction of one. The
@@ -68,14 +78,9 @@ func (p *planner) inTheWayOf(wrong *assertion.Claim) []*assertion.Claim {
 
 // isPast reports whether the agent has replaced a claim by one that stays.
 func (p *planner) isPast(old *assertion.Claim) bool {
-	return slices.ContainsFunc(p.staying(), func(c *assertion.Claim) bool {
+	return slices.ContainsFunc(p.staying, func(c *assertion.Claim) bool {
 		return assertion.NewerClaim(c, old) && takesPlaceOf(c, old, p.out.Many)
 	})
-}
-
-// staying returns the agent's claims that the correction leaves, newest first.
-func (p *planner) staying() []*assertion.Claim {
-	return keep(p.own, func(c *assertion.Claim) bool { return !hasClaim(p.targets, c.Hash) })
 }
 
 // takesPlaceOf reports whether a signer's newer claim has made an older one a previous value.
