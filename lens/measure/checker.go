@@ -127,11 +127,16 @@ func (c *Checker) Disallowed(v assertion.ObjectValue) string {
 		return ""
 	}
 
-	named := strings.Join(items[:min(len(items), maxNamedAllowed)], ", ")
-	if len(items) > maxNamedAllowed {
-		named += ", …"
+	named := slices.Clone(items[:min(len(items), maxNamedAllowed)])
+	for i, item := range named {
+		if strings.Contains(item, ",") { // it would look like two
+			named[i] = `"` + item + `"`
+		}
 	}
-	return "is not among the allowed values (" + named + ")"
+	if len(items) > maxNamedAllowed {
+		named = append(named, "…")
+	}
+	return "is not among the allowed values (" + strings.Join(named, ", ") + ")"
 }
 
 func (c *Checker) typeText() string {
