@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -23,7 +24,7 @@ func auditQueriesRoute() route {
 	return route{
 		method: http.MethodGet, path: "/v1/audit/queries", access: auth.Audit, handler: (*Server).auditQueries,
 		id: "auditQueries", tag: tagHistory, summary: "Who asked this node what",
-		description: "Reads that came with an API key or named an agent in X-Agent-Id, newest first. A watch is recorded when it begins. Each node keeps a limited number of its own records.",
+		description: "Reads that came with an API key or named an agent in X-Agent-Id, newest first. A watch is recorded when it begins. A record with `gap` stands for a time from which reads may be missing. Each node keeps a limited number of its own records.",
 		params:      slices.Concat([]paramDoc{{in: inQuery, name: "agent_id", schema: hashSchema, description: "Reads of this agent."}}, listParams(), []paramDoc{cursorParam()}),
 		answers:     []answerDoc{{http.StatusOK, "The reads.", v1.MediaJSON, "AuditResponse"}},
 		codes:       []string{v1.CodeInvalidParameter, v1.CodeBadCursor, v1.CodeNotFound},
@@ -127,6 +128,7 @@ func (s *Server) auditRecord(e auditlog.Entry) (v1.AuditRecord, error) {
 	if err := json.Unmarshal(e.Data, &record); err != nil {
 		return record, fmt.Errorf("audit record %d: %w", e.ID, err)
 	}
+	record.Node = cmp.Or(record.Node, s.node()) // a gap has none
 	record.ID = record.Node + "-" + strconv.FormatUint(e.ID, 10)
 	return record, nil
 }

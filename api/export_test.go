@@ -27,6 +27,17 @@ type ReadRoute struct {
 	// Restricted says that an API key with a prefix may call it.
 	Restricted bool
 	params     []paramDoc
+	answers    []answerDoc
+}
+
+// Bodies returns the names of the schemas of its answers.
+func (r ReadRoute) Bodies() (names []string) {
+	for _, answer := range r.answers {
+		if answer.schema != "" {
+			names = append(names, answer.schema)
+		}
+	}
+	return names
 }
 
 // Takes reports whether the route has a parameter.
@@ -38,7 +49,7 @@ func (r ReadRoute) Takes(name string) bool {
 func ReadRoutes() (out []ReadRoute) {
 	for _, r := range routes() {
 		if r.method == http.MethodGet || r.access == auth.Read {
-			out = append(out, ReadRoute{Route{r.method, openAPIPath(r.path)}, r.scope != nil, r.params})
+			out = append(out, ReadRoute{Route{r.method, openAPIPath(r.path)}, r.scope != nil, r.params, r.answers})
 		}
 	}
 	return out

@@ -81,8 +81,9 @@ func citationsIn(response any) (c citations) {
 			c.nextQuestion()
 			c.addClaims(question.Added)
 			c.addClaims(question.Removed)
-			c.addAnswer(question.After.Answer)
-			c.addAnswer(question.Before.Answer)
+			c.addOutcome(&question.After)
+			c.addOutcome(&question.Before)
+			c.addCells(question.Cell)
 		}
 	case *v1.TableRow:
 		for _, column := range slices.Sorted(maps.Keys(body.Cells)) {
@@ -91,12 +92,18 @@ func citationsIn(response any) (c citations) {
 		}
 	case *v1.AssertionDetail:
 		c.add(body.Hash)
+		c.addTransitions(body.Transitions)
 	case *v1.TraceResponse:
 		for i := range body.Nodes {
 			c.add(body.Nodes[i].Hash)
+			c.addTransitions(body.Nodes[i].Transitions)
 		}
-		for i := range body.Conclusions {
-			c.add(body.Conclusions[i].Assertion.Hash)
+		c.addConclusions(body.Conclusions)
+	case *v1.ImpactResponse:
+		c.addConclusions(body.Conclusions)
+	case *v1.DecisionPreviewResponse:
+		for i := range body.Proposals {
+			c.add(body.Proposals[i].Decision.Evidence...)
 		}
 	case *v1.QuarantineResponse:
 		for i := range body.Claims {
@@ -128,6 +135,7 @@ func citationsIn(response any) (c citations) {
 		c.addForgetPlan(body)
 	case *v1.TextResponse:
 		c.addForgetPlan(body.Replaced)
+		c.add(slices.Concat(slices.Concat(body.Parts, body.Unread)...)...)
 	case *v1.ExtractResponse:
 		for i := range body.Claims {
 			c.add(body.Claims[i].Replaces...)
@@ -170,8 +178,41 @@ func (c citations) addAnswer(answer *v1.Answer) {
 			c.addSources(values[i].Sources)
 		}
 	}
-	if answer.Settled != nil {
-		c.add(answer.Settled.Evidence...)
+	c.addSettled(answer.Settled)
+}
+
+func (c citations) addSettled(settled *v1.Settled) {
+	if settled != nil {
+		c.add(settled.Evidence...)
+	}
+}
+
+func (c citations) addOutcome(outcome *v1.Outcome) {
+	c.addAnswer(outcome.Answer)
+	c.addSettled(outcome.Settled)
+}
+
+func (c citations) addCells(diff *v1.CellDiff) {
+	if diff == nil {
+		return
+	}
+
+	for _, cell := range []*v1.TableCell{diff.After, diff.Before} {
+		if cell != nil {
+			c.addAnswer(cell.Answer)
+		}
+	}
+}
+
+func (c citations) addTransitions(transitions []v1.Transition) {
+	for i := range transitions {
+		c.add(transitions[i].Hash)
+	}
+}
+
+func (c citations) addConclusions(conclusions []v1.Conclusion) {
+	for i := range conclusions {
+		c.add(conclusions[i].Assertion.Hash)
 	}
 }
 
@@ -195,14 +236,13 @@ func (c citations) addResolution(resolution *v1.Resolution) {
 	for i := range resolution.Explanation.Weights {
 		c.add(resolution.Explanation.Weights[i].Claim)
 	}
-	if resolution.Settled != nil {
-		c.add(resolution.Settled.Evidence...)
-	}
+	c.addSettled(resolution.Settled)
 }
 
 func (c citations) addReceipt(receipt *v1.Receipt) {
 	if receipt != nil {
 		c.add(receipt.Statement.Claims...)
+		c.addSettled(receipt.Statement.Settled)
 	}
 }
 
@@ -211,6 +251,7 @@ func (c citations) addHit(hit *v1.SearchHit) {
 		c.addSources(hit.Value.Sources)
 	}
 	c.addAnswer(hit.Answer)
+	c.addSettled(hit.Settled)
 	for i := range hit.Matched {
 		c.addOptional(hit.Matched[i].Claim)
 	}

@@ -30,14 +30,35 @@ type AuditRecord struct {
 	// recorded when they begin.
 	Claims    []assertion.Hash `json:"claims"`
 	RequestID string           `json:"request_id"`
+	// Gap is present if the record stands for no read, but for a time from which reads may be missing.
+	Gap *AuditGap `json:"gap,omitempty"`
 }
+
+// AuditGap is a time in which a node may not have recorded all reads.
+type AuditGap struct {
+	// Cause is dropped if reads came too fast or the disk was in trouble, interrupted if the process
+	// ended without closing its audit log, and damaged if the earlier log could not be opened.
+	Cause string `json:"cause" constraint:"enum=dropped|interrupted|damaged"`
+	// From and Until are Unix seconds. From is 0 if it is not known.
+	From  uint64 `json:"from"`
+	Until uint64 `json:"until"`
+	// Reads counts the dropped ones. It is absent if their number is not known.
+	Reads uint64 `json:"reads,omitempty"`
+}
+
+// The causes of an AuditGap.
+const (
+	GapDropped     = "dropped"
+	GapInterrupted = "interrupted"
+	GapDamaged     = "damaged"
+)
 
 // AuditResponse answers GET /v1/audit/queries.
 type AuditResponse struct {
-	// Queries are the queries that this node answered, newest first.
+	// Queries are the queries that this node answered, and the gaps among them, newest first.
 	Queries    []AuditRecord `json:"queries"`
 	NextCursor string        `json:"next_cursor,omitempty"`
 	// Dropped counts the queries since the start of the node that were not
-	// recorded because too many came at once.
+	// recorded because too many came at once, or the disk was in trouble.
 	Dropped uint64 `json:"dropped"`
 }

@@ -1,6 +1,7 @@
 package auditlog
 
 import (
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/internal/flushretry"
 	"github.com/stemedb/stemedb/internal/openfiles"
 	"github.com/stemedb/stemedb/internal/ownfiles/ownfs"
@@ -48,6 +50,8 @@ type Entry struct {
 	Agent string
 	// Data is what the caller keeps.
 	Data []byte
+	// gap is what Data says, until the entry of a gap is stored.
+	gap *v1.AuditGap
 }
 
 // Log is an open log. One process at a time may have it open.
@@ -72,9 +76,10 @@ type Log struct {
 	// closeWithin is how long Close waits for the disk.
 	closeWithin time.Duration
 
-	mu     sync.Mutex // guards the next three
-	queue  []Entry    // in the order of their ids
-	last   uint64     // newest id given out
+	mu     sync.Mutex    // guards the next four
+	gaps   []v1.AuditGap // that are not stored yet
+	queue  []Entry       // in the order of their ids
+	last   uint64        // newest id given out
 	closed bool
 	// These wake the writer: the queue has an entry, it has enough for a commit, or the log is being closed.
 	nonEmpty, full, closing chan struct{}
@@ -119,6 +124,13 @@ func Open(dir string, o Options) (*Log, error) {
 		if err := l.beginAnew(dir, err); err != nil {
 			return nil, err
 		}
+	}
+	if err := l.markOpen(); err != nil {
+		return nil, errors.Join(err, l.db.Close())
+	}
+
+	if len(l.gaps) > 0 {
+		signal(l.nonEmpty)
 	}
 	l.done.Go(l.write)
 	return l, nil
@@ -173,6 +185,7 @@ func (l *Log) beginAnew(dir string, damage error) error {
 		return errors.Join(damage, l.fs.RemoveAll(dir), l.fs.Move(aside, dir))
 	}
 	l.options.Logger.Error("the audit log is damaged, and another one is begun; the damaged one is kept", "folder", aside, "error", damage)
+	l.gaps = append(l.gaps, v1.AuditGap{Cause: v1.GapDamaged, Until: seconds(l.now())})
 	return nil
 }
 
@@ -210,8 +223,8 @@ func (l *Log) get(id uint64) (Entry, error) {
 }
 
 // Page returns up to limit entries, of one agent if it is not "", newest first,
-// beginning with those older than before; 0 is no bound.
-func (l *Log) Page(agent string, before uint64, limit int) (entries []Entry, err error) {
+// beginning with those older than before; 0 is no bound. The gaps concern every agent.
+func (l *Log) Page(agent string, before uint64, limit int) ([]Entry, error) {
 	l.flush()
 
 	l.files.RLock()
@@ -219,6 +232,19 @@ func (l *Log) Page(agent string, before uint64, limit int) (entries []Entry, err
 	if l.db == nil {
 		return nil, errUnavailable
 	}
+
+	entries, err := l.page(agent, before, limit)
+	if err != nil || agent == "" {
+		return entries, err
+	}
+
+	gaps, err := l.page(gapAgent, before, limit)
+	entries = append(entries, gaps...)
+	slices.SortFunc(entries, func(a, b Entry) int { return cmp.Compare(b.ID, a.ID) })
+	return entries[:min(len(entries), limit)], err
+}
+
+func (l *Log) page(agent string, before uint64, limit int) (entries []Entry, err error) {
 	prefix := []byte{spaceEntry}
 	if agent != "" {
 		prefix = agentPrefix(agent)
@@ -320,7 +346,16 @@ func (l *Log) closeFiles() error {
 	if db == nil {
 		return nil
 	}
-	return errors.Join(db.Flush(), db.Close())
+
+	l.mu.Lock()
+	complete := len(l.gaps) == 0
+	l.mu.Unlock()
+
+	var err error
+	if complete { // or else the next process records a gap
+		err = db.Delete(keyOpen, pebble.NoSync)
+	}
+	return errors.Join(err, db.Flush(), db.Close())
 }
 
 // quiet drops Pebble's chatter; its errors are returned.

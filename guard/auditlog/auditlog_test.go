@@ -170,7 +170,7 @@ func TestADamagedLogIsBegunAnew(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer l.Close()
-	if got := page(t, l, "", 0, 10); got != "" {
+	if got := gapsOf(t, l, ""); got != "damaged " {
 		t.Errorf("a new log holds %q", got)
 	}
 	if kept, err := filepath.Glob(dir + "-damaged-*/OPTIONS-*"); err != nil || len(kept) != len(options) {

@@ -3,8 +3,8 @@
 //
 // The package owns the numbering, the bound and the lookup by agent, while its caller supplies the
 // content of an entry. Recording never waits: an entry that cannot be queued is dropped and
-// counted. The newest entries may be lost with the process, and no guarantee of the cluster depends
-// on them.
+// counted. Entries are synced within a second, so the newest may be lost with the process. Each time
+// from which entries may be missing is stored as an entry of its own (gaps.go).
 //
 // Entries are written in groups, because waking the writer and committing cost more than an entry does
 // (write.go). A read of the log first writes what is queued, so it sees every entry that was recorded before it.

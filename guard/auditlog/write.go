@@ -15,10 +15,15 @@ const (
 	gatherFor        = 250 * time.Millisecond
 )
 
+// syncWithin is how long an entry may wait for the disk. Until then even the end of the process loses it.
+const syncWithin = time.Second
+
+func (l *Log) now() uint64 { return uint64(max(l.options.Now().UnixMicro(), 0)) }
+
 // Record queues an entry and returns its id. It never waits: if the queue is
 // full, or the log is paused, the entry is dropped, and ok is false.
 func (l *Log) Record(agent string, data []byte) (id uint64, ok bool) {
-	paused, now := l.paused(), uint64(max(l.options.Now().UnixMicro(), 0))
+	paused, now := l.paused(), l.now()
 
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -26,7 +31,7 @@ func (l *Log) Record(agent string, data []byte) (id uint64, ok bool) {
 		return 0, false
 	}
 	if paused || len(l.queue) == l.options.Queue {
-		l.dropped.Add(1)
+		l.drop(1, now, now)
 		return 0, false
 	}
 
@@ -59,9 +64,18 @@ func (l *Log) Dropped() uint64 { return l.dropped.Load() }
 func (l *Log) write() {
 	defer l.flush()
 
+	var syncDue <-chan time.Time
 	for {
 		select {
 		case <-l.nonEmpty:
+			if syncDue == nil {
+				syncDue = time.After(syncWithin - gatherFor) // which it may be busy gathering for
+			}
+		case <-syncDue:
+			syncDue = nil
+			l.flush()
+			l.sync()
+			continue
 		case <-l.closing:
 			return
 		}
@@ -76,20 +90,40 @@ func (l *Log) write() {
 	}
 }
 
-// flush writes the entries that are queued.
+// sync makes what is written durable.
+func (l *Log) sync() {
+	l.writing.Lock()
+	defer l.writing.Unlock()
+	if l.db == nil || l.paused() {
+		return
+	}
+
+	// Pebble ends the process if a sync fails that Commit waits for.
+	batch := l.db.NewBatch()
+	defer batch.Close()
+	err := errors.Join(batch.LogData(nil, nil), l.db.ApplyNoSyncWait(batch, pebble.Sync))
+	if err == nil {
+		err = batch.SyncWait()
+	}
+	if err != nil {
+		l.options.Logger.Error("the audit log could not be synced, so its newest entries may be lost", "error", err)
+	}
+}
+
+// flush writes the entries that are queued, and the gaps.
 func (l *Log) flush() {
 	l.writing.Lock()
 	defer l.writing.Unlock()
 
 	l.mu.Lock()
-	queued := l.queue
+	queued := append(l.queue, l.takeGaps()...)
 	l.queue = nil
 	l.mu.Unlock()
 
 	// trim sees only what is committed, so a commit must not exceed the bound by itself.
 	for entries := range slices.Chunk(queued, min(entriesPerCommit, l.options.MaxEntries)) {
 		if l.db == nil || l.paused() {
-			l.dropped.Add(uint64(len(entries)))
+			l.lose(entries)
 			continue
 		}
 		if err := l.commit(entries); err != nil {
@@ -105,12 +139,14 @@ func (l *Log) commit(entries []Entry) error {
 
 	for _, e := range entries {
 		if err := l.put(batch, e); err != nil {
+			l.lose(entries)
 			return err
 		}
 	}
 
 	removed, trimmed, trimErr := l.trim(batch, l.count+len(entries)-l.options.MaxEntries)
 	if err := batch.Commit(pebble.NoSync); err != nil {
+		l.lose(entries)
 		return err
 	}
 
@@ -120,7 +156,7 @@ func (l *Log) commit(entries []Entry) error {
 }
 
 func (l *Log) put(to pebble.Writer, e Entry) error {
-	if l.redact != nil {
+	if l.redact != nil && e.Agent != gapAgent {
 		e.Data = l.redact(e.Data)
 	}
 

@@ -21,14 +21,16 @@ func check(t rapid.TB, err error) {
 
 func keepAll(data []byte) []byte { return data }
 
-// keys counts all keys of a log, whether its reads would find them or not.
+// keys counts all keys of a log's entries, whether its reads would find them or not.
 func keys(t rapid.TB, l *Log) (n int) {
 	t.Helper()
 	it, err := l.db.NewIter(nil)
 	check(t, err)
 
 	for ok := it.First(); ok; ok = it.Next() {
-		n++
+		if !slices.Equal(it.Key(), keyOpen) {
+			n++
+		}
 	}
 	check(t, it.Close())
 	return n
