@@ -67,11 +67,11 @@ func exportable() kindtest.Profile {
 type chronicle struct {
 	*historytest.HTTP
 	// leader does what the fixture's store does not do by itself.
-	leader *historytest.Index
-	spam   map[assertion.Hash]bool
+	leader            *historytest.Index
+	spam, transitions map[assertion.Hash]bool
 	// older says that a decision has no basis.
 	older bool
-	// reachesOut says that an alias may let an answer depend on a subject that a selection lacks.
+	// reachesOut says that an answer may depend on what a selection lacks: the subject of an alias, or a rejected transition.
 	reachesOut bool
 }
 
@@ -79,7 +79,7 @@ func newChronicle(t testing.TB, node *fixture) *chronicle {
 	t.Helper()
 	return &chronicle{
 		HTTP:   &historytest.HTTP{T: t, Client: inprocess.Client(node.server, nil), URL: "http://localhost", APIKey: rootSecret, Clock: node.store.LogTime},
-		leader: &historytest.Index{T: t, Log: node.store.Log}, spam: map[assertion.Hash]bool{},
+		leader: &historytest.Index{T: t, Log: node.store.Log}, spam: map[assertion.Hash]bool{}, transitions: map[assertion.Hash]bool{},
 	}
 }
 
@@ -87,7 +87,7 @@ func (c *chronicle) Slice(steps int) { c.leader.Slice(steps) }
 
 func (c *chronicle) Write(entries ...assertion.Entry) bool {
 	for _, a := range kindtest.ClaimsIn(entries...) {
-		c.spam[a.ContentHash()] = isSpam(a)
+		c.spam[a.ContentHash()], c.transitions[a.ContentHash()] = isSpam(a), a.ParentHash != nil
 		if len(a.DerivedFrom) > 0 && c.spam[a.DerivedFrom[0]] { // the copies of a hidden original would count separately
 			return false
 		}
@@ -104,6 +104,7 @@ func (c *chronicle) Write(entries ...assertion.Entry) bool {
 		if c.older && !e.Approved {
 			return false
 		}
+		c.reachesOut = c.reachesOut || !e.Approved && c.transitions[e.Claim]
 	}
 	return c.HTTP.Write(entries...)
 }
@@ -147,6 +148,7 @@ func importInto(t testing.TB, fail rapid.TB, from, to *fixture, selection string
 	defer db.Close()
 	file := from.do(http.MethodGet, "/v1/export"+selection, "", asRoot).Body.Bytes()
 	_, err = exports.Signed(t.Context(), bytes.NewReader(file), db, exports.SignedOptions{BatchSize: batch, Workers: 2,
+		Confirm: func(exports.Removals) error { return nil },
 		Refused: func(line int, err error) { refusals = append(refusals, fmt.Sprintf("line %d: %v", line, err)) }})
 	if err != nil {
 		fail.Fatal(err)

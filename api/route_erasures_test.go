@@ -118,7 +118,7 @@ func TestAnExportAfterAnErasure(t *testing.T) {
 	before, _ := f.exported("")
 	read[v1.EraseResponse](t, f.erase(erasePerson), http.StatusOK)
 	after, records := f.exported("")
-	prints(t, "records", after.Trailer.Records, "map[assertion:1 epoch:1 tombstone:6]")
+	prints(t, "records", after.Trailer.Records, "map[assertion:1 epoch:1 erasure:1 tombstone:6]")
 
 	var body []byte
 	for _, r := range records {

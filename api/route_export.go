@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/stemedb/stemedb/api/proof"
 	"github.com/stemedb/stemedb/api/v1"
@@ -22,13 +23,13 @@ func exportRoute() route {
 	return route{
 		method: http.MethodGet, path: "/v1/export", access: auth.Admin, handler: (*Server).export, // of everything, at the cost of one read
 		id: "export", tag: tagHistory, summary: "Everything signed, as a file that verifies offline",
-		description: "Streams the claims with all signatures, and what else answers rest on, at one log index, as NDJSON: a header, records, a trailer with counts and hashes. An answer that ends without a trailer is not whole. Claims that the content defence hides are left out, but not hidden transitions of exported claims, which are in effect. If replaced claims have expired, the header " + v1.HeaderCompleteFrom + " has the position after which none is missing. docs/reference/export-format.md has the format.",
+		description: "Streams the claims with all signatures, and what else answers rest on, at one log index, as NDJSON: a header, records, a trailer with counts and hashes. An answer that ends without a trailer is not whole. Claims that wait in quarantine are marked. An export by subject or predicate leaves them out, and counts them. If replaced claims have expired, the header " + v1.HeaderCompleteFrom + " has the position after which none is missing. docs/reference/export-format.md has the format.",
 		params: slices.Concat([]paramDoc{
 			{in: inQuery, name: "subject", schema: nameSchema, example: "Semaglutide", description: "Only claims on this subject, or prefix with `*`, under any of its names, and what bears on them."},
 			{in: inQuery, name: "predicate", schema: nameSchema, example: "nausea_rate", description: "Only claims on this predicate, under any of its names, and what bears on them."},
-			{in: inQuery, name: "since", schema: `{"type":"integer","minimum":0}`, example: "0", description: "Only what was committed after this log index, such as that of an earlier export. A question that was decided since comes with all its decisions."},
+			{in: inQuery, name: "since", schema: `{"type":"integer","minimum":0}`, example: "0", description: "Only what was committed after this log index, such as that of an earlier export. A question that was decided since comes with all its decisions. Erasures and removals since then are included."},
 			{in: inQuery, name: "blocks", schema: `{"type":"boolean"}`, description: "Has no effect. A node of version 0.9 needs it to include the blocks of erasures and rejections."},
-			{in: inQuery, name: "states", schema: `{"type":"boolean"}`, description: "Has no effect. A node of version 0.9 needs it to include the states of decisions."},
+			{in: inQuery, name: "states", schema: `{"type":"boolean"}`, description: "A node of version 0.9 needs it to include the states of decisions. Programs of 0.9 send it, so it keeps the export to version 1 of the format, unless the header Accept is `" + v1.AcceptExport + "`."},
 			{in: inQuery, name: "signed", schema: `{"type":"boolean","default":false}`, description: "Adds a line after the trailer, whose field `stemedb_signature` is the node's signature over all bytes before that line. Keep it in a separate file."},
 		}, consistencyParams()),
 		answers: []answerDoc{{http.StatusOK, "The lines of an export.", v1.MediaNDJSON, ""}},
@@ -50,6 +51,8 @@ const (
 func (s *Server) export(c *call) error {
 	demand, request, signed := c.query.consistency(), parseExport(&c.query), c.query.flag("signed", false)
 	demand.After, demand.Receipt, request.Version = request.Since, signed, s.config.Version
+	// The programs of 0.9 send states, and fail on the newest version of the format.
+	request.FirstFormat = c.query.Has("states") && !strings.Contains(c.Request().Header.Get("Accept"), v1.AcceptExport)
 	count := func(v View) error {
 		sayCompleteFrom(c, v)
 		s.metrics.queries.WithLabelValues("export").Inc()

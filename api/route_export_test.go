@@ -39,8 +39,7 @@ func (f *fixture) exported(query string) (*export.Report, []export.Record) {
 }
 
 // An export has the state, not the history: what counts of what can be replaced,
-// everything that is signed, and nothing that the defence hides or that hangs on
-// it.
+// and everything that is signed. What waits for a review is marked.
 func TestExportIsTheState(t *testing.T) {
 	f := newFixture(t)
 	nausea(f)
@@ -59,7 +58,7 @@ func TestExportIsTheState(t *testing.T) {
 		&assertion.Source{Hash: assertion.Hash{1}, Title: "t1"}, &assertion.Source{Hash: assertion.Hash{1}, Title: "t2"}, &assertion.Alias{Name: "a", Canonical: "b", Removed: true}, &assertion.Alias{Name: "c", Canonical: "d"},
 		&assertion.SourceStatus{Source: assertion.Hash{1}, Retracted: true, Reason: "r"}, &assertion.SourceStatus{Source: assertion.Hash{1}, Reason: "mended"})
 	report, records := f.exported("")
-	want := map[string]int{"assertion": 8, "cosignature": 1, "source": 2, "epoch": 1, "alias": 1, "source_status": 1, "supersession": 1, "vote": 1, "endorsement": 1,
+	want := map[string]int{"assertion": 10, "cosignature": 1, "source": 2, "epoch": 1, "alias": 1, "source_status": 1, "supersession": 1, "vote": 3, "endorsement": 1,
 		"label": 1, "seeds": 1, "decision": 1}
 	if diff := cmp.Diff(want, report.Trailer.Records); diff != "" {
 		t.Error(diff)
@@ -82,8 +81,8 @@ func TestExportIsTheState(t *testing.T) {
 				t.Errorf("an old description: %+v", e)
 			}
 		case *assertion.Assertion:
-			if e.Object == hidden.Object {
-				t.Errorf("what the defence hides, or a transition of it: %+v", e)
+			if (r.Quarantine != nil) != (r.Hash == hidden.ContentHash()) {
+				t.Errorf("marked with %v: %+v", r.Quarantine, e)
 			}
 		}
 	}

@@ -14,6 +14,8 @@ const (
 	ErasureFormat = 4
 	// ErasedWordsFormat is the first in which an erasure may list the words of its names.
 	ErasedWordsFormat = 5
+	// BesideFormat is the first in which an erasure may name the claims that stay beside the erased ones.
+	BesideFormat = 11
 	// MaxErased bounds each list in one Erasure, and so the time that applying it takes.
 	MaxErased = 500
 )
@@ -41,9 +43,12 @@ type Erasure struct {
 	Lifts  []Block `json:"lifts,omitempty"`
 	// Owners keep sources with their teams, and need TeamFormat. Every team reads erasures, so JSON leaves them out.
 	Owners []SourceOwner `json:"-"`
+	// Beside has one claim that stays for each question of the Claims, if any does. It changes nothing, but lets
+	// a reader of the log find the answers that are left. It needs BesideFormat.
+	Beside []Hash `json:"-"`
 	// Expired describes claims that had expired before the erasure. It needs the format of expiry, and an entry
-	// without Blocks, Lifts and Owners.
-	Expired *ExpiredClaims `json:"-"`
+	// without Blocks, Lifts, Owners and Beside.
+	Expired *ExpiredClaims `json:"expired,omitempty"`
 }
 
 // Erases reports whether the entry names content to remove, and does not merely make or lift blocks.
@@ -72,6 +77,9 @@ func (e *Erasure) KeepTo(format uint16) {
 	}
 	if format < expiryFormat {
 		e.Expired = nil
+	}
+	if format < BesideFormat {
+		e.Beside = nil
 	}
 }
 
@@ -113,11 +121,11 @@ func (e *Erasure) Validate() error {
 		return fault("reason", "empty", "give the legal ground or a ticket number")
 	case len(e.Reason) > MaxReasonBytes:
 		return fault("reason", fmt.Sprintf("%d bytes, more than %d", len(e.Reason), MaxReasonBytes), "shorten it")
-	case max(len(e.Names), len(e.Words), len(e.Claims), len(e.Redactions), len(e.Owners)) > MaxErased:
+	case max(len(e.Names), len(e.Words), len(e.Claims), len(e.Redactions), len(e.Owners), len(e.Beside)) > MaxErased:
 		return fault("claims", fmt.Sprintf("a list has more than %d hashes", MaxErased), "split the erasure into parts")
 	case max(len(e.Blocks), len(e.Lifts)) > MaxBlocks:
 		return fault("blocks", fmt.Sprintf("a list has more than %d blocks", MaxBlocks), "split the erasure into parts")
-	case e.Expired != nil && len(e.Blocks)+len(e.Lifts)+len(e.Owners) > 0:
+	case e.Expired != nil && len(e.Blocks)+len(e.Lifts)+len(e.Owners)+len(e.Beside) > 0:
 		return fault("expired", "the entry has blocks or owners too", "split the erasure into parts")
 	}
 	if e.Expired != nil {
@@ -137,11 +145,14 @@ func (e *Erasure) Validate() error {
 // [[index, offset, hash, fields], …]], with the words as a seventh element if there are any.
 // Blocks and lifts, each [[of, hash, length], …], follow the words if there are any of either.
 // Owners, as [[source, [mark, …]], …], follow those if there are any.
-// The description of expired claims follows the words, in place of all three.
+// The claims beside the erased ones follow all of those, even the empty lists, if there are any.
+// The description of expired claims follows the words, in place of all four.
 // The error is always nil.
 func (e *Erasure) MarshalBinary() ([]byte, error) {
 	elements := 6 + min(len(e.Words), 1)
-	if len(e.Blocks)+len(e.Lifts)+len(e.Owners) > 0 {
+	if len(e.Beside) > 0 {
+		elements = besideElements
+	} else if len(e.Blocks)+len(e.Lifts)+len(e.Owners) > 0 {
 		elements = 9 + min(len(e.Owners), 1)
 	} else if e.Expired != nil {
 		elements = expiredElements
@@ -164,11 +175,17 @@ func (e *Erasure) MarshalBinary() ([]byte, error) {
 	if elements >= 9 {
 		b = appendBlocks(appendBlocks(b, e.Blocks), e.Lifts)
 	}
-	if elements == 10 {
+	if elements >= 10 {
 		b = appendOwners(b, e.Owners)
+	}
+	if elements == besideElements {
+		b = appendHashList(b, e.Beside)
 	}
 	return b, nil
 }
+
+// besideElements is the length of the record of an Erasure that has Beside.
+const besideElements = 11
 
 func appendNameHashes(b []byte, names []NameHash) []byte {
 	b = appendArray(b, len(names))
@@ -203,7 +220,7 @@ func (e *Erasure) UnmarshalBinary(b []byte) error {
 		}
 		return list
 	}
-	elements := r.array(6, 10)
+	elements := r.array(6, besideElements)
 	decoded := Erasure{ID: r.text(), Part: uint32(upTo(math.MaxUint32)), Reason: r.text(), Names: names(0)}
 	for range r.array(0, MaxErased) {
 		decoded.Claims = append(decoded.Claims, hash())
@@ -221,8 +238,13 @@ func (e *Erasure) UnmarshalBinary(b []byte) error {
 		decoded.Expired = &ExpiredClaims{Until: r.uint(), History: hash(), Erased: r.blocks(), InTeam: r.blocks(), Kept: names(0)}
 	} else if elements > 7 {
 		decoded.Words, decoded.Blocks, decoded.Lifts = names(0), r.blocks(), r.blocks()
-		if elements == 10 {
-			decoded.Owners = r.owners()
+		if elements == besideElements {
+			decoded.Owners = r.owners(0)
+			for range r.array(1, MaxErased) {
+				decoded.Beside = append(decoded.Beside, hash())
+			}
+		} else if elements == 10 {
+			decoded.Owners = r.owners(1)
 		} else if len(decoded.Blocks)+len(decoded.Lifts) == 0 {
 			r.fail("an erasure of %d elements without blocks", elements)
 		}

@@ -6,17 +6,17 @@ import "slices"
 // recognised if a backup or a client brings them back. Like the rest of an erasure, it holds only hashes.
 type ExpiredClaims struct {
 	// Until is the horizon of expiry at the erasure, in Unix seconds. No claim with a later date had expired.
-	Until uint64
+	Until uint64 `json:"until"`
 	// History is the hash of the first leaf of the cluster's tree, which it shares with its backups and with the
 	// clusters that are restored from them.
-	History Hash
+	History Hash `json:"history"`
 	// Erased has the subjects, mentions and prefixes that go wherever they occur.
-	Erased []Block
+	Erased []Block `json:"erased,omitempty"`
 	// InTeam has the prefix of the team to which the erasure is kept, if there is one. Its other blocks are the
 	// names and the values of aliases that count only there.
-	InTeam []Block
+	InTeam []Block `json:"in_team,omitempty"`
 	// Kept are the longer names of others, in which an erased name is no mention.
-	Kept []NameHash
+	Kept []NameHash `json:"kept,omitempty"`
 }
 
 // expiredElements is the length of the record of an Erasure that has ExpiredClaims.

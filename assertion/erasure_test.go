@@ -51,6 +51,7 @@ func TestRecordsOfErasures(t *testing.T) {
 		&Erasure{ID: "a", Part: 7, Reason: "r", Names: []NameHash{HashName("n")}, Claims: []Hash{{1}},
 			Redactions: []Redaction{{Position{3, 4}, Hash{2}, 5}}},
 		&Erasure{ID: "a", Reason: "r", Words: HashWords("Jane Doe")},
+		&Erasure{ID: "a", Reason: "r", Claims: []Hash{{1}}, Beside: []Hash{{2}}},
 		&Erasure{ID: "a", Reason: "r", Blocks: []Block{{BlockPrefix, Hash{1}, 6}}},
 		&Erasure{ID: "a", Reason: "r", Words: HashWords("Jane Doe"), Lifts: []Block{{Of: BlockValue}}},
 		&Erasure{ID: "a", Reason: "r", Expired: &ExpiredClaims{Until: 9, History: Hash{1}, Erased: []Block{{BlockPrefix, Hash{2}, 6}},

@@ -5,6 +5,9 @@ import "math"
 // expiryFormat is the command format from which on the log may hold an Expiry or a Horizon.
 const expiryFormat uint16 = 9
 
+// thinnedFormat is the command format from which on an Expiry may have Thinned.
+const thinnedFormat uint16 = 11
+
 // Expiry is an administrator's choice of which replaced claims expire. It exists in the log's commands only. The
 // state keeps the newest one, which is in no feed and no export.
 type Expiry struct {
@@ -19,14 +22,44 @@ type Expiry struct {
 	// Amends, if it is not 0, is the log index of the setting that this one was derived from. It then takes effect
 	// only if that is still the newest, and does not end a pause.
 	Amends uint64
+	// Thinned, unless it is nil, is all that the entry says. The setting then stays as it is.
+	Thinned *Thinned
 }
+
+// Thinned says that claims on a question have expired in the cluster that its other claims come from.
+type Thinned struct {
+	Subject   string `json:"subject"`
+	Predicate string `json:"predicate"`
+	// AsOf is the date from which on its past is whole, in Unix seconds.
+	AsOf uint64 `json:"as_of"`
+}
+
+// Validate checks Thinned. The error is an *Error.
+func (e *Expiry) Validate() error {
+	t := e.Thinned
+	if t == nil {
+		return nil
+	}
+	if t.AsOf == 0 {
+		return &Error{Code: CodeInvalidField, Field: "as_of", Detail: "it is missing or 0", Fix: "use the horizon as it was exported"}
+	}
+	return (&Label{Subject: t.Subject, Predicate: t.Predicate, Object: Boolean(true)}).Validate()
+}
+
+// thinnedElements is the length of the record of an Expiry that has Thinned.
+const thinnedElements = 3
 
 // Kind implements Entry.
 func (*Expiry) Kind() Kind { return KindExpiry }
 
-// MarshalBinary returns the record, [seconds, horizon, pause, [prefix, …]], with Amends at its end unless that is 0;
-// the error is always nil.
+// MarshalBinary returns the record, [seconds, horizon, pause, [prefix, …]], with Amends at its end unless that is 0.
+// With Thinned, it is [subject, predicate, date]. The error is always nil.
 func (e *Expiry) MarshalBinary() ([]byte, error) {
+	if t := e.Thinned; t != nil {
+		b := appendArray(beginRecord(64), thinnedElements)
+		return appendUint(appendText(appendText(b, t.Subject), t.Predicate), t.AsOf), nil
+	}
+
 	elements := 4
 	if e.Amends != 0 {
 		elements++
@@ -55,18 +88,10 @@ func (e *Expiry) UnmarshalBinary(b []byte) error {
 	}
 
 	var decoded Expiry
-	elements := r.array(4, 5)
-	decoded.Seconds = r.uint()
-	decoded.Horizon = r.uint()
-	decoded.Pause = r.bool()
-	for range r.array(0, math.MaxUint8) {
-		decoded.Prefixes = append(decoded.Prefixes, r.text())
-	}
-	if elements == 5 {
-		decoded.Amends = r.uint()
-		if decoded.Amends == 0 {
-			r.fail("a log index of 0, which must be left out")
-		}
+	if elements := r.array(thinnedElements, 5); elements == thinnedElements {
+		decoded.Thinned = &Thinned{Subject: r.text(), Predicate: r.text(), AsOf: r.uint()}
+	} else {
+		decoded.readSetting(r, elements)
 	}
 	if err := r.done(); err != nil {
 		return err
@@ -74,6 +99,22 @@ func (e *Expiry) UnmarshalBinary(b []byte) error {
 
 	*e = decoded
 	return nil
+}
+
+func (e *Expiry) readSetting(r *cborReader, elements int) {
+	e.Seconds = r.uint()
+	e.Horizon = r.uint()
+	e.Pause = r.bool()
+	for range r.array(0, math.MaxUint8) {
+		e.Prefixes = append(e.Prefixes, r.text())
+	}
+
+	if elements == 5 {
+		e.Amends = r.uint()
+		if e.Amends == 0 {
+			r.fail("a log index of 0, which must be left out")
+		}
+	}
 }
 
 // Horizon records that replaced claims up to a log index may have expired. It is a leaf of the history, and is

@@ -173,7 +173,12 @@ func FormatOf(e Entry) uint16 {
 		return StageFormat
 	case *Transaction:
 		return transactionFormat
-	case *Expiry, *Horizon:
+	case *Expiry:
+		if e.Thinned != nil {
+			return thinnedFormat
+		}
+		return expiryFormat
+	case *Horizon:
 		return expiryFormat
 	case *SignOut:
 		return SignOutFormat
@@ -183,6 +188,9 @@ func FormatOf(e Entry) uint16 {
 		}
 		return e.Role.format()
 	case *Erasure:
+		if len(e.Beside) > 0 {
+			return BesideFormat
+		}
 		if e.Expired != nil {
 			return expiryFormat
 		}

@@ -83,9 +83,9 @@ func appendOwners(b []byte, owners []SourceOwner) []byte {
 	return b
 }
 
-func (r *cborReader) owners() []SourceOwner {
-	owners := make([]SourceOwner, r.array(1, MaxErased))
-	for i := range owners {
+func (r *cborReader) owners(atLeast int) (owners []SourceOwner) {
+	for i := range r.array(atLeast, MaxErased) {
+		owners = append(owners, SourceOwner{})
 		r.array(2, 2)
 		r.fixed(owners[i].Source[:])
 		for j := range r.array(0, MaxOwnerMarks) {

@@ -56,7 +56,7 @@ func lacksExpired(since uint64, completeFrom string) bool {
 
 func (c *Client) openExport(ctx context.Context, query url.Values) (*ExportBody, error) {
 	var answer opened
-	if err := c.do(ctx, call{method: http.MethodGet, path: "/v1/export", query: query, slow: true}, &answer); err != nil {
+	if err := c.do(ctx, call{method: http.MethodGet, path: "/v1/export", query: query, accept: v1.AcceptExport, slow: true}, &answer); err != nil {
 		return nil, err
 	}
 	return &ExportBody{ReadCloser: answer.Body, CompleteFrom: answer.Header.Get(v1.HeaderCompleteFrom)}, nil
@@ -66,6 +66,6 @@ func (c *Client) openExport(ctx context.Context, query url.Values) (*ExportBody,
 type ExportBody struct {
 	io.ReadCloser
 	// CompleteFrom is the position in the log after which no claim is missing. Up to there, the export lacks the
-	// replaced claims that have expired, and the file does not say so. It is empty if none has.
+	// replaced claims that have expired. It is empty if none has.
 	CompleteFrom string
 }

@@ -41,7 +41,10 @@ func (v *View) LacksPast(questions []assertion.Question, asOf uint64) (horizon e
 // mayLackPast is false for the present, and for any time since the newest horizon.
 func (v *View) mayLackPast(asOf uint64) bool {
 	state := v.head.expiry
-	return state != nil && state.Expired > 0 && (asOf < state.Logged.Time || v.endsBefore(state.Logged.Time))
+	if state == nil {
+		return false
+	}
+	return asOf < state.Imported || state.Expired > 0 && (asOf < state.Logged.Time || v.endsBefore(state.Logged.Time))
 }
 
 // endsBefore reports whether the view may not know all that was committed by a time.

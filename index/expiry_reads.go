@@ -26,6 +26,23 @@ func (v *View) Thinned(subject, predicate string) (expiry.Past, error) {
 	return t.Past, err
 }
 
+// WalkThinned visits the questions that were last thinned after a log index, in the order of their names.
+func (v *View) WalkThinned(since uint64, visit func(assertion.Thinned) error) error {
+	prefix := lookup(aboutThinned)
+	return v.db.walkGroups(v.snapshot, prefix, 0, func(k, _ []byte) (bool, error) {
+		q, err := questionIn(k[len(prefix):])
+		if err != nil {
+			return false, v.db.checkCorruption(err)
+		}
+
+		t, err := v.db.readThinning(v.snapshot, k[len(prefix):])
+		if err != nil || t.index <= since {
+			return false, err
+		}
+		return false, visit(assertion.Thinned{Subject: q.Subject, Predicate: q.Predicate, AsOf: t.AsOf})
+	})
+}
+
 // questionIn reads the names that begin a part of a key.
 func questionIn(k []byte) (assertion.Question, error) {
 	names := bytes.SplitN(k, zero, 3)

@@ -59,6 +59,10 @@ func (b *Batch) saveExpiry(state expiry.State) error {
 // setExpiry changes the setting. The outcome is Exists if that is to stop an expiry which is stopped already, or
 // to amend a setting that has been replaced.
 func (b *Batch) setExpiry(e *assertion.Expiry, c assertion.Commit) (cluster.Outcome, error) {
+	if e.Thinned != nil {
+		return b.importThinned(e.Thinned)
+	}
+
 	state := b.Expiry()
 	if e.Amends != 0 && e.Amends != state.Setting.Index {
 		return cluster.Exists, nil
@@ -68,12 +72,31 @@ func (b *Batch) setExpiry(e *assertion.Expiry, c assertion.Commit) (cluster.Outc
 		return cluster.Exists, nil
 	}
 
+	return cluster.Created, b.beginOrSaveExpiry(state.With(e, c, b.head.format))
+}
+
+// beginOrSaveExpiry is saveExpiry for a state that may be the first.
+func (b *Batch) beginOrSaveExpiry(state expiry.State) error {
 	if b.head.expiry == nil {
 		if err := b.markAllSuccessors(); err != nil {
-			return 0, err
+			return err
 		}
 	}
-	return cluster.Created, b.saveExpiry(state.With(e, c, b.head.format))
+	return b.saveExpiry(state)
+}
+
+// importThinned marks a question that another cluster has thinned. The mark has no time of a commit, because
+// this cluster has known all that is left since the import.
+func (b *Batch) importThinned(t *assertion.Thinned) (cluster.Outcome, error) {
+	q := question(t.Subject, t.Predicate)
+	known, err := b.db.readThinning(b.readable, q)
+	if err != nil || known.AsOf >= t.AsOf {
+		return cluster.Exists, err
+	}
+
+	state := b.Expiry()
+	state.Imported = max(state.Imported, t.AsOf)
+	return cluster.Created, errors.Join(b.beginOrSaveExpiry(state), b.markThinned(q, expiry.Past{AsOf: t.AsOf}))
 }
 
 // markSuccessor holds the claim that a supersession puts in the place of another. Without that claim, an import of

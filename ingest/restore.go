@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"math"
 	"reflect"
 	"slices"
 
@@ -27,7 +28,7 @@ func (w *Writer) Restore(ctx context.Context, req Request, encoded [][]byte) (*v
 }
 
 // RestoreInOrder puts records of another log into that of the cluster. It only adds: what the cluster
-// has recorded by itself stays in effect, unless a decision asks to overrule it.
+// has recorded by itself stays in effect, unless a decision or an erasure asks to overrule it.
 //
 // Two rules make a copied history mean the same as the original:
 //
@@ -39,6 +40,10 @@ func (w *Writer) Restore(ctx context.Context, req Request, encoded [][]byte) (*v
 //
 // Each log entry has its own time limit, and the request as a whole has none.
 func (w *Writer) RestoreInOrder(ctx context.Context, req Request, records []v1.RestoreRecord) (*v1.RestoreResponse, error) {
+	if err := w.eraseOwnCopies(ctx, req, records); err != nil {
+		return nil, err
+	}
+
 	r := &restore{
 		write: w.begin(ctx, req), records: records, answer: &v1.RestoreResponse{Refused: []v1.RestoreRefusal{}},
 		sent: map[history.Key]assertion.Hash{}, stored: map[history.Key]*storedHistory{}, logLevel: slog.LevelDebug,
@@ -223,7 +228,12 @@ func (r *restore) add(entry *logEntry, view View, blocks *copiedBlocks, item res
 	case *assertion.Source, *assertion.SourceStatus, *assertion.Label, *assertion.Seeds, *assertion.Decision, *assertion.Predicate:
 		exists, err = view.HasEntryOn(e) // only the newest counts, and the cluster's own is taken to be newer
 	case *assertion.Erasure:
+		if view.Format() < assertion.BesideFormat {
+			e.Beside = nil
+		}
 		exists, err = blocks.adapt(e)
+	case *assertion.Expiry: // only the erasure of a claim could remove the names of the question again
+		exists, err = hasNoClaim(view, e.Thinned)
 	}
 	if exists {
 		r.answer.Existing++
@@ -231,6 +241,16 @@ func (r *restore) add(entry *logEntry, view View, blocks *copiedBlocks, item res
 		entry.items = append(entry.items, item)
 	}
 	return err
+}
+
+func hasNoClaim(view View, on *assertion.Thinned) (none bool, err error) {
+	none = true
+	f := assertion.Filter{Subject: on.Subject, Predicate: on.Predicate, Lifecycles: assertion.Lifecycles(), Superseded: true, Retracted: true, Void: true}
+	_, err = view.Walk(f, math.MaxInt, func(*assertion.Claim) bool {
+		none = false
+		return false
+	})
+	return none, err
 }
 
 // commit writes a log entry and counts what became of its records.

@@ -33,6 +33,11 @@ func decodeRecord(record []byte) (e assertion.Entry, admission assertion.Admissi
 		assertion.KindSuccession, assertion.KindRevocation:
 		e, err = assertion.DecodeEntry(kind, record)
 		return e, admission, err
+	case assertion.KindExpiry: // a setting is the cluster's own
+		e, err = assertion.DecodeEntry(kind, record)
+		if err != nil || e.(*assertion.Expiry).Thinned != nil {
+			return e, admission, err
+		}
 	}
 	return nil, admission, &assertion.Error{Code: assertion.CodeRecordInvalid, Detail: fmt.Sprintf("entries of the kind %s are the cluster's own", kind), Fix: "leave them out"}
 }

@@ -93,7 +93,7 @@ func (r Reader) page(a Ask, cursor string, limit int) (*v1.QueryResponse, error)
 // requirePastOfList refuses a list of the claims on one question at a time before its horizon.
 func (r Reader) requirePastOfList(a Ask) error {
 	f := a.Filter
-	if f.Subject == "" || f.SubjectPrefix || f.Predicate == "" || r.View.Expiry().Expired == 0 {
+	if f.Subject == "" || f.SubjectPrefix || f.Predicate == "" || !r.View.Expiry().HasThinned() {
 		return nil
 	}
 

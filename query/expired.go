@@ -86,7 +86,7 @@ func WhyNot(expired *v1.QuestionHorizon) string {
 // question comes under the names of its thinned claims, which may be aliases without the prefix.
 func (r Reader) EachExpired(a Ask, visit func(assertion.Question) bool) error {
 	asOf := Until(a.Filter.AsOf)
-	if r.View.Expiry().Expired == 0 || r.KnownAt == nil && asOf == Forever {
+	if !r.View.Expiry().HasThinned() || r.KnownAt == nil && asOf == Forever {
 		return nil
 	}
 
@@ -136,7 +136,7 @@ func (r Reader) prefixesWithAliases(a Ask) ([]string, error) {
 
 // markThinned names the questions on a page of claims whose lists lack expired ones.
 func (r Reader) markThinned(page *v1.QueryResponse) error {
-	if r.View.Expiry().Expired == 0 {
+	if !r.View.Expiry().HasThinned() {
 		return nil
 	}
 

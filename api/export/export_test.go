@@ -302,7 +302,7 @@ func TestForgeryIsToldByItsLine(t *testing.T) {
 	}
 }
 
-// Importing an export must never erase anything, or lift a block.
+// Importing an export of the first version must never erase anything, or lift a block.
 func TestAnErasureInAnExportHasOnlyBlocks(t *testing.T) {
 	blocks := []assertion.Block{{Of: assertion.BlockValue}}
 	for i, e := range []*assertion.Erasure{{Blocks: blocks}, {Blocks: blocks, Claims: []assertion.Hash{{1}}}, {Blocks: blocks, Lifts: blocks}, {}} {
@@ -326,7 +326,7 @@ func TestWhatIsNoExport(t *testing.T) {
 	for text, want := range map[string]string{
 		"":                                    "it is empty",
 		"subject,predicate\n":                 "line 1 is no header",
-		`{"stemedb_export":2}` + "\n":         "it has version 2 of the format, this program knows 1",
+		`{"stemedb_export":3}` + "\n":         "it has version 3 of the format, this program knows 2",
 		`{"stemedb_export":1,"cluster_id":""`: "line 1 is no header",
 		`{"stemedb_export":1,"cluster_id":"","index":1,"committed_at":1,"software":""}` + "\n": "the file ends without a trailer",
 		Magic + strings.Repeat("1", maxLine):                                                   "has more than",

@@ -13,8 +13,12 @@ import (
 	"github.com/stemedb/stemedb/internal/lthash"
 )
 
-// Version is that of the format.
-const Version = 1
+// The versions of the format. A file has the first unless it needs the newest, which adds waiting claims, horizons,
+// erasures, removals and Header.LeftOut.
+const (
+	FirstVersion = 1
+	Version      = 2
+)
 
 // Magic is how every export begins.
 const Magic = `{"stemedb_export":`
@@ -48,6 +52,16 @@ type Header struct {
 	Software string `json:"software"`
 	// Selection is absent from an export of everything.
 	Selection *Selection `json:"selection,omitempty"`
+	// LeftOut is absent unless a selection by subject or predicate lacks claims.
+	LeftOut LeftOut `json:"left_out,omitzero"`
+}
+
+// LeftOut counts the selected claims that an export lacks because of the content defence.
+type LeftOut struct {
+	// Waiting are those in quarantine.
+	Waiting int `json:"waiting"`
+	// Rejected are those that a reviewer has rejected, and those that such a claim has deprecated.
+	Rejected int `json:"rejected"`
 }
 
 // line is the JSON form of a record.
@@ -60,8 +74,10 @@ type line struct {
 	Hash string `json:"hash,omitempty"`
 	// Authority is the id of the admin API key by which it decided on what its
 	// signer does not own, or nobody does.
-	Authority string          `json:"authority,omitempty"`
-	Record    json.RawMessage `json:"record"`
+	Authority string `json:"authority,omitempty"`
+	// Quarantine, even if it is empty, says that a claim must wait for a review, and why.
+	Quarantine []assertion.Finding `json:"quarantine,omitzero"`
+	Record     json.RawMessage     `json:"record"`
 }
 
 // Trailer is the last line. Its bytes follow from the lines before it.
@@ -83,13 +99,38 @@ type Record struct {
 	// Line is its number in the file, from 1.
 	Line int
 	// Kind is KindCosignature for signatures that joined a claim later; Entry is
-	// then the *assertion.Assertion with these signatures only.
+	// then the *assertion.Assertion with these signatures only. That of a KindHorizon
+	// is an *assertion.Expiry with Thinned.
 	Kind   assertion.Kind
 	Commit assertion.Commit
 	// Hash is the identity of what is signed, zero for what is not.
 	Hash      assertion.Hash
 	Authority string
-	Entry     assertion.Entry
+	// Quarantine is nil unless the claim must wait for a review. It then has the findings, which may be none.
+	Quarantine []assertion.Finding
+	Entry      assertion.Entry
+}
+
+// Removes reports whether the record erases something, or takes back what an earlier export had.
+func (r *Record) Removes() bool {
+	switch e := r.Entry.(type) {
+	case *assertion.Erasure:
+		return !e.Copied()
+	case *assertion.Alias:
+		return e.Removed
+	case *assertion.Label:
+		return e.Removed
+	case *assertion.Predicate:
+		return e.Removed
+	case *assertion.Decision:
+		return !e.Approved
+	}
+	return false
+}
+
+// needsNewestVersion reports whether a reader of the first version would misread the record.
+func (r *Record) needsNewestVersion() bool {
+	return r.Quarantine != nil || r.Kind == assertion.KindHorizon || r.Kind == assertion.KindErasure && r.Removes()
 }
 
 // Section is the place of a kind in the file, from 0; -1 if it has none. Records
@@ -107,7 +148,7 @@ func Section(k assertion.Kind) int {
 		assertion.KindRevocation, assertion.KindSuccession,
 		assertion.KindSource, assertion.KindEpoch, assertion.KindAlias, assertion.KindAssertion, assertion.KindSourceStatus,
 		assertion.KindSupersession, assertion.KindVote, assertion.KindEndorsement, assertion.KindLabel, assertion.KindSeeds, assertion.KindDecision,
-		assertion.KindPredicate, assertion.KindSettlement, assertion.KindErasure,
+		assertion.KindPredicate, assertion.KindSettlement, assertion.KindErasure, assertion.KindHorizon,
 	}, k)
 }
 

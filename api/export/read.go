@@ -141,7 +141,7 @@ func (r *reading) header() error {
 	if !bytes.HasPrefix(raw, []byte(Magic)) || json.Unmarshal(raw, h) != nil {
 		return fmt.Errorf("%w: line 1 is no header: an export begins with %s", ErrInvalid, Magic)
 	}
-	if h.Version != Version {
+	if h.Version < FirstVersion || h.Version > Version {
 		return fmt.Errorf("%w: it has version %d of the format, this program knows %d: use a newer stemectl", ErrInvalid, h.Version, Version)
 	}
 	if err := strict(raw, h); err != nil {
@@ -246,7 +246,11 @@ func (r *reading) take(c *chunk) error {
 			faults = faults[1:]
 		}
 		order := cmp.Or(cmp.Compare(section, r.section), record.Commit.Compare(r.place))
-		if order < 0 || order == 0 && record.Kind != assertion.KindRevocation { // whose list may take several lines
+		if record.needsNewestVersion() && r.report.Header.Version == FirstVersion {
+			r.report.fault(record.Line, fmt.Errorf("such a record needs version %d of the format", Version))
+		}
+		// The list of a revocation may take several lines, and a horizon has no position of its own.
+		if order < 0 || order == 0 && record.Kind != assertion.KindRevocation && record.Kind != assertion.KindHorizon {
 			r.report.fault(record.Line, errors.New("out of order, or a second time: lines follow the order of kinds and of the log"))
 		}
 		r.section, r.place = section, record.Commit.Position
@@ -362,7 +366,10 @@ func (l *line) read() (r Record, record json.RawMessage, err error) {
 	if r.Commit.Position, err = l.position(); err != nil {
 		return r, nil, err
 	}
-	r.Commit.At, r.Authority = l.CommittedAt, l.Authority
+	r.Commit.At, r.Authority, r.Quarantine = l.CommittedAt, l.Authority, l.Quarantine
+	if r.Quarantine != nil && r.Kind != assertion.KindAssertion {
+		return r, nil, fmt.Errorf("a %s cannot be in quarantine", r.Kind)
+	}
 	if r.Entry, err = decodeRecord(r.Kind, l.Record); err != nil {
 		return r, nil, err
 	}
@@ -436,11 +443,10 @@ func decodeRecord(k assertion.Kind, raw []byte) (assertion.Entry, error) {
 		return decoded(t, strict(append(bytes.Clone(raw), '\n'), t))
 	case assertion.KindErasure:
 		e := new(assertion.Erasure)
-		err := strict(append(bytes.Clone(raw), '\n'), e)
-		if err == nil && !e.Copied() {
-			err = errors.New("an erasure in an export may have nothing but blocks")
-		}
-		return decoded(e, err)
+		return decoded(e, strict(append(bytes.Clone(raw), '\n'), e))
+	case assertion.KindHorizon:
+		horizon := &assertion.Expiry{Thinned: new(assertion.Thinned)}
+		return decoded(horizon, strict(append(bytes.Clone(raw), '\n'), horizon.Thinned))
 	case assertion.KindDecision:
 		d := new(assertion.Decision)
 		return decoded(d, strict(append(bytes.Clone(raw), '\n'), d))

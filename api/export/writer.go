@@ -19,6 +19,7 @@ type Writer struct {
 	lines    int
 	content  *content
 	expander *lthash.Expander
+	version  int
 	check    bool
 }
 
@@ -41,13 +42,13 @@ func (u *Unsound) Unwrap() error { return u.Err }
 // Check makes Add verify each record, and write none that is Unsound.
 func (w *Writer) Check() { w.check = true }
 
-// NewWriter writes the header.
+// NewWriter writes the header. Without a version, it has the first.
 func NewWriter(to io.Writer, h Header) (*Writer, error) {
-	h.Version = Version
+	h.Version = max(h.Version, FirstVersion)
 	if h.Selection != nil && *h.Selection == (Selection{}) {
 		h.Selection = nil
 	}
-	w := &Writer{to: to, sum: blake3.New(), content: newContent(), expander: lthash.NewExpander(digestContext)}
+	w := &Writer{to: to, version: h.Version, sum: blake3.New(), content: newContent(), expander: lthash.NewExpander(digestContext)}
 	raw, err := encode(h)
 	if err != nil {
 		return nil, err
@@ -67,17 +68,24 @@ func (w *Writer) Add(e *assertion.Event) error {
 	r := Record{Kind: e.Kind, Commit: e.Commit, Authority: e.Authority, Entry: e.Entry}
 	if e.Claim != nil {
 		r.Entry, r.Authority = &e.Claim.Assertion, e.Claim.Authority
+		if e.Claim.Review.Hides() && w.version > FirstVersion {
+			r.Quarantine = append([]assertion.Finding{}, e.Claim.Findings...)
+		}
 	} else if cosigned, ok := e.Entry.(*assertion.Cosignature); ok {
 		r.Entry = cosigned.Assertion
 	}
 	if r.section() < 0 {
 		return fmt.Errorf("an export has no place for a %s", r.Kind)
 	}
-	record, err := encode(r.Entry)
+	var content any = r.Entry
+	if horizon, ok := r.Entry.(*assertion.Expiry); ok {
+		content = horizon.Thinned
+	}
+	record, err := encode(content)
 	if err != nil {
 		return err
 	}
-	l := line{Kind: r.Kind.String(), Position: v1.FormatPosition(r.Commit.Position), CommittedAt: r.Commit.At, Authority: r.Authority, Record: record}
+	l := line{Kind: r.Kind.String(), Position: v1.FormatPosition(r.Commit.Position), CommittedAt: r.Commit.At, Authority: r.Authority, Quarantine: r.Quarantine, Record: record}
 	var signed bool
 	if r.Hash, signed = hashed(r.Entry); signed {
 		l.Hash = r.Hash.String()

@@ -105,6 +105,7 @@ type RestoreRecord struct {
 	// continues the earlier ones of its history in this request, or else begins the history.
 	Previous *assertion.Hash `json:"previous,omitempty"`
 	// Overrule says that a decision replaces the cluster's own, even if it does not continue the cluster's history.
+	// With an erasure, it says that the cluster also looks for its own copies of what that has erased.
 	Overrule bool `json:"overrule,omitempty"`
 }
 

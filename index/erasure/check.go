@@ -15,8 +15,6 @@ type CheckView interface {
 	Pending() uint64
 	Erased(h assertion.Hash) (bool, error)
 	Keys() *assertion.KeyHistory
-	AliasesWithin(name, prefix string) (names []string, joins []assertion.Recorded[*assertion.Alias], err error)
-	Predicate(name string) (*assertion.Recorded[*assertion.Predicate], error)
 }
 
 // check is one request while it is answered.
@@ -76,15 +74,9 @@ func (c *check) examine(claim v1.CheckedClaim) (found v1.Blocked, err error) {
 	if erased || err != nil || claim.Object == nil {
 		return found, err
 	}
-	subjects, _, err := c.view.AliasesWithin(claim.Subject, c.prefix)
+	subjects, predicates, err := namesOf(c.view, assertion.Question{Subject: claim.Subject, Predicate: claim.Predicate}, c.prefix)
 	if err != nil {
 		return found, err
-	}
-	predicates := []string{claim.Predicate}
-	if described, err := c.view.Predicate(claim.Predicate); err != nil {
-		return found, err
-	} else if described != nil {
-		predicates = described.Entry.Names()
 	}
 	for _, subject := range subjects {
 		for _, predicate := range predicates {

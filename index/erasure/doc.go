@@ -15,6 +15,7 @@
 //   - Which passages and extracted claims go because of their age (retention.go).
 //   - How the claims are recognised that had expired before an erasure (expired.go), and which prefixes the
 //     setting of expiry loses (expiry_setting.go).
+//   - Which claims stay beside the erased ones (beside.go), and what another cluster's erasure takes here (foreign.go).
 //   - The order of the parts of an erasure (plan.go), and whether more are to come (progress.go).
 //   - What erasures and rejections block for later editions (blocks.go), and which claims that
 //     keeps out (check.go).

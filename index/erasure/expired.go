@@ -295,11 +295,19 @@ func (u *Unlisted) Plan(ctx context.Context, view View) (*Plan, error) {
 			found = append(found, e.Claim.Hash)
 		}
 	})
-	if err != nil || len(found) == 0 {
-		return new(Plan), err
+	if err != nil {
+		return nil, err
+	}
+	return ofClaims(ctx, view, found)
+}
+
+// ofClaims plans the erasure of stored claims that other erasures cover.
+func ofClaims(ctx context.Context, view View, claims []assertion.Hash) (*Plan, error) {
+	if len(claims) == 0 {
+		return new(Plan), nil
 	}
 
-	p, err := NewPlanner(ctx, view, Request{Claims: found})
+	p, err := NewPlanner(ctx, view, Request{Claims: claims})
 	if err != nil {
 		return nil, err
 	}

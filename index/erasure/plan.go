@@ -11,6 +11,8 @@ type Plan struct {
 	Names, Words []assertion.NameHash
 	Claims       []assertion.Hash
 	Redactions   []assertion.Redaction
+	// Beside has, for those of the Claims whose question keeps a claim, the hash of such a claim.
+	Beside map[assertion.Hash]assertion.Hash
 	// Blocks begins with those of the Names, so that a part with names also has such a block.
 	Blocks []assertion.Block
 	// First are redactions that go before the claims, because a second try finds them only by those.
@@ -46,6 +48,7 @@ func (p *Plan) Parts(id, reason string, first uint32) (parts []*assertion.Erasur
 		part.Names, part.Words, part.Blocks = take(&rest.Names), take(&rest.Words), take(&rest.Blocks)
 		if len(rest.Blocks) == 0 { // a second try could not tell what an erased claim has stated
 			part.Claims = take(&rest.Claims)
+			part.Beside = p.besideAll(part.Claims)
 		}
 		if len(rest.Blocks)+len(rest.Claims) == 0 {
 			part.Redactions = take(&rest.Redactions)

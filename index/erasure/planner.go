@@ -23,6 +23,8 @@ type View interface {
 	LeafHashes(from, to uint64) ([]assertion.Hash, error)
 	Unfinished() ([]*cluster.Stage, error)
 	WalkStaged(id assertion.Hash, visit func(assertion.Entry, assertion.Hash) error) error
+	AliasesWithin(name, prefix string) (names []string, joins []assertion.Recorded[*assertion.Alias], err error)
+	Predicate(name string) (*assertion.Recorded[*assertion.Predicate], error)
 	Transitions(claim assertion.Hash) ([]*assertion.Claim, error)
 	Subjects(begin, cursor string, limit int) (subjects []string, next string, err error)
 	AliasPage(after *assertion.Alias, limit int) ([]assertion.Recorded[*assertion.Alias], error)
@@ -224,6 +226,9 @@ func (p *Planner) Next(ctx context.Context, view View) (*Plan, error) {
 	plan.Expired, err = p.describeExpired(view, seen)
 	if err == nil && view.Format() >= assertion.TeamFormat {
 		plan.Owners, err = scope.OwnersToPin(ctx, view, plan.Claims)
+	}
+	if err == nil && view.Format() >= assertion.BesideFormat {
+		plan.Beside, err = p.findBeside(ctx, view, plan.Claims)
 	}
 	return &plan, err
 }

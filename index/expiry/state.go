@@ -42,7 +42,12 @@ type State struct {
 	Last    assertion.Position `json:"last"`
 	// Logged is the newest horizon in the history. No claim that was committed or dated later has expired.
 	Logged assertion.Horizon `json:"logged"`
+	// Imported is the latest horizon of a question that was thinned in another cluster, in Unix seconds.
+	Imported uint64 `json:"imported,omitempty"`
 }
+
+// HasThinned reports whether any question may lack claims that have expired, here or in another cluster.
+func (s State) HasThinned() bool { return s.Expired > 0 || s.Imported > 0 }
 
 // Runs reports whether claims expire.
 func (s *State) Runs() bool { return s.Seconds > 0 && !s.Paused }

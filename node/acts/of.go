@@ -47,7 +47,9 @@ func Of(e assertion.Entry) *assertion.Act {
 			return ofRevocation(e)
 		}
 	case *assertion.Expiry:
-		return ofExpiry(e)
+		if e.Thinned == nil {
+			return ofExpiry(e)
+		}
 	case *assertion.Erasure: // the parts of an erasure are one act
 		action := either(len(e.Lifts) > 0, "lift", either(e.Copied(), "block", "erase"))
 		return &assertion.Act{ID: "erasure-" + e.ID, Topic: assertion.ActErasure, Action: action, Target: e.ID}

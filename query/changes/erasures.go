@@ -43,7 +43,7 @@ func erasedClaims(e *assertion.Erasure) []assertion.Hash {
 
 // erasureEvent leaves out the reason and the hashes of names, which are for administrators.
 func erasureEvent(e *assertion.Erasure) *v1.ErasureEvent {
-	event := &v1.ErasureEvent{ID: e.ID, Claims: erasedClaims(e)}
+	event := &v1.ErasureEvent{ID: e.ID, Claims: erasedClaims(e), Beside: e.Beside}
 	if e.Expired != nil {
 		event.ExpiredUntil = e.Expired.Until
 	}

@@ -8,12 +8,15 @@
 //   - The other names of the selected subjects and predicate, and the aliases and epochs that their
 //     claims need (names.go).
 //   - What the export of a team's prefix may say about other teams (teams.go).
+//   - Which claims of the quarantine an export has, and which it counts (hidden.go).
+//   - The erasures and removals since an earlier export (removals.go), and the horizons of expiry (expired.go).
 //   - The successions and revocations of signing keys (keys.go).
 //
 // # Invariants
 //
 //   - The same state and request give the same bytes.
 //   - A record follows the records that it is about, unless an earlier export has them.
+//   - A file has the first version of the format unless it needs the newest.
 //   - Claims are read in pages. An export that fails has no trailer.
 //
 // # What it must never do

@@ -33,7 +33,7 @@ func TestAnExportHasEveryKindThatIsNotTheClustersOwn(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	own := strings.Fields("node_key trust truth clock api_key erasure sign_out act horizon")
+	own := strings.Fields("node_key trust truth clock api_key sign_out act horizon")
 	for _, k := range assertion.RecordKinds() {
 		if want := !slices.Contains(own, k.String()); read[k] != want {
 			t.Errorf("whether the export has a %s is %t", k, read[k])

@@ -10,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/erasure"
+	"github.com/stemedb/stemedb/index/expiry"
 	"github.com/stemedb/stemedb/index/scope"
 	"github.com/stemedb/stemedb/internal/cluster"
 )
@@ -35,6 +36,8 @@ type View interface {
 	ValueAliasPage(predicate string, after *assertion.Alias, limit int) ([]assertion.Recorded[*assertion.Alias], error)
 	Labels() ([]assertion.Recorded[*assertion.Label], error)
 	erasure.Quarantine
+	Expiry() expiry.State
+	WalkThinned(since uint64, visit func(assertion.Thinned) error) error
 	Erasures() ([]assertion.Recorded[*assertion.Erasure], error)
 	// Records is like query.LogView.Feed, but includes hidden claims and API keys.
 	Records(after assertion.Position, limit int, kinds ...assertion.Kind) (events []assertion.Event, more bool, err error)
@@ -48,6 +51,8 @@ type Request struct {
 	// Since leaves out what was committed up to this log index, except for the earlier decisions on
 	// questions that were decided again.
 	Since uint64
+	// FirstFormat leaves out what needs the newest version of the format, which programs of 0.9 cannot read.
+	FirstFormat bool
 	// Version is that of the software, for the header.
 	Version string
 	// Unsound, if not nil, has every record verified. One that a disk or memory has damaged would
@@ -60,6 +65,14 @@ type exportRun struct {
 	Request
 	view View
 	to   *export.Writer
+	// header is complete once the first record is written.
+	header export.Header
+	// rejections are the claims whose rejection is exported, and deprecated those that are withheld with their transitions.
+	rejections, deprecated map[assertion.Hash]bool
+	// removed has the removals of aliases, gold labels and schemas that are exported.
+	removed removals
+	// erasures are the parts of erasures that are exported.
+	erasures []assertion.Event
 	// left are the claims that are left out because what they are about is.
 	left map[assertion.Hash]bool
 	// imported says of the sources of imports whether they belong to the export.
@@ -92,23 +105,24 @@ func Write(view View, to io.Writer, req Request) (trailer *export.Trailer, err e
 	if x.Since, err = view.HorizonAt(x.Since); err != nil {
 		return nil, err
 	}
-	x.to, err = export.NewWriter(to, export.Header{
+	x.header = export.Header{
 		ClusterID: x.view.ClusterID(), Index: applied.Index, CommittedAt: applied.CommittedAt, Software: strings.TrimSpace("stemedb " + x.Version), Selection: &selection,
-	})
-	if err != nil {
-		return nil, err
-	}
-	if x.Unsound != nil {
-		x.to.Check()
 	}
 	for _, section := range []func() error{
 		x.findTeam,
+		x.findRemovals,
 		x.findNames,
+		x.findHidden,
 		x.findEpochs,
+		x.findErasures,
+		x.findHorizons,
+		func() error { return x.writeHeader(to) },
 		x.keyHistory,
 		func() error { return x.each(x.keepsSource, assertion.KindSource) },
 		func() error { return x.each(x.keepsEpoch, assertion.KindEpoch) },
-		func() error { return addSorted(x, x.aliases, func(*assertion.Alias) bool { return true }) },
+		func() error {
+			return addSorted(x, append(x.aliases, x.removed.aliases...), func(*assertion.Alias) bool { return true })
+		},
 		func() error {
 			return x.each(x.keepsClaim, assertion.KindAssertion, assertion.KindCosignature)
 		},
@@ -119,7 +133,8 @@ func Write(view View, to io.Writer, req Request) (trailer *export.Trailer, err e
 		func() error { return x.each(x.keepsReview, assertion.KindDecision) },
 		func() error { return x.each(x.keepsDescription, assertion.KindPredicate) },
 		x.decisions,
-		x.blocks,
+		x.writeErasures,
+		x.horizons,
 	} {
 		if err := section(); err != nil {
 			return nil, err
@@ -127,6 +142,21 @@ func Write(view View, to io.Writer, req Request) (trailer *export.Trailer, err e
 	}
 	return x.to.Close()
 }
+
+func (x *exportRun) writeHeader(to io.Writer) (err error) {
+	if len(x.removed.aliases)+len(x.removed.labels)+len(x.removed.schemas) > 0 {
+		x.needNewestFormat()
+	}
+
+	x.to, err = export.NewWriter(to, x.header)
+	if err == nil && x.Unsound != nil {
+		x.to.Check()
+	}
+	return err
+}
+
+// needNewestFormat must be called before the header is written, for all that the first version of the format lacks.
+func (x *exportRun) needNewestFormat() { x.header.Version = export.Version }
 
 // each writes the events of some kinds that are to be kept, in the order of the
 // log; all if keep is nil.
@@ -205,22 +235,18 @@ func (x *exportRun) kept(h assertion.Hash) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	return x.about(c.Subject, c.Predicate) && !withheld(c) && !x.left[h], nil
+	return x.about(c.Subject, c.Predicate) && !x.withheld(c) && !x.left[h], nil
 }
-
-// withheld reports whether the content defence keeps a claim out of exports. It never keeps a
-// transition out, which has changed the stage of its parent whatever a reviewer thinks of it.
-func withheld(c *assertion.Claim) bool { return c.Review.Hides() && !c.Transition() }
 
 // keepsClaim leaves out what is withheld, later signatures of what is hidden, and transitions
 // of what is left out: they could not be stored.
 func (x *exportRun) keepsClaim(e *assertion.Event) (bool, error) {
 	var claim *assertion.Assertion
 	var hash assertion.Hash
-	if e.Claim != nil && !withheld(e.Claim) {
+	if e.Claim != nil && !x.withheld(e.Claim) {
 		claim, hash = &e.Claim.Assertion, e.Claim.Hash
 	} else if cosigned, ok := e.Entry.(*assertion.Cosignature); ok {
-		if c, err := x.view.Get(cosigned.Hash); err != nil || c.Review.Hides() {
+		if c, err := x.view.Get(cosigned.Hash); err != nil || c.Review.Hides() || x.withheld(c) {
 			return false, err
 		}
 		claim, hash = cosigned.Assertion, cosigned.Hash
@@ -271,15 +297,18 @@ func (x *exportRun) keepsSupersession(e *assertion.Event) (_ bool, err error) {
 	return x.kept(s.Superseded)
 }
 
-// keepsReview keeps the approval that is in effect for an exported claim.
+// keepsReview keeps the approval that is in effect for an exported claim, and the rejections that findHidden has chosen.
 func (x *exportRun) keepsReview(e *assertion.Event) (bool, error) {
 	d, ok := e.Entry.(*assertion.Decision)
-	if !ok || !d.Approved {
+	if !ok || !d.Approved && !x.rejections[d.Claim] {
 		return false, nil
 	}
 	all, err := x.view.ReviewsOf(d.Claim)
 	if err != nil || all[len(all)-1].Commit != e.Commit {
 		return false, err
+	}
+	if !d.Approved {
+		return true, nil
 	}
 	return x.kept(d.Claim)
 }
@@ -295,6 +324,9 @@ func (x *exportRun) keepsDescription(e *assertion.Event) (bool, error) {
 	p, ok := e.Entry.(*assertion.Predicate)
 	if !ok {
 		return false, nil
+	}
+	if p.Removed {
+		return x.removed.schemas[e.Commit.Position] != "", nil
 	}
 	stored, err := x.view.WrittenDescription(p.Name)
 	if stored == nil || stored.Commit != e.Commit {
@@ -344,24 +376,6 @@ func (x *exportRun) showsState(s *assertion.DecisionState) bool {
 	return s != nil && (x.team == nil || x.team.HasSubject(s.Within))
 }
 
-// blocks writes those that are in force. Nobody knows whose they are, so a selection has none.
-func (x *exportRun) blocks() error {
-	if x.narrowed() {
-		return nil
-	}
-	parts, err := x.view.Erasures()
-	if err != nil {
-		return err
-	}
-	origins, err := erasure.NewBlocks(parts).InForce(x.view)
-	for i := 0; i < len(origins) && err == nil; i++ {
-		if o := &origins[i]; o.Commit.Index > x.Since {
-			err = x.add(&assertion.Event{Commit: o.Commit, Kind: assertion.KindErasure, Entry: o.Copy()})
-		}
-	}
-	return err
-}
-
 // keepsSource keeps the description that counts, with the text that an earlier one has stored.
 func (x *exportRun) keepsSource(e *assertion.Event) (bool, error) {
 	s, ok := e.Entry.(*assertion.Source)
@@ -398,14 +412,14 @@ func (x *exportRun) includesSource(h assertion.Hash, registered bool) (bool, err
 		return true, nil
 	}
 	on := x.Filter
-	on.Source = &h
+	on.Source, on.Quarantined = &h, x.hasWaiting()
 	limit := 1
 	if len(x.otherSubjects) > 0 || len(x.predicates) > 1 { // no filter selects several names
 		on.Subject, on.SubjectPrefix, on.Predicate, limit = "", false, "", exportPage
 	}
 	for cursor := ""; ; {
 		claims, next, err := x.view.Page(on, cursor, limit)
-		found := slices.ContainsFunc(claims, func(c *assertion.Claim) bool { return x.about(c.Subject, c.Predicate) })
+		found := slices.ContainsFunc(claims, func(c *assertion.Claim) bool { return x.about(c.Subject, c.Predicate) && !x.withheld(c) })
 		if err != nil || found || next == "" {
 			return found, err
 		}
@@ -425,7 +439,7 @@ func (x *exportRun) trust() error {
 	if err != nil {
 		return err
 	}
-	if err := addSorted(x, labels, func(l *assertion.Label) bool { return x.about(l.Subject, l.Predicate) }); err != nil || x.narrowed() {
+	if err := addSorted(x, append(labels, x.removed.labels...), func(l *assertion.Label) bool { return x.about(l.Subject, l.Predicate) }); err != nil || x.narrowed() {
 		return err
 	}
 	var newest *assertion.Event

@@ -66,7 +66,7 @@ func (x *exportRun) findNames() (err error) {
 	}
 	x.otherSubjects = maps.Clone(needed)
 	maps.DeleteFunc(x.otherSubjects, func(name string, _ bool) bool { return x.namesSubject(name) })
-	values := map[string]bool{}
+	values, formerValues, formerLinks := map[string]bool{}, map[string]bool{}, x.removed.valueLinks()
 	// A new alias may join values that an earlier export had, so this reads from the start.
 	err = x.records(0, func(e *assertion.Event) error {
 		if predicate, value := x.selectedValue(e); value != nil {
@@ -79,12 +79,14 @@ func (x *exportRun) findNames() (err error) {
 				name, _ = value.Text()
 			}
 			valueLinks.reach(spelling.Loose(name), values)
+			formerLinks.reach(spelling.Loose(name), formerValues)
 		}
 		return nil
 	}, assertion.KindAssertion, assertion.KindLabel, assertion.KindSettlement)
 	if err != nil {
 		return err
 	}
+	x.selectRemovals(formerValues)
 	return x.keepAliasesOf(needed, values)
 }
 
@@ -146,7 +148,7 @@ func (x *exportRun) findEpochs() error {
 
 // selectedValue is the value that a claim, gold label or decision gives to a selected question, or nil.
 func (x *exportRun) selectedValue(e *assertion.Event) (predicate string, _ *assertion.ObjectValue) {
-	if c := e.Claim; c != nil && !withheld(c) && x.about(c.Subject, c.Predicate) {
+	if c := e.Claim; c != nil && !x.withheld(c) && x.about(c.Subject, c.Predicate) {
 		return c.Predicate, &c.Object
 	}
 	if l, ok := e.Entry.(*assertion.Label); ok && x.about(l.Subject, l.Predicate) {

@@ -21,6 +21,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/read"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/internal/atomicfile"
 	"github.com/stemedb/stemedb/query/exporter"
 )
@@ -179,6 +180,10 @@ func exportSigned(a *shell.App, cmd *cobra.Command, c *client.Client, q client.E
 	return showExport(a, cmd, cmd.OutOrStdout(), x, summary)
 }
 
+func leftOutText(left export.LeftOut) string {
+	return fmt.Sprintf("%s in quarantine, and %d rejected", table.Count(left.Waiting, "claim"), left.Rejected)
+}
+
 // exportSummary is what export and verify print as JSON.
 type exportSummary struct {
 	export.Header
@@ -205,9 +210,9 @@ func showExport(a *shell.App, cmd *cobra.Command, to io.Writer, r *checkedExport
 		shell.Row(w, "state of", shell.Moment(r.Header.CommittedAt))
 		if s := r.Header.Selection; s != nil {
 			shell.Row(w, "selection", fmt.Sprintf("partial: subject %q, predicate %q, since log index %d", s.Subject, s.Predicate, s.Since))
-			if s.Since > 0 {
-				shell.Row(w, "beware", sinceWarning)
-			}
+		}
+		if left := r.Header.LeftOut; left != (export.LeftOut{}) {
+			shell.Row(w, "left out", leftOutText(left))
 		}
 		for _, kind := range slices.Sorted(maps.Keys(r.Trailer.Records)) {
 			shell.Row(w, kind, r.Trailer.Records[kind])

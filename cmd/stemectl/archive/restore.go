@@ -1,7 +1,6 @@
 package archive
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"fmt"
@@ -255,18 +254,11 @@ var ErrNotConfirmed = errors.New("nothing was changed: answer yes, or give --yes
 
 // confirm asks a question, and fails unless the answer is yes.
 func confirm(cmd *cobra.Command, question string) error {
-	fmt.Fprint(cmd.ErrOrStderr(), question+" Type yes: ")
-	answer, err := bufio.NewReader(cmd.InOrStdin()).ReadString('\n')
-	if err != nil && !errors.Is(err, io.EOF) {
-		return err
-	}
-	if err != nil || !shell.OnTerminal(cmd) { // no echo has ended the line
-		fmt.Fprintln(cmd.ErrOrStderr())
-	}
-	if strings.TrimSpace(answer) != "yes" {
+	confirmed, err := shell.Confirm(cmd, question)
+	if err == nil && !confirmed {
 		return ErrNotConfirmed
 	}
-	return nil
+	return err
 }
 
 // walkLog calls each for everything that the log has recorded, in order.

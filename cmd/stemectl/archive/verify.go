@@ -71,7 +71,6 @@ be in the list given by --keys, or equal --node-key. Either of those implies --r
 
 // The warnings on exports and receipts that are valid.
 const (
-	sinceWarning     = "an export with --since misses some changes to earlier records, such as erasures, rejections and removed aliases"
 	legacyWarning    = "%d signatures are of version 1 and do not cover the value"
 	ownerlessWarning = "%d signatures are not valid, because nobody owns their keys; they do not count"
 )

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/stemedb/stemedb/api/export"
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/cmd/stemectl/logcheck"
@@ -54,8 +55,8 @@ func (x *checkedExport) sayProperties(w io.Writer) {
 	}
 	if s := x.Header.Selection; s != nil {
 		shell.Say(w, "It has only a selection of the data, which --verbose shows.")
-		if s.Since > 0 {
-			shell.Say(w, "warning: %s", sinceWarning)
+		if left := x.Header.LeftOut; left != (export.LeftOut{}) {
+			shell.Say(w, "Of that selection, it leaves out %s.", leftOutText(left))
 		}
 	} else {
 		shell.Say(w, "Its content digest begins with %.12s.", x.Trailer.Digest.String())

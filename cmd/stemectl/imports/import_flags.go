@@ -64,7 +64,7 @@ type importFlags struct {
 func (f *importFlags) declare(flags *pflag.FlagSet) {
 	flags.SortFlags = false
 	flags.BoolVar(&f.dryRun, "dry-run", false, "show what was understood and the first claims, and store nothing")
-	flags.BoolVar(&f.yes, "yes", false, "accept the proposed mapping, and an edition that ends other keys' overrides, without asking")
+	flags.BoolVar(&f.yes, "yes", false, "accept the proposed mapping, an edition that ends other keys' overrides, and the erasures and removals of an export, without asking")
 	flags.BoolVar(&f.isEdition, "edition", false, "the file is all that its sources now state: store what differs, and retract what is gone")
 	f.declareEdition(flags)
 	flags.StringVar(&f.refused, "refused", "", "file for refused rows and cells (default: NAME.refused.csv next to the input)")

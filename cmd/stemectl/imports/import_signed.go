@@ -21,7 +21,7 @@ import (
 func (f *importFlags) signed(a *shell.App, cmd *cobra.Command, in *table.File) error {
 	var alien []string
 	cmd.Flags().Visit(func(given *pflag.Flag) {
-		if !slices.Contains([]string{"batch", "workers", "resume", "member", "dry-run", "no-vouch", "ignore-quota"}, given.Name) && cmd.Root().PersistentFlags().Lookup(given.Name) == nil {
+		if !slices.Contains([]string{"batch", "workers", "resume", "member", "dry-run", "no-vouch", "ignore-quota", "yes"}, given.Name) && cmd.Root().PersistentFlags().Lookup(given.Name) == nil {
 			alien = append(alien, "--"+given.Name)
 		}
 	})
@@ -43,8 +43,9 @@ func (f *importFlags) signed(a *shell.App, cmd *cobra.Command, in *table.File) e
 	summary, err := exports.Signed(cmd.Context(), file, c, exports.SignedOptions{
 		BatchSize: f.batch, Workers: f.workers, StatePath: f.state, Refused: showRefusals(meter),
 		NoVouch: f.noVouch, IgnoreQuota: f.ignoreQuota, Warned: func(note string) { fmt.Fprintln(meter, "note:", note) },
+		Confirm: func(r exports.Removals) error { return f.confirmRemovals(cmd, r) },
 		Progress: func(s exports.SignedSummary) {
-			meter.Share(s.Created+s.Exists+s.Cosigned+s.Quarantined+s.Refused, s.Skipped, s.Records, "records")
+			meter.Share(s.Created+s.Exists+s.Cosigned+s.Quarantined+s.Outdated+s.Refused, s.Skipped, s.Records, "records")
 		},
 	})
 	meter.EndLine()
@@ -53,6 +54,9 @@ func (f *importFlags) signed(a *shell.App, cmd *cobra.Command, in *table.File) e
 	}
 	if errors.Is(err, export.ErrInvalid) {
 		return fmt.Errorf("nothing was sent: %w", err)
+	}
+	if errors.Is(err, errRemovalsNotConfirmed) {
+		return err
 	}
 	if err != nil {
 		return fmt.Errorf("%w (importing again adds only what is missing)", err)
@@ -67,6 +71,12 @@ func (f *importFlags) signed(a *shell.App, cmd *cobra.Command, in *table.File) e
 		shell.Row(w, "existed", summary.Exists)
 		shell.Row(w, "cosigned", summary.Cosigned)
 		shell.Row(w, "quarantined", summary.Quarantined)
+		if summary.Waiting > 0 {
+			shell.Row(w, "created claims that wait in quarantine, as they did before", summary.Waiting)
+		}
+		if summary.Outdated > 0 {
+			shell.Row(w, "records of which the cluster keeps its newer ones", summary.Outdated)
+		}
 		if summary.Unreplaced > 0 {
 			shell.Row(w, "supersessions stored as tombstones, since their replacing claim is missing", summary.Unreplaced)
 		}
@@ -80,6 +90,27 @@ func (f *importFlags) signed(a *shell.App, cmd *cobra.Command, in *table.File) e
 		return err
 	}
 	return a.ImportEnding(cmd, summary.Refused, summary.Quarantined)
+}
+
+var errRemovalsNotConfirmed = errors.New("nothing was changed, because the export erases or removes data: answer yes, or give --yes, to go ahead")
+
+// confirmRemovals says what an export takes out of the cluster, and asks for a confirmation unless --yes was given.
+func (f *importFlags) confirmRemovals(cmd *cobra.Command, r exports.Removals) error {
+	var has counts
+	if r.Erasures > 0 {
+		has = append(has, table.Count(r.Erasures, "erasure")+" of "+table.Count(r.ErasedClaims, "claim"))
+	}
+	has.add("%s of aliases, schemas, gold labels, claims in review or blocks", r.Others, "removal")
+	shell.Say(cmd.ErrOrStderr(), "The export has %s, which apply here too. An erasure cannot be undone.", has.String())
+	if f.yes {
+		return nil
+	}
+
+	confirmed, err := shell.Confirm(cmd, "Import it?")
+	if err == nil && !confirmed {
+		return errRemovalsNotConfirmed
+	}
+	return err
 }
 
 func previewExport(a *shell.App, cmd *cobra.Command, file io.Reader) error {

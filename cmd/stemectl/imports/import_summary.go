@@ -139,6 +139,8 @@ func summarizeExport(w io.Writer, s *exports.SignedSummary) {
 	done.addNumber("put %d in quarantine", s.Quarantined)
 	done.addNumber("refused %d", s.Refused)
 	shell.Say(w, "Verified %s of the export: %s.", table.Count(s.Records, "record"), done.String())
+	sayCount(w, "That includes %s in quarantine, as in the cluster that wrote the export.", s.Waiting, "claim")
+	sayCount(w, "Left out %s that this cluster has changed since it wrote the export.", s.Outdated, "record")
 	sayCount(w, "Stored a tombstone for %s whose replacing claim is missing.", s.Unreplaced, "supersession")
 	sayCount(w, "The file has overruled %s of the cluster.", s.Overruled, "decision")
 }

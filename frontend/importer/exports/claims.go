@@ -86,11 +86,41 @@ func (q *claimQueue) stop() {
 
 // addClaim queues a claim or co-signature, and sends its batch once that is full.
 func (r *run) addClaim(ctx context.Context, record *export.Record) error {
+	if findings, waits := r.quarantine[record.Line]; waits {
+		return r.sendToQuarantine(ctx, record, findings)
+	}
+
 	r.claims.waiting = append(r.claims.waiting, *record)
 	if len(r.claims.waiting) < r.options.BatchSize && !r.mayNeedSecondTry(record) {
 		return nil
 	}
 	return r.sendBatch(ctx)
+}
+
+// sendToQuarantine stores a claim that waits for a review in the exporting cluster. It is restored, because the
+// content defence might accept it here.
+func (r *run) sendToQuarantine(ctx context.Context, record *export.Record, findings []assertion.Finding) error {
+	if err := r.flushClaims(ctx); err != nil {
+		return err
+	}
+
+	admission := assertion.Admission{Authority: record.Authority, Findings: findings, Quarantine: true}
+	if record.Entry.(*assertion.Assertion).ParentHash != nil { // its signer may own the parent only after a revocation
+		admission.Authority = importing
+	}
+	encoded, err := encodeForRestore(record.Entry, admission)
+	if err != nil {
+		return fmt.Errorf("line %d: %w", record.Line, err)
+	}
+
+	answer, err := r.to.Restore(ctx, [][]byte{encoded})
+	if err == nil {
+		r.countRestored(answer, func(int) int { return record.Line })
+		r.count(func(sum *SignedSummary) { sum.Waiting += answer.Added })
+	} else if err := r.refuseOrFail(record.Line, err); err != nil {
+		return fmt.Errorf("line %d: %w", record.Line, err)
+	}
+	return r.acknowledge(record.Line)
 }
 
 // flushClaims sends the claims that wait, and returns when all are answered.

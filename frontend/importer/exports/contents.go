@@ -14,7 +14,7 @@ type contents struct {
 	trailer export.Trailer
 	// demand counts the claims, for the check of the quotas.
 	demand *delivery.Demand
-	// approvals are the reviews, by their claims.
+	// approvals are the reviews that approve, by their claims.
 	approvals map[assertion.Hash]*assertion.Decision
 	// replacements has the claims that supersessions name as replacing others. While the file is
 	// sent, those that it contains become true.
@@ -22,6 +22,9 @@ type contents struct {
 	decisions    *decisions
 	editions     *editions
 	deferred     *deferredRecords
+	removals     removals
+	// quarantine has the findings of the claims that must wait for a review, by their lines.
+	quarantine map[int][]assertion.Finding
 }
 
 // readContents verifies an export, and copies its records to a spool.
@@ -30,6 +33,7 @@ func readContents(in io.Reader, to *spool) (*contents, error) {
 		demand: delivery.NewDemand(), approvals: map[assertion.Hash]*assertion.Decision{}, replacements: map[assertion.Hash]bool{},
 		decisions: newDecisions(), editions: &editions{lastClaims: map[assertion.Hash]uint64{}},
 		deferred: &deferredRecords{void: map[assertion.Voided]bool{}, voidSigned: map[assertion.Hash]bool{}},
+		removals: removals{ids: map[string]bool{}}, quarantine: map[int][]assertion.Finding{},
 	}
 	report, err := export.Read(in, export.Options{Each: func(records []export.Record, _ int) error {
 		for i := range records {
@@ -50,13 +54,19 @@ func readContents(in io.Reader, to *spool) (*contents, error) {
 
 func (c *contents) note(r *export.Record) {
 	c.deferred.note(r)
+	c.removals.note(r)
+	if r.Quarantine != nil {
+		c.quarantine[r.Line] = r.Quarantine
+	}
 	if !c.deferred.has(r) {
 		c.decisions.note(r)
 		c.editions.note(r)
 	}
 	switch e := r.Entry.(type) {
 	case *assertion.Decision:
-		c.approvals[e.Claim] = e
+		if e.Approved {
+			c.approvals[e.Claim] = e
+		}
 	case *assertion.Assertion:
 		c.demand.Add(e, &e.Signatures[0].AgentID)
 	case *assertion.Supersession:

@@ -174,6 +174,9 @@ func (r *run) queueDecision(ctx context.Context, d *decision) error {
 		return nil
 	}
 	d.sent = true
+	if r.keepsNewer(d.Settlement) {
+		return nil
+	}
 	return r.restorer.Add(ctx, restoring.Record{Entry: d.Settlement, LogIndex: d.position.Index, Overrule: d.overrules, Line: d.line})
 }
 

@@ -5,7 +5,9 @@
 // then sends the claims (claims.go), the decisions (decisions.go) and everything else (records.go).
 //
 // Invariants
-//   - Nothing is sent before the whole file has been verified.
+//   - Nothing is sent before the whole file has been verified, and its erasures and removals are confirmed (removals.go).
+//   - A claim that waits for a review is stored in quarantine, or not at all.
+//   - A cluster's own export replaces nothing that has changed since (newer.go).
 //   - Claims and decisions reach the cluster's log in the order of the original log. The node checks
 //     the histories of decisions, and chooses their log entries.
 //   - An edition reaches it before the claims of its source that came later (editions.go).

@@ -37,6 +37,8 @@ type Cluster interface {
 	Get(ctx context.Context, h assertion.Hash, want client.Consistency) (*v1.AssertionDetail, error)
 	Restore(ctx context.Context, records [][]byte) (*v1.RestoreResponse, error)
 	ApproveClaim(ctx context.Context, claim assertion.Hash, reason string) (*v1.DecisionResponse, error)
+	RejectClaim(ctx context.Context, claim assertion.Hash, reason string) (*v1.DecisionResponse, error)
+	Feed(ctx context.Context, after string, limit int, want client.Consistency) (*v1.FeedResponse, error)
 }
 
 // SignedOptions control the import of an export. They mean the same as in importer.Options, with lines for rows.
@@ -47,6 +49,8 @@ type SignedOptions struct {
 	Warned               func(message string)
 	Progress             func(SignedSummary)
 	Refused              func(line int, err error)
+	// Confirm is called before anything is sent, if the file erases or removes something. Its error ends the import.
+	Confirm func(Removals) error
 }
 
 // SignedSummary counts what the import of an export did, in records.
@@ -57,9 +61,12 @@ type SignedSummary struct {
 	Created  int `json:"created"`
 	Exists   int `json:"exists"`
 	Cosigned int `json:"cosigned"`
-	// Quarantined counts the claims that are stored but wait for a review, whether or not the
-	// exporting cluster had quarantined them.
+	// Quarantined counts the claims that this cluster has put in quarantine by its own checks.
 	Quarantined int `json:"quarantined"`
+	// Waiting counts those of Created that were in quarantine, and are here too.
+	Waiting int `json:"waiting,omitempty"`
+	// Outdated counts the records of the cluster's own export that were not sent, because it has newer ones.
+	Outdated int `json:"outdated,omitempty"`
 	// Unreplaced counts those of Created that are supersessions whose replacing claim is neither
 	// in the file nor in the cluster. They are in effect, as tombstones.
 	Unreplaced int `json:"supersessions_without_replacement"`
@@ -106,6 +113,8 @@ type run struct {
 	sentEarly map[int]bool
 	// expired has the claims that the cluster has kept out of its expired past.
 	expired map[assertion.Hash]bool
+	// changed has the topics on which the cluster has newer records than the file.
+	changed map[topic]bool
 
 	mu      sync.Mutex
 	summary SignedSummary
@@ -134,11 +143,18 @@ func prepare(ctx context.Context, file *contents, to Cluster, o SignedOptions) (
 			return nil, err
 		}
 	}
+	changed, err := changedSince(ctx, file.header, to)
+	if err != nil {
+		return nil, err
+	}
+	if err := file.confirm(o.Confirm); err != nil {
+		return nil, err
+	}
 	// Once a quota has refused a claim, its signer's later claims must not be sent. An early batch would be under way by then.
 	overlaps := o.Workers > 1 && !delivery.QuotasMayApply(ctx, to)
 	r := &run{
 		contents: file, options: o, to: to, state: state, claims: newClaimQueue(to, overlaps), sentEarly: map[int]bool{},
-		expired: map[assertion.Hash]bool{},
+		expired: map[assertion.Hash]bool{}, changed: changed,
 		summary: SignedSummary{Records: file.trailer.Lines - 1, Digest: file.trailer.Digest},
 	}
 	r.restorer = restoring.NewSender(decisionSender{to}, r.countDecisions)
@@ -151,6 +167,9 @@ func (r *run) sendAll(ctx context.Context, verified *spool) error {
 		ctx = client.Vouch(ctx)
 	}
 	defer r.claims.stop()
+	if err := r.sendErasures(ctx); err != nil {
+		return err
+	}
 	if err := verified.each(func(records []export.Record) error { return r.sendPart(ctx, records) }); err != nil {
 		return err
 	}

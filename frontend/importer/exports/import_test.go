@@ -35,6 +35,10 @@ type cluster struct {
 
 func newCluster() *cluster { return &cluster{seen: map[string]int{}, refuses: map[string]int{}} }
 
+func (c *cluster) Feed(context.Context, string, int, client.Consistency) (*v1.FeedResponse, error) {
+	return &v1.FeedResponse{ClusterID: "other"}, nil
+}
+
 func (c *cluster) request() error {
 	c.requests++
 	if c.requests == c.failAt {

@@ -30,11 +30,12 @@ func leading(records []export.Record, test func(*export.Record) bool) []export.R
 
 // sendRecords sends records that are neither claims nor decisions.
 func (r *run) sendRecords(ctx context.Context, records []export.Record) error {
+	records = slices.DeleteFunc(slices.Clone(records), func(record export.Record) bool { return r.keepsNewer(record.Entry) })
 	for len(records) > 0 {
 		group := sameKind(records[:min(len(records), v1.MaxBatchClaims)])
 		var err error
 		switch group[0].Kind {
-		case assertion.KindTombstone, assertion.KindErasure:
+		case assertion.KindTombstone, assertion.KindErasure, assertion.KindHorizon:
 			err = r.sendTombstones(ctx, group)
 		case assertion.KindAlias:
 			err = r.sendAliases(ctx, group)
@@ -151,7 +152,10 @@ func workerFor(e assertion.Entry, workers int) int {
 // put sends one record. It counts a refusal, and returns only errors that stop the import.
 func (r *run) put(ctx context.Context, record *export.Record) error {
 	if review, ok := record.Entry.(*assertion.Decision); ok {
-		return r.approve(ctx, record.Line, review)
+		if review.Approved {
+			return r.approve(ctx, record.Line, review)
+		}
+		return r.reject(ctx, record.Line, review)
 	}
 	answer, err := r.post(ctx, record)
 	refusal, refused := delivery.RefusalOf(err)
@@ -228,8 +232,29 @@ func (r *run) approve(ctx context.Context, line int, review *assertion.Decision)
 	return nil
 }
 
-// sendTombstones sends what an export has left of erased records, or their blocks. They bar their
-// content from the cluster, so only an administrator may store them.
+// reject rejects a claim that waits here. An export of changes also takes back an approval, or says that it cannot
+// hide a claim which this cluster has never quarantined.
+func (r *run) reject(ctx context.Context, line int, review *assertion.Decision) error {
+	claim, err := r.to.Get(ctx, review.Claim, client.Consistency{})
+	missing := errors.Is(err, client.Code(v1.CodeAssertionNotFound)) || errors.Is(err, client.Code(v1.CodeErased))
+	if err != nil && !missing {
+		return r.refuseOrFail(line, err)
+	}
+	if missing || r.since() == 0 && claim.Review != assertion.ReviewPending.String() {
+		r.countStored(v1.StatusExists)
+		return nil
+	}
+
+	answer, err := r.to.RejectClaim(ctx, review.Claim, review.Reason)
+	if err != nil {
+		return r.refuseOrFail(line, err)
+	}
+	r.countStored(answer.Status)
+	return nil
+}
+
+// sendTombstones sends what an export has left of erased or expired records: tombstones, blocks and horizons.
+// Only an administrator may store them.
 func (r *run) sendTombstones(ctx context.Context, records []export.Record) (err error) {
 	encoded := make([][]byte, len(records))
 	for i := range records {

@@ -323,6 +323,19 @@ func (s *script) ApproveClaim(_ context.Context, _ assertion.Hash, reason string
 	return &v1.DecisionResponse{Status: answer.Status}, nil
 }
 
+func (s *script) RejectClaim(_ context.Context, _ assertion.Hash, reason string) (*v1.DecisionResponse, error) {
+	answer, err := s.request("reject", reason)
+	if err != nil {
+		return nil, err
+	}
+	return &v1.DecisionResponse{Status: answer.Status}, nil
+}
+
+// Feed is that of another cluster than the file's.
+func (s *script) Feed(context.Context, string, int, client.Consistency) (*v1.FeedResponse, error) {
+	return &v1.FeedResponse{ClusterID: "other"}, nil
+}
+
 func (s *script) SetAlias(_ context.Context, a *assertion.Alias) (*v1.AssertResponse, error) {
 	return s.request("alias", a.Name)
 }

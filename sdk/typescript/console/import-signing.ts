@@ -16,6 +16,7 @@ export interface Summary {
   restored?: number;
   replaced?: number;
   outdated?: number;
+  left_out?: { erased: number; rejected: number };
   import?: string;
   edition?: { removed: number };
 }

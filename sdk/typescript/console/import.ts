@@ -123,10 +123,12 @@ class ImportPage {
   }
 }
 
-function counts({ created, cosigned, exists, quarantined, refused, restored, replaced, edition }: Summary): string {
+function counts(summary: Summary): string {
+  const { created, cosigned, exists, quarantined, refused, restored, replaced, left_out, edition } = summary;
   const parts = [`${created + cosigned} created, ${exists} existed, ${quarantined} quarantined, ${refused} refused`];
   if (restored) parts.push(`${restored} restored`);
   if (replaced) parts.push(`${replaced} replaced`);
+  if (left_out) parts.push(`${left_out.erased + left_out.rejected} left out as erased or rejected`);
   if (edition?.removed) parts.push(`${edition.removed} retracted`);
   return parts.join(", ");
 }

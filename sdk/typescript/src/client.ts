@@ -440,7 +440,8 @@ export class Client {
    * they have expired. Needs an admin API key.
    */
   export(query?: Query<"/v1/export">, options?: CallOptions): AsyncGenerator<Uint8Array> {
-    return this.#file("/v1/export", { states: true, ...query }, options, query?.since);
+    const whole = { states: true, blocks: true, ...query }; // a node of 0.9 needs these two
+    return this.#file("/v1/export", whole, { ...options, accept: "application/x-ndjson; version=2" }, query?.since);
   }
 
   /**
@@ -488,7 +489,7 @@ export class Client {
     return this.#transport.json({ ...options, path, ...this.#fresh(query) });
   }
 
-  #file(path: string, query: object, options?: CallOptions, since?: number): AsyncGenerator<Uint8Array> {
+  #file(path: string, query: object, options?: Omit<Call, "path">, since?: number): AsyncGenerator<Uint8Array> {
     const noteGaps = this.#transport.warnings.ofGaps(options);
     const call = { ...options, path, ...this.#fresh(query) };
     return this.#transport.stream(call, undefined, (headers) => noteGaps(marksOfFile(headers, since)));

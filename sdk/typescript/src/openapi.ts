@@ -498,7 +498,7 @@ export interface paths {
         };
         /**
          * Who asked this node what
-         * @description Reads that came with an API key or named an agent in X-Agent-Id, newest first. A watch is recorded when it begins. Each node keeps a limited number of its own records. With authentication on: the role auditor or admin.
+         * @description Reads that came with an API key or named an agent in X-Agent-Id, newest first. A watch is recorded when it begins. A record with `gap` stands for a time from which reads may be missing. Each node keeps a limited number of its own records. With authentication on: the role auditor or admin.
          */
         get: operations["auditQueries"];
         put?: never;
@@ -1238,7 +1238,7 @@ export interface paths {
         };
         /**
          * Everything signed, as a file that verifies offline
-         * @description Streams the claims with all signatures, and what else answers rest on, at one log index, as NDJSON: a header, records, a trailer with counts and hashes. An answer that ends without a trailer is not whole. Claims that the content defence hides are left out, but not hidden transitions of exported claims, which are in effect. If replaced claims have expired, the header X-Stemedb-Complete-From has the position after which none is missing. docs/reference/export-format.md has the format. With authentication on: the role admin.
+         * @description Streams the claims with all signatures, and what else answers rest on, at one log index, as NDJSON: a header, records, a trailer with counts and hashes. An answer that ends without a trailer is not whole. Claims that wait in quarantine are marked. An export by subject or predicate leaves them out, and counts them. If replaced claims have expired, the header X-Stemedb-Complete-From has the position after which none is missing. docs/reference/export-format.md has the format. With authentication on: the role admin.
          */
         get: operations["export"];
         put?: never;
@@ -2731,6 +2731,19 @@ export interface components {
             visual_hash?: string;
         };
         AssertionInputs: components["schemas"]["AssertionInput"][];
+        /** @description A time in which a node may not have recorded all reads. */
+        AuditGap: {
+            /**
+             * @description Dropped if reads came too fast or the disk was in trouble, interrupted if the process ended without closing its audit log, and damaged if the earlier log could not be opened.
+             * @enum {string}
+             */
+            cause: "dropped" | "interrupted" | "damaged";
+            /** @description And `until` are Unix seconds. From is 0 if it is not known. */
+            from: number;
+            /** @description Counts the dropped ones. It is absent if their number is not known. */
+            reads?: number;
+            until: number;
+        };
         /** @description One query that carried an agent's id or an API key. */
         AuditRecord: {
             /** @description The agent that the request named as its sender. It is absent if the request named none. */
@@ -2741,6 +2754,8 @@ export interface components {
             claims: components["schemas"]["Hash"][];
             /** @description How fresh that state had to be. */
             consistency: string;
+            /** @description Present if the record stands for no read, but for a time from which reads may be missing. */
+            gap?: components["schemas"]["AuditGap"];
             /** @description Names the record: the node that answered, a dash, and a number that grows with time. */
             id: string;
             /** @description The log index of the state that answered. */
@@ -2756,10 +2771,10 @@ export interface components {
         };
         /** @description Answers GET /v1/audit/queries. */
         AuditResponse: {
-            /** @description Counts the queries since the start of the node that were not recorded because too many came at once. */
+            /** @description Counts the queries since the start of the node that were not recorded because too many came at once, or the disk was in trouble. */
             dropped: number;
             next_cursor?: string;
-            /** @description The queries that this node answered, newest first. */
+            /** @description The queries that this node answered, and the gaps among them, newest first. */
             queries: components["schemas"]["AuditRecord"][];
         };
         /** @description Answers GET /v1/cluster/autopilot: the leader's judgement of the members. */
@@ -3597,6 +3612,8 @@ export interface components {
         };
         /** @description Tells readers of the feed which of their copies to erase. */
         ErasureEvent: {
+            /** @description Has one claim that stays for each question of the erased claims, if any does. The answers to those questions may have changed. It needs cluster version 11. */
+            beside?: components["schemas"]["Hash"][];
             claims?: components["schemas"]["Hash"][];
             /** @description Set if the erasure also covers claims that had expired, whose hashes it cannot list. A copy then deletes all its claims that are dated up to this time, in Unix seconds, and reads them again. */
             expired_until?: number;
@@ -5559,7 +5576,7 @@ export interface components {
         RestoreRecord: {
             /** @description The entry of the other log that had the record. Decisions share a log entry here only with records that have the same index. */
             log_index?: number;
-            /** @description A decision replaces the cluster's own, even if it does not continue the cluster's history. */
+            /** @description A decision replaces the cluster's own, even if it does not continue the cluster's history. With an erasure, it says that the cluster also looks for its own copies of what that has erased. */
             overrule?: boolean;
             /** @description The digest of the history that a decision or alias continues. Without it, the record continues the earlier ones of its history in this request, or else begins the history. */
             previous?: components["schemas"]["Hash"];
@@ -9467,13 +9484,13 @@ export interface operations {
                  */
                 predicate?: string;
                 /**
-                 * @description Only what was committed after this log index, such as that of an earlier export. A question that was decided since comes with all its decisions.
+                 * @description Only what was committed after this log index, such as that of an earlier export. A question that was decided since comes with all its decisions. Erasures and removals since then are included.
                  * @example 0
                  */
                 since?: number;
                 /** @description Has no effect. A node of version 0.9 needs it to include the blocks of erasures and rejections. */
                 blocks?: boolean;
-                /** @description Has no effect. A node of version 0.9 needs it to include the states of decisions. */
+                /** @description A node of version 0.9 needs it to include the states of decisions. Programs of 0.9 send it, so it keeps the export to version 1 of the format, unless the header Accept is `application/x-ndjson; version=2`. */
                 states?: boolean;
                 /** @description Adds a line after the trailer, whose field `stemedb_signature` is the node's signature over all bytes before that line. Keep it in a separate file. */
                 signed?: boolean;

@@ -577,10 +577,14 @@ class Reads:
             "subject": subject,
             "predicate": predicate,
             "since": since,
-            "states": True,
+            "states": True,  # a node of 0.9 needs these two
+            "blocks": True,
             **options,
         }
-        await self._download(Call("GET", "/v1/export", query, fresh=True), path, save)
+        call = Call(
+            "GET", "/v1/export", query, fresh=True, accept="application/x-ndjson; version=2"
+        )
+        await self._download(call, path, save)
 
         if complete_from:
             Gaps().note({"thinned": int(since or 0) < int(complete_from.partition(".")[0])})

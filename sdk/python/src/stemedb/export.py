@@ -3,7 +3,7 @@
 import json
 import os
 from collections import Counter
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any, BinaryIO
 
 from blake3 import blake3
@@ -32,6 +32,7 @@ _SECTIONS = (
     "predicate",
     "settlement",
     "erasure",
+    "horizon",
 )
 _SORTED_WITH = {"cosignature": "assertion", "import_step": "supersession"}
 _TOMBSTONE_SIGNERS = {"assertion": 16, "cosignature": 16, "vote": 1, "supersession": 1, "epoch": 1}
@@ -48,6 +49,8 @@ class ExportReport:
     signatures: int
     legacy: int  # signatures of version 1, which do not cover the value
     ownerless: int  # signatures by keys that nobody owns, which prove nothing
+    # The claims that a selection lacks: how many are "waiting" in quarantine, and "rejected".
+    left_out: dict[str, int] = field(default_factory=dict)
 
 
 def verify_export(file: str | os.PathLike[str] | BinaryIO) -> ExportReport:
@@ -100,8 +103,8 @@ class _Verifier:
 
     def run(self) -> ExportReport:
         raw = self._next_line()
-        if not raw.startswith(b'{"stemedb_export":1,'):
-            raise ValueError("not the header of an export of version 1")
+        if not raw.startswith((b'{"stemedb_export":1,', b'{"stemedb_export":2,')):
+            raise ValueError("not the header of an export of version 1 or 2")
         header = json.loads(raw, object_pairs_hook=_without_duplicates)
         cluster_id, index = header["cluster_id"], header["index"]
         checksum = blake3(raw)
@@ -117,6 +120,7 @@ class _Verifier:
             signatures=self._signatures,
             legacy=self._legacy,
             ownerless=self._ownerless,
+            left_out=header.get("left_out", {}),
         )
 
     def _next_line(self) -> bytes:
@@ -130,7 +134,7 @@ class _Verifier:
 
     def _check_record(self, data: object) -> None:
         required = ("kind", "position", "committed_at", "record")
-        line = _normalize.members(data, required, ("hash", "authority"))
+        line = _normalize.members(data, required, ("hash", "authority", "quarantine"))
         kind, record = line["kind"], line["record"]
         section = record["of"] if kind == "tombstone" else kind
         self._check_order(_SORTED_WITH.get(section, section), line["position"])
@@ -159,8 +163,9 @@ class _Verifier:
     def _check_order(self, section: str, position: str) -> None:
         index, offset = map(int, position.split("."))
         place = (_normalize.ordinal(section, _SECTIONS, "kind", "invalid_field"), index, offset)
-        # The list of a revocation may take several lines.
-        if place < self._place or (place == self._place and section != "revocation"):
+        # The list of a revocation may take several lines, and a horizon has no position of its own.
+        may_repeat = section in ("revocation", "horizon")
+        if place < self._place or (place == self._place and not may_repeat):
             raise ValueError("the record is repeated or out of order")
         self._place = place
 

@@ -37,6 +37,17 @@ class AliasesResponse(TypedDict):
     index: int
 
 
+AuditGap = TypedDict(
+    "AuditGap",
+    {
+        "cause": Literal["dropped", "interrupted", "damaged"],
+        "from": int,
+        "until": int,
+        "reads": NotRequired[int],
+    },
+)
+
+
 class AutopilotServer(TypedDict):
     node: str
     suffrage: Literal["voter", "nonvoter"]
@@ -1451,6 +1462,7 @@ class AuditRecord(TypedDict):
     consistency: str
     claims: list[Hash]
     request_id: str
+    gap: NotRequired[AuditGap]
 
 
 class AuditResponse(TypedDict):
@@ -1688,6 +1700,7 @@ class EraseResponse(TypedDict):
 class ErasureEvent(TypedDict):
     id: str
     claims: NotRequired[list[Hash]]
+    beside: NotRequired[list[Hash]]
     positions: NotRequired[list[str]]
     expired_until: NotRequired[int]
 

@@ -37,7 +37,15 @@ interface Records {
   decision: Schemas["DecisionContent"];
   predicate: Schemas["PredicateContent"];
   settlement: Schemas["SettlementContent"];
-  erasure: { id: string; part: number; reason: string; blocks: { of: string; hash: string; length?: number }[] };
+  erasure: {
+    id: string;
+    part: number;
+    reason: string;
+    blocks?: { of: string; hash: string; length?: number }[];
+    /** The erased claims, in an export of changes. */
+    claims?: string[];
+  };
+  horizon: { subject: string; predicate: string; as_of: number };
   tombstone: Schemas["Tombstone"];
 }
 
@@ -49,6 +57,8 @@ export type ExportRecord = {
     committed_at: number;
     hash?: string;
     authority?: string;
+    /** Present, even if empty, on a claim that waits for a review. Answers do not count it. */
+    quarantine?: { code: string; rule?: string }[];
     record: Records[Kind];
   };
 }[keyof Records];
@@ -60,6 +70,8 @@ interface ExportHeader {
   committed_at: number;
   software: string;
   selection?: { subject?: string; predicate?: string; since?: number };
+  /** The claims that a selection lacks because of the content defence. */
+  left_out?: { waiting: number; rejected: number };
 }
 
 export interface ExportReport extends SignatureCounts {
@@ -91,6 +103,7 @@ const SECTIONS = [
   "predicate",
   "settlement",
   "erasure",
+  "horizon",
 ];
 
 /**
@@ -150,7 +163,7 @@ class Verifier {
     const line = members(
       parseJson(text),
       ["kind", "position", "committed_at", "record"],
-      ["hash", "authority"],
+      ["hash", "authority", "quarantine"],
     ) as ExportRecord;
     this.#checkOrder(line);
     if ((await this.#verifyContent(line)) !== line.hash) throw new Error("the hash is not that of the record");
@@ -166,8 +179,9 @@ class Verifier {
     const [index = 0, offset = 0] = position.split(".").map(Number);
     const previous = this.#previous;
     const order = section - previous.section || index - previous.index || offset - previous.offset;
-    // The list of a revocation may take several lines.
-    if (order < 0 || (order === 0 && line.kind !== "revocation")) throw new Error("out of order or repeated");
+    // The list of a revocation may take several lines, and a horizon has no position of its own.
+    const mayRepeat = line.kind === "revocation" || line.kind === "horizon";
+    if (order < 0 || (order === 0 && !mayRepeat)) throw new Error("out of order or repeated");
     this.#previous = { section, index, offset };
   }
 
@@ -247,7 +261,8 @@ function sectionOf({ kind, record }: ExportRecord): string {
 function readHeader(text: string): ExportHeader {
   if (!text.startsWith('{"stemedb_export":')) throw new Error("not the header of an export");
   const header = parseJson(text) as ExportHeader;
-  if (header.stemedb_export !== 1) throw new Error("unknown version of the format; a newer SDK may know it");
-  members(header, ["stemedb_export", "cluster_id", "index", "committed_at", "software"], ["selection"]);
+  const known = header.stemedb_export === 1 || header.stemedb_export === 2;
+  if (!known) throw new Error("unknown version of the format; a newer SDK may know it");
+  members(header, ["stemedb_export", "cluster_id", "index", "committed_at", "software"], ["selection", "left_out"]);
   return header;
 }

@@ -1,0 +1,107 @@
+package exports
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+
+	"github.com/stemedb/stemedb/api/export"
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+)
+
+// topic is what an unsigned record is about. Only the newest record on a topic counts.
+type topic struct {
+	kind            assertion.Kind
+	name, predicate string
+}
+
+// topicsOf returns none for a signed record. A schema is about all names of its predicate.
+func topicsOf(entry assertion.Entry) (topics []topic) {
+	one := func(name, predicate string) []topic { return []topic{{entry.Kind(), name, predicate}} }
+	switch e := entry.(type) {
+	case *assertion.Settlement:
+		return one(e.Subject, e.Predicate)
+	case *assertion.Alias:
+		return one(e.Name, e.Predicate)
+	case *assertion.Label:
+		return one(e.Subject, e.Predicate)
+	case *assertion.Source:
+		return one(e.Hash.String(), "")
+	case *assertion.SourceStatus:
+		return one(e.Source.String(), "")
+	case *assertion.Decision:
+		return one(e.Claim.String(), "")
+	case *assertion.Seeds:
+		return one("", "")
+	case *assertion.Predicate:
+		for _, name := range e.Names() {
+			topics = append(topics, one("", name)...)
+		}
+	}
+	return topics
+}
+
+// unsignedIn returns the entry of an event that has topics, or nil.
+func unsignedIn(e *v1.Event) assertion.Entry {
+	switch {
+	case e.Settlement != nil:
+		return e.Settlement
+	case e.Alias != nil:
+		return e.Alias
+	case e.Label != nil:
+		return e.Label
+	case e.Source != nil:
+		return e.Source
+	case e.SourceStatus != nil:
+		return e.SourceStatus
+	case e.Decision != nil:
+		return e.Decision
+	case e.Seeds != nil:
+		return e.Seeds
+	case e.Predicate != nil:
+		return e.Predicate
+	}
+	return nil
+}
+
+// changedSince returns the topics on which a cluster has newer records than its own export. It returns none for
+// the export of another cluster, whose log indexes mean nothing here.
+func changedSince(ctx context.Context, header export.Header, to Cluster) (map[topic]bool, error) {
+	changed := map[topic]bool{}
+	first, err := to.Feed(ctx, "0", 1, client.Consistency{})
+	if _, forbidden := asForbidden(err); forbidden { // a key that may not read may not replace these records either
+		return changed, nil
+	}
+	if err != nil {
+		return nil, fmt.Errorf("ask whether the export is the cluster's own: %w", err)
+	}
+
+	more := header.ClusterID != "" && first.ClusterID == header.ClusterID && first.Index > header.Index
+	for after := strconv.FormatUint(header.Index, 10); more; {
+		page, err := to.Feed(ctx, after, v1.MaxLimit, client.Consistency{})
+		if err != nil {
+			return nil, fmt.Errorf("read what has changed since the export: %w", err)
+		}
+
+		for i := range page.Events {
+			for _, t := range topicsOf(unsignedIn(&page.Events[i])) {
+				changed[t] = true
+			}
+		}
+		after, more = page.Next, page.More
+	}
+	return changed, nil
+}
+
+// keepsNewer reports whether an entry must not be sent because the cluster has a newer one, and then counts it.
+func (r *run) keepsNewer(e assertion.Entry) bool {
+	for _, t := range topicsOf(e) {
+		if r.changed[t] {
+			r.count(func(sum *SignedSummary) { sum.Outdated++ })
+			return true
+		}
+	}
+	return false
+}
