@@ -54,7 +54,7 @@ func TestClientsNoticeARestore(t *testing.T) {
 		return r.Run(ctx, after)
 	}
 	relayed := make(chan error, 1)
-	go func() { relayed <- relay(ctx, "") }()
+	go func() { relayed <- relay(ctx, page.Next) }()
 	c.WaitFor("the relay has begun", func() bool {
 		files, _ := filepath.Glob(filepath.Join(states, "*.json"))
 		return len(files) == 1

@@ -3,6 +3,7 @@ package clustertest
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -174,4 +175,36 @@ func TestAWebhookKeepsACopy(t *testing.T) {
 	w.do(err)
 	w.relay("", true)
 	w.await(map[string]string{"shop/gold": "1004", "shop/tin": "5"})
+}
+
+func TestAWebhookPostsTheAnswerThatAnErasureLeaves(t *testing.T) {
+	t.Parallel()
+	for _, asCopy := range []bool{false, true} {
+		w := newWebhookCopy(t)
+		w.stored(w.db.SetAlias(t.Context(), &assertion.Alias{Name: "depot/7", Canonical: "shop/pan"}))
+		w.state("shop/pan", "price", 30, "")
+		stop := w.relay("0", asCopy)
+		w.await(map[string]string{"shop/pan": "30"})
+		wrong := w.state("depot/7", "cost", 300, "") // in a later second, since that one was posted
+		w.await(map[string]string{"shop/pan": "300"})
+
+		stop()
+		erased, err := w.db.Erase(t.Context(), v1.EraseRequest{Hashes: []assertion.Hash{wrong}, Reason: "a test"})
+		w.do(err)
+		w.relay(fmt.Sprint(erased.Index), asCopy) // the saved progress is earlier, and so it counts
+		w.await(map[string]string{"shop/pan": "30"})
+	}
+}
+
+func TestAWebhookWithoutProgressSkipsNothing(t *testing.T) {
+	t.Parallel()
+	w := newWebhookCopy(t)
+	w.state("shop/pan", "price", 30, "")
+
+	relay := webhook.Relay{Cluster: w.db, StateFile: w.stateFile, Out: io.Discard, Log: io.Discard}
+	for range 2 { // the refusal saves no progress
+		if err := relay.Run(t.Context(), ""); !errors.Is(err, webhook.ErrNoProgress) || !strings.Contains(err.Error(), "lasting disk") {
+			t.Fatal(err)
+		}
+	}
 }

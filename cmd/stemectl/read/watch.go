@@ -2,6 +2,7 @@ package read
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/url"
 	"os"
@@ -33,11 +34,12 @@ A subject or a predicate selects only claims and decisions. Add --events all to 
 erasures and whatever else makes those claims count or stop counting.
 
 With --webhook, each change of an answer is posted as JSON. You can watch one question, a subject, a
-prefix or everything. When you run the same command again, it resumes where it stopped. With a secret,
-the posts are signed as Standard Webhooks specifies. Add --copy if the receiver stores the answers.`,
+prefix or everything. The first run needs --since or --after, and later ones resume where it stopped.
+With a secret, the posts are signed as Standard Webhooks specifies. Add --copy if the receiver stores
+the answers.`,
 		Example: `  stemectl claim watch --subject 'Semaglutide*' --events all
   stemectl claim watch --subject Semaglutide --predicate nausea_rate --lens default
-  stemectl claim watch --subject 'Semaglutide*' --webhook http://localhost:8080/changes`,
+  stemectl claim watch --subject 'Semaglutide*' --webhook http://localhost:8080/changes --since now`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := shell.Required(a.Streams(), "a watch has no end, so it prints only lines of JSON: instead of --output, add > FILE"); err != nil {
 				return err
@@ -97,7 +99,7 @@ the posts are signed as Standard Webhooks specifies. Add --copy if the receiver 
 	flags.StringVar(&q.Subject, "subject", "", "claims on this subject, or prefix with *")
 	flags.StringVar(&q.Predicate, "predicate", "", "claims on this predicate")
 	flags.StringVar(&events, "events", "", "\"all\" adds retractions, erasures and other events that affect the selected claims")
-	flags.StringVar(&after, "after", "", "position to continue after (default: now)")
+	flags.StringVar(&after, "after", "", "position to continue after (default: now, or a webhook's saved progress)")
 	flags.StringVar(&q.ClusterID, "cluster-id", "", shell.ClusterIDUsage)
 	flags.StringVar(&since, "since", "", "time to start at: "+shell.TimeForms)
 	flags.StringVar(&q.Lens, "lens", "", "report only changes of the answer under this lens; \"default\" follows the standing rules, as --webhook does without a lens")
@@ -202,7 +204,11 @@ func postChanges(cmd *cobra.Command, relay *webhook.Relay, after string) error {
 		}
 		relay.StateDir = filepath.Join(config, "stemedb", "webhooks")
 	}
-	return relay.Run(cmd.Context(), after)
+	err = relay.Run(cmd.Context(), after)
+	if errors.Is(err, webhook.ErrNoProgress) {
+		return shell.Usage(err)
+	}
+	return err
 }
 
 // webhookSecrets reads a file, or else the environment. With neither, posts are not signed.

@@ -83,10 +83,13 @@ func (r *Relay) post(ctx context.Context, body []byte, key string) (retryAfter t
 	}
 }
 
-// summary is a change in one line. Chat services read <…> as links and mentions, so users'
-// text is escaped as they ask.
-func summary(d *v1.QuestionDiff) string {
-	line := fmt.Sprintf("%s / %s: %s → %s", rowlabel.Text(d.Subject, d.Label), d.Predicate, answer(&d.Before), answer(&d.After))
+// summary is a change in one line.
+func summary(d *v1.QuestionDiff) string { return oneLine(d, answer(&d.Before)) }
+
+// oneLine says what an answer has changed to, and from what. Chat services read <…> as links and mentions, so
+// users' text is escaped as they ask.
+func oneLine(d *v1.QuestionDiff, before string) string {
+	line := fmt.Sprintf("%s / %s: %s → %s", rowlabel.Text(d.Subject, d.Label), d.Predicate, before, answer(&d.After))
 	return strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;").Replace(line)
 }
 

@@ -9,6 +9,8 @@
 // It does the same for every second in which the period of a claim begins or ends (periods.go). It finds those by
 // reading the selected claims when it starts, so its state file holds neither names nor values.
 //
+// An erasure changes the past too, so the relay posts the answers beside which its event lists a claim (erasure.go).
+//
 // For a copy, it also posts changes within a tolerance, the hashes of the claims that each answer quotes, and erasures.
 //
 // Given secrets, it signs each post as Standard Webhooks specifies (sign.go). It never prints a

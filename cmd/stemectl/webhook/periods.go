@@ -183,12 +183,17 @@ func (p *periods) get(ctx context.Context, hash assertion.Hash) (*v1.Assertion, 
 	return &claim.Assertion, nil
 }
 
-// questions returns the selected questions on which a period begins or ends in a second. They are sorted, and
-// have the names that a diff gives them.
+// questions returns the selected questions on which a period begins or ends in a second.
 func (p *periods) questions(ctx context.Context, second uint64) ([]assertion.Question, error) {
+	return p.questionsOf(ctx, p.claims[second], second)
+}
+
+// questionsOf returns the selected questions among those of some claims. They are sorted, and have the names that
+// a diff of a second gives them.
+func (p *periods) questionsOf(ctx context.Context, claims []assertion.Hash, second uint64) ([]assertion.Question, error) {
 	found := map[assertion.Question]bool{}
 	predicates := map[string]string{}
-	for _, hash := range p.claims[second] {
+	for _, hash := range claims {
 		claim, err := p.get(ctx, hash)
 		if err != nil {
 			return nil, err

@@ -23,9 +23,14 @@ type Change struct {
 	Text string `json:"text"`
 	// Claims are those that After quotes. Only a copy gets them, so that it can follow an Erasure.
 	Claims []assertion.Hash `json:"claims,omitempty"`
+	// AfterErasure is the id of the erasure that has left this answer, which may be the same as before.
+	AfterErasure string `json:"after_erasure,omitempty"`
 }
 
 func (c *Change) key() string {
+	if c.AfterErasure != "" {
+		return keyOf(fmt.Sprintf("left by %s %q %q %q", c.Position, c.Subject, c.Predicate, c.Lens))
+	}
 	return keyOf(fmt.Sprintf("%d %q %q %q", c.At, c.Subject, c.Predicate, c.Lens))
 }
 

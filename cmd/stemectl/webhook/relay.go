@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/http"
 	"os"
+	"slices"
 	"strconv"
 	"time"
 
@@ -46,8 +47,8 @@ type Relay struct {
 // longestWait bounds the wait for a period, because a timer notices neither a suspended machine nor a corrected clock.
 const longestWait = 10 * time.Minute
 
-// Run posts changes until ctx ends. It begins after a position of the log; if that is empty,
-// where it stopped last time, or now.
+// Run posts changes until ctx ends. It begins after a position of the log, or where it stopped last time if that
+// is earlier. With neither, it fails with ErrNoProgress, unless there is no claim that it could miss.
 func (r *Relay) Run(ctx context.Context, after string) error {
 	if err := r.begin(ctx, after); err != nil {
 		return err
@@ -78,15 +79,13 @@ func (r *Relay) begin(ctx context.Context, after string) error {
 		}
 		r.StateFile = r.fileFor(now.ClusterID)
 	}
-	if after == "" {
-		if err := r.resume(now.ClusterID, now.Index); err != nil {
-			return err
-		}
+	if err := r.chooseStart(ctx, after, now); err != nil {
+		return err
 	}
 
-	fromNow := after == "" && r.state.Position == ""
+	fromNow := r.state.Position == ""
 	r.state.ClusterID = now.ClusterID
-	r.state.Position = cmp.Or(after, r.state.Position, strconv.FormatUint(now.Index, 10))
+	r.state.Position = cmp.Or(r.state.Position, strconv.FormatUint(now.Index, 10))
 	position, err := v1.ParsePosition(r.state.Position)
 	if err != nil {
 		return err
@@ -101,6 +100,46 @@ func (r *Relay) begin(ctx context.Context, after string) error {
 	// The subject of the diff is the API key's scope if the query has none.
 	r.periods = periods{cluster: r.Cluster, subject: checked.Subject, predicate: r.Query.Predicate, done: cmp.Or(r.state.Through, r.state.Since-1)}
 	return r.state.save(r.StateFile)
+}
+
+// ErrNoProgress means that a relay cannot tell where to begin.
+var ErrNoProgress = errors.New("this webhook has no saved progress")
+
+// chooseStart loads the saved state, or sets the position. It leaves both empty if the relay begins now.
+func (r *Relay) chooseStart(ctx context.Context, after string, now *v1.NodeKeysResponse) error {
+	unusable := r.resume(now.ClusterID, now.Index)
+	switch {
+	case after == "" && (unusable != nil || r.state.Position != ""):
+		return unusable
+	case after == "":
+		return r.requireNoClaims(ctx)
+	}
+
+	given, err := v1.ParsePosition(after)
+	if err != nil {
+		return err
+	}
+
+	// A service that is always started with --since now must not skip what happened while it was down.
+	saved, err := v1.ParsePosition(r.state.Position)
+	if unusable != nil || err != nil || given.Compare(saved) < 0 {
+		r.state = state{Position: after}
+	}
+	return nil
+}
+
+// requireNoClaims fails unless the database is so new that an earlier run cannot have missed anything.
+func (r *Relay) requireNoClaims(ctx context.Context) error {
+	page, err := r.Cluster.Feed(ctx, "0", v1.MaxLimit, r.Query.Consistency)
+	if err != nil {
+		return err
+	}
+	if !page.More && !slices.ContainsFunc(page.Events, func(e v1.Event) bool { return e.Assertion != nil }) {
+		return nil
+	}
+
+	return fmt.Errorf("%w in %s, and would skip what has changed since an earlier run: say where to begin with --since TIME, "+
+		"--since now or --after POSITION, and keep --state on a lasting disk", ErrNoProgress, r.StateFile)
 }
 
 // startTime returns the second at which a relay without progress begins: now, or the time of a position.
@@ -246,7 +285,7 @@ func (r *Relay) handle(ctx context.Context, e *v1.Event) error {
 		return err
 	}
 
-	if r.Copy && e.Erasure != nil && (len(e.Erasure.Claims)+len(e.Erasure.Positions) > 0 || e.Erasure.ExpiredUntil > 0) {
+	if e.Erasure != nil {
 		return r.postErasure(ctx, e)
 	}
 	r.state.Position = e.Position
@@ -263,14 +302,4 @@ func (r *Relay) postPeriodsBefore(ctx context.Context, end uint64) error {
 			return err
 		}
 	}
-}
-
-func (r *Relay) postErasure(ctx context.Context, e *v1.Event) error {
-	post := &Erasure{Erasure: e.Erasure, Position: e.Position, At: e.CommittedAt, Text: "erasure " + e.Erasure.ID}
-	if err := r.deliver(ctx, post); err != nil {
-		return err
-	}
-
-	r.state.Position = e.Position
-	return r.state.save(r.StateFile)
 }

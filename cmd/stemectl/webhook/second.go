@@ -114,13 +114,7 @@ func (r *Relay) diff(ctx context.Context, q client.Query, at uint64, visit func(
 			if !r.posts(d) {
 				continue
 			}
-			change := &Change{At: at, Text: summary(d), ResolutionChange: v1.ResolutionChange{
-				Subject: d.Subject, Predicate: d.Predicate, Lens: lensOf(diff, &d.After), Before: &d.Before, After: d.After,
-			}}
-			if r.Copy {
-				change.Claims = citedClaims(&d.After)
-			}
-			if err := visit(change); err != nil {
+			if err := visit(r.changeOf(diff, d, at)); err != nil {
 				return err
 			}
 		}
@@ -130,6 +124,16 @@ func (r *Relay) diff(ctx context.Context, q client.Query, at uint64, visit func(
 		}
 		q.Cursor = diff.NextCursor
 	}
+}
+
+func (r *Relay) changeOf(diff *v1.DiffResponse, d *v1.QuestionDiff, at uint64) *Change {
+	change := &Change{At: at, Text: summary(d), ResolutionChange: v1.ResolutionChange{
+		Subject: d.Subject, Predicate: d.Predicate, Lens: lensOf(diff, &d.After), Before: &d.Before, After: d.After,
+	}}
+	if r.Copy {
+		change.Claims = citedClaims(&d.After)
+	}
+	return change
 }
 
 // posts reports whether a difference is posted. A copy also has to know when the same value comes to rest on

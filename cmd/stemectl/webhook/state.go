@@ -9,7 +9,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strings"
 	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
@@ -64,24 +63,14 @@ func (r *Relay) resume(cluster string, end uint64) (err error) {
 }
 
 // stateElsewhere finds the state of the same relay for another cluster in StateDir, or
-// returns the zero state. A file of version 0.2 does not name its cluster, so it could just as
-// well belong to another webhook. Such files only cause a warning.
+// returns the zero state.
 func (r *Relay) stateElsewhere() (file string, s state, err error) {
 	entries, err := os.ReadDir(r.StateDir)
-	var unnamed []string
 	for _, entry := range entries {
 		file := filepath.Join(r.StateDir, entry.Name())
-		switch s, err := load(file); {
-		case err != nil: // other files are not this relay's concern
-		case s.ClusterID == "":
-			unnamed = append(unnamed, file)
-		case file == r.fileFor(s.ClusterID):
+		if s, err := load(file); err == nil && file == r.fileFor(s.ClusterID) { // other files are not this relay's concern
 			return file, s, nil
 		}
-	}
-	if len(unnamed) > 0 {
-		fmt.Fprintf(r.Log, "warning: this webhook has no progress in this cluster and starts from now, but version 0.2 left progress that may be its own in %s. "+
-			"If this webhook ran before the cluster was restored, changes since the restore are skipped: start it again with --since and the time of the backup\n", strings.Join(unnamed, ", "))
 	}
 	return "", state{}, err
 }
@@ -96,7 +85,7 @@ func load(path string) (s state, err error) {
 		return s, err
 	}
 	if json.Unmarshal(raw, &s) != nil || s.Position == "" {
-		return s, fmt.Errorf("%s is not the state of a webhook: name another file, or remove it to start from now", path)
+		return s, fmt.Errorf("%s is not the state of a webhook: name another file, or remove it and give --since", path)
 	}
 	return s, nil
 }
