@@ -14,12 +14,12 @@ lock() {
     chgrp stemedb root.key
   fi
 
-  sed -i 's/^# without API keys\./# with API keys./' settings.env
-  printf '\n%s\n' STEMEDB_ROOT_API_KEY_FILE=/etc/stemedb/root.key >>settings.env
+  settings=$(sed 's/^# without API keys\./# with API keys./' settings.env)
+  printf '%s\n' "$settings" STEMEDB_ROOT_API_KEY_FILE=/etc/stemedb/root.key >settings.env
 
   if ! grep -q ^STEMEDB_API_KEY= backup.env; then
-    sed -i '/^#STEMEDB_API_KEY=$/d' backup.env
-    { printf '\nSTEMEDB_API_KEY=' && cat root.key; } >>backup.env # never an argument, which others can list
+    settings=$(sed '/^#STEMEDB_API_KEY=$/d' backup.env)
+    { printf '%s\nSTEMEDB_API_KEY=' "$settings" && cat root.key; } >backup.env # never an argument, which others can list
   fi
 }
 
