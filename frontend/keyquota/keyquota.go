@@ -2,6 +2,7 @@ package keyquota
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
@@ -18,7 +19,8 @@ const Application = 100_000_000
 // Default returns the quota of a new key for which nobody has stated one. 0 means quotas by signer.
 func Default(want v1.KeyRequest) uint64 {
 	restricted := want.AgentID != nil || strings.TrimSuffix(want.SubjectPrefix, "*") != ""
-	if restricted || want.Role != assertion.RoleWrite && want.Role != assertion.RoleReadOnly {
+	ofApplication := want.Role == assertion.RoleReadOnly || slices.Contains(want.Role.Parts(), assertion.RoleWrite)
+	if restricted || !ofApplication {
 		return 0
 	}
 	return Application

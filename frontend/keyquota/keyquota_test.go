@@ -11,7 +11,7 @@ import (
 
 func TestOnlyUnrestrictedReadersAndWritersGetTheQuotaOfAnApplication(t *testing.T) {
 	for _, role := range append(assertion.Roles(), assertion.RoleWriteAndReviewer) {
-		plain := map[assertion.Role]uint64{assertion.RoleWrite: Application, assertion.RoleReadOnly: Application}[role]
+		plain := map[assertion.Role]uint64{assertion.RoleWrite: Application, assertion.RoleReadOnly: Application, assertion.RoleWriteAndReviewer: Application}[role]
 		for request, want := range map[v1.KeyRequest]uint64{
 			{Role: role}: plain,
 			{Role: role, SubjectPrefix: "*", RatePerSecond: 6}: plain,
