@@ -15,7 +15,7 @@ import (
 func TestLimitsOutlastAnErasureAndARestore(t *testing.T) {
 	suite.System(t, suite.Slow)
 	t.Parallel()
-	c := Start(t, Options{Nodes: 1})
+	c := Start(t, Options{Nodes: 1, Settings: map[string]string{"auth-enabled": "false"}})
 	names := []string{"Notes of Ilse Brandt", listedSource, "Letters of Ilse Brandt"}
 	made := c.newKey(c.Client(), v1.KeyRequest{Role: assertion.RoleWrite, Sources: &names, MaxClass: new(assertion.Expert)})
 	_, err := c.Client().RotateAPIKey(t.Context(), made.ID, 0)
@@ -30,7 +30,7 @@ func TestLimitsOutlastAnErasureAndARestore(t *testing.T) {
 	}
 
 	full, _ := createBackup(c, filepath.Join(c.Dir, "backups"))
-	other := Start(t, Options{Nodes: 1})
+	other := Start(t, Options{Nodes: 1, Settings: map[string]string{"auth-enabled": "false"}})
 	putBack(other, full, "--with-keys")
 	listed, err := other.Client().APIKeys(t.Context())
 	c.do(err)
