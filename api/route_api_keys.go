@@ -69,7 +69,7 @@ func createKeyRoute() route {
 
 func (s *Server) createKey(c *call) error {
 	var want v1.KeyRequest
-	if err := strictBody(c, &want); err != nil {
+	if err := restrictingBody(c, &want, "subject_prefix", "agent_id", "sources", "max_class"); err != nil {
 		return err
 	}
 	changed, err := s.writer.CreateAPIKey(c.waitContext(), c.writeRequest(), want)

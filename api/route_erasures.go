@@ -38,7 +38,7 @@ func eraseRoute() route {
 // erase is POST /v1/erasures. The names are in the body, which no log, trace or audit records.
 func (s *Server) erase(c *call) error {
 	var request v1.EraseRequest
-	if err := strictBody(c, &request); err != nil {
+	if err := restrictingBody(c, &request, "prefix", "texts.prefix"); err != nil {
 		return err
 	}
 	if err := liftWriteDeadline(c); err != nil {

@@ -94,6 +94,9 @@ func offsetCursorParam() paramDoc {
 func parseTable(c *call) table.TableRequest {
 	q := &c.query
 	t := table.TableRequest{FindRequest: parseSelection(c, v1.MaxLimit)}
+	if q.Has("subject") && q.Get("subject") == "" {
+		q.refuse(fault.Invalid("subject", "empty", "name one, or leave the parameter out"))
+	}
 	if t.Sort == sortByLabel {
 		t.ByLabel = true
 		t.Sort = ""

@@ -19,7 +19,7 @@ type EraseRequest struct {
 	Subjects []string `json:"subjects,omitempty"`
 	// Prefix keeps the erasure of names to one team. It ends in /, or is the scope of an API key. Each name then stands
 	// for the subject with this prefix, and without the prefix it is a mention only in the team's records.
-	Prefix string `json:"prefix,omitempty"`
+	Prefix string `json:"prefix,omitempty" constraint:"minLength=1"`
 	// Texts erases old passages and the claims that were extracted from them. It blocks nothing.
 	Texts *OldTexts `json:"texts,omitempty"`
 	// Reason is kept permanently, so it must not contain a name. It is required unless DryRun is
@@ -36,7 +36,7 @@ type OldTexts struct {
 	// OlderThanSeconds is how long ago a passage must have been stored.
 	OlderThanSeconds uint64 `json:"older_than_seconds" constraint:"minimum=1"`
 	// Prefix keeps the erasure to the texts under it. It ends in /, or is the scope of an API key.
-	Prefix string `json:"prefix,omitempty"`
+	Prefix string `json:"prefix,omitempty" constraint:"minLength=1"`
 }
 
 // EraseResponse says what was erased, or would be. Each list has at most 100 names.

@@ -48,6 +48,10 @@ that were extracted from them. The full procedure is in docs/runbooks/erasure.md
   stemectl claim erase --blocks
   stemectl claim erase --lift --subject "Jane Doe" --reason "new consent, ticket 4712"`,
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := shell.RefuseEmpty(cmd, "prefix", "subject", "source"); err != nil {
+				return err
+			}
+
 			named := len(args)+len(f.sources)+len(f.request.Subjects) > 0
 			if err := f.texts.addTo(cmd, &f.request, named); err != nil {
 				return err

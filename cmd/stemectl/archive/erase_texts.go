@@ -33,8 +33,6 @@ func (t *eraseTexts) addFlags(cmd *cobra.Command) {
 func (t *eraseTexts) addTo(cmd *cobra.Command, request *v1.EraseRequest, named bool) error {
 	hasPrefix := cmd.Flags().Changed("prefix")
 	switch {
-	case hasPrefix && t.prefix == "": // as from a variable that is not set
-		return shell.Usage(errors.New("--prefix is empty: leave it out to erase everywhere"))
 	case !t.wanted && cmd.Flags().Changed("older-than"):
 		return shell.Usage(errors.New("--older-than selects texts: add --texts"))
 	case !t.wanted:

@@ -49,6 +49,9 @@ As csv or xlsx, the export has a row for each claim that queries show. With --an
 format, it has a row for each value of each answer. A read-only API key is enough for both.`,
 		Example: "  stemectl backup export all.ndjson\n  stemectl backup export answers.xlsx --answers --lens authority",
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := shell.RefuseEmptySelection(cmd); err != nil {
+				return err
+			}
 			if err := shell.Required(len(args) == 1 || format == "csv" || format == "ndjson" || shell.Redirected(cmd), "FILE is missing: name a file, or - for standard output"); err != nil {
 				return err
 			}

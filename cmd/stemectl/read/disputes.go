@@ -37,6 +37,9 @@ func DisputesCommand(a *shell.App) *cobra.Command {
 			} else if err := cli.FillFlags(cmd, args, "subject", "predicate"); err != nil {
 				return err
 			}
+			if err := shell.RefuseEmptySelection(cmd); err != nil {
+				return err
+			}
 			if q, err = f.Query(); err != nil {
 				return err
 			}

@@ -39,6 +39,9 @@ does not fit is left empty, and a note says so.`,
 			if out.Format == "" && out.Path == "-" && a.Output == "json" {
 				out.Format = "ndjson"
 			}
+			if err := shell.RefuseEmptySelection(cmd); err != nil {
+				return err
+			}
 			if q.Query, err = f.Query(); err != nil {
 				return err
 			}
