@@ -62,7 +62,11 @@ func (s *Server) authorize(c *call, r *route) error {
 			return err
 		}
 	}
-	if !auth.May(key, r.access) {
+	if key.WriteOnly && r.access == auth.Read {
+		if err := r.checkWriteOnly(c); err != nil {
+			return err
+		}
+	} else if !auth.May(key, r.access) {
 		return &fault.Error{Code: v1.CodeForbidden, Detail: fmt.Sprintf("%s has the role %s, this takes %s", auth.Holder(key), key.Role, r.access.Holders()), Fix: "use a key with such a role"}
 	}
 	return r.inScope(c)
@@ -89,7 +93,10 @@ func (s *Server) stillAllowed(c *call) error {
 	if c.key == nil {
 		return nil
 	}
-	_, err := s.identify(c.Request())
+	key, err := s.identify(c.Request())
+	if err == nil && key.WriteOnly {
+		return auth.RefuseRead(key)
+	}
 	return err
 }
 

@@ -53,7 +53,7 @@ func noParameters(*call) struct{} { return struct{}{} }
 
 // readOptions reads the parameters that all reads share.
 func (s *Server) readOptions(c *call) query.Options {
-	return query.Options{Consistency: c.query.consistency(), At: c.query.decayTime(s.now()), Scope: c.scope, Audited: s.audited(c), Throttle: c.newShare(), Turn: c}
+	return query.Options{Consistency: c.query.consistency(), At: c.query.decayTime(s.now()), Scope: c.scope, Own: c.ownSources(), Audited: s.audited(c), Throttle: c.newShare(), Turn: c}
 }
 
 // answerRead sends the result of a read, and records it if it is audited.

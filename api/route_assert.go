@@ -188,7 +188,7 @@ func (s *Server) noteBatch(c *call, results []v1.BatchResult) {
 
 func prepareRoute() route {
 	return route{
-		method: http.MethodPost, path: "/v1/assert/prepare", access: auth.Read, scope: noSubject, handler: withShapeAdvice((*Server).prepare),
+		method: http.MethodPost, path: "/v1/assert/prepare", access: auth.Read, writeOnly: noValues, scope: noSubject, handler: withShapeAdvice((*Server).prepare),
 		id: "prepare", tag: tagClaims, summary: "Canonical bytes and hash to sign",
 		description: "For clients without a CBOR encoder: checks everything about the claim but its signatures, normalises it, and returns the bytes that an Ed25519 signature of version 2 covers. Stores nothing. A batch, as for `/v1/assert/batch`, is answered with `results`, one for each claim.",
 		body: &bodyDoc{description: "One claim, or a batch; signatures are ignored.",

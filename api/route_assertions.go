@@ -15,7 +15,7 @@ import (
 
 func claimRoute() route {
 	return readRoute(parseClaim, records.Claim, route{
-		path: "/v1/assertions/:hash", access: auth.Read, scope: byHash, endpoint: "assertions",
+		path: "/v1/assertions/:hash", access: auth.Read, writeOnly: ownSourcesByReader, scope: byHash, endpoint: "assertions",
 		id: "assertion", tag: tagAnswers, summary: "One claim by its hash",
 		description: "With signatures, votes, lifecycle, supersessions, source and position in the log, whatever its stage.",
 		params:      slices.Concat([]paramDoc{hashParamDoc(v1.HashOfClaim)}, pastParams()),
@@ -54,7 +54,7 @@ const (
 
 func hashRoute() route {
 	return readRoute(parseHash, records.ExpandHash, route{
-		path: "/v1/hashes/:prefix", access: auth.Read, scope: byHash,
+		path: "/v1/hashes/:prefix", access: auth.Read, writeOnly: ownSourcesByReader, scope: byHash,
 		id: "expandHash", tag: tagAnswers, summary: "The full hash for a short one",
 		description: "What is signed names full hashes. A key that is restricted to some subjects finds only the hashes in claims on them.",
 		params: []paramDoc{
@@ -92,7 +92,7 @@ func (s *Server) expandPath(c *call, p *paramDoc) error {
 	if len(c.Param(p.name)) == 2*len(assertion.Hash{}) {
 		return nil
 	}
-	short, options := c.shortHash(p.name, p.hashOf), query.Options{Consistency: c.query.consistency(), Scope: c.scope, Turn: c}
+	short, options := c.shortHash(p.name, p.hashOf), query.Options{Consistency: c.query.consistency(), Scope: c.scope, Own: c.ownSources(), Turn: c}
 	if c.query.err != nil {
 		return c.query.err
 	}

@@ -22,7 +22,7 @@ func importsRoute() route {
 		if k := c.key; k != nil {
 			req.Rights = &v1.KeyRights{Write: auth.May(k, auth.Write), Review: auth.May(k, auth.Review), Admin: auth.May(k, auth.Admin),
 				Describe: auth.May(k, auth.Describe) && k.SubjectPrefix == "", SubjectPrefix: k.SubjectPrefix,
-				Name: k.Name, Sources: k.Sources, MaxClass: k.MaxClass}
+				Name: k.Name, Sources: k.Sources, MaxClass: k.MaxClass, WriteOnly: k.WriteOnly}
 		}
 		if q.Has("unchanged_since") {
 			req.UnchangedSince = new(uint64(q.number("unchanged_since", 0, 0, math.MaxInt)))
@@ -33,7 +33,7 @@ func importsRoute() route {
 		return req
 	}
 	return readRoute(parse, query.Reader.Imports, route{
-		path: "/v1/imports", access: auth.Read, scope: keptByReader, endpoint: "imports",
+		path: "/v1/imports", access: auth.Read, writeOnly: ownSourcesByReader, scope: keptByReader, endpoint: "imports",
 		id: "imports", tag: tagKnowledge, summary: "The imports, newest first",
 		description: "Each comes with its state, its sources, and the editions that it made.",
 		params: append([]paramDoc{
@@ -52,7 +52,7 @@ func importRoute() route {
 		return query.ImportRequest{ID: c.hashInPath(), Source: c.query.hash("source_hash"), After: cursor(&c.query, v1.ParsePosition), Limit: c.query.limit()}
 	}
 	return readRoute(parse, query.Reader.Import, route{
-		path: "/v1/imports/:hash", access: auth.Read, scope: keptByReader, endpoint: "imports",
+		path: "/v1/imports/:hash", access: auth.Read, writeOnly: ownSourcesByReader, scope: keptByReader, endpoint: "imports",
 		id: "readImport", tag: tagKnowledge, summary: "The signed steps of one import",
 		params: append([]paramDoc{
 			{in: inPath, name: "hash", schema: hashSchema, required: true, example: exampleStep().Import.String(), description: "The id of the import."},
@@ -179,7 +179,7 @@ func importRecordsRoute() route {
 		return query.ImportRequest{ID: c.hashInPath(), After: cursor(&c.query, v1.ParsePosition), Limit: c.query.limit()}
 	}
 	return readRoute(parse, query.Reader.ImportRecords, route{
-		path: "/v1/imports/:hash/records", access: auth.Read, scope: keptByReader, endpoint: "imports",
+		path: "/v1/imports/:hash/records", access: auth.Read, writeOnly: ownSourcesByReader, scope: keptByReader, endpoint: "imports",
 		id: "readImportRecords", tag: tagKnowledge, summary: "What an import has stored beside its steps, or what a job owns",
 		description: "Of a plain import, these are the claims that were sent with the header `X-Import: ID`. Of a stage, they are its aliases, descriptions and editions.",
 		params: append([]paramDoc{

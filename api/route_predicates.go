@@ -54,7 +54,7 @@ func changePredicateRoute() route {
 
 func predicatesRoute() route {
 	return readRoute(parsePredicates, records.Predicates, route{
-		path: "/v1/predicates", access: auth.Read, scope: keptByReader, endpoint: "predicates",
+		path: "/v1/predicates", access: auth.Read, writeOnly: namedPredicates, scope: keptByReader, endpoint: "predicates",
 		id: "predicates", tag: tagKnowledge, summary: "The predicates, and what the data say",
 		description: "Each with its description, if it has one, and what its newest claims show: subjects, types of value, and spellings that do not fit the description.",
 		params: append(listParams(),

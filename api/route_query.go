@@ -15,7 +15,7 @@ import (
 
 func queryRoute() route {
 	return readRoute(parseQuery, query.Reader.Query, route{
-		path: "/v1/query", access: auth.Read, scope: queriedSubject, endpoint: "query",
+		path: "/v1/query", access: auth.Read, writeOnly: claimsOfOwnSource, scope: queriedSubject, endpoint: "query",
 		id: "query", tag: tagAnswers, summary: "Claims, and what a lens makes of them",
 		description: "Without `lens`: the claims that the filters select, newest first (for a subject prefix by subject, then newest first). With `lens`, subject and predicate must be given exactly; the answer has a `resolution` in addition to the same list, whose claims then carry their `effective_confidence`.",
 		params: slices.Concat([]paramDoc{
@@ -71,7 +71,7 @@ func parseQuery(c *call) query.Request {
 
 func lensesRoute() route {
 	return route{
-		method: http.MethodGet, path: "/v1/lenses", access: auth.Read, scope: noSubject, handler: (*Server).lenses,
+		method: http.MethodGet, path: "/v1/lenses", access: auth.Read, writeOnly: noValues, scope: noSubject, handler: (*Server).lenses,
 		id: "lenses", tag: tagAnswers, summary: "The lenses with their rules and formulas",
 		answers: []answerDoc{{http.StatusOK, "Every lens, and what a question may be asked with.", v1.MediaJSON, "LensesResponse"}},
 	}

@@ -19,7 +19,7 @@ func signingKeysRoute() route {
 		return query.SigningKeysRequest{Agent: q.agent("give the 64 digits of a public key"), After: cursor(q, assertion.ParseAgentID), Limit: q.limit()}
 	}
 	return readRoute(parse, query.Reader.SigningKeys, route{
-		path: "/v1/signing-keys", access: auth.Read, scope: keptByReader, endpoint: "signing_keys",
+		path: "/v1/signing-keys", access: auth.Read, writeOnly: noValues, scope: keptByReader, endpoint: "signing_keys",
 		id: "signingKeys", tag: tagTrust, summary: "The signing keys that are revoked, have a successor, or are one",
 		params: append([]paramDoc{
 			{in: inQuery, name: "agent_id", schema: hashSchema, description: "Lists instead the keys that are one voice with this one, from the first to the last."},

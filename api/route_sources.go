@@ -66,7 +66,7 @@ func parseSources(c *call) query.SourcesRequest {
 
 func sourceRoute() route {
 	return readRoute((*call).hashInPath, query.Reader.Source, route{
-		path: "/v1/sources/:hash", access: auth.Read, scope: keptByReader, endpoint: "source",
+		path: "/v1/sources/:hash", access: auth.Read, writeOnly: ownSourceInPath, scope: keptByReader, endpoint: "source",
 		id: "source", tag: tagKnowledge, summary: "One source with its content",
 		params:  slices.Concat([]paramDoc{hashParamDoc(v1.HashOfSource)}, pastParams()[1:]),
 		answers: []answerDoc{{http.StatusOK, "The answer.", v1.MediaJSON, "SourceResponse"}},

@@ -14,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/internal/chat"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/prose"
+	"github.com/stemedb/stemedb/internal/unicode15"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/texts"
 )
@@ -23,7 +24,7 @@ const exampleAgent = `"agent_id":"d75a980182b10ab7d54bfed3c964073a0ee172f3daa623
 
 func prepareTextRoute() route {
 	return readRoute(parseText, prepareText, route{
-		method: http.MethodPost, path: "/v1/texts/prepare", access: auth.Read, scope: noSubject,
+		method: http.MethodPost, path: "/v1/texts/prepare", access: auth.Read, writeOnly: ownSourcesByReader, scope: noSubject,
 		id: "prepareText", tag: tagClaims, summary: "Cut a text into passages to sign",
 		description: "Returns a claim for each passage, with a subject in the scope of the request. Search finds passages; tables, " +
 			"disputes and lists of names leave them out. Of a `history`, only the new messages are returned. Stores nothing.",
@@ -45,6 +46,10 @@ const freeHistoryBytes = 1 << 20
 
 // prepareText charges a chat only for its new messages, although each of its calls sends the whole history.
 func prepareText(r query.Reader, req textCall) (*v1.TextResponse, error) {
+	if !r.ShowsSource(assertion.SourceNamed(unicode15.NFC(req.Source))) { // the answer tells what is stored of a conversation
+		return nil, auth.RefuseRead(req.call.key)
+	}
+
 	out, err := texts.PrepareText(r, req.TextRequest)
 	if err != nil || out.LastStored == 0 || req.call.account == nil {
 		return out, err

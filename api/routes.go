@@ -24,8 +24,10 @@ type route struct {
 	access auth.Access
 	// scope checks the request of an API key that is restricted to some subjects. A route
 	// without one is closed to such keys, except for writes, which package ingest checks.
-	scope   scopeCheck
-	handler handler
+	scope scopeCheck
+	// writeOnly checks a read by a write-only API key. A route without one is closed to such keys.
+	writeOnly writeOnlyCheck
+	handler   handler
 	// endpoint is its name in the metrics of queries; "" if it is in none.
 	endpoint string
 	// lenient leaves the query string to the handler.

@@ -46,6 +46,8 @@ type APIKey struct {
 	Sources *[]string `json:"sources,omitempty" constraint:"maxItems=MaxKeySources"`
 	// MaxClass is the strongest class that the key's claims may have. Without it they may have any.
 	MaxClass *SourceClass `json:"max_class,omitempty"`
+	// WriteOnly says that the key reads only what its own writes and imports need, and nothing that other sources say.
+	WriteOnly bool `json:"write_only,omitempty"`
 }
 
 const (
@@ -106,10 +108,10 @@ func (k *APIKey) Validate() error {
 }
 
 // MarshalBinary returns the record, the array of the fields in the order of
-// the type; the error is always nil. Sources and MaxClass are one last element, which only a limited key has.
+// the type; the error is always nil. Sources, MaxClass and WriteOnly are one last element, which only a key with any of them has.
 func (k *APIKey) MarshalBinary() ([]byte, error) {
 	elements := 14
-	if k.Limited() {
+	if k.hasLimitsElement() {
 		elements++
 	}
 
@@ -128,7 +130,7 @@ func (k *APIKey) MarshalBinary() ([]byte, error) {
 	b = appendUint(b, k.RatePerSecond)
 	b = appendUint(b, k.QuotaPerHour)
 	b = appendBool(b, k.Revoked)
-	if k.Limited() {
+	if k.hasLimitsElement() {
 		b = k.appendLimits(b)
 	}
 	return b, nil

@@ -11,8 +11,13 @@ const MaxKeySources = 100
 // keyLimitsFormat is the command format from which on an API key may have Sources or a MaxClass.
 const keyLimitsFormat uint16 = 9
 
+// WriteOnlyFormat is the command format from which on an API key may be WriteOnly.
+const WriteOnlyFormat uint16 = 11
+
 // Limited reports whether the key has Sources or a MaxClass. The key may be nil.
 func (k *APIKey) Limited() bool { return k != nil && (k.Sources != nil || k.MaxClass != nil) }
+
+func (k *APIKey) hasLimitsElement() bool { return k.Limited() || k.WriteOnly }
 
 // ListedSources returns the Sources of the key, or nil if it has none.
 func (k *APIKey) ListedSources() []string {
@@ -32,6 +37,8 @@ func (k *APIKey) validateLimits() error {
 	case k.Limited() && k.Role != RoleWrite && k.Role != RoleWriteAndReviewer:
 		return refuse("role", "only a key with the role write can be limited to sources or a class, and this one has the role "+k.Role.String(),
 			"use the role write, or leave out or clear sources and max_class")
+	case k.WriteOnly && k.Role != RoleWrite:
+		return refuse("write_only", "only a key with just the role write can be write-only, and this one has the role "+k.Role.String(), "leave it out")
 	case k.MaxClass != nil && !k.MaxClass.valid():
 		return refuse("max_class", "unknown", "use one of the source classes")
 	case k.Sources != nil && len(names) == 0:
@@ -59,22 +66,33 @@ func (k *APIKey) validateLimits() error {
 	return nil
 }
 
-// appendLimits appends [[source, …], [class]], in which either list may be empty.
+// appendLimits appends [[source, …], [class]], in which either list may be empty. A write-only key has true as a third element.
 func (k *APIKey) appendLimits(b []byte) []byte {
+	elements := 2
+	if k.WriteOnly {
+		elements++
+	}
+
 	names := k.ListedSources()
-	b = appendArray(appendArray(b, 2), len(names))
+	b = appendArray(appendArray(b, elements), len(names))
 	for _, name := range names {
 		b = appendText(b, name)
 	}
 
 	if k.MaxClass == nil {
-		return appendArray(b, 0)
+		b = appendArray(b, 0)
+	} else {
+		b = appendUint(appendArray(b, 1), uint64(*k.MaxClass))
 	}
-	return appendUint(appendArray(b, 1), uint64(*k.MaxClass))
+
+	if k.WriteOnly {
+		b = appendBool(b, true)
+	}
+	return b
 }
 
 func (k *APIKey) readLimits(r *cborReader) {
-	r.array(2, 2)
+	elements := r.array(2, 3)
 
 	var names []string
 	for range r.array(0, MaxKeySources) {
@@ -87,7 +105,11 @@ func (k *APIKey) readLimits(r *cborReader) {
 	if r.array(0, 1) == 1 {
 		k.MaxClass = new(SourceClass(r.small(NumTiers - 1)))
 	}
-	if !k.Limited() {
+
+	if elements == 3 {
+		k.WriteOnly = r.bool()
+	}
+	if !k.hasLimitsElement() || elements == 3 && !k.WriteOnly {
 		r.fail("empty limits must be left out")
 	}
 }

@@ -78,3 +78,19 @@ func TestAnyListedSourceCanBeRedactedByItself(t *testing.T) {
 		}
 	}
 }
+
+func TestAWriteOnlyKeyHasOneRecordInFormat11(t *testing.T) {
+	for _, sources := range []*[]string{nil, numberedSources(2)} {
+		key := &APIKey{ID: "k", Revision: 1, Role: RoleWrite, Sources: sources, WriteOnly: true}
+		record, _ := key.MarshalBinary()
+		var read APIKey
+		if err := read.UnmarshalBinary(record); err != nil || !read.WriteOnly || !slices.Equal(read.ListedSources(), key.ListedSources()) || FormatOf(key) != 11 {
+			t.Errorf("read %+v in the format %d: %v", read, FormatOf(key), err)
+		}
+
+		record[len(record)-1]-- // false
+		if read.UnmarshalBinary(record) == nil {
+			t.Error("a second encoding of a key that may read was read")
+		}
+	}
+}

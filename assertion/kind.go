@@ -183,6 +183,9 @@ func FormatOf(e Entry) uint16 {
 	case *SignOut:
 		return SignOutFormat
 	case *APIKey:
+		if e.WriteOnly {
+			return WriteOnlyFormat
+		}
 		if e.Limited() {
 			return keyLimitsFormat
 		}

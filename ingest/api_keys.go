@@ -24,6 +24,11 @@ type APIKeyChange struct {
 
 // CreateAPIKey makes a new API key.
 func (w *Writer) CreateAPIKey(ctx context.Context, req Request, want v1.KeyRequest) (APIKeyChange, error) {
+	if want.SubjectPrefix == "*" { // as from "$TEAM*" with a variable that is not set
+		return APIKeyChange{}, &fault.Error{Code: assertion.CodeAPIKeyInvalid, Field: "subject_prefix", Detail: "nothing stands before the *",
+			Fix: "give a prefix such as sales/*, or leave it out for a key for all subjects"}
+	}
+
 	id, err := auth.NewID()
 	if err != nil {
 		return APIKeyChange{}, err
@@ -35,7 +40,29 @@ func (w *Writer) CreateAPIKey(ctx context.Context, req Request, want v1.KeyReque
 	key := &assertion.APIKey{ID: id, Revision: 1, Name: want.Name, Role: want.Role, Secret: auth.HashSecret(secret), CreatedAt: w.config.Now(),
 		ExpiresAt: want.ExpiresAt, AgentID: want.AgentID, SubjectPrefix: strings.TrimSuffix(want.SubjectPrefix, "*"), RatePerSecond: want.RatePerSecond, QuotaPerHour: want.QuotaPerHour,
 		Sources: inNFC(want.Sources), MaxClass: want.MaxClass}
-	return w.begin(ctx, req).storeAPIKey(key, secret)
+
+	write := w.begin(ctx, req)
+	key.WriteOnly, err = write.isWriteOnly(want)
+	if err != nil {
+		return APIKeyChange{}, err
+	}
+	return write.storeAPIKey(key, secret)
+}
+
+// isWriteOnly says whether a new API key is write-only. That is the default for a supplier's, once all nodes can enforce it.
+func (w *write) isWriteOnly(want v1.KeyRequest) (writeOnly bool, _ error) {
+	if want.WriteOnly != nil {
+		return *want.WriteOnly, nil
+	}
+	if want.Role != assertion.RoleWrite || want.Sources == nil {
+		return false, nil
+	}
+
+	err := w.config.Open.With(w.waitContext(), cluster.Consistency{}, func(v View) error {
+		writeOnly = v.Format() >= assertion.WriteOnlyFormat
+		return nil
+	})
+	return writeOnly, err
 }
 
 // UpdateAPIKey changes the fields of an API key that want has.
@@ -60,6 +87,8 @@ func (w *Writer) UpdateAPIKey(ctx context.Context, req Request, id string, want 
 		setIfGiven(&key.ExpiresAt, want.ExpiresAt)
 		setIfGiven(&key.RatePerSecond, want.RatePerSecond)
 		setIfGiven(&key.QuotaPerHour, want.QuotaPerHour)
+		key.WriteOnly = key.WriteOnly && key.Role == assertion.RoleWrite
+		setIfGiven(&key.WriteOnly, want.WriteOnly)
 		if want.Sources != nil {
 			key.Sources = sources
 		}

@@ -104,6 +104,10 @@ func (w *write) judgeSupersessions(index uint64, supersessions ...*assertion.Sup
 	defer func() { err = errors.Join(err, r.View.Close()) }()
 
 	for _, s := range supersessions {
+		if ofUnshownSource(r, s.Superseded) {
+			continue
+		}
+
 		why, err := counts.JudgeSupersession(r, index, s)
 		if err != nil {
 			return nil, err
@@ -115,10 +119,20 @@ func (w *write) judgeSupersessions(index uint64, supersessions ...*assertion.Sup
 	return nil, nil
 }
 
+// ofUnshownSource reports whether the reason why a claim's retraction does not count could tell a write-only API key
+// what another source says. Such a key may retract whatever its signer has signed.
+func ofUnshownSource(r query.Reader, h assertion.Hash) bool {
+	if r.Own == nil {
+		return false
+	}
+	claim, err := r.View.Get(h)
+	return err != nil || !r.ShowsClaim(&claim.Assertion)
+}
+
 // readerToJudge opens this node's state once it has reached a log index. The caller closes its view.
 func (w *write) readerToJudge(index uint64) (query.Reader, error) {
 	ctx := trace.ContextWithSpan(w.waitContext(), tracing.None()) // a local view is no step of a write
-	options := query.Options{Consistency: cluster.Consistency{Level: cluster.Local}, At: w.config.Now(), Scope: cmp.Or(w.Scope, auth.Scope(w.Key))}
+	options := query.Options{Consistency: cluster.Consistency{Level: cluster.Local}, At: w.config.Now(), Scope: cmp.Or(w.Scope, auth.Scope(w.Key)), Own: w.ownSources()}
 	r, err := w.config.Engine.Reader(ctx, options)
 	if err != nil {
 		return r, err

@@ -24,10 +24,18 @@ func (w *write) readForHints(look func(query.Reader) error) { w.readForHintsAt(0
 // readForHintsAt is readForHints once this node has applied a log index.
 func (w *write) readForHintsAt(index uint64, look func(query.Reader) error) {
 	ctx := trace.ContextWithSpan(w.waitContext(), tracing.None()) // a local view is no step of a write
-	err := w.config.Engine.With(ctx, query.Options{Consistency: cluster.Consistency{Level: cluster.Local, MinIndex: index}, Scope: cmp.Or(w.Scope, auth.Scope(w.Key))}, look)
+	err := w.config.Engine.With(ctx, query.Options{Consistency: cluster.Consistency{Level: cluster.Local, MinIndex: index}, Scope: cmp.Or(w.Scope, auth.Scope(w.Key)), Own: w.ownSources()}, look)
 	if err != nil {
 		w.config.Logger.Warn("a write succeeded, but its warnings could not be read", "error", err)
 	}
+}
+
+// ownSources returns the only sources whose values the response may name, or nil if it may name those of all.
+func (w *write) ownSources() query.SourceList {
+	if w.Key == nil || !w.Key.WriteOnly {
+		return nil
+	}
+	return w.sourceLimits().SourceLimits
 }
 
 // addHints adds to the response to one claim what its author may want to know.

@@ -14,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/indextest"
 )
 
 const label = "FDA label"
@@ -322,4 +323,30 @@ func TestAnErasureReplacesListedNamesByTheirHashes(t *testing.T) {
 
 	_, err = w.Assert(t.Context(), ingest.Request{Key: key}, claimJSON(says("ann", "pill", "red", ofSource(names[70], assertion.Expert)), ""))
 	w.must(err)
+}
+
+func TestASuppliersKeyIsWriteOnlyFromClusterVersion11On(t *testing.T) {
+	mill := &[]string{"mill"}
+	for _, c := range []struct {
+		version   uint16
+		request   v1.KeyRequest
+		writeOnly bool
+	}{
+		{10, v1.KeyRequest{Role: assertion.RoleWrite, Sources: mill}, false},
+		{11, v1.KeyRequest{Role: assertion.RoleWrite, Sources: mill}, true},
+		{11, v1.KeyRequest{Role: assertion.RoleWrite, Sources: mill, WriteOnly: new(false)}, false},
+		{11, v1.KeyRequest{Role: assertion.RoleWriteAndReviewer, Sources: mill}, false},
+		{11, v1.KeyRequest{Role: assertion.RoleWrite, MaxClass: new(assertion.Expert)}, false},
+	} {
+		w := newWatched(t)
+		w.Log = indextest.NewAtVersion(t, now, c.version)
+		made, err := w.CreateAPIKey(t.Context(), ingest.Request{}, c.request)
+		w.must(err)
+
+		updated, err := w.UpdateAPIKey(t.Context(), ingest.Request{}, made.Key.ID, v1.KeyUpdate{Sources: &[]string{"farm"}})
+		w.must(err)
+		if made.Key.WriteOnly != c.writeOnly || updated.Key.WriteOnly != c.writeOnly {
+			t.Errorf("%+v: write-only is %t, and %t with other sources", c, made.Key.WriteOnly, updated.Key.WriteOnly)
+		}
+	}
 }

@@ -23,13 +23,13 @@ func (r Reader) Query(req Request) (*v1.QueryResponse, error) {
 	if req.Lens != nil {
 		return r.resolvedPage(req.Ask, req.Lens, req.Cursor, req.Limit)
 	}
-	if !r.Sees(req.Filter.Subject) && AsksForAgentNames(req.Filter) {
+	if r.Own == nil && !r.Sees(req.Filter.Subject) && AsksForAgentNames(req.Filter) {
 		return r.agentNames(req.Filter, req.Cursor, req.Limit)
 	}
 	a := req.Ask
 	a.Aliases = a.Aliases && a.Filter.Subject != "" && !a.Filter.SubjectPrefix
 	page, err := r.page(a, req.Cursor, req.Limit)
-	if err == nil && len(page.Assertions) == 0 && req.Cursor == "" {
+	if err == nil && len(page.Assertions) == 0 && req.Cursor == "" && r.Own == nil {
 		page.DidYouMean, err = r.suggestForList(a)
 	}
 	return page, err

@@ -112,6 +112,9 @@ type Options struct {
 	At uint64
 	// Scope is what the subjects of the request's API key begin with; "" allows all.
 	Scope string
+	// Own, if not nil, tells the only sources that the request's API key may be shown. Only the reads that are
+	// open to such a key heed it.
+	Own SourceList
 	// Audited asks for the claims behind the response, in Result.Claims.
 	Audited bool
 	// Endpoint names the read in its trace.
@@ -120,6 +123,11 @@ type Options struct {
 	Throttle *heavyread.Read
 	// Turn, if not nil, is awaited between opening the view and reading it.
 	Turn Turn
+}
+
+// SourceList is the sources of a write-only API key.
+type SourceList interface {
+	Lists(source assertion.Hash) bool
 }
 
 // Turn lets the requests of a busy node begin one after the other.
@@ -137,9 +145,10 @@ type Reader struct {
 	// that scope.
 	Whole   View
 	Inside  *scope.Scope
-	At      uint64  // as in Options
-	Scope   string  // as in Options
-	KnownAt *uint64 // if not nil, the past time as of which the state is read
+	At      uint64     // as in Options
+	Scope   string     // as in Options
+	Own     SourceList // as in Options
+	KnownAt *uint64    // if not nil, the past time as of which the state is read
 	// Background keeps a pass to one processor, since nobody waits for it.
 	Background bool
 	Throttle   *heavyread.Read // as in Options
@@ -163,7 +172,7 @@ func (e *Engine) Reader(ctx context.Context, o Options) (Reader, error) {
 		return Reader{}, errors.Join(err, view.Close())
 	}
 
-	r := Reader{Ctx: ctx, Engine: e, At: o.At, Scope: o.Scope, KnownAt: o.Consistency.KnownAt, Throttle: o.Throttle, Meter: o.Throttle.Meter(ctx)}
+	r := Reader{Ctx: ctx, Engine: e, At: o.At, Scope: o.Scope, Own: o.Own, KnownAt: o.Consistency.KnownAt, Throttle: o.Throttle, Meter: o.Throttle.Meter(ctx)}
 	return r.On(view), nil
 }
 
@@ -189,6 +198,14 @@ func (r Reader) Within(patience time.Duration) (Reader, context.CancelFunc) {
 // Step comes before each small piece of a long read. It waits for the read's time slice, and fails if the read
 // has to end.
 func (r Reader) Step() error { return cmp.Or(r.Ctx.Err(), r.Meter.Step(r.Ctx)) }
+
+// ShowsSource reports whether the reader may be shown what a source says.
+func (r Reader) ShowsSource(source assertion.Hash) bool { return r.Own == nil || r.Own.Lists(source) }
+
+// ShowsClaim is ShowsSource for the source of a claim, which for a text is the text's name.
+func (r Reader) ShowsClaim(a *assertion.Assertion) bool {
+	return r.ShowsSource(a.SourceHash) || r.ShowsSource(a.NamedSource())
+}
 
 // Index is the log index of the view.
 func (r Reader) Index() uint64 { return r.View.Applied().Index }

@@ -35,6 +35,9 @@ type ImportsRequest struct {
 func (r Reader) Imports(req ImportsRequest) (*v1.ImportsResponse, error) {
 	out := &v1.ImportsResponse{Imports: []v1.Import{}, Index: r.Index(), CommittedAt: r.View.Applied().CommittedAt, ClusterID: r.View.ClusterID(),
 		Recorded: true, Positions: true, Rights: req.Rights}
+	if req.Source != nil && !r.ShowsSource(*req.Source) { // an importer then learns from the rights what is wrong
+		return out, nil
+	}
 	if req.UnchangedSince != nil {
 		var err error
 		out.Unchanged, err = r.unchangedSince(*req.Source, *req.UnchangedSince)
@@ -67,6 +70,10 @@ func (r Reader) Imports(req ImportsRequest) (*v1.ImportsResponse, error) {
 			return false, nil
 		}
 		one, settings, err := r.summary(id, req.Source)
+		if !r.showsImport(one) {
+			return true, cmp.Or(err, r.Ctx.Err())
+		}
+
 		switch {
 		case settings == "" || one.State == v1.ImportUndone:
 		case one.Sources[0].Edition != nil && needsEdition:
@@ -78,6 +85,10 @@ func (r Reader) Imports(req ImportsRequest) (*v1.ImportsResponse, error) {
 		return true, cmp.Or(err, r.Ctx.Err())
 	})
 	return out, err
+}
+
+func (r Reader) showsImport(one v1.Import) bool {
+	return !slices.ContainsFunc(one.Sources, func(s v1.ImportSource) bool { return !r.ShowsSource(s.SourceHash) })
 }
 
 // currentEdition returns the hash of a source's edition. It is zero if there is none, or if only other scopes cite the source.
@@ -202,6 +213,9 @@ type ImportRequest struct {
 func (r Reader) Import(req ImportRequest) (*v1.ImportResponse, error) {
 	out, budget, last := &v1.ImportResponse{Steps: []v1.ImportStep{}, Index: r.Index()}, paging.NewBudget(req.Limit), req.After
 	err := r.View.ImportSteps(req.ID, req.Source, req.After, func(step recordedStep) bool {
+		if !r.ShowsSource(step.Entry.Source) {
+			return true
+		}
 		if budget.Full() {
 			out.NextCursor = v1.FormatPosition(last)
 			return false

@@ -64,7 +64,7 @@ func (r Reader) OwnClaims(a *assertion.Assertion, index uint64, with *assertion.
 		err := r.View.WalkOwnOtherValues(a, agent, scannedForOwn, func(other *assertion.Claim) bool {
 			listed := other.SourceHash == a.SourceHash && a.List() != "" && other.List() == a.List()
 			corrected := with != nil && slices.ContainsFunc(with.Supersessions, func(s *assertion.Supersession) bool { return s.Superseded == other.Hash })
-			if !listed && !corrected && readings.Read(other.Object) != stated {
+			if !listed && !corrected && r.ShowsClaim(&other.Assertion) && readings.Read(other.Object) != stated {
 				own.Claims = append(own.Claims, v1.OwnClaim{Hash: other.Hash, Object: other.Object, Timestamp: other.Timestamp})
 				own.ByAssistant = own.ByAssistant || chat.ByAssistant(&other.Assertion)
 			}

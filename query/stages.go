@@ -37,7 +37,7 @@ func (r Reader) unfinished(limit int) (out []v1.Import, err error) {
 			recorded = true
 			return false
 		}))
-		if !recorded && len(out) < limit {
+		if !recorded && len(out) < limit && r.showsImport(one) {
 			out = append(out, one)
 		}
 	}
@@ -48,6 +48,9 @@ func (r Reader) unfinished(limit int) (out []v1.Import, err error) {
 func (r Reader) ImportRecords(req ImportRequest) (*v1.ImportRecordsResponse, error) {
 	out, budget, last := &v1.ImportRecordsResponse{Records: []v1.ImportRecord{}, Index: r.Index()}, paging.NewBudget(req.Limit), req.After
 	add := func(record v1.ImportRecord, at assertion.Position) bool {
+		if r.Own != nil && (record.Source == nil || !r.ShowsSource(record.Source.SourceHash)) {
+			return true
+		}
 		if budget.Full() {
 			out.NextCursor = v1.FormatPosition(last)
 			return false

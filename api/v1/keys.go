@@ -15,7 +15,7 @@ type KeyRequest struct {
 	// AgentID binds the API key to an agent: what it writes must be signed by this agent.
 	AgentID *assertion.AgentID `json:"agent_id,omitempty"`
 	// SubjectPrefix restricts the API key to subjects that begin with it.
-	SubjectPrefix string `json:"subject_prefix,omitempty"`
+	SubjectPrefix string `json:"subject_prefix,omitempty" constraint:"minLength=1"`
 	// RatePerSecond bounds the API key's requests over the whole cluster. If it is 0 or absent,
 	// there is no bound.
 	RatePerSecond uint64 `json:"rate_per_second,omitempty"`
@@ -29,6 +29,9 @@ type KeyRequest struct {
 	// Unless such a key lists a source, it may not cite it where a predicate prefers it, record its
 	// editions or replace its description.
 	MaxClass *assertion.SourceClass `json:"max_class,omitempty"`
+	// WriteOnly lets the API key read only what its own writes and imports need. From cluster version 11 on, that is
+	// the default for a key with just the role write and a list of sources. With false, such a key reads all sources.
+	WriteOnly *bool `json:"write_only,omitempty"`
 }
 
 // KeyUpdate is the body of PATCH /v1/keys/{id}. A field that is absent keeps its value.
@@ -49,6 +52,9 @@ type KeyUpdate struct {
 	// MaxClass is the strongest class that the API key's claims may have, such as Community. An empty
 	// text clears that limit.
 	MaxClass *string `json:"max_class,omitempty"`
+	// WriteOnly lets the API key read only what its own writes and imports need. A new role ends that too, but a
+	// change of the sources does not.
+	WriteOnly *bool `json:"write_only,omitempty"`
 }
 
 // KeyRotation is the body of POST /v1/keys/{id}/rotate.
@@ -101,6 +107,8 @@ type KeyRights struct {
 	Sources *[]string `json:"sources,omitempty"`
 	// MaxClass is the strongest class that the key's claims may have.
 	MaxClass *assertion.SourceClass `json:"max_class,omitempty"`
+	// WriteOnly says that the key reads only what its own writes and imports need.
+	WriteOnly bool `json:"write_only,omitempty"`
 }
 
 // KeySecret answers a request that creates or rotates an API key.

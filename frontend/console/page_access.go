@@ -52,7 +52,12 @@ func (accessView) Cites(k v1.Key) string {
 	if !auth.Write.Permits(k.Role) {
 		return ""
 	}
-	return "It " + auth.DescribeSourceLimits(&k.APIKey) + "."
+
+	cites := "It " + auth.DescribeSourceLimits(&k.APIKey) + "."
+	if k.WriteOnly {
+		cites += " It is write-only, so it reads nothing that other sources say."
+	}
+	return cites
 }
 
 func (c *Console) accessPage(v *visit) (*page, error) {
@@ -101,7 +106,7 @@ func (c *Console) createKey(v *visit) (*page, error) {
 
 func (v *visit) newKey(form url.Values) (*v1.KeySecret, error) {
 	const day = 24 * 60 * 60
-	want := v1.KeyRequest{Name: strings.TrimSpace(form.Get("name")), SubjectPrefix: strings.TrimSuffix(strings.TrimSpace(form.Get("prefix")), "*")}
+	want := v1.KeyRequest{Name: strings.TrimSpace(form.Get("name")), SubjectPrefix: strings.TrimSpace(form.Get("prefix"))}
 	if want.Name == "" {
 		return nil, badRequest("Say who the key is for. Their decisions will show that name.")
 	}
@@ -137,7 +142,7 @@ func (v *visit) newKey(form url.Values) (*v1.KeySecret, error) {
 	return v.api.CreateAPIKey(v.ctx, want)
 }
 
-// readLimits reads the sources of a new key, one on each line, and its class.
+// readLimits reads the sources of a new key, one on each line, whether it may read others, and its class.
 func readLimits(form url.Values, want *v1.KeyRequest) error {
 	var sources []string
 	for line := range strings.Lines(form.Get("sources")) {
@@ -147,6 +152,9 @@ func readLimits(form url.Values, want *v1.KeyRequest) error {
 	}
 	if sources != nil {
 		want.Sources = &sources
+	}
+	if form.Has("allow_reads") {
+		want.WriteOnly = new(false)
 	}
 
 	if form.Get("max_class") == "" {
@@ -161,7 +169,7 @@ func readLimits(form url.Values, want *v1.KeyRequest) error {
 func (v *visit) refuseRepeatedKey(want v1.KeyRequest, shown uint64) error {
 	listed, err := v.api.APIKeys(v.ctx)
 	if err == nil && slices.ContainsFunc(listed.Keys, func(k v1.Key) bool {
-		return k.CreatedAt >= shown && k.Name == want.Name && k.Roles() == want.Role && k.SubjectPrefix == want.SubjectPrefix
+		return k.CreatedAt >= shown && k.Name == want.Name && k.Roles() == want.Role && k.SubjectPrefix == strings.TrimSuffix(want.SubjectPrefix, "*")
 	}) {
 		return &refusal{http.StatusConflict, "This form has created its key already, and a secret is shown only once. If it is lost, revoke that key and create another."}
 	}

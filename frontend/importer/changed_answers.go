@@ -2,6 +2,7 @@ package importer
 
 import (
 	"context"
+	"errors"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -61,7 +62,11 @@ func ListChangedAnswers(ctx context.Context, node *client.Client, id assertion.H
 	}
 }
 
-// ChangedAnswers lists the answers that a transaction has changed, once it is published.
+// ChangedAnswers lists the answers that a transaction has changed, once it is published. A write-only API key gets none.
 func (t *Transaction) ChangedAnswers(ctx context.Context) (*ChangedAnswers, error) {
-	return ListChangedAnswers(ctx, t.node, t.ID, compare.ListedChanges, countedAnswers)
+	answers, err := ListChangedAnswers(ctx, t.node, t.ID, compare.ListedChanges, countedAnswers)
+	if errors.Is(err, client.Code(v1.CodeForbidden)) {
+		return nil, nil //nolint:nilnil // there is nothing to list
+	}
+	return answers, err
 }

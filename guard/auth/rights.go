@@ -67,7 +67,10 @@ func (a Access) Holders() string {
 // May reports whether the sender of a request has a right. The key is nil on a cluster that
 // requires none, where everybody has every right.
 func May(key *assertion.APIKey, right Access) bool {
-	return key == nil || right.Permits(key.Role)
+	if key == nil {
+		return true
+	}
+	return right.Permits(key.Role) && (right != Read || !key.WriteOnly)
 }
 
 // BackupErrorFor returns what the sender of a request may learn of why a backup has failed. The reason

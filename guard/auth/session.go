@@ -76,6 +76,9 @@ func (r *Keyring) SignIn(secret string, now, until uint64) (*Session, error) {
 	if err != nil {
 		return nil, err
 	}
+	if key.WriteOnly {
+		return nil, fmt.Errorf("%w: the key %s is write-only, and the console takes a key that may read", ErrSignInRefused, key.ID)
+	}
 	if !May(key, Read) {
 		return nil, fmt.Errorf("%w: the key %s has the role %s, and the console takes %s", ErrSignInRefused, key.ID, key.Role, Read.Holders())
 	}

@@ -38,8 +38,8 @@ func SourceLimitsOf(key *assertion.APIKey) *SourceLimits {
 	return l
 }
 
-// Lists reports whether a source is on the key's list.
-func (l *SourceLimits) Lists(source assertion.Hash) bool { return l.listed[source] }
+// Lists reports whether a source is on the key's list. A key without limits lists none.
+func (l *SourceLimits) Lists(source assertion.Hash) bool { return l != nil && l.listed[source] }
 
 // MayCite reports whether a source is on the key's list, or the key has none.
 func (l *SourceLimits) MayCite(source assertion.Hash) bool {

@@ -119,6 +119,9 @@ func ofAPIKey(k *assertion.APIKey) *assertion.Act {
 	if k.MaxClass != nil {
 		details = append(details, "max class "+k.MaxClass.String())
 	}
+	if k.WriteOnly {
+		details = append(details, "write-only")
+	}
 	act.Detail = strings.Join(details, ", ")
 	addNames(act, "sources", k.ListedSources())
 	return act

@@ -23,7 +23,7 @@ const (
 
 // Spellings is Reader.Spellings, with the labels of rows if the request asks for them.
 func Spellings(r query.Reader, req v1.SpellingsRequest) (*v1.SpellingsResponse, error) {
-	if req.Labels == "" {
+	if req.Labels == "" || r.Own != nil { // a label is a value that some source gives
 		return r.Spellings(req)
 	}
 	var exact []string

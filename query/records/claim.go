@@ -7,6 +7,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/query"
 )
 
@@ -22,6 +23,10 @@ func Claim(r query.Reader, req ClaimRequest) (*v1.AssertionDetail, error) {
 	claim, err := ClaimUntil(r, req.Hash, query.Until(req.AsOf))
 	if err != nil {
 		return nil, err
+	}
+	if !r.ShowsClaim(&claim.Assertion) {
+		return nil, &fault.Error{Code: v1.CodeForbidden, Field: "hash", Detail: "the API key is write-only, and does not list the source of this claim",
+			Fix: "use a key that may read, or have an administrator run stemectl keys update KEY --allow-reads"}
 	}
 	return detail(r, claim, query.Until(req.AsOf))
 }

@@ -1,12 +1,14 @@
 package records
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/scope"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/query"
@@ -48,7 +50,7 @@ func ExpandHash(r query.Reader, req HashRequest) (*v1.HashResponse, error) {
 		return nil, err
 	}
 	complete := len(matches) < maxHashMatches
-	matches, err = paging.Keep(matches, len(matches), func(h assertion.Hash) (bool, error) { return hashKinds[req.Kind].inside(r.Inside, h) })
+	matches, err = paging.Keep(matches, len(matches), func(h assertion.Hash) (bool, error) { return showsHash(r, req.Kind, h) })
 	if err != nil {
 		return nil, err
 	}
@@ -64,6 +66,27 @@ func ExpandHash(r query.Reader, req HashRequest) (*v1.HashResponse, error) {
 		detail += ": " + strings.Trim(fmt.Sprint(matches[:min(len(matches), maxHashesListed)]), "[]")
 	}
 	return nil, &fault.Error{Code: v1.CodeHashAmbiguous, Field: req.Field, Detail: detail, Fix: "give more digits"}
+}
+
+// showsHash reports whether a hash is within the reader's scope, and not that of a source or a claim which it may not be shown.
+func showsHash(r query.Reader, kind v1.HashKind, h assertion.Hash) (bool, error) {
+	inside, err := hashKinds[kind].inside(r.Inside, h)
+	if !inside || err != nil || r.Own == nil {
+		return inside, err
+	}
+
+	switch kind {
+	case v1.HashOfSource:
+		return r.ShowsSource(h), nil
+	case v1.HashOfClaim:
+		claim, err := r.View.Get(h)
+		if errors.Is(err, cluster.ErrErased) || errors.Is(err, cluster.ErrNotFound) {
+			return false, nil
+		}
+		return err == nil && r.ShowsClaim(&claim.Assertion), err
+	default:
+		return true, nil
+	}
 }
 
 // NotFoundCode is the code of a hash that does not exist. It is the same for a short hash as for a full one.

@@ -73,7 +73,7 @@ func describedPredicate(r query.Reader, name string) (*v1.Predicate, error) {
 	for _, claim := range claims {
 		subjects[claim.Subject] = true
 		out.Types[claim.Object.Kind().String()]++
-		if description == nil || seen[claim.Object] || len(out.Misfits) == v1.MaxMisfits {
+		if description == nil || seen[claim.Object] || len(out.Misfits) == v1.MaxMisfits || !r.ShowsClaim(&claim.Assertion) {
 			continue
 		}
 		seen[claim.Object] = true

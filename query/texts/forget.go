@@ -34,6 +34,9 @@ func PrepareForget(r query.Reader, req v1.ForgetRequest) (*v1.ForgetResponse, er
 	f := forgetPlan{Reader: r, ForgetRequest: req, out: out, checked: map[assertion.Hash]bool{}}
 	var err error
 	switch {
+	case r.Own != nil && !f.asksForQuestion():
+		err = &fault.Error{Code: v1.CodeForbidden, Detail: "the API key is write-only, so it can plan only the retraction of claims on one question",
+			Fix: "give a subject and a predicate, or use a key that may read"}
 	case req.Request != nil:
 		err = f.takeRequest()
 	case req.Passage != nil:
@@ -43,10 +46,10 @@ func PrepareForget(r query.Reader, req v1.ForgetRequest) (*v1.ForgetResponse, er
 	default:
 		err = f.takePage()
 	}
-	if err == nil {
+	if err == nil && r.Own == nil {
 		err = f.nameReplies()
 	}
-	if err == nil {
+	if err == nil && r.Own == nil {
 		err = f.nameConclusions()
 	}
 	if err == nil && req.Records {
@@ -56,6 +59,11 @@ func PrepareForget(r query.Reader, req v1.ForgetRequest) (*v1.ForgetResponse, er
 		return nil, err
 	}
 	return out, nil
+}
+
+// asksForQuestion reports whether the request only retracts claims on one question, which brings back no other claim.
+func (f *forgetPlan) asksForQuestion() bool {
+	return f.Subject != "" && f.Request == nil && f.Passage == nil && f.Text == "" && !f.All && !f.Erase && !f.asksForMessage()
 }
 
 // takePage takes one page of the claims on a question, from a text, or in the scope.
@@ -69,7 +77,7 @@ func (f *forgetPlan) takePage() error {
 		return err
 	}
 	filter := filters[i]
-	if f.Subject != "" {
+	if f.Subject != "" && f.Own == nil {
 		err = f.decided(filter.Subject, filter.Predicate, rules, f.Value)
 	} else if f.All && f.Cursor == "" {
 		err = f.EachDecision(f.Scope, query.Forever, func(q assertion.Question) error { return f.decided(q.Subject, q.Predicate, rules, nil) })
@@ -83,6 +91,7 @@ func (f *forgetPlan) takePage() error {
 	if err != nil {
 		return err
 	}
+	claims = slices.DeleteFunc(claims, func(c *assertion.Claim) bool { return !f.ShowsClaim(&c.Assertion) })
 	if err := f.takeAll(claims, rules); err != nil {
 		return err
 	}

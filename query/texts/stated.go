@@ -49,7 +49,9 @@ func Overruled(r query.Reader, stated []*assertion.Assertion) (map[*assertion.As
 			continue
 		}
 		for _, old := range h.withdrawOverruled(who.agent, h.claims[i]) {
-			overruled[claim] = append(overruled[claim], v1.OwnClaim{Hash: old.Hash, Object: old.Object, Timestamp: old.Timestamp})
+			if r.ShowsClaim(&old.Assertion) {
+				overruled[claim] = append(overruled[claim], v1.OwnClaim{Hash: old.Hash, Object: old.Object, Timestamp: old.Timestamp})
+			}
 		}
 	}
 	return overruled, nil

@@ -351,6 +351,7 @@ func TestEveryWayToWriteKeepsToTheLimitsOfAKey(t *testing.T) {
 			t.Run(kind+" on the "+place, func(t *testing.T) {
 				d := newDossier(c, node, kind+place)
 				want.Name, want.QuotaPerHour = kind, 100_000_000
+				want.WriteOnly = new(false) // the console and most tools read
 				if kind == "team" {
 					want.SubjectPrefix, want.AgentID = d.prefix, new(claimtest.Agent(d.prefix))
 				}

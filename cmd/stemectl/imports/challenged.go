@@ -2,6 +2,7 @@ package imports
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -50,7 +51,7 @@ func TellOfChallenged(a *shell.App, cmd *cobra.Command) error {
 // challengedOrWarn is countChallenged for a command that has already succeeded.
 func challengedOrWarn(cmd *cobra.Command, c *client.Client) int {
 	challenged, err := countChallenged(cmd.Context(), c)
-	if err != nil {
+	if err != nil && !errors.Is(err, client.Code(v1.CodeForbidden)) { // a write-only API key is not told
 		fmt.Fprintf(cmd.ErrOrStderr(), "warning: the challenged decisions could not be counted: %v\n", err)
 	}
 	return challenged

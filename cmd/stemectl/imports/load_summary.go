@@ -1,12 +1,14 @@
 package imports
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"slices"
 
 	"github.com/spf13/cobra"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer/job"
@@ -48,6 +50,9 @@ func countOpenDisputes(cmd *cobra.Command, c *client.Client) int {
 	done := shell.NewMeter(cmd.ErrOrStderr()).During("counting the disputes")
 	open, err := c.Conflicts(cmd.Context(), client.Query{OmitSettled: true, Limit: 1})
 	done()
+	if errors.Is(err, client.Code(v1.CodeForbidden)) { // a write-only API key is not told
+		return 0
+	}
 	if err != nil {
 		fmt.Fprintf(cmd.ErrOrStderr(), "warning: the open disputes could not be counted: %v\n", err)
 		return 0

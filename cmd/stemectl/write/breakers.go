@@ -47,10 +47,10 @@ func BreakersCommand(a *shell.App) *cobra.Command {
 		&cobra.Command{
 			Use: "reset WHO", Short: "Unblock a caller on every node",
 			Long: `Unblock a caller by closing its circuit breaker on every node. WHO is an agent id, or a name as
-"stemectl keys breakers list" shows it: agent:HEX, key:ID (an API key) or address:IP.`,
+"stemectl keys breakers list" shows it: agent:HEX, key:KEY (an API key's id or name) or address:IP.`,
 			Example: "  stemectl keys breakers reset address:192.0.2.7",
 			RunE: func(cmd *cobra.Command, args []string) error {
-				return shell.CallAndTell(a, cmd, (*client.Client).ResetCircuitBreaker, args[0], sayBreakerReset, func(w io.Writer, got *v1.CircuitBreakerReset) {
+				return shell.CallAndTell(a, cmd, resetBreaker, args[0], sayBreakerReset, func(w io.Writer, got *v1.CircuitBreakerReset) {
 					state := "was closed"
 					if got.Reset {
 						state = "closed"
@@ -61,6 +61,19 @@ func BreakersCommand(a *shell.App) *cobra.Command {
 		},
 	)
 	return cmd
+}
+
+func resetBreaker(c *client.Client, ctx context.Context, who string) (*v1.CircuitBreakerReset, error) {
+	key, isKey := strings.CutPrefix(who, "key:")
+	if !isKey {
+		return c.ResetCircuitBreaker(ctx, who)
+	}
+
+	id, err := apiKeyID(ctx, c, key)
+	if err != nil {
+		return nil, err
+	}
+	return c.ResetCircuitBreaker(ctx, "key:"+id)
 }
 
 func failureList(by map[string]int) string {

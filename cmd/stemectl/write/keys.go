@@ -103,7 +103,7 @@ func printKeys(w io.Writer, keys []v1.Key) {
 	headings := []any{"ID", "NAME", "ROLE", "STATE", "AGENT", "SUBJECTS", "RATE", "LAST USED"}
 	if shell.OnScreen(w) {
 		headings = append(headings, "QUOTA USED")
-	} else if slices.ContainsFunc(keys, func(k v1.Key) bool { return k.Limited() }) {
+	} else if slices.ContainsFunc(keys, func(k v1.Key) bool { return k.Limited() || k.WriteOnly }) {
 		headings = append(headings, "LIMITS")
 	}
 
@@ -118,14 +118,17 @@ func printKeys(w io.Writer, keys []v1.Key) {
 	}
 
 	for _, k := range keys {
-		if shell.OnScreen(w) && k.Limited() && !k.Revoked {
-			shell.Say(w, "%s", shell.AsSentence(apiKeyText(&k)+" "+auth.DescribeSourceLimits(&k.APIKey)))
+		if shell.OnScreen(w) && (k.Limited() || k.WriteOnly) && !k.Revoked {
+			shell.Say(w, "%s", shell.AsSentence(apiKeyText(&k)+" "+limitsCell(k)))
 		}
 	}
 }
 
 func limitsCell(k v1.Key) string {
-	if !k.Limited() {
+	switch {
+	case k.WriteOnly:
+		return "is write-only and " + auth.DescribeSourceLimits(&k.APIKey)
+	case !k.Limited():
 		return "–"
 	}
 	return auth.DescribeSourceLimits(&k.APIKey)
@@ -167,6 +170,7 @@ type apiKeyFlags struct {
 	rate, quota           uint64
 	sources               []string
 	maxClass              string
+	allowReads            bool
 }
 
 func (f *apiKeyFlags) add(cmd *cobra.Command) {
@@ -177,6 +181,15 @@ func (f *apiKeyFlags) add(cmd *cobra.Command) {
 	cmd.Flags().Uint64Var(&f.rate, "rate", 0, "requests per second across the cluster (default: unlimited)")
 	cmd.Flags().StringArrayVar(&f.sources, "source", nil, "limit a write key to this source, by its name or its whole hash; repeat it for up to 100")
 	cmd.Flags().StringVar(&f.maxClass, "max-class", "", "limit a write key to this source class and weaker ones, such as community")
+	cmd.Flags().BoolVar(&f.allowReads, "allow-reads", false, "let a write key with --source read what all sources say")
+}
+
+// writeOnly is nil unless --allow-reads was given.
+func (f *apiKeyFlags) writeOnly(cmd *cobra.Command) *bool {
+	if !cmd.Flags().Changed("allow-reads") {
+		return nil
+	}
+	return new(!f.allowReads)
 }
 
 func (f *apiKeyFlags) class() (assertion.SourceClass, error) {
@@ -187,9 +200,9 @@ func (f *apiKeyFlags) class() (assertion.SourceClass, error) {
 	return class, nil
 }
 
-// limitsFor adds the limits that were given to a new key. An empty one is refused, so that an unset variable in a
-// script makes no key without limits.
+// limitsFor adds the limits that were given to a new key.
 func (f *apiKeyFlags) limitsFor(cmd *cobra.Command, want *v1.KeyRequest) error {
+	want.WriteOnly = f.writeOnly(cmd)
 	if cmd.Flags().Changed("source") {
 		want.Sources = &f.sources
 	}
@@ -207,6 +220,7 @@ func (f *apiKeyFlags) limitsFor(cmd *cobra.Command, want *v1.KeyRequest) error {
 
 // changeLimits adds the limits that were given to an update. An empty one clears the limit.
 func (f *apiKeyFlags) changeLimits(cmd *cobra.Command, want *v1.KeyUpdate) error {
+	want.WriteOnly = f.writeOnly(cmd)
 	if slices.Equal(f.sources, []string{""}) {
 		want.Sources = &[]string{}
 	} else if cmd.Flags().Changed("source") {
@@ -259,19 +273,24 @@ func createAPIKeyCommand(a *shell.App) *cobra.Command {
 		Long: `Create an API key and print its secret once. Access is role-based (RBAC): --role says what the key
 may do.
 
-A write or read-only key without --agent and --subjects is meant for your own application. Its default
+A key with the role write or read-only, and without --agent and --subjects, is for an application. Its
 quota allows 1,000 writes and 1,000 reads a second. Other keys, and those with --quota 0, get quotas by
 signer, which allow about 900 writes or 2,000 reads an hour. Admin keys have no quota.
 
 A write key may cite any source in any class, unless --source or --max-class limits it. A limited key
 needs a source on its list to cite it where a predicate prefers it, to record editions of it, or to
-replace its description.`,
+replace its description. A key with only the role write and with --source is write-only: it reads
+nothing that other sources say, unless you add --allow-reads.`,
 		Example: `  stemectl keys create --name app --role write
   stemectl keys create --name ingest --role write --subjects Semaglutide
   stemectl keys create --name fda-feed --role write --source "FDA label"
   stemectl keys create --name agents --role write --max-class community
   stemectl keys create --name nightly-job --role write,reviewer`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := shell.RefuseEmpty(cmd, "agent", "source", "max-class", "expires-in"); err != nil {
+				return err
+			}
+
 			expires, err := f.expiresAt()
 			if err != nil {
 				return err
@@ -296,6 +315,10 @@ replace its description.`,
 	cmd.Flags().StringVar(&f.agent, "agent", "", "id of the agent that must sign everything written with the API key")
 	shell.HashFlag(cmd, v1.HashOfAgent, "agent")
 	cmd.Flags().Func("subjects", "restrict the API key to one tenant: the subjects that begin with this `string`", func(prefix string) error {
+		if strings.TrimSuffix(prefix, "*") == "" {
+			return errors.New("the prefix is empty: give one, or leave the flag out for a key for all subjects")
+		}
+
 		// Released versions take the last one, so a script may rely on that.
 		if f.subjects != "" && f.subjects != prefix {
 			cmd.PrintErrf("warning: an API key has only one prefix, so --subjects %q replaces %q; create a key for each\n", prefix, f.subjects)
@@ -347,11 +370,12 @@ func secretTable(w io.Writer, k *v1.KeySecret) {
 func updateAPIKeyCommand(a *shell.App) *cobra.Command {
 	var f apiKeyFlags
 	cmd := &cobra.Command{
-		Use: "update ID", Short: "Change the name, role, expiry, rate, quota or limits of an API key",
+		Use: "update KEY", Short: "Change the name, role, expiry, rate, quota or limits of an API key",
 		Long: `Change the name, role, expiry, rate, quota or limits of an API key.
 
---source replaces the whole list of sources. --source '' and --max-class '' clear those limits.`,
-		Example: `  stemectl keys update 5f2c8e1a9b3d7c40 --role read-only --expires-in 720h
+KEY is its id, or its name if that is unique. --source replaces the whole list of sources. --source ''
+and --max-class '' clear those limits. --allow-reads=false makes a write key write-only.`,
+		Example: `  stemectl keys update ingest --role read-only --expires-in 720h
   stemectl keys update 5f2c8e1a9b3d7c40 --source "FDA label" --source "EMA label" --max-class ''`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			var want v1.KeyUpdate
@@ -382,7 +406,11 @@ func updateAPIKeyCommand(a *shell.App) *cobra.Command {
 				return err
 			}
 			return shell.FetchAndTell(a, cmd, func(ctx context.Context, c *client.Client) (*v1.KeyResponse, error) {
-				return c.UpdateAPIKey(ctx, args[0], want)
+				id, err := apiKeyID(ctx, c, args[0])
+				if err != nil {
+					return nil, err
+				}
+				return c.UpdateAPIKey(ctx, id, want)
 			}, func(w io.Writer, k *v1.KeyResponse) { sayUpdatedAPIKey(w, k, want) }, keyTable)
 		},
 	}
@@ -396,8 +424,8 @@ func rotateAPIKeyCommand(a *shell.App) *cobra.Command {
 	var overlap time.Duration
 	var saveTo string
 	cmd := &cobra.Command{
-		Use: "rotate ID", Short: "Give an API key a new secret and print it once",
-		Example: "  stemectl keys rotate 5f2c8e1a9b3d7c40 --overlap 10m",
+		Use: "rotate KEY", Short: "Give an API key a new secret and print it once",
+		Example: "  stemectl keys rotate ingest --overlap 10m",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if overlap < 0 {
 				return shell.Usage(fmt.Errorf("--overlap %v is negative", overlap))
@@ -410,7 +438,12 @@ func rotateAPIKeyCommand(a *shell.App) *cobra.Command {
 				}
 			}
 			err = shell.FetchAndTell(a, cmd, func(ctx context.Context, c *client.Client) (*v1.KeySecret, error) {
-				key, err := c.RotateAPIKey(ctx, args[0], uint64(overlap/time.Second))
+				id, err := apiKeyID(ctx, c, args[0])
+				if err != nil {
+					return nil, err
+				}
+
+				key, err := c.RotateAPIKey(ctx, id, uint64(overlap/time.Second))
 				if err == nil && file != nil {
 					file.APIKey = key.Secret
 					saveErr = atomicfile.WriteOutputBytes(ctx, saveTo, atomicfile.Write, file.Bytes()) // the secret is printed either way
@@ -430,10 +463,16 @@ func rotateAPIKeyCommand(a *shell.App) *cobra.Command {
 
 func revokeAPIKeyCommand(a *shell.App) *cobra.Command {
 	return &cobra.Command{
-		Use: "revoke ID", Short: "Revoke an API key permanently",
+		Use: "revoke KEY", Short: "Revoke an API key permanently",
 		Example: "  stemectl keys revoke 5f2c8e1a9b3d7c40",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return shell.CallAndTell(a, cmd, (*client.Client).RevokeAPIKey, args[0], sayRevokedAPIKey, keyTable)
+			return shell.FetchAndTell(a, cmd, func(ctx context.Context, c *client.Client) (*v1.KeyResponse, error) {
+				id, err := apiKeyID(ctx, c, args[0])
+				if err != nil {
+					return nil, err
+				}
+				return c.RevokeAPIKey(ctx, id)
+			}, sayRevokedAPIKey, keyTable)
 		},
 	}
 }

@@ -58,6 +58,13 @@ func sayLimits(w io.Writer, k v1.Key) {
 	case k.Role == assertion.RoleWrite:
 		shell.Say(w, "It %s. To limit that, use --source or --max-class.", cites)
 	}
+
+	switch {
+	case k.WriteOnly:
+		shell.Say(w, "It is write-only, so it reads nothing that other sources say. To change that, use --allow-reads.")
+	case k.Sources != nil:
+		shell.Say(w, "It can read what other sources say.")
+	}
 }
 
 func sayQuota(w io.Writer, k v1.Key) {
@@ -86,7 +93,7 @@ func sayUpdatedAPIKey(w io.Writer, k *v1.KeyResponse, want v1.KeyUpdate) {
 	} else {
 		shell.Say(w, "Updated %s. %s", apiKeyText(&k.Key), rightsText(&k.Key))
 	}
-	if k.Limited() || want.Sources != nil || want.MaxClass != nil {
+	if k.Limited() || want.Sources != nil || want.MaxClass != nil || want.WriteOnly != nil {
 		sayLimits(w, k.Key)
 	}
 	sayQuota(w, k.Key)

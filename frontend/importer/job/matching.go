@@ -28,6 +28,9 @@ func (j *Job) readMatch(s *spec) (err error) {
 
 // match matches the records, if the job says so. It returns the cluster's aliases as they are after that.
 func (l *load) match(ctx context.Context) (stored []v1.Alias, err error) {
+	if l.matching == nil && l.rights != nil && l.rights.WriteOnly { // such a key can neither read aliases nor set them
+		return nil, nil
+	}
 	if l.matching == nil {
 		return importer.ReadAliases(ctx, l.node)
 	}

@@ -26,11 +26,17 @@ func Undo(ctx context.Context, node *client.Client, id assertion.Hash, keys *cli
 	if err == nil {
 		err = repair(ctx, node)
 	}
-	if err != nil {
+	if err != nil && !isWriteOnly(ctx, node) {
 		undone.Begun = true
 		return undone, fmt.Errorf("the import is undone, but rows may not fit the answers on pairs until you undo it again with stemectl: %w", err)
 	}
 	return undone, nil
+}
+
+// isWriteOnly reports whether the client's API key can read no rows. Such a key sets no aliases, so its imports have made none.
+func isWriteOnly(ctx context.Context, node *client.Client) bool {
+	rights, err := importer.ReadRights(ctx, node)
+	return err == nil && rights != nil && rights.WriteOnly
 }
 
 // reopenOnReusedIDs withdraws and counts the answers on the things to which an undone load had given the ids of others,
