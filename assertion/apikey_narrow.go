@@ -17,7 +17,9 @@ func (k *APIKey) NarrowedTo(other *APIKey) APIKey {
 	}
 
 	n.Role = k.Role.commonWith(other.Role)
-	if n.Role == 0 || !n.narrowPrefix(other.SubjectPrefix) || !n.narrowAgent(other.AgentID) || !n.narrowLimits(other) {
+	n.WriteOnly = k.WriteOnly || other.WriteOnly
+	hasRights := n.Role != 0 && (!n.WriteOnly || n.Role == RoleWrite)
+	if !hasRights || !n.narrowPrefix(other.SubjectPrefix) || !n.narrowAgent(other.AgentID) || !n.narrowLimits(other) {
 		revoked := *k
 		revoked.Revoked = true
 		return revoked

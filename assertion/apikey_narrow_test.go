@@ -20,6 +20,8 @@ func TestANarrowedKeyHasWhatBothStatesAllow(t *testing.T) {
 		"other sources":   {APIKey{Role: w, Sources: sources("x")}, APIKey{Role: w, Sources: sources("z")}, APIKey{Role: w, Sources: sources("x"), Revoked: true}},
 		"a weaker class":  {APIKey{Role: w, MaxClass: new(Regulatory)}, APIKey{Role: w, MaxClass: new(Observational)}, APIKey{Role: w, MaxClass: new(Observational)}},
 		"a bound agent":   {APIKey{Role: w}, APIKey{Role: w, AgentID: &AgentID{1}}, APIKey{Role: w, AgentID: &AgentID{1}}},
+		"no more reading": {APIKey{Role: RoleAdmin}, APIKey{Role: w, WriteOnly: true}, APIKey{Role: w, WriteOnly: true}},
+		"only reading":    {APIKey{Role: w, WriteOnly: true}, APIKey{Role: RoleReadOnly}, APIKey{Role: w, WriteOnly: true, Revoked: true}},
 		"bounds":          {APIKey{Role: w, RatePerSecond: 5, QuotaPerHour: 9}, APIKey{Role: w, ExpiresAt: 7, QuotaPerHour: 3}, APIKey{Role: w, ExpiresAt: 7, RatePerSecond: 5, QuotaPerHour: 3}},
 		"revoked":         {APIKey{Role: w, Name: "a"}, APIKey{Role: w, Name: "b", Secret: Hash{1}, Revoked: true}, APIKey{Role: w, Name: "a", Revoked: true}},
 	} {
