@@ -18,7 +18,7 @@ func TestAWriteOnlyKeyIsRefusedEveryReadThatItsWritesDoNotNeed(t *testing.T) {
 	supplier := "X-API-Key: " + f.newKey(v1.KeyRequest{Role: assertion.RoleWrite, Sources: &[]string{"mill"}}).Secret
 	feed := "X-API-Key: " + f.newKey(v1.KeyRequest{Role: assertion.RoleWrite, Sources: &[]string{"mill"}, WriteOnly: new(false)}).Secret
 	needed := []string{
-		"/v1/assert/prepare", "/v1/texts/prepare", "/v1/forget/prepare", "/v1/lenses", "/v1/admission/status", "/v1/signing-keys", "/v1/spellings",
+		"/v1/assert/prepare", "/v1/texts/prepare", "/v1/forget/prepare", "/v1/correct/prepare", "/v1/lenses", "/v1/admission/status", "/v1/signing-keys", "/v1/spellings",
 		"/v1/assertions/{hash}", "/v1/hashes/{prefix}", "/v1/imports", "/v1/imports/{hash}", "/v1/imports/{hash}/records",
 	}
 
@@ -47,6 +47,8 @@ func TestAWriteOnlyKeyIsShownNoValueOfAnotherSource(t *testing.T) {
 		return a
 	}
 	rival, own := price("bakery", "a secret"), price("mill", "two coins")
+	right := price("mill", "three coins")
+	right.Signatures = []assertion.Signature{}
 	agent := `"agent_id":"` + rival.Signatures[0].AgentID.String() + `"`
 	f.record(rival)
 	f.record(&assertion.Predicate{Name: "price", Type: assertion.TypeNumber})
@@ -67,6 +69,8 @@ func TestAWriteOnlyKeyIsShownNoValueOfAnotherSource(t *testing.T) {
 		{"GET", "/v1/sources/" + own.SourceHash.String(), "", 200, ""},
 		{"GET", "/v1/sources/" + rival.SourceHash.String(), "", 403, ""},
 		{"GET", "/v1/predicates?name=price", "", 200, "two coins"},
+		{"POST", "/v1/correct/prepare", `{"claims":[` + text(t, right) + `],` + agent + `}`, 200, "two coins"},
+		{"POST", "/v1/correct/prepare", `{"claims":[` + text(t, right) + `],"corrects":["` + rival.ContentHash().String() + `"],` + agent + `}`, 200, ""},
 		{"POST", "/v1/forget/prepare", `{"subject":"Flour","predicate":"price","records":true,` + agent + `}`, 200, "two coins"},
 		{"POST", "/v1/forget/prepare", `{"text":"` + assertion.TextID(rival.SourceHash) + `","records":true,` + agent + `}`, 403, ""},
 		{"POST", "/v1/texts/prepare", `{"messages":[{"text":"Hello."}],"source":"bakery",` + agent + `}`, 403, ""},

@@ -99,13 +99,13 @@ func (p *planner) isDated() bool {
 	return p.given().Timestamp+assertion.MaxFutureSeconds < p.At
 }
 
-// find returns a claim, or nil if it is unknown, erased or outside the scope.
+// find returns a claim, or nil if it is unknown, erased or not for the reader to see.
 func (p *planner) find(hash assertion.Hash) (*assertion.Claim, error) {
 	c, err := p.View.Get(hash)
 	if errors.Is(err, cluster.ErrNotFound) || errors.Is(err, cluster.ErrErased) {
 		return nil, nil
 	}
-	if err != nil || !p.Sees(c.Subject) {
+	if err != nil || !p.Sees(c.Subject) || !p.ShowsClaim(&c.Assertion) {
 		return nil, err
 	}
 	return c, nil
@@ -160,7 +160,7 @@ func (p *planner) readOwn() error {
 func (p *planner) take(c *assertion.Claim) {
 	// An administrator names the key that has signed one claim, and means its successors too.
 	inLine := p.Overrule && c.Keys.Voice(c.Signatures[0].AgentID) == c.Keys.Voice(p.AgentID)
-	if !inLine && !c.Owner(p.AgentID) {
+	if !inLine && !c.Owner(p.AgentID) || !p.ShowsClaim(&c.Assertion) {
 		return
 	}
 
