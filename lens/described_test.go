@@ -2,6 +2,7 @@ package lens_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -70,6 +71,34 @@ func TestMarksBooleansAndCountsFromVersion7On(t *testing.T) {
 			rules.Version = version
 			if got := ruled(rules, judged(t, "skeptic", story(t, c.claims), rules).Judgement); got != want {
 				t.Errorf("%s {%s} by version %d: %q, want %q", c.claims, c.fields, version, got, want)
+			}
+		}
+	}
+}
+
+func TestTimesAndTheirDaysFromVersion8On(t *testing.T) {
+	rules := described(t, `"type":"date"`)
+	for _, c := range []struct {
+		one, other        string
+		today, inVersion7 bool
+	}{
+		{"2024-06-30T21:00:00-07:00", "2024-06-30", true, false},
+		{"2024-06-30T21:00:00-07:00", "2024-06", true, false},
+		{"2024-06-30T21:00:00-07:00", "2024-07-01", false, true},
+		{"2024-06-30T21:00:00-07:00", "2024-07-01T04:00:00Z", true, true},
+		{"2024-06-30 21:00:00-07", "2024-07-01 04:00 UTC", true, false},
+		{"2024-07-01T00:00:00+02:00", "2024-06-30T22:00:00Z", true, false},
+		{"2024-07-01T00:00:00Z", "2024-06-30T20:00:00-04:00", true, true},
+		{"2024-07-01T00:00:00+02:00", "2024-07-01", true, true},
+		{"2024-07-01T09:00:00+02:00", "2024-07-01T09:00:00Z", false, false},
+	} {
+		for version, want := range map[int]bool{lens.RulesV8: c.today, lens.RulesV7: c.inVersion7} {
+			rules.Version = version
+			for _, claims := range []string{"a: " + c.one + "|b: " + c.other, "a: " + c.other + "|b: " + c.one} {
+				got := ruled(rules, judged(t, "skeptic", story(t, claims), rules).Judgement)
+				if strings.HasSuffix(got, "tied") == want {
+					t.Errorf("%s by version %d: %q, but agreement should be %t", claims, version, got, want)
+				}
 			}
 		}
 	}

@@ -82,6 +82,12 @@ func (r *relations) read(v assertion.ObjectValue) measure.Reading {
 	return reading
 }
 
+// readWithin reads a value for comparing it with one that may contain it, as a day does a time.
+func (r *relations) readWithin(outer, v assertion.ObjectValue) measure.Reading {
+	ofOuter, reading := r.read(outer), r.read(v)
+	return r.reader.Within(outer, v, ofOuter, reading)
+}
+
 // plainNumbers saves reading the values of the commonest questions.
 func plainNumbers(a, b assertion.ObjectValue) bool {
 	return a.Kind() == assertion.KindNumber && b.Kind() == assertion.KindNumber
@@ -98,12 +104,12 @@ func (r *relations) exclude(a, b assertion.ObjectValue) bool {
 	if rules := r.rules(); rules.IsUnknown(a) || rules.IsUnknown(b) {
 		return false
 	}
-	return r.many || !r.read(a).Overlaps(r.read(b))
+	return r.many || !r.readWithin(b, a).Overlaps(r.readWithin(a, b))
 }
 
 // contains reports whether inner is a more precise form of outer, as a number in a range is.
 func (r *relations) contains(outer, inner assertion.ObjectValue) bool {
-	return outer != inner && !plainNumbers(outer, inner) && r.read(outer).Contains(r.read(inner))
+	return outer != inner && !plainNumbers(outer, inner) && r.read(outer).Contains(r.readWithin(outer, inner))
 }
 
 // isRange reports whether a value can have others inside it.

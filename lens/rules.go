@@ -161,6 +161,8 @@ func (r *Rules) reader(version int) *measure.Reader {
 		return measure.NewVersion5Reader(r.Description)
 	case version < RulesV7:
 		return measure.NewVersion6Reader(r.Description)
+	case version < RulesV8:
+		return measure.NewVersion9Reader(r.Description)
 	}
 	return measure.NewReader(r.Description)
 }

@@ -154,8 +154,11 @@ func (r *Reader) mixesUnits(values []assertion.ObjectValue) bool {
 	return false
 }
 
-// Reach returns an interval that holds a reading and all its rounded conversions.
+// Reach returns an interval that holds a reading and all its rounded conversions, or the times of a date.
 func (r *Reader) Reach(of Reading) (low, high float64) {
+	if of.Type == assertion.TypeDate && of.Low != of.High { // the times that are written with it may be in any zone
+		return of.Low - daySeconds, of.High + daySeconds
+	}
 	if of.Type != assertion.TypeNumber || of.Low != of.High || of.Unit == "" && !r.hasUnit {
 		return of.Low, of.High
 	}

@@ -45,7 +45,8 @@
 //     and ~ are passed over.
 //   - Dates are those of ISO 8601 and RFC 3339, 5 March 2024, March 5, 2024, and
 //     05/03/2024 where the description has date_order or one of the two is above 12.
-//     A year or month is the range of its days, and a day that of its times, in UTC.
+//     A year or month is the range of its days, and a day that of its times.
+//     A time is an instant, but lies in the day that is written (Reader.Within).
 //     A time at midnight is its day. Years keep their sign (-1200 or 1200 BC), 1880s is
 //     a decade, and Wikidata's +1883-00-00T00:00:00Z is a year.
 //   - Booleans may be true and false, yes and no, their first letters, or 1 and 0, in any letter case.
@@ -61,6 +62,6 @@
 //
 // The package is pure, and no text makes it panic or take long: one of more than
 // 128 bytes is no number and no date. A change of what a value reads as changes
-// answers, so it is a new version of the rules that receipts name. NewVersion6Reader, NewVersion5Reader, NewFormerReader,
-// NewLiteralReader and NewLegacyReader keep the readings of the versions 0.6 down to 0.2.
+// answers, so it is a new version of the rules that receipts name. NewVersion9Reader, NewVersion6Reader, NewVersion5Reader,
+// NewFormerReader, NewLiteralReader and NewLegacyReader keep the readings of the versions 0.9 down to 0.2.
 package measure

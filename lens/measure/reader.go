@@ -94,6 +94,8 @@ type Reader struct {
 	keepsPhrases bool
 	// asInVersion6 and asInVersion5 select the rules of the versions 0.6 and 0.5, on which all older ones build.
 	asInVersion6, asInVersion5 bool
+	// asInVersion9 selects the rules of the versions 0.7 to 0.9, on which those build in turn.
+	asInVersion9 bool
 }
 
 // NewReader returns the reader of a predicate's values. The description may be nil or a
@@ -113,10 +115,18 @@ func NewReader(p *assertion.Predicate) *Reader {
 	return r
 }
 
+// NewVersion9Reader returns a reader with the rules of the versions 0.7 to 0.9, which their receipts need. It does
+// not read offsets such as +01 and UTC, and a time lies in the day that it has in UTC.
+func NewVersion9Reader(p *assertion.Predicate) *Reader {
+	r := NewReader(p)
+	r.asInVersion9 = true
+	return r
+}
+
 // NewVersion6Reader returns a reader with the rules of version 0.6, which its receipts need. It reads a dash, NULL,
 // Y and "7,500 employees" as texts.
 func NewVersion6Reader(p *assertion.Predicate) *Reader {
-	r := NewReader(p)
+	r := NewVersion9Reader(p)
 	r.asInVersion6 = true
 	return r
 }
@@ -241,7 +251,7 @@ func (p *parser) value(v assertion.ObjectValue) Reading {
 		if p.legacy {
 			out.Low, out.High, ok = readDate(tidy(s), p.dateOrder)
 		} else {
-			out.Low, out.High, ok = readAnyDate(p.unhedged(tidy(s)), p.dateOrder)
+			out.Low, out.High, ok = readAnyDate(p.inRFC3339(p.unhedged(tidy(s))), p.dateOrder)
 		}
 	case assertion.TypeBoolean:
 		out.Text, ok = p.readBoolean(v)
@@ -254,7 +264,7 @@ func (p *parser) value(v assertion.ObjectValue) Reading {
 			return Reading{Text: foldText(s)}
 		}
 		tidied := p.unhedged(tidy(s))
-		if low, high, ok := readCompleteDate(tidied, p.dateOrder); ok {
+		if low, high, ok := readCompleteDate(p.inRFC3339(tidied), p.dateOrder); ok {
 			return Reading{Type: assertion.TypeDate, Low: low, High: high}
 		}
 		out, ok = p.read(tidied)

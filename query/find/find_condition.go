@@ -257,7 +257,7 @@ func (c *Condition) accepts(value assertion.ObjectValue) bool {
 
 func (c *Condition) equal(value assertion.ObjectValue) bool {
 	reading := c.values.Read(value)
-	if slices.Contains(c.equals, reading) || c.equals[0].Contains(reading) {
+	if slices.Contains(c.equals, reading) || c.equals[0].Contains(c.onOperandsClock(c.values, value, reading)) {
 		return true
 	}
 	if c.Predicate == "" { // the operand is the name of an entity
@@ -276,11 +276,19 @@ func (c *Condition) equal(value assertion.ObjectValue) bool {
 	return isBoolean && booleanReader.Read(value) == booleanReader.Read(assertion.Text(c.operand))
 }
 
+// onOperandsClock gives a time the day that is written, unless the operand has a time of day too.
+func (c *Condition) onOperandsClock(reader *measure.Reader, value assertion.ObjectValue, reading measure.Reading) measure.Reading {
+	if strings.Contains(c.operand, ":") {
+		return reading
+	}
+	return reader.OnItsClock(value, reading)
+}
+
 // compare tests a value by an ordering operator. A range must meet it as a whole. ok is
 // false if value and operand share no scale.
 func (c *Condition) compare(value assertion.ObjectValue) (inOrder, ok bool) {
 	for _, bound := range c.bounds {
-		reading := bound.scale.Read(value)
+		reading := c.onOperandsClock(bound.scale, value, bound.scale.Read(value))
 		if !reading.Comparable(bound.Reading) {
 			continue
 		}

@@ -134,6 +134,10 @@ func (c *Condition) valueQuery(prefix string) search.ValueQuery {
 		}
 	}
 	for _, bound := range c.bounds {
+		if bound.Type == assertion.TypeDate {
+			bound.Low, bound.High = c.values.Reach(bound.Reading)
+		}
+
 		switch {
 		case bound.scale == dateReader: // the index orders dates only if they are described
 		case c.isEquality():

@@ -86,7 +86,7 @@ func (c *tableColumn) convert(v lens.Value, plain any) (_ any, fits bool) {
 	case read.Type == assertion.TypeNumber && read.Low == read.High:
 		return read.Low, true
 	case read.Type == assertion.TypeDate && read.High-read.Low < 24*60*60:
-		if day := time.Unix(int64(read.Low), 0).UTC(); day.Year() >= 1 && day.Year() <= 9999 {
+		if day := time.Unix(int64(c.values.OnItsClock(v.Object, read).Low), 0).UTC(); day.Year() >= 1 && day.Year() <= 9999 {
 			return day.Format(time.DateOnly), read.Low < read.High // a time of day is lost
 		}
 	}

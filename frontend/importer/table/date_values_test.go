@@ -6,6 +6,9 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens/measure"
 )
 
 func TestDatesInISOForm(t *testing.T) {
@@ -68,4 +71,24 @@ func TestAColumnIsReadInTheOrderThatItProves(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestAValueMayHaveEveryOffsetThatATimestampMayHave(t *testing.T) {
+	dates := &assertion.Predicate{Type: assertion.TypeDate}
+	for _, offset := range []string{
+		"Z", "z", " UTC", " gmt", "+00", "-05", "+5", "+0530", "+05:30", " +0100", " -03:30", " GMT+2", " UTC-04:00", " +0000 UTC", " +0100 CET",
+		" GMT+0100 (Central European Time)", "+01:00[Europe/Berlin]", "Z[UTC]",
+	} {
+		for _, clock := range []string{"T14:30:05", " 14:30:05.123456", " 14:30:05,5", " 9:30"} {
+			text := "2024-03-09" + clock + offset
+			moment, err := ParseTime(text, "", time.UTC)
+			if err != nil {
+				continue
+			}
+			got := measure.NewReader(dates).Read(assertion.Text(text))
+			same(t, text, got, measure.Reading{Type: assertion.TypeDate, Low: float64(moment.Unix()), High: float64(moment.Unix())})
+		}
+	}
+	same(t, "a zone's name alone", measure.NewReader(dates).Fits(assertion.Text("2024-03-09 14:30:05 CST")), false)
+	same(t, "the rules of 0.9", measure.NewVersion9Reader(dates).Fits(assertion.Text("2024-03-09 14:30:05+01")), false)
 }
