@@ -15,12 +15,17 @@ import (
 	"os"
 	"os/signal"
 	"syscall"
+	"time"
 
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 )
 
+// echoOfSignal is how long a signal counts as the same one. Wrappers such as timeout send it twice.
+const echoOfSignal = time.Second
+
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	context.AfterFunc(ctx, func() { time.AfterFunc(echoOfSignal, stop) }) // a further signal then ends the program at once
 	root, a := newRoot()
 	err := grammar.Run(ctx, root, os.Args[1:])
 	stop()

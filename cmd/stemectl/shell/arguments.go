@@ -1,11 +1,15 @@
 package shell
 
 import (
+	"context"
 	"errors"
 	"io"
 	"os"
+	"time"
 
 	"github.com/spf13/cobra"
+
+	"github.com/stemedb/stemedb/internal/cli"
 )
 
 // Required marks a wrong combination of flags.
@@ -28,7 +32,18 @@ func ReadInput(cmd *cobra.Command, path string, most int64) ([]byte, error) {
 
 func OpenInput(cmd *cobra.Command, path string) (io.ReadCloser, error) {
 	if path == "-" {
-		return io.NopCloser(cmd.InOrStdin()), nil
+		return io.NopCloser(Stdin(cmd)), nil
 	}
-	return os.Open(path)
+
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	context.AfterFunc(cmd.Context(), func() { _ = file.SetReadDeadline(time.Now()) }) // only a pipe has one, and needs one
+	return file, nil
+}
+
+// Stdin is the command's standard input. Ctrl-C and SIGTERM end a wait for it.
+func Stdin(cmd *cobra.Command) io.Reader {
+	return cli.Interruptible(cmd.Context(), cmd.InOrStdin())
 }

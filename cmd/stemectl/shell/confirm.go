@@ -13,7 +13,7 @@ import (
 // Confirm asks a question before something that cannot be undone, and reports whether the answer is yes.
 func Confirm(cmd *cobra.Command, question string) (bool, error) {
 	fmt.Fprint(cmd.ErrOrStderr(), question+" Type yes: ")
-	answer, err := bufio.NewReader(cmd.InOrStdin()).ReadString('\n')
+	answer, err := bufio.NewReader(Stdin(cmd)).ReadString('\n')
 	if err != nil && !errors.Is(err, io.EOF) {
 		return false, err
 	}

@@ -40,19 +40,9 @@ func NeedReason(cmd *cobra.Command, reason *string, missing string) (err error) 
 // Prompt asks on the terminal, which hands over one line at a time. The answer is empty if the input ends.
 func Prompt(cmd *cobra.Command, question string) (string, error) {
 	fmt.Fprint(cmd.ErrOrStderr(), question+" ")
-	answer := make(chan string, 1)
-	go func() { // a read cannot be cancelled, so this one may end only with the process
-		line, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n')
-		answer <- line
-	}()
-	select {
-	case line := <-answer:
-		if !strings.HasSuffix(line, "\n") { // the input has ended, so no echo has ended the line
-			fmt.Fprintln(cmd.ErrOrStderr())
-		}
-		return strings.TrimSpace(line), nil
-	case <-cmd.Context().Done():
+	line, err := bufio.NewReader(Stdin(cmd)).ReadString('\n')
+	if err != nil { // so no echo has ended the line
 		fmt.Fprintln(cmd.ErrOrStderr())
-		return "", cmd.Context().Err()
 	}
+	return strings.TrimSpace(line), cmd.Context().Err()
 }
