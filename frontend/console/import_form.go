@@ -58,6 +58,8 @@ type importRecipe struct {
 	Skip        []mapping.Condition      `yaml:"skip,omitempty"`
 	NullPattern string                   `yaml:"null_pattern,omitempty"`
 	Columns     map[string]columnRecipe  `yaml:"columns,omitempty"`
+
+	importChoices `yaml:",inline"`
 }
 
 type columnRecipe struct {
@@ -66,6 +68,7 @@ type columnRecipe struct {
 	Ordered *bool  `yaml:"ordered,omitempty"`
 
 	DateFormat table.DateFormat `yaml:"date_format,omitempty"`
+	ShortYears table.ShortYears `yaml:"short_years,omitempty"`
 }
 
 const skipColumn = "skip"
@@ -93,6 +96,7 @@ var consentLabels = map[compare.Consent]string{
 	compare.AllowRemovals: "Allow removals: the file is complete",
 	compare.AllowEarlier:  "Allow an earlier date: this file replaces the current edition",
 	compare.AllowCutOff:   "Allow a short last line: the file is complete",
+	compare.Prune:         "Prune: retract the sources that the file lacks",
 }
 
 // Consent is the box that gives a consent.
@@ -138,11 +142,12 @@ func (f *importForm) fileOptions() (table.Options, error) {
 	if headerErr != nil || lastErr != nil {
 		return table.Options{}, errors.New("the header row and the last row must be line numbers")
 	}
+	answered, err := f.withAnswers(mapping.Mapping{})
 	return table.Options{
 		Format: table.Format(f.Get("format")), Rows: strings.TrimSpace(f.Get("rows")),
-		Sheet: f.Get("sheet"), Encoding: f.Get("encoding"), Separator: f.Get("separator"), Quotes: f.Get("quotes"),
+		Sheet: cmp.Or(f.Get("sheet"), answered.File.Sheet), Encoding: f.Get("encoding"), Separator: f.Get("separator"), Quotes: f.Get("quotes"),
 		Unescape: f.Get("unescape") != "", HeaderRow: header, LastRow: last, ColumnNames: f.list("column_names"),
-	}, nil
+	}, err
 }
 
 func (f *importForm) recipe() (r importRecipe, _ error) {
@@ -265,6 +270,8 @@ func (f *importForm) mapping(file table.Options) (mapping.Mapping, error) {
 		Columns: map[string]mapping.ColumnOptions{}, File: file,
 		Fields: map[string]mapping.Field{}, Skip: recipe.Skip, NullPattern: recipe.NullPattern, MaxFieldBytes: maxFieldBytes,
 	}
+	m.Guessed = true // the controls begin as a guess, and need not be touched
+	recipe.applyTo(&m)
 	maps.Copy(m.Fields, recipe.Fields)
 	if part := f.Get("subject_part"); part != "" && m.SubjectColumn != "" {
 		joined := m.SubjectColumn + " and " + part
@@ -276,7 +283,7 @@ func (f *importForm) mapping(file table.Options) (mapping.Mapping, error) {
 			m.Columns[column] = mapping.ColumnOptions{
 				ObjectType: kind, DecimalMark: f.Get("decimal:" + column), Missing: f.list("missing:" + column),
 				Split: recipe.Columns[column].Split, Scale: recipe.Columns[column].Scale, Ordered: recipe.Columns[column].Ordered,
-				DateFormat: recipe.Columns[column].DateFormat,
+				DateFormat: recipe.Columns[column].DateFormat, ShortYears: recipe.Columns[column].ShortYears,
 			}
 		}
 	}
@@ -295,12 +302,13 @@ func (f *importForm) mapping(file table.Options) (mapping.Mapping, error) {
 	case m.PredicateColumn != "":
 		m.ObjectColumn, m.ValueColumns = m.ValueColumns[0], nil
 	}
-	return m, nil
+	return f.withAnswers(m)
 }
 
 // controlsByFlag are the labels of the controls that stand for the flags of stemectl import.
 var controlsByFlag = map[string]string{
 	"--allow-removals": "Allow removals", "--allow-earlier": "Allow an earlier date", "--allow-cut-off": "Allow a short last line",
+	"--prune": "Prune", "--keep-absent-sources": "Let the sources keep their claims", "--skip": "Computed columns and rows to skip",
 	"--take-over": "Take over", "--timestamp": "Date of all rows", "--rows": "Path to the rows",
 	"--rows-as-list": "Rows as list", "--format": "Format", "--encoding": "Encoding", "--separator": "Separator", "--quotes": "Quotes",
 	"--unescape": "Unescape", "--header-row": "Header row", "--last-row": "Last row", "--column-names": "Column names",

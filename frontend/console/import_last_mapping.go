@@ -151,7 +151,10 @@ func (f *importForm) withOverrides(m mapping.Mapping) (mapping.Mapping, error) {
 	if len(m.Fields) > maxFields {
 		return m, errors.New("the stored mapping has too many computed columns for this page: use stemectl import")
 	}
-	return m, err
+	if err != nil {
+		return m, err
+	}
+	return f.withAnswers(m)
 }
 
 // fillFileOptions sets the controls that say how a file is read from a stored mapping.
@@ -180,6 +183,7 @@ func (f *importForm) fillFileOptions(m *mapping.Mapping) {
 // every column that gave no values, and notes what the controls cannot express.
 func (f *importForm) fillColumns(m mapping.Mapping, t *table.Table) error {
 	recipe := importRecipe{Fields: m.Fields, Skip: m.Skip, NullPattern: m.NullPattern, Columns: map[string]columnRecipe{}}
+	recipe.importChoices = importChoices{Keep: m.Keep, KeepLast: m.KeepLast, KeepAbsentSources: m.KeepAbsentSources, ShortYears: m.ShortYears}
 	var lost []string
 	inForm := func(name string) string {
 		if _, computed := m.Fields[name]; computed || name == "" {
@@ -211,7 +215,7 @@ func (f *importForm) fillColumns(m mapping.Mapping, t *table.Table) error {
 		f.Set("type:"+column, cmp.Or(o.ObjectType, "auto"))
 		f.Set("decimal:"+column, strings.NewReplacer(".", "point", ",", "comma").Replace(o.DecimalMark))
 		f.Set("missing:"+column, strings.Join(o.Missing, ", "))
-		if extra := (columnRecipe{Split: o.Split, Scale: o.Scale, Ordered: o.Ordered, DateFormat: o.DateFormat}); extra != (columnRecipe{}) {
+		if extra := (columnRecipe{Split: o.Split, Scale: o.Scale, Ordered: o.Ordered, DateFormat: o.DateFormat, ShortYears: o.ShortYears}); extra != (columnRecipe{}) {
 			recipe.Columns[column] = extra
 		}
 	}

@@ -30,6 +30,8 @@ const (
 	maxImportClaims   = 100_000
 	maxClaimBytes     = 2 * maxUnpackedBytes
 	maxComparedClaims = 3 * maxImportClaims
+	// maxEarlierTimes bounds the dates under which the browser has seen a file.
+	maxEarlierTimes = 20
 	// maxDecodedValues bounds the JSON within an upload, each value of which can take hundreds of bytes.
 	maxDecodedValues = 200_000
 	// maxFieldsBytes leaves space beside the file for the form, with the signatures of all claims.
@@ -41,6 +43,8 @@ type importView struct {
 	Form    *importForm
 	Plan    *mapping.Plan
 	Problem string
+	// Ways are those on from a Problem that is an ambiguity.
+	Ways    []table.Way
 	Overlap *advice.Overlap
 	// Earlier is the latest import of the table's first sources, if there is one.
 	Earlier *v1.Import
@@ -89,6 +93,8 @@ func (c *Console) readUpload(isPreview bool, respond func(*visit, importView) (*
 		}
 		if errors.Is(err, context.DeadlineExceeded) {
 			view.Problem = "Reading the file takes too long here: use stemectl import."
+		} else if doubt, ok := errors.AsType[*table.Ambiguity](err); ok {
+			view.Problem, view.Ways = sentence(doubt.Problem), doubt.Ways
 		} else if err != nil {
 			view.Problem = err.Error()
 		}
@@ -146,6 +152,11 @@ func (v *visit) planImport(file *table.File, name string, form *importForm, isPr
 	in := &mapping.Input{File: file, Path: name}
 	if seconds, err := strconv.ParseInt(form.Get("modified"), 10, 64); err == nil {
 		in.Modified = time.Unix(seconds, 0)
+	}
+	for _, field := range first(maxEarlierTimes, strings.Fields(form.Get("modified_before"))) {
+		if seconds, err := strconv.ParseUint(field, 10, 64); err == nil {
+			in.EarlierTimes = append(in.EarlierTimes, seconds)
+		}
 	}
 	if form.Get("edition") != "" && !v.Leaderless {
 		in.Basis = &basis.ClusterLookup{Node: v.api}
@@ -218,6 +229,10 @@ func (v *visit) openUpload(file *table.File, form *importForm) (*table.Table, ta
 	}
 	t, err := table.Open(v.ctx, file, options, nil)
 	if err != nil {
+		return nil, options, err
+	}
+
+	if err := t.CheckSheets(); err != nil {
 		return nil, options, err
 	}
 

@@ -33,6 +33,8 @@ type Edition struct {
 	adopter *adopter
 	// state is that of the cluster before the comparison.
 	state *v1.ImportsResponse
+	// absent are the sources of Report.AbsentSources.
+	absent []v1.ImportSource
 }
 
 // EditionReport says how a file differs from what its sources stated before.
@@ -82,6 +84,10 @@ func runEdition(ctx context.Context, plan *mapping.Plan, t *Transaction, to Send
 		return Summary{}, err
 	}
 	summary, err := t.stage(ctx, e, to, o)
+	if err == nil && len(e.absent) > 0 {
+		summary.Import = &t.ID
+		err = t.Prune(ctx, e.absent)
+	}
 	if err != nil {
 		abandoned := t.Abandon(ctx, err)
 		if errors.Is(err, ErrQuota) { // which says by itself that nothing was stored
@@ -93,7 +99,7 @@ func runEdition(ctx context.Context, plan *mapping.Plan, t *Transaction, to Send
 	if err := t.Publish(ctx); err != nil {
 		return summary, err
 	}
-	if e.Report.Editions == 0 || e.Report.First || t.keys.signsRemotely() {
+	if summary.Import == nil || e.Report.First || t.keys.signsRemotely() {
 		return summary, nil
 	}
 	if summary.Edition.Answers, err = t.ChangedAnswers(ctx); err != nil {
@@ -133,6 +139,9 @@ func (t *Transaction) Compare(ctx context.Context, plan *mapping.Plan, o Options
 	e.Report.KeptSettings = e.adopter.kept
 	for _, note := range e.Notes {
 		e.adopter.options.warn(note)
+	}
+	if err := t.checkAbsentSources(ctx, e, o); err != nil {
+		return nil, err
 	}
 	if err := e.checkScope(ctx); err != nil {
 		return nil, err

@@ -355,7 +355,7 @@ func TestOnlyTheLastBatchSharesARequestWithTheEditions(t *testing.T) {
 	u.run("a,1,x b,2,x c,3,y")
 	u.expectWrites("staged claims a=1 b=2", "staged steps added:2", "staged claims c=3", "staged steps added:1 settings edition:0 settings edition:0!", "publish on 2")
 	u.run("a,1,x b,2,x c,4,y")
-	u.expectWrites("staged claims c=4", "staged steps added:1 gone:1 settings edition:1!", "publish on 2")
+	u.expectWrites("staged claims c=4", "staged steps added:1 gone:1 added:0 settings edition:0 settings edition:1!", "publish on 2")
 	if !slices.Equal(progress, []int{2, 3, 3}) {
 		t.Errorf("the progress is %v", progress)
 	}

@@ -99,7 +99,8 @@ type Summary struct {
 	Restored int `json:"restored,omitempty"`
 	// Retracted counts the claims that existed, but stay out of answers because somebody retracted them.
 	Retracted int `json:"retracted,omitempty"`
-	// Outdated counts the claims of a file that was imported before, which a later import has replaced.
+	// Outdated counts the claims that have their file's time, and do not count because their source has given other values
+	// with a time that is no earlier.
 	Outdated int `json:"outdated,omitempty"`
 	// Staged says that nothing of the import counts unless all of it does.
 	Staged bool `json:"-"`

@@ -71,7 +71,7 @@ func (n *slowNode) AssertBatchWithSources(_ context.Context, claims []*assertion
 // importRows imports one row after the other, behind one that shows the importer that the node works.
 func importRows(t *testing.T, node *slowNode, workers int, rows ...string) (stored string, s Summary, err error) {
 	t.Helper()
-	m := mapping.Mapping{SubjectColumn: "s", PredicateColumn: "p", SourceColumn: "by", TimestampColumn: "at", ObjectColumn: "v"}
+	m := mapping.Mapping{SubjectColumn: "s", PredicateColumn: "p", SourceColumn: "by", TimestampColumn: "at", ObjectColumn: "v", KeepLast: true}
 	input := "s,p,by,at,v\nport,opens,harbour,1999-01-01,first\n" + strings.Join(rows, "\n") + "\n"
 	s, err = run1(t, m, input, node, Options{BatchSize: 1, Workers: workers})
 	return strings.Join(node.stored[1:], " "), s, err

@@ -220,6 +220,9 @@ func (r *run) tally(row mapping.MappedRow, results []v1.BatchResult) error {
 			continue
 		case v1.StatusCreated:
 			s.Created++
+			if r.plan.FileTime.Timestamp != "" && isOutdated(result.WhyNot) {
+				s.Outdated++
+			}
 		case v1.StatusExists:
 			r.tallyExisting(&result)
 		case v1.StatusCosigned:
@@ -250,6 +253,11 @@ func (r *run) tally(row mapping.MappedRow, results []v1.BatchResult) error {
 		}
 	}
 	return nil
+}
+
+// isOutdated reports whether a new claim fails to replace its source's value because of its time.
+func isOutdated(why *v1.WhyNot) bool {
+	return why != nil && (why.Reason == v1.ReasonLaterDate || why.Reason == v1.ReasonSlowerClock)
 }
 
 // warnOfName passes on a warning of a similar name. A subject that the mapping has renamed is the id of a

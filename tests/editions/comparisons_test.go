@@ -158,7 +158,7 @@ func TestASourceIsComparedOnceAndOnlyIfSomethingHasChanged(t *testing.T) {
 	j.load("the predicate is described", "atlas guide survey", "")
 
 	// None of these changes the file, or anything that the memo of its comparison has.
-	const coded = "sources:\n  coded: {file: coded.csv, mapping: {subject_column: id, value_columns: [code], object_type: auto, last_row: %d,\n" +
+	const coded = "name: codes\nsources:\n  coded: {file: coded.csv, mapping: {subject_column: id, value_columns: [code], object_type: auto, last_row: %d,\n" +
 		"    fields: {code: {from: n, lookup_file: {path: codes.csv, from: a, to: b}}}}}\n"
 	j.write("coded.csv", "id,n\nx,1\ny,2\nz,3\n")
 	j.write("codes.csv", "a,b\n1,10\n")
@@ -195,7 +195,7 @@ func TestASourceIsComparedOnceAndOnlyIfSomethingHasChanged(t *testing.T) {
 	for _, onClaim := range []func(*assertion.Assertion, assertion.Hash){nil, func(*assertion.Assertion, assertion.Hash) {}} {
 		in := must(mapping.OpenPath(t.Context(), filepath.Join(j.dir, "new.csv"), "", table.Resources{}))
 		defer in.Close()
-		plan := must(in.Plan(t.Context(), mapping.Mapping{SubjectColumn: "id", ValueColumns: []string{"height", "width"}, Source: "Survey", Timestamp: "2025-01-01"}, ""))
+		plan := must(in.Plan(t.Context(), mapping.Mapping{SubjectColumn: "id", ValueColumns: []string{"height", "width"}, Source: "Survey", Timestamp: "2025-01-01", KeepLast: true}, ""))
 		summary := must(importer.Preview(t.Context(), plan, must(client.OpenKeyring(j.keyring)), importer.Options{Node: j.node, Edition: &compare.Options{OnClaim: onClaim},
 			Speller: j.node, Warned: func(note string) { notes = append(notes, note) }}))
 		reports = append(reports, summary.Edition)

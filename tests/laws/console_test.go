@@ -76,10 +76,10 @@ func (d *delivery) form(w *world, s source) map[string]string {
 			fields["type:"+name] = "text"
 		}
 		if p.lists {
-			splits = append(splits, name+`: {split: ";"}`)
+			splits = append(splits, name+`: {split: ";", ordered: false}`)
 		}
 	}
-	fields["recipe"] = "columns: {" + strings.Join(splits, ", ") + "}"
+	fields["recipe"] = "keep_last: true\ncolumns: {" + strings.Join(splits, ", ") + "}"
 	fields["header"] = d.headerDigest(w.csv(s, d.prefix))
 	return fields
 }

@@ -72,9 +72,11 @@ var ways = []way{
 		d.load(w, w.sources...)
 	}},
 	{"source by source in another order, before the job", func(d *delivery, w *world) {
+		var inJob []source
 		for _, s := range shuffled(d.dice, w.sources) {
 			if d.oneIn(3) {
-				d.load(w, s)
+				inJob = append(inJob, s)
+				d.load(w, inJob...)
 			} else {
 				d.importFile(w, s, fmt.Sprint("--snapshot=", !d.oneIn(3)))
 			}

@@ -62,7 +62,7 @@ func TestAnExactTableAgreesWithItself(t *testing.T) {
 	for _, c := range columns {
 		again = append(again, "--value-columns="+c.Name)
 		if c.most > 1 {
-			again = append(again, "--split="+c.Name+"=;")
+			again = append(again, "--split="+c.Name+"=;", "--unordered="+c.Name)
 		}
 		if c.Type != "" {
 			r.check(c.Normalize())

@@ -349,10 +349,10 @@ func (w *world) mapping(s source, prefix string) string {
 		if p.numeric && s.numbers {
 			options = append(options, prefix+p.name+": {object_type: number}")
 		} else if p.lists {
-			options = append(options, prefix+p.name+`: {split: ";"}`)
+			options = append(options, prefix+p.name+`: {split: ";", ordered: false}`)
 		}
 	}
-	keys := fmt.Sprintf("subject_column: id, value_columns: [%s], columns: {%s}", strings.Join(names, ", "), strings.Join(options, ", "))
+	keys := fmt.Sprintf("subject_column: id, keep_last: true, value_columns: [%s], columns: {%s}", strings.Join(names, ", "), strings.Join(options, ", "))
 	if s.auto {
 		keys += ", object_type: auto"
 	}

@@ -78,3 +78,12 @@ func TestTheImportPageSaysThatASourceMayNotBeNew(t *testing.T) {
 	b.upload(preview, june, "source", "Lake Office").lacks(similar, unknown)
 	b.upload(preview, june, "source", "survey").lacks(similar, unknown)
 }
+
+func TestAnAmbiguousFileGetsABoxForEachWayOn(t *testing.T) {
+	b := start(t, 1).signIn(rootKey)
+	const preview, file = "/console/import", "lake,depth\nFir,12\nOak,30\nTotal,42\n"
+	b.upload(preview, file, "source", "office").shows("looks like a row of totals", "Leave such rows out", "Store them as data").lacks("Sign and import")
+	b.upload(preview+"/prepare", file, "source", "office").status(http.StatusBadRequest)
+	b.upload(preview, file, "source", "office", "answer", "skip: [{column: lake, if: '^Total$'}]").shows("Sign and import 2 claims")
+	b.upload(preview, file, "source", "office", "answer", "keep: [{column: lake, if: '^Total$'}]").shows("Sign and import 3 claims")
+}

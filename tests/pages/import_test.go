@@ -98,7 +98,7 @@ func TestImportingATable(t *testing.T) {
 	b := s.signIn(rootKey)
 	const preview, wells = "/console/import", "Wells;\n;\nwell;depth;pump\nS\xfcd;12,5;<i>old</i>\nNord;deep;new\n"
 
-	b.upload(preview, wells).shows("not UTF-8", "windows-1252", "Süd").lacks("Sign and import")
+	b.upload(preview, wells).shows("line 4 has bytes that are not UTF-8", "windows-1252").lacks("Sign and import")
 	fields := []string{"encoding", "windows-1252", "modified", "1700000000"}
 	b.upload(preview, wells, fields...).shows("header in line 3", "depth: 1 number, 1 text", "<i>old</i>", "name the source")
 	b.upload(preview+"/prepare", wells, fields...).status(http.StatusBadRequest)

@@ -37,9 +37,9 @@ unless you give --yes. For a source that was imported before, the proposal is th
 then. --yes never adds a new column to that, and never makes an edition without --edition.
 
 The command reads the whole file first and reports how it interprets it. If something is ambiguous,
-it stores nothing and names the flag that you need to give. Bad rows and cells are written to a file
-that you can correct and import. Each source signs with its own signing key from the keyring.
-Importing a file again adds nothing.
+it stores nothing, even with --yes, and names the flags that you can choose from. Bad rows and cells
+are written to a file that you can correct and import. Each source signs with its own signing key from
+the keyring. Importing a file again adds nothing.
 
 With --edition the file is a new edition: all that its sources now state. Only what differs is stored,
 and what is gone is retracted. "stemectl source imports" lists imports, and undoes one.
@@ -72,7 +72,7 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) (err er
 	f.readConsents()
 	f.fromStdin = path == "-"
 	if !f.isEdition && (len(f.editionOptions.Consents) > 0 || f.editionOptions.TakeOver) {
-		return shell.Usage(errors.New("--allow-removals, --allow-earlier, --allow-cut-off and --take-over need --edition"))
+		return shell.Usage(errors.New("--allow-removals, --allow-earlier, --allow-cut-off, --prune and --take-over need --edition"))
 	}
 	chosen, err := f.resolveMapping(cmd.Context(), cmd.Flags())
 	if err != nil {
@@ -197,7 +197,7 @@ func (f *importFlags) open(cmd *cobra.Command, fetcher *fetch.Fetcher, path, mem
 		return mapping.OpenPath(cmd.Context(), path, member, resources)
 	}
 	// Standard input is copied even if it is a file, since a part of it may have been read.
-	file, err := table.Unpack(cmd.Context(), io.NopCloser(cmd.InOrStdin()), path, member, resources)
+	file, err := table.Unpack(cmd.Context(), shell.Stdin(cmd), path, member, resources)
 	return &mapping.Input{File: file, Path: path}, err
 }
 
@@ -347,8 +347,8 @@ func importOutcome(a *shell.App, cmd *cobra.Command, s importer.Summary) error {
 	if err := a.ImportEnding(cmd, s.Refused, s.Quarantined); err != nil || s.Outdated == 0 {
 		return err
 	}
-	return fmt.Errorf("%w: this file was imported before, and later imports have replaced %d of its values; if the source has gone back to it, "+
-		"import it with --edition or with a later --timestamp", shell.ErrPartial, s.Outdated)
+	return fmt.Errorf("%w: the source has later claims that replace %s of this file, which is dated by its modification time at its first import; "+
+		"if the file is the current one, import it with --edition or with --timestamp now", shell.ErrPartial, table.Count(s.Outdated, "value"))
 }
 
 // noEdition gives an edition that was not begun its exit code. What the API key's limits forbid is refused, as the node

@@ -2,6 +2,7 @@ package imports
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -13,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/frontend/importer/basis"
 	"github.com/stemedb/stemedb/frontend/importer/compare"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
+	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/internal/cli"
 )
 
@@ -55,8 +57,11 @@ type importFlags struct {
 	// brief says that a person reads the report, and has not asked for the details.
 	brief bool
 	// Each of these is VALUE or COLUMN=VALUE.
-	objectTypes, decimalMarks, missing, splits []string
-	ordered                                    []string
+	objectTypes, decimalMarks, missing, splits, shortYears []string
+	// These are columns.
+	ordered, unordered []string
+	// Each of these is COLUMN=PATTERN.
+	skip, keep []string
 	// meter shows the progress, and takes the notes meanwhile.
 	meter *shell.Meter
 }
@@ -67,6 +72,7 @@ func (f *importFlags) declare(flags *pflag.FlagSet) {
 	flags.BoolVar(&f.yes, "yes", false, "accept the proposed mapping, an edition that ends other keys' overrides, and the erasures and removals of an export, without asking")
 	flags.BoolVar(&f.isEdition, "edition", false, "the file is all that its sources now state: store what differs, and retract what is gone")
 	f.declareEdition(flags)
+	f.consents[compare.Prune] = flags.Bool(string(compare.Prune), false, "retract the sources that the last edition had in its source column, and this one lacks")
 	flags.StringVar(&f.refused, "refused", "", "file for refused rows and cells (default: NAME.refused.csv next to the input)")
 	m := &f.mapping
 	flags.StringVar(&f.mappingFile, "mapping", "", "YAML file with the mapping; the flags below replace parts of it")
@@ -84,6 +90,7 @@ func (f *importFlags) declare(flags *pflag.FlagSet) {
 	flags.StringVar(&m.ObjectColumn, "object-column", "", "column of the value, if each row is one claim")
 	flags.StringVar(&m.SourceColumn, "source-column", "", "column of the source's name")
 	flags.StringVar(&m.Source, "source", "", "source of every row")
+	flags.BoolVar(&m.KeepAbsentSources, "keep-absent-sources", false, "let the sources that an edition lacks keep their claims")
 	flags.StringVar(&m.SourceClassColumn, "class-column", "", "column of the source class")
 	flags.StringVar(&m.SourceClass, "class", "Anecdotal", "source class of every row; without it, a source that was imported before keeps its own")
 	flags.StringVar(&m.ConfidenceColumn, "confidence-column", "", "column of the confidence")
@@ -101,17 +108,22 @@ func (f *importFlags) declare(flags *pflag.FlagSet) {
 	flags.StringArrayVar(&f.missing, "missing", nil, "a whole cell that means no value, such as NA; COLUMN=TEXT for one column (default: detected)")
 	flags.StringArrayVar(&f.splits, "split", nil, "text between the values of a list in a cell, or json for arrays; COLUMN=TEXT for one column")
 	flags.StringArrayVar(&f.ordered, "ordered", nil, "a column whose lists are one value each, with their order and repeats; may be repeated")
-	flags.BoolVar(&m.RowsAsList, "rows-as-list", false, "read rows with the same subject, source and time as a list (default: the last one counts)")
+	flags.StringArrayVar(&f.unordered, "unordered", nil, "a column whose lists of numbers are sets; may be repeated")
+	flags.BoolVar(&m.RowsAsList, "rows-as-list", false, "read rows with the same subject, source and time as a list")
+	flags.BoolVar(&m.KeepLast, "keep-last", false, "of rows with the same subject, source and time, let the last one count")
+	flags.StringArrayVar(&f.skip, "skip", nil, "COLUMN=PATTERN: leave out the rows that match, such as totals; may be repeated")
+	flags.StringArrayVar(&f.keep, "keep", nil, "COLUMN=PATTERN: the rows that match are data, although they look like totals or notes; may be repeated")
 	flags.BoolVar(&f.adopt, "adopt", false, shell.AdoptUsage)
 	flags.StringVar((*string)(&m.DateFormat), "date-format", "", "dmy, mdy, ymd, month, year, unix, unix-ms or excel (default: detected)")
-	flags.StringVar(&m.Timezone, "timezone", "", "time zone of times that have none, such as Europe/Berlin (default: UTC)")
+	flags.StringArrayVar(&f.shortYears, "short-years", nil, "past, or future for up to 50 years ahead: where years of two digits lie; COLUMN=WHEN for one column")
+	flags.StringVar(&m.Timezone, "timezone", "", "time zone of timestamps and periods that have none, such as Europe/Berlin; it does not apply to values (default: UTC)")
 
 	file := &m.File
 	flags.StringVar((*string)(&file.Format), "format", "", "csv, tsv, json, ndjson, yaml, xlsx or parquet (default: detected)")
 	flags.StringVar(&file.Member, "member", "", "file to read in a zip archive (default: the only table), or pattern for the files of a folder")
 	flags.StringVar(&file.Rows, "rows", "", "path to the records in JSON or YAML, such as data.items, or * for an object keyed by name")
 	flags.StringVar(&file.Sheet, "sheet", "", "sheet to read in a workbook (default: the one with the columns)")
-	flags.StringVar(&file.Encoding, "encoding", "", "encoding of a file that is not Unicode, such as windows-1252")
+	flags.StringVar(&file.Encoding, "encoding", "", "encoding of a file that is not UTF-8 and has no byte order mark, such as windows-1252")
 	flags.StringVar(&file.Separator, "separator", "", "one character, or comma, semicolon, tab, pipe or space (default: detected)")
 	flags.StringVar(&file.Quotes, "quotes", "", "double (RFC 4180), backslash, line (no cell spans lines) or none (default: detected)")
 	flags.BoolVar(&file.Unescape, "unescape", false, `decode \n, \t, \r and \\ as in database dumps`)
@@ -164,6 +176,11 @@ func (f *importFlags) resolveMapping(ctx context.Context, given givenFlags) (map
 		}
 		m = overlay(given, file, f.mapping)
 	}
+	for _, argument := range slices.Concat(f.skip, f.keep) {
+		if column, pattern, _ := strings.Cut(argument, "="); column == "" || pattern == "" {
+			return m, fmt.Errorf("--skip and --keep take COLUMN=PATTERN, as in 'region=^Total$', but got %s", table.Quote(argument))
+		}
+	}
 	return f.withColumnFlags(m), mapping.CheckSubjectPrefix(f.subjectPrefix)
 }
 
@@ -176,8 +193,10 @@ func (f *importFlags) withColumnFlags(m mapping.Mapping) mapping.Mapping {
 		m.SubjectColumn, m.Fields = joined, fields
 	}
 	m = m.WithSubjectPrefix(f.subjectPrefix)
+	m.Skip, m.Keep = mapping.AddConditions(m.Skip, conditions(f.skip)...), mapping.AddConditions(m.Keep, conditions(f.keep)...)
+
 	// The options for all columns stand under the empty name for now.
-	columns := map[string]mapping.ColumnOptions{"": {ObjectType: m.ObjectType, DecimalMark: m.DecimalMark, Missing: m.Missing, Split: m.Split}}
+	columns := map[string]mapping.ColumnOptions{"": {ObjectType: m.ObjectType, DecimalMark: m.DecimalMark, Missing: m.Missing, Split: m.Split, ShortYears: m.ShortYears}}
 	maps.Copy(columns, m.Columns)
 	apply := func(arguments []string, set func(o *mapping.ColumnOptions, value string)) {
 		for _, argument := range arguments {
@@ -196,11 +215,25 @@ func (f *importFlags) withColumnFlags(m mapping.Mapping) mapping.Mapping {
 	for _, name := range f.ordered {
 		apply([]string{name + "="}, func(o *mapping.ColumnOptions, _ string) { o.Ordered = new(true) })
 	}
+	for _, name := range f.unordered {
+		apply([]string{name + "="}, func(o *mapping.ColumnOptions, _ string) { o.Ordered = new(false) })
+	}
+	apply(f.shortYears, func(o *mapping.ColumnOptions, value string) { o.ShortYears = table.ShortYears(value) })
 	m.DefaultType = m.DefaultType && !f.hasTypeForAll()
 	all := columns[""]
 	delete(columns, "")
 	m.ObjectType, m.DecimalMark, m.Missing, m.Split, m.Columns = all.ObjectType, all.DecimalMark, all.Missing, all.Split, columns
+	m.ShortYears = all.ShortYears
 	return m
+}
+
+// conditions reads arguments of the form COLUMN=PATTERN.
+func conditions(arguments []string) (all []mapping.Condition) {
+	for _, argument := range arguments {
+		column, pattern, _ := strings.Cut(argument, "=")
+		all = append(all, mapping.Condition{Column: column, If: pattern})
+	}
+	return all
 }
 
 // hasTypeForAll reports whether --object-type was given without a column.
@@ -211,40 +244,42 @@ func (f *importFlags) hasTypeForAll() bool {
 // overlay replaces the parts of a mapping whose flags were given.
 func overlay(given givenFlags, file, flags mapping.Mapping) mapping.Mapping {
 	for name, set := range map[string]func(){
-		"subject-column":     func() { file.SubjectColumn = flags.SubjectColumn },
-		"value-columns":      func() { file.ValueColumns = flags.ValueColumns },
-		"predicate-column":   func() { file.PredicateColumn = flags.PredicateColumn },
-		"predicate":          func() { file.Predicate = flags.Predicate },
-		"object-column":      func() { file.ObjectColumn = flags.ObjectColumn },
-		"source-column":      func() { file.SourceColumn = flags.SourceColumn },
-		"source":             func() { file.Source = flags.Source },
-		"class-column":       func() { file.SourceClassColumn = flags.SourceClassColumn },
-		"class":              func() { file.SourceClass, file.DefaultClass = flags.SourceClass, false },
-		"confidence-column":  func() { file.ConfidenceColumn = flags.ConfidenceColumn },
-		"confidence":         func() { file.Confidence, file.DefaultConfidence = flags.Confidence, false },
-		"timestamp-column":   func() { file.TimestampColumn = flags.TimestampColumn },
-		"timestamp":          func() { file.Timestamp = flags.Timestamp },
-		"valid-from-column":  func() { file.ValidFromColumn = flags.ValidFromColumn },
-		"valid-from":         func() { file.ValidFrom = flags.ValidFrom },
-		"valid-until-column": func() { file.ValidUntilColumn = flags.ValidUntilColumn },
-		"valid-until":        func() { file.ValidUntil = flags.ValidUntil },
-		"null-pattern":       func() { file.NullPattern = flags.NullPattern },
-		"normalize":          func() { file.Normalize = flags.Normalize },
-		"rows-as-list":       func() { file.RowsAsList = flags.RowsAsList },
-		"date-format":        func() { file.DateFormat = flags.DateFormat },
-		"timezone":           func() { file.Timezone = flags.Timezone },
-		"format":             func() { file.File.Format = flags.File.Format },
-		"member":             func() { file.File.Member = flags.File.Member },
-		"rows":               func() { file.File.Rows = flags.File.Rows },
-		"sheet":              func() { file.File.Sheet = flags.File.Sheet },
-		"encoding":           func() { file.File.Encoding = flags.File.Encoding },
-		"separator":          func() { file.File.Separator = flags.File.Separator },
-		"quotes":             func() { file.File.Quotes = flags.File.Quotes },
-		"unescape":           func() { file.File.Unescape = flags.File.Unescape },
-		"header-row":         func() { file.File.HeaderRow = flags.File.HeaderRow },
-		"last-row":           func() { file.File.LastRow = flags.File.LastRow },
-		"column-names":       func() { file.File.ColumnNames = flags.File.ColumnNames },
-		"allow-partial":      func() { file.File.AllowPartial = flags.File.AllowPartial },
+		"subject-column":      func() { file.SubjectColumn = flags.SubjectColumn },
+		"value-columns":       func() { file.ValueColumns = flags.ValueColumns },
+		"predicate-column":    func() { file.PredicateColumn = flags.PredicateColumn },
+		"predicate":           func() { file.Predicate = flags.Predicate },
+		"object-column":       func() { file.ObjectColumn = flags.ObjectColumn },
+		"source-column":       func() { file.SourceColumn = flags.SourceColumn },
+		"source":              func() { file.Source = flags.Source },
+		"class-column":        func() { file.SourceClassColumn = flags.SourceClassColumn },
+		"class":               func() { file.SourceClass, file.DefaultClass = flags.SourceClass, false },
+		"confidence-column":   func() { file.ConfidenceColumn = flags.ConfidenceColumn },
+		"confidence":          func() { file.Confidence, file.DefaultConfidence = flags.Confidence, false },
+		"timestamp-column":    func() { file.TimestampColumn = flags.TimestampColumn },
+		"timestamp":           func() { file.Timestamp = flags.Timestamp },
+		"valid-from-column":   func() { file.ValidFromColumn = flags.ValidFromColumn },
+		"valid-from":          func() { file.ValidFrom = flags.ValidFrom },
+		"valid-until-column":  func() { file.ValidUntilColumn = flags.ValidUntilColumn },
+		"valid-until":         func() { file.ValidUntil = flags.ValidUntil },
+		"null-pattern":        func() { file.NullPattern = flags.NullPattern },
+		"normalize":           func() { file.Normalize = flags.Normalize },
+		"rows-as-list":        func() { file.RowsAsList, file.KeepLast = flags.RowsAsList, flags.KeepLast },
+		"keep-last":           func() { file.RowsAsList, file.KeepLast = flags.RowsAsList, flags.KeepLast },
+		"keep-absent-sources": func() { file.KeepAbsentSources = flags.KeepAbsentSources },
+		"date-format":         func() { file.DateFormat = flags.DateFormat },
+		"timezone":            func() { file.Timezone = flags.Timezone },
+		"format":              func() { file.File.Format = flags.File.Format },
+		"member":              func() { file.File.Member = flags.File.Member },
+		"rows":                func() { file.File.Rows = flags.File.Rows },
+		"sheet":               func() { file.File.Sheet = flags.File.Sheet },
+		"encoding":            func() { file.File.Encoding = flags.File.Encoding },
+		"separator":           func() { file.File.Separator = flags.File.Separator },
+		"quotes":              func() { file.File.Quotes = flags.File.Quotes },
+		"unescape":            func() { file.File.Unescape = flags.File.Unescape },
+		"header-row":          func() { file.File.HeaderRow = flags.File.HeaderRow },
+		"last-row":            func() { file.File.LastRow = flags.File.LastRow },
+		"column-names":        func() { file.File.ColumnNames = flags.File.ColumnNames },
+		"allow-partial":       func() { file.File.AllowPartial = flags.File.AllowPartial },
 	} {
 		if given.Changed(name) {
 			set()

@@ -38,6 +38,14 @@ func (l *plainLookup) DateOrders(ctx context.Context, source string) (orders map
 	return orders, err
 }
 
+func (l *plainLookup) UsedTime(ctx context.Context, source, subject string, times []uint64) (used uint64, _ error) {
+	err := l.ask(ctx, func(ctx context.Context) (err error) {
+		used, err = l.cluster.UsedTime(ctx, source, subject, times)
+		return err
+	})
+	return used, err
+}
+
 func (l *plainLookup) ask(ctx context.Context, question func(context.Context) error) (err error) {
 	if l.absent || !l.app.HasDatabase() {
 		return nil

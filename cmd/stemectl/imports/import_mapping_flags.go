@@ -1,6 +1,7 @@
 package imports
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -21,12 +22,18 @@ func flagsFor(ctx context.Context, m mapping.Mapping, edition bool) (flags *pfla
 	f.declare(flags)
 	f.isEdition = edition
 	f.mapping, f.subjectPrefix = m.CutSubjectPrefix()
-	f.mapping.Fields, f.mapping.Skip, f.mapping.Columns = nil, nil, nil
-	f.mapping.DecimalMark, f.mapping.Missing, f.mapping.Split = "", nil, ""
+	f.mapping.Fields, f.mapping.Skip, f.mapping.Keep, f.mapping.Columns = nil, nil, nil, nil
+	f.mapping.DecimalMark, f.mapping.Missing, f.mapping.Split, f.mapping.ShortYears = "", nil, "", ""
+	for _, c := range m.Skip {
+		f.skip = append(f.skip, c.Column+"="+cmp.Or(c.If, c.Unless))
+	}
+	for _, c := range m.Keep {
+		f.keep = append(f.keep, c.Column+"="+cmp.Or(c.If, c.Unless))
+	}
 	if parts := m.Fields[f.mapping.SubjectColumn].Join; len(parts) == 2 {
 		f.mapping.SubjectColumn, f.subjectPart = parts[0], parts[1]
 	}
-	f.addColumnFlags("", mapping.ColumnOptions{ObjectType: m.ObjectType, DecimalMark: m.DecimalMark, Missing: m.Missing, Split: m.Split})
+	f.addColumnFlags("", mapping.ColumnOptions{ObjectType: m.ObjectType, DecimalMark: m.DecimalMark, Missing: m.Missing, Split: m.Split, ShortYears: m.ShortYears})
 	for _, name := range slices.Sorted(maps.Keys(m.Columns)) {
 		f.addColumnFlags(name, m.Columns[name])
 	}
@@ -55,7 +62,7 @@ func (f *importFlags) addColumnFlags(column string, o mapping.ColumnOptions) {
 	if column == "" {
 		prefix = ""
 	}
-	for list, value := range map[*[]string]string{&f.objectTypes: o.ObjectType, &f.decimalMarks: o.DecimalMark, &f.splits: o.Split} {
+	for list, value := range map[*[]string]string{&f.objectTypes: o.ObjectType, &f.decimalMarks: o.DecimalMark, &f.splits: o.Split, &f.shortYears: string(o.ShortYears)} {
 		if value != "" {
 			*list = append(*list, prefix+value)
 		}
@@ -65,6 +72,8 @@ func (f *importFlags) addColumnFlags(column string, o mapping.ColumnOptions) {
 	}
 	if o.Ordered != nil && *o.Ordered {
 		f.ordered = append(f.ordered, column)
+	} else if o.Ordered != nil {
+		f.unordered = append(f.unordered, column)
 	}
 }
 

@@ -127,6 +127,7 @@ func (f *importFlags) choose(a *shell.App, cmd *cobra.Command, file *table.File,
 	if err != nil {
 		return nil, shell.Usage(err)
 	}
+	m.Guessed = true
 	if len(leftOut) > 0 {
 		last.note("the guess leaves out %s; to choose the columns yourself, add --value-columns", table.List(leftOut))
 	}
@@ -220,6 +221,10 @@ func isAddedColumn(name string) bool { return name == "$key" || table.IsRejectCo
 func (f *importFlags) openForProposal(cmd *cobra.Command, file *table.File) (*table.Table, error) {
 	t, err := table.Open(cmd.Context(), file, f.mapping.File, nil)
 	if err != nil {
+		return nil, err
+	}
+
+	if err := t.CheckSheets(); err != nil {
 		return nil, err
 	}
 

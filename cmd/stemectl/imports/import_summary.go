@@ -93,11 +93,16 @@ func (r *importResult) summarizeClaims(w io.Writer) {
 
 func (r *importResult) summarizeEdition(w io.Writer) {
 	e, rows := r.Edition, table.Count(r.Rows, "row")
-	if e.Editions == 0 {
+	if e.Editions == 0 && len(e.AbsentSources) > 0 {
+		shell.Say(w, "Read %s. Their sources say the same as in the last edition.", rows)
+	} else if e.Editions == 0 {
 		shell.Say(w, "Read %s. Nothing has changed since the last edition.", rows)
 	} else {
 		shell.Say(w, "Read %s as the edition of %s: %s added, %d changed, %d removed and %d unchanged.",
 			rows, shell.Day(e.Date), table.Count(e.Added, "value"), e.Changed, e.Removed, e.Unchanged)
+	}
+	if len(e.AbsentSources) > 0 {
+		shell.Say(w, "Pruned the sources that the file lacks: %s.", table.List(e.AbsentSources))
 	}
 	printSharesOfEdition(w, e)
 	sayCount(w, "Kept %s whose rows or cells were refused.", e.Kept, "earlier value")

@@ -202,6 +202,9 @@ func printEdition(w io.Writer, e *importer.EditionReport) {
 	shell.Row(w, "changed", e.Changed)
 	shell.Row(w, "removed", e.Removed)
 	shell.Row(w, "unchanged", e.Unchanged)
+	if len(e.AbsentSources) > 0 {
+		shell.Row(w, "sources pruned", table.List(e.AbsentSources))
+	}
 	if e.Kept > 0 {
 		shell.Row(w, "kept", fmt.Sprintf("%d, because their rows or cells were refused", e.Kept))
 	}

@@ -256,9 +256,6 @@ func printLeftovers(w io.Writer, left *job.Leftovers) {
 	if left.Count() > 0 {
 		shell.Row(w, "the job made these earlier and no longer mentions them; they stay until you add --prune:")
 	}
-	for _, name := range left.Sources {
-		shell.Row(w, "  source "+table.Name(name))
-	}
 	for _, name := range left.Descriptions {
 		shell.Row(w, "  description of "+table.Name(name))
 	}

@@ -36,7 +36,7 @@ says 401 status_for nobody /v1/subjects
 says 401 status_for root /v1/subjects
 knows_well North
 stemectl export wells.xlsx
-stemectl import wells.xlsx --subject-column subject --source-column source_hash --predicate copied --object-column value
+stemectl import wells.xlsx --subject-column subject --source-column source_hash --predicate copied --object-column value --keep-last
 says 44.5 stemectl skeptic --subject North --predicate copied
 
 : Without API keys the node serves only its own user and root, although its unit forbids netlink.

@@ -25,6 +25,7 @@ sources:
       value_columns: [iata, name, country, lat, lon]
       object_type: auto
       confidence: 0.9
+      keep_last: true # the list gives a few codes to two airports
       fields:
         name: {from: airport}
         country: {from: country_code}

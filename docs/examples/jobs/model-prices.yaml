@@ -30,6 +30,7 @@ sources:
       subject_column: key
       value_columns: [input_price, output_price, context_window]
       object_type: number
+      keep_last: true # some models are listed under several names, which give the same key
       fields:
         provider:
           from: litellm_provider

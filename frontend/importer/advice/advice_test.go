@@ -90,7 +90,7 @@ func TestCheckOverlap(t *testing.T) {
 		"a sample":                  {many.String(), claim("Elsewhere", "depth", "b"), "none of 600, 300 checked"},
 	} {
 		in := mapping.Input{File: file(t, "quay,source,depth "+test.rows)}
-		plan := must(in.Plan(t.Context(), mapping.Mapping{SubjectColumn: "quay", SourceColumn: "source", ValueColumns: []string{"depth"}}, ""))
+		plan := must(in.Plan(t.Context(), mapping.Mapping{SubjectColumn: "quay", SourceColumn: "source", ValueColumns: []string{"depth"}, KeepLast: true}, ""))
 		o := must(CheckOverlap(t.Context(), plan, test.stored, client.Query{}))
 		got := fmt.Sprintf("%d of %d", o.InFile, o.Questions)
 		if o.None() {

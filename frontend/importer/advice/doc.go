@@ -2,7 +2,7 @@
 // CheckOverlap finds out whether the mapped claims would meet those of any other source.
 //
 // Invariants
-//   - A column that numbers the rows is never proposed as the subject.
+//   - A column that numbers the rows, or mostly has marks such as N/A, is never proposed as the subject.
 //   - Advice stores nothing, and reads a bounded part of the file and of the cluster.
 //   - What rests on a sample says so.
 //

@@ -178,3 +178,10 @@ func TestWhereTheRecordsOfADocumentAre(t *testing.T) {
 		}
 	}
 }
+
+func TestAColumnOfMarksForMissingValuesIsNoSubject(t *testing.T) {
+	survey, columns := surveyOf(t, "date,USD,CYP"+numbered("2024-03-#,1.#,N/A", 10, 30))
+	if got := survey.Propose(columns, nil); got.Subject != "" {
+		t.Errorf("the subject is %q", got.Subject)
+	}
+}

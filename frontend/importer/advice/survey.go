@@ -1,6 +1,7 @@
 package advice
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/lens/measure"
 )
 
 const (
@@ -24,7 +26,8 @@ const (
 
 var (
 	// quantity matches what is measured rather than named: fractions, dates, times of day, yes and no.
-	quantity = regexp.MustCompile(`(?i)^([-+$€£]?\d*[.,]\d+(e[-+]?\d+)?\s?%?|\d+\s?%|\d{4}-\d\d-\d\d.*|\d\d?[./]\d\d?[./]\d{2,4}.*|\d\d?:\d\d.*|true|false|yes|no)$`)
+	quantity      = regexp.MustCompile(`(?i)^([-+$€£]?\d*[.,]\d+(e[-+]?\d+)?\s?%?|\d+\s?%|\d{4}-\d\d-\d\d.*|\d\d?[./]\d\d?[./]\d{2,4}.*|\d\d?:\d\d.*|true|false|yes|no)$`)
+	listOfObjects = regexp.MustCompile(`^\[\s*\{`)
 	// counterName matches the usual headings of row numbers, and idName those that may be such.
 	counterName = regexp.MustCompile(`^(#|(row|line|tuple|record)[ _-]?(id|no\.?|nr\.?|num|number)|unnamed: 0)$`)
 	idName      = regexp.MustCompile(`(^|[ _.$-])(id|no\.?|nr\.?|num|number|index|idx|row|line|key)$`)
@@ -37,7 +40,8 @@ type column struct {
 	// unnamed says that it has no heading.
 	unnamed bool
 	// cells has a hash for each row, which is 0 for an empty cell.
-	cells                                 []uint64
+	cells []uint64
+	// quantities are the cells that name nothing: what is measured, and marks for a missing value.
 	filled, unusable, quantities, letters int
 	// integers are its whole numbers, in the order of the rows.
 	integers []int64
@@ -98,7 +102,7 @@ func (c *column) add(cell table.Cell, seed maphash.Seed) {
 		c.unusable++
 	case err == nil:
 		c.integers = append(c.integers, n)
-	case cell.List || len(text) > assertion.MaxNameBytes || quantity.MatchString(text):
+	case cell.List || len(text) > assertion.MaxNameBytes || quantity.MatchString(text) || measure.IsMissing(text, measure.AmongTyped|measure.InTypedColumns):
 		c.quantities++
 	}
 	// The 1st, 3rd, 9th and so on come from all over the file.
@@ -147,13 +151,12 @@ func (s *Survey) RowsPath() string {
 	if s.rows != 1 {
 		return ""
 	}
-	document, objects := map[string]any{}, 0
+	document, objects := map[string]json.RawMessage{}, 0
 	for _, c := range s.columns {
-		var value any
-		if c.unusable > 0 && json.Unmarshal([]byte(s.first.Cell(c.position).Text), &value) == nil {
-			document[c.name] = value
+		if c.unusable > 0 {
+			document[c.name] = json.RawMessage(s.first.Cell(c.position).Text)
 		}
-		if isObject(value) {
+		if isObject(document[c.name]) {
 			objects++
 		}
 	}
@@ -165,17 +168,19 @@ func (s *Survey) RowsPath() string {
 }
 
 // longestList finds the longest list of objects in an object, or in the objects within it.
-func longestList(object map[string]any) (path string, length int) {
+func longestList(object map[string]json.RawMessage) (path string, length int) {
 	for _, name := range slices.Sorted(maps.Keys(object)) {
 		here, n := strings.ReplaceAll(name, ".", `\.`), 0
-		switch value := object[name].(type) {
-		case []any:
-			if len(value) > 0 && isObject(value[0]) {
-				n = len(value)
-			}
-		case map[string]any:
+		switch value := object[name]; {
+		case listOfObjects.Match(value):
+			var elements []struct{}              // which take no memory
+			_ = json.Unmarshal(value, &elements) // it counts those that are no objects too
+			n = len(elements)
+		case isObject(value):
+			var members map[string]json.RawMessage
+			_ = json.Unmarshal(value, &members) // a malformed object has no lists
 			var inner string
-			inner, n = longestList(value)
+			inner, n = longestList(members)
 			here += "." + inner
 		}
 		if n > length {
@@ -185,10 +190,7 @@ func longestList(object map[string]any) (path string, length int) {
 	return path, length
 }
 
-func isObject(value any) bool {
-	_, ok := value.(map[string]any)
-	return ok
-}
+func isObject(value json.RawMessage) bool { return bytes.HasPrefix(value, []byte("{")) }
 
 // numbersRows reports whether a column only counts the rows, even if some of them were removed or
 // they were sorted since. Elsewhere than in front, 1, 2, 3 is data unless the heading says otherwise.

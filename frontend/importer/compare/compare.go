@@ -89,7 +89,8 @@ type comparer struct {
 	// preferred has the sources that predicates prefer, as far as other keys have made claims under them.
 	preferred map[string][]assertion.Hash
 	refused   refusedParts
-	later     laterPages
+	// beyondPage is the first subject that loses values which a later page of a download may have.
+	beyondPage string
 	// screen finds the blocked claims, and blockedRows are the rows that have some.
 	screen      delivery.Screen
 	blockedRows map[int]bool
@@ -104,7 +105,7 @@ type source struct {
 	owner
 	// cells counts the cells that were compared, and storedCells those of them that had a value before.
 	cells, storedCells int
-	// lackingCells counts those that the file lacks, whether they are removed or kept for a later page.
+	// lackingCells counts those that the file lacks.
 	// emptiedCells counts those of them whose rows are still in the file.
 	lackingCells, emptiedCells int
 	// newest is the date of its latest edition, or of its newest stored claim if that is later.
@@ -142,20 +143,18 @@ func Compare(ctx context.Context, r Request, reader Reader) (*Comparison, error)
 	if err := c.refused.identify(ctx, r.Plan.Mapping(), sorted); err != nil {
 		return nil, err
 	}
-	if err := c.readFirstPage(ctx); err != nil {
-		return nil, err
-	}
 	c.result.Date = c.chooseDate(newest)
 	if err := sorted.eachChunk(ctx, func(part *chunk) error { return c.compareChunk(ctx, part) }); err != nil {
 		return nil, err
 	}
-	if err := c.reportLaterPages(); err != nil {
+	if err := c.checkPage(); err != nil {
 		return nil, err
 	}
 	for _, s := range c.byName() {
 		c.decideEdition(s)
 		c.reportOthersClaims(s)
 	}
+	c.keepSourcesTogether()
 	if line := c.refused.unknownLine; line > 0 && c.result.Report.Kept > 0 {
 		c.remark("the subject of line %d cannot be read, so all that the file lacks is kept; correct that line and import the file again", line)
 	}
@@ -301,22 +300,10 @@ func (c *comparer) compareCell(part *chunk, key cellKey, rules valueRules) {
 		c.columns.add(key.predicate, new(cellChange))
 		return
 	}
-	continues := c.keepForLaterPages(key, both, allValuesCount || c.Plan.Mapping().RowsAsList)
-	if continues && len(both.file) == 0 {
-		countLacking(part, key)
-		c.columns.add(key.predicate, new(cellChange))
-		return
-	}
-	if continues && !allValuesCount { // a part of a list would replace all of it
-		c.columns.add(key.predicate, new(cellChange))
-		return
-	}
 	change := both.compare(rules, c.result.KeepsDates, c.result.Date)
-	if (refused || continues) && allValuesCount && len(change.withdraw) > 0 { // the missing values may be in rows that were not read
+	if refused && allValuesCount && len(change.withdraw) > 0 { // the missing values may be in rows that were not read
 		change.withdraw = nil
-		if refused {
-			report.Kept++
-		}
+		report.Kept++
 		if !change.storesClaims() {
 			change.kind = ""
 		}
@@ -326,6 +313,11 @@ func (c *comparer) compareCell(part *chunk, key cellKey, rules valueRules) {
 		for _, earlier := range both.stored {
 			c.result.history[at] = append(c.result.history[at], earlier.hash)
 		}
+	}
+	lacksRow := change.kind == Removed && !part.blankSubjects[key.subject]
+	lacksPart := (allValuesCount || c.Plan.Mapping().RowsAsList) && change.kind == Changed && len(change.withdraw) > 0 && len(both.file) < len(both.stored)
+	if lacksRow || lacksPart {
+		c.beyondPage = cmp.Or(c.beyondPage, key.subject)
 	}
 	c.addClaims(s, key, &change)
 	c.count(s, key, &change)
@@ -435,6 +427,20 @@ func (c *comparer) decideEdition(s *source) {
 	}
 	report.Editions++
 	report.Date = max(report.Date, s.Date)
+}
+
+// keepSourcesTogether gives all sources of a file an edition if one of them gets one. The last edition of any of them
+// then shows which sources the file had. A job knows that by itself.
+func (c *comparer) keepSourcesTogether() {
+	if c.Owned != nil || c.result.Report.Editions == 0 {
+		return
+	}
+	for _, s := range c.sources {
+		if !s.NeedsEdition && s.Latest != nil {
+			s.NeedsEdition, s.Date = true, s.Latest.Timestamp
+			c.result.Report.Editions++
+		}
+	}
 }
 
 // onlyChangesHands reports whether a source is taken over with the values that it has. The time of the file

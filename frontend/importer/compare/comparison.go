@@ -160,8 +160,8 @@ type Report struct {
 	Unchanged int  `json:"unchanged"`
 	// Kept counts those that keep their earlier values, because their rows or cells were refused.
 	Kept int `json:"kept,omitempty"`
-	// KeptRows counts the subjects that keep values which a download lacks, because it may be only a first page.
-	KeptRows int `json:"kept_rows,omitempty"`
+	// AbsentSources are those that the last edition had, and that this one lacks and retracts. The caller fills them in.
+	AbsentSources []string `json:"absent_sources,omitempty"`
 	// LeftOut counts what the file states, but the edition may not store.
 	LeftOut LeftOut `json:"left_out,omitzero"`
 	// Changes are the first of each kind.

@@ -19,6 +19,8 @@ const (
 	AllowEarlier Consent = "allow-earlier"
 	// AllowCutOff accepts a file whose last line lacks both its line end and some cells.
 	AllowCutOff Consent = "allow-cut-off"
+	// Prune retracts the sources that the last edition had in its column of sources, and this one lacks.
+	Prune Consent = "prune"
 )
 
 // needConsent notes that the edition needs a consent. If the user has not given it, the first such reason
@@ -30,6 +32,16 @@ func (c *comparer) needConsent(needed Consent, reason string) {
 	if c.result.MissingConsent == nil && !slices.Contains(c.Consents, needed) {
 		c.result.MissingConsent = fmt.Errorf("%w: %s", ErrNoEdition, reason)
 	}
+}
+
+// checkPage fails if a download lacks stored rows, and may be only the first page of its table.
+func (c *comparer) checkPage() error {
+	rows := c.Plan.Table().PageSize()
+	if rows == 0 || c.beyondPage == "" {
+		return nil
+	}
+	return fmt.Errorf("%w: the download lacks values of %s, and has exactly %d rows, so it may be only a first page; get all pages, "+
+		`or if it is the whole table, add --allow-partial or "allow_partial: true" in the mapping`, ErrNoEdition, table.Quote(c.beyondPage), rows)
 }
 
 // checkEnd asks for consent to a file that looks like an interrupted download.
@@ -66,9 +78,5 @@ func (c *comparer) checkRemovals(s *source) {
 	}
 	reason := fmt.Sprintf("the file lacks %d of the %s that the source %s has stated, which is more than half; "+
 		"check that it is complete, and add --%s if it is", lacking, table.Count(before, "value"), table.Quote(s.Name), AllowRemovals)
-	if len(c.later.kept) > 0 {
-		reason += fmt.Sprintf(`; a download of exactly %d rows may be only a first page, so it also needs "allow_partial: true" `+
-			"in the mapping to remove rows", c.later.first.Rows)
-	}
 	c.needConsent(AllowRemovals, reason)
 }

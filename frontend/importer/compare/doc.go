@@ -17,8 +17,8 @@
 //     Only a fact that is described as changing keeps its earlier values, as its history.
 //   - A stored date that means the same as the file's stays, however it is written (dates.go).
 //   - Comparing the same file again then finds nothing to do.
-//   - Values that may be those of a refused row or cell are not withdrawn (refusals.go). Nor are
-//     those that may be on a later page of a download (later_pages.go).
+//   - Values that may be those of a refused row or cell are not withdrawn (refusals.go).
+//   - A download that lacks stored rows, and may be only a first page, is no edition (consents.go).
 //   - Nothing is added that was erased or rejected, or that waits for a review (blocks.go).
 //   - Only the claims of the source's own signing key and its predecessors are withdrawn, unless an
 //     administrator takes the source over (owner.go).

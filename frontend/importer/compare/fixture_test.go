@@ -231,6 +231,7 @@ func (c *cluster) request(f file, changes ...func(*Request)) Request {
 		c.t.Fatal(err)
 	}
 	content.Downloaded = f.downloaded
+	f.mapping.KeepLast = !f.mapping.RowsAsList
 	in := mapping.Input{File: content, Modified: time.Unix(f.modified, 0)}
 	plan, err := in.Plan(ctx, f.mapping, "")
 	if err != nil {

@@ -78,8 +78,8 @@ func (c *comparer) completeMemo() (err error) {
 // sources that have got an edition by that. It returns nil if the file has to be compared again anyway.
 func (c *Comparison) MemoAfter(edited map[string]MemoSource) *Memo {
 	// An alias can change whether a name counts as erased, and a Memo does not follow aliases.
-	// Nor does it have the names of the kept rows, which every load has to give.
-	if len(c.Memo.Sources) > maxMemoSources || c.Report.LeftOut.Erased > 0 || c.Report.KeptRows > 0 {
+	// Nor does it know whether the absent sources have been retracted.
+	if len(c.Memo.Sources) > maxMemoSources || c.Report.LeftOut.Erased > 0 || len(c.Report.AbsentSources) > 0 {
 		return nil
 	}
 	memo, was := c.Memo, c.Report

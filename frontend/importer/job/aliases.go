@@ -94,6 +94,7 @@ func (j *Job) readAliasFile(ctx context.Context, s aliasSpec, into aliasTable) e
 		return errors.New(`"alias" and "canonical" name the columns: leave those of subject and values out of the mapping`)
 	}
 	m.SubjectColumn, m.ValueColumns, m.ObjectType, m.Source, m.Timestamp = s.Canonical, s.Alias, "text", "aliases", "2000-01-01"
+	m.AllRows = true
 	in, err := j.open(ctx, j.path(s.File), m)
 	if err != nil {
 		return err

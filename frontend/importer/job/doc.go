@@ -10,6 +10,7 @@
 //     has been found to allow every change (rights.go).
 //   - A load is one import, which counts all at once or not at all.
 //   - A load changes no described type or unit so that other sources' claims read differently (outside_claims.go).
+//   - A source that the job has loaded before and now lacks is pruned or kept by a mapping, or the load stops (owned.go).
 //   - No output lies where the job reads (outputs.go).
 //   - Loading the same files again writes nothing.
 //   - Descriptions and aliases are stored before claims, and an original before its copies.

@@ -41,19 +41,8 @@ func (l *load) previewSource(ctx context.Context, s *Source, o importer.Options)
 	return e.Summary(), err
 }
 
-// warnOfKeptRows repeats the notes on a download that lacks rows and changes nothing. Callers show the
-// notes on a source in a dry run or when it is stored, and this one will not be.
-func (l *load) warnOfKeptRows(s *Source) {
-	e := l.editions[s]
-	if l.report.DryRun || e == nil || e.Report.Editions > 0 || e.Report.KeptRows == 0 {
-		return
-	}
-	for _, note := range e.Notes {
-		l.report.Warnings = append(l.report.Warnings, fmt.Sprintf("source %s: %s", table.Name(s.Name), note))
-	}
-}
-
-// warnOfMarks repeats the doubts about the decimal marks of a source that is not stored again, for the same reason.
+// warnOfMarks repeats the doubts about the decimal marks of a source that is not stored again. Callers show
+// the notes on a source in a dry run or when it is stored.
 func (l *load) warnOfMarks(s *Source) {
 	if l.report.DryRun || l.editions[s].Report.Editions > 0 {
 		return

@@ -85,10 +85,8 @@ func TestFaultsOfAJobAreNamed(t *testing.T) {
 
 func TestRemarksNameTheKeysOfAMapping(t *testing.T) {
 	for remark, want := range map[string]string{
-		`(false if it is a set), or add --ordered tags`: `(false if it is a set)`,
-		`keep them all with --rows-as-list`:             `keep them all with "rows_as_list: true" in the mapping`,
-		`(for versions use --object-type v=text)`:       `(for versions use "columns: {v: {object_type: text}}" in the mapping)`,
-		`"a \" --dash" is no date: see --date-format`:   `"a \" --dash" is no date: see the mapping's date_format`,
+		`(for versions use --object-type v=text)`:     `(for versions use "columns: {v: {object_type: text}}" in the mapping)`,
+		`"a \" --dash" is no date: see --date-format`: `"a \" --dash" is no date: see the mapping's date_format`,
 	} {
 		if got := InJobTerms(remark)[0]; got != want {
 			t.Errorf("got %s, want %s", got, want)

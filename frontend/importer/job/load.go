@@ -159,7 +159,6 @@ func (l *load) compare(ctx context.Context) (err error) {
 		}
 		r.Sources = append(r.Sources, SourceReport{s.Name, s.Input.Path, summary, InJobTerms(s.Plan.Understood...), s.Plan.FirstRefusals})
 		r.Changed = r.Changed || summary.Edition.Editions > 0
-		l.warnOfKeptRows(s)
 		l.warnOfMarks(s)
 		if warning := summary.Edition.ColumnWarning(); warning != "" {
 			r.Warnings = append(r.Warnings, fmt.Sprintf("source %s: %s", table.Name(s.Name), warning))
@@ -219,7 +218,7 @@ func (l *load) store(ctx context.Context) error {
 		}
 	}
 	if l.options.Prune {
-		return l.pruneSources(ctx)
+		return l.transaction.Prune(ctx, l.owned)
 	}
 	return nil
 }

@@ -86,7 +86,7 @@ func TestAnswersAreListedUnlessTheJobAndAllItsSourcesAreNew(t *testing.T) {
 	}{
 		{"a new job with a new source", "name: first\n" + survey, false, true},
 		{"a new job that takes the source over", "name: second\n" + survey, true, true},
-		{"that job with only a new source", "name: second\nsources:\n" + s.source("atlas", "W-1,40", ""), true, true},
+		{"that job with a new source", "name: second\n" + survey + s.source("atlas", "W-1,40", ""), true, true},
 		{"a job without sources", "name: third\naliases: [{alias: W-2, canonical: W-1}]", true, false},
 	} {
 		if r := s.load(step.job); (r.Answers != nil) != step.listed || (r.Import != nil) != step.imports || r.Warnings != nil {

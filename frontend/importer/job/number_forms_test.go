@@ -222,15 +222,3 @@ predicates: {staff: {loose_text: true}}
 `)
 	s.equal("values", s.values(), []string{"mill=" + assertion.Text("7500 employees").String()})
 }
-
-func TestAnUnchangedFileStillWarnsOfNumbersThatStayText(t *testing.T) {
-	const spec = "sources: {firms: {file: firms.csv, mapping: {subject_column: id, value_columns: [staff], decimal_mark: comma}}}\n"
-	s := newSite(t)
-	s.write("firms.csv", "id;staff\nmill;7.500\n")
-	s.load(spec)
-
-	if got := strings.Join(s.load(spec).Warnings, "\n"); !strings.Contains(got, "columns: {staff: {object_type: number}}") {
-		t.Errorf("the warnings do not name the way out: %q", got)
-	}
-	s.equal("the warnings on a code", len(s.load(spec+"predicates: {staff: {type: code}}").Warnings), 0)
-}

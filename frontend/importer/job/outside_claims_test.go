@@ -57,7 +57,7 @@ func TestASourceThatAJobHasLeftStopsItUntilItIsPruned(t *testing.T) {
 
 	renamed := "name: first\nsources:\n" + s.source("other", "W-1,3000", "") + "predicates: {depth: {type: number, unit: cm}}"
 	_, err := s.writingNothing(renamed, true)
-	s.refused(err, "from number in m to number in cm")
+	s.refused(err, "first; add --prune")
 
 	s.options.Prune = true
 	s.load(renamed)

@@ -1,6 +1,7 @@
 package job
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -14,9 +15,9 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/frontend/importer/rows"
+	"github.com/stemedb/stemedb/frontend/importer/settings"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/internal/atomicfile"
 )
@@ -29,7 +30,7 @@ type Leftovers struct {
 	Sources      []string          `json:"sources"`
 	Aliases      []assertion.Alias `json:"aliases"`
 	Descriptions []string          `json:"descriptions"`
-	// Pruned says that the load removes them. Otherwise they stay.
+	// Pruned says that the load removes them. Otherwise they stay, and there are no sources among them.
 	Pruned bool `json:"pruned"`
 }
 
@@ -82,35 +83,61 @@ func (l *load) readOwned(ctx context.Context) (err error) {
 }
 
 // findLeftSources keeps those of the job's sources that none of its files has, and that still state something.
-func (l *load) findLeftSources(ctx context.Context) error {
+// Unless the load prunes them, it fails: a renamed source would confirm itself.
+func (l *load) findLeftSources(ctx context.Context) (err error) {
 	var left []v1.ImportSource
 	for _, s := range l.owned {
-		if l.transaction.Compared(s.SourceHash) {
-			continue
-		}
-		page, err := l.node.Query(ctx, client.Query{Source: &s.SourceHash, Agent: &s.AgentID, IncludeRetracted: true, Limit: 1})
+		isLeft, err := l.isLeft(ctx, &s)
 		if err != nil {
-			return fmt.Errorf("read the claims of the source %s: %w", table.Quote(s.Name), err)
+			return err
 		}
-		if len(page.Assertions) > 0 {
-			if s.Name == "" {
-				s.Name = s.SourceHash.Short()
-			}
-			left, l.report.Leftovers.Sources = append(left, s), append(l.report.Leftovers.Sources, s.Name)
+		if isLeft {
+			left = append(left, s)
 		}
 	}
+	for _, s := range l.sources {
+		if left, err = importer.WithoutRefusedSources(ctx, s.Plan, left); err != nil {
+			return err
+		}
+	}
+
 	l.owned = left
-	return nil
+	names := &l.report.Leftovers.Sources
+	for _, s := range left {
+		*names = append(*names, cmp.Or(s.Name, s.SourceHash.Short()))
+	}
+	if len(left) == 0 || l.options.Prune {
+		return nil
+	}
+
+	otherwise := "put them back into the job"
+	if slices.ContainsFunc(l.sources, func(s *Source) bool { return s.mapping.SourceColumn != "" }) {
+		otherwise = `if they have left a column of sources, keep them with "keep_absent_sources: true" in its mapping`
+	}
+	return fmt.Errorf("%w: the job lacks sources that it has loaded before, whose claims would go on counting: %s; add --prune to retract them, or %s",
+		importer.ErrNoEdition, table.List(*names), otherwise)
 }
 
-// pruneSources gives each source that the job has left an empty edition.
-func (l *load) pruneSources(ctx context.Context) error {
-	for _, s := range l.owned {
-		if err := l.transaction.Withdraw(ctx, s); err != nil {
-			return fmt.Errorf("prune the source %s: %w", table.Name(s.Name), err)
+// isLeft reports whether a source of the job has claims that no file replaces and no mapping keeps.
+func (l *load) isLeft(ctx context.Context, s *v1.ImportSource) (bool, error) {
+	if l.transaction.Compared(s.SourceHash) {
+		return false, nil
+	}
+	if states, err := l.transaction.HasClaims(ctx, s); !states {
+		return false, err
+	}
+
+	var keeping []string
+	for _, entry := range l.sources {
+		if m := &entry.mapping; m.KeepAbsentSources && m.SourceColumn != "" {
+			keeping = append(keeping, m.SourceColumn)
 		}
 	}
-	return nil
+	if len(keeping) == 0 {
+		return true, nil
+	}
+	last, err := settings.Find(ctx, l.node, s.Name)
+	return last != nil && last.Mapping != nil && !slices.Contains(keeping, last.Mapping.SourceColumn), err
 }
 
 // wantedDescriptions are the job's, and when it prunes also the removals of those that it has left.

@@ -12,25 +12,24 @@ import (
 	"github.com/stemedb/stemedb/frontend/importer/job"
 )
 
-func TestWhatAJobNoLongerMentionsStaysUntilItIsPruned(t *testing.T) {
+func TestWhatAJobNoLongerMentionsIsPruned(t *testing.T) {
 	s := newSite(t)
 	s.setAlias("foreign", "W-1")
 	s.describe(assertion.Predicate{Name: "owner"})
 	survey := "sources:\n" + s.source("survey", "W-1,41", "")
 	s.load(survey + s.source("atlas", "W-2,17", "") + s.source("wiki", "W-3,9", "") + "predicates: {depth: {}, flow: {}, level: {}}\n" + aliasJob("a>W-1 b>W-1"))
 	smaller := survey + "predicates: {depth: {}}\n" + aliasJob("a>W-1")
-	check := func(got job.Leftovers, pruned bool) {
+	check := func(got job.Leftovers) {
 		t.Helper()
-		s.equal("the leftovers", got, job.Leftovers{Sources: []string{"atlas", "wiki"}, Aliases: []assertion.Alias{{Name: "b", Canonical: "W-1"}}, Descriptions: []string{"flow", "level"}, Pruned: pruned})
+		s.equal("the leftovers", got, job.Leftovers{Sources: []string{"atlas", "wiki"}, Aliases: []assertion.Alias{{Name: "b", Canonical: "W-1"}}, Descriptions: []string{"flow", "level"}, Pruned: true})
 		s.equal("their number", got.Count(), 5)
 	}
-	report := s.loadAgain(smaller)
-	check(report.Leftovers, false)
-	s.equal("the aliases", report.Aliases, job.AliasChanges{Unchanged: 1, Unlisted: 1})
+	_, err := s.writingNothing(smaller, false)
+	s.refused(err, "atlas, wiki; add --prune")
 
 	s.options.Prune = true
-	check(s.dryRun(smaller).Leftovers, true)
-	check(s.load(smaller).Leftovers, true)
+	check(s.dryRun(smaller).Leftovers)
+	check(s.load(smaller).Leftovers)
 	s.equal("the claims", s.values(), []string{"W-1=41"})
 	s.equal("the stored aliases", s.aliases(), []string{"a>W-1", "foreign>W-1"})
 	for name, stays := range map[string]bool{"depth": true, "owner": true, "flow": false, "level": false} {
@@ -39,11 +38,12 @@ func TestWhatAJobNoLongerMentionsStaysUntilItIsPruned(t *testing.T) {
 	s.equal("the leftovers afterwards", s.loadAgain(smaller).Leftovers, job.Leftovers{Pruned: true})
 }
 
-func TestALoadThatDoesNotPruneKeepsWhatItHasLeft(t *testing.T) {
+func TestALoadThatDoesNotPruneKeepsItsAliasesAndDescriptions(t *testing.T) {
 	s := newSite(t)
-	s.load("sources:\n" + s.source("atlas", "W-2,17", ""))
-	s.load("sources:\n" + s.source("survey", "W-1,41", ""))
-	s.equal("the claims", s.values(), []string{"W-1=41", "W-2=17"})
+	s.load("predicates: {depth: {}, flow: {}}\n" + aliasJob("a>W-1 b>W-1"))
+	report := s.loadAgain("predicates: {depth: {}}\n" + aliasJob("a>W-1"))
+	s.equal("the leftovers", report.Leftovers, job.Leftovers{Aliases: []assertion.Alias{{Name: "b", Canonical: "W-1"}}, Descriptions: []string{"flow"}})
+	s.equal("the stored aliases", s.aliases(), []string{"a>W-1", "b>W-1"})
 }
 
 func TestANameAloneIsEnoughToPrune(t *testing.T) {

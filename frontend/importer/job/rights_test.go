@@ -80,7 +80,6 @@ func TestPruningASourceNeedsTheRoleWrite(t *testing.T) {
 	s := newSite(t)
 	s.load("name: wells\nsources:\n" + s.source("survey", "W-1,41", ""))
 	s.loadAs(assertion.RoleReviewer, "")
-	s.loadAgain("name: wells")
 	s.options.Prune = true
 	s.loadAgain("name: another")
 	_, err := s.writingNothing("name: wells", false)

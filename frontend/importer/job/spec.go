@@ -105,7 +105,7 @@ var shapes = map[string]string{
 var importFlag = regexp.MustCompile(` --([a-z][a-z-]+)`)
 
 // advice rewrites what the importer says of the flags that "stemectl load" lacks. Quoted texts are the user's.
-var advice = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|, or add --ordered .*|--object-type (\S+)=(\w+)|\B--[a-z][a-z-]+`)
+var advice = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|--object-type (\S+)=(\w+)|\B--[a-z][a-z-]+`)
 
 // InJobTerms names the keys of a mapping where the importer's remarks on a file name flags.
 func InJobTerms(remarks ...string) []string {
@@ -115,12 +115,8 @@ func InJobTerms(remarks ...string) []string {
 			switch parts := advice.FindStringSubmatch(found); {
 			case found[0] == '"':
 				return found
-			case found[0] == ',':
-				return ""
 			case parts[1] != "":
 				return fmt.Sprintf(`"columns: {%s: {object_type: %s}}" in the mapping`, parts[1], parts[2])
-			case found == "--rows-as-list":
-				return `"rows_as_list: true" in the mapping`
 			}
 			return "the mapping's " + strings.ReplaceAll(found[2:], "-", "_")
 		})
@@ -131,7 +127,7 @@ func InJobTerms(remarks ...string) []string {
 // inJobTerms says where a flag of "stemectl import" goes, if the error asks for one.
 func inJobTerms(err error) error {
 	m := importFlag.FindStringSubmatch(" " + err.Error())
-	if m == nil {
+	if m == nil || errors.As(err, new(*table.Ambiguity)) { // which names the keys itself
 		return err
 	}
 	return fmt.Errorf("%w (in a job, --%s is the mapping's key %s)", err, m[1], strings.ReplaceAll(m[1], "-", "_"))

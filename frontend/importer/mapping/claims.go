@@ -30,6 +30,7 @@ type Unsigned struct {
 	typedBy *valueColumn
 	kind    table.Type
 	cell    string // as it is written
+	quoted  bool   // the file says that it is a text
 }
 
 // Value is the claim's object for a preview.
@@ -125,6 +126,7 @@ func (p *Plan) cellClaims(row *table.Row, object field, shared *assertion.Assert
 		}
 		in.unsigned = append(in.unsigned, Unsigned{
 			Line: row.Line, Column: object.name, Source: source, Claim: claim, field: object, typedBy: column, kind: value.Type, cell: cell.Text,
+			quoted: cell.Kind == table.StringCell,
 		})
 	}
 	if len(in.unsigned)-before < 2 {

@@ -27,7 +27,6 @@ type valueColumn struct {
 	scale     *big.Rat           // nil for none
 	split     string             // as in Mapping
 	ordered   *bool              // as in ColumnOptions
-	losses    setLosses          // for the report
 	lists     bool               // the file itself has lists in it
 	counts    map[table.Type]int // of the claims, for the report
 	// samples are its first claims that are no texts, if it is mixed.
@@ -37,12 +36,11 @@ type valueColumn struct {
 	// dateFormat is the one that the mapping gives, and ownDateFormat says that it is given for this column alone.
 	dateFormat    table.DateFormat
 	ownDateFormat bool
+	shortYears    table.ShortYears
 	// lookedUp says that the description of its predicate has been read. If that calls for it, dates or amounts is set.
 	lookedUp bool
 	dates    *dateColumn
 	amounts  *amountColumn
-	// typeDescribed says that this description gives a type.
-	typeDescribed bool
 	// checker is nil unless the file is an edition, and the description says which values are allowed.
 	checker *measure.Checker
 
@@ -92,6 +90,7 @@ func (v *valueColumns) named(name string) *valueColumn {
 	c := &valueColumn{
 		Column: table.Column{
 			Name: strings.Clone(name), Type: objectTypes[o.ObjectType], DecimalMark: decimalMarks[o.DecimalMark], Missing: o.Missing,
+			Untyped: o.ObjectType == "",
 		},
 		reference: o.ObjectType == referenceType,
 		untyped:   o.ObjectType == "",
@@ -101,6 +100,7 @@ func (v *valueColumns) named(name string) *valueColumn {
 
 		dateFormat:    cmp.Or(o.DateFormat, m.DateFormat),
 		ownDateFormat: o.DateFormat != "",
+		shortYears:    o.ShortYears,
 	}
 	if !c.reference && !o.isOrdered() && (o.ObjectType != string(table.Text) || o.DecimalMark != "") {
 		c.Amounts = measure.NewReader(nil)
@@ -124,6 +124,7 @@ func (m *Mapping) OptionsFor(name string) ColumnOptions {
 		o.ObjectType, o.DecimalMark = cmp.Or(more.ObjectType, o.ObjectType), cmp.Or(more.DecimalMark, o.DecimalMark)
 		o.Split, o.Scale = cmp.Or(more.Split, o.Split), cmp.Or(more.Scale, o.Scale)
 		o.Ordered, o.DateFormat = cmp.Or(more.Ordered, o.Ordered), cmp.Or(more.DateFormat, o.DateFormat)
+		o.ShortYears = cmp.Or(more.ShortYears, o.ShortYears)
 		if more.Missing != nil {
 			o.Missing = more.Missing
 		}

@@ -51,7 +51,7 @@ func TestThePredicatesOfAPlanAreListedUpToALimit(t *testing.T) {
 }
 
 func TestAFilterSeesTheAmendedClaimsThatDoNotComeAgain(t *testing.T) {
-	plan := mustPlan(t, mappingWith(t, "value_columns: [v, w]"), "s,v,w\na,1,2\nb,3,4\na,1,5\n")
+	plan := mustPlan(t, mappingWith(t, "value_columns: [v, w], keep_last: true"), "s,v,w\na,1,2\nb,3,4\na,1,5\n")
 	plan.Amend = func(a *assertion.Assertion) { a.Confidence = 0.5 }
 	var offered, rows []string
 	err := plan.EachFiltered(t.Context(), func(u Unsigned) bool {
@@ -108,7 +108,7 @@ func TestAListOfRowsHasAtMostAThousandValues(t *testing.T) {
 	} {
 		_, err := planOf(mappingWith(t, "rows_as_list: true"), string(content)+more)
 		same(t, more, message(err), want)
-		mustPlan(t, mappingWith(t, ""), string(content)+more)
+		mustPlan(t, mappingWith(t, "keep_last: true"), string(content)+more)
 	}
 }
 

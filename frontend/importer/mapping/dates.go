@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/stemedb/stemedb/frontend/importer/table"
@@ -40,6 +41,8 @@ type dateColumn struct {
 	reader table.DateReader
 	// described is the order in the predicate's description.
 	described table.DateFormat
+	// thisYear is the one in which the file is read.
+	thisYear int
 	// all has seen every date. It also stands for the sources that have no entry in bySource, of which
 	// there are some if crowded is set.
 	all      sourceDates
@@ -61,6 +64,7 @@ func (p *Plan) newDateColumn(c *valueColumn, described table.DateFormat) *dateCo
 	d := &dateColumn{
 		reader:    table.DateReader{Format: c.dateFormat, KeepsYears: datesClaims && !c.ownDateFormat},
 		described: described,
+		thisYear:  p.mapper.thisYear(),
 		all:       sourceDates{survey: table.OrderSurvey{Format: c.dateFormat}},
 		bySource:  map[string]*sourceDates{},
 	}
@@ -248,11 +252,14 @@ func (c *valueColumn) inISO(cell table.Cell, source string) (table.Cell, error) 
 	if err != nil || text == cell.Trimmed() {
 		return cell, err
 	}
+	if year := shortYearIn(text, cell.Trimmed()); year != 0 {
+		text = strings.Replace(text, strconv.Itoa(year), strconv.Itoa(c.shortYears.Place(year, c.dates.thisYear)), 1)
+	}
 	return table.Cell{Text: text, Kind: table.StringCell}, nil
 }
 
 // remarks explain how the dates are read.
-func (d *dateColumn) remarks() (remarks []string) {
+func (d *dateColumn) remarks(years table.ShortYears) (remarks []string) {
 	if d == nil {
 		return nil
 	}
@@ -279,8 +286,8 @@ func (d *dateColumn) remarks() (remarks []string) {
 	case example == "":
 	case d.reader.Format == "":
 		remarks = append(remarks, "a year of two digits, as in "+example+", is read only with --date-format")
-	default:
-		remarks = append(remarks, "years of two digits, as in "+example+", are taken for 1969 to 2068")
+	case years == "":
+		remarks = append(remarks, fmt.Sprintf("years of two digits, as in %s, are taken for 1969 to %d: see --short-years", example, d.thisYear+maxYearsAhead))
 	}
 	return remarks
 }

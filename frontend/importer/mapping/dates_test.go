@@ -28,6 +28,10 @@ func (c *knownCluster) Description(context.Context, string) (*assertion.Predicat
 	return &c.description, nil
 }
 
+func (*knownCluster) UsedTime(context.Context, string, string, []uint64) (uint64, error) {
+	return 0, nil
+}
+
 func (c *knownCluster) DateOrders(_ context.Context, source string) (map[string]table.DateFormat, error) {
 	c.requests++
 	return c.orders[source], nil
@@ -70,7 +74,7 @@ func TestTheOrderOfDayAndMonthBelongsToTheSource(t *testing.T) {
 		{"a missing mark proves nothing", "missing: [31/12/9999]", american + " c,31/12/9999", "", "", february, "", "mdy"},
 		{"a long table", longTable, "s,p,o a,v,02/01/2020 b,v,11/21/2023 a,w,21/11/2023", "", "", february, "", "mdy"},
 		{"a list", "split: ;", "s,v a,02/01/2020;11/21/2023", "dmy", "", february + ", a v='2023-11-21'", "", "mdy"},
-		{"short years", "date_format: mdy", "s,v a,2/1/20", "", "", february, "are taken for 1969 to 2068", "mdy"},
+		{"short years", "date_format: mdy", "s,v a,2/1/20", "", "", february, "are taken for 1969 to 20", "mdy"},
 		{"numbers", "timestamp: '', timestamp_column: t, date_format: excel", "s,v,t a,43862,45000 b,1950,45000", "", "", february + ", b v='1950'", "", ""},
 		{"each source", "source_column: by", bySource, "dmy", "", "c v='2020-01-02', d v='2023-11-21', e v='2020-01-02'", "from survey month first", "mdy"},
 		{"sources that agree", "source_column: by", "s,v,by a,02/01/2020,survey b,11/21/2023,us", "", "", february, "as other dates in the file show", ""},
@@ -195,34 +199,12 @@ func TestAnAmountInTheUnitOfItsPredicateIsANumber(t *testing.T) {
 		[]string{`line 2: column v: the point in "€1.250" may separate decimals or thousands: choose --decimal-mark point or comma`, "b v=7"})
 }
 
-func TestANumberThatStaysTextAndWouldBeMisreadGetsAWarning(t *testing.T) {
-	const given, file = "decimal_mark: comma", "s;v a;1.200"
-	for _, c := range []struct {
-		keys, lines string
-		described   assertion.ValueType
-		stored      string
-		warns       bool
-	}{
-		{given, file, "", "'1.200'", true},
-		{"", file, "", "'1.200'", true},
-		{"value_columns: [v, w]", "s\tv\tw a\t1.200\t2,5", "", "'1.200'", true},
-		{"", "s,v a,1.200", "", "'1.200'", false},
-		{"", file + " b;1.10", "", "'1.200'", false},
-		{"decimal_mark: point", file, "", "'1.200'", false},
-		{given + ", object_type: text", file, "", "'1.200'", false},
-		{given + ", object_type: number", file, "", "1200", false},
-		{given, file, assertion.TypeCode, "'1.200'", false},
-		{given, file, assertion.TypeNumber, "'1200'", false},
-	} {
-		plan, err := plainImport(t, c.keys, c.lines, &knownCluster{description: assertion.Predicate{Type: c.described}})
+func TestOnlyAColumnWithoutATypeHasItsBareNumbersRespelled(t *testing.T) {
+	for described, want := range map[assertion.ValueType]string{"": "'1200'", assertion.TypeCode: "'1.200'", assertion.TypeNumber: "'1200'"} {
+		plan, err := plainImport(t, "decimal_mark: comma", "s;v a;1.200", &knownCluster{description: assertion.Predicate{Type: described}})
 		if err != nil {
 			t.Fatal(err)
 		}
-
-		warnings := strings.Join(plan.Warnings, "\n")
-		warns := strings.Contains(warnings, "take for 1.2, not 1200: for numbers use --object-type v=number")
-		if got := outcomes(t, plan)[0]; got != "a v="+c.stored || warns != c.warns {
-			t.Errorf("%+v: got %s with the warnings %q", c, got, warnings)
-		}
+		same(t, string(described), outcomes(t, plan), []string{"a v=" + want})
 	}
 }

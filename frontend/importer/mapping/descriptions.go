@@ -13,12 +13,14 @@ import (
 	"github.com/stemedb/stemedb/lens/measure"
 )
 
-// Lookup tells a plan what the cluster knows about dates and amounts. A basis.ClusterLookup is one.
+// Lookup tells a plan what the cluster knows about its predicates and sources. A basis.ClusterLookup is one.
 type Lookup interface {
 	// Description returns that of a predicate, or nil.
 	Description(ctx context.Context, predicate string) (*assertion.Predicate, error)
 	// DateOrders returns the orders of day and month in a source's earlier files, by column.
 	DateOrders(ctx context.Context, source string) (map[string]table.DateFormat, error)
+	// UsedTime returns the first of some times with which a source has dated an edition or a claim on a subject, or 0.
+	UsedTime(ctx context.Context, source, subject string, times []uint64) (uint64, error)
 }
 
 // predicateOf returns the predicate of a column's claims.
@@ -50,7 +52,7 @@ func (p *Plan) describe(ctx context.Context, c *valueColumn, cell table.Cell) er
 	if c.reference || c.ordered != nil && *c.ordered {
 		return nil
 	}
-	c.typeDescribed = d.Type != ""
+	c.Untyped = c.Untyped && d.Type == ""
 	if c.Amounts != nil || d.Type.Numeric() {
 		strict := *d
 		strict.LooseText = false // which would read a count as a text, although the mark changes its number
@@ -76,6 +78,15 @@ func (c *valueColumn) checkAllowed(cell table.Cell, value table.Value) error {
 		return fmt.Errorf("%s %s: correct it, or change allow in the predicate's schema", table.Quote(cell.Trimmed()), problem)
 	}
 	return nil
+}
+
+// takesMany reports whether the values of a predicate can coexist.
+func (p *Plan) takesMany(ctx context.Context, predicate string) (bool, error) {
+	if p.lookup == nil {
+		return assertion.ManyValued(predicate, nil), nil
+	}
+	d, err := p.lookup.Description(ctx, predicate)
+	return assertion.ManyValued(predicate, d), err
 }
 
 // mayBeRewritten reports whether a cell could be a date, an amount or a percentage, other than a plain number

@@ -7,9 +7,10 @@
 //
 // Invariants
 //   - A file that can be read in more than one way gives no plan.
+//     That includes rows that look like totals or notes (stray_rows.go), rows with the same question, source and time
+//     that differ (shared_keys.go), lists of numbers (sets.go), and years of two digits that would lie far ahead
+//     (short_years.go). The error is then a table.Ambiguity, each of whose ways is a key of the mapping.
 //   - A file and a mapping always give the same claims, in the order of their rows.
-//   - Of the rows with the same question, source and time, the last one counts. The report names such
-//     rows if their values differ, and Mapping.RowsAsList makes them a list (shared_keys.go).
 //   - A plan refuses all that a node would refuse for the claim alone, such as a future time.
 //   - A bad cell or row is refused, and the rest is read. A refusal keeps the file's own cells.
 //   - With Input.Basis, descriptions and the last edition decide how the columns are read.
@@ -18,8 +19,8 @@
 //   - An amount in the currency that is its predicate's unit is given without that currency (amounts.go).
 //     Also in a plain import, such a column has the described type, and so has any column with Mapping.FromEdition.
 //   - A workbook's percent cell gives the number that it shows if the unit is % and the column has no scale (percentages.go).
-//   - The values of a list in one cell are marked as a list, so they all count. They are a set, and the
-//     report says if that loses their order or repeats (sets.go), unless the column is read as one ordered value.
+//   - The values of a list in one cell are marked as a list, so they all count. They are a set,
+//     unless the column is read as one ordered value.
 //   - A plan keeps one bit in memory for each claim. All else that grows with the file is in temporary files.
 //   - Plan.Each fails if the file has changed since it was opened.
 //

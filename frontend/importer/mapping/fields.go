@@ -51,17 +51,31 @@ func (l *OneOrMore) UnmarshalYAML(n *yaml.Node) error {
 	return n.Decode((*[]string)(l))
 }
 
-// Condition skips the rows whose column contains a match of If, or none of Unless.
+// Condition holds for the rows whose column contains a match of If, or none of Unless.
 type Condition struct {
 	Column string `yaml:"column"`
 	If     string `yaml:"if,omitempty"`
 	Unless string `yaml:"unless,omitempty"`
 }
 
+// conditions are those of Skip, and then those of Keep.
+func (m *Mapping) conditions() []Condition { return slices.Concat(m.Skip, m.Keep) }
+
+// AddConditions returns some conditions with those of more that they lack.
+func AddConditions(conditions []Condition, more ...Condition) []Condition {
+	conditions = slices.Clone(conditions)
+	for _, c := range more {
+		if !slices.Contains(conditions, c) {
+			conditions = append(conditions, c)
+		}
+	}
+	return conditions
+}
+
 // recipe is the fields and conditions of a mapping, checked and compiled.
 type recipe struct {
 	fields   []compiledField  // each after those that it uses
-	patterns []*regexp.Regexp // of Mapping.Skip
+	patterns []*regexp.Regexp // of Mapping.conditions
 }
 
 type compiledField struct {
@@ -83,10 +97,13 @@ func compileRecipe(m *Mapping) (r recipe, _ error) {
 			return r, err
 		}
 	}
-	for i, c := range m.Skip {
+	for i, c := range m.conditions() {
 		pattern, err := regexp.Compile(c.If + c.Unless)
 		if c.Column == "" || (c.If == "") == (c.Unless == "") {
 			err = errors.New(`give "column", and a pattern as either "if" or "unless"`)
+		}
+		if err != nil && i >= len(m.Skip) {
+			return r, fmt.Errorf("condition %d of keep: %w", i+1-len(m.Skip), err)
 		}
 		if err != nil {
 			return r, fmt.Errorf("condition %d of skip: %w", i+1, err)

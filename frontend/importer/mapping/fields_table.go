@@ -45,7 +45,7 @@ func (c *Mapper) openTable(ctx context.Context, file *table.File) (_ *fieldTable
 			t.notes = append(t.notes, fmt.Sprintf("field %s: no row has %s", table.Name(f.name), table.List(absent)))
 		}
 	}
-	for _, condition := range m.Skip {
+	for _, condition := range m.conditions() {
 		column, _ := t.index(condition.Column, "") // Open has found it
 		t.tested = append(t.tested, column)
 	}
@@ -80,14 +80,7 @@ func (t *fieldTable) prepare(row *table.Row) (keep bool) {
 		}
 	}
 	for i, c := range m.Skip {
-		matches := func(item table.Cell) bool {
-			if item.Trimmed() == table.SQLNull {
-				item.Text = ""
-			}
-			return r.patterns[i].MatchString(table.CleanName(item.Text))
-		}
-		items := row.Cell(t.tested[i]).Items("")
-		if (slices.ContainsFunc(items, matches) || len(items) == 0 && matches(table.Cell{})) == (c.If != "") {
+		if t.meets(*row, i, c) {
 			verb := map[bool]string{true: "matches", false: "does not match"}[c.If != ""]
 			t.table.Note(row.Line, fmt.Sprintf("is skipped, because %s %s %s", table.Name(c.Column), verb, table.Quote(c.If+c.Unless)))
 			return false
@@ -97,6 +90,29 @@ func (t *fieldTable) prepare(row *table.Row) (keep bool) {
 		t.table.Note(row.Line, note)
 	}
 	return true
+}
+
+// meets reports whether a row meets the condition with a given position among all.
+func (t *fieldTable) meets(row table.Row, position int, c Condition) bool {
+	matches := func(item table.Cell) bool {
+		if item.Trimmed() == table.SQLNull {
+			item.Text = ""
+		}
+		return t.mapper.recipe.patterns[position].MatchString(table.CleanName(item.Text))
+	}
+	items := row.Cell(t.tested[position]).Items("")
+	return (slices.ContainsFunc(items, matches) || len(items) == 0 && matches(table.Cell{})) == (c.If != "")
+}
+
+// keeps reports whether the mapping says that a row is data.
+func (t *fieldTable) keeps(row table.Row) bool {
+	m := &t.mapper.mapping
+	for i, c := range m.Keep {
+		if t.meets(row, len(m.Skip)+i, c) {
+			return true
+		}
+	}
+	return false
 }
 
 // fileColumns returns the columns of the file that the given ones are, or are computed from.

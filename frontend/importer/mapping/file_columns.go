@@ -23,7 +23,7 @@ func (m *Mapping) NeededColumns() []string {
 // fileColumns returns the columns that a file must have, and those that are only one of a field's alternatives.
 func (m *Mapping) fileColumns() (needed, alternatives []string) {
 	needed = m.usedColumns()
-	for _, condition := range m.Skip {
+	for _, condition := range m.conditions() {
 		needed = append(needed, condition.Column)
 	}
 	needed = slices.DeleteFunc(needed, func(name string) bool { return m.isField(name, "") })

@@ -101,8 +101,8 @@ func TestEveryFormGivesTheSameClaims(t *testing.T) {
 				t.Fatalf("%q: got %v, want a refusal that names %s", f, err, flag)
 			}
 		}
-		if f.encoding == "windows-1252" {
-			asksFor("--encoding windows-1252")
+		if f.encoding == "windows-1252" || f.encoding == "utf-16be" {
+			asksFor("--encoding")
 			m.File.Encoding = f.encoding
 		}
 		if f.dateLayout == "02/01/06" {

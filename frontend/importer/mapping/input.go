@@ -21,6 +21,9 @@ type Input struct {
 	Path string
 	// Modified is zero for a stream.
 	Modified time.Time
+	// EarlierTimes are those that the same content has had before, for a caller without a keyring. One of them
+	// dates the claims if their source has used it for their subjects.
+	EarlierTimes []uint64
 	// Basis, if set, has the input read as an edition: by the descriptions of its predicates, and as the last edition was.
 	Basis *basis.ClusterLookup
 	// Lookup, if set, has dates and amounts read by their descriptions although the input is no edition.
@@ -44,7 +47,11 @@ func OpenPath(ctx context.Context, path, member string, resources table.Resource
 		}
 	default:
 		in.Modified = info.ModTime()
+		stop := context.AfterFunc(ctx, func() { _ = f.SetReadDeadline(time.Now()) }) // only a pipe has one, and needs one
 		in.File, err = table.Unpack(ctx, f, path, member, resources)
+		if interrupted := !stop(); interrupted && err != nil {
+			err = ctx.Err()
+		}
 	}
 	if err != nil {
 		f.Close()
@@ -86,13 +93,8 @@ func (in *Input) Open(ctx context.Context, m Mapping, keyring string) (plan *Pla
 		if modified.IsZero() || time.Until(modified) > assertion.MaxFutureSeconds*time.Second {
 			modified, origin = time.Now(), "the current time"
 		}
-		if fileTime, err = LookUpFileTime(keyring, in.File, modified); err != nil {
-			return nil, err
-		}
+		fileTime.Timestamp = modified.UTC().Format(time.RFC3339)
 		m.Timestamp = fileTime.Timestamp
-		if fileTime.Remembered {
-			origin = "remembered from the first import of this content"
-		}
 	}
 	mapper, err := NewMapper(m)
 	if err != nil {
@@ -109,9 +111,17 @@ func (in *Input) Open(ctx context.Context, m Mapping, keyring string) (plan *Pla
 	if plan.Content, plan.secret, err = in.File.Identify(); err != nil {
 		return nil, err
 	}
-	if fileTime.Timestamp != "" {
-		plan.Understood = append(plan.Understood, "that is "+origin+"; --timestamp sets another")
+	if fileTime.Timestamp == "" {
+		return plan, nil
 	}
+
+	if err := plan.recallTime(ctx, keyring, in.EarlierTimes); err != nil {
+		return nil, err
+	}
+	if plan.FileTime.Remembered {
+		origin = "remembered from the first import of this content"
+	}
+	plan.Understood = append(plan.Understood, "that is "+origin+"; --timestamp sets another")
 	return plan, nil
 }
 

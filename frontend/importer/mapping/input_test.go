@@ -87,12 +87,31 @@ func TestACopyOfAFileGetsTheTimeOfItsFirstImport(t *testing.T) {
 	same(t, "the copy", lastLine(copied), "that is remembered from the first import of this content; --timestamp sets another")
 	same(t, "the times", []uint64{first.Timestamp(), copied.Timestamp(), planAt(content+"b,2\n", 3000).Timestamp()}, []uint64{1000, 1000, 3000})
 
-	stored := writeFile(t, filepath.Join(keyring, "import-times"), first.Content, "damaged")
+	stored := writeFile(t, filepath.Join(keyring, "import-times"), filepath.Base(first.FileTime.path), "damaged")
 	copied.RememberTime() // which has nothing to write
 	_, err := inputOf(t, content).Plan(t.Context(), m, keyring)
 	if !strings.HasPrefix(message(err), "read the time of the earlier import from "+stored+" (or give --timestamp): ") {
 		t.Errorf("a damaged time gives %v", err)
 	}
+}
+
+func TestARememberedTimeBelongsToASourceAndItsSubjects(t *testing.T) {
+	keyring := t.TempDir()
+	planAt := func(m Mapping, modified int64) *Plan {
+		in := inputOf(t, "s,v,other\na,1,b\n")
+		in.Modified = time.Unix(modified, 0)
+		return mustPlanInput(t, in, m, keyring)
+	}
+	first := mappingWith(t, "timestamp: ''")
+	planAt(first, 1000).RememberTime()
+
+	for keys, want := range map[string]uint64{
+		"object_type: number": 1000, "subject_column: S": 1000, "source: other": 2000, "source_column: other": 2000, "subject_column: other": 2000,
+	} {
+		same(t, keys, planAt(mappingWith(t, "timestamp: '', "+keys), 2000).Timestamp(), want)
+	}
+	planAt(first.WithSubjectPrefix("x/"), 3000).RememberTime()
+	same(t, "prefixes", []uint64{planAt(first.WithSubjectPrefix("x/"), 4000).Timestamp(), planAt(first.WithSubjectPrefix("y/"), 4000).Timestamp()}, []uint64{3000, 4000})
 }
 
 func TestATimeThatCannotBeRememberedIsOnlyNoted(t *testing.T) {

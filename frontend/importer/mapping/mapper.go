@@ -97,6 +97,8 @@ func (c *Mapper) formatOf(text string) table.DateFormat {
 // present is the time at which the import began, in the mapping's time zone.
 func (c *Mapper) present() time.Time { return time.Unix(int64(c.now), 0).In(c.zone) }
 
+func (c *Mapper) thisYear() int { return time.Unix(int64(c.now), 0).UTC().Year() }
+
 func (c *Mapper) parseTimestamp(text string, format table.DateFormat) (uint64, error) {
 	moment, err := table.ParseTime(text, format, c.zone)
 	if err != nil {

@@ -71,6 +71,10 @@ type Mapping struct {
 	Split string `yaml:"split,omitempty" json:",omitzero"`
 	// RowsAsList reads the values of rows with the same subject, predicate, source and time as a list.
 	RowsAsList bool `yaml:"rows_as_list,omitempty" json:",omitzero"`
+	// KeepLast lets the last of such rows replace the others. Without either, a file in which they differ gives no plan.
+	KeepLast bool `yaml:"keep_last,omitempty" json:",omitzero"`
+	// KeepAbsentSources lets an edition lack sources that its SourceColumn had last time, which then keep their claims.
+	KeepAbsentSources bool `yaml:"keep_absent_sources,omitempty" json:",omitzero"`
 	// Columns override the type, decimal mark, missing marks and Split by column, or by
 	// predicate if there is a predicate column.
 	Columns map[string]ColumnOptions `yaml:"columns,omitempty" json:",omitempty"`
@@ -78,6 +82,8 @@ type Mapping struct {
 	// empty to detect it. Timezone is that of timestamps and periods; empty for UTC.
 	DateFormat table.DateFormat `yaml:"date_format,omitempty" json:",omitzero"`
 	Timezone   string           `yaml:"timezone,omitempty" json:",omitzero"`
+	// ShortYears places the years of two digits in values and periods.
+	ShortYears table.ShortYears `yaml:"short_years,omitempty" json:",omitzero"`
 	// ValidFromColumn or ValidFrom, and ValidUntilColumn or ValidUntil, bound the time for which the
 	// claims hold, without its end. Unlike timestamps, they may lie before 1970 or in the future.
 	ValidFromColumn  string `yaml:"valid_from_column,omitempty" json:",omitzero"`
@@ -87,6 +93,12 @@ type Mapping struct {
 	// Fields are computed columns, by name. Skip leaves out the rows that meet any of its conditions.
 	Fields map[string]Field `yaml:"fields,omitempty" json:",omitempty"`
 	Skip   []Condition      `yaml:"skip,omitempty" json:",omitempty"`
+	// Keep names rows that are data although they look like totals or notes.
+	Keep []Condition `yaml:"keep,omitempty" json:",omitempty"`
+	// Guessed says that the mapping was proposed from the file alone.
+	Guessed bool `yaml:"-" json:"-"`
+	// AllRows says that every row is meant as it stands, so that none is asked about. It is for tables that state no facts.
+	AllRows bool `yaml:"-" json:"-"`
 	// MaxFieldBytes bounds a computed cell; 0 is table.MaxRowBytes.
 	MaxFieldBytes int `yaml:"-" json:"-"`
 	// LookupPaths are the files that ReadLookupFiles has read.
@@ -103,10 +115,12 @@ type ColumnOptions struct {
 	Split       string   `yaml:"split,omitempty" json:",omitzero"`
 	// DateFormat is for a column whose predicate is described as a date.
 	DateFormat table.DateFormat `yaml:"date_format,omitempty" json:",omitzero"`
+	// ShortYears is for such a column too.
+	ShortYears table.ShortYears `yaml:"short_years,omitempty" json:",omitzero"`
 	// Scale multiplies the values, which must then be numbers.
 	Scale string `yaml:"scale,omitempty" json:",omitzero"`
 	// Ordered reads a list as one text, which keeps its order and its repeats. Otherwise it is a set
-	// of values, and unless Ordered is false the report says what that loses.
+	// of values. A list of numbers may need the choice (sets.go).
 	Ordered *bool `yaml:"ordered,omitempty" json:",omitzero"`
 }
 
@@ -163,6 +177,8 @@ func (m *Mapping) validate() error {
 		return errors.New("the mapping names neither a source column nor a source for all: add --source-column or --source")
 	case m.TimestampColumn == "" && m.Timestamp == "":
 		return errors.New("the mapping names neither a timestamp column nor a timestamp for all: without one the claims would differ at each import")
+	case m.RowsAsList && m.KeepLast:
+		return errors.New("--rows-as-list keeps all rows of a subject, and --keep-last only one: choose one of them")
 	case m.ConfidenceColumn == "" && !(m.Confidence >= 0 && m.Confidence <= 1):
 		return fmt.Errorf("--confidence %v is not between 0 and 1", m.Confidence)
 	}
@@ -179,6 +195,9 @@ func (m *Mapping) validate() error {
 		if o.DateFormat != "" && !slices.Contains(table.DateFormats(), o.DateFormat) {
 			return fmt.Errorf("--date-format %q: use one of %v", o.DateFormat, table.DateFormats())
 		}
+		if !slices.Contains([]table.ShortYears{"", table.PastYears, table.FutureYears}, o.ShortYears) {
+			return fmt.Errorf("--short-years %q: use past or future", o.ShortYears)
+		}
 		if _, ok := decimalMarks[o.DecimalMark]; !ok {
 			return fmt.Errorf("decimal mark %q: point or comma", o.DecimalMark)
 		}
@@ -190,7 +209,7 @@ func (m *Mapping) validate() error {
 }
 
 func (m *Mapping) columnDefaults() ColumnOptions {
-	return ColumnOptions{ObjectType: m.ObjectType, DecimalMark: m.DecimalMark, Missing: m.Missing, Split: m.Split, DateFormat: m.DateFormat}
+	return ColumnOptions{ObjectType: m.ObjectType, DecimalMark: m.DecimalMark, Missing: m.Missing, Split: m.Split, DateFormat: m.DateFormat, ShortYears: m.ShortYears}
 }
 
 // objectColumns are the columns whose cells become the objects of claims.

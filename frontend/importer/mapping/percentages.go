@@ -35,7 +35,7 @@ func (c *valueColumn) percentRemarks() []string {
 	if !first.Percent || c.percentages.asShown || c.scale != nil {
 		return nil
 	}
-	return []string{fmt.Sprintf("%s %% is read as %s (for %[1]s, describe the predicate with --type number --unit %%)", first.AsPercentage().Text, first.Text)}
+	return []string{fmt.Sprintf("%s %% is read as %s (for %[1]s, give the predicate the type number and the unit %%, and import the file again)", first.AsPercentage().Text, first.Text)}
 }
 
 // withPercentagesRead returns a row for a file of refusals, which has no formats that could mark a percentage.

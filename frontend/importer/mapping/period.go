@@ -35,6 +35,9 @@ func (c *Mapper) parseBound(text string, format table.DateFormat) (bound, error)
 	if err != nil {
 		return bound{}, err
 	}
+	if year := moment.Year(); table.HasShortYear(text, year) {
+		moment = moment.AddDate(c.mapping.ShortYears.Place(year, c.thisYear())-year, 0, 0)
+	}
 	moment = moment.UTC().Truncate(time.Second)
 	if moment.Year() < 1 || moment.Year() > 9999 {
 		return bound{}, fmt.Errorf("%s is not within the years 1 to 9999", table.Quote(text))
@@ -169,6 +172,7 @@ func (p *Plan) reportPeriod() (lines []string) {
 type span struct {
 	from, until int64
 	cell        digest
+	row         int
 }
 
 func spanOf(a *assertion.Assertion) span {
@@ -184,15 +188,17 @@ func spanOf(a *assertion.Assertion) span {
 
 func (s span) bounded() bool { return s.from != math.MinInt64 || s.until != math.MaxInt64 }
 
-// overlap reports whether different cells hold at the same time. It sorts the spans.
-func overlap(spans []span) bool {
+// overlap reports whether different cells hold at the same time. It sorts the spans. follows says whether
+// a span takes over from one that has begun earlier.
+func overlap(spans []span, follows func(earlier, later span) bool) bool {
 	slices.SortFunc(spans, func(a, b span) int { return cmp.Compare(a.from, b.from) })
 	last := span{until: math.MinInt64} // the one that ends last so far
 	for _, s := range spans {
-		if s.from < last.until && s.cell != last.cell {
+		takesOver := s.from > last.from && follows(last, s)
+		if s.from < last.until && s.cell != last.cell && !takesOver {
 			return true
 		}
-		if s.until > last.until {
+		if s.until > last.until || takesOver {
 			last = s
 		}
 	}

@@ -78,7 +78,9 @@ func TestRowsClashOnlyIfTheirPeriodsOverlap(t *testing.T) {
 		"a,x,1950,\na,y,1900,":                        true,
 		"a,x,,\na,y,1900,1950":                        true,
 	} {
-		plan, err := planOf(periodMapping(nil), "s,v,from,until\n"+rows+"\n")
+		m := periodMapping(nil)
+		m.KeepLast = true
+		plan, err := planOf(m, "s,v,from,until\n"+rows+"\n")
 		if err != nil {
 			t.Fatal(err)
 		}

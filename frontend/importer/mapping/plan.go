@@ -232,12 +232,14 @@ func (p *Plan) infer(ctx context.Context) error {
 func (p *Plan) countClaims(ctx context.Context) error {
 	p.Rows, p.Claims, p.Nulls, p.Refused, p.Bytes, p.FirstClaims, p.FirstRefusals = 0, 0, 0, 0, 0, []Unsigned{}, []Refusal{}
 	for _, c := range p.columns.inOrder {
-		c.counts, c.samples, c.losses = map[table.Type]int{}, nil, setLosses{}
+		c.counts, c.samples = map[table.Type]int{}, nil
 	}
 	p.predicates = map[string]bool{}
 	keys := &keyLog{Log: spill.New(p.file.TempDir), all: blake3.New()}
 	defer keys.Close()
 	var in claimBuffer
+	var doubt error // the first about a cell
+	strays := newStrayRows(p)
 	err := p.table.Each(ctx, func(read table.Row) error {
 		row := p.mapRow(read, &in)
 		p.Rows++
@@ -248,7 +250,10 @@ func (p *Plan) countClaims(ctx context.Context) error {
 		p.Refused += len(row.Refusals)
 		p.FirstRefusals = appendUpTo(previewRefusals, p.FirstRefusals, row.Refusals)
 		p.FirstClaims = appendUpTo(previewClaims, p.FirstClaims, row.Claims)
-		noteSets(row.Claims)
+		strays.add(&row)
+		if doubt == nil {
+			doubt = cmp.Or(p.checkLists(&row), p.checkYears(&row))
+		}
 		for i := range row.Claims {
 			u := &row.Claims[i]
 			p.latest = max(p.latest, u.Claim.Timestamp)
@@ -269,9 +274,16 @@ func (p *Plan) countClaims(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if p.shared, err = findSharedKeys(ctx, keys.Log, p.Claims, p.file, p.mapper.mapping.RowsAsList); err != nil {
+	if p.shared, err = p.findSharedKeys(ctx, keys.Log); err != nil {
 		return err
 	}
+	if m := p.Mapping(); !m.RowsAsList && !m.KeepLast && m.SubjectColumn != "" { // records without ids share a name only to be left out
+		doubt = cmp.Or(doubt, p.shared.doubt())
+	}
+	if doubt := cmp.Or(strays.doubt(), doubt); doubt != nil && !p.Mapping().AllRows {
+		return doubt
+	}
+
 	mark := p.shared.marker()
 	for _, u := range p.FirstClaims {
 		if err := mark(u.Claim); err != nil {

@@ -17,7 +17,7 @@ const reportedColumns = 30
 // report describes how the table is read, one subject to a line.
 func (p *Plan) report() []string {
 	lines := []string{p.table.Layout() + ", " + table.Count(p.Rows, "row")}
-	lines = slices.Concat(lines, p.reportValues(), p.MarkWarnings, p.reportSets(), p.reportHeader(), p.fields.notes, p.table.Notes(), p.shared.report(), p.reportPeriod())
+	lines = slices.Concat(lines, p.reportValues(), p.MarkWarnings, p.reportHeader(), p.fields.notes, p.table.Notes(), p.shared.report(), p.reportPeriod())
 	lines = append(lines, p.reportNullPattern()...)
 	switch {
 	case p.timestamp.name == "":
@@ -62,9 +62,6 @@ func (p *Plan) reportMarks() (lines []string) {
 		if warning := c.MarkWarning(); warning != "" {
 			lines = append(lines, warning)
 		}
-		if warning := c.TextWarning(); warning != "" && c.untyped && !c.typeDescribed {
-			lines = append(lines, warning)
-		}
 	}
 	return lines
 }
@@ -86,20 +83,15 @@ func (p *Plan) reportNullPattern() []string {
 		"--missing %[1]s drops that value alone", table.Quote(null.String()))}
 }
 
-// warnings returns Plan.Warnings. Of the rows that replace each other it has the count and the first example.
+// warnings returns Plan.Warnings.
 func (p *Plan) warnings() []string {
-	var replaced []string
-	if !p.shared.asList {
-		replaced = p.shared.report()
-	}
-	return slices.Concat(p.MarkWarnings, p.reportUnknownOptions(), p.reportSets(), p.fields.notes, p.table.Warnings(),
-		replaced[:min(len(replaced), 2)], p.reportNullPattern())
+	return slices.Concat(p.MarkWarnings, p.reportUnknownOptions(), p.fields.notes, p.table.Warnings(), p.reportNullPattern())
 }
 
 // guesses returns Plan.Guesses.
 func (p *Plan) guesses() (lines []string) {
 	for _, c := range p.columns.inOrder {
-		guesses := slices.Concat(c.Guesses(), c.dates.remarks(), c.percentRemarks())
+		guesses := slices.Concat(c.Guesses(), c.dates.remarks(c.shortYears), c.percentRemarks())
 		if len(guesses) > 0 {
 			lines = append(lines, table.Name(c.Name)+": "+strings.Join(guesses, "; "))
 		}
@@ -113,7 +105,7 @@ func (p *Plan) guesses() (lines []string) {
 }
 
 func (c *valueColumn) remarks() []string {
-	return slices.Concat(c.Remarks(), c.dates.remarks(), c.percentRemarks())
+	return slices.Concat(c.Remarks(), c.dates.remarks(c.shortYears), c.percentRemarks())
 }
 
 func (p *Plan) reportHeader() (lines []string) {

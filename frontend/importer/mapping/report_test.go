@@ -9,7 +9,7 @@ import (
 func TestTheReportSaysHowATableIsUnderstood(t *testing.T) {
 	const fixedTime = "time of all claims: 2024-01-01T00:00:00Z"
 	const differ = "rows with the same subject, source and time differ on "
-	const replaces = "; the last row replaces the others, unless you keep them all with --rows-as-list"
+	const replaces = "; the last row counts"
 	for _, c := range []struct {
 		keys, content string
 		want          []string // after the layout
@@ -41,14 +41,10 @@ func TestTheReportSaysHowATableIsUnderstood(t *testing.T) {
 		{"fields: {v: {from: [a, b]}}", "s,a,b\nk,x,y\nl,NA,\nm,-,y\n", []string{"v: 3 texts; 2 cells kept as text may mean missing (NA, -): see --missing",
 			`line 4: v takes "-" although a later alternative has a value: if it means no value, add --missing "-"`, fixedTime}},
 		{"fields: {v: {from: [a, b]}}, missing: [x]", "s,a,b\nk,NA,y\n", []string{"v: 1 text", fixedTime}},
-		{"value_columns: [v, w], split: ;", "s,v,w\na,1,1\nb,1;2,3;3\nc,1;2;2,4;4\n", []string{"v: 6 texts", "w: 5 texts",
-			"warning: v is read as a set, which loses the order of 2 lists (first in line 3) and the repeated values of 1 list (first in line 4)",
-			"warning: w is read as a set, which loses the repeated values of 2 lists (first in line 3)",
-			`  to keep each list as one value, write "columns: {v: {ordered: true}}" in the mapping (false if it is a set), or add --ordered v`, fixedTime}},
 		{"rows_as_list: true", "s,v\na,1\na,2\n", []string{"v: 2 texts", differ + "1 question; they are read as lists", "  a (line 2, line 3): v", fixedTime}},
-		{"value_columns: [w, v]", "s,v,w\nb,1,1\na,1,1\na,2,2\n" + strings.Repeat("b,2,2\n", 5) + "b,,2\n", []string{"w: 9 texts", "v: 8 texts", differ + "4 questions" + replaces,
+		{"keep_last: true, value_columns: [w, v]", "s,v,w\nb,1,1\na,1,1\na,2,2\n" + strings.Repeat("b,2,2\n", 5) + "b,,2\n", []string{"w: 9 texts", "v: 8 texts", differ + "4 questions" + replaces,
 			"  b (line 2, line 5, line 6, line 7, line 8, line 9): v", "  b (line 2, line 5, line 6, line 7, line 8, line 9 and 1 more): w", "  a (line 3, line 4): v, w", fixedTime}},
-		{"columns: {v: {ordered: false}}", `[{"s":"a","v":[1,2]},{"s":"a","v":3}]`, []string{"v: 3 texts", differ + "1 question" + replaces, "  a (line 1, line 1): v", fixedTime}},
+		{"keep_last: true", `[{"s":"a","v":[1,2]},{"s":"a","v":3}]`, []string{"v: 3 texts", differ + "1 question" + replaces, "  a (line 1, line 1): v", fixedTime}},
 	} {
 		same(t, c.keys, mustPlan(t, mappingWith(t, c.keys), c.content).Understood[1:], c.want)
 	}
@@ -69,13 +65,8 @@ func TestALongReportIsCut(t *testing.T) {
 	lines = report("", "k,p#,x\n", 31, "k,last,NA\n")
 	same(t, "more predicates", []string{lines[1], lines[30], lines[31], lines[32][:4]}, []string{remarked, "p28: 1 text", "and 2 more predicates", "time"})
 
-	for rows, want := range map[int]string{30: "warning: p29 is read as a set, which loses the order of 1 list (first in line 31)", 32: "warning: the same holds for 2 more predicates"} {
-		lines = report("split: ;", "k,p#,x;y\n", rows, "")
-		same(t, "the last warning", lines[len(lines)-3], want)
-		same(t, "the warnings", strings.Count(strings.Join(lines, "\n"), "is read as a set"), 30)
-	}
 	for rows, want := range map[int]string{20: "  k19 (line 40, line 41): p", 21: "  these are only the first 20 sets of rows"} {
-		lines = report("", "k#,p,x\nk#,p,y\n", rows, "")
+		lines = report("keep_last: true", "k#,p,x\nk#,p,y\n", rows, "")
 		same(t, "the last conflict", lines[len(lines)-2], want)
 		same(t, "the conflicts", strings.Count(strings.Join(lines, "\n"), "\n  k"), 20)
 	}
@@ -88,8 +79,7 @@ func TestWarningsAndGuessesLeaveOutWhatIsRoutine(t *testing.T) {
 		{"object_type: auto", "s,v\na,007\n", "", `v: text because "007" in line 2 would lose its leading zero or plus sign`},
 		{"", "s,v\na,NA\n", "", "v: 1 cell kept as text may mean missing (NA): see --missing"},
 		{"", "s,v\na,1\ns,v\nb,2\n", "", "line 3: repeats the header and is skipped"},
-		{"", "s,v\na,1\na,2\nb,1\nb,2\n", "rows with the same subject, source and time differ on 2 questions; the last row replaces the others, " +
-			"unless you keep them all with --rows-as-list\n  a (line 2, line 3): v", ""},
+		{"keep_last: true", "s,v\na,1\na,2\n", "", ""},
 		{"rows_as_list: true", "s,v\na,1\na,2\n", "", ""},
 	} {
 		plan := mustPlan(t, mappingWith(t, c.keys), c.content)

@@ -2,74 +2,55 @@ package mapping
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
-// setLosses counts the lists of a column that lose something, because their values become claims of their own.
-type setLosses struct {
-	order, repeats           int
-	firstOrder, firstRepeats int // lines
-}
-
-// noteSets looks at the claims of one row.
-func noteSets(claims []Unsigned) {
-	for len(claims) > 0 {
+// checkLists fails if a row has a list of numbers that may be no set, as the sides of a box or a position are not.
+// A repeated number always raises that doubt. Any other list of numbers does so only if nobody has chosen its column.
+func (p *Plan) checkLists(row *MappedRow) error {
+	for claims := row.Claims; len(claims) > 0; {
 		first, n := &claims[0], 1
 		for n < len(claims) && claims[n].field == first.field {
 			n++
 		}
-		if n > 1 && first.typedBy.ordered == nil {
-			first.typedBy.losses.add(claims[:n])
-		}
+		list, column := claims[:n], first.typedBy
 		claims = claims[n:]
-	}
-}
-
-func (l *setLosses) add(list []Unsigned) {
-	values := map[assertion.ObjectValue]bool{}
-	for i := range list {
-		values[list[i].Claim.Object] = true
-	}
-	if len(values) > 1 {
-		l.order++
-		if l.order == 1 {
-			l.firstOrder = list[0].Line
-		}
-	}
-	if len(values) < len(list) {
-		l.repeats++
-		if l.repeats == 1 {
-			l.firstRepeats = list[0].Line
-		}
-	}
-}
-
-// reportSets warns of the columns whose lists lose their order or their repeats.
-func (p *Plan) reportSets() (lines []string) {
-	var names []string
-	for _, c := range p.columns.inOrder {
-		l, lost := c.losses, ""
-		if l.order > 0 {
-			lost = fmt.Sprintf(" and the order of %s (first in line %d)", table.Count(l.order, "list"), l.firstOrder)
-		}
-		if l.repeats > 0 {
-			lost += fmt.Sprintf(" and the repeated values of %s (first in line %d)", table.Count(l.repeats, "list"), l.firstRepeats)
-		}
-		if lost == "" {
+		if n == 1 || column.ordered != nil {
 			continue
 		}
-		names = append(names, c.Name)
-		if len(names) <= reportedColumns {
-			lines = append(lines, fmt.Sprintf("warning: %s is read as a set, which loses%s", table.Name(c.Name), lost[len(" and"):]))
+
+		numbers := slices.DeleteFunc(slices.Clone(list), func(u Unsigned) bool { return !u.isNumber() })
+		different := map[assertion.ObjectValue]bool{}
+		for _, u := range numbers {
+			different[u.Claim.Object] = true
+		}
+		switch {
+		case len(different) < len(numbers):
+			return doubtList(row, column.Name, "repeats a number")
+		case len(numbers) == n && p.Mapping().Guessed && column.split == "":
+			return doubtList(row, column.Name, "has numbers, whose order may matter")
 		}
 	}
-	if rest := len(names) - reportedColumns; rest > 0 {
-		lines = append(lines, "warning: the same holds for "+table.Count(rest, "more predicate"))
+	return nil
+}
+
+// isNumber reports whether the claim's cell is a number, even if the mapping stores it as a text.
+func (u *Unsigned) isNumber() bool {
+	return u.kind == table.Number || !u.quoted && table.IsNumber(table.Cell{Text: u.cell}.Trimmed())
+}
+
+func doubtList(row *MappedRow, column, finding string) error {
+	way := func(effect, flag string, ordered bool) table.Way {
+		return table.Way{Effect: effect, Flag: flag + " " + table.ShellWord(column), Key: fmt.Sprintf("columns: {%s: {ordered: %t}}", table.YAMLWord(column), ordered)}
 	}
-	if len(names) > 0 {
-		lines = append(lines, fmt.Sprintf(`  to keep each list as one value, write "columns: {%s: {ordered: true}}" in the mapping (false if it is a set), or add --ordered %[1]s`, table.Name(names[0])))
+	return &table.Ambiguity{
+		Problem: fmt.Sprintf("%s: the list in the column %s %s", positionOf(row), table.Name(column), finding),
+		Ways: []table.Way{
+			way("store each list as one value, with its order and repeats", "--ordered", true),
+			way("store each list as a set of values", "--unordered", false),
+		},
 	}
-	return lines
 }

@@ -31,9 +31,11 @@ const (
 )
 
 // sharedKeys finds the rows that give different values for one subject, predicate, source and time.
-// The last of them replaces the others, unless they are read as a list or hold at different times.
+// All but one would be lost, unless they are read as a list, hold at different times, or their predicate takes many values.
 type sharedKeys struct {
 	asList bool
+	// edition says that periods take effect in the order of their starts, and not in that of their rows.
+	edition bool
 	// keys counts all keys, and repeated has a bit for each claim, set if the same claim comes again later.
 	keys     int
 	repeated spill.Bits
@@ -58,6 +60,8 @@ type rowPosition struct {
 	row, line int
 	file      string // within a folder
 }
+
+func positionOf(row *MappedRow) rowPosition { return rowPosition{line: row.Line, file: row.File} }
 
 func (p rowPosition) String() string {
 	if p.file == "" {
@@ -141,7 +145,7 @@ func decodeKeyed(text string) keyedClaim {
 		n, length := binary.Uvarint(rest)
 		*field, rest = int(n), rest[length:]
 	}
-	c.span = span{math.MinInt64, math.MaxInt64, c.cell}
+	c.span = span{math.MinInt64, math.MaxInt64, c.cell, c.at.row}
 	for _, end := range []*int64{&c.span.from, &c.span.until} {
 		n, length := binary.Uvarint(rest)
 		*end, rest = *end^int64(n), rest[length:]
@@ -165,9 +169,10 @@ type keyGroup struct {
 	timeless bool
 }
 
-// findSharedKeys goes through the claims that a keyLog has recorded. The result is valid while file is open.
-func findSharedKeys(ctx context.Context, log *spill.Log, claims int, file *table.File, asList bool) (*sharedKeys, error) {
-	s := &sharedKeys{asList: asList, repeated: spill.NewBits(claims)}
+// findSharedKeys goes through the claims that a keyLog has recorded. The result is valid while the file is open.
+func (p *Plan) findSharedKeys(ctx context.Context, log *spill.Log) (*sharedKeys, error) {
+	file := p.file
+	s := &sharedKeys{asList: p.Mapping().RowsAsList, edition: p.Basis != nil, repeated: spill.NewBits(p.Claims)}
 	// Claims that share a key go into a second log, by their identity too. One key may have more claims than fit in memory.
 	alike, firsts := spill.New(file.TempDir), map[string]string{}
 	defer alike.Close()
@@ -199,9 +204,16 @@ func findSharedKeys(ctx context.Context, log *spill.Log, claims int, file *table
 		if err := each(func(key, record string) error { return s.gather(groups[key], key, record) }); err != nil {
 			return err
 		}
-		maps.DeleteFunc(groups, func(_ string, g *keyGroup) bool { return !g.timeless && !overlap(g.spans) })
+		maps.DeleteFunc(groups, func(_ string, g *keyGroup) bool { return !g.timeless && !overlap(g.spans, s.follows) })
 		for key, g := range groups {
-			s.note(key, g.conflictingRows)
+			_, predicate := questionOf(key)
+			many, err := p.takesMany(ctx, predicate)
+			if err != nil {
+				return err
+			}
+			if s.asList || !many {
+				s.note(key, g.conflictingRows)
+			}
 		}
 		if !s.asList {
 			return nil
@@ -212,6 +224,11 @@ func findSharedKeys(ctx context.Context, log *spill.Log, claims int, file *table
 		return nil, err
 	}
 	return s, alike.Repeats(ctx, func(_, previous, _ string) { s.repeated.Add(decodeKeyed(previous).number) })
+}
+
+// follows reports whether a period ends an open one that began earlier, as in a table of prices with the dates from which they hold.
+func (s *sharedKeys) follows(earlier, later span) bool {
+	return !s.asList && earlier.until == math.MaxInt64 && (s.edition || later.row > earlier.row)
 }
 
 func (s *sharedKeys) gather(g *keyGroup, key, record string) error {
@@ -303,24 +320,49 @@ func (s *sharedKeys) report() []string {
 	if s.questions == 0 {
 		return nil
 	}
-	outcome := "the last row replaces the others, unless you keep them all with --rows-as-list"
+	outcome := "the last row counts"
 	if s.asList {
 		outcome = "they are read as lists"
 	}
 	lines := []string{fmt.Sprintf("rows with the same subject, source and time differ on %s; %s", table.Count(s.questions, "question"), outcome)}
 	for _, c := range s.first {
-		numbers := make([]string, len(c.lines))
-		for i, line := range c.lines {
-			numbers[i] = line.String()
-		}
-		where := strings.Join(numbers, ", ")
-		if c.rows > len(c.lines) {
-			where += fmt.Sprintf(" and %d more", c.rows-len(c.lines))
-		}
-		lines = append(lines, fmt.Sprintf("  %s (%s): %s", table.Name(c.subject), where, table.List(slices.Sorted(slices.Values(c.predicates)))))
+		lines = append(lines, "  "+c.String())
 	}
 	if s.cut {
 		lines = append(lines, fmt.Sprintf("  these are only the first %d sets of rows", reportedConflicts))
 	}
 	return lines
+}
+
+func (c conflictingRows) String() string {
+	numbers := make([]string, len(c.lines))
+	for i, line := range c.lines {
+		numbers[i] = line.String()
+	}
+	where := strings.Join(numbers, ", ")
+	if c.rows > len(c.lines) {
+		where += fmt.Sprintf(" and %d more", c.rows-len(c.lines))
+	}
+	return fmt.Sprintf("%s (%s): %s", table.Name(c.subject), where, table.List(slices.Sorted(slices.Values(c.predicates))))
+}
+
+// doubt returns the error for rows that differ, or nil if there are none.
+func (s *sharedKeys) doubt() error {
+	if s.questions == 0 {
+		return nil
+	}
+
+	const mostExamples = 3
+	var examples []string
+	for _, c := range s.first[:min(len(s.first), mostExamples)] {
+		examples = append(examples, c.String())
+	}
+	return &table.Ambiguity{
+		Problem: fmt.Sprintf("rows with the same subject, source and time differ on %s, as for %s. If another column tells them apart, "+
+			"make it a part of the subject, or their date", table.Count(s.questions, "question"), strings.Join(examples, "; ")),
+		Ways: []table.Way{
+			{Effect: "store all their values, as a list", Flag: "--rows-as-list", Key: "rows_as_list: true"},
+			{Effect: "let the last row count", Flag: "--keep-last", Key: "keep_last: true"},
+		},
+	}
 }

@@ -14,7 +14,8 @@ import (
 
 func shelfMapping(asList bool) Mapping {
 	return Mapping{SubjectColumn: "s", ValueColumns: []string{"v", "w"}, SourceColumn: "src", TimestampColumn: "at",
-		Confidence: 1, Split: ";", RowsAsList: asList}
+		Confidence: 1, Split: ";", RowsAsList: asList, KeepLast: !asList,
+		Columns: map[string]ColumnOptions{"v": {Ordered: new(false)}}}
 }
 
 const shelfHeader = "s,v,w,src,at\n"
@@ -30,7 +31,7 @@ func TestReportNamesRowsWithOneKey(t *testing.T) {
 	}{
 		{"the same values", "a,1;2,3,x,2020\na,2;1,3,x,2020\n", nil},
 		{"another source or time", "a,1,,x,2020\na,2,,y,2020\na,3,,x,2021\n", nil},
-		{"one column", "a,1,3,x,2020\nb,1,3,x,2020\na,2,3,x,2020\n", []string{"on 1 question;", "--rows-as-list", "a (line 2, line 4): v\n"}},
+		{"one column", "a,1,3,x,2020\nb,1,3,x,2020\na,2,3,x,2020\n", []string{"on 1 question;", "the last row counts", "a (line 2, line 4): v\n"}},
 		{"back to the first", "a,1,3,x,2020\na,2,4,x,2020\na,1,3,x,2020\n", []string{"a (line 2, line 3, line 4): v, w\n"}},
 		{"a part of a list", "a,1;2,,x,2020\na,2,,x,2020\n", []string{"a (line 2, line 3): v\n"}},
 		{"many", many.String(), []string{"on 30 questions", "k0 (line 2, line 32,", "and 194 more): v\n  k1 (", "k19 (", "only the first 20"}},

@@ -194,7 +194,7 @@ func (l *ledger) store(ctx context.Context, name string, o Options) error {
 	}
 	in := &mapping.Input{File: content, Path: "matches"}
 	defer in.Close()
-	plan, err := in.Plan(ctx, mapping.Mapping{SubjectColumn: "subject", PredicateColumn: "predicate", ObjectColumn: "value", Source: name, Confidence: 0.5,
+	plan, err := in.Plan(ctx, mapping.Mapping{SubjectColumn: "subject", PredicateColumn: "predicate", ObjectColumn: "value", Source: name, Confidence: 0.5, AllRows: true,
 		Columns: map[string]mapping.ColumnOptions{assertion.PairPredicate: {ObjectType: "reference"}}, File: table.Options{Format: table.CSV, Separator: "comma", Encoding: "utf-8", Quotes: "double", HeaderRow: 1}}, "")
 	if err != nil {
 		return err

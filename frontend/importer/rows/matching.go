@@ -212,9 +212,6 @@ func (m *Matching) readNamed(ctx context.Context, s *source, file File) ([]*reco
 	} else if err == nil && !m.options.Renumbered {
 		err = m.checkIDs(ctx, s, records)
 	}
-	if err == nil {
-		records, err = m.withKeptRecords(ctx, s, file.Plan, records)
-	}
 	if err == nil && !s.hasIDs {
 		m.layout.nameRest(s, records)
 	}

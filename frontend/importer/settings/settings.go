@@ -138,7 +138,7 @@ func (s Settings) QuotesValues() bool {
 			return true
 		}
 	}
-	return len(m.Skip)+len(m.Normalize) > 0 || m.NullPattern != ""
+	return len(m.Skip)+len(m.Keep)+len(m.Normalize) > 0 || m.NullPattern != ""
 }
 
 // Without returns the settings without their mapping.

@@ -1,7 +1,6 @@
 package table
 
 import (
-	"fmt"
 	"math"
 	"regexp"
 	"strings"
@@ -72,8 +71,8 @@ func evidenceIn(text string) (found markEvidence) {
 	return found
 }
 
-// isNumber reports whether a text is a bare number with one of the decimal marks.
-func isNumber(text string) bool {
+// IsNumber reports whether a text is a bare number with one of the decimal marks.
+func IsNumber(text string) bool {
 	if _, ok := parseNumber(text, "."); ok {
 		return true
 	}
@@ -84,7 +83,7 @@ func isNumber(text string) bool {
 // isAmount reports whether answers can read a text as a quantity, with one of the decimal marks. A bare
 // number is none unless it is described as one, since it may be a code.
 func isAmount(reader *measure.Reader, text string) bool {
-	if isNumber(text) {
+	if IsNumber(text) {
 		return reader.Read(assertion.Text(text)).Type == assertion.TypeNumber
 	}
 	return !math.IsNaN(sizeOf(reader, unambiguous(text, "."))) || !math.IsNaN(sizeOf(reader, unambiguous(text, ",")))
@@ -121,9 +120,14 @@ func unambiguous(text, mark string) string {
 	})
 }
 
+// takesAsAmount reports whether the column's decimal mark holds for a text.
+func (c *Column) takesAsAmount(text string) bool {
+	return c.Untyped && IsNumber(text) || isAmount(c.Amounts, text)
+}
+
 // respell returns what is stored of a text that is written with a decimal mark.
-func respell(reader *measure.Reader, text, mark string) string {
-	if reader.DecimalComma() == (mark == ",") || !IsAmbiguous(text) || !isAmount(reader, text) {
+func (c *Column) respell(text, mark string) string {
+	if c.Amounts.DecimalComma() == (mark == ",") || !IsAmbiguous(text) || !c.takesAsAmount(text) {
 		return text
 	}
 	return unambiguous(text, mark)
@@ -131,7 +135,7 @@ func respell(reader *measure.Reader, text, mark string) string {
 
 // needsGuess reports whether a text is an amount that answers read only once its ambiguous numbers are respelled.
 func needsGuess(reader *measure.Reader, text, mark string) bool {
-	return IsAmbiguous(text) && !isNumber(text) &&
+	return IsAmbiguous(text) && !IsNumber(text) &&
 		math.IsNaN(sizeOf(reader, text)) && !math.IsNaN(sizeOf(reader, unambiguous(text, mark)))
 }
 
@@ -150,7 +154,7 @@ func (c *Column) ObserveAmount(row Row, cell Cell) {
 		return
 	}
 
-	bare := isNumber(text)
+	bare := IsNumber(text)
 	if bare && (c.Type == Number || c.Type == Auto && cell.Kind != StringCell) { // observeNumber counts it
 		return
 	}
@@ -161,28 +165,10 @@ func (c *Column) ObserveAmount(row Row, cell Cell) {
 	found, seen := evidenceIn(text), &c.seen.inTexts
 	seen.points += found.points
 	seen.commas += found.commas
-	if found.ambiguous.count > 0 && isAmount(c.Amounts, text) {
+	if found.ambiguous.count > 0 && c.takesAsAmount(text) {
 		seen.ambiguous.add(row.Line, text)
 		c.sample(row, cell, &c.doubts.amounts)
-	} else if found.ambiguous.count > 0 {
-		c.seen.bareTexts.add(row.Line, text)
 	}
-}
-
-// TextWarning returns a warning if the column keeps a bare number such as 1.200 as a text, which filters
-// and sorting read with another decimal mark than the file seems to have. Otherwise it returns "".
-func (c *Column) TextWarning() string {
-	bare := &c.seen.bareTexts
-	if bare.count == 0 || !c.commaLikely || c.Amounts.DecimalComma() {
-		return ""
-	}
-
-	asNumbers := fmt.Sprintf("use --object-type %s=number", Name(c.Name))
-	if !c.markGiven {
-		asNumbers += " and set --decimal-mark"
-	}
-	return fmt.Sprintf("column %s: %s stays a text, which filters and sorting take for %s, not %s: for numbers %s, for codes use --object-type %[1]s=text",
-		Name(c.Name), bare.example(), unambiguous(bare.text, "."), unambiguous(bare.text, ","), asNumbers)
 }
 
 // Respell returns a cell in a spelling that answers read with the column's decimal mark. It is called before Read.
@@ -192,7 +178,7 @@ func (c *Column) Respell(cell Cell) Cell {
 	}
 
 	text := cell.Trimmed()
-	respelled := respell(c.Amounts, text, c.markFor(cell))
+	respelled := c.respell(text, c.markFor(cell))
 	if c.SparesGuess(text) {
 		respelled = unambiguous(text, c.DecimalMark)
 	}
@@ -204,5 +190,5 @@ func (c *Column) Respell(cell Cell) Cell {
 
 // staysText reports whether Read gives a text for a number or an amount that it accepts.
 func (c *Column) staysText(cell Cell) bool {
-	return c.typeOf(cell) == Text || c.Described != nil && c.Described.Fits != nil && !isNumber(cell.Trimmed())
+	return c.typeOf(cell) == Text || c.Described != nil && c.Described.Fits != nil && !IsNumber(cell.Trimmed())
 }

@@ -47,6 +47,9 @@ type Column struct {
 	Described *Description
 	// Amounts, if set, reads the column's texts as answers will. The decimal mark then holds for the numbers in them too.
 	Amounts *measure.Reader
+	// Untyped says that neither the mapping nor a description gives a type. A bare 1.200 is then an amount too, since
+	// filters and sorting read it as a number.
+	Untyped bool
 	// Earlier, if set, leads from a row to what the last edition has in its place. That edition then
 	// settles what the file leaves open.
 	Earlier func(Row) Lookup
@@ -65,8 +68,6 @@ type Column struct {
 	markRecalled bool
 	// markSeenBefore says that the last edition shows the decimal mark of the amounts at which answers would have to guess.
 	markSeenBefore bool
-	// commaLikely says that the decimal mark is a comma, or that the file suggests one and the column does not say.
-	commaLikely bool
 	// recalledTypes says that the last edition has overruled the file on the types.
 	recalledTypes bool
 }

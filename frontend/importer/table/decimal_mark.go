@@ -102,7 +102,7 @@ func (t *Table) hasColumnWithCommas(ctx context.Context) (bool, error) {
 			}
 
 			found := evidenceIn(text)
-			if found.points > 0 || !isNumber(text) && !isAmount(amounts, text) {
+			if found.points > 0 || !IsNumber(text) && !isAmount(amounts, text) {
 				ruledOut[i] = true
 				delete(withCommas, i)
 			} else if found.commas > 0 {
@@ -210,6 +210,16 @@ func (e markEvidence) decimalMark(file fileMarks) string {
 
 func (c *Column) errAmbiguous() error {
 	ambiguous := c.seen.inAll().ambiguous
+	if c.Untyped && IsNumber(ambiguous.text) {
+		return &Ambiguity{
+			Problem: fmt.Sprintf("column %s: the mark of %s may separate decimals or thousands", Name(c.Name), ambiguous.example()),
+			Ways: []Way{
+				ColumnWay("read it as "+unambiguous(ambiguous.text, ","), c.Name, "decimal_mark", "comma"),
+				ColumnWay("read it as "+unambiguous(ambiguous.text, "."), c.Name, "decimal_mark", "point"),
+				ColumnWay("keep it as a code", c.Name, "object_type", "text"),
+			},
+		}
+	}
 	return fmt.Errorf("column %s: %s is ambiguous, its mark may separate decimals or thousands: "+
 		"choose --decimal-mark point or --decimal-mark comma", Name(c.Name), ambiguous.example())
 }

@@ -91,7 +91,7 @@ func (r *delimitedReader) each(visit func(Row) error) error {
 			continue
 		}
 		row, err := r.next(first)
-		row.afterGap = gap
+		row.AfterGap = gap
 		gap = false
 		if err == nil {
 			err = visit(row)

@@ -1,4 +1,4 @@
-// Package table reads tables the way people save them: delimited text in any
+// Package table reads tables the way people save them: delimited text in UTF-8 or a named
 // encoding, JSON, YAML, Excel workbooks and Parquet, plain or inside gzip or zip.
 // In JSON and YAML, paths lead to nested records and values. OpenFolder makes one
 // table of many files.
@@ -13,7 +13,7 @@
 // Invariants
 //   - Every guess is described in words and can be overridden. Where two readings
 //     are plausible, the result is an error that names the deciding option by its
-//     command-line flag.
+//     command-line flag. An Ambiguity also lists each way on, with its key in a mapping.
 //   - A column without a heading is named by its position.
 //   - An input that is known not to be the whole table (Partial) is refused, unless the options allow it.
 //   - A bad cell or row is marked as such, and reading goes on. Damage that hides

@@ -157,13 +157,17 @@ func sole(votes map[string]int) string {
 // markOfAmounts returns the decimal mark with which the ambiguous amounts are within a factor of the stored ones, or "".
 func (r *recall) markOfAmounts(c *Column, factor float64) string {
 	return sole(r.poll(c.doubts.amounts.kept, "", func(s *specimen, stored Value) string {
+		if IsNumber(stored.Text) && IsAmbiguous(stored.Text) { // it was stored as it was written, whatever the mark was
+			return ""
+		}
+
 		size := stored.Number
 		if stored.Type == Text {
 			size = sizeOf(c.Amounts, stored.Text)
 		}
 
 		for _, mark := range []string{".", ","} {
-			if respell(c.Amounts, s.Text, mark) == stored.Text || withinFactor(factor, sizeOf(c.Amounts, unambiguous(s.Text, mark)), size) {
+			if c.respell(s.Text, mark) == stored.Text || withinFactor(factor, sizeOf(c.Amounts, unambiguous(s.Text, mark)), size) {
 				return mark
 			}
 		}

@@ -78,7 +78,7 @@ func refuseForeign(head, text string) error {
 	case xmlStart.MatchString(text):
 		return unsupported("an XML document")
 	case controls > 2+len(text)/25 || strings.HasPrefix(text, "\x00"):
-		return unsupported("binary data of an unknown kind")
+		return unsupported("binary data of an unknown kind, unless it is UTF-16 and needs --encoding")
 	}
 	return nil
 }

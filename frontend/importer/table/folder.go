@@ -122,6 +122,9 @@ func (t *Table) openFolder(ctx context.Context, wanted []string) error {
 			t.Format = part.Format
 			t.describe("the first is %s: %s", Name(name), strings.Join(part.layout, ", "))
 		}
+		if len(part.sheets) > len(t.sheets) {
+			t.sheets = part.sheets
+		}
 		t.semicolons = t.semicolons || part.separator == ";"
 		if t.hasRecords() != part.hasRecords() {
 			return fmt.Errorf("it is %s, but the first file is %s: choose one kind with --member", part.Format, t.Format)

@@ -114,8 +114,8 @@ func TestAnErrorInAFolderNamesItsFile(t *testing.T) {
 func TestAFolderHasNotesOnItsFirstFiles(t *testing.T) {
 	var files, want []string
 	for i := range maxFolderNotes + 2 {
-		files = append(files, fmt.Sprint(10+i), "a,b\nTotal,1\n")
-		want = append(want, fmt.Sprintf(`warning: line 2: in %d: "Total" looks like a row of totals, but is read like any other; "skip" in a mapping leaves it out, as in skip: [{column: 'a', if: '^Total$'}]`, 10+i))
+		files = append(files, fmt.Sprint(10+i), "a,b\n1\n")
+		want = append(want, fmt.Sprintf("line 2: in %d: fewer cells than columns; the last columns count as empty", 10+i))
 	}
 	table := mustOpenFile(t, folderOf(t, files...), Options{}, "a")
 	mustReadRows(t, table)

@@ -88,9 +88,6 @@ func (t *Table) Index(name string) (int, error) {
 			return 0, fmt.Errorf("there are %d columns %s: give them different names", len(found), Quote(name))
 		}
 	}
-	if err := t.checkHeaderEncoding(); err != nil {
-		return 0, err
-	}
 	hint := ""
 	switch t.Format {
 	case CSV, TSV:
@@ -102,13 +99,6 @@ func (t *Table) Index(name string) (int, error) {
 	}
 	return 0, fmt.Errorf("%w %s: the columns are %s (read as %s%s)",
 		errNoColumn, Quote(name), List(t.Columns), t.Layout(), hint)
-}
-
-func (t *Table) checkHeaderEncoding() error {
-	if i := slices.IndexFunc(t.Columns, t.charset.garbled); i >= 0 && t.charset.assumed {
-		return askForEncoding("the header", t.Columns[i])
-	}
-	return nil
 }
 
 // headerGuess is the likeliest header under one separator, or in one sheet.

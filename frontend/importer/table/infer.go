@@ -21,7 +21,6 @@ type observations struct {
 	point, comma   numberReading
 	ambiguous      tally        // numbers whose value depends on the decimal mark
 	inTexts        markEvidence // of the numbers in cells that stay texts
-	bareTexts      tally        // ambiguous numbers that stay as they are written, since they may be codes
 	numericStrings tally
 	missing        tally
 	marks          []string // that usually mean missing
@@ -68,8 +67,6 @@ func (t *Table) InferColumns(ctx context.Context, assign func(row Row, to func(*
 		return err
 	}
 
-	textsShowComma := slices.ContainsFunc(columns, func(c *Column) bool { return c.seen.inTexts.commoner() == "," })
-
 	var unsure []*Column
 	earlier := &recall{ctx: ctx}
 	for _, c := range columns {
@@ -81,7 +78,6 @@ func (t *Table) InferColumns(ctx context.Context, assign func(row Row, to func(*
 		if !sure {
 			unsure = append(unsure, c)
 		}
-		c.commaLikely = c.DecimalMark == "," || !c.MarkIsCertain() && (textsShowComma || c.mayHaveComma(file))
 		c.inferred = c.Type == Auto
 		if c.inferred {
 			c.Type, c.whyText = c.seen.inferType(c.DecimalMark)

@@ -33,7 +33,7 @@ type EnvelopeValue struct {
 //
 // There is no envelope if the file is no sound JSON, has several documents, or has no list or object for the rows.
 func (f *File) Envelope(ctx context.Context, wanted func(path []string) bool) (values []EnvelopeValue, rows int, _ error) {
-	text := contextReader{ctx, detectCharset(f.head()).decode(f)}
+	text := contextReader{ctx, charset{}.decode(f)}
 	e := &envelopeReader{jsonSplitter: jsonSplitter{in: bufio.NewReaderSize(text, 64<<10)}, wanted: wanted}
 	if !e.readDocument() || !e.hasRows {
 		return nil, 0, ctx.Err() // Open reports any damage, with its line

@@ -93,14 +93,24 @@ func (p parsedObjects) follow(value json.RawMessage, steps []string) (found []js
 		}
 		return p.followMembers(p[&value[0]], steps)
 	}
-	var elements []json.RawMessage
-	if json.Unmarshal(value, &elements) != nil {
+	position, err := strconv.Atoi(steps[0])
+	if err != nil && steps[0] != everyStep {
 		return nil
 	}
-	position, err := strconv.Atoi(steps[0])
-	for i, element := range elements {
-		if steps[0] == everyStep || err == nil && (position == i || position == i-len(elements)) {
+	if position < 0 {
+		for range elements(value) {
+			position++
+		}
+	}
+
+	for i, element := range elements(value) {
+		if steps[0] == everyStep {
 			found = append(found, p.follow(element, steps[1:])...)
+		} else if i == position {
+			return p.follow(element, steps[1:])
+		}
+		if len(found) > MaxListItems { // which is enough to refuse the list
+			break
 		}
 	}
 	return found

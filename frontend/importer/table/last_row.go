@@ -9,8 +9,22 @@ import (
 // maxTailRows is how many rows after Options.LastRow are looked at.
 const maxTailRows = 20
 
-// remarkLabel matches the first filled cell of a footnote or a summary that has several cells.
-var remarkLabel = regexp.MustCompile(`(?i)^([*†#©]|(sources?|notes?|quelle|average|mean|median)\s*(:|$))`)
+var (
+	totalsLabel = regexp.MustCompile(`(?i)^((grand |sub-? ?)?totals?|sum|summe|gesamt|insgesamt|average|mean|median)( ?\(.*\)|,? all\b.*)?[:*]?$`)
+	remarkMark  = regexp.MustCompile(`(?i)^(?:(#\s|//|[*†‡]+\s?|©|(?:sources?|notes?|quelle)\s*:)|(#)\D)`)
+)
+
+// IsTotalsLabel reports whether a text is one of the usual names for a row that sums up the others.
+func IsTotalsLabel(text string) bool { return totalsLabel.MatchString(text) }
+
+// RemarkMark returns the beginning of a text if that marks a comment or a footnote, and else "".
+func RemarkMark(text string) string {
+	parts := remarkMark.FindStringSubmatch(text)
+	if parts == nil {
+		return ""
+	}
+	return parts[1] + parts[2]
+}
 
 // tail looks for data in the rows that Options.LastRow leaves out. A number that fitted the last file cuts
 // rows off a longer one.
@@ -29,11 +43,11 @@ func (t *Table) lookAtTail(tail *tail, row, last Row, isHeader bool) error {
 		tail.notes = slices.Clone(t.notes)
 	}
 	tail.rows++
-	if tail.rows > maxTailRows || isHeader || totalsColumn(row) >= 0 {
+	if tail.rows > maxTailRows || isHeader || slices.ContainsFunc(row.Cells, func(c Cell) bool { return IsTotalsLabel(c.Trimmed()) }) {
 		return errStop
 	}
 	label := row.Cell(slices.IndexFunc(row.Cells, Cell.filled)).Trimmed()
-	if filled := countFilled(row); filled < 2 || 2*filled < countFilled(last) || remarkLabel.MatchString(label) {
+	if filled := countFilled(row); filled < 2 || 2*filled < countFilled(last) || RemarkMark(label) != "" {
 		return nil
 	}
 	tail.data = row
@@ -49,7 +63,7 @@ func (t *Table) warnOfTail(tail *tail) {
 	}
 	label := row.Cell(slices.IndexFunc(row.Cells, Cell.filled)).Trimmed()
 	t.notes.addWarning(row.Line, fmt.Sprintf(`%s looks like a row of data, but --last-row %d leaves it out, with all that follows; `+
-		`check the number, or leave totals out with "skip" in a mapping`, Quote(label), t.options.LastRow))
+		`check the number, or leave totals out with --skip`, Quote(label), t.options.LastRow))
 }
 
 func countFilled(row Row) (filled int) {

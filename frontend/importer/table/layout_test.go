@@ -131,14 +131,12 @@ func TestNotesCountWhatOneReadingMet(t *testing.T) {
 	for content, want := range map[string][]string{
 		"a,b\n1,2\n":                  nil,
 		"a,b\n1\n2,x\n3\n4\nA,B\n":    {"line 2 and 2 more: fewer cells than columns; the last columns count as empty", "line 6: repeats the header and is skipped"},
-		"a,b\n1,2\n,Grand total:\n":   {`warning: line 3: "Grand total:" looks like a row of totals, but is read like any other; "skip" in a mapping leaves it out, as in skip: [{column: 'b', if: '^Grand total:$'}]; so does --last-row 2, but only for this file`},
 		"a,b\nTotal,2\n3,4\n":         nil,
 		"a,b\n1,2\n3,\"x\ny\"\n":      {"line 3: a cell spans several lines; see --quotes"},
 		"a,b\n1,\"Big\" one\n":        {"line 2: a quote mark that does not enclose its cell is read as text"},
 		"a,b\n1,\"a \\\"b\\\"\"\n":    {`line 2: \" is read as a quote mark; see --quotes`},
 		"a\tb\nx\\ny\tx\\ty\n":        {`line 2 and 1 more: \n or \t is kept as two characters; --unescape decodes it`},
 		"a,b\nx\\ny,'x-\n-1,2\n":      nil,
-		"a,b,c\n1,2,\xff\n":           {"line 2: an unused column has bytes that are not UTF-8; see --encoding"},
 		`[{"a":"# x","b":1},{"a":2}]`: nil,
 	} {
 		table := mustOpen(t, content, Options{}, "a", "b")

@@ -1,8 +1,10 @@
 package table
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
+	"iter"
 	"strings"
 	"unicode/utf8"
 )
@@ -46,12 +48,15 @@ func (c Cell) Items(separator string) (items []Cell) {
 	switch {
 	case c.List, c.Problem == "" && separator == SplitJSON && strings.HasPrefix(text, "["),
 		c.Problem == "" && separator != "" && strings.HasPrefix(text, `["`) && json.Valid([]byte(text)):
-		var values []json.RawMessage
-		if err := json.Unmarshal([]byte(text), &values); err != nil {
+		array := []byte(text)
+		if !json.Valid(array) {
 			return []Cell{{Text: text, Kind: StringCell, Problem: fmt.Sprintf("%s is not a JSON array", Quote(text))}}
 		}
-		for _, value := range values[:min(len(values), MaxListItems+1)] {
+		for i, value := range elements(array) {
 			items = append(items, jsonCell(value))
+			if i == MaxListItems {
+				break
+			}
 		}
 	case c.Problem != "" || separator == "" || separator == SplitJSON || c.Kind != Untyped && c.Kind != StringCell:
 		return []Cell{c}
@@ -64,4 +69,21 @@ func (c Cell) Items(separator string) (items []Cell) {
 		return []Cell{{Kind: StringCell, Problem: longList}}
 	}
 	return items
+}
+
+// elements goes through the values of a JSON array with their positions, without holding them all. Anything else has none.
+func elements(array []byte) iter.Seq2[int, json.RawMessage] {
+	return func(yield func(int, json.RawMessage) bool) {
+		decoder := json.NewDecoder(bytes.NewReader(array))
+		if opening, _ := decoder.Token(); opening != json.Delim('[') {
+			return
+		}
+
+		for i := 0; decoder.More(); i++ {
+			var value json.RawMessage
+			if decoder.Decode(&value) != nil || !yield(i, value) {
+				return
+			}
+		}
+	}
 }

@@ -67,6 +67,17 @@ func parseNumber(text, mark string) (n number, ok bool) {
 	}, true
 }
 
+// Figure returns the number in a text such as 1,250, $12 or 5 kg.
+func Figure(text, mark string) (float64, bool) {
+	text = strings.TrimLeft(text, "$€£¥ ")
+	if text == "" || text[0] != '-' && !isDigits(text[:1]) {
+		return 0, false
+	}
+
+	n, ok := parseNumber(strings.TrimRightFunc(text, func(r rune) bool { return r < '0' || r > '9' }), mark)
+	return n.value, ok
+}
+
 // ungroup removes the marks between groups of digits, if they stand where they should.
 func ungroup(whole string) (string, bool) {
 	if whole == "" || isDigits(whole) {

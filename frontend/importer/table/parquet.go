@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/parquet-go/parquet-go"
 	"github.com/parquet-go/parquet-go/deprecated"
@@ -108,9 +109,10 @@ func (r *parquetReader) readGroup(ctx context.Context, index int, visit func(Row
 }
 
 func (r *parquetReader) fill(row Row, readers map[int]*columnReader) (err error) {
+	bytesLeft := MaxRowBytes
 	for i, leaf := range r.leaves {
 		if reader := readers[i]; reader != nil {
-			if row.Cells[i], err = reader.cell(); err != nil {
+			if row.Cells[i], err = reader.cell(&bytesLeft); err != nil {
 				return fmt.Errorf("row %d, column %s: %w", row.Line, Name(r.table.Columns[i]), err)
 			}
 		} else if leaf.MaxRepetitionLevel > 0 {
@@ -135,16 +137,17 @@ type columnReader struct {
 	ahead   bool // value is the first of the next row
 }
 
-func (r *columnReader) cell() (Cell, error) {
+// cell reads the next cell, and takes the length of its texts off what is left for the row.
+func (r *columnReader) cell(bytesLeft *int) (Cell, error) {
 	const hopeless = 1000 * MaxListItems // a few bytes can encode a list without end
 	if !r.ahead {
 		if n, err := r.ReadValues(r.value[:]); n == 0 {
 			return Cell{}, cmp.Or(err, io.ErrNoProgress)
 		}
 	}
-	first := r.current()
-	if r.leaf.MaxRepetitionLevel == 0 {
-		return first, nil
+	first, err := r.current(bytesLeft)
+	if err != nil || r.leaf.MaxRepetitionLevel == 0 {
+		return first, err
 	}
 	items := []Cell{first}
 	for range hopeless {
@@ -159,23 +162,36 @@ func (r *columnReader) cell() (Cell, error) {
 			}
 			return ListOf(items), nil
 		}
-		if len(items) <= MaxListItems {
-			items = append(items, r.current())
+		if len(items) > MaxListItems {
+			continue
 		}
+
+		item, err := r.current(bytesLeft)
+		if err != nil {
+			return Cell{}, err
+		}
+		items = append(items, item)
 	}
 	return Cell{}, errors.New(longList)
 }
 
-func (r *columnReader) current() Cell {
+func (r *columnReader) current(bytesLeft *int) (Cell, error) {
 	v, stored := r.value[0], r.leaf.Node.Type()
+	if v.Kind() == parquet.ByteArray || v.Kind() == parquet.FixedLenByteArray {
+		*bytesLeft -= len(v.ByteArray())
+	}
+	if *bytesLeft < 0 {
+		return Cell{}, errLongRow
+	}
+
 	if old := stored.ConvertedType(); old != nil && *old == deprecated.Interval && !v.IsNull() {
-		return intervalCell(v.ByteArray())
+		return intervalCell(v.ByteArray()), nil
 	}
 	cell := parquetCell(v, stored.LogicalType())
 	if r.meaning != nil && cell.Kind == NumberCell && v.Kind() == parquet.Int64 {
-		return r.meaning(v.Int64())
+		return r.meaning(v.Int64()), nil
 	}
-	return cell
+	return cell, nil
 }
 
 func parquetCell(v parquet.Value, logical *format.LogicalType) Cell {
@@ -236,7 +252,11 @@ func physicalCell(v parquet.Value) Cell {
 		day := time.Unix(0, 0).UTC().AddDate(0, 0, int(words[2])-julianEpoch)
 		return timeCell(day.Add(time.Duration(words[1])<<32|time.Duration(words[0])), time.RFC3339Nano)
 	}
-	return Cell{Text: string(v.ByteArray()), Kind: StringCell}
+	cell := Cell{Text: string(v.ByteArray()), Kind: StringCell}
+	if !utf8.ValidString(cell.Text) {
+		cell.Problem = Quote(cell.Text) + " is not valid UTF-8"
+	}
+	return cell
 }
 
 // intervalCell reads months, days and milliseconds, as DuckDB writes them.

@@ -24,7 +24,10 @@ import (
 // what a page header declares and unpacks whatever follows, so both are checked here.
 const maxPageBytes = 256 << 20
 
-var errPageOverflow = errors.New("a page is larger than its header declares")
+var (
+	errPageOverflow = errors.New("a page is larger than its header declares")
+	errLongRow      = fmt.Errorf("a row is longer than %d MiB: shorten or remove it", MaxRowBytes>>20)
+)
 
 func openBoundedParquet(f *File) (*parquet.File, error) {
 	file, err := parquet.OpenFile(f.content, f.content.Size(), parquet.SkipPageIndex(true), parquet.SkipBloomFilters(true),
@@ -69,6 +72,9 @@ func checkPageSizes(ctx context.Context, f *File, chunks []format.ColumnChunk) e
 				return fmt.Errorf("a page is incomplete: %w", err)
 			}
 			values := max(h.DataPageHeader.V.NumValues, h.DataPageHeaderV2.V.NumValues, h.DictionaryPageHeader.V.NumValues)
+			if int64(h.UncompressedPageSize) > MaxRowBytes*int64(max(values, 1)) {
+				return errLongRow
+			}
 			largest = max(largest, int64(h.UncompressedPageSize), int64(h.CompressedPageSize), bytesPerValue*int64(values))
 		}
 		total += largest
@@ -114,9 +120,13 @@ func (c boundedCodec) Decode(dst, src []byte) ([]byte, error) {
 }
 
 func readPage(dst []byte, r io.Reader) ([]byte, error) {
-	page, err := io.ReadAll(io.LimitReader(r, int64(cap(dst))+1))
-	if len(page) > cap(dst) {
-		return nil, errPageOverflow
+	n, err := io.ReadFull(r, dst[:cap(dst)])
+	if err == nil || errors.Is(err, io.ErrUnexpectedEOF) { // the buffer may be larger than the page
+		_, err = io.ReadFull(r, make([]byte, 1))
 	}
-	return append(dst[:0], page...), err
+
+	if errors.Is(err, io.EOF) {
+		return dst[:n], nil
+	}
+	return nil, cmp.Or(err, errPageOverflow)
 }

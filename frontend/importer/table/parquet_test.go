@@ -161,3 +161,22 @@ func TestShortPeriodsOfPandas(t *testing.T) {
 		same(t, frequency, periodCell(90, frequency), want)
 	}
 }
+
+func TestALongRowOfParquetIsRefused(t *testing.T) {
+	const want = "a row is longer than 16 MiB"
+	if got := failure(t, parquetColumn(t, parquet.String(), strings.Repeat("x", MaxRowBytes+1)), Options{}, "a"); !strings.Contains(got, want) {
+		t.Errorf("one long value gives %q", got)
+	}
+
+	// A dictionary holds the value once, however often a list has it.
+	var out strings.Builder
+	type row struct {
+		A []string `parquet:"a,dict"`
+	}
+	if err := parquet.Write(&out, []row{{slices.Repeat([]string{strings.Repeat("x", 1<<20)}, 17)}}); err != nil {
+		t.Fatal(err)
+	}
+	if got := failure(t, out.String(), Options{}, "a"); !strings.Contains(got, want) {
+		t.Errorf("a list of long values gives %q", got)
+	}
+}

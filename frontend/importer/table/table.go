@@ -58,8 +58,8 @@ type Row struct {
 	Raw string
 	// unended says that a row of delimited text lacks its line end, and openQuote that it lacks a closing quote mark.
 	unended, openQuote bool
-	// afterGap says that the reader has passed over an empty line before it.
-	afterGap bool
+	// AfterGap says that an empty line stands between it and the row before.
+	AfterGap bool
 }
 
 // Cell returns the cell in a column, which is Absent if the row is too short.
@@ -103,7 +103,8 @@ type Table struct {
 	layout     []string
 	notes      notes
 	cutOff     string
-	rows       int // the most that one reading has found, with those that it left out
+	sheets     []string // the visible ones that hold a table, if none was asked for
+	rows       int      // the most that one reading has found, with those that it left out
 
 	// split and unlistedKey are for records (json_fields.go).
 	split       map[string]bool
@@ -117,7 +118,7 @@ func Open(ctx context.Context, f *File, o Options, wanted []string) (*Table, err
 	if err != nil {
 		return nil, err
 	}
-	t := &Table{file: f, options: o, layout: slices.Clone(f.archives), charset: charset{name: "UTF-8"}}
+	t := &Table{file: f, options: o, layout: slices.Clone(f.archives)}
 	if err := t.checkWhole(); err != nil {
 		return nil, err
 	}
@@ -136,11 +137,6 @@ func Open(ctx context.Context, f *File, o Options, wanted []string) (*Table, err
 	}
 	if o.Rows != "" && !t.hasRecords() {
 		return nil, fmt.Errorf("--rows is for JSON and YAML, but the file is read as %s: see --format", t.Layout())
-	}
-	if len(wanted) == 0 {
-		if err := t.checkHeaderEncoding(); err != nil {
-			return nil, err
-		}
 	}
 	for _, name := range wanted {
 		column, err := t.Index(name)
@@ -185,10 +181,9 @@ func (t *Table) CutOff() string { return t.cutOff }
 func (t *Table) Each(ctx context.Context, visit func(Row) error) error {
 	t.notes, t.cutOff = nil, ""
 	header := newHeaderSet(t.Headings())
-	var last, beforeLast Row
+	var last Row
 	var rest tail
-	var end lastBlock
-	rows := 0
+	rows, gap := 0, false
 	err := t.source(ctx, func(row Row) error {
 		switch {
 		case t.options.LastRow > 0 && row.Line > t.options.LastRow:
@@ -196,13 +191,13 @@ func (t *Table) Each(ctx context.Context, visit func(Row) error) error {
 		case row.Line <= t.headerLine:
 			return nil
 		case row.Raw == "" && !slices.ContainsFunc(row.Cells, Cell.filled):
-			end.gap = t.separator != "" || t.Format == XLSX // other formats have no lines
+			gap = t.separator != "" || t.Format == XLSX // other formats have no lines
 			return nil
 		case t.headerLine > 0 && header.matches(row):
-			end = lastBlock{}
+			gap = false
 			return t.skipRepeatedHeader(row)
 		}
-		end.gap = end.gap || row.afterGap
+		gap = gap || row.AfterGap
 		rows++
 		if t.file.MaxRows > 0 && rows > t.file.MaxRows {
 			return fmt.Errorf("the table has more than %d rows, which is the limit here", t.file.MaxRows)
@@ -210,14 +205,15 @@ func (t *Table) Each(ctx context.Context, visit func(Row) error) error {
 		if rows%1024 == 0 && t.file.Progress != nil && !t.options.inFolder {
 			t.file.Progress(Count(rows, "row"))
 		}
-		if err := errors.Join(ctx.Err(), t.check(&row)); err != nil {
+		if err := ctx.Err(); err != nil {
 			return err
 		}
+		t.check(&row)
 		if t.Prepare != nil && row.Problem == "" && !t.Prepare(&row) {
 			return nil
 		}
-		last, beforeLast = row, last
-		end.add(row)
+		row.AfterGap, gap = gap, false
+		last = row
 		return visit(row)
 	})
 	t.rows = max(t.rows, rows+rest.rows)
@@ -225,40 +221,18 @@ func (t *Table) Each(ctx context.Context, visit func(Row) error) error {
 		t.warnOfTail(&rest)
 		err = ctx.Err() // damage after the last row does not matter
 	}
-	if t.file.folder == nil {
-		t.warnOfTotals(last)
-		if beforeLast.Line > 0 && isFootnote(last) {
-			t.warnOfTotals(beforeLast)
-		}
-		t.warnOfNotes(&end)
-	}
 	if errors.Is(err, errStop) {
 		return nil
 	}
 	return err
 }
 
-// check marks surplus cells and undecodable text.
-func (t *Table) check(row *Row) error {
+// check notes a last line that is cut off, and marks surplus cells.
+func (t *Table) check(row *Row) {
 	if row.unended && (row.openQuote || len(row.Cells) < len(t.Columns)) {
 		t.cutOff = fmt.Sprint("line ", row.Line)
 	}
 	if t.separator != "" && row.Problem == "" {
 		t.checkWidth(row)
-		if strings.HasPrefix(row.Cell(0).Text, "# ") {
-			t.notes.add(row.Line, "looks like a comment, but is read as a row")
-		}
 	}
-	for i, cell := range row.Cells {
-		if !t.charset.garbled(cell.Text) {
-			continue
-		}
-		row.Cells[i].Problem = fmt.Sprintf("%s is not valid %s", Quote(cell.Text), t.charset.name)
-		if !slices.Contains(t.wanted, i) {
-			t.notes.add(row.Line, "an unused column has bytes that are not "+t.charset.name+"; see --encoding")
-		} else if t.charset.assumed {
-			return askForEncoding(fmt.Sprintf("line %d, column %s", row.Line, Name(t.Columns[i])), cell.Text)
-		}
-	}
-	return nil
 }

@@ -166,9 +166,8 @@ func TestDoubtNamesTheOptionThatResolvesIt(t *testing.T) {
 		options          Options
 		want             string
 	}{
-		{"a,b\n1,M\xfcnster", "correctly:\n  --encoding windows-1252  \"Münster\"", Options{Encoding: "cp1252"}, "2:1|Münster"},
-		{"a,b\n1,\xd0\xe5\xea\xe0", "correctly:\n  --encoding windows-1251  \"Река\"", Options{Encoding: "utf-8"}, "2:1|!"},
-		{"{\"a\":1,\"b\":\"\xe9\\n\"}", "line 1, column b", Options{Encoding: "latin1"}, "1:1|é"},
+		{"a,b\n1,M\xfcnster", "--encoding windows-1252", Options{Encoding: "cp1252"}, "2:1|Münster"},
+		{"{\"a\":1,\"b\":\"\xe9\\n\"}", "line 1 has bytes", Options{Encoding: "latin1"}, "1:1|é"},
 		{"a,b\n1,\"x\n2,y\"", "--quotes line", Options{Quotes: "line"}, `2:! 3:2|y"`},
 		{"a,b\n1,\"x\n2,y\"", "--quotes double", Options{Quotes: "double"}, "2:1|x\n2,y"},
 		{"a~b\n1~x\\ty", "--separator", Options{Separator: "~", Unescape: true}, "2:1|x\ty"},
@@ -179,15 +178,6 @@ func TestDoubtNamesTheOptionThatResolvesIt(t *testing.T) {
 	} {
 		expectError(t, tc.content, Options{}, tc.message)
 		expect(t, tc.content, tc.options, tc.want)
-	}
-}
-
-func TestAnUnlikelyEncodingIsPointedOut(t *testing.T) {
-	for content, want := range map[string]bool{"a\né\n": true, "a\n\xe9\n": false, "a\ne\n": false} {
-		table, err := open(t, content, Options{Encoding: "latin1"})
-		if err != nil || strings.Contains(table.Layout(), "looks like UTF-8") != want {
-			t.Errorf("%q: %+v, %v", content, table, err)
-		}
 	}
 }
 

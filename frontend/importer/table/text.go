@@ -3,6 +3,7 @@ package table
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,23 +18,23 @@ const MaxRowBytes = 16 << 20
 
 // openText reads delimited text, JSON or YAML.
 func (t *Table) openText(ctx context.Context, wanted []string) (err error) {
-	t.charset = detectCharset(t.file.head())
-	if t.options.Encoding != "" && t.charset.mark == "" {
-		if t.charset, err = charsetNamed(t.options.Encoding); err != nil {
-			return err
-		}
+	marked := markedEncoding(t.file.head())
+	if t.charset, err = charsetNamed(cmp.Or(marked, t.options.Encoding)); err != nil {
+		return err
 	}
+	t.describe("%s", t.charset.name)
+	if marked != "" {
+		t.describe("byte-order mark")
+	}
+
 	head := readHead(t.text(ctx), 64<<10)
 	if err := refuseForeign(t.file.head(), head); err != nil && t.options.Separator == "" {
 		return err
 	}
-	t.describe("%s", t.charset.name)
-	if t.charset.mark != "" {
-		t.describe("byte-order mark")
+	if err := t.checkEncoding(ctx, head); err != nil {
+		return err
 	}
-	if t.charset.encoding != nil && looksLikeUTF8(t.file.head()) {
-		t.describe("although the file looks like UTF-8")
-	}
+
 	format := t.options.Format
 	if extension := strings.ToLower(path.Ext(t.file.name)); format == YAML || format == "" && (extension == ".yaml" || extension == ".yml") {
 		return t.openYAML(ctx, wanted)
@@ -51,21 +52,20 @@ func (t *Table) text(ctx context.Context) io.Reader {
 
 // HasPrefix reports whether the file is Unicode text that begins with prefix.
 func (f *File) HasPrefix(prefix string) bool {
-	return readHead(detectCharset(f.head()).decode(f), int64(len(prefix))) == prefix
+	return readHead(charset{}.decode(f), int64(len(prefix))) == prefix
 }
 
 // PlainText undoes what an editor may have done to a text file: it returns the
 // content as UTF-8 with LF line ends and without a byte-order mark.
 func (f *File) PlainText(ctx context.Context) (io.ReadSeeker, error) {
-	c := detectCharset(f.head())
-	if c.assumed && !strings.Contains(f.head(), "\r") {
+	if markedEncoding(f.head()) == "" && !strings.Contains(f.head(), "\r") {
 		return f.reader(), nil
 	}
 	file, err := f.CreateTemp()
 	if err != nil {
 		return nil, err
 	}
-	out, lines := bufio.NewWriter(file), newLineReader(contextReader{ctx, c.decode(f)})
+	out, lines := bufio.NewWriter(file), newLineReader(contextReader{ctx, charset{}.decode(f)})
 	for l, ok := lines.peek(0); ok; l, ok = lines.peek(0) {
 		fmt.Fprintln(out, l.text)
 		lines.skip(1)

@@ -61,6 +61,9 @@ func (t *Table) openWorkbook(ctx context.Context, wanted []string) error {
 		if guess.found > 0 && guess.found == len(foldedSet(wanted)) || guess.row.Line > 0 && len(t.options.ColumnNames) > 0 {
 			fitting = append(fitting, s.Name)
 		}
+		if len(guess.row.Cells) > 1 && guess.width > 1 {
+			t.sheets = append(t.sheets, s.Name)
+		}
 		if t.source == nil || guess.betterThan(best) {
 			best, chosen, t.source = guess, s, source
 		}
@@ -82,6 +85,21 @@ func (t *Table) openWorkbook(ctx context.Context, wanted []string) error {
 		return err
 	}
 	return t.fillMerges(ctx, w, chosen)
+}
+
+// CheckSheets fails if the table is one of several in a workbook, and the options name no sheet. It is for
+// callers that would guess the columns.
+func (t *Table) CheckSheets() error {
+	if len(t.sheets) < 2 {
+		return nil
+	}
+
+	const mostWays = 30
+	doubt := &Ambiguity{Problem: fmt.Sprintf("the workbook has tables in the sheets %s, and an import reads only one", List(t.sheets))}
+	for _, name := range t.sheets[:min(len(t.sheets), mostWays)] {
+		doubt.Ways = append(doubt.Ways, Way{Effect: "read " + Quote(name), Flag: "--sheet " + ShellWord(name), Key: "sheet: " + YAMLWord(name)})
+	}
+	return doubt
 }
 
 func readWorkbook(ctx context.Context, f *File) (*workbook, error) {

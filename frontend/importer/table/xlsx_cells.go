@@ -54,7 +54,7 @@ func (w *workbook) rows(s sheet) rowSource {
 			if err != nil {
 				return fmt.Errorf("sheet %s, row %d: %w", Quote(s.Name), line, err)
 			}
-			return visit(Row{Line: line, Cells: cells, afterGap: gap})
+			return visit(Row{Line: line, Cells: cells, AfterGap: gap})
 		})
 	}
 }

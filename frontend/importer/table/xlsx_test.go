@@ -209,3 +209,19 @@ func TestAPercentCellWithoutANumberStaysAsItIs(t *testing.T) {
 		t.Errorf("got %+v", got)
 	}
 }
+
+func TestAGuessNeedsASheetIfSeveralHoldTables(t *testing.T) {
+	wells, pumps, notes := sheetOf("a|b", "1|2"), sheetOf("c|d|e", "3|4|5"), sheetOf("About this file", "It has wells.")
+	for _, c := range []struct {
+		sheets  []string
+		options Options
+		asks    bool
+	}{
+		{[]string{wells, pumps}, Options{}, true},
+		{[]string{wells, pumps}, Options{Sheet: "S2"}, false},
+		{[]string{notes, wells, "", "hidden" + pumps}, Options{}, false},
+	} {
+		got := message(mustOpen(t, workbookOf(c.sheets...), c.options).CheckSheets())
+		same(t, got, strings.Contains(got, "--sheet S2\n    sheet: S2"), c.asks)
+	}
+}

@@ -64,9 +64,11 @@ class ImportPage {
     try {
       if (file.size > MAX_FILE_BYTES) throw new Error("the file is larger than 16 MiB; use stemectl import for it");
       say(this.#output, "Reading the file…");
-      const modified = await firstSeenDate(file);
+      const modified = String(Math.floor(Math.min(file.lastModified, Date.now()) / 1000));
+      const before = await earlierDates(file, modified);
       signal.throwIfAborted();
       for (const field of all<HTMLInputElement>("[name=modified]", this.form)) field.value = modified;
+      for (const field of all<HTMLInputElement>("[name=modified_before]", this.form)) field.value = before.join(" ");
       const body = new FormData(this.form);
       const key = isSecureContext ? await currentKey() : undefined;
       if (key) body.set("keys", (await ImportKeys.open(key)).describe());
@@ -114,7 +116,10 @@ class ImportPage {
     }
     say(this.#output, `${counts(summary)}. `);
     if (summary.outdated) {
-      this.#output?.append("Later imports have replaced values of this file. To go back, import it as an edition. ");
+      this.#output?.append(
+        `The source has later claims, so ${summary.outdated} of the file's values do not count. ` +
+          "If the file is the current one, import it as an edition, or with a later date. ",
+      );
     }
     if (summary.import) {
       const link = { href: `/console/imports/${summary.import}`, textContent: "See or undo this import" };
@@ -146,13 +151,17 @@ function replaceRegion(selector: string, page: Document): void {
   if (focused?.id) document.getElementById(focused.id)?.focus();
 }
 
-/** The date that this content had when it was first chosen, so that importing a later copy adds nothing. */
-async function firstSeenDate(file: File): Promise<string> {
-  const modified = String(Math.floor(Math.min(file.lastModified, Date.now()) / 1000));
-  if (!isSecureContext) return modified;
+/**
+ * The other dates with which this content was chosen: the first, and the latest few. The node takes the one with which
+ * the source has imported it, so that importing a later copy adds nothing.
+ */
+async function earlierDates(file: File, modified: string): Promise<string[]> {
+  if (!isSecureContext) return [];
   const digest = new Uint8Array(await crypto.subtle.digest("SHA-256", await file.arrayBuffer()));
   const name = `import:${btoa(String.fromCharCode(...digest))}`;
   const first = localStorage.getItem(name) ?? modified;
+  const later = (localStorage.getItem(`${name}:later`)?.split(" ") ?? []).filter((date) => date !== modified);
   localStorage.setItem(name, first);
-  return first;
+  if (modified !== first) localStorage.setItem(`${name}:later`, [...later.slice(-18), modified].join(" "));
+  return [first, ...later].filter((date) => date !== modified);
 }
