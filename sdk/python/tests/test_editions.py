@@ -12,7 +12,7 @@ import pandas as pd
 import pytest
 
 from nodes import STEMECTL
-from stemedb import AsyncClient, Client, EditionWarning, StemeDBError, value_of
+from stemedb import AsyncClient, Client, RefusedRowsError, StemeDBError, value_of
 
 pytestmark = pytest.mark.filterwarnings("error::stemedb.EditionWarning")
 
@@ -79,14 +79,24 @@ def test_a_long_table(db: Client, name: str) -> None:
     assert stored(db, name) == {"depth": 4, "pump": "hand"}
 
 
-def test_losses_are_warnings(db: Client, name: str) -> None:
-    cells = {"id": [name, name, None], "tags": [["a", "b"], "c", "d"], "raw": [b"", b"", b""]}
-    frame = pd.DataFrame(cells, index=[10, 20, 30])
-    with pytest.warns(EditionWarning) as caught:
-        report = db.import_dataframe(frame, name, subject="id", columns=["tags"])
-    said = "\n".join(str(each.message) for each in caught)
-    assert all(loss in said for loss in ("read as a set", "same subject", "refused: 1; row 30, id"))
-    assert [(each["row"], each["column"]) for each in report["refusals"]] == [(30, "id")]
+def test_refusals_raise(db: Client, name: str) -> None:
+    cells = {"id": [name, None], "tags": ["c", "d"], "raw": [b"", b""]}
+    frame = pd.DataFrame(cells, index=[10, 30])
+    with pytest.raises(RefusedRowsError, match="refused: 1; row 30, id") as caught:
+        db.import_dataframe(frame, name, subject="id", columns=["tags"])
+    refusals = caught.value.report["refusals"]
+    assert [(each["row"], each["column"]) for each in refusals] == [(30, "id")]
+    assert stored(db, name) == {"tags": "c"}
+
+
+def test_an_ambiguous_frame_stores_nothing(db: Client, name: str) -> None:
+    frame = pd.DataFrame({"subject": [name, name], "depth": [4, 5]})
+    with pytest.raises(StemeDBError, match="keep_last: true"):
+        db.import_dataframe(frame, name)
+    assert stored(db, name) == {}
+
+    db.import_dataframe(frame, name, mapping={"keep_last": True})
+    assert stored(db, name) == {"depth": 5}
 
 
 @pytest.mark.parametrize(

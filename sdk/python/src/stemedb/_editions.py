@@ -19,13 +19,13 @@ from ._local import find_program
 from ._normalize import zoned
 from ._scalars import content, narrow_cells, printed, widened
 from ._warnings import note_time
-from .errors import EditionWarning, StemeDBError
+from .errors import EditionWarning, RefusedRowsError, StemeDBError
 
 if TYPE_CHECKING:
     import pandas as pd
 
 _REFUSED, _QUARANTINED = 6, 8  # exit codes of an import that went through
-_SWITCHES = ("dry_run", "allow_removals", "allow_earlier", "take_over", "adopt")
+_SWITCHES = ("dry_run", "allow_removals", "allow_earlier", "take_over", "adopt", "prune")
 _SWITCH_FLAGS = re.compile(f"--({'|'.join(_SWITCHES).replace('_', '-')})")
 
 
@@ -44,6 +44,7 @@ class EditionOptions(TypedDict, total=False):
     allow_earlier: bool
     take_over: bool
     adopt: bool
+    prune: bool
 
 
 def import_dataframe(
@@ -92,6 +93,8 @@ def import_dataframe(
         report.pop("refused_file", None)
         report["refusals"] = _refusals(refused, frame)
     _warn(report)
+    if report["refused"]:
+        raise _refused(report)
     return report
 
 
@@ -235,14 +238,20 @@ def _refusals(path: Path, frame: "pd.DataFrame") -> list[dict[str, Any]]:
     ]
 
 
+def _refused(report: dict[str, Any]) -> RefusedRowsError:
+    first = [f"; row {r['row']}, {r['column']}: {r['reason']}" for r in report["refusals"][:3]]
+    outcome = "this was a dry run" if report.get("dry_run") else "the rest is stored"
+    return RefusedRowsError(
+        f"rows and cells that are refused: {report['refused']}{''.join(first)}; {outcome}. "
+        "Correct them, or catch RefusedRowsError and read its report",
+        report,
+    )
+
+
 def _warn(report: dict[str, Any]) -> None:
     """Say what was not stored as it stands, or is no longer preferred: few read a report."""
-    lossy = ("warning: ", "rows with the same subject")
-    losses = [line for line in report["understood"] if line.startswith(lossy)]
+    losses = [line for line in report["understood"] if line.startswith("warning: ")]
     losses += [each["message"] for each in report.get("edition", {}).get("unpreferred", ())]
-    if report["refused"]:
-        first = [f"; row {r['row']}, {r['column']}: {r['reason']}" for r in report["refusals"][:3]]
-        losses.append(f"rows and cells that are refused: {report['refused']}{''.join(first)}")
     if report["quarantined"]:
         losses.append(f"claims that wait for a review: {report['quarantined']}")
     for loss in losses:

@@ -71,6 +71,7 @@ class AsyncClient(Writes):
 
         What differs is stored and what is gone is withdrawn, all at once. Each row is a subject,
         named by the column `subject` or else the index, and each other column is a predicate.
+        If rows or cells are refused, the rest is stored and `RefusedRowsError` has the report.
         This runs `stemectl import --edition`, which comes with the extra `local`.
         """
         node, ca = await self._cluster.variables(), self._cluster.route.ca

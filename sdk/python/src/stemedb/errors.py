@@ -76,6 +76,17 @@ class BatchError(StemeDBError):
         return str(self.args[0])
 
 
+class RefusedRowsError(StemeDBError):
+    """Rows or cells of a DataFrame were refused, and the rest is stored. `report` lists them."""
+
+    def __init__(self, message: str, report: dict[str, Any]) -> None:
+        super().__init__(message, report)
+        self.report = report
+
+    def __str__(self) -> str:
+        return str(self.args[0])
+
+
 class VerificationError(StemeDBError):
     """An export or a receipt is incomplete, altered or forged, or a plan to forget is faulty."""
 
