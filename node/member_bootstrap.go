@@ -16,7 +16,6 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/stemedb/stemedb/node/floor"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/node/raftlog"
 	"github.com/stemedb/stemedb/node/recovery"
@@ -133,7 +132,6 @@ func (p *bootstrapPromise) expire(peers []peer, now time.Time) error {
 // A node that waits for a restore, or has heard of a cluster, neither founds a cluster nor promises itself.
 type founder struct {
 	*nodeInfo
-	floor  *floor.Gate
 	client *transport.Client
 	raft   *raft.Raft
 
@@ -336,20 +334,6 @@ func findExistingCluster(ctx context.Context, cfg *Config) (string, error) {
 		}
 	}
 	return there, t.Close()
-}
-
-// clusterTakesMemberIDs tells whether members may have ids that are not their names. Version 0.1 knows no
-// such ids, and may still be a member of a cluster that is below the floor and has none.
-func (f *founder) clusterTakesMemberIDs() bool {
-	if f.floor.Reached() || f.founding.Load() && f.member != f.id { // it will be one of the founders
-		return true
-	}
-	for _, server := range f.consensus.servers() {
-		if string(server.ID) != identity.NameOf(server.ID) {
-			return true
-		}
-	}
-	return false
 }
 
 // grant promises this node to a proposer (see bootstrapPromise).

@@ -363,9 +363,6 @@ func (d *discovery) ensureMembership(peers []peer, unanswered []string) (done bo
 
 // askToJoin asks the leader to add this node, or to correct its address.
 func (d *discovery) askToJoin(peers []peer) error {
-	if err := d.mayAskToJoin(peers); err != nil {
-		return err
-	}
 	ctx, cancel := context.WithTimeout(d.ctx, d.cfg.WriteTimeout)
 	defer cancel()
 	request := transport.JoinRequest{
@@ -391,20 +388,6 @@ func (d *discovery) askToJoin(peers []peer) error {
 		errs = append(errs, fmt.Errorf("join through %s: %w", address, err))
 	}
 	return errors.Join(errs...)
-}
-
-// mayAskToJoin says why an empty node does not ask to join yet, if so. A leader of version 0.1 knows
-// members by name, and would take it for the member whose data it has lost.
-func (d *discovery) mayAskToJoin(peers []peer) error {
-	if d.consensus.hasState() || d.joined.Load() {
-		return nil
-	}
-	for _, p := range peers {
-		if p.HasState && !p.MemberIDs {
-			return fmt.Errorf("%s still has an old command format: this node joins when the cluster has been upgraded", p.NodeID)
-		}
-	}
-	return nil
 }
 
 // stopIfDuplicate ends this process if another one runs as the same member and has done so for longer. Each would

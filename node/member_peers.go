@@ -82,7 +82,6 @@ type memberReports map[string]memberReport
 type memberReport struct {
 	index, term, commit uint64
 	lag, age            time.Duration
-	byIndex             bool // the lag follows from the index, since the member measures none
 }
 
 func (d *peerDirectory) reports() memberReports {
@@ -94,7 +93,7 @@ func (d *peerDirectory) reports() memberReports {
 	}
 	for _, p := range d.tracker.Status().Peers {
 		id := cmp.Or(ids[p.NodeID], p.NodeID)
-		heard[id] = memberReport{index: p.Index, term: p.Term, lag: time.Duration(p.LagSeconds * float64(time.Second)), commit: p.CommitIndex, byIndex: p.ByIndex, age: now.Sub(p.LastReport)}
+		heard[id] = memberReport{index: p.Index, term: p.Term, lag: time.Duration(p.LagSeconds * float64(time.Second)), commit: p.CommitIndex, age: now.Sub(p.LastReport)}
 	}
 	return heard
 }

@@ -79,7 +79,7 @@ func (n *Node) open() (err error) {
 	}
 	n.transport, err = transport.Listen(transport.Config{
 		Addr: cfg.ClusterAddr, Alone: cfg.Alone, Advertise: cfg.AdvertiseHost, TLS: cfg.TLS, Admit: cfg.AdmitPeer, Network: cfg.Network, Logger: n.log,
-		ClusterID: n.identity.ClusterID, Member: n.identity.knownMemberID, Unnamed: func() bool { return !n.storage.floor.Reached() },
+		ClusterID: n.identity.ClusterID, Member: n.identity.knownMemberID,
 	})
 	if err != nil {
 		return fmt.Errorf("listen for the other nodes: %w", err)

@@ -201,7 +201,7 @@ func (n *Node) wireLeadership() {
 	}
 	n.floorUpgrade = floorUpgrade{
 		nodeInfo: n.nodeInfo, floor: n.storage.floor, consensus: &n.consensus, peers: &n.peers, storage: &n.storage,
-		identity: &n.identity, changes: &n.changes, format: &n.format, handover: &n.handover,
+		identity: &n.identity, changes: &n.changes, format: &n.format,
 	}
 }
 
@@ -215,7 +215,7 @@ func (n *Node) wireMembership() {
 		identity: &n.identity, health: &n.health, membership: &n.membership,
 	}
 	n.founder = founder{
-		nodeInfo: n.nodeInfo, floor: n.storage.floor, client: n.client, raft: n.raft, consensus: &n.consensus,
+		nodeInfo: n.nodeInfo, client: n.client, raft: n.raft, consensus: &n.consensus,
 		timeouts: &n.timeouts, gate: &n.gate, promised: &n.promised, identity: &n.identity,
 	}
 	n.discovery = discovery{

@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"github.com/stemedb/stemedb/index"
@@ -40,9 +39,6 @@ func (s *memberSurvey) Examine(ctx context.Context, name string) ([]byte, error)
 		return nil, err
 	}
 	answer, err := s.client.Examine(ctx, s.peers.addressOf(server), transport.ExamineRequest{ClusterID: s.identity.ClusterID(), NodeID: name})
-	if remote, ok := errors.AsType[*transport.RemoteError](err); ok && remote.Code == transport.CodeUnknownMethod {
-		return nil, errors.New("it runs an older version, which does not report to other nodes")
-	}
 	return answer.Report, err
 }
 

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"strings"
-	"time"
 
 	"github.com/hashicorp/raft"
 
@@ -68,12 +67,11 @@ type memberJudge struct {
 }
 
 // membersHealth judges the members. The leader goes by its own heartbeats, and a follower by what
-// the leader has told it. Gossip fills in only where there is no leader, or one of version 0.4.
+// the leader has told it. Gossip fills in only where there is no leader.
 func (j *memberJudge) membersHealth() []memberHealth {
 	_, leaderID := j.consensus.LeaderWithID()
 	leader := string(leaderID)
 	seen := j.peers.gossipByID()
-	heard := j.peers.reports()
 	transfers := j.keptLog.Transfers()
 	var all []memberHealth
 	for _, server := range j.consensus.servers() {
@@ -96,9 +94,6 @@ func (j *memberJudge) membersHealth() []memberHealth {
 		}
 		m.Standing = j.roster.Standing(leader, id)
 		m.DiskLow = seen[id].Disk == gossip.DiskLow
-		if r := heard[id]; r.byIndex && r.age < j.contactLimit() {
-			m.Standing = reportOfOlderMember(seen[id].Meta, r.lag)
-		}
 		all = append(all, m)
 	}
 	return all
@@ -129,19 +124,6 @@ func (j *memberJudge) reachable(leader, id string) (reachable, known bool) {
 		member, known := j.roster.LeadersView(leader, id)
 		return member.Reachable, known
 	}
-}
-
-// reportOfOlderMember is the standing of a member of version 0.4, given the lag that follows from the
-// index that it reports.
-func reportOfOlderMember(meta gossip.Meta, lag time.Duration) cluster.SelfReport {
-	standing := cluster.SelfReport{Measured: true, Lag: lag}
-	switch {
-	case meta.Disk >= gossip.DiskUnavailable:
-		standing.Problem = health.DiskTrouble
-	case meta.Recovering:
-		standing.Problem = health.Recovering
-	}
-	return standing
 }
 
 // leadersView is what a leader tells a member that renews its read index.

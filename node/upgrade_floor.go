@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"sync"
-	"time"
 
 	"github.com/hashicorp/raft"
 
@@ -32,9 +31,6 @@ type floorUpgrade struct {
 	format interface {
 		recordFormat(ctx context.Context, req MemberRequest, to uint16) (*fsm.Response, error)
 	}
-	handover interface {
-		transfer(ctx context.Context, req MemberRequest) (MemberResponse, error)
-	}
 }
 
 // watchOlderMembers keeps asking the members for their versions until this node has reached the floor.
@@ -49,7 +45,6 @@ func (u *floorUpgrade) watchOlderMembers() {
 			continue
 		}
 		u.askVersions(u.ctx)
-		u.floor.NoteLeader(u.consensus.knownLeader() != "", time.Now())
 		if err := u.storage.oldDataErr(); err != nil && err.Error() != logged {
 			logged = err.Error()
 			u.log.Warn("this node answers only probes and requests about the cluster", "reason", err)
@@ -79,7 +74,7 @@ func (u *floorUpgrade) askVersions(ctx context.Context) (absent []string) {
 				absent = append(absent, name)
 				return
 			}
-			answers = append(answers, floor.Member{Name: name, Voter: server.Suffrage == raft.Voter, Understands: hello.CommandFormat, Floor: hello.Floor})
+			answers = append(answers, floor.Member{Name: name, Voter: server.Suffrage == raft.Voter, Floor: hello.Floor})
 		})
 	}
 	asking.Wait()
@@ -89,8 +84,7 @@ func (u *floorUpgrade) askVersions(ctx context.Context) (absent []string) {
 	return absent
 }
 
-// leadToFloor is the first job of a leader with old data: it raises the format as soon as it may. If an
-// older voter answers, it hands the leadership to that one instead. It reports
+// leadToFloor is the first job of a leader with old data: it raises the format as soon as it may. It reports
 // whether the floor was reached before ctx, which is that of the term, ended.
 func (u *floorUpgrade) leadToFloor(ctx context.Context) bool {
 	for !u.floor.Reached() {
@@ -99,9 +93,7 @@ func (u *floorUpgrade) leadToFloor(ctx context.Context) bool {
 			return false
 		}
 		var err error
-		if name, found := u.floor.OlderVoter(); found {
-			err = u.handOverToOlder(ctx, name)
-		} else if u.floor.MayRaise() {
+		if u.floor.MayRaise() {
 			err = u.raiseToFloor(ctx, absent)
 		}
 		if err != nil && ctx.Err() == nil {
@@ -112,16 +104,6 @@ func (u *floorUpgrade) leadToFloor(ctx context.Context) bool {
 		}
 	}
 	return true
-}
-
-func (u *floorUpgrade) handOverToOlder(ctx context.Context, name string) error {
-	ctx, cancel := context.WithTimeout(ctx, u.cfg.WriteTimeout)
-	defer cancel()
-	// An older version may not report its health, so the guards are skipped. Raft brings it up to date first.
-	if _, err := u.handover.transfer(ctx, MemberRequest{Action: transport.ActionTransfer, NodeID: name, Force: true}); err != nil {
-		return fmt.Errorf("hand the leadership to %s, which runs an older version: %w", name, err)
-	}
-	return nil
 }
 
 // raiseToFloor has no deadline, because applying the new format takes long in a large database. It does

@@ -216,10 +216,7 @@ func (c *Client) open(ctx context.Context, to route) (net.Conn, error) {
 	}
 	began := time.Now()
 	stream, err := c.t.dialBulk(ctx, to.addr, protoRPCBulk)
-	switch {
-	case errors.Is(err, errUnknownKind):
-		return c.t.dial(ctx, to.addr, protoRPC)
-	case err != nil:
+	if err != nil {
 		return nil, err
 	}
 	return c.t.pace(stream, time.Since(began), silenceLimit, func() {})

@@ -71,9 +71,6 @@ type Config struct {
 	// Member names this node among the members of its cluster: the one that raft
 	// connections from others must mean, "" while that is not known. nil: any is taken.
 	Member func() string
-	// Unnamed tells whether raft connections that name no member are taken, as they
-	// come from versions that cannot; nil always does.
-	Unnamed func() bool
 	// Network opens the port and the connections; nil means the real one.
 	Network network.Network
 	// Logger receives refused connections and failures; nil means

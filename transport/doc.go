@@ -7,8 +7,7 @@
 //     0x03 and 0x04 for raft, 0x02 and 0x05 for calls), and its fourth the version of the protocol.
 //     The listener answers with eight bytes that accept the connection or say why not.
 //   - Large messages. Anything above smallMessage travels on a connection of its own, of kind 0x04
-//     or 0x05, where package flow paces it and watches its progress. A node of version 0.4 refuses
-//     those kinds, and is dialled again with the plain ones. If no connection can be opened at all, a
+//     or 0x05, where package flow paces it and watches its progress. If no connection can be opened at all, a
 //     large call or append uses one that is open.
 //   - Names. Callers share one lookup of a name, which has no timeout. A name whose lookup is slow or fails
 //     is dialled at its last address (dial_names.go).

@@ -92,7 +92,7 @@ type HelloResponse struct {
 	LastLog       uint64 `cbor:"15,keyasint,omitempty"`
 	LeaderSilence uint32 `cbor:"16,keyasint,omitempty"`
 	// MemberID is the answering node's id among the members, empty if that is its
-	// name. MemberIDs tells whether its cluster takes members with such ids.
+	// name. MemberIDs is always true. An empty node of version 0.9 does not ask to join without it.
 	MemberID  string `cbor:"17,keyasint,omitempty"`
 	MemberIDs bool   `cbor:"18,keyasint,omitempty"`
 	// Remembers is how far the asking member had come, as the answering one knows it.

@@ -5,19 +5,16 @@ import (
 	"fmt"
 )
 
-// errUnknownKind means that the peer is of a version without this kind of connection.
-var errUnknownKind = fmt.Errorf("%w: it does not know this kind of connection", ErrProtocol)
-
 // protocolVersion is the version of everything after the preface, raft's
 // stream excepted.
 const protocolVersion = 1
 
 // The kinds of connections: the first byte of the preface.
 const (
-	protoRaft   byte = 0x01 // raft, to whoever listens; from versions that do not name members
+	protoRaft   byte = 0x01 // raft, to whoever listens; a member of a cluster refuses it
 	protoRPC    byte = 0x02
 	protoRaftTo byte = 0x03 // raft, to one member
-	// These two carry large messages, with the receipts of package flow. Version 0.4 knows neither.
+	// These two carry large messages, with the receipts of package flow.
 	protoRaftBulk byte = 0x04 // otherwise like protoRaftTo
 	protoRPCBulk  byte = 0x05 // otherwise like protoRPC
 )
@@ -85,7 +82,7 @@ func checkAnswer(b []byte) error {
 	case answerOtherMember:
 		return ErrOtherMember
 	case answerUnknownKind:
-		return fmt.Errorf("%w; upgrade the older of the two nodes", errUnknownKind)
+		return fmt.Errorf("%w: it does not know this kind of connection; upgrade the older of the two nodes", ErrProtocol)
 	default:
 		return fmt.Errorf("%w: unknown answer %#x", ErrProtocol, b[0])
 	}

@@ -1,8 +1,6 @@
 package transport
 
 import (
-	"bytes"
-	"context"
 	"errors"
 	"io"
 	"net"
@@ -12,7 +10,6 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/tests/testkit/wait"
 	"github.com/stemedb/stemedb/transport/flow"
 )
@@ -93,46 +90,6 @@ func TestAFailedAppendWaitsForItsFollower(t *testing.T) {
 				t.Errorf("the append ended with %v", err)
 			}
 		})
-	}
-}
-
-// olderNode stands in front of a node, and refuses the kinds of connections that version 0.4 does not know.
-func olderNode(t *testing.T, behind string) string {
-	return stranger(t, func(conn net.Conn) {
-		var hello [prefaceSize]byte
-		if _, err := io.ReadFull(conn, hello[:]); err != nil || hello[0] > protoRaftTo {
-			conn.Write(preface(answerUnknownKind, protocolVersion))
-			return
-		}
-		far, err := net.Dial("tcp", behind)
-		if err != nil {
-			return
-		}
-		go func() {
-			io.Copy(far, io.MultiReader(bytes.NewReader(hello[:]), conn))
-			far.Close()
-		}()
-		io.Copy(conn, far)
-	})
-}
-
-func TestLargeMessagesReachANodeWithoutReceipts(t *testing.T) {
-	large := make([]byte, 4*smallMessage)
-
-	network, follower := withFollower(t, RaftRules{})
-	request, response := appendOf(1, 1, 1), new(raft.AppendEntriesResponse)
-	request.Entries[0].Data = large
-	if err := network.AppendEntries("n1", raft.ServerAddress(olderNode(t, string(follower))), request, response); err != nil || !response.Success {
-		t.Errorf("an append: %+v, %v", response, err)
-	}
-	network.Close()
-
-	leader := listen(t, Config{}, &node{forward: func(_ context.Context, q ForwardRequest) (cluster.WriteResult, error) {
-		return cluster.WriteResult{Index: uint64(len(q.Records[0]))}, nil
-	}})
-	older, caller := olderNode(t, leader.Addr()), listen(t, Config{}, nil)
-	if result, err := caller.Client().Forward(t.Context(), older, ForwardRequest{Records: [][]byte{large}}); err != nil || result.Index != uint64(len(large)) {
-		t.Errorf("a forwarded write: %+v, %v", result, err)
 	}
 }
 

@@ -130,11 +130,11 @@ func (l *raftLayer) isMeant(whom meant, kind byte) error {
 	if own := l.t.clusterID(); own != "" && whom.cluster != "" && own != whom.cluster {
 		return fmt.Errorf("%w: it belongs to %q, this node to %q", ErrWrongCluster, whom.cluster, own)
 	}
-	switch {
-	case kind == protoRaft && l.t.cfg.Unnamed != nil && !l.t.cfg.Unnamed():
-		return fmt.Errorf("%w: it does not name the member that it means: upgrade the node that sends it", ErrProtocol)
-	case kind == protoRaft || l.t.cfg.Member == nil:
+	if l.t.cfg.Member == nil {
 		return nil
+	}
+	if kind == protoRaft {
+		return fmt.Errorf("%w: it does not name the member that it means: upgrade the node that sends it", ErrProtocol)
 	}
 	if own := l.t.cfg.Member(); own != whom.member {
 		return fmt.Errorf("%w: it is meant for %q, this node is %q", ErrOtherMember, whom.member, own)
@@ -198,10 +198,7 @@ func (l *raftLayer) dial(to raft.ServerAddress, timeout time.Duration, open func
 // openPlain opens a connection without receipts.
 func (l *raftLayer) openPlain(ctx context.Context, at string, whom meant) (net.Conn, error) {
 	if whom.member != "" {
-		conn, err := l.open(ctx, at, whom, protoRaftTo)
-		if !errors.Is(err, errUnknownKind) { // else it is of a version that names no members
-			return conn, err
-		}
+		return l.open(ctx, at, whom, protoRaftTo)
 	}
 	return l.open(ctx, at, whom, protoRaft)
 }
@@ -269,17 +266,10 @@ func (l bulkLayer) Dial(to raft.ServerAddress, _ time.Duration) (net.Conn, error
 func (l bulkLayer) openBulk(ctx context.Context, at string, whom meant) (net.Conn, error) {
 	began := time.Now()
 	conn, err := l.open(ctx, at, whom, protoRaftBulk)
-	if err == nil {
-		return l.t.pace(conn, time.Since(began), stallLimit, func() { l.heard(raft.ServerID(whom.member)) })
-	}
-	if !errors.Is(err, errUnknownKind) {
-		return nil, err
-	}
-	conn, err = l.openPlain(ctx, at, whom)
 	if err != nil {
 		return nil, err
 	}
-	return flow.WithoutReceipts(conn, stallLimit), nil
+	return l.t.pace(conn, time.Since(began), stallLimit, func() { l.heard(raft.ServerID(whom.member)) })
 }
 
 // address is a host:port as a net.Addr.

@@ -3,7 +3,6 @@ package transport
 import (
 	"errors"
 	"io"
-	"net"
 	"testing"
 	"time"
 
@@ -43,58 +42,17 @@ func TestARaftConnectionReachesOnlyTheMemberThatItMeans(t *testing.T) {
 	}
 }
 
-// A listener of a version that names no members takes the connection as before.
-func TestRaftFallsBackForAnOlderVersion(t *testing.T) {
-	heard := make(chan string, 1)
-	older := stranger(t, func(conn net.Conn) {
-		var hello [prefaceSize]byte
-		if _, err := io.ReadFull(conn, hello[:]); err != nil {
-			return
-		}
-		if hello[0] != protoRaft {
-			_, _ = conn.Write(preface(answerUnknownKind, protocolVersion))
-			return
-		}
-		_, _ = conn.Write(preface(answerAccepted, protocolVersion))
-		rest := make([]byte, 6)
-		_, _ = io.ReadFull(conn, rest)
-		heard <- string(rest)
-	})
-	conn, err := listen(t, named("a"), nil).RaftLayer().Dial(memberAt("b", raft.ServerAddress(older)), 5*time.Second)
+func TestAMemberClosesAConnectionThatNamesNoMember(t *testing.T) {
+	to := listen(t, named("b"), nil)
+	conn, err := listen(t, named("a"), nil).RaftLayer().Dial(raft.ServerAddress(to.Addr()), 5*time.Second)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	if _, err := conn.Write([]byte("raft")); err != nil {
-		t.Fatal(err)
-	}
-	if got := <-heard; got != "\x01craft" {
-		t.Errorf("the older version hears %q", got)
-	}
-}
 
-func TestAConnectionWithoutAMemberIsTakenOnlyFromOlderVersions(t *testing.T) {
-	for _, taken := range []bool{true, false} {
-		cfg := named("b")
-		cfg.Unnamed = func() bool { return taken }
-		to := listen(t, cfg, nil)
-		conn, err := listen(t, named("a"), nil).RaftLayer().Dial(raft.ServerAddress(to.Addr()), 5*time.Second)
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer conn.Close()
-		if taken {
-			theirs, err := to.RaftLayer().Accept()
-			if err != nil {
-				t.Fatal(err)
-			}
-			_ = theirs.Close()
-			continue
-		}
-		_ = conn.SetReadDeadline(time.Now().Add(5 * time.Second))
-		if _, err := conn.Read(make([]byte, 1)); !errors.Is(err, io.EOF) {
-			t.Errorf("the connection stays open: %v", err)
-		}
+	_ = conn.SetReadDeadline(time.Now().Add(5 * time.Second))
+	if _, err := conn.Read(make([]byte, 1)); !errors.Is(err, io.EOF) {
+		t.Errorf("the connection stays open: %v", err)
 	}
 }
 

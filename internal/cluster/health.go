@@ -5,7 +5,7 @@ import "time"
 // SelfReport is what a node tells the others of its own health. It holds an age and no time, so
 // clocks need not agree. Field numbers are part of the protocol.
 type SelfReport struct {
-	// Measured is false for a node of version 0.4, which reports nothing of this.
+	// Measured is false in the zero value, which stands for a node that has not reported.
 	Measured bool `cbor:"1,keyasint,omitempty"`
 	// Lag is the age of the newest read index that the node has applied.
 	Lag time.Duration `cbor:"2,keyasint,omitempty"`

@@ -13,11 +13,8 @@
 //
 //   - Data of every released version opens. A node below the floor votes, follows a leader and
 //     applies the log like any other.
-//   - It does not lead while a voter of an older version answers. That voter can still serve the
-//     cluster's clients, which it could not do under a leader that refuses their writes.
-//   - The exception is an election that has had no result for [Patience]. An older voter cannot win
-//     while it lacks entries that this node has, so this node then stands, in order to bring that
-//     voter up to date and hand the leadership to it.
+//   - It does not stand for election while a voter of an older version answers. It waits, and says
+//     that all nodes must be stopped for the upgrade.
 //   - The format is raised without an operator only if no member of an older version answers. So an
 //     upgraded node can go back for as long as an older one runs beside it.
 //   - A majority of the voters must also be known to be upgraded. A leader without one was elected by

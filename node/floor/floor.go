@@ -5,18 +5,13 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
-	"time"
 
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 // Format is the oldest command format that a node serves.
 const Format uint16 = 7
-
-// Patience is how long a node with old data leaves an election to the voters of an older version.
-const Patience = 10 * time.Second
 
 // Serves reports whether a node serves a state of the given command format.
 func Serves(format uint16) bool { return format >= Format }
@@ -25,8 +20,6 @@ func Serves(format uint16) bool { return format >= Format }
 type Member struct {
 	Name  string
 	Voter bool
-	// Understands is the newest command format that its version knows.
-	Understands uint16
 	// Floor is the oldest command format that its version serves. It is 0 up to version 0.4.
 	Floor uint16
 }
@@ -44,12 +37,6 @@ type Gate struct {
 	state State
 	// last is nil until the members have been asked.
 	last atomic.Pointer[survey]
-
-	mu sync.Mutex
-	// leaderlessSince is since when an older voter has answered while nobody led, or zero.
-	leaderlessSince time.Time
-	// stalled says that this has lasted for Patience.
-	stalled bool
 }
 
 // survey is what the members answered when they were last asked.
@@ -91,49 +78,21 @@ func (g *Gate) NoteAnswers(members []Member, voters int) {
 	g.last.Store(&survey{older: older, upgradedMajority: upgradedVoters > voters/2})
 }
 
-// NoteLeader takes whether this node knows a leader at the given time.
-func (g *Gate) NoteLeader(known bool, now time.Time) {
-	_, olderVoter := g.OlderVoter()
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	if known || !olderVoter {
-		g.leaderlessSince, g.stalled = time.Time{}, false
-		return
-	}
-	if g.leaderlessSince.IsZero() {
-		g.leaderlessSince = now
-	}
-	g.stalled = now.Sub(g.leaderlessSince) >= Patience
-}
-
-// electionStalled reports whether the older voters have had their time to elect one of them, and have not.
-func (g *Gate) electionStalled() bool {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	return g.stalled
-}
-
-// OlderVoter returns the name of a voter of an older version that answers, if there is one.
-func (g *Gate) OlderVoter() (name string, found bool) {
-	older, _ := g.olderMembers()
-	for _, m := range older {
-		if m.Voter {
-			return m.Name, true
-		}
-	}
-	return "", false
-}
-
 // MayLead returns nil if the node may stand for election, and otherwise says why not.
 func (g *Gate) MayLead() error {
 	if !g.HasOldData() {
 		return nil
 	}
-	if _, asked := g.olderMembers(); !asked {
+
+	older, asked := g.olderMembers()
+	if !asked {
 		return errors.New("this node has data of an older command format, and has not asked the other members for their versions yet")
 	}
-	if name, found := g.OlderVoter(); found && !g.electionStalled() {
-		return fmt.Errorf("this node has data of an older command format, and leaves leading to %s, which runs an older version", name)
+
+	for _, m := range older {
+		if m.Voter {
+			return fmt.Errorf("this node has data of an older command format, and leaves leading to %s, which runs an older version", m.Name)
+		}
 	}
 	return nil
 }
@@ -162,18 +121,13 @@ func (g *Gate) remedy() string {
 	if len(older) == 0 {
 		return "the leader raises the format as soon as a majority of the voters runs, and this node serves when it has applied that"
 	}
-	var all, tooOld []string
+
+	var names []string
 	for _, m := range older {
-		all = append(all, m.Name)
-		if !Serves(m.Understands) {
-			tooOld = append(tooOld, m.Name)
-		}
+		names = append(names, m.Name)
 	}
-	if len(tooOld) > 0 {
-		return fmt.Sprintf("the version of %s is too old for a rolling upgrade; stop all nodes, upgrade them and start them again, or put this node back on its old version",
-			strings.Join(tooOld, ", "))
-	}
-	return fmt.Sprintf("run `stemectl cluster raise-format` while all members are up, or upgrade %s too", strings.Join(all, ", "))
+	return fmt.Sprintf("the version of %s is too old for a rolling upgrade; stop all nodes, upgrade them and start them again, or put this node back on its old version",
+		strings.Join(names, ", "))
 }
 
 func (g *Gate) olderMembers() (older []Member, asked bool) {

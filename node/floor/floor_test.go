@@ -4,7 +4,6 @@ import (
 	"errors"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/stemedb/stemedb/internal/cluster"
 )
@@ -24,11 +23,10 @@ func (s *state) DataFormat() uint16 {
 }
 
 func TestWhatANodeMayDo(t *testing.T) {
-	current := Member{Name: "current", Voter: true, Understands: Format, Floor: Format}
-	newer := Member{Name: "newer", Voter: true, Understands: Format + 1, Floor: Format + 1}
-	previous := Member{Name: "previous", Voter: true, Understands: Format}
-	replica := Member{Name: "replica", Understands: Format}
-	ancient := Member{Name: "ancient", Voter: true, Understands: Format - 1}
+	current := Member{Name: "current", Voter: true, Floor: Format}
+	newer := Member{Name: "newer", Voter: true, Floor: Format + 1}
+	previous := Member{Name: "previous", Voter: true}
+	replica := Member{Name: "replica"}
 	old := state{format: Format - 1}
 	for name, c := range map[string]struct {
 		state state
@@ -38,17 +36,16 @@ func TestWhatANodeMayDo(t *testing.T) {
 		// says is a part of the refusal, or empty if the node serves.
 		says string
 	}{
-		"at the floor":                  {state{format: Format}, []Member{previous}, true, false, ""},
-		"above the floor":               {state{format: Format + 1}, nil, true, false, ""},
-		"a founder":                     {state{format: 1, empty: true}, []Member{previous}, true, false, "no data to serve"},
-		"a founder on its own":          {state{format: 1, empty: true}, []Member{}, true, false, "no data to serve"},
-		"before it has asked":           {old, nil, false, false, "the leader raises the format"},
-		"the only member":               {old, []Member{}, true, true, "the leader raises the format"},
-		"no older version answers":      {old, []Member{current, newer}, true, true, "the leader raises the format"},
-		"a voter of the last version":   {old, []Member{current, previous}, false, false, "`stemectl cluster raise-format` while all members are up, or upgrade previous too"},
-		"a replica of the last version": {old, []Member{replica, current}, true, false, "upgrade replica too"},
-		"both":                          {old, []Member{replica, previous}, false, false, "upgrade previous, replica too"},
-		"a voter that lacks the format": {old, []Member{previous, ancient}, false, false, "the version of ancient is too old for a rolling upgrade"},
+		"at the floor":             {state{format: Format}, []Member{previous}, true, false, ""},
+		"above the floor":          {state{format: Format + 1}, nil, true, false, ""},
+		"a founder":                {state{format: 1, empty: true}, []Member{previous}, true, false, "no data to serve"},
+		"a founder on its own":     {state{format: 1, empty: true}, []Member{}, true, false, "no data to serve"},
+		"before it has asked":      {old, nil, false, false, "the leader raises the format"},
+		"the only member":          {old, []Member{}, true, true, "the leader raises the format"},
+		"no older version answers": {old, []Member{current, newer}, true, true, "the leader raises the format"},
+		"an older voter":           {old, []Member{current, previous}, false, false, "the version of previous is too old for a rolling upgrade; stop all nodes"},
+		"an older replica":         {old, []Member{replica, current}, true, false, "the version of replica is too old"},
+		"both":                     {old, []Member{replica, previous}, false, false, "the version of previous, replica is too old"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			g := New(&c.state)
@@ -75,14 +72,14 @@ func TestWhatANodeMayDo(t *testing.T) {
 func TestOnlyTheLatestAnswersCount(t *testing.T) {
 	s := &state{format: Format - 1}
 	g := New(s)
-	g.NoteAnswers([]Member{{Name: "n3", Understands: Format}, {Name: "n2", Voter: true, Understands: Format}}, 3)
-	if name, found := g.OlderVoter(); name != "n2" || !found {
-		t.Errorf("the older voter is %q, want n2", name)
+	g.NoteAnswers([]Member{{Name: "n3"}, {Name: "n2", Voter: true}}, 3)
+	if err := g.MayLead(); err == nil || !strings.Contains(err.Error(), "n2") {
+		t.Errorf("MayLead() = %v, want it to name the older voter n2", err)
 	}
 	if err := g.Check(s.format); strings.Contains(err.Error(), "by itself") {
 		t.Errorf("a node that needs its operator says %q", err)
 	}
-	g.NoteAnswers([]Member{{Name: "n4", Voter: true, Understands: Format, Floor: Format}}, 3)
+	g.NoteAnswers([]Member{{Name: "n4", Voter: true, Floor: Format}}, 3)
 	if err := g.MayLead(); err != nil || !g.MayRaise() {
 		t.Errorf("after the older members have stopped, MayLead() = %v and MayRaise() = %t", err, g.MayRaise())
 	}
@@ -93,8 +90,8 @@ func TestOnlyTheLatestAnswersCount(t *testing.T) {
 }
 
 func TestOnlyAnUpgradedMajorityRaisesTheFormat(t *testing.T) {
-	voter := Member{Voter: true, Understands: Format, Floor: Format}
-	replica := Member{Understands: Format, Floor: Format}
+	voter := Member{Voter: true, Floor: Format}
+	replica := Member{Floor: Format}
 	for name, c := range map[string]struct {
 		answers []Member
 		voters  int
@@ -111,35 +108,6 @@ func TestOnlyAnUpgradedMajorityRaisesTheFormat(t *testing.T) {
 		g.NoteAnswers(c.answers, c.voters)
 		if got := g.MayRaise(); got != c.raises {
 			t.Errorf("%s: MayRaise() = %t, want %t", name, got, c.raises)
-		}
-	}
-}
-
-func TestANodeStandsWhenTheOlderVotersElectNobody(t *testing.T) {
-	g := New(&state{format: Format - 1})
-	older := []Member{{Name: "n2", Voter: true, Understands: Format}}
-	now := time.Unix(1, 0)
-	for _, step := range []struct {
-		what          string
-		after         time.Duration
-		answers       []Member
-		leader, leads bool
-	}{
-		{"nobody answers", 0, nil, false, true},
-		{"an older voter comes back much later", 2 * Patience, older, false, false},
-		{"it may still win", Patience - time.Second, older, false, false},
-		{"it has not won", time.Second, older, false, true},
-		{"there is a leader", time.Second, older, true, false},
-		{"the next election begins", 2 * Patience, older, false, false},
-	} {
-		now = now.Add(step.after)
-		g.NoteAnswers(step.answers, 3)
-		g.NoteLeader(step.leader, now)
-		if err := g.MayLead(); (err == nil) != step.leads {
-			t.Errorf("%s: MayLead() = %v, want it to lead: %t", step.what, err, step.leads)
-		}
-		if g.MayRaise() {
-			t.Errorf("%s: the format may be raised", step.what)
 		}
 	}
 }

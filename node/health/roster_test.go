@@ -96,7 +96,7 @@ func TestASelfReportAgesAndFallsBackOnTheLeadersView(t *testing.T) {
 	expect("an old view", "l", cluster.SelfReport{})
 	r.Reported("a", cluster.SelfReport{})
 	pass(time.Second)
-	expect("a member of version 0.4", "l", cluster.SelfReport{})
+	expect("a member that has not reported", "l", cluster.SelfReport{})
 }
 
 func TestOnlyARecentViewOfThePresentLeaderSaysWhoIsReachable(t *testing.T) {

@@ -12,8 +12,7 @@
 //     intervals of silence.
 //   - The lag in entries is how far a peer's applied index is behind the highest known commit
 //     index. The lag in seconds is what the peer reports (see node/health), plus the age of that
-//     report. A peer of version 0.4 reports none. Its lag is how long this node has known of the
-//     oldest commit that the peer has not applied.
+//     report.
 //   - The cluster has converged when every live peer has reported applying all that this node knows
 //     to be committed. Under constant writes that is rare.
 //   - A divergence is a different digest at the same log index, and is always a fault. It is

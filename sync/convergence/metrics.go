@@ -29,7 +29,7 @@ func newMetrics() *metrics {
 			Name: "stemedb_sync_lag_entries", Help: "Committed log entries that a live peer has not applied, by its last report. A dead peer has no lag.",
 		}, label),
 		lagSeconds: prometheus.NewGaugeVec(prometheus.GaugeOpts{
-			Name: "stemedb_sync_lag_seconds", Help: "Age of the newest read index that a node has obtained and applied, for each live peer and for this node itself, under its own name. It stays near or below 1 on a healthy node, and a node is not ready above 8. For a peer of version 0.4, how long the oldest commit that it lacks has been known.",
+			Name: "stemedb_sync_lag_seconds", Help: "Age of the newest read index that a node has obtained and applied, for each live peer and for this node itself, under its own name. It stays near or below 1 on a healthy node, and a node is not ready above 8.",
 		}, label),
 		converged: prometheus.NewGauge(prometheus.GaugeOpts{
 			Name: "stemedb_sync_converged", Help: "1 if this node and every live peer have applied everything that is known to be committed, else 0. 0 is usual while writes are under way: alert on stemedb_sync_lag_seconds.",

@@ -57,7 +57,6 @@ type Peer struct {
 	CommitIndex  uint64
 	LagEntries   uint64
 	LagSeconds   float64
-	ByIndex      bool // it has reported no lag, being of version 0.4, so LagSeconds follows from Index
 	LastReport   time.Time
 	ComparedAt   uint64 // the last log index at which the states could be compared, 0 if none could
 	DigestAgrees bool   // at ComparedAt; true before it
@@ -215,7 +214,7 @@ func (t *Tracker) noteCommit(index uint64, now time.Time) {
 		return
 	}
 	t.commit = index
-	if len(t.commits) == maxCommits { // merge the older half in pairs, so that no lag becomes too low
+	if len(t.commits) == maxCommits { // merge the older half in pairs, so that no time to converge becomes too low
 		for i := range maxCommits / 4 {
 			t.commits[i] = commit{index: t.commits[2*i+1].index, seen: t.commits[2*i].seen}
 		}
@@ -284,7 +283,7 @@ func (t *Tracker) refresh(now time.Time) {
 		reached = min(reached, p.report.Index)
 		if p.heard { // nothing is known of the lag of a node that has not reported
 			t.metrics.lagEntries.WithLabelValues(id).Set(float64(t.lag(p)))
-			t.metrics.lagSeconds.WithLabelValues(id).Set(t.lagSeconds(p, now))
+			t.metrics.lagSeconds.WithLabelValues(id).Set(p.lagSeconds(now))
 		}
 	}
 	for _, c := range t.commitsAfter(t.reached) {
@@ -308,17 +307,12 @@ func (t *Tracker) lag(p *peer) uint64 {
 	return 0
 }
 
-// lagSeconds is the lag that a peer has reported, and the time since then. For a peer of version
-// 0.4 it is for how long the oldest commit that the peer has not applied has been known.
-func (t *Tracker) lagSeconds(p *peer, now time.Time) float64 {
-	if p.report.Standing.Measured {
-		return max(p.report.Standing.Lag+now.Sub(p.lastReport), 0).Seconds()
-	}
-	missing := t.commitsAfter(p.report.Index)
-	if !p.heard || len(missing) == 0 {
+// lagSeconds is the lag that a peer has reported, and the time since then.
+func (p *peer) lagSeconds(now time.Time) float64 {
+	if !p.report.Standing.Measured {
 		return 0
 	}
-	return max(now.Sub(missing[0].seen), 0).Seconds()
+	return max(p.report.Standing.Lag+now.Sub(p.lastReport), 0).Seconds()
 }
 
 // Status is the present verdict.
@@ -333,8 +327,8 @@ func (t *Tracker) Status() Status {
 		s.Converged = s.Converged && lag == 0
 		s.Diverged = s.Diverged || !p.agrees
 		s.Peers = append(s.Peers, Peer{
-			NodeID: id, Index: p.report.Index, Term: p.report.Term, CommitIndex: p.report.CommitIndex, LagEntries: lag, LagSeconds: t.lagSeconds(p, now),
-			ByIndex: p.heard && !p.report.Standing.Measured, LastReport: p.lastReport, ComparedAt: p.compared, DigestAgrees: p.agrees,
+			NodeID: id, Index: p.report.Index, Term: p.report.Term, CommitIndex: p.report.CommitIndex, LagEntries: lag, LagSeconds: p.lagSeconds(now),
+			LastReport: p.lastReport, ComparedAt: p.compared, DigestAgrees: p.agrees,
 			DigestUnknown: p.agrees && p.comparedWhen.Before(recent), Silent: p.lastReport.Before(recent),
 		})
 	}

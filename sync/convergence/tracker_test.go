@@ -74,7 +74,7 @@ func (b *bench) described(name string) string {
 	return ""
 }
 
-func TestLagIsCountedFromTheFirstMissedCommit(t *testing.T) {
+func TestLagIsCountedInEntries(t *testing.T) {
 	b := newBench(t)
 	b.SetLive([]string{"a"})
 	b.Local(10, 10)
@@ -86,15 +86,14 @@ func TestLagIsCountedFromTheFirstMissedCommit(t *testing.T) {
 	b.now = b.now.Add(4 * time.Second)
 	b.report("a", 12, 15, 0)
 	s := b.Status()
-	if s.Converged || s.Peers[0].LagEntries != 3 || s.Peers[0].LagSeconds != 4 {
-		t.Errorf("status %+v, want 3 entries and 4 s behind", s)
+	if s.Converged || s.Peers[0].LagEntries != 3 {
+		t.Errorf("status %+v, want 3 entries behind", s)
 	}
 	b.metric(`stemedb_sync_lag_entries{peer="a"} 3`)
-	b.metric(`stemedb_sync_lag_seconds{peer="a"} 4`)
 	b.metric(`stemedb_sync_converged 0`)
 	b.metric(`stemedb_sync_cycles_total{peer="a"} 2`)
 	b.report("a", 15, 15, 0)
-	b.metric(`stemedb_sync_lag_seconds{peer="a"} 0`)
+	b.metric(`stemedb_sync_lag_entries{peer="a"} 0`)
 	b.metric(`stemedb_sync_converged 1`)
 }
 

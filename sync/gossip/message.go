@@ -79,7 +79,7 @@ type Report struct {
 	Process  uint64 `cbor:"9,keyasint,omitempty"`
 	TipTerm  uint64 `cbor:"10,keyasint,omitempty"`
 	TipIndex uint64 `cbor:"11,keyasint,omitempty"`
-	// Standing is zero in the reports of version 0.4, which ignores it in those of others.
+	// Standing is what the node says of its own health.
 	Standing cluster.SelfReport `cbor:"12,keyasint,omitzero"`
 }
 

@@ -242,31 +242,6 @@ func TestImpossibleFramesEndTheConnection(t *testing.T) {
 	}
 }
 
-func TestAPeerWithoutReceiptsGetsTheTimeOfASlowLink(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		dialler, listener := (&link{rate: mbit}).ends(t)
-		sender := WithoutReceipts(dialler, limit)
-		exchange(t, sender, listener, 2<<20, 0)
-		if _, err := sender.Read(make([]byte, 1)); !errors.Is(err, ErrStalled) {
-			t.Errorf("waiting for a peer that never answers ended with %v", err)
-		}
-	})
-}
-
-func TestAnswersShortenTheWaitForAPeerWithoutReceipts(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		dialler, listener := (&link{rate: 1000 * mbit}).ends(t)
-		sender := WithoutReceipts(dialler, limit)
-		for range 30 {
-			exchange(t, sender, listener, slowestRate, 0)
-		}
-		began := time.Now()
-		if _, err := sender.Read(make([]byte, 1)); !errors.Is(err, ErrStalled) || time.Since(began) > limit+time.Second {
-			t.Errorf("after %v: %v", time.Since(began), err)
-		}
-	})
-}
-
 func TestASenderGivesUpOnAPeerThatIsAliveButReadsNothing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		dialler, listener := (&link{rate: mbit}).ends(t)

@@ -158,12 +158,8 @@ func notAlive(m v1.Member) error {
 
 // belowFloor says what to do about a member that serves no data while the command format is below the floor.
 func belowFloor(m v1.Member, format *v1.CommandFormat) error {
-	remedy := "run `stemectl cluster raise-format`"
-	if format.Possible != 0 && !floor.Serves(uint16(format.Possible)) {
-		remedy = "stop all nodes, upgrade them and start them again, because some are too old for a rolling upgrade"
-	}
-	return fmt.Errorf("%s serves no data, and the cluster still writes command format %d: an upgraded node needs format %d, so %s",
-		m.Node, format.Current, floor.Format, remedy)
+	return fmt.Errorf("%s serves no data, and the cluster still writes command format %d: an upgraded node needs format %d, so stop all nodes, upgrade them and start them again",
+		m.Node, format.Current, floor.Format)
 }
 
 // checkViews asks the leader only if every node knows one, because that request would wait for it.
