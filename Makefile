@@ -127,7 +127,7 @@ test-quick: ## Run the tests of the packages of pure logic, which start no node;
 test-essential: ## Run the examples of the manual, the checks of manifests and dashboards, and the tests against the newest release
 	$(RUNNER) -essential -vet=off -timeout 20m -p 3 -parallel 3 ./...
 
-test-system: ## Run the other Go tests: old releases, other servers, fault injection and whatever takes long
+test-system: ## Run the other Go tests: mixed versions, other servers, fault injection and whatever takes long
 	$(RUNNER) -system -vet=off -timeout 45m -p 3 -parallel 3 ./...
 	$(GO) test -vet=off -tags stemedb_next_format ./fsm
 

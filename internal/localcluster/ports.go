@@ -38,10 +38,11 @@ func (b *Block) Release() error { return b.lock.Close() }
 // ReserveBlocks finds blocks of ports that nothing uses. The files that mark
 // reservations are kept in a folder below the one for temporary files.
 func ReserveBlocks(count int) (blocks []*Block, err error) {
-	dir := filepath.Join(os.TempDir(), "stemedb-ports-"+strconv.Itoa(os.Getuid()))
-	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return nil, fmt.Errorf("reserve ports: %w", err)
+	dir, err := reservations()
+	if err != nil {
+		return nil, err
 	}
+
 	total := (lastBlock-firstBlock)/PortStep + 1
 	start := rand.IntN(total)
 	for i := 0; i < total && len(blocks) < count; i++ {
@@ -60,6 +61,25 @@ func ReserveBlocks(count int) (blocks []*Block, err error) {
 		return nil, errors.Join(errs...)
 	}
 	return blocks, nil
+}
+
+// ReserveBlock reserves the block that begins at a port, for a node whose data names its addresses.
+// It fails while the block is taken.
+func ReserveBlock(port int) (*Block, error) {
+	dir, err := reservations()
+	if err != nil {
+		return nil, err
+	}
+	return reserve(dir, port)
+}
+
+// reservations returns the folder of the files that mark reservations.
+func reservations() (string, error) {
+	dir := filepath.Join(os.TempDir(), "stemedb-ports-"+strconv.Itoa(os.Getuid()))
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return "", fmt.Errorf("reserve ports: %w", err)
+	}
+	return dir, nil
 }
 
 // reserve locks one block and makes sure that its ports can be listened on.

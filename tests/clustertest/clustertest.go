@@ -44,6 +44,8 @@ type Options struct {
 	Nodes int
 	// Name begins the name of every node; empty means node.
 	Name string
+	// FirstPort, if set, is where the ports of the founding nodes begin. The test waits until they are free.
+	FirstPort int
 	// Settings are flags of every node, by name, in addition to those of a calm cluster.
 	Settings map[string]string
 	// RootCAs, if set, are the authorities of the nodes' HTTP certificates: the
@@ -127,8 +129,12 @@ func New(t testing.TB, o Options) *Cluster {
 	}
 	c := &Cluster{Dir: t.TempDir(), t: t, rootKey: o.Settings["root-api-key"], logStore: o.Settings["log-store"], roots: o.RootCAs}
 	var ports []int
-	for range o.Nodes {
-		ports = append(ports, c.reservePort())
+	for i := range o.Nodes {
+		if o.FirstPort == 0 {
+			ports = append(ports, c.reservePort())
+		} else {
+			ports = append(ports, c.awaitPort(o.FirstPort+i*localcluster.PortStep))
+		}
 	}
 	settings := maps.Clone(calm)
 	if o.Nodes == 1 {
@@ -153,12 +159,28 @@ func (c *Cluster) reservePort() int {
 	c.t.Helper()
 	blocks, err := localcluster.ReserveBlocks(1)
 	c.do(err)
+	return c.keepPorts(blocks[0])
+}
+
+func (c *Cluster) awaitPort(port int) int {
+	c.t.Helper()
+	var block *localcluster.Block
+	c.WaitFor(fmt.Sprintf("the ports from %d on are free", port), func() bool {
+		var err error
+		block, err = localcluster.ReserveBlock(port)
+		return err == nil
+	})
+	return c.keepPorts(block)
+}
+
+// keepPorts holds a block until the test ends, and returns its first port.
+func (c *Cluster) keepPorts(block *localcluster.Block) int {
 	c.t.Cleanup(func() {
-		if err := blocks[0].Release(); err != nil {
+		if err := block.Release(); err != nil {
 			c.t.Error(err)
 		}
 	})
-	return blocks[0].Port
+	return block.Port
 }
 
 // end kills what runs, and shows the nodes' last lines if the test has failed;

@@ -81,19 +81,14 @@ func TestConditionalWritesOutlastAnErasureAndALogRestore(t *testing.T) {
 	c.mustHaveHolder("phone", "Cy")
 }
 
-func TestNodesOfTwoVersionsRefuseAConditionalWrite(t *testing.T) {
-	suite.System(t, suite.OldReleases)
+func TestAClusterOfAnOldVersionRefusesAConditionalWrite(t *testing.T) {
 	t.Parallel()
-	c := New(t, Options{})
-	old, current := c.Nodes[0], c.Nodes[1]
-	old.Binary = BinaryOf(t, versions.V07, "stemedb")
-	c.do(c.Cluster.Start())
-	c.WaitReady()
+	c, _ := openRecording(t, versions.V07, stoppedCluster)
+	c.startRecorded()
 
-	for node, want := range map[*Node]error{old: client.ErrNodeTooOld, current: client.Code(v1.CodeFormatTooLow)} {
-		if _, err := c.inventory(node).UnchangedSince(0).Set(t.Context(), "phone", "holder", "Ann"); !errors.Is(err, want) {
-			t.Errorf("%s: got %v, want %v", node.Name, err, want)
-		}
+	_, err := c.inventory().UnchangedSince(0).Set(t.Context(), "phone", "holder", "Ann")
+	if !errors.Is(err, client.Code(v1.CodeFormatTooLow)) {
+		t.Errorf("got %v, want %s", err, v1.CodeFormatTooLow)
 	}
 	c.mustHaveHolder("phone", "")
 }

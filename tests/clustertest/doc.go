@@ -4,8 +4,8 @@
 // error.
 //
 // Its own tests take whole clusters through kills, stops, pauses, upgrades and restores.
-// Several run at once, since they mostly wait. Environment variables
-// for longer runs:
+// They also open the data of every release, which testdata/recorded/README.md describes. Several run
+// at once, since they mostly wait. Environment variables for longer runs:
 //
 //	STEMEDB_TEST_CLAIMS=200000   claims in the test that kills every node at once
 //	STEMEDB_TEST_RACE=1          nodes built with the race detector

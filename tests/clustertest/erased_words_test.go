@@ -6,7 +6,6 @@ import (
 	"io"
 	"net/http"
 	"net/url"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -56,8 +55,8 @@ func TestErasedWordsAreInNoFileAndNoResponse(t *testing.T) {
 	t.Run("private folder", func(t *testing.T) {
 		c := &Cluster{t: t, Dir: t.TempDir()}
 		eraseInEachWay(c, func() (*Node, func()) {
-			user := c.openFolder(filepath.Join(c.Dir, "memory"), Binary(t, "stemedb"), "")
-			return user.node, user.leave
+			user := c.openFolder(Binary(t, "stemedb"), "")
+			return user.nodes[0], user.leave
 		})
 	})
 }
@@ -99,7 +98,7 @@ func eraseInEachWay(c *Cluster, start func() (n *Node, stop func())) {
 	}
 }
 
-func (d *dossier) audit() string { return d.json(readAudit(ctlUser{c: d.c, node: d.node})) }
+func (d *dossier) audit() string { return d.json(readAudit(ctlUser{c: d.c, nodes: []*Node{d.node}})) }
 
 // erase returns when the node has rewritten its files.
 func (d *dossier) erase(request string) {

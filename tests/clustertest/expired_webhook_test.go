@@ -15,13 +15,11 @@ import (
 	"github.com/stemedb/stemedb/cmd/stemectl/webhook"
 	"github.com/stemedb/stemedb/tests/testkit/expirytest"
 	"github.com/stemedb/stemedb/tests/testkit/suite"
-	"github.com/stemedb/stemedb/tests/testkit/versions"
 )
 
-func TestTheReleasedProgramCopiesAndExportsAThinnedNode(t *testing.T) {
-	suite.System(t, suite.OldReleases)
+func TestAThinnedNodeIsCopiedAndExported(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
-	released := BinaryOf(t, versions.V07, "stemectl")
 	w := newWebhookCopy(t)
 	dated := uint64(time.Now().Unix()) - 1000
 	update := func(subject string, value int, at uint64) {
@@ -59,8 +57,8 @@ func TestTheReleasedProgramCopiesAndExportsAThinnedNode(t *testing.T) {
 		break
 	}
 
-	stemectl := func(ctx context.Context, program string, args ...string) *exec.Cmd {
-		cmd := exec.CommandContext(ctx, program, append(args, "--url", w.Nodes[0].URL)...)
+	stemectl := func(ctx context.Context, args ...string) *exec.Cmd {
+		cmd := exec.CommandContext(ctx, Binary(t, "stemectl"), append(args, "--url", w.Nodes[0].URL)...)
 		cmd.Env = []string{"HOME=" + t.TempDir()}
 		return cmd
 	}
@@ -71,7 +69,7 @@ func TestTheReleasedProgramCopiesAndExportsAThinnedNode(t *testing.T) {
 		w.rows, w.keys = map[string]webhook.Change{}, map[string]bool{}
 		server := httptest.NewServer(w)
 		ctx, stop := context.WithCancel(t.Context())
-		relay := stemectl(ctx, released, "watch", "--subject", subject, "--predicate", "level", "--webhook", server.URL, "--copy", "--after", "0")
+		relay := stemectl(ctx, "watch", "--subject", subject, "--predicate", "level", "--webhook", server.URL, "--copy", "--after", "0")
 		relay.Stderr = t.Output()
 		w.do(relay.Start())
 		w.await(want)
@@ -84,11 +82,11 @@ func TestTheReleasedProgramCopiesAndExportsAThinnedNode(t *testing.T) {
 	}
 
 	file := filepath.Join(t.TempDir(), "export.ndjson")
-	said, err := stemectl(t.Context(), Binary(t, "stemectl"), "export", file).CombinedOutput()
+	said, err := stemectl(t.Context(), "export", file).CombinedOutput()
 	if err != nil || !strings.Contains(string(said), "have expired") {
 		t.Fatalf("export: %v\n%s", err, said)
 	}
-	if said, err := stemectl(t.Context(), released, "verify", file).CombinedOutput(); err != nil {
-		t.Errorf("the released verify: %v\n%s", err, said)
+	if said, err := stemectl(t.Context(), "verify", file).CombinedOutput(); err != nil {
+		t.Errorf("verify: %v\n%s", err, said)
 	}
 }

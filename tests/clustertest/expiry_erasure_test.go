@@ -15,7 +15,6 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/tests/testkit/expirytest"
 	"github.com/stemedb/stemedb/tests/testkit/suite"
-	"github.com/stemedb/stemedb/tests/testkit/versions"
 )
 
 // writeReplaced sets a value twenty times, and returns the second claim, which has a text and can expire.
@@ -103,12 +102,11 @@ func TestAnErasedPersonStaysErasedAfterExpiry(t *testing.T) {
 }
 
 func TestAThinnedClusterIsProvedCopiedAndRestored(t *testing.T) {
-	suite.System(t, suite.OldReleases)
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := Start(t, Options{Nodes: 1})
 	c.WaitNodeKeys()
-	n, db, oldCtl := c.Nodes[0], c.Client(), BinaryOf(t, versions.V07, "stemectl")
-	old := c.ctlOf(oldCtl, n)
+	n, db := c.Nodes[0], c.Client()
 	file := func(name string) string { return filepath.Join(c.Dir, name) }
 
 	expired := c.writeReplaced("car/1", "red")
@@ -119,7 +117,6 @@ func TestAThinnedClusterIsProvedCopiedAndRestored(t *testing.T) {
 	c.do(err)
 	included, err := db.ProveInclusion(t.Context(), hash, head.Checkpoint.Size, client.Consistency{})
 	c.do(err)
-	old("verify-log", file("old.json"), "--full")
 	c.verifyLog(n, 0, "first checkpoint", file("new.json"))
 	c.expireUntilGone(nil, expired)
 
@@ -128,27 +125,21 @@ func TestAThinnedClusterIsProvedCopiedAndRestored(t *testing.T) {
 	c.expect(n, 0, "valid", "verify-receipt", file("answer.json"), "--any-key")
 	_, err = proof.CheckClaim(&head.Checkpoint, hash, included)
 	c.do(err)
-	old("verify-log", file("old.json"))
-	if output, exit := runCtl(c, oldCtl, c.Nodes, "verify-log", file("old.json"), "--full"); exit == 0 || !strings.Contains(output, "upgrade the verifier") {
-		t.Errorf("the old verifier: exit code %d, %s", exit, output)
-	}
 
 	c.expect(n, 0, "", "cluster", "expiry", "set", "1h", "--yes") // so that nothing else expires
 	want := c.WaitEqual()
 	c.expect(n, 0, "", "export", file("all.ndjson"))
-	old("verify", file("all.ndjson"))
+	c.expect(n, 0, "", "verify", file("all.ndjson"))
 	full, _ := createBackup(c, file("backups"))
 
-	imported, merged, released := Start(t, Options{Nodes: 1, Name: "imported"}), Start(t, Options{Nodes: 1, Name: "merged"}), New(t, Options{Nodes: 1, Name: "released"})
-	released.startReleased(versions.V07)
+	imported, merged := Start(t, Options{Nodes: 1, Name: "imported"}), Start(t, Options{Nodes: 1, Name: "merged"})
 	imported.expect(imported.Nodes[0], 0, "", "import", file("all.ndjson"))
-	released.ctlOf(oldCtl, released.Nodes...)("import", file("all.ndjson"))
 	putBack(merged, full)
-	for _, to := range []*Cluster{imported, merged, released} {
+	for _, to := range []*Cluster{imported, merged} {
 		if got := to.MustStatus(to.Nodes[0]).AssertionsCount; got != want.Count {
 			t.Errorf("%s has %d of %d claims", to.Nodes[0].Name, got, want.Count)
 		}
-		to.ctlOf(oldCtl, to.Nodes...)("verify-log", filepath.Join(to.Dir, "checkpoint.json"), "--full")
+		to.verifyLog(to.Nodes[0], 0, "", filepath.Join(to.Dir, "checkpoint.json"), "--full")
 	}
 	imported.expect(imported.Nodes[0], 0, "off", "cluster", "expiry", "show")
 	merged.expect(merged.Nodes[0], 0, "off", "cluster", "expiry", "show")

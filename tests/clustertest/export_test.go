@@ -283,7 +283,7 @@ type content struct {
 	claims  []export.Record
 }
 
-func records(t *testing.T, path string) content {
+func records(t testing.TB, path string) content {
 	t.Helper()
 	in, err := os.Open(path)
 	if err != nil {

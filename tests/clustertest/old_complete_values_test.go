@@ -16,10 +16,8 @@ var historyLengths = []int{30, 32, 40}
 // gaps, a correction that goes back to a retracted claim, and long histories.
 type addedBy07 struct{ name string }
 
-// addWhat07Added stores that data. The names of its subjects, predicates and sources begin with name.
-func addWhat07Added(u ctlUser, name string) addedBy07 {
+func (a addedBy07) store(u ctlUser) {
 	u.c.t.Helper()
-	a := addedBy07{name}
 	u.run("names", "predicate", "set", a.named("ports"), "--many")
 	u.run("names", "predicate", "set", a.named("postcode"), "--type", "code", "--loose-text")
 
@@ -38,8 +36,6 @@ func addWhat07Added(u ctlUser, name string) addedBy07 {
 	a.set(u, "scanner", updates...)
 
 	a.correctShelf(u, "A", "B", "A")
-	a.mustHold("the version that stored it", u)
-	return a
 }
 
 func (a addedBy07) named(what string) string { return a.name + "-" + what }

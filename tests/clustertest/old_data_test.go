@@ -2,8 +2,6 @@ package clustertest
 
 import (
 	"errors"
-	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -11,240 +9,131 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/node/backup"
-	"github.com/stemedb/stemedb/tests/testkit/suite"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/versions"
 )
 
-func TestDataOfTheNewestRelease(t *testing.T) {
-	suite.Essential(t, suite.OldReleases)
-	eachLogStore(t, func(t *testing.T, settings map[string]string) { openDataOf(t, versions.Previous, settings) })
-}
-
-func TestDataOfOlderReleases(t *testing.T) {
-	suite.System(t, suite.OldReleases)
-	t.Parallel()
-	for _, release := range versions.Older {
-		t.Run(release.Name, func(t *testing.T) {
-			eachLogStore(t, func(t *testing.T, settings map[string]string) { openDataOf(t, release, settings) })
-		})
-	}
-}
-
-// oldData is what a released version has stored with its own stemectl.
-type oldData interface {
+// oldKind is a kind of data that a release stores with its own programs. The names of its subjects, sources and
+// files begin with its name, and all that it has to remember is in the user's files.
+type oldKind interface {
+	store(u ctlUser)
 	// mustHold fails the test unless a node shows all of it as it was written.
 	mustHold(where string, u ctlUser)
 	// mustGoOn fails the test unless a user can continue the work.
 	mustGoOn(where string, u ctlUser)
 }
 
-// addWhatLaterVersionsAdded stores the kinds of data that came after version 0.3, as far as a release has them.
-func addWhatLaterVersionsAdded(release versions.Release, u ctlUser, name string) (added []oldData) {
-	u.c.t.Helper()
-	if release.Since(versions.V04) {
-		added = append(added, addWhat04Added(u, name))
+// kindsOf returns the kinds of data that a release has, once for each name. A new kind of stored data belongs here.
+func kindsOf(release versions.Release, names ...string) (kinds []oldKind) {
+	for _, name := range names {
+		for _, row := range []struct {
+			since versions.Release
+			kind  oldKind
+		}{
+			{versions.V01, plainImport{name}},
+			{versions.V02, oldDecisions{name}},
+			{versions.V03, addedBy03{name}},
+			{versions.V04, matchedJob{name}},
+			{versions.V04, namedChat{name}},
+			{versions.V05, addedBy05{name}},
+			{versions.V06, addedBy06{name}},
+			{versions.V07, addedBy07{name}},
+		} {
+			if release.Since(row.since) {
+				kinds = append(kinds, row.kind)
+			}
+		}
+
+		if release.Since(versions.V03) && name != inLog { // a second one would only repeat the conversation
+			kinds = append(kinds, oldTexts{name})
+		}
 	}
-	if release.Since(versions.V05) {
-		added = append(added, addWhat05Added(u, name))
-	}
-	if release.Since(versions.V06) {
-		added = append(added, addWhat06Added(u, name))
-	}
-	if release.Since(versions.V07) {
-		added = append(added, addWhat07Added(u, name))
-	}
-	return added
+	return kinds
 }
 
-// openDataOf lets the server and the stemectl of a release write a data directory, an export, a
-// receipt, a full backup, a log backup and keys, and from 0.3 on a checkpoint of the history. From
-// 0.4 on, the data includes a matched job and a chat, and from 0.5 on remembered mappings, aliases
-// for one predicate and an audit of reads. Version 0.6 adds records that a shared code joins, and 0.7
-// complete values and a backup with its erasures beside the manifest. The current programs open all of them directly.
-func openDataOf(t *testing.T, release versions.Release, settings map[string]string) {
-	t.Helper()
-	oldServer, oldCtl, ctl := BinaryOf(t, release, "stemedb"), BinaryOf(t, release, "stemectl"), Binary(t, "stemectl")
-	unlimited := map[string]string{"auth-enabled": "true", "root-api-key": rootSecret, "meter-enabled": "false", "admission-enabled": "false"}
-	maps.Copy(settings, unlimited)
-	settings["trailing-logs"] = "1"
-	c := New(t, Options{Nodes: 1, Settings: settings})
-	n := c.Nodes[0]
-	current := n.Binary
-	n.Binary = oldServer
-	start := func(c *Cluster) {
-		t.Helper()
-		c.do(c.Cluster.Start())
-		c.WaitReady()
-		c.WaitFor("the root key is there", func() bool { _, err := c.Client().APIKeys(t.Context()); return err == nil })
+func storeKinds(u ctlUser, name string) {
+	u.c.t.Helper()
+	for _, kind := range kindsOf(u.release, name) {
+		kind.store(u)
 	}
-	run := func(c *Cluster, program string, args ...string) string {
-		t.Helper()
-		return c.ctlOf(program, c.Nodes...)(args...)
-	}
-	file := func(name string) string { return filepath.Join(c.Dir, name) }
-	export := func(c *Cluster, program, name string) content {
-		t.Helper()
-		run(c, program, "export", file(name))
-		return records(t, file(name))
-	}
-	since03, since05, since07 := release.Since(versions.V03), release.Since(versions.V05), release.Since(versions.V07)
-	var added []addedBy03
-	var later []oldData
-	add := func(name string) {
-		t.Helper()
-		if since03 {
-			added = append(added, c.addWhat03Added(c.ctlOf(oldCtl, n), c.Client(), name))
+}
+
+// A node stores each kind twice. The first is in its snapshot and its full backup. The second is in the log and the
+// log backup, where the current version has to apply it by the old rules.
+const inSnapshot, inLog = "in-snapshot", "in-log"
+
+// oldHistory is what a data directory and its backups have, and an export lacks.
+type oldHistory struct {
+	// Reader is the secret of an API key.
+	Reader string
+	Erased []assertion.Hash
+	Acts   []v1.Act
+}
+
+// recordNode fills a single node with every kind of data, and saves what its user would have: backups, an export,
+// a checkpoint, keys and a receipt.
+func recordNode(c *Cluster, u ctlUser) {
+	beforeSnapshot := func() {
+		storeLargeQuestions(u)
+		storeKinds(u, inSnapshot)
+		if u.release.Since(versions.V02) {
+			recordWebhook(u)
 		}
-		later = append(later, addWhatLaterVersionsAdded(release, ctlUser{c, oldCtl, n}, name)...)
+		if u.release.Since(versions.V05) {
+			u.save(oldReads, auditARead(u))
+			c.become(c.Nodes[0], c.Nodes[0].Binary) // a node that is killed may lose the newest records of its audit
+		}
+	}
+	afterSnapshot := func() {
+		storeKinds(u, inLog)
+		if u.release.Since(versions.V03) {
+			storeWhatFormatsDecide(u)
+		}
+	}
+	recordHistory(c, u, beforeSnapshot, afterSnapshot)
+}
+
+// recordSmallNode is recordNode without the kinds of data, which a log store cannot tell apart.
+func recordSmallNode(c *Cluster, u ctlUser) { recordHistory(c, u, func() {}, func() {}) }
+
+func recordHistory(c *Cluster, u ctlUser, beforeSnapshot, afterSnapshot func()) {
+	t, n, release := c.t.(*testing.T), c.Nodes[0], u.release
+	var history oldHistory
+	if release.Since(versions.V02) { // first of all, because an erasure blanks the earlier reads in the audit log
+		history.Erased = c.Write(1000, 1)
+		_, err := c.Client().Erase(t.Context(), v1.EraseRequest{Hashes: history.Erased, Reason: "asked for"})
+		c.do(err)
+		c.waitPurged()
 	}
 
-	start(c)
-	var erased []assertion.Hash
-	if since07 { // first of all, because an erasure blanks the earlier reads in the audit log
-		erased = c.Write(1000, 1)
-		_, err := c.Client().Erase(t.Context(), v1.EraseRequest{Hashes: erased, Reason: "asked for"})
-		c.do(err)
-	}
 	story(t, c.Client())
-	hashes := c.Write(0, 100)
-	add("in-snapshot")
-	var reads auditedReads
-	if since05 {
-		reads = auditARead(ctlUser{c, oldCtl, n})
-		c.become(n, oldServer) // a node that is killed may lose the newest records of its audit
-	}
-	reader := c.newKey(c.Client(), v1.KeyRequest{Role: assertion.RoleReadOnly})
-	run(c, oldCtl, "keys", "generate", file("old.pem"))
+	c.Write(0, 10)
+	beforeSnapshot()
+	history.Reader = c.newKey(c.Client(), v1.KeyRequest{Role: assertion.RoleReadOnly}).Secret
+	u.run("keys", "generate", "old.pem")
 	must(c, n, "snapshot", n.Name)
-	c.WaitNodeKeys()
-	run(c, oldCtl, "backup", "create", "--dir", file("backups"))
-	hashes = append(hashes, c.Write(100, 20)...) // of the backups, only the log backup has these
-	add("in-log")
-	var acts []v1.Act
-	if since03 {
-		run(c, oldCtl, "verify-log", file("checkpoint.json"))
-		acts = c.allActs()
-		if len(acts) == 0 {
+	u.run("backup", "create", "--dir", oldBackups)
+
+	c.Write(10, 10)
+	afterSnapshot()
+	if release.Since(versions.V03) {
+		u.run("verify-log", oldCheckpoint)
+		history.Acts = c.allActs()
+		if len(history.Acts) == 0 {
 			t.Fatalf("version %s has recorded no acts", release.Name)
 		}
 	}
-	run(c, oldCtl, "backup", "create", "--dir", file("backups"), "--log-only")
-	backups, err := filepath.Glob(file("backups/*"))
-	if err != nil || len(backups) != 2 {
-		t.Fatalf("the backups are %v (%v), want two", backups, err)
-	}
-	if since07 {
-		full, err := backup.Verify(os.DirFS(backups[0]))
-		c.do(err)
-		if full.ErasureList == nil {
-			t.Fatalf("version %s has not put the erasures beside the manifest", release.Name)
-		}
-	}
-	want := export(c, oldCtl, "old.ndjson")
-	answer := run(c, oldCtl, "query", "--subject", "Aspirin", "--predicate", "dose", "--lens", "consensus", "--receipt", "-o", "json")
-	c.do(os.WriteFile(file("answer.json"), []byte(answer), 0o600))
-	mustHaveAll := func(c *Cluster, what string) {
-		t.Helper()
-		got := export(c, ctl, what+".ndjson")
-		if diff := cmp.Diff(want.records, got.records); diff != "" || len(got.claims) < len(hashes) {
-			t.Errorf("%s: %d claims; records (-%s +current):\n%s", what, len(got.claims), release.Name, diff)
-		}
-		for _, a := range added {
-			a.mustHold(what, c.Client())
-		}
-		for _, a := range later {
-			a.mustHold(what, ctlUser{c, ctl, c.Nodes[0]})
-		}
-	}
-	mustGoOn := func(c *Cluster, what string) {
-		t.Helper()
-		for _, a := range later {
-			a.mustGoOn(what, ctlUser{c, ctl, c.Nodes[0]})
-		}
-	}
-	// An export has neither API keys, acts nor the tree, so this is for the other ways.
-	mustHaveHistory := func(c *Cluster, what string) {
-		t.Helper()
-		if _, err := as(t, reader.Secret, c.Nodes[0]).Get(t.Context(), hashes[0], client.Consistency{}); err != nil {
-			t.Errorf("%s: the old API key reads: %v", what, err)
-		}
-		for _, hash := range erased {
-			if _, err := c.Client().Get(t.Context(), hash, client.Consistency{}); !errors.Is(err, client.Code(v1.CodeErased)) {
-				t.Errorf("%s: the erased claim: %v", what, err)
-			}
-		}
-		if !since03 {
-			return
-		}
-		kept := c.allActs()
-		if diff := cmp.Diff(acts, kept[:min(len(kept), len(acts))]); diff != "" {
-			t.Errorf("%s: acts (-%s +current):\n%s", what, release.Name, diff)
-		}
-		saved, err := os.ReadFile(file("checkpoint.json"))
-		c.do(errors.Join(err, os.WriteFile(file(what+".json"), saved, 0o600)))
-		c.WaitNodeKeys()
-		for _, n := range c.Nodes {
-			c.verifyLog(n, 0, "extends the checkpoint", file(what+".json"), "--full", "--accept-cluster", c.Status(n).ClusterID)
-		}
-	}
+	u.run("backup", "create", "--dir", oldBackups, "--log-only")
 
-	// The killed node leaves a snapshot, a log that begins after it, and an index that lacks
-	// the end of the log. A new node receives the old snapshot.
-	c.Kill(n)
-	n.Binary, n.Settings["log-store"] = current, "" // it keeps the log that it finds
-	c.Restart(n)
-	mustHaveAll(c, "data-directory")
-	if since05 {
-		reads.mustGoOn("data-directory", ctlUser{c, ctl, n})
-	}
-	c.do(os.WriteFile(file("keys.json"), []byte(run(c, ctl, "cluster", "keys", "-o", "json")), 0o600))
-	run(c, ctl, "verify-receipt", file("answer.json"), "--keys", file("keys.json"))
-	newcomer := c.Add()
-	c.WaitLog(newcomer, 0, "Installed remote snapshot")
-	c.MustHold(newcomer, client.Consistency{}, hashes)
-	c.WaitEqual()
-	mustHaveHistory(c, "data-directory")
-	for _, a := range added {
-		a.mustHold("the new node", c.Client(newcomer))
-	}
-	for _, a := range later {
-		a.mustHold("the new node", ctlUser{c, ctl, newcomer})
-	}
-	mustGoOn(c, "data-directory")
-	run(c, ctl, "assert", "--key", file("old.pem"), "--subject", "well", "--predicate", "depth", "--number", "41", "--source", "survey", "--class", "Expert")
-
-	imported := New(t, Options{Nodes: 1, Settings: maps.Clone(unlimited)})
-	start(imported)
-	run(imported, ctl, "verify", file("old.ndjson"))
-	run(imported, ctl, "import", file("old.ndjson"))
-	mustHaveAll(imported, "imported-export")
-	mustGoOn(imported, "imported-export")
-
-	// Restoring the log backup, whose name sorts last, also restores the full one that it builds on.
-	unlimited["restore-from"] = backups[1]
-	restored := New(t, Options{Nodes: 1, Settings: unlimited})
-	start(restored)
-	run(restored, ctl, "backup", "verify", "--dir", file("backups"))
-	mustHaveAll(restored, "restored-backups")
-	mustHaveHistory(restored, "restored-backups")
-	mustGoOn(restored, "restored-backups")
-}
-
-// ctlOf returns a function that runs some version of stemectl, and ends the test if that fails.
-func (c *Cluster) ctlOf(program string, nodes ...*Node) func(args ...string) string {
-	return func(args ...string) string {
-		c.t.Helper()
-		output, exit := runCtl(c, program, nodes, args...)
-		if exit != 0 {
-			c.t.Fatalf("%s %v: exit code %d, %s", program, args, exit, output)
-		}
-		return output
-	}
+	u.save("history.json", history)
+	u.write("answer.json", u.run("query", "--subject", "Aspirin", "--predicate", "dose", "--lens", "consensus", "--receipt", "-o", "json"))
+	recordState(u)
 }
 
 // allActs returns the administrative acts, oldest first.
@@ -256,39 +145,239 @@ func (c *Cluster) allActs() []v1.Act {
 	return page.Acts
 }
 
-// addedBy03 is data of the kinds that came with version 0.3.
-type addedBy03 struct {
-	c    *Cluster
-	name string
-	keys *keyChanges
-}
-
-// addWhat03Added stores two editions of a table, a decision that was reopened and made again, a
-// revocation and a rotation. The names of their subjects begin with name.
-func (c *Cluster) addWhat03Added(ctl func(args ...string) string, db *client.Client, name string) addedBy03 {
-	c.t.Helper()
-	for i, rows := range []string{"N-same,1\nN-changed,2\nN-gone,3\n", "N-same,1\nN-changed,4\nN-new,5\n"} {
-		table := filepath.Join(c.Dir, fmt.Sprintf("%s-%d.csv", name, i))
-		c.do(os.WriteFile(table, []byte("tarn,fish\n"+strings.ReplaceAll(rows, "N", name)), 0o600))
-		ctl("import", table, "--snapshot", "--keyring", filepath.Join(c.Dir, "keyring"), "--source", name+"-census",
-			"--subject-column", "tarn", "--value-columns", "fish", "--timestamp", fmt.Sprint(1_700_000_000+i))
+func kindsMustHold(where string, u ctlUser) {
+	u.c.t.Helper()
+	for _, kind := range kindsOf(u.release, inSnapshot, inLog) {
+		kind.mustHold(where, u)
 	}
-	question := []string{"--subject", name + "-same", "--predicate", "fish", "--reason", "counted again"}
-	ctl(append([]string{"settle", "--object", `{"Number":6}`, "--last-decision", "none"}, question...)...)
-	ctl(append([]string{"reopen"}, question...)...)
-	ctl(append([]string{"settle", "--object", `{"Number":7}`}, question...)...)
-	return addedBy03{c, name, c.changeKeys(ctl, db, name, 3)}
 }
 
-// mustHold fails the test unless a node's answers follow from that data.
-func (a addedBy03) mustHold(where string, db *client.Client) {
-	c := a.c
-	c.t.Helper()
-	c.mustHaveValues(where, db, "fish", map[string][]string{a.name + "-changed": {"4"}, a.name + "-gone": nil, a.name + "-new": {"5"}})
-	settled, err := db.Answer(c.t.Context(), client.Query{Subject: a.name + "-same", Predicate: "fish"})
+func kindsMustGoOn(where string, u ctlUser) {
+	u.c.t.Helper()
+	for _, kind := range kindsOf(u.release, inSnapshot, inLog) {
+		kind.mustGoOn(where, u)
+	}
+}
+
+// mustHaveOldHistory fails the test unless a node has the API keys, erasures and acts of a recording, and a
+// history that extends its checkpoint. The history of a version before 0.3 begins with the upgrade.
+func mustHaveOldHistory(where string, u ctlUser) {
+	c, t, n := u.c, u.c.t.(*testing.T), u.nodes[0]
+	t.Helper()
+	old, first := saved[oldHistory](u, "history.json"), claimtest.Claim(0).ContentHash()
+	if _, err := as(t, old.Reader, n).Get(t.Context(), first, client.Consistency{}); err != nil {
+		t.Errorf("%s: the old API key reads: %v", where, err)
+	}
+	for _, hash := range old.Erased {
+		if _, err := u.client().Get(t.Context(), hash, client.Consistency{}); !errors.Is(err, client.Code(v1.CodeErased)) {
+			t.Errorf("%s: the erased claim: %v", where, err)
+		}
+	}
+
+	kept := c.allActs()
+	if diff := cmp.Diff(old.Acts, kept[:min(len(kept), len(old.Acts))], cmpopts.EquateEmpty()); diff != "" {
+		t.Errorf("%s: acts (-%s +current):\n%s", where, u.release.Name, diff)
+	}
+
+	for _, n := range c.Nodes { // the old node vouches for the key of a new one
+		if u.release.Since(versions.V03) {
+			c.verifyLog(n, 0, "extends the checkpoint", u.path(oldCheckpoint), "--full", "--accept-cluster", c.MustStatus(n).ClusterID)
+		} else {
+			c.verifyLog(n, 0, "includes", u.path(oldCheckpoint), "--full", "--claim", first.String())
+		}
+	}
+}
+
+// The killed node has left a snapshot, a log that begins after it, and an index that may lack the end of the log.
+// A new node receives the old snapshot, and applies the old log.
+func TestOldDataDirectories(t *testing.T) {
+	eachRelease(t, killedWAL, func(t *testing.T, release versions.Release) {
+		const where = "the data directory"
+		c, u := openRecording(t, release, killedWAL, "trailing-logs", "1")
+		c.startRecorded()
+		mustHaveOldState(where, u)
+		kindsMustHold(where, u)
+		if release.Since(versions.V05) {
+			saved[auditedReads](u, oldReads).mustGoOn(where, u)
+		}
+
+		u.write("keys.json", u.run("cluster", "keys", "-o", "json"))
+		u.run("verify-receipt", "answer.json", "--keys", "keys.json")
+
+		newcomer := c.Add()
+		c.WaitLog(newcomer, 0, "Installed remote snapshot")
+		c.WaitEqual()
+		mustHaveOldAnswers("the new node", u.at(newcomer))
+		mustHaveOldHistory(where, u)
+
+		kindsMustGoOn(where, u)
+		if release.Since(versions.V02) {
+			webhookMustGoOn(u)
+		}
+		u.run("assert", "well", "depth", "41", "--key", "old.pem", "--source", "survey", "--class", "Expert")
+		c.WaitEqual()
+	})
+}
+
+func TestOldDataDirectoriesWithBoltDB(t *testing.T) {
+	eachRelease(t, killedBoltDB, func(t *testing.T, release versions.Release) {
+		const where = "the data directory"
+		c, u := openRecording(t, release, killedBoltDB)
+		c.startRecorded()
+		mustHaveOldState(where, u)
+		mustHaveOldHistory(where, u)
+		c.Write(100, 5)
+	})
+}
+
+func TestOldExports(t *testing.T) {
+	eachRelease(t, killedWAL, func(t *testing.T, release versions.Release) {
+		const where = "the imported export"
+		c := Start(t, Options{Nodes: 1, Settings: withoutQuotas()})
+		u := userOfRecording(c, release)
+
+		u.run("verify", oldExport)
+		u.run("import", oldExport)
+		mustHaveOldAnswers(where, u)
+		kindsMustHold(where, u)
+		kindsMustGoOn(where, u)
+	})
+}
+
+func TestOldBackups(t *testing.T) {
+	eachRelease(t, killedWAL, func(t *testing.T, release versions.Release) {
+		const where = "the restored backups"
+		u := userOfRecording(&Cluster{t: t, Dir: t.TempDir()}, release)
+		mustHaveOldManifests(u)
+
+		u = u.of(restoreNewest(t, u.path(oldBackups)))
+		u.run("backup", "verify", "--dir", oldBackups)
+		mustHaveOldAnswers(where, u)
+		kindsMustHold(where, u)
+		mustHaveOldHistory(where, u)
+		kindsMustGoOn(where, u)
+	})
+}
+
+// mustHaveOldManifests checks the digest that a restore has to reach, and the erasures that a restore of an older
+// backup would apply. Those are in the manifest up to version 0.6, and beside it since.
+func mustHaveOldManifests(u ctlUser) {
+	t := u.c.t
+	t.Helper()
+	store, err := backup.OpenStore(u.path(oldBackups), backup.Keys{})
+	u.c.do(err)
+	backups, err := backup.List(t.Context(), store)
+	if err != nil || len(backups) != 2 {
+		t.Fatalf("the backups are %v (%v), want a full one and one of the log", backups, err)
+	}
+
+	full, log := backups[0], backups[1]
+	if want := saved[oldState](u, oldAnswers).Digest; log.Metadata.Digest != want {
+		t.Errorf("the log backup has the digest %s, want %s", log.Metadata.Digest, want)
+	}
+	if beside := full.Metadata.ErasureList != nil; beside != u.release.Since(versions.V07) {
+		t.Errorf("the erasures are beside the manifest: %t", beside)
+	}
+
+	erasures, err := full.Erasures()
+	u.c.do(err)
+	if want := len(saved[oldHistory](u, "history.json").Erased); len(erasures) != want {
+		t.Errorf("the full backup lists %d erasures, want %d", len(erasures), want)
+	}
+}
+
+// userOfRecording returns a user of a cluster who has the files of recordNode, without the node's data.
+func userOfRecording(c *Cluster, release versions.Release) ctlUser {
+	t := c.t.(*testing.T)
+	t.Helper()
+	u := c.user(Binary(t, "stemectl"))
+	if c.Cluster != nil {
+		u.nodes = c.Nodes
+	}
+
+	u.release = release
+	unpackRecording(t, release, killedWAL.name+"/user", u.dir)
+	return u
+}
+
+// restoreNewest starts a node from the newest backup in a folder. A log backup brings along the full one that it builds on.
+func restoreNewest(t *testing.T, dir string) *Cluster {
+	t.Helper()
+	taken, err := filepath.Glob(filepath.Join(dir, "*"))
+	if err != nil || len(taken) == 0 {
+		t.Fatalf("no backups in %s: %v", dir, err)
+	}
+	return Start(t, Options{Nodes: 1, Name: "restored", Settings: withoutQuotas("restore-from", taken[len(taken)-1])})
+}
+
+// Version 0.1 had neither erasures nor proofs of the history. Both cover what it wrote.
+func TestErasingWhatVersion01Wrote(t *testing.T) {
+	t.Parallel()
+	c, u := openRecording(t, versions.V01, killedBoltDB)
+	c.startRecorded()
+	n, db := c.Nodes[0], c.Client()
+	erased, checkpoint := claimtest.Claim(0).ContentHash(), u.path(oldCheckpoint)
+	kept := append(c.Write(100, 10), claimtest.Claim(1).ContentHash())
+	c.verifyLog(n, 0, "includes", checkpoint, "--full", "--claim", erased.String())
+
+	_, err := db.Erase(t.Context(), v1.EraseRequest{Hashes: []assertion.Hash{erased}, Reason: "ticket 1"})
 	c.do(err)
-	if settled.Answer.Text != "7" {
-		c.t.Errorf("%s answers the settled question with %q, want 7", where, settled.Answer.Text)
+	c.become(n, n.Binary)
+
+	c.MustHold(n, client.Consistency{}, kept)
+	if _, err := db.Get(t.Context(), erased, client.Consistency{}); !errors.Is(err, client.Code(v1.CodeErased)) {
+		t.Errorf("the erased claim: %v", err)
 	}
-	c.mustReflect(where, db, a.keys)
+	c.verifyLog(n, 0, "logged erasures account for 1", checkpoint, "--full")
+}
+
+// setAsideWord is the value of a claim in the data that a restore has set aside.
+const setAsideWord = "quixotic-zephyr-4711"
+
+func setAsideClaim() *assertion.Assertion {
+	return signedBy(1, plainClaim("diary", "motto", setAsideWord, 1, oldTime))
+}
+
+// recordRestore restores a backup over the node's own data.
+func recordRestore(c *Cluster, u ctlUser) {
+	n := c.Nodes[0]
+	u.assert(setAsideClaim())
+	u.run("backup", "create", "--dir", oldBackups)
+	c.Stop(n)
+
+	restore := ctlUser{c: c, program: n.Binary, dir: c.Dir}
+	taken, err := os.ReadDir(u.path(oldBackups))
+	c.do(err)
+	restore.run("restore", filepath.Join("user", oldBackups, taken[len(taken)-1].Name()), "--force", "--data-dir", n.Name, "--node-id", n.Name,
+		"--http-addr", n.HTTPAddr, "--cluster-addr", n.ClusterAddr, "--gossip-addr", n.GossipAddr)
+	c.startRecorded()
+}
+
+// Up to version 0.5, a restore left the old data beside the data directory.
+func TestAnErasurePurgesWhatAnOldRestoreSetAside(t *testing.T) {
+	t.Parallel()
+	c, _ := openRecording(t, versions.V05, restoredBeside)
+	aside, err := filepath.Glob(c.Nodes[0].DataDir + ".before-restore-*")
+	if err != nil || len(aside) != 1 {
+		t.Fatalf("the folders beside the data directory are %v (%v), want one", aside, err)
+	}
+	holdsWord := func() (found bool) {
+		c.do(filepath.WalkDir(aside[0], func(path string, _ os.DirEntry, err error) error {
+			data, _ := os.ReadFile(path) // a folder has none
+			found = found || strings.Contains(string(data), setAsideWord)
+			return err
+		}))
+		return found
+	}
+	if !holdsWord() {
+		t.Fatal("the old data lacks the word: the test shows nothing")
+	}
+
+	c.startRecorded()
+	_, err = c.Client().Erase(t.Context(), v1.EraseRequest{Hashes: []assertion.Hash{setAsideClaim().ContentHash()}, Reason: "asked for"})
+	c.do(err)
+	c.waitPurged()
+	if holdsWord() {
+		t.Errorf("%s still has the erased word", aside[0])
+	}
 }

@@ -4,87 +4,77 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
-
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/internal/localcluster"
 	"github.com/stemedb/stemedb/internal/localnode"
-	"github.com/stemedb/stemedb/tests/testkit/suite"
 	"github.com/stemedb/stemedb/tests/testkit/versions"
 )
 
-func TestAPrivateFolderOfTheNewestRelease(t *testing.T) {
-	suite.Essential(t, suite.OldReleases)
-	t.Parallel()
-	openFolderOf(t, versions.Previous)
-}
+// privateData is the folder of the embedded node, beside its user's files.
+const privateData = "memory"
 
-func TestPrivateFoldersOfOlderReleases(t *testing.T) {
-	suite.System(t, suite.OldReleases)
-	t.Parallel()
-	for _, release := range versions.Older {
-		if release.Since(versions.V03) { // the first with a private node
-			t.Run(release.Name, func(t *testing.T) { openFolderOf(t, release) })
-		}
+// recordPrivateFolder lets the embedded node of a release fill a folder.
+func recordPrivateFolder(t *testing.T, release versions.Release, dir string) {
+	c := &Cluster{t: t, Dir: dir}
+	c.do(os.Mkdir(dir, 0o700))
+	old := c.openFolder(BinaryOf(t, release, "stemedb"), BinaryOf(t, release, "stemectl"))
+	old.release = release
+
+	story(t, old.client())
+	storeKinds(old.ctlUser, "private")
+	if release.Since(versions.V05) {
+		old.save("owner.json", old.signWithOwnKey("kettle"))
+		old.save(oldReads, auditARead(old.ctlUser))
 	}
-}
-
-// openFolderOf lets the private node of a release fill a folder, and the current one go on with it.
-func openFolderOf(t *testing.T, release versions.Release) {
-	t.Helper()
-	c := &Cluster{t: t, Dir: t.TempDir()}
-	file := func(name string) string { return filepath.Join(c.Dir, name) }
-	since05 := release.Since(versions.V05)
-
-	old := c.openFolder(file("memory"), BinaryOf(t, release, "stemedb"), BinaryOf(t, release, "stemectl"))
-	story(t, old.db)
-	added := c.addWhat03Added(old.run, old.db, "private")
-	later := addWhatLaterVersionsAdded(release, old.ctlUser, "private")
-	var reads auditedReads
-	var owner assertion.AgentID
-	if since05 {
-		owner = old.signWithOwnKey("kettle")
-		reads = auditARead(old.ctlUser)
-	}
-	old.run("export", file("old.ndjson"))
-	old.run("verify-log", file("checkpoint.json"))
+	old.run("verify-log", oldCheckpoint)
+	recordState(old.ctlUser)
 	old.leave()
 
-	current := c.openFolder(file("memory"), Binary(t, "stemedb"), Binary(t, "stemectl"))
-	current.run("export", file("current.ndjson"))
-	if diff := cmp.Diff(records(t, file("old.ndjson")).records, records(t, file("current.ndjson")).records); diff != "" {
-		t.Errorf("records (-%s +current):\n%s", release.Name, diff)
+	for _, messages := range []string{"log", "log.1"} { // they name folders of this machine
+		c.do(os.RemoveAll(filepath.Join(dir, privateData, "local", messages)))
 	}
-	added.mustHold("the private folder", current.db)
-	if output := current.run("verify-log", file("checkpoint.json"), "--full"); !strings.Contains(output, "extends") {
+}
+
+func TestOldPrivateFolders(t *testing.T) { eachRelease(t, privateFolder, openPrivateFolder) }
+
+func openPrivateFolder(t *testing.T, release versions.Release) {
+	const where = "the private folder"
+	c := &Cluster{t: t, Dir: t.TempDir()}
+	unpackRecording(t, release, privateFolder.name, c.Dir)
+	u := c.openFolder(Binary(t, "stemedb"), Binary(t, "stemectl"))
+	u.release = release
+
+	mustHaveOldAnswers(where, u.ctlUser) // it learns trust scores at any time, which the digest covers
+	if output := u.run("verify-log", oldCheckpoint, "--full"); !strings.Contains(output, "extends") {
 		t.Errorf("the history does not extend the old one:\n%s", output)
 	}
-	for _, a := range later {
-		a.mustHold("the private folder", current.ctlUser)
-		a.mustGoOn("the private folder", current.ctlUser)
+	for _, kind := range kindsOf(release, "private") {
+		kind.mustHold(where, u.ctlUser)
+		kind.mustGoOn(where, u.ctlUser)
 	}
-	if since05 {
-		reads.mustGoOn("the private folder", current.ctlUser)
-		if signer := current.signWithOwnKey("teapot"); signer != owner {
+
+	if release.Since(versions.V05) {
+		saved[auditedReads](u.ctlUser, oldReads).mustGoOn(where, u.ctlUser)
+		owner := saved[assertion.AgentID](u.ctlUser, "owner.json")
+		if signer := u.signWithOwnKey("teapot"); signer != owner {
 			t.Errorf("the folder's user signs as %s, and was %s in version %s", signer, owner, release.Name)
 		}
 	}
-	c.addWhat03Added(current.run, current.db, "later").mustHold("the private folder, later", current.db)
 }
 
-// folderUser is a running `stemedb local`, with two clients of its node.
+// folderUser is a running `stemedb local`, and its user.
 type folderUser struct {
 	ctlUser
-	dir, server string
-	db          *client.Client
-	leave       func()
+	server string
+	leave  func()
 }
 
 // signWithOwnKey stores a claim without naming a key, and returns who has signed it. Each call has an
@@ -93,12 +83,13 @@ func (u folderUser) signWithOwnKey(subject string) assertion.AgentID {
 	t := u.c.t
 	t.Helper()
 	home := t.TempDir()
-	cmd := exec.CommandContext(t.Context(), u.program, "assert", subject, "colour", "red", "--source", "kitchen", "--data-dir", u.dir)
+	cmd := exec.CommandContext(t.Context(), u.program, "assert", subject, "colour", "red", "--source", "kitchen", "--data-dir", privateData)
+	cmd.Dir = u.c.Dir
 	cmd.Env = []string{"HOME=" + home, "PATH=" + filepath.Dir(u.server)}
 	if output, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %v, %s", cmd.Args, err, output)
 	}
-	stored, err := u.db.Query(t.Context(), client.Query{Subject: subject})
+	stored, err := u.client().Query(t.Context(), client.Query{Subject: subject})
 	u.c.do(err)
 	if len(stored.Assertions) != 1 {
 		t.Fatalf("the claims on %s are %+v, want one", subject, stored.Assertions)
@@ -106,11 +97,11 @@ func (u folderUser) signWithOwnKey(subject string) assertion.AgentID {
 	return stored.Assertions[0].Signatures[0].AgentID
 }
 
-func (c *Cluster) openFolder(dir, server, stemectl string) folderUser {
+func (c *Cluster) openFolder(server, stemectl string) folderUser {
 	c.t.Helper()
 	var said bytes.Buffer
-	cmd := exec.Command(server, "local", "--data-dir", dir) //nolint:noctx // closing its input ends it
-	cmd.Env, cmd.Stderr = localcluster.CleanEnv(), &said
+	cmd := exec.Command(server, "local", "--data-dir", privateData) //nolint:noctx // closing its input ends it
+	cmd.Dir, cmd.Env, cmd.Stderr = c.Dir, localcluster.CleanEnv(), &said
 	input, err := cmd.StdinPipe()
 	c.do(err)
 	output, err := cmd.StdoutPipe()
@@ -123,9 +114,6 @@ func (c *Cluster) openFolder(dir, server, stemectl string) folderUser {
 	c.t.Cleanup(leave)
 	var user localnode.User
 	c.do(json.NewDecoder(output).Decode(&user))
-	db, err := client.New([]string{user.URL}, client.WithAPIKey(user.APIKey))
-	c.do(err)
-	c.t.Cleanup(db.Close)
 	c.rootKey = user.APIKey
-	return folderUser{dir: dir, server: server, db: db, leave: leave, ctlUser: ctlUser{c, stemectl, &Node{URL: user.URL}}}
+	return folderUser{server: server, leave: leave, ctlUser: c.user(stemectl, &Node{URL: user.URL})}
 }

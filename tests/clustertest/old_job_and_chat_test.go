@@ -1,12 +1,8 @@
 package clustertest
 
 import (
-	"encoding/csv"
 	"encoding/json"
 	"fmt"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -14,70 +10,12 @@ import (
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/internal/localcluster"
 	"github.com/stemedb/stemedb/tests/testkit/mcptest"
 )
 
-// ctlUser is somebody who uses one node with some version of stemectl.
-type ctlUser struct {
-	c       *Cluster
-	program string
-	node    *Node
-}
-
-func (u ctlUser) run(args ...string) string {
-	u.c.t.Helper()
-	return u.c.ctlOf(u.program, u.node)(args...)
-}
-
-func (u ctlUser) client() *client.Client {
-	u.c.t.Helper()
-	db, err := client.New([]string{u.node.URL}, client.WithAPIKey(u.c.rootKey))
-	u.c.do(err)
-	u.c.t.Cleanup(db.Close)
-	return db
-}
-
-// csv runs a command whose last argument is to be the name of a CSV file, and returns that file's rows.
-func (u ctlUser) csv(args ...string) [][]string {
-	u.c.t.Helper()
-	path := filepath.Join(u.c.t.TempDir(), "output.csv")
-	u.run(append(args, path)...)
-	text, err := os.ReadFile(path)
-	u.c.do(err)
-	rows, err := csv.NewReader(strings.NewReader(string(text))).ReadAll()
-	u.c.do(err)
-	return rows
-}
-
-// addedBy04 is data of the kinds that came with version 0.4.
-type addedBy04 struct {
-	job  *matchedJob
-	chat *namedChat
-}
-
-// addWhat04Added stores a matched job and a chat. The names of their subjects begin with name.
-func addWhat04Added(u ctlUser, name string) addedBy04 {
-	u.c.t.Helper()
-	return addedBy04{startMatchedJob(u, name), startNamedChat(u, name)}
-}
-
-// mustHold fails the test unless a node shows all of that data as it was written.
-func (a addedBy04) mustHold(where string, u ctlUser) {
-	u.c.t.Helper()
-	a.job.mustHold(where, u)
-	a.chat.mustHold(where, u)
-}
-
-// mustGoOn loads another edition of the job, and continues the chat.
-func (a addedBy04) mustGoOn(where string, u ctlUser) {
-	u.c.t.Helper()
-	a.job.mustGoOn(where, u)
-	a.chat.mustGoOn(where, u)
-}
-
 const (
 	townsJob = `
+name: NAME-towns
 sources:
   NAME-register: {file: register.csv, class: Expert, mapping: {subject_column: id, value_columns: [name, people]}}
   NAME-almanac: {file: almanac.csv, class: Expert, mapping: {value_columns: [name, people]}}
@@ -89,20 +27,22 @@ match: {by: [name], prefix: NAME-towns/}
 )
 
 // matchedJob has rows that were matched, one that a person split, a pair that a person rejected, and one that waits.
-type matchedJob struct {
-	dir, prefix string
-	// table and pairs are what the version that loaded the job has shown.
-	table, pairs [][]string
-}
+type matchedJob struct{ name string }
 
-func startMatchedJob(u ctlUser, name string) *matchedJob {
+// shownMatches is what the version that loaded a matchedJob has shown.
+type shownMatches struct{ Table, Pairs [][]string }
+
+func (j matchedJob) file(name string) string { return j.name + "-towns/" + name }
+
+func (j matchedJob) prefix() string { return j.name + "-towns/" }
+
+func (j matchedJob) store(u ctlUser) {
 	t := u.c.t
 	t.Helper()
-	j := &matchedJob{dir: t.TempDir(), prefix: name + "-towns/"}
-	u.c.do(os.WriteFile(filepath.Join(j.dir, "job.yaml"), []byte(strings.ReplaceAll(townsJob, "NAME", name)), 0o600))
+	u.write(j.file("job.yaml"), strings.ReplaceAll(townsJob, "NAME", j.name))
 	j.load(u, townsRegister)
 
-	register := j.prefix + name + "-register:"
+	register := j.prefix() + j.name + "-register:"
 	proposed := j.readPairs(u)
 	at := slices.IndexFunc(proposed, func(pair []string) bool { return slices.Contains(pair, register+"4") })
 	if at < 0 {
@@ -111,57 +51,59 @@ func startMatchedJob(u ctlUser, name string) *matchedJob {
 	u.run("names", "pairs", "different", proposed[at][0], proposed[at][1])
 	u.run("names", "pairs", "part", register+"3")
 
-	j.table = j.readTable(u)
-	j.pairs = j.readPairs(u)
+	shown := shownMatches{j.readTable(u), j.readPairs(u)}
 	// Besides the header and the register's five towns, the almanac's Coldharbour and Newport have rows.
-	if len(j.table) != 8 || len(j.pairs) != 1 {
-		t.Fatalf("the job has the table %q and the pairs %q", j.table, j.pairs)
+	if len(shown.Table) != 8 || len(shown.Pairs) != 1 {
+		t.Fatalf("the job has the table %q and the pairs %q", shown.Table, shown.Pairs)
 	}
-	return j
+	u.save(j.file("shown.json"), shown)
 }
 
-func (j *matchedJob) load(u ctlUser, register string) {
+func (j matchedJob) load(u ctlUser, register string) {
 	u.c.t.Helper()
-	u.c.do(os.WriteFile(filepath.Join(j.dir, "register.csv"), []byte(register), 0o600))
-	u.c.do(os.WriteFile(filepath.Join(j.dir, "almanac.csv"), []byte(townsAlmanac), 0o600))
-	u.run("load", filepath.Join(j.dir, "job.yaml"), "--keyring", filepath.Join(j.dir, "keyring"))
+	u.write(j.file("register.csv"), register)
+	u.write(j.file("almanac.csv"), townsAlmanac)
+	u.run("load", j.file("job.yaml"), "--keyring", j.file("keyring"))
 }
 
-func (j *matchedJob) readTable(u ctlUser) [][]string {
+func (j matchedJob) readTable(u ctlUser) [][]string {
 	u.c.t.Helper()
-	return u.csv("table", "--subject", j.prefix, "--ids", "--verdicts")
+	return u.csv("table", "--subject", j.prefix(), "--ids", "--verdicts")
 }
 
 // readPairs returns the names of the two records of each pair that waits for a person.
-func (j *matchedJob) readPairs(u ctlUser) (pairs [][]string) {
+func (j matchedJob) readPairs(u ctlUser) (pairs [][]string) {
 	u.c.t.Helper()
 	for _, row := range u.csv("names", "pairs", "--csv") {
-		if strings.HasPrefix(row[1], j.prefix) {
+		if strings.HasPrefix(row[1], j.prefix()) {
 			pairs = append(pairs, row[1:3])
 		}
 	}
 	return pairs
 }
 
-func (j *matchedJob) mustHold(where string, u ctlUser) {
+func (j matchedJob) mustHold(where string, u ctlUser) {
 	t := u.c.t
 	t.Helper()
-	if diff := cmp.Diff(j.table, j.readTable(u)); diff != "" {
+	old := saved[shownMatches](u, j.file("shown.json"))
+	if diff := cmp.Diff(old.Table, j.readTable(u)); diff != "" {
 		t.Errorf("%s, the matched table (-old +current):\n%s", where, diff)
 	}
-	if diff := cmp.Diff(j.pairs, j.readPairs(u)); diff != "" {
+	if diff := cmp.Diff(old.Pairs, j.readPairs(u)); diff != "" {
 		t.Errorf("%s, the pairs that wait (-old +current):\n%s", where, diff)
 	}
 }
 
 // mustGoOn loads an edition with one changed cell. The rows keep their keys, and the answers still hold.
 // It then joins the pair that waits.
-func (j *matchedJob) mustGoOn(where string, u ctlUser) {
+func (j matchedJob) mustGoOn(where string, u ctlUser) {
 	t := u.c.t
 	t.Helper()
 	j.load(u, strings.Replace(townsRegister, "9800", "9900", 1))
+
+	old := saved[shownMatches](u, j.file("shown.json"))
 	var want [][]string
-	for _, row := range j.table {
+	for _, row := range old.Table {
 		row = slices.Clone(row)
 		at := slices.Index(row, "9800")
 		if at >= 0 {
@@ -172,7 +114,7 @@ func (j *matchedJob) mustGoOn(where string, u ctlUser) {
 	if diff := cmp.Diff(want, j.readTable(u)); diff != "" {
 		t.Errorf("%s, the matched table after another edition (-want +got):\n%s", where, diff)
 	}
-	u.run("names", "pairs", "same", j.pairs[0][0], j.pairs[0][1])
+	u.run("names", "pairs", "same", old.Pairs[0][0], old.Pairs[0][1])
 	joined := j.readTable(u)
 	if len(joined) != len(want)-1 {
 		t.Errorf("%s, the table after the last pair was joined: %q", where, joined)
@@ -193,15 +135,16 @@ const forgottenMessage = 2
 
 // namedChat is a conversation that an agent has stored over MCP in two calls. It has a claim that
 // quotes it, and a message that was forgotten.
-type namedChat struct {
-	key, scope string
-}
+type namedChat struct{ name string }
 
-func startNamedChat(u ctlUser, name string) *namedChat {
+func (chat namedChat) scope() string { return chat.name + "-chat" }
+
+func (chat namedChat) key() string { return chat.name + "-agent.pem" }
+
+func (chat namedChat) store(u ctlUser) {
 	t := u.c.t
 	t.Helper()
-	chat := &namedChat{key: filepath.Join(t.TempDir(), "agent.pem"), scope: name + "-chat"}
-	u.run("keys", "generate", chat.key)
+	u.run("keys", "generate", chat.key())
 	agent := chat.connect(u)
 	defer agent.Close()
 	chat.remember(u, agent, 2, map[string]string{"subject": "user", "predicate": "home", "value": "Tromso", "quote": "moved to Tromso"})
@@ -211,19 +154,16 @@ func startNamedChat(u ctlUser, name string) *namedChat {
 		t.Fatalf("four messages were stored as %v", stored)
 	}
 	agent.Call(fmt.Sprintf(`retract {"hash":%q,"reason":"private"}`, stored[forgottenMessage].hash), "retracted")
-	chat.mustHold("the version that stored it", u)
-	return chat
 }
 
-func (chat *namedChat) connect(u ctlUser) *mcptest.Agent {
+func (chat namedChat) connect(u ctlUser) *mcptest.Agent {
 	u.c.t.Helper()
-	cmd := exec.CommandContext(u.c.t.Context(), u.program, "mcp", "--url", u.node.URL, "--key", chat.key, "--scope", chat.scope)
-	cmd.Env = append(localcluster.CleanEnv(), "STEMEDB_API_KEY="+u.c.rootKey)
+	cmd := u.command("mcp", "--key", chat.key(), "--scope", chat.scope())
 	return mcptest.Connect(u.c.t, &sdk.CommandTransport{Command: cmd})
 }
 
 // remember sends the whole history up to so many messages, as agents do at each turn.
-func (chat *namedChat) remember(u ctlUser, agent *mcptest.Agent, count int, claims ...map[string]string) {
+func (chat namedChat) remember(u ctlUser, agent *mcptest.Agent, count int, claims ...map[string]string) {
 	u.c.t.Helper()
 	var history []map[string]string
 	for i, text := range chatMessages[:count] {
@@ -243,11 +183,11 @@ func chatSpeaker(position int) string { return []string{"user", "assistant"}[pos
 type chatPassage struct{ subject, hash, text string }
 
 // passages returns those of the chat that count, in their order.
-func (chat *namedChat) passages(u ctlUser) (passages []chatPassage) {
+func (chat namedChat) passages(u ctlUser) (passages []chatPassage) {
 	u.c.t.Helper()
 	for claim, err := range u.client().All(u.c.t.Context(), client.Query{Predicate: "stemedb:passage"}) {
 		u.c.do(err)
-		if strings.HasPrefix(claim.Subject, chat.scope+"/") {
+		if strings.HasPrefix(claim.Subject, chat.scope()+"/") {
 			text, _ := claim.Object.Text()
 			passages = append(passages, chatPassage{claim.Subject, claim.Hash.String(), text})
 		}
@@ -257,7 +197,7 @@ func (chat *namedChat) passages(u ctlUser) (passages []chatPassage) {
 }
 
 // mustHaveMessages fails the test unless the chat is one text with so many messages, except the forgotten one.
-func (chat *namedChat) mustHaveMessages(where string, u ctlUser, count int) {
+func (chat namedChat) mustHaveMessages(where string, u ctlUser, count int) {
 	t := u.c.t
 	t.Helper()
 	var want, got, texts []string
@@ -279,14 +219,14 @@ func (chat *namedChat) mustHaveMessages(where string, u ctlUser, count int) {
 	}
 }
 
-func (chat *namedChat) mustHold(where string, u ctlUser) {
+func (chat namedChat) mustHold(where string, u ctlUser) {
 	u.c.t.Helper()
 	chat.mustHaveMessages(where, u, 4)
-	u.c.mustHaveValues(where, u.client(), "home", map[string][]string{chat.scope + "/user": {"Tromso"}})
+	u.c.mustHaveValues(where, u.client(), "home", map[string][]string{chat.scope() + "/user": {"Tromso"}})
 }
 
 // mustGoOn sends the history with one more message. Only that one is stored, and search finds old and new ones.
-func (chat *namedChat) mustGoOn(where string, u ctlUser) {
+func (chat namedChat) mustGoOn(where string, u ctlUser) {
 	u.c.t.Helper()
 	agent := chat.connect(u)
 	defer agent.Close()

@@ -3,7 +3,6 @@ package clustertest
 import (
 	"errors"
 	"fmt"
-	"path/filepath"
 	"slices"
 
 	"github.com/google/go-cmp/cmp"
@@ -22,20 +21,30 @@ type keyChanges struct {
 	stolen, old assertion.PrivateKey
 }
 
-// changeKeys lets a thief forge some claims, and an agent write with two keys. Then ctl, which
-// runs some version of stemectl, revokes the stolen key and rotates the agent's first key to its
-// second. The names of the subjects and of the key files begin with name.
-func (c *Cluster) changeKeys(ctl func(args ...string) string, db *client.Client, name string, forged int) *keyChanges {
-	c.t.Helper()
-	file := func(role string) string { return filepath.Join(c.Dir, name+"-"+role+".pem") }
-	generate := func(role string) assertion.PrivateKey {
-		ctl("keys", "generate", file(role))
-		key, err := client.LoadKey(file(role))
-		c.do(err)
-		return key
+// keyChangesOf returns what changeKeys has done, without its claims.
+func keyChangesOf(u ctlUser, name string, forged int) *keyChanges {
+	u.c.t.Helper()
+	return &keyChanges{
+		stolen: u.loadKey(name + "-stolen.pem"), old: u.loadKey(name + "-old.pem"),
+		stocks: map[string][]string{
+			name + "-kept": {"1"}, name + "-rotated": {"2"}, shed(name, 0): nil, shed(name, forged/2): nil, shed(name, forged-1): {"1"},
+		},
 	}
-	k := &keyChanges{stolen: generate("stolen"), old: generate("old")}
-	next := generate("next")
+}
+
+func shed(name string, number int) string { return fmt.Sprint(name, "-shed-", number) }
+
+// changeKeys lets a thief forge some claims, and an agent write with two keys. Then the user revokes the stolen key,
+// and rotates the agent's first key to its second. The names of the subjects and of the key files begin with name.
+func changeKeys(u ctlUser, db *client.Client, name string, forged int) *keyChanges {
+	c := u.c
+	c.t.Helper()
+	file := func(role string) string { return name + "-" + role + ".pem" }
+	for _, role := range []string{"stolen", "old", "next"} {
+		u.run("keys", "generate", file(role))
+	}
+
+	k, next := keyChangesOf(u, name, forged), u.loadKey(file("next"))
 	write := func(claims ...*assertion.Assertion) {
 		answer, err := db.AssertBatch(client.Vouch(c.t.Context()), claims)
 		c.do(err)
@@ -46,20 +55,18 @@ func (c *Cluster) changeKeys(ctl func(args ...string) string, db *client.Client,
 			k.claims = append(k.claims, *result.Hash)
 		}
 	}
-	shed := func(i int) string { return fmt.Sprint(name, "-shed-", i) }
 	kept, rotated := name+"-kept", name+"-rotated"
-	write(stock(k.stolen, kept, 1), stock(k.old, shed(forged-1), 1), stock(k.old, rotated, 1), stock(next, rotated, 2))
+	write(stock(k.stolen, kept, 1), stock(k.old, shed(name, forged-1), 1), stock(k.old, rotated, 1), stock(next, rotated, 2))
 	honest := len(k.claims)
 	write(stock(k.stolen, kept, 9))
 	var lies []*assertion.Assertion
 	for i := range forged {
-		lies = append(lies, stock(k.stolen, shed(i), 9))
+		lies = append(lies, stock(k.stolen, shed(name, i), 9))
 	}
 	write(lies...)
 
-	ctl("signing-keys", "revoke", assertion.AgentOf(k.stolen).String(), "--from", k.claims[honest].String())
-	ctl("signing-keys", "rotate", file("old"), file("next"))
-	k.stocks = map[string][]string{kept: {"1"}, shed(0): nil, shed(forged / 2): nil, shed(forged - 1): {"1"}, rotated: {"2"}}
+	u.run("signing-keys", "revoke", assertion.AgentOf(k.stolen).String(), "--from", k.claims[honest].String())
+	u.run("signing-keys", "rotate", file("old"), file("next"))
 	return k
 }
 

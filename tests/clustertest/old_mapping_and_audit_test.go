@@ -3,8 +3,6 @@ package clustertest
 import (
 	"encoding/json"
 	"net/http"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -18,22 +16,17 @@ import (
 
 // addedBy05 is data of the kinds that came with version 0.5: a source that remembers its mapping,
 // and an alias for one predicate.
-type addedBy05 struct {
-	dir, name string
-}
+type addedBy05 struct{ name string }
 
-// addWhat05Added imports the same boat from two sources, which write both its flag and its port in
-// different ways. An alias makes only the flags equal. The names of all of these begin with name.
-func addWhat05Added(u ctlUser, name string) addedBy05 {
+// store imports the same boat from two sources, which write both its flag and its port in
+// different ways. An alias makes only the flags equal.
+func (a addedBy05) store(u ctlUser) {
 	u.c.t.Helper()
-	a := addedBy05{u.c.t.TempDir(), name}
 	// Nobody could guess this mapping from the file: the subject is in the second column, and the crew is left out.
 	mapping := []string{"--subject-column", "boat", "--value-columns", a.flag() + ",port", "--class", "Regulatory"}
 	a.importBoat(u, "harbour", "1,NAME-ada,CA,CA,4", mapping...)
 	a.importBoat(u, "insurer", "1,NAME-ada,Canada,Canada,4", mapping...)
 	u.run("names", "alias", "CA", "Canada", "--predicate", a.flag())
-	a.mustHold("the version that stored it", u)
-	return a
 }
 
 // flag is the predicate that has the alias.
@@ -43,10 +36,9 @@ func (a addedBy05) columns() []string { return []string{"berth", "boat", a.flag(
 
 func (a addedBy05) importBoat(u ctlUser, source, row string, flags ...string) {
 	u.c.t.Helper()
-	file := filepath.Join(u.c.t.TempDir(), "boats.csv")
-	text := strings.Join(a.columns(), ",") + "\n" + strings.ReplaceAll(row, "NAME", a.name) + "\n"
-	u.c.do(os.WriteFile(file, []byte(text), 0o600))
-	u.run(append([]string{"import", file, "--source", a.name + "-" + source, "--keyring", filepath.Join(a.dir, "keyring")}, flags...)...)
+	file := a.name + "-boats/" + source + ".csv"
+	u.write(file, strings.Join(a.columns(), ",")+"\n"+strings.ReplaceAll(row, "NAME", a.name)+"\n")
+	u.run(append([]string{"import", file, "--source", a.name + "-" + source, "--keyring", a.name + "-boats/keyring"}, flags...)...)
 }
 
 // mustHold fails the test unless a node has the mapping, and applies the alias to its predicate alone.
@@ -98,7 +90,7 @@ type auditedReads []v1.AuditRecord
 func readAudit(u ctlUser) (reads auditedReads) {
 	u.c.t.Helper()
 	for cursor := ""; ; {
-		status, answer := u.c.request(u.node, u.c.rootKey, "GET /v1/audit/queries?limit=100"+cursor, "")
+		status, answer := u.c.request(u.nodes[0], u.c.rootKey, "GET /v1/audit/queries?limit=100"+cursor, "")
 		if status != http.StatusOK {
 			u.c.t.Fatalf("the audit of reads: %d %s", status, answer)
 		}
@@ -117,7 +109,7 @@ func readAudit(u ctlUser) (reads auditedReads) {
 func auditARead(u ctlUser) (reads auditedReads) {
 	u.c.t.Helper()
 	before := len(readAudit(u))
-	u.c.mustRequest(u.node, u.c.rootKey, "GET /v1/query?subject=Aspirin&predicate=dose", "")
+	u.c.mustRequest(u.nodes[0], u.c.rootKey, "GET /v1/query?subject=Aspirin&predicate=dose", "")
 	u.c.WaitFor("the read is in the audit", func() bool {
 		reads = readAudit(u)
 		return slices.ContainsFunc(reads[before:], func(r v1.AuditRecord) bool { return r.Path == "/v1/query" && r.KeyID != "" && len(r.Claims) > 0 })

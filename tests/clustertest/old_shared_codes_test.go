@@ -1,8 +1,6 @@
 package clustertest
 
 import (
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -11,6 +9,7 @@ import (
 
 const (
 	shipsJob = `
+name: NAME-ships
 subject_prefix: NAME-fleet/
 sources:
   NAME-owners: {file: owners.csv, class: Expert, mapping: {subject_column: id, value_columns: [name, licence]}}
@@ -23,42 +22,41 @@ match: {by: [name], code: [licence], prefix: ships/}
 )
 
 // addedBy06 is data of the kinds that came with version 0.6: a job with a team's prefix, whose records are joined by a code.
-type addedBy06 struct {
-	dir, prefix string
-	// table is what the version that loaded the job has shown.
-	table [][]string
-}
+type addedBy06 struct{ name string }
 
-// addWhat06Added loads that job. The names of its subjects and sources begin with name.
-func addWhat06Added(u ctlUser, name string) addedBy06 {
+func (a addedBy06) file(name string) string { return a.name + "-ships/" + name }
+
+func (a addedBy06) store(u ctlUser) {
 	t := u.c.t
 	t.Helper()
-	a := addedBy06{dir: t.TempDir(), prefix: name + "-fleet/ships/"}
-	u.c.do(os.WriteFile(filepath.Join(a.dir, "job.yaml"), []byte(strings.ReplaceAll(shipsJob, "NAME", name)), 0o600))
+	u.write(a.file("job.yaml"), strings.ReplaceAll(shipsJob, "NAME", a.name))
 	a.load(u, shipsOfOwners, shipsOfPilots)
 
-	a.table = a.readTable(u)
-	if len(a.table) != 3 {
-		t.Fatalf("the job has the table %q, want a header and two ships", a.table)
+	table := a.readTable(u)
+	if len(table) != 3 {
+		t.Fatalf("the job has the table %q, want a header and two ships", table)
 	}
-	return a
+	u.save(a.file("shown.json"), table)
 }
+
+// oldTable is what the version that loaded the job has shown.
+func (a addedBy06) oldTable(u ctlUser) [][]string { return saved[[][]string](u, a.file("shown.json")) }
 
 func (a addedBy06) load(u ctlUser, owners, pilots string) {
 	u.c.t.Helper()
-	u.c.do(os.WriteFile(filepath.Join(a.dir, "owners.csv"), []byte(owners), 0o600))
-	u.c.do(os.WriteFile(filepath.Join(a.dir, "pilots.csv"), []byte(pilots), 0o600))
-	u.run("load", filepath.Join(a.dir, "job.yaml"), "--keyring", filepath.Join(a.dir, "keyring"))
+	u.write(a.file("owners.csv"), owners)
+	u.write(a.file("pilots.csv"), pilots)
+	u.run("load", a.file("job.yaml"), "--keyring", a.file("keyring"))
 }
 
 func (a addedBy06) readTable(u ctlUser) [][]string {
 	u.c.t.Helper()
-	return u.csv("table", "--subject", a.prefix, "--ids", "--verdicts")
+	return u.csv("table", "--subject", a.name+"-fleet/ships/", "--ids", "--verdicts")
 }
 
 func (a addedBy06) mustHold(where string, u ctlUser) {
 	u.c.t.Helper()
-	if diff := cmp.Diff(a.table, a.readTable(u)); diff != "" {
+	if diff := cmp.Diff(a.oldTable(u), a.readTable(u)); diff != "" {
 		u.c.t.Errorf("%s, the table of ships (-old +current):\n%s", where, diff)
 	}
 }
@@ -70,10 +68,10 @@ func (a addedBy06) mustGoOn(where string, u ctlUser) {
 	a.load(u, shipsOfOwners+"3,Kittiwake,K-80\n", shipsOfPilots+"3,Old Bess,K-80\n")
 
 	table := a.readTable(u)
-	if len(table) != len(a.table)+1 {
-		t.Errorf("%s has the table %q after the next load, want one more row than %q", where, table, a.table)
+	if len(table) != len(a.oldTable(u))+1 {
+		t.Errorf("%s has the table %q after the next load, want one more row than %q", where, table, a.oldTable(u))
 	}
-	for _, old := range a.table {
+	for _, old := range a.oldTable(u) {
 		if !slices.ContainsFunc(table, func(row []string) bool { return row[0] == old[0] }) {
 			t.Errorf("%s has lost the key %s in the next load", where, old[0])
 		}

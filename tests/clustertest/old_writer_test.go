@@ -36,7 +36,7 @@ const (
 	betweenRounds = 500 * time.Millisecond
 )
 
-// oldWriter writes in rounds with the stemectl of a released version. All its questions are about
+// oldWriter writes in rounds with the stemectl of the previous version. All its questions are about
 // water levels: lakes have hundreds of claims, and ponds and wells have a few.
 type oldWriter struct {
 	c       *Cluster
@@ -58,9 +58,9 @@ type oldWriter struct {
 }
 
 // startOldWriter loads a cluster, and goes on writing until it is stopped.
-func startOldWriter(c *Cluster, release versions.Release) *oldWriter {
+func startOldWriter(c *Cluster) *oldWriter {
 	w := &oldWriter{
-		c: c, program: BinaryOf(c.t, release, "stemectl"), since: time.Now().Add(-24 * time.Hour).Unix(),
+		c: c, program: BinaryOf(c.t, versions.Previous, "stemectl"), since: time.Now().Add(-24 * time.Hour).Unix(),
 		mentions: map[string]map[string]bool{"overflowing": {}, "frozen": {}},
 	}
 	w.run("keys", "generate", w.key("ana"))
@@ -226,7 +226,7 @@ func (w *oldWriter) changeKeys() {
 	if len(w.keyChanges) == 0 {
 		forged = manyForged
 	}
-	changes := c.changeKeys(c.ctlOf(w.program, c.Nodes...), c.Client(), fmt.Sprint("yard-", len(w.keyChanges)), forged)
+	changes := changeKeys(c.user(w.program, c.Nodes...), c.Client(), fmt.Sprint("yard-", len(w.keyChanges)), forged)
 	w.keyChanges, w.claims = append(w.keyChanges, changes), append(w.claims, changes.claims...)
 }
 

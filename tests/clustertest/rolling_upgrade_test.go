@@ -15,6 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/node/floor"
 	"github.com/stemedb/stemedb/tests/testkit/suite"
@@ -45,7 +46,7 @@ func TestARollingUpgradeAndTheWayBack(t *testing.T) {
 	c.do(c.Cluster.Start())
 	c.WaitReady()
 	c.WaitNodeKeys()
-	w := startOldWriter(c, versions.Previous)
+	w := startOldWriter(c)
 	defer w.stop()
 	operator := func(want string, args ...string) {
 		t.Helper()
@@ -125,18 +126,9 @@ func TestARollingUpgradeOfAClusterAtTheFloor(t *testing.T) {
 	suite.System(t, suite.OldReleases)
 	t.Parallel()
 	const oldFormat = int(floor.Format)
-	var founder versions.Release
-	for _, release := range versions.Released {
-		if release.CommandFormat == oldFormat {
-			founder = release
-		}
-	}
-
-	c := New(t, Options{Settings: withKeys("format-raise-after", "0", "meter-enabled", "false", "admission-enabled", "false")})
+	c, _ := openRecording(t, versions.V06, stoppedCluster, "format-raise-after", "0")
 	first, current, previous := c.Nodes[0], c.Nodes[0].Binary, BinaryOf(t, versions.Previous, "stemedb")
-	c.startReleased(founder)
-	hashes := c.Write(0, 5)
-	c.KillAll()
+	var hashes []assertion.Hash
 	c.startWith(previous, c.Nodes...)
 	c.WaitReady()
 
@@ -148,7 +140,7 @@ func TestARollingUpgradeOfAClusterAtTheFloor(t *testing.T) {
 			_, err := act(c, n, "transfer", v1.ClusterChange{Node: n.Name})
 			return err == nil
 		})
-		hashes = append(hashes, c.Write(len(hashes), 5)...)
+		hashes = append(hashes, c.Write(100+len(hashes), 5)...)
 		c.WaitEqual()
 	}
 	for _, n := range c.Nodes {
@@ -167,32 +159,10 @@ func TestARollingUpgradeOfAClusterAtTheFloor(t *testing.T) {
 		c.MustHold(n, client.Consistency{}, hashes)
 	}
 
-	addWhat07Added(ctlUser{c, Binary(t, "stemectl"), first}, "raised")
+	u, added := c.user(Binary(t, "stemectl"), first), addedBy07{"raised"}
+	added.store(u)
+	added.mustHold("the raised cluster", u)
 	c.WaitEqual()
-}
-
-// Command format 6 changes how loads and key changes are written. A node of version 0.3 goes
-// straight to the current version, and the old stemectl goes on with both kinds of work.
-func TestLoadsAndKeyChangesGoOnAfterVersion03(t *testing.T) {
-	suite.System(t, suite.OldReleases)
-	t.Parallel()
-	c := New(t, Options{Nodes: 1, Settings: withKeys()})
-	n, current := c.Nodes[0], c.Nodes[0].Binary
-	n.Binary = BinaryOf(t, versions.V03, "stemedb")
-	c.do(c.Cluster.Start())
-	c.WaitReady()
-	c.WaitNodeKeys()
-	w := startOldWriter(c, versions.V03)
-	defer w.stop()
-	w.nextRound()
-	w.stop()
-
-	c.become(n, current)
-	w.round()
-	w.loadEdition(w.program)
-	w.loadEdition(Binary(t, "stemectl"))
-	w.changeKeys()
-	w.check("the upgrade")
 }
 
 // check holds the writer between two rounds, and compares every node with what the writer was

@@ -1,7 +1,6 @@
 package clustertest
 
 import (
-	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -37,34 +36,6 @@ func (c *Cluster) waitFormat(n *Node, current, possible int) v1.CommandFormat {
 		return got.Current == current && got.Possible == possible
 	})
 	return got
-}
-
-// Version 0.1 had neither erasures nor proofs of the history. Both cover what it wrote.
-func TestErasingWhatVersion01Wrote(t *testing.T) {
-	suite.System(t, suite.OldReleases)
-	t.Parallel()
-	v01 := BinaryOf(t, versions.V01, "stemedb")
-	c := New(t, Options{Nodes: 1})
-	n := c.Nodes[0]
-	current := n.Binary
-	n.Binary = v01
-	c.do(c.Cluster.Start())
-	c.WaitReady()
-	db, hashes := c.Client(), c.Write(0, 50)
-	erase := v1.EraseRequest{Hashes: hashes[:1], Reason: "ticket 1"}
-
-	c.become(n, current)
-	hashes = append(hashes, c.Write(50, 10)...)
-	saved := filepath.Join(c.Dir, "checkpoint.json")
-	c.verifyLog(n, 0, "includes", saved, "--full", "--claim", hashes[0].String())
-	_, err := db.Erase(t.Context(), erase)
-	c.do(err)
-	c.become(n, current)
-	c.MustHold(n, client.Consistency{}, hashes[1:])
-	if _, err := db.Get(t.Context(), hashes[0], client.Consistency{}); !errors.Is(err, client.Code(v1.CodeErased)) {
-		t.Errorf("the erased claim: %v", err)
-	}
-	c.verifyLog(n, 0, "logged erasures account for 1", saved, "--full")
 }
 
 func TestTheFormatIsRaisedAfterAStatedTime(t *testing.T) {

@@ -3,7 +3,7 @@
 // Each test runs in one of three targets. `make test-system` runs those that begin with System,
 // `make test-essential` those that begin with Essential, and `make test` all others:
 //
-//	func TestDataOfOlderReleases(t *testing.T) {
+//	func TestNodesOfTwoVersionsFoundACluster(t *testing.T) {
 //		suite.System(t, suite.OldReleases)
 //
 // Every run of CI includes the essential tests, which are the manual's examples, the checks against

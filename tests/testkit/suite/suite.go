@@ -10,8 +10,8 @@ import (
 type Reason string
 
 const (
-	// OldReleases is for tests that build released versions from the git history.
-	OldReleases Reason = "it builds released versions"
+	// OldReleases is for tests that build the previous release from the git history.
+	OldReleases Reason = "it builds the previous release"
 	// OtherPrograms is for tests that build or install something else, such as an S3 server, a proxy or an SDK.
 	OtherPrograms Reason = "it needs programs other than Go"
 	// LargeLibraries is for tests that import the types of Kubernetes or Grafana. They have packages of

@@ -1,6 +1,6 @@
 // Package versions lists the released versions of StemeDB, and builds their programs from the
-// checkout's history for tests and benchmarks. It is the only code that names their commits.
-// Its tests compare the list with the table of versions in docs/operate/upgrading.md.
+// checkout's history for tests and benchmarks. Those build only Previous, and open the recorded data of the others.
+// It is the only code that names their commits. Its tests compare the list with the table of versions in docs/operate/upgrading.md.
 package versions
 
 import (
@@ -45,8 +45,6 @@ var (
 	// Previous is the newest released version. Rolling upgrades and going back are supported
 	// between it and the current version.
 	Previous = V09
-	// Older lists the released versions before Previous, oldest first.
-	Older = Released[:len(Released)-1]
 )
 
 // Since reports whether r is the given release or a later one. Their formats cannot tell, because a release may add none.
