@@ -63,6 +63,7 @@ func TestRowsThatLookLikeTotalsOrNotesAreAskedAbout(t *testing.T) {
 		"a,1|b,2|c,3|d,6":              "",
 		"a,14|b,5|c,8|d,27|e,3":        "",
 		"#one,1|#two,2|#three,4":       "",
+		"a,1|**b**,2|c,4":              "",
 		"a,1|#1 Hits,2|b,4":            "",
 		"a,4|b,5||c,6":                 "",
 		"a,4|b,5|c,unsure":             "",

@@ -11,7 +11,7 @@ const maxTailRows = 20
 
 var (
 	totalsLabel = regexp.MustCompile(`(?i)^((grand |sub-? ?)?totals?|sum|summe|gesamt|insgesamt|average|mean|median)( ?\(.*\)|,? all\b.*)?[:*]?$`)
-	remarkMark  = regexp.MustCompile(`(?i)^(?:(#\s|//|[*†‡]+\s?|©|(?:sources?|notes?|quelle)\s*:)|(#)\D)`)
+	remarkMark  = regexp.MustCompile(`(?i)^(?:(#\s|//|©|(?:sources?|notes?|quelle)\s*:)|(#)\D|([*†‡]+\s?)[^*]*$)`)
 )
 
 // IsTotalsLabel reports whether a text is one of the usual names for a row that sums up the others.
@@ -23,7 +23,7 @@ func RemarkMark(text string) string {
 	if parts == nil {
 		return ""
 	}
-	return parts[1] + parts[2]
+	return parts[1] + parts[2] + parts[3]
 }
 
 // tail looks for data in the rows that Options.LastRow leaves out. A number that fitted the last file cuts
