@@ -137,6 +137,7 @@ func TestAMirrorFollowsErasuresAndRemovals(t *testing.T) {
 }
 
 func TestAClustersOwnExportUndoesNothing(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := Start(t, Options{Nodes: 1})
 	db, ctx := c.Client(), t.Context()
@@ -156,5 +157,21 @@ func TestAClustersOwnExportUndoesNothing(t *testing.T) {
 		if !strings.Contains(output, `"created": 0`) {
 			t.Error(output)
 		}
+	}
+
+	// The second export is ahead of the backup, so only what has changed since the restore is newer than it.
+	saved, _ := createBackup(c, filepath.Join(c.Dir, "backups"))
+	c.states("mill", "door", "oak")
+	c.stored(db.SetAlias(ctx, &assertion.Alias{Name: "windmill", Canonical: "mill"}))
+	ahead, _ := c.exportOverHTTP("")
+	c.KillAll()
+	c.wipe()
+	c.restored(saved)
+	c.stored(c.Client().DescribePredicate(ctx, &assertion.Predicate{Name: "wall", Values: assertion.ValuesOne}))
+
+	c.expect(c.Nodes[0], 0, `"outdated": 3`, "import", file, "-o", "json")
+	c.expect(c.Nodes[0], 0, `"outdated": 1`, "import", ahead, "-o", "json")
+	if _, text := c.exportOverHTTP(""); !strings.Contains(text, "windmill") || strings.Contains(text, `"many"`) {
+		t.Errorf("after a restore:\n%s", text)
 	}
 }

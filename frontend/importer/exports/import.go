@@ -38,6 +38,7 @@ type Cluster interface {
 	Restore(ctx context.Context, records [][]byte) (*v1.RestoreResponse, error)
 	ApproveClaim(ctx context.Context, claim assertion.Hash, reason string) (*v1.DecisionResponse, error)
 	RejectClaim(ctx context.Context, claim assertion.Hash, reason string) (*v1.DecisionResponse, error)
+	NodeKeys(ctx context.Context, want client.Consistency) (*v1.NodeKeysResponse, error)
 	Feed(ctx context.Context, after string, limit int, want client.Consistency) (*v1.FeedResponse, error)
 }
 

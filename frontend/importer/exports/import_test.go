@@ -35,8 +35,8 @@ type cluster struct {
 
 func newCluster() *cluster { return &cluster{seen: map[string]int{}, refuses: map[string]int{}} }
 
-func (c *cluster) Feed(context.Context, string, int, client.Consistency) (*v1.FeedResponse, error) {
-	return &v1.FeedResponse{ClusterID: "other"}, nil
+func (c *cluster) NodeKeys(context.Context, client.Consistency) (*v1.NodeKeysResponse, error) {
+	return &v1.NodeKeysResponse{ClusterID: "other"}, nil
 }
 
 func (c *cluster) request() error {

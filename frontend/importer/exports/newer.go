@@ -2,7 +2,9 @@ package exports
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 
 	"github.com/stemedb/stemedb/api/export"
@@ -66,11 +68,10 @@ func unsignedIn(e *v1.Event) assertion.Entry {
 	return nil
 }
 
-// changedSince returns the topics on which a cluster has newer records than its own export. It returns none for
-// the export of another cluster, whose log indexes mean nothing here.
-func changedSince(ctx context.Context, header export.Header, to Cluster) (map[topic]bool, error) {
-	changed := map[topic]bool{}
-	first, err := to.Feed(ctx, "0", 1, client.Consistency{})
+// changedSince returns the topics on which a cluster has newer records than its own export, or than that of a
+// cluster which it was restored from. It returns none for any other, whose log indexes mean nothing here.
+func changedSince(ctx context.Context, header export.Header, to Cluster) (changed map[topic]bool, _ error) {
+	now, err := to.NodeKeys(ctx, client.Consistency{})
 	if _, forbidden := asForbidden(err); forbidden { // a key that may not read may not replace these records either
 		return changed, nil
 	}
@@ -78,21 +79,45 @@ func changedSince(ctx context.Context, header export.Header, to Cluster) (map[to
 		return nil, fmt.Errorf("ask whether the export is the cluster's own: %w", err)
 	}
 
-	more := header.ClusterID != "" && first.ClusterID == header.ClusterID && first.Index > header.Index
-	for after := strconv.FormatUint(header.Index, 10); more; {
+	own := header.ClusterID != "" && header.ClusterID == now.ClusterID || slices.Contains(now.FormerClusterIDs, header.ClusterID)
+	if !own || now.Index <= header.Index {
+		return changed, nil
+	}
+
+	changed, err = topicsAfter(ctx, to, header.Index, header.Index)
+	if errors.Is(err, client.Code(v1.CodeHistoryMismatch)) { // the export is newer than the restored backup
+		changed, err = topicsAfter(ctx, to, 0, header.Index)
+	}
+	if _, forbidden := asForbidden(err); err != nil && !forbidden {
+		return nil, fmt.Errorf("read what has changed since the export: %w", err)
+	}
+	return changed, nil
+}
+
+// topicsAfter reads the feed from one log index on, and returns the topics of the events after another.
+func topicsAfter(ctx context.Context, to Cluster, from, index uint64) (map[topic]bool, error) {
+	topics := map[topic]bool{}
+	for after, more := strconv.FormatUint(from, 10), true; more; {
 		page, err := to.Feed(ctx, after, v1.MaxLimit, client.Consistency{})
 		if err != nil {
-			return nil, fmt.Errorf("read what has changed since the export: %w", err)
+			return nil, err
 		}
 
 		for i := range page.Events {
+			position, err := v1.ParsePosition(page.Events[i].Position)
+			if err != nil {
+				return nil, err
+			}
+			if position.Index <= index {
+				continue
+			}
 			for _, t := range topicsOf(unsignedIn(&page.Events[i])) {
-				changed[t] = true
+				topics[t] = true
 			}
 		}
 		after, more = page.Next, page.More
 	}
-	return changed, nil
+	return topics, nil
 }
 
 // keepsNewer reports whether an entry must not be sent because the cluster has a newer one, and then counts it.

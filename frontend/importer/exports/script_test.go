@@ -331,9 +331,13 @@ func (s *script) RejectClaim(_ context.Context, _ assertion.Hash, reason string)
 	return &v1.DecisionResponse{Status: answer.Status}, nil
 }
 
-// Feed is that of another cluster than the file's.
+// NodeKeys are those of another cluster than the file's.
+func (s *script) NodeKeys(context.Context, client.Consistency) (*v1.NodeKeysResponse, error) {
+	return &v1.NodeKeysResponse{ClusterID: "other"}, nil
+}
+
 func (s *script) Feed(context.Context, string, int, client.Consistency) (*v1.FeedResponse, error) {
-	return &v1.FeedResponse{ClusterID: "other"}, nil
+	return nil, errors.New("the feed of another cluster says nothing about the file")
 }
 
 func (s *script) SetAlias(_ context.Context, a *assertion.Alias) (*v1.AssertResponse, error) {

@@ -175,7 +175,7 @@ class Verifier {
     const { position } = line;
     const section = SECTIONS.indexOf(sectionOf(line));
     if (section < 0) throw new Error("unknown kind of record; a newer SDK may know it");
-    if (!/^\d{1,15}\.\d{1,5}$/.test(position)) throw new Error("the position is not of the form INDEX.OFFSET");
+    if (!/^\d{1,16}\.\d{1,5}$/.test(position)) throw new Error("the position is not of the form INDEX.OFFSET");
     const [index = 0, offset = 0] = position.split(".").map(Number);
     const previous = this.#previous;
     const order = section - previous.section || index - previous.index || offset - previous.offset;
