@@ -50,6 +50,9 @@ func kindsOf(release versions.Release, names ...string) (kinds []oldKind) {
 			}
 		}
 
+		if release == versions.V03 {
+			kinds = append(kinds, mixedColumn{name})
+		}
 		if release.Since(versions.V03) && name != inLog { // a second one would only repeat the conversation
 			kinds = append(kinds, oldTexts{name})
 		}

@@ -15,8 +15,8 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/versions"
 )
 
-// plainImport is a table that was imported with a file for its progress. It has a column of mixed types and
-// amounts, which versions have read differently.
+// plainImport is a table that was imported with a file for its progress. It has amounts, which
+// versions have spelled differently.
 type plainImport struct{ name string }
 
 func (p plainImport) run(u ctlUser, flags ...string) {
@@ -56,6 +56,33 @@ func (p plainImport) mustGoOn(where string, u ctlUser) {
 	p.run(u, "--resume", p.name+"-stalls.state")
 	p.run(u)
 	p.mustHold(where+" after the same import", u)
+}
+
+// mixedColumn is a column of numbers and words, all of which version 0.3 has stored as texts.
+type mixedColumn struct{ name string }
+
+func (m mixedColumn) store(u ctlUser) {
+	u.c.t.Helper()
+	file := m.name + "-berths.csv"
+	u.write(file, strings.ReplaceAll("boat,berth\nN-1,1\nN-2,2\nN-3,3\nN-4,outside\n", "N", m.name+"-boat"))
+	u.run("import", file, "--source", m.name+"-marina", "--class", "Regulatory", "--keyring", "keyring", "--timestamp", fmt.Sprint(oldTime),
+		"--subject-column", "boat", "--value-columns", "berth", "--object-type", "auto")
+}
+
+func (m mixedColumn) mustHold(where string, u ctlUser) {
+	u.c.t.Helper()
+	stored, err := u.client().Query(u.c.t.Context(), client.Query{Subject: m.name + "-boat-1", IncludeSuperseded: true})
+	u.c.do(err)
+	if len(stored.Assertions) != 1 || stored.Assertions[0].Object != assertion.Text("1") {
+		u.c.t.Errorf("%s has the claims %+v on the first boat, want the text 1", where, stored.Assertions)
+	}
+}
+
+// mustGoOn imports the same file, which stores nothing.
+func (m mixedColumn) mustGoOn(where string, u ctlUser) {
+	u.c.t.Helper()
+	m.store(u)
+	m.mustHold(where+" after the same import", u)
 }
 
 // addedBy03 is data of the kinds that came with version 0.3: two editions of a table, a job, a decision that was

@@ -73,6 +73,12 @@ func storeLargeQuestions(u ctlUser) {
 	for i := range lakeClaims {
 		claims = append(claims, signedBy(0, plainClaim("sluice", "gate", []string{"open", "shut", "ajar", "shut"}[i%4], 0, oldTime+uint64(60*i))))
 	}
+
+	for i, value := range []string{"open", "ajar"} { // its newest statement is a list
+		claim := plainClaim("sluice", "gate", value, 0, oldTime+uint64(60*lakeClaims+i))
+		u.c.do(claim.JoinList("both"))
+		claims = append(claims, signedBy(0, claim))
+	}
 	u.assert(claims...)
 }
 
@@ -94,6 +100,15 @@ func storeWhatFormatsDecide(u ctlUser) {
 			c.do(err)
 		}
 	}
+
+	// A revocation that changes the sums of a large question.
+	var sightings []*assertion.Assertion
+	for i := range lakeClaims {
+		sightings = append(sightings, signedBy(0, plainClaim("bay", "fish", "cod", i, oldTime)))
+	}
+	forged := signedBy(9, plainClaim("bay", "fish", "shark", lakeClaims, oldTime))
+	u.assert(append(sightings, forged)...)
+	u.run("signing-keys", "revoke", assertion.AgentOf(numberedKey(9)).String(), "--from", forged.ContentHash().String())
 
 	// A correction that goes back to a claim which is withdrawn.
 	first, second := signedBy(1, plainClaim("barrel", "cellar", "A", 1, oldTime)), signedBy(1, plainClaim("barrel", "cellar", "B", 1, oldTime))
@@ -145,11 +160,12 @@ func (d oldDecisions) mustHold(where string, u ctlUser) {
 	d.mustHaveVerdict(where, u, "-dam", v1.VerdictChallenged)
 }
 
-// mustGoOn lets a new source agree with the decision, and then another one disagree.
+// mustGoOn lets a new source agree with the decision, and the overruled one repeat itself. Then a new one disagrees.
 func (d oldDecisions) mustGoOn(where string, u ctlUser) {
 	u.c.t.Helper()
 	u.assert(signedBy(3, plainClaim(d.name+"-weir", "height", 2, 3, oldTime+1)))
-	d.mustHaveVerdict(where+" after a claim that agrees", u, "-weir", v1.VerdictSettled)
+	u.assert(signedBy(2, plainClaim(d.name+"-weir", "height", 3, 2, oldTime+1)))
+	d.mustHaveVerdict(where+" after claims that say nothing new", u, "-weir", v1.VerdictSettled)
 
 	u.assert(signedBy(4, plainClaim(d.name+"-weir", "height", 5, 4, oldTime+2)))
 	d.mustHaveVerdict(where+" after a claim that disagrees", u, "-weir", v1.VerdictChallenged)
