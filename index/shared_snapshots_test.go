@@ -2,6 +2,7 @@ package index
 
 import (
 	"errors"
+	"reflect"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -30,7 +31,7 @@ func TestViewsHaveTheHeadOfTheirSnapshot(t *testing.T) {
 		}
 		defer v.Close()
 		stored, err := db.readHead(v.snapshot)
-		if err != nil || *stored != *v.head {
+		if err != nil || !reflect.DeepEqual(stored, v.head) {
 			t.Errorf("the view says entry %d and %d claims, its snapshot %+v, %v", v.Applied().Index, v.Count(), stored, err)
 		}
 	}
