@@ -31,7 +31,7 @@ func assertRoute() route {
 		},
 		codes: slices.Concat(claimCodes(), signatureCodes(), bodyCodes(), writeCodes(),
 			[]string{v1.CodeNotOwner, v1.CodeParentNotFound, v1.CodeParentDiffers, v1.CodeSignatureV1Cosign, v1.CodeSignersFull, v1.CodeContentRefused,
-				assertion.CodeSupersessionInvalid, v1.CodeTargetNotFound, v1.CodeFormatTooLow, v1.CodeErased}),
+				assertion.CodeSupersessionInvalid, v1.CodeTargetNotFound, v1.CodeFormatTooLow, v1.CodeErased, v1.CodeOtherSigner}),
 	}
 }
 
@@ -61,7 +61,7 @@ func batchRoute() route {
 		answers: []answerDoc{{http.StatusOK, "What became of each line.", v1.MediaJSON, "BatchResponse"}},
 		codes: slices.Concat(batchCodes(), claimCodes(), signatureCodes(), // under a condition, the code of a line is that of the request
 			[]string{assertion.CodeHashInvalid, v1.CodeInvalidParameter, v1.CodeMissingParameter, v1.CodeTargetNotFound, v1.CodeFormatTooLow,
-				v1.CodeChangedSince, v1.CodeWouldNotCount, v1.CodeErased}),
+				v1.CodeChangedSince, v1.CodeWouldNotCount, v1.CodeOtherSigner, v1.CodeErased}),
 	}
 }
 

@@ -53,11 +53,25 @@ type Admission struct {
 	// DescribedBefore, unless it is 0, is the condition of a description that the node has made from stored ones. The log
 	// refuses it if one of its names was described at this log index or later.
 	DescribedBefore uint64
+	// First is set if the entry is a claim that is meant to replace a value, and its signer has none there yet.
+	First *FirstValue
+}
+
+// FirstValueFormat is the command format from which on an Admission may have a FirstValue.
+const FirstValueFormat uint16 = 11
+
+// FirstValue says that a claim must not be stored if another signer has just set a value for its source and question.
+type FirstValue struct {
+	// Checked is the log index up to which the proposing node has found no such value.
+	Checked uint64
+	// Scope is the prefix of the subjects whose aliases the author can see.
+	Scope string
 }
 
 // Plain reports whether the admission says nothing.
 func (a *Admission) Plain() bool {
-	return a.Authority == "" && len(a.Findings) == 0 && !a.Quarantine && a.Work == nil && a.Act == nil && a.Member == nil && a.DescribedBefore == 0
+	return a.Authority == "" && len(a.Findings) == 0 && !a.Quarantine && a.Work == nil && a.Act == nil && a.Member == nil && a.DescribedBefore == 0 &&
+		a.First == nil
 }
 
 // Admitted is an entry with its admission. One whose admission is plain goes to
@@ -74,22 +88,25 @@ func (*Admitted) Kind() Kind { return KindAdmitted }
 // [[code, rule], …], quarantine, work or null, tag], then the entry as
 // AppendEntry writes it. Work is [agent, nonce, timestamp]. An act is a sixth element. A
 // membership is a seventh, behind the act or null. DescribedBefore is an eighth, behind the membership or null.
+// A first value, [checked, scope], is a ninth, and the eighth may then be 0.
 func (a *Admitted) MarshalBinary() ([]byte, error) {
 	b := appendAdmission(beginRecord(256), &a.Admission)
 	return AppendEntry(b, a.Entry)
 }
 
 func appendAdmission(b []byte, a *Admission) []byte {
+	elements := 5
 	switch {
+	case a.First != nil:
+		elements = 9
 	case a.DescribedBefore > 0:
-		b = appendArray(b, 8)
+		elements = 8
 	case a.Member != nil:
-		b = appendArray(b, 7)
+		elements = 7
 	case a.Act != nil:
-		b = appendArray(b, 6)
-	default:
-		b = appendArray(b, 5)
+		elements = 6
 	}
+	b = appendArray(b, elements)
 	b = appendText(b, a.Authority)
 	b = AppendFindings(b, a.Findings)
 	b = appendBool(b, a.Quarantine)
@@ -104,16 +121,21 @@ func appendAdmission(b []byte, a *Admission) []byte {
 	b = appendUint(b, a.Tag)
 	if a.Act != nil {
 		b = appendAct(b, a.Act)
-	} else if a.Member != nil || a.DescribedBefore > 0 {
+	} else if elements > 6 {
 		b = append(b, cborNull)
 	}
 	if a.Member != nil {
 		b = appendMembership(b, a.Member)
-	} else if a.DescribedBefore > 0 {
+	} else if elements > 7 {
 		b = append(b, cborNull)
 	}
-	if a.DescribedBefore > 0 {
+	if elements > 7 {
 		b = appendUint(b, a.DescribedBefore)
+	}
+	if a.First != nil {
+		b = appendArray(b, 2)
+		b = appendUint(b, a.First.Checked)
+		b = appendText(b, a.First.Scope)
 	}
 	return b
 }
@@ -179,7 +201,7 @@ func DecodeAdmitted(b []byte) (a Admission, entry []byte, err error) {
 	if err != nil {
 		return a, nil, err
 	}
-	elements := r.array(5, 8)
+	elements := r.array(5, 9)
 	a.Authority = r.text()
 	if len(a.Authority) > MaxActor {
 		r.fail("an authority of %d bytes", len(a.Authority))
@@ -200,11 +222,17 @@ func DecodeAdmitted(b []byte) (a Admission, entry []byte, err error) {
 	if elements == 7 || elements > 7 && !r.null() {
 		a.Member = new(r.membership())
 	}
-	if elements == 8 {
+	if elements > 7 {
 		a.DescribedBefore = r.uint()
-		if a.DescribedBefore == 0 {
-			r.fail("a condition without a log index")
-		}
+	}
+	if elements == 8 && a.DescribedBefore == 0 {
+		r.fail("a condition without a log index")
+	}
+	if elements == 9 {
+		a.First = new(FirstValue)
+		r.array(2, 2)
+		a.First.Checked = r.uint()
+		a.First.Scope = r.text()
 	}
 	if r.err != nil {
 		return a, nil, r.err

@@ -28,6 +28,19 @@ const CompleteFormat uint16 = 8
 // Complete reports whether the claim is signed as complete. That means nothing on a denial.
 func (a *Assertion) Complete() bool { return string(a.mark(MetaComplete)) == "true" }
 
+// Unknown is the value by which a source says that it gives none.
+func Unknown() ObjectValue { return Reference("stemedb:unknown") }
+
+// SetsValue reports whether the claim is complete and gives a value, as those of a writer's set do.
+func (a *Assertion) SetsValue() bool {
+	return a.Complete() && a.Object != Unknown() && !a.Qualifiers().Denies
+}
+
+// Unsets reports whether the claim ends its signer's values, as that of a writer's unset does.
+func (a *Assertion) Unsets() bool {
+	return a.Object == Unknown() && a.Complete() && !a.Qualifiers().Denies
+}
+
 // Event returns the claim's event mark, or "" if it has none.
 func (a *Assertion) Event() string {
 	var id string

@@ -56,3 +56,16 @@ func TestMarkComplete(t *testing.T) {
 		t.Error("a list with two timestamps was marked")
 	}
 }
+
+func TestAFirstValueSurvivesTheLog(t *testing.T) {
+	sent := &assertion.Admitted{Entry: &assertion.Alias{Name: "a", Canonical: "b"}, Admission: assertion.Admission{First: &assertion.FirstValue{Checked: 7, Scope: "east/"}}}
+	record, err := sent.MarshalBinary()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	got, _, err := assertion.DecodeAdmitted(record)
+	if err != nil || got.First == nil || *got.First != *sent.Admission.First || assertion.FormatOf(sent) != assertion.FirstValueFormat {
+		t.Errorf("got %+v, %v", got, err)
+	}
+}

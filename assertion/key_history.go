@@ -186,6 +186,16 @@ func (h *KeyHistory) Line(key AgentID) []AgentID {
 	return h.lineFrom(h.Voice(key))
 }
 
+// Signed reports whether a key of the same line as the given one has signed a claim.
+func (h *KeyHistory) Signed(a *Assertion, key AgentID) bool {
+	return slices.ContainsFunc(a.Signatures, func(s Signature) bool { return h.Voice(s.AgentID) == h.Voice(key) })
+}
+
+// MayWrite reports whether the line of a key has one that is not revoked.
+func (h *KeyHistory) MayWrite(key AgentID) bool {
+	return slices.ContainsFunc(h.Line(key), func(each AgentID) bool { return !h.Revoked(each) })
+}
+
 // Alone reports whether a key is the only one of its line.
 func (h *KeyHistory) Alone(key AgentID) bool {
 	return h == nil || h.places[key] == successionRank{}

@@ -172,6 +172,11 @@ func FormatOf(e Entry) uint16 {
 	case *Publication:
 		return StageFormat
 	case *Transaction:
+		for i := range e.Admissions {
+			if e.Admissions[i].First != nil {
+				return FirstValueFormat
+			}
+		}
 		return transactionFormat
 	case *Expiry:
 		if e.Thinned != nil {
@@ -255,6 +260,9 @@ func FormatOf(e Entry) uint16 {
 	case *Admitted:
 		if e.Admission.DescribedBefore > 0 {
 			return max(SchemaChangeFormat, FormatOf(e.Entry))
+		}
+		if e.Admission.First != nil {
+			return max(FirstValueFormat, FormatOf(e.Entry))
 		}
 		if e.Admission.Member != nil {
 			return max(StageFormat, FormatOf(e.Entry))

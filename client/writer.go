@@ -76,7 +76,8 @@ func (w *Writer) Unset(ctx context.Context, subject, predicate string, options .
 // SetMany sets any number of rows in their order, and returns a result for each.
 //
 // If a row is invalid, nothing is sent, and the error wraps an *assertion.Error. If a row is refused or
-// quarantined, or a request fails, the error is a *WriteError. UnchangedSince makes the rows one transaction.
+// quarantined, or a request fails, the error is a *WriteError. So it is, with v1.CodeOtherSigner, if a row cannot replace
+// what another signing key says for the source. UnchangedSince makes the rows one transaction.
 func (w *Writer) SetMany(ctx context.Context, rows []Row) ([]Written, error) {
 	now := uint64(time.Now().Unix())
 	statements := make([]*statement, len(rows))
@@ -106,7 +107,7 @@ func (w *Writer) SetMany(ctx context.Context, rows []Row) ([]Written, error) {
 			return results, newWriteError(results, fmt.Errorf("row %d (%q, %q): %w", i, rows[i].Subject, rows[i].Predicate, results[i].Err))
 		}
 	}
-	return results, nil
+	return results, contradiction(statements, results)
 }
 
 // nextRequest returns the first statements that fit into one request, so that no list is split.
@@ -147,11 +148,16 @@ func (w *Writer) write(ctx context.Context, statements []*statement) ([]Written,
 	results := make([]Written, len(statements))
 	for i, s := range statements {
 		results[i] = s.outcome()
-		if results[i].Err == nil {
-			w.client.warnings.note(ctx, results[i].WhyNot, results[i].Warnings)
-		}
+		w.warn(ctx, &results[i])
 	}
 	return results, nil
+}
+
+// warn logs what is wrong with a row, unless the caller gets that as an error.
+func (w *Writer) warn(ctx context.Context, result *Written) {
+	if result.Err == nil && result.reason() != v1.ReasonOtherSigner {
+		w.client.warnings.note(ctx, result.WhyNot, result.Warnings)
+	}
 }
 
 // redateBlocked finds the undated statements that a faster clock is in the way of, and dates them so that

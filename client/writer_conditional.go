@@ -19,8 +19,7 @@ const (
 
 // UnchangedSince returns a Writer whose calls have a condition, and store all of their rows or none. The condition is
 // that nothing has changed what this signer says for this source on their questions since a log index. Take that from
-// a read or from a conditional write. With 0, the signer must have said nothing there. Other sources and other signers
-// never conflict.
+// a read or from a conditional write. With 0, the signer must have said nothing there. Other sources never conflict.
 //
 // If something has, the error wraps an *Error with the code v1.CodeChangedSince, whose Questions name it. A row that
 // would be refused or quarantined, or would not count, fails the call too. A call takes v1.MaxConditionalClaims values.
@@ -82,9 +81,9 @@ func (w *Writer) writeTogether(ctx context.Context, statements []*statement) ([]
 	for i, s := range statements {
 		s.hashes = s.hashes[:len(s.claims)] // a first try was not stored
 		results[i] = s.outcome()
-		w.client.warnings.note(ctx, results[i].WhyNot, results[i].Warnings)
+		w.warn(ctx, &results[i])
 	}
-	return results, nil
+	return results, contradiction(statements, results)
 }
 
 // uncountedLines returns the lines that would not count, if that is why a request with so many lines was refused.

@@ -28,13 +28,13 @@ type Written struct {
 	Err error
 }
 
-// WriteError says that a Writer could not store all rows.
+// WriteError says that a Writer could not store all rows, or that another signing key contradicts one that it has stored.
 type WriteError struct {
 	// Stored are the numbers of the rows that were stored, from 0.
 	Stored []int
 	// Results has a result for each row, up to a request that failed.
 	Results []Written
-	// Err is the error of that request, or else of the first row that was refused or quarantined.
+	// Err is the error of that request, or else of the first row that was refused, quarantined or contradicted.
 	Err error
 }
 
@@ -51,6 +51,20 @@ func newWriteError(results []Written, cause error) *WriteError {
 		}
 	}
 	return e
+}
+
+// contradiction returns the error for the first stored row beside which another signer says something else, or nil.
+func contradiction(statements []*statement, results []Written) error {
+	for i := range results {
+		if results[i].reason() != v1.ReasonOtherSigner {
+			continue
+		}
+
+		claim, why := statements[i].template, results[i].WhyNot
+		cause := &Error{Problem: v1.Problem{Code: v1.CodeOtherSigner, Detail: "the row is stored, but " + why.Detail, Fix: why.Fix}}
+		return newWriteError(results, fmt.Errorf("row %d (%q, %q): %w", i, claim.Subject, claim.Predicate, cause))
+	}
+	return nil
 }
 
 // writtenOf joins the results of the claims of one row.

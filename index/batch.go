@@ -43,6 +43,8 @@ type Batch struct {
 	copiesUpdated int
 	// run is that of the last record that came for an import (stage.go).
 	run *importRun
+	// recentSets is nil until a first value needs it (first_values.go).
+	recentSets *recentSets
 }
 
 // writerState is the state of the index's only writer. It lasts from one batch to the next.

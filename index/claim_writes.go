@@ -34,6 +34,10 @@ func (b *Batch) AssertRecord(record []byte, c assertion.Commit, admission assert
 }
 
 func (b *Batch) assert(a *assertion.Assertion, h assertion.Hash, record []byte, c assertion.Commit, admission assertion.Admission) (cluster.Outcome, error) {
+	if forestalled, err := b.isForestalled(a, admission.First, c); err != nil || forestalled {
+		return cluster.OtherSigner, err
+	}
+
 	raw, err := b.seek(hashKey(h))
 	if err == nil {
 		at, err := b.db.decodeSeq(h, raw)
@@ -221,6 +225,9 @@ func (b *Batch) create(s *storedClaim) error {
 	}
 	if err := b.readable.Set(hashKey(c.Hash), s.seq[:], nil); err != nil {
 		return err
+	}
+	if b.recentSets != nil {
+		b.recentSets.note(c)
 	}
 	b.sources[c.SourceHash] = struct{}{}
 	b.head.count++

@@ -100,8 +100,8 @@ func (v *View) listOf(s seq) (*stepList, error) {
 	return list, nil
 }
 
-// isImported reports whether an import has brought a claim in or repeats it, as was known.
-func (v *View) isImported(c *assertion.Claim) (imported bool, _ error) {
+// IsImported reports whether an import has brought a claim in or repeats it, as was known.
+func (v *View) IsImported(c *assertion.Claim) (imported bool, _ error) {
 	if v.db.used.lacks(aboutImportsOf) {
 		return false, nil
 	}

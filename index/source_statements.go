@@ -55,6 +55,70 @@ func (v *View) SourceOutline(q assertion.Question, source assertion.Hash, repeti
 	return statements + int(max(record.kept, 1)), mayBeComplete, nil
 }
 
+// GivesValue reports whether a key, or another of its line, has a visible claim for a source on a question, and has not
+// unset it since. It reads no claim, and says false where it would have to. Like SourceOutline, it may tell of a newer state.
+func (v *View) GivesValue(q assertion.Question, source assertion.Hash, key assertion.AgentID) (bool, error) {
+	if v.known != nil || v.recounting() {
+		return false, nil
+	}
+	state, err := v.recentState(question(q.Subject, q.Predicate))
+	if err != nil {
+		return false, err
+	}
+
+	who := agentOnSource{state.id, source, v.Keys().Voice(key)}
+	if state.inline || state.id == (seq{}) {
+		return state.inlineList.givesOnlyValues(who), nil
+	}
+
+	current, err := v.recentStatement(&who)
+	if errors.Is(err, pebble.ErrNotFound) {
+		return false, nil
+	}
+	return err == nil && current.value != unknownID, err
+}
+
+// unknownID and unknownTag stand for the value that unsets.
+var unknownID, unknownTag = idOf(assertion.Unknown()), tagOf(assertion.Unknown())
+
+// givesOnlyValues reports whether an agent has claims for a source, and none of them may unset the others.
+func (r inlineList) givesOnlyValues(who agentOnSource) (found bool) {
+	for e := range r.entries {
+		if e.source() != nameTag(who.source[:]) || e.agent() != nameTag(who.agent[:]) {
+			continue
+		}
+		if e.value() == unknownTag {
+			return false
+		}
+		found = true
+	}
+	return found
+}
+
+// recentStatement returns an agent's current statement on a question with sums, or pebble.ErrNotFound.
+func (v *View) recentStatement(who *agentOnSource) (statement, error) {
+	raw, err := v.cachedSupport(who.sourceKey())
+	if err != nil {
+		return statement{}, err
+	}
+	record, err := decodeSource(raw)
+	switch {
+	case err != nil:
+		return statement{}, v.db.checkCorruption(err)
+	case record.kept == 0 && record.agent == who.agent:
+		return record.only, nil
+	case record.kept == 0:
+		return statement{}, pebble.ErrNotFound
+	}
+
+	raw, err = v.cachedSupport(who.key(supportCurrent))
+	if err != nil {
+		return statement{}, err
+	}
+	current, err := decodeStatement(raw)
+	return current, v.db.checkCorruption(err)
+}
+
 // SourceRetracted reports whether the source of a claim is retracted. The claim need not be stored.
 func (v *View) SourceRetracted(a *assertion.Assertion) (bool, error) {
 	if v.db.used.lacks(aboutStatus) {

@@ -36,7 +36,9 @@ func (b *Batch) Transact(t *assertion.Transaction, c assertion.Commit) (cluster.
 	for i, claim := range t.Claims {
 		at := c
 		at.Offset += uint16(i)
-		if _, err := b.Assert(claim, hashes[i], at, t.Admissions[i]); err != nil {
+		admission := t.Admissions[i]
+		admission.First = nil // that is judged for all claims together
+		if _, err := b.Assert(claim, hashes[i], at, admission); err != nil {
 			return 0, hashes[0], err
 		}
 	}
@@ -80,6 +82,12 @@ func (b *Batch) judgeTransaction(t *assertion.Transaction, hashes []assertion.Ha
 	}
 	if slices.ContainsFunc(cells, func(c *signerCell) bool { return c.doubted }) {
 		return cluster.Outdated, nil
+	}
+
+	for i, claim := range t.Claims {
+		if forestalled, err := b.isForestalled(claim, t.Admissions[i].First, c); err != nil || forestalled {
+			return cluster.Outdated, err
+		}
 	}
 
 	// The claims of a request share one proof of work.

@@ -209,7 +209,7 @@ func (v *View) asKnown(stored *storedClaim) (_ *assertion.Claim, err error) {
 	c.JudgeBy(v.Keys())
 	c.DropVoidSignatures()
 	if c.SourceRetracted, err = v.sourceRetracted(c); err == nil && c.SourceClass.Hearsay() {
-		c.Imported, err = v.isImported(c)
+		c.Imported, err = v.IsImported(c)
 	}
 	return c, err
 }

@@ -38,14 +38,7 @@ func (w *write) assert(body []byte) (*v1.AssertResponse, error) {
 		return nil, err
 	}
 	if len(supersessions) == 0 {
-		misfits, err := w.findMisfits(claim)
-		if err != nil {
-			return nil, err
-		}
-		if misfits[claim] != nil {
-			return nil, misfits[claim]
-		}
-		return w.put(claim)
+		return w.putClaim(claim)
 	}
 	w.corrected = &assertion.Correction{Claim: claim, Supersessions: supersessions}
 	if err := w.corrected.Validate(); err != nil {
@@ -61,6 +54,25 @@ func (w *write) assert(body []byte) (*v1.AssertResponse, error) {
 		}
 	}
 	return w.correct()
+}
+
+// putClaim stores a verified claim that corrects no other.
+func (w *write) putClaim(claim *assertion.Assertion) (*v1.AssertResponse, error) {
+	misfits, err := w.findMisfits(claim)
+	if err != nil {
+		return nil, err
+	}
+	if misfits[claim] != nil {
+		return nil, misfits[claim]
+	}
+
+	if err := w.checkSigners(claim); err != nil {
+		return nil, err
+	}
+	if why := w.signers.refusals[claim]; why != nil {
+		return nil, otherSigner(why)
+	}
+	return w.put(claim)
 }
 
 // verifySingle verifies the signatures of a claim that came by itself, with its group if the gate holds it back.

@@ -65,6 +65,10 @@ func (w *write) assertBatch(lines []Line) (*v1.BatchResponse, error) {
 	if err != nil {
 		return nil, err
 	}
+	claims, indexes, err = w.refuseOtherSigners(claims, indexes, results)
+	if err != nil {
+		return nil, err
+	}
 	var index uint64
 	if len(claims) > 0 {
 		entries := make([]assertion.Entry, len(claims))

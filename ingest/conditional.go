@@ -169,6 +169,9 @@ func (w *write) checkConditional(c *conditionalWrite) error {
 	if err != nil {
 		return err
 	}
+	if err := w.refuseForOtherSigner(c); err != nil {
+		return err
+	}
 	return c.refuseUncounted()
 }
 
@@ -177,7 +180,31 @@ func lostIndex(field string, cause error) error {
 	return &fault.Error{Code: v1.CodeHistoryMismatch, Field: field, Detail: cause.Error(), Fix: "read the questions again, and give the index of that answer"}
 }
 
-// foresee notes in the results whether each claim would count if it were committed next.
+// refuseForOtherSigner refuses the write if another signer keeps one of its values, or has given one up since the
+// condition's index. Nothing stops a retry.
+func (w *write) refuseForOtherSigner(c *conditionalWrite) error {
+	if c.storedAt != 0 {
+		return nil
+	}
+
+	for i, claim := range c.claims {
+		if why := w.signers.refusals[claim]; why != nil {
+			f := otherSigner(why)
+			f.Lines = []v1.UncountedLine{{Line: c.results[i].Line, WhyNot: *why}}
+			return inLine(c.results[i].Line, f)
+		}
+	}
+
+	if questions := w.signers.handedOver; len(questions) > 0 {
+		return &fault.Error{Code: v1.CodeChangedSince, Field: "unchanged_since", Questions: questions, Fix: fixOfConflict,
+			Detail: fmt.Sprintf("another signing key has unset %s since the log index %d, so nothing was stored", nameQuestions(questions), *w.UnchangedSince)}
+	}
+	return nil
+}
+
+const fixOfConflict = "read again, and repeat the write with the index of that answer"
+
+// foresee notes in the results whether each claim would count if it were committed next, and fills in w.signers.
 func (w *write) foresee(c *conditionalWrite) error {
 	return w.config.Engine.With(w.waitContext(), query.Options{At: w.config.Now(), Scope: w.scope()}, func(r query.Reader) error {
 		if *w.UnchangedSince > r.Index() {
@@ -185,6 +212,10 @@ func (w *write) foresee(c *conditionalWrite) error {
 		}
 		if err := r.View.Gaps().Check(*w.UnchangedSince); err != nil {
 			return lostIndex("unchanged_since", err)
+		}
+
+		if err := w.findSigners(r, c.claims); err != nil {
+			return err
 		}
 
 		next := counts.Write{Index: r.Index() + 1, Standing: w.Standing}
@@ -260,8 +291,7 @@ func (c *conditionalWrite) findEarlierTry(v View) (index uint64, _ error) {
 // conflict is the refusal for a condition that does not hold. After an erasure it lists every question of the write,
 // because any of them may have lost a claim.
 func (c *conditionalWrite) conflict(index uint64, changed []assertion.Question, erased bool) error {
-	f := &fault.Error{Code: v1.CodeChangedSince, Field: "unchanged_since", Questions: changed,
-		Fix: "read again, and repeat the write with the index of that answer"}
+	f := &fault.Error{Code: v1.CodeChangedSince, Field: "unchanged_since", Questions: changed, Fix: fixOfConflict}
 	if erased {
 		f.Questions = c.questions()
 	}
@@ -298,8 +328,8 @@ func nameQuestions(questions []assertion.Question) string {
 	return names
 }
 
-// refuseUncounted refuses the write if one of its claims would not count. Other signers never stop it, and nothing
-// stops a retry.
+// refuseUncounted refuses the write if one of its claims would not count. What other signers say beside it does not
+// stop it, and nothing stops a retry.
 func (c *conditionalWrite) refuseUncounted() error {
 	if c.storedAt != 0 {
 		return nil
@@ -367,7 +397,11 @@ func (w *write) commitConditional(t assertion.Transaction) (index uint64, _ erro
 	c := w.conditional
 	for c.storedAt == 0 {
 		try := t
-		try.Checked = c.checked
+		try.Checked, try.Admissions = c.checked, slices.Clone(t.Admissions)
+		for i, claim := range c.claims {
+			try.Admissions[i].First = w.signers.firsts[claim]
+		}
+
 		written, err := w.send(&try)
 		if err != nil {
 			return 0, err

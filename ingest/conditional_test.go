@@ -98,8 +98,8 @@ func TestARetrySucceedsAfterLaterWritesWithItsFirstIndex(t *testing.T) {
 	}
 }
 
-func TestAnotherSignerOfTheSourceStopsNoConditionalWrite(t *testing.T) {
-	bobs := sets("bob", "sky", "grey", func(a *assertion.Assertion) { a.SourceHash = assertion.Hash(claimtest.Agent("ann")) })
+func TestAPlainClaimOfAnotherSignerStopsNoConditionalWrite(t *testing.T) {
+	bobs := says("bob", "sky", "grey", func(a *assertion.Assertion) { a.SourceHash = assertion.Hash(claimtest.Agent("ann")) })
 	f, blue := newFixture(t).holds(bobs), sets("ann", "sky", "blue")
 	answer, err := f.setIf(0, blue)
 	f.must(err)
@@ -264,7 +264,7 @@ func TestNoNumberOfOtherSignersDecidesAConditionalWrite(t *testing.T) {
 		"more keys than are read":   {105, 1, "blue"},
 		"more claims than are read": {20, 200, "grey"},
 	} {
-		f := newFixture(t)
+		f := newFixture(t).holds(sets("ann", "sky", "white"))
 		for _, signer := range readBefore("ann", c.signers) {
 			var list []*assertion.Assertion
 			for value := range c.values {
@@ -281,7 +281,7 @@ func TestNoNumberOfOtherSignersDecidesAConditionalWrite(t *testing.T) {
 			f.holds(entries...)
 		}
 
-		if _, err := f.setIf(0, sets("ann", "sky", "blue", ahead)); err != nil {
+		if _, err := f.setIf(f.Entries, sets("ann", "sky", "blue", ahead)); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
 

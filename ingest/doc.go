@@ -8,7 +8,8 @@
 //  2. Charge it to a quota, or check its proof of work.
 //  3. Inspect a claim with the content defence.
 //  4. Propose it to the cluster, and report the outcome, and whether the write counts (counts.go).
-//     A claim that would bring back a retracted value from an expired past is not proposed (expired.go).
+//     A claim that would bring back a retracted value from an expired past is not proposed (expired.go),
+//     and neither is one that cannot replace another signer's value (signers.go).
 //
 // A schema is refused if it would change a stored amount (describe.go), and a writer's set if it does not fit its
 // schema (misfits.go).

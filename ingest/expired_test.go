@@ -116,7 +116,7 @@ func TestWhichLateClaimsAreLeftOut(t *testing.T) {
 
 		body, err := json.Marshal(c.claim)
 		f.must(err)
-		r, err := f.Assert(t.Context(), ingest.Request{}, body)
+		r, err := f.Assert(t.Context(), ingest.Request{NoHints: true}, body) // as from an export, which may have any signer
 		f.must(err)
 		if isExpired(r.Status, r.Counts, r.WhyNot) != c.leftOut || f.hasClaim(c.claim) == c.leftOut || r.Index != f.Entries || r.Hash != c.claim.ContentHash() {
 			t.Errorf("%s: %+v, %+v", name, r, r.WhyNot)

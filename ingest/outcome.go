@@ -57,6 +57,9 @@ func refusal(o cluster.Outcome) *fault.Error {
 			Detail: "an administrator has erased this, or the claim that it is about", Fix: "do not send it again, and remove your own copies of it"}
 	case cluster.StageClosed:
 		return &fault.Error{Code: v1.CodeStageClosed, Detail: "the stage was published or discarded, as by an erasure, or belongs to another API key", Fix: "begin again with a new stage"}
+	case cluster.OtherSigner:
+		return otherSigner(&v1.WhyNot{Detail: "another signing key has just set a value for this source, which this key cannot replace",
+			Fix: "write to a source of your own; to have that key's claims named, send the write again"})
 	case cluster.V1Cosign:
 		return &fault.Error{Code: v1.CodeSignatureV1Cosign, Field: "signatures",
 			Detail: "the claim is there with signatures of version 2, which one of version 1 cannot join", Fix: "sign with version 2"}

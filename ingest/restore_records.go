@@ -20,6 +20,7 @@ func decodeRecord(record []byte) (e assertion.Entry, admission assertion.Admissi
 	admission.Work = nil // a restored entry needs no proof of work
 	admission.Act = nil  // the node records who restores
 	admission.Member = nil
+	admission.First = nil // what was stored once is not refused for its signer
 	switch kind {
 	case assertion.KindAssertion:
 		a, _, err := assertion.DecodeRecord(record)

@@ -77,6 +77,9 @@ func (w *write) propose(entries []assertion.Entry, results []limits.EntryResult)
 			results[i].Result, results[i].Admission.Findings = cluster.Result{Outcome: cluster.Exists, Hash: claim.ContentHash()}, nil
 			continue
 		}
+		if claim, ok := e.(*assertion.Assertion); ok {
+			results[i].Admission.First = w.signers.firsts[claim]
+		}
 		if w.corrected != nil { // let in as its claim is
 			e = w.corrected
 		}

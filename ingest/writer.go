@@ -179,6 +179,8 @@ type write struct {
 	conditional *conditionalWrite
 	// describedBefore is the condition of a schema, as in assertion.Admission.
 	describedBefore uint64
+	// signers has the first values among the claims, and those that another signer is in the way of (signers.go).
+	signers signerFindings
 	// expired has the claims that are kept out of the log (expired.go).
 	expired map[*assertion.Assertion]bool
 	// gathering is zero unless the gate has put the claim into a group.

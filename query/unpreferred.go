@@ -69,6 +69,17 @@ func (r Reader) whyUnpreferred(a *assertion.Assertion, d *assertion.Predicate) (
 	return "another key signs that source's editions; give such writes a source of their own, and list both in prefer", nil
 }
 
+// RuleIgnoresSigner reports whether the predicate of a claim prefers its source, but another key signs that source's editions.
+func (r Reader) RuleIgnoresSigner(a *assertion.Assertion) (bool, error) {
+	described, err := r.View.Predicate(a.Predicate)
+	if err != nil || described == nil || !slices.Contains(described.Entry.Preferred(), a.NamedSource()) {
+		return false, err
+	}
+
+	speaks, err := r.speaksForSource(a)
+	return !speaks, err
+}
+
 // speaksForSource reports whether a rule that prefers the source of a claim counts that claim.
 func (r Reader) speaksForSource(a *assertion.Assertion) (bool, error) {
 	editions, err := r.View.Speakers(a.NamedSource(), Forever)
@@ -76,7 +87,7 @@ func (r Reader) speaksForSource(a *assertion.Assertion) (bool, error) {
 		return false, err
 	}
 	edition := speakingFor(editions, []*assertion.Claim{{Assertion: *a}})
-	if edition == nil || r.hasVoice(a, edition.Entry.AgentID) {
+	if edition == nil || r.View.Keys().Signed(a, edition.Entry.AgentID) {
 		return true, nil
 	}
 
@@ -87,11 +98,5 @@ func (r Reader) speaksForSource(a *assertion.Assertion) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	return r.hasVoice(&stored.Assertion, edition.Entry.AgentID), nil
-}
-
-// hasVoice reports whether a key has signed a claim, or one of its predecessors or successors has.
-func (r Reader) hasVoice(a *assertion.Assertion, key assertion.AgentID) bool {
-	keys := r.View.Keys()
-	return slices.ContainsFunc(a.Signatures, func(s assertion.Signature) bool { return keys.Voice(s.AgentID) == keys.Voice(key) })
+	return r.View.Keys().Signed(&stored.Assertion, edition.Entry.AgentID), nil
 }

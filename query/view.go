@@ -169,6 +169,10 @@ type SourceView interface {
 	SourceOutline(q assertion.Question, source assertion.Hash, repetitions bool) (statements int, mayBeComplete bool, err error)
 	// SourceRetracted reports whether the source of a claim is retracted. The claim need not be stored.
 	SourceRetracted(a *assertion.Assertion) (bool, error)
+	// GivesValue reports whether a signer has a value for a source on a question. It says false if it would have to read a claim.
+	GivesValue(q assertion.Question, source assertion.Hash, key assertion.AgentID) (bool, error)
+	// IsImported reports whether an import has brought a claim in or repeats it.
+	IsImported(c *assertion.Claim) (bool, error)
 	// WalkQualified visits the visible claims of all sources that have a period or a denial, newest first, until
 	// visit returns false. If it reports false, neither it nor WalkStatements works in this view.
 	WalkQualified(q assertion.Question, visit func(*assertion.Claim) bool) (ok bool, err error)

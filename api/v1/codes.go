@@ -25,6 +25,8 @@ const (
 	CodeChangedSince = "changed_since"
 	// CodeWouldNotCount: a claim of a conditional write would be quarantined, or would not count. Problem.Lines says why.
 	CodeWouldNotCount = "would_not_count"
+	// CodeOtherSigner: a write is meant to replace a value, but another signing key keeps the values of its source there.
+	CodeOtherSigner = "other_signer"
 
 	CodeLaterEdition      = "later_edition"
 	CodeStageClosed       = "stage_closed"

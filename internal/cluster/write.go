@@ -79,6 +79,7 @@ const (
 	Succeeded                         // a succession of a key that has a successor, or by one that is part of another
 	KeyHistoryFull                    // the cluster takes no more successions and revocations from keys
 	StageClosed                       // the stage takes no more records, or none from this caller
+	OtherSigner                       // a signer's first value for a source and question, where another signer has just set one
 )
 
 var outcomes = [...]string{
@@ -86,6 +87,7 @@ var outcomes = [...]string{
 	V1Cosign: "v1_cosign", TooManySigners: "too_many_signers", TargetNotFound: "target_not_found", ParentDiffers: "parent_differs",
 	Outdated: "outdated", Quarantined: "quarantined", Held: "held", Unreviewable: "unreviewable", WorkReused: "work_reused", WorkStale: "work_stale",
 	Erased: "erased", Revoked: "revoked", Succeeded: "succeeded", KeyHistoryFull: "key_history_full", StageClosed: "stage_closed",
+	OtherSigner: "other_signer",
 }
 
 // Known reports whether this version knows the outcome. A newer leader may answer

@@ -14,6 +14,8 @@
 // For example, a signer writes open, closed and open in one second. The third claim is the first again, so
 // the lens finds that the source says closed. The reason is newer_statement, with closed in the way.
 //
+// Before a write, SignerCheck finds out whether another signer keeps the values that it is meant to replace (signers.go).
+//
 // # Invariants
 //
 //   - Which claim replaces which is decided by package lens alone.

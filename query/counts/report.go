@@ -62,12 +62,7 @@ func report(reason v1.WhyNotReason, inTheWay []voice) *v1.WhyNot {
 		why.Fix = "retract what no longer holds, or state all values with a writer's set"
 	case v1.ReasonOtherSigner:
 		why.Detail = "another signing key says " + values + " for the same source"
-		why.Fix = "if two agents disagree, have one correct its value, or settle the question; if both keys are yours, use only one: " +
-			"if neither has been rotated yet, make yours the other's successor with stemectl keys signing-keys rotate, " +
-			"or else retract only the other's claim, by its hash"
-		if len(why.Claims) > 0 {
-			why.Fix += ": stemectl retract " + why.Claims[0].Hash.Short()
-		}
+		why.Fix = adviceOnOtherSigner(why.Claims)
 	case v1.ReasonStillStated:
 		why.Detail = "the source still says " + values + " in another claim"
 		why.Fix = "retract that claim too, or have its signer end the value with a writer's set or unset"

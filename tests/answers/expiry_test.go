@@ -106,7 +106,7 @@ func (h *history) checkPresent() *v1.Answer {
 }
 
 // checkCreation lets a new signer write twice on the condition that it has said nothing. Whatever has happened to the
-// question and the source, only the second write conflicts.
+// question and the source, only the second write conflicts, unless another signer keeps the value.
 func (h *history) checkCreation() {
 	source := pick(h, h.told.Profile.Sources...)
 	writer, err := h.api.Writer(source, assertion.Expert, claimtest.Key("newcomer to "+source))
@@ -116,6 +116,9 @@ func (h *history) checkCreation() {
 	create := func() (code string) {
 		q := h.question()
 		_, err := writer.UnchangedSince(0).Set(h.Context(), q.Subject, q.Predicate, "10 mg")
+		if failed, ok := errors.AsType[*client.WriteError](err); ok && len(failed.Stored) > 0 { // beside a plain claim of another signer
+			return ""
+		}
 		if refusal, ok := errors.AsType[*client.Error](err); ok {
 			return refusal.Code
 		}
@@ -124,8 +127,8 @@ func (h *history) checkCreation() {
 	}
 
 	first, second := create(), create()
-	sourceRetracted := first == v1.CodeWouldNotCount && second == first
-	if !sourceRetracted && (first != "" || second != v1.CodeChangedSince) {
+	bothRefused := (first == v1.CodeWouldNotCount || first == v1.CodeOtherSigner) && second == first
+	if !bothRefused && (first != "" || second != v1.CodeChangedSince) {
 		h.Errorf("the two writes got the codes %q and %q", first, second)
 	}
 }

@@ -1,6 +1,7 @@
 package writers
 
 import (
+	"errors"
 	"log/slog"
 	"strings"
 	"testing"
@@ -29,12 +30,15 @@ func TestTheClientLogsLostAliasesAndUnpreferredWrites(t *testing.T) {
 
 	form, err := db.Writer("staff", assertion.Observational, claimtest.Key("form"))
 	must(t, err)
+	if _, err := form.Set(t.Context(), "kettle", "weight", 2); !errors.Is(err, client.Code(v1.CodeOtherSigner)) {
+		t.Errorf("a set that the rule would ignore: %v", err)
+	}
+
 	for _, subject := range []string{"kettle", "mixer"} {
-		written, err := form.Set(t.Context(), subject, "weight", 2)
+		claim, err := client.NewClaim(subject, "weight", assertion.Number(2)).Source("staff", assertion.Observational).Sign(claimtest.Key("form"))
 		must(t, err)
-		if len(written.Warnings) != 1 || written.Warnings[0].Field != v1.WarningSource || !written.Counts {
-			t.Errorf("got %+v", written)
-		}
+		_, err = db.Assert(t.Context(), claim)
+		must(t, err)
 	}
 
 	for _, text := range []string{"no longer read together", "another key signs"} {

@@ -88,14 +88,17 @@ def test_a_conflict_names_its_questions_and_stores_nothing(db: Client, key: Key,
     assert list(db.claims(name, "stock")) == []
 
 
-def test_other_sources_and_signers_never_conflict(db: Client, key: Key, name: str) -> None:
+def test_other_sources_never_conflict_and_other_signers_fail(
+    db: Client, key: Key, name: str
+) -> None:
     shop = db.writer("shop", key=key)
     index = shop.set(name, "price", 20)["index"]
     db.writer("market", key=key).set(name, "price", 21)
-    db.writer("shop", key=Key.generate()).set(name, "price", 22)
+    with pytest.raises(WriteError, match=r"row 0 .*a source of your own") as raised:
+        db.writer("shop", key=Key.generate()).set(name, "price", 22, unchanged_since=index)
+    assert (raised.value.code, raised.value.stored) == ("other_signer", [])
 
-    written = shop.set(name, "price", 23, unchanged_since=index)
-    assert (written["status"], written["why_not"]["reason"]) == ("created", "other_signer")
+    assert shop.set(name, "price", 23, unchanged_since=index)["counts"]
 
 
 def test_a_dated_row_is_a_new_event(db: Client, key: Key, name: str) -> None:

@@ -167,7 +167,9 @@ def test_the_spelling_in_use_is_written_and_read(url: str, name: str) -> None:
     ada.remember("North Pier", "max_depth", 7, f"Chart {name}")
     notes = bob.remember("north-pier", "Max Depth", 9, f"chart {name}")["notes"]
     assert len(notes) == 4
-    assert "another signing key says 7 for the same source; if two agents disagree" in notes[3]
+    assert (
+        "another signing key says 7 for the same source; write to a source of your own" in notes[3]
+    )
     assert notes[0] == 'using the subject "North Pier", which is another spelling of "north-pier"'
     fact = ada.explain("NORTH PIER", "max-depth")
     assert (fact.subject, len(fact.notes)) == ("North Pier", 2)

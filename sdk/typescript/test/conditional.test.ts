@@ -68,13 +68,16 @@ test("a conflict names its questions, and stores nothing", async () => {
   assert.equal(await text("kettle", "stock"), "");
 });
 
-test("other sources and other signers never conflict", async () => {
+test("other sources never conflict, and other signers fail", async () => {
   const { index } = await shop.set("pan", "price", 20);
   await db.writer("market", { key }).set("pan", "price", 21);
-  await db.writer("shop", { key: await Key.generate() }).set("pan", "price", 22, { warn: false });
+  const replica = db.writer("shop", { key: await Key.generate() });
+  await assert.rejects(replica.set("pan", "price", 22, { unchanged_since: index }), {
+    code: "other_signer",
+    stored: [],
+  });
 
-  const written = await shop.set("pan", "price", 23, { unchanged_since: index, warn: false });
-  assert.deepEqual([written.status, written.why_not?.reason], ["created", "other_signer"]);
+  assert.equal((await shop.set("pan", "price", 23, { unchanged_since: index })).counts, true);
 });
 
 test("a dated row is a new event", async () => {

@@ -61,7 +61,7 @@ func (u *user) erasePerson(ctx context.Context) error {
 	name := u.unique(erasedStem)
 	u.unerased = append(u.unerased, name)
 
-	_, err := u.writer(u.db(), "register").SetMany(ctx, []client.Row{
+	_, err := u.writer(u.db(), u.name+"-register").SetMany(ctx, []client.Row{
 		{Subject: name, Predicate: "colour", Value: []string{"red", "green"}},
 		{Subject: oneOf(u.random, sharedSubjects...), Predicate: "keeper", Value: assertion.Reference(name)},
 	})

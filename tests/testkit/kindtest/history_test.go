@@ -44,7 +44,7 @@ func TestEveryKindHasAnOperation(t *testing.T) {
 	stored, expired := map[assertion.Kind]int{}, uint64(0)
 	kindtest.EachSeed(t, 12, func(t *testing.T, seed uint64) {
 		driver := newChecking(t, stored)
-		kindtest.NewHistory(t, driver, kindtest.Seeded(seed), kindtest.Profile{Weights: map[string]int{"bookkeeping": 5, "input of trust": 5, "expiry": 8}}).Steps(100)
+		kindtest.NewHistory(t, driver, kindtest.Seeded(seed), kindtest.Profile{Weights: map[string]int{"bookkeeping": 5, "input of trust": 5, "expiry": 10, "many updates": 6}}).Steps(100)
 
 		view, err := driver.Log.View()
 		if err != nil {

@@ -22,6 +22,7 @@ var operations = []struct {
 	{newClaim, 70, (*History).state},
 	{"many updates", 2, (*History).updateOften},
 	{"create if absent", 3, (*History).createIfAbsent},
+	{"two signers on a source", 2, (*History).shareSource},
 	{"replay", 2, (*History).replay},
 	{"job again", 1, (*History).repeatJob},
 	{"retraction of a value", 1, (*History).retractValue},

@@ -112,3 +112,27 @@ func (h *History) createIfAbsent() {
 		h.claims = append(h.claims, claims...)
 	}
 }
+
+// shareSource lets two signers take turns to set or unset one value of a source. Each write claims to be its signer's
+// first, as checked before the other has written, so the log sees them race.
+func (h *History) shareSource() {
+	if h.weights["set"] == 0 {
+		return
+	}
+
+	c := h.earlier()
+	_, checked := h.driver.Now()
+	for _, signer := range []string{h.signer(), c.signer, h.signer()} {
+		s := h.plain(cell{c.Subject, c.Predicate, c.source})
+		s.signer, s.complete, s.event = signer, true, h.newID()
+		if h.Random.OneIn(4) {
+			s.values = []assertion.ObjectValue{assertion.Unknown()}
+		}
+
+		claims := h.signed(s)
+		first := &assertion.Admitted{Entry: claims[0].Assertion, Admission: assertion.Admission{First: &assertion.FirstValue{Checked: checked}}}
+		if h.write(fmt.Sprint(signer, " sets ", claims, " unless another signer has since entry ", checked), first) {
+			h.claims = append(h.claims, claims...)
+		}
+	}
+}

@@ -57,7 +57,8 @@ class WriteError(StemeDBError):
     """A writer could not store all rows. `stored` has the numbers of those that it did, from 0.
 
     `results` has a result for each row, up to a request that failed. `code` is that of the
-    refusal, or else quarantined or unreachable.
+    refusal, or else quarantined or unreachable. With other_signer, a row may be stored, but
+    another signing key contradicts it.
     """
 
     def __init__(self, code: str, message: str, results: list[Written]) -> None:
@@ -152,18 +153,19 @@ class AsyncWriter:
         """Set any number of rows in their order, and return a result for each.
 
         An invalid row raises InvalidError before anything is sent. If a row is refused or
-        quarantined, or a request fails, WriteError says which rows were stored.
+        quarantined, or a request fails, WriteError says which rows were stored. Its code is
+        other_signer if a row cannot replace what another signing key says for the source.
 
         With `unchanged_since`, the `index` of a read or of a conditional write, the rows are one
         transaction. If anything has changed since then what this signer says for this source on
         any of their questions, it raises ChangedSinceError. With 0, the signer must have said
-        nothing there. Other sources and other signers never conflict. It also fails if a restore
+        nothing there. Other sources never conflict. It also fails if a restore
         has lost the index, or if `cluster_id` names another cluster.
         """
         condition = _condition.parameters(unchanged_since, cluster_id)
         statements = list(self._statements(rows, conditional=bool(condition)))
         if condition:
-            return await self._transact(statements, condition)
+            return _uncontradicted(statements, await self._transact(statements, condition))
 
         results: list[Written] = []
         try:
@@ -181,7 +183,7 @@ class AsyncWriter:
                 code = result["failure"].get("code", result["status"])
                 where = f"row {row} {statements[row].question}"
                 raise WriteError(code, f"{where}: {code}: {_explain(result['failure'])}", results)
-        return results
+        return _uncontradicted(statements, results)
 
     def _statements(self, rows: Iterable[object], *, conditional: bool) -> Iterator[Statement]:
         now = int(time.time())
@@ -236,7 +238,7 @@ class AsyncWriter:
         """Decide which rows count, and warn of the others."""
         for statement, result in results.items():
             _conclude(statement, result)
-            if "failure" not in result:
+            if "failure" not in result and _reason(result) != "other_signer":  # those raise
                 self._cluster.warnings.note(result.get("why_not"), result.get("warnings", ()))
         return list(results.values())
 
@@ -324,6 +326,16 @@ def _redate_blocked(reasons: Mapping[Statement, WhyNot | None]) -> list[Statemen
             statement.make_claims(wins_at[question])
             redated.append(statement)
     return redated
+
+
+def _uncontradicted(statements: list[Statement], results: list[Written]) -> list[Written]:
+    """Return the results of stored rows, unless another signer says something else beside one."""
+    for row, result in enumerate(results):
+        if _reason(result) == "other_signer":
+            why, where = result["why_not"], f"row {row} {statements[row].question}"
+            problem = f"the row is stored, but {why['detail']}; {why['fix']}"
+            raise WriteError("other_signer", f"{where}: other_signer: {problem}", results)
+    return results
 
 
 def _transaction_error(statements: list[Statement], error: StemeDBError) -> WriteError:

@@ -10,7 +10,7 @@ export interface Condition {
   /**
    * The `index` of a read or of a conditional write. If anything has changed since then what this signer says for this
    * source on any of the questions, nothing is stored. With 0, the signer must have said nothing there. Other sources
-   * and other signers never conflict.
+   * never conflict.
    */
   unchanged_since?: number;
   /** The cluster that the index is from, so that the write fails in any other. */

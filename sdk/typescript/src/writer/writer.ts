@@ -74,13 +74,13 @@ export class Writer {
    * transaction.
    * @throws ValidationError for an invalid row, before anything is sent
    * @throws ChangedSinceError if the condition does not hold
-   * @throws WriteError if a row is refused or quarantined, or a request fails
+   * @throws WriteError if a row is refused or quarantined, cannot replace another key's value, or a request fails
    */
   async setMany(rows: Iterable<Row>, options?: Condition & CallOptions): Promise<Written[]> {
     const condition = conditionOf(options ?? {});
     const now = unixSeconds();
     const statements = [...rows].map((row, number) => this.#statement(row, number, now, condition !== undefined));
-    if (condition) return this.#transact(statements, condition, options);
+    if (condition) return uncontradicted(statements, await this.#transact(statements, condition, options));
 
     const results: Written[] = [];
     try {
@@ -96,7 +96,7 @@ export class Writer {
       const code = failure.code ?? failure.status;
       throw new WriteError(code, `row ${row} ${statements[row]?.question}: ${code}: ${explain(failure)}`, results);
     }
-    return results;
+    return uncontradicted(statements, results);
   }
 
   #statement(row: Row, number: number, now: number, conditional: boolean): Statement {
@@ -155,7 +155,8 @@ export class Writer {
   #finish(results: Results, options?: CallOptions): Written[] {
     for (const [statement, result] of results) {
       conclude(statement, result);
-      if (!result.failure) this.#transport.warnings.note(result, options);
+      const throws = result.failure || result.why_not?.reason === "other_signer";
+      if (!throws) this.#transport.warnings.note(result, options);
     }
     return [...results.values()];
   }
@@ -180,6 +181,16 @@ export class Writer {
 
 function codeOf(error: unknown): string {
   return error instanceof StemeDBError ? error.code : "batch_interrupted";
+}
+
+/** Returns the results of stored rows, unless another signer says something else beside one. */
+function uncontradicted(statements: Statement[], results: Written[]): Written[] {
+  for (const [row, { why_not: why }] of results.entries()) {
+    if (why?.reason !== "other_signer") continue;
+    const problem = `the row is stored, but ${why.detail}; ${why.fix}`;
+    throw new WriteError(why.reason, `row ${row} ${statements[row]?.question}: ${why.reason}: ${problem}`, results);
+  }
+  return results;
 }
 
 /** Says why a conditional write has failed, in terms of its rows. */
