@@ -16,6 +16,7 @@ import (
 	"github.com/zeebo/blake3"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/keyseed"
 )
 
 const (
@@ -54,8 +55,27 @@ func (k *Keyring) Path(name string) string {
 	return filepath.Join(k.dir, slug[:min(len(slug), longest)]+"-"+hex.EncodeToString(sum[:8])+keyFileSuffix)
 }
 
-// Key returns the key of a name; it is made at the first call and stays.
+// Key returns the key of a name. If Find has none, it is made, and stays.
 func (k *Keyring) Key(name string) (ed25519.PrivateKey, error) {
+	key, err := k.Find(name)
+	if key != nil || err != nil {
+		return key, err
+	}
+	return k.KeyInFile(name)
+}
+
+// Find returns the key in a name's file. Without a file, it derives one from STEMEDB_KEYRING_SEED, and stores
+// nothing. It returns nil if that variable is not set either.
+func (k *Keyring) Find(name string) (ed25519.PrivateKey, error) {
+	key, err := LoadKey(k.Path(name))
+	if errors.Is(err, fs.ErrNotExist) {
+		return keyseed.Key(SourceHash(name))
+	}
+	return key, err
+}
+
+// KeyInFile is Key for a caller that needs the file. It never derives a key.
+func (k *Keyring) KeyInFile(name string) (ed25519.PrivateKey, error) {
 	path := k.Path(name)
 	key, err := LoadKey(path)
 	if err == nil || !errors.Is(err, fs.ErrNotExist) {

@@ -80,7 +80,7 @@ func ensureKey(folder, name string) (assertion.AgentID, error) {
 	if err != nil {
 		return assertion.AgentID{}, err
 	}
-	key, err := keyring.Key(name)
+	key, err := keyring.KeyInFile(name)
 	if err != nil {
 		return assertion.AgentID{}, err
 	}

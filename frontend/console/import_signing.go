@@ -58,7 +58,6 @@ func (v *visit) browserKeys(form url.Values) (*importer.Remote, error) {
 
 func (v *visit) importOptions(form *importForm) importer.Options {
 	o := importer.Options{BatchSize: 500, Workers: 2, Node: v.api, Scope: v.scope(), NoVouch: form.Get("vouch") == ""}
-	o.StopAtOtherSigner = form.Get("beside_other_signer") == ""
 	if form.Get("edition") != "" {
 		o.Edition = &compare.Options{TakeOver: form.Get("take_over") != "", MaxStored: maxComparedClaims}
 		for c := range consentLabels {

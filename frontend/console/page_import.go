@@ -51,7 +51,7 @@ type importView struct {
 	// Edition is what the file would change as an edition. Obstacle says why it cannot be one yet.
 	Edition  *importer.EditionReport
 	Obstacle string
-	// OtherSigner says why a file that is no edition would make its source dispute itself.
+	// OtherSigner says why a file that is no edition cannot replace the values of its source.
 	OtherSigner string
 	Notes       []string
 }
@@ -306,7 +306,6 @@ func (v *visit) checkSigners(view *importView) error {
 		return err
 	}
 	options := v.importOptions(view.Form)
-	options.StopAtOtherSigner = true
 	options.Warned = func(note string) { view.Notes = noteOnce(view.Notes, inBrowserTerms(note)) }
 	err = keys.CheckSigners(v.ctx, view.Plan, options)
 	if errors.Is(err, importer.ErrOtherSigner) {

@@ -20,7 +20,7 @@
 //   - Nothing is sent before the whole input has been read without ambiguity.
 //   - Importing a file again adds nothing. For that, its claims get the spellings that are in use, and the class
 //     and confidence that their source had before (adopt.go). In a plain import, amounts keep their spelling too (adopt_amounts.go).
-//   - A plain import says so, or stops, if the claims of another signing key would stay beside its own (other_signer.go).
+//   - A plain import stops if another signing key has imported its source (other_signer.go).
 //   - An edition that lacks a source which its last file had retracts that source or keeps it, as it is told, or stops (absent_sources.go).
 //   - A transaction is published only if the editions that it was compared with are still the current ones.
 //   - An unchanged edition is neither read nor compared while its cached comparison (its memo) is valid.

@@ -149,11 +149,6 @@ func (t *Transaction) Compare(ctx context.Context, plan *mapping.Plan, o Options
 	if err := e.checkLimits(ctx); err != nil {
 		return nil, err
 	}
-	if len(e.Report.Unpreferred) > 0 && e.MissingConsent == nil && o.AcceptUnpreferred != nil {
-		if err := o.AcceptUnpreferred(e.Report.Unpreferred); err != nil {
-			return nil, err
-		}
-	}
 	t.recordBases(e)
 	if e.Report.Editions == 0 && e.MissingConsent == nil {
 		t.remember(e, nil)

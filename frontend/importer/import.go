@@ -47,12 +47,6 @@ type Options struct {
 	Job *settings.Job
 	// NoSettings stores none, for a table that a program has made for its own use.
 	NoSettings bool
-	// StopAtOtherSigner makes a plain import fail with ErrOtherSigner instead of warning, if a source of the file
-	// belongs to another signing key. It is for an import whose mapping was only proposed.
-	StopAtOtherSigner bool
-	// AcceptUnpreferred, if set, hears of first editions that would leave the claims of other keys unpreferred. It is
-	// called before anything is stored, and an error stops the import.
-	AcceptUnpreferred func([]compare.Unpreferred) error
 	// PrefixMissing, if set, is called with the prefix of the API key if no subject of the file has it.
 	PrefixMissing func(prefix string)
 	// Warned, if set, hears of new names that resemble those in use, of adopted spellings, and of

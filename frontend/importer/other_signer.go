@@ -22,8 +22,8 @@ var ErrOtherSigner = errors.New("nothing was stored")
 // checkedSources bounds the sources of a file whose signers are looked up. Each takes a request.
 const checkedSources = 20
 
-// checkSigners warns of the first source on which the claims of another key would stay beside the file's, or fails
-// as Options.StopAtOtherSigner says.
+// checkSigners fails if a source of the file belongs to another key. Otherwise it warns of the first source on which
+// the claims of another key would stay beside the file's.
 func checkSigners(ctx context.Context, plan *mapping.Plan, keys signers, reader plainReader, team string, o Options) error {
 	sources, err := plan.FirstSources(ctx, checkedSources)
 	if err != nil {
@@ -37,8 +37,8 @@ func checkSigners(ctx context.Context, plan *mapping.Plan, keys signers, reader 
 		case err != nil:
 			return err
 		case other == nil:
-		case other.Owns && o.StopAtOtherSigner:
-			return fmt.Errorf("%w: %s", ErrOtherSigner, describeOtherSigner(name, other))
+		case other.Owns:
+			return fmt.Errorf("%w: %s", ErrOtherSigner, other.Refusal)
 		case warning == "":
 			warning = describeOtherSigner(name, other)
 		}
@@ -50,11 +50,6 @@ func checkSigners(ctx context.Context, plan *mapping.Plan, keys signers, reader 
 }
 
 func describeOtherSigner(source string, other *compare.OtherSigner) string {
-	if other.Owns {
-		return fmt.Sprintf("the source %s was imported with the signing key %.12s, which is not its key in this keyring, so a changed value "+
-			"does not replace the earlier one and the source disputes itself; use the keyring of the earlier import, have an administrator "+
-			"replace that key's claims with --edition and --take-over, or import the file as another source", table.Quote(source), other.Agent.String())
-	}
 	return fmt.Sprintf("the signing key %.12s has signed claims of the source %s too, and this import does not replace those, so the source "+
 		"disputes itself where they differ from the file; if you have taken the source over from that key, import the file with --edition, "+
 		"and otherwise have that key's import undone", other.Agent.String(), table.Quote(source))

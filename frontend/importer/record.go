@@ -102,7 +102,7 @@ func (r *stepWriter) resume(ctx context.Context, unfinished Journal) error {
 	if latest == nil {
 		return nil
 	}
-	by, err := r.keys.byAgent(latest.AgentID)
+	by, err := r.keys.byAgent(latest.AgentID, latest.Source)
 	r.lastSource, r.lastSigner = latest.Source, by
 	return err
 }

@@ -218,7 +218,7 @@ func (k *Remote) signersFor(_ context.Context, sources []string) (map[string]sig
 	return found, nil
 }
 
-func (k *Remote) byAgent(agent assertion.AgentID) (*signer, error) {
+func (k *Remote) byAgent(agent assertion.AgentID, _ assertion.Hash) (*signer, error) {
 	if k.held == nil {
 		k.held = map[assertion.AgentID]bool{}
 		for _, held := range k.Agents {

@@ -162,7 +162,7 @@ func TestWhenThePersonalKeySigns(t *testing.T) {
 		t.Errorf("a key without claims gives %q after the reads %v", got, b.reads)
 	}
 	b.onlyOwn = true
-	made := b.upload("a,1,x b,1,y")
+	made := b.upload("a,1,x")
 	b.onlyOwn, b.agents["y"] = false, b.newKey()
 	if got := signers("a,2,x b,2,y c,2,z"); got != "own source new " {
 		t.Errorf("the signers are %q", got)

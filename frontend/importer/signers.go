@@ -19,6 +19,7 @@ import (
 	"github.com/stemedb/stemedb/frontend/importer/compare"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/internal/atomicfile"
+	"github.com/stemedb/stemedb/internal/keyseed"
 )
 
 const (
@@ -51,8 +52,8 @@ type signers interface {
 	agentFor(source string) (*assertion.AgentID, error)
 	// signersFor returns the signers of some sources, with new keys where they are needed.
 	signersFor(ctx context.Context, sources []string) (map[string]signer, error)
-	// byAgent returns the signer that is an agent, or nil if its key is not held.
-	byAgent(agent assertion.AgentID) (*signer, error)
+	// byAgent returns the signer that is an agent which has signed for a source, or nil if its key is not held.
+	byAgent(agent assertion.AgentID, source assertion.Hash) (*signer, error)
 	sign(claim *assertion.Assertion, by signer) error
 	// store sends steps to the node, before any that it is given later.
 	store(ctx context.Context, node *client.Client, steps []assertion.ImportStep, asAdmin bool) error
@@ -83,10 +84,8 @@ func newFolder(keyring *client.Keyring) *folder {
 }
 
 func (f *folder) agentFor(source string) (*assertion.AgentID, error) {
-	key, err := client.LoadKey(f.keyring.Path(source))
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	} else if err != nil {
+	key, err := f.keyring.Find(source)
+	if key == nil {
 		return nil, err
 	}
 	return new(assertion.AgentOf(key)), nil
@@ -142,7 +141,15 @@ func (f *folder) signersFor(ctx context.Context, sources []string) (map[string]s
 	return found, nil
 }
 
-func (f *folder) byAgent(agent assertion.AgentID) (*signer, error) {
+func (f *folder) byAgent(agent assertion.AgentID, source assertion.Hash) (*signer, error) {
+	derived, err := keyseed.Key(source)
+	if err != nil {
+		return nil, err
+	}
+	if derived != nil && assertion.AgentOf(derived) == agent {
+		return &signer{agent, derived}, nil
+	}
+
 	if f.files == nil {
 		entries, err := f.keyring.List()
 		if err != nil {

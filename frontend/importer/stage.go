@@ -226,7 +226,7 @@ func (t *Transaction) Withdraw(ctx context.Context, source v1.ImportSource) erro
 	if err != nil {
 		return err
 	}
-	by, err := newestAtHand(t.keys, keys)
+	by, err := newestAtHand(t.keys, keys, source.SourceHash)
 	if err != nil {
 		return err
 	}

@@ -144,7 +144,7 @@ func (u *undoing) sign(ctx context.Context, t *Transaction, out *Undone) ([]asse
 	var added, editions []assertion.ImportStep
 	checked := map[assertion.Hash]bool{}
 	for _, step := range u.steps {
-		by, err := u.signer(ctx, step.agent)
+		by, err := u.signer(ctx, step.agent, step.source)
 		if err == nil && !checked[step.source] {
 			checked[step.source], err = true, u.noLaterEdition(ctx, t, step.source, u.successors[step.agent])
 		}
@@ -248,8 +248,8 @@ func withSuccessors(ctx context.Context, node *client.Client, agent assertion.Ag
 	return chain, err
 }
 
-// signer returns the key with which to undo a step of an agent.
-func (u *undoing) signer(ctx context.Context, agent assertion.AgentID) (by *signer, err error) {
+// signer returns the key with which to undo a step of an agent on a source.
+func (u *undoing) signer(ctx context.Context, agent assertion.AgentID, source assertion.Hash) (by *signer, err error) {
 	if u.successors[agent] == nil {
 		if u.successors[agent], err = withSuccessors(ctx, u.node, agent); err != nil {
 			return nil, err
@@ -258,16 +258,16 @@ func (u *undoing) signer(ctx context.Context, agent assertion.AgentID) (by *sign
 	if u.admin != nil {
 		return u.admin, nil
 	}
-	if by, err = newestAtHand(u.keys, u.successors[agent]); errors.Is(err, ErrKeyMissing) {
+	if by, err = newestAtHand(u.keys, u.successors[agent], source); errors.Is(err, ErrKeyMissing) {
 		err = fmt.Errorf("%w: %w, which made the import; use the keyring of the import, or have an administrator add --as-admin", ErrNotUndone, err)
 	}
 	return by, err
 }
 
 // newestAtHand returns the newest key at hand of a key and its successors, since the older ones may be revoked.
-func newestAtHand(keys signers, successors []assertion.AgentID) (*signer, error) {
+func newestAtHand(keys signers, successors []assertion.AgentID, source assertion.Hash) (*signer, error) {
 	for _, agent := range slices.Backward(successors) {
-		if by, err := keys.byAgent(agent); by != nil || err != nil {
+		if by, err := keys.byAgent(agent, source); by != nil || err != nil {
 			return by, err
 		}
 	}

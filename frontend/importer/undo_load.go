@@ -33,7 +33,7 @@ func (u *undoing) discard(ctx context.Context) (discarded bool, _ error) {
 		return false, nil
 	}
 	what, of := v1.StageRequest{Action: v1.StageDiscard}, page.Imports[i].Sources[0]
-	if by, _ := u.signer(ctx, of.AgentID); by != nil && by.key != nil { // without the signing key, the API key may still be allowed to discard it
+	if by, _ := u.signer(ctx, of.AgentID, of.SourceHash); by != nil && by.key != nil { // without the signing key, the API key may still be allowed to discard it
 		what.Proof = new(by.step(assertion.ImportStep{Import: u.id, Source: of.SourceHash, Action: assertion.ImportUndo, Hashes: []assertion.Hash{u.id}}))
 	}
 	for {
@@ -64,7 +64,7 @@ func (u *undoing) readRecords(ctx context.Context) error {
 		}
 	}
 	for of, claims := range unlisted {
-		by, err := u.signer(ctx, of.AgentID)
+		by, err := u.signer(ctx, of.AgentID, of.SourceHash)
 		if err != nil {
 			return err
 		}

@@ -161,29 +161,3 @@ func (c *call) newKeyWarning(ctx context.Context) string {
 	}
 	return ""
 }
-
-// warnOfNewKey warns once if the agent is about to write in a scope that has only claims of other keys.
-// An agent with a name gets newKeyWarning instead. If a read fails, the next write tries again.
-func (c *call) warnOfNewKey(ctx context.Context) {
-	if c.Prefix == "" || c.Name != "" || c.keyChecked == nil || c.keyChecked.Load() {
-		return
-	}
-
-	own, err := c.Client.Query(ctx, client.Query{Subject: c.Prefix + "*", Agent: new(assertion.AgentOf(c.Key)), NoAliases: true, IncludeSuperseded: true, Limit: 1})
-	if err != nil {
-		return
-	}
-
-	stored, err := c.Client.Query(ctx, client.Query{Subject: c.Prefix + "*", NoAliases: true, Limit: 1})
-	if err != nil {
-		return
-	}
-
-	checked := c.keyChecked.Swap(true)
-	if checked || len(own.Assertions) > 0 || len(stored.Assertions) == 0 || c.owns(ctx, &stored.Assertions[0]) {
-		return
-	}
-	c.notes = append(c.notes, fmt.Sprintf("Warning: your signing key is new to this scope, and cannot update or retract the claims of @%s. "+
-		"If that was you, tell your user to keep the key file between runs, or to set %s",
-		stored.Assertions[0].Signatures[0].AgentID.Short(), client.SigningKeyVariable))
-}

@@ -95,6 +95,7 @@ func testNewKey(t *testing.T, c *client.Client) {
 	mustLack(t, first.Call(`correct `+claim+`"blue"}`, "replaces #"), "replaced nothing")
 	first.Call(`correct {"subject":"Gate 2","predicate":"code","source":"plan","value":"blue"}`, "replaced nothing")
 	second.Refused(`correct `+claim+`"green"}`, "you have no claim", warning)
-	second.Call(`state `+claim+`"green"}`, warning)
-	mustLack(t, second.Call(`state `+claim+`"grey"}`), warning)
+	second.Call(`state {"subject":"Gate 3","predicate":"code","source":"sign","value":"grey"}`)
+	second.Refused(`state `+claim+`"green"}`, "does not replace your earlier value", "signing-keys succeed")
+	second.Refused(`retract {"subject":"Gate 2","predicate":"code"}`, "not all of it is forgotten")
 }

@@ -84,9 +84,6 @@ func (t tool) answer(ctx context.Context, config Config, raw json.RawMessage) (t
 		c.scopeArguments(t, sets)
 		err = c.adoptArguments(ctx, t, sets...)
 	}
-	if err == nil && t.effect == signs {
-		c.warnOfNewKey(ctx)
-	}
 	if err == nil {
 		text, err = c.forEachAgent(ctx, t.run)
 	}

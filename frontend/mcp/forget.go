@@ -39,7 +39,7 @@ func (c *call) forget(ctx context.Context) (string, error) {
 		return fmt.Sprintf("retracted %d of %s; the same call retracts the rest", done.Retracted, count(len(plan.Claims), "claim")), err
 	}
 	c.noteConclusions(plan.Conclusions, plan.ConclusionsTruncated)
-	return c.forgotten(ctx, req, plan), nil
+	return c.forgotten(ctx, req, plan), c.checkForgotten(ctx, plan.Others)
 }
 
 // forgotten says what went, and what is left.

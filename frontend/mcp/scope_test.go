@@ -166,7 +166,7 @@ func TestAnAgentLearnsOfConclusionsPeriodsAndALostKey(t *testing.T) {
 	ada.Call(`retract ` + bins + `"value":"Monday"}`)
 	mustLack(t, ada.Call(`search {"query":"bins"}`), "Monday")
 
-	redeployed := scopedAgent(t, c, "", "home/")
-	redeployed.Call(`retract {"all":true}`, "signing key is new", "STEMEDB_SIGNING_KEY")
-	mustLack(t, redeployed.Call(`retract {"all":true}`), "signing key")
+	scopedAgent(t, c, "", "home/").Call(`state ` + bins + `"value":"Sunday","source":"neighbour"}`)
+	redeployed := mcptest.InMemory(t, New(Config{Client: c, Key: claimtest.Key("redeployed"), Prefix: "home/"}))
+	redeployed.Refused(`retract {"all":true}`, "not all of it is forgotten", "signing-keys succeed")
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/ed25519"
 	"log/slog"
-	"sync/atomic"
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
@@ -29,9 +28,6 @@ type Config struct {
 	// Logger gets the messages of the protocol library; nil discards them. It must not
 	// write to standard output.
 	Logger *slog.Logger
-
-	// keyChecked says that the server has looked whether its signing key is new. New sets it.
-	keyChecked *atomic.Bool
 }
 
 // The instructions for the agent's model. Some hosts cut them off after 2 KB.
@@ -50,7 +46,6 @@ In remember, give a vital fact such as an allergy "lasting":true, and one that e
 
 // New makes a server.
 func New(config Config) *sdk.Server {
-	config.keyChecked = new(atomic.Bool)
 	instructions := readingInstructions + writingInstructions
 	if config.Key == nil {
 		instructions = readingInstructions + unsignedInstructions

@@ -93,6 +93,9 @@ func (c *call) storeAndReport(ctx context.Context, d draft, rest []draft) (*v1.A
 
 	later := slices.DeleteFunc(slices.Clone(rest), func(l draft) bool { return l.question() != d.question() })
 	omitPremature(stored, d, later)
+	if err := c.checkReplaced(ctx, stored); err != nil {
+		return nil, "", err
+	}
 	return stored, c.report(ctx, d, stored, len(later) == 0), nil
 }
 

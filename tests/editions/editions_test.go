@@ -48,6 +48,8 @@ type publisher struct {
 	sender importer.Sender
 	// inspected has the content defence treat the files like anybody's.
 	inspected bool
+	// unrecorded says that it only sends the claims of a file, as any program can.
+	unrecorded bool
 }
 
 func newPublisher(t *testing.T, node *client.Client, source string) *publisher {
@@ -83,7 +85,11 @@ func (p *publisher) run(file cells, date string, snapshot *compare.Options) (imp
 	if sender == nil {
 		sender = p.node
 	}
-	return importer.Run(p.Context(), plan, must(client.OpenKeyring(p.keyring)), sender, importer.Options{BatchSize: 500, Workers: 1, Node: p.node, Edition: snapshot, NoVouch: p.inspected})
+	options := importer.Options{BatchSize: 500, Workers: 1, Node: p.node, Edition: snapshot, NoVouch: p.inspected}
+	if p.unrecorded {
+		options.Node = nil
+	}
+	return importer.Run(p.Context(), plan, must(client.OpenKeyring(p.keyring)), sender, options)
 }
 
 func (p *publisher) edition(file cells, date string) importer.Summary {

@@ -66,7 +66,14 @@ func TestSignersKeepToWhatIsTheirs(t *testing.T) {
 	})
 	run("undoing-beside-an-edition", func(owner, guest *publisher, size, colour string) {
 		owner.edition(cells{size: "big"}, "2024-01-01")
-		made := must(guest.run(cells{colour: "red"}, "2024-01-02", nil))
+		if _, err := guest.run(cells{colour: "red"}, "2024-01-02", nil); !errors.Is(err, importer.ErrOtherSigner) {
+			guest.Errorf("an import beside the edition: %v", err)
+		}
+
+		guest.unrecorded = true
+		must(guest.run(cells{colour: "red"}, "2024-01-02", nil))
+		made := importer.Summary{Import: &assertion.Hash{8}}
+		must(guest.record(*made.Import, assertion.ImportAdded, guest.claim(colour)))
 		owner.edition(cells{size: "small"}, "2024-01-03")
 		if err := guest.undo(made); err != nil {
 			guest.Error(err)
@@ -77,7 +84,9 @@ func TestSignersKeepToWhatIsTheirs(t *testing.T) {
 		newPublisher(first.T, node, first.source).edition(cells{size: "big"}, "2024-01-01")
 		must(first.run(cells{size: "big"}, "2024-02-01", &compare.Options{TakeOver: true}))
 		must(second.run(cells{size: "big"}, "2024-03-01", &compare.Options{TakeOver: true}))
-		must(newPublisher(first.T, node, first.source).run(cells{colour: "red"}, "2024-04-01", nil))
+		third := newPublisher(first.T, node, first.source)
+		third.unrecorded = true
+		must(third.run(cells{colour: "red"}, "2024-04-01", nil))
 		_, err := first.record(assertion.Hash{1}, assertion.ImportGone, first.claim(size))
 		first.refused("the former heir withdraws the claim of the present one", err, v1.CodeNotOwner)
 		must(second.run(cells{colour: "red"}, "2024-04-01", nil))

@@ -53,13 +53,10 @@ func TestTheNextFileOfASource(t *testing.T) {
 	b.upload(preview, june, "source", "office", "known", "office", "controls_hidden", "on", "keys", keys).
 		shows("Marks for missing", "not used: warden, phone", "except for its patterns that rewrite values")
 
-	// Another browser is stopped, unless the visitor insists.
+	// Another browser is stopped.
 	plain := []string{"source", "office", "known", "office", "as_before", "on"}
-	b.upload(preview, june, plain...).shows("disputes itself", "Import it all the same").lacks("Sign and import")
+	b.upload(preview, june, plain...).shows("no other key can replace").lacks("Sign and import")
 	b.upload(preview+"/prepare", june, plain...).status(http.StatusConflict)
-	insisting := append(plain, "beside_other_signer", "on")
-	b.upload(preview, june, insisting...).shows("Sign and import 2 claims")
-	b.upload(preview+"/prepare", june, insisting...).status(http.StatusOK)
 
 	keys = importEdition(t, s, mapping.Mapping{Source: "survey", LookupPaths: []string{"codes.csv"}}, importer.Options{Job: &settings.Job{Name: "lakes", File: "job.yaml"}})
 	b.open(pageOf("survey")).shows("belongs to the job", "lakes", "stemectl load job.yaml").lacks("Upload the next file")

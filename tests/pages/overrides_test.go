@@ -7,7 +7,7 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
-func TestThePreviewOfAFirstEditionWarnsOfOverrides(t *testing.T) {
+func TestAFirstEditionCannotEndOverrides(t *testing.T) {
 	s := start(t, 1)
 	s.must(s.api.SetRules(t.Context(), "price", []string{"staff"}, ""))
 	form, err := s.api.Writer("staff", assertion.Observational, claimtest.Key("form"))
@@ -16,6 +16,6 @@ func TestThePreviewOfAFirstEditionWarnsOfOverrides(t *testing.T) {
 
 	const sheet = "sku,price\ntoaster,9\n"
 	b := s.signIn(rootKey)
-	b.upload("/console/import", sheet, "source", "staff", "edition", "on").shows("leaves 1 claim by other signing keys unpreferred")
-	b.upload("/console/import", sheet, "source", "staff sheet", "edition", "on").lacks("unpreferred")
+	b.upload("/console/import", sheet, "source", "staff", "edition", "on").shows("would end 1 override").lacks("Sign and import")
+	b.upload("/console/import", sheet, "source", "staff sheet", "edition", "on").shows("Sign and import")
 }

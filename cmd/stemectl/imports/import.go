@@ -141,7 +141,7 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) (err er
 	case !f.dryRun:
 		result, err = f.send(a, cmd, plan, in.Path, "", f.step(cmd.Context(), plan))
 	case f.isEdition:
-		result, err = f.compare(a, cmd, plan, &remarks{out: f.meter}, f.step(cmd.Context(), plan))
+		result, err = f.compare(a, plan, &remarks{out: f.meter}, f.step(cmd.Context(), plan))
 	default:
 		if err := f.previewLimits(cmd.Context(), a, plan); err != nil {
 			return err
@@ -219,7 +219,7 @@ type importResult struct {
 }
 
 // compare is the dry run of an edition. It explains the file in remarks.
-func (f *importFlags) compare(a *shell.App, cmd *cobra.Command, plan *mapping.Plan, remarks *remarks, step job.Step) (*importResult, error) {
+func (f *importFlags) compare(a *shell.App, plan *mapping.Plan, remarks *remarks, step job.Step) (*importResult, error) {
 	c, err := a.Client()
 	if err != nil {
 		return nil, err
@@ -229,7 +229,7 @@ func (f *importFlags) compare(a *shell.App, cmd *cobra.Command, plan *mapping.Pl
 		remarks.refused(refusal)
 	}
 	defer f.meter.During("comparing")()
-	summary, err := step(importer.Options{Node: c, Edition: &f.editionOptions, Speller: c, Adopt: f.adopt, AcceptUnpreferred: f.acceptUnpreferred(cmd, f.meter),
+	summary, err := step(importer.Options{Node: c, Edition: &f.editionOptions, Speller: c, Adopt: f.adopt,
 		IgnoreQuota: f.ignoreQuota, Budget: f.budget, Warned: func(note string) { remarks.say("note: " + note) }})
 	if errors.Is(err, importer.ErrNoEdition) {
 		err = noEdition(err)
@@ -263,7 +263,7 @@ func (f *importFlags) send(a *shell.App, cmd *cobra.Command, plan *mapping.Plan,
 	done := stderr.During("importing")
 	summary, err := step(importer.Options{
 		BatchSize: f.batch, Workers: f.workers, StatePath: f.state, Speller: c, Adopt: f.adopt, NoVouch: f.noVouch, IgnoreQuota: f.ignoreQuota,
-		Node: c, Edition: edition, StopAtOtherSigner: f.proposed, AcceptUnpreferred: f.acceptUnpreferred(cmd, stderr), Publishing: publishing(stderr),
+		Node: c, Edition: edition, Publishing: publishing(stderr),
 		Progress: func(s importer.Summary) { stderr.Share(s.Rows-s.Skipped, s.Skipped, plan.Rows, "rows") },
 		Warned:   remarks.note, SimilarName: remarks.similarName,
 		Refused: func(r mapping.Refusal) error {
@@ -279,7 +279,7 @@ func (f *importFlags) send(a *shell.App, cmd *cobra.Command, plan *mapping.Plan,
 		return nil, noEdition(err)
 	}
 	if errors.Is(err, importer.ErrOtherSigner) {
-		return nil, shell.Usage(fmt.Errorf("%w; to import it all the same, give its mapping in the command", err))
+		return nil, shell.Usage(err)
 	}
 	remarks.finish(a.Where())
 	refusals.lackPrefix = f.missingPrefix != ""

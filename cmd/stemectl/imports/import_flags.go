@@ -38,9 +38,7 @@ type importFlags struct {
 	// cluster has what the proposal has read of the source, so that an edition need not read it again.
 	cluster *basis.ClusterLookup
 	// missingPrefix is the prefix of the API key, once the import has found that no subject has it.
-	missingPrefix string
-	// proposed says that the command line has no mapping of its own.
-	proposed             bool
+	missingPrefix        string
 	subjectPrefix        string
 	subjectPart          string
 	adopt                bool
@@ -50,8 +48,6 @@ type importFlags struct {
 	consents             map[compare.Consent]*bool
 	// fromStdin says that the file is standard input, which then cannot answer a question.
 	fromStdin bool
-	// unpreferred has the warnings of first editions that were printed.
-	unpreferred []compare.Unpreferred
 	// budget is set if several files are imported one after another.
 	budget *importer.Budget
 	// brief says that a person reads the report, and has not asked for the details.
@@ -69,7 +65,7 @@ type importFlags struct {
 func (f *importFlags) declare(flags *pflag.FlagSet) {
 	flags.SortFlags = false
 	flags.BoolVar(&f.dryRun, "dry-run", false, "show what was understood and the first claims, and store nothing")
-	flags.BoolVar(&f.yes, "yes", false, "accept the proposed mapping, an edition that ends other keys' overrides, and the erasures and removals of an export, without asking")
+	flags.BoolVar(&f.yes, "yes", false, "accept the proposed mapping, and the erasures and removals of an export, without asking")
 	flags.BoolVar(&f.isEdition, "edition", false, "the file is all that its sources now state: store what differs, and retract what is gone")
 	f.declareEdition(flags)
 	f.consents[compare.Prune] = flags.Bool(string(compare.Prune), false, "retract the sources that the last edition had in its source column, and this one lacks")

@@ -39,7 +39,6 @@ type proposal struct {
 
 // agree proposes a mapping, and returns it if the import is to go on with it.
 func (f *importFlags) agree(a *shell.App, cmd *cobra.Command, file *table.File, path string) (none mapping.Mapping, _ error) {
-	f.proposed = true
 	f.confirm = !f.yes && !f.fromStdin && shell.OnTerminal(cmd)
 	p, err := f.choose(a, cmd, file, path)
 	if err != nil {
@@ -144,7 +143,7 @@ func confirmed(cmd *cobra.Command, plan *mapping.Plan, edition bool) error {
 		what += " as an edition, and retract what the file lacks"
 	}
 	answer, err := shell.Prompt(cmd, fmt.Sprintf("Import %s? [y/N]", what))
-	if err == nil && !isYes(answer) {
+	if err == nil && !slices.Contains([]string{"y", "yes"}, strings.ToLower(answer)) {
 		err = errors.New("nothing was stored; you can change the command above and run it")
 	}
 	return err

@@ -83,7 +83,7 @@ are columns.`,
 	}
 	flags := cmd.Flags()
 	flags.BoolVar(&f.dryRun, "dry-run", false, "show what would change, and store nothing")
-	flags.BoolVar(&f.yes, "yes", false, "accept an edition that ends other keys' overrides without asking")
+	flags.BoolVar(&f.yes, "yes", false, "accepted as in import; load asks nothing")
 	flags.BoolVar(&prune, "prune", false, "remove the sources, aliases and schemas that this job made and no longer mentions")
 	flags.BoolVar(&rematch, "rematch", false, "repeat entity resolution for all records, even unchanged ones; reviewers' answers still hold")
 	flags.BoolVar(&allowCommands, "allow-commands", false, "run the commands that the job names as sources, with your rights")
@@ -145,7 +145,7 @@ func (f *importFlags) load(a *shell.App, cmd *cobra.Command, path string, o job.
 			fmt.Fprintf(notes, "source %s, from %s\n", table.Name(s.Name), s.Input.Path)
 		}
 		if dryRun {
-			r, err = f.compare(a, cmd, s.Plan, &remarks{out: notes, brief: f.brief, source: s.Name}, step)
+			r, err = f.compare(a, s.Plan, &remarks{out: notes, brief: f.brief, source: s.Name}, step)
 		} else {
 			r, err = f.send(a, cmd, s.Plan, j.Home(s), s.Name, step)
 		}

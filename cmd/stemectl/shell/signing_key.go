@@ -57,9 +57,9 @@ func OwnKey(cmd *cobra.Command, file string) (assertion.PrivateKey, error) {
 func SourceKey(source string) (key assertion.PrivateKey, ok bool) {
 	keys, err := client.OpenKeyring(DefaultKeyring())
 	if err == nil {
-		key, err = client.LoadKey(keys.Path(source))
+		key, err = keys.Find(source)
 	}
-	return key, err == nil
+	return key, key != nil && err == nil
 }
 
 // MemoryKey is SigningKey, with a key of the folder or the keyring as the last resort. A file among the keys of

@@ -118,7 +118,7 @@ func serviceLink(name, value string) bool {
 // clientVariables are read by the command line tools, not by the server, and
 // may be set in the same shell.
 func clientVariables() []string {
-	return []string{envPrefix + "URL", envPrefix + "API_KEY", envPrefix + "KEYRING", envPrefix + "SIGNING_KEY", envPrefix + "WEBHOOK_SECRET"}
+	return []string{envPrefix + "URL", envPrefix + "API_KEY", envPrefix + "KEYRING", envPrefix + "KEYRING_SEED", envPrefix + "SIGNING_KEY", envPrefix + "WEBHOOK_SECRET"}
 }
 
 func readEnvironment(environ []string) (map[string]string, error) {

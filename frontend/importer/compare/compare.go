@@ -110,9 +110,9 @@ type source struct {
 	lackingCells, emptiedCells int
 	// newest is the date of its latest edition, or of its newest stored claim if that is later.
 	newest uint64
-	// othersClaims counts the claims of other keys that its first edition leaves alone, and othersPreferred those of
-	// them whose predicates prefer it.
-	othersClaims, othersPreferred int
+	// othersClaims counts the claims of other keys that its first edition leaves alone, and overrides has those that a rule prefers.
+	othersClaims int
+	overrides    map[assertion.Question]override
 }
 
 func newComparer(r Request, reader Reader) *comparer {
@@ -152,7 +152,9 @@ func Compare(ctx context.Context, r Request, reader Reader) (*Comparison, error)
 	}
 	for _, s := range c.byName() {
 		c.decideEdition(s)
-		c.reportOthersClaims(s)
+		if err := c.checkOthersClaims(s); err != nil {
+			return nil, err
+		}
 	}
 	c.keepSourcesTogether()
 	if line := c.refused.unknownLine; line > 0 && c.result.Report.Kept > 0 {

@@ -171,8 +171,6 @@ type Report struct {
 	// KeptSettings say where a source has kept a class or a confidence that the mapping does not give.
 	// The caller fills them in, since Request.Rows gives the claims those settings.
 	KeptSettings []string `json:"kept_settings,omitempty"`
-	// Unpreferred has the sources whose first edition ends the preference for the claims of other keys.
-	Unpreferred []Unpreferred `json:"unpreferred,omitempty"`
 	// Needs are the consents that the edition depends on, whether they were given or not.
 	Needs []Consent `json:"-"`
 }

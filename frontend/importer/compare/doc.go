@@ -22,7 +22,7 @@
 //   - Nothing is added that was erased or rejected, or that waits for a review (blocks.go).
 //   - Only the claims of the source's own signing key and its predecessors are withdrawn, unless an
 //     administrator takes the source over (owner.go).
-//   - A first edition reports the claims of other keys that standing rules will no longer prefer (unpreferred.go).
+//   - A first edition is refused if standing rules would no longer prefer the claims of other keys (overrides.go).
 //   - A take-over signs the unchanged claims as they are stored, and keeps the date of a source whose values
 //     are all the same. It then changes no answer, and challenges no decision.
 //   - Both sides are sorted in a temporary file (sort.go). Memory grows only with the claims that are

@@ -79,12 +79,43 @@ func (c *comparer) findOwner(ctx context.Context, s *source) (err error) {
 	case c.TakeOver:
 		s.takenKeys, err = c.withPredecessors(ctx, *signer)
 	default:
-		err = fmt.Errorf("%w: the source %s was imported with the signing key %.12s, which is not its key in this keyring, and an edition covers only "+
-			"the claims of its own signer; use the keyring of the earlier import, have an administrator replace that key's claims with --take-over, "+
-			"or import the file as another source",
-			ErrNoEdition, table.Quote(s.Name), signer.String())
+		refusal, err := c.describeOwner(ctx, s, *signer, "--take-over")
+		if err != nil {
+			return err
+		}
+		return fmt.Errorf("%w: %s", ErrNoEdition, refusal)
 	}
 	return err
+}
+
+// maxCountedPages bounds what describeOwner reads.
+const maxCountedPages = 100
+
+// describeOwner says that a source belongs to another key, and what to do. flags are those that take it over.
+func (c *comparer) describeOwner(ctx context.Context, s *source, key assertion.AgentID, flags string) (string, error) {
+	q := client.Query{Source: &s.Hash, Agent: &key, IncludeRetracted: true, Limit: v1.MaxLimit}
+	claims := 0
+	for range maxCountedPages {
+		page, err := c.reader.Query(ctx, q)
+		if err != nil {
+			return "", fmt.Errorf("read the claims of the source %s: %w", table.Quote(s.Name), err)
+		}
+
+		claims += len(page.Assertions)
+		q.Cursor = page.NextCursor
+		if q.Cursor == "" {
+			break
+		}
+	}
+
+	amount := table.Count(claims, "value")
+	if q.Cursor != "" {
+		amount += " or more"
+	}
+	return fmt.Sprintf("the source %s was imported with the signing key %.12s, which is not its key in this keyring, and no other key can replace "+
+		"its values; import the file as another source, or have that key's imports undone; only if this import has lost that key, "+
+		"use the keyring of the earlier import, or have an administrator add %s; the file then replaces that key's %s",
+		table.Quote(s.Name), key.String(), flags, amount), nil
 }
 
 // readImports goes through the imports of a source, newest first, until it finds an edition. It returns the
@@ -129,6 +160,8 @@ type OtherSigner struct {
 	Agent assertion.AgentID
 	// Owns says that the source belongs to this key, so that the importer could not make its next edition.
 	Owns bool
+	// Refusal says so in words, with the remedy. It is empty unless Owns is set.
+	Refusal string
 }
 
 // FindOtherSigner returns a key whose claims a plain import of a source would stand beside instead of replacing
@@ -157,11 +190,18 @@ func FindOtherSigner(ctx context.Context, r Request, reader Reader, name string)
 		}
 	}
 	for _, other := range candidates {
-		if counts, err := c.hasOthersClaims(ctx, s, other.Agent); err != nil {
+		counts, err := c.hasOthersClaims(ctx, s, other.Agent)
+		if err != nil {
 			return nil, err
-		} else if counts {
-			return &other, nil
 		}
+		if !counts {
+			continue
+		}
+
+		if other.Owns {
+			other.Refusal, err = c.describeOwner(ctx, s, other.Agent, "--edition and --take-over")
+		}
+		return &other, err
 	}
 	return nil, nil
 }

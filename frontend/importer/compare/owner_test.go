@@ -203,9 +203,9 @@ func TestWhoseClaimsAPlainImportWouldStandBeside(t *testing.T) {
 		"a new source":              {func(*cluster) {}, nil},
 		"the own import":            {func(c *cluster) { plain(c, ownKey) }, nil},
 		"a predecessor's":           {func(c *cluster) { c.keys = []assertion.AgentID{oldKey, ownKey}; plain(c, oldKey) }, nil},
-		"another key's":             {func(c *cluster) { plain(c, otherKey) }, &OtherSigner{otherKey, true}},
-		"another key's edition":     {func(c *cluster) { c.edition(rows("a,1", 100), signedBy(&otherKey)); plain(c, ownKey) }, &OtherSigner{otherKey, true}},
-		"one beside the own":        {func(c *cluster) { plain(c, ownKey); plain(c, otherKey) }, &OtherSigner{otherKey, false}},
+		"another key's":             {func(c *cluster) { plain(c, otherKey) }, &OtherSigner{Agent: otherKey, Owns: true}},
+		"another key's edition":     {func(c *cluster) { c.edition(rows("a,1", 100), signedBy(&otherKey)); plain(c, ownKey) }, &OtherSigner{Agent: otherKey, Owns: true}},
+		"one beside the own":        {func(c *cluster) { plain(c, ownKey); plain(c, otherKey) }, &OtherSigner{Agent: otherKey, Owns: false}},
 		"an undone one":             {func(c *cluster) { plain(c, otherKey).State = v1.ImportUndone }, nil},
 		"another team's":            {func(c *cluster) { plain(c, otherKey).Sources[0].Team = "ops/" }, nil},
 		"one whose claims are gone": {func(c *cluster) { c.record(atlas, otherKey, 0, 0) }, nil},
@@ -213,6 +213,9 @@ func TestWhoseClaimsAPlainImportWouldStandBeside(t *testing.T) {
 		c := newCluster(t)
 		tc.history(c)
 		got, err := FindOtherSigner(t.Context(), c.request(rows("a,1", 200)), c, "atlas")
+		if got != nil && got.Owns == strings.Contains(got.Refusal, "--take-over") {
+			got.Refusal = ""
+		}
 		if err != nil || !reflect.DeepEqual(got, tc.want) {
 			t.Errorf("%s: got %+v, %v", name, got, err)
 		}

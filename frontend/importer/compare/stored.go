@@ -30,7 +30,7 @@ func (c *comparer) readStored(ctx context.Context, s *source, sorted *sortedCell
 			return err
 		}
 		if !own && !s.takesAll && !slices.ContainsFunc(s.takenKeys, claim.HasSigner) {
-			return c.noteOthersClaim(ctx, s, a.Predicate)
+			return c.noteOthersClaim(ctx, s, a)
 		}
 		kind, err := c.storedKind(ctx, s, claim, own)
 		if err != nil {

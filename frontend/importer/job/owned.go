@@ -20,6 +20,7 @@ import (
 	"github.com/stemedb/stemedb/frontend/importer/settings"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/internal/atomicfile"
+	"github.com/stemedb/stemedb/internal/keyseed"
 )
 
 // keyringMark is the file that tells one keyring from another, wherever it is copied to.
@@ -37,21 +38,34 @@ type Leftovers struct {
 // Count is how many there are.
 func (l *Leftovers) Count() int { return len(l.Sources) + len(l.Aliases) + len(l.Descriptions) }
 
-// id identifies the job by its keyring and its name. A keyring gets its mark at the first load. Where
-// it cannot, as in a folder that is read-only, its path stands in.
+// id identifies the job by its keyring and its name.
 func (j *Job) id(dryRun bool) (assertion.Hash, error) {
+	mark, err := j.markOfKeyring(dryRun)
+	return blake3.Sum256(slices.Concat(mark, []byte{0}, []byte(j.name))), err
+}
+
+// markOfKeyring returns the keyring's mark. Without that file or a seed, the keyring gets one at the first load. Where
+// it cannot, as in a folder that is read-only, its path stands in.
+func (j *Job) markOfKeyring(dryRun bool) ([]byte, error) {
 	path, err := filepath.Abs(filepath.Join(j.options.Keyring, keyringMark))
 	if err != nil {
-		return assertion.Hash{}, err
+		return nil, err
 	}
 	mark, err := os.ReadFile(path)
-	if errors.Is(err, fs.ErrNotExist) {
-		mark, err = []byte(rand.Text()+"\n"), nil
-		if dryRun || os.MkdirAll(filepath.Dir(path), 0o700) != nil || atomicfile.WriteBytes(path, mark) != nil {
-			mark = []byte(path)
-		}
+	if !errors.Is(err, fs.ErrNotExist) {
+		return mark, err
 	}
-	return blake3.Sum256(slices.Concat(mark, []byte{0}, []byte(j.name))), err
+
+	mark, err = keyseed.KeyringID()
+	if mark != nil || err != nil {
+		return mark, err
+	}
+
+	mark = []byte(rand.Text() + "\n")
+	if dryRun || os.MkdirAll(filepath.Dir(path), 0o700) != nil || atomicfile.WriteBytes(path, mark) != nil {
+		return []byte(path), nil
+	}
+	return mark, nil
 }
 
 // readOwned asks the cluster what the job owns, and notes the aliases and descriptions that it no longer mentions.

@@ -13,7 +13,17 @@ from pathlib import Path
 import pytest
 
 from fake_node import OK, FakeNodes
-from stemedb import AgentKeyWarning, AsyncClient, AsyncMemory, Client, Key, Memory, StemeDBError
+from stemedb import (
+    AgentKeyWarning,
+    AsyncClient,
+    AsyncMemory,
+    Client,
+    Key,
+    Keyring,
+    LostKeyError,
+    Memory,
+    StemeDBError,
+)
 
 
 def test_a_copy_is_the_same_agent_in_the_same_scope(
@@ -91,7 +101,7 @@ def test_a_name_with_a_new_key_is_warned_once(url: str, name: str, key: Key) -> 
     assert "replaced nothing" not in str(same)
 
     with pytest.warns(AgentKeyWarning, match=f'"{name}" has the new key {key.agent_id[:12]}'):
-        stored = Memory(url, agent=name, scope=name, key=key).correct("me", "city", "Wels", "chat")
+        stored = Memory(url, agent=name, scope=name, key=key).correct("me", "city", "Wels", "mail")
     assert "replaced nothing" in stored["notes"][0]
     assert "STEMEDB_SIGNING_KEY" in stored["notes"][1]
     Memory(url, agent=name, scope=name, key=key).remember("me", "pet", "cat", "chat")
@@ -108,28 +118,56 @@ def test_a_restricted_api_key_writes_without_a_name(secured: tuple[str, str], na
     assert "notes" not in memory.remember("me", "city", "Graz", "chat")
 
 
-@pytest.mark.filterwarnings("error::stemedb.AgentKeyWarning")
-@pytest.mark.parametrize("agent", ["default", "redeployed"])
-def test_a_newly_made_key_is_warned_once_in_a_used_scope(
-    url: str, name: str, key: Key, agent: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+@pytest.mark.filterwarnings("ignore::stemedb.AgentKeyWarning")
+@pytest.mark.parametrize("agent", ["default", "redeployed", "restricted"])
+def test_a_new_key_that_cannot_forget_or_replace_fails(
+    secured: tuple[str, str], name: str, agent: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    Memory(url, agent=agent, scope=name, key=key).remember("me", "city", "Graz", "chat")
+    url, secret = secured
+    admin = Client(url, api_key=secret)
+    if agent == "restricted":
+        body = {"role": "write", "subject_prefix": name + "/"}
+        secret = admin.request("POST", "/v1/keys", body)["secret"]
+    old = Memory(url, agent=agent, scope=name, api_key=secret)
+    old.remember("me", "city", "Graz", "chat")
+    text = old.remember_text("My PIN is 7391.")
+
     monkeypatch.setenv("STEMEDB_KEYRING", str(tmp_path))
-    Memory(url, agent=agent, scope=name + "2").forget_all()
+    new = Memory(url, agent=agent, scope=name, api_key=secret)
+    new.remember("me", "pet", "cat", "chat")
+    for call in (
+        lambda: new.remember("me", "city", "Porto", "chat"),
+        lambda: new.forget("me", "city"),
+        lambda: new.forget_text(text),
+        new.forget_all,
+    ):
+        with pytest.raises(LostKeyError, match=f"succeed {old.key.agent_id} {new.key.agent_id}"):
+            call()
+    assert [each["predicate"] for each in admin.claims(name + "/me")] == ["city"]
 
-    with pytest.warns(AgentKeyWarning, match=f"{key.agent_id[:12]}.*STEMEDB_SIGNING_KEY"):
-        Memory(url, agent=agent, scope=name).forget_all()
-    Memory(url, agent=agent, scope=name).remember("me", "city", "Porto", "chat")
+
+def test_other_agents_and_writers_do_not_stop_a_memory(url: str, name: str, key: Key) -> None:
+    Client(url).writer("crm", key=key).set(name + "/me", "city", "Linz")
+    Memory(url, agent=name, scope=name).remember("me", "city", "Graz", "chat")
+
+    for agent in ("default", name + "2"):
+        memory = Memory(url, agent=agent, scope=name)
+        assert memory.remember("me", "city", "Wels", "chat")["why_not"]["reason"] == "other_signer"
+        assert len(memory.forget_all().others) == 2
 
 
-def test_a_correction_that_a_new_key_cannot_make_warns(
-    url: str, name: str, key: Key, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    Memory(url, scope=name, key=key).remember("me", "city", "Graz", "chat")
-    monkeypatch.setenv("STEMEDB_KEYRING", str(tmp_path))
+def test_a_seed_stands_in_for_missing_keys(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    keyring = Keyring(tmp_path)
+    kept = keyring.key("kept").agent_id
 
-    with pytest.warns(AgentKeyWarning), pytest.raises(StemeDBError, match="current values"):
-        Memory(url, scope=name).correct("me", "city", "Porto", "chat", replaces="Graz")
+    monkeypatch.setenv("STEMEDB_KEYRING_SEED", "07" * 32)
+    derived = "84d7b170facf840128967a47e447a6cabcf018ff033659433680341b9589f271"
+    assert (keyring.key("Ärzte").agent_id, keyring.key("kept").agent_id) == (derived, kept)
+    assert not keyring.path("Ärzte").exists()
+
+    monkeypatch.setenv("STEMEDB_KEYRING_SEED", "short")
+    with pytest.raises(StemeDBError, match="64 hexadecimal digits"):
+        keyring.key("Ärzte")
 
 
 def test_forty_models_wait_at_once(url: str, name: str, key: Key) -> None:

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from nodes import STEMECTL, STEMEDB, run
-from stemedb import AgentKeyWarning, Key, Keyring, Memory
+from stemedb import AgentKeyWarning, Key, Keyring, LostKeyError, Memory
 
 
 @pytest.fixture
@@ -60,8 +60,11 @@ def test_an_old_folder_goes_on_with_its_key_or_takes_the_claims_over(
         with warnings.catch_warnings(action="ignore"):
             holding.remember("user", "pet", "cat", "chat")  # under a second key that gets lost
         with Memory(path=folder, agent=agent) as memory:
-            with pytest.warns(AgentKeyWarning, match="signing-keys succeed") as warned:
-                assert memory.forget("user", "city") == 0
+            with (
+                pytest.warns(AgentKeyWarning, match="signing-keys succeed") as warned,
+                pytest.raises(LostKeyError),
+            ):
+                memory.forget("user", "city")
             commands = str(warned[0].message).partition("over with: ")[2]
             subprocess.run(commands, shell=True, check=True, capture_output=True)
             assert move(memory, "Porto") == "Porto"

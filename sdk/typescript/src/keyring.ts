@@ -6,8 +6,9 @@
 import { link, mkdir, open, readFile, rm, writeFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
+import { hexToBytes } from "@noble/hashes/utils.js";
 import { messageOf, StemeDBError } from "./errors.js";
-import { newKeys } from "./new-keys.js";
+import { hashContent } from "./signing/cbor.js";
 import { sourceHash } from "./signing/claim.js";
 import { Key } from "./signing/key.js";
 
@@ -47,18 +48,26 @@ export class Keyring {
     return join(this.folder, `${slug.slice(0, 40)}-${sourceHash(name).slice(0, 16)}.pem`);
   }
 
-  /** The key of a name, made by the first call. */
+  /** The key of a name. Without a file, it is derived from `STEMEDB_KEYRING_SEED`, or else made by the first call. */
   async key(name: string): Promise<Key> {
     const path = this.path(name);
-    const existing = await loadKey(path).catch(ignore("ENOENT"));
+    const existing = (await loadKey(path).catch(ignore("ENOENT"))) ?? (await derivedKey(name));
     if (existing) return existing;
     await mkdir(this.folder, { recursive: true, mode: 0o700 });
     const key = await Key.generate();
     await createFile(path, `Name: ${JSON.stringify(name)}\n${await key.toPem()}`).catch(ignore("EEXIST"));
-    const made = await loadKey(path); // another process may have been first
-    if (!newKeys.has(made.agentId)) newKeys.set(made.agentId, false);
-    return made;
+    return loadKey(path); // another process may have been first
   }
+}
+
+async function derivedKey(name: string): Promise<Key | undefined> {
+  const secret = process.env.STEMEDB_KEYRING_SEED?.trim();
+  if (!secret) return undefined;
+  if (!/^[0-9a-f]{64}$/i.test(secret)) {
+    const fix = "give the output of `openssl rand -hex 32`";
+    throw new StemeDBError("key_invalid", `STEMEDB_KEYRING_SEED must have 64 hexadecimal digits: ${fix}`);
+  }
+  return Key.fromSeed(hashContent("stemedb 2027 keyring key v1", hexToBytes(secret + sourceHash(name))));
 }
 
 function ignore(code: string): (error: NodeJS.ErrnoException) => undefined {

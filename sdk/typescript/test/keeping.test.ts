@@ -6,6 +6,7 @@ import { existsSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
 import { Memory } from "stemedb";
+import { Keyring } from "stemedb/node";
 import { program } from "./support/paths.js";
 import { temporaryFolder } from "./support/system.js";
 
@@ -35,7 +36,8 @@ test("a folder keeps its keys, and says how to take over the claims of a lost on
   rmSync(join(path, "local/keys"), { recursive: true });
   const memory = new Memory({ path });
   const warned = once(process, "warning");
-  assert.equal(await memory.forget("user", "city"), 0);
+  await assert.rejects(memory.forget("user", "city"), { code: "other_signer" });
+  await assert.rejects(memory.forget("user", "city"), /signing-keys succeed/);
   const [{ name, message }] = await warned;
   assert.equal(name, "AgentKeyWarning");
   execSync(message.split("over with: ")[1], { stdio: "pipe" });
@@ -67,4 +69,19 @@ test("forget takes what recall has returned, and can erase it", async (t) => {
     assert.equal(JSON.stringify(kept).includes("is 4711"), !erase);
     assert.equal(await memory.forget(kayak ?? []), 1);
   }
+});
+
+test("a seed gives an agent the same key in a new keyring, and another key cannot replace its value", async (t) => {
+  process.env.STEMEDB_KEYRING_SEED = "07".repeat(32);
+  t.after(() => delete process.env.STEMEDB_KEYRING_SEED);
+  const keyring = new Keyring(join(temporaryFolder(), "keys"));
+  const key = await keyring.key("Ärzte");
+  assert.equal(key.agentId, "84d7b170facf840128967a47e447a6cabcf018ff033659433680341b9589f271");
+  assert.ok(!existsSync(keyring.folder));
+
+  const path = temporaryFolder();
+  const [first, second] = [new Memory({ path, key }), new Memory({ path })];
+  t.after(() => Promise.all([first.close(), second.close()]));
+  await first.remember("user", "pin", "7391", "chat");
+  await assert.rejects(second.remember("user", "pin", "1234", "chat"), { code: "other_signer" });
 });

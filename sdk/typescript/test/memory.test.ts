@@ -237,15 +237,14 @@ test("an unknown option is warned of once, with the right call", async (t) => {
   for (const [i, pattern] of expected.entries()) assert.match(String(mock.calls[i]?.arguments[0]), pattern);
 });
 
-test("a newly made key is warned of once in a used scope", async (t) => {
+test("an agent with a new key fails to replace or forget its earlier value", async (t) => {
   const scope = "redeployed";
   await memoryOf(scope, { scope, key: await Key.generate() }).remember("me", "city", "Graz", "chat");
-  const { mock } = t.mock.method(process, "emitWarning", () => {});
+  t.mock.method(process, "emitWarning", () => {});
 
-  const { notes } = await memoryOf(scope, { scope }).remember("me", "city", "Porto", "chat");
-  await memoryOf(scope, { scope }).forgetAll();
-  assert.match(String(notes), /in the scope "redeployed".*STEMEDB_SIGNING_KEY/);
-  assert.equal(mock.callCount(), 1);
+  const memory = memoryOf(scope, { scope });
+  await assert.rejects(memory.remember("me", "city", "Porto", "chat"), { code: "other_signer" });
+  await assert.rejects(memory.forgetAll(), { code: "other_signer" });
 });
 
 test("a request to forget is reported with its passages and conclusions", async () => {

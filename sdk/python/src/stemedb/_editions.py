@@ -249,9 +249,8 @@ def _refused(report: dict[str, Any]) -> RefusedRowsError:
 
 
 def _warn(report: dict[str, Any]) -> None:
-    """Say what was not stored as it stands, or is no longer preferred: few read a report."""
+    """Say what was not stored as it stands: few read a report."""
     losses = [line for line in report["understood"] if line.startswith("warning: ")]
-    losses += [each["message"] for each in report.get("edition", {}).get("unpreferred", ())]
     if report["quarantined"]:
         losses.append(f"claims that wait for a review: {report['quarantined']}")
     for loss in losses:

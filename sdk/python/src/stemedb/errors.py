@@ -91,5 +91,11 @@ class VerificationError(StemeDBError):
     """An export or a receipt is incomplete, altered or forged, or a plan to forget is faulty."""
 
 
+class LostKeyError(StemeDBError):
+    """A memory cannot replace or forget what its agent has stored with another signing key."""
+
+    code = "other_signer"
+
+
 class AgentKeyWarning(UserWarning):
     """An agent's name and its signing key do not go together as they did before."""

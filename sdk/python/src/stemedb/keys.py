@@ -16,9 +16,9 @@ from . import _normalize, _zip215
 from .errors import InvalidError, StemeDBError
 
 KEY_VARIABLE = "STEMEDB_SIGNING_KEY"
+SEED_VARIABLE = "STEMEDB_KEYRING_SEED"
 
-# The ids of the keys that this process has made in a keyring, and whether it has warned of each.
-_new_keys: dict[str, bool] = {}
+_DERIVED_KEY_CONTEXT = "stemedb 2027 keyring key v1"
 
 
 class Key:
@@ -99,14 +99,30 @@ class Keyring:
         return self.folder / f"{slug}-{blake3(name.encode()).hexdigest(8)}.pem"
 
     def key(self, name: str) -> Key:
-        """Return the key of a name, which the first call creates."""
+        """Return the key of a name, which the first call creates.
+
+        If $STEMEDB_KEYRING_SEED is set, a key that has no file is derived from that instead.
+        """
         path = self.path(name)
         if not path.exists():
+            if derived := _derived_key(name):
+                return derived
             self.folder.mkdir(mode=0o700, parents=True, exist_ok=True)
             with contextlib.suppress(FileExistsError):  # another process was faster
                 Key.generate().save(path, name=name)
-            _new_keys.setdefault(Key.load(path).agent_id, False)
         return Key.load(path)
+
+
+def _derived_key(name: str) -> Key | None:
+    secret = os.environ.get(SEED_VARIABLE, "").strip()
+    if not secret:
+        return None
+    if not re.fullmatch("[0-9A-Fa-f]{64}", secret):
+        advice = "give the output of `openssl rand -hex 32`"
+        raise StemeDBError(f"{SEED_VARIABLE} must have 64 hexadecimal digits: {advice}")
+
+    material = bytes.fromhex(secret) + blake3(name.encode()).digest()
+    return Key(blake3(material, derive_key_context=_DERIVED_KEY_CONTEXT).digest())
 
 
 def default_key(agent: str) -> Key:

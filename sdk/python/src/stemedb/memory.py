@@ -11,6 +11,7 @@ from ._forget_recalled import selections
 from ._introduction import Introduction
 from ._io import blocking
 from ._last_word import LastWord
+from ._lost_keys import Identity
 from ._models import _asker
 from ._scope import Scope
 from .chains import Followed, _followed
@@ -77,7 +78,8 @@ class AsyncMemory:
         self._model = model
         self._introduction = Introduction(agent, options.get("path") is not None)
         # Several agents without a name may have been given keys of their own.
-        self._key_is_final = key is not None and not self._introduction.named
+        self._known_by_key = key is not None and not self._introduction.named
+        self._key_is_final = self._known_by_key
         self.client = self._client_type(url, **options)
         if not self.client._cluster._api_key:  # with a key, the first call checks the scope
             self._scope.allow_for("")
@@ -121,8 +123,10 @@ class AsyncMemory:
         """The client, kept to the scope by the node."""
         return self.client._within(self._scope) if self._scope.prefix else self.client
 
-    async def _check_new_key(self) -> None:
-        await self._introduction.check_new_key(self._inside, self._scope.prefix, self.key)
+    @property
+    def _identity(self) -> Identity:
+        name = None if self._known_by_key else self._introduction.name
+        return Identity(self.client, self.key.agent_id, name)
 
     async def remember(
         self,
@@ -137,13 +141,13 @@ class AsyncMemory:
         This replaces what this agent said before for that source, and a value that it has drawn
         from the assistant's words. What others said stays. If the answer's `status` is
         quarantined, a claim is hidden until somebody reviews it. If `counts` is False, `notes`
-        says why.
+        says why. If the agent's earlier value stays because another key has signed it, that is a
+        LostKeyError.
         """
         names = await self._names(subject, predicate, source)
         claims = self._claims(names, value, options)
         dated = options.get("timestamp") is not None
         word = LastWord(self._inside, self.key, claims, isinstance(value, list | tuple), dated)
-        await self._check_new_key()
         answer = await word.store()
 
         results: Sequence[Mapping[str, Any]] = answer.get("results") or [answer]
@@ -186,7 +190,6 @@ class AsyncMemory:
         """
         names = await self._names(subject, predicate, source)
         given = self._claims(names, value, options)
-        await self._check_new_key()
 
         dated = options.get("timestamp") is not None
         stated = {**options.get("source_metadata", {}), **options}
@@ -259,7 +262,6 @@ class AsyncMemory:
         author = (self._inside, self._scope, self.key, self._exact_names)
         writer = _Writer(*author, instructions, prompt_budget, _turn or _Turn())
         names = {"source": source, "source_class": source_class, "conversation": conversation}
-        await self._check_new_key()
         result = await writer.remember(text, timestamp, model, {**names, "append": append})
         result.notes += await self._introduction.make(self.client, self.key)
         return result
@@ -279,7 +281,8 @@ class AsyncMemory:
         whole message, with the claims that were drawn from it.
 
         The third positional argument is the reason. The history keeps the claims, unless `erase`
-        removes those of every agent for good, which needs an admin API key.
+        removes those of every agent for good, which needs an admin API key. If the agent's own
+        claims stay because another key has signed them, that is a LostKeyError.
         """
         if not isinstance(subject, str) and predicate is None:
             return await self._forget_recalled(subject, value, reason, erase)
@@ -310,8 +313,8 @@ class AsyncMemory:
         done = []
         for what in selections(self._scope, recalled):
             done.append(await self._plan(what, erase))
-            await self._carry_out(done[-1], reason)
-        return _together(done)
+            await done[-1].carry_out(self.client, self.key, reason)
+        return await self._check_forgotten(_together(done), erase)
 
     async def forget_text(
         self, text: RememberedText | str, reason: str = "", *, erase: bool = False
@@ -327,11 +330,17 @@ class AsyncMemory:
         return await self._carry_out(await self._plan({"all": True}, erase), reason)
 
     async def _plan(self, what: Mapping[str, object], erase: bool) -> _Plan:
-        await self._check_new_key()
         return await _Plan.of(self._inside, self._scope, self.key, what, erase)
 
     async def _carry_out(self, plan: _Plan, reason: str) -> Forgotten:
-        return await plan.carry_out(self.client, self.key, reason)
+        forgotten = await plan.carry_out(self.client, self.key, reason)
+        return await self._check_forgotten(forgotten, plan.erase)
+
+    async def _check_forgotten(self, forgotten: Forgotten, erased: bool) -> Forgotten:
+        if not erased:  # an erasure takes the claims of every key
+            left = [(each.agent_id, each.hash) for each in forgotten.others]
+            await self._identity.check(left, "not all of it is forgotten")
+        return forgotten
 
     async def recall(
         self, words: str, limit: int = 10, **filters: Unpack[RecallFilters]
@@ -443,6 +452,9 @@ class AsyncMemory:
             if each["hash"] not in named
         ]
         why = answer.get("why_not")
+        if why and why["reason"] == "other_signer":
+            left = [(each["agent_id"], each["hash"]) for each in why.get("claims", ())]
+            await self._identity.check(left, "the value is stored, but the earlier one stays")
         if why and why["reason"] != "later_date":
             names.notes.append(f"{why['detail']}; {why['fix']}")
         if notes := names.notes + replaced + await self._introduction.make(self.client, self.key):

@@ -2,7 +2,6 @@
 import { warn } from "#platform";
 import type { Client } from "../client.js";
 import { ApiError, StemeDBError } from "../errors.js";
-import { newKeys } from "../new-keys.js";
 import type { Signer } from "../signing/key.js";
 import { signClaim } from "../signing/sign.js";
 
@@ -10,16 +9,13 @@ import { signClaim } from "../signing/sign.js";
 export const DEFAULT_AGENT = "default";
 /** As in the Go SDK. */
 const MAX_NAMES = 5000;
-const CHECKED_CLAIMS = 100;
 
 /** Gives a key its name, once, in the claim that the console and the MCP tools read. */
 export class Introduction {
   readonly named: boolean;
   readonly #name: string;
   readonly #inFolder: boolean;
-  readonly #notes: string[] = [];
   #done: boolean;
-  #checked = false;
 
   /** @param inFolder says that the node is a private one, which has reported other keys already */
   constructor(agent: string, inFolder: boolean) {
@@ -29,34 +25,13 @@ export class Introduction {
     this.#done = !this.named;
   }
 
-  /** Warns once if a newly made key is about to change a scope with claims of older keys. */
-  async checkNewKey(client: Client, prefix: string, { agentId }: Signer): Promise<void> {
-    if (this.#checked || this.#inFolder || !prefix || newKeys.get(agentId) !== false) return;
-
-    const page = await client.query({ subject: `${prefix}*`, aliases: false, limit: CHECKED_CLAIMS }).catch((error) => {
-      if (!(error instanceof ApiError)) throw error;
-    });
-    if (!page) return; // a refused read must not stop a write, and the next one tries again
-    this.#checked = true;
-
-    const older = page.assertions.map(({ signatures }) => signatures[0]?.agent_id).find((id) => id && !newKeys.has(id));
-    if (!older || newKeys.get(agentId)) return;
-
-    newKeys.set(agentId, true);
-    const problem =
-      `agent "${this.#name}" has the new key ${agentId.slice(0, 12)}, so it cannot update or forget ` +
-      `what ${older.slice(0, 12)} has stored in the scope "${prefix.slice(0, -1)}". ` +
-      "If that was the same agent, keep the keyring between runs, or set STEMEDB_SIGNING_KEY";
-    this.#notes.push(problem);
-    warn(problem, "AgentKeyWarning");
+  /** The agent's name, which is empty if it has none. */
+  get name(): string {
+    return this.named ? this.#name : "";
   }
 
   /** Returns notes for the result of a write, which must not fail because of this. */
   async make(client: Client, key: Signer): Promise<string[]> {
-    return [...this.#notes.splice(0), ...(await this.#introduce(client, key))];
-  }
-
-  async #introduce(client: Client, key: Signer): Promise<string[]> {
     if (this.#done) return [];
     this.#done = true;
     try {
@@ -83,7 +58,7 @@ export class Introduction {
       await signClaim(key, { subject, predicate: "name", value: name, source: subject, confidence: 0.8 }),
     );
     const [other] = [...names].find(([id, used]) => used === name && id !== key.agentId) ?? [];
-    if (!other || newKeys.get(key.agentId)) return undefined;
+    if (!other) return undefined;
     return (
       `agent "${name}" has the new key ${me}, but wrote with ${other.slice(0, 12)} before; ` +
       "it cannot correct or forget what it said then. Keep the keyring between runs, or set STEMEDB_SIGNING_KEY"
@@ -92,7 +67,7 @@ export class Introduction {
 }
 
 /** The newest name of each agent, by its id. */
-async function namesOf(client: Client, subjects: string): Promise<Map<string, string>> {
+export async function namesOf(client: Client, subjects: string): Promise<Map<string, string>> {
   const names = new Map<string, string>();
   let read = 0;
   const query = { subject: subjects, predicate: "name", aliases: false };

@@ -14,6 +14,7 @@ import { forgetRecalled } from "./forget-recalled.js";
 import { type ForgetOptions, type Forgotten, forget } from "./forgetting.js";
 import { DEFAULT_AGENT, Introduction } from "./introduction.js";
 import { storeLastWord } from "./last-word.js";
+import { checkLostKeys, type Identity } from "./lost-keys.js";
 import { askerOf, type ChatModel, type Model } from "./model.js";
 import { checkOptions } from "./options.js";
 import { type ContextOptions, context, type Recalled, type RecallOptions, recall } from "./recall.js";
@@ -202,6 +203,7 @@ export class Memory {
   /**
    * Retracts this agent's claims on the question, or only those with `value`, and returns how many there were. With
    * `report`, it also says what others still state. The history keeps the claims, unless you `erase` them.
+   * @throws StemeDBError with the code `other_signer` if the agent's own claims stay, because another key has signed them
    */
   forget(
     subject: string,
@@ -230,6 +232,7 @@ export class Memory {
       typeof what === "string"
         ? await this.#forgetQuestion(what, second as string, options)
         : await forgetRecalled(await this.#author(), what, options);
+    await this.#checkForgotten(forgotten, options);
     return options.report ? forgotten : forgotten.count;
   }
 
@@ -242,14 +245,15 @@ export class Memory {
   /** Like `forget`, for a text or its id, and for the claims that were extracted from it. */
   async forgetText(text: RememberedText | string, options: ForgetOptions = {}): Promise<Forgotten> {
     checkOptions("forgetText", options);
-    return forget(await this.#author(), { text: typeof text === "string" ? text : text.id }, options);
+    const what = { text: typeof text === "string" ? text : text.id };
+    return this.#checkForgotten(await forget(await this.#author(), what, options), options);
   }
 
   /** Like `forget`, for the whole scope. A Memory without a scope refuses. */
   async forgetAll(options: ForgetOptions = {}): Promise<Forgotten> {
     checkOptions("forgetAll", options);
     if (!this.#scope.prefix) refuse("subject_invalid", "scope", "forgetAll needs a Memory with a scope");
-    return forget(await this.#author(), { all: true }, options);
+    return this.#checkForgotten(await forget(await this.#author(), { all: true }, options), options);
   }
 
   /** The answers, single values and passages that match the words best, whichever agent wrote them. */
@@ -306,8 +310,19 @@ export class Memory {
     return new Followed(this.#scope, found, [...new Set(steps.flatMap(({ notes }) => notes))]);
   }
 
+  async #identity(): Promise<Identity> {
+    const knownByKey = this.#givenKey && !this.#introduction.named;
+    const { agentId } = await this.key();
+    return { client: this.client, agentId, name: knownByKey ? undefined : this.#introduction.name };
+  }
+
+  /** Throws if the agent's own claims stay. An erasure takes the claims of every key. */
+  async #checkForgotten(forgotten: Forgotten, { erase }: ForgetOptions): Promise<Forgotten> {
+    if (!erase) await checkLostKeys(await this.#identity(), forgotten.others, "not all of it is forgotten");
+    return forgotten;
+  }
+
   async #author(): Promise<Author> {
-    await this.#introduction.checkNewKey(this.#inside, this.#scope.prefix, await this.key());
     return { client: this.#inside, scope: this.#scope, key: await this.key(), exactNames: this.#exactNames };
   }
 
@@ -369,6 +384,9 @@ export class Memory {
       .filter(({ hash }) => !named.includes(hash))
       .map(({ object }) => `this replaces ${show(this.#scope.shownValue(object))}, which the same source gave before`);
     const why = answer.why_not;
+    if (why?.reason === "other_signer") {
+      await checkLostKeys(await this.#identity(), why.claims ?? [], "the value is stored, but the earlier one stays");
+    }
     if (why && why.reason !== "later_date") names.notes.push(`${why.detail}; ${why.fix}`);
     const notes = [...names.notes, ...replaced, ...(await this.#introduction.make(this.client, await this.key()))];
     return notes.length > 0 ? { ...answer, notes } : answer;

@@ -1,6 +1,5 @@
 // The SDK's defaults in browsers and edge runtimes, which have neither files nor environment variables.
 import { BrowserKeyring } from "../browser-keyring.js";
-import { newKeys } from "../new-keys.js";
 import { refuse } from "../signing/fields.js";
 import type { Signer } from "../signing/key.js";
 
@@ -15,13 +14,7 @@ export function defaultFetch(): typeof fetch {
 }
 
 export async function defaultKey(agent: string): Promise<Signer> {
-  const keyring = new BrowserKeyring();
-  const existing = await keyring.get(agent);
-  if (existing) return existing;
-
-  const made = await keyring.key(agent);
-  if (!newKeys.has(made.agentId)) newKeys.set(made.agentId, false);
-  return made;
+  return new BrowserKeyring().key(agent);
 }
 
 export function setting(_name: string): string | undefined {
