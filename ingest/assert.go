@@ -66,6 +66,10 @@ func (w *write) putClaim(claim *assertion.Assertion) (*v1.AssertResponse, error)
 		return nil, misfits[claim]
 	}
 
+	if !w.replaces(claim) {
+		return w.put(claim)
+	}
+
 	if err := w.checkSigners(claim); err != nil {
 		return nil, err
 	}
