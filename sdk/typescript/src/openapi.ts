@@ -1001,6 +1001,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/correct/prepare": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * What to sign in order to correct claims
+         * @description Returns the claims that a correction withdraws, and the date, period and marks with which the new ones take their place. Check the plan, sign it, and send it to `/v1/assert`. Changes nothing. With authentication on: the role read-only, write, reviewer, auditor or admin.
+         */
+        post: operations["prepareCorrection"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/decisions": {
         parameters: {
             query?: never;
@@ -3234,6 +3254,51 @@ export interface components {
             /** @description Also counts the lines beyond the limit, and is then an estimate. It is 0 for a section of hints, which can be left out without a word. */
             total: number;
         };
+        /** @description The body of POST /v1/correct/prepare. Without `corrects` and `replaces`, the new claims replace all that the agent says on their question. */
+        CorrectRequest: {
+            /** @description The agent whose claims are corrected, with those of its earlier keys. */
+            agent_id: components["schemas"]["AgentID"];
+            /** @description The right value or list, unsigned. They have one subject, predicate and source. */
+            claims: components["schemas"]["PreparedAssertion"][];
+            /** @description Names the wrong claims. The new ones take their date, their period and their place in a list. */
+            corrects?: components["schemas"]["Hash"][];
+            /** @description The author has chosen the timestamp of the claims, which then stays. If it is left out, that holds for a timestamp which is more than five minutes old. */
+            dated?: boolean;
+            /** @description Lists what the author has left open: `source_class` and `confidence`, which then come from the agent's last claim from that source, and `denies`, with which another value in the place of a denial is denied too. */
+            inherit?: string[];
+            /** @description An administrator corrects the agent's one claim in `corrects`, with another signing key. The agent's other claims that would stand against the correction go too. */
+            overrule?: boolean;
+            /** @description Names them by a current value of the agent instead, in one or more spellings. */
+            replaces?: components["schemas"]["Object"][];
+            /** @description The claims in `corrects` were right, and the fact has changed. The new ones keep their own date and period. */
+            update?: boolean;
+        };
+        /** @description Answers POST /v1/correct/prepare. */
+        CorrectResponse: {
+            /** @description What to sign, in this order. There are none if no current value is as in `replaces`. */
+            claims: components["schemas"]["PlannedClaim"][];
+            /** @description The agent's current values, if none is as in `replaces`. */
+            current?: components["schemas"]["CorrectedClaim"][];
+            index: number;
+            /** @description The predicate has many values. */
+            many?: boolean;
+            /** @description The agent had replaced the corrected value, so that only the past changes. */
+            past?: boolean;
+            /** @description Those that the claims take over, as in "from 2021 until 2022". */
+            periods?: string[];
+            /** @description One of the new claims is stored already, and stays. */
+            repeats?: boolean;
+            /** @description The claims to supersede by the last of those. */
+            withdrawn: components["schemas"]["CorrectedClaim"][];
+        };
+        /** @description A claim that a correction is about. */
+        CorrectedClaim: {
+            /** @description Its content, without signatures. It is left out if the node has no such claim, and will refuse the correction. */
+            claim?: components["schemas"]["PreparedAssertion"];
+            hash: components["schemas"]["Hash"];
+            /** @description It is out of the answers already. */
+            hidden?: boolean;
+        };
         /** @description Answers POST /v1/decisions/batch and POST /v1/decisions/undo. */
         DecidedResponse: {
             /** @description The log index of the decisions that were stored. */
@@ -4341,6 +4406,8 @@ export interface components {
             sources?: string[];
             /** @description Restricts the key to subjects that begin with it. */
             subject_prefix?: string;
+            /** @description The key reads only what its own writes and imports need, and nothing that other sources say. */
+            write_only?: boolean;
         };
         /** @description What a succession or revocation would change. */
         KeyChangePreview: {
@@ -4397,6 +4464,8 @@ export interface components {
             sources?: string[];
             /** @description Restricts the API key to subjects that begin with it. */
             subject_prefix?: string;
+            /** @description Lets the API key read only what its own writes and imports need. From cluster version 11 on, that is the default for a key with just the role write and a list of sources. With false, such a key reads all sources. */
+            write_only?: boolean;
         };
         /** @description Answers a change to an API key that creates no secret. */
         KeyResponse: {
@@ -4439,6 +4508,8 @@ export interface components {
             sources?: string[];
             /** @description Restricts the key to subjects that begin with it. */
             subject_prefix?: string;
+            /** @description The key reads only what its own writes and imports need, and nothing that other sources say. */
+            write_only?: boolean;
         };
         /** @description The revocation that is in effect for a key. */
         KeyRevocation: {
@@ -4473,6 +4544,8 @@ export interface components {
             subject_prefix?: string;
             /** @description Allows claims and imports. */
             write: boolean;
+            /** @description The key reads only what its own writes and imports need. */
+            write_only?: boolean;
         };
         /** @description The body of POST /v1/keys/{id}/rotate. */
         KeyRotation: {
@@ -4523,6 +4596,8 @@ export interface components {
             sources?: string[];
             /** @description Restricts the key to subjects that begin with it. */
             subject_prefix?: string;
+            /** @description The key reads only what its own writes and imports need, and nothing that other sources say. */
+            write_only?: boolean;
         };
         /** @description The body of PATCH /v1/keys/{id}. A field that is absent keeps its value. */
         KeyUpdate: {
@@ -4539,6 +4614,8 @@ export interface components {
             role?: "read-only" | "write" | "admin" | "reviewer" | "backup" | "auditor" | "write and reviewer";
             /** @description Replace the list of sources that the API key may cite. An empty list clears that limit. */
             sources?: string[];
+            /** @description Lets the API key read only what its own writes and imports need. A new role ends that too, but a change of the sources does not. */
+            write_only?: boolean;
         };
         /** @description Answers GET /v1/keys. */
         KeysResponse: {
@@ -4910,6 +4987,18 @@ export interface components {
             undoable?: number;
             /** @description What the question was settled on. It is absent if the question was reopened. */
             value?: components["schemas"]["Object"];
+        };
+        /** @description How to change one of the claims of the request before it is signed. */
+        PlannedClaim: {
+            confidence: number;
+            /** @description To be set in its source_metadata. */
+            marks?: Record<string, unknown>;
+            /** @description The position of that claim in the request. It is stated once for each period that it takes over. */
+            of: number;
+            source_class: components["schemas"]["SourceClass"];
+            source_hash: components["schemas"]["Hash"];
+            /** @description Takes the place of the claim's own, and so do the next three. */
+            timestamp: number;
         };
         /** @description What is known about a predicate, from its description and from its newest claims, up to 200 of them. */
         Predicate: {
@@ -8846,6 +8935,64 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["ConstraintsResponse"];
+                };
+            };
+        };
+    };
+    prepareCorrection: {
+        parameters: {
+            query?: {
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description The right value or list, and what it corrects. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "claims": [
+                 *         {
+                 *           "subject": "pantry",
+                 *           "predicate": "stocks",
+                 *           "object": {
+                 *             "type": "Text",
+                 *             "value": "rice"
+                 *           },
+                 *           "confidence": 1,
+                 *           "source_class": "Anecdotal",
+                 *           "source_hash": "76bd073a778783976b0fd41be88577eb70a78bf847b7209668b2b2f9de31c89d",
+                 *           "lifecycle": "Proposed",
+                 *           "timestamp": 1700000000,
+                 *           "signatures": []
+                 *         }
+                 *       ],
+                 *       "agent_id": "d75a980182b10ab7d54bfed3c964073a0ee172f3daa62325af021a68f707511a"
+                 *     }
+                 */
+                "application/json": components["schemas"]["CorrectRequest"];
+            };
+        };
+        responses: {
+            /** @description The plan. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["CorrectResponse"];
                 };
             };
         };

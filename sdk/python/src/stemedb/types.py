@@ -350,6 +350,7 @@ class KeyUpdate(TypedDict):
     quota_per_hour: NotRequired[int]
     sources: NotRequired[list[str]]
     max_class: NotRequired[str]
+    write_only: NotRequired[bool]
 
 
 class LabelledRow(TypedDict):
@@ -1793,6 +1794,7 @@ class Key(TypedDict):
     revoked: NotRequired[bool]
     sources: NotRequired[list[str]]
     max_class: NotRequired[SourceClass]
+    write_only: NotRequired[bool]
     second_role: NotRequired[
         Literal[
             "read-only", "write", "admin", "reviewer", "backup", "auditor", "write and reviewer"
@@ -1815,6 +1817,7 @@ class KeyRequest(TypedDict):
     quota_per_hour: NotRequired[int]
     sources: NotRequired[list[str]]
     max_class: NotRequired[SourceClass]
+    write_only: NotRequired[bool]
 
 
 class KeyResponse(TypedDict):
@@ -1834,6 +1837,7 @@ class KeyResponse(TypedDict):
     revoked: NotRequired[bool]
     sources: NotRequired[list[str]]
     max_class: NotRequired[SourceClass]
+    write_only: NotRequired[bool]
     second_role: NotRequired[
         Literal[
             "read-only", "write", "admin", "reviewer", "backup", "auditor", "write and reviewer"
@@ -1854,6 +1858,7 @@ class KeyRights(TypedDict):
     name: NotRequired[str]
     sources: NotRequired[list[str]]
     max_class: NotRequired[SourceClass]
+    write_only: NotRequired[bool]
 
 
 class KeySecret(TypedDict):
@@ -1873,6 +1878,7 @@ class KeySecret(TypedDict):
     revoked: NotRequired[bool]
     sources: NotRequired[list[str]]
     max_class: NotRequired[SourceClass]
+    write_only: NotRequired[bool]
     second_role: NotRequired[
         Literal[
             "read-only", "write", "admin", "reviewer", "backup", "auditor", "write and reviewer"
@@ -1991,6 +1997,15 @@ class PastDecision(TypedDict):
     last: bool
     together: NotRequired[int]
     undoable: NotRequired[int]
+
+
+class PlannedClaim(TypedDict):
+    of: int
+    timestamp: int
+    source_class: SourceClass
+    confidence: float
+    source_hash: Hash
+    marks: NotRequired[dict[str, Any]]
 
 
 class Predicate(TypedDict):
@@ -2431,6 +2446,23 @@ class ContestedQuestion(TypedDict):
     voices: int
     last_decision: NotRequired[int]
     findings: NotRequired[list[Finding]]
+
+
+class CorrectRequest(TypedDict):
+    agent_id: AgentID
+    claims: list[PreparedAssertion]
+    corrects: NotRequired[list[Hash]]
+    replaces: NotRequired[list[Object]]
+    dated: NotRequired[bool]
+    inherit: NotRequired[list[str]]
+    update: NotRequired[bool]
+    overrule: NotRequired[bool]
+
+
+class CorrectedClaim(TypedDict):
+    hash: Hash
+    claim: NotRequired[PreparedAssertion]
+    hidden: NotRequired[bool]
 
 
 class DecisionBasisContent(TypedDict):
@@ -2953,6 +2985,17 @@ class ConflictsResponse(TypedDict):
     doubted: NotRequired[int]
     learning: NotRequired[bool]
     notes: NotRequired[list[str]]
+    index: int
+
+
+class CorrectResponse(TypedDict):
+    claims: list[PlannedClaim]
+    withdrawn: list[CorrectedClaim]
+    current: NotRequired[list[CorrectedClaim]]
+    periods: NotRequired[list[str]]
+    repeats: NotRequired[bool]
+    many: NotRequired[bool]
+    past: NotRequired[bool]
     index: int
 
 
