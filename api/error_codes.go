@@ -122,7 +122,7 @@ func problemKinds() []problemKind {
 		{v1.CodeAPIKeyUnknown, unauthorized, "The API key is not known", 0},
 		{v1.CodeAPIKeyRevoked, unauthorized, "The API key was revoked", 0},
 		{v1.CodeAPIKeyExpired, unauthorized, "The API key has expired", 0},
-		{v1.CodeForbidden, forbidden, "The role of the API key, the host name or the origin does not allow this", 0},
+		{v1.CodeForbidden, forbidden, "The API key, the user, the host name or the origin does not allow this", 0},
 		{v1.CodeOutOfScope, forbidden, "The API key is not for this", 0},
 		{v1.CodeRateLimited, http.StatusTooManyRequests, "The API key asks too often", 1},
 		{v1.CodeQuotaExceeded, http.StatusTooManyRequests, "The quota of this hour is used up", 1},
