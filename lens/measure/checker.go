@@ -23,6 +23,8 @@ type Checker struct {
 	reader *Reader
 	// allowed has the reading of each item, and one for all bounds.
 	allowed []Reading
+	// hasTimes says that an item has a time of day. Otherwise a time lies in the day that is written, as in a condition.
+	hasTimes bool
 }
 
 // NewChecker returns the checker of a predicate. The description may be nil or a removed one.
@@ -52,6 +54,8 @@ func newChecker(p *assertion.Predicate) (c *Checker, err error) {
 
 	var bounds []Reading
 	for _, item := range p.Allow {
+		c.hasTimes = c.hasTimes || strings.Contains(item, ":")
+
 		reading, isBound := c.readItem(item)
 		switch {
 		case c.reader.kind != "" && (reading.Type != c.reader.kind || reading.Unit != ""):
@@ -123,6 +127,9 @@ func (c *Checker) Disallowed(v assertion.ObjectValue) string {
 	}
 
 	reading := c.reader.Span(v)
+	if !c.hasTimes {
+		reading = c.reader.OnItsClock(v, reading)
+	}
 	if slices.ContainsFunc(c.allowed, func(allowed Reading) bool { return allowed == reading || allowed.Contains(reading) }) {
 		return ""
 	}
