@@ -3,6 +3,7 @@ package recovery
 import (
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"reflect"
 	"slices"
@@ -15,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/node/backup"
 	"github.com/stemedb/stemedb/node/identity"
+	"github.com/stemedb/stemedb/node/raftlog"
 )
 
 // keyLog makes a history of API keys.
@@ -263,4 +265,52 @@ func TestLaterChangesOfAPIKeysOnlyShutOut(t *testing.T) {
 			t.Fatalf("declined: %+v", states)
 		}
 	})
+}
+
+func TestARestoreStopsIfARevocationMayBeUnreadable(t *testing.T) {
+	l := newKeyLog(t)
+	l.change("app", "root", asItIs)
+	early := l.logs
+	l.change("app", "root", revoke)
+
+	for _, first := range []uint64{0, 3} { // a full and a log backup
+		dir := t.TempDir()
+		request := RestoreRequest{Path: taken(t, dir, early, 0, nil)}
+		segments, err := filepath.Glob(filepath.Join(taken(t, dir, l.logs, first, nil), "*.seg"))
+		succeed(t, err, os.WriteFile(segments[0], []byte("rot"), 0o600))
+		if _, err := Restore(t.Context(), testConfig(t.TempDir()), request); !errors.Is(err, ErrDoubtfulAPIKeys) {
+			t.Errorf("from %d: %v", first, err)
+		}
+
+		decided := RestoreRequest{Path: request.Path, ApplyAPIKeyChanges: new(true)}
+		if out, _, _, _ := restoredKeys(t, decided); validKeys(out) != "app write 0" {
+			t.Errorf("from %d, on request: valid are %q", first, validKeys(out))
+		}
+
+		taken(t, dir, l.logs, 3, nil)
+		if out, _, _, _ := restoredKeys(t, request); validKeys(out) != "" {
+			t.Errorf("from %d, with a sound backup too: valid are %q", first, validKeys(out))
+		}
+	}
+}
+
+func TestASecondRestoreKeepsWhatWasRevokedAfterTheFirst(t *testing.T) {
+	l := newKeyLog(t)
+	l.change("app", "root", asItIs)
+	request := RestoreRequest{Path: taken(t, t.TempDir(), l.logs, 0, nil), Replace: true}
+	node, _ := restoredNode(t, request)
+	key := l.keys["app"]
+	key.Revision, key.Revoked = 2, true
+	node.write(&key)
+
+	logs, err := node.cfg.openLog()
+	succeed(t, err)
+	committed, err := logs.OpenCommitted()
+	succeed(t, err)
+	succeed(t, committed.MakeReliable(node.state.AppliedIndex()), logs.SetUint64([]byte(raftlog.KeyStarts), 1)) // as a node that runs does
+	succeed(t, committed.Close(), logs.Close(), node.state.Close())
+
+	if out, err := Restore(t.Context(), node.cfg, request); err != nil || validKeys(out) != "" {
+		t.Errorf("valid are %q: %v", validKeys(out), err)
+	}
 }

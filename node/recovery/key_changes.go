@@ -53,6 +53,8 @@ type Later struct {
 type keyHistories struct {
 	signing *assertion.KeyHistory
 	api     []APIKeyChange
+	// lacking says that some backup reaches further than these histories are known without a hole.
+	lacking bool
 }
 
 // keySearch looks for the newest histories of keys in the backups and the data of one cluster. Manifests do not
@@ -67,7 +69,10 @@ type keySearch struct {
 	logs    []backup.Found // in the order of backup.List
 	// changes are the entries that change keys, by their index, of the log backups that were read.
 	changes map[uint64]*raft.Log
-	read    map[string]bool
+	// read has, for each log backup that was read, whether it was sound.
+	read map[string]bool
+	// known is the log index up to which no change is missing, and newest the last one of any backup.
+	known, newest uint64
 }
 
 // merge adds what another state knows beyond this. Of two histories of a key, the longer one counts, or the one that
@@ -93,7 +98,7 @@ func (h *keyHistories) merge(other keyHistories) {
 }
 
 // laterKeys returns the newest histories of keys that the restored cluster's backups and former data know. It uses the
-// folder of cfg's state for a while. What cannot be read is reported, and does not prevent a restore.
+// folder of cfg's state for a while. What cannot be read is reported.
 func (r *RestoreRequest) laterKeys(ctx context.Context, cfg *Config, b *backups, former []formerNode) (keyHistories, error) {
 	last := b.last()
 	s := keySearch{dir: cfg.statePath(), options: cfg.State, say: r.Progress, reached: last.Metadata.Index, changes: map[uint64]*raft.Log{}, read: map[string]bool{}}
@@ -107,13 +112,19 @@ func (r *RestoreRequest) laterKeys(ctx context.Context, cfg *Config, b *backups,
 	}
 
 	for _, n := range former {
-		if n.clusterID() != b.clusterID() {
+		own := n.clusterID() == b.clusterID()
+		if !own && n.lastCommitted() <= last.Metadata.Index { // which cannot have been restored from this cluster
 			continue
 		}
 
-		found, err := s.inFormerNode(*cfg, n)
+		found, err := s.inFormerNode(*cfg, n, b.clusterID())
 		if err != nil {
 			s.warn(fmt.Errorf("%s: %w", n[0], err))
+		} else if own {
+			s.known = max(s.known, n.lastCommitted())
+		}
+		if !own { // its revocations of signing keys name points of another log
+			found.signing = nil
 		}
 		keys.merge(found)
 
@@ -121,16 +132,24 @@ func (r *RestoreRequest) laterKeys(ctx context.Context, cfg *Config, b *backups,
 			return keys, err
 		}
 	}
+
+	keys.lacking = s.known < s.newest
 	return keys, context.Cause(ctx)
 }
 
-// inFormerNode returns the histories in a node's state and log. With an error it returns those that could be read.
-func (s *keySearch) inFormerNode(cfg Config, n formerNode) (keys keyHistories, err error) {
+// inFormerNode returns the histories in a node's state and log, if the node is of a cluster or was restored from it.
+// With an error it returns those that could be read.
+func (s *keySearch) inFormerNode(cfg Config, n formerNode, clusterID string) (keys keyHistories, err error) {
 	state, err := s.forkState(cfg, n)
 	if err != nil {
 		return keys, err
 	}
 	defer func() { err = errors.Join(err, state.Close()) }()
+
+	descends := slices.ContainsFunc(state.Gaps(), func(gap cluster.Gap) bool { return gap.ClusterID == clusterID })
+	if n.clusterID() != clusterID && !descends {
+		return keys, nil
+	}
 
 	entries, logErr := keyEntries(cfg, n, state.AppliedIndex())
 	keys, err = s.histories(state, entries)
@@ -185,7 +204,8 @@ func keyEntries(cfg Config, n formerNode, after uint64) (entries []*raft.Log, _ 
 func (s *keySearch) inBackups(ctx context.Context, b *backups) (none keyHistories, _ error) {
 	last := b.last()
 	s.warn(b.listErr)
-	fulls, later := []*backup.Found{nil}, false // without a full backup, the log begins with an empty state
+	s.known = s.reached
+	fulls := []*backup.Found{nil} // without a full backup, the log begins with an empty state
 	var otherHistory error
 	for _, f := range b.beside {
 		switch {
@@ -202,16 +222,17 @@ func (s *keySearch) inBackups(ctx context.Context, b *backups) (none keyHistorie
 		default:
 			fulls = append(fulls, &f)
 		}
-		later = later || f.Metadata.Index > s.reached
+		s.newest = max(s.newest, f.Metadata.Index)
 	}
 	s.warn(otherHistory)
 
-	for i := len(fulls) - 1; later && i >= 0 && ctx.Err() == nil; i-- {
+	for i := len(fulls) - 1; s.newest > s.reached && i >= 0 && ctx.Err() == nil; i-- {
 		keys, err := s.from(ctx, fulls[i])
 		if err == nil {
 			return keys, errors.Join(os.RemoveAll(s.dir), context.Cause(ctx))
 		}
 		s.warn(err)
+		s.known = s.reached
 		if err := os.RemoveAll(s.dir); err != nil {
 			return none, err
 		}
@@ -272,6 +293,7 @@ func (s *keySearch) histories(state *fsm.FSM, entries []*raft.Log) (keys keyHist
 // log backups have.
 func (s *keySearch) entriesAfter(ctx context.Context, begins uint64) (entries []*raft.Log) {
 	through := begins
+	s.known = max(begins, s.reached)
 	for _, f := range s.logs {
 		if f.Metadata.Index <= begins {
 			continue
@@ -280,18 +302,8 @@ func (s *keySearch) entriesAfter(ctx context.Context, begins uint64) (entries []
 			s.warn(fmt.Errorf("no usable backup holds the log entries %d to %d", through+1, f.Metadata.FirstIndex-1))
 		}
 		through = f.Metadata.Index
-		if s.read[f.Name] {
-			continue
-		}
-		s.read[f.Name] = true
-		err := backup.Entries(f.FS(), f.Metadata, func(e backup.Entry) error {
-			if raft.LogType(e.Type) == raft.LogCommand && fsm.ChangesKeys(e.Data) {
-				s.changes[e.Index] = &raft.Log{Index: e.Index, Term: e.Term, Type: raft.LogCommand, Data: e.Data}
-			}
-			return ctx.Err()
-		})
-		if err != nil && ctx.Err() == nil {
-			s.warn(fmt.Errorf("%s: %w", f.Path, err))
+		if s.readLog(ctx, f) && f.Metadata.FirstIndex <= s.known+1 {
+			s.known = max(s.known, f.Metadata.Index)
 		}
 	}
 	for _, at := range slices.Sorted(maps.Keys(s.changes)) {
@@ -300,6 +312,26 @@ func (s *keySearch) entriesAfter(ctx context.Context, begins uint64) (entries []
 		}
 	}
 	return entries
+}
+
+// readLog notes the entries of a log backup that change keys, once, and reports whether it is sound.
+func (s *keySearch) readLog(ctx context.Context, f backup.Found) bool {
+	if sound, read := s.read[f.Name]; read {
+		return sound
+	}
+
+	err := backup.Entries(f.FS(), f.Metadata, func(e backup.Entry) error {
+		if raft.LogType(e.Type) == raft.LogCommand && fsm.ChangesKeys(e.Data) {
+			s.changes[e.Index] = &raft.Log{Index: e.Index, Term: e.Term, Type: raft.LogCommand, Data: e.Data}
+		}
+		return ctx.Err()
+	})
+	if err != nil && ctx.Err() == nil {
+		s.warn(fmt.Errorf("%s: %w", f.Path, err))
+	}
+
+	s.read[f.Name] = err == nil
+	return err == nil
 }
 
 // applyKeyChanges appends the changes of a history from after the restored point to a state, and

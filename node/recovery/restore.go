@@ -294,6 +294,11 @@ func (r *RestoreRequest) restoreWithLater(ctx context.Context, cfg *Config, b *b
 	if err != nil {
 		return nil, point, err
 	}
+	if keys.lacking && r.ApplyAPIKeyChanges == nil && len(out.formerAPIKeys) > 0 {
+		return nil, point, fmt.Errorf("%w, because later backups are missing or cannot be read, as the warnings say, so nothing was restored: "+
+			"correct that, or give --apply-api-key-changes to apply the changes that are known, and check the keys afterwards", ErrDoubtfulAPIKeys)
+	}
+
 	out.APIKeys, err = r.applyAPIKeyChanges(state, keys.api, out.Erasures > 0)
 	return state, point, err
 }
