@@ -280,6 +280,7 @@ func (p *process) openAudit(n *node.Node) (*auditlog.Log, error) {
 		return nil, nil //nolint:nilnil // no audit is what the operator wants
 	}
 	dir := filepath.Join(p.settings.Node.DataDir, auditFolder)
+	p.makeAuditPrivate()
 	audit, err := auditlog.Open(dir, auditlog.Options{
 		FS: n.Files().FS(), MaxEntries: p.settings.AuditMaxEntries, Logger: p.log, Paused: func() bool { return n.DiskTrouble() != nil },
 	})

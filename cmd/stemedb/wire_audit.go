@@ -2,10 +2,14 @@ package main
 
 import (
 	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/stemedb/stemedb/guard/auditlog"
+	"github.com/stemedb/stemedb/internal/ownfiles"
 )
 
 // openAuditLines opens the file for a log collector. It is nil if the settings name none.
@@ -27,4 +31,18 @@ func (p *process) openAuditLines(registry prometheus.Registerer) (lines *auditlo
 		return float64(lines.Dropped())
 	}))
 	return lines, nil
+}
+
+// makeAuditPrivate closes the folders of the audit log, which versions up to 0.9 have left open to all users.
+func (p *process) makeAuditPrivate() {
+	dataDir := p.settings.Node.DataDir
+	names, _ := fs.Glob(os.DirFS(dataDir), auditFolder+"*") // only a malformed pattern fails
+	for _, name := range names {
+		if !ownfiles.AtTop(name) {
+			continue
+		}
+		if err := os.Chmod(filepath.Join(dataDir, name), 0o700); err != nil {
+			p.log.Warn("other users of this machine may be able to read the audit log", "error", err)
+		}
+	}
 }

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"io/fs"
 	"log/slog"
 	"slices"
 	"sync"
@@ -138,12 +139,18 @@ func Open(dir string, o Options) (*Log, error) {
 
 func (l *Log) openFiles(dir string) (*pebble.DB, error) {
 	options := &pebble.Options{
-		FS: l.fs, MemTableSize: 4 << 20, CacheSize: 4 << 20, FormatMajorVersion: pebble.FormatValueSeparation, Logger: quiet{},
+		FS: privateFolders{l.fs}, MemTableSize: 4 << 20, CacheSize: 4 << 20, FormatMajorVersion: pebble.FormatValueSeparation, Logger: quiet{},
 		MaxOpenFiles: openfiles.OfProcess().Audit,
 	}
 	flushretry.Install(options)
 	return pebble.Open(dir, options)
 }
+
+// privateFolders keeps other users of the machine out of the folders that Pebble makes.
+type privateFolders struct{ vfs.FS }
+
+// MkdirAll implements vfs.FS.
+func (p privateFolders) MkdirAll(dir string, _ fs.FileMode) error { return p.FS.MkdirAll(dir, 0o700) }
 
 // load opens the files, and learns which entries there are.
 func (l *Log) load(dir string) (err error) {

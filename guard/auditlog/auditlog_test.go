@@ -201,3 +201,19 @@ func FuzzDecode(f *testing.F) {
 		}
 	})
 }
+
+func TestOnlyItsOwnerMayEnterTheFolderOfALog(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "audit")
+	l, err := Open(dir, Options{})
+	check(t, err)
+	defer l.Close()
+
+	for range 2 { // an erasure replaces the folder
+		folder, err := os.Stat(dir)
+		check(t, err)
+		if folder.Mode().Perm() != 0o700 {
+			t.Errorf("the folder has the mode %v", folder.Mode())
+		}
+		check(t, l.Redact(t.Context(), "1", keepAll))
+	}
+}
