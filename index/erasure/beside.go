@@ -52,7 +52,8 @@ func (p *Planner) stayingOn(view View, q assertion.Question) (found assertion.Ha
 		return found, err
 	}
 
-	for _, subject := range subjects {
+	// Its own name comes first, since another one may belong to another team.
+	for _, subject := range append([]string{q.Subject}, subjects...) {
 		for _, predicate := range predicates {
 			f := assertion.Filter{Subject: subject, Predicate: predicate, Lifecycles: assertion.Lifecycles(), Superseded: true, Retracted: true, Void: true}
 			_, err := view.Walk(f, math.MaxInt, func(c *assertion.Claim) bool {

@@ -1,11 +1,13 @@
 package changes
 
 import (
+	"errors"
 	"slices"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/chat"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/query"
 )
 
@@ -41,14 +43,25 @@ func erasedClaims(e *assertion.Erasure) []assertion.Hash {
 	return slices.DeleteFunc(slices.Clone(e.Claims), chat.IsTrace)
 }
 
-// erasureEvent leaves out the reason and the hashes of names, which are for administrators.
-func erasureEvent(e *assertion.Erasure) *v1.ErasureEvent {
-	event := &v1.ErasureEvent{ID: e.ID, Claims: erasedClaims(e), Beside: e.Beside}
+// erasureEvent leaves out the reason and the hashes of names, which are for administrators. Of the claims that
+// stay, a team is told only its own, because a hash confirms a guessed value.
+func erasureEvent(r query.Reader, e *assertion.Erasure) (*v1.ErasureEvent, error) {
+	event := &v1.ErasureEvent{ID: e.ID, Claims: erasedClaims(e)}
 	if e.Expired != nil {
 		event.ExpiredUntil = e.Expired.Until
 	}
 	for _, r := range e.Redactions {
 		event.Positions = append(event.Positions, v1.FormatPosition(r.Position))
 	}
-	return event
+
+	for _, hash := range e.Beside {
+		own, err := r.Inside.HasClaim(hash)
+		if err != nil && !errors.Is(err, cluster.ErrErased) {
+			return nil, err
+		}
+		if own {
+			event.Beside = append(event.Beside, hash)
+		}
+	}
+	return event, nil
 }

@@ -99,13 +99,13 @@ func addEvent(r query.Reader, e *assertion.Event, page *v1.FeedResponse) error {
 	if told, err := mayRead(r, e); !told || err != nil {
 		return err
 	}
-	event, err := fromEvent(e)
+	event, err := fromEvent(r, e)
 	page.Events = append(page.Events, event)
 	return err
 }
 
 // fromEvent makes the wire form of a change.
-func fromEvent(e *assertion.Event) (v1.Event, error) {
+func fromEvent(r query.Reader, e *assertion.Event) (v1.Event, error) {
 	out := v1.Event{Position: v1.FormatPosition(e.Commit.Position), Kind: e.Kind.String(), CommittedAt: e.Commit.At, Authority: e.Authority}
 	if e.Claim != nil {
 		claim := v1.FromClaim(e.Claim)
@@ -159,7 +159,9 @@ func fromEvent(e *assertion.Event) (v1.Event, error) {
 	case *assertion.Settlement:
 		out.Settlement = entry.WithoutState() // which may be about another team's claims
 	case *assertion.Erasure:
-		out.Erasure = erasureEvent(entry)
+		erasure, err := erasureEvent(r, entry)
+		out.Erasure = erasure
+		return out, err
 	case *assertion.Tombstone:
 		out.Tombstone = entry
 	case *assertion.Computed:

@@ -165,7 +165,7 @@ func (w *Watch) event(r query.Reader, e *assertion.Event) (*v1.Event, error) {
 		return nil, nil
 	}
 
-	event, err := fromEvent(e)
+	event, err := fromEvent(r, e)
 	return &event, err
 }
 

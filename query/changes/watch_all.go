@@ -67,7 +67,7 @@ func (a *allEvents) event(e *assertion.Event) (*v1.Event, error) {
 		event.Kind = kindHiddenTransition
 	}
 	if told {
-		event, err = fromEvent(e)
+		event, err = fromEvent(a.Reader, e)
 		if err != nil {
 			return nil, err
 		}
