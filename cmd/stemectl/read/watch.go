@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -91,6 +92,7 @@ the answers.`,
 					return err
 				}
 			}
+			relay.FromNow = strings.EqualFold(strings.TrimSpace(since), "now")
 			relay.Cluster, relay.Query, relay.Out, relay.Log = c, q, cmd.OutOrStdout(), cmd.ErrOrStderr()
 			return postChanges(cmd, &relay, start)
 		},

@@ -28,6 +28,9 @@ type Relay struct {
 	Copy bool
 	// Since, unless it is 0, is the time for which the position given to Run stands, in unix seconds.
 	Since uint64
+	// FromNow says that this position is merely the present, as a service may give at each start. It then
+	// does not override progress that cannot be used.
+	FromNow bool
 	// Secrets sign the posts, if there are any.
 	Secrets Secrets
 	// StateFile is where the relay remembers how far it has come. If it is empty, the relay
@@ -109,8 +112,10 @@ var ErrNoProgress = errors.New("this webhook has no saved progress")
 func (r *Relay) chooseStart(ctx context.Context, after string, now *v1.NodeKeysResponse) error {
 	unusable := r.resume(now.ClusterID, now.Index)
 	switch {
-	case after == "" && (unusable != nil || r.state.Position != ""):
+	case unusable != nil && (after == "" || r.FromNow):
 		return unusable
+	case after == "" && r.state.Position != "":
+		return nil
 	case after == "":
 		return r.requireNoClaims(ctx)
 	}

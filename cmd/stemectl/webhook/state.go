@@ -49,7 +49,7 @@ func (r *Relay) resume(cluster string, end uint64) (err error) {
 			return err
 		}
 	}
-	fix := "give --since with the time of the backup to post what has changed since then, or --since now"
+	fix := "give --since with the time of the backup to post what has changed since then, or delete that file and give --since now"
 	if r.state.Through > 0 {
 		fix += "; changes were posted up to " + time.Unix(int64(r.state.Through), 0).UTC().Format(time.RFC3339)
 	}

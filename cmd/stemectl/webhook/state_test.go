@@ -2,7 +2,10 @@ package webhook
 
 import (
 	"os"
+	"path/filepath"
 	"testing"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
 )
 
 func TestProgressInOtherFilesOfTheFolder(t *testing.T) {
@@ -31,5 +34,21 @@ func TestProgressInOtherFilesOfTheFolder(t *testing.T) {
 				t.Errorf("position %q, error %v", r.state.Position, err)
 			}
 		})
+	}
+}
+
+func TestOnlyAnExplicitStartOverridesProgressThatCannotBeUsed(t *testing.T) {
+	for _, saved := range []string{`{"position":"40.0","cluster_id":"old"}`, "damaged"} {
+		for _, fromNow := range []bool{false, true} {
+			r := Relay{StateFile: filepath.Join(t.TempDir(), "state"), FromNow: fromNow}
+			if err := os.WriteFile(r.StateFile, []byte(saved), 0o600); err != nil {
+				t.Fatal(err)
+			}
+
+			err := r.chooseStart(t.Context(), "50", &v1.NodeKeysResponse{ClusterID: "new", Index: 50})
+			if (err != nil) != fromNow || err == nil && r.state.Position != "50" {
+				t.Errorf("%s, from now %t: at %q, %v", saved, fromNow, r.state.Position, err)
+			}
+		}
 	}
 }
