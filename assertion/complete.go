@@ -51,10 +51,15 @@ func (a *Assertion) Event() string {
 }
 
 // Amends returns the agent in the claim's MetaAmends, if it has one.
-func (a *Assertion) Amends() (agent AgentID, found bool) {
+func (a *Assertion) Amends() (_ AgentID, found bool) {
 	mark := a.mark(MetaAmends)
-	found = mark != nil && json.Unmarshal(mark, &agent) == nil
-	return agent, found
+	if mark == nil {
+		return AgentID{}, false
+	}
+
+	var agent AgentID
+	err := json.Unmarshal(mark, &agent)
+	return agent, err == nil
 }
 
 // MarkEvent makes an unsigned claim a new event. The id should be random, and a retry must keep it.

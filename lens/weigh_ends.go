@@ -34,7 +34,7 @@ func (in *Input) withoutEnded(timely []statement) []statement {
 	kept := make([]statement, 0, len(timely))
 	for _, s := range timely {
 		who := s.inRow().voiceID
-		if by := ends.of(&s); by != nil {
+		if by := ends.of(&s); by != nil && !in.inOneEdition(by, s.claim) {
 			if len(in.endings) == 0 || in.endings[len(in.endings)-1].Claim != s.claim {
 				in.endings = append(in.endings, Ending{s.claim, by})
 				in.Elsewhen++
@@ -76,7 +76,6 @@ func (f *closedFact) hasReplaced(older *statement, many bool) bool {
 
 // endFinder finds the claims that end statements. It must be asked about those newest first.
 type endFinder struct {
-	in      *Input
 	meaning func(assertion.ObjectValue) measure.Reading
 	// older are the statements whose period is over that no statement so far has preceded, newest first. Of the
 	// others, newer has the one with the last end for each fact.
@@ -98,7 +97,7 @@ func (in *Input) newEndFinder() *endFinder {
 		return s.bundle != nil || q.From == nil && !s.claim.ReportsEnd()
 	})
 	slices.SortStableFunc(over, newestStatementFirst)
-	return &endFinder{in: in, meaning: in.meanings(), older: over, newer: map[fact]*assertion.Claim{}}
+	return &endFinder{meaning: in.meanings(), older: over, newer: map[fact]*assertion.Claim{}}
 }
 
 func (f *endFinder) factOf(s *statement) fact {
@@ -122,7 +121,7 @@ func (f *endFinder) of(s *statement) *assertion.Claim {
 	noStart := sameStart
 	noStart.from = math.MinInt64
 	for _, end := range []*assertion.Claim{f.newer[sameStart], f.newer[noStart]} {
-		if end != nil && end.Shortens(&s.claim.Assertion) && !f.inOneEdition(end, s.claim) {
+		if end != nil && end.Shortens(&s.claim.Assertion) {
 			return end
 		}
 	}
@@ -130,6 +129,6 @@ func (f *endFinder) of(s *statement) *assertion.Claim {
 }
 
 // inOneEdition reports whether two claims are rows of one edition, whose order says nothing.
-func (f *endFinder) inOneEdition(a, b *assertion.Claim) bool {
-	return f.in.editionOf(a) != nil && f.in.editionOf(b) != nil && f.in.sameFile(a, b)
+func (in *Input) inOneEdition(a, b *assertion.Claim) bool {
+	return in.editionOf(a) != nil && in.editionOf(b) != nil && in.sameFile(a, b)
 }
