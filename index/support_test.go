@@ -148,7 +148,7 @@ func byFirstKeys(c *assertion.Claim) *assertion.Claim {
 
 // needsScan reports whether a claim may keep the sums of its question from answering at a time.
 func needsScan(c *assertion.Claim, at uint64) bool {
-	return c.Imported || c.Qualified() && c.Qualifiers().HoldsAt(at)
+	return c.Imported || c.Qualified() && c.Qualifiers().HoldsAt(at) || c.ReportsEnd()
 }
 
 // checkSupport holds the sums of every question against the plain count. They need not

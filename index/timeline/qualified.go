@@ -33,22 +33,54 @@ func (s *Selection) addQualified() error {
 		}
 	}
 
-	if slices.ContainsFunc(others, s.mayHaveEnded) { // what counts instead may be anywhere
-		return ErrNeedsAllClaims
+	for _, c := range others {
+		if err := s.checkEnd(c); err != nil {
+			return err
+		}
 	}
 	return nil
 }
 
-// mayHaveEnded reports whether a claim that does not hold may have ended one that would.
-func (s *Selection) mayHaveEnded(c *assertion.Claim) bool {
-	onSource := func(speaker Speaker) bool { return speaker.Source == c.SourceHash }
-	if c.ReportsEnd() && slices.ContainsFunc(s.history.Speakers, onSource) {
-		return true
-	}
-
-	return slices.ContainsFunc(s.holding, func(older *assertion.Claim) bool {
+// checkEnd returns ErrNeedsAllClaims if a claim that does not hold may have ended one that matters, since what
+// counts instead may be anywhere.
+func (s *Selection) checkEnd(c *assertion.Claim) error {
+	endsPeriod := slices.ContainsFunc(s.holding, func(older *assertion.Claim) bool {
 		return older.SourceHash == c.SourceHash && assertion.NewerClaim(c, older) && c.Shortens(&older.Assertion)
 	})
+	if endsPeriod {
+		return ErrNeedsAllClaims
+	}
+	if !c.ReportsEnd() {
+		return nil
+	}
+
+	for i, speaker := range s.history.Speakers {
+		if speaker.Source != c.SourceHash {
+			continue
+		}
+		harmless, err := s.hasMovedOn(i, c)
+		if err != nil {
+			return err
+		}
+		if !harmless {
+			return ErrNeedsAllClaims
+		}
+	}
+	return nil
+}
+
+// hasMovedOn reports whether a speaker has replaced all that it said before a claim, and has never given that claim's value.
+func (s *Selection) hasMovedOn(speaker int, c *assertion.Claim) (bool, error) {
+	if s.rules.Many || s.rules.Changes || s.history.HasLists || len(s.holdingOf[speaker]) > 0 {
+		return false, nil
+	}
+
+	newest, err := s.history.Statement(speaker, 0)
+	if err != nil || newest == nil || !newest.newer(&Entry{Timestamp: c.Timestamp, Position: c.Commit.Position}) {
+		return false, err
+	}
+	same, err := s.history.StatementOn(speaker, IDOf(c.Object))
+	return same == nil, err
 }
 
 func (s *Selection) noteSpeakers(c *assertion.Claim) error {
