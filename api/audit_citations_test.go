@@ -18,7 +18,7 @@ func responsesOfReads() []any {
 		v1.TableRow{}, v1.AssertionDetail{}, v1.AdmissionStatus{}, v1.ConsistencyProof{}, v1.InclusionProof{}, v1.DecisionReport{}, v1.Epoch{},
 		v1.ActsResponse{}, v1.AliasesResponse{}, v1.AnswerResponse{}, v1.AssertResponse{}, v1.AuditResponse{},
 		v1.BatchResponse{}, v1.BlockCheckResponse{}, v1.BlocksResponse{}, v1.CheckpointResponse{}, v1.CircuitBreakersResponse{},
-		v1.ConceptResponse{}, v1.ConflictsResponse{}, v1.ConstraintsResponse{}, v1.DecidedResponse{}, v1.DecisionHistoryResponse{},
+		v1.ConceptResponse{}, v1.ConflictsResponse{}, v1.ConstraintsResponse{}, v1.CorrectResponse{}, v1.DecidedResponse{}, v1.DecisionHistoryResponse{},
 		v1.DecisionPreviewResponse{}, v1.DecisionResponse{}, v1.DecisionsResponse{}, v1.DescribeResponse{}, v1.DiffResponse{},
 		v1.DirectoryResponse{}, v1.EraseResponse{}, v1.ErasuresResponse{}, v1.ExpiryResponse{}, v1.ExtractResponse{},
 		v1.FeedResponse{}, v1.FindResponse{}, v1.FollowResponse{}, v1.ForgetResponse{}, v1.GoldResponse{},

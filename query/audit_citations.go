@@ -131,6 +131,10 @@ func citationsIn(response any) (c citations) {
 		for i := range body.Decisions {
 			c.add(body.Decisions[i].Evidence...)
 		}
+	case *v1.CorrectResponse:
+		for _, old := range slices.Concat(body.Withdrawn, body.Current) {
+			c.add(old.Hash)
+		}
 	case *v1.ForgetResponse:
 		c.addForgetPlan(body)
 	case *v1.TextResponse:
