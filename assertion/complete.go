@@ -25,6 +25,9 @@ const (
 // the mark would give other answers.
 const CompleteFormat uint16 = 8
 
+// AmendsFormat is the same for a claim with MetaAmends.
+const AmendsFormat uint16 = 11
+
 // Complete reports whether the claim is signed as complete. That means nothing on a denial.
 func (a *Assertion) Complete() bool { return string(a.mark(MetaComplete)) == "true" }
 

@@ -241,12 +241,15 @@ func FormatOf(e Entry) uint16 {
 		}
 		return 3
 	case *Assertion:
+		if _, amends := e.Amends(); amends {
+			return AmendsFormat
+		}
 		if e.Complete() {
 			return CompleteFormat
 		}
 	case *Correction:
-		if e.Claim != nil && e.Claim.Complete() {
-			return CompleteFormat
+		if e.Claim != nil {
+			return max(3, FormatOf(e.Claim))
 		}
 		return 3
 	case *Supersession:
