@@ -87,8 +87,16 @@ func (p period) marks() map[string]any {
 
 // periodOfNamed returns the period that a claim passes on if it is singled out. staying are the signer's claims on the question
 // that the correction leaves. After "A from 2021" and "B from 2022", the period of A is from 2021 until 2022.
+// A fact that was ended passes that end on.
 func periodOfNamed(old *assertion.Claim, staying []*assertion.Claim, many bool) period {
 	p := periodOf(&old.Assertion)
+	for _, c := range staying {
+		sameFact := c.SourceHash == old.SourceHash && c.Object == old.Object
+		if sameFact && assertion.NewerClaim(c, old) && c.Shortens(&old.Assertion) {
+			p.until = periodOf(&c.Assertion).until
+			break
+		}
+	}
 	if p == (period{}) {
 		return p
 	}

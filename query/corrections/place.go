@@ -33,6 +33,7 @@ func (p *planner) place() (planned []v1.PlannedClaim, _ error) {
 		if err := p.Step(); err != nil {
 			return nil, err
 		}
+		first := len(planned)
 		if len(places) == 0 {
 			planned = append(planned, p.inPlaceOfAll(i))
 		}
@@ -42,6 +43,7 @@ func (p *planner) place() (planned []v1.PlannedClaim, _ error) {
 			}
 			planned = append(planned, p.inPlaceOf(i, old))
 		}
+		slices.Reverse(planned[first:]) // as they were stored, since an end must follow its fact
 	}
 	return planned, nil
 }

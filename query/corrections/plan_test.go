@@ -124,6 +124,12 @@ func TestACorrectionTakesThePlaceOfTheClaimThatItNames(t *testing.T) {
 			d.store(d.draft("Max", 0, `{"stemedb:list":"two"}`), d.draft("Zoe", 0, `{"stemedb:list":"two"}`))
 			d.expects(0, "Max, Zoe")
 		},
+		"a fact that has ended": func(d diary, req v1.CorrectRequest) {
+			wrong := d.draft("Eev", 4, "")
+			d.store(wrong, d.draft("Eev", 1, `{"valid_until":"1995"}`))
+			d.correct(wrong, "Eve", req)
+			d.expects(0, "")
+		},
 		"a denial": func(d diary, req v1.CorrectRequest) {
 			wrong := d.draft("Eev", 2, `{"denies":true}`)
 			d.store(wrong)

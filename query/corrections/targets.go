@@ -60,7 +60,7 @@ func (p *planner) inTheWayOf(wrong *assertion.Claim) []*assertion.Claim {
 		return nil
 	}
 
-	otherValues := keep(p.own, func(c *assertion.Claim) bool { return c.Object != wrong.Object })
+	otherValues := keep(p.own, func(c *assertion.Claim) bool { return c.Object != wrong.Object || c.Shortens(&wrong.Assertion) })
 	holdsNow := periodOfNamed(wrong, otherValues, p.out.Many).holdsAt(p.At)
 	denies := wrong.Qualifiers().Denies
 	return keep(p.own, func(c *assertion.Claim) bool {
