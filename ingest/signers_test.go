@@ -162,7 +162,7 @@ func (d setting) checkSourceSays(set *assertion.Assertion) {
 		var claims []*assertion.Claim
 		for _, name := range names {
 			_, err := r.Walk(name, v1.MaxScannedClaims, func(c *assertion.Claim) bool {
-				if c.SourceHash == set.SourceHash && c.Qualifiers().HoldsAt(r.At) {
+				if c.SourceHash == set.SourceHash {
 					claims = append(claims, c)
 				}
 				return true
