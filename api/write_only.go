@@ -3,7 +3,6 @@ package api
 import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
-	"github.com/stemedb/stemedb/query"
 )
 
 // writeOnlyCheck refuses a read by a write-only API key that asks for more than its own writes and imports need.
@@ -18,11 +17,11 @@ func (r *route) checkWriteOnly(c *call) error {
 }
 
 // ownSources returns the only sources that the call may be shown, or nil if it may be shown all.
-func (c *call) ownSources() query.SourceList {
+func (c *call) ownSources() map[assertion.Hash]bool {
 	if c.key == nil || !c.key.WriteOnly {
 		return nil
 	}
-	return auth.SourceLimitsOf(c.key)
+	return auth.SourceLimitsOf(c.key).Listed()
 }
 
 // noValues is the writeOnlyCheck of a route that tells nothing of what any source says.

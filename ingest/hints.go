@@ -31,11 +31,11 @@ func (w *write) readForHintsAt(index uint64, look func(query.Reader) error) {
 }
 
 // ownSources returns the only sources whose values the response may name, or nil if it may name those of all.
-func (w *write) ownSources() query.SourceList {
+func (w *write) ownSources() map[assertion.Hash]bool {
 	if w.Key == nil || !w.Key.WriteOnly {
 		return nil
 	}
-	return w.sourceLimits().SourceLimits
+	return w.sourceLimits().Listed()
 }
 
 // addHints adds to the response to one claim what its author may want to know.

@@ -112,9 +112,9 @@ type Options struct {
 	At uint64
 	// Scope is what the subjects of the request's API key begin with; "" allows all.
 	Scope string
-	// Own, if not nil, tells the only sources that the request's API key may be shown. Only the reads that are
+	// Own, if not nil, has the only sources that the request's API key may be shown. Only the reads that are
 	// open to such a key heed it.
-	Own SourceList
+	Own map[assertion.Hash]bool
 	// Audited asks for the claims behind the response, in Result.Claims.
 	Audited bool
 	// Endpoint names the read in its trace.
@@ -125,18 +125,14 @@ type Options struct {
 	Turn Turn
 }
 
-// SourceList is the sources of a write-only API key.
-type SourceList interface {
-	Lists(source assertion.Hash) bool
-}
-
 // Turn lets the requests of a busy node begin one after the other.
 type Turn interface {
 	// AwaitTurn returns when the request may begin to compute, or the error with which it is refused.
 	AwaitTurn(context.Context) error
 }
 
-// Reader answers reads from one state. Its exported methods are the reads.
+// Reader answers reads from one state. Its exported methods are the reads. Beyond 128 bytes, each closure that
+// uses one would move it to the heap.
 type Reader struct {
 	Ctx    context.Context
 	Engine *Engine
@@ -145,10 +141,10 @@ type Reader struct {
 	// that scope.
 	Whole   View
 	Inside  *scope.Scope
-	At      uint64     // as in Options
-	Scope   string     // as in Options
-	Own     SourceList // as in Options
-	KnownAt *uint64    // if not nil, the past time as of which the state is read
+	At      uint64                  // as in Options
+	Scope   string                  // as in Options
+	Own     map[assertion.Hash]bool // as in Options
+	KnownAt *uint64                 // if not nil, the past time as of which the state is read
 	// Background keeps a pass to one processor, since nobody waits for it.
 	Background bool
 	Throttle   *heavyread.Read // as in Options
@@ -200,7 +196,7 @@ func (r Reader) Within(patience time.Duration) (Reader, context.CancelFunc) {
 func (r Reader) Step() error { return cmp.Or(r.Ctx.Err(), r.Meter.Step(r.Ctx)) }
 
 // ShowsSource reports whether the reader may be shown what a source says.
-func (r Reader) ShowsSource(source assertion.Hash) bool { return r.Own == nil || r.Own.Lists(source) }
+func (r Reader) ShowsSource(source assertion.Hash) bool { return r.Own == nil || r.Own[source] }
 
 // ShowsClaim is ShowsSource for the source of a claim, which for a text is the text's name.
 func (r Reader) ShowsClaim(a *assertion.Assertion) bool {

@@ -41,6 +41,14 @@ func SourceLimitsOf(key *assertion.APIKey) *SourceLimits {
 // Lists reports whether a source is on the key's list. A key without limits lists none.
 func (l *SourceLimits) Lists(source assertion.Hash) bool { return l != nil && l.listed[source] }
 
+// Listed returns the sources that Lists allows. It is never nil, and the caller must not change it.
+func (l *SourceLimits) Listed() map[assertion.Hash]bool {
+	if l == nil {
+		return map[assertion.Hash]bool{}
+	}
+	return l.listed
+}
+
 // MayCite reports whether a source is on the key's list, or the key has none.
 func (l *SourceLimits) MayCite(source assertion.Hash) bool {
 	return l.key.Sources == nil || l.listed[source]
