@@ -23,7 +23,7 @@ const keyWatchPause = 50 * time.Millisecond
 
 // errHasAPIKeys ends a node that is open by default.
 var errHasAPIKeys = errors.New("this database has API keys, but auth-enabled is not set: " +
-	"start the node with --auth-enabled (STEMEDB_AUTH_ENABLED=true) to require them, or with --auth-enabled=false to serve without them")
+	"start the node with --auth-enabled (STEMEDB_AUTH_ENABLED=true) or a root key to require them, or with --auth-enabled=false to serve without them")
 
 // openByDefault is the store of a node whose settings neither require API keys nor waive them. Such a node is for
 // a database without keys. It stores none, and stops serving once the database has one, whether that was there at
@@ -94,7 +94,9 @@ func (o *openByDefault) refusal() error {
 }
 
 // locksDatabase is false only for the keys that embedded mode makes for itself.
-func locksDatabase(key *assertion.APIKey) bool { return key.Name != privateKeyName }
+func locksDatabase(key *assertion.APIKey) bool {
+	return key.Name != privateKeyName || key.Role != assertion.RoleAdmin
+}
 
 // mayServe returns nil if the node knows that its database has no API keys.
 func (o *openByDefault) mayServe(ctx context.Context) error {

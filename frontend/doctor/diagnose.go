@@ -165,7 +165,7 @@ func (d *Diagnosis) exposure(s *Sighting) {
 	}
 	switch {
 	case s.Open:
-		d.add("authentication", s.Health.Node, verdict, "give every node root-api-key, and do not set auth-enabled to false", "it answers without an API key: whoever reaches it may read and write")
+		d.add("authentication", s.Health.Node, verdict, "give every node root-api-key, and do not set auth-enabled to false", "it answers without an API key: whoever it lets in may read and write")
 	case s.openUnknown != "":
 		d.unknown("authentication", s.Health.Node, "ask again when the node serves requests", "%s", s.openUnknown)
 	default:
