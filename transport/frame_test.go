@@ -132,7 +132,7 @@ func FuzzRemoteError(f *testing.F) {
 }
 
 func TestForwardResultsThatMakeNoSenseAreRefused(t *testing.T) {
-	newer := uint8(cluster.StageClosed) + 1
+	newer := uint8(cluster.OtherSigner) + 1
 	for _, w := range []forwardResults{{Outcomes: []byte{newer}, Hashes: make([]byte, 32)}, {Outcomes: []byte{1}, Hashes: make([]byte, 31)}, {Hashes: make([]byte, 32)}, {Outcomes: []byte{1}}} {
 		if r, err := w.unpack(); !errors.Is(err, ErrProtocol) {
 			t.Errorf("%d outcomes with %d bytes of hashes: %v, %v", len(w.Outcomes), len(w.Hashes), r, err)
