@@ -229,11 +229,11 @@ func adviceOnOtherSigner(claims []v1.StandingClaim) string {
 		return advice
 	}
 
-	var hashes []string
+	var commands []string
 	for _, c := range claims {
-		hashes = append(hashes, c.Hash.Short())
+		commands = append(commands, "stemectl retract "+c.Hash.Short())
 	}
-	return advice + ", or have that key or an administrator retract each of its claims: stemectl retract " + strings.Join(hashes, ", ")
+	return advice + ", or have that key or an administrator retract its claims: " + strings.Join(commands, " && ")
 }
 
 // amountOf says on how many questions a signer has a claim for a source, as in "3 values".
