@@ -89,13 +89,14 @@ func TestAnotherUnitIsRefusedWhilePlainNumbersAreStored(t *testing.T) {
 		request ingest.Request
 		refused bool
 	}{
-		"a claim":       {stored: []assertion.Entry{plain, amount}, refused: true},
-		"a decision":    {stored: []assertion.Entry{amount, settles("laser", "650")}, refused: true},
-		"without hints": {stored: []assertion.Entry{plain}, request: ingest.Request{NoHints: true}, refused: true},
-		"an amount":     {stored: []assertion.Entry{amount}},
-		"retracted":     {stored: []assertion.Entry{plain, retracts("ann", plain)}},
-		"an export":     {stored: []assertion.Entry{plain}, request: ingest.Request{Verbatim: true}},
-		"a load":        {stored: []assertion.Entry{plain}, request: ingest.Request{Staged: true, Import: assertion.NewStageID().String()}},
+		"a claim":            {stored: []assertion.Entry{plain, amount}, refused: true},
+		"a decision":         {stored: []assertion.Entry{amount, settles("laser", "650")}, refused: true},
+		"without hints":      {stored: []assertion.Entry{plain}, request: ingest.Request{NoHints: true}, refused: true},
+		"a retracted source": {stored: []assertion.Entry{plain, &assertion.SourceStatus{Source: plain.SourceHash, Retracted: true, Reason: "in doubt"}}, refused: true},
+		"an amount":          {stored: []assertion.Entry{amount}},
+		"retracted":          {stored: []assertion.Entry{plain, retracts("ann", plain)}},
+		"an export":          {stored: []assertion.Entry{plain}, request: ingest.Request{Verbatim: true}},
+		"a load":             {stored: []assertion.Entry{plain}, request: ingest.Request{Staged: true, Import: assertion.NewStageID().String()}},
 	} {
 		f := newFixture(t).holds(measured("nm")).holds(c.stored...)
 		_, err := f.Put(t.Context(), c.request, measured("mm"))
