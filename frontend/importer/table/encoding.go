@@ -4,12 +4,14 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"strings"
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/htmlindex"
 	"golang.org/x/text/encoding/ianaindex"
 	"golang.org/x/text/encoding/unicode"
@@ -70,22 +72,41 @@ func (t *Table) checkEncoding(ctx context.Context, head string) error {
 		return fmt.Errorf("line 1 has zero bytes, so the file is not %s: if it is UTF-16, add --encoding utf-16le, or else save it as UTF-8", t.charset.name)
 	}
 
-	text, buffer := t.text(ctx), make([]byte, 0, 32<<10)
-	for read := int64(0); ; {
+	length, whole, err := t.charset.soundLength(t.text(ctx))
+	if err != nil {
+		return err
+	}
+	if !whole {
+		return t.errBadBytes(ctx, length)
+	}
+
+	// Any bytes are valid in a code page, so one that a job or an earlier import has named would garble a file in UTF-8.
+	if _, isCodePage := t.charset.encoding.(*charmap.Charmap); !isCodePage || length == t.file.content.Size() {
+		return nil
+	}
+	_, isUTF8, err := charset{}.soundLength(contextReader{ctx, t.file.reader()})
+	if isUTF8 {
+		return fmt.Errorf("the file is UTF-8, which %s would garble: give --encoding utf-8", t.charset.name)
+	}
+	return err
+}
+
+// soundLength reads a decoded text up to its first bad character. whole says that it has none.
+func (c charset) soundLength(text io.Reader) (length int64, whole bool, _ error) {
+	buffer := make([]byte, 0, 32<<10)
+	for {
 		n, err := text.Read(buffer[len(buffer):cap(buffer)])
-		if err != nil && err != io.EOF {
-			return err
+		ended := errors.Is(err, io.EOF)
+		if err != nil && !ended {
+			return 0, false, err
 		}
 		buffer = buffer[:len(buffer)+n]
 
-		sound := t.charset.soundBytes(buffer)
-		read += int64(sound)
+		sound := c.soundBytes(buffer)
+		length += int64(sound)
 		rest := buffer[sound:]
-		if len(rest) > 0 && (err == io.EOF || utf8.FullRune(rest)) {
-			return t.errBadBytes(ctx, read)
-		}
-		if err == io.EOF {
-			return nil
+		if ended || utf8.FullRune(rest) {
+			return length, len(rest) == 0, nil
 		}
 		buffer = append(buffer[:0], rest...)
 	}

@@ -70,6 +70,8 @@ func TestBadBytesAnywhereNameTheirLine(t *testing.T) {
 		{"a\nx\xff\n", Options{Encoding: "cp932"}, "line 2 has bytes that are not cp932" + advice},
 		{long + "2,\xe6\x9d", Options{}, "line 20002 has bytes that are not UTF-8" + advice},
 		{"a\x00,\x00b\x00\n\x00", Options{}, "line 1 has zero bytes, so the file is not UTF-8: if it is UTF-16, add --encoding utf-16le, or else save it as UTF-8"},
+		{"a\nTromsø\n", Options{Encoding: "latin1"}, "the file is UTF-8, which latin1 would garble: give --encoding utf-8"},
+		{"a\nOslo\n", Options{Encoding: "latin1"}, ""},
 		{long, Options{}, ""},
 		{"a\n\ufffd\n", Options{}, ""},
 		{"a,b\n1,2\n\xa9 us\n", Options{LastRow: 2}, ""},
