@@ -47,6 +47,8 @@ func TestRowsThatLookLikeTotalsOrNotesAreAskedAbout(t *testing.T) {
 		"a,4|b,5|TOTAL:,12|Checked,||(c) us,":           `line 4: "TOTAL:"` + total,
 		"Total,9|a,4|b,5":                               `line 2: "Total"` + total,
 		"a,$4|b,$5|East total,$9|c,$1":                  `line 4: "East total"` + total,
+		"a,4|b,5|Total,12|Updated,2024":                 `line 4: "Total"` + total,
+		"a,4|b,5||Average,4.5|Updated,2024":             `line 5: "Average"` + total,
 		"a,4|b,5|All wells,9":                           `line 4: "All wells"` + total,
 		"a,14|b,5|c,8|Yhteensä,27":                      `line 5: "Yhteensä"` + total,
 		"World,27|a,14|b,5|c,8":                         `line 2: "World"` + total,
@@ -79,6 +81,16 @@ func TestRowsThatLookLikeTotalsOrNotesAreAskedAbout(t *testing.T) {
 		if skipped, kept := results[0], results[1]; strings.Contains(skipped, label) || !strings.Contains(skipped, "a v=") || !strings.Contains(kept, label) {
 			t.Errorf("%s: skipping gives %s, and keeping %s", rows, skipped, kept)
 		}
+	}
+}
+
+func TestTheAdvisedPatternSkipsNoRowOfData(t *testing.T) {
+	for rows, want := range map[string]string{
+		"Pit 1,14|Pit 2,5|Pit 3,8|Pit 4,27": "Pit 1 v='14'; Pit 2 v='5'; Pit 3 v='8'",
+		"#1 Pit,4|#exported,5|Pit,6":        "#1 Pit v='4'; Pit v='6'",
+	} {
+		_, results := answered(t, "", "s,v\n"+strings.ReplaceAll(rows, "|", "\n"), nil, false)
+		same(t, rows, results[0], want)
 	}
 }
 

@@ -17,6 +17,7 @@ import (
 //
 //   - it begins with the mark of a comment, and most rows do not,
 //   - it has a word such as "total" or "all", and one of its numbers is the sum of those above it,
+//   - it is called a total, and follows an empty line or has a number above that sum,
 //   - it is the first or among the last, and is called a total or has the sums of the other rows, or
 //   - it is among the last, and shows two of three signs of a note: an empty line before it, a name with far more words
 //     than any other, and cells that do not fit their columns.
@@ -80,6 +81,7 @@ type tablePart struct {
 	nearGap int
 	// ordinary counts the other rows, of which mostWords and fewestClaims are the extremes.
 	ordinary, mostWords, fewestClaims int
+	lastLabel                         string
 }
 
 func newStrayRows(p *Plan) *strayRows {
@@ -141,8 +143,8 @@ func (s *strayRows) add(row *MappedRow) {
 	total.looksLike = "a row of totals"
 
 	switch {
-	case addsUp, isCalledTotal && part.ordinary == 0:
-		s.found = addSuspect(s.found, total)
+	case addsUp, isCalledTotal && (part.ordinary == 0 || part.nearGap > 0 || part.exceedsSum(row, numbers)):
+		s.found = s.part.addSuspect(s.found, total)
 		part.endBlock(row)
 		return
 	case isCalledTotal, 2*exactly > countNumbers(numbers):
@@ -228,15 +230,18 @@ func (s *strayRows) addRemark(row *MappedRow) bool {
 	}
 
 	remark.looksLike, remark.pattern = "a comment or a footnote", "^"+regexp.QuoteMeta(table.RemarkMark(remark.label))
-	s.remarks = addSuspect(s.remarks, remark)
+	if remark.pattern == "^#" { // which would match #1 too
+		remark.pattern += `\D`
+	}
+	s.remarks = s.part.addSuspect(s.remarks, remark)
 	s.marked++
 	return true
 }
 
 // addSuspect adds a row to a short list, unless the same pattern would match one of those.
-func addSuspect(list []suspect, row suspect) []suspect {
+func (t *tablePart) addSuspect(list []suspect, row suspect) []suspect {
 	if row.pattern == "" {
-		row.pattern = patternFor(row.label)
+		row.pattern = patternFor(row.label, t.lastLabel)
 	}
 	if len(list) == maxSuspects || slices.ContainsFunc(list, func(s suspect) bool { return s.column == row.column && s.pattern == row.pattern }) {
 		return list
@@ -245,7 +250,8 @@ func addSuspect(list []suspect, row suspect) []suspect {
 }
 
 // patternFor matches a label, also if its numbers change from one file to the next. A long one is matched by its beginning.
-func patternFor(label string) string {
+// ordinary is the label of a row of data, which must not match just because it differs only in its numbers.
+func patternFor(label, ordinary string) string {
 	const longest = 40
 	label = table.CleanName(label)
 	end := "$"
@@ -254,7 +260,7 @@ func patternFor(label string) string {
 	}
 
 	pattern := regexp.QuoteMeta(label)
-	if strings.Contains(label, " ") { // in a single word, the digits may be all that tells the rows apart
+	if strings.Contains(label, " ") && digitRun.ReplaceAllString(label, "") != digitRun.ReplaceAllString(ordinary, "") {
 		pattern = digitRun.ReplaceAllLiteralString(pattern, `\d+`)
 	}
 	return "^" + pattern + end
@@ -269,10 +275,10 @@ func (t *tablePart) endBlock(row *MappedRow) {
 	}
 }
 
-func (t *tablePart) addClosing(row suspect) { t.closing = addSuspect(t.closing, row) }
+func (t *tablePart) addClosing(row suspect) { t.closing = t.addSuspect(t.closing, row) }
 
 func (t *tablePart) addOrdinary(label string, claims int) {
-	t.closing = nil
+	t.closing, t.lastLabel = nil, label
 	t.mostWords = max(t.mostWords, countWords(label))
 	t.fewestClaims = min(cmp.Or(t.fewestClaims, claims), claims)
 	t.ordinary++
@@ -322,6 +328,16 @@ func (t *tablePart) countSums(row *MappedRow, numbers []float64) (closely, exact
 	return closely, exactly
 }
 
+// exceedsSum reports whether a number of a row is more than those above it together, as a total with hidden rows is.
+func (t *tablePart) exceedsSum(row *MappedRow, numbers []float64) bool {
+	for i, n := range numbers {
+		if sums := t.sums[row.Claims[i].typedBy]; sums != nil && sums.addends >= 2 && sums.all > 0 && n > sums.all {
+			return true
+		}
+	}
+	return false
+}
+
 func isSumBeyondChance(n, sum float64, addends int) bool {
 	const errorOfFloats = 1e-9
 	return addends >= leastAddends && math.Abs(n) >= leastSum && math.Abs(n-sum) <= errorOfFloats*math.Abs(n)
@@ -357,11 +373,11 @@ func (s *strayRows) endPart() {
 		}
 	}
 	if s.part.first != nil && 2*summed > numeric {
-		s.found = addSuspect(s.found, *s.part.first)
+		s.found = s.part.addSuspect(s.found, *s.part.first)
 	}
 
 	for _, row := range s.part.closing {
-		s.found = addSuspect(s.found, row)
+		s.found = s.part.addSuspect(s.found, row)
 	}
 }
 
