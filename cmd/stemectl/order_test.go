@@ -53,7 +53,7 @@ func TestTheLastRowCountsInEveryCopy(t *testing.T) {
 			fmt.Fprintf(&rows, "parcel-%d,%s%s\n", i, stage, strings.Repeat(" and signed for at the depot", 30))
 		}
 	}
-	n.run(rootSecret, "import "+n.file("notes.csv", rows.String())+" --subject-column parcel --value-columns note --source depot", 0, anything)
+	n.run(rootSecret, "import "+n.file("notes.csv", rows.String())+" --subject-column parcel --value-columns note --source depot --keep-last", 0, anything)
 	keys, err := filepath.Glob(filepath.Join(n.dir, "keys", "*.pem"))
 	if err != nil || len(keys) != 1 {
 		t.Fatalf("signing keys %v, %v", keys, err)

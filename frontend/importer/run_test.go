@@ -56,7 +56,7 @@ func (n *distantNode) AssertBatchWithSources(_ context.Context, claims []*assert
 }
 
 func twoColumns() mapping.Mapping {
-	return mapping.Mapping{SubjectColumn: "s", ValueColumns: []string{"v"}, Source: "me", Timestamp: "1"}
+	return mapping.Mapping{SubjectColumn: "s", ValueColumns: []string{"v"}, Source: "me", Timestamp: "1", KeepLast: true}
 }
 
 func TestTheLastRowCounts(t *testing.T) {

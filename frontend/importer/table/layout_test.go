@@ -58,7 +58,7 @@ func TestTheLayoutSaysHowAFileIsRead(t *testing.T) {
 
 func TestOptionsWithoutAMeaningAreRefused(t *testing.T) {
 	const separators = ": use one character, or comma, semicolon, tab, pipe or space"
-	const encodings = " is unknown: use a name such as utf-8, utf-16le, windows-1252, windows-1250, windows-1251, shift_jis, gbk, euc-kr, big5, macintosh, cp850, windows-1253, windows-1254"
+	const encodings = " is unknown: use a name such as utf-8, utf-16le, windows-1252 or shift_jis"
 	for want, o := range map[string]Options{
 		`--format "xls": use csv, tsv, json, ndjson, yaml, xlsx or parquet`: {Format: "xls"},
 		`--quotes "single": use double, backslash, line or none`:            {Quotes: "single"},

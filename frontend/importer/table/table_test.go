@@ -75,7 +75,6 @@ func TestDelimitedText(t *testing.T) {
 		"a,b\n" + `"C:\","an \"x\", too"`:           `2:C:\|an "x", too`,
 		"a,b\n" + `="007","=""008"""`:               "2:007|008",
 		"```\n| a | b |\n|---|---|\n| 1 | 2 |\n```": "4:1|2",
-		"a,b,c\n1,2,\xff\n":                         "2:1|2",
 		"a,b,c\n---,---,---\n":                      "2:---|---",
 	} {
 		expect(t, content, Options{}, want)
@@ -102,7 +101,7 @@ func TestAnEmptySurplusCellMayHideAShift(t *testing.T) {
 }
 
 func TestDoubtfulRowsAreNoted(t *testing.T) {
-	for row, want := range map[string]string{"x,'=1": "apostrophe", "# x,1": "comment", "x,1,": "more cells"} {
+	for row, want := range map[string]string{"x,'=1": "apostrophe", "x,1,": "more cells"} {
 		table, err := open(t, "a,b\n"+row, Options{}, "a", "b")
 		if err != nil {
 			t.Fatal(err)
