@@ -58,7 +58,7 @@ func logRecordsRoute() route {
 		params: []paramDoc{{in: inQuery, name: "expired", schema: `{"type":"boolean","default":false}`, example: "true",
 			description: "Changes nothing. Clients of version 0.9 send it."}},
 		answers: []answerDoc{{http.StatusOK, "The lines.", v1.MediaNDJSON, ""}},
-		codes:   []string{v1.CodeOverloaded, v1.CodeHistoryExpired},
+		codes:   []string{v1.CodeOverloaded},
 	})
 }
 

@@ -31,7 +31,7 @@ func TestReadySaysWhatEachNodeWaitsFor(t *testing.T) {
 	root.SilenceUsage, root.SilenceErrors = true, true
 	root.SetArgs(args)
 	err := root.ExecuteContext(t.Context())
-	if shell.ExitCode(err) != shell.ExitUnavailable || !strings.Contains(table.String(), args[4]) {
+	if shell.ExitCode(err) != shell.ExitUnavailable || !strings.Contains(table.String(), args[5]) {
 		t.Errorf("%v, and the table:\n%s", err, &table)
 	}
 	printed := fmt.Sprint(&problems, err)

@@ -233,10 +233,10 @@ func (w *limitedWriter) tryTools() {
 	allowed := cites(forgery{listedSource, assertion.Community})
 
 	citing := map[string]string{
-		"state": `{"claims":[{` + question + `,"value":"1",%s}]}`, "assert": `{` + question + `,"value":"2",%s}`,
+		"state":   `{"claims":[{` + question + `,"value":"1",%s}]}`,
 		"correct": `{` + question + `,"value":"3",%s}`, "remember": `{"text":"The dose has changed.",%s}`,
 	}
-	for _, tool := range []string{"state", "assert", "correct", "remember"} {
+	for _, tool := range []string{"state", "correct", "remember"} {
 		agent.Call(tool + " " + fmt.Sprintf(citing[tool], allowed))
 		for _, f := range w.forgeries() {
 			if tool == "remember" && f.source == preferredSource && w.key.Sources == nil { // no rule prefers a source for passages

@@ -174,7 +174,7 @@ func (s *teams) routes(t *testing.T) {
 }
 
 func (s *teams) tools(t *testing.T) {
-	exist := []string{"assert", "layered", "query", "skeptic"} // those of version 0.1 are not listed
+	var exist []string
 	with := func(secret string) caller {
 		agent := mcptest.InMemory(t, mcp.New(mcp.Config{Client: as(t, secret, s.node), Key: claimtest.Key(s.sales.signer), Name: "otter bot", Settle: true}))
 		for _, tool := range agent.List() {
@@ -191,7 +191,9 @@ func (s *teams) tools(t *testing.T) {
 		}
 	}
 	writer, reviewer := with(s.sales.writer), with(s.sales.reviewer)
-	s.cover(t, "TeamTools", exist, access.TeamTools(), writer, reviewer)
+	calls := access.TeamTools()
+	s.try(t, "state", calls["state"][0], []caller{writer}) // so that there is a claim to correct
+	s.cover(t, "TeamTools", exist, calls, writer, reviewer)
 }
 
 func (s *teams) pages(t *testing.T) {

@@ -119,7 +119,7 @@ func (d *delivery) byAssert(w *world, s source) {
 	_, key := d.key(s.name)
 	for _, one := range d.statements(w, s) {
 		arguments := []string{"assert", "--key", key, "--source", d.prefix + s.name, "--class", s.class, "--timestamp", one.at.Format(time.RFC3339),
-			"--subject", one.subject, "--predicate", one.predicate, "--" + strings.ToLower(one.kind), fmt.Sprint(one.value)}
+			"--subject", one.subject, "--predicate", one.predicate, "--type", strings.ToLower(one.kind), "--value", fmt.Sprint(one.value)}
 		if one.metadata != nil {
 			arguments = append(arguments, "--metadata", string(d.json(one.metadata)))
 		}

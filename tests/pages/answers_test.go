@@ -57,7 +57,7 @@ func TestEveryPageGivesTheOneAnswer(t *testing.T) {
 	b.open(question("ferry", "colour") + "&lens=trust").shows("are more confident").lacks("given the trust")
 	b.open(question("ferry", "engine")).in("claims").click("A register").in("impact").shows("engine not steam (no answer)")
 
-	work := b.open("/console/work?kind=contested").shows("Tied", "Disputed").lacks("hull")
+	work := b.open("/console/work").shows("Tied", "Disputed").lacks("hull")
 	if all := text(work.root); strings.Index(all, "ferry · port") > strings.Index(all, "ferry · colour") {
 		t.Errorf("the question with most dissent is not first: %s", all)
 	}

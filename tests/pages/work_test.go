@@ -98,13 +98,12 @@ func TestTheDeskMakesValuesEqualForOnePredicate(t *testing.T) {
 	done.press("Undo").shows("different values again", "2 disputes on country")
 }
 
-func TestTheDeskHasThreeTabsAndKeepsItsOldAddresses(t *testing.T) {
+func TestTheDeskHasThreeTabs(t *testing.T) {
 	s := start(t, 1)
 	s.dispute("drug")
 	b := s.signIn(rootKey)
 	for kind, want := range map[string]string{
 		"":           "Disputes 1, All waiting",
-		"contested":  "Disputes 1, All waiting",
 		"decision":   "Disputes 1, Challenged decisions",
 		"outvoted":   "Disputes 1, Outvoted rules",
 		"recurring":  "Disputes 1, Recurring values",
