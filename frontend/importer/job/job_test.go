@@ -65,7 +65,7 @@ func TestFaultsOfAJobAreNamed(t *testing.T) {
 		{"sources:\n  a: " + wells + ", copies: b}", `a copies "b", but the job's sources are a`},
 		{"sources:\n  a: " + wells + ", copies: b}\n  b: " + wells + ", copies: a}", "a copies itself"},
 		{"predicates: {depth: {tolerance: 1}}", "predicate depth: tolerance: only numbers"},
-		{"predicates: {depth: {typ: number}}", `unknown key "typ": the keys are aliases, changes, `},
+		{"predicates: {depth: {typ: number}}", `unknown key "typ": the keys are aliases, allow, changes, `},
 		{"predicates: {tags: {many: true}}", `unknown key "many": write "values: many"`},
 		{"predicates: {depth: {type: [number]}}", "line 1: type has a list"},
 		{"predicates: {depth: {type: number, unit: dollars}}", `the unit "dollars" is unknown`},

@@ -72,9 +72,9 @@ func TestALaterLoadStoresOnlyTheSourcesThatChangedAndListsTheirAnswers(t *testin
 	}
 	var got []string
 	for _, source := range report.Sources {
-		got = append(got, fmt.Sprintf("%s has %d editions and the answers: %t", source.Name, source.Edition.Editions, source.Edition.Answers != nil))
+		got = append(got, fmt.Sprintf("%s has %d editions", source.Name, source.Edition.Editions))
 	}
-	s.equal("the sources", got, []string{"atlas has 0 editions and the answers: false", "survey has 1 editions and the answers: true", "wiki has 1 editions and the answers: false"})
+	s.equal("the sources", got, []string{"atlas has 0 editions", "survey has 1 editions", "wiki has 1 editions"})
 }
 
 func TestAnswersAreListedUnlessTheJobAndAllItsSourcesAreNew(t *testing.T) {

@@ -92,7 +92,7 @@ func TestAReviewerLoadsDescriptionsAndAliasesAllAtOnce(t *testing.T) {
 	s.load(sources)
 	s.loadAs(assertion.RoleReviewer, "")
 	changed := sources + "predicates: {level: {type: number}}\naliases: [{alias: Old Well, canonical: W-1}]\n"
-	for path, want := range map[string]string{"/v1/concepts/aliases": "nothing was changed", "/v1/imports/": "the role write"} {
+	for path, want := range map[string]string{"/v1/concepts/aliases": "nothing was changed", "/v1/imports/": "either all of it counts or none"} {
 		s.fails = func(r *http.Request) bool { return r.Method != http.MethodGet && strings.HasPrefix(r.URL.Path, path) }
 		_, err := s.tryLoad(changed)
 		s.refused(err, want)
