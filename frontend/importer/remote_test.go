@@ -6,6 +6,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer/compare"
 )
 
 // browser owns the keys of a Remote, and does what the console's script does.
@@ -197,4 +198,21 @@ func TestABrowserKeepsToTheFirstFormOfADOI(t *testing.T) {
 	}
 	must(b.store(rows))
 	b.expectClaims("a=1 b=2 c=3")
+}
+
+func TestABrowserPrunesASourceThatHasLeftItsColumn(t *testing.T) {
+	for rows, want := range map[string]string{"a,1,x": "a=1", "a,5,x": "a=5"} {
+		b := newBrowser(newUser(t))
+		b.header, b.mapping.SourceColumn = "id,v,by", "by"
+		b.upload("a,1,x b,2,y")
+
+		_, err := b.remote().Prepare(t.Context(), b.plan(rows), b.options)
+		b.expectError(err, ErrNoEdition, "lacks sources that the last edition had")
+
+		b.options.Edition = &compare.Options{Consents: []compare.Consent{compare.Prune}}
+		if got := b.upload(rows); got.Import == nil || len(got.Edition.AbsentSources) != 1 {
+			t.Errorf("%s gives %+v", rows, got.Edition)
+		}
+		b.expectClaims(want)
+	}
 }
