@@ -19,9 +19,6 @@ import (
 
 // settleIf stores one decision that has a condition. A refusal tells what was decided instead.
 func (w *write) settleIf(s *assertion.Settlements) (*v1.AssertResponse, error) {
-	if err := w.checkLastDecisions(s); err != nil {
-		return nil, err
-	}
 	if err := w.addBases(s); err != nil {
 		return nil, err
 	}
@@ -32,9 +29,16 @@ func (w *write) settleIf(s *assertion.Settlements) (*v1.AssertResponse, error) {
 	}
 	refusal := *fault.Of(err)
 	err = w.readAfter(answer.Index, func(r query.Reader) (err error) {
+		if err := checkLastDecisions(r, s); err != nil { // no decision has a lost index, so the log has refused it
+			return err
+		}
 		refusal.Decision, err = r.LastDecision(s.Decisions[0].Subject, s.Decisions[0].Predicate)
 		return err
 	})
+	if err != nil && fault.Of(err).Code == v1.CodeHistoryMismatch {
+		return answer, err
+	}
+
 	switch d := refusal.Decision; {
 	case err != nil: // the refusal is certain, even if its cause cannot be read now
 	case d == nil:
@@ -54,15 +58,13 @@ func (w *write) settleIf(s *assertion.Settlements) (*v1.AssertResponse, error) {
 }
 
 // checkLastDecisions refuses conditions that name a decision which a restore has lost.
-func (w *write) checkLastDecisions(s *assertion.Settlements) error {
-	return w.readAfter(0, func(r query.Reader) error {
-		for i := range s.Decisions {
-			if err := r.View.Gaps().Check(s.Decisions[i].LastDecision); err != nil {
-				return lostIndex("last_decision", err)
-			}
+func checkLastDecisions(r query.Reader, s *assertion.Settlements) error {
+	for i := range s.Decisions {
+		if err := r.View.Gaps().Check(s.Decisions[i].LastDecision); err != nil {
+			return lostIndex("last_decision", err)
 		}
-		return nil
-	})
+	}
+	return nil
 }
 
 // scope is the prefix of the subjects that the request may see.
@@ -82,7 +84,7 @@ func (w *write) settleAll(s *assertion.Settlements) (*v1.DecidedResponse, error)
 	if err := cmp.Or(w.mayStore(s), w.validate(s)); err != nil {
 		return nil, err
 	}
-	if err := w.checkLastDecisions(s); err != nil {
+	if err := w.readAfter(0, func(r query.Reader) error { return checkLastDecisions(r, s) }); err != nil {
 		return nil, err
 	}
 	if err := w.addBases(s); err != nil {
