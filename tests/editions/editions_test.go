@@ -364,7 +364,9 @@ func TestImportsAreWholeOrExplainThemselves(t *testing.T) {
 		questions := []string{"owned size", "owned colour", "owned age"}
 		file := cells{questions[0]: "big", questions[1]: "red"}
 		first := owner.edition(file, "2024-01-01")
+		heir.unrecorded = true
 		must(heir.run(cells{questions[2]: "old"}, "2024-01-01", nil))
+		heir.unrecorded = false
 		owner.edition(file, "2024-01-02")
 		owner.expect("with the claim of another key", questions, cells{questions[0]: "big", questions[1]: "red", questions[2]: "old"})
 		if _, err := heir.run(file, "2024-01-01", &compare.Options{}); !errors.Is(err, importer.ErrNoEdition) {
