@@ -255,7 +255,7 @@ lens-bench: ## Test every lens on claim sets with known answers, generated and i
 	$(GO) run ./tests/bench lens -data '$(DATASETS)'
 
 compat: ## Check that programs which follow the manual of the previous release keep working
-	$(GO) test -vet=off -run '^TestReleased' ./api ./tests/compat
+	scripts/compat.sh
 
 # actionlint would use shellcheck and pyflakes in whatever version is installed, so they are switched off.
 lint: .cache/golangci-lint .cache/actionlint ## Run actionlint, golangci-lint with the checks of go vet, and the check for steps hidden in conditions
