@@ -9,7 +9,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/descriptions"
+	"github.com/stemedb/stemedb/lens/descriptions"
 )
 
 // DescribePredicate says how the values of a predicate are read and compared. It sets the fields that p sets, and keeps

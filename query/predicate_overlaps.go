@@ -7,8 +7,8 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/descriptions"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/lens/descriptions"
 )
 
 // Descriptions returns the description that applies to a name, and the one that was written under it if an

@@ -18,7 +18,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/internal/cli"
-	"github.com/stemedb/stemedb/internal/descriptions"
+	"github.com/stemedb/stemedb/lens/descriptions"
 )
 
 func PredicateCommand(a *shell.App) *cobra.Command {

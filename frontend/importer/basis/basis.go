@@ -14,8 +14,8 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer/table"
-	"github.com/stemedb/stemedb/internal/descriptions"
 	"github.com/stemedb/stemedb/internal/spelling"
+	"github.com/stemedb/stemedb/lens/descriptions"
 	"github.com/stemedb/stemedb/lens/measure"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/descriptions"
+	"github.com/stemedb/stemedb/lens/descriptions"
 )
 
 // SchemaChange is a change of some fields of a schema, for Driver.Decide. Its Predicate is what the change makes

@@ -7,8 +7,8 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/internal/descriptions"
 	"github.com/stemedb/stemedb/lens"
+	"github.com/stemedb/stemedb/lens/descriptions"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/indextest"

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/descriptions"
+	"github.com/stemedb/stemedb/lens/descriptions"
 	"github.com/stemedb/stemedb/tests/testkit/historytest"
 	"github.com/stemedb/stemedb/tests/testkit/kindtest"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"

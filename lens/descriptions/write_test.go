@@ -9,7 +9,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/descriptions"
+	"github.com/stemedb/stemedb/lens/descriptions"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/tests/testkit/historytest"
 	"github.com/stemedb/stemedb/tests/testkit/kindtest"
