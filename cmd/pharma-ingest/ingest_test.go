@@ -73,7 +73,7 @@ func (c *cluster) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 func (c *cluster) predicates(w http.ResponseWriter, r *http.Request) {
-	if r.Method == http.MethodPost {
+	if r.Method == http.MethodPatch {
 		p := new(assertion.Predicate)
 		if err := json.NewDecoder(r.Body).Decode(p); err != nil {
 			w.WriteHeader(http.StatusBadRequest)
