@@ -6,7 +6,7 @@ import "testing"
 func TestOutcomesKeepTheirNumbers(t *testing.T) {
 	names := []string{"created", "exists", "cosigned", "not_owner", "parent_not_found", "v1_cosign", "too_many_signers", "target_not_found",
 		"parent_differs", "outdated", "quarantined", "held", "unreviewable", "work_reused", "work_stale", "erased", "revoked", "succeeded", "key_history_full",
-		"stage_closed"}
+		"stage_closed", "other_signer"}
 	for i, name := range names {
 		if o := Outcome(i + 1); !o.Known() || o.String() != name {
 			t.Errorf("outcome %d is %v, want %s", i+1, o, name)
