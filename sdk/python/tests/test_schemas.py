@@ -9,7 +9,7 @@ import pandas as pd
 import pytest
 
 from nodes import STEMECTL
-from stemedb import AsyncClient, Client, EditionWarning, Key, StemeDBError, source_hash
+from stemedb import AsyncClient, Client, Key, StemeDBError, source_hash
 
 
 def known(db: Client, name: str) -> Any:
@@ -92,12 +92,11 @@ def test_a_source_is_given_by_its_name_or_hash(db: Client, key: Key, name: str) 
         db.retract_source(name + " a typing error", "forged")
 
 
-def test_a_sheet_under_the_source_of_a_form_warns(
+def test_a_sheet_and_a_form_cannot_share_a_preferred_source(
     db: Client,
     key: Key,
     name: str,
     tmp_path: Path,
-    caplog: pytest.LogCaptureFixture,
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setenv("PATH", f"{STEMECTL.parent}:{os.environ['PATH']}")
@@ -107,10 +106,10 @@ def test_a_sheet_under_the_source_of_a_form_warns(
 
     sheet = pd.DataFrame({"subject": [name + "/toaster"], name: [9]})
     for dry_run in True, False:
-        with pytest.warns(EditionWarning, match="leaves 1 claim by other signing keys"):
+        with pytest.raises(StemeDBError, match="would end 1 override"):
             db.import_dataframe(sheet, name, dry_run=dry_run, keyring=tmp_path)
 
-    for price in 40, 35:
-        (warning,) = form.set(name + "/kettle", name, price)["warnings"]
-        assert "another key signs" in warning["message"]
-    assert len(caplog.messages) == 1
+    form.unset(name + "/kettle", name)
+    db.import_dataframe(sheet, name, keyring=tmp_path)
+    with pytest.raises(StemeDBError, match="would ignore the value"):
+        form.set(name + "/kettle", name, 40)

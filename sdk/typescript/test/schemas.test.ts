@@ -71,7 +71,7 @@ test("a source is given by its name or hash", async () => {
   }
 });
 
-test("a write that is not preferred because of its key is logged once", async () => {
+test("a set that a rule would ignore because of its key is refused", async () => {
   const { db, logged } = connect();
   const folder = temporaryFolder();
   const sheet = join(folder, "sale.csv");
@@ -81,9 +81,6 @@ test("a write that is not preferred because of its key is logged once", async ()
   await db.setRules("price", { prefer: ["staff"] });
 
   const form = db.writer("staff", { key: await Key.generate(), source_class: "Observational" });
-  for (const price of [45, 40]) {
-    const { warnings } = await form.set("kettle", "price", price);
-    assert.match(warnings?.[0]?.message ?? "", /another key signs/);
-  }
-  assert.equal(logged.length, 1);
+  await assert.rejects(form.set("kettle", "price", 45), { code: "other_signer", stored: [] });
+  assert.equal(logged.length, 0);
 });
