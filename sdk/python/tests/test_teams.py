@@ -12,7 +12,8 @@ from stemedb import Client, InvalidError, Memory
 
 def key_for(secured: tuple[str, str], prefix: str) -> str:
     with Client(secured[0], api_key=secured[1]) as db:
-        made = db.request("POST", "/v1/keys", {"role": "write", "subject_prefix": prefix})
+        scope = {"subject_prefix": prefix} if prefix else {}
+        made = db.request("POST", "/v1/keys", {"role": "write", **scope})
         return str(made["secret"])
 
 
