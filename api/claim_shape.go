@@ -36,7 +36,7 @@ func withShapeAdvice(next handler) handler {
 		}
 
 		refusal := *fault.Of(err)
-		if !isShapeError(refusal.Code) {
+		if !isShapeError(refusal.Code) || refusal.Fix == ingest.FixOfMisfit {
 			return err
 		}
 		refusal.Fix += shapeAdvice
@@ -51,7 +51,7 @@ func assertLines(w *ingest.Writer, ctx context.Context, req ingest.Request, line
 		return nil, err
 	}
 
-	first := slices.IndexFunc(answer.Results, func(r v1.BatchResult) bool { return isShapeError(r.Code) })
+	first := slices.IndexFunc(answer.Results, func(r v1.BatchResult) bool { return isShapeError(r.Code) && r.Fix != ingest.FixOfMisfit })
 	if first >= 0 {
 		answer.Results[first].Fix += shapeAdvice
 	}

@@ -53,19 +53,17 @@ func (w *write) assert(body []byte) (*v1.AssertResponse, error) {
 			return nil, assertion.InField(fmt.Sprintf("supersessions[%d]", i), err)
 		}
 	}
+	if err := w.refuseMisfit(claim); err != nil {
+		return nil, err
+	}
 	return w.correct()
 }
 
 // putClaim stores a verified claim that corrects no other.
 func (w *write) putClaim(claim *assertion.Assertion) (*v1.AssertResponse, error) {
-	misfits, err := w.findMisfits(claim)
-	if err != nil {
+	if err := w.refuseMisfit(claim); err != nil {
 		return nil, err
 	}
-	if misfits[claim] != nil {
-		return nil, misfits[claim]
-	}
-
 	if !w.replaces(claim) {
 		return w.put(claim)
 	}

@@ -14,12 +14,15 @@ import (
 )
 
 // A writer's set, whose claims are marked as complete, is refused if its value does not fit the predicate's schema.
-// Plain claims are not, and neither are those of an imported export, which is sent without hints.
+// So is the correction of such a value. Plain claims are not, and neither are those of an imported export, which is sent without hints.
+
+// FixOfMisfit is the advice in such a refusal, whose claim is well formed.
+const FixOfMisfit = "set a value that fits, change the schema, or record it as a plain claim with assert"
 
 // findMisfits returns the refusal of each claim of a set with a misfit. A list is refused as a whole, since a part
 // of it would replace the earlier list.
 func (w *write) findMisfits(claims ...*assertion.Assertion) (map[*assertion.Assertion]*fault.Error, error) {
-	if w.Verbatim || w.NoHints || w.Staged || !slices.ContainsFunc(claims, setsValue) {
+	if w.Verbatim || w.NoHints || w.Staged || w.corrected == nil && !slices.ContainsFunc(claims, setsValue) {
 		return nil, nil
 	}
 
@@ -47,6 +50,36 @@ func (w *write) findMisfits(claims ...*assertion.Assertion) (map[*assertion.Asse
 
 func setsValue(claim *assertion.Assertion) bool {
 	return claim.Complete() && claim.ParentHash == nil && !claim.Qualifiers().Denies
+}
+
+// correctsSet reports whether the request is a correction that puts a value in the place of one that was set.
+func (w *write) correctsSet(v View) (bool, error) {
+	if w.corrected == nil || w.corrected.Claim.Qualifiers().Denies {
+		return false, nil
+	}
+
+	for _, s := range w.corrected.Supersessions {
+		target, err := v.Get(s.Superseded)
+		if errors.Is(err, cluster.ErrNotFound) {
+			continue
+		}
+		if err != nil {
+			return false, err
+		}
+		if setsValue(&target.Assertion) {
+			return true, nil
+		}
+	}
+	return false, nil
+}
+
+// refuseMisfit is findMisfits for one claim. Its refusal is the error.
+func (w *write) refuseMisfit(claim *assertion.Assertion) error {
+	misfits, err := w.findMisfits(claim)
+	if misfits[claim] != nil {
+		return misfits[claim]
+	}
+	return err
 }
 
 // listID is the same for all claims of one list.
@@ -81,11 +114,19 @@ func (w *write) misfitsAt(level cluster.Level, claims []*assertion.Assertion) (m
 			}
 
 			problem := checker.Misfit(claim.Object)
-			if problem == "" || !setsValue(claim) {
+			if problem == "" {
 				continue
 			}
 
-			_, err := v.Get(claim.ContentHash())
+			correctsSet, err := w.correctsSet(v)
+			if err != nil {
+				return err
+			}
+			if !setsValue(claim) && !correctsSet {
+				continue
+			}
+
+			_, err = v.Get(claim.ContentHash())
 			if err == nil || errors.Is(err, cluster.ErrErased) {
 				continue
 			}
@@ -98,7 +139,7 @@ func (w *write) misfitsAt(level cluster.Level, claims []*assertion.Assertion) (m
 			}
 			misfits[claim] = &fault.Error{Code: assertion.CodeObjectInvalid, Field: "object",
 				Detail: fmt.Sprintf("%q %s, so it does not fit the schema of %.80q", fault.Excerpt(display.Value(claim.Object)), problem, claim.Predicate),
-				Fix:    "set a value that fits, change the schema, or record it as a plain claim with assert"}
+				Fix:    FixOfMisfit}
 		}
 		return nil
 	})

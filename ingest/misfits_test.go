@@ -68,3 +68,29 @@ func TestOnlyASetIsRefusedForAMisfit(t *testing.T) {
 		}
 	}
 }
+
+func TestACorrectionOfASetIsRefusedForAMisfit(t *testing.T) {
+	schema := &assertion.Predicate{Name: "colour", Values: assertion.ValuesOne, Allow: []string{"red", "green"}}
+	for name, c := range map[string]struct {
+		wrong          *assertion.Assertion
+		value, refusal string
+	}{
+		"a misfit for a set":         {sets("ann", "door", "red"), "blue", "object_invalid object"},
+		"a fitting value for a set":  {sets("ann", "door", "red"), "green", ""},
+		"a misfit for a plain claim": {says("ann", "door", "red"), "blue", ""},
+	} {
+		f, right := newFixture(t).holds(schema, c.wrong), says("ann", "door", c.value)
+		replaced := &assertion.Supersession{Superseded: c.wrong.ContentHash(), Type: assertion.Replaces, By: new(right.ContentHash()), Timestamp: now}
+		replaced.Sign(claimtest.Key("ann"))
+		body, err := json.Marshal(struct {
+			*assertion.Assertion
+			Supersessions []*assertion.Supersession `json:"supersessions"`
+		}{right, []*assertion.Supersession{replaced}})
+		f.must(err)
+
+		_, err = f.Assert(t.Context(), ingest.Request{}, body)
+		if refusal(err) != c.refusal || f.has(right) != (err == nil) {
+			t.Errorf("%s: got %v", name, err)
+		}
+	}
+}
