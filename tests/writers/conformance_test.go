@@ -96,7 +96,13 @@ func (s *session) testRotation(t *testing.T) {
 	s.take(t, step{Do: "set", Signer: "new", Rows: []row{{Value: "c"}}, Results: []string{"created"}, Answer: new("c")})
 }
 
-func (s *session) seed(signer string) assertion.Hash { return client.SourceHash(s.subject + signer) }
+// seed returns that of a key of the session. The signer "shared" is the same in all, for cases that name their subjects.
+func (s *session) seed(signer string) assertion.Hash {
+	if signer == "shared" {
+		return client.SourceHash(signer)
+	}
+	return client.SourceHash(s.subject + signer)
+}
 
 func (s *session) take(t *testing.T, steps ...step) {
 	for i, want := range steps {
