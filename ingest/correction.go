@@ -38,7 +38,20 @@ func (w *write) correct() (*v1.AssertResponse, error) {
 	if obstacle != nil || answer.Status != v1.StatusCreated {
 		w.reportKept(correction, obstacle, answer)
 	}
+	reportPast(answer)
 	return answer, nil
+}
+
+// reportPast keeps the response to a correction of a past value from advising to replace the current one.
+func reportPast(answer *v1.AssertResponse) {
+	why := answer.WhyNot
+	if why == nil || why.Reason != v1.ReasonLaterDate || len(answer.Kept) > 0 {
+		return
+	}
+
+	why.Detail = "a past value is corrected, and " + why.Detail
+	why.Fix = "nothing is left to do; as_of shows the corrected value"
+	answer.OwnClaims = nil
 }
 
 // findObstacle is counts.Obstacle for the current state. It returns nil for a correction that will be refused.

@@ -2,6 +2,7 @@ package ingest_test
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stemedb/stemedb/api/v1"
@@ -41,6 +42,19 @@ func TestACorrectionThatCannotCountWithdrawsNothing(t *testing.T) {
 		if c.kept != "" && (answer.WhyNot == nil || answer.WhyNot.Reason != c.kept) {
 			t.Errorf("%s: the reason is %+v, want %s", name, answer.WhyNot, c.kept)
 		}
+	}
+}
+
+func TestACorrectionOfThePastAdvisesNoLaterDate(t *testing.T) {
+	sky := func(colour string, age uint64) *assertion.Assertion {
+		return says("ann", "sky", colour, func(a *assertion.Assertion) { a.Timestamp = now - age })
+	}
+	f := newFixture(t).holds(sky("red", 3000), sky("blue", 1000))
+	answer, err := f.Assert(t.Context(), ingest.Request{}, correction(t, "ann", sky("red", 3000), sky("green", 3000)))
+	f.must(err)
+
+	if answer.WhyNot == nil || !strings.HasPrefix(answer.WhyNot.Fix, "nothing") || len(answer.OwnClaims) > 0 {
+		t.Errorf("the reason is %+v, with the own claims %v", answer.WhyNot, answer.OwnClaims)
 	}
 }
 
