@@ -63,7 +63,7 @@ func (j *Job) markOfKeyring(dryRun bool) ([]byte, error) {
 
 	mark = []byte(rand.Text() + "\n")
 	if dryRun || os.MkdirAll(filepath.Dir(path), 0o700) != nil || atomicfile.WriteBytes(path, mark) != nil {
-		return []byte(path), nil
+		mark = []byte(path)
 	}
 	return mark, nil
 }
