@@ -96,7 +96,7 @@ def test_an_ambiguous_frame_stores_nothing(db: Client, name: str) -> None:
     assert stored(db, name) == {}
 
     db.import_dataframe(frame, name, mapping={"keep_last": True})
-    assert stored(db, name) == {"depth": 5}
+    assert db.answer(name, "depth")["text"] == "5"
 
 
 @pytest.mark.parametrize(
