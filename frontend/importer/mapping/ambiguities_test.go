@@ -49,6 +49,7 @@ func TestRowsThatLookLikeTotalsOrNotesAreAskedAbout(t *testing.T) {
 		"a,$4|b,$5|East total,$9|c,$1":                  `line 4: "East total"` + total,
 		"a,4|b,5|Total,12|Updated,2024":                 `line 4: "Total"` + total,
 		"a,4|b,5||Average,4.5|Updated,2024":             `line 5: "Average"` + total,
+		"a,4|b,5|c,1|East Total,5":                      `line 5: "East Total"` + total,
 		"a,4|b,5|All wells,9":                           `line 4: "All wells"` + total,
 		"a,14|b,5|c,8|Yhteensä,27":                      `line 5: "Yhteensä"` + total,
 		"World,27|a,14|b,5|c,8":                         `line 2: "World"` + total,
@@ -169,6 +170,7 @@ func TestABareNumberWithoutATypeFollowsTheDecimalMarkOfItsFile(t *testing.T) {
 		{"", "s;v\na;3.400\nb;2.5\n", []string{"a v='3.400'; b v='2.5'"}},
 		{"", "s,v\na,3.400\n", []string{"a v='3.400'"}},
 		{"object_type: text", "s;v;w\na;3.400;2,5\n", []string{"a v='3.400'"}},
+		{"decimal_mark: comma", "s;v\na;3.400\nb;2.5\n", []string{"a v='3.400'; b v='2.5'"}},
 		{"", "s;v\na;3.400\n", []string{"a v='3400'", "a v='3.400'", "a v='3.400'"}},
 	} {
 		_, results := answered(t, c.keys, c.content, nil, false)

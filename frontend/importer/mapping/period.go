@@ -97,7 +97,8 @@ func (p *Plan) boundText(row table.Row, f field) string {
 		return ""
 	}
 	text := table.CleanName(row.Cell(f.index).Text)
-	if text == table.SQLNull || table.LooksMissing(text) || slices.Contains(p.mapper.mapping.Missing, text) {
+	endless := f == p.validFrom && text == "-infinity" || f == p.validUntil && text == "infinity" // as PostgreSQL writes it
+	if endless || text == table.SQLNull || table.LooksMissing(text) || slices.Contains(p.mapper.mapping.Missing, text) {
 		return ""
 	}
 	return text

@@ -89,3 +89,8 @@ func TestRowsClashOnlyIfTheirPeriodsOverlap(t *testing.T) {
 		}
 	}
 }
+
+func TestInfinityLeavesAPeriodOpen(t *testing.T) {
+	plan := mustPlan(t, periodMapping(nil), "s,v,from,until\na,x,-infinity,infinity\nb,x,infinity,\n")
+	same(t, "the claims and refusals", []int{plan.Claims, len(plan.FirstClaims[0].Claim.SourceMetadata), plan.Refused}, []int{1, 0, 1})
+}

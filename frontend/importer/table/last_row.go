@@ -10,7 +10,7 @@ import (
 const maxTailRows = 20
 
 var (
-	totalsLabel = regexp.MustCompile(`(?i)^((grand |sub-? ?)?totals?|sum|summe|gesamt|insgesamt|average|mean|median)( ?\(.*\)|,? all\b.*)?[:*]?$`)
+	totalsLabel = regexp.MustCompile(`(?i)^((.+ )?(sub-?)?totals?|sum|summe|gesamt|insgesamt|average|mean|median)( ?\(.*\)|,? all\b.*)?[:*]?$`)
 	remarkMark  = regexp.MustCompile(`(?i)^(?:(#\s|//|©|(?:sources?|notes?|quelle)\s*:)|(#)\D|([*†‡]+\s?)[^*]*$)`)
 )
 
