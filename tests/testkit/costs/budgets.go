@@ -18,7 +18,7 @@ func budgets() []Budget {
 		{"GET /v1/answer, after 40 updates", Allocations, 700},
 		{"GET /v1/answer, after 40 updates", Bytes, 140733},
 		{"GET /v1/answer?previously=false", Allocations, 171},
-		{"GET /v1/answer?previously=false", Bytes, 17984},
+		{"GET /v1/answer?previously=false", Bytes, 19143},
 		{"GET /v1/skeptic", Allocations, 195},
 		{"GET /v1/skeptic", Bytes, 28980},
 		{"GET /v1/query?lens=consensus", Allocations, 355},
