@@ -88,7 +88,7 @@ func TestOnlyAnAdministratorAmendsAnotherAgentsAnswer(t *testing.T) {
 		a.SourceMetadata = fmt.Appendf(nil, `{%q:%q,%q:"one"}`, assertion.MetaAmends, claimtest.Agent("ann"), assertion.MetaList)
 	})
 	for role, code := range map[assertion.Role]string{assertion.RoleAdmin: "", assertion.RoleWrite: v1.CodeOutOfScope} {
-		if _, err := newWatched(t).Assert(t.Context(), with(role, ""), []byte(text(t, amendment))); codeOf(err) != code {
+		if _, err := newWatched(t).Assert(t.Context(), with(role, ""), text(t, amendment)); codeOf(err) != code {
 			t.Errorf("with the role %s: %v, want %q", role, err, code)
 		}
 	}
