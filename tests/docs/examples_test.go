@@ -6,17 +6,6 @@ import (
 	"testing"
 )
 
-// section returns the text under a heading of the second level.
-func section(t *testing.T, page, heading string) string {
-	t.Helper()
-	_, rest, found := strings.Cut(read(t, page), "\n## "+heading+"\n")
-	if !found {
-		t.Fatalf("%s has no section %q", page, heading)
-	}
-	text, _, _ := strings.Cut(rest, "\n## ")
-	return strings.TrimSpace(text)
-}
-
 // No test runs that page, so its code is copied from the examples of the package.
 func TestTheGoCodeOfTheSDKGuideIsFromItsExamples(t *testing.T) {
 	const original = "client/example_test.go"

@@ -63,7 +63,7 @@ func BreakersCommand(a *shell.App) *cobra.Command {
 	return cmd
 }
 
-func resetBreaker(c *client.Client, ctx context.Context, who string) (*v1.CircuitBreakerReset, error) {
+func resetBreaker(c *client.Client, ctx context.Context, who string) (*v1.CircuitBreakerReset, error) { //nolint:revive // CallAndTell takes a method of Client
 	key, isKey := strings.CutPrefix(who, "key:")
 	if !isKey {
 		return c.ResetCircuitBreaker(ctx, who)
