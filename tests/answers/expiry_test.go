@@ -106,7 +106,7 @@ func (h *history) checkPresent() *v1.Answer {
 }
 
 // checkCreation lets a new signer write twice on the condition that it has said nothing. Whatever has happened to the
-// question and the source, only the second write conflicts, unless another signer keeps the value.
+// question and the source, only the second write conflicts, unless another signer keeps the value or it does not fit the schema.
 func (h *history) checkCreation() {
 	source := pick(h, h.told.Profile.Sources...)
 	writer, err := h.api.Writer(source, assertion.Expert, claimtest.Key("newcomer to "+source))
@@ -127,7 +127,7 @@ func (h *history) checkCreation() {
 	}
 
 	first, second := create(), create()
-	bothRefused := (first == v1.CodeWouldNotCount || first == v1.CodeOtherSigner) && second == first
+	bothRefused := (first == v1.CodeWouldNotCount || first == v1.CodeOtherSigner || first == assertion.CodeObjectInvalid) && second == first
 	if !bothRefused && (first != "" || second != v1.CodeChangedSince) {
 		h.Errorf("the two writes got the codes %q and %q", first, second)
 	}
