@@ -33,7 +33,7 @@ def test_the_model_gets_the_speakers_date(url: str, db: Client, name: str) -> No
     with Memory(url, key=Key.generate(), scope=name, model=model) as memory:
         with pytest.raises(ValueError, match="no time zone"):
             memory.remember_text("I am in Pune.", timestamp=local)
-        text = memory.remember_text("I am in Pune.", timestamp=local.isoformat())
+        text = memory.remember_text("I am in Pune.", timestamp=local.astimezone())
         memory.remember_text("It is late.", timestamp=datetime.fromisoformat("2024-03-12T18:30-07"))
         memory.remember_text(["It is early."], timestamp=1710277200)  # 21:00 on the 12th in UTC
     assert db.get(text.passages[0].hash)["timestamp"] == now
