@@ -78,7 +78,7 @@ func (p *publisher) run(file cells, date string, snapshot *compare.Options) (imp
 	in := must(mapping.OpenPath(p.Context(), path, "", table.Resources{}))
 	defer in.Close()
 	plan := must(in.Plan(p.Context(), mapping.Mapping{SubjectColumn: "id", PredicateColumn: "what", ObjectColumn: "value", Source: p.source,
-		SourceClass: "Observational", Confidence: 1, Timestamp: date, Split: ";", ObjectType: "text",
+		SourceClass: "Observational", Confidence: 1, Timestamp: date, Split: ";", ObjectType: "text", KeepLast: true,
 		Columns: map[string]mapping.ColumnOptions{"count": {ObjectType: "number"}}}, p.keyring))
 	plan.RememberTime()
 	sender := p.sender

@@ -35,9 +35,9 @@ const (
 func updates(random kindtest.Random) kindtest.Profile {
 	rare, busy := kindtest.Pick(random, 1, 5, 25), kindtest.Pick(random, predicates...)
 	p := kindtest.Profile{
-		Subjects:    slices.Repeat([]string{"tank", "tank", "tank", "tank", "vat"}, 40),
-		Predicates:  append([]string{busy, busy}, predicates...),
-		Sources:     append(slices.Repeat([]string{"sensor", "sensor", "sensor", "gauge"}, 2), sources...),
+		Subjects:    slices.Repeat([]string{"tank", "tank", "tank", "tank", "tank", "tank", "tank", "vat"}, 25),
+		Predicates:  append([]string{busy, busy, busy, busy}, predicates...),
+		Sources:     append(slices.Repeat([]string{"sensor", "sensor", "sensor", "gauge"}, 4), sources...),
 		Confidences: []float64{1, 1, 0.9, 0.3}, Classes: []assertion.SourceClass{assertion.Expert, assertion.Expert, assertion.Community},
 		Ages: []uint64{0}, Span: keptSeconds, Habit: 64 * rare, Repeats: 3, Seldom: 4 * rare, Sparse: kindtest.Pick(random, 2, 6),
 		Weights: map[string]int{"claim": 70, "set": 93, "list": 10, "job again": 1, "retraction of a value": 1}}
