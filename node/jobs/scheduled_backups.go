@@ -44,6 +44,8 @@ const (
 	// backupRetry is the pause before a backup that failed is tried again; it
 	// doubles up to the interval.
 	backupRetry = 30 * time.Second
+	// recoveringRetry is the pause after an attempt for which the node was not ready yet.
+	recoveringRetry = time.Second
 	// backupAbandoned is how long nothing must have been added to a backup that is
 	// not finished until it is taken for abandoned and removed. A file takes less at
 	// 40 kbit/s, and an upload that has lost files this way fails.
@@ -283,6 +285,10 @@ func (b *Backups) backUpLogMeanwhile(ctx context.Context, timer *backupTimer, fu
 func (b *Backups) attempt(ctx context.Context, timer *backupTimer, step func(context.Context) (next time.Time, err error)) {
 	next, err := step(ctx)
 	if ctx.Err() != nil {
+		return
+	}
+	if errors.Is(err, cluster.ErrRecovering) { // a node can lead a moment before it serves, which is no failure
+		timer.due = time.Now().Add(recoveringRetry)
 		return
 	}
 

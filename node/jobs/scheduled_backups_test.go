@@ -177,6 +177,18 @@ func (u *unreachable) Names(context.Context) ([]string, error) {
 	return nil, errors.New("the store does not answer")
 }
 
+func TestANodeThatDoesNotServeYetHasNotFailedItsBackup(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b, timer := new(Backups), &backupTimer{kind: backup.Full, interval: time.Hour}
+
+		b.attempt(t.Context(), timer, func(context.Context) (time.Time, error) { return time.Time{}, cluster.ErrRecovering })
+
+		if timer.err != nil || timer.left() != recoveringRetry {
+			t.Errorf("the timer has the error %v, and is due in %v", timer.err, timer.left())
+		}
+	})
+}
+
 func TestThePauseAfterAFailedBackupDoublesUpToTheInterval(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, stop := context.WithCancel(t.Context())
