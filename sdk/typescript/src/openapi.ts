@@ -5543,7 +5543,7 @@ export interface components {
              * @description The version of the rules by which the claims are counted.
              * @enum {integer}
              */
-            version: 1 | 2 | 3 | 4 | 5 | 6 | 7;
+            version: 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8;
         };
         /** @description How far the cluster has come with counting claims again. Answers already reflect every succession and revocation meanwhile, but take longer. An API key that is restricted to a prefix sees neither number. */
         Recount: {

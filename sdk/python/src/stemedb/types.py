@@ -2793,7 +2793,7 @@ class QuarantineResponse(TypedDict):
 
 
 class ReceiptStatement(TypedDict):
-    version: Literal[1, 2, 3, 4, 5, 6, 7]
+    version: Literal[1, 2, 3, 4, 5, 6, 7, 8]
     cluster_id: str
     subject: str
     predicate: str
