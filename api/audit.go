@@ -1,7 +1,6 @@
 package api
 
 import (
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -16,70 +15,88 @@ import (
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
-	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/query"
 )
 
 func auditQueriesRoute() route {
+	const text = `{"type":"string"}`
 	return route{
 		method: http.MethodGet, path: "/v1/audit/queries", access: auth.Audit, handler: (*Server).auditQueries,
-		id: "auditQueries", tag: tagHistory, summary: "Who asked this node what",
-		description: "Reads that came with an API key or named an agent in X-Agent-Id, newest first. A watch is recorded when it begins. A record with `gap` stands for a time from which reads may be missing. Each node keeps a limited number of its own records.",
-		params:      slices.Concat([]paramDoc{{in: inQuery, name: "agent_id", schema: hashSchema, description: "Reads of this agent."}}, listParams(), []paramDoc{cursorParam()}),
-		answers:     []answerDoc{{http.StatusOK, "The reads.", v1.MediaJSON, "AuditResponse"}},
-		codes:       []string{v1.CodeInvalidParameter, v1.CodeBadCursor, v1.CodeNotFound},
+		id: "auditQueries", tag: tagHistory, summary: "Who read what",
+		description: "Reads that came with an API key or named an agent in X-Agent-Id, newest first. A watch is recorded when it begins. A record with `gap` stands for a time from which reads may be missing. " +
+			"Each node keeps a limited number of its own records, and `nodes` says from when they are complete. With a filter, a page may be short or empty although more follows.",
+		params: slices.Concat([]paramDoc{
+			{in: inQuery, name: "subject", schema: text, description: "Only reads of this subject under any of its names, or of those with this prefix if it ends in `*`. Reads that may have included it have `may_cover`."},
+			{in: inQuery, name: "by", schema: text, description: "Only reads of the API key with this id or name, or of the person with this id."},
+			{in: inQuery, name: "agent_id", schema: hashSchema, description: "Reads of this agent."},
+			{in: inQuery, name: "since", schema: text, description: "Only reads from this time on: Unix seconds, RFC 3339, or a date or a month in UTC."},
+			{in: inQuery, name: "until", schema: text, description: "Only reads up to this time. " + endForms},
+			{in: inQuery, name: "all_nodes", schema: `{"type":"boolean"}`, description: "Searches the logs of all members, and not only that of this node. That is the default with `subject` or `by`."},
+		}, listParams(), []paramDoc{cursorParam()}),
+		answers: []answerDoc{{http.StatusOK, "The reads.", v1.MediaJSON, "AuditResponse"}},
+		codes:   []string{v1.CodeInvalidParameter, v1.CodeBadCursor, v1.CodeNotFound},
 	}
 }
 
-func (s *Server) auditQueries(c *call) error {
-	if s.audit.Load() == nil {
-		return s.auditOff()
-	}
-	q := &c.query
-	limit, agent, before := q.limit(), "", uint64(0)
+func parseAuditSearch(q *queryString) auditlog.Search {
+	search := auditlog.Search{Limit: q.limit()}
+	search.Since, search.Until = q.auditPeriod()
 	if id := q.agent(""); id != nil {
-		agent = id.String()
+		search.Agent = id.String()
 	}
+
 	if q.Has("cursor") {
-		var err error
-		if before, err = strconv.ParseUint(q.Get("cursor"), 10, 64); err != nil || before == 0 {
+		before, err := strconv.ParseUint(q.Get("cursor"), 10, 64)
+		if err != nil || before == 0 {
 			q.refuse(cluster.ErrBadCursor)
 		}
+		search.Before = before
+	}
+	return search
+}
+
+func (s *Server) auditQueries(c *call) (err error) {
+	q, log := &c.query, s.audit.Load()
+	search, by, subject := parseAuditSearch(q), q.typedName("by"), q.typedName("subject")
+	allNodes := q.flag("all_nodes", by != "" || subject != "")
+	if log == nil && !allNodes {
+		return s.auditOff()
 	}
 	if q.err != nil {
 		return q.err
 	}
-	out, err := s.auditPage(agent, before, limit)
+
+	search.Filter, err = s.readFilter(c, by, subject)
 	if err != nil {
 		return err
 	}
-	return s.ok(c, out)
-}
 
-// auditStep is how many records are read from the audit at a time, since each may be large.
-const auditStep = 32
-
-// auditPage reads a page of the records that are older than one, of all if before is 0.
-func (s *Server) auditPage(agent string, before uint64, limit int) (*v1.AuditResponse, error) {
-	out := &v1.AuditResponse{Queries: []v1.AuditRecord{}, Dropped: s.audit.Load().Dropped()}
-	for budget := paging.NewBudget(limit); ; {
-		entries, err := s.audit.Load().Page(agent, before, auditStep)
-		if err != nil || len(entries) == 0 {
-			return out, err
-		}
-		for _, e := range entries {
-			if budget.Full() {
-				out.NextCursor = strconv.FormatUint(before, 10)
-				return out, nil
-			}
-			record, err := s.auditRecord(e)
-			if err != nil {
-				return nil, err
-			}
-			out.Queries, before = append(out.Queries, record), e.ID
-			budget.Add(len(e.Data))
-		}
+	pages := make([]auditlog.Found, 1)
+	if allNodes {
+		pages, err = s.searchAllNodes(c, search)
+	} else {
+		pages[0], err = log.Search(c.Request().Context(), s.node(), search)
 	}
+	if err != nil {
+		return err
+	}
+
+	reads, next := auditlog.Merge(pages, search.Limit)
+	if err := nameReaders(c, reads); err != nil {
+		return err
+	}
+
+	out := v1.AuditResponse{Queries: reads}
+	for _, page := range pages {
+		out.Nodes = append(out.Nodes, page.Node)
+	}
+	if next != 0 {
+		out.NextCursor = strconv.FormatUint(next, 10)
+	}
+	if log != nil {
+		out.Dropped = log.Dropped()
+	}
+	return s.ok(c, out)
 }
 
 func auditQueryRoute() route {
@@ -111,26 +128,20 @@ func (s *Server) auditQuery(c *call) error {
 	if err != nil {
 		return err
 	}
-	record, err := s.auditRecord(entry)
+	record, err := entry.Decode(s.node())
 	if err != nil {
 		return err
 	}
-	return s.ok(c, record)
+
+	reads := []v1.AuditRecord{record}
+	if err := nameReaders(c, reads); err != nil {
+		return err
+	}
+	return s.ok(c, reads[0])
 }
 
 func (s *Server) auditOff() error {
 	return &fault.Error{Code: v1.CodeNotFound, Detail: "this node keeps no audit of queries", Fix: "switch it on with STEMEDB_AUDIT_ENABLED=true"}
-}
-
-// auditRecord reads a stored record.
-func (s *Server) auditRecord(e auditlog.Entry) (v1.AuditRecord, error) {
-	var record v1.AuditRecord
-	if err := json.Unmarshal(e.Data, &record); err != nil {
-		return record, fmt.Errorf("audit record %d: %w", e.ID, err)
-	}
-	record.Node = cmp.Or(record.Node, s.node()) // a gap has none
-	record.ID = record.Node + "-" + strconv.FormatUint(e.ID, 10)
-	return record, nil
 }
 
 // KeepAudit begins to record the reads that name an agent in X-Agent-Id, or come

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"context"
 	"errors"
 	"log/slog"
 	"net/http"
@@ -66,6 +67,8 @@ type Config struct {
 	AccessLogSkip float64
 	// AuditLines, if not nil, receives each audited read as a line of JSON.
 	AuditLines *auditlog.Lines
+	// SearchAudit passes a request to the Server.SearchAudit of another member. It may be nil if there is none.
+	SearchAudit func(ctx context.Context, node string, request []byte) ([]byte, error)
 	// Tracer makes the spans of requests; none are made if it is nil.
 	Tracer trace.Tracer
 	// Registerer receives the metrics of HTTP and queries. Required.

@@ -186,6 +186,8 @@ type Config struct {
 	Derived DerivedFiles
 	// Searches reports whether the search index answers, and has reached a log index. It is nil if search is off.
 	Searches func(logIndex uint64) bool
+	// SearchAudit, if not nil, answers the Node.SearchAudit of other members.
+	SearchAudit func(ctx context.Context, request []byte) ([]byte, error)
 	// Examine, if not nil, makes the report that Node.Examine fetches from this node.
 	Examine func(context.Context, *Node) ([]byte, error)
 

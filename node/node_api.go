@@ -110,6 +110,11 @@ func (n *Node) Cluster() Cluster { return n.status.Cluster() }
 // ExpirySetting is the state of expiry as of the last change of its setting that this node has applied; it never waits.
 func (n *Node) ExpirySetting() expiry.State { return n.storage.fsm.ExpirySetting() }
 
+// SearchAudit returns what Config.SearchAudit says on another member.
+func (n *Node) SearchAudit(ctx context.Context, name string, request []byte) ([]byte, error) {
+	return n.survey.SearchAudit(ctx, name, request)
+}
+
 // Examine returns what Config.Examine says on the member of a name.
 func (n *Node) Examine(ctx context.Context, name string) ([]byte, error) {
 	return n.survey.Examine(ctx, name)

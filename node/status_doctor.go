@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/stemedb/stemedb/index"
@@ -9,7 +10,7 @@ import (
 	"github.com/stemedb/stemedb/transport"
 )
 
-// memberSurvey fetches reports from the members for an operator: those for the doctor, and those on a purge.
+// memberSurvey fetches reports from the members for an operator: for the doctor, on a purge, and from their audit logs.
 type memberSurvey struct {
 	*nodeInfo
 	client *transport.Client
@@ -34,12 +35,28 @@ func (s *memberSurvey) Examine(ctx context.Context, name string) ([]byte, error)
 	if name == s.id {
 		return s.examineSelf(ctx)
 	}
+	answer, err := s.ask(ctx, name, nil)
+	return answer.Report, err
+}
+
+// SearchAudit returns what Config.SearchAudit says on another member. It needs no leader either.
+func (s *memberSurvey) SearchAudit(ctx context.Context, name string, request []byte) ([]byte, error) {
+	answer, err := s.ask(ctx, name, request)
+	if err != nil {
+		return nil, fmt.Errorf("it has not answered: %w", err)
+	}
+	if len(answer.Audit) == 0 {
+		return nil, errors.New("its version cannot search its audit log; upgrade it, or read its own /v1/audit/queries")
+	}
+	return answer.Audit, nil
+}
+
+func (s *memberSurvey) ask(ctx context.Context, name string, audit []byte) (transport.ExamineResponse, error) {
 	server, err := s.consensus.memberNamed(name)
 	if err != nil {
-		return nil, err
+		return transport.ExamineResponse{}, err
 	}
-	answer, err := s.client.Examine(ctx, s.peers.addressOf(server), transport.ExamineRequest{ClusterID: s.identity.ClusterID(), NodeID: name})
-	return answer.Report, err
+	return s.client.Examine(ctx, s.peers.addressOf(server), transport.ExamineRequest{ClusterID: s.identity.ClusterID(), NodeID: name, Audit: audit})
 }
 
 // Examine implements transport.Handler.
@@ -50,6 +67,11 @@ func (h *rpcHandler) Examine(ctx context.Context, req transport.ExamineRequest) 
 	if req.NodeID != h.id {
 		return transport.ExamineResponse{}, fmt.Errorf("%w: this is node %s, not %s", transport.ErrRefused, h.id, req.NodeID)
 	}
+	if len(req.Audit) > 0 && h.cfg.SearchAudit != nil {
+		found, err := h.cfg.SearchAudit(ctx, req.Audit)
+		return transport.ExamineResponse{Audit: found}, err
+	}
+
 	report, err := h.survey.examineSelf(ctx)
 	return transport.ExamineResponse{Report: report}, err
 }

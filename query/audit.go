@@ -8,7 +8,7 @@ import (
 )
 
 // MaxAuditedClaims bounds the claims that an audit record names.
-const MaxAuditedClaims = 100
+const MaxAuditedClaims = v1.MaxAuditedClaims
 
 // asked lets ClaimsBehind find the Ask of a request, which is one or embeds one.
 func (a Ask) asked() Ask { return a }

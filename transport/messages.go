@@ -34,7 +34,7 @@ type Handler interface {
 	Term(ctx context.Context, req TermRequest) (TermResponse, error)
 	// History tells whether a node has the cluster's history; leader only.
 	History(ctx context.Context, req HistoryRequest) (HistoryResponse, error)
-	// Examine reports how this node is doing, for the console's cluster page.
+	// Examine reports how this node is doing, for the console's cluster page, or searches its audit log.
 	Examine(ctx context.Context, req ExamineRequest) (ExamineResponse, error)
 	// Grant promises this node to one proposer of a new cluster.
 	Grant(ctx context.Context, req GrantRequest) (GrantResponse, error)
@@ -199,11 +199,15 @@ type HistoryResponse struct {
 type ExamineRequest struct {
 	ClusterID string `cbor:"1,keyasint,omitempty"`
 	NodeID    string `cbor:"2,keyasint,omitempty"`
+	// Audit, unless it is empty, asks for a search of the node's audit log instead. It is opaque to this package.
+	Audit []byte `cbor:"3,keyasint,omitempty"`
 }
 
 // ExamineResponse carries the report, which is opaque to this package.
 type ExamineResponse struct {
 	Report []byte `cbor:"1,keyasint,omitempty"`
+	// Audit is what a search has found. Version 0.9 sends its report instead.
+	Audit []byte `cbor:"2,keyasint,omitempty"`
 }
 
 // JoinRequest asks the leader to make a node a member at an address. A newcomer

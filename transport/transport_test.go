@@ -106,7 +106,7 @@ func TestEveryMethodCarriesItsMessages(t *testing.T) {
 	}
 	forwarded := cluster.WriteResult{Index: 1 << 60, Results: []cluster.Result{{Outcome: 1, Hash: assertion.Hash{1, 2}}, {Outcome: 4, Hash: assertion.Hash{31: 9}}}}
 	history := HistoryResponse{Same: true, Wait: "for b"}
-	examined := ExamineResponse{Report: []byte("well")}
+	examined := ExamineResponse{Report: []byte("well"), Audit: []byte("nobody")}
 	var got []any
 	keep := func(v any) { got = append(got, v) }
 	server := listen(t, Config{}, &node{
@@ -145,7 +145,7 @@ func TestEveryMethodCarriesItsMessages(t *testing.T) {
 		JoinRequest{NodeID: "a", ClusterAddr: "h:9", ClusterID: "c1", CommandFormat: 2},
 		GrantRequest{Proposer: "a", Member: "b"},
 		MemberRequest{ClusterID: "c1", Action: ActionRemove, NodeID: "b", ClusterAddr: "h:9", Force: true, RequestID: "r"},
-		ExamineRequest{ClusterID: "c1", NodeID: "b"},
+		ExamineRequest{ClusterID: "c1", NodeID: "b", Audit: []byte("who")},
 	}
 	want := []any{hello, forwarded, ReadIndexResponse{Index: 9}, TermResponse{Term: 3}, history, JoinResponse{ClusterID: "c1", Index: 12}, GrantResponse{}, judged, examined}
 	for i := range sent {

@@ -2,6 +2,9 @@ package v1
 
 import "github.com/stemedb/stemedb/assertion"
 
+// MaxAuditedClaims bounds the claims that an AuditRecord cites.
+const MaxAuditedClaims = 100
+
 // AuditRecord is one query that carried an agent's id or an API key.
 type AuditRecord struct {
 	// ID names the record: the node that answered, a dash, and a number that
@@ -13,6 +16,8 @@ type AuditRecord struct {
 	AgentID assertion.AgentID `json:"agent_id,omitzero"`
 	// KeyID names the API key that admitted the request, if it needed one.
 	KeyID string `json:"key_id,omitempty"`
+	// KeyName is the present name of that key.
+	KeyName string `json:"key_name,omitempty"`
 	// AskedAt is the time on the node's clock, in Unix seconds.
 	AskedAt uint64 `json:"asked_at"`
 	// Path is the path of the request. An erasure may replace it with the pattern of its route.
@@ -30,6 +35,9 @@ type AuditRecord struct {
 	// recorded when they begin.
 	Claims    []assertion.Hash `json:"claims"`
 	RequestID string           `json:"request_id"`
+	// MayCover says that the read neither names nor cites the subject that was searched for, but may have included
+	// it, as a table, an export or a watch may.
+	MayCover bool `json:"may_cover,omitempty"`
 	// Gap is present if the record stands for no read, but for a time from which reads may be missing.
 	Gap *AuditGap `json:"gap,omitempty"`
 }
@@ -55,10 +63,23 @@ const (
 
 // AuditResponse answers GET /v1/audit/queries.
 type AuditResponse struct {
-	// Queries are the queries that this node answered, and the gaps among them, newest first.
+	// Queries are the queries that the Nodes answered, and the gaps among them, newest first.
 	Queries    []AuditRecord `json:"queries"`
 	NextCursor string        `json:"next_cursor,omitempty"`
-	// Dropped counts the queries since the start of the node that were not
+	// Nodes are those that were asked.
+	Nodes []AuditNode `json:"nodes,omitempty"`
+	// Dropped counts the queries since the start of this node that were not
 	// recorded because too many came at once, or the disk was in trouble.
 	Dropped uint64 `json:"dropped"`
+}
+
+// AuditNode says what the audit log of one node can tell.
+type AuditNode struct {
+	Node string `json:"node"`
+	// KeptFrom is how far back its log reaches, in Unix seconds.
+	KeptFrom uint64 `json:"kept_from,omitempty"`
+	// CompleteFrom is the time from which its log has no gap, in Unix seconds.
+	CompleteFrom uint64 `json:"complete_from,omitempty"`
+	// Problem says why its log was not searched. Its reads are then missing.
+	Problem string `json:"problem,omitempty"`
 }

@@ -151,6 +151,7 @@ func (p *process) serve(ctx context.Context) error {
 		AccessLogSkip: p.settings.AccessLogSkip(),
 		Inspector:     inspector,
 		AuditLines:    auditLines,
+		SearchAudit:   p.searchAudit,
 		Settings:      p.shown,
 		Limits:        counted,
 		MemoryBytes:   usableMemory(),
@@ -178,6 +179,7 @@ func (p *process) serve(ctx context.Context) error {
 	config.Shared = shared
 	config.Foreground = server
 	config.Examine = p.reporter(config.HTTPAdvertise, registry)
+	config.SearchAudit = server.SearchAudit
 	files := &derived{dir: config.DataDir, log: p.log, opened: make(chan struct{})}
 	config.Derived = files
 	if p.settings.Search.Enabled {

@@ -1,6 +1,8 @@
 package main
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"io/fs"
 	"os"
@@ -31,6 +33,15 @@ func (p *process) openAuditLines(registry prometheus.Registerer) (lines *auditlo
 		return float64(lines.Dropped())
 	}))
 	return lines, nil
+}
+
+// searchAudit passes a search of the audit log to another member.
+func (p *process) searchAudit(ctx context.Context, name string, request []byte) ([]byte, error) {
+	n := p.node.Load()
+	if n == nil {
+		return nil, errors.New("this node is still opening its state")
+	}
+	return n.SearchAudit(ctx, name, request)
 }
 
 // makeAuditPrivate closes the folders of the audit log, which versions up to 0.9 have left open to all users.

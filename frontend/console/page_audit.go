@@ -2,9 +2,12 @@ package console
 
 import (
 	"cmp"
+	"strings"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/presentation"
 )
 
 // actsPerPage is how many acts one page lists.
@@ -16,6 +19,25 @@ type auditView struct {
 	Waiting  int
 	Filtered bool
 	Next     string
+	// Reads is nil unless the filter asks for them. OnlyReads leaves out the events.
+	Reads     *v1.AuditResponse
+	OnlyReads bool
+	NextReads string
+}
+
+// Request and Gap put a record of a read into words.
+func (*auditView) Request(read v1.AuditRecord) string { return presentation.Request(read) }
+
+func (*auditView) Gap(gap *v1.AuditGap) string { return presentation.Gap(gap, moment) }
+
+// Unsearched counts the nodes whose reads are missing.
+func (view *auditView) Unsearched() (n int) {
+	for _, node := range view.Reads.Nodes {
+		if node.Problem != "" {
+			n++
+		}
+	}
+	return n
 }
 
 type actKind struct{ Name, Label string }
@@ -59,20 +81,44 @@ var actTexts = map[string]string{
 }
 
 func auditPage(v *visit) (*page, error) {
-	query := client.ActsQuery{By: v.Param("by"), Kind: v.Param("kind"), Subject: v.Param("subject"), Since: v.Param("since"), Until: v.Param("until")}
-	view := &auditView{Filtered: query != client.ActsQuery{}}
-	var err error
-	if query.Since, query.Until, err = v.period(); err != nil {
-		return nil, err
-	}
-	query.Cursor, query.Limit, query.Consistency = v.Param("cursor"), actsPerPage, v.consistency()
-	got, err := v.api.Acts(v.ctx, query)
+	since, until, err := v.period()
 	if err != nil {
 		return nil, err
 	}
+
+	query := client.ActsQuery{By: strings.TrimSpace(v.Param("by")), Kind: v.Param("kind"), Subject: strings.TrimSpace(v.Param("subject")), Since: since, Until: until}
+	view := &auditView{Filtered: query != client.ActsQuery{} || v.Param("until") != "", OnlyReads: query.Kind == presentation.ReadKind}
+	view.Kinds = []actKind{{presentation.ReadKind, "Reads"}}
 	for _, kind := range assertion.ActTopics() {
 		view.Kinds = append(view.Kinds, actKind{kind, cmp.Or(actKindLabels[kind], kind)})
 	}
+
+	query.Cursor, query.Limit, query.Consistency = v.Param("cursor"), actsPerPage, v.consistency()
+	if !view.OnlyReads {
+		if err := view.addActs(v, query); err != nil {
+			return nil, err
+		}
+	}
+
+	// The first page of a filter has both lists, and each goes on by itself.
+	if view.OnlyReads || query.Kind == "" && query.Cursor == "" && query.By+query.Subject != "" {
+		view.Reads, err = v.api.Reads(v.ctx, query)
+		if err != nil {
+			return nil, err
+		}
+		if view.Reads.NextCursor != "" {
+			view.NextReads = v.With("kind", presentation.ReadKind, "cursor", view.Reads.NextCursor)
+		}
+	}
+	return &page{Template: "audit", Title: "Audit log", Data: view}, nil
+}
+
+func (view *auditView) addActs(v *visit, query client.ActsQuery) error {
+	got, err := v.api.Acts(v.ctx, query)
+	if err != nil {
+		return err
+	}
+
 	view.Waiting, view.Next = len(got.Waiting), v.next(got.NextCursor)
 	for _, act := range got.Waiting {
 		row := newActRow(act)
@@ -84,7 +130,7 @@ func auditPage(v *visit) (*page, error) {
 		row.RestoredBy = act.RestoredBy
 		view.Acts = append(view.Acts, row)
 	}
-	return &page{Template: "audit", Title: "Audit log", Data: view}, nil
+	return nil
 }
 
 func newActRow(act assertion.Act) actRow {
@@ -106,7 +152,7 @@ func newActRow(act assertion.Act) actRow {
 		row.Link = "/console/source/" + act.Target
 	case act.Topic == assertion.ActSigningKey:
 		row.Link = "/console/agent/" + act.Target
-	case name == "review approve", name == "overruling supersede", name == "overruling transition":
+	case name == "review approve", name == "overruling supersede", name == "overruling transition", name == "overruling correct":
 		row.Link = "/console/claim/" + act.Target
 	}
 	return row

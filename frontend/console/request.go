@@ -175,12 +175,20 @@ func (v *visit) Reviewer() bool { return auth.May(v.Key, auth.Review) }
 
 func (v *visit) Describer() bool { return auth.May(v.Key, auth.Describe) && !v.Scoped() }
 
-// Who names the person or the API key that has signed in. The name of the root key only says how it was made.
+// Who names the person or the API key that has signed in.
 func (v *visit) Who() string {
-	if v.Key.Name == "" || v.Key.ID == auth.RootID || assertion.IsPerson(v.Key.ID) {
+	if assertion.IsPerson(v.Key.ID) {
 		return v.Key.ID
 	}
-	return v.Key.Name
+	return keyName(v.Key.ID, v.Key.Name)
+}
+
+// keyName is what pages call an API key. The name of the root key only says how it was made.
+func keyName(id, name string) string {
+	if name == "" || id == auth.RootID {
+		return id
+	}
+	return name
 }
 
 // WhyNoWriter tells a visitor who may not write what to do about it.

@@ -74,6 +74,8 @@ type Log struct {
 	fs      ownfs.FS
 	done    sync.WaitGroup
 	dropped atomic.Uint64
+	// opened is the time of Open, in the form of an id.
+	opened uint64
 	// closeWithin is how long Close waits for the disk.
 	closeWithin time.Duration
 
@@ -117,6 +119,7 @@ func Open(dir string, o Options) (*Log, error) {
 		o.Logger = slog.Default()
 	}
 	l := &Log{dir: dir, fs: ownfs.Over(o.FS), options: o, closeWithin: closeLimit}
+	l.opened = l.now()
 	l.nonEmpty, l.full, l.closing = make(chan struct{}, 1), make(chan struct{}, 1), make(chan struct{})
 	if err := l.cleanUpSwap(); err != nil {
 		return nil, fmt.Errorf("open the audit log in %s: %w", dir, err)
@@ -241,7 +244,7 @@ func (l *Log) Page(agent string, before uint64, limit int) ([]Entry, error) {
 	}
 
 	entries, err := l.page(agent, before, limit)
-	if err != nil || agent == "" {
+	if err != nil || agent == "" || agent == gapAgent {
 		return entries, err
 	}
 

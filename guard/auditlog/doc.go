@@ -9,6 +9,9 @@
 // Entries are written in groups, because waking the writer and committing cost more than an entry does
 // (write.go). A read of the log first writes what is queued, so it sees every entry that was recorded before it.
 //
+// A search goes through the entries (search.go), and needs no index that an erasure would have to clean. A record
+// that cites only a part of what was sent is never taken for proof that a subject was not read (filter.go).
+//
 // An erasure takes the words out of all earlier entries (erasure.go).
 //
 // Lines hands the same entries to a log collector, on the same terms. No erasure reaches that copy.

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -18,7 +17,7 @@ const gapAgent = "gap"
 // keyOpen is there while the log is open. Whoever finds it knows that the last process may have lost entries.
 var keyOpen = []byte{'o'}
 
-func seconds(id uint64) uint64 { return id / uint64(time.Second/time.Microsecond) }
+func seconds(id uint64) uint64 { return id / idsPerSecond }
 
 // drop counts entries that were given the ids from first to last, or would have been. The caller holds mu.
 func (l *Log) drop(entries int, first, last uint64) {

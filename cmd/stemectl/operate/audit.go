@@ -13,26 +13,35 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/presentation"
 )
 
 func AuditCommand(a *shell.App) *cobra.Command {
 	var f shell.ReadFlags
 	var q client.ActsQuery
 	cmd := &cobra.Command{
-		Use: "audit", Short: "Show the audit log: who did what to the cluster, and when", SuggestFor: []string{"acts"},
+		Use: "audit", Short: "Show the audit log: who did what to the cluster, and who read what", SuggestFor: []string{"acts"},
 		Long: `List the administrative changes and sign-ins in the audit log, newest first. This command needs the
 role auditor or admin.
 
 The kinds are ` + kindsOfActs() + `.
 
+--kind read lists the reads of all nodes instead, and says from when each node's log is complete.
+With --subject, it includes the tables, exports and watches that may cover that subject. It fails
+after printing if a node could not be searched.
+
 Events that cannot be replicated yet wait on the node that recorded them, and only that node lists
 them. Without a leader, add --consistency local.`,
-		Example: "  stemectl cluster audit\n  stemectl cluster audit --kind api_key --since 2026-01-01\n  stemectl cluster audit --by alice --subject 'sales/*'",
+		Example: "  stemectl cluster audit\n  stemectl cluster audit --kind api_key --since 2026-01-01\n  stemectl cluster audit --by alice --subject 'sales/*'\n  stemectl cluster audit --kind read --subject Everest",
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {
 			q.Consistency = f.Consistency()
 			if q.Since, q.Until, err = shell.Period(q.Since, q.Until); err != nil {
 				return err
 			}
+			if q.Kind == presentation.ReadKind {
+				return listReads(a, cmd, q)
+			}
+
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.ActsResponse, error) {
 				pages := shell.PagesOf(func(p *v1.ActsResponse) (*[]v1.Act, *string) { return &p.Acts, &p.NextCursor })
 				return pages.Read(ctx, a.WantsAll(cmd), client.Query{Cursor: q.Cursor, Limit: q.Limit}, func(ctx context.Context, page client.Query) (*v1.ActsResponse, error) {
@@ -43,17 +52,20 @@ them. Without a leader, add --consistency local.`,
 			}, func(w io.Writer, got *v1.ActsResponse) {
 				if len(got.Acts)+len(got.Waiting) == 0 && a.ForPeople(cmd) {
 					shell.Say(w, "No audit events were found.")
-					return
+				} else {
+					actTable(w, got)
 				}
-				actTable(w, got)
+				if a.ForPeople(cmd) && q.Kind == "" && q.By+q.Subject != "" {
+					shell.Say(w, "To list the reads, add --kind read.")
+				}
 			})
 		},
 	}
 	f.Add(cmd)
 	flags := cmd.Flags()
 	flags.StringVar(&q.By, "by", "", "only events of the API key, person or node with this id or name")
-	flags.StringVar(&q.Kind, "kind", "", "only events of this kind, such as api_key, member or backup")
-	flags.StringVar(&q.Subject, "subject", "", "only events on this subject, predicate, id, hash or node; a trailing * makes it a prefix")
+	flags.StringVar(&q.Kind, "kind", "", "only events of this kind, such as api_key, member or read")
+	flags.StringVar(&q.Subject, "subject", "", "only events on this subject, predicate, API key, hash or node; a trailing * makes it a prefix")
 	flags.StringVar(&q.Since, "since", "", "only events from this time on: "+shell.TimeForms)
 	flags.StringVar(&q.Until, "until", "", "only events up to this time, in the same forms; a year, month or date is included")
 	flags.IntVar(&q.Limit, "limit", 0, "maximum number of entries (1 to 1000)")
