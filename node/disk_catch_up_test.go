@@ -3,6 +3,7 @@ package node
 import (
 	"errors"
 	"io"
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -10,8 +11,10 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node/catchup"
+	"github.com/stemedb/stemedb/node/raftlog"
 	"github.com/stemedb/stemedb/tests/testkit/logtest"
 	"github.com/stemedb/stemedb/tests/testkit/sim"
 )
@@ -164,5 +167,42 @@ func TestHandOversToAnAbsentVoterDoNotStopWrites(t *testing.T) {
 			}
 		}
 		write(t, leader, 10, 1)
+	})
+}
+
+func TestALogThatWasCutGivesAFillingDiskItsSpaceBack(t *testing.T) {
+	sim.Run(t, func(t *testing.T) {
+		const minimum = 16 << 20
+		disk := new(testDisk)
+		disk.free.Store(10 * minimum)
+		c := startCluster(t, 1, func(_ int, cfg *Config) {
+			cfg.LogStore, cfg.TrailingLogs, cfg.SnapshotInterval, cfg.disk, cfg.MinFreeDisk = raftlog.Bolt, 1, time.Hour, disk, minimum
+		})
+		n, size := c.nodes[0], func() int64 {
+			file, err := os.Stat(logtest.Files(t, c.configs[0].DataDir)[0])
+			if err != nil {
+				t.Fatal(err)
+			}
+			return file.Size()
+		}
+
+		var hashes []assertion.Hash
+		for size() < 4<<20 {
+			hashes = append(hashes, write(t, n, len(hashes), 100)...)
+		}
+		writeAndSnapshot(t, n, len(hashes))
+		time.Sleep(3 * nearlyFullInterval) // of simulated time
+		if size() < 4<<20 {
+			t.Error("the log was copied although the disk has room for it")
+		}
+
+		disk.free.Store(minimum - 1)
+		waitFor(t, func() bool { return size() < 1<<20 })
+
+		disk.free.Store(10 * minimum)
+		c.halt(0)
+		c.start(0)
+		c.waitReady()
+		mustHold(t, c.leader(), cluster.Consistency{}, hashes)
 	})
 }

@@ -114,13 +114,31 @@ func (l *logForRaft) DeleteRange(minimum, maximum uint64) error {
 	// entry, and refuses every append until it starts again (hashicorp/raft issue 697).
 	outlived := minimum <= first && maximum >= last && first <= snapshot.Index &&
 		(snapshot.Index < last || snapshot.Index == log.Index && snapshot.Term != log.Term)
-	if err := l.Store.DeleteRange(minimum, maximum); err != nil {
+	if err := l.remove(minimum, maximum, min(snapshot.Index, last)); err != nil {
 		return err
 	}
 	if outlived {
 		l.life.requestRestart(fmt.Errorf("a snapshot has replaced entries up to %d that were never committed, and raft still counts on them", last))
 	}
 	return nil
+}
+
+// remove removes entries. The store takes the end of a log in one write, which is long if that is the whole log. So
+// the entries before covered, which a snapshot holds, go first. That entry tells dropReplacedLog after a crash
+// whether the rest continues the snapshot.
+func (l *logForRaft) remove(minimum, maximum, covered uint64) error {
+	first, last, err := l.Bounds()
+	if err != nil {
+		return err
+	}
+
+	if minimum == first && minimum < covered && maximum >= last {
+		if err := l.Store.DeleteRange(minimum, covered-1); err != nil {
+			return err
+		}
+		minimum = covered
+	}
+	return l.Store.DeleteRange(minimum, maximum)
 }
 
 // Set implements raft.StableStore.

@@ -1,9 +1,11 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -13,6 +15,7 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/timing"
 	"github.com/stemedb/stemedb/node/disk"
+	"github.com/stemedb/stemedb/node/raftlog"
 )
 
 // Deleted keys take space until their tables are compacted, and those tables take space for as long as a
@@ -31,9 +34,8 @@ func (s *snapshotter) reclaimSpace(ctx context.Context) error {
 		return err
 	}
 
-	// A disk that is already below the reserve has no other way out, so it may use half of what it has.
 	free, _ := s.disk.FreeNow()
-	least := min(s.cfg.MinFreeDisk/reserveShare, free/2)
+	least := s.reserve(free)
 
 	var from []byte
 	for {
@@ -55,6 +57,12 @@ func (s *snapshotter) reclaimSpace(ctx context.Context) error {
 			return fmt.Errorf("%w: compacting the index has left only %s free", cluster.ErrDiskSpace, bytesize.Text(int64(free)))
 		}
 	}
+}
+
+// reserve is how much of the free space must stay free while a copy is written to win space back. A disk that is
+// already below the usual reserve has no other way out, so it may use half of what it has.
+func (s *snapshotter) reserve(free uint64) uint64 {
+	return min(s.cfg.MinFreeDisk/reserveShare, free/2)
 }
 
 // releaseAllOldTables is like releaseOldTables, but returns ErrDiskSpace if a backup or a transfer keeps tables.
@@ -129,5 +137,34 @@ func (s *snapshotter) keepRemovingSpareSnapshots() {
 			s.log.Warn("the older snapshot was not removed to make space; it is tried again", "error", err)
 		}
 		failing = err != nil
+	}
+}
+
+// shrinkRetry is how long a node waits after it has failed to shrink its log, since each attempt may copy all of it.
+const shrinkRetry = time.Minute
+
+// keepShrinkingLog gives the free pages of a Bolt log back to the disk, until the node stops. Removing entries does
+// not. A disk with enough space leaves the log as many free pages as it will use again.
+func (s *snapshotter) keepShrinkingLog() {
+	for range timing.Ticks(s.ctx, nearlyFullInterval) {
+		space := s.disk.View()
+		if space.Trouble != nil {
+			continue
+		}
+
+		spare := cmp.Or(s.cfg.LogBytes, math.MaxUint64)
+		if s.storage.diskFilling() {
+			spare = 0
+		}
+
+		err := s.logs.Shrink(s.ctx, spare, space.Free-s.reserve(space.Free))
+		if errors.Is(err, raftlog.ErrReopen) {
+			s.life.requestRestart(err)
+			return
+		}
+		if err != nil && s.ctx.Err() == nil {
+			s.log.Warn("the free space in the raft log was not given back to the disk; it is tried again", "error", err)
+			_ = timing.Sleep(s.ctx, shrinkRetry) // the loop ends with the context too
+		}
 	}
 }

@@ -34,6 +34,7 @@ type snapshotter struct {
 
 	consensus     *consensusState
 	timeouts      interface{ setTrailingLogs(entries uint64) error }
+	life          interface{ requestRestart(reason error) }
 	snapshotGuard interface{ refusedAsOutdated() <-chan uint64 }
 	storage       interface {
 		DiskTrouble() error
@@ -54,7 +55,7 @@ type snapshotter struct {
 
 // run works until the node stops.
 func (s *snapshotter) run() {
-	runAll(s.takeSnapshots, s.freeReplacedFiles, s.watchKeptLog, s.keepReclaimingExpired, s.keepRemovingSpareSnapshots)
+	runAll(s.takeSnapshots, s.freeReplacedFiles, s.watchKeptLog, s.keepReclaimingExpired, s.keepRemovingSpareSnapshots, s.keepShrinkingLog)
 }
 
 // takeSnapshots takes a snapshot whenever one is due, so that the raft log can let

@@ -118,7 +118,7 @@ func (n *Node) wireObservers() {
 	n.snapshots = snapshotter{
 		nodeInfo: n.nodeInfo, disk: n.storage.disk, logs: n.storage.logs, fsm: n.storage.fsm, raft: n.raft,
 		followers: n.followers, consensus: &n.consensus, timeouts: &n.timeouts, snapshotGuard: &n.snapshotGuard,
-		storage: &n.storage, keptLog: &n.keptLog, backupLog: &n.backupLog,
+		storage: &n.storage, keptLog: &n.keptLog, backupLog: &n.backupLog, life: &n.life,
 	}
 	n.scrubber = scrubber{
 		nodeInfo: n.nodeInfo, logs: n.storage.logs, fsm: n.storage.fsm, snapshots: &n.snapshots, storage: &n.storage,

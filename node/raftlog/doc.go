@@ -4,7 +4,7 @@
 // Open returns a Store of one of two kinds: Bolt, a single bbolt file (raft.db,
 // hashicorp/raft-boltdb), or WAL, a folder of segments (raft-wal, hashicorp/raft-wal).
 // New logs are WAL logs unless the options say otherwise.
-// Compact and Convert work on the log of a stopped node, Purge on one that is in use.
+// Compact and Convert work on the log of a stopped node, Purge and Shrink on one that is in use.
 //
 // # What it owns
 //
@@ -44,8 +44,8 @@
 //
 // # Hazards of raft-boltdb
 //
-//   - The file never shrinks by itself (TestCompactionKeepsTheLogAndGivesSpaceBack).
-//   - Appends wait while old entries are removed, so these go in steps
+//   - The file never shrinks by itself, so it is replaced by a copy (TestAMostlyEmptyLogShrinksIfItsCopyFits).
+//   - Appends wait while old entries are removed, and bbolt reads each of them, so these go in steps
 //     (TestOldEntriesGoInStepsAndNewOnesAtOnce).
 //   - It accepts entries after a gap, after which raft can send the same snapshot for ever
 //     (hashicorp/raft issue 697); see Store.IsMonotonic.

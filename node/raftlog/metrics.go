@@ -4,7 +4,7 @@ import "github.com/prometheus/client_golang/prometheus"
 
 var (
 	descLogSize = prometheus.NewDesc("stemedb_log_store_size_bytes",
-		"Size of the raft log's files. That of a boltdb log never shrinks by itself; the segments of a wal log count whole.", nil, nil)
+		"Size of the raft log's files. That of a boltdb log includes its free space; the segments of a wal log count whole.", nil, nil)
 	descLogFree = prometheus.NewDesc("stemedb_log_store_free_bytes",
 		"Bytes of the raft log's file that are free for later entries. Of boltdb logs only.", nil, nil)
 	descLogEntries = prometheus.NewDesc("stemedb_log_store_entries",

@@ -12,7 +12,7 @@ import (
 	"github.com/stemedb/stemedb/internal/fsync"
 )
 
-// ErrReopen means that Purge failed while it replaced the files. They hold a complete log,
+// ErrReopen means that the files could not be replaced by their copy. They hold a complete log,
 // but the Store is closed.
 var ErrReopen = errors.New("the raft log must be opened again")
 
@@ -25,16 +25,18 @@ const segmentGap = 1 << 20
 // of them. Removed entries stay readable in free pages and in partly used segments, so the
 // rest is copied into new files. The log stays in use: appends wait only for the last few
 // entries and the swap. An interruption leaves the old files or the new ones.
-func (s *Store) Purge(ctx context.Context, through uint64) (err error) {
+func (s *Store) Purge(ctx context.Context, through uint64) error {
+	s.rewriting.Lock()
+	defer s.rewriting.Unlock()
+
 	first, last, err := s.Bounds()
 	if err == nil && first > 0 && first <= through {
 		err = s.DeleteRange(first, min(through, last))
 	}
-	err = errors.Join(err, removeConversion(s.dir))
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, removeConversion(s.dir)) }()
+
 	if err := s.rewrite(ctx); err != nil {
 		return fmt.Errorf("rewrite the raft log: %w", err)
 	}
@@ -59,19 +61,27 @@ func Remove(dir string) error {
 	return errors.Join(os.RemoveAll(committedPath(dir)), removeLog(dir, kind))
 }
 
-func (s *Store) rewrite(ctx context.Context) error {
-	s.engine.writes.Lock()
-	removals := s.engine.removals
-	s.engine.writes.Unlock()
+// rewrite replaces the files by a copy. The caller holds s.rewriting.
+func (s *Store) rewrite(ctx context.Context) (err error) {
+	if err := removeConversion(s.dir); err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, removeConversion(s.dir)) }()
+
+	removals := s.engine.removalsSoFar()
 	target, err := s.openCopy()
 	if err != nil {
 		return err
 	}
 	for range 2 { // the second round copies what was appended during the first
 		if err := appendMissing(ctx, s, target); err != nil {
+			if s.engine.removalsSoFar() != removals {
+				err = errTruncated
+			}
 			return errors.Join(err, target.Close())
 		}
 	}
+
 	s.engine.writes.Lock()
 	defer s.engine.writes.Unlock()
 	if s.engine.removals != removals {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"sync"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -40,6 +41,8 @@ type Store struct {
 	o      Options
 	sizes  sizes
 	behind bool // the last write may be missing; see checkBolt
+
+	rewriting sync.Mutex // held while the files are replaced by a copy
 }
 
 // Options configure a Store.
@@ -252,28 +255,42 @@ func (s *Store) Bounds() (first, last uint64, err error) {
 	return first, last, nil
 }
 
-// removedAtOnce is how many old entries are removed from a Bolt log in one transaction:
-// appends wait for it, and 65,536 take 150 ms.
-const removedAtOnce = 1024
+const (
+	// removedAtOnce is how many old entries are removed from a Bolt log in one transaction, for which appends
+	// wait. On a cold file each entry costs a read from the disk, because bbolt turns read-ahead off.
+	removedAtOnce = 64
+	// movedByRemoval is how many large entries a removal may move: the rest of its last page, and the next page.
+	movedByRemoval = 4
+)
 
 // DeleteRange removes the entries from minimum to maximum, which must be the first or the
 // last ones. Old entries are removed in steps, oldest first, so a crash in between leaves
 // no gap.
 func (s *Store) DeleteRange(minimum, maximum uint64) error {
-	if s.bolt() != nil {
-		last, err := s.LastIndex()
-		if err != nil {
-			return fmt.Errorf("remove entries from the raft log: %w", err)
-		}
-		for ; maximum < last && maximum-minimum >= removedAtOnce; minimum += removedAtOnce {
-			if err := s.deleteRange(minimum, minimum+removedAtOnce-1); err != nil {
-				return err
-			}
-		}
-	} else {
+	if s.bolt() == nil {
 		defer pinSegments(s.dir)()
+		return s.deleteRange(minimum, maximum)
 	}
-	return s.deleteRange(minimum, maximum)
+
+	last, err := s.LastIndex()
+	if err != nil {
+		return fmt.Errorf("remove entries from the raft log: %w", err)
+	}
+	if maximum >= last {
+		return s.deleteRange(minimum, maximum)
+	}
+
+	for ; minimum <= maximum; minimum += removedAtOnce {
+		end := min(minimum+removedAtOnce-1, maximum)
+		for at := end + 1; at <= end+movedByRemoval; at++ {
+			_ = s.GetLog(at, new(raft.Log)) // brings it into the page cache while appends go on
+		}
+
+		if err := s.deleteRange(minimum, end); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (s *Store) deleteRange(minimum, maximum uint64) error {

@@ -21,6 +21,12 @@ func (s *swappableEngine) current() engine {
 	return s.inner
 }
 
+func (s *swappableEngine) removalsSoFar() uint64 {
+	s.writes.Lock()
+	defer s.writes.Unlock()
+	return s.removals
+}
+
 // FirstIndex implements raft.LogStore.
 func (s *swappableEngine) FirstIndex() (uint64, error) {
 	s.mu.RLock()
