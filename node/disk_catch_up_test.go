@@ -11,7 +11,6 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node/catchup"
 	"github.com/stemedb/stemedb/node/raftlog"

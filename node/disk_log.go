@@ -43,6 +43,7 @@ type logForRaft struct {
 	}
 	storage interface {
 		checkTruncation(from uint64) error
+		newestSnapshot() (index, term uint64, err error)
 		restartIfEntryNeeded(entry uint64, damage error) bool
 	}
 
@@ -66,7 +67,7 @@ func (l *logForRaft) StoreLogs(entries []*raft.Log) error {
 			return err
 		}
 	}
-	return l.checkFilesExist(l.Store.StoreLogs(entries))
+	return l.checkFilesExist(l.despiteDamage(func() error { return l.Store.StoreLogs(entries) }))
 }
 
 // GetLog implements raft.LogStore. A damaged entry that a snapshot covers counts as removed:
@@ -114,7 +115,7 @@ func (l *logForRaft) DeleteRange(minimum, maximum uint64) error {
 	// entry, and refuses every append until it starts again (hashicorp/raft issue 697).
 	outlived := minimum <= first && maximum >= last && first <= snapshot.Index &&
 		(snapshot.Index < last || snapshot.Index == log.Index && snapshot.Term != log.Term)
-	if err := l.remove(minimum, maximum, min(snapshot.Index, last)); err != nil {
+	if err := l.despiteDamage(func() error { return l.remove(minimum, maximum, min(snapshot.Index, last)) }); err != nil {
 		return err
 	}
 	if outlived {
@@ -132,6 +133,10 @@ func (l *logForRaft) remove(minimum, maximum, covered uint64) error {
 		return err
 	}
 
+	minimum = max(minimum, first) // an earlier attempt may have removed some
+	if minimum > maximum {
+		return nil
+	}
 	if minimum == first && minimum < covered && maximum >= last {
 		if err := l.Store.DeleteRange(minimum, covered-1); err != nil {
 			return err
@@ -139,6 +144,28 @@ func (l *logForRaft) remove(minimum, maximum, covered uint64) error {
 		minimum = covered
 	}
 	return l.Store.DeleteRange(minimum, maximum)
+}
+
+// despiteDamage makes a write. If that meets a damaged page of entries that a snapshot covers, it drops those
+// entries and writes again. For other damage the node starts over and repairs its log.
+func (l *logForRaft) despiteDamage(write func() error) error {
+	err := write()
+	if !errors.Is(err, raftlog.ErrDamaged) {
+		return err
+	}
+	l.metrics.countDamage(damagedLog)
+
+	covered, _, err := l.storage.newestSnapshot()
+	if err == nil {
+		err = l.DropDamaged(l.ctx, covered)
+	}
+	if err == nil {
+		err = write()
+	}
+	if errors.Is(err, raftlog.ErrDamaged) || errors.Is(err, raftlog.ErrReopen) {
+		l.life.requestRestart(err)
+	}
+	return err
 }
 
 // Set implements raft.StableStore.
@@ -160,9 +187,13 @@ func (l *logForRaft) checkFilesExist(err error) error {
 	return l.disk.Confirm()
 }
 
-// exitIfStopping ends raft's goroutine if a write has failed while the node stops. Raft would end the whole
-// process.
+// exitIfStopping ends raft's goroutine if a write has failed while the node stops, as it does for damage. Raft
+// would end the whole process.
 func (l *logForRaft) exitIfStopping(err error) error {
+	if errors.Is(err, raftlog.ErrDamaged) {
+		l.life.requestRestart(err)
+		runtime.Goexit()
+	}
 	if err != nil && l.disk.Stopped() {
 		runtime.Goexit()
 	}

@@ -2,6 +2,7 @@ package node
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -120,6 +121,9 @@ func (r *logRepair) examineEnd(e *logInspection, past raftlog.Past) {
 
 // repairLog makes the log one that raft can go on with.
 func (r *logRepair) repairLog() error {
+	if err := r.dropDamagedPages(); err != nil {
+		return err
+	}
 	e, err := r.examineLog()
 	if err != nil {
 		return err
@@ -153,6 +157,25 @@ func (r *logRepair) repairLog() error {
 		return err
 	}
 	return r.logs.DropRemoved() // last, because only the recorded deficit remembers the loss after it
+}
+
+// dropDamagedPages makes a log writable whose damaged pages have only entries that a snapshot or the state holds.
+// If it is only the state, examineLog finds that they are missing.
+func (r *logRepair) dropDamagedPages() error {
+	if _, damage := r.logs.Damage(); damage == nil {
+		return nil
+	}
+	r.metrics.countDamage(damagedLog)
+
+	snapshot, _, err := r.storage.newestSnapshot()
+	if err != nil {
+		return err
+	}
+	err = r.logs.DropDamaged(context.Background(), max(snapshot, r.fsm.AppliedIndex()))
+	if errors.Is(err, raftlog.ErrDamaged) {
+		return &partialDataError{reason: firstLine(err)}
+	}
+	return err
 }
 
 func firstLine(err error) string {

@@ -18,6 +18,7 @@ import (
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node/raftlog"
+	"github.com/stemedb/stemedb/node/recovery"
 	"github.com/stemedb/stemedb/tests/testkit/logtest"
 	"github.com/stemedb/stemedb/tests/testkit/sim"
 	"github.com/stemedb/stemedb/tests/testkit/suite"
@@ -427,6 +428,78 @@ func TestADamagedEntryIsNeverSent(t *testing.T) {
 			t.Errorf("an entry that it does not hold: %v, %v", err, n.Err())
 		}
 	})
+}
+
+// zeroBlocksWith turns each block of a Bolt log that has a text into zeros, in place.
+func zeroBlocksWith(t *testing.T, cfg *Config, text string) {
+	t.Helper()
+	changeFiles(t, logtest.Files(t, cfg.DataDir), func(content []byte) []byte {
+		for block := range slices.Chunk(content, logtest.Block) {
+			if bytes.Contains(block, []byte(text)) {
+				clear(block)
+			}
+		}
+		return content
+	})
+}
+
+// The newest claims are only in the log, as after a crash.
+func TestABadBlockThatASnapshotCoversCostsNoClaim(t *testing.T) {
+	for _, met := range []string{"by a start", "by a private node", "by a recovery", "by a removal", "by an append"} {
+		t.Run(met, func(t *testing.T) {
+			sim.Run(t, func(t *testing.T) {
+				c := startCluster(t, 1, func(_ int, cfg *Config) {
+					cfg.Alone, cfg.Join, cfg.LogStore = met == "by a private node", nil, raftlog.Bolt
+				})
+				cfg, n, state := &c.configs[0], c.leader(), t.TempDir()
+				var hashes []assertion.Hash
+				writeMore := func(count int) {
+					for range count {
+						hashes = append(hashes, write(t, c.leader(), len(hashes), 1)...)
+					}
+				}
+				must := func(errs ...error) {
+					t.Helper()
+					if err := errors.Join(errs...); err != nil {
+						t.Fatal(err)
+					}
+				}
+
+				writeMore(60)
+				must(n.snapshots.takeSnapshot(t.Context()), os.CopyFS(state, os.DirFS(cfg.statePath())))
+				if met == "by an append" {
+					zeroBlocksWith(t, cfg, "subject-59")
+				}
+				writeMore(10)
+				if met == "by a removal" {
+					zeroBlocksWith(t, cfg, "subject-20")
+					must(n.timeouts.setTrailingLogs(1), n.snapshots.takeSnapshot(t.Context()))
+					writeMore(1)
+				}
+				must(n.Err())
+
+				was := n.ClusterID()
+				c.halt(0)
+				if met != "by a removal" && met != "by an append" {
+					must(os.RemoveAll(cfg.statePath()), os.CopyFS(cfg.statePath(), os.DirFS(state)))
+					zeroBlocksWith(t, cfg, "subject-20")
+				}
+				if met == "by a recovery" {
+					r, err := recovery.Recover(cfg.Offline(), true)
+					must(err)
+					was = r.NewClusterID
+				}
+
+				c.start(0)
+				c.waitReady()
+				writeMore(1)
+				mustHold(t, c.leader(), cluster.Consistency{}, hashes)
+				if kept, _ := recovery.DamagedLogs(cfg.DataDir); c.leader().ClusterID() != was || kept != nil {
+					t.Errorf("the log was given up: %v", kept)
+				}
+			})
+		})
+	}
 }
 
 // The only segment of a log still holds removed entries, and damage to those hides all later ones.

@@ -36,6 +36,13 @@ func TestANodeWithoutPeersRecoversInPlace(t *testing.T) {
 		"garbled": {raftlog.Bolt, func(t *testing.T, cfg *Config, _ string) error {
 			return os.WriteFile(logtest.Files(t, cfg.DataDir)[0], []byte(strings.Repeat("noise", 9000)), 0o600)
 		}, 4},
+		"without its list of segments": {raftlog.WAL, func(_ *testing.T, cfg *Config, _ string) error {
+			return os.Remove(cfg.DataDir + "/raft-wal/wal-meta.db")
+		}, 4},
+		"cut after the state, with bbolt": {raftlog.Bolt, func(t *testing.T, cfg *Config, older string) error {
+			damageEntry(t, cfg, "subject-3")
+			return putBack(cfg, older, "state")
+		}, 3},
 		"cut after the state": {raftlog.WAL, func(t *testing.T, cfg *Config, older string) error {
 			damageEntry(t, cfg, "subject-3")
 			return putBack(cfg, older, "state")
@@ -75,7 +82,9 @@ func TestANodeWithoutPeersRecoversInPlace(t *testing.T) {
 					}
 					cfg.OnRecovery = func(warning string) error { warnings = append(warnings, warning); return nil }
 					if !private {
-						r, err := recovery.Recover(cfg.Offline(), true)
+						offline := cfg.Offline()
+						offline.Log.Kind = "" // the command is given without the settings of the service
+						r, err := recovery.Recover(offline, true)
 						warnings = append(warnings, r.Warning)
 						if err != nil || !r.LogLost {
 							t.Fatalf("%+v, %v", r, err)
@@ -97,8 +106,8 @@ func TestANodeWithoutPeersRecoversInPlace(t *testing.T) {
 					if len(kept) != 1 || asides != nil || len(warnings) != 1 || !strings.Contains(warnings[0], filepath.Base(kept[0])) {
 						t.Fatalf("kept are %v, set aside %v, and the warnings are %q", kept, asides, warnings)
 					}
-					if kind, err := raftlog.KindOf(kept[0]); kind != tc.kind {
-						t.Errorf("the kept log is of the kind %q, %v", kind, err)
+					if kind := raftlog.KindOfRemains(kept[0]); kind != tc.kind {
+						t.Errorf("the kept log is of the kind %q", kind)
 					}
 					foreign.MustRemain(t)
 				})

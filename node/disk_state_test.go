@@ -32,7 +32,12 @@ func changeFiles(t *testing.T, paths []string, change func([]byte) []byte) {
 			continue
 		}
 		changed++
-		if err := os.WriteFile(path, content, 0o600); err != nil {
+		file, err := os.OpenFile(path, os.O_WRONLY, 0) // without emptying it, since a node may have it mapped
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, err = file.Write(content)
+		if err := errors.Join(err, file.Truncate(int64(len(content))), file.Close()); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -2,6 +2,7 @@ package raftlog
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -33,6 +34,10 @@ const (
 
 	boltSmallestPage = 1 << 10
 	boltLargestPage  = 64 << 10
+
+	// raft-boltdb keeps the entries in this bucket, with their big-endian indexes as keys.
+	boltLogBucket = "logs"
+	boltIndexKey  = 8
 )
 
 var native = binary.NativeEndian
@@ -45,37 +50,62 @@ type boltCheck struct {
 	free     uint64 // page of the free list, boltNoList if there is none
 	root     []byte // entry of the root bucket
 	seen     map[uint64]bool
+	inLog    bool // the bucket of the entries is being checked
+	found    boltFindings
 }
 
-// checkBolt checks a bbolt file that is not open. behind reports that one of its two meta
-// pages is damaged: that may have been the newer one, and bbolt then goes back to the
-// commit before the last.
+// boltFindings is what is wrong with a file of which most can still be read.
+type boltFindings struct {
+	// behind says that one of the two meta pages is damaged. That may have been the newer one, and
+	// bbolt then goes back to the commit before the last.
+	behind bool
+	// damage is that of the first damaged page of entries, nil if there is none.
+	damage error
+	// first is the first entry, if the entries take several pages. tail is the first entry of the last
+	// page if that page is damaged, and otherwise 0.
+	first, tail uint64
+}
+
+// errBoltLoop means that a read might never end.
+var errBoltLoop = errors.New("two ways lead to it")
+
+// checkBolt checks a bbolt file that is not open.
 //
-// Errors: ErrDamaged.
-func checkBolt(path string) (behind bool, err error) {
+// Errors: ErrDamaged for any damage that boltFindings cannot describe.
+func checkBolt(path string) (found boltFindings, err error) {
 	file, err := os.Open(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return false, nil
+		return found, nil
 	}
 	if err != nil {
-		return false, fmt.Errorf("look at the raft log: %w", err)
+		return found, fmt.Errorf("look at the raft log: %w", err)
 	}
 	defer func() { err = errors.Join(err, file.Close()) }()
 	if info, err := file.Stat(); err != nil || info.Size() == 0 { // it is new
-		return false, err
+		return found, err
 	}
+
 	b, behind := newestMeta(file)
 	if b == nil {
-		return false, fmt.Errorf("%w: neither page of %s that says where the data begins is whole", ErrDamaged, path)
+		return found, fmt.Errorf("%w: neither page of %s that says where the data begins is whole", ErrDamaged, path)
 	}
 	err = b.bucket(b.root)
 	if err == nil && b.free != boltNoList {
 		err = b.freeList()
 	}
-	if err != nil {
-		return false, fmt.Errorf("%w: %s: %w", ErrDamaged, path, err)
+	if err == nil && behind { // a copy of the rest would not show that a write may be missing
+		err = b.found.damage
 	}
-	return behind, nil
+	if err != nil {
+		return found, fmt.Errorf("%w: %s: %w", ErrDamaged, path, err)
+	}
+
+	found = b.found
+	found.behind = behind
+	if found.damage != nil {
+		found.damage = fmt.Errorf("%w: %s: %w", ErrDamaged, path, found.damage)
+	}
+	return found, nil
 }
 
 // newestMeta returns what the newer of the intact meta pages says, nil if neither is
@@ -137,8 +167,11 @@ func (b *boltCheck) page(number uint64, first, end []byte) error {
 
 // read reads a page and its overflow pages.
 func (b *boltCheck) read(number uint64) ([]byte, error) {
-	if number < 2 || number >= b.pages || b.seen[number] {
+	if number < 2 || number >= b.pages {
 		return nil, fmt.Errorf("page %d is none that can be meant", number)
+	}
+	if b.seen[number] {
+		return nil, fmt.Errorf("page %d: %w", number, errBoltLoop)
 	}
 	page := make([]byte, b.pageSize)
 	if _, err := b.file.ReadAt(page, int64(number)*int64(b.pageSize)); err != nil {
@@ -207,18 +240,39 @@ func (b *boltCheck) elements(page []byte, number uint64, first, end []byte) erro
 		if kind == boltBranch {
 			below = append(below, boltChild{child, key})
 		} else if flags&boltBucket != 0 {
+			b.inLog = string(key) == boltLogBucket
 			if err := b.bucket(value); err != nil {
 				return err
 			}
 		}
 	}
+	return b.children(below, end)
+}
+
+// children checks the pages below a branch. In the bucket of the entries it notes a damaged one and goes on.
+func (b *boltCheck) children(below []boltChild, end []byte) error {
 	for i, child := range below {
 		until := end
 		if i+1 < len(below) {
 			until = below[i+1].first
 		}
-		if err := b.page(child.page, child.first, until); err != nil {
+		var index uint64
+		if b.inLog && len(child.first) == boltIndexKey {
+			index = binary.BigEndian.Uint64(child.first)
+		}
+		b.found.first = cmp.Or(b.found.first, index)
+
+		err := b.page(child.page, child.first, until)
+		if err == nil {
+			continue
+		}
+		if index == 0 || errors.Is(err, errBoltLoop) {
 			return err
+		}
+
+		b.found.damage = cmp.Or(b.found.damage, err)
+		if until == nil {
+			b.found.tail = index
 		}
 	}
 	return nil

@@ -2,6 +2,7 @@ package raftlog
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -86,6 +87,10 @@ func removeCopy(path string) error {
 func compactLog(path string) (before, after int64, err error) {
 	if err := removeCopy(path); err != nil {
 		return 0, 0, err
+	}
+	found, err := checkBolt(path)
+	if err := cmp.Or(err, found.damage); err != nil {
+		return 0, 0, fmt.Errorf("%w: start the node, which repairs its log or says what to do", err)
 	}
 	if err := copyLog(path, path+compactSuffix); err != nil {
 		return 0, 0, errors.Join(fmt.Errorf("compact the raft log %s: %w", path, err), removeCopy(path))

@@ -101,7 +101,7 @@ func copyLogAs(dir string, from, to Options) (err error) {
 	if err != nil {
 		return err
 	}
-	err = errors.Join(appendMissing(context.Background(), source, target), copyStable(source, target))
+	err = errors.Join(appendMissing(context.Background(), source, target, 1), copyStable(source, target))
 	err = errors.Join(err, target.Close())
 	if err != nil {
 		return err

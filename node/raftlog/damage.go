@@ -124,6 +124,12 @@ func guarded(use func() error) (err error) {
 	return use()
 }
 
+// guardedIndex is guarded for the first or last index.
+func guardedIndex(read func() (uint64, error)) (index uint64, err error) {
+	err = guarded(func() (err error) { index, err = read(); return err })
+	return index, err
+}
+
 // reading reads from a store.
 //
 // Errors: every error but those for a missing entry, a closed store and misuse becomes

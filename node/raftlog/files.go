@@ -51,6 +51,15 @@ func KindOf(dir string) (string, error) {
 	return "", fmt.Errorf("%w: %s holds two logs: a conversion was interrupted at its end; run `stemedb convert-log` again", ErrKind, dir)
 }
 
+// KindOfRemains is KindOf for a folder whose log may have lost files. It is empty if nothing tells.
+func KindOfRemains(dir string) string {
+	kind, _ := KindOf(dir) // empty after an error
+	if kind == "" && hasSegments(dir) {
+		return WAL
+	}
+	return kind
+}
+
 // ownNames lists the folder of a WAL log without foreign files.
 func ownNames(folder string) ([]string, error) { return ownfiles.List(ownfiles.Disk{}, folder) }
 

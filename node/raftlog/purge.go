@@ -33,11 +33,11 @@ func (s *Store) Purge(ctx context.Context, through uint64) error {
 	if err == nil && first > 0 && first <= through {
 		err = s.DeleteRange(first, min(through, last))
 	}
-	if err != nil {
+	if err != nil && !errors.Is(err, ErrDamaged) { // the copy leaves out what could not be removed
 		return err
 	}
 
-	if err := s.rewrite(ctx); err != nil {
+	if err := s.rewrite(ctx, through+1); err != nil {
 		return fmt.Errorf("rewrite the raft log: %w", err)
 	}
 	return s.SetPurged(through)
@@ -61,8 +61,8 @@ func Remove(dir string) error {
 	return errors.Join(os.RemoveAll(committedPath(dir)), removeLog(dir, kind))
 }
 
-// rewrite replaces the files by a copy. The caller holds s.rewriting.
-func (s *Store) rewrite(ctx context.Context) (err error) {
+// rewrite replaces the files by a copy of the entries from an index on, which is at least 1. The caller holds s.rewriting.
+func (s *Store) rewrite(ctx context.Context, from uint64) (err error) {
 	if err := removeConversion(s.dir); err != nil {
 		return err
 	}
@@ -74,7 +74,7 @@ func (s *Store) rewrite(ctx context.Context) (err error) {
 		return err
 	}
 	for range 2 { // the second round copies what was appended during the first
-		if err := appendMissing(ctx, s, target); err != nil {
+		if err := appendMissing(ctx, s, target, from); err != nil {
 			if s.engine.removalsSoFar() != removals {
 				err = errTruncated
 			}
@@ -87,10 +87,14 @@ func (s *Store) rewrite(ctx context.Context) (err error) {
 	if s.engine.removals != removals {
 		return errors.Join(errTruncated, target.Close())
 	}
-	if err := errors.Join(appendMissing(ctx, s, target), copyStable(s, target), target.Close(), s.o.holder().Check()); err != nil {
+	if err := errors.Join(appendMissing(ctx, s, target, from), copyStable(s, target), target.Close(), s.o.holder().Check()); err != nil {
 		return err
 	}
-	return s.adopt(target.dir)
+	if err := s.adopt(target.dir); err != nil {
+		return err
+	}
+	s.sizes.removed(0, from-1)
+	return nil
 }
 
 // openCopy creates an empty log of the same kind in a folder that Open removes.
@@ -162,15 +166,15 @@ func (s *Store) adopt(staging string) error {
 	return renameErr
 }
 
-// appendMissing copies the entries of source that follow the last one of target.
-func appendMissing(ctx context.Context, source, target *Store) error {
+// appendMissing copies the entries of source that follow the last one of target, but none before from.
+func appendMissing(ctx context.Context, source, target *Store, from uint64) error {
 	last, err := target.LastIndex()
 	if err != nil {
 		return err
 	}
 	var batch []*raft.Log
 	size := 0
-	err = Each(source, last+1, func(entry *raft.Log) error {
+	err = Each(source, max(last+1, from), func(entry *raft.Log) error {
 		batch, size = append(batch, entry), size+len(entry.Data)
 		if size < convertBytes {
 			return ctx.Err()

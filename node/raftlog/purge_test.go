@@ -94,7 +94,7 @@ func TestInterruptedPurgeLeavesTheLog(t *testing.T) {
 		logs, model := logWithSecret(t, kind)
 		target, err := logs.openCopy()
 		succeed(t, err)
-		succeed(t, appendMissing(t.Context(), logs, target), target.Close())
+		succeed(t, appendMissing(t.Context(), logs, target, 1), target.Close())
 		// Without these files everything happens but the deciding rename.
 		succeed(t, os.RemoveAll(boltPath(target.dir)), os.RemoveAll(walMetaPath(walPath(target.dir))))
 		if err := logs.adopt(target.dir); err == nil || errors.Is(err, ErrReopen) {

@@ -39,7 +39,7 @@ func (s *Store) Shrink(ctx context.Context, spare, room uint64) error {
 		return nil
 	}
 
-	err = s.rewrite(ctx)
+	err = s.rewrite(ctx, 1)
 	if errors.Is(err, errTruncated) {
 		return nil
 	}

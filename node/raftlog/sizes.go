@@ -94,6 +94,16 @@ func (s *sizes) has(index uint64) bool {
 	return index >= s.first && index < s.first+uint64(len(s.ends))
 }
 
+// bounds returns the first and the last entry, zeros if there is none.
+func (s *sizes) bounds() (first, last uint64) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(s.ends) == 0 {
+		return 0, 0
+	}
+	return s.first, s.first + uint64(len(s.ends)) - 1
+}
+
 // after is the size of all entries after index.
 func (s *sizes) after(index uint64) uint64 {
 	s.mu.Lock()

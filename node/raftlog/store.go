@@ -54,6 +54,8 @@ type Options struct {
 	// CompactPercent makes Open compact a Bolt log first if more than this part of its
 	// file is free; 0 means never. A WAL log has nothing to compact.
 	CompactPercent int
+	// Salvage opens a Bolt log for reading even if the page with its last entries is damaged. See Store.Damage.
+	Salvage bool
 	// Write performs each write to the disk, and may repeat it unless ByProgram holds for
 	// its error. what names the write for people. Nil performs each write once.
 	Write func(what string, write func() error) error
@@ -110,11 +112,17 @@ func openKind(dir string, o Options) (store *Store, err error) {
 	if o.Logger == nil {
 		o.Logger = hclog.NewNullLogger()
 	}
-	store = &Store{dir: dir, o: o}
-	if store.behind, err = checkBolt(pagesPath(dir, o.Kind)); err != nil {
+	found, err := checkBolt(pagesPath(dir, o.Kind))
+	if err != nil {
 		return nil, err
 	}
-	store.engine.inner, err = openEngine(dir, o)
+
+	store = &Store{dir: dir, o: o, behind: found.behind}
+	if found.damage != nil {
+		store.engine.inner, err = openDamaged(dir, o, found)
+	} else {
+		store.engine.inner, err = openEngine(dir, o)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -129,7 +137,7 @@ func openEngine(dir string, o Options) (opened engine, err error) {
 		if o.Kind == WAL {
 			opened, err = openWAL(walPath(dir), o)
 		} else {
-			opened, err = openBolt(boltPath(dir), o)
+			opened, err = openBolt(boltPath(dir), o, false)
 		}
 		return err
 	})
@@ -142,11 +150,26 @@ func openEngine(dir string, o Options) (opened engine, err error) {
 	return opened, nil
 }
 
-// FirstIndex implements raft.LogStore.
-func (s *Store) FirstIndex() (uint64, error) { return s.engine.FirstIndex() }
+// FirstIndex implements raft.LogStore. If the first page of a Bolt log is damaged, it is the index that the Store
+// remembers. Raft could otherwise not ask for the removal of that page.
+func (s *Store) FirstIndex() (uint64, error) {
+	index, err := guardedIndex(s.engine.FirstIndex)
+	first, _ := s.sizes.bounds()
+	if s.o.Kind == Bolt && first > 0 && (errors.Is(err, ErrDamaged) || err == nil && !s.sizes.has(index)) {
+		return first, nil
+	}
+	return index, err
+}
 
-// LastIndex implements raft.LogStore.
-func (s *Store) LastIndex() (uint64, error) { return s.engine.LastIndex() }
+// LastIndex implements raft.LogStore. If the last page is damaged, it is the index that the Store remembers.
+func (s *Store) LastIndex() (uint64, error) {
+	index, err := guardedIndex(s.engine.LastIndex)
+	_, last := s.sizes.bounds()
+	if last > 0 && errors.Is(err, ErrDamaged) {
+		return last, nil
+	}
+	return index, err
+}
 
 // Close closes the files.
 func (s *Store) Close() error {
@@ -172,11 +195,12 @@ func (s *Store) seedSizes() error {
 	return nil
 }
 
-func openBolt(path string, o Options) (*raftboltdb.BoltStore, error) {
+func openBolt(path string, o Options, readOnly bool) (*raftboltdb.BoltStore, error) {
 	store, err := raftboltdb.New(raftboltdb.Options{
 		Path: path,
 		BoltOptions: &bbolt.Options{
-			Timeout: time.Second,
+			Timeout:  time.Second,
+			ReadOnly: readOnly,
 			// The free list is rebuilt when the file is opened instead of being written
 			// with each commit, and kept as a map, so that a long log stays cheap.
 			NoFreelistSync: true,
@@ -193,7 +217,11 @@ func openBolt(path string, o Options) (*raftboltdb.BoltStore, error) {
 
 // bolt returns the engine of a Bolt log, nil for a WAL log.
 func (s *Store) bolt() *raftboltdb.BoltStore {
-	store, _ := s.engine.current().(*raftboltdb.BoltStore)
+	current := s.engine.current()
+	if damaged, ok := current.(*damagedBolt); ok {
+		return damaged.BoltStore
+	}
+	store, _ := current.(*raftboltdb.BoltStore)
 	return store
 }
 
@@ -295,17 +323,40 @@ func (s *Store) DeleteRange(minimum, maximum uint64) error {
 
 func (s *Store) deleteRange(minimum, maximum uint64) error {
 	err := s.write("the removal of entries from the raft log", func() error { return s.engine.DeleteRange(minimum, maximum) })
+	if err == nil && s.o.Kind == Bolt {
+		err = s.checkRemoved(minimum, maximum)
+	}
 	if err == nil {
 		s.sizes.removed(minimum, maximum)
 	}
 	return err
 }
 
+// write performs a write through Options.Write.
+//
+// Errors: ErrDamaged if a Bolt log has met a damaged page. That write is not repeated.
 func (s *Store) write(what string, write func() error) error {
-	if s.o.Write == nil {
-		return write()
+	var damage error
+	attempt := func() error {
+		if s.o.Kind != Bolt {
+			return write()
+		}
+
+		err := guarded(write)
+		if errors.Is(err, ErrDamaged) {
+			damage = err
+			return nil
+		}
+		return err
 	}
-	return s.o.Write(what, write)
+
+	var err error
+	if s.o.Write == nil {
+		err = attempt()
+	} else {
+		err = s.o.Write(what, attempt)
+	}
+	return cmp.Or(damage, err)
 }
 
 // IsMonotonic makes raft drop the whole log when it installs a snapshot, since a WAL log

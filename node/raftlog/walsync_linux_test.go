@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"io/fs"
+	"math"
 	"math/rand/v2"
 	"testing"
 
@@ -72,25 +73,36 @@ func (f *cutAtZerosFile) WriteAt(p []byte, at int64) (int, error) {
 
 func TestAPowerCutKeepsEveryAcknowledgedAppend(t *testing.T) {
 	t.Parallel()
-	d := mountDisk(t)
-	random := rand.New(rand.NewPCG(7, 8))
-	var model []*raft.Log
-	for round := range 7 {
-		logs, err := Open(d.Dir, Options{Kind: WAL, SegmentBytes: 2 * fillBytes})
-		succeed(t, err)
-		logtest.MustBe(t, logs, model)
-		for _, entry := range appendsOfAllSizes(random, uint64(len(model)+1), 1+15*round) {
-			succeed(t, logs.StoreLog(entry))
-			model = append(model, entry)
+	logtest.EachKind(t, func(t *testing.T, kind string) {
+		d := mountDisk(t)
+		random := rand.New(rand.NewPCG(7, 8))
+		var model []*raft.Log
+		next := uint64(1)
+		for round := range 8 {
+			logs, err := Open(d.Dir, Options{Kind: kind, SegmentBytes: 2 * fillBytes})
+			succeed(t, err)
+			logtest.MustBe(t, logs, model)
+
+			if round == 6 { // the later appends go to a copy
+				succeed(t, logs.DeleteRange(1, next-3), logs.Shrink(t.Context(), 0, math.MaxUint64))
+				model = model[len(model)-2:]
+			}
+			for _, entry := range appendsOfAllSizes(random, next, 1+15*round) {
+				succeed(t, logs.StoreLog(entry))
+				model = append(model, entry)
+				next++
+			}
+
+			succeed(t, d.CutPower())
+			_ = logs.Close()
+			succeed(t, d.Repower())
 		}
-		succeed(t, d.CutPower())
-		_ = logs.Close()
-		succeed(t, d.Repower())
-	}
-	logs, err := Open(d.Dir, Options{Kind: WAL})
-	succeed(t, err)
-	defer logs.Close()
-	logtest.MustBe(t, logs, model)
+
+		logs, err := Open(d.Dir, Options{Kind: kind})
+		succeed(t, err)
+		defer logs.Close()
+		logtest.MustBe(t, logs, model)
+	})
 }
 
 func TestAPowerCutWhileASegmentIsFilledLosesNothing(t *testing.T) {

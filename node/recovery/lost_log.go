@@ -53,11 +53,17 @@ func ReplaceLog(cfg Config, reason string, warn func(warning string) error) (r R
 // examineLog opens the log if it can, and notes why it cannot be used, if that is so. It calls
 // take with the entries after the state, as far as they can be read and continue it.
 func (r *Report) examineLog(data *stoppedNode, state backup.Metadata, snapshot uint64, take func(*raft.Log) error) (err error) {
+	r.reached = raftlog.LastCommitted(data.DataDir)
 	if data.logs == nil {
+		data.Log.Salvage = true
 		if data.logs, err = data.openLog(); err != nil {
 			return r.damaged(err)
 		}
 	}
+	if endLost, damage := data.logs.Damage(); endLost {
+		r.lost = cmp.Or(r.lost, damage.Error())
+	}
+
 	first, last, err := data.logs.Bounds()
 	if err != nil {
 		return r.damaged(err)
@@ -137,6 +143,7 @@ func (r *Report) replaceLog(data *stoppedNode) error {
 		return fmt.Errorf("move the raft log to %s: %w", r.Kept, err)
 	}
 	var err error
+	data.Log.Kind = cmp.Or(data.Log.Kind, raftlog.KindOfRemains(r.Kept)) // the service's settings may name it
 	if data.logs, err = data.openLog(); err != nil || data.state.AppliedIndex() == 0 {
 		return err
 	}

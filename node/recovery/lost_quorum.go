@@ -2,6 +2,7 @@ package recovery
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 
@@ -94,6 +95,8 @@ func (r *Report) recover(data *stoppedNode, warn func(string) error) (err error)
 	r.LogLost = r.lost != ""
 	if r.LogLost {
 		err = r.replaceLog(data)
+	} else if _, damage := data.logs.Damage(); damage != nil { // among entries that the state holds
+		err = data.logs.DropDamaged(context.Background(), r.Applied)
 	}
 	if err == nil && (!r.LogLost || data.state.AppliedIndex() > 0) { // a node without anything founds a cluster itself
 		err = r.makeNew(data)
