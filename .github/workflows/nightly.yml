@@ -43,7 +43,7 @@ jobs:
           go-version-file: scripts/go-version
       - run: make fuzz
 
-  next-go:
+  oldest-go:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
@@ -52,7 +52,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version: 1.27.x
+          go-version: 1.26.x
           check-latest: true
       - run: make test
       - name: Share a cluster and its data with a build of the released Go
