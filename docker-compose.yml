@@ -8,7 +8,7 @@
 # the statistics page and Prometheus ask for no password.
 #
 # Only keys that docker-compose 1.29 and the v2 plugin share. The public images
-# are those of the versions that `make test-docker` runs these files with.
+# have long support. docs/reference/platforms.md says which versions have run.
 
 x-hardened: &hardened
   restart: unless-stopped
@@ -101,7 +101,7 @@ services:
 
   haproxy:
     <<: *hardened
-    image: ${HAPROXY_IMAGE:-haproxy:2.6}
+    image: ${HAPROXY_IMAGE:-haproxy:3.2}
     depends_on: [node1, node2, node3] # their names must resolve when it starts
     stop_grace_period: 30s
     ports:
@@ -112,7 +112,7 @@ services:
 
   prometheus:
     <<: *hardened
-    image: ${PROMETHEUS_IMAGE:-prom/prometheus:v2.42.0}
+    image: ${PROMETHEUS_IMAGE:-prom/prometheus:v3.13.7}
     command:
       - --config.file=/etc/prometheus/prometheus.yml
       - --storage.tsdb.path=/prometheus
@@ -124,7 +124,7 @@ services:
 
   alertmanager:
     <<: *hardened
-    image: ${ALERTMANAGER_IMAGE:-prom/alertmanager:v0.25.0}
+    image: ${ALERTMANAGER_IMAGE:-prom/alertmanager:v0.35.1}
     profiles: [alertmanager]
     command:
       - --config.file=/etc/alertmanager/alertmanager.yml
@@ -137,13 +137,15 @@ services:
 
   grafana:
     <<: *hardened
-    image: ${GRAFANA_IMAGE:-grafana/grafana:10.4.2}
+    image: ${GRAFANA_IMAGE:-grafana/grafana:13.4.1}
     profiles: [grafana]
     tmpfs: ["/tmp:mode=1777"]
     environment:
       GF_SECURITY_ADMIN_PASSWORD__FILE: /run/secrets/grafana-password
       GF_ANALYTICS_REPORTING_ENABLED: "false"
       GF_ANALYTICS_CHECK_FOR_UPDATES: "false"
+      # Grafana stops its Prometheus plugin to update it, which fails on a read-only root, and does not start it again.
+      GF_PLUGINS_PREINSTALL_AUTO_UPDATE: "false"
       GF_USERS_ALLOW_SIGN_UP: "false"
     ports: ["127.0.0.1:${STEMEDB_GRAFANA_PORT:-13000}:3000"]
     volumes:

@@ -85,14 +85,20 @@ jobs:
           go-version-file: scripts/go-version
       - run: make up-docker
       # make up-docker only warns if Grafana fails. Grafana may load its dashboards after it begins to answer.
-      - name: Ask Grafana for the dashboard, and for data from Prometheus
+      - name: Ask Grafana for the dashboard, and for the data of a panel
         shell: bash
         run: |
           grafana() {
             curl --fail --silent --show-error --max-time 10 --retry 12 --retry-delay 5 --retry-all-errors \
-              --user "admin:$(cat deploy/secrets/grafana-password)" "http://localhost:13000/api/$1"
+              --user "admin:$(cat deploy/secrets/grafana-password)" "http://localhost:13000/api/$1" "${@:2}"
           }
-          grafana dashboards/uid/stemedb-overview | jq --exit-status '.dashboard.panels | length > 0'
-          grafana 'datasources/proxy/uid/prometheus/api/v1/query?query=up' | jq --exit-status '.status == "success"'
+          query=$(grafana dashboards/uid/stemedb-overview | jq --exit-status '.dashboard.panels[] | select(.title == "Nodes up") | .targets[0]
+            | .datasource.uid = "prometheus" | .expr |= gsub("[$](namespace|cluster)"; "") | {from: "now-5m", to: "now", queries: [.]}')
+          # Prometheus has data only after its first scrape.
+          for _ in $(seq 12); do
+            grafana ds/query --json "$query" | jq --exit-status '[.results.A.frames[].data.values[1][0]] == [1, 1, 1]' && exit
+            sleep 5
+          done
+          exit 1
       - if: failure()
         run: docker compose --profile grafana logs --tail=100

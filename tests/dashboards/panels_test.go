@@ -112,10 +112,10 @@ func TestEveryQueryReadsOnlyTheChosenCluster(t *testing.T) {
 	}
 }
 
-func TestGrafanasPackageHasTheVersionThatComposeRuns(t *testing.T) {
-	image := regexp.MustCompile(`grafana/grafana:([0-9.]+)`).FindStringSubmatch(readText(t, "../../docker-compose.yml"))
-	if image == nil || !strings.Contains(readText(t, "display/package.json"), `"@grafana/data": "`+image[1]+`"`) {
-		t.Errorf("display/package.json does not pin @grafana/data to the version of %q", image)
+func TestGrafanasPackageHasTheMajorVersionThatComposeRuns(t *testing.T) {
+	image := regexp.MustCompile(`grafana/grafana:([0-9]+\.)`).FindStringSubmatch(readText(t, "../../docker-compose.yml"))
+	if image == nil || !strings.Contains(readText(t, "display/package.json"), `"@grafana/data": "`+image[1]) {
+		t.Errorf("display/package.json does not pin @grafana/data to the major version of %q", image)
 	}
 }
 

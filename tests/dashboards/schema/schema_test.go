@@ -40,7 +40,7 @@ func TestGrafanasTypesAcceptTheDashboards(t *testing.T) {
 // schemaFault is what Grafana's own types have against a dashboard. What is valid
 // may come back as an error without a word.
 func schemaFault(raw []byte) string {
-	var d dashboard.Dashboard //nolint:staticcheck // the classic schema, which Grafana 10 reads
+	var d dashboard.Dashboard //nolint:staticcheck // the classic schema, in which the dashboards are written
 	if err := d.UnmarshalJSONStrict(raw); err != nil && err.Error() != "" {
 		return err.Error()
 	}
