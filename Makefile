@@ -143,6 +143,10 @@ test-sdk-typescript: build $(NODE_MODULES) ## Lint, type-check and test the Type
 	$(NPM) test
 	$(NPM) run test:console
 
+test-console-programs: build $(NODE_MODULES) ## Drive the console in Firefox and through HAProxy, and open its downloads in LibreOffice; needs those, Chromium and Debian's apt-get
+	scripts/debian-programs.sh
+	$(NPM) run test:other-programs
+
 test-dashboards: $(DISPLAY_DIR)/node_modules/.package-lock.json ## Check the text and colour of the panels, with tools that make test-system then uses too; needs Node 20+ and Debian's apt-get
 	npm --prefix $(DISPLAY_DIR) run lint
 	scripts/debian-programs.sh

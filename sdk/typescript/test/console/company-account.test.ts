@@ -1,52 +1,61 @@
-// What only a browser enforces during a sign-in at another site: the policy's form-action, and SameSite.
-import { generateKeyPairSync, sign } from "node:crypto";
+// Single sign-on against a certified provider, at another site: only a browser enforces form-action and SameSite.
+import type { RequestListener } from "node:http";
 import { test } from "node:test";
+import Provider from "oidc-provider";
 import { launchChromium } from "../support/chromium.js";
 import { Cluster } from "../support/cluster.js";
 import { serve } from "../support/system.js";
 import { Visitor } from "./visitor.js";
 
-const { publicKey, privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
-
-function idToken(claims: object): string {
-  const signed = [{ alg: "RS256" }, claims].map((part) => Buffer.from(JSON.stringify(part)).toString("base64url"));
-  return [...signed, sign("sha256", Buffer.from(signed.join(".")), privateKey).toString("base64url")].join(".");
+/** Whoever signs in as NAME has the address NAME@example.com, and is in the group NAME. */
+function provider(issuer: string, console: string): Provider {
+  return new Provider(issuer, {
+    clients: [
+      { client_id: "console", client_secret: "secret", redirect_uris: [`${console}/console/sign-in/callback`] },
+    ],
+    claims: { email: ["email", "email_verified"], profile: ["name"], groups: ["groups"] },
+    findAccount: (_, name) => ({
+      accountId: name,
+      claims: () => ({ sub: name, email: `${name}@example.com`, email_verified: true, groups: [name] }),
+    }),
+  });
 }
 
-test("signing in with a company account at another site, and out again", async (t) => {
-  let asked = new URLSearchParams();
-  const issuer: string = await serve(t, (request, response) => {
-    const { pathname, searchParams } = new URL(request.url ?? "", issuer);
-    const json = (body: object) => response.setHeader("Content-Type", "application/json").end(JSON.stringify(body));
-    if (pathname === "/authorize") {
-      asked = searchParams;
-      response
-        .setHeader("Content-Type", "text/html")
-        .end('<form method="post" action="/ok"><button>Go</button></form>');
-    } else if (pathname === "/ok") {
-      response.writeHead(303, { Location: `${asked.get("redirect_uri")}?code=1&state=${asked.get("state")}` }).end();
-    } else if (pathname === "/token") {
-      const standard = { iss: issuer, aud: "console", sub: "1", exp: 2 ** 32, nonce: asked.get("nonce") };
-      json({ access_token: "unused", id_token: idToken({ ...standard, email: "ada@example.com", groups: ["qa"] }) });
-    } else if (pathname === "/keys") {
-      json({ keys: [publicKey.export({ format: "jwk" })] });
-    } else {
-      const [authorization_endpoint, token_endpoint] = [`${issuer}/authorize`, `${issuer}/token`];
-      json({ issuer, authorization_endpoint, token_endpoint, jwks_uri: `${issuer}/keys` });
-    }
-  });
-  const flags = [`--oidc-issuer=${issuer}`, "--oidc-client-id=console", "--oidc-roles=qa=reviewer"];
+test("single sign-on", async (t) => {
+  let answer: RequestListener = (_, response) => response.writeHead(503).end();
+  const issuer = await serve(t, (request, response) => answer(request, response));
+  const client = ["--oidc-client-id=console", "--oidc-client-secret=secret"];
+  const flags = [`--oidc-issuer=${issuer}`, ...client, "--oidc-roles=qa=reviewer"];
   const [browser, cluster] = await Promise.all([launchChromium(), Cluster.start({ auth: true, flags })]);
-  const ada = await Visitor.arrive(t, browser, cluster.url.replace("127.0.0.1", "insecure.test")); // another site
   t.after(() => Promise.all([browser.close(), cluster.stop()]));
+  const origin = cluster.url.replace("127.0.0.1", "insecure.test");
+  answer = provider(issuer, origin).callback();
 
-  await ada.open("/console/key");
-  await ada.audit();
-  await ada.click("Sign in with SSO");
-  await ada.page.waitForURL(/\/authorize/);
-  await ada.follow("Go");
-  await ada.sees("dl", /ada@example\.com\s*Role\s*reviewer/);
-  await ada.follow("Sign out");
-  await ada.open("/console/key");
-  await ada.sees("h1", "Sign in");
+  async function signIn(visitor: Visitor, login: string): Promise<void> {
+    await visitor.page.route(/fonts\.googleapis\.com/, (route) => route.fulfill({ contentType: "text/css" }));
+    await visitor.open("/console/key");
+    await visitor.audit();
+    await visitor.click("Sign in with SSO");
+    await visitor.fill({ login, password: "any" });
+    await visitor.click("Sign-in");
+    await visitor.click("Continue");
+  }
+
+  await t.test("a member of a group gets its role, and signs out", async (t) => {
+    const member = await Visitor.arrive(t, browser, origin);
+    await signIn(member, "qa");
+    await member.sees("dl", /qa@example\.com\s*Role\s*reviewer/);
+    await member.follow("Sign out");
+    await member.open("/console/key");
+    await member.sees("h1", "Sign in");
+  });
+
+  await t.test("anybody else is refused", async (t) => {
+    const stranger = await Visitor.arrive(t, browser, origin);
+    stranger.tolerated = /status of 403/;
+    await signIn(stranger, "sales");
+    await stranger.sees("main", /sales@example\.com/);
+    await stranger.open("/console/key");
+    await stranger.sees("h1", "Sign in");
+  });
 });

@@ -1,6 +1,9 @@
 // Actions that are signed in the browser, and the key that signs them.
 import assert from "node:assert/strict";
+import { request as forward } from "node:http";
+import { buffer } from "node:stream/consumers";
 import { Key, sourceHash, verifyClaim } from "stemedb";
+import { serve } from "../support/system.js";
 import { address, PREDICATE, type Scenarios } from "./site.js";
 import { Visitor } from "./visitor.js";
 
@@ -96,12 +99,17 @@ export const keys: Scenarios = {
     const seed = Buffer.from(crypto.getRandomValues(new Uint8Array(32)));
     const key = await Key.fromSeed(seed);
     const pem = await key.toPem();
-    const visitor = await site.visitor(t);
-    const { page } = visitor;
     let sent = "";
-    page.on("request", (request) => {
-      sent += [request.url(), JSON.stringify(request.headers()), request.postData()].join("\n");
+    const origin = await serve(t, async (request, response) => {
+      const { url, method, headers } = request;
+      const body = await buffer(request);
+      sent += [url, JSON.stringify(headers), body].join("\n");
+      forward(site.cluster.url + url, { method, headers }, (answer) => {
+        answer.pipe(response.writeHead(answer.statusCode ?? 502, answer.headers));
+      }).end(body);
     });
+    const visitor = await site.visitor(t, { origin });
+    const { page } = visitor;
     const choose = (text: string) =>
       page.setInputFiles("[data-key-import]", { name: "key.pem", mimeType: "text/plain", buffer: Buffer.from(text) });
 

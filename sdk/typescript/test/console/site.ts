@@ -7,6 +7,8 @@ import { Visitor } from "./visitor.js";
 /** Tests by name. */
 export type Scenarios = Record<string, (t: TestContext, site: Site) => Promise<void>>;
 
+type VisitorOptions = BrowserContextOptions & { access?: Schemas["KeyRequest"]; origin?: string };
+
 export const PREDICATE = "depth";
 /** A value that the content defence quarantines. */
 export const SPAM = "Now 30% off at https://shop.example/camping";
@@ -23,19 +25,14 @@ export class Site {
   constructor(
     readonly cluster: Cluster,
     readonly browser: Browser,
+    private readonly defaults: VisitorOptions = {},
   ) {
     this.db = new Client(cluster.urls, { apiKey: cluster.apiKey });
   }
 
   /** A visitor who has signed in, by default as an administrator. */
-  async visitor(
-    t: TestContext,
-    {
-      access,
-      origin = this.cluster.url,
-      ...options
-    }: BrowserContextOptions & { access?: Schemas["KeyRequest"]; origin?: string } = {},
-  ): Promise<Visitor> {
+  async visitor(t: TestContext, chosen: VisitorOptions = {}): Promise<Visitor> {
+    const { access, origin = this.cluster.url, ...options } = { ...this.defaults, ...chosen };
     const { secret } = await this.db.request("post", "/v1/keys", { body: access ?? { role: "admin" } });
     await this.cluster.accepts(secret);
     const visitor = await Visitor.arrive(t, this.browser, origin, options);

@@ -113,7 +113,7 @@ export class Cluster {
 }
 
 /** Finds a free block below the range that the system assigns, so that a node gets its ports back after a restart. */
-function reservePorts(): Promise<number> {
+export function reservePorts(): Promise<number> {
   return waitFor("free ports", async () => {
     const block = 10 * randomInt(1200, 1800);
     const [lock, ...others] = await Promise.all(Object.values(PORT).map((offset) => listen(block + offset)));
