@@ -54,6 +54,9 @@ func (a *Assertion) mayBeQualified() bool {
 	return false
 }
 
+// MayHavePeriod reports false for bytes that include the source_metadata of no claim with a period.
+func MayHavePeriod(encoded []byte) bool { return bytes.Contains(encoded, []byte(`"valid_`)) }
+
 // Qualified reports whether the claim holds for a time only, or denies its object.
 func (a *Assertion) Qualified() bool { return a.Qualifiers() != Qualifiers{} }
 

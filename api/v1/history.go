@@ -310,6 +310,9 @@ type DiffResponse struct {
 	// Expired says that the history of some questions at the earlier time has expired, so the diff is truncated. A diff
 	// of many subjects lists such a question only if a record that is left touches it.
 	Expired bool `json:"expired,omitempty"`
+	// Incomplete says that applying the changes may not give the later table: some are left out at a limit, or an answer
+	// at the later time is expired or truncated.
+	Incomplete bool `json:"incomplete,omitempty"`
 }
 
 // QuestionDiff is one question at two times.

@@ -44,7 +44,7 @@ type DiffRequest struct {
 	Import *assertion.Hash
 	// ToPresent says that To is the current second, which the read then need not wait out.
 	ToPresent bool
-	// Ahead says that To lies in the future, which AxisAsOf allows. Periods then begin and end without any write.
+	// Ahead says that To lies in the future, which AxisAsOf allows.
 	Ahead  bool
 	Axis   string
 	Limit  int
@@ -176,6 +176,7 @@ func (d *DiffRequest) comparePage(before, after query.Reader, timeIsUp func() bo
 	})
 	out.Expired = out.Expired || list.chunk.expired
 	out.Truncated = out.Truncated || list.chunk.truncated || out.Expired
+	out.Incomplete = out.Incomplete || list.chunk.truncated || list.chunk.expiredLater
 	if list.mayHave(position) {
 		out.NextCursor = list.cursorBehind(position - 1).String()
 		d.Lists.put(list)
@@ -193,7 +194,7 @@ func (d *DiffRequest) compareSubject(before, after query.Reader, out *v1.DiffRes
 			return err
 		}
 		if len(predicates) > maxDiffPredicates {
-			predicates, out.Truncated = predicates[:maxDiffPredicates], true
+			predicates, out.Truncated, out.Incomplete = predicates[:maxDiffPredicates], true, true
 		}
 	}
 	for _, predicate := range predicates {
@@ -211,6 +212,7 @@ func (d *DiffRequest) add(before, after query.Reader, q assertion.Question, out 
 		return nil, err
 	}
 	out.Truncated = out.Truncated || short
+	out.Incomplete = out.Incomplete || question.After.Answer.Truncated // as an expired answer is too
 	if question.HistoryExpired != nil {
 		out.Expired = true
 	} else if question.SameAnswer() && (d.OnlyChanged || len(question.Added)+len(question.Removed) == 0) {

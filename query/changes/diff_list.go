@@ -36,7 +36,7 @@ func (d *DiffRequest) openList(before, after query.Reader) (*questionList, error
 		return nil, err
 	}
 	list := d.Lists.take(key)
-	if list != nil {
+	if list != nil && d.To < list.chunk.nextBoundary { // the end of a diff up to the present moves on
 		list.chunk.attach(d, before, after)
 		return list, nil
 	}

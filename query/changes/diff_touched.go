@@ -32,8 +32,11 @@ type chunk struct {
 	// next is where the next chunk begins, "" if there is none. It is known once the events are read.
 	next      string
 	truncated bool
-	// expired says that questions may be missing because their claims have expired.
-	expired bool
+	// expired says that questions may be missing because their claims have expired, and expiredLater that the
+	// later answer of such a question has too.
+	expired, expiredLater bool
+	// nextBoundary is the first time after the diff's end at which a period that the chunk has read begins or ends.
+	nextBoundary uint64
 }
 
 // attach lets the chunk read for a request.
@@ -55,7 +58,9 @@ func (t *chunk) begin() error {
 	now, _, unread := t.PredicateNames(d.Filter.Predicate)
 	err = cmp.Or(err, unread)
 	t.Wanted, t.predicates = compared, query.Union(now, then)
-	if err != nil || d.Axis == AxisAsOf {
+	t.nextBoundary = query.Forever
+	t.eventsRead = strings.HasPrefix(d.Cursor.chunk, inPeriods)
+	if err != nil || d.Axis == AxisAsOf || t.eventsRead {
 		return err
 	}
 	return t.seek(d.Cursor.chunk, d.From+1)
@@ -74,7 +79,7 @@ func (t *chunk) readPart() error {
 		}
 	}
 	t.complete = true
-	return cmp.Or(t.AddDecisions(), t.renamedValues(), t.markExpired())
+	return cmp.Or(t.AddDecisions(), t.renamedValues(), t.markExpired(), t.addPeriods())
 }
 
 // markExpired marks the first chunk if the history of a question at the earlier time has expired, since all claims
@@ -85,14 +90,28 @@ func (t *chunk) markExpired() error {
 		return nil
 	}
 
-	a := d.Ask
-	if d.Axis == AxisAsOf {
-		a.Filter.AsOf = &d.From
+	var err error
+	t.expired, err = t.hasExpired(t.before, d.From)
+	if err != nil || !t.expired {
+		return err
 	}
-	return t.before.EachExpired(a, func(q assertion.Question) bool {
-		t.expired = t.selects(q.Predicate)
-		return !t.expired
+
+	t.expiredLater, err = t.hasExpired(t.Reader, d.To)
+	return err
+}
+
+// hasExpired reports whether a question of the diff cannot be asked at one of its two times.
+func (t *chunk) hasExpired(r query.Reader, at uint64) (found bool, _ error) {
+	a := t.diff.Ask
+	if t.diff.Axis == AxisAsOf {
+		a.Filter.AsOf = &at
+	}
+
+	err := r.EachExpired(a, func(q assertion.Question) bool {
+		found = t.selects(q.Predicate)
+		return !found
 	})
+	return found, err
 }
 
 // readNextEvents adds the questions of the events of one part.
@@ -217,8 +236,7 @@ func (t *chunk) byTimestamp(cursor string) (next string, err error) {
 	return next, err
 }
 
-// datedClaims reads the claims and transitions that are dated in between. For a look ahead it goes on
-// through the earlier ones, in search of periods that begin or end in between.
+// datedClaims reads the claims and transitions that are dated in between.
 func (t *chunk) datedClaims(cursor string) (string, error) {
 	f := t.diff.Filter
 	f.Subject, f.SubjectPrefix, f.AsOf = "", false, &t.diff.To                      // with a prefix they would come by name
@@ -233,16 +251,13 @@ func (t *chunk) datedClaims(cursor string) (string, error) {
 			return "", err
 		}
 		for _, c := range claims {
-			dated := c.Timestamp > t.diff.From
-			if !dated && !t.diff.Ahead {
+			if c.Timestamp <= t.diff.From {
 				return "", nil
 			}
 			if c.Review.Hides() && !c.Transition() && !t.diff.Filter.Quarantined {
 				continue
 			}
-			if dated || t.diff.crosses(c.Qualifiers()) {
-				t.add(c.Subject, c.Predicate)
-			}
+			t.add(c.Subject, c.Predicate)
 		}
 		cursor = next
 		if cursor == "" {
@@ -343,8 +358,3 @@ func (d *DiffRequest) follows(e *assertion.Event) bool {
 
 // beginsEmpty reports whether the diff begins before all writes. It then meets every question without following aliases.
 func (d *DiffRequest) beginsEmpty() bool { return d.From == 0 && d.Axis == AxisKnown }
-
-// crosses reports whether a period holds at only one of the two times, or has ended between them.
-func (d *DiffRequest) crosses(q assertion.Qualifiers) bool {
-	return q.HoldsAt(d.From) != q.HoldsAt(d.To) || q.Until != nil && *q.Until > int64(d.From) && *q.Until <= int64(d.To)
-}

@@ -4,6 +4,7 @@
 //
 // A watch goes by the values of an answer and not by their text (query.SameValues). A diff also lists every cell
 // that differs in the resolved table, so that applying it to the earlier table gives the later one (diff_cell.go).
+// That includes the cells whose periods have begun or ended, without any write (diff_periods.go).
 // Diff takes the Engine and not a Reader, because it may need two views. The invariants of package
 // query apply.
 //

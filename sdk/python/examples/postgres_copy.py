@@ -10,6 +10,7 @@ position in the change feed, so you can stop the program at any moment and start
 import asyncio
 import logging
 import sys
+import time
 from typing import Any
 
 import psycopg
@@ -30,8 +31,11 @@ create table if not exists answers_position (
 );
 """
 
-# No event says that a period has begun or ended, or that ageing has changed an answer.
-RELOAD_SECONDS = 3600
+# No event says that a period has begun or ended, which a diff does, or that ageing has changed an
+# answer, which only a new load shows.
+DIFF_SECONDS, RELOAD_SECONDS = 10, 3600
+# How far the clocks of this machine and of StemeDB may differ.
+CLOCK_SECONDS = 60
 # So many names always fit into a URL.
 NAMES_PER_READ = 16
 
@@ -52,27 +56,43 @@ async def load(db: AsyncClient, pg: Postgres) -> None:
 
     async with pg.transaction():
         await pg.execute("delete from answers; delete from answers_position")
-        async for row in db.rows(cluster_id=cluster):
+        async for row in db.rows(cluster_id=cluster, strict=False):
             await insert(pg, row)
         await pg.execute(
             "insert into answers_position values (%s, %s, now())", (cluster, str(position))
         )
 
 
+async def refresh(db: AsyncClient, pg: Postgres, subjects: list[str]) -> None:
+    """Read some subjects again. Doing so twice is harmless."""
+    for start in range(0, len(subjects), NAMES_PER_READ):
+        names = subjects[start : start + NAMES_PER_READ]
+        rows = (await db.table(entity=names)).rows
+        # A subject without answers has no row, and an alias has the row of its main name.
+        outdated = names + [row["subject"] for row in rows]
+        await pg.execute("delete from answers where subject = any(%s)", (outdated,))
+        for row in rows:
+            await insert(pg, row)
+
+
 async def apply(db: AsyncClient, pg: Postgres, events: list[Event]) -> None:
-    """Read the subjects of some events again. Doing so twice is harmless."""
     subjects = sorted({question["subject"] for event in events for question in event["questions"]})
 
     async with pg.transaction():
-        for start in range(0, len(subjects), NAMES_PER_READ):
-            names = subjects[start : start + NAMES_PER_READ]
-            rows = (await db.table(entity=names)).rows
-            # A subject without answers has no row, and an alias has the row of its main name.
-            outdated = names + [row["subject"] for row in rows]
-            await pg.execute("delete from answers where subject = any(%s)", (outdated,))
-            for row in rows:
-                await insert(pg, row)
+        await refresh(db, pg, subjects)
         await pg.execute("update answers_position set position = %s", (events[-1]["position"],))
+
+
+async def apply_diff(db: AsyncClient, pg: Postgres, since: int) -> int:
+    """Read again what has changed since a time, and return where the next diff begins."""
+    pages = [await db.diff(since)]
+    while cursor := pages[-1].get("next_cursor"):
+        pages.append(await db.diff(since, cursor=cursor))
+    subjects = sorted({question["subject"] for page in pages for question in page["questions"]})
+
+    async with pg.transaction():
+        await refresh(db, pg, subjects)
+    return pages[0]["to"] - 1
 
 
 async def follow(db: AsyncClient, pg: Postgres) -> None:
@@ -96,10 +116,18 @@ async def follow(db: AsyncClient, pg: Postgres) -> None:
             await waiting.put(error)
 
     watching = asyncio.create_task(watch())
+    since, due = int(time.time() - float(age)) - CLOCK_SECONDS, time.monotonic() + DIFF_SECONDS
     try:
         async with asyncio.timeout(RELOAD_SECONDS - float(age)):
             while True:
-                events = await take_all(waiting)
+                if time.monotonic() >= due:
+                    since = await apply_diff(db, pg, since)
+                    due = time.monotonic() + DIFF_SECONDS
+
+                try:
+                    events = await asyncio.wait_for(take_all(waiting), due - time.monotonic())
+                except TimeoutError:
+                    continue
                 if any("questions" not in event for event in events):  # such as an erasure
                     return
                 await apply(db, pg, events)
