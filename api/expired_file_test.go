@@ -3,18 +3,15 @@ package api_test
 import (
 	"fmt"
 	"net/http"
-	"slices"
-	"strconv"
 	"strings"
 	"testing"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/gaps"
 	"github.com/stemedb/stemedb/tests/testkit/expirytest"
 )
 
-func TestTheHeadersOfAFileOfAnyLengthSayThatAPastHasExpired(t *testing.T) {
+func TestAFileOfAnyLengthIsRefusedIfItsPastHasExpired(t *testing.T) {
 	w := withThinnedQuestions(t, newFixture(t))
 	for i := range 50 { // more than a small read may collect, before the first thinned row
 		for _, team := range []string{"a/", "c/"} {
@@ -27,29 +24,40 @@ func TestTheHeadersOfAFileOfAnyLengthSayThatAPastHasExpired(t *testing.T) {
 
 	past := fmt.Sprint("&as_of=", w.first+55)
 	for _, c := range []struct {
-		query         string
-		headers       []string
-		long, expired bool
+		query   string
+		headers []string
+		expired bool
 	}{
-		{"subject=a/" + past, nil, true, true},
-		{"entity=c/*&entity=b/thin" + past, nil, true, true},
-		{"subject=a/&show=essay&sort=level" + past, nil, true, true},
-		{"subject=a/&show=essay" + past, nil, true, false},
-		{"subject=a/", nil, true, false},
-		{"subject=c/" + past, []string{team}, true, false},
-		{"subject=b/" + past, nil, false, true},
-		{"subject=a/&limit=1" + past, nil, false, false},
+		{"subject=a/" + past, nil, true},
+		{"subject=a/&strict=true" + past, nil, true},
+		{"entity=c/*&entity=b/thin" + past, nil, true},
+		{"subject=a/&show=essay&sort=level" + past, nil, true},
+		{"subject=b/" + past, nil, true},
+		{"subject=a/&strict=false" + past, nil, false},
+		{"subject=a/&show=essay" + past, nil, false},
+		{"subject=a/", nil, false},
+		{"subject=c/" + past, []string{team}, false},
+		{"subject=a/&limit=1" + past, nil, false},
 	} {
-		header := w.do(http.MethodGet, "/v1/table?format=csv&"+c.query, "", c.headers...).Result().Header
-		var end v1.TableEnd
-		for _, quoted := range header.Values(v1.HeaderNote) {
-			note, _ := strconv.Unquote(quoted)
-			end.Notes = append(end.Notes, note)
+		for _, format := range []string{"csv", "parquet"} {
+			got := w.do(http.MethodGet, "/v1/table?format="+format+"&"+c.query, "", c.headers...)
+			if c.expired {
+				refused(t, got, http.StatusGone, v1.CodeHistoryExpired)
+			} else if got.Code != http.StatusOK {
+				t.Errorf("%s as %s gets %d: %s", c.query, format, got.Code, got.Body)
+			}
 		}
+	}
+}
 
-		long := header.Get(v1.HeaderTotal) == ""
-		if long != c.long || slices.Contains(gaps.Own(end), gaps.Expired) != c.expired {
-			t.Errorf("%s has the headers %v", c.query, header)
+func TestADiffIsIncompleteOnlyIfItsLaterTimeHasExpired(t *testing.T) {
+	w := withThinnedQuestions(t, newFixture(t))
+	for to, want := range map[string]bool{"": false, fmt.Sprint("&to=", w.first+55): true} {
+		for _, subject := range []string{"a/*", "a/thin"} {
+			got := read[v1.DiffResponse](t, w.get(fmt.Sprint("/v1/diff?axis=as_of&subject=", subject, "&from=", w.first+25, to)), http.StatusOK)
+			if !got.Expired || got.Incomplete != want {
+				t.Errorf("the diff of %s%s is expired: %t, and incomplete: %t", subject, to, got.Expired, got.Incomplete)
+			}
 		}
 	}
 }

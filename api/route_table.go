@@ -37,7 +37,7 @@ func tableRoute() route {
 		id: "table", tag: tagAnswers, summary: "All answers as a table, with a row for each entity",
 		description: "Streams one state as NDJSON, a TableLine on each line: the header, a row for each entity under its main name, and the end with the total. " +
 			"A response without the end is incomplete. The other formats have the end in the headers " + v1.HeaderTotal + ", " + v1.HeaderNextCursor + ", " + v1.HeaderNextAfter + " and " + v1.HeaderNote +
-			", which are trailers of a CSV file above 64 KiB. If such a file cannot be completed, the connection is cut.",
+			". A file is sent once it is complete. Only CSV with `strict=false` is streamed: above 64 KiB those headers are trailers, and a failure cuts the connection.",
 		params: slices.Concat([]paramDoc{
 			subjectPrefixParam(),
 			{in: inQuery, name: "exact", schema: `{"type":"boolean","default":false}`, example: "false", description: "Takes `subject` as one name instead of a prefix, unless it ends in `*`."},
@@ -59,15 +59,16 @@ func tableRoute() route {
 				description: "Adds to each cell the names of its sources, or its whole answer. In formats other than ndjson, both add columns of sources. " +
 					"A table with whole answers has no types, unless it is strict."},
 			{in: inQuery, name: "format", schema: `{"type":"string","enum":["ndjson","csv","parquet","xlsx"],"default":"ndjson"}`, example: "ndjson",
-				description: "Parquet and xlsx begin to arrive when the last row is resolved."},
+				description: "ndjson has marks for whatever is incomplete. The others are files, which `strict` guards."},
 			{in: inQuery, name: "verdicts", schema: `{"type":"boolean","default":false}`, example: "false",
 				description: "Adds a column of verdicts to each predicate. In ndjson, every cell has its verdict anyway."},
 			{in: inQuery, name: "rivals", schema: `{"type":"boolean","default":false}`, example: "false",
 				description: "Adds to each cell the values that are tied with it or stand against it, in a file as a column `PREDICATE.rivals`."},
 			{in: inQuery, name: "ids", schema: `{"type":"boolean","default":false}`, example: "false",
 				description: "Adds a column `SOURCE.id` for each source whose records a job has matched."},
-			{in: inQuery, name: "strict", schema: `{"type":"boolean","default":false}`, example: "false",
-				description: "Fails at a cell that does not fit the described type of its column, instead of counting it in a note."},
+			{in: inQuery, name: "strict", schema: `{"type":"boolean"}`, example: "false",
+				description: "By default a file is refused if it would lose a value: an expired or truncated answer, or in Parquet and xlsx a cell that does not fit " +
+					"the described type of its column. False accepts the loss. True refuses such a cell, and a time of day among dates, in every format."},
 			{in: inQuery, name: "exact_csv", schema: `{"type":"boolean","default":false}`, example: "false",
 				description: "In CSV, leaves out the apostrophe before texts that a spreadsheet would run as formulas."},
 			{in: inQuery, name: "limit", schema: fmt.Sprintf(`{"type":"integer","minimum":1,"maximum":%d}`, math.MaxInt32), example: "100",

@@ -11,6 +11,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/gaps"
 	"github.com/stemedb/stemedb/internal/sheet"
 	"github.com/stemedb/stemedb/query/table"
 )
@@ -22,12 +23,14 @@ var tableMedia = map[string]string{"ndjson": v1.MediaNDJSON, "csv": v1.MediaCSV,
 type tableFile struct {
 	format sheet.Format
 	layout sheet.Layout
+	// acceptsLoss says that strict=false was given.
+	acceptsLoss bool
 }
 
 // parseTableFile returns nil for NDJSON. A file has no room for whole answers, so it gets their sources.
 func parseTableFile(q *queryString, request *table.TableRequest) *tableFile {
 	format := sheet.Format{Name: cmp.Or(q.Get("format"), "ndjson"), ExactCSV: q.flag("exact_csv", false)}
-	file := &tableFile{format, sheet.Layout{Verdicts: q.flag("verdicts", false), Rivals: request.Rivals, Sources: request.Sources || request.Answers}}
+	file := &tableFile{format, sheet.Layout{Verdicts: q.flag("verdicts", false), Rivals: request.Rivals, Sources: request.Sources || request.Answers}, !q.flag("strict", true)}
 	if tableMedia[format.Name] == "" {
 		q.refuse(fault.Invalid("format", "not a format of tables", "use ndjson, csv, parquet or xlsx"))
 	}
@@ -64,6 +67,9 @@ func (s *Server) sendTableFile(c *call, rows *table.Table, file *tableFile) erro
 	}
 	header.Del("Content-Disposition")
 	header.Del(v1.HeaderNote)
+	if loss, ok := errors.AsType[*gaps.Loss](err); ok {
+		return refusalOf(loss)
+	}
 	if errors.Is(err, sheet.ErrTooLarge) {
 		return fault.Invalid("format", err.Error(), "ask for csv or parquet")
 	}
@@ -73,20 +79,29 @@ func (s *Server) sendTableFile(c *call, rows *table.Table, file *tableFile) erro
 	return err
 }
 
-// announceExpiry adds a note for a file that is sent before its end is known, because most clients cannot read trailers.
-func announceExpiry(header http.Header, rows *table.Table) error {
-	note, err := rows.ExpiryForecast()
-	if note != "" {
-		header.Set(v1.HeaderNote, strconv.QuoteToASCII(note))
+func refusalOf(loss *gaps.Loss) error {
+	if loss.Expired {
+		return &fault.Error{Code: v1.CodeHistoryExpired, Detail: loss.Detail, Fix: loss.Fix()}
 	}
-	return err
+	return fault.Invalid("strict", loss.Detail, loss.Fix())
+}
+
+// check returns an error if the file would lack a value without saying so.
+func (f *tableFile) check(line v1.TableLine) error {
+	switch {
+	case f.acceptsLoss:
+		return nil
+	case line.Row != nil:
+		return f.layout.Check(line.Row, f.format)
+	default:
+		return gaps.Refuse(gaps.Own(line.End))
+	}
 }
 
 func (f *tableFile) write(ctx context.Context, c *call, rows *table.Table, to *exportStream) error {
-	if f.format.Name == "csv" { // the other formats wait for their last row
-		if err := announceExpiry(c.Response().Header(), rows); err != nil {
-			return err
-		}
+	begin := sheet.NewHeld // since a refusal cannot follow a part of the file
+	if f.acceptsLoss {
+		begin = sheet.New
 	}
 
 	var out sheet.Writer
@@ -96,10 +111,14 @@ func (f *tableFile) write(ctx context.Context, c *call, rows *table.Table, to *e
 		}
 	}()
 	return rows.Write(ctx, func(line v1.TableLine) (err error) {
+		if err := f.check(line); err != nil {
+			return err
+		}
+
 		switch {
 		case line.Header != nil:
 			f.layout.Begin(line.Header, f.format)
-			out, err = sheet.New(to, f.format, f.layout.Header())
+			out, err = begin(to, f.format, f.layout.Header())
 			return err
 		case line.Row != nil:
 			return out.Row(f.layout.Cells(line.Row, f.format)...)
@@ -116,10 +135,6 @@ func (f *tableFile) write(ctx context.Context, c *call, rows *table.Table, to *e
 
 // setTableEnd puts the end of a table into headers, or into trailers if the headers have been sent.
 func setTableEnd(c *call, end *v1.TableEnd) {
-	if !c.Response().Committed {
-		c.Response().Header().Del(v1.HeaderNote) // the exact notes replace that of announceExpiry
-	}
-
 	add := func(name, value string) {
 		if c.Response().Committed {
 			name = http.TrailerPrefix + name

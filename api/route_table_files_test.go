@@ -62,16 +62,22 @@ func (w interrupting) Write(b []byte) (int, error) {
 	return w.ResponseRecorder.Write(b)
 }
 
-func TestALongCSVTableEndsWithItsTotalOrIsCutOff(t *testing.T) {
+func TestALongCSVTableIsWholeRefusedOrCutOff(t *testing.T) {
 	f := newFixture(t)
 	var entries []assertion.Entry
 	for i := range 1600 {
 		entries = append(entries, fact(fmt.Sprintf("peak-%04d", i), "route", strings.Repeat("up ", 150)))
 	}
 	f.record(entries...)
-	whole := f.get("/v1/table?format=csv")
+	held := f.get("/v1/table?format=csv")
+	whole := f.get("/v1/table?format=csv&strict=false")
+	prints(t, "held", []any{held.Body.String() == whole.Body.String(), held.Result().Header.Get(v1.HeaderTotal)}, "[true 1600]")
+
 	rows, err := csv.NewReader(whole.Body).ReadAll()
 	prints(t, "whole", []any{len(rows), err, whole.Result().Trailer.Get(v1.HeaderTotal)}, "[1601 <nil> 1600]")
+
+	f.record(&assertion.Predicate{Name: "rank", Type: assertion.TypeInteger, Values: assertion.ValuesOne}, fact("peak-1599", "rank", "last"))
+	refused(t, f.get("/v1/table?format=csv&strict=true"), http.StatusBadRequest, v1.CodeInvalidParameter)
 
 	ctx, cancel := context.WithCancel(t.Context())
 	w := interrupting{httptest.NewRecorder(), cancel}
@@ -81,7 +87,7 @@ func TestALongCSVTableEndsWithItsTotalOrIsCutOff(t *testing.T) {
 			t.Errorf("the handler ended with %v, and a parser says %v", cut, err)
 		}
 	}()
-	f.server.ServeHTTP(w, httptest.NewRequestWithContext(ctx, http.MethodGet, "http://localhost/v1/table?format=csv", nil))
+	f.server.ServeHTTP(w, httptest.NewRequestWithContext(ctx, http.MethodGet, "http://localhost/v1/table?format=csv&strict=false", nil))
 }
 
 func TestVerdictsKeepToTheScopeOfAKey(t *testing.T) {
@@ -107,5 +113,30 @@ func TestATableFileCanBeStrictAndExact(t *testing.T) {
 	notes := w.Header().Values(v1.HeaderNote)
 	prints(t, "guarded", []any{w.Body.String(), len(notes), strings.Contains(fmt.Sprint(notes), "apostrophe")}, "[subject,floors\n'@mill,2.5\n 2 true]")
 	prints(t, "exact", f.get("/v1/table?format=csv&exact_csv=true").Body.String(), "subject,floors\n@mill,2.5\n")
-	refused(t, f.get("/v1/table?format=parquet&strict=true"), http.StatusBadRequest, v1.CodeInvalidParameter)
+	refused(t, f.get("/v1/table?format=csv&strict=true"), http.StatusBadRequest, v1.CodeInvalidParameter)
+
+	for _, format := range []string{"parquet", "xlsx"} {
+		misfit := f.get("/v1/table?format=" + format)
+		prints(t, format, []any{misfit.Code, strings.Contains(misfit.Body.String(), "CSV"), f.get("/v1/table?strict=false&format=" + format).Code}, "[400 true 200]")
+	}
+}
+
+func TestDatesWithTimesBecomeTimestamps(t *testing.T) {
+	f := newFixture(t)
+	f.record(&assertion.Predicate{Name: "sailed", Type: assertion.TypeDate, Values: assertion.ValuesOne},
+		fact("ark", "sailed", "2024-03-05"), fact("brig", "sailed", "2024-03-05T23:30:00.25-02:00"))
+
+	type row struct {
+		Sailed int64 `parquet:"sailed,optional,timestamp(microsecond)"`
+	}
+	body := f.get("/v1/table?format=parquet").Body.Bytes()
+	rows, err := parquet.Read[row](bytes.NewReader(body), int64(len(body)))
+	prints(t, "parquet", fmt.Sprint(rows, err), "[{1709596800000000} {1709688600250000}] <nil>")
+
+	book, err := excelize.OpenReader(f.get("/v1/table?format=xlsx").Body)
+	if err != nil {
+		t.Fatal(err)
+	}
+	cells, err := book.GetRows("Sheet1")
+	prints(t, "xlsx", fmt.Sprint(cells, err), "[[subject sailed] [ark 2024-03-05] [brig 2024-03-06 01:30:00]] <nil>")
 }

@@ -20,7 +20,7 @@ func TestWhatHandsOnLessThanAResponseWarnsOnceOfItsMarks(t *testing.T) {
 		}
 
 		w.Header().Set(v1.HeaderCompleteFrom, "7.2")
-		fmt.Fprintf(w, `{"thinned":[{}],"next_cursor":%[1]q,"end":{"next_cursor":%[1]q,"notes":["1 cell rests on only the newest 9 claims"]}}`, next)
+		fmt.Fprintf(w, `{"thinned":[{}],"next_cursor":%q}`, next)
 	}))
 	defer node.Close()
 
@@ -46,11 +46,6 @@ func TestWhatHandsOnLessThanAResponseWarnsOnceOfItsMarks(t *testing.T) {
 				check(err)
 			}
 		}, gaps.Thinned},
-		"rows": {func(c *Client) {
-			for _, err := range c.Rows(t.Context(), TableQuery{}) {
-				check(err)
-			}
-		}, gaps.TruncatedCells},
 		"an export":      {export(6), gaps.Thinned},
 		"a later export": {export(7), ""},
 		"the client's own reads": {func(c *Client) {

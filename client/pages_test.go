@@ -2,7 +2,7 @@ package client
 
 import (
 	"encoding/json"
-	"log/slog"
+	"errors"
 	"net/http"
 	"net/http/httptest"
 	"slices"
@@ -14,7 +14,7 @@ import (
 )
 
 // listNode pages through the names a to e.
-func listNode(t *testing.T, asked *[]string, options ...Option) *Client {
+func listNode(t *testing.T, asked *[]string) *Client {
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		q, lines := r.URL.Query(), json.NewEncoder(w)
 		*asked = append(*asked, q.Get("after")+q.Get("cursor"))
@@ -22,7 +22,7 @@ func listNode(t *testing.T, asked *[]string, options ...Option) *Client {
 		offset, _ := strconv.Atoi(q.Get("cursor"))
 		names := slices.DeleteFunc(strings.Split("abcde", ""), func(name string) bool { return name <= q.Get("after") })[offset:]
 		var page v1.FindResponse
-		if len(names) > 2 {
+		if len(names) > 2 && q.Has("limit") {
 			names, page.NextCursor = names[:2], strconv.Itoa(offset+2)
 		}
 		if page.NextCursor != "" && !q.Has("sort") {
@@ -43,22 +43,22 @@ func listNode(t *testing.T, asked *[]string, options ...Option) *Client {
 	}))
 	t.Cleanup(node.Close)
 
-	c, err := New([]string{node.URL}, options...)
+	c, err := New([]string{node.URL})
 	if err != nil {
 		t.Fatal(err)
 	}
 	return c
 }
 
-func TestPagesContinueBehindANameOrElseByTheOffset(t *testing.T) {
+func TestPagesContinueBehindANameOrElseReadTheListAgain(t *testing.T) {
 	for name, tc := range map[string]struct {
-		query        FindQuery
-		names, asked string // an error is a !
+		query                     FindQuery
+		names, asked, askedOfFind string // an error is a !
 	}{
-		"in the order of names": {FindQuery{}, "abcde", ",b,d"},
-		"sorted":                {FindQuery{Sort: "size"}, "abcde", ",2,4"},
-		"from a cursor":         {FindQuery{Query: Query{Cursor: "1"}}, "bcde", "1,c"},
-		"from a name":           {FindQuery{After: "a"}, "bcde", "a,c"},
+		"in the order of names": {FindQuery{}, "abcde", ",b,d", ",b,d"},
+		"sorted":                {FindQuery{Sort: "size"}, "abcde", ",", ",,2,4"},
+		"from a cursor":         {FindQuery{Query: Query{Cursor: "1"}}, "bcde", "1,c", "1,c"},
+		"from a name":           {FindQuery{After: "a"}, "bcde", "a,c", "a,c"},
 	} {
 		var rowsAsked, matchesAsked []string
 		rows, matches := "", ""
@@ -77,24 +77,32 @@ func TestPagesContinueBehindANameOrElseByTheOffset(t *testing.T) {
 			}
 		}
 
-		if rows != tc.names || matches != tc.names || strings.Join(rowsAsked, ",") != tc.asked || !slices.Equal(matchesAsked, rowsAsked) {
+		if rows != tc.names || matches != tc.names || strings.Join(rowsAsked, ",") != tc.asked || strings.Join(matchesAsked, ",") != tc.askedOfFind {
 			t.Errorf("%s: the rows %s by %q, and the matches %s by %q", name, rows, rowsAsked, matches, matchesAsked)
 		}
 	}
 }
 
-func TestRowsWarnOnceOfAnExpiredPast(t *testing.T) {
-	for asOf, want := range map[*uint64]int{nil: 0, new(uint64(5)): 1} {
-		var log strings.Builder
-		c := listNode(t, new([]string), WithLogger(slog.New(slog.NewTextHandler(&log, nil))))
-		for _, err := range c.Rows(t.Context(), TableQuery{FindQuery: FindQuery{Query: Query{AsOf: asOf}}}) {
-			if err != nil {
-				t.Fatal(err)
-			}
+func TestTheFirstRowsOfASortedTableTakeOnePage(t *testing.T) {
+	var asked []string
+	for row, err := range listNode(t, &asked).Rows(t.Context(), TableQuery{FindQuery: FindQuery{Sort: "size"}}) {
+		if err != nil || row.Subject == "b" {
+			break
 		}
+	}
 
-		if strings.Count(log.String(), "has expired") != want {
-			t.Errorf("the log has %q, want %d warnings", &log, want)
+	if len(asked) != 1 {
+		t.Errorf("they took the requests %q", asked)
+	}
+}
+
+func TestRowsFailAtAnExpiredPastUnlessTheLossIsAccepted(t *testing.T) {
+	for accepts, want := range map[bool]error{false: ErrIncompleteTable, true: nil} {
+		q := TableQuery{FindQuery: FindQuery{Query: Query{AsOf: new(uint64(5))}}, AcceptLoss: accepts}
+		for _, err := range listNode(t, new([]string)).Rows(t.Context(), q) {
+			if !errors.Is(err, want) {
+				t.Errorf("with AcceptLoss %t the error is %v", accepts, err)
+			}
 		}
 	}
 }

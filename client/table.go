@@ -15,7 +15,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// ErrIncompleteTable says that a table stopped before its end, so rows may be missing.
+// ErrIncompleteTable says that rows or values of a table may be missing, as when it has stopped before its end.
 var ErrIncompleteTable = errors.New("the table is incomplete")
 
 // TableQuery selects the rows and columns of a table. Show are the columns, by default all
@@ -38,6 +38,8 @@ type TableQuery struct {
 	With string
 	// Strict makes the table fail at a cell that does not fit the described type of its column.
 	Strict bool
+	// AcceptLoss is strict=false: Rows and files go on although answers are expired or truncated, or cells do not fit.
+	AcceptLoss bool
 	// IDs adds a column SOURCE.id for each source whose records a job has matched.
 	IDs bool
 }
@@ -97,8 +99,8 @@ func (c *Client) TableValues(q TableQuery) url.Values {
 	if q.IDs {
 		v.Set("ids", "true")
 	}
-	if q.Strict {
-		v.Set("strict", "true")
+	if q.Strict || q.AcceptLoss {
+		v.Set("strict", strconv.FormatBool(q.Strict))
 	}
 	if q.With != "" {
 		v.Set("with", q.With)

@@ -125,6 +125,9 @@ type TableCell struct {
 type TypedValue struct {
 	// Value has what fits the type, and is null if nothing does.
 	Value any `json:"value"`
+	// Timestamps is set in a column of dates if the answer has a time of day. It is Value with each such date replaced by
+	// its moment, as RFC 3339 in UTC. Formats with types then make the whole column one of timestamps.
+	Timestamps any `json:"timestamps,omitempty"`
 	// Misfit says that the answer, or a part of it, does not fit and was left out.
 	Misfit bool `json:"misfit,omitempty"`
 }

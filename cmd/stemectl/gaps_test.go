@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -10,9 +11,10 @@ import (
 	"github.com/stemedb/stemedb/internal/gaps"
 )
 
-func TestRowsAndFilesWarnOfTheMarksThatTheyDrop(t *testing.T) {
+func TestRowsAndFilesFailOrWarnIfTheyDropMarks(t *testing.T) {
 	const answer = `{"subject":"s","predicate":"p","truncated":true}`
 	responses := map[string]string{
+		"/v1/table":      `{"header":{"columns":[]}}{"end":{"notes":["1 cell rests on only the newest 9 claims"]}}`,
 		"/v1/query":      `{"assertions":[],"thinned":[{}]}`,
 		"/v1/find":       `{"matches":[{"subject":"s","answers":[` + answer + `]}]}`,
 		"/v1/conflicts":  `{"questions":[{"answer":` + answer + `}]}`,
@@ -28,31 +30,41 @@ func TestRowsAndFilesWarnOfTheMarksThatTheyDrop(t *testing.T) {
 	}))
 	defer node.Close()
 
-	for line, want := range map[string]gaps.Gap{
-		"export - --format csv":            gaps.Thinned,
-		"find p":                           gaps.Truncated,
-		"find p -o csv":                    gaps.Truncated,
-		"query --json":                     "",
-		"disputes --format csv":            gaps.Truncated,
-		"diff --from 2020 -o csv":          gaps.Truncated,
-		"describe s":                       gaps.Expired,
-		"trace " + strings.Repeat("a", 64): gaps.Truncated,
-	} {
+	run := func(line string) (stdout, stderr *strings.Builder, _ error) {
 		root, a := newRoot()
-		var stdout, stderr strings.Builder
-		root.SetOut(&stdout)
-		root.SetErr(&stderr)
-		if err := grammarFor(false).Run(t.Context(), root, append(strings.Fields(line), "--url", node.URL)); err != nil {
-			t.Errorf("%s: %v", line, err)
+		stdout, stderr = new(strings.Builder), new(strings.Builder)
+		root.SetOut(stdout)
+		root.SetErr(stderr)
+		err := grammarFor(false).Run(t.Context(), root, append(strings.Fields(line), "--url", node.URL))
+		return stdout, stderr, errors.Join(err, a.Close())
+	}
+
+	for _, line := range []string{"table", "export - --answers", "find p -o csv", "disputes --format csv", "diff --from 2020 -o csv", "describe s -o csv"} {
+		if _, _, err := run(line); err == nil || !strings.Contains(err.Error(), "strict=false") {
+			t.Errorf("%s ends with %v", line, err)
 		}
-		if err := a.Close(); err != nil {
-			t.Error(err)
+	}
+
+	for line, want := range map[string]gaps.Gap{
+		"table --strict=false":                   "",
+		"export - --format csv":                  gaps.Thinned,
+		"find p":                                 gaps.Truncated,
+		"find p -o csv --strict=false":           gaps.Truncated,
+		"query --json":                           "",
+		"disputes --format csv --strict=false":   gaps.Truncated,
+		"diff --from 2020 -o csv --strict=false": gaps.Truncated,
+		"describe s":                             gaps.Expired,
+		"trace " + strings.Repeat("a", 64):       gaps.Truncated,
+	} {
+		stdout, stderr, err := run(line)
+		if err != nil {
+			t.Errorf("%s: %v", line, err)
 		}
 
 		const warning = "warning: this result is incomplete: "
 		warned := strings.Count(stderr.String(), warning+string(want))
 		if warned != min(len(want), 1) || strings.Contains(stdout.String(), warning) {
-			t.Errorf("%s prints %q, and on standard error %q", line, &stdout, &stderr)
+			t.Errorf("%s prints %q, and on standard error %q", line, stdout, stderr)
 		}
 	}
 }

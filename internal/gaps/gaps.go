@@ -1,6 +1,7 @@
 package gaps
 
 import (
+	"fmt"
 	"reflect"
 	"regexp"
 	"slices"
@@ -16,7 +17,7 @@ type Gap string
 const (
 	Expired   Gap = "rows or values may be missing or out of order, because their history at that time has expired"
 	Thinned   Gap = "replaced claims that have expired are left out"
-	Truncated Gap = "it is truncated at a limit, so rows may be missing, or values may rest on only the newest claims"
+	Truncated Gap = "the result is truncated at a limit, so rows may be missing, or values may rest on only the newest claims"
 	// TruncatedCells is the gap of a table, which never lacks rows for a limit.
 	TruncatedCells Gap = "some cells are truncated, so they rest on only the newest claims"
 	// Tied is a gap because the value of a cell is only the first of a tie.
@@ -109,6 +110,33 @@ func marked(name string, value reflect.Value) (found []Gap) {
 		found = append(found, Tied)
 	}
 	return found
+}
+
+// Loss is the error of an output that would lack a value without saying so.
+type Loss struct {
+	// Detail says what would be lost, and Instead how to get it whole.
+	Detail, Instead string
+	// Expired says that the cause is an expired past.
+	Expired bool
+}
+
+// Fix says what to do, in the words of every interface.
+func (l *Loss) Fix() string { return l.Instead + ", or accept the loss with strict=false" }
+
+func (l *Loss) Error() string { return fmt.Sprintf("%s; %s", l.Detail, l.Fix()) }
+
+// Refuse returns a *Loss for the first of some gaps that is about answers, or nil.
+func Refuse(gaps []Gap) error {
+	for _, gap := range gaps {
+		switch gap {
+		case Expired:
+			return &Loss{Detail: string(gap), Instead: "ask about a later time", Expired: true}
+		case Truncated, TruncatedCells:
+			return &Loss{Detail: string(gap), Instead: "narrow the request"}
+		default:
+		}
+	}
+	return nil
 }
 
 // Warner warns once of each gap in the responses of one read.

@@ -47,3 +47,11 @@ func TestTheMarksOfAResponseAreFound(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyIncompleteAnswersAreRefused(t *testing.T) {
+	for gap, want := range map[gaps.Gap]bool{gaps.Expired: true, gaps.Truncated: true, gaps.TruncatedCells: true, gaps.Thinned: false} {
+		if err := gaps.Refuse([]gaps.Gap{gaps.Thinned, gap}); (err != nil) != want {
+			t.Errorf("%s: %v", gap, err)
+		}
+	}
+}

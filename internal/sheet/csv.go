@@ -88,6 +88,10 @@ func (w *csvWriter) guard(text string) string {
 
 // Notes say which cells a writer has not written as they were given.
 func Notes(w Writer) []string {
+	if h, ok := w.(*held); ok {
+		w = h.Writer
+	}
+
 	switch w, ok := w.(*csvWriter); {
 	case ok && w.guarded > 0:
 		return []string{fmt.Sprintf("cells changed by an apostrophe, so that no spreadsheet runs them: %d; --exact-csv (exact_csv) leaves it out", w.guarded)}

@@ -2,9 +2,12 @@ package sheet
 
 import (
 	"cmp"
+	"fmt"
+	"time"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/gaps"
 )
 
 // Layout spreads the cells of a resolved table over the columns of a file.
@@ -55,6 +58,23 @@ func (l *Layout) Header() []v1.TableColumn {
 	return header
 }
 
+// Check returns a *gaps.Loss if a format would lack a value of a row.
+func (l *Layout) Check(r *v1.TableRow, f Format) error {
+	for _, c := range l.Columns {
+		cell := r.Cells[c.Predicate]
+		if horizon := cell.HistoryExpired; horizon != nil {
+			from := time.Unix(int64(max(horizon.AsOf, horizon.KnownAt)), 0).UTC().Format(time.RFC3339)
+			return &gaps.Loss{Detail: fmt.Sprintf("the history of %.80q of %.80q at that time has expired", c.Predicate, r.Subject),
+				Instead: "ask about a later time, such as " + from, Expired: true}
+		}
+		if cell.Typed != nil && cell.Typed.Misfit && f.hasTypes() {
+			return &gaps.Loss{Detail: fmt.Sprintf("%.80q of %.80q does not fit the type %s of the column %.80q", textOf(cell.Value), r.Subject, c.Type, c.Predicate),
+				Instead: "write CSV, which keeps it, correct the value or the schema"}
+		}
+	}
+	return nil
+}
+
 // Cells returns a row, in the order of Header. A format without types has all values as they are.
 func (l *Layout) Cells(r *v1.TableRow, f Format) []any {
 	cells := []any{r.Subject}
@@ -62,6 +82,9 @@ func (l *Layout) Cells(r *v1.TableRow, f Format) []any {
 		cell := r.Cells[c.Predicate]
 		if cell.Typed != nil && f.hasTypes() {
 			cell.Value = cell.Typed.Value
+			if cell.Typed.Timestamps != nil {
+				cell.Value = cell.Typed.Timestamps
+			}
 		}
 		cells = append(cells, cell.Value)
 		if l.Verdicts {

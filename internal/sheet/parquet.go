@@ -3,7 +3,6 @@ package sheet
 import (
 	"io"
 	"slices"
-	"time"
 
 	"github.com/parquet-go/parquet-go"
 
@@ -25,6 +24,8 @@ func parquetNode(c v1.TableColumn) parquet.Node {
 		leaf = parquet.Leaf(parquet.BooleanType)
 	case assertion.TypeDate:
 		leaf = parquet.Date()
+	case typeTimestamp:
+		leaf = parquet.Timestamp(parquet.Microsecond)
 	default:
 	}
 	if c.List {
@@ -40,8 +41,9 @@ func parquetValue(c v1.TableColumn, cell any) parquet.Value {
 	case assertion.TypeInteger:
 		return parquet.Int64Value(int64(parquet.ValueOf(cell).Double()))
 	case assertion.TypeDate:
-		day, _ := time.Parse(time.DateOnly, textOf(cell)) // it fits the column
-		return parquet.Int32Value(int32(day.Unix() / (24 * 60 * 60)))
+		return parquet.Int32Value(int32(timeOf(cell).Unix() / (24 * 60 * 60)))
+	case typeTimestamp:
+		return parquet.Int64Value(timeOf(cell).UnixMicro())
 	default:
 		return parquet.ByteArrayValue([]byte(textOf(cell)))
 	}

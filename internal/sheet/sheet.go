@@ -67,6 +67,23 @@ func New(w io.Writer, f Format, columns []v1.TableColumn) (Writer, error) {
 	return nil, fmt.Errorf("%q is no format: use csv, ndjson, parquet, sql or xlsx", f.Name)
 }
 
+// typeTimestamp is what a column of dates becomes if one of them has a time of day.
+const typeTimestamp assertion.ValueType = "timestamp"
+
+// hasTime reports whether a value in a column of dates has a time of day.
+func hasTime(item any) bool { return len(textOf(item)) > len(time.DateOnly) }
+
+// timeOf reads a value that fits a column of dates or timestamps. A day begins at midnight in UTC.
+func timeOf(item any) time.Time {
+	layout := time.DateOnly
+	if hasTime(item) {
+		layout = time.RFC3339Nano
+	}
+
+	moment, _ := time.Parse(layout, textOf(item)) // it fits the column
+	return moment
+}
+
 // itemsOf returns the values of a cell, which need not be a list.
 func itemsOf(cell any) []any {
 	if items, isList := cell.([]any); isList {

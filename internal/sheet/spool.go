@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 )
 
 // rowWalk visits the rows of a table.
@@ -25,11 +26,10 @@ type spool struct {
 }
 
 func newSpool(columns []v1.TableColumn, write func([]v1.TableColumn, rowWalk) error) (Writer, error) {
-	file, err := os.CreateTemp("", "stemedb-rows-")
+	file, err := createTemp()
 	if err != nil {
-		return nil, fmt.Errorf("keep the rows of a table: %w", err)
+		return nil, err
 	}
-	_ = os.Remove(file.Name()) // so that even a crash leaves nothing; Windows refuses until Abort
 	return &spool{file, bufio.NewWriter(file), columns, slices.Clone(columns), write}, nil
 }
 
@@ -37,6 +37,9 @@ func (s *spool) Row(cells ...any) error {
 	for i, cell := range cells {
 		if s.given[i].Type == "" {
 			s.widened[i].Widen(cell)
+		}
+		if s.given[i].Type == assertion.TypeDate && slices.ContainsFunc(itemsOf(cell), hasTime) {
+			s.widened[i].Type = typeTimestamp
 		}
 	}
 	return json.NewEncoder(s.buffer).Encode(cells)
@@ -67,7 +70,19 @@ func (s *spool) Close() error {
 	})
 }
 
-func (s *spool) Abort() {
-	_ = s.file.Close() // nothing in it is needed any more
-	_ = os.Remove(s.file.Name())
+func (s *spool) Abort() { removeTemp(s.file) }
+
+func createTemp() (*os.File, error) {
+	file, err := os.CreateTemp("", "stemedb-rows-")
+	if err != nil {
+		return nil, fmt.Errorf("keep the rows of a table: %w", err)
+	}
+
+	_ = os.Remove(file.Name()) // so that even a crash leaves nothing; Windows refuses until removeTemp
+	return file, nil
+}
+
+func removeTemp(file *os.File) {
+	_ = file.Close() // nothing in it is needed any more
+	_ = os.Remove(file.Name())
 }

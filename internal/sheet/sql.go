@@ -12,6 +12,7 @@ import (
 
 var sqlTypes = map[assertion.ValueType]string{
 	assertion.TypeNumber: "REAL", assertion.TypeInteger: "INTEGER", assertion.TypeBoolean: "BOOLEAN", assertion.TypeDate: "DATE",
+	typeTimestamp: "TIMESTAMP",
 }
 
 // writeSQL writes a script for SQLite that replaces a table in one transaction. SQLite's import of
@@ -52,6 +53,8 @@ func sqlValue(c v1.TableColumn, cell any) string {
 		return "NULL"
 	case c.List:
 		text = jsonArray(itemsOf(cell))
+	case c.Type == typeTimestamp: // as the functions of SQLite write it, so that texts sort by time
+		text = timeOf(cell).Format("2006-01-02 15:04:05.999999999")
 	case c.Type == assertion.TypeInteger:
 		return text
 	case c.Type == assertion.TypeNumber, c.Type == assertion.TypeBoolean:

@@ -33,6 +33,7 @@ type workbook struct {
 	rows      int // on the current sheet
 	capacity  int // of a sheet
 	dateStyle int
+	timeStyle int
 }
 
 func newWorkbook(out io.Writer, columns []v1.TableColumn) (_ *workbook, err error) {
@@ -41,6 +42,11 @@ func newWorkbook(out io.Writer, columns []v1.TableColumn) (_ *workbook, err erro
 		w.header = append(w.header, c.Predicate)
 	}
 	if w.dateStyle, err = w.file.NewStyle(&excelize.Style{CustomNumFmt: new("yyyy-mm-dd")}); err != nil {
+		return nil, err
+	}
+
+	w.timeStyle, err = w.file.NewStyle(&excelize.Style{CustomNumFmt: new("yyyy-mm-dd hh:mm:ss")})
+	if err != nil {
 		return nil, err
 	}
 	return w, w.addSheet()
@@ -69,10 +75,7 @@ func (w *workbook) Row(cells ...any) error {
 			cells[i] = textOf(cell)
 		}
 		if text, ok := cell.(string); ok && w.rows > 0 && w.columns[i].Type != assertion.TypeText && text >= firstDay {
-			if day, err := time.Parse(time.DateOnly, text); err == nil {
-				const unixEpoch = 25569 // in the days of a spreadsheet
-				cells[i] = excelize.Cell{StyleID: w.dateStyle, Value: unixEpoch + day.Unix()/(24*60*60)}
-			}
+			cells[i] = w.dateCell(w.columns[i], text)
 		}
 		// excelize would cut such a text without a word
 		if text, ok := cells[i].(string); ok && len(text) > excelize.TotalCellChars && len(utf16.Encode([]rune(text))) > excelize.TotalCellChars {
@@ -86,6 +89,20 @@ func (w *workbook) Row(cells ...any) error {
 	}
 	w.rows++
 	return w.stream.SetRow(fmt.Sprintf("A%d", w.rows), cells)
+}
+
+// dateCell returns a text as a date if it is one. Only a column of dates has times of day.
+func (w *workbook) dateCell(c v1.TableColumn, text string) any {
+	const unixEpoch, daySeconds = 25569, 24 * 60 * 60 // the first is in the days of a spreadsheet
+	if c.Type == assertion.TypeDate && hasTime(text) {
+		return excelize.Cell{StyleID: w.timeStyle, Value: unixEpoch + float64(timeOf(text).UnixMicro())/1e6/daySeconds}
+	}
+
+	day, err := time.Parse(time.DateOnly, text)
+	if err != nil {
+		return text
+	}
+	return excelize.Cell{StyleID: w.dateStyle, Value: unixEpoch + day.Unix()/daySeconds}
 }
 
 func (w *workbook) Close() error {

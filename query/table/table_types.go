@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"math"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -27,6 +28,8 @@ const (
 	maxMisfitNotes = 20
 )
 
+var fractionOfSecond = regexp.MustCompile(`:\d\d:\d\d[.,](\d{1,9})`)
+
 // typed returns an answer in the column's type, or nil if that is what its plain values are already.
 // Every format and every SDK takes its typed cells from here.
 func (c *tableColumn) typed(shown []lens.Value, plain []any) *v1.TypedValue {
@@ -35,11 +38,15 @@ func (c *tableColumn) typed(shown []lens.Value, plain []any) *v1.TypedValue {
 	}
 	var typed v1.TypedValue
 	values := make([]any, 0, 1)
+	var timestamps []any
 	for i, v := range shown {
 		value, fits := c.convert(v, plain[i])
 		typed.Misfit = typed.Misfit || !fits
 		if value != nil {
 			values = append(values, value)
+		}
+		if value != nil && c.Type == assertion.TypeDate {
+			timestamps = append(timestamps, c.timestamp(v, value))
 		}
 	}
 	switch {
@@ -56,6 +63,9 @@ func (c *tableColumn) typed(shown []lens.Value, plain []any) *v1.TypedValue {
 		typed.Value = series.Cell(texts)
 	default:
 		typed.Misfit = true
+	}
+	if typed.Value != nil && timestamps != nil && !slices.Equal(timestamps, values) {
+		typed.Timestamps = cellValue(timestamps)
 	}
 	if !typed.Misfit && (len(plain) == 1 || c.List && len(plain) > 1) && slices.Equal(values, plain) {
 		return nil
@@ -87,18 +97,40 @@ func (c *tableColumn) convert(v lens.Value, plain any) (_ any, fits bool) {
 		return read.Low, true
 	case read.Type == assertion.TypeDate && read.High-read.Low < 24*60*60:
 		if day := time.Unix(int64(c.values.OnItsClock(v.Object, read).Low), 0).UTC(); day.Year() >= 1 && day.Year() <= 9999 {
-			return day.Format(time.DateOnly), read.Low < read.High // a time of day is lost
+			return day.Format(time.DateOnly), true
 		}
 	}
 	return nil, false
 }
 
-// countMisfits counts the cells of a row that do not fit their columns. A strict table refuses them.
+// timestamp returns the moment of a value that fits a column of dates, or its day if it has no time.
+func (c *tableColumn) timestamp(v lens.Value, day any) any {
+	read := c.values.Read(v.Object)
+	if read.Low < read.High {
+		return day
+	}
+
+	moment := time.Unix(int64(read.Low), 0).UTC()
+	if digits := fractionOfSecond.FindStringSubmatch(v.Object.String()); digits != nil { // which a reading leaves out
+		fraction, _ := time.ParseDuration("0." + digits[1] + "s") // they are digits
+		moment = moment.Add(fraction)
+	}
+	return moment.Format(time.RFC3339Nano)
+}
+
+// countMisfits counts the cells of a row that do not fit their columns. A strict table refuses them, and also a time
+// of day, which would change the type of its column.
 func (t *Table) countMisfits(subject string, cells map[string]v1.TableCell) error {
 	for predicate, cell := range cells {
-		if cell.Typed == nil || !cell.Typed.Misfit {
+		if cell.Typed == nil {
 			continue
 		}
+
+		fits := !cell.Typed.Misfit && (cell.Typed.Timestamps == nil || !t.req.Strict)
+		if fits {
+			continue
+		}
+
 		c := t.columns[predicate]
 		c.misfits++
 		if c.misfits == 1 {

@@ -98,6 +98,7 @@ format, it has a row for each value of each answer. A read-only API key is enoug
 	}
 	f.Add(cmd)
 	table.AddCSVFlag(cmd)
+	shell.AddStrictFlag(cmd)
 	flags := cmd.Flags()
 	flags.StringVar(&q.Subject, "subject", "", "only claims on this subject (a trailing * makes it a prefix), and related records")
 	flags.StringVar(&q.Predicate, "predicate", "", "only claims on this predicate, and related records")

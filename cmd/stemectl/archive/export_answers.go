@@ -34,10 +34,12 @@ func (t *tableExport) answers(ctx context.Context) error {
 		}
 		return nil
 	})
-	if err == nil {
-		read.PrintNotes(t.log, end.Notes)
+	if err != nil {
+		return err
 	}
-	return err
+
+	read.PrintNotes(t.log, end.Notes)
+	return t.out.From(end)
 }
 
 // answer writes a row for each value of an answer.

@@ -51,7 +51,10 @@ func (t *tableExport) claims(ctx context.Context) error {
 			return err
 		}
 
-		t.out.From(page)
+		if err := t.out.From(page); err != nil {
+			return err
+		}
+
 		for i := range page.Assertions {
 			if err := t.claim(ctx, &page.Assertions[i]); err != nil {
 				return err

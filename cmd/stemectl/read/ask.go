@@ -106,6 +106,7 @@ The subject may be the label of a row of matched records. If several rows have i
 		},
 	}
 	f.AddExcept(cmd, "limit", "explain")
+	shell.AddStrictFlag(cmd)
 	cmd.Flags().Lookup("subject").Usage, cmd.Flags().Lookup("predicate").Usage = "subject of the question", "predicate of the question"
 	shell.AddCursor(cmd, &f.Cursor)
 	cmd.Flags().StringVar(&f.Lens, "lens", "", shell.LensUsage)

@@ -62,6 +62,7 @@ func DiffCommand(a *shell.App) *cobra.Command {
 	}
 	f.Add(cmd)
 	file.AddCSVFlag(cmd)
+	shell.AddStrictFlag(cmd)
 	flags := cmd.Flags()
 	flags.StringVar(&subject, "subject", "", "subject, or prefix with * (default: all)")
 	flags.StringVar(&predicate, "predicate", "", "one predicate (default: all)")
@@ -153,6 +154,7 @@ func eachChange(q client.Query, whole bool, page func(client.Query) (*v1.DiffRes
 			all.NextCursor = next.NextCursor
 			all.Unchanged += next.Unchanged
 			all.Expired = all.Expired || next.Expired
+			all.Incomplete = all.Incomplete || next.Incomplete
 			all.Truncated = all.Truncated || next.Truncated
 		}
 		for i := range next.Questions {

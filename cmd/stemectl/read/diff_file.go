@@ -2,7 +2,6 @@ package read
 
 import (
 	"cmp"
-	"errors"
 	"sync"
 
 	"github.com/spf13/cobra"
@@ -12,6 +11,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer/rows"
+	"github.com/stemedb/stemedb/internal/gaps"
 	"github.com/stemedb/stemedb/internal/sheet"
 )
 
@@ -32,19 +32,23 @@ func writeDiff(cmd *cobra.Command, c *client.Client, o Output, q client.Query, p
 			if err != nil {
 				return err
 			}
-			if d.HistoryExpired == nil { // for which there is a note below
-				out.From(d)
+
+			if err := out.From(d.After); err != nil { // a copy needs only the later values
+				return err
 			}
 			return out.Row(append(changeInWords(d)[first:], plain...)...)
 		})
 		if err != nil {
 			return err
 		}
+
+		incomplete := got.Incomplete || got.Truncated && !got.Expired // a node of 0.9 marks only the latter
 		switch {
+		case incomplete && !shell.AcceptsLoss(cmd):
+			return &gaps.Loss{Detail: "the file would lack changes, because more has changed than a diff can compare, or the history at its end has expired",
+				Instead: "narrow it with --subject and --predicate, give a later --to, read the whole table again"}
 		case got.Expired:
 			cmd.PrintErrln("note: " + expiredDiffNote)
-		case got.Truncated && q.Limit == 0:
-			return errors.New("more has changed than a diff can compare, so the file would lack changes: narrow it with --subject and --predicate, or read the whole table again")
 		case got.Truncated:
 			cmd.PrintErrln("there is more than is listed: name a --subject and a --predicate")
 		}

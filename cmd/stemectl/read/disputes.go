@@ -68,6 +68,7 @@ func DisputesCommand(a *shell.App) *cobra.Command {
 		},
 	}
 	f.AddQuestions(cmd)
+	shell.AddStrictFlag(cmd)
 	flags := cmd.Flags()
 	flags.BoolVar(&open, "open", false, "leave out the questions that a standing rule decides, and settled ones unless they are challenged")
 	flags.StringSliceVar(&verdicts, "verdict", nil, "list only these verdicts, unless a standing rule decides the question; disputed,tied,challenged are those that wait for a decision")

@@ -36,7 +36,9 @@ func writeDisputes(cmd *cobra.Command, c *client.Client, o Output, q client.Quer
 				page, err = c.Conflicts(cmd.Context(), q)
 				return err == nil && page.Learning && q.Cursor == "", err
 			})
-			out.From(page)
+			if err == nil {
+				err = out.From(page)
+			}
 			for i := 0; err == nil && i < len(page.Questions); i++ {
 				err = out.Row(disputeRow(&page.Questions[i])...)
 			}

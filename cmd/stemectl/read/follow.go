@@ -39,6 +39,7 @@ where its rival leads.`,
 		},
 	}
 	f.AddExcept(cmd, "subject", "predicate", "explain")
+	shell.AddStrictFlag(cmd)
 	cmd.Flags().Lookup("limit").Usage = "maximum number of chains (1 to 1000)"
 	cmd.Flags().StringVar(&f.Lens, "lens", "", shell.LensUsage)
 	shell.AddCursor(cmd, &f.Cursor)

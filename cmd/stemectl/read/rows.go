@@ -78,16 +78,23 @@ type RowOutput struct {
 	format  sheet.Format
 	columns []v1.TableColumn
 	Row     func(cells ...any) error
+	cmd     *cobra.Command
 	gaps    []gaps.Gap
 }
 
-// From takes a response, or a part of one, that rows are made of. A warning names what it lacks.
-func (o *RowOutput) From(response any) {
+// From takes a response, or a part of one, that rows are made of. What it lacks is an error, or a warning if the
+// command accepts the loss.
+func (o *RowOutput) From(response any) error {
 	for _, gap := range gaps.All(response) {
 		if !slices.Contains(o.gaps, gap) {
 			o.gaps = append(o.gaps, gap)
 		}
 	}
+
+	if shell.AcceptsLoss(o.cmd) {
+		return nil
+	}
+	return gaps.Refuse(o.gaps)
 }
 
 // Write writes the rows that fill makes, and says how many they were and whether cells were changed.
@@ -110,7 +117,7 @@ func (o Output) Write(cmd *cobra.Command, columns []v1.TableColumn, fill func(*R
 			w, end, format.Name = array, array.end, "ndjson"
 		}
 		// The header waits for the first row, so that a request that is refused writes nothing.
-		to = &RowOutput{format: format, columns: columns}
+		to = &RowOutput{format: format, columns: columns, cmd: cmd}
 		begin := func() (err error) {
 			if out == nil {
 				out, err = sheet.New(w, format, to.columns)

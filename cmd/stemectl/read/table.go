@@ -26,8 +26,8 @@ applied. The file appears only once it is complete. Without FILE, or with -, the
 output. A terminal shows its first 50 rows in columns, unless you give --format, and marks the cells
 that wait for a decision. Conditions and sorting are those of "stemectl answer find".
 
-In Parquet, SQL and xlsx, a column has the type that its predicate's schema gives. A cell that
-does not fit is left empty, and a note says so.`,
+In Parquet, SQL and xlsx, a column has the type that its predicate's schema gives. The command
+fails if a cell does not fit that, or in any format if an answer is expired or truncated.`,
 		Example: `  stemectl table drugs.parquet --verdicts --sources
   stemectl table --contains glutide
   stemectl table --where 'nausea_rate<20' --sort -nausea_rate --show nausea_rate --limit 10`,
@@ -43,6 +43,11 @@ does not fit is left empty, and a note says so.`,
 				return err
 			}
 			if q.Query, err = f.Query(); err != nil {
+				return err
+			}
+
+			q.Strict, err = cmd.Flags().GetBool("strict")
+			if err != nil {
 				return err
 			}
 			return out.Check()
@@ -70,7 +75,7 @@ does not fit is left empty, and a note says so.`,
 	flags.BoolVar(&layout.Rules, "rules", false, "add a column PREDICATE.rule, which names the standing rule that chose the value")
 	flags.StringVar(&out.Format, "format", "", "csv, ndjson, parquet, sql (for SQLite) or xlsx (default: by the file's extension, else csv)")
 	flags.BoolVar(&q.IDs, "ids", false, "add a column SOURCE.id for each source whose records a job has matched")
-	flags.BoolVar(&q.Strict, "strict", false, "fail if a cell does not fit the type in its predicate's schema")
+	flags.Lookup("strict").Usage = "fail in any format if a cell does not fit its predicate's type; --strict=false writes a file even if it loses values"
 	out.AddCSVFlag(cmd)
 	return cmd
 }
@@ -81,7 +86,7 @@ func writeTable(cmd *cobra.Command, c *client.Client, o Output, q client.TableQu
 		q.With = v1.TableWithSources
 	}
 	var end *v1.TableEnd
-	doubtful := false
+	doubtful, acceptsLoss := false, shell.AcceptsLoss(cmd)
 	err := o.Write(cmd, nil, func(out *RowOutput) (err error) {
 		end, err = c.Table(cmd.Context(), q, func(header *v1.TableHeader) error {
 			layout.Begin(header, out.format)
@@ -91,9 +96,15 @@ func writeTable(cmd *cobra.Command, c *client.Client, o Output, q client.TableQu
 			for _, cell := range r.Cells {
 				doubtful = doubtful || cell.Verdict == v1.VerdictTied || cell.Verdict == v1.VerdictChallenged
 			}
+			if loss := layout.Check(r, out.format); loss != nil && !acceptsLoss {
+				return loss
+			}
 			return out.Row(layout.Cells(r, out.format)...)
 		})
-		return err
+		if err != nil {
+			return err
+		}
+		return shell.RefuseGaps(cmd, end)
 	})
 	if err != nil {
 		return err

@@ -222,4 +222,5 @@ func (f *AnswerFlags) Add(cmd *cobra.Command) {
 	flags.Lookup("limit").Usage = "maximum number of entries in a list (1 to 1000)"
 	flags.StringVar(&f.Lens, "lens", "", LensUsage)
 	AddCursor(cmd, &f.Cursor)
+	AddStrictFlag(cmd)
 }

@@ -21,6 +21,12 @@ import (
 
 // Show prints an answer: as JSON for programs, or by table for people.
 func (a *App) Show(cmd *cobra.Command, answer any, table func(w io.Writer)) error {
+	if a.isSheet() {
+		if err := RefuseGaps(cmd, answer); err != nil {
+			return err
+		}
+	}
+
 	defer a.warnOfGaps(cmd, answer)
 
 	out := cmd.OutOrStdout()

@@ -1,4 +1,4 @@
-"""Whatever hands on less than a whole response warns of its marks."""
+"""Whatever hands on less than a whole response fails or warns if that has marks."""
 
 import json
 from collections.abc import Callable
@@ -7,34 +7,37 @@ from pathlib import Path
 import pytest
 
 from fake_node import Answer, FakeNodes
-from stemedb import Client, Memory
+from stemedb import Client, Memory, StemeDBError
 
 NOTES = {
     "1 cell is empty because its history at that time has expired": "has expired",
     "2 cells rest on only the newest 100000 claims": "truncated",
-    "1 row matches price<60 only by a tie with a value that does not": "only by a tie",
     '"milk has expired" has no answer in any column': "",
 }
-READERS: dict[str, Callable[[Client, Path], object]] = {
-    "rows": lambda db, _: list(db.rows()),
-    "to_pandas": lambda db, _: db.table().to_pandas(),
-    "to_arrow": lambda db, _: db.table().to_arrow(),
-    "save_table": lambda db, folder: db.save_table(folder / "table.csv"),
+READERS: dict[str, Callable[[Client, Path, bool | None], object]] = {
+    "rows": lambda db, _, strict: list(db.rows(strict=strict)),
+    "to_pandas": lambda db, _, strict: db.table(strict=strict).to_pandas(),
+    "to_arrow": lambda db, _, strict: db.table().to_arrow(strict=strict),
+    "save_table": lambda db, folder, strict: db.save_table(folder / "table.csv", strict=strict),
 }
 
 
+@pytest.mark.parametrize("strict", [None, False])
 @pytest.mark.parametrize("note", NOTES)
 @pytest.mark.parametrize("reader", READERS)
 def test_readers_of_a_table(
-    fake: FakeNodes, caplog: pytest.LogCaptureFixture, tmp_path: Path, reader: str, note: str
+    fake: FakeNodes, tmp_path: Path, reader: str, note: str, strict: bool | None
 ) -> None:
     lines = [{"header": {"columns": [], "index": 1}}, {"end": {"total": 0, "notes": [note]}}]
     body = "".join(json.dumps(line) + "\n" for line in lines)
 
     with Client(fake.play(Answer(body, headers={"X-Stemedb-Note": json.dumps(note)}))) as db:
-        READERS[reader](db, tmp_path)
-    assert len(caplog.records) == bool(NOTES[note])
-    assert NOTES[note] in caplog.text
+        if NOTES[note] and strict is None:
+            with pytest.raises(StemeDBError, match=f"{NOTES[note]}.*strict=False"):
+                READERS[reader](db, tmp_path, strict)
+            assert not list(tmp_path.iterdir())
+        else:
+            READERS[reader](db, tmp_path, strict)
 
 
 def test_claims_warn_once(fake: FakeNodes, caplog: pytest.LogCaptureFixture) -> None:

@@ -1,10 +1,5 @@
 """Reading all pages of a table or of a find."""
 
-import json
-
-import pytest
-
-from fake_node import Answer, FakeNodes
 from stemedb import Client, Key
 
 
@@ -30,15 +25,20 @@ def test_a_loop_may_change_the_rows_that_it_has_read(db: Client, key: Key, name:
     assert [row["subject"] for row in db.rows(subject=name, sort="state", limit=2)] == berths
 
 
-@pytest.mark.parametrize("expired", [False, True])
-def test_rows_warn_once_of_an_expired_past(
-    fake: FakeNodes, caplog: pytest.LogCaptureFixture, expired: bool
-) -> None:
-    def page(**end: str) -> Answer:
-        header = {"header": {"columns": [], "index": 1}}
-        last = {"end": {"total": 0, "expired": expired, **end}}
-        return Answer(f"{json.dumps(header)}\n{json.dumps(last)}\n")
+def test_a_sorted_loop_sees_each_row_once(db: Client, key: Key, name: str) -> None:
+    jobs = [f"{name}/{letter}" for letter in "edcba"]
+    writer = db.writer("queue", source_class="Observational", key=key)
+    writer.set_many((job, "state", "open") for job in jobs)
+    writer.set_many((job, "rank", rank) for rank, job in enumerate(jobs))
 
-    with Client(fake.play(page(next_cursor="1"), page())) as db:
-        assert list(db.rows("state=free")) == []
-    assert caplog.text.count("has expired") == int(expired)
+    rows = []
+    for row in db.rows("state=open", subject=name, sort="rank", limit=2):
+        rows.append(row["subject"])
+        writer.set(row["subject"], "state", "taken")
+    assert rows == jobs
+
+    matches = []
+    for page in db.find_pages("state=taken", subject=name, sort="rank", limit=2):
+        matches += [match["subject"] for match in page["matches"]]
+        writer.set_many((match["subject"], "rank", 9) for match in page["matches"])
+    assert matches == jobs

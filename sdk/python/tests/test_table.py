@@ -94,9 +94,10 @@ def ports(db: Client, key: Key, name: str) -> list[str]:
 def test_arrow_and_parquet_keep_to_the_described_types(
     db: Client, name: str, ports: list[str], tmp_path: Path
 ) -> None:
-    with pytest.warns(UserWarning, match="cells that do not fit") as warned:
-        table = db.table(subject=name, show=ports, sources=True).to_arrow(verdicts=True)
-    assert len(warned) == 3
+    read = db.table(subject=name, show=ports, sources=True)
+    with pytest.raises(StemeDBError, match=r"does not fit.*CSV"):
+        read.to_arrow()
+    table = read.to_arrow(verdicts=True, strict=False)
     assert [str(table[column].type) for column in ports] == [
         *("double", "int64", "bool", "date32[day]", "string", "list<item: int64>"),
         *("string", "list<item: date32[day]>", "date32[day]", "double", "double"),
@@ -111,8 +112,9 @@ def test_arrow_and_parquet_keep_to_the_described_types(
         ["0.0000001", "true", "north"],
     ]
     path = tmp_path / "ports.parquet"
-    with pytest.warns(UserWarning, match='such as "(not sounded|2.5|1950)"'):
-        db.save_table(path, subject=name, show=ports, sources=True, verdicts=True)
+    with pytest.raises(StemeDBError, match=r"does not fit.*CSV"):
+        db.save_table(path, subject=name, show=ports)
+    db.save_table(path, subject=name, show=ports, sources=True, verdicts=True, strict=False)
     assert pa.table(duckdb.read_parquet(str(path))).to_pylist() == table.to_pylist()
 
     nothing = f"{ports[0]}>100"
@@ -128,9 +130,23 @@ def test_arrow_and_parquet_keep_to_the_described_types(
         db.save_table(path, subject=name, strict=True)
 
 
-@pytest.mark.filterwarnings("ignore:cells that do not fit")
+def test_dates_with_times_become_timestamps(
+    db: Client, key: Key, name: str, tmp_path: Path
+) -> None:
+    db.describe_predicate(name + "sailed", type="date")
+    stated = {"a": "2024-03-05", "b": "2024-03-05T23:30:00-02:00"}
+    db.assert_batch([Claim(name + s, name + "sailed", v, "log").sign(key) for s, v in stated.items()])
+
+    want = [pd.Timestamp("2024-03-05T00:00Z"), pd.Timestamp("2024-03-06T01:30Z")]
+    table = db.table(subject=name)
+    assert list(table.to_pandas()[name + "sailed"]) == want
+    assert list(table.to_arrow().to_pandas()[name + "sailed"]) == want
+    db.save_table(tmp_path / "log.parquet", subject=name)
+    assert list(pd.read_parquet(tmp_path / "log.parquet")[name + "sailed"]) == want
+
+
 def test_a_dataframe_can_be_saved(db: Client, name: str, ports: list[str], tmp_path: Path) -> None:
-    frame = db.table(subject=name, show=ports, sources=True).to_pandas()
+    frame = db.table(subject=name, show=ports, sources=True, strict=False).to_pandas()
     types = ["float64", "Int64", "boolean", "datetime64[s]", "string", "object"]
     assert [str(frame[column].dtype) for column in ports[:6]] == types
     assert [str(frame[column].dtype) for column in ports[-2:]] == ["float64", "int64"]

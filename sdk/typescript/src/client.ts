@@ -3,9 +3,8 @@ import { correct } from "./http/correction.js";
 import { readPages } from "./http/pages.js";
 import { findSource } from "./http/source-name.js";
 import { sourceReportOf } from "./http/source-report.js";
-import { tableLines } from "./http/table.js";
+import { notesOfFile, refuseGaps, tableLines } from "./http/table.js";
 import { type Call, type CallOptions, Transport, type TransportOptions } from "./http/transport.js";
-import { marksOfFile } from "./http/warnings.js";
 import { type Change, watch } from "./http/watch.js";
 import type { SignedClaim } from "./signing/claim.js";
 import { refuse, string } from "./signing/fields.js";
@@ -184,11 +183,11 @@ export class Client {
 
   /** The claims of every page of a query. It warns if some have expired. */
   async *all(query: Query<"/v1/query"> = {}, options?: CallOptions): AsyncGenerator<Schemas["Assertion"]> {
-    const noteGaps = this.#transport.warnings.ofGaps(options);
+    const noteThinned = this.#transport.warnings.ofThinned(options);
     let cursor = query.cursor;
     do {
       const page = await this.query({ ...query, cursor }, options);
-      noteGaps(page);
+      noteThinned(Boolean(page.thinned?.length));
       yield* page.assertions;
       cursor = page.next_cursor;
     } while (cursor);
@@ -257,11 +256,12 @@ export class Client {
   }
 
   /** Every page of `find`, read as `rows` reads those of a table. A page that says `truncated` may lack matches. */
-  findPages(query: Query<"/v1/find">, options?: CallOptions): AsyncGenerator<Answer<"/v1/find">> {
-    return readPages(query, async (next) => {
+  async *findPages(query: Query<"/v1/find">, options?: CallOptions): AsyncGenerator<Answer<"/v1/find">> {
+    const pages = readPages(query, false, async (next) => {
       const page = await this.find(next, options);
-      return { value: page, entries: page.matches.length, end: page };
+      return { entries: page.matches, end: page };
     });
+    for await (const { entries, end } of pages) yield { ...end, matches: entries };
   }
 
   /** The chains of answers along a path, such as `path: ["employer", "city"]`. A leading `^` goes backwards. */
@@ -275,15 +275,15 @@ export class Client {
   }
 
   /**
-   * The rows of a table, which it reads in pages of `limit` rows. The loop may take its time and write. Unless the table
-   * is sorted, a row that stays in it is yielded exactly once. It warns of an expired past and of truncated cells.
+   * The rows of a table, which it reads in pages of `limit` rows, but all further rows of a sorted table at once. The loop
+   * may take its time and write, and a row that stays in the table is yielded exactly once. It throws if answers are
+   * expired or truncated, unless `strict` is false.
    */
   async *rows(
     query: Omit<Query<"/v1/table">, "format" | "total"> = {},
     options?: CallOptions,
   ): AsyncGenerator<Schemas["TableRow"]> {
-    const noteGaps = this.#transport.warnings.ofGaps(options);
-    const pages = readPages(query, async (next) => {
+    const pages = readPages(query, true, async (next) => {
       const rows: Schemas["TableRow"][] = [];
       let end: Partial<Schemas["TableEnd"]> = {};
       for await (const line of this.table({ ...next, total: false }, options)) {
@@ -291,15 +291,21 @@ export class Client {
         end = line.end ?? end;
       }
 
-      noteGaps(end);
-      return { value: rows, entries: rows.length, end };
+      if (query.strict !== false) refuseGaps(end);
+      return { entries: rows, end };
     });
-    for await (const rows of pages) yield* rows;
+    for await (const { entries } of pages) yield* entries;
   }
 
-  /** The bytes of the table in a `format` such as CSV, Parquet or xlsx. It warns as `rows` does, and throws if it is cut off. */
+  /**
+   * The bytes of the table in a `format` such as CSV, Parquet or xlsx. It throws if it is cut off, or if the file would
+   * lose a value and `strict` is not false.
+   */
   tableFile(query: Query<"/v1/table">, options?: CallOptions): AsyncGenerator<Uint8Array> {
-    return this.#file("/v1/table", query, options);
+    return this.#file("/v1/table", query, options, (headers) => {
+      // A node of 0.9 sends such a file.
+      if (query.strict !== false) refuseGaps({ notes: notesOfFile(headers) }, query.format !== "csv");
+    });
   }
 
   /** How many answers have each verdict, in total and by predicate. */
@@ -441,7 +447,10 @@ export class Client {
    */
   export(query?: Query<"/v1/export">, options?: CallOptions): AsyncGenerator<Uint8Array> {
     const whole = { states: true, blocks: true, ...query }; // a node of 0.9 needs these two
-    return this.#file("/v1/export", whole, { ...options, accept: "application/x-ndjson; version=2" }, query?.since);
+    return this.#file("/v1/export", whole, { ...options, accept: "application/x-ndjson; version=2" }, (headers) => {
+      const completeFrom = Number.parseInt(headers.get("X-Stemedb-Complete-From") ?? "0", 10);
+      this.#transport.warnings.ofThinned(options)((query?.since ?? 0) < completeFrom);
+    });
   }
 
   /**
@@ -489,10 +498,13 @@ export class Client {
     return this.#transport.json({ ...options, path, ...this.#fresh(query) });
   }
 
-  #file(path: string, query: object, options?: Omit<Call, "path">, since?: number): AsyncGenerator<Uint8Array> {
-    const noteGaps = this.#transport.warnings.ofGaps(options);
-    const call = { ...options, path, ...this.#fresh(query) };
-    return this.#transport.stream(call, undefined, (headers) => noteGaps(marksOfFile(headers, since)));
+  #file(
+    path: string,
+    query: object,
+    options: Omit<Call, "path"> | undefined,
+    onOpen: (headers: Headers) => void,
+  ): AsyncGenerator<Uint8Array> {
+    return this.#transport.stream({ ...options, path, ...this.#fresh(query) }, undefined, onOpen);
   }
 
   async #write(path: Route<"post">, body: object, options?: CallOptions, method = "POST"): Promise<Stored> {

@@ -178,25 +178,28 @@ test("a table has a row for each entity", async () => {
   assert.equal((await db.verdicts({ subject: "pier/" })).counts.single_source, 3);
 });
 
-test("a loop over rows or matches may change those that it has read", async () => {
-  const berths = ["a", "b", "c", "d", "e"].map((name) => `berth/${name}`);
-  const writer = db.writer("harbour", { key, source_class: "Observational" });
-  for (const berth of berths) await writer.set(berth, "state", "free");
+for (const sort of [undefined, "state"]) {
+  test(`a loop over rows or matches may change those that it has read, by ${sort ?? "name"}`, async () => {
+    const query = { subject: `berth/${sort}/`, sort, limit: 2 };
+    const berths = ["a", "b", "c", "d", "e"].map((name) => query.subject + name);
+    const writer = db.writer("harbour", { key, source_class: "Observational" });
+    for (const berth of berths) await writer.set(berth, "state", "free");
 
-  const rows = [];
-  for await (const { subject } of db.rows({ subject: "berth/", where: ["state=free"], limit: 2 })) {
-    rows.push(subject);
-    await writer.set(subject, "state", "taken");
-  }
-  const matches = [];
-  for await (const page of db.findPages({ subject: "berth/", where: ["state=taken"], limit: 2 })) {
-    for (const { subject } of page.matches) {
-      matches.push(subject);
-      await writer.set(subject, "state", "closed");
+    const rows = [];
+    for await (const { subject } of db.rows({ ...query, where: ["state=free"] })) {
+      rows.push(subject);
+      await writer.set(subject, "state", "taken");
     }
-  }
-  assert.deepEqual([rows, matches], [berths, berths]);
-});
+    const matches = [];
+    for await (const page of db.findPages({ ...query, where: ["state=taken"] })) {
+      for (const { subject } of page.matches) {
+        matches.push(subject);
+        await writer.set(subject, "state", "closed");
+      }
+    }
+    assert.deepEqual([rows, matches], [berths, berths]);
+  });
+}
 
 test("a watch of all events has retractions", async () => {
   const question = { subject: "buoy", predicate: "depth" };

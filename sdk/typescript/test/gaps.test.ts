@@ -1,4 +1,4 @@
-// Whatever hands on less than a whole response warns of its marks.
+// Whatever hands on less than a whole response fails or warns if that has marks.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { Client, Memory } from "stemedb";
@@ -19,18 +19,21 @@ async function warningsOf(t: TestContext, notes: string[], read: (db: Client) =>
   return warnings;
 }
 
-test("the rows and the files of a table warn once of each mark", async (t) => {
+test("the rows and the files of a table fail at a mark, unless strict is false", async (t) => {
   const other = '"milk has expired", "tea" has no answer in any column';
   const marked = [
     "1 cell is empty because its history at that time has expired",
-    other,
     "2 cells rest on only the newest 100000 claims",
-    "1 row matches price<60 only by a tie with a value that does not",
   ];
-  for (const read of [(db: Client) => db.rows(), (db: Client) => db.tableFile({ format: "csv" })]) {
-    assert.match((await warningsOf(t, marked, read)).join("\n"), /^.*has expired\n.*truncated.*\n.*only by a tie.*$/);
+  const readers = (query: { strict?: boolean }) => [
+    (db: Client) => db.rows(query),
+    (db: Client) => db.tableFile({ ...query, format: "csv" }),
+  ];
+  for (const read of readers({})) {
+    for (const note of marked) await assert.rejects(warningsOf(t, [other, note], read), { code: "incomplete_table" });
     assert.deepEqual(await warningsOf(t, [other], read), []);
   }
+  for (const read of readers({ strict: false })) assert.deepEqual(await warningsOf(t, marked, read), []);
 });
 
 test("claims and exports warn that some have expired", async (t) => {

@@ -345,14 +345,7 @@ test("an error names the version of a node that is too old for a request", async
   }
 });
 
-test("rows warn once of an expired past", async (t) => {
-  for (const expired of [false, true]) {
-    const page = (end: object) => events(`${JSON.stringify({ end: { rows: 0, total: 0, expired, ...end } })}\n`);
-    const { url } = await scripted(t, page({ next_cursor: "1" }), page({}));
-    const warnings: string[] = [];
-    const db = new Client(url, { onWarning: (message) => warnings.push(message) });
-
-    assert.equal((await db.rows({ where: ["state=free"] }).next()).done, true);
-    assert.equal(warnings.length, Number(expired));
-  }
+test("rows fail at an expired past", async (t) => {
+  const { url } = await scripted(t, events(`${JSON.stringify({ end: { rows: 0, total: 0, expired: true } })}\n`));
+  await assert.rejects(new Client(url).rows({ where: ["state=free"] }).next(), { code: "incomplete_table" });
 });

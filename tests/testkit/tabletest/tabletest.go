@@ -114,6 +114,9 @@ func printRow(c *scenario.Call, row *v1.TableRow) string {
 		if cell.Typed != nil {
 			typed, _ := json.Marshal(cell.Typed.Value)
 			text += " as " + string(typed) + map[bool]string{true: " (misfit)"}[cell.Typed.Misfit]
+			if cell.Typed.Timestamps != nil {
+				text += fmt.Sprintf(" or %q", cell.Typed.Timestamps)
+			}
 		}
 		if cell.Rule != nil {
 			text += " (" + cell.Rule.String() + ")"

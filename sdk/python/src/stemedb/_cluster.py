@@ -172,6 +172,7 @@ class Cluster:
         if call.slow:
             timeout = httpx2.Timeout(silence, read=longest_work)
             probe = Probe(silence / 2, lambda: self._is_alive(node, silence / 2))
+        begun = False
         try:
             request = call.request(url, api_key, timeout)
             async with self.io.send(request, probe, call.stream) as reply:
@@ -179,6 +180,7 @@ class Cluster:
                 if reply.status // 100 != 2:
                     await self._raise_refusal(node, call, reply)
                 self.preferred, self._hung_until[node] = node, 0.0
+                begun = True
                 yield reply
         except httpx2.PoolTimeout as error:
             busy = f"all {MAX_REQUESTS} connections of this client were busy for {silence:.1f} s"
@@ -189,6 +191,9 @@ class Cluster:
             raise UnreachableError(f"no answer from {node} within {silence:.1f} s") from error
         except httpx2.RequestError as error:
             reason = str(error) or type(error).__name__
+            if begun:
+                message = f"the answer from {node} broke off: {reason}; its log may say why"
+                raise UnreachableError(message) from error
             if fix := remedy(error, self.route.ca_problem):
                 message = f"no secure connection to {node}: {reason}; {fix}"
                 raise UnreachableError(message) from error

@@ -1,39 +1,53 @@
 """Reading all pages of a table or of a find."""
 
-from collections.abc import AsyncGenerator, Awaitable, Callable
-from typing import NamedTuple, TypeVar
+from collections.abc import AsyncGenerator, Awaitable, Callable, Mapping
+from typing import Any, Generic, NamedTuple, TypeVar
 
-P = TypeVar("P")
+E = TypeVar("E", bound=Mapping[str, Any])
+R = TypeVar("R")
 
 PAGE_SIZE = 1000
 
 
-class PageEnd(NamedTuple):
-    """How many entries a page has, and where the next one begins."""
+class ListPage(NamedTuple, Generic[R, E]):
+    """A response, its entries, and where the next ones begin."""
 
-    entries: int
+    response: R
+    entries: list[E]
     cursor: str | None
     after: str | None
 
 
 async def read_pages(
-    read: Callable[[str | None, str | None], Awaitable[tuple[P, PageEnd]]],
-    after: str | None,
-    cursor: str | None,
-) -> AsyncGenerator[P, None]:
-    """Yield each page that `read(after, cursor)` returns.
+    read: Callable[[dict[str, Any]], Awaitable[ListPage[R, E]]],
+    start: dict[str, Any],
+    *,
+    unlimited: bool = False,
+) -> AsyncGenerator[ListPage[R, E], None]:
+    """Yield the pages from the `after`, `cursor` and `limit` of `start`, each behind the last name.
 
-    It continues behind the last name where it can, and else by the offset, as in a sorted list.
+    A sorted list has only offsets, which the writes of a loop would shift. So a loop that wants
+    more than its first page gets what is left of a new reading. That is one request if the list
+    is `unlimited`.
     """
-    first, skipped, seen = after, cursor or "0", 0
-
-    def offset() -> str:
-        return str(int(skipped) + seen)
-
     while True:
-        page, end = await read(after, cursor)
+        page = await read(start)
+        seen = {entry["subject"] for entry in page.entries}
         yield page
-        if not end.cursor:
+        if not page.cursor:
             return
-        seen += end.entries
-        after, cursor = (end.after, None) if end.after else (first, offset())
+        if not page.after:
+            break
+        start = {**start, "after": page.after, "cursor": None}
+
+    if unlimited:
+        start = {**start, "limit": None}
+    pages = [await read(start)]
+    while pages[-1].cursor:
+        pages.append(await read({**start, "cursor": pages[-1].cursor}))
+
+    for page in pages:
+        unseen = [entry for entry in page.entries if entry["subject"] not in seen]
+        seen.update(entry["subject"] for entry in unseen)
+        if unseen or not page.cursor:
+            yield page._replace(entries=unseen)

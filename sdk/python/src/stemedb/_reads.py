@@ -4,23 +4,24 @@ import ast
 import os
 import re
 import tempfile
+import warnings
 from collections.abc import AsyncGenerator, Callable, Coroutine, Iterable, Mapping, Sequence
 from contextlib import aclosing
 from dataclasses import replace
 from pathlib import Path
-from typing import Literal, TypeVar, Unpack, cast
+from typing import Any, Literal, TypeVar, Unpack, cast
 
 from . import _normalize, _watch, types
 from ._cluster import Cluster
 from ._http import Call, encode_json, read_json, segment
 from ._io import Reply
-from ._pages import PAGE_SIZE, PageEnd, read_pages
+from ._pages import PAGE_SIZE, ListPage, read_pages
 from ._source_report import read_source_report
 from ._warnings import Gaps
 from .claim import source_hash as hash_of_source
 from .errors import APIError, InvalidError, UnreachableError
 from .options import Consistency, Filters, Page, Read, Search, Time
-from .table import Table, read_table, warn_of_changed_cells
+from .table import Table, read_table, refuse_gaps
 
 T = TypeVar("T")
 
@@ -216,18 +217,18 @@ class Reads:
 
         A page that says `truncated` may lack matches.
         """
-        options.setdefault("limit", PAGE_SIZE)
+        query = {"where": where, "subject": subject, "sort": sort, "show": show, "lens": lens}
 
-        async def read(after: str | None, cursor: str | None) -> tuple[types.FindResponse, PageEnd]:
-            options["cursor"] = cursor
-            page = await self.find(
-                *where, subject=subject, sort=sort, show=show, lens=lens, after=after, **options
+        async def read(at: dict[str, Any]) -> ListPage[types.FindResponse, types.FindMatch]:
+            found = await self._get(types.FindResponse, "/v1/find", {**query, **options, **at})
+            return ListPage(
+                found, found["matches"], found.get("next_cursor"), found.get("next_after")
             )
-            end = PageEnd(len(page["matches"]), page.get("next_cursor"), page.get("next_after"))
-            return page, end
 
-        async for page in read_pages(read, after, options.get("cursor")):
-            yield page
+        start = {"after": after, "limit": options.get("limit", PAGE_SIZE)}
+        async for page in read_pages(read, start):
+            page.response["matches"] = page.entries
+            yield page.response
 
     async def follow(
         self,
@@ -251,7 +252,7 @@ class Reads:
         show: str | Sequence[str] | None = None,
         lens: str | None = None,
         sources: bool = False,
-        strict: bool = False,
+        strict: bool | None = None,
         ids: bool = False,
         after: str | None = None,
         **options: Unpack[Read],
@@ -261,15 +262,16 @@ class Reads:
         `entity` names several subjects or prefixes, in the place of `subject`.
         `contains` keeps the rows that have a name with these words in it, in any case.
         With `strict`, a cell that does not fit the described type of its column is an error.
+        With `strict=False`, a DataFrame may lack values.
         `ids` adds each source's own id to the rows of a job that matches records.
         `after` is the `next_after` of the previous page.
         """
         query = {"where": where or None, "subject": subject, "sort": sort, "show": show}
-        more = {"lens": lens, "with": "sources" if sources else None, "strict": strict or None}
+        more = {"lens": lens, "with": "sources" if sources else None, "strict": strict}
         more |= {"ids": ids or None, "contains": contains, "after": after}
         query["entity"] = _check_entities(entity)
         call = Call("GET", "/v1/table", {**query, **more, **options}, fresh=True)
-        return replace(await self._cluster.send(call, read_table), with_sources=sources)
+        return replace(await self._cluster.send(call, read_table), with_sources=sources, strict=strict)
 
     async def rows(
         self,
@@ -281,32 +283,33 @@ class Reads:
         show: str | Sequence[str] | None = None,
         lens: str | None = None,
         sources: bool = False,
-        strict: bool = False,
+        strict: bool | None = None,
         ids: bool = False,
         after: str | None = None,
         **options: Unpack[Read],
     ) -> AsyncGenerator[types.TableRow, None]:
         """Yield the rows of `table`, which it reads in pages of `limit` rows.
 
-        The loop may take its time and write. Unless the table is sorted, a row that stays in it is
-        yielded exactly once. A warning is logged if a past has expired or cells are truncated.
+        All further rows of a sorted table come at once. The loop may take its time and write, and
+        a row that stays in the table is yielded exactly once. Expired or truncated answers are an
+        error, unless `strict` is False.
         """
-        options.setdefault("limit", PAGE_SIZE)
         query = {"where": where or None, "subject": subject, "sort": sort, "show": show}
-        more = {"lens": lens, "with": "sources" if sources else None, "strict": strict or None}
+        more = {"lens": lens, "with": "sources" if sources else None, "strict": strict}
         more |= {"ids": ids or None, "contains": contains}
         query["entity"] = _check_entities(entity)
 
-        async def read(after: str | None, cursor: str | None) -> tuple[Table, PageEnd]:
-            paging = {"total": False, "after": after, "cursor": cursor}
-            call = Call("GET", "/v1/table", {**query, **more, **options, **paging}, fresh=True)
-            page = await self._cluster.send(call, read_table)
-            return page, PageEnd(len(page.rows), page.next_cursor, page.next_after)
+        async def read(at: dict[str, Any]) -> ListPage[Table, types.TableRow]:
+            parameters = {**query, **more, **options, **at, "total": False}
+            call = Call("GET", "/v1/table", parameters, fresh=True)
+            table = await self._cluster.send(call, read_table)
+            if strict is not False:
+                refuse_gaps(table.notes, table.expired)
+            return ListPage(table, table.rows, table.next_cursor, table.next_after)
 
-        gaps = Gaps()
-        async for page in read_pages(read, after, options.get("cursor")):
-            gaps.note(page._marks)
-            for row in page.rows:
+        start = {"after": after, "limit": options.get("limit", PAGE_SIZE)}
+        async for page in read_pages(read, start, unlimited=True):
+            for row in page.entries:
                 yield row
 
     async def save_table(
@@ -321,16 +324,16 @@ class Reads:
         lens: str | None = None,
         sources: bool = False,
         verdicts: bool = False,
-        strict: bool = False,
+        strict: bool | None = None,
         ids: bool = False,
         exact_csv: bool = False,
         after: str | None = None,
         **options: Unpack[Read],
     ) -> None:
-        """Stream the table to a .csv, .parquet or .xlsx file, which appears once it is complete.
+        """Write the table to a .csv, .parquet or .xlsx file, which appears once it is complete.
 
         `exact_csv` leaves out the apostrophe before texts that a spreadsheet would run.
-        A warning is logged if a past has expired or cells are truncated.
+        It raises if the file would lose a value, unless `strict` is False.
         """
         extension = Path(path).suffix.lower().removeprefix(".")
         if extension not in ("csv", "parquet", "xlsx"):
@@ -339,13 +342,24 @@ class Reads:
             )
         query = {"where": where or None, "subject": subject, "sort": sort, "show": show}
         more = {"lens": lens, "with": "sources" if sources else None, "verdicts": verdicts}
-        more |= {"strict": strict or None, "exact_csv": exact_csv or None, "ids": ids or None}
+        more |= {"strict": strict, "exact_csv": exact_csv or None, "ids": ids or None}
         more |= {"contains": contains, "after": after}
         query["entity"] = _check_entities(entity)
         call = Call(
             "GET", "/v1/table", {**query, **more, **options, "format": extension}, fresh=True
         )
-        await self._download(call, path, _save_table)
+
+        async def save(node: str, reply: Reply, partial: Path) -> None:
+            notes = [ast.literal_eval(note) for note in reply.headers.get_list("X-Stemedb-Note")]
+            if strict is not False:  # a node of 0.9 sends such a file
+                refuse_gaps(notes, typed=extension != "csv")
+
+            await _save(node, reply, partial)
+            for note in notes:
+                if note.startswith("cells changed"):
+                    warnings.warn(note, stacklevel=2)
+
+        await self._download(call, path, save)
 
     async def verdicts(
         self, subject: str | None = None, **options: Unpack[Page]
@@ -615,13 +629,6 @@ async def _save(_node: str, reply: Reply, path: Path) -> bytes:
             file.write(chunk)
             tail = (tail + chunk)[-_TRAILER_BYTES:]
     return tail
-
-
-async def _save_table(node: str, reply: Reply, path: Path) -> None:
-    await _save(node, reply, path)
-    notes = [ast.literal_eval(note) for note in reply.headers.get_list("X-Stemedb-Note")]
-    Gaps().note({"notes": notes})
-    warn_of_changed_cells(notes, stacklevel=2)
 
 
 async def _save_export(node: str, reply: Reply, path: Path) -> None:

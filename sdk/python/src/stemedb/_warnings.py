@@ -1,7 +1,6 @@
 """Warning of what is no error, but is probably not what the program means."""
 
 import logging
-import re
 import time
 from collections.abc import Iterable, Mapping
 from datetime import datetime
@@ -13,14 +12,7 @@ from .types import NameWarning, WhyNot
 _LOGGER = logging.getLogger("stemedb")
 _QUIET_REFUSALS = 3  # seconds; an ordinary failover is shorter
 
-_EXPIRED = (
-    "rows or values may be missing or out of order, because their history at that time has expired"
-)
 _THINNED = "replaced claims that have expired are left out"
-_TRUNCATED_CELLS = "some cells are truncated, so they rest on only the newest claims"
-_TRUNCATED_NOTE = re.compile(r"only the newest \d+ claims$")
-_TIED = "some rows match only by a tie, so their value may not meet the condition"
-_TIED_NOTE = re.compile(r"only by a tie with a value that does not$")
 
 _FIRST_NAIVE_TIME: dict[str, object] = {}
 
@@ -83,28 +75,16 @@ class WatchRefusals:
 
 
 class Gaps:
-    """Logs what the responses of one read lack, once for each reason.
-
-    Whatever hands on less than a whole response, such as its rows or a file, passes it to `note`.
-    """
+    """Logs once that a list of claims lacks some that have expired."""
 
     def __init__(self) -> None:
-        self._logged: set[str] = set()
+        self._logged = False
 
     def note(self, response: Mapping[str, Any]) -> None:
-        """Take a response, or those of its members that mark it as incomplete."""
-        notes = response.get("notes", ())  # names may stand anywhere but at their end
-        expired = response.get("expired") or any(note.endswith("has expired") for note in notes)
-        marks = {
-            _EXPIRED: expired,
-            _THINNED: response.get("thinned"),
-            _TRUNCATED_CELLS: any(map(_TRUNCATED_NOTE.search, notes)),
-            _TIED: any(map(_TIED_NOTE.search, notes)),
-        }
-        for gap, marked in marks.items():
-            if marked and gap not in self._logged:
-                self._logged.add(gap)
-                _LOGGER.warning("a result from StemeDB is incomplete: %s", gap)
+        """Take a response of the list."""
+        if response.get("thinned") and not self._logged:
+            self._logged = True
+            _LOGGER.warning("a result from StemeDB is incomplete: %s", _THINNED)
 
 
 def is_ambiguous(moment: object) -> bool:

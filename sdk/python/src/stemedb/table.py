@@ -1,15 +1,14 @@
 """The resolved table, with a row for each entity and a column for each predicate."""
 
 import json
-import warnings
+import re
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
-from datetime import date
+from datetime import UTC, date, datetime
 from decimal import Decimal
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ._io import Reply
-from ._warnings import Gaps
 from .errors import StemeDBError, UnreachableError
 from .types import TableCell, TableColumn, TableHeader, TableLine, TableRow
 
@@ -25,7 +24,11 @@ _TYPES = {
     "whole": ("int64", "double"),  # undescribed, with a whole number in every row
     "boolean": ("boolean", "bool"),
     "date": ("datetime64[s]", "date32"),
+    "timestamp": ("datetime64[us, UTC]", "timestamp[us]"),  # dates, of which some have a time
 }
+
+# Names may stand anywhere in a note but at its end.
+_TRUNCATED_NOTE = re.compile(r"only the newest \d+ claims$")
 
 
 class _Values(list[object]):
@@ -60,42 +63,42 @@ class Table:
     schema: list[TableColumn] | None = None
     next_after: str | None = None
     expired: bool = False
+    strict: bool | None = None
 
-    def to_pandas(self, *, verdicts: bool = False) -> "pd.DataFrame":
+    def to_pandas(self, *, verdicts: bool = False, strict: bool | None = None) -> "pd.DataFrame":
         """Return the values, indexed by subject, with one type in each column.
 
-        That is the described type, or else the one that holds all values. A cell that does not fit
-        is empty, and a warning says so. `verdicts` adds columns such as `price.verdict`. If the
-        table was read with its sources, they are in columns such as `price.sources`.
-        A warning is logged if a past has expired, cells are truncated or rows match only by a tie.
+        That is the described type, or else the one that holds all values. `verdicts` adds columns
+        such as `price.verdict`. If the table was read with its sources, they are in columns such
+        as `price.sources`. It raises if an answer is expired or truncated, or does not fit its
+        type. With `strict=False`, here or for the table, such a cell has what is left of it.
         """
         import pandas as pd
 
         data = {
             name: pd.Series(cells, dtype=object if listed else _TYPES[kind][0])
-            for name, (kind, listed, cells) in self._by_column(verdicts).items()
+            for name, (kind, listed, cells) in self._by_column(verdicts, strict).items()
         }
         return pd.DataFrame(data).set_index(next(iter(data)))
 
-    def to_arrow(self, *, verdicts: bool = False) -> "pa.Table":
+    def to_arrow(self, *, verdicts: bool = False, strict: bool | None = None) -> "pa.Table":
         """Return the columns of `to_pandas` as an Arrow table, with the subjects first."""
         import pyarrow as pa
 
         arrays = {}
-        for name, (kind, listed, cells) in self._by_column(verdicts).items():
+        for name, (kind, listed, cells) in self._by_column(verdicts, strict).items():
             item = pa.type_for_alias(_TYPES[kind][1])
+            if kind == "timestamp":
+                item = pa.timestamp(item.unit, "UTC")
             values = [float(cell) for cell in cells] if kind == "whole" else cells
             arrays[name] = pa.array(values, pa.list_(item) if listed else item)
         return pa.table(arrays)
 
-    @property
-    def _marks(self) -> dict[str, object]:
-        return {"expired": self.expired, "notes": self.notes}
-
-    def _by_column(self, verdicts: bool) -> dict[str, _Column]:
-        """Return the bare values, and warn of what they do not show."""
-        Gaps().note(self._marks)
-        warn_of_changed_cells(self.notes, stacklevel=4)
+    def _by_column(self, verdicts: bool, strict: bool | None) -> dict[str, _Column]:
+        """Return the bare values, unless that would lose one."""
+        if (self.strict if strict is None else strict) is not False:
+            refuse_gaps(self.notes, self.expired)
+            _refuse_misfits(self.rows)
 
         columns = self.schema or self.columns
         predicates = [column["predicate"] for column in columns]
@@ -120,18 +123,47 @@ class Table:
         return data
 
 
-def warn_of_changed_cells(notes: Iterable[str], stacklevel: int) -> None:
-    """Pass on those notes of a node which say that cells differ from their answers."""
+def refuse_gaps(notes: Iterable[str], expired: bool = False, *, typed: bool = False) -> None:
+    """Raise if the marks of a table say that its rows, or a file of it, lack values."""
     for note in notes:
-        if note.startswith(("cells that do not fit", "cells changed")):
-            warnings.warn(note, stacklevel=stacklevel)
+        if note.endswith("has expired"):
+            raise _loss(note, "ask about a later time")
+        if _TRUNCATED_NOTE.search(note):
+            raise _loss(f"it is truncated: {note}", "narrow the request")
+        if typed and note.startswith("cells that do not fit"):
+            raise _loss(note, "save it as CSV, which keeps them")
+    if expired:
+        raise _loss("the history of some rows has expired", "ask about a later time")
+
+
+def _refuse_misfits(rows: list[TableRow]) -> None:
+    for row in rows:
+        for predicate, cell in row["cells"].items():
+            if "typed" in cell and cell["typed"].get("misfit"):
+                what = f"{cell['value']!r:.80} of {row['subject']!r:.80}"
+                raise _loss(
+                    f"{what} does not fit the type of the column {predicate!r:.80}",
+                    "use its rows or save it as CSV, which keep it, correct the value or the schema",
+                )
+
+
+def _loss(detail: str, instead: str) -> StemeDBError:
+    fix = f"{instead}, or accept the loss with strict=False"
+    return StemeDBError(f"the table is incomplete: {detail}; {fix}")
+
+
+def _typed(cell: TableCell) -> Any:
+    typed = cell.get("typed")
+    return typed.get("timestamps", typed["value"]) if typed else cell["value"]
 
 
 def _column(column: TableColumn, cells: list[TableCell | None]) -> _Column:
     """The node has typed the cells of a described column. Any other is as wide as its values."""
-    values = [cell.get("typed", cell)["value"] if cell else None for cell in cells]
+    values = [_typed(cell) if cell else None for cell in cells]
     lists = [value if isinstance(value, list) else [value] for value in values]
     kind: str | None = column.get("type")
+    if kind == "date" and any("timestamps" in cell.get("typed", ()) for cell in cells if cell):
+        kind = "timestamp"
     if kind is None:
         kinds = {_kind(item) for items in lists for item in items if item is not None}
         kind = kinds.pop() if len(kinds) == 1 else "text"
@@ -159,6 +191,8 @@ def _as(kind: str, item: Any) -> object:
         return item
     if kind == "date":
         return date.fromisoformat(item)
+    if kind == "timestamp":
+        return datetime.fromisoformat(item).replace(tzinfo=UTC)
     if kind != "text":
         return int(item) if kind == "integer" else float(item)
     if isinstance(item, bool):
