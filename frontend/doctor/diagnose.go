@@ -138,7 +138,7 @@ func (d *Diagnosis) node(s *Sighting, now time.Time) {
 		verdict = Fail
 	}
 	if s.cutOff() {
-		fix = reachPeers
+		fix = s.peersFix()
 	} else if s.Health.Status == v1.HealthRecovering {
 		fix = "nothing, unless it goes on: the checks of readiness say what it lacks"
 	}
@@ -150,7 +150,7 @@ func (d *Diagnosis) node(s *Sighting, now time.Time) {
 	}
 	for _, c := range s.Ready.Checks {
 		if !c.OK && c.Name == peersCheck {
-			d.add(peersCheck, s.Health.Node, Fail, reachPeers, "%s", c.Detail)
+			d.add(peersCheck, s.Health.Node, Fail, s.peersFix(), "%s", c.Detail)
 		} else if !c.OK {
 			d.add("ready", s.Health.Node, Fail, "the detail says what to do", "%s: %s", c.Name, c.Detail)
 		}

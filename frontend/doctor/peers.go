@@ -8,8 +8,17 @@ import (
 
 const (
 	peersCheck = "peers"
-	reachPeers = "start those nodes, or correct the addresses in join, the firewall or the certificates: docs/runbooks/no-leader.md"
+	startPeers = "start those nodes, or correct the addresses in join, the firewall or the certificates: "
+	reachPeers = startPeers + "docs/runbooks/no-leader.md"
 )
+
+// peersFix is what to do about the peers that a node cannot reach.
+func (s *Sighting) peersFix() string {
+	if s.Health.Leader == "" {
+		return reachPeers
+	}
+	return startPeers + "docs/runbooks/node-down.md"
+}
 
 // Obstacles is what a node says keeps it from its peers, or empty. It may be some seconds old, and
 // may concern an address in join that is no longer used, so it only explains other trouble.
@@ -30,7 +39,7 @@ func (d *Diagnosis) obstacles(seen []Sighting) {
 	})
 	for _, s := range seen {
 		if detail := Obstacles(s.Ready); amiss && detail != "" && !slices.Contains(s.Ready.Checks, v1.Check{Name: peersCheck, Detail: detail}) {
-			d.add(peersCheck, s.Health.Node, Warn, reachPeers, "%s", detail)
+			d.add(peersCheck, s.Health.Node, Warn, s.peersFix(), "%s", detail)
 		}
 	}
 }

@@ -23,7 +23,7 @@ func TestAPeerThatCannotBeReachedIsNamedOnceAndOnlyAsACause(t *testing.T) {
 		seen[1].Ready.Checks = []v1.Check{{Name: "peers", OK: c.ok, Detail: detail}}
 		var got []string
 		for _, f := range diagnose(seen, nil, diagnosed) {
-			if f.Detail == detail && f.About == "n2" && f.Runbook() == "no-leader" {
+			if f.Detail == detail && f.About == "n2" && f.Runbook() == "node-down" {
 				got = append(got, f.Verdict)
 			}
 		}

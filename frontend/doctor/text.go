@@ -34,6 +34,8 @@ func (f Finding) Runbook() string {
 		return "no-leader"
 	case named != nil:
 		return named[1]
+	case f.Unknown: // the runbook of a check is about its failure
+		return ""
 	}
 	return runbookByCheck[f.Check]
 }
