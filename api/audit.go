@@ -171,6 +171,11 @@ func (s *Server) auditRead(c *call, index uint64, level cluster.Level, claims []
 	if c.key != nil {
 		record.KeyID = c.key.ID
 	}
+	return whenReleased(c.Request().Context(), func() error { return s.keepRead(who, record) })
+}
+
+// keepRead queues the record of a read. who is the agent that it names, if any.
+func (s *Server) keepRead(who string, record v1.AuditRecord) error {
 	data, err := json.Marshal(record)
 	if err != nil {
 		return fmt.Errorf("encode an audit record: %w", err)

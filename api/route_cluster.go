@@ -1,6 +1,7 @@
 package api
 
 import (
+	"context"
 	"fmt"
 	"net/http"
 
@@ -32,6 +33,16 @@ func (s *Server) cluster(c *call) error {
 
 	setIndex(c, status.AppliedIndex)
 	return s.ok(c, status)
+}
+
+// Members are those that this node knows, without a charge or a check of rights. The console compares them to learn
+// whether a page is out of date.
+func (s *Server) Members(ctx context.Context) []v1.Member {
+	store := s.attached.Load().store
+	if store == nil {
+		return nil
+	}
+	return store.Cluster(ctx).Members
 }
 
 func nodeKeysRoute() route {
