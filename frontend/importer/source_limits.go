@@ -28,15 +28,37 @@ func limitsOf(rights *v1.KeyRights) *auth.SourceLimits {
 // PreviewLimits is for the dry run of a plain import. It moves the claims that the limits of an API key forbid from the
 // plan's claims to its refusals. Like the import, it first gives them the spellings and the class that are in use.
 func PreviewLimits(ctx context.Context, plan *mapping.Plan, keys *client.Keyring, rights *v1.KeyRights, o Options) error {
-	limits := limitsOf(rights)
-	if limits == nil {
-		return nil
+	forbidden, first, err := findForbidden(ctx, plan, newFolder(keys), rights, o)
+	if err != nil {
+		return err
 	}
 
-	check := &claimCheck{limits: limits, cluster: basis.ClusterLookup{Node: o.Node}}
-	adapted := &adopter{plan: plan, options: o, keys: newFolder(keys), earlier: o.Node}
-	forbidden := 0
-	var first []mapping.Refusal
+	plan.Claims, plan.Refused = plan.Claims-forbidden, plan.Refused+forbidden
+	plan.FirstRefusals = append(plan.FirstRefusals, first...)
+	return nil
+}
+
+// Forbidden counts the claims that the prefix and the limits of the API key forbid, and returns the first refusals.
+func (k *Remote) Forbidden(ctx context.Context, plan *mapping.Plan, o Options) (int, []mapping.Refusal, error) {
+	if err := k.begin(ctx, &o); err != nil {
+		return 0, nil, err
+	}
+
+	rights, err := ReadRights(ctx, o.Node)
+	if err != nil {
+		return 0, nil, err
+	}
+	return findForbidden(ctx, plan, k, rights, o)
+}
+
+func findForbidden(ctx context.Context, plan *mapping.Plan, keys signers, rights *v1.KeyRights, o Options) (forbidden int, first []mapping.Refusal, _ error) {
+	limits := limitsOf(rights)
+	if rights == nil || limits == nil && rights.SubjectPrefix == "" {
+		return 0, nil, nil
+	}
+
+	check := &claimCheck{prefix: rights.SubjectPrefix, limits: limits, cluster: basis.ClusterLookup{Node: o.Node}}
+	adapted := &adopter{plan: plan, options: o, keys: keys, earlier: o.Node}
 	err := adapted.each(ctx, nil, func(row *mapping.MappedRow) {
 		row.Refusals = nil // the plan has those
 		for i := range row.Claims {
@@ -49,13 +71,7 @@ func PreviewLimits(ctx context.Context, plan *mapping.Plan, keys *client.Keyring
 			first = append(first, row.Refusals...)
 		}
 	})
-	if err := cmp.Or(err, check.failed); err != nil {
-		return err
-	}
-
-	plan.Claims, plan.Refused = plan.Claims-forbidden, plan.Refused+forbidden
-	plan.FirstRefusals = append(plan.FirstRefusals, first[:min(len(first), shownRefusals)]...)
-	return nil
+	return forbidden, first[:min(len(first), shownRefusals)], cmp.Or(err, check.failed)
 }
 
 // shownRefusals is how many of the claims that limits forbid a dry run lists.
@@ -63,6 +79,8 @@ const shownRefusals = 5
 
 // claimCheck foresees what a node makes of the claims of a limited API key.
 type claimCheck struct {
+	prefix string
+	// limits is nil if the key has only a prefix.
 	limits  *auth.SourceLimits
 	cluster basis.ClusterLookup
 	// failed is why a schema could not be read.
@@ -71,6 +89,13 @@ type claimCheck struct {
 
 // claim returns the refusal of a claim, or nil.
 func (c *claimCheck) claim(ctx context.Context, u *mapping.Unsigned) error {
+	if outside := OutsideScope(c.prefix, "this claim", u.Claim.Subject); outside != nil {
+		return &fault.Error{Code: outside.Code, Detail: outside.Detail, Fix: outside.Fix}
+	}
+	if c.limits == nil {
+		return nil
+	}
+
 	source := u.Claim.SourceHash
 	if err := c.limits.CheckClass("this claim", u.Claim.SourceClass); err != nil {
 		return err

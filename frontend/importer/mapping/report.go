@@ -88,6 +88,23 @@ func (p *Plan) warnings() []string {
 	return slices.Concat(p.MarkWarnings, p.reportUnknownOptions(), p.fields.notes, p.table.Warnings(), p.reportNullPattern())
 }
 
+// Losses says what of the file gives no claim or is replaced by another row. The plan must have been read.
+func (p *Plan) Losses() (lines []string) {
+	if _, unused := p.matchHeader(); len(unused) > 0 {
+		lines = append(lines, "columns left out: "+table.List(unused))
+	}
+	if p.Refused > 0 {
+		lines = append(lines, fmt.Sprintf("%s, the first in %s", table.Count(p.Refused, "refusal"), p.FirstRefusals[0]))
+	}
+	if p.Nulls > 0 {
+		lines = append(lines, "empty or marked as missing, and left out: "+table.Count(p.Nulls, "value"))
+	}
+	if !p.shared.asList {
+		lines = append(lines, p.shared.report()...)
+	}
+	return append(lines, p.Warnings...)
+}
+
 // guesses returns Plan.Guesses.
 func (p *Plan) guesses() (lines []string) {
 	for _, c := range p.columns.inOrder {
@@ -108,9 +125,9 @@ func (c *valueColumn) remarks() []string {
 	return slices.Concat(c.Remarks(), c.dates.remarks(c.shortYears), c.percentRemarks())
 }
 
-func (p *Plan) reportHeader() (lines []string) {
+// matchHeader names the columns that the mapping spells differently, and those that it does not use.
+func (p *Plan) matchHeader() (renamed, unused []string) {
 	fields := append(p.sharedFields(), p.objects...)
-	var renamed, unused []string
 	for _, f := range fields {
 		if f.name != "" && f.index < table.FirstComputed && f.name != table.CleanName(p.table.Columns[f.index]) {
 			renamed = append(renamed, table.Quote(p.table.Columns[f.index])+" as "+table.Name(f.name))
@@ -124,6 +141,11 @@ func (p *Plan) reportHeader() (lines []string) {
 			unused = append(unused, name)
 		}
 	}
+	return renamed, unused
+}
+
+func (p *Plan) reportHeader() (lines []string) {
+	renamed, unused := p.matchHeader()
 	if len(renamed) > 0 {
 		lines = append(lines, "columns matched: "+strings.Join(renamed, ", "))
 	}
