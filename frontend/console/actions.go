@@ -31,8 +31,8 @@ var notices = map[string]string{
 	"settle":           "The question is settled.",
 	"keep":             "The decision stands.",
 	"reopen":           "The question is open again.",
-	"approve":          "The claim is approved and counts in answers.",
-	"reject":           "The claim is rejected and stays out of answers.",
+	"approve":          "The claim is approved.",
+	"reject":           "The claim is rejected and stays out of answers. You can still approve it, under Rejected claims.",
 	"join":             "The names are joined.",
 	"separate":         "The names are separate again.",
 	"part":             "The record has a row of its own now, and later loads keep it apart.",
@@ -138,7 +138,10 @@ func approve(v *visit, form url.Values) error {
 	if err == nil {
 		_, err = v.api.ApproveClaim(v.ctx, hash, reason(form))
 	}
-	return err
+	if err != nil {
+		return err
+	}
+	return v.finishApproval(hash)
 }
 
 func reject(v *visit, form url.Values) error {

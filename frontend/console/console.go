@@ -35,6 +35,10 @@ type API interface {
 	SignOut(ctx context.Context, token string) error
 	// ChargeOnce makes all reads under a context count as one against the limits.
 	ChargeOnce(ctx context.Context) context.Context
+	// HoldAudit keeps the reads under a context out of the audit log until end says that they are shown.
+	HoldAudit(ctx context.Context) (_ context.Context, end func(shown bool) error)
+	// Members are those of the cluster, whoever asks.
+	Members(ctx context.Context) []v1.Member
 	// HandOver makes a query under a context store its answer instead of sending it.
 	HandOver(ctx context.Context, into *v1.QueryResponse) context.Context
 }

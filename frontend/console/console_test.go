@@ -87,6 +87,7 @@ func TestOnlyAReportedDigestDiffers(t *testing.T) {
 	for want, member := range map[string]v1.Member{
 		"unknown": {State: "alive"},
 		"differs": {State: "alive", AppliedIndex: 7},
+		"behind":  {State: "alive", AppliedIndex: 7, DigestAgrees: true, LagEntries: 9, LagSeconds: 6},
 		"agrees":  {State: "alive", AppliedIndex: 7, DigestAgrees: true},
 	} {
 		var row strings.Builder

@@ -23,6 +23,8 @@
 //   - A page makes a bounded number of reads, because they are charged as one.
 //   - No page shows or counts an internal source (internal_sources.go).
 //   - A figure that is older than the data, or still being counted, says so (figures.go).
+//   - A live page that has not changed adds nothing to the audit log (live.go).
+//   - The API's warnings on a write reach the visitor without the form's help (warnings.go).
 //   - The secret of an API key is used to sign in, and is neither kept nor passed on. That of a
 //     new key appears only in the response to the form that has created it.
 //   - A visitor's signing key must never reach the server. For an import, package importer decides

@@ -83,7 +83,7 @@ type answerBox struct {
 	Ticked bool
 }
 
-// ID lets the script give the focus back after it has replaced the form.
+// ID lets the script recognise the box in the next preview.
 func (b answerBox) ID() string { return fmt.Sprintf("answer-%x", b.Key) }
 
 // Answers are the boxes that are ticked, and then those for what is still in doubt.

@@ -104,7 +104,7 @@ func (f *importForm) Consent(c compare.Consent) importField {
 	return f.Input(strings.ReplaceAll(string(c), "-", "_"), consentLabels[c], "")
 }
 
-// ID lets the script give the focus back after it has replaced the form.
+// ID lets the script recognise the control in the next preview.
 func (f importField) ID() string { return fmt.Sprintf("field-%x", f.Name) }
 
 // Classes are the choices for the class of all rows.

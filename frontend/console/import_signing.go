@@ -9,12 +9,14 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/example"
 	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/frontend/importer/compare"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
@@ -133,6 +135,7 @@ type signingLine struct {
 	Remark   string            `json:"remark,omitempty"`
 	Summary  *importer.Summary `json:"summary,omitempty"`
 	Undone   *importer.Undone  `json:"undone,omitempty"`
+	Warnings []string          `json:"warnings,omitempty"`
 	Error    string            `json:"error,omitempty"`
 }
 
@@ -254,11 +257,8 @@ func undoSteps(v *visit) (*page, error) {
 		return nil, notUndone(err)
 	}
 
-	if len(undone.Warnings) > 0 { // only an administrator's undo has any, and that has sent nothing yet
-		v.warnings = undone.Warnings
-		v.setNotice("undo-import")
-	}
-	stream.send(signingLine{Undone: &undone})
+	v.afterUndo(ctx, id, undone)
+	stream.send(signingLine{Undone: &undone, Warnings: v.warnings})
 	return nil, nil
 }
 
@@ -271,8 +271,24 @@ func undoAsAdmin(v *visit, _ url.Values) error {
 	ctx, cancel := v.atLength()
 	defer cancel()
 	undone, err := rows.Undo(ctx, v.api, id, nil, true)
+	if err != nil {
+		return notUndone(err)
+	}
+
+	v.afterUndo(ctx, id, undone)
+	return nil
+}
+
+// afterUndo notes what an undo has left in place. The example table takes the decisions on its towns with it.
+func (v *visit) afterUndo(ctx context.Context, id assertion.Hash, undone importer.Undone) {
 	v.warnings = undone.Warnings
-	return notUndone(err)
+	if len(undone.Kept) > 0 {
+		v.warnings = append(v.warnings, "What somebody has changed since stays as it is: "+strings.Join(undone.Kept, ", "))
+	}
+
+	if err := example.ReopenDecisions(ctx, v.api, id); err != nil {
+		v.warnings = append(v.warnings, "Decisions on its questions may remain: "+explain(err).Detail)
+	}
 }
 
 func notUndone(err error) error {

@@ -16,8 +16,10 @@ import (
 const (
 	// peerTimeout keeps a node that hangs from holding up the page.
 	peerTimeout = 3 * time.Second
-	// The page is refreshed every so many seconds; less often for keys that have a quota.
-	clusterPoll, meteredClusterPoll = 3, 20
+	// clusterPoll is how often the page is refreshed, in seconds.
+	clusterPoll = 3
+	// meteredClusterLifetime is how long it is kept for a key that has a quota, unless a member's state changes.
+	meteredClusterLifetime = 20 * time.Second
 )
 
 type clusterView struct {
@@ -39,6 +41,8 @@ func (c *Console) clusterPage(v *visit) (*page, error) {
 	if err := failed[cluster.Node]; err != nil {
 		return nil, err
 	}
+	seen = append(seen, status.MarkSilent(cluster, failed)...)
+
 	ctx, cancel := context.WithTimeout(v.ctx, peerTimeout)
 	defer cancel()
 	diagnosis := doctor.Diagnose(ctx, seen)
@@ -49,7 +53,7 @@ func (c *Console) clusterPage(v *visit) (*page, error) {
 	}
 
 	view := clusterView{Cluster: cluster, Backups: status.BackupsOf(seen, v.now)}
-	view.Headline, view.Alarm = status.Headline(cluster, failed, diagnosis.Worst())
+	view.Headline, view.Alarm = status.Headline(cluster, diagnosis.Worst())
 	byVerdict := map[string]doctor.Diagnosis{}
 	for _, finding := range status.Merged(diagnosis) {
 		byVerdict[finding.Verdict] = append(byVerdict[finding.Verdict], finding)
@@ -58,9 +62,9 @@ func (c *Console) clusterPage(v *visit) (*page, error) {
 	for _, member := range cluster.Members {
 		view.Nodes = append(view.Nodes, status.NodeOf(member, seen))
 	}
-	p := &page{Template: "cluster", Title: "Status", Poll: meteredClusterPoll, Data: view}
-	if v.Admin() {
-		p.Poll = clusterPoll
+	p := &page{Template: "cluster", Title: "Status", Poll: clusterPoll, Data: view}
+	if !v.Admin() {
+		p.Lasts = meteredClusterLifetime
 	}
 	return p, nil
 }

@@ -54,6 +54,11 @@ type importView struct {
 	// OtherSigner says why a file that is no edition cannot replace the values of its source.
 	OtherSigner string
 	Notes       []string
+	// Losses say what would be left out or replaced. Forbidden counts the claims that the API key may not write.
+	Losses    []string
+	Forbidden int
+
+	input *mapping.Input
 }
 
 func importPage(*visit) (*page, error) {
@@ -89,7 +94,8 @@ func (c *Console) readUpload(isPreview bool, respond func(*visit, importView) (*
 			table.Resources{MaxBytes: maxUnpackedBytes, MaxRows: maxImportClaims, TempDir: c.config.TempDir})
 		if err == nil {
 			defer file.Close()
-			view.Plan, err = v.planImport(file, name, view.Form, isPreview)
+			view.input = &mapping.Input{File: file, Path: name}
+			view.Plan, err = v.planImport(view.input, view.Form, isPreview)
 		}
 		if errors.Is(err, context.DeadlineExceeded) {
 			view.Problem = "Reading the file takes too long here: use stemectl import."
@@ -141,15 +147,14 @@ func (v *visit) uploadedFile(command string) (content *io.SectionReader, name st
 	return io.NewSectionReader(file, 0, header.Size), header.Filename, nil
 }
 
-func (v *visit) planImport(file *table.File, name string, form *importForm, isPreview bool) (*mapping.Plan, error) {
-	if file.HasPrefix(export.Magic) {
+func (v *visit) planImport(in *mapping.Input, form *importForm, isPreview bool) (*mapping.Plan, error) {
+	if in.File.HasPrefix(export.Magic) {
 		return nil, errors.New("this is an export, whose claims are signed already: use stemectl import")
 	}
-	chosen, err := v.chooseMapping(file, form, isPreview)
+	chosen, err := v.chooseMapping(in.File, form, isPreview)
 	if err != nil {
 		return nil, err
 	}
-	in := &mapping.Input{File: file, Path: name}
 	if seconds, err := strconv.ParseInt(form.Get("modified"), 10, 64); err == nil {
 		in.Modified = time.Unix(seconds, 0)
 	}
@@ -175,6 +180,9 @@ func (v *visit) planImport(file *table.File, name string, form *importForm, isPr
 func (v *visit) chooseMapping(file *table.File, form *importForm, isPreview bool) (none mapping.Mapping, _ error) {
 	if !form.Has("source") && !form.Has("source_column") {
 		form.Set("source", form.Get("next_of"))
+		if isPreview && form.Get("next_of") != "" { // the next file of a source takes the place of the last
+			form.Set("edition", "on")
+		}
 	}
 	tryLast := func(t *table.Table) (*mapping.Mapping, error) {
 		known, err := v.recall(form, t)
@@ -270,20 +278,35 @@ func previewImport(v *visit, view importView) (*page, error) {
 }
 
 // advise compares a plan with what is stored.
-func (v *visit) advise(view *importView) (err error) {
+func (v *visit) advise(view *importView) error {
 	const sourcesLookedUp = 5
-	view.Overlap, err = advice.CheckOverlap(v.ctx, view.Plan, v.api, client.Query{Subject: v.scope(), Consistency: v.consistency()})
-	if errors.Is(err, client.Code(v1.CodeOutOfScope)) {
-		view.Overlap, view.Notes = nil, append(view.Notes, "some subjects are outside those that you may write")
-		return nil
-	}
-	if err != nil || v.Leaderless || !view.Form.HasSource() {
+	view.Losses = lossesInFile(view.Plan)
+
+	overlap, err := advice.CheckOverlap(v.ctx, view.Plan, v.api, client.Query{Subject: v.scope(), Consistency: v.consistency()})
+	if err == nil {
+		view.Overlap = overlap
+	} else if !errors.Is(err, client.Code(v1.CodeOutOfScope)) { // checkRights reports those subjects
 		return err
 	}
-	if v.Key != nil && v.Key.AgentID != nil && len(view.Overlap.Sources) > 1 {
+	if v.Leaderless || !view.Form.HasSource() {
+		return nil
+	}
+
+	keys, err := v.browserKeys(view.Form.Values)
+	if err != nil {
+		return err
+	}
+	if err := v.checkRights(view, keys); err != nil {
+		return err
+	}
+	if view.Forbidden > 0 && view.Writable() == 0 {
+		return nil
+	}
+
+	if keys.OnlyOwn && len(overlap.Sources) > 1 {
 		view.Notes = append(view.Notes, "your API key is bound to one signing key, so the lenses that learn how reliable each agent is cannot tell these sources apart")
 	}
-	for _, source := range first(sourcesLookedUp, view.Overlap.Sources) {
+	for _, source := range first(sourcesLookedUp, overlap.Sources) {
 		made, err := v.api.Imports(v.ctx, new(client.SourceHash(source)), "", sourcesLookedUp)
 		if err != nil {
 			return err
@@ -293,21 +316,22 @@ func (v *visit) advise(view *importView) (err error) {
 			break
 		}
 	}
-	if view.Form.Get("edition") == "" {
-		return v.checkSigners(view)
+	if view.Form.Get("edition") != "" {
+		return v.compareEdition(view, keys)
 	}
-	return v.compareEdition(view)
+
+	err = v.checkSigners(view, keys)
+	if err != nil || view.Earlier == nil || view.OtherSigner != "" {
+		return err
+	}
+	return v.findReplaced(view, keys)
 }
 
 // checkSigners shows whether a plain import would stand beside the claims of another signing key.
-func (v *visit) checkSigners(view *importView) error {
-	keys, err := v.browserKeys(view.Form.Values)
-	if err != nil {
-		return err
-	}
+func (v *visit) checkSigners(view *importView, keys *importer.Remote) error {
 	options := v.importOptions(view.Form)
 	options.Warned = func(note string) { view.Notes = noteOnce(view.Notes, inBrowserTerms(note)) }
-	err = keys.CheckSigners(v.ctx, view.Plan, options)
+	err := keys.CheckSigners(v.ctx, view.Plan, options)
 	if errors.Is(err, importer.ErrOtherSigner) {
 		view.OtherSigner, err = obstacle(err), nil
 	}
@@ -315,11 +339,7 @@ func (v *visit) checkSigners(view *importView) error {
 }
 
 // compareEdition shows what an edition would change, also if it may not do so without consent.
-func (v *visit) compareEdition(view *importView) error {
-	keys, err := v.browserKeys(view.Form.Values)
-	if err != nil {
-		return err
-	}
+func (v *visit) compareEdition(view *importView, keys *importer.Remote) error {
 	options := v.importOptions(view.Form)
 	options.Warned = func(note string) { view.Notes = noteOnce(view.Notes, note) }
 	summary, err := keys.Preview(v.ctx, view.Plan, options)

@@ -52,6 +52,8 @@ type importedView struct {
 	importRow
 	// Undo is the latest step that undid a part of it.
 	Undo *v1.ImportStep
+	// Signer is one of the keys that have made it, or nil.
+	Signer *assertion.AgentID
 	// Claims counts what it added, by source.
 	Claims                   map[assertion.Hash]int
 	FirstAdded, FirstRemoved []claimRow
@@ -90,6 +92,7 @@ func importedPage(v *visit) (*page, error) {
 		} else if err != nil {
 			return nil, err
 		}
+		view.Signer = cmp.Or(view.Signer, new(step.AgentID))
 		if internal[step.Source] && step.Action != assertion.ImportUndo && step.Action != assertion.ImportEdition {
 			continue
 		}

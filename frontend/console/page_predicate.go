@@ -80,15 +80,6 @@ func describePredicate(v *visit, form url.Values) error {
 }
 
 func (v *visit) changeSchema(name string, fields descriptions.Fields) error {
-	answer, err := v.api.ChangePredicate(v.ctx, name, fields)
-	if err != nil {
-		return err
-	}
-
-	for _, warning := range answer.Warnings {
-		if warning.Field != "prefer" {
-			v.warnings = append(v.warnings, warning.Message)
-		}
-	}
-	return nil
+	_, err := v.api.ChangePredicate(v.ctx, name, fields)
+	return err
 }

@@ -42,6 +42,9 @@ type questionView struct {
 	NarrowerTruncated          bool
 	Proof                      string
 
+	// Held are some of the claims in quarantine, if the question has no others.
+	Held []v1.Assertion
+
 	// One of these two is shown.
 	Evidence *evidenceView
 	History  *historyView
@@ -94,6 +97,11 @@ func questionPage(v *visit) (*page, error) {
 	}
 	view.fill(v, query, found)
 	view.LastDecision = found.LastDecision
+	if found.Verdict == v1.VerdictNone && !view.Past {
+		if err := view.findHeld(v); err != nil {
+			return nil, err
+		}
+	}
 	view.Ageing, _ = ageing.Advise(v.ctx, v.api, query, &found.Answer) // the page works without it
 	p := &page{Template: "question", Title: question{cmp.Or(found.Label, query.Subject), query.Predicate}.title(), Data: view}
 	if axis := v.Param("history"); axis != "" {
@@ -105,6 +113,21 @@ func questionPage(v *visit) (*page, error) {
 	}
 	view.Evidence, err = v.evidence(query, view.Answer)
 	return p, err
+}
+
+// findHeld looks for the claims that wait for a review, or were rejected in one.
+func (view *questionView) findHeld(v *visit) error {
+	const most = 5
+	query := v.about(view.Question, most)
+	query.IncludeQuarantined = true
+
+	found, err := v.api.Query(v.ctx, query)
+	if err != nil {
+		return err
+	}
+
+	view.Held = slices.DeleteFunc(found.Assertions, func(c v1.Assertion) bool { return c.Review == "" || c.Review == assertion.ReviewApproved.String() })
+	return nil
 }
 
 // askedQuestion reads the question, and how to answer it, from the page's address.

@@ -43,7 +43,8 @@ var workKinds = []workKind{
 	{"new", disputesTab, "New since your last visit", false, (*workView).newlyDisputed},
 	{"pairs", matchesTab, "Doubtful matches of records", false, (*workView).doubtfulPairs},
 	{"names", matchesTab, "Names that look alike", false, (*workView).nearNames},
-	{"quarantine", quarantineTab, "", false, (*workView).quarantined},
+	{"quarantine", quarantineTab, "Waiting for a review", false, (*workView).quarantined},
+	{"rejected", quarantineTab, "Rejected claims", false, (*workView).quarantined},
 }
 
 type workTab struct {
@@ -101,13 +102,15 @@ type task struct {
 	Why      string
 	Sides    []side
 	Claim    *claimRow
+	// Corrects is the memory that an approval of the claim withdraws.
+	Corrects string
 	Near     *v1.LintFinding
 }
 
 func workPage(v *visit) (*page, error) {
 	name := v.Param("kind")
 	kinds := slices.DeleteFunc(slices.Clone(workKinds), func(k workKind) bool {
-		return k.Name == "quarantine" && !v.Reviewer()
+		return k.Tab == quarantineTab && !v.Reviewer()
 	})
 	i := slices.IndexFunc(kinds, func(k workKind) bool { return k.Name == name })
 	if i < 0 {
@@ -288,7 +291,12 @@ func sameQuestion(a, b answer) bool {
 
 func (w *workView) quarantined(cursor string) (string, error) {
 	v := w.v
-	found, err := v.api.Quarantine(v.ctx, assertion.ReviewPending, cursor, entriesPerPage)
+	state := assertion.ReviewPending
+	if w.Kind == "rejected" {
+		state = assertion.ReviewRejected
+	}
+
+	found, err := v.api.Quarantine(v.ctx, state, cursor, entriesPerPage)
 	if err != nil {
 		return "", err
 	}
@@ -298,6 +306,10 @@ func (w *workView) quarantined(cursor string) (string, error) {
 			Question: row.Question, Claim: &row, Why: strings.Join(row.Against, ". "),
 			Sides: []side{{Value: row.Value, Note: "held back since " + day(row.CommittedAt)}},
 		}
+		if old := v.correctedMemory(row.Assertion); old != nil {
+			t.Corrects = clip(valueLength, old.Object.String())
+		}
+
 		a, err := v.answer(row.Question)
 		if err != nil {
 			return "", err

@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/http"
 	"sync"
+	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -29,6 +30,8 @@ type page struct {
 	// Poll makes it do so every so many seconds.
 	Watch string
 	Poll  int
+	// Lasts is set for a live page that does not follow the log. It is kept that long, unless a member's state changes.
+	Lasts time.Duration
 	Data  any
 
 	// Visit and Notice are filled in by render.
@@ -68,6 +71,13 @@ func (c *Console) render(v *visit, p *page) {
 		return
 	}
 	labelled := v.withLabels(body.Bytes())
+	if p.Poll > 0 {
+		labelled = v.withVersion(p, labelled)
+	}
+	if v.unchanged {
+		return
+	}
+
 	v.w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	v.w.WriteHeader(cmp.Or(p.Status, http.StatusOK))
 	_, _ = v.w.Write(labelled) // fails only if the browser has left

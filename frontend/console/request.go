@@ -33,6 +33,8 @@ type visit struct {
 	bodies *bodies.Budget
 	memory bodies.Hold // of its form
 
+	overruling func(context.Context) context.Context
+
 	server API
 	api    *client.Client // nil unless the visitor is let in
 	// Key is the visitor's API key, nil if the node demands none.
@@ -41,6 +43,14 @@ type visit struct {
 	Leaderless bool
 	// Private says that the node is that of a folder.
 	Private bool
+
+	// OtherNodes are the other members, if the visitor may see them.
+	OtherNodes []otherNode
+
+	// state is that of the node, and shown is the version of a page that asks for itself again (live.go).
+	state, shown version
+	// unchanged says that such a page was told nothing new.
+	unchanged bool
 
 	// filterNote says why the subject of a filter selects nothing, or that a subject hides a row.
 	filterNote string
@@ -64,6 +74,8 @@ func (c *Console) public(build pageFunc) http.Handler {
 		v := &visit{
 			w: w, r: r, ctx: c.config.API.ChargeOnce(r.Context()), params: r.URL.Query(), now: time.Now(),
 			server:     c.config.API,
+			overruling: c.config.Overruling,
+			shown:      shownVersion(r),
 			bodies:     c.config.Bodies,
 			Private:    c.config.Private,
 			predicates: map[string]v1.Predicate{},
@@ -76,6 +88,9 @@ func (c *Console) public(build pageFunc) http.Handler {
 			ctx, cancel := context.WithTimeout(v.ctx, pageTimeout)
 			defer cancel()
 			v.ctx = ctx
+		}
+		if v.shown != (version{}) {
+			defer c.holdAudit(v)()
 		}
 		p, err := build(v)
 		if err != nil {
@@ -98,7 +113,9 @@ func (c *Console) page(build pageFunc) http.Handler {
 			return nil, err
 		}
 		v.Key = key
-		v.api, err = client.New([]string{inprocess.URL}, client.WithHTTPClient(inprocess.Client(api, v.r)), client.WithAttempts(attempts),
+		local := inprocess.Client(api, v.r)
+		local.Transport = &warningCollector{next: local.Transport, visit: v}
+		v.api, err = client.New([]string{inprocess.URL}, client.WithHTTPClient(local), client.WithAttempts(attempts),
 			client.WithLogger(slog.New(slog.DiscardHandler)),
 			client.WithMaxWork(0)) // a node must not do the work that it demands of visitors
 		if err != nil {
@@ -108,7 +125,13 @@ func (c *Console) page(build pageFunc) http.Handler {
 		if err != nil {
 			return nil, err
 		}
-		v.Leaderless = health.Leader == ""
+
+		v.observe(health)
+		if v.showsCurrentState() {
+			v.sendUnchanged(v.shown)
+			return nil, nil
+		}
+
 		p, err := build(v)
 		if err == nil {
 			v.nameAgents()

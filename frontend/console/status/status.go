@@ -25,6 +25,9 @@ type Node struct {
 // Role is its part in the cluster.
 func (n Node) Role() string { return doctor.Role(n.Member) }
 
+// Up tells whether it answers.
+func (n Node) Up() bool { return doctor.Answers(n.Member) }
+
 // Behind tells whether its lag is worth showing.
 func (n Node) Behind() bool { return doctor.Behind(n.Member) }
 
@@ -37,14 +40,30 @@ type Backups struct {
 	Overdue  bool
 }
 
-// Headline names nodes that are down before anything else. One that gives no report counts at once,
-// before gossip has noticed, unless it runs another version, which may be unable to give one.
-func Headline(cluster *v1.Cluster, failed map[string]error, worst string) (text string, alarm bool) {
+// MarkSilent marks the members that have given no report as unreachable, before gossip has noticed, and returns their
+// sightings for the doctor. It leaves out those that run another version, which may be unable to give one.
+func MarkSilent(cluster *v1.Cluster, failed map[string]error) (silent []doctor.Sighting) {
+	for i := range cluster.Members {
+		m := &cluster.Members[i]
+		likeThis := slices.ContainsFunc(cluster.Members, func(own v1.Member) bool { return own.Node == cluster.Node && own.Version == m.Version })
+		if failed[m.Node] == nil || !likeThis {
+			continue
+		}
+
+		if doctor.Answers(*m) { // otherwise the doctor knows already
+			silent = append(silent, doctor.Sighting{URL: "//" + m.HTTPAddr, Err: m.Node + " gives no report: " + failed[m.Node].Error()})
+		}
+		m.Reachable, m.Leader = new(false), false
+	}
+	return silent
+}
+
+// Headline names nodes that are down before anything else.
+func Headline(cluster *v1.Cluster, worst string) (text string, alarm bool) {
 	members := slices.DeleteFunc(slices.Clone(cluster.Members), func(m v1.Member) bool { return m.Suffrage == "none" })
 	down := 0
 	for _, m := range members {
-		likeThis := slices.ContainsFunc(members, func(own v1.Member) bool { return own.Node == cluster.Node && own.Version == m.Version })
-		if !doctor.Answers(m) || failed[m.Node] != nil && likeThis {
+		if !doctor.Answers(m) {
 			down++
 		}
 	}
@@ -79,7 +98,7 @@ func Merged(findings doctor.Diagnosis) (all doctor.Diagnosis) {
 
 // NodeOf looks for the member's report among those that were seen.
 func NodeOf(member v1.Member, seen []doctor.Sighting) Node {
-	row := Node{Member: member, Reported: doctor.Reported(member), Compared: doctor.Compared(member), Condition: doctor.State(member)}
+	row := Node{Member: member, Reported: doctor.Reported(member) && doctor.Answers(member), Compared: doctor.Compared(member), Condition: doctor.State(member)}
 	for _, s := range seen {
 		if s.Cluster == nil || s.Cluster.Node != member.Node {
 			continue

@@ -27,8 +27,14 @@ func TestTheHeadlineNamesNodesThatAreDown(t *testing.T) {
 		if c.silent {
 			failed["c"] = errors.New("no answer")
 		}
-		if got, alarm := Headline(cluster, failed, doctor.Warn); got != c.want || alarm == (got == "Serving") {
+		MarkSilent(cluster, failed)
+		got, alarm := Headline(cluster, doctor.Warn)
+		if got != c.want || alarm == (got == "Serving") {
 			t.Errorf("with %+v: %q, alarm %t", c.third, got, alarm)
+		}
+
+		if row := NodeOf(cluster.Members[2], nil); alarm && row.Condition == "alive" {
+			t.Errorf("with %+v, the row contradicts the headline %q", c.third, got)
 		}
 	}
 }

@@ -1,8 +1,10 @@
 // What each kind of <form data-sign> signs and sends.
 import { type Key, reference, type Schemas, signClaim, signVote, type Value } from "stemedb";
+import { sentence } from "./dom.js";
 import { confirmNewQuestion, sourceInUse } from "./names.js";
 import { noteForNextPage } from "./notes.js";
 import { api, SignedOut } from "./session.js";
+import { signerAmong } from "./signers.js";
 
 type Form = Record<string, string | undefined>;
 
@@ -13,17 +15,17 @@ export const actions: Record<string, Action> = {
   async vote(key, { hash = "", weight }) {
     // Votes within one second tie, and going back to a weight would repeat a stored vote.
     const timestamp = nextSecond(`vote:${hash}`);
-    await api.vote(await signVote(key, { assertion_hash: hash, weight: Number(weight), timestamp }));
+    report(await api.vote(await signVote(key, { assertion_hash: hash, weight: Number(weight), timestamp })));
     return undefined;
   },
 
-  async retract(key, { hash = "", reason }) {
-    await api.retract(key, hash, { reason });
+  async retract(key, { hash = "", reason, signers }) {
+    report(await api.retract(signerAmong(signers) ?? key, hash, { reason }));
     return undefined;
   },
 
-  async restore(key, { hash = "", reason }) {
-    await api.restore(key, hash, { reason });
+  async restore(key, { hash = "", reason, signers }) {
+    report(await api.restore(signerAmong(signers) ?? key, hash, { reason }));
     return undefined;
   },
 
@@ -53,25 +55,35 @@ export const actions: Record<string, Action> = {
       // Going back to a value within a second would repeat an outdated claim, to no effect.
       timestamp: dated ?? nextSecond("claim"),
     });
-    const { hash, replaced = [], warnings = [], hint } = await api.assert(claim);
-    noteForNextPage([
-      ...names.map(({ note }) => note),
-      ...replaced.map(({ object }) => `this replaces “${object.value}”, which you gave for the same source before`),
-      ...warnings.map(({ message }) => message),
-      hint,
-    ]);
-    return `/console/claim/${hash}`;
+    const stored = await api.assert(claim);
+    report(stored, ...names.map(({ note }) => note));
+    return `/console/claim/${stored.hash}`;
   },
 
   async name(key, { name }) {
     if (!name) throw new Error("enter a name");
     const agent = `agent:${key.agentId}`;
     const draft = { subject: agent, predicate: "name", value: name, source: agent, confidence: 0.8 };
-    const { status } = await api.assert(await signClaim(key, draft));
-    if (status === "quarantined") throw new Error("this name is held for review, and will show once it is approved");
+    report(await api.assert(await signClaim(key, draft)));
     return `/console/agent/${key.agentId}`;
   },
 };
+
+/** Has the next page show all that the node has said about a write. Every action passes its response through here. */
+function report(stored: Schemas["AssertResponse"], ...notes: (string | undefined)[]): void {
+  const { why_not, replaced = [], warnings = [], hint } = stored;
+  const replacements = replaced.map(
+    ({ object }) => `this replaces “${object.value}”, which you gave for the same source before`,
+  );
+  const outcome = why_not?.reason === "unchecked" ? "" : "this is stored, but does not count as it was meant: ";
+  noteForNextPage(
+    [...notes, ...replacements],
+    [
+      why_not ? `${outcome}${why_not.detail}. ${sentence(why_not.fix)}` : hint,
+      ...warnings.map(({ message }) => message),
+    ],
+  );
+}
 
 /** The current unix second, or a later one if this tab has used it already. */
 function nextSecond(purpose: string): number {

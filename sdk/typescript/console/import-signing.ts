@@ -16,6 +16,8 @@ export interface Summary {
   restored?: number;
   replaced?: number;
   outdated?: number;
+  retracted?: number;
+  flagged?: number;
   left_out?: { erased: number; rejected: number };
   import?: string;
   edition?: { removed: number };
@@ -37,6 +39,7 @@ interface Line {
   remark?: string;
   summary?: Summary;
   undone?: { removed: number; restored: number };
+  warnings?: string[];
   error?: string;
 }
 
@@ -145,8 +148,9 @@ export function setUpUndo(): void {
       say(output, "Undoing…");
       const keys = await ImportKeys.open(own);
       const response = await post(form.dataset.undoImport ?? "", new URLSearchParams({ keys: keys.describe() }));
-      if (!(await keys.follow(response)).undone) throw new Error("the connection broke; undo again to do the rest");
-      noteForNextPage(["the import is undone"]);
+      const { undone, warnings } = await keys.follow(response);
+      if (!undone) throw new Error("the connection broke; undo again to do the rest");
+      noteForNextPage(["the import is undone"], warnings);
       location.reload();
     } catch (error) {
       sayProblem(output, sentence(error));

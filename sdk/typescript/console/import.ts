@@ -4,6 +4,7 @@ import type { Key } from "stemedb";
 import { all, say, sayProblem, sentence } from "./dom.js";
 import { ImportKeys, pageOf, problemOn, type Summary } from "./import-signing.js";
 import { currentKey } from "./key.js";
+import { patch } from "./patch.js";
 import { withKey } from "./session.js";
 
 const REGIONS = ["#import-report", "#import-details"];
@@ -20,6 +21,10 @@ class ImportPage {
   readonly #progress = document.querySelector("progress");
   readonly #remarks = document.querySelector("[data-import-remarks]");
   #previewing = new AbortController();
+  /** The latest preview, which resolves to whether it was shown. */
+  #previewed = Promise.resolve(false);
+  /** The fields that were edited since it was asked for, and which it therefore must not change. */
+  readonly #edited = new Set<Element>();
   #importing = false;
 
   constructor(
@@ -29,6 +34,7 @@ class ImportPage {
 
   listen(): void {
     const { form, picker } = this;
+    form.addEventListener("input", (event) => this.#edited.add(event.target as Element));
     form.addEventListener("change", (event) => this.#preview({ newFile: event.target === picker }));
     form.addEventListener("dragover", (event) => event.preventDefault());
     form.addEventListener("drop", (event) => {
@@ -37,12 +43,12 @@ class ImportPage {
       if (this.#importing) return;
       if (event.dataTransfer.files.length > 1) return sayProblem(this.#output, "Drop one file at a time.");
       picker.files = event.dataTransfer.files;
-      void this.#preview({ newFile: true });
+      this.#preview({ newFile: true });
     });
     form.addEventListener("submit", (event) => {
       if (event.submitter?.hasAttribute("formaction")) return; // a plain download
       event.preventDefault();
-      void this.#preview({ newFile: false });
+      this.#preview({ newFile: false });
     });
     form.addEventListener("click", (event) => {
       if ((event.target as Element).closest("[data-import-start]")) void this.#start();
@@ -52,15 +58,20 @@ class ImportPage {
     });
   }
 
-  async #preview({ newFile }: { newFile: boolean }): Promise<void> {
+  #preview({ newFile }: { newFile: boolean }): void {
+    this.#previewed = this.#fetchPreview(newFile);
+  }
+
+  async #fetchPreview(newFile: boolean): Promise<boolean> {
     this.#previewing.abort();
     this.#previewing = new AbortController();
     const { signal } = this.#previewing;
-    this.#allowStart(false); // only what the visitor has seen may be imported
+    // Leaving a field for the button starts a preview, and a button that is really disabled would lose that click.
+    startButton()?.setAttribute("aria-disabled", "true");
     this.#remarks?.replaceChildren();
     if (newFile) for (const region of all(REGIONS.join())) region.replaceChildren();
     const file = this.picker.files?.[0];
-    if (!file) return;
+    if (!file) return false;
     try {
       if (file.size > MAX_FILE_BYTES) throw new Error("the file is larger than 16 MiB; use stemectl import for it");
       say(this.#output, "Reading the file…");
@@ -70,22 +81,49 @@ class ImportPage {
       for (const field of all<HTMLInputElement>("[name=modified]", this.form)) field.value = modified;
       for (const field of all<HTMLInputElement>("[name=modified_before]", this.form)) field.value = before.join(" ");
       const body = new FormData(this.form);
+      this.#edited.clear();
       const key = isSecureContext ? await currentKey() : undefined;
       if (key) body.set("keys", (await ImportKeys.open(key)).describe());
       const page = await pageOf(await fetch("/console/import", { method: "POST", body, signal }));
-      for (const region of REGIONS) replaceRegion(region, page);
-      say(this.#output, "");
-      this.#allowStart(isSecureContext);
+      signal.throwIfAborted();
+      this.#show(page);
+      return true;
     } catch (error) {
-      if (!signal.aborted) sayProblem(this.#output, sentence(error));
+      if (signal.aborted) return false;
+
+      sayProblem(this.#output, sentence(error));
+      startButton()?.remove();
+      return false;
     }
   }
 
-  #allowStart(allowed: boolean): void {
-    for (const button of all<HTMLButtonElement>("[data-import-start]")) button.disabled = !allowed;
+  #show(page: Document): void {
+    for (const region of all(REGIONS.join())) {
+      const twin = page.getElementById(region.id);
+      if (!twin) throw problemOn(page);
+      patch(region, twin, [...this.#edited]);
+    }
+    say(this.#output, "");
+    startButton()?.toggleAttribute("disabled", !isSecureContext);
   }
 
+  /** Imports only what the visitor has seen: a preview that is under way must not change what stands above the button. */
   async #start(): Promise<void> {
+    const report = () => document.getElementById("import-report")?.textContent;
+    const seen = report();
+    if (this.#edited.size > 0) this.#preview({ newFile: false });
+
+    const previewed = this.#previewed;
+    const shown = await previewed;
+    if (!shown || previewed !== this.#previewed || this.#importing) return;
+    if (report() !== seen || this.#edited.size > 0) {
+      const changed = "Nothing was signed yet, because your last change has altered what stands above. Check it first.";
+      return sayProblem(this.#output, changed);
+    }
+    await this.#signAndImport();
+  }
+
+  async #signAndImport(): Promise<void> {
     const body = new FormData(this.form);
     const controls = all<HTMLInputElement>(":enabled", this.form);
     const setImporting = (importing: boolean) => {
@@ -95,10 +133,10 @@ class ImportPage {
       this.#progress?.removeAttribute("value");
     };
     setImporting(true);
-    const retry = () => document.querySelector<HTMLElement>("[data-import-start]")?.click();
+    const retry = () => startButton()?.click();
     await withKey(this.#output, (key) => this.#import(key, body), retry);
     setImporting(false);
-    document.querySelector<HTMLElement>("[data-import-start]")?.focus();
+    startButton()?.focus();
   }
 
   async #import(key: Key, body: FormData): Promise<void> {
@@ -128,27 +166,20 @@ class ImportPage {
   }
 }
 
+function startButton(): HTMLElement | null {
+  return document.querySelector("[data-import-start]");
+}
+
 function counts(summary: Summary): string {
   const { created, cosigned, exists, quarantined, refused, restored, replaced, left_out, edition } = summary;
   const parts = [`${created + cosigned} created, ${exists} existed, ${quarantined} quarantined, ${refused} refused`];
   if (restored) parts.push(`${restored} restored`);
   if (replaced) parts.push(`${replaced} replaced`);
+  if (summary.retracted) parts.push(`${summary.retracted} left out as retracted`);
+  if (summary.flagged) parts.push(`${summary.flagged} flagged`);
   if (left_out) parts.push(`${left_out.erased + left_out.rejected} left out as erased or rejected`);
   if (edition?.removed) parts.push(`${edition.removed} retracted`);
   return parts.join(", ");
-}
-
-/** Swaps a part of the form, and keeps the focus and the sections that were opened. */
-function replaceRegion(selector: string, page: Document): void {
-  const region = page.querySelector(selector);
-  if (!region) throw problemOn(page);
-  const focused = document.activeElement;
-  const opened = all(`${selector} details[open] > summary`).map((summary) => summary.textContent);
-  document.querySelector(selector)?.replaceWith(region);
-  for (const details of all<HTMLDetailsElement>("details", region)) {
-    details.open ||= opened.includes(details.firstElementChild?.textContent ?? "");
-  }
-  if (focused?.id) document.getElementById(focused.id)?.focus();
 }
 
 /**

@@ -1,20 +1,25 @@
-// Keeps a page current. When <main data-watch=URL> reports a change, or every <main data-poll=SECONDS>, it fetches
-// the page again and replaces the [data-live] regions that differ, except those that the visitor is working in.
-import { all } from "./dom.js";
+// Keeps a page current, or says at its top that it is not. When <main data-watch=URL> reports a change, or every
+// <main data-poll=SECONDS>, it asks for the page again and patches its [data-live] regions. The node sends a page only if
+// it differs from <main data-version> (frontend/console/live.go).
+import { all, link } from "./dom.js";
+import { patch } from "./patch.js";
 
 const REFRESH_DELAY_MS = 2000;
 const RETRY_MS = 3000;
-const TIMEOUT_MS = 30_000;
-const LOST = "Connection lost";
+/** How long a node may be silent before the page says so, and before it asks again. */
+const PATIENCE_MS = 8000;
+const TIMEOUT_MS = 45_000;
+const SHOWN = "X-Stemedb-Shown";
 
-/** An event on the document, whose detail is the page as it was fetched again. */
+/** An event on the document, whose detail is the page as it was last fetched. */
 export const REFRESHED = "refreshed";
 
-/** Call this before changing the page: it remembers the regions as the server sent them. */
-export function followChanges(onReplace: () => void): void {
-  const { watch, poll } = document.querySelector("main")?.dataset ?? {};
-  if (!watch && !poll) return;
-  const page = new LivePage(new Regions(onReplace), watch, 1000 * Number(poll ?? 0));
+/** `onPatch` is called whenever the regions were set to what the server has sent. */
+export function followChanges(onPatch: () => void): void {
+  const main = document.querySelector("main");
+  if (!main?.dataset.poll) return;
+
+  const page = new LivePage({ ...main.dataset }, onPatch);
   // Browsers allow few connections to one host, so hidden tabs must not hold any.
   document.addEventListener("visibilitychange", () => (document.hidden ? page.pause() : page.resume()));
   if (!document.hidden) page.start();
@@ -25,23 +30,30 @@ function announce(text: string): void {
   if (status && status.textContent !== text) status.textContent = text;
 }
 
+function parse(html: string): Document {
+  return new DOMParser().parseFromString(html, "text/html");
+}
+
 class LivePage {
   #events?: EventSource;
   #timer?: number;
   #dueAt = 0;
   #refreshing = false;
-  #lost = false;
+  /** When the page was last known to be current. */
+  #currentAt = new Date();
+  /** The page as it was last fetched, for the parts that were in use then. */
+  #html?: string;
 
   constructor(
-    private readonly regions: Regions,
-    private readonly watchUrl: string | undefined,
-    private pollMs: number,
+    private settings: DOMStringMap,
+    private readonly onPatch: () => void,
   ) {}
 
-  start(watchUrl = this.watchUrl): void {
-    if (this.pollMs) this.#refreshIn(this.pollMs);
-    if (!watchUrl || this.#events) return;
-    this.#events = new EventSource(watchUrl);
+  start(): void {
+    const { poll, watch } = this.settings;
+    if (poll) this.#refreshIn(1000 * Number(poll));
+    if (!watch || this.#events) return;
+    this.#events = new EventSource(watch);
     this.#events.addEventListener("change", () => this.#refreshIn(REFRESH_DELAY_MS));
     // EventSource gives up after an error status, so the next successful refresh reconnects instead.
     this.#events.addEventListener("error", () => this.#retry());
@@ -78,64 +90,103 @@ class LivePage {
 
   async #refresh(): Promise<void> {
     this.#refreshing = true;
+    const askedAt = new Date();
+    const silence = window.setTimeout(() => this.#sayStale("Its node does not answer."), PATIENCE_MS);
     try {
-      const response = await fetch(location.href, { redirect: "manual", signal: AbortSignal.timeout(TIMEOUT_MS) });
-      if (response.type === "opaqueredirect" || [401, 403, 429].includes(response.status)) {
-        // Insisting would not help, and requests beyond a quota count against the visitor.
-        this.pause();
-        return announce("Updates stopped. Reload to continue");
-      }
-      if (!response.ok) throw new Error(response.statusText);
-      const fresh = new DOMParser().parseFromString(await response.text(), "text/html");
-      if (this.#lost) announce("");
-      this.#lost = false;
-      this.regions.update(fresh);
-      // A page asks more often while its figures are being counted.
-      this.pollMs = 1000 * Number(fresh.querySelector("main")?.dataset.poll ?? 0);
-      document.dispatchEvent(new CustomEvent(REFRESHED, { detail: fresh }));
-      if (!document.hidden) this.start(fresh.querySelector("main")?.dataset.watch);
+      const headers = { [SHOWN]: this.settings.version ?? "" };
+      const signal = AbortSignal.timeout(TIMEOUT_MS);
+      const response = await fetch(location.href, { headers, redirect: "manual", signal });
+      if (response.ok) await this.#takeIn(response, askedAt);
+      else await this.#explain(response);
     } catch {
-      this.#lost = true;
-      announce(LOST);
+      this.#sayStale("Its node does not answer.");
       this.#retry();
     } finally {
+      clearTimeout(silence);
       this.#refreshing = false;
     }
   }
-}
 
-class Regions {
-  readonly #served = new Map(all("[data-live][id]").map((region) => [region.id, region.outerHTML]));
-  #timer?: number;
-
-  constructor(private readonly onReplace: () => void) {}
-
-  update(fresh: Document): void {
-    clearTimeout(this.#timer);
-    let postponed = false;
-    for (const region of all("[data-live][id]")) {
-      const twin = fresh.getElementById(region.id);
-      if (!twin || twin.outerHTML === this.#served.get(region.id)) continue;
-      if (isInUse(region)) {
-        postponed = true;
-        continue;
-      }
-      this.#served.set(region.id, twin.outerHTML);
-      region.replaceWith(twin);
-      this.onReplace();
-      announce("Updated");
+  async #takeIn(response: Response, askedAt: Date): Promise<void> {
+    if (response.status === 204) {
+      this.settings.version = response.headers.get(SHOWN) ?? "";
+    } else {
+      this.#html = await response.text();
+      this.settings = { ...parse(this.#html).querySelector("main")?.dataset };
     }
-    if (postponed) this.#timer = window.setTimeout(() => this.update(fresh), REFRESH_DELAY_MS);
+
+    this.#currentAt = askedAt;
+    document.getElementById("stale")?.toggleAttribute("hidden", true);
+    if (this.#html) {
+      const fresh = parse(this.#html);
+      patchRegions(fresh, this.onPatch);
+      document.dispatchEvent(new CustomEvent(REFRESHED, { detail: fresh }));
+    }
+    if (!document.hidden) this.start();
+  }
+
+  async #explain(response: Response): Promise<void> {
+    const problem = parse(await response.text()).querySelector("main [role=alert]")?.textContent;
+    if (response.status >= 500) {
+      this.#sayStale(problem ?? "Its node does not answer.");
+      return this.#retry();
+    }
+
+    // Insisting would not help, and requests beyond a quota count against the visitor.
+    this.pause();
+    const why = problem ?? "Its session has ended, or it has moved.";
+    this.#sayStale(why, " ", link(location.href, "Open it anew"), ".");
+  }
+
+  #sayStale(...why: (string | Node)[]): void {
+    const banner = document.getElementById("stale");
+    const [reason, time] = [banner?.querySelector("[data-why]"), banner?.querySelector("time")];
+    if (!banner || !reason || !time) return;
+    // A screen reader would read the banner again at each attempt.
+    if (!banner.hidden && reason.textContent === why[0]) return;
+
+    reason.replaceChildren(...why);
+    time.dateTime = this.#currentAt.toISOString();
+    time.textContent = `${time.dateTime.slice(0, 19).replace("T", " ")} UTC`;
+    banner.hidden = false;
+    announce("");
   }
 }
 
-function isInUse(region: HTMLElement): boolean {
-  const selection = getSelection();
-  const fields = all<HTMLInputElement>("input:not([type=checkbox], [type=radio]), textarea", region);
+function patchRegions(fresh: Document, onPatch: () => void): void {
+  const regions = all("[data-live][id]");
+  const text = () => regions.map((region) => region.textContent).join();
+  const before = text();
+  const pointedAt = document.querySelector("[data-live] button:hover");
+  const top = pointedAt?.getBoundingClientRect().top ?? 0;
+
+  for (const region of regions) {
+    const twin = fresh.getElementById(region.id);
+    if (twin) patch(region, twin, all<HTMLFormElement>("form", region).filter(isInUse));
+  }
+  onPatch();
+
+  // Another row's button must not slide under a pointer that is about to click.
+  if (pointedAt?.isConnected) scrollBy(0, pointedAt.getBoundingClientRect().top - top);
+  if (text() !== before) announce("Updated");
+}
+
+/** A form in use stays as its user has seen it. If that is out of date, the node refuses it. */
+function isInUse(form: HTMLFormElement): boolean {
   return (
-    region.contains(document.activeElement) ||
-    region.querySelector("details[open], [data-sending], button:hover") !== null ||
-    (selection?.type === "Range" && selection.containsNode(region, true)) ||
-    fields.some((field) => field.value !== field.defaultValue)
+    form.matches(":focus-within, [data-sending]") ||
+    form.querySelector("button:hover") !== null ||
+    all<HTMLInputElement>("input, textarea", form).some(isEdited) ||
+    all<HTMLSelectElement>("select", form).some(isRechosen)
   );
+}
+
+function isEdited(field: HTMLInputElement): boolean {
+  if (field.type === "checkbox" || field.type === "radio") return field.checked !== field.defaultChecked;
+  return field.value !== field.defaultValue;
+}
+
+function isRechosen({ options, selectedIndex }: HTMLSelectElement): boolean {
+  const served = [...options].findIndex((option) => option.defaultSelected);
+  return selectedIndex !== Math.max(served, 0);
 }

@@ -9,9 +9,11 @@ import { setUpKeyPage } from "./key.js";
 import { followChanges } from "./live.js";
 import { setUpNames } from "./names.js";
 import { showNotes } from "./notes.js";
+import { loadSigners, offerToSigners } from "./signers.js";
 import { setUpTable } from "./table.js";
 
 function enhance(): void {
+  offerToSigners();
   if (isSecureContext) enableSignedForms();
   else for (const note of all("[data-insecure]")) note.hidden = false;
 }
@@ -24,6 +26,8 @@ setUpNames();
 followChanges(enhance);
 setUpDesk();
 setUpTable();
+// A browser that refuses to store keys has none.
+if (isSecureContext && document.querySelector("[data-signers], [name=signers]")) await loadSigners().catch(() => {});
 enhance();
 if (isSecureContext) await setUpKeyPage();
 document.documentElement.dataset.ready = "";

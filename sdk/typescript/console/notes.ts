@@ -3,15 +3,19 @@ import { sentence } from "./dom.js";
 
 const NOTES = "notes";
 
-export function noteForNextPage(notes: (string | undefined)[]): void {
-  sessionStorage.setItem(NOTES, JSON.stringify(notes.filter(Boolean)));
+type Texts = (string | undefined)[];
+
+export function noteForNextPage(notes: Texts, warnings: Texts = []): void {
+  const styled = (texts: Texts, className: string) => texts.filter(Boolean).map((text) => ({ text, className }));
+  const both = [...styled(warnings, "notice banner waits"), ...styled(notes, "notice")];
+  sessionStorage.setItem(NOTES, JSON.stringify(both));
 }
 
 export function showNotes(): void {
-  const notes: string[] = JSON.parse(sessionStorage.getItem(NOTES) ?? "[]");
+  const notes: { text: string; className: string }[] = JSON.parse(sessionStorage.getItem(NOTES) ?? "[]");
   sessionStorage.removeItem(NOTES);
-  const paragraphs = notes.map((note) =>
-    Object.assign(document.createElement("p"), { className: "notice", role: "status", textContent: sentence(note) }),
+  const paragraphs = notes.map(({ text, className }) =>
+    Object.assign(document.createElement("p"), { className, role: "status", textContent: sentence(text) }),
   );
   document.querySelector("main")?.prepend(...paragraphs);
 }

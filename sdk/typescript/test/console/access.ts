@@ -89,11 +89,8 @@ export const access: Scenarios = {
     writer.tolerated = /status of 40[13]/;
     await writer.makeKey();
     await writer.open(`/console/claim/${hash}`);
-    await writer.click("Retract…");
-    await writer.fill({ reason: "Not mine" });
-    await writer.click("Retract");
-    await writer.sees("output.problem", /sign|own/);
-    assert.deepEqual(await site.values("public/Wick"), [12, 9]);
+    await writer.sees(".unsigned", "Only its author's signing key");
+    assert.equal(await writer.count("[data-signers]:visible"), 0);
     await writer.page.context().clearCookies();
     await writer.click("Vote for it");
     await writer.sees("output.problem", "Your session has ended");

@@ -5,6 +5,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { isDeepStrictEqual, promisify } from "node:util";
+import type { Route } from "playwright-core";
 import { Client, sourceHash } from "stemedb";
 import { launchChromium } from "../support/chromium.js";
 import { Cluster } from "../support/cluster.js";
@@ -47,18 +48,17 @@ test("task: undoing an import takes three clicks from the overview", async (t) =
   await site.state("Lower Lock", 6);
   await choose(visitor, "wrong.csv", "lock,source,depth\nUpper Lock,gauge,40\nLower Lock,gauge,60\n");
   await visitor.sees("#overlap", "Lower Lock");
+  await visitor.sees("#losses", /replaces 1 stored value.*Upper Lock · depth goes from 4 to 40/);
   await sign(visitor, "2 created");
   assert.deepEqual(await site.values("Upper Lock"), [40]);
 
   const colleague = await site.visitor(t, { access: { role: "write" } });
-  colleague.tolerated = /403/;
   await colleague.makeKey();
   await colleague.open("/console/imports");
   await colleague.audit();
   await colleague.follow("wrong.csv");
-  await colleague.click("Undo this import…");
-  await colleague.click("Undo the import");
-  await colleague.sees("output", "lacks the signing keys");
+  await colleague.sees(".unsigned", "Only the browser or the keyring that made this import");
+  assert.equal(await colleague.count("[data-signers]:visible"), 0);
 
   await visitor.open("/");
   await visitor.follow("wrong.csv");
@@ -180,6 +180,64 @@ test("the next file of a source goes straight to its changes, and another browse
   await page.locator("[name='type:warden'] [selected]", { hasText: "skip" }).waitFor({ state: "attached" });
   await page.selectOption("[name='type:phone']", "text");
   await visitor.sees("#edition", /2 added\s*0 changed/);
+});
+
+test("what is typed while a slow preview arrives stays, and is imported only once it was previewed", async (t) => {
+  const visitor = await site.visitor(t);
+  const { page } = visitor;
+  await visitor.makeKey();
+  await choose(visitor, "wells.csv", "well,source,depth,flow\nW1,borehole log,9,1\nW2,borehole log,-99,2\n");
+  await visitor.sees("[data-import-start]", "4 claims");
+
+  const held: Route[] = [];
+  await page.route("**/console/import", (route) => void held.push(route));
+  await visitor.fill({ "type:flow": "skip" });
+  const slow = await waitFor("a preview to be asked for", () => held[0]);
+  await page.locator("[name='missing:depth']").pressSequentially("-9");
+  await slow.continue();
+  await visitor.sees("#losses", "columns left out: flow");
+  await page.unrouteAll();
+  await page.keyboard.type("9");
+  assert.equal(await page.inputValue("[name='missing:depth']:focus"), "-99");
+
+  await sign(visitor, "Nothing was signed yet");
+  await visitor.sees("#losses", "marked as missing, and left out: 1 value");
+  assert.deepEqual(await site.values("W1"), []);
+
+  await visitor.fill({ timestamp: "2024-05-01" }); // which changes nothing above the button
+  await sign(visitor, "1 created");
+  const { assertions } = await site.db.query({ source_hash: sourceHash("borehole log") });
+  const stored = assertions.map(({ subject, object, timestamp }) => [subject, object.value, timestamp]);
+  assert.deepEqual(stored, [["W1", 9, Date.parse("2024-05-01") / 1000]]);
+});
+
+test("a choice about an ambiguous file is ticked, and its claims are retracted with their source's key", async (t) => {
+  const visitor = await site.visitor(t, { access: { role: "write" } });
+  await visitor.makeKey();
+  await choose(visitor, "moorings.csv", "mooring,source,depth\nM1,marina,3\nM2,marina,5\nM3,marina,6\nM1,marina,4\n");
+  await visitor.sees("[role=alert]", "differ on 1 question");
+  await visitor.audit();
+  await visitor.page.getByLabel("Let the last row count").check();
+  await visitor.sees("#losses", "the last row counts");
+  assert.ok(await visitor.page.getByLabel("keep_last").isChecked());
+  await sign(visitor, "created");
+
+  const [claim] = (await site.db.query({ subject: "M2" })).assertions;
+  await visitor.open(`/console/claim/${claim?.hash}`);
+  await visitor.submit("Retract…", { reason: "Silted up" });
+  assert.deepEqual(await site.values("M2"), []);
+});
+
+test("a claim that does not count says so", async (t) => {
+  const visitor = await site.visitor(t);
+  await visitor.makeKey();
+  for (const value of ["10", "11", "10"]) {
+    await visitor.open(address("state", { subject: "Slipway", predicate: "gradient" }));
+    await visitor.fill({ value, source: "Yard plan", date: "2024-05-01" });
+    await visitor.follow("Sign and state");
+  }
+  await visitor.sees(".notice.waits", /does not count.*has said 11 since/);
+  assert.deepEqual(await site.values("Slipway", "gradient"), [11]);
 });
 
 test("nested rows and computed columns, but no file of the node", async (t) => {

@@ -1,6 +1,6 @@
 // Pages that update by themselves, also while nodes fail.
 import assert from "node:assert/strict";
-import { questionPage, type Scenarios } from "./site.js";
+import { address, questionPage, type Scenarios } from "./site.js";
 
 export const live: Scenarios = {
   async "a question shows a new claim, and leaves a half-filled form alone"(t, site) {
@@ -24,10 +24,54 @@ export const live: Scenarios = {
     visitor.tolerated = /net::ERR_|status of 503/;
     await visitor.open(questionPage("Mallaig"));
     await node.kill();
-    await visitor.sees("#live", "Connection lost");
+    await visitor.sees("#stale", /not current.*does not answer.*state of \d{4}-\d\d-\d\d \d\d:\d\d:\d\d UTC/s);
     await site.state("Mallaig", 20, { source: "Harbour master" });
     await node.start();
     await visitor.sees("#claims", "Harbour master");
+    assert.equal(await visitor.count("#stale:visible"), 0);
+  },
+
+  async "the cluster page of a killed leader says so, offers the others, and freezes nowhere"(t, site) {
+    const leader = await site.cluster.leader();
+    const other = site.cluster.nodes.find((node) => node !== leader);
+    assert.ok(other);
+    const visitor = await site.visitor(t, { origin: leader.url });
+    const reader = await site.visitor(t, { origin: other.url, access: { role: "read-only" } });
+    for (const each of [visitor, reader]) each.tolerated = /net::ERR_|status of 503/;
+    await visitor.open("/console/cluster");
+    await reader.open("/console/cluster");
+    await reader.click(reader.page.locator("#passed summary"));
+
+    await leader.kill();
+    await visitor.sees("#stale", "Its node does not answer");
+    assert.equal(await visitor.count(".answer > :visible"), 0);
+    for (const path of ["/console/cluster", "/console/runbook/node-down"]) {
+      assert.equal(await visitor.count(`#stale a[href="${other.url}${path}"]:visible`), 1);
+    }
+    await visitor.audit();
+    await reader.sees(".answer > b", "1 of 3 nodes is down");
+    assert.doesNotMatch(await reader.page.innerText(`#nodes tr:has-text("${leader.url.slice(-6)}")`), /alive|leader/);
+    await reader.page.locator("#passed details[open]", { hasNotText: "3 of 3 voters" }).waitFor();
+    await reader.page.locator("#doctor a").first().focus();
+
+    await leader.start();
+    await visitor.page.locator("#stale").waitFor({ state: "hidden" });
+    await reader.page.locator("#doctor", { hasNotText: "start it" }).waitFor();
+    await reader.sees("#passed details[open]", "3 of 3 voters");
+  },
+
+  async "a list of memories changes around a correction that is being typed"(t, site) {
+    const remember = (value: string) => site.state("skipper/boat", value, { predicate: `has ${value}` });
+    await remember("radar");
+    const visitor = await site.visitor(t);
+    await visitor.open(address("memory", { scope: "skipper" }));
+    await visitor.click("Correct");
+    await visitor.fill({ value: "son" });
+    await remember("winch");
+    await visitor.sees("#memories", "winch");
+    await visitor.page.keyboard.type("ar");
+    assert.equal(await visitor.page.inputValue("li:has-text('has radar') [name=value]:focus"), "sonar");
+    assert.equal(await visitor.count("#memories li"), 2);
   },
 };
 

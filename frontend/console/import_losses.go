@@ -1,0 +1,79 @@
+package console
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/basis"
+	"github.com/stemedb/stemedb/frontend/importer/compare"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
+	"github.com/stemedb/stemedb/frontend/importer/table"
+)
+
+// This file finds what an import would leave out or replace. The preview lists it beside the button.
+
+// lossesInFile are those that do not depend on what is stored.
+func lossesInFile(plan *mapping.Plan) []string {
+	losses := plan.Losses()
+
+	m := plan.Mapping()
+	for _, role := range [][2]string{
+		{m.SourceColumn, "source"}, {m.SourceClassColumn, "class"}, {m.ConfidenceColumn, "confidence"}, {m.TimestampColumn, "date"},
+		{m.ValidFromColumn, "start of the period"}, {m.ValidUntilColumn, "end of the period"},
+	} {
+		if role[0] != "" {
+			losses = append(losses, fmt.Sprintf("the column %s gives the %s of each row, and no values", table.Name(role[0]), role[1]))
+		}
+	}
+	return losses
+}
+
+// checkRights counts the claims that the visitor's API key may not write.
+func (v *visit) checkRights(view *importView, keys *importer.Remote) error {
+	n, refusals, err := keys.Forbidden(v.ctx, view.Plan, v.importOptions(view.Form))
+	if err != nil || n == 0 {
+		return err
+	}
+
+	view.Forbidden = n
+	view.Losses = append(view.Losses, fmt.Sprintf("your API key may not write %s, as in %s", count(n, "claim"), refusals[0]))
+	return nil
+}
+
+// findReplaced compares a file that is no edition as if it were one, to learn which stored values it would replace.
+func (v *visit) findReplaced(view *importView, keys *importer.Remote) error {
+	in := *view.input
+	in.Basis, in.Lookup = &basis.ClusterLookup{Node: v.api}, nil
+	options := v.importOptions(view.Form)
+	options.Edition = &compare.Options{MaxStored: maxComparedClaims}
+
+	// What keeps the file from being an edition need not keep it from being imported.
+	var summary importer.Summary
+	if plan, err := in.Plan(v.ctx, view.Plan.GivenMapping(), ""); err == nil {
+		summary, _ = keys.Preview(v.ctx, plan, options)
+	}
+	if summary.Edition == nil {
+		view.Losses = append(view.Losses, "wherever the file differs from what its sources have stated, it replaces that; the two could not be compared")
+		return v.ctx.Err()
+	}
+
+	changes := summary.Edition.Changes
+	if i := slices.IndexFunc(changes, func(c compare.Change) bool { return c.Kind == compare.Changed }); i >= 0 {
+		c := changes[i]
+		view.Losses = append(view.Losses, fmt.Sprintf("the file replaces %s of its sources, unless those are dated later; for example, %s · %s goes from %s to %s",
+			count(summary.Edition.Changed, "stored value"), clip(60, c.Subject), clip(40, c.Predicate), clip(60, c.Before), clip(60, c.After)))
+	}
+	return nil
+}
+
+// Writable counts the claims that the import would store.
+func (view importView) Writable() int { return view.Plan.Claims - view.Forbidden }
+
+// CanStart reports whether signing would import anything.
+func (view importView) CanStart() bool {
+	if view.Obstacle != "" || view.OtherSigner != "" {
+		return false
+	}
+	return view.Writable() > 0 || view.Edition != nil && view.Forbidden == 0
+}
