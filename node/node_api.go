@@ -43,7 +43,7 @@ func (n *Node) Behind() error { return n.lag.behind() }
 
 // Read returns a view of the state that satisfies c. The caller closes it.
 //
-// Errors: ErrNoLeader or ErrTooStale if freshness could not be proved in time, ErrBehind at once
+// Errors: ErrNoLeader, ErrOverloaded or ErrTooStale if freshness could not be proved in time, ErrBehind at once
 // if this node is too far behind to try,
 // ErrRecovering if a Local one may be older than what this node has served, or if it has
 // less than it promised or data of a command format below the floor,

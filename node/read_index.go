@@ -33,6 +33,8 @@ type readIndexer struct {
 	// one.
 	round func(parent trace.SpanContext) (uint64, error)
 
+	lastSuccess lastSuccess
+
 	mu      sync.Mutex
 	running bool
 	waiting []chan readReply  // served by the round after the running one
@@ -48,7 +50,7 @@ type readReply struct {
 
 // wait joins the next round and returns its index.
 func (r *readIndexer) wait(ctx context.Context) (uint64, error) {
-	reply := make(chan readReply, 1)
+	reply, joined := make(chan readReply, 1), time.Now()
 	parent, sampled := tracing.Sampled(ctx)
 	r.mu.Lock()
 	if sampled && !r.parent.IsValid() {
@@ -64,7 +66,7 @@ func (r *readIndexer) wait(ctx context.Context) (uint64, error) {
 	case got := <-reply:
 		return got.index, got.err
 	case <-ctx.Done():
-		return 0, fmt.Errorf("%w: no read index before the request's time ran out (%w)", cluster.ErrNoLeader, context.Cause(ctx))
+		return 0, fmt.Errorf("%w: no read index before the request's time ran out (%w)", r.lastSuccess.causeOfWait(joined), context.Cause(ctx))
 	}
 }
 
@@ -85,6 +87,7 @@ func (r *readIndexer) run() {
 
 		started := time.Now()
 		index, err := r.round(parent)
+		r.lastSuccess.note(err)
 		if err == nil {
 			r.mu.Lock()
 			r.last = readRound{started: started, index: index}
@@ -162,9 +165,9 @@ func (ri *readIndexSource) fetchReadIndex(parent trace.SpanContext) (index uint6
 	}
 }
 
-// noLeader makes a cause an ErrNoLeader, unless it is one.
+// noLeader makes a cause an ErrNoLeader, unless it is one, or the leader has answered that it has too much to do.
 func noLeader(cause error) error {
-	if errors.Is(cause, cluster.ErrNoLeader) {
+	if errors.Is(cause, cluster.ErrNoLeader) || errors.Is(cause, cluster.ErrOverloaded) {
 		return cause
 	}
 	return fmt.Errorf("%w: %w", cluster.ErrNoLeader, cause)

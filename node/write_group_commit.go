@@ -79,6 +79,7 @@ type batcher struct {
 	maxClaims int
 
 	interrupted interruptedWrites
+	lastSuccess lastSuccess
 
 	mu       sync.Mutex
 	queue    []*writeRequest
@@ -144,11 +145,12 @@ func (b *batcher) resume(ctx context.Context, earlier, req *writeRequest) writeR
 }
 
 // submit queues a request and waits for its outcome. When ctx ends first, the
-// error tells whether the request can still take effect: ErrNoLeader if it was
+// error tells whether the request can still take effect: ErrNoLeader or ErrOverloaded if it was
 // taken back out of the queue, ErrOutcomeUnknown if it was being committed.
 func (b *batcher) submit(ctx context.Context, req *writeRequest) writeReply {
+	joined := time.Now()
 	if ctx.Err() != nil {
-		return notProposed(ctx)
+		return b.notProposed(ctx, joined)
 	}
 	req.gathering = cluster.GatheringOf(ctx)
 	if err := b.enqueue(req); err != nil {
@@ -160,7 +162,7 @@ func (b *batcher) submit(ctx context.Context, req *writeRequest) writeReply {
 	case <-ctx.Done():
 	}
 	if b.withdraw(req) {
-		return notProposed(ctx)
+		return b.notProposed(ctx, joined)
 	}
 	req.abandoned.Store(true)
 	select {
@@ -175,8 +177,8 @@ func stillPending(ctx context.Context, req *writeRequest) writeReply {
 	return writeReply{pending: req, err: fmt.Errorf("%w: the request's time ran out first (%w)", cluster.ErrOutcomeUnknown, context.Cause(ctx))}
 }
 
-func notProposed(ctx context.Context) writeReply {
-	return writeReply{err: fmt.Errorf("%w: not proposed before the request's time ran out (%w)", cluster.ErrNoLeader, context.Cause(ctx))}
+func (b *batcher) notProposed(ctx context.Context, joined time.Time) writeReply {
+	return writeReply{err: fmt.Errorf("%w: not proposed before the request's time ran out (%w)", b.lastSuccess.causeOfWait(joined), context.Cause(ctx))}
 }
 
 func (b *batcher) enqueue(req *writeRequest) error {
@@ -308,6 +310,7 @@ func (b *batcher) run() {
 		}
 		commit := spacing.Commit{Began: time.Now(), Claims: recordsIn(group)}
 		reply := b.commit(group)
+		b.lastSuccess.note(reply.err)
 		commit.Overlapped = len(group) > 1 || b.hasQueue() // before an answer brings its client's next write
 		deliver(group, reply)
 		if due := spacer.Next(commit); !due.IsZero() {
