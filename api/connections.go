@@ -134,6 +134,13 @@ func (c *connections) note(conn net.Conn, state http.ConnState) {
 	}
 }
 
+// areNearlyAllBusy reports whether more than seven eighths of the allowed connections have a request under way.
+func (c *connections) areNearlyAllBusy() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return len(c.open)-c.waiting.Len() > c.most-c.most/8
+}
+
 // count is the number of open connections.
 func (c *connections) count() int {
 	c.mu.Lock()

@@ -44,7 +44,7 @@ func (s *Server) problem(c *call, f *fault.Error) *v1.Problem {
 
 // fail answers with the problem of err and returns its code.
 func (s *Server) fail(c *call, err error) string {
-	f := fault.Of(routingFault(err))
+	f := c.faultOf(err)
 	problem := s.problem(c, f)
 	if problem.Code == v1.CodeInternal {
 		s.config.Logger.LogAttrs(c.Request().Context(), slog.LevelError, "request failed",

@@ -9,7 +9,11 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/labstack/echo/v4"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/guard/overload"
+	"github.com/stemedb/stemedb/internal/fault"
 )
 
 // smallBody is the size up to which reading a body costs little beside the rest of a request.
@@ -19,13 +23,7 @@ const smallBody = 16 << 10
 type Line interface {
 	Pass() bool
 	Wait(context.Context, overload.Request) error
-}
-
-// MaxWaiting is how many requests may wait in the Line of a server with so many connections. Each of them holds
-// one, as does each watch, and some must be left for probes and operators.
-func MaxWaiting(connections int) int {
-	usable := connections - watchesFor(connections)
-	return usable - usable/8
+	Refuse(overload.Sender) error
 }
 
 // waitsInLine reports whether the requests of a route take turns. All do but those with which an operator
@@ -33,6 +31,31 @@ func MaxWaiting(connections int) int {
 func (r *route) waitsInLine() bool {
 	manages := r.tag == tagOperations || r.tag == tagCluster || r.tag == tagKeys
 	return !manages || r.forClients
+}
+
+// isAtReserve reports whether the remaining connections are kept for probes and operators. It does not matter
+// whether the others wait for a turn, a leader, a body or an event.
+func (s *Server) isAtReserve() bool { return s.config.Line != nil && s.connections.areNearlyAllBusy() }
+
+// refuseOnArrival refuses a request that would hold a reserved connection. Its sender counts by address, because
+// the check of an API key may wait for a leader too.
+func (c *call) refuseOnArrival() error {
+	if c.Request().ContentLength != 0 { // net/http reads the body before it answers
+		_ = http.NewResponseController(c.Response().Writer).SetReadDeadline(time.Now().Add(lingerPause)) // a call in process has no connection
+	}
+	return c.server.config.Line.Refuse(c.lineRequest().Sender)
+}
+
+// KeepReserve makes a front end that shares the server's connections leave the last ones to probes and operators.
+func (s *Server) KeepReserve(frontEnd http.Handler) http.Handler {
+	refuse := s.observe(func(ctx echo.Context) error { return ctx.(*call).refuseOnArrival() })
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if s.isAtReserve() {
+			_ = refuse(s.echo.NewContext(r, w)) // observe has answered the error
+			return
+		}
+		frontEnd.ServeHTTP(w, r)
+	})
 }
 
 // joinLine makes a request wait for its turn on arrival, unless it is a read. Reads wait together for their
@@ -141,5 +164,20 @@ func (s *Server) AwaitHandshakeTurn(hello *tls.ClientHelloInfo) (*tls.Config, er
 	return nil, nil
 }
 
-// gotNoTurn reports whether a request has ended in the line, which logs a summary of those.
-func gotNoTurn(err error) bool { return errors.Is(err, overload.ErrRefused) }
+// gotNoTurn reports whether the line has refused a request. It logs a summary of those.
+func gotNoTurn(err error) bool {
+	return errors.Is(err, overload.ErrRefused) || errors.Is(err, overload.ErrNoConnection)
+}
+
+// faultOf returns what an error is answered and logged as. The node reports a wait for the cluster that was cut short
+// as the lack of a leader, or as an unknown outcome. While there is a leader, the cause is only that the client has
+// left, as many do in an overload.
+func (c *call) faultOf(err error) *fault.Error {
+	f, ctx := fault.Of(routingFault(err)), c.Request().Context()
+	blamesCluster := f.Code == v1.CodeNoLeader || f.Code == v1.CodeOutcomeUnknown
+	hasLeft := errors.Is(err, context.Canceled) && errors.Is(ctx.Err(), context.Canceled)
+	if blamesCluster && hasLeft && c.store != nil && c.store.Health(ctx).Leader != "" {
+		return fault.Of(context.Canceled)
+	}
+	return f
+}

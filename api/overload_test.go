@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"log/slog"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -16,6 +17,8 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/limits"
 	"github.com/stemedb/stemedb/guard/overload"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/tests/testkit/wait"
 )
 
 // busyLine makes every request wait, and lets a test decide what becomes of it.
@@ -25,6 +28,8 @@ type busyLine struct {
 }
 
 func (l *busyLine) Pass() bool { return false }
+
+func (l *busyLine) Refuse(overload.Sender) error { return overload.ErrNoConnection }
 
 func (l *busyLine) Wait(ctx context.Context, request overload.Request) error {
 	l.requests = append(l.requests, request)
@@ -217,5 +222,62 @@ func TestARefusedReadPaysForNoOtherReadOfItsPage(t *testing.T) {
 	line.wait = nil
 	if left := ask().Header().Get(v1.HeaderQuotaRemaining); left == "" || left == full {
 		t.Errorf("the quota went from %q to %q", full, left)
+	}
+}
+
+func TestTheLastConnectionsAreKeptForProbesAndOperators(t *testing.T) {
+	const most, forClients = 32, 28
+	line := overload.NewLine(most, slog.New(slog.DiscardHandler))
+	t.Cleanup(line.Close)
+	f := newFixture(t, func(c *api.Config) { c.Line, c.MaxConnections = line, most })
+
+	routes := http.NewServeMux()
+	routes.Handle("/", f.server)
+	routes.Handle("/front", f.server.KeepReserve(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})))
+	address := f.listening(func(s *http.Server) { s.Handler = routes })
+
+	status := func(request string) int {
+		conn := dial(t, address, request+" HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n")
+		return answerOn(t, conn).StatusCode
+	}
+	upload := "POST /v1/assert HTTP/1.1\r\nHost: localhost\r\n" + jsonType + "\r\nContent-Length: 9\r\n"
+
+	held := make([]net.Conn, forClients)
+	for i := range held {
+		held[i] = dial(t, address, upload+"Expect: 100-continue\r\n\r\n")
+		if got := answerOn(t, held[i]).StatusCode; got != http.StatusContinue {
+			t.Fatalf("upload %d got %d", i, got)
+		}
+	}
+
+	for request, want := range map[string]int{
+		"GET /livez": 200, "GET /v1/cluster": 200, "GET /v1/answer?" + question: 503, "GET /v1/watch?after=0": 503, "GET /front": 503,
+	} {
+		if got := status(request); got != want {
+			t.Errorf("%s got %d, want %d", request, got, want)
+		}
+	}
+	if stalled := answerOn(t, dial(t, address, upload+"\r\n")); stalled.StatusCode != http.StatusServiceUnavailable || !stalled.Close {
+		t.Errorf("an upload whose body never comes got %+v", stalled)
+	}
+
+	if err := held[0].Close(); err != nil {
+		t.Fatal(err)
+	}
+	wait.For(t, "a front end is served again", func() bool { return status("GET /front") == http.StatusOK })
+}
+
+func TestAClientThatLeavesIsNotLoggedAsTheLackOfALeader(t *testing.T) {
+	for _, cause := range []error{cluster.ErrNoLeader, cluster.ErrOutcomeUnknown} {
+		f := newFixture(t)
+		f.store.readErr = fmt.Errorf("%w (%w)", cause, context.Canceled)
+
+		ctx, leave := context.WithCancel(t.Context())
+		leave()
+		f.server.ServeHTTP(httptest.NewRecorder(), httptest.NewRequestWithContext(ctx, http.MethodGet, "/v1/answer?"+question, nil))
+
+		if logged := f.log.String(); !strings.Contains(logged, v1.CodeClientClosed) {
+			t.Errorf("%v: %s", cause, logged)
+		}
 	}
 }

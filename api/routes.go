@@ -94,6 +94,9 @@ func (s *Server) serve(r route) echo.HandlerFunc {
 		c.decodePath()
 		c.prepaid = prepaid(c.Request())
 		c.probe = r.access == auth.Probe
+		if r.waitsInLine() && s.isAtReserve() {
+			return c.refuseOnArrival()
+		}
 		if err := s.authorize(c, &r); err != nil {
 			return err
 		}

@@ -96,3 +96,7 @@ const (
 	CodeClientClosed = "client_closed"
 	CodeInternal     = "internal"
 )
+
+// HeavyReads is in the detail of each CodeOverloaded that concerns only heavy reads, and of no other. The SDKs go by
+// it, also with nodes of earlier versions.
+const HeavyReads = "heavy reads"

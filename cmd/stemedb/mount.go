@@ -11,15 +11,16 @@ import (
 // handler is everything that the HTTP port serves: the API, and the front ends
 // that call it in process.
 func (p *process) handler(server *api.Server) (http.Handler, error) {
-	handler := mount(server, mcp.Path, mcp.NodeHandler{
+	handler := mount(server, mcp.Path, server.KeepReserve(mcp.NodeHandler{
 		API: server, Bodies: p.bodies, AuthEnabled: p.settings.AuthEnabled, AllowedOrigins: p.settings.AllowedOrigins,
-	})
+	}))
 	pages, err := p.console(server)
 	if err != nil {
 		return nil, err
 	}
 	handler = pages.WithReference(handler)
-	return p.onDemand(mount(mount(handler, "/console", pages), "/", pages)), nil
+	console := server.KeepReserve(pages)
+	return p.onDemand(mount(mount(handler, "/console", console), "/", console)), nil
 }
 
 // mount sends requests for path, and for everything below it, to mounted and all

@@ -261,7 +261,7 @@ func (p *process) openLine(registry prometheus.Registerer, connections int) (_ a
 		return nil, func() {}
 	}
 
-	line := overload.NewLine(api.MaxWaiting(connections), p.log)
+	line := overload.NewLine(connections, p.log)
 	registry.MustRegister(line.Collector())
 	return line, line.Close
 }

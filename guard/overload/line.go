@@ -35,6 +35,13 @@ var ErrRefused error = &fault.Error{
 	Fix:    "wait for Retry-After and send the same request again, or send fewer requests at once",
 }
 
+// ErrNoConnection is the error of a request that was refused on arrival. Nothing of it has been done.
+var ErrNoConnection error = &fault.Error{
+	Code:   v1.CodeOverloaded,
+	Detail: "seven eighths of this node's connections are busy, and it keeps the rest for probes and operators",
+	Fix:    "wait for Retry-After and send the same request again, or send fewer requests at once",
+}
+
 // Line makes the requests of a node take turns. It is safe for concurrent use.
 type Line struct {
 	maxLength int
@@ -66,7 +73,7 @@ type Line struct {
 func NewLine(maxLength int, log *slog.Logger) *Line {
 	refusals := prometheus.NewCounter(prometheus.CounterOpts{
 		Name: "stemedb_overload_refusals_total",
-		Help: "Requests and TLS handshakes that waited for CPU time and were refused, or whose clients gave up meanwhile.",
+		Help: "Requests and TLS handshakes that were refused for lack of CPU time or connections, or whose clients gave up waiting.",
 	})
 	return &Line{maxLength: maxLength, turns: turnsFor(runtime.GOMAXPROCS(0)), log: log, refusals: refusals, yield: runtime.Gosched}
 }
@@ -119,9 +126,20 @@ func (l *Line) Wait(ctx context.Context, request Request) error {
 	return nil
 }
 
-// arrive admits a request that need not wait. If it has taken a turn for that, the request must use it. The caller
-// holds mu.
-func (l *Line) arrive(now time.Time) (admitted, hasTurn bool) {
+// Refuse counts a request for which the node can spare no connection, and returns ErrNoConnection.
+func (l *Line) Refuse(sender Sender) error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	now := time.Now()
+	l.keepChecking(now)
+	l.refusals.Inc()
+	l.summary.add(sender, now)
+	return ErrNoConnection
+}
+
+// keepChecking sees to it that check runs, now that a request has come. The caller holds mu.
+func (l *Line) keepChecking(now time.Time) {
 	switch {
 	case !l.checking:
 		l.lastCheck = now
@@ -130,6 +148,12 @@ func (l *Line) arrive(now time.Time) (admitted, hasTurn bool) {
 		l.refuseIfOverloaded(now)
 	}
 	l.lastRequest = now
+}
+
+// arrive admits a request that need not wait. If it has taken a turn for that, the request must use it. The caller
+// holds mu.
+func (l *Line) arrive(now time.Time) (admitted, hasTurn bool) {
+	l.keepChecking(now)
 
 	if now.Before(l.bypassUntil) {
 		return true, false

@@ -316,7 +316,21 @@ func TestClientsThatLeaveTakeNoTurnAndLoseNone(t *testing.T) {
 	})
 }
 
-func TestTheLineLeavesConnectionsForOthers(t *testing.T) {
+func TestARefusalOnArrivalIsInTheSummary(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var log strings.Builder
+		n := newNode(t, slog.New(slog.NewTextHandler(&log, nil)))
+		err := n.Refuse(Sender{Address: "127.0.0.9"})
+		time.Sleep(summaryPeriod + checkInterval)
+		synctest.Wait()
+
+		if !errors.Is(err, ErrNoConnection) || !strings.Contains(log.String(), "remote=127.0.0.9 refused=1") {
+			t.Errorf("%v, and the log has %q", err, &log)
+		}
+	})
+}
+
+func TestTheLineIsBounded(t *testing.T) {
 	for count, want := range map[int]int{11: 0, 12: 1} { // one has the turn
 		synctest.Test(t, func(t *testing.T) {
 			n := newNode(t, silent)

@@ -18,7 +18,7 @@ func meterIn(t *testing.T, p *Pool, weight Weight) *Meter {
 // expectCode wants no error if the code is empty.
 func expectCode(t *testing.T, err error, code string) {
 	t.Helper()
-	if (err == nil) != (code == "") || err != nil && fault.Of(err).Code != code {
+	if (err == nil) != (code == "") || err != nil && fault.Of(err).Code != code || overloaded(err) != (code == v1.CodeOverloaded) {
 		t.Fatalf("got %v, want the code %q", err, code)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -28,7 +29,10 @@ func bubble(t *testing.T, processors int, test func(*testing.T, *Pool)) {
 	})
 }
 
-func overloaded(err error) bool { return err != nil && fault.Of(err).Code == v1.CodeOverloaded }
+// overloaded reports whether an error is a refusal that the SDKs can tell from that of an overloaded node.
+func overloaded(err error) bool {
+	return err != nil && fault.Of(err).Code == v1.CodeOverloaded && strings.Contains(fault.Of(err).Detail, v1.HeavyReads)
+}
 
 // hold begins a read that does nothing until the test ends.
 func hold(t *testing.T, p *Pool, who string, weight Weight) (*Read, error) {

@@ -182,8 +182,8 @@ func TestHAProxyLeavesANodeSomeConnections(t *testing.T) {
 			total += count
 		}
 
-		if total == 0 || total >= api.DefaultMaxConnections {
-			t.Errorf("a node may get %d requests at once, and allows %d connections", total, api.DefaultMaxConnections)
+		if total == 0 || total >= api.DefaultMaxConnections/8*7 {
+			t.Errorf("a node may get %d requests at once, and gives clients seven eighths of %d connections", total, api.DefaultMaxConnections)
 		}
 	})
 }

@@ -540,44 +540,37 @@ func (m *metering) labels() {
 	}
 }
 
-// overload compares the refusals with those that clients get. With so few connections, the line holds only half of
-// a burst.
+// overload compares the refusals with those that clients get once their share of the connections is busy.
 func (m *metering) overload() {
 	const refusals = "stemedb_overload_refusals_total"
 	n := m.Followers()[0]
 	before := m.scrape(n).Values[refusals]
 
 	refused := 0
-	m.WaitFor("a request of a burst is refused", func() bool {
-		refused += m.refusalsOfABurst(n, maxConnections-2)
-		return refused > 0
-	})
-	m.shows(n, refusals, before+float64(refused))
-}
-
-// refusalsOfABurst sends reads while a node is stopped, so that it gets them all at once.
-func (m *metering) refusalsOfABurst(n *Node, size int) (refused int) {
-	m.do(n.Signal(unix.SIGSTOP))
-	conns := make([]net.Conn, size)
-	for i := range conns {
+	for range maxConnections - 1 { // one is left for the scrapes
 		conn, err := net.Dial("tcp", n.HTTPAddr)
 		m.do(err)
-		_, err = io.WriteString(conn, "GET /v1/answer?subject=s&predicate=p HTTP/1.1\r\nHost: n\r\nX-API-Key: "+rootSecret+"\r\n\r\n")
-		m.do(err)
-		conns[i] = conn
-	}
-	m.do(n.Signal(unix.SIGCONT))
+		defer conn.Close()
 
-	for _, conn := range conns {
+		_, err = io.WriteString(conn, stalledPost("/v1/assert"))
+		m.do(err)
 		response, err := http.ReadResponse(bufio.NewReader(conn), nil)
 		m.do(err)
 		if response.StatusCode == http.StatusServiceUnavailable {
 			refused++
 		}
 		m.do(response.Body.Close())
-		m.do(conn.Close())
 	}
-	return refused
+
+	if refused == 0 {
+		m.t.Error("no connection is kept for probes")
+	}
+	m.shows(n, refusals, before+float64(refused))
+}
+
+// stalledPost is a request that stays under way, since its body does not come.
+func stalledPost(path string) string {
+	return "POST " + path + " HTTP/1.1\r\nHost: n\r\nContent-Type: application/json\r\nX-API-Key: " + rootSecret + "\r\nContent-Length: 9\r\nExpect: 100-continue\r\n\r\n"
 }
 
 // connections compares open, evicted and refused connections with those that the
@@ -609,9 +602,9 @@ func (m *metering) connections() {
 	for range idle {
 		dial("")
 	}
-	// A request whose body does not come is under way. One place is left, for the
+	// Only an operator can take the last places. One is left, for the
 	// scrapes; none for idle connections, of the test's clients and of this step.
-	post := "POST /v1/assert HTTP/1.1\r\nHost: n\r\nContent-Type: application/json\r\nX-API-Key: " + rootSecret + "\r\nContent-Length: 9\r\nExpect: 100-continue\r\n\r\n"
+	post := stalledPost("/v1/keys")
 	busy := func() error {
 		_, err := dial(post).Read(make([]byte, 1)) // the node asks for the body
 		return err
