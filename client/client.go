@@ -25,7 +25,7 @@ type Client struct {
 	endpoints      []string
 	http           *http.Client
 	roots          *x509.CertPool // of https endpoints; nil: those of the system
-	rootsErr       error          // why caVariable was of no use, which matters only if the system does not know a node's CA
+	caFile         *caFile        // what roots are read from instead, or nil
 	apiKey         string
 	attempts       int
 	readYourWrites bool
@@ -35,6 +35,7 @@ type Client struct {
 
 	preferred atomic.Uint32 // endpoint that answered last; at first, any of them
 	hangs     hangs
+	windows   []window // of each endpoint
 	credits   retryCredits
 	seen      seen
 	form      batchForm
@@ -63,6 +64,14 @@ func StartAt(endpoint int) Option {
 // system, and those in the PEM file that the variable STEMECTL_CA names.
 func WithRootCAs(roots *x509.CertPool) Option { return func(c *Client) { c.roots = roots } }
 
+// WithCAFile is WithRootCAs for the authorities in a PEM file, such as the ca.pem of `stemedb prepare`. The client
+// reads the file again when it meets a certificate that it does not trust, and so follows a rotation of the CA.
+func WithCAFile(file string) Option {
+	return func(c *Client) {
+		c.caFile = &caFile{name: "the CA file", read: func() (*x509.CertPool, error) { return ReadRootCAs(file) }}
+	}
+}
+
 // ReadRootCAs reads a PEM file of authorities for WithRootCAs, such as the
 // ca.pem of `stemedb certs`.
 func ReadRootCAs(file string) (*x509.CertPool, error) {
@@ -78,7 +87,7 @@ func ReadRootCAs(file string) (*x509.CertPool, error) {
 }
 
 // WithHTTPClient replaces the HTTP client, for TLS settings or proxies; then
-// WithRootCAs changes nothing. The default one follows no redirect: a node sends none, and the API key must not
+// WithRootCAs and WithCAFile change nothing. The default one follows no redirect: a node sends none, and the API key must not
 // go elsewhere.
 func WithHTTPClient(h *http.Client) Option { return func(c *Client) { c.http = h } }
 
@@ -104,6 +113,7 @@ func New(endpoints []string, options ...Option) (*Client, error) {
 	}
 	c.preferred.Store(rand.Uint32N(uint32(len(endpoints))))
 	c.hangs, c.seen.indexes = newHangs(len(endpoints)), map[string]uint64{}
+	c.windows = make([]window, len(endpoints))
 	for _, o := range options {
 		o(c)
 	}
@@ -111,16 +121,33 @@ func New(endpoints []string, options ...Option) (*Client, error) {
 		return nil, errors.New("the API key contains a line break or another control character: give only its secret")
 	}
 
-	usesTLS := slices.ContainsFunc(c.endpoints, func(e string) bool { return strings.HasPrefix(strings.ToLower(e), "https:") })
-	if usesTLS && c.http == nil && c.roots == nil {
-		c.roots, c.rootsErr = environmentRoots()
+	if c.caFile != nil {
+		if err := c.caFile.reload(); err != nil {
+			return nil, err
+		}
 	}
 	if c.http == nil {
-		c.http = &http.Client{Transport: transport(c.roots), CheckRedirect: func(*http.Request, []*http.Request) error {
+		c.http = &http.Client{Transport: c.defaultTransport(), CheckRedirect: func(*http.Request, []*http.Request) error {
 			return http.ErrUseLastResponse
 		}}
 	}
 	return c, nil
+}
+
+func (c *Client) defaultTransport() http.RoundTripper {
+	if c.caFile != nil {
+		return c.caFile
+	}
+
+	file := os.Getenv(caVariable)
+	usesTLS := slices.ContainsFunc(c.endpoints, func(e string) bool { return strings.HasPrefix(strings.ToLower(e), "https:") })
+	if !usesTLS || file == "" || c.roots != nil {
+		return transport(c.roots)
+	}
+
+	c.caFile = &caFile{name: caVariable, read: func() (*x509.CertPool, error) { return systemRootsWith(file) }}
+	_ = c.caFile.reload() // the system may know the nodes' CA
+	return c.caFile
 }
 
 // baseURL checks an endpoint. Errors and logs name endpoints, so that one may

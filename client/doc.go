@@ -9,7 +9,8 @@
 //	answer, err := db.Assert(ctx, claim)
 //
 // HTTPS endpoints are verified with the system's certificate authorities and those in the file
-// that STEMECTL_CA names, or else only with those given to WithRootCAs. If a certificate is not
+// that STEMECTL_CA names, or else only with those of WithCAFile or WithRootCAs. The file is read again when
+// a certificate is not trusted, so a running client follows a rotation of the CA. If it is still not
 // trusted and no other node answers, a request fails after one try of each endpoint.
 //
 // # Writing facts
@@ -34,7 +35,11 @@
 // demands. Each node grants a share of an API key's rate, so the client asks the others
 // before it waits for that. Other 4xx answers are returned at once.
 //
-// Retries must not multiply an overload, so one after `overloaded` costs a credit. The calls of
+// A client has at most 256 requests under way at each node. This window narrows while the node answers
+// `overloaded`, unless that is about heavy reads, and widens again as requests are served. Further calls go to
+// another node, or wait in the client. One that waits for as long as a node may be silent counts as refused.
+//
+// Retries must not multiply an overload either, so one after `overloaded` costs a credit. The calls of
 // a client share its credits, and earn them by being served. A call that finds none pauses. If it
 // still finds none, it goes on as if that attempt had been refused too. Failing it at once would
 // lose most of a burst that the nodes can work off. Watches need no credits, since their number

@@ -33,7 +33,7 @@ func (c *Client) do(ctx context.Context, k call, out any) (result error) {
 		}
 	}()
 
-	at := int(c.preferred.Load())
+	at := c.firstEndpoint()
 	var asked time.Duration // longest Retry-After since the last pause
 	pauses, proofs := 0, 0
 	began := time.Now()
@@ -41,10 +41,7 @@ func (c *Client) do(ctx context.Context, k call, out any) (result error) {
 	var refused error  // a node's last refusal of a read, which says more than another node's silence
 	round := firstRound{left: len(c.endpoints)}
 	for attempt := 1; ; attempt++ {
-		answered := c.explainSilence(ctx, c.endpoints[at])
-		err := c.attempt(ctx, c.endpoints[at], k, out)
-		answered()
-		c.learn(at, err)
+		err := c.sendThroughWindow(ctx, at, k, out)
 		if err == nil {
 			return nil
 		}

@@ -9,8 +9,8 @@ import (
 )
 
 // A retry after `overloaded` costs one credit, and earns two if it is served. So retries multiply
-// while most of them get through, as after a burst, and die out while most do not. The Python and
-// TypeScript SDKs have the same figures.
+// while most of them get through, as after a burst, and die out while most do not. A window cannot
+// do that for many small clients, none of which fills its own. The Python and TypeScript SDKs have the same figures.
 const (
 	creditsForRetry        = 2
 	creditsForFirstAttempt = 0.1

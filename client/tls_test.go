@@ -1,7 +1,11 @@
 package client
 
 import (
+	"crypto/ed25519"
+	"crypto/rand"
+	"crypto/tls"
 	"crypto/x509"
+	"crypto/x509/pkix"
 	"encoding/pem"
 	"errors"
 	"io"
@@ -11,9 +15,11 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 )
@@ -91,6 +97,75 @@ func TestTheCAOfTheEnvironmentAndTheRemedies(t *testing.T) {
 		_, err := newClient(t, []string{c.url}, WithRootCAs(c.roots)).Assert(t.Context(), signed(t))
 		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%+v: %v", c, err)
+		}
+	}
+}
+
+// selfSigned returns a certificate for loopback that is its own CA, and its PEM.
+func selfSigned(t *testing.T, name string) (*tls.Certificate, []byte) {
+	t.Helper()
+	public, private, err := ed25519.GenerateKey(nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	template := &x509.Certificate{Subject: pkix.Name{CommonName: name}, NotAfter: time.Now().Add(time.Hour), IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)}}
+	der, err := x509.CreateCertificate(rand.Reader, template, template, public, private)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return &tls.Certificate{Certificate: [][]byte{der}, PrivateKey: private}, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})
+}
+
+func TestARunningClientFollowsARotationOfTheCA(t *testing.T) {
+	old, oldPEM := selfSigned(t, "old")
+	next, nextPEM := selfSigned(t, "next")
+	var presented atomic.Pointer[tls.Certificate]
+
+	node := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if body, _ := io.ReadAll(r.Body); len(body) > 0 {
+			w.Header().Set("Connection", "close")
+			created(w, "1")
+		}
+	}))
+	node.Config.ErrorLog = log.New(io.Discard, "", 0)
+	node.TLS = &tls.Config{GetConfigForClient: func(*tls.ClientHelloInfo) (*tls.Config, error) {
+		return &tls.Config{Certificates: []tls.Certificate{*presented.Load()}}, nil
+	}}
+	node.StartTLS()
+	t.Cleanup(node.Close)
+
+	file := filepath.Join(t.TempDir(), "ca.pem")
+	t.Setenv(caVariable, file)
+	if _, err := New([]string{node.URL}, WithCAFile(file)); !errors.Is(err, os.ErrNotExist) {
+		t.Errorf("without the file: %v", err)
+	}
+
+	var clients []*Client
+	for i, step := range []struct {
+		file      []byte
+		presented *tls.Certificate
+		want      string
+	}{
+		{oldPEM, old, ""},
+		{oldPEM, next, "give the PEM file"},
+		{[]byte("half written"), next, "holds no PEM certificate"},
+		{[]byte("half written"), old, ""},
+		{slices.Concat(oldPEM, nextPEM), next, ""},
+	} {
+		presented.Store(step.presented)
+		if err := os.WriteFile(file, step.file, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if i == 0 {
+			clients = []*Client{newClient(t, []string{node.URL}), newClient(t, []string{node.URL}, WithCAFile(file))}
+		}
+
+		for _, c := range clients {
+			_, err := c.Assert(t.Context(), signed(t))
+			if (err == nil) != (step.want == "") || err != nil && !strings.Contains(err.Error(), step.want) {
+				t.Errorf("step %d: %v", i, err)
+			}
 		}
 	}
 }

@@ -12,7 +12,7 @@ import (
 
 // WithLogger sets where the client warns of writes that do not count, once for each reason, of claims that
 // a rule does not prefer although it names their source, of schemas that drop a type, a unit or an alias or that copy rules, of watches
-// that the nodes keep refusing, and of what an iterator or an export lacks, as after expiry. The default is slog.Default.
+// that keep failing, and of what an iterator or an export lacks, as after expiry. The default is slog.Default.
 func WithLogger(logger *slog.Logger) Option { return func(c *Client) { c.warnings.logger = logger } }
 
 // warnings logs the first write that does not count for each reason.

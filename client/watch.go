@@ -43,8 +43,8 @@ type Change struct {
 // misses and repeats nothing. With q.Lens it yields the answer to the question and then
 // its changes only; else the claims that q selects, or without a selection every
 // change. Set q.AllEvents to learn when a selected claim stops counting.
-// An error that another try would not resolve ends it. If the nodes keep refusing it for
-// another reason, such as too many watches, it logs one warning and keeps trying.
+// An error that another try would not resolve ends it. If it fails for another reason for three seconds,
+// such as too many watches or no connection, it logs one warning and keeps trying.
 //
 // A restore ends it with v1.CodeHistoryMismatch, and so does a position that a restore has lost.
 func (c *Client) Watch(ctx context.Context, after string, q Query) iter.Seq2[Change, error] {
@@ -67,7 +67,7 @@ func (c *Client) Watch(ctx context.Context, after string, q Query) iter.Seq2[Cha
 		} else if q.Lens == "" { // claims are told under the name that they state
 			v.Del("aliases")
 		}
-		w := &watch{client: c, query: v, after: after, cluster: cluster, yield: yield}
+		w := &watch{client: c, query: v, after: after, cluster: cluster, yield: yield, workedAt: time.Now()}
 		w.run(ctx)
 	}
 }
@@ -118,11 +118,12 @@ func (w *watch) run(ctx context.Context) {
 			failures, pauses, served = 0, 0, time.Now()
 		case next.again:
 			failures++
-			w.noteRefusal(ctx, err)
 		default:
 			w.yield(Change{}, err)
 			return
 		}
+		w.warnIfFailing(ctx, err)
+
 		asked = max(asked, next.after)
 		if !next.limited {
 			at++
@@ -147,30 +148,28 @@ type watch struct {
 	yield   func(Change, error) bool
 	stopped bool
 
-	refusedSince time.Time // the first refusal since a node last accepted the watch
-	warned       bool      // of those refusals
+	workedAt time.Time // when it began, or when the last connection ended that has worked
+	warned   bool      // of the failures since then
+	// endedWithoutError says so of the previous connection.
+	endedWithoutError bool
 }
 
-// quietRefusals is how long nodes may refuse a watch without a warning. An ordinary failover is shorter.
-const quietRefusals = 3 * time.Second
+// quietFailure is how long a watch may fail without a warning. An ordinary failover is shorter.
+const quietFailure = 3 * time.Second
 
-// noteRefusal takes the failure of a connection, and warns once if the nodes keep refusing the watch.
-func (w *watch) noteRefusal(ctx context.Context, err error) {
-	var refusal *Error
-	if !errors.As(err, &refusal) {
-		return
-	}
-
-	if w.refusedSince.IsZero() {
-		w.refusedSince = time.Now()
-	}
-	if w.warned || time.Since(w.refusedSince) < quietRefusals {
+// warnIfFailing takes the error with which a connection has ended, and warns once if the watch keeps failing.
+func (w *watch) warnIfFailing(ctx context.Context, err error) {
+	w.endedWithoutError = err == nil
+	if w.warned || time.Since(w.workedAt) <= quietFailure {
 		return
 	}
 
 	w.warned = true
-	w.client.warnings.log(ctx, "StemeDB keeps refusing a watch, which gets no changes until a retry succeeds", "reason", err)
+	w.client.warnings.log(ctx, "a watch of StemeDB keeps failing, and gets no changes until a retry succeeds",
+		"reason", cmp.Or(err, errStreamEnded))
 }
+
+var errStreamEnded = errors.New("its connections end at once")
 
 // silence is how long a connection may say nothing, not even a comment, which a
 // node sends every 15 seconds, before another one is tried.
@@ -206,8 +205,17 @@ func (w *watch) stream(ctx context.Context, endpoint string) error {
 		return w.client.explainRefusal(ctx, problemOf(endpoint, resp, body), resp.Header)
 	}
 	w.cluster = cmp.Or(w.cluster, resp.Header.Get(v1.HeaderCluster))
-	w.refusedSince, w.warned = time.Time{}, false
-	return readEvents(resp.Body, w.take)
+
+	// A connection has worked if it has brought an event, or has lasted. One that just ends is a failure the second time.
+	opened, hasEvent := time.Now(), false
+	err = readEvents(resp.Body, func(change Change) bool {
+		hasEvent = true
+		return w.take(change)
+	})
+	if hasEvent || time.Since(opened) >= quietFailure || err == nil && !w.endedWithoutError {
+		w.workedAt, w.warned = time.Now(), false
+	}
+	return err
 }
 
 // take hands on a change. The answer that a new connection begins with is one

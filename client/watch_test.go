@@ -220,3 +220,26 @@ func TestWatchWarnsOnceWhileItIsRefused(t *testing.T) {
 		})
 	}
 }
+
+func TestWatchWarnsOfAnyFailureThatLasts(t *testing.T) {
+	for want, answer := range map[string]http.HandlerFunc{
+		"no answer":   func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) },
+		"end at once": func(http.ResponseWriter, *http.Request) {},
+		"too_stale": func(w http.ResponseWriter, _ *http.Request) {
+			_, _ = w.Write([]byte("event: problem\ndata: {\"code\":\"too_stale\",\"status\":503}\n\n"))
+		},
+	} {
+		on(t, func(t *testing.T, w *network, c *Client) {
+			var log strings.Builder
+			c.warnings.logger = slog.New(slog.NewTextHandler(&log, nil))
+			serveAll(w, answer)
+
+			for _, err := range c.Watch(within(t, 8*time.Second), "4", Query{}) {
+				t.Errorf("the watch ended: %v", err)
+			}
+			if strings.Count(log.String(), want) != 1 {
+				t.Errorf("want one warning of %q, got %q", want, &log)
+			}
+		})
+	}
+}

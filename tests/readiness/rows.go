@@ -232,7 +232,8 @@ func loadRows() []Row {
 		{Name: "load-overload", Group: "load", Area: areaLoad, Own: true,
 			Shows:  "one node that is offered twice its capacity serves at least 65 % of that capacity and answers its probes within a second; at three times, both are only reported; it stores no refused write, and recovers within ten seconds",
 			Script: `go run ./tests/bench overload -nodes 1 -cpus 0 -times 2,3 -duration {others} -results "${LOAD_TEST_RESULTS:-}"`,
-			Fault: fault{"every request begins to compute on arrival", []edit{
+			Fault: fault{"the SDK sends every request, and it begins to compute on arrival", []edit{
+				{"client/window.go", "if k.slow {", "if true {"},
 				{"api/overload.go", "s.config.Line != nil && r.waitsInLine()", "false"},
 			}, "served at 2 times the capacity is"}},
 		{Name: "load-three-nodes", Group: "load", Area: areaLoad, Own: true,

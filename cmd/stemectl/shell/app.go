@@ -144,11 +144,10 @@ func (a *App) Client() (*client.Client, error) {
 		options = append(options, client.WithAPIKey(a.APIKey))
 	}
 	if a.CA != "" {
-		roots, err := client.ReadRootCAs(a.CA)
-		if err != nil {
+		if _, err := client.ReadRootCAs(a.CA); err != nil {
 			return nil, Usage(fmt.Errorf("--ca: %w", err))
 		}
-		options = append(options, client.WithRootCAs(roots))
+		options = append(options, client.WithCAFile(a.CA))
 	}
 	c, err := client.New(a.URLs, append(options, a.ClientOptions...)...)
 	if err != nil {

@@ -1,8 +1,9 @@
-"""Retries after `overloaded` cost credits."""
+"""A window holds requests back from an overloaded node, and retries cost credits."""
 
 import asyncio
 import pickle
 import random
+import time
 from collections.abc import AsyncGenerator, AsyncIterator
 from contextlib import asynccontextmanager, suppress
 from selectors import DefaultSelector
@@ -39,6 +40,7 @@ def clock(monkeypatch: pytest.MonkeyPatch) -> SimpleNamespace:
     monkeypatch.setattr("stemedb._io.BlockingIO.sleep", sleep)
     monkeypatch.setattr("stemedb._cluster.time", clock)
     monkeypatch.setattr("stemedb._credits.time", clock)
+    monkeypatch.setattr("stemedb._window.time", clock)
     return clock
 
 
@@ -103,7 +105,7 @@ def test_credits(clock: SimpleNamespace) -> None:
     assert retries_after(0, False) == 1
 
 
-@pytest.mark.parametrize(("calls", "status"), [(1000, 200), (500, 404)])
+@pytest.mark.parametrize(("calls", "status"), [(5000, 200), (500, 404)])
 def test_a_burst_is_worked_off(clock: SimpleNamespace, calls: int, status: int) -> None:
     db = AsyncClient(NODES)
     requests = simulated_nodes(db, 60, status)
@@ -128,6 +130,42 @@ def test_refused_calls_add_few_requests_and_can_be_cancelled(clock: SimpleNamesp
     with asyncio.Runner(loop_factory=lambda: simulated_loop(clock)) as runner:
         runner.run(give_up())
     assert (len(requests), clock.now) == (102, pytest.approx(10))
+
+
+@pytest.mark.parametrize("capacity", [20, 150])  # the second refuses nothing of a full window
+def test_a_client_sends_little_more_than_a_node_serves(
+    clock: SimpleNamespace, capacity: int
+) -> None:
+    db, possible = AsyncClient(NODES[0], attempts=1), 20 * capacity
+    requests = simulated_nodes(db, capacity)
+
+    async def offer() -> list[object]:
+        calls = []
+        for _ in range(3 * possible):
+            calls.append(asyncio.create_task(asyncio.wait_for(db.health(), 2)))
+            await asyncio.sleep(1 / (3 * capacity))
+        return [*await asyncio.gather(*calls, return_exceptions=True)]
+
+    with asyncio.Runner(loop_factory=lambda: simulated_loop(clock)) as runner:
+        results = runner.run(offer())
+    assert sum(isinstance(each, dict) for each in results) > 0.8 * possible
+    assert len(requests) < 1.5 * possible
+
+
+@pytest.mark.parametrize(("detail", "narrows"), [("16 heavy reads", False), ("no CPU time", True)])
+def test_only_the_overload_of_a_node_narrows_its_window(
+    fake: FakeNodes, monkeypatch: pytest.MonkeyPatch, detail: str, narrows: bool
+) -> None:
+    for module in "_cluster", "_window":  # a thread really waits
+        monkeypatch.setattr(f"stemedb.{module}.time", time)
+    db = Client(fake.play(*[problem(503, "overloaded", detail=detail)] * 2, OK), attempts=1)
+    (window,) = db._core._cluster._windows.values()
+
+    for _ in range(2):
+        with pytest.raises(APIError, match=detail):
+            db.health()
+    assert (window.get()._width < 50) == narrows
+    assert db.health()["status"] == "ok"
 
 
 def test_a_lone_call_outlasts_an_overload(fake: FakeNodes, clock: SimpleNamespace) -> None:

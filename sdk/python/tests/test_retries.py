@@ -2,6 +2,7 @@
 
 import asyncio
 import json
+import platform
 import ssl
 from itertools import islice
 from pathlib import Path
@@ -186,6 +187,22 @@ def test_a_watch_warns_once_while_it_is_refused(
     assert ["128 watches are open" in each for each in caplog.messages] == [True] * 2 * warnings
 
 
+@pytest.mark.parametrize(
+    "failure", [DROP, Answer(""), events("problem", {"code": "too_stale", "status": 503})]
+)
+def test_a_watch_warns_of_any_failure_that_lasts(
+    fake: FakeNodes,
+    monkeypatch: pytest.MonkeyPatch,
+    caplog: pytest.LogCaptureFixture,
+    failure: Answer,
+) -> None:
+    clock = SimpleNamespace(monotonic=lambda: len(fake.requests))
+    monkeypatch.setattr("stemedb._warnings.time", clock)
+
+    next(Client(fake.play(*[failure] * 6, events("change", {"position": "5.0"}))).watch(after="4"))
+    assert ["keeps failing" in each for each in caplog.messages] == [True]
+
+
 BEHIND = problem(503, "too_stale", 1)
 
 
@@ -272,6 +289,31 @@ def test_https_needs_a_trusted_authority(
 
     monkeypatch.setenv("STEMECTL_CA", str(tmp_path / "tls/ca.pem"))
     assert Client(urls).health()["status"] == "ok"
+
+
+@pytest.mark.parametrize("system", ["Linux", "Darwin"])  # httpx uses truststore on the second
+@pytest.mark.parametrize("by_option", [False, True])
+def test_a_running_client_follows_a_rotation_of_the_ca(
+    fake: FakeNodes, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, by_option: bool, system: str
+) -> None:
+    for ca in "old", "new":
+        run(STEMEDB, "certs", "ca", f"--out={ca}", cwd=tmp_path)
+    names = ("--ca=new", "--name=n1", "--host=127.0.0.1", "--out=tls")
+    run(STEMEDB, "certs", "node", *names, cwd=tmp_path)
+    tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    tls.load_cert_chain(tmp_path / "tls/n1.pem", tmp_path / "tls/n1-key.pem")
+    urls = fake.play(OK, OK, tls=tls)
+
+    file = tmp_path / "old/ca.pem"
+    monkeypatch.setattr(platform, "system", lambda: system)
+    monkeypatch.setenv("STEMECTL_CA", "" if by_option else str(file))
+    db = Client(urls, ca=file if by_option else None, attempts=1)
+    async_db = AsyncClient(urls, ca=file if by_option else None, attempts=1)
+    with pytest.raises(UnreachableError, match="no secure connection"):
+        db.health()
+
+    file.write_text(file.read_text() + (tmp_path / "new/ca.pem").read_text())
+    assert db.health()["status"] == asyncio.run(async_db.health())["status"] == "ok"
 
 
 @pytest.mark.parametrize("bad", ["", "localhost:1", "http://u:secret@localhost", "http://[::1]?a"])

@@ -1,4 +1,4 @@
-// Retries after `overloaded` cost credits. The nodes and the time are simulated.
+// A window holds requests back from an overloaded node, and retries cost credits. The nodes and the time are simulated.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { Client, type ClientOptions } from "stemedb";
@@ -81,7 +81,7 @@ async function burst({ db, finish }: Simulation, calls: number): Promise<string[
 
 const missing = failing(404, "not_found");
 for (const [name, calls, nodes, code] of [
-  ["of successes", 1000, [ok, ok, ok], "ok"],
+  ["of successes", 5000, [ok, ok, ok], "ok"],
   ["of other answers", 500, [missing, missing, missing], "not_found"],
   ["with one node down", 500, [ok, failing(503, "stopping"), ok], "ok"],
 ] as const) {
@@ -96,6 +96,39 @@ test("refused calls add few requests, and end at their deadline", async (t) => {
   assert.deepEqual(await burst(simulation, 100), ["deadline_exceeded"]);
   assert.equal(simulation.requests.length, 102);
 });
+
+for (const capacity of [20, 300]) {
+  test(`a client sends little more than a node serves: ${capacity} a second`, async (t) => {
+    const { db, requests, finish } = simulate(t, [withCapacity(capacity, ok)], { attempts: 1, timeoutMs: 2000 });
+    const possible = 20 * capacity;
+    let served = 0;
+    const offer = async (call: number) => {
+      await new Promise((resolve) => setTimeout(resolve, (1000 * call) / (3 * capacity)));
+      await db.query();
+      served++;
+    };
+
+    await finish(Promise.allSettled(Array.from({ length: 3 * possible }, (_, call) => offer(call))));
+    assert.ok(served > 0.8 * possible && requests.length < 1.5 * possible, `${served} of ${requests.length}`);
+  });
+}
+
+for (const [detail, atOnce] of [
+  ["this node is answering 16 heavy reads", 5],
+  ["this node lacks CPU time", 1],
+] as const) {
+  test(`after "${detail}", ${atOnce} of five calls are sent at once`, async (t) => {
+    const refusing: Node = async () => Response.json({ code: "overloaded", detail }, { status: 503 });
+    const nodes = [refusing];
+    const simulation = simulate(t, nodes, { attempts: 1 });
+    assert.deepEqual(await burst(simulation, 1), ["overloaded"]);
+
+    nodes[0] = withCapacity(10, ok);
+    assert.deepEqual(await burst(simulation, 5), ["ok"]);
+    const sent = simulation.requests.slice(1);
+    assert.equal(sent.filter(({ atMs }) => atMs === sent[0]?.atMs).length, atOnce);
+  });
+}
 
 test("a lone call outlasts an overload", async (t) => {
   const recovering: Node = (signal) => (performance.now() < 20_000 ? overloaded : ok)(signal);

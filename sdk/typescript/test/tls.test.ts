@@ -1,7 +1,7 @@
 // Nodes whose certificates come from a CA of their own.
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
+import { appendFileSync, readFileSync } from "node:fs";
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
@@ -63,4 +63,14 @@ test("the CA in STEMECTL_CA is trusted", async (t) => {
   assert.equal((await watch.next()).value.position, "2.0");
   await watch.return(undefined);
   await assert.rejects(db.query({}, { timeoutMs: 50 }), { code: "deadline_exceeded" });
+});
+
+test("a running client loses no call to a rotation of the CA", async (t) => {
+  await run(program("stemedb"), ["certs", "ca", "--out=old"], { cwd });
+  process.env.STEMECTL_CA = join(cwd, "old/ca.pem");
+  const db = new Client((await secure(t)).url, { attempts: 1 });
+  await assert.rejects(db.health(), /no secure connection/);
+
+  appendFileSync(join(cwd, "old/ca.pem"), readFileSync(join(cwd, "tls/ca.pem")));
+  await db.health();
 });

@@ -123,6 +123,25 @@ test("a watch warns once while it is refused", async (t) => {
   }
 });
 
+test("a watch warns of any failure that lasts", async (t) => {
+  const stale = 'event: problem\ndata: {"code":"too_stale","status":503}\n\n';
+  for (const fail of [() => Promise.reject(new Error("cut off")), async () => new Response(stale)]) {
+    let requests = 0;
+    const clock = t.mock.method(performance, "now", () => 1000 * requests);
+    const warnings: string[] = [];
+    const db = new Client("http://127.0.0.1:1", {
+      fetch: async () => (++requests <= 5 ? fail() : new Response("id: 5.0\nevent: change\ndata: {}\n\n")),
+      onWarning: (message) => warnings.push(message),
+    });
+
+    const watch = db.watch({ after: "4" });
+    await watch.next();
+    await watch.return(undefined);
+    clock.mock.restore();
+    assert.equal(warnings.length, 1);
+  }
+});
+
 test("requests opt out of a framework's cache, in a way that the runtime takes", async (t) => {
   const sent: object[] = [];
   t.mock.method(globalThis, "fetch", async (_url: unknown, { cache, next }: RequestInit & { next?: object }) => {

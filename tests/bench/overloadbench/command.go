@@ -56,7 +56,7 @@ func Command(flags *flag.FlagSet) harness.Run {
 	flags.BoolVar(&b.haproxy, "haproxy", false, "connect through HAProxy, with TLS on both of its sides")
 	flags.IntVar(&b.maxconn, "maxconn", shippedMaxconn, "with -haproxy, how many requests each backend gives a node at once")
 	flags.BoolVar(&b.retries, "retries", false, "offer each multiple without and then with the SDK's retries, and compare the two")
-	flags.StringVar(&b.sdk, "sdk", goSDK, "with -retries, the SDK: go, python or typescript")
+	flags.StringVar(&b.sdk, "sdk", goSDK, "the SDK: go, none for plain HTTP, or with -retries python or typescript")
 	flags.IntVar(&b.clients, "clients", 12, "with -retries, the number of clients that share the load")
 	flags.DurationVar(&b.patience, "patience", 2*time.Second, "time after which a client gives up on a request")
 	flags.StringVar(&b.results, "results", "", "folder for a report in the JSON of load-test")
@@ -71,8 +71,9 @@ func (b *bench) run(ctx context.Context) (err error) {
 	if b.nodes < 1 || b.duration < time.Second || b.processors != 0 && b.processors < 0.01 {
 		return cli.UsageError("-nodes must be at least 1, -duration at least 1s, and -cpus 0 or at least 0.01")
 	}
-	if b.sdk != goSDK && (driverCommands[b.sdk] == nil || !b.retries) {
-		return cli.UsageError("-sdk must be go, or with -retries python or typescript")
+	suitsRetries := b.retries && driverCommands[b.sdk] != nil || !b.retries && b.sdk == noSDK
+	if b.sdk != goSDK && !suitsRetries {
+		return cli.UsageError("-sdk must be go, without -retries none, or with -retries python or typescript")
 	}
 	if b.clients < 1 || b.patience <= 0 {
 		return cli.UsageError("-clients and -patience must be positive")
@@ -161,6 +162,11 @@ func (b *bench) measure(ctx context.Context, c *cluster, app *application, multi
 
 // offerMultiples runs a step for each multiple of the capacity, and a light load before and after them.
 func (b *bench) offerMultiples(ctx context.Context, c *cluster, app *application, m *measurement, multiples []float64) error {
+	if b.sdk == noSDK {
+		if err := app.connect(ctx, clientSetup{sdk: noSDK, count: len(app.urls), patience: app.setup.patience}); err != nil {
+			return err
+		}
+	}
 	if err := c.limitWhenIdle(ctx, b.processors); err != nil {
 		return err
 	}

@@ -4,6 +4,8 @@
 // history, and one fifth update such a question. The benchmark first measures the capacity, with clients that
 // wait for their answers. It then offers multiples of that in an open loop, from clients that give up after two
 // seconds. The first quarter of each step is not counted. Meanwhile it probes each node over new connections.
+// The clients are those of the Go SDK, one for each address, whose windows hold back what a node cannot take. Such a request
+// counts as refused. With -sdk none, every request is sent, as by plain HTTP clients.
 //
 // It fails if any acknowledged write is lost, any refused one is stored, or latency is not back to normal ten seconds
 // after the last step. Up to twice the capacity, it also fails if less than 65 % of the capacity succeeds for reads or

@@ -14,7 +14,11 @@ import (
 	"github.com/stemedb/stemedb/client"
 )
 
-const goSDK = "go"
+const (
+	goSDK = "go"
+	// noSDK stands for plain HTTP clients, which send every request whatever became of the others.
+	noSDK = "none"
+)
 
 // driverCommands run the clients of the other SDKs, from the root of the checkout.
 var driverCommands = map[string][]string{

@@ -5,7 +5,7 @@ import random
 import secrets
 import time
 from collections.abc import AsyncGenerator, Awaitable, Callable, Mapping, Sequence
-from contextlib import asynccontextmanager
+from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import replace
 from typing import Any, TypeAlias, TypeVar
 
@@ -21,6 +21,7 @@ from ._route import MAX_REQUESTS, Route
 from ._seen import Place, Seen
 from ._tls import FirstRound, remedy
 from ._warnings import Warnings
+from ._window import Window
 from .errors import APIError, NodeTooOldError, UnreachableError
 from .options import Connection
 from .work import find_nonce
@@ -76,6 +77,7 @@ class Cluster:
         self._max_work = options.get("max_work", 26)
         self._read_your_writes = options.get("read_your_writes", True)
         self._hung_until = dict.fromkeys(self._nodes, 0.0)
+        self._windows = {node: PerProcess(Window) for node in self._nodes}
         self._credits = PerProcess(RetryCredits)
         self.seen = Seen()
         self.warnings = Warnings()
@@ -118,7 +120,7 @@ class Cluster:
         is not sent.
         """
         deadline = time.monotonic() + self._timeout
-        node, attempts, pauses, asked = self.preferred, 0, 0, 0.0
+        node, attempts, pauses, asked = self._first_node(), 0, 0, 0.0
         reported: APIError | UnreachableError | None = None
         first_round = FirstRound(self.size)
         credits, paid = self._credits.get(), False
@@ -175,7 +177,8 @@ class Cluster:
         begun = False
         try:
             request = call.request(url, api_key, timeout)
-            async with self.io.send(request, probe, call.stream) as reply:
+            async with AsyncExitStack() as stack:
+                reply = await self._begin(stack, request, probe, call.stream)
                 self.seen.note(current, call.method, reply)
                 if reply.status // 100 != 2:
                     await self._raise_refusal(node, call, reply)
@@ -199,6 +202,20 @@ class Cluster:
                 raise UnreachableError(message) from error
             raise UnreachableError(f"no answer from {node}: {reason}; is it running?") from error
 
+    async def _begin(
+        self, stack: AsyncExitStack, request: httpx2.Request, probe: Probe | None, stream: bool
+    ) -> Reply:
+        """Send a request, and repeat it if its handshake has failed and the CA file has changed."""
+        trusted = self.route.authorities
+        try:
+            return await stack.enter_async_context(self.io.send(request, probe, stream))
+        except httpx2.ConnectError as error:
+            if remedy(error):
+                self.route.read_ca_again()
+            if self.route.authorities == trusted:
+                raise
+        return await stack.enter_async_context(self.io.send(request, probe, stream))
+
     @property
     def size(self) -> int:
         """The number of nodes."""
@@ -208,6 +225,14 @@ class Cluster:
         """Move on to the next node, past those that have just hung, and return it."""
         self.preferred = following = self._after(node)
         return following
+
+    def _first_node(self) -> str:
+        """The preferred node, unless a call would wait less for another one that does not hang."""
+        nodes = [self.preferred]
+        if self._windows[nodes[0]].get().backlog():
+            for _ in self._nodes[1:]:
+                nodes.append(self._after(nodes[-1]))
+        return min(nodes, key=lambda node: self._windows[node].get().backlog())
 
     def _after(self, node: str) -> str:
         start, hung = self._nodes.index(node) + 1, self._hung()
@@ -271,7 +296,12 @@ class Cluster:
         proofs = 0
         while True:
             try:
-                return await self._exchange(node, call, read, deadline)
+                if call.stream:  # it may take hours, and the node has a limit for each kind
+                    return await self._exchange(node, call, read, deadline)
+
+                window = self._windows[node].get()
+                async with window.attempt(self.io, node, self._patience(call, deadline)):
+                    return await self._exchange(node, call, read, deadline)
             except APIError as refusal:
                 if refusal.code not in WORK_CODES or proofs == MAX_PROOFS:
                     raise

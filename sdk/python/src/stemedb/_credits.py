@@ -14,7 +14,7 @@ class RetryCredits:
     """A retry after `overloaded` costs one credit, and earns two if it is served.
 
     So the retries of a client multiply while most of them get through, as after a burst, and die
-    out while most do not.
+    out while most do not. A window cannot do that for many small clients.
     """
 
     def __init__(self) -> None:

@@ -50,6 +50,7 @@ class IO(Protocol):
         self, request: httpx2.Request, probe: Probe | None, stream: bool
     ) -> AbstractAsyncContextManager[Reply]: ...
     async def sleep(self, seconds: float) -> None: ...
+    async def wait(self, event: futures.Future[None], seconds: float) -> None: ...
     async def wait_for(self, work: Callable[[], T]) -> T: ...
     async def close(self) -> None: ...
 
@@ -127,6 +128,9 @@ class AsyncIO:
     async def sleep(self, seconds: float) -> None:
         await asyncio.sleep(seconds)
 
+    async def wait(self, event: futures.Future[None], seconds: float) -> None:
+        await asyncio.wait([asyncio.wrap_future(event)], timeout=seconds)
+
     async def wait_for(self, work: Callable[[], T]) -> T:
         return await asyncio.to_thread(work)
 
@@ -156,6 +160,9 @@ class BlockingIO:
 
     async def sleep(self, seconds: float) -> None:
         time.sleep(seconds)
+
+    async def wait(self, event: futures.Future[None], seconds: float) -> None:
+        futures.wait([event], seconds)
 
     async def wait_for(self, work: Callable[[], T]) -> T:
         return work()

@@ -26,29 +26,31 @@ class Route:
     ) -> None:
         self._nodes = nodes
         self.ca = ca if ca is None or isinstance(ca, ssl.SSLContext) else os.path.abspath(ca)
-        self.ca_problem = ""  # matters only if the system does not know a node's CA
-        if isinstance(ca, ssl.SSLContext):
-            self._verify = ca
-        elif ca is not None:
-            self._verify = ssl.create_default_context(cafile=ca)
+        self.ca_problem = ""  # matters only if a node's certificate is not trusted
+        self.authorities = ""  # the text of the CA file when it was last loaded
+        self._ca_file = ""
+        if isinstance(self.ca, ssl.SSLContext):
+            self._verify = self.ca
+        elif self.ca is not None:
+            self._verify, self._ca_file = ssl.create_default_context(cafile=self.ca), self.ca
         elif not any(urlsplit(node).scheme == "https" for node in nodes):
             self._verify = _TRUST_NOBODY
         else:
-            self._verify = self._trust_system()
+            self._verify, self._ca_file = _trust_system(), os.environ.get(CA_VARIABLE, "")
+        self.read_ca_again()
 
-    def _trust_system(self) -> ssl.SSLContext:
-        """Trust the authorities of the operating system, and those in STEMECTL_CA."""
-        context, authorities = httpx2.create_ssl_context(), ""
-        if file := os.environ.get(CA_VARIABLE):
-            try:
-                authorities = Path(file).read_text("ascii", errors="ignore")
-                context.load_verify_locations(cadata=authorities)
-            except (OSError, ValueError) as error:
-                self.ca_problem, authorities = f"{file}: {error}", ""
+    def read_ca_again(self) -> None:
+        """Also trust the authorities that the CA file has now, for all further connections."""
+        if not self._ca_file:
+            return
 
-        if type(context).__module__.startswith("truststore"):
-            return cast(ssl.SSLContext, _ContextPerConnection(authorities))
-        return context
+        try:
+            authorities = Path(self._ca_file).read_text("ascii", errors="ignore")
+            self._verify.load_verify_locations(cadata=authorities)
+        except (OSError, ValueError) as error:
+            self.ca_problem = f"{'ca=' if self.ca else CA_VARIABLE}: {self._ca_file}: {error}"
+        else:
+            self.authorities, self.ca_problem = authorities, ""
 
     def __reduce__(self) -> tuple[Any, ...]:
         if isinstance(self.ca, ssl.SSLContext):
@@ -59,7 +61,7 @@ class Route:
         return Route, (self._nodes, self.ca)
 
     def __deepcopy__(self, _: object) -> Self:
-        return self  # it never changes
+        return self  # a copy would trust the same file
 
     def client(self, streams: bool = False) -> httpx2.Client:
         return httpx2.Client(**self._options(httpx2.HTTPTransport, streams))
@@ -87,9 +89,13 @@ class _ContextPerConnection:
     the others. A new one is cheap, since it asks the system and does not load its authorities.
     """
 
-    def __init__(self, authorities: str) -> None:
-        self._authorities = authorities
+    def __init__(self) -> None:
+        self._authorities = ""
         self._protocols: list[str] = []
+
+    def load_verify_locations(self, cadata: str) -> None:
+        httpx2.create_ssl_context().load_verify_locations(cadata=cadata)  # raises if it is no PEM
+        self._authorities = cadata
 
     def set_alpn_protocols(self, protocols: list[str]) -> None:
         self._protocols = protocols
@@ -106,6 +112,14 @@ class _ContextPerConnection:
         if self._authorities:
             context.load_verify_locations(cadata=self._authorities)
         return context
+
+
+def _trust_system() -> ssl.SSLContext:
+    """Trust the authorities of the operating system."""
+    context = httpx2.create_ssl_context()
+    if type(context).__module__.startswith("truststore"):
+        return cast(ssl.SSLContext, _ContextPerConnection())
+    return context
 
 
 def _is_this_machine(host: str) -> bool:

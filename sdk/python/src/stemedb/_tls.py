@@ -24,7 +24,7 @@ def remedy(error: BaseException | None, ca_problem: str = "") -> str:
     if getattr(error, "verify_code", None) in _UNFIT_CERTIFICATE:
         return "check that the certificate is for this host, and is valid by this machine's clock"
     if ca_problem:
-        return f"correct {CA_VARIABLE}: {ca_problem}"
+        return f"correct {ca_problem}"
     return f"give the PEM file of the cluster's CA in {CA_VARIABLE}, or as ca="
 
 

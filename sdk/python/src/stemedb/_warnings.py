@@ -6,11 +6,10 @@ from collections.abc import Iterable, Mapping
 from datetime import datetime
 from typing import Any
 
-from .errors import APIError, UnreachableError
 from .types import NameWarning, WhyNot
 
 _LOGGER = logging.getLogger("stemedb")
-_QUIET_REFUSALS = 3  # seconds; an ordinary failover is shorter
+_QUIET_FAILURE = 3  # seconds; an ordinary failover is shorter
 
 _THINNED = "replaced claims that have expired are left out"
 
@@ -51,26 +50,36 @@ class Warnings:
                 _LOGGER.warning("StemeDB: %s (logged once for each source)", warning["message"])
 
 
-class WatchRefusals:
-    """Logs once that nodes keep refusing a watch. A watch that is accepted takes a new one."""
+class WatchFailures:
+    """Logs once that a watch keeps failing, and again after a connection has worked."""
 
     def __init__(self) -> None:
-        self._since: float | None = None
+        self._worked_at = time.monotonic()
         self._logged = False
+        self._opened_at: float | None = None
+        self._has_event = False
 
-    def note(self, error: APIError | UnreachableError) -> None:
-        """Take the failure of a connection."""
-        if self._logged or not isinstance(error, APIError):
-            return
+    def note_opened(self) -> None:
+        """A node has accepted the watch."""
+        self._opened_at = time.monotonic()
 
+    def note_event(self) -> None:
+        """The connection has brought an event."""
+        self._has_event = True
+
+    def note_ended(self, reason: object) -> None:
+        """A connection has ended. It has worked if it has brought an event, or has lasted."""
         now = time.monotonic()
-        if self._since is None:
-            self._since = now
-        if now - self._since >= _QUIET_REFUSALS:
+        lasted = self._opened_at is not None and now - self._opened_at >= _QUIET_FAILURE
+        if self._has_event or lasted:
+            self._worked_at, self._logged = now, False
+        self._opened_at, self._has_event = None, False
+
+        if not self._logged and now - self._worked_at > _QUIET_FAILURE:
             self._logged = True
             _LOGGER.warning(
-                "StemeDB keeps refusing a watch, which gets no changes until a retry succeeds: %s",
-                error,
+                "a watch of StemeDB keeps failing, and gets no changes until a retry succeeds: %s",
+                reason,
             )
 
 

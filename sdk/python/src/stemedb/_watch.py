@@ -9,7 +9,7 @@ from ._cluster import Cluster, backoff, is_limited_everywhere, is_transient, pla
 from ._http import CLUSTER_HEADER, MAX_ANSWER_BYTES, Call, read_json
 from ._seen import Place
 from ._tls import FirstRound
-from ._warnings import WatchRefusals
+from ._warnings import WatchFailures
 from .errors import APIError, StemeDBError, UnreachableError
 from .types import Outcome, ResolutionChange
 
@@ -28,7 +28,7 @@ async def follow(
         now = await _now(cluster, query.get("subject"))
         call.cluster, query["after"] = call.cluster or now.cluster, now.log_index
     node, failures, pauses, asked = cluster.preferred, 0, 0, 0.0
-    first_round, refusals = FirstRound(cluster.size), WatchRefusals()
+    first_round, outage = FirstRound(cluster.size), WatchFailures()
     while True:
         limited = False
         try:
@@ -36,7 +36,8 @@ async def follow(
                 cluster.open(node, call, _SILENCE) as reply,
                 aclosing(_events(reply.chunks)) as events,
             ):
-                first_round.answered, refusals = True, WatchRefusals()
+                first_round.answered = True
+                outage.note_opened()
                 call.cluster = call.cluster or reply.headers.get(CLUSTER_HEADER, "")
                 async for event in events:
                     if event["event"] == "problem":
@@ -44,12 +45,14 @@ async def follow(
                     if event["event"] in ("change", "resolution"):
                         query.update(after=event["id"], since=None)
                         failures, pauses = 0, 0
+                        outage.note_event()
                         yield json.loads(event["data"])
+            outage.note_ended("its connections end at once")
         except (APIError, UnreachableError) as error:
             if not is_transient(error):
                 raise
             first_round.raise_if_hopeless(error)
-            refusals.note(error)
+            outage.note_ended(error)
             asked = max(asked, retry_after(error))
             limited = is_limited_everywhere(error)
         failures += 1

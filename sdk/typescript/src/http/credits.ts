@@ -9,7 +9,8 @@ const FREE_RETRY_INTERVAL_MS = 5000;
 
 /**
  * A retry after `overloaded` costs one credit, and earns two if it is served. So the retries of a client multiply while
- * most of them get through, as after a burst, and die out while most do not.
+ * most of them get through, as after a burst, and die out while most do not. A window cannot do that for many small
+ * clients.
  */
 export class RetryCredits {
   #balance = 0;

@@ -1,4 +1,5 @@
 import { refuse } from "../signing/fields.js";
+import { RequestWindow } from "./window.js";
 
 /** How long a node that hung is passed over while there are others. */
 const AVOID_MS = 5000;
@@ -9,10 +10,27 @@ export class Endpoints {
   /** Where the next request starts. */
   preferred: string;
   readonly #hungUntil = new Map<string, number>();
+  readonly #windows = new Map<string, RequestWindow>();
 
   constructor(urls: string | readonly string[]) {
     this.urls = [...new Set((typeof urls === "string" ? urls.split(",") : [urls].flat()).map(baseUrl))];
     this.preferred = this.urls[0] ?? refuse("invalid_option", "url", "give the URL of at least one node");
+  }
+
+  window(url: string): RequestWindow {
+    const window = this.#windows.get(url) ?? new RequestWindow(url);
+    this.#windows.set(url, window);
+    return window;
+  }
+
+  /** The preferred node, unless a call would wait less for another one that does not hang. */
+  first(): string {
+    let [best, url] = [this.preferred, this.preferred];
+    for (let step = 1; step < this.urls.length && this.window(best).backlog() > 0; step++) {
+      url = this.after(url);
+      if (this.window(url).backlog() < this.window(best).backlog()) best = url;
+    }
+    return best;
   }
 
   /** The node that follows one in the round, skipping those that hang unless all do. */

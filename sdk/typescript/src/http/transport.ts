@@ -33,7 +33,7 @@ export interface TransportOptions extends Pick<CallOptions, "timeoutMs"> {
   headers?: Record<string, string> | (() => Record<string, string>);
   /** Replaces the global `fetch`, for example to use a proxy or your own certificate authority. */
   fetch?: typeof fetch;
-  /** Takes the warnings, such as that a write does not count or that a watch keeps being refused. By default, they are printed. */
+  /** Takes the warnings, such as that a write does not count or that a watch keeps failing. By default, they are printed. */
   onWarning?: (message: string) => void;
 }
 
@@ -53,8 +53,8 @@ export interface Call extends CallOptions {
   cluster?: string;
   /** Its retries need no credits. That suits watches, whose number does not grow while they are refused. */
   freeRetries?: boolean;
-  /** Learns of each refusal that may pass. */
-  onRefusal?: (refusal: ApiError) => void;
+  /** Learns of each failure that may pass. */
+  onFailure?: (error: unknown) => void;
 }
 
 export const MAX_PROOFS = 5;
@@ -167,7 +167,7 @@ export class Transport {
   }
 
   async #retry<T>(call: Call, progress: Progress, read: Reader<T>): Promise<T> {
-    let endpoint = this.endpoints.preferred;
+    let endpoint = this.endpoints.first();
     let [failures, pauses, proofs, askedMs] = [0, 0, 0, 0];
     let refusedRead: ApiError | undefined; // it says more than another node's silence
     let tlsFailure: unknown;
@@ -175,7 +175,7 @@ export class Transport {
     let paid = false; // whether the call has spent a credit
     for (;;) {
       try {
-        const answer = await this.#attempt(endpoint, call, progress, read);
+        const answer = await this.#throughWindow(endpoint, call, progress, read);
         this.#credits.earn(paid);
         return answer;
       } catch (error) {
@@ -189,7 +189,7 @@ export class Transport {
         if (wasServed(error)) this.#credits.earn(paid);
         if (!isTransient(error) || (call.once && !hadNoEffect(error))) throw error;
         if ((call.method ?? "GET") === "GET" && refusal?.status === 503) refusedRead = refusal;
-        if (refusal) call.onRefusal?.(refusal);
+        call.onFailure?.(error);
         failures++;
 
         // One bad certificate fails no request that the other nodes can serve.
@@ -221,6 +221,15 @@ export class Transport {
         paid = true;
       }
     }
+  }
+
+  /** Watches and slow calls need no room in the window, since the node has a limit of its own for each kind. */
+  #throughWindow<T>(endpoint: string, call: Call, progress: Progress, read: Reader<T>): Promise<T> {
+    const attempt = () => this.#attempt(endpoint, call, progress, read);
+    if (call.path === "/v1/watch" || isSlow(call)) return attempt();
+
+    const patienceMs = this.#patienceMs({ ...call, body: undefined }, progress.deadline);
+    return this.endpoints.window(endpoint).send(patienceMs, progress.signal, attempt);
   }
 
   /**

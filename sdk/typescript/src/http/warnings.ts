@@ -1,11 +1,11 @@
 import { warn } from "#platform";
-import type { ApiError } from "../errors.js";
+import { messageOf } from "../errors.js";
 import type { Schemas } from "../types.js";
 
-/** How long nodes may refuse a watch without a warning. An ordinary failover is shorter. */
-const QUIET_REFUSALS_MS = 3000;
+/** How long a watch may fail without a warning. An ordinary failover is shorter. */
+export const QUIET_FAILURE_MS = 3000;
 
-/** Logs writes that do not count or have side effects, watches that keep being refused, and incomplete results. */
+/** Logs writes that do not count or have side effects, watches that keep failing, and incomplete results. */
 export class Warnings {
   readonly #logged = new Set<string>();
   readonly #unpreferred = new Set<string>();
@@ -51,17 +51,16 @@ export class Warnings {
     };
   }
 
-  /** Returns a function that takes the refusals of one watch until a node accepts it, and warns once if they last. */
-  ofWatch(): (refusal: ApiError) => void {
-    let since: number | undefined;
+  /** Returns a function that takes the failures of one watch from now on, and warns once if they last. */
+  ofWatch(): (error: unknown) => void {
+    const since = performance.now();
     let logged = false;
-    return ({ message }) => {
-      since ??= performance.now();
-      if (logged || performance.now() - since < QUIET_REFUSALS_MS) return;
+    return (error) => {
+      if (logged || performance.now() - since <= QUIET_FAILURE_MS) return;
 
       logged = true;
       this.#log(
-        `StemeDB keeps refusing a watch, which gets no changes until a retry succeeds: ${message}`,
+        `a watch of StemeDB keeps failing, and gets no changes until a retry succeeds: ${messageOf(error)}`,
         "WatchWarning",
       );
     };

@@ -6,6 +6,7 @@ import { MAX_ANSWER_BYTES } from "./exchange.js";
 import { askedPauseMs, isTlsFailure, isTransient, pauseMs } from "./retry.js";
 import { CLUSTER_HEADER, type Place } from "./seen.js";
 import type { Call, CallOptions, Transport } from "./transport.js";
+import { QUIET_FAILURE_MS } from "./warnings.js";
 
 /** One change. To resume later, pass its `position` as `after`. */
 export interface Change {
@@ -52,10 +53,10 @@ async function* follow(transport: Transport, { cluster_id, ...query }: Query<"/v
   let resume = query;
   let cluster = cluster_id || undefined;
   let connected = false;
-  let onRefusal = transport.warnings.ofWatch();
+  let openedAt: number;
   const onOpen = (headers: Headers) => {
     connected = true;
-    onRefusal = transport.warnings.ofWatch();
+    openedAt = performance.now();
     cluster ||= headers.get(CLUSTER_HEADER) ?? undefined;
   };
   if (!query.after && query.since === undefined) {
@@ -64,25 +65,35 @@ async function* follow(transport: Transport, { cluster_id, ...query }: Query<"/v
     cluster ||= start.cluster || undefined;
     resume = { ...query, after: String(start.index) };
   }
+  let onFailure = transport.warnings.ofWatch();
   for (let pauses = 0; ; pauses++) {
     let askedMs = 0;
+    let hasEvent = false;
+    let reason: unknown = "its connections end at once";
+    openedAt = Number.POSITIVE_INFINITY;
     try {
-      const call = { ...options, path: "/v1/watch", query: resume, cluster, onRefusal, freeRetries: true };
+      const call = { ...options, path: "/v1/watch", query: resume, cluster, onFailure, freeRetries: true };
       for await (const message of connect(transport, call, onOpen)) {
         if (message.event === "problem") throw new ApiError(JSON.parse(message.data), transport.endpoints.preferred);
         if (message.id) resume = { ...query, since: undefined, after: message.id };
         pauses = 0;
+        hasEvent = true;
         yield { ...message, cluster };
       }
     } catch (error) {
       const failure = error instanceof StemeDBError && error.code === "deadline_exceeded" ? error.cause : error;
       if (failure === error && !isTransient(error)) throw error;
       if (!connected && isTlsFailure(error)) throw error;
+      reason = error;
       if (failure instanceof ApiError) {
         askedMs = askedPauseMs(failure);
         transport.endpoints.leave(failure.endpoint);
       }
     }
+
+    // A connection has worked if it has brought an event, or has lasted.
+    if (hasEvent || performance.now() - openedAt >= QUIET_FAILURE_MS) onFailure = transport.warnings.ofWatch();
+    else onFailure(reason);
     await sleep(pauseMs(pauses, askedMs), options.signal);
   }
 }

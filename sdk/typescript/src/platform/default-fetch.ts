@@ -17,23 +17,20 @@ export function defaultFetch(): typeof fetch {
   const agents = new Map<string, Agent>();
   return async (target, init) => {
     const url = new URL(String(target));
-    let agent = agents.get(url.origin);
-    if (!agent) {
-      try {
-        return await fetch(target, init);
-      } catch (error) {
-        if (!isUnknownCA(error)) throw error;
-      }
-      agent = agents.get(url.origin) ?? new Agent({ ca: readCA(file), keepAlive: true, timeout: IDLE_MS });
-      agents.set(url.origin, agent);
+    const known = agents.get(url.origin);
+    try {
+      return known ? responseOf(await send(url, known, init)) : await fetch(target, init);
+    } catch (error) {
+      if (!isUnknownCA(error)) throw error;
     }
 
-    try {
-      return responseOf(await send(url, agent, init));
-    } catch (error) {
-      if (isUnknownCA(error)) agents.delete(url.origin); // the node's CA may have been replaced
-      throw error;
+    // The file is read again, since the node's CA may have been replaced. Another request may just have done so.
+    let agent = agents.get(url.origin);
+    if (!agent || agent === known) {
+      agent = new Agent({ ca: readCA(file), keepAlive: true, timeout: IDLE_MS });
+      agents.set(url.origin, agent);
     }
+    return responseOf(await send(url, agent, init));
   };
 }
 

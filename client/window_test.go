@@ -1,0 +1,159 @@
+package client
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/internal/timing"
+)
+
+// clientOfA asks only the node a, and each time only once.
+func clientOfA(t *testing.T, c *Client) *Client {
+	t.Helper()
+	return newClient(t, []string{"http://a"}, WithHTTPClient(c.http), WithAttempts(1))
+}
+
+// inParallel makes so many calls from each of some goroutines, and returns how many have failed.
+func inParallel(callers, each int, call func() error) int {
+	var failed atomic.Int64
+	var running sync.WaitGroup
+	for range callers {
+		running.Go(func() {
+			for range each {
+				if call() != nil {
+					failed.Add(1)
+				}
+			}
+		})
+	}
+	running.Wait()
+	return int(failed.Load())
+}
+
+func queryWithin(t *testing.T, c *Client, limit time.Duration) func() error {
+	t.Helper()
+	return func() error {
+		_, err := c.Query(within(t, limit), Query{})
+		return err
+	}
+}
+
+func soundAfter(delay time.Duration) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		_ = timing.Sleep(r.Context(), delay)
+		sound(w, r)
+	}
+}
+
+func TestAClientSendsLittleMoreThanANodeServes(t *testing.T) {
+	const seconds = 20
+	for _, capacity := range []int{20, 400} { // the second works off a full window in time, and so refuses nothing
+		on(t, func(t *testing.T, w *network, c *Client) {
+			w.serve("a", withCapacity(capacity, sound))
+			c = clientOfA(t, c)
+
+			var served atomic.Int64
+			var callers sync.WaitGroup
+			for range 3 * capacity * seconds {
+				callers.Go(func() {
+					ctx, cancel := context.WithCancel(t.Context())
+					defer time.AfterFunc(2*time.Second, cancel).Stop()
+					if _, err := c.Query(ctx, Query{}); err == nil {
+						served.Add(1)
+					}
+				})
+				time.Sleep(time.Second / time.Duration(3*capacity))
+			}
+			callers.Wait()
+
+			possible := capacity * seconds
+			if got := int(served.Load()); got < possible*8/10 || w.calls("a") > possible*3/2 {
+				t.Errorf("%d of %d possible calls were served, for %d requests", got, possible, w.calls("a"))
+			}
+		})
+	}
+}
+
+func TestOnlyTheOverloadOfANodeNarrowsItsWindow(t *testing.T) {
+	for detail, want := range map[string]time.Duration{
+		"other heavy reads hold 30 of the 32 MiB": 100 * time.Millisecond,
+		"it lacks CPU time":                       500 * time.Millisecond, // one after the other
+	} {
+		on(t, func(t *testing.T, w *network, c *Client) {
+			w.serve("a", func(w http.ResponseWriter, r *http.Request) {
+				if r.URL.Query().Has("subject") {
+					w.WriteHeader(http.StatusServiceUnavailable)
+					_ = json.NewEncoder(w).Encode(v1.Problem{Code: v1.CodeOverloaded, Detail: detail})
+					return
+				}
+				soundAfter(100*time.Millisecond)(w, r)
+			})
+			c = clientOfA(t, c)
+			if _, err := c.Query(t.Context(), Query{Subject: "*"}); !errors.Is(err, Code(v1.CodeOverloaded)) {
+				t.Fatal(err)
+			}
+
+			began := time.Now()
+			if failed := inParallel(5, 1, queryWithin(t, c, time.Minute)); failed > 0 || time.Since(began) != want {
+				t.Errorf("after %q, %d calls failed, and all took %s", detail, failed, time.Since(began))
+			}
+		})
+	}
+}
+
+func TestNoCallerStarvesBehindAFullWindow(t *testing.T) {
+	on(t, func(t *testing.T, w *network, c *Client) {
+		w.serve("a", soundAfter(time.Second))
+		if failed := inParallel(3*widestWindow, 4, queryWithin(t, clientOfA(t, c), 4*time.Second)); failed > 0 {
+			t.Errorf("%d calls failed", failed)
+		}
+	})
+}
+
+func TestCallsSpreadOverTheNodesBeforeTheyWait(t *testing.T) {
+	on(t, func(t *testing.T, w *network, c *Client) {
+		serveAll(w, soundAfter(time.Second))
+
+		var callers sync.WaitGroup
+		for range 3 * widestWindow {
+			callers.Go(func() { _ = queryWithin(t, c, time.Minute)() })
+			synctest.Wait()
+		}
+		if a, b, c := w.calls("a"), w.calls("b"), w.calls("c"); min(a, b, c) != widestWindow {
+			t.Errorf("the nodes have %d, %d and %d requests", a, b, c)
+		}
+		callers.Wait()
+	})
+}
+
+func TestAClosedWindowOpensByItself(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var w window
+		sent := 0
+		refuse := func() error {
+			sent++
+			return &Error{Problem: v1.Problem{Status: http.StatusServiceUnavailable, Code: v1.CodeOverloaded}}
+		}
+		for range 2 {
+			_ = w.send(t.Context(), "a", time.Minute, refuse)
+		}
+
+		if err := w.send(t.Context(), "a", time.Second/2, refuse); !errors.Is(err, Code(v1.CodeOverloaded)) || sent != 2 {
+			t.Errorf("%v after %d requests", err, sent)
+		}
+		if err := w.send(within(t, time.Millisecond), "a", time.Minute, refuse); !errors.Is(err, context.DeadlineExceeded) || sent != 2 {
+			t.Errorf("%v after %d requests", err, sent)
+		}
+		if err := w.send(t.Context(), "a", 2*time.Second, func() error { return nil }); err != nil {
+			t.Error(err)
+		}
+	})
+}

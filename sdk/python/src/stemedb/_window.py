@@ -1,0 +1,120 @@
+"""The limit on the requests under way at one node, with the same rules as in the Go SDK."""
+
+import threading
+import time
+from collections import OrderedDict
+from collections.abc import AsyncGenerator
+from concurrent.futures import Future
+from contextlib import asynccontextmanager
+
+from ._io import IO
+from ._route import MAX_REQUESTS
+from .errors import APIError
+
+# A narrowed window widens by one for every ten requests that are served. It also widens by one each
+# second, so that neither a slow request nor a window of zero holds the others back for long.
+_WIDTH_PER_SERVED = 0.1
+_NEWEST_FIRST_TIME = 1  # seconds after a call that had to wait has got no answer
+
+
+class Window:
+    """Narrows while a node is overloaded, so that the excess waits here and costs it nothing.
+
+    Calls go in their order, so that none starves. Once they run out of time, the newest go first.
+    The oldest would hang up before their answers came, and each would cost a new connection.
+    """
+
+    def __init__(self) -> None:
+        self._lock = threading.RLock()  # the garbage collector may close a call at any time
+        self._width: float = MAX_REQUESTS
+        self._widened_at = time.monotonic()
+        self._busy = 0
+        self._waiting: OrderedDict[Future[None], None] = OrderedDict()
+        self._newest_first_until = float("-inf")
+
+    def backlog(self) -> int:
+        """How many requests must end before a new call can go."""
+        with self._lock:
+            self._admit()
+            return max(len(self._waiting) + 1 - self._room(), 0)
+
+    @asynccontextmanager
+    async def attempt(self, io: IO, node: str, patience: float) -> AsyncGenerator[None, None]:
+        """Wait for room. If that takes longer than `patience`, the attempt counts as refused."""
+        admitted: Future[None] = Future()
+        with self._lock:
+            self._admit()
+            self._waiting[admitted] = None
+            self._admit()
+            ahead = len(self._waiting)
+
+        outcome: BaseException | None = None
+        try:
+            end = time.monotonic() + patience
+            while not admitted.done():
+                left = end - time.monotonic()
+                if left <= 0:
+                    raise _not_sent(node)
+
+                await io.wait(admitted, min(ahead, left))  # room comes even if no request ends
+                with self._lock:
+                    self._admit()
+            yield
+        except BaseException as error:
+            outcome = error
+            raise
+        finally:
+            self._leave(admitted, outcome, waited=ahead > 0)
+
+    def _leave(self, admitted: Future[None], error: BaseException | None, waited: bool) -> None:
+        with self._lock:
+            self._widen_with_time()
+            answered = admitted.done() and (error is None or isinstance(error, APIError))
+            if admitted.done():
+                self._busy -= 1
+            else:
+                del self._waiting[admitted]
+
+            if answered:
+                self._learn(error)
+            elif waited:
+                self._newest_first_until = time.monotonic() + _NEWEST_FIRST_TIME
+            self._admit()
+
+    def _learn(self, error: BaseException | None) -> None:
+        if not isinstance(error, APIError) or (error.status < 500 and error.status != 429):
+            self._width = min(self._width + _WIDTH_PER_SERVED, MAX_REQUESTS)
+        elif _is_node_overloaded(error):
+            self._width = max(min(self._width - 1, max(self._busy, 1)), 0)
+
+    def _admit(self) -> None:
+        self._widen_with_time()
+        while self._waiting and self._room() > 0:
+            newest = time.monotonic() < self._newest_first_until
+            admitted, _ = self._waiting.popitem(last=newest)
+            self._busy += 1
+            admitted.set_result(None)
+
+    def _widen_with_time(self) -> None:
+        now = time.monotonic()
+        self._width = min(self._width + (now - self._widened_at), MAX_REQUESTS)
+        self._widened_at = now
+
+    def _room(self) -> int:
+        return int(self._width) - self._busy
+
+
+def _is_node_overloaded(error: APIError) -> bool:
+    """False for the refusal of a heavy read, which leaves the node room for other requests."""
+    return error.code == "overloaded" and "heavy reads" not in error.problem.get("detail", "")
+
+
+def _not_sent(node: str) -> APIError:
+    problem = {
+        "status": 503,
+        "code": "overloaded",
+        "detail": f"{node} has not kept up with this client's other requests, "
+        "so this one was not sent",
+        "fix": "send fewer requests at once, or allow them more time",
+    }
+    return APIError(problem, node, retry_after=1)
