@@ -13,6 +13,7 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
@@ -148,8 +149,8 @@ type watch struct {
 	yield   func(Change, error) bool
 	stopped bool
 
-	workedAt time.Time // when it began, or when the last connection ended that has worked
-	warned   bool      // of the failures since then
+	workedAt time.Time   // when it began, or when the last connection ended that has worked
+	warned   atomic.Bool // of the failures since then
 	// endedWithoutError says so of the previous connection.
 	endedWithoutError bool
 }
@@ -160,16 +161,18 @@ const quietFailure = 3 * time.Second
 // warnIfFailing takes the error with which a connection has ended, and warns once if the watch keeps failing.
 func (w *watch) warnIfFailing(ctx context.Context, err error) {
 	w.endedWithoutError = err == nil
-	if w.warned || time.Since(w.workedAt) <= quietFailure {
-		return
+	if time.Since(w.workedAt) > quietFailure {
+		w.warn(ctx, cmp.Or(err, errStreamEnded))
 	}
-
-	w.warned = true
-	w.client.warnings.log(ctx, "a watch of StemeDB keeps failing, and gets no changes until a retry succeeds",
-		"reason", cmp.Or(err, errStreamEnded))
 }
 
 var errStreamEnded = errors.New("its connections end at once")
+
+func (w *watch) warn(ctx context.Context, reason error) {
+	if w.warned.CompareAndSwap(false, true) {
+		w.client.warnings.log(ctx, "a watch of StemeDB keeps failing, and gets no changes until a retry succeeds", "reason", reason)
+	}
+}
 
 // silence is how long a connection may say nothing, not even a comment, which a
 // node sends every 15 seconds, before another one is tried.
@@ -191,7 +194,10 @@ func (w *watch) stream(ctx context.Context, endpoint string) error {
 		r.Header.Set(v1.HeaderCluster, w.cluster)
 	}
 	passTrace(r)
+
+	hanging := time.AfterFunc(quietFailure, func() { w.warn(ctx, fmt.Errorf("%w from %s", ErrUnreachable, endpoint)) })
 	resp, err := w.client.http.Do(r)
+	hanging.Stop()
 	if err != nil {
 		return w.client.noAnswer(endpoint, pulse.why(err))
 	}
@@ -213,7 +219,8 @@ func (w *watch) stream(ctx context.Context, endpoint string) error {
 		return w.take(change)
 	})
 	if hasEvent || time.Since(opened) >= quietFailure || err == nil && !w.endedWithoutError {
-		w.workedAt, w.warned = time.Now(), false
+		w.workedAt = time.Now()
+		w.warned.Store(false)
 	}
 	return err
 }

@@ -221,24 +221,36 @@ func TestWatchWarnsOnceWhileItIsRefused(t *testing.T) {
 	}
 }
 
+// logLines is a log that another goroutine may write to.
+type logLines chan string
+
+func (l logLines) Write(line []byte) (int, error) {
+	l <- string(line)
+	return len(line), nil
+}
+
 func TestWatchWarnsOfAnyFailureThatLasts(t *testing.T) {
 	for want, answer := range map[string]http.HandlerFunc{
-		"no answer":   func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) },
-		"end at once": func(http.ResponseWriter, *http.Request) {},
+		"no answer":      func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) },
+		"no answer from": func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() },
+		"end at once":    func(http.ResponseWriter, *http.Request) {},
 		"too_stale": func(w http.ResponseWriter, _ *http.Request) {
 			_, _ = w.Write([]byte("event: problem\ndata: {\"code\":\"too_stale\",\"status\":503}\n\n"))
 		},
 	} {
 		on(t, func(t *testing.T, w *network, c *Client) {
-			var log strings.Builder
-			c.warnings.logger = slog.New(slog.NewTextHandler(&log, nil))
+			log := make(logLines, 100)
+			c.warnings.logger = slog.New(slog.NewTextHandler(log, nil))
 			serveAll(w, answer)
 
 			for _, err := range c.Watch(within(t, 8*time.Second), "4", Query{}) {
 				t.Errorf("the watch ended: %v", err)
 			}
-			if strings.Count(log.String(), want) != 1 {
-				t.Errorf("want one warning of %q, got %q", want, &log)
+			if len(log) != 1 {
+				t.Fatalf("%d warnings of %q", len(log), want)
+			}
+			if got := <-log; !strings.Contains(got, want) {
+				t.Errorf("want a warning of %q, got %q", want, got)
 			}
 		})
 	}

@@ -12,7 +12,7 @@ import pytest
 from opentelemetry import trace
 
 from fake_node import DROP, HANG, OK, Answer, FakeNodes, problem
-from nodes import STEMEDB, run
+from nodes import STEMEDB, run, wait_for
 from stemedb import APIError, AsyncClient, BatchError, Claim, Client, StemeDBError, UnreachableError
 
 
@@ -201,6 +201,17 @@ def test_a_watch_warns_of_any_failure_that_lasts(
 
     next(Client(fake.play(*[failure] * 6, events("change", {"position": "5.0"}))).watch(after="4"))
     assert ["keeps failing" in each for each in caplog.messages] == [True]
+
+
+def test_a_watch_warns_while_its_node_hangs(
+    fake: FakeNodes, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
+) -> None:
+    monkeypatch.setattr("stemedb._watch.QUIET_FAILURE", 0.01)
+    late = events("change", {"position": "5.0"})
+    late.meanwhile = lambda: wait_for(lambda: caplog.messages)
+
+    next(Client(fake.play(late)).watch(after="4"))
+    assert "no answer from" in caplog.messages[0]
 
 
 BEHIND = problem(503, "too_stale", 1)

@@ -130,6 +130,15 @@ for (const [detail, atOnce] of [
   });
 }
 
+test("a watch warns while its node hangs", async (t) => {
+  const warnings: string[] = [];
+  const { db, finish } = simulate(t, [hanging], { onWarning: (message) => warnings.push(message) });
+  const controller = new AbortController();
+  setTimeout(() => controller.abort(), 4000);
+  await finish(db.watch({ after: "4" }, { signal: controller.signal }).next());
+  assert.match(warnings.join(), /no node answers$/);
+});
+
 test("a lone call outlasts an overload", async (t) => {
   const recovering: Node = (signal) => (performance.now() < 20_000 ? overloaded : ok)(signal);
   const { db, requests, finish } = simulate(t, [recovering, recovering, recovering]);

@@ -2,7 +2,7 @@
 
 Everything above is written once, as coroutines over `IO`. Those of BlockingIO never suspend, so
 `blocking` runs them to their end without an event loop. That also works inside a running loop,
-as in Jupyter. Only a request with a Probe needs a second thread.
+as in Jupyter. Only a Probe and `call_later`, which returns how to cancel it, need a second thread.
 """
 
 import asyncio
@@ -51,6 +51,7 @@ class IO(Protocol):
     ) -> AbstractAsyncContextManager[Reply]: ...
     async def sleep(self, seconds: float) -> None: ...
     async def wait(self, event: futures.Future[None], seconds: float) -> None: ...
+    def call_later(self, seconds: float, work: Callable[[], None]) -> Callable[[], None]: ...
     async def wait_for(self, work: Callable[[], T]) -> T: ...
     async def close(self) -> None: ...
 
@@ -131,6 +132,9 @@ class AsyncIO:
     async def wait(self, event: futures.Future[None], seconds: float) -> None:
         await asyncio.wait([asyncio.wrap_future(event)], timeout=seconds)
 
+    def call_later(self, seconds: float, work: Callable[[], None]) -> Callable[[], None]:
+        return asyncio.get_running_loop().call_later(seconds, work).cancel
+
     async def wait_for(self, work: Callable[[], T]) -> T:
         return await asyncio.to_thread(work)
 
@@ -163,6 +167,12 @@ class BlockingIO:
 
     async def wait(self, event: futures.Future[None], seconds: float) -> None:
         futures.wait([event], seconds)
+
+    def call_later(self, seconds: float, work: Callable[[], None]) -> Callable[[], None]:
+        timer = threading.Timer(seconds, work)
+        timer.daemon = True
+        timer.start()
+        return timer.cancel
 
     async def wait_for(self, work: Callable[[], T]) -> T:
         return work()

@@ -9,7 +9,7 @@ from typing import Any
 from .types import NameWarning, WhyNot
 
 _LOGGER = logging.getLogger("stemedb")
-_QUIET_FAILURE = 3  # seconds; an ordinary failover is shorter
+QUIET_FAILURE = 3  # seconds; an ordinary failover is shorter
 
 _THINNED = "replaced claims that have expired are left out"
 
@@ -70,12 +70,17 @@ class WatchFailures:
     def note_ended(self, reason: object) -> None:
         """A connection has ended. It has worked if it has brought an event, or has lasted."""
         now = time.monotonic()
-        lasted = self._opened_at is not None and now - self._opened_at >= _QUIET_FAILURE
+        lasted = self._opened_at is not None and now - self._opened_at >= QUIET_FAILURE
         if self._has_event or lasted:
             self._worked_at, self._logged = now, False
         self._opened_at, self._has_event = None, False
 
-        if not self._logged and now - self._worked_at > _QUIET_FAILURE:
+        if now - self._worked_at > QUIET_FAILURE:
+            self.warn(reason)
+
+    def warn(self, reason: object) -> None:
+        """Log a failure that has lasted, unless an earlier one has been logged."""
+        if not self._logged:
             self._logged = True
             _LOGGER.warning(
                 "a watch of StemeDB keeps failing, and gets no changes until a retry succeeds: %s",

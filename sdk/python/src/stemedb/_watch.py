@@ -3,13 +3,14 @@
 import json
 from collections.abc import AsyncGenerator, AsyncIterator, Mapping
 from contextlib import aclosing
+from functools import partial
 from typing import Any
 
 from ._cluster import Cluster, backoff, is_limited_everywhere, is_transient, place_of, retry_after
 from ._http import CLUSTER_HEADER, MAX_ANSWER_BYTES, Call, read_json
 from ._seen import Place
 from ._tls import FirstRound
-from ._warnings import WatchFailures
+from ._warnings import QUIET_FAILURE, WatchFailures
 from .errors import APIError, StemeDBError, UnreachableError
 from .types import Outcome, ResolutionChange
 
@@ -31,12 +32,15 @@ async def follow(
     first_round, outage = FirstRound(cluster.size), WatchFailures()
     while True:
         limited = False
+        hanging = partial(outage.warn, f"no answer from {node}")
+        answered = cluster.io.call_later(QUIET_FAILURE, hanging)
         try:
             async with (
                 cluster.open(node, call, _SILENCE) as reply,
                 aclosing(_events(reply.chunks)) as events,
             ):
                 first_round.answered = True
+                answered()
                 outage.note_opened()
                 call.cluster = call.cluster or reply.headers.get(CLUSTER_HEADER, "")
                 async for event in events:
@@ -55,6 +59,8 @@ async def follow(
             outage.note_ended(error)
             asked = max(asked, retry_after(error))
             limited = is_limited_everywhere(error)
+        finally:
+            answered()
         failures += 1
         if limited or failures % cluster.size == 0:
             await cluster.io.sleep(backoff(pauses, asked))

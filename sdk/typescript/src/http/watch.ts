@@ -21,6 +21,8 @@ export interface Change {
 
 /** A node sends at least a comment every 15 seconds. */
 const SILENCE_MS = 45_000;
+/** A timer may fire a little early by `performance.now()`. */
+const TIMER_SLACK_MS = 50;
 
 export async function* watch(
   transport: Transport,
@@ -54,9 +56,11 @@ async function* follow(transport: Transport, { cluster_id, ...query }: Query<"/v
   let cluster = cluster_id || undefined;
   let connected = false;
   let openedAt: number;
+  let hanging: ReturnType<typeof setTimeout> | undefined;
   const onOpen = (headers: Headers) => {
     connected = true;
     openedAt = performance.now();
+    clearTimeout(hanging);
     cluster ||= headers.get(CLUSTER_HEADER) ?? undefined;
   };
   if (!query.after && query.since === undefined) {
@@ -65,12 +69,18 @@ async function* follow(transport: Transport, { cluster_id, ...query }: Query<"/v
     cluster ||= start.cluster || undefined;
     resume = { ...query, after: String(start.index) };
   }
-  let onFailure = transport.warnings.ofWatch();
+  let warn = transport.warnings.ofWatch();
   for (let pauses = 0; ; pauses++) {
     let askedMs = 0;
     let hasEvent = false;
-    let reason: unknown = "its connections end at once";
+    let reason: unknown;
+    const onFailure = (error: unknown) => {
+      reason = error;
+      warn(error);
+    };
+
     openedAt = Number.POSITIVE_INFINITY;
+    hanging = setTimeout(() => warn(reason ?? "no node answers"), QUIET_FAILURE_MS + TIMER_SLACK_MS);
     try {
       const call = { ...options, path: "/v1/watch", query: resume, cluster, onFailure, freeRetries: true };
       for await (const message of connect(transport, call, onOpen)) {
@@ -80,6 +90,7 @@ async function* follow(transport: Transport, { cluster_id, ...query }: Query<"/v
         hasEvent = true;
         yield { ...message, cluster };
       }
+      reason = "its connections end at once";
     } catch (error) {
       const failure = error instanceof StemeDBError && error.code === "deadline_exceeded" ? error.cause : error;
       if (failure === error && !isTransient(error)) throw error;
@@ -89,11 +100,13 @@ async function* follow(transport: Transport, { cluster_id, ...query }: Query<"/v
         askedMs = askedPauseMs(failure);
         transport.endpoints.leave(failure.endpoint);
       }
+    } finally {
+      clearTimeout(hanging);
     }
 
     // A connection has worked if it has brought an event, or has lasted.
-    if (hasEvent || performance.now() - openedAt >= QUIET_FAILURE_MS) onFailure = transport.warnings.ofWatch();
-    else onFailure(reason);
+    if (hasEvent || performance.now() - openedAt >= QUIET_FAILURE_MS) warn = transport.warnings.ofWatch();
+    else warn(reason);
     await sleep(pauseMs(pauses, askedMs), options.signal);
   }
 }
