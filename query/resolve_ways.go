@@ -10,7 +10,7 @@ import (
 // A question is read in one of seven ways, which all give the same answer.
 //
 //	way              applies to                                          costs
-//	a lone claim     one plain claim, in the table and the dispute list  nothing but that claim
+//	a lone claim     one plain claim, if no sources are wanted           nothing but that claim
 //	the list         up to 32 plain claims, which the index lists        each of them
 //	the sums         claims whose order and editions do not matter       each distinct value
 //	a small scan     up to 200 claims, with the hidden ones it reads     each of them
@@ -18,7 +18,7 @@ import (
 //	prepared claims  a large question that is still in memory            CPU time for each claim, but few keys
 //	a large scan     any question                                        each claim, up to v1.MaxScannedClaims
 //
-// The first needs no lens, so its two users take it before they come here (lone_claim.go). For the others, loadShape
+// The first needs no lens, so its users take it before they come here (lone_claim.go). For the others, loadShape
 // reads what the question is like, decide names the ways to try, and resolve_count.go has a function for each.
 // A way may still find that it needs all claims, and then the next one is tried. In a scan of the present, the index
 // skips most hidden claims by itself, such as those that editions have withdrawn.

@@ -230,7 +230,7 @@ type Tested struct {
 }
 
 func ToTest(r query.Reader, a query.Ask, l lens.Lens) (out Tested, err error) {
-	q, resolution, err := r.ResolveOneOfMany(a, l)
+	q, resolution, err := r.ResolveValues(a, l)
 	if err != nil {
 		return out, err
 	}

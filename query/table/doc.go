@@ -7,7 +7,6 @@
 //     verdict without resolving every row, it asks a VerdictIndex, which package disputes implements.
 //   - Where a page begins: at an offset, or behind a name without reading the rows before it
 //     (TestAPageAfterANameIsThatPartOfTheWholeList).
-//   - Which cells are made from a lone claim, without the lens (table_lone.go).
 //   - The schema of the table, and the one rule that turns an answer into a typed cell (table_types.go).
 //
 // The invariants of package query apply, except that a table takes as long as its entities need.

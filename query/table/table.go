@@ -378,7 +378,7 @@ func (t *Table) hasVerdict(r query.Reader, name string) (_ bool, err error) {
 	for i := 0; i < len(predicates) && err == nil; i++ {
 		var resolution *lens.Resolution
 		var q query.QuestionInput
-		q, resolution, err = r.ResolveOneOfMany(t.req.About(name, predicates[i]), t.req.Lens)
+		q, resolution, err = r.ResolveValues(t.req.About(name, predicates[i]), t.req.Lens)
 		if q.Expired != nil {
 			t.untested.Store(true)
 		}
@@ -423,14 +423,15 @@ func (t *Table) row(r query.Reader, name string) (row tableRow, err error) {
 	if err != nil {
 		return row, err
 	}
-	subjects, err := t.loneSubjects(r, name)
-	if err != nil {
-		return row, err
+	resolve := r.ResolveValues
+	if t.req.Sources || t.req.Answers {
+		resolve = r.ResolveOneOfMany
 	}
+
 	row.cells = make(map[string]v1.TableCell, len(predicates))
 	for _, predicate := range predicates {
 		a := t.req.About(name, predicate)
-		q, resolution, err := t.resolveCell(r, a, subjects)
+		q, resolution, err := resolve(a, t.req.Lens)
 		if err == nil && hasCell(&q, resolution) {
 			row.cells[predicate], err = t.cell(r, a, &q, resolution, &row)
 		}

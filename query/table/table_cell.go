@@ -17,8 +17,6 @@ type tableColumn struct {
 	v1.TableColumn
 	// values reads texts as the described type; it is nil without a description.
 	values *measure.Reader
-	// loneNames are the names of the predicate, or nil if even a lone claim on it needs the lens.
-	loneNames []string
 	// misfits counts the cells that were sent and do not fit the type, and example describes the first.
 	misfits int
 	example string

@@ -39,14 +39,11 @@ func (t *Table) header(entities pass.Walk) (_ *v1.TableHeader, sample pass.Walk,
 	}
 	header := &v1.TableHeader{Columns: []v1.TableColumn{}, Lens: t.req.Lens.Name(), Index: t.r.Index()}
 	for _, name := range names {
-		joined, description, err := t.r.PredicateNames(name)
+		_, description, err := t.r.PredicateNames(name)
 		if err != nil {
 			return nil, nil, err
 		}
 		t.columns[name] = newTableColumn(name, description, t.req.Typed)
-		if query.IsOrdinary(joined[0], description) && (description == nil || description.Prefer == nil) { // a cell names its rule
-			t.columns[name].loneNames = joined
-		}
 		header.Columns = append(header.Columns, t.columns[name].TableColumn)
 	}
 	return header, sample, nil
@@ -230,7 +227,7 @@ func (t *Table) isAnswered(r query.Reader, name, predicate string) (bool, error)
 	if err := pass.ReadAhead(r, a, []string{predicate}); err != nil {
 		return false, err
 	}
-	q, resolution, err := r.ResolveOneOfMany(a, t.req.Lens)
+	q, resolution, err := r.ResolveValues(a, t.req.Lens)
 	return err == nil && hasCell(&q, resolution), err
 }
 

@@ -70,6 +70,8 @@ func TestALoneClaimGivesTheSameCellAsTheLens(t *testing.T) {
 			req.Filter.MinConfidence = kindtest.Pick(h.Random, 0, 0, 0, 0.5)
 			req.Lens = kindtest.Pick(h.Random, query.ParsedDefaultLens, query.ParsedDefaultLens, f.Lens("skeptic"), f.Lens("recency"))
 			req.Show = kindtest.Pick(h.Random, nil, nil, []string{"price", "size"})
+			req.Sort = kindtest.Pick(h.Random, "", "price")
+			req.Where = kindtest.Pick(h.Random, nil, nil, []string{"size"})
 			req.Aliases = !h.Random.OneIn(4)
 			req.AgentVoices = h.Random.OneIn(4)
 			if got, want := f.linesThrough(&read, req), f.linesThrough(nil, req); got != want {
