@@ -29,7 +29,7 @@ func parseAnswer(c *call) query.AnswerRequest {
 
 func previouslyParam() []paramDoc {
 	return []paramDoc{{in: inQuery, name: "previously", schema: `{"type":"boolean","default":true}`,
-		description: "With false, the answer leaves out the values that held before, which makes it quicker and smaller. Its value, verdict, sources and rivals stay the same."}}
+		description: "With false, the answer leaves out the values that held before and `did_you_mean`, which makes it quicker and smaller. Its value, verdict, sources and rivals stay the same."}}
 }
 
 func skepticRoute() route {

@@ -73,7 +73,7 @@ func (r Reader) Answer(req AnswerRequest) (*v1.AnswerResponse, error) {
 	if out.OtherSpellings, err = r.otherSpellings(req.Ask); err != nil {
 		return nil, err
 	}
-	if answer.Verdict == v1.VerdictNone {
+	if answer.Verdict == v1.VerdictNone && !a.OmitPrevious {
 		out.DidYouMean, err = r.Suggest(req.Ask)
 	}
 	return out, err

@@ -22,7 +22,7 @@ type Ask struct {
 	Explain bool
 	// Receipt asks for the node's signed statement of the answer.
 	Receipt bool
-	// OmitPrevious leaves the values that held before out of an answer, and spares reading them.
+	// OmitPrevious leaves the values that held before and the suggestions out of an answer, and spares reading them.
 	OmitPrevious bool
 
 	// Scan is how many claims are read at most where sums do not answer; 0 is v1.MaxScannedClaims.

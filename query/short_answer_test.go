@@ -51,6 +51,18 @@ func TestAShortAnswerNeitherListsNorCountsEarlierValues(t *testing.T) {
 	}
 }
 
+func TestAShortAnswerMakesNoSuggestions(t *testing.T) {
+	f := querytest.New(t)
+	for _, short := range []bool{false, true} {
+		a := querytest.Ask("Semaglutid", "dose")
+		a.OmitPrevious = short
+		got := querytest.Run(f, query.Reader.Answer, query.AnswerRequest{Ask: a, Lens: query.ParsedDefaultLens})
+		if (len(got.DidYouMean) == 0) != short {
+			t.Errorf("short is %t, and the suggestions are %v", short, got.DidYouMean)
+		}
+	}
+}
+
 // The agent's 500 is overtaken only by the tenant's 600, which is not shown, so it stays a rival. The portal gave it too.
 func TestAShortAnswerKeepsTheSourcesOfAnOvertakenRival(t *testing.T) {
 	const day = 86400
