@@ -21,6 +21,8 @@ type listing struct {
 	// starts may be nil. start is what this listing has taken from there or has found out, and nil before the first walk.
 	starts *Starts
 	start  *listingStart
+	// expired are the sorted subjects with a question whose past has expired. The view need not know any claim of theirs.
+	expired []string
 }
 
 // Entities returns a walk over the entities that have a name with the prefix in the filter of a. Some may have
@@ -61,7 +63,7 @@ func namesAfter(sorted []string, after string) []string {
 
 func (l *listing) walk(after string, visit func(string) error) error {
 	if l.start == nil {
-		if err := l.begin(); err != nil {
+		if err := cmp.Or(l.begin(), l.findExpired()); err != nil {
 			return err
 		}
 	}
@@ -119,6 +121,21 @@ func (l *listing) begin() (err error) {
 	return nil
 }
 
+func (l *listing) findExpired() error {
+	if l.r.KnownAt == nil { // the view then knows the claims that are kept
+		return nil
+	}
+
+	err := l.r.EachExpired(l.a, func(q assertion.Question) bool {
+		if strings.HasPrefix(q.Subject, l.a.Filter.Subject) {
+			l.expired = append(l.expired, q.Subject)
+		}
+		return true
+	})
+	l.expired = query.SortedSet(l.expired)
+	return err
+}
+
 // walkInside visits the main names that have the prefix and come after a name, some at a time. It moves
 // the start past the names that come before the first of all, as the records of a matched table may come before its rows.
 func (l *listing) walkInside(after string, visit func([]string) error) error {
@@ -135,6 +152,7 @@ func (l *listing) walkInside(after string, visit func([]string) error) error {
 	subjects := &nameList{read: view.SubjectsAfter, after: after}
 	decided := &nameList{read: view.DecidedSubjects, after: after}
 	aliases := &nameList{read: view.AliasNames, after: after, ended: !l.a.Aliases}
+	expired := &nameList{held: namesAfter(l.expired, after), ended: true}
 	for size := FirstBatch; !subjects.done() || !decided.done() || !aliases.done(); size = min(2*size, v1.MaxLimit) {
 		var ends []string // of the lists that go on
 		for _, list := range []*nameList{subjects, decided, aliases} {
@@ -145,7 +163,7 @@ func (l *listing) walkInside(after string, visit func([]string) error) error {
 				ends = append(ends, list.after)
 			}
 		}
-		claimed := subjects.take(ends)
+		claimed := query.SortedSet(slices.Concat(subjects.take(ends), expired.take(ends)))
 		settled := decided.take(ends)
 		names := query.SortedSet(slices.Concat(claimed, settled, aliases.take(ends)))
 		main, err := l.mainNames(names, claimed, settled)
