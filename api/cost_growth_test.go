@@ -78,6 +78,7 @@ func smallReads() map[string][]smallRead {
 		"GET /v1/answer": {
 			small(asked), small(asked + "&receipt=true"), small("?subject=red/item/0003&predicate=prize"),
 			small("?subject={row}&predicate=height").except(laterEditions, asOf),
+			small("?subject=red/itme/0003&predicate=price&previously=false"),
 			everything("?subject=red/itme/0003&predicate=price", "an unknown subject is compared with the names of up to 10,000 aliases"),
 		},
 		"GET /v1/skeptic":     {small(asked + "&explain=true"), small("?subject=red/towns/atlas:3&predicate=height").except(laterEditions, asOf)},
@@ -105,6 +106,10 @@ func smallReads() map[string][]smallRead {
 			small("?subject=red/item/&show=price&contains=item&" + page),
 			small("?subject=red/towns/&show=height&ids=true&"+page).except(laterEditions, asOf),
 			small("?show=price&" + page),
+			small("?show=price&where=price&" + page),
+			capped("?where=price:3&show=price", 10_000).except(unindexedPast, knownAt, asOf),
+			capped("?where=price%3C5&where=!height", 10_000).except(unindexedPast, knownAt, asOf),
+			capped("?where=price:[3,900]&show=price&"+page, 10_000).except(unindexedPast, knownAt, asOf),
 			small("?"+page).except("the newest claims of a predicate are too late to show that it is a column", knownAt, asOf),
 			everything("?subject=red/item/&"+page, "without show, only all its entities tell that a predicate in use elsewhere is no column"),
 			everything("?subject=red/item/&show=price&limit=5", "it counts all rows for the total"),

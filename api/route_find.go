@@ -21,12 +21,13 @@ func findRoute() route {
 	return readRoute(parseFind, find.Find, route{
 		path: "/v1/find", access: auth.Read, scope: optionalPrefix, endpoint: "find",
 		id: "find", tag: tagAnswers, summary: "The subjects whose answers meet conditions",
-		description: "Conditions test what the lens resolves, not single claims. Conditions, sorting and `total` cover all subjects; " +
+		description: "Conditions test the value that a table's cell shows, which is the first of a tie, and not single claims. Conditions, sorting and `total` cover all subjects; " +
 			"if a limit such as that on time ends the search, the response says `truncated`. Give `where`, `sort`, or both.",
 		params: slices.Concat([]paramDoc{
 			{in: inQuery, name: "where", schema: list, repeated: true, example: "nausea_rate<30",
 				description: "A predicate, an operator (`:` `=` `!=` `<` `<=` `>` `>=`, or `~` for contains) and a value, as in `price<200`; " +
-					"or a predicate alone, for any answer. Repeat it for conditions that must all hold."},
+					"or a predicate alone, for any answer. `class=[A, B]` accepts each listed value. A leading `!` keeps the subjects that fail the rest, " +
+					"as in `!price`, and needs another condition beside it. Repeat it for conditions that must all hold."},
 			{in: inQuery, name: "sort", schema: nameSchema, example: "nausea_rate",
 				description: "A predicate to sort by, descending with a leading `-`. Default: by subject."},
 			{in: inQuery, name: "show", schema: list, repeated: true,

@@ -50,7 +50,8 @@ func tableRoute() route {
 			verdictParam("Only rows with a cell that has one of these verdicts, separated by commas."),
 			{in: inQuery, name: "verdict_on", schema: nameSchema, description: "The predicate that `verdict` tests. Default: any column."},
 			{in: inQuery, name: "show", schema: fmt.Sprintf(list, v1.MaxLimit), repeated: true,
-				description: "A predicate to make a column of. May be repeated. Default: all that have an answer."},
+				description: "A predicate to make a column of. May be repeated. Default: all that have an answer. Rows without an answer in these " +
+					"columns stay if any parameter selects rows, even `subject=*`. Otherwise a note counts them."},
 			{in: inQuery, name: "where", schema: fmt.Sprintf(list, v1.MaxFindConditions), repeated: true, example: "nausea_rate<30",
 				description: "A condition, as for /v1/find. Repeat it for conditions that must all hold."},
 			{in: inQuery, name: "sort", schema: nameSchema, example: "nausea_rate",
@@ -103,6 +104,7 @@ func parseTable(c *call) table.TableRequest {
 		t.Sort = ""
 	}
 	t.Window = paging.Window{Offset: q.offset(), Limit: q.number("limit", 0, 1, math.MaxInt32)}
+	t.KeepEmpty = q.Has("subject")
 	t.Exact = q.flag("exact", false) && q.Get("subject") != "" && !strings.HasSuffix(q.Get("subject"), "*")
 	t.Sources, t.Answers = q.Get("with") == v1.TableWithSources, q.Get("with") == v1.TableWithAnswers
 	t.Rivals = q.flag("rivals", false)

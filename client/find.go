@@ -24,7 +24,8 @@ func (c *Client) Directory(ctx context.Context, q Query) (*v1.DirectoryResponse,
 type FindQuery struct {
 	// Where are conditions that must all hold, such as "treats:obesity" and
 	// "nausea_rate<20". The operators are : = != < <= > >= and ~ (contains). A predicate
-	// alone asks for any answer.
+	// alone asks for any answer, and "class=[A, B]" for either value. "!price" keeps the
+	// subjects without a price; Find then needs another condition, and Table does not.
 	Where []string
 	// Sort is a predicate to sort by, descending with a leading "-".
 	Sort string

@@ -70,8 +70,9 @@ func (c *call) adoptInFind(ctx context.Context, q *client.FindQuery) error {
 		places = append(places, place{&q.Show[i], 0, len(name)})
 	}
 	for i, condition := range q.Where {
-		name := condition[:strings.IndexAny(condition+":", ":=!<>~")]
-		places = append(places, place{&q.Where[i], 0, len(strings.TrimRight(name, " "))})
+		rest := strings.TrimLeft(condition, "! ")
+		name, start := rest[:strings.IndexAny(rest+":", ":=!<>~")], len(condition)-len(rest)
+		places = append(places, place{&q.Where[i], start, start + len(strings.TrimRight(name, " "))})
 	}
 	names := make([]*client.Names, len(places))
 	for i, p := range places {

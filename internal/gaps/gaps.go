@@ -20,8 +20,6 @@ const (
 	Truncated Gap = "the result is truncated at a limit, so rows may be missing, or values may rest on only the newest claims"
 	// TruncatedCells is the gap of a table, which never lacks rows for a limit.
 	TruncatedCells Gap = "some cells are truncated, so they rest on only the newest claims"
-	// Tied is a gap because the value of a cell is only the first of a tie.
-	Tied Gap = "some rows match only by a tie, so their value may not meet the condition"
 )
 
 // A table and a search by conditions have some of their marks only as notes. These patterns match the end of a
@@ -29,7 +27,6 @@ const (
 var (
 	expiredNote   = regexp.MustCompile(`has expired$`)
 	truncatedNote = regexp.MustCompile(`only the newest \d+ claims$`)
-	tiedNote      = regexp.MustCompile(`only by a tie with a value that does not$`)
 )
 
 // Own returns the gaps that a response marks in its own fields.
@@ -105,9 +102,6 @@ func marked(name string, value reflect.Value) (found []Gap) {
 	}
 	if slices.ContainsFunc(notes, truncatedNote.MatchString) {
 		found = append(found, TruncatedCells)
-	}
-	if slices.ContainsFunc(notes, tiedNote.MatchString) {
-		found = append(found, Tied)
 	}
 	return found
 }

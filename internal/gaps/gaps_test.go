@@ -27,7 +27,6 @@ func TestTheMarksOfAResponseAreFound(t *testing.T) {
 		"expired rows":          {v1.TableEnd{Expired: true}, gaps.Expired, gaps.Expired},
 		"expired cells":         {notes("1 cell is empty because its history at that time has expired"), gaps.Expired, gaps.Expired},
 		"truncated cells":       {notes("2 cells rest on only the newest 100000 claims"), gaps.TruncatedCells, gaps.TruncatedCells},
-		"a match by a tie":      {notes("1 row matches price<60 only by a tie with a value that does not"), gaps.Tied, gaps.Tied},
 		"an expired subject":    {v1.DescribeResponse{Expired: true, Truncated: true}, gaps.Expired, gaps.Expired},
 		"an expired diff":       {v1.DiffResponse{Expired: true, Truncated: true}, gaps.Expired, gaps.Expired},
 		"a truncated trace":     {v1.TraceResponse{Truncated: true}, gaps.Truncated, gaps.Truncated},

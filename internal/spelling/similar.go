@@ -73,6 +73,17 @@ func typo(wordsA, wordsB []string) bool {
 	return typos == 1
 }
 
+// OneSlip reports whether two different names of any length are one typing error apart, or differ only in what Loose
+// ignores. A digit is no slip, since dose1 and dose2 are both meant.
+func OneSlip(a, b string) bool {
+	if a == b || !within([]rune(a), []rune(b), 1) && Loose(a) != Loose(b) {
+		return false
+	}
+
+	notDigit := func(r rune) bool { return !isDigit(r) }
+	return strings.Join(strings.FieldsFunc(a, notDigit), "") == strings.Join(strings.FieldsFunc(b, notDigit), "")
+}
+
 // Alike returns the other names that may mean the same as a new one. They have the same words,
 // apart from a typing error, as in licence and license, or abbreviations, as in max-amount and
 // maximum_amount.

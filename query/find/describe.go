@@ -187,7 +187,8 @@ func referrers(r query.Reader, a query.Ask, l lens.Lens, isEntity *Condition) (r
 			return nil, false, err
 		}
 		complete = complete && !q.unanswered
-		if holds := isEntity.MetBy(q.Held); holds || isEntity.MetBy(q.lost) {
+		holds := isEntity.metBy(q.Held) || isEntity.metBy(q.tied)
+		if holds || isEntity.metBy(q.lost) {
 			referrers = append(referrers, v1.Referrer{Subject: question.Subject, Predicate: question.Predicate,
 				Holds: holds, Status: string(q.status)})
 		}

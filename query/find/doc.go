@@ -2,6 +2,9 @@
 // the predicates in use (Directory), the subjects that meet conditions (Find), chains of answers along
 // a path of predicates (Follow), and words or vectors (Search).
 //
+// Find and the table share one Selection (selection.go), which reads conditions (find_clause.go), collects
+// their candidates (find_candidates.go) and tests the value that a cell shows.
+//
 // A scan or the search index only offers candidates, and the view decides. The invariants of package
 // query apply.
 package find

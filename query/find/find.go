@@ -9,6 +9,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
@@ -35,20 +36,14 @@ type FindRequest struct {
 
 // Find returns the subjects whose resolved answers meet all conditions.
 func Find(r query.Reader, f FindRequest) (*v1.FindResponse, error) {
-	if len(f.Where) == 0 {
-		f.Where = []string{f.Sort}
+	selection, err := selectionOf(r, f)
+	if err != nil {
+		return nil, err
 	}
-	var conditions []*Condition
+
 	var columns []string
-	for _, text := range f.Where {
-		c, err := ParseCondition(r, text)
-		if err != nil {
-			return nil, err
-		}
-		if err := AssumeUnit(r, f.Filter, c); err != nil {
-			return nil, err
-		}
-		conditions, columns = append(conditions, c), query.Union(columns, []string{c.Predicate})
+	for _, c := range selection.Conditions {
+		columns = query.Union(columns, []string{c.Predicate})
 	}
 	for _, predicate := range append([]string{f.Sort}, f.Show...) {
 		if predicate != "" && !slices.Contains(columns, predicate) {
@@ -56,7 +51,7 @@ func Find(r query.Reader, f FindRequest) (*v1.FindResponse, error) {
 		}
 	}
 	out := &v1.FindResponse{Lens: f.Lens.Name(), Index: r.Index()}
-	subjects, err := matching(r, f, conditions, out)
+	subjects, err := matching(r, f, selection, out)
 	if err != nil {
 		return nil, err
 	}
@@ -75,22 +70,44 @@ func Find(r query.Reader, f FindRequest) (*v1.FindResponse, error) {
 	if out.NextCursor != "" && f.Sort == "" {
 		out.NextAfter = out.Matches[len(out.Matches)-1].Subject
 	}
-	return out, addHints(r, f.Ask, conditions, columns, out)
+	return out, addHints(r, f.Ask, selection.Conditions, columns, out)
+}
+
+// selectionOf reads the conditions of a request. Without any, it selects the subjects that have an answer to sort by.
+func selectionOf(r query.Reader, f FindRequest) (*Selection, error) {
+	selection, err := Select(r, f.Filter, f.Where)
+	if err != nil {
+		return nil, err
+	}
+
+	if len(f.Where) == 0 {
+		c, err := newCondition(r, clause{Predicate: f.Sort})
+		if err != nil {
+			return nil, err
+		}
+		selection.Conditions = []*Condition{c}
+	}
+
+	if !selection.Narrows() {
+		return nil, fault.Invalid("where", fmt.Sprintf("%.80q only leaves subjects out, and no condition says among which to look", f.Where[0]),
+			"add a condition without !, such as a predicate that they all have, or filter a table instead")
+	}
+	return selection, nil
 }
 
 // matching tests every candidate, counts the matches in out, and returns them in order as far as
 // the end of the page.
-func matching(r query.Reader, f FindRequest, conditions []*Condition, out *v1.FindResponse) ([]string, error) {
+func matching(r query.Reader, f FindRequest, selection *Selection, out *v1.FindResponse) ([]string, error) {
 	_, description, err := r.PredicateNames(f.Sort)
 	if err != nil {
 		return nil, err
 	}
 	hurried, cancel := r.Within(f.Patience)
 	defer cancel()
-	m := matcher{Reader: hurried, request: f, conditions: conditions, outweighed: make([]nameSample, len(conditions)), ties: TieCounts{},
+	m := matcher{Reader: hurried, request: f, selection: selection,
 		ranking: NewRanking(ScalesOf(description), f.Descending, f.Window.Offset+f.Window.Limit)}
 	var cut []string
-	switch err := eachCandidate(hurried, f.Ask, conditions, m.test); {
+	switch err := eachCandidate(hurried, f.Ask, selection.positive(), m.test); {
 	case errors.Is(err, context.DeadlineExceeded) && r.Ctx.Err() == nil:
 		if err := r.Throttle.OutOfTime(); err != nil && m.ranking.Total == 0 {
 			return nil, err
@@ -107,7 +124,7 @@ func matching(r query.Reader, f FindRequest, conditions []*Condition, out *v1.Fi
 	if m.unanswered.count > 0 {
 		cut = append(cut, fmt.Sprintf("a question is unanswered for %s, %s", m.unanswered, query.WhyUnanswered))
 	}
-	expired, err := expiredSubjects(r, f, conditions)
+	expired, err := expiredSubjects(r, f, selection.Conditions)
 	if err != nil {
 		return nil, err
 	}
@@ -115,12 +132,7 @@ func matching(r query.Reader, f FindRequest, conditions []*Condition, out *v1.Fi
 		cut = append(cut, fmt.Sprintf("a question is unanswered for %s, %s", expired, query.WhyExpired))
 	}
 	out.Total, out.Candidates, out.Truncated, out.Notes = m.ranking.Total, m.tested, len(cut) > 0, cut
-	for i, subjects := range m.outweighed {
-		if subjects.count > 0 {
-			out.Notes = append(out.Notes, outweighedNote(conditions[i], subjects))
-		}
-	}
-	out.Notes = append(out.Notes, m.ties.Notes(conditions, out.Truncated)...)
+	out.Notes = append(out.Notes, selection.Notes()...)
 	out.Notes = append(out.Notes, m.ranking.Notes(f.Sort)...)
 	return m.ranking.Subjects(), nil
 }
@@ -156,13 +168,10 @@ func firstExpired(r query.Reader, a query.Ask, c *Condition) (subject string, _ 
 // matcher tests the candidates of one request.
 type matcher struct {
 	query.Reader
-	request    FindRequest
-	conditions []*Condition
-	ranking    *Ranking
-	tested     int
-	// outweighed has for each condition the subjects on which only a losing value meets it.
-	outweighed []nameSample
-	ties       TieCounts
+	request   FindRequest
+	selection *Selection
+	ranking   *Ranking
+	tested    int
 	// partlyRead are the subjects with a question that has more claims than were read, and unanswered those with one
 	// that could not be read at all.
 	partlyRead, unanswered nameSample
@@ -191,60 +200,21 @@ func (m *matcher) test(subject string) error {
 		partly = partly || q.truncated
 		return q, err
 	}
-	var byTie []*Condition
-	for i, c := range m.conditions {
-		q, err := resolve(c.Predicate)
+
+	match, err := m.selection.Test(subject, resolve)
+	if err != nil {
+		return err
+	}
+
+	if match.Met {
+		q, err := resolve(m.request.Sort)
 		if err != nil {
 			return err
 		}
-		if !c.MetBy(q.Held) {
-			m.tested++
-			if c.MetBy(q.lost) {
-				m.outweighed[i].add(subject)
-			}
-			return nil
-		}
-		if c.DependsOnTie(q) {
-			byTie = append(byTie, c)
-		}
-	}
-	q, err := resolve(m.request.Sort)
-	if err == nil {
-		m.tested++
 		m.ranking.Add(subject, q.Held)
-		m.ties.Add(byTie)
 	}
-	return err
-}
 
-// Tested are the values of a question that a condition is tested on.
-type Tested struct {
-	// Held are the shown values that are neither denied nor unknown, and lost are all others.
-	Held, lost []assertion.ObjectValue
-	// outcomes has what Held would be if each side of a tie won.
-	outcomes              [][]assertion.ObjectValue
-	status                lens.Status
-	truncated, unanswered bool
-	// Expired says that it is unanswered because its past has expired.
-	Expired bool
-}
-
-func ToTest(r query.Reader, a query.Ask, l lens.Lens) (out Tested, err error) {
-	q, resolution, err := r.ResolveValues(a, l)
-	if err != nil {
-		return out, err
-	}
-	j := resolution.Judgement
-	for i, v := range slices.Concat(j.Shown, j.Rivals, j.Compatible) {
-		switch {
-		case v.Denied:
-		case i < len(j.Shown) && !query.ShowsUnknown(&q.Rules, v.Object):
-			out.Held = append(out.Held, v.Object)
-		default:
-			out.lost = append(out.lost, v.Object)
-		}
-	}
-	out.status, out.truncated, out.unanswered = resolution.Conflict.Status, q.Truncated, q.Unanswered
-	out.Expired, out.outcomes = q.Expired != nil, outcomesOfTie(&q.Rules, j.Shown)
-	return out, nil
+	m.tested++
+	m.selection.Record(subject, match)
+	return nil
 }

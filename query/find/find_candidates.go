@@ -11,6 +11,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/demand"
 	"github.com/stemedb/stemedb/query"
 )
 
@@ -38,7 +39,7 @@ type candidateQuestions struct {
 func walkClaimed(r query.Reader, f assertion.Filter, c *Condition, scan int, visit func(assertion.Question) bool) (complete bool, err error) {
 	complete, wanted := true, true
 	offer := func(subject, predicate string, value assertion.ObjectValue) bool {
-		wanted = r.Ctx.Err() == nil && (!c.concerns(predicate) || !c.accepts(value) || visit(assertion.Question{Subject: subject, Predicate: predicate}))
+		wanted = r.Ctx.Err() == nil && (!c.concerns(predicate) || !c.mayDecide(value) || visit(assertion.Question{Subject: subject, Predicate: predicate}))
 		return wanted
 	}
 	f.Timed = true // a claim that holds for a time may have been made later
@@ -55,8 +56,10 @@ func walkClaimed(r query.Reader, f assertion.Filter, c *Condition, scan int, vis
 		for _, decision := range decisions {
 			d := decision.Entry
 			after = assertion.Question{Subject: d.Subject, Predicate: d.Predicate}
-			if !offer(d.Subject, d.Predicate, *d.Value) {
-				return false, r.Ctx.Err()
+			for _, decided := range d.Standing() {
+				if !offer(d.Subject, d.Predicate, decided.Value) {
+					return false, r.Ctx.Err()
+				}
 			}
 		}
 		if err != nil || len(decisions) < query.ShortScan {
@@ -76,6 +79,9 @@ func scanClaimed(r query.Reader, f assertion.Filter, c *Condition, scan int) (ou
 	return out, err
 }
 
+// lookUp is a way to find the questions on which a claim may meet a condition.
+type lookUp func(query.Reader, assertion.Filter, *Condition) (candidateQuestions, error)
+
 // lookUpClaimed tries the cheap ways: a short scan, then the search index.
 func lookUpClaimed(r query.Reader, f assertion.Filter, c *Condition) (candidateQuestions, error) {
 	found, err := scanClaimed(r, f, c, query.ShortScan)
@@ -91,17 +97,49 @@ func scanAllClaimed(r query.Reader, f assertion.Filter, c *Condition) (candidate
 	return scanClaimed(r, f, c, v1.MaxScannedClaims)
 }
 
-// eachCandidate calls test once for each entity that may meet the conditions, with its main name.
-func eachCandidate(r query.Reader, a query.Ask, conditions []*Condition, test func(subject string) error) error {
+// Candidates returns the sorted main names of all entities under the prefix of an Ask that may meet the conditions, or
+// that cannot be tested because their past has expired. It reports false if they are too many to collect.
+func (s *Selection) Candidates(r query.Reader, a query.Ask) (names []string, collected bool, _ error) {
+	ways := []lookUp{lookUpClaimed, scanAllClaimed}
+	if demand.Gates(r.Ctx, demand.Search) { // a private node would have to build its search index, which costs more than any table
+		ways = []lookUp{scanAllClaimed}
+	}
+
+	conditions := s.positive()
+	few, err := fewCandidates(r, a, conditions, ways...)
+	if few == nil || err != nil {
+		return nil, false, err
+	}
+
+	// The claim that would have made a subject a candidate may have expired.
+	var expired []string
+	err = r.EachExpired(a, func(q assertion.Question) bool {
+		if slices.ContainsFunc(conditions, func(c *Condition) bool { return c.concerns(q.Predicate) }) {
+			expired = append(expired, q.Subject)
+		}
+		return len(expired) <= maxClaimed
+	})
+	if len(expired) > maxClaimed || err != nil {
+		return nil, false, err
+	}
+
 	mainName, err := MainNames(r, a)
 	if err != nil {
-		return err
+		return nil, false, err
 	}
-	unseen, err := aliasedOutside(r, a)
-	if err != nil {
-		return err
+	for _, subject := range expired {
+		name, err := mainName(subject)
+		if err != nil {
+			return nil, false, err
+		}
+		few[name] = true
 	}
-	few, err := fewCandidates(r, a, conditions, mainName, unseen)
+	return slices.Sorted(maps.Keys(few)), true, nil
+}
+
+// eachCandidate calls test once for each entity that may meet the conditions, with its main name.
+func eachCandidate(r query.Reader, a query.Ask, conditions []*Condition, test func(subject string) error) error {
+	few, err := fewCandidates(r, a, conditions, lookUpClaimed, scanAllClaimed)
 	if err != nil {
 		return err
 	}
@@ -113,7 +151,17 @@ func eachCandidate(r query.Reader, a query.Ask, conditions []*Condition, test fu
 		}
 		return nil
 	}
+
 	// Every condition has too many to collect, so test them as the claims on one of them come by.
+	mainName, err := MainNames(r, a)
+	if err != nil {
+		return err
+	}
+	unseen, err := aliasedOutside(r, a)
+	if err != nil {
+		return err
+	}
+
 	seen := map[[16]byte]bool{}
 	var failed error
 	visit := func(q assertion.Question) bool {
@@ -142,17 +190,26 @@ func eachCandidate(r query.Reader, a query.Ask, conditions []*Condition, test fu
 }
 
 // fewCandidates returns the main names of all entities that may meet the conditions, or nil if no
-// condition narrows them to a set that can be collected.
-func fewCandidates(r query.Reader, a query.Ask, conditions []*Condition, mainName func(string) (string, error), unseen map[assertion.Question]bool) (few map[string]bool, err error) {
+// condition narrows them to a set that can be collected. The cheapest way comes first.
+func fewCandidates(r query.Reader, a query.Ask, conditions []*Condition, ways ...lookUp) (few map[string]bool, err error) {
+	mainName, err := MainNames(r, a)
+	if err != nil {
+		return nil, err
+	}
+	unseen, err := aliasedOutside(r, a)
+	if err != nil {
+		return nil, err
+	}
+
 	// Resolving this many costs less than narrowing them by another condition, or by a long scan.
 	const fewEnough, notWorthAScan = 100, 1000
 	final := map[*Condition]bool{}
-	for _, lookUp := range []func(query.Reader, assertion.Filter, *Condition) (candidateQuestions, error){lookUpClaimed, scanAllClaimed} {
+	for _, way := range ways {
 		for _, c := range conditions {
 			if final[c] || few != nil && len(few) <= fewEnough {
 				continue
 			}
-			found, err := lookUp(r, a.Filter, c)
+			found, err := way(r, a.Filter, c)
 			if err != nil {
 				return nil, err
 			}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -14,50 +13,14 @@ import (
 	"github.com/stemedb/stemedb/query"
 )
 
-// operators are those of a condition; one that begins with another comes first.
-var operators = []string{"!=", "<=", ">=", "==", "<", ">", "=", ":", "~"}
-
-const (
-	// referenceMark begins a printed reference, which people copy into conditions.
-	referenceMark = "→"
-	// maxSplits bounds the positions at which a condition's predicate may end.
-	maxSplits = 8
-	// ConditionFix tells a client how to write a condition.
-	ConditionFix = "write a predicate, one of : != < <= > >= ~, and a value, as in treats:obesity or price<200"
-)
-
 // Readers for values whose predicate does not state a type.
 var (
-	numberReader  = measure.NewReader(&assertion.Predicate{Type: assertion.TypeNumber})
-	dateReader    = measure.NewReader(&assertion.Predicate{Type: assertion.TypeDate})
-	booleanReader = measure.NewReader(nil) // which takes yes for true, but not Y or 1
+	numberReader     = measure.NewReader(&assertion.Predicate{Type: assertion.TypeNumber})
+	dateReader       = measure.NewReader(&assertion.Predicate{Type: assertion.TypeDate})
+	booleanReader    = measure.NewReader(nil) // which takes yes for true, but not Y or 1
+	dayFirstReader   = measure.NewReader(&assertion.Predicate{Type: assertion.TypeDate, DateOrder: assertion.DateOrderDMY})
+	monthFirstReader = measure.NewReader(&assertion.Predicate{Type: assertion.TypeDate, DateOrder: assertion.DateOrderMDY})
 )
-
-// clause is a condition as it was written. Without an operator it asks for any answer.
-type clause struct{ Predicate, operator, operand string }
-
-func (c clause) String() string { return c.Predicate + c.operator + c.operand }
-
-func (c clause) isEquality() bool {
-	return c.operator == ":" || c.operator == "=" || c.operator == "=="
-}
-
-func (c clause) isOrdering() bool { return strings.ContainsAny(c.operator, "<>") }
-
-// splitClause returns the ways to read a condition, the shortest predicate first. There can
-// be several because names and values may contain operators, as in dc:source:https://a.
-func splitClause(text string) (readings []clause) {
-	for i := 0; i < len(text) && len(readings) < maxSplits; i++ {
-		for _, operator := range operators {
-			if operand, ok := strings.CutPrefix(text[i:], operator); ok {
-				readings = append(readings, clause{strings.TrimSpace(text[:i]), operator, strings.TrimSpace(operand)})
-				i += len(operator) - 1
-				break
-			}
-		}
-	}
-	return append(readings, clause{Predicate: strings.TrimSpace(text)})
-}
 
 // Condition is a clause with what it takes to test values.
 type Condition struct {
@@ -71,8 +34,14 @@ type Condition struct {
 	equals []measure.Reading
 	// bounds are the operand on each scale that it has a place on.
 	bounds []scaleBound
-	// Note says which unit was assumed for the operand, if there was a choice.
-	Note string
+	// alternatives has an equality for each item of a list.
+	alternatives []*Condition
+	// commonName, unless it is nil, returns the name that the aliases of a value lead to. A cell may show that instead.
+	commonName func(string) string
+	// amongNumbers says that a sample of the predicate's claims had only plain numbers.
+	amongNumbers bool
+	// note says which unit was assumed for the operand, if there was a choice.
+	note string
 }
 
 type scaleBound struct {
@@ -88,25 +57,27 @@ func ScalesOf(description *assertion.Predicate) []*measure.Reader {
 	return []*measure.Reader{numberReader, dateReader}
 }
 
-// ParseCondition reads a condition, taking the longest predicate that is in use.
-func ParseCondition(r query.Reader, text string) (*Condition, error) {
-	chosen, err := chooseClause(text, func(predicate string) (bool, error) {
-		return r.HasClaims(query.Ask{Filter: query.Under(r.Scope, predicate)})
-	})
+// parseCondition reads a condition, and refuses one that cannot be meant.
+func parseCondition(r query.Reader, text string) (*Condition, error) {
+	written, used, err := parseClause(text, func(predicate string) (bool, error) { return isInUse(r, predicate) })
+	if err == nil && !used {
+		err = refuseMisspelt(r, written)
+	}
 	if err != nil {
 		return nil, err
 	}
-	c, err := newCondition(r, chosen)
+
+	c, err := newCondition(r, written)
 	if err != nil {
 		return nil, err
 	}
 	return c, c.checkBounds()
 }
 
-// CheckCondition finds the faults that ParseCondition will find once some predicates are in use. Their
+// CheckCondition finds the faults that a request will find once some predicates are in use. Their
 // descriptions may be nil. It also refuses a predicate that is not among them.
 func CheckCondition(text string, lookUp func(predicate string) (_ *assertion.Predicate, inUse bool, _ error)) error {
-	chosen, err := chooseClause(text, func(predicate string) (bool, error) {
+	chosen, _, err := parseClause(text, func(predicate string) (bool, error) {
 		_, inUse, err := lookUp(predicate)
 		return inUse, err
 	})
@@ -123,26 +94,6 @@ func CheckCondition(text string, lookUp func(predicate string) (_ *assertion.Pre
 	c := &Condition{clause: chosen, description: description}
 	c.findBounds()
 	return c.checkBounds()
-}
-
-func chooseClause(text string, inUse func(predicate string) (bool, error)) (clause, error) {
-	readings := splitClause(text)
-	chosen := readings[0]
-	for _, reading := range readings[1:] {
-		if used, err := inUse(reading.Predicate); err != nil {
-			return chosen, err
-		} else if used {
-			chosen = reading
-		}
-	}
-	if chosen.Predicate == "" || chosen.operator != "" && chosen.operand == "" {
-		return chosen, fault.Invalid("where", fmt.Sprintf("%.80q lacks a predicate or a value", text), ConditionFix)
-	}
-	chosen.operand = strings.TrimPrefix(chosen.operand, referenceMark)
-	if unquoted, err := strconv.Unquote(chosen.operand); err == nil && strings.HasPrefix(chosen.operand, `"`) {
-		chosen.operand = unquoted
-	}
-	return chosen, nil
 }
 
 func (c *Condition) checkBounds() error {
@@ -171,6 +122,18 @@ func newCondition(r query.Reader, written clause) (c *Condition, err error) {
 		c.equals = append(c.equals, c.values.Read(assertion.Text(name)))
 	}
 	c.findBounds()
+
+	for _, item := range c.items {
+		alternative, err := newCondition(r, clause{Predicate: c.Predicate, operator: "=", operand: item})
+		if err != nil {
+			return nil, err
+		}
+		c.alternatives = append(c.alternatives, alternative)
+	}
+
+	if c.operator == "~" {
+		c.commonName = measure.CommonNames(r.View, c.Predicate, c.description)
+	}
 	return c, nil
 }
 
@@ -192,15 +155,18 @@ func (c *Condition) alsoEquals(name string) {
 // hasUnit reports whether the description says what a plain number means.
 func (c *Condition) hasUnit() bool { return c.description != nil && c.description.Unit != "" }
 
-// AssumeUnit lets a plain number be compared with amounts, as in price<200. The number is taken
+// assumeUnit lets a plain number be compared with amounts, as in price<200. The number is taken
 // to be in the unit that is written most often in a sample of the claims.
-func AssumeUnit(r query.Reader, f assertion.Filter, c *Condition) error {
+func assumeUnit(r query.Reader, f assertion.Filter, c *Condition) error {
 	if !c.isOrdering() || c.hasUnit() || c.bounds[0].Type != assertion.TypeNumber || c.bounds[0].Unit != "" {
 		return nil
 	}
 	scale, counts, sawAll := c.bounds[0].scale, map[string]int{}, true
+	c.amongNumbers = true
 	for _, f.Predicate = range c.predicates {
 		complete, err := r.Walk(f, query.ShortScan, func(claim *assertion.Claim) bool {
+			_, isNumber := claim.Object.Number()
+			c.amongNumbers = c.amongNumbers && isNumber
 			if unit := scale.UnitOf(claim.Object); unit != "" && len(claim.Findings) == 0 {
 				counts[unit]++
 			}
@@ -222,7 +188,7 @@ func AssumeUnit(r query.Reader, f assertion.Filter, c *Condition) error {
 	}
 	c.bounds = append(c.bounds, scaleBound{scale, assumed})
 	if !sawAll || slices.ContainsFunc(units, func(unit string) bool { return with(unit) != assumed }) {
-		c.Note = fmt.Sprintf("%s was taken to mean %s %s, in the most common unit; write a unit to choose another", c.clause, c.operand, units[0])
+		c.note = fmt.Sprintf("%s was taken to mean %s %s, in the most common unit; write a unit to choose another", c.clause, c.operand, units[0])
 	}
 	return nil
 }
@@ -231,8 +197,8 @@ func (c *Condition) concerns(predicate string) bool {
 	return c.Predicate == "" && !assertion.IsReserved(predicate) || slices.Contains(c.predicates, predicate)
 }
 
-// MetBy reports whether the values that answer a question meet the condition.
-func (c *Condition) MetBy(held []assertion.ObjectValue) bool {
+// metBy reports whether the values that answer a question meet the condition, apart from its negation.
+func (c *Condition) metBy(held []assertion.ObjectValue) bool {
 	if c.operator == "!=" {
 		return len(held) > 0 && !slices.ContainsFunc(held, c.equal)
 	}
@@ -255,8 +221,56 @@ func (c *Condition) accepts(value assertion.ObjectValue) bool {
 	return true
 }
 
+// mayDecide reports whether an answer with a claimed value has to be tested.
+func (c *Condition) mayDecide(value assertion.ObjectValue) bool {
+	return c.accepts(value) || c.commonName != nil && c.accepts(renamed(value, c.commonName)) || c.stumblesOn(value)
+}
+
+// undecidedBy returns a date among the values of an answer that keeps the condition from being tested, or "".
+func (c *Condition) undecidedBy(held []assertion.ObjectValue) string {
+	at := slices.IndexFunc(held, c.stumblesOn)
+	if at < 0 || slices.ContainsFunc(held, c.hits) {
+		return ""
+	}
+
+	date, _ := held[at].Text()
+	return date
+}
+
+// hits reports whether one value settles the condition, whatever other values its answer has.
+func (c *Condition) hits(value assertion.ObjectValue) bool {
+	return c.accepts(value) != (c.operator == "!=")
+}
+
+// stumblesOn reports whether the condition compares dates, and a value is one such as 03/04/2020, whose order of day and
+// month nobody has stated. To an equality, or beside an operand that may be a number, that matters only if one order would hit.
+func (c *Condition) stumblesOn(value assertion.ObjectValue) bool {
+	isDate := func(b scaleBound) bool { return b.Type == assertion.TypeDate }
+	hasDate := func(c *Condition) bool { return slices.ContainsFunc(c.bounds, isDate) }
+	_, isText := value.Text()
+	if !isText || c.Predicate == "" || c.operator == "~" || c.description != nil && c.description.DateOrder != "" ||
+		!hasDate(c) && !slices.ContainsFunc(c.alternatives, hasDate) {
+		return false
+	}
+
+	dayFirst := dayFirstReader.Read(value)
+	if dayFirst.Type == "" || dateReader.Read(value).Type != "" {
+		return false
+	}
+	if c.isOrdering() && isDate(c.bounds[0]) {
+		return true
+	}
+	return c.hits(assertion.Text(dayFirst.String())) || c.hits(assertion.Text(monthFirstReader.Read(value).String()))
+}
+
+// equal reports whether a value is the operand, or an item of it.
 func (c *Condition) equal(value assertion.ObjectValue) bool {
 	reading := c.values.Read(value)
+	isValue := func(c *Condition) bool { return c.isOperand(value, reading) }
+	return isValue(c) || slices.ContainsFunc(c.alternatives, isValue)
+}
+
+func (c *Condition) isOperand(value assertion.ObjectValue, reading measure.Reading) bool {
 	if slices.Contains(c.equals, reading) || c.equals[0].Contains(c.onOperandsClock(c.values, value, reading)) {
 		return true
 	}

@@ -74,16 +74,15 @@ func addHints(r query.Reader, a query.Ask, conditions []*Condition, columns []st
 		tested := slices.IndexFunc(conditions, func(c *Condition) bool { return c.Predicate == predicate })
 		for _, s := range suggestions {
 			if tested >= 0 && s.Subject == "" {
-				s.Where = clause{s.Predicate, conditions[tested].operator, conditions[tested].operand}.String()
+				corrected := conditions[tested].clause
+				corrected.Predicate = s.Predicate
+				s.Where = corrected.String()
 			}
 			out.DidYouMean = append(out.DidYouMean, s)
 		}
 	}
 	for _, c := range conditions {
-		if c.Note != "" {
-			out.Notes = append(out.Notes, c.Note)
-		}
-		if c.isOrdering() || c.isEquality() && out.Total == 0 {
+		if !c.negated && (c.isOrdering() || c.isEquality() && out.Total == 0) {
 			if err := addValueHints(r, a.Filter, c, out); err != nil {
 				return err
 			}
@@ -121,9 +120,12 @@ func addValueHints(r query.Reader, f assertion.Filter, c *Condition, out *v1.Fin
 		out.Notes = append(out.Notes, fmt.Sprintf("%s skips values that it cannot compare, such as %s; check the predicate's type and unit",
 			c.clause, query.QuoteAll(paging.First(texts, maxNoted))))
 	case !accepted:
-		near := spelling.Nearest(c.operand, texts)
+		var near []string
+		if len(c.items) == 0 {
+			near = spelling.Nearest(c.operand, texts)
+		}
 		for _, text := range paging.First(near, query.MaxSuggestions) {
-			out.DidYouMean = append(out.DidYouMean, v1.Suggestion{Predicate: c.Predicate, Where: clause{c.Predicate, c.operator, text}.String()})
+			out.DidYouMean = append(out.DidYouMean, v1.Suggestion{Predicate: c.Predicate, Where: c.Predicate + c.operator + text})
 		}
 		if len(near) == 0 {
 			out.Notes = append(out.Notes, fmt.Sprintf("%s has values such as %s", c.Predicate, query.QuoteAll(paging.First(texts, maxNoted))))

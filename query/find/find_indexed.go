@@ -48,12 +48,19 @@ func addIndexed(r query.Reader, f assertion.Filter, c *Condition, found *candida
 		var indexed uint64
 		var more bool
 		ok := query.TrySearch(open, func(s *search.Snapshot) error {
-			questions, truncated, err := s.ByValue(c.valueQuery(f.Subject), maxClaimed)
-			for _, q := range questions {
-				found.questions[q] = true
+			indexed = s.Index()
+			for _, alternative := range append([]*Condition{c}, c.listed()...) {
+				questions, truncated, err := s.ByValue(alternative.valueQuery(f.Subject), maxClaimed)
+				for _, q := range questions {
+					found.questions[q] = true
+				}
+
+				more = truncated || len(found.questions) > maxClaimed
+				if more || err != nil {
+					return err
+				}
 			}
-			indexed, more = s.Index(), truncated
-			return err
+			return nil
 		})
 		if !ok || more {
 			found.final = ok && c.indexedExactly()
@@ -85,7 +92,7 @@ func addUnindexed(r query.Reader, after uint64, prefix string, c *Condition, fou
 				changed = changed || matched.ChangedBy(event.Entry)
 			case claim.ParentHash != nil:
 				changed = true
-			case strings.HasPrefix(claim.Subject, prefix) && c.concerns(claim.Predicate) && c.accepts(claim.Object):
+			case strings.HasPrefix(claim.Subject, prefix) && c.concerns(claim.Predicate) && c.mayDecide(claim.Object):
 				found.questions[assertion.Question{Subject: claim.Subject, Predicate: claim.Predicate}] = true
 			}
 			at = event.Commit.Position
@@ -98,10 +105,18 @@ func addUnindexed(r query.Reader, after uint64, prefix string, c *Condition, fou
 	return false, nil
 }
 
+// listed returns the items of a list that select further questions. Those of != only leave some out.
+func (c *Condition) listed() []*Condition {
+	if !c.isEquality() {
+		return nil
+	}
+	return c.alternatives
+}
+
 // indexedExactly reports whether valueQuery selects hardly more than the condition accepts.
 func (c *Condition) indexedExactly() bool {
 	typed := len(c.bounds) > 0 && c.equals[0].Type == c.bounds[0].Type && c.bounds[0].scale != dateReader
-	return c.operator == "" || c.isEquality() && (typed || len(c.bounds) == 0) || c.isOrdering() && typed
+	return c.operator == "" || c.isEquality() && (typed || len(c.bounds) == 0) || c.isOrdering() && (typed || c.amongNumbers)
 }
 
 // valueQuery asks the search index for at least the values that the condition accepts.

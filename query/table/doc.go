@@ -3,8 +3,9 @@
 //
 // # What it owns
 //
-//   - Which rows and columns a table has (table_entities.go, table_imports.go, table_columns.go). To filter by
-//     verdict without resolving every row, it asks a VerdictIndex, which package disputes implements.
+//   - Which rows and columns a table has (table_entities.go, table_imports.go, table_rows.go, table_columns.go).
+//     With conditions, it tests only the candidates of a find.Selection. To filter by verdict without
+//     resolving every row, it asks a VerdictIndex, which package disputes implements.
 //   - Where a page begins: at an offset, or behind a name without reading the rows before it
 //     (TestAPageAfterANameIsThatPartOfTheWholeList).
 //   - The schema of the table, and the one rule that turns an answer into a typed cell (table_types.go).

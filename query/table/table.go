@@ -37,6 +37,8 @@ type TableRequest struct {
 	// else in any column.
 	Verdicts  []string
 	VerdictOn string
+	// KeepEmpty keeps the entities that have no answer in the columns of Show, also if nothing else selects the rows.
+	KeepEmpty bool
 	// NoTotal ends an unsorted page without counting the rows after it.
 	NoTotal bool
 	// Sources, Rivals and Answers ask for those fields of each cell.
@@ -52,13 +54,13 @@ type TableRequest struct {
 
 // Table is a request that was found valid. It can be written once, while its Reader is valid.
 type Table struct {
-	r          query.Reader
-	maker      *Maker
-	req        TableRequest
-	conditions []*find.Condition
-	columns    map[string]*tableColumn
-	end        v1.TableEnd
-	labels     label.AnyRow
+	r         query.Reader
+	maker     *Maker
+	req       TableRequest
+	selection *find.Selection
+	columns   map[string]*tableColumn
+	end       v1.TableEnd
+	labels    label.AnyRow
 	// sources are those of the request's imports.
 	sources map[assertion.Hash]bool
 	// filled are the columns in which a row that was sent has an answer, and unanswered those in which none can.
@@ -72,8 +74,8 @@ type Table struct {
 	candidates EntitySet
 	// tied, challenged, truncated and expired count such cells among the rows that were sent.
 	tied, challenged, truncated, expired int
-	// ties counts the rows of all pages that meet a condition only by a tie.
-	ties find.TieCounts
+	// leftOut counts the entities that have no row only because of the chosen columns.
+	leftOut int
 	// untested says that a row was to be selected or sorted by a question whose past has expired.
 	untested atomic.Bool
 	// ruled counts those whose value is a preferred source's, and outvoted those of them that the evidence is against.
@@ -90,25 +92,16 @@ func (m *Maker) Table(r query.Reader, req TableRequest) (*Table, error) {
 	if err != nil {
 		return nil, err
 	}
-	table := &Table{r: r, maker: m, req: req, columns: map[string]*tableColumn{}, filled: map[string]bool{}, unanswered: map[string]bool{}, ties: find.TieCounts{}}
+	table := &Table{r: r, maker: m, req: req, columns: map[string]*tableColumn{}, filled: map[string]bool{}, unanswered: map[string]bool{}}
 	table.sources, err = sourcesOf(r, req.Imports)
 	if err != nil {
 		return nil, err
 	}
 
 	table.plain = !retracted && r.KnownAt == nil && !query.Narrowed(req.Filter) && req.Lens.Name() == query.DefaultLens
-	for _, text := range req.Where {
-		c, err := find.ParseCondition(r, text)
-		if err != nil {
-			return nil, err
-		}
-		if err := find.AssumeUnit(r, req.Filter, c); err != nil {
-			return nil, err
-		}
-		table.conditions = append(table.conditions, c)
-		if c.Note != "" {
-			table.end.Notes = append(table.end.Notes, c.Note)
-		}
+	table.selection, err = find.Select(r, req.Filter, req.Where)
+	if err != nil {
+		return nil, err
 	}
 	return table, nil
 }
@@ -131,7 +124,7 @@ func (t *Table) Write(ctx context.Context, send func(v1.TableLine) error) error 
 	reader := t.r
 	reader.Ctx = ctx
 	t.r = reader
-	list, err := t.entities()
+	chosen, err := t.entities()
 	if err == nil && t.req.IDs {
 		send, err = t.withIDs(send)
 	}
@@ -139,7 +132,7 @@ func (t *Table) Write(ctx context.Context, send func(v1.TableLine) error) error 
 		return err
 	}
 
-	list, err = t.imported(list)
+	list, err := t.imported(chosen)
 	if err != nil {
 		return err
 	}
@@ -155,13 +148,15 @@ func (t *Table) Write(ctx context.Context, send func(v1.TableLine) error) error 
 		return err
 	}
 	page, sorted := t.req.Window, t.req.Sort != "" || t.req.ByLabel
-	entities, last := list(t.req.After), ""
-	selects := len(t.conditions) > 0 || len(t.req.Verdicts) > 0 || sorted || page != paging.Window{}
+	entities, last := t.worthTesting(list, chosen), ""
+	selects := len(t.req.Where) > 0 || len(t.req.Verdicts) > 0 || sorted || page != paging.Window{}
+	resolve := t.untestedRow
 	if selects {
-		entities = t.page(entities)
+		entities, resolve = t.page(entities), t.row
 	}
-	err = pass.InOrderAhead(t.r, entities, len(t.columns), t.shown(), t.row, func(name string, row tableRow) error {
-		if len(row.cells) == 0 && !selects {
+	err = pass.InOrderAhead(t.r, entities, len(t.columns), t.shown(), resolve, func(name string, row tableRow) error {
+		if !selects && !row.match.matches {
+			t.record(name, row.match)
 			return nil
 		}
 		if err := begin(); err != nil {
@@ -225,11 +220,11 @@ func (t *Table) page(entities pass.Walk) pass.Walk {
 			return t.sorted(entities, end, visit)
 		}
 		err := pass.InOrderAhead(t.r, entities, 1, t.tested(), t.match, func(name string, m tableMatch) error {
+			t.record(name, m)
 			if !m.matches {
 				return nil
 			}
 			t.end.Total++
-			t.ties.Add(m.byTie)
 			if t.end.Total > t.req.Window.Offset && t.end.Total <= end {
 				return visit(name)
 			}
@@ -257,9 +252,9 @@ func (t *Table) sorted(entities pass.Walk, end int, visit func(string) error) er
 	}
 	order := find.NewRanking(find.ScalesOf(description), t.req.Descending, end)
 	err = pass.InOrderAhead(t.r, entities, 1, t.tested(), t.match, func(name string, m tableMatch) error {
+		t.record(name, m)
 		if m.matches {
 			order.Add(name, m.sortedBy)
-			t.ties.Add(m.byTie)
 		}
 		return nil
 	})
@@ -269,79 +264,6 @@ func (t *Table) sorted(entities pass.Walk, end int, visit func(string) error) er
 		err = visit(names[i])
 	}
 	return err
-}
-
-// tableMatch says whether an entity has a row, and by which values that is sorted.
-type tableMatch struct {
-	matches  bool
-	sortedBy []assertion.ObjectValue
-	// byTie are the conditions that it meets only by a tie.
-	byTie []*find.Condition
-}
-
-// tested is what match is likely to read of an entity.
-func (t *Table) tested() pass.ReadAheadPlan {
-	if len(t.req.Verdicts) > 0 { // which few have
-		return pass.ReadAheadPlan{}
-	}
-	tested := pass.ReadAheadPlan{Ask: t.req.Ask}
-	for _, c := range t.conditions {
-		tested.Predicates = append(tested.Predicates, c.Predicate)
-	}
-	if t.req.Sort != "" {
-		tested.Predicates = append(tested.Predicates, t.req.Sort)
-	}
-	return tested
-}
-
-// match gives a row to an entity that meets the conditions or, without any, has an answer in a column.
-func (t *Table) match(r query.Reader, name string) (m tableMatch, err error) {
-	if t.candidates != nil {
-		if candidate, err := t.candidates.Has(r.View, name); !candidate || err != nil {
-			return m, err
-		}
-	}
-	resolve := func(predicate string) (find.Tested, error) {
-		if kept, err := pass.WithoutAgentName(r, t.req.Filter.Subject, name, []string{predicate}); err != nil || len(kept) == 0 {
-			return find.Tested{}, err
-		}
-		a := t.req.About(name, predicate)
-		if err := pass.ReadAhead(r, a, []string{predicate}); err != nil {
-			return find.Tested{}, err
-		}
-		q, err := find.ToTest(r, a, t.req.Lens)
-		if q.Expired {
-			t.untested.Store(true)
-		}
-		return q, err
-	}
-	for _, c := range t.conditions {
-		q, err := resolve(c.Predicate)
-		if err != nil || !c.MetBy(q.Held) {
-			return m, err
-		}
-		if c.DependsOnTie(q) {
-			m.byTie = append(m.byTie, c)
-		}
-	}
-	if len(t.req.Verdicts) > 0 {
-		if ok, err := t.hasVerdict(r, name); !ok || err != nil {
-			return m, err
-		}
-	}
-	if t.req.Sort != "" {
-		q, err := resolve(t.req.Sort)
-		if err != nil {
-			return m, err
-		}
-		m.sortedBy = q.Held
-	}
-	m.matches = len(t.conditions)+len(t.req.Verdicts) > 0 || len(m.sortedBy) > 0 && t.columns[t.req.Sort] != nil
-	if m.matches {
-		return m, nil
-	}
-	m.matches, err = t.hasAnswer(r, name)
-	return m, err
 }
 
 // hasAnswer reports whether an entity has an answer in a column. Neighbours tend to have the same
@@ -401,6 +323,8 @@ type tableRow struct {
 	cells                       map[string]v1.TableCell
 	tied, challenged, truncated int
 	unlearnt                    bool
+	// match is set only by untestedRow.
+	match tableMatch
 }
 
 // everyPredicate stands for all that an entity has, in what is read ahead.
@@ -445,10 +369,22 @@ func (t *Table) row(r query.Reader, name string) (row tableRow, err error) {
 	return row, err
 }
 
+// untestedRow is row for a table without conditions, order or pages, in which the cells tell who has a row.
+func (t *Table) untestedRow(r query.Reader, name string) (tableRow, error) {
+	row, err := t.row(r, name)
+	row.match.matches = len(row.cells) > 0
+	if row.match.matches || err != nil {
+		return row, err
+	}
+
+	row.match.matches, row.match.leftOut, err = t.withoutCells(r, name)
+	return row, err
+}
+
 // namedPredicates returns those that the request names, each once. One of them may be empty.
 func (t *Table) namedPredicates() []string {
 	named := query.Union(nil, t.req.Show)
-	for _, c := range t.conditions {
+	for _, c := range t.selection.Conditions {
 		named = query.Union(named, []string{c.Predicate})
 	}
 	return query.Union(named, []string{t.req.Sort, t.req.VerdictOn})
@@ -476,7 +412,10 @@ func cellsNote(n int, ofOne, ofSeveral string) string {
 
 func (t *Table) addNotes() error {
 	t.noteMisfits()
-	t.end.Notes = append(t.end.Notes, t.ties.Notes(t.conditions, t.end.AtLeast)...)
+	t.end.Notes = append(t.end.Notes, t.selection.Notes()...)
+	if t.leftOut > 0 {
+		t.end.Notes = append(t.end.Notes, leftOutNote(t.leftOut))
+	}
 	if t.unlearnt {
 		t.end.Notes = append(t.end.Notes, "no reliability has been learnt yet, so the truth lens answers like consensus")
 	}

@@ -192,28 +192,37 @@ func (t *Table) predicatesOf(r query.Reader, name string) ([]string, error) {
 	if len(t.req.Show) > 0 {
 		return pass.WithoutAgentName(r, t.req.Filter.Subject, name, t.req.Show)
 	}
+
+	predicates, complete, err := t.statedPredicates(r, name)
+	if err == nil && !complete {
+		return nil, fault.Invalid("show", fmt.Sprintf("%.80q has more than %d predicates", name, query.MaxNames), "name the predicates that you want")
+	}
+	return predicates, err
+}
+
+// statedPredicates is predicatesOf for a table that does not name its columns. It reports false if there are too many.
+func (t *Table) statedPredicates(r query.Reader, name string) (_ []string, complete bool, _ error) {
 	a := t.req.About(name, "")
 	stated, complete, err := r.StatedPredicates(a)
 	if err != nil {
-		return nil, err
-	}
-	if !complete {
-		return nil, fault.Invalid("show", fmt.Sprintf("%.80q has more than %d predicates", name, query.MaxNames), "name the predicates that you want")
+		return nil, false, err
 	}
 	settled, err := find.SettledPredicates(r, a)
 	if err != nil {
-		return nil, err
+		return nil, false, err
 	}
 	for i, predicate := range stated {
 		if t.columns[predicate] == nil { // a column has its main name already
 			names, _, err := r.PredicateNames(predicate)
 			if err != nil {
-				return nil, err
+				return nil, false, err
 			}
 			stated[i] = names[0]
 		}
 	}
-	return pass.WithoutAgentName(r, t.req.Filter.Subject, name, query.SortedSet(append(stated, settled...)))
+
+	predicates, err := pass.WithoutAgentName(r, t.req.Filter.Subject, name, query.SortedSet(append(stated, settled...)))
+	return predicates, complete, err
 }
 
 // isAnswered reports whether a question has an answer. Most need not be resolved for that.

@@ -12,30 +12,16 @@ import (
 	"github.com/stemedb/stemedb/query/pass"
 )
 
-// containing narrows a list to the entities that have a name or a label with all words of the request's Contains in it.
+// containing narrows a list to the entities that pass containsWords, and notes if there is none.
 func (t *Table) containing(entities pass.List) pass.List {
-	words := strings.Fields(folded(t.req.Contains))
-	if len(words) == 0 {
+	if strings.TrimSpace(t.req.Contains) == "" {
 		return entities
 	}
-	matches := func(name string) bool {
-		name = folded(name)
-		return !slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(name, word) })
-	}
-	underAnyName := func(r query.Reader, entity string) (bool, error) {
-		names, _, err := r.SubjectNames(t.req.About(entity, ""))
-		if found := slices.ContainsFunc(names, matches); found || err != nil {
-			return found, err
-		}
-		labels, err := t.labels.Texts(r, entity)
-		return slices.ContainsFunc(labels, matches), err
-	}
+
+	entities = t.passing(entities, t.containsWords())
 	noted := false // the entities are walked more than once
 	walk := func(after string, visit func(string) error) error {
-		err := pass.InOrder(t.r, entities(after), 1, underAnyName, func(entity string, found bool) error {
-			if !found {
-				return nil
-			}
+		err := entities(after)(func(entity string) error {
 			noted = true
 			return visit(entity)
 		})
@@ -46,6 +32,23 @@ func (t *Table) containing(entities pass.List) pass.List {
 	}
 	return func(after string) pass.Walk {
 		return func(visit func(string) error) error { return walk(after, visit) }
+	}
+}
+
+// containsWords returns a test of whether an entity has a name or a label with all words of the request's Contains in it.
+func (t *Table) containsWords() func(query.Reader, string) (bool, error) {
+	words := strings.Fields(folded(t.req.Contains))
+	matches := func(name string) bool {
+		name = folded(name)
+		return !slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(name, word) })
+	}
+	return func(r query.Reader, entity string) (bool, error) {
+		names, _, err := r.SubjectNames(t.req.About(entity, ""))
+		if found := slices.ContainsFunc(names, matches); found || err != nil {
+			return found, err
+		}
+		labels, err := t.labels.Texts(r, entity)
+		return slices.ContainsFunc(labels, matches), err
 	}
 }
 

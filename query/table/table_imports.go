@@ -56,16 +56,7 @@ func (t *Table) imported(entities pass.List) (pass.List, error) {
 		}
 	}
 
-	return func(after string) pass.Walk {
-		return func(visit func(string) error) error {
-			return pass.InOrder(t.r, entities(after), 1, t.isImported, func(entity string, imported bool) error {
-				if !imported {
-					return nil
-				}
-				return visit(entity)
-			})
-		}
-	}, nil
+	return t.passing(entities, t.isImported), nil
 }
 
 // entitiesOfSources finds the sorted main names from the claims of the sources, so that a small import

@@ -11,9 +11,9 @@ import (
 func (t *Table) sortedByLabel(entities pass.Walk, end int, visit func(string) error) error {
 	order := find.NewRanking(nil, t.req.Descending, end)
 	err := pass.InOrderAhead(t.r, entities, 1, t.tested(), t.matchWithLabel, func(name string, m tableMatch) error {
+		t.record(name, m)
 		if m.matches {
 			order.Add(name, m.sortedBy)
-			t.ties.Add(m.byTie)
 		}
 		return nil
 	})

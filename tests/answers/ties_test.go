@@ -15,8 +15,8 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
-// The tied rows come last, so that no first page has one.
-func TestEveryWayOfFilteringNotesTheMatchesByATie(t *testing.T) {
+// The cells of the tied rows show open.
+func TestEveryWayOfFilteringNotesTheOtherValuesOfATie(t *testing.T) {
 	suite.System(t, suite.OtherPrograms)
 	h := &history{node: startNode(t)}
 	for source, disagrees := range map[string]bool{"nessus": false, "trivy": true} {
@@ -24,7 +24,7 @@ func TestEveryWayOfFilteringNotesTheMatchesByATie(t *testing.T) {
 		for i := range 10 {
 			row := client.Row{Subject: fmt.Sprint("web/", i), Predicate: "status", Value: "open"}
 			if disagrees && i >= 6 {
-				row.Value = "fixed"
+				row.Value = "patched"
 			}
 			rows = append(rows, row)
 		}
@@ -40,21 +40,21 @@ func TestEveryWayOfFilteringNotesTheMatchesByATie(t *testing.T) {
 		return string(output)
 	}
 	file := filepath.Join(t.TempDir(), "open.txt")
-	toFile := printed("answer", "find", "status=open", "-o", file)
+	toFile := printed("answer", "find", "status=[patched, gone]", "-o", file)
 	written, err := os.ReadFile(file)
 	h.must(nil, err)
 
-	firstPage := url.Values{"where": {"status=open"}, "limit": {"2"}}
-	console := h.get("/console/table", url.Values{"column": {"status"}, "op": {"="}, "value": {"open"}})
+	firstPage := url.Values{"where": {"status=[patched, gone]"}, "limit": {"2"}}
+	console := h.get("/console/table", url.Values{"column": {"status"}, "op": {"in"}, "value": {"patched, gone"}})
 	for way, output := range map[string]string{
 		"/v1/find":             string(h.get("/v1/find", firstPage)),
 		"/v1/table":            string(h.get("/v1/table", firstPage)),
-		"stemectl find":        printed("answer", "find", "status=open", "--limit", "2"),
+		"stemectl find":        printed("answer", "find", "status=[patched, gone]", "--limit", "2"),
 		"stemectl find -o":     toFile + string(written),
-		"stemectl table":       printed("table", "--where", "status=open", "--limit", "2"),
-		"MCP":                  h.mcp.Call(`find {"where": ["status=open"], "limit": 2}`),
+		"stemectl table":       printed("table", "--where", "status=[patched, gone]", "--limit", "2"),
+		"MCP":                  h.mcp.Call(`find {"where": ["status=[patched, gone]"], "limit": 2}`),
 		"the console's tables": strings.Join(strings.Fields(html.UnescapeString(string(console))), " "),
 	} {
-		h.prints(way, output, "4 rows match status=open only by a tie")
+		h.prints(way, output, "and 1 more, but is not the answer")
 	}
 }

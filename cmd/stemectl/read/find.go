@@ -22,9 +22,12 @@ func FindCommand(a *shell.App) *cobra.Command {
 		Long: `Find the subjects whose resolved answers meet all conditions.
 
 A condition is a predicate, one of : = != < <= > >= ~ (contains), and a value.
-A predicate alone asks for any answer. Quote < and > for the shell.`,
+A predicate alone asks for any answer, and class=[A, B] for one of several values.
+With a leading !, as in !price, it keeps the subjects that fail it, and needs
+another condition beside it. Put conditions in single quotes for the shell.`,
 		Example: `  stemectl answer find 'nausea_rate<20' --sort nausea_rate --lens authority
-  stemectl answer find drug_class:GLP1ReceptorAgonist --show nausea_rate`,
+  stemectl answer find drug_class:GLP1ReceptorAgonist --show nausea_rate
+  stemectl answer find 'drug_class=[SSRI, SNRI]' '!boxed_warning'`,
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			q.Where = append(q.Where, args...)
 			if err := shell.Required(len(q.Where) > 0 || q.Sort != "", "give a condition such as treats:obesity, or --sort"); err != nil {

@@ -67,7 +67,7 @@ fails if a cell does not fit that, or in any format if an answer is expired or t
 	flags := cmd.Flags()
 	flags.Lookup("limit").Usage = "maximum number of rows (default: all, but 50 on a terminal)"
 	flags.StringVar(&q.Contains, "contains", "", "only subjects that have a name or a label with these words in it, in any case")
-	flags.StringArrayVar(&q.Where, "where", nil, "a condition such as 'price<200'; may be repeated")
+	flags.StringArrayVar(&q.Where, "where", nil, "a condition such as 'price<200', 'class=[A, B]' or '!price' (is missing); may be repeated")
 	flags.StringVar(&q.Sort, "sort", "", "predicate to sort by; a leading - puts the highest first")
 	flags.StringArrayVar(&q.Show, "show", nil, "a predicate to make a column of; may be repeated (default: all)")
 	flags.BoolVar(&layout.Verdicts, "verdicts", false, "add a column PREDICATE.verdict for each predicate")

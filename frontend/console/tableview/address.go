@@ -24,8 +24,10 @@ const (
 	ByLabel = "stemedb:label"
 	// anyOpenVerdict stands for the verdicts that wait for a person.
 	anyOpenVerdict = "open"
-	// anyAnswer is the operator of a filter without a value.
-	anyAnswer = "any"
+	// anyAnswer and noAnswer are the operators of a filter without a value.
+	anyAnswer, noAnswer = "any", "missing"
+	// oneOf is the operator of a filter whose value is a list with commas.
+	oneOf = "in"
 )
 
 // Operator is a comparison that a filter can make.
@@ -33,7 +35,8 @@ type Operator struct{ Value, Label string }
 
 // Operators are those that the form offers.
 var Operators = []Operator{
-	{"=", "is"}, {"!=", "is not"}, {"~", "contains"}, {"<", "<"}, {"<=", "≤"}, {">", ">"}, {">=", "≥"}, {anyAnswer, "has an answer"},
+	{"=", "is"}, {"!=", "is not"}, {oneOf, "is one of"}, {"~", "contains"}, {"<", "<"}, {"<=", "≤"}, {">", ">"}, {">=", "≥"},
+	{anyAnswer, "has an answer"}, {noAnswer, "is missing"},
 }
 
 // Address is a view of the table. Its parameters are the fields of the page's form.
@@ -60,6 +63,21 @@ func (f Filter) Words() string {
 		return Operators[i].Label
 	}
 	return ""
+}
+
+// condition is the filter as the API takes it.
+func (f Filter) condition() string {
+	switch {
+	case f.Operator == anyAnswer:
+		return f.Column
+	case f.Operator == noAnswer:
+		return "! " + f.Column // without the gap, it might be the name of another column
+	case f.Operator != oneOf:
+		return f.Column + f.Operator + " " + f.Value
+	case strings.HasPrefix(f.Value, "[") && strings.HasSuffix(f.Value, "]"):
+		return f.Column + "= " + f.Value
+	}
+	return f.Column + "= [" + f.Value + "]"
 }
 
 // Parse returns as much as it could read, also with an error.
@@ -95,7 +113,7 @@ func Parse(params url.Values) (a Address, err error) {
 			err = fmt.Errorf("choose a column for the filter with the value “%.40s”, or clear that value", f.Value)
 		case f.Words() == "":
 			err = fmt.Errorf("a filter cannot compare with “%.40s”", f.Operator)
-		case f.Operator == anyAnswer:
+		case f.Operator == anyAnswer, f.Operator == noAnswer:
 			f.Value = ""
 		case f.Value == "":
 			err = fmt.Errorf("the filter on “%.40s” needs a value", f.Column)
@@ -196,11 +214,7 @@ func (a Address) Query() (q client.TableQuery) {
 		q.Entities, q.Subject = nil, a.Entities[0]
 	}
 	for _, f := range a.Filters {
-		if f.Operator == anyAnswer {
-			q.Where = append(q.Where, f.Column)
-		} else {
-			q.Where = append(q.Where, f.Column+f.Operator+" "+f.Value)
-		}
+		q.Where = append(q.Where, f.condition())
 	}
 	switch a.Verdict {
 	case "":

@@ -6,6 +6,23 @@ import (
 	"testing"
 )
 
+func TestFiltersBecomeConditions(t *testing.T) {
+	for filter, want := range map[Filter]string{
+		{"price", "<", "20"}:      "price< 20",
+		{"price", "any", ""}:      "price",
+		{"price", "missing", ""}:  "! price",
+		{"class", "in", "A, B"}:   "class= [A, B]",
+		{"class", "in", "[A, B]"}: "class= [A, B]",
+		{"class", "in", `"A, B"`}: `class= ["A, B"]`,
+	} {
+		params := url.Values{"column": {filter.Column}, "op": {filter.Operator}, "value": {filter.Value}}
+		a, err := Parse(params)
+		if got := a.Query().Where; err != nil || len(got) != 1 || got[0] != want {
+			t.Errorf("%v became %q (%v), want %q", filter, got, err, want)
+		}
+	}
+}
+
 func TestAnAddressKeepsItsView(t *testing.T) {
 	for given, want := range map[string]string{
 		"entity=b%0D%0Aa*&entity=b&lens=default&page=1": "entity=b&entity=a%2A",

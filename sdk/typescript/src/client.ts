@@ -250,7 +250,7 @@ export class Client {
     return this.#transport.json({ ...options, method: "POST", path: "/v1/search", ...this.#fresh(query), body });
   }
 
-  /** Subjects whose answers meet conditions, such as `where: ["treats:obesity", "nausea_rate<20"]`. */
+  /** Subjects whose answers meet conditions, such as `where: ["class=[A, B]", "price<20", "!warning"]`. */
   find(query: Query<"/v1/find">, options?: CallOptions): Promise<Answer<"/v1/find">> {
     return this.#read("/v1/find", query, options);
   }

@@ -198,6 +198,8 @@ class Reads:
     ) -> types.FindResponse:
         """Return the subjects whose answers meet conditions such as "price<200".
 
+        "class=[A, B]" accepts either value. "!price" keeps those without a price, and needs
+        another condition beside it, unlike in `table` and `rows`.
         `after` is the `next_after` of the previous page.
         """
         query = {"where": where, "subject": subject, "sort": sort, "show": show, "lens": lens}

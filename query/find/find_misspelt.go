@@ -1,0 +1,70 @@
+package find
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/spelling"
+	"github.com/stemedb/stemedb/query"
+)
+
+// isInUse reports whether a predicate has a description, or claims that the reader can see.
+func isInUse(r query.Reader, predicate string) (bool, error) {
+	_, description, err := r.PredicateNames(predicate)
+	if description != nil || err != nil {
+		return description != nil, err
+	}
+	return r.Exists(query.Under(r.Scope, predicate))
+}
+
+// refuseMisspelt fails if a predicate that is not in use is one typing error away from one that is. Any other may
+// be one that a program asks about before it writes the first claim.
+func refuseMisspelt(r query.Reader, c clause) error {
+	names, err := r.PredicatesInUse("", query.MaxNames)
+	if err != nil {
+		return err
+	}
+
+	for i, reading := range splitClause(c.Predicate + c.operator + c.operand) {
+		if r.Scope == "" && slices.Contains(names, reading.Predicate) { // its claims are hidden, or later than known_at
+			return nil
+		}
+
+		for _, name := range names {
+			// A later reading has an operator in its predicate, as in dc:source, so it can only mean a name that has one too.
+			if i > 0 && !strings.Contains(name, c.operator) || !spelling.OneSlip(reading.Predicate, name) {
+				continue
+			}
+
+			meant, err := isMeant(r, name, reading.Predicate)
+			if err != nil {
+				return err
+			}
+			if meant {
+				return fault.Invalid("where", fmt.Sprintf("the predicate %.80q has neither claims nor a schema, but %.80q is in use", reading.Predicate, name),
+					"correct the spelling or, if it is right, describe the predicate first with: stemectl names predicate set")
+			}
+		}
+	}
+	return nil
+}
+
+// isMeant reports whether the reader can see a predicate, and is sure to have nothing under the name that was written.
+func isMeant(r query.Reader, name, written string) (bool, error) {
+	seen, err := r.HasClaims(query.Ask{Filter: query.Under(r.Scope, name)})
+	if !seen && err == nil && r.Scope == "" { // a key with a scope is not told of the predicates that only others use
+		seen, err = isInUse(r, name)
+	}
+	if !seen || err != nil {
+		return false, err
+	}
+
+	anyState := query.Under(r.Scope, written)
+	anyState.Lifecycles, anyState.Superseded, anyState.Retracted, anyState.Quarantined = assertion.Lifecycles(), true, true, true
+	anyValue := &Condition{clause: clause{Predicate: written}, predicates: []string{written}}
+	return walkClaimed(r, anyState, anyValue, v1.MaxScannedClaims, func(assertion.Question) bool { return false })
+}
