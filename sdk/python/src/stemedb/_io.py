@@ -172,7 +172,12 @@ class BlockingIO:
         timer = threading.Timer(seconds, work)
         timer.daemon = True
         timer.start()
-        return timer.cancel
+
+        def cancel() -> None:
+            timer.cancel()
+            timer.join()
+
+        return cancel
 
     async def wait_for(self, work: Callable[[], T]) -> T:
         return work()
