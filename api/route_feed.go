@@ -1,6 +1,7 @@
 package api
 
 import (
+	"errors"
 	"net/http"
 	"slices"
 
@@ -9,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/changes"
 )
 
@@ -65,7 +67,7 @@ func diffRoute() route {
 		params: slices.Concat([]paramDoc{
 			{in: inQuery, name: "subject", schema: nameSchema, example: "Semaglutide", description: "Exact, or a prefix with `*`; by default all."},
 			{in: inQuery, name: "predicate", schema: nameSchema, example: "nausea_rate", description: "One predicate; by default all."},
-			{in: inQuery, name: "from", schema: `{"type":"string"}`, example: "2026-01-01T00:00:00Z", description: "Unix seconds, RFC 3339, or a date or a month, which means its start in UTC. It is required, unless `import` is given."},
+			{in: inQuery, name: "from", schema: `{"type":"string"}`, example: "2026-01-01T00:00:00Z", description: "Unix seconds, RFC 3339, or a date or a month, which means its start in UTC. It is required, unless `import` or `steps` is given."},
 			{in: inQuery, name: "to", schema: `{"type":"string"}`, example: "2026-02-01T00:00:00Z", description: endForms + " With `axis=as_of`, a later day is kept. By default now."},
 			{in: inQuery, name: "axis", schema: `{"type":"string","enum":["known_at","as_of"],"default":"known_at"}`, example: "known_at",
 				description: "known_at compares what was known, as_of what was claimed by then, as known now."},
@@ -73,6 +75,8 @@ func diffRoute() route {
 				description: "The id of an import, instead of `from` and `to`, along known_at. The diff then compares the states just before and just after it, on the questions that it touched."},
 			{in: inQuery, name: "changed", schema: `{"type":"boolean","default":false}`, example: "true",
 				description: "Lists only the questions whose answer changed, and not those on which claims merely came or went."},
+			{in: inQuery, name: "steps", schema: `{"type":"boolean","default":false}`, example: "false",
+				description: "Gives the timeline of one question in `steps`: each answer that it has had, newest first, with what changed the value or the verdict."},
 			lensParamDoc(), cursorParam(),
 		}, filterParams(), askParams()[:3], listParams(), consistencyParams()),
 		answers: []answerDoc{{http.StatusOK, "The answer.", v1.MediaJSON, "DiffResponse"}},
@@ -94,10 +98,7 @@ func parseDiff(q *queryString, now uint64) changes.DiffRequest {
 		return d
 	}
 	d.From = q.start("from")
-	d.To, d.ToPresent = max(now, d.From), true
-	if to, present := q.end("to"); to != nil && !present {
-		d.To, d.ToPresent = *to, false
-	}
+	d.To, d.ToPresent = diffEnd(q, d.From, now)
 	if q.Get("axis") == changes.AxisAsOf {
 		if from := q.span("from"); from != nil {
 			d.From = from.Before()
@@ -119,7 +120,60 @@ func parseDiff(q *queryString, now uint64) changes.DiffRequest {
 	return d
 }
 
+func parseSteps(q *queryString, now uint64) changes.StepsRequest {
+	req := changes.StepsRequest{After: cursor(q, changes.ParseStepsCursor)}
+	req.Ask, req.Lens, req.Limit = q.askOf(q.selection()), q.lens(), q.limit()
+	if req.Paged() || req.Filter.Predicate == "" {
+		q.refuse(fault.Invalid("steps", "a timeline is that of one question", "give one subject and one predicate, or leave out steps"))
+	}
+	if q.Has("import") || q.Has("axis") && q.Get("axis") != changes.AxisKnown {
+		q.refuse(fault.Invalid("steps", "a timeline goes by when things were stored", "leave out import and axis"))
+	}
+
+	if q.Has("from") {
+		req.From = q.start("from")
+	}
+	req.To, req.ToPresent = diffEnd(q, req.From, now)
+	if req.From > req.To {
+		q.refuse(fault.Invalid("from", "later than to", "exchange them"))
+	}
+	return req
+}
+
+// diffEnd reads the later time of a diff along known_at.
+func diffEnd(q *queryString, from, now uint64) (to uint64, present bool) {
+	if to, present := q.end("to"); to != nil && !present {
+		return *to, false
+	}
+	return max(now, from), true
+}
+
+func (s *Server) steps(c *call) error {
+	options, request := s.readOptions(c), parseSteps(&c.query, s.now())
+	if c.query.err != nil {
+		return c.query.err
+	}
+
+	request.TimeLimit = c.workLimit()
+	if !request.ToPresent {
+		options.Consistency.KnownAt = &request.To // waits until that second is over, and refuses the future
+	}
+
+	result, err := query.Run(c.waitContext(), s.engine, options, changes.Steps, request)
+	if errors.Is(err, cluster.ErrFutureState) {
+		return fault.InField("to", err)
+	}
+	if err != nil {
+		return err
+	}
+	return answerRead(c, options, result)
+}
+
 func (s *Server) diff(c *call) error {
+	if c.query.flag("steps", false) {
+		return s.steps(c)
+	}
+
 	options, request := s.readOptions(c), parseDiff(&c.query, s.now())
 	if c.query.err != nil {
 		return c.query.err

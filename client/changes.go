@@ -23,6 +23,23 @@ func (c *Client) ImportDiff(ctx context.Context, q Query, id assertion.Hash) (*v
 	return get[v1.DiffResponse](ctx, c, "/v1/diff", v)
 }
 
+// Timeline returns one page of the answers that q's question has had, newest first, in the Steps of a diff.
+// With q.KnownAt it ends at that time.
+func (c *Client) Timeline(ctx context.Context, q Query) (*v1.DiffResponse, error) {
+	return c.TimelineSince(ctx, q, 0)
+}
+
+// TimelineSince is Timeline for the steps after a time, in unix seconds.
+func (c *Client) TimelineSince(ctx context.Context, q Query, since uint64) (*v1.DiffResponse, error) {
+	v := c.diffValues(q, since)
+	v.Set("steps", "true")
+	if q.KnownAt != nil {
+		v.Set("to", v.Get("known_at"))
+		v.Del("known_at")
+	}
+	return get[v1.DiffResponse](ctx, c, "/v1/diff", v)
+}
+
 func (c *Client) diffValues(q Query, from uint64) url.Values {
 	v := c.values(q)
 	v.Set("from", strconv.FormatUint(from, 10))

@@ -3,6 +3,8 @@ package index
 import (
 	"cmp"
 	"errors"
+	"io"
+	"math"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
@@ -70,6 +72,22 @@ func (v *View) firstStored(claims []assertion.Hash) (*assertion.Claim, error) {
 func (v *View) endingBefore(index, at uint64) *View {
 	past := &View{db: v.db, snapshot: v.snapshot, head: v.head, end: index}
 	past.KnownAt(at)
+	return past
+}
+
+// Past returns a view of what was committed up to a time and up to a log index, of which MaxUint64 is no bound.
+// It is to be closed first.
+func (v *View) Past(at, index uint64) io.Closer {
+	if index == math.MaxUint64 {
+		return v.endingBefore(0, at)
+	}
+
+	past := v.endingBefore(index+1, at)
+	first, err := v.firstSliceEndingFrom(spanByIndex, index+1) // a publication may end later in the same second
+	past.hiddenFrom = first.Index
+	if err != nil {
+		past.knownAtErr = new(err)
+	}
 	return past
 }
 

@@ -3,6 +3,7 @@ package index
 import (
 	"encoding/binary"
 	"math"
+	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
 )
@@ -66,6 +67,30 @@ func (v *View) hiddenFromAt(at uint64) (uint64, error) {
 	}
 	first, err := v.firstSliceEndingFrom(spanByTime, at+1)
 	return first.Index, err
+}
+
+// ShownAt returns the commit from which on readers see a record. That is its own, unless it is part of a
+// publication that took several slices.
+func (v *View) ShownAt(stored assertion.Commit) (shown assertion.Commit, err error) {
+	if stored.Offset < sliceOffset {
+		return stored, nil
+	}
+
+	shown = stored
+	prefix := lookup(aboutSpan, []byte{spanByTime})
+	start := binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(slices.Clone(prefix), stored.At), stored.Index)
+	err = v.db.walkGroupsFrom(v.snapshot, prefix, start, 2*8, func(k, value []byte) (bool, error) {
+		n := numberReader{b: value}
+		if first := n.uvarint(); first <= stored.Index {
+			last := k[len(prefix):]
+			shown.At, shown.Index = binary.BigEndian.Uint64(last), binary.BigEndian.Uint64(last[8:])
+		}
+		if n.err != nil {
+			return false, v.db.checkCorruption(n.err)
+		}
+		return false, errStop
+	})
+	return shown, err
 }
 
 // Horizon is the last log index up to which the view knows every record. It is that of Applied, unless a

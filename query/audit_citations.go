@@ -85,6 +85,11 @@ func citationsIn(response any) (c citations) {
 			c.addOutcome(&question.Before)
 			c.addCells(question.Cell)
 		}
+		for i := range body.Steps {
+			c.nextQuestion()
+			c.addEvents(body.Steps[i].Events)
+			c.addAnswer(&body.Steps[i].Answer)
+		}
 	case *v1.TableRow:
 		for _, column := range slices.Sorted(maps.Keys(body.Cells)) {
 			c.nextQuestion()
@@ -110,11 +115,7 @@ func citationsIn(response any) (c citations) {
 			c.add(body.Claims[i].Hash)
 		}
 	case *v1.FeedResponse:
-		for i := range body.Events {
-			if claim := body.Events[i].Assertion; claim != nil {
-				c.add(claim.Hash)
-			}
-		}
+		c.addEvents(body.Events)
 	case *v1.LintResponse:
 		for i := range body.Findings {
 			c.addOptional(body.Findings[i].Claim)
@@ -162,6 +163,14 @@ func (c citations) addOptional(hash *assertion.Hash) {
 func (c citations) addClaims(claims []v1.Assertion) {
 	for i := range claims {
 		c.add(claims[i].Hash)
+	}
+}
+
+func (c citations) addEvents(events []v1.Event) {
+	for i := range events {
+		if claim := events[i].Assertion; claim != nil {
+			c.add(claim.Hash)
+		}
 	}
 }
 

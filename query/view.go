@@ -398,6 +398,10 @@ type LogView interface {
 	Horizon() uint64
 	// HorizonAt is what Horizon was at a log index.
 	HorizonAt(index uint64) (uint64, error)
+	// ShownAt returns the commit from which on readers see a record, which for a publication is that of its end.
+	ShownAt(stored assertion.Commit) (assertion.Commit, error)
+	// Past returns a View of what was committed up to a time and up to a log index. It is to be closed first.
+	Past(at, index uint64) io.Closer
 	// Erasures returns every part of every erasure, in log order.
 	Erasures() ([]assertion.Recorded[*assertion.Erasure], error)
 	// ErasureParts is their number.

@@ -159,15 +159,19 @@ type ImpactResponse struct {
 	Conclusions []Conclusion `json:"conclusions,omitempty"`
 	// ConclusionsTruncated says that there may be more.
 	ConclusionsTruncated bool `json:"conclusions_truncated,omitempty"`
-	// Questions are the questions with a claim on the source that counts or would count, at most
-	// limit of them.
+	// Questions are a page of those with a claim on the source that counts or would count. Those whose answer
+	// depends on the source come first.
 	Questions []QuestionImpact `json:"questions"`
 	// MoreQuestions says that there are more questions than are listed.
 	MoreQuestions bool `json:"more_questions,omitempty"`
-	// Changed counts the questions listed whose winner depends on the source.
+	// NextCursor continues the questions.
+	NextCursor string `json:"next_cursor,omitempty"`
+	// Compared counts the questions of all pages.
+	Compared int `json:"compared,omitempty"`
+	// Changed counts those of them whose answer depends on the source.
 	Changed int `json:"changed"`
-	// Truncated says that the source has more claims than were read, so that the
-	// counts are lower bounds.
+	// Truncated says that the source has more than 10,000 claims, or that the time did not suffice to compare them
+	// all. The counts are then lower bounds.
 	Truncated bool   `json:"truncated,omitempty"`
 	Index     uint64 `json:"index"`
 }
@@ -313,6 +317,39 @@ type DiffResponse struct {
 	// Incomplete says that applying the changes may not give the later table: some are left out at a limit, or an answer
 	// at the later time is expired or truncated.
 	Incomplete bool `json:"incomplete,omitempty"`
+	// Steps are a page of the answers that one question has had, newest first. With steps=true they take the place of
+	// Questions. A page that has a NextCursor may be short or empty.
+	Steps []AnswerStep `json:"steps,omitempty"`
+	// Horizon says that the steps end there, because the earlier history has expired.
+	Horizon *QuestionHorizon `json:"horizon,omitempty"`
+}
+
+// The causes of an AnswerStep.
+const (
+	CauseEntry   = "entry"
+	CausePeriod  = "period"
+	CauseAge     = "age"
+	CauseHorizon = "horizon"
+)
+
+// MaxStepEvents bounds the events of an AnswerStep.
+const MaxStepEvents = 10
+
+// AnswerStep is a change of the value or the verdict of an answer.
+type AnswerStep struct {
+	// At is when the answer changed, in Unix seconds. The last step of a second has the answer of known_at.
+	At uint64 `json:"at"`
+	// Until is the time of the next step. The newest one has none.
+	Until  uint64 `json:"until,omitempty"`
+	Answer Answer `json:"answer"`
+	// Cause is entry for a log entry, and period if the period of a claim began or ended. With age, ageing or learnt
+	// trust had changed the answer by then. With horizon, the answer may be older, but its history has expired.
+	Cause string `json:"cause" constraint:"enum=entry|period|age|horizon"`
+	// LogIndex is that of the log entry.
+	LogIndex uint64 `json:"log_index,omitempty"`
+	// Events are the records of that entry which bear on the question, or the claims with that period. They are those
+	// that the API key would find in the feed, at most 10.
+	Events []Event `json:"events,omitempty"`
 }
 
 // QuestionDiff is one question at two times.

@@ -8,6 +8,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/eventtext"
 )
 
 // historySamples bounds how often a question is resolved for its history.
@@ -19,14 +20,16 @@ type historyView struct {
 	Known bool
 	// Sampled says that the question was not resolved after every claim.
 	Sampled bool
+	// Truncated says that it has too many claims to follow them all.
+	Truncated bool
 	// ExpiredBefore, unless it is 0, is the time before which the history has expired.
 	ExpiredBefore uint64
 	// Periods are newest first.
 	Periods []period
 	// Events are the periods and the decisions in one list, newest first.
 	Events []historyEvent
-	// Older is the address of the decisions that it has no room for.
-	Older string
+	// Older and Earlier are the addresses of the decisions and of the periods that it has no room for.
+	Older, Earlier string
 }
 
 // historyEvent is a period or a decision.
@@ -41,6 +44,8 @@ type period struct {
 	From   uint64
 	Answer answer
 	URL    string
+	// Cause says what began it. Only the timeline by storage knows that.
+	Cause string
 	// Latest says that no claim began the period: age or a retraction did, at
 	// some time up to From.
 	Latest bool
@@ -48,52 +53,23 @@ type period struct {
 	X, Width float64
 }
 
-// history resolves a question at the times of its claims and decisions, up to the current answer.
+// history lists the answers to a question with the decisions among them, by when things were stored or by their dates.
 func (v *visit) history(query client.Query, known bool, current answer) (*historyView, error) {
 	decisions, older, err := v.decisionsOn(question{query.Subject, query.Predicate})
 	if err != nil {
 		return nil, err
 	}
-	claims, err := v.everyClaim(query, "")
+
+	view := &historyView{Known: known, Older: older}
+	if known {
+		decisions, err = view.readTimeline(v, query, decisions)
+	} else {
+		err = view.sampleDates(v, query, decisions, current)
+	}
 	if err != nil {
 		return nil, err
 	}
-	axis, bound := "as_of", &query.AsOf
-	if known {
-		axis, bound = "known_at", &query.KnownAt
-	}
-	end := *cmp.Or(*bound, new(uint64(v.now.Unix())))
-	times := changeTimes(claims.Assertions, known, end)
-	for _, d := range decisions {
-		times = append(times, min(d.At, end))
-	}
-	slices.Sort(times)
-	times = slices.Compact(times)
 
-	view := &historyView{Known: known, Older: older, Sampled: len(times) > historySamples || claims.NextCursor != ""}
-	record := func(at uint64, a answer, latest bool) {
-		if len(view.Periods) == 0 || view.Periods[0].Answer.Text != a.Text || view.Periods[0].Answer.Verdict != a.Verdict {
-			url := v.With("history", "", axis, time.Unix(int64(at), 0).UTC().Format(time.RFC3339))
-			view.Periods = slices.Insert(view.Periods, 0, period{From: at, Answer: a, URL: url, Latest: latest})
-		}
-	}
-	for pending := sample(times, historySamples); len(pending) > 0; {
-		at := pending[0]
-		pending, *bound = pending[1:], &at
-		then, err := v.api.Answer(v.ctx, query)
-		if from := horizonOn(axis, err); from > at { // the history begins again there
-			later, _ := slices.BinarySearch(times, from+1)
-			pending = sample(slices.Concat([]uint64{from}, times[later:]), historySamples)
-			view.ExpiredBefore, view.Periods = from, nil
-			continue
-		}
-		if err != nil {
-			return nil, err
-		}
-		record(at, answer{&then.Answer}, false)
-	}
-	record(end, current, true)
-	view.place(end)
 	for i := range view.Periods {
 		view.Events = append(view.Events, historyEvent{At: view.Periods[i].From, Period: &view.Periods[i]})
 	}
@@ -104,25 +80,95 @@ func (v *visit) history(query client.Query, known bool, current answer) (*histor
 	return view, nil
 }
 
-// horizonOn returns from when on a question can be asked along an axis, if an error says that its history has expired.
-func horizonOn(axis string, err error) uint64 {
+// readTimeline reads a page of the node's timeline, and returns the decisions that fall within it.
+func (view *historyView) readTimeline(v *visit, query client.Query, decisions []decisionRow) ([]decisionRow, error) {
+	query.AsOf, query.Limit, query.Cursor = nil, rowsPerPage, v.Param("steps")
+	got, err := v.api.Timeline(v.ctx, query)
+	if err != nil {
+		return nil, err
+	}
+
+	view.Truncated = got.Truncated
+	if got.NextCursor != "" {
+		view.Earlier = v.With("steps", got.NextCursor)
+	}
+	if got.Horizon != nil {
+		view.ExpiredBefore = got.Horizon.KnownAt
+	}
+	if len(got.Steps) == 0 {
+		return nil, nil
+	}
+
+	for i := range got.Steps {
+		step := &got.Steps[i]
+		view.Periods = append(view.Periods, period{
+			From: step.At, Answer: answer{&step.Answer}, Cause: eventtext.Cause(step), Latest: step.Cause == v1.CauseAge || step.Cause == v1.CauseHorizon,
+			URL: v.With("history", "", "steps", "", "as_of", "", "known_at", inAddress(step.At)),
+		})
+	}
+
+	start, end := got.Steps[len(got.Steps)-1].At, cmp.Or(got.Steps[0].Until, got.To)
+	view.place(end)
+	return slices.DeleteFunc(decisions, func(d decisionRow) bool { return d.At > end || d.At < start && view.Earlier != "" }), nil
+}
+
+func inAddress(at uint64) string { return time.Unix(int64(at), 0).UTC().Format(time.RFC3339) }
+
+// sampleDates resolves a question at the dates of its claims and decisions, up to the current answer.
+func (view *historyView) sampleDates(v *visit, query client.Query, decisions []decisionRow, current answer) error {
+	claims, err := v.everyClaim(query, "")
+	if err != nil {
+		return err
+	}
+
+	end := *cmp.Or(query.AsOf, new(uint64(v.now.Unix())))
+	times := changeTimes(claims.Assertions, end)
+	for _, d := range decisions {
+		times = append(times, min(d.At, end))
+	}
+	slices.Sort(times)
+	times = slices.Compact(times)
+
+	view.Sampled = len(times) > historySamples || claims.NextCursor != ""
+	record := func(at uint64, a answer, latest bool) {
+		if len(view.Periods) == 0 || view.Periods[0].Answer.Text != a.Text || view.Periods[0].Answer.Verdict != a.Verdict {
+			url := v.With("history", "", "as_of", inAddress(at))
+			view.Periods = slices.Insert(view.Periods, 0, period{From: at, Answer: a, URL: url, Latest: latest})
+		}
+	}
+	for pending := sample(times, historySamples); len(pending) > 0; {
+		at := pending[0]
+		pending, query.AsOf = pending[1:], &at
+		then, err := v.api.Answer(v.ctx, query)
+		if from := horizonIn(err); from > at { // the history begins again there
+			later, _ := slices.BinarySearch(times, from+1)
+			pending = sample(slices.Concat([]uint64{from}, times[later:]), historySamples)
+			view.ExpiredBefore, view.Periods = from, nil
+			continue
+		}
+		if err != nil {
+			return err
+		}
+		record(at, answer{&then.Answer}, false)
+	}
+
+	record(end, current, true)
+	view.place(end)
+	return nil
+}
+
+// horizonIn returns the date from which on a question can be asked, if an error says that its history has expired.
+func horizonIn(err error) uint64 {
 	refusal, ok := errors.AsType[*client.Error](err)
-	switch {
-	case !ok || refusal.HistoryExpired == nil:
+	if !ok || refusal.HistoryExpired == nil {
 		return 0
-	case axis == "known_at":
-		return refusal.HistoryExpired.KnownAt
 	}
 	return refusal.HistoryExpired.AsOf
 }
 
-// changeTimes are the times up to end at which claims began or ceased to count.
-func changeTimes(claims []v1.Assertion, known bool, end uint64) (times []uint64) {
+// changeTimes are the dates up to end at which claims began or ceased to count.
+func changeTimes(claims []v1.Assertion, end uint64) (times []uint64) {
 	for i := range claims {
-		if known {
-			times = append(times, claims[i].CommittedAt)
-			continue
-		}
 		times = append(times, claims[i].Timestamp)
 		q := qualifiers(&claims[i])
 		for _, limit := range []*int64{q.From, q.Until} {

@@ -6,6 +6,8 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/eventtext"
 )
 
 func changesTool() tool {
@@ -15,6 +17,7 @@ func changesTool() tool {
 			param{name: "since", description: "Age or time, e.g. 2026-01-31", required: true},
 			prefixParam, param{name: "predicate"}, param{name: "lens"},
 			param{name: "answers_only", kind: booleanKind, description: "Only changed answers, e.g. true"}, agentParam.unlisted(),
+			param{name: "steps", kind: booleanKind, description: "Timeline of one question, e.g. true"},
 		),
 		run: (*call).changes,
 	}
@@ -31,6 +34,10 @@ func (c *call) changes(ctx context.Context) (string, error) {
 		return "", err
 	}
 	c.args["since"] = timeText(*since) // an age would mean another time on the next page
+	if argument(c.args, "steps", false) {
+		return c.steps(ctx, q, *since)
+	}
+
 	got, err := c.Client.Changes(ctx, q, *since)
 	if err != nil {
 		return "", err
@@ -55,6 +62,42 @@ func (c *call) changes(ctx context.Context) (string, error) {
 			notes = append(notes, "by "+c.signersText(ctx, change.Added...))
 		}
 		p.rows = append(p.rows, c.labelledRow(change.Subject, change.Label, change.Predicate, change.After.Answer, notes...))
+	}
+	if len(got.DidYouMean) > 0 {
+		p.suggest(got.DidYouMean, "")
+	}
+	return c.render(p), nil
+}
+
+// steps lists the answers that one question has had, newest first.
+func (c *call) steps(ctx context.Context, q client.Query, since uint64) (string, error) {
+	got, err := c.Client.TimelineSince(ctx, q, since)
+	if err != nil {
+		return "", err
+	}
+
+	p := page{next: got.NextCursor}
+	if len(got.Steps) == 0 && p.next == "" {
+		p.say("The answer has not changed since %s", timeText(since))
+	} else {
+		p.say("Answers since %s, newest first", timeText(since))
+	}
+	if got.Truncated {
+		p.say("Note: the question has too many claims to follow them all")
+	}
+
+	for i := range got.Steps {
+		step := &got.Steps[i]
+		notes := []string{"changed by " + excerpt(eventtext.Cause(step), c.valueWidth())}
+		for _, e := range step.Events {
+			if e.Assertion != nil {
+				notes = append(notes, warnings(e.Assertion.Findings)...)
+			}
+		}
+
+		r := c.answerCell(q.Subject, q.Predicate, &step.Answer, notes...)
+		r.text = timeText(step.At) + " | " + r.text
+		p.rows = append(p.rows, r)
 	}
 	if len(got.DidYouMean) > 0 {
 		p.suggest(got.DidYouMean, "")

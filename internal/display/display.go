@@ -19,3 +19,12 @@ func Value(v assertion.ObjectValue) string {
 	}
 	return strconv.FormatFloat(number, 'f', -1, 64)
 }
+
+// Shorten cuts a text to a number of characters, of which the last is then an ellipsis.
+func Shorten(text string, most int) string {
+	runes := []rune(text)
+	if len(runes) <= most {
+		return text
+	}
+	return string(runes[:most-1]) + "…"
+}

@@ -10,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/eventtext"
 	"github.com/stemedb/stemedb/internal/citation"
 	"github.com/stemedb/stemedb/internal/display"
 )
@@ -41,7 +42,7 @@ func listClaims(w io.Writer, claims []v1.Assertion, sources map[assertion.Hash]*
 	for i := range claims {
 		c := &claims[i]
 		source, cited := citation.OfClaim(c, sources[c.SourceHash])
-		shell.Row(w, c.Hash.Short(), shell.Shorten(c.Subject, 40), shell.Shorten(c.Predicate, 40), claimValue(c), source, cited, shell.Day(c.Timestamp), claimNote(c))
+		shell.Row(w, c.Hash.Short(), shell.Shorten(c.Subject, 40), shell.Shorten(c.Predicate, 40), eventtext.ClaimValue(c), source, cited, shell.Day(c.Timestamp), claimNote(c))
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/eventtext"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/internal/series"
 )
@@ -97,7 +98,7 @@ func showFeed(w io.Writer, got *v1.FeedResponse, next string) {
 			hidden++
 			continue
 		}
-		verb, what := describeEvent(e)
+		verb, what := eventtext.Describe(e)
 		shell.Row(w, e.Position, shell.Moment(e.CommittedAt), verb, what)
 	}
 	if hidden > 0 {
@@ -146,10 +147,8 @@ func eventText(e *v1.Event) string {
 		return fmt.Sprintf("%s, claims: %d", e.Erasure.ID, len(e.Erasure.Claims))
 	case e.Tombstone != nil:
 		return fmt.Sprintf("erased %s %s", e.Tombstone.Of, e.Tombstone.Hash.Short())
-	case e.Alias != nil && e.Alias.Predicate != "":
-		return fmt.Sprintf("%s = %s in %s", e.Alias.Name, e.Alias.Canonical, e.Alias.Predicate)
 	case e.Alias != nil:
-		return fmt.Sprintf("%s = %s", e.Alias.Name, e.Alias.Canonical)
+		return eventtext.Alias(e.Alias)
 	}
 	return ""
 }

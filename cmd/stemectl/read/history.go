@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/eventtext"
 	"github.com/stemedb/stemedb/internal/citation"
 	"github.com/stemedb/stemedb/internal/cli"
 	"github.com/stemedb/stemedb/internal/display"
@@ -27,6 +28,9 @@ type history struct {
 	MoreDecisions bool `json:"more_decisions,omitempty"`
 	// Thinned has the questions whose expired claims are left out.
 	Thinned []v1.ThinnedQuestion `json:"thinned,omitempty"`
+	// Answers are the newest steps of the timeline, if one question was asked for. MoreAnswers says that there may be older ones.
+	Answers     []v1.AnswerStep `json:"answers,omitempty"`
+	MoreAnswers bool            `json:"more_answers,omitempty"`
 
 	asked assertion.Question
 	// words writes a value for the reader.
@@ -49,24 +53,26 @@ type historyEvent struct {
 	Note    string          `json:"note,omitempty"`
 }
 
-var supersessionEvents = map[assertion.SupersessionType]string{
-	assertion.Retracts: "retracted", assertion.Replaces: "replaced", assertion.Refines: "refined", assertion.Restores: "restored",
-}
-
 func HistoryCommand(a *shell.App) *cobra.Command {
 	var f shell.SelectFlags
+	var onlyAnswers bool
 	cmd := &cobra.Command{
 		Use: "history [SUBJECT|HASH] [PREDICATE]", Short: "Show who claimed, retracted and settled what, newest first",
 		Long: `Show the newest claims on a question, on a subject or on anything, or the claim that has a hash. Each
 comes with what became of it, and the decisions stand among them.
 
-To see how answers have changed in a period, run "stemectl answer diff".`,
-		Example: "  stemectl history Everest height\n  stemectl history Everest\n  stemectl history 40b0e8ce4901",
+For one question, a terminal and --json also get each answer that it has had, with what changed it. --answers prints only
+those, also to a pipe or a file.`,
+		Example: "  stemectl history Everest height\n  stemectl history Everest height --answers\n  stemectl history Everest\n  stemectl history 40b0e8ce4901",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			q, err := f.Query()
 			if err != nil {
 				return err
 			}
+			if onlyAnswers {
+				return showTimeline(a, cmd, q)
+			}
+
 			words := assertion.ObjectValue.String
 			if a.ForPeople(cmd) {
 				words = display.Value
@@ -76,6 +82,9 @@ To see how answers have changed in a period, run "stemectl answer diff".`,
 				if err == nil && len(h.Events) == 0 {
 					err = explainEmpty(a, cmd, q)
 				}
+				if err == nil && (a.ForPeople(cmd) || a.Output == "json") {
+					err = h.addAnswers(ctx, c, q)
+				}
 				return h, err
 			}, func(w io.Writer, h *history) { printHistory(w, h, h.shownSigners(a, cmd)) })
 		},
@@ -83,7 +92,8 @@ To see how answers have changed in a period, run "stemectl answer diff".`,
 	f.AddQuestions(cmd)
 	cmd.Flags().Lookup("source").Usage = "only claims from this source, given by name or URL"
 	cmd.Flags().Lookup("source-hash").Usage = "only claims from the source with this hash"
-	cmd.Flags().IntVar(&f.Limit, "limit", 50, "maximum number of claims, and of decisions (1 to 1000)")
+	cmd.Flags().IntVar(&f.Limit, "limit", 50, "maximum number of claims, of decisions and of answers (1 to 1000)")
+	cmd.Flags().BoolVar(&onlyAnswers, "answers", false, "only the answers that one question has had, with what changed them")
 	return cli.FlagArguments(cmd, "subject", "predicate")
 }
 
@@ -139,7 +149,7 @@ func (h *history) addClaim(claim *v1.AssertionDetail) {
 	}
 	h.Events = append(h.Events, e)
 	for _, s := range slices.Concat(claim.Supersessions, claim.Restorations) {
-		e.Commit, e.Event, e.Note = s.Commit, supersessionEvents[s.Type], s.Reason
+		e.Commit, e.Event, e.Note = s.Commit, eventtext.Verb(s.Type), s.Reason
 		e.Signers = v1.SignersOf(s.AgentID)
 		if s.ByImport {
 			e.Note = cmp.Or(e.Note, "by an import")
@@ -233,4 +243,12 @@ func printHistory(w io.Writer, h *history, signers *shell.AgentNames) {
 	sayThinned(w, h.Thinned)
 	didYouMean(w, h.DidYouMean)
 	shell.More(w, h.NextCursor)
+
+	if len(h.Answers) > 0 {
+		shell.Row(w)
+		printSteps(w, h.Answers)
+	}
+	if h.MoreAnswers {
+		shell.Row(w, "For its earlier answers, add --answers.")
+	}
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/cmd/stemectl/webhook"
+	"github.com/stemedb/stemedb/frontend/eventtext"
 )
 
 const webhookSecretVariable = "STEMEDB_WEBHOOK_SECRET"
@@ -155,7 +156,7 @@ func showChanges(a *shell.App, cmd *cobra.Command, c *client.Client, after strin
 				didYouMean(screen, *r.DidYouMean)
 			}
 		} else {
-			verb, what := describeEvent(change.Event)
+			verb, what := eventtext.Describe(change.Event)
 			shell.Say(screen, "%s  %-10s  %s", shell.Moment(change.Event.CommittedAt), verb, what)
 		}
 		err = screen.Flush()

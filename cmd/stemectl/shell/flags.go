@@ -53,7 +53,12 @@ type SelectFlags struct {
 // Past adds the flags that choose a past state.
 func (f *SelectFlags) Past(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.asOf, "as-of", "", "answer for this time, past or future, from the claims that were made by then or hold then: "+EndForms)
-	cmd.Flags().StringVar(&f.knownAt, "known-at", "", "only what was committed by this time, in the same forms as --as-of; give both for a bitemporal query")
+	f.AddKnownAt(cmd, "only what was committed by this time, in the same forms as --as-of; give both for a bitemporal query")
+}
+
+// AddKnownAt adds the flag that chooses what was committed by a time.
+func (f *SelectFlags) AddKnownAt(cmd *cobra.Command, usage string) {
+	cmd.Flags().StringVar(&f.knownAt, "known-at", "", usage)
 }
 
 func (f *SelectFlags) Add(cmd *cobra.Command) {

@@ -137,13 +137,7 @@ func Moment(at uint64) string { return time.Unix(int64(at), 0).UTC().Format(time
 func Percent(share float64) string { return fmt.Sprintf("%.1f %%", 100*share) }
 
 // Shorten keeps a table readable.
-func Shorten(text string, most int) string {
-	runes := []rune(text)
-	if len(runes) <= most {
-		return text
-	}
-	return string(runes[:most-1]) + "…"
-}
+func Shorten(text string, most int) string { return display.Shorten(text, most) }
 
 // valueWidth bounds a value in a table or a sentence.
 const valueWidth = 60
