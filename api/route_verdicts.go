@@ -8,25 +8,49 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/internal/unicode15"
 	"github.com/stemedb/stemedb/query/disputes"
 )
 
 func verdictsRoute() route {
 	return readRouteWithTracker(parseVerdicts, (*disputes.Tracker).Verdicts, route{
 		path: "/v1/verdicts", access: auth.Read, scope: optionalPrefix, endpoint: "verdicts",
-		id: "verdicts", tag: tagAnswers, summary: "How many answers have each verdict, in total and by predicate",
+		id: "verdicts", tag: tagAnswers, summary: "How many answers have each verdict, in total, by predicate and by group",
 		description: "Counts the cells of /v1/table. The counts of all subjects are kept with the list of conflicts, and the read waits until they have caught up with the log. " +
-			"Those of a prefix take as long as its table.",
-		params:  slices.Concat([]paramDoc{subjectPrefixParam()}, listParams(), []paramDoc{cursorParam(), waitParam()}),
+			"Any others take as long as their table. Counts that would lack an expired answer are refused.",
+		params: slices.Concat([]paramDoc{
+			subjectPrefixParam(),
+			{in: inQuery, name: "by", schema: nameSchema, example: "nausea_rate",
+				description: "Also counts the rows in groups, by their value for this predicate. Empty cells form a group, a tie counts under its first value, and lists are refused."},
+		}, cellParams(), pastParams()[1:], listParams(), []paramDoc{cursorParam(), waitParam()}),
 		answers: []answerDoc{{http.StatusOK, "The counts.", v1.MediaJSON, "VerdictsResponse"}},
-		codes:   []string{v1.CodeBadCursor},
+		codes:   []string{v1.CodeBadCursor, v1.CodeUnknownLens},
 	})
 }
 
+// cellParamNames are the parameters of a table that say which cells it has, beside its prefix and its time.
+var cellParamNames = []string{"entity", "contains", "imports", "verdict", "verdict_on", "show", "where", "lens"}
+
+func cellParams() []paramDoc {
+	return slices.DeleteFunc(tableRoute().params, func(p paramDoc) bool { return !slices.Contains(cellParamNames, p.name) })
+}
+
 func parseVerdicts(c *call) disputes.VerdictsRequest {
-	return disputes.VerdictsRequest{Prefix: c.subjectPrefix(), Window: c.query.window(), Wait: c.query.wait()}
+	q := &c.query
+	req := disputes.VerdictsRequest{Prefix: c.subjectPrefix(), Window: q.window(), Wait: q.wait(), By: unicode15.NFC(q.Get("by"))}
+	if q.Has("by") && (req.By == "" || len(req.By) > assertion.MaxNameBytes) {
+		q.refuse(fault.Invalid("by", fmt.Sprintf("not 1 to %d bytes", assertion.MaxNameBytes), "name a predicate, or leave it out"))
+	}
+
+	if q.Has("by") || slices.ContainsFunc(cellParamNames, q.Has) {
+		req.Table = new(parseTable(c))
+		req.Table.Window = paging.Window{}
+	}
+	return req
 }
 
 func verdictParam(description string) paramDoc {

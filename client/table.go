@@ -113,6 +113,16 @@ func (c *Client) Verdicts(ctx context.Context, q Query) (*v1.VerdictsResponse, e
 	return get[v1.VerdictsResponse](ctx, c, "/v1/verdicts", c.values(q))
 }
 
+// TableVerdicts is Verdicts for the cells of a table. Unless by is empty, it also counts the rows in groups, by their
+// value for that predicate. q's Limit and Cursor page through the predicates and the groups.
+func (c *Client) TableVerdicts(ctx context.Context, q TableQuery, by string) (*v1.VerdictsResponse, error) {
+	v := c.TableValues(q)
+	if by != "" {
+		v.Set("by", by)
+	}
+	return get[v1.VerdictsResponse](ctx, c, "/v1/verdicts", v)
+}
+
 // VerdictsWithin is Verdicts for a reader that waits only so long for current counts. The response
 // says whether they are outdated or still being counted.
 func (c *Client) VerdictsWithin(ctx context.Context, q Query, wait time.Duration) (*v1.VerdictsResponse, error) {

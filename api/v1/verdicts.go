@@ -1,5 +1,10 @@
 package v1
 
+import (
+	"fmt"
+	"strconv"
+)
+
 // MostDisputed is how many questions VerdictsResponse names.
 const MostDisputed = 10
 
@@ -27,13 +32,47 @@ type VerdictsResponse struct {
 	Entities int `json:"entities"`
 	// PredicateCount counts the predicates of all pages.
 	PredicateCount int `json:"predicate_count"`
-	// MostDisputed are the ten open questions with the most dissent.
+	// MostDisputed are the ten open questions with the most dissent. Counts by group have none.
 	MostDisputed []DisputedQuestion `json:"most_disputed,omitempty"`
 	Freshness
 	// Predicates are a page of those with an answer, in the order of their main names.
 	Predicates []PredicateVerdicts `json:"predicates"`
-	NextCursor string              `json:"next_cursor,omitempty"`
-	Index      uint64              `json:"index"`
+	// Groups are a page of the groups of rows, if by was given, the largest first. Those of all pages add up to Entities and Counts.
+	Groups []VerdictGroup `json:"groups,omitempty"`
+	// GroupCount counts the groups of all pages.
+	GroupCount int `json:"group_count,omitempty"`
+	// Notes are those of the table that was counted, if it has a selection.
+	Notes []string `json:"notes,omitempty"`
+	// NextCursor continues both the predicates and the groups.
+	NextCursor string `json:"next_cursor,omitempty"`
+	Index      uint64 `json:"index"`
+}
+
+// VerdictGroup counts the rows that show one value in a column.
+type VerdictGroup struct {
+	// Value is that of their cell, as in the table. Of a tie it is the first. It is null if the cell is empty, or if the
+	// answer is that nobody knows.
+	Value any `json:"value"`
+	// Missing marks the group of the rows whose cell is empty.
+	Missing bool `json:"missing,omitempty"`
+	// Entities counts the rows.
+	Entities int `json:"entities"`
+	// Counts are those of their cells.
+	Counts VerdictCounts `json:"counts"`
+}
+
+// Name is the value of the group as a text. It is "(missing)" for empty cells, and "(unknown)" if nobody knows.
+func (g VerdictGroup) Name() string {
+	number, isNumber := g.Value.(float64)
+	switch {
+	case g.Missing:
+		return "(missing)"
+	case g.Value == nil:
+		return "(unknown)"
+	case isNumber:
+		return strconv.FormatFloat(number, 'f', -1, 64)
+	}
+	return fmt.Sprint(g.Value)
 }
 
 // PredicateVerdicts counts the answers in one column of the table.

@@ -45,6 +45,8 @@ type tableView struct {
 	// Legend counts the marked cells of this page.
 	Legend []share
 	Notes  []string
+	// Groups is nil unless the rows are counted by a column.
+	Groups *tableGroups
 
 	Total, From, To, Pages int
 	// Uncounted says that Total is not known yet, and TotalBehind that it is not current.
@@ -105,6 +107,9 @@ func tablePage(v *visit) (*page, error) {
 		err = badRequest("%v", err)
 	case len(v.params) == 0:
 		err = view.open(v, consistency, counted)
+	case view.By != "":
+		view.respell(v)
+		err = view.countGroups(v, consistency)
 	default:
 		view.respell(v)
 		err = view.read(v, consistency, counted)
@@ -373,7 +378,7 @@ func (view *tableView) offer(v *visit, counts *v1.VerdictsResponse) {
 		names = append(names, f.Column)
 	}
 	answers := answersByPredicate(counts)
-	for i, name := range tableview.Lines(append(names, view.VerdictOn)) {
+	for i, name := range tableview.Lines(append(names, view.VerdictOn, view.By)) {
 		view.Choices = append(view.Choices, columnChoice{name, i < len(view.Show), answers[name]})
 	}
 	view.Behind = v.behind("The answers of each column", counts.Freshness)

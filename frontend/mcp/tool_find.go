@@ -3,7 +3,11 @@ package mcp
 import (
 	"cmp"
 	"context"
+	"errors"
+	"fmt"
+	"strings"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 )
 
@@ -14,6 +18,7 @@ func findTool() tool {
 		params: paged(
 			param{name: "where", kind: listKind, description: "With : != < <= > >= ~ (contains), p:[A, B], !p (lacks)"},
 			param{name: "sort", description: "Lowest first, or highest: e.g. -price"},
+			param{name: "by", description: "Count per value, e.g. class"},
 			param{name: "show", kind: listKind}, prefixParam.unlisted(), param{name: "lens"}, param{name: "as_of"}, param{name: "known_at"},
 			agentParam.unlisted(),
 		),
@@ -30,6 +35,10 @@ func (c *call) find(ctx context.Context) (string, error) {
 	if err := c.adoptInFind(ctx, &find); err != nil {
 		return "", err
 	}
+	if by := c.args.text("by"); by != "" {
+		return c.countGroups(ctx, find, by)
+	}
+
 	got, err := c.Client.Find(ctx, find)
 	if err != nil {
 		return "", err
@@ -57,4 +66,42 @@ func (c *call) find(ctx context.Context) (string, error) {
 		p.suggest(got.DidYouMean, "describe {} lists the predicates with examples")
 	}
 	return c.render(p), nil
+}
+
+// countGroups counts the subjects and the verdicts of their answers, for each value of a predicate.
+func (c *call) countGroups(ctx context.Context, find client.FindQuery, by string) (string, error) {
+	if find.Sort != "" || find.AsOf != nil || find.Agent != nil {
+		return "", errors.New("by takes no sort, as_of or agent; the largest group comes first")
+	}
+
+	name := &client.Names{Predicate: by}
+	if err := c.adopt(ctx, reads, name); err != nil {
+		return "", err
+	}
+
+	got, err := c.Client.TableVerdicts(ctx, client.TableQuery{FindQuery: find}, name.Predicate)
+	if err != nil {
+		return "", err
+	}
+
+	p := page{next: got.NextCursor}
+	p.say("%s in %s", count(got.Entities, "subject"), count(got.GroupCount, "group"))
+	for _, note := range got.Notes {
+		p.say("Note: %s", oneLine(note))
+	}
+	for _, group := range got.Groups {
+		p.add("%s: %s (%s)", excerpt(group.Name(), c.valueWidth()), count(group.Entities, "subject"), countsText(group.Counts))
+	}
+	return c.render(p), nil
+}
+
+func countsText(c v1.VerdictCounts) string {
+	verdicts := []string{v1.VerdictConfirmed, v1.VerdictSingleSource, v1.VerdictLeading, v1.VerdictDisputed, v1.VerdictTied, v1.VerdictSettled, v1.VerdictChallenged}
+	parts := []string{count(c.Total, "answer")}
+	for i, n := range []int{c.Confirmed, c.SingleSource, c.Leading, c.Disputed, c.Tied, c.Settled, c.Challenged} {
+		if n > 0 {
+			parts = append(parts, fmt.Sprintf("%d %s", n, verdicts[i]))
+		}
+	}
+	return strings.Join(parts, "; ")
 }

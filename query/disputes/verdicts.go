@@ -2,6 +2,7 @@ package disputes
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -9,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/demand"
+	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
@@ -17,12 +19,15 @@ import (
 )
 
 // VerdictsRequest asks how many answers on the subjects with a prefix have each verdict. The Window
-// is a page of predicates.
+// is a page of predicates, and of groups.
 type VerdictsRequest struct {
 	Prefix string
 	Window paging.Window
 	// Wait, if not nil, is how long to wait for current counts before the last ones will do.
 	Wait *time.Duration
+	// Table, if not nil, selects the cells in place of Prefix. By, unless it is empty, is the predicate that groups its rows.
+	Table *table.TableRequest
+	By    string
 }
 
 // answerCounts is what is counted of the answers on some subjects.
@@ -31,6 +36,9 @@ type answerCounts struct {
 	entities int
 	// disputes are the first v1.MostDisputed of those that wait for a decision, by dissent.
 	disputes []*dispute
+	// groups is nil unless the rows are grouped.
+	groups *grouping
+	notes  []string
 }
 
 // Verdicts counts the cells of the table. The Tracker's disputeList has the counts of all subjects in
@@ -39,6 +47,14 @@ func (t *Tracker) Verdicts(r query.Reader, req VerdictsRequest) (out *v1.Verdict
 	if err := r.NeedTruthFor(query.ParsedDefaultLens, nil); err != nil { // a count in the background would wait for it without telling the progress
 		return nil, err
 	}
+	if req.Table != nil {
+		c, err := t.countTable(r, *req.Table, req.By)
+		if err != nil {
+			return nil, err
+		}
+		return req.respond(r, c)
+	}
+
 	prefix := cmp.Or(req.Prefix, r.Scope)
 	if req.Wait == nil || r.KnownAt != nil {
 		err = t.countAnswers(r, prefix, func(r query.Reader, c answerCounts) (err error) {
@@ -75,29 +91,78 @@ func (t *Tracker) countAnswers(r query.Reader, prefix string, use func(query.Rea
 			return c
 		}, use)
 	}
-	rows, err := t.tables.Table(r, table.TableRequest{FindRequest: find.FindRequest{Ask: query.Ask{Filter: query.Under(prefix, ""), Aliases: true}, Lens: query.ParsedDefaultLens}})
+
+	c, err := t.countTable(r, table.TableRequest{FindRequest: find.FindRequest{Ask: query.Ask{Filter: query.Under(prefix, ""), Aliases: true}, Lens: query.ParsedDefaultLens}}, "")
 	if err != nil {
 		return err
 	}
-	c := answerCounts{counts: predicateCounts{}}
-	err = rows.Write(r.Ctx, func(line v1.TableLine) error {
-		if line.Row == nil {
-			return nil
-		}
-		return c.addRow(r, line.Row)
-	})
-	if err != nil {
-		return err
-	}
+
+	c.notes = nil // the counts of all subjects have none either
 	return use(r, c)
 }
 
+// countTable counts the cells of a table, and groups its rows by a predicate unless that is empty.
+func (t *Tracker) countTable(r query.Reader, req table.TableRequest, by string) (c answerCounts, err error) {
+	req.Show, err = r.MainPredicates(req.Show) // two names of one column count once
+	if err == nil && by != "" {
+		c.groups, err = newGrouping(r, &req, by)
+	}
+	if err != nil {
+		return c, err
+	}
+
+	rows, err := t.tables.Table(r, req)
+	if err != nil {
+		return c, err
+	}
+
+	c.counts = predicateCounts{}
+	err = rows.Write(r.Ctx, func(line v1.TableLine) error {
+		switch {
+		case line.Row != nil:
+			return c.addRow(r, line.Row)
+		case line.End != nil && line.End.Expired:
+			return refuseExpired("a question that selects the rows", nil)
+		case line.End != nil:
+			c.notes = line.End.Notes
+		}
+		return nil
+	})
+	return c, err
+}
+
+// refuseExpired is the error of counts that would lack the answers of an expired past.
+func refuseExpired(what string, horizon *v1.QuestionHorizon) error {
+	return &fault.Error{Code: v1.CodeHistoryExpired, Field: "known_at", Horizon: horizon,
+		Detail: "the answers cannot be counted, because the history of " + what + " at that time has expired",
+		Fix:    "ask about a later time, or count only the columns that still have their past"}
+}
+
 func (c *answerCounts) addRow(r query.Reader, row *v1.TableRow) error {
+	for predicate, cell := range row.Cells {
+		if cell.HistoryExpired != nil {
+			return refuseExpired(fmt.Sprintf("%.80q of %.80q", predicate, row.Subject), cell.HistoryExpired)
+		}
+	}
+
+	group, err := c.groups.add(row)
+	if err != nil {
+		return err
+	}
+
 	c.entities++
 	for predicate, cell := range row.Cells {
+		if c.groups.onlyGroupsBy(predicate) {
+			continue
+		}
+
 		verdict := lens.AnswerVerdict(cell.Verdict)
 		tallied := indexInTally(verdict, cell.Rule.Decides())
 		c.counts.add(predicate, tallied, 1)
+		if group != nil { // ranking the disputes would cost more than the table
+			group.tally[tallied]++
+			continue
+		}
 		if !awaitsDecision(verdict) || tallied == ruledDisputes {
 			continue
 		}
@@ -169,8 +234,10 @@ func (req VerdictsRequest) respond(r query.Reader, c answerCounts) (*v1.Verdicts
 	}
 	out := &v1.VerdictsResponse{
 		Counts: total.named(), Entities: c.entities, PredicateCount: len(joined), Predicates: []v1.PredicateVerdicts{},
-		NextCursor: req.Window.Next(len(joined)), Index: r.Index(),
+		Notes: c.notes, Index: r.Index(),
 	}
+	out.Groups, out.GroupCount = c.groups.page(req.Window)
+	out.NextCursor = req.Window.Next(max(len(joined), out.GroupCount))
 	for _, predicate := range paging.InWindow(req.Window, slices.Sorted(maps.Keys(joined))) {
 		out.Predicates = append(out.Predicates, v1.PredicateVerdicts{Predicate: predicate, Counts: joined[predicate].named()})
 	}

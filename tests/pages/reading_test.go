@@ -200,3 +200,15 @@ func BenchmarkQuestionPage(b *testing.B) {
 	}
 	b.ReportMetric(1000*(cpuSeconds()-before)/float64(b.N), "node-cpu-ms/op")
 }
+
+func TestTheHistoryByStorageHasEveryAnswerThatWasShown(t *testing.T) {
+	s := start(t, 1)
+	b := s.signIn(rootKey)
+	s.state("ada", draft("drug", "dose", assertion.Number(100), "Label").At(year2020))
+	raised := s.state("ada", draft("drug", "dose", assertion.Number(200), "Label").At(year2022))
+	s.state("ada", draft("drug", "form", assertion.Text("pill"), "Label"))
+	s.state("ada", draft("salve", "dose", assertion.Number(5), "Label"))
+
+	b.open(question("drug", "dose")+"&history=known_at").in("history").shows("200 Single source 1 Claimed 200 (claim "+raised.Short(), "100 Single source")
+	b.open("/console/table?by=form").shows("2 subjects in 2 groups").in("groups").shows("pill 1 2 2", "(missing) 1 1 1", "All groups 2 3 3")
+}

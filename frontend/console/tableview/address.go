@@ -51,7 +51,9 @@ type Address struct {
 	Filters            []Filter
 	Verdict, VerdictOn string
 	Sort, Lens         string
-	Page               int
+	// By is the column by whose values the rows are counted, in place of being listed.
+	By   string
+	Page int
 }
 
 // Filter is a condition on a column.
@@ -83,6 +85,7 @@ func (f Filter) condition() string {
 // Parse returns as much as it could read, also with an error.
 func Parse(params url.Values) (a Address, err error) {
 	a = Address{Show: Lines(params["show"]), Entities: Lines(params["entity"]), Verdict: params.Get("verdict"), Sort: params.Get("sort"), Page: 1}
+	a.By = params.Get("by")
 	// People who know the prefix NAME* also try *WORD*.
 	a.Contains = strings.Trim(params.Get("find"), "* \t")
 	if len(a.Entities) == 1 && strings.HasPrefix(a.Entities[0], "*") && strings.Trim(a.Entities[0], "*") != "" {
@@ -155,7 +158,7 @@ func (a Address) String() string {
 		params.Add("op", f.Operator)
 		params.Add("value", f.Value)
 	}
-	for name, value := range map[string]string{"find": a.Contains, "verdict": a.Verdict, "verdict_on": a.VerdictOn, "sort": a.Sort, "lens": a.Lens} {
+	for name, value := range map[string]string{"find": a.Contains, "verdict": a.Verdict, "verdict_on": a.VerdictOn, "sort": a.Sort, "lens": a.Lens, "by": a.By} {
 		if value != "" {
 			params.Set(name, value)
 		}

@@ -48,7 +48,7 @@ func TeamRoutes() map[string]Calls {
 		"GET /v1/decisions/history":      {"", "?limit=1", "?subject={subject}"},
 		"GET /v1/decisions/preview":      {"?prefer={source}", "?prefer={shared}"},
 		"GET /v1/decisions/report":       {"", "?limit=1"},
-		"GET /v1/diff":                   {"?from=1", "?from=1&limit=1", "?from=1&axis=as_of", "?from=1&subject={subject}", "?import={import}"},
+		"GET /v1/diff":                   {"?from=1", "?from=1&limit=1", "?from=1&axis=as_of", "?from=1&subject={subject}", "?import={import}", "?steps=true&subject={subject}&predicate=price"},
 		"GET /v1/directory":              {"", "?subject={prefix}"},
 		"GET /v1/epochs/{hash}":          {"/v1/epochs/{epoch}"},
 		"GET /v1/feed":                   {"?limit=1000", "?limit=1"},
@@ -77,7 +77,7 @@ func TeamRoutes() map[string]Calls {
 		"GET /v1/table":                  {"", "?format=csv", "?subject={prefix}*", "?imports={import}"},
 		"GET /v1/trace/{hash}":           {"/v1/trace/{claim}"},
 		"GET /v1/trust/{agent}":          {"/v1/trust/{agent}"},
-		"GET /v1/verdicts":               {"", "?subject={prefix}"},
+		"GET /v1/verdicts":               {"", "?subject={prefix}", "?by=price"},
 		"GET /v1/watch":                  {"?after=0", "?after=0&events=all", "?after=0&predicate=price&events=all", "?after=0&predicate=price", "?after=0&subject={subject}", question + "&lens=consensus"},
 
 		"POST /v1/admin/quarantine/{hash}/approve": {`/v1/admin/quarantine/{held}/approve {"reason":"read"}`},
@@ -167,7 +167,7 @@ func TeamPages() map[string]Calls {
 		"GET /console/state/names":       {"?field=subject&subject={prefix}", "?field=predicate&predicate=z", "?field=source&source=z"},
 		"GET /console/state/near":        {question},
 		"GET /console/static/{name}":     {Bare},
-		"GET /console/table":             {"", "?all=true", "?entity={prefix}*", "?import={import}"},
+		"GET /console/table":             {"", "?all=true", "?entity={prefix}*", "?import={import}", "?by=price"},
 		"GET /console/table/file":        {"?format=csv"},
 		"GET /console/work":              {"", "?kind=new", "?kind=names", "?kind=recurring", "?kind=pairs", "?kind=quarantine"},
 

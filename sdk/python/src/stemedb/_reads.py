@@ -364,10 +364,24 @@ class Reads:
         await self._download(call, path, save)
 
     async def verdicts(
-        self, subject: str | None = None, **options: Unpack[Page]
+        self,
+        subject: str | None = None,
+        *,
+        where: str | Sequence[str] | None = None,
+        by: str | None = None,
+        show: str | Sequence[str] | None = None,
+        lens: str | None = None,
+        known_at: Time | None = None,
+        **options: Unpack[Page],
     ) -> types.VerdictsResponse:
-        """Count the answers by verdict, in total and by predicate. `subject` is a prefix."""
-        return await self._get(types.VerdictsResponse, "/v1/verdicts", options, subject=subject)
+        """Count the cells of a table by verdict, in total and by predicate.
+
+        `subject` is a prefix. `by` also counts the rows in `groups`, by their value for it.
+        """
+        query = {"where": where or None, "by": by, "show": show, "known_at": known_at, **options}
+        return await self._get(
+            types.VerdictsResponse, "/v1/verdicts", query, subject=subject, lens=lens
+        )
 
     async def lint(
         self, *kinds: str, subject: str | None = None, **options: Unpack[Page]
@@ -518,6 +532,22 @@ class Reads:
         query = {"from": since, "to": until, "axis": axis, "changed": changed, **options}
         return await self._get(
             types.DiffResponse, "/v1/diff", query, subject=subject, predicate=predicate, lens=lens
+        )
+
+    async def timeline(
+        self,
+        subject: str,
+        predicate: str,
+        *,
+        since: Time | None = None,
+        until: Time | None = None,
+        lens: str | None = None,
+        **options: Unpack[Read],
+    ) -> types.DiffResponse:
+        """Return a page of the answers that a question has had in `steps`, newest first."""
+        query = {"steps": True, "from": since, "to": until, "lens": lens, **options}
+        return await self._get(
+            types.DiffResponse, "/v1/diff", query, subject=subject, predicate=predicate
         )
 
     async def feed(

@@ -186,6 +186,7 @@ class Client:
     node_keys = blocking(AsyncClient.node_keys)
     expand_hash = blocking(AsyncClient.expand_hash)
     diff = blocking(AsyncClient.diff)
+    timeline = blocking(AsyncClient.timeline)
     feed = blocking(AsyncClient.feed)
     watch = blocking_generator(AsyncClient.watch)
     watch_answer = blocking_generator(AsyncClient.watch_answer)

@@ -1,0 +1,106 @@
+package disputes
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/table"
+)
+
+// maxGroups bounds the memory of counts by group.
+const maxGroups = 100_000
+
+// grouping puts each row of a table into one group, by what its cell in a column shows. A nil grouping has no groups.
+type grouping struct {
+	by string
+	// uncounted says that the table has that column only for the grouping.
+	uncounted bool
+	groups    map[groupKey]*rowGroup
+}
+
+type groupKey struct {
+	value   any
+	missing bool
+}
+
+type rowGroup struct {
+	groupKey
+	// order breaks ties between groups of one size.
+	order    string
+	entities int
+	tally    verdictTally
+}
+
+// newGrouping adds the column of a predicate to a table that lacks it.
+func newGrouping(r query.Reader, req *table.TableRequest, by string) (*grouping, error) {
+	names, description, err := r.PredicateNames(by)
+	if err != nil {
+		return nil, err
+	}
+	if assertion.ManyValued(names[0], description) {
+		return nil, refuseList(fmt.Sprintf("%.80q has many values", by))
+	}
+
+	g := &grouping{by: names[0], groups: map[groupKey]*rowGroup{}}
+	if len(req.Show) > 0 && !slices.Contains(req.Show, g.by) {
+		g.uncounted = true
+		req.Show = append(req.Show, g.by)
+	}
+	return g, nil
+}
+
+func refuseList(why string) error {
+	return fault.Invalid("by", why+", so a row would count in several groups",
+		"group by a predicate with one value, or count each value with a condition")
+}
+
+// add counts a row, and returns its group.
+func (g *grouping) add(row *v1.TableRow) (*rowGroup, error) {
+	if g == nil {
+		return nil, nil
+	}
+
+	cell, filled := row.Cells[g.by]
+	if _, isList := cell.Value.([]any); isList {
+		return nil, refuseList(fmt.Sprintf("%.80q of %.80q is a list", g.by, row.Subject))
+	}
+
+	key := groupKey{cell.Value, !filled}
+	if g.groups[key] == nil {
+		if len(g.groups) == maxGroups {
+			return nil, fault.Invalid("by", fmt.Sprintf("%.80q has more than %d values", g.by, maxGroups), "select fewer rows, or group by another predicate")
+		}
+		g.groups[key] = &rowGroup{groupKey: key, order: fmt.Sprintf("%t %T %v", key.missing, key.value, key.value)}
+	}
+
+	group := g.groups[key]
+	group.entities++
+	return group, nil
+}
+
+// onlyGroupsBy reports whether the cells of a column stay out of the counts.
+func (g *grouping) onlyGroupsBy(predicate string) bool {
+	return g != nil && g.uncounted && predicate == g.by
+}
+
+// page returns some of the groups, the largest first, and the number of all.
+func (g *grouping) page(window paging.Window) (page []v1.VerdictGroup, total int) {
+	if g == nil {
+		return nil, 0
+	}
+
+	all := slices.SortedFunc(maps.Values(g.groups), func(a, b *rowGroup) int {
+		return cmp.Or(cmp.Compare(b.entities, a.entities), cmp.Compare(a.order, b.order))
+	})
+	for _, group := range paging.InWindow(window, all) {
+		page = append(page, v1.VerdictGroup{Value: group.value, Missing: group.missing, Entities: group.entities, Counts: group.tally.named()})
+	}
+	return page, len(all)
+}
