@@ -38,6 +38,8 @@ type paramDoc struct {
 	example               string
 	// hashOf is set for a hash in the path that may be short.
 	hashOf v1.HashKind
+	// orPrefix allows a prefix of names in place of that hash.
+	orPrefix bool
 	// repeated lets a query parameter be given several times; its schema is an array.
 	repeated bool
 }

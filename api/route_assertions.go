@@ -4,11 +4,13 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/unicode15"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/records"
 )
@@ -86,10 +88,15 @@ func (c *call) shortHash(param string, kind v1.HashKind) records.HashRequest {
 	return records.HashRequest{Kind: kind, Prefix: prefix, Field: param, Digits: c.Param(param)}
 }
 
+// prefixInPath reads a path parameter that ends in *.
+func (c *call) prefixInPath(param string) (prefix string, isPrefix bool) {
+	return strings.CutSuffix(unicode15.NFC(c.Param(param)), "*")
+}
+
 // expandPath replaces a short hash in the path with the full one, so that handlers
 // see only those.
 func (s *Server) expandPath(c *call, p *paramDoc) error {
-	if len(c.Param(p.name)) == 2*len(assertion.Hash{}) {
+	if _, isPrefix := c.prefixInPath(p.name); p.orPrefix && isPrefix || len(c.Param(p.name)) == 2*len(assertion.Hash{}) {
 		return nil
 	}
 	short, options := c.shortHash(p.name, p.hashOf), query.Options{Consistency: c.query.consistency(), Scope: c.scope, Own: c.ownSources(), Turn: c}

@@ -22,7 +22,7 @@ func importsRoute() route {
 		if k := c.key; k != nil {
 			req.Rights = &v1.KeyRights{Write: auth.May(k, auth.Write), Review: auth.May(k, auth.Review), Admin: auth.May(k, auth.Admin),
 				Describe: auth.May(k, auth.Describe) && k.SubjectPrefix == "", SubjectPrefix: k.SubjectPrefix,
-				Name: k.Name, Sources: k.Sources, MaxClass: k.MaxClass, WriteOnly: k.WriteOnly}
+				Name: k.Name, Sources: k.Sources, SourcePrefixes: k.SourcePrefixes, MaxClass: k.MaxClass, WriteOnly: k.WriteOnly}
 		}
 		if q.Has("unchanged_since") {
 			req.UnchangedSince = new(uint64(q.number("unchanged_since", 0, 0, math.MaxInt)))

@@ -39,15 +39,30 @@ func reinstateSourceRoute() route {
 // everybody's answers.
 func sourceStatusRoute(retracted bool, r route) route {
 	r.access, r.tag = auth.Admin, tagKnowledge
-	r.params = []paramDoc{hashParamDoc(v1.HashOfSource)}
+	source := hashParamDoc(v1.HashOfSource)
+	source.orPrefix, source.schema = true, `{"type":"string","minLength":2}`
+	source.description += " Or a prefix of names that ends in `*`, percent-encoded, for all sources that have such a name so far."
+	r.params = []paramDoc{source}
 	r.body = entryBody("Reason", `{"reason": "fabricated data"}`)
 	r.codes = []string{assertion.CodeSourceInvalid, v1.CodeTargetNotFound}
-	return accept(v1.MaxAssertBytes, func(c *call, body []byte) (assertion.Entry, error) {
-		hash := c.hashInPath()
+	return acceptBy(v1.MaxAssertBytes, func(c *call, body []byte) (*v1.AssertResponse, error) {
+		prefix, isPrefix := c.prefixInPath("hash")
+		source := query.SourceHash(prefix) // only lets the body be read
+		if !isPrefix {
+			source = c.hashInPath()
+		}
 		if c.query.err != nil {
 			return nil, c.query.err
 		}
-		return assertion.DecodeSourceStatusJSON(body, hash, retracted)
+
+		status, err := assertion.DecodeSourceStatusJSON(body, source, retracted)
+		if err != nil {
+			return nil, err
+		}
+		if isPrefix {
+			return c.server.writer.SetStatusUnder(c.Request().Context(), c.writeRequest(), prefix, *status)
+		}
+		return c.server.writer.Put(c.Request().Context(), c.writeRequest(), status)
 	}, r)
 }
 
@@ -79,12 +94,12 @@ func impactRoute() route {
 		path: "/v1/sources/:hash/impact", access: auth.Read, scope: keptByReader, endpoint: "impact",
 		id: "impact", tag: tagKnowledge, summary: "What rests on a source",
 		description: "The claims on the source, what is derived from them, and which answers would be others without it.",
-		params:      slices.Concat([]paramDoc{hashParamDoc(v1.HashOfSource), lensParamDoc()}, listParams()),
+		params:      slices.Concat([]paramDoc{hashParamDoc(v1.HashOfSource), lensParamDoc(), cursorParam()}, listParams()),
 		answers:     []answerDoc{{http.StatusOK, "The answer.", v1.MediaJSON, "ImpactResponse"}},
-		codes:       []string{assertion.CodeHashInvalid, v1.CodeNotFound, v1.CodeUnknownLens},
+		codes:       []string{assertion.CodeHashInvalid, v1.CodeNotFound, v1.CodeUnknownLens, v1.CodeBadCursor},
 	})
 }
 
 func parseImpact(c *call) records.ImpactRequest {
-	return records.ImpactRequest{Source: c.hashInPath(), Limit: c.query.limit(), Lens: c.query.lens()}
+	return records.ImpactRequest{Source: c.hashInPath(), Offset: c.query.offset(), Limit: c.query.limit(), Lens: c.query.lens(), TimeLimit: c.workLimit()}
 }

@@ -46,7 +46,8 @@ const freeHistoryBytes = 1 << 20
 
 // prepareText charges a chat only for its new messages, although each of its calls sends the whole history.
 func prepareText(r query.Reader, req textCall) (*v1.TextResponse, error) {
-	if !r.ShowsSource(assertion.SourceNamed(unicode15.NFC(req.Source))) { // the answer tells what is stored of a conversation
+	name := unicode15.NFC(req.Source)
+	if r.Own != nil && !r.Own(assertion.SourceNamed(name), func(assertion.Hash) string { return name }) { // the answer tells what is stored of a conversation
 		return nil, auth.RefuseRead(req.call.key)
 	}
 

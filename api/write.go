@@ -19,6 +19,17 @@ func entryBody(schema, example string) *bodyDoc {
 // accept completes the route of a write of one entry that is not a claim. decode reads and
 // normalises the entry.
 func accept(limit int64, decode func(c *call, body []byte) (assertion.Entry, error), r route) route {
+	return acceptBy(limit, func(c *call, body []byte) (*v1.AssertResponse, error) {
+		entry, err := decode(c, body)
+		if err != nil {
+			return nil, err
+		}
+		return c.server.writer.Put(c.Request().Context(), c.writeRequest(), entry)
+	}, r)
+}
+
+// acceptBy is accept for a route that stores its body by itself.
+func acceptBy(limit int64, store func(c *call, body []byte) (*v1.AssertResponse, error), r route) route {
 	r.method = http.MethodPost
 	r.answers = []answerDoc{
 		{http.StatusCreated, "The entry is new.", v1.MediaJSON, "AssertResponse"},
@@ -26,13 +37,7 @@ func accept(limit int64, decode func(c *call, body []byte) (assertion.Entry, err
 	}
 	r.codes = slices.Concat(r.codes, bodyCodes(), writeCodes(),
 		[]string{assertion.CodeMissingField, assertion.CodeNumberNotFinite, assertion.CodeTooManyCombiningMarks, v1.CodeErased})
-	r.handler = storeBody(limit, func(c *call, body []byte) (*v1.AssertResponse, error) {
-		entry, err := decode(c, body)
-		if err != nil {
-			return nil, err
-		}
-		return c.server.writer.Put(c.Request().Context(), c.writeRequest(), entry)
-	})
+	r.handler = storeBody(limit, store)
 	return r
 }
 

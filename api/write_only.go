@@ -3,6 +3,7 @@ package api
 import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/query"
 )
 
 // writeOnlyCheck refuses a read by a write-only API key that asks for more than its own writes and imports need.
@@ -16,12 +17,18 @@ func (r *route) checkWriteOnly(c *call) error {
 	return r.writeOnly(c)
 }
 
-// ownSources returns the only sources that the call may be shown, or nil if it may be shown all.
-func (c *call) ownSources() map[assertion.Hash]bool {
+// ownSources selects the only sources that the call may be shown. It is nil if that may be shown all.
+func (c *call) ownSources() query.OwnSources {
 	if c.key == nil || !c.key.WriteOnly {
 		return nil
 	}
-	return auth.SourceLimitsOf(c.key).Listed()
+	return auth.SourceLimitsOf(c.key).Covers
+}
+
+// mayOwn reports whether a source is on the list of the call's API key, or may be under one of its prefixes. That
+// depends on the source's name, so the read decides it.
+func (c *call) mayOwn(source assertion.Hash) bool {
+	return c.key.SourcePrefixes || auth.SourceLimitsOf(c.key).Lists(source)
 }
 
 // noValues is the writeOnlyCheck of a route that tells nothing of what any source says.
@@ -35,7 +42,7 @@ func claimsOfOwnSource(c *call) error {
 	var filter assertion.Filter
 	q := c.query // a copy, so that the handler reports what is malformed
 	q.narrow(&filter)
-	if q.Has("lens") || filter.Source == nil || !auth.SourceLimitsOf(c.key).Lists(*filter.Source) {
+	if q.Has("lens") || filter.Source == nil || !c.mayOwn(*filter.Source) {
 		return auth.RefuseRead(c.key)
 	}
 	return nil
@@ -44,7 +51,7 @@ func claimsOfOwnSource(c *call) error {
 // ownSourceInPath is the writeOnlyCheck of a route that is about the source in its path.
 func ownSourceInPath(c *call) error {
 	source, err := assertion.ParseHash(c.Param("hash"))
-	if err != nil || !auth.SourceLimitsOf(c.key).Lists(source) {
+	if err != nil || !c.mayOwn(source) {
 		return auth.RefuseRead(c.key)
 	}
 	return nil

@@ -81,3 +81,49 @@ func TestAWriteOnlyKeyIsShownNoValueOfAnotherSource(t *testing.T) {
 		}
 	}
 }
+
+func TestAKeyWithAPrefixSpeaksForTheSourcesThatAreNamedSo(t *testing.T) {
+	f := guarded(t)
+	root := "X-API-Key: " + rootSecret
+	trials := "X-API-Key: " + f.newKey(v1.KeyRequest{Role: assertion.RoleWrite, Sources: &[]string{"trials/*"}}).Secret
+	byHash := func(source, value string) string {
+		a := &assertion.Assertion{Subject: "Zinc", Predicate: "effect", Object: assertion.Text(value), Confidence: 1,
+			SourceClass: assertion.Expert, SourceHash: assertion.SourceNamed(source), Timestamp: now}
+		a.Sign(claimtest.Key(1), now)
+		return text(t, a)
+	}
+	named := func(source, name, value string) string {
+		return `{"source":"` + name + `",` + byHash(source, value)[1:]
+	}
+	hash := func(source string) string { return assertion.SourceNamed(source).String() }
+
+	for _, tc := range []struct {
+		key, method, target, body string
+		status                    int
+		shows                     string
+	}{
+		{root, "POST", "/v1/keys", `{"role":"write","sources":["*"]}`, 400, "nothing stands before"},
+		{root, "POST", "/v1/assert", named("forum/1", "forum/1", "a secret"), 201, ""},
+		{root, "POST", "/v1/sources", `{"hash":"` + hash("forum/1") + `","title":"trials/9","source_class":"Expert"}`, 201, ""},
+		{trials, "POST", "/v1/assert", byHash("trials/1", "none"), 403, "by its name"},
+		{trials, "GET", "/v1/query?source_hash=" + hash("trials/1"), "", 200, ""},
+		{trials, "POST", "/v1/assert", named("trials/1", "trials/1", "none"), 201, ""},
+		{trials, "POST", "/v1/assert", byHash("trials/1", "slight"), 201, ""},
+		{trials, "POST", "/v1/assert", named("forum/1", "forum/1", "none"), 403, "trials/*"},
+		{trials, "POST", "/v1/assert", named("forum/1", "trials/1", "none"), 400, ""},
+		{trials, "POST", "/v1/assert", byHash("forum/1", "none"), 403, ""},
+		{trials, "GET", "/v1/query?source_hash=" + hash("trials/1"), "", 200, "slight"},
+		{trials, "GET", "/v1/sources/" + hash("trials/1"), "", 200, "trials/1"},
+		{trials, "GET", "/v1/query?source=forum/1", "", 403, ""},
+		{trials, "GET", "/v1/sources/" + hash("forum/1"), "", 403, ""},
+		{trials, "POST", "/v1/sources/trials%2F*/retract", `{"reason":"flawed"}`, 403, ""},
+		{root, "POST", "/v1/sources/trials%2F*/retract", `{"reason":"flawed"}`, 201, `"sources":[{"name":"trials/1","hash":"` + hash("trials/1") + `","was":"active"}]`},
+		{root, "POST", "/v1/sources/trials%2F%2A/retract", `{"reason":"flawed"}`, 200, `"was":"retracted"`},
+		{root, "POST", "/v1/sources/*/retract", `{"reason":"flawed"}`, 400, "nothing stands before"},
+	} {
+		w := f.do(tc.method, tc.target, tc.body, tc.key, jsonType)
+		if body := w.Body.String(); w.Code != tc.status || !strings.Contains(body, tc.shows) || tc.key == trials && strings.Contains(body, "a secret") {
+			t.Errorf("%s %s: %d %s", tc.method, tc.target, w.Code, body)
+		}
+	}
+}

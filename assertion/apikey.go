@@ -44,6 +44,9 @@ type APIKey struct {
 	//
 	// It is a pointer so that keys can be compared. Copies of a key share the list, so do not change it in place.
 	Sources *[]string `json:"sources,omitempty" constraint:"maxItems=MaxKeySources"`
+	// SourcePrefixes says that a name in Sources which ends in * stands for all names that begin like it. Without
+	// it, as in keys from before cluster version 11, every name is literal.
+	SourcePrefixes bool `json:"source_prefixes,omitempty"`
 	// MaxClass is the strongest class that the key's claims may have. Without it they may have any.
 	MaxClass *SourceClass `json:"max_class,omitempty"`
 	// WriteOnly says that the key reads only what its own writes and imports need, and nothing that other sources say.
@@ -108,7 +111,7 @@ func (k *APIKey) Validate() error {
 }
 
 // MarshalBinary returns the record, the array of the fields in the order of
-// the type; the error is always nil. Sources, MaxClass and WriteOnly are one last element, which only a key with any of them has.
+// the type; the error is always nil. The fields from Sources on are one last element, which only a key with any of them has.
 func (k *APIKey) MarshalBinary() ([]byte, error) {
 	elements := 14
 	if k.hasLimitsElement() {

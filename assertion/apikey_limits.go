@@ -3,6 +3,7 @@ package assertion
 import (
 	"fmt"
 	"slices"
+	"strings"
 )
 
 // MaxKeySources bounds APIKey.Sources.
@@ -13,6 +14,26 @@ const keyLimitsFormat uint16 = 9
 
 // WriteOnlyFormat is the command format from which on an API key may be WriteOnly.
 const WriteOnlyFormat uint16 = 11
+
+// sourcePrefixFormat is the command format from which on an API key may have SourcePrefixes.
+const sourcePrefixFormat uint16 = 11
+
+// SetSources gives the key a new list, or none. In a new list, a name that ends in * is a prefix.
+func (k *APIKey) SetSources(names *[]string) {
+	k.Sources = names
+	k.SourcePrefixes = slices.ContainsFunc(k.ListedSources(), func(name string) bool { return strings.HasSuffix(name, "*") })
+}
+
+func (k *APIKey) isPrefix(listed string) bool {
+	return k.SourcePrefixes && strings.HasSuffix(listed, "*")
+}
+
+// HasPrefixOf reports whether the name of a source begins with a prefix on the key's list.
+func (k *APIKey) HasPrefixOf(name string) bool {
+	return slices.ContainsFunc(k.ListedSources(), func(listed string) bool {
+		return k.isPrefix(listed) && strings.HasPrefix(name, strings.TrimSuffix(listed, "*"))
+	})
+}
 
 // Limited reports whether the key has Sources or a MaxClass. The key may be nil.
 func (k *APIKey) Limited() bool { return k != nil && (k.Sources != nil || k.MaxClass != nil) }
@@ -43,6 +64,10 @@ func (k *APIKey) validateLimits() error {
 		return refuse("max_class", "unknown", "use one of the source classes")
 	case k.Sources != nil && len(names) == 0:
 		return refuse("sources", "the list is empty", "name a source, or leave the list out to allow any")
+	case k.SourcePrefixes && k.Sources == nil:
+		return refuse("source_prefixes", "the key has no list of sources", "leave it out")
+	case k.SourcePrefixes && slices.Contains(names, "*"): // as from "$FEED*" with a variable that is not set
+		return refuse("sources", "nothing stands before the *", "give a prefix such as trials/*, or leave the list out to allow any source")
 	case len(names) > MaxKeySources:
 		return refuse("sources", fmt.Sprintf("%d sources, more than %d", len(names), MaxKeySources), "divide them among several keys")
 	}
@@ -67,10 +92,13 @@ func (k *APIKey) validateLimits() error {
 }
 
 // appendLimits appends [[source, …], [class]], in which either list may be empty. A write-only key has true as a third element.
+// A key with SourcePrefixes has WriteOnly there, and true as a fourth.
 func (k *APIKey) appendLimits(b []byte) []byte {
 	elements := 2
-	if k.WriteOnly {
-		elements++
+	if k.SourcePrefixes {
+		elements = 4
+	} else if k.WriteOnly {
+		elements = 3
 	}
 
 	names := k.ListedSources()
@@ -85,14 +113,17 @@ func (k *APIKey) appendLimits(b []byte) []byte {
 		b = appendUint(appendArray(b, 1), uint64(*k.MaxClass))
 	}
 
-	if k.WriteOnly {
+	if elements >= 3 {
+		b = appendBool(b, k.WriteOnly)
+	}
+	if elements == 4 {
 		b = appendBool(b, true)
 	}
 	return b
 }
 
 func (k *APIKey) readLimits(r *cborReader) {
-	elements := r.array(2, 3)
+	elements := r.array(2, 4)
 
 	var names []string
 	for range r.array(0, MaxKeySources) {
@@ -106,16 +137,19 @@ func (k *APIKey) readLimits(r *cborReader) {
 		k.MaxClass = new(SourceClass(r.small(NumTiers - 1)))
 	}
 
-	if elements == 3 {
+	if elements >= 3 {
 		k.WriteOnly = r.bool()
 	}
-	if !k.hasLimitsElement() || elements == 3 && !k.WriteOnly {
+	if elements == 4 {
+		k.SourcePrefixes = r.bool()
+	}
+	if !k.hasLimitsElement() || elements == 3 && !k.WriteOnly || elements == 4 && !k.SourcePrefixes {
 		r.fail("empty limits must be left out")
 	}
 }
 
-// hashListedSource replaces the name of a listed source by its hash, which stands for the same source.
-// Copies of the key keep their list.
+// hashListedSource replaces the name of a listed source by its hash, which stands for the same source. A prefix
+// then covers no other source. Copies of the key keep their list.
 func (k *APIKey) hashListedSource(i int) {
 	names := slices.Clone(k.ListedSources())
 	if i < len(names) {

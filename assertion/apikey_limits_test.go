@@ -94,3 +94,22 @@ func TestAWriteOnlyKeyHasOneRecordInFormat11(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyANewListHasPrefixes(t *testing.T) {
+	for _, writeOnly := range []bool{false, true} {
+		key := APIKey{ID: "k", Revision: 1, Role: RoleWrite, Sources: &[]string{"trials/*"}, WriteOnly: writeOnly}
+		if key.HasPrefixOf("trials/1") {
+			t.Error("a stored name has become a prefix")
+		}
+
+		key.SetSources(key.Sources)
+		record, _ := key.MarshalBinary()
+		var read APIKey
+		if err := read.UnmarshalBinary(record); err != nil {
+			t.Fatal(err)
+		}
+		if !read.HasPrefixOf("trials/1") || read.HasPrefixOf("trials") || read.WriteOnly != writeOnly || FormatOf(&read) != 11 {
+			t.Errorf("the key is read as %+v, in the format %d", read, FormatOf(&read))
+		}
+	}
+}

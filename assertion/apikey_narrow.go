@@ -1,6 +1,9 @@
 package assertion
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // NarrowedTo returns the key with only those rights that another state of it has too. Its name, secret and revision
 // stay. It is revoked if the other state is, or if no key can have what the two have in common.
@@ -70,7 +73,7 @@ func (k *APIKey) narrowAgent(other *AgentID) bool {
 
 func (k *APIKey) narrowLimits(other *APIKey) bool {
 	if !slices.Contains(k.Role.Parts(), RoleWrite) {
-		k.Sources, k.MaxClass = nil, nil
+		k.Sources, k.SourcePrefixes, k.MaxClass = nil, false, nil
 		return true
 	}
 
@@ -78,15 +81,40 @@ func (k *APIKey) narrowLimits(other *APIKey) bool {
 		k.MaxClass = other.MaxClass
 	}
 	if k.Sources == nil {
-		k.Sources = other.Sources
+		k.Sources, k.SourcePrefixes = other.Sources, other.SourcePrefixes
 	}
 	if other.Sources == nil {
 		return true
 	}
 
-	shared := slices.DeleteFunc(slices.Clone(*k.Sources), func(name string) bool {
-		return !slices.ContainsFunc(*other.Sources, func(listed string) bool { return SourceNamed(listed) == SourceNamed(name) })
-	})
-	k.Sources = &shared
+	var shared []string
+	prefixes := false
+	for _, pair := range [][2]*APIKey{{k, other}, {other, k}} {
+		for _, name := range *pair[0].Sources {
+			isPrefix := pair[0].isPrefix(name)
+			isRepeated := slices.ContainsFunc(shared, func(kept string) bool { return SourceNamed(kept) == SourceNamed(name) })
+			if isRepeated || !pair[1].covers(name, isPrefix) || len(shared) == MaxKeySources {
+				continue
+			}
+
+			if !isPrefix && strings.HasSuffix(name, "*") && (k.SourcePrefixes || other.SourcePrefixes) { // it must stay literal
+				name = SourceNamed(name).String()
+			}
+			shared, prefixes = append(shared, name), prefixes || isPrefix
+		}
+	}
+
+	k.Sources, k.SourcePrefixes = &shared, prefixes
 	return len(shared) > 0
+}
+
+// covers reports whether the key's list allows all that an item of another list does.
+func (k *APIKey) covers(item string, isPrefix bool) bool {
+	if isPrefix {
+		return k.HasPrefixOf(strings.TrimSuffix(item, "*"))
+	}
+
+	source := SourceNamed(item)
+	isHash := source.String() == strings.ToLower(item)
+	return !isHash && k.HasPrefixOf(item) || slices.ContainsFunc(*k.Sources, func(listed string) bool { return SourceNamed(listed) == source })
 }

@@ -188,6 +188,9 @@ func FormatOf(e Entry) uint16 {
 	case *SignOut:
 		return SignOutFormat
 	case *APIKey:
+		if e.SourcePrefixes {
+			return sourcePrefixFormat
+		}
 		if e.WriteOnly {
 			return WriteOnlyFormat
 		}

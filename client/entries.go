@@ -3,6 +3,8 @@ package client
 import (
 	"context"
 	"net/http"
+	"net/url"
+	"strings"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -55,11 +57,21 @@ func (c *Client) RegisterSource(ctx context.Context, s *assertion.Source) (*v1.A
 
 // SetSourceStatus retracts or reinstates a source, with a reason for people.
 func (c *Client) SetSourceStatus(ctx context.Context, s *assertion.SourceStatus) (*v1.AssertResponse, error) {
+	return c.setStatus(ctx, s.Source.String(), s.Retracted, s.Reason)
+}
+
+// SetStatusUnder retracts or reinstates every source whose name has a prefix so far, such as "forum/*".
+// The response lists them.
+func (c *Client) SetStatusUnder(ctx context.Context, prefix string, retracted bool, reason string) (*v1.AssertResponse, error) {
+	return c.setStatus(ctx, url.PathEscape(strings.TrimSuffix(prefix, "*")+"*"), retracted, reason)
+}
+
+func (c *Client) setStatus(ctx context.Context, sources string, retracted bool, reason string) (*v1.AssertResponse, error) {
 	change := "reinstate"
-	if s.Retracted {
+	if retracted {
 		change = "retract"
 	}
-	return c.put(ctx, "/v1/sources/"+s.Source.String()+"/"+change, map[string]string{"reason": s.Reason})
+	return c.put(ctx, "/v1/sources/"+sources+"/"+change, map[string]string{"reason": reason})
 }
 
 // SetAlias joins two names of one entity, or parts them.

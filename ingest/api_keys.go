@@ -39,7 +39,8 @@ func (w *Writer) CreateAPIKey(ctx context.Context, req Request, want v1.KeyReque
 	}
 	key := &assertion.APIKey{ID: id, Revision: 1, Name: want.Name, Role: want.Role, Secret: auth.HashSecret(secret), CreatedAt: w.config.Now(),
 		ExpiresAt: want.ExpiresAt, AgentID: want.AgentID, SubjectPrefix: strings.TrimSuffix(want.SubjectPrefix, "*"), RatePerSecond: want.RatePerSecond, QuotaPerHour: want.QuotaPerHour,
-		Sources: inNFC(want.Sources), MaxClass: want.MaxClass}
+		MaxClass: want.MaxClass}
+	key.SetSources(inNFC(want.Sources))
 
 	write := w.begin(ctx, req)
 	key.WriteOnly, err = write.isWriteOnly(want)
@@ -90,7 +91,7 @@ func (w *Writer) UpdateAPIKey(ctx context.Context, req Request, id string, want 
 		key.WriteOnly = key.WriteOnly && key.Role == assertion.RoleWrite
 		setIfGiven(&key.WriteOnly, want.WriteOnly)
 		if want.Sources != nil {
-			key.Sources = sources
+			key.SetSources(sources)
 		}
 		if want.MaxClass != nil {
 			key.MaxClass = maxClass

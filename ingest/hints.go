@@ -30,12 +30,12 @@ func (w *write) readForHintsAt(index uint64, look func(query.Reader) error) {
 	}
 }
 
-// ownSources returns the only sources whose values the response may name, or nil if it may name those of all.
-func (w *write) ownSources() map[assertion.Hash]bool {
+// ownSources selects the only sources whose values the response may name. It is nil if that may name those of all.
+func (w *write) ownSources() query.OwnSources {
 	if w.Key == nil || !w.Key.WriteOnly {
 		return nil
 	}
-	return w.sourceLimits().Listed()
+	return w.sourceLimits().Covers
 }
 
 // addHints adds to the response to one claim what its author may want to know.

@@ -104,6 +104,26 @@ func (c *limitCheck) entry(e assertion.Entry) error {
 	return nil
 }
 
+// learn lets the key's prefixes cover a source by its name: the one that the entry or the request has, or else the
+// registered one. A source without a name stays outside them.
+func (c *limitCheck) learn(source assertion.Hash, inEntry string) error {
+	if !c.w.Key.SourcePrefixes || c.Lists(source) {
+		return nil
+	}
+
+	c.Learn(inEntry)
+	c.Learn(c.w.sourceNames[source])
+	if c.Lists(source) {
+		return nil
+	}
+
+	return c.read(func(v View) error {
+		registered, err := v.SourceName(source)
+		c.Learn(registered)
+		return err
+	})
+}
+
 // claim checks a claim that would count. what is how a refusal calls it.
 func (c *limitCheck) claim(what string, a *assertion.Assertion) error {
 	if err := c.CheckClass(what, a.SourceClass); err != nil {
@@ -115,6 +135,9 @@ func (c *limitCheck) claim(what string, a *assertion.Assertion) error {
 		return c.parent(a)
 	}
 
+	if err := c.learn(named, a.TextName()); err != nil {
+		return err
+	}
 	if !c.MayCite(named) {
 		return c.RefuseCitation(what, c.sourceText(named, a))
 	}
@@ -226,6 +249,10 @@ func (c *limitCheck) storedClaims(what string, hashes ...assertion.Hash) error {
 }
 
 func (c *limitCheck) step(s *assertion.ImportStep) error {
+	if err := c.learn(s.Source, ""); err != nil {
+		return err
+	}
+
 	switch {
 	case s.Action == assertion.ImportUndo:
 		return c.undo(s)
@@ -290,6 +317,9 @@ func (c *limitCheck) stepsOf(id, source assertion.Hash) (map[assertion.Hash]*ass
 
 // description lets a key be the first to describe a source that it may cite but does not list, and repeat that description.
 func (c *limitCheck) description(s *assertion.Source) error {
+	if err := c.learn(s.Hash, s.HashedName()); err != nil {
+		return err
+	}
 	if c.Lists(s.Hash) {
 		return nil
 	}

@@ -14,14 +14,10 @@ import (
 
 // setStatus retracts or reinstates a source, and says how many scopes that affects.
 func (w *write) setStatus(status *assertion.SourceStatus) (*v1.AssertResponse, error) {
-	if err := w.applyStatusToTexts(status); err != nil {
+	if err := w.prepareStatus(status); err != nil {
 		return nil, err
 	}
-	if status.Retracted {
-		if err := w.registerTextName(status.Source); err != nil {
-			return nil, err
-		}
-	}
+
 	answer, err := w.put(status)
 	if err != nil {
 		return answer, err
@@ -92,4 +88,12 @@ func (w *write) registerTextName(source assertion.Hash) error {
 	caller.Routine = true
 	_, err = w.config.Store.Write(w.waitContext(), caller, missing...)
 	return err
+}
+
+// prepareStatus stores what has to come before the status of a source that is the name of some texts.
+func (w *write) prepareStatus(status *assertion.SourceStatus) error {
+	if err := w.applyStatusToTexts(status); err != nil || !status.Retracted {
+		return err
+	}
+	return w.registerTextName(status.Source)
 }

@@ -26,6 +26,8 @@ type View interface {
 	io.Closer
 	// Work says what slices have yet to finish.
 	Work() cluster.Work
+	// SourceName returns the registered text that a source's hash was made from, or "".
+	SourceName(source assertion.Hash) (string, error)
 	// Stage returns what has become of a stage, or nil.
 	Stage(id assertion.Hash) (*cluster.Stage, error)
 	// Erasures returns every part of every erasure, in log order, and ErasureParts their number.

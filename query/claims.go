@@ -20,6 +20,9 @@ type Request struct {
 
 // Query returns a page of the claims that a request selects, newest first.
 func (r Reader) Query(req Request) (*v1.QueryResponse, error) {
+	if err := r.requireShown(req.Filter.Source); err != nil {
+		return nil, err
+	}
 	if req.Lens != nil {
 		return r.resolvedPage(req.Ask, req.Lens, req.Cursor, req.Limit)
 	}

@@ -112,9 +112,9 @@ type Options struct {
 	At uint64
 	// Scope is what the subjects of the request's API key begin with; "" allows all.
 	Scope string
-	// Own, if not nil, has the only sources that the request's API key may be shown. Only the reads that are
+	// Own, if not nil, selects the only sources that the request's API key may be shown. Only the reads that are
 	// open to such a key heed it.
-	Own map[assertion.Hash]bool
+	Own OwnSources
 	// Audited asks for the claims behind the response, in Result.Claims.
 	Audited bool
 	// Endpoint names the read in its trace.
@@ -124,6 +124,9 @@ type Options struct {
 	// Turn, if not nil, is awaited between opening the view and reading it.
 	Turn Turn
 }
+
+// OwnSources reports whether a source is an API key's own. It may ask for the source's name, which is "" if that is unknown.
+type OwnSources func(source assertion.Hash, nameOf func(assertion.Hash) string) bool
 
 // Turn lets the requests of a busy node begin one after the other.
 type Turn interface {
@@ -141,10 +144,10 @@ type Reader struct {
 	// that scope.
 	Whole   View
 	Inside  *scope.Scope
-	At      uint64                  // as in Options
-	Scope   string                  // as in Options
-	Own     map[assertion.Hash]bool // as in Options
-	KnownAt *uint64                 // if not nil, the past time as of which the state is read
+	At      uint64     // as in Options
+	Scope   string     // as in Options
+	Own     OwnSources // as in Options
+	KnownAt *uint64    // if not nil, the past time as of which the state is read
 	// Background keeps a pass to one processor, since nobody waits for it.
 	Background bool
 	Throttle   *heavyread.Read // as in Options
@@ -196,7 +199,17 @@ func (r Reader) Within(patience time.Duration) (Reader, context.CancelFunc) {
 func (r Reader) Step() error { return cmp.Or(r.Ctx.Err(), r.Meter.Step(r.Ctx)) }
 
 // ShowsSource reports whether the reader may be shown what a source says.
-func (r Reader) ShowsSource(source assertion.Hash) bool { return r.Own == nil || r.Own[source] }
+func (r Reader) ShowsSource(source assertion.Hash) bool {
+	if r.Own == nil {
+		return true
+	}
+
+	view := r.View
+	return r.Own(source, func(h assertion.Hash) string {
+		name, _ := signedName(view, h) // a source whose name cannot be read is not shown
+		return name
+	})
+}
 
 // ShowsClaim is ShowsSource for the source of a claim, which for a text is the text's name.
 func (r Reader) ShowsClaim(a *assertion.Assertion) bool {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/bookkeeping"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/paging"
 )
@@ -48,11 +49,74 @@ func (v scopedView) TextNames(after *assertion.Hash, limit int) ([]assertion.Has
 // Source returns a source with its content. One that claims rest on is found even if nobody has
 // registered it.
 func (r Reader) Source(hash assertion.Hash) (*v1.SourceResponse, error) {
+	if err := r.requireShown(&hash); err != nil {
+		return nil, err
+	}
+
 	source, err := r.SourceInfo(hash)
 	if err != nil {
 		return nil, err
 	}
 	return &v1.SourceResponse{Source: *source, Index: r.Index()}, nil
+}
+
+// requireShown refuses a read of a source that the reader may not be shown. One that nobody has used has nothing to
+// show, and no name yet by which it could be the reader's own.
+func (r Reader) requireShown(source *assertion.Hash) error {
+	if source == nil || r.ShowsSource(*source) {
+		return nil
+	}
+
+	anyState := OnSource(*source)
+	anyState.Quarantined, anyState.Void, anyState.Transitions = true, true, true
+	claims, truncated, err := r.ClaimsInScope(anyState, 1)
+	if err != nil {
+		return err
+	}
+
+	known, err := r.KnownSource(*source)
+	if err != nil || known == nil && len(claims) == 0 && !truncated {
+		return err
+	}
+	return &fault.Error{Code: v1.CodeForbidden, Detail: "the API key is write-only, and reads only its own sources", Fix: "name one of those, or use another key"}
+}
+
+// signedName returns the text that a source's hash was made from, if it is registered or the name of a text.
+func signedName(view View, source assertion.Hash) (string, error) {
+	name, err := view.SourceName(source)
+	if name != "" || err != nil {
+		return name, err
+	}
+	return view.TextName(source)
+}
+
+// SourcesUnder returns the sources whose names begin with a prefix, in the order of those, and stops after more than
+// most. A title is no name, since anybody can choose it. Internal sources are left out.
+func (r Reader) SourcesUnder(prefix string, most int) (found []v1.CoveredSource, _ error) {
+	req := SourcesRequest{Limit: v1.MaxLimit}
+	for more := true; more && len(found) <= most; {
+		page, err := r.Sources(req)
+		if err := cmp.Or(err, r.Step()); err != nil {
+			return nil, err
+		}
+
+		for i := range page.Sources {
+			source := &page.Sources[i]
+			name, err := signedName(r.View, source.Hash)
+			if err != nil {
+				return nil, err
+			}
+			if strings.HasPrefix(name, prefix) && !bookkeeping.IsSource(name) {
+				found = append(found, v1.CoveredSource{Name: name, Hash: source.Hash, Was: source.Status})
+			}
+		}
+
+		next, err := assertion.ParseHash(page.NextCursor)
+		req.After, more = &next, err == nil
+	}
+
+	slices.SortFunc(found, func(a, b v1.CoveredSource) int { return cmp.Compare(a.Name, b.Name) })
+	return found, nil
 }
 
 func FromSource(h assertion.Hash, record *assertion.SourceRecord) v1.Source {

@@ -22,8 +22,8 @@ type KeyRequest struct {
 	// QuotaPerHour is how many units the API key may use in an hour. It then pays for all that it
 	// sends, whoever has signed. If it is 0 or absent, the default quota applies.
 	QuotaPerHour uint64 `json:"quota_per_hour,omitempty" constraint:"maximum=assertion.MaxKeyQuota"`
-	// Sources are the only sources that the API key may cite, each by its name or its hash. It needs
-	// the role write.
+	// Sources are the only sources that the API key may cite, each by its name or its hash. A name that
+	// ends in * is a prefix of names, from cluster version 11 on. It needs the role write.
 	Sources *[]string `json:"sources,omitempty" constraint:"minItems=1,maxItems=assertion.MaxKeySources"`
 	// MaxClass is the strongest class that the API key's claims may have. It needs the role write.
 	// Unless such a key lists a source, it may not cite it where a predicate prefers it, record its
@@ -105,6 +105,8 @@ type KeyRights struct {
 	Name string `json:"name,omitempty"`
 	// Sources are the only sources that the key may cite, each by its name or its hash.
 	Sources *[]string `json:"sources,omitempty"`
+	// SourcePrefixes says that those of them which end in * are prefixes of names.
+	SourcePrefixes bool `json:"source_prefixes,omitempty"`
 	// MaxClass is the strongest class that the key's claims may have.
 	MaxClass *assertion.SourceClass `json:"max_class,omitempty"`
 	// WriteOnly says that the key reads only what its own writes and imports need.

@@ -60,6 +60,19 @@ type AssertResponse struct {
 	Scopes int `json:"scopes,omitempty"`
 	// MoreScopes says that the source has too many claims to read them all, so Scopes is a lower bound.
 	MoreScopes bool `json:"more_scopes,omitempty"`
+	// Sources are those that a prefix has covered, in the order of their names. Hash is then zero.
+	Sources []CoveredSource `json:"sources,omitempty"`
+}
+
+// MaxCoveredSources bounds the sources that one request retracts or reinstates.
+const MaxCoveredSources = 10_000
+
+// CoveredSource is a source whose name has the prefix that was retracted or reinstated.
+type CoveredSource struct {
+	Name string         `json:"name"`
+	Hash assertion.Hash `json:"hash"`
+	// Was is its status before the request. If that was the wanted one, it keeps its earlier reason.
+	Was string `json:"was" constraint:"enum=active|retracted"`
 }
 
 // OwnClaim is a claim that its signer contradicts or replaces.

@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	// impactQuestions is how many questions are resolved with and without a source.
+	// impactQuestions is how many of the answers that depend on a source one page lists.
 	impactQuestions = 100
 	// textPerPage is how much of a source's text one page shows, in characters.
 	textPerPage = 8000
@@ -28,8 +28,8 @@ type sourceView struct {
 	NextFile *nextFile
 	Disputes string
 	Changes  []impactRow
-	// Partial says that more questions may rest on the source than were compared.
-	Partial      bool
+	// MoreChanges is the address of the next page of the Changes.
+	MoreChanges  string
 	Claims       []claimRow
 	Next         string
 	Text, ReadOn string
@@ -45,7 +45,7 @@ func sourcePage(v *visit) (*page, error) {
 	if err != nil {
 		return nil, err
 	}
-	impact, err := v.api.Impact(v.ctx, hash, client.Query{Limit: impactQuestions, Consistency: v.consistency()})
+	impact, err := v.api.Impact(v.ctx, hash, client.Query{Limit: impactQuestions, Cursor: v.Param("impact"), Consistency: v.consistency()})
 	if err != nil {
 		return nil, err
 	}
@@ -60,8 +60,7 @@ func sourcePage(v *visit) (*page, error) {
 	}
 	view := &sourceView{
 		Impact: impact, Title: impact.Source.Title, URI: impact.Source.URI,
-		Partial: impact.Truncated || impact.MoreQuestions,
-		Claims:  v.claimRows(claims.Assertions), Next: v.next(claims.NextCursor),
+		Claims: v.claimRows(claims.Assertions), Next: v.next(claims.NextCursor),
 	}
 	if len(view.Claims) > 0 {
 		view.Title = cmp.Or(view.Title, view.Claims[0].Source)
@@ -72,6 +71,9 @@ func sourcePage(v *visit) (*page, error) {
 		if q.Changes {
 			view.Changes = append(view.Changes, impactRow{question{q.Subject, q.Predicate}, q})
 		}
+	}
+	if listed, err := strconv.Atoi(impact.NextCursor); err == nil && listed < impact.Changed {
+		view.MoreChanges = v.With("impact", impact.NextCursor) + "#impact"
 	}
 	if err := view.addRecord(v, hash); err != nil {
 		return nil, err

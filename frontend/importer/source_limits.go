@@ -22,7 +22,7 @@ func limitsOf(rights *v1.KeyRights) *auth.SourceLimits {
 	if rights == nil {
 		return nil
 	}
-	return auth.SourceLimitsOf(&assertion.APIKey{Name: rights.Name, Sources: rights.Sources, MaxClass: rights.MaxClass})
+	return auth.SourceLimitsOf(&assertion.APIKey{Name: rights.Name, Sources: rights.Sources, SourcePrefixes: rights.SourcePrefixes, MaxClass: rights.MaxClass})
 }
 
 // PreviewLimits is for the dry run of a plain import. It moves the claims that the limits of an API key forbid from the
@@ -100,6 +100,8 @@ func (c *claimCheck) claim(ctx context.Context, u *mapping.Unsigned) error {
 	if err := c.limits.CheckClass("this claim", u.Claim.SourceClass); err != nil {
 		return err
 	}
+
+	c.limits.Learn(u.Source)
 	if !c.limits.MayCite(source) {
 		return c.limits.RefuseCitation("this claim", table.Quote(u.Source))
 	}
@@ -126,6 +128,7 @@ func (e *Edition) checkLimits(ctx context.Context) error {
 	}
 
 	for _, source := range e.Sources {
+		limits.Learn(source.Name)
 		if source.NeedsEdition && !limits.Lists(source.Hash) {
 			return asRefusal(limits.RefuseUnlisted("record an edition of " + table.Quote(source.Name)))
 		}

@@ -2,6 +2,9 @@ package auth
 
 import (
 	"fmt"
+	"strings"
+
+	"github.com/zeebo/blake3"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/fault"
@@ -38,15 +41,29 @@ func SourceLimitsOf(key *assertion.APIKey) *SourceLimits {
 	return l
 }
 
-// Lists reports whether a source is on the key's list. A key without limits lists none.
+// Lists reports whether a source is on the key's list, or Learn has found it under a prefix. A key without limits lists none.
 func (l *SourceLimits) Lists(source assertion.Hash) bool { return l != nil && l.listed[source] }
 
-// Listed returns the sources that Lists allows. It is never nil, and the caller must not change it.
-func (l *SourceLimits) Listed() map[assertion.Hash]bool {
-	if l == nil {
-		return map[assertion.Hash]bool{}
+// Learn lists the source that has a name, if a prefix of the key covers that. The hash is made from the name, so no
+// name can stand for another source.
+func (l *SourceLimits) Learn(name string) {
+	if l.hasPrefixOf(name) {
+		l.listed[blake3.Sum256([]byte(name))] = true
 	}
-	return l.listed
+}
+
+// Covers is Lists for a caller who can look up the name of a source. It changes nothing, so it is safe for concurrent use.
+func (l *SourceLimits) Covers(source assertion.Hash, nameOf func(assertion.Hash) string) bool {
+	if l == nil || l.listed[source] || !l.key.SourcePrefixes {
+		return l.Lists(source)
+	}
+
+	name := nameOf(source)
+	return l.hasPrefixOf(name) && blake3.Sum256([]byte(name)) == source
+}
+
+func (l *SourceLimits) hasPrefixOf(name string) bool {
+	return l.key.HasPrefixOf(strings.TrimPrefix(name, assertion.MatchesOf))
 }
 
 // MayCite reports whether a source is on the key's list, or the key has none.
@@ -66,8 +83,13 @@ func (l *SourceLimits) CheckClass(what string, class assertion.SourceClass) erro
 
 // RefuseCitation is the refusal of something that cites a source which MayCite does not allow.
 func (l *SourceLimits) RefuseCitation(what, source string) error {
-	return fault.OutOfScope(FieldSource, fmt.Sprintf("%s may cite only %s, and %s cites %s", l.holder(), l.sourcesText(), what, source),
-		"check the spelling, or ask an administrator to add the source to the key")
+	fix := "check the spelling, or ask an administrator to add the source to the key"
+	if l.key.SourcePrefixes {
+		fix = "give the source by its name, since a hash alone matches no prefix; " + fix
+	} else if strings.Contains(l.sourcesText(), `*"`) {
+		fix = "the * is literal in this key; to make it a prefix, an administrator sets the list again with stemectl keys update --source"
+	}
+	return fault.OutOfScope(FieldSource, fmt.Sprintf("%s may cite only %s, and %s cites %s", l.holder(), l.sourcesText(), what, source), fix)
 }
 
 // RefuseUnlisted is the refusal of what only a key that lists a source may do with it. action has the

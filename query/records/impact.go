@@ -1,8 +1,13 @@
 package records
 
 import (
+	"cmp"
+	"context"
+	"time"
+
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
 )
@@ -15,13 +20,18 @@ const maxImpactClaims = 10_000
 type ImpactRequest struct {
 	Source assertion.Hash
 	Lens   lens.Lens
-	// Limit bounds the questions that are resolved.
-	Limit int
+	// Offset and Limit select a page of the questions.
+	Offset, Limit int
+	// TimeLimit is how long questions are compared; 0 is no limit.
+	TimeLimit time.Duration
 }
 
 // Impact counts what rests on a source and resolves each question that it
 // speaks to with the source and without it.
 func Impact(r query.Reader, req ImpactRequest) (*v1.ImpactResponse, error) {
+	hurried, cancel := r.Within(req.TimeLimit)
+	defer cancel()
+
 	h := req.Source
 	source, err := r.SourceInfo(h)
 	if err != nil {
@@ -34,7 +44,7 @@ func Impact(r query.Reader, req ImpactRequest) (*v1.ImpactResponse, error) {
 		return nil, err
 	}
 	out.Claims, out.Truncated = len(claims), truncated
-	agents, asked := map[assertion.AgentID]bool{}, map[assertion.Question]bool{}
+	agents := map[assertion.AgentID]bool{}
 	var premises []assertion.Hash
 	scopes := query.Scopes{}
 	for _, claim := range claims {
@@ -57,41 +67,60 @@ func Impact(r query.Reader, req ImpactRequest) (*v1.ImpactResponse, error) {
 				out.Derived++
 			}
 		}
-		question := assertion.Question{Subject: claim.Subject, Predicate: claim.Predicate}
-		if asked[question] || !claim.Visible() || assertion.IsPassage(claim.Predicate) {
-			continue
-		}
-		if len(out.Questions) == req.Limit {
-			out.MoreQuestions = true
-			continue
-		}
-		a := query.Ask{Filter: assertion.Filter{Subject: question.Subject, Predicate: question.Predicate, Retracted: true}, Aliases: true}
-		names, _, err := r.SubjectNames(a)
-		if err != nil {
-			return nil, err
-		}
-		predicates, _, err := r.PredicateNames(question.Predicate)
-		if err != nil {
-			return nil, err
-		}
-		for _, name := range names { // under another name it is the same question
-			for _, predicate := range predicates {
-				asked[assertion.Question{Subject: name, Predicate: predicate}] = true
-			}
-		}
-		impact, err := questionImpact(r, a, h, req.Lens)
-		if err != nil {
-			return nil, err
-		}
-		if impact.Changes {
-			out.Changed++
-		}
-		out.Questions = append(out.Questions, *impact)
 	}
+
+	if err := req.compare(hurried.Ctx, r, claims, out); err != nil {
+		return nil, err
+	}
+
 	out.Agents, out.Scopes = len(agents), len(scopes)
 	out.Conclusions, out.ConclusionsTruncated, err = Conclusions(r, premises, query.Forever)
 	out.ConclusionsTruncated = out.ConclusionsTruncated || truncated
 	return out, err
+}
+
+// compare resolves the questions of some claims until the time is up, counts them, and lists one page.
+func (req ImpactRequest) compare(hurried context.Context, r query.Reader, claims []*assertion.Claim, out *v1.ImpactResponse) error {
+	var changed, same []v1.QuestionImpact
+	kept := req.Offset + req.Limit
+	asked := map[assertion.Question]bool{}
+	for _, claim := range claims {
+		question := assertion.Question{Subject: claim.Subject, Predicate: claim.Predicate}
+		if asked[question] || !claim.Visible() || assertion.IsPassage(claim.Predicate) {
+			continue
+		}
+		if hurried.Err() != nil {
+			out.Truncated = true
+			break
+		}
+
+		_, names, err := r.EveryName(question)
+		if err := cmp.Or(err, r.Step()); err != nil {
+			return err
+		}
+		for _, name := range names { // under another name it is the same question
+			asked[assertion.Question{Subject: name.Subject, Predicate: name.Predicate}] = true
+		}
+
+		a := query.Ask{Filter: assertion.Filter{Subject: question.Subject, Predicate: question.Predicate, Retracted: true}, Aliases: true}
+		impact, err := questionImpact(r, a, req.Source, req.Lens)
+		if err != nil {
+			return err
+		}
+
+		out.Compared++
+		if impact.Changes {
+			out.Changed++
+			changed = paging.First(append(changed, *impact), kept)
+		} else {
+			same = paging.First(append(same, *impact), kept)
+		}
+	}
+
+	page := paging.Window{Offset: req.Offset, Limit: req.Limit}
+	out.Questions, out.NextCursor = paging.InWindow(page, append(changed, same...)), page.Next(out.Compared)
+	out.MoreQuestions = out.NextCursor != ""
+	return nil
 }
 
 // questionImpact reads the claims on a question under its names once and

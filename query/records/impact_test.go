@@ -30,3 +30,22 @@ func TestImpactIsOnTheAnswer(t *testing.T) {
 		}
 	}
 }
+
+func TestImpactCountsAllQuestionsAndListsTheChangedOnesFirst(t *testing.T) {
+	f := querytest.Empty(t)
+	var entries []assertion.Entry
+	for i := range 150 {
+		flat := fmt.Sprintf("flat %03d", i)
+		entries = append(entries, querytest.Rent(flat, 700, "advert", now-1000+uint64(i)))
+		if i >= 30 {
+			entries = append(entries, querytest.Rent(flat, 700, "lease", now))
+		}
+	}
+	f.Write(entries...)
+
+	req := records.ImpactRequest{Source: querytest.Rent("", 0, "advert", now).SourceHash, Lens: f.Lens("skeptic"), Offset: 20, Limit: 20}
+	got := querytest.Run(f, records.Impact, req)
+	if got.Compared != 150 || got.Changed != 30 || got.Truncated || got.NextCursor != "40" || !got.Questions[9].Changes || got.Questions[10].Changes {
+		t.Errorf("the second page is %s", querytest.AsJSON(got))
+	}
+}

@@ -179,7 +179,7 @@ func (f *apiKeyFlags) add(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.expires, "expires-in", "never", "how long the API key is valid, such as 30d, or the time at which it expires, such as 2030-06-30")
 	cmd.Flags().Uint64Var(&f.quota, "quota", 0, "units per hour for all that the API key sends, whoever has signed it; 0 means quotas by signer")
 	cmd.Flags().Uint64Var(&f.rate, "rate", 0, "requests per second across the cluster (default: unlimited)")
-	cmd.Flags().StringArrayVar(&f.sources, "source", nil, "limit a write key to this source, by its name or its whole hash; repeat it for up to 100")
+	cmd.Flags().StringArrayVar(&f.sources, "source", nil, "limit a write key to this source, by its name, its whole hash or a prefix such as trials/*; repeat it for up to 100")
 	cmd.Flags().StringVar(&f.maxClass, "max-class", "", "limit a write key to this source class and weaker ones, such as community")
 	cmd.Flags().BoolVar(&f.allowReads, "allow-reads", false, "let a write key with --source read what all sources say")
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -15,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/read"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/frontend/literal"
 	"github.com/stemedb/stemedb/internal/series"
 )
@@ -104,11 +106,16 @@ func isStorable(s *assertion.Source) bool { return s.Validate() == nil }
 // The name is stored as an earlier description. The wanted one is still written first, because a limited API key may
 // describe a source only once.
 func registerNamed(ctx context.Context, c *client.Client, s *assertion.Source, name string, notes io.Writer) (*v1.AssertResponse, error) {
+	bare := &assertion.Source{Hash: s.Hash, Title: name, SourceClass: s.SourceClass}
 	stored, err := c.RegisterSource(ctx, s)
+	if errors.Is(err, client.Code(v1.CodeOutOfScope)) && isStorable(bare) { // a key with a prefix has to give the name first
+		if _, refused := c.RegisterSource(ctx, bare); refused == nil {
+			return c.RegisterSource(ctx, s)
+		}
+	}
 	if err != nil {
 		return nil, err
 	}
-	bare := &assertion.Source{Hash: s.Hash, Title: name, SourceClass: s.SourceClass}
 	if stored.Status == v1.StatusExists || s.HashedName() != "" || !isStorable(bare) {
 		return stored, nil
 	}
@@ -141,15 +148,28 @@ func sourceStatusCommand(a *shell.App, retract bool) *cobra.Command {
 	}
 	cmd := &cobra.Command{
 		Use: use + " SOURCE", Short: short,
+		Long: short + `.
+
+A SOURCE that ends in *, such as 'forum/*', covers all sources that have such a name so far, and lists them.`,
 		Example: "  stemectl source " + use + ` "Ozempic label" --reason "notice from the publisher"`,
-		RunE: func(cmd *cobra.Command, args []string) error {
-			h, err := a.SourceArg(cmd, args[0])
+		RunE: func(cmd *cobra.Command, args []string) (err error) {
+			var h assertion.Hash
+			isPrefix := strings.HasSuffix(args[0], "*")
+			if !isPrefix {
+				h, err = a.SourceArg(cmd, args[0])
+			}
 			if err != nil {
 				return err
 			}
 			if err := shell.NeedReason(cmd, &reason, "--reason is missing: "+cmd.CommandPath()+" SOURCE --reason TEXT"); err != nil {
 				return err
 			}
+			if isPrefix {
+				return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
+					return c.SetStatusUnder(ctx, args[0], retract, reason)
+				}, func(w io.Writer, stored *v1.AssertResponse) { printCovered(w, stored.Sources, retract) })
+			}
+
 			s := &assertion.SourceStatus{Source: h, Retracted: retract, Reason: reason}
 			summary := &statusSummary{given: args[0], retract: retract, where: a.Where()}
 			return storeAndPrint(a, cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
@@ -163,6 +183,23 @@ func sourceStatusCommand(a *shell.App, retract bool) *cobra.Command {
 	}
 	cmd.Flags().StringVar(&reason, "reason", "", "reason, which is recorded with the change (required)")
 	return cmd
+}
+
+func printCovered(w io.Writer, sources []v1.CoveredSource, retract bool) {
+	status, done := v1.SourceActive, "Reinstated"
+	if retract {
+		status, done = v1.SourceRetracted, "Retracted"
+	}
+
+	changed := 0
+	shell.Row(w, "SOURCE", "WAS", "IS")
+	for _, source := range sources {
+		shell.Row(w, source.Name, source.Was, status)
+		if source.Was != status {
+			changed++
+		}
+	}
+	shell.Remark(w, "", fmt.Sprintf("%s %d of %s. A source that gets such a name later is not covered.", done, changed, table.Count(len(sources), "source")))
 }
 
 func printStatus(w io.Writer, answer *v1.AssertResponse) {
@@ -202,7 +239,7 @@ func sourceShowCommand(a *shell.App) *cobra.Command {
 }
 
 func sourceImpactCommand(a *shell.App) *cobra.Command {
-	var lens string
+	var q client.Query
 	cmd := &cobra.Command{
 		Use: "impact SOURCE", Short: "Show which claims and answers depend on a source",
 		Example: `  stemectl source impact "Ozempic label"`,
@@ -211,9 +248,10 @@ func sourceImpactCommand(a *shell.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.ImpactResponse, error) {
-				return c.Impact(ctx, h, client.Query{Lens: lens})
-			}, func(w io.Writer, answer *v1.ImpactResponse) {
+			pages := shell.PagesOf(func(p *v1.ImpactResponse) (*[]v1.QuestionImpact, *string) { return &p.Questions, &p.NextCursor })
+			return pages.Call(a, cmd, func(c *client.Client, ctx context.Context, page client.Query) (*v1.ImpactResponse, error) {
+				return c.Impact(ctx, h, page)
+			}, q, func(w io.Writer, answer *v1.ImpactResponse) {
 				if a.ForPeople(cmd) {
 					sayImpact(w, answer)
 				} else {
@@ -226,7 +264,9 @@ func sourceImpactCommand(a *shell.App) *cobra.Command {
 			})
 		},
 	}
-	cmd.Flags().StringVar(&lens, "lens", "", shell.LensUsage)
+	cmd.Flags().StringVar(&q.Lens, "lens", "", shell.LensUsage)
+	cmd.Flags().IntVar(&q.Limit, "limit", 0, "maximum number of answers to list, those that would change first (1 to 1000)")
+	shell.AddCursor(cmd, &q.Cursor)
 	return cmd
 }
 
@@ -235,13 +275,20 @@ func printImpact(w io.Writer, answer *v1.ImpactResponse) {
 	if answer.Scopes > 1 {
 		shell.Row(w, "scopes", answer.Scopes)
 	}
-	shell.Row(w, "answers", fmt.Sprintf("%d of %d depend on it", answer.Changed, len(answer.Questions)))
+	shell.Row(w, "answers", fmt.Sprintf("%s%d of %d depend on it", atLeast(answer), answer.Changed, compared(answer)))
 	if answer.Truncated {
 		shell.Row(w, "truncated", "there are more claims than were read, so the counts are lower bounds")
 	}
-	if answer.MoreQuestions {
-		shell.Row(w, "truncated", fmt.Sprintf("it bears on more answers than the %d that were compared", len(answer.Questions)))
+}
+
+// compared and atLeast also read the response of an older node, which compares only the questions that it lists.
+func compared(got *v1.ImpactResponse) int { return max(got.Compared, len(got.Questions)) }
+
+func atLeast(got *v1.ImpactResponse) string {
+	if got.Truncated || got.MoreQuestions && got.Compared == 0 {
+		return "at least "
 	}
+	return ""
 }
 
 func printAffected(w io.Writer, answer *v1.ImpactResponse) {
@@ -250,4 +297,5 @@ func printAffected(w io.Writer, answer *v1.ImpactResponse) {
 	for _, q := range answer.Questions {
 		shell.Row(w, q.Subject, q.Predicate, cmp.Or(shell.Shorten(q.WithText, shell.CellWidth), shell.ValueFor(w, q.With)), cmp.Or(shell.Shorten(q.WithoutText, shell.CellWidth), shell.ValueFor(w, q.Without)))
 	}
+	shell.More(w, answer.NextCursor)
 }

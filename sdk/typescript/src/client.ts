@@ -125,6 +125,21 @@ export class Client {
   }
 
   /**
+   * Takes every claim on a source, by name or hash, out of the answers. Needs an admin API key. A prefix such as
+   * `forum/*` covers all sources that are named so far, and `sources` lists them.
+   */
+  async retractSource(source: string, reason: string, options?: CallOptions): Promise<Stored> {
+    const sources = source.endsWith("*") ? source : await findSource(this, source, options);
+    return this.#write(fill("/v1/sources/{hash}/retract", sources), { reason }, options);
+  }
+
+  /** Undoes `retractSource`. */
+  async reinstateSource(source: string, reason: string, options?: CallOptions): Promise<Stored> {
+    const sources = source.endsWith("*") ? source : await findSource(this, source, options);
+    return this.#write(fill("/v1/sources/{hash}/reinstate", sources), { reason }, options);
+  }
+
+  /**
    * Says how the values of a predicate are read and compared. Needs a reviewer API key. What you leave out stays, and
    * null clears it. An alias stands for the predicate that has it.
    */
@@ -308,7 +323,7 @@ export class Client {
     });
   }
 
-  /** How many answers have each verdict, in total and by predicate. */
+  /** How many answers have each verdict, in total and by predicate. With `by`, also for each group of rows. */
   verdicts(query?: Query<"/v1/verdicts">, options?: CallOptions): Promise<Answer<"/v1/verdicts">> {
     return this.#read("/v1/verdicts", query, options);
   }
@@ -404,7 +419,7 @@ export class Client {
     return this.#read(fill("/v1/trust/{agent}", agentId), query, options);
   }
 
-  /** The questions that changed since a time, or between two. */
+  /** The questions that changed since a time, or between two. With `steps`, the answers that one question has had. */
   diff(query: Query<"/v1/diff">, options?: CallOptions): Promise<Answer<"/v1/diff">> {
     return this.#read("/v1/diff", query, options);
   }

@@ -6,7 +6,7 @@ from dataclasses import replace
 from typing import Any, cast
 
 from . import _batch, _correction, _scalars
-from ._http import Call, encode_json, read_json
+from ._http import Call, encode_json, read_json, segment
 from ._reads import Reads
 from .claim import Claim, source_hash
 from .entries import Entry, Supersession, Vote
@@ -69,14 +69,20 @@ class Writes(Reads):
         return await self._store("/v1/sources", {"hash": source_hash(source), **body})
 
     async def retract_source(self, source_hash: str, reason: str) -> AssertResponse:
-        """Take every claim on a source, by name or hash, out of the answers. Needs an admin key."""
-        path = await self._source_path(source_hash)
-        return await self._store(f"{path}/retract", {"reason": reason})
+        """Take every claim on a source, by name or hash, out of the answers. Needs an admin key.
+
+        A prefix such as ``forum/*`` covers all that are named so far, and `sources` lists them.
+        """
+        return await self._set_status(source_hash, "retract", reason)
 
     async def reinstate_source(self, source_hash: str, reason: str) -> AssertResponse:
         """Undo `retract_source`. Needs an admin API key."""
-        path = await self._source_path(source_hash)
-        return await self._store(f"{path}/reinstate", {"reason": reason})
+        return await self._set_status(source_hash, "reinstate", reason)
+
+    async def _set_status(self, source: str, change: str, reason: str) -> AssertResponse:
+        is_prefix = source.endswith("*")
+        path = f"/v1/sources/{segment(source)}" if is_prefix else await self._source_path(source)
+        return await self._store(f"{path}/{change}", {"reason": reason})
 
     async def set_alias(
         self, alias: str, canonical: str, *, removed: bool = False, predicate: str | None = None
