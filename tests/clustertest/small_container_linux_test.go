@@ -1,12 +1,15 @@
 package clustertest
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
+
+	"golang.org/x/sys/unix"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -17,6 +20,11 @@ import (
 
 // inMemoryLimit returns what is put before a command line to run it in a cgroup with this limit.
 func inMemoryLimit(t *testing.T, bytes int) []string {
+	var files unix.Statfs_t
+	if err := unix.Statfs(t.TempDir(), &files); err == nil && files.Type == unix.TMPFS_MAGIC {
+		suite.Missing(t, errors.New("this test needs its temporary folder on a disk, since files on a tmpfs count as memory"))
+	}
+
 	parent, limitFile := "/sys/fs/cgroup", "memory.max"
 	if _, err := os.Stat(parent + "/memory/memory.limit_in_bytes"); err == nil {
 		parent, limitFile = parent+"/memory", "memory.limit_in_bytes"
