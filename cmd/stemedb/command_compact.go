@@ -14,9 +14,9 @@ import (
 func compactCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "compact", Short: "Return the free space in the Raft log to the file system",
-		Long: `Return the free space in a stopped node's Raft log to the file system. A boltdb log (raft.db) never
-shrinks by itself; it only reuses the space of entries that snapshots have replaced. A wal log frees
-its space by itself and is left unchanged.
+		Long: `Return the free space in a stopped node's Raft log to the file system. A running node shrinks a
+boltdb log (raft.db) only if it is mostly empty and the space is needed. A wal log frees its space by
+itself and is left unchanged.
 
 It takes the flags of "stemedb serve" and needs --data-dir. The disk must have space for a copy of
 the remaining entries. You can interrupt the command at any point and run it again.
