@@ -11,6 +11,7 @@ import (
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/find"
 	"github.com/stemedb/stemedb/query/table"
 )
 
@@ -22,7 +23,9 @@ type grouping struct {
 	by string
 	// uncounted says that the table has that column only for the grouping.
 	uncounted bool
-	groups    map[groupKey]*rowGroup
+	// unused says that the predicate has neither claims nor a schema.
+	unused bool
+	groups map[groupKey]*rowGroup
 }
 
 type groupKey struct {
@@ -48,7 +51,13 @@ func newGrouping(r query.Reader, req *table.TableRequest, by string) (*grouping,
 		return nil, refuseList(fmt.Sprintf("%.80q has many values", by))
 	}
 
-	g := &grouping{by: names[0], groups: map[groupKey]*rowGroup{}}
+	inUse, err := find.CheckPredicate(r, "by", by)
+	if err != nil {
+		return nil, err
+	}
+
+	g := &grouping{by: names[0], unused: !inUse, groups: map[groupKey]*rowGroup{}}
+	req.KeepEmpty = true
 	if len(req.Show) > 0 && !slices.Contains(req.Show, g.by) {
 		g.uncounted = true
 		req.Show = append(req.Show, g.by)
@@ -83,6 +92,14 @@ func (g *grouping) add(row *v1.TableRow) (*rowGroup, error) {
 	group := g.groups[key]
 	group.entities++
 	return group, nil
+}
+
+// notes says if the rows have nothing to be grouped by. A table says that itself of a column that was chosen.
+func (g *grouping) notes(shown []string) []string {
+	if g == nil || !g.unused || len(shown) > 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("no claim with the predicate %.80q was found; check its spelling", g.by)}
 }
 
 // onlyGroupsBy reports whether the cells of a column stay out of the counts.

@@ -81,7 +81,7 @@ func TestGroupedCountsEqualALoopOverTheTable(t *testing.T) {
 				f.Options.At -= 1 + uint64(h.Random(100))
 				f.Options.Consistency.KnownAt = new(f.Options.At)
 			}
-			f.checkGroups(kindtest.Pick(h.Random, nil, []string{"price"}, []string{"price=Paris"}))
+			f.checkGroups(kindtest.Pick(h.Random, nil, []string{"price"}, []string{"price=Paris"}, []string{"!price"}))
 			f.Options = query.Options{At: f.Store.Clock}
 		}
 	})

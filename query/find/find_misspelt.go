@@ -1,6 +1,7 @@
 package find
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -19,6 +20,20 @@ func isInUse(r query.Reader, predicate string) (bool, error) {
 		return description != nil, err
 	}
 	return r.Exists(query.Under(r.Scope, predicate))
+}
+
+// CheckPredicate reports whether the predicate in a parameter is in use, and refuses it if it is misspelt.
+func CheckPredicate(r query.Reader, param, predicate string) (inUse bool, _ error) {
+	inUse, err := isInUse(r, predicate)
+	if inUse || err != nil {
+		return inUse, err
+	}
+
+	err = refuseMisspelt(r, clause{Predicate: predicate})
+	if refusal, ok := errors.AsType[*fault.Error](err); ok && refusal.Field == "where" {
+		refusal.Field = param
+	}
+	return false, err
 }
 
 // refuseMisspelt fails if a predicate that is not in use is one typing error away from one that is. Any other may
