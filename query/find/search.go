@@ -132,7 +132,12 @@ func (c *SearchCursor) Continue(text string) error {
 
 // Search finds questions in the search index, and answers each from the view.
 func Search(r query.Reader, p SearchRequest) (*v1.SearchResponse, error) {
-	return WithMatches(r, p, (*Matches).FillPage)
+	return WithMatches(r, p, func(m *Matches) error {
+		if err := m.putNamedCellsFirst(); err != nil {
+			return err
+		}
+		return m.FillPage()
+	})
 }
 
 // WithMatches searches the index, and lets answer complete the response from the candidates.
