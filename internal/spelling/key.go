@@ -2,6 +2,7 @@ package spelling
 
 import (
 	"strings"
+	"unicode"
 	"unicode/utf8"
 
 	"github.com/stemedb/stemedb/internal/unicode15"
@@ -51,4 +52,15 @@ func base(r rune) rune {
 		r, _ = utf8.DecodeRuneInString(unicode15.NFD(string(r)))
 	}
 	return lower(r)
+}
+
+// Unaccented ignores case and accents as Loose does, but keeps the gaps: "art" is not in "bar table".
+func Unaccented(name string) string {
+	return strings.Map(func(r rune) rune {
+		if r < utf8.RuneSelf || unicode.IsSpace(r) {
+			return unicode.ToLower(r)
+		}
+		r, _ = utf8.DecodeRuneInString(Loose(string(r)))
+		return r
+	}, name)
 }

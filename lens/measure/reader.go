@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/assertion"
+	names "github.com/stemedb/stemedb/internal/spelling"
 )
 
 // maxText bounds the texts that are read as numbers, dates and units, in bytes.
@@ -181,10 +182,10 @@ func (r *Reader) Read(v assertion.ObjectValue) Reading {
 func (r *Reader) DecimalComma() bool { return r.comma }
 
 // HasText reports whether the text of a value contains a part, apart from what makes no
-// difference between texts.
+// difference between texts. A part without accents also finds a text that has some.
 func (r *Reader) HasText(v assertion.ObjectValue, part string) bool {
 	text, part := Fold(v), foldText(part)
-	return strings.Contains(text, part) || r.loose && strings.Contains(r.loosen(text), r.loosen(part))
+	return strings.Contains(text, part) || strings.Contains(names.Unaccented(text), part) || r.loose && strings.Contains(r.loosen(text), r.loosen(part))
 }
 
 // Span is Read for telling whether values can both be true. Without a description, it also puts

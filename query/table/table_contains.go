@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"unicode"
-	"unicode/utf8"
 
 	"github.com/stemedb/stemedb/internal/spelling"
 	"github.com/stemedb/stemedb/query"
@@ -37,9 +35,9 @@ func (t *Table) containing(entities pass.List) pass.List {
 
 // containsWords returns a test of whether an entity has a name or a label with all words of the request's Contains in it.
 func (t *Table) containsWords() func(query.Reader, string) (bool, error) {
-	words := strings.Fields(folded(t.req.Contains))
+	words := strings.Fields(spelling.Unaccented(t.req.Contains))
 	matches := func(name string) bool {
-		name = folded(name)
+		name = spelling.Unaccented(name)
 		return !slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(name, word) })
 	}
 	return func(r query.Reader, entity string) (bool, error) {
@@ -50,15 +48,4 @@ func (t *Table) containsWords() func(query.Reader, string) (bool, error) {
 		labels, err := t.labels.Texts(r, entity)
 		return slices.ContainsFunc(labels, matches), err
 	}
-}
-
-// folded ignores case and accents as spelling.Loose does, but keeps the gaps: "art" is not in "bar table".
-func folded(name string) string {
-	return strings.Map(func(r rune) rune {
-		if r < utf8.RuneSelf || unicode.IsSpace(r) {
-			return unicode.ToLower(r)
-		}
-		r, _ = utf8.DecodeRuneInString(spelling.Loose(string(r)))
-		return r
-	}, name)
 }

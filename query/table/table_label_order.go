@@ -2,6 +2,7 @@ package table
 
 import (
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/spelling"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/find"
 	"github.com/stemedb/stemedb/query/pass"
@@ -32,7 +33,7 @@ func (t *Table) matchWithLabel(r query.Reader, name string) (tableMatch, error) 
 	}
 	text, err := t.labels.Of(r, name)
 	if text != "" {
-		m.sortedBy = []assertion.ObjectValue{assertion.Text(folded(text))}
+		m.sortedBy = []assertion.ObjectValue{assertion.Text(spelling.Unaccented(text))}
 	}
 	return m, err
 }
