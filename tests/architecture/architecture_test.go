@@ -175,7 +175,7 @@ func TestCheckImport(t *testing.T) {
 		{"api/receipt", "guard/auth", false},
 		{"frontend/console", "client", true},
 		{"frontend/console", "query", false},
-		{"frontend/console", "docs/runbooks", true},
+		{"frontend/console", "docs", true},
 		{"index", "internal/pace", true},
 		{"internal/pace", "index", false},
 		{"cmd/stemedb", "node", true},

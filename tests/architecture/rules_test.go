@@ -17,7 +17,7 @@ var layers = []string{
 }
 
 // shared packages may be imported by any layer: the public formats, the embedded files, and Unicode's tables.
-var shared = []string{"api/v1", "api/export", "api/proof", "api/receipt", "docs/runbooks", "deploy", "internal/unicode15"}
+var shared = []string{"api/v1", "api/export", "api/proof", "api/receipt", "docs", "deploy", "internal/unicode15"}
 
 // restriction limits a package, and those in its subfolders, to a part of what lies below it.
 type restriction struct {

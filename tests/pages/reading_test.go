@@ -46,6 +46,8 @@ func TestWhoSaidWhatIsOneClickAway(t *testing.T) {
 		return b.open("/console/agent/" + claimtest.Agent("ada").String()).has("right 1 time and wrong 0 times")
 	})
 	b.crawl("/console/runbook/README", 1, func(p *page) { p.status(http.StatusOK) })
+	b.crawl("/console/runbook/erasure", 0, func(p *page) { p.lacks("docs/reference/") })
+	b.open("/console/runbook/audit?in=operate").click("reference").shows("What the audit log holds")
 	b.crawl(question("drug0", "rate"), 2, func(p *page) { p.status(http.StatusOK) })
 }
 
