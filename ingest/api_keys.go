@@ -3,6 +3,7 @@ package ingest
 import (
 	"context"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -22,11 +23,19 @@ type APIKeyChange struct {
 	Index  uint64
 }
 
+// severalPrefixes matches the end of a prefix that is followed by a separator, as in "sales/, legal/".
+var severalPrefixes = regexp.MustCompile(`[/*][\s,;]|:[,;]`)
+
 // CreateAPIKey makes a new API key.
 func (w *Writer) CreateAPIKey(ctx context.Context, req Request, want v1.KeyRequest) (APIKeyChange, error) {
 	if want.SubjectPrefix == "*" { // as from "$TEAM*" with a variable that is not set
 		return APIKeyChange{}, &fault.Error{Code: assertion.CodeAPIKeyInvalid, Field: "subject_prefix", Detail: "nothing stands before the *",
 			Fix: "give a prefix such as sales/*, or leave it out for a key for all subjects"}
+	}
+
+	if severalPrefixes.MatchString(want.SubjectPrefix) {
+		return APIKeyChange{}, &fault.Error{Code: assertion.CodeAPIKeyInvalid, Field: "subject_prefix", Detail: fmt.Sprintf("%.80q is a list, and a key has only one prefix", want.SubjectPrefix),
+			Fix: "create a key for each prefix, or give the beginning that they share"}
 	}
 
 	id, err := auth.NewID()
