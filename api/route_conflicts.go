@@ -17,7 +17,7 @@ func conflictsRoute() route {
 		id: "conflicts", tag: tagAnswers, summary: "The questions on which sources disagree",
 		description: "Every question whose status is Agreed or Contested, or whose decision is challenged, once, under the main names of its subject and predicate, with its answer. The read waits until the list has caught up with the log.",
 		params: slices.Concat(disputeParams(), []paramDoc{
-			verdictParam("Only questions with one of these verdicts, separated by commas. Those that wait for a person are `disputed,tied,challenged`."),
+			verdictParam("Only questions with one of these verdicts, separated by commas. `open` stands for those that wait for a person."),
 			{in: inQuery, name: "settled", schema: `{"type":"boolean","default":true}`, example: "true",
 				description: "With false, questions whose verdict is settled are left out. Challenged ones stay."},
 			{in: inQuery, name: "outvoted", schema: `{"type":"boolean","default":false}`, example: "false",

@@ -11,7 +11,13 @@ import (
 
 func decisionReportRoute() route {
 	parse := func(c *call) review.Request {
-		return review.Request{Limit: c.query.number("limit", review.DefaultDecisions, 1, review.MaxDecisions), Preview: c.query.flag("preview", true)}
+		q := &c.query
+		req := review.Request{Limit: q.number("limit", review.DefaultDecisions, 1, review.MaxDecisions), Preview: q.flag("preview", true)}
+		req.Prefer, req.Predicates = q.hash("prefer"), q.terms("predicate", review.MaxAsked)
+		if q.Has("prefer") != q.Has("predicate") {
+			q.refuse(missing("prefer", "give both prefer and predicate, or neither"))
+		}
+		return req
 	}
 	return readRouteWithTracker(parse, review.Report, route{
 		path: "/v1/decisions/report", access: auth.Read, scope: keptByReader, endpoint: "decisions",
@@ -23,6 +29,9 @@ func decisionReportRoute() route {
 			{in: inQuery, name: "limit", schema: fmt.Sprintf(`{"type":"integer","minimum":1,"maximum":%d,"default":%d}`, review.MaxDecisions, review.DefaultDecisions),
 				description: "How many of the newest decisions and reopenings are read."},
 			{in: inQuery, name: "preview", schema: `{"type":"boolean","default":true}`, description: "With false, the offers have no preview, which is faster."},
+			{in: inQuery, name: "prefer", schema: hashSchema, description: "With `predicate`: the report has no scores, but the offers to prefer this source, with their previews."},
+			{in: inQuery, name: "predicate", schema: fmt.Sprintf(`{"type":"array","items":{"type":"string"},"maxItems":%d}`, review.MaxAsked),
+				description: "A predicate for which to offer that. May be repeated."},
 		},
 		answers: []answerDoc{{http.StatusOK, "The report.", v1.MediaJSON, "DecisionReport"}},
 	})

@@ -29,7 +29,7 @@ func findRoute() route {
 					"or a predicate alone, for any answer. `class=[A, B]` accepts each listed value. A leading `!` keeps the subjects that fail the rest, " +
 					"as in `!price`, and needs another condition beside it. Repeat it for conditions that must all hold."},
 			{in: inQuery, name: "sort", schema: nameSchema, example: "nausea_rate",
-				description: "A predicate to sort by, descending with a leading `-`. Default: by subject."},
+				description: "A predicate to sort by, descending with a leading `-`. Put `+` before a predicate that begins with `-`. Default: by subject."},
 			{in: inQuery, name: "show", schema: list, repeated: true,
 				description: "A further predicate to answer for each match. May be repeated."},
 			subjectPrefixParam(), afterNameParam(),
@@ -55,7 +55,7 @@ func parseSelection(c *call, mostShown int) find.FindRequest {
 	q.narrow(&filter)
 	f := find.FindRequest{Ask: q.askOf(filter), Lens: q.lens(), Where: q.terms("where", v1.MaxFindConditions), Show: q.terms("show", mostShown)}
 	for _, term := range q.terms("sort", 1) {
-		f.Sort, f.Descending = strings.CutPrefix(term, "-")
+		f.Sort, f.Descending = v1.ParseSort(term)
 		if f.Sort == "" {
 			q.refuse(fault.Invalid("sort", "the predicate is missing", "write sort=price, or sort=-price for the highest first"))
 		}

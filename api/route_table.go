@@ -47,7 +47,7 @@ func tableRoute() route {
 				description: "Only rows that have a name, an alias or a label with every word of this text in it. Case and accents do not matter."},
 			{in: inQuery, name: "imports", schema: fmt.Sprintf(`{"type":"array","items":%s,"maxItems":%d}`, hashSchema, v1.MaxTableImports), repeated: true,
 				description: "The id of an import. Only rows on which one of its sources has a current claim; the cells still weigh all sources. May be repeated."},
-			verdictParam("Only rows with a cell that has one of these verdicts, separated by commas."),
+			verdictParam("Only rows with a cell that has one of these verdicts, separated by commas. `open` stands for the cells that wait for a person."),
 			{in: inQuery, name: "verdict_on", schema: nameSchema, description: "The predicate that `verdict` tests. Default: any column."},
 			{in: inQuery, name: "show", schema: fmt.Sprintf(list, v1.MaxLimit), repeated: true,
 				description: "A predicate to make a column of. May be repeated. Default: all that have an answer. Rows without an answer in these " +
@@ -55,7 +55,7 @@ func tableRoute() route {
 			{in: inQuery, name: "where", schema: fmt.Sprintf(list, v1.MaxFindConditions), repeated: true, example: "nausea_rate<30",
 				description: "A condition, as for /v1/find. Repeat it for conditions that must all hold."},
 			{in: inQuery, name: "sort", schema: nameSchema, example: "nausea_rate",
-				description: "A predicate to sort by, descending with a leading `-`. `" + sortByLabel + "` sorts by the labels of the rows. Default: by subject."},
+				description: "A predicate to sort by, descending with a leading `-`. Put `+` before a predicate that begins with `-`. `" + sortByLabel + "` sorts by the labels of the rows. Default: by subject."},
 			{in: inQuery, name: "with", schema: `{"type":"string","enum":["sources","answers"]}`, example: "sources",
 				description: "Adds to each cell the names of its sources, or its whole answer. In formats other than ndjson, both add columns of sources. " +
 					"A table with whole answers has no types, unless it is strict."},

@@ -53,8 +53,10 @@ func parseVerdicts(c *call) disputes.VerdictsRequest {
 	return req
 }
 
+func verdictFilters() []string { return append(v1.CellVerdicts(), v1.VerdictOpen) }
+
 func verdictParam(description string) paramDoc {
-	one := "(" + strings.Join(v1.CellVerdicts(), "|") + ")"
+	one := "(" + strings.Join(verdictFilters(), "|") + ")"
 	return paramDoc{in: inQuery, name: "verdict", schema: `{"type":"string","pattern":"^` + one + `(,` + one + `)*$"}`, description: description}
 }
 
@@ -65,8 +67,8 @@ func (q *queryString) verdicts() []string {
 	}
 	verdicts := strings.Split(q.Get("verdict"), ",")
 	for _, verdict := range verdicts {
-		if !slices.Contains(v1.CellVerdicts(), verdict) {
-			q.refuse(fault.Invalid("verdict", fmt.Sprintf("%.40q is no verdict", verdict), "use some of "+strings.Join(v1.CellVerdicts(), ", ")+", separated by commas"))
+		if !slices.Contains(verdictFilters(), verdict) {
+			q.refuse(fault.Invalid("verdict", fmt.Sprintf("%.40q is no verdict", verdict), "use some of "+strings.Join(verdictFilters(), ", ")+", separated by commas"))
 		}
 	}
 	return verdicts

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 )
 
 // DecisionReportQuery asks for a report on the decisions. The zero value asks for the usual one.
@@ -31,6 +32,13 @@ func (c *Client) DecisionReport(ctx context.Context, q DecisionReportQuery) (*v1
 		v.Set("preview", "false")
 	}
 	c.freshness(v, q.Consistency)
+	return get[v1.DecisionReport](ctx, c, "/v1/decisions/report", v)
+}
+
+// PreviewRule returns an offer to prefer a source for each of up to 100 predicates, with the answers that it would change.
+func (c *Client) PreviewRule(ctx context.Context, prefer assertion.Hash, predicates []string, want Consistency) (*v1.DecisionReport, error) {
+	v := url.Values{"prefer": {prefer.String()}, "predicate": predicates}
+	c.freshness(v, want)
 	return get[v1.DecisionReport](ctx, c, "/v1/decisions/report", v)
 }
 

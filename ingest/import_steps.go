@@ -77,7 +77,7 @@ func stepRefusal(o cluster.Outcome) *fault.Error {
 	switch o {
 	case cluster.NotOwner:
 		return &fault.Error{Code: v1.CodeNotOwner, Detail: "the claims, the import or the source's latest edition belong to another signing key",
-			Fix: "sign with that key, or let an administrator send the step with as_admin"}
+			Fix: "sign with that key, or leave this to an administrator"}
 	case cluster.Outdated:
 		return &fault.Error{Code: v1.CodeLaterEdition, Detail: "a later edition of the source rests on this import", Fix: "undo the later edition first"}
 	case cluster.TargetNotFound:

@@ -51,6 +51,14 @@ func Weaker(a, b AnswerVerdict) AnswerVerdict {
 // Open reports whether a rival of the shown values may well be right.
 func (v AnswerVerdict) Open() bool { return v == Tied || v == Disputed || v == Challenged }
 
+// Ruled reports whether a preferred source takes the question out of the queue of disputes.
+func (j *Judgement) Ruled() bool {
+	return j.Preferred != nil && !j.Preferred.Divided && j.Verdict != Challenged
+}
+
+// Waits reports whether the question waits for a person.
+func (j *Judgement) Waits() bool { return j.Verdict.Open() && !j.Ruled() }
+
 // status is a verdict of the evidence in the words of version 0.2.
 func (v AnswerVerdict) status() Status {
 	switch v {

@@ -88,7 +88,8 @@ type RulePreview struct {
 	Respelt int `json:"respelt"`
 	// Truncated says that there were too many questions to look at, so more answers may change.
 	Truncated bool `json:"truncated,omitempty"`
-	// Examples are some of these answers, changed values first; at most 10.
+	// Examples are some of these answers, changed values first. An offer has at most 10, and those that
+	// were asked for share 1,000.
 	Examples []RuleExample `json:"examples"`
 }
 

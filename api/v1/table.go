@@ -1,6 +1,7 @@
 package v1
 
 import (
+	"strings"
 	"time"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -17,6 +18,10 @@ const MaxTableEntities = 100
 
 // MaxTableImports bounds how often the parameter import of GET /v1/table may be given.
 const MaxTableImports = 50
+
+// VerdictOpen is no verdict, but selects in a filter the questions that wait for a person. Those are the ones
+// with one of the WaitingVerdicts that no standing rule decides.
+const VerdictOpen = "open"
 
 // WaitingVerdicts returns the verdicts of the questions that wait for a person's decision.
 func WaitingVerdicts() []string { return []string{VerdictDisputed, VerdictTied, VerdictChallenged} }
@@ -148,4 +153,20 @@ type TableEnd struct {
 	Expired bool `json:"expired,omitempty"`
 	// Notes say what a reader of the values alone would miss, such as ties.
 	Notes []string `json:"notes,omitempty"`
+}
+
+// ParseSort reads the parameter sort. A - in front reverses the order, and a + keeps one that begins the predicate.
+func ParseSort(sort string) (predicate string, descending bool) {
+	if strings.HasPrefix(sort, "+") && strings.HasPrefix(strings.TrimLeft(sort, "+"), "-") {
+		return sort[1:], false
+	}
+	return strings.CutPrefix(sort, "-")
+}
+
+// AscendingBy is the parameter sort that puts the lowest values of a predicate first.
+func AscendingBy(predicate string) string {
+	if strings.HasPrefix(strings.TrimLeft(predicate, "+"), "-") {
+		return "+" + predicate
+	}
+	return predicate
 }

@@ -40,7 +40,7 @@ func (v *visit) decider() string {
 	if v.Key == nil {
 		return ""
 	}
-	return v.Key.Name
+	return keyName(v.Key.ID, v.Key.Name)
 }
 
 // decision serves a form that decides. If a colleague was first, it shows what they decided.

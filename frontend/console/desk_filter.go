@@ -57,9 +57,15 @@ func (f deskFilter) query(v *visit) client.Query {
 func (w *workView) offerFilters() {
 	v := w.v
 	if found, err := v.counts("", v.consistency()); err == nil {
+		// A count is shown only if it is what choosing its predicate would list.
+		exact := !found.Counting && !found.Outdated && w.Kind == "" && w.Filter.Subject == "" && w.Filter.Source == ""
 		for _, p := range found.Predicates {
-			if waiting := p.Counts.Open; waiting > 0 {
-				offer(&w.Predicates, p.Predicate, clip(50, words(p.Predicate))+" ("+presentation.Digits(waiting)+")")
+			label := clip(50, words(p.Predicate))
+			if exact {
+				label += " (" + presentation.Digits(p.Counts.Open) + ")"
+			}
+			if p.Counts.Open > 0 {
+				offer(&w.Predicates, p.Predicate, label)
 			}
 		}
 	}

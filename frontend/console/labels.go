@@ -161,11 +161,13 @@ const importersNamed = 50
 // importerName describes an agent by the file of a source's latest import, if it has signed that.
 // Imports make a signing key for each source, and nobody gives those keys names.
 func (v *visit) importerName(id assertion.AgentID, source *assertion.Hash) string {
-	found, err := v.api.Imports(v.ctx, source, "", 1)
+	found, err := v.api.Imports(v.ctx, source, "", editionsPerPage)
 	if err != nil || len(found.Imports) == 0 {
 		return ""
 	}
-	latest := &found.Imports[0]
+
+	counting := slices.IndexFunc(found.Imports, func(made v1.Import) bool { return made.State == v1.ImportComplete })
+	latest := &found.Imports[max(counting, 0)]
 	if !slices.ContainsFunc(latest.Sources, func(s v1.ImportSource) bool { return s.AgentID == id }) {
 		return ""
 	}

@@ -131,7 +131,7 @@ func (v *visit) claimEvents(claim *v1.AssertionDetail) (events []claimEvent) {
 		events = append(events, event)
 	}
 	for _, d := range claim.Decisions {
-		event := claimEvent{Commit: d.Commit, What: "Rejected in review", Reason: d.Reason, Reviewer: d.Reviewer}
+		event := claimEvent{Commit: d.Commit, What: "Rejected in review", Reason: d.Reason, Reviewer: v.KeyCalled(d.Reviewer)}
 		if d.Approved {
 			event.What = "Approved in review"
 		}

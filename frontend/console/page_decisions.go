@@ -9,6 +9,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer/rows"
 	"github.com/stemedb/stemedb/internal/series"
 )
 
@@ -19,12 +20,16 @@ type decisionRow struct {
 	*v1.PastDecision
 	Question question
 	Shown    value
+	// Who is the name of the person or key that decided, if that is known.
+	Who string
 	// Group is the address of the decisions that were made together with it, if there are any.
 	Group string
 	// Collapsed says that the row stands for all of them.
 	Collapsed bool
 	// Back is where its button returns to, or empty if it has none.
 	Back string
+	// Pair is nil unless it is an answer on two records.
+	Pair *rows.Answer
 }
 
 type decisionsView struct {
@@ -35,7 +40,10 @@ type decisionsView struct {
 }
 
 func (v *visit) decisionRow(d *v1.PastDecision, back string) decisionRow {
-	row := decisionRow{PastDecision: d, Question: question{d.Subject, d.Predicate}}
+	row := decisionRow{PastDecision: d, Question: question{d.Subject, d.Predicate}, Who: d.By}
+	if d.By == "" {
+		row.Who = v.KeyCalled(d.Authority)
+	}
 	if d.Denied || len(d.Also) > 0 {
 		row.Shown = textValue(series.Decided(d.Values(), func(x assertion.ObjectValue) string { return v.value(d.Predicate, x).Text }))
 	} else if d.Value != nil {
@@ -44,7 +52,11 @@ func (v *visit) decisionRow(d *v1.PastDecision, back string) decisionRow {
 	if d.Together > 1 {
 		row.Group = address(decisionsPath, "together", strconv.FormatUint(d.LogIndex, 10))
 	}
-	if v.Reviewer() && d.Predicate != assertion.PairPredicate { // an answer on two records is replaced, not undone
+	if record, isPair := assertion.FirstOfPair(d.Subject); isPair && d.Predicate == assertion.PairPredicate && d.Value != nil {
+		other, _ := d.Value.Reference()
+		row.Pair = &rows.Answer{A: record, B: other, Same: !d.Denied}
+	}
+	if v.Reviewer() && (d.Predicate != assertion.PairPredicate || row.Pair != nil) {
 		row.Back = back
 	}
 	return row

@@ -16,8 +16,9 @@ const (
 	importsPerPage = 25
 	// importedExamples is how many of an import's claims its page shows, of those added and those withdrawn.
 	importedExamples = 10
-	// importedAnswers is how many of the answers that an edition has changed it shows.
+	// importedAnswers is how many of the answers that an edition has changed it shows, and countedAnswers how many it counts.
 	importedAnswers = 100
+	countedAnswers  = v1.MaxLimit
 )
 
 // importRow is an import with the words for it.
@@ -60,6 +61,9 @@ type importedView struct {
 	// Answers is nil unless it has made an edition.
 	Answers *importer.ChangedAnswers
 	Changed []changedAnswer
+	// AllChanges says that the page is one of the list of all changed answers, and NextChanges is the address of its next.
+	AllChanges  bool
+	NextChanges string
 }
 
 type changedAnswer struct {
@@ -109,16 +113,36 @@ func importedPage(v *visit) (*page, error) {
 		}
 	}
 	if edited {
-		if view.Answers, err = importer.ListChangedAnswers(v.ctx, v.api, made.ID, importedAnswers, importedAnswers); err != nil {
+		if err := view.addChangedAnswers(v); err != nil {
 			return nil, err
-		}
-		for _, d := range view.Answers.First {
-			v.noteLabel(d.Subject, d.Label)
-			view.Changed = append(view.Changed, changedAnswer{question{d.Subject, d.Predicate}, answer{d.Before.Answer}, answer{d.After.Answer}})
 		}
 	}
 	if view.FirstAdded, err = v.claimsByHash(added); err == nil && made.Withdrawn > 0 {
 		view.FirstRemoved, err = v.claimsByHash(gone)
 	}
 	return &page{Template: "imported", Title: view.Name(), Data: view}, err
+}
+
+// addChangedAnswers counts the answers that an edition has changed, and lists the first, or else a page of all.
+func (view *importedView) addChangedAnswers(v *visit) (err error) {
+	view.Answers, err = importer.ListChangedAnswers(v.ctx, v.api, view.ID, countedAnswers, countedAnswers)
+	if err != nil {
+		return err
+	}
+
+	listed := first(importedAnswers, view.Answers.First)
+	view.AllChanges = v.Param("changes") == "all"
+	if view.AllChanges {
+		page, err := v.api.ImportDiff(v.ctx, client.Query{OnlyChanged: true, Limit: countedAnswers, Cursor: v.Param("cursor")}, view.ID)
+		if err != nil {
+			return err
+		}
+		listed, view.NextChanges = page.Questions, v.next(page.NextCursor)
+	}
+
+	for _, d := range listed {
+		v.noteLabel(d.Subject, d.Label)
+		view.Changed = append(view.Changed, changedAnswer{question{d.Subject, d.Predicate}, answer{d.Before.Answer}, answer{d.After.Answer}})
+	}
+	return nil
 }

@@ -13,6 +13,9 @@ import (
 	"github.com/stemedb/stemedb/internal/series"
 )
 
+// rulesAtOnce bounds the predicates for which one preview offers a standing rule.
+const rulesAtOnce = 40
+
 var leftOutTexts = map[string]string{
 	v1.LeftOutSilent:  "the source gives none of the values in dispute",
 	v1.LeftOutSeveral: "the source gives several values, or the answer is a list",
@@ -30,6 +33,12 @@ type preferView struct {
 	Total, Unexamined int
 	// Predicates are those on which a standing rule is offered.
 	Predicates []string
+	// Rules are the offers for the first of them. RuleChanges adds up their previews, which RulesCut says are incomplete.
+	Rules       []v1.RuleOffer
+	RuleChanges int
+	RulesCut    bool
+	// Challenged counts the disputes that have a decision, which no rule overturns.
+	Challenged int
 	// Changes counts the proposals that would change the answer.
 	Changes   int
 	Proposals []proposalRow
@@ -85,8 +94,30 @@ func (v *visit) preview() (*preferView, error) {
 			group.Questions = append(group.Questions, question(q))
 		}
 		view.LeftOut = append(view.LeftOut, group)
+		if left.Why == v1.LeftOutDecided {
+			view.Challenged = left.Count
+		}
 	}
 	return view, nil
+}
+
+// previewRules finds what standing rules would change. They hold for all subjects, whatever the filters select.
+func (view *preferView) previewRules(v *visit) error {
+	if !v.Describer() || len(view.Predicates) == 0 {
+		return nil
+	}
+
+	report, err := v.api.PreviewRule(v.ctx, view.Prefer, first(rulesAtOnce, view.Predicates), v.consistency())
+	if err != nil {
+		return err
+	}
+
+	view.Rules = report.Offers
+	for _, rule := range view.Rules {
+		view.RuleChanges += rule.Preview.Changes
+		view.RulesCut = view.RulesCut || rule.Preview.Truncated
+	}
+	return nil
 }
 
 func preferPage(v *visit) (*page, error) {
@@ -94,6 +125,10 @@ func preferPage(v *visit) (*page, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := view.previewRules(v); err != nil {
+		return nil, err
+	}
+
 	view.Source = view.Prefer.Short()
 	if claims, err := v.api.Query(v.ctx, client.Query{Subject: v.scope(), NoAliases: true, Source: &view.Prefer, Limit: 1, Consistency: v.consistency()}); err == nil && len(claims.Assertions) > 0 {
 		view.Source = v.sourceTitle(&claims.Assertions[0])

@@ -62,6 +62,7 @@ func sourcePage(v *visit) (*page, error) {
 		Impact: impact, Title: impact.Source.Title, URI: impact.Source.URI,
 		Claims: v.claimRows(claims.Assertions), Next: v.next(claims.NextCursor),
 	}
+	v.showUnderRows(view.Claims)
 	if len(view.Claims) > 0 {
 		view.Title = cmp.Or(view.Title, view.Claims[0].Source)
 		view.URI = cmp.Or(view.URI, webLink(cited(view.Claims[0].Assertion, "url", "uri", "source")))

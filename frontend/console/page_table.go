@@ -5,7 +5,6 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
-	"strings"
 	"sync"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
@@ -288,9 +287,9 @@ func answersByPredicate(counts *v1.VerdictsResponse) map[string]int {
 
 // sortable makes the heading of a column in a table that has some order.
 func (view *tableView) sortable(c v1.TableColumn, order string) tableColumn {
-	column := tableColumn{TableColumn: c, Order: "none", Toggle: view.SortedBy(c.Predicate)}
+	column := tableColumn{TableColumn: c, Order: "none", Toggle: view.SortedBy(v1.AscendingBy(c.Predicate))}
 	switch order {
-	case c.Predicate:
+	case v1.AscendingBy(c.Predicate):
 		column.Order, column.Toggle = "ascending", view.SortedBy("-"+c.Predicate)
 	case "-" + c.Predicate:
 		column.Order = "descending"
@@ -399,7 +398,10 @@ func (view *tableView) AmongAll() string {
 }
 
 // SortColumn is the predicate that the rows are sorted by, if any.
-func (view *tableView) SortColumn() string { return strings.TrimPrefix(view.Sort, "-") }
+func (view *tableView) SortColumn() string {
+	predicate, _ := v1.ParseSort(view.Sort)
+	return predicate
+}
 
 // SortedByLabel reports whether the address asks for the order of the labels, or for its reverse.
 func (view *tableView) SortedByLabel() bool { return view.SortColumn() == tableview.ByLabel }

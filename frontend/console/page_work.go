@@ -9,6 +9,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer/rows"
 )
 
 const (
@@ -192,6 +193,9 @@ func (w *workView) count(kind workKind) (int, error) {
 			return 0, err
 		}
 		return found.Total, nil
+	case kind.Name == "pairs":
+		queue, err := rows.Waiting(v.ctx, v.api)
+		return len(queue.Pairs), err
 	case kind.Name == "quarantine":
 		return v.countQuarantined()
 	}
@@ -253,7 +257,7 @@ func (w *workView) newlyDisputed(cursor string) (string, error) {
 		return "", err
 	}
 	w.Index = found.Index
-	disputed := func(a *v1.Answer) bool { return a != nil && verdict(a.Verdict).Disputed() }
+	disputed := func(a *v1.Answer) bool { return a != nil && answer{a}.NeedsAttention() }
 	for _, change := range found.Questions {
 		if !disputed(change.After.Answer) || disputed(change.Before.Answer) {
 			continue

@@ -61,6 +61,7 @@ type visit struct {
 	predicates map[string]v1.Predicate
 	units      map[string]string // by predicate
 	labels     map[string]string // by the key of a row
+	keyNames   map[string]string // by id
 	sources    map[assertion.Hash]*v1.Source
 	agents     map[assertion.AgentID]*agent
 }
@@ -212,6 +213,25 @@ func keyName(id, name string) string {
 		return id
 	}
 	return name
+}
+
+// KeyCalled names the API key with an id. Only those who may list the keys learn the names of others.
+func (v *visit) KeyCalled(id string) string {
+	if v.Key == nil || id == "" || assertion.IsPerson(id) {
+		return id
+	}
+
+	if v.keyNames == nil {
+		v.keyNames = map[string]string{v.Key.ID: v.Key.Name}
+		if v.Auditor() && !v.Leaderless {
+			if listed, err := v.api.APIKeys(v.ctx); err == nil { // the id will do otherwise
+				for _, key := range listed.Keys {
+					v.keyNames[key.ID] = key.Name
+				}
+			}
+		}
+	}
+	return keyName(id, v.keyNames[id])
 }
 
 // WhyNoWriter tells a visitor who may not write what to do about it.

@@ -8,6 +8,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/frontend/presentation"
 	"github.com/stemedb/stemedb/frontend/rowlabel"
 )
 
@@ -141,4 +142,19 @@ type rowsView struct {
 type rowChoice struct {
 	v1.LabelledRow
 	URL string
+}
+
+// showUnderRows lets the claims on matched records show their rows, which have the labels. If that fails, they show the records.
+func (v *visit) showUnderRows(claims []claimRow) {
+	var subjects []string
+	for i := range claims {
+		subjects = append(subjects, claims[i].Subject)
+	}
+
+	joined, _ := presentation.ReadJoined(v.ctx, v.api, subjects, v.consistency())
+	for i := range claims {
+		if key := joined.Name(claims[i].Subject); assertion.IsRowKey(key) {
+			claims[i].Question.Subject = key
+		}
+	}
 }

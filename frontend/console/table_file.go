@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"io"
 	"net/http"
 
 	"github.com/stemedb/stemedb/client"
@@ -12,6 +13,9 @@ import (
 
 // tableFilePath takes the parameters of GET /v1/table.
 const tableFilePath = tableview.Path + "/file"
+
+// byteOrderMark makes Excel read a CSV file as UTF-8.
+const byteOrderMark = "\ufeff"
 
 // tableFile lets the API stream a table to the visitor, for as long as that takes. Only a refusal
 // becomes a page.
@@ -23,6 +27,9 @@ func (c *Console) tableFile(v *visit) (*page, error) {
 	request := v.r.Clone(v.r.Context())
 	request.URL.Path, request.URL.RawPath = "/v1/table", ""
 	w := &unlessRefused{ResponseWriter: v.w}
+	if v.Param("format") == "csv" {
+		w.preamble = byteOrderMark
+	}
 	api.ServeHTTP(w, request)
 	if !w.refused {
 		return nil, nil
@@ -40,6 +47,8 @@ type unlessRefused struct {
 	http.ResponseWriter
 	refused bool
 	problem bytes.Buffer
+	// preamble is sent before the first bytes.
+	preamble string
 }
 
 func (w *unlessRefused) WriteHeader(status int) {
@@ -52,6 +61,13 @@ func (w *unlessRefused) WriteHeader(status int) {
 func (w *unlessRefused) Write(p []byte) (int, error) {
 	if w.refused {
 		return w.problem.Write(p)
+	}
+
+	if w.preamble != "" {
+		if _, err := io.WriteString(w.ResponseWriter, w.preamble); err != nil {
+			return 0, err
+		}
+		w.preamble = ""
 	}
 	return w.ResponseWriter.Write(p)
 }

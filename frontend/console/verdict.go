@@ -38,8 +38,5 @@ func (w verdict) Gloss() string { return verdictTexts[w].gloss }
 // Code is the verdict as the API writes it.
 func (w verdict) Code() string { return string(w) }
 
-// Disputed reports whether the sources disagree and nobody has decided.
-func (w verdict) Disputed() bool { return w == v1.VerdictDisputed || w == v1.VerdictTied }
-
 // Waits reports whether the question waits for a person.
 func (w verdict) Waits() bool { return slices.Contains(v1.WaitingVerdicts(), string(w)) }

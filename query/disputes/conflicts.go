@@ -77,6 +77,7 @@ func (req *ConflictsRequest) selectFrom(r query.Reader, all []*dispute) (selecte
 	if err != nil {
 		return nil, err
 	}
+	verdicts := withOpenExpanded(req.Verdicts)
 	named := func(name string) bool {
 		return name == f.Subject || (f.SubjectPrefix || f.Subject == "") && strings.HasPrefix(name, f.Subject)
 	}
@@ -84,7 +85,7 @@ func (req *ConflictsRequest) selectFrom(r query.Reader, all []*dispute) (selecte
 		if req.OmitSettled && d.settled || f.Predicate != "" && d.Predicate != predicates[0] || !slices.ContainsFunc(d.names, named) {
 			continue
 		}
-		if len(req.Verdicts) > 0 && !slices.Contains(req.Verdicts, string(d.verdict)) {
+		if len(req.Verdicts) > 0 && !slices.Contains(verdicts, string(d.verdict)) {
 			continue
 		}
 		if req.Outvoted && !d.outvoted || !req.Outvoted && d.ruled && (req.OmitSettled || len(req.Verdicts) > 0) {

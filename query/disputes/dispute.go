@@ -181,7 +181,7 @@ func judgeDispute(r query.Reader, d *dispute, sets sourceSets) error {
 	d.verdict = j.Verdict
 	d.listed = status == lens.Agreed || status == lens.Contested || j.Verdict == lens.Challenged
 	if p := j.Preferred; p != nil {
-		d.ruled = !p.Divided && j.Verdict != lens.Challenged
+		d.ruled = j.Ruled()
 		d.outvoted = p.Outvoted
 	}
 	// What a lens has learnt may bring another of several values to the top.

@@ -184,6 +184,14 @@ func (c *answerCounts) addRow(r query.Reader, row *v1.TableRow) error {
 	return nil
 }
 
+// withOpenExpanded adds the verdicts that v1.VerdictOpen may stand for.
+func withOpenExpanded(verdicts []string) []string {
+	if slices.Contains(verdicts, v1.VerdictOpen) {
+		return slices.Concat(verdicts, v1.WaitingVerdicts())
+	}
+	return verdicts
+}
+
 func awaitsDecision(v lens.AnswerVerdict) bool {
 	return slices.Contains(v1.WaitingVerdicts(), string(v))
 }
@@ -210,7 +218,7 @@ func (t *Tracker) WithVerdicts(r query.Reader, verdicts []string) (found table.E
 		return &entitySet{s.ledger.freeze(), make([]bool, s.ledger.answers.Len())}
 	}, func(r query.Reader, entities *entitySet) error {
 		if r.Index() == asked {
-			entities.addVerdicts(verdicts)
+			entities.addVerdicts(withOpenExpanded(verdicts))
 			found = entities
 		}
 		return nil

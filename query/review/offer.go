@@ -18,6 +18,11 @@ const (
 	maxLensPredicates = 1000
 	// maxPreviewed bounds the questions that the previews of one report look at. Each may take half of what is left.
 	maxPreviewed = 40_000
+	// MaxAsked bounds the predicates that a request may ask for, and maxAskedExamples the answers that their previews share.
+	MaxAsked         = 100
+	maxAskedExamples = 1000
+
+	noOfferInScope = "No rule is offered to a key with a prefix, because a rule holds for all subjects."
 )
 
 // offer adds the offers of some rules to a report. A lens is offered for the predicates on which it has won a decision.
@@ -48,30 +53,74 @@ func offer(t *disputes.Tracker, b *scoreboard, worthy []v1.RuleScore, preview bo
 			continue
 		}
 		if preview {
-			examined, err := addPreview(b.r, &o, disputes, room/2)
+			examined, err := addPreview(b.r, &o, disputes, room/2, maxExamples)
 			room -= examined
 			if err != nil {
 				return err
 			}
 		}
-		for i := range o.Descriptions { // a rule that a write leaves out stays, so accepting undoes no other offer
-			d := &o.Descriptions[i]
-			if err := b.r.DropInheritedAliases(d); err != nil {
-				return err
-			}
-			if x.lens != "" {
-				d.Prefer = nil
-			} else {
-				d.Lens = ""
-			}
+		if err := publish(b.r, o, out); err != nil {
+			return err
 		}
-		out.Offers = append(out.Offers, o)
 	}
 	return nil
 }
 
+// offerAsked adds the offers that a request names, each with its preview, however their source has done.
+func offerAsked(t *disputes.Tracker, r query.Reader, req Request, out *v1.DecisionReport) error {
+	if r.Scope != "" {
+		note(out, noOfferInScope)
+		return nil
+	}
+
+	disputes, err := t.Disputes(r)
+	if err != nil {
+		return err
+	}
+
+	room := maxPreviewed
+	for i, predicate := range req.Predicates {
+		names, described, err := r.PredicateNames(predicate)
+		if err != nil {
+			return err
+		}
+
+		x := rule{predicate: names[0], source: *req.Prefer}
+		o := v1.RuleOffer{RuleScore: v1.RuleScore{Predicate: x.predicate, Source: req.Prefer}, ID: x.id()}
+		o.Descriptions = []assertion.Predicate{*x.addTo(x.predicate, described, "")}
+		examined, err := addPreview(r, &o, disputes, room/(len(req.Predicates)-i), maxAskedExamples/len(req.Predicates))
+		if err != nil {
+			return err
+		}
+
+		room -= examined
+		if err := publish(r, o, out); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// publish adds an offer to a report. A rule that a write leaves out stays, so the offer names only its own
+// kind of rule, and accepting it undoes no other offer.
+func publish(r query.Reader, o v1.RuleOffer, out *v1.DecisionReport) error {
+	for i := range o.Descriptions {
+		d := &o.Descriptions[i]
+		if err := r.DropInheritedAliases(d); err != nil {
+			return err
+		}
+		if o.Lens != "" {
+			d.Prefer = nil
+		} else {
+			d.Lens = ""
+		}
+	}
+	out.Offers = append(out.Offers, o)
+	return nil
+}
+
 // addPreview answers up to most questions with and without an offer, and returns how many it took.
-func addPreview(r query.Reader, o *v1.RuleOffer, disputes []assertion.Question, most int) (examined int, err error) {
+func addPreview(r query.Reader, o *v1.RuleOffer, disputes []assertion.Question, most, examples int) (examined int, err error) {
 	described := map[string]*assertion.Predicate{}
 	for i := range o.Descriptions {
 		described[o.Descriptions[i].Name] = &o.Descriptions[i]
@@ -92,14 +141,14 @@ func addPreview(r query.Reader, o *v1.RuleOffer, disputes []assertion.Question, 
 		e := exampleOf(q, before, after)
 		switch {
 		case changesValue(before, after):
-			p.Changes, changed = p.Changes+1, paging.First(append(changed, e), maxExamples)
+			p.Changes, changed = p.Changes+1, paging.First(append(changed, e), examples)
 		case before.Verdict == lens.Tied && after.Verdict != lens.Tied:
-			p.Ties, others = p.Ties+1, paging.First(append(others, e), maxExamples)
+			p.Ties, others = p.Ties+1, paging.First(append(others, e), examples)
 		case after.Verdict != lens.Tied && e.Before != e.After:
-			p.Respelt, others = p.Respelt+1, paging.First(append(others, e), maxExamples)
+			p.Respelt, others = p.Respelt+1, paging.First(append(others, e), examples)
 		}
 	}
-	p.Examples, o.Preview = paging.First(append(append([]v1.RuleExample{}, changed...), others...), maxExamples), p
+	p.Examples, o.Preview = paging.First(append(append([]v1.RuleExample{}, changed...), others...), examples), p
 	return min(len(questions), most), nil
 }
 

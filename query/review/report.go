@@ -32,11 +32,18 @@ type Request struct {
 	Limit int
 	// Preview asks for what each offer would change.
 	Preview bool
+	// Prefer, if not nil, asks instead for the offers to prefer that source for each of the Predicates.
+	Prefer     *assertion.Hash
+	Predicates []string
 }
 
 // Report scores the lenses and sources on the decisions that stand, and offers the best as rules.
 func Report(t *disputes.Tracker, r query.Reader, req Request) (*v1.DecisionReport, error) {
 	out := &v1.DecisionReport{Lenses: []v1.RuleScore{}, Sources: []v1.RuleScore{}, Offers: []v1.RuleOffer{}, Index: r.Index()}
+	if req.Prefer != nil {
+		return out, offerAsked(t, r, req, out)
+	}
+
 	b, err := score(r, req.Limit, out)
 	if err != nil {
 		return nil, err
@@ -62,7 +69,7 @@ func Report(t *disputes.Tracker, r query.Reader, req Request) (*v1.DecisionRepor
 	case len(worthy) == 0:
 		note(out, "No rule is on offer. For that, it has to %s.", offerTerms)
 	case r.Scope != "":
-		note(out, "No rule is offered to a key with a prefix, because a rule holds for all subjects.")
+		note(out, noOfferInScope)
 	default:
 		worthy, err = vetRules(t, b, worthy, out)
 		if err == nil && len(worthy) > 0 {

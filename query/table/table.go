@@ -304,11 +304,15 @@ func (t *Table) hasVerdict(r query.Reader, name string) (_ bool, err error) {
 		if q.Expired != nil {
 			t.untested.Store(true)
 		}
-		if err == nil && slices.Contains(t.req.Verdicts, string(resolution.Judgement.Verdict)) {
+		if err == nil && t.selectsVerdict(resolution.Judgement) {
 			return true, nil
 		}
 	}
 	return false, err
+}
+
+func (t *Table) selectsVerdict(j *lens.Judgement) bool {
+	return slices.Contains(t.req.Verdicts, string(j.Verdict)) || j.Waits() && slices.Contains(t.req.Verdicts, v1.VerdictOpen)
 }
 
 // columnsOf returns the columns that may have an answer for an entity.

@@ -8,7 +8,6 @@ import (
 	"strconv"
 	"strings"
 
-	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 )
@@ -22,8 +21,6 @@ const (
 	MaxColumns = 40
 	// ByLabel is the API's name for the order of the rows' labels.
 	ByLabel = "stemedb:label"
-	// anyOpenVerdict stands for the verdicts that wait for a person.
-	anyOpenVerdict = "open"
 	// anyAnswer and noAnswer are the operators of a filter without a value.
 	anyAnswer, noAnswer = "any", "missing"
 	// oneOf is the operator of a filter whose value is a list with commas.
@@ -219,11 +216,7 @@ func (a Address) Query() (q client.TableQuery) {
 	for _, f := range a.Filters {
 		q.Where = append(q.Where, f.condition())
 	}
-	switch a.Verdict {
-	case "":
-	case anyOpenVerdict:
-		q.Verdicts = v1.WaitingVerdicts()
-	default:
+	if a.Verdict != "" {
 		q.Verdicts = []string{a.Verdict}
 	}
 	return q

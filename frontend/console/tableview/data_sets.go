@@ -18,44 +18,68 @@ type ImportSet struct {
 	Job string
 	// Imports come with the newest first.
 	Imports []v1.Import
+	// ambiguous says that another set has a job of that name.
+	ambiguous bool
 }
 
 // ImportSets groups imports, which come with the newest first, and keeps that order. jobs has the name of the
 // job for those imports of which it is known.
 func ImportSets(imports []v1.Import, jobs map[assertion.Hash]string) []ImportSet {
-	related := func(a, b *v1.Import) bool {
-		sameJob := jobs[a.ID] != "" && jobs[a.ID] == jobs[b.ID]
-		return sameJob || slices.ContainsFunc(a.Sources, func(s v1.ImportSource) bool { return hasSource(b, s.SourceHash) })
+	sets, order := make([]ImportSet, len(imports)), map[assertion.Hash]int{}
+	for i, made := range imports {
+		sets[i], order[made.ID] = ImportSet{Job: jobs[made.ID], Imports: []v1.Import{made}}, i
 	}
 
-	// Each import is labelled with the index of the newest one in its set.
-	labels := make([]int, len(imports))
-	for i := range imports {
-		labels[i] = i
-		for j := range i {
-			if labels[i] == labels[j] || !related(&imports[i], &imports[j]) {
-				continue
-			}
+	sets = merge(merge(sets, shareASource), mayBeOneJob)
+	for i := range sets {
+		set := &sets[i]
+		slices.SortFunc(set.Imports, func(a, b v1.Import) int { return cmp.Compare(order[a.ID], order[b.ID]) })
+		for j := range sets {
+			set.ambiguous = set.ambiguous || i != j && set.Job == sets[j].Job
+		}
+	}
+	return sets
+}
 
-			kept, merged := min(labels[i], labels[j]), max(labels[i], labels[j])
-			for k := range i + 1 {
-				if labels[k] == merged {
-					labels[k] = kept
-				}
+// merge joins each set with the later ones that are related to it, directly or through another.
+func merge(sets []ImportSet, related func(a, b ImportSet) bool) []ImportSet {
+	for i := 0; i < len(sets); i++ {
+		for j := i + 1; j < len(sets); j++ {
+			if related(sets[i], sets[j]) {
+				sets[i].Job, sets[i].Imports = cmp.Or(sets[i].Job, sets[j].Job), append(sets[i].Imports, sets[j].Imports...)
+				sets = slices.Delete(sets, j, j+1)
+				j = i
 			}
 		}
 	}
-
-	sets := make([]ImportSet, len(imports))
-	for i, made := range imports {
-		set := &sets[labels[i]]
-		set.Job, set.Imports = cmp.Or(set.Job, jobs[made.ID]), append(set.Imports, made)
-	}
-	return slices.DeleteFunc(sets, func(s ImportSet) bool { return len(s.Imports) == 0 })
+	return sets
 }
 
-func hasSource(made *v1.Import, source assertion.Hash) bool {
-	return slices.ContainsFunc(made.Sources, func(s v1.ImportSource) bool { return s.SourceHash == source })
+func shareASource(a, b ImportSet) bool {
+	return a.anyTwoSources(b, func(x, y v1.ImportSource) bool { return x.SourceHash == y.SourceHash })
+}
+
+// mayBeOneJob tells jobs of one name apart, since many are called job.yaml: a job has one source at each position.
+func mayBeOneJob(a, b ImportSet) bool {
+	return a.Job != "" && a.Job == b.Job && !a.anyTwoSources(b, func(x, y v1.ImportSource) bool {
+		return x.Edition != nil && y.Edition != nil && x.Edition.Position > 0 && x.Edition.Position == y.Edition.Position
+	})
+}
+
+// anyTwoSources reports whether a test holds for a source of each set.
+func (s ImportSet) anyTwoSources(other ImportSet, test func(x, y v1.ImportSource) bool) bool {
+	theirs := other.sources()
+	return slices.ContainsFunc(s.sources(), func(x v1.ImportSource) bool {
+		return slices.ContainsFunc(theirs, func(y v1.ImportSource) bool { return test(x, y) })
+	})
+}
+
+// sources are those of its imports, the oldest first.
+func (s ImportSet) sources() (all []v1.ImportSource) {
+	for _, made := range slices.Backward(s.Imports) {
+		all = append(all, made.Sources...)
+	}
+	return all
 }
 
 // ByJob reports whether a job has made an import. Only a job gives its sources positions.
@@ -71,19 +95,22 @@ func (s ImportSet) Has(id assertion.Hash) bool {
 	return slices.ContainsFunc(s.Imports, func(made v1.Import) bool { return made.ID == id })
 }
 
-// Name is that of the job, or else of the newest file. The names of the sources stand in for either.
+// Name is that of the job, or else of the newest file. The names of the sources stand in for either, and tell
+// jobs of one name apart.
 func (s ImportSet) Name() string {
-	if s.Job != "" || !s.IsJob() && s.Imports[0].File != "" {
-		return cmp.Or(s.Job, s.Imports[0].File)
-	}
-
 	var names []string
-	for _, made := range slices.Backward(s.Imports) {
-		for _, source := range made.Sources {
-			names = append(names, source.Name)
-		}
+	for _, source := range s.sources() {
+		names = append(names, source.Name)
 	}
-	return strings.Join(Lines(names), ", ")
+	sources := strings.Join(Lines(names), ", ")
+
+	switch {
+	case s.Job != "" && s.ambiguous:
+		return s.Job + ": " + sources
+	case s.IsJob():
+		return cmp.Or(s.Job, sources)
+	}
+	return cmp.Or(s.Job, s.Imports[0].File, sources)
 }
 
 // IDs returns enough of its imports to cover all of its sources. An import lists only the first of those.

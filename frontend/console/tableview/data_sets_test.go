@@ -11,6 +11,7 @@ import (
 )
 
 // importsOf reads "FILE SOURCE…" for each import. A file that ends in ! was loaded by a job, whose name may follow.
+// A source has the position 1 in it, or 2 if it is called new.
 func importsOf(list string) (imports []v1.Import, jobs map[assertion.Hash]string) {
 	jobs = map[assertion.Hash]string{}
 	for i, line := range strings.Split(list, "; ") {
@@ -21,6 +22,9 @@ func importsOf(list string) (imports []v1.Import, jobs map[assertion.Hash]string
 			source := v1.ImportSource{Name: name, SourceHash: client.SourceHash(name)}
 			if byJob {
 				source.Edition = &v1.ImportStep{ImportStep: assertion.ImportStep{Position: 1}}
+				if name == "new" {
+					source.Edition.Position = 2
+				}
 			}
 			made.Sources = append(made.Sources, source)
 		}
@@ -35,7 +39,8 @@ func TestImportsThatShareASourceOrAJobAreOneDataSet(t *testing.T) {
 		"may.csv prices; towns.csv atlas; april.csv prices": "may.csv 0; towns.csv 1",
 		"b.csv! b; x.csv x; a.csv! a; a.csv! a b c":         "a, b, c 0 2 3; x.csv 1",
 		"new.csv!towns new; a.csv!towns a; b.csv!lakes b":   "towns 0 1; lakes 2",
-		" piped": "piped 0",
+		"a.csv!job.yaml a; b.csv!job.yaml b":                "job.yaml: a 0; job.yaml: b 1",
+		" piped":                                            "piped 0",
 	} {
 		var got []string
 		for _, set := range ImportSets(importsOf(list)) {

@@ -31,6 +31,7 @@ export const actions: Record<string, Action> = {
 
   async claim(key, form) {
     const { value = "", type, quote, source_class, confidence, date } = form;
+    if (!value) throw new Error("enter a value that is more than spaces");
     const typed = typedValue(value, type);
     const dated = date ? await readDate(date) : undefined;
     if (form.exact === undefined) await confirmNewQuestion();

@@ -30,6 +30,18 @@ function typeInto(field: HTMLInputElement, key: string): void {
   else field.setRangeText(key, field.selectionStart ?? 0, field.selectionEnd ?? 0, "end");
 }
 
+/** Takes the menu of predicates, with its counts, from a newer page. What is chosen in it stays. */
+function updatePredicates(fresh: Document): void {
+  const [menu, twin] = [document, fresh].map((page) => page.querySelector<HTMLSelectElement>("select[name=predicate]"));
+  if (!menu || !twin || menu === document.activeElement) return;
+  const chosen = menu.value;
+  menu.replaceChildren(...twin.options);
+  menu.selectedIndex = Math.max(
+    [...menu.options].findIndex(({ value }) => value === chosen),
+    0,
+  );
+}
+
 class Desk {
   /** The entry that the keys act on. */
   #current?: HTMLElement;
@@ -295,6 +307,7 @@ class Desk {
       const [part, twin] = [document.getElementById(id), fresh.getElementById(id)];
       if (twin && !part?.contains(document.activeElement)) part?.replaceWith(twin);
     }
+    updatePredicates(fresh);
     this.#reveal();
     if (!this.#current) this.#select(this.#entries()[0]);
   }

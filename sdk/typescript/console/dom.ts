@@ -1,4 +1,4 @@
-import { StemeDBError } from "stemedb";
+import { ApiError, StemeDBError } from "stemedb";
 
 export function all<T extends HTMLElement>(selector: string, within: ParentNode = document): T[] {
   return [...within.querySelectorAll<T>(selector)];
@@ -14,10 +14,16 @@ export function sayProblem(output: Element | null, ...parts: (string | Node)[]):
   output?.replaceChildren(...parts);
 }
 
-/** An error as a sentence, without the code that is meant for programs. */
+/** An error as a sentence, without the code and the name of a field, which are meant for programs. */
 export function sentence(error: unknown): string {
   let text = error instanceof Error ? error.message : String(error);
   if (error instanceof StemeDBError) text = text.replace(`${error.code}: `, "");
+  if (error instanceof ApiError && error.problem.field) {
+    const { field } = error.problem;
+    const words = field.replaceAll("_", " ");
+    // Only a complaint about the input needs to say which part it means.
+    text = text.replace(`${field}: `, error.status === 400 ? `${words}: ` : "").replaceAll(field, words);
+  }
   return `${text.charAt(0).toUpperCase()}${text.slice(1).replace(/\.$/, "")}.`;
 }
 

@@ -69,6 +69,16 @@ async function showKey(): Promise<void> {
     anchor.textContent = key.agentId;
     anchor.href = `/console/agent/${key.agentId}`;
   }
+  const name = await savedName(key);
+  document.querySelector("[data-key-name]")?.replaceChildren(name);
+  document.querySelector("[data-sign=name] [name=name]")?.setAttribute("value", name);
+}
+
+/** The name that the page of a key's agent shows, or "". */
+async function savedName(key: Key): Promise<string> {
+  const response = await fetch(`/console/agent/${key.agentId}`);
+  const page = new DOMParser().parseFromString(await response.text(), "text/html");
+  return page.getElementById("agent-name")?.textContent ?? "";
 }
 
 function showProblem(error: unknown): void {

@@ -10,6 +10,7 @@ import { followChanges } from "./live.js";
 import { setUpNames } from "./names.js";
 import { showNotes } from "./notes.js";
 import { loadSigners, offerToSigners } from "./signers.js";
+import { setUpSums } from "./sums.js";
 import { setUpTable } from "./table.js";
 
 function enhance(): void {
@@ -26,6 +27,7 @@ setUpNames();
 followChanges(enhance);
 setUpDesk();
 setUpTable();
+setUpSums();
 // A browser that refuses to store keys has none.
 if (isSecureContext && document.querySelector("[data-signers], [name=signers]")) await loadSigners().catch(() => {});
 enhance();

@@ -8,8 +8,33 @@ export function setUpTable(): void {
   const table = document.getElementById("table");
   const panel = document.getElementById("cell-panel");
   if (!table || !panel) return;
+  keepTicks(table);
   addEventListener("beforeprint", () => nameColumns(table));
   if ("showPopover" in panel) new EvidencePanel(table, panel).start();
+}
+
+/** Keeps the rows that are ticked on other pages of the same view, as hidden fields of the form that compares. */
+function keepTicks(table: HTMLElement): void {
+  const form = document.querySelector<HTMLFormElement>("form#compare");
+  const button = form?.querySelector("button");
+  if (!form || !button) return;
+
+  const view = form.dataset.view ?? "";
+  const kept: { view?: string; rows?: string[] } = JSON.parse(sessionStorage.getItem("ticks") ?? "{}");
+  const boxes = all<HTMLInputElement>("[form=compare]", table);
+  const earlier = kept.view === view ? (kept.rows ?? []) : [];
+  for (const box of boxes) box.checked ||= earlier.includes(box.value);
+
+  const elsewhere = earlier.filter((row) => !boxes.some(({ value }) => value === row));
+  for (const value of elsewhere) {
+    form.append(Object.assign(document.createElement("input"), { type: "hidden", name: "entity", value }));
+  }
+  if (elsewhere.length > 0) button.append(`, with ${elsewhere.length} on other pages`);
+
+  table.addEventListener("change", () => {
+    sessionStorage.setItem("ticks", JSON.stringify({ view, rows: new FormData(form).getAll("entity") }));
+  });
+  form.addEventListener("submit", () => sessionStorage.removeItem("ticks"));
 }
 
 /** On paper a row is a paragraph, in which each value needs the name of its column. */
