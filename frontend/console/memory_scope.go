@@ -2,6 +2,8 @@ package console
 
 import (
 	"cmp"
+	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 
@@ -32,7 +34,7 @@ func (s memoryScope) Texts(id string) string {
 }
 
 // chooseScope finds the scopes that the visitor can choose from, and takes the one in the address or else
-// the one that was written to last. An API key that is restricted to a scope, or to a part of one, has no choice.
+// the one that was written to last. An API key that is restricted to a scope, or to a part of one, is offered no others.
 func (view *memoryView) chooseScope(v *visit, list *memories.List) error {
 	found, complete, err := list.Scopes(v.ctx)
 	if err != nil {
@@ -43,9 +45,9 @@ func (view *memoryView) chooseScope(v *visit, list *memories.List) error {
 	}
 	switch name := v.Param("scope"); {
 	case v.Scoped() && memories.ScopeOf(v.Key.SubjectPrefix) != "":
-		view.Scope = memoryScope(v.Key.SubjectPrefix)
 		view.Scopes = first(1, view.Scopes)
-		return nil
+		view.Scope, err = scopeWithin(v.Key.SubjectPrefix, name)
+		return err
 	case name == "" && len(found) > 0:
 		view.Scope = view.Scopes[0]
 	case name != "" && name != noScope:
@@ -60,4 +62,16 @@ func (view *memoryView) chooseScope(v *visit, list *memories.List) error {
 	view.ScopesLeftOut = !complete
 	slices.Sort(view.Scopes)
 	return nil
+}
+
+// scopeWithin returns the part of a named scope that an API key with a prefix may read. Without a name, that is all of it.
+func scopeWithin(prefix, name string) (memoryScope, error) {
+	asked := strings.TrimSuffix(name, "/") + "/"
+	switch {
+	case name == "" || strings.HasPrefix(prefix, asked) || name == prefix:
+		return memoryScope(prefix), nil
+	case strings.HasPrefix(asked, prefix):
+		return memoryScope(asked), nil
+	}
+	return "", &refusal{http.StatusForbidden, fmt.Sprintf("The scope “%s” is outside the subjects that you may read, which begin with “%s”.", clip(60, name), clip(60, prefix))}
 }

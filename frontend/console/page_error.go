@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
@@ -34,10 +35,10 @@ type problemView struct {
 
 func explain(err error) problemView {
 	if e, ok := errors.AsType[*client.Error](err); ok {
-		return problemView{Status: e.Status, Detail: e.Detail, Fix: e.Fix, Field: e.Field, RequestID: e.RequestID}
+		return problemView{Status: e.Status, Detail: e.Detail, Fix: e.Fix, Field: e.Field, RequestID: e.RequestID}.inWords()
 	}
 	if e, ok := errors.AsType[*assertion.Error](err); ok {
-		return problemView{Status: http.StatusBadRequest, Detail: e.Detail, Fix: e.Fix, Field: e.Field}
+		return problemView{Status: http.StatusBadRequest, Detail: e.Detail, Fix: e.Fix, Field: e.Field}.inWords()
 	}
 	if e, ok := errors.AsType[*limits.Refusal](err); ok {
 		return problemView{Status: http.StatusTooManyRequests, Detail: e.Detail, Fix: e.Fix}
@@ -46,6 +47,22 @@ func explain(err error) problemView {
 		return problemView{Status: e.status, Detail: e.message}
 	}
 	return problemView{Status: http.StatusServiceUnavailable, Detail: err.Error(), Fix: "try again in a moment, or on another node"}
+}
+
+// inWords spells out the name of the API's field that a problem is about. Only a complaint about the input
+// needs to begin with it.
+func (p problemView) inWords() problemView {
+	if p.Field == "" {
+		return p
+	}
+
+	spelt := words(p.Field)
+	p.Detail, p.Fix = strings.ReplaceAll(p.Detail, p.Field, spelt), strings.ReplaceAll(p.Fix, p.Field, spelt)
+	p.Field = ""
+	if p.Status == http.StatusBadRequest {
+		p.Field = spelt
+	}
+	return p
 }
 
 func problemPage(v *visit, err error) *page {

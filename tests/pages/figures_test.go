@@ -84,3 +84,15 @@ func TestAListOfPrefixesIsNoPrefix(t *testing.T) {
 	s.signIn(rootKey).open("/console/access").press("Create the key", "name", "both", "role", "write", "prefix", "north/, south/").
 		status(http.StatusBadRequest).shows("has only one prefix").lacks("subject_prefix")
 }
+
+func TestATeamOpensAScopeWithinItsPrefix(t *testing.T) {
+	t.Parallel()
+	s := start(t, 1)
+	s.remember("planner", "shop/ann/user", "city", "chat", assertion.Text("Ghent"))
+	s.remember("planner", "shop/bob/user", "city", "chat", assertion.Text("Leeds"))
+
+	team := s.signIn(s.key(v1.KeyRequest{Role: assertion.RoleReadOnly, SubjectPrefix: "shop/"}).Secret)
+	team.open("/console/memory?scope=shop").shows("Ghent", "Leeds")
+	team.open("/console/memory?scope=shop/ann").shows("Ghent").lacks("Leeds")
+	team.open("/console/memory?scope=bank").status(http.StatusForbidden).shows("outside the subjects")
+}

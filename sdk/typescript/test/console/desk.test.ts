@@ -119,6 +119,9 @@ test("many disputes are decided at once, and undone as one after a page load", a
   await visitor.page.locator("[name=prefer]").selectOption({ label: "Sonar run" });
   await visitor.follow("Preview");
   await visitor.sees("main", "Of 4 disputes, 4 would be settled");
+  await visitor.page.locator("[name=decide]").first().uncheck();
+  await visitor.sees("main", "Of 4 disputes, 3 would be settled");
+  await visitor.page.locator("[name=decide]").first().check();
   await visitor.audit();
   await visitor.fill({ reason: "Sonar is newer" });
   await visitor.follow("Settle the ticked questions");
