@@ -24,6 +24,8 @@ func queryRoute() route {
 			{in: inQuery, name: "lens", schema: `{"type":"string"}`, example: "consensus",
 				description: "How to resolve the question: " + strings.Join(lens.Names(), ", ") + "; a filter may stand before another lens, as in epoch,consensus. With `default`, the standing rules of the predicate apply."},
 		}, filterParams(), askParams(), receiptParam(), pastParams(), listParams(), []paramDoc{
+			{in: inQuery, name: "imported", schema: `{"type":"boolean","default":true}`,
+				description: "With false, and without `lens`: leaves out the claims of the signing keys with which sources were imported."},
 			{in: inQuery, name: "cursor", schema: `{"type":"string","minLength":1}`, description: "`next_cursor` of the page before, with the same filters."},
 		}),
 		answers: []answerDoc{{http.StatusOK, "Claims and resolution.", v1.MediaJSON, "QueryResponse"}},
@@ -59,12 +61,17 @@ func parseQuery(c *call) query.Request {
 	if req.Cursor == "" && q.Has("cursor") {
 		q.refuse(fault.Invalid("cursor", "empty", "leave it out for the first page"))
 	}
+	imported := q.flag("imported", true)
+	if q.Has("lens") && !imported {
+		q.refuse(fault.Invalid("imported", "an answer weighs imported claims too", "remove it, or lens"))
+	}
 	if q.Has("lens") {
 		req.Lens, req.Ask = q.lens(), q.askForReceipt()
 		return req
 	}
 	q.withoutLens()
 	req.Filter, req.Aliases = q.selection(), q.flag("aliases", true)
+	req.Filter.Unimported = !imported
 	req.Filter.OwnSource = q.Has("source_hash") // an import takes all that it finds here for its own
 	return req
 }

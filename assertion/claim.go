@@ -146,6 +146,8 @@ type Filter struct {
 	Transitions bool `json:",omitempty"`
 	// Void selects claims that a revocation has voided too.
 	Void bool `json:",omitempty"`
+	// Unimported makes a page of claims leave out those that only import keys have signed. Match ignores it.
+	Unimported bool `json:",omitempty"`
 	// OwnSource makes Source leave out the texts that only have it as their name.
 	OwnSource bool `json:"-"`
 }

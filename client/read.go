@@ -50,6 +50,8 @@ type Query struct {
 	IncludeSuperseded, IncludeRetracted bool
 	// IncludeQuarantined also shows the claims that await a review, or were rejected.
 	IncludeQuarantined bool
+	// NoImported makes a plain list of claims leave out those of the keys with which sources were imported.
+	NoImported bool
 	// NoAliases reads a question under the one name only.
 	NoAliases bool
 	// Tolerance ("0.5", "1%") and Hierarchy count values as one that differ only
@@ -131,6 +133,9 @@ func (c *Client) values(q Query) url.Values {
 		if at != nil {
 			set(name, strconv.FormatUint(*at, 10))
 		}
+	}
+	if q.NoImported {
+		set("imported", "false")
 	}
 	var include []string
 	if q.IncludeSuperseded {

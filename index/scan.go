@@ -374,8 +374,15 @@ func (v *View) page(f assertion.Filter, cursor string, limit, most int) (claims 
 	it.beginAfter(after)
 	defer func() { err = errors.Join(err, it.Close()) }()
 	it.StopAfter(most)
+
+	advance := it.Next
+	if f.Unimported && !v.db.used.lacks(aboutImportsOf) {
+		skipper := &importSkipper{view: v, most: min(most, maxUnimportedScan), importKeys: map[assertion.AgentID]bool{}}
+		advance = func() bool { return skipper.next(it) }
+	}
+
 	var last []byte
-	for budget := paging.NewBudget(limit); it.Next(); budget.Add(it.Claim().Size()) {
+	for budget := paging.NewBudget(limit); advance(); budget.Add(it.Claim().Size()) {
 		if budget.Full() {
 			return claims, writeCursor(mark, last), nil
 		}

@@ -6,6 +6,7 @@
 //
 // Invariants:
 //   - A list leaves out imported claims, and for facts the outdated ones, before it fills a page (scan.go).
+//     The node skips an import without reading it.
 //   - What must go for something to be forgotten is planned by the node, and carried out by package forgetting.
 //     The node also plans the correction of a value (package query/corrections).
 //   - A forgotten passage goes after its copies, so that an interrupted attempt can be repeated.

@@ -7,6 +7,9 @@ import (
 	"github.com/stemedb/stemedb/client"
 )
 
+// emptyPageReads is what an empty page counts as besides. The node has then searched in vain for a way past an import.
+const emptyPageReads = 20
+
 // choice is what a scan does with a claim.
 type choice int
 
@@ -21,8 +24,9 @@ const (
 // It returns those, and the cursor of the first claim that it has not dealt with.
 func (l *List) scan(ctx context.Context, query client.Query, limit, reads int, choose func(*v1.Assertion) (choice, error)) ([]v1.Assertion, string, error) {
 	var taken []v1.Assertion
-	query.Limit = min(limit, v1.MaxLimit) // which is enough unless there is much to skip
-	for range reads {
+	query.Limit = min(limit, v1.MaxLimit)    // which is enough unless there is much to skip
+	query.NoImported = query.Predicate == "" // passages have a list of their own
+	for ; reads > 0; reads-- {
 		page, err := l.read(ctx, query)
 		if err != nil {
 			return nil, "", err
@@ -42,6 +46,9 @@ func (l *List) scan(ctx context.Context, query client.Query, limit, reads int, c
 				return taken, next, err
 			case skip:
 			}
+		}
+		if len(page.Assertions) == 0 {
+			reads -= emptyPageReads
 		}
 		query.Cursor, query.Limit = page.NextCursor, v1.MaxLimit
 		if query.Cursor == "" || len(taken) == limit {
