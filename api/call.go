@@ -48,6 +48,8 @@ type call struct {
 	failure limits.Reason
 	// after is the log index that a read continues from, 0 if it does not.
 	after uint64
+	// unchangedSince is the condition of a route that is made by ifUnchanged, or nil.
+	unchangedSince *uint64
 	// written is what the request has stored.
 	written written
 	// read is how much of the body was read, -1 before that.

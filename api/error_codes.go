@@ -84,7 +84,7 @@ func problemKinds() []problemKind {
 		{v1.CodeParentDiffers, conflict, "The transition says something else than its parent", 0},
 		{v1.CodeSignatureV1Cosign, conflict, "A version 1 signature cannot join this claim", 0},
 		{v1.CodeDecisionOutdated, conflict, "The last decision on the question is another one", 0},
-		{v1.CodeChangedSince, conflict, "A question of the conditional write has changed", 0},
+		{v1.CodeChangedSince, conflict, "What a conditional write rests on has changed", 0},
 		{v1.CodeWouldNotCount, http.StatusUnprocessableEntity, "A claim of the conditional write would not count", 0},
 		{v1.CodeOtherSigner, conflict, "Another signing key keeps this value of the source", 0},
 		{v1.CodeSignersFull, conflict, "The claim has as many signers as it can have", 0},

@@ -12,6 +12,10 @@ import (
 )
 
 func settleRoute() route {
+	return ifUnchanged("Nothing is stored if the question has had a decision since, or has another verdict or other values.", plainSettleRoute())
+}
+
+func plainSettleRoute() route {
 	return accept(v1.MaxAssertBytes, bodyDecoder(assertion.DecodeSettleJSON), route{
 		path: "/v1/decisions", access: auth.Review, scope: checkedWhenStored,
 		id: "settle", tag: tagKnowledge, summary: "Settle a question, or reopen it",
@@ -26,7 +30,7 @@ func settleRoute() route {
 
 // decideSeveral completes the route of a write of conditional decisions.
 func decideSeveral(store func(*Server, *call) (*v1.DecidedResponse, error), r route) route {
-	one := settleRoute()
+	one := plainSettleRoute()
 	r.method, r.access, r.scope, r.tag = one.method, one.access, one.scope, one.tag
 	r.codes = append(r.codes, slices.DeleteFunc(one.codes, func(code string) bool { return code == v1.CodeDecisionOutdated })...)
 	r.answers = []answerDoc{{http.StatusOK, "What became of each decision.", v1.MediaJSON, "DecidedResponse"}}
@@ -46,7 +50,7 @@ func decideSeveral(store func(*Server, *call) (*v1.DecidedResponse, error), r ro
 }
 
 func settleAllRoute() route {
-	return decideSeveral(func(s *Server, c *call) (*v1.DecidedResponse, error) {
+	r := decideSeveral(func(s *Server, c *call) (*v1.DecidedResponse, error) {
 		body, err := jsonBody(c, assertion.MaxSettlementsBytes)
 		if err != nil {
 			return nil, err
@@ -61,6 +65,7 @@ func settleAllRoute() route {
 		description: "Each is an ordinary decision with `last_decision`. Those whose condition fails are left out, and the others are stored in one log entry.",
 		body:        entryBody("SettleAllRequest", `{"reason": "the label applies", "decisions": [{"subject": "Semaglutide", "predicate": "nausea_rate", "value": {"type": "Number", "value": 20.3}, "last_decision": 0}]}`),
 	})
+	return ifUnchanged("A question is left out if it has had a decision since, or has another verdict or other values.", r)
 }
 
 func undoDecisionRoute() route {

@@ -49,7 +49,7 @@ func changePredicateRoute() route {
 		}
 		return c.server.writer.ChangePredicate(c.Request().Context(), c.writeRequest(), name, fields)
 	})
-	return r
+	return ifUnchanged("Nothing is stored if it would replace a field that has changed since.", r)
 }
 
 func predicatesRoute() route {

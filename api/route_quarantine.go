@@ -80,5 +80,5 @@ func reviewClaim(approved bool, r route) route {
 		setIndex(c, answer.Index)
 		return s.ok(c, answer)
 	}
-	return r
+	return ifUnchanged("Nothing is stored if the claim has had a review since.", r)
 }

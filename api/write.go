@@ -3,6 +3,7 @@ package api
 import (
 	"cmp"
 	"context"
+	"math"
 	"net/http"
 	"slices"
 
@@ -70,6 +71,28 @@ func storeBody(limit int64, store func(c *call, body []byte) (*v1.AssertResponse
 	}
 }
 
+// ifUnchanged gives the route of a reviewer's write the parameter unchanged_since. effect says what that checks.
+func ifUnchanged(effect string, r route) route {
+	r.params = append(slices.Clip(r.params), paramDoc{in: inQuery, name: "unchanged_since", schema: `{"type":"integer","minimum":0}`,
+		description: "The `index` of the read that this rests on. " + effect + " A repeat stores nothing, and succeeds."})
+	r.codes = append(slices.Clip(r.codes), v1.CodeChangedSince)
+	if !slices.Contains(r.codes, v1.CodeHistoryMismatch) {
+		r.codes = append(r.codes, v1.CodeHistoryMismatch)
+	}
+
+	store := r.handler
+	r.handler = func(s *Server, c *call) error {
+		if c.query.Has("unchanged_since") {
+			c.unchangedSince = new(uint64(c.query.number("unchanged_since", 0, 0, math.MaxInt)))
+		}
+		if c.query.err != nil {
+			return c.query.err
+		}
+		return store(s, c)
+	}
+	return r
+}
+
 // writeRequest says who sends a write, once its body has been read.
 func (c *call) writeRequest() ingest.Request {
 	header := c.Request().Header
@@ -78,7 +101,7 @@ func (c *call) writeRequest() ingest.Request {
 		Lenient: c.server.limits.Lenient(c.key),
 		Nonce:   header.Get(v1.HeaderPoWNonce), Timestamp: header.Get(v1.HeaderPoWTimestamp), Vouch: header.Get(v1.HeaderVouch) == "true",
 		Verbatim: header.Get(v1.HeaderVerbatim) == "true", Staged: stage != "", Import: cmp.Or(stage, header.Get(v1.HeaderImport)), TimeLimit: timeLimit{c},
-		NoHints: header.Get(v1.HeaderPrefer) == v1.PreferMinimal}
+		NoHints: header.Get(v1.HeaderPrefer) == v1.PreferMinimal, UnchangedSince: c.unchangedSince}
 }
 
 // timeLimit lets package ingest start the time of a call.

@@ -12,19 +12,19 @@ import (
 
 // Settle stores a decision on a question, or reopens the question if the settlement has no value.
 func (c *Client) Settle(ctx context.Context, s *assertion.Settlement) (*v1.AssertResponse, error) {
-	return c.put(ctx, "/v1/decisions", s)
+	return c.store(ctx, reviewing(ctx, http.MethodPost, "/v1/decisions"), s)
 }
 
 // SettleIf is Settle on the condition that the question's last decision or reopening has the log index
 // that its answer gave as LastDecision. Otherwise the error is an *Error with the code
 // v1.CodeDecisionOutdated, whose Decision is the last one.
 func (c *Client) SettleIf(ctx context.Context, s *assertion.Settlement, lastDecision uint64) (*v1.AssertResponse, error) {
-	return c.put(ctx, "/v1/decisions", v1.SettleRequest{Settlement: *s, LastDecision: &lastDecision})
+	return c.store(ctx, reviewing(ctx, http.MethodPost, "/v1/decisions"), v1.SettleRequest{Settlement: *s, LastDecision: &lastDecision})
 }
 
 // SettleAll stores those of several decisions whose conditions hold. They can be undone as one.
 func (c *Client) SettleAll(ctx context.Context, s *assertion.Settlements) (*v1.DecidedResponse, error) {
-	return sendJSON[v1.DecidedResponse](ctx, c, http.MethodPost, "/v1/decisions/batch", s)
+	return exchange[v1.DecidedResponse](ctx, c, reviewing(ctx, http.MethodPost, "/v1/decisions/batch"), s)
 }
 
 // UndoDecision undoes a decision and those that were made with it, except where somebody has decided since.

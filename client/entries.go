@@ -13,7 +13,12 @@ import (
 // put stores one entry that is no claim. Like a claim it may be sent again: what
 // is there already answers with the status exists.
 func (c *Client) put(ctx context.Context, path string, entry any) (*v1.AssertResponse, error) {
-	result, err := sendJSON[v1.AssertResponse](ctx, c, http.MethodPost, path, entry)
+	return c.store(ctx, call{method: http.MethodPost, path: path}, entry)
+}
+
+// store is put for any call.
+func (c *Client) store(ctx context.Context, k call, entry any) (*v1.AssertResponse, error) {
+	result, err := exchange[v1.AssertResponse](ctx, c, k, entry)
 	if err != nil {
 		return nil, err
 	}

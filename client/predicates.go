@@ -28,13 +28,7 @@ func (c *Client) ChangePredicate(ctx context.Context, name string, fields map[st
 	maps.Copy(body, fields)
 	body["name"] = name
 
-	result, err := sendJSON[v1.AssertResponse](ctx, c, http.MethodPatch, "/v1/predicates", body)
-	if err != nil {
-		return nil, err
-	}
-
-	c.warnings.note(ctx, result.WhyNot, result.Warnings)
-	return result, nil
+	return c.store(ctx, reviewing(ctx, http.MethodPatch, "/v1/predicates"), body)
 }
 
 // ReplacePredicate replaces the whole schema of a predicate, except for the standing rules that p does not name. If it

@@ -30,5 +30,6 @@ func (c *Client) RejectClaim(ctx context.Context, claim assertion.Hash, reason s
 }
 
 func review(ctx context.Context, c *Client, claim assertion.Hash, verb, reason string) (*v1.DecisionResponse, error) {
-	return sendJSON[v1.DecisionResponse](ctx, c, http.MethodPost, "/v1/admin/quarantine/"+claim.String()+"/"+verb, v1.DecisionRequest{Reason: reason})
+	k := reviewing(ctx, http.MethodPost, "/v1/admin/quarantine/"+claim.String()+"/"+verb)
+	return exchange[v1.DecisionResponse](ctx, c, k, v1.DecisionRequest{Reason: reason})
 }

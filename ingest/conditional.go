@@ -207,11 +207,8 @@ const fixOfConflict = "read again, and repeat the write with the index of that a
 // foresee notes in the results whether each claim would count if it were committed next, and fills in w.signers.
 func (w *write) foresee(c *conditionalWrite) error {
 	return w.config.Engine.With(w.waitContext(), query.Options{At: w.config.Now(), Scope: w.scope()}, func(r query.Reader) error {
-		if *w.UnchangedSince > r.Index() {
-			return lostIndex("unchanged_since", fmt.Errorf("%w: the log ends at %d, and not at %d or later", cluster.ErrNotInLog, r.Index(), *w.UnchangedSince))
-		}
-		if err := r.View.Gaps().Check(*w.UnchangedSince); err != nil {
-			return lostIndex("unchanged_since", err)
+		if err := w.checkIndex(r); err != nil {
+			return err
 		}
 
 		if err := w.findSigners(r, c.claims); err != nil {

@@ -87,6 +87,9 @@ func (w *write) prepareSchema(build func(query.Reader) (*assertion.Predicate, er
 		if err := w.mayStore(p); err != nil {
 			return err
 		}
+		if err := w.checkFields(r, p); err != nil {
+			return err
+		}
 
 		if r.View.Format() >= assertion.SchemaChangeFormat && !w.Staged {
 			last, err := r.View.LastDescribed(p.Names())

@@ -18,6 +18,12 @@ func (w *Writer) Review(ctx context.Context, req Request, claim assertion.Hash, 
 	if err := write.mayStore(review); err != nil {
 		return nil, err
 	}
+
+	repeat, err := write.checkReview(review)
+	if err != nil || repeat != nil {
+		return repeat, err
+	}
+
 	result, err := write.store([]assertion.Entry{review})
 	if err != nil {
 		return nil, err

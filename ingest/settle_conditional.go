@@ -22,6 +22,11 @@ func (w *write) settleIf(s *assertion.Settlements) (*v1.AssertResponse, error) {
 	if err := w.addBases(s); err != nil {
 		return nil, err
 	}
+	return w.putIf(s)
+}
+
+// putIf is settleIf for a decision that has its basis.
+func (w *write) putIf(s *assertion.Settlements) (*v1.AssertResponse, error) {
 	s.Scope = w.scope()
 	answer, err := w.put(s)
 	if err == nil || fault.Of(err).Code != v1.CodeDecisionOutdated {
@@ -44,17 +49,21 @@ func (w *write) settleIf(s *assertion.Settlements) (*v1.AssertResponse, error) {
 	case d == nil:
 		refusal.Detail = "nothing was ever decided on this question, so its last decision is 0"
 	default:
-		what := "reopened"
-		if d.Value != nil {
-			what = fmt.Sprintf("settled on %q", fault.Excerpt(series.Decided(d.Values(), assertion.ObjectValue.String)))
-		}
-		if who := v1.Attribution(d.By, d.Authority); who != "" {
-			what += " " + who
-		}
-		refusal.Detail = fmt.Sprintf("the question was %s at %s, in the log entry %d: %q", what,
-			time.Unix(int64(d.At), 0).UTC().Format(time.RFC3339), d.LogIndex, fault.Excerpt(d.Reason))
+		refusal.Detail = describeDecision(d)
 	}
 	return answer, &refusal
+}
+
+func describeDecision(d *v1.PastDecision) string {
+	what := "reopened"
+	if d.Value != nil {
+		what = fmt.Sprintf("settled on %q", fault.Excerpt(series.Decided(d.Values(), assertion.ObjectValue.String)))
+	}
+	if who := v1.Attribution(d.By, d.Authority); who != "" {
+		what += " " + who
+	}
+	return fmt.Sprintf("the question was %s at %s, in the log entry %d: %q", what,
+		time.Unix(int64(d.At), 0).UTC().Format(time.RFC3339), d.LogIndex, fault.Excerpt(d.Reason))
 }
 
 // checkLastDecisions refuses conditions that name a decision which a restore has lost.
@@ -91,10 +100,19 @@ func (w *write) settleAll(s *assertion.Settlements) (*v1.DecidedResponse, error)
 		return nil, err
 	}
 	s.Scope = w.scope()
-	answer, err := w.put(s)
+
+	unchanged, checked, err := w.unchangedDecisions(s)
+	if err != nil {
+		return nil, err
+	}
+	answer := &v1.AssertResponse{Index: checked}
+	if len(unchanged.Decisions) > 0 {
+		answer, err = w.put(unchanged)
+	}
 	if err != nil && fault.Of(err).Code != v1.CodeDecisionOutdated {
 		return nil, err
 	}
+
 	out := &v1.DecidedResponse{Index: answer.Index}
 	err = w.readAfter(answer.Index, func(r query.Reader) (err error) {
 		out.Results, err = decisionResults(r, s, answer)
@@ -128,7 +146,7 @@ func decisionResults(r query.Reader, s *assertion.Settlements, answer *v1.Assert
 			return nil, err
 		}
 		result.Status = v1.StatusRefused
-		if last := result.Decision; last != nil && last.Reason == d.Reason && last.By == d.By && slices.Equal(last.Values(), d.Named()) {
+		if sameDecision(d, result.Decision) {
 			result.Status = v1.StatusExists
 		}
 		results = append(results, result)

@@ -139,9 +139,15 @@ func (w *write) validateAndPut(entry assertion.Entry) (*v1.AssertResponse, error
 		return nil, err
 	}
 	if decision, ok := entry.(*assertion.Settlement); ok {
+		if w.UnchangedSince != nil {
+			return w.settleUnchanged(decision, nil)
+		}
 		return w.settle(decision)
 	}
 	if decision, ok := entry.(*assertion.Settlements); ok {
+		if w.UnchangedSince != nil {
+			return w.settleUnchanged(decision.Settlement(0), &decision.Decisions[0].LastDecision)
+		}
 		return w.settleIf(decision)
 	}
 	if status, ok := entry.(*assertion.SourceStatus); ok {

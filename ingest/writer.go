@@ -148,7 +148,8 @@ type Request struct {
 	Standing bool
 	// After is the claim that a batch must follow in the log, or nil.
 	After *Predecessor
-	// UnchangedSince, unless it is nil, makes a batch a conditional write with this log index.
+	// UnchangedSince, unless it is nil, makes a batch a conditional write with this log index. For decisions,
+	// reviews and schemas, see unchanged.go.
 	UnchangedSince *uint64
 	// TimeLimit bounds the waits for the cluster. If it is nil, only the context of the call does.
 	TimeLimit TimeLimit

@@ -185,6 +185,16 @@ func (e *Engine) With(ctx context.Context, o Options, read func(Reader) error) (
 	return read(r)
 }
 
+// WithPast calls read with a Reader of the state at a log index. It reads at the same time as r, so that no answer
+// changes with age.
+func (r Reader) WithPast(index uint64, read func(Reader) error) error {
+	past := r.Whole.AtIndex(index).(View)
+	r.KnownAt = new(past.Applied().CommittedAt)
+
+	err := read(r.On(past))
+	return errors.Join(err, past.Close())
+}
+
 // Within returns a Reader whose context ends after some time; 0 is no limit.
 func (r Reader) Within(patience time.Duration) (Reader, context.CancelFunc) {
 	cancel := func() {}

@@ -1,6 +1,9 @@
 package v1
 
 import (
+	"fmt"
+	"slices"
+
 	"github.com/stemedb/stemedb/assertion"
 )
 
@@ -94,6 +97,20 @@ type Answer struct {
 	// HistoryExpired says that the question was asked about a time before this horizon, in a read of many questions.
 	// The answer is then empty and truncated, which does not mean that there was none.
 	HistoryExpired *QuestionHorizon `json:"history_expired,omitempty"`
+}
+
+// Gist is the same for two answers exactly if they have the same verdict, shown values and rivals. It leaves out their
+// order and their support, which every further source changes.
+func (a *Answer) Gist() string {
+	var values []string
+	for role, list := range [][]AnswerValue{a.Shown, a.Against} {
+		for _, v := range list {
+			values = append(values, fmt.Sprintf("%d %s", role, v.Text))
+		}
+	}
+
+	slices.Sort(values)
+	return fmt.Sprintf("%s %q", a.Verdict, values)
 }
 
 // StandingRule says which rule in the description of a predicate has chosen an answer. It has

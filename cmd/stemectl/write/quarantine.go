@@ -99,12 +99,12 @@ func reviewCommand(a *shell.App, verb, participle, short string, review func(c *
 			}
 			if ofImport != "" {
 				return reviewImport(a, cmd, ofImport, participle, func(c *client.Client, ctx context.Context, claim assertion.Hash) (*v1.DecisionResponse, error) {
-					return review(c, ctx, claim, reason)
+					return review(c, ifUnchanged(ctx, cmd), claim, reason)
 				})
 			}
 			hash := shell.Hash(args[0])
 			return shell.FetchAndTell(a, cmd, func(ctx context.Context, c *client.Client) (*v1.DecisionResponse, error) {
-				return review(c, ctx, hash, reason)
+				return review(c, ifUnchanged(ctx, cmd), hash, reason)
 			}, sayReview, func(w io.Writer, got *v1.DecisionResponse) {
 				shell.Row(w, got.Hash, got.Review)
 			})
@@ -112,6 +112,7 @@ func reviewCommand(a *shell.App, verb, participle, short string, review func(c *
 	}
 	cmd.Flags().StringVar(&reason, "reason", "", "reason for the review (required)")
 	cmd.Flags().StringVar(&ofImport, "import", "", "review all pending claims of the import with this id")
+	addUnchangedSince(cmd, "somebody has reviewed the claim")
 	return cmd
 }
 

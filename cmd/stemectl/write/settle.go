@@ -109,6 +109,7 @@ func questionFlags(cmd *cobra.Command, s *assertion.Settlement) {
 	cmd.Flags().StringVar(&s.Reason, "reason", "", "why the question is settled or reopened (required)")
 	cmd.Flags().StringVar(&s.By, "by", "", "name of the person responsible; the id of the API key is recorded as well")
 	cmd.Flags().String("last-decision", "", `refuse unless the last decision or reopening has this log index, as "stemectl answer decisions --history" shows it; "none" if there was none`)
+	addUnchangedSince(cmd, "the question's values, verdict or decision have changed")
 }
 
 func storeDecision(a *shell.App, cmd *cobra.Command, s *assertion.Settlement, check bool) error {
@@ -136,6 +137,7 @@ func storeDecision(a *shell.App, cmd *cobra.Command, s *assertion.Settlement, ch
 			}
 		}
 		summary.before = summary.answer(a, cmd, c)
+		ctx = ifUnchanged(ctx, cmd)
 		if conditional {
 			stored, err = c.SettleIf(ctx, s, last)
 		} else {

@@ -89,6 +89,8 @@ def test_settle_and_reopen(db: Client, key: Key, name: str) -> None:
     with pytest.raises(APIError) as refused:
         db.settle(name, name, 1, "late", last_decision=0)
     assert refused.value.problem["decision"]["reason"] == "new data"
+    with pytest.raises(APIError, match="changed_since"):
+        db.settle(name, name, 2, "later", unchanged_since=1)
     db.settle(name, name, 1, "late", last_decision=db.answer(name, name)["last_decision"])
     history = db.decision_history(name)["decisions"]
     assert [each["reason"] for each in history] == ["late", "new data", "withdrawn"]

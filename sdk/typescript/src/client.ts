@@ -23,7 +23,10 @@ export interface ClientOptions extends TransportOptions {
 const LONGEST_IN_URL = 300;
 
 type Stored = Schemas["AssertResponse"];
-type Decision = Omit<Body<"/v1/decisions">, "value" | "denied" | "also" | "basis">;
+type Decision = Omit<Body<"/v1/decisions">, "value" | "denied" | "also" | "basis"> & {
+  /** The `index` of the answer that you saw. If its values, verdict or decision have changed, nothing is stored. */
+  unchanged_since?: number;
+};
 type ReasonOptions = CallOptions & { reason?: string };
 
 /**
@@ -174,12 +177,12 @@ export class Client {
     options?: CallOptions,
   ): Promise<Stored> {
     const also = decision.also?.map((other) => ({ ...other, value: toObject(other.value) }));
-    return this.#write("/v1/decisions", { ...decision, value: toObject(decision.value), also }, options);
+    return this.#decide({ ...decision, value: toObject(decision.value), also }, options);
   }
 
   /** Reopens a settled question. Needs a reviewer API key. */
   reopen(decision: Decision, options?: CallOptions): Promise<Stored> {
-    return this.#write("/v1/decisions", { ...decision, value: undefined }, options);
+    return this.#decide({ ...decision, value: undefined }, options);
   }
 
   /** A claim with its votes, supersessions and source. */
@@ -522,7 +525,11 @@ export class Client {
     return this.#transport.stream({ ...options, path, ...this.#fresh(query) }, undefined, onOpen);
   }
 
-  async #write(path: Route<"post">, body: object, options?: CallOptions, method = "POST"): Promise<Stored> {
+  #decide<D extends Decision>({ unchanged_since, ...decision }: D, options?: CallOptions): Promise<Stored> {
+    return this.#write("/v1/decisions", decision, { ...options, query: { unchanged_since } });
+  }
+
+  async #write(path: Route<"post">, body: object, options?: CallOptions & Pick<Call, "query">, method = "POST"): Promise<Stored> {
     const result = await this.#transport.json<Stored>({ ...options, method, path, body: JSON.stringify(body) });
     this.#transport.warnings.note(result, options);
     return result;

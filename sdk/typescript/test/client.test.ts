@@ -82,6 +82,7 @@ test("questions are settled and reopened", async () => {
   assert.equal((await db.skeptic(question)).settled, undefined);
   const late = { ...question, value: 1, reason: "late" };
   await assert.rejects(db.settle({ ...late, last_decision: 0 }), { code: "decision_outdated" });
+  await assert.rejects(db.settle({ ...late, unchanged_since: 1 }), { code: "changed_since" });
   await db.settle({ ...late, last_decision: (await db.answer(question)).last_decision });
   assert.equal((await db.decisionReport({ limit: 1 })).decisions, 1);
   const { decisions } = await db.decisionHistory(question);

@@ -108,10 +108,12 @@ class Cluster:
         """GET a route that reads the replicated state."""
         return await self.send(Call("GET", path, parameters, fresh=True), read_json)
 
-    async def write(self, path: str, body: Mapping[str, object]) -> Any:
+    async def write(
+        self, path: str, body: Mapping[str, object], parameters: Mapping[str, object] | None = None
+    ) -> Any:
         """POST the members of a body that are not None."""
         given = {name: value for name, value in body.items() if value is not None}
-        return await self.send(Call("POST", path, body=encode_json(given)), read_json)
+        return await self.send(Call("POST", path, parameters or {}, encode_json(given)), read_json)
 
     async def send(self, call: Call, read: Reader[T]) -> T:
         """Go round the nodes, pausing after each round, until one answers.

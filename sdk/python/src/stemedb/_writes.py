@@ -5,7 +5,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any, cast
 
-from . import _batch, _correction, _scalars
+from . import _batch, _condition, _correction, _scalars
 from ._http import Call, encode_json, read_json, segment
 from ._reads import Reads
 from .claim import Claim, source_hash
@@ -136,6 +136,7 @@ class Writes(Reads):
         evidence: Iterable[str] = (),
         *,
         last_decision: int | None = None,
+        unchanged_since: int | None = None,
         denied: bool = False,
         also: Iterable[Value] = (),
         also_denied: Iterable[Value] = (),
@@ -147,7 +148,9 @@ class Writes(Reads):
         `also_denied` further values.
 
         With the `last_decision` of the answer that you saw, which is 0 for none, the decision is
-        refused with the code `decision_outdated` if somebody has decided since.
+        refused with the code `decision_outdated` if somebody has decided since. With that answer's
+        `index` as `unchanged_since`, other values or another verdict refuse it too, with the code
+        `changed_since`.
         """
         body: dict[str, object] = {
             "subject": subject,
@@ -160,18 +163,26 @@ class Writes(Reads):
         others += [{"value": object_of(each), "denied": True} for each in also_denied]
         if denied or others:
             body.update(denied=denied, also=others)
-        return await self._decide(body, last_decision)
+        return await self._decide(body, last_decision, unchanged_since)
 
     async def reopen(
-        self, subject: str, predicate: str, reason: str, *, last_decision: int | None = None
+        self,
+        subject: str,
+        predicate: str,
+        reason: str,
+        *,
+        last_decision: int | None = None,
+        unchanged_since: int | None = None,
     ) -> AssertResponse:
-        """Reopen a settled question. The API key and `last_decision` are as for `settle`."""
+        """Reopen a settled question. The API key and the conditions are as for `settle`."""
         body = {"subject": subject, "predicate": predicate, "reason": reason}
-        return await self._decide(body, last_decision)
+        return await self._decide(body, last_decision, unchanged_since)
 
-    async def _decide(self, body: Mapping[str, object], last: int | None) -> AssertResponse:
-        condition = {} if last is None else {"last_decision": last}
-        return await self._store("/v1/decisions", {**body, **condition})
+    async def _decide(
+        self, body: Mapping[str, object], last: int | None, since: int | None
+    ) -> AssertResponse:
+        condition = _condition.parameters(since, None)
+        return await self._store("/v1/decisions", {**body, "last_decision": last}, condition)
 
     async def _submit_anew(self, entry: Entry, key: Key) -> AssertResponse:
         # Retract, restore, retract within a second: the third would equal the first, and be
@@ -184,8 +195,10 @@ class Writes(Reads):
         await self._cluster.io.sleep(max(later - time.time(), 0))
         return await self.submit(replace(entry, timestamp=later).sign(key))
 
-    async def _store(self, path: str, body: Mapping[str, object]) -> AssertResponse:
-        result = cast(AssertResponse, await self._cluster.write(path, body))
+    async def _store(
+        self, path: str, body: Mapping[str, object], parameters: Mapping[str, object] | None = None
+    ) -> AssertResponse:
+        result = cast(AssertResponse, await self._cluster.write(path, body, parameters))
         self._cluster.warnings.note(result.get("why_not"), result.get("warnings", ()))
         return result
 
