@@ -15,6 +15,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/internal/bodies"
 	"github.com/stemedb/stemedb/internal/fault"
 )
@@ -57,12 +58,7 @@ var notices = map[string]string{
 
 // action serves a form that needs no signature, and returns to the page that it was on.
 func (c *Console) action(do func(*visit, url.Values) error) http.Handler {
-	return c.page(func(v *visit) (*page, error) {
-		form, err := v.readForm()
-		if err != nil {
-			return nil, err
-		}
-		v.Leaderless = false // wait for a leader rather than act on an old state
+	return c.form(func(v *visit, form url.Values) (*page, error) {
 		if err := do(v, form); err != nil {
 			return nil, err
 		}
@@ -136,7 +132,7 @@ func reason(form url.Values) string {
 func approve(v *visit, form url.Values) error {
 	hash, err := assertion.ParseHash(form.Get("hash"))
 	if err == nil {
-		_, err = v.api.ApproveClaim(v.ctx, hash, reason(form))
+		_, err = v.api.ApproveClaim(v.asSeen(), hash, reason(form))
 	}
 	if err != nil {
 		return err
@@ -147,7 +143,7 @@ func approve(v *visit, form url.Values) error {
 func reject(v *visit, form url.Values) error {
 	hash, err := assertion.ParseHash(form.Get("hash"))
 	if err == nil {
-		_, err = v.api.RejectClaim(v.ctx, hash, reason(form))
+		_, err = v.api.RejectClaim(v.asSeen(), hash, reason(form))
 	}
 	return err
 }
@@ -158,10 +154,57 @@ func reinstateSource(v *visit, form url.Values) error { return setSourceStatus(v
 
 func setSourceStatus(v *visit, form url.Values, retracted bool) error {
 	hash, err := assertion.ParseHash(form.Get("hash"))
-	if err == nil {
-		_, err = v.api.SetSourceStatus(v.ctx, &assertion.SourceStatus{Source: hash, Retracted: retracted, Reason: reason(form)})
+	if err != nil {
+		return err
 	}
+	status := &assertion.SourceStatus{Source: hash, Retracted: retracted, Reason: reason(form)}
+
+	now, err := v.api.Source(v.ctx, hash, client.Query{})
+	if err != nil && !errors.Is(err, client.Code(v1.CodeNotFound)) { // a source that is only cited has no status yet
+		return err
+	}
+	if err == nil && len(now.Changes) > 0 {
+		last := now.Changes[len(now.Changes)-1]
+		switch isRetracted := last.Status == "retracted"; {
+		case !v.unseen(last.LogIndex):
+		case isRetracted == retracted && last.Reason == status.Reason:
+			return nil
+		case isRetracted:
+			return stale("the source was retracted on %s: %s", moment(last.CommittedAt), last.Reason)
+		default:
+			return stale("the source was reinstated on %s: %s", moment(last.CommittedAt), last.Reason)
+		}
+	}
+
+	_, err = v.api.SetSourceStatus(v.ctx, status)
 	return err
+}
+
+// checkAliases refuses to join names if one of them has been joined otherwise since the form's page was made.
+// makes reports whether the form itself makes an alias.
+func (v *visit) checkAliases(aliases []v1.Alias, makes func(assertion.Alias) bool) error {
+	for _, a := range aliases {
+		if v.unseen(a.LogIndex) && !makes(a.Alias) {
+			return stale("%q has become another name for %q", clip(100, a.Name), clip(100, a.Canonical))
+		}
+	}
+	return nil
+}
+
+// joinSubjects makes names of subjects aliases of the first one.
+func joinSubjects(v *visit, names []string) error {
+	for _, name := range names {
+		concept, err := v.api.Concept(v.ctx, name, client.Query{Consistency: v.consistency()})
+		if err != nil {
+			return err
+		}
+
+		err = v.checkAliases(concept.Aliases, func(a assertion.Alias) bool { return slices.Contains(names[1:], a.Name) && a.Canonical == names[0] })
+		if err != nil {
+			return err
+		}
+	}
+	return v.api.JoinNames(v.ctx, v1.LintFinding{Kind: v1.LintNearSubjects, Names: names})
 }
 
 // joinNames makes the names in a form aliases of the first one.
@@ -172,7 +215,7 @@ func joinNames(v *visit, form url.Values) error {
 		return badRequest("Give between 2 and %d names to join.", maxNames)
 	}
 	if form.Get("kind") != v1.LintNearPredicates {
-		return v.api.JoinNames(v.ctx, v1.LintFinding{Kind: v1.LintNearSubjects, Names: names})
+		return joinSubjects(v, names)
 	}
 	kept, err := v.api.Predicate(v.ctx, names[0], v.consistency())
 	if err != nil {

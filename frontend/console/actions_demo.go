@@ -3,26 +3,24 @@ package console
 import (
 	"context"
 	"net/http"
+	"net/url"
 	"time"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/console/tableview"
 	"github.com/stemedb/stemedb/frontend/example"
 )
 
 // loadExample stores the example table in a database that has no answers, and shows it.
-func (c *Console) loadExample(v *visit) (*page, error) {
-	if _, err := v.readForm(); err != nil {
-		return nil, err
-	}
+func (c *Console) loadExample(v *visit, _ url.Values) (*page, error) {
 	if !v.Writer() || v.Scoped() {
 		return nil, &refusal{http.StatusForbidden, "Loading the example takes the right to write to all subjects."}
 	}
 	if v.Key.Limited() {
 		return nil, &refusal{http.StatusForbidden, "Loading the example takes an API key that may cite any source in any class."}
 	}
-	// A second click abandons the first request, which must still finish before the second looks.
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(v.ctx), pageTimeout)
+	ctx, cancel := context.WithTimeout(v.ctx, pageTimeout)
 	defer cancel()
 	c.loadingExample.Lock()
 	defer c.loadingExample.Unlock()
@@ -30,10 +28,18 @@ func (c *Console) loadExample(v *visit) (*page, error) {
 	notice := "demo-not-empty"
 	if err == nil && counts.Counts.Total == 0 {
 		notice, err = "demo", example.Load(ctx, v.api, uint64(v.now.Unix()))
+	} else if err == nil && v.hasJustLoadedExample() {
+		notice = "demo"
 	}
 	if err != nil {
 		return nil, err
 	}
 	v.setCookie(noticeCookie, notice, time.Minute)
 	return v.redirect(tableview.Path)
+}
+
+// hasJustLoadedExample reports whether the example is the newest import, as it is at a second click.
+func (v *visit) hasJustLoadedExample() bool {
+	made, err := v.imports("", 1)
+	return err == nil && len(made.Imports) == 1 && made.Imports[0].File == example.File && made.Imports[0].State == v1.ImportComplete
 }

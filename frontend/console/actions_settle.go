@@ -2,7 +2,6 @@ package console
 
 import (
 	"cmp"
-	"errors"
 	"net/http"
 	"net/url"
 	"path"
@@ -22,10 +21,6 @@ import (
 // maxEvidence is how many claims a decision can cite.
 const maxEvidence = 32
 
-var errChanged = &refusal{http.StatusConflict, "The question has changed since the page was loaded. Go back and look at it again."}
-
-var errOutdated = client.Code(v1.CodeDecisionOutdated)
-
 func formQuestion(form url.Values) question {
 	return question{form.Get("subject"), form.Get("predicate")}
 }
@@ -43,18 +38,10 @@ func (v *visit) decider() string {
 	return keyName(v.Key.ID, v.Key.Name)
 }
 
-// decision serves a form that decides. If a colleague was first, it shows what they decided.
+// decision serves a form that decides.
 func (c *Console) decision(do func(*visit, url.Values) (*decided, error)) http.Handler {
-	return c.page(func(v *visit) (*page, error) {
-		form, err := v.readForm()
-		if err != nil {
-			return nil, err
-		}
-		v.Leaderless = false // wait for a leader rather than act on an old state
+	return c.form(func(v *visit, form url.Values) (*page, error) {
 		done, err := do(v, form)
-		if errors.Is(err, errOutdated) {
-			return v.outdatedPage(form)
-		}
 		if err != nil {
 			return nil, err
 		}
@@ -66,28 +53,21 @@ func (c *Console) decision(do func(*visit, url.Values) (*decided, error)) http.H
 	})
 }
 
-// lastSeen reads the form's question, and makes sure that its last decision is the one that the form has seen.
-func (v *visit) lastSeen(form url.Values) (*v1.AnswerResponse, error) {
-	found, err := v.api.Answer(v.ctx, v.about(formQuestion(form), 0))
-	if err == nil && strconv.FormatUint(found.LastDecision, 10) != cmp.Or(form.Get("last_decision"), "0") {
-		return nil, errOutdated
-	}
-	return found, err
-}
-
-// decide stores a decision unless somebody has decided since an answer was read.
-func (v *visit) decide(s *assertion.Settlement, seen *v1.AnswerResponse) (*decided, error) {
-	done := &decided{question: question{s.Subject, s.Predicate}}
-	stored, err := v.api.SettleIf(v.ctx, s, seen.LastDecision)
+// decide stores a decision, unless its question has changed since the form's page was made.
+func (v *visit) decide(s *assertion.Settlement, form url.Values) (*decided, error) {
+	last, _ := strconv.ParseUint(form.Get("last_decision"), 10, 53) // a form without it has seen none
+	stored, err := v.api.SettleIf(v.asSeen(), s, last)
 	if err != nil {
 		return nil, err
 	}
-	done.logIndex = stored.Index
+
+	done := &decided{question: question{s.Subject, s.Predicate}, logIndex: stored.Index}
 	if stored.Status == v1.StatusExists { // an earlier try has stored it
-		if seen, err = v.api.Answer(v.ctx, client.Query{Subject: s.Subject, Predicate: s.Predicate, NoAliases: true}); err != nil {
+		now, err := v.api.Answer(v.ctx, client.Query{Subject: s.Subject, Predicate: s.Predicate})
+		if err != nil {
 			return nil, err
 		}
-		done.logIndex = seen.LastDecision
+		done.logIndex = now.LastDecision
 	}
 	return done, nil
 }
@@ -102,7 +82,7 @@ func settle(v *visit, form url.Values) (*decided, error) {
 	if typed == "" && choice == "" {
 		return nil, badRequest("Choose or type the value to settle on.")
 	}
-	seen, err := v.lastSeen(form)
+	seen, err := v.api.Answer(v.ctx, v.about(formQuestion(form), 0))
 	if err != nil {
 		return nil, err
 	}
@@ -133,7 +113,7 @@ func settle(v *visit, form url.Values) (*decided, error) {
 			listed := answer{&seen.Answer}.Listed()
 			at := slices.IndexFunc(listed, func(x answerValue) bool { return valueKey(x.Value) == key })
 			if at < 0 {
-				return nil, errChanged
+				return nil, staleAnswer(&seen.Answer)
 			}
 			value = &listed[at].Value
 		}
@@ -146,10 +126,10 @@ func settle(v *visit, form url.Values) (*decided, error) {
 		if objection, err := settling.Objection(v.ctx, v.api, s, seen); err != nil {
 			return nil, err
 		} else if objection != "" {
-			return nil, badRequest("Nothing was stored, because %s. To settle it anyway, go back and tick “Accept an unusual value”.", objection)
+			return nil, badRequest("Nothing was stored, because %s. To settle it anyway, tick “Accept an unusual value”.", objection)
 		}
 	}
-	return v.decide(s, seen)
+	return v.decide(s, form)
 }
 
 // parseValue reads a number or boolean only if that loses nothing: 2.10 and 007 stay texts.
@@ -158,17 +138,17 @@ func parseValue(text string) assertion.ObjectValue {
 	return value
 }
 
-var confirmation = regexp.MustCompile(` \(confirmed [^()]*\)$`)
+var confirmation = regexp.MustCompile(` \(confirmed( [^()]*)?\)$`)
 
 // keepDecision makes the same decision again, so that the claims since count as seen.
 func keepDecision(v *visit, form url.Values) (*decided, error) {
-	seen, err := v.lastSeen(form)
+	seen, err := v.api.Answer(v.ctx, v.about(formQuestion(form), 0))
 	if err != nil {
 		return nil, err
 	}
 	s, held := v.settlement(form), seen.Settled
 	if held == nil {
-		return nil, errChanged
+		return nil, staleAnswer(&seen.Answer)
 	}
 	s.SetValues(held.Values())
 	s.Evidence = held.Evidence
@@ -178,18 +158,13 @@ func keepDecision(v *visit, form url.Values) (*decided, error) {
 	if strings.TrimSpace(form.Get("reason")) == "" {
 		s.Reason = confirmation.ReplaceAllString(held.Reason, "")
 	}
-	// Without a condition, an identical decision would be taken for a retry, and not be stored.
-	note := " (confirmed " + moment(uint64(v.now.Unix())) + ")"
+	const note = " (confirmed)"
 	s.Reason = strings.ToValidUTF8(string(first(assertion.MaxReasonBytes-len(note), []byte(s.Reason))), "") + note
-	return v.decide(s, seen)
+	return v.decide(s, form)
 }
 
 func reopen(v *visit, form url.Values) (*decided, error) {
-	seen, err := v.lastSeen(form)
-	if err != nil {
-		return nil, err
-	}
-	return v.decide(v.settlement(form), seen)
+	return v.decide(v.settlement(form), form)
 }
 
 // undoDecision undoes a decision, and those that were made together with it.
@@ -207,8 +182,18 @@ func undoDecision(v *visit, form url.Values) (*decided, error) {
 	}
 	done := decidedOf(results)
 	if done == nil {
-		return nil, errOutdated
+		return nil, undoneTooLate(results)
 	}
 	done.how = undone
 	return done, nil
+}
+
+// undoneTooLate names a decision that has come after the one that was to be undone.
+func undoneTooLate(answer *v1.DecidedResponse) error {
+	for _, r := range answer.Results {
+		if r.Decision != nil {
+			return stale("%s", decisionNews(r.Decision))
+		}
+	}
+	return stale("the decision no longer stands")
 }

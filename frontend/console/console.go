@@ -70,6 +70,7 @@ type Console struct {
 	handler   http.Handler
 	uploads   chan struct{} // a slot for each file that is being read
 
+	submitted      sync.Map // by the hash of each form that is being served, a channel that is closed afterwards
 	loadingExample sync.Mutex
 }
 
@@ -131,10 +132,10 @@ func (c *Console) routes() map[string]http.Handler {
 		"POST /console/reject":           c.action(reject),
 		"POST /console/join":             c.action(joinNames),
 		"POST /console/separate":         c.action(separateNames),
-		"POST /console/equal":            c.page(pairForm(makeEqual)),
-		"POST /console/pair":             c.page(pairForm(answerPair)),
+		"POST /console/equal":            c.form(pairForm(makeEqual)),
+		"POST /console/pair":             c.form(pairForm(answerPair)),
 		"POST /console/part":             c.action(partRecord),
-		"POST /console/demo":             c.page(c.loadExample),
+		"POST /console/demo":             c.form(c.loadExample),
 		"POST /console/correct":          c.editMemory(correctMemory),
 		"POST /console/forget":           c.editMemory(forgetMemory),
 		"POST /console/describe":         c.action(describePredicate),
@@ -150,10 +151,10 @@ func (c *Console) routes() map[string]http.Handler {
 		"POST /console/import/refused": c.upload(downloadRefusals),
 
 		"GET /console/access":      c.page(c.accessPage),
-		"POST /console/access":     c.page(c.createKey),
+		"POST /console/access":     c.form(createKey),
 		"POST /console/revoke-key": c.action(revokeKey),
 
-		"POST /console/sign-out-person": c.page(signOutPerson),
+		"POST /console/sign-out-person": c.form(signOutPerson),
 
 		"GET " + beginPath:    c.public(c.beginCompanySignIn),
 		"GET " + CallbackPath: c.public(c.finishCompanySignIn),

@@ -1,8 +1,6 @@
 package console
 
 import (
-	"net/http"
-	"net/url"
 	"slices"
 	"strconv"
 	"strings"
@@ -86,24 +84,4 @@ func (v *visit) findDecision(q question, logIndex uint64) (*v1.PastDecision, err
 		return nil, err
 	}
 	return &found.Decisions[max(slices.IndexFunc(found.Decisions, func(d v1.PastDecision) bool { return d.Last }), 0)], nil
-}
-
-type outdatedView struct {
-	decisionRow
-	// Yours is the reason that the visitor had typed.
-	Yours string
-}
-
-// outdatedPage shows the decision that a form had not seen.
-func (v *visit) outdatedPage(form url.Values) (*page, error) {
-	v.caughtUp = false // the colleague's decision may be newer than the first read
-	d, err := v.findDecision(formQuestion(form), 0)
-	if err != nil {
-		return nil, err
-	}
-	if d == nil {
-		return nil, errChanged
-	}
-	view := outdatedView{v.decisionRow(d, v.Here()), form.Get("reason")}
-	return &page{Template: "outdated", Title: "Somebody has decided since", Status: http.StatusConflict, Data: view}, nil
 }

@@ -87,16 +87,41 @@ func answerPair(v *visit, form url.Values) (a, b string, err error) {
 	if !answer.Same && form.Get("answer") != "different" {
 		return "", "", badRequest("Say whether the records are the same or different.")
 	}
-	_, err = rows.Decide(v.ctx, v.api, []rows.Answer{answer}, rows.Author{By: v.decider(), Reason: reason(form)})
+	by := rows.Author{By: v.decider(), Reason: reason(form)}
+	by.Seen, _ = v.seen()
+	_, err = rows.Decide(v.ctx, v.api, []rows.Answer{answer}, by)
 	return answer.A, answer.B, refusedAnswer(err)
 }
 
+// Shown stands for the records of a row in the form that parts one of them.
+func (g recordGrid) Shown() string {
+	var names []string
+	for _, r := range g.Records {
+		names = append(names, r.Name)
+	}
+	return digest(names...)
+}
+
 func partRecord(v *visit, form url.Values) error {
-	_, err := rows.Part(v.ctx, v.api, form.Get("record"), rows.Author{By: v.decider(), Reason: reason(form)})
+	row, err := rows.Records(v.ctx, v.api, form.Get("record"))
+	if err != nil {
+		return err
+	}
+	if len(row) == 1 { // as after a first click
+		return nil
+	}
+	if form.Has("shown") && form.Get("shown") != (recordGrid{Records: row}).Shown() {
+		return stale("the row has other records by now")
+	}
+
+	_, err = rows.Part(v.ctx, v.api, form.Get("record"), rows.Author{By: v.decider(), Reason: reason(form)})
 	return refusedAnswer(err)
 }
 
 func refusedAnswer(err error) error {
+	if changed, ok := errors.AsType[*rows.ChangedError](err); ok {
+		return stale("%s", changed.News)
+	}
 	if errors.Is(err, rows.ErrRefused) {
 		return &refusal{http.StatusConflict, sentence(err.Error())}
 	}

@@ -61,14 +61,26 @@ const predicateOfPair = "of"
 
 // hasAlias reports whether an alias for one predicate holds.
 func (v *visit) hasAlias(alias assertion.Alias) (bool, error) {
-	query := client.Query{Predicate: alias.Predicate, Limit: v1.MaxLimit, Consistency: v.consistency()}
+	found, err := v.aliasesOfValues(alias)
+	return slices.ContainsFunc(found, func(a v1.Alias) bool { return a.Alias == alias }), err
+}
+
+// aliasesOfValues returns the aliases for a predicate that name one of the two values of a pair.
+func (v *visit) aliasesOfValues(pair assertion.Alias) (found []v1.Alias, _ error) {
+	values := []string{pair.Name, pair.Canonical}
+	query := client.Query{Predicate: pair.Predicate, Limit: v1.MaxLimit, Consistency: v.consistency()}
 	for {
 		page, err := v.api.Aliases(v.ctx, query)
 		if err != nil {
-			return false, err
+			return nil, err
 		}
-		found := slices.ContainsFunc(page.Aliases, func(a v1.Alias) bool { return a.Alias == alias })
-		if found || page.NextCursor == "" {
+
+		for _, a := range page.Aliases {
+			if slices.Contains(values, a.Name) || slices.Contains(values, a.Canonical) {
+				found = append(found, a)
+			}
+		}
+		if page.NextCursor == "" {
 			return found, nil
 		}
 		query.Cursor = page.NextCursor
@@ -93,13 +105,8 @@ func (w *workView) notePair(joined func(a, b string) (bool, error)) (err error) 
 }
 
 // pairForm serves a form about two values or records, and returns to the desk, which then says how they stand.
-func pairForm(do func(v *visit, form url.Values) (a, b string, err error)) pageFunc {
-	return func(v *visit) (*page, error) {
-		form, err := v.readForm()
-		if err != nil {
-			return nil, err
-		}
-		v.Leaderless = false // wait for a leader rather than act on an old state
+func pairForm(do func(v *visit, form url.Values) (a, b string, err error)) func(*visit, url.Values) (*page, error) {
+	return func(v *visit, form url.Values) (*page, error) {
 		a, b, err := do(v, form)
 		if err != nil {
 			return nil, err
@@ -129,6 +136,17 @@ func makeEqual(v *visit, form url.Values) (alias, shown string, err error) {
 	if form.Has("removed") {
 		return alias, shown, separateNames(v, form)
 	}
-	_, err = v.api.SetAlias(v.ctx, &assertion.Alias{Name: alias, Canonical: shown, Predicate: predicate})
+
+	equal := assertion.Alias{Name: alias, Canonical: shown, Predicate: predicate}
+	others, err := v.aliasesOfValues(equal)
+	if err != nil {
+		return "", "", err
+	}
+	// A further spelling of the value to show is no rival.
+	if err := v.checkAliases(others, func(a assertion.Alias) bool { return a.Canonical == shown }); err != nil {
+		return "", "", err
+	}
+
+	_, err = v.api.SetAlias(v.ctx, &equal)
 	return alias, shown, err
 }

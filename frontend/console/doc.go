@@ -16,7 +16,8 @@
 // Invariants:
 //   - A page prints the v1.Answer that the API gives, and works out no answer, verdict or reason.
 //   - What a terminal shows too follows the rules of package presentation.
-//   - A form that decides names the last decision that its page has shown, and so replaces no other.
+//   - A form carries the log index that its page has shown, and stores nothing if what it is about has changed since.
+//     Sent again, to any node, it stores nothing and reports success (form.go).
 //   - Stored text reaches a page only through html/template, after clip or visible, and
 //     inside an element that isolates its direction.
 //   - There is no inline script or style. Pictures are SVG, placed by attributes.

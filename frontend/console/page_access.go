@@ -11,6 +11,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/keyquota"
 	"github.com/stemedb/stemedb/frontend/openid"
 	"github.com/stemedb/stemedb/guard/auth"
@@ -34,14 +35,13 @@ type accessView struct {
 	Order        []assertion.Role
 	// Rules give roles to those who sign in with a company account.
 	Rules []openid.Rule
-	// Form is what the form holds, and Problem why it was refused.
-	Form    url.Values
-	Problem *problemView
 	// Now tells a form that is sent again from a new one.
 	Now int64
 	// Created is the key that was just made, and SignIn the address at which it can be used.
 	Created *v1.KeySecret
 	SignIn  string
+	// Repeated is the key that the same form has made before, whose secret cannot be shown again.
+	Repeated *v1.Key
 }
 
 // Quota says what the quota of a key allows, and how to change it.
@@ -61,10 +61,7 @@ func (accessView) Cites(k v1.Key) string {
 }
 
 func (c *Console) accessPage(v *visit) (*page, error) {
-	return c.listKeys(v, accessView{Form: url.Values{"role": {assertion.RoleReadOnly.String()}}})
-}
-
-func (c *Console) listKeys(v *visit, view accessView) (*page, error) {
+	var view accessView
 	listed, err := v.api.APIKeys(v.ctx)
 	if err != nil {
 		return nil, err
@@ -82,29 +79,77 @@ func (c *Console) listKeys(v *visit, view accessView) (*page, error) {
 	if c.config.OpenID != nil {
 		view.Rules = c.config.OpenID.Rules
 	}
-	p := &page{Template: "access", Title: "Access", Data: view}
-	if view.Problem != nil {
-		p.Status = view.Problem.Status
-	}
-	return p, nil
+	return &page{Template: "access", Title: "Access", Data: view}, nil
 }
 
-// createKey answers with the secret itself. A redirect would have to carry it in an address or a
-// cookie, and a second request to the API could fail and lose it.
-func (c *Console) createKey(v *visit) (*page, error) {
-	form, err := v.readForm()
+// createKey makes a key, or gives the one in the field "rotate" a new secret. It answers with the secret itself. A
+// redirect would have to carry it in an address or a cookie, and a second request to the API could fail and lose it.
+func createKey(v *visit, form url.Values) (*page, error) {
+	issue := v.newKey
+	if form.Has("rotate") {
+		issue = v.newSecret
+	}
+	created, earlier, err := issue(form)
 	if err != nil {
 		return nil, err
 	}
-	created, err := v.newKey(form)
-	if err != nil {
-		return c.listKeys(v, accessView{Form: form, Problem: new(explain(err))})
+
+	if earlier != nil {
+		return &page{Template: "access", Title: "The API key is created", Data: accessView{Repeated: earlier}}, nil
 	}
 	view := accessView{Created: created, Roles: roleTexts, SignIn: v.origin() + "/"}
 	return &page{Template: "access", Title: "The new API key", Status: http.StatusCreated, Data: view}, nil
 }
 
-func (v *visit) newKey(form url.Values) (*v1.KeySecret, error) {
+// findKey returns the first API key that passes a test, or nil.
+func (v *visit) findKey(test func(v1.Key) bool) (*v1.Key, error) {
+	listed, err := v.api.APIKeys(v.ctx)
+	if err != nil {
+		return nil, err
+	}
+	if at := slices.IndexFunc(listed.Keys, test); at >= 0 {
+		return &listed.Keys[at], nil
+	}
+	return nil, nil
+}
+
+// newSecret rotates a key, unless that has changed since the form was shown. A reload would otherwise end the secret
+// that was just copied.
+func (v *visit) newSecret(form url.Values) (_ *v1.KeySecret, earlier *v1.Key, _ error) {
+	id := form.Get("rotate")
+	earlier, err := v.findKey(func(k v1.Key) bool {
+		return k.ID == id && !k.Revoked && strconv.FormatUint(k.Revision, 10) != form.Get("shown")
+	})
+	if err != nil || earlier != nil {
+		return nil, earlier, err
+	}
+
+	rotated, err := v.api.RotateAPIKey(v.ctx, id, 0)
+	return rotated, nil, err
+}
+
+// newKey creates a key, unless such a one was created since the form was shown, as when the page with its secret is reloaded.
+func (v *visit) newKey(form url.Values) (_ *v1.KeySecret, earlier *v1.Key, _ error) {
+	want, err := v.wantedKey(form)
+	if err != nil {
+		return nil, nil, err
+	}
+
+	if shown, err := strconv.ParseUint(form.Get("shown"), 10, 64); err == nil {
+		earlier, err := v.findKey(func(k v1.Key) bool {
+			same := k.Name == want.Name && k.Roles() == want.Role && k.SubjectPrefix == strings.TrimSuffix(want.SubjectPrefix, "*")
+			return same && k.CreatedAt >= shown && !k.Revoked
+		})
+		if err != nil || earlier != nil {
+			return nil, earlier, err
+		}
+	}
+
+	created, err := v.api.CreateAPIKey(v.ctx, *want)
+	return created, nil, err
+}
+
+func (v *visit) wantedKey(form url.Values) (*v1.KeyRequest, error) {
 	const day = 24 * 60 * 60
 	want := v1.KeyRequest{Name: strings.TrimSpace(form.Get("name")), SubjectPrefix: strings.TrimSpace(form.Get("prefix"))}
 	if want.Name == "" {
@@ -133,13 +178,7 @@ func (v *visit) newKey(form url.Values) (*v1.KeySecret, error) {
 		}
 		want.QuotaPerHour = quota
 	}
-
-	if shown, err := strconv.ParseUint(form.Get("shown"), 10, 64); err == nil {
-		if err := v.refuseRepeatedKey(want, shown); err != nil {
-			return nil, err
-		}
-	}
-	return v.api.CreateAPIKey(v.ctx, want)
+	return &want, nil
 }
 
 // readLimits reads the sources of a new key, one on each line, whether it may read others, and its class.
@@ -164,37 +203,49 @@ func readLimits(form url.Values, want *v1.KeyRequest) error {
 	return want.MaxClass.UnmarshalText([]byte(form.Get("max_class")))
 }
 
-// refuseRepeatedKey fails if such a key was created since the form was shown, as when the page with
-// its secret is reloaded.
-func (v *visit) refuseRepeatedKey(want v1.KeyRequest, shown uint64) error {
-	listed, err := v.api.APIKeys(v.ctx)
-	if err == nil && slices.ContainsFunc(listed.Keys, func(k v1.Key) bool {
-		return k.CreatedAt >= shown && k.Name == want.Name && k.Roles() == want.Role && k.SubjectPrefix == strings.TrimSuffix(want.SubjectPrefix, "*")
-	}) {
-		return &refusal{http.StatusConflict, "This form has created its key already, and a secret is shown only once. If it is lost, revoke that key and create another."}
-	}
-	return err
-}
-
 func revokeKey(v *visit, form url.Values) error {
-	_, err := v.api.RevokeAPIKey(v.ctx, form.Get("id"))
+	done, err := v.findKey(func(k v1.Key) bool { return k.ID == form.Get("id") && k.Revoked })
+	if err != nil || done != nil {
+		return err
+	}
+
+	_, err = v.api.RevokeAPIKey(v.ctx, form.Get("id"))
 	return err
 }
 
 // signOutPerson is an action whose notice depends on whether the person is known to have signed in.
-func signOutPerson(v *visit) (*page, error) {
-	form, err := v.readForm()
+func signOutPerson(v *visit, form url.Values) (*page, error) {
+	known, err := v.endSignIns(strings.TrimSpace(form.Get("person")), form.Get("shown"))
 	if err != nil {
 		return nil, err
 	}
-	ended, err := v.api.SignOutPerson(v.ctx, form.Get("person"))
-	if err != nil {
-		return nil, err
-	}
+
 	notice := "sign-out-person"
-	if ended.LastSignInAt == 0 {
+	if !known {
 		notice = "sign-out-unknown"
 	}
 	v.setCookie(noticeCookie, notice, time.Minute)
 	return v.redirect(v.Here())
+}
+
+// endSignIns ends those of a person, unless that was done after the form was shown and they have not signed in again.
+// It reports false if it has ended them although none is known.
+func (v *visit) endSignIns(person, shown string) (known bool, _ error) {
+	if shown != "" {
+		recent, err := v.api.Acts(v.ctx, client.ActsQuery{Kind: assertion.ActSignIn, Since: shown})
+		if err != nil {
+			return false, err
+		}
+
+		newest := slices.IndexFunc(recent.Acts, func(a v1.Act) bool { return strings.EqualFold(a.Target, person) || strings.EqualFold(a.By.ID, person) })
+		if newest >= 0 && recent.Acts[newest].Action == assertion.ActionEndAll {
+			return true, nil
+		}
+	}
+
+	ended, err := v.api.SignOutPerson(v.ctx, person)
+	if err != nil {
+		return false, err
+	}
+	return ended.LastSignInAt != 0, nil
 }

@@ -46,6 +46,9 @@ func explain(err error) problemView {
 	if e, ok := errors.AsType[*refusal](err); ok {
 		return problemView{Status: e.status, Detail: e.message}
 	}
+	if e, ok := errors.AsType[*staleError](err); ok {
+		return problemView{Status: http.StatusConflict, Detail: e.news}
+	}
 	return problemView{Status: http.StatusServiceUnavailable, Detail: err.Error(), Fix: "try again in a moment, or on another node"}
 }
 

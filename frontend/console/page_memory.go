@@ -56,6 +56,8 @@ type memoryRow struct {
 	Now  string
 	// Previously is the value that held before this one, if there was one.
 	Previously string
+	// Shown stands for the answer that its forms rest on.
+	Shown string
 	// Back is where its forms return to, or empty if the visitor may not change it.
 	Back string
 }
@@ -165,7 +167,7 @@ func (v *visit) memoryRows(claims []v1.Assertion, scope *string) (rows []memoryR
 			row.Word, row.Now = v1.VerdictOutdated, a.Text
 		}
 		if v.Admin() && !v.Leaderless {
-			row.Back = v.With()
+			row.Back, row.Shown = v.With(), shownAnswer(a.Answer)
 		}
 		rows = append(rows, row)
 	}
@@ -189,36 +191,67 @@ func (row memoryRow) Editable() string {
 	return visible(display.Value(row.Object))
 }
 
-// editMemory serves a form about a memory. change returns the name of the notice.
-func (c *Console) editMemory(change func(context.Context, *memories.Editor, url.Values) (string, error)) http.Handler {
-	return c.page(func(v *visit) (*page, error) {
-		form, err := v.readForm()
-		if err != nil {
-			return nil, err
-		}
+// shownAnswer changes with all that the row of a memory says of its answer. The verdict on a passage follows other questions.
+func shownAnswer(a *v1.Answer) string {
+	switch {
+	case assertion.IsPassage(a.Predicate):
+		return ""
+	case len(a.Previously) > 0:
+		return digest(a.Gist(), a.Previously[0].Text)
+	}
+	return digest(a.Gist())
+}
+
+// memoryChange changes a memory, and returns the name of the notice.
+type memoryChange func(context.Context, *memories.Editor, url.Values) (string, error)
+
+// editMemory serves a form about a memory.
+func (c *Console) editMemory(change memoryChange) http.Handler {
+	return c.form(func(v *visit, form url.Values) (*page, error) {
 		if !v.Admin() {
 			return nil, &refusal{http.StatusForbidden, "Changing what an agent has signed takes the role admin."}
 		}
-		hash, err := assertion.ParseHash(form.Get("hash"))
+
+		ctx, cancel := context.WithTimeout(c.config.Overruling(v.ctx), pageTimeout)
+		defer cancel()
+		editor, err := v.memoryEditor(ctx, form)
 		if err != nil {
 			return nil, err
 		}
-		// The change takes several writes, which closing the tab must not cut short.
-		ctx, cancel := context.WithTimeout(c.config.Overruling(context.WithoutCancel(v.ctx)), pageTimeout)
-		defer cancel()
-		notice := ""
-		editor, err := memories.Edit(ctx, v.api, hash, v.editorName(), uint64(v.now.Unix()))
-		if err == nil {
-			notice, err = change(ctx, editor, form)
-		}
-		if errors.Is(err, memories.ErrGone) || errors.Is(err, memories.ErrQuarantined) || errors.Is(err, memories.ErrNotCounting) {
+
+		notice, err := change(ctx, editor, form)
+		switch {
+		case errors.Is(err, memories.ErrGone):
+			return nil, stale("%v", err)
+		case errors.Is(err, memories.ErrQuarantined) || errors.Is(err, memories.ErrNotCounting):
 			return nil, &refusal{http.StatusConflict, sentence(err.Error())}
-		} else if err != nil {
+		case err != nil:
 			return nil, err
 		}
 		v.setCookie(noticeCookie, notice, time.Minute)
 		return v.redirect(v.Here())
 	})
+}
+
+// memoryEditor begins to change the memory of a form, unless its question has got another answer since the form was shown.
+func (v *visit) memoryEditor(ctx context.Context, form url.Values) (*memories.Editor, error) {
+	hash, err := assertion.ParseHash(form.Get("hash"))
+	if err != nil {
+		return nil, err
+	}
+	editor, err := memories.Edit(ctx, v.api, hash, v.editorName(), uint64(v.now.Unix()))
+	if err != nil || editor.Memory.Superseded || form.Get("shown") == "" {
+		return editor, err
+	}
+
+	now, err := v.answer(question{editor.Memory.Subject, editor.Memory.Predicate})
+	if err != nil {
+		return nil, err
+	}
+	if shownAnswer(now.Answer) != form.Get("shown") {
+		return nil, staleAnswer(now.Answer)
+	}
+	return editor, nil
 }
 
 // editorName says who corrects. The API key of a private node is not named after a person.
@@ -243,7 +276,7 @@ func correctMemory(ctx context.Context, e *memories.Editor, form url.Values) (st
 		return "", badRequest("Nothing was changed, because %v.", err)
 	}
 	affirms := form.Has("holds")
-	if value == e.Memory.Object && (!affirms || !qualifiers(e.Memory).Denies) {
+	if value == e.Memory.Object && !e.Memory.Superseded && (!affirms || !qualifiers(e.Memory).Denies) {
 		return "correct-same", nil
 	}
 

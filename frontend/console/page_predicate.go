@@ -76,10 +76,16 @@ func describePredicate(v *visit, form url.Values) error {
 	if err := json.Unmarshal([]byte(cmp.Or(form.Get("shown"), "{}")), &shown); err != nil {
 		return badRequest("The form is damaged. Open the page again.")
 	}
-	return v.changeSchema(d.Name, descriptions.Difference(&shown, d))
+
+	fields := descriptions.Difference(&shown, d)
+	v.edited = func(name string) bool {
+		_, edited := fields[name]
+		return edited
+	}
+	return v.changeSchema(d.Name, fields)
 }
 
 func (v *visit) changeSchema(name string, fields descriptions.Fields) error {
-	_, err := v.api.ChangePredicate(v.ctx, name, fields)
+	_, err := v.api.ChangePredicate(v.asSeen(), name, fields)
 	return err
 }

@@ -2,10 +2,8 @@ package console
 
 import (
 	"cmp"
-	"net/http"
 	"net/url"
 	"slices"
-	"strconv"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -77,7 +75,7 @@ func (v *visit) preview() (*preferView, error) {
 		if filter.Predicate == "" && !slices.Contains(view.Predicates, d.Predicate) {
 			view.Predicates = append(view.Predicates, d.Predicate)
 		}
-		key := digest(d.Subject, d.Predicate, valueKey(*d.Value), strconv.FormatUint(d.LastDecision, 10))
+		key := decisionKey(d.Subject, d.Predicate, d.Value)
 		if len(p.Over) > 1 {
 			for i := range p.Over {
 				p.Over[i] = series.Item(p.Over[i])
@@ -142,14 +140,37 @@ func preferAlways(v *visit, form url.Values) error {
 	if err != nil || len(form["on"]) == 0 {
 		return badRequest("Choose a source, and tick at least one predicate.")
 	}
-	for _, predicate := range form["on"] {
-		known, err := v.api.Predicate(v.ctx, predicate, client.Consistency{})
-		if err != nil {
-			return err
-		}
-		d := assertion.DescriptionOf(predicate, known.Description)
+
+	known, err := v.api.PredicatesNamed(v.ctx, first(rulesAtOnce, form["on"]))
+	if err != nil {
+		return err
+	}
+	var names []string
+	known = slices.DeleteFunc(known, func(p v1.Predicate) bool { return prefersFirst(p, source.String()) })
+	for _, p := range known {
+		names = append(names, p.Name)
+	}
+	if len(names) == 0 { // as after a first click
+		return nil
+	}
+
+	report, err := v.api.PreviewRule(v.ctx, source, names, v.consistency())
+	if err != nil {
+		return err
+	}
+	if err := checkEffects(form, report.Offers); err != nil {
+		return err
+	}
+
+	for i, p := range known {
+		d := assertion.DescriptionOf(p.Name, p.Description)
 		d.PreferFirst(source, form.Get("name"))
-		if _, err := v.api.SetRules(v.ctx, predicate, d.Prefer, ""); err != nil {
+		_, err := v.api.SetRules(v.asSeen(), p.Name, d.Prefer, "")
+		if err != nil && i > 0 {
+			problem := explain(err)
+			return &refusal{problem.Status, "The rule is saved only for " + series.Join(names[:i], "and") + ", because " + problem.Detail}
+		}
+		if err != nil {
 			return err
 		}
 	}
@@ -178,15 +199,35 @@ func preferSource(v *visit, form url.Values) (*decided, error) {
 	}
 	var done *decided
 	if len(all.Decisions) > 0 {
-		results, err := v.api.SettleAll(v.ctx, all)
+		results, err := v.api.SettleAll(v.asSeen(), all)
 		if err != nil {
 			return nil, err
 		}
 		done = decidedOf(results)
 	}
 	if done == nil {
-		return nil, &refusal{http.StatusConflict, "All these questions were decided or have changed since the preview, so nothing was stored."}
+		return v.decidedBefore(all, ticked)
 	}
 	done.left += len(ticked) - len(all.Decisions)
 	return done, nil
+}
+
+func decisionKey(subject, predicate string, value *assertion.ObjectValue) string {
+	return digest(subject, predicate, valueKey(*value))
+}
+
+// decidedBefore finds the decisions that a first click on the same form has made.
+func (v *visit) decidedBefore(all *assertion.Settlements, ticked map[string]bool) (*decided, error) {
+	recent, err := v.api.DecisionHistory(v.ctx, client.HistoryQuery{By: all.By, Grouped: true, Query: client.Query{Subject: v.scope()}})
+	if err != nil {
+		return nil, err
+	}
+
+	for _, d := range recent.Decisions {
+		same := d.Value != nil && d.By == all.By && d.Reason == all.Reason && ticked[decisionKey(d.Subject, d.Predicate, d.Value)]
+		if same && d.Last && v.unseen(d.LogIndex) {
+			return &decided{question: question{d.Subject, d.Predicate}, logIndex: d.LogIndex, left: len(ticked) - max(d.Together, 1)}, nil
+		}
+	}
+	return nil, stale("all these questions were decided or have changed since the preview")
 }

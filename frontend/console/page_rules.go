@@ -2,9 +2,10 @@ package console
 
 import (
 	"errors"
-	"net/http"
 	"net/url"
 	"slices"
+	"strconv"
+	"strings"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -50,10 +51,48 @@ func (view *rulesView) addRulesInForce(v *visit) error {
 	return nil
 }
 
+// prefersFirst reports whether a predicate has a standing rule that puts the source with a hash first.
+func prefersFirst(p v1.Predicate, source string) bool {
+	preferred := p.Description.Preferred()
+	return len(preferred) > 0 && preferred[0].String() == source
+}
+
+// checkEffects refuses rules that would change another number of answers than their form has shown.
+func checkEffects(form url.Values, rules []v1.RuleOffer) error {
+	for _, shown := range form["shown"] {
+		changes, name, _ := strings.Cut(shown, " ")
+		for _, r := range rules {
+			if r.Lens+r.Predicate == name && !r.Preview.Truncated && strconv.Itoa(r.Preview.Changes) != changes {
+				return stale("the rule for %s would change %s by now", clip(60, name), count(r.Preview.Changes, "answer"))
+			}
+		}
+	}
+	return nil
+}
+
 func acceptRule(v *visit, form url.Values) error {
-	_, err := v.api.AcceptRule(v.ctx, form.Get("offer"), client.DecisionReportQuery{NoPreview: true})
+	known, err := v.api.PredicatesNamed(v.ctx, form["on"])
+	if err != nil {
+		return err
+	}
+	lacksRule := func(p v1.Predicate) bool {
+		return !prefersFirst(p, form.Get("prefer")) && (p.Description == nil || p.Description.Lens != form.Get("offer"))
+	}
+	if len(known) > 0 && !slices.ContainsFunc(known, lacksRule) { // as after a first click
+		return nil
+	}
+
+	report, err := v.api.DecisionReport(v.ctx, client.DecisionReportQuery{})
+	if err != nil {
+		return err
+	}
+	if err := checkEffects(form, slices.DeleteFunc(report.Offers, func(o v1.RuleOffer) bool { return o.ID != form.Get("offer") })); err != nil {
+		return err
+	}
+
+	_, err = v.api.AcceptRule(v.asSeen(), form.Get("offer"), client.DecisionReportQuery{NoPreview: true})
 	if errors.Is(err, client.ErrNotOnOffer) {
-		return &refusal{http.StatusConflict, "That rule is not on offer any more, so nothing was stored."}
+		return stale("that rule is not on offer any more")
 	}
 	return err
 }

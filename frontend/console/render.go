@@ -78,6 +78,11 @@ func (c *Console) render(v *visit, p *page) {
 		return
 	}
 
+	labelled = v.withSeen(labelled)
+	if refused := v.Refused(); refused != nil {
+		p.Status, labelled = refused.Status, refused.refill(labelled)
+	}
+
 	v.w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	v.w.WriteHeader(cmp.Or(p.Status, http.StatusOK))
 	_, _ = v.w.Write(labelled) // fails only if the browser has left

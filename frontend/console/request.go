@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"net/http"
 	"net/url"
+	"sync/atomic"
 	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
@@ -56,6 +57,10 @@ type visit struct {
 	filterNote string
 	// warnings are added to the notice of an action that has succeeded.
 	warnings []string
+	// firstIndex is the log index of the visit's first read.
+	firstIndex atomic.Uint64
+	// edited, unless it is nil, says which fields of a refused form keep what was sent. The others show what is stored.
+	edited func(name string) bool
 
 	caughtUp   bool
 	predicates map[string]v1.Predicate
@@ -107,6 +112,9 @@ func (c *Console) public(build pageFunc) http.Handler {
 func (c *Console) page(build pageFunc) http.Handler {
 	return c.public(func(v *visit) (*page, error) {
 		key, api, err := c.session(v.r)
+		if signedOut(err) && v.r.Method == http.MethodPost {
+			return unsavedPage(v)
+		}
 		if signedOut(err) {
 			return v.redirect(address("/console/sign-in", "back", v.Here()))
 		}
@@ -115,7 +123,7 @@ func (c *Console) page(build pageFunc) http.Handler {
 		}
 		v.Key = key
 		local := inprocess.Client(api, v.r)
-		local.Transport = &warningCollector{next: local.Transport, visit: v}
+		local.Transport = &warningCollector{next: firstRead{local.Transport, &v.firstIndex}, visit: v}
 		v.api, err = client.New([]string{inprocess.URL}, client.WithHTTPClient(local), client.WithAttempts(attempts),
 			client.WithLogger(slog.New(slog.DiscardHandler)),
 			client.WithMaxWork(0)) // a node must not do the work that it demands of visitors
@@ -182,6 +190,9 @@ func (v *visit) hash(kind v1.HashKind) (assertion.Hash, error) {
 }
 
 func (v *visit) redirect(to string) (*page, error) {
+	if v.Refused() != nil { // the next page would not say that the form has failed
+		return &page{Template: "problem", Title: "That did not work", Data: problemView{Detail: "its page has moved", Back: to}}, nil
+	}
 	http.Redirect(v.w, v.r, to, http.StatusSeeOther)
 	return nil, nil
 }

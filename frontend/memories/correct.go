@@ -32,11 +32,29 @@ type Correction struct {
 // Correct puts a value, or another text for a passage, in the place of the memory. If that is a denial, the
 // value is denied too, unless affirms says that it holds.
 func (e *Editor) Correct(ctx context.Context, value assertion.ObjectValue, affirms bool) (Correction, error) {
+	if e.Memory.Superseded {
+		return Correction{}, e.checkRepeat(ctx, value)
+	}
 	if assertion.IsPassage(e.Memory.Predicate) {
 		dropped, err := e.correctPassage(ctx, value)
 		return Correction{Dropped: dropped}, err
 	}
 	return e.correctValue(ctx, value, affirms)
+}
+
+// checkRepeat returns ErrGone unless the same person has corrected the memory to the same value, which still stands.
+func (e *Editor) checkRepeat(ctx context.Context, value assertion.ObjectValue) error {
+	claims, err := e.claims(ctx, e.question())
+	if err != nil {
+		return err
+	}
+
+	for i := range claims {
+		if c := &claims[i]; c.Object == value && CorrectedBy(c) == e.by && field(c, metaCorrects) == e.Memory.Hash.Short() {
+			return nil
+		}
+	}
+	return ErrGone
 }
 
 // draft begins the correction. It names what it corrects, so that going back to an earlier value is a new claim.

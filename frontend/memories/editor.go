@@ -27,20 +27,22 @@ type Editor struct {
 	now    uint64
 	key    ed25519.PrivateKey
 	Memory *v1.Assertion
+	// forgotten says that an Editor has forgotten the memory before.
+	forgotten bool
 }
 
 // Edit begins a change by a person with a name, at a time in Unix seconds. api must be able to
-// supersede anybody's claims.
+// supersede anybody's claims. If the memory is gone, a change succeeds only if it repeats the one that has removed it.
 func Edit(ctx context.Context, api *client.Client, memory assertion.Hash, by string, now uint64) (*Editor, error) {
 	found, err := api.Get(ctx, memory, client.Consistency{})
 	if err != nil {
 		return nil, err
 	}
-	if found.Superseded {
-		return nil, ErrGone
-	}
+
+	last := len(found.Supersessions) - 1
+	wasForgotten := found.Superseded && last >= 0 && found.Supersessions[last].Reason == forgotten
 	key, err := client.GenerateKey()
-	return &Editor{api, by, now, key, &found.Assertion}, err
+	return &Editor{api, by, now, key, &found.Assertion, wasForgotten}, err
 }
 
 func (e *Editor) question() client.Query {

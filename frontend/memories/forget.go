@@ -16,6 +16,13 @@ const forgotten = "Forgotten in the console"
 // often as its agent has stated it. It reports whether another claim or a text still says the same.
 // With earlierToo, the agent's previous values go first, since they would count again.
 func (e *Editor) Forget(ctx context.Context, earlierToo bool) (saidElsewhere bool, _ error) {
+	if e.forgotten {
+		return false, nil
+	}
+	if e.Memory.Superseded {
+		return false, ErrGone
+	}
+
 	requests, err := e.requests(ctx)
 	if err != nil {
 		return false, err

@@ -14,13 +14,13 @@ func TestAnAdministratorManagesKeys(t *testing.T) {
 	s := start(t, 1)
 	admin := s.signIn(rootKey)
 	create := func(typed ...string) *page { return admin.open("/console/access").press("Create the key", typed...) }
-	create("name", " ", "role", "write").status(http.StatusBadRequest).shows("No key was created", "Say who")
+	create("name", " ", "role", "write").status(http.StatusBadRequest).shows("Say who")
 	create("name", "Noor", "role", "auditor", "prefix", "sales/").status(http.StatusBadRequest).shows("has no scope").in("keys").lacks("Noor")
 	create("name", "Noor", "role", "write", "days", "-1").status(http.StatusBadRequest)
 
 	form, typed := admin.open("/console/access"), []string{"name", "<b>Noor</b>", "role", "reviewer", "prefix", "sales/*", "days", "30"}
 	made := form.press("Create the key", typed...).status(http.StatusCreated)
-	form.press("Create the key", typed...).status(http.StatusConflict).shows("has created its key already") // as a reload does
+	form.press("Create the key", typed...).status(http.StatusOK).shows("The key is created", "Rotate the key") // as a reload does
 	secret := attribute(made.in("secret").root, "value")
 	if got := made.Header.Get("Cache-Control"); got != "no-store" {
 		t.Errorf("the page with the secret may be cached: %q", got)

@@ -161,7 +161,7 @@ func TestTheExampleTableIsLoadedOnceAndCanBeUndone(t *testing.T) {
 	}
 	b.open("/console/memory").shows("Nothing here yet")
 	loaded := text(b.counted("/").shows("Example table", "Alderwick").lacks("memories").in("figures").root)
-	empty.press("Load the example table").shows("nothing more was loaded")
+	empty.press("Load the example table").shows("is loaded")
 
 	imports, err := s.api.Imports(t.Context(), nil, "", 0)
 	s.must(nil, err)

@@ -34,7 +34,41 @@ func (l *layout) record(name string) Record {
 }
 
 // Author says who answers, and why. Both may be empty.
-type Author struct{ By, Reason string }
+type Author struct {
+	By, Reason string
+	// Seen, unless it is 0, is the log index at which the author has looked at the pairs. Decide then returns a
+	// *ChangedError for a pair that was answered otherwise since, or that no longer waits for its first answer.
+	Seen uint64
+}
+
+// ChangedError says what the author of an answer has not seen. Nothing was stored.
+type ChangedError struct{ News string }
+
+func (e *ChangedError) Error() string { return ErrRefused.Error() + ": " + e.News }
+
+func (e *ChangedError) Unwrap() error { return ErrRefused }
+
+// checkSeen refuses a new answer whose pair has changed since a log index. earlier is the stored answer, if there is one.
+func checkSeen(ctx context.Context, node *client.Client, a Answer, earlier storedAnswer, seen uint64) error {
+	both := table.Quote(a.A) + " and " + table.Quote(a.B)
+	switch {
+	case seen == 0, earlier.A != "" && earlier.logIndex <= seen:
+		return nil
+	case earlier.Same:
+		return &ChangedError{"somebody has answered that " + both + " are the same"}
+	case earlier.A != "":
+		return &ChangedError{"somebody has answered that " + both + " are different"}
+	}
+
+	queue, err := Waiting(ctx, node)
+	if err != nil {
+		return err
+	}
+	if !slices.ContainsFunc(queue.Pairs, func(p Pair) bool { return p.A.Name == a.A && p.B.Name == a.B }) {
+		return &ChangedError{both + " no longer wait for an answer, because their rows have changed"}
+	}
+	return nil
+}
 
 // Values returns what one record states, by predicate. For a former record, that is what it stated last.
 func Values(ctx context.Context, node *client.Client, record string) (map[string][]string, error) {
@@ -149,6 +183,9 @@ func Decide(ctx context.Context, node *client.Client, given []Answer, by Author)
 		case twice && earlier != a:
 			return nil, fmt.Errorf("%w: %s and %s are called both same and different; keep one answer", ErrRefused, table.Quote(a.A), table.Quote(a.B))
 		case !twice && (stored[subject].Answer != a || !standing[subject]):
+			if err := checkSeen(ctx, node, a, stored[subject], by.Seen); err != nil {
+				return nil, err
+			}
 			all[subject] = storedAnswer{a, math.MaxUint64}
 			decisions = append(decisions, assertion.ConditionalSettlement{Subject: subject, Predicate: assertion.PairPredicate,
 				Value: new(assertion.Reference(a.B)), Denied: !a.Same, LastDecision: stored[subject].logIndex})

@@ -226,20 +226,21 @@ class Desk {
     const body = new URLSearchParams([...new FormData(form, button)].map(([name, value]) => [name, String(value)]));
     await this.#attempt(item, async () => {
       const answer = await fetchPage(button?.getAttribute("formaction") ?? form.action, body);
-      const told = answer.getElementById("outcome");
-      if (!told) throw new Error(textOf(answer.querySelector("main")) || "The node gave no answer.");
+      const refusal = answer.getElementById("refusal");
+      if (refusal && this.#refuse(item, refusal, answer)) return;
+      const told = refusal ?? answer.getElementById("outcome");
+      if (!told) throw new Error(textOf(answer.querySelector("[role=alert]")) || "The node gave no answer.");
       const { top } = item.getBoundingClientRect();
       const outcome = Object.assign(document.createElement("li"), { className: "outcome", tabIndex: -1 });
       outcome.append(...told.childNodes);
-      const question = told.dataset.question ?? "";
+      const question = told.dataset.question ?? item.dataset.question ?? item.id;
       for (const earlier of all(`.outcome[data-question="${question}"]`, this.queue))
         if (earlier !== item) earlier.remove();
       outcome.dataset.question = question;
       item.replaceWith(outcome);
       this.#hold(outcome, top);
       this.#note(outcome);
-      // A refusal is a page of its own, without the queue.
-      this.#takeIn(answer.getElementById("desk") ? answer : await fetchPage(body.get("back") ?? location.href));
+      this.#takeIn(answer);
       // The questions that test a standing rule come next, unless they were skipped.
       outcome.after(...this.#entriesAfter(outcome).filter((entry) => "testsRule" in entry.dataset));
       const waitsAgain = document.getElementById(question);
@@ -256,6 +257,24 @@ class Desk {
         sayProblem(next.querySelector("output"), `The queue has changed. ${KEYS_DROPPED}`);
       }
     });
+  }
+
+  /**
+   * Shows a refusal at its item. An entry that has changed is replaced by its new state, in which the server has kept the
+   * reason. Returns false if the item has nothing left to do, because somebody else has dealt with it.
+   */
+  #refuse(item: HTMLElement, refusal: HTMLElement, fresh: Document): boolean {
+    const place = refusal.querySelector(".refused") ? fresh.getElementById(item.id) : item;
+    if (!place) return false;
+    if (place !== item) {
+      item.replaceWith(place);
+      this.#reveal();
+      this.#goTo(place);
+    }
+    const output = place.querySelector("output") ?? place.appendChild(document.createElement("output"));
+    const words = (refusal.querySelector("p") ?? refusal).childNodes;
+    sayProblem(output, ...words, this.#dropKeys() ? ` ${KEYS_DROPPED}` : "");
+    return true;
   }
 
   /** Scrolls so that an item is where it was, whatever has changed around it. */

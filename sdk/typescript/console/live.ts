@@ -174,7 +174,7 @@ function patchRegions(fresh: Document, onPatch: () => void): void {
 /** A form in use stays as its user has seen it. If that is out of date, the node refuses it. */
 function isInUse(form: HTMLFormElement): boolean {
   return (
-    form.matches(":focus-within, [data-sending]") ||
+    form.matches(":focus-within, [data-sending], [data-typed]") ||
     form.querySelector("button:hover") !== null ||
     all<HTMLInputElement>("input, textarea", form).some(isEdited) ||
     all<HTMLSelectElement>("select", form).some(isRechosen)

@@ -2,7 +2,7 @@
 // with it, and follow changes. It finds its work by data- attributes, and only ever inserts users' text as text.
 import { setUpDesk } from "./desk.js";
 import { all } from "./dom.js";
-import { enableSignedForms, handleSignedForms } from "./forms.js";
+import { enableSignedForms, handleSignedForms, preventSecondClicks, restoreAddress } from "./forms.js";
 import { setUpImportPage } from "./import.js";
 import { setUpUndo } from "./import-signing.js";
 import { setUpKeyPage } from "./key.js";
@@ -19,6 +19,8 @@ function enhance(): void {
   else for (const note of all("[data-insecure]")) note.hidden = false;
 }
 
+restoreAddress();
+preventSecondClicks();
 showNotes();
 handleSignedForms();
 setUpImportPage();

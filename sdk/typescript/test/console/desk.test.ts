@@ -110,6 +110,18 @@ test("two reviewers on one queue never overwrite each other", async (t) => {
   assert.deepEqual([subjects.length, new Set(subjects).size], [6, 6]);
 });
 
+test("a claim that arrives while a reason is typed stops the decision, and the reason stays", async (t) => {
+  const visitor = await reviewer(t, "Rae");
+  visitor.tolerated = /status of 409/;
+  await visitor.open(await disputes("Sound", 1));
+  await press(visitor, "1", "x");
+  await site.state("Sound 10", 77, { source: "A later sounding" });
+  await press(visitor, "Enter");
+  await visitor.sees(".current", /Settle on 77.*Nothing was changed/s);
+  assert.equal(await visitor.page.locator(".current [name=reason]").inputValue(), "x");
+  assert.deepEqual(await history("Sound"), []);
+});
+
 test("many disputes are decided at once, and undone as one after a page load", async (t) => {
   const visitor = await reviewer(t, "Rae");
   for (const source of ["Admiralty chart", "Sonar run"])
