@@ -68,11 +68,6 @@ func (v *View) firstStored(claims []assertion.Hash) (*assertion.Claim, error) {
 	return nil, nil
 }
 
-// AtIndex returns a view of what was committed up to a log index. It is to be closed before v.
-func (v *View) AtIndex(index uint64) io.Closer {
-	return v.endingBefore(index+1, v.head.applied.CommittedAt)
-}
-
 // endingBefore returns a view of what was committed up to a time and before a log index.
 func (v *View) endingBefore(index, at uint64) *View {
 	past := &View{db: v.db, snapshot: v.snapshot, head: v.head, end: index}

@@ -188,8 +188,8 @@ func (e *Engine) With(ctx context.Context, o Options, read func(Reader) error) (
 // WithPast calls read with a Reader of the state at a log index. It reads at the same time as r, so that no answer
 // changes with age.
 func (r Reader) WithPast(index uint64, read func(Reader) error) error {
-	past := r.Whole.AtIndex(index).(View)
-	r.KnownAt = new(past.Applied().CommittedAt)
+	r.KnownAt = new(r.View.Applied().CommittedAt)
+	past := r.Whole.Past(*r.KnownAt, index).(View)
 
 	err := read(r.On(past))
 	return errors.Join(err, past.Close())

@@ -391,8 +391,6 @@ type LogView interface {
 	Feed(after assertion.Position, limit int, kinds ...assertion.Kind) (events []assertion.Event, more bool, err error)
 	// FeedItems is Feed with only the question of each claim. It ignores scopes.
 	FeedItems(after assertion.Position, limit int, kinds ...assertion.Kind) (items []cluster.FeedItem, more bool, err error)
-	// AtIndex returns a View of the state at a log index, which is to be closed first. It ignores scopes.
-	AtIndex(index uint64) io.Closer
 	// PositionBefore is where the feed continues with what was committed at or after a time.
 	PositionBefore(at uint64) (assertion.Position, error)
 	// Horizon is the last log index up to which the feed is complete. Behind it, the feed lacks the
