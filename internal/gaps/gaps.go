@@ -18,8 +18,8 @@ const (
 	Expired   Gap = "rows or values may be missing or out of order, because their history at that time has expired"
 	Thinned   Gap = "replaced claims that have expired are left out"
 	Truncated Gap = "the result is truncated at a limit, so rows may be missing, or values may rest on only the newest claims"
-	// TruncatedCells is the gap of a table, which never lacks rows for a limit.
-	TruncatedCells Gap = "some cells are truncated, so they rest on only the newest claims"
+	// TruncatedCells is the gap of a table, whose rows are not limited in number.
+	TruncatedCells Gap = "some answers are truncated, so they rest on only the newest claims"
 )
 
 // A table and a search by conditions have some of their marks only as notes. These patterns match the end of a

@@ -194,10 +194,10 @@ func (m *matcher) test(subject string) error {
 		case partly, q.Expired:
 		case q.unanswered:
 			m.unanswered.add(subject)
-		case q.truncated:
+		case q.Truncated:
 			m.partlyRead.add(subject)
 		}
-		partly = partly || q.truncated
+		partly = partly || q.Truncated
 		return q, err
 	}
 

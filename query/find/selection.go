@@ -115,11 +115,11 @@ type Tested struct {
 	// Held are the values of its cell that are neither denied nor unknown, and spelt is how the cell writes them.
 	Held, spelt []assertion.ObjectValue
 	// lost are the other values that are not denied, and tied are those of them that lose only by their place in a tie.
-	lost, tied            []assertion.ObjectValue
-	status                lens.Status
-	truncated, unanswered bool
-	// Expired says that it is unanswered because its past has expired.
-	Expired bool
+	lost, tied []assertion.ObjectValue
+	status     lens.Status
+	unanswered bool
+	// Truncated says that not all of its claims were weighed, and Expired that it is unanswered because its past has expired.
+	Truncated, Expired bool
 }
 
 // ToTest resolves a question that selects or sorts.
@@ -147,7 +147,7 @@ func ToTest(r query.Reader, a query.Ask, l lens.Lens) (out Tested, err error) {
 		}
 	}
 
-	out.status, out.truncated, out.unanswered, out.Expired = resolution.Conflict.Status, q.Truncated, q.Unanswered, q.Expired != nil
+	out.status, out.Truncated, out.unanswered, out.Expired = resolution.Conflict.Status, q.Truncated, q.Unanswered, q.Expired != nil
 	return out, nil
 }
 

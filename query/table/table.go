@@ -63,6 +63,8 @@ type Table struct {
 	labels    label.AnyRow
 	// sources are those of the request's imports.
 	sources map[assertion.Hash]bool
+	// importedPredicate is one on which those sources have a claim, and so probably one in most of their rows.
+	importedPredicate string
 	// filled are the columns in which a row that was sent has an answer, and unanswered those in which none can.
 	filled, unanswered map[string]bool
 	// plain says that every visible claim counts, so that one without a period or a denial is enough
@@ -78,6 +80,8 @@ type Table struct {
 	leftOut int
 	// untested says that a row was to be selected or sorted by a question whose past has expired.
 	untested atomic.Bool
+	// partlyTested says that one was selected or sorted by a truncated answer.
+	partlyTested atomic.Bool
 	// ruled counts those whose value is a preferred source's, and outvoted those of them that the evidence is against.
 	ruled, outvoted int
 	// unlearnt says that the lens truth had no model for one of them.
@@ -303,6 +307,8 @@ func (t *Table) hasVerdict(r query.Reader, name string) (_ bool, err error) {
 		q, resolution, err = r.ResolveValues(t.req.About(name, predicates[i]), t.req.Lens)
 		if q.Expired != nil {
 			t.untested.Store(true)
+		} else if q.Truncated {
+			t.partlyTested.Store(true)
 		}
 		if err == nil && t.selectsVerdict(resolution.Judgement) {
 			return true, nil
@@ -432,8 +438,12 @@ func (t *Table) addNotes() error {
 	if t.challenged > 0 {
 		t.end.Notes = append(t.end.Notes, cellsNote(t.challenged, "is challenged, so its decision needs another look", "are challenged, so their decisions need another look"))
 	}
+
+	newest := fmt.Sprintf(" on only the newest %d claims", v1.MaxScannedClaims)
+	if t.partlyTested.Load() {
+		t.end.Notes = append(t.end.Notes, "rows may be missing or out of order, because an answer that selects or sorts them rests"+newest)
+	}
 	if t.truncated > 0 {
-		newest := fmt.Sprintf(" on only the newest %d claims", v1.MaxScannedClaims)
 		t.end.Notes = append(t.end.Notes, cellsNote(t.truncated, "rests"+newest, "rest"+newest))
 	}
 	if t.expired > 0 {

@@ -16,7 +16,7 @@ func (t *Table) containing(entities pass.List) pass.List {
 		return entities
 	}
 
-	entities = t.passing(entities, t.containsWords())
+	entities = t.passing(entities, pass.ReadAheadPlan{}, t.containsWords())
 	noted := false // the entities are walked more than once
 	walk := func(after string, visit func(string) error) error {
 		err := entities(after)(func(entity string) error {

@@ -56,7 +56,42 @@ func (t *Table) imported(entities pass.List) (pass.List, error) {
 		}
 	}
 
-	return t.passing(entities, t.isImported), nil
+	if err := t.findImportedPredicate(); err != nil {
+		return nil, err
+	}
+	return t.onlyImported(entities), nil
+}
+
+// onlyImported tests each entity of a list. The claims on one predicate can be read ahead, which all claims of a subject cannot.
+func (t *Table) onlyImported(entities pass.List) pass.List {
+	ahead := pass.ReadAheadPlan{Ask: t.req.Ask}
+	if t.importedPredicate != "" {
+		ahead.Predicates = []string{t.importedPredicate}
+	}
+	return t.passing(entities, ahead, t.isImported)
+}
+
+// findImportedPredicate takes the most common one among the newest claims of the sources.
+func (t *Table) findImportedPredicate() error {
+	counts := map[string]int{}
+	for source := range t.sources {
+		_, err := t.r.View.Walk(assertion.Filter{Source: &source}, probedClaims, func(c *assertion.Claim) bool {
+			if t.isFromSources(c) {
+				counts[c.Predicate]++
+			}
+			return true
+		})
+		if err != nil {
+			return err
+		}
+	}
+
+	for _, predicate := range slices.Sorted(maps.Keys(counts)) {
+		if counts[predicate] > counts[t.importedPredicate] {
+			t.importedPredicate = predicate
+		}
+	}
+	return nil
 }
 
 // entitiesOfSources finds the sorted main names from the claims of the sources, so that a small import
@@ -105,13 +140,15 @@ func (t *Table) isImported(r query.Reader, entity string) (found bool, _ error) 
 		return false, err
 	}
 
-	for i := 0; i < len(names) && !found; i++ {
-		_, err := r.View.Walk(assertion.Filter{Subject: names[i], AsOf: t.req.Filter.AsOf}, 0, func(c *assertion.Claim) bool {
-			found = t.isFromSources(c)
-			return !found && r.Ctx.Err() == nil
-		})
-		if err != nil {
-			return false, err
+	for _, predicate := range slices.Compact([]string{t.importedPredicate, ""}) { // the last stands for all
+		for i := 0; i < len(names) && !found; i++ {
+			_, err := r.View.Walk(assertion.Filter{Subject: names[i], Predicate: predicate, AsOf: t.req.Filter.AsOf}, 0, func(c *assertion.Claim) bool {
+				found = t.isFromSources(c)
+				return !found && r.Ctx.Err() == nil
+			})
+			if err != nil {
+				return false, err
+			}
 		}
 	}
 	return found, r.Ctx.Err()

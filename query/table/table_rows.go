@@ -77,19 +77,19 @@ func (t *Table) candidatesAmong(all, chosen pass.List) (pass.List, error) {
 		candidates = pass.ListOf(among...)
 	}
 	if len(t.sources) > 0 {
-		candidates = t.passing(candidates, t.isImported)
+		candidates = t.onlyImported(candidates)
 	}
 	if t.req.Contains != "" {
-		candidates = t.passing(candidates, t.containsWords())
+		candidates = t.passing(candidates, pass.ReadAheadPlan{}, t.containsWords())
 	}
 	return candidates, err
 }
 
 // passing narrows a list to the entities that pass a test.
-func (t *Table) passing(entities pass.List, test func(query.Reader, string) (bool, error)) pass.List {
+func (t *Table) passing(entities pass.List, ahead pass.ReadAheadPlan, test func(query.Reader, string) (bool, error)) pass.List {
 	return func(after string) pass.Walk {
 		return func(visit func(string) error) error {
-			return pass.InOrder(t.r, entities(after), 1, test, func(entity string, passed bool) error {
+			return pass.InOrderAhead(t.r, entities(after), 1, ahead, test, func(entity string, passed bool) error {
 				if !passed {
 					return nil
 				}
@@ -188,7 +188,12 @@ func (t *Table) toTest(r query.Reader, name, predicate string) (find.Tested, err
 	if err := pass.ReadAhead(r, a, []string{predicate}); err != nil {
 		return find.Tested{}, err
 	}
-	return find.ToTest(r, a, t.req.Lens)
+
+	q, err := find.ToTest(r, a, t.req.Lens)
+	if q.Truncated && !q.Expired {
+		t.partlyTested.Store(true)
+	}
+	return q, err
 }
 
 // withoutCells says what becomes of an entity that has no answer in any column. If it has one elsewhere, it stays in a table
