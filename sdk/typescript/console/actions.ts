@@ -14,7 +14,7 @@ type Action = (key: Key, form: Form) => Promise<string | undefined>;
 export const actions: Record<string, Action> = {
   async vote(key, { hash = "", weight }) {
     // Votes within one second tie, and going back to a weight would repeat a stored vote.
-    const timestamp = nextSecond(`vote:${hash}`);
+    const timestamp = secondFor(`vote:${hash}`, weight);
     report(await api.vote(await signVote(key, { assertion_hash: hash, weight: Number(weight), timestamp })));
     return undefined;
   },
@@ -54,7 +54,7 @@ export const actions: Record<string, Action> = {
       source_metadata: { source, quote: quote || undefined },
       confidence: confidence ? Number(confidence) : 0.8,
       // Going back to a value within a second would repeat an outdated claim, to no effect.
-      timestamp: dated ?? nextSecond("claim"),
+      timestamp: dated ?? secondFor("claim", form),
     });
     const stored = await api.assert(claim);
     report(stored, ...names.map(({ note }) => note));
@@ -65,13 +65,14 @@ export const actions: Record<string, Action> = {
     if (!name) throw new Error("enter a name");
     const agent = `agent:${key.agentId}`;
     const draft = { subject: agent, predicate: "name", value: name, source: agent, confidence: 0.8 };
-    report(await api.assert(await signClaim(key, draft)));
+    report(await api.assert(await signClaim(key, { ...draft, timestamp: secondFor("name", name) })));
     return `/console/agent/${key.agentId}`;
   },
 };
 
 /** Has the next page show all that the node has said about a write. Every action passes its response through here. */
 function report(stored: Schemas["AssertResponse"], ...notes: (string | undefined)[]): void {
+  unanswered = undefined;
   const { why_not, replaced = [], warnings = [], hint } = stored;
   const replacements = replaced.map(
     ({ object }) => `this replaces “${object.value}”, which you gave for the same source before`,
@@ -86,10 +87,20 @@ function report(stored: Schemas["AssertResponse"], ...notes: (string | undefined
   );
 }
 
-/** The current unix second, or a later one if this tab has used it already. */
-function nextSecond(purpose: string): number {
+/** The last write of this page, until the node has answered it. */
+let unanswered: { content: string; second: number } | undefined;
+
+/**
+ * The current unix second, or a later one if this tab has used it already. A repeat after a lost response gets the same
+ * one, so that it is the same record.
+ */
+function secondFor(purpose: string, fields: unknown): number {
+  const content = JSON.stringify([purpose, fields]);
+  if (unanswered?.content === content) return unanswered.second;
+
   const second = Math.max(Math.floor(Date.now() / 1000), Number(sessionStorage.getItem(purpose)) + 1);
   sessionStorage.setItem(purpose, String(second));
+  unanswered = { content, second };
   return second;
 }
 
