@@ -15,7 +15,7 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/costs"
 )
 
-func pricesOf(prefix string, n int) string {
+func importedPrices(prefix string, n int) string {
 	var rows strings.Builder
 	for i := range n {
 		fmt.Fprintf(&rows, "%sm%d,%d\n", prefix, i, i)
@@ -26,7 +26,7 @@ func pricesOf(prefix string, n int) string {
 // besideAnImport returns a server with memories on either side of an import, both by date and by subject.
 func besideAnImport(t *testing.T, prefix string, imported int) (_ *priceLists, remembered []string) {
 	p := newPriceLists(t, prefix)
-	p.load("shop", 2, pricesOf(prefix, imported))
+	p.load("shop", 2, importedPrices(prefix, imported))
 
 	for i, name := range []string{"ann", "m5 and more", "zoe"} {
 		// An agent may cite the imported source too.
@@ -65,7 +65,7 @@ func TestCostOfTheMemoryPageDoesNotGrowWithImports(t *testing.T) {
 
 func TestPagesWithoutImportedClaimsMissNoOther(t *testing.T) {
 	p, remembered := besideAnImport(t, "", 200)
-	p.load("market", 2, pricesOf("", 300))
+	p.load("market", 2, importedPrices("", 300))
 	made, err := p.node.Imports(t.Context(), nil, "", 1)
 	p.must(err)
 	_, err = importer.Undo(t.Context(), p.node, made.Imports[0].ID, p.keyring, false)
