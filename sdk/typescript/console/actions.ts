@@ -20,11 +20,13 @@ export const actions: Record<string, Action> = {
   },
 
   async retract(key, { hash = "", reason, signers }) {
+    if ((await api.get(hash)).superseded) return undefined; // a first click, or somebody else, has done it
     report(await api.retract(signerAmong(signers) ?? key, hash, { reason }));
     return undefined;
   },
 
   async restore(key, { hash = "", reason, signers }) {
+    if (!(await api.get(hash)).superseded) return undefined;
     report(await api.restore(signerAmong(signers) ?? key, hash, { reason }));
     return undefined;
   },
