@@ -48,6 +48,13 @@ AuditGap = TypedDict(
 )
 
 
+class AuditNode(TypedDict):
+    node: str
+    kept_from: NotRequired[int]
+    complete_from: NotRequired[int]
+    problem: NotRequired[str]
+
+
 class AutopilotServer(TypedDict):
     node: str
     suffrage: Literal["voter", "nonvoter"]
@@ -1188,6 +1195,7 @@ class TrustRecord(TypedDict):
 
 class TypedValue(TypedDict):
     value: Any
+    timestamps: NotRequired[Any]
     misfit: NotRequired[bool]
 
 
@@ -1219,6 +1227,13 @@ class VerdictCounts(TypedDict):
     tied: int
     settled: int
     challenged: int
+
+
+class VerdictGroup(TypedDict):
+    value: Any
+    missing: NotRequired[bool]
+    entities: int
+    counts: VerdictCounts
 
 
 class VoiceWeight(TypedDict):
@@ -1369,24 +1384,6 @@ class AnswerValue(TypedDict):
     findings: NotRequired[list[Finding]]
 
 
-class AssertResponse(TypedDict):
-    hash: Hash
-    status: Literal["created", "exists", "cosigned", "quarantined"]
-    index: int
-    findings: NotRequired[list[Finding]]
-    counts: NotRequired[bool]
-    why_not: NotRequired[WhyNot]
-    kept: NotRequired[list[Hash]]
-    own_claims: NotRequired[list[OwnClaim]]
-    replaced: NotRequired[list[OwnClaim]]
-    overruled: NotRequired[list[OwnClaim]]
-    warnings: NotRequired[list[NameWarning]]
-    hint: NotRequired[str]
-    still_joined_by: NotRequired[list[AliasContent]]
-    scopes: NotRequired[int]
-    more_scopes: NotRequired[bool]
-
-
 class Assertion(TypedDict):
     hash: Hash
     subject: str
@@ -1456,6 +1453,7 @@ class AuditRecord(TypedDict):
     node: str
     agent_id: NotRequired[AgentID]
     key_id: NotRequired[str]
+    key_name: NotRequired[str]
     asked_at: int
     path: str
     query: str
@@ -1463,12 +1461,14 @@ class AuditRecord(TypedDict):
     consistency: str
     claims: list[Hash]
     request_id: str
+    may_cover: NotRequired[bool]
     gap: NotRequired[AuditGap]
 
 
 class AuditResponse(TypedDict):
     queries: list[AuditRecord]
     next_cursor: NotRequired[str]
+    nodes: NotRequired[list[AuditNode]]
     dropped: int
 
 
@@ -1606,6 +1606,12 @@ ConsistencyProof = TypedDict(
 class Context(TypedDict):
     notes: list[str]
     sections: list[ContextSection]
+
+
+class CoveredSource(TypedDict):
+    name: str
+    hash: Hash
+    was: Literal["active", "retracted"]
 
 
 class DecidedValueContent(TypedDict):
@@ -1793,6 +1799,7 @@ class Key(TypedDict):
     quota_per_hour: NotRequired[int]
     revoked: NotRequired[bool]
     sources: NotRequired[list[str]]
+    source_prefixes: NotRequired[bool]
     max_class: NotRequired[SourceClass]
     write_only: NotRequired[bool]
     second_role: NotRequired[
@@ -1836,6 +1843,7 @@ class KeyResponse(TypedDict):
     quota_per_hour: NotRequired[int]
     revoked: NotRequired[bool]
     sources: NotRequired[list[str]]
+    source_prefixes: NotRequired[bool]
     max_class: NotRequired[SourceClass]
     write_only: NotRequired[bool]
     second_role: NotRequired[
@@ -1857,6 +1865,7 @@ class KeyRights(TypedDict):
     subject_prefix: NotRequired[str]
     name: NotRequired[str]
     sources: NotRequired[list[str]]
+    source_prefixes: NotRequired[bool]
     max_class: NotRequired[SourceClass]
     write_only: NotRequired[bool]
 
@@ -1877,6 +1886,7 @@ class KeySecret(TypedDict):
     quota_per_hour: NotRequired[int]
     revoked: NotRequired[bool]
     sources: NotRequired[list[str]]
+    source_prefixes: NotRequired[bool]
     max_class: NotRequired[SourceClass]
     write_only: NotRequired[bool]
     second_role: NotRequired[
@@ -2292,6 +2302,9 @@ class VerdictsResponse(TypedDict):
     outdated: NotRequired[bool]
     counted_at: NotRequired[int]
     predicates: list[PredicateVerdicts]
+    groups: NotRequired[list[VerdictGroup]]
+    group_count: NotRequired[int]
+    notes: NotRequired[list[str]]
     next_cursor: NotRequired[str]
     index: int
 
@@ -2341,6 +2354,25 @@ class Answer(TypedDict):
     findings: NotRequired[list[Finding]]
     truncated: NotRequired[bool]
     history_expired: NotRequired[QuestionHorizon]
+
+
+class AssertResponse(TypedDict):
+    hash: Hash
+    status: Literal["created", "exists", "cosigned", "quarantined"]
+    index: int
+    findings: NotRequired[list[Finding]]
+    counts: NotRequired[bool]
+    why_not: NotRequired[WhyNot]
+    kept: NotRequired[list[Hash]]
+    own_claims: NotRequired[list[OwnClaim]]
+    replaced: NotRequired[list[OwnClaim]]
+    overruled: NotRequired[list[OwnClaim]]
+    warnings: NotRequired[list[NameWarning]]
+    hint: NotRequired[str]
+    still_joined_by: NotRequired[list[AliasContent]]
+    scopes: NotRequired[int]
+    more_scopes: NotRequired[bool]
+    sources: NotRequired[list[CoveredSource]]
 
 
 class AssertionDetail(TypedDict):
@@ -2671,6 +2703,8 @@ class ImpactResponse(TypedDict):
     conclusions_truncated: NotRequired[bool]
     questions: list[QuestionImpact]
     more_questions: NotRequired[bool]
+    next_cursor: NotRequired[str]
+    compared: NotRequired[int]
     changed: int
     truncated: NotRequired[bool]
     index: int
@@ -3206,6 +3240,15 @@ class AnswerResponse(TypedDict):
     index: int
 
 
+class AnswerStep(TypedDict):
+    at: int
+    until: NotRequired[int]
+    answer: Answer
+    cause: Literal["entry", "period", "age", "horizon"]
+    log_index: NotRequired[int]
+    events: NotRequired[list[Event]]
+
+
 class DecisionPreviewResponse(TypedDict):
     proposals: list[Proposal]
     left_out: list[LeftOut]
@@ -3229,6 +3272,9 @@ DiffResponse = TypedDict(
         "index": int,
         "did_you_mean": NotRequired[list[Suggestion]],
         "expired": NotRequired[bool],
+        "incomplete": NotRequired[bool],
+        "steps": NotRequired[list[AnswerStep]],
+        "horizon": NotRequired[QuestionHorizon],
     },
 )
 
