@@ -13,9 +13,9 @@ func decisionReportRoute() route {
 	parse := func(c *call) review.Request {
 		q := &c.query
 		req := review.Request{Limit: q.number("limit", review.DefaultDecisions, 1, review.MaxDecisions), Preview: q.flag("preview", true)}
-		req.Prefer, req.Predicates = q.hash("prefer"), q.terms("predicate", review.MaxAsked)
-		if q.Has("prefer") != q.Has("predicate") {
-			q.refuse(missing("prefer", "give both prefer and predicate, or neither"))
+		req.Prefer, req.Predicates = q.hash("prefer"), q.terms("prefer_for", review.MaxAsked)
+		if q.Has("prefer") != q.Has("prefer_for") {
+			q.refuse(missing("prefer", "give both prefer and prefer_for, or neither"))
 		}
 		return req
 	}
@@ -29,8 +29,8 @@ func decisionReportRoute() route {
 			{in: inQuery, name: "limit", schema: fmt.Sprintf(`{"type":"integer","minimum":1,"maximum":%d,"default":%d}`, review.MaxDecisions, review.DefaultDecisions),
 				description: "How many of the newest decisions and reopenings are read."},
 			{in: inQuery, name: "preview", schema: `{"type":"boolean","default":true}`, description: "With false, the offers have no preview, which is faster."},
-			{in: inQuery, name: "prefer", schema: hashSchema, description: "With `predicate`: the report has no scores, but the offers to prefer this source, with their previews."},
-			{in: inQuery, name: "predicate", schema: fmt.Sprintf(`{"type":"array","items":{"type":"string"},"maxItems":%d}`, review.MaxAsked),
+			{in: inQuery, name: "prefer", schema: hashSchema, description: "With `prefer_for`: the report has no scores, but the offers to prefer this source, with their previews."},
+			{in: inQuery, name: "prefer_for", schema: fmt.Sprintf(`{"type":"array","items":{"type":"string"},"maxItems":%d}`, review.MaxAsked),
 				description: "A predicate for which to offer that. May be repeated."},
 		},
 		answers: []answerDoc{{http.StatusOK, "The report.", v1.MediaJSON, "DecisionReport"}},

@@ -37,7 +37,7 @@ func (c *Client) DecisionReport(ctx context.Context, q DecisionReportQuery) (*v1
 
 // PreviewRule returns an offer to prefer a source for each of up to 100 predicates, with the answers that it would change.
 func (c *Client) PreviewRule(ctx context.Context, prefer assertion.Hash, predicates []string, want Consistency) (*v1.DecisionReport, error) {
-	v := url.Values{"prefer": {prefer.String()}, "predicate": predicates}
+	v := url.Values{"prefer": {prefer.String()}, "prefer_for": predicates}
 	c.freshness(v, want)
 	return get[v1.DecisionReport](ctx, c, "/v1/decisions/report", v)
 }
