@@ -237,3 +237,15 @@ test("keys that were pressed ahead never answer another entry than the next in s
     [12, 12],
   );
 });
+
+test("the ticks of a table are kept from page to page", async (t) => {
+  await Promise.all(Array.from({ length: 52 }, (_, i) => site.state(`Pond ${10 + i}`, 3)));
+  const visitor = await reviewer(t, "Tess Ticker");
+  await visitor.open(address("table", { entity: "Pond*" }));
+  await visitor.page.getByLabel("Compare Pond 10").check();
+  await visitor.follow("Next page");
+  await visitor.page.getByLabel("Compare Pond 61").check();
+  await visitor.follow("Compare the ticked rows, with 1 on other pages");
+  await visitor.sees("#table", /Pond 10.*Pond 61/s);
+  await visitor.sees("#count", "2 subjects");
+});

@@ -17,6 +17,8 @@ export function signing(place: string): Scenarios {
       await visitor.fill({ name: "Cleo Checker" });
       await visitor.follow("Sign and save");
       await visitor.sees("h1", "Cleo Checker");
+      await visitor.open("/console/key");
+      await visitor.sees("[data-key=present]", "You sign as Cleo Checker");
 
       await visitor.follow("StemeDB");
       await visitor.follow("New claim");
