@@ -54,6 +54,8 @@ test("doubtful pairs are answered by keyboard, and a wrong match is parted from 
   await press(visitor, "u");
   assert.equal(await visitor.count(".outcome:has-text('are different.')"), 2);
 
+  await visitor.open("/console/decisions");
+  await visitor.sees("tbody tr:first-child", /atlas:2 and survey:\d\s*They are different.*Undo: they are the same/s);
   await visitor.open("/console/table");
   await visitor.follow(visitor.page.locator("tr", { hasText: "Alderminster" }).locator("th a"));
   await visitor.audit();
