@@ -529,7 +529,12 @@ export class Client {
     return this.#write("/v1/decisions", decision, { ...options, query: { unchanged_since } });
   }
 
-  async #write(path: Route<"post">, body: object, options?: CallOptions & Pick<Call, "query">, method = "POST"): Promise<Stored> {
+  async #write(
+    path: Route<"post">,
+    body: object,
+    options?: CallOptions & Pick<Call, "query">,
+    method = "POST",
+  ): Promise<Stored> {
     const result = await this.#transport.json<Stored>({ ...options, method, path, body: JSON.stringify(body) });
     this.#transport.warnings.note(result, options);
     return result;

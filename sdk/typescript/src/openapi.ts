@@ -497,8 +497,8 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * Who asked this node what
-         * @description Reads that came with an API key or named an agent in X-Agent-Id, newest first. A watch is recorded when it begins. A record with `gap` stands for a time from which reads may be missing. Each node keeps a limited number of its own records. With authentication on: the role auditor or admin.
+         * Who read what
+         * @description Reads that came with an API key or named an agent in X-Agent-Id, newest first. A watch is recorded when it begins. A record with `gap` stands for a time from which reads may be missing. Each node keeps a limited number of its own records, and `nodes` says from when they are complete. With a filter, a page may be short or empty although more follows. With authentication on: the role auditor or admin.
          */
         get: operations["auditQueries"];
         put?: never;
@@ -1298,7 +1298,7 @@ export interface paths {
         };
         /**
          * The subjects whose answers meet conditions
-         * @description Conditions test what the lens resolves, not single claims. Conditions, sorting and `total` cover all subjects; if a limit such as that on time ends the search, the response says `truncated`. Give `where`, `sort`, or both. With authentication on: the role read-only, write, reviewer, auditor or admin.
+         * @description Conditions test the value that a table's cell shows, which is the first of a tie, and not single claims. Conditions, sorting and `total` cover all subjects; if a limit such as that on time ends the search, the response says `truncated`. Give `where`, `sort`, or both. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["find"];
         put?: never;
@@ -2030,7 +2030,7 @@ export interface paths {
         };
         /**
          * All answers as a table, with a row for each entity
-         * @description Streams one state as NDJSON, a TableLine on each line: the header, a row for each entity under its main name, and the end with the total. A response without the end is incomplete. The other formats have the end in the headers X-Stemedb-Total, X-Stemedb-Next-Cursor, X-Stemedb-Next-After and X-Stemedb-Note, which are trailers of a CSV file above 64 KiB. If such a file cannot be completed, the connection is cut. With authentication on: the role read-only, write, reviewer, auditor or admin.
+         * @description Streams one state as NDJSON, a TableLine on each line: the header, a row for each entity under its main name, and the end with the total. A response without the end is incomplete. The other formats have the end in the headers X-Stemedb-Total, X-Stemedb-Next-Cursor, X-Stemedb-Next-After and X-Stemedb-Note. A file is sent once it is complete. Only CSV with `strict=false` is streamed: above 64 KiB those headers are trailers, and a failure cuts the connection. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["table"];
         put?: never;
@@ -2169,8 +2169,8 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * How many answers have each verdict, in total and by predicate
-         * @description Counts the cells of /v1/table. The counts of all subjects are kept with the list of conflicts, and the read waits until they have caught up with the log. Those of a prefix take as long as its table. With authentication on: the role read-only, write, reviewer, auditor or admin.
+         * How many answers have each verdict, in total, by predicate and by group
+         * @description Counts the cells of /v1/table. The counts of all subjects are kept with the list of conflicts, and the read waits until they have caught up with the log. Any others take as long as their table. Counts that would lack an expired answer are refused. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["verdicts"];
         put?: never;
@@ -2521,6 +2521,23 @@ export interface components {
             /** @description The value as that claim has it, which may be another spelling or unit. */
             wrote: components["schemas"]["Object"];
         };
+        /** @description A change of the value or the verdict of an answer. */
+        AnswerStep: {
+            answer: components["schemas"]["Answer"];
+            /** @description When the answer changed, in Unix seconds. The last step of a second has the answer of known_at. */
+            at: number;
+            /**
+             * @description Entry for a log entry, and period if the period of a claim began or ended. With age, ageing or learnt trust had changed the answer by then. With horizon, the answer may be older, but its history has expired.
+             * @enum {string}
+             */
+            cause: "entry" | "period" | "age" | "horizon";
+            /** @description The records of that entry which bear on the question, or the claims with that period. They are those that the API key would find in the feed, at most 10. */
+            events?: components["schemas"]["Event"][];
+            /** @description That of the log entry. */
+            log_index?: number;
+            /** @description The time of the next step. The newest one has none. */
+            until?: number;
+        };
         /** @description One value of an answer, with the sources behind it. */
         AnswerValue: {
             /** @description This stands for "not `value`", and that the sources are those that deny it. */
@@ -2571,6 +2588,8 @@ export interface components {
             replaced?: components["schemas"]["OwnClaim"][];
             /** @description Counts the scopes that have claims on a source which is retracted or reinstated. The scope of a subject is what stands before its first slash, and the subjects without one count as one more. */
             scopes?: number;
+            /** @description Those that a prefix has covered, in the order of their names. Hash is then zero. */
+            sources?: components["schemas"]["CoveredSource"][];
             /** @enum {string} */
             status: "created" | "exists" | "cosigned" | "quarantined";
             /** @description A chain of other aliases that still joins the two names of a removed alias. */
@@ -2764,6 +2783,16 @@ export interface components {
             reads?: number;
             until: number;
         };
+        /** @description What the audit log of one node can tell. */
+        AuditNode: {
+            /** @description The time from which its log has no gap, in Unix seconds. */
+            complete_from?: number;
+            /** @description How far back its log reaches, in Unix seconds. */
+            kept_from?: number;
+            node: string;
+            /** @description Why its log was not searched. Its reads are then missing. */
+            problem?: string;
+        };
         /** @description One query that carried an agent's id or an API key. */
         AuditRecord: {
             /** @description The agent that the request named as its sender. It is absent if the request named none. */
@@ -2782,6 +2811,10 @@ export interface components {
             index: number;
             /** @description Names the API key that admitted the request, if it needed one. */
             key_id?: string;
+            /** @description The present name of that key. */
+            key_name?: string;
+            /** @description The read neither names nor cites the subject that was searched for, but may have included it, as a table, an export or a watch may. */
+            may_cover?: boolean;
             node: string;
             /** @description The path of the request. An erasure may replace it with the pattern of its route. */
             path: string;
@@ -2791,10 +2824,12 @@ export interface components {
         };
         /** @description Answers GET /v1/audit/queries. */
         AuditResponse: {
-            /** @description Counts the queries since the start of the node that were not recorded because too many came at once, or the disk was in trouble. */
+            /** @description Counts the queries since the start of this node that were not recorded because too many came at once, or the disk was in trouble. */
             dropped: number;
             next_cursor?: string;
-            /** @description The queries that this node answered, and the gaps among them, newest first. */
+            /** @description Those that were asked. */
+            nodes?: components["schemas"]["AuditNode"][];
+            /** @description The queries that the `nodes` answered, and the gaps among them, newest first. */
             queries: components["schemas"]["AuditRecord"][];
         };
         /** @description Answers GET /v1/cluster/autopilot: the leader's judgement of the members. */
@@ -3299,6 +3334,16 @@ export interface components {
             /** @description It is out of the answers already. */
             hidden?: boolean;
         };
+        /** @description A source whose name has the prefix that was retracted or reinstated. */
+        CoveredSource: {
+            hash: components["schemas"]["Hash"];
+            name: string;
+            /**
+             * @description Its status before the request. If that was the wanted one, it keeps its earlier reason.
+             * @enum {string}
+             */
+            was: "active" | "retracted";
+        };
         /** @description Answers POST /v1/decisions/batch and POST /v1/decisions/undo. */
         DecidedResponse: {
             /** @description The log index of the decisions that were stored. */
@@ -3483,12 +3528,18 @@ export interface components {
             expired?: boolean;
             /** @description The earlier time on `axis`, in Unix seconds. */
             from: number;
+            /** @description The steps end there, because the earlier history has expired. */
+            horizon?: components["schemas"]["QuestionHorizon"];
+            /** @description Applying the changes may not give the later table: some are left out at a limit, or an answer at the later time is expired or truncated. */
+            incomplete?: boolean;
             index: number;
             lens: string;
             /** @description Continues a diff of many subjects, also after a page without questions. */
             next_cursor?: string;
             /** @description The questions with a change, ordered by name. */
             questions: components["schemas"]["QuestionDiff"][];
+            /** @description A page of the answers that one question has had, newest first. With steps=true they take the place of `questions`. A page that has a `next_cursor` may be short or empty. */
+            steps?: components["schemas"]["AnswerStep"][];
             /** @description The subject as it was asked for: exact, a prefix with *, or empty for all. */
             subject: string;
             /** @description The later time on `axis`, in Unix seconds. */
@@ -4154,10 +4205,12 @@ export interface components {
         ImpactResponse: {
             /** @description Counts the distinct signers of those claims. */
             agents: number;
-            /** @description Counts the questions listed whose winner depends on the source. */
+            /** @description Counts those of them whose answer depends on the source. */
             changed: number;
             /** @description Counts the claims on the source. */
             claims: number;
+            /** @description Counts the questions of all pages. */
+            compared?: number;
             /** @description The claims that were derived from the source's claims, directly or not, and still count. The nearest come first; at most 100. */
             conclusions?: components["schemas"]["Conclusion"][];
             /** @description There may be more. */
@@ -4167,12 +4220,14 @@ export interface components {
             index: number;
             /** @description There are more questions than are listed. */
             more_questions?: boolean;
-            /** @description The questions with a claim on the source that counts or would count, at most limit of them. */
+            /** @description Continues the questions. */
+            next_cursor?: string;
+            /** @description A page of those with a claim on the source that counts or would count. Those whose answer depends on the source come first. */
             questions: components["schemas"]["QuestionImpact"][];
             /** @description Counts the scopes that have such claims, as the response to a retraction does. */
             scopes?: number;
             source: components["schemas"]["Source"];
-            /** @description The source has more claims than were read, so that the counts are lower bounds. */
+            /** @description The source has more than 10,000 claims, or that the time did not suffice to compare them all. The counts are then lower bounds. */
             truncated?: boolean;
         };
         /** @description Sums up the steps of one import. */
@@ -4402,6 +4457,8 @@ export interface components {
              * @enum {string}
              */
             second_role?: "read-only" | "write" | "admin" | "reviewer" | "backup" | "auditor" | "write and reviewer";
+            /** @description A name in `sources` which ends in * stands for all names that begin like it. Without it, as in keys from before cluster version 11, every name is literal. */
+            source_prefixes?: boolean;
             /** @description The only sources that the key may cite, each by its name or its hash. Without them it may cite any. */
             sources?: string[];
             /** @description Restricts the key to subjects that begin with it. */
@@ -4460,7 +4517,7 @@ export interface components {
             rate_per_second?: number;
             /** @enum {string} */
             role: "read-only" | "write" | "admin" | "reviewer" | "backup" | "auditor" | "write and reviewer";
-            /** @description The only sources that the API key may cite, each by its name or its hash. It needs the role write. */
+            /** @description The only sources that the API key may cite, each by its name or its hash. A name that ends in * is a prefix of names, from cluster version 11 on. It needs the role write. */
             sources?: string[];
             /** @description Restricts the API key to subjects that begin with it. */
             subject_prefix?: string;
@@ -4504,6 +4561,8 @@ export interface components {
              * @enum {string}
              */
             second_role?: "read-only" | "write" | "admin" | "reviewer" | "backup" | "auditor" | "write and reviewer";
+            /** @description A name in `sources` which ends in * stands for all names that begin like it. Without it, as in keys from before cluster version 11, every name is literal. */
+            source_prefixes?: boolean;
             /** @description The only sources that the key may cite, each by its name or its hash. Without them it may cite any. */
             sources?: string[];
             /** @description Restricts the key to subjects that begin with it. */
@@ -4538,6 +4597,8 @@ export interface components {
             name?: string;
             /** @description Allows aliases and decisions. */
             review: boolean;
+            /** @description Those of them which end in * are prefixes of names. */
+            source_prefixes?: boolean;
             /** @description The only sources that the key may cite, each by its name or its hash. */
             sources?: string[];
             /** @description What the key is restricted to. */
@@ -4592,6 +4653,8 @@ export interface components {
             second_role?: "read-only" | "write" | "admin" | "reviewer" | "backup" | "auditor" | "write and reviewer";
             /** @description Shown only this once. */
             secret: string;
+            /** @description A name in `sources` which ends in * stands for all names that begin like it. Without it, as in keys from before cluster version 11, every name is literal. */
+            source_prefixes?: boolean;
             /** @description The only sources that the key may cite, each by its name or its hash. Without them it may cite any. */
             sources?: string[];
             /** @description Restricts the key to subjects that begin with it. */
@@ -5781,7 +5844,7 @@ export interface components {
         RulePreview: {
             /** @description Counts the answers that would get another value. As in a table, the value of a tie is its first. */
             changes: number;
-            /** @description Some of these answers, changed values first; at most 10. */
+            /** @description Some of these answers, changed values first. An offer has at most 10, and those that were asked for share 1,000. */
             examples: components["schemas"]["RuleExample"][];
             /** @description Counts the other answers that would keep their value, but spell it differently. */
             respelt: number;
@@ -6868,6 +6931,8 @@ export interface components {
         TypedValue: {
             /** @description The answer, or a part of it, does not fit and was left out. */
             misfit?: boolean;
+            /** @description Set in a column of dates if the answer has a time of day. It is `value` with each such date replaced by its moment, as RFC 3339 in UTC. Formats with types then make the whole column one of timestamps. */
+            timestamps?: unknown;
             /** @description Has what fits the type, and is null if nothing does. */
             value: unknown;
         };
@@ -6913,6 +6978,17 @@ export interface components {
             /** @description The sum over all verdicts. */
             total: number;
         };
+        /** @description Counts the rows that show one value in a column. */
+        VerdictGroup: {
+            /** @description Those of their cells. */
+            counts: components["schemas"]["VerdictCounts"];
+            /** @description Counts the rows. */
+            entities: number;
+            /** @description Marks the group of the rows whose cell is empty. */
+            missing?: boolean;
+            /** @description That of their cell, as in the table. Of a tie it is the first. It is null if the cell is empty, or if the answer is that nobody knows. */
+            value: unknown;
+        };
         /** @description Answers GET /v1/verdicts. */
         VerdictsResponse: {
             /** @description When they were counted, in Unix seconds. */
@@ -6923,10 +6999,17 @@ export interface components {
             counts: components["schemas"]["VerdictCounts"];
             /** @description Counts those with an answer, which are the rows of the table. */
             entities: number;
+            /** @description Counts the groups of all pages. */
+            group_count?: number;
+            /** @description A page of the groups of rows, if by was given, the largest first. Those of all pages add up to `entities` and `counts`. */
+            groups?: components["schemas"]["VerdictGroup"][];
             index: number;
-            /** @description The ten open questions with the most dissent. */
+            /** @description The ten open questions with the most dissent. Counts by group have none. */
             most_disputed?: components["schemas"]["DisputedQuestion"][];
+            /** @description Continues both the predicates and the groups. */
             next_cursor?: string;
+            /** @description Those of the table that was counted, if it has a selection. */
+            notes?: string[];
             /** @description The log has grown since the figures were counted. */
             outdated?: boolean;
             /** @description Counts the predicates of all pages. */
@@ -7396,7 +7479,10 @@ export interface operations {
     };
     approveClaim: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The `index` of the read that this rests on. Nothing is stored if the claim has had a review since. A repeat stores nothing, and succeeds. */
+                unchanged_since?: number;
+            };
             header?: never;
             path: {
                 /**
@@ -7432,7 +7518,10 @@ export interface operations {
     };
     rejectClaim: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The `index` of the read that this rests on. Nothing is stored if the claim has had a review since. A repeat stores nothing, and succeeds. */
+                unchanged_since?: number;
+            };
             header?: never;
             path: {
                 /**
@@ -7687,7 +7776,7 @@ export interface operations {
                  * @example sources
                  */
                 voices?: "sources" | "agents";
-                /** @description With false, the answer leaves out the values that held before, which makes it quicker and smaller. Its value, verdict, sources and rivals stay the same. */
+                /** @description With false, the answer leaves out the values that held before and `did_you_mean`, which makes it quicker and smaller. Its value, verdict, sources and rivals stay the same. */
                 previously?: boolean;
                 /**
                  * @description Adds the node's signed statement of the answer with the claims that it follows from, at most 1000; `stemectl answer verify-receipt` checks it without a node.
@@ -7951,7 +8040,7 @@ export interface operations {
                  * @example api_key
                  */
                 kind?: "api_key" | "signing_key" | "member" | "leadership" | "cluster" | "node" | "predicate" | "source" | "alias" | "label" | "seeds" | "decision" | "review" | "overruling" | "breaker" | "export" | "backup" | "restore" | "erasure" | "sign_in";
-                /** @description Only events on this subject, predicate, id, hash or node, or on those with this prefix if it ends in `*`. */
+                /** @description Only events on this subject, predicate, API key, hash or node, or on those with this prefix if it ends in `*`. */
                 subject?: string;
                 /** @description Only events from this time on: Unix seconds, RFC 3339, or a date or a month in UTC. */
                 since?: string;
@@ -7996,8 +8085,18 @@ export interface operations {
     auditQueries: {
         parameters: {
             query?: {
+                /** @description Only reads of this subject under any of its names, or of those with this prefix if it ends in `*`. Reads that may have included it have `may_cover`. */
+                subject?: string;
+                /** @description Only reads of the API key with this id or name, or of the person with this id. */
+                by?: string;
                 /** @description Reads of this agent. */
                 agent_id?: string;
+                /** @description Only reads from this time on: Unix seconds, RFC 3339, or a date or a month in UTC. */
+                since?: string;
+                /** @description Only reads up to this time. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                until?: string;
+                /** @description Searches the logs of all members, and not only that of this node. That is the default with `subject` or `by`. */
+                all_nodes?: boolean;
                 /**
                  * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
                  * @example 100
@@ -8767,7 +8866,7 @@ export interface operations {
                 source_hash?: string;
                 /** @description Questions with a claim on the source with this text, such as a URL; instead of `source_hash`. */
                 source?: string;
-                /** @description Only questions with one of these verdicts, separated by commas. Those that wait for a person are `disputed,tied,challenged`. */
+                /** @description Only questions with one of these verdicts, separated by commas. `open` stands for those that wait for a person. */
                 verdict?: string;
                 /**
                  * @description With false, questions whose verdict is settled are left out. Challenged ones stay.
@@ -9048,7 +9147,10 @@ export interface operations {
     };
     settle: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The `index` of the read that this rests on. Nothing is stored if the question has had a decision since, or has another verdict or other values. A repeat stores nothing, and succeeds. */
+                unchanged_since?: number;
+            };
             header?: never;
             path?: never;
             cookie?: never;
@@ -9093,7 +9195,10 @@ export interface operations {
     };
     settleAll: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The `index` of the read that this rests on. A question is left out if it has had a decision since, or has another verdict or other values. A repeat stores nothing, and succeeds. */
+                unchanged_since?: number;
+            };
             header?: never;
             path?: never;
             cookie?: never;
@@ -9242,6 +9347,10 @@ export interface operations {
                 limit?: number;
                 /** @description With false, the offers have no preview, which is faster. */
                 preview?: boolean;
+                /** @description With `prefer_for`: the report has no scores, but the offers to prefer this source, with their previews. */
+                prefer?: string;
+                /** @description A predicate for which to offer that. May be repeated. */
+                prefer_for?: string[];
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
                  * @example linearizable
@@ -9318,7 +9427,7 @@ export interface operations {
                  */
                 predicate?: string;
                 /**
-                 * @description Unix seconds, RFC 3339, or a date or a month, which means its start in UTC. It is required, unless `import` is given.
+                 * @description Unix seconds, RFC 3339, or a date or a month, which means its start in UTC. It is required, unless `import` or `steps` is given.
                  * @example 2026-01-01T00:00:00Z
                  */
                 from?: string;
@@ -9339,6 +9448,11 @@ export interface operations {
                  * @example true
                  */
                 changed?: boolean;
+                /**
+                 * @description Gives the timeline of one question in `steps`: each answer that it has had, newest first, with what changed the value or the verdict.
+                 * @example false
+                 */
+                steps?: boolean;
                 /**
                  * @description The lens that ranks the values. It outranks the standing rules of the predicates. Without it, or with `default`, those apply, and otherwise the skeptic.
                  * @example skeptic
@@ -9718,14 +9832,14 @@ export interface operations {
         parameters: {
             query?: {
                 /**
-                 * @description A predicate, an operator (`:` `=` `!=` `<` `<=` `>` `>=`, or `~` for contains) and a value, as in `price<200`; or a predicate alone, for any answer. Repeat it for conditions that must all hold.
+                 * @description A predicate, an operator (`:` `=` `!=` `<` `<=` `>` `>=`, or `~` for contains) and a value, as in `price<200`; or a predicate alone, for any answer. `class=[A, B]` accepts each listed value. A leading `!` keeps the subjects that fail the rest, as in `!price`, and needs another condition beside it. Repeat it for conditions that must all hold.
                  * @example [
                  *       "nausea_rate<30"
                  *     ]
                  */
                 where?: string[];
                 /**
-                 * @description A predicate to sort by, descending with a leading `-`. Default: by subject.
+                 * @description A predicate to sort by, descending with a leading `-`. Put `+` before a predicate that begins with `-`. Default: by subject.
                  * @example nausea_rate
                  */
                 sort?: string;
@@ -10847,7 +10961,10 @@ export interface operations {
     };
     changePredicate: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The `index` of the read that this rests on. Nothing is stored if it would replace a field that has changed since. A repeat stores nothing, and succeeds. */
+                unchanged_since?: number;
+            };
             header?: never;
             path?: never;
             cookie?: never;
@@ -10980,6 +11097,8 @@ export interface operations {
                  * @example 100
                  */
                 limit?: number;
+                /** @description With false, and without `lens`: leaves out the claims of the signing keys with which sources were imported. */
+                imported?: boolean;
                 /** @description `next_cursor` of the page before, with the same filters. */
                 cursor?: string;
                 /**
@@ -11550,6 +11669,8 @@ export interface operations {
                  * @example skeptic
                  */
                 lens?: string;
+                /** @description `next_cursor` of the page before. */
+                cursor?: string;
                 /**
                  * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
                  * @example 100
@@ -11596,7 +11717,7 @@ export interface operations {
             header?: never;
             path: {
                 /**
-                 * @description The hash of the source, or its first 6 or more digits.
+                 * @description The hash of the source, or its first 6 or more digits. Or a prefix of names that ends in `*`, percent-encoded, for all sources that have such a name so far.
                  * @example 54c1b1d884af44ff576be8b9e1711ef82be615e5da1bcf1046a9a723137ba756
                  */
                 hash: string;
@@ -11641,7 +11762,7 @@ export interface operations {
             header?: never;
             path: {
                 /**
-                 * @description The hash of the source, or its first 6 or more digits.
+                 * @description The hash of the source, or its first 6 or more digits. Or a prefix of names that ends in `*`, percent-encoded, for all sources that have such a name so far.
                  * @example 54c1b1d884af44ff576be8b9e1711ef82be615e5da1bcf1046a9a723137ba756
                  */
                 hash: string;
@@ -11987,11 +12108,11 @@ export interface operations {
                 contains?: string;
                 /** @description The id of an import. Only rows on which one of its sources has a current claim; the cells still weigh all sources. May be repeated. */
                 imports?: string[];
-                /** @description Only rows with a cell that has one of these verdicts, separated by commas. */
+                /** @description Only rows with a cell that has one of these verdicts, separated by commas. `open` stands for the cells that wait for a person. */
                 verdict?: string;
                 /** @description The predicate that `verdict` tests. Default: any column. */
                 verdict_on?: string;
-                /** @description A predicate to make a column of. May be repeated. Default: all that have an answer. */
+                /** @description A predicate to make a column of. May be repeated. Default: all that have an answer. Rows without an answer in these columns stay if any parameter selects rows, even `subject=*`. Otherwise a note counts them. */
                 show?: string[];
                 /**
                  * @description A condition, as for /v1/find. Repeat it for conditions that must all hold.
@@ -12001,7 +12122,7 @@ export interface operations {
                  */
                 where?: string[];
                 /**
-                 * @description A predicate to sort by, descending with a leading `-`. `stemedb:label` sorts by the labels of the rows. Default: by subject.
+                 * @description A predicate to sort by, descending with a leading `-`. Put `+` before a predicate that begins with `-`. `stemedb:label` sorts by the labels of the rows. Default: by subject.
                  * @example nausea_rate
                  */
                 sort?: string;
@@ -12011,7 +12132,7 @@ export interface operations {
                  */
                 with?: "sources" | "answers";
                 /**
-                 * @description Parquet and xlsx begin to arrive when the last row is resolved.
+                 * @description ndjson has marks for whatever is incomplete. The others are files, which `strict` guards.
                  * @example ndjson
                  */
                 format?: "ndjson" | "csv" | "parquet" | "xlsx";
@@ -12031,7 +12152,7 @@ export interface operations {
                  */
                 ids?: boolean;
                 /**
-                 * @description Fails at a cell that does not fit the described type of its column, instead of counting it in a note.
+                 * @description By default a file is refused if it would lose a value: an expired or truncated answer, or in Parquet and xlsx a cell that does not fit the described type of its column. False accepts the loss. True refuses such a cell, and a time of day among dates, in every format.
                  * @example false
                  */
                 strict?: boolean;
@@ -12426,6 +12547,40 @@ export interface operations {
                  * @example Sema*
                  */
                 subject?: string;
+                /**
+                 * @description Also counts the rows in groups, by their value for this predicate. Empty cells form a group, a tie counts under its first value, and lists are refused.
+                 * @example nausea_rate
+                 */
+                by?: string;
+                /** @description A name, or a prefix that ends in `*`, to have rows for. May be repeated, and takes the place of `subject`. */
+                entity?: string[];
+                /**
+                 * @description Only rows that have a name, an alias or a label with every word of this text in it. Case and accents do not matter.
+                 * @example glutide
+                 */
+                contains?: string;
+                /** @description The id of an import. Only rows on which one of its sources has a current claim; the cells still weigh all sources. May be repeated. */
+                imports?: string[];
+                /** @description Only rows with a cell that has one of these verdicts, separated by commas. `open` stands for the cells that wait for a person. */
+                verdict?: string;
+                /** @description The predicate that `verdict` tests. Default: any column. */
+                verdict_on?: string;
+                /** @description A predicate to make a column of. May be repeated. Default: all that have an answer. Rows without an answer in these columns stay if any parameter selects rows, even `subject=*`. Otherwise a note counts them. */
+                show?: string[];
+                /**
+                 * @description A condition, as for /v1/find. Repeat it for conditions that must all hold.
+                 * @example [
+                 *       "nausea_rate<30"
+                 *     ]
+                 */
+                where?: string[];
+                /**
+                 * @description The lens that ranks the values. It outranks the standing rules of the predicates. Without it, or with `default`, those apply, and otherwise the skeptic.
+                 * @example skeptic
+                 */
+                lens?: string;
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes, but its history may expire. Unix seconds, RFC 3339, or a date or a month, which means its end in UTC, or the present if that is sooner. */
+                known_at?: string;
                 /**
                  * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
                  * @example 100

@@ -6,6 +6,7 @@ REPEATED = (
     "imports",
     "names",
     "path",
+    "prefer_for",
     "show",
     "subjects",
     "where",
