@@ -530,7 +530,7 @@ export class Client {
   }
 
   async #write(
-    path: Route<"post">,
+    path: string,
     body: object,
     options?: CallOptions & Pick<Call, "query">,
     method = "POST",
