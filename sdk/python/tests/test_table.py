@@ -135,7 +135,9 @@ def test_dates_with_times_become_timestamps(
 ) -> None:
     db.describe_predicate(name + "sailed", type="date")
     stated = {"a": "2024-03-05", "b": "2024-03-05T23:30:00-02:00"}
-    db.assert_batch([Claim(name + s, name + "sailed", v, "log").sign(key) for s, v in stated.items()])
+    db.assert_batch(
+        [Claim(name + s, name + "sailed", v, "log").sign(key) for s, v in stated.items()]
+    )
 
     want = [pd.Timestamp("2024-03-05T00:00Z"), pd.Timestamp("2024-03-06T01:30Z")]
     table = db.table(subject=name)

@@ -273,7 +273,9 @@ class Reads:
         more |= {"ids": ids or None, "contains": contains, "after": after}
         query["entity"] = _check_entities(entity)
         call = Call("GET", "/v1/table", {**query, **more, **options}, fresh=True)
-        return replace(await self._cluster.send(call, read_table), with_sources=sources, strict=strict)
+        return replace(
+            await self._cluster.send(call, read_table), with_sources=sources, strict=strict
+        )
 
     async def rows(
         self,
