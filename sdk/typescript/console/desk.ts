@@ -274,6 +274,7 @@ class Desk {
     const output = place.querySelector("output") ?? place.appendChild(document.createElement("output"));
     const words = (refusal.querySelector("p") ?? refusal).childNodes;
     sayProblem(output, ...words, this.#dropKeys() ? ` ${KEYS_DROPPED}` : "");
+    output.scrollIntoView({ block: "nearest" });
     return true;
   }
 
