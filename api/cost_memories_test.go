@@ -33,7 +33,7 @@ func besideAnImport(t *testing.T, prefix string, imported int) (_ *priceLists, r
 		metadata := map[string]string{"agent": claimtest.Agent("ada").Short()}
 		claim, err := client.NewClaim(prefix+name, "pet", assertion.Text("cat")).Source("shop", assertion.Expert).At(dateOf(i + 1)).Metadata(metadata).Sign(claimtest.Key("ada"))
 		p.must(err)
-		p.put(claim)
+		p.record(claim)
 		remembered = append(remembered, claim.Subject)
 	}
 	return p, remembered
