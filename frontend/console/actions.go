@@ -111,12 +111,15 @@ func (v *visit) takeNotice() string {
 	}
 	v.deleteCookie(noticeCookie)
 
-	name, encoded, _ := strings.Cut(name, ":")
-	detail, err := base64.RawURLEncoding.DecodeString(encoded)
-	if err != nil || len(detail) == 0 || notices[name] == "" {
-		return notices[name]
+	parts := strings.Split(name, ":")
+	notice := notices[parts[0]]
+	for _, encoded := range parts[1:] {
+		detail, err := base64.RawURLEncoding.DecodeString(encoded)
+		if err == nil && len(detail) > 0 && notice != "" {
+			notice += " " + string(detail)
+		}
 	}
-	return notices[name] + " " + string(detail)
+	return notice
 }
 
 // withDetail adds a sentence to the name of a notice. It must be short enough for a cookie.

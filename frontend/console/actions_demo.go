@@ -4,7 +4,6 @@ import (
 	"context"
 	"net/http"
 	"net/url"
-	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
@@ -34,7 +33,7 @@ func (c *Console) loadExample(v *visit, _ url.Values) (*page, error) {
 	if err != nil {
 		return nil, err
 	}
-	v.setCookie(noticeCookie, notice, time.Minute)
+	v.setNotice(notice)
 	return v.redirect(tableview.Path)
 }
 

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -48,7 +47,7 @@ func (c *Console) decision(do func(*visit, url.Values) (*decided, error)) http.H
 		if form.Has("place") { // the page shows what was decided, with a way to undo it
 			return v.redirect(done.address(v.Here(), form.Get("place")))
 		}
-		v.setCookie(noticeCookie, cmp.Or(done.how, path.Base(v.r.URL.Path)), time.Minute)
+		v.setNotice(cmp.Or(done.how, path.Base(v.r.URL.Path)))
 		return v.redirect(v.Here())
 	})
 }

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -224,7 +223,7 @@ func signOutPerson(v *visit, form url.Values) (*page, error) {
 	if !known {
 		notice = "sign-out-unknown"
 	}
-	v.setCookie(noticeCookie, notice, time.Minute)
+	v.setNotice(notice)
 	return v.redirect(v.Here())
 }
 

@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
-	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -228,7 +227,7 @@ func (c *Console) editMemory(change memoryChange) http.Handler {
 		case err != nil:
 			return nil, err
 		}
-		v.setCookie(noticeCookie, notice, time.Minute)
+		v.setNotice(notice)
 		return v.redirect(v.Here())
 	})
 }

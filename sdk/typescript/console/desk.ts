@@ -229,7 +229,7 @@ class Desk {
       const refusal = answer.getElementById("refusal");
       if (refusal && this.#refuse(item, refusal, answer)) return;
       const told = refusal ?? answer.getElementById("outcome");
-      if (!told) throw new Error(textOf(answer.querySelector("[role=alert]")) || "The node gave no answer.");
+      if (!told) throw new Error(textOf(answer.querySelector("main [role=alert]")) || "The node gave no answer.");
       const { top } = item.getBoundingClientRect();
       const outcome = Object.assign(document.createElement("li"), { className: "outcome", tabIndex: -1 });
       outcome.append(...told.childNodes);
