@@ -3,6 +3,7 @@ package eventtext
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -29,11 +30,22 @@ func Cause(step *v1.AnswerStep) string {
 		return fmt.Sprintf("log entry %d", step.LogIndex)
 	}
 
-	var causes []string
-	for i := range step.Events {
-		causes = append(causes, causeOf(step, &step.Events[i]))
+	events := slices.DeleteFunc(slices.Clone(step.Events), onlyLists)
+	if len(events) == 0 {
+		events = step.Events
 	}
-	return strings.Join(causes, "; ")
+
+	var causes []string
+	for i := range events {
+		causes = append(causes, causeOf(step, &events[i]))
+	}
+	return strings.Join(slices.Compact(causes), "; ")
+}
+
+// onlyLists reports whether an event is a list of an import's claims, which adds nothing to its edition or its claim.
+func onlyLists(e v1.Event) bool {
+	lists := []assertion.ImportAction{assertion.ImportAdded, assertion.ImportRepeated, assertion.ImportGone}
+	return e.ImportStep != nil && slices.Contains(lists, e.ImportStep.Action)
 }
 
 func causeOf(step *v1.AnswerStep, e *v1.Event) string {
