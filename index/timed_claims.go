@@ -74,12 +74,10 @@ func (v *View) WalkTimed(hidden bool, cursor string, limit int, visit func(*asse
 
 // timedClaim returns the claim of a key that WalkTimed reads, or nil unless it has a period and the view knows it.
 func (v *View) timedClaim(k []byte) (*assertion.Claim, error) {
-	s, err := seqAtEnd(k)
-	if err != nil {
-		return nil, v.db.checkCorruption(err)
-	}
-
-	if k[0] == spaceSupport {
+	var s seq
+	if k[0] == spaceClaim && len(k) == 1+seqLen {
+		s = seq(k[1:])
+	} else {
 		o, err := orderAtEnd(k)
 		if err != nil {
 			return nil, v.db.checkCorruption(err)

@@ -76,6 +76,8 @@ async def refresh(db: AsyncClient, pg: Postgres, subjects: list[str]) -> None:
 
 
 async def apply(db: AsyncClient, pg: Postgres, events: list[Event]) -> None:
+    if not events:
+        return
     subjects = sorted({question["subject"] for event in events for question in event["questions"]})
 
     async with pg.transaction():
@@ -124,10 +126,7 @@ async def follow(db: AsyncClient, pg: Postgres) -> None:
                     since = await apply_diff(db, pg, since)
                     due = time.monotonic() + DIFF_SECONDS
 
-                try:
-                    events = await asyncio.wait_for(take_all(waiting), due - time.monotonic())
-                except TimeoutError:
-                    continue
+                events = await take_all(waiting, due - time.monotonic())
                 if any("questions" not in event for event in events):  # such as an erasure
                     return
                 await apply(db, pg, events)
@@ -141,10 +140,15 @@ async def follow(db: AsyncClient, pg: Postgres) -> None:
         await asyncio.wait([watching])
 
 
-async def take_all(waiting: asyncio.Queue[Event | Exception]) -> list[Event]:
+async def take_all(waiting: asyncio.Queue[Event | Exception], seconds: float) -> list[Event]:
+    """Return the events that have gathered, and wait some seconds for the first."""
     events: list[Event] = []
     while not events or not waiting.empty():
-        item = await waiting.get()
+        try:
+            async with asyncio.timeout(seconds):
+                item = await waiting.get()
+        except TimeoutError:
+            break
         if isinstance(item, Exception):
             raise item
         events.append(item)

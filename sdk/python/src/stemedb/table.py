@@ -143,7 +143,7 @@ def _refuse_misfits(rows: list[TableRow]) -> None:
                 what = f"{cell['value']!r:.80} of {row['subject']!r:.80}"
                 raise _loss(
                     f"{what} does not fit the type of the column {predicate!r:.80}",
-                    "use its rows or save it as CSV, which keep it, correct the value or the schema",
+                    "save it as CSV, which keeps it, correct the value or the schema",
                 )
 
 
