@@ -28,14 +28,22 @@ const (
 // overloaded, so that the excess waits here, where it costs the node nothing.
 //
 // Calls go in their order, so that none starves. Once they run out of time, the newest go first. The oldest would
-// hang up before their answers came, and each would cost the node a new connection.
+// hang up before their answers came, and each would cost the node a new connection. But a call that outlasts a
+// later one has more time, as a bulk load beside a flood has, and keeps its place at the front.
 type window struct {
 	mu               sync.Mutex
 	narrowed         float64 // by how many requests, as of widenedAt
 	widenedAt        time.Time
 	busy             int
-	waiting          list.List // of chan struct{}, the oldest first
+	waiting          list.List // of *waiter, the oldest first
 	newestFirstUntil time.Time
+	// Waiters are numbered as they come. lastToGiveUp is the highest number of one that has run out of time.
+	waiters, lastToGiveUp uint64
+}
+
+type waiter struct {
+	number uint64
+	chosen chan struct{}
 }
 
 // send makes an attempt once the window has room for it. If that takes longer than patience, it counts as refused.
@@ -62,13 +70,14 @@ func (w *window) enter(ctx context.Context, patience time.Duration) (admitted, w
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 
-	chosen := make(chan struct{}, 1)
-	entry := w.waiting.PushBack(chosen)
+	w.waiters++
+	self := &waiter{number: w.waiters, chosen: make(chan struct{}, 1)}
+	entry := w.waiting.PushBack(self)
 	untilRoom := time.Duration(w.waiting.Len()) * time.Second // even if no request ends
 	for ctx.Err() == nil {
 		w.mu.Unlock()
 		select {
-		case <-chosen:
+		case <-self.chosen:
 			w.mu.Lock()
 			return true, true
 		case <-ctx.Done():
@@ -78,10 +87,11 @@ func (w *window) enter(ctx context.Context, patience time.Duration) (admitted, w
 		w.admit()
 	}
 
-	if len(chosen) > 0 { // too late
+	if len(self.chosen) > 0 { // too late
 		w.busy--
 	}
 	w.waiting.Remove(entry)
+	w.lastToGiveUp = max(w.lastToGiveUp, self.number)
 	w.newestFirstUntil = time.Now().Add(newestFirstTime)
 	w.admit()
 	return false, true
@@ -113,13 +123,18 @@ func (w *window) admit() {
 	w.widenWithTime()
 	for w.waiting.Len() > 0 && w.room() > 0 {
 		next := w.waiting.Front()
-		if time.Now().Before(w.newestFirstUntil) {
+		if time.Now().Before(w.newestFirstUntil) && waiterOf(next).number > w.lastToGiveUp {
 			next = w.waiting.Back()
 		}
 
 		w.busy++
-		w.waiting.Remove(next).(chan struct{}) <- struct{}{} //nolint:forcetypeassert // the list holds nothing else
+		w.waiting.Remove(next)
+		waiterOf(next).chosen <- struct{}{}
 	}
+}
+
+func waiterOf(e *list.Element) *waiter {
+	return e.Value.(*waiter) //nolint:forcetypeassert // the list holds nothing else
 }
 
 func (w *window) widenWithTime() {

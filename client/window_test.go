@@ -109,6 +109,27 @@ func TestOnlyTheOverloadOfANodeNarrowsItsWindow(t *testing.T) {
 	}
 }
 
+func TestABulkLoadGetsOnBesideAFloodOfItsOwnClient(t *testing.T) {
+	on(t, func(t *testing.T, w *network, c *Client) {
+		w.serve("a", soundAfter(time.Second))
+		c = clientOfA(t, c)
+
+		var flood sync.WaitGroup
+		flood.Go(func() {
+			for range 20 * 3 * widestWindow {
+				flood.Go(func() { _ = queryWithin(t, c, 2*time.Second)() })
+				time.Sleep(time.Second / (3 * widestWindow))
+			}
+		})
+		time.Sleep(4 * time.Second)
+
+		if failed := inParallel(1, 4, queryWithin(t, c, 4*time.Second)); failed > 0 {
+			t.Errorf("%d requests of the load failed", failed)
+		}
+		flood.Wait()
+	})
+}
+
 func TestNoCallerStarvesBehindAFullWindow(t *testing.T) {
 	on(t, func(t *testing.T, w *network, c *Client) {
 		w.serve("a", soundAfter(time.Second))

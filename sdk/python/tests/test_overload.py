@@ -152,6 +152,27 @@ def test_a_client_sends_little_more_than_a_node_serves(
     assert len(requests) < 1.5 * possible
 
 
+def test_a_bulk_load_gets_on_beside_a_flood_of_its_own_client(clock: SimpleNamespace) -> None:
+    db = AsyncClient(NODES[0], attempts=1)
+    simulated_nodes(db, 110)
+
+    async def load() -> None:
+        await asyncio.sleep(4)
+        for _ in range(3):
+            await asyncio.wait_for(db.health(), 4)
+
+    async def flood() -> None:
+        loading, calls = asyncio.create_task(load()), []
+        while not loading.done():
+            calls.append(asyncio.create_task(asyncio.wait_for(db.health(), 2)))
+            await asyncio.sleep(1 / 330)
+        await asyncio.gather(*calls, return_exceptions=True)
+        await loading
+
+    with asyncio.Runner(loop_factory=lambda: simulated_loop(clock)) as runner:
+        runner.run(flood())
+
+
 @pytest.mark.parametrize(("detail", "narrows"), [("16 heavy reads", False), ("no CPU time", True)])
 def test_only_the_overload_of_a_node_narrows_its_window(
     fake: FakeNodes, monkeypatch: pytest.MonkeyPatch, detail: str, narrows: bool

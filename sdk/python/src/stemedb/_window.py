@@ -1,5 +1,6 @@
 """The limit on the requests under way at one node, with the same rules as in the Go SDK."""
 
+import itertools
 import threading
 import time
 from collections import OrderedDict
@@ -22,6 +23,8 @@ class Window:
 
     Calls go in their order, so that none starves. Once they run out of time, the newest go first.
     The oldest would hang up before their answers came, and each would cost a new connection.
+    But a call that outlasts a later one has more time, as a bulk load beside a flood has, and keeps
+    its place at the front.
     """
 
     def __init__(self) -> None:
@@ -29,7 +32,9 @@ class Window:
         self._width: float = MAX_REQUESTS
         self._widened_at = time.monotonic()
         self._busy = 0
-        self._waiting: OrderedDict[Future[None], None] = OrderedDict()
+        self._waiting: OrderedDict[Future[None], int] = OrderedDict()  # with their numbers
+        self._numbers = itertools.count()
+        self._last_to_give_up = -1  # the highest number of a call that has run out of time here
         self._newest_first_until = float("-inf")
 
     def backlog(self) -> int:
@@ -44,7 +49,7 @@ class Window:
         admitted: Future[None] = Future()
         with self._lock:
             self._admit()
-            self._waiting[admitted] = None
+            self._waiting[admitted] = next(self._numbers)
             self._admit()
             ahead = len(self._waiting)
 
@@ -73,7 +78,7 @@ class Window:
             if admitted.done():
                 self._busy -= 1
             else:
-                del self._waiting[admitted]
+                self._last_to_give_up = max(self._last_to_give_up, self._waiting.pop(admitted))
 
             if answered:
                 self._learn(error)
@@ -90,7 +95,8 @@ class Window:
     def _admit(self) -> None:
         self._widen_with_time()
         while self._waiting and self._room() > 0:
-            newest = time.monotonic() < self._newest_first_until
+            has_outlasted = next(iter(self._waiting.values())) < self._last_to_give_up
+            newest = time.monotonic() < self._newest_first_until and not has_outlasted
             admitted, _ = self._waiting.popitem(last=newest)
             self._busy += 1
             admitted.set_result(None)

@@ -15,14 +15,18 @@ const NEWEST_FIRST_MS = 1000;
  * Narrows while a node refuses requests as overloaded, so that the excess waits here, where it costs the node nothing.
  *
  * Calls go in their order, so that none starves. Once they run out of time, the newest go first. The oldest would hang
- * up before their answers came, and each would cost the node a new connection.
+ * up before their answers came, and each would cost the node a new connection. But a call that outlasts a later
+ * one has more time, as a bulk load beside a flood has, and keeps its place at the front.
  */
 export class RequestWindow {
   #width = WIDEST;
   #widenedAt = 0;
   #busy = 0;
-  /** Each lets a call go. The oldest is first. */
-  readonly #waiting: (() => void)[] = [];
+  /** The oldest is first. */
+  readonly #waiting: { go: () => void; number: number }[] = [];
+  #waiters = 0;
+  /** The highest number of a waiter that has run out of time. */
+  #lastToGiveUp = 0;
   #newestFirstUntil = 0;
 
   constructor(readonly endpoint: string) {}
@@ -68,7 +72,8 @@ export class RequestWindow {
       };
       const giveUp = () => {
         stopWaiting();
-        this.#waiting.splice(this.#waiting.indexOf(go), 1);
+        this.#waiting.splice(this.#waiting.indexOf(waiter), 1);
+        this.#lastToGiveUp = Math.max(this.#lastToGiveUp, waiter.number);
         this.#newestFirstUntil = performance.now() + NEWEST_FIRST_MS;
         reject(signal.aborted ? signal.reason : notSent(this.endpoint));
       };
@@ -77,7 +82,8 @@ export class RequestWindow {
         this.#admit();
       };
 
-      this.#waiting.push(go);
+      const waiter = { go, number: ++this.#waiters };
+      this.#waiting.push(waiter);
       const untilRoomMs = 1000 * this.#waiting.length; // even if no request ends
       let check = setTimeout(lookForRoom, untilRoomMs);
       const limit = setTimeout(giveUp, patienceMs);
@@ -88,9 +94,11 @@ export class RequestWindow {
   #admit(): void {
     this.#widen(0);
     while (this.#waiting.length > 0 && this.#room() > 0) {
-      const go = performance.now() < this.#newestFirstUntil ? this.#waiting.pop() : this.#waiting.shift();
+      const hasOutlasted = (this.#waiting[0]?.number ?? 0) < this.#lastToGiveUp;
+      const newest = performance.now() < this.#newestFirstUntil && !hasOutlasted;
+      const waiter = newest ? this.#waiting.pop() : this.#waiting.shift();
       this.#busy++;
-      go?.();
+      waiter?.go();
     }
   }
 
