@@ -27,10 +27,15 @@ func (v *visit) finishApproval(hash assertion.Hash) error {
 	}
 
 	now, err := v.api.Answer(v.ctx, client.Query{Subject: claim.Subject, Predicate: claim.Predicate})
-	if err == nil && now.Text != "" {
-		v.warnings = append(v.warnings, fmt.Sprintf("The answer is now “%s” (%s)", clip(80, now.Text), verdict(now.Verdict)))
+	if err != nil || now.Text == "" {
+		return err
 	}
-	return err
+
+	v.warnings = append(v.warnings, fmt.Sprintf("The answer is now “%s” (%s)", clip(80, now.Text), verdict(now.Verdict)))
+	if (answer{&now.Answer}).NeedsAttention() {
+		v.warnings = append(v.warnings, "If the claim was a correction, the old value counts until its author corrects it again, or somebody retracts it")
+	}
+	return nil
 }
 
 // correctedMemory returns the memory that a correction of the console was meant to replace. It is nil if the claim is no
