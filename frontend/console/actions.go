@@ -140,7 +140,9 @@ func approve(v *visit, form url.Values) error {
 	if err != nil {
 		return err
 	}
-	return v.finishApproval(hash)
+
+	v.finishApproval(hash)
+	return nil
 }
 
 func reject(v *visit, form url.Values) error {

@@ -11,7 +11,13 @@ import (
 )
 
 // finishApproval says what has become of a claim that was just approved, since other things may keep it out of the answer.
-func (v *visit) finishApproval(hash assertion.Hash) error {
+func (v *visit) finishApproval(hash assertion.Hash) {
+	if err := v.reportApproval(hash); err != nil { // the approval is stored all the same
+		v.warnings = append(v.warnings, "Whether it counts could not be checked: "+explain(err).Detail)
+	}
+}
+
+func (v *visit) reportApproval(hash assertion.Hash) error {
 	claim, err := v.api.Get(v.ctx, hash, client.Consistency{})
 	if err != nil {
 		return err
@@ -56,6 +62,19 @@ func (v *visit) correctedMemory(claim *v1.Assertion) *v1.Assertion {
 		return nil
 	}
 	return &old.Assertion
+}
+
+// Corrects is the value of the memory that an approval of a claim withdraws, or empty.
+func (v *visit) Corrects(claim *v1.Assertion) string {
+	if claim.Review == "" || claim.Review == assertion.ReviewApproved.String() {
+		return ""
+	}
+
+	old := v.correctedMemory(claim)
+	if old == nil {
+		return ""
+	}
+	return clip(valueLength, old.Object.String())
 }
 
 // finishCorrection makes a correction again, because one that is held for review withdraws nothing.

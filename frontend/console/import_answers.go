@@ -90,7 +90,9 @@ func (b answerBox) ID() string { return fmt.Sprintf("answer-%x", b.Key) }
 func (v importView) Answers() (boxes []answerBox) {
 	ticked := first(maxAnswers, v.Form.Values["answer"])
 	for _, key := range ticked {
-		boxes = append(boxes, answerBox{table.Way{Key: key}, true})
+		box := answerBox{table.Way{Key: key}, true}
+		box.Effect = v.Form.Get(box.ID()) // the importer no longer asks, so the form has kept the words
+		boxes = append(boxes, box)
 	}
 
 	ways := v.Ways

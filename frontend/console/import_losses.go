@@ -18,6 +18,9 @@ func lossesInFile(plan *mapping.Plan) []string {
 	losses := plan.Losses()
 
 	m := plan.Mapping()
+	if m.File.Sheet != "" {
+		losses = append(losses, "any other sheet than "+table.Quote(m.File.Sheet)+" is left out")
+	}
 	for _, role := range [][2]string{
 		{m.SourceColumn, "source"}, {m.SourceClassColumn, "class"}, {m.ConfidenceColumn, "confidence"}, {m.TimestampColumn, "date"},
 		{m.ValidFromColumn, "start of the period"}, {m.ValidUntilColumn, "end of the period"},

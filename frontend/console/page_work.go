@@ -103,9 +103,10 @@ type task struct {
 	Why      string
 	Sides    []side
 	Claim    *claimRow
-	// Corrects is the memory that an approval of the claim withdraws.
-	Corrects string
-	Near     *v1.LintFinding
+	// Corrects is the memory that an approval of the claim withdraws. MayApprove is false if that takes an administrator.
+	Corrects   string
+	MayApprove bool
+	Near       *v1.LintFinding
 }
 
 func workPage(v *visit) (*page, error) {
@@ -310,9 +311,8 @@ func (w *workView) quarantined(cursor string) (string, error) {
 			Question: row.Question, Claim: &row, Why: strings.Join(row.Against, ". "),
 			Sides: []side{{Value: row.Value, Note: "held back since " + day(row.CommittedAt)}},
 		}
-		if old := v.correctedMemory(row.Assertion); old != nil {
-			t.Corrects = clip(valueLength, old.Object.String())
-		}
+		t.Corrects = v.Corrects(row.Assertion)
+		t.MayApprove = t.Corrects == "" || v.Admin()
 
 		a, err := v.answer(row.Question)
 		if err != nil {

@@ -39,7 +39,8 @@ func TestApprovingACorrectionCompletesIt(t *testing.T) {
 	b.open("/console/memory?scope=crew").press("Save the correction", "value", "shellfish").status(http.StatusConflict)
 
 	const held = "/console/work?kind=quarantine"
-	s.signIn(s.key(v1.KeyRequest{Role: assertion.RoleReviewer}).Secret).open(held).shows("It corrects “nuts”").lacks("Approve")
+	s.signIn(s.key(v1.KeyRequest{Role: assertion.RoleReviewer}).Secret).open(held).shows("It corrects “nuts”").lacks("Approve").
+		click("The claim").shows("It corrects “nuts”").lacks("Approve")
 	b.open(held).press("Approve").shows("The answer is now “shellfish”")
 	b.open(question("crew/ann", "avoids")).lacks("nuts", "Tied")
 }

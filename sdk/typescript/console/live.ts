@@ -6,6 +6,7 @@ import { patch } from "./patch.js";
 
 const REFRESH_DELAY_MS = 2000;
 const RETRY_MS = 3000;
+const QUOTA_PAUSE_MS = 300_000;
 /** How long a node may be silent before the page says so, and before it asks again. */
 const PATIENCE_MS = 8000;
 const TIMEOUT_MS = 45_000;
@@ -134,6 +135,7 @@ class LivePage {
 
     // Insisting would not help, and requests beyond a quota count against the visitor.
     this.pause();
+    if (response.status === 429) this.#refreshIn(QUOTA_PAUSE_MS);
     const why = problem ?? "Its session has ended, or it has moved.";
     this.#sayStale(why, " ", link(location.href, "Open it anew"), ".");
   }

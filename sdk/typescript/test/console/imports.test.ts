@@ -219,7 +219,7 @@ test("a choice about an ambiguous file is ticked, and its claims are retracted w
   await visitor.audit();
   await visitor.page.getByLabel("Let the last row count").check();
   await visitor.sees("#losses", "the last row counts");
-  assert.ok(await visitor.page.getByLabel("keep_last").isChecked());
+  assert.ok(await visitor.page.getByLabel("Let the last row count").isChecked());
   await sign(visitor, "created");
 
   const [claim] = (await site.db.query({ subject: "M2" })).assertions;
