@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer/rows"
 	"github.com/stemedb/stemedb/internal/series"
 )
@@ -80,6 +82,18 @@ func (w *workView) doubtfulPairs(cursor string) (next string, err error) {
 		w.Pairs = append(w.Pairs, pairEntry{p, pairID(p.A.Name, p.B.Name), w.Here, grid, v.Reviewer()})
 	}
 	return next, w.notePair(func(a, b string) (bool, error) { return rows.ShareARow(v.ctx, v.api, a, b) })
+}
+
+// countPairs counts the doubtful matches that wait. It returns 0 if so many were proposed that this would slow every page of the desk.
+func (v *visit) countPairs() (int, error) {
+	const most = 300
+	proposed, err := v.queryInProcess(v.ctx, client.Query{Predicate: assertion.PairPredicate, Limit: most, Consistency: v.consistency()})
+	if err != nil || len(proposed.Assertions) == 0 || proposed.NextCursor != "" {
+		return 0, err
+	}
+
+	queue, err := rows.Waiting(v.ctx, v.api)
+	return len(queue.Pairs), err
 }
 
 func answerPair(v *visit, form url.Values) (a, b string, err error) {

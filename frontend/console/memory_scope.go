@@ -68,7 +68,7 @@ func (view *memoryView) chooseScope(v *visit, list *memories.List) error {
 func scopeWithin(prefix, name string) (memoryScope, error) {
 	asked := strings.TrimSuffix(name, "/") + "/"
 	switch {
-	case name == "" || strings.HasPrefix(prefix, asked) || name == prefix:
+	case name == "" || name == noScope || strings.HasPrefix(prefix, asked) || name == prefix:
 		return memoryScope(prefix), nil
 	case strings.HasPrefix(asked, prefix):
 		return memoryScope(asked), nil

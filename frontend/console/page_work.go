@@ -9,7 +9,6 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/importer/rows"
 )
 
 const (
@@ -195,8 +194,7 @@ func (w *workView) count(kind workKind) (int, error) {
 		}
 		return found.Total, nil
 	case kind.Name == "pairs":
-		queue, err := rows.Waiting(v.ctx, v.api)
-		return len(queue.Pairs), err
+		return v.countPairs()
 	case kind.Name == "quarantine":
 		return v.countQuarantined()
 	}

@@ -70,8 +70,10 @@ func (m matcher) anySubject(asked []string, related func(subject, asked string) 
 
 // askedFor returns the subjects and prefixes that a request has named.
 func askedFor(read *v1.AuditRecord) (names []string) {
-	if name, found := strings.CutPrefix(read.Path, "/v1/subjects/"); found {
-		return []string{unicode15.NFC(name)}
+	for _, route := range []string{"/v1/subjects/", "/v1/concepts/"} {
+		if name, found := strings.CutPrefix(read.Path, route); found {
+			return []string{unicode15.NFC(name)}
+		}
 	}
 	if strings.HasPrefix(read.Path, "/v1/audit/") { // a search for who has read it
 		return nil

@@ -96,7 +96,10 @@ func readAudit(u ctlUser) (reads auditedReads) {
 		}
 		var page v1.AuditResponse
 		u.c.do(json.Unmarshal([]byte(answer), &page))
-		reads = append(reads, page.Queries...)
+		for _, read := range page.Queries {
+			read.KeyName = "" // which is not stored, but looked up for the response
+			reads = append(reads, read)
+		}
 		if page.NextCursor == "" {
 			slices.Reverse(reads)
 			return reads

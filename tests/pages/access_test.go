@@ -54,7 +54,7 @@ func TestSessions(t *testing.T) {
 func TestRolesScopesAndQuotasHold(t *testing.T) {
 	s := start(t, 1)
 	address := s.dispute("drug")
-	s.dispute("secret")
+	s.dispute("hushed up")
 	claim, _ := json.Marshal(claimtest.Claim(1))
 
 	reader := s.signIn(s.key(v1.KeyRequest{Role: assertion.RoleReadOnly}).Secret)
@@ -63,7 +63,7 @@ func TestRolesScopesAndQuotasHold(t *testing.T) {
 	reader.send(http.MethodPost, "/console/api/v1/assert", string(claim), "Content-Type", v1.MediaJSON).status(http.StatusForbidden)
 
 	scoped := s.signIn(s.key(v1.KeyRequest{Role: assertion.RoleWrite, SubjectPrefix: "drug"}).Secret)
-	scoped.crawl("/", 2, func(p *page) { p.status(http.StatusOK).lacks("secret") })
+	scoped.crawl("/", 2, func(p *page) { p.status(http.StatusOK).lacks("hushed") })
 	s.must(s.api.RegisterSource(t.Context(), &assertion.Source{Hash: client.SourceHash("doi:1"), Title: "A registered title"}))
 	s.state("cy", client.NewClaim("drug", "rate", assertion.Number(1)).Source("doi:1", assertion.Expert))
 	scoped.open(address).shows("A registered title")

@@ -188,7 +188,8 @@ func (b *browser) onlyAdministratorsEdit() {
 	own := b.remember("ada", "ann/me", "car", "a call", assertion.Text("van"))
 	writer := b.signIn(b.key(v1.KeyRequest{Role: assertion.RoleWrite, SubjectPrefix: "ann/"}).Secret)
 	writer.open("/console/memory").shows("van").lacks("Bo ·", "Forget it")
-	writer.open("/console/memory?only=texts&scope=bob").shows("nursing")
+	writer.open("/console/memory?only=texts&scope=ann").shows("nursing")
+	writer.open("/console/memory?only=texts&scope=bob").status(http.StatusForbidden)
 	writer.edit("forget", own, "").status(http.StatusForbidden)
 	b.answers("ann/me", "car", "van single_source")
 }
