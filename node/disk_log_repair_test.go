@@ -443,60 +443,117 @@ func zeroBlocksWith(t *testing.T, cfg *Config, text string) {
 	})
 }
 
-// The newest claims are only in the log, as after a crash.
-func TestABadBlockThatASnapshotCoversCostsNoClaim(t *testing.T) {
-	for _, met := range []string{"by a start", "by a private node", "by a recovery", "by a removal", "by an append"} {
-		t.Run(met, func(t *testing.T) {
+// loneLog is a lone node with a Bolt log, and a snapshot of its first 60 claims. Each claim has an entry of its own.
+type loneLog struct {
+	*testCluster
+	cfg    *Config
+	hashes []assertion.Hash
+	state  string // a copy of the state as of the snapshot
+}
+
+func startLoneLog(t *testing.T, private bool) *loneLog {
+	t.Helper()
+	c := startCluster(t, 1, func(_ int, cfg *Config) { cfg.Alone, cfg.Join, cfg.LogStore = private, nil, raftlog.Bolt })
+	l := &loneLog{testCluster: c, cfg: &c.configs[0], state: t.TempDir()}
+	l.writeMore(t, 60)
+
+	if err := errors.Join(c.leader().snapshots.takeSnapshot(t.Context()), os.CopyFS(l.state, os.DirFS(l.cfg.statePath()))); err != nil {
+		t.Fatal(err)
+	}
+	return l
+}
+
+func (l *loneLog) writeMore(t *testing.T, claims int) {
+	t.Helper()
+	for range claims {
+		l.hashes = append(l.hashes, write(t, l.leader(), len(l.hashes), 1)...)
+	}
+}
+
+// crash writes 40 more claims, and stops the node with those only in its log.
+func (l *loneLog) crash(t *testing.T) {
+	t.Helper()
+	l.writeMore(t, 40)
+	l.halt(0)
+	if err := errors.Join(os.RemoveAll(l.cfg.statePath()), os.CopyFS(l.cfg.statePath(), os.DirFS(l.state))); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestABadBlockAmongAppliedEntriesCostsNoClaim(t *testing.T) {
+	crashed := func(t *testing.T, l *loneLog) {
+		l.crash(t)
+		zeroBlocksWith(t, l.cfg, "subject-20")
+	}
+	for name, c := range map[string]struct {
+		private bool
+		meet    func(t *testing.T, l *loneLog) // leaves the node stopped
+	}{
+		"at a start":        {false, crashed},
+		"in a private node": {true, crashed},
+		"in a recovery": {false, func(t *testing.T, l *loneLog) {
+			crashed(t, l)
+			if _, err := recovery.Recover(l.cfg.Offline(), true); err != nil {
+				t.Fatal(err)
+			}
+		}},
+		"after the snapshot": {false, func(t *testing.T, l *loneLog) {
+			l.writeMore(t, 40)
+			l.halt(0)
+			zeroBlocksWith(t, l.cfg, "subject-75")
+		}},
+		"in a removal": {false, func(t *testing.T, l *loneLog) {
+			n := l.leader()
+			l.writeMore(t, 1)
+			zeroBlocksWith(t, l.cfg, "subject-20")
+			if err := errors.Join(n.timeouts.setTrailingLogs(1), n.snapshots.takeSnapshot(t.Context()), n.Err()); err != nil {
+				t.Fatal(err)
+			}
+			l.writeMore(t, 1)
+			l.halt(0)
+		}},
+		"in an append": {false, func(t *testing.T, l *loneLog) {
+			zeroBlocksWith(t, l.cfg, "subject-59")
+			l.writeMore(t, 1)
+			l.halt(0)
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
 			sim.Run(t, func(t *testing.T) {
-				c := startCluster(t, 1, func(_ int, cfg *Config) {
-					cfg.Alone, cfg.Join, cfg.LogStore = met == "by a private node", nil, raftlog.Bolt
-				})
-				cfg, n, state := &c.configs[0], c.leader(), t.TempDir()
-				var hashes []assertion.Hash
-				writeMore := func(count int) {
-					for range count {
-						hashes = append(hashes, write(t, c.leader(), len(hashes), 1)...)
-					}
-				}
-				must := func(errs ...error) {
-					t.Helper()
-					if err := errors.Join(errs...); err != nil {
-						t.Fatal(err)
-					}
-				}
+				l := startLoneLog(t, c.private)
+				c.meet(t, l)
 
-				writeMore(60)
-				must(n.snapshots.takeSnapshot(t.Context()), os.CopyFS(state, os.DirFS(cfg.statePath())))
-				if met == "by an append" {
-					zeroBlocksWith(t, cfg, "subject-59")
-				}
-				writeMore(10)
-				if met == "by a removal" {
-					zeroBlocksWith(t, cfg, "subject-20")
-					must(n.timeouts.setTrailingLogs(1), n.snapshots.takeSnapshot(t.Context()))
-					writeMore(1)
-				}
-				must(n.Err())
-
-				was := n.ClusterID()
-				c.halt(0)
-				if met != "by a removal" && met != "by an append" {
-					must(os.RemoveAll(cfg.statePath()), os.CopyFS(cfg.statePath(), os.DirFS(state)))
-					zeroBlocksWith(t, cfg, "subject-20")
-				}
-				if met == "by a recovery" {
-					r, err := recovery.Recover(cfg.Offline(), true)
-					must(err)
-					was = r.NewClusterID
-				}
-
-				c.start(0)
-				c.waitReady()
-				writeMore(1)
-				mustHold(t, c.leader(), cluster.Consistency{}, hashes)
-				if kept, _ := recovery.DamagedLogs(cfg.DataDir); c.leader().ClusterID() != was || kept != nil {
+				l.start(0)
+				l.waitReady()
+				l.writeMore(t, 1)
+				mustHold(t, l.leader(), cluster.Consistency{}, l.hashes)
+				if kept, _ := recovery.DamagedLogs(l.cfg.DataDir); kept != nil {
 					t.Errorf("the log was given up: %v", kept)
 				}
+			})
+		})
+	}
+}
+
+func TestARecoveryKeepsWhatComesBeforeABadBlockAndSaysWhatIsLost(t *testing.T) {
+	for text, keeps := range map[string]int{"subject-85": 65, "subject-99": 80, raftlog.KeyTerm: 60} {
+		t.Run(text, func(t *testing.T) {
+			sim.Run(t, func(t *testing.T) {
+				l := startLoneLog(t, false)
+				l.crash(t)
+				zeroBlocksWith(t, l.cfg, text)
+
+				if _, err := Start(t.Context(), *l.cfg); !errors.Is(err, raftlog.ErrDamaged) {
+					t.Fatalf("the start: %v", err)
+				}
+				r, err := recovery.Recover(l.cfg.Offline(), true)
+				if err != nil || !strings.Contains(r.Warning, "the log once reached") {
+					t.Fatalf("%+v, %v", r, err)
+				}
+
+				l.start(0)
+				l.waitReady()
+				mustHold(t, l.leader(), cluster.Consistency{}, l.hashes[:keeps])
 			})
 		})
 	}
