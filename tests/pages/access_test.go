@@ -54,7 +54,7 @@ func TestSessions(t *testing.T) {
 func TestRolesScopesAndQuotasHold(t *testing.T) {
 	s := start(t, 1)
 	address := s.dispute("drug")
-	s.dispute("hushed up")
+	s.dispute("hushed")
 	claim, _ := json.Marshal(claimtest.Claim(1))
 
 	reader := s.signIn(s.key(v1.KeyRequest{Role: assertion.RoleReadOnly}).Secret)
@@ -73,13 +73,13 @@ func TestRolesScopesAndQuotasHold(t *testing.T) {
 	if watch.StatusCode != http.StatusOK {
 		t.Errorf("the page's watch is answered with %s", watch.Status)
 	}
-	scoped.open("/?q=rate").shows("1 result", "drug").lacks("secret")
-	scoped.open(question("secret", "rate")).status(http.StatusForbidden)
+	scoped.open("/?q=rate").shows("1 result", "drug").lacks("hushed")
+	scoped.open(question("hushed", "rate")).status(http.StatusForbidden)
 
 	// Ten units are the sign-in and one read. The quota may be renewed once in between, on the hour.
 	metered := s.signIn(s.key(v1.KeyRequest{Role: assertion.RoleReadOnly, QuotaPerHour: 10, RatePerSecond: 1}).Secret)
 	s.signIn(rootKey).counted("/")
-	metered.open("/").status(http.StatusOK).shows("drug", "secret")
+	metered.open("/").status(http.StatusOK).shows("drug", "hushed")
 	if first, second := metered.open("/"), metered.open("/"); first.StatusCode == http.StatusOK && second.StatusCode == http.StatusOK {
 		t.Error("pages are not charged")
 	}
