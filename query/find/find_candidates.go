@@ -87,7 +87,7 @@ func lookUpClaimed(r query.Reader, f assertion.Filter, c *Condition) (candidateQ
 	found, err := scanClaimed(r, f, c, query.ShortScan)
 	found.final = found.complete
 	if err == nil && !found.complete {
-		err = addIndexed(r, f, c, &found)
+		err = addIndexed(r, f, c, &found, true)
 	}
 	return found, err
 }

@@ -1,13 +1,16 @@
 package find
 
 import (
+	"maps"
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/effects"
 	"github.com/stemedb/stemedb/index/search"
 	"github.com/stemedb/stemedb/index/tail"
+	"github.com/stemedb/stemedb/internal/demand"
 	"github.com/stemedb/stemedb/lens/measure"
 	"github.com/stemedb/stemedb/query"
 )
@@ -33,18 +36,42 @@ func indexedCount(r query.Reader, predicate, prefix string, wait bool) (count in
 	return count, ok && current
 }
 
+// IndexedEntities returns the sorted main names of all entities under the prefix of an Ask that may have an answer
+// on a predicate. It reports false unless the search index can tell at once.
+func IndexedEntities(r query.Reader, a query.Ask, predicate string) (names []string, ok bool, _ error) {
+	if demand.Gates(r.Ctx, demand.Search) {
+		return nil, false, nil
+	}
+
+	c, err := newCondition(r, clause{Predicate: predicate})
+	if err != nil {
+		return nil, false, err
+	}
+
+	few, err := fewCandidates(r, a, []*Condition{c}, func(r query.Reader, f assertion.Filter, c *Condition) (candidateQuestions, error) {
+		found := candidateQuestions{questions: map[assertion.Question]bool{}}
+		err := addIndexed(r, f, c, &found, false)
+		return found, err
+	})
+	return slices.Sorted(maps.Keys(few)), few != nil, err
+}
+
 // addIndexed adds the questions that the search index has for a condition, and those of
-// claims that it has not seen yet.
-func addIndexed(r query.Reader, f assertion.Filter, c *Condition, found *candidateQuestions) (err error) {
+// claims that it has not seen yet. If those are too many, it may wait for the index.
+func addIndexed(r query.Reader, f assertion.Filter, c *Condition, found *candidateQuestions, wait bool) (err error) {
 	if r.KnownAt != nil || f.AsOf != nil || f.Lifecycles != nil || f.Superseded || f.Retracted || f.Quarantined {
 		return nil // the index has only what is visible now
 	}
 	if err := r.NeedSearch(); err != nil {
 		return err
 	}
-	waiting := func() (*search.Snapshot, error) { return searchSnapshot(r) }
+
 	// Waiting makes the index write a small batch, so try without it first.
-	for _, open := range []func() (*search.Snapshot, error){r.Engine.SearchIndex().Snapshot, waiting} {
+	ways := []func() (*search.Snapshot, error){r.Engine.SearchIndex().Snapshot}
+	if wait {
+		ways = append(ways, func() (*search.Snapshot, error) { return searchSnapshot(r) })
+	}
+	for _, open := range ways {
 		var indexed uint64
 		var more bool
 		ok := query.TrySearch(open, func(s *search.Snapshot) error {

@@ -89,6 +89,9 @@ func (t *Table) answeredPredicates(entities pass.Walk, wholePrefix bool) ([]stri
 			}
 		}
 		open = slices.DeleteFunc(open, func(p string) bool { return answered[p] })
+		if err == nil && wholePrefix && seen == pass.BatchEntities {
+			open, err = t.askSearchIndex(open, answered)
+		}
 		if listed && len(open) == 0 && err == nil {
 			return errAllColumns
 		}
@@ -130,6 +133,30 @@ func (t *Table) probe(predicates []string, answered map[string]bool) (_ []string
 		}
 		return open, r.Meter.Drop()
 	})
+}
+
+// askSearchIndex is probe for the predicates whose newest claims are on other subjects. It stops at the first of which the
+// index cannot tell, or has so many entities without an answer that going through the table costs less.
+func (t *Table) askSearchIndex(predicates []string, answered map[string]bool) (open []string, err error) {
+	r := pass.Fork(t.r)
+	defer func() { err = cmp.Or(err, r.View.Close()) }()
+
+	for i, predicate := range predicates {
+		names, ok, err := find.IndexedEntities(r, t.req.Ask, predicate)
+		if !ok || err != nil {
+			return predicates[i:], err
+		}
+
+		found, err := paging.Keep(paging.First(names, probedClaims), 1, func(name string) (bool, error) { return t.hasColumn(r, name, predicate) })
+		err = cmp.Or(err, r.Meter.Drop())
+		if err != nil || len(found) == 0 && len(names) > probedClaims {
+			return predicates[i:], err
+		}
+		if len(found) > 0 {
+			answered[predicate] = true
+		}
+	}
+	return nil, nil
 }
 
 // staysOpen looks at the newest claims with a predicate, and adds it to the answered ones if they lead to an answer
@@ -179,12 +206,17 @@ func (t *Table) answeredBy(r query.Reader, c *assertion.Claim, predicate string)
 	if !inTable || c.Review.Hides() || c.Void { // such a claim does not make its subject an entity
 		return false, inTable, nil
 	}
-	predicates, err := t.predicatesOf(r, names[0])
-	if err != nil || !slices.Contains(predicates, predicate) {
-		return false, true, err
-	}
-	answered, err = t.isAnswered(r, names[0], predicate)
+	answered, err := t.hasColumn(r, names[0], predicate)
 	return answered, true, err
+}
+
+// hasColumn reports whether an entity has an answer that makes a predicate a column.
+func (t *Table) hasColumn(r query.Reader, name, predicate string) (bool, error) {
+	predicates, err := t.predicatesOf(r, name)
+	if err != nil || !slices.Contains(predicates, predicate) {
+		return false, err
+	}
+	return t.isAnswered(r, name, predicate)
 }
 
 // predicatesOf returns the predicates that may have an answer for an entity.

@@ -2,10 +2,12 @@ package table_test
 
 import (
 	"context"
+	"fmt"
 	"io"
 	"log/slog"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -18,6 +20,7 @@ import (
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/find"
 	"github.com/stemedb/stemedb/query/table"
+	"github.com/stemedb/stemedb/tests/testkit/costs"
 	"github.com/stemedb/stemedb/tests/testkit/historytest"
 	"github.com/stemedb/stemedb/tests/testkit/kindtest"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
@@ -146,6 +149,53 @@ func (f *fixture) selected(req table.TableRequest) (names []string, end v1.Table
 		})
 	})
 	return names, end, err
+}
+
+// The database has as many other things as flats, each kind with predicates of its own and one that the last flat shares.
+func TestCostOfAConditionDoesNotGrowWithTheRows(t *testing.T) {
+	requests := map[string]func(*table.TableRequest){
+		"a rare value":            func(req *table.TableRequest) { req.Where, req.Show = []string{"rent=7"}, []string{"rent"} },
+		"a range, in all columns": func(req *table.TableRequest) { req.Where = []string{"rent<4"} },
+		"a list, under a prefix": func(req *table.TableRequest) {
+			req.Where, req.Filter = []string{"rent=[7, 900]"}, query.Under("flat/", "")
+		},
+		"a negation, with an order": func(req *table.TableRequest) { req.Where, req.Sort = []string{"!view", "rent<4"}, "rent" },
+	}
+
+	var work [2]map[string]costs.Work
+	for i, flats := range []int{1200, 6000} {
+		f, keys := tracking(querytest.Empty(t)), new(atomic.Int64)
+		entries := []assertion.Entry{querytest.Says("flat/z", "view", "lake", "site")}
+		for n := range flats {
+			entries = append(entries, querytest.Rent(fmt.Sprintf("flat/%04d", n), float64(n), "site", now),
+				querytest.Says(fmt.Sprint("hut/", n), []string{"view", "warden"}[n%2], "none", "club"))
+		}
+		for some := range slices.Chunk(entries, 1000) {
+			f.Write(some...)
+		}
+
+		f.useFrozenSearch()
+		f.Wrap = func(view query.View) query.View {
+			view.(*index.View).CountKeys(keys)
+			return view
+		}
+
+		work[i] = map[string]costs.Work{}
+		for name, edit := range requests {
+			var req table.TableRequest
+			edit(&req)
+			keys.Store(0)
+			got := f.table(req)
+			work[i][name] = costs.Work{costs.KeysRead: float64(keys.Load())}
+			if len(got.Rows) == 0 || req.Filter.Subject != "" && !slices.Equal(got.Columns, []string{"rent", "view"}) {
+				t.Errorf("%s: %d rows with the columns %q", name, len(got.Rows), got.Columns)
+			}
+		}
+	}
+
+	for name := range requests {
+		costs.CheckGrowth(t, "a table with "+name, work[0][name], work[1][name])
+	}
 }
 
 func TestAFilterSelectsTheRowsOfAPlainLoop(t *testing.T) {
