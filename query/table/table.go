@@ -76,6 +76,8 @@ type Table struct {
 	candidates EntitySet
 	// tied, challenged, truncated and expired count such cells among the rows that were sent.
 	tied, challenged, truncated, expired int
+	// short says that the entities are known to be so few that all of them are tested.
+	short bool
 	// leftOut counts the entities that have no row only because of the chosen columns.
 	leftOut int
 	// untested says that a row was to be selected or sorted by a question whose past has expired.

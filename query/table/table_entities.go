@@ -48,7 +48,7 @@ func (t *Table) entities() (pass.List, error) {
 			return nil, err
 		}
 	}
-	return pass.ListOf(slices.Sorted(maps.Keys(chosen))...), nil
+	return t.listOfNames(slices.Sorted(maps.Keys(chosen))), nil
 }
 
 // isInTable reports whether an entity has an answer in any column.

@@ -52,7 +52,7 @@ func (t *Table) imported(entities pass.List) (pass.List, error) {
 			return nil, err
 		}
 		if complete {
-			return pass.ListOf(names...), nil
+			return t.listOfNames(names), nil
 		}
 	}
 

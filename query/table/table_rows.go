@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/query"
@@ -19,14 +18,22 @@ const (
 	entitiesPerRow     = 8
 )
 
+// shortList is up to how many entities are tested sooner than candidates may be collected among all subjects.
+const shortList = 1000
+
 // errFewMatches ends a walk over all entities, in favour of one over the candidates.
 var errFewMatches = errors.New("few entities match")
+
+// listOfNames returns the list of some main names that are all that the table is about.
+func (t *Table) listOfNames(sorted []string) pass.List {
+	t.short = len(sorted) <= shortList
+	return pass.ListOf(sorted...)
+}
 
 // worthTesting returns a walk over the entities of a list that may meet the conditions. chosen is what entities has returned.
 func (t *Table) worthTesting(all, chosen pass.List) pass.Walk {
 	req := t.req
-	isPrefix := func(name string) bool { return strings.HasSuffix(name, "*") }
-	if !t.selection.Narrows() || req.Exact || len(req.Entities) > 0 && !slices.ContainsFunc(req.Entities, isPrefix) {
+	if !t.selection.Narrows() || req.Exact || t.short {
 		return all(req.After)
 	}
 

@@ -159,6 +159,9 @@ func TestCostOfAConditionDoesNotGrowWithTheRows(t *testing.T) {
 		"a list, under a prefix": func(req *table.TableRequest) {
 			req.Where, req.Filter = []string{"rent=[7, 900]"}, query.Under("flat/", "")
 		},
+		"a value, among some prefixes": func(req *table.TableRequest) {
+			req.Where, req.Show, req.Entities = []string{"rent>0"}, []string{"rent"}, []string{"flat/001*", "flat/z"}
+		},
 		"a negation, with an order": func(req *table.TableRequest) { req.Where, req.Sort = []string{"!view", "rent<4"}, "rent" },
 	}
 
