@@ -118,6 +118,7 @@ func testSpellings(t *testing.T, c *client.Client) {
 	for _, call := range []string{
 		`ask {` + other + `}`, `search {` + other + `}`, `changes {"since":"1h",` + other + `}`, `search {"source":"town guide"}`,
 		`find {"where":"Stair count > 5","sort":"-stair-count"}`,
+		`find {"where":["Stair count:[90, 91]","!Stair count > 95"]}`,
 	} {
 		agent.Call(call, answer+"90", "Note: using the ")
 	}

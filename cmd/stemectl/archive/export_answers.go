@@ -20,6 +20,7 @@ func (t *tableExport) answers(ctx context.Context) error {
 	q := client.TableQuery{With: v1.TableWithAnswers, Exact: t.query.Subject != "" && !strings.HasSuffix(t.query.Subject, "*")}
 	q.Query = t.query
 	q.Predicate, q.Limit = "", 0
+	q.NoTotal = true // a list of answers need not count the subjects without any
 	if t.query.Predicate != "" {
 		q.Show = []string{t.query.Predicate}
 	}

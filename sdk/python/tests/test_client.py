@@ -135,6 +135,8 @@ def test_exploring(db: Client, key: Key, name: str) -> None:
     assert db.search(vector=[0.1, 1, 0], subject=within)["hits"][0]["subject"] == oven
     found = db.find("price<200", "price>1", subject=within, sort="-price", show=["price"])
     assert [match["subject"] for match in found["matches"]] == [kettle]
+    chosen = db.rows("price=[40, 400]", "!price>100", subject=within)
+    assert [row["subject"] for row in chosen] == [kettle]
     assert len(db.directory(within)["predicates"]) == 1
     assert len(db.subjects(name)["subjects"]) == 2
     assert [claim["subject"] for claim in db.claims(source=name)] == [kettle]
