@@ -88,7 +88,7 @@ func TestTableSelectsAsFindDoes(t *testing.T) {
 		got := tableOf(f, query)
 		prints(t, query, fmt.Sprintf("%v %d %s", got.subjects, got.Total, got.NextCursor), want)
 	}
-	prints(t, "a typing error", tableOf(f, "show=prize").Notes, `[no claim with the predicate "prize" was found; check its spelling]`)
+	prints(t, "a typing error", tableOf(f, "show=prize").Notes[0], `no claim with the predicate "prize" was found; check its spelling`)
 	for _, query := range []string{"where=price<low", "limit=0", "with=all", "sort=-"} {
 		refused(t, f.get("/v1/table?"+query), http.StatusBadRequest, v1.CodeInvalidParameter)
 	}

@@ -425,9 +425,6 @@ func cellsNote(n int, ofOne, ofSeveral string) string {
 func (t *Table) addNotes() error {
 	t.noteMisfits()
 	t.end.Notes = append(t.end.Notes, t.selection.Notes()...)
-	if t.leftOut > 0 {
-		t.end.Notes = append(t.end.Notes, leftOutNote(t.leftOut))
-	}
 	if t.unlearnt {
 		t.end.Notes = append(t.end.Notes, "no reliability has been learnt yet, so the truth lens answers like consensus")
 	}
@@ -466,6 +463,9 @@ func (t *Table) addNotes() error {
 		if !inUse {
 			t.end.Notes = append(t.end.Notes, fmt.Sprintf("no claim with the predicate %.80q was found; check its spelling", predicate))
 		}
+	}
+	if t.leftOut > 0 {
+		t.end.Notes = append(t.end.Notes, leftOutNote(t.leftOut))
 	}
 	return nil
 }
