@@ -247,8 +247,9 @@ func (c *Condition) hits(value assertion.ObjectValue) bool {
 func (c *Condition) stumblesOn(value assertion.ObjectValue) bool {
 	isDate := func(b scaleBound) bool { return b.Type == assertion.TypeDate }
 	hasDate := func(c *Condition) bool { return slices.ContainsFunc(c.bounds, isDate) }
-	_, isText := value.Text()
-	if !isText || c.Predicate == "" || c.operator == "~" || c.description != nil && c.description.DateOrder != "" ||
+	text, isText := value.Text()
+	yearFirst := len(text)-len(strings.TrimLeft(text, "0123456789")) >= 4 // which spares reading most dates
+	if !isText || yearFirst || c.Predicate == "" || c.operator == "~" || c.description != nil && c.description.DateOrder != "" ||
 		!hasDate(c) && !slices.ContainsFunc(c.alternatives, hasDate) {
 		return false
 	}
