@@ -100,11 +100,23 @@ func (v *View) listOf(s seq) (*stepList, error) {
 	return list, nil
 }
 
+// sourceInEntry stands for the claims of a source that were committed together.
+type sourceInEntry struct {
+	source assertion.Hash
+	index  uint64
+}
+
 // IsImported reports whether an import has brought a claim in or repeats it, as was known.
 func (v *View) IsImported(c *assertion.Claim) (imported bool, _ error) {
 	if v.db.used.lacks(aboutImportsOf) {
 		return false, nil
 	}
+
+	batch := sourceInEntry{c.SourceHash, c.Commit.Index}
+	if list := v.importSteps.held[batch]; list != nil && list.lists(c) {
+		return true, nil
+	}
+
 	prefix := lookup(aboutImportsOf, c.SourceHash[:])
 	if v.certainlyLacks(prefix) {
 		return false, nil
@@ -121,6 +133,9 @@ func (v *View) IsImported(c *assertion.Claim) (imported bool, _ error) {
 		}
 		if undone, err := v.undone(list.hash); err != nil || undone {
 			return false, err
+		}
+		if v.committed() { // a batch may yet undo the step
+			v.importSteps.put(batch, list)
 		}
 		imported = true
 		return false, errStop

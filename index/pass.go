@@ -64,14 +64,18 @@ func (m *memo[K, V]) get(key K, read func() (V, error)) (V, error) {
 	if value, ok := m.held[key]; ok {
 		return value, nil
 	}
+	value, err := read()
+	if err == nil {
+		m.put(key, value)
+	}
+	return value, err
+}
+
+func (m *memo[K, V]) put(key K, value V) {
 	if m.held == nil || len(m.held) == memoSize {
 		m.held = map[K]V{}
 	}
-	value, err := read()
-	if err == nil {
-		m.held[key] = value
-	}
-	return value, err
+	m.held[key] = value
 }
 
 // Fork returns another *View of the same state, for one goroutine that reads many subjects in

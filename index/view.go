@@ -51,6 +51,8 @@ type sourceMemos struct {
 	editions    map[assertion.Hash]editionsUntil
 	speakers    map[assertion.Hash]editionsUntil
 	sourceNames map[assertion.Hash]string
+	// importSteps has a step in effect for the claims of a source in one log entry, which mostly lists them all.
+	importSteps memo[sourceInEntry, *stepList]
 }
 
 // View opens a view of the last commit. Neither that nor closing the view waits for the writer.
