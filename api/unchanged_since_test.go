@@ -26,19 +26,19 @@ func TestADecisionWithAnIndexRestsOnTheAnswerAtThatIndex(t *testing.T) {
 		refusal   string
 	}{
 		"nothing":          {func(*fixture) {}, ""},
-		"another question": {func(f *fixture) { f.put(claim("Oven", 3, "c")) }, ""},
-		"one more source":  {func(f *fixture) { f.put(claim("Kiln", 1, "d")) }, ""},
-		"a new value":      {func(f *fixture) { f.put(claim("Kiln", 3, "d")) }, `against "`},
-		"another verdict":  {func(f *fixture) { f.put(claim("Kiln", 2, "d")) }, "(tied)"},
+		"another question": {func(f *fixture) { f.record(claim("Oven", 3, "c")) }, ""},
+		"one more source":  {func(f *fixture) { f.record(claim("Kiln", 1, "d")) }, ""},
+		"a new value":      {func(f *fixture) { f.record(claim("Kiln", 3, "d")) }, `against "`},
+		"another verdict":  {func(f *fixture) { f.record(claim("Kiln", 2, "d")) }, "(tied)"},
 		"a colleague":      {func(f *fixture) { f.decideIf(settlingOn("Kiln", 2, "first"), 0) }, `settled on "2"`},
 		"a joined question": {func(f *fixture) {
-			f.put(claim("Oven", 3, "d"))
+			f.record(claim("Oven", 3, "d"))
 			f.record(&assertion.Alias{Name: "Oven", Canonical: "Kiln"})
 		}, `"3"`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := waryNode(t, true)
-			f.put(claim("Kiln", 1, "a"), claim("Kiln", 1, "b"), claim("Kiln", 2, "c"))
+			f.record(claim("Kiln", 1, "a"), claim("Kiln", 1, "b"), claim("Kiln", 2, "c"))
 			condition := fmt.Sprint("?unchanged_since=", f.answerOn("Kiln").Index)
 			c.meanwhile(f)
 

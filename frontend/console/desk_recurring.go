@@ -1,6 +1,7 @@
 package console
 
 import (
+	"net/http"
 	"net/url"
 	"slices"
 
@@ -148,5 +149,8 @@ func makeEqual(v *visit, form url.Values) (alias, shown string, err error) {
 	}
 
 	_, err = v.api.SetAlias(v.ctx, &equal)
+	if err == nil && len(v.warnings) > 0 { // the desk's outcome would say that it works
+		err = &refusal{http.StatusConflict, "The alias is stored, but " + v.warnings[0]}
+	}
 	return alias, shown, err
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/frontend/keyquota"
 	"github.com/stemedb/stemedb/frontend/openid"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/unicode15"
 )
 
 // roleTexts say what each role may do.
@@ -135,10 +136,7 @@ func (v *visit) newKey(form url.Values) (_ *v1.KeySecret, earlier *v1.Key, _ err
 	}
 
 	if shown, err := strconv.ParseUint(form.Get("shown"), 10, 64); err == nil {
-		earlier, err := v.findKey(func(k v1.Key) bool {
-			same := k.Name == want.Name && k.Roles() == want.Role && k.SubjectPrefix == strings.TrimSuffix(want.SubjectPrefix, "*")
-			return same && k.CreatedAt >= shown && !k.Revoked
-		})
+		earlier, err := v.findKey(func(k v1.Key) bool { return k.CreatedAt >= shown && !k.Revoked && madeFor(k, want) })
 		if err != nil || earlier != nil {
 			return nil, earlier, err
 		}
@@ -146,6 +144,19 @@ func (v *visit) newKey(form url.Values) (_ *v1.KeySecret, earlier *v1.Key, _ err
 
 	created, err := v.api.CreateAPIKey(v.ctx, *want)
 	return created, nil, err
+}
+
+// madeFor reports whether a key is what a request asks for. The choices for its expiry are weeks apart.
+func madeFor(k v1.Key, want *v1.KeyRequest) bool {
+	const week = 7 * 24 * 60 * 60
+	asked := k.APIKey
+	asked.SetSources(want.Sources)
+	asked.MaxClass = want.MaxClass
+
+	return k.Name == want.Name && k.Roles() == want.Role && k.SubjectPrefix == strings.TrimSuffix(want.SubjectPrefix, "*") &&
+		k.QuotaPerHour == want.QuotaPerHour && max(k.ExpiresAt, want.ExpiresAt)-min(k.ExpiresAt, want.ExpiresAt) < week &&
+		(want.WriteOnly == nil || *want.WriteOnly == k.WriteOnly) &&
+		unicode15.NFC(auth.DescribeSourceLimits(&asked)) == auth.DescribeSourceLimits(&k.APIKey)
 }
 
 func (v *visit) wantedKey(form url.Values) (*v1.KeyRequest, error) {

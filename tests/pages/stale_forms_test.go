@@ -113,6 +113,11 @@ func TestClicksAtTheSameTimeMakeOneKey(t *testing.T) {
 	}
 	clicks.Wait()
 	form.b.open("/console/access").shows("2 valid keys")
+
+	limited := []string{"name", "Noor", "role", "write", "days", "7", "sources", "A shop\r\nA blog"}
+	form.submit("Create the key", limited[:4]...).status(http.StatusCreated)
+	form.submit("Create the key", limited...).status(http.StatusCreated)
+	form.submit("Create the key", limited...).status(http.StatusOK)
 }
 
 func TestARuleIsMadeOnlyWithTheEffectThatItsPreviewHasShown(t *testing.T) {
