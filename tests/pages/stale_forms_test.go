@@ -77,7 +77,7 @@ func TestAPairThatNoLongerWaitsIsNotJoined(t *testing.T) {
 	var answers []*page
 	old := b.open("/console/work?kind=pairs")
 	for _, button := range old.posting() {
-		if text(button) == "Same" {
+		if text(button) == "Same" && fieldsOf(button).Get("a") == "atlas:2" {
 			answers = append(answers, b.send(http.MethodPost, actionOf(button), fieldsOf(button).Encode()))
 		}
 	}
