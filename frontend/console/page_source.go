@@ -62,7 +62,7 @@ func sourcePage(v *visit) (*page, error) {
 		Impact: impact, Title: impact.Source.Title, URI: impact.Source.URI,
 		Claims: v.claimRows(claims.Assertions), Next: v.next(claims.NextCursor),
 	}
-	v.showUnderRows(view.Claims)
+	showUnderRows(v, view.Claims, questionOfClaim)
 	if len(view.Claims) > 0 {
 		view.Title = cmp.Or(view.Title, view.Claims[0].Source)
 		view.URI = cmp.Or(view.URI, webLink(cited(view.Claims[0].Assertion, "url", "uri", "source")))
@@ -76,6 +76,7 @@ func sourcePage(v *visit) (*page, error) {
 	if listed, err := strconv.Atoi(impact.NextCursor); err == nil && listed < impact.Changed {
 		view.MoreChanges = v.With("impact", impact.NextCursor) + "#impact"
 	}
+	showUnderRows(v, view.Changes, func(row *impactRow) *question { return &row.Question })
 	if err := view.addRecord(v, hash); err != nil {
 		return nil, err
 	}

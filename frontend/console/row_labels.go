@@ -144,17 +144,20 @@ type rowChoice struct {
 	URL string
 }
 
-// showUnderRows lets the claims on matched records show their rows, which have the labels. If that fails, they show the records.
-func (v *visit) showUnderRows(claims []claimRow) {
+// showUnderRows lets a list's questions on matched records show their rows, which have the labels. If that fails, they
+// show the records.
+func showUnderRows[T any](v *visit, list []T, questionOf func(*T) *question) {
 	var subjects []string
-	for i := range claims {
-		subjects = append(subjects, claims[i].Subject)
+	for i := range list {
+		subjects = append(subjects, questionOf(&list[i]).Subject)
 	}
 
 	joined, _ := presentation.ReadJoined(v.ctx, v.api, subjects, v.consistency())
-	for i := range claims {
-		if key := joined.Name(claims[i].Subject); assertion.IsRowKey(key) {
-			claims[i].Question.Subject = key
+	for i, subject := range subjects {
+		if key := joined.Name(subject); assertion.IsRowKey(key) {
+			questionOf(&list[i]).Subject = key
 		}
 	}
 }
+
+func questionOfClaim(row *claimRow) *question { return &row.Question }

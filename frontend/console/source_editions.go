@@ -104,7 +104,7 @@ func (v *visit) claimsByHash(hashes []assertion.Hash) (rows []claimRow, _ error)
 			rows = append(rows, v.claimRow(&found.Assertion))
 		}
 	}
-	v.showUnderRows(rows)
+	showUnderRows(v, rows, questionOfClaim)
 	slices.SortFunc(rows, func(a, b claimRow) int {
 		return cmp.Or(cmp.Compare(a.Subject, b.Subject), cmp.Compare(a.Predicate, b.Predicate))
 	})
