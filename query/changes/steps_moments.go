@@ -36,6 +36,7 @@ func (t *timeline) findMoments() error {
 		if err := t.addEntries(question); err != nil {
 			return err
 		}
+		t.truncated = t.truncated || len(question.Subjects) > query.MaxNames
 		complete = question.Names() == names || t.truncated
 	}
 
@@ -122,6 +123,10 @@ func (t *timeline) addEntries(question *effects.Question) error {
 		}
 
 		for i := range events {
+			if events[i].Commit.At > t.req.To {
+				return nil
+			}
+
 			after = events[i].Commit.Position
 			if !question.Follow(events[i].Entry) {
 				continue
@@ -132,8 +137,6 @@ func (t *timeline) addEntries(question *effects.Question) error {
 		}
 		more = hasMore
 	}
-
-	t.truncated = t.truncated || len(question.Subjects) > query.MaxNames
 	return nil
 }
 
