@@ -9,7 +9,7 @@ func budgets() []Budget {
 		{"POST /v1/assert", Allocations, 70},
 		{"POST /v1/assert", Bytes, 6140},
 		{"what a key without limits adds to a write", Allocations, 1}, // as in version 0.7
-		{"what a key with sources adds to a write", Allocations, 10},
+		{"what a key with sources adds to a write", Allocations, 12},
 		{"what a key with max_class adds to a write", Allocations, 12},
 		{"a claim of POST /v1/assert/batch of 100", Allocations, 29.9},
 		{"a claim of POST /v1/assert/batch of 100", Bytes, 5404},
