@@ -50,25 +50,21 @@ type VerdictsResponse struct {
 
 // VerdictGroup counts the rows that show one value in a column.
 type VerdictGroup struct {
-	// Value is that of their cell, as in the table. Of a tie it is the first. It is null if the cell is empty, or if the
-	// answer is that nobody knows.
+	// Value is that of their cell, as the first of them spells it. Of a tie it is the first. It is null for the rows
+	// that have no answer, or whose answer is that nobody knows.
 	Value any `json:"value"`
-	// Missing marks the group of the rows whose cell is empty.
-	Missing bool `json:"missing,omitempty"`
 	// Entities counts the rows.
 	Entities int `json:"entities"`
 	// Counts are those of their cells.
 	Counts VerdictCounts `json:"counts"`
 }
 
-// Name is the value of the group as a text. It is "(missing)" for empty cells, and "(unknown)" if nobody knows.
+// Name is the value of the group as a text. It is "(missing)" for empty cells.
 func (g VerdictGroup) Name() string {
 	number, isNumber := g.Value.(float64)
 	switch {
-	case g.Missing:
-		return "(missing)"
 	case g.Value == nil:
-		return "(unknown)"
+		return "(missing)"
 	case isNumber:
 		return strconv.FormatFloat(number, 'f', -1, 64)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/lens/measure"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/find"
 	"github.com/stemedb/stemedb/query/table"
@@ -25,16 +26,18 @@ type grouping struct {
 	uncounted bool
 	// unused says that the predicate has neither claims nor a schema.
 	unused bool
+	// values tells which spellings are one value, as it does for a condition.
+	values *measure.Reader
 	groups map[groupKey]*rowGroup
 }
 
 type groupKey struct {
-	value   any
-	missing bool
+	measure.Reading
+	empty bool
 }
 
 type rowGroup struct {
-	groupKey
+	value any
 	// order breaks ties between groups of one size.
 	order    string
 	entities int
@@ -56,7 +59,7 @@ func newGrouping(r query.Reader, req *table.TableRequest, by string) (*grouping,
 		return nil, err
 	}
 
-	g := &grouping{by: names[0], unused: !inUse, groups: map[groupKey]*rowGroup{}}
+	g := &grouping{by: names[0], unused: !inUse, values: measure.NewReader(description), groups: map[groupKey]*rowGroup{}}
 	req.KeepEmpty = true
 	if len(req.Show) > 0 && !slices.Contains(req.Show, g.by) {
 		g.uncounted = true
@@ -76,17 +79,26 @@ func (g *grouping) add(row *v1.TableRow) (*rowGroup, error) {
 		return nil, nil
 	}
 
-	cell, filled := row.Cells[g.by]
-	if _, isList := cell.Value.([]any); isList {
+	var key groupKey
+	shown := row.Cells[g.by].Value
+	switch value := shown.(type) {
+	case string:
+		key.Reading = g.values.Read(assertion.Text(value))
+	case float64:
+		key.Reading = g.values.Read(assertion.Number(value))
+	case bool:
+		key.Reading = g.values.Read(assertion.Boolean(value))
+	case nil:
+		key.empty = true
+	default:
 		return nil, refuseList(fmt.Sprintf("%.80q of %.80q is a list", g.by, row.Subject))
 	}
 
-	key := groupKey{cell.Value, !filled}
 	if g.groups[key] == nil {
 		if len(g.groups) == maxGroups {
 			return nil, fault.Invalid("by", fmt.Sprintf("%.80q has more than %d values", g.by, maxGroups), "select fewer rows, or group by another predicate")
 		}
-		g.groups[key] = &rowGroup{groupKey: key, order: fmt.Sprintf("%t %T %v", key.missing, key.value, key.value)}
+		g.groups[key] = &rowGroup{value: shown, order: fmt.Sprintf("%t %v %T", key.empty, shown, shown)}
 	}
 
 	group := g.groups[key]
@@ -117,7 +129,7 @@ func (g *grouping) page(window paging.Window) (page []v1.VerdictGroup, total int
 		return cmp.Or(cmp.Compare(b.entities, a.entities), cmp.Compare(a.order, b.order))
 	})
 	for _, group := range paging.InWindow(window, all) {
-		page = append(page, v1.VerdictGroup{Value: group.value, Missing: group.missing, Entities: group.entities, Counts: group.tally.named()})
+		page = append(page, v1.VerdictGroup{Value: group.value, Entities: group.entities, Counts: group.tally.named()})
 	}
 	return page, len(all)
 }

@@ -34,7 +34,7 @@ func (f *fixture) groups(cells *table.TableRequest, by string) (*v1.VerdictsResp
 
 func TestCountsByGroup(t *testing.T) {
 	f := tracking(querytest.Empty(t))
-	f.Write(querytest.Says("loft", "kind", "flat", "advert"), querytest.Says("loft", "view", "park", "advert"), querytest.Says("loft", "view", "park", "lease"),
+	f.Write(querytest.Says("loft", "kind", "FLAT", "advert"), querytest.Says("loft", "view", "park", "advert"), querytest.Says("loft", "view", "park", "lease"),
 		querytest.Says("attic", "kind", "flat", "advert"), querytest.Says("attic", "kind", "flat", "lease"),
 		querytest.Says("barn", "kind", "house", "advert"), querytest.Says("barn", "view", "lake", "advert"),
 		querytest.Says("shed", "view", "wall", "advert"), querytest.Says("tent", "colour", "red", "advert"),
@@ -101,9 +101,9 @@ func (f *fixture) checkGroups(where []string) {
 
 	want, refused := map[string]int{}, many || written.Expired
 	for _, row := range written.Rows {
-		cell, filled := row.Cells[by[0]]
+		cell := row.Cells[by[0]]
 		_, isList := cell.Value.([]any)
-		group := v1.VerdictGroup{Value: cell.Value, Missing: !filled}.Name()
+		group := v1.VerdictGroup{Value: cell.Value}.Name()
 
 		want[group+" rows"]++
 		for _, cell := range row.Cells {
