@@ -14,6 +14,7 @@ from opentelemetry import trace
 from fake_node import DROP, HANG, OK, Answer, FakeNodes, problem
 from nodes import STEMEDB, run, wait_for
 from stemedb import APIError, AsyncClient, BatchError, Claim, Client, StemeDBError, UnreachableError
+from stemedb.options import Connection
 
 
 @pytest.fixture(autouse=True)
@@ -318,8 +319,8 @@ def test_a_running_client_follows_a_rotation_of_the_ca(
     file = tmp_path / "old/ca.pem"
     monkeypatch.setattr(platform, "system", lambda: system)
     monkeypatch.setenv("STEMECTL_CA", "" if by_option else str(file))
-    db = Client(urls, ca=file if by_option else None, attempts=1)
-    async_db = AsyncClient(urls, ca=file if by_option else None, attempts=1)
+    options: Connection = {"attempts": 1, "ca": file} if by_option else {"attempts": 1}
+    db, async_db = Client(urls, **options), AsyncClient(urls, **options)
     with pytest.raises(UnreachableError, match="no secure connection"):
         db.health()
 
