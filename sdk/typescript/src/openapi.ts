@@ -6984,9 +6984,7 @@ export interface components {
             counts: components["schemas"]["VerdictCounts"];
             /** @description Counts the rows. */
             entities: number;
-            /** @description Marks the group of the rows whose cell is empty. */
-            missing?: boolean;
-            /** @description That of their cell, as in the table. Of a tie it is the first. It is null if the cell is empty, or if the answer is that nobody knows. */
+            /** @description That of their cell, as the first of them spells it. Of a tie it is the first. It is null for the rows that have no answer, or whose answer is that nobody knows. */
             value: unknown;
         };
         /** @description Answers GET /v1/verdicts. */

@@ -168,7 +168,11 @@ test("receipts and an export of every kind of entry verify, here and with stemec
 test("a table has a row for each entity", async () => {
   await db.assertBatch([await claimOf("pier/a", 3), await claimOf("pier/b", 9), await claimOf("pier/c", 1)]);
   const seen = [];
-  for await (const { row, end } of db.table({ subject: "pier/", where: ["size=[3, 9, 1]", "!size<2"], sort: "-size" })) {
+  for await (const { row, end } of db.table({
+    subject: "pier/",
+    where: ["size=[3, 9, 1]", "!size<2"],
+    sort: "-size",
+  })) {
     if (row) seen.push(row.subject, row.cells[predicate]?.value);
     if (end) seen.push(end.total);
   }

@@ -1231,7 +1231,6 @@ class VerdictCounts(TypedDict):
 
 class VerdictGroup(TypedDict):
     value: Any
-    missing: NotRequired[bool]
     entities: int
     counts: VerdictCounts
 
