@@ -200,6 +200,9 @@ func (v *visit) checkAliases(aliases []v1.Alias, makes func(assertion.Alias) boo
 func joinSubjects(v *visit, names []string) error {
 	for _, name := range names {
 		concept, err := v.api.Concept(v.ctx, name, client.Query{Consistency: v.consistency()})
+		if errors.Is(err, client.Code(v1.CodeNotFound)) { // the name is new
+			continue
+		}
 		if err != nil {
 			return err
 		}

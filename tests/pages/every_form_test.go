@@ -40,7 +40,10 @@ func TestEveryForm(t *testing.T) {
 		open := func(t *testing.T) *browser {
 			s := start(t, 1, settings...)
 			fill(s)
-			return s.signIn(rootKey)
+			b := s.signIn(rootKey)
+			home, _ := url.Parse(b.node)
+			b.http.Jar.SetCookies(home, []*http.Cookie{{Name: "stemedb_visit", Value: "1-1"}}) // so every dispute is new
+			return b
 		}
 
 		found := open(t).findForms()
@@ -216,7 +219,10 @@ func (p *page) follow(trail []string, kind string) *html.Node {
 func (p *page) posting() []*html.Node {
 	return slices.DeleteFunc(elements(p.root, "button"), func(n *html.Node) bool {
 		form := formOf(n)
-		return form == nil || attribute(form, "method") != "post" || attribute(n, "type") == "button" || slices.Contains(notForms, routeOf(n))
+		if form == nil || attribute(form, "method") != "post" || attribute(n, "type") == "button" {
+			return true
+		}
+		return slices.Contains(notForms, routeOf(n)) || fieldsOf(n).Get("id") == "root" // the test needs that key
 	})
 }
 
