@@ -16,7 +16,7 @@ func findTool() tool {
 		name: "find", summary: "Subjects that meet all conditions.",
 		example: `{"where":["price<20"]}`,
 		params: paged(
-			param{name: "where", kind: listKind, description: "With : != < <= > >= ~ (contains), p:[A, B], !p (lacks)"},
+			param{name: "where", kind: listKind, description: ": != < <= > >= ~ (contains), e.g. p:[A,B], !p (no p)"},
 			param{name: "sort", description: "Lowest first, or highest: e.g. -price"},
 			param{name: "by", description: "Count per value, e.g. class"},
 			param{name: "show", kind: listKind}, prefixParam.unlisted(), param{name: "lens"}, param{name: "as_of"}, param{name: "known_at"},

@@ -194,7 +194,8 @@ func testNearNames(t *testing.T, c *client.Client) {
 	agent.Call(`state {"subject":"Harbour Bakery ","predicate":" seats","value":" 14","source":"guide"}`, "(confirmed; from ")
 	agent.Call(`ask {"subject":"Harbour Bakery","predicate":"seat"}`, "Did you mean: Harbour Bakery | seats")
 	agent.Call(`describe {"subject":"Harbor Bakery"}`, "Did you mean: Harbour Bakery")
-	agent.Call(`find {"where":["seets>3"]}`, "Did you mean: seats>3")
+	agent.Refused(`find {"where":["seets>3"]}`, `"seats" is in use`)
+	agent.Call(`find {"where":["seats2>3"]}`, "Did you mean: seats>3")
 	agent.Call(`state {"subject":"Harbor Bakery","predicate":"seats","value":"14","source":"blog"}`, "Warning: ", "Harbour Bakery")
 }
 

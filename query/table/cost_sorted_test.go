@@ -85,7 +85,7 @@ func TestATableIsMarkedIfATruncatedAnswerSelectsOrSortsIt(t *testing.T) {
 		where  []string
 		sort   string
 		marked bool
-	}{"neither": {}, "a condition": {where: []string{"rent>0"}, marked: true}, "the order": {sort: "rent", marked: true}} {
+	}{"neither": {}, "a condition": {where: []string{"rent>=0"}, marked: true}, "the order": {sort: "rent", marked: true}} {
 		var req table.TableRequest
 		req.Filter.MinConfidence = 0.1 // so that claims are scanned
 		req.Show, req.Where, req.Sort = []string{"feature 0"}, c.where, c.sort
