@@ -113,7 +113,7 @@ func (s *site) loadTowns() {
 	s.must(nil, errors.Join(
 		write("job.yaml", "sources:\n  atlas: {file: atlas.csv, "+mapping+"}\n  survey: {file: survey.csv, "+mapping+"}\nmatch: {by: [name]}\n"),
 		write("atlas.csv", "id,name,height\n1,Alderminster,120\n2,Newport,10\n3,Dunstable,150\n"),
-		write("survey.csv", "id,name,height\n1,Alderminster,120\n2,Newport,12\n3,Newport,14\n4,Dunstable,150\n")))
+		write("survey.csv", "id,name,height\n1,Alderminster,95\n2,<b>Newport</b>,12\n3,<b>Newport</b>,14\n4,Dunstable,7\n")))
 
 	towns, err := job.Open(ctx, filepath.Join(dir, "job.yaml"), job.Options{Keyring: filepath.Join(dir, "keys"), TempDir: dir, Node: s.api})
 	s.must(nil, err)
