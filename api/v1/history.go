@@ -350,6 +350,8 @@ type AnswerStep struct {
 	// Events are the records of that entry which bear on the question, or the claims with that period. They are those
 	// that the API key would find in the feed, at most 10.
 	Events []Event `json:"events,omitempty"`
+	// Sources has the title or the URI of each source that they retract or reinstate, by its hash, if that is known.
+	Sources map[string]string `json:"sources,omitempty"`
 }
 
 // QuestionDiff is one question at two times.

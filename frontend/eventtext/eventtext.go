@@ -51,7 +51,13 @@ func onlyLists(e v1.Event) bool {
 func causeOf(step *v1.AnswerStep, e *v1.Event) string {
 	verb, what := Describe(e)
 	c := e.Assertion
-	if c == nil {
+	switch {
+	case e.SourceStatus != nil:
+		source := cmp.Or(step.Sources[e.SourceStatus.Source.String()], e.SourceStatus.Source.Short())
+		return verb + " " + because("source "+display.Shorten(source, width), e.SourceStatus.Reason)
+	case e.Predicate != nil && !e.Predicate.Removed:
+		return verb + " " + what + " " + rulesOf(e.Predicate)
+	case c == nil:
 		return verb + " " + what
 	}
 
@@ -60,6 +66,24 @@ func causeOf(step *v1.AnswerStep, e *v1.Event) string {
 		return verb + " " + what
 	}
 	return "the period of " + what + either(c.Signed().Qualifiers().HoldsAt(step.At), " began", " ended")
+}
+
+// rulesOf says what a description has that most often changes an answer.
+func rulesOf(p *assertion.Predicate) string {
+	var rules []string
+	if len(p.Prefer) > 0 {
+		rules = append(rules, "prefers "+display.Shorten(strings.Join(p.Prefer, ", "), width))
+	}
+	if p.Lens != "" {
+		rules = append(rules, "lens "+p.Lens)
+	}
+	if len(rules) == 0 {
+		rules = append(rules, "no standing rule")
+	}
+	if len(p.Aliases) > 0 {
+		rules = append(rules, "also called "+display.Shorten(strings.Join(p.Aliases, ", "), width))
+	}
+	return "(" + strings.Join(rules, ", ") + ")"
 }
 
 // Describe tells a person what has happened, in a word, and to what.

@@ -38,7 +38,7 @@ var (
 	sourceParam    = param{name: "source", description: "Name or URL, e.g. FDA", required: true}
 	hashParam      = param{name: "hash", description: "Claim, e.g. 3f9a1c07be52", required: true}
 	reasonParam    = param{name: "reason", description: "Why, e.g. typo"}
-	prefixParam    = param{name: "subject", description: "Name or prefix, e.g. Zi*"}
+	prefixParam    = param{name: "subject", description: "Name, e.g. Zi*"}
 	budgetParam    = param{name: "max_tokens", kind: integerKind, description: "Default 400, e.g. 1500"}
 	agentParam     = param{name: "agent", description: "Name or id, e.g. me"}
 	asOfParam      = param{name: "as_of", description: "Holds then, e.g. 2026-01-31"}

@@ -1,7 +1,9 @@
 package mcp
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"slices"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
@@ -14,10 +16,10 @@ func changesTool() tool {
 	return tool{
 		name: "changes", summary: "What changed since a time.", example: `{"since":"8h"}`,
 		params: paged(
-			param{name: "since", description: "Age or time, e.g. 2026-01-31", required: true},
+			param{name: "since", description: "Age or time, e.g. 2026-01-31"},
 			prefixParam, param{name: "predicate"}, param{name: "lens"},
-			param{name: "answers_only", kind: booleanKind, description: "Only changed answers, e.g. true"}, agentParam.unlisted(),
-			param{name: "steps", kind: booleanKind, description: "Timeline of one question, e.g. true"},
+			param{name: "answers_only", kind: booleanKind, description: "Changed answers, e.g. true"}, agentParam.unlisted(),
+			param{name: "steps", kind: booleanKind, description: "Timeline, e.g. true"},
 		),
 		run: (*call).changes,
 	}
@@ -33,9 +35,14 @@ func (c *call) changes(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	c.args["since"] = timeText(*since) // an age would mean another time on the next page
+	if since != nil {
+		c.args["since"] = timeText(*since) // an age would mean another time on the next page
+	}
 	if argument(c.args, "steps", false) {
-		return c.steps(ctx, q, *since)
+		return c.steps(ctx, q, *cmp.Or(since, new(uint64)))
+	}
+	if since == nil {
+		return "", errors.New("since is missing")
 	}
 
 	got, err := c.Client.Changes(ctx, q, *since)
@@ -78,9 +85,9 @@ func (c *call) steps(ctx context.Context, q client.Query, since uint64) (string,
 
 	p := page{next: got.NextCursor}
 	if len(got.Steps) == 0 && p.next == "" {
-		p.say("The answer has not changed since %s", timeText(since))
+		p.say("The answer has not changed")
 	} else {
-		p.say("Answers since %s, newest first", timeText(since))
+		p.say("Answers, newest first")
 	}
 	if got.Truncated {
 		p.say("Note: the question has too many claims to follow them all")

@@ -29,7 +29,7 @@ func correctTool() tool {
 	}
 	params = append(params, param{name: "replaces", kind: valueKind, description: "One value of a list, e.g. 100"})
 	return tool{
-		name: "correct", summary: "Replace your own claims on a question.", effect: signs, destructive: true,
+		name: "correct", summary: "Replace your claims on a question.", effect: signs, destructive: true,
 		example: `{"subject":"Zinc","predicate":"dose","value":"75","source":"FDA"}`,
 		params:  params,
 		run:     (*call).correct,

@@ -13,7 +13,7 @@ import (
 
 func describeTool() tool {
 	return tool{
-		name: "describe", summary: "All on a subject, or the predicates in use.",
+		name: "describe", summary: "All on a subject, or the predicates.",
 		example: `{"subject":"Zinc"}`,
 		params:  paged(subjectParam.optional(), param{name: "lens"}, asOfParam.unlisted(), knownAtParam.unlisted(), agentParam.unlisted()),
 		run:     (*call).describe,

@@ -17,8 +17,8 @@ func findTool() tool {
 		example: `{"where":["price<20"]}`,
 		params: paged(
 			param{name: "where", kind: listKind, description: ": != < <= > >= ~ (contains), e.g. p:[A,B], !p (no p)"},
-			param{name: "sort", description: "Lowest first, or highest: e.g. -price"},
-			param{name: "by", description: "Count per value, e.g. class"},
+			param{name: "sort", description: "Highest first, e.g. -price"},
+			param{name: "by", description: "Count by, e.g. class"},
 			param{name: "show", kind: listKind}, prefixParam.unlisted(), param{name: "lens"}, param{name: "as_of"}, param{name: "known_at"},
 			agentParam.unlisted(),
 		),

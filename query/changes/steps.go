@@ -203,7 +203,31 @@ func (t *timeline) step(m moment, earlier, later *pastAnswer) (step v1.AnswerSte
 	}
 
 	step.Events, err = t.events(t.causes[m])
+	if err != nil {
+		return step, err
+	}
+
+	step.Sources, err = t.sourceNames(step.Events)
 	return step, err
+}
+
+func (t *timeline) sourceNames(events []v1.Event) (map[string]string, error) {
+	names := map[string]string{}
+	for i := range events {
+		status := events[i].SourceStatus
+		if status == nil {
+			continue
+		}
+
+		source, err := t.KnownSource(status.Source)
+		if err != nil {
+			return nil, err
+		}
+		if source != nil && source.Title+source.URI != "" {
+			names[status.Source.String()] = cmp.Or(source.Title, source.URI)
+		}
+	}
+	return names, nil
 }
 
 // events returns those of the records at some positions that the reader may have, as the feed gives them.

@@ -135,7 +135,7 @@ func (t *Tracker) countTable(r query.Reader, req table.TableRequest, by string) 
 func refuseExpired(what string, horizon *v1.QuestionHorizon) error {
 	return &fault.Error{Code: v1.CodeHistoryExpired, Field: "known_at", Horizon: horizon,
 		Detail: "the answers cannot be counted, because the history of " + what + " at that time has expired",
-		Fix:    "ask about a later time, or count only the columns that still have their past"}
+		Fix:    "ask about a later time, or choose subjects and columns (show) that still have their past"}
 }
 
 func (c *answerCounts) addRow(r query.Reader, row *v1.TableRow) error {
