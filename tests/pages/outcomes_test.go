@@ -47,7 +47,7 @@ func TestApprovingACorrectionCompletesIt(t *testing.T) {
 
 func TestASchemaShowsEveryWarning(t *testing.T) {
 	form := url.Values{"back": {"/console/predicate?name=depth"}, "name": {"depth"}, "prefer": {"Harbur master"}}
-	start(t, 1).signIn(rootKey).send(http.MethodPost, "/console/describe", form.Encode()).shows("The schema is saved", "no claim rests on the preferred source")
+	start(t, 1).signIn(rootKey).send(http.MethodPost, "/console/describe", form.Encode()).shows("The schema is saved", "No claim rests on the preferred source")
 }
 
 func TestRemovingTheExampleTakesItsDecisionsAlong(t *testing.T) {
@@ -85,7 +85,7 @@ func TestAnImportOffersOnlyWhatTheKeyMayWrite(t *testing.T) {
 	for _, edition := range []string{"", "on"} {
 		for _, key := range []v1.KeyRequest{
 			{Role: assertion.RoleWrite, SubjectPrefix: "north/"},
-			{Role: assertion.RoleWrite, Sources: &[]string{"atlas"}},
+			{Role: assertion.RoleWrite, Sources: &[]string{"atlas"}, WriteOnly: new(false)},
 		} {
 			s.signIn(s.key(key).Secret).upload(preview, wells, "source", "survey", "edition", edition).shows("may not write 2 claims").lacks("Sign and import")
 		}

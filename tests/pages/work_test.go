@@ -110,7 +110,8 @@ func TestTheDeskHasThreeTabs(t *testing.T) {
 		"new":        "Disputes 1, New since your last visit",
 		"pairs":      "Matches, Doubtful matches of records",
 		"names":      "Matches, Names that look alike",
-		"quarantine": "Quarantine",
+		"quarantine": "Quarantine, Waiting for a review",
+		"rejected":   "Quarantine, Rejected claims",
 	} {
 		p := b.open("/console/work?kind=" + kind).status(http.StatusOK)
 		var tabs, chosen []string
