@@ -81,9 +81,9 @@ func (s *Server) sendTableFile(c *call, rows *table.Table, file *tableFile) erro
 
 func refusalOf(loss *gaps.Loss) error {
 	if loss.Expired {
-		return &fault.Error{Code: v1.CodeHistoryExpired, Detail: loss.Detail, Fix: loss.Fix()}
+		return &fault.Error{Code: v1.CodeHistoryExpired, Detail: loss.Detail, Fix: loss.Fix("strict=false")}
 	}
-	return fault.Invalid("strict", loss.Detail, loss.Fix())
+	return fault.Invalid("strict", loss.Detail, loss.Fix("strict=false"))
 }
 
 // check returns an error if the file would lack a value without saying so.

@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"iter"
 	"slices"
@@ -26,8 +27,8 @@ func (c *Client) Rows(ctx context.Context, q TableQuery) iter.Seq2[*v1.TableRow,
 			return got, err
 		}
 
-		if loss := gaps.Refuse(gaps.Own(end)); loss != nil && !q.AcceptLoss {
-			return got, fmt.Errorf("%w: %w (TableQuery.AcceptLoss)", ErrIncompleteTable, loss)
+		if loss, ok := errors.AsType[*gaps.Loss](gaps.Refuse(gaps.Own(end))); ok && !q.AcceptLoss {
+			return got, fmt.Errorf("%w: %s; %s", ErrIncompleteTable, loss.Detail, loss.Fix("AcceptLoss (strict=false)"))
 		}
 
 		got.cursor, got.after = end.NextCursor, end.NextAfter

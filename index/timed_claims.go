@@ -12,12 +12,16 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
-// laterRecordsChecked is how many records after its time a view looks at to learn that none of them hides a claim.
-const laterRecordsChecked = 1000
+const (
+	// laterRecordsChecked is how many records after its time a view looks at to learn that none of them hides a claim.
+	laterRecordsChecked = 1000
+	// keysPerDecoded is how many keys can be passed over in the time that it takes to read and decode a claim.
+	keysPerDecoded = 10
+)
 
 // WalkTimed visits claims that have a period, in no order: at least those that are visible in the view, and with hidden
-// all that it knows. It reads up to limit keys, and returns the cursor to continue with, which is empty at the start and
-// at the end. A later view may visit a claim again.
+// all that it knows. It does the work of passing over limit keys, and returns the cursor to continue with, which is empty
+// at the start and at the end. A later view may visit a claim again.
 //
 // The support lists such claims while they are visible, so the cost mostly follows their number. To find hidden ones, it
 // has to look into the stored form of every claim.
@@ -48,7 +52,7 @@ func (v *View) WalkTimed(hidden bool, cursor string, limit int, visit func(*asse
 	defer func() { err = errors.Join(err, v.db.checkCorruption(it.Close())) }()
 
 	for it.First(); it.Valid(); it.Next() {
-		if limit == 0 {
+		if limit <= 0 {
 			return base64.RawURLEncoding.EncodeToString(it.Key()), nil
 		}
 
@@ -57,6 +61,7 @@ func (v *View) WalkTimed(hidden bool, cursor string, limit int, visit func(*asse
 			continue
 		}
 
+		limit -= keysPerDecoded
 		c, err := v.timedClaim(it.Key())
 		if err != nil {
 			return "", err

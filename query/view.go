@@ -88,7 +88,7 @@ type ClaimView interface {
 	// and reports whether it reached the end.
 	Walk(f assertion.Filter, scan int, visit func(*assertion.Claim) bool) (complete bool, err error)
 	// WalkTimed visits claims that have a period: at least the visible ones, and with hidden all. It reads up to limit
-	// keys, and ignores scopes. The cursor is empty at the start and at the end.
+	// keys, or fewer claims, and ignores scopes. The cursor is empty at the start and at the end.
 	WalkTimed(hidden bool, cursor string, limit int, visit func(*assertion.Claim) error) (next string, err error)
 }
 

@@ -1,7 +1,6 @@
 package gaps
 
 import (
-	"fmt"
 	"reflect"
 	"regexp"
 	"slices"
@@ -114,10 +113,11 @@ type Loss struct {
 	Expired bool
 }
 
-// Fix says what to do, in the words of every interface.
-func (l *Loss) Fix() string { return l.Instead + ", or accept the loss with strict=false" }
+// Fix says what to do, given how an interface accepts a loss.
+func (l *Loss) Fix(option string) string { return l.Instead + ", or accept the loss with " + option }
 
-func (l *Loss) Error() string { return fmt.Sprintf("%s; %s", l.Detail, l.Fix()) }
+// Error names the flag of stemectl. The API and the SDK word their own errors.
+func (l *Loss) Error() string { return l.Detail + "; " + l.Fix("--strict=false") }
 
 // Refuse returns a *Loss for the first of some gaps that is about answers, or nil.
 func Refuse(gaps []Gap) error {

@@ -10,7 +10,7 @@ import (
 const inPeriods = "~"
 
 // keysPerRecord is how many keys the search for periods reads for each record of a chunk. It decodes few of them.
-const keysPerRecord = 10
+const keysPerRecord = 100
 
 // addPeriods adds the questions with a period that begins or ends between the two times, which takes no write.
 // They follow the last events, in the same chunk as far as they fit.

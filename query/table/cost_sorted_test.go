@@ -52,10 +52,10 @@ func TestCostOfASortedPage(t *testing.T) {
 	const rows, page = 200, 5
 	for _, columns := range []int{2, 8} {
 		f := flats(t, rows, columns)
-		var keys, runs atomic.Int64
+		var keys, runs, lone atomic.Int64
 		f.Wrap = func(view query.View) query.View {
 			view.(*index.View).CountKeys(&keys)
-			return view
+			return loneView{view, &lone}
 		}
 
 		var req table.TableRequest
@@ -65,7 +65,13 @@ func TestCostOfASortedPage(t *testing.T) {
 			t.Errorf("with %d columns, the page has %+v, and the lens ran %d times instead of once", columns, got, runs.Load())
 		}
 
-		costs.Check(t, fmt.Sprintf("a row that is sorted for a page, of %d columns", columns), costs.KeysRead, float64(keys.Load())/rows)
+		if most := int64(rows*9/10 + page*columns); lone.Load() > most {
+			t.Errorf("with %d columns, %d claims were read, but the order and the page need only %d", columns, lone.Load(), most)
+		}
+
+		if columns == 2 { // the keys of further columns are stepped over, where that is cheaper than a seek
+			costs.Check(t, "a row that is sorted for a page", costs.KeysRead, float64(keys.Load())/rows)
+		}
 	}
 }
 

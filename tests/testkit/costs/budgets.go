@@ -97,8 +97,7 @@ func budgets() []Budget {
 		{"16 signers, for each source of an answer", BytesSent, 1084},
 
 		// query/table: a page of 5 rows in 200, whose lone claims need no lens.
-		{"a row that is sorted for a page, of 2 columns", KeysRead, 8},
-		{"a row that is sorted for a page, of 8 columns", KeysRead, 8},
+		{"a row that is sorted for a page", KeysRead, 7.3},
 
 		// query/changes: all pages of a diff, with the cache of its lists.
 		{"an answer in pages of 10, of a load's changed values", KeysRead, 20.8},
