@@ -39,6 +39,14 @@ type historyEvent struct {
 	Decision *decisionRow
 }
 
+// follows reports whether an event stands above a decision. The decisions are placed from the newest on.
+func (e historyEvent) follows(d *decisionRow) bool {
+	if e.At != d.At {
+		return e.At > d.At
+	}
+	return e.Period == nil || e.Period.logIndex == 0 || e.Period.logIndex >= d.LogIndex
+}
+
 // period is a stretch of time with one answer and one verdict.
 type period struct {
 	From   uint64
@@ -46,6 +54,8 @@ type period struct {
 	URL    string
 	// Cause says what began it. Only the timeline by storage knows that.
 	Cause string
+	// logIndex is that of the entry that began it, or 0.
+	logIndex uint64
 	// Latest says that no claim began the period: age or a retraction did, at
 	// some time up to From.
 	Latest bool
@@ -74,9 +84,13 @@ func (v *visit) history(query client.Query, known bool, current answer) (*histor
 		view.Events = append(view.Events, historyEvent{At: view.Periods[i].From, Period: &view.Periods[i]})
 	}
 	for i := range decisions {
-		view.Events = append(view.Events, historyEvent{At: decisions[i].At, Decision: &decisions[i]})
+		d := &decisions[i]
+		later := 0
+		for later < len(view.Events) && view.Events[later].follows(d) {
+			later++
+		}
+		view.Events = slices.Insert(view.Events, later, historyEvent{At: d.At, Decision: d})
 	}
-	slices.SortStableFunc(view.Events, func(a, b historyEvent) int { return cmp.Compare(b.At, a.At) })
 	return view, nil
 }
 
@@ -102,7 +116,7 @@ func (view *historyView) readTimeline(v *visit, query client.Query, decisions []
 	for i := range got.Steps {
 		step := &got.Steps[i]
 		view.Periods = append(view.Periods, period{
-			From: step.At, Answer: answer{&step.Answer}, Cause: eventtext.Cause(step), Latest: step.Cause == v1.CauseAge || step.Cause == v1.CauseHorizon,
+			From: step.At, logIndex: step.LogIndex, Answer: answer{&step.Answer}, Cause: eventtext.Cause(step), Latest: step.Cause == v1.CauseAge || step.Cause == v1.CauseHorizon,
 			URL: v.With("history", "", "steps", "", "as_of", "", "known_at", inAddress(step.At)),
 		})
 	}
