@@ -122,6 +122,8 @@ func testSpellings(t *testing.T, c *client.Client) {
 	} {
 		agent.Call(call, answer+"90", "Note: using the ")
 	}
+	agent.Call(`changes {"steps":true,`+other+`}`, "Answers, newest first", "stair_count = 90", "stair_count = 88", "changed by ", "claimed 88")
+	agent.Call(`find {"where":"Stair count > 5","by":"stair-count"}`, "1 subject in 1 group", "1 single_source")
 	agent.Call(`describe {"subject":"signal tower"}`, "stair_count = 90")
 	agent.Call(`settle {`+other+`,"value":90,"reason":"counted"}`, answer+"90 (settled", "Note: using the ")
 

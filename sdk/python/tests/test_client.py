@@ -123,6 +123,9 @@ def test_sources_and_aliases(db: Client, key: Key, name: str) -> None:
     db.retract_source(source_hash(name), "forged")
     assert values(db, name) == []
     db.reinstate_source(source_hash(name), "genuine")
+    assert db.retract_source(f"{name}*", "forged")["sources"][0]["name"] == name
+    assert db.timeline(name, "p", limit=1)["steps"][0]["answer"]["verdict"] == "none"
+    db.reinstate_source(f"{name}*", "genuine")
     db.set_alias(name + " Ltd", name)
     assert db.skeptic(name + " Ltd", "p")["voices"] == 1
 
@@ -137,6 +140,8 @@ def test_exploring(db: Client, key: Key, name: str) -> None:
     assert [match["subject"] for match in found["matches"]] == [kettle]
     chosen = db.rows("price=[40, 400]", "!price>100", subject=within)
     assert [row["subject"] for row in chosen] == [kettle]
+    (group,) = db.verdicts(within, where="price<200", by="price")["groups"]
+    assert (group["value"], group["entities"]) == (40, 1)
     assert len(db.directory(within)["predicates"]) == 1
     assert len(db.subjects(name)["subjects"]) == 2
     assert [claim["subject"] for claim in db.claims(source=name)] == [kettle]

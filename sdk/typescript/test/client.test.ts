@@ -181,6 +181,9 @@ test("a table has a row for each entity", async () => {
   for await (const bytes of db.tableFile({ subject: "pier/b", format: "csv" })) csv += Buffer.from(bytes);
   assert.equal(csv, `subject,${predicate}\npier/b,9\n`);
   assert.equal((await db.verdicts({ subject: "pier/" })).counts.single_source, 3);
+  assert.equal((await db.verdicts({ subject: "pier/", by: predicate })).group_count, 3);
+  assert.equal((await db.diff({ subject: "pier/b", predicate, steps: true })).steps?.[0]?.answer.text, "9");
+  await assert.rejects(db.retractSource("no such feed/*", "spam"), /no source has a name that begins/);
 });
 
 for (const sort of [undefined, "state"]) {
