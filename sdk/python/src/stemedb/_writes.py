@@ -10,8 +10,9 @@ from ._http import Call, encode_json, read_json, segment
 from ._reads import Reads
 from .claim import Claim, source_hash
 from .entries import Entry, Supersession, Vote
+from .errors import APIError
 from .keys import Key
-from .types import AssertResponse, BatchResponse
+from .types import AssertResponse, BatchResponse, SourceResponse
 from .values import Value, object_of
 
 
@@ -65,8 +66,23 @@ class Writes(Reads):
         self, source: str, *, title: str = "", uri: str = "", source_class: str = "Anecdotal"
     ) -> AssertResponse:
         """Describe the source that claims name as `source`."""
-        body = {"title": title or source, "uri": uri, "source_class": source_class}
-        return await self._store("/v1/sources", {"hash": source_hash(source), **body})
+        bare = {"hash": source_hash(source), "title": source, "source_class": source_class}
+        wanted = {**bare, "title": title or source, "uri": uri}
+        stored = await self._store("/v1/sources", wanted)
+        if stored["status"] == "exists" or source in (wanted["title"], uri):
+            return stored
+
+        # A title hides the name, which a prefix of sources needs. An earlier description keeps it.
+        try:
+            known = await self._get(SourceResponse, f"/v1/sources/{bare['hash']}", {})
+            if known.get("cited"):
+                return stored
+            await self._store("/v1/sources", bare)
+        except APIError as error:
+            if error.status >= 500:
+                raise
+            return stored  # the name is unfit for a title, or the API key may describe it only once
+        return await self._store("/v1/sources", wanted)
 
     async def retract_source(self, source_hash: str, reason: str) -> AssertResponse:
         """Take every claim on a source, by name or hash, out of the answers. Needs an admin key.
