@@ -40,6 +40,17 @@ func TestThePreviewOfARuleCountsWhatItsButtonChanges(t *testing.T) {
 	b.open("/console/table?verdict=disputed").shows("pier1")
 }
 
+func TestThePreviewAddsUpTheRulesForSeveralPredicates(t *testing.T) {
+	t.Parallel()
+	s := start(t, 1)
+	s.dispute("drug")
+	s.state("ada", draft("drug", "dose", assertion.Number(1), "The label"))
+	s.state("ben", draft("drug", "dose", assertion.Number(2), "The trial").Confidence(0.7))
+
+	s.signIn(rootKey).open("/console/prefer?prefer="+client.SourceHash("The trial").String()).shows("That would change 2 answers today").
+		press("Make it a standing rule", "on", "dose", "on", "rate").shows("The rule is saved", "0 disputes wait")
+}
+
 func TestARuleLeavesChallengedDecisionsWaiting(t *testing.T) {
 	t.Parallel()
 	s := start(t, 1)
