@@ -20,8 +20,8 @@ type Request struct {
 
 // Query returns a page of the claims that a request selects, newest first.
 func (r Reader) Query(req Request) (*v1.QueryResponse, error) {
-	if err := r.requireShown(req.Filter.Source); err != nil {
-		return nil, err
+	if source := req.Filter.Source; source != nil && !r.ShowsSource(*source) { // like an own one that has no claim, and so no name, yet
+		return &v1.QueryResponse{Assertions: []v1.Assertion{}, Index: r.Index()}, nil
 	}
 	if req.Lens != nil {
 		return r.resolvedPage(req.Ask, req.Lens, req.Cursor, req.Limit)

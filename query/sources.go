@@ -49,8 +49,8 @@ func (v scopedView) TextNames(after *assertion.Hash, limit int) ([]assertion.Has
 // Source returns a source with its content. One that claims rest on is found even if nobody has
 // registered it.
 func (r Reader) Source(hash assertion.Hash) (*v1.SourceResponse, error) {
-	if err := r.requireShown(&hash); err != nil {
-		return nil, err
+	if !r.ShowsSource(hash) { // a key with a prefix must not learn which other sources exist
+		return nil, unknownSource()
 	}
 
 	source, err := r.SourceInfo(hash)
@@ -58,27 +58,6 @@ func (r Reader) Source(hash assertion.Hash) (*v1.SourceResponse, error) {
 		return nil, err
 	}
 	return &v1.SourceResponse{Source: *source, Index: r.Index()}, nil
-}
-
-// requireShown refuses a read of a source that the reader may not be shown. One that nobody has used has nothing to
-// show, and no name yet by which it could be the reader's own.
-func (r Reader) requireShown(source *assertion.Hash) error {
-	if source == nil || r.ShowsSource(*source) {
-		return nil
-	}
-
-	anyState := OnSource(*source)
-	anyState.Quarantined, anyState.Void, anyState.Transitions = true, true, true
-	claims, truncated, err := r.ClaimsInScope(anyState, 1)
-	if err != nil {
-		return err
-	}
-
-	known, err := r.KnownSource(*source)
-	if err != nil || known == nil && len(claims) == 0 && !truncated {
-		return err
-	}
-	return &fault.Error{Code: v1.CodeForbidden, Detail: "the API key is write-only, and reads only its own sources", Fix: "name one of those, or use another key"}
 }
 
 // signedName returns the text that a source's hash was made from, if it is registered or the name of a text.
@@ -153,10 +132,14 @@ func (r Reader) SourceInfo(h assertion.Hash) (*v1.Source, error) {
 		return nil, err
 	}
 	if !found {
-		return nil, &fault.Error{Code: v1.CodeNotFound, Field: "hash", Detail: "no source is registered under this hash and no claim rests on it",
-			Fix: "check the hash; register it with POST /v1/sources"}
+		return nil, unknownSource()
 	}
 	return r.shownSource(h, &record)
+}
+
+func unknownSource() error {
+	return &fault.Error{Code: v1.CodeNotFound, Field: "hash", Detail: "no source is registered under this hash and no claim rests on it",
+		Fix: "check the hash; register it with POST /v1/sources"}
 }
 
 // shownSource gives a source without a title or a URI the name of its texts, if it has any. A scope is not
