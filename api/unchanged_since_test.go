@@ -28,13 +28,13 @@ func TestADecisionWithAnIndexRestsOnTheAnswerAtThatIndex(t *testing.T) {
 		"nothing":          {func(*fixture) {}, ""},
 		"another question": {func(f *fixture) { f.record(claim("Oven", 3, "c")) }, ""},
 		"one more source":  {func(f *fixture) { f.record(claim("Kiln", 1, "d")) }, ""},
-		"a new value":      {func(f *fixture) { f.record(claim("Kiln", 3, "d")) }, `against "`},
-		"another verdict":  {func(f *fixture) { f.record(claim("Kiln", 2, "d")) }, "(tied)"},
+		"a new value":      {func(f *fixture) { f.record(claim("Kiln", 3, "d")) }, "other values, or another verdict"},
+		"another verdict":  {func(f *fixture) { f.record(claim("Kiln", 2, "d")) }, "other values, or another verdict"},
 		"a colleague":      {func(f *fixture) { f.decideIf(settlingOn("Kiln", 2, "first"), 0) }, `settled on "2"`},
 		"a joined question": {func(f *fixture) {
 			f.record(claim("Oven", 3, "d"))
 			f.record(&assertion.Alias{Name: "Oven", Canonical: "Kiln"})
-		}, `"3"`},
+		}, "other values, or another verdict"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := waryNode(t, true)

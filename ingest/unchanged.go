@@ -22,9 +22,6 @@ import (
 // index still holds. This node checks that in the newest state. The log then refuses it if another decision or schema
 // has come in between. A claim or another review in that moment is not noticed.
 
-// maxNamedRivals bounds the values against an answer that a refusal names.
-const maxNamedRivals = 5
-
 // checkIndex refuses a condition whose index is not in the log.
 func (w *write) checkIndex(r query.Reader) error {
 	since := *w.UnchangedSince
@@ -83,7 +80,8 @@ func (w *write) questionChange(r query.Reader, q assertion.Question) (refusal *f
 		return nil, last, err
 	}
 
-	refusal = changedSince("the question has changed: %s", describeAnswer(now))
+	// It names no value, because the audit log would not record that as a read.
+	refusal = changedSince("the question has other values, or another verdict, than at the log index %d", *w.UnchangedSince)
 	refusal.Questions = []assertion.Question{q}
 	return refusal, last, nil
 }
@@ -98,20 +96,6 @@ func answerAt(r query.Reader, index uint64, q assertion.Question) (answer *v1.An
 		answer = &v1.Answer{Verdict: v1.VerdictNone}
 	}
 	return answer, err
-}
-
-func describeAnswer(a *v1.Answer) string {
-	if a.Verdict == v1.VerdictNone {
-		return "it has no answer any more"
-	}
-
-	text := fmt.Sprintf("its answer is %q (%s)", fault.Excerpt(a.Text), strings.ReplaceAll(a.Verdict, "_", " "))
-	separator := ", against "
-	for _, rival := range a.Against[:min(len(a.Against), maxNamedRivals)] {
-		text += fmt.Sprintf("%s%q", separator, fault.Excerpt(rival.Text))
-		separator = ", "
-	}
-	return text
 }
 
 // settleUnchanged stores one decision under the request's condition. last is the request's last_decision, or nil.

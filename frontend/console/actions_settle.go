@@ -2,6 +2,7 @@ package console
 
 import (
 	"cmp"
+	"errors"
 	"net/http"
 	"net/url"
 	"path"
@@ -56,6 +57,9 @@ func (c *Console) decision(do func(*visit, url.Values) (*decided, error)) http.H
 func (v *visit) decide(s *assertion.Settlement, form url.Values) (*decided, error) {
 	last, _ := strconv.ParseUint(form.Get("last_decision"), 10, 53) // a form without it has seen none
 	stored, err := v.api.SettleIf(v.asSeen(), s, last)
+	if changed, ok := errors.AsType[*client.Error](err); ok && changed.Code == v1.CodeChangedSince && changed.Decision == nil {
+		return nil, v.changedAnswer(formQuestion(form))
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -69,6 +73,15 @@ func (v *visit) decide(s *assertion.Settlement, form url.Values) (*decided, erro
 		done.logIndex = now.LastDecision
 	}
 	return done, nil
+}
+
+// changedAnswer is the refusal for a question that has other values by now, which the node does not name.
+func (v *visit) changedAnswer(q question) error {
+	now, err := v.api.Answer(v.ctx, client.Query{Subject: q.Subject, Predicate: q.Predicate})
+	if err != nil {
+		return err
+	}
+	return staleAnswer(&now.Answer)
 }
 
 // deniedMark begins the key of a value that a form denies.

@@ -32,7 +32,14 @@ func staleAnswer(a *v1.Answer) error {
 	if a.Verdict == v1.VerdictNone {
 		return stale("the question has changed: it has no answer any more")
 	}
-	return stale("the question has changed: its answer is %q (%s)", clip(200, a.Text), words(a.Verdict))
+
+	const namedRivals = 5
+	rivals, separator := "", ", against "
+	for _, rival := range first(namedRivals, a.Against) {
+		rivals += fmt.Sprintf("%s%q", separator, clip(60, rival.Text))
+		separator = ", "
+	}
+	return stale("the question has changed: its answer is %q (%s)%s", clip(200, a.Text), words(a.Verdict), rivals)
 }
 
 // refusedForm is a form that has failed, while its page is made again. Templates use its exported members.

@@ -42,7 +42,7 @@ func TestADecisionRestsOnTheValuesThatItsPageHasShown(t *testing.T) {
 	s.state("cy", draft("drug", "rate", assertion.Number(31), "A cohort"))
 	single.submit("Settle", "value", "2o", "reason", "By <the> book").status(http.StatusBadRequest).holds("Settle", "value", "2o", "reason", "By <the> book")
 	single.submit("Settle", "reason", "By the book").status(http.StatusConflict).holds("Settle", "reason", "By the book").lacks("You had typed")
-	again := desk.submit("Settle on 44", "reason", "The newer study").status(http.StatusConflict).shows("Nothing was changed", "Settle on 31")
+	again := desk.submit("Settle on 44", "reason", "The newer study").status(http.StatusConflict).shows("Nothing was changed", `"31"`, "Settle on 31")
 
 	s.dispute("another drug")
 	again.submit("Settle on 44").shows("is settled on 44")
