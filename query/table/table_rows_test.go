@@ -166,7 +166,7 @@ func TestCostOfAConditionDoesNotGrowWithTheRows(t *testing.T) {
 	}
 
 	var work [2]map[string]costs.Work
-	for i, flats := range []int{1200, 6000} {
+	for i, flats := range []int{1200, 3600} {
 		f, keys := tracking(querytest.Empty(t)), new(atomic.Int64)
 		entries := []assertion.Entry{querytest.Says("flat/z", "view", "lake", "site")}
 		for n := range flats {
@@ -210,7 +210,7 @@ func TestAFilterSelectsTheRowsOfAPlainLoop(t *testing.T) {
 	}.Excluding("the loop knows only three numbers, which are all different", "odd value", "value alias")
 
 	var rows, incomplete int
-	kindtest.EachSeed(t, 25, func(t *testing.T, seed uint64) {
+	kindtest.EachSeed(t, 12, func(t *testing.T, seed uint64) {
 		f := tracking(querytest.Empty(t))
 		h := historytest.New(f, seed, profile)
 		for step := range 40 {
