@@ -30,14 +30,14 @@ import (
 var notForms = []string{"/console/link", "/console/import/prepare", "/console/import/run", "/console/import/refused",
 	"/console/imports/{hash}/undo-steps", "/console/sign-in", "/console/sign-out"}
 
-// TestEveryForm follows the console's links to find its forms, and tries each on a node of its own. If it misses
+// TestEveryForm follows the console's links to find its forms, and tries each. If it misses
 // the route of a new form, give furnish what makes that form appear.
 func TestEveryForm(t *testing.T) {
 	t.Parallel()
 	settings := withProvider(idptest.Start(t))
 	tried, reached := map[string]bool{}, map[string]bool{}
 	for _, fill := range []func(*site){func(*site) {}, (*site).furnish} {
-		open := func(t *testing.T) *browser {
+		open := func() *browser {
 			s := start(t, 1, settings...)
 			fill(s)
 			b := s.signIn(rootKey)
@@ -46,20 +46,24 @@ func TestEveryForm(t *testing.T) {
 			return b
 		}
 
-		found := open(t).findForms()
+		b := open()
+		found := b.findForms()
 		for _, kind := range slices.Sorted(maps.Keys(found)) {
 			if tried[kind] {
 				continue
 			}
-			t.Run(strings.ReplaceAll(strings.TrimPrefix(kind, "/console/"), "/", "-"), func(t *testing.T) {
-				b := open(t)
-				button := b.counted("/").follow(found[kind], kind)
-				if button == nil {
-					t.Fatalf("the form is not behind the links %q on this node", found[kind])
-				}
-				colleague := b.signIn(b.key(v1.KeyRequest{Role: assertion.RoleAdmin, Name: "Ben"}).Secret)
-				trial{b, colleague, found, tried, reached}.try(button)
-			})
+
+			button := b.counted("/").follow(found[kind], kind)
+			if button == nil { // another form has done its work
+				b = open()
+				button = b.counted("/").follow(found[kind], kind)
+			}
+			if button == nil {
+				t.Fatalf("%s is not behind the links %q on a new node", kind, found[kind])
+			}
+
+			colleague := b.signIn(b.key(v1.KeyRequest{Role: assertion.RoleAdmin, Name: "Ben"}).Secret)
+			trial{b, colleague, found, tried, reached}.try(button)
 		}
 	}
 
@@ -308,7 +312,7 @@ func filledIn(button *html.Node, words string) url.Values {
 type trial struct {
 	*browser
 	colleague *browser
-	// found has the kinds of buttons that get a node of their own.
+	// found has the kinds of buttons that links lead to.
 	found          map[string][]string
 	tried, reached map[string]bool
 }
@@ -337,7 +341,8 @@ func (x trial) try(button *html.Node) {
 
 	first := x.send(http.MethodPost, action, fieldsOf(unsaved.find("button", "Send it again")).Encode())
 	if first.StatusCode >= http.StatusBadRequest {
-		x.t.Fatalf("%s: status %d: %s", buttonKind(button), first.StatusCode, first.report())
+		x.t.Errorf("%s: status %d: %s", buttonKind(button), first.StatusCode, first.report())
+		return
 	}
 
 	var second *page
