@@ -23,9 +23,6 @@ type Filter struct {
 	Outsiders []string `json:"outsiders,omitempty"`
 }
 
-// streams are recorded before they end, so their records do not cite all that they have sent.
-var streams = []string{"/v1/table", "/v1/export", "/v1/watch", "/v1/log/records"}
-
 type matcher struct {
 	Filter
 	claims map[assertion.Hash]bool
@@ -56,7 +53,7 @@ func (m matcher) mark(read *v1.AuditRecord) bool {
 		return true
 	}
 
-	citesPart := slices.Contains(streams, read.Path) || len(read.Claims) >= v1.MaxAuditedClaims || m.MoreClaims && len(read.Claims) > 0
+	citesPart := sendsMoreThanItCites(read) || len(read.Claims) >= v1.MaxAuditedClaims || m.MoreClaims && len(read.Claims) > 0
 	inReach := len(asked) == 0 || m.anySubject(asked, Overlap)
 	read.MayCover = citesPart && inReach && !slices.Contains(m.Outsiders, read.KeyID)
 	return read.MayCover
@@ -66,6 +63,21 @@ func (m matcher) anySubject(asked []string, related func(subject, asked string) 
 	return slices.ContainsFunc(m.Subjects, func(subject string) bool {
 		return slices.ContainsFunc(asked, func(name string) bool { return related(subject, name) })
 	})
+}
+
+// sendsMoreThanItCites reports whether a read may have shown values whose claims its record lacks. A stream is
+// recorded before it ends, and groups, previews and impacts show values without their claims.
+func sendsMoreThanItCites(read *v1.AuditRecord) bool {
+	params, _ := url.ParseQuery(read.Query) // the pairs that can be read are enough
+	switch read.Path {
+	case "/v1/table", "/v1/export", "/v1/watch", "/v1/log/records":
+		return true
+	case "/v1/verdicts":
+		return params.Has("by") || params.Has("where") || params.Has(assertion.ErasedText)
+	case "/v1/decisions/report":
+		return params.Get("preview") != "false" || params.Has("prefer")
+	}
+	return strings.HasPrefix(read.Path, "/v1/sources/") && strings.HasSuffix(read.Path, "/impact")
 }
 
 // askedFor returns the subjects and prefixes that a request has named.
@@ -88,7 +100,7 @@ func askedFor(read *v1.AuditRecord) (names []string) {
 	switch {
 	case len(names) > 0 || subject == "":
 		return names
-	case read.Path == "/v1/table" && params.Get("exact") != "true", read.Path == "/v1/find": // these take it for a prefix
+	case read.Path == "/v1/table" && params.Get("exact") != "true", read.Path == "/v1/find", read.Path == "/v1/verdicts": // these take it for a prefix
 		return []string{strings.TrimSuffix(subject, "*") + "*"}
 	}
 	return []string{subject}

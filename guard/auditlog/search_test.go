@@ -38,6 +38,11 @@ func TestWhichReadsConcernASubject(t *testing.T) {
 		{v1.AuditRecord{Path: "/v1/watch", Query: "subject=hills/*"}, may},
 		{v1.AuditRecord{Path: "/v1/watch", Query: "subject=lakes/*"}, no},
 		{v1.AuditRecord{Path: "/v1/export", Query: "[erased]"}, may},
+		{v1.AuditRecord{Path: "/v1/verdicts", Query: "subject=hills/B&by=height"}, may},
+		{v1.AuditRecord{Path: "/v1/verdicts"}, no},
+		{v1.AuditRecord{Path: "/v1/decisions/report"}, may},
+		{v1.AuditRecord{Path: "/v1/decisions/report", Query: "preview=false"}, no},
+		{v1.AuditRecord{Path: "/v1/sources/ab/impact"}, may},
 		{v1.AuditRecord{Path: "/v1/export", KeyID: "legal"}, no},
 	} {
 		got := no

@@ -58,7 +58,7 @@ func base(r rune) rune {
 func Unaccented(name string) string {
 	return strings.Map(func(r rune) rune {
 		if r < utf8.RuneSelf || unicode.IsSpace(r) {
-			return unicode.ToLower(r)
+			return unicode15.ToLower(r)
 		}
 		r, _ = utf8.DecodeRuneInString(Loose(string(r)))
 		return r
