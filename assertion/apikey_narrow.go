@@ -115,6 +115,6 @@ func (k *APIKey) covers(item string, isPrefix bool) bool {
 	}
 
 	source := SourceNamed(item)
-	isHash := source.String() == strings.ToLower(item)
-	return !isHash && k.HasPrefixOf(item) || slices.ContainsFunc(*k.Sources, func(listed string) bool { return SourceNamed(listed) == source })
+	_, notHash := ParseHash(item)
+	return notHash != nil && k.HasPrefixOf(item) || slices.ContainsFunc(*k.Sources, func(listed string) bool { return SourceNamed(listed) == source })
 }
