@@ -37,7 +37,7 @@ func tableRoute() route {
 		id: "table", tag: tagAnswers, summary: "All answers as a table, with a row for each entity",
 		description: "Streams one state as NDJSON, a TableLine on each line: the header, a row for each entity under its main name, and the end with the total. " +
 			"A response without the end is incomplete. The other formats have the end in the headers " + v1.HeaderTotal + ", " + v1.HeaderNextCursor + ", " + v1.HeaderNextAfter + " and " + v1.HeaderNote +
-			". A file is sent once it is complete. Only CSV with `strict=false` is streamed: above 64 KiB those headers are trailers, and a failure cuts the connection.",
+			". A file is sent once it is complete. CSV is streamed after 32 MiB or 30 s, and with `strict=false` after 64 KiB. Those headers are then trailers, and a failure cuts the connection.",
 		params: slices.Concat([]paramDoc{
 			subjectPrefixParam(),
 			{in: inQuery, name: "exact", schema: `{"type":"boolean","default":false}`, example: "false", description: "Takes `subject` as one name instead of a prefix, unless it ends in `*`."},

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
+	"strings"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/internal/cluster"
@@ -55,6 +56,10 @@ func (s *Server) sendTableFile(c *call, rows *table.Table, file *tableFile) erro
 	defer context.AfterFunc(s.draining, stop)()
 	to := &exportStream{server: s, call: c}
 	err := file.write(ctx, c, rows, to)
+	if loss, ok := errors.AsType[*gaps.Loss](err); ok {
+		err = refusalOf(loss)
+	}
+
 	switch {
 	case err == nil:
 		return nil
@@ -62,14 +67,15 @@ func (s *Server) sendTableFile(c *call, rows *table.Table, file *tableFile) erro
 		if c.Request().Context().Err() == nil {
 			s.config.Logger.WarnContext(ctx, "a table was cut off", "error", err)
 		}
+		if refusal, ok := errors.AsType[*fault.Error](err); ok && refusal.Code != v1.CodeOverloaded {
+			// Without quotes, the reason stays inside the mark's unclosed one.
+			to.piece.WriteString(strings.ReplaceAll(": "+refusal.Detail+"; "+refusal.Fix, `"`, "'"))
+		}
 		_ = to.push() // the mark of an incomplete file, for a proxy that hides how the connection ended
 		panic(http.ErrAbortHandler)
 	}
 	header.Del("Content-Disposition")
 	header.Del(v1.HeaderNote)
-	if loss, ok := errors.AsType[*gaps.Loss](err); ok {
-		return refusalOf(loss)
-	}
 	if errors.Is(err, sheet.ErrTooLarge) {
 		return fault.Invalid("format", err.Error(), "ask for csv or parquet")
 	}

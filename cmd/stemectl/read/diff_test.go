@@ -10,6 +10,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 )
 
 func TestADiffSaysWhichCountsAreCutShort(t *testing.T) {
@@ -45,6 +46,7 @@ func TestAFileOfChangesHasThemAllOrFails(t *testing.T) {
 		}
 		var out strings.Builder
 		cmd := new(cobra.Command)
+		shell.AddStrictFlag(cmd)
 		cmd.SetOut(&out)
 		cmd.SetErr(io.Discard)
 		pages := map[string]*v1.DiffResponse{"": &first, "a": &last}

@@ -11,6 +11,8 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any, Literal, TypeVar, Unpack, cast
 
+import httpx2
+
 from . import _normalize, _watch, types
 from ._cluster import Cluster
 from ._http import Call, encode_json, read_json, segment
@@ -19,7 +21,7 @@ from ._pages import PAGE_SIZE, ListPage, read_pages
 from ._source_report import read_source_report
 from ._warnings import Gaps
 from .claim import source_hash as hash_of_source
-from .errors import APIError, InvalidError, UnreachableError
+from .errors import APIError, InvalidError, StemeDBError, UnreachableError
 from .options import Consistency, Filters, Page, Read, Search, Time
 from .table import Table, read_table, refuse_gaps
 
@@ -27,6 +29,8 @@ T = TypeVar("T")
 
 _LONGEST_IN_URL = 300  # characters of a search
 _TRAILER_BYTES = 4096  # more than the last line of any export
+# How a very long CSV file ends that the node refuses after it has begun to send it.
+_REFUSED_CSV = re.compile(rb'\n"this table is incomplete: ([^"]*)\Z')
 
 
 class Reads:
@@ -659,9 +663,15 @@ async def _save(_node: str, reply: Reply, path: Path) -> bytes:
     """Write a body to a file, and return its last bytes."""
     tail = b""
     with path.open("wb") as file:
-        async for chunk in reply.chunks:
-            file.write(chunk)
-            tail = (tail + chunk)[-_TRAILER_BYTES:]
+        try:
+            async for chunk in reply.chunks:
+                file.write(chunk)
+                tail = (tail + chunk)[-_TRAILER_BYTES:]
+        except httpx2.RequestError as error:
+            if refusal := _REFUSED_CSV.search(tail):
+                reason = refusal[1].decode(errors="replace")
+                raise StemeDBError(f"the table is incomplete: {reason}") from error
+            raise
     return tail
 
 
