@@ -6,13 +6,14 @@ import (
 	"testing"
 )
 
-// The budgets of memory would otherwise go unchecked once releases are built by a later Go.
-func TestTheBudgetsAreForTheGoOfReleases(t *testing.T) {
-	released, err := os.ReadFile("../../../scripts/go-version")
+// CI checks every change with the Go that go.mod names. The budgets of memory would go unchecked once that is a later one.
+func TestTheBudgetsAreForTheGoOfTheModule(t *testing.T) {
+	module, err := os.ReadFile("../../../go.mod")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !strings.HasPrefix("go"+string(released), budgetedGo+".") {
-		t.Errorf("the budgets are for %s, and releases are built by Go %s", budgetedGo, released)
+
+	if !strings.Contains(string(module), "\ngo "+strings.TrimPrefix(budgetedGo, "go")+".") {
+		t.Errorf("the budgets are for %s, and go.mod names another Go", budgetedGo)
 	}
 }
