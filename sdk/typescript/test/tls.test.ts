@@ -69,8 +69,8 @@ test("a running client loses no call to a rotation of the CA", async (t) => {
   await run(program("stemedb"), ["certs", "ca", "--out=old"], { cwd });
   process.env.STEMECTL_CA = join(cwd, "old/ca.pem");
   const db = new Client((await secure(t)).url, { attempts: 1 });
-  await assert.rejects(db.health(), /no secure connection/);
+  await assert.rejects(db.request("get", "/v1/health"), /no secure connection/);
 
   appendFileSync(join(cwd, "old/ca.pem"), readFileSync(join(cwd, "tls/ca.pem")));
-  await db.health();
+  await db.request("get", "/v1/health");
 });
