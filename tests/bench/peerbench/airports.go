@@ -28,7 +28,7 @@ type job struct {
 func (j job) needsAirports() bool { return j.name != concurrentJob && j.name != applicationJob }
 
 var jobs = []job{
-	{workload{applicationJob, application}, nodesByFlag, []string{nameEtcd, nameBaseline, nameTLS, nameWAL, nameStemeDB}},
+	{workload{applicationJob, application}, nodesByFlag, []string{nameEtcd, nameBaseline, nameTLS, nameBolt, nameStemeDB}},
 	{workload{concurrentJob, concurrent}, 0, []string{nameBaseline, nameStemeDB}},
 	{workload{"airports-server", onServer}, 1, []string{nameBaseline, nameStemeDB}},
 	{workload{"airports-private", byOneCommand}, 0, []string{nameBaseline, nameStemeDB}},
