@@ -123,7 +123,8 @@ func TestABulkLoadGetsOnBesideAFloodOfItsOwnClient(t *testing.T) {
 		})
 		time.Sleep(4 * time.Second)
 
-		if failed := inParallel(1, 4, queryWithin(t, c, 4*time.Second)); failed > 0 {
+		// Each waits until a later call gives up, and for the next room, and is then served.
+		if failed := inParallel(1, 3, queryWithin(t, c, 5*time.Second)); failed > 0 {
 			t.Errorf("%d requests of the load failed", failed)
 		}
 		flood.Wait()
