@@ -2030,7 +2030,7 @@ export interface paths {
         };
         /**
          * All answers as a table, with a row for each entity
-         * @description Streams one state as NDJSON, a TableLine on each line: the header, a row for each entity under its main name, and the end with the total. A response without the end is incomplete. The other formats have the end in the headers X-Stemedb-Total, X-Stemedb-Next-Cursor, X-Stemedb-Next-After and X-Stemedb-Note. A file is sent once it is complete. Only CSV with `strict=false` is streamed: above 64 KiB those headers are trailers, and a failure cuts the connection. With authentication on: the role read-only, write, reviewer, auditor or admin.
+         * @description Streams one state as NDJSON, a TableLine on each line: the header, a row for each entity under its main name, and the end with the total. A response without the end is incomplete. The other formats have the end in the headers X-Stemedb-Total, X-Stemedb-Next-Cursor, X-Stemedb-Next-After and X-Stemedb-Note. A file is sent once it is complete. CSV is streamed after 32 MiB or 30 s, and with `strict=false` after 64 KiB. Those headers are then trailers, and a failure cuts the connection. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["table"];
         put?: never;
@@ -2535,6 +2535,10 @@ export interface components {
             events?: components["schemas"]["Event"][];
             /** @description That of the log entry. */
             log_index?: number;
+            /** @description Has the title or the URI of each source that they retract or reinstate, by its hash, if that is known. */
+            sources?: {
+                [key: string]: string;
+            };
             /** @description The time of the next step. The newest one has none. */
             until?: number;
         };

@@ -3246,6 +3246,7 @@ class AnswerStep(TypedDict):
     cause: Literal["entry", "period", "age", "horizon"]
     log_index: NotRequired[int]
     events: NotRequired[list[Event]]
+    sources: NotRequired[dict[str, str]]
 
 
 class DecisionPreviewResponse(TypedDict):
