@@ -239,7 +239,8 @@ func (f *fixture) compareWithLoop(h *kindtest.History) (rows int, incomplete boo
 	var req table.TableRequest
 	req.Filter, req.Aliases = query.Under(kindtest.Pick(h.Random, f.Options.Scope, f.Options.Scope, "t/c"), ""), true
 	req.Lens = kindtest.Pick(h.Random, query.ParsedDefaultLens, query.ParsedDefaultLens, f.Lens("recency"))
-	switch past := new(f.Store.Clock - 1 - uint64(h.Random(300))); h.Random(6) {
+	past := new(f.Store.Clock - 1 - uint64(h.Random(300)))
+	switch h.Random(6) {
 	case 0:
 		req.Filter.AsOf = past
 	case 1:
