@@ -84,6 +84,7 @@ type DB struct {
 	rankings            rankings
 
 	stepLists     stepLists
+	periods       periodList
 	firstClaims   scope.Cache
 	importedParts importedParts
 	aliases       newestAliases

@@ -87,9 +87,8 @@ type ClaimView interface {
 	// Walk visits the claims that f selects until visit returns false. It reads up to scan claims,
 	// and reports whether it reached the end.
 	Walk(f assertion.Filter, scan int, visit func(*assertion.Claim) bool) (complete bool, err error)
-	// WalkTimed visits claims that have a period: at least the visible ones, and with hidden all. It reads up to limit
-	// keys, or fewer claims, and ignores scopes. The cursor is empty at the start and at the end.
-	WalkTimed(hidden bool, cursor string, limit int, visit func(*assertion.Claim) error) (next string, err error)
+	// WalkPeriods visits the claims whose periods begin or end between two times, as package index documents. It ignores scopes.
+	WalkPeriods(from, to uint64, hidden bool, after assertion.Position, limit int, visit func(*assertion.Claim) error) (next *assertion.Position, later uint64, err error)
 }
 
 // PassView speeds up a read of many subjects in order. Neither method changes any result.

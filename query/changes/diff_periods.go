@@ -3,51 +3,45 @@ package changes
 import (
 	"strings"
 
+	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
 )
 
-// inPeriods begins a chunk that lies behind all events, at a cursor of View.WalkTimed.
+// inPeriods begins a chunk that lies behind all events, at the position of a claim.
 const inPeriods = "~"
-
-// keysPerRecord is how many keys the search for periods reads for each record of a chunk. It decodes few of them.
-const keysPerRecord = 100
 
 // addPeriods adds the questions with a period that begins or ends between the two times, which takes no write.
 // They follow the last events, in the same chunk as far as they fit.
-func (t *chunk) addPeriods() error {
+func (t *chunk) addPeriods() (err error) {
 	d := t.diff
 	if t.next != "" || d.span != nil || d.beginsEmpty() {
 		return nil
 	}
 
-	cursor, continued := strings.CutPrefix(d.Cursor.chunk, inPeriods)
-	if !continued {
-		cursor = ""
+	var after assertion.Position
+	if cursor, continued := strings.CutPrefix(d.Cursor.chunk, inPeriods); continued {
+		after, err = v1.ParsePosition(cursor)
+		if err != nil {
+			return cluster.ErrBadCursor
+		}
 	}
 
-	next, err := t.View.WalkTimed(d.showsHidden(), cursor, keysPerRecord*t.Engine.Limits.ChunkSize, func(c *assertion.Claim) error {
+	next, later, err := t.View.WalkPeriods(d.From, d.To, d.showsHidden(), after, t.Engine.Limits.ChunkSize, func(c *assertion.Claim) error {
 		if !c.Review.Hides() || d.Filter.Quarantined {
-			t.addPeriod(c)
+			t.add(c.Subject, c.Predicate)
 		}
 		return t.Step()
 	})
-	if next != "" {
-		t.next = inPeriods + next
+	if err != nil {
+		return err
 	}
-	return err
-}
 
-func (t *chunk) addPeriod(c *assertion.Claim) {
-	period := c.Qualifiers()
-	for _, boundary := range []*int64{period.From, period.Until} {
-		switch {
-		case boundary == nil, *boundary <= int64(t.diff.From):
-		case *boundary <= int64(t.diff.To):
-			t.add(c.Subject, c.Predicate)
-		default:
-			t.nextBoundary = min(t.nextBoundary, uint64(*boundary))
-		}
+	t.nextBoundary = later
+	if next != nil {
+		t.next = inPeriods + v1.FormatPosition(*next)
 	}
+	return nil
 }
 
 // showsHidden reports whether the later answers may rest on claims that are hidden in the later state.

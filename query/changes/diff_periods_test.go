@@ -53,9 +53,11 @@ func TestADiffHasThePeriodsThatBeginOrEndInIt(t *testing.T) {
 
 		sale := timed("a/ends", "valid_until", to)
 		f.Write(sale, timed("a/begins", "valid_from", from+1), timed("b/ends", "valid_until", from+5), timed("a/over", "valid_until", from))
-		for i := range 25 {
-			f.Write(timed(fmt.Sprint("a/later", i), "valid_from", to+1))
+		var later []assertion.Entry
+		for i := range 120 { // more than a chunk of one record passes over
+			later = append(later, timed(fmt.Sprint("a/later", i), "valid_from", to+1))
 		}
+		f.Write(later...)
 
 		f.Store.Clock, f.Options.At = to, to
 		check := func(when string, d changes.DiffRequest, want string) {
@@ -72,6 +74,12 @@ func TestADiffHasThePeriodsThatBeginOrEndInIt(t *testing.T) {
 		f.Write(querytest.Dose("c/new", 1, assertion.Regulatory), &assertion.Supersession{Superseded: sale.ContentHash(), Type: assertion.Retracts, Timestamp: to + 500})
 		f.Write(timed("c/new", "valid_from", to+1))
 		check("after a retraction", changes.DiffRequest{}, want)
+
+		f.Write(timed("d/late", "valid_from", from+7))
+		d := changes.DiffRequest{Ask: query.Ask{Filter: query.Under("d/", "")}, Axis: changes.AxisAsOf, From: from, To: to}
+		if got := changedIn(f, d); got != "[d/late]" {
+			t.Errorf("a claim that came after the first search gives %s", got)
+		}
 
 		f.Options.Scope = "b/"
 		check("for a team", changes.DiffRequest{Ask: query.Ask{Filter: query.Under("b/", "")}}, "[b/ends]")
