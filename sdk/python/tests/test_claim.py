@@ -96,3 +96,17 @@ def test_a_damaged_key_is_not_replaced(tmp_path: Path) -> None:
     Keyring(tmp_path).path("ada").write_text("damaged")
     with pytest.raises(StemeDBError, match="holds no unencrypted Ed25519 key"):
         Keyring(tmp_path).key("ada")
+
+
+def test_changing_the_json_of_a_claim_leaves_the_claim_alone() -> None:
+    options: dict[str, Any] = {"source_metadata": {"pages": [1]}, "vector": [0.5]}
+    claim = Claim("a", "b", 1, "c", derived_from=["ab" * 32], **options).sign(Key.generate())
+    before = repr(claim.to_json())
+
+    changed = claim.to_json()
+    changed["source_metadata"]["pages"].clear()
+    changed["signatures"][0].clear()
+    for name in ("object", "vector", "derived_from"):
+        changed[name].clear()
+
+    assert repr(claim.to_json()) == before

@@ -1,6 +1,7 @@
 """Requests and responses on the wire."""
 
 import json
+import sys
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
@@ -13,13 +14,6 @@ from . import _normalize, _scalars
 from ._io import Reply
 from ._parameters import REPEATED
 from .errors import APIError, StemeDBError
-
-try:
-    from opentelemetry.trace.propagation import tracecontext
-except ImportError:
-    _TRACING = False
-else:
-    _TRACING = True
 
 CLUSTER_HEADER = "X-Stemedb-Cluster"
 
@@ -78,7 +72,9 @@ class Call:
             headers[CLUSTER_HEADER] = self.cluster
         if self.scope:
             headers["X-Stemedb-Scope"] = quote(self.scope, safe="")
-        if _TRACING:
+        if "opentelemetry.trace" in sys.modules:  # a program that has not imported it has no span
+            from opentelemetry.trace.propagation import tracecontext
+
             tracecontext.TraceContextTextMapPropagator().inject(headers)
         query = _query_string(self.parameters)
         return httpx2.Request(

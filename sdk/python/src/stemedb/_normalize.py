@@ -211,6 +211,8 @@ def metadata(value: object) -> str:
 
 
 def _exact_json(value: object, levels: int) -> Any:
+    if type(value) in (str, bool):  # most members, for which the tests below are slow
+        return value
     if isinstance(value, Mapping | list | tuple) and levels == 0:
         raise ValueError(f"nested more than {MAX_METADATA_DEPTH} levels deep; flatten it")
     if isinstance(value, Mapping):

@@ -27,6 +27,8 @@ def printed(value: object) -> str:
 
 def is_number(value: object) -> TypeGuard[numbers.Real | Decimal]:
     """Whether it is a real number. A bool and NumPy's timedelta64 only derive from one."""
+    if type(value) in (float, int):  # the abstract classes are slow to test
+        return True
     if isinstance(value, bool) or _is_numpy(value, "timedelta64"):
         return False
     return isinstance(value, numbers.Real | Decimal)

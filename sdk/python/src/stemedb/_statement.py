@@ -51,8 +51,10 @@ class Statement:
         )
 
         self.dated = "timestamp" in fields
-        date_given = _normalize.zoned(fields.get("timestamp", now))
-        self.timestamp = _normalize.timestamp(_time(date_given, "timestamp"))
+        self.timestamp = now
+        if self.dated:
+            date_given = _normalize.zoned(fields["timestamp"])
+            self.timestamp = _normalize.timestamp(_time(date_given, "timestamp"))
         self.hashes: list[str] = []  # of the claims, and then of an earlier try
         self.make_claims(self.timestamp)
 
@@ -62,7 +64,9 @@ class Statement:
 
     def make_claims(self, timestamp: int) -> None:
         """Make a claim of each distinct value. Undated and conditional ones are a new event."""
-        values, marked = _lists.marked(self._values, {})
+        values, marked = self._values, ClaimOptions()
+        if len(values) > 1:
+            values, marked = _lists.marked(values, marked)
         metadata = {**self._metadata, **marked.get("source_metadata", {}), "stemedb:complete": True}
         if self._conditional or not self.dated:
             metadata["stemedb:event"] = secrets.token_hex(8)
@@ -111,7 +115,8 @@ def _list_too_large() -> InvalidError:
 def _metadata(fields: Mapping[str, Any]) -> dict[str, Any]:
     """Return the row's metadata together with its period."""
     given = fields.get("source_metadata", {})
-    _normalize.metadata(given)
+    if "source_metadata" in fields:
+        _normalize.metadata(given)
     for name in given:
         if name.startswith("stemedb:") or name in ("denies", *_PERIOD):
             detail = f"the name {name!r:.80} is reserved; leave it out"

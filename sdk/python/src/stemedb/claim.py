@@ -5,7 +5,7 @@ import json
 import struct
 import time
 from collections.abc import Iterable, Mapping
-from dataclasses import asdict, dataclass
+from dataclasses import dataclass
 from datetime import date, datetime
 from typing import Any, Self, TypedDict, Unpack
 
@@ -102,10 +102,10 @@ class Claim:
         if source:
             fields["source_hash"] = source_hash(source)
         _move_qualifiers_to_metadata(fields)
-        _normalize_options(fields)
+        self._metadata = _normalize_options(fields)
         self._fields = fields
         self._dated = options.get("timestamp") is not None
-        self._content = _encode(fields)
+        self._content = _encode(fields, self._metadata)
         self._signatures: tuple[Signature, ...] = ()
 
     @classmethod
@@ -133,7 +133,15 @@ class Claim:
 
     def to_json(self) -> dict[str, Any]:
         """Return every field, in the form that POST /v1/assert takes."""
-        return {**copy.deepcopy(self._fields), "signatures": list(map(asdict, self._signatures))}
+        # The caller may change the result, and copy.deepcopy costs more than a signature.
+        fields = {**self._fields, "object": dict(self._fields["object"])}
+        if self._metadata is not None:
+            fields["source_metadata"] = json.loads(self._metadata)
+        for name in ("vector", "derived_from"):
+            if name in fields:
+                fields[name] = list(fields[name])
+
+        return {**fields, "signatures": [dict(vars(each)) for each in self._signatures]}
 
     @property
     def subject(self) -> str:
@@ -209,15 +217,18 @@ def _move_qualifiers_to_metadata(fields: dict[str, Any]) -> None:
             fields["source_metadata"] = {**fields.get("source_metadata", {}), name: qualifier}
 
 
-def _normalize_options(fields: dict[str, Any]) -> None:
+def _normalize_options(fields: dict[str, Any]) -> str | None:
+    """Normalise the fields in place, and return the canonical text of the metadata."""
     fields["confidence"] = _normalize.fraction(
         fields["confidence"], "confidence", "confidence_out_of_range"
     )
     fields["timestamp"] = _normalize.timestamp(_normalize.zoned(fields["timestamp"]))
     if fields["source_class"] == "PeerReviewed":
         fields["source_class"] = "Clinical"
+    metadata = None
     if "source_metadata" in fields:
-        fields["source_metadata"] = json.loads(_normalize.metadata(fields["source_metadata"]))
+        metadata = _normalize.metadata(fields["source_metadata"])
+        fields["source_metadata"] = json.loads(metadata)
     if vector := _normalize.vector(fields.pop("vector", ())):
         fields["vector"] = list(vector)
     if premises := list(fields.pop("derived_from", ())):
@@ -226,10 +237,11 @@ def _normalize_options(fields: dict[str, Any]) -> None:
             detail = f"name at most {MAX_DERIVED_FROM} claims, each once"
             raise InvalidError("derived_from_invalid", "derived_from", detail)
         fields["derived_from"] = premises
+    return metadata
 
 
-def _encode(fields: Mapping[str, Any]) -> bytes:
-    metadata, vector = fields.get("source_metadata"), fields.get("vector")
+def _encode(fields: Mapping[str, Any], metadata: str | None) -> bytes:
+    vector = fields.get("vector")
     source_class, lifecycle = fields["source_class"], fields["lifecycle"]
     items = [
         fields["subject"],
@@ -238,7 +250,7 @@ def _encode(fields: Mapping[str, Any]) -> bytes:
         fields["confidence"],
         _normalize.ordinal(source_class, SOURCE_CLASSES, "source_class", "source_class_invalid"),
         _normalize.binary(fields["source_hash"], "source_hash"),
-        None if metadata is None else _normalize.canonical_json(metadata).decode(),
+        metadata,
         _normalize.ordinal(lifecycle, LIFECYCLES, "lifecycle", "lifecycle_invalid"),
         _normalize.optional_binary(fields.get("parent_hash"), "parent_hash"),
         _normalize.optional_binary(fields.get("epoch"), "epoch"),

@@ -9,7 +9,6 @@ from pathlib import Path
 from typing import Any, Self
 
 from blake3 import blake3
-from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 
 from . import _normalize, _zip215
@@ -60,6 +59,8 @@ class Key:
 
     @classmethod
     def _from_pem(cls, pem: bytes, problem: str) -> Self:
+        from cryptography.hazmat.primitives import serialization  # slow to import
+
         try:
             private = serialization.load_pem_private_key(pem, password=None)
         except (ValueError, TypeError) as error:
@@ -70,6 +71,8 @@ class Key:
 
     def save(self, path: str | os.PathLike[str], *, name: str | None = None) -> None:
         """Write a PEM file that only its owner can read; FileExistsError if there is one."""
+        from cryptography.hazmat.primitives import serialization  # slow to import
+
         pem = self._private.private_bytes(
             serialization.Encoding.PEM,
             serialization.PrivateFormat.PKCS8,
