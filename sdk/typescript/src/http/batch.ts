@@ -1,6 +1,6 @@
-import { utf8ToBytes } from "@noble/hashes/utils.js";
 import { BatchError, StemeDBError } from "../errors.js";
 import type { SignedClaim } from "../signing/claim.js";
+import { utf8Length } from "../signing/utf8.js";
 import type { Schemas } from "../types.js";
 import { type CallOptions, MAX_PROOFS, type Transport } from "./transport.js";
 
@@ -34,7 +34,7 @@ async function* split(claims: Claims): AsyncGenerator<string[]> {
   let bytes = 0;
   for await (const claim of claims) {
     const json = JSON.stringify(claim);
-    const size = utf8ToBytes(json).length + 1;
+    const size = utf8Length(json) + 1;
     if (part.length === MAX_CLAIMS || (part.length > 0 && bytes + size >= MAX_BYTES)) {
       yield part;
       part = [];

@@ -2,15 +2,19 @@
 // JavaScript number as an integer, whereas here the field decides whether it is a float.
 import { blake3 } from "@noble/hashes/blake3.js";
 import { bytesToHex, concatBytes, hexToBytes, utf8ToBytes } from "@noble/hashes/utils.js";
+import { utf8 } from "./utf8.js";
 
 const MAJOR = { unsigned: 0x00, bytes: 0x40, text: 0x60, array: 0x80 };
 const NULL = Uint8Array.of(0xf6);
 
+// Shared, because asking a small array for its buffer is slow.
+const scratch = new Uint8Array(9);
+const afterInitial = new DataView(scratch.buffer, 1);
+
 function item(initial: number, size: number, write: (view: DataView) => void): Uint8Array {
-  const encoded = new Uint8Array(1 + size);
-  encoded[0] = initial;
-  write(new DataView(encoded.buffer, 1));
-  return encoded;
+  scratch[0] = initial;
+  write(afterInitial);
+  return scratch.slice(0, 1 + size);
 }
 
 function head(major: number, argument: number): Uint8Array {
@@ -35,7 +39,7 @@ export function hex(value: string | undefined): Uint8Array {
 
 export function text(value: string | undefined): Uint8Array {
   if (value === undefined) return NULL;
-  const encoded = utf8ToBytes(value);
+  const encoded = utf8(value);
   return concatBytes(head(MAJOR.text, encoded.length), encoded);
 }
 
@@ -57,7 +61,12 @@ function halfPrecision(value: number): number | undefined {
   return (value < 0 ? 0x8000 : 0) + (exponent << 10) + significand;
 }
 
+/** A hasher without input for each of the few contexts, since preparing one costs as much as hashing a claim. */
+const hashers = new Map<string, ReturnType<typeof blake3.create>>();
+
 /** BLAKE3 in derive-key mode, as hex. */
 export function hashContent(context: string, content: Uint8Array): string {
-  return bytesToHex(blake3(content, { context: utf8ToBytes(context) }));
+  const prepared = hashers.get(context) ?? blake3.create({ context: utf8ToBytes(context) });
+  hashers.set(context, prepared);
+  return bytesToHex(prepared.clone().update(content).digest());
 }

@@ -6,6 +6,7 @@ import type { Schemas } from "../types.js";
 import * as cbor from "./cbor.js";
 import * as fields from "./fields.js";
 import { canonicalJson } from "./json.js";
+import { utf8Length } from "./utf8.js";
 import { encodeObject, normalObject, type ObjectValue } from "./value.js";
 import { normalVector, vectorBytes } from "./vector.js";
 
@@ -133,7 +134,7 @@ function normalMetadata(input: unknown): fields.Fields {
   } catch (error) {
     return refuse(messageOf(error));
   }
-  if (utf8ToBytes(json).length > MAX_METADATA_BYTES) return refuse(`more than ${MAX_METADATA_BYTES} bytes; shorten it`);
+  if (utf8Length(json) > MAX_METADATA_BYTES) return refuse(`more than ${MAX_METADATA_BYTES} bytes; shorten it`);
   if (/\p{Noncharacter_Code_Point}/u.test(json)) return refuse("contains a Unicode noncharacter; remove it");
   return JSON.parse(json);
 }

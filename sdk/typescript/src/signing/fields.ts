@@ -1,7 +1,7 @@
 // Checks and normal forms of single fields. Each takes `unknown`, because its input may be plain JavaScript or a
 // file from a stranger.
-import { utf8ToBytes } from "@noble/hashes/utils.js";
 import { ValidationError } from "../errors.js";
+import { utf8Length } from "./utf8.js";
 
 export type Fields = Record<string, unknown>;
 
@@ -51,7 +51,7 @@ export function text(value: unknown, field: string, code: string, maxBytes = Num
     return run.normalize("NFC");
   });
   if (normal.includes("\0")) refuse(code, field, "contains U+0000; remove it");
-  if (utf8ToBytes(normal).length > maxBytes) refuse(code, field, `longer than ${maxBytes} bytes; shorten it`);
+  if (utf8Length(normal) > maxBytes) refuse(code, field, `longer than ${maxBytes} bytes; shorten it`);
   return normal;
 }
 

@@ -52,15 +52,13 @@ export function cosign(key: Signer, claim: SignedClaim | Schemas["Assertion"]): 
 async function signContent(keys: Signer[], content: unknown): Promise<SignedClaim> {
   const { claim, hash } = encodeClaim(content);
   const signatures: SignedClaim["signatures"] = [];
-  for (const key of keys) {
-    signatures.push({
-      agent_id: key.agentId,
-      signature: await signHash(key, hash),
-      timestamp: unixSeconds(),
-      version: 2,
-    });
-  }
+  for (const key of keys) signatures.push(await signatureOf(key, hash));
   return { ...claim, signatures };
+}
+
+/** Signs the claim that has a hash. */
+export async function signatureOf(key: Signer, hash: string): Promise<Schemas["SignatureInput"]> {
+  return { agent_id: key.agentId, signature: await signHash(key, hash), timestamp: unixSeconds(), version: 2 };
 }
 
 async function signEntry<T extends { timestamp?: Date | number }>(kind: EntryKind, key: Signer, draft: T) {

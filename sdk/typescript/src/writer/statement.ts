@@ -1,10 +1,11 @@
 // Turning the row of a writer into claims.
-import { bytesToHex, randomBytes, utf8ToBytes } from "@noble/hashes/utils.js";
+import { bytesToHex, randomBytes } from "@noble/hashes/utils.js";
 import { MAX_BYTES, MAX_CLAIMS } from "../http/batch.js";
-import { type Claim, encodeClaim, sourceHash } from "../signing/claim.js";
+import { type Claim, encodeClaim } from "../signing/claim.js";
 import { type Fields, isObject, members, name, refuse } from "../signing/fields.js";
 import { markList } from "../signing/list.js";
 import { unixSeconds } from "../signing/sign.js";
+import { utf8Length } from "../signing/utf8.js";
 import { type ObjectValue, reference, toObject, type Value } from "../signing/value.js";
 import type { Schemas } from "../types.js";
 
@@ -44,7 +45,7 @@ export class Statement {
   /** The most bytes that it takes in a request. */
   readonly size: number = 0;
   claims: Claim[] = [];
-  /** Those of the claims, and then of an earlier try. */
+  /** Those of the claims, in their order, and then of an earlier try. */
   hashes: string[] = [];
   readonly #shared: Fields;
   readonly #values: ObjectValue[];
@@ -54,6 +55,7 @@ export class Statement {
   constructor(
     row: Row,
     source: string,
+    source_hash: string,
     source_class: Schemas["SourceClass"] | undefined,
     now: number,
     conditional: boolean,
@@ -66,7 +68,7 @@ export class Statement {
       subject,
       predicate,
       source_class,
-      source_hash: sourceHash(source),
+      source_hash,
       confidence: row.confidence ?? 1,
     };
     this.#values = valuesOf(row.value);
@@ -80,7 +82,7 @@ export class Statement {
     this.makeClaims(this.timestamp);
 
     for (const claim of this.claims) {
-      this.size += utf8ToBytes(JSON.stringify({ ...claim, source })).length + SIGNATURE_BYTES;
+      this.size += utf8Length(JSON.stringify({ ...claim, source })) + SIGNATURE_BYTES;
     }
     if (this.size > MAX_BYTES) refuseLargeList();
   }
@@ -90,7 +92,7 @@ export class Statement {
     const { values, metadata } = markList(this.#values, { ...this.#metadata, "stemedb:complete": true });
     const source_metadata: Fields = metadata;
     if (this.#conditional || !this.dated) {
-      const event = bytesToHex(randomBytes(8));
+      const event = newEvent();
       source_metadata["stemedb:event"] = event;
       if (values.length > 1) source_metadata["stemedb:list"] = event;
     }
@@ -101,6 +103,16 @@ export class Statement {
     const earlier = this.#conditional ? [] : this.hashes; // a refused transaction stores nothing
     this.hashes = [...encoded.map(({ hash }) => hash), ...earlier];
   }
+}
+
+let unusedRandomDigits = "";
+
+/** A random mark. The bytes are drawn in bulk, because a draw of any size costs about as much as encoding a claim. */
+function newEvent(): string {
+  unusedRandomDigits ||= bytesToHex(randomBytes(1024));
+  const event = unusedRandomDigits.slice(0, 16);
+  unusedRandomDigits = unusedRandomDigits.slice(16);
+  return event;
 }
 
 /** Returns at least one value, since an empty list stands for "unknown". */

@@ -3,9 +3,10 @@ import { defaultKey, setting } from "#platform";
 import { ApiError, messageOf, NodeTooOldError, StemeDBError, ValidationError } from "../errors.js";
 import { MAX_BYTES, MAX_CLAIMS, sendBatch } from "../http/batch.js";
 import type { CallOptions, Transport } from "../http/transport.js";
+import { sourceHash } from "../signing/claim.js";
 import { members, refuse, string } from "../signing/fields.js";
 import type { Signer } from "../signing/key.js";
-import { cosign, unixSeconds } from "../signing/sign.js";
+import { signatureOf, unixSeconds } from "../signing/sign.js";
 import type { Schemas } from "../types.js";
 import { type Condition, checkSize, conditionOf, uncounted } from "./condition.js";
 import { ChangedSinceError, conclude, explain, WriteError, type Written, writtenOf } from "./results.js";
@@ -29,6 +30,7 @@ const MAX_SOURCE_BYTES = 2048;
 export class Writer {
   readonly #transport: Transport;
   readonly #source: string;
+  readonly #sourceHash: string;
   readonly #sourceClass?: Schemas["SourceClass"];
   readonly #key: Promise<Signer>;
 
@@ -44,6 +46,7 @@ export class Writer {
 
     this.#transport = transport;
     this.#source = source;
+    this.#sourceHash = sourceHash(source);
     this.#sourceClass = options.source_class;
     this.#key = Promise.resolve(options.key ?? defaultKey(source));
     this.#key.catch(() => {}); // each write reports a key that cannot be read
@@ -101,7 +104,7 @@ export class Writer {
 
   #statement(row: Row, number: number, now: number, conditional: boolean): Statement {
     try {
-      return new Statement(row, this.#source, this.#sourceClass, now, conditional);
+      return new Statement(row, this.#source, this.#sourceHash, this.#sourceClass, now, conditional);
     } catch (error) {
       if (error instanceof ValidationError) error.message += ` (row ${number})`;
       throw error;
@@ -166,9 +169,11 @@ export class Writer {
 
     const key = await this.#key;
     const claims: string[] = [];
-    for (const claim of statements.flatMap((each) => each.claims)) {
-      const signed = await cosign(key, { ...claim, signatures: [] });
-      claims.push(JSON.stringify({ ...signed, source: this.#source }));
+    for (const each of statements) {
+      for (const [i, claim] of each.claims.entries()) {
+        const signature = await signatureOf(key, each.hashes[i] ?? "");
+        claims.push(JSON.stringify({ ...claim, signatures: [signature], source: this.#source }));
+      }
     }
 
     // Nodes that do not know complete values or conditions refuse the parameters, and so store nothing.
