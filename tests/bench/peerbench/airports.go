@@ -25,10 +25,15 @@ type job struct {
 	systems []string
 }
 
-func (j job) needsAirports() bool { return j.name != concurrentJob && j.name != applicationJob }
+func (j job) needsAirports() bool {
+	return j.name != concurrentJob && j.name != applicationJob && !selects(questionsJobs, j.name)
+}
 
 var jobs = []job{
 	{workload{applicationJob, application}, nodesByFlag, []string{nameEtcd, nameBaseline, nameTLS, nameBolt, nameStemeDB}},
+	{workload{questionsJobs + "-once", questionsReadOnce.run}, nodesByFlag, []string{nameEtcd, nameBaseline, nameStemeDB}},
+	{workload{questionsJobs + "-sources", withThreeSources.run}, nodesByFlag, []string{nameEtcd, nameBaseline, nameStemeDB}},
+	{workload{questionsJobs + "-default", ofDefaultClass.run}, nodesByFlag, []string{nameEtcd, nameBaseline, nameStemeDB}},
 	{workload{concurrentJob, concurrent}, 0, []string{nameBaseline, nameStemeDB}},
 	{workload{"airports-server", onServer}, 1, []string{nameBaseline, nameStemeDB}},
 	{workload{"airports-private", byOneCommand}, 0, []string{nameBaseline, nameStemeDB}},

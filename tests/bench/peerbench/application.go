@@ -36,7 +36,7 @@ const (
 func newUpdates(valueBytes int) *dataset {
 	key, began := claimtest.Key(applicationJob), uint64(time.Now().Add(-24*time.Hour).Unix())
 
-	return &dataset{overwrites: true, claim: func(i uint64) (*assertion.Assertion, error) {
+	return &dataset{keys: applicationQuestions, claim: func(i uint64) (*assertion.Assertion, error) {
 		subject := fmt.Sprint("device-", i%applicationQuestions)
 		date := began + i/applicationQuestions
 		claim, err := client.NewClaim(subject, "status", assertion.Text(loadtest.Prose(i, valueBytes))).
@@ -143,8 +143,8 @@ func (t *trial) readCurrent(r record, short bool) request {
 
 // expectedRecords is how many records each node must hold. etcd counts a key once, however often it was written.
 func (t *trial) expectedRecords() int {
-	if t.data.overwrites && t.cluster.name == nameEtcd {
-		return min(t.stored, applicationQuestions)
+	if t.data.keys > 0 && t.cluster.name == nameEtcd {
+		return min(t.stored, t.data.keys)
 	}
 	return t.stored
 }

@@ -85,7 +85,7 @@ func declare(flags *flag.FlagSet) func() (*config, error) {
 	flags.DurationVar(&c.duration, "duration", 10*time.Second, "length of each load, without the time in which the nodes then catch up")
 	flags.IntVar(&c.valueBytes, "value", 256, "bytes of each value")
 	flags.IntVar(&c.history, "history", 40, "values that each question of the application has had before it is measured")
-	flags.IntVar(&c.updates, "updates", 10_000, "updates in each of the application's loads of writes, which ignore -duration")
+	flags.IntVar(&c.updates, "updates", 10_000, "updates in each of the application's loads of writes, which ignore -duration; also the most reads of questions-once")
 	c.AddFlags(flags)
 	flags.StringVar(&c.etcd, nameEtcd, "", "path of etcd")
 	flags.StringVar(&c.rqlite, nameRqlite, "", "path of rqlited")
@@ -112,7 +112,7 @@ func (c *config) complete(only, systems string) error {
 
 // selectWork leaves out what cannot run. That is an error if the list names it.
 func (c *config) selectWork(list string) error {
-	words := strings.Split(cmp.Or(list, "writes,reads,latency,batches,failover,application,"+airportsJobs), ",")
+	words := strings.Split(cmp.Or(list, "writes,reads,latency,batches,failover,application,questions,"+airportsJobs), ",")
 	for _, word := range words {
 		if !slices.ContainsFunc(workloadNames(), func(name string) bool { return selects(word, name) }) {
 			return fmt.Errorf("-only: %q is not one of %s", word, strings.Join(workloadNames(), ","))

@@ -23,8 +23,8 @@ type record struct {
 type dataset struct {
 	claim   func(i uint64) (*assertion.Assertion, error)
 	records []record
-	// overwrites says that records with the same subject are updates of one key.
-	overwrites bool
+	// keys, unless it is 0, is the number of subjects. Records with the same subject are then updates of one key.
+	keys int
 }
 
 // slice returns count records, starting at number first.
@@ -51,7 +51,7 @@ func (d *dataset) record(i int) (record, error) {
 	}
 
 	key := fmt.Sprintf("key%09d", i)
-	if d.overwrites {
+	if d.keys > 0 {
 		key = claim.Subject
 	}
 	text, _ := claim.Object.Text()

@@ -28,6 +28,7 @@
 //     leader is being replaced. One that is refused as overloaded is sent again.
 //   - The application has a cluster of its own, and each of its reads must return the newest value.
 //     All systems get the same number of updates. etcd's plain read stands beside both forms of answers.
+//   - Each job of questions has a cluster of its own too. Its questions have no history, and their sources agree.
 //   - The airports go into one new node. Both versions of StemeDB must store as many
 //     claims, to within a hundredth, and every table must have the same rows, DuckDB's too.
 //

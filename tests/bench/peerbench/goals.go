@@ -66,7 +66,8 @@ var goals = []goal{
 	ofBareNode(shortUpdates),
 	ofBareNode(shortAnswers),
 	{rateOf(writesBy16), atLeast, 0.7, cell{nameEtcd, rateOf(writesBy16)}},
-	{rateOf(shortAnswers), atLeast, 0.5, cell{nameEtcd, rateOf(shortAnswers)}},
+	{rateOf(shortAnswers), atLeast, 1, cell{nameEtcd, rateOf(shortAnswers)}},
+	{rateOf(applicationAnswers), atLeast, 0.7, cell{nameEtcd, rateOf(applicationAnswers)}},
 	ofBaseline(airportsTable, atMost),
 	ofBaseline(failoverGap, atMost),
 }

@@ -275,7 +275,7 @@ func TestEveryWorkloadRunsAgainstStemeDB(t *testing.T) {
 	if err := run(t.Context(), c, &out, t.Output()); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{batchesOf100, applicationUpdates, applicationAnswers, shortUpdates, shortAnswers, pacedAnswers, "at most 1.6 × bare StemeDB with TLS", p99WithWrites.label, failoverGap.label, busiestOf(batchesOf100).label, tableBurst, "Skipped airports: no folder"} {
+	for _, want := range []string{batchesOf100, applicationUpdates, applicationAnswers, shortUpdates, shortAnswers, pacedAnswers, questionsReadOnce.label, withThreeSources.label, ofDefaultClass.label, "at most 1.6 × bare StemeDB with TLS", p99WithWrites.label, failoverGap.label, busiestOf(batchesOf100).label, tableBurst, "Skipped airports: no folder"} {
 		if !shows(&out, want) {
 			t.Errorf("no %q in:\n%s", want, &out)
 		}
