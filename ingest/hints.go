@@ -53,23 +53,12 @@ func (w *write) addHints(claim *assertion.Assertion, answer *v1.AssertResponse) 
 		}
 		answer.Warnings = unpreferred[claim]
 
-		own, err := r.OwnClaims(claim, answer.Index, w.corrected)
-		answer.OwnClaims = own.Claims
+		contradictsAssistant, err := w.addEarlierValues(r, claim, answer)
 		if err != nil || answer.Status != v1.StatusCreated {
 			return err
 		}
-		mayOverrule = mayOverrule || own.ByAssistant // MCP does not name its agent in a claim that has a time
-		names, err := r.AllNames(claim.Subject, claim.Predicate)
-		if err != nil {
-			return err
-		}
-		if own.Several || names != nil {
-			replaced, err := r.Replaced(answer.Index, claim)
-			if err != nil {
-				return err
-			}
-			answer.Replaced = replaced[claim]
-		}
+		mayOverrule = mayOverrule || contradictsAssistant // MCP does not name its agent in a claim that has a time
+
 		warnings, err := r.NameWarnings(claim)
 		answer.Warnings = append(answer.Warnings, warnings[claim]...)
 		return err
@@ -77,6 +66,29 @@ func (w *write) addHints(claim *assertion.Assertion, answer *v1.AssertResponse) 
 	if mayOverrule {
 		answer.Overruled = w.readOverruled(answer.Index, claim)[claim]
 	}
+}
+
+// addEarlierValues adds to the response to one claim the values of its signers that it contradicts or replaces.
+func (w *write) addEarlierValues(r query.Reader, claim *assertion.Assertion, answer *v1.AssertResponse) (contradictsAssistant bool, _ error) {
+	if w.plainUpdate != nil {
+		answer.Replaced = w.plainUpdate.Replaced
+		return false, nil
+	}
+
+	own, err := r.OwnClaims(claim, answer.Index, w.corrected)
+	answer.OwnClaims = own.Claims
+	if err != nil || answer.Status != v1.StatusCreated {
+		return false, err
+	}
+
+	names, err := r.AllNames(claim.Subject, claim.Predicate)
+	if err != nil || !own.Several && names == nil {
+		return own.ByAssistant, err
+	}
+
+	replaced, err := r.Replaced(answer.Index, claim)
+	answer.Replaced = replaced[claim]
+	return own.ByAssistant, err
 }
 
 // addOverruled adds to the results of a batch the claims from an assistant that those of a memory take the place

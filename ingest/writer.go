@@ -178,6 +178,8 @@ type write struct {
 	// corrected is the claim of the request with the supersessions that it brings, nil if it
 	// brings none.
 	corrected *assertion.Correction
+	// plainUpdate is set when the only claim of the request has been judged, if it is one.
+	plainUpdate *query.PlainUpdate
 	// conditional is nil unless the claims go to the log as a transaction.
 	conditional *conditionalWrite
 	// describedBefore is the condition of a schema, as in assertion.Admission.

@@ -202,14 +202,13 @@ func (r Reader) addReplaced(replaced map[*assertion.Assertion][]v1.OwnClaim, who
 	if w.stored == nil && len(w.claims) == 1 {
 		return nil
 	}
-	rules, _, err := r.RulesOf(Ask{}.About(who.Subject, who.Predicate), []string{who.Subject})
-	if err != nil || assertion.ManyValued(who.Predicate, rules.Description) {
+	history, err := r.ownHistoryOf(who)
+	if err != nil || history == nil {
 		return err
 	}
 
 	statements, isNew := r.statementsOf(w.claims, index)
 	isEarlier := func(c *assertion.Claim) bool { return !isNew[c.Hash] && c.Commit.Index <= index }
-	history := ownHistory{predicate: who.Predicate, agent: r.View.Keys().Voice(who.agent), rules: rules, now: max(r.At, r.View.Applied().CommittedAt)}
 	for _, name := range w.stored {
 		earlier, err := r.latestOwnClaims(agentOnSource{name, who.source, who.agent}, len(isNew), isEarlier)
 		if err != nil {
@@ -307,6 +306,15 @@ type ownHistory struct {
 	rules     lens.Rules
 	now       uint64
 	claims    []*assertion.Claim
+}
+
+// ownHistoryOf returns an empty history, or nil for a predicate with many values.
+func (r Reader) ownHistoryOf(who agentOnSource) (*ownHistory, error) {
+	rules, _, err := r.RulesOf(Ask{}.About(who.Subject, who.Predicate), []string{who.Subject})
+	if err != nil || assertion.ManyValued(who.Predicate, rules.Description) {
+		return nil, err
+	}
+	return &ownHistory{predicate: who.Predicate, agent: r.View.Keys().Voice(who.agent), rules: rules, now: max(r.At, r.View.Applied().CommittedAt)}, nil
 }
 
 // add takes in a statement, and returns up to MaxOwnClaims values that it replaces. One with a period is judged for

@@ -154,6 +154,8 @@ type SumView interface {
 	CountSince(subject, predicate string, after assertion.Position, until uint64, most int) (int, error)
 	// CountAgentValues is how many values an agent gives on a question.
 	CountAgentValues(subject, predicate string, agent assertion.AgentID) (values uint64, err error)
+	// IsLoneVoice reports whether one signer on one source has made all visible claims on a question, without a period or a denial.
+	IsLoneVoice(q assertion.Question, source assertion.Hash, key assertion.AgentID) (bool, error)
 	// CountSourceStatements is how many values the signers of a source give on a question, added up.
 	CountSourceStatements(subject, predicate string, source assertion.Hash) (uint64, error)
 	// WalkOwnClaims visits the visible claims of an agent on the question and the source of a, newest first.

@@ -121,6 +121,7 @@ func budgets() []Budget {
 		{"check of signers, a later update", Allocations, 9},
 		{"check of signers, a new question", KeysRead, 2},
 		{"counts, a new value", KeysRead, 7},
+		{"counts and hints, a plain update", KeysRead, 7},
 		{"counts, a restated list of three", KeysRead, 19},
 		{"counts, one more of many values", KeysRead, 13},
 		{"counts, a complete list of three", KeysRead, 23},
