@@ -39,7 +39,7 @@ func TestAWaitIsBlamedOnTheLeaderOnlyIfNothingIsServed(t *testing.T) {
 				})
 				defer writes.close()
 
-				go reads.wait(t.Context()) //nolint:errcheck // it only keeps the first round busy
+				go reads.wait(t.Context()) // it only keeps the first round busy
 				for range 2 {
 					go writes.submit(t.Context(), request(1, maxGroupClaims, 1))
 				}
