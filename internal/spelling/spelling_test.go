@@ -48,7 +48,7 @@ func seekIn(sorted []string, seeks *int) Seek {
 func TestOneSlip(t *testing.T) {
 	for names, want := range map[[2]string]bool{
 		{"knid", "kind"}: true, {"kin", "kind"}: true, {"kinds", "kind"}: true, {"kond", "kind"}: true, {"KIND", "kind"}: true,
-		{"Boxed Warning", "boxed_warning"}: true, {"pm25_levle", "pm25_level"}: true, {"größe", "grüße"}: true,
+		{"Boxed Warning", "boxed_warning"}: true, {"pm25_lvel", "pm25_level"}: true, {"größe", "grüße"}: true,
 		{"kind", "kind"}: false, {"kndi", "kind"}: false, {"dose1", "dose2"}: false, {"dose", "dose2"}: false,
 		{"q12", "q21"}: false, {"dose_a", "dose_1"}: false,
 	} {
