@@ -87,16 +87,16 @@ type answerBox struct {
 func (b answerBox) ID() string { return fmt.Sprintf("answer-%x", b.Key) }
 
 // Answers are the boxes that are ticked, and then those for what is still in doubt.
-func (v importView) Answers() (boxes []answerBox) {
-	ticked := first(maxAnswers, v.Form.Values["answer"])
+func (view importView) Answers() (boxes []answerBox) {
+	ticked := first(maxAnswers, view.Form.Values["answer"])
 	for _, key := range ticked {
 		box := answerBox{table.Way{Key: key}, true}
-		box.Effect = v.Form.Get(box.ID()) // the importer no longer asks, so the form has kept the words
+		box.Effect = view.Form.Get(box.ID()) // the importer no longer asks, so the form has kept the words
 		boxes = append(boxes, box)
 	}
 
-	ways := v.Ways
-	if v.Edition != nil && slices.Contains(v.Edition.Needs, compare.Prune) {
+	ways := view.Ways
+	if view.Edition != nil && slices.Contains(view.Edition.Needs, compare.Prune) {
 		ways = []table.Way{keepAbsentSources}
 	}
 	for _, way := range ways {
