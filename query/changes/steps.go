@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"math"
 	"slices"
 
@@ -89,7 +90,17 @@ type timeline struct {
 // pastAnswer is the answer at a moment.
 type pastAnswer struct {
 	query.FullOutcome
+	// input looks up the aliases of values in view, which has to be open for as long as the answer is compared with earlier ones.
 	input lens.Input
+	view  io.Closer
+}
+
+// close may be called again, and on nil.
+func (a *pastAnswer) close() error {
+	if a == nil {
+		return nil
+	}
+	return a.view.Close()
 }
 
 // follows reports whether the answer has the value and the verdict of an earlier one.
@@ -99,7 +110,7 @@ func (a *pastAnswer) follows(earlier *pastAnswer) bool {
 }
 
 // fill goes back in time until the page is full, its time is up, or the history has expired.
-func (t *timeline) fill(hurried context.Context, out *v1.DiffResponse) error {
+func (t *timeline) fill(hurried context.Context, out *v1.DiffResponse) (err error) {
 	first, until := len(t.moments)-1, uint64(0)
 	if after := t.req.After; after != nil {
 		for first > 0 && t.moments[first].compare(after.next) > 0 {
@@ -108,14 +119,17 @@ func (t *timeline) fill(hurried context.Context, out *v1.DiffResponse) error {
 		until = after.until
 	}
 
-	later, err := t.answerAfter(first)
+	var earlier, later *pastAnswer
+	defer func() { err = errors.Join(err, earlier.close(), later.close()) }()
+
+	later, err = t.answerAfter(first)
 	if err != nil {
 		return err
 	}
 
 	budget := paging.NewBudget(t.req.Limit)
 	for i := first; i > 0 && later.Answer.HistoryExpired == nil; i-- {
-		earlier, err := t.answerAfter(i - 1)
+		earlier, err = t.answerAfter(i - 1)
 		if err != nil {
 			return err
 		}
@@ -136,6 +150,10 @@ func (t *timeline) fill(hurried context.Context, out *v1.DiffResponse) error {
 			out.Steps = append(out.Steps, step)
 			out.Truncated = out.Truncated || later.Answer.Truncated
 			budget.Add(paging.JSONSize(step))
+		}
+
+		if err := later.close(); err != nil {
+			return err
 		}
 		later = earlier
 	}
@@ -165,7 +183,7 @@ func (t *timeline) answerBefore(m moment) (*pastAnswer, error) {
 	return t.answer(m.at, m.index-1, m.at)
 }
 
-// answer answers the question at a time, from what was committed up to a second and a log index.
+// answer answers the question at a time, from what was committed up to a second and a log index. The caller closes the answer.
 func (t *timeline) answer(known, index, at uint64) (_ *pastAnswer, err error) {
 	if err := t.Step(); err != nil {
 		return nil, err
@@ -173,11 +191,13 @@ func (t *timeline) answer(known, index, at uint64) (_ *pastAnswer, err error) {
 
 	past := t.On(t.Whole.Past(known, index).(query.View))
 	past.At, past.KnownAt = at, &known
-	defer func() { err = errors.Join(err, past.View.Close()) }()
 
-	a := new(pastAnswer)
+	a := &pastAnswer{view: past.View}
 	a.input, a.FullOutcome, err = past.Outcome(t.req.Ask, t.req.Lens, 0)
-	return a, err
+	if err != nil {
+		return nil, errors.Join(err, a.close())
+	}
+	return a, nil
 }
 
 // step describes a moment at which the answer has changed.
@@ -191,6 +211,7 @@ func (t *timeline) step(m moment, earlier, later *pastAnswer) (step v1.AnswerSte
 	if err != nil {
 		return step, err
 	}
+	defer func() { err = errors.Join(err, before.close()) }()
 
 	switch {
 	case len(t.causes[m]) == 0 || later.follows(before):

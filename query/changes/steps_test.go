@@ -85,6 +85,15 @@ func TestATimelineNamesWhatChangedTheAnswer(t *testing.T) {
 	}
 }
 
+func TestATimelineComparesValuesByTheirAliases(t *testing.T) {
+	f := querytest.Empty(t)
+	f.Write(&assertion.Alias{Name: "CA", Canonical: "Canada", Predicate: "land"})
+	short := querytest.Says("loft", "land", "CA", "lease")
+	f.Write(short)
+	f.Write(querytest.Says("loft", "land", "Canada", "advert"), querytest.Supersede(short, assertion.Retracts, f.Store.Clock))
+	checkTimeline(f, querytest.Ask("loft", "land"))
+}
+
 // No step may be missing either, so the timeline is compared with known_at also between its steps.
 func TestTheTimelineAgreesWithKnownAt(t *testing.T) {
 	suite.NoRace(t, suite.ManyInputs)

@@ -103,7 +103,7 @@ func (f *fixture) checkGroups(where []string) {
 	for _, row := range written.Rows {
 		cell := row.Cells[by[0]]
 		_, isList := cell.Value.([]any)
-		group := v1.VerdictGroup{Value: cell.Value}.Name()
+		group := strings.ToLower(v1.VerdictGroup{Value: cell.Value}.Name())
 
 		want[group+" rows"]++
 		for _, cell := range row.Cells {
@@ -125,7 +125,7 @@ func (f *fixture) checkGroups(where []string) {
 		for name, n := range map[string]int{"rows": g.Entities, "confirmed": c.Confirmed, "single_source": c.SingleSource, "leading": c.Leading,
 			"disputed": c.Disputed, "tied": c.Tied, "settled": c.Settled, "challenged": c.Challenged} {
 			if n > 0 {
-				counted[g.Name()+" "+name] = n
+				counted[strings.ToLower(g.Name())+" "+name] = n
 			}
 		}
 		rows, answers = rows+g.Entities, answers+c.Total
