@@ -226,7 +226,8 @@ func (p *page) posting() []*html.Node {
 		if form == nil || attribute(form, "method") != "post" || attribute(n, "type") == "button" {
 			return true
 		}
-		return slices.Contains(notForms, routeOf(n)) || fieldsOf(n).Get("id") == "root" // the test needs that key
+		revokesOwnKey := fieldsOf(n).Get("id") == "root" || strings.HasSuffix(text(n), ": Ben") // the test signs in with those
+		return revokesOwnKey || slices.Contains(notForms, routeOf(n))
 	})
 }
 
