@@ -2,7 +2,6 @@ package changes
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -63,7 +62,7 @@ func Steps(r query.Reader, req StepsRequest) (*v1.DiffResponse, error) {
 
 	out := &v1.DiffResponse{Subject: req.Filter.Subject, From: req.From, To: req.To, Axis: AxisKnown, Lens: req.Lens.Name(),
 		Questions: []v1.QuestionDiff{}, Truncated: t.truncated, Index: r.Index()}
-	if err := t.fill(hurried.Ctx, out); err != nil {
+	if err := t.fill(func() bool { return hurried.Ctx.Err() != nil }, out); err != nil {
 		return nil, err
 	}
 	if len(out.Steps) > 0 || out.NextCursor != "" || req.After != nil {
@@ -110,7 +109,7 @@ func (a *pastAnswer) follows(earlier *pastAnswer) bool {
 }
 
 // fill goes back in time until the page is full, its time is up, or the history has expired.
-func (t *timeline) fill(hurried context.Context, out *v1.DiffResponse) (err error) {
+func (t *timeline) fill(timeIsUp func() bool, out *v1.DiffResponse) (err error) {
 	first, until := len(t.moments)-1, uint64(0)
 	if after := t.req.After; after != nil {
 		for first > 0 && t.moments[first].compare(after.next) > 0 {
@@ -135,7 +134,7 @@ func (t *timeline) fill(hurried context.Context, out *v1.DiffResponse) (err erro
 		}
 
 		changed := !later.follows(earlier)
-		if changed && budget.Full() || i < first && hurried.Err() != nil {
+		if changed && budget.Full() || i < first && timeIsUp() {
 			out.NextCursor = StepsCursor{t.moments[i], until}.String()
 			return nil
 		}
