@@ -66,7 +66,13 @@ const skipsBeforeSearch = 4
 
 // walkBackwards visits the known entries below a prefix of keys that end in a sequence, newest first and
 // from before a position if one is given, until visit returns false.
-func walkBackwards[E assertion.Entry](v *View, prefix []byte, before *assertion.Position, visit func(assertion.Recorded[E]) (bool, error)) (err error) {
+func walkBackwards[E assertion.Entry](v *View, prefix []byte, before *assertion.Position, visit func(assertion.Recorded[E]) (bool, error)) error {
+	return walkBackwardsExcept(v, prefix, before, nil, visit)
+}
+
+// walkBackwardsExcept does not read the entries of a set, to which visit may add.
+func walkBackwardsExcept[E assertion.Entry](v *View, prefix []byte, before *assertion.Position, except map[seq]bool,
+	visit func(assertion.Recorded[E]) (bool, error)) (err error) {
 	end := upperBound(prefix)
 	if before != nil {
 		s := newSeq(*before)
@@ -82,6 +88,12 @@ func walkBackwards[E assertion.Entry](v *View, prefix []byte, before *assertion.
 		if err != nil {
 			return err
 		}
+
+		if except[s] {
+			ok = it.Prev()
+			continue
+		}
+
 		e, known, err := entryOf[E](v, s)
 		more := !known
 		if known {

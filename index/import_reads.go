@@ -47,7 +47,8 @@ func (v *View) Imports(source *assertion.Hash, before *assertion.Position, visit
 	}
 	var id assertion.Hash // of the last step, whose import begins at first
 	var first assertion.Position
-	return walkBackwards(v, prefix, before, func(step recordedStep) (bool, error) {
+	later := map[seq]bool{}
+	return walkBackwardsExcept(v, prefix, before, later, func(step recordedStep) (bool, error) {
 		if step.Entry.Import != id || first.Index == 0 {
 			id = step.Entry.Import
 			err := v.ImportSteps(id, source, assertion.Position{}, func(s recordedStep) bool {
@@ -57,11 +58,31 @@ func (v *View) Imports(source *assertion.Hash, before *assertion.Position, visit
 			if err != nil {
 				return false, err
 			}
+
+			if step.Commit.Position != first {
+				if err := v.addStepsAfter(later, id, source, first); err != nil {
+					return false, err
+				}
+			}
 		}
 		if step.Commit.Position != first {
 			return true, nil
 		}
 		return visit(id, first)
+	})
+}
+
+// addStepsAfter adds the sequences of an import's steps behind a position to a set. It reads no step, since those are large.
+func (v *View) addStepsAfter(steps map[seq]bool, id assertion.Hash, source *assertion.Hash, after assertion.Position) error {
+	prefix, past := lookup(aboutImport, id[:]), newSeq(after)
+	if source != nil {
+		prefix = lookup(aboutImportOf, id[:], source[:])
+	}
+
+	return v.db.walkGroupsFrom(v.snapshot, prefix, slices.Concat(prefix, past[:], zero), seqLen, func(k, _ []byte) (bool, error) {
+		s, err := seqAtEnd(k)
+		steps[s] = true
+		return false, err
 	})
 }
 
