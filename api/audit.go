@@ -1,7 +1,6 @@
 package api
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -162,7 +161,7 @@ func (s *Server) auditRead(c *call, index uint64, level cluster.Level, claims []
 	}
 	record := v1.AuditRecord{
 		Node: s.node(), AskedAt: s.now(), Path: c.Request().URL.Path, Query: auditlog.KeptQuery(c.Request().URL.Path, c.Request().URL.RawQuery),
-		Index: index, Consistency: level.String(), Claims: append([]assertion.Hash{}, claims...), RequestID: c.id,
+		Index: index, Consistency: level.String(), Claims: slices.Clone(claims), RequestID: c.id,
 	}
 	who := ""
 	if c.agent != nil {
@@ -171,27 +170,23 @@ func (s *Server) auditRead(c *call, index uint64, level cluster.Level, claims []
 	if c.key != nil {
 		record.KeyID = c.key.ID
 	}
-	return whenReleased(c.Request().Context(), func() error { return s.keepRead(who, record) })
+	return whenReleased(c.Request().Context(), func() error {
+		s.keepRead(who, record)
+		return nil
+	})
 }
 
 // keepRead queues the record of a read. who is the agent that it names, if any.
-func (s *Server) keepRead(who string, record v1.AuditRecord) error {
-	data, err := json.Marshal(record)
-	if err != nil {
-		return fmt.Errorf("encode an audit record: %w", err)
-	}
-	id, kept := s.audit.Load().Record(who, data) // one that is dropped is counted
+func (s *Server) keepRead(who string, record v1.AuditRecord) {
+	id, kept := s.audit.Load().Record(who, auditlog.EncodeRead(&record)) // one that is dropped is counted
 	if s.config.AuditLines == nil {
-		return nil
+		return
 	}
+
 	if kept {
 		record.ID = record.Node + "-" + strconv.FormatUint(id, 10)
 	}
-	if data, err = json.Marshal(record); err != nil {
-		return fmt.Errorf("encode an audit record: %w", err)
-	}
-	s.config.AuditLines.Record(data)
-	return nil
+	s.config.AuditLines.Record(auditlog.EncodeRead(&record))
 }
 
 // tableAudit records the read of a table once it has sent as many claims as a record holds, or has ended.
