@@ -6,14 +6,15 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stemedb/stemedb/api"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
 // updatedDevices is a Server on which one source has given each device 40 texts of 256 bytes in turn.
-func updatedDevices(t testing.TB, devices int) *fixture {
+func updatedDevices(t testing.TB, devices int, options ...func(*api.Config)) *fixture {
 	t.Helper()
-	f := measured(t)
+	f := measured(t, options...)
 	signatures := []assertion.Signature{{AgentID: claimtest.Agent("owner"), Timestamp: now, Version: 2}} // the index verifies none
 
 	const updates = 40
@@ -36,7 +37,7 @@ func deviceAnswer(device int, previously bool) string {
 
 func BenchmarkAnswer(b *testing.B) {
 	const devices = 500
-	f := updatedDevices(b, devices)
+	f := updatedDevices(b, devices, keepNoAnswers)
 	for _, previously := range []bool{true, false} {
 		var sends []func()
 		for device := range devices {

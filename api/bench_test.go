@@ -39,9 +39,9 @@ func (s *sink) WriteHeader(status int)      { s.status = status }
 func (s *sink) Write(b []byte) (int, error) { return len(b), nil }
 
 // measured is a Server that keeps no log.
-func measured(t testing.TB) *fixture {
+func measured(t testing.TB, options ...func(*api.Config)) *fixture {
 	t.Helper()
-	return newFixture(t, func(c *api.Config) { c.Logger = slog.New(slog.NewJSONHandler(io.Discard, nil)) })
+	return newFixture(t, append(options, func(c *api.Config) { c.Logger = slog.New(slog.NewJSONHandler(io.Discard, nil)) })...)
 }
 
 // measuredWrites is a Server whose writes are instant.

@@ -54,6 +54,8 @@ type Config struct {
 	Line Line
 	// MemoryBytes is the memory of the node, of which heavy reads get a part. With 0 they get the minimum.
 	MemoryBytes int64
+	// AnswerCacheBytes is the memory for encoded answers. With 0 none are kept.
+	AnswerCacheBytes int64
 	// Bodies is the memory that large bodies share, also with the front ends. One of the Server's own if nil.
 	Bodies *bodies.Budget
 	// LogLevel is that of Logger, which administrators may change. One that nothing

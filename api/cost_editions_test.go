@@ -39,7 +39,7 @@ type priceLists struct {
 
 // newPriceLists returns a server. Its client has an API key that may be restricted to a prefix.
 func newPriceLists(t *testing.T, prefix string) *priceLists {
-	p := &priceLists{t: t, prefix: prefix, folder: t.TempDir(), fixture: guarded(t, func(c *api.Config) { c.Now = time.Now })} // as the importer dates its signatures
+	p := &priceLists{t: t, prefix: prefix, folder: t.TempDir(), fixture: guarded(t, keepNoAnswers, func(c *api.Config) { c.Now = time.Now })} // as the importer dates its signatures
 	p.store.Clock = max(p.store.Clock, uint64(time.Now().Unix()))
 	p.server.Attach("n1", countingStore{store: p.store, keys: &p.keys})
 	p.secret = p.newKey(v1.KeyRequest{Role: assertion.RoleWrite, SubjectPrefix: prefix, QuotaPerHour: assertion.MaxKeyQuota}).Secret

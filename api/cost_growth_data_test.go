@@ -55,7 +55,7 @@ func (s countingStore) Read(ctx context.Context, c cluster.Consistency) (api.Vie
 }
 
 func newStocked(t *testing.T, loads int) *stocked {
-	s := &stocked{fixture: guarded(t, func(c *api.Config) {
+	s := &stocked{fixture: guarded(t, keepNoAnswers, func(c *api.Config) {
 		c.Logger = slog.New(slog.NewJSONHandler(io.Discard, nil))
 		c.Limits.Breakers = limits.NewBreakers()
 	})}

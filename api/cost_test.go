@@ -53,7 +53,8 @@ func TestCostOfAKeysLimits(t *testing.T) {
 func TestCostOfRequests(t *testing.T) {
 	writes, reads := measuredWrites(t), measured(t)
 	nausea(reads)
-	devices := updatedDevices(t, 1)
+	devices, keeping := updatedDevices(t, 1, keepNoAnswers), updatedDevices(t, 1)
+	keeping.get(deviceAnswer(0, true)) // the next read keeps the answer
 	const page = 100
 	var known *assertion.Assertion
 	for i := range 2 * page {
@@ -76,6 +77,7 @@ func TestCostOfRequests(t *testing.T) {
 		{"GET /v1/assertions/{hash}", 100, 1, reads, http.MethodGet, "/v1/assertions/" + known.ContentHash().String(), "", nil, http.StatusOK},
 		{"GET /v1/answer, after 40 updates", 100, 1, devices, http.MethodGet, deviceAnswer(0, true), "", nil, http.StatusOK},
 		{"GET /v1/answer?previously=false", 100, 1, devices, http.MethodGet, deviceAnswer(0, false), "", nil, http.StatusOK},
+		{"GET /v1/answer, kept", 100, 1, keeping, http.MethodGet, deviceAnswer(0, true), "", nil, http.StatusOK},
 		{"GET /v1/skeptic", 100, 1, reads, http.MethodGet, "/v1/skeptic?" + question, "", nil, http.StatusOK},
 		{"GET /v1/query?lens=consensus", 100, 1, reads, http.MethodGet, "/v1/query?lens=consensus&" + question, "", nil, http.StatusOK},
 		{"GET /v1/layered", 100, 1, reads, http.MethodGet, "/v1/layered?" + question, "", nil, http.StatusOK},

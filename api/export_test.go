@@ -60,3 +60,6 @@ func (s *Server) ForgetAccessState() { s.forgetAccessState() }
 
 // HeavyReads is the pool that limits the server's heavy reads.
 func (s *Server) HeavyReads() *heavyread.Pool { return s.heavy }
+
+// KeptAnswerBytes is the memory of the cached answers.
+func (s *Server) KeptAnswerBytes() int { return s.answers.Bytes() }

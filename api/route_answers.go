@@ -11,14 +11,14 @@ import (
 )
 
 func answerRoute() route {
-	return readRoute(parseAnswer, label.Answer, route{
+	return withAnswerCache(readRoute(parseAnswer, label.Answer, route{
 		path: "/v1/answer", access: auth.Read, scope: oneSubject, endpoint: "answer",
 		id: "answer", tag: tagAnswers, summary: "The answer to a question",
 		description: "The value or values that answer the question, their rivals, the sources behind each, what was true before, a verdict, and the reason. Every other route that answers a question gives the same answer.",
 		params:      slices.Concat(questionParams(), []paramDoc{lensParamDoc()}, filterParams(), shortAskParams(), previouslyParam(), receiptParam(), pastParams()),
 		answers:     []answerDoc{{http.StatusOK, "The answer.", v1.MediaJSON, "AnswerResponse"}},
 		codes:       []string{v1.CodeUnknownLens},
-	})
+	}))
 }
 
 func parseAnswer(c *call) query.AnswerRequest {

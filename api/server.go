@@ -24,6 +24,7 @@ import (
 	"github.com/stemedb/stemedb/internal/pace"
 	"github.com/stemedb/stemedb/internal/tracing"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/answercache"
 	"github.com/stemedb/stemedb/query/changes"
 	"github.com/stemedb/stemedb/query/disputes"
 	"github.com/stemedb/stemedb/query/prover"
@@ -56,6 +57,7 @@ type Server struct {
 	tracer     trace.Tracer
 	attached   atomic.Pointer[storeWithNode]
 	engine     *query.Engine
+	answers    *answercache.Cache
 	budget     *pace.Budget
 	batchLines atomic.Int64 // the lines of the batches that are being stored
 	tracker    *disputes.Tracker
@@ -105,6 +107,7 @@ func New(config Config) (*Server, error) {
 	s.engine.UseLogger(config.Logger)
 	s.engine.AgeByClass = config.AgeByClass
 	s.engine.ClusterTime = attachedStore{s}.LogTime
+	s.answers = newAnswerCache(config.AnswerCacheBytes)
 	s.tracker = disputes.NewTracker(s.engine)
 	s.prover = prover.New(s.sign)
 	s.draining, s.drain = context.WithCancel(context.Background())

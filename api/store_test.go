@@ -265,6 +265,9 @@ func newFixture(t testing.TB, options ...func(*api.Config)) *fixture {
 	return f
 }
 
+// answerCacheBytes lets every test that repeats a question meet the cache.
+const answerCacheBytes = 2 << 20
+
 // unattached is a Server whose store is not there yet.
 func unattached(t testing.TB, options ...func(*api.Config)) *fixture {
 	t.Helper()
@@ -272,7 +275,7 @@ func unattached(t testing.TB, options ...func(*api.Config)) *fixture {
 	config := api.Config{
 		Version: "test", Now: func() time.Time { return time.Unix(int64(f.now), 0) },
 		Logger: slog.New(slog.NewJSONHandler(f.log, nil)), Registerer: f.registry,
-		Metrics: promhttp.HandlerFor(f.registry, promhttp.HandlerOpts{}),
+		Metrics: promhttp.HandlerFor(f.registry, promhttp.HandlerOpts{}), AnswerCacheBytes: answerCacheBytes,
 	}
 	for _, o := range options {
 		o(&config)
@@ -283,6 +286,9 @@ func unattached(t testing.TB, options ...func(*api.Config)) *fixture {
 	}
 	return f
 }
+
+// keepNoAnswers is for the tests of what it costs to work an answer out.
+func keepNoAnswers(c *api.Config) { c.AnswerCacheBytes = 0 }
 
 func acceptV1(c *api.Config) { c.AcceptV1 = true }
 

@@ -38,8 +38,8 @@ type Options struct {
 	// FS is the file system; nil is the machine's. An error of it that wraps cluster.ErrDisk is final.
 	FS vfs.FS
 	// CacheBytes is the memory for caches, 128 MiB by default: an eighth, up to 1 GiB, for the support
-	// that was written recently, a quarter, up to 256 MiB, for claims, and the rest for blocks.
-	// Memtables take additional memory.
+	// that was written recently, a quarter, up to 256 MiB, for claims, and the rest for blocks, apart
+	// from AnswerCacheBytes. Memtables take additional memory.
 	CacheBytes int64
 	// MemTableBytes is how much is written before it is flushed to a sorted
 	// table, 64 MiB by default. It bounds what a restart replays from the log.
@@ -110,6 +110,9 @@ const (
 	usualMemTables = 2
 )
 
+// AnswerCacheBytes is the part of Options.CacheBytes that the index leaves to the node's cache of answers.
+func AnswerCacheBytes(cacheBytes int64) int64 { return min(cacheBytes/6, 256<<20) }
+
 // Open opens or makes the index in dir.
 func Open(dir string, o Options) (*DB, error) {
 	if o.FS == nil {
@@ -127,7 +130,7 @@ func Open(dir string, o Options) (*DB, error) {
 	supportBytes, claimBytes := min(o.CacheBytes/8, maxGenerationBytes), min(o.CacheBytes/4, maxClaimCacheBytes)
 	// Pebble takes the memory of its memtables out of the block cache, and when there
 	// are fewer, blocks take it: the sum bounds the memory of both.
-	cache := o.CacheBytes - supportBytes - claimBytes + usualMemTables*int64(o.MemTableBytes)
+	cache := o.CacheBytes - supportBytes - claimBytes - AnswerCacheBytes(o.CacheBytes) + usualMemTables*int64(o.MemTableBytes)
 	d := &DB{options: o, cache: pebble.NewCache(cache), claims: newClaimCache(claimBytes), files: &pacedFS{FS: o.FS}}
 	d.apiKeys.Store(new(apiKeyCache))
 	d.snapshots.unused = make(chan struct{}, 1)

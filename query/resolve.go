@@ -60,7 +60,16 @@ func (r Reader) resolve(a Ask, l lens.Lens) (q QuestionInput, resolution *lens.R
 		return q, nil, err
 	}
 	q.explain(a, &resolution.Explanation)
+
+	if observer, ok := r.View.(Observer); ok {
+		observer.Resolved(q)
+	}
 	return q, resolution, nil
+}
+
+// Observer is a View that is told of each question that is resolved for an answer, such as those of narrower subjects.
+type Observer interface {
+	Resolved(QuestionInput)
 }
 
 // inputAndReceipt reads the input for the lens called name, for callers that run the lens themselves to get more

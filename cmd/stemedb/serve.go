@@ -23,6 +23,7 @@ import (
 	"github.com/stemedb/stemedb/guard/auditlog"
 	"github.com/stemedb/stemedb/guard/defense"
 	"github.com/stemedb/stemedb/guard/overload"
+	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/index/search"
 	"github.com/stemedb/stemedb/ingest"
 	"github.com/stemedb/stemedb/internal/bodies"
@@ -161,6 +162,7 @@ func (p *process) serve(ctx context.Context) error {
 		Tracer:        traces.tracer,
 		Registerer:    registry, Metrics: metrics, RequestTimeout: p.settings.RequestTimeout(),
 		AllowedOrigins: p.settings.AllowedOrigins, TrustedProxies: p.settings.TrustedProxies, MaxConnections: connections,
+		AnswerCacheBytes: index.AnswerCacheBytes(p.settings.Node.CacheBytes),
 	})
 	if err != nil {
 		return &exitcode.Error{Code: exitError, Err: err}
@@ -212,6 +214,7 @@ func (p *process) serve(ctx context.Context) error {
 	}
 	p.stopCaches = p.keepCaches(server, n)
 	server.Attach(n.ID(), served)
+	defer server.DropErasedAnswers(ctx)()
 	p.stopDerived = p.keepDerived(server, n)
 	audit, failure := p.openAudit(n) // behind the node's lock of the data directory
 	if audit != nil {

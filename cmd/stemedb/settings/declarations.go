@@ -326,7 +326,7 @@ func limitSettings(d node.Config) []Setting {
 				s.Node.CacheBytes, err = strconv.ParseInt(v, 10, 64)
 				return err
 			},
-			Help: "Memory for the index's caches. An eighth, up to 1 GiB, holds recently written keys. A quarter, up to 256 MiB, holds recently used claims, and the rest holds blocks. The default is at most an eighth of the node's memory limit."},
+			Help: "Memory for caches. An eighth, up to 1 GiB, holds recently written keys. A quarter holds claims and a sixth answers, each up to 256 MiB. The rest holds blocks. The default is at most an eighth of the node's memory limit."},
 		{Name: "memtable-bytes", Default: strconv.FormatUint(d.MemTableBytes, 10), Kind: Bytes, set: unsigned(func(s *Server) *uint64 { return &s.Node.MemTableBytes }),
 			Help: "Data that the index buffers before writing it to disk. This bounds what a restart replays. The default is at most a sixteenth of the node's memory limit."},
 		{Name: "disk-timeout", Default: d.DiskTimeout.String(), Kind: Duration, set: duration(func(s *Server) *time.Duration { return &s.Node.DiskTimeout }),

@@ -19,6 +19,8 @@ func budgets() []Budget {
 		{"GET /v1/answer, after 40 updates", Bytes, 140733},
 		{"GET /v1/answer?previously=false", Allocations, 171},
 		{"GET /v1/answer?previously=false", Bytes, 19143},
+		{"GET /v1/answer, kept", Allocations, 34},
+		{"GET /v1/answer, kept", Bytes, 3260},
 		{"GET /v1/skeptic", Allocations, 195},
 		{"GET /v1/skeptic", Bytes, 28980},
 		{"GET /v1/query?lens=consensus", Allocations, 355},
@@ -35,6 +37,8 @@ func budgets() []Budget {
 		{"a short answer, a counter", KeysRead, 11},
 		{"an answer, three shops", KeysRead, 93},
 		{"a short answer, three shops", KeysRead, 17},
+		{"a kept answer", KeysRead, 0},
+		{"what the cache adds to the first read of a question", KeysRead, 0},
 		{"what the audit log adds to a read of answers", KeysRead, 0},
 
 		// guard/auditlog: after it has removed ten times as many entries as it holds. Tombstones count as keys.
