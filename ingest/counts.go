@@ -48,31 +48,17 @@ func (w *write) judgeClaim(claim *assertion.Assertion, answer *v1.AssertResponse
 		needed = answer.Index
 	}
 
-	results, err := w.judgeOneClaim(needed, written)
+	written.MayBePlain = answer.Status == v1.StatusCreated && w.corrected == nil
+	results, err := w.judgeClaims(needed, written)
 	if err != nil {
 		return nil, err
 	}
+
+	w.plainUpdate = results[0].Plain
 	if results[0].WhyNot != nil || w.corrected == nil {
 		return results[0].WhyNot, nil
 	}
 	return w.judgeSupersessions(answer.Index, w.corrected.Supersessions...)
-}
-
-// judgeOneClaim is judgeClaims for a write of one claim. It notes whether that is a plain update, which counts.
-func (w *write) judgeOneClaim(needed uint64, written counts.Write) (_ map[int]counts.Result, err error) {
-	r, err := w.readerToJudge(needed)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { err = errors.Join(err, r.View.Close()) }()
-
-	if line := written.Lines[0]; line.Status == v1.StatusCreated && w.corrected == nil {
-		w.plainUpdate, err = r.AsPlainUpdate(line.Claim, line.Hash, written.Index)
-		if err != nil || w.plainUpdate != nil {
-			return nil, err
-		}
-	}
-	return counts.Judge(r, written)
 }
 
 // judgeBatch says in the results of a batch whether its claims count. indexes are those of claims in results.

@@ -17,6 +17,8 @@ type Write struct {
 	Lines []Line
 	// Standing asks for Result.Standing.
 	Standing bool
+	// MayBePlain asks for Result.Plain. The write is then one claim that was created, and nothing else.
+	MayBePlain bool
 }
 
 // Line is a claim as it was sent, and what became of it.
@@ -30,6 +32,8 @@ type Line struct {
 type Result struct {
 	WhyNot   *v1.WhyNot
 	Standing []v1.StandingClaim
+	// Plain is nil unless the line is a plain update, which counts.
+	Plain *query.PlainUpdate
 }
 
 // Needs returns the log index that a Reader must have reached to judge the write. New claims can be judged
@@ -163,6 +167,15 @@ func (j *judge) run() error {
 			cells = append(cells, nil)
 		}
 		cells[position] = append(cells[position], pendingLine{i, alone})
+	}
+
+	if j.write.MayBePlain && len(cells) > 0 {
+		line := j.write.Lines[0]
+		plain, err := j.r.AsPlainUpdate(line.Claim, line.Hash, j.write.Index)
+		if err != nil || plain != nil {
+			j.results = map[int]Result{0: {Plain: plain}}
+			return err
+		}
 	}
 
 	for _, lines := range cells {
