@@ -109,15 +109,8 @@ async def follow(db: AsyncClient, pg: Postgres) -> None:
 
     # Events gather here while the earlier ones are applied, so a burst takes few transactions.
     waiting: asyncio.Queue[Event | Exception] = asyncio.Queue(1000)
+    watching = asyncio.create_task(watch(db, cluster, position, waiting))
 
-    async def watch() -> None:
-        try:
-            async for event in db.watch(after=position, cluster_id=cluster, events="all"):
-                await waiting.put(event)
-        except Exception as error:
-            await waiting.put(error)
-
-    watching = asyncio.create_task(watch())
     since, due = int(time.time() - float(age)) - CLOCK_SECONDS, time.monotonic() + DIFF_SECONDS
     try:
         async with asyncio.timeout(RELOAD_SECONDS - float(age)):
@@ -138,6 +131,17 @@ async def follow(db: AsyncClient, pg: Postgres) -> None:
     finally:
         watching.cancel()
         await asyncio.wait([watching])
+
+
+async def watch(
+    db: AsyncClient, cluster: str, position: str, waiting: asyncio.Queue[Event | Exception]
+) -> None:
+    """Queue the events behind a position, and at last the error that ends them."""
+    try:
+        async for event in db.watch(after=position, cluster_id=cluster, events="all"):
+            await waiting.put(event)
+    except Exception as error:
+        await waiting.put(error)
 
 
 async def take_all(waiting: asyncio.Queue[Event | Exception], seconds: float) -> list[Event]:
