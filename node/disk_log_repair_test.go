@@ -430,14 +430,13 @@ func TestADamagedEntryIsNeverSent(t *testing.T) {
 	})
 }
 
-// zeroBlocksWith turns each block of a Bolt log that has a text into zeros, in place.
+// zeroBlocksWith turns each block of a Bolt log in which a text begins into zeros, in place.
 func zeroBlocksWith(t *testing.T, cfg *Config, text string) {
 	t.Helper()
 	changeFiles(t, logtest.Files(t, cfg.DataDir), func(content []byte) []byte {
-		for block := range slices.Chunk(content, logtest.Block) {
-			if bytes.Contains(block, []byte(text)) {
-				clear(block)
-			}
+		for bytes.Contains(content, []byte(text)) {
+			block := bytes.Index(content, []byte(text)) / logtest.Block * logtest.Block
+			clear(content[block:min(block+logtest.Block, len(content))])
 		}
 		return content
 	})
@@ -536,7 +535,7 @@ func TestABadBlockAmongAppliedEntriesCostsNoClaim(t *testing.T) {
 }
 
 func TestARecoveryKeepsWhatComesBeforeABadBlockAndSaysWhatIsLost(t *testing.T) {
-	for text, keeps := range map[string]int{"subject-85": 65, "subject-99": 80, raftlog.KeyTerm: 60} {
+	for text, keeps := range map[string]int{"subject-85": 65, "subject-96": 80, raftlog.KeyTerm: 60} {
 		t.Run(text, func(t *testing.T) {
 			sim.Run(t, func(t *testing.T) {
 				l := startLoneLog(t, false)

@@ -181,7 +181,7 @@ func TeamPages() map[string]Calls {
 		"POST /console/demo":                       {Closed},
 		"POST /console/describe":                   {Closed},
 		"POST /console/dismiss":                    {Bare},
-		"POST /console/equal":                      {"alias={alias}&canonical={subject}&predicate=country"},
+		"POST /console/equal":                      {"alias={alias}&canonical={subject}&predicate=price"},
 		"POST /console/pair":                       {Bare},
 		"POST /console/part":                       {Bare},
 		"POST /console/import":                     {Bare},
