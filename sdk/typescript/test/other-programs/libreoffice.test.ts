@@ -18,11 +18,14 @@ await site.state("Zürich", "=1+1", { predicate: "note" });
 await site.state("東京", -3);
 await site.state("東京", 'Deep, "very"', { predicate: "note" });
 
-/** Opens a file with Calc's defaults, and returns its rows. Texts are quoted, and numbers and formulas are not. */
+/** Opens a file in Calc, and returns its rows. Texts are quoted, and numbers and formulas are not. */
 async function openInCalc(folder: string, name: string): Promise<string[][]> {
   const profile = `-env:UserInstallation=file://${folder}/profile`;
   const tabsAndQuotedTexts = "txt:Text - txt - csv (StarCalc):9,34,76,1,,0,true";
-  await run("soffice", [profile, "--headless", "--convert-to", tabsAndQuotedTexts, name], { cwd: folder });
+  // Without a window, Calc 7.4 ignores the byte order mark, so the encoding is named if the file has one.
+  const isMarked = readFileSync(join(folder, name), "utf8").startsWith("\ufeff");
+  const asUtf8 = isMarked ? ["--infilter=Text - txt - csv (StarCalc):44,34,76"] : [];
+  await run("soffice", [profile, "--headless", ...asUtf8, "--convert-to", tabsAndQuotedTexts, name], { cwd: folder });
   return readFileSync(join(folder, "table.txt"), "utf8")
     .split("\n")
     .filter(Boolean)
