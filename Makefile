@@ -31,7 +31,7 @@ COUNT    ?= 100
 CHECKOUT ?= .
 ONLY     ?=
 MUTATED  := lens query $(addprefix query/,lint records changes find texts table disputes) index api/proof ingest fsm node \
-  frontend/importer $(addprefix frontend/importer/,table mapping compare rows match job delivery exports advice basis spill sealed yamlfile)
+  importer $(addprefix importer/,table mapping compare rows match job delivery exports advice basis spill sealed yamlfile)
 PACKAGES ?= $(patsubst $(CHECKOUT)/%,%,$(wildcard $(addprefix $(CHECKOUT)/,$(MUTATED))))
 
 # What make storm runs: SEED 0 draws a new seed, no KINDS are all, and no BINARY is the server of this checkout.
@@ -82,7 +82,7 @@ BUILD    := $(COMPILE) -o bin/
 # -vet=off: make lint has the checks of go vet, and each run of them analyses every dependency once more.
 RUNNER   := $(GO) run ./tests/runner
 # Pure logic: their tests start no node, and compile neither Pebble nor Raft.
-QUICK      := ./assertion ./lens/... $(addprefix ./api/,export proof receipt v1) $(addprefix ./frontend/importer/,mapping match table) \
+QUICK      := ./assertion ./lens/... $(addprefix ./api/,export proof receipt v1) $(addprefix ./importer/,mapping match table) \
   $(addprefix ./internal/,bytesize detcbor display lthash prose spelling unicode15 unixtime)
 
 .DEFAULT_GOAL := help
@@ -152,7 +152,7 @@ test-dashboards: $(DISPLAY_DIR)/node_modules/.package-lock.json ## Check the tex
 	scripts/debian-programs.sh
 	$(GO) test -count=1 -vet=off ./tests/dashboards/...
 
-generate: $(PYTHON_TOOLS) $(NODE_MODULES) ## Generate api/schemas.json from api/v1, the types of both SDKs, and the console's script; needs Python and Node
+generate: $(PYTHON_TOOLS) $(NODE_MODULES) ## Generate api/httpapi/schemas.json from api/v1, the types of both SDKs, and the console's script; needs Python and Node
 	scripts/schemas.sh
 	$(MAKE) build
 	$(WITH_PYTHON) scripts/python-types.sh

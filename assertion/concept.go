@@ -3,7 +3,7 @@ package assertion
 import (
 	"strings"
 
-	"github.com/stemedb/stemedb/internal/unicode15"
+	"github.com/stemedb/stemedb/internal/text/unicode15"
 )
 
 // A concept path names an entity by where it stands: scheme://a/b. The scheme

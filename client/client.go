@@ -16,8 +16,8 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/stemedb/stemedb/internal/dial"
-	"github.com/stemedb/stemedb/internal/timing"
+	"github.com/stemedb/stemedb/internal/load/timing"
+	"github.com/stemedb/stemedb/internal/net/dial"
 )
 
 // Client talks to the nodes of one cluster. It is safe for concurrent use.

@@ -8,7 +8,7 @@ import (
 	"strconv"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/internal/gaps"
+	"github.com/stemedb/stemedb/internal/text/gaps"
 )
 
 // ExportQuery selects what an export holds; the zero value is everything.

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/internal/gaps"
+	"github.com/stemedb/stemedb/internal/text/gaps"
 )
 
 func TestWhatHandsOnLessThanAResponseWarnsOnceOfItsMarks(t *testing.T) {

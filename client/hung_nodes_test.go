@@ -16,7 +16,7 @@ import (
 	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/internal/timing"
+	"github.com/stemedb/stemedb/internal/load/timing"
 )
 
 // network is one in memory, so that time can be that of a bubble of synctest: each node

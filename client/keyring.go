@@ -16,7 +16,7 @@ import (
 	"github.com/zeebo/blake3"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/keyseed"
+	"github.com/stemedb/stemedb/internal/claims/keyseed"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/internal/gaps"
+	"github.com/stemedb/stemedb/internal/text/gaps"
 )
 
 // Rows walks the rows of a table until the end or the first error. It reads pages of Limit rows, by default v1.MaxLimit,

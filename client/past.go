@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/stemedb/stemedb/internal/unixtime"
+	"github.com/stemedb/stemedb/internal/text/unixtime"
 )
 
 // SetPast sets AsOf and KnownAt from times as people write them: a year, a month, a date, an age such as 10d or

@@ -16,7 +16,7 @@ import (
 	"go.uber.org/goleak"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/internal/timing"
+	"github.com/stemedb/stemedb/internal/load/timing"
 )
 
 func TestAssertRetriesWhatMayPassWithTheSameBytes(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/stemedb/stemedb/internal/fsync"
+	"github.com/stemedb/stemedb/internal/files/fsync"
 )
 
 // pemType: a key file is an Ed25519 private key in PKCS #8, PEM encoded,

@@ -7,7 +7,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/spelling"
+	"github.com/stemedb/stemedb/internal/text/spelling"
 )
 
 // FindSource returns the hash of a source that is given by its name, its hash or the first digits of that. A name that

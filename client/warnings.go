@@ -7,7 +7,7 @@ import (
 	"sync"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/internal/gaps"
+	"github.com/stemedb/stemedb/internal/text/gaps"
 )
 
 // WithLogger sets where the client warns of writes that do not count, once for each reason, of claims that

@@ -16,7 +16,7 @@ import (
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/index/expiry"
 	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/internal/ownfiles/ownfs"
+	"github.com/stemedb/stemedb/internal/files/ownfiles/ownfs"
 )
 
 // ErrFailed means that applying failed or the state is damaged; nothing is

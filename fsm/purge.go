@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/index"
-	"github.com/stemedb/stemedb/internal/ownfiles/ownfs"
+	"github.com/stemedb/stemedb/internal/files/ownfiles/ownfs"
 )
 
 // Erased content leaves the state folder in three steps: Rewrite, a new snapshot, and

@@ -11,8 +11,8 @@ import (
 	"github.com/cockroachdb/errors/oserror"
 
 	"github.com/stemedb/stemedb/index"
-	"github.com/stemedb/stemedb/internal/ownfiles/ownfs"
-	"github.com/stemedb/stemedb/internal/timing"
+	"github.com/stemedb/stemedb/internal/files/ownfiles/ownfs"
+	"github.com/stemedb/stemedb/internal/load/timing"
 )
 
 // A database that the disk has damaged is not repaired but built anew, from a snapshot and the log that follows

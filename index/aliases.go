@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/internal/load/paging"
 )
 
 // CommonName is where the aliases of a name lead, the same for all names that they join; "" if there

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/internal/load/paging"
 )
 
 // An alias with a predicate makes two values equal for that predicate only. It has lookups of its own,

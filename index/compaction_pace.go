@@ -8,7 +8,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/stemedb/stemedb/internal/pace"
+	"github.com/stemedb/stemedb/internal/load/pace"
 )
 
 const (

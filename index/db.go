@@ -16,9 +16,9 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/scope"
 	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/internal/flushretry"
-	"github.com/stemedb/stemedb/internal/openfiles"
-	"github.com/stemedb/stemedb/internal/pace"
+	"github.com/stemedb/stemedb/internal/files/flushretry"
+	"github.com/stemedb/stemedb/internal/files/openfiles"
+	"github.com/stemedb/stemedb/internal/load/pace"
 )
 
 // ErrClosed means that the index has been closed.

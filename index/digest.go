@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/lthash"
+	"github.com/stemedb/stemedb/internal/claims/lthash"
 )
 
 // digestExpander makes the elements of one kind of record.

@@ -12,7 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/sstable"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/stemedb/stemedb/internal/flushretry"
+	"github.com/stemedb/stemedb/internal/files/flushretry"
 )
 
 // keyPurged holds the PurgeIndex as of the last rewrite. It describes the files, not the

@@ -10,8 +10,8 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/erasure"
 	"github.com/stemedb/stemedb/index/expiry"
+	"github.com/stemedb/stemedb/internal/claims/lthash"
 	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/internal/lthash"
 )
 
 // appliedBytes is the length of an encoded Applied.

@@ -1,6 +1,6 @@
 package index
 
-import "github.com/stemedb/stemedb/internal/heavyread"
+import "github.com/stemedb/stemedb/internal/load/heavyread"
 
 // UseMeter makes the view report the size of what it decodes for its reader to hold: the claims that it collects, and
 // the values of sums. A read fails if the meter refuses. Get and walks are not counted, because they hold one claim at

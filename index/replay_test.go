@@ -8,8 +8,8 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/claims/lthash"
 	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/internal/lthash"
 	"github.com/stemedb/stemedb/tests/testkit/kindtest"
 )
 

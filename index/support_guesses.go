@@ -1,7 +1,7 @@
 package index
 
 import (
-	"github.com/stemedb/stemedb/internal/guess"
+	"github.com/stemedb/stemedb/internal/claims/guess"
 )
 
 // storedConfidences bounds the confidences of the claims in the sums of a question. It never narrows, so after a

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/guess"
+	"github.com/stemedb/stemedb/internal/claims/guess"
 )
 
 func TestTheSumsRuleOutGuessesOnlyIfThereAreNone(t *testing.T) {

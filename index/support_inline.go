@@ -8,7 +8,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/guess"
+	"github.com/stemedb/stemedb/internal/claims/guess"
 )
 
 // Most questions have a few plain claims, and keeping sums for them would nearly double the cost

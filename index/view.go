@@ -8,7 +8,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/internal/heavyread"
+	"github.com/stemedb/stemedb/internal/load/heavyread"
 )
 
 // View is the index as of one applied entry. Close it when done: it keeps old

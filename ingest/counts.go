@@ -12,7 +12,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/internal/tracing"
+	"github.com/stemedb/stemedb/internal/process/tracing"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/counts"
 )

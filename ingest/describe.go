@@ -9,8 +9,8 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/internal/display"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/text/display"
 	"github.com/stemedb/stemedb/lens/descriptions"
 	"github.com/stemedb/stemedb/query"
 )

@@ -13,10 +13,10 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/index/erasure"
-	"github.com/stemedb/stemedb/internal/chat"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
-	"github.com/stemedb/stemedb/internal/unicode15"
+	"github.com/stemedb/stemedb/internal/memory/chat"
+	"github.com/stemedb/stemedb/internal/text/unicode15"
 )
 
 // eraseRounds bounds how often an erasure looks for writes that raced with it. A client that

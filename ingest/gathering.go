@@ -7,7 +7,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/internal/spacing"
+	"github.com/stemedb/stemedb/internal/load/spacing"
 )
 
 // groupPatience is how long after the gate has opened the claims of a group wait for each other, to share a log

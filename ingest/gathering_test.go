@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/spacing"
+	"github.com/stemedb/stemedb/internal/load/spacing"
 )
 
 // gateRun counts what has passed a gate, on the clock of a synctest bubble.

@@ -2,8 +2,8 @@ package ingest
 
 import (
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/claims/history"
 	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/internal/history"
 )
 
 // storedHistory is what the cluster has of one history. If an erasure has blanked parts of its decisions,

@@ -9,7 +9,7 @@ import (
 	"github.com/stemedb/stemedb/guard/limits"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
-	"github.com/stemedb/stemedb/internal/tracing"
+	"github.com/stemedb/stemedb/internal/process/tracing"
 )
 
 // writeResult is what became of the entries of one request; Index is as in

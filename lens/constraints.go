@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/display"
+	"github.com/stemedb/stemedb/internal/text/display"
 )
 
 // The predicates that state constraints.

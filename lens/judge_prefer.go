@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/series"
+	"github.com/stemedb/stemedb/internal/text/series"
 )
 
 // Preference says that a source which the description prefers has given the shown values.

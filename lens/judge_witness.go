@@ -3,7 +3,7 @@ package lens
 import (
 	"slices"
 
-	"github.com/stemedb/stemedb/internal/extracted"
+	"github.com/stemedb/stemedb/internal/memory/extracted"
 )
 
 // What an assistant has done or seen comes before what its own agent had been told earlier. No weight changes, so the

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/display"
-	"github.com/stemedb/stemedb/internal/series"
+	"github.com/stemedb/stemedb/internal/text/display"
+	"github.com/stemedb/stemedb/internal/text/series"
 	"github.com/stemedb/stemedb/lens/internal/sorted"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/series"
+	"github.com/stemedb/stemedb/internal/text/series"
 )
 
 // The two sides of a contest, as a sentence about a value calls them.

@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/stemedb/stemedb/internal/series"
-	"github.com/stemedb/stemedb/internal/unicode15"
+	"github.com/stemedb/stemedb/internal/text/series"
+	"github.com/stemedb/stemedb/internal/text/unicode15"
 )
 
 // A lens counts sources, but does not know their names. So a reason notes where it counts them, and

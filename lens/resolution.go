@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/display"
-	"github.com/stemedb/stemedb/internal/series"
+	"github.com/stemedb/stemedb/internal/text/display"
+	"github.com/stemedb/stemedb/internal/text/series"
 )
 
 // Resolution is a lens's answer.

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/extracted"
+	"github.com/stemedb/stemedb/internal/memory/extracted"
 	"github.com/stemedb/stemedb/lens/measure"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/guess"
+	"github.com/stemedb/stemedb/internal/claims/guess"
 )
 
 // maxUpdates bounds the updates of each source class, newest first, that can overtake statements.

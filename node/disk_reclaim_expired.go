@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/fsm"
-	"github.com/stemedb/stemedb/internal/timing"
+	"github.com/stemedb/stemedb/internal/load/timing"
 )
 
 // Writes bring about the compactions and snapshots that give the space of expired claims back. A node does that by

@@ -8,8 +8,8 @@ import (
 
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/index"
-	"github.com/stemedb/stemedb/internal/bytesize"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/text/bytesize"
 )
 
 // reserveShare is the part of the minimum of free space that a purge leaves to the raft log: a quarter. It may

@@ -11,7 +11,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/stemedb/stemedb/internal/network"
+	"github.com/stemedb/stemedb/internal/net/network"
 	"github.com/stemedb/stemedb/node/acts"
 	"github.com/stemedb/stemedb/node/catchup"
 	"github.com/stemedb/stemedb/node/datadir"

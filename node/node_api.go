@@ -8,7 +8,7 @@ import (
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/index/expiry"
 	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/internal/demand"
+	"github.com/stemedb/stemedb/internal/load/demand"
 	"github.com/stemedb/stemedb/node/disk"
 )
 

@@ -8,8 +8,8 @@ import (
 	"net/netip"
 	"time"
 
-	"github.com/stemedb/stemedb/internal/ownname"
-	"github.com/stemedb/stemedb/internal/timing"
+	"github.com/stemedb/stemedb/internal/load/timing"
+	"github.com/stemedb/stemedb/internal/net/ownname"
 )
 
 // namePatience is how long a node keeps asking for a name that it is to listen and be reached at. DNS

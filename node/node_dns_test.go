@@ -10,9 +10,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/stemedb/stemedb/internal/network"
-	"github.com/stemedb/stemedb/internal/ownname"
-	"github.com/stemedb/stemedb/internal/timing"
+	"github.com/stemedb/stemedb/internal/load/timing"
+	"github.com/stemedb/stemedb/internal/net/network"
+	"github.com/stemedb/stemedb/internal/net/ownname"
 )
 
 // scriptedNames is a network of which only the names and the machine's addresses are used.

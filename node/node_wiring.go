@@ -7,7 +7,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/stemedb/stemedb/internal/tracing"
+	"github.com/stemedb/stemedb/internal/process/tracing"
 	"github.com/stemedb/stemedb/node/acts"
 	"github.com/stemedb/stemedb/node/catchup"
 	"github.com/stemedb/stemedb/node/health"

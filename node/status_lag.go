@@ -10,7 +10,7 @@ import (
 
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/internal/timing"
+	"github.com/stemedb/stemedb/internal/load/timing"
 	"github.com/stemedb/stemedb/node/disk"
 	"github.com/stemedb/stemedb/node/floor"
 	"github.com/stemedb/stemedb/node/health"

@@ -11,7 +11,7 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/internal/spacing"
+	"github.com/stemedb/stemedb/internal/load/spacing"
 )
 
 // One log entry holds at most this much. The bounds keep a proposal small

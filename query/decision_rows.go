@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/recordname"
+	"github.com/stemedb/stemedb/internal/claims/recordname"
 	"github.com/stemedb/stemedb/lens"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/internal/extracted"
+	"github.com/stemedb/stemedb/internal/memory/extracted"
 )
 
 // IsForgotten reports whether a claim was taken back, by itself or with its text or source, and not only replaced.

@@ -7,11 +7,11 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/bookkeeping"
+	"github.com/stemedb/stemedb/internal/claims/bookkeeping"
+	"github.com/stemedb/stemedb/internal/claims/stepsettings"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
-	"github.com/stemedb/stemedb/internal/paging"
-	"github.com/stemedb/stemedb/internal/stepsettings"
+	"github.com/stemedb/stemedb/internal/load/paging"
 	"github.com/stemedb/stemedb/lens"
 )
 

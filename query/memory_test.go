@@ -8,7 +8,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/fault"
-	"github.com/stemedb/stemedb/internal/heavyread"
+	"github.com/stemedb/stemedb/internal/load/heavyread"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/disputes"
 	"github.com/stemedb/stemedb/query/records"

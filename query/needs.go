@@ -1,7 +1,7 @@
 package query
 
 import (
-	"github.com/stemedb/stemedb/internal/demand"
+	"github.com/stemedb/stemedb/internal/load/demand"
 	"github.com/stemedb/stemedb/lens"
 )
 

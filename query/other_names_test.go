@@ -7,7 +7,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/internal/load/paging"
 	"github.com/stemedb/stemedb/query/changes"
 	"github.com/stemedb/stemedb/query/exporter"
 	"github.com/stemedb/stemedb/query/find"

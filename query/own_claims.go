@@ -5,7 +5,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/chat"
+	"github.com/stemedb/stemedb/internal/memory/chat"
 	"github.com/stemedb/stemedb/lens/measure"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/receipt"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/internal/load/paging"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/changes"
 	"github.com/stemedb/stemedb/query/find"

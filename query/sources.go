@@ -8,9 +8,9 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/bookkeeping"
+	"github.com/stemedb/stemedb/internal/claims/bookkeeping"
 	"github.com/stemedb/stemedb/internal/fault"
-	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/internal/load/paging"
 )
 
 // SourcesRequest asks for a page of the registered sources.

@@ -11,7 +11,7 @@ import (
 	"github.com/stemedb/stemedb/index/timeline"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/continuity"
-	"github.com/stemedb/stemedb/internal/heavyread"
+	"github.com/stemedb/stemedb/internal/load/heavyread"
 	"github.com/stemedb/stemedb/query/prepared"
 )
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Writes api/schemas.json from the Go types; see api/schemagen/doc.go. Reflection cannot list
+# Writes api/httpapi/schemas.json from the Go types; see api/schemagen/doc.go. Reflection cannot list
 # the types of a package, so this script first writes that list for the generator.
 set -euo pipefail
 
@@ -20,4 +20,4 @@ $(grep -hoE --exclude='*_test.go' '^type [A-Z]\w* struct' api/v1/*.go | awk '{ p
 }
 EOF
 schemas=$(go run ./api/schemagen)
-printf '%s\n' "$schemas" >api/schemas.json
+printf '%s\n' "$schemas" >api/httpapi/schemas.json

@@ -8,7 +8,7 @@ import (
 	"net"
 	"time"
 
-	"github.com/stemedb/stemedb/internal/network"
+	"github.com/stemedb/stemedb/internal/net/network"
 )
 
 const (

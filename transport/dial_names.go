@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/stemedb/stemedb/internal/dial"
+	"github.com/stemedb/stemedb/internal/net/dial"
 )
 
 // lookUpPatience is how long a caller waits for the resolver if the name has a last address. It leaves most of

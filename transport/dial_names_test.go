@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/internal/network"
+	"github.com/stemedb/stemedb/internal/net/network"
 	"github.com/stemedb/stemedb/tests/testkit/wait"
 )
 

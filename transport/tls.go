@@ -4,7 +4,7 @@ import (
 	"crypto/tls"
 	"sync/atomic"
 
-	"github.com/stemedb/stemedb/internal/certs"
+	"github.com/stemedb/stemedb/internal/net/certs"
 )
 
 // MutualTLS holds the settings for mutual TLS 1.3 between nodes. Both sides of every

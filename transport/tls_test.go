@@ -18,7 +18,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/stemedb/stemedb/internal/certs"
+	"github.com/stemedb/stemedb/internal/net/certs"
 )
 
 func echoIndex(context.Context, ReadIndexRequest) (ReadIndexResponse, error) {

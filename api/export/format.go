@@ -10,7 +10,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/lthash"
+	"github.com/stemedb/stemedb/internal/claims/lthash"
 )
 
 // The versions of the format. A file has the first unless it needs the newest, which adds waiting claims, horizons,

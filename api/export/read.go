@@ -16,7 +16,7 @@ import (
 	"github.com/zeebo/blake3"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/lthash"
+	"github.com/stemedb/stemedb/internal/claims/lthash"
 )
 
 // ErrInvalid means that a file is no whole and true export; the error says what

@@ -9,7 +9,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/lthash"
+	"github.com/stemedb/stemedb/internal/claims/lthash"
 )
 
 // Writer writes an export, record by record.

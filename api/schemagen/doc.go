@@ -1,4 +1,4 @@
-// Schemagen prints api/schemas.json, the JSON Schemas of the OpenAPI document. It derives them
+// Schemagen prints api/httpapi/schemas.json, the JSON Schemas of the OpenAPI document. It derives them
 // from the structs of api/v1 and the types of package assertion that they contain. Run it with
 // `make generate`. It is a development tool, and no other package imports it.
 //

@@ -17,12 +17,12 @@ func TestSchemasAreCurrent(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	committed, err := os.ReadFile("../schemas.json")
+	committed, err := os.ReadFile("../httpapi/schemas.json")
 	if err != nil {
 		t.Fatal(err)
 	}
 	if !bytes.Equal(generated, committed) {
-		t.Error("api/schemas.json does not match the Go types and their comments: run make generate")
+		t.Error("api/httpapi/schemas.json does not match the Go types and their comments: run make generate")
 	}
 }
 

@@ -15,8 +15,8 @@ import (
 
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
-	"github.com/stemedb/stemedb/internal/cli"
-	"github.com/stemedb/stemedb/internal/exitcode"
+	"github.com/stemedb/stemedb/internal/process/cli"
+	"github.com/stemedb/stemedb/internal/process/exitcode"
 )
 
 // The exit codes.

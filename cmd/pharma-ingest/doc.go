@@ -5,7 +5,7 @@
 // # What it owns
 //
 // The command line, the exit codes and the report. The claims are those of the
-// package frontend/corpus, the keys those of a keyring folder with one key
+// package cmd/pharma-ingest/corpus, the keys those of a keyring folder with one key
 // for each organisation.
 //
 // # Invariants

@@ -10,8 +10,8 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/corpus"
-	"github.com/stemedb/stemedb/internal/exitcode"
+	"github.com/stemedb/stemedb/cmd/pharma-ingest/corpus"
+	"github.com/stemedb/stemedb/internal/process/exitcode"
 )
 
 // ingest signs the corpus and sends it. The report is nil if nothing was

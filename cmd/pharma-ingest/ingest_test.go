@@ -19,9 +19,9 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/corpus"
-	"github.com/stemedb/stemedb/internal/cli"
-	"github.com/stemedb/stemedb/internal/exitcode"
+	"github.com/stemedb/stemedb/cmd/pharma-ingest/corpus"
+	"github.com/stemedb/stemedb/internal/process/cli"
+	"github.com/stemedb/stemedb/internal/process/exitcode"
 	"github.com/stemedb/stemedb/tests/testkit/clitest"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/frontend/corpus"
+	"github.com/stemedb/stemedb/cmd/pharma-ingest/corpus"
 )
 
 const (

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/cmd/stemectl/read"
-	"github.com/stemedb/stemedb/internal/cli"
+	"github.com/stemedb/stemedb/internal/process/cli"
 )
 
 // shapes tell the arguments apart that corrections and suggestions depend on.

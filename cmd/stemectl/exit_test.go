@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/internal/cli"
+	"github.com/stemedb/stemedb/internal/process/cli"
 )
 
 func TestWrongCommandLinesAreExplained(t *testing.T) {

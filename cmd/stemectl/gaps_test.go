@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/stemedb/stemedb/internal/gaps"
+	"github.com/stemedb/stemedb/internal/text/gaps"
 )
 
 func TestRowsAndFilesFailOrWarnIfTheyDropMarks(t *testing.T) {

@@ -14,7 +14,7 @@ import (
 	"github.com/stemedb/stemedb/cmd/stemectl/archive"
 	"github.com/stemedb/stemedb/cmd/stemectl/read"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/internal/cli"
+	"github.com/stemedb/stemedb/internal/process/cli"
 	"github.com/stemedb/stemedb/node/backup"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/stemedb/stemedb/internal/cli"
+	"github.com/stemedb/stemedb/internal/process/cli"
 )
 
 // TestHintsNameCommandsAsTheHelpShowsThem looks through the product's source for commands that lack their noun.

@@ -9,7 +9,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/internal/stepsettings"
+	"github.com/stemedb/stemedb/internal/claims/stepsettings"
 )
 
 func TestSettingsAreShownOnlyToTheWritersOfTheirTeam(t *testing.T) {

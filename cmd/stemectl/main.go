@@ -4,7 +4,7 @@
 // This package only lists the commands, in root.go, the other words for them, in guesses.go, and the right
 // lines for guesses that fail, in corrections.go. They are declared in the packages read, write, imports, archive, agents and operate, and what they share is in
 // shell. Each command is in the file that is named like it, with its flags and help: `stemectl answer skeptic` in
-// read/skeptic.go, and `stemectl cluster log-level` in operate/log_level.go. internal/cli checks their arguments.
+// read/skeptic.go, and `stemectl cluster log-level` in operate/log_level.go. internal/process/cli checks their arguments.
 //
 // The tests of this package run whole command lines. Those of single functions are beside them.
 package main

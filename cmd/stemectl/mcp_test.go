@@ -14,7 +14,7 @@ import (
 
 	"github.com/stemedb/stemedb/cmd/stemectl/agents"
 	"github.com/stemedb/stemedb/cmd/stemectl/mcphost"
-	"github.com/stemedb/stemedb/internal/localcluster"
+	"github.com/stemedb/stemedb/internal/process/localcluster"
 	"github.com/stemedb/stemedb/tests/testkit/mcptest"
 )
 

@@ -19,8 +19,8 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/restoring"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/importer/restoring"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/suite"
 )

@@ -16,8 +16,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/internal/cli"
-	"github.com/stemedb/stemedb/internal/localcluster"
+	"github.com/stemedb/stemedb/internal/process/cli"
+	"github.com/stemedb/stemedb/internal/process/localcluster"
 	"github.com/stemedb/stemedb/tests/clustertest"
 	"github.com/stemedb/stemedb/tests/testkit/clitest"
 	"github.com/stemedb/stemedb/tests/testkit/disk"
@@ -131,7 +131,7 @@ func TestACommandIsInTheFileNamedLikeIt(t *testing.T) {
 		name := cmd.Name()
 		if short := cli.ShortNames(cmd); len(short) > 0 {
 			name = short[0]
-		} else if cmd.Parent() != root || slices.Contains([]string{"version", "claim", "answer", "names"}, name) { // in internal/cli and root.go
+		} else if cmd.Parent() != root || slices.Contains([]string{"version", "claim", "answer", "names"}, name) { // in internal/process/cli and root.go
 			continue
 		}
 		file := strings.ReplaceAll(name, "-", "_") + ".go"

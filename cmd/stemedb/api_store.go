@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/stemedb/stemedb/api"
+	"github.com/stemedb/stemedb/api/httpapi"
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node"
@@ -19,10 +19,10 @@ import (
 // store lets the API use a node. The node's status is converted to JSON types here.
 type store struct{ *node.Node }
 
-var _ api.Store = store{}
+var _ httpapi.Store = store{}
 
-// Read implements api.Store.
-func (s store) Read(ctx context.Context, c cluster.Consistency) (api.View, error) {
+// Read implements httpapi.Store.
+func (s store) Read(ctx context.Context, c cluster.Consistency) (httpapi.View, error) {
 	v, err := s.Node.Read(ctx, c)
 	if err != nil {
 		return nil, err // not a view that is nil
@@ -30,8 +30,8 @@ func (s store) Read(ctx context.Context, c cluster.Consistency) (api.View, error
 	return v, nil
 }
 
-// ReadAccess implements api.Store.
-func (s store) ReadAccess(ctx context.Context) (api.View, error) {
+// ReadAccess implements httpapi.Store.
+func (s store) ReadAccess(ctx context.Context) (httpapi.View, error) {
 	v, err := s.Node.ReadAccess(ctx)
 	if err != nil {
 		return nil, err // not a view that is nil
@@ -39,13 +39,13 @@ func (s store) ReadAccess(ctx context.Context) (api.View, error) {
 	return v, nil
 }
 
-// Health implements api.Store.
+// Health implements httpapi.Store.
 func (s store) Health(context.Context) v1.Health {
 	h := s.Node.Health()
 	return v1.Health{Status: h.Status, AssertionsCount: h.Assertions, Node: h.NodeID, Leader: h.Leader, Role: h.Role, Index: h.Index, ClusterID: s.ClusterID()}
 }
 
-// Ready implements api.Store.
+// Ready implements httpapi.Store.
 func (s store) Ready(ctx context.Context) v1.Readiness {
 	r := s.Node.Ready(ctx)
 	out := v1.Readiness{Ready: r.Ready}
@@ -55,7 +55,7 @@ func (s store) Ready(ctx context.Context) v1.Readiness {
 	return out
 }
 
-// Cluster implements api.Store.
+// Cluster implements httpapi.Store.
 func (s store) Cluster(context.Context) v1.Cluster {
 	c := s.Node.Cluster()
 	out := v1.Cluster{
@@ -91,7 +91,7 @@ func transferOf(t *cluster.Transfer) *v1.Transfer {
 	return &v1.Transfer{Snapshot: t.Snapshot, SentBytes: t.Sent, SizeBytes: t.Size, Problem: t.Problem}
 }
 
-// ChangeMembers implements api.Store.
+// ChangeMembers implements httpapi.Store.
 func (s store) ChangeMembers(ctx context.Context, caller cluster.Caller, action string, c v1.ClusterChange) (v1.ClusterChanged, error) {
 	r, err := s.Node.ChangeMembers(ctx, node.MemberRequest{Action: action, NodeID: c.Node, ClusterAddr: c.ClusterAddr, Force: c.Force, RequestID: caller.RequestID, By: caller.By})
 	if err != nil {
@@ -104,7 +104,7 @@ func (s store) ChangeMembers(ctx context.Context, caller cluster.Caller, action 
 	return out, nil
 }
 
-// Autopilot implements api.Store.
+// Autopilot implements httpapi.Store.
 func (s store) Autopilot(ctx context.Context) (v1.Autopilot, error) {
 	r, err := s.Node.ChangeMembers(ctx, node.MemberRequest{Action: transport.ActionAutopilot})
 	if err == nil && r.Autopilot == nil {
@@ -127,7 +127,7 @@ func (s store) Autopilot(ctx context.Context) (v1.Autopilot, error) {
 	return out, nil
 }
 
-// PurgeStatus implements api.Store.
+// PurgeStatus implements httpapi.Store.
 func (s store) PurgeStatus(ctx context.Context, again bool) (v1.PurgeStatus, error) {
 	status, err := s.Node.PurgeStatus(ctx, again)
 	if err != nil {
@@ -167,8 +167,8 @@ func purgeState(report *transport.PurgeReport, index uint64) (state string, rema
 	return v1.PurgeDone, nil
 }
 
-// Backup implements api.Store.
-func (s store) Backup(ctx context.Context, r api.BackupRequest) (api.Backup, error) {
+// Backup implements httpapi.Store.
+func (s store) Backup(ctx context.Context, r httpapi.BackupRequest) (httpapi.Backup, error) {
 	kind := backup.Full
 	if r.Log {
 		kind = backup.Log
@@ -185,7 +185,7 @@ func (s store) Backup(ctx context.Context, r api.BackupRequest) (api.Backup, err
 // streamed lets the API send a backup.
 type streamed struct{ *node.Backup }
 
-// WriteTo implements api.Backup.
+// WriteTo implements httpapi.Backup.
 func (b streamed) WriteTo(ctx context.Context, w io.Writer) error {
 	_, err := b.Backup.WriteTo(ctx, backup.NewStream(w))
 	return err

@@ -10,7 +10,7 @@ import (
 
 	"github.com/stemedb/stemedb/cmd/stemedb/settings"
 	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/internal/exitcode"
+	"github.com/stemedb/stemedb/internal/process/exitcode"
 	"github.com/stemedb/stemedb/node/backup"
 	"github.com/stemedb/stemedb/node/recovery"
 )

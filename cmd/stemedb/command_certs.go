@@ -6,8 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/stemedb/stemedb/internal/certs"
-	"github.com/stemedb/stemedb/internal/exitcode"
+	"github.com/stemedb/stemedb/internal/net/certs"
+	"github.com/stemedb/stemedb/internal/process/exitcode"
 )
 
 const (

@@ -21,8 +21,8 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/internal/certs"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/net/certs"
 	"github.com/stemedb/stemedb/tests/clustertest"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/suite"

@@ -18,10 +18,10 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/internal/exitcode"
-	"github.com/stemedb/stemedb/internal/localnode"
-	"github.com/stemedb/stemedb/internal/ownfiles"
-	"github.com/stemedb/stemedb/internal/timing"
+	"github.com/stemedb/stemedb/internal/files/ownfiles"
+	"github.com/stemedb/stemedb/internal/load/timing"
+	"github.com/stemedb/stemedb/internal/process/exitcode"
+	"github.com/stemedb/stemedb/internal/process/localnode"
 	"github.com/stemedb/stemedb/node/recovery"
 )
 

@@ -13,8 +13,8 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/lostkeys"
-	"github.com/stemedb/stemedb/internal/localnode"
+	"github.com/stemedb/stemedb/frontend/memory/lostkeys"
+	"github.com/stemedb/stemedb/internal/process/localnode"
 )
 
 const (

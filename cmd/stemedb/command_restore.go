@@ -13,9 +13,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/stemedb/stemedb/cmd/stemedb/settings"
-	"github.com/stemedb/stemedb/internal/cli"
-	"github.com/stemedb/stemedb/internal/exitcode"
-	"github.com/stemedb/stemedb/internal/unixtime"
+	"github.com/stemedb/stemedb/internal/process/cli"
+	"github.com/stemedb/stemedb/internal/process/exitcode"
+	"github.com/stemedb/stemedb/internal/text/unixtime"
 	"github.com/stemedb/stemedb/internal/version"
 	"github.com/stemedb/stemedb/node/backup"
 	"github.com/stemedb/stemedb/node/recovery"

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/guard/auth"
-	"github.com/stemedb/stemedb/internal/ownfiles"
+	"github.com/stemedb/stemedb/internal/files/ownfiles"
 )
 
 func TestANodeRemembersItsSettingsOfCompanySignIn(t *testing.T) {

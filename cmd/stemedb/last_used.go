@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/guard/limits"
-	"github.com/stemedb/stemedb/internal/atomicfile"
+	"github.com/stemedb/stemedb/internal/files/atomicfile"
 	"github.com/stemedb/stemedb/node/disk"
 )
 

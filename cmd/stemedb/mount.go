@@ -4,13 +4,13 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/stemedb/stemedb/api"
+	"github.com/stemedb/stemedb/api/httpapi"
 	"github.com/stemedb/stemedb/frontend/mcp"
 )
 
 // handler is everything that the HTTP port serves: the API, and the front ends
 // that call it in process.
-func (p *process) handler(server *api.Server) (http.Handler, error) {
+func (p *process) handler(server *httpapi.Server) (http.Handler, error) {
 	handler := mount(server, mcp.Path, server.KeepReserve(mcp.NodeHandler{
 		API: server, Bodies: p.bodies, AuthEnabled: p.settings.AuthEnabled, AllowedOrigins: p.settings.AllowedOrigins,
 	}))

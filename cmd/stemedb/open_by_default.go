@@ -9,13 +9,13 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/stemedb/stemedb/api"
+	"github.com/stemedb/stemedb/api/httpapi"
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/internal/exitcode"
 	"github.com/stemedb/stemedb/internal/fault"
-	"github.com/stemedb/stemedb/internal/timing"
+	"github.com/stemedb/stemedb/internal/load/timing"
+	"github.com/stemedb/stemedb/internal/process/exitcode"
 )
 
 // keyWatchPause is the least time between two looks for API keys.
@@ -29,7 +29,7 @@ var errHasAPIKeys = errors.New("this database has API keys, but auth-enabled is 
 // a database without keys. It stores none, and stops serving once the database has one, whether that was there at
 // the start or arrives from another node.
 type openByDefault struct {
-	api.Store
+	httpapi.Store
 	// known is set once the node has seen a state of its database, and hasKeys once such a state had API keys.
 	known, hasKeys atomic.Bool
 	// ended gets the error with which the process must end.
@@ -39,7 +39,7 @@ type openByDefault struct {
 func newOpenByDefault() *openByDefault { return &openByDefault{ended: make(chan error, 1)} }
 
 // guard returns the store as the API is to see it, and watches it for API keys until stop is called.
-func (o *openByDefault) guard(ctx context.Context, s api.Store) (_ api.Store, stop func()) {
+func (o *openByDefault) guard(ctx context.Context, s httpapi.Store) (_ httpapi.Store, stop func()) {
 	o.Store = s
 	ctx, cancel := context.WithCancel(ctx)
 	var done sync.WaitGroup
@@ -60,7 +60,7 @@ func (o *openByDefault) watch(ctx context.Context) {
 }
 
 // look takes the result of a read, checks its view and closes it. It returns the view's log index.
-func (o *openByDefault) look(view api.View, err error) (applied uint64, _ error) {
+func (o *openByDefault) look(view httpapi.View, err error) (applied uint64, _ error) {
 	if err != nil {
 		return 0, err
 	}
@@ -70,7 +70,7 @@ func (o *openByDefault) look(view api.View, err error) (applied uint64, _ error)
 }
 
 // check refuses a state that has API keys, and has the process end.
-func (o *openByDefault) check(view api.View) error {
+func (o *openByDefault) check(view httpapi.View) error {
 	keys, err := view.APIKeys()
 	if err != nil {
 		return err
@@ -111,8 +111,8 @@ func (o *openByDefault) mayServe(ctx context.Context) error {
 	return err
 }
 
-// Read implements api.Store. It checks the very state that answers, which the watch may not have seen yet.
-func (o *openByDefault) Read(ctx context.Context, c cluster.Consistency) (api.View, error) {
+// Read implements httpapi.Store. It checks the very state that answers, which the watch may not have seen yet.
+func (o *openByDefault) Read(ctx context.Context, c cluster.Consistency) (httpapi.View, error) {
 	view, err := o.Store.Read(ctx, c)
 	if err != nil {
 		return nil, err
@@ -123,7 +123,7 @@ func (o *openByDefault) Read(ctx context.Context, c cluster.Consistency) (api.Vi
 	return view, nil
 }
 
-// Ready implements api.Store.
+// Ready implements httpapi.Store.
 func (o *openByDefault) Ready(ctx context.Context) v1.Readiness {
 	r := o.Store.Ready(ctx)
 	if !r.Ready {
@@ -136,7 +136,7 @@ func (o *openByDefault) Ready(ctx context.Context) v1.Readiness {
 	return r
 }
 
-// Write implements api.Store. It refuses API keys, be they new or restored, because they would protect nothing.
+// Write implements httpapi.Store. It refuses API keys, be they new or restored, because they would protect nothing.
 func (o *openByDefault) Write(ctx context.Context, caller cluster.Caller, entries ...assertion.Entry) (cluster.WriteResult, error) {
 	for _, entry := range entries {
 		if admitted, ok := entry.(*assertion.Admitted); ok {

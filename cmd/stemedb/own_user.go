@@ -4,7 +4,7 @@ import (
 	"errors"
 	"net"
 
-	"github.com/stemedb/stemedb/internal/localuser"
+	"github.com/stemedb/stemedb/internal/net/localuser"
 	"github.com/stemedb/stemedb/node"
 )
 

@@ -7,13 +7,13 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/stemedb/stemedb/api"
+	"github.com/stemedb/stemedb/api/httpapi"
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/internal/timing"
+	"github.com/stemedb/stemedb/internal/load/timing"
 	"github.com/stemedb/stemedb/node"
 )
 
@@ -28,7 +28,7 @@ type awaitingRootKey struct {
 	there *atomic.Bool
 }
 
-// Ready implements api.Store.
+// Ready implements httpapi.Store.
 func (s awaitingRootKey) Ready(ctx context.Context) v1.Readiness {
 	r, check := s.store.Ready(ctx), v1.Check{Name: "root key", OK: s.there.Load()}
 	if !check.OK {
@@ -41,7 +41,7 @@ func (s awaitingRootKey) Ready(ctx context.Context) v1.Readiness {
 // settings give its secret and the cluster has no key named root. Of nodes that
 // try at once, one makes it: the log takes one first revision of an id. It returns
 // the node as the API is to see it, and a function that ends the attempt.
-func (p *process) ensureRootKey(ctx context.Context, n *node.Node) (_ api.Store, stop func()) {
+func (p *process) ensureRootKey(ctx context.Context, n *node.Node) (_ httpapi.Store, stop func()) {
 	if p.settings.RootAPIKey == "" {
 		return store{n}, func() {}
 	}

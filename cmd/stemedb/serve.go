@@ -16,7 +16,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/spf13/cobra"
 
-	"github.com/stemedb/stemedb/api"
+	"github.com/stemedb/stemedb/api/httpapi"
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/cmd/stemedb/logqueue"
 	"github.com/stemedb/stemedb/cmd/stemedb/settings"
@@ -26,13 +26,13 @@ import (
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/index/search"
 	"github.com/stemedb/stemedb/ingest"
-	"github.com/stemedb/stemedb/internal/bodies"
-	"github.com/stemedb/stemedb/internal/demand"
-	"github.com/stemedb/stemedb/internal/exitcode"
-	"github.com/stemedb/stemedb/internal/localnode"
-	"github.com/stemedb/stemedb/internal/localuser"
-	"github.com/stemedb/stemedb/internal/network"
-	"github.com/stemedb/stemedb/internal/openfiles"
+	"github.com/stemedb/stemedb/internal/files/openfiles"
+	"github.com/stemedb/stemedb/internal/load/bodies"
+	"github.com/stemedb/stemedb/internal/load/demand"
+	"github.com/stemedb/stemedb/internal/net/localuser"
+	"github.com/stemedb/stemedb/internal/net/network"
+	"github.com/stemedb/stemedb/internal/process/exitcode"
+	"github.com/stemedb/stemedb/internal/process/localnode"
 	"github.com/stemedb/stemedb/internal/version"
 	"github.com/stemedb/stemedb/node"
 	"github.com/stemedb/stemedb/node/backup"
@@ -146,7 +146,7 @@ func (p *process) serve(ctx context.Context) error {
 	connections := p.maxConnections()
 	line, closeLine := p.openLine(registry, connections)
 	defer closeLine()
-	server, err := api.New(api.Config{
+	server, err := httpapi.New(httpapi.Config{
 		Version: version.Number(), AcceptV1: p.settings.AcceptV1, AgeByClass: p.settings.AgeByClass, Logger: p.log, LogLevel: p.settings.LogLevel,
 		Auth:          p.authConfig(),
 		AccessLogSkip: p.settings.AccessLogSkip(),
@@ -237,9 +237,9 @@ func (p *process) serve(ctx context.Context) error {
 }
 
 // authConfig says whom the API serves.
-func (p *process) authConfig() api.AuthConfig {
+func (p *process) authConfig() httpapi.AuthConfig {
 	s := p.settings
-	config := api.AuthConfig{Enabled: s.AuthEnabled, OpenDocs: s.AuthOpenDocs, OpenMetrics: s.AuthOpenMetrics, CheckUser: p.userCheck(s.AuthEnabled)}
+	config := httpapi.AuthConfig{Enabled: s.AuthEnabled, OpenDocs: s.AuthOpenDocs, OpenMetrics: s.AuthOpenMetrics, CheckUser: p.userCheck(s.AuthEnabled)}
 	if p.open != nil {
 		config.MayServe = p.open.mayServe
 	}
@@ -259,7 +259,7 @@ func (p *process) maxConnections() int {
 
 // openLine returns the line in which requests take turns. An embedded node has none, because its clients have no
 // other node to go to, and share its CPUs.
-func (p *process) openLine(registry prometheus.Registerer, connections int) (_ api.Line, closeLine func()) {
+func (p *process) openLine(registry prometheus.Registerer, connections int) (_ httpapi.Line, closeLine func()) {
 	if p.private != nil {
 		return nil, func() {}
 	}
@@ -297,7 +297,7 @@ func (p *process) openAudit(n *node.Node) (*auditlog.Log, error) {
 
 // listen begins to serve HTTP. Until a store is attached the server answers
 // probes only.
-func (p *process) listen(server *api.Server) (net.Addr, error) {
+func (p *process) listen(server *httpapi.Server) (net.Addr, error) {
 	handler, err := p.handler(server)
 	if err != nil {
 		return nil, err

@@ -6,8 +6,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/stemedb/stemedb/api"
-	"github.com/stemedb/stemedb/internal/localnode"
+	"github.com/stemedb/stemedb/api/httpapi"
+	"github.com/stemedb/stemedb/internal/process/localnode"
 )
 
 func TestOnlyAnEmbeddedNodeHasNoLine(t *testing.T) {
@@ -17,7 +17,7 @@ func TestOnlyAnEmbeddedNodeHasNoLine(t *testing.T) {
 			p.private = new(localnode.Node)
 		}
 
-		line, closeLine := p.openLine(prometheus.NewRegistry(), api.DefaultMaxConnections)
+		line, closeLine := p.openLine(prometheus.NewRegistry(), httpapi.DefaultMaxConnections)
 		closeLine()
 		if (line == nil) != embedded {
 			t.Errorf("embedded is %t, and the line is %v", embedded, line)

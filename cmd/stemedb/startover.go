@@ -13,7 +13,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/stemedb/stemedb/internal/exitcode"
+	"github.com/stemedb/stemedb/internal/process/exitcode"
 	"github.com/stemedb/stemedb/node"
 )
 

@@ -5,7 +5,7 @@ import (
 	"math"
 	"time"
 
-	"github.com/stemedb/stemedb/api"
+	"github.com/stemedb/stemedb/api/httpapi"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auditlog"
 	"github.com/stemedb/stemedb/index"
@@ -20,7 +20,7 @@ func redactorOfNode(erasures recovery.Erasures, state func() (*index.View, error
 		return nil, err
 	}
 	parts, err := view.Erasures()
-	erased := auditlog.Erased{Erasures: erasures, Routes: api.RoutePatterns()}
+	erased := auditlog.Erased{Erasures: erasures, Routes: httpapi.RoutePatterns()}
 	for _, part := range parts {
 		if part.Entry.Erases() {
 			erased.Index = part.Commit.Index
@@ -61,6 +61,6 @@ func hasClaims(state func() (*index.View, error), q assertion.Question) (has boo
 // cluster has erased nor what is left there, so no words stay.
 func redactorOfRetired(erasures recovery.Erasures) auditlog.Redactor {
 	return auditlog.ErasureRedactor(auditlog.Erased{
-		Erasures: erasures, Index: math.MaxUint64, Routes: api.RoutePatterns(), HasClaims: func(assertion.Question) bool { return false },
+		Erasures: erasures, Index: math.MaxUint64, Routes: httpapi.RoutePatterns(), HasClaims: func(assertion.Question) bool { return false },
 	})
 }

@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/stemedb/stemedb/api"
-	"github.com/stemedb/stemedb/internal/cachefile"
+	"github.com/stemedb/stemedb/api/httpapi"
+	"github.com/stemedb/stemedb/internal/files/cachefile"
 	"github.com/stemedb/stemedb/internal/version"
 	"github.com/stemedb/stemedb/node"
 	"github.com/stemedb/stemedb/node/datadir"
@@ -22,7 +22,7 @@ const (
 
 // keepCaches lets the disputes and the proofs continue where they were before a restart. It must be
 // called before the server is attached. stop saves them a last time.
-func (p *process) keepCaches(server *api.Server, n *node.Node) (stop func()) {
+func (p *process) keepCaches(server *httpapi.Server, n *node.Node) (stop func()) {
 	disputes := filepath.Join(p.settings.Node.DataDir, datadir.DisputesFile)
 	proofs := filepath.Join(p.settings.Node.DataDir, datadir.ProofsFile)
 	caches := map[string]cachefile.Cache{

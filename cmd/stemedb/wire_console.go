@@ -11,16 +11,16 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/common/expfmt"
 
-	"github.com/stemedb/stemedb/api"
+	"github.com/stemedb/stemedb/api/httpapi"
 	"github.com/stemedb/stemedb/frontend/console"
+	"github.com/stemedb/stemedb/frontend/console/openid"
 	"github.com/stemedb/stemedb/frontend/doctor"
-	"github.com/stemedb/stemedb/frontend/openid"
 	"github.com/stemedb/stemedb/ingest"
 	"github.com/stemedb/stemedb/node"
 )
 
 // console makes the web pages.
-func (p *process) console(server *api.Server) (*console.Console, error) {
+func (p *process) console(server *httpapi.Server) (*console.Console, error) {
 	var provider *openid.Provider
 	if p.settings.OpenID.Issuer != "" {
 		provider = openid.New(p.settings.OpenID.Config)

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/stemedb/stemedb/api"
+	"github.com/stemedb/stemedb/api/httpapi"
 	"github.com/stemedb/stemedb/frontend/mcp"
-	"github.com/stemedb/stemedb/internal/demand"
-	"github.com/stemedb/stemedb/internal/localnode"
+	"github.com/stemedb/stemedb/internal/load/demand"
+	"github.com/stemedb/stemedb/internal/process/localnode"
 	"github.com/stemedb/stemedb/node"
 	"github.com/stemedb/stemedb/query/find"
 )
@@ -17,7 +17,7 @@ import (
 // keepDerived keeps the search index and the list of disputes current: on a server at once, and on a
 // private node from when a lasting user asks for it. Until then, requests have them built. It must be
 // called before a private node announces itself. stop waits for the work to end.
-func (p *process) keepDerived(server *api.Server, n *node.Node) (stop func()) {
+func (p *process) keepDerived(server *httpapi.Server, n *node.Node) (stop func()) {
 	if p.demand == nil {
 		return server.FollowDisputes(nil)
 	}

@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/stemedb/stemedb/internal/demand"
-	"github.com/stemedb/stemedb/internal/localnode"
+	"github.com/stemedb/stemedb/internal/load/demand"
+	"github.com/stemedb/stemedb/internal/process/localnode"
 	"github.com/stemedb/stemedb/node/datadir"
 	"github.com/stemedb/stemedb/tests/clustertest"
 	"github.com/stemedb/stemedb/tests/testkit/wait"

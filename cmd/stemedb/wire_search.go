@@ -8,7 +8,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/stemedb/stemedb/api"
+	"github.com/stemedb/stemedb/api/httpapi"
 	"github.com/stemedb/stemedb/index/search"
 	"github.com/stemedb/stemedb/node"
 	"github.com/stemedb/stemedb/node/datadir"
@@ -19,7 +19,7 @@ import (
 const searchStopTimeout = time.Second
 
 // startSearch lets a search index follow the node, unless search is switched off.
-func (p *process) startSearch(n *node.Node, server *api.Server, registry prometheus.Registerer) {
+func (p *process) startSearch(n *node.Node, server *httpapi.Server, registry prometheus.Registerer) {
 	s := p.settings.Search
 	if !s.Enabled {
 		return

@@ -7,7 +7,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/memories"
+	"github.com/stemedb/stemedb/frontend/memory/memories"
 )
 
 // finishApproval says what has become of a claim that was just approved, since other things may keep it out of the answer.

@@ -7,8 +7,8 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/console/example"
 	"github.com/stemedb/stemedb/frontend/console/tableview"
-	"github.com/stemedb/stemedb/frontend/example"
 )
 
 // loadExample stores the example table in a database that has no answers, and shows it.

@@ -14,8 +14,8 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/literal"
-	"github.com/stemedb/stemedb/frontend/settling"
+	"github.com/stemedb/stemedb/frontend/advice/settling"
+	"github.com/stemedb/stemedb/lens/literal"
 )
 
 // maxEvidence is how many claims a decision can cite.

@@ -12,10 +12,10 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/frontend/console/openid"
 	"github.com/stemedb/stemedb/frontend/doctor"
-	"github.com/stemedb/stemedb/frontend/openid"
 	"github.com/stemedb/stemedb/guard/auth"
-	"github.com/stemedb/stemedb/internal/bodies"
+	"github.com/stemedb/stemedb/internal/load/bodies"
 )
 
 // API is the node's HTTP API, with what the console needs to sign people in.

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/frontend/agreement"
-	"github.com/stemedb/stemedb/internal/display"
+	"github.com/stemedb/stemedb/frontend/advice/agreement"
+	"github.com/stemedb/stemedb/internal/text/display"
 )
 
 const (

@@ -10,8 +10,8 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/importer/rows"
-	"github.com/stemedb/stemedb/internal/series"
+	"github.com/stemedb/stemedb/importer/rows"
+	"github.com/stemedb/stemedb/internal/text/series"
 )
 
 // pairEntry is two records that may describe the same thing.

@@ -16,8 +16,8 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/internal/display"
-	"github.com/stemedb/stemedb/internal/series"
+	"github.com/stemedb/stemedb/internal/text/display"
+	"github.com/stemedb/stemedb/internal/text/series"
 )
 
 // staleError says what has changed since the page of a form was made. Nothing is stored then.

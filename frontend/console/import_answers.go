@@ -10,9 +10,9 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/stemedb/stemedb/frontend/importer/compare"
-	"github.com/stemedb/stemedb/frontend/importer/mapping"
-	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/importer/compare"
+	"github.com/stemedb/stemedb/importer/mapping"
+	"github.com/stemedb/stemedb/importer/table"
 )
 
 // An ambiguous file gets a box for each way on. They are all named "answer", and each has a key of a mapping as its value.

@@ -7,7 +7,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/internal/bookkeeping"
+	"github.com/stemedb/stemedb/internal/claims/bookkeeping"
 )
 
 // This file takes internal sources out of what the API lists, because no page shows or counts them.

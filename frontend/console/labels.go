@@ -10,9 +10,9 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/frontend/memories"
-	"github.com/stemedb/stemedb/internal/citation"
-	"github.com/stemedb/stemedb/internal/display"
+	"github.com/stemedb/stemedb/frontend/memory/memories"
+	"github.com/stemedb/stemedb/internal/text/citation"
+	"github.com/stemedb/stemedb/internal/text/display"
 )
 
 // This file turns values, agents and sources into what people read. Units, names and

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/stemedb/stemedb/frontend/memories"
+	"github.com/stemedb/stemedb/frontend/memory/memories"
 )
 
 const (

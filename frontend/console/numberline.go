@@ -6,7 +6,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/console/picture"
-	"github.com/stemedb/stemedb/internal/display"
+	"github.com/stemedb/stemedb/internal/text/display"
 	"github.com/stemedb/stemedb/lens/measure"
 )
 

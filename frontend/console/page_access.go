@@ -11,10 +11,10 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/keyquota"
-	"github.com/stemedb/stemedb/frontend/openid"
+	"github.com/stemedb/stemedb/frontend/advice/keyquota"
+	"github.com/stemedb/stemedb/frontend/console/openid"
 	"github.com/stemedb/stemedb/guard/auth"
-	"github.com/stemedb/stemedb/internal/unicode15"
+	"github.com/stemedb/stemedb/internal/text/unicode15"
 )
 
 // roleTexts say what each role may do.

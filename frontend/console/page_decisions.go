@@ -9,8 +9,8 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/importer/rows"
-	"github.com/stemedb/stemedb/internal/series"
+	"github.com/stemedb/stemedb/importer/rows"
+	"github.com/stemedb/stemedb/internal/text/series"
 )
 
 const decisionsPath = "/console/decisions"

@@ -14,11 +14,11 @@ import (
 	"github.com/stemedb/stemedb/api/export"
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/importer"
-	"github.com/stemedb/stemedb/frontend/importer/advice"
-	"github.com/stemedb/stemedb/frontend/importer/basis"
-	"github.com/stemedb/stemedb/frontend/importer/mapping"
-	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/importer"
+	"github.com/stemedb/stemedb/importer/advice"
+	"github.com/stemedb/stemedb/importer/basis"
+	"github.com/stemedb/stemedb/importer/mapping"
+	"github.com/stemedb/stemedb/importer/table"
 )
 
 // What an uploaded table may cost the node. Larger ones are for stemectl import.

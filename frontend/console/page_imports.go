@@ -8,8 +8,8 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/importer"
-	"github.com/stemedb/stemedb/internal/bookkeeping"
+	"github.com/stemedb/stemedb/importer"
+	"github.com/stemedb/stemedb/internal/claims/bookkeeping"
 )
 
 const (

@@ -10,8 +10,8 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/frontend/memories"
-	"github.com/stemedb/stemedb/internal/display"
+	"github.com/stemedb/stemedb/frontend/memory/memories"
+	"github.com/stemedb/stemedb/internal/text/display"
 )
 
 const (

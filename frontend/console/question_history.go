@@ -8,7 +8,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/eventtext"
+	"github.com/stemedb/stemedb/frontend/presentation/eventtext"
 )
 
 // historySamples bounds how often a question is resolved for its history.

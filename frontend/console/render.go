@@ -13,7 +13,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/presentation"
-	"github.com/stemedb/stemedb/internal/display"
+	"github.com/stemedb/stemedb/internal/text/display"
 )
 
 //go:embed templates static

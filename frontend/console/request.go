@@ -13,7 +13,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/inprocess"
 	"github.com/stemedb/stemedb/guard/auth"
-	"github.com/stemedb/stemedb/internal/bodies"
+	"github.com/stemedb/stemedb/internal/load/bodies"
 )
 
 const (

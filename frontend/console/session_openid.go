@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/stemedb/stemedb/frontend/openid"
+	"github.com/stemedb/stemedb/frontend/console/openid"
 	"github.com/stemedb/stemedb/guard/auth"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/importer/settings"
+	"github.com/stemedb/stemedb/importer/settings"
 )
 
 // nextFile says how the next file of a source gets in: by an upload, or by the job that owns the source.

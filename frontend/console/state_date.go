@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/unixtime"
+	"github.com/stemedb/stemedb/internal/text/unixtime"
 )
 
 // evidenceDate is the date in the form for a new claim, as the script must sign it.

@@ -9,7 +9,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/internal/spelling"
+	"github.com/stemedb/stemedb/internal/text/spelling"
 )
 
 // This file tells the form for a new claim which names are in use.

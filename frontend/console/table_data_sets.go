@@ -8,7 +8,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/console/tableview"
-	"github.com/stemedb/stemedb/frontend/importer/settings"
+	"github.com/stemedb/stemedb/importer/settings"
 )
 
 // This file finds the data sets that the table offers. Nothing in the store names them, so they are worked

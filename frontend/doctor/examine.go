@@ -16,7 +16,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/internal/dial"
+	"github.com/stemedb/stemedb/internal/net/dial"
 )
 
 // Diagnose judges what was seen of the nodes, and tries the ports of the live members.

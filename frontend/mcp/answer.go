@@ -10,9 +10,9 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/citation"
-	"github.com/stemedb/stemedb/internal/extracted"
-	"github.com/stemedb/stemedb/internal/series"
+	"github.com/stemedb/stemedb/internal/memory/extracted"
+	"github.com/stemedb/stemedb/internal/text/citation"
+	"github.com/stemedb/stemedb/internal/text/series"
 )
 
 // answerRow prints an answer as every tool does:

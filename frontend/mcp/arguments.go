@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/frontend/literal"
-	"github.com/stemedb/stemedb/internal/display"
-	"github.com/stemedb/stemedb/internal/unixtime"
+	"github.com/stemedb/stemedb/internal/text/display"
+	"github.com/stemedb/stemedb/internal/text/unixtime"
+	"github.com/stemedb/stemedb/lens/literal"
 )
 
 // maxListItems bounds a list argument, and so the claims of one call of state.

@@ -8,8 +8,8 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/extracted"
-	"github.com/stemedb/stemedb/internal/prose"
+	"github.com/stemedb/stemedb/internal/memory/extracted"
+	"github.com/stemedb/stemedb/internal/memory/prose"
 )
 
 // actionParam says how a claim relates to the agent's earlier ones. It means the same in state and in remember.

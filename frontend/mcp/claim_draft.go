@@ -10,10 +10,10 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/literal"
-	"github.com/stemedb/stemedb/frontend/restate"
-	"github.com/stemedb/stemedb/internal/chat"
-	"github.com/stemedb/stemedb/internal/unixtime"
+	"github.com/stemedb/stemedb/frontend/memory/restate"
+	"github.com/stemedb/stemedb/internal/memory/chat"
+	"github.com/stemedb/stemedb/internal/text/unixtime"
+	"github.com/stemedb/stemedb/lens/literal"
 )
 
 // claimParams are the arguments that make up a claim.

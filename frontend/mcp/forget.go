@@ -8,7 +8,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/frontend/forgetting"
+	"github.com/stemedb/stemedb/frontend/memory/forgetting"
 )
 
 // forget is the tool retract for a value, a question, a message, a text or the whole scope.

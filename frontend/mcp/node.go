@@ -15,9 +15,9 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/inprocess"
-	"github.com/stemedb/stemedb/frontend/literal"
 	"github.com/stemedb/stemedb/guard/auth"
-	"github.com/stemedb/stemedb/internal/bodies"
+	"github.com/stemedb/stemedb/internal/load/bodies"
+	"github.com/stemedb/stemedb/lens/literal"
 )
 
 // maxNodeMessageBytes fits the longest text that the prompt takes.

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/internal/timing"
+	"github.com/stemedb/stemedb/internal/load/timing"
 )
 
 // overloadPatience is well below the minute after which MCP hosts usually give a call up.

@@ -12,7 +12,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/frontend/inprocess"
-	"github.com/stemedb/stemedb/internal/bodies"
+	"github.com/stemedb/stemedb/internal/load/bodies"
 )
 
 // busyAPI refuses its first two requests with a code, and then echoes the body.

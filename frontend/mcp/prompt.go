@@ -10,7 +10,7 @@ import (
 	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
-	"github.com/stemedb/stemedb/internal/prose"
+	"github.com/stemedb/stemedb/internal/memory/prose"
 )
 
 // maxPromptInput leaves space for the rules and the predicates within maxAnswerBytes.

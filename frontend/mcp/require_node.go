@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/internal/timing"
+	"github.com/stemedb/stemedb/internal/load/timing"
 )
 
 // Together these stay below a second.

@@ -11,8 +11,8 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/literal"
-	"github.com/stemedb/stemedb/internal/unicode15"
+	"github.com/stemedb/stemedb/internal/text/unicode15"
+	"github.com/stemedb/stemedb/lens/literal"
 )
 
 // maxCheckedAgents bounds the agents of which one list asks whether they have written in the scope.

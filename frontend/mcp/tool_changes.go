@@ -9,7 +9,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/eventtext"
+	"github.com/stemedb/stemedb/frontend/presentation/eventtext"
 )
 
 func changesTool() tool {

@@ -12,9 +12,9 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/forgetting"
-	"github.com/stemedb/stemedb/frontend/literal"
-	"github.com/stemedb/stemedb/internal/prose"
+	"github.com/stemedb/stemedb/frontend/memory/forgetting"
+	"github.com/stemedb/stemedb/internal/memory/prose"
+	"github.com/stemedb/stemedb/lens/literal"
 )
 
 func rememberTool() tool {

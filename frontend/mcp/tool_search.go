@@ -12,8 +12,8 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/literal"
-	"github.com/stemedb/stemedb/internal/unixtime"
+	"github.com/stemedb/stemedb/internal/text/unixtime"
+	"github.com/stemedb/stemedb/lens/literal"
 )
 
 func searchTool() tool {

@@ -11,7 +11,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/restate"
+	"github.com/stemedb/stemedb/frontend/memory/restate"
 )
 
 func stateTool() tool {

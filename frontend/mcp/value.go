@@ -2,7 +2,7 @@ package mcp
 
 import (
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/display"
+	"github.com/stemedb/stemedb/internal/text/display"
 )
 
 // valueText is a value as an agent would state it.

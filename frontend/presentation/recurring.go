@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/importer/table"
 )
 
 // KeepJoinable reduces a response to the first pairs that the reader can make equal, and returns sentences on what is

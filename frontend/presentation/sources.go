@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/importer/table"
 )
 
 // Figure is a share with a note on it. If Share is nil, the note stands in its place.

@@ -15,7 +15,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/internal/bodies"
+	"github.com/stemedb/stemedb/internal/load/bodies"
 )
 
 // ErrAltered means that a file is not the proof of the receipt in it.

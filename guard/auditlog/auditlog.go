@@ -16,9 +16,9 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/internal/flushretry"
-	"github.com/stemedb/stemedb/internal/openfiles"
-	"github.com/stemedb/stemedb/internal/ownfiles/ownfs"
+	"github.com/stemedb/stemedb/internal/files/flushretry"
+	"github.com/stemedb/stemedb/internal/files/openfiles"
+	"github.com/stemedb/stemedb/internal/files/ownfiles/ownfs"
 )
 
 // ErrNotFound means that no entry has the wanted id; it may have been removed

@@ -7,7 +7,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/unicode15"
+	"github.com/stemedb/stemedb/internal/text/unicode15"
 )
 
 // Filter selects reads. The zero value selects all, and a gap passes every filter.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/fault"
-	"github.com/stemedb/stemedb/internal/series"
+	"github.com/stemedb/stemedb/internal/text/series"
 )
 
 // maxShownSources is how many of a key's sources a refusal names. A batch may get a thousand refusals.

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/spelling"
+	"github.com/stemedb/stemedb/internal/text/spelling"
 )
 
 // Question is what the answer to one question has ever depended on. Where Changes goes from an entry to its

@@ -9,7 +9,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/scope"
-	"github.com/stemedb/stemedb/internal/spelling"
+	"github.com/stemedb/stemedb/internal/text/spelling"
 )
 
 // aliasName is one of the names in an alias. The predicate is empty unless the alias holds for only that.

@@ -11,8 +11,8 @@ import (
 	"github.com/zeebo/blake3"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/spelling"
-	"github.com/stemedb/stemedb/internal/unicode15"
+	"github.com/stemedb/stemedb/internal/text/spelling"
+	"github.com/stemedb/stemedb/internal/text/unicode15"
 )
 
 // blockContext is part of the log's format, as is the way in which the texts of a block are hashed.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/erasure"
-	"github.com/stemedb/stemedb/internal/chat"
+	"github.com/stemedb/stemedb/internal/memory/chat"
 )
 
 func TestAnErasedMessageLeavesItsTraceFirst(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/recordname"
+	"github.com/stemedb/stemedb/internal/claims/recordname"
 )
 
 // reusedIDs tells whose claim it is if a source has given the id of a matched record to somebody else.

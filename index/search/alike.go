@@ -6,7 +6,7 @@ import (
 
 	"github.com/RoaringBitmap/roaring/v2"
 
-	"github.com/stemedb/stemedb/internal/unicode15"
+	"github.com/stemedb/stemedb/internal/text/unicode15"
 )
 
 // Alike tells from the index alone which candidates may repeat one of them, so that the others need not be read.

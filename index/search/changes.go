@@ -14,7 +14,7 @@ import (
 	"github.com/stemedb/stemedb/index/effects"
 	"github.com/stemedb/stemedb/index/tail"
 	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/internal/pace"
+	"github.com/stemedb/stemedb/internal/load/pace"
 )
 
 // page is how many claims or subjects are read at once, and feedPage how many events. Large ones end a page early.

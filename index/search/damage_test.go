@@ -92,7 +92,7 @@ func TestMangledNames(t *testing.T) {
 
 func corpus(t *testing.T) (claims []*assertion.Assertion) {
 	for _, file := range []string{"base.json", "conflicts.json"} {
-		data, err := os.ReadFile("../../frontend/corpus/" + file)
+		data, err := os.ReadFile("../../cmd/pharma-ingest/corpus/" + file)
 		check(t, err)
 		var rows []struct {
 			Subject, Predicate string

@@ -7,7 +7,7 @@ import (
 
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/internal/ownfiles"
+	"github.com/stemedb/stemedb/internal/files/ownfiles"
 )
 
 // An index that is started with Config.OnDemand is dormant: it opens no file and reads nothing

@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 
 	"github.com/stemedb/stemedb/index/search/segments"
-	"github.com/stemedb/stemedb/internal/pace"
+	"github.com/stemedb/stemedb/internal/load/pace"
 )
 
 var (

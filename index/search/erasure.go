@@ -9,7 +9,7 @@ import (
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/index/search/embedding"
 	"github.com/stemedb/stemedb/index/search/segments"
-	"github.com/stemedb/stemedb/internal/ownfiles"
+	"github.com/stemedb/stemedb/internal/files/ownfiles"
 )
 
 // Segments keep the terms of deleted documents, and an erasure does not say which questions

@@ -15,7 +15,7 @@ import (
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/index/tail"
 	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/internal/pace"
+	"github.com/stemedb/stemedb/internal/load/pace"
 )
 
 const (

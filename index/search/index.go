@@ -14,7 +14,7 @@ import (
 	"github.com/stemedb/stemedb/index/search/embedding"
 	"github.com/stemedb/stemedb/index/tail"
 	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/internal/pace"
+	"github.com/stemedb/stemedb/internal/load/pace"
 )
 
 var (

@@ -2,7 +2,7 @@ package descriptions
 
 import (
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/series"
+	"github.com/stemedb/stemedb/internal/text/series"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/lens/currency"
 	"github.com/stemedb/stemedb/lens/measure"

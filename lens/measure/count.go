@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/unicode15"
+	"github.com/stemedb/stemedb/internal/text/unicode15"
 )
 
 // minCountedWord is in bytes. Shorter words tend to belong to a code, as in 12 b and 1012 AB.

@@ -7,7 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/unicode15"
+	"github.com/stemedb/stemedb/internal/text/unicode15"
 )
 
 // Fold is the identity of a value that is read as a text: two such values

@@ -6,7 +6,7 @@ import (
 	"unicode"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/unicode15"
+	"github.com/stemedb/stemedb/internal/text/unicode15"
 )
 
 // loosen removes the accents, punctuation and spaces from a folded text. Spaces have to go too,

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/unicode15"
+	"github.com/stemedb/stemedb/internal/text/unicode15"
 )
 
 // currencies gives the currency for a code of ISO 4217, a sign or a name, in lower case. Codes

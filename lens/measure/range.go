@@ -4,7 +4,7 @@ import (
 	"math"
 	"strings"
 
-	"github.com/stemedb/stemedb/internal/unicode15"
+	"github.com/stemedb/stemedb/internal/text/unicode15"
 )
 
 // bound is a word or sign before a number that makes it an end of a range.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/assertion"
-	names "github.com/stemedb/stemedb/internal/spelling"
+	names "github.com/stemedb/stemedb/internal/text/spelling"
 )
 
 // maxText bounds the texts that are read as numbers, dates and units, in bytes.

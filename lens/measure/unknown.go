@@ -7,7 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/unicode15"
+	"github.com/stemedb/stemedb/internal/text/unicode15"
 )
 
 // maxPhrase bounds the texts that may say that a value is missing, in bytes.

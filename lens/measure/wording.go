@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/unicode15"
+	"github.com/stemedb/stemedb/internal/text/unicode15"
 )
 
 // The hedges say that a figure is rounded, but not in which direction. "Almost" and "over" do, so

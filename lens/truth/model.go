@@ -11,7 +11,7 @@ import (
 	"github.com/zeebo/blake3"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/detcbor"
+	"github.com/stemedb/stemedb/internal/claims/detcbor"
 	"github.com/stemedb/stemedb/lens"
 )
 

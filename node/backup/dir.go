@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/stemedb/stemedb/internal/fsync"
+	"github.com/stemedb/stemedb/internal/files/fsync"
 )
 
 // DefaultFolder is the folder of backups where none is named.

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/stemedb/stemedb/internal/fsync"
+	"github.com/stemedb/stemedb/internal/files/fsync"
 )
 
 // ErrGap means that there are not all the backups that are needed to reach a

@@ -11,9 +11,9 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/stemedb/stemedb/internal/atomicfile"
-	"github.com/stemedb/stemedb/internal/fsync"
-	"github.com/stemedb/stemedb/internal/ownfiles"
+	"github.com/stemedb/stemedb/internal/files/atomicfile"
+	"github.com/stemedb/stemedb/internal/files/fsync"
+	"github.com/stemedb/stemedb/internal/files/ownfiles"
 )
 
 // ErrInUse means that another process holds the data directory.

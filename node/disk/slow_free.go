@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/stemedb/stemedb/internal/timing"
+	"github.com/stemedb/stemedb/internal/load/timing"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/index/effects"
 	"github.com/stemedb/stemedb/index/tail"
-	"github.com/stemedb/stemedb/internal/pace"
+	"github.com/stemedb/stemedb/internal/load/pace"
 	"github.com/stemedb/stemedb/lens/truth"
 )
 

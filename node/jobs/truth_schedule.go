@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/internal/pace"
-	"github.com/stemedb/stemedb/internal/timing"
+	"github.com/stemedb/stemedb/internal/load/pace"
+	"github.com/stemedb/stemedb/internal/load/timing"
 )
 
 // truthLook is how often learning that has to wait looks whether it can begin.

@@ -12,8 +12,8 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/stemedb/stemedb/internal/fsync"
-	"github.com/stemedb/stemedb/internal/ownfiles"
+	"github.com/stemedb/stemedb/internal/files/fsync"
+	"github.com/stemedb/stemedb/internal/files/ownfiles"
 	"github.com/stemedb/stemedb/node/datadir"
 )
 

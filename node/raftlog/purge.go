@@ -9,7 +9,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/stemedb/stemedb/internal/fsync"
+	"github.com/stemedb/stemedb/internal/files/fsync"
 )
 
 // ErrReopen means that the files could not be replaced by their copy. They hold a complete log,

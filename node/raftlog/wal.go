@@ -12,7 +12,7 @@ import (
 	wal "github.com/hashicorp/raft-wal"
 	"github.com/hashicorp/raft-wal/segment"
 
-	"github.com/stemedb/stemedb/internal/fsync"
+	"github.com/stemedb/stemedb/internal/files/fsync"
 )
 
 // defaultSegment is the default segment size in bytes. Removing old entries frees disk

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/stemedb/stemedb/internal/fsync"
-	"github.com/stemedb/stemedb/internal/ownfiles"
+	"github.com/stemedb/stemedb/internal/files/fsync"
+	"github.com/stemedb/stemedb/internal/files/ownfiles"
 	"github.com/stemedb/stemedb/node/datadir"
 	"github.com/stemedb/stemedb/node/identity"
 )

@@ -12,7 +12,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/fsm"
-	"github.com/stemedb/stemedb/internal/ownfiles"
+	"github.com/stemedb/stemedb/internal/files/ownfiles"
 	"github.com/stemedb/stemedb/node/datadir"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/node/raftlog"

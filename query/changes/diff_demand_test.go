@@ -5,7 +5,7 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/stemedb/stemedb/internal/demand"
+	"github.com/stemedb/stemedb/internal/load/demand"
 	"github.com/stemedb/stemedb/query/changes"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
 )

@@ -7,7 +7,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/spelling"
+	"github.com/stemedb/stemedb/internal/text/spelling"
 	"github.com/stemedb/stemedb/query"
 )
 

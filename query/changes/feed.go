@@ -10,7 +10,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/stepsettings"
+	"github.com/stemedb/stemedb/internal/claims/stepsettings"
 	"github.com/stemedb/stemedb/query"
 )
 

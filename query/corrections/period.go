@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/extracted"
+	"github.com/stemedb/stemedb/internal/memory/extracted"
 )
 
 // period is the time for which a claim holds. The zero value is no period.

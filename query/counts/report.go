@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/internal/display"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/text/display"
 	"github.com/stemedb/stemedb/lens"
 )
 

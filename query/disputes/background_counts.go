@@ -8,7 +8,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
-	"github.com/stemedb/stemedb/internal/recount"
+	"github.com/stemedb/stemedb/internal/load/recount"
 	"github.com/stemedb/stemedb/query"
 )
 

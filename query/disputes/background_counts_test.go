@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/internal/heavyread"
+	"github.com/stemedb/stemedb/internal/load/heavyread"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/disputes"
 	"github.com/stemedb/stemedb/tests/testkit/scenario"

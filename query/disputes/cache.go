@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"maps"
 
-	"github.com/stemedb/stemedb/internal/cachefile"
 	"github.com/stemedb/stemedb/internal/continuity"
+	"github.com/stemedb/stemedb/internal/files/cachefile"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
 )

@@ -3,8 +3,8 @@ package disputes
 import (
 	"sync/atomic"
 
-	"github.com/stemedb/stemedb/internal/cachefile"
 	"github.com/stemedb/stemedb/internal/continuity"
+	"github.com/stemedb/stemedb/internal/files/cachefile"
 	"github.com/stemedb/stemedb/query"
 )
 

@@ -5,7 +5,7 @@ import (
 	"math"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/cachefile"
+	"github.com/stemedb/stemedb/internal/files/cachefile"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query/disputes/compact"
 )

@@ -3,7 +3,7 @@ package disputes_test
 import (
 	"testing"
 
-	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/internal/load/paging"
 	"github.com/stemedb/stemedb/query/disputes"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
 )

@@ -2,7 +2,7 @@ package disputes
 
 import (
 	"github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/internal/recount"
+	"github.com/stemedb/stemedb/internal/load/recount"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/table"
 )

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/internal/load/paging"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/disputes"
 	"github.com/stemedb/stemedb/query/table"

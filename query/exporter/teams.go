@@ -6,7 +6,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/scope"
-	"github.com/stemedb/stemedb/internal/stepsettings"
+	"github.com/stemedb/stemedb/internal/claims/stepsettings"
 )
 
 // findTeam confines the export of a team's prefix to what a key with that prefix would be shown. A

@@ -10,7 +10,7 @@ import (
 	"github.com/stemedb/stemedb/index/effects"
 	"github.com/stemedb/stemedb/index/search"
 	"github.com/stemedb/stemedb/index/tail"
-	"github.com/stemedb/stemedb/internal/demand"
+	"github.com/stemedb/stemedb/internal/load/demand"
 	"github.com/stemedb/stemedb/lens/measure"
 	"github.com/stemedb/stemedb/query"
 )

@@ -12,8 +12,8 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/search"
 	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/internal/demand"
-	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/internal/load/demand"
+	"github.com/stemedb/stemedb/internal/load/paging"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
 )

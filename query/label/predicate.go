@@ -7,7 +7,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/recordname"
+	"github.com/stemedb/stemedb/internal/claims/recordname"
 	"github.com/stemedb/stemedb/query"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"golang.org/x/mod/sumdb/tlog"
 
-	"github.com/stemedb/stemedb/internal/cachefile"
+	"github.com/stemedb/stemedb/internal/files/cachefile"
 )
 
 // cacheKey names the layout of the file. No version and no setting changes a tree, so the file

@@ -7,7 +7,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/chat"
+	"github.com/stemedb/stemedb/internal/memory/chat"
 	"github.com/stemedb/stemedb/query/find"
 	"github.com/stemedb/stemedb/query/recall"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"

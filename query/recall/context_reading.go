@@ -6,7 +6,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/internal/load/paging"
 )
 
 const (

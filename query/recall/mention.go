@@ -8,7 +8,7 @@ import (
 	"unicode"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/display"
+	"github.com/stemedb/stemedb/internal/text/display"
 )
 
 const (

@@ -5,7 +5,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/search"
-	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/internal/load/paging"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/find"
 )

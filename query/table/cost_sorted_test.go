@@ -9,7 +9,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
-	"github.com/stemedb/stemedb/internal/gaps"
+	"github.com/stemedb/stemedb/internal/text/gaps"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/table"

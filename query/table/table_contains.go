@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/stemedb/stemedb/internal/spelling"
+	"github.com/stemedb/stemedb/internal/text/spelling"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/pass"
 )

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/stemedb/stemedb/internal/chat"
+	"github.com/stemedb/stemedb/internal/memory/chat"
 )
 
 // Version 0.4 stored each chunk of a streamed reply as a message. Such a reply must be recognised in its

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/chat"
+	"github.com/stemedb/stemedb/internal/memory/chat"
 	"github.com/stemedb/stemedb/query"
 )
 

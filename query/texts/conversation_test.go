@@ -8,8 +8,8 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/chat"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/memory/chat"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/texts"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"

@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/chat"
-	"github.com/stemedb/stemedb/internal/display"
-	"github.com/stemedb/stemedb/internal/prose"
+	"github.com/stemedb/stemedb/internal/memory/chat"
+	"github.com/stemedb/stemedb/internal/memory/prose"
+	"github.com/stemedb/stemedb/internal/text/display"
 )
 
 // The assistant is a witness of what it has done or seen, which a model gives as an update. Otherwise it mostly repeats

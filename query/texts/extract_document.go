@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/chat"
-	"github.com/stemedb/stemedb/internal/prose"
+	"github.com/stemedb/stemedb/internal/memory/chat"
+	"github.com/stemedb/stemedb/internal/memory/prose"
 	"github.com/stemedb/stemedb/query"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/extracted"
+	"github.com/stemedb/stemedb/internal/memory/extracted"
 )
 
 // change is what forgetting does to one claim. The fields are as in v1.ForgetRecord.

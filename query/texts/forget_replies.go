@@ -6,9 +6,9 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/chat"
-	"github.com/stemedb/stemedb/internal/display"
-	"github.com/stemedb/stemedb/internal/prose"
+	"github.com/stemedb/stemedb/internal/memory/chat"
+	"github.com/stemedb/stemedb/internal/memory/prose"
+	"github.com/stemedb/stemedb/internal/text/display"
 	"github.com/stemedb/stemedb/query"
 )
 

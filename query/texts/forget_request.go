@@ -6,10 +6,10 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/chat"
 	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/internal/extracted"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/memory/chat"
+	"github.com/stemedb/stemedb/internal/memory/extracted"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/recall"
 	"github.com/stemedb/stemedb/query/records"

@@ -10,7 +10,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/extracted"
+	"github.com/stemedb/stemedb/internal/memory/extracted"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/texts"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"

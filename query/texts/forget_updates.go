@@ -9,8 +9,8 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/internal/extracted"
-	"github.com/stemedb/stemedb/internal/prose"
+	"github.com/stemedb/stemedb/internal/memory/extracted"
+	"github.com/stemedb/stemedb/internal/memory/prose"
 	"github.com/stemedb/stemedb/query"
 )
 

@@ -2,8 +2,8 @@ package texts
 
 import (
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/paging"
-	"github.com/stemedb/stemedb/internal/prose"
+	"github.com/stemedb/stemedb/internal/load/paging"
+	"github.com/stemedb/stemedb/internal/memory/prose"
 	"github.com/stemedb/stemedb/query"
 )
 

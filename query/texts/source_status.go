@@ -5,7 +5,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/prose"
+	"github.com/stemedb/stemedb/internal/memory/prose"
 	"github.com/stemedb/stemedb/query"
 )
 

@@ -9,8 +9,8 @@ import (
 
 	"github.com/hashicorp/memberlist"
 
-	"github.com/stemedb/stemedb/internal/ownname"
-	"github.com/stemedb/stemedb/internal/timing"
+	"github.com/stemedb/stemedb/internal/load/timing"
+	"github.com/stemedb/stemedb/internal/net/ownname"
 )
 
 // moveGoodbye is how long a node that moves waits for the word of its leaving to spread.

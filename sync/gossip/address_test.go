@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/stemedb/stemedb/internal/network"
+	"github.com/stemedb/stemedb/internal/net/network"
 	"github.com/stemedb/stemedb/tests/testkit/wait"
 )
 

@@ -17,7 +17,7 @@ import (
 	"github.com/hashicorp/memberlist"
 	"golang.org/x/sync/singleflight"
 
-	"github.com/stemedb/stemedb/internal/network"
+	"github.com/stemedb/stemedb/internal/net/network"
 )
 
 const (

@@ -9,8 +9,8 @@ import (
 
 	"github.com/hashicorp/memberlist"
 
-	"github.com/stemedb/stemedb/internal/network"
-	"github.com/stemedb/stemedb/internal/openfiles"
+	"github.com/stemedb/stemedb/internal/files/openfiles"
+	"github.com/stemedb/stemedb/internal/net/network"
 )
 
 const (

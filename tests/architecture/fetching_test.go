@@ -10,7 +10,7 @@ import (
 
 // A job file or a mapping must never make a node or the console fetch a URL or run a command.
 func TestOnlyStemectlFetchesOrRunsSources(t *testing.T) {
-	const fetcher, jobs = "cmd/stemectl/fetch", "frontend/importer/job"
+	const fetcher, jobs = "cmd/stemectl/fetch", "importer/job"
 	reachesOut := regexp.MustCompile(`\bhttp\.(Get|Post|Head|NewRequest|DefaultClient|Client\b)|\bnet\.Dial|\b(os\.StartProcess|syscall\.(Fork)?Exec)`)
 	own := ownPackages(t)
 	if !slices.Contains(own[fetcher].Imports, "os/exec") {
@@ -21,10 +21,10 @@ func TestOnlyStemectlFetchesOrRunsSources(t *testing.T) {
 		if slices.Contains(imports, fetcher) && name != "cmd/stemectl/imports" || slices.Contains(imports, jobs) && !within(name, "cmd/stemectl", "tests") {
 			t.Errorf("%s imports %s or %s, which are for the imports of stemectl alone", name, fetcher, jobs)
 		}
-		if within(name, "frontend/importer", "frontend/console") && slices.Contains(p.Imports, "os/exec") {
+		if within(name, "importer", "frontend/console") && slices.Contains(p.Imports, "os/exec") {
 			t.Errorf("%s imports os/exec, but a node runs it", name)
 		}
-		if !within(name, "frontend/importer") {
+		if !within(name, "importer") {
 			continue
 		}
 		for _, file := range p.GoFiles {

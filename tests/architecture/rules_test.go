@@ -17,7 +17,7 @@ var layers = []string{
 }
 
 // shared packages may be imported by any layer: the public formats, the embedded files, and Unicode's tables.
-var shared = []string{"api/v1", "api/export", "api/proof", "api/receipt", "docs", "deploy", "internal/unicode15"}
+var shared = []string{"api/v1", "api/export", "api/proof", "api/receipt", "docs", "deploy", "internal/text/unicode15"}
 
 // restriction limits a package, and those in its subfolders, to a part of what lies below it.
 type restriction struct {
@@ -40,10 +40,10 @@ var replication = []string{"fsm", "transport", "sync"}
 
 // features lists the folders of what is built on top of the claims. Replication must not depend on any of them.
 var features = map[string][]string{
-	"the memory": {"query/recall", "query/texts", "internal/chat", "internal/extracted", "frontend/memories", "query/corrections", "frontend/forgetting"},
-	"tables":     {"query/table", "internal/sheet", "frontend/importer"},
+	"the memory": {"query/recall", "query/texts", "internal/memory/chat", "internal/memory/extracted", "frontend/memory/memories", "query/corrections", "frontend/memory/forgetting"},
+	"tables":     {"query/table", "internal/text/sheet", "importer"},
 	"search":     {"index/search", "query/find"},
-	"review":     {"query/review", "query/disputes", "frontend/settling"},
+	"review":     {"query/review", "query/disputes", "frontend/advice/settling"},
 }
 
 // vagueNames say nothing about what a package is for.

@@ -15,7 +15,7 @@ var byGosUnicode = regexp.MustCompile(`^(unicode\.(In|Is|Is(Letter|Upper|Lower|T
 
 // Nodes that were built with different versions of Go must hash, store and answer alike.
 func TestWhatIsHashedOrStoredDoesNotDependOnGosUnicode(t *testing.T) {
-	deterministic := []string{"assertion", "lens", "index", "fsm", "internal/spelling", "internal/series"}
+	deterministic := []string{"assertion", "lens", "index", "fsm", "internal/text/spelling", "internal/text/series"}
 	harmless := []string{
 		"assertion/metadata.go", // the noncharacters are fixed for ever
 		"assertion/rows.go",     // base 32 is ASCII
@@ -35,7 +35,7 @@ func TestWhatIsHashedOrStoredDoesNotDependOnGosUnicode(t *testing.T) {
 			}
 			for node := range ast.Preorder(parsed) {
 				if used := qualifiedName(node); byGosUnicode.MatchString(used) {
-					t.Errorf("%s/%s uses %s: take its equivalent in internal/unicode15", name, file, used)
+					t.Errorf("%s/%s uses %s: take its equivalent in internal/text/unicode15", name, file, used)
 				}
 			}
 		}
@@ -58,12 +58,12 @@ func qualifiedName(node ast.Node) string {
 // A name in a request must be normalised as it was when it was signed.
 func TestTextIsNormalisedByUnicode15(t *testing.T) {
 	// The others only judge or match a text before anything is proposed.
-	allowed := []string{"internal/unicode15", "guard/defense", "internal/prose", "frontend/importer/match", "tests"}
+	allowed := []string{"internal/text/unicode15", "guard/defense", "internal/memory/prose", "importer/match", "tests"}
 
 	for name, p := range ownPackages(t) {
 		normalises := slices.Contains(p.Imports, "golang.org/x/text/unicode/norm") || slices.Contains(p.Imports, "golang.org/x/text/cases")
 		if normalises && !within(name, allowed...) {
-			t.Errorf("%s normalises or folds text by Go's version of Unicode: use internal/unicode15", name)
+			t.Errorf("%s normalises or folds text by Go's version of Unicode: use internal/text/unicode15", name)
 		}
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/stemedb/stemedb/api"
+	"github.com/stemedb/stemedb/api/httpapi"
 	"github.com/stemedb/stemedb/tests/testkit/suite"
 	"github.com/stemedb/stemedb/tests/testkit/wait"
 )
@@ -182,8 +182,8 @@ func TestHAProxyLeavesANodeSomeConnections(t *testing.T) {
 			total += count
 		}
 
-		if total == 0 || total >= api.DefaultMaxConnections/8*7 {
-			t.Errorf("a node may get %d requests at once, and gives clients seven eighths of %d connections", total, api.DefaultMaxConnections)
+		if total == 0 || total >= httpapi.DefaultMaxConnections/8*7 {
+			t.Errorf("a node may get %d requests at once, and gives clients seven eighths of %d connections", total, httpapi.DefaultMaxConnections)
 		}
 	})
 }

@@ -21,7 +21,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/stemedb/stemedb/internal/certs"
+	"github.com/stemedb/stemedb/internal/net/certs"
 	"github.com/stemedb/stemedb/tests/testkit/debian"
 	"github.com/stemedb/stemedb/tests/testkit/suite"
 	"github.com/stemedb/stemedb/tests/testkit/wait"

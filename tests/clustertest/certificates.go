@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/stemedb/stemedb/internal/certs"
+	"github.com/stemedb/stemedb/internal/net/certs"
 )
 
 // NodeCertificates are files with an authority and one certificate for

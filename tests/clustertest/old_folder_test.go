@@ -13,8 +13,8 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/internal/localcluster"
-	"github.com/stemedb/stemedb/internal/localnode"
+	"github.com/stemedb/stemedb/internal/process/localcluster"
+	"github.com/stemedb/stemedb/internal/process/localnode"
 	"github.com/stemedb/stemedb/tests/testkit/versions"
 )
 

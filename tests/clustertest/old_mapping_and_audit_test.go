@@ -11,7 +11,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/importer/settings"
+	"github.com/stemedb/stemedb/importer/settings"
 )
 
 // addedBy05 is data of the kinds that came with version 0.5: a source that remembers its mapping,

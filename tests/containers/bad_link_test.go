@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/internal/timing"
+	"github.com/stemedb/stemedb/internal/load/timing"
 )
 
 // avoidedWithin is how soon HAProxy must have stopped using a follower with a bad link. The node

@@ -16,7 +16,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/stemedb/stemedb/internal/localcluster"
+	"github.com/stemedb/stemedb/internal/process/localcluster"
 )
 
 // usualPorts are those of `stemedb dev`; others are taken if they are in use.

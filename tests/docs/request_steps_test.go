@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// pathStep is a row in a table of api/README.md that follows a request: a file, its
+// pathStep is a row in a table of api/httpapi/README.md that follows a request: a file, its
 // function, and what that does.
 var pathStep = regexp.MustCompile("(?m)^\\| \\[`([^`]+)`\\]\\(\\.\\./([^)]+)\\) \\| `([^`]+)` \\| .+\\. \\|$")
 
@@ -42,7 +42,7 @@ func functions(t *testing.T, path string) map[string]bool {
 }
 
 func TestStepsOfARequestExist(t *testing.T) {
-	steps := pathStep.FindAllStringSubmatch(read(t, "api/README.md"), -1)
+	steps := pathStep.FindAllStringSubmatch(read(t, "api/httpapi/README.md"), -1)
 	if len(steps) < 15 {
 		t.Errorf("only %d steps can be read", len(steps))
 	}

@@ -11,7 +11,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/importer/compare"
+	"github.com/stemedb/stemedb/importer/compare"
 )
 
 // handOver gives the source to a new signing key, which succeeds the present one.

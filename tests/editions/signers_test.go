@@ -9,8 +9,8 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/importer"
-	"github.com/stemedb/stemedb/frontend/importer/compare"
+	"github.com/stemedb/stemedb/importer"
+	"github.com/stemedb/stemedb/importer/compare"
 )
 
 func (p *publisher) key() ed25519.PrivateKey {

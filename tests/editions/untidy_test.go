@@ -8,10 +8,10 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/importer"
-	"github.com/stemedb/stemedb/frontend/importer/compare"
-	"github.com/stemedb/stemedb/frontend/importer/mapping"
-	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/importer"
+	"github.com/stemedb/stemedb/importer/compare"
+	"github.com/stemedb/stemedb/importer/mapping"
+	"github.com/stemedb/stemedb/importer/table"
 )
 
 // text imports a file with the columns id and n as an edition, adopting spellings.

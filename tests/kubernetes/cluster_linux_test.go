@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/fsm"
-	"github.com/stemedb/stemedb/internal/localcluster"
+	"github.com/stemedb/stemedb/internal/process/localcluster"
 	"github.com/stemedb/stemedb/internal/version"
 	"github.com/stemedb/stemedb/tests/testkit/s3test"
 	"github.com/stemedb/stemedb/tests/testkit/versions"

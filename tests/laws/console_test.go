@@ -12,7 +12,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/importer"
 )
 
 // upload stores the file of a source as an edition through the console. It does what the script in the browser does,

@@ -20,8 +20,8 @@ import (
 	"github.com/stemedb/stemedb/cmd/stemectl/read"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/cmd/stemectl/write"
-	"github.com/stemedb/stemedb/frontend/importer"
-	"github.com/stemedb/stemedb/internal/cli"
+	"github.com/stemedb/stemedb/importer"
+	"github.com/stemedb/stemedb/internal/process/cli"
 )
 
 // run is one world's turn on a node.

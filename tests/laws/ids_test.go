@@ -10,7 +10,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/importer/rows"
+	"github.com/stemedb/stemedb/importer/rows"
 )
 
 // TestLawsOfIDs takes a job that matches through editions in which ids change and are reused. No key passes to

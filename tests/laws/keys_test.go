@@ -12,7 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/frontend/importer/rows"
+	"github.com/stemedb/stemedb/importer/rows"
 )
 
 // TestLawsOfKeysAndChanges renumbers and reuses ids, decides, splits, merges, undoes and repeats. After every step, no key has

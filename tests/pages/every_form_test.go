@@ -19,9 +19,9 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/importer"
-	"github.com/stemedb/stemedb/frontend/importer/compare"
-	"github.com/stemedb/stemedb/frontend/importer/job"
+	"github.com/stemedb/stemedb/importer"
+	"github.com/stemedb/stemedb/importer/compare"
+	"github.com/stemedb/stemedb/importer/job"
 	"github.com/stemedb/stemedb/tests/testkit/access"
 	"github.com/stemedb/stemedb/tests/testkit/idptest"
 )

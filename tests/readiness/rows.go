@@ -163,9 +163,9 @@ func beforeCommit(statements string) []edit {
 // idleConnectionsWait delays readers that pause, which a lone reader at the full rate never does. A longer
 // delay at two nodes would make its connection to the third count as idle.
 var idleConnectionsWait = []edit{
-	{"api/authorize.go", "package api\n", "package api\n\nimport (\n\tfaultSync \"sync\"\n\tfaultTime \"time\"\n)\n"},
-	{"api/authorize.go", "// authorize lets a request through", "var faultSeen faultSync.Map\n\n// authorize lets a request through"},
-	{"api/authorize.go", "\tif s.config.Auth.open(r.access) {\n",
+	{"api/httpapi/authorize.go", "package api\n", "package api\n\nimport (\n\tfaultSync \"sync\"\n\tfaultTime \"time\"\n)\n"},
+	{"api/httpapi/authorize.go", "// authorize lets a request through", "var faultSeen faultSync.Map\n\n// authorize lets a request through"},
+	{"api/httpapi/authorize.go", "\tif s.config.Auth.open(r.access) {\n",
 		"\tif last, ok := faultSeen.Load(c.Request().RemoteAddr); ok && faultTime.Since(last.(faultTime.Time)) > 50*faultTime.Millisecond {\n" +
 			"\t\tfaultTime.Sleep(15 * faultTime.Millisecond)\n\t}\n\tfaultSeen.Store(c.Request().RemoteAddr, faultTime.Now())\n\tif s.config.Auth.open(r.access) {\n"},
 }
@@ -234,7 +234,7 @@ func loadRows() []Row {
 			Script: `go run ./tests/bench overload -nodes 1 -cpus 0 -times 2,3 -duration {others} -results "${LOAD_TEST_RESULTS:-}"`,
 			Fault: fault{"the SDK sends every request, and it begins to compute on arrival", []edit{
 				{"client/window.go", "if k.slow {", "if true {"},
-				{"api/overload.go", "s.config.Line != nil && r.waitsInLine()", "false"},
+				{"api/httpapi/overload.go", "s.config.Line != nil && r.waitsInLine()", "false"},
 			}, "served at 2 times the capacity is"}},
 		{Name: "load-three-nodes", Group: "load", Area: areaLoad, Own: true,
 			Shows:  "under the loads of load-baseline, load-sustained and load-concurrent, three nodes lose no claim and fail no request; their speed is only reported",
@@ -255,7 +255,7 @@ func securityRows() []Row {
 		{Name: "api-keys", Area: areaSecurity,
 			Shows:   "every route answers every kind of key according to its role, on leader and follower",
 			Package: "tests/clustertest", Tests: []string{"TestEveryRouteByEveryKindOfKey", "TestKeysOnEveryNode"},
-			Fault: fault{"roles are not looked at", []edit{{"api/authorize.go", "if !auth.May(key, r.access) {", "if key == nil {"}}, "--- FAIL: TestEveryRouteByEveryKindOfKey"}},
+			Fault: fault{"roles are not looked at", []edit{{"api/httpapi/authorize.go", "if !auth.May(key, r.access) {", "if key == nil {"}}, "--- FAIL: TestEveryRouteByEveryKindOfKey"}},
 		{Name: "api-limits", Area: areaSecurity,
 			Shows:   "quotas, rates, proofs of work and circuit breakers refuse what exceeds them",
 			Package: "api", Tests: []string{"TestQuotaOfAnAgent", "TestKeyRate", "TestProofOfWork", "TestBreakerOfAKey"},
@@ -264,8 +264,8 @@ func securityRows() []Row {
 			Shows:   "slow clients are disconnected; oversized, deeply nested and unknown requests are refused",
 			Package: "api", Tests: []string{"TestSlowClientsAreCut", "TestLargeRequestsAreRefusedEarly", "TestDeepAndUnknownJSONIsRefused", "TestBodiesThatAreSentBeforeTheAnswerIsRead", "TestIdleConnectionsDoNotKeepOthersOut"},
 			Fault: fault{"bodies are as long as they like", []edit{
-				{"api/body.go", "if r.ContentLength > limit {", "if limit < 0 {"},
-				{"api/body.go", "r, limit, c)", "r, limit<<20, c)"},
+				{"api/httpapi/body.go", "if r.ContentLength > limit {", "if limit < 0 {"},
+				{"api/httpapi/body.go", "r, limit, c)", "r, limit<<20, c)"},
 			}, "--- FAIL: TestLargeRequestsAreRefusedEarly"}},
 		{Name: "tls", Area: areaSecurity,
 			Shows:   "HTTPS and mutual TLS keep strangers out, nodes without authentication stay on loopback, and secrets never show",

@@ -20,7 +20,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/stemedb/stemedb/internal/localcluster"
+	"github.com/stemedb/stemedb/internal/process/localcluster"
 )
 
 type options struct {

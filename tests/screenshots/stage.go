@@ -10,7 +10,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/example"
+	"github.com/stemedb/stemedb/frontend/console/example"
 )
 
 func (o options) stageCorpus(ctx context.Context, node, keys string) error {

@@ -6,7 +6,7 @@ import (
 	"math"
 	"time"
 
-	"github.com/stemedb/stemedb/internal/timing"
+	"github.com/stemedb/stemedb/internal/load/timing"
 	"github.com/stemedb/stemedb/tests/testkit/ballast"
 	"github.com/stemedb/stemedb/tests/testkit/relay"
 )

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/stemedb/stemedb/internal/localcluster"
+	"github.com/stemedb/stemedb/internal/process/localcluster"
 	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 

@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/stemedb/stemedb/internal/network"
+	"github.com/stemedb/stemedb/internal/net/network"
 )
 
 // receiptInterval is how often a Receiver that is busy, or gets very few bytes, sends a receipt.

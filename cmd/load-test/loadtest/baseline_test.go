@@ -3,7 +3,7 @@ package loadtest
 import (
 	"testing"
 
-	"github.com/stemedb/stemedb/internal/localcluster"
+	"github.com/stemedb/stemedb/internal/process/localcluster"
 )
 
 // The baseline ends after a number of writes, and not after a time, so a slow machine passes too.

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/internal/timing"
+	"github.com/stemedb/stemedb/internal/load/timing"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/stemedb/stemedb/internal/localcluster"
+	"github.com/stemedb/stemedb/internal/process/localcluster"
 )
 
 // ErrMetered means that a constant rate was asked of a cluster that would refuse

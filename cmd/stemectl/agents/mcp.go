@@ -17,8 +17,8 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/frontend/lostkeys"
 	"github.com/stemedb/stemedb/frontend/mcp"
+	"github.com/stemedb/stemedb/frontend/memory/lostkeys"
 )
 
 const (

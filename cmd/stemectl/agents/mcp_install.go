@@ -15,8 +15,8 @@ import (
 
 	"github.com/stemedb/stemedb/cmd/stemectl/mcphost"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/internal/cli"
-	"github.com/stemedb/stemedb/internal/localnode"
+	"github.com/stemedb/stemedb/internal/process/cli"
+	"github.com/stemedb/stemedb/internal/process/localnode"
 )
 
 type mcpInstallFlags struct {

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/frontend/importer/table"
-	"github.com/stemedb/stemedb/internal/bytesize"
+	"github.com/stemedb/stemedb/importer/table"
+	"github.com/stemedb/stemedb/internal/text/bytesize"
 	"github.com/stemedb/stemedb/node/backup"
 )
 

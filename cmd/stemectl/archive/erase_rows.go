@@ -15,7 +15,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/rowlabel"
-	"github.com/stemedb/stemedb/internal/recordname"
+	"github.com/stemedb/stemedb/internal/claims/recordname"
 )
 
 // warnOfRows names the matched rows that an erasure without confirmation will leave. It does so beforehand,

@@ -9,7 +9,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/internal/unixtime"
+	"github.com/stemedb/stemedb/internal/text/unixtime"
 )
 
 // eraseTexts is the part of `erase` that selects old texts, and the prefix that they or the names are in.

@@ -10,7 +10,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/read"
-	"github.com/stemedb/stemedb/internal/series"
+	"github.com/stemedb/stemedb/internal/text/series"
 )
 
 var answerColumns = []string{"subject", "predicate", "settled", "value", "type", "share", "voices", "status", "conflict_score", "lens", "verdict", "dissent", "label"}

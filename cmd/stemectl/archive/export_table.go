@@ -15,7 +15,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/read"
-	"github.com/stemedb/stemedb/internal/sheet"
+	"github.com/stemedb/stemedb/internal/text/sheet"
 )
 
 var claimColumns = []string{"subject", "predicate", "value", "type", "source", "source_class", "confidence", "timestamp", "agents", "metadata", "source_hash", "hash"}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/restoring"
+	"github.com/stemedb/stemedb/importer/restoring"
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/node/recovery"
 )

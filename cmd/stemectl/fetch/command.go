@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/stemedb/stemedb/frontend/importer/job"
+	"github.com/stemedb/stemedb/importer/job"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/stemedb/stemedb/frontend/importer/job"
+	"github.com/stemedb/stemedb/importer/job"
 	"github.com/stemedb/stemedb/internal/version"
 )
 

@@ -3,7 +3,7 @@ package fetch
 import (
 	"strings"
 
-	"github.com/stemedb/stemedb/frontend/importer/job"
+	"github.com/stemedb/stemedb/importer/job"
 )
 
 // followLink are the lines of the loop that make an address of a link. Whatever the link is, that address has the

@@ -10,8 +10,8 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/stemedb/stemedb/frontend/importer/job"
-	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/importer/job"
+	"github.com/stemedb/stemedb/importer/table"
 	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 

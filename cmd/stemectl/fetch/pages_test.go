@@ -10,8 +10,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/stemedb/stemedb/frontend/importer/job"
-	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/importer/job"
+	"github.com/stemedb/stemedb/importer/table"
 )
 
 // pagedAPI is one way to send a table in two pages. In its texts, ROWS stands for a page's rows and URL for the table's address.

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/importer"
 )
 
 func TestAnIncompleteCountOfChangedAnswersSaysSo(t *testing.T) {

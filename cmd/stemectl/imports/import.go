@@ -15,13 +15,13 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/fetch"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/frontend/importer"
-	"github.com/stemedb/stemedb/frontend/importer/basis"
-	"github.com/stemedb/stemedb/frontend/importer/compare"
-	"github.com/stemedb/stemedb/frontend/importer/job"
-	"github.com/stemedb/stemedb/frontend/importer/mapping"
-	"github.com/stemedb/stemedb/frontend/importer/table"
-	"github.com/stemedb/stemedb/internal/cli"
+	"github.com/stemedb/stemedb/importer"
+	"github.com/stemedb/stemedb/importer/basis"
+	"github.com/stemedb/stemedb/importer/compare"
+	"github.com/stemedb/stemedb/importer/job"
+	"github.com/stemedb/stemedb/importer/mapping"
+	"github.com/stemedb/stemedb/importer/table"
+	"github.com/stemedb/stemedb/internal/process/cli"
 )
 
 func ImportCommand(a *shell.App) *cobra.Command {

@@ -7,8 +7,8 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/frontend/importer/basis"
-	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/importer/basis"
+	"github.com/stemedb/stemedb/importer/table"
 )
 
 // plainLookup is the mapping.Lookup of an import that is no edition. It connects only when it is asked,

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/pflag"
 	"go.yaml.in/yaml/v3"
 
-	"github.com/stemedb/stemedb/frontend/importer/mapping"
+	"github.com/stemedb/stemedb/importer/mapping"
 )
 
 // flagsFor turns a mapping into the flags of stemectl import, which it marks as given. complete says that

@@ -5,7 +5,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/internal/cli"
+	"github.com/stemedb/stemedb/internal/process/cli"
 )
 
 // advisePrefix prints the same import with the prefix of the API key.

@@ -9,9 +9,9 @@ import (
 
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/frontend/importer"
-	"github.com/stemedb/stemedb/frontend/importer/mapping"
-	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/importer"
+	"github.com/stemedb/stemedb/importer/mapping"
+	"github.com/stemedb/stemedb/importer/table"
 )
 
 func printUnderstood(w io.Writer, lines []string) {

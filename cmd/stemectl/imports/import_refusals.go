@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/frontend/importer/mapping"
-	"github.com/stemedb/stemedb/internal/atomicfile"
+	"github.com/stemedb/stemedb/importer/mapping"
+	"github.com/stemedb/stemedb/internal/files/atomicfile"
 )
 
 // shownRefusals is how many refusals are printed; the rest are counted.

@@ -12,9 +12,9 @@ import (
 
 	"github.com/stemedb/stemedb/api/export"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/frontend/importer"
-	"github.com/stemedb/stemedb/frontend/importer/exports"
-	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/importer"
+	"github.com/stemedb/stemedb/importer/exports"
+	"github.com/stemedb/stemedb/importer/table"
 )
 
 // signed takes in an export. It is verified as a whole before anything is sent.

@@ -6,10 +6,10 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/frontend/importer"
-	"github.com/stemedb/stemedb/frontend/importer/exports"
-	"github.com/stemedb/stemedb/frontend/importer/table"
-	"github.com/stemedb/stemedb/internal/series"
+	"github.com/stemedb/stemedb/importer"
+	"github.com/stemedb/stemedb/importer/exports"
+	"github.com/stemedb/stemedb/importer/table"
+	"github.com/stemedb/stemedb/internal/text/series"
 )
 
 // counts are the parts of a sentence such as "Added 2 values and removed 1."

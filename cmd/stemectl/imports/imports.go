@@ -15,13 +15,13 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/read"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/frontend/importer"
-	"github.com/stemedb/stemedb/frontend/importer/rows"
-	"github.com/stemedb/stemedb/frontend/importer/settings"
-	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/frontend/rowlabel"
-	"github.com/stemedb/stemedb/internal/bookkeeping"
-	"github.com/stemedb/stemedb/internal/cli"
+	"github.com/stemedb/stemedb/importer"
+	"github.com/stemedb/stemedb/importer/rows"
+	"github.com/stemedb/stemedb/importer/settings"
+	"github.com/stemedb/stemedb/importer/table"
+	"github.com/stemedb/stemedb/internal/claims/bookkeeping"
+	"github.com/stemedb/stemedb/internal/process/cli"
 )
 
 func ImportsCommand(a *shell.App) *cobra.Command {

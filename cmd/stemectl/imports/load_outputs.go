@@ -18,10 +18,10 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/cmd/stemectl/read"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/frontend/importer/job"
-	"github.com/stemedb/stemedb/frontend/importer/table"
-	"github.com/stemedb/stemedb/internal/atomicfile"
-	"github.com/stemedb/stemedb/internal/cli"
+	"github.com/stemedb/stemedb/importer/job"
+	"github.com/stemedb/stemedb/importer/table"
+	"github.com/stemedb/stemedb/internal/files/atomicfile"
+	"github.com/stemedb/stemedb/internal/process/cli"
 	"github.com/stemedb/stemedb/query/find"
 )
 

@@ -11,9 +11,9 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/frontend/importer/job"
-	"github.com/stemedb/stemedb/frontend/importer/rows"
-	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/importer/job"
+	"github.com/stemedb/stemedb/importer/rows"
+	"github.com/stemedb/stemedb/importer/table"
 )
 
 // loadSummary tells a person what a load has done.

@@ -12,7 +12,7 @@ import (
 	"github.com/stemedb/stemedb/api/proof"
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/atomicfile"
+	"github.com/stemedb/stemedb/internal/files/atomicfile"
 )
 
 // state is the content of the file. Its first two fields are those of "stemectl cluster keys", so

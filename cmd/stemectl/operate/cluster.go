@@ -15,7 +15,7 @@ import (
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/doctor"
 	"github.com/stemedb/stemedb/fsm"
-	"github.com/stemedb/stemedb/internal/cli"
+	"github.com/stemedb/stemedb/internal/process/cli"
 )
 
 func ClusterCommand(a *shell.App) *cobra.Command {

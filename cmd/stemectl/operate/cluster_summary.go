@@ -8,7 +8,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/doctor"
-	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/importer/table"
 )
 
 // nodesSentence says how many nodes answer, and which one leads.

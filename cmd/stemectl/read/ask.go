@@ -17,8 +17,8 @@ import (
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/prooffile"
 	"github.com/stemedb/stemedb/frontend/rowlabel"
-	"github.com/stemedb/stemedb/internal/atomicfile"
-	"github.com/stemedb/stemedb/internal/cli"
+	"github.com/stemedb/stemedb/internal/files/atomicfile"
+	"github.com/stemedb/stemedb/internal/process/cli"
 )
 
 func AskCommand(a *shell.App) *cobra.Command {

@@ -10,9 +10,9 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/frontend/eventtext"
-	"github.com/stemedb/stemedb/internal/citation"
-	"github.com/stemedb/stemedb/internal/display"
+	"github.com/stemedb/stemedb/frontend/presentation/eventtext"
+	"github.com/stemedb/stemedb/internal/text/citation"
+	"github.com/stemedb/stemedb/internal/text/display"
 )
 
 // maxNamedSources bounds the requests for the names of sources. Further ones are named by their metadata or hash.

@@ -10,9 +10,9 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/frontend/importer/rows"
-	"github.com/stemedb/stemedb/internal/gaps"
-	"github.com/stemedb/stemedb/internal/sheet"
+	"github.com/stemedb/stemedb/importer/rows"
+	"github.com/stemedb/stemedb/internal/text/gaps"
+	"github.com/stemedb/stemedb/internal/text/sheet"
 )
 
 // writeDiff writes a sheet of changes to the command's output. It has the columns that a pipe gets, and beside them

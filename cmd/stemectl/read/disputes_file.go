@@ -11,7 +11,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/internal/sheet"
+	"github.com/stemedb/stemedb/internal/text/sheet"
 )
 
 var disputeColumns = append(sheet.Texts("subject", "predicate", "verdict"),

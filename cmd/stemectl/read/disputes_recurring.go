@@ -13,8 +13,8 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/frontend/presentation"
+	"github.com/stemedb/stemedb/importer/table"
 )
 
 func recurringCommand(a *shell.App) *cobra.Command {

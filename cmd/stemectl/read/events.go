@@ -3,7 +3,7 @@ package read
 import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/bookkeeping"
+	"github.com/stemedb/stemedb/internal/claims/bookkeeping"
 )
 
 // isBookkeeping reports whether an event is one of StemeDB's own notes, which a person gets only with --verbose:

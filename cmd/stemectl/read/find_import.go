@@ -11,8 +11,8 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/frontend/importer"
-	"github.com/stemedb/stemedb/frontend/importer/basis"
+	"github.com/stemedb/stemedb/importer"
+	"github.com/stemedb/stemedb/importer/basis"
 )
 
 // FindImport returns the import that the first digits of an id name. The word last, a file or a source names the

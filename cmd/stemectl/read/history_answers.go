@@ -11,7 +11,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/frontend/eventtext"
+	"github.com/stemedb/stemedb/frontend/presentation/eventtext"
 )
 
 // isOneAnswer reports whether a history is that of one question, with the claims of all sources.

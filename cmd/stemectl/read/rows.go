@@ -12,10 +12,10 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/frontend/importer/table"
-	"github.com/stemedb/stemedb/internal/atomicfile"
-	"github.com/stemedb/stemedb/internal/gaps"
-	"github.com/stemedb/stemedb/internal/sheet"
+	"github.com/stemedb/stemedb/importer/table"
+	"github.com/stemedb/stemedb/internal/files/atomicfile"
+	"github.com/stemedb/stemedb/internal/text/gaps"
+	"github.com/stemedb/stemedb/internal/text/sheet"
 )
 
 // Output says where a table goes, and in which form.

@@ -10,7 +10,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/internal/sheet"
+	"github.com/stemedb/stemedb/internal/text/sheet"
 )
 
 func TableCommand(a *shell.App) *cobra.Command {

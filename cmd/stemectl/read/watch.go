@@ -16,7 +16,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/cmd/stemectl/webhook"
-	"github.com/stemedb/stemedb/frontend/eventtext"
+	"github.com/stemedb/stemedb/frontend/presentation/eventtext"
 )
 
 const webhookSecretVariable = "STEMEDB_WEBHOOK_SECRET"

@@ -5,7 +5,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/ageing"
+	"github.com/stemedb/stemedb/frontend/advice/ageing"
 )
 
 // AdviseOnAgeing tells a person if the default ageing has decided the answer to a query, and gives the commands that

@@ -5,8 +5,8 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/agreement"
-	"github.com/stemedb/stemedb/internal/cli"
+	"github.com/stemedb/stemedb/frontend/advice/agreement"
+	"github.com/stemedb/stemedb/internal/process/cli"
 )
 
 // AdviseOnSpellings gives the command that would make the values of a dispute agree, if there is one. It writes

@@ -7,8 +7,8 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/stemedb/stemedb/internal/cli"
-	"github.com/stemedb/stemedb/internal/clientfile"
+	"github.com/stemedb/stemedb/internal/files/clientfile"
+	"github.com/stemedb/stemedb/internal/process/cli"
 )
 
 const (

@@ -10,8 +10,8 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/importer"
-	"github.com/stemedb/stemedb/internal/cli"
+	"github.com/stemedb/stemedb/importer"
+	"github.com/stemedb/stemedb/internal/process/cli"
 )
 
 // The exit codes, documented in docs/reference/cli.md.

@@ -12,8 +12,8 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/literal"
-	"github.com/stemedb/stemedb/internal/cli"
+	"github.com/stemedb/stemedb/internal/process/cli"
+	"github.com/stemedb/stemedb/lens/literal"
 )
 
 // ReadFlags are the consistency of a read.

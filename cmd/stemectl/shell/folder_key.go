@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/stemedb/stemedb/internal/localnode"
+	"github.com/stemedb/stemedb/internal/process/localnode"
 )
 
 // KeyFile returns where the key with a file name is kept: in the folder of --data-dir, or else in the keyring.

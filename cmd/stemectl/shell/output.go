@@ -15,8 +15,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/stemedb/stemedb/internal/atomicfile"
-	"github.com/stemedb/stemedb/internal/sheet"
+	"github.com/stemedb/stemedb/internal/files/atomicfile"
+	"github.com/stemedb/stemedb/internal/text/sheet"
 )
 
 // outputFormats are those of any command, by the extension of a file.

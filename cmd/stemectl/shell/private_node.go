@@ -17,7 +17,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/internal/localnode"
+	"github.com/stemedb/stemedb/internal/process/localnode"
 )
 
 // creators are the last words of the commands that make a missing --data-dir. For any other, it is more

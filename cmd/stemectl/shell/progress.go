@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/stemedb/stemedb/internal/timing"
+	"github.com/stemedb/stemedb/internal/load/timing"
 )
 
 // Meter shows the progress of a long command: on a terminal in one line that changes and is erased

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/internal/atomicfile"
+	"github.com/stemedb/stemedb/internal/files/atomicfile"
 )
 
 // state is how far a relay has come.

@@ -13,8 +13,8 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/frontend/agreement"
-	"github.com/stemedb/stemedb/frontend/restate"
+	"github.com/stemedb/stemedb/frontend/advice/agreement"
+	"github.com/stemedb/stemedb/frontend/memory/restate"
 )
 
 func AssertCommand(a *shell.App) *cobra.Command {

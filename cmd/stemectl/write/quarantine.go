@@ -12,7 +12,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/read"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/importer"
 )
 
 func QuarantineCommand(a *shell.App) *cobra.Command {

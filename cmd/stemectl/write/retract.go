@@ -14,8 +14,8 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/frontend/forgetting"
-	"github.com/stemedb/stemedb/internal/cli"
+	"github.com/stemedb/stemedb/frontend/memory/forgetting"
+	"github.com/stemedb/stemedb/internal/process/cli"
 )
 
 // retraction is one call of the command.

@@ -13,8 +13,8 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/advice/settling"
 	"github.com/stemedb/stemedb/frontend/rowlabel"
-	"github.com/stemedb/stemedb/frontend/settling"
 )
 
 func SettleCommand(a *shell.App) *cobra.Command {

@@ -16,9 +16,9 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/read"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/frontend/importer/table"
-	"github.com/stemedb/stemedb/frontend/literal"
-	"github.com/stemedb/stemedb/internal/series"
+	"github.com/stemedb/stemedb/importer/table"
+	"github.com/stemedb/stemedb/internal/text/series"
+	"github.com/stemedb/stemedb/lens/literal"
 )
 
 func SourceCommand(a *shell.App) *cobra.Command {

@@ -16,7 +16,7 @@ import (
 	"filippo.io/age"
 
 	"github.com/stemedb/stemedb/cmd/stemedb/settings"
-	"github.com/stemedb/stemedb/internal/atomicfile"
+	"github.com/stemedb/stemedb/internal/files/atomicfile"
 	"github.com/stemedb/stemedb/node/backup"
 )
 

@@ -16,8 +16,8 @@ import (
 	"syscall"
 
 	"github.com/stemedb/stemedb/cmd/stemedb/settings"
-	"github.com/stemedb/stemedb/internal/atomicfile"
-	"github.com/stemedb/stemedb/internal/certs"
+	"github.com/stemedb/stemedb/internal/files/atomicfile"
+	"github.com/stemedb/stemedb/internal/net/certs"
 	"github.com/stemedb/stemedb/node/identity"
 )
 

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/cmd/stemedb/settings"
-	"github.com/stemedb/stemedb/internal/certs"
+	"github.com/stemedb/stemedb/internal/net/certs"
 )
 
 // testMachine has the package's settings, and a systemd that starts its fake node.

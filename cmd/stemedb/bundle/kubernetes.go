@@ -12,8 +12,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/stemedb/stemedb/internal/atomicfile"
-	"github.com/stemedb/stemedb/internal/certs"
+	"github.com/stemedb/stemedb/internal/files/atomicfile"
+	"github.com/stemedb/stemedb/internal/net/certs"
 )
 
 const (

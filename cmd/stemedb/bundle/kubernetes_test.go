@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/stemedb/stemedb/internal/certs"
+	"github.com/stemedb/stemedb/internal/net/certs"
 )
 
 func preparedForPods(t *testing.T, where string) cluster {

@@ -20,9 +20,9 @@ import (
 
 	"filippo.io/age"
 
-	"github.com/stemedb/stemedb/internal/atomicfile"
-	"github.com/stemedb/stemedb/internal/certs"
-	"github.com/stemedb/stemedb/internal/clientfile"
+	"github.com/stemedb/stemedb/internal/files/atomicfile"
+	"github.com/stemedb/stemedb/internal/files/clientfile"
+	"github.com/stemedb/stemedb/internal/net/certs"
 )
 
 // The files of a cluster's folder, besides ca.pem, the bundles, the load balancers' files and the folders of the authorities.

@@ -18,8 +18,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/stemedb/stemedb/internal/certs"
-	"github.com/stemedb/stemedb/internal/clientfile"
+	"github.com/stemedb/stemedb/internal/files/clientfile"
+	"github.com/stemedb/stemedb/internal/net/certs"
 )
 
 const year = 365 * 24 * time.Hour

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/cmd/stemedb/settings"
-	"github.com/stemedb/stemedb/internal/certs"
+	"github.com/stemedb/stemedb/internal/net/certs"
 	"github.com/stemedb/stemedb/node/identity"
 )
 

@@ -26,7 +26,7 @@ import (
 	"go.opentelemetry.io/otel/trace"
 	"golang.org/x/time/rate"
 
-	"github.com/stemedb/stemedb/internal/tracing"
+	"github.com/stemedb/stemedb/internal/process/tracing"
 )
 
 const (

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/stemedb/stemedb/internal/certs"
+	"github.com/stemedb/stemedb/internal/net/certs"
 )
 
 // issue replaces a folder's files by a node's certificate from a new CA.

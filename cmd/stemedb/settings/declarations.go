@@ -7,10 +7,10 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/stemedb/stemedb/api"
+	"github.com/stemedb/stemedb/api/httpapi"
 	"github.com/stemedb/stemedb/cmd/stemedb/otlp"
 	"github.com/stemedb/stemedb/guard/defense"
-	"github.com/stemedb/stemedb/internal/cli"
+	"github.com/stemedb/stemedb/internal/process/cli"
 	"github.com/stemedb/stemedb/node"
 )
 
@@ -333,7 +333,7 @@ func limitSettings(d node.Config) []Setting {
 			Help: "Time after which a disk write counts as hung, and the node stops serving until it completes. Short values cause elections on busy disks; long ones let a hung leader block writes. At least 100ms, or 0 for never."},
 		{Name: "min-free-disk", Default: strconv.FormatUint(d.MinFreeDisk, 10), Kind: Bytes, set: unsigned(func(s *Server) *uint64 { return &s.Node.MinFreeDisk }),
 			Help: "Writes are refused unless the leader and a majority of voters have this much free space, and resume once 25 % more is free. A leader with less first tries to hand over. 0 means no minimum."},
-		{Name: "http-max-connections", Default: strconv.Itoa(api.DefaultMaxConnections), Kind: Number,
+		{Name: "http-max-connections", Default: strconv.Itoa(httpapi.DefaultMaxConnections), Kind: Number,
 			set: func(s *Server, v string) (err error) {
 				s.MaxConnections, err = strconv.Atoi(v)
 				if err == nil && s.MaxConnections < 1 {

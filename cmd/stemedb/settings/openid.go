@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/frontend/console"
-	"github.com/stemedb/stemedb/frontend/openid"
+	"github.com/stemedb/stemedb/frontend/console/openid"
 )
 
 // OpenID are the settings of the sign-in with a company account. It is off if there is no issuer.

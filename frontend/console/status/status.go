@@ -8,7 +8,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/frontend/doctor"
-	"github.com/stemedb/stemedb/internal/bytesize"
+	"github.com/stemedb/stemedb/internal/text/bytesize"
 )
 
 // Node is a member with what it has reported.

@@ -14,7 +14,7 @@ import (
 	"github.com/RoaringBitmap/roaring/v2"
 	"github.com/fxamacker/cbor/v2"
 
-	"github.com/stemedb/stemedb/internal/ownfiles"
+	"github.com/stemedb/stemedb/internal/files/ownfiles"
 )
 
 const manifestName = "CURRENT"

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/cachefile"
+	"github.com/stemedb/stemedb/internal/files/cachefile"
 	"github.com/stemedb/stemedb/query/disputes/compact"
 )
 

@@ -6,7 +6,7 @@ import (
 	"sort"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/cachefile"
+	"github.com/stemedb/stemedb/internal/files/cachefile"
 )
 
 const (

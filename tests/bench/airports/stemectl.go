@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/stemedb/stemedb/internal/localcluster"
+	"github.com/stemedb/stemedb/internal/process/localcluster"
 	"github.com/stemedb/stemedb/tests/bench/harness"
 )
 

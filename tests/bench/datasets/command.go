@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/stemedb/stemedb/internal/cli"
+	"github.com/stemedb/stemedb/internal/process/cli"
 	"github.com/stemedb/stemedb/tests/bench/harness"
 )
 

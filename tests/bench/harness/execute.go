@@ -6,7 +6,7 @@ import (
 	"flag"
 	"fmt"
 
-	"github.com/stemedb/stemedb/internal/cli"
+	"github.com/stemedb/stemedb/internal/process/cli"
 )
 
 // Execute parses the command line of a benchmark and runs it. It returns the exit code: 1 if the benchmark fails, and

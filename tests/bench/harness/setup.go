@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/stemedb/stemedb/internal/localcluster"
+	"github.com/stemedb/stemedb/internal/process/localcluster"
 )
 
 // Run runs a benchmark whose flags have been parsed. It returns a cli.UsageError if they are wrong.

@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/stemedb/stemedb/frontend/importer/match"
+	"github.com/stemedb/stemedb/importer/match"
 	"github.com/stemedb/stemedb/tests/bench/harness"
 	"github.com/stemedb/stemedb/tests/testkit/matchtest"
 )

@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/stemedb/stemedb/internal/timing"
+	"github.com/stemedb/stemedb/internal/load/timing"
 	"github.com/stemedb/stemedb/tests/testkit/debian"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/stemedb/stemedb/internal/localcluster"
+	"github.com/stemedb/stemedb/internal/process/localcluster"
 	"github.com/stemedb/stemedb/tests/testkit/suite"
 	"github.com/stemedb/stemedb/tests/testkit/versions"
 )

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/internal/localcluster"
-	"github.com/stemedb/stemedb/internal/timing"
+	"github.com/stemedb/stemedb/internal/load/timing"
+	"github.com/stemedb/stemedb/internal/process/localcluster"
 	"github.com/stemedb/stemedb/tests/bench/harness"
 )
 

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/stemedb/stemedb/internal/localcluster"
+	"github.com/stemedb/stemedb/internal/process/localcluster"
 )
 
 func etcdArguments(n *localcluster.Node, all []*localcluster.Node, tls localcluster.Certificate) []string {

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/stemedb/stemedb/internal/localcluster"
+	"github.com/stemedb/stemedb/internal/process/localcluster"
 )
 
 func rqliteArguments(n *localcluster.Node, all []*localcluster.Node, _ localcluster.Certificate) []string {

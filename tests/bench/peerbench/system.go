@@ -14,7 +14,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/stemedb/stemedb/internal/localcluster"
+	"github.com/stemedb/stemedb/internal/process/localcluster"
 )
 
 // system is a database under test.

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/stemedb/stemedb/internal/cli"
+	"github.com/stemedb/stemedb/internal/process/cli"
 	"github.com/stemedb/stemedb/tests/bench/harness"
 )
 

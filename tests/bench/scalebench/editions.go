@@ -10,10 +10,10 @@ import (
 	"path/filepath"
 
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/importer"
-	"github.com/stemedb/stemedb/frontend/importer/compare"
-	"github.com/stemedb/stemedb/frontend/importer/mapping"
-	files "github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/importer"
+	"github.com/stemedb/stemedb/importer/compare"
+	"github.com/stemedb/stemedb/importer/mapping"
+	files "github.com/stemedb/stemedb/importer/table"
 	"github.com/stemedb/stemedb/tests/bench/harness"
 )
 

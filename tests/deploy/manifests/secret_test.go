@@ -20,7 +20,7 @@ import (
 
 	"github.com/stemedb/stemedb/cmd/stemedb/bundle"
 	"github.com/stemedb/stemedb/cmd/stemedb/settings"
-	"github.com/stemedb/stemedb/internal/clientfile"
+	"github.com/stemedb/stemedb/internal/files/clientfile"
 	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 

@@ -16,7 +16,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/internal/timing"
+	"github.com/stemedb/stemedb/internal/load/timing"
 )
 
 const (

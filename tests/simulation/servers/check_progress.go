@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/stemedb/stemedb/internal/timing"
+	"github.com/stemedb/stemedb/internal/load/timing"
 )
 
 const (

@@ -19,7 +19,7 @@ import (
 	"github.com/stemedb/stemedb/cmd/stemectl/imports"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/cmd/stemectl/write"
-	"github.com/stemedb/stemedb/internal/cli"
+	"github.com/stemedb/stemedb/internal/process/cli"
 )
 
 // user does one thing at a time, and remembers what the cluster has acknowledged.

@@ -1,4 +1,4 @@
-// Package clitest checks the whole command tree of a program against the rules of internal/cli, and
+// Package clitest checks the whole command tree of a program against the rules of internal/process/cli, and
 // generates the command reference from it.
 package clitest
 
@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/stemedb/stemedb/internal/cli"
+	"github.com/stemedb/stemedb/internal/process/cli"
 )
 
 // Program is the command line of one program.

@@ -13,8 +13,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/stemedb/stemedb/internal/cli"
-	"github.com/stemedb/stemedb/internal/unixtime"
+	"github.com/stemedb/stemedb/internal/process/cli"
+	"github.com/stemedb/stemedb/internal/text/unixtime"
 )
 
 var update = flag.Bool("update", false, "rewrite the generated parts of docs/reference/cli.md")

@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/stemedb/stemedb/internal/unixtime"
+	"github.com/stemedb/stemedb/internal/text/unixtime"
 )
 
 func TestTheReferenceExplainsEachThingOnce(t *testing.T) {

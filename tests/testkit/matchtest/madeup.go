@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/stemedb/stemedb/frontend/importer/match"
+	"github.com/stemedb/stemedb/importer/match"
 )
 
 // Kind is a kind of things, with the ways in which sources write them differently.

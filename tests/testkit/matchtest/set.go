@@ -3,7 +3,7 @@ package matchtest
 import (
 	"context"
 
-	"github.com/stemedb/stemedb/frontend/importer/match"
+	"github.com/stemedb/stemedb/importer/match"
 )
 
 // Set is an input whose right result is known.

@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/stemedb/stemedb/internal/timing"
+	"github.com/stemedb/stemedb/internal/load/timing"
 )
 
 const (

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/stemedb/stemedb/internal/network"
+	"github.com/stemedb/stemedb/internal/net/network"
 )
 
 // pair is two hosts that both listen at port 1.

@@ -7,7 +7,7 @@ import (
 )
 
 // recordFolder is where a checkout records what the previous release offers to other programs.
-const recordFolder = "api/testdata/released"
+const recordFolder = "api/httpapi/testdata/released"
 
 // RecordFile returns the path of a file in the record of the previous release, in the checkout at root.
 func RecordFile(root, name string) string {

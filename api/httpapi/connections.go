@@ -1,0 +1,171 @@
+package httpapi
+
+import (
+	"container/list"
+	"crypto/tls"
+	"net"
+	"net/http"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+)
+
+// evictionAge is how long a connection may wait for a request and still count as in use.
+const evictionAge = 500 * time.Millisecond
+
+// connections bounds the HTTP connections that are open at once. At the limit, a new connection evicts the one
+// that has waited longest for a request. The new one is closed only if every connection has a request under way.
+// So neither idle clients nor those that never finish their headers can keep others out.
+type connections struct {
+	most    int
+	evicted prometheus.Counter
+	refused prometheus.Counter
+
+	mu      sync.Mutex
+	open    map[net.Conn]*list.Element // nil while a request is under way
+	waiting list.List                  // of waitingConn, the longest waiting first
+	// closed is signalled when a connection has been closed.
+	closed chan struct{}
+}
+
+// waitingConn is a connection without a request under way.
+type waitingConn struct {
+	net.Conn
+	since time.Time
+}
+
+// limitedListener is a listener whose connections are bounded.
+type limitedListener struct {
+	net.Listener
+	*connections
+}
+
+// Limit bounds the connections of a listener for a server of HTTPServer by
+// Config.MaxConnections.
+func (s *Server) Limit(l net.Listener) net.Listener { return limitedListener{l, s.connections} }
+
+// Accept implements net.Listener.
+func (l limitedListener) Accept() (net.Conn, error) {
+	for {
+		conn, err := l.Listener.Accept()
+		if err != nil {
+			return nil, err
+		}
+
+		l.awaitRoom()
+		if l.admit(conn) {
+			return conn, nil
+		}
+		_ = conn.Close()
+	}
+}
+
+// awaitRoom holds a new connection back while the one that it would evict is in use, for at most evictionAge.
+// Further ones wait in the kernel's backlog meanwhile. Otherwise, in a burst of connections, each would be evicted
+// before its request has arrived, and its client would connect again and evict the next.
+func (c *connections) awaitRoom() {
+	until := c.evictableAt()
+	for c.count() >= c.most && time.Now().Before(until) {
+		select {
+		case <-c.closed:
+		case <-time.After(time.Until(until)):
+		}
+	}
+}
+
+// evictableAt is when the longest waiting connection reaches evictionAge, or zero if none is waiting.
+func (c *connections) evictableAt() time.Time {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	oldest := c.waiting.Front()
+	if oldest == nil {
+		return time.Time{}
+	}
+	return oldest.Value.(waitingConn).since.Add(evictionAge) //nolint:forcetypeassert // the list holds nothing else
+}
+
+// admit registers a new connection, and makes room for it if necessary.
+func (c *connections) admit(conn net.Conn) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if len(c.open) >= c.most {
+		oldest := c.waiting.Front()
+		if oldest == nil {
+			c.refused.Inc()
+			return false
+		}
+		victim := c.waiting.Remove(oldest).(waitingConn).Conn //nolint:forcetypeassert // the list holds nothing else
+		delete(c.open, victim)
+		_ = victim.Close()
+		c.evicted.Inc()
+	}
+	c.open[conn] = c.waiting.PushBack(waitingConn{conn, time.Now()})
+	return true
+}
+
+// note is the http.Server's ConnState. A connection is new until its first
+// request's headers are there, and idle between requests.
+func (c *connections) note(conn net.Conn, state http.ConnState) {
+	if secured, ok := conn.(*tls.Conn); ok {
+		conn = secured.NetConn()
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	place, open := c.open[conn]
+	if !open { // evicted, or not of Limit
+		return
+	}
+	if place != nil {
+		c.waiting.Remove(place)
+		c.open[conn] = nil
+	}
+	switch state {
+	case http.StateNew, http.StateIdle:
+		c.open[conn] = c.waiting.PushBack(waitingConn{conn, time.Now()})
+	case http.StateClosed, http.StateHijacked:
+		delete(c.open, conn)
+		select {
+		case c.closed <- struct{}{}:
+		default:
+		}
+	case http.StateActive:
+	}
+}
+
+// areNearlyAllBusy reports whether more than seven eighths of the allowed connections have a request under way.
+func (c *connections) areNearlyAllBusy() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return len(c.open)-c.waiting.Len() > c.most-c.most/8
+}
+
+// count is the number of open connections.
+func (c *connections) count() int {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return len(c.open)
+}
+
+func newConnections(most int) *connections {
+	return &connections{
+		most: most, open: map[net.Conn]*list.Element{}, closed: make(chan struct{}, 1),
+		evicted: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "stemedb_http_connections_evicted_total",
+			Help: "Connections without a request under way that were closed to make room for a new one.",
+		}),
+		refused: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "stemedb_http_connections_refused_total",
+			Help: "Connections that were closed at once: as many as are allowed had a request under way.",
+		}),
+	}
+}
+
+// collectors are the metrics of connections.
+func (c *connections) collectors() []prometheus.Collector {
+	open := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "stemedb_http_connections", Help: "Open HTTP connections.",
+	}, func() float64 { return float64(c.count()) })
+	return []prometheus.Collector{open, c.evicted, c.refused}
+}

@@ -1,0 +1,88 @@
+package exports
+
+import (
+	"io"
+
+	"github.com/stemedb/stemedb/api/export"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/importer/delivery"
+)
+
+// contents is what an import must know about the whole file before it sends the first record.
+type contents struct {
+	header  export.Header
+	trailer export.Trailer
+	// demand counts the claims, for the check of the quotas.
+	demand *delivery.Demand
+	// approvals are the reviews that approve, by their claims.
+	approvals map[assertion.Hash]*assertion.Decision
+	// replacements has the claims that supersessions name as replacing others. While the file is
+	// sent, those that it contains become true.
+	replacements map[assertion.Hash]bool
+	decisions    *decisions
+	editions     *editions
+	deferred     *deferredRecords
+	removals     removals
+	// quarantine has the findings of the claims that must wait for a review, by their lines.
+	quarantine map[int][]assertion.Finding
+}
+
+// readContents verifies an export, and copies its records to a spool.
+func readContents(in io.Reader, to *spool) (*contents, error) {
+	c := &contents{
+		demand: delivery.NewDemand(), approvals: map[assertion.Hash]*assertion.Decision{}, replacements: map[assertion.Hash]bool{},
+		decisions: newDecisions(), editions: &editions{lastClaims: map[assertion.Hash]uint64{}},
+		deferred: &deferredRecords{void: map[assertion.Voided]bool{}, voidSigned: map[assertion.Hash]bool{}},
+		removals: removals{ids: map[string]bool{}}, quarantine: map[int][]assertion.Finding{},
+	}
+	report, err := export.Read(in, export.Options{Each: func(records []export.Record, _ int) error {
+		for i := range records {
+			c.note(&records[i])
+		}
+		return to.add(records)
+	}})
+	if err == nil {
+		err = report.Err()
+	}
+	if err != nil {
+		return nil, err
+	}
+	c.header, c.trailer = report.Header, report.Trailer
+	c.decisions.plan(c.since(), c.editions.end())
+	return c, nil
+}
+
+func (c *contents) note(r *export.Record) {
+	c.deferred.note(r)
+	c.removals.note(r)
+	if r.Quarantine != nil {
+		c.quarantine[r.Line] = r.Quarantine
+	}
+	if !c.deferred.has(r) {
+		c.decisions.note(r)
+		c.editions.note(r)
+	}
+	switch e := r.Entry.(type) {
+	case *assertion.Decision:
+		if e.Approved {
+			c.approvals[e.Claim] = e
+		}
+	case *assertion.Assertion:
+		c.demand.Add(e, &e.Signatures[0].AgentID)
+	case *assertion.Supersession:
+		if e.By != nil {
+			c.replacements[*e.By] = false
+		}
+	}
+}
+
+// partial reports whether the file has only some of its cluster's records.
+func (c *contents) partial() bool { return c.header.Selection != nil }
+
+// since is the log index after which the file begins, or 0.
+func (c *contents) since() uint64 {
+	if !c.partial() {
+		return 0
+	}
+	return c.header.Selection.Since
+}

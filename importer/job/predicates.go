@@ -1,0 +1,129 @@
+package job
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/importer/basis"
+	"github.com/stemedb/stemedb/importer/mapping"
+	"github.com/stemedb/stemedb/importer/table"
+	"github.com/stemedb/stemedb/lens/descriptions"
+)
+
+// PredicateChange is a description that differs from the stored one.
+type PredicateChange struct {
+	// Before is nil if the predicate has no description.
+	Before *assertion.Predicate `json:"before"`
+	After  *assertion.Predicate `json:"after"`
+}
+
+func readPredicates(specs map[string]map[string]yaml.Node) (all []*assertion.Predicate, _ error) {
+	owners := map[string]string{}
+	for _, name := range slices.Sorted(maps.Keys(specs)) {
+		p, err := readPredicate(table.CleanName(name), specs[name])
+		if err != nil {
+			return nil, fmt.Errorf("predicate %s: %w", table.Name(name), err)
+		}
+		for _, each := range p.Names() {
+			if owner, taken := owners[each]; taken {
+				return nil, fmt.Errorf("the predicates %s and %s both have the name %s: leave it to one",
+					table.Quote(owner), table.Quote(name), table.Quote(each))
+			}
+			owners[each] = name
+		}
+		all = append(all, p)
+	}
+	return all, nil
+}
+
+// readPredicate goes through the JSON form, so that a job has the keys and the checks of the HTTP API.
+func readPredicate(name string, keys map[string]yaml.Node) (*assertion.Predicate, error) {
+	fields := map[string]any{"name": name}
+	for _, key := range slices.Sorted(maps.Keys(keys)) {
+		node := keys[key]
+		if key == "name" {
+			return nil, fmt.Errorf(`line %d: its name is the key that it stands under: leave "name" out`, node.Line)
+		}
+		var err error
+		kinds := descriptionKinds()
+		switch kind, known := kinds[key]; {
+		case key == assertion.ValuesMany || key == assertion.ValuesOne:
+			return nil, fmt.Errorf(`line %d: unknown key %q: write "values: %[2]s"`, node.Line, key)
+		case !known:
+			return nil, fmt.Errorf("line %d: unknown key %s: the keys are %s", node.Line, table.Quote(key), strings.Join(slices.Sorted(maps.Keys(kinds)), ", "))
+		case key == "aliases" || key == "allow":
+			fields[key], err = decodeAs[mapping.OneOrMore](&node)
+		case key == "prefer":
+			var sources mapping.OneOrMore
+			sources, err = decodeAs[mapping.OneOrMore](&node)
+			fields[key] = slices.DeleteFunc(append([]string{}, sources...), func(name string) bool { return name == "" })
+		case kind == reflect.Bool:
+			if fields[key], err = decodeAs[bool](&node); err != nil {
+				return nil, fmt.Errorf("line %d: %s takes true or false", node.Line, key)
+			}
+		default: // a tolerance is text, however much it looks like a number
+			fields[key], err = decodeAs[string](&node)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("line %d: %s has a list or keys where a value belongs", node.Line, table.Name(key))
+		}
+	}
+	raw, err := json.Marshal(fields)
+	if err != nil {
+		return nil, err
+	}
+	p, err := assertion.DecodePredicateJSON(raw)
+	if err != nil {
+		return nil, err
+	}
+	return p, descriptions.Check(p)
+}
+
+// descriptionKinds has the keys of a description in a job, and what they take.
+func descriptionKinds() map[string]reflect.Kind {
+	kinds := map[string]reflect.Kind{}
+	for field := range reflect.TypeFor[assertion.Predicate]().Fields() {
+		if name, _, _ := strings.Cut(field.Tag.Get("json"), ","); name != "name" {
+			kinds[name] = field.Type.Kind()
+		}
+	}
+	return kinds
+}
+
+func decodeAs[T any](node *yaml.Node) (value T, _ error) {
+	err := node.Decode(&value)
+	return value, err
+}
+
+// comparePredicates reports the descriptions that the cluster lacks, with the standing rules that they copy from
+// the names that they take over. So a dry run shows those too.
+func (l *load) comparePredicates(ctx context.Context) error {
+	r := &l.report
+	r.Predicates = []PredicateChange{}
+	for _, p := range l.wantedDescriptions() {
+		write, err := basis.PrepareDescription(ctx, l.node, p)
+		if err != nil {
+			return err
+		}
+		if write.Unchanged {
+			continue
+		}
+
+		r.Predicates = append(r.Predicates, PredicateChange{write.Replaces, write.Description})
+		for _, warning := range write.Warnings {
+			if warning.Field == v1.WarningRules || warning.Name != p.Name { // the change itself shows what p's own name loses
+				r.Warnings = append(r.Warnings, warning.Message)
+			}
+		}
+	}
+	return nil
+}

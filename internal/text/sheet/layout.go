@@ -1,0 +1,112 @@
+package sheet
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/text/gaps"
+)
+
+// Layout spreads the cells of a resolved table over the columns of a file.
+type Layout struct {
+	Columns []v1.TableColumn
+	// Verdicts, Rivals, Sources and Rules each add a column to every predicate.
+	Verdicts, Rivals, Sources, Rules bool
+}
+
+func (f Format) hasTypes() bool { return f.Name != "csv" && f.Name != "ndjson" }
+
+// Begin takes those columns of a table that a format has.
+func (l *Layout) Begin(header *v1.TableHeader, f Format) {
+	l.Columns = header.Columns
+	if header.Schema != nil && f.hasTypes() {
+		l.Columns = header.Schema
+	}
+}
+
+// Header returns the columns of the file. A name of ours gets underscores until it differs from every predicate.
+func (l *Layout) Header() []v1.TableColumn {
+	taken := map[string]bool{}
+	for _, c := range l.Columns {
+		taken[c.Predicate] = true
+	}
+	ours := func(name string, list bool) v1.TableColumn {
+		for taken[name] {
+			name += "_"
+		}
+		return v1.TableColumn{Predicate: name, Type: assertion.TypeText, List: list}
+	}
+	header := []v1.TableColumn{ours("subject", false)}
+	for _, c := range l.Columns {
+		header = append(header, c)
+		if l.Verdicts {
+			header = append(header, ours(c.Predicate+".verdict", false))
+		}
+		if l.Rivals {
+			header = append(header, ours(c.Predicate+".rivals", true))
+		}
+		if l.Sources {
+			header = append(header, ours(c.Predicate+".sources", true))
+		}
+		if l.Rules {
+			header = append(header, ours(c.Predicate+".rule", false))
+		}
+	}
+	return header
+}
+
+// Check returns a *gaps.Loss if a format would lack a value of a row.
+func (l *Layout) Check(r *v1.TableRow, f Format) error {
+	for _, c := range l.Columns {
+		cell := r.Cells[c.Predicate]
+		if horizon := cell.HistoryExpired; horizon != nil {
+			from := time.Unix(int64(max(horizon.AsOf, horizon.KnownAt)), 0).UTC().Format(time.RFC3339)
+			return &gaps.Loss{Detail: fmt.Sprintf("the history of %.80q of %.80q at that time has expired", c.Predicate, r.Subject),
+				Instead: "ask about a later time, such as " + from, Expired: true}
+		}
+		if cell.Typed != nil && cell.Typed.Misfit && f.hasTypes() {
+			return &gaps.Loss{Detail: fmt.Sprintf("%.80q of %.80q does not fit the type %s of the column %.80q", textOf(cell.Value), r.Subject, c.Type, c.Predicate),
+				Instead: "write CSV, which keeps it, correct the value or the schema"}
+		}
+	}
+	return nil
+}
+
+// Cells returns a row, in the order of Header. A format without types has all values as they are.
+func (l *Layout) Cells(r *v1.TableRow, f Format) []any {
+	cells := []any{r.Subject}
+	for _, c := range l.Columns {
+		cell := r.Cells[c.Predicate]
+		if cell.Typed != nil && f.hasTypes() {
+			cell.Value = cell.Typed.Value
+			if cell.Typed.Timestamps != nil {
+				cell.Value = cell.Typed.Timestamps
+			}
+		}
+		cells = append(cells, cell.Value)
+		if l.Verdicts {
+			cells = append(cells, cmp.Or(cell.Verdict, v1.VerdictNone))
+		}
+		if l.Rivals {
+			cells = append(cells, listOf(cell.Rivals))
+		}
+		if l.Sources {
+			cells = append(cells, listOf(cell.Sources))
+		}
+		if l.Rules {
+			cells = append(cells, cell.Rule.String())
+		}
+	}
+	return cells
+}
+
+func listOf(texts []string) []any {
+	list := make([]any, len(texts))
+	for i, text := range texts {
+		list[i] = text
+	}
+	return list
+}
