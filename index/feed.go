@@ -18,7 +18,7 @@ import (
 // the last event's position, on whatever node, misses and repeats nothing. A
 // claim that the content defence hides is no event; the review that shows it
 // is one, and from then on it is also found at its own position. The exception is a publication that
-// is under way: its records appear when it ends, at their positions (Horizon, and package tail).
+// is under way: its records appear when it ends, at their positions (PublishedThrough, and package tail).
 //
 // A transition is an event even if it is hidden, because it has changed its parent. Whoever passes
 // events on to a client must leave it out.

@@ -93,18 +93,18 @@ func (v *View) ShownAt(stored assertion.Commit) (shown assertion.Commit, err err
 	return shown, err
 }
 
-// Horizon is the last log index up to which the view knows every record. It is that of Applied, unless a
+// PublishedThrough is the last log index up to which the view knows every record. It is that of Applied, unless a
 // publication is under way. A reader that reports the log in order must stop there, or it would skip the records
 // that are still hidden.
-func (v *View) Horizon() uint64 {
+func (v *View) PublishedThrough() uint64 {
 	if first := v.head.work.hiddenFrom; first != 0 {
 		return first - 1
 	}
 	return v.head.applied.Index
 }
 
-// HorizonAt is what Horizon was when a log index was the last one applied.
-func (v *View) HorizonAt(index uint64) (uint64, error) {
+// PublishedThroughAt is what PublishedThrough was when a log index was the last one applied.
+func (v *View) PublishedThroughAt(index uint64) (uint64, error) {
 	if index == math.MaxUint64 {
 		return index, nil
 	}

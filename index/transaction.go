@@ -115,15 +115,15 @@ func (v *View) ChangedSince(claims []*assertion.Assertion, index uint64, scope s
 		return changed, false, err
 	}
 
-	horizon, err := v.HorizonAt(index)
+	publishedThrough, err := v.PublishedThroughAt(index)
 	if err != nil {
 		return nil, false, err
 	}
-	if err := stored.markDoubts(cells, horizon); err != nil {
+	if err := stored.markDoubts(cells, publishedThrough); err != nil {
 		return nil, false, err
 	}
 
-	history := changeHistory{now: stored, index: index, horizon: horizon, scope: scope}
+	history := changeHistory{now: stored, index: index, publishedThrough: publishedThrough, scope: scope}
 	doubted := slices.DeleteFunc(cells, func(c *signerCell) bool { return !c.doubted })
 	changed, err = questionsWhere(doubted, history.changed)
 	return changed, history.erased, err

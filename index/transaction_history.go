@@ -14,9 +14,9 @@ import (
 //   - An alias, a succession or a revocation has changed which claims and records belong to the cell.
 type changeHistory struct {
 	now *View
-	// horizon is HorizonAt of index.
-	index, horizon uint64
-	scope          string
+	// publishedThrough is PublishedThroughAt of index.
+	index, publishedThrough uint64
+	scope                   string
 
 	// then is the view at index, and erased says that there is a later erasure. load sets them.
 	then   *View
@@ -25,7 +25,7 @@ type changeHistory struct {
 
 // isLater reports whether a reader at the index did not see the record at a position.
 func (h *changeHistory) isLater(p assertion.Position) bool {
-	return p.Index > h.index || p.Index > h.horizon && p.Offset >= sliceOffset
+	return p.Index > h.index || p.Index > h.publishedThrough && p.Offset >= sliceOffset
 }
 
 func (h *changeHistory) load() error {
@@ -34,8 +34,8 @@ func (h *changeHistory) load() error {
 	}
 
 	h.then = &View{db: h.now.db, snapshot: h.now.snapshot, head: h.now.head, known: new(uint64(math.MaxUint64)), end: h.index + 1}
-	if h.horizon < h.index {
-		h.then.hiddenFrom = h.horizon + 1
+	if h.publishedThrough < h.index {
+		h.then.hiddenFrom = h.publishedThrough + 1
 	}
 
 	var err error

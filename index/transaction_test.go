@@ -334,7 +334,7 @@ func TestAPublicationChangesAQuestionWhenItEnds(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if v.Horizon() < l.Entries {
+			if v.PublishedThrough() < l.Entries {
 				during = append(during, l.Entries)
 			}
 			v.Close()

@@ -230,7 +230,7 @@ func (r Reader) ShowsClaim(a *assertion.Assertion) bool {
 func (r Reader) Index() uint64 { return r.View.Applied().Index }
 
 // Publishing reports whether a publication is under way, whose records the state does not show yet.
-func (r Reader) Publishing() bool { return r.View.Horizon() < r.Index() }
+func (r Reader) Publishing() bool { return r.View.PublishedThrough() < r.Index() }
 
 // Result is the response to a read, with what the audit records of it.
 type Result[Response any] struct {

@@ -394,11 +394,11 @@ type LogView interface {
 	FeedItems(after assertion.Position, limit int, kinds ...assertion.Kind) (items []cluster.FeedItem, more bool, err error)
 	// PositionBefore is where the feed continues with what was committed at or after a time.
 	PositionBefore(at uint64) (assertion.Position, error)
-	// Horizon is the last log index up to which the feed is complete. Behind it, the feed lacks the
+	// PublishedThrough is the last log index up to which the feed is complete. Behind it, the feed lacks the
 	// records of a publication that is under way.
-	Horizon() uint64
-	// HorizonAt is what Horizon was at a log index.
-	HorizonAt(index uint64) (uint64, error)
+	PublishedThrough() uint64
+	// PublishedThroughAt is what PublishedThrough was at a log index.
+	PublishedThroughAt(index uint64) (uint64, error)
 	// ShownAt returns the commit from which on readers see a record, which for a publication is that of its end.
 	ShownAt(stored assertion.Commit) (assertion.Commit, error)
 	// Past returns a View of what was committed up to a time and up to a log index. It is to be closed first.

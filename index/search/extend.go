@@ -68,7 +68,7 @@ func (u *pendingBatch) summarize(id string, last *summary, f *facts) error {
 		u.batch.Delete(supplementID(id, n))
 	}
 	if f != nil && f.size() > fewToRead {
-		return u.putSummary(id, summaryOf(f, u.horizon))
+		return u.putSummary(id, summaryOf(f, u.publishedThrough))
 	}
 	if last != nil {
 		u.batch.Delete(summaryID(id))

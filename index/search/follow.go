@@ -121,7 +121,7 @@ func (f *follower) build(ctx context.Context) error {
 		var next string
 		err := f.viewing(ctx, func(view *index.View) (err error) {
 			if f.at.After == (assertion.Position{}) {
-				f.at.Position = tail.At(assertion.EndOf(view.Applied().Index), view.Horizon())
+				f.at.Position = tail.At(assertion.EndOf(view.Applied().Index), view.PublishedThrough())
 			}
 			questions, next, err = questionsAfter(view, f.at.Cursor, maxTouched*f.config.batch())
 			return err

@@ -88,7 +88,7 @@ func (f *follower) updateWith(ctx context.Context, questions []assertion.Questio
 				questions = slices.Concat(u.questions, questions)
 			}
 			at.NoteClaim(u.at.Anchor, u.at.AnchorAt)
-			f.lastRead.Store(u.horizon)
+			f.lastRead.Store(u.publishedThrough)
 		}
 		if len(questions) == 0 && progress != nil {
 			progress(&at)
@@ -146,18 +146,18 @@ type pendingBatch struct {
 	questions []assertion.Question
 	updateHints
 
-	batch         *segments.Batch
-	at            checkpoint // a copy of the follower's
-	horizon       uint64     // of the view
-	view          *index.View
-	before, donor *Snapshot
-	reader        *factReader
+	batch            *segments.Batch
+	at               checkpoint // a copy of the follower's
+	publishedThrough uint64     // of the view
+	view             *index.View
+	before, donor    *Snapshot
+	reader           *factReader
 }
 
 // fill revises questions until the batch is full.
 func (u *pendingBatch) fill(ctx context.Context, view *index.View, step func(context.Context) error) error {
 	u.batch = spareBatches.Get().(*segments.Batch)
-	u.at, u.view, u.horizon, u.reader = u.follower.at, view, view.Horizon(), newFactReader(view)
+	u.at, u.view, u.publishedThrough, u.reader = u.follower.at, view, view.PublishedThrough(), newFactReader(view)
 	if donor := u.follower.donor; donor != nil {
 		u.donor = new(*donor) // which has its own failures
 	}
@@ -221,7 +221,7 @@ func (u *pendingBatch) revise(q assertion.Question) error {
 		u.batch.Drop()
 		return nil
 	}
-	d.Read = u.horizon
+	d.Read = u.publishedThrough
 	return u.put(id, &d.record)
 }
 

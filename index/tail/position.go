@@ -2,10 +2,10 @@ package tail
 
 import "github.com/stemedb/stemedb/assertion"
 
-// Horizons tell how far the feed of a state is complete; package index documents the methods.
-type Horizons interface {
-	Horizon() uint64
-	HorizonAt(index uint64) (uint64, error)
+// Publications tell how far the feed of a state is complete; package index documents the methods.
+type Publications interface {
+	PublishedThrough() uint64
+	PublishedThroughAt(index uint64) (uint64, error)
 }
 
 // Position is how far a follower has read the feed. The search index stores it as JSON.
@@ -17,17 +17,17 @@ type Position struct {
 	Again *assertion.Position `json:",omitempty"`
 }
 
-// At returns the Position of a follower that has read up to an event in a state with a horizon.
-func At(after assertion.Position, horizon uint64) Position {
-	if complete := assertion.EndOf(horizon); complete.Compare(after) < 0 {
+// At returns the Position of a follower that has read up to an event in a state whose feed is complete up to a log index.
+func At(after assertion.Position, publishedThrough uint64) Position {
+	if complete := assertion.EndOf(publishedThrough); complete.Compare(after) < 0 {
 		return Position{After: after, Again: &complete}
 	}
 	return Position{After: after}
 }
 
 // Resumed returns where the reading continues in a view, and whether it has gone back for that.
-func (p Position) Resumed(v Horizons) (_ Position, back bool) {
-	if p.Again == nil || v.Horizon() <= p.Again.Index {
+func (p Position) Resumed(v Publications) (_ Position, back bool) {
+	if p.Again == nil || v.PublishedThrough() <= p.Again.Index {
 		return p, false
 	}
 	if p.After.Compare(*p.Again) < 0 {
@@ -38,8 +38,8 @@ func (p Position) Resumed(v Horizons) (_ Position, back bool) {
 
 // PublishedBehind reports whether a publication has ended whose records lie before the log index seen, but were
 // still hidden at that index. A follower that has read up to there has missed them.
-func PublishedBehind(v Horizons, seen uint64) (bool, error) {
-	horizon, err := v.HorizonAt(seen)
-	_, back := At(assertion.EndOf(seen), horizon).Resumed(v)
+func PublishedBehind(v Publications, seen uint64) (bool, error) {
+	publishedThrough, err := v.PublishedThroughAt(seen)
+	_, back := At(assertion.EndOf(seen), publishedThrough).Resumed(v)
 	return back, err
 }

@@ -6,15 +6,15 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// horizons has a publication whose slices are the log entries from 10 to 20.
-type horizons struct{ applied uint64 }
+// onePublication is a state with a publication whose slices are the log entries from 10 to 20.
+type onePublication struct{ applied uint64 }
 
-func (h horizons) Horizon() uint64 {
-	horizon, _ := h.HorizonAt(h.applied)
-	return horizon
+func (v onePublication) PublishedThrough() uint64 {
+	publishedThrough, _ := v.PublishedThroughAt(v.applied)
+	return publishedThrough
 }
 
-func (horizons) HorizonAt(index uint64) (uint64, error) {
+func (onePublication) PublishedThroughAt(index uint64) (uint64, error) {
 	if index >= 10 && index < 20 {
 		return 9, nil
 	}
@@ -25,11 +25,11 @@ func TestAFollowerGoesBackOnlyIfAPublicationHasEndedBehindIt(t *testing.T) {
 	for _, c := range []struct{ seen, now, want uint64 }{
 		{9, 15, 9}, {9, 20, 9}, {10, 19, 10}, {10, 20, 9}, {19, 30, 9}, {20, 30, 20},
 	} {
-		got, back := At(assertion.EndOf(c.seen), horizons{c.seen}.Horizon()).Resumed(horizons{c.now})
+		got, back := At(assertion.EndOf(c.seen), onePublication{c.seen}.PublishedThrough()).Resumed(onePublication{c.now})
 		if got.After != assertion.EndOf(c.want) || back != (c.want < c.seen) || back && got.Again != nil {
 			t.Errorf("after reading at %d, it goes on at %d with %+v, and went back: %t", c.seen, c.now, got, back)
 		}
-		if published, err := PublishedBehind(horizons{c.now}, c.seen); published != back || err != nil {
+		if published, err := PublishedBehind(onePublication{c.now}, c.seen); published != back || err != nil {
 			t.Errorf("between %d and %d, unveiled is %t: %v", c.seen, c.now, published, err)
 		}
 	}

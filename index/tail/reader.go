@@ -20,7 +20,7 @@ const (
 
 // View is one state of the index; package index documents the methods.
 type View interface {
-	Horizons
+	Publications
 	Applied() cluster.Applied
 	PurgeIndex() (uint64, error)
 	FeedItems(after assertion.Position, limit int, kinds ...assertion.Kind) (items []cluster.FeedItem, more bool, err error)
@@ -40,15 +40,15 @@ type Page struct {
 	// More says that the view may have further items.
 	More bool
 
-	end     assertion.Position
-	horizon uint64
+	end              assertion.Position
+	publishedThrough uint64
 }
 
 // End is the Position of a follower that has dealt with the whole page.
-func (p Page) End() Position { return At(p.end, p.horizon) }
+func (p Page) End() Position { return At(p.end, p.publishedThrough) }
 
 // Through is the Position of a follower that has dealt with the page up to one of its items.
-func (p Page) Through(item cluster.FeedItem) Position { return At(item.Position, p.horizon) }
+func (p Page) Through(item cluster.FeedItem) Position { return At(item.Position, p.publishedThrough) }
 
 // Reader reads the feed of one node. It is safe for concurrent use. The zero value is ready, and a
 // nil Reader reads for each follower anew.
@@ -98,7 +98,7 @@ func (r *Reader) Next(v View, f Follower, from Position, limit int) (Page, error
 	}
 	page := s.page(v, f.Wanted, from.After, limit)
 	r.move(f.Name, page.end)
-	if fresh && purged == r.purged && v.Horizon() == s.readAt { // it lacks nothing, and has nothing erased
+	if fresh && purged == r.purged && v.PublishedThrough() == s.readAt { // it lacks nothing, and has nothing erased
 		r.keep(s)
 	}
 	return page, nil
@@ -160,7 +160,7 @@ func read(v View, wanted effects.Aspect, after assertion.Position, limit int) (*
 
 // page returns the part of the cached page that comes next for a follower.
 func (s *cachedPage) page(v View, wanted effects.Aspect, after assertion.Position, limit int) Page {
-	p := Page{Items: make([]cluster.FeedItem, 0, min(limit, len(s.items))), end: s.end, horizon: v.Horizon()}
+	p := Page{Items: make([]cluster.FeedItem, 0, min(limit, len(s.items))), end: s.end, publishedThrough: v.PublishedThrough()}
 	for _, item := range s.items {
 		if item.Position.Compare(after) <= 0 || !wants(wanted, item) {
 			continue

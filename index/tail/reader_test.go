@@ -156,7 +156,7 @@ func TestFollowersMissNothingInAnyOrder(t *testing.T) {
 			h.writeClaims(3*i, 3)
 			step()
 		}
-		if !slices.ContainsFunc(views, func(v countingView) bool { return v.Horizon() < v.Applied().Index }) {
+		if !slices.ContainsFunc(views, func(v countingView) bool { return v.PublishedThrough() < v.Applied().Index }) {
 			t.Fatal("the publication took a single slice")
 		}
 		for _, example := range kindtest.Shuffled(seed) {
@@ -181,7 +181,7 @@ type endless struct {
 }
 
 func (v endless) Applied() cluster.Applied { return cluster.Applied{Index: v.last} }
-func (v endless) Horizon() uint64          { return v.last }
+func (v endless) PublishedThrough() uint64 { return v.last }
 
 func (v endless) FeedItems(after assertion.Position, _ int, _ ...assertion.Kind) ([]cluster.FeedItem, bool, error) {
 	return []cluster.FeedItem{{Position: assertion.Position{Index: after.Index + 1}, Bytes: keptBytes / 10}}, after.Index+1 < v.last, nil

@@ -132,7 +132,7 @@ func TestAModelFromDuringAPublicationIsOutdatedByItsEnd(t *testing.T) {
 	h.write(indextest.Publishing(stage))
 	l := learner{at: time.Now()}
 	for range 10 { // slices that store one record each
-		if h.view().Horizon() < h.log.Entries {
+		if h.view().PublishedThrough() < h.log.Entries {
 			l.index = h.log.Entries
 		}
 		if _, err := h.log.Slice(12); err != nil {

@@ -152,11 +152,11 @@ func (v faultyView) Work() cluster.Work {
 	return v.View.Work()
 }
 
-func (v faultyView) Horizon() uint64 {
+func (v faultyView) PublishedThrough() uint64 {
 	if v.noWork {
 		return v.Applied().Index
 	}
-	return v.View.Horizon()
+	return v.View.PublishedThrough()
 }
 
 func (v faultyView) Mark() cluster.StateID {

@@ -27,8 +27,8 @@ type listKey struct {
 	// imported is the id of an import, and first and last are the log indexes between which it took effect.
 	imported    assertion.Hash
 	first, last uint64
-	// index and horizon are those of the state, unless the diff is of an import.
-	index, horizon uint64
+	// index and publishedThrough are those of the state, unless the diff is of an import.
+	index, publishedThrough uint64
 }
 
 func (d *DiffRequest) listKey(after query.Reader) (listKey, error) {
@@ -48,7 +48,7 @@ func (d *DiffRequest) listKey(after query.Reader) (listKey, error) {
 		key.imported, key.first, key.last = *d.Import, d.span.First.Index, d.span.Last.Index
 		key.inParts = d.Cursor.version != "" || d.Cursor.after.Subject == "" // else a node of version 0.4 has begun the chunk by name
 	} else {
-		key.index, key.horizon = after.Index(), after.View.Horizon()
+		key.index, key.publishedThrough = after.Index(), after.View.PublishedThrough()
 	}
 	key.purged, err = after.View.PurgeIndex()
 	return key, err

@@ -52,16 +52,16 @@ type span struct {
 // NewDispatcher returns a Dispatcher that continues from the state that a watch has read last.
 func NewDispatcher(w *Watch) *Dispatcher {
 	d := &Dispatcher{subscriptions: newSubscriptions()}
-	d.skipTo(w.examined, w.horizon)
+	d.skipTo(w.examined, w.publishedThrough)
 	return d
 }
 
 // skipTo passes over the events of a state. Whoever subscribes afterwards has read them, and so is at least at the
 // beginning of its last log entry.
-func (d *Dispatcher) skipTo(index, horizon uint64) {
+func (d *Dispatcher) skipTo(index, publishedThrough uint64) {
 	d.index = index
-	d.next = tail.At(assertion.EndOf(index), horizon)
-	d.examined, d.published = assertion.Position{Index: index}, assertion.Position{Index: horizon}
+	d.next = tail.At(assertion.EndOf(index), publishedThrough)
+	d.examined, d.published = assertion.Position{Index: index}, assertion.Position{Index: publishedThrough}
 }
 
 // Index is the log index of the state that the Dispatcher has read last.
@@ -158,7 +158,7 @@ func (d *Dispatcher) giveUp(r query.Reader) {
 	defer d.mu.Unlock()
 
 	d.endAll()
-	d.skipTo(r.Index(), r.View.Horizon())
+	d.skipTo(r.Index(), r.View.PublishedThrough())
 }
 
 func (d *Dispatcher) dispatchPage(r query.Reader) (more bool, err error) {
@@ -187,7 +187,7 @@ func (d *Dispatcher) dispatchPage(r query.Reader) (more bool, err error) {
 	}
 	if more {
 		d.index = r.Index()
-		d.next = tail.At(after, r.View.Horizon())
+		d.next = tail.At(after, r.View.PublishedThrough())
 	} else {
 		d.moveToEnd(r)
 	}
@@ -206,7 +206,7 @@ func (d *Dispatcher) subscribedKinds(r query.Reader, from tail.Position) watchKi
 
 	kinds := d.subscriptions.kinds()
 	if kinds == 0 {
-		d.skipTo(r.Index(), r.View.Horizon())
+		d.skipTo(r.Index(), r.View.PublishedThrough())
 	}
 	return kinds
 }
@@ -214,19 +214,19 @@ func (d *Dispatcher) subscribedKinds(r query.Reader, from tail.Position) watchKi
 // moveToEnd notes that a state has no further events.
 func (d *Dispatcher) moveToEnd(r query.Reader) {
 	d.index = r.Index()
-	d.next = tail.At(assertion.EndOf(d.index), r.View.Horizon())
+	d.next = tail.At(assertion.EndOf(d.index), r.View.PublishedThrough())
 	if d.examined.Index < d.index {
 		d.examined = assertion.EndOf(d.index)
 	}
-	if horizon := r.View.Horizon(); d.published.Index < horizon {
-		d.published = assertion.EndOf(horizon)
+	if publishedThrough := r.View.PublishedThrough(); d.published.Index < publishedThrough {
+		d.published = assertion.EndOf(publishedThrough)
 	}
 }
 
 // dispatch hands an item, which comes right after a position, to its audience. Watches of events get it only
 // when no publication is under way before it. It is read again then.
 func (d *Dispatcher) dispatch(r query.Reader, after assertion.Position, item cluster.FeedItem, to audience) {
-	published := item.Position.Index <= r.View.Horizon()
+	published := item.Position.Index <= r.View.PublishedThrough()
 	d.subscriptions.eachOf(to, func(s *subscription) {
 		switch {
 		case s.kind&answerKinds != 0:

@@ -70,14 +70,14 @@ func Feed(r query.Reader, req FeedRequest) (_ *v1.FeedResponse, err error) {
 // log index stands for the state that a read has shown at it, which lacked such records.
 func inOrder(r query.Reader, after assertion.Position, limit int) ([]assertion.Event, bool, error) {
 	if after == assertion.EndOf(after.Index) {
-		horizon, err := r.View.HorizonAt(after.Index)
-		after.Index = horizon
+		publishedThrough, err := r.View.PublishedThroughAt(after.Index)
+		after.Index = publishedThrough
 		if err != nil {
 			return nil, false, err
 		}
 	}
 	events, more, err := r.View.Feed(after, limit)
-	if n := slices.IndexFunc(events, func(e assertion.Event) bool { return e.Commit.Index > r.View.Horizon() }); n >= 0 {
+	if n := slices.IndexFunc(events, func(e assertion.Event) bool { return e.Commit.Index > r.View.PublishedThrough() }); n >= 0 {
 		return events[:n], false, err
 	}
 	return events, more, err

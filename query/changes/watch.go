@@ -41,10 +41,10 @@ type Watch struct {
 	subjects   []string
 	predicates []string
 
-	// examined is the log index of the state that the watch has last read by itself, and horizon is that state's.
+	// examined is the log index of the state that the watch has last read by itself, and publishedThrough is that state's.
 	// caughtUp says that it has come to the end of that state, and is not beyond it.
-	examined, horizon uint64
-	caughtUp          bool
+	examined, publishedThrough uint64
+	caughtUp                   bool
 	// subscription is nil while the watch reads by itself. spans are the events that it has collected and not yet
 	// read. No other event up to afterSpans concerns it.
 	subscription *subscription
@@ -65,8 +65,8 @@ func WatchEvents(r query.Reader, w *Watch, send func(v1.Event) (full bool, err e
 		return more, false, err
 	}
 
-	w.examined, w.horizon, w.caughtUp = r.Index(), r.View.Horizon(), false
-	end := w.horizon
+	w.examined, w.publishedThrough, w.caughtUp = r.Index(), r.View.PublishedThrough(), false
+	end := w.publishedThrough
 	if w.Lens == nil {
 		more, err = w.sendPage(r, send)
 	} else {
@@ -231,7 +231,7 @@ func WatchAnswer(r query.Reader, w *Watch) (_ *v1.ResolutionChange, err error) {
 		return nil, err
 	}
 	w.After = assertion.EndOf(r.Index())
-	w.examined, w.horizon, w.caughtUp = r.Index(), r.View.Horizon(), true
+	w.examined, w.publishedThrough, w.caughtUp = r.Index(), r.View.PublishedThrough(), true
 	purged, err := r.View.PurgeIndex()
 	if err != nil {
 		return nil, err

@@ -47,7 +47,7 @@ func (p logProgress) resume() logPosition {
 }
 
 func endOfLog(r query.Reader) logPosition {
-	return logProgress{read: tail.At(assertion.EndOf(r.Index()), r.View.Horizon()), handledClaims: r.View.CountWithExpired()}.resume()
+	return logProgress{read: tail.At(assertion.EndOf(r.Index()), r.View.PublishedThrough()), handledClaims: r.View.CountWithExpired()}.resume()
 }
 
 func (p *logPosition) progress() logProgress {

@@ -22,9 +22,9 @@ const exportPage = 256
 type View interface {
 	scope.View
 	Applied() cluster.Applied
-	Horizon() uint64
-	// HorizonAt is the log index before a publication that was under way at another, or else that one.
-	HorizonAt(index uint64) (uint64, error)
+	PublishedThrough() uint64
+	// PublishedThroughAt is the log index before a publication that was under way at another, or else that one.
+	PublishedThroughAt(index uint64) (uint64, error)
 	ClusterID() string
 	Keys() *assertion.KeyHistory
 	Page(f assertion.Filter, cursor string, limit int) (claims []*assertion.Claim, next string, err error)
@@ -101,8 +101,8 @@ func Write(view View, to io.Writer, req Request) (trailer *export.Trailer, err e
 	}
 	// The next export continues at the header's index, and must then get what is being published now.
 	applied := x.view.Applied()
-	applied.Index = x.view.Horizon()
-	if x.Since, err = view.HorizonAt(x.Since); err != nil {
+	applied.Index = x.view.PublishedThrough()
+	if x.Since, err = view.PublishedThroughAt(x.Since); err != nil {
 		return nil, err
 	}
 	x.header = export.Header{
