@@ -282,9 +282,9 @@ func (r *Review) UnmarshalText(text []byte) error {
 	return &Error{Code: CodeInvalidField, Detail: quoted(string(text)) + " is no state of a review", Fix: "use pending, approved or rejected"}
 }
 
-// Decision is a review of quarantine: it approves or rejects a claim that was held back. The newest review of a
+// QuarantineReview is a review of quarantine: it approves or rejects a claim that was held back. The newest review of a
 // claim counts. A reviewer's choice of a value for a question is a [Settlement].
-type Decision struct {
+type QuarantineReview struct {
 	Claim    Hash `json:"assertion_hash"`
 	Approved bool `json:"approved"`
 	// Reviewer is the id of an API key, the address of a person who signed in to the console, or the
@@ -295,10 +295,10 @@ type Decision struct {
 }
 
 // Kind implements Entry.
-func (*Decision) Kind() Kind { return KindDecision }
+func (*QuarantineReview) Kind() Kind { return KindDecision }
 
 // Review is the state that the review leads to.
-func (d *Decision) Review() Review {
+func (d *QuarantineReview) Review() Review {
 	if d.Approved {
 		return ReviewApproved
 	}
@@ -307,7 +307,7 @@ func (d *Decision) Review() Review {
 
 // Validate refuses a review without a reviewer or a reason, or with one that
 // is too long, with an *Error of the code decision_invalid.
-func (d *Decision) Validate() error {
+func (d *QuarantineReview) Validate() error {
 	check := func(field, text string, most int) error {
 		switch {
 		case strings.TrimSpace(text) == "":
@@ -325,7 +325,7 @@ func (d *Decision) Validate() error {
 
 // MarshalBinary returns the record, [claim, approved, reviewer, reason]; the
 // error is always nil.
-func (d *Decision) MarshalBinary() ([]byte, error) {
+func (d *QuarantineReview) MarshalBinary() ([]byte, error) {
 	b := appendArray(beginRecord(64+len(d.Reviewer)+len(d.Reason)), 4)
 	b = appendBytes(b, d.Claim[:])
 	b = appendBool(b, d.Approved)
@@ -335,8 +335,8 @@ func (d *Decision) MarshalBinary() ([]byte, error) {
 
 // UnmarshalBinary reads a record and accepts only the bytes that MarshalBinary
 // writes; the error is an *Error with the code record_invalid.
-func (d *Decision) UnmarshalBinary(b []byte) error {
-	var decoded Decision
+func (d *QuarantineReview) UnmarshalBinary(b []byte) error {
+	var decoded QuarantineReview
 	r, err := openRecord(b)
 	if err != nil {
 		return err

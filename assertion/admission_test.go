@@ -115,7 +115,7 @@ func TestWorkIsTimelyWithinItsWindow(t *testing.T) {
 }
 
 func TestReviewsSayWhoAndWhy(t *testing.T) {
-	for name, d := range map[string]Decision{
+	for name, d := range map[string]QuarantineReview{
 		"no reviewer": {Reason: "spam"},
 		"no reason":   {Reviewer: "ops"},
 		"blank":       {Reviewer: "ops", Reason: "  "},
@@ -127,7 +127,7 @@ func TestReviewsSayWhoAndWhy(t *testing.T) {
 			t.Errorf("%s: got %v, want decision_invalid", name, err)
 		}
 	}
-	good := Decision{Reviewer: "ops", Reason: "read it"}
+	good := QuarantineReview{Reviewer: "ops", Reason: "read it"}
 	if err := good.Validate(); err != nil {
 		t.Error(err)
 	}

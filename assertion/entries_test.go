@@ -67,7 +67,7 @@ func genEntry() *rapid.Generator[Entry] {
 			k.MaxClass = rapid.Ptr(rapid.SampledFrom(SourceClasses()), true).Draw(t, "class")
 			return k
 		case 9:
-			return &Decision{Claim: genHash().Draw(t, "claim"), Approved: rapid.Bool().Draw(t, "approved"), Reviewer: genName().Draw(t, "reviewer"), Reason: genText().Draw(t, "reason")}
+			return &QuarantineReview{Claim: genHash().Draw(t, "claim"), Approved: rapid.Bool().Draw(t, "approved"), Reviewer: genName().Draw(t, "reviewer"), Reason: genText().Draw(t, "reason")}
 		case 10:
 			return genPredicate().Draw(t, "predicate")
 		case 11:

@@ -238,7 +238,7 @@ func FuzzParseHash(f *testing.F) {
 
 func FuzzDecodeAdmitted(f *testing.F) {
 	for _, a := range []Admission{{}, {Authority: "ops-1", Quarantine: true, Findings: []Finding{{Code: "pattern", Rule: "casino"}}}, {Work: &Work{Nonce: 7, Timestamp: 9}, Tag: 3}} {
-		raw, err := AppendEntry(nil, &Admitted{Entry: &Decision{Reviewer: "ops", Reason: "r"}, Admission: a})
+		raw, err := AppendEntry(nil, &Admitted{Entry: &QuarantineReview{Reviewer: "ops", Reason: "r"}, Admission: a})
 		if err != nil {
 			f.Fatal(err)
 		}

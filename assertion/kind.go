@@ -26,7 +26,7 @@ const (
 	// of the log's history and no entry of its own: it came as an assertion.
 	KindCosignature
 	KindAPIKey   // APIKey
-	KindDecision // Decision
+	KindDecision // QuarantineReview
 	// KindAdmitted is an entry of another kind together with its
 	// Admission. It exists in the log's commands only.
 	KindAdmitted
@@ -69,7 +69,7 @@ var kinds = [endOfKinds]struct {
 	KindClock:        {"clock", blank[Clock]},
 	KindCosignature:  {"cosignature", nil},
 	KindAPIKey:       {"api_key", blank[APIKey]},
-	KindDecision:     {"decision", blank[Decision]},
+	KindDecision:     {"decision", blank[QuarantineReview]},
 	KindAdmitted:     {"admitted", nil},
 	KindPredicate:    {"predicate", blank[Predicate]},
 	KindSettlement:   {"settlement", blank[Settlement]},
@@ -259,7 +259,7 @@ func FormatOf(e Entry) uint16 {
 		if e.Type == Restores {
 			return 3
 		}
-	case *Decision:
+	case *QuarantineReview:
 		if len(e.Reviewer) > maxFindingBytes {
 			return RolesFormat
 		}

@@ -79,7 +79,7 @@ func textFields(e Entry) []textField {
 		return []textField{emptied(&e.URI), replaced(&e.Title), emptied(&e.Content)}
 	case *SourceStatus:
 		return []textField{replaced(&e.Reason)}
-	case *Decision:
+	case *QuarantineReview:
 		return []textField{replaced(&e.Reason), replaced(&e.Reviewer)}
 	case *APIKey:
 		return []textField{replaced(&e.Name)}

@@ -14,7 +14,7 @@ func TestNewRolesAndPeopleNeedTheirFormat(t *testing.T) {
 	}
 	for length, want := range map[int][2]uint16{32: {1, 1}, 33: {5, 1}, 64: {5, 1}, 65: {5, 5}} {
 		who := strings.Repeat("a", length)
-		got := [2]uint16{FormatOf(&Admitted{Entry: &Alias{}, Admission: Admission{Authority: who}}), FormatOf(&Decision{Reviewer: who})}
+		got := [2]uint16{FormatOf(&Admitted{Entry: &Alias{}, Admission: Admission{Authority: who}}), FormatOf(&QuarantineReview{Reviewer: who})}
 		if got != want {
 			t.Errorf("an authority and a reviewer of %d bytes need the formats %d, want %d", length, got, want)
 		}

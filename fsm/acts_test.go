@@ -24,7 +24,7 @@ func TestAnActIsStoredOnlyWithWhatItDescribes(t *testing.T) {
 		{Term: 1, Data: EncodeFormatWithAct(testTime, FormatVersion, act("raise"))},
 		{Term: 1, Data: write(alias, "alias")},
 		{Term: 1, Data: write(alias, "changes nothing")},
-		{Term: 1, Data: write(&assertion.Decision{Reviewer: "r", Reason: "no such claim"}, "refused")},
+		{Term: 1, Data: write(&assertion.QuarantineReview{Reviewer: "r", Reason: "no such claim"}, "refused")},
 		{Term: 1, Data: EncodeAnnounce(testTime, act("replaced"))},
 		{Term: 1, Data: EncodeAnnounce(testTime, act("join"))},
 		{Term: 1, Data: EncodeTermStart(testTime, "n1")}, // a leader also writes these within its term

@@ -34,7 +34,7 @@ func oneOfEachKind(claim func(i int) *assertion.Assertion) []assertion.Entry {
 		&assertion.Alias{Name: claim(0).Subject, Canonical: claim(1).Subject}, &assertion.Predicate{Name: "worth", Aliases: []string{"value"}},
 		&assertion.Label{Subject: claim(0).Subject, Predicate: "value", Object: value}, &assertion.Seeds{Agents: []assertion.AgentID{assertion.AgentOf(key)}},
 		&assertion.NodeKey{NodeID: "n"}, &assertion.Computed{Of: assertion.KindTrust, Data: []byte{1}}, &assertion.Computed{Of: assertion.KindTruth, Data: []byte{1}},
-		&assertion.Clock{}, &assertion.APIKey{ID: "k", Revision: 1}, &assertion.Decision{Claim: hash(5), Approved: true},
+		&assertion.Clock{}, &assertion.APIKey{ID: "k", Revision: 1}, &assertion.QuarantineReview{Claim: hash(5), Approved: true},
 		&assertion.Settlement{Subject: claim(0).Subject, Predicate: "value", Value: &value, Reason: "r"},
 		&assertion.Settlements{Reason: "r", Decisions: make([]assertion.ConditionalSettlement, 1)},
 		&assertion.Erasure{ID: "1", Reason: "r", Claims: []assertion.Hash{hash(6)}}, assertion.TombstoneOf(&assertion.Vote{Weight: 0.5}),

@@ -130,7 +130,7 @@ func lookups(e assertion.Entry, s seq) [][]byte {
 		return [][]byte{lookup(aboutNode, []byte(e.NodeID), zero, s[:])}
 	case *assertion.APIKey:
 		return [][]byte{lookup(aboutAPIKey, []byte(e.ID), zero, s[:])}
-	case *assertion.Decision:
+	case *assertion.QuarantineReview:
 		return [][]byte{lookup(aboutReview, e.Claim[:], s[:])}
 	case *assertion.Erasure:
 		return [][]byte{lookup(aboutErasure, []byte(e.ID), zero, binary.BigEndian.AppendUint32(nil, e.Part), s[:])}

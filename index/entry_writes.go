@@ -176,7 +176,7 @@ func (b *Batch) judge(e assertion.Entry, hash assertion.Hash, record []byte, aut
 		return b.judgeStatus(e, record)
 	case *assertion.APIKey:
 		return b.judgeAPIKey(e, record)
-	case *assertion.Decision:
+	case *assertion.QuarantineReview:
 		return b.judgeReview(e)
 	case *assertion.Erasure, *assertion.Act:
 		return b.existsIfPresent(e)
@@ -264,7 +264,7 @@ func (b *Batch) applyEffects(e assertion.Entry) error {
 	switch e := e.(type) {
 	case *assertion.Supersession:
 		return b.applySupersession(e)
-	case *assertion.Decision:
+	case *assertion.QuarantineReview:
 		return b.applyReview(e)
 	case *assertion.Tombstone:
 		return errors.Join(b.markErased(e.Hash), b.applyEffects(e.StandIn()))

@@ -106,7 +106,7 @@ func (d *DB) isErased(r pebble.Reader, unlisted *erasure.Unlisted, e assertion.E
 		claim = &e.AssertionHash
 	case *assertion.Supersession:
 		claim, successor = &e.Superseded, e.By
-	case *assertion.Decision:
+	case *assertion.QuarantineReview:
 		claim = &e.Claim
 	}
 	own, err := assertion.EntryHash(e)

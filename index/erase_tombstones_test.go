@@ -42,7 +42,7 @@ func TestWhatWasErasedIsNeverStoredAgain(t *testing.T) {
 	}
 	barred := []assertion.Entry{
 		erased, byAdmin(erased), correcting(erased, fresh), correcting(kept, erased), moving(ann, erased, assertion.Deprecated), replacement, decision,
-		&assertion.Vote{AssertionHash: gone, AgentID: agentNumber(bob), Weight: 1}, &assertion.Decision{Claim: gone, Reviewer: "ops"},
+		&assertion.Vote{AssertionHash: gone, AgentID: agentNumber(bob), Weight: 1}, &assertion.QuarantineReview{Claim: gone, Reviewer: "ops"},
 	}
 	results, err := s.db.ErasedResults(append(barred, settling("a", "x"), settling("a"), fresh, correcting(kept, fresh)))
 	expect(t, printed(len(results), results[len(barred)].Outcome, err), printed(len(barred)+1, cluster.Erased))

@@ -17,7 +17,7 @@ import (
 
 // judgeReview refuses the review of a claim that was never quarantined. A review that repeats the current one
 // changes nothing.
-func (b *Batch) judgeReview(d *assertion.Decision) (cluster.Outcome, error) {
+func (b *Batch) judgeReview(d *assertion.QuarantineReview) (cluster.Outcome, error) {
 	target, err := b.find(d.Claim)
 	switch {
 	case errors.Is(err, pebble.ErrNotFound):
@@ -33,7 +33,7 @@ func (b *Batch) judgeReview(d *assertion.Decision) (cluster.Outcome, error) {
 }
 
 // applyReview lets a review take effect on its claim.
-func (b *Batch) applyReview(d *assertion.Decision) error {
+func (b *Batch) applyReview(d *assertion.QuarantineReview) error {
 	target, err := b.find(d.Claim)
 	if err != nil {
 		return err
@@ -133,8 +133,8 @@ func (v *View) Reviews(state assertion.Review, after assertion.Position, limit i
 }
 
 // ReviewsOf returns the reviews of a claim, in log order.
-func (v *View) ReviewsOf(claim assertion.Hash) ([]assertion.Recorded[*assertion.Decision], error) {
-	return allEntries[*assertion.Decision](v, lookup(aboutReview, claim[:]))
+func (v *View) ReviewsOf(claim assertion.Hash) ([]assertion.Recorded[*assertion.QuarantineReview], error) {
+	return allEntries[*assertion.QuarantineReview](v, lookup(aboutReview, claim[:]))
 }
 
 // reviewAsKnown is the state of the review of a claim that was quarantined, as was
@@ -149,7 +149,7 @@ func (v *View) reviewAsKnown(s *storedClaim) (assertion.Review, error) {
 	case !found:
 		return assertion.ReviewPending, nil
 	}
-	d, ok := newest.Entry.(*assertion.Decision)
+	d, ok := newest.Entry.(*assertion.QuarantineReview)
 	if !ok {
 		return 0, v.db.checkCorruption(fmt.Errorf("%w: a review of %s is a %s", ErrCorrupt, s.claim.Hash, newest.Entry.Kind()))
 	}

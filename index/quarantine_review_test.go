@@ -129,7 +129,7 @@ func TestQuarantineUntilReviewed(t *testing.T) {
 	s := newShelf(t)
 	a := saying(0, "x", "free money")
 	applyReview := func(approved bool, seconds uint64) cluster.Outcome {
-		return s.put(&assertion.Decision{Claim: a.ContentHash(), Approved: approved, Reviewer: "ops", Reason: "r"}, seconds, assertion.Admission{})
+		return s.put(&assertion.QuarantineReview{Claim: a.ContentHash(), Approved: approved, Reviewer: "ops", Reason: "r"}, seconds, assertion.Admission{})
 	}
 	if got := s.put(a, 0, held); got != cluster.Quarantined {
 		t.Fatalf("stored as %s", got)
@@ -183,12 +183,12 @@ func TestQuarantineUntilReviewed(t *testing.T) {
 			t.Errorf("known then: %v, %v", c, err)
 		}
 	})
-	if got := s.put(&assertion.Decision{Claim: saying(0, "y", "z").ContentHash(), Reviewer: "ops", Reason: "r"}, 5, assertion.Admission{}); got != cluster.TargetNotFound {
+	if got := s.put(&assertion.QuarantineReview{Claim: saying(0, "y", "z").ContentHash(), Reviewer: "ops", Reason: "r"}, 5, assertion.Admission{}); got != cluster.TargetNotFound {
 		t.Errorf("a review of nothing is %s", got)
 	}
 	plain := saying(0, "z", "plain")
 	s.put(plain, 6, assertion.Admission{})
-	if got := s.put(&assertion.Decision{Claim: plain.ContentHash(), Reviewer: "ops", Reason: "r"}, 7, assertion.Admission{}); got != cluster.TargetNotFound {
+	if got := s.put(&assertion.QuarantineReview{Claim: plain.ContentHash(), Reviewer: "ops", Reason: "r"}, 7, assertion.Admission{}); got != cluster.TargetNotFound {
 		t.Errorf("a review of what was never quarantined is %s", got)
 	}
 }
@@ -243,7 +243,7 @@ func TestACosignatureEndsAQuarantine(t *testing.T) {
 			}
 		}
 	})
-	no := &assertion.Decision{Claim: a.ContentHash(), Reviewer: "ops", Reason: "r"}
+	no := &assertion.QuarantineReview{Claim: a.ContentHash(), Reviewer: "ops", Reason: "r"}
 	if got := s.put(no, 6, assertion.Admission{}); got != cluster.Created {
 		t.Fatalf("the rejection is %s", got)
 	}

@@ -192,7 +192,7 @@ func (s *shops) changeClaim(a *assertion.Assertion) {
 	case 5:
 		held := s.claim("other", a.Subject, a.Predicate, a.SourceHash)
 		s.write(heldBack(held))
-		s.write(asAdmin(&assertion.Decision{Claim: held.ContentHash(), Approved: s.oneIn(2), Reason: "r"}))
+		s.write(asAdmin(&assertion.QuarantineReview{Claim: held.ContentHash(), Approved: s.oneIn(2), Reason: "r"}))
 	default:
 		s.erase(hash)
 	}

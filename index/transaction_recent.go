@@ -126,7 +126,7 @@ func (r *recentRecords) storedEntry(s seq, raw []byte) error {
 	switch e := inEffect(recorded.Entry).(type) {
 	case *assertion.Supersession:
 		return r.claimWithHash(e.Superseded)
-	case *assertion.Decision:
+	case *assertion.QuarantineReview:
 		return r.claimWithHash(e.Claim)
 	case *assertion.Cosignature:
 		return r.claimWithHash(e.Hash)

@@ -156,7 +156,7 @@ func changingCases() map[string]conditionCase {
 		},
 		"an approval": func(l *conditionLog, _ *assertion.Assertion) (_, _ entries) {
 			held := l.says("owner")
-			return entries{heldBack(held)}, entries{&assertion.Decision{Claim: held.ContentHash(), Approved: true}}
+			return entries{heldBack(held)}, entries{&assertion.QuarantineReview{Claim: held.ContentHash(), Approved: true}}
 		},
 		"a co-signature that ends a quarantine": func(l *conditionLog, _ *assertion.Assertion) (_, _ entries) {
 			held := l.says("owner")

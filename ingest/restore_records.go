@@ -63,7 +63,7 @@ func (w *write) validateRestored(e assertion.Entry) error {
 // attributeToRestorer names the API key of the request wherever a restored entry names one, because
 // that is the only key which this cluster has verified. It returns the entry as it goes into the log.
 func (w *write) attributeToRestorer(e assertion.Entry, admission assertion.Admission) assertion.Entry {
-	if review, ok := e.(*assertion.Decision); ok {
+	if review, ok := e.(*assertion.QuarantineReview); ok {
 		review.Reviewer = auth.Actor(w.Key)
 	}
 	switch {

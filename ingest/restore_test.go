@@ -87,8 +87,8 @@ func TestARestoreRecordsOnlyTheKeyThatSentIt(t *testing.T) {
 		}
 	}
 	f := newFixture(t)
-	f.restore(&assertion.Decision{Claim: claim.ContentHash(), Reviewer: "elsewhere", Reason: "spam"})
-	if by := f.sent[0].Entry.(*assertion.Decision).Reviewer; by != "admin" {
+	f.restore(&assertion.QuarantineReview{Claim: claim.ContentHash(), Reviewer: "elsewhere", Reason: "spam"})
+	if by := f.sent[0].Entry.(*assertion.QuarantineReview).Reviewer; by != "admin" {
 		t.Errorf("a review is restored as that of %q", by)
 	}
 }

@@ -10,7 +10,7 @@ import (
 
 // Review approves or rejects a quarantined claim.
 func (w *Writer) Review(ctx context.Context, req Request, claim assertion.Hash, approved bool, reason string) (*v1.DecisionResponse, error) {
-	review := &assertion.Decision{Claim: claim, Approved: approved, Reviewer: auth.Actor(req.Key), Reason: reason}
+	review := &assertion.QuarantineReview{Claim: claim, Approved: approved, Reviewer: auth.Actor(req.Key), Reason: reason}
 	if err := review.Validate(); err != nil {
 		return nil, err
 	}

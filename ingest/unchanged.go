@@ -171,7 +171,7 @@ func (w *write) unchangedDecisions(s *assertion.Settlements) (_ *assertion.Settl
 }
 
 // checkReview refuses a review if the claim has had another one since. If that was an earlier try, it returns its answer.
-func (w *write) checkReview(review *assertion.Decision) (repeat *v1.DecisionResponse, _ error) {
+func (w *write) checkReview(review *assertion.QuarantineReview) (repeat *v1.DecisionResponse, _ error) {
 	err := w.checkNewest(func(r query.Reader) error {
 		reviews, err := r.View.ReviewsOf(review.Claim)
 		if err != nil || len(reviews) == 0 {

@@ -235,7 +235,7 @@ func TestAQuarantineAndItsReview(t *testing.T) {
 	if want := (v1.DecisionResponse{Hash: answer.Hash, Review: "approved", Status: v1.StatusCreated, Index: f.Entries}); err != nil || *review != want {
 		t.Errorf("got %+v, %v; want %+v", review, err, want)
 	}
-	if by := f.sent[len(f.sent)-1].Entry.(*assertion.Decision).Reviewer; by != "reviewer" {
+	if by := f.sent[len(f.sent)-1].Entry.(*assertion.QuarantineReview).Reviewer; by != "reviewer" {
 		t.Errorf("the log names the reviewer %q", by)
 	}
 }

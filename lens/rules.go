@@ -71,8 +71,7 @@ type Rules struct {
 	centres []point
 }
 
-// Decision is a settlement: the value that a reviewer has settled a question on, at a log index. It has nothing to
-// do with [assertion.Decision], which is a review of a quarantined claim.
+// Decision is a settlement: the value that a reviewer has settled a question on, at a log index.
 type Decision struct {
 	Value assertion.ObjectValue
 	Index uint64

@@ -387,7 +387,7 @@ func TestWhatIsWrittenWithoutSpace(t *testing.T) {
 	admitted := func(e assertion.Entry) *assertion.Admitted {
 		return &assertion.Admitted{Entry: e, Admission: assertion.Admission{Authority: "root"}}
 	}
-	small := []assertion.Entry{&assertion.Clock{}, &assertion.SourceStatus{}, &assertion.Decision{}, &assertion.APIKey{}, &assertion.Revocation{}, &assertion.Succession{}}
+	small := []assertion.Entry{&assertion.Clock{}, &assertion.SourceStatus{}, &assertion.QuarantineReview{}, &assertion.APIKey{}, &assertion.Revocation{}, &assertion.Succession{}}
 	for _, e := range small {
 		if !allowedOnLowSpace([][]byte{record(e)}) || !allowedOnLowSpace([][]byte{record(admitted(e)), record(e)}) {
 			t.Errorf("a %s is refused", e.Kind())

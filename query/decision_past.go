@@ -256,7 +256,7 @@ func (w rewinder) rewindReview(c *assertion.Claim) error {
 	if len(reviews) > 0 && !w.asInCopy {
 		c.Review = assertion.ReviewPending
 	}
-	reviews = slices.DeleteFunc(reviews, func(review assertion.Recorded[*assertion.Decision]) bool { return w.late(review.Commit) })
+	reviews = slices.DeleteFunc(reviews, func(review assertion.Recorded[*assertion.QuarantineReview]) bool { return w.late(review.Commit) })
 	if len(reviews) > 0 && reviews[len(reviews)-1].Entry.Approved {
 		c.Review = assertion.ReviewApproved
 	}

@@ -94,7 +94,7 @@ func (r Reader) bearsOnSource(e assertion.Entry, source assertion.Hash) (bool, e
 		about = e.Hash
 	case *assertion.Supersession:
 		about = e.Superseded
-	case *assertion.Decision:
+	case *assertion.QuarantineReview:
 		about = e.Claim
 	default:
 		return true, nil

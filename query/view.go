@@ -379,7 +379,7 @@ type QuarantineView interface {
 	// Pending is how many claims wait for a review.
 	Pending() uint64
 	// ReviewsOf returns the reviews of one claim, in log order.
-	ReviewsOf(claim assertion.Hash) ([]assertion.Recorded[*assertion.Decision], error)
+	ReviewsOf(claim assertion.Hash) ([]assertion.Recorded[*assertion.QuarantineReview], error)
 	// ClaimsWithFindings returns the visible claims on a question in which the content defence found
 	// something, the newest for each value.
 	ClaimsWithFindings(subject, predicate string) ([]*assertion.Claim, error)

@@ -101,7 +101,7 @@ func drawFile(t *rapid.T) file {
 	add(&assertion.Event{Entry: e})
 	add(&assertion.Event{Entry: &assertion.Label{Subject: "s", Predicate: "p", Object: assertion.Text(text.Draw(t, "gold"))}})
 	add(&assertion.Event{Entry: &assertion.Seeds{Agents: []assertion.AgentID{claimtest.Agent("0")}}})
-	add(&assertion.Event{Entry: &assertion.Decision{Claim: target, Approved: true, Reviewer: "ops", Reason: "r"}})
+	add(&assertion.Event{Entry: &assertion.QuarantineReview{Claim: target, Approved: true, Reviewer: "ops", Reason: "r"}})
 	if _, err := w.Close(); err != nil {
 		t.Fatal(err)
 	}

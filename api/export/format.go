@@ -122,7 +122,7 @@ func (r *Record) Removes() bool {
 		return e.Removed
 	case *assertion.Predicate:
 		return e.Removed
-	case *assertion.Decision:
+	case *assertion.QuarantineReview:
 		return !e.Approved
 	}
 	return false
@@ -258,7 +258,7 @@ func (c *content) add(x *lthash.Expander, r *Record, record json.RawMessage) err
 		signed(e.AgentID, &e.Signature)
 	case *assertion.ImportStep:
 		signed(e.AgentID, &e.Signature)
-	case *assertion.Decision, *assertion.Erasure:
+	case *assertion.QuarantineReview, *assertion.Erasure:
 	default:
 		for _, agent := range assertion.Signers(e) { // of a succession or revocation
 			signedBy(agent)

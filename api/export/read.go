@@ -448,7 +448,7 @@ func decodeRecord(k assertion.Kind, raw []byte) (assertion.Entry, error) {
 		horizon := &assertion.Expiry{Thinned: new(assertion.Thinned)}
 		return decoded(horizon, strict(append(bytes.Clone(raw), '\n'), horizon.Thinned))
 	case assertion.KindDecision:
-		d := new(assertion.Decision)
+		d := new(assertion.QuarantineReview)
 		return decoded(d, strict(append(bytes.Clone(raw), '\n'), d))
 	default:
 		s := new(assertion.SourceStatus)

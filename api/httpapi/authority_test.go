@@ -85,7 +85,7 @@ func TestARestoredReviewNamesTheKeyThatRestores(t *testing.T) {
 	f.record(&assertion.Admitted{Entry: held, Admission: assertion.Admission{Quarantine: true}})
 	admin := f.newKey(v1.KeyRequest{Role: assertion.RoleAdmin})
 	key := "X-API-Key: " + admin.Secret
-	f.restoreRecord(key, &assertion.Decision{Claim: held.ContentHash(), Approved: true, Reviewer: "root", Reason: "harmless"})
+	f.restoreRecord(key, &assertion.QuarantineReview{Claim: held.ContentHash(), Approved: true, Reviewer: "root", Reason: "harmless"})
 	got := read[v1.AssertionDetail](t, f.do(http.MethodGet, "/v1/assertions/"+held.ContentHash().String(), "", key), http.StatusOK)
 	if len(got.Decisions) != 1 || got.Decisions[0].Reviewer != admin.ID {
 		t.Errorf("reviews: %+v", got.Decisions)

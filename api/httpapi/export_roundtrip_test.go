@@ -100,7 +100,7 @@ func (c *chronicle) Write(entries ...assertion.Entry) bool {
 	case *assertion.Alias: // a value is not shown under an alias that has claims, and a decision may rest on the claims of a former name
 		fromSubject, toSubject := slices.Contains(exportable().Subjects, e.Name), slices.Contains(exportable().Subjects, e.Canonical)
 		c.reachesOut = c.reachesOut || fromSubject != toSubject || fromSubject && e.Removed
-	case *assertion.Decision: // an export does not tell what support an older decision has lost by a rejection
+	case *assertion.QuarantineReview: // an export does not tell what support an older decision has lost by a rejection
 		if c.older && !e.Approved {
 			return false
 		}

@@ -26,7 +26,7 @@ func withHiddenClaims(t *testing.T) *fixture {
 	f.record(statedBy("ann", "Kiln", 1), deprecated,
 		&assertion.Admitted{Entry: statedBy("ben", "Kiln", 2), Admission: held},
 		&assertion.Admitted{Entry: signed(&transition, "ann"), Admission: held})
-	f.record(&assertion.Decision{Claim: transition.ContentHash(), Reviewer: "ops", Reason: "rude"})
+	f.record(&assertion.QuarantineReview{Claim: transition.ContentHash(), Reviewer: "ops", Reason: "rude"})
 	return f
 }
 

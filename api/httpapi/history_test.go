@@ -194,7 +194,7 @@ func everyKind(f *fixture) {
 	f.record(vote("x", hash, 1), epoch("x", "2026", nil), retraction("x", hash), endorsement("x", "y"),
 		&assertion.Source{Hash: blake3.Sum256([]byte("c")), Title: "t", Content: "c"}, &assertion.SourceStatus{Source: claim().SourceHash, Retracted: true, Reason: "r"},
 		&assertion.Alias{Name: "a", Canonical: "b"}, &assertion.NodeKey{NodeID: "n1"})
-	f.record(quarantined(), &assertion.Decision{Claim: saying("poison").ContentHash(), Approved: true, Reviewer: "ops", Reason: "r"})
+	f.record(quarantined(), &assertion.QuarantineReview{Claim: saying("poison").ContentHash(), Approved: true, Reviewer: "ops", Reason: "r"})
 }
 
 // quarantined is the entry of a claim that a content defence has quarantined.

@@ -56,7 +56,7 @@ func (r *Record) EntryLeaf(e assertion.Entry) (leaf Leaf, err error) {
 		leaf.Claim = e.AssertionHash
 	case *assertion.Supersession:
 		leaf.Claim = e.Superseded
-	case *assertion.Decision:
+	case *assertion.QuarantineReview:
 		leaf.Claim = e.Claim
 	}
 	return leaf, err

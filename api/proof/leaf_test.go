@@ -78,7 +78,7 @@ func TestALeafNamesTheClaimThatItIsErasedWith(t *testing.T) {
 	hash := claim.ContentHash()
 	vote := &assertion.Vote{AssertionHash: hash, Weight: 1, Timestamp: 1}
 	retraction := &assertion.Supersession{Superseded: hash, Type: assertion.Retracts, Reason: "wrong", Timestamp: 1}
-	review := &assertion.Decision{Claim: hash, Reviewer: "ops", Reason: "spam"}
+	review := &assertion.QuarantineReview{Claim: hash, Reviewer: "ops", Reason: "spam"}
 	tombstone := &assertion.Tombstone{Of: "supersession", Hash: retraction.Hash(), Timestamp: 1, Signatures: claim.Signatures, Supersedes: &hash, Type: assertion.Retracts}
 	alias := &assertion.Alias{Name: "a", Canonical: "b"}
 	for _, c := range []struct {

@@ -54,7 +54,7 @@ func generate(root string) ([]byte, error) {
 		maps.Copy(g.schemas, reflector.Reflect(body).Definitions)
 	}
 	for _, name := range src.structs["v1"] {
-		if g.schemas[name] == nil {
+		if g.schemas[publicName(name)] == nil {
 			return nil, fmt.Errorf("v1.%s is missing from bodies.go: run make generate", name)
 		}
 	}
@@ -78,7 +78,7 @@ func generate(root string) ([]byte, error) {
 // name returns the name of a type's schema. A struct of package assertion gets the suffix
 // Content, because api/v1 often has one of the same name that adds the commit.
 func (g *generator) name(t reflect.Type) string {
-	name := t.Name()
+	name := publicName(t.Name())
 	switch t {
 	case reflect.TypeFor[assertion.ObjectValue]():
 		name = "Object"
@@ -92,6 +92,16 @@ func (g *generator) name(t reflect.Type) string {
 	}
 	g.types[name] = t
 	return name
+}
+
+// publicName returns what the API and the other SDKs call a Go type.
+func publicName(goName string) string {
+	switch goName {
+	case "QuarantineReview":
+		return "Decision"
+	default:
+		return goName
+	}
 }
 
 // custom returns the schema of a type whose JSON form differs from its Go form, or nil.

@@ -67,9 +67,9 @@ type Event struct {
 	Seeds        *assertion.Seeds        `json:"seeds,omitempty"`
 	NodeKey      *assertion.NodeKey      `json:"node_key,omitempty"`
 	// Decision is the review of a quarantined claim.
-	Decision  *assertion.Decision  `json:"decision,omitempty"`
-	Computed  *ComputedRef         `json:"computed,omitempty"`
-	Predicate *assertion.Predicate `json:"predicate,omitempty"`
+	Decision  *assertion.QuarantineReview `json:"decision,omitempty"`
+	Computed  *ComputedRef                `json:"computed,omitempty"`
+	Predicate *assertion.Predicate        `json:"predicate,omitempty"`
 	// Settlement is a decision that settles or reopens a question.
 	Settlement *assertion.Settlement `json:"settlement,omitempty"`
 	Erasure    *ErasureEvent         `json:"erasure,omitempty"`

@@ -82,7 +82,7 @@ type AssertionDetail struct {
 	// Restorations are supersessions of the type Restores, which take others back.
 	Restorations []Supersession `json:"restorations,omitempty"`
 	// Decisions are the reviews of the claim in log order, if the content defence quarantined it.
-	Decisions []Decision `json:"decisions,omitempty"`
+	Decisions []QuarantineReview `json:"decisions,omitempty"`
 	// Source is what is registered under the claim's source_hash.
 	Source *Source `json:"source,omitempty"`
 	// Index is the log index of the state that answered.

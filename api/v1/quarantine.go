@@ -15,11 +15,11 @@ type QuarantineResponse struct {
 // QuarantinedClaim is a claim that the content defence quarantined, with its reviews.
 type QuarantinedClaim struct {
 	Assertion
-	Decisions []Decision `json:"decisions"`
+	Decisions []QuarantineReview `json:"decisions"`
 }
 
-// Decision is a review of a quarantined claim. The newest review counts.
-type Decision struct {
+// QuarantineReview is a review of a quarantined claim. The newest review counts.
+type QuarantineReview struct {
 	Approved bool `json:"approved"`
 	// Reviewer is the id of the reviewer's API key, or "operator" on a cluster without API keys.
 	Reviewer string `json:"reviewer"`

@@ -53,7 +53,7 @@ func CheckEntry(k *assertion.APIKey, e assertion.Entry, subjectOf func(assertion
 			return err
 		}
 		return checkClaim(*e.By)
-	case *assertion.Decision:
+	case *assertion.QuarantineReview:
 		return checkClaim(e.Claim)
 	case *assertion.Alias:
 		return cmp.Or(CheckSubject(k, e.Name), CheckSubject(k, e.Canonical))

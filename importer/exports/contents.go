@@ -15,7 +15,7 @@ type contents struct {
 	// demand counts the claims, for the check of the quotas.
 	demand *delivery.Demand
 	// approvals are the reviews that approve, by their claims.
-	approvals map[assertion.Hash]*assertion.Decision
+	approvals map[assertion.Hash]*assertion.QuarantineReview
 	// replacements has the claims that supersessions name as replacing others. While the file is
 	// sent, those that it contains become true.
 	replacements map[assertion.Hash]bool
@@ -30,7 +30,7 @@ type contents struct {
 // readContents verifies an export, and copies its records to a spool.
 func readContents(in io.Reader, to *spool) (*contents, error) {
 	c := &contents{
-		demand: delivery.NewDemand(), approvals: map[assertion.Hash]*assertion.Decision{}, replacements: map[assertion.Hash]bool{},
+		demand: delivery.NewDemand(), approvals: map[assertion.Hash]*assertion.QuarantineReview{}, replacements: map[assertion.Hash]bool{},
 		decisions: newDecisions(), editions: &editions{lastClaims: map[assertion.Hash]uint64{}},
 		deferred: &deferredRecords{void: map[assertion.Voided]bool{}, voidSigned: map[assertion.Hash]bool{}},
 		removals: removals{ids: map[string]bool{}}, quarantine: map[int][]assertion.Finding{},
@@ -63,7 +63,7 @@ func (c *contents) note(r *export.Record) {
 		c.editions.note(r)
 	}
 	switch e := r.Entry.(type) {
-	case *assertion.Decision:
+	case *assertion.QuarantineReview:
 		if e.Approved {
 			c.approvals[e.Claim] = e
 		}

@@ -33,7 +33,7 @@ func topicsOf(entry assertion.Entry) (topics []topic) {
 		return one(e.Hash.String(), "")
 	case *assertion.SourceStatus:
 		return one(e.Source.String(), "")
-	case *assertion.Decision:
+	case *assertion.QuarantineReview:
 		return one(e.Claim.String(), "")
 	case *assertion.Seeds:
 		return one("", "")

@@ -151,7 +151,7 @@ func workerFor(e assertion.Entry, workers int) int {
 
 // put sends one record. It counts a refusal, and returns only errors that stop the import.
 func (r *run) put(ctx context.Context, record *export.Record) error {
-	if review, ok := record.Entry.(*assertion.Decision); ok {
+	if review, ok := record.Entry.(*assertion.QuarantineReview); ok {
 		if review.Approved {
 			return r.approve(ctx, record.Line, review)
 		}
@@ -212,7 +212,7 @@ func (r *run) post(ctx context.Context, record *export.Record) (*v1.AssertRespon
 }
 
 // approve approves a claim again if this cluster has quarantined it too, and nobody here has reviewed it.
-func (r *run) approve(ctx context.Context, line int, review *assertion.Decision) error {
+func (r *run) approve(ctx context.Context, line int, review *assertion.QuarantineReview) error {
 	claim, err := r.to.Get(ctx, review.Claim, client.Consistency{})
 	if err != nil {
 		return r.refuseOrFail(line, err)
@@ -234,7 +234,7 @@ func (r *run) approve(ctx context.Context, line int, review *assertion.Decision)
 
 // reject rejects a claim that waits here. An export of changes also takes back an approval, or says that it cannot
 // hide a claim which this cluster has never quarantined.
-func (r *run) reject(ctx context.Context, line int, review *assertion.Decision) error {
+func (r *run) reject(ctx context.Context, line int, review *assertion.QuarantineReview) error {
 	claim, err := r.to.Get(ctx, review.Claim, client.Consistency{})
 	missing := errors.Is(err, client.Code(v1.CodeAssertionNotFound)) || errors.Is(err, client.Code(v1.CodeErased))
 	if err != nil && !missing {

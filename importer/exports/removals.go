@@ -46,7 +46,7 @@ func (m *removals) note(r *export.Record) {
 		}
 		m.ids[e.ID] = true
 		m.Erasures, m.ErasedClaims = len(m.ids), m.ErasedClaims+len(e.Claims)
-	case *assertion.Decision:
+	case *assertion.QuarantineReview:
 		m.reviews++
 	default:
 		m.Others++

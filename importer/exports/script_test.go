@@ -95,8 +95,8 @@ func erasedClaim(subject string) *assertion.Tombstone {
 	return &assertion.Tombstone{Of: assertion.KindAssertion.String(), Hash: hashOf(subject), Timestamp: 1, Signatures: claim(subject).Signatures}
 }
 
-func approval(subject string) *assertion.Decision {
-	return &assertion.Decision{Claim: hashOf(subject), Approved: true, Reviewer: "ops", Reason: "read"}
+func approval(subject string) *assertion.QuarantineReview {
+	return &assertion.QuarantineReview{Claim: hashOf(subject), Approved: true, Reviewer: "ops", Reason: "read"}
 }
 
 // decides has a basis, and decidedEarlier has none. The reason names each in a transcript.

@@ -82,7 +82,7 @@ func (c *Changes) Add(v View, e *assertion.Event) error {
 		c.Touch(entry.Subject, entry.Predicate)
 	case *assertion.Supersession:
 		return c.addClaim(v, entry.Superseded)
-	case *assertion.Decision:
+	case *assertion.QuarantineReview:
 		return c.addClaim(v, entry.Claim)
 	case *assertion.Vote:
 		return c.addClaim(v, entry.AssertionHash)

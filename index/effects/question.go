@@ -56,7 +56,7 @@ func (q *Question) Follow(entry assertion.Entry) bool {
 		return q.claims[e.Hash]
 	case *assertion.Supersession:
 		return q.claims[e.Superseded]
-	case *assertion.Decision:
+	case *assertion.QuarantineReview:
 		return q.claims[e.Claim]
 	case *assertion.Vote:
 		return q.claims[e.AssertionHash]

@@ -264,7 +264,7 @@ func distinct(blocks []assertion.Block, wanted func(assertion.Block) bool) (kept
 // Quarantine reads the claims that the content defence has held back; package index documents the methods.
 type Quarantine interface {
 	Reviews(state assertion.Review, after assertion.Position, limit int) (claims []*assertion.Claim, more bool, err error)
-	ReviewsOf(claim assertion.Hash) ([]assertion.Recorded[*assertion.Decision], error)
+	ReviewsOf(claim assertion.Hash) ([]assertion.Recorded[*assertion.QuarantineReview], error)
 }
 
 // eachReviewed visits the claims in a state of review. A transition states no value, so it is left out.

@@ -88,8 +88,8 @@ func quarantined(a *assertion.Assertion) assertion.Entry {
 	return &assertion.Admitted{Entry: a, Admission: assertion.Admission{Quarantine: true, Findings: []assertion.Finding{{Code: "junk"}}}}
 }
 
-func review(a *assertion.Assertion, approved bool) *assertion.Decision {
-	return &assertion.Decision{Claim: a.ContentHash(), Approved: approved, Reviewer: "ops", Reason: "read"}
+func review(a *assertion.Assertion, approved bool) *assertion.QuarantineReview {
+	return &assertion.QuarantineReview{Claim: a.ContentHash(), Approved: approved, Reviewer: "ops", Reason: "read"}
 }
 
 func TestErasingASubjectBlocksAllItsNamesAndMentions(t *testing.T) {

@@ -23,7 +23,7 @@ func (s *Scope) Tells(e *assertion.Event) (told bool, err error) {
 		return s.HasClaim(entry.AssertionHash)
 	case *assertion.Supersession:
 		return s.HasClaim(entry.Superseded)
-	case *assertion.Decision:
+	case *assertion.QuarantineReview:
 		return s.HasClaim(entry.Claim)
 	case *assertion.Epoch:
 		return s.HasEpoch(entry.Hash())

@@ -223,7 +223,7 @@ func TestWhichEventsAPrefixIsToldOf(t *testing.T) {
 		{&assertion.Alias{Name: "a/1", Canonical: "b/1"}, ""},
 		{&assertion.Vote{AssertionHash: a.ContentHash()}, "a"},
 		{&assertion.Supersession{Superseded: b.ContentHash()}, "b"},
-		{&assertion.Decision{Claim: a.ContentHash()}, "a"},
+		{&assertion.QuarantineReview{Claim: a.ContentHash()}, "a"},
 		{epoch, "a"},
 		{step(1, assertion.ImportAdded, "bob", "atlas", b), "b"},
 		{&assertion.Succession{AgentID: claimtest.Agent("bob")}, "b"},

@@ -111,11 +111,11 @@ func TestLaggingIndexShowsNothingHidden(t *testing.T) {
 	for name, hide := range map[string]assertion.Entry{
 		"claim retracted":  retraction(secret),
 		"source retracted": &assertion.SourceStatus{Source: secret.SourceHash, Retracted: true, Reason: "forged"},
-		"rejected":         &assertion.Decision{Claim: secret.ContentHash(), Reviewer: "r", Reason: "no"},
+		"rejected":         &assertion.QuarantineReview{Claim: secret.ContentHash(), Reviewer: "r", Reason: "no"},
 	} {
 		r := newStore(t, claim("door", "code", "other"), quarantined(secret)).start(Config{})
 		r.mustFind(Query{Text: "swordfish"})
-		r.write(&assertion.Decision{Claim: secret.ContentHash(), Approved: true, Reviewer: "r", Reason: "fine"})
+		r.write(&assertion.QuarantineReview{Claim: secret.ContentHash(), Approved: true, Reviewer: "r", Reason: "fine"})
 		r.mustFind(Query{Text: "swordfish"}, "door/code")
 		stale := r.current()
 		r.write(hide)

@@ -36,7 +36,7 @@ func Of(e assertion.Entry) *assertion.Act {
 		return &assertion.Act{Topic: assertion.ActDecision, Action: either(e.Value == nil, "reopen", "settle"), Subject: e.Subject, Predicate: e.Predicate}
 	case *assertion.Settlements:
 		return ofSettlements(e)
-	case *assertion.Decision:
+	case *assertion.QuarantineReview:
 		return &assertion.Act{Topic: assertion.ActReview, Action: either(e.Approved, "approve", "reject"), Target: e.Claim.String()}
 	case *assertion.Succession:
 		if !e.Signed() {

@@ -52,7 +52,7 @@ func (f *audienceFinder) find(item cluster.FeedItem, to *audience) error {
 	case *assertion.Settlement:
 		to.byTopic = allKinds
 		return f.addQuestion(assertion.Question{Subject: entry.Subject, Predicate: entry.Predicate}, to)
-	case *assertion.Vote, *assertion.Supersession, *assertion.Decision: // each belongs to the question of one claim
+	case *assertion.Vote, *assertion.Supersession, *assertion.QuarantineReview: // each belongs to the question of one claim
 		to.byTopic = allKinds &^ claimsWatch
 		return f.addAffected(item.Event, to)
 	}

@@ -152,7 +152,7 @@ func fromEvent(r query.Reader, e *assertion.Event) (v1.Event, error) {
 		out.Seeds = entry
 	case *assertion.NodeKey:
 		out.NodeKey = entry
-	case *assertion.Decision:
+	case *assertion.QuarantineReview:
 		out.Decision = entry
 	case *assertion.Predicate:
 		out.Predicate = entry

@@ -299,7 +299,7 @@ func (x *exportRun) keepsSupersession(e *assertion.Event) (_ bool, err error) {
 
 // keepsReview keeps the approval that is in effect for an exported claim, and the rejections that findHidden has chosen.
 func (x *exportRun) keepsReview(e *assertion.Event) (bool, error) {
-	d, ok := e.Entry.(*assertion.Decision)
+	d, ok := e.Entry.(*assertion.QuarantineReview)
 	if !ok || !d.Approved && !x.rejections[d.Claim] {
 		return false, nil
 	}

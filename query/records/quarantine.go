@@ -82,14 +82,14 @@ func eachUnderReview(r query.Reader, state assertion.Review, after assertion.Pos
 }
 
 // reviews returns those of a claim that was quarantined. Other claims have none.
-func reviews(r query.Reader, claim *assertion.Claim) ([]v1.Decision, error) {
-	out := []v1.Decision{}
+func reviews(r query.Reader, claim *assertion.Claim) ([]v1.QuarantineReview, error) {
+	out := []v1.QuarantineReview{}
 	if claim.Review == assertion.NotQuarantined {
 		return out, nil
 	}
 	stored, err := r.View.ReviewsOf(claim.Hash)
 	for _, d := range stored {
-		out = append(out, v1.Decision{Approved: d.Entry.Approved, Reviewer: d.Entry.Reviewer, Reason: d.Entry.Reason, Commit: v1.FromCommit(d.Commit)})
+		out = append(out, v1.QuarantineReview{Approved: d.Entry.Approved, Reviewer: d.Entry.Reviewer, Reason: d.Entry.Reason, Commit: v1.FromCommit(d.Commit)})
 	}
 	return out, err
 }

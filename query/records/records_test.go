@@ -227,7 +227,7 @@ func TestQuarantineIsPagedWithinTheScope(t *testing.T) {
 		f.Write(&assertion.Admitted{Entry: querytest.Rent(flat, 1, "x", now), Admission: assertion.Admission{Quarantine: true}})
 	}
 	reviewed := querytest.Rent("a/3", 1, "x", now).ContentHash()
-	f.Write(&assertion.Decision{Claim: reviewed, Approved: true, Reviewer: "ada"})
+	f.Write(&assertion.QuarantineReview{Claim: reviewed, Approved: true, Reviewer: "ada"})
 	for scope, want := range map[string]string{"": "a/1 of 3;b/1 of 3;a/2 of 3;", "a/": "a/1 of 2;a/2 of 2;"} {
 		f.Options.Scope = scope
 		got := ""

@@ -176,7 +176,7 @@ func (w *twins) admits(entry assertion.Entry) bool {
 		return (e.By == nil || !w.expired(*e.By)) && w.mayHide(e.Superseded)
 	case *assertion.Tombstone:
 		return w.mayHide(*e.Supersedes)
-	case *assertion.Decision:
+	case *assertion.QuarantineReview:
 		return w.mayHide(e.Claim)
 	case *assertion.Settlement:
 		return !slices.ContainsFunc(e.Evidence, w.expired)

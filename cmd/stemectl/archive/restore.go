@@ -295,7 +295,7 @@ func newestCounts(e assertion.Entry) (string, bool) {
 		return "seeds", true
 	case *assertion.Predicate:
 		return "predicate " + e.Name, true
-	case *assertion.Decision:
+	case *assertion.QuarantineReview:
 		return "review " + e.Claim.String(), true
 	}
 	return "", false

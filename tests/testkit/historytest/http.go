@@ -119,7 +119,7 @@ func (d *HTTP) send(entry assertion.Entry) bool {
 			lines = append(append(lines, d.encode(claim)...), '\n')
 		}
 		return d.post(fmt.Sprint("/v1/assert/batch?unchanged_since=", e.Checked), lines, http.Header{"Content-Type": {"application/x-ndjson"}})
-	case *assertion.Decision:
+	case *assertion.QuarantineReview:
 		verdict := map[bool]string{true: "/approve", false: "/reject"}[e.Approved]
 		return d.post(fmt.Sprint("/v1/admin/quarantine/", e.Claim, verdict), v1.DecisionRequest{Reason: e.Reason}, nil)
 	case *assertion.SourceStatus:

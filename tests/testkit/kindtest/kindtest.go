@@ -138,7 +138,7 @@ func Examples() []Example {
 		Admissions: make([]assertion.Admission, 1), Checked: 1 << 40}) // so that it holds at any place in a log
 	suspect := s.claim("team/attic", "rent", number(1), "blog")
 	s.add("a quarantined claim", &assertion.Admitted{Entry: suspect, Admission: assertion.Admission{Quarantine: true, Findings: []assertion.Finding{{Code: "pattern"}}}})
-	s.add("a review", &assertion.Decision{Claim: suspect.ContentHash(), Approved: true, Reviewer: "admin", Reason: "as cheap as " + Mentioned})
+	s.add("a review", &assertion.QuarantineReview{Claim: suspect.ContentHash(), Approved: true, Reviewer: "admin", Reason: "as cheap as " + Mentioned})
 
 	s.add("a source", &assertion.Source{Hash: Source("lease"), Title: "The lease of " + Mentioned, Content: "lease"})
 	s.add("a retracted source", &assertion.SourceStatus{Source: Source("lease"), Retracted: true, Reason: "not about " + Mentioned})

@@ -158,7 +158,7 @@ func (h *History) review() {
 	if len(h.suspects) > 0 {
 		c = Pick(h.Random, h.suspects...)
 	}
-	h.write(fmt.Sprint("review ", c, ", approved: ", approved), &assertion.Decision{Claim: c.ContentHash(), Approved: approved, Reviewer: "admin", Reason: h.text()})
+	h.write(fmt.Sprint("review ", c, ", approved: ", approved), &assertion.QuarantineReview{Claim: c.ContentHash(), Approved: approved, Reviewer: "admin", Reason: h.text()})
 }
 
 func (h *History) vote() {
