@@ -47,7 +47,7 @@ type Admission struct {
 	Tag  uint64
 	// Act is the audit record of who sent an administrative entry. If the entry is stored, Act is stored directly
 	// after it.
-	Act *Act
+	Act *AuditEvent
 	// Member names the import that the entry is sent for, if the client has named one.
 	Member *Membership
 	// DescribedBefore, unless it is 0, is the condition of a description that the node has made from stored ones. The log

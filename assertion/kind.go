@@ -37,7 +37,7 @@ const (
 	KindTombstone   // Tombstone
 	KindSignOut     // SignOut
 	KindImportStep  // ImportStep
-	KindAct         // Act
+	KindAct         // AuditEvent
 	KindSettlements // Settlements: decisions with conditions; it exists in the log's commands only
 	KindSuccession  // Succession
 	KindRevocation  // Revocation
@@ -78,7 +78,7 @@ var kinds = [endOfKinds]struct {
 	KindTombstone:    {"tombstone", blank[Tombstone]},
 	KindSignOut:      {"sign_out", blank[SignOut]},
 	KindImportStep:   {"import_step", blank[ImportStep]},
-	KindAct:          {"act", blank[Act]},
+	KindAct:          {"act", blank[AuditEvent]},
 	KindSettlements:  {"settlements", blank[Settlements]},
 	KindSuccession:   {"succession", blank[Succession]},
 	KindRevocation:   {"revocation", blank[Revocation]},
@@ -159,7 +159,7 @@ func FormatOf(e Entry) uint16 {
 			return PositionFormat
 		}
 		return ImportFormat
-	case *Act:
+	case *AuditEvent:
 		return ActFormat
 	case *Settlements:
 		format := ConditionFormat

@@ -87,7 +87,7 @@ func textFields(e Entry) []textField {
 		return []textField{replaced(&e.File)}
 	case *Erasure:
 		return []textField{replaced(&e.Reason)}
-	case *Act:
+	case *AuditEvent:
 		fields := []textField{replaced(&e.Subject), replaced(&e.Canonical), replaced(&e.Predicate), replaced(&e.Detail),
 			replaced(&e.RequestID), replaced(&e.By.Name)}
 		for _, id := range []*string{&e.By.ID, &e.Target} {

@@ -11,7 +11,9 @@ import (
 )
 
 func TestAnActIsStoredOnlyWithWhatItDescribes(t *testing.T) {
-	act := func(id string) *assertion.Act { return &assertion.Act{ID: id, Topic: assertion.ActMember} }
+	act := func(id string) *assertion.AuditEvent {
+		return &assertion.AuditEvent{ID: id, Topic: assertion.ActMember}
+	}
 	write := func(e assertion.Entry, id string) []byte {
 		record, err := assertion.AppendEntry(nil, &assertion.Admitted{Entry: e, Admission: assertion.Admission{Act: act(id)}})
 		if err != nil {
@@ -54,7 +56,7 @@ func TestAnActIsStoredOnlyWithWhatItDescribes(t *testing.T) {
 		}
 		t.Cleanup(func() { _ = view.Close() })
 		var got []string
-		err = view.Acts(assertion.Position{}, func(r assertion.Recorded[*assertion.Act]) bool {
+		err = view.Acts(assertion.Position{}, func(r assertion.Recorded[*assertion.AuditEvent]) bool {
 			got = append(got, fmt.Sprintf("%d.%d %s", r.Commit.Index, r.Commit.Offset, r.Entry.ID))
 			return true
 		})

@@ -43,12 +43,12 @@ var (
 type command struct {
 	kind    commandType
 	now     uint64
-	records [][]byte       // commandWrite; they share the entry's memory
-	text    string         // commandClusterInit: the cluster's id; commandTermStart: the leader's id
-	format  uint16         // commandFormat
-	steps   uint16         // commandSlice
-	step    *expiry.Step   // commandExpiry
-	act     *assertion.Act // commandAnnounce, and commandFormat of version 2
+	records [][]byte              // commandWrite; they share the entry's memory
+	text    string                // commandClusterInit: the cluster's id; commandTermStart: the leader's id
+	format  uint16                // commandFormat
+	steps   uint16                // commandSlice
+	step    *expiry.Step          // commandExpiry
+	act     *assertion.AuditEvent // commandAnnounce, and commandFormat of version 2
 }
 
 func appendHead(size int, kind commandType, version byte, now uint64) []byte {
@@ -94,14 +94,14 @@ func EncodeFormat(now uint64, format uint16) []byte {
 
 // EncodeFormatWithAct is EncodeFormat with the act that says who raises the format, which must
 // be assertion.ActFormat or higher.
-func EncodeFormatWithAct(now uint64, format uint16, act *assertion.Act) []byte {
+func EncodeFormatWithAct(now uint64, format uint16, act *assertion.AuditEvent) []byte {
 	record, _ := act.MarshalBinary() // never fails
 	return append(binary.BigEndian.AppendUint16(appendHead(2+len(record), commandFormat, 2, now), format), record...)
 }
 
 // EncodeAnnounce makes the command that says who is about to change the members. The act is
 // stored with the next configuration of the same term, and not at all if there is none.
-func EncodeAnnounce(now uint64, act *assertion.Act) []byte {
+func EncodeAnnounce(now uint64, act *assertion.AuditEvent) []byte {
 	record, _ := act.MarshalBinary() // never fails
 	return append(appendHead(len(record), commandAnnounce, 1, now), record...)
 }
@@ -209,7 +209,7 @@ func decodeCommand(b []byte) (command, error) {
 }
 
 func (c command) withAct(record []byte) (command, error) {
-	c.act = new(assertion.Act)
+	c.act = new(assertion.AuditEvent)
 	if err := c.act.UnmarshalBinary(record); err != nil {
 		return command{}, fmt.Errorf("%w: %w", errMalformed, err)
 	}
@@ -227,7 +227,7 @@ func OnlyRecordsBackups(data []byte) bool {
 		return false
 	}
 	for _, record := range c.records {
-		var act assertion.Act
+		var act assertion.AuditEvent
 		if len(record) == 0 || assertion.Kind(record[0]) != assertion.KindAct || act.UnmarshalBinary(record[1:]) != nil || act.Topic != assertion.ActBackup {
 			return false
 		}

@@ -18,7 +18,7 @@ var keyAnnounced = []byte{spaceMeta, 'c'}
 
 // PutAct stores an act at a commit, unless the index has it already. It returns how many offsets of the log entry
 // it has used.
-func (b *Batch) PutAct(act *assertion.Act, c assertion.Commit) (positions int, err error) {
+func (b *Batch) PutAct(act *assertion.AuditEvent, c assertion.Commit) (positions int, err error) {
 	record, err := act.MarshalBinary()
 	if err != nil {
 		return 0, err
@@ -32,7 +32,7 @@ func (b *Batch) PutAct(act *assertion.Act, c assertion.Commit) (positions int, e
 // PutActAfter stores the act that came with an entry. The entry has just been stored, in some offsets from a
 // commit on. Some writes are acts only if an administrator's key has overruled somebody, or if a source's text has
 // replaced a description. That is known only now, and their acts are dropped if they were ordinary writes.
-func (b *Batch) PutActAfter(act *assertion.Act, c assertion.Commit, offsets int) (positions int, err error) {
+func (b *Batch) PutActAfter(act *assertion.AuditEvent, c assertion.Commit, offsets int) (positions int, err error) {
 	administrative := true
 	switch act.Topic {
 	case assertion.ActOverruling:
@@ -84,7 +84,7 @@ func (b *Batch) replacesDescription(at assertion.Position) (bool, error) {
 
 // Announce keeps the act of a change of the members until that change is applied. Raft's own
 // entries have no room for it.
-func (b *Batch) Announce(act *assertion.Act, term uint64) error {
+func (b *Batch) Announce(act *assertion.AuditEvent, term uint64) error {
 	record, err := act.MarshalBinary()
 	if err != nil {
 		return err
@@ -109,7 +109,7 @@ func (b *Batch) DropAnnounced(term uint64) error {
 }
 
 // announced returns the act that was announced in a term, and deletes one of another term.
-func (b *Batch) announced(term uint64) (act *assertion.Act, err error) {
+func (b *Batch) announced(term uint64) (act *assertion.AuditEvent, err error) {
 	raw, err := b.db.get(b.readable, keyAnnounced)
 	switch {
 	case errors.Is(err, pebble.ErrNotFound):
@@ -117,7 +117,7 @@ func (b *Batch) announced(term uint64) (act *assertion.Act, err error) {
 	case err != nil:
 		return nil, err
 	}
-	act = new(assertion.Act)
+	act = new(assertion.AuditEvent)
 	if len(raw) < 8 || act.UnmarshalBinary(raw[8:]) != nil {
 		return nil, b.db.checkCorruption(fmt.Errorf("%w: the announced change of the members cannot be read", ErrCorrupt))
 	}
@@ -129,9 +129,9 @@ func (b *Batch) announced(term uint64) (act *assertion.Act, err error) {
 
 // Acts visits the acts before a position, newest first, until visit returns false. The zero
 // position is no bound.
-func (v *View) Acts(before assertion.Position, visit func(assertion.Recorded[*assertion.Act]) bool) error {
+func (v *View) Acts(before assertion.Position, visit func(assertion.Recorded[*assertion.AuditEvent]) bool) error {
 	if before == (assertion.Position{}) {
 		before = assertion.EndOfLog()
 	}
-	return walkBackwards(v, lookup(aboutActs), &before, func(act assertion.Recorded[*assertion.Act]) (bool, error) { return visit(act), nil })
+	return walkBackwards(v, lookup(aboutActs), &before, func(act assertion.Recorded[*assertion.AuditEvent]) (bool, error) { return visit(act), nil })
 }

@@ -6,14 +6,14 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-func actOn(topic, id string) *assertion.Act {
-	return &assertion.Act{ID: id, At: shelfTime, By: assertion.Actor{Type: assertion.ActorOperator}, Topic: topic, Action: "done"}
+func actOn(topic, id string) *assertion.AuditEvent {
+	return &assertion.AuditEvent{ID: id, At: shelfTime, By: assertion.Actor{Type: assertion.ActorOperator}, Topic: topic, Action: "done"}
 }
 
 // actsBefore lists the ids and positions of up to three acts.
 func actsBefore(v *View, logIndex uint64) string {
 	var found []any
-	err := v.Acts(assertion.Position{Index: logIndex}, func(act assertion.Recorded[*assertion.Act]) bool {
+	err := v.Acts(assertion.Position{Index: logIndex}, func(act assertion.Recorded[*assertion.AuditEvent]) bool {
 		found = append(found, []any{act.Entry.ID, act.Commit.Index, act.Commit.Offset})
 		return len(found) < 3
 	})

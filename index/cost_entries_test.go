@@ -38,7 +38,7 @@ func oneOfEachKind(claim func(i int) *assertion.Assertion) []assertion.Entry {
 		&assertion.Settlement{Subject: claim(0).Subject, Predicate: "value", Value: &value, Reason: "r"},
 		&assertion.Settlements{Reason: "r", Decisions: make([]assertion.ConditionalSettlement, 1)},
 		&assertion.Erasure{ID: "1", Reason: "r", Claims: []assertion.Hash{hash(6)}}, assertion.TombstoneOf(&assertion.Vote{Weight: 0.5}),
-		&assertion.SignOut{Identity: "k", Through: 1}, &assertion.Act{ID: "a"}, &assertion.Publication{Stage: assertion.Hash{9}, Action: assertion.Publish},
+		&assertion.SignOut{Identity: "k", Through: 1}, &assertion.AuditEvent{ID: "a"}, &assertion.Publication{Stage: assertion.Hash{9}, Action: assertion.Publish},
 		&assertion.Expiry{Seconds: 10}, &assertion.Horizon{Index: 1},
 		succession, &assertion.Revocation{AgentID: assertion.AgentOf(key), After: &assertion.LogPoint{}},
 	}

@@ -136,7 +136,7 @@ func lookups(e assertion.Entry, s seq) [][]byte {
 		return [][]byte{lookup(aboutErasure, []byte(e.ID), zero, binary.BigEndian.AppendUint32(nil, e.Part), s[:])}
 	case *assertion.Tombstone:
 		return append([][]byte{lookup(aboutTombstone, e.Hash[:], e.Signatures[0].AgentID[:], s[:])}, lookups(e.StandIn(), s)...)
-	case *assertion.Act:
+	case *assertion.AuditEvent:
 		return [][]byte{lookup(aboutAct, []byte(e.ID), zero, s[:]), lookup(aboutActs, s[:])}
 	case *assertion.Horizon:
 		return [][]byte{lookup(aboutHorizon, s[:])}

@@ -178,7 +178,7 @@ func (b *Batch) judge(e assertion.Entry, hash assertion.Hash, record []byte, aut
 		return b.judgeAPIKey(e, record)
 	case *assertion.QuarantineReview:
 		return b.judgeReview(e)
-	case *assertion.Erasure, *assertion.Act:
+	case *assertion.Erasure, *assertion.AuditEvent:
 		return b.existsIfPresent(e)
 	case *assertion.Tombstone:
 		return b.judgeTombstone(e)

@@ -140,7 +140,7 @@ func (v *View) iteratorAfter(space byte, s seq) (*pebble.Iterator, error) {
 // key, or who has signed a claim that is hidden.
 func (v *View) concealed(e assertion.Entry) (bool, error) {
 	switch e := e.(type) {
-	case *assertion.APIKey, *assertion.Act, *assertion.Horizon:
+	case *assertion.APIKey, *assertion.AuditEvent, *assertion.Horizon:
 		return true, nil
 	case *assertion.Cosignature:
 		c, err := v.Get(e.Hash)

@@ -31,7 +31,7 @@ func TestEachSignOutOfAPersonIsAnActAndReachesFurtherThanTheLast(t *testing.T) {
 		}
 	}
 	w.called("read", "write sign_out sign_out", "wait 1", "read", "write sign_out sign_out", "wait 2")
-	if diff := cmp.Diff(&assertion.Act{Topic: assertion.ActSignIn, Action: assertion.ActionEndAll, Target: person}, w.callers[0].Act); diff != "" {
+	if diff := cmp.Diff(&assertion.AuditEvent{Topic: assertion.ActSignIn, Action: assertion.ActionEndAll, Target: person}, w.callers[0].Act); diff != "" {
 		t.Error(diff)
 	}
 }
@@ -42,7 +42,7 @@ func TestASignOutTellsOnlyOfASignInWhoseSessionMayStillLast(t *testing.T) {
 	for at, want := range map[uint64]uint64{oldest: oldest, oldest - 1: 0} {
 		w := newWatched(t)
 		w.Clock = at
-		w.holds(&assertion.Act{ID: "a", At: at, Topic: assertion.ActSignIn, Action: assertion.ActionSignIn, By: assertion.Actor{Type: assertion.ActorPerson, ID: person}})
+		w.holds(&assertion.AuditEvent{ID: "a", At: at, Topic: assertion.ActSignIn, Action: assertion.ActionSignIn, By: assertion.Actor{Type: assertion.ActorPerson, ID: person}})
 		if got, err := w.SignOutPerson(t.Context(), ingest.Request{}, v1.SignOutRequest{Person: person}); err != nil || got.LastSignInAt != want {
 			t.Errorf("after a sign-in at %d: %+v, %v", at, got, err)
 		}

@@ -267,7 +267,7 @@ func (r *restore) commit(ctx context.Context, entry *logEntry) error {
 		entries[i] = r.attributeToRestorer(e, item.admission)
 	}
 	caller := r.Caller
-	caller.Act = &assertion.Act{Topic: assertion.ActRestore, Action: "add", Detail: fmt.Sprintf("records sent: %d", len(entries))}
+	caller.Act = &assertion.AuditEvent{Topic: assertion.ActRestore, Action: "add", Detail: fmt.Sprintf("records sent: %d", len(entries))}
 	written, err := r.config.Store.Write(ctx, caller, entries...)
 	if err != nil {
 		return err

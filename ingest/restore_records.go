@@ -45,7 +45,7 @@ func decodeRecord(record []byte) (e assertion.Entry, admission assertion.Admissi
 
 // validateRestored applies the same checks as to a new entry, including those of its signatures.
 func (w *write) validateRestored(e assertion.Entry) error {
-	if act, ok := e.(*assertion.Act); ok {
+	if act, ok := e.(*assertion.AuditEvent); ok {
 		return act.Validate()
 	}
 	if err := w.validate(e); err != nil {

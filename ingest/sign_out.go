@@ -37,7 +37,7 @@ func (w *Writer) SignOutPerson(ctx context.Context, req Request, want v1.SignOut
 	if err != nil {
 		return nil, err
 	}
-	req.Caller.Act = &assertion.Act{Topic: assertion.ActSignIn, Action: assertion.ActionEndAll, Target: out.Person}
+	req.Caller.Act = &assertion.AuditEvent{Topic: assertion.ActSignIn, Action: assertion.ActionEndAll, Target: out.Person}
 	result, err := w.config.Store.Write(ctx, req.Caller, auth.SignOutEverywhere(out.Person, mark, now)...)
 	if err != nil {
 		return nil, err
@@ -58,8 +58,8 @@ func checkAddress(address string) error {
 }
 
 // lastSignIn returns the act of a person's newest sign-in, or nil if the log has none since a time.
-func lastSignIn(v View, address string, since time.Time) (found *assertion.Act, err error) {
-	err = v.Acts(assertion.Position{}, func(r assertion.Recorded[*assertion.Act]) bool {
+func lastSignIn(v View, address string, since time.Time) (found *assertion.AuditEvent, err error) {
+	err = v.Acts(assertion.Position{}, func(r assertion.Recorded[*assertion.AuditEvent]) bool {
 		if int64(r.Commit.At) < since.Unix() {
 			return false
 		}

@@ -28,7 +28,7 @@ func TestOnlyTheAddressOfAPersonIsSignedOut(t *testing.T) {
 func TestASignOutTellsOfThePersonsLastSignIn(t *testing.T) {
 	w, log := newWriter(t)
 	for i, action := range []string{assertion.ActionSignIn, assertion.ActionSignIn, assertion.ActionSignOut} {
-		act := &assertion.Act{ID: strings.Repeat("a", i+1), At: now - 9 + uint64(i), Topic: assertion.ActSignIn, Action: action,
+		act := &assertion.AuditEvent{ID: strings.Repeat("a", i+1), At: now - 9 + uint64(i), Topic: assertion.ActSignIn, Action: action,
 			By: assertion.Actor{Type: assertion.ActorPerson, ID: "Noor@example.com"}}
 		if _, err := log.Write(t.Context(), cluster.Caller{}, act); err != nil {
 			t.Fatal(err)

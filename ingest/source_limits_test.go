@@ -297,7 +297,7 @@ func TestAnErasureReplacesListedNamesByTheirHashes(t *testing.T) {
 	w := newWatched(t)
 	w.holds(says("ann", "Ilse Brandt", "red"), &assertion.Source{Hash: query.SourceHash(names[70]), Title: names[70]},
 		&assertion.APIKey{ID: "k", Revision: 1, Name: "for Ilse Brandt", Role: assertion.RoleWrite, Sources: &names},
-		&assertion.Act{ID: "1", Topic: assertion.ActAPIKey, Detail: fmt.Sprintf(`name 5" disks, sources "other" %q`, names[70])})
+		&assertion.AuditEvent{ID: "1", Topic: assertion.ActAPIKey, Detail: fmt.Sprintf(`name 5" disks, sources "other" %q`, names[70])})
 
 	_, err := w.Erase(t.Context(), ingest.Request{}, v1.EraseRequest{Subjects: []string{"Ilse Brandt"}, Sources: []assertion.Hash{query.SourceHash(names[70])}, Reason: "asked"})
 	w.must(err)
@@ -314,7 +314,7 @@ func TestAnErasureReplacesListedNamesByTheirHashes(t *testing.T) {
 	if key.Name != assertion.ErasedText || !slices.Equal(*key.Sources, want) {
 		t.Errorf("the key %q has %q", key.Name, *key.Sources)
 	}
-	w.must(view.Acts(assertion.Position{Index: w.Entries + 1}, func(act assertion.Recorded[*assertion.Act]) bool {
+	w.must(view.Acts(assertion.Position{Index: w.Entries + 1}, func(act assertion.Recorded[*assertion.AuditEvent]) bool {
 		if strings.Contains(act.Entry.Detail, "secret") {
 			t.Errorf("the audit log has %q", act.Entry.Detail)
 		}

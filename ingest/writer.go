@@ -52,7 +52,7 @@ type View interface {
 	// SignedOutThrough returns the expiry up to which all sessions of an identity have ended, or 0.
 	SignedOutThrough(identity string) (uint64, error)
 	// Acts visits the administrative acts before a position, newest first, until visit returns false.
-	Acts(before assertion.Position, visit func(assertion.Recorded[*assertion.Act]) bool) error
+	Acts(before assertion.Position, visit func(assertion.Recorded[*assertion.AuditEvent]) bool) error
 }
 
 // Store is the cluster that is written to. Its errors are those of package cluster.

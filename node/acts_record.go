@@ -59,8 +59,8 @@ func (w *writer) keepPublishingActs() {
 }
 
 // memberAct says what a request does to the cluster.
-func memberAct(req MemberRequest) assertion.Act {
-	act := assertion.Act{Topic: assertion.ActMember, Action: req.Action, Target: identity.NameOf(req.NodeID)}
+func memberAct(req MemberRequest) assertion.AuditEvent {
+	act := assertion.AuditEvent{Topic: assertion.ActMember, Action: req.Action, Target: identity.NameOf(req.NodeID)}
 	switch req.Action {
 	case transport.ActionTransfer:
 		act.Topic = assertion.ActLeadership

@@ -117,7 +117,7 @@ func (l *backupLog) nextBackup() (after uint64, expected bool, err error) {
 
 	expected = l.cfg.Backups.TakesLogs()
 	now := view.Applied().CommittedAt
-	err = view.Acts(assertion.Position{}, func(r assertion.Recorded[*assertion.Act]) bool {
+	err = view.Acts(assertion.Position{}, func(r assertion.Recorded[*assertion.AuditEvent]) bool {
 		if r.Commit.Index < first && r.Commit.At+uint64(logBackupMemory.Seconds()) < now {
 			return false
 		}
@@ -135,7 +135,7 @@ func (l *backupLog) nextBackup() (after uint64, expected bool, err error) {
 // storedThrough returns the log index up to which the act of a log backup shows the log to be in a store, or 0.
 // The API records a backup before it sends it, and never learns whether it was stored. So its acts
 // vouch only for the backup that they continue.
-func storedThrough(act *assertion.Act) uint64 {
+func storedThrough(act *assertion.AuditEvent) uint64 {
 	end, continued, found := acts.BackupIndexes(act)
 	if !found { // it only asks to keep the log, or an erasure has blanked it
 		return 0

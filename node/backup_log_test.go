@@ -227,7 +227,7 @@ func TestWhatTheActOfALogBackupVouchesFor(t *testing.T) {
 		"at log index 20, scheduled": 20, "at log index 20, continuing 10": 10, "at log index 20": 20, "for the next log backup": 0, "": 0,
 		"at log index 20, continuing 99999999999999999999": 0, "at log index 2x": 0,
 	} {
-		if got := storedThrough(&assertion.Act{Detail: detail}); got != want {
+		if got := storedThrough(&assertion.AuditEvent{Detail: detail}); got != want {
 			t.Errorf("%q: %d, want %d", detail, got, want)
 		}
 	}

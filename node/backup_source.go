@@ -123,7 +123,7 @@ func (s *backupSource) expectLogBackups(ctx context.Context) {
 		return
 	}
 	if !expected {
-		s.acts.Record(ctx, cluster.Caller{}, assertion.Act{Topic: assertion.ActBackup, Action: actKeepLog, Detail: "for the next log backup"})
+		s.acts.Record(ctx, cluster.Caller{}, assertion.AuditEvent{Topic: assertion.ActBackup, Action: actKeepLog, Detail: "for the next log backup"})
 	}
 }
 

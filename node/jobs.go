@@ -105,7 +105,7 @@ func (h *jobHost) writeAndRecord(ctx context.Context, content *recovery.Content,
 		return nil, err
 	}
 
-	h.acts.Record(ctx, cluster.Caller{}, assertion.Act{Topic: assertion.ActBackup, Action: string(m.Kind), Detail: fmt.Sprintf("at log index %d, scheduled", m.Index)})
+	h.acts.Record(ctx, cluster.Caller{}, assertion.AuditEvent{Topic: assertion.ActBackup, Action: string(m.Kind), Detail: fmt.Sprintf("at log index %d, scheduled", m.Index)})
 	return m, nil
 }
 

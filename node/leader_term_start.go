@@ -37,7 +37,7 @@ type termStarter struct {
 	}
 	format interface {
 		foundingFormat(ctx context.Context) uint16
-		writeFormat(ctx context.Context, to uint16, act *assertion.Act) (*fsm.Response, error)
+		writeFormat(ctx context.Context, to uint16, act *assertion.AuditEvent) (*fsm.Response, error)
 	}
 }
 

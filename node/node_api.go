@@ -30,12 +30,12 @@ func (n *Node) Sign(message []byte) (key assertion.AgentID, signature assertion.
 
 // RecordAct records an administrative act that is no entry of the log. It needs no leader: the
 // act then waits on this node.
-func (n *Node) RecordAct(ctx context.Context, caller cluster.Caller, act assertion.Act) {
+func (n *Node) RecordAct(ctx context.Context, caller cluster.Caller, act assertion.AuditEvent) {
 	n.acts.Record(ctx, caller, act)
 }
 
 // WaitingActs are those that this node has recorded and the log has not taken yet, oldest first.
-func (n *Node) WaitingActs() []assertion.Act { return n.acts.Waiting() }
+func (n *Node) WaitingActs() []assertion.AuditEvent { return n.acts.Waiting() }
 
 // Behind returns nil while this node's lag is within the limit, and otherwise an error that wraps
 // ErrBehind, and also ErrNoLeader if the node knows no leader. It never waits.
@@ -68,7 +68,7 @@ func (n *Node) WaitApplied(ctx context.Context, index uint64) error {
 // Write makes entries durable on a quorum and returns their outcomes. They must
 // be normalised, validated and, where they are signed, verified. Each has its own
 // outcome. They may end in several commands, but always reach the log in their
-// order. Each administrative entry gets an audit record (an assertion.Act) that names the caller.
+// order. Each administrative entry gets an audit record (an assertion.AuditEvent) that names the caller.
 //
 // Errors: ErrNoLeader, ErrOverloaded, ErrStopping, ErrRemoved, ErrDiverged, ErrDisk, ErrDiskSpace,
 // ErrFormat, those of Read (nothing was proposed),

@@ -223,7 +223,7 @@ func (r *formatRaiser) recordFormat(ctx context.Context, req MemberRequest, to u
 }
 
 // writeFormat raises the format together with the act that says so, if there is one.
-func (r *formatRaiser) writeFormat(ctx context.Context, to uint16, act *assertion.Act) (*fsm.Response, error) {
+func (r *formatRaiser) writeFormat(ctx context.Context, to uint16, act *assertion.AuditEvent) (*fsm.Response, error) {
 	r.proposedFormat.Store(max(r.proposedFormat.Load(), uint32(to))) // it may be in the log even if this fails
 	if act != nil {
 		return r.proposer.propose(ctx, fsm.EncodeFormatWithAct(r.clock.unixNow(), to, act))

@@ -557,7 +557,7 @@ func calls(t *testing.T) map[string][]call {
 		"GET /v1/audit/acts": {
 			{target: "/v1/audit/acts", prepare: func(f *fixture) {
 				f.do(http.MethodGet, "/v1/export", "")
-				act := &assertion.Act{ID: "a", By: assertion.Actor{Type: assertion.ActorNode, ID: "n1"}, Topic: assertion.ActBackup, Action: "full"}
+				act := &assertion.AuditEvent{ID: "a", By: assertion.Actor{Type: assertion.ActorNode, ID: "n1"}, Topic: assertion.ActBackup, Action: "full"}
 				if _, err := f.store.Write(f.t.Context(), cluster.Caller{}, act); err != nil {
 					f.t.Fatal(err)
 				}

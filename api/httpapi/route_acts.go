@@ -50,7 +50,7 @@ func (s *Server) acts(c *call) error {
 		return err
 	}
 	out := v1.ActsResponse{Acts: []v1.Act{}}
-	var waiting []assertion.Act
+	var waiting []assertion.AuditEvent
 	if !q.Has("cursor") { // before the state is read, because an act moves from here to there
 		waiting = c.store.WaitingActs()
 	}
@@ -75,7 +75,7 @@ func (s *Server) acts(c *call) error {
 		out.Index = v.Applied().Index
 		var failed error
 		budget, scanned := paging.NewBudget(limit), 0
-		err := v.Acts(before, func(r assertion.Recorded[*assertion.Act]) bool {
+		err := v.Acts(before, func(r assertion.Recorded[*assertion.AuditEvent]) bool {
 			act := r.Entry
 			matches, err := filter.matches(v, act)
 			if err != nil {
@@ -90,8 +90,8 @@ func (s *Server) acts(c *call) error {
 			}
 			before = r.Commit.Position
 			if matches {
-				out.Acts = append(out.Acts, v1.Act{Act: *act, Commit: v1.FromCommit(r.Commit), RestoredBy: r.Authority})
-				out.Waiting = slices.DeleteFunc(out.Waiting, func(waiting assertion.Act) bool { return waiting.ID == act.ID })
+				out.Acts = append(out.Acts, v1.Act{AuditEvent: *act, Commit: v1.FromCommit(r.Commit), RestoredBy: r.Authority})
+				out.Waiting = slices.DeleteFunc(out.Waiting, func(waiting assertion.AuditEvent) bool { return waiting.ID == act.ID })
 				budget.Add(len(act.Subject) + len(act.Canonical) + len(act.Predicate) + len(act.Detail))
 			}
 			return true
@@ -152,7 +152,7 @@ func (f *actFilter) resolve(v View) error {
 	return err
 }
 
-func (f *actFilter) matches(v View, act *assertion.Act) (bool, error) {
+func (f *actFilter) matches(v View, act *assertion.AuditEvent) (bool, error) {
 	passes := (f.topic == "" || act.Topic == f.topic) &&
 		(f.by == "" || strings.EqualFold(act.By.ID, f.by) || strings.EqualFold(act.By.Name, f.by)) &&
 		act.At >= f.since && (f.until == nil || act.At <= *f.until)
@@ -164,7 +164,7 @@ func (f *actFilter) matches(v View, act *assertion.Act) (bool, error) {
 
 // concerns reports whether the filter's subject names what an act is on: as it is stored, as pages show it, or by
 // the question of its claim.
-func (f *actFilter) concerns(v View, act *assertion.Act) (bool, error) {
+func (f *actFilter) concerns(v View, act *assertion.AuditEvent) (bool, error) {
 	named := func(name string) bool {
 		return slices.ContainsFunc(f.subjects, func(pattern string) bool { return auditlog.Covers(pattern, name) })
 	}
@@ -192,7 +192,7 @@ func (f *actFilter) concerns(v View, act *assertion.Act) (bool, error) {
 
 // recordAct records an administrative act that is no entry of the log and no change of the
 // members: the node records those by itself.
-func (s *Server) recordAct(c *call, act assertion.Act) {
+func (s *Server) recordAct(c *call, act assertion.AuditEvent) {
 	if c.Request().Method != http.MethodHead {
 		c.store.RecordAct(c.Request().Context(), s.caller(c), act)
 	}

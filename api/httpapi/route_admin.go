@@ -62,7 +62,7 @@ func (s *Server) setLogLevel(c *call) error {
 	s.config.LogLevel.Set(level)
 	s.config.Logger.WarnContext(c.Request().Context(), "the level of the log was changed", "from", was.String(), "to", level.String(), "by", auth.Actor(c.key))
 	if level != was && c.store != nil { // a node that recovers has only its log to say so
-		s.recordAct(c, assertion.Act{Topic: assertion.ActNode, Action: "log_level", Target: s.node(), Detail: strings.ToLower("from " + was.String() + " to " + level.String())})
+		s.recordAct(c, assertion.AuditEvent{Topic: assertion.ActNode, Action: "log_level", Target: s.node(), Detail: strings.ToLower("from " + was.String() + " to " + level.String())})
 	}
 	return s.logLevel(c)
 }

@@ -55,7 +55,7 @@ func (s *Server) backup(c *call) error {
 		return err
 	}
 	c.Response().Header()[v1.HeaderConsistency] = []string{want.Consistency.Level.String()}
-	act := assertion.Act{Topic: assertion.ActBackup, Action: v1.BackupFull, Detail: fmt.Sprintf("at log index %d", b.Index())}
+	act := assertion.AuditEvent{Topic: assertion.ActBackup, Action: v1.BackupFull, Detail: fmt.Sprintf("at log index %d", b.Index())}
 	if want.Log {
 		act.Action = v1.BackupLog
 	}

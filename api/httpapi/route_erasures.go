@@ -82,7 +82,7 @@ func (s *Server) purge(c *call) error {
 		return err
 	}
 	if c.Request().Method == http.MethodPost {
-		s.recordAct(c, assertion.Act{Topic: assertion.ActCluster, Action: "purge"})
+		s.recordAct(c, assertion.AuditEvent{Topic: assertion.ActCluster, Action: "purge"})
 	}
 	return s.ok(c, status)
 }

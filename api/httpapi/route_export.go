@@ -58,7 +58,7 @@ func (s *Server) export(c *call) error {
 		s.metrics.queries.WithLabelValues("export").Inc()
 		return nil
 	}
-	act := assertion.Act{Action: "create"}
+	act := assertion.AuditEvent{Action: "create"}
 	// A filter may be a secret or a part of a name, which no erasure would find in the log.
 	for _, filter := range []string{"subject", "predicate"} {
 		if c.query.Has(filter) {
@@ -77,7 +77,7 @@ func (s *Server) export(c *call) error {
 // streamState answers with lines of JSON from one view, however long that takes, and records
 // that as an export. prepare may still refuse the request, but an error of write can only end the
 // answer early.
-func (s *Server) streamState(c *call, demand cluster.Consistency, act assertion.Act, prepare func(View) error, write func(View, io.Writer) error) error {
+func (s *Server) streamState(c *call, demand cluster.Consistency, act assertion.AuditEvent, prepare func(View) error, write func(View, io.Writer) error) error {
 	if c.query.err != nil {
 		return c.query.err
 	}

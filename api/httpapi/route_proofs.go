@@ -159,7 +159,7 @@ func explainUnprovable(v View, err error) error {
 
 func (s *Server) logRecords(c *call) error {
 	var head *v1.CheckpointResponse
-	return s.streamState(c, c.query.signedRead(), assertion.Act{Action: "log_records"},
+	return s.streamState(c, c.query.signedRead(), assertion.AuditEvent{Action: "log_records"},
 		func(v View) (err error) {
 			head, err = s.prover.Checkpoint(c.waitContext(), v)
 			return err

@@ -103,7 +103,7 @@ func (s *Server) resetBreaker(c *call) error {
 	}
 	reset := breakers.Reset(p, s.config.Now())
 	if reset {
-		s.recordAct(c, assertion.Act{Topic: assertion.ActBreaker, Action: "reset", Target: p.String()})
+		s.recordAct(c, assertion.AuditEvent{Topic: assertion.ActBreaker, Action: "reset", Target: p.String()})
 	}
 	return s.ok(c, v1.CircuitBreakerReset{Principal: p.String(), Reset: reset})
 }

@@ -79,7 +79,7 @@ func (s *Server) SignInPerson(ctx context.Context, person auth.Person) (token st
 	if token, err = s.issueSession(ctx, session, key); err != nil {
 		return "", err
 	}
-	act := assertion.Act{Topic: assertion.ActSignIn, Action: assertion.ActionSignIn, Target: key.ID, Detail: "role " + key.Role.String()}
+	act := assertion.AuditEvent{Topic: assertion.ActSignIn, Action: assertion.ActionSignIn, Target: key.ID, Detail: "role " + key.Role.String()}
 	if key.SubjectPrefix != "" {
 		act.Subject = key.SubjectPrefix + "*"
 	}
@@ -148,7 +148,7 @@ func (s *Server) SignOut(ctx context.Context, token string) error {
 		return err
 	}
 	if ended == nil && assertion.IsPerson(key.ID) { // an old cookie must not be able to fill the audit
-		store.RecordAct(ctx, cluster.Caller{By: auth.ActorOf(key)}, assertion.Act{Topic: assertion.ActSignIn, Action: assertion.ActionSignOut, Target: key.ID})
+		store.RecordAct(ctx, cluster.Caller{By: auth.ActorOf(key)}, assertion.AuditEvent{Topic: assertion.ActSignIn, Action: assertion.ActionSignOut, Target: key.ID})
 	}
 	return nil
 }

@@ -65,9 +65,9 @@ type Store interface {
 	SignedOut(identity string, session assertion.SessionRef) (bool, error)
 	// RecordAct records an administrative act that is no entry of the log; Write and ChangeMembers
 	// record their own. It needs no leader, and does not fail.
-	RecordAct(ctx context.Context, caller cluster.Caller, act assertion.Act)
+	RecordAct(ctx context.Context, caller cluster.Caller, act assertion.AuditEvent)
 	// WaitingActs returns a copy of the acts that the log has not taken from this node yet, oldest first.
-	WaitingActs() []assertion.Act
+	WaitingActs() []assertion.AuditEvent
 	// Sign signs a message with the node's key, and names the key.
 	Sign(message []byte) (key assertion.AgentID, signature assertion.SignatureBytes)
 }

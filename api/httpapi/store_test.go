@@ -42,7 +42,7 @@ type store struct {
 	callers []cluster.Caller
 	// deadlines has the deadline of each write.
 	deadlines []time.Time
-	acts      []assertion.Act // those that are no entry; they wait for good
+	acts      []assertion.AuditEvent // those that are no entry; they wait for good
 
 	assertErr, readErr error
 	behind             error
@@ -87,17 +87,17 @@ func (s *store) Write(ctx context.Context, caller cluster.Caller, entries ...ass
 	return written, err
 }
 
-func (s *store) RecordAct(_ context.Context, caller cluster.Caller, act assertion.Act) {
+func (s *store) RecordAct(_ context.Context, caller cluster.Caller, act assertion.AuditEvent) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	act.By = caller.By
 	s.acts = append(s.acts, act)
 }
 
-func (s *store) WaitingActs() []assertion.Act {
+func (s *store) WaitingActs() []assertion.AuditEvent {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return append([]assertion.Act(nil), s.acts...)
+	return append([]assertion.AuditEvent(nil), s.acts...)
 }
 
 // nodeKey signs receipts.

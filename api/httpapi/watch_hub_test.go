@@ -157,7 +157,7 @@ func unwatchedWork(t *testing.T, watches int) map[string]watchWork {
 			{"a decision", []assertion.Entry{&assertion.Settlement{Subject: "loft", Predicate: "rent", Value: new(assertion.Number(700)), Reason: "the lease"}}},
 			{"a retracted source", []assertion.Entry{&assertion.SourceStatus{Source: first.SourceHash, Retracted: true, Reason: "forged"}}},
 			{"an API key", []assertion.Entry{&assertion.APIKey{ID: "reader", Revision: 1, Role: assertion.RoleReadOnly, Secret: assertion.Hash{3}}}},
-			{"an act", []assertion.Entry{&assertion.Act{ID: "act", At: now, By: assertion.Actor{Type: assertion.ActorOperator, ID: "operator"},
+			{"an act", []assertion.Entry{&assertion.AuditEvent{ID: "act", At: now, By: assertion.Actor{Type: assertion.ActorOperator, ID: "operator"},
 				Node: "n1", Topic: assertion.ActLabel, Action: "create"}}},
 		} {
 			work[write.name] = n.work(func() { n.record(write.entries...) })

@@ -97,6 +97,8 @@ func (g *generator) name(t reflect.Type) string {
 // publicName returns what the API and the other SDKs call a Go type.
 func publicName(goName string) string {
 	switch goName {
+	case "AuditEvent":
+		return "Act"
 	case "QuarantineReview":
 		return "Decision"
 	default:

@@ -27,7 +27,7 @@ func (p *process) company(ctx context.Context, n *node.Node) auth.Company {
 	path := filepath.Join(p.settings.Node.DataDir, companyFile)
 	return rememberCompany(path, p.settings.OpenID.Fingerprint(), time.Now(), p.log, func(why string) {
 		p.log.InfoContext(ctx, "all sign-ins with a company account have ended on this node", "reason", why)
-		n.RecordAct(ctx, cluster.Caller{}, assertion.Act{Topic: assertion.ActSignIn, Action: assertion.ActionSettingsChanged, Target: n.ID(), Detail: why})
+		n.RecordAct(ctx, cluster.Caller{}, assertion.AuditEvent{Topic: assertion.ActSignIn, Action: assertion.ActionSettingsChanged, Target: n.ID(), Detail: why})
 	})
 }
 

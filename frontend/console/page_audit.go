@@ -43,7 +43,7 @@ func (view *auditView) Unsearched() (n int) {
 type actKind struct{ Name, Label string }
 
 type actRow struct {
-	assertion.Act
+	assertion.AuditEvent
 	// What is the act in words, and Link the page of its target, if it has one.
 	What, Link string
 	// Shown is the target, with a hash shortened.
@@ -126,16 +126,16 @@ func (view *auditView) addActs(v *visit, query client.ActsQuery) error {
 		view.Acts = append(view.Acts, row)
 	}
 	for _, act := range got.Acts {
-		row := newActRow(act.Act)
+		row := newActRow(act.AuditEvent)
 		row.RestoredBy = act.RestoredBy
 		view.Acts = append(view.Acts, row)
 	}
 	return nil
 }
 
-func newActRow(act assertion.Act) actRow {
+func newActRow(act assertion.AuditEvent) actRow {
 	name := act.Topic + " " + act.Action
-	row := actRow{Act: act, What: cmp.Or(actTexts[name], actTexts[act.Topic], words(name)), Shown: act.Target}
+	row := actRow{AuditEvent: act, What: cmp.Or(actTexts[name], actTexts[act.Topic], words(name)), Shown: act.Target}
 	if hash, err := assertion.ParseHash(act.Target); err == nil {
 		row.Shown = hash.Short()
 	}

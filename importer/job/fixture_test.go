@@ -83,10 +83,10 @@ func (s *store) entries() uint64 {
 	return s.log.Entries
 }
 
-func (*store) LogTime() uint64                                          { return uint64(time.Now().Unix()) }
-func (*store) Behind() error                                            { return nil }
-func (*store) ClusterID() string                                        { return "test" }
-func (*store) RecordAct(context.Context, cluster.Caller, assertion.Act) {}
+func (*store) LogTime() uint64                                                 { return uint64(time.Now().Unix()) }
+func (*store) Behind() error                                                   { return nil }
+func (*store) ClusterID() string                                               { return "test" }
+func (*store) RecordAct(context.Context, cluster.Caller, assertion.AuditEvent) {}
 
 // site is a folder for a job and its files, with a node of its own in this process.
 type site struct {

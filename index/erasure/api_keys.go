@@ -56,7 +56,7 @@ func (p *Planner) takesSourceName(view View, name string) (bool, error) {
 }
 
 // quotesErasedSource reports whether the audit event of an API key quotes the name of a source that goes.
-func (p *Planner) quotesErasedSource(view View, act *assertion.Act) (bool, error) {
+func (p *Planner) quotesErasedSource(view View, act *assertion.AuditEvent) (bool, error) {
 	if act.Topic != assertion.ActAPIKey {
 		return false, nil
 	}

@@ -86,7 +86,7 @@ func (p *Planner) fieldsOf(view View, entry assertion.Entry) (fields uint64, err
 		if e.File != "" && e.File != assertion.ErasedText && slices.Contains(p.request.Sources, e.Source) {
 			fields = 1
 		}
-	case *assertion.Act:
+	case *assertion.AuditEvent:
 		for field, subject := range map[uint64]string{assertion.FieldActSubject: e.Subject, assertion.FieldActCanonical: e.Canonical} {
 			if subject != "" && subject != assertion.ErasedText && (p.names.cover(subject) || p.covers(subject) && e.Topic != assertion.ActAPIKey) {
 				fields |= field
@@ -120,7 +120,7 @@ func (p *Planner) fieldsOf(view View, entry assertion.Entry) (fields uint64, err
 			fields |= 1 << i
 		}
 	}
-	if act, ok := entry.(*assertion.Act); ok && act.By.Type == assertion.ActorPerson {
+	if act, ok := entry.(*assertion.AuditEvent); ok && act.By.Type == assertion.ActorPerson {
 		fields = p.withActor(act.By, fields)
 	}
 	return fields, err

@@ -234,7 +234,7 @@ func TestTheSettingOfExpiryLosesErasedPrefixes(t *testing.T) {
 		s := newStore(t)
 		expirytest.Set(t, s.log, 60, c.set...)
 		s.write(&assertion.Expiry{Pause: true})
-		s.write(&assertion.Act{ID: "a", Topic: assertion.ActCluster, Action: "set_expiry", Detail: fmt.Sprintf("prefixes %q", c.set)})
+		s.write(&assertion.AuditEvent{ID: "a", Topic: assertion.ActCluster, Action: "set_expiry", Detail: fmt.Sprintf("prefixes %q", c.set)})
 		before := expirytest.State(t, s.log)
 
 		plan, summary := s.eraseNow(c.request)

@@ -54,6 +54,6 @@ func (p *Planner) examineSetting(view View) {
 }
 
 // quotesErasedPrefix reports whether the audit event of a setting has a prefix that goes.
-func (p *Planner) quotesErasedPrefix(act *assertion.Act) bool {
+func (p *Planner) quotesErasedPrefix(act *assertion.AuditEvent) bool {
 	return act.Topic == assertion.ActCluster && act.Action == "set_expiry" && slices.ContainsFunc(quotedIn(act.Detail), p.takesPrefix)
 }

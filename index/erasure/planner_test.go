@@ -178,8 +178,8 @@ func by(authority string, e assertion.Entry) assertion.Entry {
 	return &assertion.Admitted{Entry: e, Admission: assertion.Admission{Authority: authority}}
 }
 
-func act(id, topic, subject, canonical string, actor assertion.Actor) *assertion.Act {
-	return &assertion.Act{ID: id, At: now, By: actor, Topic: topic, Action: "done", Subject: subject, Canonical: canonical}
+func act(id, topic, subject, canonical string, actor assertion.Actor) *assertion.AuditEvent {
+	return &assertion.AuditEvent{ID: id, At: now, By: actor, Topic: topic, Action: "done", Subject: subject, Canonical: canonical}
 }
 
 var operator = assertion.Actor{Type: assertion.ActorOperator}

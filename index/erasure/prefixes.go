@@ -20,7 +20,7 @@ func (p *Planner) ofPrefixes(view View, e *assertion.Event) (whole bool, fields 
 	switch entry := e.Entry.(type) {
 	case *assertion.Alias:
 		return p.orphans[pairOf(entry)], 0, nil
-	case *assertion.Act:
+	case *assertion.AuditEvent:
 		if p.orphans[aliasPair{entry.Predicate, entry.Subject, entry.Canonical}] {
 			return false, assertion.FieldActSubject | assertion.FieldActCanonical, nil
 		}

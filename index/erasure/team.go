@@ -37,7 +37,7 @@ func (t *team) turnTo(e assertion.Event) (err error) {
 	switch entry := e.Entry.(type) {
 	case *assertion.Assertion:
 		t.hasRecord = t.scope.HasSubject(entry.Subject)
-	case *assertion.Act:
+	case *assertion.AuditEvent:
 		t.hasRecord = t.scope.HasSubject(entry.Subject)
 	case *assertion.Computed: // it is learnt from the claims of all teams
 		t.hasRecord = true

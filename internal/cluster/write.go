@@ -25,7 +25,7 @@ type Caller struct {
 	// By is who asks. If it is zero, the node itself does.
 	By assertion.Actor `cbor:"-"`
 	// Act, if not nil, is the act that the write as a whole is. It is stored with the first entry that is.
-	Act *assertion.Act `cbor:"-"`
+	Act *assertion.AuditEvent `cbor:"-"`
 	// Routine says that the entries only follow from an ordinary write, and are no acts.
 	Routine bool `cbor:"-"`
 	// Observer, if not nil, is told of each write for this caller, on the node that takes it.

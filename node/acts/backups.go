@@ -14,11 +14,11 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
-type recordedAct = assertion.Recorded[*assertion.Act]
+type recordedAct = assertion.Recorded[*assertion.AuditEvent]
 
 // History is the state in which backups are looked up. An *index.View is one.
 type History interface {
-	Acts(before assertion.Position, visit func(assertion.Recorded[*assertion.Act]) bool) error
+	Acts(before assertion.Position, visit func(assertion.Recorded[*assertion.AuditEvent]) bool) error
 	Records(after assertion.Position, limit int, kinds ...assertion.Kind) (events []assertion.Event, more bool, err error)
 }
 
@@ -94,7 +94,7 @@ func (r *BackupRecord) catchUp(history History) error {
 }
 
 // OnOwnBackup tells whether an act is about a backup, and was not copied in from another cluster.
-func OnOwnBackup(act assertion.Recorded[*assertion.Act]) bool {
+func OnOwnBackup(act assertion.Recorded[*assertion.AuditEvent]) bool {
 	return act.Authority == "" && act.Entry.Topic == assertion.ActBackup
 }
 
@@ -103,7 +103,7 @@ var backupDetail = regexp.MustCompile(`^at log index (\d+)(?:, continuing (\d+))
 
 // BackupIndexes returns the log index with which the backup of an act ends, and that of the backup which it
 // continues, or 0 if it does not say. It reports whether the act names a backup at all.
-func BackupIndexes(act *assertion.Act) (end, continued uint64, found bool) {
+func BackupIndexes(act *assertion.AuditEvent) (end, continued uint64, found bool) {
 	match := backupDetail.FindStringSubmatch(act.Detail)
 	if match == nil {
 		return 0, 0, false

@@ -15,7 +15,7 @@ type history []assertion.Event
 
 func (h history) Acts(_ assertion.Position, visit func(recordedAct) bool) error {
 	for _, e := range slices.Backward(h) {
-		if act, ok := e.Entry.(*assertion.Act); ok && !visit(recordedAct{Entry: act, Commit: e.Commit, Authority: e.Authority}) {
+		if act, ok := e.Entry.(*assertion.AuditEvent); ok && !visit(recordedAct{Entry: act, Commit: e.Commit, Authority: e.Authority}) {
 			break
 		}
 	}
@@ -29,7 +29,7 @@ func (h history) Records(after assertion.Position, _ int, kinds ...assertion.Kin
 // with adds a claim, or an act that is written as ACTION or ACTION@NODE.
 func (h history) with(step string) history {
 	index := uint64(len(h) + 1)
-	act := &assertion.Act{Topic: assertion.ActBackup, Detail: fmt.Sprintf("at log index %d, scheduled", index-1)}
+	act := &assertion.AuditEvent{Topic: assertion.ActBackup, Detail: fmt.Sprintf("at log index %d, scheduled", index-1)}
 	act.Action, act.Node, _ = strings.Cut(step, "@")
 	e := assertion.Event{Kind: assertion.KindAct, Entry: act, Commit: assertion.Commit{Position: assertion.Position{Index: index}, At: index}}
 
@@ -99,7 +99,7 @@ func TestLogBackupsCountForTheNewestBackupOfAnyKind(t *testing.T) {
 
 func TestASlowFullBackupDoesNotHideALaterLogBackup(t *testing.T) {
 	h := history{}.with("claim").with("claim").with("log").with("full")
-	h[3].Entry.(*assertion.Act).Detail = "at log index 1, scheduled"
+	h[3].Entry.(*assertion.AuditEvent).Detail = "at log index 1, scheduled"
 
 	now := time.Unix(100, 0)
 	if got, err := (&BackupRecord{WithLogs: true}).CurrentUntil(h, now); err != nil || !got.Equal(now) {

@@ -11,7 +11,7 @@ import (
 )
 
 // Of says what an entry does if it is administrative, and is nil otherwise.
-func Of(e assertion.Entry) *assertion.Act {
+func Of(e assertion.Entry) *assertion.AuditEvent {
 	switch e := e.(type) {
 	case *assertion.Admitted:
 		if act := Of(e.Entry); act != nil || e.Admission.Authority == "" {
@@ -21,26 +21,26 @@ func Of(e assertion.Entry) *assertion.Act {
 	case *assertion.APIKey:
 		return ofAPIKey(e)
 	case *assertion.Predicate:
-		return &assertion.Act{Topic: assertion.ActPredicate, Action: either(e.Removed, "remove", "describe"), Predicate: e.Name}
+		return &assertion.AuditEvent{Topic: assertion.ActPredicate, Action: either(e.Removed, "remove", "describe"), Predicate: e.Name}
 	case *assertion.Source:
-		return &assertion.Act{Topic: assertion.ActSource, Action: "describe", Target: e.Hash.String()}
+		return &assertion.AuditEvent{Topic: assertion.ActSource, Action: "describe", Target: e.Hash.String()}
 	case *assertion.SourceStatus:
-		return &assertion.Act{Topic: assertion.ActSource, Action: either(e.Retracted, "retract", "reinstate"), Target: e.Source.String()}
+		return &assertion.AuditEvent{Topic: assertion.ActSource, Action: either(e.Retracted, "retract", "reinstate"), Target: e.Source.String()}
 	case *assertion.Alias:
-		return &assertion.Act{Topic: assertion.ActAlias, Action: either(e.Removed, "remove", "add"), Subject: e.Name, Canonical: e.Canonical, Predicate: e.Predicate}
+		return &assertion.AuditEvent{Topic: assertion.ActAlias, Action: either(e.Removed, "remove", "add"), Subject: e.Name, Canonical: e.Canonical, Predicate: e.Predicate}
 	case *assertion.Label:
-		return &assertion.Act{Topic: assertion.ActLabel, Action: either(e.Removed, "remove", "set"), Subject: e.Subject, Predicate: e.Predicate}
+		return &assertion.AuditEvent{Topic: assertion.ActLabel, Action: either(e.Removed, "remove", "set"), Subject: e.Subject, Predicate: e.Predicate}
 	case *assertion.Seeds:
-		return &assertion.Act{Topic: assertion.ActSeeds, Action: "set", Detail: fmt.Sprintf("agents: %d", len(e.Agents))}
+		return &assertion.AuditEvent{Topic: assertion.ActSeeds, Action: "set", Detail: fmt.Sprintf("agents: %d", len(e.Agents))}
 	case *assertion.Settlement:
-		return &assertion.Act{Topic: assertion.ActDecision, Action: either(e.Value == nil, "reopen", "settle"), Subject: e.Subject, Predicate: e.Predicate}
+		return &assertion.AuditEvent{Topic: assertion.ActDecision, Action: either(e.Value == nil, "reopen", "settle"), Subject: e.Subject, Predicate: e.Predicate}
 	case *assertion.Settlements:
 		return ofSettlements(e)
 	case *assertion.QuarantineReview:
-		return &assertion.Act{Topic: assertion.ActReview, Action: either(e.Approved, "approve", "reject"), Target: e.Claim.String()}
+		return &assertion.AuditEvent{Topic: assertion.ActReview, Action: either(e.Approved, "approve", "reject"), Target: e.Claim.String()}
 	case *assertion.Succession:
 		if !e.Signed() {
-			return &assertion.Act{Topic: assertion.ActSigningKey, Action: "succeed", Target: e.AgentID.String(), Detail: "successor " + e.Successor.String()}
+			return &assertion.AuditEvent{Topic: assertion.ActSigningKey, Action: "succeed", Target: e.AgentID.String(), Detail: "successor " + e.Successor.String()}
 		}
 	case *assertion.Revocation:
 		if !e.Signed() {
@@ -52,14 +52,14 @@ func Of(e assertion.Entry) *assertion.Act {
 		}
 	case *assertion.Erasure: // the parts of an erasure are one act
 		action := either(len(e.Lifts) > 0, "lift", either(e.Copied(), "block", "erase"))
-		return &assertion.Act{ID: "erasure-" + e.ID, Topic: assertion.ActErasure, Action: action, Target: e.ID}
+		return &assertion.AuditEvent{ID: "erasure-" + e.ID, Topic: assertion.ActErasure, Action: action, Target: e.ID}
 	}
 	return nil
 }
 
 // overruling is the act of a signed entry that may change what its signers do not own.
-func overruling(e assertion.Entry) *assertion.Act {
-	act := &assertion.Act{Topic: assertion.ActOverruling}
+func overruling(e assertion.Entry) *assertion.AuditEvent {
+	act := &assertion.AuditEvent{Topic: assertion.ActOverruling}
 	switch e := e.(type) {
 	case *assertion.Assertion:
 		if e.ParentHash == nil {
@@ -81,7 +81,7 @@ func overruling(e assertion.Entry) *assertion.Act {
 }
 
 // ofSettlements is one act for decisions that are made together. The history of decisions lists each.
-func ofSettlements(s *assertion.Settlements) *assertion.Act {
+func ofSettlements(s *assertion.Settlements) *assertion.AuditEvent {
 	act := Of(s.Settlement(0))
 	for _, d := range s.Decisions[1:] {
 		act.Subject, act.Detail = "", fmt.Sprintf("up to %d questions at once", len(s.Decisions))
@@ -95,8 +95,8 @@ func ofSettlements(s *assertion.Settlements) *assertion.Act {
 	return act
 }
 
-func ofAPIKey(k *assertion.APIKey) *assertion.Act {
-	act := &assertion.Act{Topic: assertion.ActAPIKey, Action: either(k.Revoked, "revoke", either(k.Revision == 1, "create", "update")), Target: k.ID}
+func ofAPIKey(k *assertion.APIKey) *assertion.AuditEvent {
+	act := &assertion.AuditEvent{Topic: assertion.ActAPIKey, Action: either(k.Revoked, "revoke", either(k.Revision == 1, "create", "update")), Target: k.ID}
 	details := []string{"role " + k.Role.String()}
 	if k.Name != "" {
 		details = []string{"name " + k.Name, details[0]}
@@ -129,7 +129,7 @@ func ofAPIKey(k *assertion.APIKey) *assertion.Act {
 
 // addNames lists as many names as fit into an act, and counts the rest. No name is cut,
 // because an erasure would not find a part of one.
-func addNames(act *assertion.Act, what string, names []string) {
+func addNames(act *assertion.AuditEvent, what string, names []string) {
 	const room = assertion.MaxActText - 128 // the rest is for the count, and for what the recorder adds
 
 	for i, name := range names {
@@ -142,8 +142,8 @@ func addNames(act *assertion.Act, what string, names []string) {
 	}
 }
 
-func ofExpiry(e *assertion.Expiry) *assertion.Act {
-	act := &assertion.Act{Topic: assertion.ActCluster}
+func ofExpiry(e *assertion.Expiry) *assertion.AuditEvent {
+	act := &assertion.AuditEvent{Topic: assertion.ActCluster}
 	switch {
 	case e.Pause:
 		act.Action = "pause_expiry"
@@ -157,8 +157,8 @@ func ofExpiry(e *assertion.Expiry) *assertion.Act {
 	return act
 }
 
-func ofRevocation(v *assertion.Revocation) *assertion.Act {
-	act := &assertion.Act{Topic: assertion.ActSigningKey, Action: "revoke", Target: v.AgentID.String(), Detail: "from now on"}
+func ofRevocation(v *assertion.Revocation) *assertion.AuditEvent {
+	act := &assertion.AuditEvent{Topic: assertion.ActSigningKey, Action: "revoke", Target: v.AgentID.String(), Detail: "from now on"}
 	if v.Voids != nil {
 		act.Detail = fmt.Sprintf("imported, void records: %d", len(v.Voids))
 	} else if v.After != nil {

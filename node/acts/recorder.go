@@ -57,7 +57,7 @@ type Recorder struct {
 	saving sync.Mutex // held while waiting changes and the file is written
 	mu     sync.Mutex
 	// waiting is replaced, never changed. Its oldest act comes first.
-	waiting []assertion.Act
+	waiting []assertion.AuditEvent
 	// erased are the names that were erased up to the log index erasedAt; nil if there are none.
 	erased   *assertion.NameMatcher
 	erasedAt uint64
@@ -75,7 +75,7 @@ func Open(config Config) (*Recorder, error) {
 }
 
 // save makes the file say which acts wait.
-func (r *Recorder) save(waiting []assertion.Act) error {
+func (r *Recorder) save(waiting []assertion.AuditEvent) error {
 	if err := r.config.Files.Check(); err != nil {
 		return err
 	}
@@ -96,18 +96,18 @@ func (r *Recorder) Write(ctx context.Context, caller cluster.Caller, entries []a
 
 // actsOf returns the act of each entry, nil for those that have none. The index leaves out the act of
 // an entry that turns out to be an ordinary write.
-func (r *Recorder) actsOf(caller cluster.Caller, entries []assertion.Entry) (acts []*assertion.Act, err error) {
+func (r *Recorder) actsOf(caller cluster.Caller, entries []assertion.Entry) (acts []*assertion.AuditEvent, err error) {
 	view, err := r.config.Log.View()
 	if err != nil {
 		return nil, errors.Join(cluster.ErrFailed, err)
 	}
 	defer func() { err = errors.Join(err, view.Close()) }()
-	var whole *assertion.Act
+	var whole *assertion.AuditEvent
 	if caller.Act != nil {
 		whole = new(*caller.Act)
 		err = r.complete(whole, caller, view)
 	}
-	acts = make([]*assertion.Act, len(entries))
+	acts = make([]*assertion.AuditEvent, len(entries))
 	for i := 0; i < len(entries) && err == nil; i++ {
 		act := Of(entries[i])
 		switch {
@@ -126,7 +126,7 @@ func (r *Recorder) actsOf(caller cluster.Caller, entries []assertion.Entry) (act
 }
 
 // refine corrects the act of an entry by the state before it.
-func refine(act *assertion.Act, e assertion.Entry, view *index.View) error {
+func refine(act *assertion.AuditEvent, e assertion.Entry, view *index.View) error {
 	if admitted, ok := e.(*assertion.Admitted); ok {
 		e = admitted.Entry
 	}
@@ -150,12 +150,12 @@ func refine(act *assertion.Act, e assertion.Entry, view *index.View) error {
 	return nil
 }
 
-func addDetail(act *assertion.Act, more string) {
+func addDetail(act *assertion.AuditEvent, more string) {
 	act.Detail = either(act.Detail == "", more, act.Detail+", "+more)
 }
 
 // joined puts acts into the admissions of their entries.
-func joined(entries []assertion.Entry, acts []*assertion.Act) []assertion.Entry {
+func joined(entries []assertion.Entry, acts []*assertion.AuditEvent) []assertion.Entry {
 	entries = slices.Clone(entries)
 	for i, act := range acts {
 		if act == nil {
@@ -171,7 +171,7 @@ func joined(entries []assertion.Entry, acts []*assertion.Act) []assertion.Entry 
 }
 
 // complete says who does an act, where and when, and takes erased names out of it.
-func (r *Recorder) complete(act *assertion.Act, caller cluster.Caller, view *index.View) error {
+func (r *Recorder) complete(act *assertion.AuditEvent, caller cluster.Caller, view *index.View) error {
 	act.ID, act.At = cmp.Or(act.ID, rand.Text()), uint64(max(r.config.Now().Unix(), 0))
 	act.By = cmp.Or(caller.By, assertion.Actor{Type: assertion.ActorNode, ID: r.config.Node})
 	act.Node, act.RequestID = r.config.Node, caller.RequestID
@@ -183,7 +183,7 @@ func (r *Recorder) complete(act *assertion.Act, caller cluster.Caller, view *ind
 	return err
 }
 
-func (r *Recorder) redact(act *assertion.Act, view *index.View) error {
+func (r *Recorder) redact(act *assertion.AuditEvent, view *index.View) error {
 	at, err := view.PurgeIndex()
 	if err != nil {
 		return err
@@ -208,7 +208,7 @@ func (r *Recorder) redact(act *assertion.Act, view *index.View) error {
 }
 
 // Complete returns an act as the log is to hold it, for a caller that writes it there.
-func (r *Recorder) Complete(caller cluster.Caller, act assertion.Act) (*assertion.Act, error) {
+func (r *Recorder) Complete(caller cluster.Caller, act assertion.AuditEvent) (*assertion.AuditEvent, error) {
 	view, err := r.config.Log.View()
 	if err != nil {
 		return nil, errors.Join(cluster.ErrFailed, err)
@@ -218,7 +218,7 @@ func (r *Recorder) Complete(caller cluster.Caller, act assertion.Act) (*assertio
 
 // Record records an act that is no entry of the log. It waits briefly for the log, and otherwise
 // keeps the act until the log can take it. A client that goes away does not stop it.
-func (r *Recorder) Record(ctx context.Context, caller cluster.Caller, what assertion.Act) {
+func (r *Recorder) Record(ctx context.Context, caller cluster.Caller, what assertion.AuditEvent) {
 	act, err := r.Complete(caller, what)
 	if err != nil {
 		r.lose(&what, err)
@@ -235,7 +235,7 @@ func (r *Recorder) Record(ctx context.Context, caller cluster.Caller, what asser
 }
 
 // Keep lets complete acts wait for the log.
-func (r *Recorder) Keep(acts ...assertion.Act) {
+func (r *Recorder) Keep(acts ...assertion.AuditEvent) {
 	if len(acts) == 0 {
 		return
 	}
@@ -244,7 +244,7 @@ func (r *Recorder) Keep(acts ...assertion.Act) {
 	waiting := r.Waiting()
 	for i := range acts {
 		switch act := &acts[i]; {
-		case slices.ContainsFunc(waiting, func(other assertion.Act) bool { return other.ID == act.ID }):
+		case slices.ContainsFunc(waiting, func(other assertion.AuditEvent) bool { return other.ID == act.ID }):
 		case len(waiting) >= maxWaiting:
 			r.lose(act, errors.New("too many acts wait for the log: restore the quorum"))
 		default:
@@ -258,24 +258,24 @@ func (r *Recorder) Keep(acts ...assertion.Act) {
 	}
 }
 
-func (r *Recorder) lose(act *assertion.Act, why error) {
+func (r *Recorder) lose(act *assertion.AuditEvent, why error) {
 	r.lost.Add(1)
 	r.config.Logger.Error("an administrative act was not recorded", append(describe(act), "error", why)...)
 }
 
 // describe is an act for the node's log, which no erasure reaches, so without subjects and names.
-func describe(act *assertion.Act) []any {
+func describe(act *assertion.AuditEvent) []any {
 	return []any{"kind", act.Topic, "action", act.Action, "target", act.Target, "by", act.By.ID}
 }
 
-func (r *Recorder) setWaiting(waiting []assertion.Act) {
+func (r *Recorder) setWaiting(waiting []assertion.AuditEvent) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.waiting = waiting
 }
 
 // Waiting returns a copy of the acts that wait for the log, oldest first.
-func (r *Recorder) Waiting() []assertion.Act {
+func (r *Recorder) Waiting() []assertion.AuditEvent {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return slices.Clone(r.waiting)
@@ -313,7 +313,7 @@ func (r *Recorder) Publish(ctx context.Context) error {
 	return nil
 }
 
-func (r *Recorder) publish(ctx context.Context, oldest []assertion.Act) error {
+func (r *Recorder) publish(ctx context.Context, oldest []assertion.AuditEvent) error {
 	view, err := r.config.Log.Read(ctx, cluster.Consistency{}) // a node that was away may have missed an erasure
 	if err != nil {
 		return err

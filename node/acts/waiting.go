@@ -27,7 +27,7 @@ const (
 // errDamaged means that the file of the waiting acts is there, but is not what was written.
 var errDamaged = errors.New("damaged")
 
-func load(dir string) (waiting []assertion.Act, err error) {
+func load(dir string) (waiting []assertion.AuditEvent, err error) {
 	path := filepath.Join(dir, FileName)
 	raw, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -46,7 +46,7 @@ func load(dir string) (waiting []assertion.Act, err error) {
 	return waiting, nil
 }
 
-func save(dir string, waiting []assertion.Act) error {
+func save(dir string, waiting []assertion.AuditEvent) error {
 	path := filepath.Join(dir, FileName)
 	if len(waiting) == 0 {
 		return os.RemoveAll(path)
@@ -60,7 +60,7 @@ func save(dir string, waiting []assertion.Act) error {
 
 // Leave records what an operator's command did to the data directory of a stopped node, which the
 // caller has locked. The node writes the act to the log when it runs again.
-func Leave(dir, node string, act assertion.Act) error {
+func Leave(dir, node string, act assertion.AuditEvent) error {
 	waiting, err := load(dir)
 	if err != nil {
 		return err
@@ -86,7 +86,7 @@ func Purge(dir string, erasures []*assertion.Erasure) error {
 	return purge(dir, waiting, erasedNames(erasures))
 }
 
-func purge(dir string, waiting []assertion.Act, erased *assertion.NameMatcher) error {
+func purge(dir string, waiting []assertion.AuditEvent, erased *assertion.NameMatcher) error {
 	for i := range waiting {
 		redact(&waiting[i], erased)
 	}
@@ -108,7 +108,7 @@ func erasedNames(erasures []*assertion.Erasure) *assertion.NameMatcher {
 }
 
 // redact blanks the texts of an act that are or mention an erased name.
-func redact(act *assertion.Act, erased *assertion.NameMatcher) {
+func redact(act *assertion.AuditEvent, erased *assertion.NameMatcher) {
 	if erased.MentionsPerson(act.By.ID) {
 		assertion.Redact(act, assertion.FieldActorID|assertion.FieldActorName)
 	}

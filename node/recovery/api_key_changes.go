@@ -85,7 +85,7 @@ func apiKeyChangesIn(view *index.View, after uint64) ([]APIKeyChange, error) {
 		key   string
 	}
 	actors := map[place]assertion.Actor{}
-	err := view.Acts(assertion.Position{}, func(act assertion.Recorded[*assertion.Act]) bool {
+	err := view.Acts(assertion.Position{}, func(act assertion.Recorded[*assertion.AuditEvent]) bool {
 		if act.Entry.Topic == assertion.ActAPIKey {
 			actors[place{act.Commit.Index, act.Entry.Target}] = act.Entry.By
 		}

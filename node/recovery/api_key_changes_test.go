@@ -40,7 +40,7 @@ func (l *keyLog) change(id, by string, change func(*assertion.APIKey)) {
 	change(&key)
 	l.keys[id] = key
 
-	act := &assertion.Act{ID: fmt.Sprint(len(l.logs)), By: assertion.Actor{Type: assertion.ActorAPIKey, ID: by}, Topic: assertion.ActAPIKey, Action: "update", Target: id}
+	act := &assertion.AuditEvent{ID: fmt.Sprint(len(l.logs)), By: assertion.Actor{Type: assertion.ActorAPIKey, ID: by}, Topic: assertion.ActAPIKey, Action: "update", Target: id}
 	l.logs = appended(l.t, l.logs, &assertion.Admitted{Entry: &key, Admission: assertion.Admission{Act: act}})
 }
 

@@ -244,7 +244,7 @@ func Backup(ctx context.Context, cfg Config, store backup.Store, logOnly bool) (
 		taken, err = backup.TakeFull(store, source)
 	}
 	if err == nil {
-		data.leave(assertion.Act{Topic: assertion.ActBackup, Action: string(taken.Kind), Detail: fmt.Sprintf("at log index %d, of the stopped node", taken.Index)})
+		data.leave(assertion.AuditEvent{Topic: assertion.ActBackup, Action: string(taken.Kind), Detail: fmt.Sprintf("at log index %d, of the stopped node", taken.Index)})
 	}
 	return taken, err
 }

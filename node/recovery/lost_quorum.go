@@ -109,7 +109,7 @@ func (r *Report) recover(data *stoppedNode, warn func(string) error) (err error)
 	}
 	err = data.who.Change(func(i *identity.Identity) { *i = identity.Identity{NodeID: i.NodeID, ClusterID: r.NewClusterID} })
 	if err == nil && r.NewClusterID != "" {
-		data.leave(assertion.Act{Topic: assertion.ActCluster, Action: "recover", Target: r.NewClusterID, Detail: fmt.Sprintf("from cluster %s at log index %d", r.ClusterID, r.Applied)})
+		data.leave(assertion.AuditEvent{Topic: assertion.ActCluster, Action: "recover", Target: r.NewClusterID, Detail: fmt.Sprintf("from cluster %s at log index %d", r.ClusterID, r.Applied)})
 	}
 	return err
 }

@@ -227,7 +227,7 @@ func (p *restoreTarget) build(ctx context.Context, cfg *Config, b *backups, r Re
 	if err := found(&staged, state, at.Term, member, mark); err != nil {
 		return err
 	}
-	act := assertion.Act{Topic: assertion.ActRestore, Action: "new_cluster", Target: who.ClusterID, Detail: fmt.Sprintf("from a backup of cluster %s at log index %d", out.From, point.Index)}
+	act := assertion.AuditEvent{Topic: assertion.ActRestore, Action: "new_cluster", Target: who.ClusterID, Detail: fmt.Sprintf("from a backup of cluster %s at log index %d", out.From, point.Index)}
 	if out.Erasures > 0 {
 		act.Detail += fmt.Sprintf("; later erasures applied: %d", out.Erasures)
 	}

@@ -124,10 +124,10 @@ func Read(cfg Config, read func(*index.View) error) error { return readAs(cfg, n
 
 // Export is Read for an export, which the node records as an act when it runs again.
 func Export(cfg Config, write func(*index.View) error) error {
-	return readAs(cfg, &assertion.Act{Topic: assertion.ActExport, Action: "create", Detail: "of the stopped node"}, write)
+	return readAs(cfg, &assertion.AuditEvent{Topic: assertion.ActExport, Action: "create", Detail: "of the stopped node"}, write)
 }
 
-func readAs(cfg Config, act *assertion.Act, read func(*index.View) error) (err error) {
+func readAs(cfg Config, act *assertion.AuditEvent, read func(*index.View) error) (err error) {
 	data, err := open(cfg)
 	if err != nil {
 		return err
@@ -154,7 +154,7 @@ func readAs(cfg Config, act *assertion.Act, read func(*index.View) error) (err e
 
 // leave records an act for the node's next start. Data must be rescued even from a full disk, so
 // failing to do so is only reported.
-func (s *stoppedNode) leave(act assertion.Act) {
+func (s *stoppedNode) leave(act assertion.AuditEvent) {
 	if err := acts.Leave(s.DataDir, s.who.Get().NodeID, act); err != nil {
 		s.Logger.Error("this command was not recorded as an administrative act", "kind", act.Topic, "error", err)
 	}

@@ -96,12 +96,12 @@ func actTable(w io.Writer, got *v1.ActsResponse) {
 		if by := got.Acts[i].RestoredBy; by != "" {
 			note = "restored by " + by
 		}
-		actRow(w, &got.Acts[i].Act, note)
+		actRow(w, &got.Acts[i].AuditEvent, note)
 	}
 	shell.More(w, got.NextCursor)
 }
 
-func actRow(w io.Writer, act *assertion.Act, note string) {
+func actRow(w io.Writer, act *assertion.AuditEvent, note string) {
 	who := act.By.ID
 	switch act.By.Type {
 	case assertion.ActorAPIKey:

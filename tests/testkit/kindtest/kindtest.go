@@ -186,7 +186,7 @@ func Examples() []Example {
 	s.add("a setting of expiry", &assertion.Expiry{Seconds: 1 << 30, Prefixes: []string{"other/"}})
 	s.add("a horizon", &assertion.Horizon{Index: 1, Time: Start - 1})
 	s.add("the basis of a stage", &assertion.Publication{Stage: Source("stage"), Bases: []assertion.Basis{{Source: Source("register")}}})
-	s.add("an act", &assertion.Act{ID: "act", At: s.now(), By: assertion.Actor{Type: assertion.ActorOperator, ID: "operator"},
+	s.add("an act", &assertion.AuditEvent{ID: "act", At: s.now(), By: assertion.Actor{Type: assertion.ActorOperator, ID: "operator"},
 		Node: "node1", Topic: assertion.ActLabel, Action: "create", Subject: Mentioned})
 
 	retraction := s.supersession(gand, assertion.Retracts)

@@ -564,6 +564,6 @@ func (h *History) keepBooks() {
 		&assertion.NodeKey{NodeID: "node1", Key: assertion.AgentOf(nthKey("node", h.Random(2)))},
 		&assertion.APIKey{ID: id, Revision: 1, Name: "a reader", Role: assertion.RoleReadOnly, Secret: Source(id), CreatedAt: h.now()},
 		&assertion.SignOut{Identity: "reader", Through: h.now()},
-		&assertion.Act{ID: id, At: h.now(), By: assertion.Actor{Type: assertion.ActorOperator, ID: "operator"}, Node: "node1", Topic: assertion.ActLabel, Action: "create", Subject: h.subject()})
+		&assertion.AuditEvent{ID: id, At: h.now(), By: assertion.Actor{Type: assertion.ActorOperator, ID: "operator"}, Node: "node1", Topic: assertion.ActLabel, Action: "create", Subject: h.subject()})
 	h.write("a record of the kind "+entry.Kind().String(), entry)
 }

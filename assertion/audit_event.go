@@ -74,9 +74,9 @@ type Actor struct {
 	Name string `json:"name,omitempty"`
 }
 
-// Act records who did something administrative, and when. It names what was acted on, and holds
+// AuditEvent records who did something administrative, and when. It names what was acted on, and holds
 // no values, reasons or secrets.
-type Act struct {
+type AuditEvent struct {
 	// ID is random. The log stores one act for each id.
 	ID string `json:"id"`
 	// At is when it was done, in Unix seconds by the clock of the node.
@@ -103,17 +103,17 @@ type Act struct {
 }
 
 // Kind implements Entry.
-func (*Act) Kind() Kind { return KindAct }
+func (*AuditEvent) Kind() Kind { return KindAct }
 
 // texts are the fields of the record after the time, in its order.
-func (a *Act) texts() []*string {
+func (a *AuditEvent) texts() []*string {
 	return []*string{&a.ID, &a.By.Type, &a.By.ID, &a.By.Name, &a.Node, &a.Topic, &a.Action,
 		&a.Subject, &a.Canonical, &a.Predicate, &a.Target, &a.Detail, &a.RequestID}
 }
 
 // Fit makes every text fit for the record, since an act must not go unrecorded because of what
 // its request held. Bytes that are no text are replaced, and a text that is cut ends in "…".
-func (a *Act) Fit() {
+func (a *AuditEvent) Fit() {
 	for _, text := range a.texts() {
 		*text = strings.ReplaceAll(strings.ToValidUTF8(*text, "\uFFFD"), "\x00", "\uFFFD")
 		if len(*text) > MaxActText {
@@ -123,7 +123,7 @@ func (a *Act) Fit() {
 }
 
 // Validate checks an act that comes from a backup. The error is an *Error with the code record_invalid.
-func (a *Act) Validate() error {
+func (a *AuditEvent) Validate() error {
 	if a.ID == "" || a.By.ID == "" || a.Topic == "" || a.Action == "" {
 		return &Error{Code: CodeRecordInvalid, Detail: "an act lacks its id, or does not say who did what", Fix: "send the record as the backup has it"}
 	}
@@ -137,9 +137,9 @@ func (a *Act) Validate() error {
 
 // MarshalBinary returns the record, [time, id, actor's type, actor's id, actor's name, node, topic,
 // action, subject, canonical, predicate, target, detail, request id]; the error is always nil.
-func (a *Act) MarshalBinary() ([]byte, error) { return appendAct(beginRecord(256), a), nil }
+func (a *AuditEvent) MarshalBinary() ([]byte, error) { return appendAct(beginRecord(256), a), nil }
 
-func appendAct(b []byte, a *Act) []byte {
+func appendAct(b []byte, a *AuditEvent) []byte {
 	texts := a.texts()
 	b = appendUint(appendArray(b, 1+len(texts)), a.At)
 	for _, text := range texts {
@@ -150,7 +150,7 @@ func appendAct(b []byte, a *Act) []byte {
 
 // UnmarshalBinary reads a record and accepts only the bytes that MarshalBinary writes;
 // the error is an *Error with the code record_invalid.
-func (a *Act) UnmarshalBinary(b []byte) error {
+func (a *AuditEvent) UnmarshalBinary(b []byte) error {
 	r, err := openRecord(b)
 	if err != nil {
 		return err
@@ -163,8 +163,8 @@ func (a *Act) UnmarshalBinary(b []byte) error {
 	return nil
 }
 
-func (r *cborReader) act() *Act {
-	a := new(Act)
+func (r *cborReader) act() *AuditEvent {
+	a := new(AuditEvent)
 	texts := a.texts()
 	r.array(1+len(texts), 1+len(texts))
 	a.At = r.uint()
