@@ -69,7 +69,7 @@ func genEntry() *rapid.Generator[Entry] {
 		case 9:
 			return &QuarantineReview{Claim: genHash().Draw(t, "claim"), Approved: rapid.Bool().Draw(t, "approved"), Reviewer: genName().Draw(t, "reviewer"), Reason: genText().Draw(t, "reason")}
 		case 10:
-			return genPredicate().Draw(t, "predicate")
+			return genSchema().Draw(t, "predicate")
 		case 11:
 			s := &Settlement{Subject: genName().Draw(t, "subject"), Predicate: genName().Draw(t, "predicate"), Reason: genText().Draw(t, "reason"), By: genText().Draw(t, "by")}
 			if rapid.Bool().Draw(t, "settled") {
@@ -300,7 +300,7 @@ func TestGoldenConflictScore(t *testing.T) {
 func FuzzDecodeEntry(f *testing.F) {
 	for _, e := range []Entry{&Source{Hash: Hash{1}, Title: "t"}, &SourceStatus{Reason: "r"}, &Alias{Name: "a", Canonical: "b"},
 		&Label{Subject: "s", Predicate: "p", Object: Number(1)}, &Seeds{Agents: []AgentID{{1}}}, &NodeKey{NodeID: "n"},
-		&Computed{Of: KindTrust, Data: []byte{1}}, &Clock{}, &APIKey{ID: "root", Role: RoleAdmin}, &Predicate{Name: "p", Aliases: []string{"a", "b"}, Values: ValuesOne},
+		&Computed{Of: KindTrust, Data: []byte{1}}, &Clock{}, &APIKey{ID: "root", Role: RoleAdmin}, &Schema{Name: "p", Aliases: []string{"a", "b"}, Values: ValuesOne},
 		&SignOut{Identity: "root", Through: 1, Sessions: []SessionRef{{ExpiresAt: 2}}}} {
 		record, err := e.MarshalBinary()
 		if err != nil {

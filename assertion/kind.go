@@ -30,7 +30,7 @@ const (
 	// KindAdmitted is an entry of another kind together with its
 	// Admission. It exists in the log's commands only.
 	KindAdmitted
-	KindPredicate   // Predicate
+	KindPredicate   // Schema
 	KindSettlement  // Settlement
 	KindCorrection  // Correction: a claim with supersessions, all or nothing; it exists in the log's commands only
 	KindErasure     // Erasure
@@ -71,7 +71,7 @@ var kinds = [endOfKinds]struct {
 	KindAPIKey:       {"api_key", blank[APIKey]},
 	KindDecision:     {"decision", blank[QuarantineReview]},
 	KindAdmitted:     {"admitted", nil},
-	KindPredicate:    {"predicate", blank[Predicate]},
+	KindPredicate:    {"predicate", blank[Schema]},
 	KindSettlement:   {"settlement", blank[Settlement]},
 	KindCorrection:   {"correction", blank[Correction]},
 	KindErasure:      {"erasure", blank[Erasure]},
@@ -221,7 +221,7 @@ func FormatOf(e Entry) uint16 {
 		if e.Predicate != "" {
 			return ValueAliasFormat
 		}
-	case *Predicate:
+	case *Schema:
 		if len(e.Allow) > 0 {
 			return SchemaChangeFormat
 		}
@@ -330,7 +330,7 @@ func (c *Computed) Kind() Kind { return c.Of }
 func (*Clock) Kind() Kind { return KindClock }
 
 // Kind implements Entry.
-func (*Predicate) Kind() Kind { return KindPredicate }
+func (*Schema) Kind() Kind { return KindPredicate }
 
 // AppendEntry appends an entry as the log's commands hold it: its kind, then
 // its record.

@@ -19,7 +19,7 @@ func Stageable(e Entry) bool {
 	switch e := e.(type) {
 	case *Assertion:
 		return e.ParentHash == nil
-	case *ImportStep, *Alias, *Predicate:
+	case *ImportStep, *Alias, *Schema:
 		return true
 	}
 	return false

@@ -111,7 +111,7 @@ func textFields(e Entry) []textField {
 			}
 		}
 		return fields
-	case *Predicate:
+	case *Schema:
 		fields := []textField{replaced(&e.Description)}
 		for _, alias := range e.Aliases {
 			fields = append(fields, textField{alias, func() {

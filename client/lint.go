@@ -24,7 +24,7 @@ func (c *Client) Lint(ctx context.Context, q Query, kinds ...string) (*v1.LintRe
 func (c *Client) JoinNames(ctx context.Context, f v1.LintFinding) error {
 	switch {
 	case f.Kind == v1.LintNearPredicates && f.Description != nil:
-		_, err := c.DescribePredicate(ctx, &assertion.Predicate{Name: f.Description.Name, Aliases: f.Description.Aliases})
+		_, err := c.DescribePredicate(ctx, &assertion.Schema{Name: f.Description.Name, Aliases: f.Description.Aliases})
 		return err
 	case f.Kind == v1.LintNearSubjects && len(f.Names) > 1:
 		for _, name := range f.Names[1:] {

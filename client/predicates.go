@@ -14,7 +14,7 @@ import (
 
 // DescribePredicate says how the values of a predicate are read and compared. It sets the fields that p sets, and keeps
 // the others, so clearing one takes ChangePredicate. In a Verbatim context it is ReplacePredicate.
-func (c *Client) DescribePredicate(ctx context.Context, p *assertion.Predicate) (*v1.AssertResponse, error) {
+func (c *Client) DescribePredicate(ctx context.Context, p *assertion.Schema) (*v1.AssertResponse, error) {
 	if ctx.Value(verbatimKey{}) != nil {
 		return c.ReplacePredicate(ctx, p)
 	}
@@ -33,7 +33,7 @@ func (c *Client) ChangePredicate(ctx context.Context, name string, fields map[st
 
 // ReplacePredicate replaces the whole schema of a predicate, except for the standing rules that p does not name. If it
 // has and names none, it gets those of a name that it takes over.
-func (c *Client) ReplacePredicate(ctx context.Context, p *assertion.Predicate) (*v1.AssertResponse, error) {
+func (c *Client) ReplacePredicate(ctx context.Context, p *assertion.Schema) (*v1.AssertResponse, error) {
 	return c.put(ctx, "/v1/predicates", p)
 }
 
@@ -90,5 +90,5 @@ func (c *Client) PredicatesNamed(ctx context.Context, names []string) (all []v1.
 // prefer and an empty lens stay as they are, while an empty list and assertion.DefaultLens clear
 // them.
 func (c *Client) SetRules(ctx context.Context, predicate string, prefer []string, lens string) (*v1.AssertResponse, error) {
-	return c.DescribePredicate(ctx, &assertion.Predicate{Name: predicate, Prefer: prefer, Lens: lens})
+	return c.DescribePredicate(ctx, &assertion.Schema{Name: predicate, Prefer: prefer, Lens: lens})
 }

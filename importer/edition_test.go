@@ -150,7 +150,7 @@ func TestAnUnchangedFileIsNeitherReadNorCompared(t *testing.T) {
 	}
 
 	// Another description has the file read again, but not compared, and then not read either.
-	u.descriptions = map[string]*assertion.Predicate{"v": {Name: "v", Values: assertion.ValuesOne, Type: assertion.TypeText}}
+	u.descriptions = map[string]*assertion.Schema{"v": {Name: "v", Values: assertion.ValuesOne, Type: assertion.TypeText}}
 	for _, unread := range []bool{false, true} {
 		plan := u.plan("a,1 b,2")
 		must(Run(t.Context(), plan, u.keyring, u.client, u.options))
@@ -315,7 +315,7 @@ func TestNothingIsPublishedAfterAFailure(t *testing.T) {
 
 func TestAQuarantinedValueOfAChangingFactWithdrawsTheOldOne(t *testing.T) {
 	u := newUser(t)
-	u.descriptions = map[string]*assertion.Predicate{"v": {Name: "v", Values: assertion.ValuesOne, Changes: true}}
+	u.descriptions = map[string]*assertion.Schema{"v": {Name: "v", Values: assertion.ValuesOne, Changes: true}}
 	u.run("a,1 b,2")
 	u.results, u.mapping.Timestamp = map[string]v1.BatchResult{"4": {Status: v1.StatusQuarantined}}, "2021-01-01"
 	got := u.run("a,3 b,4")

@@ -35,7 +35,7 @@ type fakeNode struct {
 
 	// The tests set the rest.
 	rights       *v1.KeyRights
-	descriptions map[string]*assertion.Predicate
+	descriptions map[string]*assertion.Schema
 	// keys are one signer's keys, from the first to the last.
 	keys []assertion.AgentID
 	// spellings has the one in use for some names.
@@ -147,7 +147,7 @@ func (n *fakeNode) answer(r *http.Request) any {
 	case "imports":
 		return n.storeSteps(r)
 	case "predicates":
-		d := decodeBody[assertion.Predicate](r)
+		d := decodeBody[assertion.Schema](r)
 		return orRefusal(n.write(r, "describe %s removed=%v prefer=%#v lens=%s", d.Name, d.Removed, d.Prefer, d.Lens), v1.AssertResponse{})
 	case "concepts/aliases/batch":
 		var out v1.BatchResponse

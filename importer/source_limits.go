@@ -109,7 +109,7 @@ func (c *claimCheck) claim(ctx context.Context, u *mapping.Unsigned) error {
 		return nil
 	}
 
-	var schema *assertion.Predicate
+	var schema *assertion.Schema
 	if c.failed == nil {
 		schema, c.failed = c.cluster.Description(ctx, u.Claim.Predicate)
 	}

@@ -15,8 +15,8 @@ import (
 )
 
 // NoDescription is the record that removes the description of a predicate.
-func NoDescription(name string) *assertion.Predicate {
-	return &assertion.Predicate{Name: name, Values: assertion.ValuesOne, Removed: true}
+func NoDescription(name string) *assertion.Schema {
+	return &assertion.Schema{Name: name, Values: assertion.ValuesOne, Removed: true}
 }
 
 // discard removes an import that is only staged, and reports whether it was. One that is being published
@@ -111,7 +111,7 @@ func (u *undoing) restoreNames(ctx context.Context, out *Undone) error {
 
 // overlaps words the node's warnings of names that a restored description shares with others. As the newest
 // description it gets those names, even if it did not have them before the load.
-func (u *undoing) overlaps(restored *assertion.Predicate, warnings []v1.NameWarning) []string {
+func (u *undoing) overlaps(restored *assertion.Schema, warnings []v1.NameWarning) []string {
 	var texts []string
 	for _, w := range warnings {
 		for _, other := range w.Existing {

@@ -88,7 +88,7 @@ func TestAFailedUndoChangesNothing(t *testing.T) {
 	for _, refused := range []string{"undo", "describe", "read imports/ID/records", "read signing-keys", "read imports?limit=100"} {
 		u := newUser(t)
 		made := u.run("a,1")
-		u.records, u.refuse = []v1.ImportRecord{{Description: &assertion.Predicate{Name: "v", Values: assertion.ValuesOne}}}, map[string]string{refused: "broken"}
+		u.records, u.refuse = []v1.ImportRecord{{Description: &assertion.Schema{Name: "v", Values: assertion.ValuesOne}}}, map[string]string{refused: "broken"}
 		got, err := u.undo(made)
 		u.expectClaims("a=1")
 		if err == nil || got.Removed != 0 || errors.Is(err, ErrAborted) == strings.HasPrefix(refused, "read") || len(u.stages) > 0 {
@@ -100,8 +100,8 @@ func TestAFailedUndoChangesNothing(t *testing.T) {
 func TestAnUndoPutsAliasesAndDescriptionsBack(t *testing.T) {
 	u := newUser(t)
 	made := u.run("a,1")
-	described := func(name string, prefer []string, lens string) *assertion.Predicate {
-		return &assertion.Predicate{Name: name, Values: assertion.ValuesOne, Prefer: prefer, Lens: lens}
+	described := func(name string, prefer []string, lens string) *assertion.Schema {
+		return &assertion.Schema{Name: name, Values: assertion.ValuesOne, Prefer: prefer, Lens: lens}
 	}
 	u.records = []v1.ImportRecord{
 		{Alias: &assertion.Alias{Name: "removed", Canonical: "a", Removed: true}},

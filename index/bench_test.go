@@ -243,7 +243,7 @@ func answerOne(b *testing.B, db *DB, l lens.Lens, voices uint64) {
 	if err != nil {
 		b.Fatal(err)
 	}
-	rules := lens.Rules{Description: &assertion.Predicate{Type: assertion.TypeNumber, Unit: "%", Values: assertion.ValuesOne}}
+	rules := lens.Rules{Description: &assertion.Schema{Type: assertion.TypeNumber, Unit: "%", Values: assertion.ValuesOne}}
 	tally, ok, err := v.Support("one", "value", testNow, rules.Counting("value", lens.Grouping{}))
 	if err := errors.Join(err, v.Close()); err != nil || !ok {
 		b.Fatal(ok, err)

@@ -31,7 +31,7 @@ func oneOfEachKind(claim func(i int) *assertion.Assertion) []assertion.Entry {
 		&assertion.Correction{Claim: claim(-2), Supersessions: []*assertion.Supersession{supersede(0, claim(4), assertion.Retracts, testNow)}},
 		&assertion.Transaction{Claims: []*assertion.Assertion{claim(-3)}, Admissions: make([]assertion.Admission, 1)},
 		&assertion.Source{Hash: source, Title: "t"}, &assertion.SourceStatus{Source: source, Retracted: true, Reason: "r"},
-		&assertion.Alias{Name: claim(0).Subject, Canonical: claim(1).Subject}, &assertion.Predicate{Name: "worth", Aliases: []string{"value"}},
+		&assertion.Alias{Name: claim(0).Subject, Canonical: claim(1).Subject}, &assertion.Schema{Name: "worth", Aliases: []string{"value"}},
 		&assertion.Label{Subject: claim(0).Subject, Predicate: "value", Object: value}, &assertion.Seeds{Agents: []assertion.AgentID{assertion.AgentOf(key)}},
 		&assertion.NodeKey{NodeID: "n"}, &assertion.Computed{Of: assertion.KindTrust, Data: []byte{1}}, &assertion.Computed{Of: assertion.KindTruth, Data: []byte{1}},
 		&assertion.Clock{}, &assertion.APIKey{ID: "k", Revision: 1}, &assertion.QuarantineReview{Claim: hash(5), Approved: true},

@@ -116,7 +116,7 @@ func lookups(e assertion.Entry, s seq) [][]byte {
 			lookup(aboutAlias, []byte(e.Name), zero, []byte(e.Canonical), zero, s[:]),
 			lookup(aboutCanonical, []byte(e.Canonical), zero, []byte(e.Name), zero, s[:]),
 		}
-	case *assertion.Predicate:
+	case *assertion.Schema:
 		keys := [][]byte{lookup(aboutPredicate, []byte(e.Name), zero, s[:])}
 		for _, alias := range e.Aliases {
 			keys = append(keys, lookup(aboutOtherName, []byte(alias), zero, []byte(e.Name), zero, s[:]))

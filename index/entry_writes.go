@@ -46,7 +46,7 @@ func (b *Batch) Put(e assertion.Entry, record []byte, c assertion.Commit, admiss
 			return cluster.StageClosed, hash, err
 		}
 	}
-	if p, ok := e.(*assertion.Predicate); ok && admission.DescribedBefore > 0 {
+	if p, ok := e.(*assertion.Schema); ok && admission.DescribedBefore > 0 {
 		if changed, err := b.describedSince(p, admission.DescribedBefore); changed || err != nil {
 			return cluster.Outdated, hash, err
 		}

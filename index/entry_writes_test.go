@@ -238,9 +238,9 @@ func TestPredicatesAndSettlements(t *testing.T) {
 		})
 		return found
 	}
-	s.put(&assertion.Predicate{Name: "nausea_rate", Aliases: []string{"nausea incidence"}, Values: assertion.ValuesOne}, "")
+	s.put(&assertion.Schema{Name: "nausea_rate", Aliases: []string{"nausea incidence"}, Values: assertion.ValuesOne}, "")
 	then := s.now
-	s.put(&assertion.Predicate{Name: "nausea", Aliases: []string{"nausea incidence"}, Values: assertion.ValuesOne}, "")
+	s.put(&assertion.Schema{Name: "nausea", Aliases: []string{"nausea incidence"}, Values: assertion.ValuesOne}, "")
 	for name, want := range map[string]string{"nausea_rate": "nausea_rate", "nausea incidence": "nausea", "rate": ""} {
 		if got := described(name, nil); got != want {
 			t.Errorf("%s is %q, want %q", name, got, want)
@@ -249,7 +249,7 @@ func TestPredicatesAndSettlements(t *testing.T) {
 	if got := described("nausea incidence", &then); got != "nausea_rate" {
 		t.Errorf("it was %q", got)
 	}
-	s.put(&assertion.Predicate{Name: "nausea", Values: assertion.ValuesOne, Removed: true}, "")
+	s.put(&assertion.Schema{Name: "nausea", Values: assertion.ValuesOne, Removed: true}, "")
 	if got := described("nausea incidence", nil); got != "nausea_rate" {
 		t.Errorf("after the other was removed it is %q", got)
 	}

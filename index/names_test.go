@@ -53,7 +53,7 @@ func TestOtherSpellingsOfNames(t *testing.T) {
 	expect(t, printed(s.viewAt(0).SubjectSpellings("sea eagle", "gull")), "map[sea eagle:[Sea_Eagle]]")
 	expect(t, printed(s.viewAt(0).PredicateSpellings("home port", "flag")), "map[home port:[Home-Port]]")
 	s.store(&assertion.Alias{Name: "Sea_Eagle", Canonical: "Gull"}, &assertion.Alias{Name: "SEA-EAGLE", Canonical: "Tern"},
-		&assertion.Predicate{Name: "Flag", Values: assertion.ValuesOne})
+		&assertion.Schema{Name: "Flag", Values: assertion.ValuesOne})
 	expect(t, printed(s.viewAt(0).SubjectSpellings("sea eagle", "gull")), "map[gull:[Gull] sea eagle:[SEA-EAGLE Sea_Eagle]]")
 	expect(t, printed(s.viewAt(0).PredicateSpellings("home port", "flag")), "map[flag:[Flag] home port:[Home-Port]]")
 }
@@ -63,7 +63,7 @@ func TestPredicatesAreListed(t *testing.T) {
 	hidden := stating(ann, "a", "hidden", "1")
 	s.store(hidden, supersede(ann, hidden, assertion.Retracts, shelfTime), stating(ann, "a", "size", "1"), stating(ann, "a", "size", "2"),
 		stating(ann, "a", "size2", "1"), stating(ann, "ab", "weight", "1"),
-		&assertion.Predicate{Name: "size", Values: assertion.ValuesOne}, &assertion.Predicate{Name: "age", Values: assertion.ValuesOne})
+		&assertion.Schema{Name: "size", Values: assertion.ValuesOne}, &assertion.Schema{Name: "age", Values: assertion.ValuesOne})
 	v := s.viewAt(0)
 	expect(t, printed(v.Predicates("a", 9)), "[size size2]")
 	expect(t, printed(v.Predicates("a", 1)), "[size]")
@@ -76,11 +76,11 @@ func TestPredicatesAreListed(t *testing.T) {
 
 func TestAnotherNameBelongsToThePredicateThatClaimedItLast(t *testing.T) {
 	s := newLedger(t)
-	described := func(name string, aliases ...string) *assertion.Predicate {
-		return &assertion.Predicate{Name: name, Aliases: aliases, Values: assertion.ValuesOne}
+	described := func(name string, aliases ...string) *assertion.Schema {
+		return &assertion.Schema{Name: name, Aliases: aliases, Values: assertion.ValuesOne}
 	}
 	s.store(described("rent", "cost"), described("fee", "cost"), described("toll", "cost"), described("toll"), described("cost"),
-		&assertion.Predicate{Name: "cost", Values: assertion.ValuesOne, Removed: true})
+		&assertion.Schema{Name: "cost", Values: assertion.ValuesOne, Removed: true})
 	for known, want := range []string{"2", "1", "2", "3", "2", "5"} {
 		expect(t, logIndexOf(s.viewAt(uint64(known)).Predicate("cost")), want)
 	}

@@ -28,7 +28,7 @@ type pass struct {
 	forkGroup *forkGroup
 	cursors
 	// What all subjects share is remembered, for the time known.
-	predicates memo[string, *assertion.Recorded[*assertion.Predicate]]
+	predicates memo[string, *assertion.Recorded[*assertion.Schema]]
 	sources    memo[assertion.Hash, assertion.SourceRecord]
 	known      *uint64
 	aliased    *bool

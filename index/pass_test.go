@@ -51,7 +51,7 @@ func TestAPassChangesNoResult(t *testing.T) {
 		})
 	}
 	s.store(&assertion.Alias{Name: "s03", Canonical: "s17"}, deciding("s04", "q", "1"), deciding("s29", "p", "1"), titled(7, "notes"),
-		&assertion.Predicate{Name: "p", Values: assertion.ValuesOne})
+		&assertion.Schema{Name: "p", Values: assertion.ValuesOne})
 
 	for round := range 12 {
 		plain := s.viewAt(uint64(round % 3 / 2 * 20))

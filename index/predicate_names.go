@@ -24,11 +24,11 @@ const (
 	overlapFormat = 8
 )
 
-type recordedPredicate = assertion.Recorded[*assertion.Predicate]
+type recordedPredicate = assertion.Recorded[*assertion.Schema]
 
 // Predicate returns the description of the predicate that a name belongs to, or nil. Its aliases are exactly
 // the other names that belong to it, which may differ from those that were written.
-func (v *View) Predicate(name string) (*assertion.Recorded[*assertion.Predicate], error) {
+func (v *View) Predicate(name string) (*assertion.Recorded[*assertion.Schema], error) {
 	if p := v.pass; p != nil && p.known == v.known {
 		return p.predicates.get(name, func() (*recordedPredicate, error) { return v.readPredicate(name) })
 	}
@@ -96,7 +96,7 @@ func (v *View) resolveAliases(main *recordedPredicate) ([]string, error) {
 
 // DescriptionsListing returns the current descriptions that list a name, as they were written and newest first.
 // There are several only if they overlap.
-func (v *View) DescriptionsListing(name string) ([]*assertion.Recorded[*assertion.Predicate], error) {
+func (v *View) DescriptionsListing(name string) ([]*assertion.Recorded[*assertion.Schema], error) {
 	return v.descriptionsListing(name, "")
 }
 
@@ -134,7 +134,7 @@ func (v *View) descriptionsListing(name, except string) ([]*recordedPredicate, e
 
 // AffectedNames returns the names whose predicate may have changed when a description was stored at a position:
 // its own, those of the description that it replaced, and those of all that overlap with them, directly or not.
-func (v *View) AffectedNames(p *assertion.Predicate, at assertion.Position) ([]string, error) {
+func (v *View) AffectedNames(p *assertion.Schema, at assertion.Position) ([]string, error) {
 	queue := p.Names()
 	err := walkBackwards(v, lookup(aboutPredicate, []byte(p.Name), zero), &at, func(former recordedPredicate) (bool, error) {
 		queue = append(queue, former.Entry.Aliases...)

@@ -10,15 +10,15 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-func withAliases(name string, aliases ...string) *assertion.Predicate {
+func withAliases(name string, aliases ...string) *assertion.Schema {
 	slices.Sort(aliases)
-	return &assertion.Predicate{Name: name, Aliases: aliases, Values: assertion.ValuesOne}
+	return &assertion.Schema{Name: name, Aliases: aliases, Values: assertion.ValuesOne}
 }
 
 // ownersOf resolves some names, and checks that each result is valid and the same under all of its names.
-func ownersOf(t *testing.T, v *View, names ...string) map[string]*assertion.Predicate {
+func ownersOf(t *testing.T, v *View, names ...string) map[string]*assertion.Schema {
 	t.Helper()
-	owners := map[string]*assertion.Predicate{}
+	owners := map[string]*assertion.Schema{}
 	for _, name := range names {
 		d, err := v.Predicate(name)
 		if err != nil {
@@ -45,7 +45,7 @@ func ownersOf(t *testing.T, v *View, names ...string) map[string]*assertion.Pred
 func TestAPredicateThatBecomesAnAliasBringsItsAliasesAlong(t *testing.T) {
 	s := newLedger(t)
 	s.store(withAliases("hue", "tint"), withAliases("colour", "hue"), withAliases("shade", "tint"),
-		&assertion.Predicate{Name: "colour", Values: assertion.ValuesOne, Removed: true})
+		&assertion.Schema{Name: "colour", Values: assertion.ValuesOne, Removed: true})
 	for i, want := range []string{"[hue tint]", "[colour hue tint]", "[colour hue]", "[hue]"} {
 		expect(t, fmt.Sprint(ownersOf(t, s.viewAt(uint64(i+1)), "hue", "tint", "colour", "shade")["hue"].Names()), want)
 	}
@@ -67,7 +67,7 @@ func TestRandomDescriptionsChangeOnlyTheAffectedNames(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	names := []string{"a", "b", "c", "d", "e", "f", "g", "h"}
 	s := newLedger(t)
-	var before map[string]*assertion.Predicate
+	var before map[string]*assertion.Schema
 	for step := range uint64(300) {
 		random.Shuffle(len(names), reflect.Swapper(names))
 		p := withAliases(names[0], slices.Clone(names[1:1+random.IntN(3)])...)

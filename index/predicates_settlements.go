@@ -13,27 +13,27 @@ import (
 
 // WrittenDescription returns the newest description that was written under a name, whatever overlaps with it.
 // It is nil if there is none or it was removed.
-func (v *View) WrittenDescription(name string) (*assertion.Recorded[*assertion.Predicate], error) {
+func (v *View) WrittenDescription(name string) (*assertion.Recorded[*assertion.Schema], error) {
 	e, found, err := v.latest(lookup(aboutPredicate, []byte(name), zero))
 	if err != nil || !found {
 		return nil, err
 	}
-	p, ok := e.Entry.(*assertion.Predicate)
+	p, ok := e.Entry.(*assertion.Schema)
 	if !ok || p.Removed {
 		return nil, nil
 	}
-	return &assertion.Recorded[*assertion.Predicate]{Entry: p.InForce(), Commit: e.Commit, Authority: e.Authority}, nil
+	return &assertion.Recorded[*assertion.Schema]{Entry: p.InForce(), Commit: e.Commit, Authority: e.Authority}, nil
 }
 
 // keepRules adds to a description the standing rules that it does not name. That is done when the
 // entry is applied, so that no writer can erase a rule which it has not seen.
 func (b *Batch) keepRules(e assertion.Entry, record []byte) (assertion.Entry, []byte, error) {
-	p, ok := e.(*assertion.Predicate)
+	p, ok := e.(*assertion.Schema)
 	if !ok {
 		return e, record, nil
 	}
 	newest, _, err := b.newest(lookup(aboutPredicate, []byte(p.Name), zero))
-	before, _ := newest.Entry.(*assertion.Predicate)
+	before, _ := newest.Entry.(*assertion.Schema)
 	if kept := p.Keeping(before); kept != p && err == nil {
 		record, err = kept.MarshalBinary()
 		return kept, record, err
@@ -65,7 +65,7 @@ func (v *View) LastDescribed(names []string) (index uint64, _ error) {
 }
 
 // describedSince reports whether a name of a description was described at a log index or later.
-func (b *Batch) describedSince(p *assertion.Predicate, index uint64) (bool, error) {
+func (b *Batch) describedSince(p *assertion.Schema, index uint64) (bool, error) {
 	v := &View{db: b.db, snapshot: b.readable, head: b.head}
 	last, err := v.LastDescribed(p.Names())
 	return last >= index, err

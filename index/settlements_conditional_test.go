@@ -14,7 +14,7 @@ func TestAConditionSeesItsOwnBatch(t *testing.T) {
 		return (&assertion.Settlement{Subject: subject, Predicate: predicate, Value: new(assertion.Number(1)), Reason: reason}).If(0)
 	}
 	result, err := indextest.New(t, 1_700_000_000).Write(t.Context(), cluster.Caller{},
-		&assertion.Alias{Name: "Oven", Canonical: "Kiln"}, &assertion.Predicate{Name: "glaze", Aliases: []string{"coating"}},
+		&assertion.Alias{Name: "Oven", Canonical: "Kiln"}, &assertion.Schema{Name: "glaze", Aliases: []string{"coating"}},
 		deciding("Kiln", "glaze", "first"), deciding("Oven", "coating", "second"), deciding("Kiln", "heat", "third"))
 	if err != nil {
 		t.Fatal(err)

@@ -73,7 +73,7 @@ func TestTheHistoryOfDecisions(t *testing.T) {
 
 func TestADecisionWithdrawsThoseUnderOtherNames(t *testing.T) {
 	s := newLedger(t)
-	s.store(&assertion.Alias{Name: "a", Canonical: "b"}, &assertion.Predicate{Name: "p", Aliases: []string{"q"}, Values: assertion.ValuesOne},
+	s.store(&assertion.Alias{Name: "a", Canonical: "b"}, &assertion.Schema{Name: "p", Aliases: []string{"q"}, Values: assertion.ValuesOne},
 		deciding("a", "p", "1"), deciding("a", "q", "1"), deciding("b", "p", "1"), deciding("b", "q", "1"), deciding("b", "q", ""))
 	settle := func(value string, seen uint64, authority string) (result string) {
 		s.inBatch(func(b *Batch, c assertion.Commit) error {

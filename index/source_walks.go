@@ -23,7 +23,7 @@ func (v *View) StepsSince(source assertion.Hash, since uint64, visit func(*asser
 }
 
 // EachDescription visits the descriptions of predicates that are in force.
-func (v *View) EachDescription(visit func(*assertion.Predicate)) error {
+func (v *View) EachDescription(visit func(*assertion.Schema)) error {
 	prefix := lookup(aboutPredicate)
 	if v.certainlyLacks(prefix) {
 		return nil

@@ -152,7 +152,7 @@ func historyOf(e assertion.Entry) []byte {
 	switch e := e.(type) {
 	case *assertion.Alias:
 		return aliasHistoryPrefix(e)
-	case *assertion.Predicate:
+	case *assertion.Schema:
 		return lookup(aboutPredicate, []byte(e.Name), zero)
 	case *assertion.ImportStep:
 		return teamEditionsPrefix(aboutEdition, e.Source, e.Team)
@@ -171,7 +171,7 @@ func (v *View) compareMade(made *cluster.ImportRecord, history []byte) error {
 	}
 	made.Changed = !saysSame(newest.Entry, made.Entry, true)
 	return walkBackwards(v, history, &made.Commit.Position, func(before recordedEntry) (bool, error) {
-		if p, ok := before.Entry.(*assertion.Predicate); ok && !p.Removed {
+		if p, ok := before.Entry.(*assertion.Schema); ok && !p.Removed {
 			made.Before = p.InForce()
 		}
 		return false, nil

@@ -91,7 +91,7 @@ func staysWithJob(own, byHand assertion.Entry) bool {
 // saysSame reports whether two entries say the same, with or without regard to standing rules.
 func saysSame(a, b assertion.Entry, rules bool) bool {
 	encode := func(e assertion.Entry) string {
-		if p, ok := e.(*assertion.Predicate); ok {
+		if p, ok := e.(*assertion.Schema); ok {
 			p = p.InForce()
 			if !rules {
 				p.Prefer, p.Lens = nil, ""

@@ -130,7 +130,7 @@ func TestBelongsToLoad(t *testing.T) {
 		{&assertion.ImportStep{Action: assertion.ImportAdded}, false},
 		{&assertion.ImportStep{Action: assertion.ImportEdition}, true},
 		{&assertion.Alias{}, true},
-		{&assertion.Predicate{}, true},
+		{&assertion.Schema{}, true},
 	} {
 		if got := belongsToLoad(c.entry); got != c.want {
 			t.Errorf("%+v: got %t", c.entry, got)
@@ -139,7 +139,7 @@ func TestBelongsToLoad(t *testing.T) {
 }
 
 func TestStaysWithJob(t *testing.T) {
-	described := &assertion.Predicate{Name: "size", Values: assertion.ValuesOne}
+	described := &assertion.Schema{Name: "size", Values: assertion.ValuesOne}
 	for _, c := range []struct {
 		name        string
 		own, byHand assertion.Entry
@@ -147,8 +147,8 @@ func TestStaysWithJob(t *testing.T) {
 	}{
 		{"an edition", &assertion.ImportStep{}, &assertion.ImportStep{Timestamp: 1}, true},
 		{"an alias", &assertion.Alias{}, &assertion.Alias{}, false},
-		{"a standing rule", described, &assertion.Predicate{Name: "size", Values: assertion.ValuesOne, Lens: "recency"}, true},
-		{"another description", described, &assertion.Predicate{Name: "size", Values: assertion.ValuesMany}, false},
+		{"a standing rule", described, &assertion.Schema{Name: "size", Values: assertion.ValuesOne, Lens: "recency"}, true},
+		{"another description", described, &assertion.Schema{Name: "size", Values: assertion.ValuesMany}, false},
 	} {
 		if got := staysWithJob(c.own, c.byHand); got != c.want {
 			t.Errorf("%s: got %t", c.name, got)

@@ -258,7 +258,7 @@ func TestTheClaimsOfAPlainImportAreKnownWithoutItsSteps(t *testing.T) {
 
 func TestAJobOwnsWhatItHasMadeLast(t *testing.T) {
 	s, ours, theirs := newStaging(t), assertion.Hash{100}, assertion.Hash{200}
-	alias, described := &assertion.Alias{Name: "a", Canonical: "b"}, &assertion.Predicate{Name: "price", Values: assertion.ValuesOne}
+	alias, described := &assertion.Alias{Name: "a", Canonical: "b"}, &assertion.Schema{Name: "price", Values: assertion.ValuesOne}
 	load := func(id byte, job assertion.Hash, names ...assertion.Entry) []assertion.Entry {
 		last := &assertion.ImportStep{Import: assertion.Hash{id}, Source: register, Action: assertion.ImportAdded, Last: true}
 		last.Sign(claimtest.Key("owner"))
@@ -280,12 +280,12 @@ func TestAJobOwnsWhatItHasMadeLast(t *testing.T) {
 		}
 	}
 	load(1, ours, alias, described)
-	s.Tell(&assertion.Predicate{Name: "price", Values: assertion.ValuesOne, Prefer: []string{"register"}})
+	s.Tell(&assertion.Schema{Name: "price", Values: assertion.ValuesOne, Prefer: []string{"register"}})
 	s.Tell(indextest.Edition(assertion.Hash{50}, register, 2001, nil, nil)...)
 	expect(ours, "alias, predicate, import_step")
 	expect(assertion.Hash{1}, "alias, predicate changed, import_step")
 
-	records := load(2, theirs, &assertion.Predicate{Name: "price", Values: assertion.ValuesMany})
+	records := load(2, theirs, &assertion.Schema{Name: "price", Values: assertion.ValuesMany})
 	expect(ours, "alias")
 	expect(theirs, "predicate, import_step")
 	expect(assertion.Hash{2}, "predicate with before, import_step")

@@ -136,7 +136,7 @@ func (r *recentRecords) storedEntry(s seq, raw []byte) error {
 		r.doubt(func(c *signerCell) bool { return c.source == e.Source && withdrawsOrRestores(e) })
 	case *assertion.Alias:
 		r.doubt(func(c *signerCell) bool { return containsAny(c.names.subjects, e.Name, e.Canonical) })
-	case *assertion.Predicate, *assertion.Succession, *assertion.Revocation, *assertion.Erasure:
+	case *assertion.Schema, *assertion.Succession, *assertion.Revocation, *assertion.Erasure:
 		r.doubtAll()
 	}
 	return nil

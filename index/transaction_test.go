@@ -120,7 +120,7 @@ type conditionCase func(l *conditionLog, own *assertion.Assertion) (before, afte
 
 func changingCases() map[string]conditionCase {
 	alias := &assertion.Alias{Name: "mobile", Canonical: "phone"}
-	described := &assertion.Predicate{Name: "holder", Aliases: []string{"keeper"}}
+	described := &assertion.Schema{Name: "holder", Aliases: []string{"keeper"}}
 	return map[string]conditionCase{
 		"a claim": func(l *conditionLog, _ *assertion.Assertion) (_, _ entries) { return nil, entries{l.says("owner")} },
 		"a claim with an old date": func(l *conditionLog, _ *assertion.Assertion) (_, _ entries) {
@@ -175,7 +175,7 @@ func changingCases() map[string]conditionCase {
 			return entries{alias, l.says("owner", namedAs("mobile", "holder"))}, entries{&assertion.Alias{Name: "mobile", Canonical: "phone", Removed: true}}
 		},
 		"a description that takes one": func(l *conditionLog, _ *assertion.Assertion) (_, _ entries) {
-			return entries{described, l.says("owner", namedAs("phone", "keeper"))}, entries{&assertion.Predicate{Name: "holder"}}
+			return entries{described, l.says("owner", namedAs("phone", "keeper"))}, entries{&assertion.Schema{Name: "holder"}}
 		},
 		"a succession that joins two speakers": func(l *conditionLog, _ *assertion.Assertion) (_, _ entries) {
 			return entries{l.says("old")}, entries{handsOver("old", "owner")}
@@ -234,7 +234,7 @@ func harmlessCases() map[string]conditionCase {
 			return nil, entries{&assertion.Erasure{ID: "1", Reason: "r", Claims: []assertion.Hash{own.ContentHash()}}}
 		},
 		"an earlier erasure": func(*conditionLog, *assertion.Assertion) (_, _ entries) {
-			return entries{&assertion.Erasure{ID: "1", Reason: "r", Claims: []assertion.Hash{{9}}}}, entries{&assertion.Predicate{Name: "colour"}}
+			return entries{&assertion.Erasure{ID: "1", Reason: "r", Claims: []assertion.Hash{{9}}}}, entries{&assertion.Schema{Name: "colour"}}
 		},
 	}
 }
@@ -439,7 +439,7 @@ func TestChangedSinceNamesExactlyTheChangedQuestions(t *testing.T) {
 			})
 			switch kind := rapid.IntRange(0, 4).Draw(rt, "kind"); {
 			case kind == 0: // sends the check to the history
-				l.store(&assertion.Predicate{Name: fmt.Sprint("p", l.serial)})
+				l.store(&assertion.Schema{Name: fmt.Sprint("p", l.serial)})
 				continue
 			case kind < 3 && len(claims) > 0:
 				claim = rapid.SampledFrom(claims).Draw(rt, "target")

@@ -21,7 +21,7 @@ var errSchemasChanged = errors.New("a schema has changed since it was read")
 // ChangePredicate changes some fields of a schema and keeps the others, by the rules of descriptions.Apply. The log gets
 // the whole new schema. Its results are like those of Put.
 func (w *Writer) ChangePredicate(ctx context.Context, req Request, name string, fields descriptions.Fields) (*v1.AssertResponse, error) {
-	return w.begin(ctx, req).storeSchema(func(r query.Reader) (*assertion.Predicate, error) {
+	return w.begin(ctx, req).storeSchema(func(r query.Reader) (*assertion.Schema, error) {
 		p, err := descriptions.Apply(name, fields, r.Descriptions)
 		if err != nil {
 			return nil, err
@@ -32,16 +32,16 @@ func (w *Writer) ChangePredicate(ctx context.Context, req Request, name string, 
 
 // describe stores a whole schema. One from an export, an undo or a job is stored as it is. A job has made the checks
 // itself, because only it knows which claims it replaces.
-func (w *write) describe(asked *assertion.Predicate) (*v1.AssertResponse, error) {
+func (w *write) describe(asked *assertion.Schema) (*v1.AssertResponse, error) {
 	if w.Verbatim || w.Staged {
 		return w.put(asked)
 	}
-	return w.storeSchema(func(query.Reader) (*assertion.Predicate, error) { return asked, nil })
+	return w.storeSchema(func(query.Reader) (*assertion.Schema, error) { return asked, nil })
 }
 
 // storeSchema stores the schema that build makes from the current state. If another node changes that state in
 // between, the log refuses it, and it is made again. That ends with the request's time limit at the latest.
-func (w *write) storeSchema(build func(query.Reader) (*assertion.Predicate, error)) (*v1.AssertResponse, error) {
+func (w *write) storeSchema(build func(query.Reader) (*assertion.Schema, error)) (*v1.AssertResponse, error) {
 	ctx := w.waitContext()
 	select {
 	case w.schemaLock <- struct{}{}:
@@ -78,7 +78,7 @@ func busyWithSchemas(ctx context.Context) error {
 
 // prepareSchema builds and checks a schema, and adds the standing rules of a name that it takes over. They are copied
 // here and not by the log, so that schemas which are stored already, or are restored, keep their meaning.
-func (w *write) prepareSchema(build func(query.Reader) (*assertion.Predicate, error)) (prepared *descriptions.Write, _ error) {
+func (w *write) prepareSchema(build func(query.Reader) (*assertion.Schema, error)) (prepared *descriptions.Write, _ error) {
 	err := w.config.Engine.With(w.waitContext(), query.Options{}, func(r query.Reader) error {
 		p, err := build(r)
 		if err != nil {
@@ -113,7 +113,7 @@ func (w *write) prepareSchema(build func(query.Reader) (*assertion.Predicate, er
 }
 
 // checkUnits refuses a schema under which a stored value would be another amount.
-func checkUnits(r query.Reader, p *assertion.Predicate) error {
+func checkUnits(r query.Reader, p *assertion.Schema) error {
 	changes, err := descriptions.UnitChanges(p, r.Descriptions)
 	if err != nil {
 		return err

@@ -13,7 +13,7 @@ import (
 
 func TestRulesAreCopiedBeforeTheLogUnlessAWriteIsVerbatim(t *testing.T) {
 	for verbatim, want := range map[bool][]string{false: {"staff"}, true: nil} {
-		f := newFixture(t).holds(&assertion.Predicate{Name: "hue", Values: assertion.ValuesOne, Prefer: []string{"staff"}})
+		f := newFixture(t).holds(&assertion.Schema{Name: "hue", Values: assertion.ValuesOne, Prefer: []string{"staff"}})
 		for _, status := range []v1.Status{v1.StatusCreated, v1.StatusExists} {
 			answer, err := f.Put(t.Context(), ingest.Request{Verbatim: verbatim}, alsoCalled("colour", "hue"))
 			f.must(err)
@@ -24,7 +24,7 @@ func TestRulesAreCopiedBeforeTheLogUnlessAWriteIsVerbatim(t *testing.T) {
 			}
 		}
 
-		if got := f.sent[0].Entry.(*assertion.Predicate).Prefer; !slices.Equal(got, want) {
+		if got := f.sent[0].Entry.(*assertion.Schema).Prefer; !slices.Equal(got, want) {
 			t.Errorf("verbatim %t: the log gets the preferred sources %q", verbatim, got)
 		}
 	}
@@ -36,11 +36,11 @@ func TestImportsAndUndosOfOlderClientsCopyNoRules(t *testing.T) {
 		"without hints": {NoHints: true},
 		"staged":        {Staged: true, Import: assertion.NewStageID().String()},
 	} {
-		f := newFixture(t).holds(&assertion.Predicate{Name: "hue", Values: assertion.ValuesOne, Prefer: []string{"staff"}})
+		f := newFixture(t).holds(&assertion.Schema{Name: "hue", Values: assertion.ValuesOne, Prefer: []string{"staff"}})
 		_, err := f.Put(t.Context(), req, alsoCalled("colour", "hue"))
 		f.must(err)
 
-		if got := f.sent[0].Entry.(*assertion.Predicate).Prefer; got != nil {
+		if got := f.sent[0].Entry.(*assertion.Schema).Prefer; got != nil {
 			t.Errorf("%s: the log gets the preferred sources %q", name, got)
 		}
 	}
@@ -63,7 +63,7 @@ func (s *overtaken) Write(ctx context.Context, caller cluster.Caller, entries ..
 }
 
 func TestAChangeKeepsOneThatAnotherNodeMakesMeanwhile(t *testing.T) {
-	for _, other := range []*assertion.Predicate{
+	for _, other := range []*assertion.Schema{
 		{Name: "colour", Values: assertion.ValuesMany},
 		{Name: "hue", Values: assertion.ValuesMany, Aliases: []string{"colour"}},
 	} {
@@ -71,7 +71,7 @@ func TestAChangeKeepsOneThatAnotherNodeMakesMeanwhile(t *testing.T) {
 		_, err := f.ChangePredicate(t.Context(), ingest.Request{}, "colour", map[string]any{"loose_text": true})
 		f.must(err)
 
-		last := f.sent[len(f.sent)-1].Entry.(*assertion.Predicate)
+		last := f.sent[len(f.sent)-1].Entry.(*assertion.Schema)
 		if len(f.sent) != 3 || last.Name != other.Name || last.Values != assertion.ValuesMany || !last.LooseText {
 			t.Errorf("after %d writes: %+v", len(f.sent), last)
 		}
@@ -79,8 +79,8 @@ func TestAChangeKeepsOneThatAnotherNodeMakesMeanwhile(t *testing.T) {
 }
 
 func TestAnotherUnitIsRefusedWhilePlainNumbersAreStored(t *testing.T) {
-	measured := func(unit string) *assertion.Predicate {
-		return &assertion.Predicate{Name: "colour", Values: assertion.ValuesOne, Type: assertion.TypeNumber, Unit: unit}
+	measured := func(unit string) *assertion.Schema {
+		return &assertion.Schema{Name: "colour", Values: assertion.ValuesOne, Type: assertion.TypeNumber, Unit: unit}
 	}
 	plain, amount := says("ann", "laser", "650"), says("ann", "laser", "650 nm")
 

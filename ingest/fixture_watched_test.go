@@ -168,8 +168,8 @@ func (v *watchedView) Editions(source assertion.Hash, until uint64) (assertion.E
 	return lookUp(v, func() (assertion.Editions, error) { return v.View.Editions(source, until) })
 }
 
-func (v *watchedView) Predicate(name string) (*assertion.Recorded[*assertion.Predicate], error) {
-	return lookUp(v, func() (*assertion.Recorded[*assertion.Predicate], error) { return v.View.Predicate(name) })
+func (v *watchedView) Predicate(name string) (*assertion.Recorded[*assertion.Schema], error) {
+	return lookUp(v, func() (*assertion.Recorded[*assertion.Schema], error) { return v.View.Predicate(name) })
 }
 
 func (v *watchedView) Settlement(subject, predicate string) (*assertion.Recorded[*assertion.Settlement], error) {

@@ -160,7 +160,7 @@ func (w *write) warnOfAliases(index uint64, entries []assertion.Entry, results [
 
 // warnOfDescription says in the response to a description which of its preferred sources are not in use, and
 // which of its names other descriptions list too.
-func (w *write) warnOfDescription(d *assertion.Predicate, answer *v1.AssertResponse) {
+func (w *write) warnOfDescription(d *assertion.Schema, answer *v1.AssertResponse) {
 	w.readForHintsAt(answer.Index, func(r query.Reader) (err error) {
 		answer.Warnings, err = r.PreferWarnings(d)
 		if err != nil {

@@ -158,9 +158,9 @@ func TestRemovingAnAliasTellsWhichOthersStillJoinItsNames(t *testing.T) {
 
 func TestADescriptionWarnsOfAPreferredSourceWithoutClaims(t *testing.T) {
 	w := newWatched(t)
-	w.must(errorOf(w.Put(t.Context(), ingest.Request{}, &assertion.Predicate{Name: "colour", Values: assertion.ValuesOne})))
+	w.must(errorOf(w.Put(t.Context(), ingest.Request{}, &assertion.Schema{Name: "colour", Values: assertion.ValuesOne})))
 	w.called("read", "write predicate", "read local 1")
-	answer, err := w.Put(t.Context(), ingest.Request{}, &assertion.Predicate{Name: "colour", Values: assertion.ValuesOne, Prefer: []string{"an atlas"}})
+	answer, err := w.Put(t.Context(), ingest.Request{}, &assertion.Schema{Name: "colour", Values: assertion.ValuesOne, Prefer: []string{"an atlas"}})
 	if err != nil || len(answer.Warnings) != 1 || answer.Warnings[0].Name != "an atlas" {
 		t.Errorf("%+v, %v", answer, err)
 	}

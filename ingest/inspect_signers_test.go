@@ -45,7 +45,7 @@ func TestTheContentDefenceIsToldWhatAClaimCorrects(t *testing.T) {
 
 func TestAPredicateHasManyValuesIfItIsDescribedSoOrCannotBeRead(t *testing.T) {
 	w := newWatched(t)
-	w.holds(manyColours, &assertion.Predicate{Name: "height", Values: assertion.ValuesOne})
+	w.holds(manyColours, &assertion.Schema{Name: "height", Values: assertion.ValuesOne})
 	w.must(errorOf(w.AssertBatch(t.Context(), ingest.Request{}, lines(t, says("ann", "sky", "blue"), says("ann", "sea", "green")))))
 	predicates := w.inspector.asked[0].Predicates
 	if !predicates.HasManyValues("colour") || predicates.HasManyValues("height") {

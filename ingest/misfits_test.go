@@ -11,7 +11,7 @@ import (
 )
 
 func TestOnlyASetIsRefusedForAMisfit(t *testing.T) {
-	schema := &assertion.Predicate{Name: "hue", Aliases: []string{"colour"}, Values: assertion.ValuesMany, Allow: []string{"red", "green"}}
+	schema := &assertion.Schema{Name: "hue", Aliases: []string{"colour"}, Values: assertion.ValuesMany, Allow: []string{"red", "green"}}
 	set := func(subject string, values ...string) (claims []*assertion.Assertion) {
 		for _, value := range values {
 			claims = append(claims, says("ann", subject, value))
@@ -70,7 +70,7 @@ func TestOnlyASetIsRefusedForAMisfit(t *testing.T) {
 }
 
 func TestACorrectionOfASetIsRefusedForAMisfit(t *testing.T) {
-	schema := &assertion.Predicate{Name: "colour", Values: assertion.ValuesOne, Allow: []string{"red", "green"}}
+	schema := &assertion.Schema{Name: "colour", Values: assertion.ValuesOne, Allow: []string{"red", "green"}}
 	for name, c := range map[string]struct {
 		wrong          *assertion.Assertion
 		value, refusal string

@@ -11,14 +11,14 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/indextest"
 )
 
-func alsoCalled(name string, aliases ...string) *assertion.Predicate {
-	return &assertion.Predicate{Name: name, Aliases: aliases, Values: assertion.ValuesOne}
+func alsoCalled(name string, aliases ...string) *assertion.Schema {
+	return &assertion.Schema{Name: name, Aliases: aliases, Values: assertion.ValuesOne}
 }
 
 func TestTheWriterOfAnOverlapIsWarned(t *testing.T) {
 	f := newFixture(t)
 	for i, step := range []struct {
-		written *assertion.Predicate
+		written *assertion.Schema
 		want    string
 	}{
 		{alsoCalled("hue", "tint"), ""},

@@ -225,7 +225,7 @@ func (r *restore) add(entry *logEntry, view View, blocks *copiedBlocks, item res
 		item.previous = r.sent[key]
 		r.sent[key], err = r.addToHistory(entry, view, item)
 		return err
-	case *assertion.Source, *assertion.SourceStatus, *assertion.Label, *assertion.Seeds, *assertion.QuarantineReview, *assertion.Predicate:
+	case *assertion.Source, *assertion.SourceStatus, *assertion.Label, *assertion.Seeds, *assertion.QuarantineReview, *assertion.Schema:
 		exists, err = view.HasEntryOn(e) // only the newest counts, and the cluster's own is taken to be newer
 	case *assertion.Erasure:
 		if view.Format() < assertion.BesideFormat {

@@ -151,7 +151,7 @@ func (l *logEntry) firstChangeTo(subject string, predicates []string) int {
 			if e.Subject == subject && slices.Contains(predicates, e.Predicate) {
 				return i
 			}
-		case *assertion.Predicate: // it may give the predicate other names
+		case *assertion.Schema: // it may give the predicate other names
 			if slices.ContainsFunc(predicates, e.Has) {
 				return i
 			}

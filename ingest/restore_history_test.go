@@ -38,7 +38,7 @@ func copiedEntry(word string) assertion.Entry {
 		return decision
 	}
 	if word == "hue" {
-		return &assertion.Predicate{Name: "colour", Aliases: []string{"hue"}, Values: assertion.ValuesOne}
+		return &assertion.Schema{Name: "colour", Aliases: []string{"hue"}, Values: assertion.ValuesOne}
 	}
 	return &assertion.Alias{Name: word[1:], Canonical: "sky", Removed: word[0] == '-'}
 }
@@ -54,7 +54,7 @@ func copiedWord(e *assertion.Event) string {
 		return word
 	case *assertion.Alias:
 		return map[bool]string{false: "+", true: "-"}[entry.Removed] + entry.Name
-	case *assertion.Predicate:
+	case *assertion.Schema:
 		return "hue"
 	}
 	return e.Claim.Subject + ":" + e.Claim.Object.String()

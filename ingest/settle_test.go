@@ -109,7 +109,7 @@ func (f *fixture) standing() string {
 	return text
 }
 
-var manyColours = &assertion.Predicate{Name: "colour", Values: assertion.ValuesMany}
+var manyColours = &assertion.Schema{Name: "colour", Values: assertion.ValuesMany}
 
 func TestDecisionsAreItemizedUnlessTheyAreVerbatim(t *testing.T) {
 	for _, c := range []struct {

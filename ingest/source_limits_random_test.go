@@ -193,7 +193,7 @@ func (r *randomWriter) change() {
 		r.must(err)
 		r.signers[0] = next
 	default:
-		rule := &assertion.Predicate{Name: "dose", Values: assertion.ValuesOne, Prefer: []string{pick(r, lookAlikes)}}
+		rule := &assertion.Schema{Name: "dose", Values: assertion.ValuesOne, Prefer: []string{pick(r, lookAlikes)}}
 		if r.IntN(2) == 0 {
 			rule.Aliases = []string{"dosage"}
 		}

@@ -109,7 +109,7 @@ func TestWhatALimitedKeyMayClaim(t *testing.T) {
 		{capped, label, low, edits{about("dose"), inText("blog")}, "which prefers"},
 	} {
 		w := newWatched(t)
-		w.holds(&assertion.Predicate{Name: "dose", Aliases: []string{"dosage"}, Values: assertion.ValuesOne, Prefer: []string{label}},
+		w.holds(&assertion.Schema{Name: "dose", Aliases: []string{"dosage"}, Values: assertion.ValuesOne, Prefer: []string{label}},
 			&assertion.Source{Hash: query.SourceHash("described"), Title: "described"}, says("bob", "pill", "red", ofSource("cited", low)))
 
 		claim := says("ann", "pill", "red", append(edits{ofSource(c.source, c.class)}, c.edits...)...)

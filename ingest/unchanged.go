@@ -193,7 +193,7 @@ func (w *write) checkReview(review *assertion.QuarantineReview) (repeat *v1.Deci
 }
 
 // checkFields refuses a new schema that would replace a field which has changed since the request's index.
-func (w *write) checkFields(r query.Reader, p *assertion.Predicate) error {
+func (w *write) checkFields(r query.Reader, p *assertion.Schema) error {
 	if w.UnchangedSince == nil {
 		return nil
 	}
@@ -205,7 +205,7 @@ func (w *write) checkFields(r query.Reader, p *assertion.Predicate) error {
 	if err != nil {
 		return err
 	}
-	var seen *assertion.Predicate
+	var seen *assertion.Schema
 	err = r.WithPast(*w.UnchangedSince, func(past query.Reader) (err error) {
 		seen, err = schemaOf(past, p.Name)
 		return err
@@ -231,7 +231,7 @@ func (w *write) checkFields(r query.Reader, p *assertion.Predicate) error {
 	return changedSince("the schema of %.80q has changed: %s", p.Name, strings.Join(both, ", "))
 }
 
-func schemaOf(r query.Reader, name string) (*assertion.Predicate, error) {
+func schemaOf(r query.Reader, name string) (*assertion.Schema, error) {
 	known, err := r.Descriptions(name)
 	if err != nil {
 		return nil, err

@@ -153,7 +153,7 @@ func (w *write) validateAndPut(entry assertion.Entry) (*v1.AssertResponse, error
 	if status, ok := entry.(*assertion.SourceStatus); ok {
 		return w.setStatus(status)
 	}
-	if description, ok := entry.(*assertion.Predicate); ok {
+	if description, ok := entry.(*assertion.Schema); ok {
 		return w.describe(description)
 	}
 	return w.put(entry)
@@ -203,7 +203,7 @@ func (w *write) put(entry assertion.Entry, along ...assertion.Entry) (*v1.Assert
 	} else if ok && !w.staged() {
 		w.warnOfAlias(alias, answer)
 	}
-	if d, ok := entry.(*assertion.Predicate); ok && !d.Removed {
+	if d, ok := entry.(*assertion.Schema); ok && !d.Removed {
 		w.warnOfDescription(d, answer)
 	}
 	return answer, nil

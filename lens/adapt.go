@@ -5,7 +5,7 @@ import "github.com/stemedb/stemedb/assertion"
 // adaptation names what an input was adapted to. With another lens, description or decision, it shows other values.
 type adaptation struct {
 	lens        string
-	description *assertion.Predicate
+	description *assertion.Schema
 	decision    *Decision
 }
 

@@ -148,7 +148,7 @@ func TestTheLensOfADescription(t *testing.T) {
 	for name, want := range map[string]string{"": "", "default": "", "truth": "truth", "epoch,consensus": "epoch,consensus",
 		"newest": "refused", "constraints": "refused", "epoch,constraints": "refused"} {
 		got := ""
-		if l, err := lens.Described(&assertion.Predicate{Lens: name}); err != nil {
+		if l, err := lens.Described(&assertion.Schema{Lens: name}); err != nil {
 			got = "refused"
 		} else if l != nil {
 			got = l.Name()

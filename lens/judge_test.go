@@ -118,7 +118,7 @@ func valueOf(text string) assertion.ObjectValue {
 func described(t rapid.TB, fields string) (rules lens.Rules) {
 	if fields != "" {
 		var err error
-		if rules.Description, err = assertion.DecodePredicateJSON([]byte(`{"name":"nausea_rate",` + fields + `}`)); err != nil {
+		if rules.Description, err = assertion.DecodeSchemaJSON([]byte(`{"name":"nausea_rate",` + fields + `}`)); err != nil {
 			t.Fatal(err)
 		}
 	}

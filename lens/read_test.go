@@ -63,9 +63,9 @@ func groups(r *lens.Resolution) (out []string) {
 }
 
 func TestValuesThatCountAsOne(t *testing.T) {
-	percent := &assertion.Predicate{Name: "nausea_rate", Type: assertion.TypeNumber, Unit: "%", Values: assertion.ValuesOne}
-	near := &assertion.Predicate{Name: "nausea_rate", Type: assertion.TypeNumber, Values: assertion.ValuesOne, Tolerance: "1"}
-	day := &assertion.Predicate{Name: "nausea_rate", Type: assertion.TypeDate, Values: assertion.ValuesOne}
+	percent := &assertion.Schema{Name: "nausea_rate", Type: assertion.TypeNumber, Unit: "%", Values: assertion.ValuesOne}
+	near := &assertion.Schema{Name: "nausea_rate", Type: assertion.TypeNumber, Values: assertion.ValuesOne, Tolerance: "1"}
+	day := &assertion.Schema{Name: "nausea_rate", Type: assertion.TypeDate, Values: assertion.ValuesOne}
 	for name, tc := range map[string]struct {
 		claims      []*assertion.Claim
 		rules       lens.Rules
@@ -113,7 +113,7 @@ func TestAgeIsAChoice(t *testing.T) {
 	if r.Winner.Object != assertion.Text("b") || r.Conflict.Status != lens.Contested || r.Conflict.Aged {
 		t.Errorf("without decay: %s, %+v", r.Winner.Object, r.Conflict)
 	}
-	timeless := &assertion.Predicate{Name: "nausea_rate", Values: assertion.ValuesOne, Decay: "none"}
+	timeless := &assertion.Schema{Name: "nausea_rate", Values: assertion.ValuesOne, Decay: "none"}
 	r = ask(t, "skeptic", old, lens.Grouping{}, lens.Rules{Description: timeless})
 	if r.Winner.Object != assertion.Text("b") {
 		t.Errorf("by a description without decay: %s", r.Winner.Object)
@@ -143,7 +143,7 @@ func TestPeriods(t *testing.T) {
 }
 
 func TestDenials(t *testing.T) {
-	many := lens.Rules{Description: &assertion.Predicate{Name: "nausea_rate", Values: assertion.ValuesMany}}
+	many := lens.Rules{Description: &assertion.Schema{Name: "nausea_rate", Values: assertion.ValuesMany}}
 	treats := voices("obesity", "obesity", "diabetes")
 	if r := ask(t, "skeptic", treats, lens.Grouping{}, many); r.Conflict.Status != lens.Unanimous || !r.Winner.Holds || !r.RunnersUp[0].Holds {
 		t.Errorf("what nobody denies: %+v", r.Conflict)
@@ -183,7 +183,7 @@ func TestReadingDoesNotDependOnTheOrder(t *testing.T) {
 		claims := voices(values...)
 		rules := lens.Rules{Agents: rapid.Bool().Draw(t, "agents")}
 		if rapid.Bool().Draw(t, "described") {
-			rules.Description = &assertion.Predicate{Type: assertion.TypeNumber, Values: rapid.SampledFrom([]string{"one", "many"}).Draw(t, "values")}
+			rules.Description = &assertion.Schema{Type: assertion.TypeNumber, Values: rapid.SampledFrom([]string{"one", "many"}).Draw(t, "values")}
 		}
 		g := lens.Grouping{Tolerance: lens.Tolerance{Absolute: float64(rapid.IntRange(0, 1).Draw(t, "tolerance"))}, Hierarchy: rapid.Bool().Draw(t, "hierarchy")}
 		answers := func(claims []*assertion.Claim) string {

@@ -53,7 +53,7 @@ func isNone(v assertion.ObjectValue) bool { return measure.Says(v, "none") }
 
 // relations says how different values of one question relate to each other.
 type relations struct {
-	description *assertion.Predicate
+	description *assertion.Schema
 	version     int // as in Rules
 	alias       func(string) string
 	many        bool

@@ -31,7 +31,7 @@ const (
 // Grouping. The zero value is the usual way.
 type Rules struct {
 	// Description is that of the predicate, nil if there is none.
-	Description *assertion.Predicate
+	Description *assertion.Schema
 	// Agents makes every signer on a source a voice of its own.
 	Agents bool
 	// Decay, if not nil, is how the reader wants evidence to age. By default it is as

@@ -197,8 +197,8 @@ func TestTheMainNamesOfAQuestion(t *testing.T) {
 		want  assertion.Question
 	}{
 		{lens.Rules{}, assertion.Question{Subject: "Bob", Predicate: "born"}},
-		{lens.Rules{Alias: aliases, Description: &assertion.Predicate{Name: "birthday"}}, assertion.Question{Subject: "Robert", Predicate: "birthday"}},
-		{lens.Rules{Description: &assertion.Predicate{Name: "birthday", Removed: true}}, assertion.Question{Subject: "Bob", Predicate: "born"}},
+		{lens.Rules{Alias: aliases, Description: &assertion.Schema{Name: "birthday"}}, assertion.Question{Subject: "Robert", Predicate: "birthday"}},
+		{lens.Rules{Description: &assertion.Schema{Name: "birthday", Removed: true}}, assertion.Question{Subject: "Bob", Predicate: "born"}},
 	} {
 		now, before := weigh(nil, c.rules), byVersion(lens.RulesV2, nil, lens.Grouping{}, c.rules)
 		if got := c.rules.Question("Bob", "born"); got != c.want || now.LearntAs("born") != c.want.Predicate || before.LearntAs("born") != "born" {

@@ -11,9 +11,9 @@ import (
 )
 
 func TestStances(t *testing.T) {
-	many, changing := &assertion.Predicate{Values: assertion.ValuesMany}, &assertion.Predicate{Changes: true}
+	many, changing := &assertion.Schema{Values: assertion.ValuesMany}, &assertion.Schema{Changes: true}
 	for name, c := range map[string]struct {
-		description *assertion.Predicate
+		description *assertion.Schema
 		claims      []string
 		want        string // with and against, for each source in the order of the claims
 	}{

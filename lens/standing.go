@@ -8,7 +8,7 @@ import (
 
 // Described returns the lens that a description names, and nil if it names none. The description
 // may be nil. The error is an *assertion.Error with the code predicate_invalid.
-func Described(d *assertion.Predicate) (Lens, error) {
+func Described(d *assertion.Schema) (Lens, error) {
 	if d == nil || d.Lens == "" || d.Lens == assertion.DefaultLens {
 		return nil, nil
 	}

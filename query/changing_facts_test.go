@@ -21,8 +21,8 @@ func TestAReceiptCarriesWhatDecidesAChangingFact(t *testing.T) {
 		entry assertion.Entry
 		want  string
 	}{
-		{&assertion.Predicate{Name: "rent", Changes: true}, "900 disputed"},
-		{&assertion.Predicate{Name: "rent", Changes: true, RivalsWithin: "1h"}, "950 leading"},
+		{&assertion.Schema{Name: "rent", Changes: true}, "900 disputed"},
+		{&assertion.Schema{Name: "rent", Changes: true, RivalsWithin: "1h"}, "950 leading"},
 		{edition, "900 disputed"},
 	} {
 		f.Write(step.entry)

@@ -158,16 +158,16 @@ func (c *crowd) change(strongest assertion.Hash) assertion.Entry {
 	case "names":
 		return &assertion.SourceStatus{Source: query.SourceHash(c.name()), Retracted: true, Reason: "made up"}
 	case "names and rules":
-		return &assertion.Predicate{Name: "wait", Values: assertion.ValuesOne, Changes: c.IntN(2) == 0, Prefer: []string{oneOf(c, "nobody", c.name())}}
+		return &assertion.Schema{Name: "wait", Values: assertion.ValuesOne, Changes: c.IntN(2) == 0, Prefer: []string{oneOf(c, "nobody", c.name())}}
 	case "a decision":
 		return &assertion.Settlement{Subject: "clinic", Predicate: "wait", Value: new(assertion.Text(oneOf(c, "6 weeks", "720 hours"))), Reason: "asked"}
 	case "a rule":
-		return &assertion.Predicate{Name: "wait", Values: oneOf(c, assertion.ValuesOne, assertion.ValuesOne, assertion.ValuesMany),
+		return &assertion.Schema{Name: "wait", Values: oneOf(c, assertion.ValuesOne, assertion.ValuesOne, assertion.ValuesMany),
 			Prefer: []string{"nobody", old.SourceHash.String()}, Lens: oneOf(c, "", "consensus")}
 	case "imports of many values":
-		return &assertion.Predicate{Name: "wait", Values: assertion.ValuesMany}
+		return &assertion.Schema{Name: "wait", Values: assertion.ValuesMany}
 	case "many values":
-		return &assertion.Predicate{Name: "wait", Values: assertion.ValuesMany, Decay: oneOf(c, "", "none")}
+		return &assertion.Schema{Name: "wait", Values: assertion.ValuesMany, Decay: oneOf(c, "", "none")}
 	}
 	s := &assertion.Supersession{Superseded: old.ContentHash(), Type: assertion.Retracts, Reason: "wrong", Timestamp: now}
 	s.Sign(signer)

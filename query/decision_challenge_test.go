@@ -71,7 +71,7 @@ func TestTwoStatesAreCompared(t *testing.T) {
 			d.expects("Liege", v1.VerdictSettled, "")
 		},
 		"a rival repeats itself on a fact that changes": func(d *desk) {
-			d.Write(&assertion.Predicate{Name: "city", Changes: true})
+			d.Write(&assertion.Schema{Name: "city", Changes: true})
 			d.says("advert", "Ghent")
 			d.decides("Liege")
 			d.expects("Liege", v1.VerdictSettled, "")
@@ -79,7 +79,7 @@ func TestTwoStatesAreCompared(t *testing.T) {
 			d.expects("Liege", v1.VerdictChallenged, "has contradicted the decision again")
 		},
 		"an edition without dates repeats a rival on a fact that changes": func(d *desk) {
-			d.Write(&assertion.Predicate{Name: "city", Changes: true})
+			d.Write(&assertion.Schema{Name: "city", Changes: true})
 			first := d.states("advert", "owner", "Ghent", nil)
 			d.decides("Liege")
 			d.retracts(first)
@@ -143,7 +143,7 @@ func TestTwoStatesAreCompared(t *testing.T) {
 			d.expects("Liege", v1.VerdictChallenged, noneLeft)
 		},
 		"a tolerance is measured from the decided value": func(d *desk) {
-			d.Write(&assertion.Predicate{Name: "city", Tolerance: "1"})
+			d.Write(&assertion.Schema{Name: "city", Tolerance: "1"})
 			for _, source := range []string{"a", "b", "c"} {
 				d.says(source, "16")
 			}

@@ -22,7 +22,7 @@ func (v decidedValue) position() int { return slices.Index(v.by.Entry.Named(), v
 
 // decision returns the newest decision under any name of a question with the values that stand, or
 // nil if it is open. With as_of it is the one that was in force then, by the time at which it was stored.
-func (r Reader) decision(a Ask, names []string, description *assertion.Predicate) (settled *v1.Settled, values []decidedValue, err error) {
+func (r Reader) decision(a Ask, names []string, description *assertion.Schema) (settled *v1.Settled, values []decidedValue, err error) {
 	stored, err := r.Settlements(names, a.Filter.Predicate, description, Until(a.Filter.AsOf))
 	if err == nil {
 		stored, err = r.withoutOtherTeams(a.Filter.Subject, stored)

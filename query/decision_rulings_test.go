@@ -274,7 +274,7 @@ func TestWhatDoesAndDoesNotChallengeADecision(t *testing.T) {
 
 func TestADecisionOnOneOfManyValuesLeavesTheRestOpen(t *testing.T) {
 	d := newDesk(t, 6)
-	d.Write(&assertion.Predicate{Name: "city", Values: assertion.ValuesMany})
+	d.Write(&assertion.Schema{Name: "city", Values: assertion.ValuesMany})
 	lease := d.says("lease", "Liege")
 	d.says("lease", "Ghent")
 	d.decides("Liege", lease)
@@ -295,7 +295,7 @@ func TestADecisionOnOneOfManyValuesLeavesTheRestOpen(t *testing.T) {
 
 func TestAnAliasJoinsDecisionsOnDifferentValues(t *testing.T) {
 	d := newDesk(t, 6)
-	d.Write(&assertion.Predicate{Name: "city", Values: assertion.ValuesMany}, decide("attic", "Ghent", "", "the map"))
+	d.Write(&assertion.Schema{Name: "city", Values: assertion.ValuesMany}, decide("attic", "Ghent", "", "the map"))
 	d.decides("Liege")
 	d.Write(&assertion.Alias{Name: "attic", Canonical: "loft"})
 	d.expects("Liege, Ghent", v1.VerdictSettled, "")
@@ -303,7 +303,7 @@ func TestAnAliasJoinsDecisionsOnDifferentValues(t *testing.T) {
 
 func TestAnOlderDecisionStillClosesItsWholeList(t *testing.T) {
 	d := newDesk(t, 6)
-	d.Write(&assertion.Predicate{Name: "city", Values: assertion.ValuesMany}, decide("loft", "Liege", "", "the map"))
+	d.Write(&assertion.Schema{Name: "city", Values: assertion.ValuesMany}, decide("loft", "Liege", "", "the map"))
 	d.Write(querytest.ClaimOf("MAP: loft city Ghent"), querytest.ClaimOf("blog: loft city !Ghent"))
 	d.expects("Liege, Ghent", v1.VerdictSettled, "")
 }

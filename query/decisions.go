@@ -14,7 +14,7 @@ import (
 type settlement = *assertion.Recorded[*assertion.Settlement]
 
 // Settlements are the decisions that stand on a question at a time, under each name of its subject and predicate.
-func (r Reader) Settlements(subjects []string, predicate string, described *assertion.Predicate, at uint64) (stored []*assertion.Recorded[*assertion.Settlement], err error) {
+func (r Reader) Settlements(subjects []string, predicate string, described *assertion.Schema, at uint64) (stored []*assertion.Recorded[*assertion.Settlement], err error) {
 	predicates := assertion.PredicateNames(predicate, described)
 	for _, subject := range subjects {
 		for _, predicate := range predicates {

@@ -57,7 +57,7 @@ func manySources(count int, rent float64, at uint64, edits ...func(*assertion.As
 func TestAToleranceIsMeasuredFromTheShownValueOnEveryPath(t *testing.T) {
 	for _, sources := range []int{2, query.SampledForSources / 2} {
 		f := querytest.Empty(t)
-		f.Write(&assertion.Predicate{Name: "rent", Values: assertion.ValuesOne, Type: assertion.TypeNumber, Tolerance: "1", Prefer: []string{"lease"}})
+		f.Write(&assertion.Schema{Name: "rent", Values: assertion.ValuesOne, Type: assertion.TypeNumber, Tolerance: "1", Prefer: []string{"lease"}})
 		f.Write(querytest.Rent("loft", 15, "lease", now-1000))
 		f.Write(manySources(sources+1, 16, now-1000)...)
 		f.Write(manySources(sources, 17, now-1000)...)
@@ -182,7 +182,7 @@ func TestOnlyTheSourceThatWasMeantIsPreferred(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := querytest.Empty(t)
-			f.Write(&assertion.Predicate{Name: "rent", Values: assertion.ValuesOne, Prefer: []string{"lease"}})
+			f.Write(&assertion.Schema{Name: "rent", Values: assertion.ValuesOne, Prefer: []string{"lease"}})
 			f.Write(querytest.Rent("a/loft", 700, "lease", now-100), querytest.Edition("lease", now-100))
 			for source, rent := range map[string]float64{"lease": 1, "advert": 900, "portal": 900} {
 				claim := querytest.Rent("a/loft", rent, source, now-50)

@@ -43,7 +43,7 @@ func findWhere(f *querytest.Fixture, condition string) *v1.FindResponse {
 // Claims under two names are weighed one by one, and the one that decides is the oldest.
 func TestEveryRouteReadsAsFarBackAsAnAnswer(t *testing.T) {
 	f := querytest.Empty(t)
-	f.Write(&assertion.Predicate{Name: "rent", Values: assertion.ValuesOne, Prefer: []string{"lease"}}, &assertion.Alias{Name: "house:attic", Canonical: "house:loft"},
+	f.Write(&assertion.Schema{Name: "rent", Values: assertion.ValuesOne, Prefer: []string{"lease"}}, &assertion.Alias{Name: "house:attic", Canonical: "house:loft"},
 		querytest.Rent("house:attic", 1, "portal", now-30_000), querytest.Rent("house:loft", 700, "lease", now-20_000))
 	report(f, "house:loft", 10_010, func(int) assertion.ObjectValue { return assertion.Number(900) })
 

@@ -42,7 +42,7 @@ func TestByDefaultOnlyHearsayFades(t *testing.T) {
 			f, a := querytest.Empty(t), querytest.Ask("loft", "rent")
 			first, second := old(c.class, "first"), old(c.class, "second")
 			f.Engine.AgeByClass = c.setting
-			f.Write(first, second, fresh, &assertion.Predicate{Name: "rent", Values: assertion.ValuesOne, Decay: c.described})
+			f.Write(first, second, fresh, &assertion.Schema{Name: "rent", Values: assertion.ValuesOne, Decay: c.described})
 			if c.imported {
 				f.Write(querytest.Importing(first), querytest.Importing(second))
 			}

@@ -11,7 +11,7 @@ import (
 
 func TestOnlyAskingWhatSomebodySaidSetsDecisionsAndRulesAside(t *testing.T) {
 	f, advert := querytest.Empty(t), querytest.Rent("loft", 900, "advert", now)
-	f.Write(&assertion.Predicate{Name: "rent", Values: assertion.ValuesOne, Prefer: []string{"lease"}})
+	f.Write(&assertion.Schema{Name: "rent", Values: assertion.ValuesOne, Prefer: []string{"lease"}})
 	for _, flat := range []string{"loft", "attic"} {
 		f.Write(querytest.Rent(flat, 700, "lease", now), querytest.Rent(flat, 900, "advert", now), querytest.Rent(flat, 900, "portal", now))
 	}

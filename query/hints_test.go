@@ -60,7 +60,7 @@ func TestAWriteIsToldWhatItReplacesAndWhatStillCounts(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := querytest.Empty(t)
-			description := &assertion.Predicate{Name: "rent", Values: map[bool]string{true: assertion.ValuesMany, false: assertion.ValuesOne}[c.many]}
+			description := &assertion.Schema{Name: "rent", Values: map[bool]string{true: assertion.ValuesMany, false: assertion.ValuesOne}[c.many]}
 			rules := []assertion.Entry{description}
 			if slices.ContainsFunc(slices.Concat(c.before, c.written), func(a *assertion.Assertion) bool { return a.Subject == "attic" || a.Predicate == "lease" }) {
 				description.Aliases = []string{"lease"}
@@ -152,7 +152,7 @@ func TestOnlyACompleteClaimOutdatesOneOfManyValues(t *testing.T) {
 		newer := querytest.Rent("loft", 2, "a", now, func(a *assertion.Assertion) {
 			a.SourceMetadata = fmt.Appendf(nil, `{%q:%t}`, assertion.MetaComplete, complete)
 		})
-		f.Write(&assertion.Predicate{Name: "rent", Values: assertion.ValuesMany}, old, newer)
+		f.Write(&assertion.Schema{Name: "rent", Values: assertion.ValuesMany}, old, newer)
 
 		existing := querytest.Run(f, func(r query.Reader, a *assertion.Assertion) (*v1.Existing, error) {
 			existing, _, err := r.Existing(a, a.ContentHash())

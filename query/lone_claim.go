@@ -72,7 +72,7 @@ func (r Reader) withoutLens(a Ask, l lens.Lens) (q QuestionInput, _ *lens.Resolu
 }
 
 // IsOrdinary reports whether the rule for a lone claim holds on a predicate. The description may be nil.
-func IsOrdinary(mainName string, description *assertion.Predicate) bool {
+func IsOrdinary(mainName string, description *assertion.Schema) bool {
 	return !assertion.IsReserved(mainName) && (description == nil || description.Lens == "")
 }
 

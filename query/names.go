@@ -101,7 +101,7 @@ func (r Reader) existsUnder(f assertion.Filter, subjects, predicates []string) (
 
 // PredicateNames returns all names of a predicate, the main one first, and its description
 // if it has one.
-func (r Reader) PredicateNames(name string) ([]string, *assertion.Predicate, error) {
+func (r Reader) PredicateNames(name string) ([]string, *assertion.Schema, error) {
 	described, err := r.View.Predicate(name)
 	if err != nil || described == nil {
 		return []string{name}, nil, err

@@ -39,7 +39,7 @@ func TestSuggestionsHaveClaimsThatTheReaderMaySee(t *testing.T) {
 func TestTheSpellingInUseIsPreferred(t *testing.T) {
 	f := querytest.Empty(t)
 	f.Write(querytest.Says("Old Town", "floor_space", "1", "a"), querytest.Says("old town", "floor_space", "1", "a"), querytest.Says("old town", "floor_space", "1", "b"),
-		&assertion.Predicate{Name: "built_in"})
+		&assertion.Schema{Name: "built_in"})
 	for exact, want := range map[bool]string{
 		false: "Old Town;old town*;New Town;New Town*;floor_space*;built_in*;",
 		true:  "Old Town;OLD TOWN;New Town;new town;Floor Space;Built In;",

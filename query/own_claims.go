@@ -51,7 +51,7 @@ func (r Reader) OwnClaims(a *assertion.Assertion, index uint64, with *assertion.
 			if err != nil {
 				return Own{}, err
 			}
-			var description *assertion.Predicate
+			var description *assertion.Schema
 			if described != nil {
 				description = described.Entry
 			}

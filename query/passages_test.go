@@ -37,7 +37,7 @@ func TestAPassageKnowsWhatBecameOfItsClaims(t *testing.T) {
 	passage := querytest.Passages("a/", "chat", "I live in Graz.")[0]
 	graz := querytest.Extracted(passage, "a/ann", "city", "Graz", func(a *assertion.Assertion) { a.Timestamp = now - 1e6 })
 	porto, gone := querytest.Says("a/ann", "city", "Porto", "mail"), querytest.Supersede(graz, assertion.Retracts, now)
-	many := &assertion.Predicate{Name: "city", Values: assertion.ValuesMany}
+	many := &assertion.Schema{Name: "city", Values: assertion.ValuesMany}
 	denial := querytest.Offer("a/ann", "city", assertion.Text("graz"), "mail", `{"denies":true}`)
 	decided := func(city string) assertion.Entry {
 		return &assertion.Settlement{Subject: "a/ann", Predicate: "city", Value: new(assertion.Text(city)), Reason: "asked"}
@@ -51,7 +51,7 @@ func TestAPassageKnowsWhatBecameOfItsClaims(t *testing.T) {
 		"it was updated":         {entries{graz, gone, porto}, "outdated; now: Porto"},
 		"it was forgotten":       {entries{graz, gone}, "outdated; now: "},
 		"it has come back":       {entries{graz, gone, querytest.Says("a/ann", "city", "GRAZ", "mail")}, "quotation; current: GRAZ"},
-		"it was overtaken":       {entries{graz, porto, &assertion.Predicate{Name: "city", Values: assertion.ValuesOne, Changes: true}}, "outdated; now: Porto"},
+		"it was overtaken":       {entries{graz, porto, &assertion.Schema{Name: "city", Values: assertion.ValuesOne, Changes: true}}, "outdated; now: Porto"},
 		"it is tied":             {entries{graz, porto}, "disputed; disputed: Porto or Graz"},
 		"it is outvoted":         {entries{graz, porto, querytest.Says("a/ann", "city", "Porto", "map")}, "disputed; disputed: Porto"},
 		"under another name":     {entries{graz, querytest.Says("a/A.", "city", "Porto", "map"), &assertion.Alias{Name: "a/A.", Canonical: "a/ann"}}, "disputed; disputed: Porto or Graz"},

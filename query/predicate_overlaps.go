@@ -34,7 +34,7 @@ func (r Reader) Descriptions(name string) (*v1.Predicate, error) {
 }
 
 // OverlapWarnings has a warning for each name of a stored description that another description lists too.
-func (r Reader) OverlapWarnings(d *assertion.Predicate) ([]v1.NameWarning, error) {
+func (r Reader) OverlapWarnings(d *assertion.Schema) ([]v1.NameWarning, error) {
 	var warnings []v1.NameWarning
 	for _, name := range d.Names() {
 		listing, err := r.View.DescriptionsListing(name)
@@ -64,7 +64,7 @@ func (r Reader) OverlapWarnings(d *assertion.Predicate) ([]v1.NameWarning, error
 }
 
 // StagedOverlapWarnings is OverlapWarnings for a description that no view has yet.
-func (r Reader) StagedOverlapWarnings(d *assertion.Predicate) ([]v1.NameWarning, error) {
+func (r Reader) StagedOverlapWarnings(d *assertion.Schema) ([]v1.NameWarning, error) {
 	var warnings []v1.NameWarning
 	for _, name := range d.Names() {
 		listing, err := r.View.DescriptionsListing(name)
@@ -88,7 +88,7 @@ func overlapText(name string, others []string) string {
 }
 
 // otherPredicates names the first few descriptions apart from d.
-func otherPredicates(listing []*assertion.Recorded[*assertion.Predicate], d *assertion.Predicate) []string {
+func otherPredicates(listing []*assertion.Recorded[*assertion.Schema], d *assertion.Schema) []string {
 	var others []string
 	for _, each := range listing {
 		if each.Entry.Name != d.Name && len(others) < maxWarnedSpellings {
@@ -99,7 +99,7 @@ func otherPredicates(listing []*assertion.Recorded[*assertion.Predicate], d *ass
 }
 
 // DropInheritedAliases prepares a copy of the description that applies for being written again.
-func (r Reader) DropInheritedAliases(d *assertion.Predicate) error {
+func (r Reader) DropInheritedAliases(d *assertion.Schema) error {
 	written, err := r.View.WrittenDescription(d.Name)
 	if err != nil {
 		return err
@@ -111,7 +111,7 @@ func (r Reader) DropInheritedAliases(d *assertion.Predicate) error {
 }
 
 // overriddenRemedy says what has become of a description whose name is now among those of another predicate.
-func overriddenRemedy(d, owner *assertion.Predicate, names []string) string {
+func overriddenRemedy(d, owner *assertion.Schema, names []string) string {
 	hasRules := d.Prefer != nil || d.Lens != ""
 	sameRules := owner != nil && slices.Equal(d.Prefer, owner.Prefer) && d.Lens == owner.Lens
 	text := "its own schema and standing rules no longer apply"

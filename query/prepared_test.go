@@ -102,7 +102,7 @@ func TestALargeQuestionIsReadOnceAndFollowsEveryChange(t *testing.T) {
 		{"a co-signature", &cosigned, 0},
 		{"a period that has ended", querytest.Rent("loft", 500, "archive", now-60, withMetadata(`{"valid_until":"2001"}`)), 0},
 		{"a copy", querytest.Rent("loft", 800, "portal", now-30, func(a *assertion.Assertion) { a.DerivedFrom = []assertion.Hash{vote(1).ContentHash()} }), 0},
-		{"a half-life", &assertion.Predicate{Name: "rent", Values: assertion.ValuesOne, Decay: "30d"}, 0},
+		{"a half-life", &assertion.Schema{Name: "rent", Values: assertion.ValuesOne, Decay: "30d"}, 0},
 		{"a decision", &assertion.Settlement{Subject: "loft", Predicate: "rent", Value: new(assertion.Number(800)), Reason: "the contract"}, 0},
 		{"a claim after it", vote(402), 0},
 		{"a claim elsewhere", querytest.Rent("attic", 700, "advert", now-40), 0},
@@ -115,7 +115,7 @@ func TestALargeQuestionIsReadOnceAndFollowsEveryChange(t *testing.T) {
 		{"a successor", succession, 2},
 		{"its correction", byHeir, 0},
 		{"its revocation", &assertion.Admitted{Entry: revocation, Admission: assertion.Admission{Authority: "root"}}, 2},
-		{"a fact that changes", &assertion.Predicate{Name: "rent", Values: assertion.ValuesOne, Changes: true}, 0},
+		{"a fact that changes", &assertion.Schema{Name: "rent", Values: assertion.ValuesOne, Changes: true}, 0},
 		{"an erasure", &assertion.Erasure{ID: "e", Reason: "r", Claims: []assertion.Hash{vote(4).ContentHash()}}, 2},
 	} {
 		err := f.Engine.With(t.Context(), f.Options, func(before query.Reader) error {
@@ -181,7 +181,7 @@ func BenchmarkLargeQuestion(b *testing.B) {
 	for n := range claims {
 		editions = append(editions, edition(vote(n)))
 	}
-	changes := []assertion.Entry{&assertion.Predicate{Name: "rent", Values: assertion.ValuesOne, Changes: true}}
+	changes := []assertion.Entry{&assertion.Schema{Name: "rent", Values: assertion.ValuesOne, Changes: true}}
 	for _, c := range []struct {
 		name  string
 		claim func(int) *assertion.Assertion
@@ -190,7 +190,7 @@ func BenchmarkLargeQuestion(b *testing.B) {
 		{"plain", plain, nil},
 		{"denial", plain, []assertion.Entry{querytest.Rent("loft", 700, "doubter", now-50, withMetadata(`{"denies":true}`))}},
 		{"alias", plain, []assertion.Entry{querytest.Rent("attic", 700, "advert", now-40), &assertion.Alias{Name: "attic", Canonical: "loft"}}},
-		{"half-life", plain, []assertion.Entry{&assertion.Predicate{Name: "rent", Values: assertion.ValuesOne, Decay: "30d"}}},
+		{"half-life", plain, []assertion.Entry{&assertion.Schema{Name: "rent", Values: assertion.ValuesOne, Decay: "30d"}}},
 		{"periods", period, nil},
 		{"list", plain, []assertion.Entry{querytest.Rent("loft", 1, "rooms", now-50, withMetadata(`{"stemedb:list":"1"}`)), querytest.Rent("loft", 2, "rooms", now-50, withMetadata(`{"stemedb:list":"1"}`))}},
 		{"copy", plain, []assertion.Entry{querytest.Rent("loft", 800, "portal", now-30, func(a *assertion.Assertion) { a.DerivedFrom = []assertion.Hash{vote(1).ContentHash()} })}},

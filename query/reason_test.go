@@ -29,7 +29,7 @@ func TestABindingDenialNamesSourcesThatAreGivenByHash(t *testing.T) {
 	f := querytest.Empty(t)
 	lease, advert := query.SourceHash("lease"), query.SourceHash("advert")
 	f.Write(&assertion.Source{Hash: lease, Title: "lease"}, &assertion.Source{Hash: advert, Title: "advert"})
-	f.Write(&assertion.Predicate{Name: "rent", Values: assertion.ValuesOne, Prefer: []string{lease.String(), advert.String()}})
+	f.Write(&assertion.Schema{Name: "rent", Values: assertion.ValuesOne, Prefer: []string{lease.String(), advert.String()}})
 	denial := querytest.Rent("loft", 700, "lease", querytest.Now, func(a *assertion.Assertion) { a.SourceMetadata = []byte(`{"denies":true}`) })
 	f.Write(denial, querytest.Rent("loft", 700, "advert", querytest.Now))
 	got := querytest.Run(f, query.Reader.Answer, query.AnswerRequest{Ask: querytest.Ask("loft", "rent"), Lens: query.ParsedDefaultLens})

@@ -243,7 +243,7 @@ func ShowsUnknown(rules *lens.Rules, v assertion.ObjectValue) bool {
 
 // originals finds the claims on the same question that some claims are derived from, directly or
 // not, but that are not among them. An erased claim counts as one, since its question is unknown.
-func (r Reader) originals(a Ask, claims []*assertion.Claim, description *assertion.Predicate) (map[assertion.Hash]lens.Original, error) {
+func (r Reader) originals(a Ask, claims []*assertion.Claim, description *assertion.Schema) (map[assertion.Hash]lens.Original, error) {
 	var wanted []assertion.Hash
 	for _, c := range claims {
 		wanted = append(wanted, c.DerivedFrom...)

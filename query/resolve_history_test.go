@@ -57,7 +57,7 @@ func longHistory(random kindtest.Random) kindtest.Profile {
 
 func newRandomHistory(t *testing.T, random kindtest.Random, profile kindtest.Profile) *randomHistory {
 	h := &randomHistory{f: querytest.Empty(t), fast: random(5) < 2}
-	d := &assertion.Predicate{Name: "rent", Values: assertion.ValuesOne, Type: assertion.TypeNumber, Changes: random(5) < 2}
+	d := &assertion.Schema{Name: "rent", Values: assertion.ValuesOne, Type: assertion.TypeNumber, Changes: random(5) < 2}
 	if random.OneIn(6) && !d.Changes {
 		d.Values = assertion.ValuesMany
 	}
@@ -239,7 +239,7 @@ func TestAReceiptOfTheLatestClaimsStatesTheAnswerOfAllClaims(t *testing.T) {
 
 func TestAReceiptWithTooManyEarlierValuesSaysHowToLeaveThemOut(t *testing.T) {
 	f := querytest.Empty(t)
-	f.Write(&assertion.Predicate{Name: "rent", Type: assertion.TypeNumber, Values: assertion.ValuesOne, Tolerance: "0.1%"})
+	f.Write(&assertion.Schema{Name: "rent", Type: assertion.TypeNumber, Values: assertion.ValuesOne, Tolerance: "0.1%"})
 	for shop := range 6 {
 		var claims []assertion.Entry
 		for n := range 250 {

@@ -67,7 +67,7 @@ func TestAShortAnswerMakesNoSuggestions(t *testing.T) {
 func TestAShortAnswerKeepsTheSourcesOfAnOvertakenRival(t *testing.T) {
 	const day = 86400
 	f := querytest.Empty(t)
-	f.Write(&assertion.Predicate{Name: "rent", Values: assertion.ValuesOne, Changes: true})
+	f.Write(&assertion.Schema{Name: "rent", Values: assertion.ValuesOne, Changes: true})
 	for n := range uint64(40) {
 		f.Write(querytest.Rent("loft", float64(n), "tenant", now-100*day+n))
 	}

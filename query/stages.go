@@ -79,7 +79,7 @@ func (r Reader) ImportRecords(req ImportRequest) (*v1.ImportRecordsResponse, err
 			} else {
 				record.ValueAlias = e
 			}
-		case *assertion.Predicate:
+		case *assertion.Schema:
 			record.Description = e.InForce()
 		case *assertion.ImportStep:
 			record.Source = &v1.ImportSource{SourceHash: e.Source, AgentID: e.AgentID}

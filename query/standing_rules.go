@@ -31,7 +31,7 @@ func (r Reader) InputFor(a Ask, l lens.Lens, more lens.Needs) (QuestionInput, er
 
 // lensAndRules returns the lens for a question, and its description with only those standing rules that
 // apply. A lens in the request outranks them all, and a filter by source, class or agent outranks the preferred sources.
-func (a Ask) lensAndRules(d *assertion.Predicate) (lens.Lens, *assertion.Predicate) {
+func (a Ask) lensAndRules(d *assertion.Schema) (lens.Lens, *assertion.Schema) {
 	fallback, open := a.lens.(defaultLens)
 	l := a.lens
 	if open {
@@ -135,7 +135,7 @@ func (r Reader) addRule(out *v1.Answer, q *QuestionInput, j *lens.Judgement) (er
 
 // withPreferredNames replaces the hashes of preferred sources in a reason by their names. The lens knows a
 // source only as the rule names it.
-func (r Reader) withPreferredNames(reason string, d *assertion.Predicate) (string, error) {
+func (r Reader) withPreferredNames(reason string, d *assertion.Schema) (string, error) {
 	for i, source := range d.Preferred() {
 		quoted := series.Quote(d.Prefer[i])
 		if source == SourceHash(d.Prefer[i]) || !strings.Contains(reason, quoted) {
@@ -151,7 +151,7 @@ func (r Reader) withPreferredNames(reason string, d *assertion.Predicate) (strin
 }
 
 // PreferWarnings has a warning for each source that a description prefers, but that is not in use.
-func (r Reader) PreferWarnings(d *assertion.Predicate) (warnings []v1.NameWarning, _ error) {
+func (r Reader) PreferWarnings(d *assertion.Schema) (warnings []v1.NameWarning, _ error) {
 	for i, source := range d.Preferred() {
 		if cited, err := r.CitedInScope(OnSource(source)); err != nil {
 			return nil, err

@@ -30,12 +30,12 @@ func TestOnlyListsCopiesAndChangingFactsAreScanned(t *testing.T) {
 		"corrections":               {corrections, false},
 		"a copy elsewhere":          {[]assertion.Entry{querytest.Rent("barn", 700, "portal", now-800, copyOf(original.ContentHash()))}, false},
 		"a retracted copy":          {[]assertion.Entry{exact, querytest.Supersede(exact, assertion.Retracts, now)}, false},
-		"a list of many values":     {append(list, &assertion.Predicate{Name: "rent", Values: assertion.ValuesMany}), false},
+		"a list of many values":     {append(list, &assertion.Schema{Name: "rent", Values: assertion.ValuesMany}), false},
 		"a list":                    {list, true},
 		"a list among corrections":  {slices.Concat(list, corrections), true},
 		"a copy among corrections":  {slices.Concat(corrections, []assertion.Entry{exact}), true},
 		"a copy of another's claim": {[]assertion.Entry{querytest.Rent("loft", 701, "portal", now-800, copyOf(assertion.Hash{1}))}, true},
-		"a fact that changes":       {[]assertion.Entry{&assertion.Predicate{Name: "rent", Values: assertion.ValuesOne, Changes: true}}, true},
+		"a fact that changes":       {[]assertion.Entry{&assertion.Schema{Name: "rent", Values: assertion.ValuesOne, Changes: true}}, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := querytest.New(t)

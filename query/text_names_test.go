@@ -50,7 +50,7 @@ func TestTextsOfOneNameAreOneVoice(t *testing.T) {
 		"no names":              {append(excerpt("", "", "two", "90 m"), excerpt("", "", "three", "90 m")...), nil, "confirmed 90 m:3/3"},
 		"neither is replaced":   {excerpt("", "page", "two", "80 m"), nil, "tied 80 m:1/1 90 m:1/1"},
 		"a filter by the name":  {excerpt("", "map", "two", "80 m"), func(a *query.Ask) { a.Filter.Source = &page }, "single_source 90 m:1/1"},
-		"a rule prefers it":     {append(excerpt("", "map", "two", "80 m"), &assertion.Predicate{Name: "length", Values: assertion.ValuesOne, Prefer: []string{"page"}}), nil, "disputed 90 m:1/1 80 m:1/1"},
+		"a rule prefers it":     {append(excerpt("", "map", "two", "80 m"), &assertion.Schema{Name: "length", Values: assertion.ValuesOne, Prefer: []string{"page"}}), nil, "disputed 90 m:1/1 80 m:1/1"},
 		"the name is retracted": {append(excerpt("", "map", "two", "80 m"), plain, &assertion.SourceStatus{Source: page, Retracted: true, Reason: "made up"}), nil, "single_source 80 m:1/1"},
 		"a copy of an excerpt":  {[]assertion.Entry{plain, querytest.Rent("pier", 0, "blog", now, copyOf(first[1].(*assertion.Assertion)))}, nil, "single_source 90 m:1/2"},
 		"one text is retracted": {append(excerpt("", "page", "two", "80 m"), &assertion.SourceStatus{Source: first[0].(*assertion.Assertion).SourceHash, Retracted: true, Reason: "old"}), nil, "single_source 80 m:1/1"},

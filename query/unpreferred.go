@@ -16,7 +16,7 @@ import (
 // preferred, it reads only descriptions.
 func (r Reader) UnpreferredWarnings(claims ...*assertion.Assertion) (map[*assertion.Assertion][]v1.NameWarning, error) {
 	var warnings map[*assertion.Assertion][]v1.NameWarning // most writes need none
-	described := map[string]*assertion.Predicate{}
+	described := map[string]*assertion.Schema{}
 	for _, a := range claims {
 		description, known := described[a.Predicate]
 		if !known {
@@ -53,7 +53,7 @@ func (r Reader) UnpreferredWarnings(claims ...*assertion.Assertion) (map[*assert
 }
 
 // whyUnpreferred says why a rule that prefers the source of a claim ignores it, and what to do. It is "" if the rule counts it.
-func (r Reader) whyUnpreferred(a *assertion.Assertion, d *assertion.Predicate) (string, error) {
+func (r Reader) whyUnpreferred(a *assertion.Assertion, d *assertion.Schema) (string, error) {
 	if !measure.NewReader(d).Fits(a.Object) {
 		kind := string(d.Type)
 		if d.Unit != "" {

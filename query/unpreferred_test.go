@@ -62,7 +62,7 @@ func TestAClaimIsWarnedOfIfAnotherKeySignsThePreferredSourcesEditions(t *testing
 		t.Run(name, func(t *testing.T) {
 			f := querytest.Empty(t)
 			f.Options.Scope = c.scope
-			f.Write(&assertion.Predicate{Name: "price", Aliases: []string{"cost"}, Values: assertion.ValuesOne, Prefer: []string{"staff"}})
+			f.Write(&assertion.Schema{Name: "price", Aliases: []string{"cost"}, Values: assertion.ValuesOne, Prefer: []string{"staff"}})
 			for _, entry := range c.stored {
 				f.Write(entry)
 			}
@@ -78,7 +78,7 @@ func TestAClaimIsWarnedOfIfAnotherKeySignsThePreferredSourcesEditions(t *testing
 
 func TestAPreferredSourceIsWarnedOfAValueThatDoesNotFit(t *testing.T) {
 	f := querytest.Empty(t)
-	f.Write(&assertion.Predicate{Name: "price", Values: assertion.ValuesOne, Type: assertion.TypeNumber, Unit: "EUR", Prefer: []string{"staff"}})
+	f.Write(&assertion.Schema{Name: "price", Values: assertion.ValuesOne, Type: assertion.TypeNumber, Unit: "EUR", Prefer: []string{"staff"}})
 
 	for value, misfit := range map[string]bool{"cheap": true, "$5": true, "": true, "5": false, "5 EUR": false, "unknown": false} {
 		for _, source := range []string{"staff", "shop"} {
@@ -93,7 +93,7 @@ func TestAPreferredSourceIsWarnedOfAValueThatDoesNotFit(t *testing.T) {
 func TestCostOfTheWarningOfAnUnpreferredClaim(t *testing.T) {
 	f := querytest.Empty(t)
 	f.Write(querytest.Edition("staff", querytest.Now), querytest.Edition("shop", querytest.Now),
-		&assertion.Predicate{Name: "price", Values: assertion.ValuesOne, Prefer: []string{"staff"}})
+		&assertion.Schema{Name: "price", Values: assertion.ValuesOne, Prefer: []string{"staff"}})
 
 	var keys atomic.Int64
 	f.Wrap = func(v query.View) query.View {

@@ -17,7 +17,7 @@ func TestAnAliasHoldsForEverySpellingOfAValue(t *testing.T) {
 	f.Write(&assertion.Alias{Name: "NYC", Canonical: "New York"}, &assertion.Alias{Name: "SP", Canonical: "São Paulo"},
 		&assertion.Alias{Name: "US", Canonical: "America"}, &assertion.Alias{Name: "Us", Canonical: "A film"},
 		&assertion.Alias{Name: "Wien", Canonical: "Vienna"},
-		&assertion.Predicate{Name: "loose", LooseText: true}, &assertion.Predicate{Name: "code", Type: assertion.TypeCode})
+		&assertion.Schema{Name: "loose", LooseText: true}, &assertion.Schema{Name: "code", Type: assertion.TypeCode})
 	f.Write(&assertion.Alias{Name: "Wien", Canonical: "Vienna", Removed: true})
 	for i, c := range []struct{ predicate, values, want string }{
 		{"city", "NYC|new york", "confirmed"},
@@ -54,11 +54,11 @@ func TestAnAliasHoldsForEverySpellingOfAValue(t *testing.T) {
 
 func TestAnAliasForOnePredicate(t *testing.T) {
 	f := querytest.Empty(t)
-	f.Write(&assertion.Predicate{Name: "country", Aliases: []string{"nation"}},
+	f.Write(&assertion.Schema{Name: "country", Aliases: []string{"nation"}},
 		&assertion.Alias{Name: "CA", Canonical: "Canada", Predicate: "country"},
 		&assertion.Alias{Name: "CA", Canonical: "California", Predicate: "state"},
 		&assertion.Alias{Name: "Kanada", Canonical: "CA"},
-		&assertion.Predicate{Name: "iso", Type: assertion.TypeCode}, &assertion.Alias{Name: "CA", Canonical: "CAN", Predicate: "iso"},
+		&assertion.Schema{Name: "iso", Type: assertion.TypeCode}, &assertion.Alias{Name: "CA", Canonical: "CAN", Predicate: "iso"},
 		&assertion.Alias{Name: "DE", Canonical: "Germany", Predicate: "nation"},
 		&assertion.Alias{Name: "Holland", Canonical: "NL", Predicate: "country"}, &assertion.Alias{Name: "NL", Canonical: "Holland"},
 		&assertion.Alias{Name: "FR", Canonical: "France", Predicate: "country"}, &assertion.Alias{Name: "FR", Canonical: "France", Predicate: "origin"},

@@ -249,12 +249,12 @@ type HashView interface {
 // QuestionView reads what administrators have said about predicates and questions.
 type QuestionView interface {
 	// Predicate returns the description of a predicate by any of its names, or nil.
-	Predicate(name string) (*assertion.Recorded[*assertion.Predicate], error)
+	Predicate(name string) (*assertion.Recorded[*assertion.Schema], error)
 	// These tell of descriptions that overlap; package index documents them.
-	WrittenDescription(name string) (*assertion.Recorded[*assertion.Predicate], error)
+	WrittenDescription(name string) (*assertion.Recorded[*assertion.Schema], error)
 	// LastDescribed returns the log index at which one of some names was last described, or 0.
 	LastDescribed(names []string) (uint64, error)
-	DescriptionsListing(name string) ([]*assertion.Recorded[*assertion.Predicate], error)
+	DescriptionsListing(name string) ([]*assertion.Recorded[*assertion.Schema], error)
 	NamesInConditions(predicate string) ([]string, error)
 	// Settlement returns the decision on a question, or nil. SettlementAt returns the one that was
 	// in force at a time.

@@ -120,7 +120,7 @@ func (r *Record) Removes() bool {
 		return e.Removed
 	case *assertion.Label:
 		return e.Removed
-	case *assertion.Predicate:
+	case *assertion.Schema:
 		return e.Removed
 	case *assertion.QuarantineReview:
 		return !e.Approved

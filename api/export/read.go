@@ -435,7 +435,7 @@ func decodeRecord(k assertion.Kind, raw []byte) (assertion.Entry, error) {
 	case assertion.KindSeeds:
 		return decoded(assertion.DecodeSeedsJSON(raw))
 	case assertion.KindPredicate:
-		return decoded(assertion.DecodePredicateJSON(raw))
+		return decoded(assertion.DecodeSchemaJSON(raw))
 	case assertion.KindSettlement:
 		return decoded(assertion.DecodeSettlementJSON(raw))
 	case assertion.KindTombstone:

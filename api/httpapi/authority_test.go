@@ -48,7 +48,7 @@ func (f *fixture) restoreRecord(key string, e assertion.Entry) {
 // request from command format 5 on, and none before.
 func TestDecisionsAndDescriptionsRecordTheirKey(t *testing.T) {
 	decision := &assertion.Settlement{Subject: "Semaglutide", Predicate: "nausea_rate", Value: new(assertion.Number(31)), Reason: "pooled", By: "the board"}
-	description := &assertion.Predicate{Name: "nausea_rate", Values: assertion.ValuesOne}
+	description := &assertion.Schema{Name: "nausea_rate", Values: assertion.ValuesOne}
 	restoring := func(named string) func(*fixture, string) {
 		return func(f *fixture, key string) {
 			for _, e := range []assertion.Entry{decision, description} {

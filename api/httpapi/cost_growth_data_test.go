@@ -65,7 +65,7 @@ func newStocked(t *testing.T, loads int) *stocked {
 	first := teamClaim(askingTeam, "item/0000", "season", assertion.Text("spring"), "shop", firstLoadAt)
 	first.Epoch = new(epoch.Hash())
 	passage := teamClaim(askingTeam, assertion.PassageSubject("", teamSource(askingTeam, "chat"), 1), assertion.PassagePredicate, assertion.Text("The deal is on."), "chat", firstLoadAt)
-	s.record(epoch, first, passage, &assertion.Predicate{Name: "price", Type: assertion.TypeNumber})
+	s.record(epoch, first, passage, &assertion.Schema{Name: "price", Type: assertion.TypeNumber})
 	for n := range loads {
 		s.store.Clock++
 		s.load(otherTeam, n)

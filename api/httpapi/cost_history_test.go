@@ -187,7 +187,7 @@ type updatedQuestion struct {
 
 func newUpdatedQuestion(t *testing.T, shape historyShape, updates int) *updatedQuestion {
 	q := &updatedQuestion{fixture: newFixture(t, keepNoAnswers), shape: shape, owner: claimtest.Agent("owner")}
-	description := &assertion.Predicate{Name: "state", Values: assertion.ValuesOne, Changes: shape.changes}
+	description := &assertion.Schema{Name: "state", Values: assertion.ValuesOne, Changes: shape.changes}
 	if shape.many {
 		description.Values = assertion.ValuesMany
 	}

@@ -34,9 +34,9 @@ func ofClass(class assertion.SourceClass) func(*assertion.Assertion) {
 // drugs stores a few drugs, and three named Hidden… whose claims do not count.
 func drugs(f *fixture) *fixture {
 	f.record(
-		&assertion.Predicate{Name: "treats", Values: assertion.ValuesMany},
-		&assertion.Predicate{Name: "nausea_rate", Aliases: []string{"queasiness"}, Type: assertion.TypeNumber, Unit: "%", Values: assertion.ValuesOne},
-		&assertion.Predicate{Name: "dose", Type: assertion.TypeNumber, Unit: "mg", Values: assertion.ValuesOne},
+		&assertion.Schema{Name: "treats", Values: assertion.ValuesMany},
+		&assertion.Schema{Name: "nausea_rate", Aliases: []string{"queasiness"}, Type: assertion.TypeNumber, Unit: "%", Values: assertion.ValuesOne},
+		&assertion.Schema{Name: "dose", Type: assertion.TypeNumber, Unit: "mg", Values: assertion.ValuesOne},
 		&assertion.Alias{Name: "Ozempic", Canonical: "Semaglutide"}, &assertion.Alias{Name: "adiposity", Canonical: "obesity"},
 		fact("Semaglutide", "treats", "obesity"), fact("Semaglutide", "treats", "diabetes"), fact("Ozempic", "price", 900),
 		fact("Semaglutide", "nausea_rate", 44, ofClass(assertion.Regulatory)),

@@ -13,7 +13,7 @@ func TestAnImportedEditionDoesNotRenewALaterClaim(t *testing.T) {
 	edition.Sign(claimtest.Key("ann"))
 
 	origin := waryNode(t, true)
-	origin.record(&assertion.Predicate{Name: old.Predicate, Values: assertion.ValuesOne, Decay: "30d"})
+	origin.record(&assertion.Schema{Name: old.Predicate, Values: assertion.ValuesOne, Decay: "30d"})
 	origin.record(edition)
 	origin.record(old)
 	sameAnswers(t, origin, imported(t, t, origin, "", true, 500), "/v1/answer?"+askNausea)

@@ -322,7 +322,7 @@ func TestAnImportKeepsAStatusThatPrecedesTheClaimsOfItsSource(t *testing.T) {
 
 func TestAnImportKeepsTheOrderOfCompleteListsOfOneSecond(t *testing.T) {
 	origin, copied := waryNode(t, true), waryNode(t, true)
-	origin.record(&assertion.Predicate{Name: claim().Predicate, Values: assertion.ValuesMany})
+	origin.record(&assertion.Schema{Name: claim().Predicate, Values: assertion.ValuesMany})
 
 	for event := range 5 {
 		first, second := claim(), claim()
@@ -384,7 +384,7 @@ func TestAnExportKeepsWhatIsInEffect(t *testing.T) {
 		"a signature after an approval": {{"/v1/assert", signed(claim(spam), "ann")},
 			{fmt.Sprint("/v1/admin/quarantine/", claim(spam).ContentHash(), "/approve"), v1.DecisionRequest{Reason: "read"}}, {"/v1/assert", signed(claim(spam), "ben")}},
 		"a predicate that only a hidden claim has": {{"/v1/assert", signed(claim(spam, func(a *assertion.Assertion) { a.Predicate = "queasiness" }), "ann")},
-			{"/v1/predicates", &assertion.Predicate{Name: "queasiness", Aliases: []string{"nausea_rate"}}}, {"/v1/predicates", &assertion.Predicate{Name: "nausea_rate"}}},
+			{"/v1/predicates", &assertion.Schema{Name: "queasiness", Aliases: []string{"nausea_rate"}}}, {"/v1/predicates", &assertion.Schema{Name: "nausea_rate"}}},
 		"decisions under names that were joined later": {{"/v1/decisions", deciding("Semaglutide")}, {"/v1/decisions", deciding("Semaglutid")},
 			{"/v1/concepts/aliases", &assertion.Alias{Name: "Semaglutid", Canonical: "Semaglutide"}}},
 	} {
@@ -475,7 +475,7 @@ func TestAnImportRecordsItsOwnKey(t *testing.T) {
 	origin := waryNode(t, true)
 	theirs := assertion.Admission{Authority: "0123456789abcdef"}
 	origin.record(signed(claim(), "ann"),
-		&assertion.Admitted{Admission: theirs, Entry: &assertion.Predicate{Name: "nausea_rate", Values: assertion.ValuesOne}},
+		&assertion.Admitted{Admission: theirs, Entry: &assertion.Schema{Name: "nausea_rate", Values: assertion.ValuesOne}},
 		&assertion.Admitted{Admission: theirs, Entry: &assertion.Settlement{Subject: "Semaglutide", Predicate: "nausea_rate", Value: new(assertion.Number(1)), Reason: "agreed"}})
 	if file := origin.do(http.MethodGet, "/v1/export", "", asRoot).Body.String(); strings.Count(file, theirs.Authority) != 2 {
 		t.Errorf("the export does not name the key twice:\n%s", file)

@@ -71,7 +71,7 @@ func TestLintComparesAllPredicates(t *testing.T) {
 	f := newFixture(t)
 	entries := []assertion.Entry{fact("a", "Width", 1), fact("a", "width", 1), fact("a", "zirconium", 1), fact("a", "zirconum", 1)}
 	for i := range 10_050 {
-		entries = append(entries, &assertion.Predicate{Name: fmt.Sprint("field ", i), Values: assertion.ValuesOne})
+		entries = append(entries, &assertion.Schema{Name: fmt.Sprint("field ", i), Values: assertion.ValuesOne})
 	}
 	f.record(entries...)
 	prints(t, "findings", linted(f, "kind=near_predicates"), "[near_predicates [Width width] true near_predicates [zirconium zirconum] false]")

@@ -43,7 +43,7 @@ func largeLists(f *fixture) {
 		rival.Confidence = 0.5
 		entries = append(entries,
 			stating(name, "body", value), signed(rival, "y"),
-			stating("wide", name, value), &assertion.Predicate{Name: name, Type: assertion.TypeNumber, Values: assertion.ValuesOne},
+			stating("wide", name, value), &assertion.Schema{Name: name, Type: assertion.TypeNumber, Values: assertion.ValuesOne},
 			&assertion.Settlement{Subject: name, Predicate: "verdict", Value: &value, Reason: "read twice"},
 			&assertion.Admitted{Entry: stating("held", name, value), Admission: assertion.Admission{Quarantine: true}})
 	}

@@ -16,7 +16,7 @@ func TestAReviewerActsUnderItsOwnKey(t *testing.T) {
 	key := "X-API-Key: " + reviewer.Secret
 	for path, entry := range map[string]assertion.Entry{
 		"/v1/decisions":        &assertion.Settlement{Subject: "Semaglutide", Predicate: "nausea_rate", Value: new(assertion.Number(31)), Reason: "pooled"},
-		"/v1/predicates":       &assertion.Predicate{Name: "nausea_rate", Values: assertion.ValuesOne},
+		"/v1/predicates":       &assertion.Schema{Name: "nausea_rate", Values: assertion.ValuesOne},
 		"/v1/concepts/aliases": &assertion.Alias{Name: "Ozempic", Canonical: "Semaglutide"},
 	} {
 		read[v1.AssertResponse](t, f.do(http.MethodPost, path, text(t, entry), jsonType, key), http.StatusCreated)

@@ -55,7 +55,7 @@ func TestADecisionFromAnOutdatedViewIsRefused(t *testing.T) {
 	refusedFor(f.decideIf(settlingOn("Kiln", 2, "late"), 0), "first")
 	refusedFor(f.decideIf(settlingOn("Kiln", 2, "guessed"), first.Index+100), "first")
 
-	f.record(&assertion.Alias{Name: "Oven", Canonical: "Kiln"}, &assertion.Predicate{Name: "nausea_rate", Aliases: []string{"queasiness"}})
+	f.record(&assertion.Alias{Name: "Oven", Canonical: "Kiln"}, &assertion.Schema{Name: "nausea_rate", Aliases: []string{"queasiness"}})
 	other := settlingOn("Oven", 3, "second")
 	other.Predicate = "queasiness"
 	refusedFor(f.decideIf(other, 0), "first")
@@ -445,7 +445,7 @@ func TestAnImportKeepsTheMeaningAndTheChallengesOfDecisions(t *testing.T) {
 				}
 			}), "ben"))
 		}
-		origin.record(&assertion.Predicate{Name: "nausea_rate", Values: assertion.ValuesMany})
+		origin.record(&assertion.Schema{Name: "nausea_rate", Values: assertion.ValuesMany})
 		state("Kiln", 1, 1, "")
 		state("Kiln", 2, 2, "")
 		for step := range strings.SplitSeq(history, ",") {

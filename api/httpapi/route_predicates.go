@@ -28,7 +28,7 @@ func describeRoute() route {
 }
 
 func describedPredicate(_ *call, body []byte) (assertion.Entry, error) {
-	p, err := assertion.DecodePredicateJSON(body)
+	p, err := assertion.DecodeSchemaJSON(body)
 	if err != nil {
 		return nil, err
 	}

@@ -43,7 +43,7 @@ func TestSearchRanksSingleValues(t *testing.T) {
 	f := newFixture(t)
 	gone := noted("Ida", "diary", "Sold the tuba", "old")
 	entries := []assertion.Entry{
-		&assertion.Predicate{Name: "diary", Values: assertion.ValuesMany}, gone,
+		&assertion.Schema{Name: "diary", Values: assertion.ValuesMany}, gone,
 		noted("Ida", "diary", "Tuned the cello", "old", func(a *assertion.Assertion) { a.Timestamp -= 1000 }),
 		noted("Ida", "diary", "tuned the  CELLO", "letter", func(a *assertion.Assertion) { a.Timestamp -= 1000 }),
 		noted("Ida", "diary", "Carried a cello to Lund", "old"),

@@ -48,7 +48,7 @@ func TestSourceReportReadsClaimsAsAnswersDo(t *testing.T) {
 	root := "X-API-Key: " + rootSecret
 	original, forged := cited("clerk", "atlas", "lake:a", "depth", "1200 cm"), cited("clerk", "forgery", "lake:a", "depth", "1 m")
 	f.record(&assertion.Alias{Name: "lake:alpha", Canonical: "lake:a"}, &assertion.Alias{Name: "pond:a", Canonical: "lake:a"},
-		&assertion.Predicate{Name: "depth", Aliases: []string{"deepest"}}, &assertion.Source{Hash: forged.SourceHash, Title: "forgery", SourceClass: assertion.Expert})
+		&assertion.Schema{Name: "depth", Aliases: []string{"deepest"}}, &assertion.Source{Hash: forged.SourceHash, Title: "forgery", SourceClass: assertion.Expert})
 	f.record(original, forged, cited("clerk", "survey", "lake:alpha", "deepest", "12 m"), cited("clerk", "survey", "lake:a", "fish", "char"),
 		cited("clerk", "survey", "lake:b", "depth", "3 m"), cited("clerk", "hearsay", "pond:a", "depth", "40 m"))
 	f.record(cited("clerk", "reprint", "lake:a", "depth", "12 m", original.ContentHash()), &assertion.SourceStatus{Source: forged.SourceHash, Retracted: true, Reason: "forged"})

@@ -47,7 +47,7 @@ func TestTableComesAsAFile(t *testing.T) {
 	for i := range 9 {
 		f.record(fact("essay", "parts", fmt.Sprint(i, strings.Repeat("x", 4000))))
 	}
-	f.record(&assertion.Predicate{Name: "parts", Values: assertion.ValuesMany})
+	f.record(&assertion.Schema{Name: "parts", Values: assertion.ValuesMany})
 	refused(t, f.get("/v1/table?format=xlsx"), http.StatusBadRequest, v1.CodeInvalidParameter)
 }
 
@@ -76,7 +76,7 @@ func TestALongCSVTableIsWholeRefusedOrCutOff(t *testing.T) {
 	rows, err := csv.NewReader(whole.Body).ReadAll()
 	prints(t, "whole", []any{len(rows), err, whole.Result().Trailer.Get(v1.HeaderTotal)}, "[1601 <nil> 1600]")
 
-	f.record(&assertion.Predicate{Name: "rank", Type: assertion.TypeInteger, Values: assertion.ValuesOne}, fact("peak-1599", "rank", "last"))
+	f.record(&assertion.Schema{Name: "rank", Type: assertion.TypeInteger, Values: assertion.ValuesOne}, fact("peak-1599", "rank", "last"))
 	refused(t, f.get("/v1/table?format=csv&strict=true"), http.StatusBadRequest, v1.CodeInvalidParameter)
 
 	ctx, cancel := context.WithCancel(t.Context())
@@ -108,7 +108,7 @@ func TestVerdictsKeepToTheScopeOfAKey(t *testing.T) {
 
 func TestATableFileCanBeStrictAndExact(t *testing.T) {
 	f := newFixture(t)
-	f.record(&assertion.Predicate{Name: "floors", Type: assertion.TypeInteger, Values: assertion.ValuesOne}, fact("@mill", "floors", "2.5"))
+	f.record(&assertion.Schema{Name: "floors", Type: assertion.TypeInteger, Values: assertion.ValuesOne}, fact("@mill", "floors", "2.5"))
 	w := f.get("/v1/table?format=csv")
 	notes := w.Header().Values(v1.HeaderNote)
 	prints(t, "guarded", []any{w.Body.String(), len(notes), strings.Contains(fmt.Sprint(notes), "apostrophe")}, "[subject,floors\n'@mill,2.5\n 2 true]")
@@ -123,7 +123,7 @@ func TestATableFileCanBeStrictAndExact(t *testing.T) {
 
 func TestDatesWithTimesBecomeTimestamps(t *testing.T) {
 	f := newFixture(t)
-	f.record(&assertion.Predicate{Name: "sailed", Type: assertion.TypeDate, Values: assertion.ValuesOne},
+	f.record(&assertion.Schema{Name: "sailed", Type: assertion.TypeDate, Values: assertion.ValuesOne},
 		fact("ark", "sailed", "2024-03-05"), fact("brig", "sailed", "2024-03-05T23:30:00.25-02:00"))
 
 	type row struct {

@@ -51,7 +51,7 @@ func TestAWriteOnlyKeyIsShownNoValueOfAnotherSource(t *testing.T) {
 	right.Signatures = []assertion.Signature{}
 	agent := `"agent_id":"` + rival.Signatures[0].AgentID.String() + `"`
 	f.record(rival)
-	f.record(&assertion.Predicate{Name: "price", Type: assertion.TypeNumber})
+	f.record(&assertion.Schema{Name: "price", Type: assertion.TypeNumber})
 
 	for _, tc := range []struct {
 		method, target, body string

@@ -245,7 +245,7 @@ func digest(context string, v any) (h assertion.Hash, err error) {
 }
 
 // withoutAllow leaves out the allowed values, on which no answer depends. The description may be nil.
-func withoutAllow(d *assertion.Predicate) *assertion.Predicate {
+func withoutAllow(d *assertion.Schema) *assertion.Schema {
 	if d == nil || d.Allow == nil {
 		return d
 	}

@@ -138,7 +138,7 @@ func TestReceiptsHold(t *testing.T) {
 		g := lens.Grouping{Hierarchy: rapid.Bool().Draw(t, "hierarchy"), Tolerance: lens.Tolerance{Absolute: float64(rapid.IntRange(0, 1).Draw(t, "tolerance"))}}
 		rules := lens.Rules{Agents: rapid.Bool().Draw(t, "agents"), Alias: func(name string) string { return map[string]string{"forty": "40"}[name] }}
 		if rapid.Bool().Draw(t, "described") {
-			rules.Description = &assertion.Predicate{Name: "nausea_rate", Type: assertion.TypeNumber, Unit: "%", Values: rapid.SampledFrom([]string{"one", "many"}).Draw(t, "values"), Tolerance: "1", Decay: "none"}
+			rules.Description = &assertion.Schema{Name: "nausea_rate", Type: assertion.TypeNumber, Unit: "%", Values: rapid.SampledFrom([]string{"one", "many"}).Draw(t, "values"), Tolerance: "1", Decay: "none"}
 		}
 		if rapid.Bool().Draw(t, "undecayed") {
 			d := assertion.NoDecay()

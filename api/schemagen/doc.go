@@ -2,6 +2,8 @@
 // from the structs of api/v1 and the types of package assertion that they contain. Run it with
 // `make generate`. It is a development tool, and no other package imports it.
 //
+// A schema is named after its Go type, unless generator.name or publicName gives it another name.
+//
 // # Descriptions
 //
 // The first paragraph of the doc comment of a type or field is its description. Further

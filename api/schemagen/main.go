@@ -101,6 +101,8 @@ func publicName(goName string) string {
 		return "Act"
 	case "QuarantineReview":
 		return "Decision"
+	case "Schema":
+		return "Predicate"
 	default:
 		return goName
 	}

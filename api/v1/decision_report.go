@@ -56,7 +56,7 @@ type RuleOffer struct {
 	// ID names the offer in every report. For a lens, it is its name.
 	ID string `json:"id"`
 	// Descriptions are those of the predicates with the rule added. To accept it, send each to POST /v1/predicates.
-	Descriptions []assertion.Predicate `json:"descriptions"`
+	Descriptions []assertion.Schema `json:"descriptions"`
 	// Preview is absent if the request asked for none.
 	Preview *RulePreview `json:"preview,omitempty"`
 }

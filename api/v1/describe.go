@@ -64,8 +64,8 @@ type DirectoryResponse struct {
 
 // DirectoryEntry is a predicate that has answers.
 type DirectoryEntry struct {
-	Name        string               `json:"name"`
-	Description *assertion.Predicate `json:"description,omitempty"`
+	Name        string            `json:"name"`
+	Description *assertion.Schema `json:"description,omitempty"`
 	// Authority is the id of the API key that stored the description, if it is recorded.
 	Authority string `json:"authority,omitempty"`
 	// Subjects counts the subject names with a visible claim on the predicate.

@@ -69,7 +69,7 @@ type Event struct {
 	// Decision is the review of a quarantined claim.
 	Decision  *assertion.QuarantineReview `json:"decision,omitempty"`
 	Computed  *ComputedRef                `json:"computed,omitempty"`
-	Predicate *assertion.Predicate        `json:"predicate,omitempty"`
+	Predicate *assertion.Schema           `json:"predicate,omitempty"`
 	// Settlement is a decision that settles or reopens a question.
 	Settlement *assertion.Settlement `json:"settlement,omitempty"`
 	Erasure    *ErasureEvent         `json:"erasure,omitempty"`

@@ -41,7 +41,7 @@ type LintFinding struct {
 	Joinable bool `json:"joinable,omitempty"`
 	// Description is a description that joins near predicates once it is stored. It is absent if
 	// several of them have descriptions of their own.
-	Description *assertion.Predicate `json:"description,omitempty"`
+	Description *assertion.Schema `json:"description,omitempty"`
 	// Subject locates a finding of the other kinds, together with Predicate, Value and Claim.
 	Subject   string                 `json:"subject,omitempty"`
 	Predicate string                 `json:"predicate,omitempty"`

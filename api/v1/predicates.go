@@ -13,11 +13,11 @@ type PredicatesResponse struct {
 // Predicate is what is known about a predicate, from its description and from its newest claims, up
 // to 200 of them.
 type Predicate struct {
-	Name        string               `json:"name" constraint:"name"`
-	Description *assertion.Predicate `json:"description,omitempty"`
+	Name        string            `json:"name" constraint:"name"`
+	Description *assertion.Schema `json:"description,omitempty"`
 	// Written is the description that was written under this name, if an overlap with another one makes it differ
 	// from the one that applies.
-	Written *assertion.Predicate `json:"written,omitempty"`
+	Written *assertion.Schema `json:"written,omitempty"`
 	// Authority is the id of the API key that stored the description, if it is recorded.
 	Authority string `json:"authority,omitempty"`
 	// Claims counts the claims that were looked at.

@@ -28,7 +28,7 @@ type ReceiptStatement struct {
 	// Hierarchy says that a concept path counted for the strongest path below it.
 	Hierarchy bool `json:"hierarchy,omitempty"`
 	// Description is the description of the predicate; since version 2.
-	Description *assertion.Predicate `json:"description,omitempty"`
+	Description *assertion.Schema `json:"description,omitempty"`
 	// Decay is how the reader chose that evidence ages; since version 2.
 	Decay string `json:"decay,omitempty"`
 	// DefaultDecay is the node's setting for how evidence ages if neither the reader nor the

@@ -50,13 +50,13 @@ type ImportRecord struct {
 	// Claim is the hash of a claim.
 	Claim assertion.Hash `json:"claim,omitzero"`
 	// Source is that of the claim, or else of the edition.
-	Source      *ImportSource        `json:"source,omitempty"`
-	Alias       *assertion.Alias     `json:"alias,omitempty"`
-	Description *assertion.Predicate `json:"description,omitempty"`
+	Source      *ImportSource     `json:"source,omitempty"`
+	Alias       *assertion.Alias  `json:"alias,omitempty"`
+	Description *assertion.Schema `json:"description,omitempty"`
 	// ValueAlias is an alias for one predicate.
 	ValueAlias *assertion.Alias `json:"value_alias,omitempty"`
 	// Before is the description that the load replaced, if there was one.
-	Before *assertion.Predicate `json:"before,omitempty"`
+	Before *assertion.Schema `json:"before,omitempty"`
 	// Changed says that somebody has changed the alias or the description since.
 	Changed  bool   `json:"changed,omitempty"`
 	LogIndex uint64 `json:"log_index"`

@@ -33,7 +33,7 @@ type cluster struct {
 	apiKeys []string
 	refuse  string // predicate whose claims are refused
 	// described are the predicates by name; nil refuses descriptions.
-	described map[string]*assertion.Predicate
+	described map[string]*assertion.Schema
 	// names are the agents' names by the hash of their claim.
 	names  map[string]string
 	status int // if set, every request fails with it
@@ -74,7 +74,7 @@ func (c *cluster) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 func (c *cluster) predicates(w http.ResponseWriter, r *http.Request) {
 	if r.Method == http.MethodPatch {
-		p := new(assertion.Predicate)
+		p := new(assertion.Schema)
 		if err := json.NewDecoder(r.Body).Decode(p); err != nil {
 			w.WriteHeader(http.StatusBadRequest)
 			return
@@ -177,7 +177,7 @@ func TestSecondRunAddsNothing(t *testing.T) {
 }
 
 func TestClaimsAreListedOnRequestOnly(t *testing.T) {
-	fake := &cluster{described: map[string]*assertion.Predicate{}}
+	fake := &cluster{described: map[string]*assertion.Schema{}}
 	args := []string{"--api-url", fake.start(t), "--keyring", t.TempDir()}
 	all := corpusSize(t, false)
 	if out, err := run(t, args...); err != nil || strings.Count(out, "\n") != 4 || !strings.Contains(out, fmt.Sprintf("%d created", all)) {
@@ -189,8 +189,8 @@ func TestClaimsAreListedOnRequestOnly(t *testing.T) {
 }
 
 func TestPredicatesAreDescribedOnce(t *testing.T) {
-	own := &assertion.Predicate{Name: "nausea_rate", Description: "ours"}
-	fake := &cluster{described: map[string]*assertion.Predicate{own.Name: own}}
+	own := &assertion.Schema{Name: "nausea_rate", Description: "ours"}
+	fake := &cluster{described: map[string]*assertion.Schema{own.Name: own}}
 	args := []string{"--api-url", fake.start(t), "--keyring", t.TempDir()}
 	list, err := corpus.Predicates()
 	if err != nil {

@@ -210,7 +210,7 @@ func TestRandomHistoriesSurviveBothWaysOfCopying(t *testing.T) {
 	}
 	origin, random := startGuardedNode(t), rand.New(rand.NewPCG(77, 3))
 	original := origin.reviewer()
-	original.must(original.db.DescribePredicate(t.Context(), &assertion.Predicate{Name: "loads", Values: assertion.ValuesMany}))
+	original.must(original.db.DescribePredicate(t.Context(), &assertion.Schema{Name: "loads", Values: assertion.ValuesMany}))
 	original.writeRandomHistory(random, questions, 300)
 	commands := origin.copyCommands()
 	undoAll := func(r reviewer) []string {

@@ -103,7 +103,7 @@ func (v *visit) unit(predicate string) string {
 }
 
 // description is that of a predicate, nil if it has none.
-func (v *visit) description(predicate string) *assertion.Predicate {
+func (v *visit) description(predicate string) *assertion.Schema {
 	return v.predicate(predicate).Description
 }
 

@@ -13,7 +13,7 @@ import (
 
 type predicateView struct {
 	*v1.Predicate
-	Form *assertion.Predicate
+	Form *assertion.Schema
 	// Answers is nil if the predicate is not among those that were counted.
 	Answers *predicateRow
 	Behind  *behind
@@ -53,7 +53,7 @@ func predicatePage(v *visit) (*page, error) {
 }
 
 // editable is the description from which a change to a predicate starts.
-func (v *visit) editable(p *v1.Predicate) (*assertion.Predicate, error) {
+func (v *visit) editable(p *v1.Predicate) (*assertion.Schema, error) {
 	return descriptions.Editable(p, func(name string) (*v1.Predicate, error) { return v.api.Predicate(v.ctx, name, v.consistency()) })
 }
 
@@ -62,7 +62,7 @@ func describePredicate(v *visit, form url.Values) error {
 	lines := func(name string) []string {
 		return strings.FieldsFunc(form.Get(name), func(r rune) bool { return r == '\r' || r == '\n' })
 	}
-	d := &assertion.Predicate{
+	d := &assertion.Schema{
 		Name: form.Get("name"), Description: field("description"), Type: assertion.ValueType(field("type")),
 		Unit: field("unit"), Values: field("values"), Tolerance: field("tolerance"), Decay: field("decay"),
 		DecimalComma: form.Has("decimal_comma"), DateOrder: field("date_order"), Changes: form.Has("changes"), LooseText: form.Has("loose_text"),
@@ -72,7 +72,7 @@ func describePredicate(v *visit, form url.Values) error {
 		d.Prefer = nil
 	}
 
-	var shown assertion.Predicate
+	var shown assertion.Schema
 	if err := json.Unmarshal([]byte(cmp.Or(form.Get("shown"), "{}")), &shown); err != nil {
 		return badRequest("The form is damaged. Open the page again.")
 	}

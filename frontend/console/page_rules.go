@@ -15,7 +15,7 @@ import (
 type rulesView struct {
 	*v1.DecisionReport
 	// InForce are the descriptions that have a standing rule, and Next the address that looks at further predicates.
-	InForce []*assertion.Predicate
+	InForce []*assertion.Schema
 	Next    string
 }
 

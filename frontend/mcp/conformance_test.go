@@ -77,7 +77,7 @@ func playMemory(t *testing.T, c *client.Client, prefix string, steps []memorySte
 		case step.Do == "retract_source":
 			_, err = c.SetSourceStatus(t.Context(), &assertion.SourceStatus{Source: client.SourceHash(step.Args[0].(string)), Retracted: true, Reason: "a test"})
 		case step.Do == "alias":
-			described := &assertion.Predicate{Name: step.Args[0].(string), Aliases: []string{step.Args[1].(string)}, Values: assertion.ValuesOne}
+			described := &assertion.Schema{Name: step.Args[0].(string), Aliases: []string{step.Args[1].(string)}, Values: assertion.ValuesOne}
 			_, err = c.DescribePredicate(t.Context(), described)
 		case step.Do == "rotate":
 			next := claimtest.Key(fmt.Sprint(prefix, name, i))

@@ -66,7 +66,7 @@ func TestForgettingChecksUnusualClaimsUnderAliases(t *testing.T) {
 	if _, err := c.SetAlias(t.Context(), &assertion.Alias{Name: "Lovelace", Canonical: "Ada"}); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := c.DescribePredicate(t.Context(), &assertion.Predicate{Name: "city", Aliases: []string{"town"}, Values: assertion.ValuesOne}); err != nil {
+	if _, err := c.DescribePredicate(t.Context(), &assertion.Schema{Name: "city", Aliases: []string{"town"}, Values: assertion.ValuesOne}); err != nil {
 		t.Fatal(err)
 	}
 	agent.Call(`retract {"subject":"Ada","predicate":"city"}`, "retracted 2 claims")

@@ -70,7 +70,7 @@ func example(quote string) (*v1.AnswerResponse, registry) {
 
 	settled := &v1.Settled{Value: assertion.Number(12.5), Reason: "The survey followed the dredging.", By: "Ada", Authority: "k7", At: at, LogIndex: 8}
 	in := lens.Weigh("North Quay", "depth", claims, at, lens.Grouping{}, lens.Rules{
-		Description: &assertion.Predicate{Name: "depth", Unit: "m"}, Decision: &lens.Decision{Value: settled.Value, Index: settled.LogIndex}})
+		Description: &assertion.Schema{Name: "depth", Unit: "m"}, Decision: &lens.Decision{Value: settled.Value, Index: settled.LogIndex}})
 	l := must(lens.Parse("skeptic"))
 	signed := must(receipt.Make(in, l, must(l.Resolve(in)), receipt.State{ClusterID: "example", Index: 9, CommittedAt: at, Settled: settled}, nil,
 		func(message []byte) (assertion.AgentID, assertion.SignatureBytes) {

@@ -27,15 +27,15 @@ type ClusterLookup struct {
 	// Adopt says that names stand for their spellings in use.
 	Adopt bool
 	// Descriptions are those of the job.
-	Descriptions []*assertion.Predicate
+	Descriptions []*assertion.Schema
 
-	described map[string]*assertion.Predicate
+	described map[string]*assertion.Schema
 	signers   map[assertion.Hash]*assertion.AgentID
 	cache     *sourceCache
 }
 
 // Description returns the description of a predicate as it will be once the job is loaded, or nil.
-func (b *ClusterLookup) Description(ctx context.Context, predicate string) (*assertion.Predicate, error) {
+func (b *ClusterLookup) Description(ctx context.Context, predicate string) (*assertion.Schema, error) {
 	if d, known := b.described[predicate]; known {
 		return d, nil
 	}
@@ -67,7 +67,7 @@ func (b *ClusterLookup) Preferred(ctx context.Context, predicate string) ([]asse
 }
 
 // PrepareDescription says what a cluster would make of a description.
-func PrepareDescription(ctx context.Context, node *client.Client, d *assertion.Predicate) (*descriptions.Write, error) {
+func PrepareDescription(ctx context.Context, node *client.Client, d *assertion.Schema) (*descriptions.Write, error) {
 	write, err := descriptions.Prepare(d, func(name string) (*v1.Predicate, error) { return node.Predicate(ctx, name, client.Consistency{}) })
 	if err != nil {
 		return nil, fmt.Errorf("read the description of %s: %w", table.Name(d.Name), err)
@@ -75,9 +75,9 @@ func PrepareDescription(ctx context.Context, node *client.Client, d *assertion.P
 	return write, nil
 }
 
-func (b *ClusterLookup) keep(predicate string, d *assertion.Predicate) {
+func (b *ClusterLookup) keep(predicate string, d *assertion.Schema) {
 	if b.described == nil {
-		b.described = map[string]*assertion.Predicate{}
+		b.described = map[string]*assertion.Schema{}
 	}
 	b.described[predicate] = d
 }
@@ -104,7 +104,7 @@ func (b *ClusterLookup) ReadDescriptions(ctx context.Context, predicates []strin
 }
 
 // ofJob returns the job's description of a predicate, or nil.
-func (b *ClusterLookup) ofJob(predicate string) *assertion.Predicate {
+func (b *ClusterLookup) ofJob(predicate string) *assertion.Schema {
 	for _, d := range b.Descriptions {
 		if !d.Removed && d.Has(predicate) {
 			return d
@@ -114,8 +114,8 @@ func (b *ClusterLookup) ofJob(predicate string) *assertion.Predicate {
 }
 
 // unlessReplaced returns a stored description, or nil if the job replaces or removes it.
-func (b *ClusterLookup) unlessReplaced(stored *assertion.Predicate) *assertion.Predicate {
-	if stored != nil && slices.ContainsFunc(b.Descriptions, func(d *assertion.Predicate) bool { return d.Name == stored.Name }) {
+func (b *ClusterLookup) unlessReplaced(stored *assertion.Schema) *assertion.Schema {
+	if stored != nil && slices.ContainsFunc(b.Descriptions, func(d *assertion.Schema) bool { return d.Name == stored.Name }) {
 		return nil
 	}
 	return stored
@@ -143,12 +143,12 @@ func (b *ClusterLookup) StillDescribes(ctx context.Context, described map[string
 	return true, nil
 }
 
-func fingerprint(d *assertion.Predicate) string {
+func fingerprint(d *assertion.Schema) string {
 	raw, _ := json.Marshal(d) // a valid description always encodes
 	return string(raw)
 }
 
-func (b *ClusterLookup) describe(ctx context.Context, predicate string) (*assertion.Predicate, error) {
+func (b *ClusterLookup) describe(ctx context.Context, predicate string) (*assertion.Schema, error) {
 	names := client.Names{Predicate: predicate}
 	if err := b.spell(ctx, &names); err != nil {
 		return nil, err
@@ -175,7 +175,7 @@ func (b *ClusterLookup) Describe(ctx context.Context, c *table.Column, predicate
 
 // Follow tells a column what its predicate's description says, if there is one. That decides its type if the
 // type is table.Auto, or if byDefault says that nobody chose it.
-func Follow(c *table.Column, d *assertion.Predicate, byDefault bool) {
+func Follow(c *table.Column, d *assertion.Schema, byDefault bool) {
 	if d == nil || d.Type == "" {
 		return
 	}

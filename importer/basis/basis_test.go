@@ -31,11 +31,11 @@ func nodeWith(t *testing.T, answer func(*http.Request) any) *client.Client {
 }
 
 func TestTheJobsDescriptionsOutrankTheStoredOnes(t *testing.T) {
-	stored := []*assertion.Predicate{
+	stored := []*assertion.Schema{
 		{Name: "depth", Aliases: []string{"deep"}, Type: assertion.TypeText}, {Name: "zip", Type: assertion.TypeCode}, {Name: "gone", Type: assertion.TypeDate},
 	}
 	b := &ClusterLookup{
-		Descriptions: []*assertion.Predicate{{Name: "depth", Aliases: []string{"Tiefe"}, Type: assertion.TypeNumber}, {Name: "gone", Removed: true}},
+		Descriptions: []*assertion.Schema{{Name: "depth", Aliases: []string{"Tiefe"}, Type: assertion.TypeNumber}, {Name: "gone", Removed: true}},
 		Node: nodeWith(t, func(r *http.Request) any {
 			p := v1.Predicate{Name: r.FormValue("name")}
 			for _, d := range stored {
@@ -55,31 +55,31 @@ func TestTheJobsDescriptionsOutrankTheStoredOnes(t *testing.T) {
 
 func TestADescribedTypeYieldsOnlyToAChosenOne(t *testing.T) {
 	for _, c := range []struct {
-		described  assertion.Predicate
+		described  assertion.Schema
 		given      table.Type
 		byDefault  bool
 		cell, want string
 	}{
-		{assertion.Predicate{Type: "number"}, table.Auto, false, "007", "number"},
-		{assertion.Predicate{Type: "number"}, table.Text, true, "7", "number"},
-		{assertion.Predicate{Type: "number"}, table.Text, false, "pending", "text"},
-		{assertion.Predicate{Type: "number"}, table.Auto, false, "pending", ""},
-		{assertion.Predicate{Type: "number"}, table.Auto, false, "unknown", "text"},
-		{assertion.Predicate{Type: "number", Unit: "mg"}, table.Auto, false, "0.12 g", "text"},
-		{assertion.Predicate{Type: "number", Unit: "mg"}, table.Auto, false, "3 km", ""},
-		{assertion.Predicate{Type: "integer"}, table.Text, true, "-7.0", "number"},
-		{assertion.Predicate{Type: "integer"}, table.Auto, false, "9007199254740993", ""},
-		{assertion.Predicate{Type: "integer", Unit: "m"}, table.Auto, false, "1.5 km", "text"},
-		{assertion.Predicate{Type: "integer", Unit: "m"}, table.Auto, false, "15 cm", ""},
-		{assertion.Predicate{Type: "boolean"}, table.Auto, false, "yes", "boolean"},
-		{assertion.Predicate{Type: "code"}, table.Auto, false, "12", "text"},
-		{assertion.Predicate{Type: "date"}, table.Auto, false, "5 March 2024", "text"},
-		{assertion.Predicate{Type: "date"}, table.Text, true, "soon", ""},
-		{assertion.Predicate{}, table.Text, true, "7", "text"},
+		{assertion.Schema{Type: "number"}, table.Auto, false, "007", "number"},
+		{assertion.Schema{Type: "number"}, table.Text, true, "7", "number"},
+		{assertion.Schema{Type: "number"}, table.Text, false, "pending", "text"},
+		{assertion.Schema{Type: "number"}, table.Auto, false, "pending", ""},
+		{assertion.Schema{Type: "number"}, table.Auto, false, "unknown", "text"},
+		{assertion.Schema{Type: "number", Unit: "mg"}, table.Auto, false, "0.12 g", "text"},
+		{assertion.Schema{Type: "number", Unit: "mg"}, table.Auto, false, "3 km", ""},
+		{assertion.Schema{Type: "integer"}, table.Text, true, "-7.0", "number"},
+		{assertion.Schema{Type: "integer"}, table.Auto, false, "9007199254740993", ""},
+		{assertion.Schema{Type: "integer", Unit: "m"}, table.Auto, false, "1.5 km", "text"},
+		{assertion.Schema{Type: "integer", Unit: "m"}, table.Auto, false, "15 cm", ""},
+		{assertion.Schema{Type: "boolean"}, table.Auto, false, "yes", "boolean"},
+		{assertion.Schema{Type: "code"}, table.Auto, false, "12", "text"},
+		{assertion.Schema{Type: "date"}, table.Auto, false, "5 March 2024", "text"},
+		{assertion.Schema{Type: "date"}, table.Text, true, "soon", ""},
+		{assertion.Schema{}, table.Text, true, "7", "text"},
 	} {
 		c.described.Name = "p"
 		column := table.Column{Type: c.given}
-		if err := (&ClusterLookup{Descriptions: []*assertion.Predicate{&c.described}}).Describe(t.Context(), &column, "p", c.byDefault); err != nil {
+		if err := (&ClusterLookup{Descriptions: []*assertion.Schema{&c.described}}).Describe(t.Context(), &column, "p", c.byDefault); err != nil {
 			t.Fatal(err)
 		}
 		if got, err := column.Read(table.Cell{Text: c.cell, Kind: table.Untyped}); string(got.Type) != c.want || (err != nil) != (c.want == "") {

@@ -38,7 +38,7 @@ func (s *smallSource) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		}
 		var out v1.PredicatesResponse
 		for _, name := range names {
-			out.Predicates = append(out.Predicates, v1.Predicate{Name: name, Description: &assertion.Predicate{Name: "main", Values: assertion.ValuesOne, Aliases: []string{name}}})
+			out.Predicates = append(out.Predicates, v1.Predicate{Name: name, Description: &assertion.Schema{Name: "main", Values: assertion.ValuesOne, Aliases: []string{name}}})
 		}
 		answer = out
 	default:
@@ -132,7 +132,7 @@ func TestDescriptionsAreReadTogether(t *testing.T) {
 	for want, oldNode := range map[string]bool{"[known b+c]": false, "[known b+c b c]": true} {
 		node := &smallSource{oldNode: oldNode}
 		b := node.basis(t)
-		b.Descriptions = []*assertion.Predicate{{Name: "of the job"}}
+		b.Descriptions = []*assertion.Schema{{Name: "of the job"}}
 		if _, err := b.Description(t.Context(), "known"); err != nil {
 			t.Fatal(err)
 		}

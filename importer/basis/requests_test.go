@@ -26,7 +26,7 @@ func TestADescriptionIsAskedForOnceAndComparedLater(t *testing.T) {
 			case depth == "":
 				return http.StatusUnauthorized
 			case p.Name == "depth":
-				p.Description = &assertion.Predicate{Name: "depth", Type: depth}
+				p.Description = &assertion.Schema{Name: "depth", Type: depth}
 			}
 			return v1.PredicatesResponse{Predicates: []v1.Predicate{p}}
 		})}
@@ -87,19 +87,19 @@ func TestNothingIsAskedWithoutANodeOrAName(t *testing.T) {
 
 func TestWhatAColumnLearnsFromADescription(t *testing.T) {
 	for _, c := range []struct {
-		described assertion.Predicate
+		described assertion.Schema
 		given     table.Type
 		byDefault bool
 		want      string
 	}{
-		{assertion.Predicate{Type: "integer", DecimalComma: true}, table.Auto, false, "number as integer: comma true, whole true, literal false, checked true"},
-		{assertion.Predicate{Type: "number"}, table.Text, true, "number as number: comma false, whole false, literal true, checked true"},
-		{assertion.Predicate{Type: "integer", DecimalComma: true}, table.Number, false, "number as : comma true, whole true, literal false, checked false"},
-		{assertion.Predicate{Type: "code"}, table.Auto, false, "text as code: comma false, whole false, literal false, checked false"},
+		{assertion.Schema{Type: "integer", DecimalComma: true}, table.Auto, false, "number as integer: comma true, whole true, literal false, checked true"},
+		{assertion.Schema{Type: "number"}, table.Text, true, "number as number: comma false, whole false, literal true, checked true"},
+		{assertion.Schema{Type: "integer", DecimalComma: true}, table.Number, false, "number as : comma true, whole true, literal false, checked false"},
+		{assertion.Schema{Type: "code"}, table.Auto, false, "text as code: comma false, whole false, literal false, checked false"},
 	} {
 		c.described.Name = "p"
 		column := table.Column{Type: c.given}
-		if err := (&ClusterLookup{Descriptions: []*assertion.Predicate{&c.described}}).Describe(t.Context(), &column, "p", c.byDefault); err != nil {
+		if err := (&ClusterLookup{Descriptions: []*assertion.Schema{&c.described}}).Describe(t.Context(), &column, "p", c.byDefault); err != nil {
 			t.Fatal(err)
 		}
 		d := column.Described

@@ -29,7 +29,7 @@ type Reader interface {
 	CheckBlocks(ctx context.Context, r v1.BlockCheckRequest) (*v1.BlockCheckResponse, error)
 	SourceUnchanged(ctx context.Context, source assertion.Hash, since uint64) (bool, error)
 	// Description returns the description that a predicate will have when the edition counts, or nil.
-	Description(ctx context.Context, predicate string) (*assertion.Predicate, error)
+	Description(ctx context.Context, predicate string) (*assertion.Schema, error)
 	// Preferred returns the sources that a predicate will prefer then.
 	Preferred(ctx context.Context, predicate string) ([]assertion.Hash, error)
 }

@@ -62,8 +62,8 @@ func TestApplyingAComparisonGivesTheSecondFile(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		described := func() *cluster {
 			c := newCluster(t)
-			c.descriptions["many"] = &assertion.Predicate{Name: "many", Values: assertion.ValuesMany}
-			c.descriptions["changing"] = &assertion.Predicate{Name: "changing", Values: assertion.ValuesOne, Changes: true}
+			c.descriptions["many"] = &assertion.Schema{Name: "many", Values: assertion.ValuesMany}
+			c.descriptions["changing"] = &assertion.Schema{Name: "changing", Values: assertion.ValuesOne, Changes: true}
 			return c
 		}
 		dated := rapid.Bool().Draw(t, "dated")
@@ -348,7 +348,7 @@ func TestOnClaimHearsTheHashesThatWillCount(t *testing.T) {
 
 func TestAChangingFactKeepsItsHistory(t *testing.T) {
 	c := newCluster(t)
-	c.descriptions["v"] = &assertion.Predicate{Name: "v", Values: assertion.ValuesOne, Changes: true}
+	c.descriptions["v"] = &assertion.Schema{Name: "v", Values: assertion.ValuesOne, Changes: true}
 	c.edition(rows("a,1 b,2", 100))
 	earlier := c.claims[1]
 	got := c.edition(rows("a,5 b,2", 200))

@@ -50,7 +50,7 @@ func (l dateLists) add(mark string, date measure.Reading) {
 
 func readDates(c *cell, order string) *cellDates {
 	d := &cellDates{
-		reader:    measure.NewReader(&assertion.Predicate{Type: assertion.TypeDate, DateOrder: order}),
+		reader:    measure.NewReader(&assertion.Schema{Type: assertion.TypeDate, DateOrder: order}),
 		file:      map[measure.Reading]map[content]*assertion.Assertion{},
 		fileLists: dateLists{}, storedLists: dateLists{},
 	}

@@ -28,7 +28,7 @@ func TestAStoredDateThatMeansTheSameDayIsUnchanged(t *testing.T) {
 	} {
 		t.Run(c.stored+" and "+c.now, func(t *testing.T) {
 			cluster := newCluster(t)
-			cluster.descriptions["v"] = &assertion.Predicate{Name: "v", Type: c.kind, DateOrder: c.order}
+			cluster.descriptions["v"] = &assertion.Schema{Name: "v", Type: c.kind, DateOrder: c.order}
 			first, next := rows("a,"+c.stored, 100), rows("a,"+c.now, 200)
 			first.mapping.Split, next.mapping.Split, next.mapping.SourceClass = ";", ";", c.class
 			cluster.edition(first)

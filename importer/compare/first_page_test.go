@@ -47,7 +47,7 @@ func TestAPageMayEndAmongTheRowsOfASubject(t *testing.T) {
 	for _, kind := range []string{"many", "list", "predicates"} {
 		c := newCluster(t)
 		if kind == "many" {
-			c.descriptions["v"] = &assertion.Predicate{Name: "v", Values: assertion.ValuesMany}
+			c.descriptions["v"] = &assertion.Schema{Name: "v", Values: assertion.ValuesMany}
 		}
 		page := func(last string, date int) file {
 			f := download(numbered(0, 98, "a")+last, date)

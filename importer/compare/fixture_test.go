@@ -35,7 +35,7 @@ type cluster struct {
 	// claims are those that count, and imports are newest first.
 	claims       []v1.Assertion
 	imports      []v1.Import
-	descriptions map[string]*assertion.Predicate
+	descriptions map[string]*assertion.Schema
 	// keys are one signer's keys, from the first to the last.
 	keys []assertion.AgentID
 	// blocked says why a value is blocked.
@@ -48,7 +48,7 @@ type cluster struct {
 }
 
 func newCluster(t rapid.TB) *cluster {
-	return &cluster{t: t, descriptions: map[string]*assertion.Predicate{}, requests: map[string]int{}}
+	return &cluster{t: t, descriptions: map[string]*assertion.Schema{}, requests: map[string]int{}}
 }
 
 func (c *cluster) called(method string) error {
@@ -123,7 +123,7 @@ func (c *cluster) SourceUnchanged(context.Context, assertion.Hash, uint64) (bool
 	return !c.changed && err == nil, err
 }
 
-func (c *cluster) Description(_ context.Context, predicate string) (*assertion.Predicate, error) {
+func (c *cluster) Description(_ context.Context, predicate string) (*assertion.Schema, error) {
 	return c.descriptions[predicate], c.called("Description")
 }
 

@@ -62,7 +62,7 @@ func TestWhatEndsAMemo(t *testing.T) {
 		"a successor":          func(c *cluster, r *Request) { c.keys = []assertion.AgentID{ownKey, otherKey}; signedBy(&otherKey)(r) },
 		"another edition":      func(c *cluster, _ *Request) { c.record(atlas, ownKey, 100, 0) },
 		"other stored claims":  func(c *cluster, _ *Request) { c.changed = true },
-		"another description":  func(c *cluster, _ *Request) { c.descriptions["v"] = &assertion.Predicate{Values: assertion.ValuesMany} },
+		"another description":  func(c *cluster, _ *Request) { c.descriptions["v"] = &assertion.Schema{Values: assertion.ValuesMany} },
 		"a failing Imports":    func(c *cluster, _ *Request) { c.failing = "Imports" },
 		"a failing check":      func(c *cluster, _ *Request) { c.failing = "SourceUnchanged" },
 		"a failing Describing": func(c *cluster, _ *Request) { c.failing = "Description" },

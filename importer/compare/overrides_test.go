@@ -23,7 +23,7 @@ func TestAFirstEditionMayNotEndOverrides(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := newCluster(t)
-			c.descriptions = map[string]*assertion.Predicate{"v": {Name: "v", Values: assertion.ValuesOne, Prefer: []string{test.prefer}}}
+			c.descriptions = map[string]*assertion.Schema{"v": {Name: "v", Values: assertion.ValuesOne, Prefer: []string{test.prefer}}}
 			c.byHand("x", "1", otherKey)
 			c.byHand("y", "2", otherKey)
 			c.byHand("z", "3", ownKey)

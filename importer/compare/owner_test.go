@@ -179,7 +179,7 @@ func TestATakeOverWithTheSameValuesKeepsTheDates(t *testing.T) {
 
 func TestAnotherKeysSignatureKeepsNoValueAsHistory(t *testing.T) {
 	c := newCluster(t)
-	c.descriptions["v"] = &assertion.Predicate{Name: "v", Changes: true}
+	c.descriptions["v"] = &assertion.Schema{Name: "v", Changes: true}
 	c.edition(rows("a,1 b,1", 100))
 	for i, claim := range c.claims {
 		if claim.Subject == "a" {

@@ -55,7 +55,7 @@ func TestARefusedValueAmongSeveral(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c := newCluster(t)
 			if tc.many {
-				c.descriptions["v"] = &assertion.Predicate{Name: "v", Values: assertion.ValuesMany}
+				c.descriptions["v"] = &assertion.Schema{Name: "v", Values: assertion.ValuesMany}
 			}
 			var got *Comparison
 			for _, text := range []string{"a,1 a,2", tc.rows} {

@@ -18,7 +18,7 @@ func TestAnEditionDoesNotRelyOnAClaimThatMayExpire(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			stored := newCluster(t)
-			stored.descriptions["v"] = &assertion.Predicate{Name: "v", Values: assertion.ValuesOne, Changes: c.changes}
+			stored.descriptions["v"] = &assertion.Schema{Name: "v", Values: assertion.ValuesOne, Changes: c.changes}
 			stored.edition(rows("a,1", 100))
 
 			later := assertion.Assertion{Subject: "a", Predicate: "v", Object: assertion.Text("2"), SourceHash: atlas, Timestamp: 200}

@@ -33,7 +33,7 @@ type Cluster interface {
 	RevokeOwnKey(ctx context.Context, r *assertion.Revocation) (*v1.AssertResponse, error)
 	SetGold(ctx context.Context, l *assertion.Label) (*v1.AssertResponse, error)
 	SetSeeds(ctx context.Context, s *assertion.Seeds) (*v1.AssertResponse, error)
-	DescribePredicate(ctx context.Context, p *assertion.Predicate) (*v1.AssertResponse, error)
+	DescribePredicate(ctx context.Context, p *assertion.Schema) (*v1.AssertResponse, error)
 	Get(ctx context.Context, h assertion.Hash, want client.Consistency) (*v1.AssertionDetail, error)
 	Restore(ctx context.Context, records [][]byte) (*v1.RestoreResponse, error)
 	ApproveClaim(ctx context.Context, claim assertion.Hash, reason string) (*v1.DecisionResponse, error)

@@ -112,7 +112,7 @@ func (c *cluster) SetAliases(ctx context.Context, aliases []assertion.Alias) (*v
 	return out, nil
 }
 
-func (c *cluster) DescribePredicate(_ context.Context, p *assertion.Predicate) (*v1.AssertResponse, error) {
+func (c *cluster) DescribePredicate(_ context.Context, p *assertion.Schema) (*v1.AssertResponse, error) {
 	return c.take("predicate " + p.Name)
 }
 
@@ -186,7 +186,7 @@ func exported(t rapid.TB, claims int) (file []byte, want []string) {
 	}
 	last := hashes[claims-1]
 	add(assertion.Event{Entry: &assertion.QuarantineReview{Claim: last, Approved: true, Reviewer: "ops", Reason: "r"}}, fmt.Sprint("approval ", last))
-	add(assertion.Event{Entry: &assertion.Predicate{Name: "p", Description: "d", Values: assertion.ValuesMany}}, "predicate p")
+	add(assertion.Event{Entry: &assertion.Schema{Name: "p", Description: "d", Values: assertion.ValuesMany}}, "predicate p")
 	add(assertion.Event{Entry: &assertion.Settlement{Subject: "s0", Predicate: "p", Value: new(assertion.Boolean(true)), Reason: "r"}}, "settlement of s0")
 	if _, err := w.Close(); err != nil {
 		t.Fatal(err)

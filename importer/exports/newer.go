@@ -37,7 +37,7 @@ func topicsOf(entry assertion.Entry) (topics []topic) {
 		return one(e.Claim.String(), "")
 	case *assertion.Seeds:
 		return one("", "")
-	case *assertion.Predicate:
+	case *assertion.Schema:
 		for _, name := range e.Names() {
 			topics = append(topics, one("", name)...)
 		}

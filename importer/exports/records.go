@@ -205,7 +205,7 @@ func (r *run) post(ctx context.Context, record *export.Record) (*v1.AssertRespon
 		return r.to.SetGold(ctx, e)
 	case *assertion.Seeds:
 		return r.to.SetSeeds(ctx, e)
-	case *assertion.Predicate:
+	case *assertion.Schema:
 		return r.to.DescribePredicate(client.Verbatim(ctx), e)
 	}
 	return nil, fmt.Errorf("an import has no way to store a %s", record.Kind)

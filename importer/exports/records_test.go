@@ -11,7 +11,7 @@ import (
 
 func TestEachKindGoesToItsRoute(t *testing.T) {
 	log := logOf(
-		&assertion.Predicate{Name: "p", Values: assertion.ValuesMany},
+		&assertion.Schema{Name: "p", Values: assertion.ValuesMany},
 		&assertion.Seeds{Agents: []assertion.AgentID{claimtest.Agent("ann")}},
 		&assertion.Label{Subject: "a", Predicate: "p", Object: assertion.Boolean(true)},
 		signed(&assertion.Endorsement{Endorsed: claimtest.Agent("ben"), Weight: 1, Timestamp: 1}),

@@ -384,7 +384,7 @@ func (s *script) SetSeeds(context.Context, *assertion.Seeds) (*v1.AssertResponse
 	return s.request("seeds")
 }
 
-func (s *script) DescribePredicate(context.Context, *assertion.Predicate) (*v1.AssertResponse, error) {
+func (s *script) DescribePredicate(context.Context, *assertion.Schema) (*v1.AssertResponse, error) {
 	return s.request("predicate")
 }
 

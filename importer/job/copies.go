@@ -34,7 +34,7 @@ type lineage struct {
 	joinsDigest fingerprint
 }
 
-func newLineage(joined importer.Entities, descriptions []*assertion.Predicate) *lineage {
+func newLineage(joined importer.Entities, descriptions []*assertion.Schema) *lineage {
 	l := &lineage{entities: joined, predicates: map[string]string{}, originals: map[*Source]map[fingerprint][]original{}}
 	for _, p := range descriptions {
 		for _, alias := range p.Aliases {

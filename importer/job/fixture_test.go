@@ -306,13 +306,13 @@ func (s *site) setAlias(name, canonical string) {
 	s.done(s.admin.SetAlias(s.Context(), &assertion.Alias{Name: name, Canonical: canonical}))
 }
 
-func (s *site) describe(p assertion.Predicate) {
+func (s *site) describe(p assertion.Schema) {
 	s.Helper()
 	p.Values = assertion.ValuesOne
 	s.done(s.admin.ReplacePredicate(s.Context(), &p))
 }
 
-func (s *site) description(name string) *assertion.Predicate {
+func (s *site) description(name string) *assertion.Schema {
 	s.Helper()
 	p, err := s.admin.Predicate(s.Context(), name, client.Consistency{})
 	s.must(err)

@@ -73,7 +73,7 @@ type Job struct {
 	// shown is how the settings of its sources name the job.
 	shown      settings.Job
 	sources    []*Source // each after those that it copies
-	predicates []*assertion.Predicate
+	predicates []*assertion.Schema
 	aliases    aliasTable
 	// valueAliases are those that hold for only one predicate, by its name.
 	valueAliases map[string]aliasTable

@@ -130,7 +130,7 @@ aliases:
 	if diff := cmp.Diff([]string{"survey Expert", "atlas Community"}, sources); diff != "" {
 		t.Errorf("sources: %s", diff)
 	}
-	if diff := cmp.Diff([]*assertion.Predicate{
+	if diff := cmp.Diff([]*assertion.Schema{
 		{Name: "depth", Type: "number", Unit: "m", Tolerance: "0.50", Values: "one"},
 		{Name: "level", Type: "number", Unit: "m", Tolerance: "0.50", Values: "one", Changes: true, Aliases: []string{"water level"}},
 	}, j.predicates); diff != "" {

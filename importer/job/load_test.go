@@ -20,7 +20,7 @@ const describedAndJoined = "predicates: {depth: {type: number}}\naliases: [{alia
 func TestAJobIsComparedLoadedAndFoundUnchanged(t *testing.T) {
 	s := newSite(t)
 	text := "sources:\n" + s.source("survey", "W-1,41 W-2,17", "") + s.source("atlas", "W-1,40", "") + describedAndJoined
-	depth := &assertion.Predicate{Name: "depth", Type: "number", Values: assertion.ValuesOne}
+	depth := &assertion.Schema{Name: "depth", Type: "number", Values: assertion.ValuesOne}
 	check := func(r *job.Report, dryRun bool) {
 		t.Helper()
 		var sources []string
@@ -193,21 +193,21 @@ func TestTheDescriptionThatAPredicateWillHave(t *testing.T) {
 
 func TestOnlyDescriptionsThatDifferAreStored(t *testing.T) {
 	s := newSite(t)
-	s.describe(assertion.Predicate{Name: "depth", Type: "number", Lens: "recency"})
-	s.describe(assertion.Predicate{Name: "level", Type: "number", Aliases: []string{"height"}})
+	s.describe(assertion.Schema{Name: "depth", Type: "number", Lens: "recency"})
+	s.describe(assertion.Schema{Name: "level", Type: "number", Aliases: []string{"height"}})
 	s.loadAgain("predicates: {depth: {type: number}, gone: {removed: true}}") // the standing rule is no difference
 	report := s.dryRun("predicates: {depth: {type: integer}, height: {type: number}}")
 	s.equal("the changes", report.Predicates, []job.PredicateChange{
-		{Before: s.description("depth"), After: &assertion.Predicate{Name: "depth", Type: "integer", Values: assertion.ValuesOne}},
-		{After: &assertion.Predicate{Name: "height", Type: "number", Values: assertion.ValuesOne}},
+		{Before: s.description("depth"), After: &assertion.Schema{Name: "depth", Type: "integer", Values: assertion.ValuesOne}},
+		{After: &assertion.Schema{Name: "height", Type: "number", Values: assertion.ValuesOne}},
 	})
 }
 
 func TestAReportNamesTheStandingRulesThatTheJobLacks(t *testing.T) {
 	s := newSite(t)
 	survey := "sources:\n" + s.source("survey", "W-1,41", "")
-	s.describe(assertion.Predicate{Name: "depth", Aliases: []string{"deep"}, Prefer: []string{"survey"}, Lens: "recency"})
-	s.describe(assertion.Predicate{Name: "level", Lens: "recency"})
+	s.describe(assertion.Schema{Name: "depth", Aliases: []string{"deep"}, Prefer: []string{"survey"}, Lens: "recency"})
+	s.describe(assertion.Schema{Name: "level", Lens: "recency"})
 	both := job.Rules{Predicate: "depth", Prefer: []string{"survey"}, Lens: "recency"}
 	for predicates, want := range map[string][]job.Rules{
 		"{}":                                   {both},

@@ -74,8 +74,8 @@ func (j *Job) readOutput(spec map[string]yaml.Node) (o Output, _ error) {
 
 // Predicate returns the description that a predicate will have once the job is loaded, and whether it is
 // then described or has claims. It may be called from Options.Admit on.
-func (j *Job) Predicate(ctx context.Context, name string) (_ *assertion.Predicate, known bool, _ error) {
-	if (&assertion.Predicate{Name: name, Values: assertion.ValuesOne}).Validate() != nil {
+func (j *Job) Predicate(ctx context.Context, name string) (_ *assertion.Schema, known bool, _ error) {
+	if (&assertion.Schema{Name: name, Values: assertion.ValuesOne}).Validate() != nil {
 		return nil, false, nil //nolint:nilerr // no predicate can have such a name, so it is unknown
 	}
 	d, err := (&basis.ClusterLookup{Node: j.options.Node, Descriptions: j.predicates}).Description(ctx, name)

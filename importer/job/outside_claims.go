@@ -56,16 +56,16 @@ func (l *load) checkClaimsOn(ctx context.Context, predicate string) error {
 }
 
 // descriptionOf returns the job's description of a predicate, or an empty one.
-func (l *load) descriptionOf(predicate string) *assertion.Predicate {
+func (l *load) descriptionOf(predicate string) *assertion.Schema {
 	for _, p := range l.predicates {
 		if !p.Removed && p.Has(predicate) {
 			return p
 		}
 	}
-	return &assertion.Predicate{}
+	return &assertion.Schema{}
 }
 
-func typeAndUnit(p *assertion.Predicate) string {
+func typeAndUnit(p *assertion.Schema) string {
 	switch {
 	case p.Type == "":
 		return "no type"
@@ -77,7 +77,7 @@ func typeAndUnit(p *assertion.Predicate) string {
 
 // readsDifferently returns a test of whether another type or unit gives a value another meaning. "5 kg" means the
 // same among grams, but 5 does not.
-func readsDifferently(before, after assertion.Predicate) func(assertion.ObjectValue) bool {
+func readsDifferently(before, after assertion.Schema) func(assertion.ObjectValue) bool {
 	before.LooseText = false
 	after.LooseText = false
 	old, next := measure.NewReader(&before), measure.NewReader(&after)

@@ -35,7 +35,7 @@ func (l *load) checkOverlaps(ctx context.Context) error {
 	return nil
 }
 
-func (l *load) warnOfOverlap(name string, own, other *assertion.Predicate) {
+func (l *load) warnOfOverlap(name string, own, other *assertion.Schema) {
 	outcome := "it stays with the latter, which was described last"
 	if slices.ContainsFunc(l.report.Predicates, func(c PredicateChange) bool { return c.After.Name == own.Name }) {
 		outcome = "after this load, only the job's description applies to it"

@@ -10,12 +10,12 @@ import (
 func TestAJobWarnsOfAnOverlapAndLoadsOnce(t *testing.T) {
 	const spec = "predicates: {colour: {aliases: hue}}"
 	s := newSite(t)
-	s.describe(assertion.Predicate{Name: "hue", Aliases: []string{"tint"}})
+	s.describe(assertion.Schema{Name: "hue", Aliases: []string{"tint"}})
 	s.equal("the first warnings", s.load(spec).Warnings, []string{
 		`"hue" is a name of both the job's predicate "colour" and the stored predicate "hue"; after this load, only the job's description applies to it`})
 	s.loadAgain(spec)
 
-	s.describe(assertion.Predicate{Name: "shade", Aliases: []string{"hue"}})
+	s.describe(assertion.Schema{Name: "shade", Aliases: []string{"hue"}})
 	s.loadAgain(spec)
 	s.equal("the later warnings", s.dryRun(spec).Warnings, []string{
 		`"hue" is a name of both the job's predicate "colour" and the stored predicate "shade"; it stays with the latter, which was described last`})
@@ -25,7 +25,7 @@ func TestAJobWarnsOfAnOverlapAndLoadsOnce(t *testing.T) {
 func TestARuleOnAJobsPredicateStoresNoInheritedAlias(t *testing.T) {
 	const spec = "predicates: {colour: {aliases: hue}}"
 	s := newSite(t)
-	s.describe(assertion.Predicate{Name: "hue", Aliases: []string{"tint"}})
+	s.describe(assertion.Schema{Name: "hue", Aliases: []string{"tint"}})
 	s.load(spec)
 
 	s.done(s.admin.SetRules(s.Context(), "hue", nil, "recency"))
@@ -43,9 +43,9 @@ func TestAnUndoGivesANameBackOrWarns(t *testing.T) {
 		{"{size: {type: number}, weight: {aliases: bulk}}", "shade", 0},
 	} {
 		s := newSite(t)
-		s.describe(assertion.Predicate{Name: "hue", Aliases: []string{"tint"}})
-		s.describe(assertion.Predicate{Name: "shade", Aliases: []string{"tint"}})
-		s.describe(assertion.Predicate{Name: "size", Aliases: []string{"bulk"}})
+		s.describe(assertion.Schema{Name: "hue", Aliases: []string{"tint"}})
+		s.describe(assertion.Schema{Name: "shade", Aliases: []string{"tint"}})
+		s.describe(assertion.Schema{Name: "size", Aliases: []string{"bulk"}})
 		report := s.load("predicates: " + c.predicates + "\nsources:\n" + s.source("survey", "W-1,41", ""))
 
 		undone, err := importer.Undo(s.Context(), s.admin, *report.Import, nil, true)

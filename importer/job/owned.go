@@ -89,7 +89,7 @@ func (l *load) readOwned(ctx context.Context) (err error) {
 			}
 		case a != nil && !a.Removed && l.aliases[a.Name] == "" && (l.matching == nil || !rows.Owns(a)):
 			left.Aliases = append(left.Aliases, *a)
-		case d != nil && !d.Removed && !slices.ContainsFunc(l.predicates, func(p *assertion.Predicate) bool { return p.Name == d.Name }):
+		case d != nil && !d.Removed && !slices.ContainsFunc(l.predicates, func(p *assertion.Schema) bool { return p.Name == d.Name }):
 			left.Descriptions = append(left.Descriptions, d.Name)
 		}
 	}
@@ -155,7 +155,7 @@ func (l *load) isLeft(ctx context.Context, s *v1.ImportSource) (bool, error) {
 }
 
 // wantedDescriptions are the job's, and when it prunes also the removals of those that it has left.
-func (l *load) wantedDescriptions() []*assertion.Predicate {
+func (l *load) wantedDescriptions() []*assertion.Schema {
 	wanted := slices.Clone(l.predicates)
 	for i := 0; l.options.Prune && i < len(l.report.Leftovers.Descriptions); i++ {
 		wanted = append(wanted, importer.NoDescription(l.report.Leftovers.Descriptions[i]))

@@ -15,7 +15,7 @@ import (
 func TestWhatAJobNoLongerMentionsIsPruned(t *testing.T) {
 	s := newSite(t)
 	s.setAlias("foreign", "W-1")
-	s.describe(assertion.Predicate{Name: "owner"})
+	s.describe(assertion.Schema{Name: "owner"})
 	survey := "sources:\n" + s.source("survey", "W-1,41", "")
 	s.load(survey + s.source("atlas", "W-2,17", "") + s.source("wiki", "W-3,9", "") + "predicates: {depth: {}, flow: {}, level: {}}\n" + aliasJob("a>W-1 b>W-1"))
 	smaller := survey + "predicates: {depth: {}}\n" + aliasJob("a>W-1")

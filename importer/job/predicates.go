@@ -22,11 +22,11 @@ import (
 // PredicateChange is a description that differs from the stored one.
 type PredicateChange struct {
 	// Before is nil if the predicate has no description.
-	Before *assertion.Predicate `json:"before"`
-	After  *assertion.Predicate `json:"after"`
+	Before *assertion.Schema `json:"before"`
+	After  *assertion.Schema `json:"after"`
 }
 
-func readPredicates(specs map[string]map[string]yaml.Node) (all []*assertion.Predicate, _ error) {
+func readPredicates(specs map[string]map[string]yaml.Node) (all []*assertion.Schema, _ error) {
 	owners := map[string]string{}
 	for _, name := range slices.Sorted(maps.Keys(specs)) {
 		p, err := readPredicate(table.CleanName(name), specs[name])
@@ -46,7 +46,7 @@ func readPredicates(specs map[string]map[string]yaml.Node) (all []*assertion.Pre
 }
 
 // readPredicate goes through the JSON form, so that a job has the keys and the checks of the HTTP API.
-func readPredicate(name string, keys map[string]yaml.Node) (*assertion.Predicate, error) {
+func readPredicate(name string, keys map[string]yaml.Node) (*assertion.Schema, error) {
 	fields := map[string]any{"name": name}
 	for _, key := range slices.Sorted(maps.Keys(keys)) {
 		node := keys[key]
@@ -81,7 +81,7 @@ func readPredicate(name string, keys map[string]yaml.Node) (*assertion.Predicate
 	if err != nil {
 		return nil, err
 	}
-	p, err := assertion.DecodePredicateJSON(raw)
+	p, err := assertion.DecodeSchemaJSON(raw)
 	if err != nil {
 		return nil, err
 	}
@@ -91,7 +91,7 @@ func readPredicate(name string, keys map[string]yaml.Node) (*assertion.Predicate
 // descriptionKinds has the keys of a description in a job, and what they take.
 func descriptionKinds() map[string]reflect.Kind {
 	kinds := map[string]reflect.Kind{}
-	for field := range reflect.TypeFor[assertion.Predicate]().Fields() {
+	for field := range reflect.TypeFor[assertion.Schema]().Fields() {
 		if name, _, _ := strings.Cut(field.Tag.Get("json"), ","); name != "name" {
 			kinds[name] = field.Type.Kind()
 		}

@@ -23,7 +23,7 @@ type Rules struct {
 // findOtherRules reports the stored rules on the job's predicates that the job does not name.
 // Another cluster would answer differently after the same job.
 func (l *load) findOtherRules(ctx context.Context) error {
-	names, wanted := maps.Clone(l.stated), map[string]*assertion.Predicate{}
+	names, wanted := maps.Clone(l.stated), map[string]*assertion.Schema{}
 	for _, p := range l.predicates {
 		names[p.Name], wanted[p.Name] = true, p
 	}

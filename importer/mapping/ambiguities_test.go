@@ -103,7 +103,7 @@ func TestKeepingOneRowLetsNoOtherPass(t *testing.T) {
 }
 
 func TestRowsWithOneSubjectAreAskedAboutIfOneWouldBeLost(t *testing.T) {
-	many := &knownCluster{description: assertion.Predicate{Values: assertion.ValuesMany}}
+	many := &knownCluster{description: assertion.Schema{Values: assertion.ValuesMany}}
 	for _, c := range []struct {
 		keys, rows string
 		cluster    *knownCluster

@@ -21,7 +21,7 @@ type amountColumn struct {
 }
 
 // newAmountColumn returns nil unless the unit is a currency. It is called before the decimal mark is inferred.
-func (c *valueColumn) newAmountColumn(d *assertion.Predicate) *amountColumn {
+func (c *valueColumn) newAmountColumn(d *assertion.Schema) *amountColumn {
 	reader := currency.NewReader(d)
 	if reader == nil {
 		return nil

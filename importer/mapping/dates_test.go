@@ -14,13 +14,13 @@ import (
 
 // knownCluster describes all predicates alike, and remembers orders by source.
 type knownCluster struct {
-	description assertion.Predicate
+	description assertion.Schema
 	orders      map[string]DateOrders
 	requests    int
 	err         error
 }
 
-func (c *knownCluster) Description(context.Context, string) (*assertion.Predicate, error) {
+func (c *knownCluster) Description(context.Context, string) (*assertion.Schema, error) {
 	c.requests++
 	if c.err != nil {
 		return nil, c.err
@@ -38,7 +38,7 @@ func (c *knownCluster) DateOrders(_ context.Context, source string) (map[string]
 }
 
 func datesIn(order string) *knownCluster {
-	return &knownCluster{description: assertion.Predicate{Type: assertion.TypeDate, DateOrder: order}}
+	return &knownCluster{description: assertion.Schema{Type: assertion.TypeDate, DateOrder: order}}
 }
 
 // plainImport plans a file whose lines are separated by spaces.
@@ -171,7 +171,7 @@ func TestAnAmountInTheUnitOfItsPredicateIsANumber(t *testing.T) {
 		for i, cell := range strings.Split(c.cells, "|") {
 			content += fmt.Sprintf("s%d;%s\n", i, cell)
 		}
-		b := &basis.ClusterLookup{Descriptions: []*assertion.Predicate{{Name: "v", Type: assertion.TypeNumber, Unit: c.unit}}}
+		b := &basis.ClusterLookup{Descriptions: []*assertion.Schema{{Name: "v", Type: assertion.TypeNumber, Unit: c.unit}}}
 		var got []string
 		for _, outcome := range outcomes(t, openEdition(t, mappingWith(t, "separator: semicolon, "+c.keys), content, b)) {
 			_, value, _ := strings.Cut(strings.Replace(outcome, "column v: ", "v=", 1), "v=")
@@ -179,19 +179,19 @@ func TestAnAmountInTheUnitOfItsPredicateIsANumber(t *testing.T) {
 		}
 		same(t, c.cells, strings.Join(got, " "), c.want)
 	}
-	plan, err := plainImport(t, "object_type: auto", "s,v a,$177.25", &knownCluster{description: assertion.Predicate{Type: assertion.TypeNumber, Unit: "USD"}})
+	plan, err := plainImport(t, "object_type: auto", "s,v a,$177.25", &knownCluster{description: assertion.Schema{Type: assertion.TypeNumber, Unit: "USD"}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	same(t, "a plain import", outcomes(t, plan), []string{"a v=177.25"})
 
-	plan, err = plainImport(t, "object_type: text", "s,v a,€1.250 b,€3.50", &knownCluster{description: assertion.Predicate{Type: assertion.TypeNumber, Unit: "EUR"}})
+	plan, err = plainImport(t, "object_type: text", "s,v a,€1.250 b,€3.50", &knownCluster{description: assertion.Schema{Type: assertion.TypeNumber, Unit: "EUR"}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	same(t, "a plain import of texts", outcomes(t, plan), []string{"a v='€1.25'", "b v='3.50'"})
 
-	plan, err = plainImport(t, "", "s,v a,€1.250 b,€7", &knownCluster{description: assertion.Predicate{Type: assertion.TypeNumber, Unit: "EUR"}})
+	plan, err = plainImport(t, "", "s,v a,€1.250 b,€7", &knownCluster{description: assertion.Schema{Type: assertion.TypeNumber, Unit: "EUR"}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -201,7 +201,7 @@ func TestAnAmountInTheUnitOfItsPredicateIsANumber(t *testing.T) {
 
 func TestOnlyAColumnWithoutATypeHasItsBareNumbersRespelled(t *testing.T) {
 	for described, want := range map[assertion.ValueType]string{"": "'1200'", assertion.TypeCode: "'1.200'", assertion.TypeNumber: "'1200'"} {
-		plan, err := plainImport(t, "decimal_mark: comma", "s;v a;1.200", &knownCluster{description: assertion.Predicate{Type: described}})
+		plan, err := plainImport(t, "decimal_mark: comma", "s;v a;1.200", &knownCluster{description: assertion.Schema{Type: described}})
 		if err != nil {
 			t.Fatal(err)
 		}

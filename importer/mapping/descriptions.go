@@ -16,7 +16,7 @@ import (
 // Lookup tells a plan what the cluster knows about its predicates and sources. A basis.ClusterLookup is one.
 type Lookup interface {
 	// Description returns that of a predicate, or nil.
-	Description(ctx context.Context, predicate string) (*assertion.Predicate, error)
+	Description(ctx context.Context, predicate string) (*assertion.Schema, error)
 	// DateOrders returns the orders of day and month in a source's earlier files, by column.
 	DateOrders(ctx context.Context, source string) (map[string]table.DateFormat, error)
 	// UsedTime returns the first of some times with which a source has dated an edition or a claim on a subject, or 0.

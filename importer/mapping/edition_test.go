@@ -47,7 +47,7 @@ func lastEdition(t *testing.T, values map[string]assertion.ObjectValue) *basis.C
 }
 
 func describing(name string, as assertion.ValueType) *basis.ClusterLookup {
-	return &basis.ClusterLookup{Descriptions: []*assertion.Predicate{{Name: name, Type: as}}}
+	return &basis.ClusterLookup{Descriptions: []*assertion.Schema{{Name: name, Type: as}}}
 }
 
 func openEdition(t *testing.T, m Mapping, content string, b *basis.ClusterLookup) *Plan {

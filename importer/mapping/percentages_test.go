@@ -33,7 +33,7 @@ func TestAPercentCellIsReadInTheUnitOfItsPredicate(t *testing.T) {
 		{"", "object_type: auto", "0.07 3", ",0.29", "v: 7 % is read as 0.07"},
 	} {
 		in := inputOf(t, content.String())
-		in.Lookup = &knownCluster{description: assertion.Predicate{Type: assertion.TypeNumber, Unit: c.unit}}
+		in.Lookup = &knownCluster{description: assertion.Schema{Type: assertion.TypeNumber, Unit: c.unit}}
 		plan, err := in.Plan(t.Context(), mappingWith(t, c.keys), "")
 		if err != nil {
 			t.Fatal(err)

@@ -11,7 +11,7 @@ import (
 	"github.com/stemedb/stemedb/lens/measure"
 )
 
-var integers = measure.NewReader(&assertion.Predicate{Type: assertion.TypeInteger})
+var integers = measure.NewReader(&assertion.Schema{Type: assertion.TypeInteger})
 
 // parseScale reads a factor such as 1000000, 1e-3 or 1/60. It returns nil if there is none.
 func parseScale(text string) *big.Rat {

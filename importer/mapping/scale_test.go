@@ -9,7 +9,7 @@ import (
 )
 
 func TestAnIntegerMustBeWholeHoweverItIsRead(t *testing.T) {
-	described := &basis.ClusterLookup{Descriptions: []*assertion.Predicate{{Name: "p", Type: assertion.TypeInteger}}}
+	described := &basis.ClusterLookup{Descriptions: []*assertion.Schema{{Name: "p", Type: assertion.TypeInteger}}}
 	for _, c := range []struct {
 		given       table.Type
 		scale, cell string

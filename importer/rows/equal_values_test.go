@@ -11,7 +11,7 @@ func TestValuesThatTheJobCallsEqualAreEqualInBy(t *testing.T) {
 	const others = "id,name,club|1,Adeline Varga,11|2,Boris Tennant,250|3,Cosima Wendt,3000|"
 	number := func(unit, tolerance string) func(*fakeNode) {
 		return func(n *fakeNode) {
-			n.predicates = []*assertion.Predicate{{Name: "club", Type: assertion.TypeNumber, Unit: unit, Tolerance: tolerance}}
+			n.predicates = []*assertion.Schema{{Name: "club", Type: assertion.TypeNumber, Unit: unit, Tolerance: tolerance}}
 		}
 	}
 	for name, c := range map[string]struct {

@@ -39,7 +39,7 @@ type fakeNode struct {
 	before   func(*http.Request) bool
 	requests []string
 	// predicates are the descriptions of the job.
-	predicates []*assertion.Predicate
+	predicates []*assertion.Schema
 	// clubs are its aliases for the predicate "club".
 	clubs importer.Entities
 }

@@ -59,7 +59,7 @@ func (m *Matching) labelPredicate(ctx context.Context, records []*record) (strin
 }
 
 // holdsTexts goes by the type of a predicate if it is described with one, and otherwise by most of its values.
-func holdsTexts(predicate string, description *assertion.Predicate, records []*record) bool {
+func holdsTexts(predicate string, description *assertion.Schema, records []*record) bool {
 	if description != nil && description.Type != "" {
 		return description.Type == assertion.TypeText || description.Type == assertion.TypeEntity
 	}
@@ -69,7 +69,7 @@ func holdsTexts(predicate string, description *assertion.Predicate, records []*r
 	}
 	var readers []*measure.Reader
 	for _, other := range []assertion.ValueType{assertion.TypeNumber, assertion.TypeDate, assertion.TypeBoolean} {
-		readers = append(readers, measure.NewReader(&assertion.Predicate{Type: other}))
+		readers = append(readers, measure.NewReader(&assertion.Schema{Type: other}))
 	}
 	texts, sampled := 0, 0
 	for i := 0; i < len(values); i += len(values)/labelSample + 1 {

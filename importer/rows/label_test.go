@@ -18,7 +18,7 @@ func TestALoadNotesThePredicateThatLabelsItsRows(t *testing.T) {
 		{"name", "", "id,name,title|1,Ann,Dr", "name"},
 	} {
 		n, spec := newFakeNode(t), Spec{By: strings.Fields(c.by), Label: c.label}
-		n.predicates = []*assertion.Predicate{{Name: "code", Type: assertion.TypeCode, Values: assertion.ValuesOne}}
+		n.predicates = []*assertion.Schema{{Name: "code", Type: assertion.TypeCode, Values: assertion.ValuesOne}}
 		n.load(spec, c.file)
 		same(t, "the label by "+c.by, n.noteOf("a:1").label, c.want)
 		same(t, "whether the next load changes anything", n.load(spec, c.file).Changed, false)

@@ -151,7 +151,7 @@ func TestAnAnswerDuringALoadIsAppliedAtItsEnd(t *testing.T) {
 func TestValuesAreComparedUnderTheirMainNames(t *testing.T) {
 	spec := Spec{By: []string{"Ort"}, Equal: []string{"country"}}
 	n := newFakeNode(t)
-	n.predicates = []*assertion.Predicate{{Name: "name", Aliases: []string{"Ort", "town"}}}
+	n.predicates = []*assertion.Schema{{Name: "name", Aliases: []string{"Ort", "town"}}}
 	n.load(spec, "id,name,country|1,Hamburg,Germany|2,Paris,France", "id,town,country|1,Hamburg,Deutschland|2,Paris,USA")
 	same(t, "aliases", n.rows(), "a:1 b:1, a:2, b:2")
 	n = newFakeNode(t)
@@ -316,7 +316,7 @@ func TestOlderValuesOfAPredicateThatChangesAreHistory(t *testing.T) {
 		n.state("a", "a:1", predicate, assertion.Text("new"), nil)
 		n.state("a", "a:2", predicate+"2", assertion.Text("other"), nil)
 	}
-	m := Matching{options: Options{Node: n.client, Basis: &basis.ClusterLookup{Descriptions: []*assertion.Predicate{{Name: "name", Changes: true}, {Name: "tag"}}}}}
+	m := Matching{options: Options{Node: n.client, Basis: &basis.ClusterLookup{Descriptions: []*assertion.Schema{{Name: "name", Changes: true}, {Name: "tag"}}}}}
 	stored, predicates, err := m.readStored(t.Context(), &source{name: "a"}, map[string]note{"a:1": {}})
 	same(t, "the values"+message(err), stored, map[string]texts{"a:1": {"name": {"new"}, "tag": {"new", "old"}}})
 	same(t, "the predicates", predicates, []string{"name", "tag"})
@@ -333,12 +333,12 @@ func TestOfManyRecordsOnlyTheComparedValuesAreRead(t *testing.T) {
 	all := texts{"name": {"Ely"}, "Town": {"Bath"}}
 	for what, c := range map[string]struct {
 		by        string
-		described []*assertion.Predicate
+		described []*assertion.Schema
 		want      texts
 	}{
 		"one of two predicates":        {"name", nil, texts{"name": {"Ely"}}},
 		"one that is not found":        {"town", nil, all},
-		"one that the job gives names": {"name", []*assertion.Predicate{{Name: "name", Aliases: []string{"title"}}}, all},
+		"one that the job gives names": {"name", []*assertion.Schema{{Name: "name", Aliases: []string{"title"}}}, all},
 	} {
 		m := Matching{by: []string{c.by}, stated: map[string]bool{"name": true, "town": true},
 			options: Options{Node: n.client, Basis: &basis.ClusterLookup{Descriptions: c.described}}}

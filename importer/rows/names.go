@@ -66,7 +66,7 @@ func (m *Matching) follow(ctx context.Context, s *source, records []*record) err
 func (m *Matching) readCompared(ctx context.Context, s *source, wanted map[string]note) (map[string]texts, error) {
 	compared := slices.Compact(slices.Sorted(slices.Values(m.compared())))
 	// The node does not know yet which other names the job gives a predicate.
-	hasAliases := slices.ContainsFunc(m.options.Basis.Descriptions, func(d *assertion.Predicate) bool {
+	hasAliases := slices.ContainsFunc(m.options.Basis.Descriptions, func(d *assertion.Schema) bool {
 		return len(d.Aliases) > 0 && slices.ContainsFunc(compared, d.Has)
 	})
 	if len(wanted) > fewLookups && 2*len(compared) <= len(m.stated) && !hasAliases {

@@ -11,7 +11,7 @@ import (
 
 func TestTheDecimalMarkHoldsForEveryNumberOfAColumn(t *testing.T) {
 	described := func(comma bool) Column {
-		reader := measure.NewReader(&assertion.Predicate{Type: assertion.TypeNumber, Unit: "kg", DecimalComma: comma})
+		reader := measure.NewReader(&assertion.Schema{Type: assertion.TypeNumber, Unit: "kg", DecimalComma: comma})
 		fits := func(text string) bool { return reader.Fits(assertion.Text(text)) }
 		return Column{Type: Number, Amounts: reader, Described: &Description{Fits: fits, Literal: true, DecimalComma: comma}}
 	}

@@ -74,7 +74,7 @@ func TestAColumnIsReadInTheOrderThatItProves(t *testing.T) {
 }
 
 func TestAValueMayHaveEveryOffsetThatATimestampMayHave(t *testing.T) {
-	dates := &assertion.Predicate{Type: assertion.TypeDate}
+	dates := &assertion.Schema{Type: assertion.TypeDate}
 	for _, offset := range []string{
 		"Z", "z", " UTC", " gmt", "+00", "-05", "+5", "+0530", "+05:30", " +0100", " -03:30", " GMT+2", " UTC-04:00", " +0000 UTC", " +0100 CET",
 		" GMT+0100 (Central European Time)", "+01:00[Europe/Berlin]", "Z[UTC]",

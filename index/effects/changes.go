@@ -15,12 +15,12 @@ type View interface {
 	Get(h assertion.Hash) (*assertion.Claim, error)
 	Derived(claim assertion.Hash, limit int) ([]*assertion.Claim, error)
 	EqualValues(predicates []string, value string) ([]string, []assertion.Recorded[*assertion.Alias], error)
-	AffectedNames(p *assertion.Predicate, at assertion.Position) ([]string, error)
+	AffectedNames(p *assertion.Schema, at assertion.Position) ([]string, error)
 	NamedStep(h assertion.Hash) (*assertion.ImportStep, error)
 	WalkWithdrawnOrRestored(step *assertion.ImportStep, visit func(*assertion.Claim)) error
 	WalkListed(step *assertion.ImportStep, visit func(*assertion.Claim)) error
 	EditionBefore(edition *assertion.ImportStep) (index uint64, previous *assertion.Recorded[*assertion.ImportStep], err error)
-	EachDescription(visit func(*assertion.Predicate)) error
+	EachDescription(visit func(*assertion.Schema)) error
 	WalkStored(source assertion.Hash, after, until uint64, most int, visit func(*assertion.Claim)) (all bool, err error)
 	WalkUnder(source assertion.Hash, predicate string, most int, visit func(*assertion.Claim)) (all bool, err error)
 	Keys() *assertion.KeyHistory
@@ -32,7 +32,7 @@ type Changes struct {
 	Wanted Aspect
 	// Renews says whether the follower's answers depend on the dates of editions, for a predicate with
 	// a description or with nil. Without it, an edition bears on every claim of its source.
-	Renews func(*assertion.Predicate) bool
+	Renews func(*assertion.Schema) bool
 	// Since, unless it is 0, is a log index. The follower has seen no state between it and the event, and
 	// adds the events of the claims in between as well.
 	Since uint64
@@ -107,7 +107,7 @@ func (c *Changes) Add(v View, e *assertion.Event) error {
 		return c.addStep(v, entry)
 	case *assertion.Succession, *assertion.Revocation:
 		c.KeyChanges = append(c.KeyChanges, e.Commit.Position)
-	case *assertion.Predicate:
+	case *assertion.Schema:
 		names, err := v.AffectedNames(entry, e.Commit.Position)
 		c.Predicates = append(c.Predicates, names...)
 		return err

@@ -53,7 +53,7 @@ func (c *Changes) addRenewed(v View, source assertion.Hash) (named bool, err err
 		return false, nil
 	}
 	var predicates []string
-	err = v.EachDescription(func(p *assertion.Predicate) {
+	err = v.EachDescription(func(p *assertion.Schema) {
 		if c.Renews(p) {
 			predicates = append(predicates, p.Names()...)
 		}

@@ -24,11 +24,11 @@ func TestWhatAnEditionBearsOn(t *testing.T) {
 	succession, byHeir := &assertion.Succession{Timestamp: now}, querytest.Edition("list", now)
 	succession.Sign(claimtest.Key("owner"), claimtest.Key("heir"))
 	byHeir.Sign(claimtest.Key("heir"))
-	ages := &assertion.Predicate{Name: "area", Aliases: []string{"size"}, Decay: "30d"}
-	described := func(p *assertion.Predicate) bool { return p != nil && p.Decay != "" }
+	ages := &assertion.Schema{Name: "area", Aliases: []string{"size"}, Decay: "30d"}
+	described := func(p *assertion.Schema) bool { return p != nil && p.Decay != "" }
 	for name, c := range map[string]struct {
 		entries entries
-		renews  func(*assertion.Predicate) bool
+		renews  func(*assertion.Schema) bool
 		since   uint64
 		want    string
 	}{
@@ -47,7 +47,7 @@ func TestWhatAnEditionBearsOn(t *testing.T) {
 		"another key takes over":    {entries{first, &assertion.Admitted{Entry: byHeir, Admission: assertion.Admission{Authority: "admin"}}}, described, 0, whole},
 		"one predicate ages":        {entries{ages, first, next}, described, 0, "attic size"},
 		"the date stays":            {entries{ages, first, querytest.Edition("list", then, func(e *assertion.ImportStep) { e.Import[0]++ })}, described, 0, ""},
-		"everything ages":           {entries{first, next}, func(*assertion.Predicate) bool { return true }, 0, whole},
+		"everything ages":           {entries{first, next}, func(*assertion.Schema) bool { return true }, 0, whole},
 		"the follower does not say": {entries{first, next}, nil, 0, whole},
 	} {
 		story := indextest.NewStory(t)

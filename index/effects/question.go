@@ -72,7 +72,7 @@ func (q *Question) Follow(entry assertion.Entry) bool {
 		return q.sources[e.Source] && (!OnlyLists(e) || slices.ContainsFunc(e.Hashes, listed))
 	case *assertion.Settlement:
 		return q.followDecision(e)
-	case *assertion.Predicate:
+	case *assertion.Schema:
 		return join(q.Predicates, e.Names()...)
 	case *assertion.Alias:
 		ofValue := len(q.values) > 0 && join(q.values, spelling.Loose(e.Name), spelling.Loose(e.Canonical))

@@ -129,7 +129,7 @@ func TestErasingOrRejectingAClaimBlocksItsValue(t *testing.T) {
 	for _, why := range []string{v1.BlockedErased, v1.BlockedRejected} {
 		secret := claim("North Quay", "door_code", "12000000")
 		s := newStore(t).put(quarantined(secret), &assertion.Alias{Name: "Old Wharf", Canonical: "North Quay"},
-			&assertion.Predicate{Name: "door_code", Description: "d", Values: assertion.ValuesOne, Aliases: []string{"pin"}})
+			&assertion.Schema{Name: "door_code", Description: "d", Values: assertion.ValuesOne, Aliases: []string{"pin"}})
 		var id string
 		if why == v1.BlockedErased {
 			id = s.erase(assertion.BlockFormat, erasure.Request{Claims: []assertion.Hash{secret.ContentHash()}})

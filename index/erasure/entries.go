@@ -65,7 +65,7 @@ func (p *Planner) erasesEntirely(entry assertion.Entry) bool {
 		return p.takesSubject(e.Subject) || p.takesText(e.Predicate)
 	case *assertion.Settlement:
 		return p.takesSubject(e.Subject) || p.takesText(e.Predicate)
-	case *assertion.Predicate:
+	case *assertion.Schema:
 		return p.takesText(e.Name)
 	case *assertion.Epoch:
 		return p.takesText(e.Name)

@@ -24,7 +24,7 @@ type View interface {
 	Unfinished() ([]*cluster.Stage, error)
 	WalkStaged(id assertion.Hash, visit func(assertion.Entry, assertion.Hash) error) error
 	AliasesWithin(name, prefix string) (names []string, joins []assertion.Recorded[*assertion.Alias], err error)
-	Predicate(name string) (*assertion.Recorded[*assertion.Predicate], error)
+	Predicate(name string) (*assertion.Recorded[*assertion.Schema], error)
 	Transitions(claim assertion.Hash) ([]*assertion.Claim, error)
 	Subjects(begin, cursor string, limit int) (subjects []string, next string, err error)
 	AliasPage(after *assertion.Alias, limit int) ([]assertion.Recorded[*assertion.Alias], error)

@@ -36,7 +36,7 @@ func (s *Scope) Tells(e *assertion.Event) (told bool, err error) {
 			e.Entry, err = s.revocation(entry)
 		}
 		return told, err
-	case *assertion.Predicate:
+	case *assertion.Schema:
 		return s.hasAnyPredicate(entry.Names())
 	case *assertion.Source:
 		return s.Owns(description{Entry: entry, Commit: e.Commit, Authority: e.Authority})

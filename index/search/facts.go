@@ -21,7 +21,7 @@ type View interface {
 	CountValues(subject, predicate string) (values, qualified uint64, err error)
 	StatedValues(subject, predicate string) ([]assertion.ObjectValue, bool, error)
 	Aliases(name string) ([]string, []assertion.Recorded[*assertion.Alias], error)
-	Predicate(name string) (*assertion.Recorded[*assertion.Predicate], error)
+	Predicate(name string) (*assertion.Recorded[*assertion.Schema], error)
 	Settlement(subject, predicate string) (*assertion.Recorded[*assertion.Settlement], error)
 	Source(h assertion.Hash) (assertion.SourceRecord, error)
 	Thinned(subject, predicate string) (expiry.Past, error)
@@ -41,7 +41,7 @@ const (
 type facts struct {
 	assertion.Question
 	names       []string // of the subject, its own first
-	description *assertion.Predicate
+	description *assertion.Schema
 	claims      []*assertion.Claim // visible, newest first
 	values      []assertion.ObjectValue
 	texts       []fieldText
@@ -60,19 +60,19 @@ type facts struct {
 type factReader struct {
 	view         View
 	names        map[string][]string
-	descriptions map[string]*assertion.Recorded[*assertion.Predicate]
+	descriptions map[string]*assertion.Recorded[*assertion.Schema]
 	titles       map[assertion.Hash]string
 	terms        map[fieldText][]string
 	words        knownWords
 	// latest has the terms of the last value.
 	latest  []string
-	readers map[*assertion.Predicate]*measure.Reader
+	readers map[*assertion.Schema]*measure.Reader
 }
 
 func newFactReader(view View) *factReader {
 	return &factReader{
 		view: view, names: map[string][]string{}, titles: map[assertion.Hash]string{}, terms: map[fieldText][]string{},
-		descriptions: map[string]*assertion.Recorded[*assertion.Predicate]{}, words: knownWords{}, readers: map[*assertion.Predicate]*measure.Reader{},
+		descriptions: map[string]*assertion.Recorded[*assertion.Schema]{}, words: knownWords{}, readers: map[*assertion.Schema]*measure.Reader{},
 	}
 }
 

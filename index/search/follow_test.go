@@ -92,7 +92,7 @@ func TestChangesLargerThanABatch(t *testing.T) {
 	}
 	r.write(entries...)
 	r.current()
-	r.write(&assertion.Predicate{Name: "p", Description: "described", Values: assertion.ValuesOne})
+	r.write(&assertion.Schema{Name: "p", Description: "described", Values: assertion.ValuesOne})
 	r.mustEqualFresh()
 	r.write(&assertion.SourceStatus{Source: sourceOf("shared"), Retracted: true, Reason: "forged"})
 	r.mustEqualFresh()
@@ -110,7 +110,7 @@ func TestABacklogReadsEachQuestionOnce(t *testing.T) {
 		}
 		r.write(entries...)
 	}
-	r.write(&assertion.Predicate{Name: "p", Description: "described", Values: assertion.ValuesOne})
+	r.write(&assertion.Schema{Name: "p", Description: "described", Values: assertion.ValuesOne})
 	loaded := r.applied.Load()
 	var writing sync.Mutex // both the follower and Complete ask about the disk, and the store takes one batch at a time
 	logGoesOn := func() {

@@ -24,7 +24,7 @@ func library(t *testing.T) running {
 		claim("C", "year", "1972"), claim("C++", "year", "1985"), claim("Vitamin A", "dose", "900ug"), claim("Vitamin", "dose", "none"),
 		claim("billing", "owner", "Ann"), claim("billing", "port", "80"), claim("Will", "lives_in", "Oslo"), claim("Al", "lives_in", "Rome"),
 		&assertion.Alias{Name: "Ozempic", Canonical: "Semaglutide"},
-		&assertion.Predicate{Name: "nausea_rate", Description: "Share of patients who feel sick", Aliases: []string{"queasiness"},
+		&assertion.Schema{Name: "nausea_rate", Description: "Share of patients who feel sick", Aliases: []string{"queasiness"},
 			Type: assertion.TypeNumber, Unit: "%", Values: assertion.ValuesOne},
 		&assertion.Source{Hash: sourceOf("Geneva"), Title: "Yearbook of organisations"},
 	).start(Config{})

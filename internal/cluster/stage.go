@@ -55,7 +55,7 @@ type StageSource struct {
 type ImportRecord struct {
 	assertion.Recorded[assertion.Entry]
 	// Before is the description that it replaced, if any.
-	Before *assertion.Predicate
+	Before *assertion.Schema
 	// Changed says that the alias or the description is no longer as the load left it.
 	Changed bool
 }

@@ -11,8 +11,8 @@ import (
 var (
 	undescribed = measure.NewReader(nil)
 	// withPoint and withComma have no unit, so that each amount names its currency.
-	withPoint = measure.NewReader(&assertion.Predicate{Type: assertion.TypeNumber})
-	withComma = measure.NewReader(&assertion.Predicate{Type: assertion.TypeNumber, DecimalComma: true})
+	withPoint = measure.NewReader(&assertion.Schema{Type: assertion.TypeNumber})
+	withComma = measure.NewReader(&assertion.Schema{Type: assertion.TypeNumber, DecimalComma: true})
 	// aroundDigits splits a text into one number with its marks, and what stands before and after it.
 	aroundDigits = regexp.MustCompile(`^([^\d.,]*)([.,]?\d(?:[\d.,'’\pZ]*\d)?)(\D*)$`)
 )
@@ -32,7 +32,7 @@ type Reader struct {
 }
 
 // NewReader returns nil unless the description's unit is a currency.
-func NewReader(p *assertion.Predicate) *Reader {
+func NewReader(p *assertion.Schema) *Reader {
 	if p == nil {
 		return nil
 	}

@@ -12,7 +12,7 @@ func TestCodes(t *testing.T) {
 			t.Errorf("%q is a code: got %v", code, !want)
 		}
 	}
-	if NewReader(nil) != nil || NewReader(&assertion.Predicate{Type: assertion.TypeNumber, Unit: "kg"}) != nil {
+	if NewReader(nil) != nil || NewReader(&assertion.Schema{Type: assertion.TypeNumber, Unit: "kg"}) != nil {
 		t.Error("there is a reader without a currency")
 	}
 }
@@ -39,7 +39,7 @@ func TestAmounts(t *testing.T) {
 		{"USD", "5", "", ""},
 		{"USD", "$", "", ""},
 	} {
-		r := NewReader(&assertion.Predicate{Type: assertion.TypeNumber, Unit: c.unit})
+		r := NewReader(&assertion.Schema{Type: assertion.TypeNumber, Unit: c.unit})
 		if digits, ok := r.Digits(c.text); digits != c.digits || ok != (c.digits != "") {
 			t.Errorf("the digits of %q in %s are %q, want %q", c.text, c.unit, digits, c.digits)
 		}

@@ -18,7 +18,7 @@ type Fields = map[string]any
 
 // DecodeChange reads the JSON form of a change, as strictly as that of a whole schema.
 func DecodeChange(body []byte) (name string, fields Fields, _ error) {
-	p, err := assertion.DecodePredicateJSON(body)
+	p, err := assertion.DecodeSchemaJSON(body)
 	if err != nil {
 		return "", nil, err
 	}
@@ -31,7 +31,7 @@ func DecodeChange(body []byte) (name string, fields Fields, _ error) {
 }
 
 // FieldsOf returns the fields that a schema sets, apart from its name.
-func FieldsOf(p *assertion.Predicate) (fields Fields) {
+func FieldsOf(p *assertion.Schema) (fields Fields) {
 	raw, _ := json.Marshal(p) // texts and booleans always encode and decode
 	_ = json.Unmarshal(raw, &fields)
 
@@ -43,7 +43,7 @@ func FieldsOf(p *assertion.Predicate) (fields Fields) {
 }
 
 // Difference returns the change that turns one schema into another.
-func Difference(before, after *assertion.Predicate) Fields {
+func Difference(before, after *assertion.Schema) Fields {
 	was, change := FieldsOf(before), FieldsOf(after)
 	for field, value := range was {
 		if reflect.DeepEqual(value, change[field]) {
@@ -60,8 +60,8 @@ func Difference(before, after *assertion.Predicate) Fields {
 // A change under an alias goes to the predicate that has the alias, and can only add to its aliases. If it adds that
 // predicate's own name, the two names swap their roles. A name without a schema begins with that of its first alias
 // that has one, so a renaming keeps everything.
-func Apply(name string, fields Fields, read func(name string) (*v1.Predicate, error)) (*assertion.Predicate, error) {
-	asked, err := withFields(&assertion.Predicate{Name: name}, fields)
+func Apply(name string, fields Fields, read func(name string) (*v1.Predicate, error)) (*assertion.Schema, error) {
+	asked, err := withFields(&assertion.Schema{Name: name}, fields)
 	if err != nil {
 		return nil, err
 	}
@@ -69,7 +69,7 @@ func Apply(name string, fields Fields, read func(name string) (*v1.Predicate, er
 		return asked, asked.Validate()
 	}
 
-	if err := (&assertion.Predicate{Name: name, Aliases: asked.Aliases, Values: assertion.ValuesOne}).Validate(); err != nil {
+	if err := (&assertion.Schema{Name: name, Aliases: asked.Aliases, Values: assertion.ValuesOne}).Validate(); err != nil {
 		return nil, err
 	}
 	own, err := read(name)
@@ -102,7 +102,7 @@ func CheckChange(name string, fields Fields) error {
 	for _, kind := range []assertion.ValueType{assertion.TypeNumber, assertion.TypeDate, ""} {
 		_, err = Apply(name, fields, func(name string) (*v1.Predicate, error) {
 			_, hasWindow := fields["rivals_within"]
-			return &v1.Predicate{Name: name, Description: &assertion.Predicate{Name: name, Type: kind, Changes: hasWindow}}, nil
+			return &v1.Predicate{Name: name, Description: &assertion.Schema{Name: name, Type: kind, Changes: hasWindow}}, nil
 		})
 		if err == nil {
 			return nil
@@ -112,7 +112,7 @@ func CheckChange(name string, fields Fields) error {
 }
 
 // startingPoint returns the schema to which a change under a name applies.
-func startingPoint(own *v1.Predicate, aliases []string, read func(name string) (*v1.Predicate, error)) (*assertion.Predicate, error) {
+func startingPoint(own *v1.Predicate, aliases []string, read func(name string) (*v1.Predicate, error)) (*assertion.Schema, error) {
 	inherited := own.Description
 	if inherited != nil && !slices.Contains(aliases, inherited.Name) {
 		return Editable(own, read)
@@ -135,7 +135,7 @@ func startingPoint(own *v1.Predicate, aliases []string, read func(name string) (
 }
 
 // withFields returns a copy of a schema in which some fields are set or cleared.
-func withFields(base *assertion.Predicate, fields Fields) (*assertion.Predicate, error) {
+func withFields(base *assertion.Schema, fields Fields) (*assertion.Schema, error) {
 	merged := FieldsOf(base)
 	maps.Copy(merged, fields)
 	merged["name"] = base.Name
@@ -144,7 +144,7 @@ func withFields(base *assertion.Predicate, fields Fields) (*assertion.Predicate,
 	if err != nil {
 		return nil, err
 	}
-	p, err := assertion.DecodePredicateJSON(raw)
+	p, err := assertion.DecodeSchemaJSON(raw)
 	if err != nil {
 		return nil, err
 	}
@@ -160,7 +160,7 @@ func withFields(base *assertion.Predicate, fields Fields) (*assertion.Predicate,
 }
 
 // clearUnlessSet makes p clear those standing rules of another schema that it does not set itself.
-func clearUnlessSet(p, other *assertion.Predicate) {
+func clearUnlessSet(p, other *assertion.Schema) {
 	if p.Prefer == nil && other.Prefer != nil {
 		p.Prefer = []string{}
 	}
@@ -170,7 +170,7 @@ func clearUnlessSet(p, other *assertion.Predicate) {
 }
 
 // dropUnfitting clears the fields that a change does not name, and that mean nothing with what it does name.
-func dropUnfitting(p, base *assertion.Predicate, fields Fields) {
+func dropUnfitting(p, base *assertion.Schema, fields Fields) {
 	unnamed := func(field string) bool {
 		_, named := fields[field]
 		return !named
@@ -207,7 +207,7 @@ func dropUnfitting(p, base *assertion.Predicate, fields Fields) {
 
 // explainConflict says what to do if a change names many values and the schema has a value that changes, or the
 // other way round. Neither is dropped, because either would change answers.
-func explainConflict(err error, asked *assertion.Predicate) error {
+func explainConflict(err error, asked *assertion.Schema) error {
 	invalid, ok := errors.AsType[*assertion.Error](err)
 	if ok && invalid.Field == "changes" && asked.Changes != (asked.Values == assertion.ValuesMany) {
 		invalid.Fix = "a change keeps what it does not name, so also set values to one (--many=false) or changes to false (--changes=false)"

@@ -10,7 +10,7 @@ import (
 
 // Check validates a normalised schema, also in what package assertion cannot know: its unit, its lens and its allowed
 // values. The error is an *assertion.Error with the code predicate_invalid.
-func Check(p *assertion.Predicate) error {
+func Check(p *assertion.Schema) error {
 	if err := p.Validate(); err != nil {
 		return err
 	}

@@ -9,13 +9,13 @@ import (
 
 // OwnAliases returns those aliases of the description that applies which were also written in it. written is nil
 // if it does not differ.
-func OwnAliases(applies, written *assertion.Predicate) []string {
+func OwnAliases(applies, written *assertion.Schema) []string {
 	return slices.DeleteFunc(slices.Clone(applies.Aliases), func(alias string) bool { return written != nil && !written.Has(alias) })
 }
 
 // Editable returns a copy of the description that applies to a name, with only its own aliases, or one that changes
 // nothing if there is none. If the name is an alias, it calls read for the main name.
-func Editable(known *v1.Predicate, read func(name string) (*v1.Predicate, error)) (*assertion.Predicate, error) {
+func Editable(known *v1.Predicate, read func(name string) (*v1.Predicate, error)) (*assertion.Schema, error) {
 	d := assertion.DescriptionOf(known.Name, known.Description)
 	written := known.Written
 	if d.Name != known.Name {

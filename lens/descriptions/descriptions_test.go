@@ -9,8 +9,8 @@ import (
 )
 
 func TestAnEditKeepsNeitherInheritedNorLostAliases(t *testing.T) {
-	described := func(name string, aliases ...string) *assertion.Predicate {
-		return &assertion.Predicate{Name: name, Aliases: aliases}
+	described := func(name string, aliases ...string) *assertion.Schema {
+		return &assertion.Schema{Name: name, Aliases: aliases}
 	}
 	colour := described("colour", "hue", "tint")
 	known := map[string]*v1.Predicate{

@@ -12,14 +12,14 @@ import (
 type UnitChange struct {
 	Name string
 	// Before is the schema that applies to the name, and After the one that would. Only After may lack a unit.
-	Before, After *assertion.Predicate
+	Before, After *assertion.Schema
 	// Changes reports whether a value would become another amount.
 	Changes func(assertion.ObjectValue) bool
 }
 
 // UnitChanges returns the names that get another unit if p is stored: its own, the aliases that those bring along,
 // and those that it releases to schemas of their own. A first unit is no change, and neither is clearing one's own.
-func UnitChanges(p *assertion.Predicate, read func(name string) (*v1.Predicate, error)) (changes []UnitChange, _ error) {
+func UnitChanges(p *assertion.Schema, read func(name string) (*v1.Predicate, error)) (changes []UnitChange, _ error) {
 	own, err := read(p.Name)
 	if err != nil {
 		return nil, err
@@ -28,7 +28,7 @@ func UnitChanges(p *assertion.Predicate, read func(name string) (*v1.Predicate, 
 	seen := map[string]bool{}
 
 	// move notes that some names, with the aliases that they bring along, will belong to a schema.
-	move := func(names []string, after *assertion.Predicate) error {
+	move := func(names []string, after *assertion.Schema) error {
 		for ; len(names) > 0; names = names[1:] {
 			name := names[0]
 			if seen[name] {

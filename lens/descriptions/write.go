@@ -14,9 +14,9 @@ import (
 // Write is what becomes of a description that somebody asks to store.
 type Write struct {
 	// Description is the one to store. It has the standing rules that are copied from another predicate.
-	Description *assertion.Predicate
+	Description *assertion.Schema
 	// Replaces is the one that was last written under the same name, or nil.
-	Replaces *assertion.Predicate
+	Replaces *assertion.Schema
 	// Unchanged says that the log has it already. Storing it again moves no name.
 	Unchanged bool
 	// Warnings say which rules are copied, and which aliases are lost.
@@ -24,7 +24,7 @@ type Write struct {
 }
 
 // Prepare works out what it means to store p. It does not change p, and calls read for each of its names.
-func Prepare(p *assertion.Predicate, read func(name string) (*v1.Predicate, error)) (*Write, error) {
+func Prepare(p *assertion.Schema, read func(name string) (*v1.Predicate, error)) (*Write, error) {
 	own, err := read(p.Name)
 	if err != nil {
 		return nil, err
@@ -62,7 +62,7 @@ func Prepare(p *assertion.Predicate, read func(name string) (*v1.Predicate, erro
 }
 
 // writtenUnder returns the description that was last written under a name, whether or not it applies, or nil.
-func writtenUnder(known *v1.Predicate) *assertion.Predicate {
+func writtenUnder(known *v1.Predicate) *assertion.Schema {
 	d := cmp.Or(known.Written, known.Description)
 	if d == nil || d.Name != known.Name { // that of a predicate which has this name as an alias
 		return nil
@@ -70,17 +70,17 @@ func writtenUnder(known *v1.Predicate) *assertion.Predicate {
 	return d
 }
 
-func same(a, b *assertion.Predicate) bool {
+func same(a, b *assertion.Schema) bool {
 	first, _ := a.MarshalBinary() // which never fails
 	second, _ := b.MarshalBinary()
 	return bytes.Equal(first, second)
 }
 
 // namesRules reports whether a description sets or clears a standing rule. It may be nil.
-func namesRules(d *assertion.Predicate) bool { return d != nil && (d.Prefer != nil || d.Lens != "") }
+func namesRules(d *assertion.Schema) bool { return d != nil && (d.Prefer != nil || d.Lens != "") }
 
 // copyRules takes the standing rules of the description that has applied to a name so far, unless there are some already.
-func (w *Write) copyRules(name string, before *assertion.Predicate) {
+func (w *Write) copyRules(name string, before *assertion.Schema) {
 	if !namesRules(before) || namesRules(w.Description) || namesRules(w.Replaces) {
 		return
 	}
@@ -103,7 +103,7 @@ func (w *Write) copyRules(name string, before *assertion.Predicate) {
 }
 
 // warnOfSeparated says which names are no longer read together with the predicate that has had a name so far.
-func (w *Write) warnOfSeparated(name string, before *assertion.Predicate) {
+func (w *Write) warnOfSeparated(name string, before *assertion.Schema) {
 	p := w.Description
 	lost := slices.DeleteFunc(OwnAliases(before, w.Replaces), p.Has)
 	if before.Name == p.Name && len(lost) > 0 {

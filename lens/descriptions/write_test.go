@@ -17,7 +17,7 @@ import (
 )
 
 // schema reads one from words such as "weight type=number prefer=a,b".
-func schema(t *testing.T, text string) *assertion.Predicate {
+func schema(t *testing.T, text string) *assertion.Schema {
 	words := strings.Fields(text)
 	fields := map[string]any{"name": words[0]}
 	for _, word := range words[1:] {
@@ -35,7 +35,7 @@ func schema(t *testing.T, text string) *assertion.Predicate {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p, err := assertion.DecodePredicateJSON(raw)
+	p, err := assertion.DecodeSchemaJSON(raw)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -46,7 +46,7 @@ func TestRangesKeepToTheirDimension(t *testing.T) {
 
 func TestConversions(t *testing.T) {
 	for _, test := range []struct {
-		p      *assertion.Predicate
+		p      *assertion.Schema
 		values []assertion.ObjectValue
 		want   map[int]int
 	}{
@@ -96,7 +96,7 @@ func TestConversionsAmongManyValues(t *testing.T) {
 
 func TestPlainValuesAllocateNothing(t *testing.T) {
 	values := append(texts("approved", "44.2"), assertion.Number(1), assertion.Number(2.5))
-	for _, p := range []*assertion.Predicate{nil, numbers("mg")} {
+	for _, p := range []*assertion.Schema{nil, numbers("mg")} {
 		r := NewReader(p)
 		if n := testing.AllocsPerRun(10, func() { r.Conversions(values, func(int, int) {}) }); n > 0 {
 			t.Errorf("%+v: %v allocations", p, n)

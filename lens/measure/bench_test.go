@@ -21,10 +21,10 @@ func BenchmarkFold(b *testing.B) {
 }
 
 func BenchmarkRead(b *testing.B) {
-	number := &assertion.Predicate{Type: assertion.TypeNumber, Unit: "mg/kg"}
-	date := &assertion.Predicate{Type: assertion.TypeDate}
+	number := &assertion.Schema{Type: assertion.TypeNumber, Unit: "mg/kg"}
+	date := &assertion.Schema{Type: assertion.TypeDate}
 	for name, test := range map[string]struct {
-		p    *assertion.Predicate
+		p    *assertion.Schema
 		text string
 	}{
 		"plain": {number, "44.2"}, "same unit": {number, "44.2 mg/kg"}, "other unit": {number, "44.2 µg/g"}, "range": {number, "40–48 micrograms per gram"}, "misfit": {number, "no effect was seen in any of the trials"},

@@ -19,7 +19,7 @@ const maxNamedAllowed = 12
 // it equals an item or lies within one. All bounds together count as one range, so ">=0" and "<5" must both hold.
 // A text, an entity and a code have no order, so their items are only values.
 type Checker struct {
-	schema assertion.Predicate
+	schema assertion.Schema
 	reader *Reader
 	// allowed has the reading of each item, and one for all bounds.
 	allowed []Reading
@@ -28,19 +28,19 @@ type Checker struct {
 }
 
 // NewChecker returns the checker of a predicate. The description may be nil or a removed one.
-func NewChecker(p *assertion.Predicate) *Checker {
+func NewChecker(p *assertion.Schema) *Checker {
 	c, _ := newChecker(p) // an item that cannot be read allows nothing
 	return c
 }
 
 // CheckAllow refuses a description that allows a value of another type, or whose bounds leave no value. The error is an
 // *assertion.Error with the code predicate_invalid.
-func CheckAllow(p *assertion.Predicate) error {
+func CheckAllow(p *assertion.Schema) error {
 	_, err := newChecker(p)
 	return err
 }
 
-func newChecker(p *assertion.Predicate) (c *Checker, err error) {
+func newChecker(p *assertion.Schema) (c *Checker, err error) {
 	c = &Checker{reader: NewReader(p)}
 	if p == nil || p.Removed {
 		return c, nil

@@ -32,7 +32,7 @@ func TestWhichValuesASchemaAllows(t *testing.T) {
 		{"code", "", "NO,SE", "NO|unknown", "no|DK"},
 		{"boolean", "", "true", "yes|true", "false"},
 	} {
-		schema := &assertion.Predicate{Type: c.kind, Unit: c.unit, Allow: strings.Split(c.allow, ",")}
+		schema := &assertion.Schema{Type: c.kind, Unit: c.unit, Allow: strings.Split(c.allow, ",")}
 		if err := measure.CheckAllow(schema); err != nil {
 			t.Errorf("%+v: %v", c, err)
 		}
@@ -50,7 +50,7 @@ func TestWhichValuesASchemaAllows(t *testing.T) {
 
 func TestAllowedValuesMustBePossible(t *testing.T) {
 	for _, allow := range []string{"red", "5 m", "<0,>10", "1 to"} {
-		schema := &assertion.Predicate{Type: assertion.TypeNumber, Unit: "kg", Allow: strings.Split(allow, ",")}
+		schema := &assertion.Schema{Type: assertion.TypeNumber, Unit: "kg", Allow: strings.Split(allow, ",")}
 		if measure.CheckAllow(schema) == nil {
 			t.Errorf("%s is accepted", allow)
 		}
@@ -74,7 +74,7 @@ func TestWhichAmountsAUnitChanges(t *testing.T) {
 		{"USD", "CAD", "$5", true},
 		{"USD", "EUR", "5 USD", false},
 	} {
-		test := measure.ChangesAmount(&assertion.Predicate{Unit: c.before}, &assertion.Predicate{Unit: c.after})
+		test := measure.ChangesAmount(&assertion.Schema{Unit: c.before}, &assertion.Schema{Unit: c.after})
 		if got := test != nil && test(assertion.Text(c.value)); got != c.changes {
 			t.Errorf("%+v: got %t", c, got)
 		}

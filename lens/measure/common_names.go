@@ -14,7 +14,7 @@ type Aliases interface {
 
 // CommonNames returns CommonValue for all spellings of a predicate's values. An alias of "New York" also holds for
 // "new york", since the two are one value. It does not if such spellings name different entities.
-func CommonNames(aliases Aliases, predicate string, description *assertion.Predicate) func(string) string {
+func CommonNames(aliases Aliases, predicate string, description *assertion.Schema) func(string) string {
 	predicates := assertion.PredicateNames(predicate, description)
 	lookUp := func(value string) (common string) {
 		common = aliases.CommonValue(predicates, value)

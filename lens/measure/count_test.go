@@ -7,16 +7,16 @@ import (
 )
 
 func TestCountsOfOneWordAreEqual(t *testing.T) {
-	for _, p := range []*assertion.Predicate{nil, numbers(""), {LooseText: true}} {
+	for _, p := range []*assertion.Schema{nil, numbers(""), {LooseText: true}} {
 		checkRows(t, NewReader(p), [][]string{
 			{"7500 employees", "7,500 employees", "7 500 Employees", "7\u202f500 employees", "7'500 employees", "about 7,500 employees"},
 			{"7500 seats"}, {"7500"}, {"07500 employees"}, {"7.500 employees"}, {"75,00 employees"}, {"7.000 employees"}, {"7 employees"},
 			{"-1,200 points", "-1200 points"}, {"1200 points"}, {"2,000 人", "2000 人"}, {"1234567890123456788 ants"}, {"1234567890123456789 ants"},
 		})
 	}
-	checkRows(t, NewReader(&assertion.Predicate{LooseText: true}), [][]string{{"12 élèves", "12-eleves"}})
-	checkRows(t, NewReader(&assertion.Predicate{Type: assertion.TypeNumber, DecimalComma: true}), [][]string{{"7.500 Sitze", "7500 Sitze"}, {"7,500 Sitze"}})
-	for _, r := range []*Reader{NewVersion6Reader(nil), NewReader(&assertion.Predicate{Type: assertion.TypeText})} {
+	checkRows(t, NewReader(&assertion.Schema{LooseText: true}), [][]string{{"12 élèves", "12-eleves"}})
+	checkRows(t, NewReader(&assertion.Schema{Type: assertion.TypeNumber, DecimalComma: true}), [][]string{{"7.500 Sitze", "7500 Sitze"}, {"7,500 Sitze"}})
+	for _, r := range []*Reader{NewVersion6Reader(nil), NewReader(&assertion.Schema{Type: assertion.TypeText})} {
 		checkRows(t, r, [][]string{{"7500 employees"}, {"7,500 employees"}})
 	}
 }

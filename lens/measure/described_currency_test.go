@@ -16,7 +16,7 @@ func TestASumInTheDescribedCurrencyIsItsNumber(t *testing.T) {
 		digits := rapid.StringMatching(`[1-9]\d{0,5}(\.\d\d)?`).Draw(t, "digits")
 		form := rapid.SampledFrom([]string{"%s %s", "%[2]s%[1]s", "%[2]s %[1]s", "about %s %s"}).Draw(t, "form")
 		for unit, signs := range own {
-			reader := NewReader(&assertion.Predicate{Type: assertion.TypeNumber, Unit: unit})
+			reader := NewReader(&assertion.Schema{Type: assertion.TypeNumber, Unit: unit})
 			for _, sign := range slices.Concat(signs, []string{"£", "CHF"}) {
 				sum := assertion.Text(fmt.Sprintf(form, digits, sign))
 				want := slices.Contains(signs, sign)

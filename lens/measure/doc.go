@@ -28,7 +28,7 @@
 // Equal readings are exact. Reader.Conversions finds the amounts that agree only after
 // rounding, such as 8848 m and 29,029 ft.
 //
-// With a description (assertion.Predicate), a Reader reads values by its type:
+// With a description (assertion.Schema), a Reader reads values by its type:
 //   - Numbers may be texts, in the description's unit or one that converts to it:
 //     "44.2 %" and 44.2 are equal where the unit is %, and "0.442" is 0.442 % there.
 //     A number with any other unit is an amount, but does not fit the description.

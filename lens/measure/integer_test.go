@@ -10,8 +10,8 @@ import (
 )
 
 func TestIntegersReadAsNumbersAndFitOnlyIfWhole(t *testing.T) {
-	integers := NewReader(&assertion.Predicate{Type: assertion.TypeInteger, Unit: "m"})
-	numbers := NewReader(&assertion.Predicate{Type: assertion.TypeNumber, Unit: "m"})
+	integers := NewReader(&assertion.Schema{Type: assertion.TypeInteger, Unit: "m"})
+	numbers := NewReader(&assertion.Schema{Type: assertion.TypeNumber, Unit: "m"})
 	for value, want := range map[assertion.ObjectValue]bool{
 		assertion.Number(-3): true, assertion.Number(1<<53 - 1): true, assertion.Number(1 << 53): false, assertion.Number(2.5): false,
 		assertion.Text("1,200"): true, assertion.Text("1.5 km"): true, assertion.Text("15 cm"): false, assertion.Text("2 kg"): false,
@@ -24,7 +24,7 @@ func TestIntegersReadAsNumbersAndFitOnlyIfWhole(t *testing.T) {
 }
 
 func TestLongWholeNumbersDifferFromTheirNeighbours(t *testing.T) {
-	reader := NewReader(&assertion.Predicate{Type: assertion.TypeNumber})
+	reader := NewReader(&assertion.Schema{Type: assertion.TypeNumber})
 	read := func(text string) Reading { return reader.Read(assertion.Text(text)) }
 	rapid.Check(t, func(t *rapid.T) {
 		n := rapid.Int64Range(1<<53-2, 1<<62).Draw(t, "number") * rapid.SampledFrom([]int64{1, -1}).Draw(t, "sign")

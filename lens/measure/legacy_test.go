@@ -20,12 +20,12 @@ func TestLegacyReadingsNeverChange(t *testing.T) {
 		" ML", " mg/ML", " Mg/mL", " mW", " MW", " kw", " Gb", " GB", " gb", " ft", " m", " Mm", " Nm", " °F", " C", " K", " h", " min", " weeks", " months", "/80",
 	}
 	joints := []string{"-", "–", " to ", " and ", " "}
-	predicates := []*assertion.Predicate{nil, {Type: assertion.TypeNumber, Unit: "h", DecimalComma: true}, {Type: assertion.TypeDate, DateOrder: assertion.DateOrderDMY}}
+	predicates := []*assertion.Schema{nil, {Type: assertion.TypeNumber, Unit: "h", DecimalComma: true}, {Type: assertion.TypeDate, DateOrder: assertion.DateOrderDMY}}
 	for _, unit := range []string{"", "%", "kg", "mL", "mg/mL", "W", "MBy", "m", "Cel"} {
 		predicates = append(predicates, numbers(unit))
 	}
 	for _, kind := range []assertion.ValueType{assertion.TypeDate, assertion.TypeBoolean, assertion.TypeCode, assertion.TypeText} {
-		predicates = append(predicates, &assertion.Predicate{Type: kind})
+		predicates = append(predicates, &assertion.Schema{Type: kind})
 	}
 	random, digest := rand.NewPCG(1, 2), sha256.New()
 	pick := func(from []string) string { return from[random.Uint64()%uint64(len(from))] }

@@ -26,7 +26,7 @@ func TestLooseTextIgnoresAccentsAndPunctuation(t *testing.T) {
 		{"мой", "мои"}, {"ѓ", "г"}, {"かき", "かぎ"}, {"ハン", "パン"}, {"कल", "काल", "कुल"}, {"ป่า", "ป้า", "ปา"}, {"한", "하"}, {"ビル", "ビール"},
 	}
 	for _, kind := range []assertion.ValueType{"", assertion.TypeText, assertion.TypeEntity} {
-		reader := NewReader(&assertion.Predicate{Type: kind, LooseText: true})
+		reader := NewReader(&assertion.Schema{Type: kind, LooseText: true})
 		for want, groups := range map[bool][][]string{true: same, false: different} {
 			for _, group := range groups {
 				for i, a := range group {
@@ -46,9 +46,9 @@ func TestLooseTextIgnoresAccentsAndPunctuation(t *testing.T) {
 
 func TestOnlyADescriptionMakesTextLoose(t *testing.T) {
 	for name, reader := range map[string]*Reader{
-		"not asked for":            NewReader(&assertion.Predicate{Type: assertion.TypeText}),
-		"removed":                  NewReader(&assertion.Predicate{LooseText: true, Removed: true}),
-		"the rules of version 0.2": NewLegacyReader(&assertion.Predicate{LooseText: true}),
+		"not asked for":            NewReader(&assertion.Schema{Type: assertion.TypeText}),
+		"removed":                  NewReader(&assertion.Schema{LooseText: true, Removed: true}),
+		"the rules of version 0.2": NewLegacyReader(&assertion.Schema{LooseText: true}),
 	} {
 		if reader.Read(assertion.Text("Malmö")) == reader.Read(assertion.Text("Malmo")) {
 			t.Errorf("%s: accents are ignored", name)
@@ -57,7 +57,7 @@ func TestOnlyADescriptionMakesTextLoose(t *testing.T) {
 }
 
 func TestLooseTextIgnoresTheGapsInALongNumber(t *testing.T) {
-	loose := &assertion.Predicate{LooseText: true}
+	loose := &assertion.Schema{LooseText: true}
 	rapid.Check(t, func(t *rapid.T) {
 		plain := rapid.StringMatching(`(\+\d|0)\d{8,14}`).Draw(t, "number")
 		spaced := plain[:2] + " "
@@ -73,7 +73,7 @@ func TestLooseTextIgnoresTheGapsInALongNumber(t *testing.T) {
 }
 
 func TestALooseCodeLosesOnlyItsGaps(t *testing.T) {
-	checkRows(t, NewReader(&assertion.Predicate{Type: assertion.TypeCode, LooseText: true}), [][]string{
+	checkRows(t, NewReader(&assertion.Schema{Type: assertion.TypeCode, LooseText: true}), [][]string{
 		{"QX12 3400 77", "QX12340077", "QX12-3400\u00a0(77)", "[QX12]–3400 - 77"}, {"qx12340077"},
 		{"A+"}, {"A-", "A -", "(A-)"}, {"A"}, {"-3"}, {"3"}, {"1.5"}, {"15", "1-5"}, {"1/5"}, {"é"}, {"e"}, {"-"}, {"()"}, {"NULL"},
 	})

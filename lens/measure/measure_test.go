@@ -12,8 +12,8 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-func numbers(unit string) *assertion.Predicate {
-	return &assertion.Predicate{Type: assertion.TypeNumber, Unit: unit}
+func numbers(unit string) *assertion.Schema {
+	return &assertion.Schema{Type: assertion.TypeNumber, Unit: unit}
 }
 
 // What texts say, by the readings' own spelling; "" is no reading.
@@ -21,7 +21,7 @@ func TestNumbers(t *testing.T) {
 	comma := numbers("")
 	comma.DecimalComma = true
 	for _, test := range []struct {
-		p     *assertion.Predicate
+		p     *assertion.Schema
 		texts map[string]string
 	}{
 		{numbers(""), map[string]string{
@@ -90,7 +90,7 @@ func TestDates(t *testing.T) {
 		assertion.DateOrderDMY: {"05/03/2024": "2024-03-05", "5.3.2024": "2024-03-05", "03/25/2024": "2024-03-25"},
 		assertion.DateOrderMDY: {"05/03/2024": "2024-05-03", "25/03/2024": "2024-03-25"},
 	} {
-		r := NewReader(&assertion.Predicate{Type: assertion.TypeDate, DateOrder: order})
+		r := NewReader(&assertion.Schema{Type: assertion.TypeDate, DateOrder: order})
 		for text, want := range texts {
 			got := r.Read(assertion.Text(text))
 			if (got.Type == assertion.TypeDate) != (want != "") || want != "" && got.String() != want {
@@ -98,7 +98,7 @@ func TestDates(t *testing.T) {
 			}
 		}
 	}
-	if got := NewReader(&assertion.Predicate{Type: assertion.TypeDate}).Read(assertion.Number(2024)); got.String() != "2024" || got.Type == "" {
+	if got := NewReader(&assertion.Schema{Type: assertion.TypeDate}).Read(assertion.Number(2024)); got.String() != "2024" || got.Type == "" {
 		t.Errorf("the number 2024 reads as %s %q", got.Type, got)
 	}
 }
@@ -119,12 +119,12 @@ func TestOtherTypes(t *testing.T) {
 		{assertion.TypeEntity, assertion.Reference("Semaglutide"), Reading{Type: assertion.TypeEntity, Text: "semaglutide"}},
 		{"", assertion.Text("44.20"), Reading{Text: "44.20"}},
 	} {
-		if got := NewReader(&assertion.Predicate{Type: test.kind}).Read(test.v); got != test.want {
+		if got := NewReader(&assertion.Schema{Type: test.kind}).Read(test.v); got != test.want {
 			t.Errorf("%s %s: %+v, want %+v", test.kind, test.v, got, test.want)
 		}
 	}
-	removed := &assertion.Predicate{Type: assertion.TypeNumber, Removed: true}
-	for _, p := range []*assertion.Predicate{nil, removed} {
+	removed := &assertion.Schema{Type: assertion.TypeNumber, Removed: true}
+	for _, p := range []*assertion.Schema{nil, removed} {
 		if got := NewReader(p).Read(assertion.Text("1,0")); got != (Reading{Text: "1,0"}) {
 			t.Errorf("%+v without a description", got)
 		}
@@ -132,7 +132,7 @@ func TestOtherTypes(t *testing.T) {
 }
 
 func TestContains(t *testing.T) {
-	number, date := NewReader(numbers("%")), NewReader(&assertion.Predicate{Type: assertion.TypeDate})
+	number, date := NewReader(numbers("%")), NewReader(&assertion.Schema{Type: assertion.TypeDate})
 	for _, test := range []struct {
 		r             *Reader
 		wide, precise string
@@ -201,7 +201,7 @@ func TestQuantitiesInEveryUnit(t *testing.T) {
 	})
 }
 
-var described = []*assertion.Predicate{
+var described = []*assertion.Schema{
 	nil, numbers(""), numbers("%"), numbers("mg/kg"), numbers("Cel"), {Type: assertion.TypeNumber, Unit: "h", DecimalComma: true},
 	{Type: assertion.TypeDate}, {Type: assertion.TypeDate, DateOrder: assertion.DateOrderDMY}, {Type: assertion.TypeBoolean}, {Type: assertion.TypeCode}, {Type: assertion.TypeText},
 }

@@ -101,7 +101,7 @@ type Reader struct {
 
 // NewReader returns the reader of a predicate's values. The description may be nil or a
 // removed one.
-func NewReader(p *assertion.Predicate) *Reader {
+func NewReader(p *assertion.Schema) *Reader {
 	if p == nil || p.Removed {
 		return &Reader{}
 	}
@@ -118,7 +118,7 @@ func NewReader(p *assertion.Predicate) *Reader {
 
 // NewVersion9Reader returns a reader with the rules of the versions 0.7 to 0.9, which their receipts need. It does
 // not read offsets such as +01 and UTC, and a time lies in the day that it has in UTC.
-func NewVersion9Reader(p *assertion.Predicate) *Reader {
+func NewVersion9Reader(p *assertion.Schema) *Reader {
 	r := NewReader(p)
 	r.asInVersion9 = true
 	return r
@@ -126,7 +126,7 @@ func NewVersion9Reader(p *assertion.Predicate) *Reader {
 
 // NewVersion6Reader returns a reader with the rules of version 0.6, which its receipts need. It reads a dash, NULL,
 // Y and "7,500 employees" as texts.
-func NewVersion6Reader(p *assertion.Predicate) *Reader {
+func NewVersion6Reader(p *assertion.Schema) *Reader {
 	r := NewVersion9Reader(p)
 	r.asInVersion6 = true
 	return r
@@ -135,7 +135,7 @@ func NewVersion6Reader(p *assertion.Predicate) *Reader {
 // NewVersion5Reader returns a reader with the rules of version 0.5, which its receipts need. It does not take a
 // currency for the description's unit, reads "N/A" as a value of a text, rounds long whole numbers, and keeps × and
 // the gaps in long numbers in loose text.
-func NewVersion5Reader(p *assertion.Predicate) *Reader {
+func NewVersion5Reader(p *assertion.Schema) *Reader {
 	r := NewVersion6Reader(p)
 	r.asInVersion5 = true
 	return r
@@ -143,7 +143,7 @@ func NewVersion5Reader(p *assertion.Predicate) *Reader {
 
 // NewFormerReader returns a reader with the rules of version 0.4, which its receipts need. It does
 // not read the phrases of Missing as "unknown".
-func NewFormerReader(p *assertion.Predicate) *Reader {
+func NewFormerReader(p *assertion.Schema) *Reader {
 	r := NewVersion5Reader(p)
 	r.keepsPhrases = true
 	return r
@@ -151,7 +151,7 @@ func NewFormerReader(p *assertion.Predicate) *Reader {
 
 // NewLiteralReader returns a reader with the rules of version 0.3, which its receipts need. It
 // does not know everyday wording, so yes is not true and 2 pm is not 14:00.
-func NewLiteralReader(p *assertion.Predicate) *Reader {
+func NewLiteralReader(p *assertion.Schema) *Reader {
 	r := NewFormerReader(p)
 	r.literal = true
 	return r
@@ -159,7 +159,7 @@ func NewLiteralReader(p *assertion.Predicate) *Reader {
 
 // NewLegacyReader returns a reader with the rules of version 0.2, which its receipts need. It
 // reads no amounts and no dates without a description, and takes every UCUM code at its word.
-func NewLegacyReader(p *assertion.Predicate) *Reader {
+func NewLegacyReader(p *assertion.Schema) *Reader {
 	r := NewLiteralReader(p)
 	r.legacy, r.loose = true, false
 	return r

@@ -9,13 +9,13 @@ import (
 // ChangesAmount returns a test of whether a value is another amount once its predicate has another unit, or none.
 // "5 kg" means the same among grams, but 5 does not. It returns nil if no value is: a first unit changes
 // nothing, and neither does another name of the same unit.
-func ChangesAmount(before, after *assertion.Predicate) func(assertion.ObjectValue) bool {
+func ChangesAmount(before, after *assertion.Schema) func(assertion.ObjectValue) bool {
 	if before.Unit == "" || before.Unit == after.Unit {
 		return nil
 	}
 
 	numbers := func(unit string) *Reader {
-		return NewReader(&assertion.Predicate{Type: assertion.TypeNumber, Unit: unit, DecimalComma: before.DecimalComma})
+		return NewReader(&assertion.Schema{Type: assertion.TypeNumber, Unit: unit, DecimalComma: before.DecimalComma})
 	}
 	old, next, unitless := numbers(before.Unit), numbers(after.Unit), numbers("")
 

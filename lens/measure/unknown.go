@@ -98,22 +98,22 @@ func usageOf(text string) Usage {
 
 // Missing reports whether a value is a phrase such as "N/A" or "not reported", which means the same as "unknown".
 // No value is if the description, which may be nil, makes the predicate a code.
-func Missing(v assertion.ObjectValue, p *assertion.Predicate) bool {
+func Missing(v assertion.ObjectValue, p *assertion.Schema) bool {
 	return missingAmong(v, typeOf(p), false)
 }
 
 // MissingInVersion6 is Missing by the rules of version 0.6, to which a dash and NULL are values.
-func MissingInVersion6(v assertion.ObjectValue, p *assertion.Predicate) bool {
+func MissingInVersion6(v assertion.ObjectValue, p *assertion.Schema) bool {
 	return missingAmong(v, typeOf(p), true)
 }
 
 // ShownAsWritten reports whether a value is a lone dash or NULL among texts. These yield to any other value, as
 // "unknown" does. But they may be meant literally, so an answer that has nothing else shows them.
-func ShownAsWritten(v assertion.ObjectValue, p *assertion.Predicate) bool {
+func ShownAsWritten(v assertion.ObjectValue, p *assertion.Schema) bool {
 	return usageFor(typeOf(p)) == AmongTexts && Missing(v, p) && !MissingInVersion6(v, p)
 }
 
-func typeOf(p *assertion.Predicate) assertion.ValueType {
+func typeOf(p *assertion.Schema) assertion.ValueType {
 	if p == nil || p.Removed {
 		return ""
 	}

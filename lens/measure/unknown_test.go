@@ -17,7 +17,7 @@ func TestPhrasesForAMissingValue(t *testing.T) {
 	} {
 		for _, text := range texts {
 			for i, kind := range types {
-				p, value, missing := &assertion.Predicate{Type: kind}, assertion.Text(text), want[i] == 'y'
+				p, value, missing := &assertion.Schema{Type: kind}, assertion.Text(text), want[i] == 'y'
 				reader, unknown := measure.NewReader(p), assertion.Reference("stemedb:unknown")
 				if measure.Missing(value, p) != missing || (reader.Read(value) == reader.Read(unknown)) != missing || missing && !reader.Fits(value) {
 					t.Errorf("%q of the type %q: missing %t, read as %+v", text, kind, measure.Missing(value, p), reader.Read(value))
@@ -28,7 +28,7 @@ func TestPhrasesForAMissingValue(t *testing.T) {
 			}
 		}
 	}
-	if !measure.Missing(assertion.Text("N/A"), &assertion.Predicate{Type: assertion.TypeText, Removed: true}) {
+	if !measure.Missing(assertion.Text("N/A"), &assertion.Schema{Type: assertion.TypeText, Removed: true}) {
 		t.Error("a removed description makes N/A a value")
 	}
 }

@@ -55,16 +55,16 @@ func TestWordingFollowsTheDescription(t *testing.T) {
 		reader *Reader
 		rows   [][]string
 	}{
-		{"code", NewReader(&assertion.Predicate{Type: assertion.TypeCode}), apart},
-		{"text", NewReader(&assertion.Predicate{Type: assertion.TypeText}), apart},
-		{"entity", NewReader(&assertion.Predicate{Type: assertion.TypeEntity}), apart},
+		{"code", NewReader(&assertion.Schema{Type: assertion.TypeCode}), apart},
+		{"text", NewReader(&assertion.Schema{Type: assertion.TypeText}), apart},
+		{"entity", NewReader(&assertion.Schema{Type: assertion.TypeEntity}), apart},
 		{"version 0.3", NewLiteralReader(nil), apart},
 		{"version 0.2", NewLegacyReader(nil), apart},
 		{"number", NewReader(numbers("")), [][]string{{"1200000", "1.2 million", "roughly 1.2 million"}, {"1000000 to 2000000", "1-2 million"}, {"5000000"}, {"5m"}}},
 		{"number in version 0.3", NewLiteralReader(numbers("")), [][]string{{"1200000"}, {"1.2 million"}, {"35", "about 35"}, {"around 35"}}},
 		{"length", NewReader(numbers("m")), [][]string{{"2e-12", "2 pm"}, {"14:00"}, {"5", "around 5m"}}},
-		{"date", NewReader(&assertion.Predicate{Type: assertion.TypeDate}), [][]string{{"1900", "circa 1900", "c. 1900"}, {"1901"}}},
-		{"loose text", NewReader(&assertion.Predicate{LooseText: true}), [][]string{{"true", "yes", "Yes!"}, {"14:00", "2 p.m.", "2 pm!"}, {"1200000", "1.2 million"}}},
+		{"date", NewReader(&assertion.Schema{Type: assertion.TypeDate}), [][]string{{"1900", "circa 1900", "c. 1900"}, {"1901"}}},
+		{"loose text", NewReader(&assertion.Schema{LooseText: true}), [][]string{{"true", "yes", "Yes!"}, {"14:00", "2 p.m.", "2 pm!"}, {"1200000", "1.2 million"}}},
 	} {
 		t.Run(test.name, func(t *testing.T) { checkRows(t, test.reader, test.rows) })
 	}

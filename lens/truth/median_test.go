@@ -32,7 +32,7 @@ func (w *world) learnInMetres(t *testing.T) *Model {
 	t.Helper()
 	b := NewBuilder(nil)
 	b.Rules = func(name string) lens.Rules {
-		return lens.Rules{Description: &assertion.Predicate{Name: name, Type: assertion.TypeNumber, Unit: "m"}}
+		return lens.Rules{Description: &assertion.Schema{Name: name, Type: assertion.TypeNumber, Unit: "m"}}
 	}
 	for _, c := range slices.Backward(w.claims) {
 		b.Add(c)

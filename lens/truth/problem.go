@@ -140,12 +140,12 @@ func (b *Builder) placeLabels() {
 
 // Comparable reports whether a claim can tell anything about reliability. It cannot if values that
 // differ may all be right, together or one after the other.
-func Comparable(c *assertion.Claim, d *assertion.Predicate) bool {
+func Comparable(c *assertion.Claim, d *assertion.Schema) bool {
 	return ComparableOn(c.Predicate, d) && c.Qualifiers().Until == nil
 }
 
 // ComparableOn reports whether any claim on a predicate can be Comparable.
-func ComparableOn(predicate string, d *assertion.Predicate) bool {
+func ComparableOn(predicate string, d *assertion.Schema) bool {
 	return !assertion.ManyValued(predicate, d) && (d == nil || !d.Changes)
 }
 

@@ -20,7 +20,7 @@ func Of(e assertion.Entry) *assertion.AuditEvent {
 		return overruling(e.Entry)
 	case *assertion.APIKey:
 		return ofAPIKey(e)
-	case *assertion.Predicate:
+	case *assertion.Schema:
 		return &assertion.AuditEvent{Topic: assertion.ActPredicate, Action: either(e.Removed, "remove", "describe"), Predicate: e.Name}
 	case *assertion.Source:
 		return &assertion.AuditEvent{Topic: assertion.ActSource, Action: "describe", Target: e.Hash.String()}

@@ -23,7 +23,7 @@ func (x *expiring) unalias(name, canonical string) {
 }
 
 func (x *expiring) describe(name string, aliases ...string) {
-	x.write(&assertion.Predicate{Name: name, Aliases: aliases})
+	x.write(&assertion.Schema{Name: name, Aliases: aliases})
 }
 
 func (x *expiring) importStep(action assertion.ImportAction, hashes ...assertion.Hash) assertion.Hash {

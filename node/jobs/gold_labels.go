@@ -50,7 +50,7 @@ func goldVerdicts(view *index.View) (verdicts []trust.Verdict, err error) {
 // claimsBefore returns the claims on a label's question, under all names that it has now, as they
 // were known and signed when the label was committed. So a claim that was retracted after it
 // turned out wrong still counts.
-func claimsBefore(view *index.View, l label, description *assertion.Predicate) (claims []*assertion.Claim, err error) {
+func claimsBefore(view *index.View, l label, description *assertion.Schema) (claims []*assertion.Claim, err error) {
 	questions, err := namesOf(view, l.Entry.Subject, l.Entry.Predicate, description)
 	if err != nil {
 		return nil, err
@@ -75,7 +75,7 @@ func claimsBefore(view *index.View, l label, description *assertion.Predicate) (
 }
 
 // namesOf returns a question under all names of its subject and predicate.
-func namesOf(view *index.View, subject, predicate string, description *assertion.Predicate) (questions []assertion.Question, err error) {
+func namesOf(view *index.View, subject, predicate string, description *assertion.Schema) (questions []assertion.Question, err error) {
 	subjects, _, err := view.Aliases(subject)
 	predicates := assertion.PredicateNames(predicate, description)
 	for _, subject := range subjects {

@@ -106,7 +106,7 @@ func TestAGoldLabelJudgesWhatAnAgentMeans(t *testing.T) {
 		t.Errorf("a new leader computes %+v (%v), although nothing has changed", again, err)
 	}
 	h.write(&assertion.Alias{Name: "La Tour", Canonical: "Tower"},
-		&assertion.Predicate{Name: "height", Aliases: []string{"tallness"}, Values: assertion.ValuesOne, Type: assertion.TypeNumber, Unit: "m", Tolerance: "0.5"})
+		&assertion.Schema{Name: "height", Aliases: []string{"tallness"}, Values: assertion.ValuesOne, Type: assertion.TypeNumber, Unit: "m", Tolerance: "0.5"})
 	scores, err := computeTrust(h.view(), before.Index)
 	if err != nil {
 		t.Fatal(err)
@@ -133,7 +133,7 @@ func TestAGoldLabelJudgesWhatAnAgentMeans(t *testing.T) {
 
 func TestAGoldLabelOnNamesAndOnManyValues(t *testing.T) {
 	h := newHistory(t)
-	h.write(&assertion.Alias{Name: "Bombay", Canonical: "Mumbai"}, &assertion.Predicate{Name: "serves", Values: assertion.ValuesMany})
+	h.write(&assertion.Alias{Name: "Bombay", Canonical: "Mumbai"}, &assertion.Schema{Name: "serves", Values: assertion.ValuesMany})
 	h.says("ann", "Line 1", "serves", saying{"Bombay"})
 	h.says("ann", "Line 1", "serves", saying{"Pune"})
 	h.says("ben", "Line 1", "serves", saying{"Pune"})
@@ -165,7 +165,7 @@ func TestAGoldLabelFollowsOnlyTheAliasesOfItsPredicate(t *testing.T) {
 // However the claims are written, the same is learnt as from their plain form.
 func TestLearningReadsClaimsAsAnswersDo(t *testing.T) {
 	plain, untidy := newHistory(t), newHistory(t)
-	untidy.write(&assertion.Predicate{Name: "term", Aliases: []string{"duration"}, Values: assertion.ValuesOne})
+	untidy.write(&assertion.Schema{Name: "term", Aliases: []string{"duration"}, Values: assertion.ValuesOne})
 	for _, loan := range []string{"a", "b", "c", "d"} {
 		untidy.write(&assertion.Alias{Name: "loan " + loan, Canonical: loan})
 		untidy.says("dan", loan, "term", saying{"1 day"})

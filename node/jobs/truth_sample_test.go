@@ -111,7 +111,7 @@ func TestASampleDoesNotKeepOneForkForLong(t *testing.T) {
 
 func TestOfManyClaimsOnlyThoseThatCanBeComparedAreRead(t *testing.T) {
 	h := newHistory(t)
-	h.write(&assertion.Alias{Name: "knoll 0", Canonical: "mound 0"}, &assertion.Predicate{Name: "height", Aliases: []string{"top"}})
+	h.write(&assertion.Alias{Name: "knoll 0", Canonical: "mound 0"}, &assertion.Schema{Name: "height", Aliases: []string{"top"}})
 	h.says("first", "knoll 0", "top", saying{"1 m"})
 	h.says("second", "mound 0", "height", saying{"2 m"})
 	for i := range 12 {

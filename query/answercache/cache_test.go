@@ -53,7 +53,7 @@ func TestWhatIsKeptAndHowLong(t *testing.T) {
 		at := time.Unix(int64(now)+60, 0).UTC().Format(time.RFC3339)
 		return func(a *assertion.Assertion) { a.SourceMetadata = fmt.Appendf(nil, `{%q:%q}`, bound, at) }
 	}
-	schema := func(p assertion.Predicate) []assertion.Entry {
+	schema := func(p assertion.Schema) []assertion.Entry {
 		p.Name, p.Values = "rent", assertion.ValuesOne
 		return []assertion.Entry{rent("loft"), &p}
 	}
@@ -65,17 +65,17 @@ func TestWhatIsKeptAndHowLong(t *testing.T) {
 	}{
 		"one source":                  {entries: []assertion.Entry{rent("loft")}, seconds: forGood},
 		"rivals":                      {entries: []assertion.Entry{rent("loft"), querytest.Rent("loft", 800, "site", now-50)}, seconds: forGood},
-		"a schema":                    {entries: schema(assertion.Predicate{}), seconds: forGood},
+		"a schema":                    {entries: schema(assertion.Schema{}), seconds: forGood},
 		"a claim that is dated ahead": {entries: []assertion.Entry{rent("loft"), querytest.Rent("loft", 800, "lease", now+30)}, seconds: forGood},
 		"no answer, short":            {entries: []assertion.Entry{rent("barn")}, short: true, seconds: forGood},
 		"no answer, with suggestions": {entries: []assertion.Entry{rent("barn")}, seconds: never},
 		"hearsay":                     {entries: []assertion.Entry{rent("loft", hearsay)}, seconds: second},
 		"narrower hearsay":            {entries: []assertion.Entry{rent("loft"), rent("loft:east", hearsay)}, seconds: second},
-		"a decay":                     {entries: schema(assertion.Predicate{Decay: "30d"}), seconds: second},
+		"a decay":                     {entries: schema(assertion.Schema{Decay: "30d"}), seconds: second},
 		"a period that ends":          {entries: []assertion.Entry{rent("loft", period("valid_until"))}, seconds: 60},
 		"a narrower one that begins":  {entries: []assertion.Entry{rent("loft"), rent("loft:east", period("valid_from"))}, seconds: 60},
-		"a preferred source":          {entries: schema(assertion.Predicate{Prefer: []string{"lease"}}), seconds: never},
-		"a lens that needs more":      {entries: schema(assertion.Predicate{Lens: "truth"}), seconds: never},
+		"a preferred source":          {entries: schema(assertion.Schema{Prefer: []string{"lease"}}), seconds: never},
+		"a lens that needs more":      {entries: schema(assertion.Schema{Lens: "truth"}), seconds: never},
 		"a decision": {seconds: never,
 			entries: []assertion.Entry{rent("loft"), &assertion.Settlement{Subject: "loft", Predicate: "rent", Value: new(assertion.Number(700)), Reason: "seen"}}},
 	} {

@@ -38,7 +38,7 @@ func TestADiffFollowsOneEntryThroughAllOfItsClaims(t *testing.T) {
 	f := querytest.New(t)
 	f.Lakes(10_200)
 	for _, entry := range []assertion.Entry{
-		&assertion.Predicate{Name: "sounding", Aliases: []string{"depth"}, Type: assertion.TypeNumber, Unit: "m"},
+		&assertion.Schema{Name: "sounding", Aliases: []string{"depth"}, Type: assertion.TypeNumber, Unit: "m"},
 		&assertion.SourceStatus{Source: querytest.Register, Retracted: true},
 	} {
 		d := changes.DiffRequest{Ask: query.Ask{Filter: query.Under("lake:10", "")}, From: f.Store.Clock - 5, Limit: 200, OnlyChanged: true}

@@ -154,7 +154,7 @@ func fromEvent(r query.Reader, e *assertion.Event) (v1.Event, error) {
 		out.NodeKey = entry
 	case *assertion.QuarantineReview:
 		out.Decision = entry
-	case *assertion.Predicate:
+	case *assertion.Schema:
 		out.Predicate = entry
 	case *assertion.Settlement:
 		out.Settlement = entry.WithoutState() // which may be about another team's claims

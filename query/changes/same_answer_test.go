@@ -73,12 +73,12 @@ func TestAWatchGoesByValuesAndADiffByCells(t *testing.T) {
 		"another order":           {"has", list(3), entries{querytest.Says("loft", "has", "item 002", "lease")}, false},
 		"a value beyond the text": {"has", append(list(13), weaker("lift")), replacement, true},
 		"a value beyond the list": {"has", append(list(105), weaker("lift")), replacement, true},
-		"another unit": {"rent", entries{&assertion.Predicate{Name: "rent", Type: assertion.TypeNumber, Unit: "EUR"}, querytest.Rent("loft", 700, "a", now-100)},
-			entries{&assertion.Predicate{Name: "rent", Type: assertion.TypeNumber, Unit: "USD"}}, true},
+		"another unit": {"rent", entries{&assertion.Schema{Name: "rent", Type: assertion.TypeNumber, Unit: "EUR"}, querytest.Rent("loft", 700, "a", now-100)},
+			entries{&assertion.Schema{Name: "rent", Type: assertion.TypeNumber, Unit: "USD"}}, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := querytest.New(t)
-			f.Write(&assertion.Predicate{Name: "has", Values: assertion.ValuesMany})
+			f.Write(&assertion.Schema{Name: "has", Values: assertion.ValuesMany})
 			f.Write(c.before...)
 			next := watching(f, "loft", c.predicate)
 			diff := diffOf(f, "loft", c.later...)

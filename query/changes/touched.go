@@ -17,7 +17,7 @@ type Touched struct {
 	query.Reader
 	Wanted effects.Aspect
 	// Renews, Since and ChunkSize are as in effects.Changes.
-	Renews    func(*assertion.Predicate) bool
+	Renews    func(*assertion.Schema) bool
 	Since     uint64
 	ChunkSize int
 	Questions map[assertion.Question]bool
@@ -65,8 +65,8 @@ func (t *Touched) Continue(rest *Remainder) error {
 const rekeyedChunks = 10
 
 // Renewing returns Touched.Renews for answers with a decay, which is nil unless the request chooses one.
-func Renewing(e *query.Engine, decay *assertion.Decay) func(*assertion.Predicate) bool {
-	return func(p *assertion.Predicate) bool {
+func Renewing(e *query.Engine, decay *assertion.Decay) func(*assertion.Schema) bool {
+	return func(p *assertion.Schema) bool {
 		return (&lens.Rules{Description: p, Decay: decay, AgeByClass: e.AgeByClass}).Renews()
 	}
 }

@@ -29,7 +29,7 @@ type fixture struct {
 func newFixture(t testing.TB) *fixture {
 	t.Helper()
 	f := &fixture{Fixture: querytest.Empty(t), subject: "host"}
-	f.Write(&assertion.Predicate{Name: "many", Values: assertion.ValuesMany}, &assertion.Predicate{Name: "changes", Values: assertion.ValuesOne, Changes: true})
+	f.Write(&assertion.Schema{Name: "many", Values: assertion.ValuesMany}, &assertion.Schema{Name: "changes", Values: assertion.ValuesOne, Changes: true})
 	return f
 }
 

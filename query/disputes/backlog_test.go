@@ -42,7 +42,7 @@ func TestAFirstLoadResolvesEachQuestionOnce(t *testing.T) {
 		for _, claim := range twoSources(30) {
 			c.Write(claim)
 		}
-		c.Write(&assertion.Predicate{Name: "rent", Type: assertion.TypeNumber})
+		c.Write(&assertion.Schema{Name: "rent", Type: assertion.TypeNumber})
 		if restarts {
 			c = c.reopened()
 		}

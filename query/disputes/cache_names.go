@@ -57,7 +57,7 @@ type namingProgress struct {
 // Most disputes are questions with several values, whose names the index has side by side. Only the rest
 // are named by their records, which may cost a read of the disk for each.
 func (l *savedList) readNames(r query.Reader) (more bool, err error) {
-	descriptions := map[string]*assertion.Recorded[*assertion.Predicate]{}
+	descriptions := map[string]*assertion.Recorded[*assertion.Schema]{}
 	named := func(n uint32, q assertion.Question) error { return l.nameEntry(r, n, q, descriptions) }
 	if !l.naming.marksDone {
 		return true, l.readMarks(r, named)
@@ -91,7 +91,7 @@ func (l *savedList) lacksName(n uint32) bool {
 }
 
 // nameEntry gives an entry's predicate and its dispute their names, and keeps the descriptions that it reads.
-func (l *savedList) nameEntry(r query.Reader, n uint32, q assertion.Question, descriptions map[string]*assertion.Recorded[*assertion.Predicate]) (err error) {
+func (l *savedList) nameEntry(r query.Reader, n uint32, q assertion.Question, descriptions map[string]*assertion.Recorded[*assertion.Schema]) (err error) {
 	e := l.ledger.entries.At(n)
 	if p := &l.ledger.predicates[e.predicate]; p.name == "" {
 		p.name = q.Predicate
@@ -113,7 +113,7 @@ func (l *savedList) nameEntry(r query.Reader, n uint32, q assertion.Question, de
 
 // nameDispute gives a dispute its main names. These may come from aliases and a description that are newer
 // than the file. The log will tell of those unless they are erased first, so they are linked too.
-func (l *savedList) nameDispute(r query.Reader, n uint32, subject string, description *assertion.Recorded[*assertion.Predicate]) error {
+func (l *savedList) nameDispute(r query.Reader, n uint32, subject string, description *assertion.Recorded[*assertion.Schema]) error {
 	e := l.ledger.entries.At(n)
 	names := []string{subject}
 	if e.flags&joined != 0 {

@@ -475,7 +475,7 @@ func TestTheFileDoesNotDependOnNamesOrValues(t *testing.T) {
 		says := func(subject, value, source string) *assertion.Assertion {
 			return querytest.Offer(word+subject, word+" city", assertion.Text(word+value), word+source, "")
 		}
-		c.Write(&assertion.Alias{Name: word + " b", Canonical: word + " a"}, &assertion.Predicate{Name: word + " town", Aliases: []string{word + " city"}},
+		c.Write(&assertion.Alias{Name: word + " b", Canonical: word + " a"}, &assertion.Schema{Name: word + " town", Aliases: []string{word + " city"}},
 			says(" a", " x", " one"), says(" b", " y", " two"), says(" c", " x", " one"),
 			querytest.Rent(word+" d", 52_000, word+" one", now), querytest.Rent(word+" d", number, word+" two", now))
 		if len(c.disputes(disputes.ConflictsRequest{})) != 2 {

@@ -57,7 +57,7 @@ func TestConflictsAreSelectedAndOrdered(t *testing.T) {
 			f.Write(querytest.Offer(flat, "rent", assertion.Text(value), fmt.Sprint("site ", i), ""))
 		}
 	}
-	f.Write(&assertion.Predicate{Name: "price", Aliases: []string{"rent"}},
+	f.Write(&assertion.Schema{Name: "price", Aliases: []string{"rent"}},
 		&assertion.Settlement{Subject: "north/1", Predicate: "rent", Value: new(assertion.Text("700 EUR")), Reason: "the lease"})
 	for name, c := range map[string]struct {
 		req  disputes.ConflictsRequest
@@ -182,12 +182,12 @@ func TestConflictsAreListedAheadOfReads(t *testing.T) {
 	}
 	f.Write(querytest.Offer("loft", "pets", assertion.Text("cats"), "one", ""), querytest.Offer("loft", "pets", assertion.Text("dogs"), "two", ""))
 	for _, c := range []struct {
-		description      *assertion.Predicate
+		description      *assertion.Schema
 		disputes, atMost int
 	}{
-		{&assertion.Predicate{Name: "floor"}, 22, 60},
-		{&assertion.Predicate{Name: "animals", Aliases: []string{"pets"}, Values: assertion.ValuesMany}, 21, 4},
-		{&assertion.Predicate{Name: "animals", Values: assertion.ValuesMany}, 22, 4},
+		{&assertion.Schema{Name: "floor"}, 22, 60},
+		{&assertion.Schema{Name: "animals", Aliases: []string{"pets"}, Values: assertion.ValuesMany}, 21, 4},
+		{&assertion.Schema{Name: "animals", Values: assertion.ValuesMany}, 22, 4},
 	} {
 		f.Write(c.description)
 		looked = 0

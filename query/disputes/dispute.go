@@ -261,7 +261,7 @@ func findStated(r query.Reader, d *dispute, predicates []string) (stated asserti
 	if stated.Subject != "" {
 		return stated, nil
 	}
-	decisions, err := r.Settlements(d.names, d.Predicate, &assertion.Predicate{Name: d.Predicate, Aliases: predicates[1:]}, query.Forever)
+	decisions, err := r.Settlements(d.names, d.Predicate, &assertion.Schema{Name: d.Predicate, Aliases: predicates[1:]}, query.Forever)
 	for _, decision := range decisions {
 		stated = assertion.Question{Subject: decision.Entry.Subject, Predicate: decision.Entry.Predicate}
 	}
@@ -289,7 +289,7 @@ func (d *dispute) notePeriod(c *assertion.Claim) bool {
 
 // gapOf is the widest distance from the first shown number or amount to a rival, as a part of the
 // larger of the two. It is 0 for other values.
-func gapOf(j *lens.Judgement, description *assertion.Predicate) (gap float64) {
+func gapOf(j *lens.Judgement, description *assertion.Schema) (gap float64) {
 	reader := measure.NewReader(description)
 	shown := reader.Read(j.Shown[0].Object)
 	if shown.Type != assertion.TypeNumber {

@@ -39,7 +39,7 @@ func TestAnEditionResolvesOnlyItsChangedCells(t *testing.T) {
 	for i := range 30 {
 		f.Write(querytest.Rent(fmt.Sprint("flat ", i), 700, "list", now-100))
 	}
-	f.Write(querytest.Edition("list", now-100), &assertion.Predicate{Name: "rent", Decay: "none"}, &assertion.Predicate{Name: "size", Decay: "30d"})
+	f.Write(querytest.Edition("list", now-100), &assertion.Schema{Name: "rent", Decay: "none"}, &assertion.Schema{Name: "size", Decay: "30d"})
 	f.allVerdicts()
 	f.Wrap = func(view query.View) query.View { return outlinedView{view, resolved} }
 	next := querytest.Edition("list", now)

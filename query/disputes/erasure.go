@@ -96,7 +96,7 @@ func (e *erasedLinks) add(view query.View, erasure *assertion.Erasure) error {
 			e.flags |= usesUnlinked
 		}
 
-		if p, ok := left.(*assertion.Predicate); ok { // it may have brought the erased aliases to another predicate
+		if p, ok := left.(*assertion.Schema); ok { // it may have brought the erased aliases to another predicate
 			owner, err := view.Predicate(p.Name)
 			if err != nil {
 				return err

@@ -49,17 +49,17 @@ func TestEntriesThatBearOnManyClaimsAreFollowed(t *testing.T) {
 						disputed = append(disputed, flat)
 					}
 				}
-				joined := &assertion.Predicate{Name: large, Aliases: []string{"floor_space"}}
+				joined := &assertion.Schema{Name: large, Aliases: []string{"floor_space"}}
 				plan := querytest.Offer("flat 0", large, assertion.Number(40), "plan", "").SourceHash
 				for _, step := range []struct {
 					entry assertion.Entry
 					want  []string
 				}{
-					{&assertion.Predicate{Name: "floor"}, nil},
+					{&assertion.Schema{Name: "floor"}, nil},
 					{joined, disputed},
 					{&assertion.SourceStatus{Source: plan, Retracted: true, Reason: "a test"}, nil},
 					{&assertion.SourceStatus{Source: plan, Reason: "a test"}, disputed},
-					{&assertion.Predicate{Name: large}, nil},
+					{&assertion.Schema{Name: large}, nil},
 				} {
 					before := f.Store.Clock - 1
 					f.Write(step.entry)

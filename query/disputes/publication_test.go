@@ -138,7 +138,7 @@ func TestNoReadShowsAPartOfAPublication(t *testing.T) {
 			id := assertion.Hash{byte(edition + 1)}
 			records = append([]assertion.Entry{
 				&assertion.Alias{Name: fmt.Sprint("flat ", edition+1), Canonical: "flat 7"},
-				&assertion.Predicate{Name: "rent", Values: assertion.ValuesOne, Aliases: []string{fmt.Sprint("price ", edition)}},
+				&assertion.Schema{Name: "rent", Values: assertion.ValuesOne, Aliases: []string{fmt.Sprint("price ", edition)}},
 			}, indextest.Edition(id, added[0].SourceHash, now-100+uint64(edition), added, held)...)
 			w.publish(id, records)
 			held = added

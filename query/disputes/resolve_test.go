@@ -35,7 +35,7 @@ func TestASingleClaimIsCountedWithoutBeingRead(t *testing.T) {
 	doubtful := offer("doubtful", "rent", assertion.Number(1), "plan", "")
 	doubtful.Confidence = 0
 	f.Write(
-		&assertion.Predicate{Name: "floor", Changes: true}, &assertion.Predicate{Name: "size", Aliases: []string{"area"}},
+		&assertion.Schema{Name: "floor", Changes: true}, &assertion.Schema{Name: "size", Aliases: []string{"area"}},
 		&assertion.Alias{Name: "other name", Canonical: "named"}, &assertion.Alias{Name: "twin", Canonical: "twins"},
 		doubtful, offer("plain", "rent", assertion.Number(1), "plan", ""), offer("changing", "floor", assertion.Number(1), "plan", ""),
 		offer("unknown", "rent", assertion.Reference(lens.UnknownValue), "plan", ""), offer("none", "rent", assertion.Reference("none"), "plan", ""),

@@ -32,7 +32,7 @@ func TestConflictsFollowWhatTheLensOfAPredicateReads(t *testing.T) {
 			}
 			state("lake", "shark", "blog")
 			right := state("lake", "char", "survey")
-			f.Write(&assertion.Predicate{Name: "fish", Values: assertion.ValuesOne, Lens: name})
+			f.Write(&assertion.Schema{Name: "fish", Values: assertion.ValuesOne, Lens: name})
 			tied := disputes.ConflictsRequest{Filter: assertion.Filter{Subject: "lake"}, Verdicts: []string{"tied"}}
 			if got := f.disputes(tied); !slices.Equal(got, []string{"lake fish"}) {
 				t.Fatalf("at first, %q are tied", got)

@@ -38,7 +38,7 @@ func TestCountsByGroup(t *testing.T) {
 		querytest.Says("attic", "kind", "flat", "advert"), querytest.Says("attic", "kind", "flat", "lease"),
 		querytest.Says("barn", "kind", "house", "advert"), querytest.Says("barn", "view", "lake", "advert"),
 		querytest.Says("shed", "view", "wall", "advert"), querytest.Says("tent", "colour", "red", "advert"),
-		&assertion.Predicate{Name: "extras", Values: assertion.ValuesMany})
+		&assertion.Schema{Name: "extras", Values: assertion.ValuesMany})
 
 	views := cellsOf("")
 	views.Show = []string{"view"}

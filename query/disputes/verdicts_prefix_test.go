@@ -10,7 +10,7 @@ import (
 // The rule chooses the value that nobody has decided on, which leaves the challenge of the other one open.
 func TestTheCountsOfAPrefixNameAChallengeBesideAPreferredValue(t *testing.T) {
 	f := tracking(querytest.Empty(t))
-	f.Write(&assertion.Predicate{Name: "view", Values: assertion.ValuesMany, Prefer: []string{"owner"}})
+	f.Write(&assertion.Schema{Name: "view", Values: assertion.ValuesMany, Prefer: []string{"owner"}})
 	f.Write(querytest.Says("north/1", "view", "lake", "owner"), querytest.Says("north/1", "view", "park", "advert"))
 	f.Write(f.WithBasis(&assertion.Settlement{Subject: "north/1", Predicate: "view", Value: new(assertion.Text("park")), Reason: "a visit"}))
 	f.Write(querytest.Offer("north/1", "view", assertion.Text("park"), "tenant", `{"denies":true}`))

@@ -30,8 +30,8 @@ type View interface {
 	Page(f assertion.Filter, cursor string, limit int) (claims []*assertion.Claim, next string, err error)
 	Derived(claim assertion.Hash, limit int) ([]*assertion.Claim, error)
 	APIKeys() ([]*assertion.APIKey, error)
-	Predicate(name string) (*assertion.Recorded[*assertion.Predicate], error)
-	WrittenDescription(name string) (*assertion.Recorded[*assertion.Predicate], error)
+	Predicate(name string) (*assertion.Recorded[*assertion.Schema], error)
+	WrittenDescription(name string) (*assertion.Recorded[*assertion.Schema], error)
 	AliasPage(after *assertion.Alias, limit int) ([]assertion.Recorded[*assertion.Alias], error)
 	ValueAliasPage(predicate string, after *assertion.Alias, limit int) ([]assertion.Recorded[*assertion.Alias], error)
 	Labels() ([]assertion.Recorded[*assertion.Label], error)
@@ -321,7 +321,7 @@ func (x *exportRun) keepsEpoch(e *assertion.Event) (bool, error) {
 // keepsDescription keeps the current descriptions of the selected predicates. That includes one whose name has
 // become an alias, because it may bring other names along.
 func (x *exportRun) keepsDescription(e *assertion.Event) (bool, error) {
-	p, ok := e.Entry.(*assertion.Predicate)
+	p, ok := e.Entry.(*assertion.Schema)
 	if !ok {
 		return false, nil
 	}

@@ -37,7 +37,7 @@ func (x *exportRun) findRemovals() error {
 			if entry.Removed {
 				r.labels = append(r.labels, assertion.Recorded[*assertion.Label]{Entry: entry, Commit: e.Commit, Authority: e.Authority})
 			}
-		case *assertion.Predicate:
+		case *assertion.Schema:
 			if entry.Removed {
 				r.schemas[e.Commit.Position] = entry.Name
 			}

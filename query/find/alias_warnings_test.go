@@ -27,8 +27,8 @@ func TestAliasWarnings(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			f := querytest.Empty(t)
 			alias := &assertion.Alias{Name: "CA", Canonical: "Canada", Predicate: c.predicate}
-			f.Write(alias, &assertion.Predicate{Name: "country", Aliases: []string{"nation"}}, &assertion.Predicate{Name: "iso", Type: assertion.TypeCode},
-				&assertion.Predicate{Name: "born", Type: assertion.TypeDate})
+			f.Write(alias, &assertion.Schema{Name: "country", Aliases: []string{"nation"}}, &assertion.Schema{Name: "iso", Type: assertion.TypeCode},
+				&assertion.Schema{Name: "born", Type: assertion.TypeDate})
 			for claim := range strings.SplitSeq(c.claims, ",") {
 				words := strings.Fields(claim)
 				f.Write(querytest.Says(words[0], words[1], words[2], "crm"))

@@ -15,11 +15,11 @@ import (
 
 // Readers for values whose predicate does not state a type.
 var (
-	numberReader     = measure.NewReader(&assertion.Predicate{Type: assertion.TypeNumber})
-	dateReader       = measure.NewReader(&assertion.Predicate{Type: assertion.TypeDate})
+	numberReader     = measure.NewReader(&assertion.Schema{Type: assertion.TypeNumber})
+	dateReader       = measure.NewReader(&assertion.Schema{Type: assertion.TypeDate})
 	booleanReader    = measure.NewReader(nil) // which takes yes for true, but not Y or 1
-	dayFirstReader   = measure.NewReader(&assertion.Predicate{Type: assertion.TypeDate, DateOrder: assertion.DateOrderDMY})
-	monthFirstReader = measure.NewReader(&assertion.Predicate{Type: assertion.TypeDate, DateOrder: assertion.DateOrderMDY})
+	dayFirstReader   = measure.NewReader(&assertion.Schema{Type: assertion.TypeDate, DateOrder: assertion.DateOrderDMY})
+	monthFirstReader = measure.NewReader(&assertion.Schema{Type: assertion.TypeDate, DateOrder: assertion.DateOrderMDY})
 )
 
 // Condition is a clause with what it takes to test values.
@@ -27,7 +27,7 @@ type Condition struct {
 	clause
 	// predicates are all names of the predicate; a single "" stands for any predicate.
 	predicates  []string
-	description *assertion.Predicate
+	description *assertion.Schema
 	values      *measure.Reader
 	// names are the operand and its aliases, and equals what each of them reads as.
 	names  []string
@@ -50,7 +50,7 @@ type scaleBound struct {
 }
 
 // ScalesOf returns the readers that can order the values of a predicate.
-func ScalesOf(description *assertion.Predicate) []*measure.Reader {
+func ScalesOf(description *assertion.Schema) []*measure.Reader {
 	if description != nil && (description.Type.Numeric() || description.Type == assertion.TypeDate) {
 		return []*measure.Reader{measure.NewReader(description)}
 	}
@@ -76,7 +76,7 @@ func parseCondition(r query.Reader, text string) (*Condition, error) {
 
 // CheckCondition finds the faults that a request will find once some predicates are in use. Their
 // descriptions may be nil. It also refuses a predicate that is not among them.
-func CheckCondition(text string, lookUp func(predicate string) (_ *assertion.Predicate, inUse bool, _ error)) error {
+func CheckCondition(text string, lookUp func(predicate string) (_ *assertion.Schema, inUse bool, _ error)) error {
 	chosen, _, err := parseClause(text, func(predicate string) (bool, error) {
 		_, inUse, err := lookUp(predicate)
 		return inUse, err

@@ -57,7 +57,7 @@ func (w *walker) scoped(name string) string {
 func (w *walker) subjectOf(value assertion.ObjectValue) string {
 	name, isReference := value.Reference()
 	if !isReference {
-		plain := lens.Rules{Description: &assertion.Predicate{Type: assertion.TypeCode}} // a number is a name without its unit
+		plain := lens.Rules{Description: &assertion.Schema{Type: assertion.TypeCode}} // a number is a name without its unit
 		name = w.scoped(strings.TrimSpace(plain.Words(lens.Value{Object: value})))
 	}
 	if isPlaceholder(value) || !w.Sees(name) || len(name) > assertion.MaxURIBytes || strings.ContainsRune(name, 0) {

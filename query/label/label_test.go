@@ -22,7 +22,7 @@ func wantLabel(f *querytest.Fixture, subject, want string) {
 
 func TestWhichPredicateLabelsARow(t *testing.T) {
 	f := querytest.Empty(t)
-	f.Write(&assertion.Predicate{Name: "town", Aliases: []string{"name"}, Values: assertion.ValuesOne})
+	f.Write(&assertion.Schema{Name: "town", Aliases: []string{"name"}, Values: assertion.ValuesOne})
 	wantLabel(f, f.WriteRow("", "", "a:0|town=Rye|title=Port"), "Rye")
 
 	f = querytest.Empty(t)

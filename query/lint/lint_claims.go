@@ -30,7 +30,7 @@ func (l linter) checkClaims(chunk string) (findings []v1.LintFinding, next strin
 	checker := claimChecker{l, map[assertion.Question]assertion.Hash{}, map[assertion.Question]map[saying]bool{}, map[string]*measure.Checker{}}
 	checks := []struct {
 		kind, fix string
-		problem   func(*assertion.Claim, *assertion.Predicate) (string, error)
+		problem   func(*assertion.Claim, *assertion.Schema) (string, error)
 	}{
 		{v1.LintMisfit, "correct the claim, or the predicate's description", checker.misfit},
 		{v1.LintStale, "add current evidence, or describe the predicate with decay none", checker.stale},
@@ -80,7 +80,7 @@ type saying struct {
 	value  assertion.ObjectValue
 }
 
-func (c claimChecker) misfit(claim *assertion.Claim, d *assertion.Predicate) (string, error) {
+func (c claimChecker) misfit(claim *assertion.Claim, d *assertion.Schema) (string, error) {
 	checker := c.checkers[claim.Predicate]
 	if checker == nil {
 		checker = measure.NewChecker(d)
@@ -135,7 +135,7 @@ func (c claimChecker) currentValues(q assertion.Question) (map[saying]bool, erro
 }
 
 // stale reports a question once, at its newest claim.
-func (c claimChecker) stale(claim *assertion.Claim, d *assertion.Predicate) (problem string, err error) {
+func (c claimChecker) stale(claim *assertion.Claim, d *assertion.Schema) (problem string, err error) {
 	rules := lens.Rules{Description: d, AgeByClass: c.Engine.AgeByClass}
 	decay := rules.Ageing()
 	if faded, err := c.faded(claim, decay); err != nil || !faded {
@@ -193,7 +193,7 @@ func (c claimChecker) newestIfStale(q assertion.Question, decay assertion.Decay)
 	return newest, nil
 }
 
-func (c claimChecker) orphaned(claim *assertion.Claim, _ *assertion.Predicate) (string, error) {
+func (c claimChecker) orphaned(claim *assertion.Claim, _ *assertion.Schema) (string, error) {
 	for _, hash := range claim.DerivedFrom {
 		premise, err := c.View.Get(hash)
 		switch {

@@ -197,7 +197,7 @@ func (l linter) weight(field *query.NameField, name string) (n int, err error) {
 
 // addJoiningDescription adds to a finding the description that makes its predicates one.
 func (l linter) addJoiningDescription(f *v1.LintFinding) error {
-	joining := assertion.Predicate{Name: f.Names[0]}
+	joining := assertion.Schema{Name: f.Names[0]}
 	described := 0
 	for i, name := range f.Names {
 		_, description, err := l.PredicateNames(name)
@@ -205,7 +205,7 @@ func (l linter) addJoiningDescription(f *v1.LintFinding) error {
 			return err
 		}
 		if description == nil && assertion.ManyValued(name, nil) { // built in, and must keep its meaning
-			description = &assertion.Predicate{Name: name, Values: assertion.ValuesMany}
+			description = &assertion.Schema{Name: name, Values: assertion.ValuesMany}
 		}
 		if description != nil {
 			joining, described = *description, described+1

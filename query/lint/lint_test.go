@@ -65,7 +65,7 @@ func TestFindings(t *testing.T) {
 	const day, spelled = 86_400, " differ only in case, spaces or underscores"
 	premise := querytest.Rent("barn", 700, "advert", now)
 	orphan := "orphaned: loft/rent: derived from " + premise.ContentHash().Short()
-	daily := &assertion.Predicate{Name: "rent", Decay: "1d"}
+	daily := &assertion.Schema{Name: "rent", Decay: "1d"}
 	until := func(at uint64) *assertion.Assertion {
 		return querytest.Offer("loft", "rent", assertion.Number(1), "a", `{"valid_until":"`+time.Unix(int64(at), 0).UTC().Format(time.RFC3339)+`"}`)
 	}
@@ -87,13 +87,13 @@ func TestFindings(t *testing.T) {
 		"a typing error": {entries: entries{says("Semaglutide", "city", "x", "a"), says("Semaglutdie", "city", "x", "a")},
 			want: []string{`near_subjects: "Semaglutdie", "Semaglutide" may be the same subject`}},
 		"predicates": {entries: twoPredicates, want: []string{`near_predicates: "floor_space", "floor space"` + spelled + ", joinable, as floor_space [floor space]"}},
-		"a described predicate is kept": {entries: append(entries{&assertion.Predicate{Name: "Floor_Space", Aliases: []string{"area"}}}, twoPredicates[1:]...),
+		"a described predicate is kept": {entries: append(entries{&assertion.Schema{Name: "Floor_Space", Aliases: []string{"area"}}}, twoPredicates[1:]...),
 			want: []string{`near_predicates: "Floor_Space", "floor_space"` + spelled + ", joinable, as Floor_Space [area floor_space]"}},
-		"two descriptions": {entries: append(entries{&assertion.Predicate{Name: "floor space"}, &assertion.Predicate{Name: "floor_space"}}, twoPredicates...),
+		"two descriptions": {entries: append(entries{&assertion.Schema{Name: "floor space"}, &assertion.Schema{Name: "floor_space"}}, twoPredicates...),
 			want: []string{`near_predicates: "floor_space", "floor space"` + spelled}},
 		"two forms of a DOI":        {entries: twoForms, want: []string{`near_sources: "10.1000/abc", "https://doi.org/10.1000/abc" are one DOI, but count as separate sources`}},
 		"a form outside the prefix": {entries: twoForms, prefix: "loft"},
-		"misfits": {entries: entries{&assertion.Predicate{Name: "rent", Type: assertion.TypeNumber, Unit: "EUR"}, premise, says("loft", "rent", "cheap", "a")},
+		"misfits": {entries: entries{&assertion.Schema{Name: "rent", Type: assertion.TypeNumber, Unit: "EUR"}, premise, says("loft", "rent", "cheap", "a")},
 			want: []string{`misfit: loft/rent: "cheap" is not of type number in EUR`}},
 		"faded evidence":                {entries: entries{daily, querytest.Rent("loft", 1, "a", now-4*day), querytest.Rent("loft", 2, "b", now-5*day)}, want: []string{stale + "2027-01-11"}},
 		"fresh evidence under an alias": {entries: entries{daily, querytest.Rent("loft", 1, "a", now-4*day), querytest.Rent("attic", 2, "b", now-2*day), &assertion.Alias{Name: "attic", Canonical: "loft"}}},
@@ -131,7 +131,7 @@ func TestFindings(t *testing.T) {
 
 func TestPagesOfAnySizeHaveTheSameFindings(t *testing.T) {
 	f := querytest.Empty(t)
-	f.Write(&assertion.Predicate{Name: "rent", Type: assertion.TypeNumber}, says("Loft", "rent", "low", "a"), says("loft", "rent", "high", "a"), says("barn", "rent", "fair", "a"))
+	f.Write(&assertion.Schema{Name: "rent", Type: assertion.TypeNumber}, says("Loft", "rent", "low", "a"), says("loft", "rent", "high", "a"), says("barn", "rent", "fair", "a"))
 	whole := findings(f, lint.LintRequest{Kinds: allKinds, Limit: 100})
 	for limit := 1; limit <= 4; limit++ {
 		if got := findings(f, lint.LintRequest{Kinds: allKinds, Limit: limit}); len(got) != 4 || !slices.Equal(got, whole) {
@@ -183,7 +183,7 @@ func TestAMisfitIsListedUntilItIsReplaced(t *testing.T) {
 		"a fact that has changed": {later: rent("900", "b", now), changes: true},
 	} {
 		f := querytest.Empty(t)
-		f.Write(&assertion.Predicate{Name: "rent", Values: assertion.ValuesOne, Type: assertion.TypeNumber, Changes: c.changes}, rent("cheap", "a", now-500_000), c.later)
+		f.Write(&assertion.Schema{Name: "rent", Values: assertion.ValuesOne, Type: assertion.TypeNumber, Changes: c.changes}, rent("cheap", "a", now-500_000), c.later)
 
 		got := findings(f, lint.LintRequest{Kinds: []string{v1.LintMisfit}, Limit: 10})
 		if len(got) != c.want {

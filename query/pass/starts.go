@@ -50,7 +50,7 @@ func (s *listingStart) changedBy(e *assertion.Event, prefix string) bool {
 	switch entry := e.Entry.(type) {
 	case *assertion.Settlement:
 		return passed(entry.Subject)
-	case *assertion.Vote, *assertion.Source, *assertion.Computed, *assertion.Predicate, *assertion.Clock:
+	case *assertion.Vote, *assertion.Source, *assertion.Computed, *assertion.Schema, *assertion.Clock:
 		return false
 	}
 	return true

@@ -10,7 +10,7 @@ import (
 func TestACorrectedLastingFactStaysFirstAndUndated(t *testing.T) {
 	for _, predicate := range []string{"allergy", "allergic_to"} {
 		m := newMemory(t, "ann/")
-		m.Put(&assertion.Predicate{Name: "allergic_to", Aliases: []string{"allergy"}, Values: assertion.ValuesOne})
+		m.Put(&assertion.Schema{Name: "allergic_to", Aliases: []string{"allergy"}, Values: assertion.ValuesOne})
 		lasting := func(a *assertion.Assertion) { a.SourceMetadata = []byte(`{"stemedb:lasting":true}`) }
 		old := m.update(querytest.Extracted(m.chat(400, "user: peanuts")[0], "ann/user", "allergy", "peanuts", lasting))
 		m.say(300, "I meant walnuts.", predicate, "walnuts", old)

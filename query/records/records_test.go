@@ -112,7 +112,7 @@ func TestATraceHasPremisesAndConclusions(t *testing.T) {
 
 func TestPredicatesAndSubjectsArePagedWithinTheScope(t *testing.T) {
 	f := querytest.Empty(t)
-	f.Write(&assertion.Predicate{Name: "rent", Type: assertion.TypeNumber}, querytest.Rent("a/loft", 700, "x", now),
+	f.Write(&assertion.Schema{Name: "rent", Type: assertion.TypeNumber}, querytest.Rent("a/loft", 700, "x", now),
 		querytest.Says("a/loft", "rent", "cheap", "y"), querytest.Says("a/barn", "rent", "cheap", "y"), querytest.Says("a/barn", "city", "Ghent", "y"),
 		querytest.Says("b/shed", "door", "red", "y"), querytest.Says("b/shed", "floor", "wood", "y"), querytest.Rent("b/shed", 5, "x", now))
 	for scope, want := range map[string]string{

@@ -84,7 +84,7 @@ func TestTheClearestAnswersAreTestedFirst(t *testing.T) {
 	for shop := range 9 {
 		d.state(fmt.Sprintf("shop%d: clearest fare high", shop))
 	}
-	d.Write(&assertion.Predicate{Name: "fare", Values: assertion.ValuesOne, Prefer: []string{"registry"}})
+	d.Write(&assertion.Schema{Name: "fare", Values: assertion.ValuesOne, Prefer: []string{"registry"}})
 	d.state("blog: ruled fare low", "registry: ruled fare high")
 	d.settle("route00", "fare", "low")
 	got := onlyCandidate(t, d.report(), "prefer blog for fare").Questions
@@ -96,7 +96,7 @@ func TestTheClearestAnswersAreTestedFirst(t *testing.T) {
 func TestHowClearAContestIs(t *testing.T) {
 	for _, tc := range []struct {
 		name, claims string
-		described    assertion.Predicate
+		described    assertion.Schema
 		want         contest
 	}{
 		{name: "a tie", claims: "a=y b=x"},
@@ -104,7 +104,7 @@ func TestHowClearAContestIs(t *testing.T) {
 		{name: "three against two", claims: "a=x b=x c=y d=y e=y", want: contest{margin: 20}},
 		{name: "scattered dissent", claims: "a=x b=y c=y d=z", want: contest{margin: 25}},
 		{name: "outside a tie", claims: "a=x b=y c=y d=z e=z", want: contest{margin: 20}},
-		{name: "a preferred source", claims: "a=x b=x c=y", described: assertion.Predicate{Prefer: []string{"c"}}, want: contest{-33, "c"}},
+		{name: "a preferred source", claims: "a=x b=x c=y", described: assertion.Schema{Prefer: []string{"c"}}, want: contest{-33, "c"}},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			d := newDesk(t)
@@ -128,7 +128,7 @@ func (d desk) overturnsOf(source, predicate string, room int) overturns {
 
 func TestAListThatWouldShrinkIsOverturnedToo(t *testing.T) {
 	d := newDesk(t)
-	d.Write(&assertion.Predicate{Name: "p", Values: assertion.ValuesMany})
+	d.Write(&assertion.Schema{Name: "p", Values: assertion.ValuesMany})
 	d.state("a: s p x", "b: s p y")
 	if got := d.overturnsOf("a", "p", maxVettingCost).found; len(got) != 1 || got[0].After != "x" || got[0].margin <= 0 {
 		t.Errorf("got %v", got)

@@ -87,7 +87,7 @@ func offerAsked(t *disputes.Tracker, r query.Reader, req Request, out *v1.Decisi
 
 		x := rule{predicate: names[0], source: *req.Prefer}
 		o := v1.RuleOffer{RuleScore: v1.RuleScore{Predicate: x.predicate, Source: req.Prefer}, ID: x.id()}
-		o.Descriptions = []assertion.Predicate{*x.addTo(x.predicate, described, "")}
+		o.Descriptions = []assertion.Schema{*x.addTo(x.predicate, described, "")}
 		examined, err := addPreview(r, &o, disputes, room/(len(req.Predicates)-i), maxAskedExamples/len(req.Predicates))
 		if err != nil {
 			return err
@@ -121,7 +121,7 @@ func publish(r query.Reader, o v1.RuleOffer, out *v1.DecisionReport) error {
 
 // addPreview answers up to most questions with and without an offer, and returns how many it took.
 func addPreview(r query.Reader, o *v1.RuleOffer, disputes []assertion.Question, most, examples int) (examined int, err error) {
-	described := map[string]*assertion.Predicate{}
+	described := map[string]*assertion.Schema{}
 	for i := range o.Descriptions {
 		described[o.Descriptions[i].Name] = &o.Descriptions[i]
 	}

@@ -135,7 +135,7 @@ func (b *scoreboard) prepareLenses(out *v1.DecisionReport) error {
 	}
 	out.Learning, out.Notes = state.Learning, append(out.Notes, state.Notes...)
 	for _, l := range lens.All() {
-		_, unfit := lens.Described(&assertion.Predicate{Lens: l.Name()})
+		_, unfit := lens.Described(&assertion.Schema{Lens: l.Name()})
 		if filters := l.Needs()&lens.NeedsEpochs != 0; unfit == nil && !filters && (l.Needs()&lens.NeedsTruth == 0 || state.Model != nil) {
 			b.lenses = append(b.lenses, l)
 		}

@@ -109,7 +109,7 @@ func TestWhatPreferringASourceWinsAndLoses(t *testing.T) {
 		t.Run(tc.name, func(t *testing.T) {
 			d := newDesk(t)
 			if tc.many {
-				d.Write(&assertion.Predicate{Name: "p", Values: assertion.ValuesMany})
+				d.Write(&assertion.Schema{Name: "p", Values: assertion.ValuesMany})
 			}
 			for claim := range strings.FieldsSeq(tc.claims) {
 				d.state(strings.Replace(claim, "=", ": s p ", 1))
@@ -141,7 +141,7 @@ func TestDecisionsThatAreListsOrDenials(t *testing.T) {
 				d.state(strings.Replace(claim, "=", ": s p ", 1))
 			}
 			tc.decision.Subject, tc.decision.Predicate, tc.decision.Reason = "s", "p", "checked"
-			d.Write(&assertion.Predicate{Name: "p", Values: tc.values}, &tc.decision)
+			d.Write(&assertion.Schema{Name: "p", Values: tc.values}, &tc.decision)
 			if got := scoreOf(d.report(), "prefer a for p"); got != tc.want+" of 1" {
 				t.Errorf("got %q, want %s", got, tc.want)
 			}
@@ -181,7 +181,7 @@ func TestAnOfferChangesWhatItsPreviewSays(t *testing.T) {
 	d := newDesk(t)
 	d.outvoted("s", 8)
 	d.state("a: tie1 p x", "b: tie1 p y", "a: tie2 p y", "b: tie2 p x", "a: calm p KYIV", "B: calm p Kyiv", "b: silent p x", "c: silent p y", "a: s0 other new", "B: s0 other old")
-	d.Write(&assertion.Predicate{Name: "p", Description: "stays", Values: assertion.ValuesOne, Prefer: []string{"absent"}})
+	d.Write(&assertion.Schema{Name: "p", Description: "stays", Values: assertion.ValuesOne, Prefer: []string{"absent"}})
 	for i := range 5 {
 		if report := d.report(); len(report.Offers) > 0 || !noted(report, "No rule is on offer") {
 			t.Fatalf("after %d decisions: %s", i, querytest.AsJSON(report))
@@ -217,7 +217,7 @@ func TestAnOfferChangesWhatItsPreviewSays(t *testing.T) {
 func TestAnOfferLeavesTheOtherRuleAlone(t *testing.T) {
 	d := newDesk(t)
 	d.Gates()
-	d.Write(&assertion.Predicate{Name: "gate", Values: assertion.ValuesOne, Prefer: []string{"absent"}, Lens: "consensus"})
+	d.Write(&assertion.Schema{Name: "gate", Values: assertion.ValuesOne, Prefer: []string{"absent"}, Lens: "consensus"})
 	for i := range 9 { // each good source is silent on a third of them
 		d.settle(fmt.Sprint("flight:0", i), "gate", "right")
 	}
@@ -295,7 +295,7 @@ func TestOnlyDecisionsThatStandCountAndEachOnce(t *testing.T) {
 	d.Write(&assertion.Settlement{Subject: "s1", Predicate: "p", Reason: "reopened"})
 	d.settle("s2", "p", "new")
 	d.settle("twin", "q", "new")
-	d.Write(&assertion.Alias{Name: "twin", Canonical: "s2"}, &assertion.Predicate{Name: "p", Aliases: []string{"q"}, Values: assertion.ValuesOne})
+	d.Write(&assertion.Alias{Name: "twin", Canonical: "s2"}, &assertion.Schema{Name: "p", Aliases: []string{"q"}, Values: assertion.ValuesOne})
 	if report := d.report(); report.Decisions != 2 || scoreOf(report, "prefer a for p") != "2:0 of 2" || noted(report, "Only the newest") {
 		t.Errorf("got %s", querytest.AsJSON(report))
 	}
@@ -368,7 +368,7 @@ func TestLensesAreNotJudgedOnWhatTheyHaveLearnt(t *testing.T) {
 	if scoreOf(report, "the lens truth") != "4:0 of 4" || !strings.HasSuffix(scoreOf(report, "the lens trust"), "of 4") || scoreOf(report, "the lens consensus") != "0:0 of 6" || !noted(report, "gold labels") {
 		t.Errorf("got %s", querytest.AsJSON(report))
 	}
-	d.Write(&assertion.Predicate{Name: "gate", Values: assertion.ValuesOne, Lens: "truth"})
+	d.Write(&assertion.Schema{Name: "gate", Values: assertion.ValuesOne, Lens: "truth"})
 	if got := scoreOf(d.report(), "the lens consensus"); got != "0:4 of 4" {
 		t.Errorf("against the truth lens, consensus scores %s", got)
 	}

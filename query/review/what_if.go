@@ -27,7 +27,7 @@ func (x rule) id() string {
 }
 
 // addTo returns a copy of a predicate's description, which may be nil, with the rule.
-func (x rule) addTo(predicate string, d *assertion.Predicate, sourceName string) *assertion.Predicate {
+func (x rule) addTo(predicate string, d *assertion.Schema, sourceName string) *assertion.Schema {
 	with := assertion.DescriptionOf(predicate, d)
 	if x.lens != "" {
 		with.Lens = x.lens
@@ -45,7 +45,7 @@ type whatIfView struct {
 	ask    query.Ask
 	// undecided hides the decisions, and description replaces the stored one unless it is nil.
 	undecided   bool
-	description *assertion.Predicate
+	description *assertion.Schema
 	scans       map[scanKey]scan
 }
 
@@ -76,7 +76,7 @@ func newTrial(r query.Reader, q assertion.Question) *whatIfView {
 }
 
 // answer resolves the question by its standing rules, under another description unless that is nil.
-func (t *whatIfView) answer(description *assertion.Predicate) (*answer, error) {
+func (t *whatIfView) answer(description *assertion.Schema) (*answer, error) {
 	t.description = description
 	q, resolution, err := t.reader.ResolveOneOfMany(t.ask, query.ParsedDefaultLens)
 	if err != nil {
@@ -85,11 +85,11 @@ func (t *whatIfView) answer(description *assertion.Predicate) (*answer, error) {
 	return &answer{q, resolution.Judgement, resolution.Explanation.TruthHash != nil || resolution.Explanation.TrustHash != nil}, nil
 }
 
-func (t *whatIfView) Predicate(name string) (*assertion.Recorded[*assertion.Predicate], error) {
+func (t *whatIfView) Predicate(name string) (*assertion.Recorded[*assertion.Schema], error) {
 	if t.description == nil || !t.description.Has(name) {
 		return t.View.Predicate(name)
 	}
-	return &assertion.Recorded[*assertion.Predicate]{Entry: t.description}, nil
+	return &assertion.Recorded[*assertion.Schema]{Entry: t.description}, nil
 }
 
 func (t *whatIfView) SettlementAt(subject, predicate string, at uint64) (*assertion.Recorded[*assertion.Settlement], error) {
@@ -131,7 +131,7 @@ func namesOf(r query.Reader, q assertion.Question) (all []assertion.Question, er
 }
 
 // beforeAndAfter answers a question as a table does, by the present rules and under another description.
-func beforeAndAfter(r query.Reader, q assertion.Question, with *assertion.Predicate) (before, after *answer, err error) {
+func beforeAndAfter(r query.Reader, q assertion.Question, with *assertion.Schema) (before, after *answer, err error) {
 	t := newTrial(r, q)
 	t.ask.Scan = 0 // as much as a table reads
 	before, err = t.answer(nil)

@@ -22,7 +22,7 @@ type tableColumn struct {
 	example string
 }
 
-func newTableColumn(name string, d *assertion.Predicate, typed bool) *tableColumn {
+func newTableColumn(name string, d *assertion.Schema, typed bool) *tableColumn {
 	c := &tableColumn{TableColumn: v1.TableColumn{Predicate: name}}
 	if d == nil {
 		return c
@@ -72,7 +72,7 @@ func (c *tableColumn) plain(rules *lens.Rules, v lens.Value) any {
 
 // shortBoolean reads a value such as Y or 0, which only its description makes a boolean. A word such as yes needs
 // no description, and programs expect it as it is written.
-func shortBoolean(d *assertion.Predicate, v assertion.ObjectValue) (truth, ok bool) {
+func shortBoolean(d *assertion.Schema, v assertion.ObjectValue) (truth, ok bool) {
 	if d == nil || d.Removed || d.Type != assertion.TypeBoolean {
 		return false, false
 	}

@@ -63,7 +63,7 @@ func TestColumnsOfLateEntities(t *testing.T) {
 	entries := []assertion.Entry{
 		says("t/z", "late"), says("u/z", "elsewhere"), decided("t/zz", "decided"), decided("u/z", "decided elsewhere"),
 		says("u/twin", "aliased"), &assertion.Alias{Name: "t/twin", Canonical: "u/twin"},
-		says("t/z", "other name"), &assertion.Predicate{Name: "main name", Aliases: []string{"other name"}}, &assertion.Predicate{Name: "unused"},
+		says("t/z", "other name"), &assertion.Schema{Name: "main name", Aliases: []string{"other name"}}, &assertion.Schema{Name: "unused"},
 		&assertion.Admitted{Entry: says("t/z", "hidden"), Admission: assertion.Admission{Quarantine: true, Findings: []assertion.Finding{{Code: "pattern"}}}},
 	}
 	for i := range 40 {

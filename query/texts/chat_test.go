@@ -228,7 +228,7 @@ func TestTheAssistantsOlderWordsYieldAndItsNewerOnesEndNothing(t *testing.T) {
 }
 
 func TestAPersonsOldValueStaysBesideTheAssistantsNewOne(t *testing.T) {
-	for _, description := range []assertion.Predicate{{}, {Changes: true}, {Decay: "30d"}, {Values: assertion.ValuesMany}} {
+	for _, description := range []assertion.Schema{{}, {Changes: true}, {Decay: "30d"}, {Values: assertion.ValuesMany}} {
 		c := newChatter(t)
 		description.Name = "p"
 		c.Write(&description)

@@ -127,7 +127,7 @@ func TestRecordsFollowAliasesButKeepToTheAgentAndTheScope(t *testing.T) {
 	foreign := querytest.ClaimOf("register: ann/Ada city Ghent")
 	f.Write(querytest.Says("ann/Ada", "city", "Liege", "diary"), querytest.Says("ann/Lovelace", "town", "Namur", "letter"), querytest.Says("bob/Ada", "city", "Mons", "card"), foreign,
 		&assertion.Alias{Name: "ann/Lovelace", Canonical: "ann/Ada"}, &assertion.Alias{Name: "bob/Ada", Canonical: "ann/Ada"},
-		&assertion.Predicate{Name: "city", Aliases: []string{"town"}, Values: assertion.ValuesOne})
+		&assertion.Schema{Name: "city", Aliases: []string{"town"}, Values: assertion.ValuesOne})
 	cosigned := *foreign
 	cosigned.Signatures = nil
 	sign(f, cosigned)

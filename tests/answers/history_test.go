@@ -93,14 +93,14 @@ func (h *history) joinNames() {
 
 	described, err := h.api.PredicatesNamed(h.Context(), h.predicates)
 	h.must(nil, err)
-	var schema assertion.Predicate
+	var schema assertion.Schema
 	for _, p := range described {
 		if p.Description != nil {
 			schema = *p.Description
 		}
 	}
 	schema.Name, schema.Aliases = h.predicates[0], h.predicates[1:]
-	h.must(h.api.DescribePredicate(h.Context(), &assertion.Predicate{Name: h.predicates[1], Removed: true}))
+	h.must(h.api.DescribePredicate(h.Context(), &assertion.Schema{Name: h.predicates[1], Removed: true}))
 	h.must(h.api.ReplacePredicate(h.Context(), &schema))
 }
 

@@ -94,7 +94,7 @@ func TestAMirrorFollowsErasuresAndRemovals(t *testing.T) {
 		source.states("ward/Mara Quist", "diagnosis", "gout")
 		source.states("ward/7", "colour", "green")
 		secret := source.states("ward/7", "door code", "4711x")
-		alias, schema := assertion.Alias{Name: "ward/seven", Canonical: "ward/7"}, assertion.Predicate{Name: "colour", Values: assertion.ValuesMany}
+		alias, schema := assertion.Alias{Name: "ward/seven", Canonical: "ward/7"}, assertion.Schema{Name: "colour", Values: assertion.ValuesMany}
 		label := assertion.Label{Subject: "ward/7", Predicate: "colour", Object: assertion.Text("green")}
 		source.stored(db.SetAlias(ctx, &assertion.Alias{Name: "ward/Quist M", Canonical: "ward/Mara Quist"}))
 		source.stored(db.Settle(ctx, &assertion.Settlement{Subject: "ward/Mara Quist", Predicate: "diagnosis", Value: new(assertion.Text("gout")), Reason: "examined"}))
@@ -108,7 +108,7 @@ func TestAMirrorFollowsErasuresAndRemovals(t *testing.T) {
 
 		alias.Removed, label.Removed = true, true
 		source.stored(db.SetAlias(ctx, &alias))
-		source.stored(db.DescribePredicate(ctx, &assertion.Predicate{Name: "colour", Removed: true}))
+		source.stored(db.DescribePredicate(ctx, &assertion.Schema{Name: "colour", Removed: true}))
 		source.stored(db.SetGold(ctx, &label))
 		source.stored(db.Erase(ctx, v1.EraseRequest{Subjects: []string{"ward/Mara Quist"}, Hashes: []assertion.Hash{secret}, Reason: "ticket 6"}))
 		source.states("ward/8", "bed", "free")
@@ -146,7 +146,7 @@ func TestAClustersOwnExportUndoesNothing(t *testing.T) {
 	choose := func(roof, canonical, values string) {
 		c.stored(db.Settle(ctx, &assertion.Settlement{Subject: "mill", Predicate: "roof", Value: new(assertion.Text(roof)), Reason: "seen"}))
 		c.stored(db.SetAlias(ctx, &assertion.Alias{Name: "the old one", Canonical: canonical, Removed: values == assertion.ValuesMany}))
-		c.stored(db.DescribePredicate(ctx, &assertion.Predicate{Name: "wall", Values: values}))
+		c.stored(db.DescribePredicate(ctx, &assertion.Schema{Name: "wall", Values: values}))
 	}
 
 	choose("slate", "barn", assertion.ValuesOne)
@@ -167,7 +167,7 @@ func TestAClustersOwnExportUndoesNothing(t *testing.T) {
 	c.KillAll()
 	c.wipe()
 	c.restored(saved)
-	c.stored(c.Client().DescribePredicate(ctx, &assertion.Predicate{Name: "wall", Values: assertion.ValuesOne}))
+	c.stored(c.Client().DescribePredicate(ctx, &assertion.Schema{Name: "wall", Values: assertion.ValuesOne}))
 
 	c.expect(c.Nodes[0], 0, `"outdated": 3`, "import", file, "-o", "json")
 	c.expect(c.Nodes[0], 0, `"outdated": 1`, "import", ahead, "-o", "json")

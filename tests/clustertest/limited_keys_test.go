@@ -335,7 +335,7 @@ func TestEveryWayToWriteKeepsToTheLimitsOfAKey(t *testing.T) {
 	t.Parallel()
 	c := Start(t, Options{Settings: map[string]string{"auth-enabled": "true", "root-api-key": rootSecret, "breakers-enabled": "false"}})
 	root := c.Client()
-	_, err := root.DescribePredicate(t.Context(), &assertion.Predicate{Name: "dose", Values: assertion.ValuesOne, Prefer: []string{preferredSource}})
+	_, err := root.DescribePredicate(t.Context(), &assertion.Schema{Name: "dose", Values: assertion.ValuesOne, Prefer: []string{preferredSource}})
 	c.do(err)
 	_, err = root.RegisterSource(t.Context(), &assertion.Source{Hash: client.SourceHash(preferredSource), Title: preferredSource})
 	c.do(err)

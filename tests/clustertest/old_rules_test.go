@@ -69,7 +69,7 @@ func storeLargeQuestions(u ctlUser) {
 		}
 	}
 
-	u.describe(assertion.Predicate{Name: "gate", Changes: true})
+	u.describe(assertion.Schema{Name: "gate", Changes: true})
 	for i := range lakeClaims {
 		claims = append(claims, signedBy(0, plainClaim("sluice", "gate", []string{"open", "shut", "ajar", "shut"}[i%4], 0, oldTime+uint64(60*i))))
 	}
@@ -82,7 +82,7 @@ func storeLargeQuestions(u ctlUser) {
 	u.assert(claims...)
 }
 
-func (u ctlUser) describe(schema assertion.Predicate) {
+func (u ctlUser) describe(schema assertion.Schema) {
 	u.c.t.Helper()
 	u.c.do(schema.Normalize())
 	_, err := u.client().DescribePredicate(u.c.t.Context(), &schema)
@@ -122,8 +122,8 @@ func storeWhatFormatsDecide(u ctlUser) {
 	// A condition on a question that was decided under a name which two schemas connect.
 	_, err := db.Settle(ctx, &assertion.Settlement{Subject: "door", Predicate: "hue", Value: new(assertion.Text("red")), Reason: "seen"})
 	c.do(err)
-	u.describe(assertion.Predicate{Name: "paint", Aliases: []string{"hue"}})
-	u.describe(assertion.Predicate{Name: "shade", Aliases: []string{"paint"}})
+	u.describe(assertion.Schema{Name: "paint", Aliases: []string{"hue"}})
+	u.describe(assertion.Schema{Name: "shade", Aliases: []string{"paint"}})
 	mayRefuse(db.SettleIf(ctx, &assertion.Settlement{Subject: "door", Predicate: "shade", Value: new(assertion.Text("blue")), Reason: "seen again"}, 0))
 
 	// An owner who restores a claim that an administrator has withdrawn for the reason of a reinstated text.

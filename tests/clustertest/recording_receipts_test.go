@@ -20,19 +20,19 @@ func receiptsOf(release versions.Release) string {
 
 // receiptTopics are predicates, each with values that some version of the rules has treated differently.
 var receiptTopics = []struct {
-	schema assertion.Predicate
+	schema assertion.Schema
 	values []any
 }{
-	{assertion.Predicate{Name: "count"}, []any{100, 100.4, "100", 7500, "7,500 employees", "-", "NULL"}},
-	{assertion.Predicate{Name: "weight"}, []any{"1 kg", "1000 g", "2.2 lb", "unknown", "$12.695"}},
-	{assertion.Predicate{Name: "open"}, []any{true, "yes", "Y", "N", false}},
-	{assertion.Predicate{Name: "size"}, []any{1e-7, 2e15, 3e-9}},
-	{assertion.Predicate{Name: "name", Type: assertion.TypeText}, []any{"Ada", "ada", "N/A", "unknown", "None"}},
-	{assertion.Predicate{Name: "price", Type: assertion.TypeNumber, Changes: true, Tolerance: "1%"}, []any{100, 100.6, 101.2, 120}},
-	{assertion.Predicate{Name: "home", Changes: true}, []any{"Oslo", "Bergen", "oslo", "-"}},
-	{assertion.Predicate{Name: "allergy", Values: assertion.ValuesMany}, []any{"milk", "soy", "Milk", "peanuts"}},
-	{assertion.Predicate{Name: "born", Type: assertion.TypeDate}, []any{"1990", "1990-05", "1990-05-03", "3 May 1991"}},
-	{assertion.Predicate{Name: "rank", Decay: "180d"}, []any{1, 2, 3}},
+	{assertion.Schema{Name: "count"}, []any{100, 100.4, "100", 7500, "7,500 employees", "-", "NULL"}},
+	{assertion.Schema{Name: "weight"}, []any{"1 kg", "1000 g", "2.2 lb", "unknown", "$12.695"}},
+	{assertion.Schema{Name: "open"}, []any{true, "yes", "Y", "N", false}},
+	{assertion.Schema{Name: "size"}, []any{1e-7, 2e15, 3e-9}},
+	{assertion.Schema{Name: "name", Type: assertion.TypeText}, []any{"Ada", "ada", "N/A", "unknown", "None"}},
+	{assertion.Schema{Name: "price", Type: assertion.TypeNumber, Changes: true, Tolerance: "1%"}, []any{100, 100.6, 101.2, 120}},
+	{assertion.Schema{Name: "home", Changes: true}, []any{"Oslo", "Bergen", "oslo", "-"}},
+	{assertion.Schema{Name: "allergy", Values: assertion.ValuesMany}, []any{"milk", "soy", "Milk", "peanuts"}},
+	{assertion.Schema{Name: "born", Type: assertion.TypeDate}, []any{"1990", "1990-05", "1990-05-03", "3 May 1991"}},
+	{assertion.Schema{Name: "rank", Decay: "180d"}, []any{1, 2, 3}},
 }
 
 // receiptLenses are asked in turn, besides the default answer.

@@ -118,7 +118,7 @@ func (s *teams) write(m *team) {
 	text := client.SourceHash(m.word + " text")
 	m.passage = s.state(m, 0, modest(assertion.PassageSubject(m.prefix, text, 1), assertion.PassagePredicate,
 		assertion.Text("The price of the "+m.word+" deal is high.")).SourceHash(text, assertion.Expert))
-	s.must(s.root.DescribePredicate(ctx, &assertion.Predicate{Name: m.word + "_bid", Description: "what the " + m.word + " costs", Values: assertion.ValuesOne}))
+	s.must(s.root.DescribePredicate(ctx, &assertion.Schema{Name: m.word + "_bid", Description: "what the " + m.word + " costs", Values: assertion.ValuesOne}))
 
 	step := assertion.ImportStep{Import: m.imported, Source: m.source, Action: assertion.ImportAdded, Hashes: []assertion.Hash{m.claim}, Timestamp: now, File: m.word + ".csv"}
 	edition := step

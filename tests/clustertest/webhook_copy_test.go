@@ -38,7 +38,7 @@ type webhookCopy struct {
 func newWebhookCopy(t *testing.T) *webhookCopy {
 	c := Start(t, Options{Nodes: 1})
 	w := &webhookCopy{Cluster: c, db: c.Client(), stateFile: filepath.Join(t.TempDir(), "state"), rows: map[string]webhook.Change{}}
-	_, err := w.db.DescribePredicate(t.Context(), &assertion.Predicate{Name: "price", Aliases: []string{"cost"},
+	_, err := w.db.DescribePredicate(t.Context(), &assertion.Schema{Name: "price", Aliases: []string{"cost"},
 		Values: assertion.ValuesOne, Type: assertion.TypeNumber, Tolerance: "1%"})
 	w.do(err)
 	return w

@@ -154,7 +154,7 @@ func TestASourceIsComparedOnceAndOnlyIfSomethingHasChanged(t *testing.T) {
 	j.load("the original has changed", "atlas guide", "atlas guide")
 	j.write("job.yaml", sources+"aliases: [{alias: f, canonical: e}]\n")
 	j.load("an alias joins a copy to its original", "atlas guide", "guide")
-	must(j.node.DescribePredicate(t.Context(), &assertion.Predicate{Name: "height", Values: assertion.ValuesMany}))
+	must(j.node.DescribePredicate(t.Context(), &assertion.Schema{Name: "height", Values: assertion.ValuesMany}))
 	j.load("the predicate is described", "atlas guide survey", "")
 
 	// None of these changes the file, or anything that the memo of its comparison has.
@@ -168,7 +168,7 @@ func TestASourceIsComparedOnceAndOnlyIfSomethingHasChanged(t *testing.T) {
 	j.load("an option of the file has changed", "coded", "coded")
 	j.write("codes.csv", "a,b\n1,11\n")
 	j.load("the lookup file has changed", "coded", "coded")
-	must(j.node.DescribePredicate(t.Context(), &assertion.Predicate{Name: "code", Values: assertion.ValuesOne, Type: assertion.TypeText}))
+	must(j.node.DescribePredicate(t.Context(), &assertion.Schema{Name: "code", Values: assertion.ValuesOne, Type: assertion.TypeText}))
 	j.load("the numbers are described as texts", "coded", "coded")
 	unchanged := func(recall bool) *mapping.Plan {
 		loaded := must(job.Open(t.Context(), filepath.Join(j.dir, "job.yaml"), job.Options{Keyring: j.keyring, Node: j.node, Recall: recall}))

@@ -33,7 +33,7 @@ func TestEarlierEditionsLeaveNoTraceInAnswers(t *testing.T) {
 			random, predicate := rand.New(rand.NewPCG(seed, 8)), fmt.Sprint("use", seed)
 			veteran, novice := newPublisher(t, node, fmt.Sprint("veteran", seed)), newPublisher(t, node, fmt.Sprint("novice", seed))
 			describe := func(values string) {
-				must(node.DescribePredicate(t.Context(), &assertion.Predicate{Name: predicate, Values: values}))
+				must(node.DescribePredicate(t.Context(), &assertion.Schema{Name: predicate, Values: values}))
 			}
 			var rows [subjects][]string
 			file := func(p *publisher) cells {
@@ -85,7 +85,7 @@ func TestEarlierEditionsLeaveNoTraceInAnswers(t *testing.T) {
 func TestEditionsKeepTheirHistory(t *testing.T) {
 	t.Parallel()
 	node := start(t, 1).Client()
-	must(node.DescribePredicate(t.Context(), &assertion.Predicate{Name: "price", Values: assertion.ValuesOne, Changes: true}))
+	must(node.DescribePredicate(t.Context(), &assertion.Schema{Name: "price", Values: assertion.ValuesOne, Changes: true}))
 	p := newPublisher(t, node, "list")
 	p.edition(cells{"tea price": "100", "tea colour": "green"}, "2024-01-01")
 	p.edition(cells{"tea price": "120", "tea colour": "black"}, "2024-02-01")

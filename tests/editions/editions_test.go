@@ -176,8 +176,8 @@ func TestASourceSaysWhatItsLatestFileSays(t *testing.T) {
 	t.Parallel()
 	cluster := start(t, 3)
 	node := cluster.Client()
-	must(node.DescribePredicate(t.Context(), &assertion.Predicate{Name: "tags", Values: assertion.ValuesMany}))
-	must(node.DescribePredicate(t.Context(), &assertion.Predicate{Name: "owner", Values: assertion.ValuesOne, Changes: true}))
+	must(node.DescribePredicate(t.Context(), &assertion.Schema{Name: "tags", Values: assertion.ValuesMany}))
+	must(node.DescribePredicate(t.Context(), &assertion.Schema{Name: "owner", Values: assertion.ValuesOne, Changes: true}))
 	var mu sync.Mutex
 	var running sync.WaitGroup
 	all, final := []string{}, cells{}
@@ -211,7 +211,7 @@ func TestASourceSaysWhatItsLatestFileSays(t *testing.T) {
 func TestAnUnchangedClaimIsAsRecentAsTheLatestEdition(t *testing.T) {
 	t.Parallel()
 	node := start(t, 1).Client()
-	must(node.DescribePredicate(t.Context(), &assertion.Predicate{Name: "owner", Values: assertion.ValuesOne, Decay: "150d"}))
+	must(node.DescribePredicate(t.Context(), &assertion.Schema{Name: "owner", Values: assertion.ValuesOne, Decay: "150d"}))
 	register, news := newPublisher(t, node, "register"), newPublisher(t, node, "news")
 	question := client.Query{Subject: "mill", Predicate: "owner"}
 	expect := func(when string, q client.Query, verdict string) *v1.AnswerResponse {
@@ -307,7 +307,7 @@ func TestImportsAreWholeOrExplainThemselves(t *testing.T) {
 	})
 	t.Run("a refused row keeps its value among others", func(t *testing.T) {
 		t.Parallel()
-		must(node.DescribePredicate(t.Context(), &assertion.Predicate{Name: "codes", Values: assertion.ValuesMany}))
+		must(node.DescribePredicate(t.Context(), &assertion.Schema{Name: "codes", Values: assertion.ValuesMany}))
 		p := newPublisher(t, node, "several")
 		p.edition(cells{"several codes": "a\nseveral,codes,b"}, "2024-01-01")
 		if got := p.edition(cells{"several codes": "a\nseveral,codes,b,stray"}, "2024-02-01"); got.Refused != 1 || got.Edition.Kept != 1 {

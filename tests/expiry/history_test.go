@@ -91,7 +91,7 @@ func newTwins(t *testing.T, seed uint64) *twins {
 	w.whole.Store.Entries++
 	w.sweeper = jobs.NewSweeper(thinLog{w.thin.Store, w.whole.Store})
 	w.writer = newWriter(t, w.thin.Store)
-	w.Write(&assertion.Predicate{Name: "state", Values: assertion.ValuesOne, Changes: true, RivalsWithin: pick(w, "0s", "3s")})
+	w.Write(&assertion.Schema{Name: "state", Values: assertion.ValuesOne, Changes: true, RivalsWithin: pick(w, "0s", "3s")})
 	return w
 }
 
@@ -196,7 +196,7 @@ func (w *twins) admits(entry assertion.Entry) bool {
 		} else if slices.Contains(subjects, e.Name) || slices.Contains(subjects, e.Canonical) {
 			w.join()
 		}
-	case *assertion.Predicate:
+	case *assertion.Schema:
 		if len(e.Aliases) > 0 {
 			w.join()
 		}

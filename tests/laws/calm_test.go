@@ -64,7 +64,7 @@ type history struct {
 	name        string
 	sources     []string
 	classes     map[string]assertion.SourceClass
-	description assertion.Predicate
+	description assertion.Schema
 	// values are those that claims give, the likeliest several times. Without a type they are written as texts.
 	values   []float64
 	decision *ruling
@@ -94,7 +94,7 @@ func newHistory(f *querytest.Fixture, number int, seen map[string]int) *history 
 		h.classes[source] = pick(h.dice, assertion.Regulatory, assertion.Expert, assertion.Expert, assertion.Expert, assertion.Anecdotal)
 	}
 	h.changes = h.oneIn(4)
-	h.description = assertion.Predicate{Name: h.name, Values: assertion.ValuesOne, Changes: h.changes}
+	h.description = assertion.Schema{Name: h.name, Values: assertion.ValuesOne, Changes: h.changes}
 	if h.oneIn(2) {
 		h.description.Type, h.values = assertion.TypeNumber, []float64{14, 15, 15, 16, 16, 17, 18, 30}
 	}

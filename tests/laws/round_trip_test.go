@@ -39,22 +39,22 @@ func TestAnExactTableAgreesWithItself(t *testing.T) {
 		return func() assertion.ObjectValue { return assertion.Text(oneOf(texts...)) }
 	}
 	columns := []struct {
-		assertion.Predicate
+		assertion.Schema
 		value func() assertion.ObjectValue
 		most  int
 	}{
-		{assertion.Predicate{Name: "any number"}, number, 1},
-		{assertion.Predicate{Name: "-any text"}, text, 1},
-		{assertion.Predicate{Name: "any amount"}, spelled("-5 °C", "0.12 g", "3 EUR", "007", "1e3", "unknown word"), 1},
-		{assertion.Predicate{Name: "names"}, spelled("Upton", "-Norton", "007", "Sutton, East"), 3},
-		{assertion.Predicate{Name: "uses", Type: assertion.TypeText, Values: assertion.ValuesMany}, text, 3},
-		{assertion.Predicate{Name: "offsets", Type: assertion.TypeNumber, Values: assertion.ValuesMany}, number, 3},
-		{assertion.Predicate{Name: "mass", Type: assertion.TypeNumber}, number, 1},
-		{assertion.Predicate{Name: "depth", Type: assertion.TypeNumber, Unit: "m", DecimalComma: true}, spelled("1,234", "-12 ft", "1234 mm", "3 to 5 m", "none"), 1},
-		{assertion.Predicate{Name: "count", Type: assertion.TypeInteger}, spelled("1,200", "-3", "9007199254740991", "007"), 1},
-		{assertion.Predicate{Name: "zip", Type: assertion.TypeCode}, spelled("007", "7", "+7", "1.10", "a\nb"), 1},
-		{assertion.Predicate{Name: "built", Type: assertion.TypeDate, DateOrder: assertion.DateOrderMDY}, spelled("05/03/2024", "1950", "2024-03-05T14:30:00+02:00", "44 BC"), 1},
-		{assertion.Predicate{Name: "open", Type: assertion.TypeBoolean}, spelled("yes", "FALSE"), 1},
+		{assertion.Schema{Name: "any number"}, number, 1},
+		{assertion.Schema{Name: "-any text"}, text, 1},
+		{assertion.Schema{Name: "any amount"}, spelled("-5 °C", "0.12 g", "3 EUR", "007", "1e3", "unknown word"), 1},
+		{assertion.Schema{Name: "names"}, spelled("Upton", "-Norton", "007", "Sutton, East"), 3},
+		{assertion.Schema{Name: "uses", Type: assertion.TypeText, Values: assertion.ValuesMany}, text, 3},
+		{assertion.Schema{Name: "offsets", Type: assertion.TypeNumber, Values: assertion.ValuesMany}, number, 3},
+		{assertion.Schema{Name: "mass", Type: assertion.TypeNumber}, number, 1},
+		{assertion.Schema{Name: "depth", Type: assertion.TypeNumber, Unit: "m", DecimalComma: true}, spelled("1,234", "-12 ft", "1234 mm", "3 to 5 m", "none"), 1},
+		{assertion.Schema{Name: "count", Type: assertion.TypeInteger}, spelled("1,200", "-3", "9007199254740991", "007"), 1},
+		{assertion.Schema{Name: "zip", Type: assertion.TypeCode}, spelled("007", "7", "+7", "1.10", "a\nb"), 1},
+		{assertion.Schema{Name: "built", Type: assertion.TypeDate, DateOrder: assertion.DateOrderMDY}, spelled("05/03/2024", "1950", "2024-03-05T14:30:00+02:00", "44 BC"), 1},
+		{assertion.Schema{Name: "open", Type: assertion.TypeBoolean}, spelled("yes", "FALSE"), 1},
 	}
 	var claims []*assertion.Assertion
 	path := filepath.Join(t.TempDir(), "table.csv")
@@ -66,7 +66,7 @@ func TestAnExactTableAgreesWithItself(t *testing.T) {
 		}
 		if c.Type != "" {
 			r.check(c.Normalize())
-			_, err := r.api.ReplacePredicate(t.Context(), &c.Predicate)
+			_, err := r.api.ReplacePredicate(t.Context(), &c.Schema)
 			r.check(err)
 		}
 		for row := range 40 {

@@ -50,7 +50,7 @@ func TestTheTypeAuto(t *testing.T) {
 	})
 	t.Run("a described type decides", func(t *testing.T) {
 		d := begin(t, 5)
-		_, err := api.DescribePredicate(t.Context(), &assertion.Predicate{Name: d.prefix + "depth", Values: assertion.ValuesOne, Type: assertion.TypeCode})
+		_, err := api.DescribePredicate(t.Context(), &assertion.Schema{Name: d.prefix + "depth", Values: assertion.ValuesOne, Type: assertion.TypeCode})
 		d.check(err)
 		store(d, "1.50 12", "--snapshot")
 		if got := d.table(depth); !strings.Contains(got, "1.50") {

@@ -18,7 +18,7 @@ func TestEveryPageGivesTheOneAnswer(t *testing.T) {
 	say := func(predicate, value, source string) *client.ClaimBuilder {
 		return draft("ferry", predicate, assertion.Text(value), source)
 	}
-	s.must(s.api.DescribePredicate(t.Context(), &assertion.Predicate{Name: "cargo", Values: assertion.ValuesMany}))
+	s.must(s.api.DescribePredicate(t.Context(), &assertion.Schema{Name: "cargo", Values: assertion.ValuesMany}))
 	b.open("/console/predicate?name=captain").shows("The newest value holds").press("Save", "values", "one", "changes", "on")
 	for _, claim := range []*client.ClaimBuilder{
 		say("flag", "Malta", "A register"),

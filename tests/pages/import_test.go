@@ -132,7 +132,7 @@ func TestImportingATable(t *testing.T) {
 
 func TestAnEditionIsReadByItsDescriptions(t *testing.T) {
 	s := start(t, 1)
-	s.must(s.api.DescribePredicate(t.Context(), &assertion.Predicate{Name: "depth", Values: assertion.ValuesOne, Type: assertion.TypeNumber}))
+	s.must(s.api.DescribePredicate(t.Context(), &assertion.Schema{Name: "depth", Values: assertion.ValuesOne, Type: assertion.TypeNumber}))
 	s.signIn(rootKey).upload("/console/import", "well,depth\nSouth,12\nNorth,deep\n", "source", "survey", "edition", "on").
 		shows("described as number", "line 3: column depth")
 }

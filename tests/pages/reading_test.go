@@ -121,7 +121,7 @@ func TestStoredTextStaysText(t *testing.T) {
 		Metadata(map[string]string{"title": markup, "quote": markup, "url": "javascript:alert(3)", markup: markup}))
 	s.name("ada", "ada", markup, year2020)
 	s.must(s.api.RegisterSource(t.Context(), &assertion.Source{Title: markup, URI: "javascript:alert(4)", Content: markup}))
-	s.must(s.api.DescribePredicate(t.Context(), &assertion.Predicate{Name: markup, Description: markup, Values: assertion.ValuesOne}))
+	s.must(s.api.DescribePredicate(t.Context(), &assertion.Schema{Name: markup, Description: markup, Values: assertion.ValuesOne}))
 	s.must(s.api.Settle(t.Context(), &assertion.Settlement{Subject: markup, Predicate: markup, Value: &long, Reason: markup, By: markup}))
 	s.state("ben", draft(markup, markup, assertion.Reference(markup), "Another source"))
 

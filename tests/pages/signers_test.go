@@ -25,7 +25,7 @@ func TestPagesSayWhoSignedAndWhenAgeingDecides(t *testing.T) {
 	b.open("/console/claim/"+forged.String()).shows("cited as", "<b>blog")
 	b.open("/console/source/"+client.SourceHash("<b>blog").String()).shows("Claims cite it as", "<b>blog")
 
-	s.must(s.api.DescribePredicate(t.Context(), &assertion.Predicate{Name: "opened", Values: assertion.ValuesOne, Type: assertion.TypeInteger}))
+	s.must(s.api.DescribePredicate(t.Context(), &assertion.Schema{Name: "opened", Values: assertion.ValuesOne, Type: assertion.TypeInteger}))
 	hearsay := func(year float64, source string, days int) {
 		s.state("ada", draft("bridge", "opened", assertion.Number(year), source).Source(source, assertion.Anecdotal).At(uint64(time.Now().AddDate(0, 0, -days).Unix())))
 	}

@@ -20,7 +20,7 @@ import (
 // startNode starts a node on which the predicate "tags" has many values, and "status" changes.
 func startNode(t *testing.T) *client.Client {
 	db := clustertest.Start(t, clustertest.Options{Nodes: 1, Settings: map[string]string{"log-level": "warn"}}).Client()
-	for _, p := range []assertion.Predicate{{Name: "tags", Values: "many"}, {Name: "status", Values: "one", Changes: true}} {
+	for _, p := range []assertion.Schema{{Name: "tags", Values: "many"}, {Name: "status", Values: "one", Changes: true}} {
 		_, err := db.DescribePredicate(t.Context(), &p)
 		must(t, err)
 	}

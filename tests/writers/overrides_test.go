@@ -20,7 +20,7 @@ func TestTheClientLogsLostAliasesAndUnpreferredWrites(t *testing.T) {
 	must(t, err)
 	defer db.Close()
 
-	for _, p := range []assertion.Predicate{{Aliases: []string{"mass"}}, {Aliases: []string{"heft"}, Prefer: []string{"staff"}}} {
+	for _, p := range []assertion.Schema{{Aliases: []string{"mass"}}, {Aliases: []string{"heft"}, Prefer: []string{"staff"}}} {
 		p.Name, p.Values = "weight", assertion.ValuesOne
 		_, err = db.DescribePredicate(t.Context(), &p)
 		must(t, err)

@@ -96,8 +96,8 @@ func Load(withConflicts bool) ([]Entry, error) {
 }
 
 // Predicates returns how the values of some predicates are read and compared.
-func Predicates() ([]*assertion.Predicate, error) {
-	var list []*assertion.Predicate
+func Predicates() ([]*assertion.Schema, error) {
+	var list []*assertion.Schema
 	if err := decode("predicates.json", &list); err != nil {
 		return nil, err
 	}

@@ -254,7 +254,7 @@ func TestContestedQuestions(t *testing.T) {
 		{"Semaglutide:Obesity:2.4mg", "nausea_rate"}:                                  lens.Agreed,
 		{"Semaglutide:Obesity:2.4mg", "weight_change_percent"}:                        lens.Agreed,
 	}
-	described := map[string]*assertion.Predicate{}
+	described := map[string]*assertion.Schema{}
 	predicates, err := Predicates()
 	if err != nil {
 		t.Fatal(err)

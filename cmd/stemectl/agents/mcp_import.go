@@ -158,7 +158,7 @@ func allowManyValues(cmd *cobra.Command, c *client.Client, claims []*assertion.A
 		description, used := inUse[name]
 		many := assertion.ManyValued(name, description)
 		if !used && !many {
-			_, err := c.DescribePredicate(cmd.Context(), &assertion.Predicate{Name: name, Values: assertion.ValuesMany})
+			_, err := c.DescribePredicate(cmd.Context(), &assertion.Schema{Name: name, Values: assertion.ValuesMany})
 			if err != nil && !errors.Is(err, client.Code(v1.CodeForbidden)) {
 				return fmt.Errorf("describe %q: %w", name, err)
 			}
@@ -173,8 +173,8 @@ func allowManyValues(cmd *cobra.Command, c *client.Client, claims []*assertion.A
 }
 
 // predicatesInUse maps each predicate to its description, nil if it has none.
-func predicatesInUse(ctx context.Context, c *client.Client) (map[string]*assertion.Predicate, error) {
-	inUse := map[string]*assertion.Predicate{}
+func predicatesInUse(ctx context.Context, c *client.Client) (map[string]*assertion.Schema, error) {
+	inUse := map[string]*assertion.Schema{}
 	for after := ""; ; {
 		page, err := c.Predicates(ctx, after, 0)
 		if err != nil {

@@ -293,7 +293,7 @@ func newestCounts(e assertion.Entry) (string, bool) {
 		return "label " + e.Subject + "\x00" + e.Predicate, true
 	case *assertion.Seeds:
 		return "seeds", true
-	case *assertion.Predicate:
+	case *assertion.Schema:
 		return "predicate " + e.Name, true
 	case *assertion.QuarantineReview:
 		return "review " + e.Claim.String(), true

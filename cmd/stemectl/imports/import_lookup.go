@@ -22,7 +22,7 @@ type plainLookup struct {
 	absent bool
 }
 
-func (l *plainLookup) Description(ctx context.Context, predicate string) (d *assertion.Predicate, _ error) {
+func (l *plainLookup) Description(ctx context.Context, predicate string) (d *assertion.Schema, _ error) {
 	err := l.ask(ctx, func(ctx context.Context) (err error) {
 		d, err = l.cluster.Description(ctx, predicate)
 		return err

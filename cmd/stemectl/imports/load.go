@@ -226,7 +226,7 @@ func printJobWarnings(w io.Writer, r *job.Report) {
 		}
 	}
 	for _, other := range r.OtherRules {
-		rules := &assertion.Predicate{Values: assertion.ValuesOne, Prefer: other.Prefer, Lens: other.Lens}
+		rules := &assertion.Schema{Values: assertion.ValuesOne, Prefer: other.Prefer, Lens: other.Lens}
 		rule := table.Name(other.Predicate) + ": " + descriptionKeys(rules)
 		shell.Remark(w, "standing rule that stays, but that the job lacks: "+rule, "The job does not list this standing rule, which stays in force: "+rule)
 	}
@@ -325,10 +325,10 @@ func printUnchangedSource(w io.Writer, s *job.SourceReport) {
 }
 
 // descriptionKeys writes a description with the keys of a job file, apart from its name and defaults.
-func descriptionKeys(p *assertion.Predicate) string { return settingsText(settingsOf(p)) }
+func descriptionKeys(p *assertion.Schema) string { return settingsText(settingsOf(p)) }
 
 // settingsOf returns the settings of a description that are not defaults, by the keys of a job file.
-func settingsOf(p *assertion.Predicate) (settings map[string]any) {
+func settingsOf(p *assertion.Schema) (settings map[string]any) {
 	raw, _ := json.Marshal(p) // texts and booleans always encode and decode
 	_ = json.Unmarshal(raw, &settings)
 

@@ -106,7 +106,7 @@ func (o output) checkPath(reserved []string) error {
 
 // checkConditions finds the faults of the outputs' conditions, which show once the job's files are compared.
 func checkConditions(ctx context.Context, j *job.Job) error {
-	lookUp := func(name string) (*assertion.Predicate, bool, error) { return j.Predicate(ctx, name) }
+	lookUp := func(name string) (*assertion.Schema, bool, error) { return j.Predicate(ctx, name) }
 	for _, o := range j.Outputs {
 		for _, condition := range o.Options["where"] {
 			if err := find.CheckCondition(table.CleanName(condition), lookUp); err != nil {

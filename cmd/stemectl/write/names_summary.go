@@ -77,7 +77,7 @@ func areApart(ctx context.Context, c *client.Client, alias assertion.Alias) bool
 	}
 }
 
-func predicateSummary(p *assertion.Predicate, onlyRules bool) summaryFunc {
+func predicateSummary(p *assertion.Schema, onlyRules bool) summaryFunc {
 	predicate := "the predicate " + series.Quote(p.Name)
 	if p.Removed {
 		return either(shell.AsSentence(predicate+" has no schema now"), "the schema of "+predicate+" was removed already")
@@ -90,7 +90,7 @@ func predicateSummary(p *assertion.Predicate, onlyRules bool) summaryFunc {
 }
 
 // descriptionTexts lists all that a description says, apart from its standing rules.
-func descriptionTexts(p *assertion.Predicate) []string {
+func descriptionTexts(p *assertion.Schema) []string {
 	texts := []string{"one value"}
 	if p.Values == assertion.ValuesMany {
 		texts = []string{"many values"}
@@ -119,7 +119,7 @@ func descriptionTexts(p *assertion.Predicate) []string {
 }
 
 // ruleTexts lists the standing rules that a description sets or clears.
-func ruleTexts(p *assertion.Predicate) (texts []string) {
+func ruleTexts(p *assertion.Schema) (texts []string) {
 	var sources []string
 	for _, name := range p.Prefer {
 		sources = append(sources, sourceText(name))

@@ -103,7 +103,7 @@ func predicateListCommand(a *shell.App) *cobra.Command {
 }
 
 func predicateSetCommand(a *shell.App) *cobra.Command {
-	var p assertion.Predicate
+	var p assertion.Schema
 	var kind string
 	var many, remove bool
 	cmd := &cobra.Command{
@@ -157,7 +157,7 @@ part, as in --unit '' or --many=false, and a new type drops what cannot go with 
 }
 
 // changeSchema sends the fields of p whose flags were given, and tells a person what the schema has become.
-func changeSchema(a *shell.App, cmd *cobra.Command, p *assertion.Predicate) error {
+func changeSchema(a *shell.App, cmd *cobra.Command, p *assertion.Schema) error {
 	given, fields := descriptions.FieldsOf(p), descriptions.Fields{}
 	onlyRules := p.Prefer != nil || p.Lens != ""
 	cmd.LocalNonPersistentFlags().VisitAll(func(f *pflag.Flag) {

@@ -13,7 +13,7 @@ import (
 // node has one answer without ageing, and one schema.
 type node struct {
 	without v1.Answer
-	schema  *assertion.Predicate
+	schema  *assertion.Schema
 	asked   int
 }
 
@@ -46,7 +46,7 @@ func TestAdvise(t *testing.T) {
 	for name, c := range map[string]struct {
 		with, without     v1.Answer
 		decay             string
-		schema            *assertion.Predicate
+		schema            *assertion.Schema
 		requests, schemas int
 	}{
 		"another winner":            {with: disputed(porto, graz), without: disputed(graz, porto), requests: 1, schemas: 2},
@@ -59,11 +59,11 @@ func TestAdvise(t *testing.T) {
 		"no rival":                  {with: answer(v1.VerdictConfirmed, 1, graz)},
 		"the query has chosen":      {with: disputed(porto, graz), decay: "30d"},
 		"the schema has a decay": {with: disputed(porto, graz), without: disputed(graz, porto), requests: 1,
-			schema: &assertion.Predicate{Name: "town", Decay: "class"}},
+			schema: &assertion.Schema{Name: "town", Decay: "class"}},
 		"the fact changes": {with: disputed(porto, graz), without: disputed(graz, porto), requests: 1,
-			schema: &assertion.Predicate{Name: "town", Changes: true}},
+			schema: &assertion.Schema{Name: "town", Changes: true}},
 		"a denial among many values": {with: disputed(notGraz, graz), without: disputed(graz, notGraz), requests: 1, schemas: 1,
-			schema: &assertion.Predicate{Name: "town", Values: assertion.ValuesMany}},
+			schema: &assertion.Schema{Name: "town", Values: assertion.ValuesMany}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			n := &node{without: c.without, schema: c.schema}

@@ -17,19 +17,19 @@ import (
 type Advice struct {
 	// Difference is a sentence on how they differ, and Condition says when the description is right.
 	Difference, Condition string
-	Description           assertion.Predicate
+	Description           assertion.Schema
 	// Flags are those with which stemectl makes that description of the stored one.
 	Flags string
 }
 
-var numbers = measure.NewReader(&assertion.Predicate{Type: assertion.TypeNumber})
+var numbers = measure.NewReader(&assertion.Schema{Type: assertion.TypeNumber})
 
 // Advise returns the advice on an answer, or nil. The predicate's description may be nil.
-func Advise(a *v1.Answer, described *assertion.Predicate) *Advice {
+func Advise(a *v1.Answer, described *assertion.Schema) *Advice {
 	if a.Verdict == v1.VerdictSettled {
 		return nil
 	}
-	d := assertion.Predicate{Name: a.Predicate}
+	d := assertion.Schema{Name: a.Predicate}
 	if described != nil && !described.Removed {
 		d = *described
 	}
@@ -56,7 +56,7 @@ func distinct(listed []v1.AnswerValue) (values []assertion.ObjectValue) {
 }
 
 // asLooseText advises loose text if all values would then be one.
-func asLooseText(values []assertion.ObjectValue, d assertion.Predicate) *Advice {
+func asLooseText(values []assertion.ObjectValue, d assertion.Schema) *Advice {
 	if len(values) < 2 || d.LooseText || !slices.Contains([]assertion.ValueType{"", assertion.TypeText, assertion.TypeEntity}, d.Type) {
 		return nil
 	}
@@ -68,7 +68,7 @@ func asLooseText(values []assertion.ObjectValue, d assertion.Predicate) *Advice 
 }
 
 // asLooseCode advises a code with loose text if all values would then be one.
-func asLooseCode(values []assertion.ObjectValue, d assertion.Predicate) *Advice {
+func asLooseCode(values []assertion.ObjectValue, d assertion.Schema) *Advice {
 	if len(values) < 2 || d.Type != "" && (d.Type != assertion.TypeCode || d.LooseText) {
 		return nil
 	}
@@ -80,14 +80,14 @@ func asLooseCode(values []assertion.ObjectValue, d assertion.Predicate) *Advice 
 	return &Advice{"The values differ only in spaces, brackets or hyphens.", "If they are codes in which those do not matter", d, "--type code --loose-text"}
 }
 
-func allEqual(values []assertion.ObjectValue, d *assertion.Predicate) bool {
+func allEqual(values []assertion.ObjectValue, d *assertion.Schema) bool {
 	reader := measure.NewReader(d)
 	first := reader.Read(values[0])
 	return !slices.ContainsFunc(values[1:], func(v assertion.ObjectValue) bool { return reader.Read(v) != first })
 }
 
 // asNumbers advises the type number if two of the values would then be one.
-func asNumbers(values []assertion.ObjectValue, d assertion.Predicate) *Advice {
+func asNumbers(values []assertion.ObjectValue, d assertion.Schema) *Advice {
 	if d.Type != "" {
 		return nil
 	}

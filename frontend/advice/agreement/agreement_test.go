@@ -24,7 +24,7 @@ func TestFinalZerosGetAdviceAndOtherDigitsDoNot(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		number := rapid.StringMatching(`-?[1-9]\d{0,8}\.\d{0,3}[1-9]`).Draw(t, "number")
 		padded := number + rapid.StringMatching(`0{1,9}`).Draw(t, "zeros")
-		got := Advise(tie(number, "0", padded), &assertion.Predicate{Name: "cost", Changes: true})
+		got := Advise(tie(number, "0", padded), &assertion.Schema{Name: "cost", Changes: true})
 		if got == nil || !strings.Contains(got.Difference, "final zeros") {
 			t.Fatalf("%s and %s: %+v", number, padded, got)
 		}
@@ -58,7 +58,7 @@ func TestWhichDisputesGetAdvice(t *testing.T) {
 		{"A+|A-", assertion.TypeCode, ""},
 		{"Malmö|Malmo|Lund", "", ""},
 	} {
-		got := Advise(tie(strings.Split(c.values, "|")...), &assertion.Predicate{Type: c.kind})
+		got := Advise(tie(strings.Split(c.values, "|")...), &assertion.Schema{Type: c.kind})
 		if (got == nil) != (c.want == "") || got != nil && !strings.Contains(got.Difference, c.want) {
 			t.Errorf("%s of the type %q: %+v, want %q", c.values, c.kind, got, c.want)
 		}

@@ -55,7 +55,7 @@ func Objection(ctx context.Context, node Node, s *assertion.Settlement, now *v1.
 // amongWords reports whether a value is a number or a boolean, although no text that the sources give for
 // the question could be one. Files often have numbers and booleans as texts.
 func amongWords(value assertion.ObjectValue, now *v1.AnswerResponse) bool {
-	booleans := measure.NewReader(&assertion.Predicate{Type: assertion.TypeBoolean})
+	booleans := measure.NewReader(&assertion.Schema{Type: assertion.TypeBoolean})
 	alike := map[assertion.ObjectKind]func(v1.AnswerValue) bool{
 		assertion.KindNumber:  func(v v1.AnswerValue) bool { return strings.ContainsAny(display.Value(v.Value), "0123456789") },
 		assertion.KindBoolean: func(v v1.AnswerValue) bool { return booleans.Fits(v.Value) },
@@ -127,7 +127,7 @@ func Unstated(ctx context.Context, node Node, s *assertion.Settlement, now *v1.A
 
 // typeOf returns the description of a predicate. If that names no type, it gets the one of its claims,
 // provided that they are all numbers or all booleans.
-func typeOf(p *v1.Predicate) (d assertion.Predicate) {
+func typeOf(p *v1.Predicate) (d assertion.Schema) {
 	if p.Description != nil {
 		d = *p.Description
 	}

@@ -18,7 +18,7 @@ func (n node) Predicate(context.Context, string, client.Consistency) (*v1.Predic
 }
 
 func TestObjections(t *testing.T) {
-	mg := v1.Predicate{Description: &assertion.Predicate{Type: assertion.TypeNumber, Unit: "mg"}}
+	mg := v1.Predicate{Description: &assertion.Schema{Type: assertion.TypeNumber, Unit: "mg"}}
 	stated := func(types map[string]int) v1.Predicate { return v1.Predicate{Claims: 2, Types: types} }
 	for _, c := range []struct {
 		known                v1.Predicate
@@ -81,7 +81,7 @@ func TestADenialAloneCautionsThatItDropsTheRestOfAList(t *testing.T) {
 	} {
 		s := &assertion.Settlement{Subject: "cake", Predicate: "allergens"}
 		s.SetValues(c.decided)
-		got, err := settling.Caution(t.Context(), node{v1.Predicate{Description: &assertion.Predicate{Values: c.values}}}, s, now)
+		got, err := settling.Caution(t.Context(), node{v1.Predicate{Description: &assertion.Schema{Values: c.values}}}, s, now)
 		if err != nil || !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
 			t.Errorf("%+v: %q, %v", c, got, err)
 		}

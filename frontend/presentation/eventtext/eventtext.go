@@ -69,7 +69,7 @@ func causeOf(step *v1.AnswerStep, e *v1.Event) string {
 }
 
 // rulesOf says what a description has that most often changes an answer.
-func rulesOf(p *assertion.Predicate) string {
+func rulesOf(p *assertion.Schema) string {
 	var rules []string
 	if len(p.Prefer) > 0 {
 		rules = append(rules, "prefers "+display.Shorten(strings.Join(p.Prefer, ", "), width))

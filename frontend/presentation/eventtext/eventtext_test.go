@@ -20,7 +20,7 @@ func TestTheCauseOfAStep(t *testing.T) {
 		"imported edition of 1970-01-01 (import 000000000000)": imported(assertion.ImportAdded, assertion.ImportGone, assertion.ImportEdition),
 		"undone import 000000000000":                           imported(assertion.ImportUndo, assertion.ImportUndo),
 		"added 0 claims (import 000000000000)":                 imported(assertion.ImportAdded),
-		"described predicate price (prefers maker)":            {Cause: v1.CauseEntry, Events: []v1.Event{{Predicate: &assertion.Predicate{Name: "price", Prefer: []string{"maker"}}}}},
+		"described predicate price (prefers maker)":            {Cause: v1.CauseEntry, Events: []v1.Event{{Predicate: &assertion.Schema{Name: "price", Prefer: []string{"maker"}}}}},
 		"log entry 7":                     {Cause: v1.CauseEntry, LogIndex: 7},
 		"the earlier history has expired": {Cause: v1.CauseHorizon},
 	} {

@@ -11,7 +11,7 @@ import (
 type View interface {
 	measure.Aliases
 	Aliases(name string) (names []string, joins []assertion.Recorded[*assertion.Alias], err error)
-	Predicate(name string) (*assertion.Recorded[*assertion.Predicate], error)
+	Predicate(name string) (*assertion.Recorded[*assertion.Schema], error)
 	LastSettlements(subjects, predicates []string, before assertion.Position) ([]assertion.Recorded[*assertion.Settlement], error)
 }
 

@@ -70,7 +70,7 @@ func (d desk) tryOffers() (tally offerTally, withBest float64) {
 		var accept, takeBack []assertion.Entry
 		for j := range o.Descriptions {
 			accept = append(accept, &o.Descriptions[j])
-			takeBack = append(takeBack, &assertion.Predicate{Name: o.Descriptions[j].Name, Removed: true})
+			takeBack = append(takeBack, &assertion.Schema{Name: o.Descriptions[j].Name, Removed: true})
 		}
 		d.Write(accept...)
 		after := d.accuracy()

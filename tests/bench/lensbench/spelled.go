@@ -20,7 +20,7 @@ import (
 // facts of one predicate: how one is made, how far another one lies from it, and how
 // people write it.
 type facts struct {
-	predicate assertion.Predicate
+	predicate assertion.Schema
 	make      func(r *rand.Rand) float64
 	other     func(r *rand.Rand, fact float64) float64
 	spellings []func(fact float64) any
@@ -47,17 +47,17 @@ func kindsOfFacts() []facts {
 		return func(f float64) any { return change(words[int(f)]) }
 	}
 	return []facts{
-		{assertion.Predicate{Type: assertion.TypeNumber, Unit: "%"}, func(r *rand.Rand) float64 { return round(1+40*r.Float64(), 1) }, twice,
+		{assertion.Schema{Type: assertion.TypeNumber, Unit: "%"}, func(r *rand.Rand) float64 { return round(1+40*r.Float64(), 1) }, twice,
 			[]func(float64) any{func(f float64) any { return f }, text("%s %%", 1), text("%s%%", 1), text("%s percent", 1),
 				func(f float64) any { return strings.ReplaceAll(plainNumber(f), ".", ",") + " %" }}},
-		{assertion.Predicate{Type: assertion.TypeNumber, Unit: "mg"}, func(r *rand.Rand) float64 { return round(1+500*r.Float64(), 1) }, twice,
+		{assertion.Schema{Type: assertion.TypeNumber, Unit: "mg"}, func(r *rand.Rand) float64 { return round(1+500*r.Float64(), 1) }, twice,
 			[]func(float64) any{func(f float64) any { return f }, text("%s mg", 1), text("%s g", 1e-3), text("%s µg", 1e3), text("%s milligrams", 1)}},
-		{assertion.Predicate{Type: assertion.TypeNumber, Unit: "min"}, func(r *rand.Rand) float64 { return float64(30 * (1 + r.IntN(40))) }, func(r *rand.Rand, f float64) float64 { return f + 60 },
+		{assertion.Schema{Type: assertion.TypeNumber, Unit: "min"}, func(r *rand.Rand) float64 { return float64(30 * (1 + r.IntN(40))) }, func(r *rand.Rand, f float64) float64 { return f + 60 },
 			[]func(float64) any{func(f float64) any { return f }, text("%s min", 1), text("%s h", 1.0/60), text("%s minutes", 1), text("%s hours", 1.0/60)}},
-		{assertion.Predicate{Type: assertion.TypeDate, DateOrder: assertion.DateOrderDMY}, func(r *rand.Rand) float64 { return float64(86400 * (10_000 + r.IntN(10_000))) },
+		{assertion.Schema{Type: assertion.TypeDate, DateOrder: assertion.DateOrderDMY}, func(r *rand.Rand) float64 { return float64(86400 * (10_000 + r.IntN(10_000))) },
 			func(r *rand.Rand, f float64) float64 { return f + 86400*float64(40+r.IntN(400)) },
 			[]func(float64) any{day(time.DateOnly), day("2 January 2006"), day("January 2, 2006"), day("02/01/2006"), day("2006-01")}},
-		{assertion.Predicate{}, func(r *rand.Rand) float64 { return float64(r.IntN(len(words))) }, func(_ *rand.Rand, f float64) float64 { return float64((int(f) + 1) % len(words)) },
+		{assertion.Schema{}, func(r *rand.Rand) float64 { return float64(r.IntN(len(words))) }, func(_ *rand.Rand, f float64) float64 { return float64((int(f) + 1) % len(words)) },
 			[]func(float64) any{word(func(s string) string { return s }), word(strings.ToUpper), word(func(s string) string { return " " + s + " " }),
 				word(func(s string) string { return strings.ReplaceAll(s, " ", "  ") })}},
 	}

@@ -73,7 +73,7 @@ func run(ctx context.Context, setup harness.Setup, folder, embeddingURL string) 
 		if err != nil {
 			return err
 		}
-		if _, err := db.DescribePredicate(ctx, &assertion.Predicate{Name: "observation", Values: assertion.ValuesMany}); err != nil {
+		if _, err := db.DescribePredicate(ctx, &assertion.Schema{Name: "observation", Values: assertion.ValuesMany}); err != nil {
 			return err
 		}
 		searchers = append(searchers, (&node{db: db}).search)

@@ -127,7 +127,7 @@ func (d *HTTP) send(entry assertion.Entry) bool {
 		return d.post(fmt.Sprint("/v1/sources/", e.Source, action), map[string]string{"reason": e.Reason}, nil)
 	case *assertion.Settlement:
 		return d.post("/v1/decisions", e, http.Header{v1.HeaderVerbatim: {"true"}})
-	case *assertion.Predicate:
+	case *assertion.Schema:
 		return d.post("/v1/predicates", e, http.Header{v1.HeaderVerbatim: {"true"}})
 	case *assertion.ImportStep:
 		return d.post("/v1/imports", v1.ImportStepsRequest{Steps: []assertion.ImportStep{*e}, AsAdmin: asAdmin}, header)

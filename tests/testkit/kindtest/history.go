@@ -60,7 +60,7 @@ type Driver interface {
 	// Write stores entries together and as they are, and reports whether the first one was stored.
 	Write(entries ...assertion.Entry) bool
 	// Decide is Write for a Settlement or Settlements, to which a node adds the basis, and for a
-	// Predicate, to which it adds the standing rules of a name that it takes over. It applies a SchemaChange to the stored schema.
+	// Schema, to which it adds the standing rules of a name that it takes over. It applies a SchemaChange to the stored schema.
 	Decide(decision assertion.Entry) bool
 	// Erase erases claims, subjects and prefixes of subjects, with all that belongs to them.
 	Erase(claims []assertion.Hash, subjects, prefixes []string)

@@ -157,8 +157,8 @@ func Examples() []Example {
 	s.add("the alias of a value is removed", &assertion.Alias{Name: "Gand", Canonical: "Ghent", Removed: true})
 	s.add("an alias for one predicate", &assertion.Alias{Name: "Gand", Canonical: "Ghent", Predicate: "city"})
 	s.add("the alias for one predicate is removed", &assertion.Alias{Name: "Gand", Canonical: "Ghent", Predicate: "city", Removed: true})
-	s.add("a predicate with an alias", &assertion.Predicate{Name: "area", Aliases: []string{"size"}, Values: assertion.ValuesOne, Type: assertion.TypeNumber, Unit: "m2"})
-	s.add("a predicate loses its alias", &assertion.Predicate{Name: "area", Description: "as of " + Mentioned, Values: assertion.ValuesOne})
+	s.add("a predicate with an alias", &assertion.Schema{Name: "area", Aliases: []string{"size"}, Values: assertion.ValuesOne, Type: assertion.TypeNumber, Unit: "m2"})
+	s.add("a predicate loses its alias", &assertion.Schema{Name: "area", Description: "as of " + Mentioned, Values: assertion.ValuesOne})
 
 	added := s.step("an import", "first", assertion.ImportAdded, shed.ContentHash())
 	s.step("an import is undone", "first", assertion.ImportUndo, added)

@@ -218,9 +218,9 @@ func (h *History) describePredicate() {
 		return
 	}
 
-	p := Pick(h.Random, assertion.Predicate{}, assertion.Predicate{}, assertion.Predicate{}, assertion.Predicate{LooseText: true},
-		assertion.Predicate{Type: assertion.TypeNumber, Unit: "mg"}, assertion.Predicate{Type: assertion.TypeNumber, Unit: "mg", Tolerance: "1"},
-		assertion.Predicate{Type: assertion.TypeEntity}, assertion.Predicate{Type: assertion.TypeCode}, assertion.Predicate{Type: assertion.TypeDate})
+	p := Pick(h.Random, assertion.Schema{}, assertion.Schema{}, assertion.Schema{}, assertion.Schema{LooseText: true},
+		assertion.Schema{Type: assertion.TypeNumber, Unit: "mg"}, assertion.Schema{Type: assertion.TypeNumber, Unit: "mg", Tolerance: "1"},
+		assertion.Schema{Type: assertion.TypeEntity}, assertion.Schema{Type: assertion.TypeCode}, assertion.Schema{Type: assertion.TypeDate})
 	p.Name, p.Description, p.Values = h.predicate(), h.text(), assertion.ValuesOne
 	switch h.Random(3) {
 	case 1:
@@ -236,7 +236,7 @@ func (h *History) describePredicate() {
 	p.Prefer = Pick(h.Random, nil, nil, []string{}, slices.Compact([]string{h.source(), h.source()}))
 	p.Lens = Pick(h.Random, "", "", assertion.DefaultLens, "recency")
 	if h.Random.OneIn(8) {
-		p = assertion.Predicate{Name: p.Name, Values: assertion.ValuesOne, Removed: true}
+		p = assertion.Schema{Name: p.Name, Values: assertion.ValuesOne, Removed: true}
 	}
 	h.write(fmt.Sprintf("the schema %+v", p), &p)
 }
@@ -250,12 +250,12 @@ func (h *History) renamePredicate() {
 	}
 
 	if !h.Random.OneIn(4) {
-		h.write("remove the schema of "+name, &assertion.Predicate{Name: name, Values: assertion.ValuesOne, Removed: true})
-		ruled := &assertion.Predicate{Name: old, Values: assertion.ValuesOne, Prefer: []string{h.source()}, Lens: Pick(h.Random, "", "", "recency")}
+		h.write("remove the schema of "+name, &assertion.Schema{Name: name, Values: assertion.ValuesOne, Removed: true})
+		ruled := &assertion.Schema{Name: old, Values: assertion.ValuesOne, Prefer: []string{h.source()}, Lens: Pick(h.Random, "", "", "recency")}
 		h.write(fmt.Sprintf("the schema %+v", *ruled), ruled)
 	}
 
-	renamed := &assertion.Predicate{Name: name, Aliases: []string{old}, Values: assertion.ValuesOne, Changes: h.Random.OneIn(3)}
+	renamed := &assertion.Schema{Name: name, Aliases: []string{old}, Values: assertion.ValuesOne, Changes: h.Random.OneIn(3)}
 	h.Note("rename %s to %s, which changes: %t", old, name, renamed.Changes)
 	h.outcome(h.driver.Decide(renamed))
 }

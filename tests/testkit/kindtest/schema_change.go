@@ -8,17 +8,17 @@ import (
 	"github.com/stemedb/stemedb/lens/descriptions"
 )
 
-// SchemaChange is a change of some fields of a schema, for Driver.Decide. Its Predicate is what the change makes
+// SchemaChange is a change of some fields of a schema, for Driver.Decide. Its Schema is what the change makes
 // of no schema at all.
 type SchemaChange struct {
-	*assertion.Predicate
+	*assertion.Schema
 	Fields descriptions.Fields
 }
 
 // Unaided returns what a driver that cannot read the database writes for an entry of Driver.Decide.
 func Unaided(decision assertion.Entry) assertion.Entry {
 	if change, ok := decision.(SchemaChange); ok {
-		return change.Predicate
+		return change.Schema
 	}
 	return decision
 }

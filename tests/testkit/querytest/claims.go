@@ -107,7 +107,7 @@ func WithDosage(t testing.TB) *Fixture {
 	dosage := *f.Blog
 	dosage.Predicate, dosage.Object, dosage.Signatures = "dosage", assertion.Text("high"), nil
 	dosage.Sign(claimtest.Key("reader"), Now)
-	f.Write(&dosage, &assertion.Predicate{Name: "dose", Aliases: []string{"dosage"}, Values: assertion.ValuesOne},
+	f.Write(&dosage, &assertion.Schema{Name: "dose", Aliases: []string{"dosage"}, Values: assertion.ValuesOne},
 		&assertion.Alias{Name: "high", Canonical: "large"}, &assertion.Alias{Name: "big", Canonical: "large"},
 		&assertion.Settlement{Subject: "Ozempic", Predicate: "dosage", Value: new(assertion.Number(20)), Reason: "as labelled"})
 	return f

@@ -90,7 +90,7 @@ func (f *Fixture) WithBasis(decision assertion.Entry) assertion.Entry {
 				return err
 			}
 		}
-		if schema, ok := decision.(*assertion.Predicate); ok {
+		if schema, ok := decision.(*assertion.Schema); ok {
 			write, err := descriptions.Prepare(schema, r.Descriptions)
 			if err != nil {
 				return err

@@ -98,7 +98,7 @@ func (v view) Claims(f assertion.Filter, most, scan int) ([]*assertion.Claim, in
 	return v.View.Claims(f, most, v.shortened(scan))
 }
 
-func (v view) Predicate(name string) (*assertion.Recorded[*assertion.Predicate], error) {
+func (v view) Predicate(name string) (*assertion.Recorded[*assertion.Schema], error) {
 	if v.failed.strike() {
 		return nil, errDisk
 	}

@@ -153,7 +153,7 @@ func (w *World) record(words []string) []assertion.Entry {
 	case "alias":
 		entry = &assertion.Alias{Name: words[1], Canonical: words[2]}
 	case "describe":
-		description := &assertion.Predicate{Name: words[1], Values: assertion.ValuesOne}
+		description := &assertion.Schema{Name: words[1], Values: assertion.ValuesOne}
 		decoder := json.NewDecoder(strings.NewReader(words[2]))
 		decoder.DisallowUnknownFields()
 		w.must(decoder.Decode(description))

@@ -20,14 +20,14 @@ func TestStandingRulesStayUnlessAWriteNamesThem(t *testing.T) {
 		{`,"changes":true,"rivals_within":"1h"`, ``, ``, ``},
 	} {
 		const start = `{"name":"p","values":"one"`
-		read := func(fields string) *Predicate {
-			p, err := DecodePredicateJSON([]byte(start + fields + "}"))
+		read := func(fields string) *Schema {
+			p, err := DecodeSchemaJSON([]byte(start + fields + "}"))
 			if err != nil {
 				t.Fatal(err)
 			}
 			return p
 		}
-		fields := func(p *Predicate) string {
+		fields := func(p *Schema) string {
 			text, _ := json.Marshal(p)
 			return strings.TrimPrefix(string(text[:len(text)-1]), start)
 		}
@@ -40,14 +40,14 @@ func TestStandingRulesStayUnlessAWriteNamesThem(t *testing.T) {
 
 func TestRivalSeconds(t *testing.T) {
 	for within, want := range map[string]uint64{"": 86400, "1d": 86400, "24h": 86400, "1h30m": 5400, "0s": 0} {
-		if got := (&Predicate{Changes: true, RivalsWithin: within}).RivalSeconds(); got != want {
+		if got := (&Schema{Changes: true, RivalsWithin: within}).RivalSeconds(); got != want {
 			t.Errorf("%q is %d seconds, want %d", within, got, want)
 		}
 	}
 }
 
 func TestErasingTheNameOfAPreferredSourceKeepsTheRule(t *testing.T) {
-	p := &Predicate{Name: "p", Aliases: []string{"q"}, Prefer: []string{"codes", "Notes of Mira Lang"}}
+	p := &Schema{Name: "p", Aliases: []string{"q"}, Prefer: []string{"codes", "Notes of Mira Lang"}}
 	before := p.Preferred()
 	Redact(p, 1<<slices.Index(Texts(p), "Notes of Mira Lang"))
 	if strings.Contains(p.Prefer[1], "Mira") || p.Prefer[0] != "codes" || !slices.Equal(p.Preferred(), before) {

@@ -9,7 +9,7 @@ import (
 
 func TestAllowedValuesAndTheConditionOfASchemaSurviveTheLog(t *testing.T) {
 	for _, prefer := range [][]string{nil, {}, {"atlas"}} {
-		p := &assertion.Predicate{Name: "grade", Values: assertion.ValuesOne, Allow: []string{"B", "A"}, Prefer: prefer}
+		p := &assertion.Schema{Name: "grade", Values: assertion.ValuesOne, Allow: []string{"B", "A"}, Prefer: prefer}
 		sent := &assertion.Admitted{Entry: p, Admission: assertion.Admission{DescribedBefore: 7}}
 		encoded, err := assertion.AppendEntry(nil, sent)
 		if err != nil {
@@ -25,7 +25,7 @@ func TestAllowedValuesAndTheConditionOfASchemaSurviveTheLog(t *testing.T) {
 			t.Errorf("got %+v with %+v, %v", got, admission, err)
 		}
 
-		sent.Entry = &assertion.Predicate{Name: "grade"}
+		sent.Entry = &assertion.Schema{Name: "grade"}
 		if assertion.FormatOf(p) != 11 || assertion.FormatOf(sent) != 11 {
 			t.Error("a node of cluster version 10 would get what it cannot read")
 		}

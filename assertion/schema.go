@@ -30,7 +30,7 @@ func (t ValueType) Textual() bool {
 	return t == "" || t == TypeText || t == TypeEntity || t == TypeCode
 }
 
-// What Predicate.Values and Predicate.DateOrder may be.
+// What Schema.Values and Schema.DateOrder may be.
 const (
 	ValuesOne  = "one"  // values exclude each other
 	ValuesMany = "many" // each value is an answer of its own
@@ -48,7 +48,7 @@ const (
 
 // ManyValued reports whether a predicate can have several values at once. d is its
 // description, nil if there is none.
-func ManyValued(name string, d *Predicate) bool {
+func ManyValued(name string, d *Schema) bool {
 	if d != nil && !d.Removed {
 		return d.Values == ValuesMany
 	}
@@ -64,12 +64,12 @@ const (
 	predicateFields         = 11 // in a record without the optional ones
 )
 
-// Predicate describes a predicate: what it means, what else it is called, and
+// Schema describes a predicate: what it means, what else it is called, and
 // how its values are to be read and compared. The newest description of a name
 // counts, and it bears on no stored claim.
 //
 //schema:closed
-type Predicate struct {
+type Schema struct {
 	Name string `json:"name" constraint:"name"`
 	// Description is for people: NFC without NUL, up to 1,024 bytes.
 	Description string `json:"description,omitempty"`
@@ -128,10 +128,10 @@ type Predicate struct {
 	Removed bool `json:"removed,omitempty"`
 }
 
-// DecodePredicateJSON reads the JSON form as strictly as DecodeJSON and
+// DecodeSchemaJSON reads the JSON form as strictly as DecodeJSON and
 // normalises it. Only name must be there.
-func DecodePredicateJSON(b []byte) (*Predicate, error) {
-	p := new(Predicate)
+func DecodeSchemaJSON(b []byte) (*Schema, error) {
+	p := new(Schema)
 	err := decodeDocument(b, func(r *jsonReader) error {
 		return r.fields("a predicate", []jsonField{
 			{"name", true, readString(&p.Name)},
@@ -160,10 +160,10 @@ func DecodePredicateJSON(b []byte) (*Predicate, error) {
 }
 
 // Names returns all names of the predicate, the main one first.
-func (p *Predicate) Names() []string { return append([]string{p.Name}, p.Aliases...) }
+func (p *Schema) Names() []string { return append([]string{p.Name}, p.Aliases...) }
 
-// PredicateNames is Predicate.Names for a predicate whose description may be nil.
-func PredicateNames(predicate string, description *Predicate) []string {
+// PredicateNames is Schema.Names for a predicate whose description may be nil.
+func PredicateNames(predicate string, description *Schema) []string {
 	if description == nil {
 		return []string{predicate}
 	}
@@ -172,7 +172,7 @@ func PredicateNames(predicate string, description *Predicate) []string {
 
 // Normalize brings names and description to NFC, sorts the aliases, each once,
 // and makes Values ValuesOne if it is empty. It fails on what is not UTF-8.
-func (p *Predicate) Normalize() (err error) {
+func (p *Schema) Normalize() (err error) {
 	if p.Name, err = normalText(p.Name, CodePredicateInvalid, "name"); err != nil {
 		return err
 	}
@@ -212,7 +212,7 @@ func (p *Predicate) Normalize() (err error) {
 // Validate checks a normalised description against the rules of its fields, but for
 // whether the unit is known; the error is an *Error with the code
 // predicate_invalid.
-func (p *Predicate) Validate() error {
+func (p *Schema) Validate() error {
 	if err := p.validateNames(); err != nil {
 		return err
 	}
@@ -260,7 +260,7 @@ func (p *Predicate) Validate() error {
 }
 
 // validateAllow leaves it to package lens/measure whether the values fit the type.
-func (p *Predicate) validateAllow() error {
+func (p *Schema) validateAllow() error {
 	if len(p.Allow) > maxAllowed {
 		return &Error{Code: CodePredicateInvalid, Field: "allow",
 			Detail: fmt.Sprintf("%d values, more than %d", len(p.Allow), maxAllowed), Fix: "give a range, or check the values in your program"}
@@ -279,7 +279,7 @@ func (p *Predicate) validateAllow() error {
 	return nil
 }
 
-func (p *Predicate) validateNames() error {
+func (p *Schema) validateNames() error {
 	if err := checkName(p.Name, CodePredicateInvalid, "name"); err != nil {
 		return err
 	}
@@ -314,13 +314,13 @@ func validTolerance(s string) bool {
 }
 
 // Has reports whether a name is the predicate's or one of its other names.
-func (p *Predicate) Has(name string) bool { return name == p.Name || slices.Contains(p.Aliases, name) }
+func (p *Schema) Has(name string) bool { return name == p.Name || slices.Contains(p.Aliases, name) }
 
 // MarshalBinary returns the record, the array of the fields in the order of the
 // type, except that Changes, LooseText, RivalsWithin, Lens, Prefer and Allow come last, and only up to the
 // last one that is set, so that other records are those of earlier versions. Before Allow, a Prefer that is
 // left out is null. The error is always nil.
-func (p *Predicate) MarshalBinary() ([]byte, error) {
+func (p *Schema) MarshalBinary() ([]byte, error) {
 	size := 64 + len(p.Name) + len(p.Description) + len(p.Unit) + len(p.Tolerance) + len(p.Decay)
 	for _, alias := range p.Aliases {
 		size += 3 + len(alias)
@@ -383,7 +383,7 @@ func (r *cborReader) textsOrNull(least, most int) []string {
 }
 
 // optionalFields is how many of the optional fields the record has.
-func (p *Predicate) optionalFields() (n int) {
+func (p *Schema) optionalFields() (n int) {
 	for i, set := range [...]bool{p.Changes, p.LooseText, p.RivalsWithin != "", p.Lens != "", p.Prefer != nil, len(p.Allow) > 0} {
 		if set {
 			n = i + 1
@@ -394,8 +394,8 @@ func (p *Predicate) optionalFields() (n int) {
 
 // UnmarshalBinary reads a record and accepts only the bytes that MarshalBinary
 // writes; the error is an *Error with the code record_invalid.
-func (p *Predicate) UnmarshalBinary(b []byte) error {
-	var decoded Predicate
+func (p *Schema) UnmarshalBinary(b []byte) error {
+	var decoded Schema
 	r, err := openRecord(b)
 	if err != nil {
 		return err

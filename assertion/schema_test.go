@@ -12,9 +12,9 @@ import (
 	"pgregory.net/rapid"
 )
 
-func genPredicate() *rapid.Generator[*Predicate] {
-	return rapid.Custom(func(t *rapid.T) *Predicate {
-		p := &Predicate{Name: "name " + genName().Draw(t, "name"), Description: genText().Draw(t, "description"),
+func genSchema() *rapid.Generator[*Schema] {
+	return rapid.Custom(func(t *rapid.T) *Schema {
+		p := &Schema{Name: "name " + genName().Draw(t, "name"), Description: genText().Draw(t, "description"),
 			Aliases: rapid.SliceOfN(genName(), 0, 4).Draw(t, "aliases"), Values: rapid.SampledFrom([]string{"", ValuesOne, ValuesMany}).Draw(t, "values"),
 			Type:  rapid.SampledFrom([]ValueType{"", TypeText, TypeNumber, TypeInteger, TypeBoolean, TypeEntity, TypeDate, TypeCode}).Draw(t, "type"),
 			Decay: rapid.SampledFrom([]string{"", "class", "none", "180d"}).Draw(t, "decay"), Removed: rapid.Bool().Draw(t, "removed")}
@@ -43,7 +43,7 @@ func genPredicate() *rapid.Generator[*Predicate] {
 
 func TestPredicateReadsBackFromJSON(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		p := genPredicate().Draw(t, "predicate")
+		p := genSchema().Draw(t, "predicate")
 		if err := p.Validate(); err != nil {
 			t.Fatal(err)
 		}
@@ -51,7 +51,7 @@ func TestPredicateReadsBackFromJSON(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got, err := DecodePredicateJSON(text)
+		got, err := DecodeSchemaJSON(text)
 		if err != nil {
 			t.Fatalf("%v in %s", err, text)
 		}
@@ -63,7 +63,7 @@ func TestPredicateReadsBackFromJSON(t *testing.T) {
 
 // The record's bytes are those of the log on every node of every version.
 func TestGoldenPredicate(t *testing.T) {
-	p, err := DecodePredicateJSON([]byte(`{"name":"nausea_rate","description":"Part of the patients","aliases":["nausea incidence","nausea","nausea"],
+	p, err := DecodeSchemaJSON([]byte(`{"name":"nausea_rate","description":"Part of the patients","aliases":["nausea incidence","nausea","nausea"],
 		"type":"number","unit":"%","tolerance":"0.5","decay":"none","decimal_comma":true}`))
 	if err != nil {
 		t.Fatal(err)
@@ -83,18 +83,18 @@ func TestGoldenPredicate(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := new(Predicate).UnmarshalBinary(b); codeOf(t, err) != CodeRecordInvalid {
+	if err := new(Schema).UnmarshalBinary(b); codeOf(t, err) != CodeRecordInvalid {
 		t.Errorf("aliases out of order: %v", err)
 	}
 }
 
 func TestRecordOfAPredicateWithOptionalFields(t *testing.T) {
 	const fields = "6170" + "60" + "80" + "60" + "60" + "636f6e65" + "60" + "60" + "f4" + "60" + "f4"
-	record, err := (&Predicate{Name: "p", Values: ValuesOne, Changes: true}).MarshalBinary()
+	record, err := (&Schema{Name: "p", Values: ValuesOne, Changes: true}).MarshalBinary()
 	if got, want := hex.EncodeToString(record), "018c"+fields+"f5"; err != nil || got != want {
 		t.Fatalf("%s, %v; want %s", got, err, want)
 	}
-	var p Predicate
+	var p Schema
 	if err := p.UnmarshalBinary(record); err != nil || !p.Changes {
 		t.Errorf("read back as %+v, %v", p, err)
 	}
@@ -102,7 +102,7 @@ func TestRecordOfAPredicateWithOptionalFields(t *testing.T) {
 	if err := p.UnmarshalBinary(record); codeOf(t, err) != CodeRecordInvalid {
 		t.Errorf("a second spelling of a description without changes: %v", err)
 	}
-	record, err = (&Predicate{Name: "p", Values: ValuesOne, LooseText: true}).MarshalBinary()
+	record, err = (&Schema{Name: "p", Values: ValuesOne, LooseText: true}).MarshalBinary()
 	if got, want := hex.EncodeToString(record), "018d"+fields+"f4f5"; err != nil || got != want {
 		t.Fatalf("%s, %v; want %s", got, err, want)
 	}
@@ -158,7 +158,7 @@ func TestPredicateIsHeldToItsRules(t *testing.T) {
 		`"name":"p","type":"number","unit":"%","tolerance":"1%","decay":"180d"`: "",
 		`"name":"p","type":"date","date_order":"mdy","removed":true`:            "",
 	} {
-		p, err := DecodePredicateJSON([]byte("{" + fields + "}"))
+		p, err := DecodeSchemaJSON([]byte("{" + fields + "}"))
 		if err != nil {
 			t.Errorf("%s: %v", fields, err)
 			continue
@@ -176,7 +176,7 @@ func TestPredicateIsHeldToItsRules(t *testing.T) {
 	}
 	for text, want := range map[string]string{`{}`: CodeMissingField, `{"name":"p","Unit":"mg"}`: CodeUnknownField,
 		`{"name":"p","name":"q"}`: CodeDuplicateField, `{"name":"p","aliases":"a"}`: CodeInvalidField, `{"name":"p","aliases":[1]}`: CodeInvalidField} {
-		if _, err := DecodePredicateJSON([]byte(text)); codeOf(t, err) != want {
+		if _, err := DecodeSchemaJSON([]byte(text)); codeOf(t, err) != want {
 			t.Errorf("%s: %v, want %s", text, err, want)
 		}
 	}
@@ -184,10 +184,10 @@ func TestPredicateIsHeldToItsRules(t *testing.T) {
 
 func TestEntriesOfNewerFormats(t *testing.T) {
 	for want, entries := range map[uint16][]Entry{1: {&Assertion{}, &Vote{}, &Supersession{Type: Retracts}, &Admitted{Entry: &Alias{}}},
-		3: {&Predicate{}, &Settlement{}, &Correction{}, &Supersession{Type: Restores}, &Admitted{Entry: &Predicate{}}},
-		5: {&Predicate{Changes: true}, &Predicate{LooseText: true}, &Admitted{Entry: &Predicate{Changes: true}}},
-		8: {&Predicate{Type: TypeCode, LooseText: true, Lens: "recency"}},
-		6: {&Predicate{Type: TypeInteger}, &Predicate{Prefer: []string{}}, &Predicate{Lens: "recency"}, &Predicate{Changes: true, RivalsWithin: "1h"}}} {
+		3: {&Schema{}, &Settlement{}, &Correction{}, &Supersession{Type: Restores}, &Admitted{Entry: &Schema{}}},
+		5: {&Schema{Changes: true}, &Schema{LooseText: true}, &Admitted{Entry: &Schema{Changes: true}}},
+		8: {&Schema{Type: TypeCode, LooseText: true, Lens: "recency"}},
+		6: {&Schema{Type: TypeInteger}, &Schema{Prefer: []string{}}, &Schema{Lens: "recency"}, &Schema{Changes: true, RivalsWithin: "1h"}}} {
 		for _, e := range entries {
 			if got := FormatOf(e); got != want {
 				t.Errorf("%s needs command format %d, not %d", e.Kind(), want, got)

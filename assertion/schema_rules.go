@@ -34,7 +34,7 @@ func SourceNamed(text string) Hash {
 }
 
 // Preferred returns the sources that Prefer names, in its order. The description may be nil.
-func (p *Predicate) Preferred() (sources []Hash) {
+func (p *Schema) Preferred() (sources []Hash) {
 	if p == nil || p.Removed {
 		return nil
 	}
@@ -46,19 +46,19 @@ func (p *Predicate) Preferred() (sources []Hash) {
 
 // DescriptionOf returns a copy of a predicate's description to edit. If d is nil, the result reads
 // values as they are read without a description.
-func DescriptionOf(name string, d *Predicate) *Predicate {
+func DescriptionOf(name string, d *Schema) *Schema {
 	switch {
 	case d != nil:
 		return new(*d)
 	case ManyValued(name, nil):
-		return &Predicate{Name: name, Values: ValuesMany}
+		return &Schema{Name: name, Values: ValuesMany}
 	}
-	return &Predicate{Name: name, Values: ValuesOne}
+	return &Schema{Name: name, Values: ValuesOne}
 }
 
 // PreferFirst puts a source before those that are preferred already. It is written as name if that
 // stands for it, and as its hash if name is only a title.
-func (p *Predicate) PreferFirst(source Hash, name string) {
+func (p *Schema) PreferFirst(source Hash, name string) {
 	isSource := func(text string) bool { return SourceNamed(text) == source }
 	if !isSource(name) {
 		name = source.String()
@@ -68,7 +68,7 @@ func (p *Predicate) PreferFirst(source Hash, name string) {
 
 // Keeping returns what is stored if p is written after another description, which may be nil. The
 // standing rules that p does not name stay as they were. The result is p itself if none do.
-func (p *Predicate) Keeping(before *Predicate) *Predicate {
+func (p *Schema) Keeping(before *Schema) *Schema {
 	if before == nil || before.Removed || p.Removed || (p.Prefer != nil || before.Prefer == nil) && (p.Lens != "" || before.Lens == "") {
 		return p
 	}
@@ -82,7 +82,7 @@ func (p *Predicate) Keeping(before *Predicate) *Predicate {
 
 // InForce returns the description without the rules that it clears. The record has them, so that
 // it clears them wherever it is imported.
-func (p Predicate) InForce() *Predicate {
+func (p Schema) InForce() *Schema {
 	if len(p.Prefer) == 0 {
 		p.Prefer = nil
 	}
@@ -94,7 +94,7 @@ func (p Predicate) InForce() *Predicate {
 
 // RivalSeconds is the time within which statements on a fact that changes are rivals. It is a day
 // unless RivalsWithin shortens it. The description may be nil.
-func (p *Predicate) RivalSeconds() uint64 {
+func (p *Schema) RivalSeconds() uint64 {
 	if p != nil && p.RivalsWithin != "" {
 		if within, ok := parseRivalsWithin(p.RivalsWithin); ok {
 			return uint64(within / time.Second)
@@ -112,19 +112,19 @@ func parseRivalsWithin(text string) (time.Duration, bool) {
 }
 
 // readPrefer leaves Prefer empty but not nil after an empty array.
-func (p *Predicate) readPrefer(r *jsonReader) error {
+func (p *Schema) readPrefer(r *jsonReader) error {
 	p.Prefer = []string{}
 	return readList(&p.Prefer, readString)(r)
 }
 
-func (p *Predicate) readLens(r *jsonReader) error {
+func (p *Schema) readLens(r *jsonReader) error {
 	err := readString(&p.Lens)(r)
 	p.Lens = cmp.Or(p.Lens, DefaultLens)
 	return err
 }
 
 // validateRules leaves it to package lens whether there is a lens of that name.
-func (p *Predicate) validateRules() error {
+func (p *Schema) validateRules() error {
 	refuse := func(field, detail, fix string) error {
 		return &Error{Code: CodePredicateInvalid, Field: field, Detail: detail, Fix: fix}
 	}
