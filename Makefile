@@ -30,9 +30,8 @@ NAME :=
 COUNT    ?= 100
 CHECKOUT ?= .
 ONLY     ?=
-MUTATED  := lens query $(addprefix query/,lint records changes find texts table disputes) index api/proof ingest fsm node \
+PACKAGES ?= lens query $(addprefix query/,lint records changes find texts table disputes) index api/proof ingest fsm node \
   importer $(addprefix importer/,table mapping compare rows match job delivery exports advice basis spill sealed yamlfile)
-PACKAGES ?= $(patsubst $(CHECKOUT)/%,%,$(wildcard $(addprefix $(CHECKOUT)/,$(MUTATED))))
 
 # What make storm runs: SEED 0 draws a new seed, no KINDS are all, and no BINARY is the server of this checkout.
 SEED     ?= 0
@@ -83,7 +82,7 @@ BUILD    := $(COMPILE) -o bin/
 RUNNER   := $(GO) run ./tests/runner
 # Pure logic: their tests start no node, and compile neither Pebble nor Raft.
 QUICK      := ./assertion ./lens/... $(addprefix ./api/,export proof receipt v1) $(addprefix ./importer/,mapping match table) \
-  $(addprefix ./internal/,bytesize detcbor display lthash prose spelling unicode15 unixtime)
+  $(addprefix ./internal/text/,bytesize display spelling unicode15 unixtime) $(addprefix ./internal/claims/,detcbor lthash) ./internal/memory/prose
 
 .DEFAULT_GOAL := help
 # Every target but those of files at the end is phony.
@@ -253,7 +252,7 @@ bench-match: ## Grade entity resolution on made-up sets and on the real ones in 
 
 costs: ## Print what operations cost in allocations, bytes, keys, log entries and syncs, beside the budgets
 	@$(RUNNER) -costs -vet=off -count=1 ./...
-	@$(GO) test -v -vet=off -count=1 -timeout 30m ./api -alone -long-histories | awk '/cost: |^(ok|FAIL)/; /^ok/ { ok = 1 } END { exit !ok }'
+	@$(GO) test -v -vet=off -count=1 -timeout 30m ./api/httpapi -alone -long-histories | awk '/cost: |^(ok|FAIL)/; /^ok/ { ok = 1 } END { exit !ok }'
 
 lens-bench: ## Test every lens on claim sets with known answers, generated and in DATASETS
 	$(GO) run ./tests/bench lens -data '$(DATASETS)'

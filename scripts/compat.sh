@@ -5,4 +5,4 @@ set -euo pipefail
 
 cd "$(dirname "$0")/.."
 . scripts/go-env.sh
-go test -vet=off -run '^TestReleased' ./api ./tests/compat
+go test -vet=off -run '^TestReleased' ./api/httpapi ./tests/compat

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # record-release.sh VERSION COMMIT
-# Records what a release offers to other programs in api/testdata/released/VERSION, in place of the previous one.
+# Records what a release offers to other programs in api/httpapi/testdata/released/VERSION, in place of the previous one.
 # It needs the tools that `make test-sdk` installs. It starts a node on PORT, by default 18180.
 set -euo pipefail
 
@@ -10,14 +10,14 @@ port=${PORT:-18180}
 cd "$(dirname "$0")/.."
 . scripts/go-env.sh
 root=$PWD
-record=$root/api/testdata/released/$1
+record=$root/api/httpapi/testdata/released/$1
 source=$(mktemp -d)
 node=
 trap '[ -z "$node" ] || { kill "$node"; wait "$node"; }; rm -rf "$source"' EXIT
 git archive "$2" | tar -x -C "$source"
-rm -rf api/httpapi/testdata/released/*/
+rm -rf api/httpapi/httpapi/testdata/released/*/
 mkdir "$record"
-: >api/httpapi/testdata/released/breaks.txt
+: >api/httpapi/httpapi/testdata/released/breaks.txt
 
 cd "$source"
 go build -buildvcs=false -ldflags=-s -o bin/ ./cmd/...

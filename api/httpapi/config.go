@@ -85,15 +85,15 @@ type Config struct {
 func (c Config) withDefaults() (Config, error) {
 	switch {
 	case c.Logger == nil:
-		return c, errors.New("api: Config.Logger is missing")
+		return c, errors.New("httpapi: Config.Logger is missing")
 	case c.Registerer == nil:
-		return c, errors.New("api: Config.Registerer is missing")
+		return c, errors.New("httpapi: Config.Registerer is missing")
 	case c.Metrics == nil:
-		return c, errors.New("api: Config.Metrics is missing")
+		return c, errors.New("httpapi: Config.Metrics is missing")
 	case c.MaxConnections < 0:
-		return c, errors.New("api: Config.MaxConnections must not be negative")
+		return c, errors.New("httpapi: Config.MaxConnections must not be negative")
 	case c.RequestTimeout < 0 || c.RequestTimeout >= writeTimeout:
-		return c, errors.New("api: Config.RequestTimeout must be positive and below the server's write time-out of " + writeTimeout.String())
+		return c, errors.New("httpapi: Config.RequestTimeout must be positive and below the server's write time-out of " + writeTimeout.String())
 	}
 	if c.LogLevel == nil {
 		c.LogLevel = new(slog.LevelVar)

@@ -76,20 +76,20 @@ type docRoute struct {
 func renderDocs(openapi []byte) ([]byte, error) {
 	var doc openAPIDocument
 	if err := json.Unmarshal(openapi, &doc); err != nil {
-		return nil, fmt.Errorf("api: read the OpenAPI document: %w", err)
+		return nil, fmt.Errorf("httpapi: read the OpenAPI document: %w", err)
 	}
 	page, err := template.New("docs").Funcs(template.FuncMap{
 		"schema": schemaName, "code": markCode, "pretty": pretty, "class": statusClass,
 	}).Parse(docsPage)
 	if err != nil {
-		return nil, fmt.Errorf("api: docs.html: %w", err)
+		return nil, fmt.Errorf("httpapi: docs.html: %w", err)
 	}
 	var out bytes.Buffer
 	err = page.Execute(&out, map[string]any{
 		"Info": doc.Info, "Sections": sections(&doc), "Schemas": doc.Components.Schemas, "Kinds": documentedKinds(),
 	})
 	if err != nil {
-		return nil, fmt.Errorf("api: render docs.html: %w", err)
+		return nil, fmt.Errorf("httpapi: render docs.html: %w", err)
 	}
 	return out.Bytes(), nil
 }

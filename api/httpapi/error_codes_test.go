@@ -68,7 +68,7 @@ func TestEveryCodeIsInTheErrorsPage(t *testing.T) {
 		statuses[m[1]] = m[2]
 	}
 	known := map[string]bool{}
-	for _, code := range append(codesIn(t, "../../assertion"), codesIn(t, "v1")...) {
+	for _, code := range append(codesIn(t, "../../assertion"), codesIn(t, "../v1")...) {
 		known[code] = true
 		status, ok := rows[code]
 		if !ok {

@@ -67,7 +67,7 @@ type object = map[string]any
 func openAPI(routes []route, version string) ([]byte, error) {
 	var components object
 	if err := json.Unmarshal(schemas, &components); err != nil {
-		return nil, fmt.Errorf("api: schemas.json: %w", err)
+		return nil, fmt.Errorf("httpapi: schemas.json: %w", err)
 	}
 	if version == "" {
 		version = "dev"
@@ -77,7 +77,7 @@ func openAPI(routes []route, version string) ([]byte, error) {
 	for _, r := range routes {
 		documented, err := r.render(codes)
 		if err != nil {
-			return nil, fmt.Errorf("api: document %s %s: %w", r.method, r.path, err)
+			return nil, fmt.Errorf("httpapi: document %s %s: %w", r.method, r.path, err)
 		}
 		path := openAPIPath(r.path)
 		item, ok := paths[path].(object)

@@ -21,12 +21,12 @@ import (
 // OpenAPI document is there and of the same type, and a request needs no more than it did.
 func TestReleasedRoutes(t *testing.T) {
 	suite.NoRace(t, suite.ManyInputs)
-	intended, err := versions.IntendedBreaks("..")
+	intended, err := versions.IntendedBreaks("../..")
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	file, err := os.Open(versions.RecordFile("..", "openapi.json.gz"))
+	file, err := os.Open(versions.RecordFile("../..", "openapi.json.gz"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -36,7 +36,7 @@ func newMetrics(config Config) (*metrics, error) {
 	}
 	for _, c := range []prometheus.Collector{m.requests, m.queries, m.latency, m.backedUp} {
 		if err := config.Registerer.Register(c); err != nil {
-			return nil, fmt.Errorf("api: register the metrics of HTTP: %w", err)
+			return nil, fmt.Errorf("httpapi: register the metrics of HTTP: %w", err)
 		}
 	}
 	return m, nil

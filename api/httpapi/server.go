@@ -123,7 +123,7 @@ func New(config Config) (*Server, error) {
 	s.connections, s.limits = newConnections(config.MaxConnections), limits.New(config.Limits, attachedStore{s})
 	for _, c := range slices.Concat(s.connections.collectors(), s.limits.Collectors(), s.writer.Collectors()) {
 		if err := config.Registerer.Register(c); err != nil {
-			return nil, fmt.Errorf("api: register the metrics of connections, limits and writes: %w", err)
+			return nil, fmt.Errorf("httpapi: register the metrics of connections, limits and writes: %w", err)
 		}
 	}
 	s.openapi = sync.OnceValues(func() ([]byte, error) { return openAPI(s.routes, config.Version) })

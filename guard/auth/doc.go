@@ -13,7 +13,7 @@
 //   - Rights (rights.go): what a route can demand, and which rights each role has.
 //   - Restrictions (access.go): whether an API key may store an entry or ask about a subject.
 //   - Limits on sources and classes (source_limits.go): what a limited key may cite, and how it is refused.
-//   - Write-only keys (write_only.go): a supplier's key lacks the right to read. Package api lists the exceptions.
+//   - Write-only keys (write_only.go): a supplier's key lacks the right to read. Package httpapi lists the exceptions.
 //
 // # Invariants
 //

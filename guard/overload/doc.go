@@ -29,7 +29,7 @@
 //   - An overloaded node refuses the requests that have waited for a second.
 //   - A node that gets half of what it can serve refuses nothing, whatever backlog an election, a snapshot or a
 //     pause of the process has left. The one exception is a backlog that would take up the HTTP connections which
-//     are kept for probes and operators. Package api counts those, and calls Refuse.
+//     are kept for probes and operators. Package httpapi counts those, and calls Refuse.
 //   - A request whose client has left gets no turn.
 //   - A request that finds no line allocates nothing.
 //

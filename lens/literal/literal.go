@@ -8,13 +8,14 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/text/display"
+	"github.com/stemedb/stemedb/internal/text/unicode15"
 	"github.com/stemedb/stemedb/lens/measure"
 )
 
 // Value reads the value of a claim. Without a type, a text becomes a number or boolean only if that
 // prints the same characters: "4.2" does, the postcode "01234" and the version "1.10" do not.
 func Value(text, valueType string) (assertion.ObjectValue, error) {
-	switch strings.ToLower(valueType) {
+	switch unicode15.Lower(valueType) {
 	case "":
 		if n, err := Number(text); err == nil && display.Value(assertion.Number(n)) == text && text != "-0" {
 			return assertion.Number(n), nil
@@ -77,7 +78,7 @@ func Class(text string) (assertion.SourceClass, error) {
 			return class, nil
 		}
 	}
-	switch strings.ToLower(text) {
+	switch unicode15.Lower(text) {
 	case "peerreviewed", "peer reviewed", "peer-reviewed":
 		text = "PeerReviewed"
 	}

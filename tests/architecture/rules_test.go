@@ -12,7 +12,7 @@ const module = "github.com/stemedb/stemedb"
 // layers lists the top-level folders from the top down. A package may import those of its own
 // folder and of the folders below it. CONTRIBUTING.md shows the same order.
 var layers = []string{
-	"tests", "cmd", "frontend", "client", "api", "ingest", "query", "guard",
+	"tests", "cmd", "frontend", "importer", "client", "api", "ingest", "query", "guard",
 	"node", "fsm", "transport", "sync", "index", "lens", "internal", "assertion",
 }
 
@@ -27,8 +27,8 @@ type restriction struct {
 }
 
 var restrictions = []restriction{
-	{[]string{"frontend"}, []string{"frontend", "client", "guard", "lens", "internal", "assertion"},
-		"front ends call the HTTP API, so that access rules apply to them"},
+	{[]string{"frontend", "importer"}, []string{"frontend", "importer", "client", "guard", "lens", "internal", "assertion"},
+		"front ends and the importer call the HTTP API, so that access rules apply to them"},
 	{[]string{"api", "ingest", "query", "guard"}, []string{"ingest", "query", "guard", "index/search", "index/effects", "index/erasure", "index/expiry", "index/scope", "index/shape", "index/tail", "index/timeline", "lens", "internal", "assertion"},
 		"these layers declare interfaces for what they need of a node, and cmd/stemedb connects them"},
 	{[]string{"client", "api/v1", "api/export", "api/proof", "api/receipt"}, []string{"lens", "internal", "assertion"},

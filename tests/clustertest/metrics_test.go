@@ -64,7 +64,7 @@ var constants = map[string]string{
 	"stemedb_backup_log_interval_seconds":           "a setting",
 	"stemedb_backup_failing":                        "none fails; TestDoctorOnBackups moves it",
 	"stemedb_backup_size_bytes":                     "as above",
-	"stemedb_backup_last_sent_timestamp_seconds":    "no client takes a backup; the tests of api move it",
+	"stemedb_backup_last_sent_timestamp_seconds":    "no client takes a backup; the tests of httpapi move it",
 	"stemedb_backup_failures_total":                 "none fails; TestScheduledBackupsThatFail moves it",
 	"stemedb_backup_damages_total":                  "none is damaged; the tests of node/jobs move it",
 	// The tests of node and TestADiskThatHangsOrIsFull move what the trouble of a disk moves.

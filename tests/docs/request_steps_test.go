@@ -4,6 +4,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"path"
 	"path/filepath"
 	"regexp"
 	"testing"
@@ -11,12 +12,12 @@ import (
 
 // pathStep is a row in a table of api/httpapi/README.md that follows a request: a file, its
 // function, and what that does.
-var pathStep = regexp.MustCompile("(?m)^\\| \\[`([^`]+)`\\]\\(\\.\\./([^)]+)\\) \\| `([^`]+)` \\| .+\\. \\|$")
+var pathStep = regexp.MustCompile("(?m)^\\| \\[`([^`]+)`\\]\\(([^)]+)\\) \\| `([^`]+)` \\| .+\\. \\|$")
 
 // functions are those of a Go file, a method with its type as in Server.observe.
-func functions(t *testing.T, path string) map[string]bool {
+func functions(t *testing.T, name string) map[string]bool {
 	t.Helper()
-	file, err := parser.ParseFile(token.NewFileSet(), filepath.Join(root, path), nil, parser.SkipObjectResolution)
+	file, err := parser.ParseFile(token.NewFileSet(), filepath.Join(root, name), nil, parser.SkipObjectResolution)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -47,7 +48,8 @@ func TestStepsOfARequestExist(t *testing.T) {
 		t.Errorf("only %d steps can be read", len(steps))
 	}
 	for _, s := range steps {
-		if text, file, function := s[1], s[2], s[3]; text != file || !functions(t, file)[function] {
+		text, file, function := s[1], path.Join("api/httpapi", s[2]), s[3]
+		if text != file || !functions(t, file)[function] {
 			t.Errorf("the page names %s in %s, but %s does not have it", function, text, file)
 		}
 	}

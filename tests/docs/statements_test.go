@@ -24,7 +24,7 @@ func TestListsAreComplete(t *testing.T) {
 		"cmd/stemedb/doc.go":         {"cmd/stemedb/*.go", `Use: +"([a-z-]+)`},
 		"docs/use/go-sdk.md":         {"api/v1/write.go", `Status = "([a-z]+)"`},
 		"docs/reference/http-api.md": {"node/status_health.go", `(?:h\.Status = |Health{Status: )"([a-z_]+)"`},
-		"docs/reference/metrics.md":  {"api/*.go", `(?:endpoint: |queries\.WithLabelValues\()"([a-z_]+)"`},
+		"docs/reference/metrics.md":  {"api/httpapi/*.go", `(?:endpoint: |queries\.WithLabelValues\()"([a-z_]+)"`},
 	} {
 		text, found := read(t, page), 0
 		for _, file := range files(t, func(p string) bool {

@@ -108,15 +108,15 @@ func signatureRows() []Row {
 			Fault: fault{"the signature does not cover the last byte of the hash", []edit{{"assertion/sign.go", "return hash[:]", "return hash[:31]"}}, "--- FAIL: TestVectors"}},
 		{Name: "signature-v1", Area: areaSignatures,
 			Shows:   "version 1 is refused unless the operator accepts it, and is then marked",
-			Package: "api", Tests: []string{"TestIngestAssertionV1"},
+			Package: "api/httpapi", Tests: []string{"TestIngestAssertionV1"},
 			Fault: fault{"version 1 is always admitted", []edit{{"assertion/sign.go", "case s.Version == SignatureV1 && !o.AcceptV1:", "case s.Version == SignatureV1 && len(a.Signatures) == 0:"}}, "--- FAIL: TestIngestAssertionV1"}},
 		{Name: "invalid-refused", Area: areaSignatures,
 			Shows:   "one bad signature refuses the whole claim, alone and in a batch",
-			Package: "api", Tests: []string{"TestRejectsUnsigned", "TestBatchLinesAreIndependent", "TestRejectsInvalid", "TestRejectsInvalidBatch"},
+			Package: "api/httpapi", Tests: []string{"TestRejectsUnsigned", "TestBatchLinesAreIndependent", "TestRejectsInvalid", "TestRejectsInvalidBatch"},
 			Fault: fault{"the verdict on a signature is ignored", []edit{{"assertion/signature_verify.go", "if !valid[n] && verdicts[origin.assertion] == nil {", "if !valid[n] && n < 0 {"}}, "--- FAIL: TestBatchLinesAreIndependent"}},
 		{Name: "unsigned-refused", Area: areaSignatures,
 			Shows:   "an unsigned claim is refused",
-			Package: "api", Tests: []string{"TestRejectsUnsigned"},
+			Package: "api/httpapi", Tests: []string{"TestRejectsUnsigned"},
 			Fault: fault{"no signature is needed", []edit{{"assertion/sign.go", "if len(a.Signatures) == 0 {", "if a.Signatures == nil && a.Predicate == \"\" {"}}, "--- FAIL: TestRejectsUnsigned"}},
 		{Name: "ownerless-refused", Area: areaSignatures,
 			Shows:  "a signature of zeros, and any other by a key that nobody owns, is refused",
@@ -163,7 +163,7 @@ func beforeCommit(statements string) []edit {
 // idleConnectionsWait delays readers that pause, which a lone reader at the full rate never does. A longer
 // delay at two nodes would make its connection to the third count as idle.
 var idleConnectionsWait = []edit{
-	{"api/httpapi/authorize.go", "package api\n", "package api\n\nimport (\n\tfaultSync \"sync\"\n\tfaultTime \"time\"\n)\n"},
+	{"api/httpapi/authorize.go", "package httpapi\n", "package httpapi\n\nimport (\n\tfaultSync \"sync\"\n\tfaultTime \"time\"\n)\n"},
 	{"api/httpapi/authorize.go", "// authorize lets a request through", "var faultSeen faultSync.Map\n\n// authorize lets a request through"},
 	{"api/httpapi/authorize.go", "\tif s.config.Auth.open(r.access) {\n",
 		"\tif last, ok := faultSeen.Load(c.Request().RemoteAddr); ok && faultTime.Since(last.(faultTime.Time)) > 50*faultTime.Millisecond {\n" +
@@ -258,11 +258,11 @@ func securityRows() []Row {
 			Fault: fault{"roles are not looked at", []edit{{"api/httpapi/authorize.go", "if !auth.May(key, r.access) {", "if key == nil {"}}, "--- FAIL: TestEveryRouteByEveryKindOfKey"}},
 		{Name: "api-limits", Area: areaSecurity,
 			Shows:   "quotas, rates, proofs of work and circuit breakers refuse what exceeds them",
-			Package: "api", Tests: []string{"TestQuotaOfAnAgent", "TestKeyRate", "TestProofOfWork", "TestBreakerOfAKey"},
+			Package: "api/httpapi", Tests: []string{"TestQuotaOfAnAgent", "TestKeyRate", "TestProofOfWork", "TestBreakerOfAKey"},
 			Fault: fault{"quotas are told and not kept", []edit{{"guard/limits/limits.go", "Charge(p, units, limit, at)", "Charge(p, units, limit, at); paid = true"}}, "--- FAIL: TestQuotaOfAnAgent"}},
 		{Name: "api-hardening", Area: areaSecurity,
 			Shows:   "slow clients are disconnected; oversized, deeply nested and unknown requests are refused",
-			Package: "api", Tests: []string{"TestSlowClientsAreCut", "TestLargeRequestsAreRefusedEarly", "TestDeepAndUnknownJSONIsRefused", "TestBodiesThatAreSentBeforeTheAnswerIsRead", "TestIdleConnectionsDoNotKeepOthersOut"},
+			Package: "api/httpapi", Tests: []string{"TestSlowClientsAreCut", "TestLargeRequestsAreRefusedEarly", "TestDeepAndUnknownJSONIsRefused", "TestBodiesThatAreSentBeforeTheAnswerIsRead", "TestIdleConnectionsDoNotKeepOthersOut"},
 			Fault: fault{"bodies are as long as they like", []edit{
 				{"api/httpapi/body.go", "if r.ContentLength > limit {", "if limit < 0 {"},
 				{"api/httpapi/body.go", "r, limit, c)", "r, limit<<20, c)"},

@@ -20,7 +20,7 @@ func succeed(t *testing.T, errs ...error) {
 
 func TestAnOutputFollowsLinks(t *testing.T) {
 	t.Chdir(t.TempDir())
-	succeed(t, os.MkdirAll("far/inner", 0o700), os.Symlink("far/inner", "near"), os.Symlink("../../table", "near/second"), os.Symlink("near/second", "first"))
+	succeed(t, os.MkdirAll("far/inner", 0o700), os.Symlink("far/inner", "near"), os.Symlink("../table", "near/second"), os.Symlink("near/second", "first"))
 
 	for _, content := range []string{"made", "replaced"} {
 		succeed(t, WriteOutputBytes(t.Context(), "first", Write, []byte(content)))

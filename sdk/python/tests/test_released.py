@@ -8,7 +8,7 @@ from pathlib import Path
 
 import stemedb
 
-RELEASED = Path(__file__).parents[3] / "api" / "testdata" / "released"
+RELEASED = Path(__file__).parents[3] / "api" / "httpapi" / "testdata" / "released"
 
 
 def described(name: str, value: object) -> Iterator[str]:

@@ -4,7 +4,7 @@ import { join, resolve } from "node:path";
 import { test } from "node:test";
 import { publicNames } from "../scripts/names.js";
 
-const RELEASED = "../../api/testdata/released";
+const RELEASED = "../../api/httpapi/testdata/released";
 
 const lines = (...path: string[]) =>
   readFileSync(join(RELEASED, ...path), "utf8")

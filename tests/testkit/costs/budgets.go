@@ -4,7 +4,7 @@ package costs
 // bytes a twentieth more, and for allocations that are no whole number a fiftieth.
 func budgets() []Budget {
 	return []Budget{
-		// api: a request in the whole of the server, without the socket; writes without
+		// httpapi: a request in the whole of the server, without the socket; writes without
 		// the store behind them.
 		{"POST /v1/assert", Allocations, 70},
 		{"POST /v1/assert", Bytes, 6140},
@@ -32,7 +32,7 @@ func budgets() []Budget {
 		{"GET /v1/health", Allocations, 17},
 		{"GET /v1/health", Bytes, 1495},
 
-		// api: GET /v1/answer after 400 updates.
+		// httpapi: GET /v1/answer after 400 updates.
 		{"an answer, a counter", KeysRead, 35},
 		{"a short answer, a counter", KeysRead, 11},
 		{"an answer, three shops", KeysRead, 93},
@@ -109,7 +109,7 @@ func budgets() []Budget {
 		{"an answer in pages of 10, of a load's removed values", KeysRead, 12.9},
 		{"an answer in pages of 10, between two times", KeysRead, 17.4},
 
-		// api: what all watches of a node read together.
+		// httpapi: what all watches of a node read together.
 		{"400 watches, for an update of another subject", KeysRead, 1},
 		{"400 watches, for an edition of other subjects", KeysRead, 21},
 		{"a watch, for a batch with a claim for each of 400", KeysRead, 3},
