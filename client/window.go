@@ -22,6 +22,9 @@ const (
 	widthPerServed = 0.1
 	// newestFirstTime is how long the newest calls go first after one that had to wait has got no answer.
 	newestFirstTime = time.Second
+	// outlastTime is how much earlier than a call that has given up another must have come, to count as more
+	// patient. Calls with the same patience give up in no exact order.
+	outlastTime = 500 * time.Millisecond
 )
 
 // window limits the requests that a client has under way at one node. It narrows while the node refuses them as
@@ -29,7 +32,7 @@ const (
 //
 // Calls go in their order, so that none starves. Once they run out of time, the newest go first. The oldest would
 // hang up before their answers came, and each would cost the node a new connection. But a call that outlasts a
-// later one has more time, as a bulk load beside a flood has, and keeps its place at the front.
+// much later one has more time, as a bulk load beside a flood has, and keeps its place at the front.
 type window struct {
 	mu               sync.Mutex
 	narrowed         float64 // by how many requests, as of widenedAt
@@ -37,12 +40,12 @@ type window struct {
 	busy             int
 	waiting          list.List // of *waiter, the oldest first
 	newestFirstUntil time.Time
-	// Waiters are numbered as they come. lastToGiveUp is the highest number of one that has run out of time.
-	waiters, lastToGiveUp uint64
+	// lastToGiveUp is the latest arrival of a waiter that has run out of time.
+	lastToGiveUp time.Time
 }
 
 type waiter struct {
-	number uint64
+	since  time.Time
 	chosen chan struct{}
 }
 
@@ -70,8 +73,7 @@ func (w *window) enter(ctx context.Context, patience time.Duration) (admitted, w
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 
-	w.waiters++
-	self := &waiter{number: w.waiters, chosen: make(chan struct{}, 1)}
+	self := &waiter{since: time.Now(), chosen: make(chan struct{}, 1)}
 	entry := w.waiting.PushBack(self)
 	untilRoom := time.Duration(w.waiting.Len()) * time.Second // even if no request ends
 	for ctx.Err() == nil {
@@ -91,7 +93,9 @@ func (w *window) enter(ctx context.Context, patience time.Duration) (admitted, w
 		w.busy--
 	}
 	w.waiting.Remove(entry)
-	w.lastToGiveUp = max(w.lastToGiveUp, self.number)
+	if self.since.After(w.lastToGiveUp) {
+		w.lastToGiveUp = self.since
+	}
 	w.newestFirstUntil = time.Now().Add(newestFirstTime)
 	w.admit()
 	return false, true
@@ -123,7 +127,8 @@ func (w *window) admit() {
 	w.widenWithTime()
 	for w.waiting.Len() > 0 && w.room() > 0 {
 		next := w.waiting.Front()
-		if time.Now().Before(w.newestFirstUntil) && waiterOf(next).number > w.lastToGiveUp {
+		hasOutlasted := waiterOf(next).since.Add(outlastTime).Before(w.lastToGiveUp)
+		if time.Now().Before(w.newestFirstUntil) && !hasOutlasted {
 			next = w.waiting.Back()
 		}
 

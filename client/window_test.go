@@ -62,10 +62,11 @@ func TestAClientSendsLittleMoreThanANodeServes(t *testing.T) {
 
 			var served atomic.Int64
 			var callers sync.WaitGroup
-			for range 3 * capacity * seconds {
+			for n := range 3 * capacity * seconds {
 				callers.Go(func() {
 					ctx, cancel := context.WithCancel(t.Context())
-					defer time.AfterFunc(2*time.Second, cancel).Stop()
+					late := time.Duration(n%7) * 10 * time.Millisecond // as timers are in a busy process
+					defer time.AfterFunc(2*time.Second+late, cancel).Stop()
 					if _, err := c.Query(ctx, Query{}); err == nil {
 						served.Add(1)
 					}

@@ -141,8 +141,9 @@ def test_a_client_sends_little_more_than_a_node_serves(
 
     async def offer() -> list[object]:
         calls = []
-        for _ in range(3 * possible):
-            calls.append(asyncio.create_task(asyncio.wait_for(db.health(), 2)))
+        for call in range(3 * possible):
+            late = call % 7 * 0.01  # as timers are in a busy process
+            calls.append(asyncio.create_task(asyncio.wait_for(db.health(), 2 + late)))
             await asyncio.sleep(1 / (3 * capacity))
         return [*await asyncio.gather(*calls, return_exceptions=True)]
 

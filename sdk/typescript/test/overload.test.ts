@@ -99,12 +99,15 @@ test("refused calls add few requests, and end at their deadline", async (t) => {
 
 for (const capacity of [20, 300]) {
   test(`a client sends little more than a node serves: ${capacity} a second`, async (t) => {
-    const { db, requests, finish } = simulate(t, [withCapacity(capacity, ok)], { attempts: 1, timeoutMs: 2000 });
+    const { db, requests, finish } = simulate(t, [withCapacity(capacity, ok)], { attempts: 1 });
     const possible = 20 * capacity;
     let served = 0;
     const offer = async (call: number) => {
       await new Promise((resolve) => setTimeout(resolve, (1000 * call) / (3 * capacity)));
-      await db.query();
+      const controller = new AbortController();
+      const late = (call % 7) * 10; // as timers are in a busy process
+      setTimeout(() => controller.abort(), 2000 + late);
+      await db.query({}, { signal: controller.signal });
       served++;
     };
 

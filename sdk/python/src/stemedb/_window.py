@@ -1,6 +1,5 @@
 """The limit on the requests under way at one node, with the same rules as in the Go SDK."""
 
-import itertools
 import threading
 import time
 from collections import OrderedDict
@@ -16,6 +15,9 @@ from .errors import APIError
 # second, so that neither a slow request nor a window of zero holds the others back for long.
 _WIDTH_PER_SERVED = 0.1
 _NEWEST_FIRST_TIME = 1  # seconds after a call that had to wait has got no answer
+# So many seconds earlier than a call that has given up must another have come, to count as more
+# patient. Calls with the same patience give up in no exact order.
+_OUTLAST_TIME = 0.5
 
 
 class Window:
@@ -23,8 +25,8 @@ class Window:
 
     Calls go in their order, so that none starves. Once they run out of time, the newest go first.
     The oldest would hang up before their answers came, and each would cost a new connection.
-    But a call that outlasts a later one has more time, as a bulk load beside a flood has, and keeps
-    its place at the front.
+    But a call that outlasts a much later one has more time, as a bulk load beside a flood has, and
+    keeps its place at the front.
     """
 
     def __init__(self) -> None:
@@ -32,9 +34,8 @@ class Window:
         self._width: float = MAX_REQUESTS
         self._widened_at = time.monotonic()
         self._busy = 0
-        self._waiting: OrderedDict[Future[None], int] = OrderedDict()  # with their numbers
-        self._numbers = itertools.count()
-        self._last_to_give_up = -1  # the highest number of a call that has run out of time here
+        self._waiting: OrderedDict[Future[None], float] = OrderedDict()  # with their arrivals
+        self._last_to_give_up = float("-inf")  # the latest arrival of a call that ran out of time
         self._newest_first_until = float("-inf")
 
     def backlog(self) -> int:
@@ -49,7 +50,7 @@ class Window:
         admitted: Future[None] = Future()
         with self._lock:
             self._admit()
-            self._waiting[admitted] = next(self._numbers)
+            self._waiting[admitted] = time.monotonic()
             self._admit()
             ahead = len(self._waiting)
 
@@ -95,7 +96,8 @@ class Window:
     def _admit(self) -> None:
         self._widen_with_time()
         while self._waiting and self._room() > 0:
-            has_outlasted = next(iter(self._waiting.values())) < self._last_to_give_up
+            oldest = next(iter(self._waiting.values()))
+            has_outlasted = oldest < self._last_to_give_up - _OUTLAST_TIME
             newest = time.monotonic() < self._newest_first_until and not has_outlasted
             admitted, _ = self._waiting.popitem(last=newest)
             self._busy += 1

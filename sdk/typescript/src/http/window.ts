@@ -10,23 +10,27 @@ const WIDEST = 256;
 const WIDTH_PER_SERVED = 0.1;
 /** How long the newest calls go first after one that had to wait has got no answer. */
 const NEWEST_FIRST_MS = 1000;
+/**
+ * How much earlier than a call that has given up another must have come, to count as more patient. Calls with the same
+ * patience give up in no exact order.
+ */
+const OUTLAST_MS = 500;
 
 /**
  * Narrows while a node refuses requests as overloaded, so that the excess waits here, where it costs the node nothing.
  *
  * Calls go in their order, so that none starves. Once they run out of time, the newest go first. The oldest would hang
- * up before their answers came, and each would cost the node a new connection. But a call that outlasts a later
- * one has more time, as a bulk load beside a flood has, and keeps its place at the front.
+ * up before their answers came, and each would cost the node a new connection. But a call that outlasts a much
+ * later one has more time, as a bulk load beside a flood has, and keeps its place at the front.
  */
 export class RequestWindow {
   #width = WIDEST;
   #widenedAt = 0;
   #busy = 0;
   /** The oldest is first. */
-  readonly #waiting: { go: () => void; number: number }[] = [];
-  #waiters = 0;
-  /** The highest number of a waiter that has run out of time. */
-  #lastToGiveUp = 0;
+  readonly #waiting: { go: () => void; since: number }[] = [];
+  /** The latest arrival of a waiter that has run out of time. */
+  #lastToGiveUp = Number.NEGATIVE_INFINITY;
   #newestFirstUntil = 0;
 
   constructor(readonly endpoint: string) {}
@@ -73,7 +77,7 @@ export class RequestWindow {
       const giveUp = () => {
         stopWaiting();
         this.#waiting.splice(this.#waiting.indexOf(waiter), 1);
-        this.#lastToGiveUp = Math.max(this.#lastToGiveUp, waiter.number);
+        this.#lastToGiveUp = Math.max(this.#lastToGiveUp, waiter.since);
         this.#newestFirstUntil = performance.now() + NEWEST_FIRST_MS;
         reject(signal.aborted ? signal.reason : notSent(this.endpoint));
       };
@@ -82,7 +86,7 @@ export class RequestWindow {
         this.#admit();
       };
 
-      const waiter = { go, number: ++this.#waiters };
+      const waiter = { go, since: performance.now() };
       this.#waiting.push(waiter);
       const untilRoomMs = 1000 * this.#waiting.length; // even if no request ends
       let check = setTimeout(lookForRoom, untilRoomMs);
@@ -94,7 +98,7 @@ export class RequestWindow {
   #admit(): void {
     this.#widen(0);
     while (this.#waiting.length > 0 && this.#room() > 0) {
-      const hasOutlasted = (this.#waiting[0]?.number ?? 0) < this.#lastToGiveUp;
+      const hasOutlasted = (this.#waiting[0]?.since ?? 0) < this.#lastToGiveUp - OUTLAST_MS;
       const newest = performance.now() < this.#newestFirstUntil && !hasOutlasted;
       const waiter = newest ? this.#waiting.pop() : this.#waiting.shift();
       this.#busy++;
