@@ -14,6 +14,33 @@ import (
 // Dispatcher reads the feed once for all watches that have caught up, and hands each of them the positions of the
 // events that may concern it. A watch reads only those, and selects among them as if it had read everything.
 //
+// # A timeline
+//
+// A watch of subject A subscribes when it has read the log through entry 10. The table shows the fields after each
+// step, with every position written as its log index. The first two columns are the Dispatcher's, the third is the
+// subscription's, and the last is the Watch's.
+//
+//	step                                  readThrough  publishedThrough  spans  After
+//	the watch subscribes                  10           10                       10
+//	11: a claim about A                   11           11                11     10
+//	12: a claim about B                   12           12                11     10
+//	the watch collects, and sends 11      12           12                       12
+//	13: a publication hides a claim on A  13           12                       12
+//	14: a claim about A                   14           12                       12
+//	15: the publication ends              15           15                13-14  12
+//	the watch collects, and sends both    15           15                       15
+//
+// Entry 11 wakes the watch, and 12 does not. Collect still tells it that its spans cover the feed through 12
+// (coveredThrough), so After moves past the claim about B, which the watch never reads.
+//
+// Entry 14 is held back, because the client would otherwise get it before 13. When the publication ends, next goes
+// back to 12, and both claims are handed over in order.
+//
+// A watch with a lens gets no spans, and waits for no publication. Entry 14 wakes it at once and sets touchedAt. It
+// reads its answer again if touchedAt is later than the state that it has last read (stateIndex).
+//
+// # Concurrency
+//
 // One goroutine calls Advance. The other methods are safe for concurrent use, and never wait for a read.
 type Dispatcher struct {
 	// next is where Advance continues.
@@ -21,11 +48,11 @@ type Dispatcher struct {
 
 	mu            sync.Mutex
 	subscriptions subscriptions
-	// index is the log index of the state that Advance has read last.
-	index uint64
-	// examined is the position up to which Advance has read. published is the same, except that it stays before a
-	// publication that is under way.
-	examined, published assertion.Position
+	// stateIndex is the log index of the state that Advance has read last.
+	stateIndex uint64
+	// readThrough is the position up to which Advance has read. publishedThrough is the same, except that it stays
+	// before a publication that is under way.
+	readThrough, publishedThrough assertion.Position
 }
 
 // subscription is what a Dispatcher holds for one watch. Dispatcher.mu guards it.
@@ -35,9 +62,9 @@ type subscription struct {
 	topic      topic
 	wake       func()
 
-	// handed is the position up to which the watch has had its events, or will have them from spans.
-	handed assertion.Position
-	spans  []span
+	// coveredThrough is the position up to which the watch has had its events, or will have them from spans.
+	coveredThrough assertion.Position
+	spans          []span
 	// touchedAt is the log index of the last state in which an event was found that may change the watched answer.
 	touchedAt uint64
 	ended     bool
@@ -52,16 +79,16 @@ type span struct {
 // NewDispatcher returns a Dispatcher that continues from the state that a watch has read last.
 func NewDispatcher(w *Watch) *Dispatcher {
 	d := &Dispatcher{subscriptions: newSubscriptions()}
-	d.skipTo(w.examined, w.publishedThrough)
+	d.skipTo(w.stateIndex, w.publishedThrough)
 	return d
 }
 
 // skipTo passes over the events of a state. Whoever subscribes afterwards has read them, and so is at least at the
 // beginning of its last log entry.
 func (d *Dispatcher) skipTo(index, publishedThrough uint64) {
-	d.index = index
+	d.stateIndex = index
 	d.next = tail.At(assertion.EndOf(index), publishedThrough)
-	d.examined, d.published = assertion.Position{Index: index}, assertion.Position{Index: publishedThrough}
+	d.readThrough, d.publishedThrough = assertion.Position{Index: index}, assertion.Position{Index: publishedThrough}
 }
 
 // Index is the log index of the state that the Dispatcher has read last.
@@ -69,7 +96,7 @@ func (d *Dispatcher) Index() uint64 {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
-	return d.index
+	return d.stateIndex
 }
 
 // Subscribe lets the Dispatcher read for a watch from now on, and reports whether it does. It cannot if the watch
@@ -82,11 +109,11 @@ func (d *Dispatcher) Subscribe(w *Watch, scope string, wake func()) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
-	if !w.caughtUp || w.examined < d.index {
+	if !w.caughtUp || w.stateIndex < d.stateIndex {
 		return false
 	}
 
-	w.subscription = &subscription{dispatcher: d, kind: kindOf(w, scope), topic: topicOf(w, scope), wake: wake, handed: w.After}
+	w.subscription = &subscription{dispatcher: d, kind: kindOf(w, scope), topic: topicOf(w, scope), wake: wake, coveredThrough: w.After}
 	d.subscriptions.add(w.subscription)
 	return true
 }
@@ -120,21 +147,22 @@ func (d *Dispatcher) end(s *subscription) {
 		return
 	}
 
-	s.handed = d.reached(s)
+	s.coveredThrough = d.coveredThrough(s)
 	s.ended = true
 	d.subscriptions.remove(s)
 	s.wake()
 }
 
-// reached returns the position up to which a subscription lacks no event.
-func (d *Dispatcher) reached(s *subscription) assertion.Position {
+// coveredThrough returns the position up to which a subscription lacks no event. That is beyond its own
+// coveredThrough if the later events do not concern it.
+func (d *Dispatcher) coveredThrough(s *subscription) assertion.Position {
 	switch {
 	case s.ended:
-		return s.handed
+		return s.coveredThrough
 	case s.kind&answerKinds != 0:
-		return later(s.handed, d.examined)
+		return later(s.coveredThrough, d.readThrough)
 	}
-	return later(s.handed, d.published)
+	return later(s.coveredThrough, d.publishedThrough)
 }
 
 // Advance dispatches the next page of the feed, and reports whether the state may have another. The reader has no scope.
@@ -186,7 +214,7 @@ func (d *Dispatcher) dispatchPage(r query.Reader) (more bool, err error) {
 		after = item.Position
 	}
 	if more {
-		d.index = r.Index()
+		d.stateIndex = r.Index()
 		d.next = tail.At(after, r.View.PublishedThrough())
 	} else {
 		d.moveToEnd(r)
@@ -213,13 +241,13 @@ func (d *Dispatcher) subscribedKinds(r query.Reader, from tail.Position) watchKi
 
 // moveToEnd notes that a state has no further events.
 func (d *Dispatcher) moveToEnd(r query.Reader) {
-	d.index = r.Index()
-	d.next = tail.At(assertion.EndOf(d.index), r.View.PublishedThrough())
-	if d.examined.Index < d.index {
-		d.examined = assertion.EndOf(d.index)
+	d.stateIndex = r.Index()
+	d.next = tail.At(assertion.EndOf(d.stateIndex), r.View.PublishedThrough())
+	if d.readThrough.Index < d.stateIndex {
+		d.readThrough = assertion.EndOf(d.stateIndex)
 	}
-	if publishedThrough := r.View.PublishedThrough(); d.published.Index < publishedThrough {
-		d.published = assertion.EndOf(publishedThrough)
+	if publishedThrough := r.View.PublishedThrough(); d.publishedThrough.Index < publishedThrough {
+		d.publishedThrough = assertion.EndOf(publishedThrough)
 	}
 }
 
@@ -236,9 +264,9 @@ func (d *Dispatcher) dispatch(r query.Reader, after assertion.Position, item clu
 		}
 	})
 
-	d.examined = later(d.examined, item.Position)
+	d.readThrough = later(d.readThrough, item.Position)
 	if published {
-		d.published = later(d.published, item.Position)
+		d.publishedThrough = later(d.publishedThrough, item.Position)
 	}
 }
 
@@ -252,7 +280,7 @@ func (s *subscription) touch(index uint64) {
 // hand adds an event to the spans of a subscription. A watch that has left too many of them is slow, and reads
 // the rest by itself.
 func (d *Dispatcher) hand(s *subscription, after, at assertion.Position, maxSpans int) {
-	if at.Compare(s.handed) <= 0 {
+	if at.Compare(s.coveredThrough) <= 0 {
 		return
 	}
 
@@ -266,7 +294,7 @@ func (d *Dispatcher) hand(s *subscription, after, at assertion.Position, maxSpan
 	default:
 		s.spans = append(s.spans, span{after: after, last: at, events: 1})
 	}
-	s.handed = at
+	s.coveredThrough = at
 	s.wake()
 }
 
@@ -285,14 +313,14 @@ func (w *Watch) Collect() (mustRead, touched bool) {
 		w.subscription, w.caughtUp = nil, false
 	}
 	w.spans, s.spans = s.spans, nil
-	w.afterSpans = s.dispatcher.reached(s)
+	w.coveredThrough = s.dispatcher.coveredThrough(s)
 	if len(w.spans) > 0 {
 		return true, false
 	}
 
-	w.After = later(w.After, w.afterSpans)
+	w.After = later(w.After, w.coveredThrough)
 	if w.Lens != nil { // a new answer takes it past all that a subscription may have missed
-		return false, s.ended || s.touchedAt > w.examined
+		return false, s.ended || s.touchedAt > w.stateIndex
 	}
 	return s.ended, false
 }
@@ -325,7 +353,7 @@ func (w *Watch) sendSpans(r query.Reader, send func(v1.Event) (full bool, err er
 	}
 
 	w.spans = nil
-	w.After = later(w.After, w.afterSpans)
+	w.After = later(w.After, w.coveredThrough)
 	return w.subscription == nil, nil
 }
 

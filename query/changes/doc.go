@@ -15,8 +15,8 @@
 // they are unknown or too many it names none, and the client reads all of its selection. A quarantined transition
 // changes its parent, so diffs and watches follow it, but no client gets its content (mayRead).
 //
-// A Dispatcher reads the feed once for the watches that have caught up (dispatch.go). It finds the watches that an
-// event may concern by the event's questions under all their names (dispatch_audience.go), so it holds no names
+// A Dispatcher reads the feed once for the watches that have caught up (dispatch.go has a timeline). It finds the watches
+// that an event may concern by the event's questions under all their names (dispatch_audience.go), so it holds no names
 // that an alias could outdate. It may wake too many watches, but never too few, because each still selects its
 // events by itself. It hands over positions and not records, so a slow watch holds little memory, and nothing that
 // has been erased meanwhile. A watch that is behind the Dispatcher, or leaves a page of positions unread, reads the

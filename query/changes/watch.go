@@ -28,7 +28,7 @@ type Watch struct {
 	Lens lens.Lens
 	Ask  query.Ask
 
-	// last is the answer as it was last read, and told as it was last reported. Comparing with told
+	// last is the answer as it was last read, and reported is the one last sent. Comparing with reported
 	// keeps a value from creeping away in steps that are each within a tolerance.
 	last     *v1.Outcome
 	reported query.FullOutcome
@@ -41,20 +41,20 @@ type Watch struct {
 	subjects   []string
 	predicates []string
 
-	// examined is the log index of the state that the watch has last read by itself, and publishedThrough is that state's.
+	// stateIndex is the log index of the state that the watch has last read by itself, and publishedThrough is that state's.
 	// caughtUp says that it has come to the end of that state, and is not beyond it.
-	examined, publishedThrough uint64
-	caughtUp                   bool
+	stateIndex, publishedThrough uint64
+	caughtUp                     bool
 	// subscription is nil while the watch reads by itself. spans are the events that it has collected and not yet
-	// read. No other event up to afterSpans concerns it.
-	subscription *subscription
-	spans        []span
-	afterSpans   assertion.Position
+	// read. No other event up to coveredThrough concerns it. The comment on Dispatcher has a timeline.
+	subscription   *subscription
+	spans          []span
+	coveredThrough assertion.Position
 }
 
 // NextIndex is the log index for which a watch without a subscription has to wait. During a publication, it is
 // beyond the one that follows After.
-func (w *Watch) NextIndex() uint64 { return max(w.After.Index, w.examined) + 1 }
+func (w *Watch) NextIndex() uint64 { return max(w.After.Index, w.stateIndex) + 1 }
 
 // WatchEvents passes the next events to send, until that reports that it is full. more says that
 // there may be further events. With a lens nothing is sent, and touched says that the answer may
@@ -65,12 +65,12 @@ func WatchEvents(r query.Reader, w *Watch, send func(v1.Event) (full bool, err e
 		return more, false, err
 	}
 
-	w.examined, w.publishedThrough, w.caughtUp = r.Index(), r.View.PublishedThrough(), false
+	w.stateIndex, w.publishedThrough, w.caughtUp = r.Index(), r.View.PublishedThrough(), false
 	end := w.publishedThrough
 	if w.Lens == nil {
 		more, err = w.sendPage(r, send)
 	} else {
-		end = w.examined
+		end = w.stateIndex
 		more, touched, err = w.examinePage(r)
 	}
 	if more || err != nil {
@@ -231,7 +231,7 @@ func WatchAnswer(r query.Reader, w *Watch) (_ *v1.ResolutionChange, err error) {
 		return nil, err
 	}
 	w.After = assertion.EndOf(r.Index())
-	w.examined, w.publishedThrough, w.caughtUp = r.Index(), r.View.PublishedThrough(), true
+	w.stateIndex, w.publishedThrough, w.caughtUp = r.Index(), r.View.PublishedThrough(), true
 	purged, err := r.View.PurgeIndex()
 	if err != nil {
 		return nil, err

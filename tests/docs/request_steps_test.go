@@ -15,9 +15,9 @@ import (
 var pathStep = regexp.MustCompile("(?m)^\\| \\[`([^`]+)`\\]\\(([^)]+)\\) \\| `([^`]+)` \\| .+\\. \\|$")
 
 // functions are those of a Go file, a method with its type as in Server.observe.
-func functions(t *testing.T, name string) map[string]bool {
+func functions(t *testing.T, source string) map[string]bool {
 	t.Helper()
-	file, err := parser.ParseFile(token.NewFileSet(), filepath.Join(root, name), nil, parser.SkipObjectResolution)
+	file, err := parser.ParseFile(token.NewFileSet(), filepath.Join(root, source), nil, parser.SkipObjectResolution)
 	if err != nil {
 		t.Fatal(err)
 	}
